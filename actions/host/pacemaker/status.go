@@ -2,7 +2,6 @@
 package pacemaker
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -25,35 +24,6 @@ type resource struct {
 	name, agent string // in a bundle, name is the bundle's: only that stops its containers from being managed too
 	primitive   string
 	leftAlone   bool
-}
-
-const nameLimit = 128
-
-// Parse reads the output of crm_mon --inactive as XML, of Pacemaker 1.1 or later. ok is false unless it lists the
-// resources completely.
-func Parse(text string) (s Status, ok bool) {
-	bundle := ""
-	for part := range strings.SplitSeq(text, "<") {
-		t := tag(part)
-		switch t.name() {
-		case "cluster_options":
-			s.maintenance = t.is("maintenance-mode")
-		case "node":
-			if t.is("maintenance") {
-				s.parked = append(s.parked, t.value("name"))
-			}
-		case "bundle":
-			bundle = t.value("id")
-		case "/bundle":
-			bundle = ""
-		case "resource":
-			s.resources = append(s.resources, t.resource(bundle))
-		case "/resources", "resources/":
-			s.attributes = attributesIn(text)
-			return s, true
-		}
-	}
-	return Status{}, false
 }
 
 // Manager returns Pacemaker as the manager of the server on the node member, which may be "". It returns nil if no
@@ -94,31 +64,3 @@ func runsServer(agent string) bool {
 
 // ServerAgents are the types of resources that start a server, as alternatives of a regular expression.
 const ServerAgents = "galera|mariadb|mysql|mysqld|mysql-wss"
-
-// tag is the text after a "<". Pacemaker writes attributes in double quotes, and escapes both characters in values.
-type tag string
-
-func (t tag) name() string {
-	if end := strings.IndexAny(string(t), " >\r\n"); end >= 0 {
-		return string(t[:end])
-	}
-	return ""
-}
-
-func (t tag) value(name string) string {
-	_, rest, _ := strings.Cut(string(t), " "+name+`="`)
-	value, _, _ := strings.Cut(rest, `"`)
-	return model.Printable(value, nameLimit)
-}
-
-func (t tag) is(name string) bool { return t.value(name) == "true" }
-
-func (t tag) resource(bundle string) resource {
-	name, _, _ := strings.Cut(t.value("id"), ":") // instances of a unique clone are numbered
-	// A failed stop also makes a resource unmanaged, until its node is fenced. An operation that has begun runs to its end.
-	busy := t.value("pending") != "" && t.value("pending") != "Monitoring"
-	return resource{
-		name: cmp.Or(bundle, name), primitive: name, agent: t.value("resource_agent"),
-		leftAlone: t.value("managed") == "false" && !t.is("blocked") && !busy,
-	}
-}

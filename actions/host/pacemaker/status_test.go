@@ -2,6 +2,7 @@ package pacemaker
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -52,14 +53,35 @@ func TestPacemakerThatMovesAnAddressManagesNoServer(t *testing.T) {
 	}
 }
 
+func TestTheListIsReadHoweverItIsWritten(t *testing.T) {
+	whole := printed(t, "bundle")
+	const commented = `<resources><!-- <resource id="old" resource_agent="ocf:heartbeat:galera"/></resources> -->`
+	for name, text := range map[string]string{
+		"after a banner":     "Ask <ops@example.com> \x1b[1mfirst\n" + whole,
+		"as of version 1.1":  `<?xml version="1.0"?>` + strings.ReplaceAll(whole, "pacemaker-result", "crm_mon"),
+		"in single quotes":   strings.ReplaceAll(whole, `"`, `'`),
+		"with broken lines":  strings.ReplaceAll(whole, `" `, "\"\r\n\t"),
+		"with a comment":     strings.Replace(whole, "<resources>", commented, 1),
+		"with raw bytes":     strings.Replace(whole, `user="root"`, "user=\"r&d \xe9\x01\"", 1),
+		"damaged at its end": strings.Replace(whole, "</resources>", `</resources><failure exitreason="a < b`, 1),
+	} {
+		status, ok := Parse(text)
+		if m := status.Manager("db1"); !ok || !m.InCharge() || m.Resource != "galera-bundle" {
+			t.Errorf("%s: %v, %+v", name, ok, m)
+		}
+	}
+}
+
 func FuzzOnlyAWholeListOfResourcesIsBelieved(f *testing.F) {
 	whole := printed(f, "bundle")
 	f.Add(whole)
 	cut, _, _ := strings.Cut(whole, "</bundle>")
 	f.Add(cut)
+	f.Add(cut + "</pacemaker-result>")
+	ended := regexp.MustCompile(`(?s)</resources|<resources.*/>`)
 	f.Fuzz(func(t *testing.T, text string) {
 		status, ok := Parse(text)
-		if (ok || status.Manager("db1") != nil) && !strings.Contains(text, "/resources") && !strings.Contains(text, "resources/") {
+		if (ok || status.Manager("db1") != nil) && !ended.MatchString(text) {
 			t.Error("believed")
 		}
 	})
