@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/deadlock"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -22,8 +23,8 @@ type abortWatch struct {
 	unread  bool  // it has grown since the last read began
 	busy    bool
 	next    time.Time // no read before
-	pause   time.Duration
-	news    LogNews // nil until the log is found
+	failed  int       // reads in a row
+	news    LogNews   // nil until the log is found
 	latest  *model.Aborts
 }
 
@@ -73,11 +74,13 @@ func (a *assembler) readAborts(w *abortWatch, n model.Node) {
 		got.Seen = deadlock.AddAborts(got.Seen, text, zone, time.Now())
 		return func() {
 			if err == nil {
-				w.pause = abortsPace
-			} else { // failed logins fill logs, and get an address banned
-				got.Error, w.pause = model.Printable(err.Error(), 300), min(2*max(w.pause, abortsPace), lastHostRetry)
+				w.failed = 0
+			} else {
+				w.failed++
+				got.Error = model.Printable(err.Error(), 300)
 			}
-			w.busy, w.news, w.latest, w.next = false, news, got, time.Now().Add(w.pause)
+			pause := backoff.Range{First: abortsPace, Last: hostRetries.Last}.Delay(w.failed)
+			w.busy, w.news, w.latest, w.next = false, news, got, time.Now().Add(pause)
 		}
 	})
 }

@@ -23,7 +23,7 @@ type balancerWatch struct {
 	asked   time.Time // when the poll that brought the reading began
 	polling time.Time // when the poll in flight began; zero if there is none
 	failure *model.Failure
-	retry   backoff
+	retry   retries
 	due     time.Time
 	strayed time.Time // since when no pool has led to the cluster
 }

@@ -3,10 +3,10 @@ package collector
 import (
 	"context"
 	"maps"
-	"math/rand/v2"
 	"sync/atomic"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,9 +28,10 @@ const (
 	hostWarmUp, hostPatience = 10 * time.Second, 2900 * time.Millisecond
 	// hostLateness is how long figures count after the next ones were asked for.
 	hostLateness = 4 * time.Second
-	// Failed logins fill logs, and get an address banned.
-	firstHostRetry, lastHostRetry = 5 * time.Second, 10 * time.Minute
 )
+
+// hostRetries are far apart: failed logins fill logs, and get an address banned.
+var hostRetries = backoff.Range{First: 5 * time.Second, Last: 10 * time.Minute}
 
 // hostWatch reads one host on a goroutine of its own, so that a host that hangs delays nothing.
 type hostWatch struct {
@@ -121,7 +122,7 @@ func (w *hostWatch) current(now time.Time) *model.HostUsage {
 }
 
 func (w *hostWatch) run(ctx context.Context, open func(context.Context, *model.Node) (HostReader, error)) {
-	for retry := firstHostRetry; ; retry = min(2*retry, lastHostRetry) {
+	for failures := 0; ; failures++ {
 		began := time.Now()
 		reader, err := open(ctx, w.node.Load())
 		if err == nil {
@@ -132,10 +133,10 @@ func (w *hostWatch) run(ctx context.Context, open func(context.Context, *model.N
 		}
 		w.latest.Store(&model.HostUsage{Reading: model.Reading{At: time.Now(), Error: model.Printable(err.Error(), 300)}})
 		if time.Since(began) > time.Minute {
-			retry = firstHostRetry
+			failures = 0
 		}
 		select {
-		case <-time.After(retry - rand.N(retry/4)):
+		case <-time.After(hostRetries.Jittered(failures)):
 		case <-w.wake:
 		case <-ctx.Done():
 			return

@@ -57,7 +57,7 @@ type result struct {
 func (p *poller) run(ctx context.Context) {
 	var (
 		s     *ask.Session
-		wait  backoff
+		wait  retries
 		retry time.Time
 		want  request
 		spare ask.SparePort

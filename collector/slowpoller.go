@@ -48,7 +48,7 @@ type slowResult struct {
 func (p *slowPoller) run(ctx context.Context) {
 	var (
 		s    *ask.Session
-		wait backoff
+		wait retries
 		read = make(map[model.Subject]ask.LastRead, len(ask.Slow))
 		used = time.Now()
 	)
@@ -96,7 +96,7 @@ func (p *slowPoller) run(ctx context.Context) {
 
 // read reads one subject and sends the result. If ok is false, the connection was lost or reached another server, and
 // the remaining subjects wait for the next sample.
-func (p *slowPoller) read(ctx context.Context, s **ask.Session, st *ask.Statement, wait *backoff, of *model.Sample) (slow *model.Slow, ok bool) {
+func (p *slowPoller) read(ctx context.Context, s **ask.Session, st *ask.Statement, wait *retries, of *model.Sample) (slow *model.Slow, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, slowTimeout)
 	defer cancel()
 	r := slowResult{id: p.id, subject: st.Subject}

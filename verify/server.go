@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -175,14 +176,13 @@ func withServerName(s *server, err error) error {
 
 // retry repeats do after a transient error or a broken connection.
 func retry(ctx context.Context, do func() error) error {
-	pause := 100 * time.Millisecond
+	pauses := backoff.Range{First: 100 * time.Millisecond, Last: time.Second}
 	for try := 1; ; try++ {
 		err := do()
 		again := ask.IsServerError(err, transientCodes...) && try < maxAttempts || disconnected(err) && try == 1 // only once: a hung server costs a full timeout
-		if !again || !sleep(ctx, pause) {
+		if !again || !sleep(ctx, pauses.Delay(try-1)) {
 			return err
 		}
-		pause *= 2
 	}
 }
 

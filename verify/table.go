@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -117,7 +118,7 @@ func (w *tableRun) bisect(ctx context.Context, s span, tries int) error {
 	var sums []sum
 	for try := range tries {
 		if try > 0 {
-			sleep(ctx, 10*time.Millisecond<<try)
+			sleep(ctx, backoff.Range{First: 10 * time.Millisecond, Last: time.Second}.Delay(try))
 		}
 		var err error
 		var equal bool

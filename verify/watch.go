@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/backoff"
 )
 
 // suspect is an unconfirmed difference: a row, or a span of rows without a unique key.
@@ -75,15 +77,18 @@ func (s *suspect) observe(servers []*server, now []string, caught bool) {
 // caught up with each other. The undecided ones remain suspects. The error is one that concerns all tables.
 func (r *run) watch(ctx context.Context, tables []*tableRun) error {
 	was, err := r.positions(ctx)
-	begin, pause := time.Now(), 10*time.Millisecond
+	begin := time.Now()
+	pauses := backoff.Range{First: 10 * time.Millisecond, Last: 500 * time.Millisecond}
 	for _, w := range tables {
 		for _, s := range w.suspects {
 			s.since = begin // nobody looked at it while it waited
 		}
 	}
 	open := slices.Clone(tables)
-	for round := 0; err == nil && len(open) > 0 && worthAnother(round, begin, open) && sleep(ctx, pause); round++ {
-		pause = min(2*pause, 500*time.Millisecond)
+	for round := 0; err == nil && len(open) > 0 && worthAnother(round, begin, open); round++ {
+		if !sleep(ctx, pauses.Delay(round)) {
+			break
+		}
 		var caught bool
 		if caught, err = r.reached(ctx, was); err != nil {
 			break

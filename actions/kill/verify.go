@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -19,13 +20,13 @@ const batchSize = 200
 func verify(ctx context.Context, r *actions.Run, steps []int) {
 	deadline := time.NewTimer(r.Runner.Options.VerifyTimeout)
 	defer deadline.Stop()
-	pause := minPollInterval
-	for {
+	pauses := backoff.Range{First: minPollInterval, Last: maxPollInterval}
+	for round := 0; ; round++ {
 		steps = pollKilled(ctx, r, steps)
 		if len(steps) == 0 {
 			return
 		}
-		tick := time.NewTimer(pause)
+		tick := time.NewTimer(pauses.Delay(round))
 		select {
 		case <-tick.C:
 		case <-r.Stopping():
@@ -35,7 +36,6 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 			tick.Stop()
 			return
 		}
-		pause = min(pause*2, maxPollInterval)
 	}
 }
 

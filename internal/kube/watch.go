@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/backoff"
 )
 
 const (
@@ -64,7 +66,8 @@ func (w *watched[T]) list(ctx context.Context) error {
 // follow keeps the items current until ctx ends. It goes on from a list that was just tried.
 func (w *watched[T]) follow(ctx context.Context, note func(error)) {
 	_, err := w.get()
-	for pause := time.Second; ; err = w.list(ctx) {
+	pauses := backoff.Range{First: time.Second, Last: pollInterval}
+	for failures := 0; ; err = w.list(ctx) {
 		began := time.Now()
 		if err == nil {
 			err = w.watch(ctx)
@@ -73,8 +76,9 @@ func (w *watched[T]) follow(ctx context.Context, note func(error)) {
 			return
 		}
 		if time.Since(began) > pollInterval {
-			pause = time.Second
+			failures = 0
 		}
+		pause := pauses.Delay(failures)
 		if KindOf(err) == Forbidden {
 			note(err)
 			pause = pollInterval
@@ -84,7 +88,7 @@ func (w *watched[T]) follow(ctx context.Context, note func(error)) {
 			return
 		case <-time.After(pause):
 		}
-		pause = min(2*pause, pollInterval)
+		failures++
 	}
 }
 

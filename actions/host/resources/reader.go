@@ -7,14 +7,16 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/backoff"
 	"github.com/galeratop/galeratop/model"
 )
+
+// searchDelays pass before a process that was not found is looked for again.
+var searchDelays = backoff.Range{First: 2 * time.Second, Last: 10 * time.Minute}
 
 const (
 	// limitRounds is how many rounds pass between two looks at the limits.
 	limitRounds = 6
-	// A process that was not found is looked for again after firstSearch, and then less and less often.
-	firstSearch, lastSearch = 2 * time.Second, 10 * time.Minute
 	// df runs every spaceInterval. One that has not answered may hang for good, so the next one waits for spaceRetry.
 	spaceInterval, spaceRetry = 30 * time.Second, 10 * time.Minute
 )
@@ -40,13 +42,13 @@ type Reader struct {
 	refused   bool  // to tell a working directory
 
 	layout
-	server     Server // at the last survey
-	cgroups    []mount
-	gap        Gap // why there is no process
-	searched   time.Time
-	searchWait time.Duration
-	rounds     int // since the process was looked for
-	last       files
+	server   Server // at the last survey
+	cgroups  []mount
+	gap      Gap // why there is no process
+	searched time.Time
+	searches int // since the process was last lost
+	rounds   int // since the process was looked for
+	last     files
 
 	space             space
 	spaceAt, spaceDue time.Time
@@ -90,7 +92,7 @@ func (r *Reader) Read(ctx context.Context, server Server) (*model.HostUsage, err
 	if r.process.pid != "" && numberAt(r.process.stat(now), statStarted) != r.process.started {
 		delete(now, r.process.file("stat")) // they may be another process's
 		delete(now, r.process.file("status"))
-		r.process, r.gap, r.searchWait = process{}, NoProcess, 0
+		r.process, r.gap, r.searches = process{}, NoProcess, 0
 	}
 	u := r.usage(r.last, now)
 	r.last = now
@@ -119,7 +121,8 @@ func (r *Reader) Gaps() (gaps []Gap) {
 }
 
 func (r *Reader) mustSurvey(server Server, now time.Time) bool {
-	lost := r.process.pid == "" && now.Sub(r.searched) >= r.searchWait
+	due := r.searches == 0 || now.Sub(r.searched) >= searchDelays.Delay(r.searches-1)
+	lost := r.process.pid == "" && due
 	changed := !server.Connected.Equal(r.server.Connected) || server.DataDir != r.server.DataDir
 	return r.searched.IsZero() || (server.Running && (lost || changed))
 }
@@ -131,7 +134,8 @@ func (r *Reader) survey(ctx context.Context, server Server) {
 	if server.Running {
 		r.process, r.gap = r.findProcess(ctx, server)
 	}
-	r.searched, r.searchWait = time.Now(), min(max(2*r.searchWait, firstSearch), lastSearch)
+	r.searched = time.Now()
+	r.searches++
 	if same && r.process == before {
 		return
 	}

@@ -1,0 +1,24 @@
+// Package backoff computes the delays between attempts at something that keeps failing.
+package backoff
+
+import (
+	"math/rand/v2"
+	"time"
+)
+
+// Range bounds a delay that doubles with each attempt.
+type Range struct{ First, Last time.Duration }
+
+// Delay returns the delay that follows so many earlier ones: First after none, and never more than Last.
+func (r Range) Delay(earlier int) time.Duration {
+	if r.First > r.Last>>earlier { // shifting First instead could overflow
+		return r.Last
+	}
+	return r.First << earlier
+}
+
+// Jittered returns Delay less up to 25%, so that several consoles do not retry in lockstep.
+func (r Range) Jittered(earlier int) time.Duration {
+	delay := r.Delay(earlier)
+	return delay - rand.N(delay/4+1)
+}
