@@ -1,6 +1,7 @@
 package host
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"slices"
@@ -36,7 +37,7 @@ func together(t *testing.T, w Transport, commands ...[]string) (texts []string) 
 	var all sync.WaitGroup
 	for i, argv := range commands {
 		all.Go(func() {
-			out, err := w.Run(t.Context(), "db1", Command{Argv: argv})
+			out, err := w.Run(t.Context(), "db1", reading(argv...))
 			switch {
 			case err != nil:
 				texts[i] = string(kindOf(err)) + ": " + err.Error()
@@ -66,6 +67,17 @@ func atOnce(t *testing.T, w Transport, commands ...[]string) []string {
 		b.login(t.Context(), w, "db1", []string{w.Prefix[0], "db1"})
 	}()
 	return together(t, w, commands...)
+}
+
+func TestACommandThatDoesNotSayItOnlyReadsRunsOnItsOwn(t *testing.T) {
+	w, logins := loopbackSSH(t, "")
+	w = w.Bundled()
+	w.bundle.logins = bundleLogins // whatever joins the bundle would wait for ever
+	ctx, cancel := context.WithTimeout(t.Context(), DefaultTimeout)
+	defer cancel()
+	if _, err := w.Run(ctx, "db1", Command{Argv: []string{"true"}}); err != nil || logins() != 1 {
+		t.Errorf("%d logins, %v", logins(), err)
+	}
 }
 
 func TestBundledCommandsShareALogin(t *testing.T) {

@@ -34,7 +34,7 @@ func ReadCertificates(ctx context.Context, w Transport, name string, facts Facts
 
 // Presented returns the certificates that a group port presents to a host.
 func Presented(ctx context.Context, w Transport, name string, facts Facts, endpoint string) ([]*x509.Certificate, error) {
-	out, err := w.Run(ctx, name, Command{Argv: []string{"openssl", "s_client", "-showcerts", "-connect", endpoint}, As: facts.account()})
+	out, err := w.Run(ctx, name, readingAs(facts.account(), "openssl", "s_client", "-showcerts", "-connect", endpoint))
 	if out == nil || err != nil && kindOf(err) != Failed { // the handshake itself fails, for want of a client certificate
 		return nil, err
 	}

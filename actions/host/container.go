@@ -68,7 +68,7 @@ func (w Transport) containerLogs(ctx context.Context, name string, before []stri
 	if !runtime.PerHost() {
 		at = "" // the runtime is on this host
 	}
-	return runtime.Run(ctx, at, Command{Argv: append(argv, options...)})
+	return runtime.Run(ctx, at, reading(append(argv, options...)...))
 }
 
 // containerEnd returns about the last lines of the container's output. With --tail, podman 4 shuffles the parts of lines that

@@ -48,7 +48,8 @@ func (s *Service) runtimeSteps(op Operation) []Step {
 	}
 	var steps []Step
 	for _, verb := range verbs {
-		c := Command{Argv: append(s.engine.argv(verb...), s.engine.name), Timeout: timeouts[op], runtime: true}
+		c := op.command(append(s.engine.argv(verb...), s.engine.name))
+		c.runtime = true
 		steps = append(steps, Step{Command: c, Local: s.engine.at == "", way: &s.engine.way})
 	}
 	return steps

@@ -57,8 +57,8 @@ func TestTheErrorsOfRuntimesAreKnown(t *testing.T) {
 			transport: Transport{Prefix: strings.Fields(c.program + " exec {host} --")}, err: exited(c.code),
 			out: &Output{Stdout: []byte(c.stdout), Stderr: []byte(c.stderr)},
 		}
-		if err := f.explain(); kindOf(err) != c.want {
-			t.Errorf("%+v: %s", c, kindOf(err))
+		if err := f.explain(); kindOf(err) != c.want || isSuspended(err) != strings.Contains(c.stderr, "paused") {
+			t.Errorf("%+v: %s, suspended %t", c, kindOf(err), isSuspended(err))
 		}
 	}
 }

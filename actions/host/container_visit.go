@@ -49,7 +49,7 @@ func (w Transport) engine(name string) *engine {
 func (e *engine) argv(words ...string) []string { return slices.Concat(e.program, words) }
 
 func (e *engine) run(ctx context.Context, words ...string) ([]byte, error) {
-	out, err := e.way.Run(ctx, e.at, Command{Argv: e.argv(words...), runtime: true})
+	out, err := e.way.Run(ctx, e.at, Command{Argv: e.argv(words...), OnlyReads: true, runtime: true})
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +115,9 @@ func (e *engine) runInHelper(ctx context.Context, c *container.Container, comman
 	}
 	inner := Line(command.Argv)
 	argv := append(e.helper(c, options...), command.Argv...)
-	out, err := e.way.Run(ctx, e.at, Command{Argv: argv, Timeout: command.Timeout, OnLine: command.OnLine, runtime: true})
+	out, err := e.way.Run(ctx, e.at, Command{
+		Argv: argv, Timeout: command.Timeout, OnlyReads: command.OnlyReads, OnLine: command.OnLine, runtime: true,
+	})
 	if failed, ok := err.(*Error); ok { //nolint:errorlint // it is changed, so it must not be a wrapped one
 		failed.Host, failed.Command = e.name, inner
 	}
@@ -153,7 +155,7 @@ func (v *visit) look(ctx context.Context, e *engine) (_ *container.Container, er
 // run runs a command in the shell. ok is false if it must be run on its own.
 func (v *visit) run(ctx context.Context, w Transport, name string, c Command) (_ *Output, ok bool, _ error) {
 	e := w.engine(name)
-	if e == nil || c.OnLine != nil || c.timeout() > DefaultTimeout || w.makesRoot() {
+	if e == nil || c.OnLine != nil || w.makesRoot() {
 		return nil, false, nil
 	}
 	v.mutex.Lock()

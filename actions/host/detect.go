@@ -20,7 +20,7 @@ func Detect(ctx context.Context, w Transport, name string, flavour model.Flavour
 		return s, nil
 	}
 	argv := append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,ActiveState", bootstrapUnit}, units[flavour]...)
-	out, err := w.Run(ctx, name, Command{Argv: argv})
+	out, err := w.Run(ctx, name, reading(argv...))
 	if err == nil {
 		s.Init = Systemd
 		s.readUnits(string(out.Stdout))
@@ -31,7 +31,7 @@ func Detect(ctx context.Context, w Transport, name string, flavour model.Flavour
 		return s, err
 	}
 	// systemd is not installed, or not running.
-	out, err = w.Run(ctx, name, Command{Argv: []string{"ls", "-1", "/etc/init.d"}})
+	out, err = w.Run(ctx, name, reading("ls", "-1", "/etc/init.d"))
 	if err != nil && (!errors.As(err, &e) || e.Kind != Failed && e.Kind != Missing) {
 		return s, err
 	}

@@ -57,7 +57,7 @@ func ReadEffective(ctx context.Context, w Transport, name string, facts Facts) P
 		if facts.ReadAs != "" {
 			argv = append([]string{"runuser", "-u", facts.ReadAs, "--"}, argv...)
 		}
-		out, err := w.Run(ctx, name, Command{Argv: argv})
+		out, err := w.Run(ctx, name, reading(argv...))
 		if kindOf(err) == Missing {
 			last = err
 			continue
@@ -94,7 +94,7 @@ func (r *reader) addInnoDBSwitch(values map[string]string) {
 
 // validate returns the errors from MySQL 8's --validate-config.
 func (r *reader) validate() []string {
-	out, err := r.transport.Run(r.ctx, r.host, Command{Argv: withDefaults(mysqlCheck, &r.facts)})
+	out, err := r.transport.Run(r.ctx, r.host, reading(withDefaults(mysqlCheck, &r.facts)...))
 	if kindOf(err) != Failed || out == nil {
 		return nil
 	}

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -37,6 +38,8 @@ type Error struct {
 	MayStillRun bool
 	// Begun means the command may have run, partly or fully.
 	Begun bool
+
+	suspended bool // for ContainerStopped: the container is paused or about to restart
 }
 
 // IsUnreachable reports whether err means the host is not responding, so other commands will fail too.
@@ -44,7 +47,8 @@ func IsUnreachable(err error) bool { return kindOf(err) == Unreachable || kindOf
 
 // isSuspended reports whether a container runs no commands because it is paused or about to restart, which is not stopped.
 func isSuspended(err error) bool {
-	return strings.Contains(err.Error(), " is paused") || strings.Contains(err.Error(), " is restarting")
+	e, ok := errors.AsType[*Error](err)
+	return ok && e.suspended
 }
 
 func (e *Error) Error() string {
@@ -94,6 +98,8 @@ type sign struct {
 	kind Kind   // "" for the list's default
 	hint string // what to do
 	ran  bool   // printed by the command itself, so it may have had an effect
+
+	suspended bool // as in Error
 }
 
 // reachSigns are ssh's connection errors. The first match wins.
@@ -124,8 +130,8 @@ var containerSigns = []sign{
 	{text: "cannot connect to podman"},
 	{text: "unable to connect to podman"},
 	{text: "is not running", kind: ContainerStopped},
-	{text: "is paused, unpause the container", kind: ContainerStopped},
-	{text: "is restarting, wait", kind: ContainerStopped},
+	{text: "is paused, unpause the container", kind: ContainerStopped, suspended: true},
+	{text: "is restarting, wait", kind: ContainerStopped, suspended: true},
 	{text: "cannot exec in a stopped", kind: ContainerStopped},
 	{text: "can only create exec sessions on running containers", kind: ContainerStopped},
 	{text: "can only be used on running containers", kind: ContainerStopped},

@@ -110,7 +110,7 @@ func (r *reader) backupLogs(h *errorlog.Host, dir Part[DataDir], zone *time.Loca
 	for _, name := range backupLogNames {
 		argv = append(argv, path.Join(dir.Value.Path, name))
 	}
-	out, err := r.transport.Run(r.ctx, r.host, Command{Argv: argv, As: r.facts.account()})
+	out, err := r.transport.Run(r.ctx, r.host, readingAs(r.facts.account(), argv...))
 	noteUnread(h, "the backup tool's logs", err)
 	if out == nil {
 		return

@@ -65,12 +65,12 @@ func Follow(ctx context.Context, w Transport, name string, facts Facts) (*Follow
 	case kind == "journal":
 		f.Source = "the journal of " + source
 		f.tail = func(ctx context.Context, lines int) (*Output, error) {
-			return w.Run(ctx, name, Command{Argv: []string{"journalctl", "--no-pager", "-o", "cat", "-n", strconv.Itoa(lines), "-u", source}})
+			return w.Run(ctx, name, reading("journalctl", "--no-pager", "-o", "cat", "-n", strconv.Itoa(lines), "-u", source))
 		}
 	default:
 		f.sizes, f.byLines = followBytes, false
 		f.tail = func(ctx context.Context, bytes int) (*Output, error) {
-			return w.Run(ctx, name, Command{Argv: []string{"tail", "-c", strconv.Itoa(bytes), source}, As: facts.account()})
+			return w.Run(ctx, name, readingAs(facts.account(), "tail", "-c", strconv.Itoa(bytes), source))
 		}
 	}
 	zone, err := r.run("date", "+%z")

@@ -173,16 +173,16 @@ func (r *reader) hangs(kind Kind) bool {
 }
 
 // run returns a command's stdout. It fails fast once the host is unreachable.
-func (r *reader) run(argv ...string) (string, error) { return r.exec(Command{Argv: argv}) }
+func (r *reader) run(argv ...string) (string, error) { return r.exec(reading(argv...)) }
 
 // runSlow runs a scan of the data directory outside any bundle, so it delays nothing else.
 func (r *reader) runSlow(argv ...string) (string, error) {
-	return r.exec(Command{Argv: argv, Timeout: DefaultTimeout})
+	return r.exec(Command{Argv: argv, Timeout: DefaultTimeout, OnlyReads: true})
 }
 
 // asServer runs a command as the server's user, who could have planted symlinks in its directories.
 func (r *reader) asServer(argv ...string) (string, error) {
-	return r.exec(Command{Argv: argv, As: r.facts.account()})
+	return r.exec(readingAs(r.facts.account(), argv...))
 }
 
 func (f *Facts) account() string { return cmp.Or(f.User, "mysql") }

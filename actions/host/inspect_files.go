@@ -182,7 +182,7 @@ func (r *reader) persisted(dir Part[DataDir]) Part[string] {
 
 // SizeOf returns a directory's size in bytes, according to du.
 func SizeOf(ctx context.Context, w Transport, name, dir string) Part[int64] {
-	out, err := w.Run(ctx, name, Command{Argv: []string{"du", "-sk", dir}})
+	out, err := w.Run(ctx, name, reading("du", "-sk", dir))
 	if err != nil {
 		return unknownErr[int64](err)
 	}
@@ -199,7 +199,7 @@ func SizeOf(ctx context.Context, w Transport, name, dir string) Part[int64] {
 
 // Entries lists a directory on a host.
 func Entries(ctx context.Context, w Transport, name, dir string) Part[[]string] {
-	out, err := w.Run(ctx, name, Command{Argv: []string{"ls", "-1A", dir}})
+	out, err := w.Run(ctx, name, reading("ls", "-1A", dir))
 	if err != nil {
 		return unknownErr[[]string](err)
 	}
@@ -208,7 +208,7 @@ func Entries(ctx context.Context, w Transport, name, dir string) Part[[]string] 
 
 // Exists reports whether a file exists on a host.
 func Exists(ctx context.Context, w Transport, name, path string) Part[bool] {
-	_, err := w.Run(ctx, name, Command{Argv: []string{"test", "-e", path}})
+	_, err := w.Run(ctx, name, reading("test", "-e", path))
 	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Failed && e.Exit == 1 {
 		return known(false)
 	}

@@ -50,7 +50,7 @@ func ReadNetwork(ctx context.Context, w Transport, name string) Part[Network] {
 
 // runPartly runs a command on several files, of which some may be absent.
 func (r *reader) runPartly(argv ...string) (string, error) {
-	out, err := r.transport.Run(r.ctx, r.host, Command{Argv: argv})
+	out, err := r.transport.Run(r.ctx, r.host, reading(argv...))
 	switch {
 	case err != nil && (kindOf(err) != Failed || out == nil || len(out.Stdout) == 0):
 		return "", err

@@ -21,6 +21,9 @@ import (
 type Command struct {
 	Argv    []string
 	Timeout time.Duration // DefaultTimeout if 0
+	// OnlyReads declares that the command changes nothing. It may then share a login or a shell with others, be run
+	// twice, and end with this process. Any other command runs once, on its own, and is left to finish.
+	OnlyReads bool
 	// As is the user to run as instead of root if the transport uses sudo. Set it for files in directories where that
 	// user could plant symlinks.
 	As string
@@ -32,7 +35,15 @@ type Command struct {
 	volume  string               // NAME:PATH of one more volume for the helper
 }
 
-// DefaultTimeout applies to read-only commands.
+// reading returns a command that changes nothing.
+func reading(argv ...string) Command { return Command{Argv: argv, OnlyReads: true} }
+
+// readingAs is like reading, for files in a directory of that user.
+func readingAs(user string, argv ...string) Command {
+	return Command{Argv: argv, As: user, OnlyReads: true}
+}
+
+// DefaultTimeout applies to a command that has none of its own.
 const DefaultTimeout = 15 * time.Second
 
 // grace is how long a command has to exit after SIGTERM. Bootstrap scripts need it to remove their marker, which would
@@ -97,7 +108,7 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 		err = w.through(bounded, name, c.Argv, streams)
 	} else {
 		cmd := newCmd(argv, streams)
-		if onlyReads := c.timeout() <= DefaultTimeout; onlyReads { // whatever changes something is left to finish
+		if c.OnlyReads {
 			tieToParent(cmd.SysProcAttr)
 		}
 		killed, err = awaitOutput(bounded, cmd)
@@ -116,6 +127,9 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 
 // runShared runs a command together with others. ok is false if it must be run on its own.
 func (w Transport) runShared(ctx context.Context, name string, c Command) (out *Output, ok bool, err error) {
+	if !c.OnlyReads {
+		return nil, false, nil
+	}
 	if w.visit != nil {
 		out, ok, err = w.visit.run(ctx, w, name, c)
 	}
@@ -257,6 +271,7 @@ func (f *failure) classify(e *Error, code int) {
 	switch {
 	case gone && f.viaRuntime() && !f.inner:
 		e.Kind, e.Begun = cmp.Or(runtime.kind, Unreachable), false
+		e.suspended = runtime.suspended
 		hint(runtime)
 	case code == exitSSH && f.transport.program() == shellProgram && !f.inner:
 		// Without a known connection error, the command may have started.

@@ -96,7 +96,7 @@ type Service struct {
 // Steps returns the commands of an operation, in order.
 func (s *Service) Steps(op Operation) ([]Step, error) {
 	if own := s.Custom[op]; len(own) > 0 {
-		return []Step{{Command: Command{Argv: own, Timeout: timeouts[op]}, Local: slices.ContainsFunc(own, hasHost)}}, nil
+		return []Step{{Command: op.command(own), Local: slices.ContainsFunc(own, hasHost)}}, nil
 	}
 	if op == Restart && (len(s.Custom[Stop]) > 0 || len(s.Custom[Start]) > 0 || s.scriptOnly && !s.unitActive) {
 		return s.stopAndStart()
@@ -171,7 +171,12 @@ type Step struct {
 }
 
 func step(op Operation, argv ...string) Step {
-	return Step{Command: Command{Argv: argv, Timeout: timeouts[op]}}
+	return Step{Command: op.command(argv)}
+}
+
+// command returns a command that carries out the operation.
+func (op Operation) command(argv []string) Command {
+	return Command{Argv: argv, Timeout: timeouts[op], OnlyReads: op == Status}
 }
 
 func hasHost(word string) bool { return strings.Contains(word, hostMark) }

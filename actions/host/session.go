@@ -235,7 +235,7 @@ func (s *Session) simulate(ctx context.Context, argv []string, glob string) (str
 	if glob != "" {
 		argv = append(argv, glob)
 	}
-	out, err := s.transport.runOnce(ctx, s.name, Command{Argv: argv})
+	out, err := s.transport.runOnce(ctx, s.name, reading(argv...))
 	if err != nil && kindOf(err) != Failed {
 		return "", err
 	}

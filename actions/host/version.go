@@ -25,7 +25,7 @@ var versionPrinters = [][]string{{"mariadbd", "--version"}, {"mysqld", "--versio
 func Installed(ctx context.Context, w Transport, name string) (Version, error) {
 	var first error
 	for _, argv := range versionPrinters {
-		out, err := w.Run(ctx, name, Command{Argv: argv})
+		out, err := w.Run(ctx, name, reading(argv...))
 		if err == nil {
 			v, err := ParseVersion(string(out.Stdout))
 			v.MissingPackage = missingPackage(ctx, w, name, v)
@@ -47,7 +47,7 @@ func missingPackage(ctx context.Context, w Transport, name string, v Version) st
 	if needs == "" {
 		return ""
 	}
-	_, err := w.Run(ctx, name, Command{Argv: []string{"sh", "-c", "command -v galera_new_cluster"}})
+	_, err := w.Run(ctx, name, reading("sh", "-c", "command -v galera_new_cluster"))
 	if e, ok := errors.AsType[*Error](err); ok && (e.Kind == Missing || e.Kind == Failed && e.Exit == 1) {
 		return needs
 	}

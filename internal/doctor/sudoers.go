@@ -29,7 +29,7 @@ func sudoOf(way host.Transport, name string) (s *sudo, ok bool) {
 }
 
 func (s *sudo) run(ctx context.Context, argv ...string) (string, error) {
-	out, err := s.way.Run(ctx, s.name, host.Command{Argv: argv})
+	out, err := s.way.Run(ctx, s.name, host.Command{Argv: argv, OnlyReads: true})
 	if err != nil {
 		return "", err
 	}
