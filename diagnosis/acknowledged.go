@@ -53,8 +53,11 @@ func ackNames(s *model.Snapshot, f *model.Finding) (about string, nodes []string
 }
 
 // Covers reports whether the acknowledgement applies to f: it has not expired, and f is no worse and affects no further
-// node.
+// node. None applies to the finding that something could not be judged.
 func (a *Ack) Covers(s *model.Snapshot, f *model.Finding) bool {
+	if f.Rule == notJudged {
+		return false
+	}
 	about, nodes := ackNames(s, f)
 	other := slices.ContainsFunc(nodes, func(name string) bool { return !slices.Contains(a.Nodes, name) })
 	return a.Rule == f.Rule && a.About == about && !other && f.Level <= a.Level && s.At.Before(a.Until)

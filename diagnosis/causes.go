@@ -19,9 +19,10 @@ func (d *Diagnosis) covered(x *trackedFinding) bool {
 }
 
 // mayReplace reports whether a finding could stand for one of that cluster and level. If config.toml keeps it below the
-// level it cannot, or silencing a cause would silence what clients suffer from it.
+// level it cannot, or silencing a cause would silence what clients suffer from it. Nor can one that may be
+// out of date.
 func (d *Diagnosis) mayReplace(by *trackedFinding, cluster string, level model.Level) bool {
-	return by.confirmed && by.Cluster == cluster && d.limits.Allow(&by.Finding, level)
+	return by.confirmed && !by.stale && by.Cluster == cluster && d.limits.Allow(&by.Finding, level)
 }
 
 // explained reports whether x is a symptom that has a cause on each of its nodes.

@@ -27,13 +27,15 @@ import (
 type Diagnosis struct {
 	rules      []rule.Rule
 	limits     model.Limits
-	judged     judge.Memory
+	memory     judge.Memory
 	past       *rule.Past
 	linkedPast map[string]*rule.Past // by cluster name
 	seen       map[model.FindingID]*trackedFinding
 	before     *model.Snapshot
 	events     []model.Event
 	number     uint64
+	judged     []model.Finding // of the last snapshot that was judged to the end
+	panics     []model.Finding // of the latest snapshot, as drafts
 
 	episodes episodes
 	outlook  outlook
@@ -46,6 +48,7 @@ type trackedFinding struct {
 	shown     int // snapshots in a row that showed it
 	missing   int // snapshots in a row that did not, since it was confirmed
 	confirmed bool
+	stale     bool // its rule could not say whether it still holds
 	announced bool // its event has been emitted
 	peak      model.Level
 	peakTitle string // its last title at that level
@@ -72,9 +75,27 @@ var ruleTables = [][]rule.Rule{
 // Rules returns all rules in order of priority.
 func Rules() []rule.Rule { return slices.Concat(ruleTables...) }
 
-// Next adds findings, headline and events to s, which must be complete but not yet published.
+// Next adds findings, headline and events to s, which must be complete but not yet published. A panic on the way
+// becomes a finding, and ends no other.
 func (d *Diagnosis) Next(s *model.Snapshot) {
-	d.judged.Note(s)
+	earlier := d.panics
+	d.panics = nil
+	if d.guard("", partSnapshot, func() { d.judge(s) }) {
+		d.judged = s.Findings
+	}
+	s.Findings, s.Marked = d.judged, true
+	if d.guard("", partEvents, func() { d.emitChanges(d.before, s) }) {
+		d.before = s
+	} else {
+		d.before = nil // either snapshot may be the cause
+	}
+	d.reportPanics(s, earlier)
+	s.Events = slices.Clip(d.events)
+}
+
+// judge adds the findings of the rules, and the headline.
+func (d *Diagnosis) judge(s *model.Snapshot) {
+	d.memory.Note(s)
 	d.past.Add(s)
 	d.outlook.next()
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return d.past.Node(node).Queue })
@@ -85,7 +106,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 	}
 	found := make(map[model.FindingID]bool)
 	for _, v := range views {
-		d.finderOf(v).Next(v)
+		d.guard(v.LinkedCluster, partBottleneck, func() { d.finderOf(v).Next(v) })
 		d.runRules(v, found)
 	}
 	d.clearMissing(found, s)
@@ -94,9 +115,6 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 	s.Pending = s.Pending || s.Flow.Pending()
 	s.Wanted = wanted(views)
 	s.Headline = Verdict(s)
-	d.emitChanges(d.before, s)
-	s.Events = slices.Clip(d.events)
-	d.before = s
 }
 
 func (d *Diagnosis) finderOf(v *rule.View) *bottleneck.Finder {
@@ -120,20 +138,24 @@ func (d *Diagnosis) runRules(v *rule.View, found map[model.FindingID]bool) {
 	}
 	for i := range d.rules {
 		r := &d.rules[i]
-		for _, f := range d.outlook.find(r, v) {
-			f.Rule, f.Recover = r.ID, r.Recover
-			if f.Level == model.LevelOK {
-				f.Level = r.Level
-			}
-			f.Kind = cmp.Or(f.Kind, r.Kind)
-			if v.LinkedCluster != "" {
-				f.Cluster, f.Title, f.Recover = v.LinkedCluster, v.LinkedCluster+": "+f.Title, false
-			}
-			routing.Inform(v, &f)
-			d.limits.Apply(&f)
-			found[f.ID()] = true
-			d.track(r, f, v.At)
+		d.guard(v.LinkedCluster, r.ID, func() { d.runRule(r, v, found) })
+	}
+}
+
+func (d *Diagnosis) runRule(r *rule.Rule, v *rule.View, found map[model.FindingID]bool) {
+	for _, f := range d.outlook.find(r, v) {
+		f.Rule, f.Recover = r.ID, r.Recover
+		if f.Level == model.LevelOK {
+			f.Level = r.Level
 		}
+		f.Kind = cmp.Or(f.Kind, r.Kind)
+		if v.LinkedCluster != "" {
+			f.Cluster, f.Title, f.Recover = v.LinkedCluster, v.LinkedCluster+": "+f.Title, false
+		}
+		routing.Inform(v, &f)
+		d.limits.Apply(&f)
+		found[f.ID()] = true
+		d.track(r, f, v.At)
 	}
 }
 
@@ -165,7 +187,7 @@ func (d *Diagnosis) track(r *rule.Rule, f model.Finding, now time.Time) {
 		x.peak, x.peakTitle = f.Level, f.Title
 	}
 	x.shown++
-	x.missing = 0
+	x.missing, x.stale = 0, false
 	if !x.confirmed && x.shown >= max(r.Confirm, 1) {
 		x.confirmed = true
 	}
@@ -184,6 +206,10 @@ func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapsh
 	})
 	for _, key := range missing {
 		x := d.seen[key]
+		x.stale = x.confirmed && d.unjudged(&x.Finding)
+		if x.stale {
+			continue
+		}
 		x.missing++
 		if x.confirmed && x.missing < max(d.rule(key.Rule).Clear, 1) {
 			continue

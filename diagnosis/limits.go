@@ -21,6 +21,8 @@ func WhyFixed(id string) string {
 		return "it reports that the nodes may hold different data"
 	case "nobody-serves", "nobody-answers", "no-primary", "no-writes":
 		return "it reports that the whole cluster may be out of service"
+	case notJudged:
+		return "it reports that galeratop may miss any problem"
 	}
 	return ""
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -61,6 +62,7 @@ func recordFindings() *findingRecorder {
 		for i := range table {
 			find, r := table[i].Find, &table[i]
 			table[i].Find = func(v *rule.View) []model.Finding {
+				defer exitOnPanic()
 				out := find(v)
 				for _, f := range out {
 					l.add(r, mark.Finding(f))
@@ -71,6 +73,14 @@ func recordFindings() *findingRecorder {
 		}
 	}
 	return l
+}
+
+// exitOnPanic fails the run. The diagnosis would make a finding of a rule's panic, which not every test would notice.
+func exitOnPanic() {
+	if value := recover(); value != nil {
+		fmt.Printf("a rule panics: %v\n%s", value, debug.Stack())
+		os.Exit(1)
+	}
 }
 
 func (l *findingRecorder) add(r *rule.Rule, f model.Finding) {

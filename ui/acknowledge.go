@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"errors"
 	"strconv"
 
 	"github.com/galeratop/galeratop/diagnosis"
@@ -63,6 +64,9 @@ func (s *shell) toggleAck(f *model.Finding) tea.Cmd {
 		said = "acknowledgement removed: " + s.Redact(f.Title)
 	}
 	return func() tea.Msg {
+		if ack := diagnosis.NewAck(snap, &about, snap.At); !ack.Covers(snap, &about) {
+			return acksMsg{err: errors.New("this finding cannot be set aside")}
+		}
 		held, err := acks.Toggle(snap, &about)
 		return acksMsg{held, said, err}
 	}
