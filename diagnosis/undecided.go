@@ -7,8 +7,8 @@ import (
 )
 
 // Undecided reports whether monitoring must call the state unknown, whatever the level of the headline. That is so if no server
-// answers, since unreachable never means dead, and if all looks well only because something is still open, or could not be
-// judged.
+// answers, since unreachable never means dead, and if all looks well only because something is still open, or
+// could not be judged.
 func Undecided(s *model.Snapshot) bool {
 	if len(s.Findings) > 0 && s.Findings[0].Rule == notJudged {
 		return true

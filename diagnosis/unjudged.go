@@ -74,7 +74,7 @@ func panicFinding(cluster, part, value, place string) model.Finding {
 			"galeratop tries again with each refresh.",
 		Do: []string{
 			"Look at the nodes yourself: do not rely on the verdict.",
-			"Report the bug at github.com/galeratop/galeratop, with this evidence and the output of galeratop --version.",
+			"Report the bug at github.com/galeratop/galeratop, with this evidence and galeratop --version.",
 		},
 	}
 }

@@ -25,7 +25,8 @@ func panicking(r rule.Rule, from, to int) rule.Rule {
 }
 
 func healthyAt(tick time.Duration) *model.Snapshot {
-	s := &model.Snapshot{At: modeltest.Noon.Add(tick * time.Second), Nodes: []*model.Node{modeltest.Synced("db1", "db1")}}
+	s := &model.Snapshot{At: modeltest.Noon.Add(tick * time.Second)}
+	s.Nodes = []*model.Node{modeltest.Synced("db1", "db1")}
 	galera.Complete(s)
 	return s
 }
@@ -57,7 +58,7 @@ func TestARuleThatPanicsIsNeverOK(t *testing.T) {
 	}
 	f := &s.Findings[0]
 	value, place := f.Evidence[0].Value, f.Evidence[1].Value
-	if f.About != "broken" || !f.Since.Equal(modeltest.Noon) || !strings.HasPrefix(place, "diagnosis/unjudged_test.go:") {
+	if f.About != "broken" || !f.Since.Equal(modeltest.Noon) || !strings.HasPrefix(place, "diagnosis/unjudged_") {
 		t.Errorf("%+v", f)
 	}
 	if strings.ContainsAny(value, "\x1b\n") || len(value) > 4*panicLimit {

@@ -98,7 +98,8 @@ func (e element) is(name string) bool { return e.value(name) == "true" }
 
 func (e element) resource(bundle string) resource {
 	name, _, _ := strings.Cut(e.value("id"), ":") // instances of a unique clone are numbered
-	// A failed stop also makes a resource unmanaged, until its node is fenced. An operation that has begun runs to its end.
+	// A failed stop also makes a resource unmanaged, until its node is fenced. An operation that has begun
+	// runs to its end.
 	busy := e.value("pending") != "" && e.value("pending") != "Monitoring"
 	return resource{
 		name: cmp.Or(bundle, name), primitive: name, agent: e.value("resource_agent"),
