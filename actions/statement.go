@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/privilege"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -60,7 +61,7 @@ func (l *Link) send(ctx context.Context, limit time.Duration, sql, lead string) 
 	case !answered:
 		out.Text = "no answer in time, or connection lost; checking whether it took effect"
 	default:
-		out.Stage, out.Text = Wrong, lead+refusal(&l.node.Sample.Server, code, text)
+		out.Stage, out.Text = Wrong, lead+refusal(&l.node.Sample.Server, sql, code, text)
 	}
 	return out
 }
@@ -70,10 +71,11 @@ func (l *Link) send(ctx context.Context, limit time.Duration, sql, lead string) 
 const ApplyTimeout = 20 * time.Second
 
 // refusal explains a server error.
-func refusal(s *model.Server, code uint16, text string) string {
+func refusal(s *model.Server, sql string, code uint16, text string) string {
 	switch code {
 	case errDenied:
-		return fmt.Sprintf("the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", requiredPrivilege(s, text), code, text)
+		grant := requiredPrivilege(s, sql)
+		return fmt.Sprintf("the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", grant, code, text)
 	case errArguments:
 		return fmt.Sprintf("the provider rejects it for now: the node is disconnected, or the membership is changing (error %d: %s)", code, text)
 	case errValue:
@@ -88,20 +90,13 @@ func refusal(s *model.Server, code uint16, text string) string {
 	return fmt.Sprintf("error %d: %s", code, text)
 }
 
-func requiredPrivilege(s *model.Server, text string) string {
-	switch {
-	case strings.Contains(text, "SHUTDOWN"):
-		return "SHUTDOWN"
-	case strings.Contains(text, "REPLICATION SLAVE ADMIN"):
-		return "REPLICATION SLAVE ADMIN"
-	case strings.Contains(text, "REPLICATION_SLAVE_ADMIN"):
-		return "REPLICATION_SLAVE_ADMIN"
-	case strings.Contains(text, "REPLICATION_APPLIER"):
-		return "REPLICATION_APPLIER"
-	case s.Flavour != model.FlavourMariaDB && s.Release >= 80000:
-		return "SYSTEM_VARIABLES_ADMIN"
+// requiredPrivilege returns what to grant for a statement that was denied.
+func requiredPrivilege(s *model.Server, sql string) string {
+	needs, _ := privilege.For(sql)
+	if len(needs) == 0 {
+		return privilege.Settings.Name(s)
 	}
-	return "SUPER"
+	return needs[0].Name(s)
 }
 
 // Script sends statements in one session, up to the first that fails.

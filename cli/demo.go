@@ -139,7 +139,7 @@ func (a *app) watchDemo(ctx context.Context, d demoFlags, sim *demo.Cluster, loo
 	}
 	defer stop()
 	inspector := inspect.NewInspector(sim.Driver)
-	inspector.ExplainDriver = sim.Driver // nobody else writes here
+	inspector.ExplainDriver = sim.ExplainDriver
 	return a.console(ctx, c, consoleSetup{
 		cluster: first.Cluster, interval: look.Refresh, theme: look.Theme, noColor: look.NoColor, ascii: look.ASCII, bell: look.Bell,
 		readOnly: look.ReadOnly, privacy: look.Privacy, demo: d.scenario, inspector: inspector, driver: sim.Driver,

@@ -11,12 +11,13 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/demo/answer"
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/demo/protocol"
 	"github.com/galeratop/galeratop/model"
 )
 
-// User is the only account on the simulated servers.
+// User is the account that watches and changes the simulated servers.
 const User = "galeratop"
 
 // Manual as Options.Speed stops the clock: only Cluster.Advance moves it.
@@ -96,7 +97,10 @@ func Start(ctx context.Context, o Options) (*Cluster, error) {
 	}
 	c := &Cluster{
 		speed: o.Speed, portless: o.Portless, done: make(chan struct{}), sockets: make(map[net.Conn]bool),
-		protocol: protocol.Server{Version: group.ProfileOf(o.Flavour, o.Release).Greeting, User: User, Password: o.Password},
+		protocol: protocol.Server{
+			Version: group.ProfileOf(o.Flavour, o.Release).Greeting,
+			User:    User, OtherUser: answer.ExplainUser, Password: o.Password,
+		},
 	}
 	var failed error
 	c.mu.Lock()

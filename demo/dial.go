@@ -69,3 +69,12 @@ func (c *Cluster) hostAt(address string) (h *host, away bool) {
 	}
 	return nil, false
 }
+
+// ExplainDriver is like Driver, for the account that explains statements.
+func (c *Cluster) ExplainDriver(address string) (*mysql.Config, error) {
+	cfg, err := c.Driver(address)
+	if err == nil {
+		cfg.User = c.protocol.OtherUser
+	}
+	return cfg, err
+}

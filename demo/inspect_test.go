@@ -16,7 +16,7 @@ import (
 
 func (c *cluster) inspector() *inspect.Inspector {
 	i := inspect.NewInspector(c.Driver)
-	i.ExplainDriver = c.Driver
+	i.ExplainDriver = c.ExplainDriver
 	return i
 }
 

@@ -22,6 +22,7 @@ type Slow struct {
 	Conflicts    *Conflicts    `json:"conflicts,omitempty"`
 	Indexes      *Indexes      `json:"-"` // findings carry what matters of them
 	Tallies      *Tallies      `json:"-"` // findings carry what matters of them
+	Grants       *Grants       `json:"-"` // only plans need them
 
 	// The summaries are not stored: Top queries samples the threads of the past.
 	ByAccount *Summary `json:"-"`
@@ -70,6 +71,7 @@ const (
 	SubjectIndexes
 	// SubjectLiveVariables requests the variables after every sample, for a health check: they say if clients are let in.
 	SubjectLiveVariables
+	SubjectGrants
 )
 
 // slowFields maps each subject to its field.
@@ -91,6 +93,7 @@ var slowFields = map[Subject]slowField{
 	SubjectConflicts:    fieldAt(func(s *Slow) **Conflicts { return &s.Conflicts }),
 	SubjectTallies:      fieldAt(func(s *Slow) **Tallies { return &s.Tallies }),
 	SubjectIndexes:      fieldAt(func(s *Slow) **Indexes { return &s.Indexes }),
+	SubjectGrants:       fieldAt(func(s *Slow) **Grants { return &s.Grants }),
 	SubjectUsage:        fieldAt(func(s *Slow) **Usage { return &s.Usage }),
 	SubjectByAccount:    fieldAt(func(s *Slow) **Summary { return &s.ByAccount }),
 	SubjectByHost:       fieldAt(func(s *Slow) **Summary { return &s.ByHost }),

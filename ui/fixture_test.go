@@ -198,6 +198,7 @@ func (w *world) processes(i int) model.Processes {
 
 func (w *world) slow(i int, s *model.Sample) {
 	read := model.Reading{At: s.At.Add(-3 * time.Second)}
+	s.Slow.Grants = &model.Grants{Reading: read, Global: map[string]bool{"ALL PRIVILEGES": true}}
 	s.Slow.Variables = &model.Variables{Reading: read, Values: map[string]string{
 		"wsrep_on": "ON", "wsrep_cluster_address": "gcomm://10.0.0.11,10.0.0.12,10.0.0.13", "wsrep_sst_method": "mariabackup",
 		"wsrep_slave_threads": "8", "wsrep_sync_wait": "0", "innodb_flush_log_at_trx_commit": "1", "read_only": "OFF",

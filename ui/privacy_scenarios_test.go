@@ -82,6 +82,13 @@ func playScenario(t *testing.T, name string, seed uint64) (all []*model.Snapshot
 			all = append(all, s)
 		}
 	})
+	for _, s := range all {
+		for _, n := range s.Nodes {
+			if n.Sample != nil {
+				n.Sample.Slow.Grants = nil // a recording has none, and its screens are compared with these
+			}
+		}
+	}
 	return all
 }
 

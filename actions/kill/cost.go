@@ -60,6 +60,7 @@ func (k *killPlanner) finish() *actions.Plan {
 	if k.subject.kind == Query {
 		p.Verify = "each thread is checked until its statement has ended, for up to 10 s"
 	}
+	k.checkPrivileges()
 	p.Split(&p.Refused)
 	return p
 }

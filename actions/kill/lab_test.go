@@ -218,8 +218,10 @@ func inCertification(t *testing.T, c *cluster.Cluster) {
 	patience(t.Context(), "evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S")
 }
 
+// withoutPrivilege sends the KILL as an account that has less than the plan was told.
 func withoutPrivilege(t *testing.T, c *cluster.Cluster) {
-	console := actiontest.LabConsole(t, c, "mon", actions.Session{})
+	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
+	console.Options.Driver = actiontest.LabUser("mon")
 	client := actiontest.LabClient(t, c.Node(1), "")
 	ended := background(t.Context(), client, "SELECT SLEEP(5)")
 	thread := console.Thread("the sleeper", func(t *threads.Thread) bool { return strings.Contains(t.Query, "SLEEP(5)") })

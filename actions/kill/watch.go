@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -166,6 +167,14 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 		Undo:     "W, then d disarms it; so does closing this console. Its kills cannot be undone.",
 	}
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL " + strings.ToUpper(killWords[w.Rule.Kind].one) + " for each thread that matches the rule"}}
+	var foreign []actions.Step // the kills of the preview stand for those to come
+	for i := range w.Hits {
+		t := &w.Hits[i].Thread
+		if n := s.Node(t.Node.ID); n != nil && n.Sample != nil && !isOwn(n, t.Process) {
+			foreign = append(foreign, actions.Step{Node: n.ID, Text: killStatement(w.Rule.Kind, n, t.Process)})
+		}
+	}
+	permit.Check(p, s, foreign)
 	p.Tick = s.Tick
 	if p.Level == actions.LevelCluster {
 		p.Word = p.Cluster

@@ -105,7 +105,8 @@ func twoConsoles(t *testing.T, c *cluster.Cluster) {
 }
 
 func deniedAction(t *testing.T, c *cluster.Cluster) {
-	console := actiontest.LabConsole(t, c, "mon", actions.Session{})
+	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
+	console.Options.Driver = actiontest.LabUser("mon") // as after a REVOKE that no plan has seen yet
 	for _, a := range []struct{ id, grant string }{{"desync", "GRANT SUPER"}, {"stop", "GRANT SHUTDOWN"}} {
 		result, _ := console.RunPlan(ready(console, "db3", a.id, ""))
 		if result.Stage != actions.Wrong || !strings.Contains(result.Text, a.grant) {

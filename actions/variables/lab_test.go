@@ -118,10 +118,10 @@ func refusedSettings(t *testing.T, c *cluster.Cluster) {
 	}
 	reader := actiontest.LabConsole(t, c, "mon", actions.Session{})
 	readSettings(reader)
-	result, _ = reader.RunPlan(ready(reader, "max_connections", "300", "db1"))
-	if result.Stage != actions.Wrong || !strings.Contains(result.Text, "GRANT SUPER") {
-		t.Errorf("%+v", result)
-	}
+	reader.Until("the refusal for want of a privilege", func(s *model.Snapshot) bool {
+		p := Plan(s, actions.Session{}, Order{Name: "max_connections", Value: "300", Node: reader.NodeID("db1")})
+		return actiontest.RefusedFor(p, "no-privilege: GRANT CONNECTION ADMIN")
+	})
 }
 
 // planted lists settings to change on a single node, with the expected findings.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -109,6 +110,7 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 			p.Reject(cmp.Or(c.joined(), c.changed(p.Steps)))
 		}
 	}
+	permit.Check(p, s, p.Steps)
 	if p.Refusal() == "" && len(p.Steps) == 0 {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf("%s on %s is already %s", subject.name, actions.Names(c.nodes), displayValue(subject.value))))
 	}

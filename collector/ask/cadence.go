@@ -30,6 +30,7 @@ var Slow = []*Statement{
 	Disks,
 	BinaryLogs,
 	Indexes,
+	grants,
 }
 
 // Cadence is how often a slow subject is read while hidden and while a pane shows it; 0 means never.

@@ -118,9 +118,7 @@ func init() {
 				"APPLYING_TRANSACTION_RETRIES_COUNT", "COUNT_TRANSACTIONS_RETRIES", "PROCESSLIST_STATE", "COUNT_STAR", "spent"), rows: noRows,
 		},
 
-		"show grants": {columns: texts("Grants"), rows: func(*Session) []any { // an account with DML privileges only
-			return list("GRANT SELECT, INSERT, UPDATE, DELETE ON `shop`.* TO `plans`@`%`")
-		}},
+		"show grants": {columns: texts("Grants"), rows: grantRows},
 		"show warnings": {
 			columns: append([]column{constant("Level", textValue("Note")), constant("Code", intValue(1003))}, texts("Message")...),
 			rows:    func(s *Session) []any { return list(s.note) },

@@ -11,10 +11,11 @@ import (
 	"sync/atomic"
 )
 
-// Server authenticates clients against a single account.
+// Server authenticates clients against two accounts with one password.
 type Server struct {
 	Version        string // in the greeting
 	User, Password string
+	OtherUser      string        // "" if there is none
 	last           atomic.Uint32 // counter for connection IDs
 }
 
@@ -73,7 +74,8 @@ func (s *Server) Handshake(conn net.Conn, h Handler) (*Conn, error) {
 			return nil, err
 		}
 	}
-	if l.user != s.User || !checkScramble(l.scramble, salt, s.Password) {
+	known := l.user == s.User || (l.user != "" && l.user == s.OtherUser)
+	if !known || !checkScramble(l.scramble, salt, s.Password) {
 		using := map[bool]string{true: "YES", false: "NO"}[len(l.scramble) > 0]
 		err = &Error{1045, "28000", "Access denied for user '" + l.user + "'@'localhost' (using password: " + using + ")"}
 	} else if l.schema != "" {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	needs "github.com/galeratop/galeratop/internal/privilege"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,8 +20,7 @@ type privilege struct {
 	// probe is a reading statement that the server refuses without the privilege. It settles what roles and wider
 	// grants add up to. Privileges to act cannot be tried, so they are looked up in SHOW GRANTS.
 	probe string
-	// super means that SUPER includes it, as it does everywhere but on MariaDB 11 and later.
-	super bool
+	need  *needs.Need // of an action
 }
 
 // spelling is a privilege's name from a release on.
@@ -99,22 +99,22 @@ func toWatch(s *model.Server) []privilege {
 
 // beyondWatching lists the privileges of the other commands, and of actions.
 func beyondWatching(s *model.Server) []privilege {
-	dynamic := func(mariaDB, mySQL string) string {
-		return spell(s, []spelling{{0, "SUPER"}, {100502, mariaDB}}, []spelling{{0, "SUPER"}, {80000, mySQL}})
-	}
 	all := []privilege{
 		{id: "tables", names: "SELECT", without: "report and verify: they read only the tables that the account may see"},
 		{id: "definitions", names: "SHOW VIEW, EVENT, TRIGGER", without: "views, events and triggers in report"},
-		{id: "kill", names: dynamic("CONNECTION ADMIN", "CONNECTION_ADMIN"), super: true, without: "killing other accounts' queries"},
-		{id: "settings", names: dynamic("SUPER", "SYSTEM_VARIABLES_ADMIN"), super: true, without: "changing settings, desync, pc.bootstrap"},
-		{id: "shutdown", names: "SHUTDOWN", without: "stopping the node over SQL"},
+		{id: "kill", need: &needs.Kill, without: "killing other accounts' queries"},
+		{id: "settings", need: &needs.Settings, without: "changing settings, desync, pc.bootstrap"},
+		{id: "shutdown", need: &needs.Shutdown, without: "stopping the node over SQL"},
 		{
-			id: "control-replication", names: dynamic("REPLICATION SLAVE ADMIN", "REPLICATION_SLAVE_ADMIN"), super: true,
+			id: "control-replication", need: &needs.Replication,
 			without: "starting and stopping replication, changing its source",
 		},
 	}
 	for i := range all {
 		all[i].absent = Optional
+		if need := all[i].need; need != nil {
+			all[i].names = need.Name(s)
+		}
 	}
 	return all
 }
@@ -147,7 +147,9 @@ func (s *server) has(ctx context.Context, p *privilege) (bool, error) {
 		}
 		return err == nil, err
 	}
-	wideSuper := !s.mariaDB() || s.Server.Release < 110000
+	if p.need != nil {
+		return p.need.MetBy(&s.Server, s.global.Has), nil
+	}
 	lacks := slices.ContainsFunc(strings.Split(p.names, ", "), func(name string) bool { return !s.global.Has(name) })
-	return !lacks || (p.super && wideSuper && s.global.Has("SUPER")), nil
+	return !lacks, nil
 }

@@ -39,7 +39,7 @@ func OpenConsole(
 	feed := collector.New(collector.Options{
 		Seeds: seeds, Interval: 250 * time.Millisecond, Driver: driver, Resolve: demo.NoSuchHost, Balancers: balancers,
 	})
-	feed.Demand(model.SubjectProcesses | model.SubjectTransactions | model.SubjectVariables)
+	feed.Demand(model.SubjectProcesses | model.SubjectTransactions | model.SubjectVariables | model.SubjectGrants)
 	c := &Console{T: t, Demand: feed.Demand, Runner: actions.NewRunner(actions.Options{Driver: driver, Session: session, Audit: TempAudit(t)})}
 	c.Options.Balancers = slices.Clone(balancers)
 	ctx, cancel := context.WithCancel(context.Background())

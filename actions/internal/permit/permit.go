@@ -1,0 +1,77 @@
+// Package permit checks that the account has the privileges for the statements of a plan.
+package permit
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/privilege"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Code refuses a plan for which the account certainly lacks a privilege.
+const Code = "no-privilege"
+
+// Check adds the precondition that the account may send the statements of these steps. What cannot be told goes to the
+// plan's unknowns instead and refuses nothing: the server has the last word, and an emergency must not wait for it.
+func Check(p *actions.Plan, s *model.Snapshot, steps []actions.Step) {
+	var f findings
+	for i := range steps {
+		if n := s.Node(steps[i].Node); steps[i].Balancer == "" && n != nil && n.Sample != nil {
+			f.add(n, steps[i].Text)
+		}
+	}
+	if len(f.unsure) > 0 {
+		text := "whether the account has the privileges for this on " + phrase.And(f.unsure) + ": its grants do not tell"
+		p.Unknowns = append(slices.Clone(p.Unknowns), text) // a row's list is shared
+	}
+	c := actions.Check{ID: actions.CheckID{Name: "privileges"}, Text: "the account has the privileges for this"}
+	switch {
+	case len(f.grants) > 0:
+		c.Verdict, c.Code = actions.Failed, Code
+		c.Evidence = "not on " + phrase.And(f.lacking) + "; an administrator can run: " + strings.Join(f.grants, "; ")
+	case len(f.unsure) == 0 && len(f.met) > 0:
+		c.Verdict, c.Evidence = actions.Met, "it may use "+phrase.And(f.met)
+	default:
+		return
+	}
+	p.Add(c)
+}
+
+// findings sorts the needs of a plan. No list has an entry twice.
+type findings struct {
+	met             []string // privileges
+	grants          []string // the statements that give the missing ones
+	lacking, unsure []string // names of nodes
+}
+
+func (f *findings) add(n *model.Node, sql string) {
+	server, g := &n.Sample.Server, n.Sample.Slow.Grants
+	needs, known := privilege.For(sql)
+	if !known {
+		note(&f.unsure, n.Name)
+	}
+	for _, need := range needs {
+		switch {
+		case g == nil || g.Error != "":
+			note(&f.unsure, n.Name)
+		case need.MetBy(server, ask.Privileges(g.Global).Has):
+			note(&f.met, need.Name(server))
+		case g.Partial:
+			note(&f.unsure, n.Name)
+		default:
+			note(&f.lacking, n.Name)
+			note(&f.grants, "GRANT "+need.Name(server)+" ON *.* TO "+cmp.Or(g.Account, "the account"))
+		}
+	}
+}
+
+func note(list *[]string, entry string) {
+	if !slices.Contains(*list, entry) {
+		*list = append(*list, entry)
+	}
+}
