@@ -42,8 +42,9 @@ type streams struct {
 // app is one run of the command line.
 type app struct {
 	streams
-	err  error
-	dial func(ctx context.Context, network, address string) (net.Conn, error) // nil except in tests
+	err     error
+	dial    func(ctx context.Context, network, address string) (net.Conn, error) // nil except in tests
+	signals chan os.Signal                                                       // likewise
 
 	cleanups []func() // run when the command has ended
 }

@@ -72,7 +72,17 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 			return gather.Node(ctx, &s.hosts, snap, n)
 		}
 	}
-	return ui.Run(ctx, feed, opt)
+	return errors.Join(ui.Run(ctx, feed, opt), unfinishedRestart(ctx, opt.Rolling))
+}
+
+// unfinishedRestart returns an error that says what is left, if the console was closed in the middle of its own
+// restart.
+func unfinishedRestart(ctx context.Context, r console.Roller) error {
+	guide, ok := r.(*rolling.Assistant)
+	if !ok {
+		return nil
+	}
+	return guide.Close(ctx)
 }
 
 // bundleWriter returns a function that writes the console's snapshots to a bundle in the working directory.

@@ -41,11 +41,16 @@ func (a *app) procedureTarget(ctx context.Context, f config.Flags) (*config.Targ
 // first waits for the findings to be confirmed.
 func (a *app) startWalkthrough(ctx context.Context, t *config.Target, hosts actions.Hosts, audit *actions.Audit, settle bool) (w *walkthrough.Walkthrough, stop func(), err error) {
 	col := collectorOf(t, hosts)
-	col.Demand(model.SubjectMembers | model.SubjectVariables)
-	first, stop, err := startMembers(ctx, col, t)
+	col.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectGrants)
+	lasting, end := a.pastInterrupt(ctx)
+	started := context.AfterFunc(ctx, end) // until then there is nothing to undo
+	defer started()
+	first, stopPolling, err := startMembers(lasting, col, t)
 	if err != nil {
+		end()
 		return nil, nil, err
 	}
+	stop = func() { stopPolling(); end() }
 	if settle {
 		if first = col.Settle(ctx, first); ctx.Err() != nil {
 			stop()
@@ -59,9 +64,9 @@ func (a *app) startWalkthrough(ctx context.Context, t *config.Target, hosts acti
 	})
 	runner.Observe(first)
 	w = walkthrough.New(a.in, a.out, runner)
+	w.Lasting = lasting
 	go w.Follow(col.Snapshots())
-	stopPolling := stop
-	return w, func() { stopPolling(); closeBalancers(balancers) }, nil
+	return w, func() { stopPolling(); end(); closeBalancers(balancers) }, nil
 }
 
 func closeBalancers(all []balancer.Client) {

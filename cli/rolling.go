@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
 )
 
@@ -18,10 +19,14 @@ started through its service, with the configured upgrade command in between if -
 only if all others are Synced with nothing left to apply, and would keep quorum without it. It is taken out at the configured
 load balancers first, and returned when it has caught up.
 
-It starts once you type the cluster's name. Ctrl-C leaves after the current command; run the same command again to
-continue, even on another terminal: the audit log keeps the progress. --abort ends a rolling restart in progress.
+All nodes are checked before the first is touched. It starts once you type the cluster's name. q or Ctrl-C says what is
+left and offers to undo it; a second Ctrl-C leaves at once. Run the same command again to continue, even on another
+terminal: the audit log keeps the progress. --abort ends a rolling restart in progress.
 
---dry-run prints the order, the first step and the commands for the load balancers, and changes nothing.`
+--dry-run prints the order, the first step and the commands for the load balancers, and changes nothing.
+
+Exit codes: 0 all nodes were restarted, or --dry-run found nothing against it; 1 left or aborted before the end;
+7 refused; 2 and 3 as elsewhere.`
 
 var errNothingToAbort = usage("there is no rolling restart to abort")
 
@@ -45,7 +50,7 @@ func (a *app) rolling() *cobra.Command {
 	})
 	connectFlags(c.Flags(), &f)
 	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the order and the first step, and change nothing")
-	c.Flags().BoolVar(&o.abort, "abort", false, "end a rolling restart in progress, and leave the servers as they are")
+	c.Flags().BoolVar(&o.abort, "abort", false, "end a rolling restart in progress, and offer to undo what is left")
 	c.Flags().BoolVar(&o.upgrade, "upgrade", false, "run the configured upgrade command while a server is stopped")
 	c.Flags().DurationVar(&o.drain, "drain", rolling.DefaultDrain, "how long clients get to leave a drained node; 0 skips draining")
 	c.Flags().DurationVar(&o.settle, "settle", rolling.DefaultSettle, "how long to wait after a node has rejoined before the next one")
@@ -90,6 +95,9 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 	if o.dry {
 		m.Will = append(m.Will, guide.BalancerCommands(m.Turns)...)
 		w.Show(m)
+		if m.Kind == steps.Refused {
+			return withRefusedCode(walkthrough.ErrRefused)
+		}
 		return nil
 	}
 	if o.abort && m.Kind != steps.Done {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -42,12 +43,18 @@ type typist struct {
 	text    bytes.Buffer
 	answers []string
 	input   io.Writer
+	// interruptAt lists the texts at which Ctrl-C is pressed, in order.
+	interruptAt []string
+	interrupt   func()
 }
 
 func (s *typist) Write(p []byte) (int, error) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	if strings.HasSuffix(string(p), ": ") && len(s.answers) > 0 {
+	if len(s.interruptAt) > 0 && strings.Contains(string(p), s.interruptAt[0]) {
+		s.interruptAt = s.interruptAt[1:]
+		s.interrupt()
+	} else if strings.HasSuffix(string(p), ": ") && len(s.answers) > 0 {
 		next := s.answers[0]
 		s.answers = s.answers[1:]
 		go func() { _, _ = io.WriteString(s.input, next+"\n") }()
@@ -64,10 +71,17 @@ func (s *typist) String() string {
 // runRollingRestart runs the rolling command on a simulated cluster and types the answers.
 func runRollingRestart(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptions, answers ...string) (string, error) {
 	t.Helper()
+	return rollWith(t, sim, demoHosts(sim), audit, o, &typist{answers: answers})
+}
+
+func rollWith(
+	t *testing.T, sim *demo.Cluster, hosts actions.Hosts, audit *actions.Audit, o rollingOptions, out *typist,
+) (string, error) {
+	t.Helper()
 	path := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = %q\npassword = %q\n", sim.Addresses()[0], sim.User(), sim.Password()))
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
-	out := &typist{answers: answers, input: hands}
+	out.input = hands
 	a := &app{streams: streams{in: in, out: out, err: io.Discard}, dial: sim.Dial}
 	target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
@@ -78,7 +92,11 @@ func runRollingRestart(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o 
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	err = a.rollTarget(ctx, target, demoHosts(sim), o, audit)
+	if out.interruptAt != nil {
+		a.signals = make(chan os.Signal, 2)
+		out.interrupt = func() { cancel(); a.signals <- os.Interrupt }
+	}
+	err = a.rollTarget(ctx, target, hosts, o, audit)
 	return out.String(), err
 }
 
@@ -129,4 +147,70 @@ func TestARollingRestartShowsTheBalancersCommandsAndWhatItLeavesOut(t *testing.T
 			t.Errorf("%v\n%s", err, text)
 		}
 	})
+}
+
+// journalOf returns the actions that were run to their end, in order.
+func journalOf(t *testing.T, audit *actions.Audit) string {
+	t.Helper()
+	h, err := audit.History("shop")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var done []string
+	for _, r := range h.Runs {
+		if r.Stage == actions.Done.String() {
+			done = append(done, r.Action)
+		}
+	}
+	return strings.Join(done, " ")
+}
+
+func TestWithoutHostsARollingRestartIsRefusedBeforeItDrains(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 4, Seed: 3})
+		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
+		for _, dry := range []bool{true, false} {
+			o := rollingOptions{drain: time.Second, dry: dry}
+			text, err := rollWith(t, sim, actions.Hosts{}, audit, o, &typist{answers: []string{"shop", "q"}})
+			exit, ok := errors.AsType[*exitError](err)
+			if !ok || exit.code != exitRefused || !strings.Contains(text, "host_command") || journalOf(t, audit) != "" {
+				t.Errorf("dry: %t: %v\n%s", dry, err, text)
+			}
+		}
+	})
+}
+
+func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
+	const drained, stopped = "left to disconnect", "NEXT STEP    Start the server"
+	for name, c := range map[string]struct {
+		interruptAt, answers []string
+		ran, left            string
+	}{
+		"a drain is undone":     {[]string{drained}, []string{"shop", "y"}, "drain undrain", ""},
+		"or left":               {[]string{drained}, []string{"shop", "n"}, "drain", "WAS DRAINED"},
+		"a stop is undone":      {[]string{stopped}, []string{"shop", "db1", "db2", "db3"}, "drain service-stop start", ""},
+		"a second Ctrl-C quits": {[]string{stopped, "To do this"}, []string{"shop"}, "drain service-stop", "IS STOPPED"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("XDG_STATE_HOME", t.TempDir())
+			synctest.Test(t, func(t *testing.T) {
+				sim := simulate(t, demo.Options{Threads: 4, Seed: 4, Speed: 5})
+				audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
+				o := rollingOptions{drain: 5 * time.Second, settle: time.Second}
+				text, err := rollWith(t, sim, demoHosts(sim), audit, o, &typist{answers: c.answers, interruptAt: c.interruptAt})
+				_, end, _ := strings.Cut(text[strings.LastIndex(text, "q leaves:"):], "LEFT")
+				if !errors.Is(err, walkthrough.ErrLeft) || journalOf(t, audit) != c.ran {
+					t.Fatalf("%v after %s\n%s", err, journalOf(t, audit), text)
+				}
+				if !strings.Contains(end, c.left) || (c.left == "") != (end == "") {
+					t.Errorf("left: %q\n%s", end, text)
+				}
+				o.abort = true
+				if text, err := runRollingRestart(t, sim, audit, o, "q"); !errors.Is(err, walkthrough.ErrAborted) {
+					t.Errorf("%v\n%s", err, text)
+				}
+			})
+		})
+	}
 }

@@ -244,7 +244,23 @@ func TestASimulatedServerThatDoesNotStartStopsARollingRestart(t *testing.T) {
 			"Type shop-prod or abort and Enter to continue")
 		mended.Store(true)
 		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done").Press("p").showsWithin(time.Minute, "paused;", "Type shop-prod or abort and Enter to continue")
-		s.Press("abort", "Enter").shows("aborted;", "Nothing left to do")
+		s.Press("abort", "Enter").shows("aborted;", "Aborted before the end")
+	})
+}
+
+func TestWhatAnAbortedRestartHasLeftIsUndoneInTheConsole(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 4, Seed: actiontest.Seed(t)})
+		actiontest.Must(t, err)
+		t.Cleanup(func() { _ = sim.Close() })
+		works := func(string, []string) error { return nil }
+		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, works), console.Options{}).shows("3 of 3 nodes Synced")
+		s.Press(":", "rolling restart", "Enter").shows("Type shop-prod")
+		s.Press("shop-prod", "Enter").shows("left to disconnect")
+		s.Press("p").shows("paused;", "WAS DRAINED").Press("abort", "Enter").shows("aborted;", "WAS DRAINED", "Enter: undo")
+		s.Press("Enter").shows("Undrain db", "show the plan").Press("Enter").shows("Run this?").Press("y")
+		s.shows("Aborted before the end").Press("Esc").shows("3 of 3 nodes Synced")
 	})
 }
 

@@ -25,7 +25,8 @@ var atBalancer = &statementSpec{isCommand: true}
 // PlanTraffic returns the plan for a drain or an undrain within a procedure.
 func PlanTraffic(s *model.Snapshot, session actions.Session, id string, o traffic.Order) *actions.Plan {
 	subject := &nodeSubject{row: rowOf(id), node: o.Node, before: s.Node(o.Node), drain: drainState{order: o}}
-	if (&Case{Snapshot: s}).split() { // the side was given up and then kept after all, so no restart has opened it
+	// In a split brain, the side was given up and then kept after all, so no restart has opened it.
+	if o.Server || (&Case{Snapshot: s}).split() {
 		subject.drain.resets = []string{rejectQueries.names[0], pxcMaintMode.names[0], wsrepDesync.names[0]}
 	}
 	return planRow(s, session, subject)

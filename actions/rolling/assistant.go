@@ -34,6 +34,7 @@ type Assistant struct {
 	proc      *actions.Procedure // nil until the write rates are known
 	begun     bool               // it is in the journal
 	leads     bool               // this console runs its steps
+	ran       bool               // it has run one
 	mended    string             // see View
 	declared  []string           // likewise
 }
@@ -44,6 +45,10 @@ const (
 	readingTTL = 30 * time.Second
 	// pollInterval is how often the journal is read, and the hosts of unreachable nodes are checked for changes.
 	pollInterval = 2 * time.Second
+	// rereadLimit is how long the balancers may delay someone who leaves.
+	rereadLimit = time.Second
+	// stopDelay is how long a server may go on answering after it was told to stop.
+	stopDelay = time.Minute
 	// Abort is the answer that ends a rolling restart where it stands.
 	Abort = "abort"
 )
@@ -136,13 +141,16 @@ func (a *Assistant) readHost(ctx context.Context, n *model.Node, cached []*actio
 	return last
 }
 
-// decide returns the next move for the newest snapshot.
-func (a *Assistant) decide() Move {
-	v := *a.view
+// currentView returns the view with the newest snapshot.
+func (a *Assistant) currentView() *View {
+	v := View{Session: a.Session, Hosts: a.Hosts}
+	if a.view != nil {
+		v = *a.view
+	}
 	v.Snapshot, v.Now = a.Runner.Latest(), a.now()
 	v.Attempts, v.Logs, v.Mended = a.Runner.Attempts(), a.Runner.Logs(), a.mended
 	v.Declared = a.declared
-	return Next(&v, a.proc)
+	return &v
 }
 
 // syncProcedure reloads the procedure from the journal: another console may have paused it.
@@ -190,7 +198,7 @@ func (a *Assistant) Next() *steps.Move {
 	case a.view == nil || a.proc == nil:
 		return a.withSituation(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
 	}
-	m := a.decide()
+	m := Next(a.currentView(), a.proc)
 	if m.Kind == Finished && a.begun && a.proc.State == Begun && !a.Audit.ReadOnly {
 		if err := a.setState(Ended); err != nil {
 			a.leads = false
@@ -276,10 +284,11 @@ func (a *Assistant) Pause() error {
 func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps.Move) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if m.Kind != steps.Act || !a.leads {
+	if m.Kind != steps.Act || (!a.leads && m.Code != codeUndo) {
 		return nil, a.withSituation(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
 	}
 	a.dropCache()
+	a.ran = true
 	return a.Runner.Start(ctx, m.Plan), nil
 }
 

@@ -106,14 +106,14 @@ func (t *progress) actOrAsk(p *actions.Plan) Move {
 	return m
 }
 
-// drained returns the run that drained the node; nil if there is none or a restart has undone it.
+// drained returns the run that drained the node; nil if there is none or it was undone, as by a restart.
 func (t *progress) drained() *actions.PastRun {
-	drains := t.runsOf(t.member, drain)
+	drains := t.runsOf(t.member, drain, traffic.Undrain)
 	if len(drains) == 0 {
 		return nil
 	}
 	last := &drains[len(drains)-1]
-	if last.Stage != actions.Done.String() || t.startedAfter(t.node, last.Last) {
+	if last.Action != drain || last.Stage != actions.Done.String() || t.startedAfter(t.node, last.Last) {
 		return nil
 	}
 	return last

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // managed returns the members, with their managers as of the latest readings.
@@ -25,15 +26,19 @@ func (v *View) managed(s *model.Snapshot) *model.Snapshot {
 // besideManager refuses before any node is drained if a manager would keep one of them from being stopped or started.
 func (t *progress) besideManager() (m Move, refused bool) {
 	all := t.managed(t.Snapshot).Nodes
+	var managed []string
+	var manager string
 	for _, n := range all {
-		for _, id := range []string{service.Stop, service.Start} {
-			if c, ok := service.ManagerCheck(id, n.ID, all, t.Hosts); ok && c.Verdict != actions.Met {
-				why := n.Manager.Kind.Name() + " manages " + n.Name + ": restart the servers through it"
-				return Move{Kind: Refused, Code: actions.CodeManaged, Why: why}, true
-			}
+		objects := func(id string) bool {
+			c, ok := service.ManagerCheck(id, n.ID, all, t.Hosts)
+			return ok && c.Verdict != actions.Met
+		}
+		if objects(service.Stop) || objects(service.Start) {
+			managed, manager = append(managed, n.Name), n.Manager.Kind.Name()
 		}
 	}
-	return Move{}, false
+	why := manager + " manages " + phrase.And(managed) + ": restart the servers through it"
+	return Move{Kind: Refused, Code: actions.CodeManaged, Why: why}, len(managed) > 0
 }
 
 // guide adds the manager's own commands for restarting the nodes in turn.

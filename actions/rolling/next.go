@@ -8,8 +8,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
@@ -30,6 +28,8 @@ const (
 	Finished             // all nodes were restarted, or it was aborted
 )
 
+const codeAborted = "aborted"
+
 // Move is the next thing to do.
 type Move struct {
 	Kind Kind
@@ -45,6 +45,9 @@ type Move struct {
 	Attempt *actions.Attempt
 	// Waiver is what the operator may declare instead of waiting, or nil.
 	Waiver *actions.Waiver
+
+	standing []string // what stays out of service if it goes no further
+	undo     *Move    // the next move to take that back, or nil
 }
 
 // Outcome is how a restarted node came back.
@@ -82,10 +85,11 @@ func Next(v *View, p *actions.Procedure) Move {
 	m := t.move()
 	if a := t.unmended(); a != nil && m.Kind != Finished && m.Kind != Refused {
 		m = Move{Kind: Stopped, Code: service.CodeStartFailed, Node: t.member.Name, Attempt: a}
-		m.Why = t.member.Name + " IS STOPPED, and its start failed: " + a.Cause()
+		m.Why = t.member.Name + ": its start failed: " + a.Cause()
 	}
+	m.standing, m.undo = t.standing()
 	if m.Kind == Finished || m.Kind == Stopped || m.Kind == Refused {
-		m.Why = strings.Join(append([]string{m.Why}, traffic.StillOut(v.Snapshot, v.History, p.ID)...), "; ")
+		m.Why = strings.Join(append([]string{m.Why}, m.standing...), "; ")
 	}
 	m.Done, m.Left = t.done, t.left
 	return m
@@ -138,7 +142,7 @@ func (t *progress) runsOf(m Member, ids ...string) []actions.PastRun {
 // was interrupted, to the server's uptime.
 func (t *progress) isBack(m Member) (came actions.Arrival, how string, back bool) {
 	stops, starts := t.runsOf(m, service.Stop), t.runsOf(m, service.Start)
-	if len(stops) == 0 {
+	if len(stops) == 0 || (t.order.Upgrade && !t.wasUpgraded(m)) {
 		return "", "", false
 	}
 	stop := stops[len(stops)-1]
@@ -146,7 +150,7 @@ func (t *progress) isBack(m Member) (came actions.Arrival, how string, back bool
 		return starts[len(starts)-1].Came, starts[len(starts)-1].Text, true
 	}
 	n := m.in(t.Snapshot)
-	if n == nil || !n.Synced() || !t.startedAfter(n, stop.Began) || t.order.Upgrade && !t.wasUpgraded(m) {
+	if n == nil || !n.Synced() || !t.startedAfter(n, stop.Began) {
 		return "", "", false
 	}
 	return "", "Synced; how it came back was not seen", true
@@ -164,7 +168,7 @@ func (t *progress) wasUpgraded(m Member) bool {
 func (t *progress) move() Move {
 	switch t.procedure.State {
 	case Aborted:
-		return Move{Kind: Finished, Code: "aborted", Why: "aborted; " + t.remaining()}
+		return Move{Kind: Finished, Code: codeAborted, Why: "aborted; " + t.remaining()}
 	case Paused:
 		return Move{Kind: Stopped, Code: "paused", Why: "paused; " + t.remaining()}
 	}
@@ -173,6 +177,9 @@ func (t *progress) move() Move {
 	}
 	if len(t.left) == 0 {
 		return t.whenQuiet(Move{Kind: Finished, Code: "completed", Why: "all nodes have been restarted"})
+	}
+	if t.Session.ReadOnly {
+		return Move{Kind: Refused, Code: "plan-refused", Node: t.left[0], Why: actions.ReadOnly}
 	}
 	if m, refused := t.besideManager(); refused {
 		return m
@@ -203,21 +210,12 @@ func (t *progress) heldUp() *Move {
 	return nil
 }
 
-// remaining describes the state in which the current node is left.
+// remaining says how far the restart has come.
 func (t *progress) remaining() string {
-	if t.node == nil {
-		return "no node is being restarted"
+	if len(t.left) == 0 {
+		return "all nodes have been restarted"
 	}
-	if t.isDown() {
-		return t.member.Name + " IS STOPPED and has to be started"
-	}
-	if t.node.Up() && toldServer(t.drained()) {
-		return t.member.Name + " WAS DRAINED and stays so until someone undrains it"
-	}
-	if len(t.left) == len(t.order.Nodes) {
-		return "no node has been stopped yet"
-	}
-	return t.member.Name + " would be next"
+	return "still to restart: " + phrase.And(t.left)
 }
 
 // failure describes a step that failed since the operator last resumed; "" if none did.
@@ -275,22 +273,17 @@ func (t *progress) takeDown() Move {
 	if started := t.runsOf(t.member, service.Start, service.Upgrade); len(started) > 0 && !t.node.Synced() && !isOutside(t.node) {
 		return t.wait("joining", t.node.Name+" is joining: it is "+t.node.Status().ClusterStatus+", "+t.node.Status().State().String())
 	}
-	if refused := t.oneWay(); refused != nil {
-		return *refused
-	}
 	calm := t.whenQuiet(Move{Kind: Act})
+	// While this node is drained, the cluster is not as the others will find it.
+	quiet := calm.Kind == Act && len(t.Snapshot.Partings) == 0 && t.lastSent(drain) == nil
+	if m := t.lookAhead(quiet); m != nil && (m.Kind == Refused || !calm.Recover) {
+		return *m
+	}
 	if calm.Kind != Act {
 		return calm
 	}
 	if len(t.Snapshot.Partings) > 0 {
 		return t.waitForRecovery("diverged", "the data of the members has diverged: a node that is stopped now may not come back by IST")
-	}
-	if lost := galera.RejoinWarning(t.Snapshot, t.node.ID); lost != "" && !t.order.Upgrade {
-		return Move{Kind: Refused, Code: "needs-upgrade", Node: t.member.Name, Why: lost + ": a restart is not enough, it needs a rolling upgrade"}
-	}
-	// The stop checks this too, but by then the node would be drained.
-	if found := nodes.CertificatesLast(nodes.CaseOf(t.Snapshot, t.node, nil)); found.Verdict == actions.Failed {
-		return Move{Kind: Refused, Code: found.Code, Node: t.member.Name, Why: "restart nothing: of the group certificates, " + found.Evidence}
 	}
 	if why := t.sstRisk(); why != "" {
 		return t.wait("sst-risk", why)
@@ -299,26 +292,6 @@ func (t *progress) takeDown() Move {
 		return *m
 	}
 	return t.hostAction(service.Stop)
-}
-
-// oneWay holds the procedure up, before anything is drained, if any node that is still to be stopped might not start again.
-func (t *progress) oneWay() *Move {
-	for _, member := range t.order.Nodes {
-		n := member.in(t.Snapshot)
-		if n == nil || !n.Up() || !slices.Contains(t.left, member.Name) {
-			continue
-		}
-		o := t.hostOrder(service.Stop)
-		o.Node = n.ID
-		switch found := service.StartsAgain(t.Snapshot, o); {
-		case found.Verdict == actions.Failed:
-			why := member.Name + " could not be started again: " + found.Evidence
-			return &Move{Kind: Refused, Code: found.Code, Node: member.Name, Why: why}
-		case found.Verdict != actions.Met && t.Hosts.Known():
-			return new(t.wait("plan-refused", "not known whether "+member.Name+" could be started again: "+found.Evidence))
-		}
-	}
-	return nil
 }
 
 // minDowntime is the shortest time for which a restarted node is away.

@@ -206,17 +206,55 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 			s.stop()
 			s.Readings[2].State.Grastate.Value.UUID = "ffffffff-0000-11f0-9b1e-8e0d5e3c1a77"
 		}, Wait, "", "plan-refused: ffffffff"},
-		"a move failed":                          {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute) }, Stopped, "", "step-failed: db3"},
-		"a person said to go on":                 {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute); s.procedure.At = noon }, Act, "drain", ""},
-		"paused":                                 {func(s *fixture) { s.procedure.State = Paused }, Stopped, "", "paused: no node stopped"},
-		"aborted in the middle":                  {func(s *fixture) { s.addRun(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted }, Finished, "", "aborted: db3 STOPPED"},
-		"aborted behind a drain":                 {func(s *fixture) { s.addRun("drain", "db3", "done", time.Minute); s.procedure.State = Aborted }, Finished, "", "aborted: db3 DRAINED"},
-		"a node is gone for good":                {func(s *fixture) { s.Snapshot.Nodes = s.Snapshot.Nodes[:2] }, Refused, "", "node-gone: db3"},
-		"the last old one is not only restarted": {func(s *fixture) { s.provider("26.4.20", "26.4.23") }, Refused, "", "needs-upgrade: 26.4.20 26.4.23 db1 db2"},
-		"the last old one is upgraded":           {func(s *fixture) { s.provider("26.4.20", "26.4.23"); s.order.Upgrade = true }, Act, "drain", ""},
-		"no upgrade is configured":               {func(s *fixture) { s.order.Upgrade = true; s.Hosts.Custom = nil }, Refused, "", "no-upgrade-command"},
-		"read-only":                              {func(s *fixture) { s.Session.ReadOnly = true }, Refused, "", "plan-refused: read-only"},
-		"the host is out of reach":               {func(s *fixture) { s.order.Drain = 0; s.Readings[2].Err = errors.New("db3 cannot be reached") }, Wait, "", "plan-refused: db3 cannot be reached"},
+		"a move failed":           {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute) }, Stopped, "", "step-failed: db3"},
+		"a person said to go on":  {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute); s.procedure.At = noon }, Act, "drain", ""},
+		"paused":                  {func(s *fixture) { s.procedure.State = Paused }, Stopped, "", "paused: db3 db2 db1"},
+		"aborted in the middle":   {func(s *fixture) { s.addRun(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted }, Finished, "", "aborted: db3 STOPPED"},
+		"aborted behind a drain":  {func(s *fixture) { s.addRun("drain", "db3", "done", time.Minute); s.procedure.State = Aborted }, Finished, "", "aborted: db3 DRAINED"},
+		"a node is gone for good": {func(s *fixture) { s.Snapshot.Nodes = s.Snapshot.Nodes[:2] }, Refused, "", "node-gone: db3"},
+		"the last old one is not only restarted": {
+			func(s *fixture) { s.provider("26.4.20", "26.4.23") }, Refused, "", "needs-upgrade: db3 26.4.20 26.4.23 db1 db2",
+		},
+		"the last old one is upgraded": {func(s *fixture) { s.provider("26.4.20", "26.4.23"); s.order.Upgrade = true }, Act, "drain", ""},
+		"no upgrade is configured":     {func(s *fixture) { s.order.Upgrade = true; s.Hosts.Custom = nil }, Refused, "", "no-upgrade-command"},
+		"read-only":                    {func(s *fixture) { s.Session.ReadOnly = true }, Refused, "", "plan-refused: read-only"},
+		"the host is out of reach": {
+			func(s *fixture) { s.Readings[2].Err = errors.New("timeout") }, Refused, "", "host-unreachable: db3 timeout",
+		},
+		"no host can be reached": {func(s *fixture) { s.Hosts = &actions.Hosts{} }, Refused, "", "no-host-command: db3 db2 db1"},
+		"two later ones fail": {func(s *fixture) {
+			s.Readings[0].State.OneWay, s.Readings[1].Err = "--rm", errors.New("timeout")
+		}, Refused, "", "host-unreachable: db2 timeout db1 --rm"},
+		"nothing stops a later one": {func(s *fixture) {
+			starts := map[host.Operation][]string{host.Start: {"start-it"}}
+			s.Readings[0].Service = &host.Service{Init: host.NoInit, Custom: starts}
+		}, Refused, "", "no-command: db1"},
+		"a later one may not be drained": {
+			func(s *fixture) { s.Snapshot.Nodes[0].Sample.Slow.Grants = &model.Grants{} },
+			Refused, "", "no-privilege: db1 GRANT SUPER",
+		},
+		"without a drain that needs nothing": {func(s *fixture) {
+			s.order.Drain, s.Snapshot.Nodes[0].Sample.Slow.Grants = 0, &model.Grants{}
+		}, Act, service.Stop, ""},
+		"a host is lost on the way": {func(s *fixture) {
+			restarted(s, "db3", time.Minute)
+			s.Readings[0].Err = errors.New("timeout")
+		}, Wait, "", "host-unreachable: db1"},
+		"a stopped one is started whatever a later one lacks": {func(s *fixture) {
+			s.addRun(service.Stop, "db3", "done", time.Minute)
+			s.stop()
+			s.Readings[0].State.OneWay = "--rm"
+		}, Act, service.Start, ""},
+		"an undone drain is repeated": {func(s *fixture) {
+			s.addRun("drain", "db3", "done", 2*time.Minute)
+			s.addRun("undrain", "db3", "done", time.Minute)
+		}, Act, "drain", ""},
+		"an undone stop is no upgrade": {func(s *fixture) {
+			s.order.Upgrade = true
+			restarted(s, "db3", time.Minute)
+			s.Snapshot.Nodes[2].Sample.Status.Set("Uptime", "50")
+			s.Readings[2].State.OneWay = "--rm"
+		}, Refused, "", "one-way: db3"},
 	} {
 		s := newFixture()
 		c.change(s)

@@ -44,6 +44,7 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 	o := a.order()
 	out := &steps.Move{
 		Code: m.Code, Node: o.idOf(s, m.Node), Title: m.Why, Unattended: a.leads, Turns: a.turns(s, &o, m), Recover: m.Recover,
+		Left: m.standing,
 	}
 	if m.Code == actions.CodeManaged {
 		a.guide(out, s, &o)
@@ -51,10 +52,21 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 	switch {
 	case m.Kind == Finished:
 		out.Kind, out.Unattended = steps.Done, false
+		out.Aborted = m.Code == codeAborted
+		if m.undo != nil {
+			out.Instead = a.undoStep(s, m.undo)
+		}
+	case m.Kind == Refused && m.Waiver != nil:
+		ask := a.askWaiver(m)
+		out.Kind, out.Lost, out.Question = steps.Refused, ask.Lost, ask.Question
+		if a.begun {
+			out.Question.Words, out.Question.Answers = "", append(out.Question.Answers, Abort)
+		}
 	case m.Kind == Refused && !a.begun:
-		out.Kind = steps.Refused
+		out.Kind, out.Means = steps.Refused, cmp.Or(out.Means, "Nothing was changed.")
 	case m.Kind == Refused:
-		out.Kind, out.Means = steps.Refused, strings.TrimSpace(out.Means+" It cannot go on. Aborting leaves the servers as they are.")
+		out.Kind = steps.Refused
+		out.Means = strings.TrimSpace(out.Means + " It cannot go on. After abort, what is left can be undone.")
 		out.Question = a.question("end it as it is", Abort)
 	case !a.begun:
 		out.Kind, out.Title = steps.Ask, "Restart "+phrase.And(m.Left)+", one after the other"

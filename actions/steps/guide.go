@@ -46,6 +46,13 @@ type Drainer interface {
 	StillOut() []string
 }
 
+// Leaver is a guide that may leave work half done.
+type Leaver interface {
+	// Standing is Next for someone who leaves. Its move has Left, and is the next step that undoes some of that: Act,
+	// Watch while that must wait, or Done if there is none. Once the context has ended, it reads no hosts.
+	Standing(context.Context) *Move
+}
+
 // Run is a step in progress. *actions.Run implements it.
 type Run interface {
 	Progress() <-chan actions.Progress // closed at its end

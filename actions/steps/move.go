@@ -56,6 +56,10 @@ type Move struct {
 	Unattended bool
 	// Recover means a recovery would remove the obstacle.
 	Recover bool
+	// Aborted marks a Done that ends the procedure before it is complete. Instead then undoes what is left, if anything.
+	Aborted bool
+	// Left has a sentence for each thing that stays out of service if the procedure goes no further.
+	Left []string
 }
 
 // ID identifies a move by what it does or asks, whatever its wording. A confirmation or an answer counts only for the

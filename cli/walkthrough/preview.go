@@ -29,7 +29,7 @@ func (w *Walkthrough) AwaitOrder(ctx context.Context) (*steps.Move, error) {
 	waiting, enough := context.WithTimeout(ctx, collector.SettleLimit)
 	defer enough()
 	for {
-		w.Guide.Refresh(waiting)
+		w.Guide.Refresh(ctx) // a slow host must not pass for one that cannot be read
 		m := w.Guide.Next()
 		if m.Turns != nil || m.Kind != steps.Watch {
 			return m, nil

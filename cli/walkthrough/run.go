@@ -19,6 +19,8 @@ import (
 type Walkthrough struct {
 	Guide  steps.Guide
 	Runner *actions.Runner
+	// Lasting, if set, outlives the Ctrl-C that ends the context of Run. What is left can be undone until it ends too.
+	Lasting context.Context //nolint:containedctx // Run needs two, and its signature is promised
 
 	updated chan struct{} // signals a new snapshot
 	in      io.Reader
@@ -51,6 +53,7 @@ func (w *Walkthrough) ReadInput() { w.input.listen(w.in) }
 // Errors for a walkthrough that ends early.
 var (
 	ErrLeft    = errors.New("left before the end; run the same command again to continue")
+	ErrAborted = errors.New("aborted before the end")
 	ErrRefused = errors.New("nothing can be done from here") // the reason was printed
 )
 
@@ -76,39 +79,45 @@ func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 	})
 }
 
-// Run works through the steps until none is left.
+// Run works through the steps. It returns nil only if the procedure is complete; otherwise it has said what is left,
+// and offered to undo it.
 func (w *Walkthrough) Run(ctx context.Context) error {
 	w.Print("Leave at any time with q or Ctrl-C; run the same command again to continue.")
+	err := w.walk(ctx)
+	if err != nil {
+		w.leave(ctx)
+	}
+	return err
+}
+
+func (w *Walkthrough) walk(ctx context.Context) error {
 	for {
 		w.Guide.Refresh(ctx)
+		if ctx.Err() != nil {
+			return ErrLeft
+		}
 		m := w.Guide.Next()
 		w.Show(m)
-		var err error
-		switch m.Kind {
-		case steps.Done:
-			return nil
-		case steps.Ask:
-			err = w.ask(ctx, m)
-		case steps.Act:
-			err = w.act(ctx, m)
-		case steps.Watch:
-			err = w.watch(ctx, m)
-		case steps.Refused:
-			err = w.refused(ctx, m)
+		if m.Kind == steps.Done {
+			return w.done(m)
 		}
-		if err != nil {
-			w.printStillOut()
+		if err := w.follow(ctx, m); err != nil {
 			return err
 		}
 	}
 }
 
-func (w *Walkthrough) printStillOut() {
-	if g, ok := w.Guide.(steps.Drainer); ok {
-		for _, text := range g.StillOut() {
-			w.Print(model.Printable(text, 500))
-		}
+// follow does what a move asks for.
+func (w *Walkthrough) follow(ctx context.Context, m *steps.Move) error {
+	switch m.Kind {
+	case steps.Ask:
+		return w.ask(ctx, m)
+	case steps.Act:
+		return w.act(ctx, m)
+	case steps.Refused:
+		return w.refused(ctx, m)
 	}
+	return w.watch(ctx, m)
 }
 
 // Show prints a move.
@@ -149,9 +158,12 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 	case steps.NeedRead:
 		w.Print("reading ...")
 		w.Guide.Read(ctx, q, w.printNodeLine)
-		return ctx.Err()
+		return nil
 	case steps.NeedPosition:
 		answer, err := w.Prompt(ctx, "To "+q.Text+", type "+q.Answers[0]+"; Enter looks again, q leaves:")
+		if declines(answer) {
+			return ErrLeft
+		}
 		if err == nil && answer == q.Answers[0] {
 			w.Guide.Read(ctx, q, w.printNodeLine)
 		}
@@ -169,6 +181,9 @@ func (w *Walkthrough) answer(ctx context.Context, m *steps.Move, prompt string) 
 	text, err := w.Prompt(ctx, prompt)
 	if err != nil {
 		return err
+	}
+	if declines(text, m.Question.Answers...) {
+		return ErrLeft
 	}
 	w.shown = ""
 	if text == "" {
@@ -260,9 +275,13 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 		w.Print("Nothing was done: the next step has changed since this one was shown.")
 		return nil
 	}
-	w.printProgress(run.Progress(), func(p actions.Progress) {
+	ended := w.printProgress(run.Progress(), func(p actions.Progress) {
 		w.Print(fmt.Sprintf("  %s %s: %s: %s", time.Now().Format(time.TimeOnly), m.Plan.Steps[p.Step].Where(), p.Stage, p.Text))
 	})
+	if !ended {
+		w.Print("Not waiting for the step that is running: it may still take effect.")
+		return ErrLeft
+	}
 	result := run.Result()
 	w.Print(fmt.Sprintf("%s: %s", strings.ToUpper(result.Stage.String()), result.Text))
 	w.Guide.Ended(m, result, run.Readings())
@@ -275,6 +294,9 @@ func (w *Walkthrough) Confirm(ctx context.Context, word string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
+	if declines(typed, word) {
+		return false, ErrLeft
+	}
 	w.shown = ""
 	if typed != word && typed != "" {
 		w.Print("That is not " + word + ". Nothing was done.")
@@ -282,17 +304,30 @@ func (w *Walkthrough) Confirm(ctx context.Context, word string) (bool, error) {
 	return typed == word, nil
 }
 
-// printProgress passes a run's updates to tell, and prints a reminder while there are none.
-func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(actions.Progress)) {
+// logGrace is how long a cancelled run gets to end its command and log that, when nobody wants to wait.
+const logGrace = time.Second
+
+// printProgress passes a run's updates to tell, and prints a reminder while there are none. It reports whether the run
+// has ended: a second Ctrl-C does not wait for that.
+func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(actions.Progress)) bool {
+	var over <-chan struct{}
+	var grace <-chan time.Time
+	if w.Lasting != nil {
+		over = w.Lasting.Done()
+	}
 	for began := time.Now(); ; {
 		select {
 		case p, open := <-news:
 			switch {
 			case !open:
-				return
+				return true
 			case p.Text != "" && p.Step >= 0:
 				tell(p)
 			}
+		case <-over:
+			over, grace = nil, time.After(logGrace)
+		case <-grace:
+			return false
 		case <-time.After(progressInterval):
 			w.Print("  " + time.Now().Format(time.TimeOnly) + " still running, for " + phrase.Span(time.Since(began)) + "; Ctrl-C leaves, but what was started on a host continues")
 		}

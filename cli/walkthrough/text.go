@@ -37,7 +37,11 @@ func textOf(m *steps.Move) string {
 		p.part(fmt.Sprintf("  turn %d", i+1), m.Turns[i].Name+": "+m.Turns[i].Text)
 	}
 	p.part("MEANS", m.Means)
-	p.part(kindWords[m.Kind], m.Title)
+	kind := kindWords[m.Kind]
+	if m.Aborted {
+		kind = "ENDED"
+	}
+	p.part(kind, m.Title)
 	for _, text := range m.Will {
 		p.part("  then", text)
 	}
@@ -56,7 +60,7 @@ func textOf(m *steps.Move) string {
 	if m.Kind == steps.Act {
 		p.plan(m.Plan)
 	}
-	if m.Instead != nil {
+	if m.Instead != nil && m.Kind != steps.Done {
 		p.part("  instead", m.Instead.Title+": type i if nothing moves")
 	}
 	return p.text.String()

@@ -71,13 +71,22 @@ func onKey(key string, does func(*Walkthrough, *console.Console) tea.Cmd) map[st
 }
 
 var interactions = map[steps.Kind]func(*console.Console, *Walkthrough, *steps.Move) interaction{
-	steps.Ask:   forQuestion,
-	steps.Act:   forAction,
-	steps.Watch: forWatch,
-	steps.Done: func(*console.Console, *Walkthrough, *steps.Move) interaction {
-		return interaction{prompt: "Nothing left to do. Esc goes back", passive: true}
-	},
+	steps.Ask:     forQuestion,
+	steps.Act:     forAction,
+	steps.Watch:   forWatch,
+	steps.Done:    forEnd,
 	steps.Refused: forRefusal,
+}
+
+// forEnd offers to undo what an aborted procedure has left.
+func forEnd(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
+	switch {
+	case m.Instead != nil:
+		return byEnter("Enter: undo what is left. Esc leaves it as it is", "undo", (*Walkthrough).showAlternative)
+	case m.Aborted:
+		return interaction{prompt: "Aborted before the end. Esc goes back", passive: true}
+	}
+	return interaction{prompt: "Nothing left to do. Esc goes back", passive: true}
 }
 
 func forQuestion(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
@@ -273,6 +282,8 @@ func (w *Walkthrough) Leave(s *console.Console) tea.Cmd {
 		s.Notify("the running step continues; " + w.returnHint)
 	case w.busy != "":
 		s.Notify(w.busy + " continues; " + w.returnHint)
+	case w.move != nil && len(w.move.Left) > 0:
+		s.Notify(strings.Join(w.move.Left, "; "))
 	default:
 		s.Notify("leaving changed nothing; " + w.returnHint)
 	}

@@ -175,7 +175,7 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 		brief(e.St.Warn, e.G.Level[2]+" The next step has changed. Before: "+w.changed)
 	}
 	if m != nil {
-		brief(kindStyle(e, m.Kind), kindNames[m.Kind]+m.Title)
+		brief(kindStyle(e, m), kindName(m)+m.Title)
 		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, "Lost: "+strings.Join(losses(m), "; "))
 	}
 	brief(e.St.Crit, w.errText)
@@ -192,15 +192,25 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 
 var kindNames = map[steps.Kind]string{steps.Done: "Done: ", steps.Refused: "Refused: "}
 
+func kindName(m *steps.Move) string {
+	if m.Aborted {
+		return "Ended: "
+	}
+	return kindNames[m.Kind]
+}
+
 func borderStyle(e *console.Env, m *steps.Move) draw.Style {
 	if m == nil {
 		return e.St.Border
 	}
-	return kindStyle(e, m.Kind)
+	return kindStyle(e, m)
 }
 
-func kindStyle(e *console.Env, k steps.Kind) draw.Style {
-	switch k {
+func kindStyle(e *console.Env, m *steps.Move) draw.Style {
+	if m.Aborted {
+		return e.St.Warn
+	}
+	switch m.Kind {
 	case steps.Done:
 		return e.St.Ok
 	case steps.Watch:

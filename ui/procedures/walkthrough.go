@@ -153,7 +153,7 @@ func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
 	before := w.shown()
 	w.unseen = w.unseen || !w.open && w.unattended() && !m.Unattended
 	w.move = w.applyHold(m)
-	w.instead = w.instead && before != nil && m.Instead != nil && StepID(m.Instead) == StepID(before)
+	w.instead = w.instead && keepsAlternative(m, before)
 	same := before != nil && StepID(before) == StepID(w.shown())
 	if !same {
 		w.shownAt, w.errText, w.marked, w.Top = s.Now(), "", 0, 0
@@ -174,6 +174,12 @@ func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
 	} else if ok {
 		s.Mode = w
 	}
+}
+
+// keepsAlternative reports whether the alternative that was shown is still offered. After an abort there is nothing else
+// to go back to, so the undo stays on screen when its step changes.
+func keepsAlternative(m, shown *steps.Move) bool {
+	return shown != nil && m.Instead != nil && (m.Aborted || StepID(m.Instead) == StepID(shown))
 }
 
 // RereadStaleHosts silently rereads hosts whose readings expire while the user is deciding on a step, so that the step

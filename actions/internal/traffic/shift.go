@@ -32,6 +32,7 @@ type Order struct {
 	// Limited restricts a return to Places. Otherwise it ends whatever a person has ordered.
 	Limited bool
 	Places  []actions.Place
+	Server  bool // a limited return also resets what a drain sets on the server
 }
 
 // Shift is the balancers' part of one drain or undrain, as of one snapshot.

@@ -79,7 +79,7 @@ func (f *fronted) step(guideOf func(*Console) steps.Guide, answer func(*steps.Qu
 			return m
 		case m.Kind == steps.Ask && (m.Question.Need == steps.NeedRead || m.Question.Need == steps.NeedPosition):
 			g.Read(f.ctx, m.Question, nil)
-		case m.Kind == steps.Ask:
+		case m.Question != nil:
 			actiontest.Must(f.t, g.Answer(m, answer(m.Question)))
 		case m.Kind == steps.Act:
 			if run, _ := g.Start(f.ctx, m); run != nil {

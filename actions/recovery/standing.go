@@ -1,0 +1,30 @@
+package recovery
+
+import (
+	"context"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/steps"
+)
+
+// Standing says which members are out of service; see steps.Leaver. It offers no undo: a recovery stops and drains only
+// nodes that must not have clients, so the one way back is to go on.
+func (a *Assistant) Standing(context.Context) *steps.Move {
+	m := &steps.Move{Kind: steps.Done}
+	for _, n := range a.Runner.Latest().Members().Nodes {
+		switch {
+		case n.Defunct():
+		case !n.Up():
+			m.Left = append(m.Left, n.Name+" is stopped, or does not answer")
+		case !n.Synced():
+			m.Left = append(m.Left, n.Name+" is "+nodes.StateText(n))
+		case actions.RejectsQueries(n):
+			m.Left = append(m.Left, n.Name+" turns clients away")
+		case a.Runner.Latest().GivenUp(n.ID):
+			m.Left = append(m.Left, n.Name+" is given up, but still takes clients: what they write there will be lost")
+		}
+	}
+	m.Left = append(m.Left, a.StillOut()...) //nolint:contextcheck // it has its own limit, and runs after Ctrl-C
+	return m
+}

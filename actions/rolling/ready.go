@@ -1,0 +1,118 @@
+package rolling
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/permit"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// obstacle is a precondition that keeps some nodes from being restarted.
+type obstacle struct {
+	actions.Check
+	nodes []string // names
+}
+
+// The codes of the preconditions that do not depend on the state of the cluster, and of those that pass by themselves.
+var (
+	lastingCodes = []string{"no-command", permit.Code, traffic.CodeUnusable}
+	passingCodes = []string{actions.CodeBusy, actions.CodeNothingToDo, "unstable", "reading-stale"}
+)
+
+// lookAhead returns the move if the turn of any remaining node is known to fail; else nil. quiet says that the cluster
+// is as it will be at each turn. Only then do the preconditions about its state say anything about later turns.
+func (t *progress) lookAhead(quiet bool) *Move {
+	if slices.ContainsFunc(t.Snapshot.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
+		return new(t.wait("connecting", "waiting for a first reply from the load balancers"))
+	}
+	var all []obstacle
+	for _, member := range t.order.Nodes {
+		n := member.in(t.Snapshot)
+		if n == nil || !n.Up() || !slices.Contains(t.left, member.Name) {
+			continue // the restart waits for it, and then looks again
+		}
+		for _, c := range t.unmet(n, quiet) {
+			same := func(o obstacle) bool { return o.Summary() == c.Summary() }
+			if i := slices.IndexFunc(all, same); i >= 0 {
+				all[i].nodes = append(all[i].nodes, member.Name)
+			} else {
+				all = append(all, obstacle{c, []string{member.Name}})
+			}
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	return new(t.blockedBy(all))
+}
+
+// unmet returns what the plans for a node's turn would refuse, one precondition for each code.
+func (t *progress) unmet(n *model.Node, quiet bool) (out []actions.Check) {
+	o := t.hostOrder(service.Stop)
+	o.Node = n.ID
+	stop := service.Plan(t.Snapshot, t.Session, o)
+	if !t.order.Upgrade {
+		o.ID = service.Restart // the server that is installed now is the one that starts
+	}
+	all := append([]actions.Check{service.StartsAgain(t.Snapshot, o)}, checksOf(stop)...)
+	for i := range all {
+		all[i].Waivers = nil // the stops are not confirmed one by one, so nothing can be declared for them
+	}
+	if t.order.Drain > 0 {
+		all = append(all, checksOf(t.planTraffic(drain, traffic.Order{Node: n.ID}))...)
+	}
+	if lost := galera.RejoinWarning(t.Snapshot, n.ID); lost != "" && !t.order.Upgrade {
+		why := lost + ": a restart is not enough, it needs a rolling upgrade"
+		all = append(all, actions.Require(false, "", why).RefusedAs("needs-upgrade"))
+	}
+	for i, c := range all {
+		lasts := i == 0 || slices.Contains(lastingCodes, c.Code)
+		switch {
+		case c.Verdict == actions.Met, c.Verdict == actions.Waived, slices.Contains(passingCodes, c.Code):
+		case slices.ContainsFunc(out, func(o actions.Check) bool { return o.Code == c.Code }):
+		case lasts, quiet && c.Verdict == actions.Failed:
+			out = append(out, c)
+		}
+	}
+	return out
+}
+
+// checksOf returns a plan's preconditions, and its outright refusal as one more.
+func checksOf(p *actions.Plan) []actions.Check {
+	if p.Refused == "" {
+		return p.Checks
+	}
+	return append(p.Checks, actions.Require(false, "", p.Refused).RefusedAs(p.RefusalCode()))
+}
+
+// blockedBy refuses the restart. One that is under way waits instead for what may come back by itself, such as a host
+// or a balancer that does not answer.
+func (t *progress) blockedBy(all []obstacle) Move {
+	m := Move{Kind: Refused, Code: all[0].Code, Node: all[0].nodes[0]}
+	reasons := make([]string, 0, len(all))
+	for _, o := range all {
+		why := o.Evidence
+		if o.Text != "" {
+			why = "requires that " + o.Text + "; found: " + why
+		}
+		reasons = append(reasons, phrase.And(o.nodes)+" cannot be restarted: "+why)
+	}
+	m.Why = strings.Join(reasons, ". ")
+	if len(t.runs) > 0 && !slices.ContainsFunc(all, func(o obstacle) bool { return o.Verdict == actions.Failed }) {
+		m.Kind, m.Node = Wait, t.member.Name
+	}
+	open := actions.Plan{Declared: t.Declared}
+	for _, o := range all {
+		open.Checks = append(open.Checks, o.Check)
+	}
+	if asked := open.Waivers(); len(asked) > 0 {
+		m.Waiver = &asked[0]
+	}
+	return m
+}
