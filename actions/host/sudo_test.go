@@ -10,7 +10,8 @@ import (
 )
 
 // sudoWorld installs the documented rules in a private mount namespace and asks sudo about each command. Its argument
-// is a directory with the files sudoers and commands.
+// is a directory with the files sudoers and commands. sudo refuses any program that does not exist, so empty files take
+// the place of all that are asked about: the answers then depend on the rules alone, not on what is installed.
 const sudoWorld = `set -e
 cd "$1"
 for f in passwd group; do cp /etc/$f $f; done
@@ -20,11 +21,16 @@ echo 'galeratop:x:4712:' >>group
 chown root:root sudoers; chmod 440 sudoers
 for f in passwd group sudoers; do mount --bind $f /etc/$f; done
 visudo -c -f /etc/sudoers >/dev/null
+mkdir tools
+for program in sudo mount chmod; do cp "$(command -v $program)" tools; done
+PATH=$PWD/tools
+for dir in /usr/bin /usr/sbin; do mount -t tmpfs -o mode=755 tmpfs $dir; done
 while IFS= read -r line; do
   set -f
   set -- $line
   as=$1 program=$2
   shift 2
+  [ -e "$program" ] || { : >"$program"; chmod +x "$program"; }
   if sudo -l -U galeratop -u "$as" "$program" "$@" >/dev/null 2>&1; then echo "yes $line"; else echo "no $line"; fi
 done <commands`
 
