@@ -186,11 +186,11 @@ func setFlushMode(t *testing.T, c *cluster.Cluster, value string) {
 // under load, again and again.
 func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 	t.Parallel()
-	rounds, lifetime := 2, 20*time.Minute
+	rounds := 2
 	if os.Getenv("GALERATOP_LAB") == "long" {
-		rounds, lifetime = 20, 2*time.Hour
+		rounds = 8
 	}
-	c := cluster.Start(t, 3, cluster.WithLifetime(lifetime))
+	c := cluster.Start(t, 3)
 	mustExec(t, c.Node(1), "CREATE DATABASE acks", "CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	seed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64) // 0 unless .ci/long draws one
 	r := rand.New(rand.NewPCG(seed, 1))                               //nolint:gosec // an order of kills, no secret

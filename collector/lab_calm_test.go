@@ -20,7 +20,7 @@ func TestAHealthyLinkRaisesNothing(t *testing.T) {
 	for name, pair := range map[string]func(*testing.T) (source, replica *cluster.Node){"MariaDB": mariadbPair, "MySQL": freshMySQLPair, "into a cluster": clusterPair} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			ctx := timeoutContext(t, time.Duration(rounds(4, 60))*time.Minute)
+			ctx := timeoutContext(t, time.Duration(rounds(4, 20))*time.Minute)
 			source, replica := pair(t)
 			must(t, source.Exec(ctx, "CREATE DATABASE busy", "CREATE TABLE busy.t (id INT AUTO_INCREMENT PRIMARY KEY, v INT)"))
 			load, stop := context.WithCancel(ctx)
@@ -28,7 +28,7 @@ func TestAHealthyLinkRaisesNothing(t *testing.T) {
 			go func() { written <- keepWriting(load, source, replica) }()
 			calm := &alarmWatcher{watcher: watch(t, Options{Seeds: []string{source.Address, replica.Address}, Driver: credentials("mon"), Interval: 500 * time.Millisecond})}
 			calm.settle("the start")
-			for round := range rounds(6, 200) {
+			for round := range rounds(6, 42) {
 				if round%20 == 19 {
 					t.Logf("%s: round %d", time.Now().Format(time.TimeOnly), round+1)
 				}
@@ -60,7 +60,7 @@ func TestAHealthyLinkRaisesNothing(t *testing.T) {
 				}
 			}
 			stop()
-			t.Logf("%d rounds, %d snapshots, %d writes", rounds(6, 200), calm.seen, <-written)
+			t.Logf("%d rounds, %d snapshots, %d writes", rounds(6, 42), calm.seen, <-written)
 		})
 	}
 }

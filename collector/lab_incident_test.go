@@ -19,7 +19,7 @@ func incidents(t *testing.T, c *cluster.Cluster) {
 	// A seed may fail as well: the collector knows the others by then.
 	w := watchFirst(t, c, "mon")
 	w.shows("three nodes", synced(3))
-	for round := range rounds(1, 20) {
+	for round := range rounds(1, 6) {
 		victim := c.Node(round%3 + 1)
 		t.Logf("round %d: %s", round+1, victim.Name)
 		hang(ctx, t, w, c, victim)

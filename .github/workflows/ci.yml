@@ -23,5 +23,35 @@ jobs:
           go-version-file: go.mod
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run
-      - run: .ci/long
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+  parts:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "names=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+  long:
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.parts.outputs.names) }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 30 # 25 for the part
+    container:
+      image: debian:12
+      options: --privileged
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version-file: go.mod
+      - uses: mamba-org/setup-micromamba@v2
+        if: matrix.part == 'kubernetes'
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/long "$PART"
+        env:
+          PART: ${{ matrix.part }}
