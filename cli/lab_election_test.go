@@ -199,6 +199,8 @@ func (g *guided) splitBrain(election *walkthrough.MoveJSON) {
 	g.until("db3", `mariadb -e "SHOW STATUS LIKE 'wsrep_cluster_status'" | grep -q non-Primary`)
 	g.until("db3", `mariadb -e "SET GLOBAL wsrep_provider_options='pc.bootstrap=1'; INSERT INTO shop.t VALUES (4)"`)
 	g.until("db1", `mariadb -Ne "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -q 2`)
+	// Pacemaker may have seen db3 non-Primary, and would then stop it by itself as soon as it is in charge.
+	g.on("db1", "crm_resource --cleanup && crm_resource --wait")
 	g.obey(reminder)
 
 	out, code := g.recover(recoverOptions{}, "db1", "q")
@@ -206,11 +208,6 @@ func (g *guided) splitBrain(election *walkthrough.MoveJSON) {
 		g.Fatalf("exit code %d:\n%s", code, out)
 	}
 	g.obeyText(out)
-	// Pacemaker may have seen db3 non-Primary, and stopped it by itself. The commands were then those that bring it back.
-	if strings.Contains(out, "rm -f grastate.dat") {
-		g.allHaveThreeRows()
-		return
-	}
 
 	// db3 was the last of its side, so it is marked safe; and it has the highest seqno.
 	g.crashTheFirstTwo()
