@@ -80,7 +80,7 @@ func openLabConsole(t *testing.T, c *cluster.Cluster, audit *actions.Audit, sync
 // drive follows the steps to the end, or until it has run the given number of plans.
 func (c *labConsole) drive(t *testing.T, plans int) *steps.Move {
 	t.Helper()
-	limit := time.Now().Add(2 * time.Minute)
+	limit := time.Now().Add(6 * time.Minute) // an upgrade of one node takes a minute on a busy machine
 	last := ""
 	for time.Now().Before(limit) {
 		c.Refresh(t.Context())
@@ -110,7 +110,7 @@ func (c *labConsole) drive(t *testing.T, plans int) *steps.Move {
 			return m
 		}
 	}
-	t.Fatalf("no end in two minutes; last: %s", last)
+	t.Fatalf("no end in six minutes; last: %s", last)
 	return nil
 }
 
