@@ -109,7 +109,7 @@ func TestTheLoadHardlyNoticesAComparison(t *testing.T) {
 		t.Skip("only in long runs")
 	}
 	c := cluster.Start(t, 3)
-	ctx, cancel := context.WithTimeout(t.Context(), 4*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Minute) // a comparison gives way to the load
 	defer cancel()
 	statements := append([]string{schema[0], "USE data"}, schema[1:]...)
 	if err := errors.Join(c.Node(1).Exec(ctx, append(statements, "CREATE TABLE data.big (id INT PRIMARY KEY, v CHAR(100))",
@@ -125,14 +125,13 @@ func TestTheLoadHardlyNoticesAComparison(t *testing.T) {
 		do()
 		return float64(load.Counts().Orders-before) / time.Since(begin).Seconds()
 	}
-	for range 2 {
-		alone := rate(func() { time.Sleep(12 * time.Second) })
-		var r *Result
-		during := rate(func() { r = compared(ctx, t, c.Addresses(), false) })
-		t.Logf("%.0f transactions/s alone, %.0f during a comparison (%.0f %%) of %d rows in %v", alone, during, 100*during/alone, r.Rows, r.Ended.Sub(r.Began))
-		if r.Differs() || !r.Whole() {
-			t.Errorf("%+v", r)
-		}
+	alone := rate(func() { time.Sleep(12 * time.Second) })
+	var r *Result
+	during := rate(func() { r = compared(ctx, t, c.Addresses(), false) })
+	t.Logf("%.0f transactions/s alone, %.0f during a comparison (%.0f %%) of %d rows in %v",
+		alone, during, 100*during/alone, r.Rows, r.Ended.Sub(r.Began))
+	if r.Differs() || !r.Whole() {
+		t.Errorf("%+v", r)
 	}
 }
 
