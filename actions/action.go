@@ -28,6 +28,8 @@ type Action struct {
 	// Verify watches the Verifying steps until each has ended. It is called once after the last step of an independent
 	// action, otherwise after every step.
 	Verify func(ctx context.Context, r *Run, steps []int)
+	// Release, if set, frees what the steps have held, before the result is known to anybody.
+	Release func(r *Run)
 }
 
 // Outcome is the result of executing a step.

@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"net"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/startup"
+	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/errorlog"
@@ -84,6 +87,10 @@ type Reading struct {
 	InstalledErr error
 	// Manager is who manages the server at the time of the reading; nil if that is unknown.
 	Manager *model.Manager
+	// Start is what its host says about the next start, beyond State; nil if that was not read. It is not to be changed.
+	Start *preflight.Facts
+	// NoLock is why the data directory cannot be locked; nil if it can.
+	NoLock error
 }
 
 // IncompleteSST reports whether a state transfer to the node never finished, leaving its data unusable.
@@ -130,7 +137,7 @@ func (h *Hosts) Inspect(ctx context.Context, n *model.Node, now func() time.Time
 	return h.Poll(ctx, n, nil, now)
 }
 
-// Poll is like Inspect, but reuses an earlier reading's scan of the data directory.
+// Poll is like Inspect, but reuses an earlier reading's scan of the data directory and its facts of a start.
 func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now func() time.Time) *Reading {
 	name, facts := h.Of(n)
 	if before != nil && before.State != nil && before.State.Data.Known() {
@@ -159,9 +166,33 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	if host.IsUnreachable(r.Err) {
 		way = host.Transport{} // do not wait for it again
 	}
+	if r.Err == nil {
+		all.Go(func() {
+			own := startup.Host{Transport: way, Name: name, Facts: facts, Release: r.Installed.Release}
+			r.readStart(ctx, own, before, now())
+		})
+	}
 	r.Manager = h.manager(ctx, way, n, func() *host.Service { return r.Service })
+	all.Wait()
 	r.At = now()
 	return r
+}
+
+// startTTL is how long a poll reuses the facts of a start. Reading them runs the server's binary.
+const startTTL = 20 * time.Second
+
+// readStart adds the facts of the next start, which a poll takes from the reading before if nothing has changed.
+func (r *Reading) readStart(ctx context.Context, own startup.Host, before *Reading, now time.Time) {
+	if before != nil && before.Start != nil && now.Sub(before.Start.Around.At) < startTTL &&
+		before.Installed == r.Installed && maps.Equal(before.State.Options.Value.Values, r.State.Options.Value.Values) {
+		r.Start, r.NoLock = before.Start, before.NoLock
+		return
+	}
+	var probe sync.WaitGroup
+	probe.Go(func() { r.NoLock = host.CanLock(ctx, own.Transport, own.Name, own.Facts) })
+	r.Start = own.Read(ctx, r.State)
+	r.Start.Around.At = now
+	probe.Wait()
 }
 
 // Changed cheaply checks whether a node's process or state files have changed since a reading.

@@ -196,6 +196,9 @@ func (r *Run) run(ctx context.Context) {
 		r.action.Verify(ctx, r, steps)
 		r.settleUnverified()
 	}
+	if r.action.Release != nil {
+		r.action.Release(r)
+	}
 	r.end(stopped)
 }
 

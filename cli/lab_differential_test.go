@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -18,9 +19,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/model"
 )
 
 var (
@@ -61,6 +66,7 @@ type editedStart struct {
 	edits   []edit
 	files   *nodeFiles
 	verdict preflight.Verdict
+	allowed actions.Check  // what the plan of a start says
 	state   *host.Grastate // as galeratop reads it; nil if there is no file
 	outcome fate
 	log     string
@@ -83,6 +89,9 @@ func TestPreflightAgreesWithTheServer(t *testing.T) {
 				repeated++
 				t.Logf("once more, alone: %s: the server %s; %s: %s", s.name(), s.outcome, s.verdict.Kind, s.verdict.Text)
 				bench.run(t, []*editedStart{s})
+			}
+			if !s.planAgrees() {
+				t.Errorf("%s: preflight says %s: %s; the plan of a start: %+v", s.name(), s.verdict.Kind, s.verdict.Text, s.allowed)
 			}
 			got, why := s.compare()
 			counts[got]++
@@ -122,6 +131,17 @@ func (s *editedStart) compare() (_ agreement, why string) {
 	return s.compareVerdict()
 }
 
+// planAgrees reports whether Start refuses whatever preflight refuses, and nothing else but a loss of writes.
+func (s *editedStart) planAgrees() bool {
+	switch v := s.verdict; {
+	case v.Code >= preflight.CodeDown:
+		return s.allowed.Verdict != actions.Met && s.allowed.Waivers == nil
+	case v.Kind == preflight.Unknown:
+		return s.allowed.Verdict != actions.Met || s.lostAServer()
+	}
+	return s.allowed.Verdict != actions.Failed || s.allowed.Code == preflight.ReasonDiverged
+}
+
 func (s *editedStart) compareVerdict() (_ agreement, why string) {
 	joined := slices.Contains([]fate{joinedByIST, joinedBySST}, s.outcome)
 	down := slices.Contains([]fate{exited, hangs}, s.outcome)
@@ -158,6 +178,7 @@ type bench struct {
 	donor                 *cluster.Node
 	joiners               []*cluster.Node
 	donorData, joinerData string
+	target                *config.Target
 
 	// door lets one server at a time into the group: joiners that come and die at once upset it, and can crash the donor.
 	door sync.Mutex
@@ -166,6 +187,7 @@ type bench struct {
 func newBench(t *testing.T, c *cluster.Cluster, joiners int) *bench {
 	t.Helper()
 	b := &bench{donor: c.Node(1), donorData: filepath.Join(c.Dir, "donor")}
+	b.target = labTarget(t, &app{}, c, "")
 	member, err := c.Add(t.Context())
 	must(t, err)
 	// A joiner gets an IST only if the donor's gcache begins well before its position.
@@ -300,11 +322,34 @@ func (b *bench) predict(ctx context.Context, s *editedStart, n *cluster.Node) er
 		if err := json.Unmarshal(out.Bytes(), &s.verdict); err != nil {
 			return fmt.Errorf("%s: %w: %s%s", s.name(), err, out.String(), errs.String())
 		}
-		// The short-lived server of another case can vanish before it is identified.
-		if !strings.Contains(strings.Join(s.verdict.Unchecked, " "), "is a server, ") || tries == 3 {
-			return nil
+		if !s.lostAServer() || tries == 3 {
+			return b.planStart(ctx, s, n)
 		}
 	}
+}
+
+// lostAServer reports whether the short-lived server of another case vanished before preflight had identified it.
+func (s *editedStart) lostAServer() bool {
+	return strings.Contains(strings.Join(s.verdict.Unchecked, " "), "is a server, ")
+}
+
+// planStart asks what Start says of the same files.
+func (b *bench) planStart(ctx context.Context, s *editedStart, n *cluster.Node) error {
+	target := *b.target
+	target.Expected = []string{b.donor.Address, n.Address}
+	snapshot, why := memberPoller(&target)(ctx, target.Expected)
+	if snapshot == nil {
+		return errors.New(why)
+	}
+	node := snapshot.Nodes[slices.IndexFunc(snapshot.Nodes, func(o *model.Node) bool { return o.Address == n.Address })]
+	hosts := &actions.Hosts{
+		Transport: host.Transport{Prefix: []string{}}, DefaultsFile: func(string) string { return n.DefaultsFile },
+	}
+	reading := hosts.Inspect(ctx, node, time.Now)
+	s.allowed = service.MayStart(snapshot, actions.HostOrder{
+		ID: service.Start, Node: node.ID, Hosts: hosts, Readings: []*actions.Reading{reading},
+	})
+	return nil
 }
 
 // watch waits until the server is ready or gone.

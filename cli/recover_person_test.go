@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -27,6 +28,9 @@ type person struct {
 	copy  string   // "yes" or "no"
 	again int      // how often to retry after a refusal
 	more  string   // added to config.toml
+	// hosts and state replace the lab's hosts and the account's state directory, if set.
+	hosts *actions.Hosts
+	state string
 
 	mutex    sync.Mutex
 	seen     bytes.Buffer
@@ -108,8 +112,8 @@ func (p *person) recovers(t *testing.T, c *cluster.Cluster, o recoverOptions) er
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	a := &app{streams: streams{in: in, out: p, err: io.Discard}}
-	audit := &actions.Audit{Path: filepath.Join(c.Dir, "state", "audit.jsonl")}
-	err := a.recoverTarget(ctx, labTarget(t, a, c, p.more), labHosts(c), o, audit)
+	audit := &actions.Audit{Path: filepath.Join(cmp.Or(p.state, c.Dir), "state", "audit.jsonl")}
+	err := a.recoverTarget(ctx, labTarget(t, a, c, p.more), *cmp.Or(p.hosts, new(labHosts(c))), o, audit)
 	_ = in.Close()
 	_ = types.Close()
 	close(p.answers)

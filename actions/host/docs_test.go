@@ -85,6 +85,7 @@ df*) printf 'x\n/dev/sda1 4096 1024 3072 25%% /\n';;
 "ls -1 /run") printf 'mariadb-wsrep-new-cluster\nresource-agents\n';;
 crm_mon*--as-xml) if [ -e `+log+`.run ]; then echo '<resources/>'; fi;;
 crm_mon*) exit 64;;
+"flock -n "*) cat;;
 galera_recovery) echo --wsrep_start_position=6d0a2a1e-e792-11f1-a0f5-824a4f6df442:1;;
 esac`)
 	way.Prefix = append(way.Prefix, "sudo", "-n")
@@ -103,6 +104,16 @@ esac`)
 	}
 	if _, err := Installed(t.Context(), way, "db1"); err != nil {
 		t.Error(err)
+	}
+	ReadEffective(t.Context(), way, "db1", facts)
+	Exists(t.Context(), way, "db1", facts.Provider)
+	if err := CanLock(t.Context(), way, "db1", facts); err != nil {
+		t.Error(err)
+	}
+	if lock, err := TakeLock(t.Context(), way, "db1", facts, facts.DataDir, "mark-bootstrap"); err != nil {
+		t.Error(err)
+	} else {
+		lock.Release()
 	}
 	ReadCapacity(t.Context(), way, "db1", facts)
 	ReadTransfer(t.Context(), way, "db1", facts)

@@ -1,11 +1,14 @@
 package host
 
 import (
+	"cmp"
+	"errors"
 	"path"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -18,6 +21,8 @@ type Server struct {
 	Scripts []string `json:"scripts,omitempty"` // PIDs of state transfer scripts, possibly another server's
 	// Since is when its container last started. In a container, each run has the same PID.
 	Since string `json:"since,omitempty"`
+	// Holder is who has locked the data directory; zero if nobody has.
+	Holder Holder `json:"holder,omitzero"`
 }
 
 // SameRun reports whether both are one process.
@@ -46,7 +51,8 @@ var processLists = [][]string{
 // process is a row of the process table. For a script, name is the script's.
 type process struct {
 	pid, name string
-	data      string // the --datadir of a state transfer script
+	data      string // the --datadir of a state transfer script, or the directory of a lock
+	holder    Holder // of that lock
 	frozen    bool
 }
 
@@ -73,6 +79,9 @@ func parseProcesses(text string) (list []process, whole bool) {
 		}
 		if i := slices.Index(fields, "--datadir"); i > 0 && i+1 < len(fields) && strings.HasPrefix(p.name, scriptPrefix) {
 			p.data = cleanPath(fields[i+1])
+		}
+		if p.name == lockProgram {
+			p.data, p.holder = parseLock(fields[3:])
 		}
 		if !strings.HasPrefix(fields[1], "Z") {
 			list = append(list, p)
@@ -164,6 +173,10 @@ func (r *reader) classify(list []process, dir Part[DataDir]) (s Server, servers 
 			servers = append(servers, p)
 		case strings.HasPrefix(p.name, scriptPrefix) && r.mayWorkOn(p.data, dir):
 			s.Scripts = append(s.Scripts, p.pid)
+		case p.holder != Holder{} && p.data == dir.Value.Path:
+			if s.Holder == (Holder{}) || p.holder.Since.Before(s.Holder.Since) { // a later one is only trying
+				s.Holder = p.holder
+			}
 		case p.name == arbitratorName:
 			garbds = append(garbds, r.arbitrator(p.pid))
 		}
@@ -220,28 +233,72 @@ func (r *reader) identifyServer(s Server, servers []process, dir Part[DataDir]) 
 	if resolved, err := r.run("readlink", "-f", dir.Value.Path); err == nil {
 		ours = append(ours, strings.TrimSpace(resolved))
 	}
+	inode := r.inode(dir.Value.Path)
+	var doubt string
 	for _, p := range servers {
-		at, err := r.run("readlink", "/proc/"+p.pid+"/cwd")
-		at = strings.TrimSpace(at)
-		if err == nil && slices.Contains(ours, at) {
+		own, err := r.worksIn(p, ours, inode, len(servers) == 1)
+		switch {
+		case own:
 			s.Running, s.PID, s.Frozen = true, p.pid, p.frozen
 			return known(s)
+		case err != nil:
+			doubt = cmp.Or(doubt, "process "+p.pid+" is a server, but which data it uses cannot be read: "+err.Error())
+		default:
+			s.Others = append(s.Others, p.pid)
 		}
-		if err == nil {
-			_, err = r.run("ls", "-d", path.Join(at, "mysql"))
-		}
-		// It was frozen before changing to its data directory, or root in a container may not look: retrying will not help.
-		contained := func() bool { return p.pid == "1" || r.transport.InContainer() || r.facts.ByHand && r.insideContainer() }
-		if err != nil && len(servers) == 1 && (p.frozen || contained()) {
-			s.Running, s.PID, s.Frozen = true, p.pid, p.frozen
-			return known(s)
-		}
-		if err != nil {
-			return unknown[Server]("process " + p.pid + " is a server, but which data it uses cannot be read: " + err.Error())
-		}
-		s.Others = append(s.Others, p.pid)
+	}
+	if doubt != "" {
+		return unknown[Server](doubt)
 	}
 	return known(s)
+}
+
+// worksIn reports whether a server works in the directory with these paths and this inode. A path proves little: a
+// container has a /var/lib/mysql of its own, and may have ours under another name. It decides only where the host does
+// not let the inodes be read.
+func (r *reader) worksIn(p process, paths []string, inode string, only bool) (bool, error) {
+	cwd := "/proc/" + p.pid + "/cwd"
+	at, err := r.run("readlink", cwd)
+	if err != nil {
+		return only && r.ownsContainer(p), err
+	}
+	at = strings.TrimSpace(at)
+	theirs, samePath := r.inode(cwd), slices.Contains(paths, at)
+	switch {
+	case theirs == "" && samePath, theirs != "" && theirs == inode:
+		return true, nil
+	case samePath && inode == "":
+		return false, errors.New("its " + at + " may be that of a container")
+	case samePath:
+		return false, nil
+	}
+	if _, err = r.run("ls", "-d", path.Join(at, "mysql")); err != nil && theirs != "" {
+		_, err = r.run("ls", "-d", cwd+"/mysql") // in a container
+	}
+	// It may have been frozen before changing to its data directory: retrying will not help.
+	return err != nil && only && (p.frozen || r.ownsContainer(p)), err
+}
+
+// ownsContainer reports whether commands run in the container of a server, where even root may not look at it.
+func (r *reader) ownsContainer(p process) bool {
+	if p.pid == "1" || r.transport.InContainer() {
+		return true
+	}
+	if !r.facts.ByHand || !r.insideContainer() {
+		return false
+	}
+	// This container may be the host of others.
+	theirs, err := r.run("cat", "/proc/"+p.pid+"/mountinfo")
+	ours, err2 := r.run("cat", "/proc/self/mountinfo")
+	return err == nil && err2 == nil && theirs == ours
+}
+
+var inodeForm = lazy.Regexp(`^\d+:\d+$`)
+
+// inode returns the device and the inode of a directory, or "" if they cannot be read.
+func (r *reader) inode(dir string) string {
+	text, _ := r.run("stat", "-L", "-c", "%d:%i", dir)
+	return inodeForm().FindString(strings.TrimSpace(text))
 }
 
 // arbitrator reads a garbd's cluster and name from its arguments.

@@ -183,6 +183,11 @@ func (s *Session) ask(ctx context.Context, argv []string, glob string) (string, 
 		s.defined = command
 		request = "ask() { LC_ALL=C " + command + " 2>/dev/null </dev/null; echo " + s.mark + "; jobs >/dev/null; }; ask\n"
 	}
+	return s.exchange(ctx, request)
+}
+
+// exchange sends a request, and waits for its answer.
+func (s *Session) exchange(ctx context.Context, request string) (string, error) {
 	defer context.AfterFunc(ctx, func() { _, _ = s.in.SetDeadline(time.Now()), s.out.SetDeadline(time.Now()) })()
 	_, _ = io.WriteString(s.in, request)
 	answer, err := s.answer()

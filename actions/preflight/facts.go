@@ -13,6 +13,8 @@ type Facts struct {
 	State *host.State
 	// Options holds the options as the server resolves them, with any errors.
 	Options host.Part[host.Effective]
+	// NotResolved is why Options holds only what the option files say; "" if the server has resolved them.
+	NotResolved string
 	// Provider is whether the wsrep_provider library exists.
 	Provider host.Part[bool]
 	// Trial is what trying the options on the node's host found; nil if they were not tried.
@@ -41,6 +43,12 @@ type Facts struct {
 
 	// Bootstrapping means the node is being started as the first, as by galera_new_cluster.
 	Bootstrapping bool
+	// Chosen means that the caller has proven all other members stopped, and this one the most advanced.
+	Chosen bool
+	// ClusterNames holds wsrep_cluster_name of the members that are down, as far as known.
+	ClusterNames []string
+	// GivenUp means that its side of a split brain is being given up, which the snapshot does not say yet.
+	GivenUp bool
 	// AcceptSST approves a full copy.
 	AcceptSST bool
 	// Guard blocks only starts that could do harm.

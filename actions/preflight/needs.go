@@ -43,6 +43,7 @@ type Donor struct {
 	*model.Node
 	Transfer    host.Part[host.Transfer]
 	Disk        host.Part[host.Disk]
+	Size        model.Num // bytes in its data directory
 	Accounts    host.Part[[]ask.Account]
 	Authorities host.Part[[]*x509.Certificate]
 }
@@ -80,7 +81,8 @@ func (c *analysis) checkNeeds(v *Verdict) (_ *Verdict, notAsked []string) {
 	}
 	var found []lack
 	for _, l := range slices.Concat(
-		c.protocolLacks(), c.cloneLacks(), c.addressLacks(), c.tlsLacks(), c.ownTransferLacks(), c.donorLacks(), c.unitLacks(),
+		c.downgradeLacks(), c.protocolLacks(), c.cloneLacks(), c.addressLacks(), c.tlsLacks(),
+		c.ownTransferLacks(), c.donorLacks(), c.unitLacks(),
 	) {
 		switch {
 		case v.Kind == Bootstrap && !l.atStart:
@@ -96,7 +98,8 @@ func (c *analysis) checkNeeds(v *Verdict) (_ *Verdict, notAsked []string) {
 			found = append(found, l)
 		}
 	}
-	if found == nil {
+	doubtsOnly := !slices.ContainsFunc(found, func(l lack) bool { return l.weight == fatal })
+	if found == nil || (doubtsOnly && v.Reason == ReasonDiverged) { // a doubt must not hide what would be lost
 		return v, notAsked
 	}
 	return overruled(v, found), notAsked
@@ -131,6 +134,28 @@ func (c *analysis) unitLacks() []lack {
 	}}
 }
 
+// downgradeLacks compares the installed server with the one that last ran on the data, which an older one cannot open.
+func (c *analysis) downgradeLacks() []lack {
+	if _, blank, _ := c.position(); c.Snapshot == nil || blank != "" {
+		return nil
+	}
+	n, own := c.Snapshot.Node(c.Self), c.Around.Build
+	if n == nil || n.Sample == nil || n.Sample.Server.Release == 0 || own.Release == 0 {
+		return nil
+	}
+	l := lack{weight: fatal, do: "Install the server that it ran before, or a newer release of it."}
+	switch ran := n.Sample.Server; {
+	case own.Flavour != ran.Flavour && own.Flavour != model.FlavourPlain:
+		l.reason, l.text = "other-flavour", own.Flavour.Name()+" is installed, it was "+ran.Flavour.Name()
+	case own.Release < ran.Release:
+		l.reason = "downgrade"
+		l.text = fmt.Sprintf("%s is installed, %s ran: downgrades are not possible", own.Release, ran.Release)
+	default:
+		return nil
+	}
+	return []lack{l}
+}
+
 // protocolLacks compares the installed library with the group's.
 func (c *analysis) protocolLacks() []lack {
 	if c.Snapshot == nil {
@@ -149,7 +174,7 @@ func (c *analysis) protocolLacks() []lack {
 	case galera.Compatible:
 		return nil
 	case galera.MaybeIncompatible:
-		l.weight = doubtful
+		l.reason, l.weight = "library-maybe-too-old", doubtful
 	case galera.NotCompared:
 		l = notChecked("whether its Galera library is new enough", found.Text)
 	}

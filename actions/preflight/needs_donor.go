@@ -17,8 +17,8 @@ func (c *analysis) donorLacks() []lack {
 		return []lack{notChecked("what its donor needs for a state transfer", "no Synced member answers over SQL")}
 	}
 	j, _ := c.joiner()
-	likely := galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot)).Donor
-	first := max(0, slices.IndexFunc(c.Around.Donors, func(d Donor) bool { return d.ID == likely }))
+	forecast := galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot))
+	first := max(0, slices.IndexFunc(c.Around.Donors, func(d Donor) bool { return d.ID == forecast.Donor }))
 	each := make([][]lack, len(c.Around.Donors))
 	for i := range each {
 		each[i] = c.lacksOf(&c.Around.Donors[i])
@@ -36,7 +36,12 @@ func (c *analysis) donorLacks() []lack {
 	for i, all := range each {
 		for _, l := range all {
 			if i != first && l.weight == fatal && !chosen && !slices.ContainsFunc(out, func(o lack) bool { return o.reason == l.reason }) {
-				l.weight, l.text = unchecked, "whether "+c.Around.Donors[i].Name+" becomes its donor after all: "+l.text
+				if l.reason == "donor-disk-full" && forecast.Kind != galera.ProspectSST {
+					// The choice for an IST depends on the gcaches of that moment.
+					l.weight, l.text = doubtful, l.text+", and that may become its donor"
+				} else {
+					l.weight, l.text = unchecked, "whether "+c.Around.Donors[i].Name+" becomes its donor after all: "+l.text
+				}
 				out = append(out, l)
 			}
 		}
@@ -46,10 +51,11 @@ func (c *analysis) donorLacks() []lack {
 
 func (c *analysis) lacksOf(d *Donor) []lack {
 	method := c.option("wsrep_sst_method")
+	out := diskLacks(d)
 	if !scripted(method) {
-		return nil
+		return out
 	}
-	out := slices.Concat(c.ofScript(diskLacks(d)), c.versionLacks(d))
+	out = append(out, c.versionLacks(d)...)
 	if !d.Transfer.Known() {
 		return append(out, notChecked("the programs, [sst] options and SST account of "+d.Name, d.Transfer.Unknown))
 	}
@@ -70,9 +76,6 @@ func (c *analysis) lacksOf(d *Donor) []lack {
 	return out
 }
 
-// donorRoom is more than a donor writes for a copy: the backup tool's log, and a few small files.
-const donorRoom = 16 << 20
-
 // diskLacks checks the donor's disk. An idle server does not notice that it is full.
 func diskLacks(d *Donor) []lack {
 	l := lack{reason: "donor-disk-full", do: "Make room on " + d.Name + " first."}
@@ -81,8 +84,9 @@ func diskLacks(d *Donor) []lack {
 		l = notChecked("the free space on "+d.Name, d.Disk.Unknown)
 	case free <= 0:
 		l.weight, l.text = fatal, "a donor writes files for a state transfer, but the disk of "+d.Name+" is full"
-	case free < donorRoom:
-		l.weight, l.sstOnly, l.text = doubtful, true, "a donor writes files for a full copy, but "+d.Name+" has only "+phrase.Bytes(free)+" free"
+	case d.Disk.Value.Full():
+		l.weight = doubtful
+		l.text = "a donor writes files for a state transfer, but " + d.Name + " has only " + phrase.Bytes(free) + " free"
 	default:
 		return nil
 	}

@@ -66,7 +66,7 @@ func (c *analysis) tlsLacks() []lack {
 func (c *analysis) expiredMembers() []lack {
 	members := c.members()
 	expired := slices.DeleteFunc(slices.Clone(members), func(n *model.Node) bool { return !n.Certificate.ExpiredAt(c.Around.At) })
-	if file, _ := c.CertificateFiles(); len(expired) == 0 || file == "" {
+	if len(expired) == 0 {
 		return nil
 	}
 	l := c.expiredOn(names(expired), expired[0].Certificate)

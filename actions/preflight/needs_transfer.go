@@ -30,9 +30,10 @@ func (c *analysis) ofScript(all []lack) []lack {
 func (c *analysis) ownTransferLacks() []lack {
 	method, own := c.option("wsrep_sst_method"), &c.Around.Transfer
 	var out []lack
-	if disk := c.State.Disk; disk.Known() && disk.Value.Size > 0 && disk.Value.Free == 0 {
+	if disk := c.State.Disk; disk.Known() && disk.Value.Full() {
 		out = append(out, lack{
-			reason: "disk-full", weight: doubtful, atStart: true, text: "the disk of its data directory is full", do: "Make room there first.",
+			reason: "disk-full", weight: doubtful, atStart: true, do: "Make room there first.",
+			text: "the disk of its data directory, " + c.State.DataDir.Value.Path + ", is full",
 		})
 	}
 	switch {

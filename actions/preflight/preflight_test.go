@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight/trial"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/reasontest"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -220,11 +220,13 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"an option that is not told", stopped(unclear("wsrep_on")), Unknown, CodeUnknown, "option-unclear: wsrep_on"},
 		{"two addresses, one of which founds", stopped(unclear("wsrep_cluster_address", "gcomm://db1,db2", "gcomm://")), SecondCluster, CodeHarm, "others-alive: no member"},
 		{"what founds cannot be read", stopped(func(f *Facts) { f.State.Bootstraps.Unknown = "denied" }), Unknown, CodeUnknown, "bootstrap-unknown: denied"},
+		{"it may be running", stopped(func(f *Facts) { f.State.Server.Unknown, f.AcceptSST = "hidden", true }), Unknown, CodeUnknown, "server-unknown: hidden"},
+		{"it may be running, guarded", stopped(func(f *Facts) { f.State.Server.Unknown, f.Guard = "hidden", true }), Join, CodeSafe, "member-listens"},
 		{"no gcomm", stopped(option("wsrep_cluster_address", "db1,db2")), Fails, CodeDown, "bad-address: db1,db2"},
 		{"only itself", stopped(option("wsrep_cluster_address", "gcomm://db3"), noPeers), Fails, CodeDown, "only-itself"},
 	} {
 		v := Decide(c.f)
-		if v.Kind != c.kind || v.Code != c.code || !actiontest.Matches(v.Reason, v.Text, c.reason) {
+		if v.Kind != c.kind || v.Code != c.code || !reasontest.Matches(v.Reason, v.Text, c.reason) {
 			t.Errorf("%s: %s (%d), %s: %s", c.name, v.Kind, v.Code, v.Reason, v.Text)
 		}
 		if len(v.Do) == 0 || v.Do[0] == "" || len(v.Evidence) == 0 {

@@ -7,9 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // rules are tried in order: danger first, then in startup order (options, provider, bootstrap, join). A rule returns
@@ -23,6 +24,7 @@ var rules = []func(*analysis) *Verdict{
 	noProvider,
 	lacksGalera,
 	badAddress,
+	bootstrapsOtherName,
 	bootstrapRefused,
 	bootstrapPeersUnknown,
 	bootstrapAlone,
@@ -85,11 +87,11 @@ func unclearOptions(c *analysis) *Verdict {
 
 func switchedOff(c *analysis) *Verdict {
 	on, _ := model.ParseBool(c.option("wsrep_on"))
-	provider := c.option("wsrep_provider")
+	provider, listed := c.values["wsrep_provider"]
 	_, mariadb := c.values["wsrep_on"]
 	var why string
 	switch {
-	case provider == "" || strings.EqualFold(provider, "none"):
+	case listed && provider == "", strings.EqualFold(provider, "none"):
 		why = "no wsrep_provider is set"
 	case mariadb && !on:
 		why = "wsrep_on is OFF"
@@ -201,6 +203,50 @@ func joining(c *analysis) *Verdict {
 	if len(c.primaries()) == 0 {
 		return nil
 	}
+	v, why := c.forecast(), c.divergence()
+	if why == "" || v.Kind == Fails {
+		return v
+	}
+	v.Reason = ReasonDiverged
+	switch v.Kind {
+	case JoinIST, Join:
+		v.Code, v.Text = CodeHarm, why+"; an IST would silently keep what was written there"
+		v.Do = []string{needsFullCopy}
+	default:
+		v.Text = why + "; " + v.Text
+		v.Do = append(v.Do, "What only this node has is lost in a full copy: galeratop recover offers to keep it.")
+	}
+	return v
+}
+
+// ReasonDiverged is the Reason of a verdict on a node with writes that the group lacks. They are lost or kept silently,
+// whatever the kind of the verdict.
+const ReasonDiverged = "diverged"
+
+const needsFullCopy = "Do not let it come back by IST: stop it, keep a copy of its data, " +
+	"and remove grastate.dat so that it gets a full copy."
+
+// divergence returns why the node's data is not the group's, or "". A node that was Primary on its own keeps the
+// history's UUID, so it would get an IST and report Synced with other rows.
+func (c *analysis) divergence() string {
+	at := host.Position{Seqno: -1}
+	g := c.State.Grastate
+	if g.Value != nil {
+		at = *cmp.Or(c.Recovered, &g.Value.Position)
+	}
+	switch n := c.self(); {
+	case c.stopped() && g.Known() && (g.Value == nil || !g.Value.HasHistory()):
+		return "" // it has no position, so all its data is replaced
+	case c.GivenUp:
+		return "its side is given up"
+	case n != nil && n.Status().InPrimary():
+		return ""
+	}
+	return apart.Why(c.Snapshot, c.Self, apart.Position{History: at.UUID, Seqno: at.Seqno})
+}
+
+// forecast says how the node joins the Primary Component.
+func (c *analysis) forecast() *Verdict {
 	j, missing := c.joiner()
 	f := galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot))
 	v := &Verdict{Reason: "forecast", Text: f.Describe(c.Snapshot), Evidence: f.Evidence}
@@ -211,7 +257,7 @@ func joining(c *analysis) *Verdict {
 			v.Do = append(v.Do, "It is unknown "+galera.UnknownLineage+".")
 		}
 		if f.Apart != "" {
-			v.Code, v.Do = CodeHarm, []string{"Do not let it come back by IST: stop it, keep a copy of its data, and remove grastate.dat so that it gets a full copy."}
+			v.Code, v.Reason, v.Do = CodeHarm, ReasonDiverged, []string{needsFullCopy}
 		}
 	case galera.ProspectSST:
 		c.checkSST(v)
@@ -231,45 +277,6 @@ func joining(c *analysis) *Verdict {
 		}
 	}
 	return v
-}
-
-// checkSST fills in the verdict for an SST, checking that it fits on disk.
-func (c *analysis) checkSST(v *Verdict) {
-	v.Kind = JoinSST
-	v.Do = []string{"Start it when a donor can be spared; all data on this node is replaced. --accept-sst approves that."}
-	room, known := c.room()
-	switch need, more := c.spaceNeeded(); {
-	case !c.Size.Known || !known:
-		v.Text += "; whether the copy fits on its disk is unknown"
-	case need > room:
-		v.Kind, v.Reason = Fails, "no-room"
-		v.Text = fmt.Sprintf("it needs a full copy of %s and %s for %s, but its file system has room for %s: the transfer would fail, with the node's own data already gone",
-			phrase.Bytes(c.Size.V), phrase.Bytes(need-c.Size.V), more, phrase.Bytes(room))
-		v.Do = []string{"Make room on the file system of " + c.State.DataDir.Value.Path + " before it starts."}
-	case float64(need) > 0.9*float64(room):
-		v.Text += "; that fills more than 90% of the available " + phrase.Bytes(room)
-	}
-}
-
-// spaceNeeded returns the space used after an SST: the data plus the node's own files, which more names.
-func (c *analysis) spaceNeeded() (bytes int64, more string) {
-	redo := galera.ParseSize(c.option("innodb_log_file_size")).Or(0)
-	more = "the redo log"
-	if c.provider("gcache.dir") == "" && c.provider("gcache.name") == "" {
-		redo += galera.ParseSize(cmp.Or(c.provider("gcache.size"), defaultGcache)).Or(0)
-		more = "the gcache and the redo log"
-	}
-	return c.Size.V + redo, more
-}
-
-const defaultGcache = "128M"
-
-// room returns the space available to an SST: free space plus the data it replaces.
-func (c *analysis) room() (int64, bool) {
-	if !c.State.Disk.Known() || !c.OwnSize.Known() {
-		return 0, false
-	}
-	return c.State.Disk.Value.Free + c.OwnSize.Value, true
 }
 
 func noQuorum(c *analysis) *Verdict {

@@ -108,6 +108,20 @@ func bootstrapAlone(c *analysis) *Verdict {
 	return judgeBootstrap(c, why, byHand)
 }
 
+// bootstrapsOtherName applies if no other member could join the cluster that the node starts.
+func bootstrapsOtherName(c *analysis) *Verdict {
+	own := c.option("wsrep_cluster_name")
+	if why, _ := c.bootstraps(); why == "" || own == "" || c.ClusterNames == nil || slices.Contains(c.ClusterNames, own) {
+		return nil
+	}
+	return &Verdict{
+		Kind: SecondCluster, Reason: "other-name",
+		Text: "its wsrep_cluster_name is " + own + ", but that of the others is " + c.ClusterNames[0] +
+			": it would start a cluster that they cannot join",
+		Do: []string{"Correct wsrep_cluster_name, so that all members have the same."},
+	}
+}
+
 // bootstrapUnknown applies if it is unknown whether the start bootstraps.
 func bootstrapUnknown(c *analysis) *Verdict {
 	if c.State.Bootstraps.Known() {
@@ -145,6 +159,9 @@ func restoresBesideOthers(c *analysis) *Verdict {
 
 // judgeBootstrap decides whether this is the right node to bootstrap from, given that no other is alive.
 func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
+	if c.Chosen {
+		return rightBootstrap(c, why+", no other member is alive, and none is more advanced", byHand)
+	}
 	_, known, evidence := c.safe()
 	if !known {
 		return &Verdict{Kind: Unknown, Reason: "grastate-unknown", Text: why + ", and whether it left last is unknown: " + evidence, Do: []string{doNotStart}}

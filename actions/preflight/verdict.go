@@ -20,6 +20,8 @@ type Verdict struct {
 	Text string `json:"text"` // one sentence
 	// Reason identifies what led to the verdict, whatever its wording: "others-alive".
 	Reason string `json:"-"`
+	// RoomUnknown means that it gets a full copy, which is not known to fit.
+	RoomUnknown bool `json:"-"`
 	// Harm means the start could split the cluster, lose data or keep diverged rows. A start that merely fails or waits
 	// is harmless.
 	Harm      bool             `json:"harm"`
@@ -52,11 +54,24 @@ func Decide(f *Facts) *Verdict {
 	case f.Guard && v.Code == CodeSafe:
 		v.Code = CodeUnknown
 	}
-	v = c.withOwnFaults(v)
+	v = c.unlessProcessUnknown(c.withOwnFaults(v))
 	v.Do = append(v.Do, c.namesake()...)
 	v.Evidence = append(v.Evidence, c.evidence()...)
 	v.Unchecked = append(c.unchecked(), notAsked...)
 	return v
+}
+
+// unlessProcessUnknown keeps a verdict from advising a start while a server may be running on the data. A guard need
+// not know: a second server on the same data only fails.
+func (c *analysis) unlessProcessUnknown(v *Verdict) *Verdict {
+	if _, known := c.running(); known || c.Guard || v.Code > CodeConsent {
+		return v
+	}
+	return &Verdict{
+		Kind: Unknown, Code: CodeUnknown, Reason: "server-unknown", Harm: v.Harm, Evidence: v.Evidence,
+		Text: "whether its server is running is unknown: " + c.State.Server.Unknown,
+		Do:   []string{"Run this as root, so that it can see which data each server on this host uses."},
+	}
 }
 
 // harmless reports whether the start provably neither splits the cluster nor loses data. That the server would fail for
@@ -201,7 +216,8 @@ func (c *analysis) doubtful() []Peer { return c.answered(Silent, Unreachable, Un
 
 // allPeersDown reports whether there are peers and all of them refuse connections.
 func (c *analysis) allPeersDown() bool {
-	return len(c.Peers) > 0 && len(c.answered(Closed)) == len(c.Peers) && c.members() == nil
+	refuse := len(c.Peers) > 0 && len(c.answered(Closed)) == len(c.Peers)
+	return (refuse || c.Chosen) && c.members() == nil
 }
 
 // bootstraps returns why this start would bootstrap, or "". Any source counts, even if another contradicts it. byHand

@@ -84,6 +84,9 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 		m.Agreed = w.agreed(o) && len(m.GivesUp) == 0
 		return &m
 	}
+	if o.Action == service.Start {
+		m.Title = "Start " + n.Name // how it comes back is open
+	}
 	if asked := m.Plan.Waivers(); len(asked) > 0 {
 		return w.askWaiver(asked[0], &m)
 	}

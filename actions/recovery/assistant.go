@@ -114,7 +114,8 @@ func (a *Assistant) Refresh(ctx context.Context) {
 		if n.Up() || r == nil || n.Since.After(r.At) {
 			continue
 		}
-		if age := a.now().Sub(r.At); age > readingTTL/2 && age < readingTTL || age > strayPollInterval && len(strayScripts(r)) > 0 {
+		age, busy := a.now().Sub(r.At), len(strayScripts(r)) > 0 || isLocked(r)
+		if (age > readingTTL/2 && age < readingTTL) || (age > strayPollInterval && busy) {
 			due = append(due, n)
 		}
 	}
@@ -145,6 +146,9 @@ func (a *Assistant) store(readings []*actions.Reading) {
 	}
 }
 
+// overtaken are the refusals which mean that somebody else came first. They say nothing about the node's data.
+var overtaken = []string{service.CodeLocked, actions.CodeChangedByOther, "server-running", "server-answers"}
+
 // recoverPosition finds the position of a stopped server. It runs a regular plan, so that it is checked and audited.
 func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line func(node, text string)) {
 	e, err := a.Evidence()
@@ -162,6 +166,10 @@ func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line fun
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.store(run.Readings())
+	if slices.Contains(overtaken, result.Code) {
+		a.expire(n.ID)
+		return
+	}
 	if old := a.readings[n.ID]; old != nil && result.Stage != actions.Done && old.Broken == "" && old.StartFailure == nil {
 		failed := *old
 		failed.Err = fmt.Errorf("its position cannot be recovered: %s", result.Text)

@@ -98,6 +98,9 @@ func crashPositions(w *world) *steps.Move {
 			}
 			return m
 		case p.recover && p.none == "":
+			if verdict := w.mayStart(n, service.MarkAndBootstrap); verdict.Code == "galera-off" {
+				return orWithout(n, w.refuseStart(n, verdict)) // such a server prints no position
+			}
 			list = append(list, n)
 		}
 	}

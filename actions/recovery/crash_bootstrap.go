@@ -68,7 +68,10 @@ func (c *candidate) safe() bool {
 // crashBootstrap bootstraps from the most advanced node.
 func crashBootstrap(w *world) *steps.Move {
 	all := w.candidates()
-	best := bestCandidate(all)
+	best, refusal := w.firstToStart(all)
+	if refusal != nil {
+		return refusal
+	}
 	m := steps.Move{Found: w.rows(w.members), Lost: w.lostBy(best), GivesUp: w.deadIDs()}
 	m.Means = whyFirst(best, all)
 	order := steps.Order{Node: best.ID, Action: service.Bootstrap}

@@ -249,8 +249,8 @@ func TestCommitsThatWereNotOnAnyDiskMayBeLost(t *testing.T) {
 		{"nobody watched, and the files say nothing", func(t fixture) { running(t, "") }, ""},
 		{"nobody watched, and a file cannot be read", func(t fixture) {
 			running(t, "")
-			t.Readings["db2:3306"].State.Options = host.Part[host.Options]{Unknown: "permission denied"}
-		}, lost + ", unless " + flushVariable + " was 1 on db2"},
+			t.Readings["db3:3306"].State.Options = host.Part[host.Options]{Unknown: "permission denied"}
+		}, lost + ", unless " + flushVariable + " was 1 on db3"},
 		{"the most advanced was stopped in order, and the others went on", func(t fixture) { running(t, "0"); t.read(1, 1010) }, lost + ": db2 and db3 did not flush"},
 		{"the most advanced was the last to be stopped in order", func(t fixture) { running(t, "0"); t.read(1, 1010); t.safe(1) }, ""},
 	} {

@@ -55,7 +55,11 @@ func (w *world) refuseOwnDisk(n *node) *steps.Move {
 }
 
 func (w *world) refuseDonorDisk(n *node) *steps.Move {
-	donor := service.FullDonor(w.Snapshot, w.hostOrder(steps.Order{Node: n.ID, Action: service.Start}))
+	order := steps.Order{Node: n.ID, Action: service.Start}
+	if w.divergence(n) != "" {
+		order.Action = service.ForceSST
+	}
+	donor := service.FullDonor(w.Snapshot, w.hostOrder(order))
 	if donor == nil {
 		return nil
 	}
@@ -91,6 +95,9 @@ func (w *world) obstacle(n *node) *steps.Move {
 	}
 	if n.reading.StartFailure != nil {
 		return nil // its server has just said more than the logs do
+	}
+	if m := w.refuseJoin(n); m != nil {
+		return m
 	}
 	if a := w.lastAttempt(n); a == nil || a.Interrupted() {
 		return nil // there is no cause to lead with

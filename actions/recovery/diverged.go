@@ -91,7 +91,7 @@ func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 // replaceData returns the next step towards an SST for a stopped node.
 func (w *world) replaceData(n *node, means string) *steps.Move {
 	found := w.rows([]*node{n})
-	if m := w.refuseUnlessJoining(n); m != nil {
+	if m := w.refuseJoin(n); m != nil {
 		return m
 	}
 	if ask := w.askDonorSize(); ask != nil {

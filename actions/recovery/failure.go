@@ -43,10 +43,7 @@ func (w *world) blockedStart() *steps.Move {
 	m.Node = n.ID
 	switch {
 	case len(w.primaries) == 0:
-		risk := "writes that only " + n.Name + " has are lost"
-		m.Will = append(m.Will, "or, if it cannot be corrected and those writes may be lost, type: "+n.deadWords)
-		m.Lost, m.GivesUp = []string{"without it, " + risk}, []string{n.ID}
-		m.Question = &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: n.deadWords, Dead: true, Answers: []string{n.deadWords}, Risk: risk, Text: "declare " + n.Name + " lost"}
+		return orWithout(n, m)
 	case f.Cause == "":
 		m.Will = append(m.Will, "or, if no cause can be found, let an SST replace its data: type "+waySST)
 		m.Question = &steps.Question{Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST}, Text: "replace the data of " + n.Name + " by SST"}

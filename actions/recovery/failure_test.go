@@ -56,5 +56,5 @@ func TestANodeWithAnotherClusterNameIsNotStarted(t *testing.T) {
 	w.node(1).Sample.Server.ClusterName = "shop"
 	r := w.read(3, 900)
 	r.State.Options.Value.Values["wsrep_cluster_name"] = "shpo"
-	expect(t, "misspelled", w.next(), "stopped refused: wrong-cluster-name; db3", "shpo", "correct wsrep_cluster_name")
+	expect(t, "misspelled", w.next(), "held-up refused: wrong-cluster-name (db3)", "shpo", "Correct wsrep_cluster_name")
 }

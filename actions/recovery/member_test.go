@@ -58,7 +58,7 @@ func TestASingleNode(t *testing.T) {
 		{"it is of a group without a history", oneStopped(), func(t fixture) { t.crashed(3, 10).Recovered.UUID = "00000000-0000-0000-0000-000000000000" }, "contested ask side", []string{"without a history"}},
 		{"its next start would found a cluster", oneStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Bootstraps.Value = "wsrep_new_cluster is in the option files"
-		}, "stopped refused: would-bootstrap; db3", nil},
+		}, "held-up refused: would-bootstrap (db3)", nil},
 		{"one at a time", newFixture(4), func(t fixture) {
 			t.gone(3, 4)
 			t.view(1, 2)

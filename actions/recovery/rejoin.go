@@ -91,38 +91,7 @@ func stopped(w *world) *steps.Move {
 	return w.blockedStart()
 }
 
-// refuseWrongName refuses to start a node whose wsrep_cluster_name differs from the members'.
-func (w *world) refuseWrongName(n *node) *steps.Move {
-	own := n.reading.State.Options.Value.Values["wsrep_cluster_name"]
-	for _, m := range w.inState(inPrimary) {
-		home := m.Sample.Server.ClusterName
-		if own == "" || home == "" || own == home {
-			continue
-		}
-		return w.refuse("wrong-cluster-name", "Started now, "+n.Name+" would not find the group", "Its option files say wsrep_cluster_name="+own+"; "+m.Name+" says "+home+", and refuses nodes of another cluster.", []*node{n},
-			"correct wsrep_cluster_name in its option files", "once that is done, its host is read again and it is started")
-	}
-	return nil
-}
-
-// refuseUnlessJoining refuses to start a node that would not join the group.
-func (w *world) refuseUnlessJoining(n *node) *steps.Move {
-	if m := w.refuseWrongName(n); m != nil {
-		return m
-	}
-	f := n.reading.State.Bootstraps
-	if !f.Known() || f.Value == "" {
-		return nil
-	}
-	return w.refuse("would-bootstrap", "Starting "+n.Name+" would bootstrap a second cluster", f.Value+". The next normal start would bootstrap a cluster of its own.", []*node{n},
-		"put the addresses of the others into its wsrep_cluster_address, remove whatever makes it bootstrap, and make sure that configuration management does not restore it",
-		"once that is done, its host is read again and it is started")
-}
-
 func (w *world) startNode(n *node) *steps.Move {
-	if m := w.refuseUnlessJoining(n); m != nil {
-		return m
-	}
 	if why := w.whyClaimIsApart(n); why != "" {
 		return w.rejoinBySST(n, why)
 	}

@@ -3,6 +3,9 @@ package recovery
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
@@ -32,4 +35,25 @@ func rival(w *world) *steps.Move {
 		}
 	}
 	return nil
+}
+
+// lockedByOther waits while another console holds the lock of a node's data. What it does there changes the next step.
+func lockedByOther(w *world) *steps.Move {
+	for _, n := range w.members {
+		if n.Up() || n.reading == nil || !isLocked(n.reading) {
+			continue
+		}
+		holder := n.reading.State.Server.Value.Holder
+		return &steps.Move{
+			Kind: steps.Watch, Code: service.CodeLocked, Node: n.ID, Found: w.rows(w.members),
+			Title: "Waiting for " + holder.Who + ", who is working on " + n.Name,
+			Means: "On the host of " + n.Name + ", " + holder.String() + ". Two must not work on the same data.",
+			Will:  []string{"agree on who leads; the other person leaves with q", "once that has ended, the next step is found anew"},
+		}
+	}
+	return nil
+}
+
+func isLocked(r *actions.Reading) bool {
+	return r.State != nil && r.State.Server.Value.Holder != host.Holder{}
 }

@@ -3,6 +3,7 @@ package recovery
 import (
 	"cmp"
 
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
@@ -21,6 +22,7 @@ var Situations = []Situation{
 	{"just-stopped", "A server has just stopped", justStopped},
 	{"locked-out", "Servers run but refuse this console", lockedOut},
 	{"two-clusters", "These nodes are not one cluster", twoClusters},
+	{service.CodeLocked, "Somebody else is working on a node", lockedByOther},
 	{"rival", "Somebody else is working on the cluster", rival},
 	{"founded-alone", "A node was started as a cluster of its own", bootstrappedAlone},
 	{"split-brain", "Split brain: several Primary Components", splitBrain},

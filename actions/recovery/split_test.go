@@ -82,7 +82,7 @@ func TestASplitBrain(t *testing.T) {
 		{"the cause of its bootstrap is fixed first", loserStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
 			t.Readings["db3:3306"].State.Bootstraps.Value = "wsrep_cluster_address in the option files is an empty gcomm://"
-		}, "apart refused: would-bootstrap; db3", []string{"configuration management"}},
+		}, "held-up refused: would-bootstrap (db3)", []string{"configuration management"}},
 		{"by hand", loserStopped(), func(t fixture) { t.Hosts = nil }, "apart watch: sst-by-hand; db3", []string{"rm /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache", "cp -a"}},
 	} {
 		c.change(c.world)

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
@@ -10,17 +11,24 @@ import (
 
 const startsAgainText = "it can be started again from here"
 
-// StartsAgain checks that the order's node could be read and started after a stop. It is Unknown if its host was not read.
+// StartsAgain checks that the order's node could be read and started after a stop. It is Unknown if its host was not read,
+// or the group has to change first. Unless o.ID is Restart, an upgrade may come in between.
 func StartsAgain(s *model.Snapshot, o actions.HostOrder) actions.Check {
 	c := newHostCase(s, newSubject(s, hostRowOf(Stop), o), nil)
 	if found := hostRead(c); found.Verdict != actions.Met {
 		return actions.Unproven(startsAgainText, found.Evidence).RefusedAs(found.Code)
 	}
-	return c.wayBack(true)
+	if o.ID == Restart {
+		return c.wayBack(mayStart())
+	}
+	return c.wayBack(mayStart(upgraded))
 }
 
-// wayBack checks what a start needs beyond the cluster. joins adds that it would not bootstrap.
-func (c *hostCase) wayBack(joins bool) actions.Check {
+// passing are the refusals of a start that end when the group changes.
+var passing = []string{CodeNoPrimary, CodeCannotJoin}
+
+// wayBack checks what a start needs on the host, and then what judge says of it. judge may be nil.
+func (c *hostCase) wayBack(judge hostCheck) actions.Check {
 	lines, err := c.commands(host.Start)
 	switch state := c.state(); {
 	case state.OneWay != "":
@@ -30,18 +38,26 @@ func (c *hostCase) wayBack(joins bool) actions.Check {
 	case err != nil:
 		return actions.Require(false, startsAgainText, err.Error()).RefusedAs("no-start-command")
 	}
-	if found := doesNotBootstrap(c); joins && found.Verdict != actions.Met {
-		found.Text = startsAgainText
-		return found
+	if judge != nil {
+		if found := judge(c); found.Verdict != actions.Met {
+			if slices.Contains(passing, found.Code) {
+				found.Verdict = actions.Unknown
+			}
+			found.Text, found.ID, found.Waivers = startsAgainText, actions.CheckID{}, nil
+			return found
+		}
 	}
 	return actions.Require(true, startsAgainText, "by "+strings.Join(lines, "; "))
 }
 
-// startsAgain guards a stop. To keep a server stopped can be just what is wanted, so it may be overridden. What would make
-// a node bootstrap can be corrected while it is down, and must not delay the stop of one that serves nobody, or the wrong side.
+// startsAgain guards a stop. To keep a server stopped can be just what is wanted, so it may be overridden. What would keep
+// a node from joining can be corrected while it is down, and must not delay the stop of one that serves nobody, or the wrong side.
 func startsAgain(c *hostCase) actions.Check {
-	serves := c.Primary() != nil && !c.onLosingSide() && !c.lastMustRestart()
-	found := c.wayBack(serves)
+	var judge hostCheck
+	if c.Primary() != nil && !c.lost(c.node.ID) && c.Divergence(c.node.ID) == nil && !c.lastMustRestart() {
+		judge = mayStart(upgraded)
+	}
+	found := c.wayBack(judge)
 	if found.Verdict != actions.Met {
 		risk := c.node.Name + " stays down until someone starts it by hand"
 		found.Waivers = []actions.Waiver{{Risk: risk, Words: "leave it stopped", Deliberate: found.Verdict == actions.Failed}}

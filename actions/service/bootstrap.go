@@ -17,13 +17,13 @@ import (
 // bootstrapChecks prove that the cluster is down and that this is the node to bootstrap from.
 var bootstrapChecks = []hostCheck{
 	serverStopped, noTransferRuns, bySQL(nodes.NoPrimary), bySQL(nodes.DeadStaySilent), allStopped, noArbitrator, allMembersKnown, dataComplete,
-	positionsShared, isMostAdvanced, serverComplete,
+	positionsShared, isMostAdvanced,
 }
 
 var bootstrapTask = task{
 	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Bootstrap) },
 	run:   runOperation(host.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true, starts: true,
-	checks: slices.Concat(bootstrapChecks, []hostCheck{isSafe}),
+	checks: slices.Concat(bootstrapChecks, []hostCheck{mayStart(asFirst)}),
 }
 
 var bootstrapRows = []*hostRow{
@@ -35,7 +35,8 @@ var bootstrapRows = []*hostRow{
 	{
 		id: MarkAndBootstrap, name: "Mark safe, and bootstrap", title: "Mark {node} safe to bootstrap, and bootstrap the cluster from it",
 		about: "for the most advanced node if grastate.dat does not mark it safe, as after a crash", level: actions.LevelCluster, allHosts: true,
-		checks: slices.Concat(bootstrapChecks, []hostCheck{dataKnown, notMarkedYet}), tasks: []task{markTask, bootstrapTask},
+		checks:  slices.Concat(bootstrapChecks, []hostCheck{dataKnown, notMarkedYet, mayStart(asFirst, marked)}),
+		tasks:   []task{markTask, bootstrapTask},
 		effects: bootstrapEffects, unknowns: bootstrapUnknowns, verify: "grastate.dat is read again; then " + bootstrapVerify, undo: "stop it",
 	},
 }
@@ -251,14 +252,6 @@ func isMostAdvanced(c *hostCase) actions.Check {
 }
 
 func (c *hostCase) safe() bool { return c.reading().SafeToBootstrap() }
-
-func isSafe(c *hostCase) actions.Check {
-	evidence := describeGrastate(c.state())
-	if !c.safe() {
-		evidence += ": mark it first"
-	}
-	return actions.Require(c.safe(), "its safe_to_bootstrap is 1", cmp.Or(evidence, "it has no grastate.dat, so it counts as a new node")).RefusedAs("not-safe")
-}
 
 // bootstrapped verifies that the node is Primary with its previous history.
 func bootstrapped(c *hostCase) (actions.Stage, string) {

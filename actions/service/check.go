@@ -7,7 +7,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -54,28 +53,6 @@ func noTransferRuns(c *hostCase) actions.Check {
 	return actions.Require(true, text, "none is in its process table")
 }
 
-// doesNotBootstrap requires that a normal start joins the cluster.
-func doesNotBootstrap(c *hostCase) actions.Check {
-	const text = "a normal start does not bootstrap a new cluster"
-	founds := &c.state().Bootstraps
-	switch {
-	case !founds.Known():
-		return actions.Unproven(text, founds.Unknown).RefusedAs("bootstrap-unknown")
-	case founds.Value != "":
-		return actions.Require(false, text, founds.Value+": "+c.state().Unit.Value.Cure()).RefusedAs("would-bootstrap")
-	}
-	return actions.Require(true, text, "its option files and its host were checked")
-}
-
-// doesNotRestorePrimary requires that the saved view does not make the node Primary on its own.
-func doesNotRestorePrimary(c *hostCase) actions.Check {
-	const text = "its saved view does not make it Primary on its own"
-	if c.state().RestoresPrimary() {
-		return actions.Require(false, text, "its gvwstate.dat lists only itself: it would make itself Primary on startup (pc.recovery); clear that first").RefusedAs("restores-primary")
-	}
-	return actions.Require(true, text, "its gvwstate.dat is gone, or names others")
-}
-
 // noLeftovers requires that no stale file makes the next transfer fail.
 func noLeftovers(c *hostCase) actions.Check {
 	const text = "there are no leftovers of a failed state transfer"
@@ -89,19 +66,6 @@ func noLeftovers(c *hostCase) actions.Check {
 	return actions.Require(true, text, "there is no sst_in_progress in its data directory")
 }
 
-// primaryExists requires exactly one Primary Component.
-func primaryExists(c *hostCase) actions.Check {
-	const text = "there is one Primary Component to join"
-	all := c.Primaries()
-	switch {
-	case len(all) == 0:
-		return actions.Require(false, text, "no node that answers is in one: the cluster needs a recovery").RefusedAs("no-primary")
-	case len(all) > 1:
-		return nodes.OnePrimary(c.Case)
-	}
-	return actions.Require(true, text, c.JoinNames(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
-}
-
 // donorFree requires a Synced node and no other running transfer.
 func donorFree(c *hostCase) actions.Check {
 	const text = "a donor is free, and no other transfer is running"
@@ -113,33 +77,13 @@ func donorFree(c *hostCase) actions.Check {
 		return actions.Require(false, text, cmp.Or(t.Donor, nodes.UnknownNode)+" is serving "+cmp.Or(t.Joiner, nodes.UnknownNode)+": wait for it to finish, or two nodes are out of service at once").RefusedAs("transfer-running")
 	}
 	free := c.Others((*model.Node).Synced)
-	if len(free) == 0 {
+	switch {
+	case len(c.Primaries()) == 0:
+		return actions.Require(true, text, "does not matter: there is no Primary Component")
+	case len(free) == 0:
 		return actions.Require(false, text, "no other node is Synced").RefusedAs("no-donor")
 	}
 	return actions.Require(true, text, actions.Names(free)+" "+phrase.Agree(len(free), "is", "are")+" Synced")
-}
-
-// notDiverged requires that the node has no writes the others never saw. A node that was Primary on its own keeps the
-// history UUID, so it would get an IST and report Synced with different rows.
-func notDiverged(c *hostCase) actions.Check {
-	text := c.node.Name + " took no writes on its own"
-	const cure = "it must come back by SST: force one"
-	stopped := c.state().Server.Known() && !c.state().Server.Value.Running
-	if g := &c.state().Grastate; stopped && g.Known() && (g.Value == nil || !g.Value.HasHistory()) {
-		return actions.Require(true, text, "it has no position: an SST replaces all its data")
-	}
-	if why := c.divergence(); why != "" {
-		return actions.Require(false, text, why+"; an IST would silently keep what was written there, "+cure).RefusedAs("diverged")
-	}
-	head := c.mostAdvanced()
-	if head == nil {
-		return actions.Unproven(text, "no Primary node reports its position").RefusedAs("seqno-unknown")
-	}
-	found := "its history is that of " + head.Name + ", and it is not ahead"
-	if galera.Untraced(c.Snapshot, c.node.ID) {
-		found = "by its position only, which is no proof: " + found
-	}
-	return actions.Require(true, text, found)
 }
 
 // mostAdvanced returns the other Primary node with the highest seqno, or nil.

@@ -28,7 +28,7 @@ var fileRows = []*hostRow{
 	{
 		id: MarkSafe, name: "Mark safe to bootstrap", title: "Set safe_to_bootstrap of {node} to 1",
 		about: "allows the next bootstrap from this node", level: actions.LevelCluster, allHosts: true,
-		checks: slices.Concat(bootstrapChecks, []hostCheck{dataKnown, notMarkedYet}),
+		checks: slices.Concat(bootstrapChecks, []hostCheck{dataKnown, notMarkedYet, mayStart(asFirst, marked)}),
 		tasks:  []task{markTask},
 		effects: func(c *hostCase) []string {
 			return []string{"a bootstrap from " + c.node.Name + " is no longer refused"}
@@ -84,11 +84,9 @@ var fileRows = []*hostRow{
 var stoppedChecks = []hostCheck{serverStopped, noTransferRuns, dataKnown}
 
 var (
-	copyChecks = slices.Concat(stoppedChecks, []hostCheck{nothingOutside, roomForCopy})
-	sstChecks  = slices.Concat(stoppedChecks, []hostCheck{
-		cachePathKnown, doesNotBootstrap, noLeftovers, primaryExists, donorFree, roomForSST, donorCanWrite,
-	})
-	forceSSTChecks = append(slices.Clone(sstChecks), stateKnown, certificatesValid)
+	copyChecks     = slices.Concat(stoppedChecks, []hostCheck{nothingOutside, roomForCopy})
+	sstChecks      = slices.Concat(stoppedChecks, []hostCheck{cachePathKnown, noLeftovers, donorFree})
+	forceSSTChecks = append(slices.Clone(sstChecks), stateKnown, mayStart(withoutState))
 )
 
 // changeTask returns a task for one file change. By default it cannot be cancelled halfway.
@@ -144,13 +142,13 @@ var moveStateTask = func() task {
 
 var removeCacheTask = func() task {
 	t := changeTask(cacheRemoval, cacheRemoved, "its saved view and its cached write-sets may be from its own side")
-	t.checks = append(slices.Clone(sstChecks), stateAbsent)
+	t.checks = append(slices.Clone(sstChecks), stateAbsent, mayStart(withoutState))
 	return t
 }()
 
 var removeEngineTask = func() task {
 	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() }, engineFilesRemoved, "the server cannot start with them, and the SST brings new ones")
-	t.checks = append(slices.Clone(sstChecks), stateAbsent)
+	t.checks = append(slices.Clone(sstChecks), stateAbsent, mayStart(withoutState))
 	return t
 }()
 
@@ -194,7 +192,7 @@ func cachePathKnown(c *hostCase) actions.Check {
 var startBlank = func() task {
 	t := startTask
 	t.verify = joinedBlank
-	t.checks, t.about = slices.Concat(sstChecks, []hostCheck{stateAbsent, doesNotRestorePrimary}), "receives all data from a donor"
+	t.checks, t.about = slices.Concat(sstChecks, []hostCheck{stateAbsent, mayStart()}), "receives all data from a donor"
 	return t
 }()
 

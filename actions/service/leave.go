@@ -8,7 +8,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -25,15 +24,6 @@ func (c *hostCase) onLosingSide() bool {
 // lost reports whether a node's writes are given up, by this order or before.
 func (c *hostCase) lost(id string) bool {
 	return slices.Contains(c.subject.order.Losers, id) || c.GivenUp(id)
-}
-
-// divergence returns why the node's data differs from the group's, or "".
-func (c *hostCase) divergence() string {
-	if slices.Contains(c.subject.order.Losers, c.node.ID) {
-		return "its side is given up"
-	}
-	at := c.reading().Position()
-	return apart.Why(c.Snapshot, c.node.ID, apart.Position{History: at.UUID, Seqno: at.Seqno})
 }
 
 // ifInPrimary applies a check only if the node is in a Primary Component that must survive.
@@ -176,14 +166,6 @@ func (c *hostCase) stuckDonor() bool {
 func (c *hostCase) lastMustRestart() bool {
 	p := c.Primary()
 	return p != nil && len(p.Nodes) == 1 && len(p.Silent) == 0 && p.Arbitrators == 0 && (c.node.Status().NoHistory() || c.stuckDonor())
-}
-
-// runningNotDiverged is notDiverged for a running server.
-func runningNotDiverged(c *hostCase) actions.Check {
-	if c.Primary() != nil && !c.onLosingSide() {
-		return actions.Require(true, c.node.Name+" took no writes on its own", "it is a member of the Primary Component")
-	}
-	return notDiverged(c)
 }
 
 // shortestStop is the minimum downtime assumed for a restart.

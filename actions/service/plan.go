@@ -28,6 +28,7 @@ func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *acti
 func newSubject(s *model.Snapshot, row *hostRow, o actions.HostOrder) *hostSubject {
 	subject := &hostSubject{
 		row: row, order: o, before: s.Node(o.Node), stamp: s.At.UTC().Format("20060102T150405Z"), readings: map[string]*actions.Reading{},
+		locks: map[string]*host.Lock{},
 	}
 	subject.addReadings(slices.SortedFunc(slices.Values(o.Readings), func(a, b *actions.Reading) int { return a.At.Compare(b.At) })...)
 	subject.initial = subject.readings[o.Node]
@@ -83,7 +84,10 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 	if p.Word = actions.ConfirmName(c.Snapshot, c.node); p.Level == actions.LevelCluster {
 		p.Word = p.Cluster
 	}
-	if known && row.effects != nil {
+	switch {
+	case slices.ContainsFunc(p.Checks, forbidsStart):
+		p.Effects = []string{"none is predicted until preflight lets it start"}
+	case known && row.effects != nil:
 		p.Effects = row.effects(c)
 	}
 	if known {
@@ -121,6 +125,9 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 		alone := actions.Require(len(o.Busy) == 0, "no other console is working on the cluster", cmp.Or(strings.Join(o.Busy, "; "), "none of this account, on this machine"))
 		alone.ID.Name = "sole-console"
 		p.Add(alone.RefusedAs(actions.CodeBusy))
+	}
+	if holder := c.lockHolder(); holder != nil {
+		p.Add(*holder)
 	}
 	for _, check := range checks {
 		p.Add(check(c))
@@ -207,7 +214,14 @@ func (c *hostCase) extraUnknowns(read bool) (out []string) {
 			out = append(out, "what a run left half done when its console died: "+run)
 		}
 	}
-	if read && c.subject.row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
+	if !read {
+		return out
+	}
+	out = append(out, c.lockUnknowns()...)
+	if f := c.reading().Start; f != nil && f.NotResolved != "" && c.subject.row.starts() {
+		out = append(out, "whether the server accepts its options; only its option files were read: "+f.NotResolved)
+	}
+	if c.subject.row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
 		out = append(out, galera.UnknownLineage)
 	}
 	return out

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"maps"
 	"strings"
 	"testing"
 	"time"
@@ -106,7 +107,8 @@ func TestAReadingIsReadAgainBeforeItIsReliedOn(t *testing.T) {
 func TestAForcedSSTRemovesTheGcacheThatTheOptionFilesName(t *testing.T) {
 	m := newMachines()
 	down(m)
-	m.state(1).Options.Value.Values = host.ParseOptions("--wsrep-provider-options=" + strings.Repeat("pc.weight=1;", 1000) + "gcache.dir=/ssd/galera\n")
+	written := "--wsrep-provider-options=" + strings.Repeat("pc.weight=1;", 1000) + "gcache.dir=/ssd/galera\n"
+	maps.Copy(m.state(1).Options.Value.Values, host.ParseOptions(written))
 	if p := m.plan(actions.Session{}, ForceSST); p.Refusal() != "" || !strings.HasSuffix(p.Steps[1].Text, " /ssd/galera/galera.cache") {
 		t.Errorf("refused %q, steps %+v", p.Refusal(), p.Steps)
 	}

@@ -55,11 +55,11 @@ var hostRefusals = []struct {
 		m.stop(1, 50)
 		m.state(1).Disk.Value.Free = 100 << 20
 		m.state(2).Data.Value.Size = 90 << 30
-	}, "no-room-for-sst: 20 GiB db2 90 GiB"},
+	}, "no-room-for-sst: db2 90 GiB 20 GiB"},
 	{Start, func(m *machines) { // what is not free is not all its own data
 		m.stop(1, 50)
 		m.state(1).Data.Value.Size, m.state(2).Data.Value.Size = -1, 70<<30
-	}, "donor-size-unknown: 60 GiB db2 70 GiB"},
+	}, "donor-size-unknown: db2 70 GiB 60 GiB"},
 	{Start, func(m *machines) { // nor all the donor's
 		m.stop(1, 50)
 		m.state(2).Data.Value.Size, m.state(3).Data.Value.Size, m.state(2).Disk.Value.Size = -1, -1, 900<<30

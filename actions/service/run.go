@@ -82,6 +82,9 @@ func pollHost(ctx context.Context, r *actions.Run, subject *hostSubject) {
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
 	row := subject.row
+	if err := lock(ctx, r, subject); err != nil {
+		return actions.Outcome{Stage: actions.Stopped, Code: CodeLocked, Text: "not run: " + err.Error()}
+	}
 	c, err := awaitUnit(ctx, r, subject, step)
 	if errors.Is(err, context.Canceled) {
 		return actions.Outcome{Stage: actions.Stopped, Text: "not run: cancelled while it waited"}

@@ -97,6 +97,7 @@ type hostSubject struct {
 	failure     string                      // the last command's error
 	mayStillRun bool                        // despite that error
 	output      []string                    // the tail of its output
+	locks       map[string]*host.Lock       // those that the run holds, by node
 }
 
 func (h *hostSubject) Reading(id string) *actions.Reading {
@@ -109,7 +110,7 @@ func (h *hostSubject) addReadings(readings ...*actions.Reading) {
 	h.mutex.Lock()
 	defer h.mutex.Unlock()
 	for _, r := range readings {
-		h.readings[r.Node] = r.CarryOver(h.readings[r.Node])
+		h.readings[r.Node] = h.withoutOwnLock(r).CarryOver(h.readings[r.Node])
 	}
 }
 
@@ -140,6 +141,9 @@ func (c *hostCase) state() *host.State { return c.reading().State }
 
 func init() {
 	for _, r := range hostRows {
-		actions.Register(&actions.Action{ID: r.id, Replan: replan, Execute: execute, Verify: verify, Exclusive: true, Concurrent: r.concurrent})
+		actions.Register(&actions.Action{
+			ID: r.id, Replan: replan, Execute: execute, Verify: verify, Release: unlock,
+			Exclusive: true, Concurrent: r.concurrent,
+		})
 	}
 }

@@ -10,16 +10,10 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/model"
 )
 
 // joinChecks apply to a normal start.
-var joinChecks = []hostCheck{
-	serverStopped, noTransferRuns, doesNotBootstrap, doesNotRestorePrimary, noLeftovers, primaryExists, notDiverged, donorFree, canBeServed,
-	roomIfSST, donorCanWrite, noDowngrade, serverComplete, protocolCompatible, certificatesValid,
-}
-
-func certificatesValid(c *hostCase) actions.Check { return nodes.CertificatesValid(c.Case) }
+var joinChecks = []hostCheck{serverStopped, noTransferRuns, noLeftovers, donorFree, mayStart()}
 
 // startTask starts the server and watches it join.
 var startTask = task{
@@ -53,10 +47,7 @@ var serviceRows = []*hostRow{
 	{
 		id: Restart, name: "Restart", title: "Restart the server of {node}",
 		about: "restarts it through the service manager and watches it come back", level: actions.LevelNode,
-		checks: slices.Concat(leaveChecks, []hostCheck{
-			doesNotBootstrap, survivesRestart, noLeftovers, runningNotDiverged, donorFree, comesBackByIST, noDowngrade, serverComplete,
-			protocolCompatible,
-		}),
+		checks: slices.Concat(leaveChecks, []hostCheck{survivesRestart, noLeftovers, donorFree, mayStart(), comesBackByIST}),
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
 			run:   runOperation(host.Restart), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
@@ -64,7 +55,6 @@ var serviceRows = []*hostRow{
 		effects: leaveEffects,
 		unknowns: []string{
 			"how long the shutdown and the start take: a big rollback or many dirty pages slow them down",
-			"whether a change of its configuration keeps it from starting",
 		},
 		verify: "samples are watched until it runs as a new process and is Synced in the Primary Component",
 	},
@@ -84,54 +74,8 @@ var serviceRows = []*hostRow{
 	},
 }
 
-// noDowngrade requires that the installed version is not older than the last one that ran: servers cannot open newer
-// data, and Galera rejects an older protocol.
-func noDowngrade(c *hostCase) actions.Check {
-	const text = "the installed server is not older, as far as known"
-	r := c.reading()
-	if r.InstalledErr != nil || r.Installed.Release == 0 {
-		return actions.Require(true, text, "the installed version cannot be read")
-	}
-	if c.node.Sample == nil || c.node.Sample.Server.Release == 0 {
-		return actions.Require(true, text, "it is "+r.Installed.Release.String()+"; which one ran is unknown")
-	}
-	ran := c.node.Sample.Server
-	switch {
-	case r.Installed.Flavour != ran.Flavour && r.Installed.Flavour != model.FlavourPlain:
-		return actions.Require(false, text, fmt.Sprintf("%s is installed, it was %s", r.Installed.Flavour.Name(), ran.Flavour.Name())).RefusedAs("other-flavour")
-	case r.Installed.Release < ran.Release:
-		return actions.Require(false, text, fmt.Sprintf("%s is installed, %s ran: downgrades are not possible", r.Installed.Release, ran.Release)).RefusedAs("downgrade")
-	case r.Installed.Release != ran.Release:
-		return actions.Require(true, text, fmt.Sprintf("%s is installed, %s ran: this is an upgrade", r.Installed.Release, ran.Release))
-	}
-	return actions.Require(true, text, "both are "+ran.Release.String())
-}
-
-// serverComplete requires the Galera package where it is separate from the server.
-func serverComplete(c *hostCase) actions.Check {
-	const text = "the installed server is complete, as far as known"
-	r := c.reading()
-	if r.InstalledErr == nil && r.Installed.MissingPackage != "" {
-		return actions.Require(false, text, incomplete(&r.Installed)).RefusedAs("package-missing")
-	}
-	return actions.Require(true, text, "the installed version is "+cmp.Or(r.Installed.Text, "not known"))
-}
-
 func incomplete(v *host.Version) string {
 	return fmt.Sprintf("%s %s is installed without the package %s: it can neither bootstrap nor do a state transfer; install that first", v.Flavour.Name(), v.Release, v.MissingPackage)
-}
-
-// protocolCompatible requires that the installed library supports the group's protocol.
-func protocolCompatible(c *hostCase) actions.Check {
-	const text = "its Galera library is new enough, as far as known"
-	found := galera.CompareBuild(c.Snapshot, c.node.ID, c.reading().Build())
-	switch {
-	case found.Kind == galera.Incompatible:
-		return actions.Require(false, text, found.Text+"; upgrade it first").RefusedAs("library-too-old")
-	case found.Kind == galera.MaybeIncompatible && c.Primary() != nil:
-		return actions.Unproven(text, found.Text).RefusedAs("library-maybe-too-old") // a stopped one has nothing to lose by trying
-	}
-	return actions.Require(true, text, found.Text)
 }
 
 // isUpgraded checks the installed version after an upgrade.
@@ -218,12 +162,6 @@ func (c *hostCase) expectedArrival() actions.Arrival {
 		return actions.ArrivalUnknown
 	}
 	return actions.ArrivalSST
-}
-
-// canBeServed requires that a donor can bring the node up to date.
-func canBeServed(c *hostCase) actions.Check {
-	f := c.forecast()
-	return actions.Require(f.Kind != galera.ProspectImpossible, "the group can give it what it lacks", f.Describe(c.Snapshot)).RefusedAs("cannot-join")
 }
 
 func joinEffects(c *hostCase) []string {

@@ -3,88 +3,28 @@ package gather
 import (
 	"cmp"
 	"context"
-	"errors"
-	"net"
-	"net/netip"
-	"os"
-	"path/filepath"
 	"sync"
-	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/grouptls"
 	"github.com/galeratop/galeratop/model"
 )
 
 // around gathers what a join needs from the node's host, the network and the members.
-func (o *Options) around(ctx context.Context, f *preflight.Facts, facts host.Facts, release model.Release) {
+func (o *Options) around(ctx context.Context, f *preflight.Facts, own *startup.Host) {
 	if !f.Options.Known() {
 		return
 	}
-	a := &preflight.Around{
-		At: time.Now(), Remote: o.Names != nil, Build: galera.Build{Flavour: facts.Flavour, Release: release, Library: f.State.Library.Value},
-	}
-	f.Around = a
-	var dirs []string
-	if o.Transport.Local() {
-		dirs = filepath.SplitList(os.Getenv("PATH"))
-	}
-	a.Transfer = host.ReadTransfer(ctx, o.Transport, o.Host, facts, dirs...)
+	own.ReadAround(ctx, f)
 	var all sync.WaitGroup
-	all.Go(func() { a.Network = host.ReadNetwork(ctx, o.Transport, o.Host) })
-	certificate, authorities := f.CertificateFiles()
-	if certificate != "" {
-		all.Go(func() { a.Certificates = host.ReadCertificates(ctx, o.Transport, o.Host, facts, certificate) })
-		all.Go(func() { a.Authorities = host.ReadCertificates(ctx, o.Transport, o.Host, facts, authorities) })
+	if o.Dial == nil || o.Names != nil { // or else the peers are not reached from this host
+		all.Go(func() { f.Around.Greetings = startup.Greet(ctx, f.Peers) })
 	}
-	if !a.Remote {
-		names := f.HostNames()
-		all.Go(func() { a.Resolved = resolve(ctx, names) })
-	}
-	all.Go(func() { a.Greetings = o.greet(ctx, f.Peers) })
-	all.Go(func() { a.Donors = o.donors(ctx, f) })
+	all.Go(func() { f.Around.Donors = o.donors(ctx, f) })
 	all.Wait()
-}
-
-func resolve(ctx context.Context, names []string) map[string][]netip.Addr {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
-	out := map[string][]netip.Addr{}
-	for _, name := range names {
-		ips, err := net.DefaultResolver.LookupNetIP(ctx, "ip", name)
-		if dns, ok := errors.AsType[*net.DNSError](err); err != nil && (!ok || !dns.IsNotFound) {
-			continue
-		}
-		for i := range ips {
-			ips[i] = ips[i].Unmap()
-		}
-		out[name] = ips
-	}
-	return out
-}
-
-// greet begins a TLS handshake with the peers that listen.
-func (o *Options) greet(ctx context.Context, peers []preflight.Peer) (out []preflight.Greeting) {
-	if o.Dial != nil && o.Names == nil {
-		return nil // the peers are not reached from this host
-	}
-	for _, p := range peers {
-		if p.Answer == preflight.Listens {
-			out = append(out, preflight.Greeting{Address: p.Address})
-		}
-	}
-	var all sync.WaitGroup
-	for i := range out {
-		all.Go(func() {
-			chain, err := grouptls.Presented(ctx, out[i].Address)
-			out[i].Chain, out[i].Plain = chain, errors.Is(err, grouptls.ErrPlain)
-		})
-	}
-	all.Wait()
-	return out
 }
 
 func (o *Options) donors(ctx context.Context, f *preflight.Facts) (out []preflight.Donor) {
@@ -128,7 +68,7 @@ func (o *Options) askDonor(ctx context.Context, d *preflight.Donor, method strin
 	if o.Driver == nil || !wantAccounts && d.Disk.Known() {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*probeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, 2*startup.ProbeTimeout)
 	defer cancel()
 	s, err := ask.Dial(ctx, o.Driver, d.Address, d.Sample.Server.SparePort)
 	if err != nil {

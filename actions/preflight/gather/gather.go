@@ -3,17 +3,18 @@ package gather
 import (
 	"cmp"
 	"context"
+	"errors"
 	"net"
 	"os"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/model"
 )
@@ -65,11 +66,11 @@ func Collect(ctx context.Context, o Options) *preflight.Facts {
 	values := f.Options.Value.Values
 	f.Name = cmp.Or(values["wsrep_node_name"], o.Host, "this node")
 	o.dataDir(ctx, f)
-	f.Provider = exists(ctx, o, values["wsrep_provider"])
-
-	me := identity{flavour: facts.Flavour, listener: preflight.Listener(values), sqlPort: cmp.Or(values["port"], "3306"), names: o.Names}
-	o.peers(ctx, f, &me)
-	o.around(ctx, f, facts, installed.Release)
+	o.peers(ctx, f, startup.IdentityOf(values, o.Names))
+	o.positions(ctx, f.Peers, facts.Flavour)
+	o.around(ctx, f, &startup.Host{
+		Transport: o.Transport, Name: o.Host, Facts: facts, Release: installed.Release, Remote: o.Names != nil,
+	})
 	o.manager(ctx, f)
 	if o.Recover && f.NotRecovered == "" {
 		o.recover(ctx, f, facts)
@@ -103,18 +104,18 @@ func (o *Options) dataDir(ctx context.Context, f *preflight.Facts) {
 	f.OwnSize = host.SizeOf(ctx, o.Transport, o.Host, dir)
 }
 
-func exists(ctx context.Context, o Options, path string) (p host.Part[bool]) {
-	if path == "" || path == "none" {
-		p.Unknown = "no provider is set"
-		return p
-	}
-	return host.Exists(ctx, o.Transport, o.Host, path)
-}
-
 // recover asks the stopped server for its position if grastate.dat lacks it.
 func (o *Options) recover(ctx context.Context, f *preflight.Facts, facts host.Facts) {
 	g := f.State.Grastate
 	if !g.Known() || g.Value == nil || g.Value.Exact() || f.State.Server.Value.Running {
+		return
+	}
+	lock, err := host.TakeLock(ctx, o.Transport, o.Host, facts, f.State.DataDir.Value.Path, "recover-position")
+	switch {
+	case err == nil:
+		defer lock.Release()
+	case errors.Is(err, host.ErrLocked):
+		f.NotRecovered = err.Error()
 		return
 	}
 	at, err := host.Recover(ctx, o.Transport, o.Host, facts, nil)
@@ -126,9 +127,9 @@ func (o *Options) recover(ctx context.Context, f *preflight.Facts, facts host.Fa
 }
 
 // peers discovers and probes the other members.
-func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
-	_, port, _ := net.SplitHostPort(me.listener)
-	seeds := o.seeds(ctx, f, me, port)
+func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *startup.Identity) {
+	_, port, _ := net.SplitHostPort(me.Listener)
+	seeds := o.seeds(ctx, f, me)
 	switch {
 	case o.Query == nil:
 		f.NotQueried = "not requested"
@@ -138,7 +139,7 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 		f.Snapshot, f.NotQueried = o.Query(ctx, seeds)
 	}
 	for _, n := range nodesOf(f.Snapshot) {
-		if me.isClientAddress(ctx, n.Address) || isConfigured(n, f, me.sqlPort) {
+		if me.IsClientAddress(ctx, n.Address) || isConfigured(n, f, me.SQLPort) {
 			f.Self = n.ID
 			continue
 		}
@@ -146,13 +147,12 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *identity) {
 	}
 	// A member's group port is not available over SQL.
 	for _, seed := range seeds {
-		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.isClientAddress(ctx, seed) && !o.isContainerName(seed) {
+		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.IsClientAddress(ctx, seed) && !o.isContainerName(seed) {
 			f.Peers = add(f.Peers, preflight.Peer{Address: net.JoinHostPort(bare, port), From: "its address for clients"})
 		}
 	}
-	o.probe(ctx, f.Peers)
+	startup.ProbeAll(ctx, o.dial(), f.Peers)
 	o.otherPorts(ctx, f, seeds)
-	o.positions(ctx, f.Peers, me.flavour)
 }
 
 // isContainerName reports whether a node's address is only the name of its container.
@@ -166,25 +166,21 @@ func (o *Options) isContainerName(address string) bool {
 
 // seeds returns the SQL addresses known before any query, including the node's own if it is running. It also adds the
 // members of wsrep_cluster_address as peers.
-func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *identity, port string) []string {
+func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *startup.Identity) []string {
 	values := f.Options.Value.Values
-	address := preflight.ParseGroupAddress(values["wsrep_cluster_address"], port)
+	f.Peers = me.Listed(ctx, values)
 	var seeds []string
-	for _, member := range address.Members {
-		if preflight.IsWildcard(member) || me.isGroupAddress(ctx, member) {
-			continue
-		}
-		f.Peers = add(f.Peers, preflight.Peer{Address: member, From: preflight.FromAddress})
-		bare, _, _ := net.SplitHostPort(member)
-		seeds = append(seeds, net.JoinHostPort(bare, me.sqlPort))
+	for _, p := range f.Peers {
+		bare, _, _ := net.SplitHostPort(p.Address)
+		seeds = append(seeds, net.JoinHostPort(bare, me.SQLPort))
 	}
 	for _, known := range o.Known {
-		if seed := withPort(known, me.sqlPort); !slices.Contains(seeds, seed) && !me.isClientAddress(ctx, seed) {
+		if seed := withPort(known, me.SQLPort); !slices.Contains(seeds, seed) && !me.IsClientAddress(ctx, seed) {
 			seeds = append(seeds, seed)
 		}
 	}
 	if f.State.Server.Known() && f.State.Server.Value.Running && !o.Transport.InContainer() {
-		seeds = append(seeds, me.clientAddress(values))
+		seeds = append(seeds, me.ClientAddress(values))
 	}
 	return seeds
 }
@@ -229,20 +225,9 @@ func add(peers []preflight.Peer, p preflight.Peer) []preflight.Peer {
 	return append(peers, p)
 }
 
-const probeTimeout = 3 * time.Second
-
-// probe connects to all peers concurrently.
-func (o *Options) probe(ctx context.Context, peers []preflight.Peer) {
-	var all sync.WaitGroup
-	for i := range peers {
-		all.Go(func() { peers[i].Answer, peers[i].Text = probeOne(ctx, o.dial(), peers[i].Address) })
-	}
-	all.Wait()
-}
-
 func (o *Options) dial() func(context.Context, string) error {
 	if o.Dial == nil {
-		return dialLocal
+		return startup.DialLocal
 	}
 	return o.Dial
 }
@@ -261,7 +246,7 @@ func (o *Options) otherPorts(ctx context.Context, f *preflight.Facts, seeds []st
 				continue
 			}
 			all.Go(func() {
-				if answer, _ := probeOne(ctx, o.dial(), seed); answer == preflight.Listens {
+				if answer, _ := startup.Probe(ctx, o.dial(), seed); answer == preflight.Listens {
 					p.Answer = preflight.Serves
 				}
 			})
@@ -269,4 +254,21 @@ func (o *Options) otherPorts(ctx context.Context, f *preflight.Facts, seeds []st
 		}
 	}
 	all.Wait()
+}
+
+// isConfigured reports whether a server that answers at an unfamiliar address, such as a socket or a tunnel, runs with
+// this host's options. Its name is not enough: the others may have it too.
+func isConfigured(n *model.Node, f *preflight.Facts, sqlPort string) bool {
+	values := f.Options.Value.Values
+	if n.Sample == nil || n.Sample.Server.NodeName == "" || n.Sample.Server.NodeName != values["wsrep_node_name"] {
+		return false
+	}
+	if port := n.Sample.Server.Port; port.Known && port != model.ParseNum(sqlPort) {
+		return false
+	}
+	if address := n.Setting("wsrep_node_address"); address != "" {
+		return address == values["wsrep_node_address"]
+	}
+	stopped := f.State != nil && f.State.Server.Known() && !f.State.Server.Value.Running
+	return !stopped && n.SharedName == ""
 }

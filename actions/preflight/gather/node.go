@@ -7,6 +7,7 @@ import (
 	"syscall"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/model"
 )
@@ -39,7 +40,7 @@ func Node(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, n *model
 
 // dialForRemote probes on behalf of a remote node. A refusal proves nothing, since the peer may still accept that node.
 func dialForRemote(ctx context.Context, address string) error {
-	err := dialLocal(ctx, address)
+	err := startup.DialLocal(ctx, address)
 	if errors.Is(err, syscall.ECONNREFUSED) {
 		return errors.New("it refuses this host; what it would answer the node is not known")
 	}

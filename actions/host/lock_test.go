@@ -1,0 +1,47 @@
+package host
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestALockHasOneHolderAndLeavesNothing(t *testing.T) {
+	here, dir := Transport{Prefix: []string{}}, t.TempDir()
+	if err := CanLock(t.Context(), here, "", Facts{}); err != nil {
+		t.Skip(err)
+	}
+	take := func(dir string) (*Lock, error) { return TakeLock(t.Context(), here, "", Facts{}, dir, "start") }
+	first, err := take(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := take(dir); !errors.Is(err, ErrLocked) || !strings.Contains(err.Error(), first.Holder.String()) {
+		t.Errorf("the second: %v", err)
+	}
+	other, err := take(t.TempDir())
+	if err != nil {
+		t.Fatalf("another directory: %v", err)
+	}
+	other.Release()
+	_ = first.session.in.Close() // all that the death of its holder does
+	<-first.session.ended
+	next, err := take(dir)
+	if err != nil || first.Held() {
+		t.Fatalf("after its holder: %v, held %t", err, first.Held())
+	}
+	first.Release()
+	next.Release()
+	if left, _ := os.ReadDir(dir); len(left) > 0 {
+		t.Errorf("left behind: %v", left)
+	}
+}
+
+func TestALockThatIsDeniedIsNotSomebodyElses(t *testing.T) {
+	way := fakeHost(t, `echo "sudo: a password is required" >&2; exit 1`)
+	_, err := TakeLock(t.Context(), way, "db1", Facts{}, "/var/lib/mysql", "start")
+	if err == nil || errors.Is(err, ErrLocked) || CanLock(t.Context(), way, "db1", Facts{}) == nil {
+		t.Errorf("%v", err)
+	}
+}

@@ -1,0 +1,71 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
+)
+
+// mayStart returns preflight's verdict on the start that an action on a node ends in.
+func (w *world) mayStart(n *node, action string) actions.Check {
+	return service.MayStart(w.Snapshot, w.hostOrder(steps.Order{Node: n.ID, Action: action}))
+}
+
+// needsMending reports whether a verdict stands until a person changes something: no phrase overrides it, and no other
+// member's return ends it.
+func needsMending(c actions.Check) bool {
+	return c.Verdict != actions.Met && c.Waivers == nil && c.Code != service.CodeNoPrimary && c.Code != service.CodeCannotJoin
+}
+
+// refuseJoin refuses a stopped node that preflight lets join neither with its data nor by SST; nil otherwise.
+func (w *world) refuseJoin(n *node) *steps.Move {
+	if !w.hasHostAccess() {
+		return nil
+	}
+	bySST := w.mayStart(n, service.ForceSST)
+	if !needsMending(bySST) || (w.divergence(n) == "" && w.mayStart(n, service.Start).Code != bySST.Code) {
+		return nil
+	}
+	return w.refuseStart(n, bySST)
+}
+
+func (w *world) refuseStart(n *node, verdict actions.Check) *steps.Move {
+	m := w.refuse(verdict.Code, "Mend this before "+n.Name+" is started", n.Name+": "+verdict.Evidence, []*node{n},
+		"mend that on its host, and make sure that configuration management does not undo it",
+		"once that is done, Enter looks again")
+	m.Node = n.ID
+	if verdict.Code == service.CodeWouldBootstrap {
+		m.Title = "Starting " + n.Name + " would bootstrap a second cluster"
+		m.Will = slices.Insert(m.Will, 0,
+			"put the addresses of the others into its wsrep_cluster_address, and remove whatever makes it bootstrap")
+	}
+	return m
+}
+
+// orWithout adds to a refusal in a full crash the way to go on without the node.
+func orWithout(n *node, m *steps.Move) *steps.Move {
+	risk := "writes that only " + n.Name + " has are lost"
+	m.Will = append(m.Will, "or, if it cannot be corrected and those writes may be lost, type: "+n.deadWords)
+	m.Lost, m.GivesUp = []string{"without it, " + risk}, []string{n.ID}
+	m.Question = &steps.Question{
+		Need: steps.NeedWords, Nodes: []string{n.ID}, Words: n.deadWords, Dead: true, Answers: []string{n.deadWords},
+		Risk: risk, Text: "declare " + n.Name + " lost",
+	}
+	return m
+}
+
+// firstToStart returns the candidate to bootstrap from: the best, or its equal if preflight refuses the best. If it
+// refuses them all, the move says why.
+func (w *world) firstToStart(all []candidate) (candidate, *steps.Move) {
+	best := bestCandidate(all)
+	able := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool {
+		equal := c.Seqno == best.Seqno && c.safe() == best.safe()
+		return !equal || needsMending(w.mayStart(c.node, service.MarkAndBootstrap))
+	})
+	if len(able) == 0 {
+		return best, orWithout(best.node, w.refuseStart(best.node, w.mayStart(best.node, service.MarkAndBootstrap)))
+	}
+	return bestCandidate(able), nil
+}

@@ -1,0 +1,110 @@
+package service
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
+)
+
+const mayStartName = "may-start"
+
+// Codes of MayStart. The first two end when the group changes.
+const (
+	CodeNoPrimary      = "no-primary"
+	CodeCannotJoin     = "cannot-join"
+	CodeWouldBootstrap = "would-bootstrap"
+)
+
+// MayStart returns preflight's verdict on the start that an order ends in, as its plan has it, without the plan's other
+// preconditions. It is Unknown if the node's host was not read.
+func MayStart(s *model.Snapshot, o actions.HostOrder) actions.Check {
+	c := newHostCase(s, newSubject(s, hostRowOf(o.ID), o), nil)
+	switch found := hostRead(c); {
+	case found.Verdict != actions.Met:
+		return found
+	case c.subject.row.replaces:
+		return mayStart(withoutState)(c)
+	case TaskOf(o.ID) == playbook.Force:
+		return mayStart(asFirst, marked)(c)
+	}
+	return mayStart()(c)
+}
+
+// mayStart asks preflight, the only judge of a start. before is what the plan does first.
+func mayStart(before ...change) hostCheck {
+	return func(c *hostCase) actions.Check {
+		f := c.startFacts(before...)
+		v := preflight.Decide(f)
+		found := actions.Check{ID: actions.CheckID{Name: mayStartName}, Text: "preflight lets it start"}
+		found.Verdict = judgement(v, f.Bootstrapping)
+		if found.Verdict == actions.Met {
+			found.Evidence = string(v.Kind)
+			return found
+		}
+		found.Code, found.Evidence = refusalCode(v, f.Bootstrapping), v.Text+"."
+		if v.Code > preflight.CodeConsent { // the advice of any other verdict is to start it
+			found.Evidence += " " + strings.Join(v.Do, " ")
+		}
+		found.Waivers = startWaivers(v, found.Code)
+		return found
+	}
+}
+
+// forbidsStart reports whether a check is preflight's refusal. No effect of the start is predicted then.
+func forbidsStart(c actions.Check) bool {
+	return c.ID.Name == mayStartName && c.Verdict == actions.Failed
+}
+
+// judgement reads a verdict for a plan, which approves a full copy, but neither a bootstrap nor a loss that it did not
+// announce.
+func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
+	switch {
+	case v.Code >= preflight.CodeDown, v.Reason == preflight.ReasonDiverged, v.Kind == preflight.Bootstrap && !bootstrapping:
+		return actions.Failed
+	case v.Code == preflight.CodeUnknown, v.RoomUnknown, v.Reason == "member-listens":
+		return actions.Unknown
+	}
+	return actions.Met
+}
+
+// refusalCodes has the reasons whose refusal has another name.
+var refusalCodes = map[string]string{
+	"others-alive": CodeWouldBootstrap, "members-unknown": CodeWouldBootstrap, "left-last": CodeWouldBootstrap,
+	"behind": CodeWouldBootstrap, "no-data": CodeWouldBootstrap, "position-unknown": CodeWouldBootstrap,
+
+	"all-down": CodeNoPrimary, "saved-view": CodeNoPrimary, "no-members": CodeNoPrimary,
+	"member-unreachable": CodeNoPrimary, "member-listens": CodeNoPrimary,
+
+	"forecast": CodeCannotJoin, "other-name": "wrong-cluster-name", "member-certificate-expired": "certificate-expired",
+	"no-room": "no-room-for-sst",
+}
+
+func refusalCode(v *preflight.Verdict, bootstrapping bool) string {
+	switch {
+	case v.Reason == "not-safe" && !bootstrapping:
+		return CodeWouldBootstrap
+	case v.Reason == "forecast" && v.RoomUnknown:
+		return "donor-size-unknown"
+	}
+	return cmp.Or(refusalCodes[v.Reason], v.Reason)
+}
+
+// startWaivers returns what overrides a refusal. Nothing does if the start could do harm.
+func startWaivers(v *preflight.Verdict, code string) []actions.Waiver {
+	switch {
+	case v.Harm, code == CodeNoPrimary, code == "disk-full", code == "donor-disk-full":
+	case code == "certificate-expired": // a provider without socket.ssl_reload gets its new files only by a restart
+		const risk = "the node stays out until it and the members have valid certificates"
+		return []actions.Waiver{{Risk: risk, Words: "the certificate has expired", Deliberate: true}}
+	case code == "donor-size-unknown":
+		const risk = "if it is not, the SST fails and leaves the node without any data"
+		return []actions.Waiver{{Risk: risk, Words: "the disk is large enough"}}
+	case v.Kind == preflight.Unknown:
+		return []actions.Waiver{{Risk: "the start may fail, which may cost a full SST", Words: "try the start"}}
+	}
+	return nil
+}
