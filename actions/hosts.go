@@ -166,7 +166,7 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	if host.IsUnreachable(r.Err) {
 		way = host.Transport{} // do not wait for it again
 	}
-	if r.Err == nil {
+	if r.Err == nil && r.Flavour != "" {
 		all.Go(func() {
 			own := startup.Host{Transport: way, Name: name, Facts: facts, Release: r.Installed.Release}
 			r.readStart(ctx, own, before, now())

@@ -435,3 +435,18 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 
 // allStopped is the declaration for members that cannot be inspected.
 const allStopped = "all members are stopped"
+
+func TestANodeWhoseGaleraWasSwitchedOffIsNotStarted(t *testing.T) {
+	t.Parallel()
+	c := cluster.Start(t, 2)
+	must(t, c.Node(2).Stop(t.Context()))
+	c.Node(2).SetOption("wsrep_on", "OFF")
+	must(t, c.Node(2).WriteConfig())
+	dry := &person{}
+	err := dry.recovers(t, c, recoverOptions{dry: true, json: true})
+	var m walkthrough.MoveJSON
+	if err == nil || json.Unmarshal([]byte(dry.text()), &m) != nil || m.Situation != "held-up" ||
+		!strings.Contains(dry.text(), "wsrep_on") {
+		t.Errorf("%v\n%s", err, dry.text())
+	}
+}

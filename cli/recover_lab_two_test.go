@@ -79,5 +79,4 @@ func TestTwoRecoveriesAtOnceStartEachServerOnce(t *testing.T) {
 		t.Errorf("nobody was told of the other:\n%s", seen)
 	}
 	allSynced(t, c)
-	t.Log(seen)
 }

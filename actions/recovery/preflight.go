@@ -32,8 +32,8 @@ func (w *world) refuseJoin(n *node) *steps.Move {
 }
 
 func (w *world) refuseStart(n *node, verdict actions.Check) *steps.Move {
-	m := w.refuse(verdict.Code, "Mend this before "+n.Name+" is started", n.Name+": "+verdict.Evidence, []*node{n},
-		"mend that on its host, and make sure that configuration management does not undo it",
+	m := w.refuse(verdict.Code, "Mend this before "+n.Name+" is started", n.Name+": "+verdict.Evidence+".",
+		[]*node{n}, "mend that on its host, and make sure that configuration management does not undo it",
 		"once that is done, Enter looks again")
 	m.Node = n.ID
 	if verdict.Code == service.CodeWouldBootstrap {

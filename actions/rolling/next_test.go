@@ -68,6 +68,8 @@ func newFixture() *fixture {
 			Node: n.ID, At: noon, Flavour: model.FlavourMariaDB,
 			Service: &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Custom: v.Hosts.Custom},
 			State: &host.State{
+				Disk:     host.Part[host.Disk]{Value: host.Disk{Size: 100 << 30, Free: 60 << 30}},
+				Options:  host.Part[host.Options]{Value: host.Options{Values: map[string]string{"wsrep_cluster_address": "gcomm://db1,db2,db3"}}},
 				DataDir:  host.Part[host.DataDir]{Value: host.DataDir{Path: "/var/lib/mysql"}},
 				Server:   host.Part[host.Server]{Value: host.Server{Running: true, PID: "7"}},
 				Grastate: host.Part[*host.Grastate]{Value: &host.Grastate{Position: host.Position{UUID: history, Seqno: -1}}},

@@ -18,8 +18,11 @@ func StartsAgain(s *model.Snapshot, o actions.HostOrder) actions.Check {
 	if found := hostRead(c); found.Verdict != actions.Met {
 		return actions.Unproven(startsAgainText, found.Evidence).RefusedAs(found.Code)
 	}
-	if o.ID == Restart {
+	switch {
+	case o.ID == Restart:
 		return c.wayBack(mayStart())
+	case c.Divergence(c.node.ID) != nil:
+		return c.wayBack(nil) // the recovery comes first, and judges its start by SST
 	}
 	return c.wayBack(mayStart(upgraded))
 }

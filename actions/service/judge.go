@@ -45,9 +45,9 @@ func mayStart(before ...change) hostCheck {
 			found.Evidence = string(v.Kind)
 			return found
 		}
-		found.Code, found.Evidence = refusalCode(v, f.Bootstrapping), v.Text+"."
+		found.Code, found.Evidence = refusalCode(v, f.Bootstrapping), v.Text
 		if v.Code > preflight.CodeConsent { // the advice of any other verdict is to start it
-			found.Evidence += " " + strings.Join(v.Do, " ")
+			found.Evidence += ". " + strings.TrimSuffix(strings.Join(v.Do, " "), ".")
 		}
 		found.Waivers = startWaivers(v, found.Code)
 		return found
@@ -64,6 +64,8 @@ func forbidsStart(c actions.Check) bool {
 func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
 	switch {
 	case v.Code >= preflight.CodeDown, v.Reason == preflight.ReasonDiverged, v.Kind == preflight.Bootstrap && !bootstrapping:
+		return actions.Failed
+	case v.Reason == "member-certificate-expired": // even if other members would let it in
 		return actions.Failed
 	case v.Code == preflight.CodeUnknown, v.RoomUnknown, v.Reason == "member-listens":
 		return actions.Unknown

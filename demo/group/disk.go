@@ -182,7 +182,8 @@ func (n *Node) saveExitState(graceful bool) {
 	}
 	g := n.Disk.ReadGrastate()
 	g.seqno = -1
-	if graceful && g.uuid != "" && g.uuid == n.History && !n.blank {
+	named := g.uuid != "" && g.uuid != NilUUID // a server does not start on a seqno without a history
+	if graceful && named && g.uuid == n.History && !n.blank {
 		g.seqno = n.Committed
 	}
 	n.Disk.WriteGrastate(g)

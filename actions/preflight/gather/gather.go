@@ -67,7 +67,7 @@ func Collect(ctx context.Context, o Options) *preflight.Facts {
 	f.Name = cmp.Or(values["wsrep_node_name"], o.Host, "this node")
 	o.dataDir(ctx, f)
 	o.peers(ctx, f, startup.IdentityOf(values, o.Names))
-	o.positions(ctx, f.Peers, facts.Flavour)
+	o.readStopped(ctx, f, facts.Flavour)
 	o.around(ctx, f, &startup.Host{
 		Transport: o.Transport, Name: o.Host, Facts: facts, Release: installed.Release, Remote: o.Names != nil,
 	})
@@ -192,23 +192,27 @@ func withPort(address, port string) string {
 	return net.JoinHostPort(address, port)
 }
 
-// positions reads the positions of members that are down.
-func (o *Options) positions(ctx context.Context, peers []preflight.Peer, flavour model.Flavour) {
+// readStopped reads the positions and the cluster's name on the hosts of members that are down.
+func (o *Options) readStopped(ctx context.Context, f *preflight.Facts, flavour model.Flavour) {
 	if o.Read == nil {
 		return
 	}
+	peers, names := f.Peers, make([]string, len(f.Peers))
 	var all sync.WaitGroup
 	for i := range peers {
 		if peers[i].Answer != preflight.Closed {
 			continue
 		}
 		all.Go(func() {
-			if g := o.Read(ctx, peers[i].Address, flavour).Grastate; g.Known() && g.Value != nil {
+			state := o.Read(ctx, peers[i].Address, flavour)
+			names[i] = state.Options.Value.Values["wsrep_cluster_name"]
+			if g := state.Grastate; g.Known() && g.Value != nil {
 				peers[i].Position = &g.Value.Position
 			}
 		})
 	}
 	all.Wait()
+	f.ClusterNames = slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }
 
 func nodesOf(s *model.Snapshot) []*model.Node {

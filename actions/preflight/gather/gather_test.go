@@ -34,7 +34,7 @@ func stoppedMachine() machine {
 		"ls -1 /run":                 "",
 		"cat /data/grastate.dat":     fmt.Sprintf(state, 500, 1),
 		"ps -A":                      "PID STAT COMMAND\n1 Ss init\n",
-		"df -Pk":                     "Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/x 1000 100 900 10% /data\n",
+		"df -Pk":                     "Filesystem 1024-blocks Used Available Capacity Mounted on\n/dev/x 1000000 100000 900000 10% /data\n",
 		"du -sk":                     "100\t/data\n",
 		"test -e":                    "",
 		"journalctl":                 "",
@@ -95,7 +95,7 @@ func TestTheOtherMembersAreAskedAndTheNodeItselfIsNot(t *testing.T) {
 	if got := answersOf(f); got != "127.9.0.1:4567 listens, 127.9.0.2:4567 no answer, 127.9.0.4:4567 unreachable" {
 		t.Errorf("%s", got)
 	}
-	if f.Name != "db3" || f.NotQueried != "denied" || f.State.Grastate.Value.Seqno != 500 || !f.Provider.Value || f.Empty.Value || f.OwnSize.Value != 100<<10 || f.State.Disk.Value.Free != 900<<10 {
+	if f.Name != "db3" || f.NotQueried != "denied" || f.State.Grastate.Value.Seqno != 500 || !f.Provider.Value || f.Empty.Value || f.OwnSize.Value != 100<<10 || f.State.Disk.Value.Free != 900000<<10 {
 		t.Errorf("%+v %+v", f, f.State)
 	}
 	if v := preflight.Decide(f); v.Kind != preflight.Join {
