@@ -91,7 +91,8 @@ func TestPreflightAgreesWithTheServer(t *testing.T) {
 				bench.run(t, []*editedStart{s})
 			}
 			if !s.planAgrees() {
-				t.Errorf("%s: preflight says %s: %s; the plan of a start: %+v", s.name(), s.verdict.Kind, s.verdict.Text, s.allowed)
+				t.Errorf("%s: preflight says %s: %s; the plan of a start: %+v",
+					s.name(), s.verdict.Kind, s.verdict.Text, s.allowed)
 			}
 			got, why := s.compare()
 			counts[got]++

@@ -38,8 +38,10 @@ func TestAServerIsOursOnlyOnProof(t *testing.T) {
 			_, err := io.WriteString(stdout, answer)
 			return 0, err
 		}
-		r := reader{ctx: t.Context(), transport: Transport{Prefix: []string{}, Through: through}, facts: Facts{ByHand: true}}
-		if got, _ := r.processes(known(DataDir{Path: "/var/lib/mysql"})); got.Known() != c.known || got.Value.Running != c.running {
+		way := Transport{Prefix: []string{}, Through: through}
+		r := reader{ctx: t.Context(), transport: way, facts: Facts{ByHand: true}}
+		got, _ := r.processes(known(DataDir{Path: "/var/lib/mysql"}))
+		if got.Known() != c.known || got.Value.Running != c.running {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -40,7 +40,8 @@ func (c *analysis) donorLacks() []lack {
 					// The choice for an IST depends on the gcaches of that moment.
 					l.weight, l.text = doubtful, l.text+", and that may become its donor"
 				} else {
-					l.weight, l.text = unchecked, "whether "+c.Around.Donors[i].Name+" becomes its donor after all: "+l.text
+					l.weight = unchecked
+					l.text = "whether " + c.Around.Donors[i].Name + " becomes its donor after all: " + l.text
 				}
 				out = append(out, l)
 			}

@@ -19,12 +19,14 @@ func (c *analysis) checkSST(v *Verdict) {
 		v.RoomUnknown, v.Text = true, v.Text+"; whether the copy fits on its disk is unknown"
 	case exact && known && need > room, exact && !known && need > disk.Value.Size:
 		v.Kind, v.Reason = Fails, "no-room"
-		v.Text = "it needs " + what + ", but its file system has room for " + phrase.Bytes(cmp.Or(room, disk.Value.Size)) +
+		v.Text = "it needs " + what + ", but its file system has room for " +
+			phrase.Bytes(cmp.Or(room, disk.Value.Size)) +
 			": the transfer would fail, with the node's own data already gone"
 		v.Do = []string{"Make room on the file system of " + c.State.DataDir.Value.Path + " before it starts."}
 	case need > max(room, disk.Value.Free):
 		v.RoomUnknown = true
-		v.Text += "; whether the copy fits is unknown: it needs " + what + ", and " + phrase.Bytes(disk.Value.Free) + " are free"
+		v.Text += "; whether the copy fits is unknown: it needs " + what + ", and " +
+			phrase.Bytes(disk.Value.Free) + " are free"
 	case known && float64(need) > 0.9*float64(room):
 		v.Text += "; that fills more than 90% of the available " + phrase.Bytes(room)
 	}
@@ -34,7 +36,8 @@ func (c *analysis) checkSST(v *Verdict) {
 func (c *analysis) copySize() (bytes int64, what string, exact bool) {
 	if c.Size.Known {
 		need, more := c.spaceNeeded()
-		return need, "a full copy of " + phrase.Bytes(c.Size.V) + " and " + phrase.Bytes(need-c.Size.V) + " for " + more, true
+		what = "a full copy of " + phrase.Bytes(c.Size.V) + " and " + phrase.Bytes(need-c.Size.V) + " for " + more
+		return need, what, true
 	}
 	if c.Around == nil {
 		return 0, "", false

@@ -111,7 +111,8 @@ func bootstrapAlone(c *analysis) *Verdict {
 // bootstrapsOtherName applies if no other member could join the cluster that the node starts.
 func bootstrapsOtherName(c *analysis) *Verdict {
 	own := c.option("wsrep_cluster_name")
-	if why, _ := c.bootstraps(); why == "" || own == "" || len(c.ClusterNames) == 0 || slices.Contains(c.ClusterNames, own) {
+	why, _ := c.bootstraps()
+	if why == "" || own == "" || len(c.ClusterNames) == 0 || slices.Contains(c.ClusterNames, own) {
 		return nil
 	}
 	return &Verdict{

@@ -16,7 +16,8 @@ func (w *world) mayStart(n *node, action string) actions.Check {
 // needsMending reports whether a verdict stands until a person changes something: no phrase overrides it, and no other
 // member's return ends it.
 func needsMending(c actions.Check) bool {
-	return c.Verdict != actions.Met && c.Waivers == nil && c.Code != service.CodeNoPrimary && c.Code != service.CodeCannotJoin
+	passes := c.Code == service.CodeNoPrimary || c.Code == service.CodeCannotJoin
+	return c.Verdict != actions.Met && c.Waivers == nil && !passes
 }
 
 // refuseJoin refuses a stopped node that preflight lets join neither with its data nor by SST; nil otherwise.

@@ -11,8 +11,8 @@ import (
 
 const startsAgainText = "it can be started again from here"
 
-// StartsAgain checks that the order's node could be read and started after a stop. It is Unknown if its host was not read,
-// or the group has to change first. Unless o.ID is Restart, an upgrade may come in between.
+// StartsAgain checks that the order's node could be read and started after a stop. It is Unknown if its host
+// was not read, or the group has to change first. Unless o.ID is Restart, an upgrade may come in between.
 func StartsAgain(s *model.Snapshot, o actions.HostOrder) actions.Check {
 	c := newHostCase(s, newSubject(s, hostRowOf(Stop), o), nil)
 	if found := hostRead(c); found.Verdict != actions.Met {
@@ -53,8 +53,9 @@ func (c *hostCase) wayBack(judge hostCheck) actions.Check {
 	return actions.Require(true, startsAgainText, "by "+strings.Join(lines, "; "))
 }
 
-// startsAgain guards a stop. To keep a server stopped can be just what is wanted, so it may be overridden. What would keep
-// a node from joining can be corrected while it is down, and must not delay the stop of one that serves nobody, or the wrong side.
+// startsAgain guards a stop. To keep a server stopped can be just what is wanted, so it may be overridden. What
+// would keep a node from joining can be corrected while it is down, and must not delay the stop of one that serves
+// nobody, or the wrong side.
 func startsAgain(c *hostCase) actions.Check {
 	var judge hostCheck
 	if c.Primary() != nil && !c.lost(c.node.ID) && c.Divergence(c.node.ID) == nil && !c.lastMustRestart() {

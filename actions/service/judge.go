@@ -10,7 +10,10 @@ import (
 	"github.com/galeratop/galeratop/model/playbook"
 )
 
-const mayStartName = "may-start"
+const (
+	mayStartName = "may-start"
+	mayStartText = "preflight lets it start"
+)
 
 // Codes of MayStart. The first two end when the group changes.
 const (
@@ -22,7 +25,10 @@ const (
 // MayStart returns preflight's verdict on the start that an order ends in, as its plan has it, without the plan's other
 // preconditions. It is Unknown if the node's host was not read.
 func MayStart(s *model.Snapshot, o actions.HostOrder) actions.Check {
-	c := newHostCase(s, newSubject(s, hostRowOf(o.ID), o), nil)
+	if s.Node(o.Node) == nil {
+		return actions.Unproven(mayStartText, actions.ErrNodeGone.Error()).RefusedAs(actions.CodeNodeGone)
+	}
+	c := newHostCase(s, newSubject(s, cmp.Or(hostRowOf(o.ID), hostRowOf(Start)), o), nil)
 	switch found := hostRead(c); {
 	case found.Verdict != actions.Met:
 		return found
@@ -39,7 +45,7 @@ func mayStart(before ...change) hostCheck {
 	return func(c *hostCase) actions.Check {
 		f := c.startFacts(before...)
 		v := preflight.Decide(f)
-		found := actions.Check{ID: actions.CheckID{Name: mayStartName}, Text: "preflight lets it start"}
+		found := actions.Check{ID: actions.CheckID{Name: mayStartName}, Text: mayStartText}
 		found.Verdict = judgement(v, f.Bootstrapping)
 		if found.Verdict == actions.Met {
 			found.Evidence = string(v.Kind)
@@ -63,7 +69,8 @@ func forbidsStart(c actions.Check) bool {
 // announce.
 func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
 	switch {
-	case v.Code >= preflight.CodeDown, v.Reason == preflight.ReasonDiverged, v.Kind == preflight.Bootstrap && !bootstrapping:
+	case v.Code >= preflight.CodeDown, v.Reason == preflight.ReasonDiverged,
+		v.Kind == preflight.Bootstrap && !bootstrapping:
 		return actions.Failed
 	case v.Reason == "member-certificate-expired": // even if other members would let it in
 		return actions.Failed

@@ -56,7 +56,9 @@ func whyNoLock(r *actions.Reading) error {
 
 // lockUnknowns says where the operation runs without a lock.
 func (c *hostCase) lockUnknowns() []string {
-	open := slices.DeleteFunc(c.lockedNodes(), func(n *model.Node) bool { return whyNoLock(c.subject.Reading(n.ID)) == nil })
+	open := slices.DeleteFunc(c.lockedNodes(), func(n *model.Node) bool {
+		return whyNoLock(c.subject.Reading(n.ID)) == nil
+	})
 	if len(open) == 0 {
 		return nil
 	}

@@ -47,7 +47,9 @@ var serviceRows = []*hostRow{
 	{
 		id: Restart, name: "Restart", title: "Restart the server of {node}",
 		about: "restarts it through the service manager and watches it come back", level: actions.LevelNode,
-		checks: slices.Concat(leaveChecks, []hostCheck{survivesRestart, noLeftovers, donorFree, mayStart(), comesBackByIST}),
+		checks: slices.Concat(leaveChecks, []hostCheck{
+			survivesRestart, noLeftovers, donorFree, mayStart(), comesBackByIST,
+		}),
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
 			run:   runOperation(host.Restart), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
