@@ -183,8 +183,7 @@ const startTTL = 20 * time.Second
 
 // readStart adds the facts of the next start, which a poll takes from the reading before if nothing has changed.
 func (r *Reading) readStart(ctx context.Context, own startup.Host, before *Reading, now time.Time) {
-	if before != nil && before.Start != nil && now.Sub(before.Start.Around.At) < startTTL &&
-		before.Installed == r.Installed && maps.Equal(before.State.Options.Value.Values, r.State.Options.Value.Values) {
+	if before != nil && before.Start != nil && now.Sub(before.Start.Around.At) < startTTL && r.sameServer(before) {
 		r.Start, r.NoLock = before.Start, before.NoLock
 		return
 	}
@@ -193,6 +192,12 @@ func (r *Reading) readStart(ctx context.Context, own startup.Host, before *Readi
 	r.Start = own.Read(ctx, r.State)
 	r.Start.Around.At = now
 	probe.Wait()
+}
+
+// sameServer reports whether the package, the options and the process, which holds the ports, are those of before.
+func (r *Reading) sameServer(before *Reading) bool {
+	return before.Installed == r.Installed && before.State.Server.Value.SameRun(&r.State.Server.Value) &&
+		maps.Equal(before.State.Options.Value.Values, r.State.Options.Value.Values)
 }
 
 // Changed cheaply checks whether a node's process or state files have changed since a reading.

@@ -3,9 +3,12 @@ package service
 import (
 	"errors"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
@@ -75,4 +78,21 @@ func TestAPlanKnowsOfLocks(t *testing.T) {
 	if p := m.plan(actions.Session{}, RecoverPosition); p.Refusal() != "" || len(p.Unknowns) != len(free.Unknowns)+1 {
 		t.Errorf("without flock: %q, unknowns %q", p.Refusal(), p.Unknowns)
 	}
+}
+
+// Otherwise the port that the server held would count as taken after its stop.
+func TestAPollReadsTheFactsOfAStartAgainOnlyAfterAChange(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{})
+		way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
+		hosts, n := actions.Hosts{Transport: way, Name: sim.HostOf}, c.Latest().Nodes[0]
+		first := hosts.Inspect(t.Context(), n, time.Now)
+		if hosts.Poll(t.Context(), n, first, time.Now).Start != first.Start {
+			t.Error("read again without a change")
+		}
+		actiontest.Must(t, sim.Do(demo.Action{Do: demo.Crash, Node: n.Name}))
+		if hosts.Poll(t.Context(), n, first, time.Now).Start == first.Start {
+			t.Error("kept after the server has ended")
+		}
+	})
 }

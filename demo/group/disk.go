@@ -97,8 +97,8 @@ func (d *disk) WriteGrastate(g Grastate) {
 		safe = 1
 	}
 	uuid := g.uuid
-	if uuid == "" {
-		uuid = NilUUID
+	if uuid == "" || uuid == NilUUID {
+		uuid, g.seqno = NilUUID, -1 // a server does not start on a seqno without a history
 	}
 	d.write(GrastateFile, fmt.Sprintf("# GALERA saved state\nversion: 2.1\nuuid:    %s\nseqno:   %d\nsafe_to_bootstrap: %d\n", uuid, g.seqno, safe))
 }
@@ -182,8 +182,7 @@ func (n *Node) saveExitState(graceful bool) {
 	}
 	g := n.Disk.ReadGrastate()
 	g.seqno = -1
-	named := g.uuid != "" && g.uuid != NilUUID // a server does not start on a seqno without a history
-	if graceful && named && g.uuid == n.History && !n.blank {
+	if graceful && g.uuid != "" && g.uuid == n.History && !n.blank {
 		g.seqno = n.Committed
 	}
 	n.Disk.WriteGrastate(g)
