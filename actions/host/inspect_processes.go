@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -293,12 +293,12 @@ func (r *reader) ownsContainer(p process) bool {
 	return err == nil && err2 == nil && theirs == ours
 }
 
-var inodeForm = lazy.Regexp(`^\d+:\d+$`)
+var inodeForm = regexp.MustCompile(`^\d+:\d+$`)
 
 // inode returns the device and the inode of a directory, or "" if they cannot be read.
 func (r *reader) inode(dir string) string {
 	text, _ := r.run("stat", "-L", "-c", "%d:%i", dir)
-	return inodeForm().FindString(strings.TrimSpace(text))
+	return inodeForm.FindString(strings.TrimSpace(text))
 }
 
 // arbitrator reads a garbd's cluster and name from its arguments.

@@ -7,11 +7,10 @@ import (
 	"fmt"
 	"os"
 	"os/user"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/galeratop/galeratop/internal/lazy"
 )
 
 // A lock is flock(1) on the data directory itself, so it leaves no file. Its child copies its input, and so ends with
@@ -37,7 +36,7 @@ func (h Holder) String() string {
 	return h.Who + " runs " + h.What + " since " + h.Since.Local().Format(time.TimeOnly)
 }
 
-var notInName = lazy.Regexp(`[^A-Za-z0-9_.@-]`)
+var notInName = regexp.MustCompile(`[^A-Za-z0-9_.@-]`)
 
 func newHolder(what string) Holder {
 	account := strconv.Itoa(os.Getuid())
@@ -45,7 +44,7 @@ func newHolder(what string) Holder {
 		account = u.Username
 	}
 	machine, _ := os.Hostname()
-	who := notInName().ReplaceAllString(cmp.Or(os.Getenv("SUDO_USER"), account)+"@"+machine, "_")
+	who := notInName.ReplaceAllString(cmp.Or(os.Getenv("SUDO_USER"), account)+"@"+machine, "_")
 	return Holder{Who: who, What: what, Since: time.Now().UTC().Truncate(time.Millisecond)}
 }
 
@@ -54,11 +53,11 @@ func lockArgv(dir string, h Holder) []string {
 	return []string{lockProgram, "-n", dir, "env", "-u", label, "cat"}
 }
 
-var lockForm = lazy.Regexp(` -n (/.*) env -u ` + holderMark + `\+([\w.@-]+)\+([\w-]+)\+([0-9TZ.]+) cat$`)
+var lockForm = regexp.MustCompile(` -n (/.*) env -u ` + holderMark + `\+([\w.@-]+)\+([\w-]+)\+([0-9TZ.]+) cat$`)
 
 // parseLock reads the command line of a flock. The holder is zero if it is not that of a lock.
 func parseLock(args []string) (dir string, h Holder) {
-	found := lockForm().FindStringSubmatch(strings.Join(args, " "))
+	found := lockForm.FindStringSubmatch(strings.Join(args, " "))
 	if found == nil {
 		return "", Holder{}
 	}
@@ -82,7 +81,7 @@ func CanLock(ctx context.Context, w Transport, name string, facts Facts) error {
 	if err := w.lockable(); err != nil {
 		return err
 	}
-	_, err := w.Run(ctx, name, Command{Argv: []string{lockProgram, "-s", "/dev/null", "true"}, As: facts.account()})
+	_, err := w.Run(ctx, name, readingAs(facts.account(), lockProgram, "-s", "/dev/null", "true"))
 	return err
 }
 

@@ -47,6 +47,9 @@ func TestAPlanAsksWhoServesAfterItsStep(t *testing.T) {
 		"it is far behind":                  {"drain", true, func(w world) { w.Nodes[1].Behind = 2 * judge.MaxLag }, traffic.CodeLast},
 		"it is a little behind":             {"drain", true, func(w world) { w.Nodes[1].Behind = judge.MaxLag / 2 }, ""},
 		"the others are out of the pool":    {"stop", true, func(w world) { states(w, 2, active, maintenance, maintenance) }, traffic.CodeLast},
+		"a pool of its own holds up no stop": {
+			"stop", true, func(w world) { w.Balancers[0].Backends[0].Pool = "one" }, "",
+		},
 		"the return has to wait": {
 			"undrain", true, drained(func(w world) { w.Status(1, "wsrep_local_recv_queue", "20") }), traffic.CodeLagging,
 		},

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
@@ -74,13 +75,21 @@ func oneHistory(c *Case) actions.Check {
 	const text = "it has the history of the Primary Component"
 	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() }) {
 		if mine, theirs := history(c.node), n.Status().ClusterStateUUID; mine != theirs {
-			return actions.Require(false, text, fmt.Sprintf("its history is %s, that of %s is %s: it must come back by SST", mine, n.Name, theirs)).RefusedAs("other-history")
+			return actions.Require(false, text, fmt.Sprintf("its history is %s, that of %s is %s: %s", mine, n.Name, theirs, wayBack(c))).RefusedAs("other-history")
 		}
 		if mine, theirs := c.node.Status().LastCommitted, n.Status().LastCommitted; mine.Known && theirs.Known && !c.node.Status().InPrimary() && mine.V > theirs.V {
-			return actions.Require(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: it took writes on its own and must come back by SST", n.Name, mine.V, theirs.V)).RefusedAs("ahead")
+			return actions.Require(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: %s", n.Name, mine.V, theirs.V, wayBack(c))).RefusedAs("ahead")
 		}
 	}
 	return actions.Require(true, text, history(c.node))
+}
+
+// wayBack says how a node whose data is not the group's gets back into it.
+func wayBack(c *Case) string {
+	if judge.Of(c.Snapshot).HoldsKeptWrites(c.node.ID) {
+		return "its side is the one that is kept, so leave its data alone and run galeratop recover"
+	}
+	return "it must come back by SST only"
 }
 
 // history returns the state UUID of a node's data. A node that left the group or was evicted reports zeros as the
@@ -100,7 +109,7 @@ func notDiverged(c *Case) actions.Check {
 	if why == "" {
 		return actions.Require(true, text, "no console on this machine has seen any, nor does any log that was read show any")
 	}
-	out := actions.Require(false, text, why+": it must come back by SST only").RefusedAs("diverged")
+	out := actions.Require(false, text, why+": "+wayBack(c)).RefusedAs("diverged")
 	if c.Divergence(c.node.ID) != nil && !c.GivenUp(c.node.ID) {
 		out.Waivers = []actions.Waiver{{
 			Risk:  "if its rows were not compared with the others', IST leaves them as they are, and it reports Synced with different data",

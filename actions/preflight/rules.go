@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -204,6 +205,13 @@ func joining(c *analysis) *Verdict {
 		return nil
 	}
 	v, why := c.forecast(), c.divergence()
+	if (v.Kind != JoinIST || why != "") && c.holdsKeptWrites() {
+		return &Verdict{
+			Kind: v.Kind, Code: CodeHarm, Reason: reasonKeptWrites, Evidence: v.Evidence,
+			Text: "it has the writes of the side that is kept after a split brain, and may get a copy without them",
+			Do:   []string{"Do not start it, and remove none of its files: galeratop recover asks which side to keep."},
+		}
+	}
 	if why == "" || v.Kind == Fails {
 		return v
 	}
@@ -217,6 +225,14 @@ func joining(c *analysis) *Verdict {
 		v.Do = append(v.Do, "What only this node has is lost in a full copy: galeratop recover offers to keep it.")
 	}
 	return v
+}
+
+const reasonKeptWrites = "holds-kept-writes"
+
+// holdsKeptWrites does not go by grastate.dat: a node that the losers have voted out has no history there.
+func (c *analysis) holdsKeptWrites() bool {
+	gone := c.Empty.Value || slices.Contains(c.State.Leftovers.Value, "sst_in_progress")
+	return !gone && !c.GivenUp && judge.Of(c.Snapshot).HoldsKeptWrites(c.Self)
 }
 
 // ReasonDiverged is the Reason of a verdict on a node with writes that the group lacks. They are lost or kept silently,

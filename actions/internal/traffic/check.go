@@ -66,27 +66,29 @@ func (sh *Shift) checkBalancer(b *model.Balancer) actions.Check {
 		c = actions.Unproven(text, why).RefusedAs(CodeUnusable)
 		c.Waivers = []actions.Waiver{{Risk: risk, Words: "go on without " + b.Name}}
 	} else if sh.change != balancer.Return && !sh.GivenUp {
-		c = sh.checkPools(b)
+		c = sh.checkPools(b.Name, b.Pools())
 	}
 	c.ID.Name = "balancer " + b.Name
 	return c
 }
 
-// PoolsKeepANode requires that no pool of a balancer that answers is left without a node when one closes.
+// PoolsKeepANode requires that no pool of a balancer that answers is left without a node when one closes. A pool of one
+// server is passed over: it would rule out all maintenance.
 func PoolsKeepANode(s *model.Snapshot, node string) (out []actions.Check) {
 	sh := &Shift{Order: Order{Node: node}, snapshot: s, name: nameOf(s, node)}
 	for i := range s.Balancers {
 		if b := &s.Balancers[i]; b.Up() {
-			out = append(out, sh.checkPools(b))
+			shared := slices.DeleteFunc(b.Pools(), func(pool []model.Backend) bool { return len(pool) == 1 })
+			out = append(out, sh.checkPools(b.Name, shared))
 		}
 	}
 	return out
 }
 
-func (sh *Shift) checkPools(b *model.Balancer) actions.Check {
-	text, ruling := b.Name+" keeps a node for its clients", judge.Of(sh.snapshot)
+func (sh *Shift) checkPools(name string, pools [][]model.Backend) actions.Check {
+	text, ruling := name+" keeps a node for its clients", judge.Of(sh.snapshot)
 	var kept, lonely []string
-	for _, pool := range b.Pools() {
+	for _, pool := range pools {
 		switch next, needed := ruling.WithoutIn(pool, sh.Node); {
 		case !needed:
 		case len(next.To) > 0:
