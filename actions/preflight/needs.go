@@ -98,8 +98,7 @@ func (c *analysis) checkNeeds(v *Verdict) (_ *Verdict, notAsked []string) {
 			found = append(found, l)
 		}
 	}
-	doubtsOnly := !slices.ContainsFunc(found, func(l lack) bool { return l.weight == fatal })
-	if found == nil || (doubtsOnly && v.Reason == ReasonDiverged) { // a doubt must not hide what would be lost
+	if found == nil {
 		return v, notAsked
 	}
 	return overruled(v, found), notAsked
@@ -108,6 +107,9 @@ func (c *analysis) checkNeeds(v *Verdict) (_ *Verdict, notAsked []string) {
 // overruled leads with the heaviest lack, and names the others too: each attempt may cost a full copy.
 func overruled(v *Verdict, found []lack) *Verdict {
 	slices.SortStableFunc(found, func(a, b lack) int { return cmp.Compare(b.weight, a.weight) })
+	if found[0].weight != fatal && v.Reason == ReasonDiverged {
+		return v // a doubt must not hide what would be lost
+	}
 	out := &Verdict{Kind: Unknown, Reason: found[0].reason, Text: found[0].text, Do: []string{found[0].do}, Evidence: v.Evidence}
 	if found[0].weight == fatal {
 		out.Kind = Fails
