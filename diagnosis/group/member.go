@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -90,10 +89,6 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 		f.Title = n.Name + " was turned away: " + exitWords[n.Exit.Reason]
 		f.Why = "It was not voted out. Each side has writes that the other lacks, and neither node count nor seqno shows which are the right ones."
 		f.Do = []string{f.Do[0], "Decide whose writes to keep, and save what only the other side has.", "Only then let the other side rejoin, by SST. A normal start may mix the data."}
-	case judge.Of(v.Snapshot).HoldsKeptWrites(n.ID):
-		f.Title = n.Name + " was voted out by the losing side of a split brain"
-		f.Why = "They are more, but they lack what was written on its side. It may have the only copy of those rows."
-		f.Do = []string{f.Do[0], "Keep its data and start nothing there.", "Run galeratop recover, and choose its side."}
 	case v.Divergence(n.ID) == nil:
 		f.Title = n.Name + " was voted out of the cluster: its data differs from the others'"
 		f.Why = "A write-set failed on " + n.Name + " with a different result than on the majority, so the group expelled it. " +
