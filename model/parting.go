@@ -25,7 +25,7 @@ type PartedSide struct {
 	Nodes []string `json:"nodes"` // IDs
 	// GivenUp is true if the operator chose another side: these nodes may rejoin only by SST.
 	GivenUp bool `json:"given_up,omitempty"`
-	// Kept is set on the side whose data counts, once that has been concluded.
+	// Kept is set on the side whose data counts, once that has been concluded. It says why it is kept
 	Kept KeptBy `json:"kept,omitempty"`
 }
 

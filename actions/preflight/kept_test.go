@@ -26,6 +26,7 @@ func TestTheOnlyCopyOfKeptWritesIsNotReplaced(t *testing.T) {
 		"grastate.dat removed": {[]change{noGrastate}, true},
 		"ahead of the group":   {[]change{grastate(history, 2000, false)}, true},
 		"out of the gcache":    {[]change{grastate(history, 5, false)}, true},
+		"within the gcache":    {[]change{grastate(history, 500, false)}, true},
 		"nothing left to lose": {[]change{empty}, false},
 		"given up by a person": {[]change{noGrastate, givenUp}, false},
 	} {

@@ -205,7 +205,8 @@ func joining(c *analysis) *Verdict {
 		return nil
 	}
 	v, why := c.forecast(), c.divergence()
-	if (v.Kind != JoinIST || why != "") && c.holdsKeptWrites() {
+	plainIST := v.Kind == JoinIST && v.Reason != ReasonDiverged && why == ""
+	if !plainIST && c.holdsKeptWrites() {
 		return &Verdict{
 			Kind: v.Kind, Code: CodeHarm, Reason: reasonKeptWrites, Evidence: v.Evidence,
 			Text: "it has the writes of the side that is kept after a split brain, and may get a copy without them",

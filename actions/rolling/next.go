@@ -273,17 +273,18 @@ func (t *progress) takeDown() Move {
 	if started := t.runsOf(t.member, service.Start, service.Upgrade); len(started) > 0 && !t.node.Synced() && !isOutside(t.node) {
 		return t.wait("joining", t.node.Name+" is joining: it is "+t.node.Status().ClusterStatus+", "+t.node.Status().State().String())
 	}
+	if len(t.Snapshot.Partings) > 0 { // preflight would refuse every node, but a recovery can end that
+		const why = "the data of the members has diverged: a node that is stopped now may not come back by IST"
+		return t.whenQuiet(t.waitForRecovery("diverged", why))
+	}
 	calm := t.whenQuiet(Move{Kind: Act})
 	// While this node is drained, the cluster is not as the others will find it.
-	quiet := calm.Kind == Act && len(t.Snapshot.Partings) == 0 && t.lastSent(drain) == nil
+	quiet := calm.Kind == Act && t.lastSent(drain) == nil
 	if m := t.lookAhead(quiet); m != nil && (m.Kind == Refused || !calm.Recover) {
 		return *m
 	}
 	if calm.Kind != Act {
 		return calm
-	}
-	if len(t.Snapshot.Partings) > 0 {
-		return t.waitForRecovery("diverged", "the data of the members has diverged: a node that is stopped now may not come back by IST")
 	}
 	if why := t.sstRisk(); why != "" {
 		return t.wait("sst-risk", why)

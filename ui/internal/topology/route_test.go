@@ -94,7 +94,9 @@ func TestRoutesSayWhereClientsGoAndHowBadThatIs(t *testing.T) {
 		"one is silent":  {silentBalancer(), []string{route(Silent, warn, "lb2"), route(Writes, ok, "lb1", "db1")}},
 		"a failback":     {failback(), []string{writes, route(Lingering, warn, "lb1lb2", "db2"), reads}},
 		"no node":        {noNodeLeft(), []string{route(Writes, crit, "lb1"), route(Reads, crit, "lb1")}},
-		"both Primaries": {balancedSplit(), []string{route(Writes, crit, "lb1", "db1"), route(Writes, crit, "lb2", "db3")}},
+		"both Primaries": {
+			balancedSplit(), []string{route(Writes, warn, "lb1", "db1"), route(Writes, crit, "lb2", "db3")},
+		},
 		"reads on both sides": {
 			behind(balancedSplit(), haproxy("lb1", "ass", "aaa")),
 			[]string{route(Writes, ok, "lb1", "db1"), route(Reads, crit, "lb1", "db1", "db2", "db3")},
