@@ -108,11 +108,37 @@ func (a *simulated) configure(node, option string) {
 	_ = a.Cluster.Do(demo.Action{Do: demo.Configure, Node: node, Text: option})
 }
 
+const noLibrary = "/usr/lib/none.so"
+
+// breakLibrary gives a node a library that exists but does not load, which only a start shows.
+func (a *simulated) breakLibrary(node string) {
+	a.configure(node, "wsrep_provider="+noLibrary)
+	hosts := &a.site.Hosts.Transport
+	hosts.Through = func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
+		if slices.Contains(argv, "test") && slices.Contains(argv, noLibrary) {
+			return 0, nil
+		}
+		return a.RunOnHost(ctx, name, argv, stdout, stderr)
+	}
+}
+
+func TestAStartThatWouldFailWaitsForItsCure(t *testing.T) {
+	onSimulator(t, func(ctx context.Context, t *testing.T, a *simulated) {
+		a.configure("db3", "wsrep_provider="+noLibrary)
+		s := sit(ctx, t, a)
+		if m := s.proceed(ctx); m.Code != "library-missing" {
+			t.Fatalf("%s:\n%s", m.Code, s.person.transcript())
+		}
+		a.configure("db3", "wsrep_provider")
+		sit(ctx, t, a).expectHealed(ctx, a)
+	})
+}
+
 func TestEachFailedStartIsAskedAbout(t *testing.T) {
 	for name, cold := range map[string]bool{"found in the log": true, "made by the recovery": false} {
 		t.Run(name, func(t *testing.T) {
 			onSimulator(t, func(ctx context.Context, t *testing.T, a *simulated) {
-				a.configure("db3", "wsrep_provider=/usr/lib/none.so")
+				a.breakLibrary("db3")
 				if cold {
 					a.Do(ctx, Start, "db3")
 					sleep(ctx, time.Minute)
@@ -159,7 +185,7 @@ func TestAFailedBootstrapIsAskedAbout(t *testing.T) {
 	onSimulator(t, func(ctx context.Context, t *testing.T, a *simulated) {
 		a.Do(ctx, Stop, "db2")
 		a.Do(ctx, Stop, "db1")
-		a.configure("db1", "wsrep_provider=/usr/lib/none.so")
+		a.breakLibrary("db1")
 		s := sit(ctx, t, a)
 		m := s.expectQuestion(ctx, errorlog.CauseLibrary)
 		a.configure("db1", "wsrep_provider")
@@ -182,7 +208,7 @@ func TestFailuresThatTheRecoveryCuresDoNotHoldItUp(t *testing.T) {
 
 func TestAPlanIsNotRunAfterAnotherFailure(t *testing.T) {
 	onSimulator(t, func(ctx context.Context, t *testing.T, a *simulated) {
-		a.configure("db3", "wsrep_provider=/usr/lib/none.so")
+		a.breakLibrary("db3")
 		s := sit(ctx, t, a)
 		o, err := s.Runner.Order(ctx, s.expectQuestion(ctx, errorlog.CauseLibrary).Node, false)
 		if err != nil {
