@@ -96,7 +96,9 @@ func (p *slowPoller) run(ctx context.Context) {
 
 // read reads one subject and sends the result. If ok is false, the connection was lost or reached another server, and
 // the remaining subjects wait for the next sample.
-func (p *slowPoller) read(ctx context.Context, s **ask.Session, st *ask.Statement, wait *retries, of *model.Sample) (slow *model.Slow, ok bool) {
+func (p *slowPoller) read(
+	ctx context.Context, s **ask.Session, st *ask.Statement, wait *retries, of *model.Sample,
+) (slow *model.Slow, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, slowTimeout)
 	defer cancel()
 	r := slowResult{id: p.id, subject: st.Subject}

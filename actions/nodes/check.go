@@ -159,7 +159,8 @@ func anotherMemberServes(c *Case) actions.Check {
 		evidence := strings.TrimSuffix("no other node can take "+string(next.Role)+": "+next.Why(), ": ")
 		return traffic.LastNode(text, evidence, c.node.Name, next).RefusedAs("last-serving")
 	}
-	return actions.Require(true, text, actions.Names(next.To)+" "+phrase.Agree(len(next.To), "is", "are")+" Synced and open to "+string(next.Role))
+	theyAre := actions.Names(next.To) + " " + phrase.Agree(len(next.To), "is", "are")
+	return actions.Require(true, text, theyAre+" Synced and open to "+string(next.Role))
 }
 
 // anotherSynced requires another node that could serve a joiner: neither desynced nor already a donor.

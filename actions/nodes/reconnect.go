@@ -75,10 +75,12 @@ func oneHistory(c *Case) actions.Check {
 	const text = "it has the history of the Primary Component"
 	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() }) {
 		if mine, theirs := history(c.node), n.Status().ClusterStateUUID; mine != theirs {
-			return actions.Require(false, text, fmt.Sprintf("its history is %s, that of %s is %s: %s", mine, n.Name, theirs, wayBack(c))).RefusedAs("other-history")
+			found := fmt.Sprintf("its history is %s, that of %s is %s: %s", mine, n.Name, theirs, wayBack(c))
+			return actions.Require(false, text, found).RefusedAs("other-history")
 		}
 		if mine, theirs := c.node.Status().LastCommitted, n.Status().LastCommitted; mine.Known && theirs.Known && !c.node.Status().InPrimary() && mine.V > theirs.V {
-			return actions.Require(false, text, fmt.Sprintf("it is ahead of %s, at seqno %d against %d: %s", n.Name, mine.V, theirs.V, wayBack(c))).RefusedAs("ahead")
+			found := fmt.Sprintf("it is ahead of %s, at seqno %d against %d: %s", n.Name, mine.V, theirs.V, wayBack(c))
+			return actions.Require(false, text, found).RefusedAs("ahead")
 		}
 	}
 	return actions.Require(true, text, history(c.node))

@@ -220,8 +220,14 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"an option that is not told", stopped(unclear("wsrep_on")), Unknown, CodeUnknown, "option-unclear: wsrep_on"},
 		{"two addresses, one of which founds", stopped(unclear("wsrep_cluster_address", "gcomm://db1,db2", "gcomm://")), SecondCluster, CodeHarm, "others-alive: no member"},
 		{"what founds cannot be read", stopped(func(f *Facts) { f.State.Bootstraps.Unknown = "denied" }), Unknown, CodeUnknown, "bootstrap-unknown: denied"},
-		{"it may be running", stopped(func(f *Facts) { f.State.Server.Unknown, f.AcceptSST = "hidden", true }), Unknown, CodeUnknown, "server-unknown: hidden"},
-		{"it may be running, guarded", stopped(func(f *Facts) { f.State.Server.Unknown, f.Guard = "hidden", true }), Join, CodeSafe, "member-listens"},
+		{
+			"it may be running", stopped(func(f *Facts) { f.State.Server.Unknown, f.AcceptSST = "hidden", true }),
+			Unknown, CodeUnknown, "server-unknown: hidden",
+		},
+		{
+			"it may be running, guarded", stopped(func(f *Facts) { f.State.Server.Unknown, f.Guard = "hidden", true }),
+			Join, CodeSafe, "member-listens",
+		},
 		{"no gcomm", stopped(option("wsrep_cluster_address", "db1,db2")), Fails, CodeDown, "bad-address: db1,db2"},
 		{"only itself", stopped(option("wsrep_cluster_address", "gcomm://db3"), noPeers), Fails, CodeDown, "only-itself"},
 	} {

@@ -208,11 +208,20 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 			s.stop()
 			s.Readings[2].State.Grastate.Value.UUID = "ffffffff-0000-11f0-9b1e-8e0d5e3c1a77"
 		}, Wait, "", "plan-refused: ffffffff"},
-		"a move failed":           {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute) }, Stopped, "", "step-failed: db3"},
-		"a person said to go on":  {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute); s.procedure.At = noon }, Act, "drain", ""},
-		"paused":                  {func(s *fixture) { s.procedure.State = Paused }, Stopped, "", "paused: db3 db2 db1"},
-		"aborted in the middle":   {func(s *fixture) { s.addRun(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted }, Finished, "", "aborted: db3 STOPPED"},
-		"aborted behind a drain":  {func(s *fixture) { s.addRun("drain", "db3", "done", time.Minute); s.procedure.State = Aborted }, Finished, "", "aborted: db3 DRAINED"},
+		"a move failed": {func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute) }, Stopped, "", "step-failed: db3"},
+		"a person said to go on": {
+			func(s *fixture) { s.addRun(service.Stop, "db3", "not yet", time.Minute); s.procedure.At = noon },
+			Act, "drain", "",
+		},
+		"paused": {func(s *fixture) { s.procedure.State = Paused }, Stopped, "", "paused: db3 db2 db1"},
+		"aborted in the middle": {
+			func(s *fixture) { s.addRun(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted },
+			Finished, "", "aborted: db3 STOPPED",
+		},
+		"aborted behind a drain": {
+			func(s *fixture) { s.addRun("drain", "db3", "done", time.Minute); s.procedure.State = Aborted },
+			Finished, "", "aborted: db3 DRAINED",
+		},
 		"a node is gone for good": {func(s *fixture) { s.Snapshot.Nodes = s.Snapshot.Nodes[:2] }, Refused, "", "node-gone: db3"},
 		"the last old one is not only restarted": {
 			func(s *fixture) { s.provider("26.4.20", "26.4.23") }, Refused, "", "needs-upgrade: db3 26.4.20 26.4.23 db1 db2",

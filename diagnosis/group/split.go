@@ -183,7 +183,8 @@ func findSplitBrain(v *rule.View) []model.Finding {
 		Title: "SPLIT BRAIN: " + joinSides(sides) + phrase.Agree(len(sides)-1, " both", " all") + " accept writes as " + phrase.Cardinal(len(sides)) + " separate clusters",
 		Why:   why, Evidence: sideEvidence(sides), Nodes: sideNodes(sides),
 		Do: []string{
-			keptAdvice(v) + "Choose the side to keep: the one whose writes you cannot lose. Each side's writes per second and seqno help you decide.",
+			keptAdvice(v) + "Choose the side to keep: the one whose writes you cannot lose. " +
+				"Each side's writes per second and seqno help you decide.",
 			"Stop application writes to every other side now, at the load balancer or with wsrep_reject_queries=ALL on its nodes.",
 			"Save what only the losing side has, with a dump or a copy of its data, before you stop it for good.",
 			"Stop the nodes of the losing side, make sure that their wsrep_cluster_address points to the side to keep, and remove grastate.dat, gvwstate.dat and galera.cache on each.",

@@ -184,7 +184,6 @@ func (r *Ruling) isStale(n *node) bool {
 
 // unseenReason ranks a node that does not answer. A balancer may well reach it, so it is barred only on others' word.
 func (r *Ruling) unseenReason(n *node) Reason {
-	member, diverged := r.kept.lists(n), r.HasDiverged(n.ID)
 	last := Silent
 	if n.Sample != nil {
 		last = r.sampledReason(n)
@@ -192,19 +191,35 @@ func (r *Ruling) unseenReason(n *node) Reason {
 	switch {
 	case n.refuses() && n.ID == r.policy.Own:
 		return Down
-	case member && !n.refuses() && last.Rank == Good && r.now.Sub(n.Sample.At) <= graceFor:
-		return last
-	case member && !diverged && r.now.Sub(n.Wrote) <= writesVouchFor:
-		return Writing
-	case !member && n.refuses() && r.isMissed(n):
+	case r.kept.lists(n):
+		return r.unseenMemberReason(n, last)
+	case n.refuses() && r.isMissed(n):
 		return Down
-	case !member && r.lostOngoingSplit(n):
+	case r.lostOngoingSplit(n):
 		return NotKept
+	case r.HasDiverged(n.ID), last.Rank == Barred:
+		return LastUnfit
+	}
+	return r.silence(n)
+}
+
+// unseenMemberReason is for a node that the side that is kept still lists. last is what its last sample says.
+func (r *Ruling) unseenMemberReason(n *node, last Reason) Reason {
+	switch diverged := r.HasDiverged(n.ID); {
+	case !n.refuses() && last.Rank == Good && r.now.Sub(n.Sample.At) <= graceFor:
+		return last
+	case !diverged && r.now.Sub(n.Wrote) <= writesVouchFor:
+		return Writing
 	case diverged, last.Rank == Barred:
 		return LastUnfit
-	case member && !n.refuses():
+	case !n.refuses():
 		return VouchedFor
-	case n.NamedOnly() && !r.policy.RequireMajority:
+	}
+	return r.silence(n)
+}
+
+func (r *Ruling) silence(n *node) Reason {
+	if n.NamedOnly() && !r.policy.RequireMajority {
 		return NeverKnown
 	}
 	return Silent

@@ -77,7 +77,8 @@ func answerOf(err error) (preflight.Answer, string) {
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED):
 		return preflight.Closed, text
-	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH), errors.Is(err, syscall.EACCES), errors.Is(err, syscall.EPERM):
+	case errors.Is(err, syscall.EHOSTUNREACH), errors.Is(err, syscall.ENETUNREACH),
+		errors.Is(err, syscall.EACCES), errors.Is(err, syscall.EPERM):
 		return preflight.Unreachable, text
 	}
 	return preflight.Silent, text

@@ -13,8 +13,10 @@ import (
 // Only a refused connection proves that nothing is listening.
 func TestAnAnswerIsSortedByWhatItProves(t *testing.T) {
 	for err, want := range map[error]preflight.Answer{
-		nil: preflight.Listens, syscall.ECONNREFUSED: preflight.Closed, syscall.EHOSTUNREACH: preflight.Unreachable, syscall.ENETUNREACH: preflight.Unreachable,
-		syscall.EPERM: preflight.Unreachable, context.DeadlineExceeded: preflight.Silent, io.ErrUnexpectedEOF: preflight.Silent, syscall.ETIMEDOUT: preflight.Silent,
+		nil: preflight.Listens, syscall.ECONNREFUSED: preflight.Closed,
+		syscall.EHOSTUNREACH: preflight.Unreachable, syscall.ENETUNREACH: preflight.Unreachable,
+		syscall.EPERM: preflight.Unreachable, context.DeadlineExceeded: preflight.Silent,
+		io.ErrUnexpectedEOF: preflight.Silent, syscall.ETIMEDOUT: preflight.Silent,
 	} {
 		if got, _ := answerOf(err); got != want {
 			t.Errorf("%v: %s", err, got)

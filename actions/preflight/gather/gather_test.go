@@ -95,7 +95,8 @@ func TestTheOtherMembersAreAskedAndTheNodeItselfIsNot(t *testing.T) {
 	if got := answersOf(f); got != "127.9.0.1:4567 listens, 127.9.0.2:4567 no answer, 127.9.0.4:4567 unreachable" {
 		t.Errorf("%s", got)
 	}
-	if f.Name != "db3" || f.NotQueried != "denied" || f.State.Grastate.Value.Seqno != 500 || !f.Provider.Value || f.Empty.Value || f.OwnSize.Value != 100<<10 || f.State.Disk.Value.Free != 900000<<10 {
+	if f.Name != "db3" || f.NotQueried != "denied" || f.State.Grastate.Value.Seqno != 500 || !f.Provider.Value ||
+		f.Empty.Value || f.OwnSize.Value != 100<<10 || f.State.Disk.Value.Free != 900000<<10 {
 		t.Errorf("%+v %+v", f, f.State)
 	}
 	if v := preflight.Decide(f); v.Kind != preflight.Join {

@@ -42,7 +42,8 @@ func TestWhoeverObeysHealsTheCluster(t *testing.T) {
 			longest = r
 		}
 		if keys = append(keys, r.Keys); len(r.Failures) > 0 {
-			t.Errorf("%s\n%s\n%s\nagain: go test ./internal/testkit/operator -rounds 1 -seed %d", &i, strings.Join(r.Failures, "\n"), r.Transcript, s)
+			t.Errorf("%s\n%s\n%s\nagain: go test ./internal/testkit/operator -rounds 1 -seed %d",
+				&i, strings.Join(r.Failures, "\n"), r.Transcript, s)
 		}
 	}
 	slices.Sort(keys)

@@ -88,12 +88,12 @@ func TestRoutesSayWhereClientsGoAndHowBadThatIs(t *testing.T) {
 		snap *model.Snapshot
 		want []string
 	}{
-		"no balancers":   {healthy(3)(), nil},
-		"they agree":     {balanced(), []string{writes, reads}},
-		"they disagree":  {disagreeing(), []string{route(Writes, warn, "lb1lb3", "db1"), route(Writes, warn, "lb2", "db2")}},
-		"one is silent":  {silentBalancer(), []string{route(Silent, warn, "lb2"), route(Writes, ok, "lb1", "db1")}},
-		"a failback":     {failback(), []string{writes, route(Lingering, warn, "lb1lb2", "db2"), reads}},
-		"no node":        {noNodeLeft(), []string{route(Writes, crit, "lb1"), route(Reads, crit, "lb1")}},
+		"no balancers":  {healthy(3)(), nil},
+		"they agree":    {balanced(), []string{writes, reads}},
+		"they disagree": {disagreeing(), []string{route(Writes, warn, "lb1lb3", "db1"), route(Writes, warn, "lb2", "db2")}},
+		"one is silent": {silentBalancer(), []string{route(Silent, warn, "lb2"), route(Writes, ok, "lb1", "db1")}},
+		"a failback":    {failback(), []string{writes, route(Lingering, warn, "lb1lb2", "db2"), reads}},
+		"no node":       {noNodeLeft(), []string{route(Writes, crit, "lb1"), route(Reads, crit, "lb1")}},
 		"both Primaries": {
 			balancedSplit(), []string{route(Writes, warn, "lb1", "db1"), route(Writes, crit, "lb2", "db3")},
 		},
