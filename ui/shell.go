@@ -309,6 +309,9 @@ func (s *shell) updateDemand() {
 	if s.watch.Rule != nil {
 		demand |= dialogs.WatchDemand
 	}
+	if s.Mode != nil || s.watch.Rule != nil { // either may make a plan, which checks the account's privileges
+		demand |= model.SubjectGrants
+	}
 	if demand != s.demanded {
 		s.demanded = demand
 		s.Feed.Demand(demand)

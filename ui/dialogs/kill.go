@@ -172,7 +172,7 @@ var _ Annotator = (*killProposal)(nil)
 
 // Demand requests full statements, and what each transaction would have to roll back.
 func (k *killProposal) Demand() model.Subject {
-	return model.SubjectProcesses | model.SubjectTransactions | model.SubjectGrants
+	return model.SubjectProcesses | model.SubjectTransactions
 }
 
 func (k *killProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd { return Start(s, p) }

@@ -49,7 +49,7 @@ func NodeKeys(s *console.Console) []console.Action {
 }
 
 // ActionDemand is the data needed to plan node actions.
-const ActionDemand = model.SubjectVariables | model.SubjectMembers | model.SubjectGrants
+const ActionDemand = model.SubjectVariables | model.SubjectMembers
 
 // startAction prompts for the action's value or opens its plan. A refused plan opens too: it shows the reason and may
 // become runnable.

@@ -88,7 +88,7 @@ func (w *WatchState) record(k RuleKill) {
 }
 
 // WatchDemand is the data that a rule's terms can refer to.
-const WatchDemand = model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | model.SubjectGrants
+const WatchDemand = model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks
 
 // Watcher holds the console's watch rule, if there is one.
 type Watcher struct{ Rule *WatchState }
