@@ -223,7 +223,11 @@ func stopAsForecast(t *testing.T, c *cluster.Cluster) {
 	if got := actiontest.Status(t, c.Node(2), "wsrep_cluster_status"); got != "Primary" {
 		t.Errorf("the last member is %s", got)
 	}
-	p = Plan(console.Latest(), console.Options.Session, console.NodeID("db2"), "stop", "")
+	// The server counts the members a moment later than its provider lists them.
+	alone := console.Until("db2 to count only itself", func(s *model.Snapshot) bool {
+		return s.Node(console.NodeID("db2")).Status().ClusterSize.V == 1
+	})
+	p = Plan(alone, console.Options.Session, console.NodeID("db2"), "stop", "")
 	if !actiontest.RefusedFor(p, "last-member: db2") {
 		t.Error(actiontest.RefusalText(p))
 	}
