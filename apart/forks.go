@@ -60,7 +60,7 @@ func (r *record) extendSides(s *model.Snapshot, logs []nodeLog, next []parting) 
 		}
 		for _, t := range logs {
 			order := t.log.viewAt(p.Fork.V)
-			if order == nil || slices.ContainsFunc(p.Members, func(m member) bool { return m.find(s.Nodes) == t.node }) {
+			if order == nil || slices.ContainsFunc(p.Members, func(m member) bool { return p.find(&m, s.Nodes) == t.node }) {
 				continue
 			}
 			at := slices.IndexFunc(logs, func(o nodeLog) bool {
@@ -163,7 +163,7 @@ func sideOfCopy(t nodeLog, logs []nodeLog, side map[string]int, fork int64) (at 
 func (r *record) confirmed(s *model.Snapshot, next *parting) bool {
 	for i := range next.Members {
 		for j := range i {
-			a, b := next.Members[i].find(s.Nodes), next.Members[j].find(s.Nodes)
+			a, b := next.find(&next.Members[i], s.Nodes), next.find(&next.Members[j], s.Nodes)
 			if a == nil || b == nil || next.Members[i].Side == next.Members[j].Side {
 				continue
 			}

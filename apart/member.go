@@ -65,11 +65,14 @@ func historyOf(n *model.Node) string {
 // find returns the member's current node, or nil. The server UID takes priority unless several nodes share it: MariaDB
 // derives it from MAC address and port, which containers on two hosts may have in common. Neither UID nor name is
 // enough alone: any cluster's nodes may be called db1, db2 and db3.
-func (m *member) find(nodes []*model.Node) *model.Node {
+func (p *parting) find(m *member, nodes []*model.Node) *model.Node {
+	twin := func(o member) bool { return o.UID == m.UID && o.Address != m.Address }
+	ownUID := m.UID != "" && !slices.ContainsFunc(p.Members, twin) // the twin may be the only one that answers
 	here := m.History != "" && slices.ContainsFunc(nodes, func(n *model.Node) bool { return historyOf(n) == m.History })
 	for _, is := range []func(*model.Node) bool{
 		func(n *model.Node) bool {
-			return m.UID != "" && n.Sample != nil && n.Sample.Server.UID == m.UID && (m.History != "" && historyOf(n) == m.History || n.HasAddress(m.Address))
+			return ownUID && n.Sample != nil && n.Sample.Server.UID == m.UID &&
+				(m.History != "" && historyOf(n) == m.History || n.HasAddress(m.Address))
 		},
 		func(n *model.Node) bool { return m.Name != "" && n.Name == m.Name && n.HasAddress(m.Address) },
 		func(n *model.Node) bool { return here && m.Name != "" && n.Name == m.Name },

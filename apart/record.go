@@ -12,7 +12,7 @@ import (
 func (p *parting) memberFor(s *model.Snapshot, id string) *member {
 	for i := range p.Members {
 		if m := &p.Members[i]; m.Settled == "" {
-			if n := m.find(s.Nodes); n != nil && n.ID == id {
+			if n := p.find(m, s.Nodes); n != nil && n.ID == id {
 				return m
 			}
 		}
@@ -59,7 +59,7 @@ func coveredBy(s *model.Snapshot, old *model.Parting, next *parting) bool {
 func (r *record) covers(s *model.Snapshot, next *parting) bool {
 	for i := range next.Members {
 		for j := range i {
-			a, b := next.Members[i].find(s.Nodes), next.Members[j].find(s.Nodes)
+			a, b := next.find(&next.Members[i], s.Nodes), next.find(&next.Members[j], s.Nodes)
 			if a == nil || b == nil || next.Members[i].Side == next.Members[j].Side {
 				continue
 			}
@@ -191,7 +191,7 @@ func (p *parting) guessSide(s *model.Snapshot, but string) int {
 	for i := range p.Members {
 		m := &p.Members[i]
 		next = max(next, m.Side+1)
-		n := m.find(s.Nodes)
+		n := p.find(m, s.Nodes)
 		if m.Settled != "" || n == nil || n.ID == but || !n.Up() || !n.Status().InPrimary() ||
 			group >= 0 && !slices.Contains(s.Components[group].Nodes, n.ID) {
 			continue

@@ -102,7 +102,7 @@ func (p *parting) resolve(s *model.Snapshot) *model.Parting {
 	var order []int
 	for i := range p.Members {
 		m := &p.Members[i]
-		n := m.find(s.Nodes)
+		n := p.find(m, s.Nodes)
 		if m.Settled != "" || n == nil {
 			continue
 		}

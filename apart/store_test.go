@@ -474,3 +474,16 @@ func TestNodesOfAnotherClusterMayHaveTheSameNames(t *testing.T) {
 		t.Errorf("it is told of another cluster, whose servers have the same number: %s", got)
 	}
 }
+
+func TestSilentNodesAreNotTakenForOneWithTheirUID(t *testing.T) {
+	b, _ := splitStore(t)
+	want := describePartings(b, snapshotOf(time.Minute, "db1+db2 db3"))
+	for i := range b.known.Partings[0].Members {
+		b.known.Partings[0].Members[i].UID = "same"
+	}
+	s := snapshotOf(time.Minute, "(db1)+(db2) db3")
+	s.Nodes[0].Sample, s.Nodes[1].Sample, s.Nodes[2].Sample.Server.UID = nil, nil, "same"
+	if got := describePartings(b, s); got != want {
+		t.Errorf("%s, want %s", got, want)
+	}
+}
