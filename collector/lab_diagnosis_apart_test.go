@@ -96,7 +96,7 @@ func turnedAway(t *testing.T, c *cluster.Cluster) {
 		return named(s, "db1").Link == model.LinkDown && named(s, "db2").Link == model.LinkDown && finding(s, "split-brain") == nil
 	})
 	w.expect(incident{
-		rule: "apart", level: model.LevelCritical, within: 8, title: "db1+db2 diverged from db3: a normal start would mix their data",
+		rule: "apart", level: model.LevelCritical, within: 8, title: "db3 diverged from db1+db2: a normal start would mix their data",
 		proof: rows("db3", "wsrep_cluster_status", "Primary, Synced"),
 	})
 	for _, n := range c.Nodes()[:2] {

@@ -216,10 +216,16 @@ func differingSettings(t *testing.T, c *cluster.Cluster) {
 	if r := row("wsrep_sst_auth"); r.Cells[at(3)].Value != "********" || !slices.ContainsFunc(r.Findings, func(f *model.Finding) bool { return f.Rule == "sst-password" }) {
 		t.Errorf("%+v", r)
 	}
-	for _, name := range []string{"wsrep_node_name", "wsrep_node_incoming_address", "auto_increment_offset"} {
+	for _, name := range []string{"wsrep_node_name", "wsrep_node_incoming_address"} {
 		if r := row(name); r.Class != settings.ConfigUnique || r.Wrong != "" {
 			t.Errorf("%s: %s, %q", name, r.Class, r.Wrong)
 		}
+	}
+	// db1 has fallen back to the offset 1, which also is that of the member with the lowest UUID.
+	offset := row("auto_increment_offset")
+	clash := offset.Cells[at(2)].Value == "1" || offset.Cells[at(3)].Value == "1"
+	if offset.Class != settings.ConfigUnique || (offset.Wrong != "") != clash {
+		t.Errorf("%+v", offset)
 	}
 	for _, name := range []string{"datadir", "gmcast.listen_addr", "evs.suspect_timeout", "gcache.size", "max_allowed_packet"} {
 		if r := row(name); r.Notable() {

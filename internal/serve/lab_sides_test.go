@@ -66,9 +66,9 @@ func TestOnRealNodesTheHeavySideIsKeptAfterTheOthersHaveRejoined(t *testing.T) {
 	write(heavy[0], 50)
 	write(light[0], 5)
 
+	must(t, c.Heal(t.Context())) // two Primary Components stay two
 	must(t, light[1].Stop(t.Context()))
 	must(t, light[0].Stop(t.Context()))
-	must(t, c.Heal(t.Context()))
 	must(t, light[0].Start(t.Context()))
 	must(t, light[1].Start(t.Context()))
 	if way := light[0].Transfer(); way != "IST" {

@@ -107,8 +107,13 @@ func (c *Cluster) install(ctx context.Context) error {
 			return err
 		}
 	}
+	// In a shared tmpdir, any server that starts would delete this one's temporary tables.
+	tmp := filepath.Join(c.dir, "template-tmp")
+	if _, err := run(ctx, "install", "-d", "-o", "mysql", tmp); err != nil {
+		return err
+	}
 	_, err := run(ctx, "mariadb-install-db", "--no-defaults", "--user=mysql", "--skip-test-db", "--innodb-log-file-size=8M",
-		"--datadir="+filepath.Join(c.dir, "template"))
+		"--datadir="+filepath.Join(c.dir, "template"), "--tmpdir="+tmp)
 	return err
 }
 
