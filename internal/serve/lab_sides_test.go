@@ -64,7 +64,9 @@ func TestOnRealNodesTheHeavySideIsKeptAfterTheOthersHaveRejoined(t *testing.T) {
 	serve := startInstance(t, c)
 	splitBrain(t, c, serve, heavy, light)
 	write(heavy[0], 50)
-	write(light[0], 5)
+	for id := range 5 { // with keys that the other side does not use, or the IST would fail
+		must(t, light[0].Exec(t.Context(), fmt.Sprintf("INSERT INTO app.writes (id) VALUES (%d)", -1-id)))
+	}
 
 	must(t, c.Heal(t.Context())) // two Primary Components stay two
 	must(t, light[1].Stop(t.Context()))
