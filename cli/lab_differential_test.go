@@ -161,6 +161,8 @@ func (s *editedStart) compareVerdict() (_ agreement, why string) {
 		return wrongRefusal, ""
 	case v.Code == preflight.CodeDown && down && len(s.edits) > 1:
 		return agrees, "" // one fault can keep a server waiting before it gets to the one on which it would exit
+	case v.Kind == preflight.Fails && s.outcome == hangs && strings.Contains(s.log, "[ERROR] Aborting"):
+		return agrees, "" // it has given up, and hangs on its way out
 	case exact[v.Kind] != s.outcome:
 		return wrongDetail, "the kind of verdict"
 	case down && len(s.edits) == 1 && !s.names(s.edits[0].blames):
