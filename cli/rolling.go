@@ -95,7 +95,7 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 	if o.dry {
 		m.Will = append(m.Will, guide.BalancerCommands(m.Turns)...)
 		w.Show(m)
-		if m.Kind == steps.Refused {
+		if m.Kind == steps.Refused || m.Recover {
 			return withRefusedCode(walkthrough.ErrRefused)
 		}
 		return nil

@@ -181,6 +181,19 @@ func TestWithoutHostsARollingRestartIsRefusedBeforeItDrains(t *testing.T) {
 	})
 }
 
+func TestADryRunFailsWhileTheClusterNeedsARecovery(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 4, Seed: 3})
+		must(t, sim.Do(demo.Action{Do: demo.Crash, Node: "db3"}))
+		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
+		text, err := runRollingRestart(t, sim, audit, rollingOptions{drain: time.Second, dry: true})
+		if exit, ok := errors.AsType[*exitError](err); !ok || exit.code != exitRefused {
+			t.Errorf("%v\n%s", err, text)
+		}
+	})
+}
+
 func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
 	const drained, stopped = "left to disconnect", "NEXT STEP    Start the server"
 	for name, c := range map[string]struct {
