@@ -36,3 +36,18 @@ func TestTheOnlyCopyOfKeptWritesIsNotReplaced(t *testing.T) {
 		}
 	}
 }
+
+func TestTheSideThatLostIsNotBootstrappedFrom(t *testing.T) {
+	for kept, want := range []string{"left-last", "lost-side"} {
+		down := func(name string) *model.Node {
+			return &model.Node{ID: name + ":3306", Name: name, Address: name + ":3306"}
+		}
+		f := stopped(answering(down("db1"), down("db2")), keptAlone, peers(Closed, Closed), grastate(history, 500, true), bootstrapping)
+		sides := f.Snapshot.Partings[0].Sides
+		sides[0].Kept = ""
+		sides[kept].Kept = model.KeptByChoice
+		if v := Decide(f); v.Reason != want || v.Harm != (kept == 1) {
+			t.Errorf("side %d is kept: %s, harm %t", kept, v.Reason, v.Harm)
+		}
+	}
+}

@@ -210,7 +210,7 @@ func joining(c *analysis) *Verdict {
 		return &Verdict{
 			Kind: v.Kind, Code: CodeHarm, Reason: reasonKeptWrites, Evidence: v.Evidence,
 			Text: "it has the writes of the side that is kept after a split brain, and may get a copy without them",
-			Do:   []string{"Do not start it, and remove none of its files: galeratop recover asks which side to keep."},
+			Do:   []string{"Do not start it, and remove none of its files: galeratop recover rebuilds the other side."},
 		}
 	}
 	if why == "" || v.Kind == Fails {
@@ -274,7 +274,7 @@ func (c *analysis) forecast() *Verdict {
 			v.Do = append(v.Do, "It is unknown "+galera.UnknownLineage+".")
 		}
 		if f.Apart != "" {
-			v.Code, v.Reason, v.Do = CodeHarm, ReasonDiverged, []string{needsFullCopy}
+			v.Code, v.Reason, v.Text, v.Do = CodeHarm, ReasonDiverged, f.Apart, []string{needsFullCopy}
 		}
 	case galera.ProspectSST:
 		c.checkSST(v)

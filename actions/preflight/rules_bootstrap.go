@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -162,6 +163,13 @@ func restoresBesideOthers(c *analysis) *Verdict {
 func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	if c.Chosen {
 		return rightBootstrap(c, why+", no other member is alive, and none is more advanced", byHand)
+	}
+	if c.Snapshot != nil && judge.Of(c.Snapshot).HasDiverged(c.Self) { // it may well have left last, and with the highest seqno
+		return &Verdict{
+			Kind: LosesWrites, Reason: "lost-side",
+			Text: why + ", but its side of a split brain is not the one that is kept: it lacks the writes of that one",
+			Do:   []string{"Bootstrap from a node of the side that is kept: galeratop recover guides you through it."},
+		}
 	}
 	_, known, evidence := c.safe()
 	if !known {

@@ -80,6 +80,9 @@ func (w *world) askSide(c *conflict) *steps.Move {
 			s.OwnWrites += "; that includes what clients wrote to " + names(c.emptyNodes[i])
 		}
 		m.Sides = append(m.Sides, s)
+		if !slices.ContainsFunc(nodes, func(n *node) bool { return n.state == inPrimary }) && len(w.primaries) > 0 {
+			m.Will = append(m.Will, "if you keep "+s.Names+": "+noneServes)
+		}
 		m.Lost = append(m.Lost, "unless "+s.Names+" "+phrase.Agree(len(nodes), "is", "are")+" kept: "+s.OwnWrites)
 		for _, n := range nodes {
 			m.Question.Nodes = append(m.Question.Nodes, n.ID)

@@ -88,11 +88,16 @@ func (w *world) allGivenUp(keep *model.Component) bool {
 	return true
 }
 
+const noneServes = "NO NODE SERVES CLIENTS from the last stop until the side that is kept runs again"
+
 // stopLoser stops a node whose side was given up.
 func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	m.Code, m.Title = "given-up", "Stop the server of "+n.Name+", whose side is given up"
 	m.Will = []string{"its clients are disconnected; what they wrote there stays in its data until the SST"}
 	m.Lost = []string{"nothing yet: its data stays where it is"}
+	if !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return !slices.Contains(w.losers(), o.ID) }) {
+		m.Will = append(m.Will, noneServes)
+	}
 	if !w.hasHostAccess() {
 		hand := w.byHand("stop-by-hand", m.Title, m.Means, nil, []steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "do not start it again until its grastate.dat is removed"}})
 		hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID

@@ -84,6 +84,7 @@ func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
 var refusalCodes = map[string]string{
 	"others-alive": CodeWouldBootstrap, "members-unknown": CodeWouldBootstrap, "left-last": CodeWouldBootstrap,
 	"behind": CodeWouldBootstrap, "no-data": CodeWouldBootstrap, "position-unknown": CodeWouldBootstrap,
+	"lost-side": CodeWouldBootstrap,
 
 	"all-down": CodeNoPrimary, "saved-view": CodeNoPrimary, "no-members": CodeNoPrimary,
 	"member-unreachable": CodeNoPrimary, "member-listens": CodeNoPrimary,

@@ -30,7 +30,7 @@ func Because(by model.KeptBy) string {
 	case model.KeptByMajority:
 		return "that side has the majority by weight"
 	default:
-		return "no side has a majority, so this is only a guess"
+		return "no side is known to have a majority, so this is only a guess"
 	}
 }
 

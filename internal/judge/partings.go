@@ -59,11 +59,7 @@ func (r *Ruling) Conclusion(p *model.Parting) (_ model.Parting, ok bool) {
 	}
 	out.Sides[kept].Kept = by
 	out.Ongoing = (p.Ongoing || r.splitsNow(p)) && r.mayRunApart(&out)
-	unweighed := func(n *node) bool {
-		_, known := galera.WeightOf(n.Node)
-		return p.Side(n.ID) >= 0 && !known
-	}
-	founded := concluded(p) || by == model.KeptByChoice || r.splitsNow(p) || !slices.ContainsFunc(r.nodes, unweighed)
+	founded := concluded(p) || by == model.KeptByChoice || r.splitsNow(p) || r.weighed(p)
 	return out, founded && !r.snapshot.Looking
 }
 
@@ -85,7 +81,19 @@ func (r *Ruling) recordedSide(p *model.Parting) (side int, by model.KeptBy) {
 	if rivals == 1 {
 		return side, model.KeptByChoice
 	}
-	return side, cmp.Or(p.Sides[side].Kept, byWeight(r.weightOfSide(p.Sides[side]), total))
+	by = model.KeptByDefault
+	if r.weighed(p) {
+		by = byWeight(r.weightOfSide(p.Sides[side]), total)
+	}
+	return side, cmp.Or(p.Sides[side].Kept, by)
+}
+
+// weighed reports whether the weights of all nodes of a parting are known. One that was never seen may outweigh the rest.
+func (r *Ruling) weighed(p *model.Parting) bool {
+	return !slices.ContainsFunc(r.nodes, func(n *node) bool {
+		_, known := galera.WeightOf(n.Node)
+		return p.Side(n.ID) >= 0 && !known
+	})
 }
 
 // ranked returns the indices of the sides, the best first.
