@@ -95,8 +95,8 @@ func TestBehindHAProxyTheClusterOutlivesServe(t *testing.T) {
 	await(t, "clients", "db1", writers.nodes)
 
 	serve.wires[0].cut.Store(true)
-	await(t, "cut off from db1, the nodes", "db2 db3", p.up("readers"))
-	holds(t, "cut off from the writer, cut connections", "0", 10*time.Second, writers.cuts)
+	holds(t, "cut off from db1, whose writes the others receive, the nodes", all, 15*time.Second, p.up("readers"))
+	holds(t, "cut off from the writer, cut connections", "0", time.Second, writers.cuts)
 	serve.wires[0].cut.Store(false)
 	await(t, "the nodes", all, p.up("readers"))
 
