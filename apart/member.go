@@ -66,8 +66,7 @@ func historyOf(n *model.Node) string {
 // derives it from MAC address and port, which containers on two hosts may have in common. Neither UID nor name is
 // enough alone: any cluster's nodes may be called db1, db2 and db3.
 func (p *parting) find(m *member, nodes []*model.Node) *model.Node {
-	twin := func(o member) bool { return o.UID == m.UID && o.Address != m.Address }
-	ownUID := m.UID != "" && !slices.ContainsFunc(p.Members, twin) // the twin may be the only one that answers
+	ownUID := p.hasOwnUID(m)
 	here := m.History != "" && slices.ContainsFunc(nodes, func(n *model.Node) bool { return historyOf(n) == m.History })
 	for _, is := range []func(*model.Node) bool{
 		func(n *model.Node) bool {
@@ -83,4 +82,9 @@ func (p *parting) find(m *member, nodes []*model.Node) *model.Node {
 		}
 	}
 	return nil
+}
+
+// hasOwnUID goes by the record and not by the nodes: of those that share a UID, only one may answer.
+func (p *parting) hasOwnUID(m *member) bool {
+	return m.UID != "" && !slices.ContainsFunc(p.Members, func(o member) bool { return o.UID == m.UID && o.Address != m.Address })
 }
