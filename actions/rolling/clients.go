@@ -46,14 +46,29 @@ func (t *progress) takeOut() *Move {
 // keepOut takes a stopped node out again where a balancer has forgotten it, or it would get clients before it has caught
 // up. That is tried once: nothing here may keep a server from being started.
 func (t *progress) keepOut() *Move {
-	if slices.ContainsFunc(t.Snapshot.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
-		return new(t.wait("connecting", "waiting for a first reply from the load balancers"))
+	if m := t.awaitReplies(); m != nil {
+		return m
 	}
 	p := t.planTraffic(drain, traffic.Order{Node: t.node.ID})
 	if t.order.Drain <= 0 || t.last.Action == drain || len(p.Places) == 0 || p.Refusal() != "" {
 		return nil
 	}
 	return new(t.act(p))
+}
+
+// firstTicks bounds the wait for a node's settings, which a new process reads after its status.
+const firstTicks = 10
+
+// awaitReplies waits until each balancer and node has been read once. Before that, no node is known to be able to take over.
+func (t *progress) awaitReplies() *Move {
+	if slices.ContainsFunc(t.Snapshot.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
+		return new(t.wait("connecting", "waiting for a first reply from the load balancers"))
+	}
+	unread := func(n *model.Node) bool { return n.Connecting() || (n.Up() && n.Sample.Slow.Variables == nil) }
+	if t.Snapshot.Tick <= firstTicks && slices.ContainsFunc(t.Snapshot.Nodes, unread) {
+		return new(t.wait("connecting", "waiting for a first reply from the nodes"))
+	}
+	return nil
 }
 
 // giveBack returns the move that lets clients back on the node that was restarted last; nil if there is nothing to return.

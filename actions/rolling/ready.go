@@ -28,8 +28,8 @@ var (
 // lookAhead returns the move if the turn of any remaining node is known to fail; else nil. quiet says that the cluster
 // is as it will be at each turn. Only then do the preconditions about its state say anything about later turns.
 func (t *progress) lookAhead(quiet bool) *Move {
-	if slices.ContainsFunc(t.Snapshot.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
-		return new(t.wait("connecting", "waiting for a first reply from the load balancers"))
+	if m := t.awaitReplies(); m != nil {
+		return m
 	}
 	var all []obstacle
 	for _, member := range t.order.Nodes {
