@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/grouptls"
 	"github.com/galeratop/galeratop/model"
@@ -82,7 +83,7 @@ func (c *analysis) expiredOn(member string, valid *model.Certificate) lack {
 		first = members[0]
 	}
 	return lack{
-		reason: "member-certificate-expired", weight: fatal,
+		reason: reason.MemberExpired, weight: fatal,
 		text: "the group certificate of " + member + " expired on " + day(valid.NotAfter) + ": no node can connect to it",
 		do:   "Restart nothing. " + galera.RenewCertificate(first),
 	}

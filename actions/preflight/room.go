@@ -3,6 +3,7 @@ package preflight
 import (
 	"cmp"
 
+	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -18,7 +19,7 @@ func (c *analysis) checkSST(v *Verdict) {
 	case need == 0 || !disk.Known():
 		v.RoomUnknown, v.Text = true, v.Text+"; whether the copy fits on its disk is unknown"
 	case exact && known && need > room, exact && !known && need > disk.Value.Size:
-		v.Kind, v.Reason = Fails, "no-room"
+		v.Kind, v.Reason = Fails, reason.NoRoom
 		v.Text = "it needs " + what + ", but its file system has room for " +
 			phrase.Bytes(cmp.Or(room, disk.Value.Size)) +
 			": the transfer would fail, with the node's own data already gone"

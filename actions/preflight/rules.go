@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -166,7 +167,8 @@ func otherName(c *analysis) *Verdict {
 			continue
 		}
 		return &Verdict{
-			Kind: Refused, Reason: "other-name", Text: fmt.Sprintf("its wsrep_cluster_name is %s, but %s belongs to %s: the members will refuse it", own, n.Name, name),
+			Kind: Refused, Reason: reason.OtherName,
+			Text:     fmt.Sprintf("its wsrep_cluster_name is %s, but %s belongs to %s: the members will refuse it", own, n.Name, name),
 			Do:       []string{"Correct wsrep_cluster_name, or wsrep_cluster_address if it leads to the wrong cluster."},
 			Evidence: []model.Evidence{{Node: n.Name, Variable: "wsrep_cluster_name", Value: name}, {Node: c.Name, Variable: "wsrep_cluster_name in the option files", Value: own}},
 		}
@@ -266,7 +268,7 @@ func (c *analysis) divergence() string {
 func (c *analysis) forecast() *Verdict {
 	j, missing := c.joiner()
 	f := galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot))
-	v := &Verdict{Reason: "forecast", Text: f.Describe(c.Snapshot), Evidence: f.Evidence}
+	v := &Verdict{Reason: reason.Forecast, Text: f.Describe(c.Snapshot), Evidence: f.Evidence}
 	switch f.Kind {
 	case galera.ProspectIST:
 		v.Kind, v.Do = JoinIST, []string{"Start it."}
@@ -315,7 +317,7 @@ func joiningWithoutSQL(c *analysis) *Verdict {
 	text := addresses(p) + " listens, so the node finds a member to join"
 	_, blank, missing := c.position()
 	if runs, _ := c.running(); !runs && blank != "" {
-		v := &Verdict{Reason: "member-listens", Text: text + ", and gets a full copy (SST): " + blank}
+		v := &Verdict{Reason: reason.MemberListens, Text: text + ", and gets a full copy (SST): " + blank}
 		c.checkSST(v)
 		return v
 	}
@@ -323,7 +325,7 @@ func joiningWithoutSQL(c *analysis) *Verdict {
 		missing = "whether a member still has what it is missing could not be checked over SQL"
 	}
 	return &Verdict{
-		Kind: Join, Reason: "member-listens", Text: text + "; by IST or by SST: " + missing,
+		Kind: Join, Reason: reason.MemberListens, Text: text + "; by IST or by SST: " + missing,
 		Do: []string{"Give an account that can log in to the members (-u, -p or an option file) for a better answer, or start it if a full copy (SST) is acceptable too; --accept-sst approves that."},
 	}
 }
@@ -334,11 +336,15 @@ func nobodyKnown(c *analysis) *Verdict {
 		return nil
 	}
 	if p == nil {
-		return &Verdict{Kind: Unknown, Reason: "no-members", Text: "no other member is known", Do: []string{"Name the other members on the command line."}}
+		return &Verdict{
+			Kind: Unknown, Reason: reason.NoMembers, Text: "no other member is known",
+			Do: []string{"Name the other members on the command line."},
+		}
 	}
 	return &Verdict{
-		Kind: Unknown, Reason: "member-unreachable", Text: addresses(p) + " could not be reached, and no other member is alive: unreachable does not mean down",
-		Do: []string{"Check the network and the firewall between this host and those, port 4567 first: the node itself needs it too."},
+		Kind: Unknown, Reason: reason.MemberUnreachable,
+		Text: addresses(p) + " could not be reached, and no other member is alive: unreachable does not mean down",
+		Do:   []string{"Check the network and the firewall between this host and those, port 4567 first: the node itself needs it too."},
 	}
 }
 
@@ -361,7 +367,7 @@ func savedView(c *analysis) *Verdict {
 		return judgeBootstrap(c, "its gvwstate.dat lists only itself, so it becomes Primary on its own", true)
 	}
 	return &Verdict{
-		Kind: Waits, Reason: "saved-view",
+		Kind: Waits, Reason: reason.SavedView,
 		Text: fmt.Sprintf("no other member is alive, and its gvwstate.dat makes it wait, with its SQL port closed, until all %d members of its last view are back", len(view.Members)),
 		Do: []string{
 			"Start the other members as well: once all of them are back, the group rebuilds itself.",
@@ -373,7 +379,9 @@ func savedView(c *analysis) *Verdict {
 
 func nobodyAlive(*analysis) *Verdict {
 	return &Verdict{
-		Kind: Fails, Reason: "all-down", Text: "no other member is alive, so there is no group to join: the server gives up after pc.wait_prim_timeout, 30 s by default",
-		Do: []string{"Find the most advanced node and bootstrap from it: galeratop recover guides you through it. With --bootstrap, this command says whether it may be this one."},
+		Kind: Fails, Reason: reason.AllDown,
+		Text: "no other member is alive, so there is no group to join: the server gives up after pc.wait_prim_timeout, 30 s by default",
+		Do: []string{"Find the most advanced node and bootstrap from it: galeratop recover guides you through it. " +
+			"With --bootstrap, this command says whether it may be this one."},
 	}
 }

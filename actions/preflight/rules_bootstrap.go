@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
@@ -48,7 +49,7 @@ func bootstrapRefused(c *analysis) *Verdict {
 	}
 	why, byHand := c.bootstraps()
 	v := &Verdict{
-		Kind: Refused, Reason: "not-safe",
+		Kind: Refused, Reason: reason.NotSafe,
 		Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: Galera refuses to bootstrap from a node that did not leave last",
 		Do:   []string{c.cure()},
 	}
@@ -67,7 +68,7 @@ func secondCluster(c *analysis) *Verdict {
 		return nil
 	}
 	v := &Verdict{
-		Kind: SecondCluster, Reason: "others-alive",
+		Kind: SecondCluster, Reason: reason.OthersAlive,
 		Text: why + ", while others are alive (" + alive + "): the node would bootstrap a second cluster and take writes there",
 		Do:   []string{doNotStart, c.cure()},
 	}
@@ -87,7 +88,7 @@ func bootstrapPeersUnknown(c *analysis) *Verdict {
 	if why == "" || c.allPeersDown() {
 		return nil
 	}
-	v := &Verdict{Kind: Unknown, Reason: "members-unknown", Do: []string{doNotStart}}
+	v := &Verdict{Kind: Unknown, Reason: reason.MembersUnknown, Do: []string{doNotStart}}
 	if p := c.doubtful(); p != nil {
 		v.Text = why + ", and whether " + addresses(p) + " is alive could not be checked: if it is, this bootstraps a second cluster"
 		v.Do = append(v.Do, "Check on the hosts of those members whether their servers are running.")
@@ -117,7 +118,7 @@ func bootstrapsOtherName(c *analysis) *Verdict {
 		return nil
 	}
 	return &Verdict{
-		Kind: SecondCluster, Reason: "other-name",
+		Kind: SecondCluster, Reason: reason.OtherName,
 		Text: "its wsrep_cluster_name is " + own + ", but that of the others is " + c.ClusterNames[0] +
 			": it would start a cluster that they cannot join",
 		Do: []string{"Correct wsrep_cluster_name, so that all members have the same."},
@@ -166,7 +167,7 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	}
 	if c.Snapshot != nil && judge.Of(c.Snapshot).HasDiverged(c.Self) { // it may well have left last, and with the highest seqno
 		return &Verdict{
-			Kind: LosesWrites, Reason: "lost-side",
+			Kind: LosesWrites, Reason: reason.LostSide,
 			Text: why + ", but its side of a split brain is not the one that is kept: it lacks the writes of that one",
 			Do:   []string{"Bootstrap from a node of the side that is kept: galeratop recover guides you through it."},
 		}
@@ -181,7 +182,8 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	at, blank, missing := c.position()
 	if p := c.ahead(at.UUID, at.Seqno); p != nil && missing == "" {
 		return &Verdict{
-			Kind: LosesWrites, Reason: "behind", Text: fmt.Sprintf("%s, but %s is at %s: writes that only that one has would be lost", why, p.Address, p.Position),
+			Kind: LosesWrites, Reason: reason.Behind,
+			Text:     fmt.Sprintf("%s, but %s is at %s: writes that only that one has would be lost", why, p.Address, p.Position),
 			Do:       []string{startMostAdvanced},
 			Evidence: []model.Evidence{{Node: p.Address, Variable: "position", Value: p.Position.String()}},
 		}
@@ -189,20 +191,27 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	switch {
 	case blank != "":
 		return &Verdict{
-			Kind: Unknown, Reason: "no-data", Text: why + ", and " + blank + ": it would bootstrap a new, empty cluster, and whether the others have data is unknown",
-			Do: []string{"Check on the other hosts whether they have data: if so, bootstrap from one of those. Only a brand-new cluster starts with an empty node.", doNotStart},
+			Kind: Unknown, Reason: reason.NoData,
+			Text: why + ", and " + blank + ": it would bootstrap a new, empty cluster, and whether the others have data is unknown",
+			Do: []string{
+				"Check on the other hosts whether they have data: if so, bootstrap from one of those. " +
+					"Only a brand-new cluster starts with an empty node.",
+				doNotStart,
+			},
 		}
 	case missing != "":
 		return &Verdict{
-			Kind: Unknown, Reason: "position-unknown", Text: why + ", no other member is alive, but whether its data is the newest is unknown: " + missing,
-			Do: []string{"Recover its position (--recover-position), and compare it with the others'."},
+			Kind: Unknown, Reason: reason.PositionUnknown,
+			Text: why + ", no other member is alive, but whether its data is the newest is unknown: " + missing,
+			Do:   []string{"Recover its position (--recover-position), and compare it with the others'."},
 		}
 	}
 	if g := c.State.Grastate.Value; g != nil && !g.SafeToBootstrap {
 		// Only an address that skips the check comes here.
 		return &Verdict{
-			Kind: LosesWrites, Reason: "not-safe", Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: it did not leave last, so another node has newer data",
-			Do: []string{startMostAdvanced, c.cure()},
+			Kind: LosesWrites, Reason: reason.NotSafe,
+			Text: why + ", and its grastate.dat says safe_to_bootstrap: 0: it did not leave last, so another node has newer data",
+			Do:   []string{startMostAdvanced, c.cure()},
 		}
 	}
 	return rightBootstrap(c, why+", no other member is alive, and "+evidence, byHand)
@@ -210,7 +219,10 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 
 // rightBootstrap returns the verdict for the right node.
 func rightBootstrap(c *analysis, text string, byHand bool) *Verdict {
-	v := &Verdict{Kind: Bootstrap, Reason: "left-last", Text: text, Do: []string{"Start it first, as the bootstrap node; wait until it is Synced, then start the others one by one."}}
+	v := &Verdict{
+		Kind: Bootstrap, Reason: reason.LeftLast, Text: text,
+		Do: []string{"Start it first, as the bootstrap node; wait until it is Synced, then start the others one by one."},
+	}
 	if !byHand {
 		v.Code = CodeConsent
 		v.Do = append(v.Do, "Then remove this from the "+c.bootstrapPlace()+": the next restart would bootstrap again. "+c.cure())

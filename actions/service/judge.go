@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -72,9 +73,9 @@ func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
 	case v.Code >= preflight.CodeDown, v.Reason == preflight.ReasonDiverged,
 		v.Kind == preflight.Bootstrap && !bootstrapping:
 		return actions.Failed
-	case v.Reason == "member-certificate-expired": // even if other members would let it in
+	case v.Reason == reason.MemberExpired: // even if other members would let it in
 		return actions.Failed
-	case v.Code == preflight.CodeUnknown, v.RoomUnknown, v.Reason == "member-listens":
+	case v.Code == preflight.CodeUnknown, v.RoomUnknown, v.Reason == reason.MemberListens:
 		return actions.Unknown
 	}
 	return actions.Met
@@ -82,22 +83,22 @@ func judgement(v *preflight.Verdict, bootstrapping bool) actions.Verdict {
 
 // refusalCodes has the reasons whose refusal has another name.
 var refusalCodes = map[string]string{
-	"others-alive": CodeWouldBootstrap, "members-unknown": CodeWouldBootstrap, "left-last": CodeWouldBootstrap,
-	"behind": CodeWouldBootstrap, "no-data": CodeWouldBootstrap, "position-unknown": CodeWouldBootstrap,
-	"lost-side": CodeWouldBootstrap,
+	reason.OthersAlive: CodeWouldBootstrap, reason.MembersUnknown: CodeWouldBootstrap, reason.LeftLast: CodeWouldBootstrap,
+	reason.Behind: CodeWouldBootstrap, reason.NoData: CodeWouldBootstrap, reason.PositionUnknown: CodeWouldBootstrap,
+	reason.LostSide: CodeWouldBootstrap,
 
-	"all-down": CodeNoPrimary, "saved-view": CodeNoPrimary, "no-members": CodeNoPrimary,
-	"member-unreachable": CodeNoPrimary, "member-listens": CodeNoPrimary,
+	reason.AllDown: CodeNoPrimary, reason.SavedView: CodeNoPrimary, reason.NoMembers: CodeNoPrimary,
+	reason.MemberUnreachable: CodeNoPrimary, reason.MemberListens: CodeNoPrimary,
 
-	"forecast": CodeCannotJoin, "other-name": "wrong-cluster-name", "member-certificate-expired": "certificate-expired",
-	"no-room": "no-room-for-sst",
+	reason.Forecast: CodeCannotJoin, reason.OtherName: "wrong-cluster-name", reason.MemberExpired: "certificate-expired",
+	reason.NoRoom: "no-room-for-sst",
 }
 
 func refusalCode(v *preflight.Verdict, bootstrapping bool) string {
 	switch {
-	case v.Reason == "not-safe" && !bootstrapping:
+	case v.Reason == reason.NotSafe && !bootstrapping:
 		return CodeWouldBootstrap
-	case v.Reason == "forecast" && v.RoomUnknown:
+	case v.Reason == reason.Forecast && v.RoomUnknown:
 		return "donor-size-unknown"
 	}
 	return cmp.Or(refusalCodes[v.Reason], v.Reason)
