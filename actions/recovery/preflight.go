@@ -45,7 +45,39 @@ func (w *world) refuseStart(n *node, verdict actions.Check) *steps.Move {
 	return m
 }
 
-// orWithout adds to a refusal in a full crash the way to go on without the node.
+// keptCannotStart holds up the stop of the last servers that have clients, if the side that is kept is down and none of
+// its nodes is known to be able to start; nil otherwise.
+func (w *world) keptCannotStart() *steps.Move {
+	const why = "The servers that are given up keep running until the side that is kept can take over."
+	kept := slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
+		return n.dead || n.state == inPrimary || slices.Contains(w.Choices.Losers, n.ID)
+	})
+	runs := func(n *node) bool { return n.state != unread && n.state != unreadable && n.state != isStopped }
+	if len(kept) == 0 || !w.hasHostAccess() || slices.ContainsFunc(kept, runs) {
+		return nil
+	}
+	if c, ok := service.ManagerCheck(service.Bootstrap, kept[0].ID, modelNodes(w.members), w.Hosts); ok && c.Verdict != actions.Met {
+		return nil // the stops are handed over to the manager too
+	}
+	if open := kept.inState(unread); len(open) > 0 {
+		return w.askRead(open, why)
+	}
+	verdict := func(n *node) actions.Check {
+		return service.StartsAgain(w.Snapshot, w.hostOrder(steps.Order{Node: n.ID, Action: service.MarkAndBootstrap}))
+	}
+	if slices.ContainsFunc(kept, func(n *node) bool { return !needsMending(verdict(n)) }) {
+		return nil
+	}
+	m := w.refuseStart(kept[0], verdict(kept[0]))
+	m.Means += " " + why
+	if kept[0].state == unreadable {
+		return orWithout(kept[0], m)
+	}
+	m.Will = append(m.Will, "or, to go on without that, stop the servers that are given up yourself")
+	return m
+}
+
+// orWithout adds to a refusal the way to go on without the node.
 func orWithout(n *node, m *steps.Move) *steps.Move {
 	risk := "writes that only " + n.Name + " has are lost"
 	m.Will = append(m.Will, "or, if it cannot be corrected and those writes may be lost, type: "+n.deadWords)

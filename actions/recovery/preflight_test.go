@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,6 +29,29 @@ func TestTheNodeToBootstrapFromIsJudged(t *testing.T) {
 	w.Readings["db3:3306"].Recovered = w.Readings["db2:3306"].Recovered
 	if m := w.next(); m.Kind != steps.Act || m.Node != "db3:3306" {
 		t.Errorf("with an equal: %s", moveText(m))
+	}
+}
+
+func TestTheLastServersAreNotStoppedForASideThatCannotStart(t *testing.T) {
+	for want, change := range map[string]func(fixture){
+		"parted act service-stop db1":                        func(fixture) {},
+		"parted ask read":                                    func(w fixture) { delete(w.Readings, "db3:3306") },
+		"parted refused words db3 is dead: host-unreachable": func(w fixture) { w.unreadable(3) },
+		"parted refused: galera-off (db3)": func(w fixture) {
+			w.Readings["db3:3306"].State.Options.Value.Values["wsrep_on"] = "OFF"
+		},
+		"parted refused: data-unknown (db3)": func(w fixture) { w.Readings["db3:3306"].State.Data.Unknown = "no stat" },
+	} {
+		w := oneStopped()
+		w.running(1)
+		w.running(2)
+		w.read(3, 900)
+		w.pastSplit("db1:3306")
+		change(w)
+		m := w.next()
+		if expect(t, want, m, want); slices.Contains(m.Will, noneServes) != (m.Kind == steps.Act) {
+			t.Errorf("the warning: %s", moveText(m))
+		}
 	}
 }
 

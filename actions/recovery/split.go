@@ -96,6 +96,9 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	m.Will = []string{"its clients are disconnected; what they wrote there stays in its data until the SST"}
 	m.Lost = []string{"nothing yet: its data stays where it is"}
 	if !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return !slices.Contains(w.losers(), o.ID) }) {
+		if refusal := w.keptCannotStart(); refusal != nil {
+			return refusal
+		}
 		m.Will = append(m.Will, noneServes)
 	}
 	if !w.hasHostAccess() {

@@ -7,24 +7,39 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
 )
 
 const startsAgainText = "it can be started again from here"
 
 // StartsAgain checks that the order's node could be read and started after a stop. It is Unknown if its host
-// was not read, or the group has to change first. Unless o.ID is Restart, an upgrade may come in between.
+// was not read, or the group has to change first. Unless o.ID is Restart, an upgrade may come in between. If it is
+// a bootstrap, the stop is that of all other nodes.
 func StartsAgain(s *model.Snapshot, o actions.HostOrder) actions.Check {
 	c := newHostCase(s, newSubject(s, hostRowOf(Stop), o), nil)
 	if found := hostRead(c); found.Verdict != actions.Met {
 		return actions.Unproven(startsAgainText, found.Evidence).RefusedAs(found.Code)
 	}
 	switch {
+	case TaskOf(o.ID) == playbook.Force:
+		return c.bootstrapsLater()
 	case o.ID == Restart:
 		return c.wayBack(mayStart())
 	case c.Divergence(c.node.ID) != nil:
 		return c.wayBack(nil) // the recovery comes first, and judges its start by SST
 	}
 	return c.wayBack(mayStart(upgraded))
+}
+
+// bootstrapsLater leaves open whether the node is the most advanced one: that shows only once all are stopped.
+func (c *hostCase) bootstrapsLater() actions.Check {
+	if found := dataKnown(c); found.Verdict != actions.Met && !c.safe() {
+		return found // it could not be marked safe
+	}
+	if _, err := c.commands(host.Bootstrap); err != nil {
+		return actions.Require(false, startsAgainText, err.Error()).RefusedAs("no-start-command")
+	}
+	return mayStart(othersStopped, asFirst, marked)(c)
 }
 
 // passing are the refusals of a start that end when the group changes.

@@ -25,6 +25,10 @@ func withoutState(f *preflight.Facts) {
 // asFirst relies on bootstrapChecks.
 func asFirst(f *preflight.Facts) { f.Bootstrapping, f.Chosen = true, true }
 
+func othersStopped(f *preflight.Facts) {
+	f.Snapshot, f.Peers, f.Around.Donors, f.Around.Greetings = nil, nil, nil, nil
+}
+
 func marked(f *preflight.Facts) {
 	if g := f.State.Grastate.Value; g != nil {
 		safe := *g

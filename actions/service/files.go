@@ -95,7 +95,7 @@ func changeTask(of func(*hostCase) host.Change, seen func(*hostCase) (actions.St
 		about: about,
 		lines: func(c *hostCase) ([]string, error) {
 			if data := &c.state().Data; !data.Known() {
-				return nil, &host.Error{Host: c.state().Host, Kind: host.BadName, Text: data.Unknown}
+				return nil, errors.New(data.Unknown)
 			}
 			change := of(c)
 			if len(change.Argv) == 0 {
