@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
@@ -63,6 +64,19 @@ func TestAPlanAsksWhoServesAfterItsStep(t *testing.T) {
 		c.change(w)
 		if p := planned(w, actions.Session{}, c.id, ""); p.RefusalCode() != c.code {
 			t.Errorf("%s: refused as %q, want %q: %s", name, p.RefusalCode(), c.code, p.Refusal())
+		}
+	}
+}
+
+func TestALoserIsTakenOutAtTheBalancersWithoutPrivileges(t *testing.T) {
+	for has, statements := range map[string]int{"SUPER": 1, "PROCESS": 0} {
+		w := behindTwo()
+		w.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"db1"}, GivenUp: true}, {Nodes: []string{"db2", "db3"}}}}}
+		w.Nodes[0].Sample.Slow.Grants = &model.Grants{Global: map[string]bool{has: true}}
+		p := planned(w, actions.Session{}, traffic.DrainKill, "")
+		onServer := slices.DeleteFunc(slices.Clone(p.Steps), func(s actions.Step) bool { return s.Balancer != "" })
+		if p.Refusal() != "" || len(onServer) != statements || len(p.Steps) == statements {
+			t.Errorf("with %s: refused %q, steps %+v", has, p.Refusal(), p.Steps)
 		}
 	}
 }

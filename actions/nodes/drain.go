@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
@@ -58,7 +59,13 @@ func (c *Case) isPXC() bool {
 }
 
 // rejectsAtOnce reports whether errors are better for the node's clients than staying: their writes would be lost, or hang.
-func (c *Case) rejectsAtOnce() bool { return c.drain.urgent && c.answers() }
+// An account that may not set that can still take it out at the balancers, which must not be held up.
+func (c *Case) rejectsAtOnce() bool {
+	if !c.drain.urgent || !c.answers() {
+		return false
+	}
+	return !c.shift.Complete() || !permit.Lacks(c.node, "SET GLOBAL wsrep_reject_queries = ALL")
+}
 
 func (c *Case) rejectsLast() bool { return !c.drain.urgent && c.answers() }
 

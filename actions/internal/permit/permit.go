@@ -42,6 +42,13 @@ func Check(p *actions.Plan, s *model.Snapshot, steps []actions.Step) {
 	p.Add(c)
 }
 
+// Lacks reports whether the account certainly may not send a statement to a node that has answered.
+func Lacks(n *model.Node, sql string) bool {
+	var f findings
+	f.add(n, sql)
+	return len(f.lacking) > 0
+}
+
 // findings sorts the needs of a plan. No list has an entry twice.
 type findings struct {
 	met             []string // privileges
