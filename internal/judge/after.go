@@ -75,8 +75,11 @@ func (r *Ruling) handover(id string, role model.PoolRole, others []*node) Handov
 	h := Handover{Role: role}
 	for _, n := range others {
 		why := n.reason(role)
-		if !n.seen || n.Sample.Slow.Variables == nil {
-			why = Silent // it may be read-only, or closed
+		switch { // either may be read-only, or closed
+		case !n.seen:
+			why = Silent
+		case n.Sample.Slow.Variables == nil:
+			why = Unread
 		}
 		replica := role == model.PoolReads && n.seen && r.snapshot.Whole().IsReplica(n.Node)
 		noWorse := why == Diverged && r.HasDiverged(id) && !r.snapshot.GivenUp(n.ID) && n.Synced()

@@ -34,6 +34,7 @@ var (
 	VouchedFor = Reason{Slow, "does not answer galeratop, but is still a member"}
 	Diverged   = Reason{Differing, "its data has diverged in a split brain"}
 	Silent     = Reason{Unseen, "does not answer galeratop"}
+	Unread     = Reason{Unseen, "its settings have not been read yet"}
 	LastUnfit  = Reason{Doubtful, "does not answer galeratop, and was unfit before"}
 	NeverKnown = Reason{Doubtful, "does not answer galeratop, and is only listed in wsrep_cluster_address"}
 

@@ -197,6 +197,8 @@ func (r *Ruling) unseenReason(n *node) Reason {
 		return Down
 	case r.lostOngoingSplit(n):
 		return NotKept
+	case r.snapshot.GivenUp(n.ID):
+		return NotChosen // once it is started, it would get clients whose writes are lost
 	case r.HasDiverged(n.ID), last.Rank == Barred:
 		return LastUnfit
 	}

@@ -94,6 +94,10 @@ func TestAPersonChoosesASideByClosingAllOfTheOther(t *testing.T) {
 	v.edit = func(s *model.Snapshot) { s.Partings = []model.Parting{{Sides: sides}} }
 	v.look().expect(t, "db1")
 	v.expectState(t, "db2", judge.NotChosen)
+	for _, s := range v.world.servers {
+		s.running = false
+	}
+	v.look().expectState(t, "db2", judge.NotChosen) // nor is it a last resort
 }
 
 func TestTheMinorityStaysOutUntilTheMajorityIsKnownToBeGone(t *testing.T) {
