@@ -243,7 +243,11 @@ func sstSize(ctx context.Context, t *config.Target, f *preflight.Facts) model.Nu
 
 func writeVerdict(w io.Writer, v *preflight.Verdict) error {
 	var b strings.Builder
-	_, _ = fmt.Fprintf(&b, "%s (exit code %d)\n%s\n\n", v.Kind, v.Code, v.Text)
+	warning := ""
+	if v.Code == preflight.CodeHarm { // its kind may read like an approval: JOIN BY IST
+		warning = ": DO NOT START IT"
+	}
+	_, _ = fmt.Fprintf(&b, "%s (exit code %d)%s\n%s\n\n", v.Kind, v.Code, warning, v.Text)
 	for _, do := range v.Do {
 		_, _ = fmt.Fprintln(&b, "do:        "+do)
 	}

@@ -26,7 +26,7 @@ terminal: the audit log keeps the progress. --abort ends a rolling restart in pr
 --dry-run prints the order, the first step and the commands for the load balancers, and changes nothing.
 
 Exit codes: 0 all nodes were restarted, or --dry-run found nothing against it; 1 left or aborted before the end;
-7 refused; 2 and 3 as elsewhere.`
+7 refused, or --dry-run found that a recovery is needed first; 2 and 3 as elsewhere.`
 
 var errNothingToAbort = usage("there is no rolling restart to abort")
 

@@ -63,6 +63,9 @@ func QuorumAfterStop(c *Case) actions.Check {
 	}
 	w := q.Vote(c.node.ID).Weight
 	evidence := fmt.Sprintf("weight %d of %d remains", q.Total-w, q.Total)
+	if 2*w >= q.Total && q.AfterLeave(c.node.ID, p.Silent...) {
+		evidence += ", which is enough after a clean stop"
+	}
 	if len(q.Votes) == 1 {
 		return actions.Require(false, text, c.node.Name+" is the last member: no Primary Component would be left").RefusedAs("last-member")
 	}

@@ -169,6 +169,16 @@ func keptSentence(v *rule.View, kept []string, by model.KeptBy) string {
 	return "For now the data of " + sideLabel(v, kept) + " is kept: " + judge.Because(by) + "."
 }
 
+// sidesAtWork does not claim writes on a side that a person has closed, as the findings advise.
+func sidesAtWork(sides []side) string {
+	open := func(n *model.Node) bool { return !judge.Rejects(n) }
+	does := " accept writes"
+	if slices.ContainsFunc(sides, func(s side) bool { return !slices.ContainsFunc(s.nodes, open) }) {
+		does = " run"
+	}
+	return joinSides(sides) + phrase.Agree(len(sides)-1, " both", " all") + does
+}
+
 func findSplitBrain(v *rule.View) []model.Finding {
 	sides := sides(v)
 	if what, founder := compare(sides); what != splitBrain && !isKept(v, founder) {
@@ -180,7 +190,7 @@ func findSplitBrain(v *rule.View) []model.Finding {
 		why += " The sides share one state UUID, so a node of the wrong side that restarts may get IST and report Synced with different rows."
 	}
 	return []model.Finding{{
-		Title: "SPLIT BRAIN: " + joinSides(sides) + phrase.Agree(len(sides)-1, " both", " all") + " accept writes as " + phrase.Cardinal(len(sides)) + " separate clusters",
+		Title: "SPLIT BRAIN: " + sidesAtWork(sides) + " as " + phrase.Cardinal(len(sides)) + " separate clusters",
 		Why:   why, Evidence: sideEvidence(sides), Nodes: sideNodes(sides),
 		Do: []string{
 			keptAdvice(v) + "Choose the side to keep: the one whose writes you cannot lose. " +
@@ -214,7 +224,7 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 	}
 	return []model.Finding{{
 		About: n.ID, Evidence: evidence, Nodes: sideNodes(sides), Action: rule.Drain(n),
-		Title: "ACCIDENTAL BOOTSTRAP: " + n.Name + " started its own cluster; " + joinSides(sides) + phrase.Agree(len(sides)-1, " both", " all") + " accept writes",
+		Title: "ACCIDENTAL BOOTSTRAP: " + n.Name + " started its own cluster; " + sidesAtWork(sides),
 		Why: "This is not a network partition: " + n.Name + " counts its views from 1, so it was started as the first node of a cluster. " +
 			"Its writes never reach " + others + ", and theirs never reach it.",
 		Do: []string{
