@@ -170,10 +170,16 @@ func (l *outageLab) launch(args ...string) {
 // fails starts the joiner, and waits for its end.
 func (l *outageLab) fails(args ...string) {
 	before := len(l.joiner.Output())
+	// Galera's group thread can end before it is set up. The log then has this in place of the cause.
+	const race = "Failed to set thread schedparams"
+	races := strings.Count(l.joiner.Log(), race)
 	l.launch(args...)
 	l.ends()
 	l.write(&l.journal, "mariadbd[7]", l.joiner.Output()[before:])
 	l.write(&l.journal, "systemd[1]", "mariadb.service: Failed with result 'exit-code'.")
+	if strings.Count(l.joiner.Log(), race) > races && races < 5 {
+		l.fails(args...)
+	}
 }
 
 func (l *outageLab) ends() {

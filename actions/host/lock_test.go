@@ -3,14 +3,18 @@ package host
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 )
 
 func TestALockHasOneHolderAndLeavesNothing(t *testing.T) {
 	here, dir := Transport{Prefix: []string{}}, t.TempDir()
-	if err := CanLock(t.Context(), here, "", Facts{}); err != nil {
+	if _, err := exec.LookPath(lockProgram); err != nil {
 		t.Skip(err)
+	}
+	if err := CanLock(t.Context(), here, "", Facts{}); err != nil {
+		t.Fatal(err)
 	}
 	take := func(dir string) (*Lock, error) { return TakeLock(t.Context(), here, "", Facts{}, dir, "start") }
 	first, err := take(dir)
