@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // differences runs the queries on a real and a simulated server and lists the column names that differ.
@@ -25,6 +26,7 @@ func differences(ctx context.Context, realDSN, simulatedDSN string, queries []st
 				out = append(out, fmt.Sprintf("%s: column %d is missing, the server has %s", query, i, want[i]))
 			case i >= len(want):
 				out = append(out, fmt.Sprintf("%s: column %d is too many: %s", query, i, got[i]))
+			case got[i] == "Grants" && strings.HasPrefix(want[i], "Grants for "): // it is named after the account
 			case want[i] != got[i]:
 				out = append(out, fmt.Sprintf("%s: column %d is %s, the server has %s", query, i, got[i], want[i]))
 			}
