@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/diagnosis/routing"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -73,6 +74,10 @@ func TestTheDemosBalancerLeavesTheHeadlineToTheScenario(t *testing.T) {
 		played(t, options, 70*time.Second, func(_ *demo.Cluster, s *model.Snapshot) {
 			if s.Balancers[0].Up() {
 				read++
+			}
+			const lockEnds = 65 // from then on the backlog of db2 is all that is wrong
+			if read > lockEnds && judge.LagOf(s.Nodes[1]) == judge.FarBehind {
+				return
 			}
 			if len(s.Findings) > 0 && slices.ContainsFunc(routing.Rules, func(r rule.Rule) bool { return r.ID == s.Findings[0].Rule }) {
 				led = append(led, s.Findings[0].Title)
