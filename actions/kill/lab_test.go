@@ -59,7 +59,7 @@ func idOf(t *testing.T, conn *sql.Conn) (id uint64) {
 func active(c *actiontest.Console, node string, id uint64) threads.Thread {
 	c.T.Helper()
 	thread := c.Thread(fmt.Sprintf("thread %d of %s at work", id, node), func(t *threads.Thread) bool {
-		return t.Node.Name == node && t.ID == id && t.Active()
+		return t.Node.Name == node && t.ID == id && t.Active() && t.User != "unauthenticated user" // not still its login
 	})
 	return thread
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/demo"
@@ -52,9 +53,14 @@ func mustRun(c *actiontest.Console, node, id, value, text string) *actions.Plan 
 func mustUndo(c *actiontest.Console, p *actions.Plan) {
 	c.T.Helper()
 	var undo *actions.Plan
+	since := time.Now() // the plan may have closed the collector's connection too
 	c.Until("the node of "+p.Action, func(s *model.Snapshot) bool {
 		undo = actions.Undo(s, c.Options.Session, p)
-		return undo != nil && undo.Refusal() == "" && s.Node(undo.Steps[0].Node).Up()
+		if undo == nil || undo.Refusal() != "" {
+			return false
+		}
+		n := s.Node(undo.Steps[0].Node)
+		return n.Up() && n.Sample.At.After(since)
 	})
 	if result, _ := c.RunPlan(undo); result.Stage != actions.Done {
 		c.T.Fatalf("undo of %s: %+v", p.Action, result)
