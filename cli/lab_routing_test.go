@@ -20,6 +20,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/model"
@@ -100,7 +101,8 @@ func (l *frontLab) farBehind() {
 		const name = "wsrep_local_recv_queue"
 		return db3.WaitFor(l.Context(), name, []string{name}, func(s map[string]string) bool { return ok(model.ParseNum(s[name]).V) })
 	}
-	must(l.T, queue(func(length int64) bool { return length > 600 }))
+	farBehind := time.Now().Add(2 * judge.MaxLag) // a cold check has only the pace to tell the age of the queue by
+	must(l.T, queue(func(length int64) bool { return length > 600 && time.Now().After(farBehind) }))
 	l.expectAlso(l.expect("read-lock", model.LevelWarning, "db3", "lb1", "db3"), "misrouted")
 	_, err = backup.ExecContext(l.Context(), "UNLOCK TABLES")
 	must(l.T, errors.Join(err, backup.Close(), queue(func(length int64) bool { return length == 0 })))
