@@ -159,7 +159,8 @@ func sideOfCopy(t nodeLog, logs []nodeLog, side map[string]int, fork int64) (at 
 	return at, ok
 }
 
-// confirmed reports whether a parting is already fully recorded from logs, or the rows have since been found equal.
+// confirmed reports whether a parting is already fully recorded from logs, or the rows have since been found equal
+// or been replaced.
 func (r *record) confirmed(s *model.Snapshot, next *parting) bool {
 	for i := range next.Members {
 		for j := range i {
@@ -174,6 +175,8 @@ func (r *record) confirmed(s *model.Snapshot, next *parting) bool {
 					return false
 				case x.Side != y.Side:
 					return p.Known == model.PartingLogged
+				case p.Fork == next.Fork && (x.movedAfter(&next.Members[i], next.Since) || y.movedAfter(&next.Members[j], next.Since)):
+					return true
 				}
 				return !x.At.Before(next.Since) && !y.At.Before(next.Since)
 			}) {

@@ -44,6 +44,12 @@ func (m *member) isNewSST(at, began time.Time, donor bool) bool {
 	return m.At.Before(began) || m.Guessed && donor && at.Sub(m.At).Abs() < sstExactWindow
 }
 
+// movedAfter reports whether the node has changed sides since a parting began, and the log behind logged is older than
+// that.
+func (m *member) movedAfter(logged *member, began time.Time) bool {
+	return !m.At.Before(began) && logged.At.Before(began)
+}
+
 func memberOf(n *model.Node, side int) member {
 	m := member{Name: n.Name, Address: n.Address, Side: side, History: historyOf(n)}
 	if n.Sample != nil {

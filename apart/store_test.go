@@ -1,6 +1,7 @@
 package apart
 
 import (
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -234,6 +235,23 @@ func TestLogsRevealAnUnobservedSplitBrain(t *testing.T) {
 				t.Errorf("%s: %d partings", incident, got)
 			}
 		}
+	}
+}
+
+// The log of a node that has just been rebuilt is read again later than those of the others.
+func TestALogFromBeforeAnSSTDoesNotReopenAChoice(t *testing.T) {
+	b, s, logs := New(""), snapshotOf(0, "node1+node2+node3"), recorded(t, "returned-by-ist")
+	for i, l := range logs {
+		b.AddLog(s, s.Nodes[i].ID, l)
+	}
+	later := b.known.Partings[0].Since.Add(time.Hour)
+	err := b.GiveUp(s, []string{"node1:3306", "node2:3306"}, later)
+	if err = errors.Join(err, b.MarkRebuilt(s, "node1:3306", "node3:3306", later)); err != nil {
+		t.Fatal(err)
+	}
+	b.AddLog(s, s.Nodes[2].ID, logs[2])
+	if got := describePartings(b, s); got != "node1+node3|node2 given up" {
+		t.Errorf("%q", got)
 	}
 }
 
