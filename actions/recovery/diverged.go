@@ -61,7 +61,13 @@ const copyMeans = "IST trusts the seqno and would silently keep the rows that di
 func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 	means := n.Name + ": " + why + ". " + copyMeans
 	if !w.hasHostAccess() {
-		return w.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, sstByHand(n))
+		return w.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.ManualCommand{
+			{Node: n.Name, Line: "systemctl stop mariadb", Why: "on a bootstrapped PXC node: systemctl stop mysql@bootstrap"},
+			{Node: n.Name, Line: "cp -a /var/lib/mysql /var/lib/mysql.kept", Why: "if its data is worth keeping and there is room"},
+			{Node: n.Name, Line: "grep -r wsrep_cluster_address /etc/my*", Why: "it must list the other nodes; never an empty gcomm://"},
+			{Node: n.Name, Line: "rm /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache", Why: "forces an SST instead of IST, and keeps it from passing on its own write-sets"},
+			{Node: n.Name, Line: "systemctl start mariadb", Why: ""},
+		})
 	}
 	switch n.state {
 	case nonPrimary, outside:
@@ -77,27 +83,9 @@ func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 		m.Instead = w.stopOrKill(n, steps.Move{Found: m.Found, Means: means})
 		return m
 	case isStopped:
-		m := w.replaceData(n, means)
-		if m.Plan != nil && m.Kind == steps.Refused && !n.reading.State.Data.Known() {
-			m.ByHand = sstByHand(n) // its files cannot be changed from here
-		}
-		return m
+		return w.replaceData(n, means)
 	}
 	return nil
-}
-
-// sstByHand has the usual paths, not those of the node.
-func sstByHand(n *node) []steps.ManualCommand {
-	return []steps.ManualCommand{
-		{Node: n.Name, Line: "systemctl stop mariadb", Why: "on a bootstrapped PXC node: systemctl stop mysql@bootstrap"},
-		{Node: n.Name, Line: "cp -a /var/lib/mysql /var/lib/mysql.kept", Why: "if its data is worth keeping and there is room"},
-		{Node: n.Name, Line: "grep -r wsrep_cluster_address /etc/my*", Why: "it must list the other nodes; never an empty gcomm://"},
-		{
-			Node: n.Name, Line: "rm /var/lib/mysql/grastate.dat /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache",
-			Why: "forces an SST instead of IST, and keeps it from passing on its own write-sets",
-		},
-		{Node: n.Name, Line: "systemctl start mariadb"},
-	}
 }
 
 // replaceData returns the next step towards an SST for a stopped node.

@@ -73,7 +73,7 @@ func (w *world) keptCannotStart() *steps.Move {
 	if kept[0].state == unreadable {
 		return orWithout(kept[0], m)
 	}
-	m.Will = append(m.Will, "or, to go on without that, stop the servers that are given up yourself")
+	m.Will = append(m.Will, "or stop the servers that are given up yourself: then no node serves clients")
 	return m
 }
 

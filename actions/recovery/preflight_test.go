@@ -55,18 +55,6 @@ func TestTheLastServersAreNotStoppedForASideThatCannotStart(t *testing.T) {
 	}
 }
 
-func TestAnSSTThatCannotBeForcedFromHereIsGivenByHand(t *testing.T) {
-	w := oneStopped()
-	w.read(3, 900).State.Data.Unknown = "no stat"
-	w.running(1)
-	w.running(2)
-	w.pastSplit("db3:3306")
-	w.Choices.Copy = map[string]bool{"db3:3306": false}
-	if m := w.next(); m.Kind != steps.Refused || len(m.ByHand) == 0 {
-		t.Error(moveText(m))
-	}
-}
-
 func TestARecoveryWaitsForTheHolderOfALock(t *testing.T) {
 	w := allCrashed()
 	w.Readings["db1:3306"].State.Server.Value.Holder = host.Holder{Who: "ann@desk", What: "bootstrap", Since: noon}
