@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"bytes"
 	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -124,17 +125,17 @@ func (c *handshakeConn) Read(p []byte) (int, error) {
 // requestTLS is the size of an SSLRequest packet. A login packet starts the same way but is longer.
 const requestTLS = 32
 
-// forward copies one packet and returns its size.
+// forward copies one packet and returns its size. It writes it at once: ProxySQL misreads a first packet that comes in pieces.
 func forward(to io.Writer, from io.Reader) (int, error) {
-	var head [4]byte
-	if _, err := io.ReadFull(from, head[:]); err != nil {
+	var packet bytes.Buffer
+	if _, err := io.CopyN(&packet, from, 4); err != nil {
 		return 0, err
 	}
-	size := int64(binary.LittleEndian.Uint32(head[:]) & 0xffffff)
-	if _, err := to.Write(head[:]); err != nil {
+	size := int64(binary.LittleEndian.Uint32(packet.Bytes()) & 0xffffff)
+	if _, err := io.CopyN(&packet, from, size); err != nil {
 		return 0, err
 	}
-	_, err := io.CopyN(to, from, size)
+	_, err := to.Write(packet.Bytes())
 	return int(size), err
 }
 
