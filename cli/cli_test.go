@@ -5,6 +5,7 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"log"
 	"net"
 	"os"
 	"os/signal"
@@ -21,6 +22,12 @@ import (
 func TestMain(m *testing.M) {
 	if os.Getenv("GALERATOP_TEST_RUN") != "" {
 		os.Exit(Main())
+	}
+	if order := os.Getenv(drillOrderVariable); order != "" {
+		if err := runDrillOrder(order); err != nil {
+			log.Fatal(err)
+		}
+		return
 	}
 	// Do not pick up state left by the simulated clusters of earlier runs.
 	state, err := os.MkdirTemp("", "galeratop-state-")

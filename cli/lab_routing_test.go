@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/model"
 )
@@ -88,7 +89,7 @@ func (l *frontLab) readOnly() {
 
 // farBehind is a backup on a node whose check lets it stay in a pool for reads.
 func (l *frontLab) farBehind() {
-	reads := "listen reads\n  bind " + haproxy.FreeAddress(l) + "\n  server db3 " + l.cluster.Node(3).Address + " check\n"
+	reads := "listen reads\n  bind " + daemon.FreeAddress(l) + "\n  server db3 " + l.cluster.Node(3).Address + " check\n"
 	l.balance(l.pool(0, byPort, "db1", "db2 backup", "db3 backup")+reads, l.pool(1, byPort, "db1", "db2 backup", "db3 backup"))
 	l.clients(0, "db1")
 	db3 := l.cluster.Node(3)
@@ -210,7 +211,7 @@ func startFrontLab(t *testing.T) *frontLab {
 	}
 	text := fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = \"mon\"\npassword = \"mon\"\n", l.cluster.Node(2).Address)
 	for i, name := range []string{"lb1", "lb2"} {
-		l.bind[i] = haproxy.FreeAddress(t)
+		l.bind[i] = daemon.FreeAddress(t)
 		l.lb[i] = haproxy.Start(t, name, l.pool(i, byPort, "db1"))
 	}
 	text += l.lb[0].TOML("shop") + l.lb[1].TOML("shop")

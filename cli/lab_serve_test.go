@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
@@ -28,7 +29,7 @@ func startServedFront(t *testing.T, c *cluster.Cluster) *front {
 	f := &front{}
 	for _, name := range []string{"lb1", "lb2"} {
 		path := file(t, "config.toml", fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", name, c.Node(1).Address))
-		o := serveOptions{listen: haproxy.FreeAddress(t)}
+		o := serveOptions{listen: daemon.FreeAddress(t)}
 		o.ReadOnly = true
 		a := &app{streams: streams{out: io.Discard, err: io.Discard}}
 		serving.Go(func() {
@@ -36,9 +37,9 @@ func startServedFront(t *testing.T, c *cluster.Cluster) *front {
 				t.Error(err)
 			}
 		})
-		bind := haproxy.FreeAddress(t)
+		bind := daemon.FreeAddress(t)
 		_, port, _ := net.SplitHostPort(o.listen)
-		here := strings.NewReplacer("127.0.0.1:3306", bind, "127.0.0.1:3307", haproxy.FreeAddress(t), "9567", port,
+		here := strings.NewReplacer("127.0.0.1:3306", bind, "127.0.0.1:3307", daemon.FreeAddress(t), "9567", port,
 			"10.0.0.11:3306", c.Node(1).Address, "10.0.0.12:3306", c.Node(2).Address, "10.0.0.13:3306", c.Node(3).Address)
 		f.binds, f.proxies = append(f.binds, bind), append(f.proxies, haproxy.Start(t, name, here.Replace(sections)))
 	}

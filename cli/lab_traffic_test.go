@@ -18,6 +18,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
@@ -126,7 +127,7 @@ func startFront(t *testing.T, c *cluster.Cluster, extra func(*cluster.Node) stri
 	}
 	f := &front{}
 	for _, name := range []string{"lb1", "lb2"} {
-		bind := haproxy.FreeAddress(t)
+		bind := daemon.FreeAddress(t)
 		f.binds, f.proxies = append(f.binds, bind), append(f.proxies, haproxy.Start(t, name, haproxy.OneWriter(bind, servers, options...)))
 	}
 	return f

@@ -39,13 +39,13 @@ type person struct {
 	steps    []string // titles of the plans that were confirmed
 }
 
-// Write receives the output. A prompt always arrives in a single write.
+// Write receives the output. A prompt is always the end of a write.
 func (p *person) Write(text []byte) (int, error) {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
 	p.seen.Write(text)
 	if strings.HasSuffix(string(text), ": ") {
-		p.answers <- p.answer(string(text))
+		p.answers <- p.answer(string(text[bytes.LastIndexByte(text, '\n')+1:]))
 	}
 	return len(text), nil
 }
@@ -124,14 +124,19 @@ func (p *person) recovers(t *testing.T, c *cluster.Cluster, o recoverOptions) er
 // labTarget is a configured cluster, as in a configuration file.
 func labTarget(t *testing.T, a *app, c *cluster.Cluster, more string) *config.Target {
 	t.Helper()
-	quoted := `"` + strings.Join(c.Addresses(), `", "`) + `"`
-	path := file(t, "config.toml", "[clusters.shop]\nseeds = ["+quoted+"]\nnodes = ["+quoted+"]\nuser = \"ops\"\npassword = \"ops\"\n"+more)
+	path := labConfig(t, c, more)
 	target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	target.Refresh = 500 * time.Millisecond
 	return target
+}
+
+func labConfig(t *testing.T, c *cluster.Cluster, more string) string {
+	t.Helper()
+	quoted := `"` + strings.Join(c.Addresses(), `", "`) + `"`
+	return file(t, "config.toml", "[clusters.shop]\nseeds = ["+quoted+"]\nnodes = ["+quoted+"]\nuser = \"ops\"\npassword = \"ops\"\n"+more)
 }
 
 func labHosts(c *cluster.Cluster) actions.Hosts {

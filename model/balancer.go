@@ -107,6 +107,12 @@ type Backend struct {
 	Spare     bool `json:"spare,omitempty"`
 	// Reserve is true if its pool is a last resort, which gets no clients now. None of its servers is active.
 	Reserve bool `json:"reserve,omitempty"`
+	// ReadsUntilWriter is true if it leaves this pool for reads when it becomes the writer.
+	ReadsUntilWriter bool `json:"reads_until_writer,omitempty"`
+	// KeepsMaster is true if the sessions of its pool cannot write once another server is MaxScale's Master.
+	KeepsMaster bool `json:"keeps_master,omitempty"`
+	// Shared is true if the balancer has peers, which take over a change to it and save that.
+	Shared bool `json:"shared,omitempty"`
 	// Connections are those that clients hold to it through this pool. Idle ones that a balancer keeps for reuse do not count.
 	Connections Num `json:"connections,omitzero"`
 }

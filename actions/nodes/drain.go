@@ -108,6 +108,9 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 		}
 	}
 	c.describeShift(p)
+	if c.split() {
+		p.Effects = append(p.Effects, "WARNING: there is a split brain: on another side, its clients miss what they have written here")
+	}
 	switch {
 	case maintenance:
 		p.Effects = append(p.Effects, "ProxySQL, and clustercheck since 2022, read pxc_maint_mode and send it no new clients")

@@ -87,11 +87,37 @@ func TestADrainThroughProxySQLHoldsAgainstItsMonitor(t *testing.T) {
 		runOn(c, "db1", "drain", "")
 		awaitWriter(c, "db2")
 		loads := strings.Count(strings.Join(proxy.Statements(), "\n"), "TO RUNTIME")
-		if left := proxy.Rows("stats_mysql_processlist"); loads != 1 || len(left) != 0 {
+		if left := proxy.Rows("stats_mysql_processlist"); loads != 2 || len(left) != 0 {
 			t.Errorf("%d loads, and these clients are left: %v", loads, left)
 		}
 		runOn(c, "db1", "undrain", "")
 		awaitWriter(c, "db1")
+	})
+}
+
+func TestTheLastReaderOfProxySQLIsNotMadeItsWriter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var proxy *standin.ProxySQL
+		c := behind(t, func(addresses []string) *balancer.Settings {
+			tables := standin.GaleraTables(addresses...)
+			tables["mysql_galera_hostgroups"][0]["writer_is_also_reader"] = "2"
+			proxy = standin.StartProxySQL(t, standin.RemoteAdmin, tables)
+			return proxy.Settings()
+		}, func() { proxy.Check() })
+		runOn(c, "db1", "drain", "")
+		awaitWriter(c, "db2")
+		for _, name := range []string{"db2", "db3"} {
+			for _, action := range []string{"drain", "stop"} {
+				if p := nodes.Plan(c.Latest(), actions.Session{}, c.NodeID(name), action, ""); p.RefusalCode() != traffic.CodeLast {
+					t.Errorf("%s", actiontest.PlanText(p))
+				}
+			}
+		}
+		proxy.Begin(10, "app:1")
+		runOn(c, "db1", "undrain", "")
+		if left := proxy.Rows("stats_mysql_processlist"); len(left) != 0 {
+			t.Errorf("a second writer: %v", left)
+		}
 	})
 }
 

@@ -9,7 +9,9 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // part marks the drains of recoveries in the journal, so that a later one returns what an earlier one took out.
@@ -35,6 +37,9 @@ func (w *world) throughBalancers(situation string, m *steps.Move) *steps.Move {
 			}
 		}
 	}
+	if out := w.keepOut(m); out != nil {
+		return out
+	}
 	if out := traffic.StillOut(w.Snapshot, w.History, part); m.Kind == steps.Done && len(out) > 0 {
 		m.Means = strings.TrimSpace(strings.Join(out, "; ") + ". " + m.Means)
 	}
@@ -53,6 +58,23 @@ func (w *world) takeOut(n *node, next *steps.Move) *steps.Move {
 		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found, Sides: next.Sides,
 		Means: "Its side is given up: whatever clients write there will be lost, and what they read is not the cluster's.",
 		Will:  []string{"its clients are disconnected at once, and go to the other nodes", "it is returned once it is Synced and has caught up"},
+	})
+}
+
+// keepOut takes a node out before it is started, if its return would make two writers. Only an undrain ends those.
+func (w *world) keepOut(next *steps.Move) *steps.Move {
+	if next.Kind != steps.Act || next.Order.Action != service.Start || next.Agreed {
+		return nil
+	}
+	n := w.find(next.Order.Node)
+	back, o := traffic.FailsBack(w.Snapshot, n.ID), steps.Order{Node: n.ID, Action: traffic.DrainKill}
+	if len(back) == 0 || w.tried(o) || w.plan(o).Refusal() != "" {
+		return nil
+	}
+	return w.act(o, steps.Move{
+		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found,
+		Means: "Its start can move the writes of " + phrase.And(back) + " to another node, while some clients stay behind. Its return ends that.",
+		Will:  []string{"it is started next, and returned once it is Synced and has caught up"},
 	})
 }
 
@@ -102,7 +124,7 @@ func movesClients(o steps.Order) bool {
 }
 
 func (w *world) planTraffic(o steps.Order) *actions.Plan {
-	order := traffic.Order{Node: o.Node, GivenUp: true}
+	order := traffic.Order{Node: o.Node, GivenUp: slices.Contains(w.losers(), o.Node)}
 	if o.Action == traffic.Undrain {
 		order = traffic.Order{Node: o.Node, Limited: true, Places: w.taken(w.find(o.Node))}
 	}

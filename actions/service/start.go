@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
 )
@@ -54,7 +55,9 @@ var serviceRows = []*hostRow{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
 			run:   runOperation(host.Restart), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
 		}},
-		effects: leaveEffects,
+		effects: func(c *hostCase) []string {
+			return append(traffic.FailbackWarnings(c.Snapshot, c.node.ID), leaveEffects(c)...)
+		},
 		unknowns: []string{
 			"how long the shutdown and the start take: a big rollback or many dirty pages slow them down",
 		},
@@ -173,5 +176,5 @@ func joinEffects(c *hostCase) []string {
 		out = append(out, "all its data is replaced by a copy of the donor's",
 			"its donor falls behind or takes no writes meanwhile, depending on the SST method")
 	}
-	return append(out, nodes.LinkRestartWarnings(c.Case)...)
+	return slices.Concat(out, traffic.StartEffects(c.Snapshot, c.node.ID), nodes.LinkRestartWarnings(c.Case))
 }

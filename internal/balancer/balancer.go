@@ -39,6 +39,8 @@ const (
 	Drain  Change = iota // no new clients; those that are there stay
 	Cut                  // no new clients, and the connections of the others are closed
 	Return               // ends either
+	// Dismiss closes the connections that a spare writer has kept from before a failback, and leaves it in its pool.
+	Dismiss
 )
 
 // Settings say how a balancer is reached.

@@ -25,24 +25,40 @@ func Caveats(kind model.BalancerKind, change Change, backends []model.Backend) [
 // server that is only drained as its Master, and then no server takes writes.
 func EndsDrainWithCut(kind model.BalancerKind) bool { return kind == model.BalancerMaxScale }
 
-func proxySQLCaveats(change Change, backends []model.Backend) []string {
-	caveats := []string{"Loading ProxySQL's servers to runtime also applies others' pending edits, and a ProxySQL Cluster spreads them."}
-	if checkedBy(model.CheckMonitor, backends) {
-		caveats = append(caveats, "Until its Galera monitor's next check (5 s by default) ProxySQL then routes by mysql_servers alone: "+
-			"there may be several writers, unhealthy ones too, or none, and reads may wait or fail.")
+// Dismissal returns the changes that end the connections of a spare writer after a failback; none where the balancer does
+// that itself. HAProxy's stick table would send the clients back to a server that is in.
+func Dismissal(kind model.BalancerKind) []Change {
+	switch kind {
+	case model.BalancerHAProxy:
+		return []Change{Cut, Return}
+	case model.BalancerProxySQL:
+		return []Change{Dismiss}
 	}
+	return nil
+}
+
+func proxySQLCaveats(change Change, backends []model.Backend) []string {
+	caveats := []string{"Loading ProxySQL's servers also applies others' pending edits of the hostgroup tables, but not of mysql_servers."}
+	shared := slices.ContainsFunc(backends, func(b model.Backend) bool { return b.Shared })
 	switch {
 	case change == Return && byScript(backends):
 		caveats = append(caveats, "The node is ONLINE in all its hostgroups until ProxySQL's script next chooses the writers.")
 	case change == Return:
 	case byScript(backends):
 		caveats = append(caveats, "The script in ProxySQL's scheduler may put the node back.")
+	case shared:
+		caveats = append(caveats, weightZero+" That can outlast a restart: only an undrain ends it.")
 	default:
-		caveats = append(caveats, "The node gets weight 0 in all of ProxySQL's hostgroups; its comment keeps the old weight. "+
-			"Nothing is saved to disk, so a restart of ProxySQL puts it back.")
+		caveats = append(caveats, weightZero+" Nothing is saved to disk, so a restart of ProxySQL puts it back.")
+	}
+	if shared {
+		caveats = append(caveats, "The peers in its ProxySQL Cluster take over all servers, in the hostgroups that they are in now, "+
+			"and by default save them to disk.")
 	}
 	return caveats
 }
+
+const weightZero = "The node gets weight 0 in all of ProxySQL's hostgroups; its comment keeps the old weight."
 
 func checkedBy(check model.HealthCheck, backends []model.Backend) bool {
 	return slices.ContainsFunc(backends, func(b model.Backend) bool { return b.Check == check })

@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/model"
 )
@@ -104,7 +105,7 @@ const (
 func TestARealHAProxyIsReadAndChangedInEveryWay(t *testing.T) {
 	for _, way := range []string{"socket", "host", "page"} {
 		t.Run(way, func(t *testing.T) {
-			servers, front, stats := append(greeters(t, 2), haproxy.FreeAddress(t)), haproxy.FreeAddress(t), haproxy.FreeAddress(t)
+			servers, front, stats := append(greeters(t, 2), daemon.FreeAddress(t)), daemon.FreeAddress(t), daemon.FreeAddress(t)
 			sections := haproxy.OneWriter(front, servers) + page(stats, " stats admin if TRUE\n stats show-legends")
 			h := haproxy.Start(t, "lb1", sections)
 			s := h.Settings()
@@ -149,7 +150,7 @@ func TestARealHAProxyIsReadAndChangedInEveryWay(t *testing.T) {
 }
 
 func TestWhatARealHAProxyHidesIsFound(t *testing.T) {
-	servers, front := append(greeters(t, 2), haproxy.FreeAddress(t)), haproxy.FreeAddress(t)
+	servers, front := append(greeters(t, 2), daemon.FreeAddress(t)), daemon.FreeAddress(t)
 	h := haproxy.Start(t, "lb1", haproxy.OneWriter(front, servers, "stick-table type ip size 1", "stick on dst"))
 	c := balancer.New(h.Settings())
 	awaitStates(t, c, active, standby, down)
@@ -174,8 +175,8 @@ func TestWhatARealHAProxyHidesIsFound(t *testing.T) {
 }
 
 func TestARealHAProxyThatMayOnlyBeRead(t *testing.T) {
-	servers, stats := greeters(t, 1), haproxy.FreeAddress(t)
-	h := haproxy.Start(t, "lb1", haproxy.OneWriter(haproxy.FreeAddress(t), servers)+page(stats, ""))
+	servers, stats := greeters(t, 1), daemon.FreeAddress(t)
+	h := haproxy.Start(t, "lb1", haproxy.OneWriter(daemon.FreeAddress(t), servers)+page(stats, ""))
 	denied := func(err error) bool {
 		e, ok := errors.AsType[*balancer.Error](err)
 		return ok && e.Kind == model.FailAccess

@@ -1,6 +1,7 @@
 package balancer
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -8,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -28,14 +30,17 @@ type scaleSetup struct {
 	readOnly           string
 }
 
-const scaleSetupAge = 30 * time.Second
+const (
+	scaleSetupAge = 30 * time.Second
+	basicAccount  = "its account is of type basic: changes need one that was created with --type=admin"
+)
 
 // The collections, reduced to what is used: a whole service lists all the database's users.
 const (
 	serversPath = "/v1/servers?pretty=false&fields[servers]=state,state_details,statistics/connections," +
 		"parameters/address,parameters/port,parameters/rank,parameters/priority"
 	servicesPath = "/v1/services?pretty=false&fields[services]=router,parameters/router_options,parameters/master_accept_reads," +
-		"servers,monitors"
+		"parameters/master_reconnection,servers,monitors,services"
 	monitorsPath = "/v1/monitors?pretty=false&fields[monitors]=module,state,parameters/disable_master_failback,parameters/use_priority," +
 		"servers"
 )
@@ -78,7 +83,7 @@ func (m *maxScale) readSetup(ctx context.Context, s *scaleSetup) (err error) {
 	}
 	var user struct{ Data resource }
 	if json.Unmarshal(answer.body, &user) == nil && user.Data.Attributes.Account == "basic" {
-		s.readOnly = "its account is of type basic: changes need one that was created with --type=admin"
+		s.readOnly = basicAccount
 	}
 	return nil
 }
@@ -137,15 +142,28 @@ func maxScaleCommands(change Change, backends []model.Backend) []string {
 func (m *maxScale) Apply(ctx context.Context, change Change, backends []model.Backend) error {
 	for _, path := range maxScalePaths(change, backends) {
 		answer, err := m.request(ctx, http.MethodPut, path, nil)
-		if own, isOwn := errors.AsType[*Error](err); isOwn && own.Kind == model.FailAccess { // also the answer to a basic account
-			return &Error{Kind: model.FailAccess, Text: "the change is refused: it needs an account that was created with --type=admin"}
+		if own, isOwn := errors.AsType[*Error](err); isOwn && own.Kind == model.FailAccess {
+			return m.whyDenied(ctx)
 		}
-		if err != nil {
+		switch {
+		case err != nil:
 			return err
-		}
-		if answer.status != http.StatusNoContent {
+		case answer.status == http.StatusForbidden && strings.Contains(string(answer.body), "Administrative access"):
+			return &Error{Kind: model.FailAccess, Text: basicAccount}
+		case answer.status != http.StatusNoContent:
 			return scaleRefusal(answer)
 		}
 	}
 	return nil
+}
+
+// whyDenied explains status 401 for a change. That is the answer to a wrong password, to a host that may only read, and in
+// older releases to a basic account.
+func (m *maxScale) whyDenied(ctx context.Context) error {
+	setup := &scaleSetup{}
+	if err := m.readSetup(ctx, setup); err != nil {
+		return err
+	}
+	const elsewhere = "it takes no changes from this host, though the login works: see admin_readwrite_hosts in maxscale.cnf"
+	return &Error{Kind: model.FailAccess, Text: cmp.Or(setup.readOnly, elsewhere)}
 }

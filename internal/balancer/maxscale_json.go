@@ -18,11 +18,12 @@ type resource struct {
 			Address, Port, Rank, Priority scalar
 			RouterOptions                 scalar `json:"router_options"`
 			MasterAcceptReads             scalar `json:"master_accept_reads"`
+			MasterReconnection            scalar `json:"master_reconnection"`
 			DisableMasterFailback         scalar `json:"disable_master_failback"`
 			UsePriority                   scalar `json:"use_priority"`
 		}
 	}
-	Relationships struct{ Servers, Monitors relationship }
+	Relationships struct{ Servers, Monitors, Services relationship }
 }
 
 type relationship struct{ Data []struct{ ID string } }

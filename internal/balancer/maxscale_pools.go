@@ -16,11 +16,20 @@ type scaleServer struct {
 
 func (s scaleServer) is(state string) bool { return s.Attributes.State.has(state) }
 
+// neverMaster reports whether its priority rules that out, or it is an asynchronous replica: galeramon calls one a Slave, but
+// not Synced.
+func (s scaleServer) neverMaster() bool {
+	monitor := &s.monitor.Attributes
+	replica := monitor.Module == "galeramon" && s.is("Slave") && !s.is("Synced")
+	return replica || (monitor.Parameters.UsePriority.on() && s.Attributes.Parameters.Priority.num().V < 0)
+}
+
 // route is how a service chooses the servers for one kind of client.
 type route struct {
-	pool   string
-	role   model.PoolRole
-	states scalar // a server needs one of them: master, slave, synced or running
+	pool        string
+	role        model.PoolRole
+	states      scalar // a server needs one of them: master, slave, synced or running
+	keepsMaster bool
 }
 
 // routesOf returns none for a router that serves no clients of the database, such as binlogrouter.
@@ -32,15 +41,18 @@ func routesOf(service *resource) []route {
 		if parameters.MasterAcceptReads.on() {
 			readers = "master,slave"
 		}
-		return []route{{name, model.PoolWrites, "master"}, {name + " (reads)", model.PoolReads, readers}}
+		return []route{
+			{pool: name, role: model.PoolWrites, states: "master", keepsMaster: !parameters.MasterReconnection.on()},
+			{pool: name + " (reads)", role: model.PoolReads, states: readers},
+		}
 	case "readconnroute":
 		states := cmp.Or(parameters.RouterOptions, "running")
 		if onlySlaves := !states.has("master") && !states.has("synced") && !states.has("running"); onlySlaves {
-			return []route{{name, model.PoolReads, states}}
+			return []route{{pool: name, role: model.PoolReads, states: states}}
 		}
-		return []route{{name, model.PoolWrites, states}}
+		return []route{{pool: name, role: model.PoolWrites, states: states}}
 	case "schemarouter", "smartrouter":
-		return []route{{name, model.PoolWrites, "running"}}
+		return []route{{pool: name, role: model.PoolWrites, states: "running"}}
 	}
 	return nil
 }
@@ -74,10 +86,12 @@ func scaleBackends(s *Settings, setup *scaleSetup, list []resource) []model.Back
 			}
 		}
 	}
+	named := *s
+	named.Writes, named.Reads = withTargets(s.Writes, setup.services), withTargets(s.Reads, setup.services)
 	var all []model.Backend
 	for i := range setup.services {
 		members := membersOf(&setup.services[i], list, servers)
-		for _, r := range wantedRoutes(s, &setup.services[i]) {
+		for _, r := range wantedRoutes(&named, &setup.services[i]) {
 			if len(all) < most {
 				all = append(all, r.backends(members)...)
 			}
@@ -85,6 +99,23 @@ func scaleBackends(s *Settings, setup *scaleSetup, list []resource) []model.Back
 	}
 	countOnce(all)
 	return all
+}
+
+// withTargets adds to the names of services those to which they pass their clients on. The last one chooses the server.
+func withTargets(names []string, services []resource) []string {
+	names = slices.Clone(names)
+	for i := 0; i < len(names); i++ {
+		at := slices.IndexFunc(services, func(s resource) bool { return s.ID == names[i] })
+		if at < 0 {
+			continue
+		}
+		for _, target := range services[at].Relationships.Services.Data {
+			if !slices.Contains(names, target.ID) {
+				names = append(names, target.ID)
+			}
+		}
+	}
+	return names
 }
 
 // membersOf returns a service's servers: its own, or those of the monitor that it names as its cluster.
@@ -108,8 +139,7 @@ func membersOf(service *resource, list []resource, servers map[string]scaleServe
 func (r route) backends(members []scaleServer) []model.Backend {
 	var pool []model.Backend
 	for _, server := range members {
-		neverMaster := server.monitor.Attributes.Parameters.UsePriority.on() && server.Attributes.Parameters.Priority.num().V < 0
-		if !neverMaster || !r.masterOnly() {
+		if !server.neverMaster() || !r.masterOnly() {
 			pool = append(pool, r.backend(server))
 		}
 	}
@@ -135,6 +165,7 @@ func (r route) backend(s scaleServer) model.Backend {
 	b := model.Backend{
 		Pool: r.pool, Role: r.role, Name: model.Printable(s.ID, maxName), Master: s.is("Master"), Check: r.checkOf(s),
 		Connections: s.Attributes.Statistics.Connections.num(), Backup: parameters.Rank == "secondary" && !r.masterOnly(),
+		KeepsMaster: r.keepsMaster,
 	}
 	if parameters.Address != "" { // or it has a socket
 		b.Address = net.JoinHostPort(string(parameters.Address), string(parameters.Port))

@@ -105,6 +105,12 @@ func TestADrainedServerThatBecomesMasterLeavesNoWriter(t *testing.T) {
 	}
 }
 
+func TestAnAsynchronousReplicaIsNoStandbyWriter(t *testing.T) {
+	m, c := startMaxScale(t, threeBehindMaxScale())
+	m.Set("db3", standin.Node{Replica: true})
+	wantPools(t, c, "Split writes: db1 active, db2 standby backup", "Split (reads) reads: db1 standby backup, db2 active, db3 active")
+}
+
 func TestWhatMaxScaleRefuses(t *testing.T) {
 	for _, old := range []bool{false, true} {
 		config := threeBehindMaxScale()

@@ -142,12 +142,14 @@ func proxyAddress(r ask.Row, column int) string {
 }
 
 // addressIs returns the condition that two columns hold an address.
-func addressIs(hostColumn, portColumn, address string) (condition string, ok bool) {
+func addressIs(hostField, portField, address string) (condition string, ok bool) {
 	host, port, _ := net.SplitHostPort(address)
 	number, err := strconv.ParseUint(port, 10, 16)
-	quoted := "'" + strings.ReplaceAll(host, "'", "''") + "'" // SQLite knows no other escape
-	return fmt.Sprintf("%s = %s AND %s = %d", hostColumn, quoted, portColumn, number), err == nil && model.Printable(host, 0) == host
+	return fmt.Sprintf("%s = %s AND %s = %d", hostField, quote(host), portField, number), err == nil && model.Printable(host, 0) == host
 }
+
+// quote makes a string of SQLite's, which knows no other escape.
+func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
 func (p *proxySQL) Read(ctx context.Context) (reading Reading, err error) {
 	err = p.withSession(ctx, func() error {

@@ -24,9 +24,11 @@ const (
 
 // proxyChange is a change to one node, which ProxySQL may have under several addresses.
 type proxyChange struct {
-	servers  []string // for each address, the condition for its rows in mysql_servers
-	updates  []string // of mysql_servers; loadServers follows if there are any
-	sessions []string // the queries for the sessions to kill
+	change    Change
+	addresses []string
+	updates   []string // of mysql_servers
+	loads     bool
+	sessions  []string // the queries for the sessions to kill
 }
 
 func newProxyChange(change Change, backends []model.Backend) (*proxyChange, error) {
@@ -38,33 +40,30 @@ func newProxyChange(change Change, backends []model.Backend) (*proxyChange, erro
 		}
 		byAddress[b.Address] = append(byAddress[b.Address], b)
 	}
-	c := &proxyChange{}
+	c := &proxyChange{change: change}
 	for _, address := range slices.Sorted(maps.Keys(byAddress)) {
-		c.add(change, address, byAddress[address])
+		c.add(address, byAddress[address])
 	}
 	return c, nil
 }
 
-func (c *proxyChange) add(change Change, address string, backends []model.Backend) {
+func (c *proxyChange) add(address string, backends []model.Backend) {
 	server, _ := addressIs("hostname", "port", address)
-	rows, scripted := server, byScript(backends)
-	if scripted {
-		rows += inPools(backends)
-	}
-	c.servers = append(c.servers, rows)
-	drained := !slices.ContainsFunc(backends, func(b model.Backend) bool { return !b.State.Held() || b.Automatic })
+	sessions, _ := addressIs("srv_host", "srv_port", address)
 	switch {
-	case change == Return:
+	case c.change == Return:
 		c.putBack(server, backends)
-	case change == Cut && drained: // loading disturbs all clients, so it is not repeated
-	case scripted:
-		c.update("status = 'OFFLINE_SOFT'", rows+" AND UPPER(status) <> 'OFFLINE_HARD'")
+	case c.change == Dismiss:
+		sessions += " AND hostgroup = " + backends[0].Pool
+	case byScript(backends):
+		c.update("status = 'OFFLINE_SOFT'", server+inPools(backends)+" AND UPPER(status) <> 'OFFLINE_HARD'")
 	default:
-		c.update("comment = '"+drainMark+"' || weight || ': ' || comment, weight = 0", rows+" AND weight > 0")
+		c.update("comment = '"+drainMark+"' || weight || ': ' || comment, weight = 0", server+" AND weight > 0")
 	}
-	if change == Cut {
-		condition, _ := addressIs("srv_host", "srv_port", address)
-		c.sessions = append(c.sessions, "SELECT SessionID FROM stats_mysql_processlist WHERE "+condition)
+	c.addresses = append(c.addresses, address)
+	c.loads = len(c.updates) > 0 || checkedBy(model.CheckMonitor, backends)
+	if c.change == Cut || c.change == Dismiss {
+		c.sessions = append(c.sessions, "SELECT SessionID FROM stats_mysql_processlist WHERE "+sessions)
 	}
 }
 
@@ -109,8 +108,8 @@ func proxySQLCommands(change Change, backends []model.Backend) []string {
 		return nil
 	}
 	commands := c.updates
-	if len(commands) > 0 {
-		commands = append(commands, loadServers)
+	if c.loads {
+		commands = append(commands, loadServers+", while mysql_servers has the rows of runtime_mysql_servers with that change")
 	}
 	for _, query := range c.sessions {
 		commands = append(commands, "KILL CONNECTION, for each of: "+query)
@@ -125,8 +124,8 @@ func (p *proxySQL) Apply(ctx context.Context, change Change, backends []model.Ba
 	}
 	return p.withSession(ctx, func() error {
 		p.setup = nil
-		if len(c.updates) > 0 {
-			if err := p.updateServers(ctx, change, c); err != nil {
+		if c.loads {
+			if err := p.load(ctx, c); err != nil {
 				return err
 			}
 		}
@@ -139,31 +138,23 @@ func (p *proxySQL) Apply(ctx context.Context, change Change, backends []model.Ba
 	})
 }
 
-func (p *proxySQL) updateServers(ctx context.Context, change Change, c *proxyChange) error {
-	for _, rows := range c.servers {
+// check returns why the change would not help.
+func (c *proxyChange) check(running serverTable) error {
+	for _, address := range c.addresses {
 		var found, usable bool
-		err := p.each(ctx, "SELECT weight, comment FROM mysql_servers WHERE "+rows, 2, func(r ask.Row) {
-			found, usable = true, usable || r.Num(0).V > 0 || strings.HasPrefix(r.Raw(1), drainMark)
-		})
+		for key, row := range running {
+			if key.address == address {
+				found, usable = true, usable || row.weight() > 0 || strings.HasPrefix(row[commentColumn], drainMark)
+			}
+		}
 		switch {
-		case err != nil:
-			return err
 		case !found:
-			return refusal("mysql_servers has no row with " + rows + ", so loading it would remove the server: ask who is editing it")
-		case change == Return && !usable:
-			return refusal("somebody else set weight 0 where " + rows + ": set the weight that it should have, and " + loadServers)
+			return refusal(address + " is no longer in runtime_mysql_servers: ask who is editing the servers")
+		case c.change == Return && !usable:
+			return refusal("somebody else set weight 0 for " + address + ": set the weight that it should have, and " + loadServers)
 		}
 	}
-	for _, update := range c.updates {
-		if err := p.session.Exec(ctx, update); err != nil {
-			return err
-		}
-	}
-	err := p.session.Exec(ctx, loadServers)
-	if _, text, refused := ask.ServerError(err); refused {
-		return refusal("mysql_servers is changed, but not loaded to runtime; the next LOAD will apply it. " + text)
-	}
-	return err
+	return nil
 }
 
 // killSessions is needed because OFFLINE_HARD ends a connection only when its client next uses it.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
 	"strconv"
 
@@ -42,7 +41,7 @@ func proxyBackends(s *Settings, setup *proxySetup, state *proxyState) []model.Ba
 		}
 		for _, b := range pool {
 			if role != "" {
-				b.Pool, b.Role = name, role
+				b.Pool, b.Role, b.Shared = name, role, setup.clustered
 				all = append(all, b)
 			}
 		}
@@ -208,17 +207,14 @@ func (v *proxyView) writers(g *galeraGroups) []model.Backend {
 	return pool
 }
 
-// markBackups marks all but the servers that the monitor prefers: by weight, host and port, each descending.
+// markBackups marks all but the servers that the monitor prefers.
 func markBackups(pool []model.Backend, weights map[string]int64, preferred int64) {
 	order := make([]*model.Backend, len(pool))
 	for i := range pool {
 		order[i] = &pool[i]
 	}
 	slices.SortFunc(order, func(a, b *model.Backend) int {
-		hostA, portA, _ := net.SplitHostPort(a.Address)
-		hostB, portB, _ := net.SplitHostPort(b.Address)
-		byPort := cmp.Compare(model.ParseNum(portA).V, model.ParseNum(portB).V)
-		return -cmp.Or(cmp.Compare(weights[a.Address], weights[b.Address]), cmp.Compare(hostA, hostB), byPort)
+		return byPreference(a.Address, weights[a.Address], b.Address, weights[b.Address])
 	})
 	for i, b := range order {
 		b.Backup = int64(i) >= preferred
@@ -238,6 +234,7 @@ func (v *proxyView) readers(g *galeraGroups) []model.Backend {
 		if belongs || v.rows[own].used > 0 {
 			b, _ := v.backend(key, g)
 			b.Connections = model.N(v.rows[own].used)
+			b.ReadsUntilWriter = g.active && g.onlySparesRead && v.rows[proxyKey{g.backup, address}].live()
 			pool = append(pool, b)
 		}
 	}

@@ -2,6 +2,7 @@ package balancer
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -28,8 +29,12 @@ type proxyKey struct {
 type galeraGroups struct {
 	writer, backup, reader, offline int64
 	active, writersRead             bool
+	onlySparesRead                  bool // writer_is_also_reader is 2
 	maxWriters, maxQueue            int64
 }
+
+const galeraColumns = "writer_hostgroup, backup_writer_hostgroup, reader_hostgroup, offline_hostgroup, active, " +
+	"writer_is_also_reader, max_writers, max_transactions_behind"
 
 func (g *galeraGroups) has(group int64) bool {
 	return group == g.writer || group == g.backup || group == g.reader || group == g.offline
@@ -46,6 +51,7 @@ type proxySetup struct {
 	removed   []proxyKey               // OFFLINE_HARD in mysql_servers; the runtime tables drop such rows
 	roles     map[int64]model.PoolRole // of the hostgroups that a user, a rule or replication leads to
 	scripted  bool                     // the scheduler runs something
+	clustered bool                     // it has peers in a ProxySQL Cluster
 	readOnly  string
 }
 
@@ -84,10 +90,7 @@ func (p *proxySQL) readSetup(ctx context.Context, s *proxySetup) error {
 		columns, from string
 		row           func(ask.Row)
 	}{
-		{
-			"writer_hostgroup, backup_writer_hostgroup, reader_hostgroup, offline_hostgroup, active, writer_is_also_reader, " +
-				"max_writers, max_transactions_behind", "runtime_mysql_galera_hostgroups", s.addGalera,
-		},
+		{galeraColumns, "runtime_mysql_galera_hostgroups", s.addGalera},
 		{"hostgroup_id, hostname, port, weight, comment", "runtime_mysql_servers WHERE status <> 'OFFLINE_HARD'", s.addWeight},
 		{
 			"hostgroup_id, hostname, port", "mysql_servers WHERE UPPER(status) = 'OFFLINE_HARD'",
@@ -100,6 +103,7 @@ func (p *proxySQL) readSetup(ctx context.Context, s *proxySetup) error {
 			s.roles[r.Num(0).V], s.roles[r.Num(1).V] = model.PoolWrites, model.PoolReads
 		}},
 		{"id", "runtime_scheduler WHERE active = 1", func(ask.Row) { s.scripted = true }},
+		{"port", "runtime_proxysql_servers", func(ask.Row) { s.clustered = true }},
 	} {
 		if err := p.each(ctx, "SELECT "+query.columns+" FROM "+query.from, strings.Count(query.columns, ",")+1, query.row); err != nil {
 			return err
@@ -134,6 +138,7 @@ func (s *proxySetup) addGalera(r ask.Row) {
 	s.galera = append(s.galera, galeraGroups{
 		writer: r.Num(0).V, backup: r.Num(1).V, reader: r.Num(2).V, offline: r.Num(3).V,
 		active: r.Num(4).V != 0, writersRead: r.Num(5).V != 0, maxWriters: r.Num(6).V, maxQueue: r.Num(7).V,
+		onlySparesRead: r.Num(5).V == 2,
 	})
 }
 
@@ -186,12 +191,9 @@ func (p *proxySQL) readState(ctx context.Context) (*proxyState, error) {
 		offline = offline || (i >= 0 && key.group == p.setup.galera[i].offline && row.live())
 		isShunned = isShunned || (row.status == shunned && !spare)
 	}
-	// With MAX, SQLite takes the other columns from the same row.
-	const checks = "SELECT hostname, port, MAX(time_start_us), error, primary_partition, read_only, wsrep_desync, wsrep_reject_queries, " +
-		"pxc_maint_mode, wsrep_local_state, wsrep_local_recv_queue FROM monitor.mysql_server_galera_log GROUP BY hostname, port"
 	const pings = "SELECT hostname, port, MAX(time_start_us), ping_error FROM monitor.mysql_server_ping_log GROUP BY hostname, port"
 	if offline {
-		err = p.each(ctx, checks, 11, s.addCheck)
+		err = p.readChecks(ctx, s)
 	}
 	if isShunned && !ask.Broken(err) {
 		err = p.each(ctx, pings, 4, func(r ask.Row) { s.pings[proxyAddress(r, 0)] = r.Text(3, maxReason) })
@@ -200,6 +202,17 @@ func (p *proxySQL) readState(ctx context.Context) (*proxyState, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+func (p *proxySQL) readChecks(ctx context.Context, s *proxyState) error {
+	// With MAX, SQLite takes the other columns from the same row.
+	const checks = "SELECT hostname, port, MAX(time_start_us), error, primary_partition, read_only, wsrep_desync, wsrep_reject_queries, " +
+		"%s, wsrep_local_state, wsrep_local_recv_queue FROM monitor.mysql_server_galera_log GROUP BY hostname, port"
+	err := p.each(ctx, fmt.Sprintf(checks, "pxc_maint_mode"), 11, s.addCheck)
+	if _, text, _ := ask.ServerError(err); strings.Contains(text, "no such column") { // up to 2.0.8
+		return p.each(ctx, fmt.Sprintf(checks, "'NO'"), 11, s.addCheck)
+	}
+	return err
 }
 
 func (s *proxyState) addCheck(r ask.Row) {

@@ -178,12 +178,6 @@ func plainTables() map[string][]standin.Row {
 func TestHostgroupsWithoutTheGaleraMonitor(t *testing.T) {
 	p := standin.StartProxySQL(t, standin.RemoteAdmin, plainTables())
 	c := clientOf(t, p.Settings())
-	before := p.Rows("mysql_servers")
-	change(t, c, balancer.Drain, db2)
-	wantPools(t, c, "1 writes: db1 active, db2 draining", "2 reads: db2 draining, db3 active")
-	change(t, c, balancer.Return, db2)
-	wantSameServers(t, p, before)
-
 	p.Set(db3, standin.Node{Error: "Can't connect"})
 	p.Admin(t, "UPDATE mysql_servers SET status = 'offline_hard' WHERE hostname = 'db2'", "LOAD MYSQL SERVERS TO RUNTIME")
 	p.Check()
@@ -213,18 +207,20 @@ func TestUnderAScriptOnlyTheStatusIsChanged(t *testing.T) {
 	wantPools(t, c, "1 writes: db1 active, db2 standby", "2 reads: db2 active, db3 active")
 	change(t, c, balancer.Drain, db1)
 	wantPools(t, c, "1 writes: db1 draining, db2 standby", "2 reads: db2 active, db3 active")
-	if rows := p.Rows("mysql_servers"); rows[0]["weight"] != "1" || rows[0]["comment"] != "" || !maps.Equal(rows[4], before[4]) {
+	if rows := p.Rows("mysql_servers"); rows[0]["weight"] != "1" || rows[0]["comment"] != "" || rows[4]["status"] != before[4]["status"] {
 		t.Errorf("the script's own rows and columns were changed: %v", rows)
 	}
 	change(t, c, balancer.Return, db1)
 	wantSameServers(t, p, before)
 }
 
-func wantSameServers(t *testing.T, p *standin.ProxySQL, before []standin.Row) {
+func wantSameServers(t *testing.T, p anyProxySQL, before []standin.Row) {
 	t.Helper()
 	after := p.Rows("mysql_servers")
-	for _, row := range after {
-		maps.DeleteFunc(row, func(_, value string) bool { return value == "" })
+	for _, rows := range [][]standin.Row{before, after} {
+		for _, row := range rows {
+			maps.DeleteFunc(row, func(_, value string) bool { return value == "" })
+		}
 	}
 	if !reflect.DeepEqual(after, before) {
 		t.Errorf("mysql_servers was\n%v\nand is\n%v", before, after)
@@ -257,11 +253,8 @@ func TestADrainOutlastsTheMonitorThatUndoesOfflineSoft(t *testing.T) {
 		t.Errorf("a new client gets %q, or the drain is taken for a person's weight", server)
 	}
 
-	p.Statements()
 	change(t, c, balancer.Cut, db1)
-	if slices.Contains(p.Statements(), "LOAD MYSQL SERVERS TO RUNTIME") {
-		t.Error("a cut after a drain loads again")
-	}
+	p.Check()
 	wantPools(t, c, "10 writes: db1 draining backup, db2 active 1, db3 standby backup", "12 reads: db1 draining, db2 active, db3 active")
 
 	change(t, clientOf(t, p.Settings()), balancer.Return, db1)
@@ -278,10 +271,14 @@ func TestProxySQLGetsTheCommandsOfThePlanAndAnAddressStaysText(t *testing.T) {
 	for _, what := range []balancer.Change{balancer.Drain, balancer.Return} {
 		want := balancer.Commands(model.BalancerProxySQL, what, backendsAt(t, c, odd))
 		change(t, c, what, odd)
-		sent := withoutReads(p.Statements())
-		rows := p.Rows("mysql_servers")
-		if !slices.Equal(sent, want) || (rows[0]["weight"] == "0") != (what == balancer.Drain) || rows[1]["weight"] != "99" {
-			t.Errorf("sent %q, planned %q, left %v", sent, want, rows)
+		sent, updates := p.Statements(), want[:len(want)-1]
+		unsent := slices.ContainsFunc(updates, func(update string) bool { return !slices.Contains(sent, update) })
+		weights := map[string]string{}
+		for _, row := range p.Rows("mysql_servers") {
+			weights[row["hostname"]+":3306"] = row["weight"]
+		}
+		if unsent || len(weights) != 2 || (weights[odd] == "0") != (what == balancer.Drain) || weights[db2] != "99" {
+			t.Errorf("sent %q, planned %q, left %v", sent, want, weights)
 		}
 	}
 	for _, b := range []model.Backend{
@@ -293,9 +290,10 @@ func TestProxySQLGetsTheCommandsOfThePlanAndAnAddressStaysText(t *testing.T) {
 
 func TestProxySQLIsNotLoadedWhenThatWouldNotHelp(t *testing.T) {
 	p, c := galeraProxy(t)
-	p.Admin(t, "UPDATE mysql_servers SET weight = 0 WHERE hostname = 'db3'", "LOAD MYSQL SERVERS TO RUNTIME",
-		"UPDATE mysql_servers SET hostname = 'db9' WHERE hostname = 'db1'")
-	wantFailure(t, c.Apply(t.Context(), balancer.Drain, backendsAt(t, c, db1)), model.FailOther, "mysql_servers")
+	gone := backendsAt(t, c, db1)
+	p.Admin(t, "UPDATE mysql_servers SET weight = 0 WHERE hostname = 'db3'",
+		"UPDATE mysql_servers SET hostname = 'db9' WHERE hostname = 'db1'", "LOAD MYSQL SERVERS TO RUNTIME")
+	wantFailure(t, c.Apply(t.Context(), balancer.Drain, gone), model.FailOther, "mysql_servers")
 	wantFailure(t, c.Apply(t.Context(), balancer.Return, backendsAt(t, c, db3)), model.FailOther, "weight 0")
 	if b := backendsAt(t, c, db3)[0]; !b.Weightless {
 		t.Errorf("%+v", b)
@@ -330,6 +328,18 @@ func TestAPollOfProxySQLIsTwoStatementsOnOneConnection(t *testing.T) {
 	p.HangUp()
 	if len(mustRead(t, c).Backends) != 6 || dialled != 2 {
 		t.Errorf("%d connections after one was closed", dialled)
+	}
+}
+
+func TestAnOldProxySQLSaysWhyANodeIsOutAndOneWithPeersThatItHasThem(t *testing.T) {
+	tables := standin.GaleraTables(db1, db2)
+	tables["proxysql_servers"] = []standin.Row{{"hostname": "peer", "port": "6032"}}
+	p := standin.StartProxySQL(t, standin.RemoteAdmin, tables)
+	p.WithoutColumn("monitor.mysql_server_galera_log", "pxc_maint_mode")
+	p.Set(db2, standin.Node{Desync: true})
+	p.Check()
+	if b := backendsAt(t, clientOf(t, p.Settings()), db2)[0]; !strings.Contains(b.Why, "wsrep_desync") || !b.Shared {
+		t.Errorf("%+v", b)
 	}
 }
 

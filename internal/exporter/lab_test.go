@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
@@ -39,8 +40,8 @@ func run(t *testing.T, input []byte, argv ...string) {
 	}
 }
 
-// daemon runs a program until stop is called or the test ends, and for 15 minutes at most.
-func daemon(t *testing.T, home string, argv ...string) (stop func()) {
+// background runs a program until stop is called or the test ends, and for 15 minutes at most.
+func background(t *testing.T, home string, argv ...string) (stop func()) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "timeout", append([]string{"-k", "10", "900"}, argv...)...)
 	var output bytes.Buffer
@@ -83,16 +84,16 @@ scrape_configs:
 
 func startMonitoring(t *testing.T, config string) *monitoring {
 	t.Helper()
-	home, m := t.TempDir(), &monitoring{serve: haproxy.FreeAddress(t), prometheus: haproxy.FreeAddress(t)}
+	home, m := t.TempDir(), &monitoring{serve: daemon.FreeAddress(t), prometheus: daemon.FreeAddress(t)}
 	file := func(name, text string) string {
 		must(t, os.WriteFile(filepath.Join(home, name), []byte(text), 0o600))
 		return filepath.Join(home, name)
 	}
 	binary := filepath.Join(home, "galeratop")
 	run(t, nil, "go", "build", "-o", binary, "../..")
-	m.stopServe = daemon(t, home, binary, "serve", "--config", file("config.toml", config), "--listen", m.serve, "shop")
+	m.stopServe = background(t, home, binary, "serve", "--config", file("config.toml", config), "--listen", m.serve, "shop")
 	settings := file("prometheus.yml", fmt.Sprintf(prometheusConfig, file("alerts.yml", read(t, alertsFile)), m.serve))
-	daemon(t, home, "prometheus", "--config.file", settings, "--storage.tsdb.path", filepath.Join(home, "data"),
+	background(t, home, "prometheus", "--config.file", settings, "--storage.tsdb.path", filepath.Join(home, "data"),
 		"--web.listen-address", m.prometheus)
 	return m
 }
@@ -137,7 +138,7 @@ func TestPrometheusAlertsOnARealSplitBrain(t *testing.T) {
 	must(t, replica.Follow(t.Context(), c.Node(1)))
 	_, err = c.Load(t.Context(), cluster.LoadOptions{Threads: 2, Nodes: c.Nodes()[:2], Reads: -1, Pause: 100 * time.Millisecond})
 	must(t, err)
-	fronts := []string{haproxy.FreeAddress(t), haproxy.FreeAddress(t)}
+	fronts := []string{daemon.FreeAddress(t), daemon.FreeAddress(t)}
 	lb1 := haproxy.Start(t, "lb1", haproxy.OneWriter(fronts[0], c.Addresses()))
 	lb2 := haproxy.Start(t, "lb2", haproxy.OneWriter(fronts[1], c.Addresses()))
 	config := fmt.Sprintf("[clusters.shop]\nseeds = [%q, %q]\nuser = \"mon\"\npassword = \"mon\"\n", c.Node(1).Address, replica.Address)

@@ -57,6 +57,27 @@ func (r *Ruling) WithoutIn(pool []model.Backend, id string) (h Handover, needed 
 	return r.handover(id, pool[0].Role, next), needed
 }
 
+// PoolsWithout returns a balancer's pools for the question of who is left in them without a node. A reader that would become
+// the writer, and so leave its pool, is given as the node's: the pool loses both.
+func PoolsWithout(b *model.Balancer, id string) [][]model.Backend {
+	var promoted []string
+	for _, pool := range b.Pools() {
+		writes := func(be model.Backend) bool { return be.Node == id && be.State == model.BackendActive }
+		if pool[0].Role == model.PoolWrites && slices.ContainsFunc(pool, writes) {
+			for _, next := range Successors(pool, id) {
+				promoted = append(promoted, next.Name)
+			}
+		}
+	}
+	after := model.Balancer{Backends: slices.Clone(b.Backends)}
+	for i := range after.Backends {
+		if be := &after.Backends[i]; be.ReadsUntilWriter && slices.Contains(promoted, be.Name) {
+			be.Node = id
+		}
+	}
+	return after.Pools()
+}
+
 // Successors returns the servers that a pool would use without a node: the active ones, or else the first in reserve.
 func Successors(pool []model.Backend, id string) []model.Backend {
 	in := slices.DeleteFunc(slices.Clone(pool), func(b model.Backend) bool { return b.Node == id || !b.State.In() })

@@ -23,6 +23,7 @@ import (
 
 	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
@@ -124,7 +125,7 @@ type instance struct {
 
 func startInstance(t *testing.T, c *cluster.Cluster, flags ...string) *instance {
 	t.Helper()
-	i := &instance{t: t, home: t.TempDir(), address: haproxy.FreeAddress(t), password: "mon", flags: flags}
+	i := &instance{t: t, home: t.TempDir(), address: daemon.FreeAddress(t), password: "mon", flags: flags}
 	var routes []string
 	for _, address := range c.Addresses() {
 		w := startWire(t, address)
@@ -193,17 +194,8 @@ type proxy struct {
 
 func startProxy(t *testing.T, c *cluster.Cluster, i *instance, more string) *proxy {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/serve.md")
-	must(t, err)
-	p := &proxy{writes: haproxy.FreeAddress(t), reads: haproxy.FreeAddress(t)}
-	for _, rest := range strings.Split(string(page), "```haproxy\n")[1:] {
-		block, _, _ := strings.Cut(rest, "```")
-		p.sections += block
-	}
-	_, port, _ := net.SplitHostPort(i.address)
-	p.sections = strings.NewReplacer("127.0.0.1:3306", p.writes, "127.0.0.1:3307", p.reads, "9567", port,
-		"10.0.0.11:3306", c.Node(1).Address, "10.0.0.12:3306", c.Node(2).Address, "10.0.0.13:3306", c.Node(3).Address,
-	).Replace(p.sections) + more
+	p := &proxy{writes: daemon.FreeAddress(t), reads: daemon.FreeAddress(t)}
+	p.sections = strings.Join(haproxy.Published(t, "../../docs/serve.md", p.writes, p.reads, i.address, c.Addresses()), "") + more
 	p.HAProxy = haproxy.Start(t, "haproxy", p.sections)
 	return p
 }

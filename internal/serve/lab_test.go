@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
-	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 )
 
 const all = "db1 db2 db3"
@@ -174,7 +174,7 @@ func TestBehindHAProxyTwoInstancesAgreeOnTheWriter(t *testing.T) {
 
 func TestBehindHAProxyNodesGoOutAndAManualDrainStays(t *testing.T) {
 	c := startCluster(t)
-	port := haproxy.FreeAddress(t)
+	port := daemon.FreeAddress(t)
 	serve := startInstance(t, c, "--node-port", "db3="+port, "--available-when-donor", "--max-lag", "3s")
 	p := startProxy(t, c, serve, "backend classic\n option httpchk\n server db3 "+port+" check inter 300ms\n")
 	await(t, "the writer", "db1", p.up("writer"))

@@ -66,7 +66,7 @@ func (sh *Shift) checkBalancer(b *model.Balancer) actions.Check {
 		c = actions.Unproven(text, why).RefusedAs(CodeUnusable)
 		c.Waivers = []actions.Waiver{{Risk: risk, Words: "go on without " + b.Name}}
 	} else if sh.change != balancer.Return && !sh.GivenUp {
-		c = sh.checkPools(b.Name, b.Pools())
+		c = sh.checkPools(b.Name, judge.PoolsWithout(b, sh.Node))
 	}
 	c.ID.Name = "balancer " + b.Name
 	return c
@@ -78,7 +78,7 @@ func PoolsKeepANode(s *model.Snapshot, node string) (out []actions.Check) {
 	sh := &Shift{Order: Order{Node: node}, snapshot: s, name: nameOf(s, node)}
 	for i := range s.Balancers {
 		if b := &s.Balancers[i]; b.Up() {
-			shared := slices.DeleteFunc(b.Pools(), func(pool []model.Backend) bool { return len(pool) == 1 })
+			shared := slices.DeleteFunc(judge.PoolsWithout(b, node), isDoor)
 			out = append(out, sh.checkPools(b.Name, shared))
 		}
 	}
@@ -93,6 +93,10 @@ func (sh *Shift) checkPools(name string, pools [][]model.Backend) actions.Check 
 		case !needed:
 		case len(next.To) > 0:
 			kept = append(kept, pool[0].Pool+" has "+actions.Names(next.To))
+		case slices.ContainsFunc(pool, readsUntilWriter) && len(next.Unfit) == 0:
+			c := actions.Require(false, text, "pool "+pool[0].Pool+" would have no reader: with writer_is_also_reader=2 the writer is none")
+			c.Waivers = []actions.Waiver{sh.emptying(pool[0].Pool)}
+			return c.RefusedAs(CodeLast)
 		case len(pool) == 1:
 			lonely = append(lonely, pool[0].Pool)
 		default:
@@ -101,14 +105,23 @@ func (sh *Shift) checkPools(name string, pools [][]model.Backend) actions.Check 
 	}
 	if len(lonely) > 0 { // such a pool would rule out all maintenance
 		c := actions.Require(false, text, sh.name+" is the only server of "+phrase.And(lonely)).RefusedAs(CodeLast)
-		risk := "the clients of " + phrase.And(lonely) + " have no server until " + sh.name + " is returned"
-		c.Waivers = []actions.Waiver{{Risk: risk, Words: "empty " + strings.Join(lonely, " "), Deliberate: true}}
+		c.Waivers = []actions.Waiver{sh.emptying(lonely...)}
 		return c
 	}
 	if len(kept) == 0 {
 		return actions.Require(true, text, "none of them depends on "+sh.name)
 	}
 	return actions.Require(true, text, strings.Join(kept, "; "))
+}
+
+func readsUntilWriter(b model.Backend) bool { return b.ReadsUntilWriter }
+
+// isDoor reports whether a pool is meant to lead to one node only.
+func isDoor(pool []model.Backend) bool { return len(pool) == 1 && !pool[0].ReadsUntilWriter }
+
+func (sh *Shift) emptying(pools ...string) actions.Waiver {
+	risk := "the clients of " + phrase.And(pools) + " have no server until " + sh.name + " is returned"
+	return actions.Waiver{Risk: risk, Words: "empty " + strings.Join(pools, " "), Deliberate: true}
 }
 
 func (sh *Shift) whyLast(pool []model.Backend, next judge.Handover) string {

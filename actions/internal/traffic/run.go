@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -81,9 +82,6 @@ func (x *execution) runCutRest(ctx context.Context) actions.Outcome {
 	x.say("waiting for its clients to leave")
 	left, failed := x.await(ctx, x.changed.Add(x.Wait), x.emptied)
 	if b := x.balancer(x.step.Balancer); failed == nil && (!left || balancer.EndsDrainWithCut(b.Kind)) {
-		if b.Kind == model.BalancerProxySQL && b.Up() { // a server that is known to be drained is cut without loading again
-			x.step.backends = x.step.serversIn(b)
-		}
 		if failed = x.apply(ctx, x.step, balancer.Cut); failed == nil {
 			return x.awaitCut(ctx)
 		}
@@ -156,8 +154,14 @@ func (x *execution) runCutBackup(ctx context.Context) actions.Outcome {
 		text := x.name + " is not seen to pass its check: once it does, clients that stay on " + backup.Name + " make a second writer"
 		return actions.Outcome{Stage: actions.NotYet, Code: CodeFailed, Text: text}
 	}
+	// The donor of the node may pass its check a little later. One that stays down makes no second writer.
+	if _, failed := x.await(ctx, x.changed.Add(holdTime), func() bool { return !x.mayRise(backup) }); failed != nil {
+		return *failed
+	}
 	oneWriter := func() bool {
-		return x.all(func(be model.Backend) bool { return be.State != model.BackendStandby || !hasClients(be) })
+		return x.all(func(be model.Backend) bool {
+			return be.Pool != backup.Pool || be.State != model.BackendStandby || !hasClients(be)
+		})
 	}
 	left, failed := x.await(ctx, x.changed.Add(x.Wait), oneWriter)
 	switch {
@@ -166,19 +170,31 @@ func (x *execution) runCutBackup(ctx context.Context) actions.Outcome {
 	case left:
 		return done("no clients are left behind on " + backup.Name + ": nothing had to be sent")
 	}
-	cutFailed := x.apply(ctx, x.step, balancer.Cut)
-	if failed = x.apply(ctx, x.step, balancer.Return); failed != nil {
-		failed.Text += "; " + backup.Name + " MAY BE OUT there: undrain it"
-		return *failed
+	var first *actions.Outcome
+	for _, change := range balancer.Dismissal(x.balancer(x.step.Balancer).Kind) { // a Return must follow even a Cut that failed
+		failed := x.apply(ctx, x.step, change)
+		if failed != nil && change == balancer.Return {
+			failed.Text += "; " + backup.Name + " MAY BE OUT there: undrain it"
+			return *failed
+		}
+		first = cmp.Or(first, failed)
 	}
-	if cutFailed != nil {
-		return *cutFailed
+	if first != nil {
+		return *first
 	}
 	clean := func() bool { return oneWriter() && x.all(func(be model.Backend) bool { return !ordered(be) }) }
 	if failed := x.expect(ctx, "does not show "+backup.Name+" in reserve and without clients", clean); failed != nil {
 		return *failed
 	}
 	return done("the connections to " + backup.Name + " are closed")
+}
+
+// mayRise reports whether a server in the pool of another fails its check although its node answers.
+func (x *execution) mayRise(other model.Backend) bool {
+	return slices.ContainsFunc(x.balancer(x.step.Balancer).Backends, func(be model.Backend) bool {
+		n := x.now.Node(be.Node)
+		return be.Pool == other.Pool && be.State == model.BackendDown && !be.Spare && n != nil && n.Up()
+	})
 }
 
 func (x *execution) say(text string) {
@@ -277,7 +293,7 @@ func (x *execution) guard(ctx context.Context) *actions.Outcome {
 // abandoned returns a pool that had the node and others in use when the plan was made, and has none now; or "". No check
 // beforehand can rule that out: two people may drain two nodes in the same instant.
 func (x *execution) abandoned(now *model.Balancer) string {
-	for _, pool := range find(x.snapshot, now.Name).Pools() {
+	for _, pool := range judge.PoolsWithout(find(x.snapshot, now.Name), x.Node) {
 		name := pool[0].Pool
 		used := slices.ContainsFunc(pool, func(be model.Backend) bool { return be.Node == x.Node && be.State.In() })
 		served := slices.ContainsFunc(now.Backends, func(be model.Backend) bool { return be.Pool == name && be.State.In() })

@@ -183,20 +183,50 @@ func hasOneState(b *model.Balancer, be model.Backend) bool {
 	return b.Kind == model.BalancerMaxScale || (b.Kind == model.BalancerProxySQL && be.Check == model.CheckMonitor)
 }
 
-// cutBackups ends the two writers that a failback leaves: HAProxy sends new clients to the server that returns, and lets the
-// others stay on the backup.
+// cutBackups ends the two writers that a failback leaves: new clients go to the server that returns, and the others stay on
+// the backup. That server may also be the donor of the node, which its check took out for a while.
 func (sh *Shift) cutBackups(b *model.Balancer) {
-	if b.Kind != model.BalancerHAProxy {
-		return
-	}
-	for _, back := range sh.toReturn(b) {
-		active := where(b.Backends, func(be model.Backend) bool { return be.Pool == back.Pool && be.State == model.BackendActive })
-		if len(active) != 1 || back.Role != model.PoolWrites || (back.Backup && !active[0].Backup) {
+	dismissal := balancer.Dismissal(b.Kind)
+	for _, pool := range b.Pools() {
+		returns := func(be model.Backend) bool { return be.Pool == pool[0].Pool }
+		if len(dismissal) == 0 || !hasOneWriter(pool) || !slices.ContainsFunc(sh.toReturn(b), returns) {
 			continue
 		}
-		about := "only if " + sh.name + " takes over and " + active[0].Name + " still has clients after " + phrase.Span(sh.Wait)
-		sh.add(b, &Step{purpose: cutBackup, backends: active, About: about}, balancer.Cut, balancer.Return)
+		for _, be := range pool {
+			// At ProxySQL the drain has hidden the weight by which the writer is chosen.
+			mayYield := be.Backup || b.Kind == model.BalancerProxySQL || slices.ContainsFunc(sh.toReturn(b), isPreferred)
+			used := be.State == model.BackendActive || (be.State == model.BackendStandby && hasClients(be))
+			if be.Node != sh.Node && mayYield && used {
+				about := "only if " + be.Name + " is a spare and still has clients after " + phrase.Span(sh.Wait)
+				sh.add(b, &Step{purpose: cutBackup, backends: []model.Backend{be}, About: about}, dismissal...)
+			}
+		}
 	}
+}
+
+func isPreferred(b model.Backend) bool { return b.Role == model.PoolWrites && !b.Backup }
+
+func hasOneWriter(pool []model.Backend) bool {
+	active := where(pool, func(be model.Backend) bool { return be.State == model.BackendActive })
+	return pool[0].Role == model.PoolWrites && len(active) == 1
+}
+
+// FailsBack returns the names of the balancers at which the start of a node can leave two writers: they return to the writer
+// that they prefer, be it that node or its donor, and clients that keep their connections stay on the backup.
+func FailsBack(s *model.Snapshot, node string) (names []string) {
+	prefers := func(pool []model.Backend) bool {
+		has := func(ok func(model.Backend) bool) bool { return slices.ContainsFunc(pool, ok) }
+		return hasOneWriter(pool) &&
+			has(func(be model.Backend) bool { return be.Node == node && !ordered(be) }) &&
+			has(func(be model.Backend) bool { return be.Backup }) &&
+			!has(func(be model.Backend) bool { return be.AsksServe || be.Sticky })
+	}
+	for i := range s.Balancers {
+		if b := &s.Balancers[i]; b.Up() && len(balancer.Dismissal(b.Kind)) > 0 && slices.ContainsFunc(b.Pools(), prefers) {
+			names = append(names, b.Name)
+		}
+	}
+	return names
 }
 
 // Reaches reports whether a balancer that can be told has the node.

@@ -46,7 +46,32 @@ func (sh *Shift) Caveats() (out []string) {
 			}
 		}
 	}
-	return out
+	return append(out, masterWarnings(sh.snapshot, sh.Node)...)
+}
+
+// masterWarnings is for any node that comes or goes: that can change which one has the lowest index, and so the Master.
+func masterWarnings(s *model.Snapshot, node string) []string {
+	keeping := having(s, node, func(be model.Backend) bool { return be.KeepsMaster })
+	if len(keeping) == 0 {
+		return nil
+	}
+	return []string{"WARNING: master_reconnection is off at " + phrase.And(keeping) +
+		": after each change of the Master, also back, open sessions cannot write until their clients reconnect"}
+}
+
+// StartEffects warns of what balancers do by themselves when a node comes back.
+func StartEffects(s *model.Snapshot, node string) []string {
+	return append(FailbackWarnings(s, node), masterWarnings(s, node)...)
+}
+
+// FailbackWarnings warns of the two writers that a node makes which comes back without an undrain.
+func FailbackWarnings(s *model.Snapshot, node string) []string {
+	back := FailsBack(s, node)
+	if len(back) == 0 {
+		return nil
+	}
+	return []string{"WARNING: if it or its donor is the preferred writer of " + phrase.And(back) + ", clients may stay on the " +
+		"backup and make two writers: drain it first, and undrain it afterwards"}
 }
 
 // Verification says how the effect is verified.
@@ -136,5 +161,5 @@ func StopEffects(s *model.Snapshot, node string) (out []string) {
 	if unread := silent(s); len(unread) > 0 {
 		out = append(out, "whether it still gets clients from "+phrase.And(unread)+" is not known")
 	}
-	return out
+	return append(out, masterWarnings(s, node)...)
 }

@@ -161,3 +161,10 @@ func TestAStandingCountsOnlyBalancersThatAnswer(t *testing.T) {
 		t.Errorf("with none that answers: %+v", s)
 	}
 }
+
+func TestAReasonIsNotCutInsideBrackets(t *testing.T) {
+	const denied = "Access denied for user 'mon'@'lb' (using password: YES)"
+	if got := particular("its check fails: "+denied, 20); got != denied {
+		t.Error(got)
+	}
+}

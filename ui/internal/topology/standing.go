@@ -111,13 +111,22 @@ func sum(a, b model.Num) model.Num { return model.Num{V: a.V + b.V, Known: a.Kno
 // countCells is the room for a number of connections. It is fixed, so that only digits change from tick to tick.
 const countCells = 5
 
-// gist shortens a reason to some cells. Balancers go from the general to the particular, so its first parts give way.
+// gist shortens a reason to some cells.
 func (d *painter) gist(why string, cells int) string {
-	for draw.Cells(why) > cells && strings.Contains(why, ": ") {
-		_, why, _ = strings.Cut(why, ": ")
-	}
-	clipped, _ := draw.AppendCells(nil, why, cells, d.G.Ellipsis)
+	clipped, _ := draw.AppendCells(nil, particular(why, cells), cells, d.G.Ellipsis)
 	return string(clipped)
+}
+
+// particular drops the first parts of a reason that is too long: balancers go from the general to the particular.
+func particular(why string, cells int) string {
+	for draw.Cells(why) > cells {
+		general, rest, found := strings.Cut(why, ": ")
+		if !found || strings.Count(general, "(") > strings.Count(general, ")") { // as in "(using password: YES)"
+			break
+		}
+		why = rest
+	}
+	return why
 }
 
 // standing writes a standing at the right end of a line, in the longest form that fits.

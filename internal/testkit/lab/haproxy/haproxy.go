@@ -2,25 +2,26 @@
 package haproxy
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/model"
 )
 
-// lifetime ends an HAProxy whose test was killed.
-const lifetime = 30 * time.Minute
+// Variable names another program than the installed one in the environment.
+const Variable = "GALERATOP_LAB_HAPROXY"
 
 const preamble = `global
   nbthread 1
@@ -44,17 +45,6 @@ type HAProxy struct {
 	dir string
 }
 
-// FreeAddress returns a loopback address that nothing listens on.
-func FreeAddress(tb testing.TB) string {
-	tb.Helper()
-	l, err := new(net.ListenConfig).Listen(tb.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		tb.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
-}
-
 // OneWriter returns a section "galera" that sends the clients of bind to the first address, with the others as backups. The
 // servers are called db1, db2 and so on, and their ports are checked. Each option is one more line of the section.
 func OneWriter(bind string, addresses []string, options ...string) string {
@@ -66,6 +56,23 @@ func OneWriter(bind string, addresses []string, options ...string) string {
 		}
 	}
 	return strings.Join(lines, "\n  ") + "\n"
+}
+
+// Published returns the blocks of configuration in a page of the manual, in which only addresses are replaced.
+func Published(tb testing.TB, page, writes, reads, serve string, nodes []string) (blocks []string) {
+	tb.Helper()
+	text, err := os.ReadFile(page)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	_, port, _ := net.SplitHostPort(serve)
+	addresses := strings.NewReplacer("127.0.0.1:3306", writes, "127.0.0.1:3307", reads, "9567", port,
+		"10.0.0.11:3306", nodes[0], "10.0.0.12:3306", nodes[1], "10.0.0.13:3306", nodes[2])
+	for _, rest := range strings.Split(string(text), "```haproxy\n")[1:] {
+		block, _, _ := strings.Cut(rest, "```")
+		blocks = append(blocks, addresses.Replace(block))
+	}
+	return blocks
 }
 
 // Start runs HAProxy with these sections after its own global and defaults, until the test ends. It needs GALERATOP_LAB.
@@ -92,37 +99,10 @@ func (h *HAProxy) Reload(sections string) {
 
 func (h *HAProxy) launch(sections string, args ...string) {
 	h.tb.Helper()
-	file, before := filepath.Join(h.dir, "haproxy.cfg"), h.PID()
-	if err := os.WriteFile(file, []byte(fmt.Sprintf(preamble, h.Socket, h.UserSocket)+sections+"\n"), 0o600); err != nil {
-		h.tb.Fatal(err)
-	}
-	args = append([]string{"-s", "KILL", strconv.Itoa(int(lifetime.Seconds())), "haproxy", "-db", "-f", file}, args...)
-	cmd := exec.Command("timeout", args...) //nolint:noctx // the test's own cleanups may still need it
-	var output strings.Builder
-	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = &output, &output, &syscall.SysProcAttr{Setpgid: true}
-	if err := cmd.Start(); err != nil {
-		h.tb.Fatal(err)
-	}
-	ended := make(chan struct{})
-	go func() { _ = cmd.Wait(); close(ended) }()
-	h.tb.Cleanup(func() {
-		select {
-		case <-ended:
-		default:
-			_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
-			<-ended
-		}
-		if h.tb.Failed() {
-			h.tb.Logf("%s said:\n%s", h.Name, &output)
-		}
-	})
-	for pid := h.PID(); pid == 0 || pid == before; pid = h.PID() {
-		select {
-		case <-ended:
-			h.tb.Fatalf("%s does not start", h.Name)
-		case <-time.After(20 * time.Millisecond):
-		}
-	}
+	file := daemon.Write(h.tb, h.dir, "haproxy.cfg", fmt.Sprintf(preamble, h.Socket, h.UserSocket)+sections+"\n")
+	before := h.PID()
+	ready := func() bool { return !slices.Contains([]int{0, before}, h.PID()) }
+	daemon.Start(h.tb, h.Name, ready, append([]string{cmp.Or(os.Getenv(Variable), "haproxy"), "-db", "-f", file}, args...)...)
 }
 
 // PID returns the process that answers on the socket, or 0.

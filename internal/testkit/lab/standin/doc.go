@@ -1,5 +1,6 @@
-// Package standin plays the administration of ProxySQL (2.7, 3.0) and MaxScale (2.5 to 24.02) for tests, as their sources
-// and manuals describe it. Neither passes on any traffic, and their monitors know only what a test tells them of the nodes.
+// Package standin plays the administration of ProxySQL (2.7, 3.0) and MaxScale (2.5 to 24.02) for tests, and is held to the
+// real programs by the tests of package balancer. Neither passes on any traffic, and their monitors know only what
+// a test tells them of the nodes.
 package standin
 
 // Password is that of every account.
@@ -9,6 +10,7 @@ const Password = "stand-in-secret"
 type Node struct {
 	Error                                           string // of connecting
 	NonPrimary, Donor, Desync, Rejects, Maintenance bool   // the last is pxc_maint_mode
+	Replica                                         bool   // of a member, and no member itself
 	ReadOnly                                        bool
 	Queue                                           int
 	Index                                           int // wsrep_local_index; among equals, the order of the servers decides

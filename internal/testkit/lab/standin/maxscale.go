@@ -31,6 +31,8 @@ type MaxScaleConfig struct {
 	Monitor  Object // its parameters
 	// Old makes it release 2.5: a bad request gets 403, there are no state_details, and stickiness is part of the state.
 	Old bool
+	// WritersElsewhere means that admin_readwrite_hosts does not include this host.
+	WritersElsewhere bool
 }
 
 // MaxScaleServer is a server's section.
@@ -39,11 +41,12 @@ type MaxScaleServer struct {
 	Parameters    Object
 }
 
-// Service is a service's section. Without servers, it has the monitor as its cluster.
+// Service is a service's section. Without targets, it has the monitor as its cluster.
 type Service struct {
 	Name, Router string
 	Parameters   Object
 	Servers      []string
+	Services     []string // that it has as targets
 }
 
 // MaxScale is the REST API of one. Its monitor sees every change at once.
@@ -64,7 +67,7 @@ type scaleState struct {
 }
 
 func (s *scaleState) synced() bool {
-	return s.Error == "" && !s.NonPrimary && !s.Donor && !s.Desync && !s.Rejects
+	return s.Error == "" && !s.NonPrimary && !s.Donor && !s.Desync && !s.Rejects && !s.Replica
 }
 
 // StartMaxScale starts one.
@@ -87,11 +90,15 @@ func StartMaxScale(tb testing.TB, config MaxScaleConfig) *MaxScale {
 		defer m.mu.Unlock()
 		m.requests = append(m.requests, r.Method+" "+r.RequestURI)
 		user, password, _ := r.BasicAuth()
-		if allowed := user == Admin || (user == Basic && r.Method == http.MethodGet); !allowed || password != Password {
+		changes, known := r.Method != http.MethodGet, (user == Admin || user == Basic) && password == Password
+		switch {
+		case !known, changes && config.WritersElsewhere, changes && user == Basic && config.Old:
 			sendError(w, http.StatusUnauthorized, "Access denied")
-			return
+		case changes && user == Basic:
+			sendError(w, http.StatusForbidden, "Administrative access required")
+		default:
+			routes.ServeHTTP(w, r)
 		}
-		routes.ServeHTTP(w, r)
 	})
 	go func() { _ = server.Serve(m.port) }()
 	tb.Cleanup(func() { _ = server.Close() })
@@ -110,6 +117,9 @@ func (m *MaxScale) Set(name string, n Node) {
 	m.servers[name].Node = n
 	m.elect()
 }
+
+// Check is a round of the monitor, which has nothing left to find.
+func (*MaxScale) Check() {}
 
 // Connect gives a server so many connections, which stay until they are cut.
 func (m *MaxScale) Connect(name string, connections int) {
@@ -176,7 +186,7 @@ func (m *MaxScale) stateOf(name string) string {
 		{"Maintenance", s.maintenance},
 		{map[bool]string{true: "Drained", false: "Draining"}[s.connections == 0], s.draining && !s.maintenance},
 		{"Master", name == m.master},
-		{"Slave", name != m.master && s.synced()},
+		{"Slave", name != m.master && (s.synced() || s.Replica)},
 		{"Synced", s.synced()},
 		{"Master Stickiness", m.config.Old && name == m.master && s.Index > 0},
 		{"Auth Error", strings.HasPrefix(s.Error, "Access denied")},
@@ -226,10 +236,13 @@ func (m *MaxScale) list(w http.ResponseWriter, r *http.Request) {
 	case "services":
 		for _, s := range m.config.Services {
 			targets := related("servers", s.Servers...)
-			if s.Servers == nil {
+			maps.Copy(targets, related("services", s.Services...))
+			if s.Servers == nil && s.Services == nil {
 				targets = related("monitors", "Galera-Monitor")
 			}
-			attributes := Object{"router": s.Router, "state": "Started", "parameters": s.Parameters}
+			parameters := Object{"master_reconnection": !m.config.Old}
+			maps.Copy(parameters, s.Parameters)
+			attributes := Object{"router": s.Router, "state": "Started", "parameters": parameters}
 			data = append(data, Object{"id": s.Name, "attributes": attributes, "relationships": targets})
 		}
 	case "monitors":

@@ -41,7 +41,9 @@ type ProxySQL struct {
 
 // The tables, with those of their columns that mean something here.
 var schema = map[string]string{
-	"mysql_servers": "hostgroup_id hostname port status weight comment",
+	"mysql_servers": "hostgroup_id hostname port status weight comment " +
+		"gtid_port compression max_connections max_replication_lag use_ssl max_latency_ms",
+	"proxysql_servers": "hostname port",
 	"mysql_galera_hostgroups": "writer_hostgroup backup_writer_hostgroup reader_hostgroup offline_hostgroup active max_writers " +
 		"writer_is_also_reader max_transactions_behind",
 	"mysql_replication_hostgroups": "writer_hostgroup reader_hostgroup",
@@ -87,7 +89,7 @@ func StartProxySQL(tb testing.TB, user string, tables map[string][]Row) *ProxySQ
 	p := &ProxySQL{port: newPort(), user: user, tables: map[string]*table{}, nodes: map[string]Node{}}
 	for name, columns := range schema {
 		p.tables[name] = &table{strings.Fields(columns), cloneRows(tables[name])}
-		if strings.HasPrefix(name, "mysql_") || name == "scheduler" {
+		if strings.HasPrefix(name, "mysql_") || name == "scheduler" || name == "proxysql_servers" {
 			p.tables["runtime_"+name] = &table{strings.Fields(columns), cloneRows(tables[name])}
 		}
 	}
@@ -214,11 +216,8 @@ func (p *ProxySQL) run(sql string, find func(string) *table) (*protocol.Result, 
 	case s.accept("SELECT"):
 		columns, rows := s.query(find)
 		return resultOf(columns, rows), s.err
-	case s.accept("UPDATE"):
-		if p.readOnly {
-			return nil, errors.New("attempt to write a readonly database")
-		}
-		s.update(find)
+	case slices.Contains([]string{"UPDATE", "REPLACE", "DELETE", "CREATE", "DROP"}, s.tokens[0]):
+		return nil, p.write(s, find)
 	case isAdmin && sql == "LOAD MYSQL SERVERS TO RUNTIME":
 		p.tables["runtime_mysql_galera_hostgroups"].rows = cloneRows(p.tables["mysql_galera_hostgroups"].rows)
 		p.commit(p.tables["mysql_servers"].rows)
@@ -235,6 +234,36 @@ func (p *ProxySQL) run(sql string, find func(string) *table) (*protocol.Result, 
 		s.fail("near %q: syntax error", s.next())
 	}
 	return nil, s.err
+}
+
+func (p *ProxySQL) write(s *statement, find func(string) *table) error {
+	if p.readOnly {
+		return errors.New("attempt to write a readonly database")
+	}
+	switch s.next() {
+	case "UPDATE":
+		s.update(find)
+	case "REPLACE":
+		s.replace(find)
+	case "DELETE":
+		s.delete(find)
+	case "CREATE":
+		name := s.tokens[1]
+		if p.tables[name] != nil {
+			return fmt.Errorf("table %s already exists", name)
+		}
+		p.tables[name] = &table{}
+	case "DROP":
+		delete(p.tables, s.tokens[len(s.tokens)-1])
+	}
+	return s.err
+}
+
+// WithoutColumn makes it an older release.
+func (p *ProxySQL) WithoutColumn(name, column string) {
+	p.locked(func() {
+		p.tables[name].columns = slices.DeleteFunc(p.tables[name].columns, func(c string) bool { return c == column })
+	})
 }
 
 func resultOf(columns int, rows [][]string) *protocol.Result {

@@ -26,7 +26,7 @@ type table struct {
 	rows    []Row
 }
 
-// statement reads a small part of SQLite's dialect: SELECT and UPDATE on one table. Whatever else it meets is an error.
+// statement reads a small part of SQLite's dialect: queries and changes of one table. Whatever else it meets is an error.
 type statement struct {
 	tokens  []string
 	columns []string // that were named
@@ -240,5 +240,40 @@ func (s *statement) update(find func(string) *table) {
 				row[column] = value(before)
 			}
 		}
+	}
+}
+
+// replace runs what follows REPLACE. The first three columns are the key.
+func (s *statement) replace(find func(string) *table) {
+	s.expect("INTO")
+	name := s.next()
+	s.expect("(")
+	s.list()
+	s.expect(")", "VALUES")
+	var rows []Row
+	for more := true; more && s.err == nil; more = s.accept(",") {
+		s.expect("(")
+		row := Row{}
+		for i, value := range evaluate(s.list(), nil) {
+			row[s.columns[i]] = value
+		}
+		s.expect(")")
+		rows = append(rows, row)
+	}
+	t := s.finish(name, find)
+	for i := 0; s.err == nil && i < len(rows); i++ {
+		same := func(old Row) bool {
+			return !slices.ContainsFunc(s.columns[:3], func(column string) bool { return old[column] != rows[i][column] })
+		}
+		t.rows = append(slices.DeleteFunc(t.rows, same), rows[i])
+	}
+}
+
+// delete runs what follows DELETE.
+func (s *statement) delete(find func(string) *table) {
+	s.expect("FROM")
+	name, leftOut := s.next(), s.where()
+	if t := s.finish(name, find); s.err == nil {
+		t.rows = slices.DeleteFunc(t.rows, func(r Row) bool { return !leftOut(r) })
 	}
 }
