@@ -26,7 +26,7 @@ var evictRows = []*nodeRow{
 		effects: func(c *Case) []string {
 			return []string{
 				"the group continues without " + c.node.Name + " and does not let its server back in under this ID",
-				"it can only come back under a new ID: after a restart, or a reconnect while still running; after a long absence, that needs an SST",
+				"it can only come back under a new ID: after a restart; after a long absence, that needs an SST",
 				"its server keeps its port open and refuses statements that touch data, with error 1047",
 			}
 		},
@@ -35,7 +35,7 @@ var evictRows = []*nodeRow{
 			"why it is silent: evicting it ends the waiting, but does not fix the cause",
 		},
 		verify: "samples are watched until no member lists it any more, for up to 30 s",
-		undo:   "restart or reconnect its server: it gets a new ID; after a crash it comes back with the old one, which needs Forget evictions",
+		undo:   "restart its server: it gets a new ID; after a crash it comes back with the old one, which needs Forget evictions",
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			left := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 			if len(left) > 0 {

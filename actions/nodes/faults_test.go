@@ -97,21 +97,17 @@ func TestAStatementWithALostReplyIsVerified(t *testing.T) {
 
 func TestANodeThatDiesInTheMiddleIsNotTakenForDone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for _, a := range []struct{ id, value, text string }{
-			{"desync", "", "cannot be checked"},
-			{"reconnect", "", "it does not answer yet"},
-		} {
+		for _, id := range []string{"desync", "reconnect"} {
 			c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{})
-			p := ready(c, "db2", a.id, a.value)
-			shortenTimeout(c, t, a.id)
+			p, began := ready(c, "db2", id, ""), time.Now()
 			intercept(c, func(string) fault {
 				if err := sim.Do(demo.Action{Do: demo.Crash, Node: "db2"}); err != nil {
 					t.Error(err)
 				}
 				return lostBefore
 			})
-			if result, _ := c.RunPlan(p); result.Stage != actions.NotYet || !strings.Contains(result.Text, a.text) {
-				t.Errorf("%s: %+v", a.id, result)
+			if result, _ := c.RunPlan(p); result.Stage != actions.Wrong || time.Since(began) > 5*time.Second {
+				t.Errorf("%s, after %v: %+v", id, time.Since(began), result)
 			}
 		}
 	})

@@ -152,7 +152,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 		n := s.Node(console.NodeID("db3"))
 		return n.Up() && n.Status().ClusterStatus == model.Disconnected
 	})
-	mustRun(console, "db3", "reconnect", "", "back in the group and Synced")
+	reconnectAtRisk(console, "db3")
 	mustRun(console, "db3", "unevict", "", "3 done of 3")
 	for _, n := range c.Nodes() {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.suspect_timeout=PT3S;evs.inactive_timeout=PT6S'"))

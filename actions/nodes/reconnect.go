@@ -24,7 +24,7 @@ var reconnectRows = []*nodeRow{
 		statements: []statementSpec{{sql: reconnect, isCommand: true}},
 		checks: []Check{
 			Answers, addressJoins, notLastMember, oneHistory, notVotedOut, notDiverged, servedByIST, NotDonor, QuorumAfterStop, AnotherServes,
-			CertificatesLast,
+			CertificatesLast, stillConnected,
 		},
 		effects: func(c *Case) []string {
 			return []string{
@@ -53,6 +53,20 @@ func addressJoins(c *Case) actions.Check {
 		return actions.Require(false, text, "it is "+address+": that would bootstrap a second cluster").RefusedAs("would-bootstrap")
 	}
 	return actions.Require(address != "", text, "it is "+address).RefusedAs("no-address")
+}
+
+// stillConnected requires a provider that has not given up. After "exception from gcomm, backend must be restarted", a
+// reconnect mostly ends in "FIFO violation". Over SQL that looks like any other way to be Disconnected.
+func stillConnected(c *Case) actions.Check {
+	const text = "its provider still runs its side of the group"
+	if !strings.EqualFold(c.node.Status().ClusterStatus, "Disconnected") {
+		return actions.Require(true, text, "it is "+c.node.Status().ClusterStatus)
+	}
+	out := actions.Unproven(text, "it is Disconnected: stop and start it instead, which keeps its position").RefusedAs("disconnected")
+	out.Waivers = []actions.Waiver{{
+		Risk: "its server may abort and forget its position, which costs a full SST", Words: "it may abort", Deliberate: true,
+	}}
+	return out
 }
 
 // notLastMember requires another Primary node: the group ends when its last member leaves.

@@ -49,6 +49,20 @@ func mustRun(c *actiontest.Console, node, id, value, text string) *actions.Plan 
 	return p
 }
 
+// reconnectAtRisk reconnects a node that is Disconnected, which takes a person's word.
+func reconnectAtRisk(c *actiontest.Console, node string) {
+	c.T.Helper()
+	var p *actions.Plan
+	id := c.NodeID(node)
+	c.Until("the refusal to reconnect", func(s *model.Snapshot) bool {
+		p = Plan(s, c.Options.Session, id, "reconnect", "")
+		return p.RefusalCode() == "disconnected"
+	})
+	if result, _ := c.RunPlan(c.Declare(p, "it may abort")); result.Stage != actions.Done {
+		c.T.Fatalf("%+v", result)
+	}
+}
+
 // mustUndo undoes a plan as soon as its node answers and its settings have been reread.
 func mustUndo(c *actiontest.Console, p *actions.Plan) {
 	c.T.Helper()
@@ -146,7 +160,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 			n := s.Node(c.NodeID("db3"))
 			return n.Up() && n.Status().ClusterStatus == model.Disconnected
 		})
-		mustRun(c, "db3", "reconnect", "", "back in the group and Synced")
+		reconnectAtRisk(c, "db3")
 		mustRun(c, "db3", "unevict", "", "2 done of 2")
 	})
 }

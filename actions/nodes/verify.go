@@ -31,6 +31,9 @@ func verifyTarget(ctx context.Context, r *actions.Run, subject *nodeSubject, tar
 	if c.sentTo = s.Node(t.node); c.sentTo == nil {
 		return actions.Verifying, "the node that runs this is no longer known"
 	}
+	if c.serverDied() && row.id != "stop" {
+		return actions.Wrong, "the server of " + c.sentTo.Name + " has ended: its port is closed. Its error log says why"
+	}
 	if t.spec.checkEffect != nil {
 		now, err := rereadCase(ctx, r, subject)
 		if err != nil {
@@ -59,6 +62,12 @@ func verifyTarget(ctx context.Context, r *actions.Run, subject *nodeSubject, tar
 		return actions.Done, name + " is " + now + ", it was " + t.was
 	}
 	return row.checkEffect(c)
+}
+
+// serverDied reports whether the server that was sent a statement has closed its port since.
+func (c *Case) serverDied() bool {
+	f := c.sentTo.Failure
+	return f != nil && f.Kind == model.FailRefused && c.At.After(c.sentAt)
 }
 
 // remember caches a reread node.

@@ -53,12 +53,27 @@ func cutOff(w *world) *steps.Move {
 		if n.state == nonPrimary {
 			m.Means = "It runs but does not see the others: the network between the servers is down, or its certificate does not match theirs. Once they can connect, it rejoins by itself."
 		}
-		m.Instead = w.act(steps.Order{Node: n.ID, Action: opReconnect}, steps.Move{
-			Title: "Reconnect " + n.Name + " to the group", Found: m.Found, Means: m.Means,
-		})
+		m.Instead = w.rejoin(n, steps.Move{Found: m.Found, Means: m.Means})
 		return m
 	}
 	return nil
+}
+
+// rejoin has a server that runs look for the group anew. Only for one that is non-Primary is a reconnect known to be safe.
+func (w *world) rejoin(n *node, m steps.Move) *steps.Move {
+	if n.state == nonPrimary {
+		m.Title = "Reconnect " + n.Name + " to the group"
+		return w.act(steps.Order{Node: n.ID, Action: opReconnect}, m)
+	}
+	m.Will = []string{"it is started again next: that keeps its position, while a reconnect can make it abort"}
+	switch {
+	case !w.hasHostAccess():
+		m.Title = "Stop the server of " + n.Name
+		return w.act(steps.Order{Node: n.ID, Action: opStopSQL}, m)
+	case n.reading == nil:
+		return w.askRead([]*node{n}, m.Means)
+	}
+	return w.stopOrKill(n, m)
 }
 
 // stopped starts stopped nodes, one at a time.
