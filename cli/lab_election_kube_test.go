@@ -26,7 +26,7 @@ func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat
 	for i := range 3 {
 		k.Kill(i, kube.End{ExitCode: 137, Reason: "Error"})
 	}
-	k.Patch(`{"status":{"galeraRecovery":{"bootstrap":{"pod":"db-0"},` +
+	k.Patch(`{"status":{"conditions":[{"type":"GaleraReady","status":"False"}],"galeraRecovery":{"bootstrap":{"pod":"db-0"},` +
 		`"recovered":{"db-0":` + at(10) + `,"db-1":` + at(12) + `,"db-2":` + at(11) + `}}}}`)
 	needed := func() (lines []string) {
 		got := command(t, append([]string{"recover", "--json"}, target...)...)

@@ -283,14 +283,15 @@ func (k *kubeTest) theOperatorRecovers() {
 	for i := range 3 {
 		k.Delete(i)
 	}
-	k.Patch(`{"spec": {"suspend": true}, "status": {"galeraRecovery": {"bootstrap": {"pod": "db-1"},
+	k.Patch(`{"spec": {"suspend": true}, "status": {"conditions": [{"type": "GaleraReady", "status": "False"}],
+		"galeraRecovery": {"bootstrap": {"pod": "db-1"},
 		"state": {"db-1": {"uuid": "` + history + `", "seqno": -1}}, "recovered": {"db-1": {"uuid": "` + history + `", "seqno": 7}}}}}`)
 	s, got := k.coldCheck()
 	if len(s.Nodes) != 3 || got.code == 0 || !s.Nodes[1].Pod.Gone {
 		k.t.Fatalf("%d nodes, exit code %d: %s", len(s.Nodes), got.code, s.Headline.Text)
 	}
 	want := model.ManagerRecord{History: history, Seqno: model.Num{V: 7, Known: true}, Chosen: true}
-	if m := s.Nodes[1].Manager; m == nil || !m.Suspended || m.Record == nil || *m.Record != want {
+	if m := s.Nodes[1].Manager; m == nil || m.Suspended || m.Record == nil || *m.Record != want {
 		k.t.Errorf("the manager is %+v", m)
 	}
 }

@@ -19,6 +19,7 @@ const (
 	codeUndecided = "election-undecided" // a position is unknown
 	codeWrong     = "election-wrong"     // the manager takes a node that lacks writes
 	codeHeldUp    = "election-held-up"   // it takes none by itself
+	codePaused    = "election-paused"    // it was told to keep all servers stopped
 	codeRight     = "election-right"     // it takes the right one
 )
 
@@ -26,6 +27,13 @@ const (
 func election(w *world) *steps.Move {
 	if len(w.primaries) > 0 || !slices.ContainsFunc(w.members, (*node).leftToManager) {
 		return nil
+	}
+	if i := slices.IndexFunc(w.members, func(n *node) bool { return n.Manager != nil && n.Manager.Paused }); i >= 0 {
+		return &steps.Move{
+			Kind: steps.Refused, Code: codePaused, Title: "The cluster is paused: its servers were stopped on purpose", Found: w.rows(w.members),
+			Means: "spec.pause is true, so " + w.members[i].Manager.Kind.Name() + " starts none of them. That needs no recovery.",
+			Will:  []string{"ask who has paused it; to start it again, set spec.pause to false"},
+		}
 	}
 	return w.compareForManager()
 }
@@ -145,7 +153,11 @@ func (s standing) countsAsSafe() bool {
 		return s.record().Safe
 	}
 	g := s.reading.State.Grastate.Value
-	return s.record().Safe || (g != nil && g.SafeToBootstrap && g.Exact() && g.HasHistory())
+	if g == nil || !g.SafeToBootstrap {
+		return s.record().Safe
+	}
+	atAnySeqno := s.Manager.Kind == model.ManagerMariaDBOperator
+	return s.record().Safe || atAnySeqno || (g.Exact() && g.HasHistory())
 }
 
 // awaited returns the nodes whose position the manager still waits for.

@@ -75,6 +75,9 @@ func (f *forward) hasEnded() bool {
 // returns that one, whose error stands.
 func (c *Cluster) forwardTo(ctx context.Context, address string) (*forward, error) {
 	name, port, _ := net.SplitHostPort(address)
+	if c.expectsProxyProtocol() {
+		port = perconaAdminPort
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.checkRunning(name); err != nil {

@@ -2,8 +2,10 @@ package kube
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -17,13 +19,19 @@ func (c *Cluster) Manager(name string) *model.Manager {
 		r = &resource{} // what it said earlier proves nothing
 	}
 	isOff := func(setting *bool) bool { return setting != nil && !*setting }
-	owner := "StatefulSet"
+	owner, remark := "StatefulSet", ""
 	switch c.kind {
 	case model.ManagerMariaDBOperator:
-		owner, m.Record = "MariaDB", r.record(name)
-		m.Suspended = r.Spec.Suspend || isOff(r.Spec.Galera.Recovery.Enabled)
+		owner, m.Record = "MariaDB", r.record(name, r.notesHold(c.lastRun(r.Status.GaleraRecovery.Bootstrap.Pod)))
+		_, recovers := r.recoveringSince()
+		told := r.Spec.Suspend || isOff(r.Spec.Galera.Recovery.Enabled)
+		m.Suspended = told && !recovers
+		if told && recovers {
+			remark = "; its recovery has begun, and neither suspend nor recovery.enabled stops that"
+		}
 	case model.ManagerPerconaOperator:
 		owner, m.Suspended = "PerconaXtraDBCluster", isOff(r.Spec.PXC.AutoRecovery)
+		m.Paused = r.Spec.Pause
 	case model.ManagerBitnami:
 		if pods, err := c.pods.get(); err == nil && pods[name] != nil {
 			server, _ := c.server(pods[name])
@@ -33,13 +41,48 @@ func (c *Cluster) Manager(name string) *model.Manager {
 			}
 		}
 	}
-	m.Evidence = "the pod belongs to the " + owner + " " + c.kubectl.namespace + "/" + c.name
+	m.Evidence = "the pod belongs to the " + owner + " " + c.kubectl.namespace + "/" + c.name + remark
 	return m
 }
 
-// record returns what mariadb-operator has noted of a pod during a recovery, or nil.
-func (r *resource) record(pod string) *model.ManagerRecord {
+// recoveringSince returns when mariadb-operator began the recovery that it is in. It clears its notes then, and at no other time.
+func (r *resource) recoveringSince() (since time.Time, recovers bool) {
+	for _, c := range r.Status.Conditions {
+		if c.Type == "GaleraReady" && c.Status == "False" {
+			return c.LastTransitionTime, true
+		}
+	}
+	return time.Time{}, false
+}
+
+// notesHold reports whether mariadb-operator's notes are younger than the last run of a server that could take writes. That
+// is only the pod which it has chosen; lastRun is when the last run of that began which has ended.
+func (r *resource) notesHold(lastRun time.Time) bool {
 	noted := &r.Status.GaleraRecovery
+	since, recovers := r.recoveringSince()
+	if !recovers || noted.PodsRestarted {
+		return false
+	}
+	chosenAt := noted.Bootstrap.Time
+	return chosenAt.IsZero() || (!chosenAt.Before(since) && !lastRun.After(chosenAt))
+}
+
+func (c *Cluster) lastRun(pod string) time.Time {
+	for _, m := range c.Pods().Members {
+		if m.Pod.Name == pod && m.Pod.LastEnd != nil {
+			return m.Pod.LastEnd.Started
+		}
+	}
+	return time.Time{}
+}
+
+// record returns what mariadb-operator has noted of a pod during a recovery, or nil. Without current notes, that is only
+// whether a person has chosen it.
+func (r *resource) record(pod string, current bool) *model.ManagerRecord {
+	noted := &r.Status.GaleraRecovery
+	if !current {
+		noted = &new(resource).Status.GaleraRecovery
+	}
 	record := model.ManagerRecord{Chosen: pod == cmp.Or(r.Spec.Galera.Recovery.ForceClusterBootstrapInPod, noted.Bootstrap.Pod)}
 	if state := noted.State[pod]; state != nil {
 		record.Safe = state.SafeToBootstrap
@@ -83,3 +126,14 @@ func forcedByChart(name string, server *container) string {
 	}
 	return ""
 }
+
+// perconaAdminPort takes a client without the proxy protocol, which the port for clients may refuse.
+const perconaAdminPort = "33062"
+
+func (c *Cluster) expectsProxyProtocol() bool {
+	resources, _ := c.resources.get()
+	r := resources[c.name]
+	return r != nil && proxyProtocol.MatchString(r.Spec.PXC.Configuration)
+}
+
+var proxyProtocol = regexp.MustCompile(`(?m)^ *proxy[-_]protocol[-_]networks *= *["']?[^"'\s]`)

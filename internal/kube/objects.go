@@ -134,6 +134,7 @@ type resource struct {
 	Spec     struct {
 		Replicas int
 		Suspend  bool
+		Pause    bool
 		Galera   struct {
 			Recovery struct {
 				Enabled                    *bool
@@ -141,14 +142,23 @@ type resource struct {
 			}
 		}
 		PXC struct {
-			Size         int
-			AutoRecovery *bool
+			Size          int
+			AutoRecovery  *bool
+			Configuration string
 		}
 	}
 	Status struct {
+		Conditions []struct {
+			Type, Status       string
+			LastTransitionTime time.Time
+		}
 		GaleraRecovery struct {
+			PodsRestarted    bool
 			State, Recovered map[string]*position // by pod
-			Bootstrap        struct{ Pod string }
+			Bootstrap        struct {
+				Pod  string
+				Time time.Time
+			}
 		}
 	}
 }
