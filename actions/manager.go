@@ -73,7 +73,11 @@ func (h *Hosts) manager(ctx context.Context, way host.Transport, n *model.Node, 
 		}
 		return &earlier
 	}
-	if m := cmp.Or(found, told, galera.RevealedManager(n)); m != nil || !way.Known() {
+	revealed := galera.RevealedManager(n)
+	if revealed != nil && revealed.Kind == model.ManagerBitnami && host.ContainerService(way, name, nil) != nil {
+		revealed = nil // its image, under docker or podman
+	}
+	if m := cmp.Or(found, told, revealed); m != nil || !way.Known() {
 		return m
 	}
 	if way.InContainer() {

@@ -33,7 +33,12 @@ const byRuntime = "runtime = 'podman'\ncontainers = ['db1', 'db2', 'db3']\n"
 
 func startContainers(t *testing.T, options ...string) *containerLab {
 	t.Helper()
-	l := &containerLab{Cluster: containers.Start(t, options...), t: t}
+	return inContainers(t, containers.Start(t, options...))
+}
+
+func inContainers(t *testing.T, c *containers.Cluster) *containerLab {
+	t.Helper()
+	l := &containerLab{Cluster: c, t: t}
 	t.Setenv("PATH", filepath.Dir(l.Podman)+":"+os.Getenv("PATH"))
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	l.configure(byRuntime)

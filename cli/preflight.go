@@ -175,7 +175,7 @@ func inContainer(ctx context.Context, o *gather.Options, t *config.Target, name 
 		return noAnswer("%w", err)
 	}
 	bare, _, _ := net.SplitHostPort(nodes[own])
-	o.Names = append([]string{bare, o.Host, c.Name, c.Hostname}, c.IPs()...)
+	o.Names = slices.Concat([]string{bare, o.Host, c.Name, c.Hostname}, c.Aliases, c.IPs())
 	o.Read = nil // its peers go by their addresses in the group, which are not their containers' names
 	o.Known = nodes
 	poll := o.Query

@@ -15,6 +15,7 @@ func RevealedManager(n *model.Node) *model.Manager {
 	server := &n.Sample.Server
 	pod := server.Hostname
 	set := pod[:max(0, strings.LastIndex(pod, "-"))] // a StatefulSet numbers its pods
+	numbered := set != "" && model.ParseNum(pod[len(set)+1:]).Known
 	switch {
 	case server.ClusterName == "mariadb-operator":
 		return &model.Manager{
@@ -26,7 +27,7 @@ func RevealedManager(n *model.Node) *model.Manager {
 			Kind: model.ManagerPerconaOperator, Evidence: "wsrep_node_incoming_address is " + server.Incoming,
 			Resource: strings.TrimSuffix(set, "-pxc"), Member: pod, Namespace: namespaceIn(server.Incoming),
 		}
-	case strings.HasPrefix(server.Provider, "/opt/bitnami/"):
+	case strings.HasPrefix(server.Provider, "/opt/bitnami/") && numbered:
 		return &model.Manager{
 			Kind: model.ManagerBitnami, Evidence: "wsrep_provider is " + server.Provider,
 			Resource: set, Member: pod, Namespace: namespaceIn(server.Peers),

@@ -1,6 +1,8 @@
 package host
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -74,8 +76,8 @@ func (w Transport) containerLogs(ctx context.Context, name string, before []stri
 // containerEnd returns about the last lines of the container's output. With --tail, podman 4 shuffles the parts of lines that
 // were not written at once, which turns a view into another one. So that only tells since when to read. Podman may go by the
 // name of docker.
-func (w Transport) containerEnd(ctx context.Context, name string, lines int, options ...string) (*Output, error) {
-	end := "--tail=" + strconv.Itoa(lines)
+func (w Transport) containerEnd(ctx context.Context, name string, count int, options ...string) (*Output, error) {
+	end := "--tail=" + strconv.Itoa(count)
 	if w.engine(name) == nil {
 		return w.containerLogs(ctx, name, []string{end}, options...)
 	}
@@ -92,7 +94,40 @@ func (w Transport) containerEnd(ctx context.Context, name string, lines int, opt
 	if !first.IsZero() {
 		end = "--since=" + first.Add(-time.Microsecond).UTC().Format(time.RFC3339Nano)
 	}
-	return w.containerLogs(ctx, name, []string{end}, options...)
+	out, err := w.containerLogs(ctx, name, []string{end}, options...)
+	if err != nil || len(out.Stdout) == 0 || len(out.Stderr) == 0 {
+		return out, err
+	}
+	// The runtime parts the two streams. Its stamps only serve to order them, since podman puts them inside lines too.
+	stamped, err = w.containerLogs(ctx, name, []string{"--timestamps", end}, options...)
+	if err != nil {
+		return nil, err
+	}
+	lines := slices.Concat(withStamps(out.Stdout, stamped.Stdout), withStamps(out.Stderr, stamped.Stderr))
+	slices.SortStableFunc(lines, func(a, b stampedLine) int { return a.at.Compare(b.at) })
+	out.Stdout, out.Stderr = nil, nil
+	for _, line := range lines {
+		out.Stdout = append(out.Stdout, line.text...)
+	}
+	return out, nil
+}
+
+type stampedLine struct {
+	at   time.Time
+	text []byte
+}
+
+// withStamps gives each line of a stream the time that it has in a later reading of the same stream.
+func withStamps(plain, stamped []byte) (lines []stampedLine) {
+	stamps := slices.Collect(bytes.Lines(stamped))
+	var at time.Time
+	for text := range bytes.Lines(plain) {
+		if i := len(lines); i < len(stamps) {
+			at = cmp.Or(runtimeStamp(string(stamps[i])), at)
+		}
+		lines = append(lines, stampedLine{at, text})
+	}
+	return lines
 }
 
 // containerLog returns the tail of the container's output, or nil if unavailable.

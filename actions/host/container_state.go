@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/model"
@@ -56,6 +57,7 @@ func (r *reader) containerServer(c *container.Container, dir Part[DataDir]) Part
 		c = now
 	}
 	s := Server{Running: c.Status != container.Stopped, Frozen: c.Status == container.Paused, Since: c.Started}
+	s.Loops = c.Loops(time.Now())
 	switch c.Status {
 	case container.Stopped:
 		if why := r.otherServer(e, c.MountOf(dir.Value.Path)); why != "" {

@@ -107,6 +107,9 @@ func noHelper(c *container.Container) string {
 // readerName names helpers that only read; any other may run a server.
 const readerName = "galeratop-read-"
 
+// readerLifetime, in seconds, ends one that never sees the end of its input, as when the runtime's client is killed.
+const readerLifetime = "60"
+
 // runInHelper runs a command in a helper of its own.
 func (e *engine) runInHelper(ctx context.Context, c *container.Container, command Command) (*Output, error) {
 	var options []string
@@ -115,9 +118,10 @@ func (e *engine) runInHelper(ctx context.Context, c *container.Container, comman
 	}
 	inner := Line(command.Argv)
 	argv := append(e.helper(c, options...), command.Argv...)
-	out, err := e.way.Run(ctx, e.at, Command{
-		Argv: argv, Timeout: command.Timeout, OnlyReads: command.OnlyReads, OnLine: command.OnLine, runtime: true,
-	})
+	if command.OnlyReads { // it is soon over, and a runtime that is killed on the way leaves the helper behind
+		ctx = context.WithoutCancel(ctx)
+	}
+	out, err := e.way.Run(ctx, e.at, Command{Argv: argv, Timeout: command.Timeout, OnLine: command.OnLine, runtime: true})
 	if failed, ok := err.(*Error); ok { //nolint:errorlint // it is changed, so it must not be a wrapped one
 		failed.Host, failed.Command = e.name, inner
 	}
@@ -185,7 +189,9 @@ func (v *visit) open(ctx context.Context, w Transport, name string, e *engine) e
 	}
 	way, at, shell := w.forSession(), name, Command{Argv: []string{"sh"}}
 	if c.Status != container.Running && noHelper(c) == "" {
-		way, at, shell.Argv = e.way, e.at, append(e.helper(c, "--interactive", "--name="+readerName+rand.Text()[:12]), "sh")
+		helper := e.helper(c, "--interactive", "--name="+readerName+rand.Text()[:12])
+		way, at = e.way, e.at
+		shell = Command{Argv: append(helper, "timeout", "-s", "KILL", readerLifetime, "sh"), runtime: true}
 	}
 	argv, err := way.Argv(at, shell)
 	if err != nil {

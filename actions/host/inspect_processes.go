@@ -21,6 +21,8 @@ type Server struct {
 	Scripts []string `json:"scripts,omitempty"` // PIDs of state transfer scripts, possibly another server's
 	// Since is when its container last started. In a container, each run has the same PID.
 	Since string `json:"since,omitempty"`
+	// Loops means that its container ends soon after each start, and that the runtime starts it again.
+	Loops bool `json:"loops,omitempty"`
 	// Holder is who has locked the data directory; zero if nobody has.
 	Holder Holder `json:"holder,omitzero"`
 }

@@ -83,7 +83,9 @@ func (s *Session) start(ctx context.Context, argv []string, shell Command) error
 	s.in, s.out, s.lines, s.ended = in, out, bufio.NewReaderSize(out, answerLineLimit), make(chan struct{})
 	streams := newCaptures(nil)
 	cmd := newCmd(argv, streams)
-	tieToParent(cmd.SysProcAttr)
+	if !shell.runtime { // a runtime has to pass on the end of the input, and then removes its container
+		tieToParent(cmd.SysProcAttr)
+	}
 	cmd.Stdin, cmd.Stdout, cmd.WaitDelay = input, output, lingering
 	ctx, s.stop = context.WithCancel(ctx)
 	go func() {

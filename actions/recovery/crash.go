@@ -53,6 +53,7 @@ func crashRunning(w *world) *steps.Move {
 	if len(list) == 0 {
 		return nil
 	}
+	slices.SortStableFunc(list, func(a, b *node) int { return bit(b.loopsForEver()) - bit(a.loopsForEver()) })
 	n := list[0]
 	m := &steps.Move{
 		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + ": its server runs but is in no group",
@@ -61,6 +62,9 @@ func crashRunning(w *world) *steps.Move {
 		Will: []string{"if it finds its group, the next step follows from that"},
 	}
 	out := steps.Move{Found: m.Found, Means: "It serves no clients. Once stopped, it can be compared with the others."}
+	if n.loops() {
+		out.Code, out.Means = "restart-loop", n.whyLoops()+" "+out.Means
+	}
 	for _, o := range list[1:] {
 		out.Covers = append(out.Covers, steps.Order{Node: o.ID, Action: service.Stop})
 		if n.needsKill() { // only a confirmed kill covers further kills
@@ -70,11 +74,30 @@ func crashRunning(w *world) *steps.Move {
 	if len(list) > 1 {
 		out.Will = []string{"then " + names(list[1:]) + " " + phrase.Agree(len(list)-1, "is", "are") + " stopped the same way"}
 	}
+	if n.loops() {
+		m.Means = n.whyLoops() + " " + m.Means
+	}
 	m.Instead = w.stopOrKill(n, out)
-	if w.waitIsPointless(n) && m.Instead.Kind == steps.Act {
+	if (n.loopsForEver() || w.waitIsPointless(n)) && m.Instead.Kind == steps.Act {
 		return m.Instead
 	}
 	return m
+}
+
+func (n *node) loops() bool { return n.state == unresponsive && n.reading.State.Server.Value.Loops }
+
+// loopsForEver reports whether a container is started again and again for a bootstrap that Galera refuses. The others then
+// wait for it in vain.
+func (n *node) loopsForEver() bool {
+	return n.loops() && n.reading.State.Bootstraps.Value != "" && !n.reading.SafeToBootstrap()
+}
+
+func (n *node) whyLoops() string {
+	text := "The container of " + n.Name + " ends after each start, and its restart policy starts it again"
+	if n.loopsForEver() {
+		return text + ": " + n.reading.State.Bootstraps.Value + ", and after a crash Galera refuses to bootstrap."
+	}
+	return text + "; galeratop logs says why it ends."
 }
 
 // waitIsPointless reports whether a server will never find its group: a member that it needs is lost or was stopped for

@@ -54,12 +54,16 @@ func crashSides(w *world) *steps.Move {
 }
 
 // bestCandidate returns the most advanced candidate. Ties go to one marked safe_to_bootstrap, then to one with an
-// intact grastate.dat.
+// intact grastate.dat, then to one that could not join.
 func bestCandidate(all []candidate) candidate {
 	return slices.MinFunc(all, func(a, b candidate) int {
-		return cmp.Or(cmp.Compare(b.Seqno, a.Seqno), bit(b.safe())-bit(a.safe()), bit(a.torn)-bit(b.torn), phrase.CompareNatural(a.Name, b.Name))
+		return cmp.Or(cmp.Compare(b.Seqno, a.Seqno), bit(b.safe())-bit(a.safe()), bit(a.torn)-bit(b.torn),
+			bit(b.cannotJoin())-bit(a.cannotJoin()), phrase.CompareNatural(a.Name, b.Name))
 	})
 }
+
+// cannotJoin reports whether any start of it is a bootstrap, as with the founder in a compose file.
+func (c *candidate) cannotJoin() bool { return c.reading.State.Bootstraps.Value != "" }
 
 func (c *candidate) safe() bool {
 	return c.reading.SafeToBootstrap()

@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -38,6 +39,8 @@ type Container struct {
 	Started  string // when it last did; only to be compared
 	// Restarts means that a policy starts it again when it ends by itself.
 	Restarts bool
+	// Retries is how often it has done so since a person started it.
+	Retries int
 	// Disposable is why the container is gone once it stops, or "".
 	Disposable string
 	User       string
@@ -46,6 +49,7 @@ type Container struct {
 	Command    []string
 	Env        map[string]string
 	Mounts     []Mount
+	Aliases    []string // its other names in its networks, such as that of a compose file's service
 
 	hostNetwork bool
 	ips         []string
@@ -62,6 +66,7 @@ type inspection struct {
 	ID, Name, Image, Path string
 	Args                  []string
 	Mounts                []Mount
+	RestartCount          int
 	State                 struct{ Status, StartedAt string }
 	Config                struct {
 		User, Hostname string
@@ -75,7 +80,10 @@ type inspection struct {
 	}
 	NetworkSettings struct {
 		Ports    map[string][]binding
-		Networks map[string]struct{ IPAddress, GlobalIPv6Address string }
+		Networks map[string]struct {
+			IPAddress, GlobalIPv6Address string
+			Aliases                      []string
+		}
 	}
 }
 
@@ -90,6 +98,7 @@ func Parse(text []byte) (*Container, error) {
 		ID: in.ID, Name: model.Printable(strings.TrimPrefix(in.Name, "/"), 253), Image: in.Image,
 		Status: cmp.Or(statuses[in.State.Status], Running), Started: model.Printable(in.State.StartedAt, 64),
 		Restarts: !slices.Contains([]string{"", "no"}, in.HostConfig.RestartPolicy.Name),
+		Retries:  in.RestartCount,
 		User:     in.Config.User, Hostname: in.Config.Hostname, UserMap: in.HostConfig.UsernsMode,
 		Command: append([]string{in.Path}, in.Args...), Env: Environment(in.Config.Env), Mounts: in.Mounts,
 		hostNetwork: in.HostConfig.NetworkMode == "host", ports: in.NetworkSettings.Ports,
@@ -102,11 +111,24 @@ func Parse(text []byte) (*Container, error) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(in.NetworkSettings.Networks)) {
 		network := in.NetworkSettings.Networks[name]
+		c.Aliases = append(c.Aliases, network.Aliases...)
 		if ip, err := netip.ParseAddr(cmp.Or(network.IPAddress, network.GlobalIPv6Address)); err == nil {
 			c.ips = append(c.ips, ip.String())
 		}
 	}
 	return c, nil
+}
+
+// IsCalled reports whether it has that name in one of its networks.
+func (c *Container) IsCalled(name string) bool {
+	return name == c.Name || name == c.Hostname || slices.Contains(c.Aliases, name)
+}
+
+// Loops reports whether it ends soon after each start, and is started again.
+func (c *Container) Loops(now time.Time) bool {
+	started, err := time.Parse(time.RFC3339Nano, c.Started)
+	young := err == nil && now.Sub(started) < 2*time.Minute
+	return c.Restarts && c.Status != Stopped && (c.Status == Restarting || (c.Retries >= 2 && young))
 }
 
 // IsName reports whether both runtimes accept a name for a container.

@@ -2,6 +2,7 @@ package container
 
 import (
 	"cmp"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -15,7 +16,7 @@ type Option struct {
 }
 
 // Variables lists those of the environment that Options reads.
-var Variables = slices.Concat(flagVariables, bootstrapSwitches, []string{bitnamiAddress, bitnamiApp})
+var Variables = slices.Concat(flagVariables, bootstrapSwitches, []string{bitnamiAddress, bitnamiApp}, slices.Sorted(maps.Keys(bitnamiSettings)))
 
 const (
 	bitnamiAddress = "MARIADB_GALERA_CLUSTER_ADDRESS"
@@ -27,6 +28,25 @@ var (
 	bootstrapSwitches = []string{"MARIADB_GALERA_CLUSTER_BOOTSTRAP", "MARIADB_GALERA_FORCE_SAFETOBOOTSTRAP"}
 )
 
+// bitnamiSettings are what its entrypoint writes into the option file, where the image has other values.
+var bitnamiSettings = map[string]string{
+	"MARIADB_GALERA_CLUSTER_NAME": "wsrep-cluster-name", "MARIADB_GALERA_NODE_NAME": "wsrep-node-name",
+	"MARIADB_GALERA_NODE_ADDRESS": "wsrep-node-address", "MARIADB_GALERA_SST_METHOD": "wsrep-sst-method", "MARIADB_PORT_NUMBER": "port",
+}
+
+func bitnamiOptions(command []string, env map[string]string) (options []Option) {
+	if slices.Contains(command, "/opt/bitnami/scripts/mariadb-galera/run.sh") {
+		options = append(options, Option{Text: "--defaults-file=/opt/bitnami/mariadb/conf/my.cnf"})
+	}
+	options = append(options, Option{"--wsrep-cluster-address=" + cmp.Or(env[bitnamiAddress], "gcomm://"), bitnamiAddress})
+	for _, name := range slices.Sorted(maps.Keys(bitnamiSettings)) {
+		if env[name] != "" {
+			options = append(options, Option{"--" + bitnamiSettings[name] + "=" + env[name], name})
+		}
+	}
+	return options
+}
+
 // IsBitnami reports whether an environment is that of Bitnami's image, which makes the server's command line and option
 // file anew from it at each start.
 func IsBitnami(env map[string]string) bool {
@@ -37,8 +57,7 @@ func IsBitnami(env map[string]string) bool {
 // add anything.
 func Options(command []string, env map[string]string) (options []Option, known bool) {
 	if IsBitnami(env) {
-		command, known = nil, true
-		options = append(options, Option{"--wsrep-cluster-address=" + cmp.Or(env[bitnamiAddress], "gcomm://"), bitnamiAddress})
+		options, command, known = bitnamiOptions(command, env), nil, true
 	}
 	for _, name := range bootstrapSwitches {
 		if slices.Contains([]string{"yes", "true", "1"}, strings.ToLower(env[name])) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/model"
@@ -152,7 +153,31 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *startup.Ide
 		}
 	}
 	startup.ProbeAll(ctx, o.dial(), f.Peers)
+	o.probeContainers(ctx, f.Peers)
 	o.otherPorts(ctx, f, seeds)
+}
+
+// probeContainers asks the runtime about peers whose names resolve only inside their network.
+func (o *Options) probeContainers(ctx context.Context, peers []preflight.Peer) {
+	unreached := func(p preflight.Peer) bool { return p.Answer == preflight.Unresolved || p.Answer == preflight.Silent }
+	if o.Hosts == nil || !o.Hosts.Transport.NamesContainers() || !slices.ContainsFunc(peers, unreached) {
+		return
+	}
+	for _, address := range slices.Compact(slices.Sorted(slices.Values(o.Known))) {
+		name, _ := o.Hosts.Of(&model.Node{Address: address})
+		c, err := host.InspectContainer(ctx, o.Hosts.Transport, name)
+		for i := 0; err == nil && i < len(peers); i++ {
+			p := &peers[i]
+			bare, port, _ := net.SplitHostPort(p.Address)
+			switch {
+			case !unreached(*p) || !c.IsCalled(bare):
+			case c.Status == container.Stopped:
+				p.Answer, p.Text = preflight.Closed, "its container is stopped"
+			case c.Endpoint(port) != "":
+				p.Answer, p.Text = startup.Probe(ctx, o.dial(), c.Endpoint(port))
+			}
+		}
+	}
 }
 
 // isContainerName reports whether a node's address is only the name of its container.

@@ -25,7 +25,7 @@ driver = "overlay"
 graphroot = "{dir}/storage"
 runroot = "{dir}/run"
 [storage.options]
-additionalimagestores = ["{images}"]
+additionalimagestores = [{images}]
 `,
 	"networks/lab.conflist": `{"cniVersion": "0.4.0", "name": "lab", "plugins": [{
 "type": "bridge", "bridge": "{bridge}", "isGateway": true, "capabilities": {"ips": true},
@@ -54,7 +54,8 @@ func (c *Cluster) configure(images string) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	fill := strings.NewReplacer("{dir}", c.Dir, "{images}", images, "{bridge}", c.bridge(), "{subnet}", c.Address(0), "{podman}", podman)
+	fill := strings.NewReplacer("{dir}", c.Dir, "{images}", imageStores(images),
+		"{bridge}", c.bridge(), "{subnet}", c.Address(0), "{podman}", podman)
 	for name, text := range files {
 		c.write(c.Dir+"/"+name, fill.Replace(text))
 	}

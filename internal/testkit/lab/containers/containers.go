@@ -43,8 +43,8 @@ type Node struct {
 
 const network = "10.78.63."
 
-// Start starts a cluster, with more options for podman create, and waits until all nodes are Synced.
-func Start(t *testing.T, options ...string) *Cluster {
+// prepare makes a cluster's storage and network, and no container yet.
+func prepare(t *testing.T) *Cluster {
 	t.Helper()
 	if os.Getenv("GALERATOP_LAB") == "" || os.Geteuid() != 0 {
 		t.Skip("real containers need GALERATOP_LAB=1 and root")
@@ -64,6 +64,16 @@ func Start(t *testing.T, options ...string) *Cluster {
 		n := &Node{Name: fmt.Sprint("db", i), IP: c.Address(1 + i)}
 		n.DB = c.open(n.IP)
 		c.Nodes = append(c.Nodes, n)
+	}
+	return c
+}
+
+// Start starts a cluster, with more options for podman create, and waits until all nodes are Synced.
+func Start(t *testing.T, options ...string) *Cluster {
+	t.Helper()
+	c := prepare(t)
+	root := string(cluster.FindRelease(t, "trixie"))
+	for _, n := range c.Nodes {
 		c.Create(n, options)
 		// With one position on all of them, they need no SST to meet.
 		c.run("cp", "-a", c.imageData(root+"-image")+"/.", c.DataDir(n))
