@@ -24,7 +24,8 @@ func TestInPodmanBitnamisEntrypointIsRecoveredAndRolled(t *testing.T) {
 func composed(t *testing.T, maker containers.Maker) {
 	t.Helper()
 	l := inContainers(t, containers.StartComposed(t, maker))
-	if got := command(t, "rolling", "--config", l.config, "--dry-run", "shop"); got.code != exitRefused || strings.Contains(got.out, "kubectl") {
+	got := command(t, "rolling", "--config", l.config, "--dry-run", "shop")
+	if got.code != exitRefused || strings.Contains(got.out, "kubectl") {
 		t.Errorf("the founder would bootstrap at its next start: %+v", got)
 	}
 

@@ -255,7 +255,8 @@ func (r *round) rolling(disturb func(*drillProcess)) {
 	}
 	done := p.wait()
 	if p.killed {
-		done = r.launch("rolling", &person{words: []string{"shop"}}).wait()
+		p = r.launch("rolling", &person{words: []string{"shop"}})
+		done = p.wait()
 	}
 	for i, n := range r.cluster.Nodes() {
 		if done {
@@ -263,7 +264,7 @@ func (r *round) rolling(disturb func(*drillProcess)) {
 			r.claimReturned(n)
 		}
 	}
-	if !done && disturb != nil {
+	if begun := strings.Contains(p.person.text(), "\nNEXT STEP"); !done && begun {
 		r.Error("FAILED: the rolling restart has not come to its end")
 	}
 }

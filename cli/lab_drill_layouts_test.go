@@ -146,7 +146,8 @@ var maxScaleLayouts = []drillLayout{
 		splitRoute(standin.Object{"master_reconnection": false, "master_failure_mode": "fail_instantly"}))},
 	{name: "split that keeps sessions", start: galeraMaxScale(nil,
 		splitRoute(standin.Object{"master_reconnection": false, "master_failure_mode": "error_on_write"}))},
-	{name: "two routes", start: galeraMaxScale(standin.Object{"use_priority": true}, oneRoute("Writes", "master"), oneRoute("Reads", "slave"))},
+	{name: "two routes", start: galeraMaxScale(standin.Object{"use_priority": true},
+		oneRoute("Writes", "master"), oneRoute("Reads", "slave"))},
 	{name: "nested", start: galeraMaxScale(nil,
 		standin.Service{Name: "Outer", Router: "readconnroute", Services: []string{"Split"}}, splitRoute(nil))},
 }

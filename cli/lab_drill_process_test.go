@@ -146,7 +146,7 @@ func (p *drillProcess) wait() bool {
 		select {
 		case err := <-p.ended:
 			text := p.person.text()
-			p.heed(text)
+			p.heed(strings.ReplaceAll(text, "\n"+strings.Repeat(" ", 13), " ")) // its lines are wrapped
 			p.note("RAN %d steps: %v", steps(), err)
 			p.Cleanup(func() {
 				if p.Failed() {
@@ -156,8 +156,10 @@ func (p *drillProcess) wait() bool {
 			return err == nil
 		case <-time.After(patience):
 		}
-		if steps() == before && (before > 0 || !strings.Contains(p.person.text(), "\nNEXT STEP")) {
-			p.note("the person leaves at: %s", lastLineAfter(p.person.text(), "WAITING"))
+		text := p.person.text()
+		waits := strings.LastIndex(text, "\nWAITING") > max(strings.LastIndex(text, "\nNEXT STEP"), strings.LastIndex(text, "\nASKED"))
+		if steps() == before && waits {
+			p.note("the person leaves at: %s", lastLineAfter(text, "WAITING"))
 			p.person.answers <- "q"
 		}
 		patience = 90 * time.Second

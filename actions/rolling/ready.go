@@ -31,6 +31,7 @@ func (t *progress) lookAhead(quiet bool) *Move {
 	if m := t.awaitReplies(); m != nil {
 		return m
 	}
+	quiet = quiet && !t.balancerLags()
 	var all []obstacle
 	for _, member := range t.order.Nodes {
 		n := member.in(t.Snapshot)
@@ -81,6 +82,13 @@ func (t *progress) unmet(n *model.Node, quiet bool) (out []actions.Check) {
 		}
 	}
 	return out
+}
+
+// balancerLags reports whether a balancer was last read before the last step ended. It may still show a node as drained.
+func (t *progress) balancerLags() bool {
+	return len(t.runs) > 0 && slices.ContainsFunc(t.Snapshot.Balancers, func(b model.Balancer) bool {
+		return b.Up() && b.Asked.Before(t.runs[len(t.runs)-1].Last)
+	})
 }
 
 // checksOf returns a plan's preconditions, and its outright refusal as one more.

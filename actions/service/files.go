@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -324,6 +325,7 @@ func sstEffects(c *hostCase) []string {
 	default:
 		out = append(out, "by its position, it has nothing that the group lacks; rows that differ at the same position are lost")
 	}
+	out = append(out, traffic.StartEffects(c.Snapshot, c.node.ID, true)...)
 	return append(out, "its donor falls behind or takes no writes meanwhile, depending on the SST method")
 }
 

@@ -113,6 +113,10 @@ func hasStopped(c *hostCase) (actions.Stage, string) {
 	}
 	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && n.Sample.At.After(c.startedAt) })
 	holding := slices.DeleteFunc(slices.Clone(rest), func(n *model.Node) bool { return !nodes.Lists(n, c.node) })
+	if len(holding) < len(rest) { // a member that is behind has the new view still in its queue
+		rest = slices.DeleteFunc(rest, func(n *model.Node) bool { return slices.Contains(holding, n) && n.Status().RecvQueue.Or(0) > 0 })
+		holding = slices.DeleteFunc(holding, func(n *model.Node) bool { return !slices.Contains(rest, n) })
+	}
 	switch {
 	case len(rest) == 0:
 		return actions.Verifying, "its process is gone; no other node has been seen Primary since"

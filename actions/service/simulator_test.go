@@ -3,11 +3,13 @@ package service
 import (
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/model"
 )
 
 // Services are operated on simulated hosts as on real ones.
@@ -26,4 +28,24 @@ func TestServicesOfASimulatedClusterAreStoppedAndStarted(t *testing.T) {
 		mustRun(c, "db3", Start, "Synced")
 		mustRun(c, "db1", Restart, "Synced")
 	})
+}
+
+func TestAStopIsDoneAlthoughAMemberThatIsBehindStillListsTheNode(t *testing.T) {
+	t.Parallel()
+	w := actiontest.Group(model.FlavourMariaDB)
+	before := w.Nodes[1]
+	w = w.Later(time.Second)
+	w.Silence(2)
+	w.Status(1, "wsrep_cluster_size", "2", "wsrep_incoming_addresses", w.Nodes[0].Address+","+w.Nodes[2].Address)
+	stopped := actiontest.CrashedReading()
+	stopped.Node, stopped.At = before.ID, w.At
+	for queue, want := range map[string]actions.Stage{"0": actions.Verifying, "900": actions.Done} {
+		w.Status(3, "wsrep_local_recv_queue", queue)
+		order := actions.HostOrder{Node: before.ID, Readings: []*actions.Reading{stopped}}
+		c := newHostCase(w.Snapshot, newSubject(w.Snapshot, hostRowOf(Stop), order), nil)
+		c.before, c.startedAt = actiontest.Group(model.FlavourMariaDB).Nodes[1], actiontest.Noon
+		if stage, text := hasStopped(c); stage != want {
+			t.Errorf("with a queue of %s: %v, %s", queue, stage, text)
+		}
+	}
 }

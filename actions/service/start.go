@@ -176,5 +176,6 @@ func joinEffects(c *hostCase) []string {
 		out = append(out, "all its data is replaced by a copy of the donor's",
 			"its donor falls behind or takes no writes meanwhile, depending on the SST method")
 	}
-	return slices.Concat(out, traffic.StartEffects(c.Snapshot, c.node.ID), nodes.LinkRestartWarnings(c.Case))
+	atBalancers := traffic.StartEffects(c.Snapshot, c.node.ID, f.Kind == galera.ProspectSST)
+	return slices.Concat(out, atBalancers, nodes.LinkRestartWarnings(c.Case))
 }

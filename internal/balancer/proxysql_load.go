@@ -208,13 +208,7 @@ func (t serverTable) live(group int64, address string) bool {
 // arrange chooses the writers among the servers that the monitor has found fit, as its next check will. Until then a writer
 // of weight 0 would take no writes.
 func (t serverTable) arrange(g *galeraGroups, c *proxyChange) {
-	fit := map[string]serverRow{}
-	for key, row := range t {
-		candidate := key.group == g.writer || key.group == g.backup
-		if candidate && t.live(key.group, key.address) && !t.live(g.offline, key.address) {
-			fit[key.address] = row
-		}
-	}
+	fit := t.fitToWrite(g)
 	order := slices.SortedFunc(maps.Keys(fit), func(a, b string) int { return byPreference(a, fit[a].weight(), b, fit[b].weight()) })
 	for i, address := range order {
 		row, writes := fit[address], int64(i) < g.maxWriters
@@ -238,6 +232,17 @@ func (t serverTable) arrange(g *galeraGroups, c *proxyChange) {
 			t.put(g.reader, address, row, online)
 		}
 	}
+}
+
+func (t serverTable) fitToWrite(g *galeraGroups) map[string]serverRow {
+	fit := map[string]serverRow{}
+	for key, row := range t {
+		candidate := key.group == g.writer || key.group == g.backup
+		if candidate && t.live(key.group, key.address) && !t.live(g.offline, key.address) {
+			fit[key.address] = row
+		}
+	}
+	return fit
 }
 
 // byPreference orders servers as the monitor does: by weight, host and port, each descending.

@@ -37,7 +37,7 @@ func TestOnlyTheNotesOfARecoveryThatGoesOnArePositions(t *testing.T) {
 
 func TestTheProxyProtocolIsFoundInPerconasConfiguration(t *testing.T) {
 	for text, want := range map[string]bool{
-		"[mysqld]\nproxy_protocol_networks=*": true, ` proxy-protocol-networks = "10.0.0.0/8"`: true,
+		"[mysqld]\nproxy_protocol_networks=*": true, `proxy-protocol-networks = "10.0.0.0/8"`: true,
 		"#proxy_protocol_networks=*": false, `proxy_protocol_networks=""`: false, "proxy_protocol_networks=\nport=1": false,
 	} {
 		if proxyProtocol.MatchString(text) != want {

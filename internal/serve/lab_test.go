@@ -1,8 +1,10 @@
 package serve_test
 
 import (
+	"database/sql"
 	"net/http"
 	"os"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -223,5 +225,43 @@ func TestBehindHAProxyNodesGoOutAndAManualDrainStays(t *testing.T) {
 		if status := serve.status("/node/" + name); status != http.StatusServiceUnavailable {
 			t.Errorf("%s, which was down before serve started: %d", name, status)
 		}
+	}
+}
+
+func TestBehindHAProxyAFullWriterKeepsItsClientsAndAReloadMovesNone(t *testing.T) {
+	c := startCluster(t)
+	p := startProxy(t, c, startInstance(t, c), "")
+	must(t, c.Node(1).Exec(t.Context(), "SET GLOBAL wsrep_desync = ON")) // it passes HAProxy's own check, and is the first in line
+	await(t, "the readers", "db2 db3", p.up("readers"))
+	kept := startClients(t, p.writes, 2)
+	await(t, "one writer", "1", func() string { return strconv.Itoa(len(strings.Fields(p.up("writer")()))) })
+	writer := p.up("writer")()
+	await(t, "the writes", writer, kept.nodes)
+	cuts := kept.cuts()
+
+	n := c.Node(int(writer[2] - '0'))
+	crowd, err := sql.Open("mysql", "lab:lab@tcp("+n.Address+")/")
+	must(t, err)
+	must(t, n.Exec(t.Context(), "SET GLOBAL max_connections = 15"))
+	var held []*sql.Conn
+	for conn, err := crowd.Conn(t.Context()); err == nil; conn, err = crowd.Conn(t.Context()) {
+		held = append(held, conn)
+	}
+	holds(t, "the cuts", cuts, 6*time.Second, kept.cuts)
+	for _, conn := range held {
+		must(t, conn.Close())
+	}
+	must(t, crowd.Close())
+
+	for range 3 {
+		p.Reload(p.sections)
+		fresh := startClients(t, p.writes, 2)
+		await(t, "the writes after a reload", writer, fresh.nodes)
+		fresh.stop()
+	}
+	var elsewhere int
+	must(t, c.Node(1).DB().QueryRowContext(t.Context(), "SELECT COUNT(*) FROM app.writes WHERE node = 'db1'").Scan(&elsewhere))
+	if elsewhere > 0 {
+		t.Errorf("%d writes have gone to a node that serve keeps out", elsewhere)
 	}
 }

@@ -16,7 +16,8 @@ type Option struct {
 }
 
 // Variables lists those of the environment that Options reads.
-var Variables = slices.Concat(flagVariables, bootstrapSwitches, []string{bitnamiAddress, bitnamiApp}, slices.Sorted(maps.Keys(bitnamiSettings)))
+var Variables = slices.Concat(flagVariables, bootstrapSwitches, []string{bitnamiAddress, bitnamiApp},
+	slices.Sorted(maps.Keys(bitnamiSettings)))
 
 const (
 	bitnamiAddress = "MARIADB_GALERA_CLUSTER_ADDRESS"

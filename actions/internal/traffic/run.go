@@ -136,17 +136,8 @@ func (x *execution) runGiveBack(ctx context.Context) actions.Outcome {
 // runCutBackup waits to see whether the writes fail back, and then for the clients of the backup.
 func (x *execution) runCutBackup(ctx context.Context) actions.Outcome {
 	backup := x.step.backends[0]
-	judged := func() bool {
-		b := x.balancer(x.step.Balancer)
-		down := func(be model.Backend) bool { return be.Pool == backup.Pool && be.State == model.BackendDown }
-		// Where a check names the writer, as serve does, the node stays down in that role, and returns only as a spare.
-		spare := func(be model.Backend) bool {
-			return be.Pool == backup.Pool && be.Backup && be.State.In() && be.Check == model.CheckScript
-		}
-		return b.Up() && (!slices.ContainsFunc(b.Of(x.Node), down) || slices.ContainsFunc(b.Of(x.Node), spare))
-	}
 	x.say("waiting for the clients of " + backup.Name + " to leave")
-	rose, failed := x.await(ctx, x.changed.Add(riseTime), judged)
+	rose, failed := x.await(ctx, x.changed.Add(riseTime), func() bool { return x.hasRisen(backup.Pool) })
 	switch {
 	case failed != nil:
 		return *failed
@@ -170,23 +161,38 @@ func (x *execution) runCutBackup(ctx context.Context) actions.Outcome {
 	case left:
 		return done("no clients are left behind on " + backup.Name + ": nothing had to be sent")
 	}
-	var first *actions.Outcome
-	for _, change := range balancer.Dismissal(x.balancer(x.step.Balancer).Kind) { // a Return must follow even a Cut that failed
-		failed := x.apply(ctx, x.step, change)
-		if failed != nil && change == balancer.Return {
-			failed.Text += "; " + backup.Name + " MAY BE OUT there: undrain it"
-			return *failed
-		}
-		first = cmp.Or(first, failed)
-	}
-	if first != nil {
-		return *first
+	if failed := x.dismiss(ctx); failed != nil {
+		return *failed
 	}
 	clean := func() bool { return oneWriter() && x.all(func(be model.Backend) bool { return !ordered(be) }) }
 	if failed := x.expect(ctx, "does not show "+backup.Name+" in reserve and without clients", clean); failed != nil {
 		return *failed
 	}
 	return done("the connections to " + backup.Name + " are closed")
+}
+
+// hasRisen reports whether the node passes its check in a pool.
+func (x *execution) hasRisen(pool string) bool {
+	b := x.balancer(x.step.Balancer)
+	down := func(be model.Backend) bool { return be.Pool == pool && be.State == model.BackendDown }
+	// Where a check names the writer, as serve does, the node stays down in that role, and returns only as a spare.
+	spare := func(be model.Backend) bool {
+		return be.Pool == pool && be.Backup && be.State.In() && be.Check == model.CheckScript
+	}
+	return b.Up() && (!slices.ContainsFunc(b.Of(x.Node), down) || slices.ContainsFunc(b.Of(x.Node), spare))
+}
+
+// dismiss closes the connections to the step's server. A Return must follow even a Cut that has failed.
+func (x *execution) dismiss(ctx context.Context) (first *actions.Outcome) {
+	for _, change := range balancer.Dismissal(x.balancer(x.step.Balancer).Kind) {
+		failed := x.apply(ctx, x.step, change)
+		if failed != nil && change == balancer.Return {
+			failed.Text += "; " + x.step.backends[0].Name + " MAY BE OUT there: undrain it"
+			return failed
+		}
+		first = cmp.Or(first, failed)
+	}
+	return first
 }
 
 // mayRise reports whether a server in the pool of another fails its check although its node answers.

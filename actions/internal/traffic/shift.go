@@ -213,11 +213,14 @@ func hasOneWriter(pool []model.Backend) bool {
 
 // FailsBack returns the names of the balancers at which the start of a node can leave two writers: they return to the writer
 // that they prefer, be it that node or its donor, and clients that keep their connections stay on the backup.
-func FailsBack(s *model.Snapshot, node string) (names []string) {
+// An undrain ends that, so where the node is drained they do not count.
+func FailsBack(s *model.Snapshot, node string) []string { return failsBack(s, node, false) }
+
+func failsBack(s *model.Snapshot, node string, drainedToo bool) (names []string) {
 	prefers := func(pool []model.Backend) bool {
 		has := func(ok func(model.Backend) bool) bool { return slices.ContainsFunc(pool, ok) }
 		return hasOneWriter(pool) &&
-			has(func(be model.Backend) bool { return be.Node == node && !ordered(be) }) &&
+			has(func(be model.Backend) bool { return be.Node == node && (drainedToo || !ordered(be)) }) &&
 			has(func(be model.Backend) bool { return be.Backup }) &&
 			!has(func(be model.Backend) bool { return be.AsksServe || be.Sticky })
 	}

@@ -60,8 +60,13 @@ func masterWarnings(s *model.Snapshot, node string) []string {
 }
 
 // StartEffects warns of what balancers do by themselves when a node comes back.
-func StartEffects(s *model.Snapshot, node string) []string {
-	return append(FailbackWarnings(s, node), masterWarnings(s, node)...)
+func StartEffects(s *model.Snapshot, node string, bySST bool) []string {
+	out := FailbackWarnings(s, node)
+	if back := failsBack(s, node, true); out == nil && bySST && len(back) > 0 {
+		out = []string{"WARNING: if its donor is the writer of " + phrase.And(back) +
+			", clients may move to a backup and stay: that makes two writers until it is undrained"}
+	}
+	return append(out, masterWarnings(s, node)...)
 }
 
 // FailbackWarnings warns of the two writers that a node makes which comes back without an undrain.

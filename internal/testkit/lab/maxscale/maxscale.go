@@ -64,7 +64,7 @@ func Start(tb testing.TB, c standin.MaxScaleConfig, hosts map[string]string) *Ma
 
 func (m *MaxScale) sections(c standin.MaxScaleConfig) string {
 	var text strings.Builder
-	var watched []string
+	watched := make([]string, 0, len(c.Servers))
 	for _, s := range c.Servers {
 		host, port, _ := net.SplitHostPort(s.Address)
 		text.WriteString(section(s.Name, standin.Object{"type": "server", "address": host, "port": port}, s.Parameters))
