@@ -146,7 +146,7 @@ func (r *round) reload() {
 	r.note("the balancer is reloaded")
 	r.front.reload()
 	if r.front.restartServe == nil {
-		r.outage, r.twoWriters = warnedOutage, true
+		r.outage, r.twoWriters = max(r.outage, warnedOutage), true
 		time.Sleep(r.front.afterReload)
 		r.clients.Reconnect()
 	}
@@ -218,10 +218,12 @@ func (r *round) heed(text string) {
 			r.twoWriters = true
 		case strings.Contains(warning, "miss what they have written"):
 			r.missing = true
+		case strings.Contains(warning, "may not be served"):
+			r.outage = time.Hour
 		case strings.Contains(warning, "reconnect"):
 			r.reconnects = true
 		case strings.Contains(warning, "fail"):
-			r.outage = warnedOutage
+			r.outage = max(r.outage, warnedOutage)
 		}
 	}
 }

@@ -235,10 +235,16 @@ func (r *round) checkWriters() {
 	for _, w := range writers.Served(r.began) {
 		nodes[w.Ended.Unix()] = append(nodes[w.Ended.Unix()], w.Node)
 	}
+	// Each change of the writer has its own time, which ends when the pinned client has to move.
+	moves, last := map[int64]bool{}, ""
+	for _, w := range slices.DeleteFunc(writers, func(c *witness.Client) bool { return c.Habit != witness.Pinned }).Served(r.began) {
+		moves[w.Ended.Unix()] = moves[w.Ended.Unix()] || w.Node != last
+		last = w.Node
+	}
 	var overlap time.Duration
 	for second := r.began.Unix(); second <= time.Now().Unix() && !r.twoWriters; second++ {
 		overlap += time.Second
-		if len(slices.Compact(nodes[second])) < 2 {
+		if len(slices.Compact(nodes[second])) < 2 || moves[second] {
 			overlap = 0
 		}
 		if overlap > allowedOverlap {

@@ -117,10 +117,12 @@ func (e *engine) runInHelper(ctx context.Context, c *container.Container, comman
 		options = append(options, "--volume="+command.volume)
 	}
 	inner := Line(command.Argv)
-	argv := append(e.helper(c, options...), command.Argv...)
-	if command.OnlyReads { // it is soon over, and a runtime that is killed on the way leaves the helper behind
+	argv := e.helper(c, options...)
+	if command.OnlyReads { // a runtime that is killed on the way leaves the helper behind, so that has to end by itself
 		ctx = context.WithoutCancel(ctx)
+		argv = append(argv, "timeout", "-s", "KILL", strconv.Itoa(int((command.timeout() + grace).Seconds())), "env")
 	}
+	argv = append(argv, command.Argv...)
 	out, err := e.way.Run(ctx, e.at, Command{Argv: argv, Timeout: command.Timeout, OnLine: command.OnLine, runtime: true})
 	if failed, ok := err.(*Error); ok { //nolint:errorlint // it is changed, so it must not be a wrapped one
 		failed.Host, failed.Command = e.name, inner

@@ -176,7 +176,7 @@ func (r *reader) logSource() (kind, source string, err error) {
 		}
 		r.facts.DataDir = dir.Value.Path
 	}
-	if file == "" || file == "stderr" {
+	if file == "" || file == "stderr" || r.isOutput(file) {
 		if unit := r.facts.journalUnit(); unit != "" {
 			return "journal", unit, nil
 		}
@@ -189,6 +189,17 @@ func (r *reader) logSource() (kind, source string, err error) {
 		return "", "", errors.New("the name of the error log is not a path")
 	}
 	return "file", file, nil
+}
+
+// isOutput reports whether a container's log file is its own output, as in Bitnami's image. Reading that would never end.
+func (r *reader) isOutput(file string) bool {
+	if !r.transport.InContainer() || !path.IsAbs(file) {
+		return false
+	}
+	target, _ := r.run("readlink", file)
+	return slices.ContainsFunc([]string{file, target}, func(name string) bool {
+		return strings.HasPrefix(name, "/dev/") || strings.HasPrefix(name, "/proc/")
+	})
 }
 
 // journalUnit returns the unit whose journal has the server's output, or "" if it is unknown.

@@ -70,6 +70,15 @@ var refusals = []struct {
 	}, "weights-unknown"},
 	{"reconnect", "", func(w actiontest.World) { w.Set(1, "wsrep_cluster_address", "gcomm://") }, "would-bootstrap: gcomm://"},
 	{"reconnect", "", func(w actiontest.World) { w.Silence(2); w.Silence(3) }, "last-primary: db1"},
+	{"stop", "", func(w actiontest.World) {
+		for _, other := range []int{2, 3} {
+			w.Set(other, "max_connections", "10")
+		}
+	}, "last-serving: max_connections"},
+	{"reconnect", "", func(w actiontest.World) {
+		w.Status(1, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "0", "wsrep_last_committed", "990",
+			"wsrep_incoming_addresses", "db1:3306", "wsrep_local_state_uuid", w.Nodes[1].Status().ClusterStateUUID)
+	}, "disconnected"},
 	{"reconnect", "", func(w actiontest.World) { w.SplitBrain() }, "split-brain: db2 db3; db1; SST never IST"},
 	{"reconnect", "", func(w actiontest.World) {
 		w.Status(1, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_conf_id", "-1", "wsrep_incoming_addresses", "db1:3306", "wsrep_last_committed", "1007")

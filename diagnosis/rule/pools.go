@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/threads"
@@ -20,13 +21,7 @@ func MaxConnections(n *model.Node) int64 {
 }
 
 // Full reports whether all of a node's connections are in use, by its status or by our own connection error.
-func Full(n *model.Node) bool {
-	if !n.Up() {
-		return n.Failure != nil && n.Failure.Kind == model.FailFull
-	}
-	limit := MaxConnections(n)
-	return limit > 0 && n.Status().ThreadsConnected.V >= limit
-}
+func Full(n *model.Node) bool { return judge.IsFull(n) }
 
 // Pool is the connections of one account, as far as they are in the process list.
 type Pool struct {

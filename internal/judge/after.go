@@ -101,6 +101,8 @@ func (r *Ruling) handover(id string, role model.PoolRole, others []*node) Handov
 			why = Silent
 		case n.Sample.Slow.Variables == nil:
 			why = Unread
+		case why == Synced && IsFull(n.Node):
+			why = NoRoom
 		}
 		replica := role == model.PoolReads && n.seen && r.snapshot.Whole().IsReplica(n.Node)
 		noWorse := why == Diverged && r.HasDiverged(id) && !r.snapshot.GivenUp(n.ID) && n.Synced()
@@ -126,4 +128,13 @@ func Reopened(s *model.Snapshot, id string) Reason {
 		return Stale
 	}
 	return why
+}
+
+// IsFull reports whether all of a node's connections are in use, by its status or by our own connection error.
+func IsFull(n *model.Node) bool {
+	if !n.Up() {
+		return n.Failure != nil && n.Failure.Kind == model.FailFull
+	}
+	limit := model.ParseNum(setting(n, "max_connections")).Or(n.Sample.Server.MaxConnections.V)
+	return limit > 0 && n.Status().ThreadsConnected.V >= limit
 }

@@ -42,6 +42,7 @@ var (
 	Foreign     = Reason{Barred, "not a Galera node of this cluster"}
 	NonPrimary  = Reason{Barred, "not in a Primary Component"}
 	NotReady    = Reason{Barred, "joining, or not ready for queries"}
+	NoRoom      = Reason{Barred, "has no connection left (max_connections)"} // for more clients; it keeps its own
 	ReadsOnly   = Reason{Barred, "read-only"}
 	Rejecting   = Reason{Barred, "rejects queries (wsrep_reject_queries)"}
 	Maintenance = Reason{Barred, "in maintenance (pxc_maint_mode)"}

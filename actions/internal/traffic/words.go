@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -31,6 +32,9 @@ func (sh *Shift) Effects() []string {
 		out = append(out, "if the writes of "+phrase.And(failback)+" fail back to it, the clients on the backup make a second writer: they get "+
 			phrase.Span(sh.Wait)+" to leave, then their connections are closed")
 	}
+	if sh.change != balancer.Return {
+		out = append(out, unfitWarnings(sh.snapshot, sh.Node)...)
+	}
 	return append(out, sh.Caveats()...)
 }
 
@@ -47,6 +51,20 @@ func (sh *Shift) Caveats() (out []string) {
 		}
 	}
 	return append(out, masterWarnings(sh.snapshot, sh.Node)...)
+}
+
+// unfitWarnings names the pools that keep a node, but would also send some of the clients to one that cannot serve them.
+func unfitWarnings(s *model.Snapshot, node string) (out []string) {
+	ruling := judge.Of(s)
+	for i := range s.Balancers {
+		b := &s.Balancers[i]
+		for _, pool := range judge.PoolsWithout(b, node) {
+			if next, needed := ruling.WithoutIn(pool, node); b.Up() && needed && len(next.To) > 0 && len(next.Unfit) > 0 {
+				out = append(out, "WARNING: some clients of "+pool[0].Pool+" at "+b.Name+" may not be served: they go to "+next.Why())
+			}
+		}
+	}
+	return out
 }
 
 // masterWarnings is for any node that comes or goes: that can change which one has the lowest index, and so the Master.
@@ -166,5 +184,5 @@ func StopEffects(s *model.Snapshot, node string) (out []string) {
 	if unread := silent(s); len(unread) > 0 {
 		out = append(out, "whether it still gets clients from "+phrase.And(unread)+" is not known")
 	}
-	return append(out, masterWarnings(s, node)...)
+	return slices.Concat(out, unfitWarnings(s, node), masterWarnings(s, node))
 }
