@@ -107,6 +107,8 @@ type Backend struct {
 	Spare     bool `json:"spare,omitempty"`
 	// Reserve is true if its pool is a last resort, which gets no clients now. None of its servers is active.
 	Reserve bool `json:"reserve,omitempty"`
+	// Preference orders the servers that stand by, lowest first; 0 if their order in the pool does, or that is unknown.
+	Preference int `json:"preference,omitempty"`
 	// ReadsUntilWriter is true if it leaves this pool for reads when it becomes the writer.
 	ReadsUntilWriter bool `json:"reads_until_writer,omitempty"`
 	// KeepsMaster is true if the sessions of its pool cannot write once another server is MaxScale's Master.

@@ -2,6 +2,7 @@ package balancer
 
 import (
 	"cmp"
+	"math"
 	"net"
 	"slices"
 
@@ -166,6 +167,9 @@ func (r route) backend(s scaleServer) model.Backend {
 		Pool: r.pool, Role: r.role, Name: model.Printable(s.ID, maxName), Master: s.is("Master"), Check: r.checkOf(s),
 		Connections: s.Attributes.Statistics.Connections.num(), Backup: parameters.Rank == "secondary" && !r.masterOnly(),
 		KeepsMaster: r.keepsMaster,
+	}
+	if r.masterOnly() && s.monitor.Attributes.Parameters.UsePriority.on() {
+		b.Preference = int(cmp.Or(parameters.Priority.num().V, math.MaxInt32)) // without one, it comes last
 	}
 	if parameters.Address != "" { // or it has a socket
 		b.Address = net.JoinHostPort(string(parameters.Address), string(parameters.Port))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 	"github.com/galeratop/galeratop/model"
 )
@@ -29,6 +30,7 @@ var proxySQLCases = map[string]func(*testing.T, startProxySQL){
 	"the monitor moves the writer":        monitorMovesWriter,
 	"a load keeps the arrangement":        loadKeepsArrangement,
 	"a failback leaves clients":           failbackLeavesClients,
+	"the next writer is foreseen":         successorIsForeseen,
 	"two people drain at once":            twoDrainAtOnce,
 	"pending edits stay pending":          editsStayPending,
 	"hostgroups without a Galera monitor": plainHostgroups,
@@ -94,6 +96,24 @@ func loadKeepsArrangement(t *testing.T, start startProxySQL) {
 	change(t, c, balancer.Return, db1)
 	wantPools(t, c, "10 writes: db1 active, db2 down backup, db3 standby backup", "12 reads: db2 down, db3 active")
 	wantSameServers(t, p, before)
+}
+
+func successorIsForeseen(t *testing.T, start startProxySQL) {
+	tables := standin.GaleraTables(db1, db2, db3)
+	for _, server := range tables["mysql_servers"] {
+		server["weight"] = "1"
+	}
+	p, c := start(tables)
+	pool := (&model.Balancer{Backends: mustRead(t, c).Backends}).Pools()[0]
+	for i := range pool {
+		pool[i].Node = pool[i].Address
+	}
+	foreseen := judge.Successors(pool, db3)
+	change(t, c, balancer.Drain, db3)
+	p.Check()
+	if server, _ := p.Begin(10, "app:1"); server != foreseen[0].Address {
+		t.Errorf("%s takes over, not %+v", server, foreseen)
+	}
 }
 
 func failbackLeavesClients(t *testing.T, start startProxySQL) {

@@ -217,7 +217,7 @@ func markBackups(pool []model.Backend, weights map[string]int64, preferred int64
 		return byPreference(a.Address, weights[a.Address], b.Address, weights[b.Address])
 	})
 	for i, b := range order {
-		b.Backup = int64(i) >= preferred
+		b.Backup, b.Preference = int64(i) >= preferred, i+1
 	}
 }
 

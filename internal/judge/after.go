@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
@@ -85,6 +86,7 @@ func Successors(pool []model.Backend, id string) []model.Backend {
 	if len(active) > 0 {
 		return active
 	}
+	slices.SortStableFunc(in, func(a, b model.Backend) int { return cmp.Compare(a.Preference, b.Preference) })
 	return in[:min(1, len(in))]
 }
 
