@@ -129,6 +129,9 @@ func (n *node) stopping() bool {
 // needsKill reports whether a running node ignores a normal stop: it was already told to, or is frozen. systemd resumes
 // a frozen server to stop it; other service managers would wait forever.
 func (n *node) needsKill() bool {
+	if n.loopsForEver() { // it ends by itself while the runtime waits, and is started again
+		return true
+	}
 	return n.stopping() || n.state == unresponsive && n.reading.Service != nil && n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen
 }
 

@@ -1,11 +1,13 @@
 package service
 
 import (
+	"context"
 	"fmt"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -18,7 +20,7 @@ var killRow = &hostRow{
 	checks: []hostCheck{serverRuns, hangs, quorumKept, startsAgain},
 	tasks: []task{{
 		lines: func(c *hostCase) ([]string, error) { return c.commands(host.Kill) },
-		run:   runOperation(host.Kill), verify: wasKilled,
+		run:   kill, verify: wasKilled,
 	}},
 	effects: func(c *hostCase) []string {
 		out := []string{"its process ends at once; open transactions are rolled back when it starts"}
@@ -33,6 +35,21 @@ var killRow = &hostRow{
 	unknowns: []string{"whether something other than systemd watches it and restarts it"},
 	verify:   "its host is checked until the process is gone",
 	undo:     "start it",
+}
+
+// kill tries again in a restart loop: between two turns there is nothing to stop, and the runtime goes on.
+func kill(ctx context.Context, w *hostWork) error {
+	const tries, restartTime = 8, 2 * time.Second
+	for try := 1; ; try++ {
+		err := runOperation(host.Kill)(ctx, w)
+		if !w.subject.initial.State.Server.Value.Loops || try == tries {
+			return err
+		}
+		time.Sleep(restartTime)
+		if c, err := host.InspectContainer(ctx, w.hosts.Transport, w.host); err != nil || c.Status == container.Stopped {
+			return err
+		}
+	}
 }
 
 // longSilence is how long a server must be unresponsive before it may be killed: longer than a hiccup of the network,

@@ -168,7 +168,8 @@ func (c *hostCase) changedOnHost() string {
 	if c.subject.running() || was == nil || was.State == nil || now.State == nil {
 		return ""
 	}
-	if c.subject.row.id == Stop && was.State.Server.Value.Loops && !c.node.Up() {
+	ends := c.subject.row.id == Stop || c.subject.row.id == Kill
+	if ends && was.State.Server.Value.Loops && !c.node.Up() {
 		return "" // each turn of the loop is another process, and the stop is meant for all of them
 	}
 	for _, part := range []struct {
