@@ -113,6 +113,15 @@ func TestASingleNode(t *testing.T) {
 			r.State.Leftovers.Value, r.State.Grastate.Value.UUID = []string{".sst"}, foreign
 		}, "stopped ask copy", []string{foreign}},
 		{"the network between the servers is down", newFixture(3), func(t fixture) { t.view(1, 2); t.alone(3) }, "cut-off watch: cut-off (db3)", []string{"network between the servers", "instead cut-off"}},
+		{"its provider has given up", newFixture(3), func(t fixture) {
+			t.view(1, 2)
+			t.alone(3)
+			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_connected", "OFF", "wsrep_local_state", "0")
+			t.running(3)
+		}, "cut-off watch: cut-off (db3)", []string{"instead cut-off act service-stop db3"}},
+		{"its container is in a restart loop", oneStopped(), func(t fixture) {
+			t.running(3).State.Server.Value.Loops = true
+		}, "hung watch: unresponsive (db3)", []string{"restart policy"}},
 		{"its server runs and does not answer", oneStopped(), func(t fixture) { t.running(3) }, "hung watch: unresponsive (db3)", []string{"keeps its port closed", "instead hung act service-stop db3"}},
 		{"and was told to stop by somebody", oneStopped(), func(t fixture) {
 			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Stopping: true}

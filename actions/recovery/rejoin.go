@@ -203,6 +203,9 @@ func hung(w *world) *steps.Move {
 			Means: "A joiner keeps its port closed until its SST is done. It may also be hung.",
 		}
 		server := n.reading.State.Server.Value
+		if server.Loops {
+			m.Means = n.whyLoops()
+		}
 		if server.Frozen {
 			m.Means = "Its process is frozen, by a signal or a debugger, and does nothing until you continue it: kill -CONT " + server.PID + " on its host."
 		}
