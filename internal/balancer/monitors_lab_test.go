@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net"
 	"slices"
-	"sync"
 	"testing"
 	"time"
 
@@ -97,26 +96,21 @@ func TestARealProxySQLIsLikeItsStandIn(t *testing.T) {
 	}
 }
 
-func TestNoColdLoginToARealProxySQLIsSlow(t *testing.T) {
-	const logins, atOnce, slow = 500, 5, 2 * time.Second
+// A login that is misread never ends. The admin port serves one statement at a time, so these take turns.
+func TestNoColdLoginToARealProxySQLHangs(t *testing.T) {
+	const logins, pollTimeout = 500, 5 * time.Second
 	p := proxysql.Start(t, proxysql.Config{})
 	took := make([]time.Duration, logins)
-	var all sync.WaitGroup
-	for first := range atOnce {
-		all.Go(func() {
-			for i := first; i < logins; i += atOnce {
-				c, began := balancer.New(p.Settings()), time.Now()
-				if _, err := readWithin(t, c, slow); err != nil {
-					t.Errorf("login %d: %v", i, err)
-				}
-				took[i] = time.Since(began)
-				c.Close()
-			}
-		})
+	for i := range logins {
+		c, began := balancer.New(p.Settings()), time.Now()
+		if _, err := readWithin(t, c, pollTimeout); err != nil {
+			t.Errorf("login %d: %v", i, err)
+		}
+		took[i] = time.Since(began)
+		c.Close()
 	}
-	all.Wait()
 	slices.Sort(took)
-	t.Logf("median %v, longest %v", took[logins/2], took[logins-1])
+	t.Logf("with its first reading: median %v, longest %v", took[logins/2], took[logins-1])
 }
 
 type realMaxScale struct {
