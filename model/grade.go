@@ -1,0 +1,19 @@
+package model
+
+// Grade says how well a cause is known.
+type Grade string
+
+// The grades. What an earlier release stored has none.
+const (
+	// GradeShown is a cause that the evidence shows.
+	GradeShown Grade = "shown"
+	// GradePossible is a cause that fits the evidence, as others do. It comes with its rivals, and with no advice that
+	// can hurt.
+	GradePossible Grade = "possible"
+)
+
+// Rival is one of several causes that fit the same evidence.
+type Rival struct {
+	Cause string `json:"cause"` // a short clause
+	Check string `json:"check"` // what would show that it is this one
+}
