@@ -14,6 +14,10 @@ type Finding struct {
 	Why      string     `json:"why"`             // why it matters: what happens if nothing is done
 	Do       []string   `json:"do"`              // recommended steps, in order
 	Cause    Cause      `json:"cause,omitempty"` // the bottleneck, if it is about a slow node
+	// Grade is GradePossible if the evidence leaves the cause open. Rivals then has the causes that fit it, the likeliest
+	// first. A rule sets only Rivals, and they quote no client or server.
+	Grade  Grade   `json:"grade,omitempty"`
+	Rivals []Rival `json:"rivals,omitempty"`
 	// SQL is a statement that fixes it, for copying; galeratop never runs it. Cost is its impact while it runs.
 	SQL  string `json:"sql,omitempty"`
 	Cost string `json:"cost,omitempty"`

@@ -17,3 +17,11 @@ type Rival struct {
 	Cause string `json:"cause"` // a short clause
 	Check string `json:"check"` // what would show that it is this one
 }
+
+// GradeOf returns the grade of a cause with these rivals.
+func GradeOf(rivals []Rival) Grade {
+	if len(rivals) > 0 {
+		return GradePossible
+	}
+	return GradeShown
+}
