@@ -10,9 +10,14 @@ import (
 
 func TestReferenceOfCauses(t *testing.T) {
 	var text strings.Builder
-	text.WriteString(docpage.Head("id", "meaning", "cure"))
+	text.WriteString(docpage.Head("id", "grade", "meaning", "cure"))
 	for _, c := range errorlog.Causes() {
-		text.WriteString(docpage.Row(docpage.Code(c.ID), docpage.Plain(c.Meaning), docpage.Plain(c.Cure)))
+		meanings := []string{c.Meaning}
+		for _, r := range c.Rivals {
+			meanings = append(meanings, r.Cause+" ("+r.Check+")")
+		}
+		meaning := docpage.Plain(strings.Join(meanings, "; or "))
+		text.WriteString(docpage.Row(docpage.Code(c.ID), string(c.Grade()), meaning, docpage.Plain(c.Cure)))
 	}
 	docpage.Keep(t, "not-joining.md", "causes", text.String(), *update)
 }

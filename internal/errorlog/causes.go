@@ -16,6 +16,16 @@ type Cause struct {
 	Lasting bool   // a server may live on with it for hours
 	Meaning string // a short clause, true of the node whose log has the trace
 	Cure    string // sentences
+	// Rivals leave the same trace. A cause that has some is worded as a possibility, and its cure cannot hurt.
+	Rivals []model.Rival
+}
+
+// Grade says whether a trace proves the meaning.
+func (c *Cause) Grade() model.Grade {
+	if len(c.Rivals) > 0 {
+		return model.GradePossible
+	}
+	return model.GradeShown
 }
 
 // Trace is what a cause leaves in a line.
@@ -43,7 +53,7 @@ const (
 	Root      Rank = iota // it is what has to be mended
 	Likely                // it may follow from a root
 	unmatched             // an error that is not in the table
-	Vague                 // it says where things went wrong; any error of that time says more
+	Vague                 // it says where things went wrong; an error before it, or in another log, says more
 )
 
 // The causes that other code tells apart.
@@ -69,6 +79,12 @@ const (
 	CauseCrashed  = "crashed"
 	CauseKilled   = "killed"
 	CauseStopped  = model.CauseStopped
+
+	causeSSTVersion   = "sst-version"
+	causeDataVersion  = "data-version"
+	causeDonorFailed  = "donor-failed"
+	causeLoopback     = "loopback-address"
+	causeStopCutShort = "stop-cut-short"
 )
 
 // Causes returns the table, in the order in which it is tried on a line.
@@ -92,8 +108,8 @@ func containsAny(text string, fragments []string) bool {
 	return slices.ContainsFunc(fragments, func(f string) bool { return strings.Contains(text, f) })
 }
 
-// misleading lines are never traces. They are harmless, or they print the exit code of a script as if it were an errno:
-// rsync's 12 reads "Cannot allocate memory".
+// misleading lines are traces only where the table names them. They are harmless, or they print the exit code of a
+// script as if it were an errno: rsync's 12 reads "Cannot allocate memory".
 var misleading = []string{
 	"Process completed with error", "State transfer to ", "State transfer from ", "SST failed: ", "SST script aborted", "SST sending failed",
 	"Requesting state transfer failed", "State transfer request failed", "Command did not run", "Failed to read from: ",
@@ -104,7 +120,7 @@ var misleading = []string{
 
 // consequences are in errors that explain nothing: they follow from an earlier one, or do no harm.
 var consequences = append([]string{
-	"Aborting", "Broken pipe", "Will never receive state", "xtrabackup_checkpoints missing", "Failed to prepare for incremental",
+	"Broken pipe", "You can remove all files", "Do you already have another", "Failed to prepare for incremental",
 	"FATAL ERROR", "*****", "-----", "Cleanup after exit", "Failed to read uuid:seqno", "failed to establish connection with cluster",
 	"wsrep::connect(", "gcs connect failed", "Failed to open backend connection", "Failed to open channel", "sst_received failed",
 	"as a STORAGE ENGINE failed", "init function returned error", "Unknown/unsupported storage engine", "Plugin initialization aborted",
@@ -112,8 +128,21 @@ var consequences = append([]string{
 	"Connection reset by peer", "Failed to get current position", "Parent mysqld process", "STATE EXCHANGE: failed", "Terminated",
 	"Application received wrong state", "Application state transfer failed", "SST request callback failed", "Failed to create a new provider",
 	"Failed to load provider", "wsrep::init() failed", "SST failed", "SST preparation failed", "exiting on signal",
-	"xb_stream_write_data() failed", "failed to copy datafile",
+	"xb_stream_write_data() failed", "failed to copy datafile", "Could not open mysql.plugin table",
 }, misleading...)
+
+// isConsequence reports whether an error explains nothing. One that only ends in "Aborting" gives its reason first.
+func isConsequence(text string) bool {
+	return strings.HasPrefix(text, "Aborting") || containsAny(text, consequences)
+}
+
+// misleads reports whether a line has the words of a trace without being one.
+func misleads(text, words string) bool {
+	_, rest, _ := strings.Cut(text, words)
+	longerNumber := isDigit(words[len(words)-1]) && rest != "" && isDigit(rest[0])
+	repeated := strings.HasPrefix(strings.TrimSpace(text), "at ") // Galera's backtrace has a part of the line before
+	return longerNumber || repeated || (containsAny(text, misleading) && !containsAny(words, misleading))
+}
 
 func anywhere(fragments ...string) []Trace { return traces(Plain, "", fragments) }
 

@@ -122,6 +122,7 @@ type Run struct {
 	End    Ending
 	Donor  string // of its last request for a transfer
 	CutOff bool   // its last view before it was told to stop was not Primary
+	Told   bool   // to stop
 	// Clues are its troubles since it was last Synced, in the order of the log: the first trace of each cause, and the
 	// first few other errors. Errors that only follow from an earlier one are left out.
 	Clues []Clue

@@ -42,6 +42,17 @@ func Explain(node string, run *Run, others map[string][]Event) Reason {
 	if run == nil {
 		return Reason{}
 	}
+	r := reasonOf(node, run, others)
+	switch {
+	case r.is(causeDataVersion) && run.Donor != "":
+		r.Cause = CauseByID(causeSSTVersion)
+	case r.is(CauseKilled) && run.Joined && run.Told:
+		r.Cause = CauseByID(causeStopCutShort)
+	}
+	return r
+}
+
+func reasonOf(node string, run *Run, others map[string][]Event) Reason {
 	ending := Reason{Node: node, Line: Line{At: run.Last}}
 	if run.Joined && run.End == EndStopped {
 		ending.Cause = CauseByID(CauseStopped)
@@ -77,26 +88,39 @@ func (r Reason) gaveUpWaiting() bool {
 	return r.is(CauseAlone) || r.is(CauseTimeout) || (r.rank() == Vague && !r.is(CauseCrashed))
 }
 
-// strongest returns the first of the lowest rank. Of those that may follow from one another, it is the earliest: a donor
-// finds the port closed once systemd has ended the joiner, and systemd ends a joiner whose port is closed.
+// strongest returns the first reason, unless a later one beats it.
 func strongest(reasons []Reason) Reason {
 	if len(reasons) == 0 {
 		return Reason{}
 	}
-	return slices.MinFunc(reasons, func(a, b Reason) int {
-		if a.rank() == Likely && b.rank() == Likely {
-			return a.Line.At.Truncate(time.Second).Compare(b.Line.At.Truncate(time.Second))
+	best := reasons[0]
+	for _, r := range reasons[1:] {
+		if r.beats(best) {
+			best = r
 		}
-		return cmp.Compare(a.rank(), b.rank())
-	})
+	}
+	return best
+}
+
+// beats reports whether a reason explains more than one that was found before it.
+func (r Reason) beats(first Reason) bool {
+	sameLog := r.Node == first.Node && r.Line.File == first.Line.File
+	follows := sameLog && first.Line.Level == Error && r.Line.At.Sub(first.Line.At) <= windDown
+	switch {
+	case follows && r.rank() != Root && (first.Cause == nil || r.Cause == nil):
+		return false // nothing says that the later error is more than a consequence
+	case first.is(causeDonorFailed) && r.Node != first.Node:
+		return true
+	case r.rank() == Likely && first.rank() == Likely:
+		// A donor finds the port closed once systemd has ended the joiner, and systemd ends one whose port is closed.
+		return r.Line.At.Truncate(time.Second).Before(first.Line.At.Truncate(time.Second))
+	}
+	return r.rank() < first.rank()
 }
 
 // explains reports whether a line is a trace, or an error that is neither harmless nor a consequence.
 func explains(l Line, c *Cause) bool {
-	if c != nil {
-		return !containsAny(l.Text, misleading)
-	}
-	return l.Level == Error && l.Text != "" && !containsAny(l.Text, consequences)
+	return c != nil || (l.Level == Error && l.Text != "" && !isConsequence(l.Text))
 }
 
 // ownReasons returns what the node itself logged. Troubles with reaching the group are apart, since a node may overcome them.

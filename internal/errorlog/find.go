@@ -66,12 +66,11 @@ func (f *finder) find(l *Line) (m *message, c *Cause) {
 			case w.message != nil && (m == nil || w.rank < messageRank):
 				m, messageRank = w.message, w.rank
 			case w.cause != nil && (c == nil || w.rank < causeRank) && strings.Contains(l.Text, w.Also):
-				c, causeRank = w.cause, w.rank
+				if !misleads(l.Text, w.Words) {
+					c, causeRank = w.cause, w.rank
+				}
 			}
 		}
-	}
-	if c != nil && containsAny(l.Text, misleading) {
-		c = nil
 	}
 	return m, c
 }

@@ -1,6 +1,7 @@
 package errorlog
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -43,6 +44,8 @@ var messages = []message{
 	{words: "impossible to select State Transfer donor", read: func(*reader) {}, repeats: true},
 	{words: "'. Selected ", read: (*reader).requested},
 	{words: "State transfer to ", read: (*reader).sent},
+	{words: "IST receiver addr using ", read: (*reader).offersAddress, repeats: true},
+	{words: "Will never receive state", read: (*reader).donorFailed},
 	{words: "SST received: ", read: positioned(ReceivedSST)},
 	{words: "Receiving IST: ", read: (*reader).receivingIST},
 	{words: "IST received: ", read: positioned(ReceivedIST)},
@@ -173,8 +176,27 @@ func (p *reader) sent() {
 	kind := Transferred
 	if m[5] == "failed" {
 		kind = TransferFailed
+		p.current().lastDonor = cleanName(m[2])
 	}
 	p.tell(Event{Kind: kind, Transfer: &Transfer{Joiner: party(m[3], m[4]), Donor: party(m[1], m[2])}})
+}
+
+// offersAddress notes what a host's own name often resolves to. It is no clue yet: nodes may share a host.
+func (p *reader) offersAddress() {
+	if containsAny(p.line.Text, []string{"//127.0.0.1:", "//127.0.1.1:", "//localhost:", "//[::1]:"}) {
+		p.current().loopback = cleanLine(p.line)
+	}
+}
+
+// donorFailed reads a line that only a joiner writes, whether or not its request is in the log.
+func (p *reader) donorFailed() {
+	r := p.current()
+	r.joining()
+	r.Donor = cmp.Or(r.Donor, r.lastDonor)
+	if r.loopback.Text != "" {
+		r.Clues = withClue(r.Clues, Clue{r.loopback, CauseByID(causeLoopback)})
+	}
+	ends(Aborted, EndAborted)(p)
 }
 
 // receivingIST reads "5 writesets, seqnos 101-105". Galera 3 writes 100-105 for the same.

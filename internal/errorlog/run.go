@@ -11,13 +11,13 @@ type life struct {
 	Run
 	last      Line // of its last event
 	lastDonor string
+	loopback  Line // in which it offers its donor such an address
 	ended     time.Time
 	late      []Clue // after its end: the service manager's, or those of a start that fails before its first line
 
 	loading, library bool // it has logged these two lines about its provider
 	galera           bool
 	synced, ready    bool
-	told             bool // to stop
 	saidAborting     bool
 	onlyRecovers     bool
 	scripted         bool // only an entrypoint has run
@@ -91,7 +91,7 @@ func (p *reader) closeRun() {
 	r.Last = r.last.At
 	if r.End != EndStopped {
 		for _, c := range r.late {
-			if c.At.Sub(r.ended) < clueAge {
+			if c.At.Sub(r.ended) < clueAge && !r.cleansUp(c) {
 				r.Clues = withClue(r.Clues, c)
 			}
 		}
@@ -103,12 +103,22 @@ func (p *reader) closeRun() {
 	p.out(Event{Line: r.last, Kind: Summary, Run: &run})
 }
 
+// cleansUp reports whether a clue after the end only follows from it. The service manager tells its part late, and so
+// may an SST script.
+func (r *life) cleansUp(late Clue) bool {
+	if late.Cause != nil && (late.Cause.ID == CauseOOM || late.Cause.ID == CauseTimeout) {
+		return false
+	}
+	telling := func(c Clue) bool { return c.Level == Error && (c.Cause == nil || c.Cause.Rank != Vague) }
+	return strings.HasPrefix(late.Text, "rm: ") || slices.ContainsFunc(r.Clues, telling)
+}
+
 func since(clues []Clue, t time.Time) []Clue {
 	return slices.DeleteFunc(clues, func(c Clue) bool { return c.At.Before(t) })
 }
 
 func (p *reader) addClue() {
-	if p.cause == nil && containsAny(p.line.Text, consequences) {
+	if p.cause == nil && isConsequence(p.line.Text) {
 		return
 	}
 	r, c := p.current(), Clue{cleanLine(p.line), p.cause}
@@ -210,8 +220,8 @@ func (p *reader) ready() {
 }
 
 func (p *reader) stopping() {
-	if r := p.current(); !r.told && r.End == Unended {
-		r.told = true
+	if r := p.current(); !r.Told && r.End == Unended {
+		r.Told = true
 		p.tell(Event{Kind: Stopping})
 	}
 }

@@ -57,7 +57,7 @@ var causes = []Cause{
 		),
 	},
 	{
-		ID: model.CauseProbe, Rank: Likely, Meaning: "Kubernetes ended it because a probe failed",
+		ID: model.CauseProbe, Rank: Likely, Meaning: "it failed a probe, for which Kubernetes ends it",
 		Cure: "kubectl describe pod shows the probe's error. If the server was still starting, raise the startup probe's " +
 			"failureThreshold; if it was busy, the probe's timeoutSeconds. If the probe cannot log in, give it the password that the data has.",
 		Traces: anywhere("failed startup probe", "failed liveness probe", "Startup probe failed", "Liveness probe failed"),
@@ -130,7 +130,8 @@ var causes = []Cause{
 			"as in a new container, remove wsrep_sst.pid from the data directory.",
 		Traces: slices.Concat(
 			beside("Address already in use", "socat[", "rsync"),
-			anywhere("has been taken by another program", "SST script still running", "daemon still running", "daemon already running"),
+			beside("port", "has been taken"),
+			anywhere("SST script still running", "daemon still running", "daemon already running"),
 		),
 	},
 	{
@@ -158,22 +159,33 @@ var causes = []Cause{
 		Cure: "Install the program that the line names, on every node.",
 		Traces: slices.Concat(
 			inErrors("not found in path", "not found in the path", "not found in PATH", "were found in the path"),
+			inErrors(" not in path"),
 			anywhere("socat: not found", "rsync: not found"),
 			beside("/wsrep_sst_", "command not found"),
 		),
 	},
 	{
-		ID: "sst-method", Side: JoinerDonor, Meaning: "there is no script for the SST method",
+		ID: "sst-denied", Side: JoinerDonor, Meaning: "it is not allowed to run the SST script",
+		Cure:   "Look for a denial by AppArmor or SELinux in the audit log, and check the mode of the script.",
+		Traces: beside("Permission denied", "posix_spawnp(", "Failed to execute: wsrep_sst_"),
+	},
+	{
+		ID: "sst-method", Side: JoinerDonor, Meaning: "it finds no script to run for the SST method",
 		Cure: "Correct wsrep_sst_method, or install its script on every node.",
 		Traces: slices.Concat(
-			beside("wsrep_sst_", ": not found", "command not found", "posix_spawnp("),
+			beside("wsrep_sst_", ": not found", "command not found"),
+			beside("No such file", "posix_spawnp(wsrep_sst_"),
 			beside("sh: 1: wsrep_sst_", ": Permission denied"), // from a directory of PATH that it may not search
 			anywhere("Invalid sst_request", "Illegal character in variable: wsrep_sst_method"),
 		),
 	},
 	{
-		ID: "sst-compression", Side: JoinerDonor, Meaning: "joiner and donor pack the SST differently",
+		ID: "sst-compression", Side: JoinerDonor, Meaning: "joiner and donor may pack the SST differently",
 		Cure: "Give all nodes the same compressor, decompressor, streamfmt and encrypt in [sst].",
+		Rivals: []model.Rival{
+			{Cause: "the stream broke off", Check: "the donor's log has an error of that time"},
+			{Cause: "another program wrote to the SST port", Check: "the donor had not begun to send"},
+		},
 		Traces: anywhere(
 			"not in gzip format", "wrong chunk magic", "unsupported format", "Unrecognized header", "does not look like a tar archive",
 		),
@@ -202,16 +214,24 @@ var causes = []Cause{
 		),
 	},
 	{
-		ID: "sst-version", Side: JoinerDonor, Meaning: "the data or the backup tool is of another server version",
+		ID: causeSSTVersion, Side: JoinerDonor, Meaning: "the data or the backup tool is of another server version",
 		Cure: "Use the same version of server and backup tool on joiner and donor. Across versions, MariaDB needs wsrep_sst_method=rsync, " +
 			"and PXC a joiner that is not older than the donor.",
 		Traces: slices.Concat(
 			anywhere(
-				"Unsupported redo log format", "Upgrade after a crash", "Upgrade is not supported after a crash", "node with a higher version",
-				"Unsupported server version", "Cannot downgrade from", "Invalid MySQL server downgrade", "server version is not supported",
+				"node with a higher version", "Unsupported server version", "server version is not supported",
 				"Please upgrade PXB",
 			),
 			inErrors("xtrabackup version is"),
+		),
+	},
+	{
+		ID: causeDataVersion, Side: JoinerDonor, Meaning: "its data was left by another server version",
+		Cure: "Start the version that wrote the data. Before an upgrade, that version needs a clean shutdown. " +
+			"If an SST brought the data, use the donor's version.",
+		Traces: anywhere(
+			"Unsupported redo log format", "Upgrade after a crash", "Upgrade is not supported after a crash",
+			"Cannot downgrade from", "Invalid MySQL server downgrade",
 		),
 	},
 	{
@@ -221,7 +241,7 @@ var causes = []Cause{
 	},
 	{
 		ID: "sst-leftovers", Meaning: "files of an earlier SST are in the way",
-		Cure: "Remove .sst or sst-xb-tmpdir from the data directory, and old InnoDB files from directories outside it.",
+		Cure: "Remove .sst or sst-xb-tmpdir from the data directory. Move other files that the line names aside.",
 		Traces: slices.Concat(
 			beside("stream: ", "File exists"),
 			beside("Move file", "Destination file exists"),
@@ -245,8 +265,11 @@ var causes = []Cause{
 		Traces: beside("Killing SST", "stalling"),
 	},
 	{
-		ID: "sst-secret", Rank: Likely, Meaning: "another sender than its donor reached the SST port",
-		Cure:   "Keep port scanners, health checks and proxies away from port 4444, and give all nodes the same [sst].",
+		ID: "sst-secret", Rank: Likely, Meaning: "another sender than its donor may have reached the SST port",
+		Cure: "Keep port scanners, health checks and proxies away from port 4444, and give all nodes the same [sst].",
+		Rivals: []model.Rival{
+			{Cause: "the donor has an older SST script", Check: "the server versions differ"},
+		},
 		Traces: anywhere("Donor does not know my secret"),
 	},
 	{
@@ -256,15 +279,18 @@ var causes = []Cause{
 	},
 	{
 		ID: "no-donor", Side: AnyMember, Lasting: true, Meaning: "no member can be its donor",
-		Cure:   "wsrep_sst_donor takes node names, not addresses; a comma at its end allows any other. One of them must be Synced.",
-		Traces: anywhere("impossible to select State Transfer donor"),
+		Cure: "wsrep_sst_donor takes node names, not addresses; a comma at its end allows any other. One of them must be Synced.",
+		Traces: anywhere(
+			"impossible to select State Transfer donor",
+			"Requesting state transfer failed: -113", // reads "No route to host", and is not about the network
+		),
 	},
 
 	// The group.
 	{
 		ID: CauseNotLast, Meaning: "it may not bootstrap: it was not the last to leave",
-		Cure: "If a Primary Component runs, start it without bootstrapping. If not, bootstrap the node with the highest position: galeratop" +
-			" recover finds it.",
+		Cure: "If a Primary Component runs, start it without bootstrapping. " +
+			"If not, galeratop recover finds the node with the highest position.",
 		Traces: anywhere("may not be safe to bootstrap", "is not safe to bootstrap"),
 	},
 	{
@@ -277,12 +303,15 @@ var causes = []Cause{
 	},
 	{
 		ID: "certificate-expired", Side: AnyMember, Meaning: "a certificate for the group's TLS has expired",
-		Cure:   "Renew the certificates on all nodes, and restart no other node before that.",
+		Cure:   "Renew the certificates on all nodes. Do not restart another node before that.",
 		Traces: anywhere("certificate expired", "certificate has expired"),
 	},
 	{
-		ID: "tls-one-side", Side: AnyMember, Meaning: "only one side uses TLS for the group",
-		Cure:   "Set socket.ssl and its files, or pxc_encrypt_cluster_traffic, the same on all nodes.",
+		ID: "tls-one-side", Side: AnyMember, Meaning: "perhaps only one side uses TLS for the group",
+		Cure: "Set socket.ssl and its files, or pxc_encrypt_cluster_traffic, the same on all nodes.",
+		Rivals: []model.Rival{
+			{Cause: "a scanner or a health check reached port 4567", Check: "the sender's address is no node's"},
+		},
 		Traces: anywhere("wrong version number", "unknown protocol", "packet length too long"),
 	},
 	{
@@ -290,13 +319,12 @@ var causes = []Cause{
 		Cure: "Give all nodes certificates of one authority. PXC makes a new one on each node: copy those of one node to the others.",
 		Traces: anywhere(
 			"certificate verify failed", "unknown ca", "alert decrypt error", "certificate signature failure", "alert bad certificate",
-			"no shared cipher",
 		),
 	},
 	{
 		ID: "tls-handshake", Side: AnyMember, Rank: Likely, Meaning: "the group's TLS handshake fails",
 		Cure:   "Give all nodes the same TLS settings, and certificates of one authority.",
-		Traces: anywhere("handshake with remote endpoint"),
+		Traces: anywhere("handshake with remote endpoint", "no shared cipher"),
 	},
 	{
 		ID: "provider-version", Meaning: "its Galera library is too old for the group",
@@ -323,7 +351,8 @@ var causes = []Cause{
 	},
 	{
 		ID: "same-uuid", Meaning: "a member has the same UUID",
-		Cure:   "Its data directory is a copy: remove gvwstate.dat from it, and start it again.",
+		Cure: "If its data directory is a copy of a member's, remove gvwstate.dat from it. " +
+			"If not, the group still remembers its last run: start it again in a minute.",
 		Traces: anywhere("same UUID already exists"),
 	},
 	{
@@ -332,7 +361,7 @@ var causes = []Cause{
 		Traces: anywhere("evicted out of the cluster", "evicted permanently from cluster"),
 	},
 	{
-		ID: model.CauseUnresolved, Rank: Vague, Meaning: "it found no member, and the name of one does not resolve",
+		ID: model.CauseUnresolved, Rank: Vague, Meaning: "the name of a member does not resolve",
 		Cure:   "Correct wsrep_cluster_address or the name service. If all nodes are down, galeratop recover brings them back.",
 		Traces: beside("://", "Failed to resolve"),
 	},
@@ -372,6 +401,16 @@ var causes = []Cause{
 		),
 	},
 	{
+		ID: "table-name-case", Meaning: "lower_case_table_names differs from that of its data",
+		Cure:   "Set lower_case_table_names to the value that the line gives for the data dictionary, on all nodes.",
+		Traces: anywhere("Different lower_case_table_names settings"),
+	},
+	{
+		ID: "initialize", Meaning: "it was told to initialize a data directory that has files in it",
+		Cure:   "If these files are your data, start it without --initialize. If not, set datadir to an empty directory.",
+		Traces: anywhere("--initialize specified but the data directory has files"),
+	},
+	{
 		ID: "binlog-format", Meaning: "Galera needs binlog_format=ROW",
 		Cure:   "Set binlog_format=ROW in the option files.",
 		Traces: anywhere("Only binlog_format", "binlog_format=ROW is"),
@@ -380,6 +419,11 @@ var causes = []Cause{
 		ID: "strict-mode", Meaning: "pxc_strict_mode refuses an option",
 		Cure:   "Change the option that the line names.",
 		Traces: inErrors("Percona-XtraDB-Cluster prohibits setting", "Percona-XtraDB-Cluster prohibits use of MyISAM"),
+	},
+	{
+		ID: "port-denied", Meaning: "it is not allowed to listen on its port",
+		Cure:   "Look for a denial by SELinux or AppArmor in the audit log, and allow the port there.",
+		Traces: beside("Permission denied", "while trying to listen", "Bind on TCP/IP port", "] E bind("),
 	},
 	{
 		ID: CauseOwner, Side: JoinerDonor, Meaning: "it may not read or write its files",
@@ -395,10 +439,10 @@ var causes = []Cause{
 	{
 		ID: CausePort, Meaning: "its port is taken",
 		Cure:   "End what listens on the port, or correct the port: ss -ltnp shows it.",
-		Traces: inErrors("Address already in use", "another server running on port"),
+		Traces: inErrors("Address already in use"),
 	},
 	{
-		ID: "address", Rank: Likely, Meaning: "it is told to listen on an address that the host does not have",
+		ID: "address", Rank: Likely, Meaning: "it has no address of this host to listen on",
 		Cure: "Correct bind_address, wsrep_node_address or gmcast.listen_addr.",
 		Traces: slices.Concat(
 			anywhere("Cannot assign requested address"),
@@ -406,8 +450,11 @@ var causes = []Cause{
 		),
 	},
 	{
-		ID: CauseLocked, Meaning: "another server uses its data",
-		Cure:   "End the other server: ps shows it.",
+		ID: CauseLocked, Meaning: "another server may be using its data",
+		Cure: "Find out what holds the lock: ps or lslocks shows it. On a shared volume, look on other hosts too.",
+		Rivals: []model.Rival{
+			{Cause: "the file system gives no locks, as NFS may", Check: "the line has another error than 11"},
+		},
 		Traces: inErrors("Unable to lock", "Can't lock aria control file"),
 	},
 	{
@@ -416,23 +463,30 @@ var causes = []Cause{
 		Traces: inErrors("wsrep_load(): dlopen", "Failed to load wsrep library", "interface version mismatch"),
 	},
 	{
-		ID: CauseKeys, Side: JoinerDonor, Meaning: "it lacks the keys to its encrypted data",
-		Cure:   "Restore the encryption keys, and the plugin that reads them.",
+		ID: CauseKeys, Side: JoinerDonor, Meaning: "it may lack the keys to its encrypted data",
+		Cure: "Restore the encryption keys, and the plugin that reads them.",
+		Rivals: []model.Rival{
+			{Cause: "a damaged page only looks encrypted", Check: "encryption was never configured"},
+		},
 		Traces: inErrors("ncryption key", "encrypted", "ncryption plugin", "annot decrypt", "file_key_management", "keyring fail"),
 	},
 	{
 		ID: "tc-log", Rank: Likely, Meaning: "it cannot recover its prepared transactions",
 		Cure:   "If the cluster runs, give the node an SST. If not, start it once with --tc-heuristic-recover=rollback.",
-		Traces: inErrors("prepared transactions!", "Bad magic header in tc log", "Can't init tc log"),
+		Traces: inErrors("prepared transactions!", "Bad magic header in tc log"),
 	},
 	{
 		ID: "gcache", Rank: Likely, Meaning: "its gcache is damaged",
 		Cure:   "Remove galera.cache from the data directory, and start it again.",
-		Traces: inErrors("Corrupt buffer header", "Failed to recover GCache", "gcache_rb_store"),
+		Traces: inErrors("Corrupt buffer header", "Failed to recover GCache"),
 	},
 	{
-		ID: "system-tables", Rank: Likely, Meaning: "its system tables are missing",
-		Cure:   "An SST was cut short, or datadir is wrong. Correct datadir, or give the node an SST.",
+		ID: "system-tables", Rank: Likely, Meaning: "its system tables may be missing",
+		Cure: "Look for the directory mysql in datadir. An SST or a first start that was cut short leaves none.",
+		Rivals: []model.Rival{
+			{Cause: "datadir is wrong, or its volume is not mounted", Check: "your databases are elsewhere"},
+			{Cause: "the tables are there, but cannot be read", Check: "the directory mysql has their files"},
+		},
 		Traces: inErrors("Can't open and lock privilege tables"),
 	},
 	{
@@ -444,8 +498,9 @@ var causes = []Cause{
 		ID: CauseCorrupt, Side: JoinerDonor, Rank: Likely, Meaning: "its data is damaged",
 		Cure: "If another node has the data, rebuild this one by SST. If not, copy the data directory before you try innodb_force_recovery.",
 		Traces: inErrors(
-			"is in the future", "orrupt", "Missing FILE_CHECKPOINT", "Missing MLOG_CHECKPOINT", "Invalid log header", "No valid checkpoint",
-			"Data Dictionary initialization failed", "ria recovery failed", "./ib_logfile0 was not found",
+			"orruption", "is corrupt", "are corrupt", "orrupted page", "orrupted file", "orrupt log",
+			"is in the future", "Missing FILE_CHECKPOINT", "Missing MLOG_CHECKPOINT", "Invalid log header", "No valid checkpoint",
+			"ria recovery failed", "./ib_logfile0 was not found",
 			"Space id and page no stored in the page", "Space ID in fsp header is", "Invalid redo log header",
 		),
 	},
@@ -480,9 +535,21 @@ var causes = []Cause{
 		),
 	},
 	{
+		ID: causeLoopback, Rank: Vague, Meaning: "it gave its donor a loopback address, which may be why nothing came",
+		Cure: "Set wsrep_node_address to an address that the other nodes can reach.",
+		Rivals: []model.Rival{
+			{Cause: "the donor failed for another reason", Check: "both nodes run on one host"},
+		},
+	},
+	{
+		ID: causeDonorFailed, Rank: Vague, Meaning: "the transfer failed on its donor",
+		Cure:   "Read the donor's error log, and mariabackup.backup.log or innobackup.backup.log in its data directory.",
+		Traces: inErrors("Will never receive state", "xtrabackup_checkpoints missing"),
+	},
+	{
 		ID: "ist-broken", Rank: Vague, Meaning: "the IST broke off",
-		Cure:   "Start it again. If that fails the same way, give it an SST.",
-		Traces: anywhere("Receiving IST failed", "IST didn't contain all write sets", "while reading IST stream"),
+		Cure:   "Read the lines before this one, and the donor's log. If they have no error, start it again.",
+		Traces: anywhere("eceiving IST failed", "IST didn't contain all write sets", "while reading IST stream"),
 	},
 	{
 		ID: CauseCrashed, Rank: Vague, Meaning: "it crashed",
@@ -491,8 +558,17 @@ var causes = []Cause{
 	},
 	{
 		ID: CauseKilled, Rank: Vague, Meaning: "it ended without a word: it was killed, or its host went down",
-		Cure:   "Look in the logs of the system for who killed it.",
+		Cure: "Look in the logs of the system for who killed it.",
+		Rivals: []model.Rival{
+			{Cause: "the kernel killed it for lack of memory", Check: "dmesg or the pod's status says so"},
+			{Cause: "a person or a service manager killed it", Check: "the journal or the pod's events say so"},
+			{Cause: "its host went down", Check: "the host has booted since"},
+		},
 		Traces: anywhere("status=9/KILL"),
+	},
+	{
+		ID: causeStopCutShort, Rank: Vague, Meaning: "it was told to stop, and was ended before it had finished",
+		Cure: "If systemd or Kubernetes killed it, raise TimeoutStopSec or terminationGracePeriodSeconds.",
 	},
 	{
 		ID: CauseStopped, Rank: Vague, Meaning: "it was shut down",

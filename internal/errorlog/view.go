@@ -118,7 +118,7 @@ func (p *reader) tellView(v *View) {
 
 // component reads "New COMPONENT: primary = yes, bootstrap = no, my_idx = 2, memb_num = 3".
 func (p *reader) component() {
-	if r := p.current(); !r.told {
+	if r := p.current(); !r.Told {
 		r.CutOff = strings.Contains(p.line.Text, "primary = no")
 	}
 	size := int(numberAfter(p.line.Text, "memb_num = "))

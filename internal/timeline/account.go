@@ -108,6 +108,17 @@ type Conclusion struct {
 	Text     string      `json:"text"`
 	Evidence []Quote     `json:"evidence,omitempty"`
 	Advice   string      `json:"advice,omitempty"`
+
+	Grade  model.Grade   `json:"grade,omitempty"` // of Cause
+	Rivals []model.Rival `json:"rivals,omitempty"`
+}
+
+// setCause takes nil for a cause that is not known.
+func (c *Conclusion) setCause(cause *errorlog.Cause) {
+	c.Cause, c.Advice, c.Grade, c.Rivals = "", "", "", nil
+	if cause != nil {
+		c.Cause, c.Advice, c.Grade, c.Rivals = cause.ID, cause.Cure, cause.Grade(), cause.Rivals
+	}
 }
 
 // Quote is a line of a log.

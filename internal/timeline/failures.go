@@ -152,9 +152,7 @@ func (s *study) wordFailure(c *Conclusion, r *reason, mended time.Time) {
 	if r.topic == TopicKilled && c.Count == 1 { // the time is that of its last event
 		c.Text = fmt.Sprintf("%s went down some time after %s: %s.", c.Nodes[0], s.stamp(c.At), r.text)
 	}
-	if r.cause != nil {
-		c.Cause, c.Advice = r.cause.ID, r.cause.Cure
-	}
+	c.setCause(r.cause)
 	if !mended.IsZero() {
 		c.Level = model.LevelWarning
 		c.Text += " It was up again at " + s.stampAfter(mended, c.Until) + "."
@@ -210,10 +208,12 @@ func (e *event) explainsBetterThan(best *event) bool {
 
 func (s *study) addTransfer(c *Conclusion, donor *node, request, trouble *event) {
 	c.Count++
-	c.Until, c.Evidence, c.Cause, c.Advice = s.local(request.At), []Quote{s.quote(donor, trouble)}, "", ""
+	c.Until, c.Evidence = s.local(request.At), []Quote{s.quote(donor, trouble)}
+	c.setCause(nil)
 	c.Text = fmt.Sprintf("A transfer from %s to %s failed %s", donor.name, request.Transfer.Joiner.Name, s.when(c))
 	if cause := trouble.Cause; cause != nil && cause.Side == errorlog.JoinerDonor {
-		c.Text, c.Cause, c.Advice = c.Text+": "+cause.Meaning, cause.ID, cause.Cure
+		c.Text += ": " + cause.Meaning
+		c.setCause(cause)
 	}
 	c.Text += ". The joiner's log of that time is not here."
 }

@@ -22,6 +22,9 @@ func (a *Account) Markdown() string {
 		for _, q := range c.Evidence {
 			fmt.Fprintf(&out, "  - In %s: %s\n", Escape(q.place()), Escape(q.Text))
 		}
+		for _, r := range c.Rivals {
+			fmt.Fprintf(&out, "  - %s\n", Escape(rivalText(r)))
+		}
 		if c.Advice != "" {
 			fmt.Fprintf(&out, "  - %s\n", Escape(c.Advice))
 		}

@@ -58,12 +58,17 @@ func (a *Account) Text(width int, colour bool) string {
 		for _, q := range c.Evidence {
 			p.paragraph("   > ", "     ", model.LevelOK, q.place()+": "+q.Text)
 		}
+		for _, r := range c.Rivals {
+			p.paragraph("   ? ", "     ", model.LevelOK, rivalText(r))
+		}
 		if c.Advice != "" {
 			p.paragraph("   ", "   ", model.LevelOK, c.Advice)
 		}
 	}
 	return p.String()
 }
+
+func rivalText(r model.Rival) string { return "Possible: " + r.Cause + ". If so, " + r.Check + "." }
 
 func (n *Node) about() string {
 	files := phrase.Count(len(n.Files), "file")

@@ -49,7 +49,7 @@ func (s *study) addVote(c *Conclusion, n *node, exit, failure *event, vote error
 	if vote.Known() {
 		c.Seqno = &vote.Seqno
 	}
-	c.Cause, c.Advice = errorlog.CauseOutvoted, errorlog.CauseByID(errorlog.CauseOutvoted).Cure
+	c.setCause(errorlog.CauseByID(errorlog.CauseOutvoted))
 }
 
 func (s *study) otherVotes(held []*event, lost map[errorlog.Position]bool) []Conclusion {

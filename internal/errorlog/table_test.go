@@ -1,0 +1,56 @@
+package errorlog
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/harm"
+	"github.com/galeratop/galeratop/model"
+)
+
+// proofs has, for each cause whose cure can hurt, an error that must be in the log.
+var proofs = map[string]string{
+	"sst-port-taken": "socat[7] E bind(5, {AF=2 0.0.0.0:4444}, 16): Address already in use",
+	"sst-leftovers":  "mbstream: Can't create/write to file './ibdata1' (Errcode: 17 File exists)",
+	"sst-position":   "WSREP: SST position can't be set in past. Requested: 5, Current: 9",
+	CauseAhead:       "WSREP: Reversing history: 9 -> 5, this member has applied 4 more events than the group",
+	CauseOutvoted:    "WSREP: Inconsistency detected: Inconsistent by consensus",
+	"same-uuid":      "WSREP: A node with the same UUID already exists in the cluster",
+	"evicted":        "WSREP: this node has been evicted out of the cluster, gcomm backend restart is required",
+	CausePort:        "Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use",
+	"tc-log":         "Found 1 prepared transactions! It means that the server was not shut down properly",
+	"gcache":         "WSREP: Corrupt buffer header: addr: 0x7f00, seqno: 5",
+	CauseCorrupt:     "InnoDB: Database page corruption on disk or a failed read of file './d/t.ibd'",
+}
+
+func TestACureThatCanHurtNeedsALineThatProvesItsCause(t *testing.T) {
+	for i := range causes {
+		c := &causes[i]
+		texts := []string{c.Cure}
+		for _, r := range c.Rivals {
+			texts = append(texts, r.Check)
+		}
+		proof, listed := proofs[c.ID]
+		switch kinds := harm.In(texts...); {
+		case len(kinds) == 0 && !listed:
+		case c.Grade() != model.GradeShown:
+			t.Errorf("%s is only possible, and advises %v", c.ID, kinds)
+		case Match(Line{Level: Error, Text: proof}) != c:
+			t.Errorf("%s advises %v, and no line that proves it is listed", c.ID, kinds)
+		}
+	}
+}
+
+func TestALineThatProvesNothingIsNoTrace(t *testing.T) {
+	for _, text := range []string{
+		"Data Dictionary initialization failed.",
+		"Do you already have another server running on port: 3306 ?",
+		"Can't init tc log",
+		"The file may be corrupt, or of another version",
+		"Can't write to table (errno: 135)",
+		"\t at gu_asio.cpp:listen():7': 99 (Cannot assign requested address)",
+	} {
+		if c := Match(Line{Level: Error, Text: text}); c != nil {
+			t.Errorf("%q is taken for %s", text, c.ID)
+		}
+	}
+}
