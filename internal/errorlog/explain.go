@@ -105,7 +105,8 @@ func strongest(reasons []Reason) Reason {
 // beats reports whether a reason explains more than one that was found before it.
 func (r Reason) beats(first Reason) bool {
 	sameLog := r.Node == first.Node && r.Line.File == first.Line.File
-	follows := sameLog && first.Line.Level == Error && r.Line.At.Sub(first.Line.At) <= windDown
+	mild := first.Line.Level == Note || first.Line.Level == Warning
+	follows := sameLog && !mild && r.Line.At.Sub(first.Line.At) <= windDown
 	switch {
 	case follows && r.rank() != Root && (first.Cause == nil || r.Cause == nil):
 		return false // nothing says that the later error is more than a consequence

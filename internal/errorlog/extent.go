@@ -7,6 +7,7 @@ type Extent struct {
 	First, Last time.Time // the earliest and the latest time
 	Stamped     bool      // it has a line in the form of a server's
 	Zoneless    bool      // such a line had no zone; not noticed if the zone given for them is time.UTC itself
+	Rewound     bool      // a run follows one that began later
 }
 
 func (x *Extent) add(l *Line) {

@@ -34,8 +34,12 @@ type Line struct {
 // Lines yields the lines of a log, and at most one error, last. Their text is as the server wrote it: not fit for a
 // terminal. zone applies to times that have none.
 func Lines(r io.Reader, zone *time.Location) iter.Seq2[Line, error] {
+	return unwrapLines(r, zone, false)
+}
+
+func unwrapLines(r io.Reader, zone *time.Location, pasted bool) iter.Seq2[Line, error] {
 	return func(yield func(Line, error) bool) {
-		u := unwrapper{zone: cmp.Or(zone, time.UTC)}
+		u := unwrapper{zone: cmp.Or(zone, time.UTC), pasted: pasted}
 		for raw, err := range rawLines(r) {
 			if err != nil {
 				yield(Line{Number: u.number, At: u.at}, err)

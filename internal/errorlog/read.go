@@ -25,6 +25,15 @@ const maxContainers = 64
 // ReadEach is Read for an input in which the lines of several containers may be mixed. Each is read as a log of its own,
 // and extents gets what it covers. The Container of an event says whose it is. If extents is nil, all is one log.
 func ReadEach(r io.Reader, zone *time.Location, extents map[string]*Extent) iter.Seq2[Event, error] {
+	return readEach(Lines(r, zone), extents, false)
+}
+
+// ReadPasted is ReadEach for a log that people have handled: quoted, marked up, or put behind a later one.
+func ReadPasted(r io.Reader, zone *time.Location, extents map[string]*Extent) iter.Seq2[Event, error] {
+	return readEach(unwrapLines(r, zone, true), extents, true)
+}
+
+func readEach(lines iter.Seq2[Line, error], extents map[string]*Extent, pasted bool) iter.Seq2[Event, error] {
 	return func(yield func(Event, error) bool) {
 		wanted := true
 		var all []*reader
@@ -45,7 +54,7 @@ func ReadEach(r io.Reader, zone *time.Location, extents map[string]*Extent) iter
 			return p
 		}
 		var failure error
-		for l, err := range Lines(r, zone) {
+		for l, err := range lines {
 			if err != nil {
 				failure = err
 				break
@@ -57,6 +66,9 @@ func ReadEach(r io.Reader, zone *time.Location, extents map[string]*Extent) iter
 			}
 			p := readerOf(l.Container)
 			p.extent.add(&l)
+			if pasted {
+				p.rewind(&l)
+			}
 			p.read(l)
 			if !wanted {
 				return

@@ -345,12 +345,17 @@ func FuzzRead(f *testing.F) {
 }
 
 // BenchmarkRead reads a log in which every tenth line or so is an event.
-func BenchmarkRead(b *testing.B) {
+func BenchmarkRead(b *testing.B) { benchmarkRead(b, false) }
+
+func BenchmarkReadPasted(b *testing.B) { benchmarkRead(b, true) }
+
+func benchmarkRead(b *testing.B, pasted bool) {
+	b.Helper()
 	noise := logOf("[Note] [MY-000000] [Galera] (75b291cc-baf9, 'tcp://0.0.0.0:4567') turning message relay requesting on, nonlive peers: ")
 	log := strings.Repeat(aJoin+strings.Repeat(noise, 70), 1000)
 	b.SetBytes(int64(len(log)))
 	for b.Loop() {
-		for _, err := range Read(strings.NewReader(log), nil) {
+		for _, err := range readEach(unwrapLines(strings.NewReader(log), nil, pasted), nil, pasted) {
 			if err != nil {
 				b.Fatal(err)
 			}

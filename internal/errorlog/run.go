@@ -122,6 +122,9 @@ func (p *reader) addClue() {
 		return
 	}
 	r, c := p.current(), Clue{cleanLine(p.line), p.cause}
+	if c.Cause != nil && !r.synced && slices.Contains([]string{CauseAlone, CauseNotLast, CauseTimeout}, c.Cause.ID) {
+		r.joining()
+	}
 	switch {
 	case r.End != Unended:
 		r.late = withClue(since(r.late, c.At.Add(-clueAge)), c)
@@ -261,7 +264,7 @@ func fatal(kind Kind) func(*reader) {
 
 // aborting reads the line with which a start gives up. It may be all that is logged of that start, beside its errors.
 func (p *reader) aborting() {
-	if p.line.Level != Error || strings.Trim(p.line.Text, "' ") != "Aborting" {
+	if p.line.Level != Error || strings.Trim(p.line.Text, "', ") != "Aborting" {
 		return
 	}
 	r := p.current()

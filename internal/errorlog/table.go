@@ -15,7 +15,7 @@ var causes = []Cause{
 			"data.",
 		Traces: slices.Concat(
 			anywhere("No space left", "isk is full", "Disk full", "Disk quota exceeded", "not enough free space"),
-			inErrors("error number 28 ", "errno: 28", "Errcode: 28", "error 28"),
+			inErrors("error number 28", "errno: 28", "Errcode: 28", "error 28"),
 		),
 	},
 	{
@@ -46,7 +46,7 @@ var causes = []Cause{
 		Cure: "Raise LimitNOFILE in the unit and open_files_limit, also in the backup tool's section of the option files.",
 		Traces: slices.Concat(
 			anywhere("Too many open files"),
-			inErrors("error number 24 "),
+			inErrors("error number 24"),
 		),
 	},
 	{
@@ -279,7 +279,8 @@ var causes = []Cause{
 	},
 	{
 		ID: "no-donor", Side: AnyMember, Lasting: true, Meaning: "no member can be its donor",
-		Cure: "wsrep_sst_donor takes node names, not addresses; a comma at its end allows any other. One of them must be Synced.",
+		Cure: "wsrep_sst_donor takes node names, not addresses; a comma at its end allows any other. " +
+			"One of them must be Synced.",
 		Traces: anywhere(
 			"impossible to select State Transfer donor",
 			"Requesting state transfer failed: -113", // reads "No route to host", and is not about the network
@@ -371,7 +372,7 @@ var causes = []Cause{
 			"If no Primary Component is left, run galeratop recover.",
 		Traces: slices.Concat(
 			anywhere("failed to reach primary view"),
-			inErrors("No address to connect"),
+			inErrors("No address to connect", "gcs connect failed: Connection timed out"),
 		),
 	},
 
@@ -407,7 +408,8 @@ var causes = []Cause{
 	},
 	{
 		ID: "initialize", Meaning: "it was told to initialize a data directory that has files in it",
-		Cure:   "If these files are your data, start it without --initialize. If not, set datadir to an empty directory.",
+		Cure: "If these files are your data, start it without --initialize. " +
+			"If not, set datadir to an empty directory.",
 		Traces: anywhere("--initialize specified but the data directory has files"),
 	},
 	{
@@ -499,7 +501,9 @@ var causes = []Cause{
 		Cure: "If another node has the data, rebuild this one by SST. If not, copy the data directory before you try innodb_force_recovery.",
 		Traces: inErrors(
 			"orruption", "is corrupt", "are corrupt", "orrupted page", "orrupted file", "orrupt log",
-			"is in the future", "Missing FILE_CHECKPOINT", "Missing MLOG_CHECKPOINT", "Invalid log header", "No valid checkpoint",
+			"page consists of zero bytes", "hecksum mismatch in",
+			"is in the future", "Missing FILE_CHECKPOINT", "Missing MLOG_CHECKPOINT", "Invalid log header",
+			"No valid checkpoint",
 			"ria recovery failed", "./ib_logfile0 was not found",
 			"Space id and page no stored in the page", "Space ID in fsp header is", "Invalid redo log header",
 		),
@@ -543,7 +547,8 @@ var causes = []Cause{
 	},
 	{
 		ID: causeDonorFailed, Rank: Vague, Meaning: "the transfer failed on its donor",
-		Cure:   "Read the donor's error log, and mariabackup.backup.log or innobackup.backup.log in its data directory.",
+		Cure: "Read the donor's error log, " +
+			"and mariabackup.backup.log or innobackup.backup.log in its data directory.",
 		Traces: inErrors("Will never receive state", "xtrabackup_checkpoints missing"),
 	},
 	{

@@ -14,6 +14,7 @@ import (
 // unwrapper takes lines out of what carried them. Wrappers nest: a collector's JSON in a pod's log with timestamps.
 type unwrapper struct {
 	zone   *time.Location
+	pasted bool
 	number int
 	at     time.Time
 	times  map[string]time.Time // at, by container
@@ -46,6 +47,9 @@ func (u *unwrapper) unwrap(raw string, yield func(Line) bool) bool {
 	if strings.IndexByte(raw, '\x1b') >= 0 {
 		raw = ansi.Strip(raw) // entrypoints and compose use colours
 	}
+	if u.pasted {
+		raw = unmark(raw)
+	}
 	return u.peel(raw, wrapping{}, yield)
 }
 
@@ -68,6 +72,13 @@ func (u *unwrapper) peel(text string, w wrapping, yield func(Line) bool) bool {
 		}
 		if r, ok := decodeRecord(bare); ok {
 			return u.record(r, w, yield)
+		}
+		if u.pasted && w.depth == 0 {
+			if rest, file, ok := cutGrep(bare); ok {
+				w.container, text = file, rest
+				continue
+			}
+			text = bare
 		}
 		rest, cut := cutSource(text)
 		container := containerIn(text[:len(text)-len(rest)])
@@ -96,10 +107,14 @@ func (u *unwrapper) unstamped(text string, w *wrapping) Line {
 		}
 	}
 	if level, message, ok := cutLevel(rest); ok {
-		return Line{Level: level, Text: message}
+		tagged := u.pasted && strings.Contains(rest, "] [MY-") // so it had a time once
+		return Line{Stamped: tagged, Level: level, Text: message}
 	}
 	if level, message, ok := cutBitnami(text); ok {
 		return Line{Level: level, Text: message}
+	}
+	if u.pasted {
+		return cutDown(text)
 	}
 	return Line{Level: levelInside(text), Text: text}
 }
@@ -168,7 +183,8 @@ func (u *unwrapper) quote(text string) string {
 }
 
 // senderForm matches what syslog and the journal put after their time: the host and the program.
-var senderForm = regexp.MustCompile(`^[\w.-]+ (kernel|[\w.@/()-]+\[\d+\]|mysqld|mariadbd|-?wsrep-sst-\w+|-innobackupex-\w+):( |$)`)
+var senderForm = regexp.MustCompile(
+	`^ ?[\w.-]+ (kernel|[\w.@/()-]+\[\d+\]|mysqld|mariadbd|-?wsrep-sst-\w+|-innobackupex-\w+):( |$)`)
 
 // cutSender removes what follows the time of a wrapper.
 func cutSender(text string) string {
@@ -178,7 +194,7 @@ func cutSender(text string) string {
 		}
 	}
 	// The expression is slow, and most lines fail a cheaper test.
-	if _, rest, _ := strings.Cut(text, " "); !strings.HasSuffix(firstWord(rest), ":") {
+	if _, rest, _ := strings.Cut(strings.TrimPrefix(text, " "), " "); !strings.HasSuffix(firstWord(rest), ":") {
 		return text
 	}
 	return text[len(senderForm.FindString(text)):]
