@@ -65,6 +65,7 @@ type Node struct {
 	Starts       int       `json:"starts"`
 	FailedStarts int       `json:"failed_starts"`
 	Views        int       `json:"views"`
+	Excerpt      bool      `json:"excerpt,omitempty"` // its files show no start
 }
 
 // Skipped is a source that could not be read, or not to its end.
@@ -81,6 +82,7 @@ const (
 	TopicFailedStart Topic = "failed-start"
 	TopicNotJoined   Topic = "not-joined"      // the log ends in a start that is in trouble
 	TopicTransfer    Topic = "failed-transfer" // as far as only the donor's log shows it
+	TopicError       Topic = "error"           // the log does not show what came of it
 	TopicCrash       Topic = "crash"
 	TopicKilled      Topic = "killed"
 	TopicVote        Topic = "vote"
@@ -170,7 +172,9 @@ func Read(ctx context.Context, sources []Source, o Options) (*Account, error) {
 	a.Zone, a.Entries = zoneName(s.Zone, a.Nodes[0].To), append(a.Entries, s.entries()...)
 	lines := s.lineage()
 	partings := lines.partings()
-	a.Conclusions = slices.Concat(s.failures(), s.failedTransfers(), s.votes(), partings, lines.ending(partings), lines.clocks(), s.gaps())
+	told := slices.Concat(s.failures(), s.failedTransfers(), s.votes())
+	told = append(told, s.looseErrors(told)...)
+	a.Conclusions = slices.Concat(told, partings, lines.ending(partings), lines.clocks(), s.gaps())
 	return a, nil
 }
 
@@ -197,7 +201,7 @@ func (s *study) limit(files []*file) error {
 }
 
 func (s *study) sum(n *node) Node {
-	out := Node{Name: n.name, From: s.local(n.first()), To: s.local(n.last())}
+	out := Node{Name: n.name, From: s.local(n.first()), To: s.local(n.last()), Excerpt: n.isExcerpt()}
 	for _, f := range n.files {
 		out.Files = append(out.Files, f.name)
 	}

@@ -50,8 +50,10 @@ func TestTheFormatsAreAsReviewed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	possible := read(t, Options{}, text("db1.log", "[ERROR] InnoDB: Unable to lock ./ibdata1 error: 11\n"))
 	for name, got := range map[string]string{
 		"80.txt": a.Text(80, false), "60.txt": a.Text(60, false), "incident.md": a.Markdown(), "conclusion.json": string(data) + "\n",
+		"possible.txt": possible.Text(80, false), "possible.md": possible.Markdown(),
 	} {
 		if *update {
 			if err := os.WriteFile("testdata/"+name, []byte(got), 0o600); err != nil {

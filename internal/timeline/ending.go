@@ -32,15 +32,25 @@ func (l *lineage) ending(partings []Conclusion) []Conclusion {
 		c.Nodes, c.Level = l.Running, model.LevelOK
 		c.Text = fmt.Sprintf("%s %s in a Primary Component now: bootstrap nothing.", phrase.And(c.Nodes), phrase.Agree(len(c.Nodes), "is", "are"))
 	case last == nil:
-		c.Text, c.Advice = "The logs do not show who left last.", "If all nodes are down, "+compareFirst
+		c.Text = "The logs do not show who left last."
 	case len(serving) > 0:
 		c.Nodes = serving
 		c.Text = fmt.Sprintf("The logs end with %s in a Primary Component: still running, or killed without a word.", phrase.And(serving))
-		c.Advice = "Bootstrap nothing while a node is Primary. If all are down, " + compareFirst
+		if !l.tooShort() {
+			c.Advice = "Bootstrap nothing while a node is Primary. If all are down, " + compareFirst
+		}
+	case l.tooShort():
+		c.Text = "An excerpt does not show who left last. That takes the logs of all nodes, to their ends."
 	default:
 		l.tellLast(&c, last, slices.ContainsFunc(partings, l.lasts))
 	}
 	return []Conclusion{c}
+}
+
+// tooShort reports whether excerpts forbid advice on a bootstrap. Rotated logs show no start either, so they count if
+// those of all members are there.
+func (l *lineage) tooShort() bool {
+	return slices.ContainsFunc(l.nodes, (*node).isExcerpt) && (len(l.nodes) == 1 || l.absent() != "")
 }
 
 // lasts reports whether the nodes have not all been in one group since a parting.

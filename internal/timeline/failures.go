@@ -56,21 +56,31 @@ func (s *study) explain() {
 		}
 	}
 	for _, n := range s.nodes {
-		for _, e := range n.events {
-			if e.Kind == errorlog.Summary && topicOf(e.Run) != "" {
-				found := errorlog.Explain(cmp.Or(n.logged, n.name), e.Run, others)
-				s.reason[e.Run] = s.reasonOf(n, e, &found, byName)
+		from := 0
+		for i, e := range n.events {
+			if e.Kind != errorlog.Summary {
+				continue
 			}
+			if topicOf(e.Run) != "" {
+				found := errorlog.Explain(cmp.Or(n.logged, n.name), e.Run, others)
+				s.reason[e.Run] = s.reasonOf(n, n.events[from:i+1], &found, byName)
+			}
+			from = i + 1
 		}
 	}
 }
 
-func (s *study) reasonOf(n *node, end *event, found *errorlog.Reason, byName map[string]*node) *reason {
+// reasonOf takes the events of a run, with its summary last.
+func (s *study) reasonOf(n *node, run []*event, found *errorlog.Reason, byName map[string]*node) *reason {
+	end := run[len(run)-1]
 	r := &reason{topic: topicOf(end.Run), cause: found.Cause}
 	witness := cmp.Or(byName[found.Node], n)
-	if found.Line.Text != "" {
-		r.evidence = []Quote{s.quote(witness, witness.eventOf(&found.Line, end))}
-	} else if end.Text != "" {
+	switch {
+	case found.Line.Text != "":
+		r.evidence = s.quoteFromFirst(witness, run, witness.eventOf(&found.Line, end))
+	case !found.Found() && !end.Run.Joined:
+		r.evidence = []Quote{s.quote(n, cmp.Or(firstError(run), end))}
+	case end.Text != "":
 		r.evidence = []Quote{s.quote(n, end)}
 	}
 	switch {
@@ -156,6 +166,9 @@ func (s *study) wordFailure(c *Conclusion, r *reason, mended time.Time) {
 	if !mended.IsZero() {
 		c.Level = model.LevelWarning
 		c.Text += " It was up again at " + s.stampAfter(mended, c.Until) + "."
+		if r.topic == TopicNotJoined { // it only had to wait
+			c.Level, c.Advice = model.LevelNotice, ""
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"regexp"
 	"slices"
 	"time"
 
@@ -103,7 +104,11 @@ func (r *reading) readEvents(ctx context.Context, s *Source) error {
 			fileOf(container).cover(extents[container], r)
 		}
 	}()
-	for e, err := range errorlog.ReadEach(cancelable{ctx, in}, s.Zone, extents) {
+	read := errorlog.ReadPasted
+	if s.Fetched {
+		read = errorlog.ReadEach
+	}
+	for e, err := range read(cancelable{ctx, in}, s.Zone, extents) {
 		if err != nil {
 			return err
 		}
@@ -175,6 +180,9 @@ func (r *reading) add(f *file, e *event) {
 // cover notes the period of a file that has been read, which goes beyond its events.
 func (f *file) cover(x *errorlog.Extent, r *reading) {
 	f.server, f.zoneless = f.server || x.Stamped, x.Zoneless
+	if x.Rewound {
+		f.events = inOrderOfRuns(f.events)
+	}
 	if !f.part {
 		f.first, f.last = x.First, x.Last
 	}
@@ -212,8 +220,13 @@ func ownName(e *errorlog.Event) string {
 }
 
 func (f *file) isLog() bool {
-	return f.server || slices.ContainsFunc(f.events, func(e *event) bool { return e.Cause != nil })
+	return f.server || slices.ContainsFunc(f.events, func(e *event) bool {
+		return e.Cause != nil || (e.Level == errorlog.Error && serverWords.MatchString(e.Text))
+	})
 }
+
+// serverWords tell a server's error that has lost its time from that of another program.
+var serverWords = regexp.MustCompile(`(?i)wsrep|innodb|mysql|maria|galera|gcomm|\b[SI]ST\b|(slave|replica) SQL`)
 
 // floods counts an error that only repeats one before, once the file has had very many.
 func (f *file) floods(e *event) bool {

@@ -103,3 +103,16 @@ func (p *piece) take(next *piece) (spare *event) {
 	p.Run, p.files = &run, append(p.files, next.files...)
 	return spare
 }
+
+// inOrderOfRuns sorts the events of a file in which several logs follow each other. Each run keeps its own order.
+func inOrderOfRuns(events []*event) []*event {
+	var runs [][]*event
+	from := 0
+	for i, e := range events {
+		if e.Kind == errorlog.Summary || i == len(events)-1 {
+			runs, from = append(runs, events[from:i+1]), i+1
+		}
+	}
+	slices.SortStableFunc(runs, func(a, b []*event) int { return a[len(a)-1].At.Compare(b[len(b)-1].At) })
+	return slices.Concat(runs...)
+}
