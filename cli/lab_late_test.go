@@ -104,7 +104,7 @@ func (b *replicaPair) waitFor(what string, ok func(link map[string]string) bool)
 // row returns the first row of a result by column name.
 func (b *replicaPair) row(n *cluster.Node, query string) map[string]string {
 	b.Helper()
-	rows, err := n.DB().QueryContext(b.Context(), query)
+	rows, err := n.DB().QueryContext(b.Context(), n.Dialect(query))
 	must(b.T, err)
 	defer func() { _ = rows.Close() }()
 	columns, err := rows.Columns()

@@ -216,7 +216,8 @@ func mysqlPurges(t *testing.T, p *mysqlPair) {
 	must(t, p.source.Exec(ctx, "INSERT INTO shop.t VALUES (40, 1)", "FLUSH BINARY LOGS"))
 	var newest string
 	var ignored any
-	must(t, p.source.DB().QueryRowContext(ctx, "SHOW BINARY LOG STATUS").Scan(&newest, &ignored, &ignored, &ignored, &ignored))
+	status := p.source.DB().QueryRowContext(ctx, p.source.Dialect("SHOW BINARY LOG STATUS"))
+	must(t, status.Scan(&newest, &ignored, &ignored, &ignored, &ignored))
 	must(t, p.source.Exec(ctx, "PURGE BINARY LOGS TO '"+newest+"'"))
 	watch(t, p.options).within(6, "purged logs that a stopped replica needs", func(s *model.Snapshot) bool { return finding(s, "logs-purged") != nil })
 	must(t, p.replica.Exec(ctx, "START REPLICA"))

@@ -50,7 +50,7 @@ jobs:
         with:
           go-version-file: go.mod
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'kubernetes'
+        if: matrix.part == 'kubernetes' || startsWith(matrix.part, 'mysql-')
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/long "$PART"
         env:

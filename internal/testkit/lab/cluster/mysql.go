@@ -28,7 +28,7 @@ var mysqlAccounts = []string{
 }
 
 // StartMySQL starts standalone MySQL servers with GTIDs for a test, and closes them in its cleanup. It requires the
-// release sid; see internal/testkit/lab/release.sh.
+// series that GALERATOP_LAB_MYSQL names, or else the release sid; see mysql.sh and release.sh in internal/testkit/lab.
 func StartMySQL(tb testing.TB, n int, opts ...Option) []*Node {
 	tb.Helper()
 	requireLab(tb)
@@ -37,7 +37,11 @@ func StartMySQL(tb testing.TB, n int, opts ...Option) []*Node {
 	}
 	ctx, cancel := context.WithTimeout(tb.Context(), maxWait)
 	defer cancel()
-	s, err := newSettings(append([]Option{WithRelease(FindRelease(tb, "sid"))}, opts...))
+	release := "sid"
+	if series := os.Getenv("GALERATOP_LAB_MYSQL"); series != "" {
+		release = "mysql-" + series
+	}
+	s, err := newSettings(append([]Option{WithRelease(FindRelease(tb, release))}, opts...))
 	if err != nil {
 		tb.Fatalf("lab: %v", err)
 	}
@@ -72,7 +76,10 @@ func makeMySQLTemplate(ctx context.Context, sw software, dir string) error {
 	}
 	args := []string{
 		sw.server, "--no-defaults", "--initialize-insecure", "--datadir=" + dir, "--init-file=" + accounts, "--skip-log-bin",
-		"--innodb_flush_log_at_trx_commit=0", "--innodb_doublewrite=OFF", "--innodb_redo_log_capacity=64M",
+		"--innodb_flush_log_at_trx_commit=0", "--innodb_doublewrite=OFF",
+	}
+	for _, s := range sw.seriesSettings() {
+		args = append(args, "--"+s.key+"="+s.value)
 	}
 	if sw.user != "" {
 		args = append(args, "--user="+sw.user)
@@ -82,6 +89,22 @@ func makeMySQLTemplate(ctx context.Context, sw software, dir string) error {
 	}
 	// Each copy must generate its own server_uuid.
 	return errors.Join(os.Remove(accounts), removeIfThere(filepath.Join(dir, "auto.cnf")))
+}
+
+// seriesSettings returns the options that differ between the series of MySQL.
+func (sw *software) seriesSettings() []setting {
+	if sw.series != "5.7" {
+		return []setting{{"loose-mysqlx", "OFF"}, {"innodb_redo_log_capacity", "64M"}}
+	}
+	return []setting{
+		{"lc-messages-dir", filepath.Join(sw.server, "../../share/mysql")},
+		{"innodb_log_file_size", "16M"},
+		// The defaults of later series.
+		{"log_slave_updates", "ON"},
+		{"master_info_repository", "TABLE"},
+		{"relay_log_info_repository", "TABLE"},
+		{"performance_schema_instrument", "wait/lock/metadata/sql/mdl=ON"},
+	}
 }
 
 func removeIfThere(file string) error {
@@ -102,11 +125,9 @@ func (n *Node) writeMySQLConfig() error {
 		{"bind-address", n.ip},
 		{"port", strconv.Itoa(sqlPort)},
 		{"report_host", n.ip},
-		{"mysqlx", "OFF"},
 		{"secure_file_priv", "NULL"}, // its default is a directory that this machine lacks
 		{"skip-name-resolve", "ON"},
 		{"innodb_buffer_pool_size", "32M"},
-		{"innodb_redo_log_capacity", "32M"},
 		{"innodb_flush_log_at_trx_commit", "2"}, // a killed server must not lose what its binary log says it has
 		{"innodb_doublewrite", "OFF"},
 		{"sync_binlog", "0"},
@@ -114,7 +135,7 @@ func (n *Node) writeMySQLConfig() error {
 		{"gtid_mode", "ON"},
 		{"enforce_gtid_consistency", "ON"},
 		{"server_id", strings.TrimPrefix(n.Name, "plain") + "01"},
-	}, n.cluster.settings.server, n.cluster.settings.node[n.Name], n.options)
+	}, n.software.seriesSettings(), n.cluster.settings.server, n.cluster.settings.node[n.Name], n.options)
 	if n.software.user != "" {
 		lines = append(lines, setting{"user", n.software.user})
 	}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -69,7 +70,11 @@ func findRelease(name string) (Release, error) {
 	}
 	r := Release(filepath.Join(dir, name))
 	if _, err := findSoftware(r); err != nil {
-		return r, fmt.Errorf("%w; internal/testkit/lab/release.sh %s makes it", err, name)
+		script := "release.sh " + name
+		if series, ok := strings.CutPrefix(name, "mysql-"); ok {
+			script = "mysql.sh " + series
+		}
+		return r, fmt.Errorf("%w; internal/testkit/lab/%s makes it", err, script)
 	}
 	return r, nil
 }

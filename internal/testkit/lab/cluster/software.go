@@ -8,12 +8,14 @@ import (
 	"os/user"
 	"path/filepath"
 	"strconv"
+	"strings"
 )
 
 // software is what the lab found installed, here or in a release.
 type software struct {
 	release                   Release
-	mysql                     bool // MySQL, which has no Galera here
+	mysql                     bool   // MySQL, which has no Galera here
+	series                    string // of a MySQL that mysql.sh installed
 	server, install, provider string
 	uid, gid                  int    // owner of the data
 	user                      string // user= for the server; empty when it runs as us
@@ -50,6 +52,11 @@ func (r Release) provider() (string, error) {
 
 // findSoftware locates the programs of a release; the error names a missing one.
 func findSoftware(r Release) (s software, err error) {
+	if series, ok := strings.CutPrefix(filepath.Base(string(r)), "mysql-"); ok { // it runs from where it is
+		s.mysql, s.series = true, series
+		s.server, err = exec.LookPath(filepath.Join(string(r), "bin", "mysqld"))
+		return s, errors.Join(err, s.findOwner())
+	}
 	s.release = r
 	if _, err := r.find("mariadbd"); err != nil && r != "" {
 		if s.server, err = r.find("mysqld"); err == nil {

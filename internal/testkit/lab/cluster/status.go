@@ -61,7 +61,7 @@ func (n *Node) Exec(ctx context.Context, statements ...string) error {
 	}
 	defer func() { _ = conn.Close() }()
 	for _, s := range statements {
-		if err := execute(ctx, conn, s); err != nil {
+		if err := execute(ctx, conn, n.Dialect(s)); err != nil {
 			return fmt.Errorf("%s: %s: %w", n.Name, s, err)
 		}
 	}
