@@ -18,8 +18,10 @@ type Result struct {
 	Schema []Difference `json:"schema_differences"`
 	Tables []Table      `json:"tables"`
 	Rows   int64        `json:"rows"` // compared, on each server
-	// Outliers are the servers that differ from the majority, if there is one.
+	// Outliers are the members that differ from most of their cluster, and the replicas that differ from their source.
 	Outliers []string `json:"odd_ones_out"`
+	// UnlikeSource are the servers that differ from the source that feeds them, unless most of their cluster does not.
+	UnlikeSource []string `json:"differ_from_source,omitempty"`
 	// Split is set if a split brain is on record and no side was chosen: the majority may not be the side to keep.
 	Split bool `json:"after_split_brain,omitempty"`
 	// Hidden is set if the account lacks global SELECT and may not see every table.

@@ -73,7 +73,8 @@ func Run(ctx context.Context, o Options) (*Result, error) {
 	for _, s := range r.servers {
 		r.result.Servers = append(r.result.Servers, Server{ID: s.node.ID, Name: s.node.Name, Version: version(s.node), Excluded: s.excluded})
 	}
-	r.result.Outliers, r.result.Split = r.outliers(), r.undecided()
+	r.result.Outliers, r.result.UnlikeSource = r.outliers()
+	r.result.Split = r.undecided()
 	r.result.Ended = time.Now()
 	return r.result, err
 }

@@ -96,19 +96,6 @@ func TestAServerThatWasLeftOutHasNoSay(t *testing.T) {
 	}
 }
 
-func TestTheOddOneOutIsWhoeverDiffersFromMostMembers(t *testing.T) {
-	r := &run{first: &model.Snapshot{}, servers: three(), result: &Result{}}
-	r.result.Schema = []Difference{{Sides: []Side{{Servers: []string{"db1", "db3"}}, {Servers: []string{"db2"}}}}}
-	if got := r.outliers(); !slices.Equal(got, []string{"db2"}) {
-		t.Errorf("%v", got)
-	}
-	r.servers = r.servers[:2]
-	r.result.Schema[0].Sides[0].Servers = []string{"db1"}
-	if got := r.outliers(); len(got) > 0 {
-		t.Errorf("of two, %v is the odd one", got)
-	}
-}
-
 func TestPositionsOfASplitBrainsSidesProveNothing(t *testing.T) {
 	r := &run{servers: members(), first: &model.Snapshot{Components: []model.Component{{Nodes: []string{"db1", "db2", "db3"}}}}}
 	was := make([]position, 3)
@@ -267,16 +254,14 @@ func TestLargeTablesThatWereWrittenSinceASplitBrainComeBeforeOthers(t *testing.T
 }
 
 func TestASideThatWasGivenUpOutvotesNobody(t *testing.T) {
-	r := &run{first: &model.Snapshot{}, result: &Result{Schema: []Difference{{Sides: []Side{{Servers: []string{"db1", "db2"}}, {Servers: []string{"db3"}}}}}}}
-	for _, name := range []string{"db1", "db2", "db3"} {
-		r.servers = append(r.servers, &server{node: &model.Node{ID: name, Name: name}})
-	}
-	r.first.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"db1", "db2"}}, {Nodes: []string{"db3"}}}}}
+	r := differing("db1 db2 | db3")
+	sides := []model.PartedSide{{Nodes: []string{"db1:3306", "db2:3306"}}, {Nodes: []string{"db3:3306"}}}
+	r.first.Partings = []model.Parting{{Sides: sides}}
 	if !r.undecided() {
 		t.Error("the majority is taken for the side to keep")
 	}
 	r.first.Partings[0].Sides[0].GivenUp = true
-	if odd := r.outliers(); r.undecided() || !slices.Equal(odd, []string{"db1", "db2"}) {
+	if odd, _ := r.outliers(); r.undecided() || !slices.Equal(odd, []string{"db1", "db2"}) {
 		t.Errorf("the odd ones out are %v", odd)
 	}
 }

@@ -35,7 +35,7 @@ func Findings(r *verify.Result) []model.Finding {
 	const why = "Galera does not notice it: all nodes say Synced. Queries answer differently on each, and a write to such a row can get a node expelled."
 	var odd []string
 	for _, s := range r.Servers {
-		if !r.Split && slices.Contains(r.Outliers, s.Name) {
+		if !r.Split && !clusterUnlikeSource(r) && slices.Contains(r.Outliers, s.Name) {
 			odd = append(odd, s.ID)
 		}
 	}
@@ -70,6 +70,10 @@ func Findings(r *verify.Result) []model.Finding {
 		out = append(out, f)
 	}
 	for i := range out {
+		if clusterUnlikeSource(r) {
+			out[i].Do, out[i].Rivals = copyRemedy(r), sourceRivals
+		}
+		out[i].Grade = model.GradeOf(out[i].Rivals)
 		out[i].Title = model.Printable(out[i].Title, 300)
 		for j := range out[i].Evidence {
 			out[i].Evidence[j].Value = model.Printable(out[i].Evidence[j].Value, 500)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/testkit/harm"
 	"github.com/galeratop/galeratop/verify"
 )
 
@@ -50,5 +51,43 @@ func TestCountsThatDifferBlameNoServerAndAdviseNoCopy(t *testing.T) {
 	}
 	if text := Text("shop", "critical", r); !strings.Contains(text, "137 on db1; 0 on db2 and db3") {
 		t.Error(text)
+	}
+}
+
+// Every combination of evidence is tried, and advice that hurts must be listed here with what it requires.
+func TestAdviceThatHurtsHasItsEvidence(t *testing.T) {
+	requires := map[harm.Kind]func(*verify.Result) bool{
+		// Compared rows name the odd ones, a server is left to copy from, and no source or split brain speaks against it.
+		harm.Rebuild: func(r *verify.Result) bool {
+			return r.Tables[0].Verdict == verify.Different && !r.Split &&
+				len(r.Outliers) > 0 && len(r.Outliers) < len(r.Servers) && len(r.UnlikeSource) <= len(r.Outliers)
+		},
+		// The rows of a table that Galera does not replicate were counted, and the numbers differ.
+		harm.Remove: func(r *verify.Result) bool { return r.Tables[1].Verdict == verify.Different },
+	}
+	names, advised := []string{"db1", "db2", "db3"}, map[harm.Kind]bool{}
+	for bits := range 1 << 7 {
+		r := compared()
+		r.Outliers, r.UnlikeSource, r.Split = names[:bits&3], names[:bits>>2&3], bits&16 != 0
+		if bits&32 != 0 {
+			r.Tables[0].Verdict = verify.Different
+		}
+		if bits&64 != 0 {
+			r.Tables[1].Verdict, r.Tables[1].Counts = verify.Different, []verify.Count{{Rows: 1}, {}}
+		}
+		for _, kind := range harm.In(strings.Split(Text("shop", "critical", r), "\n")...) {
+			advised[kind] = true
+			if has := requires[kind]; has == nil || !has(r) {
+				t.Errorf("%s is advised for %+v", kind, r)
+			}
+		}
+		for _, f := range Findings(r) {
+			if len(f.Rivals) > 0 && harm.In(f.Do...) != nil {
+				t.Errorf("a possible cause has advice that hurts: %+v", f)
+			}
+		}
+	}
+	if len(advised) != len(requires) {
+		t.Errorf("only %v is ever advised", advised)
 	}
 }

@@ -39,6 +39,13 @@ func Text(cluster, state string, r *verify.Result) string {
 	if r.Differs() {
 		text += "\n" + strings.Join(remedy(r), "\n") + "\n"
 	}
+	if clusterUnlikeSource(r) {
+		var causes []string
+		for _, rival := range sourceRivals {
+			causes = append(causes, rival.Cause+": "+rival.Check)
+		}
+		text += section("Possible causes", causes)
+	}
 	return text
 }
 
@@ -237,6 +244,24 @@ var countRemedy = []string{
 	"Then convert the table to InnoDB, empty it, and load the merged rows once.",
 }
 
+// clusterUnlikeSource reports whether a cluster differs from its source, which no majority can settle.
+func clusterUnlikeSource(r *verify.Result) bool {
+	return slices.ContainsFunc(r.UnlikeSource, func(name string) bool { return !slices.Contains(r.Outliers, name) })
+}
+
+var sourceRivals = []model.Rival{
+	{Cause: "a change never arrived", Check: "the link has a filter or skipped it, or the source did not log it"},
+	{Cause: "a client wrote to the cluster", Check: "the cluster's binary log has it, with a member's server_id"},
+}
+
+func sourceRemedy(r *verify.Result) []string {
+	return []string{
+		phrase.And(r.UnlikeSource) + " " + phrase.Agree(len(r.UnlikeSource), "differs", "differ") +
+			" from the source. A cluster is one copy of its source, and cannot outvote it.",
+		"Leave the source as it is. Find out why they differ, then correct the rows in the cluster.",
+	}
+}
+
 func copyRemedy(r *verify.Result) []string {
 	if r.Split {
 		return []string{
@@ -244,8 +269,14 @@ func copyRemedy(r *verify.Result) []string {
 			"galeratop recover (R in the console) shows what each side would lose, and rebuilds the one that you give up.",
 		}
 	}
+	if clusterUnlikeSource(r) {
+		return sourceRemedy(r)
+	}
 	if len(r.Outliers) == 0 {
-		return []string{"No side has a majority: find out which one is right before you change anything."}
+		return []string{
+			"No side has a majority, counting only within a cluster.",
+			"Find out which one is right before you change anything.",
+		}
 	}
 	if !slices.ContainsFunc(r.Servers, func(s verify.Server) bool { return s.Excluded == "" && !slices.Contains(r.Outliers, s.Name) }) {
 		return []string{
@@ -253,7 +284,12 @@ func copyRemedy(r *verify.Result) []string {
 			"Fix the tables one by one, each from a server that has the right rows.",
 		}
 	}
-	text := phrase.And(r.Outliers) + " " + phrase.Agree(len(r.Outliers), "differs", "differ") + " from the majority. Make sure that you need nothing that exists only there;"
+	from := "the majority"
+	if len(r.UnlikeSource) == len(r.Outliers) {
+		from = "the source"
+	}
+	text := phrase.And(r.Outliers) + " " + phrase.Agree(len(r.Outliers), "differs", "differ") + " from " + from +
+		". Make sure that you need nothing that exists only there;"
 	if len(r.Outliers) == 1 {
 		return []string{text, "then give it a new copy of the data: by SST if it is a member (a in the console: Force an SST), else from its source."}
 	}
