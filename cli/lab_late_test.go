@@ -50,7 +50,8 @@ func (b *replicaPair) runFailures() {
 	b.waitRunning()
 
 	b.source.Crash()
-	b.expectCause("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source cannot be reached", b.source.Address+" does not answer: 1 replica receives nothing new")
+	b.expectCause("Last_IO_Errno", "receives nothing from "+b.source.Address+": the source cannot be reached",
+		b.source.Address+" does not answer: 1 replica")
 	must(b.T, b.source.Launch(b.Context()))
 	b.waitFor("the source", func(map[string]string) bool { return b.source.Exec(b.Context(), "DO 1") == nil })
 	b.do(b.replica, "START REPLICA") // MySQL has stopped retrying

@@ -34,7 +34,9 @@ func TestASourceKnownOnlyFromItsReplicasIsReported(t *testing.T) {
 		level model.Level
 		says  string
 	}{
-		"it hangs":                       {seenOnlyByReplicas(true, still), model.LevelWarning, "db1 does not answer: 1 replica receives nothing new"},
+		"it hangs": {
+			seenOnlyByReplicas(true, still), model.LevelWarning, "db1 does not answer: 1 replica may get nothing new",
+		},
 		"it is out of reach":             {seenOnlyByReplicas(false, still), model.LevelOK, "no lag; db1 was not reached"},
 		"it talks to its replicas alone": {seenOnlyByReplicas(true, moves), model.LevelOK, "no lag; db1 was not reached"},
 	} {

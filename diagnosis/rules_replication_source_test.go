@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/testkit/harm"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -21,8 +22,13 @@ func TestAServerThatHasTakenOverIsNotRepairedLikeAReplica(t *testing.T) {
 	heir.Sample.Slow.Replication.Position = "0-2-9"
 	s := diagnoseLinks(6, plain("db1"), heir, plain("db3", from("db2")))
 	f := findingOf(s, "link-broken")
-	if f == nil || f.Action != "end-replication" {
+	if f == nil || f.Action != "" || len(f.Rivals) != 2 {
 		t.Fatalf("%s: %+v", ids(s), f)
+	}
+	for _, f := range s.Findings {
+		if hurts := harm.In(f.Do...); hurts != nil {
+			t.Errorf("%s advises %v", f.Rule, hurts)
+		}
 	}
 	checkTitle(t, "after a failover", f, "db2 db1")
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/dialect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -139,15 +140,7 @@ func linkOf(n *model.Node, connection string) *model.Source {
 
 // linkStatement returns a statement for one link: START SLAVE 'name', or START REPLICA FOR CHANNEL 'name'.
 func (c *Case) linkStatement(l *model.Source, verb, rest string) string {
-	if c.node.Sample.Server.Flavour != model.FlavourMariaDB {
-		return strings.TrimRight(verb+" REPLICA "+rest, " ") + " FOR CHANNEL " + actions.Quoted(l.Connection)
-	}
-	if l.Connection != "" {
-		verb += " SLAVE " + actions.Quoted(l.Connection)
-	} else {
-		verb += " SLAVE"
-	}
-	return strings.TrimRight(verb+" "+rest, " ")
+	return dialect.Of(&c.node.Sample.Server).Link(verb, l.Connection, rest)
 }
 
 func stopLink(c *Case) []string {

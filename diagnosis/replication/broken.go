@@ -19,9 +19,12 @@ func brokenLink(v *rule.View, l *link) *model.Finding {
 		return nil
 	}
 	fault := faultOf(e)
+	if fault.rivals != nil && fault.otherSource && l.logsPurged(v) {
+		fault = purgedFault // the source's list of logs shows what the error leaves open
+	}
 	f := &model.Finding{
 		Title: fmt.Sprintf("%s stopped replicating from %s: %s", l.replica.Name, l.name, fault.what),
-		Why:   fault.why, Do: l.fillNames(l.adaptAdvice(v, fault.do)),
+		Why:   fault.why, Do: l.fillNames(l.adaptAdvice(v, fault.do)), Rivals: fault.rivals,
 		Evidence: []model.Evidence{
 			rule.Reported(l.replica, "error "+phrase.Int(e.Code), mark.Message(e.Text)),
 			rule.Reported(l.replica, "read up to", l.Received.String()), rule.Reported(l.replica, "applied up to", l.Executed.String()),
@@ -74,21 +77,28 @@ func (l *link) describeGaveUp(f *model.Finding) {
 		return
 	}
 	f.Title, f.Action = l.replica.Name+" has given up connecting to "+l.name+", which answers again", "start-replication"
-	f.Do = l.fillNames([]string{
-		"Run {start} on {replica}.",
-		"Allow more attempts next time: since 8.4, MySQL makes only 10, a minute apart, unless SOURCE_RETRY_COUNT is set.",
-	})
+	f.Do = l.fillNames([]string{"Run {start} on {replica}."})
+	if s := &l.replica.Sample.Server; s.Flavour != model.FlavourMariaDB && s.Release >= 80400 {
+		f.Do = append(f.Do, "Allow more attempts: MySQL makes 10, a minute apart, unless SOURCE_RETRY_COUNT is set.")
+	}
 }
 
-// describeObsolete handles a link left over from a failover, whose events would now do harm.
+// promotionRivals explain a replica that has both replicas and writes of its own.
+var promotionRivals = []model.Rival{
+	{Cause: "it was promoted in a failover", Check: "the application writes to the replica"},
+	{Cause: "somebody wrote to it by mistake", Check: "the application still writes to the source"},
+}
+
+// describeObsolete handles a link that may be left over from a failover: its events would then do harm.
 func (l *link) describeObsolete(f *model.Finding) {
-	f.Title = l.replica.Name + " has taken over, but still replicates from its old source " + l.name
+	f.Title = l.replica.Name + " stopped replicating from " + l.name + ", and may have taken over from it"
 	f.Why = "Others replicate from " + l.replica.Name + ", and it has writes that " + l.name + " lacks. What " + l.name + " sends now would overwrite them."
-	f.Action = "end-replication"
+	f.Action = ""
 	f.Do = l.fillNames([]string{
-		"Do not repair or skip anything on {replica}: end its replication instead.",
-		"Keep clients away from {source}. Save what only {source} has, then rebuild it as a replica of {replica}.",
+		"Do not repair or skip anything on {replica} before you know which of the two the clients should write to.",
+		"If it is {replica}, keep them away from {source}, and choose End replication (a) on {replica}.",
 	})
+	f.Rivals = promotionRivals
 }
 
 // offerSources adds the servers, if any, that the replica could switch to.
@@ -140,7 +150,7 @@ func (l *link) adaptAdvice(v *rule.View, do []string) []string {
 		switch {
 		case l.intoCluster() && step == stepFindWriter:
 			out[i] = "Find out who changes these rows in the cluster. More rows may differ."
-		case l.intoCluster() && (step == stepRebuild || step == stepRebuildIfAhead || step == stepRebuildIfPurged):
+		case l.intoCluster() && (step == stepRebuild || step == stepRebuildIfPurged):
 			out[i] = "Copy what is missing from {source}, then resume replication from there. Do not rebuild {replica} from {source}: it is a cluster member."
 		case step == stepPromote && l.outsideCluster(v):
 			out[i] = "If {source} is a member that will not come back, point {replica} at another member, by GTID."

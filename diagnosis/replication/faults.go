@@ -15,7 +15,8 @@ type replicationFault struct {
 	substring string
 	what      string // after "db2 stopped replicating from db1:"
 	why       string
-	do        []string // templates for link.fillNames
+	do        []string      // templates for link.fillNames
+	rivals    []model.Rival // if the error leaves the cause open
 	// retryable is true if the event itself is fine and applies once the cause is removed.
 	retryable bool
 	// otherSource is true if another server may have what this source cannot provide. do must then contain stepPromote
@@ -30,20 +31,30 @@ const (
 	stepPromote         = "If {source} is lost, promote the replica that has received the most."
 	stepOtherSource     = "If another server still has them, point {replica} at that one by GTID."
 	stepRebuild         = "Rebuild {replica} from a fresh backup of {source} or of another replica."
-	stepRebuildIfAhead  = "If the replica is ahead, rows differ: " + stepRebuild
 	stepRebuildIfPurged = "If none has them: " + stepRebuild
 	stepStart           = "Then run {start} on {replica}."
 )
+
+var rivalPosition = model.Rival{Cause: "the link was given a wrong position", Check: "it has not run since it was set"}
+
+var purgedFault = replicationFault{
+	codes: []int64{1236, 13114}, otherSource: true, substring: "purged",
+	what: "the source has purged the binary logs it needs",
+	why:  "The missing events are gone from the source: it cannot catch up from there.",
+	do:   []string{stepOtherSource, stepRebuild, "Keep binary logs longer: {expiry}."},
+}
 
 // replicationFaults is searched in order, so specific entries precede general ones.
 var replicationFaults = []replicationFault{
 	{
 		codes: []int64{1062, 1586}, what: "it already has a row with that key",
-		why: "The row was written on the replica itself, or the same transaction arrived twice.", do: []string{stepCompareRow, stepFindWriter, stepAvoidSkip},
+		why: "The row may have been written on the replica itself, or the same transaction may have arrived twice.",
+		do:  []string{stepCompareRow, stepFindWriter, stepAvoidSkip},
 	},
 	{
 		codes: []int64{1032}, what: "it lacks a row that was changed",
-		why: "The row was deleted on the replica, or never reached it.", do: []string{stepCompareRow, stepFindWriter, stepAvoidSkip},
+		why: "The row may have been deleted on the replica, or may never have reached it.",
+		do:  []string{stepCompareRow, stepFindWriter, stepAvoidSkip},
 	},
 	{
 		codes: []int64{1007, 1008, 1049, 1050, 1051, 1054, 1060, 1061, 1072, 1091, 1146, 1396, 1535, 1677}, what: "its schema or accounts differ from the source's",
@@ -55,20 +66,25 @@ var replicationFaults = []replicationFault{
 		why: "The transaction in this message is fine: an earlier one failed, and only performance_schema shows which.",
 		do:  []string{"Read the error log of {replica}, or grant this account SELECT ON performance_schema.* there, and remove the cause.", stepStart},
 	},
+	purgedFault,
 	{
-		codes: []int64{1236, 13114}, otherSource: true, substring: "purged", what: "the source has purged the binary logs it needs",
-		why: "The missing events are gone from the source: it cannot catch up from there.",
-		do:  []string{stepOtherSource, stepRebuild, "Keep binary logs longer: binlog_expire_logs_seconds."},
-	},
-	{
-		codes: []int64{1236, 13114}, otherSource: true, substring: "could not find first log file", what: "the source has purged the binary logs it needs",
-		why: "The source no longer has the binary log that it needs next.",
-		do:  []string{stepOtherSource, stepRebuild, "Keep binary logs longer: binlog_expire_logs_seconds."},
+		codes: []int64{1236, 13114}, otherSource: true, substring: "could not find first log file",
+		what: "the source lacks the binary logs it asks for", why: "The source may have purged them.",
+		do: []string{"Compare the position with SHOW BINARY LOGS on {source}.", stepOtherSource},
+		rivals: []model.Rival{
+			{Cause: "the source has purged them", Check: "its oldest binary log has a higher number"},
+			rivalPosition,
+		},
 	},
 	{
 		codes: []int64{1236, 13114}, substring: "not in the master's binlog", what: "it asks for a transaction that the source does not have",
-		why: "The replica has writes of its own, or its source was replaced by a server that lacks some transactions.",
-		do:  []string{"Compare the GTIDs of both before anything else: rows differ.", stepRebuild},
+		why: "The replica may have rows that exist nowhere else.",
+		do:  []string{"Compare the GTIDs of both before anything else."},
+		rivals: []model.Rival{
+			{Cause: "the replica has writes of its own", Check: "the GTID in the error has the replica's server_id"},
+			{Cause: "the source lost transactions", Check: "it crashed, was restored, or replaced another server"},
+			rivalPosition,
+		},
 	},
 	{
 		codes: []int64{1236, 13114}, substring: "same server_uuid/server_id", what: "another replica has the same server_id",
@@ -80,12 +96,22 @@ var replicationFaults = []replicationFault{
 	},
 	{
 		codes: []int64{1236, 13114}, what: "the source cannot read its binary log from there",
-		why: "After a crash, the end of a binary log may be missing on the source, though the replica has it already.",
-		do:  []string{"Read the full error and compare the position with SHOW BINARY LOGS on {source}.", stepRebuildIfAhead},
+		why: "The replica may have transactions that the source has lost.",
+		do:  []string{"Read the full error and compare the position with SHOW BINARY LOGS on {source}."},
+		rivals: []model.Rival{
+			{Cause: "the source lost the end of a binary log", Check: "it crashed, or its disk was full"},
+			rivalPosition,
+		},
 	},
 	{
-		retryable: true, codes: []int64{1593, 13117}, what: "both have the same server_id or server_uuid",
-		why: "A replica ignores events with its own ID, so it refuses to start.", do: []string{"Give {replica} a server_id of its own; after cloning a disk, remove auto.cnf from its data directory and restart it.", stepStart},
+		retryable: true, codes: []int64{1593, 13117}, substring: "have equal",
+		what: "both have the same server_id or server_uuid",
+		why:  "A replica ignores events with its own ID, so it refuses to start.",
+		do: []string{
+			"Give {replica} a server_id of its own; " +
+				"after cloning a disk, remove auto.cnf from its data directory and restart it.",
+			stepStart,
+		},
 	},
 	{
 		codes: []int64{1597, 13120}, substring: "access denied", what: "the source rejects its account",
@@ -94,11 +120,14 @@ var replicationFaults = []replicationFault{
 	{
 		codes: []int64{1045, 1044, 1130, 1142, 1143, 1227, 3159}, what: "the source rejects its account",
 		why: "The password is wrong, the account may not connect from this host, or it lacks REPLICATION SLAVE.",
-		do:  []string{"Check the account on {source}, then stop replication on {replica} and set the password with CHANGE REPLICATION SOURCE (MariaDB: CHANGE MASTER).", stepStart},
+		do: []string{
+			"Check the account on {source}, then stop replication on {replica} and set the password with {change}.",
+			stepStart,
+		},
 	},
 	{
 		retryable: true, codes: []int64{2026, 1184}, what: "no TLS connection to the source", why: "The certificates or TLS settings of the two servers do not match.",
-		do: []string{"Check the certificates and the MASTER_SSL options on {replica}.", stepStart},
+		do: []string{"Check the certificates and the SSL options of {change} on {replica}.", stepStart},
 	},
 	{
 		retryable: true, codes: []int64{1040, 1203}, what: "the source has no free connection for it",
@@ -115,20 +144,45 @@ var replicationFaults = []replicationFault{
 	},
 	{
 		retryable: true, codes: []int64{1205, 1213}, what: "it could not get a lock, after several attempts",
-		why: "Something on the replica has locked the rows: a long transaction, a backup, another applier.", do: []string{"End whatever holds the lock.", stepStart},
+		why: "Something on the replica has locked the rows: a long transaction, a backup, another applier.",
+		do:  []string{"Find out who holds the lock, and have it commit.", stepStart},
 	},
 	{
-		retryable: true, codes: []int64{1594, 1595, 13121}, what: "its relay log is damaged",
-		why: "After a crash of the replica's host, the end of a relay log may be incomplete. The source still has the events.",
-		do:  []string{"On {replica}, run RESET REPLICA (MariaDB: RESET SLAVE) with GTID on, or point it at the applied position again, so that it fetches them again.", stepStart},
+		retryable: true, codes: []int64{1594, 13121}, what: "it cannot read an event in its relay log",
+		why: "The relay log may be the only copy of what the source has purged.",
+		do: []string{
+			"Read the relay log on {replica} and the binary log on {source} with mysqlbinlog.",
+			"Only if {source} has all from the applied position on, point {replica} there again with {change}.",
+			stepStart,
+		},
+		rivals: []model.Rival{
+			{Cause: "the relay log is damaged", Check: "mysqlbinlog fails on the relay log only"},
+			{Cause: "the source's binary log is damaged", Check: "mysqlbinlog fails on both"},
+			{Cause: "its release does not know the event", Check: "the source's mysqlbinlog reads both"},
+		},
 	},
 	{
 		retryable: true, codes: []int64{1290, 1792, 1836}, what: "it is read-only even for its appliers", why: "super_read_only or a read-only storage engine rejects the event.",
 		do: []string{"Find out which setting rejects it, and correct it.", stepStart},
 	},
 	{
-		retryable: true, codes: []int64{1021, 1030, 1114, 3, 28}, what: "it could not write: disk or table full", why: "The replica needs room to apply the event.",
-		do: []string{"Free disk space on {replica}.", stepStart},
+		retryable: true, codes: []int64{1021, 1030, 1114, 1595, 3, 28}, what: "it could not write",
+		why: "Its disk or a table may be full.",
+		do:  []string{"Read the full error, and check the free disk space on {replica}.", stepStart},
+		rivals: []model.Rival{
+			{Cause: "its disk or a table is full", Check: "the error says full, or has the number 28"},
+			{Cause: "its storage fails", Check: "its error log or the kernel's log has I/O errors"},
+		},
+	},
+	{
+		retryable: true, codes: []int64{1593, 13117}, what: "a replication thread failed",
+		why: "Only the text of this error tells why.",
+		do:  []string{"Read the full error, and the error log of {replica}.", stepStart},
+	},
+	{
+		codes: []int64{22, 1273}, what: "it does not know a collation that the source uses",
+		why: "MySQL 8 uses utf8mb4_0900_ai_ci by default, also for connections. MariaDB has it since 11.4.5.",
+		do:  []string{"Use a release on {replica} that has the collation in the error."},
 	},
 	{
 		retryable: true, codes: []int64{1950}, what: "a GTID is out of order", why: "gtid_strict_mode rejects it: the replica itself, or a second source in the same domain, wrote in between.",

@@ -75,7 +75,7 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 		Why: "Its readers get stale data, and if it has to take over, writes are missing.",
 		Do: l.fillNames([]string{
 			"Check what {replica} is applying: one long transaction or schema change holds up everything behind it. Without a primary key, each changed row costs a table scan.",
-			"More appliers help if transactions are small and independent: replica_parallel_workers (MariaDB: slave_parallel_threads).",
+			"More appliers help if transactions are small and independent: {workers}.",
 			"Take {replica} out of the load balancer until it has caught up.",
 		}),
 		Evidence: append(l.lagEvidence(),

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/dialect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -39,7 +40,8 @@ func unreadLinks(v *rule.View) []model.Finding {
 	f.Why = "If one of them replicates from another server, this account cannot see whether that link has stopped, or why."
 	if grant == "" {
 		f.Title += ": its state cannot be read"
-		f.Do = []string{"Run SHOW REPLICA STATUS there, and check what keeps it from answering."}
+		status := dialect.Of(&v.Whole.Node(f.Nodes[0]).Sample.Server).Status
+		f.Do = []string{"Run " + status + " there, and check what keeps it from answering."}
 		return []model.Finding{f}
 	}
 	f.Title += ": the account lacks " + grant

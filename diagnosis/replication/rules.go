@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/dialect"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -175,13 +176,22 @@ func (l *link) feedsBack(v *rule.View) bool {
 	return l.from != nil && slices.Contains(galera.Upstream(v.Whole, l.from), l.replica)
 }
 
-// fillNames expands {replica}, {source} and {start}, the statement that starts this link, in advice.
+// fillNames expands {replica} and {source} in advice, and the statements and variables that differ between releases.
 func (l *link) fillNames(do []string) []string {
-	mariadb := "START SLAVE"
-	if l.Connection != "" {
-		mariadb += " '" + strings.ReplaceAll(l.Connection, "'", "''") + "'"
+	words := dialect.Of(&l.replica.Sample.Server)
+	expiry := words.LogExpiry
+	if l.from != nil && l.from.Sample != nil {
+		expiry = dialect.Of(&l.from.Sample.Server).LogExpiry
 	}
-	names := strings.NewReplacer("{replica}", l.replica.Name, "{source}", l.name, "{start}", "START REPLICA (MariaDB: "+mariadb+")")
+	start := words.Link("START", l.Connection, "")
+	if len(l.replica.Links()) == 1 {
+		start = strings.TrimSuffix(start, " FOR CHANNEL ''")
+	}
+	names := strings.NewReplacer(
+		"{replica}", l.replica.Name, "{source}", l.name,
+		"{start}", start, "{reset}", words.Link("RESET", l.Connection, "ALL"),
+		"{change}", words.Change, "{workers}", words.Workers, "{expiry}", expiry,
+	)
 	out := make([]string, len(do))
 	for i, step := range do {
 		out[i] = names.Replace(step)

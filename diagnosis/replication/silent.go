@@ -63,7 +63,7 @@ func sameIDs(v *rule.View, l *link) *model.Finding {
 			f := &model.Finding{
 				Title:    l.replica.Name + " and " + n.Name + " have the same server_id: " + l.name + " keeps disconnecting one for the other",
 				Why:      "A source serves only one replica per server_id. Both replicate on and off, and neither reports an error.",
-				Do:       []string{"Give each server its own server_id, in its option file too, and restart its replication."},
+				Do:       []string{"Give each its own server_id, in its option file too, and reconnect its link."},
 				Evidence: []model.Evidence{rule.Reported(l.replica, "server_id", id), rule.Reported(n, "server_id", id)},
 			}
 			if l.replica.Sample.Server.Flavour != model.FlavourMariaDB && l.replica.Sample.Server.UID != n.Sample.Server.UID {

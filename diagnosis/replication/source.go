@@ -1,7 +1,6 @@
 package replication
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -25,9 +24,13 @@ func silentSource(v *rule.View) []model.Finding {
 		}
 		f := model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
-			Title: fmt.Sprintf("%s does not answer: %s %s nothing new", n.Name, phrase.Count(len(replicas), "replica"), phrase.Agree(len(replicas), "receives", "receive")),
+			Title: n.Name + " does not answer: " + phrase.Count(len(replicas), "replica") + " may get nothing new",
 			Why:   "All writes go there first. Only its host can show whether it is dead, hung or just unreachable from here.",
 			Do:    []string{"Check its host, its server and the network to it."},
+			Rivals: []model.Rival{
+				{Cause: "it is down or hangs", Check: "a client on its own host gets no answer"},
+				{Cause: "only this machine cannot reach it", Check: "the positions of its replicas still move"},
+			},
 		}
 		if unseenSource(n) { // a slow reverse DNS lookup of this machine would look the same
 			f.Level = model.LevelWarning
@@ -41,9 +44,10 @@ func silentSource(v *rule.View) []model.Finding {
 			}
 		}
 		if best := mostReceived(v.Whole, replicas, n); best != nil {
-			way := "If it is lost, make " + best.Name + " the new source: let it apply all that it has received, then end its replication."
+			way := "Only if its host shows that it is lost, make " + best.Name + " the new source: " +
+				"let it apply all that it has received, then choose End replication (a)."
 			if len(replicas) > 1 {
-				way = "If it is lost, make " + best.Name + " the new source: it has received the most. Let it apply everything, end its replication, and point the others at it."
+				way += " It has received the most: point the others at it."
 			}
 			f.Do = append(f.Do, way)
 		}

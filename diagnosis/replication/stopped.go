@@ -1,9 +1,26 @@
 package replication
 
 import (
+	"slices"
+
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+)
+
+// The causes of a link that is stopped without an error.
+var (
+	rivalByHand     = model.Rival{Cause: "somebody stopped it", Check: "the error log shows a clean exit"}
+	rivalLoggedOnly = model.Rival{Cause: "an error that was only logged", Check: "the error log has it before the exit"}
+	rivalNotStarted = model.Rival{Cause: "it was never started", Check: "the link is new, or skip_slave_start is set"}
+	rivalConflict   = model.Rival{
+		Cause: "it lost a conflict with another member", Check: "clients write to the same tables on other members",
+	}
+	// MariaDB 10.11 and 11.8 leave Last_SQL_Errno at 0 for it.
+	rivalJSON = model.Rival{
+		Cause: "a row has a JSON column of MySQL, which MariaDB cannot apply",
+		Check: `the error log has "unknown field type field 245" and the column's name`,
+	}
 )
 
 // stoppedLink finds a link with one or both threads stopped without an error. If the receiver is connecting, the link
@@ -22,7 +39,8 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 	}
 	f := &model.Finding{
 		Title: l.replica.Name + ": " + what, Action: "start-replication",
-		Why: "There is no error, so somebody stopped it. The replica is falling behind, and the source may purge binary logs that it still needs.",
+		Why:    "It reports no error. It falls behind, and the source may purge binary logs that it still needs.",
+		Rivals: []model.Rival{rivalByHand, rivalLoggedOnly},
 		Do: l.fillNames([]string{
 			"Ask whether somebody is working on {replica}: a backup, a schema change, a move to another source.",
 			"If not, run {start} on {replica}.",
@@ -30,12 +48,23 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 		Evidence: append([]model.Evidence{rule.Reported(l.replica, "receives", l.Receives.String()), rule.Reported(l.replica, "applies", l.Applies.String()), rule.Reported(l.replica, "applied up to", l.Executed.String())}, l.lagEvidence()...),
 	}
 	if l.intoCluster() && l.Receives == model.On {
-		f.Title = l.replica.Name + " applies nothing from " + l.name + ": stopped by hand, or by a conflict with another member"
-		f.Why = "There is no error. Either somebody stopped the applier, or it lost a conflict: when another member writes rows that it has just changed, it gives way and stops silently. " +
-			"The cluster gets no writes from " + l.name + " meanwhile."
+		f.Title = l.replica.Name + " applies nothing from " + l.name + ", and reports no error"
+		f.Why = "The cluster gets no writes from " + l.name + " meanwhile."
+		f.Rivals = slices.Insert(f.Rivals, 1, rivalConflict)
 		f.Do = l.fillNames([]string{
 			"If nobody is working on {replica}, run {start} there: it applies the interrupted transaction again.",
 			"If it happens again, keep clients from writing to the tables that come from {source}, or let them write through {replica} only.",
+		})
+	}
+	if l.Idle() {
+		f.Rivals = append(f.Rivals, rivalNotStarted)
+	}
+	if l.Receives == model.On && l.mayFeedMySQLToMariaDB() {
+		f.Action, f.Rivals = "", slices.Insert(f.Rivals, 0, rivalJSON)
+		f.Do = l.fillNames([]string{
+			"Read the end of the error log of {replica}.",
+			"If it names a column, a start does not help. galeratop report on {source} lists all such columns.",
+			"If it has no error and nobody is working on {replica}, run {start} there.",
 		})
 	}
 	if l.outsideCluster(v) {
@@ -47,9 +76,20 @@ func stoppedLink(v *rule.View, l *link) *model.Finding {
 	return f
 }
 
+// mayFeedMySQLToMariaDB goes by the link if the source was not seen: MariaDB cannot follow MySQL by GTID.
+func (l *link) mayFeedMySQLToMariaDB() bool {
+	if l.replica.Sample.Server.Flavour != model.FlavourMariaDB {
+		return false
+	}
+	if l.from == nil || l.from.Sample == nil {
+		return !l.GTID
+	}
+	return l.from.Sample.Server.Flavour != model.FlavourMariaDB
+}
+
 // describeOrphaned handles a standby link when the member that was replicating is gone.
 func describeOrphaned(v *rule.View, f *model.Finding, l *link) {
-	f.Level, f.Kind = model.LevelCritical, model.KindFault
+	f.Level, f.Kind, f.Rivals = model.LevelCritical, model.KindFault, nil
 	f.Title = "No member replicates from " + l.name + " any more"
 	f.Why = "The cluster gets no writes from " + l.name + ". The link of " + l.replica.Name + " is still at its old position, from before another member took over: if you just start it, it applies transactions twice."
 	var do []string

@@ -75,14 +75,18 @@ func returnedSourceFinding(v *rule.View, old, heir *model.Node) *model.Finding {
 	}
 	f := &model.Finding{
 		About: old.ID, Nodes: []string{old.ID, heir.ID},
-		Title: old.Name + " accepts writes, though " + heir.Name + " has taken over from it",
-		Why:   heir.Name + " was its replica and has newer writes. Clients that still reach " + old.Name + " get old data, and what they write there is missing on " + heir.Name + ".",
+		Title: old.Name + " accepts writes, though " + heir.Name + " may have taken over from it",
+		Why: heir.Name + " has its transactions, and newer ones. Clients that still reach " + old.Name +
+			" get old data, and what they write there is missing on " + heir.Name + ".",
 		Do: []string{
 			"If " + old.Name + " now serves another purpose, nothing is wrong.",
 			"If not, keep its clients away and set read_only=ON on it. It has nothing that " + heir.Name + " lacks: let it replicate from there, by GTID.",
 		},
 		Evidence: []model.Evidence{rule.Reported(old, "read_only", old.Setting("read_only")), rule.Reported(heir, "only there", newer)},
-		Action:   "read-only",
+		Rivals: []model.Rival{
+			{Cause: "the old source is back after a failover", Check: "both serve the same application"},
+			{Cause: "one is a copy for another purpose", Check: "each has clients of its own"},
+		},
 	}
 	if lost == "" {
 		return f
@@ -92,10 +96,9 @@ func returnedSourceFinding(v *rule.View, old, heir *model.Node) *model.Finding {
 	f.Do = []string{
 		"If one of them is an independent copy, nothing is wrong.",
 		"If not, decide which one keeps its clients. Keep them away from the other one, and set read_only=ON there.",
-		"Save the transactions that only that one has (mysqlbinlog), and repeat what is needed. Then rebuild it as a replica.",
+		"Save the transactions that only that one has (mysqlbinlog), and repeat what is needed.",
 	}
 	f.Evidence = append(f.Evidence, rule.Reported(old, "only there", lost))
-	f.Action = "" // only the operator knows which to keep
 	if writable && (v.Whole.Feeds(heir) || v.Whole.Feeds(old)) {
 		f.Level = model.LevelCritical
 	}

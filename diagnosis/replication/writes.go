@@ -91,10 +91,11 @@ func errantWrites(v *rule.View, l *link) *model.Finding {
 	if own == "" {
 		return nil
 	}
-	return &model.Finding{
+	f := &model.Finding{
 		Level: level, Kind: kind,
 		Title: l.replica.Name + " has writes of its own that " + l.name + " lacks",
-		Why:   "Rows differ already, or will. If " + l.replica.Name + " becomes the source, the others fetch these transactions from it, or stop because they are purged.",
+		Why: "Rows may differ. If " + l.replica.Name + " becomes the source, " +
+			"the others fetch these transactions from it, or stop because they are purged.",
 		Do: l.fillNames([]string{
 			"Find out what they are: SHOW BINLOG EVENTS or mysqlbinlog on {replica}, from the first of them.",
 			"Set read_only=ON on {replica}.",
@@ -102,6 +103,16 @@ func errantWrites(v *rule.View, l *link) *model.Finding {
 		}),
 		Evidence: []model.Evidence{rule.Reported(l.replica, "own transactions", own), rule.Reported(l.replica, "applied GTIDs", rule.OrNone(l.DoneGTID))},
 	}
+	if TookOver(v.Whole, l.replica, l.Source) {
+		f.Do, f.Rivals = f.Do[:1], promotionRivals
+	} else if level == model.LevelNotice {
+		f.Do = f.Do[:2]
+		f.Rivals = []model.Rival{
+			{Cause: "they are from when it was set up", Check: "they only create accounts or load the first copy"},
+			{Cause: "a client wrote to the replica", Check: "they change the application's rows"},
+		}
+	}
+	return f
 }
 
 // ownWrites returns the replica's errant GTIDs, or "".
@@ -151,9 +162,13 @@ func doubleLink(v *rule.View, l *link) *model.Finding {
 			continue // report once, on the first node
 		}
 		return &model.Finding{
-			Title:    l.replica.Name + " and " + o.Name + " both replicate from " + l.name + ": every write arrives twice",
-			Why:      "Each transaction is applied by both. Inserts collide and stop a link; updates such as a = a + 1 are silently done twice.",
-			Do:       []string{"Stop replication on one of them now, and remove its link: RESET SLAVE ALL.", "Compare the rows that " + l.name + " changed since."},
+			Title: l.replica.Name + " and " + o.Name + " both replicate from " + l.name + ": every write arrives twice",
+			Why: "Each transaction is applied by both. Inserts collide and stop a link; " +
+				"updates such as a = a + 1 are silently done twice.",
+			Do: l.fillNames([]string{
+				"Stop replication on one of them now, and remove its link. On {replica}, that is {reset}.",
+				"Compare the rows that {source} changed since.",
+			}),
 			Evidence: []model.Evidence{rule.Reported(l.replica, "applied up to", l.Executed.String()), rule.Reported(o, "applied up to", other.Executed.String())},
 		}
 	}

@@ -57,7 +57,7 @@ func TestCountsThatDifferBlameNoServerAndAdviseNoCopy(t *testing.T) {
 // Every combination of evidence is tried, and advice that hurts must be listed here with what it requires.
 func TestAdviceThatHurtsHasItsEvidence(t *testing.T) {
 	requires := map[harm.Kind]func(*verify.Result) bool{
-		// Compared rows name the odd ones, a server is left to copy from, and no source or split brain speaks against it.
+		// Compared rows name the odd ones, a server is left to copy from, and no source or split brain objects.
 		harm.Rebuild: func(r *verify.Result) bool {
 			return r.Tables[0].Verdict == verify.Different && !r.Split &&
 				len(r.Outliers) > 0 && len(r.Outliers) < len(r.Servers) && len(r.UnlikeSource) <= len(r.Outliers)

@@ -38,7 +38,6 @@ var troubles = map[string]trouble{
 	"link-stopped":     {happens: []demo.Action{{Do: demo.Follow, Node: "db2", Text: "old-master"}, {Do: demo.HaltLink, Node: "db2"}}, ends: true},
 	"idle-transaction": {happens: []demo.Action{{Do: demo.LockRows, Node: "db2"}}, ends: true},
 	"history-list":     {happens: []demo.Action{{Do: demo.HoldPurge, Node: "db2"}}, ends: true},
-	"source-returned":  {happens: slices.Concat(withoutGalera("db1", "0-1-7"), withoutGalera("db2", "0-1-7,0-2-9")), ends: true},
 
 	"misrouted": {
 		front: oneWriter(2), happens: []demo.Action{{Do: demo.Set, Node: "db1", Text: "wsrep_reject_queries=ALL"}}, ends: true,
@@ -51,16 +50,6 @@ var troubles = map[string]trouble{
 
 func oneWriter(balancers int) group.Balancing {
 	return group.Balancing{Balancers: balancers, OneWriter: true, Pooled: true}
-}
-
-// withoutGalera restarts a node as a standalone server with the given gtid_binlog_state.
-func withoutGalera(node, logged string) []demo.Action {
-	return []demo.Action{
-		{Do: demo.Stop, Node: node},
-		{Do: demo.Configure, Node: node, Text: "wsrep_on=OFF"},
-		{Do: demo.Launch, Node: node},
-		{Do: demo.Set, Node: node, Text: "gtid_binlog_state=" + logged},
-	}
 }
 
 // notSimulated lists findings about servers that misreport their state, which the simulator cannot do.

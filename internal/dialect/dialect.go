@@ -1,0 +1,57 @@
+// Package dialect spells replication's statements and variables as a server's release does.
+package dialect
+
+import (
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Words are the statements and variables that differ between releases.
+type Words struct {
+	Status    string // shows all links
+	Change    string // changes a link
+	Workers   string // the number of appliers
+	LogExpiry string // how long binary logs are kept
+
+	replica string
+	mariaDB bool
+}
+
+// Of returns the words of a server.
+func Of(s *model.Server) Words {
+	w := Words{
+		Status: "SHOW SLAVE STATUS", Change: "CHANGE MASTER", Workers: "slave_parallel_workers",
+		LogExpiry: "expire_logs_days", replica: "SLAVE",
+	}
+	if s.Flavour == model.FlavourMariaDB {
+		w.Status, w.Workers, w.mariaDB = "SHOW ALL SLAVES STATUS", "slave_parallel_threads", true
+		return w
+	}
+	if s.Release >= 80000 {
+		w.LogExpiry = "binlog_expire_logs_seconds"
+	}
+	if s.Release >= 80022 {
+		w.Status, w.replica = "SHOW REPLICA STATUS", "REPLICA"
+	}
+	if s.Release >= 80023 {
+		w.Change = "CHANGE REPLICATION SOURCE"
+	}
+	if s.Release >= 80026 {
+		w.Workers = "replica_parallel_workers"
+	}
+	return w
+}
+
+// Link returns a statement for one link: RESET SLAVE 'name' ALL, or RESET REPLICA ALL FOR CHANNEL 'name'. MySQL gets
+// even an empty name, since without one it means all links.
+func (w Words) Link(verb, name, rest string) string {
+	statement, quoted := verb+" "+w.replica, "'"+strings.ReplaceAll(name, "'", "''")+"'"
+	if !w.mariaDB {
+		return strings.TrimSpace(statement+" "+rest) + " FOR CHANNEL " + quoted
+	}
+	if name != "" {
+		statement += " " + quoted
+	}
+	return strings.TrimSpace(statement + " " + rest)
+}
