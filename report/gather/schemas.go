@@ -30,6 +30,7 @@ type Survey struct {
 	Done map[string]*report.Checked
 
 	common  schema.Scope  // shared by all schemas
+	mySQL   *Server       // see findMigration
 	settled time.Duration // see servers.Server; tests cannot wait an hour
 }
 
@@ -56,6 +57,7 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 		v.Done = map[string]*report.Checked{}
 	}
 	v.readCommonScope(ctx, out)
+	v.findMigration(ctx)
 	if v.Wanted != nil && len(names) == 0 && !v.common.Hidden {
 		out.Gaps = append(out.Gaps, report.Gap{What: "the schemas that were asked for", Why: "no schema has such a name", Tables: true})
 	}
@@ -203,6 +205,7 @@ func (v *Survey) schema(ctx context.Context, name string, out *report.Checked) {
 		}
 	}
 	scope.Copies, scope.MixedVersions = v.copies(ctx, name, v.Servers[1:], out), v.mixedVersions()
+	v.readOnMySQL(ctx, &scope, out)
 	v.countRows(ctx, &scope, out)
 	if scope.IndexStatsSpan > 0 {
 		if err := v.countIndexReads(ctx, name, b); err != nil {

@@ -23,6 +23,9 @@ type Scope struct {
 	MariaDB        bool
 	Replayed       []string                       // engines besides InnoDB, in lower case, whose statements all servers replicate
 	Account        func(user, host string) string // formats an account name; nil leaves it unchanged
+
+	OnMySQL          Copy            // the schema on a MySQL server that may move to MariaDB; empty without one
+	TargetCollations map[string]bool // which of MySQL 8's collations that MariaDB has; nil if none was asked
 }
 
 // Copy is a schema as another server has it.

@@ -14,7 +14,10 @@ type (
 )
 
 // Checks lists all schema checks, most urgent first.
-var Checks = slices.Concat(keyChecks, copyChecks, engineChecks, foreignChecks, programChecks, partitionChecks, textChecks, indexChecks, sizeChecks)
+var Checks = slices.Concat(
+	keyChecks, copyChecks, engineChecks, migrationChecks, foreignChecks, programChecks, partitionChecks, textChecks,
+	indexChecks, sizeChecks,
+)
 
 // indexedScope is a Scope with table lookup by name.
 type indexedScope struct {

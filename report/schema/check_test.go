@@ -204,3 +204,19 @@ func TestNoStatementWithControlCharactersIsOffered(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatDoesNotArriveAtMariaDBDependsOnItsCollations(t *testing.T) {
+	const collation = "utf8mb4_0900_ai_ci"
+	onMySQL := table("t", func(t *Table) { t.Columns[0].Collation, t.Columns[1].Type = collation, "json" })
+	for has, want := range map[bool][]string{
+		false: {"mysql-collation shop." + collation, "mysql-json shop.t.n"},
+		true:  {"mysql-json shop.t.n"},
+	} {
+		got := judged(func(s *Scope) {
+			s.OnMySQL.Tables, s.TargetCollations = []*Table{onMySQL}, map[string]bool{collation: has}
+		})
+		if !slices.Equal(got, want) {
+			t.Errorf("%v, not %v", got, want)
+		}
+	}
+}
