@@ -10,6 +10,9 @@ import (
 type Deadlocks struct {
 	Reading
 	Total Num `json:"total"` // since the server started; unknown if its counter is switched off
+	// Partial is true if the server leaves some deadlocks out of Total. Uncounted is how many of those were described.
+	Partial   bool  `json:"partial,omitempty"`
+	Uncounted int64 `json:"uncounted,omitempty"`
 	// Missed counts those that happened between two readings and were not described by the second.
 	Missed int64 `json:"missed,omitempty"`
 	// Bursts is how Total grew within DeadlockWindow, the oldest first.

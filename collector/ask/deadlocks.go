@@ -8,7 +8,7 @@ import (
 )
 
 // Deadlocks reads InnoDB's count of deadlocks and, only if that has moved, its status text: on a busy server the text
-// takes the lock system's mutex and may be a megabyte.
+// takes the lock system's mutex and may be a megabyte. Where the count is partial, the text is read each time.
 var Deadlocks = &Statement{
 	Name: "deadlocks", Subject: model.SubjectDeadlocks, Grant: "PROCESS",
 	Cadence: Cadence{
@@ -24,6 +24,7 @@ var Deadlocks = &Statement{
 			next = *s.Slow.Deadlocks
 			next.Reading = model.Reading{}
 		}
+		next.Partial = s.Server.Flavour != model.FlavourMariaDB && s.Server.Release < countsAllDeadlocks
 		s.Slow.Deadlocks = &next
 	},
 	Parts: []*Statement{deadlockCounter, latestDeadlock},
@@ -35,6 +36,10 @@ const (
 	deadlocksEagerFor = 10 * time.Second
 	deadlocksInterval = 20 * time.Second
 )
+
+// countsAllDeadlocks is the release of MySQL with a new deadlock detector. The old one does not count a deadlock whose
+// victim is the transaction that closed the cycle (seen on 5.7.20).
+const countsAllDeadlocks model.Release = 80018
 
 func mayHaveDeadlocked(s *model.Sample, last LastRead) bool {
 	switch c := s.Counts; {
@@ -68,6 +73,6 @@ var deadlockCounter = &Statement{
 var latestDeadlock = &Statement{
 	Name:   "latest deadlock",
 	Forms:  []Form{{SQL: "SHOW ENGINE INNODB STATUS", Columns: []string{"Type", "Name", "Status"}}},
-	Unless: func(s *model.Sample) bool { return !s.Slow.Deadlocks.Unread },
+	Unless: func(s *model.Sample) bool { return !s.Slow.Deadlocks.Unread && !s.Slow.Deadlocks.Partial },
 	Row:    func(s *model.Sample, r Row) { deadlock.Describe(s.Slow.Deadlocks, r.Raw(2), time.Now()) },
 }

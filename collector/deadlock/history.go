@@ -2,6 +2,7 @@ package deadlock
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -52,14 +53,24 @@ func addBurst(d *model.Deadlocks, b model.DeadlockBurst) {
 
 // Describe folds the latest deadlock of a status text into d, unless it is there already. It follows Count.
 func Describe(d *model.Deadlocks, status string, now time.Time) {
+	counted := d.Unread || !d.Partial
+	if !counted && strings.Contains(status, nextHead) && !strings.Contains(status, sectionHead) {
+		d.Uncounted, d.Unreadable = 0, false // none since the server started
+		return
+	}
 	latest, ok := Parse(status, now)
 	d.Unread, d.Unreadable = false, !ok
 	if !ok || (len(d.Seen) > 0 && d.Seen[0].ID == latest.ID) {
 		return
 	}
-	d.Missed = max(d.Missed-1, 0)
-	if len(d.Bursts) == 0 && d.Counted.Sub(latest.At) <= model.DeadlockWindow { // the counter had nothing to compare with
-		d.Bursts = []model.DeadlockBurst{{From: latest.At, To: latest.At, Count: 1}}
+	if counted {
+		d.Missed = max(d.Missed-1, 0)
+	} else {
+		d.Uncounted++
+	}
+	inBurst := counted && len(d.Bursts) > 0 // at first, the counter has nothing to compare with
+	if !inBurst && d.Counted.Sub(latest.At) <= model.DeadlockWindow {
+		addBurst(d, model.DeadlockBurst{From: latest.At, To: latest.At, Count: 1})
 	}
 	seen, key := []model.Deadlock{latest}, latest.Key()
 	for _, old := range d.Seen {

@@ -63,3 +63,19 @@ func TestTheHistoryIsBoundedAndOutlivesARestart(t *testing.T) {
 		t.Errorf("%d seen, %d bursts, %d missed", len(d.Seen), len(d.Bursts), d.Missed)
 	}
 }
+
+func TestDeadlocksThatTheServerDoesNotCountAreCountedByTheirText(t *testing.T) {
+	d := model.Deadlocks{Partial: true}
+	text := status(party(1, local, "DO 1", rowLock) + party(2, local, "DO 2", rowLock) + victim(2))
+	for _, at := range []string{"18:01:20", "18:01:20", "18:01:29"} {
+		Count(&d, model.N(0), nil, now)
+		Describe(&d, strings.Replace(text, "18:00:00", at, 1), now)
+	}
+	if d.Uncounted != 2 || d.Recent(now).Count != 2 {
+		t.Errorf("%+v", d)
+	}
+	Describe(&d, nextHead, now)
+	if d.Uncounted != 0 || d.Unreadable {
+		t.Errorf("after a restart: %+v", d)
+	}
+}

@@ -121,29 +121,40 @@ func deadlockColumns(e *console.Env) []table.Column[deadlockRow] {
 // deadlockTotals sums the counters of all nodes.
 type deadlockTotals struct {
 	recent, total, missed int64
+	partial               bool // there may have been more
 	known                 bool
 }
 
 func sumDeadlocks(s *model.Snapshot) (sum deadlockTotals) {
 	for _, n := range s.Nodes {
-		if d := n.Deadlocks(); d != nil {
-			sum.recent, sum.total, sum.missed = sum.recent+d.Recent(s.At).Count, sum.total+d.Total.V, sum.missed+d.Missed
-			sum.known = sum.known || d.Total.Known
+		d := n.Deadlocks()
+		if d == nil {
+			sum.partial = sum.partial || n.Up()
+			continue
 		}
+		total := d.Total.V + d.Uncounted
+		sum.recent, sum.total, sum.missed = sum.recent+d.Recent(s.At).Count, sum.total+total, sum.missed+d.Missed
+		// Where the counter is partial, only a status text without any deadlock gives an exact number.
+		exact := !d.Partial || (total == 0 && !d.Unreadable && d.Error == "")
+		sum.known, sum.partial = sum.known || d.Total.Known, sum.partial || !d.Total.Known || !exact
 	}
 	return sum
 }
 
 func (t deadlockTotals) String() string {
+	text := phrase.Int(t.total) + " since the servers started"
 	switch {
-	case !t.known:
+	case t.total == 0 && (!t.known || t.partial):
 		return "unknown"
 	case t.total == 0:
 		return "none since the servers started"
-	case t.recent == 0:
-		return phrase.Int(t.total) + " since the servers started"
+	case t.partial:
+		text = "at least " + phrase.Int(t.total) + " in all"
 	}
-	return fmt.Sprintf("%s in the last minute, %s since the servers started", phrase.Int(t.recent), phrase.Int(t.total))
+	if t.recent > 0 {
+		return phrase.Int(t.recent) + " in the last minute, " + text
+	}
+	return text
 }
 
 // deadlockGaps returns what the list lacks, and why.
