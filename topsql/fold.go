@@ -37,7 +37,7 @@ func (t *Top) scanThreads(n *topNode, s *model.Sample) {
 		n.glanced = t.now
 	}
 	for i := range s.Processes.Rows {
-		if p := &s.Processes.Rows[i]; p.Active() && p.Query != "" {
+		if p := &s.Processes.Rows[i]; p.Active() && p.Query != "" && !slices.Contains(s.Processes.Own, p.ID) {
 			t.addThread(n, p, &g)
 		}
 	}

@@ -87,7 +87,8 @@ type Row struct {
 	Nodes     []Numbers // of the nodes where it ran, the busiest first
 	Trend     Trend
 	Before    model.Real    // the load in the minutes before
-	New       time.Duration // how long ago it was first seen; 0: longer than ten minutes
+	New       time.Duration // how long ago it was first seen, if that makes it new; else 0
+	Age       time.Duration // the same, new or not; a lower bound if it was only sampled
 }
 
 // Key identifies a digest.
@@ -192,10 +193,14 @@ func (n *topNode) sum(slot int64, since bool) Measure {
 }
 
 func (u *topUse) measure(slot int64, since bool) Measure {
-	if since {
-		return u.since
+	m, covered := u.since, u.node.span()
+	if !since {
+		m, covered = u.ring.sum(slot), u.node.cover.sum(slot).Total
 	}
-	return u.ring.sum(slot)
+	if u.lightMonitoring(&m, covered) {
+		return Measure{}
+	}
+	return m
 }
 
 // load is how many threads were busy with it on average.
@@ -223,10 +228,10 @@ func (t *Top) row(d *topDigest, slot int64, since bool, sums map[*topNode]Measur
 		return r, false
 	}
 	slices.SortStableFunc(r.Nodes, func(a, b Numbers) int { return cmp.Compare(b.Load, a.Load) })
-	r.All = combine(r.Nodes, all)
+	r.All, r.Age = combine(r.Nodes, all), t.age(d)
 	if d.kind == Statement {
 		t.trend(&r, d, slot)
-		r.New = t.newcomer(d)
+		r.New = min(t.newcomer(d), r.Age)
 	}
 	return r, true
 }
@@ -390,6 +395,19 @@ func (t *Top) trend(r *Row, d *topDigest, slot int64) {
 	case now < before/trendRatio:
 		r.Trend = Falling
 	}
+}
+
+// age returns how long a digest has been known, which on no server is longer than it has run.
+func (t *Top) age(d *topDigest) time.Duration {
+	oldest := time.Second
+	for _, u := range d.uses {
+		age := cmp.Or(u.age, t.now.Sub(d.first))
+		if up := u.node.uptime; up.Known {
+			age = min(age, time.Duration(up.V)*time.Second)
+		}
+		oldest = max(oldest, age)
+	}
+	return oldest
 }
 
 // newcomer returns a digest's age if it is new, else 0. It uses the servers' first-seen time, or else ours after the

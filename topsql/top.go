@@ -106,6 +106,8 @@ type topDigest struct {
 	past     [topPast]float32 // seconds of work, by slot
 	pastSlot int64
 	uses     []*topUse
+
+	monitoring bool // the text only looks at the server
 }
 
 // topUse is a digest on a node.
@@ -330,7 +332,7 @@ func (t *Top) digest(form string) *topDigest {
 			return t.others
 		}
 	}
-	d := &topDigest{text: form, first: t.now, seen: t.now}
+	d := &topDigest{text: form, first: t.now, seen: t.now, monitoring: looksAtServer.MatchString(form)}
 	t.digests[form] = d
 	return d
 }

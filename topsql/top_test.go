@@ -537,3 +537,24 @@ func TestPreparedStatementsThatDigestsLeaveOutAreSampled(t *testing.T) {
 		t.Errorf("%+v", from)
 	}
 }
+
+func TestMonitoringIsListedOnlyWhenItIsHeavy(t *testing.T) {
+	const text = "SELECT * FROM `information_schema` . `PROCESSLIST`"
+	for each, rows := range map[time.Duration]int{time.Millisecond: 0, time.Second: 1} {
+		w := newTopWorld([]string{"db1"}, nil)
+		w.digest("db1", text, time.Hour).Schema = ""
+		w.seconds(20, func(int) { w.call("db1", text, 1, each) })
+		if got := w.top.Rows(false); len(got) != rows {
+			t.Errorf("at %s a second: %+v", each, got)
+		}
+	}
+}
+
+func TestNoStatementIsOlderThanItsServer(t *testing.T) {
+	w := newTopWorld([]string{"db1"}, nil)
+	w.up = 220
+	w.seconds(20, func(int) { w.call("db1", "SELECT VERSION ( )", 1, time.Second) })
+	if got := w.top.Rows(false); len(got) != 1 || got[0].Age != 4*time.Minute {
+		t.Errorf("%+v", got)
+	}
+}

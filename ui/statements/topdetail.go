@@ -138,10 +138,14 @@ func (p *top) About(r *topRow) draw.Section {
 	if names := sqltext.StatementTables(from); len(names) > 0 && r.Kind == topsql.Statement {
 		tables = strings.Join(names, ", ")
 	}
-	if r.New > 0 {
+	switch {
+	case r.New > 0:
 		seen = draw.Duration(r.New) + " ago"
-	} else if p.sum.Watched() < 10*time.Minute && r.All.AtLeast {
-		seen = "before the console started"
+	case r.Age >= 10*time.Minute:
+	case r.All.AtLeast:
+		seen = "at least " + draw.Duration(r.Age) + " ago"
+	default:
+		seen = draw.Duration(r.Age) + " ago"
 	}
 	if r.Before.Known {
 		before = draw.Short(r.Before.V) + " busy threads"
