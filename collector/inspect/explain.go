@@ -29,6 +29,7 @@ const (
 	errReadOnlyTrx    = 1792
 	errTimeExceeded   = 1969
 	errNoThread       = 1094
+	errAccessDenied   = 1045
 	errViewDenied     = 1345
 	errSyntax         = 1064
 )
@@ -97,7 +98,7 @@ func (x *Explainer) live(ctx context.Context, p *model.Process) (done bool, err 
 		}
 		err := x.readPlan(ctx, fmt.Sprintf(f.form.SQL, p.ID))
 		if err != nil {
-			x.liveFailure = x.explainFailure(err)
+			x.liveFailure = x.explainLiveFailure(err)
 			x.Out.Columns, x.Out.Rows, x.Out.JSON = nil, nil, ""
 			if ask.Broken(err) {
 				return false, err
@@ -283,6 +284,15 @@ func (x *Explainer) withLiveFailure(why string) string {
 		return why
 	}
 	return x.liveFailure + "; as for its text: " + why
+}
+
+// explainLiveFailure names the privilege that is missing, which MySQL's error does not. Despite its manual, PROCESS is
+// not enough there, nor is SUPER (seen on 5.7, 8.0 and 8.4).
+func (x *Explainer) explainLiveFailure(err error) string {
+	if x.s.Server.Flavour != mariadbOnly && ask.IsServerError(err, errAccessDenied) {
+		return "MySQL shows the plan of another account's running statement only with ALL PRIVILEGES ON *.*"
+	}
+	return x.explainFailure(err)
 }
 
 // explainFailure describes an EXPLAIN error. For an unfamiliar one, it keeps the server's message for Refuse.

@@ -19,7 +19,7 @@ var lockProbe = &ask.Probe{
 	Forms: []ask.Form{
 		{Flavours: ask.MySQLFamily, Since: 80000, PerfS: true, SQL: inspectedDataLocks, Columns: inspectedLockColumns},
 		{Flavours: []model.Flavour{mariadbOnly}, SQL: inspectedInnodbLocks, Columns: inspectedLockColumns},
-		{Flavours: ask.MySQLFamily, SQL: inspectedInnodbLocks, Columns: inspectedLockColumns},
+		{Flavours: ask.MySQLFamily, Until: 80000, SQL: inspectedInnodbLocks, Columns: inspectedLockColumns},
 	},
 	Absent: "this server lists no row locks without performance_schema",
 	Part:   func(i *model.Inspection) *model.Part { return &i.Locks.Part },
