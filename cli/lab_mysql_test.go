@@ -54,7 +54,9 @@ func TestCommandsOnAMySQLServer(t *testing.T) {
 			must(t, client.QueryRowContext(t.Context(), "SELECT CONNECTION_ID()").Scan(&id))
 			ended := make(chan error, 1)
 			go func() { ended <- actiontest.Drain(t.Context(), client, "SELECT SLEEP(600), a FROM bare") }()
-			thread := x.Thread("the statement", func(o *threads.Thread) bool { return o.ID == id && o.Active() })
+			thread := x.Thread("the statement", func(o *threads.Thread) bool {
+				return o.ID == id && strings.Contains(o.Query, "SLEEP")
+			})
 			if r, _ := x.RunPlan(kill.Plan(x.Latest(), actions.Session{}, []threads.ThreadKey{thread.Key()}, kind)); r.Stage != actions.Done {
 				t.Errorf("%+v", r)
 			}
@@ -66,4 +68,39 @@ func TestCommandsOnAMySQLServer(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAClusterBelowAMySQLSource(t *testing.T) {
+	source := cluster.StartMySQL(t, 1, cluster.WithOption("loose-mysql_native_password", "ON"))[0]
+	if source.MySQLSeries() == "" {
+		t.Skip("MySQL 9 lacks mysql_native_password, with which MariaDB logs in")
+	}
+	b := &replicaPair{T: t, source: source, replica: cluster.Start(t, 2).Node(1)}
+	write := func(statements ...string) {
+		b.do(source, append([]string{"SET NAMES utf8mb4 COLLATE utf8mb4_general_ci"}, statements...)...)
+	}
+	run := func(want string, args ...string) {
+		t.Helper()
+		got := command(t, append(args, "-u", "lab", "-plab", b.replica.Address, source.Address)...)
+		if !strings.Contains(strings.Join(strings.Fields(got.out), ""), want) {
+			t.Errorf("%s lacks %s: %+v", args[0], want, got)
+		}
+	}
+	write("ALTER USER lab@'%' IDENTIFIED WITH mysql_native_password BY 'lab'")
+	at := b.row(source, "SHOW BINARY LOG STATUS")
+	host, port, _ := strings.Cut(source.Address, ":")
+	b.do(b.replica, "CHANGE MASTER TO MASTER_HOST='"+host+"', MASTER_PORT="+port+", MASTER_USER='lab', "+
+		"MASTER_PASSWORD='lab', MASTER_LOG_FILE='"+at["File"]+"', MASTER_LOG_POS="+at["Position"], "START SLAVE")
+	write("CREATE DATABASE shop COLLATE utf8mb4_general_ci", "CREATE TABLE shop.t (id INT PRIMARY KEY)",
+		"INSERT INTO shop.t VALUES (1)", "SET sql_log_bin = 0", "INSERT INTO shop.t VALUES (2)", "SET sql_log_bin = 1")
+	b.waitRunning()
+	run(`"odd_ones_out":[],"differ_from_source":["db1","db2"]`, "verify", "--json", "--fast")
+
+	write("CREATE TABLE shop.j (id INT PRIMARY KEY, doc JSON)", "INSERT INTO shop.j VALUES (1, '[]')")
+	b.waitFor("stop", func(link map[string]string) bool { return link["Slave_SQL_Running"] == "No" })
+	if !strings.Contains(b.replica.Log(), "unknown field type field 245") {
+		t.Error("the error log lacks what the finding says to look for")
+	}
+	run("field245", "check", "--format", "json")
+	run("shop.j.doc", "report", "-o", filepath.Join(t.TempDir(), "report.md"))
 }

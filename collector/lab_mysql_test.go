@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -33,6 +34,7 @@ func TestMySQLServers(t *testing.T) {
 		run  func(*testing.T, *mysqlPair)
 	}{
 		{"every statement answers with its columns", mysqlAnswers},
+		{"and so do those for PXC", mysqlAnswersAsPXC},
 		{"a server of its own", mysqlAlone},
 		{"a replica, found from its own address", mysqlFollows},
 		{"who holds up whom", mysqlLocks},
@@ -50,6 +52,41 @@ func TestMySQLServers(t *testing.T) {
 
 func mysqlAnswers(t *testing.T, p *mysqlPair) {
 	runAllStatements(t, p.source.Address, model.FlavourPlain)
+}
+
+// onlyOnPXC matches the tables of Galera, and the tables and columns that Percona adds.
+var onlyOnPXC = regexp.MustCompile(`mysql\.wsrep_|pxc_cluster_view|'(TIME_MS|(TABLE|USER)_STATISTICS)'`)
+
+// mysqlAnswersAsPXC sends what PXC of the same release gets, with and without performance_schema.
+func mysqlAnswersAsPXC(t *testing.T, p *mysqlPair) {
+	ctx := timeoutContext(t, time.Minute)
+	cfg, _ := credentials("lab")(p.source.Address)
+	s, err := ask.Open(ctx, cfg)
+	must(t, err)
+	defer s.Close()
+	s.Server.Flavour = model.FlavourPXC
+	var all []string
+	for _, perfSchema := range []model.Flag{model.On, model.Off} {
+		s.Server.PerfSchema = perfSchema
+		all = append(all, inspect.InspectorQueries(&s.Server, 1)...)
+		for _, st := range ask.Statements() {
+			if form, ok := st.Form(&s.Server); ok {
+				all = append(all, form.Bounded(50))
+			}
+		}
+	}
+	slices.Sort(all)
+	all = slices.Compact(all)
+	t.Logf("%d statements", len(all))
+	for _, sql := range all {
+		switch err := s.Each(ctx, sql, 0, func(ask.Row) {}); {
+		case err == nil:
+		case onlyOnPXC.MatchString(err.Error()):
+			t.Log(err)
+		default:
+			t.Errorf("%v\n%s", err, sql)
+		}
+	}
 }
 
 // healthy reports whether the verdict is OK and there are no warnings.
@@ -115,6 +152,10 @@ func mysqlStatements(t *testing.T, p *mysqlPair) {
 	if got := b.inspect(ctx, thread); !strings.Contains(got.Text.Text, "SLEEP(100)") {
 		t.Errorf("inspected: %+v", got)
 	}
+	b.look = inspect.NewInspector(credentials("mon"))
+	if got := b.explain(ctx, thread, false); !got.Live && !strings.Contains(got.Refused, "ALL PRIVILEGES") {
+		t.Errorf("the missing privilege is not named: %+v", got)
+	}
 
 	for range 20 {
 		must(t, p.source.Exec(ctx, "SELECT COUNT(*) FROM shop.t a JOIN shop.t b WHERE a.v < b.id"))
@@ -128,6 +169,13 @@ func mysqlStatements(t *testing.T, p *mysqlPair) {
 			return strings.Contains(r.Text, "count(*) from shop.t") && r.All.Calls.V >= 20
 		})
 	})
+	for _, r := range top.Rows(true) { // no client but ours has read anything on the replica, except for shop
+		onReplica := func(n topsql.Numbers) bool { return n.Node == p.replica.Address }
+		reads := slices.Contains([]string{"select", "show", "set"}, strings.Split(r.Text, " ")[0])
+		if slices.ContainsFunc(r.Nodes, onReplica) && reads && !strings.Contains(r.Text, "shop") {
+			t.Errorf("ours is listed: %s", r.Text)
+		}
+	}
 }
 
 func mysqlBreaks(t *testing.T, p *mysqlPair) {
@@ -218,7 +266,11 @@ func mysqlPurges(t *testing.T, p *mysqlPair) {
 	var ignored any
 	status := p.source.DB().QueryRowContext(ctx, p.source.Dialect("SHOW BINARY LOG STATUS"))
 	must(t, status.Scan(&newest, &ignored, &ignored, &ignored, &ignored))
-	must(t, p.source.Exec(ctx, "PURGE BINARY LOGS TO '"+newest+"'"))
+	// The thread that fed the replica may still hold the old log open, which is only a warning.
+	for kept := true; kept; time.Sleep(100 * time.Millisecond) {
+		must(t, p.source.Exec(ctx, "PURGE BINARY LOGS TO '"+newest+"'"))
+		must(t, p.source.DB().QueryRowContext(ctx, "SELECT @@GLOBAL.gtid_purged <> @@GLOBAL.gtid_executed").Scan(&kept))
+	}
 	watch(t, p.options).within(6, "purged logs that a stopped replica needs", func(s *model.Snapshot) bool { return finding(s, "logs-purged") != nil })
 	must(t, p.replica.Exec(ctx, "START REPLICA"))
 	watch(t, p.options).within(6, "purged logs", func(s *model.Snapshot) bool {
@@ -228,6 +280,9 @@ func mysqlPurges(t *testing.T, p *mysqlPair) {
 
 // mysqlGroup switches the pair to Group Replication.
 func mysqlGroup(t *testing.T, p *mysqlPair) {
+	if p.source.MySQLSeries() == "5.7" {
+		t.Skip("Group Replication is read from MySQL 8.0 on")
+	}
 	ctx := timeoutContext(t, 2*time.Minute)
 	var seats []string
 	for range 2 { // a member listens on an address that the machine really has

@@ -258,6 +258,9 @@ func TestSymptomsOnAMySQLServer(t *testing.T) {
 		},
 	} {
 		t.Run(rule, func(t *testing.T) {
+			if rule == "logins-refused" && n.MySQLSeries() == "5.7" {
+				t.Skip("with skip_name_resolve, MySQL 5.7 counts a refused login as it does a check of the port")
+			}
 			stage(startApplication(t, n))
 			w := watch(t, Options{Seeds: []string{n.Address}, Driver: credentials("mon"), Interval: 500 * time.Millisecond})
 			checkLate(t, []*watcher{w}, func(s *model.Snapshot) bool {

@@ -51,20 +51,26 @@ func usageFollowsTheLoad(t *testing.T, n *cluster.Node, countCPU string) {
 	}
 	s := &usedServer{n, watch(t, Options{Seeds: []string{n.Address}, Driver: credentials("mon"), Interval: time.Second / 2})}
 	const scan = "SELECT SUM(v) FROM used.t"
+	// MySQL 5.7 tells neither memory, checkpoint nor processor time. It counts the rows of temporary tables on disk as
+	// changed, and the process list is one.
+	old := n.MySQLSeries() == "5.7"
+	unchanged := func(u *model.Usage) bool { return u.RowsChanged == model.R(0) || (old && u.RowsChanged.V < 50) }
 	t.Run("what trends need comes unasked", func(t *testing.T) {
 		s.until(t, func(u *model.Usage) bool {
-			return u.History.Known && u.Memory.V > 1<<20 && u.PoolBytes.V > 1<<20 && u.Checkpoint.Known && u.PoolMisses.Known
+			return u.History.Known && u.PoolBytes.V > 1<<20 && u.PoolMisses.Known &&
+				(old || (u.Memory.V > 1<<20 && u.Checkpoint.Known))
 		})
 	})
 	s.w.Demand(model.SubjectUsage)
 	t.Run("idle", func(t *testing.T) {
 		s.until(t, func(u *model.Usage) bool {
-			return u.RowsChanged == model.R(0) && u.RowsRead.Known && u.RowsRead.V < 100 && u.IOWait.Known && !u.CPU.Known
+			return unchanged(u) && u.RowsRead.Known && u.RowsRead.V < 100 && u.IOWait.Known && !u.CPU.Known
 		})
 	})
 	t.Run("a scan", func(t *testing.T) {
 		s.until(t, func(u *model.Usage) bool {
-			return u.RowsScanned.V > usedRows/4 && u.RowsRead.V >= u.RowsScanned.V && u.RowsChanged.V == 0 && u.CPU.V > 0 && u.CPU.V < 4
+			return u.RowsScanned.V > usedRows/4 && u.RowsRead.V >= u.RowsScanned.V && unchanged(u) &&
+				(old || u.CPU.V > 0) && u.CPU.V < 4
 		}, countCPU, scan)
 	})
 	t.Run("writes", func(t *testing.T) {
