@@ -37,6 +37,7 @@ func TestMySQLServers(t *testing.T) {
 		{"and so do those for PXC", mysqlAnswersAsPXC},
 		{"a server of its own", mysqlAlone},
 		{"a replica, found from its own address", mysqlFollows},
+		{"its threads are no clients, whoever started them", mysqlLinkThreads},
 		{"who holds up whom", mysqlLocks},
 		{"a statement's plan and what statements cost", mysqlStatements},
 		{"a broken link is named with its cause", mysqlBreaks},
@@ -110,6 +111,22 @@ func mysqlFollows(t *testing.T, p *mysqlPair) {
 	w.within(8, "the source, found from its replica", func(s *model.Snapshot) bool {
 		return healthy(s) && len(s.Nodes) == 2 && strings.Contains(s.Headline.Text, "feeds 1 replica, no lag")
 	})
+}
+
+func mysqlLinkThreads(t *testing.T, p *mysqlPair) {
+	ctx := timeoutContext(t, time.Minute)
+	cfg, _ := credentials("lab")(p.replica.Address)
+	s, err := ask.Open(ctx, cfg)
+	must(t, err)
+	defer s.Close()
+	for _, sql := range []string{"STOP REPLICA", "START REPLICA", "DO SLEEP(1)"} {
+		must(t, s.Exec(ctx, p.replica.Dialect(sql)))
+	}
+	var sample model.Sample
+	must(t, s.Ask(ctx, ask.Processes, &sample, 50))
+	if slices.ContainsFunc(sample.Processes.Rows, func(p model.Process) bool { return p.User == "lab" }) {
+		t.Errorf("%+v", sample.Processes.Rows)
+	}
 }
 
 // arrives waits until the replica has a number of rows.

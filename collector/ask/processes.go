@@ -2,6 +2,7 @@ package ask
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -55,6 +56,17 @@ var Processes = &Statement{
 	},
 	Start: startProcesses,
 	Row:   readProcess,
+
+	misleads: listsLinkAsClient,
+}
+
+// listsLinkAsClient finds threads of replication under the account that started them, which is how performance_schema
+// lists them unless that was root (seen on 8.0.33 and 8.4.2). They would pass for clients that wait forever.
+func listsLinkAsClient(form *Form, s *model.Sample) bool {
+	return form.PerfS && slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool {
+		return p.User != model.SystemUser && (strings.HasSuffix(p.State, "to send event") ||
+			strings.HasSuffix(p.State, "from Coordinator") || strings.Contains(p.State, "has read all relay log"))
+	})
 }
 
 // SHOW PROCESSLIST truncates statements at showTextLimit. At least ShowRows rows are kept, since they are transferred

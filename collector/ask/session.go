@@ -119,7 +119,9 @@ func (s *Session) Ask(ctx context.Context, st *Statement, sample *model.Sample, 
 		if !form.Supports(&s.Server) || s.Refused[form.SQL] {
 			continue
 		}
-		if err = s.askIn(ctx, form, st, sample, form.Bounded(rows, first...), rows); !IsServerError(err, NoSuchObject...) {
+		err = s.askIn(ctx, form, st, sample, form.Bounded(rows, first...), rows)
+		wrong := err == nil && st.misleads != nil && st.misleads(form, sample)
+		if !wrong && !IsServerError(err, NoSuchObject...) {
 			s.skip(strange)
 			return err
 		}

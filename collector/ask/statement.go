@@ -31,6 +31,8 @@ type Statement struct {
 	Unless  func(*model.Sample) bool
 	Then    func(*Session, context.Context, *model.Sample) error
 	Done    func(*model.Sample)
+	// misleads reports whether a form's answer is wrong on this server. The session then uses the next form.
+	misleads func(*Form, *model.Sample) bool
 }
 
 // Form is a statement's SQL for certain flavours and releases.

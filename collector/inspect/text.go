@@ -52,7 +52,8 @@ func (i *Inspector) identify(ctx context.Context, s *ask.Session, address string
 	raw, found := "", false
 	err := ask.ErrNoForm
 	for k := range ThreadForms {
-		if f := &ThreadForms[k]; f.Supports(&s.Server) {
+		// performance_schema may list a thread of the server under the account that started it.
+		if f := &ThreadForms[k]; f.Supports(&s.Server) && (!f.PerfS || meant.User != model.SystemUser) {
 			err = s.Each(ctx, fmt.Sprintf(f.SQL, meant.ID), len(f.Columns), func(r ask.Row) {
 				found, raw = true, strings.Clone(r.Raw(8))
 				into.Process = ParseProcess(r)
