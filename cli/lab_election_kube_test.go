@@ -43,13 +43,18 @@ func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat
 		return lines
 	}
 	lines := needed()
-	if len(lines) != 4 || !strings.Contains(lines[1], k.Pod(1)) {
+	if len(lines) != 6 || !strings.Contains(lines[2], k.Pod(1)) {
 		t.Fatalf("%q", lines)
 	}
-	for i, line := range lines {
+	run := func(line string) {
+		line = strings.ReplaceAll(line, "ITS_NAMESPACE", "default")
 		if out, err := exec.CommandContext(t.Context(), "sh", "-c", line).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v: %s", line, err, out)
 		}
+	}
+	run("kubectl --context=" + kube.AdminContext + " -n ITS_NAMESPACE create deployment mariadb-operator --image=none")
+	for i, line := range lines {
+		run(line)
 		if i == len(lines)-2 && needed() != nil { // the last is for when all are Synced
 			t.Error("the operator is not seen to take the right pod")
 		}
