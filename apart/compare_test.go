@@ -16,3 +16,12 @@ func TestOneWriteSetFromADonorIsAFork(t *testing.T) {
 		t.Errorf("a view against a view: %+v", f)
 	}
 }
+
+func TestOnlyAViewOfGalera4TakesASeqno(t *testing.T) {
+	for want, v := range []*View{{Seqno: 12, number: 4}, {Seqno: 13}} {
+		l := &Log{segments: []segment{{from: 3, to: 12, view: &View{Seqno: 3}}, {from: 13, to: openEnd, view: v}}}
+		if got := l.Views(13, 14); got != int64(want) {
+			t.Errorf("%+v: %d", v, got)
+		}
+	}
+}

@@ -277,5 +277,18 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
+// Views counts the changes of membership in a range of seqnos: with Galera 4 each takes one. l may be nil.
+func (l *Log) Views(from, to int64) (count int64) {
+	if l == nil {
+		return 0
+	}
+	for _, x := range l.segments {
+		if x.view != nil && x.view.isAt(x.from) && from <= x.from && x.from <= to {
+			count++
+		}
+	}
+	return count
+}
+
 // Traced reports whether the log shows where any of the node's write-sets came from.
 func (l *Log) Traced() bool { return l != nil && len(l.segments) > 0 }

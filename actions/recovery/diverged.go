@@ -142,7 +142,7 @@ func (w *world) uniqueWrites(n *node) string {
 	for i := range w.Partings {
 		p := &w.Partings[i]
 		if last := n.lastPosition().Seqno; p.Fork.Known && p.Side(n.ID) >= 0 && last >= p.Fork.V {
-			return "what only " + n.Name + " has: " + writesSince(p.Fork, p.Since, model.N(last))
+			return "what only " + n.Name + " has: " + writesSince(p.Fork, p.Since, model.N(last), w.Logs[n.ID])
 		}
 	}
 	return "everything that only " + n.Name + " has"

@@ -76,7 +76,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	}
 	for i, nodes := range c.sides {
 		s := sideOf(nodes)
-		if s.OwnWrites = cmp.Or(c.lost, c.own(i)); c.emptyNodes != nil && len(c.emptyNodes[i]) > 0 {
+		if s.OwnWrites = cmp.Or(c.lost, c.own(i, w.logOf(nodes))); c.emptyNodes != nil && len(c.emptyNodes[i]) > 0 {
 			s.OwnWrites += "; that includes what clients wrote to " + names(c.emptyNodes[i])
 		}
 		m.Sides = append(m.Sides, s)
@@ -101,7 +101,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 
 // own describes the writes that only one side has. The fork is a seqno of one history and means nothing in another:
 // such a side may be far below it and still have taken writes all along.
-func (c *conflict) own(side int) string {
+func (c *conflict) own(side int, log *apart.Log) string {
 	named := func(history string) bool { return strings.Trim(history, "0-") != "" }
 	s, shared, foreign := sideOf(c.sides[side]), false, false
 	for i, nodes := range c.sides {
@@ -111,11 +111,11 @@ func (c *conflict) own(side int) string {
 	}
 	switch {
 	case !c.fork.Known || !s.Seqno.Known || named(s.History) && !foreign:
-		return writesSince(c.fork, c.since, s.Seqno)
+		return writesSince(c.fork, c.since, s.Seqno, log)
 	case shared:
-		return writesSince(c.fork, c.since, s.Seqno) + "; possibly more if a side of another history is kept"
+		return writesSince(c.fork, c.since, s.Seqno, log) + "; possibly more if a side of another history is kept"
 	}
-	return writesSince(model.Num{}, time.Time{}, s.Seqno)
+	return writesSince(model.Num{}, time.Time{}, s.Seqno, log)
 }
 
 // forkOf returns where the sides diverged, according to their error logs.
@@ -145,7 +145,7 @@ func (e *Evidence) logOf(side []*node) *apart.Log {
 }
 
 // writesSince describes what a side wrote after the fork, as far as known.
-func writesSince(fork model.Num, since time.Time, last model.Num) string {
+func writesSince(fork model.Num, since time.Time, last model.Num, log *apart.Log) string {
 	from := ""
 	if !since.IsZero() {
 		from = " since " + since.Local().Format(time.DateTime)
@@ -153,10 +153,13 @@ func writesSince(fork model.Num, since time.Time, last model.Num) string {
 	if !fork.Known || !last.Known {
 		return "everything that was written there" + from + "; how much is unknown"
 	}
-	if last.V < fork.V {
+	writes := last.V - fork.V + 1 - log.Views(fork.V, last.V)
+	if writes <= 0 {
 		return "nothing: no further writes" + from
 	}
-	return fmt.Sprintf("the write-sets %d to %d, %s%s", fork.V, last.V, phrase.Number(int(last.V-fork.V+1), "transaction or schema change", "transactions and schema changes"), from)
+	// A write-set that lost its certification has a seqno too, and so has a view that the log lacks.
+	count := phrase.Number(int(writes), "transaction or schema change", "transactions and schema changes")
+	return fmt.Sprintf("the write-sets %d to %d, at most %s%s", fork.V, last.V, count, from)
 }
 
 // sideOf summarises the nodes of one side.

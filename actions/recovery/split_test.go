@@ -140,7 +140,8 @@ func TestASideOfAnotherHistoryIsNotSaidToHaveWrittenNothing(t *testing.T) {
 		town.status(1, "wsrep_cluster_state_uuid", other, "wsrep_local_state_uuid", other, "wsrep_last_committed", "512")
 		w := newWorld(town.Evidence)
 		m := w.askSide(&conflict{sides: [][]*node{w.members[:1], w.members[1:2], w.members[2:]}, fork: model.N(550)})
-		if unknown := writesSince(model.Num{}, time.Time{}, model.Num{}); m.Sides[0].OwnWrites != unknown || !strings.Contains(m.Sides[1].OwnWrites, "550") {
+		unknown := writesSince(model.Num{}, time.Time{}, model.Num{}, nil)
+		if m.Sides[0].OwnWrites != unknown || !strings.Contains(m.Sides[1].OwnWrites, "550") {
 			t.Errorf("%q", m.Lost)
 		}
 	}
