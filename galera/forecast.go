@@ -128,7 +128,7 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	}
 	donor, last := j.preferred(able), deepestCache(able)
 	held, _ := lowestCached(last)
-	f.Kind, f.Donor, f.Last, f.Full = ProspectIST, donor.ID, last.ID, gcacheFull(last)
+	f.Kind, f.Donor, f.Last, f.Full = ProspectIST, donor.ID, last.ID, GcacheFull(last)
 	f.Left = model.N(min(at-first, at+1-held))
 	f.Why = donor.Name + " still holds what it lacks"
 	switch {

@@ -21,16 +21,20 @@ func TestAWindowIsWriteSetsAndTime(t *testing.T) {
 	if len(w) != 3 || w[2].Node != "c:3306" || w[2].Donor != "a:3306" || w[2].Writesets != 100_000-1-781 {
 		t.Fatalf("%+v", w)
 	}
-	if got := w[2].Describe(); got != "IST still works after a stop of up to 2 hours" {
+	if got := w[2].Describe(); got != "IST still works after a stop of at least 2 hours" {
 		t.Errorf("%q after %v", got, w[2].Span)
 	}
-	if got := Windows(s, model.R(50))[0].Describe(); got != "IST still works after a stop of up to 16 minutes" {
+	w[2].Full = true
+	if got := w[2].Describe(); strings.Contains(got, "at least") {
+		t.Errorf("a full gcache: %q", got)
+	}
+	if got := Windows(s, model.R(50))[0].Describe(); got != "IST still works after a stop of at least 16 minutes" {
 		t.Errorf("%q", got)
 	}
 	if got := Windows(s, model.R(0))[0].Describe(); !strings.HasPrefix(got, "no writes now: IST works until it has missed ") {
 		t.Errorf("%q", got)
 	}
-	if got := Windows(s, model.Real{})[0].Describe(); got != "IST still works after a stop of up to 49,609 write-sets" {
+	if got := Windows(s, model.Real{})[0].Describe(); got != "IST still works after a stop of at least 49,609 write-sets" {
 		t.Errorf("%q", got)
 	}
 	if alone := Windows(&model.Snapshot{Nodes: []*model.Node{serving("a", 1, 10)}}, model.R(1)); alone != nil {
@@ -57,7 +61,7 @@ func TestAGcacheIsFullOnceAsMuchWasWrittenAsItHolds(t *testing.T) {
 		st := &n.Sample.Status
 		st.Received, st.ReceivedBytes = model.N(c.written), model.N(c.bytes)
 		n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"wsrep_provider_options": "gcache.size = 8M;"}}
-		if gcacheFull(n) != c.full {
+		if GcacheFull(n) != c.full {
 			t.Errorf("%s: full %v", name, !c.full)
 		}
 	}

@@ -226,13 +226,17 @@ type Window struct {
 
 // Describe returns the window as one line of text.
 func (w Window) Describe() string {
+	bound := "up to "
+	if !w.Full {
+		bound = "at least "
+	}
 	switch {
 	case w.Endless:
 		return "no writes now: IST works until it has missed " + phrase.Count(int(w.Writesets), "write-set")
 	case w.Rate.Known:
-		return "IST still works after a stop of up to " + phrase.Roughly(w.Span)
+		return "IST still works after a stop of " + bound + phrase.Roughly(w.Span)
 	}
-	return "IST still works after a stop of up to " + phrase.Count(int(w.Writesets), "write-set")
+	return "IST still works after a stop of " + bound + phrase.Count(int(w.Writesets), "write-set")
 }
 
 // Windows returns the IST window of each Synced node that has a donor, at the given rate in write-sets per second.
@@ -253,9 +257,9 @@ func Windows(s *model.Snapshot, rate model.Real) []Window {
 	return out
 }
 
-// gcacheFull reports whether the gcache has wrapped around, so that each new write-set evicts an old one. That takes
+// GcacheFull reports whether the gcache has wrapped around, so that each new write-set evicts an old one. That takes
 // gcache.size bytes. A wsrep_local_cached_downto above 1 proves nothing: it starts where the node joined.
-func gcacheFull(n *model.Node) bool {
+func GcacheFull(n *model.Node) bool {
 	st := n.Status()
 	size, ok := gcacheSize(n)
 	written, seen := st.Replicated.Or(0)+st.Received.Or(0), float64(st.ReplicatedBytes.Or(0)+st.ReceivedBytes.Or(0))

@@ -168,7 +168,11 @@ func positionFacts() []nodeFact {
 		textFact("gcache from", func(n inspected) string { return draw.Seqno(n.Status().CachedDownto) }).inDetails(),
 		gaugeFact("IST window", 1000, istWindow).followedBy(func(n inspected) string {
 			if per := writeRate(n.e, n.nodeRow); per.Known && per.V > 0.1 {
-				return " write-sets, " + draw.Duration(draw.Seconds(float64(istWindow(n.Status()).V)/per.V)) + " at this rate"
+				span := draw.Duration(draw.Seconds(float64(istWindow(n.Status()).V) / per.V))
+				if !galera.GcacheFull(n.Node) {
+					span = "at least " + span
+				}
+				return " write-sets, " + span + " at this rate"
 			}
 			return " write-sets"
 		}),

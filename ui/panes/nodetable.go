@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -258,7 +259,7 @@ func istColumn(e *console.Env) table.Column[nodeRow] {
 		return console.Real64(istWindow(n.Status())), meanWrites(e, n)
 	}
 	return table.Column[nodeRow]{
-		Title: "IST", About: "how long another node may be down and still get what it missed from this one, without a full copy",
+		Title: "IST", About: "how long another node may be down and still get an IST from this one; + means at least",
 		Min: 5, Max: 5, Right: true, Priority: 9,
 		Cell: func(n *nodeRow) (string, draw.Style) {
 			window, perSecond := of(n)
@@ -267,6 +268,8 @@ func istColumn(e *console.Env) table.Column[nodeRow] {
 				return draw.Unknown, e.St.Dim
 			case perSecond.V < 0.1:
 				return "any", e.St.Dim // no writes
+			case !galera.GcacheFull(n.Node):
+				return draw.Coarse(draw.Seconds(window.V/perSecond.V)) + "+", e.St.Text
 			}
 			return draw.Coarse(draw.Seconds(window.V / perSecond.V)), e.St.Text
 		},
