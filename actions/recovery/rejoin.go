@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -205,6 +206,13 @@ func hung(w *world) *steps.Move {
 		server := n.reading.State.Server.Value
 		if server.Loops {
 			m.Means = n.whyLoops()
+		}
+		if n.Failure != nil && n.Failure.Mute {
+			m.Means = "Its port is open. It may hang, or only new logins may wait, for a name server (DNS) or for a free thread."
+		}
+		if judge.Of(w.Snapshot).StillCommits(n.ID) {
+			m.Means = "Its clients still commit, so it must not be stopped. Check its name server (DNS) and the network to it."
+			return m
 		}
 		if server.Frozen {
 			m.Means = "Its process is frozen, by a signal or a debugger, and does nothing until you continue it: kill -CONT " + server.PID + " on its host."

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/host/container"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -63,6 +64,9 @@ func hangs(c *hostCase) actions.Check {
 	silent := c.silence(c.node)
 	if c.node.Up() {
 		return actions.Require(false, text, "it answers at "+c.node.Address+": stop it instead").RefusedAs("server-answers")
+	}
+	if judge.Of(c.Snapshot).StillCommits(c.node.ID) {
+		return actions.Require(false, text, "its clients still commit: only new logins fail").RefusedAs("not-hung")
 	}
 	return actions.Require(silent >= longSilence, text, "it has been silent for "+phrase.Span(silent)).RefusedAs("not-hung")
 }

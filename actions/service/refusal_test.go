@@ -99,6 +99,7 @@ var hostRefusals = []struct {
 	{Stop, func(m *machines) { m.Status(2, "wsrep_local_state", "3") }, "others-not-synced: db2 Joined"},
 	{Kill, func(*machines) {}, "server-answers: db1:3306"},
 	{Kill, func(m *machines) { m.Silence(1) }, "not-hung"},
+	{Kill, func(m *machines) { m.longSilent(1); m.Nodes[0].Wrote = m.At }, "not-hung"},
 	{Kill, down, "server-stopped"},
 	{Kill, func(m *machines) { m.Silence(2); m.longSilent(1) }, "quorum-lost: 1 3"},
 	{Kill, func(m *machines) {

@@ -86,6 +86,17 @@ func (r *Ruling) Passes(id string, role model.PoolRole) bool {
 	return own < Barred && !slices.ContainsFunc(r.nodes, func(n *node) bool { return n.reason(role).Rank < own })
 }
 
+// StillCommits reports whether the group receives new writes of a node that does not answer. What it wrote just before
+// it fell silent does not count.
+func (r *Ruling) StillCommits(id string) bool {
+	const inFlight = 3 * time.Second
+	if r.Reason(id, model.PoolReads) != Writing {
+		return false
+	}
+	n := r.node(id)
+	return n.Sample == nil || n.Wrote.Sub(n.Sample.At) > inFlight
+}
+
 // Sees reports whether the node's sample is current.
 func (r *Ruling) Sees(id string) bool {
 	n := r.node(id)
