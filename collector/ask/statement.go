@@ -113,8 +113,9 @@ func Statements() []*Statement {
 	return all
 }
 
-// inList formats names as the list of an IN clause.
+// inList formats names as the list of an IN clause. A server sorts it at each execution, which costs less if it is sorted.
 func inList(names []string) string {
+	names = slices.Sorted(slices.Values(names))
 	return "('" + strings.Join(names, "','") + "')"
 }
 

@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -12,7 +13,10 @@ import (
 // Transactions reads open InnoDB transactions. Ages use the server's clock, which may differ from ours.
 var Transactions = &Statement{
 	Name: "transactions", Subject: model.SubjectTransactions, Grant: "PROCESS",
-	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 2 * time.Second, Rows: 200, Urgent: holdsUp, Expensive: true},
+	Cadence: Cadence{
+		Hidden: 15 * time.Second, Visible: 2 * time.Second, Rows: 200,
+		Urgent: holdsUp, Prompted: mayHaveGrown, Expensive: true,
+	},
 	Forms: []Form{{
 		SQL: `SELECT trx_mysql_thread_id, trx_state, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age,
  trx_rows_modified, trx_rows_locked, trx_isolation_level FROM information_schema.INNODB_TRX
@@ -36,4 +40,14 @@ var Transactions = &Statement{
 // holdsUp reports whether a transaction may be what clients or queued write-sets wait for.
 func holdsUp(s *model.Sample) bool {
 	return load.ShowsStall(s) || s.Status.RecvQueue.V > 0 && threads.ShowsSeeking(s)
+}
+
+// mayHaveGrown has the list read every five seconds while a client waits for a row or runs a long statement. Without
+// these, a transaction matters only once it is old, and the list costs InnoDB its lock on all locks.
+func mayHaveGrown(s *model.Sample, last LastRead) bool {
+	long := func(p model.Process) bool { return p.Query != "" && p.Time >= time.Second }
+	if s.At.Sub(last.At) < 5*time.Second {
+		return false
+	}
+	return s.Status.RowLockWaits.V > 0 || s.Status.RecvQueue.V > 0 || slices.ContainsFunc(s.Processes.Rows, long)
 }
