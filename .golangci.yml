@@ -120,6 +120,7 @@ linters:
           files: ["**/diagnosis/*/*.go", "!**/diagnosis/rule/*.go", "!$test"]
           allow:
             - github.com/galeratop/galeratop/diagnosis/group # by load
+            - github.com/galeratop/galeratop/diagnosis/internal
             - github.com/galeratop/galeratop/diagnosis/rule
           deny:
             - { pkg: github.com/galeratop/galeratop/diagnosis, desc: subjects stand side by side }

@@ -69,15 +69,23 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 	return v
 }
 
+// withCaveat adds to an OK what it could not see.
+func (v verdict) withCaveat(s *model.Snapshot) string {
+	if caveats := diagnosis.Caveats(s); v.code == exitOK && caveats != nil {
+		return v.text + "; " + caveats[0]
+	}
+	return v.text
+}
+
 var checkFormats = map[string]func(*app, verdict, *model.Snapshot) error{
 	"text": func(a *app, v verdict, s *model.Snapshot) error {
-		_, err := fmt.Fprintf(a.out, "%s: %s: %s\n%s", v.cluster, statusNames[v.code], v.text, loweredLines(s))
+		_, err := fmt.Fprintf(a.out, "%s: %s: %s\n%s", v.cluster, statusNames[v.code], v.withCaveat(s), loweredLines(s))
 		return err
 	},
 	"nagios": func(a *app, v verdict, s *model.Snapshot) error {
 		noBar := strings.NewReplacer("|", "/").Replace // a bar would start performance data
 		_, err := fmt.Fprintf(a.out, "GALERA %s - %s: %s |%s\n%s",
-			strings.ToUpper(statusNames[v.code]), v.cluster, noBar(v.text), perfData(s), noBar(loweredLines(s)))
+			strings.ToUpper(statusNames[v.code]), v.cluster, noBar(v.withCaveat(s)), perfData(s), noBar(loweredLines(s)))
 		return err
 	},
 	"json": func(a *app, _ verdict, s *model.Snapshot) error { return json.NewEncoder(a.out).Encode(s) },

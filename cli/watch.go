@@ -62,7 +62,8 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 			s = shown(diagnosis.Acknowledged(s, acks.Of(s)))
 			v := verdictOf(s, t)
 			if w.changed(s, v) {
-				if err := write(a, &verdictChange{s.At, v.cluster, statusNames[v.code], v.text, v.about.Rule, v.about.About}); err != nil {
+				change := &verdictChange{s.At, v.cluster, statusNames[v.code], v.withCaveat(s), v.about.Rule, v.about.About}
+				if err := write(a, change); err != nil {
 					return err
 				}
 			}

@@ -29,7 +29,7 @@ func diagnoseLoss(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).DropPackets(ctx, 25))
 	// Packet loss is random, so some seconds may see none.
 	f := w.expect(incident{
-		rule: "latency", level: model.LevelWarning, within: 25, title: "Every commit", names: ": a link between the nodes loses packets or is overloaded",
+		rule: "latency", level: model.LevelWarning, within: 25, title: "Every commit", names: ": a link between the nodes",
 	})
 	proven := func(f *model.Finding, what string) bool {
 		return f != nil && slices.ContainsFunc(f.Evidence, func(e model.Evidence) bool { return e.Variable == what })

@@ -106,6 +106,13 @@ var symptomCases = []symptomCase{
 		}
 	}},
 	{"duplicate keys", 1, "statements-fail", "", func(a *application) { a.keep(a.hold(appUser), "INSERT INTO t VALUES (1, 1)") }},
+	{"XA transactions", 1, "statements-fail", "XA", func(a *application) { a.keep(a.hold(appUser), "XA START 'a'") }},
+	{"a missing table", 1, "statements-fail", "", func(a *application) { a.keep(a.hold(appUser), "INSERT INTO gone VALUES (1)") }},
+	{"one row for all", 1, "clients-queue", "row locks", func(a *application) {
+		for range 30 {
+			a.keep(a.hold(appUser), "BEGIN", "UPDATE t SET v = v + 1 WHERE id = 1", "DO SLEEP(0.03)", "COMMIT")
+		}
+	}},
 	{"writes to a read-only node", 3, "read-only", "", func(a *application) {
 		a.set("read_only", "ON", "OFF")
 		a.keep(a.hold(appUser), "INSERT INTO t (v) VALUES (1)")

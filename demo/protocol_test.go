@@ -133,7 +133,8 @@ func statementsOf(f model.Flavour) map[string]string {
 // mayBeEmpty lists statements that return no rows on a healthy cluster.
 var mayBeEmpty = map[string]bool{
 	"transactions": true, "access": true, "row locks": true, "row waits": true, "replication sources": true, "replication threads": true, "replication workers": true,
-	"commit times": true, "oldest binary log": true, "heartbeat tables": true, "registered replicas": true,
+	"commit times": true, "oldest binary log": true,
+	"newest binary log": true, "heartbeat tables": true, "registered replicas": true,
 	"lock timeouts": true, "failed digests": true, "refused accounts": true, "account limits": true,
 }
 

@@ -113,7 +113,7 @@ func (d *Diagnosis) judge(s *model.Snapshot) {
 	s.Findings, s.Marked = d.confirmed(s), true
 	s.Suspected, s.Pending = d.suspected(views)
 	s.Pending = s.Pending || s.Flow.Pending()
-	s.Wanted = wanted(views)
+	s.Wanted, s.NotSeen = wanted(views), notSeen(s)
 	s.Headline = Verdict(s)
 }
 
@@ -246,7 +246,7 @@ func (d *Diagnosis) confirmed(s *model.Snapshot) []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
 		if x.confirmed && !d.covered(x) {
-			out = append(out, mark.Finding(throughManager(d.withSymptoms(x), s)))
+			out = append(out, mark.Finding(graded(throughManager(d.withSymptoms(x), s))))
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Finding) int {

@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 	recorder := recordFindings()
 	code := m.Run()
 	if code == 0 && allRan() {
-		if err := errors.Join(recorder.check(), checkTitles(), forgottenMarks()); err != nil {
+		if err := errors.Join(recorder.check(), checkTitles(), forgottenMarks(), unprovenHarm()); err != nil {
 			fmt.Println(err)
 			code = 1
 		}
@@ -65,7 +65,8 @@ func recordFindings() *findingRecorder {
 				defer exitOnPanic()
 				out := find(v)
 				for _, f := range out {
-					l.add(r, mark.Finding(f))
+					l.add(r, mark.Finding(graded(f)))
+					checkHarm(r.ID, v, f)
 					checkMarks(r.ID, v, f)
 				}
 				return out

@@ -71,6 +71,7 @@ func throughManager(f model.Finding, s *model.Snapshot) model.Finding {
 		}
 	case c == cureOther, n.Exit != nil, s.Divergence(n.ID) != nil, c == cureStart && n.Up():
 		f.Do = slices.Concat([]string{only + "galeratop recover gives the commands."}, f.Do)
+	case c == cureRestart && f.Rivals != nil: // a guess gets no command for a restart
 	case c == cureStart:
 		f.Do = slices.Concat([]string{only + "To start " + n.Name + ": " + playbook.Line(playbook.Start, n)}, f.Do)
 	default:

@@ -82,7 +82,8 @@ func TestDivergenceIsRelativeToThePrimaryComponent(t *testing.T) {
 func TestAClusterThatBeganWithoutTheWritesOfOthersIsReported(t *testing.T) {
 	s := &model.Snapshot{At: modeltest.Noon, Nodes: []*model.Node{modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")}}
 	s.Founded = &model.Founding{
-		At: modeltest.Noon.Add(-rule.RestartGrace), Node: s.Nodes[0].ID, Base: model.N(191), Without: []model.FormerPosition{{Node: s.Nodes[1].ID, History: "before", Seqno: 998, Replaced: true}},
+		At: modeltest.Noon.Add(-rule.RestartGrace), Node: s.Nodes[0].ID, Base: model.N(191),
+		Without: []model.FormerPosition{{Node: s.Nodes[1].ID, History: "before", Seqno: 998}},
 	}
 	modeltest.MarkListed(s)
 	galera.Complete(s)

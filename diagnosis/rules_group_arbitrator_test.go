@@ -155,7 +155,7 @@ func TestNobodyAnswersWarnsOfAnArbitratorThatWasLastSeen(t *testing.T) {
 		}
 		checkTitle(t, name, f, "db1 db2")
 		told := slices.IndexFunc(f.Do, func(step string) bool { return strings.Contains(step, "Stop garbd") })
-		boot := slices.IndexFunc(f.Do, func(step string) bool { return strings.Contains(step, "bootstrap that one") })
+		boot := slices.IndexFunc(f.Do, func(step string) bool { return strings.Contains(step, "galeratop recover") })
 		if (told >= 0) != (garbs > 0) || told > boot {
 			t.Errorf("with %d arbitrators: %q", garbs, f.Do)
 		}

@@ -91,7 +91,8 @@ func TestADistantSiteIsNoBadLink(t *testing.T) {
 	for i := range 12 {
 		rows = append(rows, "0.09/0.11/0.2/0.01/"+phrase.Int(int64(100+20*i)))
 	}
-	if s, _ := watchLink(rows, nil); findingOf(s, "latency") != nil {
+	s, _ := watchLink(rows, nil)
+	if f := findingOf(s, "latency"); f == nil || f.Level != model.LevelNotice || f.Rivals != nil || !LeadOf(s.Findings).AfterState {
 		t.Errorf("%+v", s.Findings)
 	}
 }

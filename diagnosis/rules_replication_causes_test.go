@@ -68,6 +68,10 @@ func TestAnErrorOfALinkThatHasSeveralCausesGetsNoAdviceThatHurts(t *testing.T) {
 	if f := linkFinding(t, "link-broken", plain("db1"), fatal); harm.In(f.Do...) != nil {
 		t.Errorf("%+v", f)
 	}
+	cloned := plain("db2", cannotConnect(1593, "master and slave have equal MySQL server UUIDs"))
+	if f := linkFinding(t, "link-broken", plain("db1"), cloned); f.Grade != model.GradeShown || harm.In(f.Do...) == nil {
+		t.Errorf("%+v", f)
+	}
 	f := linkFinding(t, "source-silent", gone(plain("db1")), plain("db2", from("db1")))
 	if len(f.Rivals) < 2 || harm.In(f.Do...) != nil {
 		t.Errorf("%+v", f)

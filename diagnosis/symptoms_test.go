@@ -35,6 +35,17 @@ func counting(every int, more counted) change {
 	}
 }
 
+// lasted says for how many seconds of its hour db2 has counted as it does now. Before, it had only the statements.
+func lasted(seconds int64) change {
+	return func(_ int, _, b, _ *model.Node) {
+		c := b.Sample.Counts
+		for i, grown := range c.Of {
+			c.Ever[i] = seconds * grown
+		}
+		c.Ever[model.CountStatements], c.CutEver = 3600*c.Of[model.CountStatements], c.Ever[model.CountCut]
+	}
+}
+
 func tallying(rows ...model.Tally) change {
 	return func(_ int, _, b, _ *model.Node) {
 		b.Sample.Slow.Tallies = &model.Tallies{Reading: model.Reading{At: b.Sample.At}, Span: time.Second, Rows: rows}
@@ -84,7 +95,6 @@ func loginCases() []ruleCase {
 		b.Sample.Slow.Tallies = &model.Tallies{Limits: map[string]int64{"app": 10}}
 	}
 	cut := counted{model.CountLogins: 6, model.CountCut: 6}
-	always := func(_ int, _, b, _ *model.Node) { b.Sample.Counts.CutEver = 6 * 3600 }
 	return []ruleCase{
 		{rule: "logins-refused", name: "once a second", facts: "db2 1", bad: counting(1, wrongPassword), near: counting(2, wrongPassword)},
 		{
@@ -104,7 +114,7 @@ func loginCases() []ruleCase {
 			rule: "connections-cut", name: "suddenly", facts: "db2 6", bad: counting(1, cut),
 			near: counting(1, counted{model.CountLogins: 60, model.CountCut: 6}),
 		},
-		{rule: "connections-cut", name: "always", facts: "db2 6", level: model.LevelNotice, bad: together(counting(1, cut), always)},
+		{rule: "connections-cut", name: "always", facts: "db2 6", level: model.LevelNotice, bad: together(counting(1, cut), lasted(3600))},
 	}
 }
 
@@ -222,7 +232,7 @@ func otherSymptomCases() []ruleCase {
 }
 
 func TestWhatClientsExperienceLeadsTheVerdictWithoutAKnownCause(t *testing.T) {
-	for _, c := range slices.Concat(loginCases(), waitCases(), failureCases(), otherSymptomCases()) {
+	for _, c := range slices.Concat(loginCases(), waitCases(), failureCases(), otherSymptomCases(), queueCases(), habitCases()) {
 		s := diagnosed(Rules(), 12, c.bad)
 		f := findingOf(s, c.rule)
 		if c.level == model.LevelOK {

@@ -47,6 +47,10 @@ type Counts struct {
 	At   time.Time
 	Span time.Duration // 0 for the first reading of a connection, which has nothing to compare with
 	Of   [numCounters]int64
+	// Ever has the counters since the server started.
+	Ever [numCounters]int64
+	// XAStarts, Inserts and RowsInserted are counted like those in Of, whose length is fixed.
+	XAStarts, Inserts, RowsInserted int64
 	// Prepared is how many prepared statements are open at At.
 	Prepared int64
 	// CutEver is how many connections were cut since the server started.
@@ -60,6 +64,10 @@ func (c *Counts) Add(next *Counts) {
 	for i, grown := range next.Of {
 		c.Of[i] += grown
 	}
+	c.XAStarts += next.XAStarts
+	c.Inserts += next.Inserts
+	c.RowsInserted += next.RowsInserted
+	c.Ever = next.Ever
 	c.At, c.Span, c.Prepared = next.At, c.Span+next.Span, next.Prepared
 }
 
@@ -69,6 +77,8 @@ type Tallies struct {
 	Reading
 	Span time.Duration // 0 for the first reading of a connection
 	Rows []Tally       // those that grew
+	// Denied is true if the account may not read which statements fail.
+	Denied bool
 	// Eager is true while they are read on every tick: after connecting, and after anything suspicious.
 	Eager bool
 	// Limits are the accounts that have a connection limit of their own. They are read only while logins fail.

@@ -15,8 +15,10 @@ const (
 // Rival is one of several causes that fit the same evidence.
 type Rival struct {
 	Cause string `json:"cause"` // a short clause
-	Check string `json:"check"` // what would show that it is this one
+	Check string `json:"check"` // a clause: what can be seen if it is this one
 }
+
+func (r Rival) String() string { return "Possible cause: " + r.Cause + ". If so, " + r.Check + "." }
 
 // GradeOf returns the grade of a cause with these rivals.
 func GradeOf(rivals []Rival) Grade {

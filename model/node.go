@@ -22,7 +22,7 @@ type Failure struct {
 	Kind  FailureKind `json:"kind"`
 	Text  string      `json:"text"` // one printable line, address included
 	Since time.Time   `json:"since"`
-	// Mute is true if the port accepts connections but nothing answers: the server hangs.
+	// Mute is true if the port accepts connections but nothing answers. The server may still serve those who are connected.
 	Mute bool `json:"mute,omitempty"`
 	// Reason is Text without the address. It is not recorded.
 	Reason string `json:"-"`

@@ -14,6 +14,8 @@ type Outage struct {
 	Cause   string `json:"cause,omitempty"`
 	Meaning string `json:"meaning,omitempty"` // a clause about the witness
 	Cure    string `json:"cure,omitempty"`
+	// Rivals are set if the cause is only possible.
+	Rivals []Rival `json:"rivals,omitempty"`
 	// Witness is the name of the node on whose host the evidence is: this one, its donor or another member.
 	Witness string    `json:"witness,omitempty"`
 	Donor   string    `json:"donor,omitempty"` // name; of the attempt that failed

@@ -72,6 +72,10 @@ type BinaryLogs struct {
 	Newest string `json:"newest,omitempty"` // the one that is being written
 	// Purged holds the GTIDs that precede the oldest binary log.
 	Purged string `json:"purged,omitempty"`
+	// DoDB and IgnoreDB are binlog_do_db and binlog_ignore_db, if FiltersRead. Only MariaDB from 11.2 has variables for them.
+	DoDB        string `json:"do_db,omitempty"`
+	IgnoreDB    string `json:"ignore_db,omitempty"`
+	FiltersRead bool   `json:"filters_read,omitempty"`
 }
 
 // Clock is the server's time at some moment during the query.

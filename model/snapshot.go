@@ -45,6 +45,8 @@ type Snapshot struct {
 	Headline Headline  `json:"headline"`          // the verdict
 	Findings []Finding `json:"findings"`          // confirmed, the worst first; standing ones last
 	Events   []Event   `json:"-"`                 // recent events, oldest first
+	// NotSeen is what the servers, as they are set up, do not tell.
+	NotSeen []Unseen `json:"not_seen,omitempty"`
 	// Earlier is what the error logs tell of the time before the collector started, oldest first. It is not recorded.
 	Earlier []Event `json:"-"`
 	// Suspected is the worst level among unconfirmed findings; a one-shot caller should poll again.

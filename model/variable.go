@@ -30,6 +30,14 @@ func (n *Node) Running(name string) (value string, ok bool) {
 	if strings.Contains(name, ".") {
 		return n.ProviderOption(name)
 	}
+	if logs := n.Sample.Slow.BinaryLogs; logs != nil && logs.FiltersRead && !logs.At.Before(n.Restart) {
+		switch name {
+		case "binlog_do_db":
+			return logs.DoDB, true
+		case "binlog_ignore_db":
+			return logs.IgnoreDB, true
+		}
+	}
 	return n.Variable(name)
 }
 

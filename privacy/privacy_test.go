@@ -23,7 +23,7 @@ var public = []string{
 	"Assignment.Value", "Assignment.Default", "Assignment.Origin", "Assignment.Path",
 	"Transaction.State", "Transactions.Keyless", "Digest.ID", "Digest.Schema", "LockWait.Kind", "LockWait.Mode", "Lock.Kind",
 	"Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
-	"Finding.Cause", "Lowering.Reason", "Outage.Probe",
+	"Finding.Cause", "Finding.Grade", "Rival.", "Unseen.", "Lowering.Reason", "Outage.Probe",
 	"Finding.Rule", "Event.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "FormerPosition.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Registered.", "GroupMember.",
 	"Source.Connection", "Source.Host", "Source.GotGTID", "Source.DoneGTID", "Source.FailedGTID", "Source.RelayFile", "Source.Filters", "Source.LateBy",

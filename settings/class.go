@@ -104,6 +104,7 @@ var Equal = []struct {
 	{"wsrep_certification_rules", model.LevelNotice, "Nodes with different certification rules reach different verdicts on the same write-set."},
 	{"wsrep_certify_nonpk", model.LevelNotice, "Writes to tables without a primary key are accepted on one node and refused on another."},
 	{"wsrep_mode", model.LevelNotice, "Statements are replicated or refused, depending on where they run."},
+	{"lower_case_table_names", model.LevelWarning, "A table name finds its table on one node and not on another, so their data differs."},
 	{"sql_mode", model.LevelNotice, "The same statement is accepted on one node and refused on another, or stores a different value."},
 	{"gcs.fc_limit", model.LevelNotice, "The node with the lower limit slows the whole group earlier than intended."},
 	{"gcs.fc_factor", model.LevelNotice, "Nodes let the group resume at different queue lengths."},

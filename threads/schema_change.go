@@ -148,6 +148,9 @@ func parseDDL(p *model.Process) (verb, kind, object string) {
 		return "", "", ""
 	}
 	verb, kind = strings.ToUpper(m[1]), cmp.Or(strings.ToUpper(m[2]), "TABLE") // TRUNCATE t
+	if kind == "DATABASE" || kind == "SCHEMA" {
+		return verb, kind, qualified("", m[3], m[4])
+	}
 	if kind != "INDEX" {
 		return verb, kind, qualified(p.DB, m[3], m[4])
 	}

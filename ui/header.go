@@ -133,8 +133,20 @@ func verdictLine(s *console.Console, keys string) string {
 		l.Fill(back, " ", s.Width-draw.Cells(age)-l.At).Put(s.St.Alert, age)
 	} else if spare := l.Left() - draw.Cells(keys); keys != "" && spare >= 2 {
 		l.Fill(back, " ", spare).Put(cmp.Or(back, s.St.Key), keys)
+	} else {
+		putCaveat(s, l)
 	}
 	return l.Done(back)
+}
+
+// putCaveat ends the line with what a good verdict could not see, in the longest form that fits.
+func putCaveat(s *console.Console, l *draw.Line) {
+	for _, caveat := range diagnosis.Caveats(s.Snap) {
+		if spare := l.Left() - draw.Cells(caveat) - 1; spare >= 2 {
+			l.Fill("", " ", spare).Put(s.St.Dim, caveat)
+			return
+		}
+	}
 }
 
 // verdictKeys returns the key hints shown next to a bad verdict.

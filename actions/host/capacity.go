@@ -12,6 +12,8 @@ type Capacity struct {
 	Memory Part[int64] // bytes
 	Disk   Part[Disk]
 	SST    Part[SSTEncryption]
+	// LogOnly and LogIgnores are binlog_do_db and binlog_ignore_db in the option files.
+	LogOnly, LogIgnores string
 }
 
 // SSTEncryption holds the encryption options of the SST scripts.
@@ -24,7 +26,11 @@ type SSTEncryption struct {
 // ReadCapacity reads a host. It changes nothing there.
 func ReadCapacity(ctx context.Context, w Transport, name string, facts Facts) Capacity {
 	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
-	return Capacity{Memory: r.memory(), Disk: r.disk(r.dataDir(r.options())), SST: r.sstEncryption()}
+	options := r.unprinted()
+	return Capacity{
+		Memory: r.memory(), Disk: r.disk(r.dataDir(r.options())), SST: r.sstEncryption(),
+		LogOnly: options["binlog_do_db"], LogIgnores: options["binlog_ignore_db"],
+	}
 }
 
 func (r *reader) memory() Part[int64] {

@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -10,7 +11,7 @@ import (
 
 // Effective holds the options as the server resolves them, with groups, includes, abbreviations and defaults applied.
 type Effective struct {
-	Values map[string]string `json:"values"` // by name with underscores; only those of effectiveNames
+	Values map[string]string `json:"values"` // by name with underscores; only effectiveNames and the unprinted ones
 	// Unclear holds the raw output for critical options that were missing or ambiguous. They are not in Values.
 	Unclear map[string][]string `json:"unclear,omitempty"`
 	// Faults lists the server's errors if it rejects these options.
@@ -78,18 +79,27 @@ func ReadEffective(ctx context.Context, w Transport, name string, facts Facts) P
 		if out.Truncated || err != nil && e.Faults == nil || len(e.Values) == 0 && e.Faults == nil {
 			return unknownErr[Effective](&Error{Host: name, Kind: Failed, Command: Line(argv), Text: "the server printed neither its options nor any error"})
 		}
-		r.addInnoDBSwitch(e.Values)
+		maps.Copy(e.Values, r.unprinted())
 		return known(e)
 	}
 	return unknownErr[Effective](last)
 }
 
-// addInnoDBSwitch adds the option innodb if the files set it: --help shows it as on, whatever they say.
-func (r *reader) addInnoDBSwitch(values map[string]string) {
+// unprinted returns the options that only the files tell: --help lacks the filters, and shows innodb as on whatever they say.
+func (r *reader) unprinted() map[string]string {
 	text, _, _ := r.printOptions() // Inspect reports it if the files cannot be read
-	if value, set := ParseFileOptions(text)["innodb"]; set {
-		values["innodb"] = value
-	}
+	values := map[string]string{}
+	eachOption(text, func(name, value string) {
+		name, value = strings.ToLower(name), model.Printable(value, valueLimit)
+		switch name {
+		case "innodb", "wsrep_osu_method", "wsrep_forced_binlog_format", "enforce_storage_engine":
+			values[name] = value
+		case "binlog_do_db", "binlog_ignore_db", "replicate_do_db", "replicate_ignore_db", "replicate_rewrite_db",
+			"replicate_do_table", "replicate_ignore_table", "replicate_wild_do_table", "replicate_wild_ignore_table":
+			values[name] = strings.TrimPrefix(values[name]+","+value, ",") // each line adds one
+		}
+	})
+	return values
 }
 
 // validate returns the errors from MySQL 8's --validate-config.

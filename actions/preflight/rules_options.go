@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/preflight/trial"
+	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 )
@@ -273,5 +274,17 @@ func (c *analysis) unknownDonors() *Verdict {
 			"wsrep_sst_donor takes node names, not addresses: write wsrep_sst_donor=" + strings.Join(meant, ",") +
 				", with the last comma, which allows any other member too.",
 		},
+	}
+}
+
+// warnOfDivergence names the options that let the nodes' data differ. They do not stop a start: a cluster that has run
+// with them must be able to come back.
+func (c *analysis) warnOfDivergence(v *Verdict) {
+	if v.Kind == WithoutGalera || v.Kind == Fails {
+		return
+	}
+	for _, f := range configuration.Diverging(c.Name, c.values) {
+		v.Do = append(v.Do, "Warning: "+f.Title+". "+f.Do[0])
+		v.Evidence = append(v.Evidence, f.Evidence...)
 	}
 }

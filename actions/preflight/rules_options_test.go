@@ -79,3 +79,11 @@ func TestAStoppedNodeIsNotTheMemberWhoseFileItCopied(t *testing.T) {
 		t.Errorf("%s: %s", v.Kind, v.Text)
 	}
 }
+
+func TestAnOptionThatLetsDataDifferIsNamedAndStopsNoStart(t *testing.T) {
+	plain, v := Decide(stopped(group())), Decide(stopped(group(), option("binlog_do_db", "billing")))
+	named := slices.ContainsFunc(v.Evidence, func(e model.Evidence) bool { return e.Variable == "binlog_do_db" })
+	if !named || v.Code != CodeSafe || len(v.Do) != len(plain.Do)+1 {
+		t.Errorf("%+v", v)
+	}
+}

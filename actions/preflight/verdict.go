@@ -56,6 +56,7 @@ func Decide(f *Facts) *Verdict {
 	}
 	v = c.unlessProcessUnknown(c.withOwnFaults(v))
 	v.Do = append(v.Do, c.namesake()...)
+	c.warnOfDivergence(v)
 	v.Evidence = append(v.Evidence, c.evidence()...)
 	v.Unchecked = append(c.unchecked(), notAsked...)
 	return v

@@ -11,7 +11,7 @@ import (
 // BinaryLogs reads which binary logs a server can still send to replicas.
 var BinaryLogs = &Statement{
 	Name: "binary logs", Subject: model.SubjectBinaryLogs, Grant: "REPLICATION CLIENT",
-	Cadence: Cadence{Hidden: time.Minute, Visible: time.Minute, Unless: load.ShowsStall},
+	Cadence: Cadence{Hidden: time.Minute, Visible: time.Minute, Unless: load.ShowsStall, Prompted: reconnected},
 	Start:   func(s *model.Sample) { s.Slow.BinaryLogs = &model.BinaryLogs{} },
 	Parts:   []*Statement{logList, oldestLog, newestLog, purged},
 }
@@ -20,8 +20,8 @@ var logList = &Statement{
 	Name: "list of binary logs", Grant: "REPLICATION CLIENT",
 	Forms: []Form{{Flavours: MySQLFamily, SQL: "SHOW BINARY LOGS", ByName: true, Columns: []string{"Log_name"}}},
 	Row: func(s *model.Sample, r Row) {
-		if s.Slow.BinaryLogs.Newest = r.Text(0, 256); s.Slow.BinaryLogs.Oldest == "" {
-			s.Slow.BinaryLogs.Oldest = s.Slow.BinaryLogs.Newest
+		if s.Slow.BinaryLogs.Oldest == "" {
+			s.Slow.BinaryLogs.Oldest = r.Text(0, 256)
 		}
 	},
 }
@@ -41,14 +41,21 @@ var oldestLog = &Statement{
 	},
 }
 
+// newestLog has no row without log_bin, although the filters then still keep rows from Galera.
 var newestLog = &Statement{
-	Name: "newest binary log",
-	Forms: []Form{{
-		Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW GLOBAL STATUS WHERE Variable_name = 'Binlog_snapshot_file'",
-		Columns: []string{"Variable_name", "Value"},
-	}},
-	Row: func(s *model.Sample, r Row) { s.Slow.BinaryLogs.Newest = r.Text(1, 256) },
+	Name: "newest binary log", Grant: "REPLICATION CLIENT",
+	Forms: []Form{
+		{Flavours: MySQLFamily, Since: 80200, SQL: "SHOW BINARY LOG STATUS", ByName: true, Columns: newestLogColumns},
+		{SQL: "SHOW MASTER STATUS", ByName: true, Columns: newestLogColumns},
+	},
+	Row: func(s *model.Sample, r Row) {
+		logs := s.Slow.BinaryLogs
+		logs.Newest, logs.FiltersRead = r.Text(0, 256), true
+		logs.DoDB, logs.IgnoreDB = r.Text(1, 1024), r.Text(2, 1024)
+	},
 }
+
+var newestLogColumns = []string{"File", "Binlog_Do_DB", "Binlog_Ignore_DB"}
 
 var purged = &Statement{
 	Name: "purged GTIDs",

@@ -141,12 +141,17 @@ func (s *Session) AskStatusWith(ctx context.Context, sample *model.Sample, subje
 // next returns what was counted since the last reading. FLUSH STATUS resets some totals; their span counts as empty.
 func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Counts {
 	c := &model.Counts{At: now, Prepared: totals[openPrepared], CutEver: totals[cutClients], WroteMyISAM: totals[keyWrites] > 0}
+	for name, counter := range counters {
+		c.Ever[counter] += totals[name]
+	}
 	before, last := m.totals, m.last
 	m.totals, m.last = totals, c
 	if last == nil {
 		return c
 	}
 	c.Span = now.Sub(last.At)
+	growth := func(name string) int64 { return max(totals[name]-before[name], 0) }
+	c.XAStarts, c.Inserts, c.RowsInserted = growth("Com_xa_start"), growth("Com_insert"), growth("Handler_write")
 	for name, total := range totals {
 		grown := total - before[name]
 		counter, counted := counters[name]

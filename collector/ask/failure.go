@@ -111,7 +111,7 @@ func isUnsafeLogin(err error) bool {
 // advice says what a kind of failure means and what to do about it.
 var advice = map[model.FailureKind]string{
 	model.FailRefused: "connection refused: server down, starting or receiving a state transfer, or wrong port",
-	model.FailTimeout: "no answer in time: the server hangs or the network drops packets",
+	model.FailTimeout: "no answer in time: the server may hang, or the network may drop packets",
 	model.FailLost:    "connection lost: the server stopped or closed the connection",
 	model.FailHost:    "unknown host name",
 }
@@ -149,7 +149,7 @@ func failureText(kind model.FailureKind, err error) string {
 	case errors.Is(err, mysql.ErrNoTLS):
 		return "the server offers no TLS, but --ssl-mode requires it"
 	case isHung(err):
-		return "no answer in time: the port accepts connections, but the server is hung"
+		return "no answer in time, but the port is open: the server may hang, be overloaded, or wait for DNS"
 	case kind == model.FailTLS:
 		return "TLS: " + strings.TrimPrefix(err.Error(), "tls: ") + " (check --ssl-mode and --ssl-ca)"
 	case errors.Is(err, syscall.ENOENT):

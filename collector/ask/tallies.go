@@ -66,6 +66,7 @@ func (s *Session) readTallies(ctx context.Context, sample *model.Sample) error {
 	if err := s.askGrowth(ctx, tallyParts, before, sample); err != nil {
 		return err
 	}
+	out.Denied = now.Sub(m.refused[verbErrors]) < askAgainAfter
 	if symptom.Suspicious(sample) {
 		m.alarmed = now
 	}

@@ -112,6 +112,8 @@ func init() {
 		"show slave hosts":       {columns: replicaColumns, rows: func(s *Session) []any { return list(s.Node.Threads.Dumps...) }},
 		"show replicas":          {columns: replicaColumns, rows: func(s *Session) []any { return list(s.Node.Threads.Dumps...) }},
 		"show binary logs":       {columns: texts("Log_name"), rows: func(*Session) []any { return list("binlog.000001") }},
+		"show master status":     {columns: logStatusColumns, rows: logStatusRows},
+		"show binary log status": {columns: logStatusColumns, rows: logStatusRows},
 		"show binlog events":     {columns: texts("Log_name", "Event_type", "Info"), rows: noRows}, // log_bin is OFF on MariaDB
 		"replication_applier_status_by_worker": {
 			columns: texts("CHANNEL_NAME", "WORKER_ID", "LAST_ERROR_NUMBER", "LAST_ERROR_MESSAGE", "APPLYING_TRANSACTION", "applied", "applying",
@@ -126,6 +128,15 @@ func init() {
 	}
 	maps.Copy(tables, catalogTables())
 	maps.Copy(tables, summaryTables())
+}
+
+var logStatusColumns = append(texts("File"), constant("Binlog_Do_DB", textValue("")), constant("Binlog_Ignore_DB", textValue("")))
+
+func logStatusRows(s *Session) []any {
+	if s.Node.Engine.Profile.Flavour == group.MariaDB { // log_bin is OFF
+		return nil
+	}
+	return list("binlog.000001")
 }
 
 // dualColumns lists what a SELECT without FROM supports.

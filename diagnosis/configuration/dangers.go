@@ -13,7 +13,7 @@ func Dangers(n *model.Node, name, value string) []model.Finding {
 		s := &risky[i]
 		if slices.Contains(s.names, name) && value != "" && s.bad(n, value) {
 			f := s.finding(n, name, value)
-			f.Rule, f.Level = s.rule, s.level
+			f.Rule, f.Level, f.Kind = s.rule, s.level, s.kind
 			out = append(out, f)
 		}
 	}

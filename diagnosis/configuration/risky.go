@@ -8,7 +8,7 @@ import (
 )
 
 // risky lists dangerous or leftover values. Values that every server has by default are not included.
-var risky = []setting{
+var risky = append([]setting{
 	{
 		rule: emptyRule, names: []string{addressName}, level: model.LevelCritical, kind: model.KindExposed, bad: wouldBootstrap,
 		judge: findNextStart,
@@ -35,7 +35,8 @@ var risky = []setting{
 		source: "documentation of pc.ignore_quorum",
 	},
 	{
-		rule: "binlog-format", names: []string{"binlog_format"}, level: model.LevelCritical, kind: model.KindFault, bad: not("ROW"),
+		diverges: true,
+		rule:     "binlog-format", names: []string{"binlog_format"}, level: model.LevelCritical, kind: model.KindFault, bad: not("ROW"),
 		title: "{node} writes {value} instead of ROW events: data may diverge between nodes",
 		why:   "Galera replicates rows. With any other format, statements may have different results on each node, unnoticed until a node is voted out.",
 		do: []string{
@@ -73,7 +74,9 @@ var risky = []setting{
 		source: "documentation of innodb_autoinc_lock_mode",
 	},
 	{
-		rule: "storage-engine", names: []string{"default_storage_engine"}, level: model.LevelWarning, kind: model.KindForecast, bad: not("InnoDB"),
+		diverges: true,
+		rule:     "storage-engine", names: []string{"default_storage_engine"}, level: model.LevelWarning, kind: model.KindForecast,
+		bad:    not("InnoDB"),
 		title:  "New tables on {node} default to {value}, which does not replicate reliably",
 		why:    "Galera replicates the rows of InnoDB tables. Tables of other engines silently diverge between nodes.",
 		do:     []string{"Set default_storage_engine to InnoDB on {node}, globally and in its configuration file.", "Look for tables of other engines made in the meantime. Convert them off-peak: each conversion blocks writes on the whole cluster."},
@@ -122,4 +125,4 @@ var risky = []setting{
 		do:     []string{"Set log_output to FILE on {node} and in its configuration file."},
 		source: "documentation of log_output",
 	},
-}
+}, unreplicating...)

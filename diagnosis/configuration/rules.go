@@ -42,6 +42,8 @@ type setting struct {
 	names []string // variables or provider options that mean the same
 	level model.Level
 	kind  model.Kind
+	// diverges is true if it can make the data of the nodes differ.
+	diverges bool
 	// bad reports whether value is a problem on n.
 	bad    func(n *model.Node, value string) bool
 	title  string // {node}, {value} and {name} are filled in

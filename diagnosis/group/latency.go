@@ -14,7 +14,9 @@ import (
 // Latency thresholds. A distant site is slow too, but evenly; on a bad link most messages take many times as long as
 // the fastest.
 const (
-	delayNotice, delayWarning = 0.3, 1.0 // seconds, on average
+	delayNotice, delayWarning = 0.05, 1.0 // seconds, on average
+	// Below this, an even delay is what distant sites have, and the state of the nodes comes first.
+	delayLeads = 0.3
 
 	unevenFrom = 0.05 // seconds
 	uneven     = 20   // times the fastest
@@ -50,6 +52,8 @@ func Latency(v *rule.View) []model.Finding {
 	}
 	if worst >= delayWarning || bad {
 		f.Level = model.LevelWarning
+	} else if worst < delayLeads {
+		f.Kind = model.KindForecast
 	}
 	f.Why = "A write-set is ordered only when all nodes have it, so the slowest path between any two of them is part of every commit."
 	where := "Every commit"
@@ -77,11 +81,12 @@ func badLink(v *rule.View, f *model.Finding) {
 			link = "the link between " + phrase.And(suspects)
 		}
 	}
-	f.Title += ": " + link + " loses packets or is overloaded"
+	f.Title += ": " + link + " may lose packets or be overloaded"
 	f.Why += " Here most messages take many times as long as the fastest, which distance cannot explain."
-	f.Do = []string{
-		"On every host, check for retransmissions to the other nodes (ss -ti 'dport = 4567'), interface errors and drops (ip -s link), and load.",
-		"The host with most of them has the bad link. Fix it, or shut that node down cleanly if the others keep quorum without it.",
+	f.Do = []string{"Compare all hosts: the one that differs most has the bad link."}
+	f.Rivals = []model.Rival{
+		{Cause: "a link loses packets", Check: "ss -ti 'dport = 4567' shows retransmissions, or ip -s link shows errors"},
+		{Cause: "a link or a host is overloaded", Check: "its traffic or its CPU is at the limit, often for a backup"},
 	}
 }
 

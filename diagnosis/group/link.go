@@ -99,10 +99,10 @@ func findFlapping(v *rule.View) []model.Finding {
 		},
 		Why: "Every view change briefly blocks all writes. Usually one node or link keeps failing, " +
 			"or a joiner keeps failing and retrying.",
-		Do: []string{
-			"Find the node that comes and goes in the events, and read its error log.",
-			"If its log shows it retrying to join, stop it and find out why the transfer fails.",
-			"If it is the network, shut the worst node down cleanly until the link is fixed, if the others keep quorum without it.",
+		Do: []string{"Find the node that comes and goes in the events, and read its error log."},
+		Rivals: []model.Rival{
+			{Cause: "a joiner fails and tries again", Check: "its log has one start after the other: galeratop logs says why"},
+			{Cause: "a network link fails", Check: `the logs have "suspecting node", and no server has restarted`},
 		},
 	}}
 }

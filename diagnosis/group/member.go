@@ -76,11 +76,14 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 			"as after a split brain: then its data may be the copy to keep.",
 		Do: []string{
 			v.TakeOut(n) + ".",
-			"Read its error log: \"Inconsistent by consensus\" is a vote, \"Reversing history\" means that the group lacks writes that " + n.Name + " has.",
-			"Until you know, keep its data and start nothing there.",
+			"Read its error log. Until you know the cause, keep its data and start nothing there.",
 		},
 	}
 	if n.Exit == nil {
+		f.Rivals = []model.Rival{
+			{Cause: "the others voted it out", Check: `its error log has "Inconsistent by consensus"`},
+			{Cause: "it has writes that the group lacks", Check: `its error log has "Reversing history"`},
+		}
 		return f
 	}
 	f.Evidence = append(f.Evidence, rule.Reported(n, "error log", mark.LogLine(n.Exit.Line)))
@@ -127,6 +130,7 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		return nil // the transfer rules report it
 	}
 	f := &model.Finding{Evidence: []model.Evidence{rule.Reported(n, "connection", connectionText(n, v))}}
+	f.Rivals = whySilent(v, n)
 	names := primaryNames(v)
 	donor := likelyDonor(v, n)
 	switch {
@@ -144,18 +148,30 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
 		f.Do = []string{"Check on its host whether the server is running, and read its error log.", "Do not kill it until you are sure that no transfer is running."}
 	case n.Listed:
-		f.Kind = model.KindFault // writers may wait until the group evicts it
-		f.Title = n.Name + " does not answer, but the group still lists it: hung, or unreachable only from here"
-		f.Why = "A member that hangs but stays in the group can block writes on all nodes. If only the path from here is broken, the cluster is fine."
-		f.Do = []string{
-			"Check on its host whether the server is running and answers there.",
-			"If it does not answer there either, save stack traces and its error log, then restart it, but only if the others keep quorum without it.",
-		}
+		describeListed(v, n, f)
 	default:
 		describeGone(v, n, f, names)
 	}
 	f.Evidence = append(f.Evidence, model.Evidence{Node: names, Variable: "wsrep_incoming_addresses", Value: listing(n)})
 	return f
+}
+
+// describeListed completes the finding for a member that still talks to the group, or did a moment ago.
+func describeListed(v *rule.View, n *model.Node, f *model.Finding) {
+	f.Kind = model.KindFault // writers may wait until the group evicts it
+	f.Title = n.Name + " does not answer, but the group still lists it: it may hang, or be unreachable only from here"
+	f.Why = "A member that hangs but stays in the group can block writes on all nodes. " +
+		"If only new connections fail, its old clients still work."
+	f.Do = []string{"Do not restart it before you know the cause: it may still serve clients.", useRecovery}
+	switch {
+	case rule.Ruling(v).StillCommits(n.ID):
+		f.Title = n.Name + " does not answer galeratop, but its clients still commit"
+		f.Why = "The server works. New clients may be unable to log in, as galeratop is."
+		f.Do = []string{"Do not restart it: that would cut the clients that work."}
+		f.Evidence = append(f.Evidence, rule.Reported(n, "its write-sets", "the other nodes receive them"))
+	case mute(n):
+		f.Title = n.Name + " does not answer logins, but the group still lists it: it may wait for DNS, or hang"
+	}
 }
 
 func hasDonor(v *rule.View, n *model.Node) bool {
@@ -185,7 +201,9 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 		`Check on its host whether the server is running, and read the end of its error log. If that shows "conflicting prims" or "Reversing history", its data has diverged from the group's: do not start it.`,
 		"If it is stopped, start it normally, never as a bootstrap. It rejoins by IST after a short absence, otherwise by SST. If it died during an SST, use galeratop recover.",
 	}
-	if n.Failure != nil && n.Failure.Mute && n.Belongs() {
+	if mute(n) && n.Belongs() { // its process is there, and answers neither clients nor the group
+		f.Rivals = nil
+		f.Evidence = append(f.Evidence, rule.Reported(n, "answers", "neither logins nor the group, although its port is open"))
 		f.Why = "The group dropped it and runs on without it. If it wakes up, it rejoins on its own."
 		f.Do = []string{
 			"Look at its host: a frozen process or virtual machine, a disk that does not answer, memory that is swapped out.",
@@ -268,6 +286,8 @@ func warnIfDiverged(v *rule.View, n *model.Node, f *model.Finding) *model.Findin
 	}
 	if exit || v.Divergence(n.ID) != nil {
 		f.Why += " Its data has diverged from the group's."
+		f.Rivals = nil // the advice is about that, whatever keeps it away
+		f.Evidence = append(f.Evidence, rule.Reported(n, "its data", "has diverged"))
 		f.Do = []string{
 			"Do not start " + n.Name + " normally: it may get IST, keep its own rows and report Synced.",
 			"Decide whose writes to keep, save what only the other side has, and rebuild that side by SST.",
@@ -289,6 +309,10 @@ func manyServers(_ *rule.View, n *model.Node) *model.Finding {
 		Title: n.Address + " reaches different servers: probably a load balancer",
 		Why:   "Readings from it come from one node, then another, so no rate or state shown for it can be trusted.",
 		Do:    []string{"Give galeratop the addresses of the nodes themselves, not of a load balancer or a round-robin name."},
+		Rivals: []model.Rival{
+			{Cause: "a load balancer or a virtual IP", Check: "the name has one address, which is no node's own"},
+			{Cause: "a round-robin name", Check: "it resolves to several addresses"},
+		},
 	}
 	if queriedDirectly(n) {
 		f.Level = model.LevelNotice

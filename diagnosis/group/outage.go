@@ -128,6 +128,7 @@ func explainOutage(v *rule.View, n *model.Node, f *model.Finding) bool {
 		return false
 	}
 	f.Title, f.Do = outageTitle(n, o), []string{cureOf(v, n, o)}
+	f.Rivals = o.Rivals
 	if o.State != model.OutageEnded && n.Pod == nil {
 		f.Do = append(f.Do, "Mend that before the next start of "+n.Name+": an unchanged one fails the same way, and may cost a full SST.")
 	}

@@ -203,9 +203,9 @@ func findPrimaryUnknown(v *rule.View) []model.Finding {
 		Do: []string{
 			"Find out on their hosts whether " + gone + phrase.Agree(len(away), " runs", " run") + ", and whether an arbitrator does. Check from another network too.",
 			"Restore the network or start whatever is stopped; do not bootstrap anything.",
-			"Make " + names + " Primary by pc.bootstrap, on one node, only when every other member and arbitrator is known to be stopped. " +
-				"If one of them is still Primary, that causes a split brain.",
+			useRecovery,
 		},
+		Rivals: whySilent(v, v.NodesOf(away)...),
 	}
 	addOutages(v, away, &f)
 	return []model.Finding{f}
@@ -233,8 +233,9 @@ func findNobody(v *rule.View) []model.Finding {
 		Do: []string{
 			"Check from a cluster host or an application whether the database answers there.",
 			"Check on every host, arbitrators included, whether the server is running, before you start anything.",
-			"If all are stopped, find the node with the highest recovered position, bootstrap that one alone, and start the others one by one.",
+			"If all are stopped, run galeratop recover: it finds the node with the newest data, which must start first.",
 		},
+		Rivals: whySilent(v, v.NodesOf(away)...),
 	}
 	addOutages(v, away, &f)
 	if v.Past.Arbitration.Now > 0 {

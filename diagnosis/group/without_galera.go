@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/dialect"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -118,10 +119,7 @@ func noMember(v *rule.View, n *model.Node) *model.Finding {
 }
 
 func replicaStatusSQL(n *model.Node) string {
-	if n.Sample.Server.Flavour == model.FlavourMariaDB {
-		return "SHOW ALL SLAVES STATUS"
-	}
-	return "SHOW REPLICA STATUS"
+	return dialect.Of(&n.Sample.Server).Status
 }
 
 // membershipEvidence returns the evidence that a server is meant to be a member, and whether it is conclusive. A

@@ -182,8 +182,8 @@ func flowEvidence(f *model.FlowNode, n *model.Node) []model.Evidence {
 	if f.Reason == model.BecauseHuge && n.Rates.ReceivedBps.Known {
 		add("received", formatByteRate(n.Rates.ReceivedBps))
 	}
-	if p := n.Process(f.Holder); p != nil {
-		add("holds the lock", rule.DraftThread(p))
+	if f.Holder != 0 {
+		out = append(out, holderEvidence(n, &threads.Owner{ID: f.Holder, Thread: n.Process(f.Holder)})...)
 	}
 	if p := n.Process(f.Runs); p != nil && f.Runs != f.Holder {
 		add("runs", rule.DraftThread(p))
@@ -215,7 +215,7 @@ func adviceOn(v *rule.View, f *model.FlowNode, n *model.Node) reasoned {
 	out := reasoned{advice{why: b.Why, helps: b.Action}, b.Evidence}
 	do := slices.Clone(b.Do)
 	if f.Runs != 0 && b.Cause == model.CauseUndecided {
-		do = append(do, fmt.Sprintf("Check thread %d, whose statement has run longest there, and end it if it is what loads the node.", f.Runs))
+		do = append(do, fmt.Sprintf("Check thread %d, whose statement has run longest there: it may be what loads the node.", f.Runs))
 	}
 	if b.Action == "" && b.Cause != model.CauseKeyless { // all nodes search a table without a key
 		out.frees, do = "desync", append(do, desyncAdvice(n))
@@ -312,8 +312,16 @@ func findUnattributedPause(v *rule.View) []model.Finding {
 	}
 	out.Do = []string{
 		"Start with " + suspect + ": check its host, error log and disk space.",
-		"Restart only that node, and only while the others keep quorum without it; stopping it clears its request.",
-		"If every node answers, restart them one at a time, longest queue first, and stop as soon as writes resume.",
+	}
+	out.Rivals = []model.Rival{
+		{
+			Cause: "a member that does not answer, or an arbitrator, has asked for the pause",
+			Check: "wsrep_cluster_size is larger than the number of nodes that answer. galeratop recover checks its host",
+		},
+		{
+			Cause: "a node has lost track of its own request",
+			Check: "its wsrep_flow_control_sent rose when the pause began: see the Flow control pane. A desync may release it",
+		},
 	}
 	return []model.Finding{out}
 }

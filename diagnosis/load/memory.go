@@ -23,6 +23,7 @@ const (
 // growth is how fast memory fills, in bytes a second.
 type growth struct {
 	all, pool float64
+	own       model.Real // the server's part
 	watched   time.Duration
 }
 
@@ -45,6 +46,9 @@ func steadyGrowth(points []rule.MemoryPoint) (g growth, ok bool) {
 	early, middle, late := rate(lowest[0], lowest[1]), rate(lowest[1], lowest[2]), rate(lowest[2], last)
 	g = growth{all: min(middle, late), watched: last.At.Sub(points[0].At)}
 	g.pool = max(float64(last.Pool-lowest[1].Pool)/last.At.Sub(lowest[1].At).Seconds(), 0)
+	if last.Own.Known && lowest[1].Own.Known {
+		g.own = model.R(max(float64(last.Own.V-lowest[1].Own.V), 0) / last.At.Sub(lowest[1].At).Seconds())
+	}
 	rises := lowest[2].Used-lowest[0].Used > noise
 	return g, rises && early > 0 && g.all >= early/2 // false if late is no number
 }
@@ -102,17 +106,8 @@ func memoryOf(n *model.Node, past *rule.Memory) *model.Finding {
 		Do: []string{
 			"Sort the query list of " + n.Name + " by memory, and close connections that are not needed: each has buffers of its own.",
 			"Raise the limit, or lower innodb_buffer_pool_size.",
-			"If it keeps growing, restart the nodes one after the other before the kernel does it to all at once.",
 		},
 		Evidence: memoryEvidence(n, amount),
-	}
-	if left < min(leftWarning*limit, bytesWarning) || ends && lasts < soonWarning {
-		f.Level = model.LevelWarning
-	}
-	if ends {
-		f.Title = fmt.Sprintf("%s will run out of memory in about %s: %s left", n.Name, roughly(lasts), amount)
-		f.Evidence = append(f.Evidence, rule.Reported(n, "growth", fmt.Sprintf("%s a minute over %s, %s of it in the buffer pool",
-			phrase.Bytes(int64(by.all*60)), phrase.Span(by.watched), phrase.Bytes(int64(min(by.pool, by.all)*60)))))
 	}
 	if poolLeft > left {
 		f.Do[0], f.Do[1] = "The buffer pool alone can take more than is left: lower innodb_buffer_pool_size, or raise the limit.", f.Do[0]
@@ -120,7 +115,39 @@ func memoryOf(n *model.Node, past *rule.Memory) *model.Finding {
 	if host.Resident.Known && float64(host.Resident.V) < (limit-left)/2 {
 		f.Do = append([]string{"Look at what else runs on the host of " + n.Name + ": the server has less than half of what is in use."}, f.Do...)
 	}
+	if ends {
+		by.describe(f, n, lasts, amount)
+	}
+	if left < min(leftWarning*limit, bytesWarning) {
+		f.Level, f.Kind = model.LevelWarning, model.KindExposed
+	}
 	return f
+}
+
+// describe says whose memory grows. Other programs come and go, so their growth foretells no end.
+func (g growth) describe(f *model.Finding, n *model.Node, lasts time.Duration, amount string) {
+	aMinute := func(rate float64) string { return phrase.Bytes(int64(rate*60)) + " a minute" }
+	f.Evidence = append(f.Evidence, rule.Reported(n, "growth", fmt.Sprintf("%s over %s, %s in the buffer pool",
+		aMinute(g.all), phrase.Span(g.watched), aMinute(min(g.pool, g.all)))))
+	if g.own.Known && g.own.V < g.all/2 {
+		f.Kind, f.Title = model.KindForecast, "Other programs take more and more memory beside "+n.Name+": "+amount+" left"
+		f.Do = []string{"Find them with top on the host of " + n.Name + ". The server's own memory grows by " + aMinute(g.own.V) + "."}
+		return
+	}
+	f.Title = fmt.Sprintf("%s may run out of memory in about %s: %s left", n.Name, roughly(lasts), amount)
+	if lasts < soonWarning {
+		f.Level = model.LevelWarning
+	}
+	switch {
+	case !g.own.Known:
+		f.Rivals = []model.Rival{
+			{Cause: "the server grows", Check: "its RES rises in top"},
+			{Cause: "another program grows", Check: "the server's RES stays as it is"},
+		}
+	case g.own.V > 2*g.pool: // a restart would only fill the pool again
+		f.Evidence = append(f.Evidence, rule.Reported(n, "growth of the server", aMinute(g.own.V)))
+		f.Do = append(f.Do, "If it keeps growing, restart "+n.Name+" at a quiet time, before the kernel ends it.")
+	}
 }
 
 func roughly(d time.Duration) string {

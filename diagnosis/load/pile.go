@@ -51,6 +51,7 @@ func slowNetwork(v *rule.View) []model.Finding {
 		if starved := v.Select(func(n *model.Node) bool { return v.Bottleneck(n).DelaysMessages() }); len(starved) > 0 {
 			n, b := starved[0], v.Bottleneck(starved[0])
 			f.Title, f.Cause, f.Do = "Commits wait for "+n.Name+b.Clause(), b.Cause, b.Do
+			f.Rivals = nil
 			f.Why = "A write-set is ordered only when all nodes have it, and " + n.Name + " is late to answer. " + b.Why
 			f.Nodes, f.Evidence = []string{n.ID}, slices.Concat(f.Evidence, b.Evidence)
 		} else if busy := v.Select(func(n *model.Node) bool { return mayLackCPU(v, n) }); len(busy) > 0 {

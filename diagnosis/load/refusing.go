@@ -38,7 +38,7 @@ func atMaxConnections(n *model.Node) *model.Finding {
 		Why:   "New clients get an error, health checks included, though the node itself may be fine.",
 		Do: []string{
 			"Check in the query list what most connections are doing: if they are waiting, fix what they wait for and they clear.",
-			"If they are asleep, shrink the applications' connection pools, or kill idle connections of the account with the most.",
+			"If they are asleep, shrink the applications' connection pools, or lower wait_timeout.",
 			"If all are needed, raise max_connections on " + n.Name + " as far as memory allows; it takes effect at once.",
 		},
 	}
@@ -53,6 +53,9 @@ func atMaxConnections(n *model.Node) *model.Finding {
 	pools := rule.Pools(n)
 	for _, pool := range pools[:min(len(pools), 3)] {
 		f.Evidence = append(f.Evidence, pool.Draft(n))
+	}
+	if len(pools) > 0 && 2*pools[0].Idle > pools[0].Connections {
+		f.Do = append(f.Do, "To make room now, kill idle connections of "+mark.User(pools[0].User)+" that have no transaction.")
 	}
 	switch list := &n.Sample.Processes; {
 	case len(pools) == 0 || list.OwnOnly:

@@ -132,10 +132,11 @@ func sendQueue(n *model.Node) *model.Finding {
 	}
 	return &model.Finding{
 		Level: level, Title: fmt.Sprintf("%s cannot send fast enough: %d write-sets queued", n.Name, queue.V),
-		Why: "Its own writers wait until their write-sets are sent. The network between the nodes is too slow or loses packets, or this node's write bursts saturate it.",
-		Do: []string{
-			"Look at the network of " + n.Name + ": errors, retransmissions, a saturated link, a backup sharing it.",
-			"Compare with the other nodes: if only this one has a send queue, its interface or network path is the cause.",
+		Why: "Its own writers wait until their write-sets are sent.",
+		Do:  []string{"Compare with the other nodes: if only " + n.Name + " has a send queue, start with its network."},
+		Rivals: []model.Rival{
+			{Cause: "the network loses packets", Check: "its host counts retransmissions or interface errors"},
+			{Cause: "its writes or a backup fill the link", Check: "its traffic is near the speed of the link"},
 		},
 		Evidence: []model.Evidence{
 			rule.Reported(n, "wsrep_local_send_queue", queue.Text()),
@@ -162,10 +163,11 @@ func slowAnswer(n *model.Node) *model.Finding {
 	}
 	return &model.Finding{
 		Level: level, Title: fmt.Sprintf("%s takes %s to answer a simple query", n.Name, n.Sample.Took.Round(100*time.Millisecond)),
-		Why: "Its host is overloaded or swapping, or the network path to it is bad. Members that answer each other too slowly are expelled from the group.",
-		Do: []string{
-			"Look at the host of " + n.Name + ": CPU, memory and swap, disk.",
-			"If the host is idle, check the network between it and this machine.",
+		Why: "Its clients may wait as long. Members that answer each other too slowly are expelled from the group.",
+		Do:  []string{"Run a simple query on the host of " + n.Name + " itself."},
+		Rivals: []model.Rival{
+			{Cause: "its host is overloaded or swaps", Check: "it is slow there too: look at CPU, memory and disk"},
+			{Cause: "the network to this machine is slow", Check: "it is fast there"},
 		},
 		Evidence: []model.Evidence{rule.Reported(n, "time for two statements", n.Sample.Took.String()), rule.Reported(n, "Threads_running", n.Status().ThreadsRunning.Text())},
 	}

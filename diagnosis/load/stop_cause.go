@@ -10,13 +10,14 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// cause is a possible cause of a write stop, with its evidence.
+// cause is a cause of a write stop, with its evidence.
 type cause struct {
 	text     string   // follows "No writes for 12s" in the title
 	nodes    []string // IDs, main suspect first
 	why      string
 	do       []string
 	evidence []model.Evidence
+	rivals   []model.Rival // if the evidence does not show it
 	// thread is the lock holder, whose kill unblocks the writers. It is set only if the server identifies it.
 	thread uint64
 	action string
@@ -177,7 +178,11 @@ func silentMember(v *rule.View, _ *stop) *cause {
 			continue
 		}
 		return &cause{
-			text: n.Name + " does not answer; the group waits for it", nodes: []string{n.ID},
+			text: n.Name + " does not answer; the group may wait for it", nodes: []string{n.ID},
+			rivals: []model.Rival{
+				{Cause: n.Name + " is down or cut off", Check: "the group drops it within seconds, and writes go on"},
+				{Cause: n.Name + " runs, but applies nothing", Check: "it stays a member, and flow control pauses the writers"},
+			},
 			why: "A write-set counts only when all members have it. The group expels a silent member after a few seconds (evs.suspect_timeout, evs.inactive_timeout), and writes resume.",
 			do: []string{
 				"Wait a few seconds: the group continues without " + n.Name + " on its own if the others have quorum.",
@@ -206,6 +211,7 @@ func flowControlCause(v *rule.View, _ *stop) *cause {
 	c := &cause{
 		text:  "flow control pauses the writers, but no reachable node asks for it",
 		nodes: b.Nodes, why: b.Why, do: b.Do, evidence: b.Evidence, action: b.Action, bottleneck: b.Cause,
+		rivals: b.Rivals,
 	}
 	if brakes := f.Brakes(); len(brakes) > 0 {
 		c.text = draftReason(v, &brakes[0], v.Node(brakes[0].ID))

@@ -13,9 +13,12 @@ import (
 // deadlockAfter is far longer than appliers normally wait for each other.
 const deadlockAfter = 10 * time.Second
 
+const deadlockShown = time.Minute
+
 // applierDeadlock blames a replicated statement that waits for a row locked by a later write-set. Both have high
-// priority, so neither is aborted. Process lists do not show the order of the two, so this is only likely.
-func applierDeadlock(v *rule.View, _ *stop) *cause {
+// priority, so neither is aborted. Process lists do not show the order of the two, so it is shown
+// only once nothing has moved for deadlockShown, with the disks at rest.
+func applierDeadlock(v *rule.View, s *stop) *cause {
 	c := &cause{
 		why: "A replicated statement waits for a row whose holder waits for its turn to commit. If that turn is later, neither ever continues. pt-table-checksum under load can cause this.",
 	}
@@ -35,13 +38,37 @@ func applierDeadlock(v *rule.View, _ *stop) *cause {
 		return nil
 	}
 	names := phrase.Some(v.Names(c.nodes))
-	c.text = "likely applier deadlock on " + names
-	c.do = []string{
-		"Stop the job that sent the statement. KILL is refused for these threads, and a desync hangs.",
-		"If the seqno stands still for a minute and the disk is idle, shut down " + names + ". The stop may hang: kill a server once it has left the group, or if the rest keeps quorum.",
+	c.text = "applier deadlock on " + names
+	c.do = []string{"Stop the job that sent the statement. The server refuses KILL for these threads, and a desync hangs."}
+	if s.lasts < deadlockShown || slices.ContainsFunc(v.NodesOf(c.nodes), waitsForDisk) {
+		c.text = "possible " + c.text
+		c.rivals = []model.Rival{
+			{Cause: "the two threads wait for each other", Check: "nothing moves for a minute, and the next step shows here"},
+			rivalDisk,
+		}
+		return c
+	}
+	c.evidence = append(c.evidence, rule.Fact("", waitForEachOther, "nothing has moved for "+phrase.Span(s.lasts)))
+	c.do = append(c.do, restartAdvice(names)...)
+	return c
+}
+
+// waitForEachOther labels the evidence of a deadlock that the server cannot end.
+const waitForEachOther = "wait for each other"
+
+func restartAdvice(names string) []string {
+	return []string{
+		"Shut down " + names + ". The stop may hang: kill a server once it has left the group, or if the rest keeps quorum.",
 		"Then bring the stopped nodes back with galeratop recover.",
 	}
-	return c
+}
+
+var rivalDisk = model.Rival{Cause: "the disk does not answer", Check: "iostat -x or dmesg on the host shows it"}
+
+// waitsForDisk reports whether InnoDB had requests under way at the last reading.
+func waitsForDisk(n *model.Node) bool {
+	u := n.Usage()
+	return u.PendingFsyncs.V+u.PendingWrites.V+u.PendingReads.V > 0
 }
 
 // deadlocked returns such a pair of threads, if the node has write-sets to apply, no applier is working and no

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -15,15 +16,46 @@ import (
 func blameLockHolder(c *cause, n *model.Node, h *threads.Owner, what string) {
 	c.why = "Appliers cannot break a lock held by LOCK TABLES, FLUSH TABLES WITH READ LOCK or a backup, so every later write-set waits."
 	if h == nil {
-		c.text = fmt.Sprintf("a lock on %s blocks %s, its holder is unknown", n.Name, what)
-		c.do = unknownHolderAdvice(n)
-		c.evidence = append(c.evidence, unknownHolderEvidence(n)...)
+		blameUnknownHolder(c, n, what)
 		return
 	}
 	c.text = fmt.Sprintf("thread %d on %s holds a lock blocking %s", h.ID, n.Name, what)
-	c.evidence = append(c.evidence, rule.Reported(n, "holds the lock", describeOwner(h)))
+	c.evidence = append(c.evidence, holderEvidence(n, h)...)
 	c.do = holderAdvice(n, h)
 	c.thread, c.action = killAction(n, h)
+}
+
+// blameUnknownHolder goes by the process list. If every client that could hold the lock is stuck in its commit, it does
+// not matter which one does.
+func blameUnknownHolder(c *cause, n *model.Node, what string) {
+	c.text = fmt.Sprintf("a lock on %s blocks %s, its holder is unknown", n.Name, what)
+	c.do = unknownHolderAdvice(n)
+	c.evidence = append(c.evidence, unknownHolderEvidence(n)...)
+	stuck, onlySuch := stuckClients(n)
+	switch {
+	case stuck == nil:
+	case onlySuch:
+		c.text = fmt.Sprintf("a commit on %s and %s wait for each other", n.Name, what)
+		c.do = deadlockAdvice(n)
+		c.evidence = append(c.evidence, rule.Reported(n, "in its commit", rule.DraftThread(stuck)),
+			rule.Reported(n, waitForEachOther, "every client that could hold the lock is in its commit"))
+	default:
+		c.rivals = []model.Rival{
+			{Cause: "an idle session or a backup holds the lock", Check: "writes go on as soon as it disconnects"},
+			{
+				Cause: fmt.Sprintf("a client in its commit holds it, such as thread %d in an import with LOCK TABLES", stuck.ID),
+				Check: "no KILL helps, only a restart. That shows here once the other clients have left " + n.Name,
+			},
+		}
+	}
+}
+
+func holderEvidence(n *model.Node, h *threads.Owner) []model.Evidence {
+	out := []model.Evidence{rule.Reported(n, "holds the lock", describeOwner(h))}
+	if stuckInCommit(n, h.Thread) {
+		out = append(out, rule.Reported(n, waitForEachOther, "the holder has been in its commit for "+phrase.Span(h.Thread.Time)))
+	}
+	return out
 }
 
 func describeOwner(h *threads.Owner) string {
@@ -37,9 +69,9 @@ func describeOwner(h *threads.Owner) string {
 	return text
 }
 
-// killAction returns the action that kills a lock holder, unless the thread is protected.
+// killAction returns the action that kills a lock holder, unless the thread is protected or that would not help.
 func killAction(n *model.Node, h *threads.Owner) (thread uint64, action string) {
-	if h.Thread == nil || threads.Protected(h.Thread, n.Sample) != "" {
+	if h.Thread == nil || beyondKill(h.Thread) || threads.Protected(h.Thread, n.Sample) != "" {
 		return 0, ""
 	}
 	return h.ID, "kill-connection"
@@ -47,7 +79,18 @@ func killAction(n *model.Node, h *threads.Owner) (thread uint64, action string) 
 
 func holderAdvice(n *model.Node, h *threads.Owner) []string {
 	who := ""
-	if h.Thread != nil {
+	switch p := h.Thread; {
+	case p == nil:
+	case stuckInCommit(n, p):
+		return deadlockAdvice(n)
+	case inCommit(p):
+		return []string{fmt.Sprintf("Wait some seconds: thread %d is in its commit, where no KILL reaches it.", h.ID)}
+	case beyondKill(p):
+		return []string{
+			fmt.Sprintf("Wait: thread %d is killed already, and keeps its lock until its rollback is done.", h.ID),
+			"Watch its changed rows fall in the Queries pane. A restart would have to do the same rollback.",
+		}
+	default:
 		who = " (" + mark.Client(h.Thread) + ")"
 	}
 	return []string{
@@ -58,6 +101,12 @@ func holderAdvice(n *model.Node, h *threads.Owner) []string {
 
 // unknownHolderAdvice returns the steps to take when the server does not identify the holder.
 func unknownHolderAdvice(n *model.Node) []string {
+	if n.WithoutGalera() {
+		return []string{
+			"Find out on " + n.Name + " who holds the lock: usually an idle session with an open transaction, or a backup.",
+			"To see the holder, enable the metadata_lock_info plugin on MariaDB, or performance_schema's metadata locks.",
+		}
+	}
 	return []string{
 		"Find out on " + n.Name + " who holds the lock before you kill anything: a backup, FLUSH TABLES WITH READ LOCK or LOCK TABLES, usually in a session that is now idle.",
 		"To see the holder next time, enable the metadata_lock_info plugin on MariaDB, or performance_schema's metadata lock instrument elsewhere. Not now: installing the plugin would hang too.",

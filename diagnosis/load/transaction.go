@@ -111,7 +111,8 @@ func idleTransactions(v *rule.View) []model.Finding {
 		},
 		func(n *model.Node, t openTrx) model.Finding {
 			does := "has been idle in a transaction for " + phrase.Span(t.p.Time) + ", holding its locks"
-			if held := threads.Behind(n, t.p.ID); held > 0 {
+			held := threads.Behind(n, t.p.ID)
+			if held > 0 {
 				does = "holds up " + phrase.Count(held, "thread") + ", idle in a transaction for " + phrase.Span(t.p.Time)
 			}
 			f := model.Finding{
@@ -126,6 +127,14 @@ func idleTransactions(v *rule.View) []model.Finding {
 			}
 			if w := n.Status().RowLockWaits; w.V > 0 {
 				f.Evidence = []model.Evidence{rule.Reported(n, "Innodb_row_lock_current_waits", w.Text())}
+			}
+			if held == 0 && t.Age < idleAfter { // it is only idle while others wait
+				f.Action, f.Thread, f.Do = "", 0, f.Do[:1]
+				f.Title += "; others may wait for it"
+				f.Rivals = []model.Rival{
+					{Cause: "the waiting clients need its rows", Check: "the Locks pane lists them under this thread"},
+					{Cause: "they wait for another transaction", Check: "the Locks pane lists them under that one"},
+				}
 			}
 			if holdsPurge(v, n, t) {
 				f.Evidence = append(f.Evidence, historyEvidence(v, n))
@@ -246,21 +255,34 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 		f.Why = "The schema change runs on " + place.Name + " only (wsrep_OSU_method=RSU). That node is desynced and commits nothing until it is done; the others go on."
 		f.Do = f.Do[:len(f.Do)-1]
 	}
+	if place.WithoutGalera() {
+		f.Why = "Every later statement on its table waits behind it."
+		alone = !blocked.System() // a replica must not skip what its source has done
+	}
+	if alone {
+		f.Evidence = append(f.Evidence, rule.Reported(place, "runs on", "this server only"))
+	}
 	h := threads.ChangeOwner(place, blocked)
 	if h == nil {
-		f.Evidence = append(f.Evidence, unknownHolderEvidence(place)...)
+		var c cause
+		blameUnknownHolder(&c, place, "")
+		f.Evidence = append(f.Evidence, c.evidence...)
 		if alone {
 			f.Do = append(f.Do, cancelAdvice)
+		} else {
+			f.Do, f.Rivals = c.do, c.rivals
 		}
 		return f
 	}
 	f.Title += fmt.Sprintf(" that thread %d holds", h.ID)
-	f.Evidence = append(f.Evidence, rule.Reported(place, "holds the lock", describeOwner(h)))
-	last := "Do not kill the schema change itself: if it completes on one node but not another, they differ."
-	if alone {
-		last = cancelAdvice
+	f.Evidence = append(f.Evidence, holderEvidence(place, h)...)
+	f.Do = holderAdvice(place, h)
+	switch {
+	case alone:
+		f.Do = append(f.Do, cancelAdvice)
+	case !place.WithoutGalera():
+		f.Do = append(f.Do, "Do not kill the schema change itself: if it completes on one node but not another, they differ.")
 	}
-	f.Do = append(holderAdvice(place, h), last)
 	f.Nodes = append([]string{place.ID}, without(f.Nodes, []string{place.ID})...)
 	f.Thread, f.Action = killAction(place, h)
 	return f
@@ -328,6 +350,9 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 		"Estimate the wait from the size of the table: the change takes as long as copying it.",
 		"Run the next one with an online schema change tool or node by node, off-peak.",
 	}
+	if v.Node(f.Nodes[0]).WithoutGalera() {
+		f.Why, f.Do = "Writes to its table wait until it is done.", f.Do[1:]
+	}
 	return f
 }
 
@@ -383,7 +408,7 @@ func certificationHung(v *rule.View) []model.Finding {
 		if waiting < crowd {
 			continue
 		}
-		out = append(out, model.Finding{
+		out = append(out, unlessDisk(n, model.Finding{
 			About: n.ID, Nodes: []string{n.ID}, Action: rule.Drain(n),
 			Title: fmt.Sprintf("%s hangs: %s wait for certification and its seqno is stuck", n.Name, phrase.Count(waiting, "writer")),
 			Why:   "The node neither certifies nor applies, though it reports Synced. It will not recover on its own, and its clients wait without an error.",
@@ -396,9 +421,21 @@ func certificationHung(v *rule.View) []model.Finding {
 				rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text()+" for "+phrase.Span(stuckFor(v.Past.Node(n.ID).Queue))),
 				rule.Reported(n, "longest wait", rule.DraftThread(longest)),
 			},
-		})
+		}))
 	}
 	return out
+}
+
+// unlessDisk takes back all but the first step for a node that seems to hang, if a commit there may wait for the disk.
+func unlessDisk(n *model.Node, f model.Finding) model.Finding {
+	commits := func(p model.Process) bool { return threads.PhaseOf(p.State, p.System()) == threads.PhaseCommitting }
+	if !waitsForDisk(n) && !slices.ContainsFunc(n.Sample.Processes.Rows, commits) {
+		return f
+	}
+	f.Title = n.Name + " commits nothing: it may wait for its disk, or hang"
+	f.Why, f.Do = "Its clients wait without an error, though it reports Synced.", f.Do[:1]
+	f.Rivals = []model.Rival{rivalDisk, {Cause: "the server hangs", Check: "the disk is idle. Save a stack dump"}}
+	return f
 }
 
 // zombies finds nodes that report Synced and an empty queue but no longer receive the group's write-sets.

@@ -113,7 +113,8 @@ func escalateBlockedDonor(v *rule.View, t *model.Transfer, f *model.Finding) {
 	f.Do = []string{
 		"Send the clients of " + t.Donor + " to the other Synced nodes until the copy is done.",
 		"Do not kill the waiting threads or the transfer, and do not restart either side: the copy would start over.",
-		"If the data directory of " + t.Joiner + " stops growing, nothing is copied: check port 4444 between the two and the joiner's error log, then stop " + t.Joiner + ", which ends the transfer.",
+		"If the data directory of " + t.Joiner + " stops growing, nothing is copied: check port 4444 between the two " +
+			"and the joiner's error log. galeratop recover leads on from there.",
 		"Next time: wsrep_sst_method=mariabackup on all nodes, which locks the donor only briefly, or a donor without clients in wsrep_sst_donor.",
 	}
 	f.Evidence = append(f.Evidence,
@@ -154,13 +155,14 @@ func donorStuck(v *rule.View) []model.Finding {
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
 			Title: fmt.Sprintf("%s has been a donor for %s without a joiner", n.Name, phrase.Span(lasted)),
-			Why: "A state transfer failed on the joiner without the donor noticing, or a client holds a global read lock. " +
-				"Until it ends, the node stays desynced, cannot serve another joiner, and lags without slowing the group.",
-			Do: []string{
-				"Look on the host of " + n.Name + " for an SST script that is still running (wsrep_sst_...), and for a backup that desynced the node on purpose.",
-				"Make sure that no host is receiving from it: a joiner's SQL port is closed, so it may be missing here. On each host, look for wsrep_sst_ scripts and port 4444.",
-				"Only then kill the script, not the server; the node returns to Synced on its own.",
-				"If it stays a donor with no script and no backup running, restart " + n.Name + " while the others keep quorum without it.",
+			Why:   "Until it ends, the node stays desynced, cannot serve another joiner, and lags without slowing the group.",
+			Do:    []string{"Run galeratop recover: it checks the host of " + n.Name + " first, and then proposes the next safe step."},
+			Rivals: []model.Rival{
+				{
+					Cause: "its joiner failed, and the donor did not notice",
+					Check: "a script wsrep_sst_ runs on its host, and on no other",
+				},
+				{Cause: "a backup or a global read lock has desynced it", Check: "the Queries pane has that session"},
 			},
 			Evidence: []model.Evidence{
 				rule.Reported(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+phrase.Span(lasted)),

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/model"
@@ -40,6 +41,7 @@ type NodePast struct {
 	arrivals    map[string]arrival  // by the address of the source
 	Counted     Counted             // how its clients fared lately
 	Work        Work                // what its clients ran lately
+	Waits       queue.Memory        // where its clients stood lately
 	History     []galera.QueuePoint // length of InnoDB's history list
 	Memory      Memory
 	inside      bool // it was in a Primary Component, by its own status or the group's
@@ -114,6 +116,7 @@ func (p *NodePast) update(n *model.Node, now time.Time) {
 	}
 	p.updateDelivery(st.EVSReplLatency, now)
 	p.Counted.update(n.Sample)
+	p.Waits.Add(n)
 	p.updateLag(n)
 	p.updateHistory(n)
 	p.Memory.update(n)

@@ -11,8 +11,9 @@ import (
 // MemoryPoint is one reading of the memory within a server's limit, in bytes.
 type MemoryPoint struct {
 	At   time.Time
-	Used int64 // by anything that shares the limit
-	Pool int64 // the part of the buffer pool that holds pages
+	Used int64     // by anything that shares the limit
+	Pool int64     // the part of the buffer pool that holds pages
+	Own  model.Num // the server's resident memory
 }
 
 // Memory has a server's memory since it started or its limit changed, the oldest first: five minutes closely, and four
@@ -38,6 +39,7 @@ func (m *Memory) update(n *model.Node) {
 	}
 	m.limit, m.uptime = host.MemoryLimit.V, uptime
 	next := MemoryPoint{At: host.At, Used: m.limit - host.MemoryLeft.V, Pool: int64(float64(usage.PoolBytes.V) * (1 - usage.PoolFree.V))}
+	next.Own = host.Resident
 	m.Close = spaced(m.Close, next, closeStep, closePoints)
 	m.Loose = spaced(m.Loose, next, looseStep, loosePoints)
 }

@@ -2,11 +2,10 @@ package rule
 
 import (
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -102,7 +101,7 @@ func glimpseOf(s *model.Sample, states workStates, room []running) Glimpse {
 		case p.Query == "" || threads.OwnThread(p, s):
 		case !states.works(p.State):
 			g.Waiting++
-		case locked > 0 && mayLockRows(p.Query):
+		case locked > 0 && queue.MayLockRows(p.Query):
 			locked--
 			g.Waiting++
 		default:
@@ -113,12 +112,6 @@ func glimpseOf(s *model.Sample, states workStates, room []running) Glimpse {
 		}
 	}
 	return g
-}
-
-// mayLockRows is false only for a statement that is certainly a plain read.
-func mayLockRows(query string) bool {
-	return !threads.Begins(query, []string{"SELECT"}) || strings.HasSuffix(query, "…") ||
-		phrase.ContainsFold(query, "for update") || phrase.ContainsFold(query, " share")
 }
 
 func (w *Work) updateDigests(s *model.Sample) {

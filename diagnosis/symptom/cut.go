@@ -15,43 +15,37 @@ func ended(c *model.Counts) int64 {
 	return c.Of[model.CountLogins] - c.Of[model.CountConnected] - c.Of[model.CountProbes]
 }
 
-// unusualCuts reports whether connections break far more often than the server is used to. Some applications always
-// exit without a goodbye, which the server counts the same way.
-func unusualCuts(s *model.Sample, rate float64) bool {
-	const factor = 5
-	return rate*float64(s.Status.Uptime.V) >= factor*float64(s.Counts.CutEver)
-}
-
-func cutsConnections(s *model.Sample) bool {
-	return cutConnections.showIn(s) && unusualCuts(s, float64(s.Counts.Of[model.CountCut])/s.Counts.Span.Seconds())
-}
-
 func findCutConnections(v *rule.View) []model.Finding {
-	f := model.Finding{Level: model.LevelNotice, Kind: model.KindStanding}
+	var f model.Finding
 	var rate float64
+	grown := false
 	for _, n := range servers(v) {
-		found := cutConnections.proven(v, n)
+		isHabit := func(trends) bool { return !hasGrown(n.Sample, total(v, n), cutCount) }
+		found := cutConnections.provenOrHabit(v, n, isHabit)
 		if len(found) == 0 {
 			continue
 		}
 		rate += found.rate()
+		grown = grown || !isHabit(found)
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		f.Evidence = append(f.Evidence, rule.Reported(n, "Aborted_clients", model.N(n.Sample.Counts.CutEver).Text()))
-		if unusualCuts(n.Sample, found.rate()) {
-			f.Level, f.Kind = model.LevelWarning, model.KindFault
-		}
 	}
 	if len(f.Nodes) == 0 {
 		return nil
 	}
 	f.Title = "Connections break on " + names(v, f.Nodes) + ", " + perSecond(rate)
-	if f.Kind == model.KindStanding {
-		f.Title += ", as they have for long"
+	f.Why = `A client that still needed its connection gets "server has gone away".`
+	f.Do = []string{`Read the lines "Aborted connection" in the error log: they name the account and the reason.`}
+	f.Rivals = []model.Rival{
+		{
+			Cause: "wait_timeout, a load balancer or a firewall closes idle connections",
+			Check: "the application logs error 2006 or 2013, always after the same idle time",
+		},
+		{Cause: "statements exceed max_allowed_packet", Check: `these lines say "Got a packet bigger than"`},
+		{Cause: "programs exit without closing their connection", Check: "the application logs no error"},
 	}
-	f.Why = "A client that still needed its connection gets \"server has gone away\". Programs that exit without closing it look the same."
-	f.Do = []string{
-		"Read the lines \"Aborted connection\" in the error log: they name the account and the reason.",
-		"Compare wait_timeout, max_allowed_packet and the load balancer's timeouts with what the application expects.",
+	if !grown {
+		asHabit(&f)
 	}
 	return []model.Finding{f}
 }

@@ -36,6 +36,7 @@ var knownFailures = measures{
 	lostTransactions("deadlocks", func(_ *model.Sample, c *model.Counts) int64 { return c.Of[model.CountDeadlocks] }),
 	{what: "lock wait timeouts", tallies: func(t *model.Tallies) (bad, all int64) { return sum(t, model.TallyLockTimeouts) }},
 	failedStatements("statements over their time limit", func(_ *model.Sample, c *model.Counts) int64 { return c.Of[model.CountExpired] }),
+	{what: "Galera refuses XA transactions", counts: refusedXA},
 	lostTransactions("missing privileges", deniedWrites),
 	lostTransactions("writes to a read-only node", func(s *model.Sample, c *model.Counts) int64 {
 		if !readOnly(s) {
@@ -50,6 +51,7 @@ var knownFailures = measures{
 var anyFailures = measures{
 	failedStatements("refused before they ran", neverRun),
 	lostTransactions("rolled back by the server", rolledBack),
+	lostTransactions("INSERTs that wrote no row", emptyInserts),
 	{what: "errors in most statements of a kind", share: brokenShare, tallies: brokenVerbs},
 	{what: "errors", share: failingShare, rate: monitorErrors, tallies: func(t *model.Tallies) (bad, all int64) {
 		bad, all = sum(t, model.TallyVerb)
@@ -81,6 +83,28 @@ func failedStatements(what string, failed func(*model.Sample, *model.Counts) int
 func deniedWrites(s *model.Sample, c *model.Counts) int64 {
 	idle := ownWrites(s, c) - max(c.Of[model.CountRows]-applied(c), 0)
 	return max(min(c.Of[model.CountDenied]-refused(s, c), idle), 0)
+}
+
+func refusedXA(s *model.Sample, c *model.Counts) (bad, all int64) {
+	if !s.Status.InPrimary() {
+		return 0, 0
+	}
+	return c.XAStarts, 0
+}
+
+// emptyInserts counts those that ended before their first row, as on a missing table. Some may still be running.
+func emptyInserts(s *model.Sample, c *model.Counts) int64 {
+	const ours = 1
+	return max(c.Inserts-c.RowsInserted-max(s.Status.ThreadsRunning.V-ours, 0), 0)
+}
+
+// failsByHabit reports whether nearly all of a node's failures may be expected ones.
+func failsByHabit(v *rule.View, n *model.Node, failed trends) bool {
+	const nearlyAll = 0.7
+	if len(failed) == 0 || slices.Contains(knownFailures, failed[0].measure) {
+		return false
+	}
+	return habitualFailures(n.Sample, total(v, n)) >= nearlyAll*failed.rate()
 }
 
 func readOnly(s *model.Sample) bool { return judge.ReadOnly(&model.Node{Sample: s}) == model.On }
@@ -154,12 +178,15 @@ func findFailures(v *rule.View) []model.Finding {
 	var f model.Finding
 	var rate, most float64
 	var reason, statement string
+	habit := true
 	for _, n := range servers(v) {
-		found, full := failures.proven(v, n), preparesNoMore(n)
+		found := failures.provenOrHabit(v, n, func(failed trends) bool { return failsByHabit(v, n, failed) })
+		full := preparesNoMore(n)
 		if !full && (len(found) == 0 || failsByDeadlocks(v, n, found)) {
 			continue
 		}
 		rate += found.rate()
+		habit = habit && !full && failsByHabit(v, n, found)
 		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
 		digest := mostFailed(&v.Past.Node(n.ID).Counted, model.TallyDigest)
 		if digest.Failed < leastSpans { // a stray error, perhaps of a monitor: aborted statements have no digest
@@ -186,15 +213,25 @@ func findFailures(v *rule.View) []model.Finding {
 	if rate > 0 {
 		f.Title += ", " + perSecond(rate)
 	}
+	adviseOnFailures(&f, habit)
 	for _, detail := range []string{reason, mark.Statement(model.Printable(strings.ReplaceAll(statement, "`", ""), 80))} {
 		if detail != "" {
 			f.Title += ": " + detail
 		}
 	}
-	f.Why = "The application gets errors, although the nodes are Synced. Work that it does not retry is lost."
-	f.Do = []string{
-		"Read the application's log: it has the error, which the servers only count.",
-		"Ask what changed when it began: a release, a grant, a schema change, a failover.",
-	}
 	return []model.Finding{f}
+}
+
+func adviseOnFailures(f *model.Finding, habit bool) {
+	f.Why = "The application gets errors, although the servers run. Work that it does not retry is lost."
+	f.Do = []string{"Read the application's log: it has the error, which the servers only count."}
+	if !habit {
+		f.Do = append(f.Do, "Ask what changed when it began: a release, a grant, a schema change, a failover.")
+		return
+	}
+	f.Rivals = []model.Rival{
+		{Cause: "the application expects duplicate keys", Check: "its requests succeed"},
+		{Cause: "some writes have failed for long, on a key or a constraint", Check: "its log has errors, or rows are missing"},
+	}
+	asHabit(f)
 }

@@ -23,6 +23,11 @@ var Rules = rule.Table([]rule.Rule{
 		Causes: rule.Causes{Group: outages, Local: closings},
 	},
 	{
+		ID: "no-node-fit", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 1,
+		Source: "clustercheck, and the monitors of ProxySQL and MaxScale", Find: findNoneFit,
+		Causes: rule.Causes{Group: slices.Concat(outages, []string{"no-node-writable", "no-node-left"})},
+	},
+	{
 		ID: "writes-stay", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
 		Source: "measured on MariaDB 10.11 and 11.8", Find: findStrayWrites,
 		Causes: rule.Causes{Local: []string{"unreplicated"}},
@@ -34,14 +39,18 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "clients-wait", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
-		Source: "the process list", Find: findWaits,
-		Causes: rule.Causes{
-			Group: []string{"no-writes", "ddl-stall", "flow-control", "flow-control-standstill", "flow-control-unseen"},
-			Local: []string{
-				"idle-transaction", "read-lock", "long-write-set", "disk-full", "certification-hung", "zombie", "semi-sync-stall",
-				"saturated", "clients-pile-up",
-			},
-		},
+		Source: "the process list", Find: findWaits, Covers: []string{"clients-queue", "slow-commits"},
+		Causes: rule.Causes{Group: stops, Local: holdups},
+	},
+	{
+		ID: "clients-queue", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
+		Source: "the process list", Find: findQueues, Covers: []string{"slow-commits"},
+		Causes: rule.Causes{Group: stops, Local: holdups},
+	},
+	{
+		ID: "slow-commits", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 2, Clear: 3,
+		Source: "the process list, wsrep_local_commits", Find: findSlowCommits,
+		Causes: rule.Causes{Group: slices.Concat(stops, []string{"latency"}), Local: holdups},
 	},
 	{
 		ID: "statements-fail", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
@@ -68,9 +77,22 @@ var (
 	closings = []string{"partition", "not-joined", "evicted", "disconnected", "turns-away", "rejects-queries", "drained"}
 )
 
+// The rules that say why clients wait: on all nodes, and on some.
+var (
+	stops   = []string{"no-writes", "ddl-stall", "flow-control", "flow-control-standstill", "flow-control-unseen"}
+	holdups = []string{
+		"idle-transaction", "read-lock", "long-write-set", "disk-full", "certification-hung", "zombie", "semi-sync-stall",
+		"saturated", "clients-pile-up",
+	}
+)
+
 // Suspicious reports whether a sample's newest counts show enough trouble to be worth reading more often.
 func Suspicious(s *model.Sample) bool {
-	return refusedLogins.showIn(s) || failures.showIn(s) || KeepsWrites(s) || cutsConnections(s)
+	// A habit is read often only until it can be named.
+	settled := s.Counts != nil && s.Counts.At.Sub(s.Server.Connected) > habitNamedWithin
+	fails := failures.showIn(s) && (!settled || knownFailures.showIn(s) || habitualFailures(s, s.Counts) == 0)
+	cuts := cutConnections.showIn(s) && (!settled || hasGrown(s, s.Counts, cutCount))
+	return refusedLogins.showIn(s) || KeepsWrites(s) || fails || cuts
 }
 
 // servers returns the members, and in the home cluster also the sources and replicas: they have clients too.

@@ -3,6 +3,7 @@ package symptom
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -72,6 +73,36 @@ func findClosed(v *rule.View) []model.Finding {
 		Why:   "Clients there get error 1047, and a load balancer that checks only the port keeps sending them.",
 		Do:    []string{"Send clients to the nodes that serve.", "Read the end of the error log there."},
 	}}
+}
+
+// findNoneFit adds up what is harmless on one node: each member is desynced, read-only or closed. A state transfer ends
+// by itself, and a cluster that is a replica is read-only on purpose.
+func findNoneFit(v *rule.View) []model.Finding {
+	joining := slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.Joiner != "" })
+	members := v.Select(func(n *model.Node) bool { return n.Listed || (n.Up() && n.Status().InPrimary()) })
+	if joining || v.Looking || len(members) < 2 {
+		return nil
+	}
+	f := model.Finding{Nodes: rule.IDs(members)}
+	var reasons []string
+	for _, n := range members {
+		reason := rule.Ruling(v).Reason(n.ID, model.PoolWrites)
+		setAside := slices.Contains([]judge.Reason{judge.Donor, judge.ReadsOnly, judge.Rejecting, judge.Maintenance}, reason)
+		if !setAside || (reason == judge.ReadsOnly && len(n.Links()) > 0) {
+			return nil
+		}
+		f.Evidence = append(f.Evidence, rule.Reported(n, "for writes", reason.String()))
+		if !slices.Contains(reasons, reason.String()) {
+			reasons = append(reasons, reason.String())
+		}
+	}
+	f.Title = "No node is Synced and open for writes: " + strings.Join(reasons, "; ")
+	f.Why = "The usual health check passes none of them, so a load balancer may turn every client away."
+	f.Do = []string{
+		"Bring one node back first, the one with the shortest receive queue: the finding about that node says how.",
+		"Ask what set them aside. A backup that was interrupted leaves its node desynced.",
+	}
+	return []model.Finding{f}
 }
 
 // unseen returns why the symptoms of a node that answers cannot be judged, or "".

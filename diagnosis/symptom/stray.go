@@ -130,13 +130,11 @@ func findStrayWrites(v *rule.View) []model.Finding {
 	if len(f.Nodes) == 0 {
 		return nil
 	}
-	f.Why = "Galera replicates only InnoDB tables, and only from sessions with wsrep_on. The nodes stay Synced while their rows differ, " +
-		"and the next SST or failover loses these writes."
-	f.Do = []string{"Compare the nodes with galeratop verify. Until they agree, send this application to one node, and rebuild none by SST."}
+	f.Why = "The nodes stay Synced while their rows differ, and the next SST or failover loses these writes."
+	f.Do = []string{"Compare the nodes with galeratop verify. Until they agree, send this application to one node, and allow no SST."}
 	if len(tables) == 0 {
-		f.Title = "Writes on " + names(v, f.Nodes) + " reach no other node, " + perSecond(rate) +
-			": a table is not InnoDB, or a session has wsrep_on=OFF"
-		f.Do = append(f.Do, "Look in the query list for the sessions that write, and in galeratop report for tables of other engines.")
+		f.Title = "Writes on " + names(v, f.Nodes) + " reach no other node, " + perSecond(rate)
+		f.Rivals = strayRivals(v.NodesOf(f.Nodes))
 		return []model.Finding{f}
 	}
 	slices.Sort(tables)
@@ -144,6 +142,25 @@ func findStrayWrites(v *rule.View) []model.Finding {
 	f.Title = "Writes to " + phrase.Some(tables) + " on " + names(v, f.Nodes) + " reach no other node: not InnoDB"
 	f.Do = append(f.Do, "Plan to move the rows into an InnoDB table. Converting the table alone leaves each node with its own rows.")
 	return []model.Finding{f}
+}
+
+func strayRivals(nodes []*model.Node) []model.Rival {
+	rivals := []model.Rival{
+		{Cause: "a table is not InnoDB", Check: "galeratop report lists it"},
+		{Cause: "a session has wsrep_on=OFF", Check: "the account that writes has the SUPER privilege: see the Queries pane"},
+	}
+	mayFilter := func(n *model.Node) bool {
+		only, known := n.Running("binlog_do_db")
+		ignored, _ := n.Running("binlog_ignore_db")
+		return !known || only+ignored != ""
+	}
+	if !slices.ContainsFunc(nodes, mayFilter) {
+		return rivals
+	}
+	return append(rivals, model.Rival{
+		Cause: "the filter binlog_do_db or binlog_ignore_db leaves the schema out",
+		Check: "the option files have it: galeratop preflight reads them",
+	})
 }
 
 // tableEvidence names the written tables, or else those that come into question.

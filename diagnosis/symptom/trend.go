@@ -123,22 +123,32 @@ func (all measures) showIn(s *model.Sample) bool {
 
 // proven returns the node's trends that are symptoms, in the order of the measures. It tells the view of those that may
 // become one.
-func (all measures) proven(v *rule.View, n *model.Node) (found trends) {
+func (all measures) proven(v *rule.View, n *model.Node) trends {
+	return all.provenOrHabit(v, n, func(trends) bool { return false })
+}
+
+// provenOrHabit is proven for what may be a habit. One that comes and goes leaves no doubt about the verdict.
+func (all measures) provenOrHabit(v *rule.View, n *model.Node, isHabit func(trends) bool) (found trends) {
 	if !n.Up() {
 		return nil
 	}
 	if tooEarly(n) {
 		v.Suspect(model.LevelNotice)
 	}
-	suspected := false
+	var suspected trends
 	for _, m := range all {
 		t := m.over(n.Sample, &v.Past.Node(n.ID).Counted)
 		if t.proven() {
 			found = append(found, t)
+		} else if t.suspicious() {
+			suspected = append(suspected, t)
 		}
-		suspected = suspected || t.suspicious()
 	}
-	if suspected && len(found) == 0 {
+	switch {
+	case len(found) > 0, len(suspected) == 0:
+	case isHabit(suspected):
+		v.Suspect(model.LevelNotice)
+	default:
 		v.Suspect(model.LevelWarning)
 	}
 	return found

@@ -36,6 +36,7 @@ type Check struct {
 
 // Fix closes a gap.
 type Fix struct {
+	First   string   `json:"first,omitempty"`   // what helps at once, where the rest takes a restart
 	SQL     []string `json:"sql,omitempty"`     // for an administrator to run
 	Options []string `json:"options,omitempty"` // for the server's option file
 	Sudoers []string `json:"sudoers,omitempty"`

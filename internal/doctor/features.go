@@ -61,7 +61,8 @@ func (s *server) features(ctx context.Context) []Check {
 		ID: "disks", Status: Optional, Text: "the plugin disks", Without: []string{"which disk is full"},
 		Fix: Fix{SQL: []string{"INSTALL SONAME 'disks';"}},
 	}
-	return []Check{schema, locks, s.expect(ctx, userstat, "SELECT @@GLOBAL.userstat"), s.expect(ctx, disks, pluginSQL("DISKS"))}
+	// What needs no restart comes first.
+	return []Check{locks, s.expect(ctx, userstat, "SELECT @@GLOBAL.userstat"), s.expect(ctx, disks, pluginSQL("DISKS")), schema}
 }
 
 // cpuTime checks the consumer with which MySQL, since 8.0.28, counts the CPU time of statements.
@@ -111,7 +112,10 @@ func (s *server) performanceSchema() Check {
 		"the server's own totals of top statements, a thread's earlier statements, and unused indexes",
 		"the time that the server waits for its files, and how long an fsync takes",
 	}
-	if !s.mariaDB() {
+	if s.mariaDB() {
+		c.Fix.First = "without a restart: INSTALL SONAME 'sql_errlog'; writes each failed statement to sql_errors.log " +
+			"in the data directory, for you to read"
+	} else {
 		c.Without = append(c.Without, "refused logins, other than at max_connections", "the server's memory, and the CPU time of statements")
 	}
 	return c

@@ -70,7 +70,8 @@ func toWatch(s *model.Server) []privilege {
 		},
 		{
 			id: "binary-logs", absent: Missing, names: spell(s, names{{0, client}, {100502, "BINLOG MONITOR"}}, nil),
-			probe: "SHOW MASTER STATUS", without: "binary logs that were purged before a replica read them",
+			probe:   "SHOW MASTER STATUS",
+			without: "binary logs that were purged before a replica read them; binlog filters, which preflight reads too",
 		},
 		{
 			id: "rebuilt", absent: Missing, names: spell(s, names{{0, "SELECT"}}, nil), on: "mysql.gtid_slave_pos",

@@ -22,6 +22,9 @@ func WriteText(w io.Writer, nodes []Node) error {
 			}
 			fmt.Fprintf(&b, "  %-9s %s\n", c.Status, c.Text)
 			details(&b, "lacking", c.Without)
+			if c.Fix.First != "" {
+				details(&b, "first", []string{c.Fix.First})
+			}
 			details(&b, "run", c.Fix.SQL)
 			details(&b, "[mysqld]", c.Fix.Options)
 			details(&b, "sudoers", c.Fix.Sudoers)

@@ -21,12 +21,7 @@ type Cause struct {
 }
 
 // Grade says whether a trace proves the meaning.
-func (c *Cause) Grade() model.Grade {
-	if len(c.Rivals) > 0 {
-		return model.GradePossible
-	}
-	return model.GradeShown
-}
+func (c *Cause) Grade() model.Grade { return model.GradeOf(c.Rivals) }
 
 // Trace is what a cause leaves in a line.
 type Trace struct {

@@ -113,7 +113,8 @@ func (s *study) wordError(n *node, e *event) Conclusion {
 	c.Text = n.name + " logged an error " + s.when(&c) + ": " + meaning + "."
 	later := n.events[slices.Index(n.events, e):]
 	if synced := firstOf(later, func(e *event) bool { return e.State == "SYNCED" }); synced != nil {
-		c.Level, c.Text = model.LevelNotice, c.Text+" It was Synced after that."
+		c.Level, c.Advice = model.LevelNotice, ""
+		c.Text += " It was Synced after that."
 	}
 	return c
 }

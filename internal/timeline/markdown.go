@@ -23,7 +23,7 @@ func (a *Account) Markdown() string {
 			fmt.Fprintf(&out, "  - In %s: %s\n", Escape(q.place()), Escape(q.Text))
 		}
 		for _, r := range c.Rivals {
-			fmt.Fprintf(&out, "  - %s\n", Escape(rivalText(r)))
+			fmt.Fprintf(&out, "  - %s\n", Escape(r.String()))
 		}
 		if c.Advice != "" {
 			fmt.Fprintf(&out, "  - %s\n", Escape(c.Advice))

@@ -59,7 +59,7 @@ func (a *Account) Text(width int, colour bool) string {
 			p.paragraph("   > ", "     ", model.LevelOK, q.place()+": "+q.Text)
 		}
 		for _, r := range c.Rivals {
-			p.paragraph("   ? ", "     ", model.LevelOK, rivalText(r))
+			p.paragraph("   ? ", "     ", model.LevelOK, r.String())
 		}
 		if c.Advice != "" {
 			p.paragraph("   ", "   ", model.LevelOK, c.Advice)
@@ -67,8 +67,6 @@ func (a *Account) Text(width int, colour bool) string {
 	}
 	return p.String()
 }
-
-func rivalText(r model.Rival) string { return "Possible: " + r.Cause + ". If so, " + r.Check + "." }
 
 func (n *Node) about() string {
 	files := phrase.Count(len(n.Files), "file")

@@ -71,6 +71,11 @@ func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
 		run(t, one, "UPDATE mysql.innodb_table_stats SET n_rows = 1e6, clustered_index_size = 6e7, sum_of_other_index_sizes = 12e7 WHERE table_name = 'huge'")
 		actiontest.Must(t, errors.Join(one.Stop(t.Context()), one.Start(t.Context()), one.WaitSynced(t.Context())))
 	})
+	step("filter-in-file", func() {
+		options, err := os.ReadFile(two.DefaultsFile)
+		actiontest.Must(t, err)
+		actiontest.Must(t, os.WriteFile(two.DefaultsFile, append(options, "[mysqld]\nbinlog-do-db=billing\n"...), 0o600))
+	})
 	if got, want := distinct(got), distinct(want); !slices.Equal(got, want) {
 		t.Errorf("found %v\nnot   %v", got, want)
 	}

@@ -81,6 +81,10 @@ func (v *Survey) host(ctx context.Context, s *Server, c *servers.Server, out *re
 		what, checks = append(what, "SST encryption"), append(checks, servers.SSTInClear)
 		why = cmp.Or(why, c.Host.SST.Unknown, "galeratop does not know the options of its SST method")
 	}
+	if v.Cluster && !c.Host.SST.Known() { // both are read from the option files
+		what, checks = append(what, "binlog filters"), append(checks, servers.FilterInFile)
+		why = cmp.Or(why, c.Host.SST.Unknown)
+	}
 	if what != nil {
 		out.Gaps = append(out.Gaps, report.Gap{What: phrase.And(what) + " on " + s.Name, Why: why, Checks: checks})
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
@@ -11,8 +12,9 @@ import (
 
 // IDs of the checks that need host access.
 const (
-	MemoryShort = "memory-short"
-	SSTInClear  = "sst-in-clear"
+	MemoryShort  = "memory-short"
+	SSTInClear   = "sst-in-clear"
+	FilterInFile = "filter-in-file"
 )
 
 var hostChecks = []scan{
@@ -30,6 +32,24 @@ var hostChecks = []scan{
 		},
 		Find: sstInClear,
 	},
+	{
+		Kind: check.Kind{
+			ID: FilterInFile, Name: "Binlog filters in the option files", Level: model.LevelWarning, ClusterOnly: true,
+			Why: "Galera sends only what they let through, even if log_bin is off. Many servers do not show them over SQL.",
+		},
+		Find: filterInFile,
+	},
+}
+
+func filterInFile(s *Server) (out []fault) {
+	if s.Host == nil {
+		return nil
+	}
+	options := map[string]string{"binlog_do_db": s.Host.LogOnly, "binlog_ignore_db": s.Host.LogIgnores}
+	for _, f := range configuration.Diverging(s.Node, options) {
+		out = append(out, fault{Object: s.Node, Title: f.Title, Evidence: f.Evidence, Do: f.Do})
+	}
+	return out
 }
 
 // buffers estimates the server's memory use with the given number of busy connections.

@@ -40,11 +40,9 @@ func Text(cluster, state string, r *verify.Result) string {
 		text += "\n" + strings.Join(remedy(r), "\n") + "\n"
 	}
 	if clusterUnlikeSource(r) {
-		var causes []string
 		for _, rival := range sourceRivals {
-			causes = append(causes, rival.Cause+": "+rival.Check)
+			text += rival.String() + "\n"
 		}
-		text += section("Possible causes", causes)
 	}
 	return text
 }

@@ -20,22 +20,26 @@ const (
 )
 
 // order matches where an imperative may begin. "Do not kill" and "a restart" have another word before the verb.
-const order = `(?i)(^|[.:;,(] *|\b(and|or|then|else|otherwise|first|so) +)`
+const order = `(?i)(^ ?|[.:;,] +|\b(and|or|then|else|otherwise|first|so) +)`
 
 var patterns = map[Kind]*regexp.Regexp{
-	Kill:      regexp.MustCompile(order + `(kill\b|end (it|them|th\w+|its)\b)`),
-	Restart:   regexp.MustCompile(order + `((restart|reboot|shut)\b|stop (it|db\d|%s|(th\w+|its|one) (other )?(server|node|side))\b)`),
-	Rebuild:   regexp.MustCompile(order + `(rebuild|(force|take|let it take) an SST|give \S+ (an SST|a (new|fresh|full) copy))\b`),
+	Kill:      regexp.MustCompile(order + `(kill\b|end (it|what|them|that|this|its|the (statement|thread|session|connection))\b)|with KILL`),
+	Restart:   regexp.MustCompile(order + `((restart|reboot|shut)\b|stop (it|db\d|%s|(\w+ ){1,2}(server|node|side|other)s?)\b)`),
+	Rebuild:   regexp.MustCompile(order + `(rebuild|(force|take|let it take) an SST|give (the )?\S+ (an SST|a (new|fresh|full) copy))\b`),
 	Remove:    regexp.MustCompile(order + `(rm|(remove|delete|empty|drop|purge)\b[^.;]*(files?|director(y|ies)|rows?|logs|pod|\.dat))\b`),
-	Force:     regexp.MustCompile(`innodb_force_recovery`),
-	Bootstrap: regexp.MustCompile(order + `bootstrap\b`),
+	Force:     regexp.MustCompile(`innodb_force_recovery|tc-heuristic-recover`),
+	Bootstrap: regexp.MustCompile(order + `bootstrap\b|pc\.bootstrap=`),
 }
+
+// harmless matches what only looks like such an order: a prohibition, or a change to an option.
+var harmless = regexp.MustCompile(`(?i)\b(do not|never) [^.:;]*|\w+ nothing|remove \w+ from [^.;]*(option|configuration) files?`)
 
 // In returns the kinds of harm that these texts tell somebody to do, sorted.
 func In(texts ...string) []Kind {
 	var kinds []Kind
 	for kind, pattern := range patterns {
-		if slices.ContainsFunc(texts, pattern.MatchString) {
+		orders := func(text string) bool { return pattern.MatchString(harmless.ReplaceAllString(text, "-")) }
+		if slices.ContainsFunc(texts, orders) {
 			kinds = append(kinds, kind)
 		}
 	}

@@ -15,6 +15,8 @@ func TestOrdersAreToldFromWarningsAndDescriptions(t *testing.T) {
 		"When all are down: bootstrap the newest one.": {Bootstrap},
 		"Do not kill the schema change.":               nil,
 		"It takes effect at the next restart.":         nil,
+		"Do not stop or restart db1.":                  nil,
+		"Remove it from the option file.":              nil,
 		"Remove the option.":                           nil,
 	} {
 		if got := In(text); !slices.Equal(got, want) {

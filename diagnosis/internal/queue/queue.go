@@ -1,0 +1,187 @@
+// Package queue adds up short waits: how many of a node's clients stand in one place on average, and for how long.
+package queue
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
+)
+
+// Kind is what clients wait for.
+type Kind uint8
+
+// The kinds.
+const (
+	State   Kind = iota // only their state is known
+	RowLock             // no state shows it
+	Commit
+	Work // the CPU or the disk, if anything
+	rest
+)
+
+// Place is where clients wait.
+type Place struct {
+	Kind  Kind
+	State string // for the kind State
+}
+
+// Queue is the clients in one place, over the last process lists.
+type Queue struct {
+	Place
+	Clients float64       // on average
+	Wait    time.Duration // of one statement, roughly
+	Seen    int           // in how many lists
+	Example model.Process // from the newest list
+}
+
+// Memory has the queues in a node's last process lists.
+type Memory struct {
+	at    time.Time
+	lists []list // the oldest first
+	kinds map[string]Kind
+}
+
+type list struct {
+	statements, commits float64 // a second
+	groups              []group
+}
+
+// group is the clients of one list in one place.
+type group struct {
+	Place
+	clients int
+	median  model.Process
+}
+
+const (
+	listsKept  = 6
+	listExpiry = time.Minute
+	statesKept = 256
+)
+
+// Add takes a node's newest process list.
+func (m *Memory) Add(n *model.Node) {
+	s := n.Sample
+	if !s.At.After(m.at) || !n.Rates.Questions.Known {
+		return
+	}
+	if s.At.Sub(m.at) > listExpiry {
+		m.lists = nil
+	}
+	if len(m.lists) == listsKept {
+		m.lists = slices.Delete(m.lists, 0, 1)
+	}
+	next := list{statements: n.Rates.Questions.V, commits: n.Rates.LocalCommits.V}
+	if n.WithoutGalera() {
+		next.commits = next.statements // at most
+	}
+	for place, clients := range m.byPlace(s) {
+		if place.Kind != Commit || next.commits > 0 { // commits that stand still are no queue
+			next.groups = append(next.groups, group{place, len(clients), *clients[len(clients)/2]})
+		}
+	}
+	m.at, m.lists = s.At, append(m.lists, next)
+}
+
+// byPlace keeps the order of the list, which has the longest statements first.
+func (m *Memory) byPlace(s *model.Sample) map[Place][]*model.Process {
+	places := map[Place][]*model.Process{}
+	locked := s.Status.RowLockWaits.V
+	for i := range s.Processes.Rows {
+		p := &s.Processes.Rows[i]
+		if !p.Active() || threads.OwnThread(p, s) {
+			continue
+		}
+		state, _, _ := strings.Cut(p.State, " (") // a seqno follows
+		place := Place{Kind: m.kindOf(state)}
+		switch {
+		case place.Kind == rest:
+			continue
+		case place.Kind == State:
+			place.State = cmp.Or(state, p.Command)
+		case place.Kind == Work && locked > 0 && MayLockRows(p.Query):
+			place.Kind = RowLock
+			locked--
+		}
+		places[place] = append(places[place], p)
+	}
+	return places
+}
+
+func (m *Memory) kindOf(state string) Kind {
+	kind, known := m.kinds[state]
+	if known {
+		return kind
+	}
+	switch phase := threads.PhaseOf(state, false); {
+	case threads.Rests(state):
+		kind = rest
+	case phase >= threads.PhaseFlow && phase <= threads.PhaseCommitting:
+		kind = Commit
+	case threads.Works(state):
+		kind = Work
+	}
+	if m.kinds == nil || len(m.kinds) >= statesKept {
+		m.kinds = map[string]Kind{}
+	}
+	m.kinds[state] = kind
+	return kind
+}
+
+// MayLockRows is false only for a statement that is certainly a plain read.
+func MayLockRows(query string) bool {
+	return !threads.Begins(query, []string{"SELECT"}) || strings.HasSuffix(query, "…") ||
+		phrase.ContainsFold(query, "for update") || phrase.ContainsFold(query, " share")
+}
+
+// Lists returns how many process lists are remembered.
+func (m *Memory) Lists() int { return len(m.lists) }
+
+// Queues returns those that the newest list still has, the longest first.
+func (m *Memory) Queues() (out []Queue) {
+	if len(m.lists) == 0 {
+		return nil
+	}
+	for _, newest := range m.lists[len(m.lists)-1].groups {
+		q := m.sum(newest.Place)
+		q.Example = newest.median
+		out = append(out, q)
+	}
+	slices.SortFunc(out, func(a, b Queue) int {
+		return cmp.Or(cmp.Compare(b.Clients, a.Clients), cmp.Compare(a.Example.ID, b.Example.ID))
+	})
+	return out
+}
+
+// sum has two ways to the wait, and each can only be too short. By Little's law it is the clients over the rate at which
+// they pass, but not all statements pass here. And the median client is half way through, but lists may round down.
+func (m *Memory) sum(place Place) Queue {
+	q := Queue{Place: place}
+	var passed float64
+	var ages time.Duration
+	for _, l := range m.lists {
+		if place.Kind == Commit {
+			passed += l.commits
+		} else {
+			passed += l.statements
+		}
+		for i := range l.groups {
+			if g := &l.groups[i]; g.Place == place {
+				q.Seen++
+				q.Clients += float64(g.clients)
+				ages += g.median.Time
+			}
+		}
+	}
+	q.Wait = time.Duration(q.Clients / max(passed, 1) * float64(time.Second))
+	if place.Kind != Commit { // there the age includes the statement's work
+		q.Wait = max(q.Wait, 2*ages/time.Duration(q.Seen))
+	}
+	q.Clients /= float64(len(m.lists))
+	return q
+}

@@ -1,0 +1,150 @@
+package symptom
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+)
+
+// Limits for queues. A few clients in one place are what any busy server has.
+const (
+	queueClients, workClients = 5, 10 // on average
+	queueNotice, queueWarning = 100 * time.Millisecond, 500 * time.Millisecond
+	slowWork                  = 2 * time.Second
+	slowCommit                = 50 * time.Millisecond
+	queueLists                = 4 // process lists that must show it
+)
+
+func queueLevel(q *queue.Queue) model.Level {
+	switch {
+	case q.Kind == queue.Work && q.Clients >= workClients && q.Wait >= slowWork: // they may be reports
+		return model.LevelNotice
+	case q.Kind == queue.Work, q.Clients < queueClients:
+		return model.LevelOK
+	case q.Wait >= queueWarning:
+		return model.LevelWarning
+	case q.Wait >= queueNotice && q.Kind != queue.Commit: // commitLevel has those
+		return model.LevelNotice
+	}
+	return model.LevelOK
+}
+
+func commitLevel(q *queue.Queue) model.Level {
+	if q.Kind == queue.Commit && q.Wait >= slowCommit {
+		return model.LevelNotice
+	}
+	return model.LevelOK
+}
+
+// worstQueue collects the queues that have a level in a finding, and returns the worst of them, or nil.
+func worstQueue(v *rule.View, levelOf func(*queue.Queue) model.Level) (f model.Finding, worst *queue.Queue) {
+	for _, n := range servers(v) {
+		for _, q := range lastingQueues(v, n, levelOf) {
+			if level := levelOf(&q); level > f.Level || (level == f.Level && q.Clients > worst.Clients) {
+				f.Level, worst = level, &q
+			}
+			f.Nodes = slices.Compact(append(f.Nodes, n.ID))
+			figures := fmt.Sprintf("%.1f clients %s, about %s each", q.Clients, queuesFor(&q), waitText(&q))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "on average", figures),
+				rule.Reported(n, "one of them", rule.DraftThread(&q.Example)))
+		}
+	}
+	return f, worst
+}
+
+func lastingQueues(v *rule.View, n *model.Node, levelOf func(*queue.Queue) model.Level) (found []queue.Queue) {
+	if !n.Up() {
+		return nil
+	}
+	waits := &v.Past.Node(n.ID).Waits
+	for _, q := range waits.Queues() {
+		// The cheap list counts whole seconds.
+		needsAges := q.Clients >= queueClients && (q.Kind == queue.RowLock || q.Kind == queue.State)
+		if needsAges {
+			v.Want(n, model.SubjectProcesses)
+		}
+		switch bad := levelOf(&q) > model.LevelOK; {
+		case bad && q.Seen >= queueLists:
+			found = append(found, q)
+		case (bad || needsAges) && q.Seen >= waits.Lists()-1 && waits.Lists() <= queueLists:
+			v.Suspect(model.LevelNotice)
+		}
+	}
+	return found
+}
+
+func queuesFor(q *queue.Queue) string {
+	switch q.Kind {
+	case queue.RowLock:
+		return "wait for row locks"
+	case queue.Commit:
+		return "wait to commit"
+	case queue.Work:
+		return "run slow statements"
+	default:
+		return `wait in state "` + mark.Label(q.State) + `"`
+	}
+}
+
+func waitText(q *queue.Queue) string {
+	rounded := model.R(float64(q.Wait)).Rounded(2)
+	return time.Duration(rounded.V).String()
+}
+
+func findQueues(v *rule.View) []model.Finding {
+	f, q := worstQueue(v, queueLevel)
+	if q == nil {
+		return nil
+	}
+	f.Title = fmt.Sprintf("%.0f clients on %s %s, about %s each", q.Clients, names(v, f.Nodes), queuesFor(q), waitText(q))
+	f.Why = "Requests take that much longer, and more clients only make the queue longer."
+	f.Do = []string{"Open Top queries: it shows which statements these are. A KILL does not help, since others take their place."}
+	switch q.Kind {
+	case queue.RowLock:
+		f.Do = append(f.Do, "Commit soon after a change to a row that many need, or spread a counter over several rows.",
+			"Explain the statement: without an index it locks more rows than it changes.")
+	case queue.Commit:
+		explainCommits(v, &f)
+	default:
+	}
+	return []model.Finding{f}
+}
+
+func findSlowCommits(v *rule.View) []model.Finding {
+	f, q := worstQueue(v, commitLevel)
+	if q == nil {
+		return nil
+	}
+	f.Title = "Commits on " + names(v, f.Nodes) + " are slow, about " + waitText(q) + " each"
+	f.Why = "Every write waits that long, and keeps its row locks meanwhile."
+	explainCommits(v, &f)
+	return []model.Finding{f}
+}
+
+// commitDelays are the settings that make each commit wait, unless they are off.
+var commitDelays = []string{
+	"binlog_commit_wait_count", "binlog_group_commit_sync_delay", "rpl_semi_sync_master_enabled", "rpl_semi_sync_source_enabled",
+}
+
+func explainCommits(v *rule.View, f *model.Finding) {
+	n := v.Snapshot.Whole().Node(f.Nodes[0])
+	f.Do = []string{"Compare the nodes in the Nodes pane. Until the cause is found, write more rows in each transaction."}
+	for _, name := range commitDelays {
+		if value := n.Setting(name); value != "" && model.ParseFlag(value) != model.Off {
+			f.Evidence = append(f.Evidence, rule.Reported(n, name, value))
+			f.Rivals = append(f.Rivals, model.Rival{Cause: name + " delays them", Check: "they are fast without it"})
+		}
+	}
+	f.Rivals = append(f.Rivals,
+		model.Rival{Cause: "the disk is slow to sync", Check: "iostat -x on the host shows about the same wait"},
+		model.Rival{Cause: "the transactions are large", Check: "a change of one row commits at once"})
+	if !n.WithoutGalera() {
+		f.Rivals = append(f.Rivals,
+			model.Rival{Cause: "another node is far away or busy", Check: "wsrep_evs_repl_latency is about as long"})
+	}
+}

@@ -1,0 +1,57 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// blindSpots are what a server may not tell. Those that leave no verdict at all are findings instead.
+var blindSpots = []struct {
+	model.Unseen
+	on func(*model.Node) bool
+}{
+	{model.Unseen{ID: "sql-errors", What: "some SQL errors", Why: "performance_schema is off"}, func(n *model.Node) bool {
+		return n.Sample.Server.PerfSchema == model.Off
+	}},
+	{model.Unseen{ID: "sql-errors", What: "some SQL errors", Why: "no SELECT on performance_schema"}, func(n *model.Node) bool {
+		t := n.Sample.Slow.Tallies
+		return n.Sample.Server.PerfSchema == model.On && t != nil && t.Denied
+	}},
+	{model.Unseen{ID: "logins", What: "some refused logins", Why: "MySQL 5.7 does not count them"}, func(n *model.Node) bool {
+		s := &n.Sample.Server
+		return s.Flavour != model.FlavourMariaDB && s.Release/100 == 507
+	}},
+	{model.Unseen{ID: "binlog-filters", What: "binlog filters", Why: "binary log off or denied"}, func(n *model.Node) bool {
+		_, known := n.Running("binlog_do_db")
+		return !known && !n.WithoutGalera() && n.Sample.Slow.BinaryLogs != nil
+	}},
+}
+
+func notSeen(s *model.Snapshot) (out []model.Unseen) {
+	for _, spot := range blindSpots {
+		for _, n := range s.Nodes {
+			if n.Up() && spot.on(n) {
+				spot.Nodes = append(spot.Nodes, n.ID)
+			}
+		}
+		if spot.Nodes != nil {
+			out = append(out, spot.Unseen)
+		}
+	}
+	return out
+}
+
+// Caveats returns what a good verdict could not see, in ever shorter forms; none for a bad one.
+func Caveats(s *model.Snapshot) []string {
+	if len(s.NotSeen) == 0 || s.Headline.Level >= model.LevelWarning {
+		return nil
+	}
+	var long, short []string
+	for _, u := range s.NotSeen {
+		long, short = append(long, u.What+" ("+u.Why+")"), append(short, u.What)
+	}
+	const start = "not seen: "
+	return []string{start + strings.Join(long, ", "), start + strings.Join(slices.Compact(short), ", "), start + short[0]}
+}

@@ -1,0 +1,9 @@
+package model
+
+// Unseen is trouble that could be there although the verdict is good.
+type Unseen struct {
+	ID    string   `json:"id"`    // sql-errors, logins or binlog-filters
+	What  string   `json:"what"`  // a few words
+	Why   string   `json:"why"`   // a clause
+	Nodes []string `json:"nodes"` // IDs
+}
