@@ -99,3 +99,22 @@ func TestWriteStopsThatNoKillEnds(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 }
+
+func TestSymptomsAreNotMadeOfUnusualCommands(t *testing.T) {
+	t.Parallel()
+	c := installed(t)
+	w := watch(t, Options{Seeds: c.Addresses(), Driver: credentials("least"), Interval: 500 * time.Millisecond})
+	after := func(d time.Duration) {
+		end := time.Now().Add(d)
+		w.within(120, "the end of the wait", func(s *model.Snapshot) bool {
+			if finding(s, "statements-fail") != nil {
+				t.Fatal(findings(s))
+			}
+			return s.At.After(end)
+		})
+	}
+	after(16 * time.Second) // only the usual ones are read by now
+	a := startApplication(t, c.Node(1))
+	a.keep(a.hold(appUser), "SHOW TABLES", "SHOW CREATE TABLE t", "SHOW DATABASES")
+	after(20 * time.Second)
+}

@@ -64,6 +64,7 @@ const (
 	cutClients   = "Aborted_clients"
 	keyWrites    = "Key_write_requests"
 	openPrepared = "Prepared_stmt_count"
+	xaStarts     = "Com_xa_start"
 	commands     = "Com_"
 )
 
@@ -77,8 +78,29 @@ var wideStatus = &Statement{
 	Name:     "status with counters",
 	Prepared: true,
 	Forms: []Form{{
-		SQL: "SHOW GLOBAL STATUS WHERE Variable_name IN " + inList(wideNames()) +
-			` OR Variable_name LIKE 'Com\_%' AND Value <> '0'`,
+		SQL:     statusOf(wideNames()) + ` OR Variable_name LIKE 'Com\_%' AND Value <> '0'`,
+		Columns: Status.Forms[0].Columns,
+	}},
+	Start: Status.Start,
+	Row:   Status.Row,
+}
+
+// usualCommands are what applications, pools and monitors send all day, besides those in counters.
+var usualCommands = []string{
+	"Com_admin_commands", "Com_call_procedure", "Com_change_db", "Com_do", "Com_release_savepoint", "Com_savepoint",
+	"Com_select", "Com_set_option", "Com_show_binlog_events", "Com_show_binlog_status", "Com_show_engine_status",
+	"Com_show_fields", "Com_show_grants", "Com_show_processlist", "Com_show_slave_status", "Com_show_status",
+	"Com_show_variables", "Com_show_warnings", xaStarts,
+}
+
+// calmStatus is wideStatus with only the usual commands. A server copies a row for each of its 160 commands before it
+// looks at the value, which is a third of the cost. Other commands then look like statements that never ran: if they
+// are many, that is suspicious, and wideStatus sets it right on the next tick.
+var calmStatus = &Statement{
+	Name:     "status with the usual counters",
+	Prepared: true,
+	Forms: []Form{{
+		SQL:     statusOf(slices.Concat(wideNames(), usualCommands, slices.Collect(maps.Keys(counters)))),
 		Columns: Status.Forms[0].Columns,
 	}},
 	Start: Status.Start,
@@ -103,6 +125,10 @@ type countsMemory struct {
 	totals map[string]int64
 	last   *model.Counts
 	eager  time.Time // until then
+	// unusual is true once clients were seen to send more than the usual commands.
+	unusual bool
+	// inDoubt asks for all commands in the next reading, however slow the refresh is.
+	inDoubt bool
 }
 
 // AskStatus reads the status, and the counters if they are due. The sample gets the newest counts either way. It gets
@@ -122,7 +148,12 @@ func (s *Session) AskStatusWith(ctx context.Context, sample *model.Sample, subje
 		return s.Ask(ctx, Status, sample, 0)
 	}
 	totals := make(map[string]int64, len(m.totals))
-	err := s.askWithUsage(ctx, wideStatus, sample, func(r Row) {
+	status := wideStatus
+	if m.last != nil && !m.inDoubt && !m.unusual {
+		status = calmStatus
+		maps.Copy(totals, m.totals)
+	}
+	err := s.askWithUsage(ctx, status, sample, func(r Row) {
 		name := r.Raw(0)
 		if _, counted := counters[name]; counted || name == openPrepared || strings.HasPrefix(name, commands) {
 			totals[strings.Clone(name)] = r.Num(1).V
@@ -135,6 +166,7 @@ func (s *Session) AskStatusWith(ctx context.Context, sample *model.Sample, subje
 	if sample.Counts.Span == 0 || symptom.Suspicious(sample) {
 		m.eager = sample.Counts.At.Add(eagerFor)
 	}
+	m.inDoubt = m.eager.After(sample.Counts.At)
 	return nil
 }
 
@@ -151,7 +183,7 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 	}
 	c.Span = now.Sub(last.At)
 	growth := func(name string) int64 { return max(totals[name]-before[name], 0) }
-	c.XAStarts, c.Inserts, c.RowsInserted = growth("Com_xa_start"), growth("Com_insert"), growth("Handler_write")
+	c.XAStarts, c.Inserts, c.RowsInserted = growth(xaStarts), growth("Com_insert"), growth("Handler_write")
 	for name, total := range totals {
 		grown := total - before[name]
 		counter, counted := counters[name]
@@ -163,6 +195,7 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 		}
 		if strings.HasPrefix(name, commands) && !slices.Contains(noStatements, name) {
 			c.Of[model.CountCommands] += grown
+			m.unusual = m.unusual || (grown > 1 && !counted && !slices.Contains(usualCommands, name))
 		}
 	}
 	return c

@@ -103,7 +103,7 @@ var MySQLFamily = []model.Flavour{model.FlavourPXC, model.FlavourMySQL, model.Fl
 // Statements lists all statements that the collector issues, for tests that compare servers.
 func Statements() []*Statement {
 	all := []*Statement{identity, self, access, Status, wideStatus, Processes, ShowProcesses, beatTables, otherEngines}
-	all = slices.Concat(all, tallyParts, tallyDetails, usageParts, []*Statement{usageStatus})
+	all = slices.Concat(all, tallyParts, tallyDetails, usageParts, []*Statement{usageStatus, calmStatus})
 	for _, st := range Slow {
 		if len(st.Forms) > 0 {
 			all = append(all, st)
@@ -115,7 +115,7 @@ func Statements() []*Statement {
 
 // inList formats names as the list of an IN clause. A server sorts it at each execution, which costs less if it is sorted.
 func inList(names []string) string {
-	names = slices.Sorted(slices.Values(names))
+	names = slices.Compact(slices.Sorted(slices.Values(names)))
 	return "('" + strings.Join(names, "','") + "')"
 }
 

@@ -13,7 +13,7 @@ var Status = &Statement{
 	Name:     "status",
 	Prepared: true,
 	Forms: []Form{{
-		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name IN " + inList(statusNames()),
+		SQL:     statusOf(statusNames()),
 		Columns: []string{"Variable_name", "Value"},
 	}},
 	Start: func(s *model.Sample) { s.Status = model.Status{} },
@@ -40,4 +40,8 @@ func statusNames() []string {
 		names[i] = v.Name
 	}
 	return names
+}
+
+func statusOf(names []string) string {
+	return "SHOW GLOBAL STATUS WHERE Variable_name IN " + inList(names)
 }

@@ -30,7 +30,7 @@ var usageStatus = &Statement{
 	Name:     "status with usage",
 	Prepared: true,
 	Forms: []Form{{
-		SQL:     "SHOW GLOBAL STATUS WHERE Variable_name IN " + inList(slices.Concat(statusNames(), usageNames)),
+		SQL:     statusOf(slices.Concat(statusNames(), usageNames)),
 		Columns: Status.Forms[0].Columns,
 	}},
 	Start: Status.Start,
