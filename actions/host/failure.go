@@ -20,7 +20,7 @@ type Cause string
 
 // The commonest causes.
 const (
-	CauseOwner   Cause = "owner"   // it may not read or write its files
+	CauseOwner   Cause = "owner"   // it is not allowed to read or write its files
 	CauseOptions Cause = "options" // it refuses an option
 	CausePort    Cause = "port"    // something else listens on its port
 	CauseSpace   Cause = "space"

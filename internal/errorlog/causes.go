@@ -123,7 +123,7 @@ var consequences = append([]string{
 	"Connection reset by peer", "Failed to get current position", "Parent mysqld process", "STATE EXCHANGE: failed", "Terminated",
 	"Application received wrong state", "Application state transfer failed", "SST request callback failed", "Failed to create a new provider",
 	"Failed to load provider", "wsrep::init() failed", "SST failed", "SST preparation failed", "exiting on signal",
-	"xb_stream_write_data() failed", "failed to copy datafile", "Could not open mysql.plugin table",
+	"xb_stream_write_data() failed", "failed to copy datafile", "Could not open mysql.plugin table", "rbr write fail",
 }, misleading...)
 
 // isConsequence reports whether an error explains nothing. One that only ends in "Aborting" gives its reason first.

@@ -52,6 +52,28 @@ func unmark(text string) string {
 	return text
 }
 
+// runOn matches the start of a server's line that a web page has joined to the one before.
+var runOn = regexp.MustCompile(`^ 20\d\d-\d\d-\d\d[T ] ?[\d:.Z+-]+ \d+ \[(Note|Warning|ERROR|System)] `)
+
+// nextLineIn returns where a server's line ends that has another run on to it, or 0.
+func nextLineIn(text string) int {
+	if text == "" || !isDigit(text[0]) {
+		return 0
+	}
+	for at := strings.IndexByte(text, ']'); at >= 0; at++ {
+		next := strings.Index(text[at:], " 20")
+		if next < 0 {
+			break
+		}
+		at += next
+		quoted := strings.IndexByte("]:", text[at-1]) >= 0 // a wrapper or a script passes that line on
+		if !quoted && runOn.MatchString(text[at:]) {
+			return at
+		}
+	}
+	return 0
+}
+
 // cutGrep removes what grep puts before a line.
 func cutGrep(text string) (rest, file string, ok bool) {
 	if word := firstWord(text); word == "" || (!isDigit(word[0]) && !strings.ContainsAny(word, "./")) {

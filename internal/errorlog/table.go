@@ -51,9 +51,10 @@ var causes = []Cause{
 	},
 	{
 		ID: CauseTimeout, Rank: Likely, Meaning: "systemd ended the start because it took too long",
-		Cure: "Set TimeoutStartSec=infinity in a drop-in for the unit: an SST takes as long as it takes.",
+		Cure: "Set TimeoutStartSec=infinity in a drop-in for the unit: an SST or a crash recovery can take hours.",
 		Traces: anywhere(
 			"start operation timed out", "Start operation timed out", "start-pre operation timed out", "start-post operation timed out",
+			"Start-pre operation timed out", "Start-post operation timed out",
 		),
 	},
 	{
@@ -289,7 +290,7 @@ var causes = []Cause{
 
 	// The group.
 	{
-		ID: CauseNotLast, Meaning: "it may not bootstrap: it was not the last to leave",
+		ID: CauseNotLast, Meaning: "it is not allowed to bootstrap: it was not the last to leave",
 		Cure: "If a Primary Component runs, start it without bootstrapping. " +
 			"If not, galeratop recover finds the node with the highest position.",
 		Traces: anywhere("may not be safe to bootstrap", "is not safe to bootstrap"),
@@ -355,6 +356,11 @@ var causes = []Cause{
 		Cure: "If its data directory is a copy of a member's, remove gvwstate.dat from it. " +
 			"If not, the group still remembers its last run: start it again in a minute.",
 		Traces: anywhere("same UUID already exists"),
+	},
+	{
+		ID: "saved-view", Meaning: "its gvwstate.dat is empty or damaged",
+		Cure:   "Move gvwstate.dat out of its data directory, and start it again. A full disk leaves the file empty.",
+		Traces: inErrors("invalid UUID: 00000000"),
 	},
 	{
 		ID: "evicted", Lasting: true, Meaning: "the group evicted it",
@@ -428,7 +434,7 @@ var causes = []Cause{
 		Traces: beside("Permission denied", "while trying to listen", "Bind on TCP/IP port", "] E bind("),
 	},
 	{
-		ID: CauseOwner, Side: JoinerDonor, Meaning: "it may not read or write its files",
+		ID: CauseOwner, Side: JoinerDonor, Meaning: "it is not allowed to read or write its files",
 		Cure: "Give the files to the server's account with chown -R, or in a pod with fsGroup. If they are its own, look for a denial by " +
 			"SELinux or AppArmor in the audit log.",
 		Traces: slices.Concat(
@@ -474,7 +480,8 @@ var causes = []Cause{
 	},
 	{
 		ID: "tc-log", Rank: Likely, Meaning: "it cannot recover its prepared transactions",
-		Cure:   "If the cluster runs, give the node an SST. If not, start it once with --tc-heuristic-recover=rollback.",
+		Cure: "If the cluster runs, give the node an SST. " +
+			"If not, move a damaged tc.log aside, and start it once with --tc-heuristic-recover=rollback.",
 		Traces: inErrors("prepared transactions!", "Bad magic header in tc log"),
 	},
 	{
@@ -514,6 +521,24 @@ var causes = []Cause{
 		ID: "sst-timeout", Rank: Vague, Meaning: "nothing came from its donor",
 		Cure:   "Read the donor's log. If that has no error, open port 4444 to the donor and check wsrep_sst_receive_address.",
 		Traces: anywhere("Possible timeout in rece"),
+	},
+	{
+		ID: "sst-script-error", Side: JoinerDonor, Rank: Likely, Meaning: "its SST script ended with an error of the shell",
+		Cure:   "Set wsrep_node_address and wsrep_sst_receive_address, and use the scripts of the server's own release.",
+		Traces: beside("/wsrep_sst_", ": unbound variable", ": syntax error"),
+	},
+	{
+		ID: "write-set-size", Rank: Vague, Meaning: "a transaction exceeded the size limit of a write-set or the binlog cache",
+		Cure: "Split the transaction. Or raise the limit on all nodes: wsrep_max_ws_size or max_binlog_cache_size.",
+		Traces: slices.Concat(
+			anywhere("transaction size limit (", "Maximum writeset size exceeded", "more than 'max_binlog_cache_size'"),
+			beside("more than 'max_binlog_cache_size'", "Replica SQL", "Slave SQL"),
+		),
+	},
+	{
+		ID: "applier-stopped", Rank: Likely, Meaning: "its applier was stopped in the middle of a write-set",
+		Cure:   "Look for a shutdown or a KILL just before. Once it is back, compare the nodes with galeratop verify.",
+		Traces: anywhere("applier has been aborted, skipping"),
 	},
 	{
 		ID: "sst-script", Rank: Vague, Meaning: "its SST script did not start",

@@ -49,6 +49,12 @@ func (u *unwrapper) unwrap(raw string, yield func(Line) bool) bool {
 	}
 	if u.pasted {
 		raw = unmark(raw)
+		for end := nextLineIn(raw); end > 0; end = nextLineIn(raw) {
+			if !u.peel(raw[:end], wrapping{}, yield) {
+				return false
+			}
+			raw = raw[end+1:]
+		}
 	}
 	return u.peel(raw, wrapping{}, yield)
 }

@@ -29,6 +29,10 @@ func TestAnExcerptGivesItsCauseOrItsFirstError(t *testing.T) {
 		{"ist-listener", "[Warning] WSREP: Failed to open IST listener\n", neverState},
 		{"loopback-address", "[Note] WSREP: IST receiver addr using tcp://127.0.0.1:4568\n", neverState},
 		{"no-donor", "[ERROR] WSREP: Requesting state transfer failed: -113(No route to host)\n", ""},
+		{"saved-view", "[ERROR] WSREP: failed to open gcomm backend connection: 131: invalid UUID: 00000000\n", ""},
+		{"sst-script-error", "/usr/bin/wsrep_sst_rsync: line 9: PORT: unbound variable\n", ""},
+		{"write-set-size", "[ERROR] Slave SQL: it required more than 'max_binlog_cache_size' bytes\n", ""},
+		{"applier-stopped", "[Note] WSREP: applier has been aborted, skipping apply_rbr: 7\n", novel},
 		{"data-version", upgrade, ""},
 		{"sst-port-taken", "WSREP_SST: [ERROR] rsync daemon port '4445' has been taken\n", ""},
 		{"sst-program", "WSREP_SST: [ERROR] innobackupex not in path: /bin\n", ""},
@@ -47,7 +51,7 @@ func TestAnExcerptGivesItsCauseOrItsFirstError(t *testing.T) {
 			}
 		}
 	}
-	joiner := logOf("db2").start(5).request("db2", "db1").String()
+	joiner := logOf("db3").start(5).request("db3", "db1").String()
 	if c := only(t, read(t, Options{}, text("x.log", joiner+upgrade)), TopicNotJoined); c.Cause != "sst-version" {
 		t.Errorf("after an SST: %+v", c)
 	}
@@ -114,6 +118,14 @@ func TestAStopThatDidNotFinishIsToldFromAKill(t *testing.T) {
 func TestAnExcerptMayEndOutsideThePrimaryComponent(t *testing.T) {
 	db1 := logOf("db1").say("Note", "WSREP: New COMPONENT: primary = no, bootstrap = no, my_idx = 0, memb_num = 1")
 	if c := only(t, readLogs(t, db1), TopicNotJoined); c.Cause != "alone" {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestLinesThatWereRunTogetherAreParted(t *testing.T) {
+	db1 := logOf("db1").say("Note", "InnoDB: Using liburing").say("ERROR", "InnoDB: Unable to lock ./ibdata1")
+	a := read(t, Options{}, text("x.log", strings.ReplaceAll(db1.String(), "\n", " ")))
+	if c := a.Conclusions[0]; c.Cause != "locked" {
 		t.Errorf("%+v", c)
 	}
 }

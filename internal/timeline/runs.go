@@ -87,7 +87,7 @@ func (p *piece) take(next *piece) (spare *event) {
 	if next.joiner {
 		run.Donor = cmp.Or(run.Donor, p.lastDonor)
 	}
-	run.End, run.Told = cmp.Or(a.End, b.End), a.Told || b.Told
+	run.End, run.Told = cmp.Or(a.End, b.End), cmp.Or(a.Told, b.Told)
 	// A log that begins in the middle of a run only assumes that it had joined.
 	proven := a.Joined && a.Whole || b.Joined && (b.Whole || next.synced)
 	p.synced, p.ready = p.synced || next.synced, p.ready || next.ready
