@@ -127,6 +127,8 @@ linters:
         rule:
           list-mode: lax
           files: ["**/diagnosis/rule/*.go", "!$test"]
+          allow:
+            - github.com/galeratop/galeratop/diagnosis/internal
           deny:
             - { pkg: github.com/galeratop/galeratop/diagnosis, desc: rules are written in it }
         views:

@@ -67,6 +67,7 @@ func TestAdviceFollowsWhatIsShown(t *testing.T) {
 		acts  bool
 	}{
 		"an idle holder":           {"no-writes", importing(model.Process{Command: "Sleep"}, listed), shown, []harm.Kind{harm.Kill}, true},
+		"only marked as killed":    {"no-writes", importing(model.Process{Command: "Killed"}, listed), shown, []harm.Kind{harm.Kill}, true},
 		"a holder that rolls back": {"no-writes", importing(model.Process{Command: "Killed", State: "Rollback"}, listed), shown, nil, false},
 		"a holder in its commit":   {"no-writes", importing(commits, together(listed, pool)), shown, restart, false},
 		"killed in its commit":     {"no-writes", importing(killed, listed), shown, restart, false},

@@ -80,12 +80,23 @@ func habitCases() []ruleCase {
 	const id = "statements-fail"
 	xa := func(_ int, _, b, _ *model.Node) { b.Sample.Counts.XAStarts = 3 }
 	waiting := func(_ int, _, b, _ *model.Node) { b.Sample.Status.ThreadsRunning = model.N(30) }
+	released := func(second int, a, b, c *model.Node) {
+		together(inserting(9, 0, 0), waiting)(second, a, b, c)
+		if second >= 10 {
+			inserting(9, 54, 0)(second, a, b, c)
+		}
+	}
 	return []ruleCase{
 		{rule: id, name: "duplicates as ever", facts: "db2", level: model.LevelNotice, bad: together(inserting(20, 20, 20), lasted(3600))},
 		{rule: id, name: "duplicates of late", facts: "db2", bad: together(inserting(20, 20, 20), lasted(900))},
 		{rule: id, name: "most writes, as ever", facts: "db2", bad: together(inserting(90, 90, 90), lasted(3600))},
 		{rule: id, name: "before their row, as ever", facts: "db2", bad: together(inserting(20, 0, 20), lasted(3600))},
 		{rule: id, name: "a missing table", facts: "db2 9", bad: inserting(9, 0, 0), near: together(inserting(9, 0, 0), waiting)},
+		{
+			rule: id, name: "too many rows, as ever", facts: "db2 wsrep_max_ws_rows",
+			bad: together(inserting(20, 20, 20), lasted(3600), setting("wsrep_max_ws_rows", "4")),
+		},
+		{rule: id, name: "inserts that never arrive", facts: "db2 9", bad: inserting(9, 0, 0), near: released},
 		{rule: id, name: "XA", facts: "db2 3 XA", bad: together(counting(1, nil), xa, lasted(3600))},
 	}
 }

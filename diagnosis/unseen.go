@@ -23,10 +23,19 @@ var blindSpots = []struct {
 		s := &n.Sample.Server
 		return s.Flavour != model.FlavourMariaDB && s.Release/100 == 507
 	}},
-	{model.Unseen{ID: "binlog-filters", What: "binlog filters", Why: "binary log off or denied"}, func(n *model.Node) bool {
-		_, known := n.Running("binlog_do_db")
-		return !known && !n.WithoutGalera() && n.Sample.Slow.BinaryLogs != nil
+	{model.Unseen{ID: "binlog-filters", What: "binlog filters", Why: "log_bin is off"}, func(n *model.Node) bool {
+		return hidesFilters(n) && !hasBinaryLog(n)
 	}},
+	{model.Unseen{ID: "binlog-filters", What: "binlog filters", Why: "no REPLICATION CLIENT"}, func(n *model.Node) bool {
+		return hidesFilters(n) && hasBinaryLog(n)
+	}},
+}
+
+func hasBinaryLog(n *model.Node) bool { return model.ParseFlag(n.Setting("log_bin")) == model.On }
+
+func hidesFilters(n *model.Node) bool {
+	_, known := n.Running("binlog_do_db")
+	return !known && !n.WithoutGalera() && n.Sample.Slow.BinaryLogs != nil
 }
 
 func notSeen(s *model.Snapshot) (out []model.Unseen) {

@@ -3,6 +3,7 @@ package threads
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -18,3 +19,7 @@ func Works(state string) bool {
 func Rests(state string) bool {
 	return slices.ContainsFunc(ownStates, func(part string) bool { return phrase.ContainsFold(state, part) })
 }
+
+// Ending reports whether a thread was killed, and is still busy. An idle session that Galera has aborted shows as Killed
+// too, but keeps its locks until its client speaks or KILL CONNECTION ends it.
+func Ending(p *model.Process) bool { return p.Command == "Killed" && (p.State != "" || p.Query != "") }

@@ -162,7 +162,7 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 		return actions.NewRefusal("protected", reason)
 	}
 	switch {
-	case now.Command == "Killed":
+	case threads.Ending(now), now.Command == "Killed" && k.subject.kind == Query:
 		return actions.NewRefusal("being-killed", "it is already being killed")
 	case k.subject.kind == Query && !now.Active():
 		return actions.NewRefusal("idle", "it is idle, with no query to kill: X ends the connection")

@@ -71,7 +71,7 @@ func describeOwner(h *threads.Owner) string {
 
 // killAction returns the action that kills a lock holder, unless the thread is protected or that would not help.
 func killAction(n *model.Node, h *threads.Owner) (thread uint64, action string) {
-	if h.Thread == nil || beyondKill(h.Thread) || threads.Protected(h.Thread, n.Sample) != "" {
+	if h.Thread == nil || beyondKill(n, h.Thread) || threads.Protected(h.Thread, n.Sample) != "" {
 		return 0, ""
 	}
 	return h.ID, "kill-connection"
@@ -85,10 +85,15 @@ func holderAdvice(n *model.Node, h *threads.Owner) []string {
 		return deadlockAdvice(n)
 	case inCommit(p):
 		return []string{fmt.Sprintf("Wait some seconds: thread %d is in its commit, where no KILL reaches it.", h.ID)}
-	case beyondKill(p):
+	case rollsBack(n, p):
 		return []string{
-			fmt.Sprintf("Wait: thread %d is killed already, and keeps its lock until its rollback is done.", h.ID),
+			fmt.Sprintf("Wait: thread %d rolls back, and keeps its lock until that is done.", h.ID),
 			"Watch its changed rows fall in the Queries pane. A restart would have to do the same rollback.",
+		}
+	case threads.Ending(p):
+		return []string{
+			fmt.Sprintf("Thread %d is killed already, but has not ended, and no rollback is seen.", h.ID),
+			"Check the disk of " + n.Name + ", and read its error log. Send its clients to another node meanwhile.",
 		}
 	default:
 		who = " (" + mark.Client(h.Thread) + ")"

@@ -2,6 +2,7 @@ package load
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -50,7 +51,14 @@ func deadlockAdvice(n *model.Node) []string {
 }
 
 // beyondKill reports whether a KILL has been tried, or cannot reach the thread because its write-set has its place.
-func beyondKill(p *model.Process) bool { return p.Command == "Killed" || inCommit(p) }
+func beyondKill(n *model.Node, p *model.Process) bool {
+	return threads.Ending(p) || rollsBack(n, p) || inCommit(p)
+}
+
+func rollsBack(n *model.Node, p *model.Process) bool {
+	t := threads.OpenTransaction(n, p.ID)
+	return threads.PhaseOf(p.State, false) == threads.PhaseRollingBack || (t != nil && strings.HasPrefix(t.State, "ROLLING"))
+}
 
 // inCommit reports whether a client waits for its turn to commit. Under LOCK TABLES, MariaDB does that after the
 // statement, in the state of its cleanup.

@@ -114,7 +114,7 @@ func escalateBlockedDonor(v *rule.View, t *model.Transfer, f *model.Finding) {
 		"Send the clients of " + t.Donor + " to the other Synced nodes until the copy is done.",
 		"Do not kill the waiting threads or the transfer, and do not restart either side: the copy would start over.",
 		"If the data directory of " + t.Joiner + " stops growing, nothing is copied: check port 4444 between the two " +
-			"and the joiner's error log. galeratop recover leads on from there.",
+			"and the joiner's error log. Then run galeratop recover.",
 		"Next time: wsrep_sst_method=mariabackup on all nodes, which locks the donor only briefly, or a donor without clients in wsrep_sst_donor.",
 	}
 	f.Evidence = append(f.Evidence,

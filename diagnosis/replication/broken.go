@@ -18,10 +18,7 @@ func brokenLink(v *rule.View, l *link) *model.Finding {
 	if e.Code == 0 || l.Running() || l.standsBy(v) || l.reconnects(e) {
 		return nil
 	}
-	fault := faultOf(e)
-	if fault.rivals != nil && fault.otherSource && l.logsPurged(v) {
-		fault = purgedFault // the source's list of logs shows what the error leaves open
-	}
+	fault := l.shownFault(v, faultOf(e))
 	f := &model.Finding{
 		Title: fmt.Sprintf("%s stopped replicating from %s: %s", l.replica.Name, l.name, fault.what),
 		Why:   fault.why, Do: l.fillNames(l.adaptAdvice(v, fault.do)), Rivals: fault.rivals,
@@ -81,6 +78,14 @@ func (l *link) describeGaveUp(f *model.Finding) {
 	if s := &l.replica.Sample.Server; s.Flavour != model.FlavourMariaDB && s.Release >= 80400 {
 		f.Do = append(f.Do, "Allow more attempts: MySQL makes 10, a minute apart, unless SOURCE_RETRY_COUNT is set.")
 	}
+}
+
+// shownFault settles by the source's list of logs what the error leaves open.
+func (l *link) shownFault(v *rule.View, fault replicationFault) replicationFault {
+	if fault.rivals != nil && fault.otherSource && l.logsPurged(v) {
+		return purgedFault
+	}
+	return fault
 }
 
 // promotionRivals explain a replica that has both replicas and writes of its own.

@@ -95,7 +95,11 @@ func refusedXA(s *model.Sample, c *model.Counts) (bad, all int64) {
 // emptyInserts counts those that ended before their first row, as on a missing table. Some may still be running.
 func emptyInserts(s *model.Sample, c *model.Counts) int64 {
 	const ours = 1
-	return max(c.Inserts-c.RowsInserted-max(s.Status.ThreadsRunning.V-ours, 0), 0)
+	empty := c.Inserts - c.RowsInserted
+	if empty < 0 { // those of earlier spans may only have waited, so this ends the trend
+		return empty
+	}
+	return max(empty-max(s.Status.ThreadsRunning.V-ours, 0), 0)
 }
 
 // failsByHabit reports whether nearly all of a node's failures may be expected ones.
@@ -213,25 +217,11 @@ func findFailures(v *rule.View) []model.Finding {
 	if rate > 0 {
 		f.Title += ", " + perSecond(rate)
 	}
-	adviseOnFailures(&f, habit)
+	adviseOnFailures(v, &f, habit, reason != "")
 	for _, detail := range []string{reason, mark.Statement(model.Printable(strings.ReplaceAll(statement, "`", ""), 80))} {
 		if detail != "" {
 			f.Title += ": " + detail
 		}
 	}
 	return []model.Finding{f}
-}
-
-func adviseOnFailures(f *model.Finding, habit bool) {
-	f.Why = "The application gets errors, although the servers run. Work that it does not retry is lost."
-	f.Do = []string{"Read the application's log: it has the error, which the servers only count."}
-	if !habit {
-		f.Do = append(f.Do, "Ask what changed when it began: a release, a grant, a schema change, a failover.")
-		return
-	}
-	f.Rivals = []model.Rival{
-		{Cause: "the application expects duplicate keys", Check: "its requests succeed"},
-		{Cause: "some writes have failed for long, on a key or a constraint", Check: "its log has errors, or rows are missing"},
-	}
-	asHabit(f)
 }

@@ -37,7 +37,7 @@ func unaskedRollbacks(c *model.Counts) int64 {
 func habitualFailures(s *model.Sample, c *model.Counts) float64 {
 	const failuresPerCommit = 1.5 // an INSERT that fails is followed by an UPDATE
 	failed := min(unaskedRollbacks(c), c.RowsInserted)
-	if failed <= 0 || hasGrown(s, c, unaskedRollbacks) {
+	if failed <= 0 || mayExceedRowLimit(s, c) || hasGrown(s, c, unaskedRollbacks) {
 		return 0
 	}
 	succeeded := max(c.Of[model.CountCommits], c.Of[model.CountAskedCommits])
@@ -50,9 +50,15 @@ func habitualFailures(s *model.Sample, c *model.Counts) float64 {
 	return float64(failed) / c.Span.Seconds()
 }
 
+// mayExceedRowLimit reports whether enough rows were changed for most failures to be at wsrep_max_ws_rows.
+func mayExceedRowLimit(s *model.Sample, c *model.Counts) bool {
+	limit, failed := model.ParseNum(variable(s, "wsrep_max_ws_rows")).V, unaskedRollbacks(c)
+	return limit > 0 && failed > 0 && 4*c.Of[model.CountRows] >= limit*failed // a binary log counts each twice
+}
+
 // asHabit makes a finding a notice that follows the state of the nodes.
 func asHabit(f *model.Finding) {
 	f.Level, f.Kind = model.LevelNotice, model.KindForecast
-	f.Title += ", as usual there"
-	f.Do = append(f.Do, "If the application does this on purpose, nothing is wrong. A rise becomes a warning.")
+	f.Title += ", near the average since its start"
+	f.Do = append(f.Do, "If the application does this on purpose, nothing is wrong. If the rate rises, this becomes a warning.")
 }

@@ -154,13 +154,13 @@ func strayRivals(nodes []*model.Node) []model.Rival {
 		ignored, _ := n.Running("binlog_ignore_db")
 		return !known || only+ignored != ""
 	}
-	if !slices.ContainsFunc(nodes, mayFilter) {
-		return rivals
+	if slices.ContainsFunc(nodes, mayFilter) {
+		rivals = append(rivals, model.Rival{
+			Cause: "the filter binlog_do_db or binlog_ignore_db leaves the schema out",
+			Check: "the option files have it: galeratop preflight reads them",
+		})
 	}
-	return append(rivals, model.Rival{
-		Cause: "the filter binlog_do_db or binlog_ignore_db leaves the schema out",
-		Check: "the option files have it: galeratop preflight reads them",
-	})
+	return rivals
 }
 
 // tableEvidence names the written tables, or else those that come into question.

@@ -53,6 +53,9 @@ func findWaits(v *rule.View) []model.Finding {
 		"Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known.",
 		"Find out what they wait for before you end anything: the waiting clients are the victims, and new ones would take their place.",
 	}
+	if main.Holder != 0 && !main.Inferred {
+		f.Do[1] = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.", main.Holder)
+	}
 	return []model.Finding{f}
 }
 

@@ -104,7 +104,7 @@ func (s *server) performanceSchema() Check {
 	c.Status, c.Fix.Options = Missing, []string{"performance_schema = ON"}
 	c.Fix.Advice = "it takes a restart: one node at a time"
 	c.Without = []string{
-		"errors that leave no other trace: a missing table, a denied read, an unsupported statement, one answered with ROLLBACK",
+		"errors that leave no other trace: a failed or denied read, an unsupported statement, one answered with ROLLBACK",
 		"which statement fails",
 		"logins from a blocked or unknown host, and which host is refused (these also need skip_name_resolve off)",
 		"which table is not replicated, other than MyISAM tables that the account has a privilege on",

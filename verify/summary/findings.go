@@ -71,10 +71,7 @@ func Findings(r *verify.Result) []model.Finding {
 	}
 	for i := range out {
 		if clusterUnlikeSource(r) {
-			out[i].Do, out[i].Rivals = copyRemedy(r), sourceRivals
-			for _, rival := range sourceRivals {
-				out[i].Do = append(out[i].Do, rival.String())
-			}
+			out[i].Do, out[i].Rivals = append(copyRemedy(r), sourceCauses()...), sourceRivals
 		}
 		out[i].Grade = model.GradeOf(out[i].Rivals)
 		out[i].Title = model.Printable(out[i].Title, 300)

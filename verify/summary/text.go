@@ -40,9 +40,7 @@ func Text(cluster, state string, r *verify.Result) string {
 		text += "\n" + strings.Join(remedy(r), "\n") + "\n"
 	}
 	if clusterUnlikeSource(r) {
-		for _, rival := range sourceRivals {
-			text += rival.String() + "\n"
-		}
+		text += strings.Join(sourceCauses(), "\n") + "\n"
 	}
 	return text
 }
@@ -250,6 +248,14 @@ func clusterUnlikeSource(r *verify.Result) bool {
 var sourceRivals = []model.Rival{
 	{Cause: "a change never arrived", Check: "the link has a filter or skipped it, or the source did not log it"},
 	{Cause: "a client wrote to the cluster", Check: "the cluster's binary log has it, with a member's server_id"},
+}
+
+func sourceCauses() []string {
+	lines := make([]string, len(sourceRivals))
+	for i, rival := range sourceRivals {
+		lines[i] = rival.String()
+	}
+	return lines
 }
 
 func sourceRemedy(r *verify.Result) []string {

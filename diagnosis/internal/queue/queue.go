@@ -94,7 +94,7 @@ func (m *Memory) byPlace(s *model.Sample) map[Place][]*model.Process {
 	locked := s.Status.RowLockWaits.V
 	for i := range s.Processes.Rows {
 		p := &s.Processes.Rows[i]
-		if !p.Active() || threads.OwnThread(p, s) {
+		if !p.Active() || p.Command == "Killed" || threads.OwnThread(p, s) {
 			continue
 		}
 		state, _, _ := strings.Cut(p.State, " (") // a seqno follows

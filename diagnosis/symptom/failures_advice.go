@@ -1,0 +1,43 @@
+package symptom
+
+import (
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+)
+
+func adviseOnFailures(v *rule.View, f *model.Finding, habit, named bool) {
+	f.Why = "The application gets errors, although the servers run. Work that it does not retry is lost."
+	f.Do = []string{"Read the application's log: only there is the text of the error."}
+	if !habit {
+		f.Do = append(f.Do, "Ask what changed when it began: a release, a grant, a schema change, a failover.")
+		explainFailures(v, f, named)
+		return
+	}
+	f.Rivals = []model.Rival{
+		{Cause: "the application expects duplicate keys", Check: "its requests succeed"},
+		{Cause: "some writes always fail, on a key or a constraint", Check: "its log has errors, or rows are missing"},
+	}
+	asHabit(f)
+}
+
+// explainFailures adds the cure for a limit that is reached, or the usual causes if the counters name none.
+func explainFailures(v *rule.View, f *model.Finding, named bool) {
+	n := v.Snapshot.Whole().Node(f.Nodes[0])
+	if preparesNoMore(n) {
+		f.Do = []string{
+			"Raise max_prepared_stmt_count on " + n.Name + "; it takes effect at once.",
+			"Find the application that prepares statements and does not close them.",
+		}
+	}
+	if named {
+		return
+	}
+	if mayExceedRowLimit(n.Sample, total(v, n)) {
+		f.Title += ", perhaps at wsrep_max_ws_rows"
+		f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_max_ws_rows", n.Setting("wsrep_max_ws_rows")))
+		f.Rivals = []model.Rival{{Cause: "transactions exceed wsrep_max_ws_rows", Check: "the error is 1180"}}
+	}
+	f.Rivals = append(f.Rivals,
+		model.Rival{Cause: "an AUTO_INCREMENT is used up, or a definer is missing", Check: "galeratop report lists it"},
+		model.Rival{Cause: "the statements or their values do not fit the schema", Check: "they fail by hand too"})
+}
