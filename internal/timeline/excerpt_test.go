@@ -51,7 +51,7 @@ func TestAnExcerptGivesItsCauseOrItsFirstError(t *testing.T) {
 			}
 		}
 	}
-	joiner := logOf("db3").start(5).request("db3", "db1").String()
+	joiner := logOf("db3").start(5).request("db3", "db2").String()
 	if c := only(t, read(t, Options{}, text("x.log", joiner+upgrade)), TopicNotJoined); c.Cause != "sst-version" {
 		t.Errorf("after an SST: %+v", c)
 	}

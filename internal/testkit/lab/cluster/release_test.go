@@ -42,7 +42,9 @@ func TestRollingUpgrade(t *testing.T) {
 		t.Errorf("after the upgrade the nodes run %s", got)
 	}
 	mounts, err := os.ReadFile("/proc/self/mounts")
-	if must(t, err); strings.Contains(string(mounts), string(newer)) {
+	must(t, err)
+	// The containers of other tests mount an image whose path only begins like the release's.
+	if strings.Contains(string(mounts), string(newer)+"/") || strings.Contains(string(mounts), string(newer)+" ") {
 		t.Errorf("something is mounted outside the servers' own namespaces:\n%s", mounts)
 	}
 	for _, n := range c.Nodes() {
