@@ -77,3 +77,9 @@ func TestAnErrorOfALinkThatHasSeveralCausesGetsNoAdviceThatHurts(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 }
+
+func TestOneReadingOfAStoppedLinkIsNoFinding(t *testing.T) {
+	if s := diagnoseLinks(2, plain("db1"), plain("db2", broken(0, ""))); findingOf(s, "link-stopped") != nil || !s.Pending {
+		t.Errorf("pending %t: %s", s.Pending, ids(s))
+	}
+}

@@ -46,7 +46,8 @@ var Rules = rule.Table([]rule.Rule{
 		Source: "documentation of MariaDB replication with Galera", Find: eachLink(parallelLink),
 	},
 	{
-		ID: "link-stopped", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2,
+		// At the pace of check, two snapshots share one reading, which may fall between a STOP and its START.
+		ID: "link-stopped", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2,
 		Source: "STOP SLAVE", Find: eachLink(stoppedLink),
 	},
 	{
