@@ -45,6 +45,10 @@ func TestInKubernetesAColdCheckSaysWhyOneRestarts(t *testing.T) {
 	kill := func(end kube.End) {
 		t.Helper()
 		k.Kill(2, end)
+		// A member that dies while a view is installed can cost the others their Primary Component, which is not the
+		// subject here. In a Primary Component the statement does nothing.
+		must(k.Cluster.Node(1).WaitStatus(t.Context(), "wsrep_cluster_size", "2"))
+		must(k.Cluster.Node(1).Exec(t.Context(), "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'"))
 		must(k.Cluster.Node(1).WaitStatus(t.Context(), "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"))
 	}
 
