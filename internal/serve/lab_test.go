@@ -233,6 +233,7 @@ func TestBehindHAProxyAFullWriterKeepsItsClientsAndAReloadMovesNone(t *testing.T
 	p := startProxy(t, c, startInstance(t, c), "")
 	must(t, c.Node(1).Exec(t.Context(), "SET GLOBAL wsrep_desync = ON")) // it passes HAProxy's own check, and is the first in line
 	await(t, "the readers", "db2 db3", p.up("readers"))
+	await(t, "db1 as a writer", "false", func() string { return strconv.FormatBool(strings.Contains(p.up("writer")(), "db1")) })
 	kept := startClients(t, p.writes, 2)
 	await(t, "one writer", "1", func() string { return strconv.Itoa(len(strings.Fields(p.up("writer")()))) })
 	writer := p.up("writer")()
