@@ -135,3 +135,11 @@ func TestAConnectionKilledDuringLoginIsLost(t *testing.T) {
 		}
 	}
 }
+
+func TestAServerThatSaysGoodbyeLeavesTheConnectionBroken(t *testing.T) {
+	for code, want := range map[uint16]bool{1053: true, 1927: true, 1040: false, 1142: false, 1317: false} {
+		if got := Broken(&mysql.MySQLError{Number: code}); got != want {
+			t.Errorf("error %d: broken is %t, want %t", code, got, want)
+		}
+	}
+}

@@ -197,8 +197,11 @@ func IsServerError(err error, codes ...uint16) bool {
 	return errors.As(err, &e) && slices.Contains(codes, e.Number)
 }
 
-// Broken reports whether err leaves the connection unusable: any error but ErrNoForm that the server did not send.
+// Broken reports whether err leaves the connection unusable: any error but ErrNoForm that the server did not send,
+// and those with which it closes a connection, as at a shutdown.
 func Broken(err error) bool {
-	_, sent := errors.AsType[*mysql.MySQLError](err)
-	return err != nil && !sent && !errors.Is(err, ErrNoForm)
+	if _, sent := errors.AsType[*mysql.MySQLError](err); sent {
+		return KindOf(err) == model.FailLost
+	}
+	return err != nil && !errors.Is(err, ErrNoForm)
 }
