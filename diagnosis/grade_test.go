@@ -37,6 +37,7 @@ func TestAdviceFollowsWhatIsShown(t *testing.T) {
 	pool := func(_ int, a, _, _ *model.Node) {
 		modeltest.AddThreads(a, model.Process{ID: 50, User: "app", Host: "web1", Command: "Sleep", Time: time.Hour})
 	}
+	diskUnknown := func(_ int, a, _, _ *model.Node) { a.Sample.Slow.Usage = nil }
 	leak := filling(func(s int64) (int64, int64) { return 6000 + s, 4000 })
 	resident := func(growth int64) change {
 		return together(leak, func(s int, _, b, _ *model.Node) { b.Host.Resident = model.N((180 + growth*int64(s)) << 20) })
@@ -70,6 +71,7 @@ func TestAdviceFollowsWhatIsShown(t *testing.T) {
 		"only marked as killed":    {"no-writes", importing(model.Process{Command: "Killed"}, listed), shown, []harm.Kind{harm.Kill}, true},
 		"a holder that rolls back": {"no-writes", importing(model.Process{Command: "Killed", State: "Rollback"}, listed), shown, nil, false},
 		"a holder in its commit":   {"no-writes", importing(commits, together(listed, pool)), shown, restart, false},
+		"its disk is unknown":      {"no-writes", importing(commits, together(listed, diskUnknown)), shown, nil, false},
 		"killed in its commit":     {"no-writes", importing(killed, listed), shown, restart, false},
 		"nobody else can hold it":  {"no-writes", importing(commits, together()), shown, restart, false},
 		"another may hold it":      {"no-writes", importing(commits, pool), possible, nil, false},

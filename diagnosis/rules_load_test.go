@@ -34,6 +34,7 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			rule: "certification-hung", name: "five writers", facts: "db2 5", level: model.LevelCritical, seconds: 20,
 			bad: func(_ int, _, b, _ *model.Node) {
 				b.Sample.Status.LastCommitted = model.N(100_000)
+				idleDisk(b)
 				waits(b, 5, "Waiting for certification", 9*time.Second)
 			},
 			near: func(_ int, _, b, _ *model.Node) { waits(b, 5, "Waiting for certification", 9*time.Second) },

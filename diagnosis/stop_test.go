@@ -16,8 +16,13 @@ func halted(second int, nodes ...*model.Node) time.Duration {
 	for _, n := range nodes {
 		n.Sample.Status.LocalCommits = model.N(7000 + 30*int64(min(second, 5)))
 		n.Sample.Status.LastCommitted = model.N(100_000 + 100*int64(min(second, 5)))
+		idleDisk(n)
 	}
 	return time.Duration(max(second-5, 0)) * time.Second
+}
+
+func idleDisk(n *model.Node) {
+	n.Sample.Slow.Usage = &model.Usage{Reading: model.Reading{At: n.Sample.At}, PendingFsyncs: model.N(0)}
 }
 
 // stuck adds clients waiting to commit, as MariaDB shows them.

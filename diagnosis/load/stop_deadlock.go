@@ -40,7 +40,7 @@ func applierDeadlock(v *rule.View, s *stop) *cause {
 	names := phrase.Some(v.Names(c.nodes))
 	c.text = "applier deadlock on " + names
 	c.do = []string{"Stop the job that sent the statement. The server refuses KILL for these threads, and a desync hangs."}
-	if s.lasts < deadlockShown || slices.ContainsFunc(v.NodesOf(c.nodes), waitsForDisk) {
+	if s.lasts < deadlockShown || slices.ContainsFunc(v.NodesOf(c.nodes), mayWaitForDisk) {
 		c.text = "possible " + c.text
 		c.rivals = []model.Rival{
 			{Cause: "the two threads wait for each other", Check: "nothing moves for a minute, and the next step shows here"},
@@ -65,10 +65,22 @@ func restartAdvice(names string) []string {
 
 var rivalDisk = model.Rival{Cause: "the disk does not answer", Check: "iostat -x or dmesg on the host shows it"}
 
-// waitsForDisk reports whether InnoDB had requests under way at the last reading.
-func waitsForDisk(n *model.Node) bool {
+// mayWaitForDisk is false only if InnoDB is known to have no requests under way, by a reading from within a stall of
+// deadlockAfter.
+func mayWaitForDisk(n *model.Node) bool {
 	u := n.Usage()
+	if !u.PendingFsyncs.Known || n.Sample.At.Sub(u.At) > deadlockAfter {
+		return true
+	}
 	return u.PendingFsyncs.V+u.PendingWrites.V+u.PendingReads.V > 0
+}
+
+// commitMayWaitForDisk also covers the binary log, which has no such counters: any commit of at least that age
+// may be writing it.
+func commitMayWaitForDisk(n *model.Node, age time.Duration) bool {
+	return mayWaitForDisk(n) || slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
+		return p.Time >= age && threads.PhaseOf(p.State, p.System()) == threads.PhaseCommitting
+	})
 }
 
 // deadlocked returns such a pair of threads, if the node has write-sets to apply, no applier is working and no

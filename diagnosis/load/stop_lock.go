@@ -84,7 +84,10 @@ func holderAdvice(n *model.Node, h *threads.Owner) []string {
 	case stuckInCommit(n, p):
 		return deadlockAdvice(n)
 	case inCommit(p):
-		return []string{fmt.Sprintf("Wait some seconds: thread %d is in its commit, where no KILL reaches it.", h.ID)}
+		return []string{
+			fmt.Sprintf("Wait some seconds: thread %d is in its commit, where no KILL reaches it.", h.ID),
+			"If that lasts, check the disk of " + n.Name + " (iostat -x, dmesg). If the disk is idle, the server is deadlocked.",
+		}
 	case rollsBack(n, p):
 		return []string{
 			fmt.Sprintf("Wait: thread %d rolls back, and keeps its lock until that is done.", h.ID),

@@ -42,7 +42,7 @@ func stuckInCommit(n *model.Node, p *model.Process) bool {
 		return threads.ChangesSchema(&o) && o.Time+time.Second >= p.Time
 	}
 	rows := n.Sample.Processes.Rows
-	return slices.ContainsFunc(rows, waitsInTurn) && !slices.ContainsFunc(rows, works) && !waitsForDisk(n)
+	return slices.ContainsFunc(rows, waitsInTurn) && !slices.ContainsFunc(rows, works) && !commitMayWaitForDisk(n, p.Time)
 }
 
 func deadlockAdvice(n *model.Node) []string {

@@ -428,8 +428,7 @@ func certificationHung(v *rule.View) []model.Finding {
 
 // unlessDisk takes back all but the first step for a node that seems to hang, if a commit there may wait for the disk.
 func unlessDisk(n *model.Node, f model.Finding) model.Finding {
-	commits := func(p model.Process) bool { return threads.PhaseOf(p.State, p.System()) == threads.PhaseCommitting }
-	if !waitsForDisk(n) && !slices.ContainsFunc(n.Sample.Processes.Rows, commits) {
+	if !commitMayWaitForDisk(n, 0) {
 		return f
 	}
 	f.Title = n.Name + " commits nothing: it may wait for its disk, or hang"
