@@ -43,6 +43,7 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			rule: "certification-hung", name: "three writers", facts: "db2", level: model.LevelCritical, seconds: 20,
 			bad: func(_ int, _, b, _ *model.Node) {
 				b.Sample.Status.LastCommitted = model.N(100_000)
+				idleDisk(b)
 				waits(b, 3, "Waiting for certification", 9*time.Second)
 			},
 			near: func(_ int, _, b, c *model.Node) { // a member was just lost
