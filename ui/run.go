@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -41,7 +42,20 @@ func Run(ctx context.Context, feed console.Feed, opt console.Options) error {
 	} else {
 		options = append(options, tea.WithOutput(opt.Output), tea.WithInput(opt.Input))
 	}
+	if opt.Output == nil || opt.Output == os.Stdout { // the console is what this process is for
+		defer oneProcessor()()
+	}
 	return run(ctx, feed, opt, options...)
+}
+
+// oneProcessor keeps Go on one processor, unless GOMAXPROCS says otherwise. A refresh is many short steps that wait for
+// each other. With more processors each step wakes a thread that finds nothing to do.
+func oneProcessor() (restore func()) {
+	if os.Getenv("GOMAXPROCS") != "" {
+		return func() {}
+	}
+	runtime.GOMAXPROCS(1)
+	return runtime.SetDefaultGOMAXPROCS
 }
 
 // run is Run without the terminal setup.

@@ -122,7 +122,7 @@ func (s *shell) restyle() { *s.St = *draw.NewStyles(s.theme, s.profile) }
 
 // Init starts waiting for the feed.
 func (s *shell) Init() tea.Cmd {
-	s.clock = time.NewTicker(time.Second)
+	s.clock = time.NewTicker(clockPeriod)
 	s.updateDemand()
 	cmds := []tea.Cmd{s.wait, s.rolling.CheckUnfinished(), s.loadRecorded}
 	if s.auto && s.profile > colorprofile.ASCII {
@@ -143,13 +143,17 @@ type (
 	secondMsg struct{}
 )
 
-// wait blocks until the next snapshot or the next second.
+// clockPeriod is just over the usual refresh. A snapshot does the clock's work too, so the clock then never wakes the process.
+const clockPeriod = 1100 * time.Millisecond
+
+// wait blocks until the next snapshot, or for about a second.
 func (s *shell) wait() tea.Msg {
 	select {
 	case snap, ok := <-s.snapshots:
 		if !ok {
 			return endedMsg{}
 		}
+		s.clock.Reset(clockPeriod)
 		msg := snapshotMsg{Snapshot: snap, acks: acksOf(s.Opt.Acks, snap), threads: record.Pack(snap)}
 		if s.Opt.Audited != nil {
 			msg.audited = s.Opt.Audited()
@@ -194,6 +198,7 @@ func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
 func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 	switch msg := msg.(type) {
 	case snapshotMsg:
+		pollPlayer(&s.Console)
 		return s.receive(msg), true
 	case secondMsg:
 		before := s.Message
