@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"slices"
@@ -46,15 +47,49 @@ func firstFrame(ctx context.Context, b *bench) error {
 
 // console measures the console's output, CPU and memory.
 func console(ctx context.Context, b *bench) error {
+	var peer usage
+	var peerErr error
+	var beside sync.WaitGroup
+	beside.Go(func() { peer, peerErr = b.innotop(ctx) })
+	time.Sleep(1250 * time.Millisecond) // so that their ticks do not fall together
 	u, err := b.consoles(ctx, "3 of 3 nodes", b.seed()...)
+	beside.Wait()
 	if err != nil {
 		return err
 	}
 	compared("bytes to the terminal a second", u.kbPerSecond, 1.5, "KB")
-	compared("CPU of the console, of a core", u.cpuPercent, 1, "%")
+	compared("CPU of the console, of a core", u.cpuPercent, peer.cpuPercent/2, "%")
 	compared("private memory (RssAnon)", u.privateMB, 16, "MB")
+	if peerErr != nil {
+		fmt.Println("innotop does not run, so the CPU has no budget; it needs Perl's DBD::mysql and Term::ReadKey:", peerErr)
+		return nil
+	}
+	row("  innotop, one node: bytes a second", peer.bytesPerSecond/1000, 0, "KB")
+	row("  innotop: CPU, of a core", peer.cpuPercent, 0, "%")
+	row("  innotop: private memory", peer.privateMB, 0, "MB")
 	return nil
 }
+
+// innotop measures that program's list of queries on one node, at the console's size and interval.
+func (b *bench) innotop(ctx context.Context) (usage, error) {
+	host, port, err := net.SplitHostPort(b.cluster.Addresses()[0])
+	if err != nil {
+		return usage{}, err
+	}
+	t, err := open(ctx, "Query List", "innotop", "-h", host, "-P", port, "-u", "mon", "-p", "mon", "-d", "1", "-m", "Q")
+	if err != nil {
+		return usage{}, err
+	}
+	defer t.quit()
+	if _, err := t.awaitText(); err != nil {
+		return usage{}, err
+	}
+	time.Sleep(warmUp)
+	return t.usage(ctx, b.seconds)
+}
+
+// warmUp leaves out the first full screens.
+const warmUp = 5 * time.Second
 
 // usages holds the usage of each binary.
 type usages struct{ kbPerSecond, cpuPercent, privateMB []float64 }
@@ -82,7 +117,7 @@ func (b *bench) consoles(ctx context.Context, await string, args ...string) (all
 			return all, err
 		}
 	}
-	time.Sleep(5 * time.Second) // past the first full screens
+	time.Sleep(warmUp)
 	used, errs := make([]usage, len(terminals)), make([]error, len(terminals))
 	var running sync.WaitGroup
 	for i, t := range terminals {
