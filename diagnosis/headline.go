@@ -3,11 +3,11 @@ package diagnosis
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -16,7 +16,7 @@ import (
 type tally struct {
 	total, up, synced, galera, primaries, replicas, origins int
 	unchecked                                               int // of the replicas, those that were never read
-	silent                                                  []string
+	silent                                                  []*model.Node
 	strangers                                               []string // not accepted, so never queried
 	linked                                                  []string // other clusters
 }
@@ -79,7 +79,7 @@ func (t *tally) addUnreachable(n *model.Node) {
 		t.strangers = append(t.strangers, n.Name)
 		return
 	}
-	t.silent = append(t.silent, n.Name)
+	t.silent = append(t.silent, n)
 }
 
 // headline summarises the nodes' states, regardless of findings.
@@ -96,16 +96,22 @@ func headline(s *model.Snapshot) model.Headline {
 	case t.galera == 0:
 		return model.Headline{Level: model.LevelWarning, Text: "no Galera here: the server answers, but wsrep is not running"}
 	case t.primaries == 0:
-		return model.Headline{Level: model.LevelCritical, Text: "no Primary Component: " + phrase.Count(t.up, "node") + " answering, all non-Primary"}
+		return model.Headline{Level: model.LevelCritical, Text: "no Primary Component, " + phrase.Count(t.up, "node") + " non-Primary"}
 	case t.primaries > 1:
 		return model.Headline{Level: model.LevelCritical, Text: fmt.Sprintf("%d Primary Components at once", t.primaries)}
 	}
 	text := t.describe(s.Arbitrators)
+	switch absence := judge.Absence(s, t.silent); {
+	case absence != "" && t.synced < t.total:
+		text = absence + "; " + text
+	case absence != "":
+		text += "; " + absence
+	}
 	if t.synced < t.total {
 		return model.Headline{Level: model.LevelWarning, Text: text}
 	}
 	if slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().EVSState == "GATHER" }) {
-		return model.Headline{Level: model.LevelNotice, Text: text + "; the group is re-forming, writes wait"}
+		return model.Headline{Level: model.LevelNotice, Text: text + "; writes wait for a membership change"}
 	}
 	if s.Looking {
 		return model.Headline{Level: model.LevelNotice, Text: text + "; looking for other nodes"}
@@ -131,11 +137,8 @@ func (t *tally) describe(arbitrators int) string {
 	if len(beside) > 0 {
 		text += ", with " + phrase.And(beside)
 	}
-	if len(t.silent) > 0 {
-		text += "; no answer from " + strings.Join(t.silent, ", ")
-	}
 	if len(t.strangers) > 0 {
-		text += "; not accepted yet: " + strings.Join(t.strangers, ", ")
+		text += "; " + phrase.Some(t.strangers) + " not accepted yet"
 	}
 	return text
 }

@@ -51,6 +51,9 @@ func checkMarks(id string, v *rule.View, draft model.Finding) {
 		}
 		own.WriteString(*text + "\n")
 	}
+	if strings.Count(f.Title, ": ") > 1 { // by now without what it quotes
+		forgotten.Store(id+" has more than one colon in its title: "+f.Title, true)
+	}
 	eachQuotable(reflect.ValueOf(v.Snapshot.Whole()), "", func(field, value string) {
 		if hasWords(own.String(), value) && !alsoOurs(value) {
 			forgotten.Store(fmt.Sprintf("%s has the %s %q without a mark; see package mark", id, field, value), true)

@@ -195,7 +195,7 @@ func losses() []situation {
 		{
 			"nobody",
 			[]*model.Node{failing("db1", model.LinkDown, model.FailTimeout, 0), failing("db2", model.LinkDown, model.FailRefused, 0)},
-			"critical nobody-answers", "db1 db2",
+			"critical nobody-answers", "db2 db1",
 		},
 		{
 			"nobody of many",

@@ -184,7 +184,7 @@ func TestAChangedStatementIsFoundByThePast(t *testing.T) {
 		}
 	}
 	checkRules(t, []ruleCase{
-		{rule: "statement-changed", name: "sampled", facts: "80% db2 orders", level: model.LevelNotice, seconds: 120, bad: from(1, 0, 1, 4)},
+		{rule: "statement-changed", name: "sampled", facts: "db2 80% orders", level: model.LevelNotice, seconds: 120, bad: from(1, 0, 1, 4)},
 	})
 	wantNone(t, "statement-changed", 120, map[string]change{
 		"from the start": from(1, 4, 1, 4),

@@ -5,18 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/panes"
-	"github.com/galeratop/galeratop/ui/procedures"
 )
 
-// header renders three lines: cluster, verdict and tabs. A watch rule adds a fourth.
+// header renders cluster, verdict, a watch rule if there is one, and tabs.
 func (s *shell) header() []string {
-	lines := []string{identityLine(&s.Console), verdictLine(&s.Console, s.verdictKeys())}
+	lines := append([]string{identityLine(&s.Console)}, verdictLines(&s.Console, s.verdictKeys())...)
 	lines = append(lines, s.watch.Bar(&s.Console)...)
 	return append(lines, tabs(&s.Console))
 }
@@ -90,125 +88,6 @@ func versions(snap *model.Snapshot) string {
 		text += ", Galera " + provider
 	}
 	return text
-}
-
-var levelWords = [...]string{"OK", "NOTICE", "WARNING", "CRITICAL"}
-
-// verdictLine renders the verdict. A critical one colours the whole line so that it is visible from a distance.
-func verdictLine(s *console.Console, keys string) string {
-	h := s.Snap.Headline
-	level := min(int(h.Level), len(levelWords)-1)
-	word := " " + s.G.Level[level] + " " + levelWords[level] + " "
-	l := s.Line(s.Width)
-	age, room := ageText(s), s.Width
-	if age != "" {
-		room -= draw.Cells(age) + 1
-	}
-	back, text, faint := draw.Style(""), draw.Style(""), s.St.Dim
-	switch h.Level {
-	case model.LevelCritical:
-		back, text, faint = s.St.Alarm, s.St.Alarm, s.St.Alarm
-		l.Put(back, word)
-	case model.LevelWarning:
-		text = s.St.Warn
-		l.Put(s.St.Alert, word)
-	default:
-		l.Put(s.St.Level(h.Level), word)
-	}
-	v := headline(s)
-	if l.At+1+draw.Cells(v.more)+draw.Cells(v.since) >= room/2 {
-		v.since = ""
-	}
-	if v.minor && l.At+1+draw.Cells(v.text+v.more+v.since) > room {
-		v.more = ""
-	}
-	left := room - l.At - draw.Cells(v.more+v.since)
-	shown := abbreviate(&s.Env, v.text, left-1)
-	var spans []draw.Span
-	if back == "" { // they have no background
-		spans = s.Spans(shown)
-	}
-	l.Clip(text, " ", left).Spans(text, shown, spans, left-1).Clip(text, v.more, room-l.At).Clip(faint, v.since, room-l.At)
-	if age != "" {
-		l.Fill(back, " ", s.Width-draw.Cells(age)-l.At).Put(s.St.Alert, age)
-	} else if spare := l.Left() - draw.Cells(keys); keys != "" && spare >= 2 {
-		l.Fill(back, " ", spare).Put(cmp.Or(back, s.St.Key), keys)
-	} else {
-		putCaveat(s, l)
-	}
-	return l.Done(back)
-}
-
-// putCaveat ends the line with what a good verdict could not see, in the longest form that fits.
-func putCaveat(s *console.Console, l *draw.Line) {
-	for _, caveat := range diagnosis.Caveats(s.Snap) {
-		if spare := l.Left() - draw.Cells(caveat) - 1; spare >= 2 {
-			l.Fill("", " ", spare).Put(s.St.Dim, caveat)
-			return
-		}
-	}
-}
-
-// verdictKeys returns the key hints shown next to a bad verdict.
-func (s *shell) verdictKeys() string {
-	if s.Mode != nil || len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning {
-		return ""
-	}
-	switch f := &s.Snap.Findings[0]; {
-	case f.Silenced():
-		return "" // it is not why
-	case procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == "":
-		return "v why  R recover "
-	case s.WhyReadOnly() == "" && dialogs.RemedyNode(&s.Console, f) != nil:
-		return "v why, then a acts "
-	}
-	return "v why "
-}
-
-// verdictParts is the verdict, split so that truncating its text keeps the rest visible.
-type verdictParts struct {
-	text  string
-	more  string // counts the other findings
-	minor bool   // more may be dropped for lack of room
-	since string
-}
-
-func headline(s *console.Console) verdictParts {
-	if len(s.Snap.Findings) == 0 {
-		return verdictParts{text: s.Snap.Headline.Text}
-	}
-	lead := diagnosis.LeadOf(s.Snap.Findings)
-	if lead.Finding == nil || lead.AfterState || lead.Milder(s.Snap.Headline) {
-		return verdictParts{text: s.Redact(s.Snap.Headline.Text)}
-	}
-	v := verdictParts{text: s.Redact(lead.Finding.Title), more: lead.Suffix, minor: lead.Minor}
-	if ago := s.Ago(lead.Finding.Since); ago != "" && !lead.Finding.Timed {
-		v.since = "  for " + ago
-	}
-	return v
-}
-
-// ageText returns a warning if the screen is not live, otherwise "".
-func ageText(s *console.Console) string {
-	switch {
-	case s.Rewound:
-		return " PAST, " + draw.Duration(s.Now().Sub(s.Arrived)) + " ago" + worseNow(s)
-	case s.Paused:
-		return " PAUSED, " + draw.Duration(s.Now().Sub(s.Arrived)) + " old" + worseNow(s)
-	case s.Ended:
-		return " END, nothing newer "
-	case s.LiveDataAge() != "":
-		return " no data for " + s.LiveDataAge() + " "
-	}
-	return ""
-}
-
-// worseNow mentions the current level if it is worse than that of the displayed snapshot.
-func worseNow(s *console.Console) string {
-	if now := s.Present().Headline.Level; now >= model.LevelWarning && now > s.Snap.Headline.Level {
-		return ", now " + levelWords[min(int(now), len(levelWords)-1)] + " "
-	}
-	return " "
 }
 
 // tabsStart is the column of the first tab.

@@ -51,6 +51,7 @@ func TestTheVerdictIsNeverMilderThanTheNodesBelowIt(t *testing.T) {
 		options := demo.Options{Scenario: scenario.Name, Seed: uint64(i), Threads: 4}
 		played(t, options, length, func(sim *demo.Cluster, snap *model.Snapshot) {
 			s.Snap = snap
+			checkHeadline(t, s)
 			trouble := markedTrouble(&s.Env)
 			marked += len(trouble)
 			if len(trouble) > 0 && snap.Headline.Level < model.LevelWarning {

@@ -27,7 +27,7 @@ func findExpired(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "Restart nothing, renew first: the group certificate of " + phrase.Some(rule.NodeNames(nodes)) + " has expired"
+	f.Title = "The Galera certificate of " + phrase.Some(rule.NodeNames(nodes)) + " has expired: renew it before any restart"
 	f.Since = firstEnd(nodes)
 	f.Do = []string{
 		"Do not stop or restart any node, and keep configuration management and package upgrades from doing so.",
@@ -49,7 +49,7 @@ func findExpiring(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "The group certificate of " + phrase.Some(rule.NodeNames(nodes)) + " expires in " + phrase.Roughly(firstEnd(nodes).Sub(v.At))
+	f.Title = "The Galera certificate of " + phrase.Some(rule.NodeNames(nodes)) + " expires in " + phrase.Roughly(firstEnd(nodes).Sub(v.At))
 	f.Do = []string{galera.RenewCertificate(nodes[0])}
 	return []model.Finding{f}
 }
@@ -60,7 +60,7 @@ func findUnseen(v *rule.View) []model.Finding {
 		return nil
 	}
 	f := certificateFinding(nodes)
-	f.Title = "It is unknown when the group certificate of " + phrase.Some(rule.NodeNames(nodes)) + " expires"
+	f.Title = "It is unknown when the Galera certificate of " + phrase.Some(rule.NodeNames(nodes)) + " expires"
 	f.Do = []string{"Let this host reach the members' group port, or set host_command: galeratop then runs openssl s_client on their hosts."}
 	return []model.Finding{f}
 }

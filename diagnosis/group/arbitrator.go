@@ -62,7 +62,7 @@ func missingArbitrators(missing int, a *rule.Arbitration) string {
 
 // warnOfLoneArbitrator extends a finding about unreachable servers: an arbitrator may have outlived them.
 func warnOfLoneArbitrator(f *model.Finding, n int) {
-	f.Title += ", and an arbitrator may be alone"
+	f.Title += "; an arbitrator may still run"
 	f.Evidence = append(f.Evidence, model.Evidence{Variable: "arbitrators when a node last answered", Value: phrase.Int(int64(n))})
 	f.Why += " An arbitrator left alone stays Primary: no server can join it, since it has no data, " +
 		"and one that tries aborts with a misleading error about the protocol version."

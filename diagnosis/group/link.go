@@ -53,7 +53,7 @@ func findDropping(v *rule.View) []model.Finding {
 	}
 	return []model.Finding{{
 		About: worst.ID, Nodes: []string{worst.ID},
-		Title: fmt.Sprintf("%s keeps leaving the group: %d times in %s", worst.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
+		Title: fmt.Sprintf("%s keeps leaving the cluster: %d times in %s", worst.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
 		Evidence: []model.Evidence{
 			rule.Reported(worst, "dropped out of the Primary Component", phrase.Count(len(times), "time")),
 			rule.Reported(worst, "connection", connectionText(worst, v)),
@@ -152,7 +152,7 @@ func findDelayed(v *rule.View) []model.Finding {
 	slices.SortFunc(names, phrase.CompareNatural)
 	slices.Sort(f.Nodes)
 	f.Nodes = slices.Compact(f.Nodes)
-	f.Title = phrase.And(names) + phrase.Agree(len(names), " answers", " answer") + " the group late"
+	f.Title = phrase.And(names) + phrase.Agree(len(names), " answers", " answer") + " the other nodes late"
 	return []model.Finding{f}
 }
 

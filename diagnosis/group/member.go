@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -82,14 +83,14 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 	if n.Exit == nil {
 		f.Rivals = []model.Rival{
 			{Cause: "the others voted it out", Check: `its error log has "Inconsistent by consensus"`},
-			{Cause: "it has writes that the group lacks", Check: `its error log has "Reversing history"`},
+			{Cause: "it has writes that the cluster lacks", Check: `its error log has "Reversing history"`},
 		}
 		return f
 	}
 	f.Evidence = append(f.Evidence, rule.Reported(n, "error log", mark.LogLine(n.Exit.Line)))
 	switch {
 	case n.Exit.Reason != model.ExitOutvoted:
-		f.Title = n.Name + " was turned away: " + exitWords[n.Exit.Reason]
+		f.Title = n.Name + " cannot rejoin: " + exitWords[n.Exit.Reason]
 		f.Why = "It was not voted out. Each side has writes that the other lacks, and neither node count nor seqno shows which are the right ones."
 		f.Do = []string{f.Do[0], "Decide whose writes to keep, and save what only the other side has.", "Only then let the other side rejoin, by SST. A normal start may mix the data."}
 	case v.Divergence(n.ID) == nil:
@@ -106,7 +107,7 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 
 // exitWords describes the reasons for leaving the group without a vote.
 var exitWords = map[model.ExitReason]string{
-	model.ExitReversed: "it has writes that the group lacks",
+	model.ExitReversed: "it has writes that the cluster lacks",
 	model.ExitConflict: "it met another Primary Component",
 }
 
@@ -140,11 +141,11 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		warnIfDiverged(v, n, f)
 	case n.Listed && refused && donor != "":
 		f.Level = model.LevelNotice
-		f.Title = fmt.Sprintf("%s has its port closed but is in the group: probably receiving an SST from %s", n.Name, donor)
+		f.Title = fmt.Sprintf("%s probably receives an SST from %s: it is a member, but its port is closed", n.Name, donor)
 		f.Why = "A joiner does not open its SQL port until the SST is complete."
 		f.Do = []string{"Wait for the transfer. If it makes no progress for a long time, read the error logs of " + n.Name + " and " + donor + "."}
 	case n.Listed && refused:
-		f.Title = n.Name + " has its port closed but the group still lists it; starting, receiving a transfer, or just crashed"
+		f.Title = n.Name + " is down but still a member: it has just crashed, is starting, or receives an SST"
 		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
 		f.Do = []string{"Check on its host whether the server is running, and read its error log.", "Do not kill it until you are sure that no transfer is running."}
 	case n.Listed:
@@ -159,7 +160,7 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 // describeListed completes the finding for a member that still talks to the group, or did a moment ago.
 func describeListed(v *rule.View, n *model.Node, f *model.Finding) {
 	f.Kind = model.KindFault // writers may wait until the group evicts it
-	f.Title = n.Name + " does not answer, but the group still lists it: it may hang, or be unreachable only from here"
+	f.Title = n.Name + " does not answer, but is still a member: it may hang, or be unreachable only from here"
 	f.Why = "A member that hangs but stays in the group can block writes on all nodes. " +
 		"If only new connections fail, its old clients still work."
 	f.Do = []string{"Do not restart it before you know the cause: it may still serve clients.", useRecovery}
@@ -170,7 +171,7 @@ func describeListed(v *rule.View, n *model.Node, f *model.Finding) {
 		f.Do = []string{"Do not restart it: that would cut the clients that work."}
 		f.Evidence = append(f.Evidence, rule.Reported(n, "its write-sets", "the other nodes receive them"))
 	case mute(n):
-		f.Title = n.Name + " does not answer logins, but the group still lists it: it may wait for DNS, or hang"
+		f.Title = n.Name + " does not answer logins, but is still a member: it may wait for DNS, or hang"
 	}
 }
 
@@ -188,9 +189,9 @@ func listing(n *model.Node) string {
 // describeGone completes the finding for a node that is no longer a member. It becomes critical if that lasts and the
 // rest cannot survive another crash.
 func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
-	f.Title = n.Name + " is down or cut off: it does not answer and is no longer a member"
-	if n.Failure != nil && n.Failure.Kind == model.FailTimeout {
-		f.Title = n.Name + " is hung, down or cut off: it does not answer and is no longer a member"
+	f.Title = n.Name + " does not answer and is no longer a member: it may hang, be down or be cut off"
+	if judge.CalledDown(v.Snapshot, n) {
+		f.Title = n.Name + " is down and is no longer a member"
 	}
 	if !n.Belongs() {
 		f.Title = n.Name + " never answered and is not a cluster member"
@@ -262,7 +263,7 @@ func disconnected(v *rule.View, n *model.Node) *model.Finding {
 		return nil
 	}
 	f := &model.Finding{
-		Title: n.Name + " is not connected to any group: it answers, but refuses queries",
+		Title: n.Name + " is not in the cluster: it answers, but refuses queries",
 		Evidence: []model.Evidence{
 			rule.Reported(n, "wsrep_cluster_status", s.ClusterStatus), rule.Reported(n, "wsrep_connected", s.Connected.String()), rule.Reported(n, "wsrep_ready", s.Ready.String()),
 		},
@@ -282,7 +283,7 @@ func warnIfDiverged(v *rule.View, n *model.Node, f *model.Finding) *model.Findin
 	exit := n.Exit != nil && n.Exit.Reason != model.ExitOutvoted
 	if exit {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "error log", mark.LogLine(n.Exit.Line)))
-		f.Title = n.Name + " was turned away: " + exitWords[n.Exit.Reason]
+		f.Title = n.Name + " cannot rejoin: " + exitWords[n.Exit.Reason]
 	}
 	if exit || v.Divergence(n.ID) != nil {
 		f.Why += " Its data has diverged from the group's."

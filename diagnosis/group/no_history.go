@@ -28,7 +28,7 @@ func findNoHistory(v *rule.View) []model.Finding {
 		}
 		return []model.Finding{{
 			About: members[0].ID, Nodes: v.Components[i].Nodes, Evidence: evidence,
-			Title: "NEVER COMPARED: " + strings.Join(v.SortedNames(v.Components[i].Nodes), ", ") + " formed a group without a history",
+			Title: "NEVER COMPARED: " + strings.Join(v.SortedNames(v.Components[i].Nodes), ", ") + " formed a cluster without a state UUID",
 			Why: "All of them had lost grastate.dat and formed a group from their last view (gvwstate.dat). With nothing to compare, each kept its own rows " +
 				"and reports Synced. A node that crashed a moment after the others may have rows that they lack.",
 			Do: []string{

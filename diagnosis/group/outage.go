@@ -62,11 +62,15 @@ var quotedInTitle = []string{"", model.CauseOptions, model.CauseProgram, model.C
 
 // outageTitle says in one line why a node is absent.
 func outageTitle(n *model.Node, o *model.Outage) string {
-	title := n.Name + outageVerbs[o.State] + ": "
 	if o.State == model.OutageFailed && (o.Donor != "" || o.Witness != n.OwnName()) {
-		title = n.Name + " failed to join: "
+		return n.Name + " failed to join" + outageCause(n, o)
 	}
-	witness := "it"
+	return n.Name + outageVerbs[o.State] + outageCause(n, o)
+}
+
+// outageCause is the rest of that line. Its one colon stands before the cause, or before the quoted log.
+func outageCause(n *model.Node, o *model.Outage) string {
+	witness, says := "it", ""
 	switch o.Witness {
 	case n.OwnName():
 	case o.Donor:
@@ -77,14 +81,14 @@ func outageTitle(n *model.Node, o *model.Outage) string {
 	quote := model.LogQuote + mark.LogLine(model.Printable(o.Line, 160))
 	switch {
 	case o.Cause == "":
-		return title + witness + " " + quote
+		return "; " + witness + " " + quote
 	case o.Witness != n.OwnName():
-		title += witness + " says "
+		says = witness + " says "
 	}
 	if slices.Contains(quotedInTitle, o.Cause) {
-		return title + o.Meaning + "; " + quote
+		return "; " + says + o.Meaning + "; " + quote
 	}
-	return title + podMeaning(n, o)
+	return ": " + says + podMeaning(n, o)
 }
 
 func outageEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evidence) {
@@ -162,7 +166,7 @@ func whereToLook(v *rule.View, n *model.Node) string {
 // addOutages adds to a finding about several nodes why they are absent. It appends the most telling cause to the title,
 // and returns it.
 func addOutages(v *rule.View, ids []string, f *model.Finding) (title string) {
-	best := 0
+	best, brief := 0, ""
 	for _, n := range v.NodesOf(ids) {
 		o := v.OutageOf(n.ID)
 		if !o.Explained() {
@@ -179,11 +183,14 @@ func addOutages(v *rule.View, ids []string, f *model.Finding) (title string) {
 			}
 		}
 		if weight > best {
-			title, best = outageTitle(n, o), weight
+			title, best, brief = outageTitle(n, o), weight, ""
+			if o.State == model.OutageEnded { // the finding has said that already
+				brief = n.Name + outageCause(n, o)
+			}
 		}
 	}
 	if title != "" {
-		f.Title += "; " + title
+		f.Title += "; " + cmp.Or(brief, title)
 	}
 	return title
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -142,7 +143,7 @@ func findNoPrimary(v *rule.View) []model.Finding {
 		f.Do = append(f.Do, check, "Do not bootstrap yet: the nodes have different histories or do not report their seqno, so the most advanced one is unknown.")
 	default:
 		if len(best) == len(cut) && len(cut) > 1 {
-			f.Title += ", equally advanced"
+			f.Title += ", at the same seqno"
 		} else {
 			f.Title += "; " + v.JoinNames(best) + phrase.Agree(len(best), " is", " are") + " the most advanced"
 		}
@@ -196,8 +197,8 @@ func findPrimaryUnknown(v *rule.View) []model.Finding {
 	names, gone := v.JoinNames(cut), v.JoinNames(away)
 	f := model.Finding{
 		Nodes: slices.Concat(cut, away), Evidence: append(statusEvidence(v, cut), connectionEvidence(v, away)...),
-		Title: fmt.Sprintf("%s %s all queries; %s may still be Primary but %s not answer",
-			names, phrase.Agree(len(cut), "refuses", "refuse"), gone, phrase.Agree(len(away), "does", "do")),
+		Title: fmt.Sprintf("%s %s all queries; %s cannot be reached, and may still be Primary",
+			names, phrase.Agree(len(cut), "refuses", "refuse"), gone),
 		Why: "The nodes that answer have lost the majority. The others may have crashed, hung, or still be the Primary Component " +
 			"behind a broken network; from here there is no way to know. Unreachable does not mean dead.",
 		Do: []string{
@@ -221,13 +222,9 @@ func findNobody(v *rule.View) []model.Finding {
 	if len(away) == 0 || len(away) < len(v.Nodes) || len(waiting) == len(away) {
 		return nil
 	}
-	who := v.JoinNames(away)
-	if len(away) > readableNames {
-		who = "any of " + phrase.Count(len(away), "node")
-	}
 	f := model.Finding{
 		Nodes: away, Evidence: connectionEvidence(v, away),
-		Title: fmt.Sprintf("No answer from %s: the state of the cluster is unknown", who),
+		Title: nobodyTitle(v),
 		Why: "The cluster may be down or hung, or it may be serving its clients normally " +
 			"behind a network that is broken only here.",
 		Do: []string{
@@ -242,10 +239,28 @@ func findNobody(v *rule.View) []model.Finding {
 		warnOfLoneArbitrator(&f, v.Past.Arbitration.Now)
 	}
 	if len(locked) == len(away) {
-		f.Level, f.Title = model.LevelWarning, "No node lets galeratop in: the state of the cluster is unknown"
+		f.Level, f.Title = model.LevelWarning, "No node lets galeratop log in: the state of the cluster is unknown"
 		f.Do = []string{"Check the user, password and TLS settings that galeratop connects with, and the errors that the servers return."}
 	}
 	return []model.Finding{f}
+}
+
+// nobodyTitle states that the cluster is down only if all hosts say so. Closed ports may be a firewall or a dead tunnel.
+func nobodyTitle(v *rule.View) string {
+	all := func(is func(*model.Snapshot, *model.Node) bool) bool {
+		return !slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return !is(v.Snapshot, n) })
+	}
+	count, who := len(v.Nodes), v.JoinNames(rule.IDs(v.Nodes))
+	if count > 2 {
+		who = "All " + phrase.Count(count, "node")
+	}
+	switch {
+	case all(judge.Stopped):
+		return who + phrase.Agree(count, " is down", " are down")
+	case all(judge.CalledDown):
+		return who + phrase.Agree(count, " seems to be down (port closed)", " seem to be down (ports closed)")
+	}
+	return "No node can be reached; " + judge.Absence(v.Snapshot, v.Nodes)
 }
 
 func statusEvidence(v *rule.View, ids []string) []model.Evidence {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -104,7 +105,7 @@ func lastSurvivor(v *rule.View, c *model.Component) *model.Finding {
 	}
 	f := &model.Finding{
 		Level:    level,
-		Title:    name + " is the last survivor: " + v.JoinNames(gone) + phrase.Agree(len(gone), " does", " do") + " not answer",
+		Title:    name + " is the only node left; " + judge.Absence(v.Snapshot, v.NodesOf(gone)),
 		Evidence: append(statusEvidence(v, c.Nodes), connectionEvidence(v, gone)...),
 		Why: "All writes depend on one node. If it fails, the cluster is down and must be recovered by hand; " +
 			"if a silent node is still running somewhere as a separate cluster, it cannot be seen from here.",
@@ -116,7 +117,7 @@ func lastSurvivor(v *rule.View, c *model.Component) *model.Finding {
 		},
 	}
 	if cause := addOutages(v, gone, f); cause != "" && len(gone) == 1 {
-		f.Title = name + " is the last survivor; " + cause
+		f.Title = name + " is the only node left; " + cause
 	}
 	return f
 }

@@ -48,7 +48,8 @@ func conflicts(v *rule.View) []model.Finding {
 	if lost >= warning && part >= 5*share {
 		f.Level = model.LevelWarning
 	}
-	f.Title = fmt.Sprintf("%.0f transactions a second (%s) fail because nodes write the same rows", lost, phrase.Percent(part))
+	f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail because nodes write the same rows",
+		nodeList(v, f.Nodes), lost, phrase.Percent(part))
 	f.Why = "Two nodes change the same rows at the same time; one of the two transactions is rolled back and its client gets " +
 		"a deadlock error. Applications that do not retry lose data."
 	f.Do = []string{"Send the writes of the hot tables to one node only; the conflicts stop at once."}

@@ -145,7 +145,7 @@ func newcomer(v *rule.View, n *model.Node, d *rule.Digested, all *rule.Digests, 
 		return nil
 	}
 	seen := fmt.Sprintf("%s ago; %d of the %d others that run are much older", phrase.Span(age), older, len(rest))
-	return &shift{subject: "A new statement", since: v.At.Add(-age), evidence: []model.Evidence{rule.Reported(n, "first seen", seen)}}
+	return &shift{subject: "A new statement runs", since: v.At.Add(-age), evidence: []model.Evidence{rule.Reported(n, "first seen", seen)}}
 }
 
 // slower requires that a call examines many more rows, or else that its time has grown by more than the others' has and
@@ -167,7 +167,7 @@ func slower(n *model.Node, top *rule.StatementLoad, all *rule.Digests) *shift {
 		return nil
 	}
 	found := &shift{
-		subject:  fmt.Sprintf("A statement that has become %.0f times slower", factor),
+		subject:  fmt.Sprintf("A statement is %.0f times slower", factor),
 		evidence: []model.Evidence{rule.Reported(n, "one call until now", d.Before.Describe()+", on average over "+phrase.Span(d.Age))},
 	}
 	if d.Recent.Count == 0 {
@@ -202,7 +202,7 @@ func shiftByPast(v *rule.View, top *rule.StatementLoad) *shift {
 	if watched < leastWatched || before.Sightings < leastUsual || before.Share > dominantShare/3 || before.Growth < 2 {
 		return nil
 	}
-	return &shift{subject: "A statement that hardly showed before", since: before.Until, evidence: []model.Evidence{
+	return &shift{subject: "A statement has become heavy", since: before.Until, evidence: []model.Evidence{
 		rule.Fact("", "its share before", fmt.Sprintf("%s at most, over %s", phrase.Percent(before.Share), phrase.Span(watched))),
 		rule.Fact("", "clients at work", fmt.Sprintf("%.0f times as many as then", before.Growth)),
 	}}
@@ -224,7 +224,7 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 			f.Nodes = append(f.Nodes, o.ID)
 		}
 	}
-	does := fmt.Sprintf("takes %s of the load on %s", phrase.Percent(top.Share), nodeList(v, f.Nodes))
+	does := "takes " + phrase.Percent(top.Share) + " of the load"
 	var full []string
 	for _, x := range rule.Once(v, findSaturations) {
 		if slices.Contains(f.Nodes, x.node.ID) {
@@ -236,7 +236,7 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 	if len(full) > 0 {
 		does = fmt.Sprintf("saturates %s with %s of the load", nodeList(v, full), phrase.Percent(top.Share))
 	}
-	f.Title = fmt.Sprintf("%s %s: %s", s.subject, does, top.Draft(titleStatement))
+	f.Title = fmt.Sprintf("%s on %s, and %s: %s", s.subject, nodeList(v, f.Nodes), does, top.Draft(titleStatement))
 	return f
 }
 

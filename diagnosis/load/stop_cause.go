@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -178,7 +179,7 @@ func silentMember(v *rule.View, _ *stop) *cause {
 			continue
 		}
 		return &cause{
-			text: n.Name + " does not answer; the group may wait for it", nodes: []string{n.ID},
+			text: judge.Absence(v.Snapshot, []*model.Node{n}) + "; the cluster may wait for it", nodes: []string{n.ID},
 			rivals: []model.Rival{
 				{Cause: n.Name + " is down or cut off", Check: "the group drops it within seconds, and writes go on"},
 				{Cause: n.Name + " runs, but applies nothing", Check: "it stays a member, and flow control pauses the writers"},

@@ -57,7 +57,7 @@ func longWriteSets(v *rule.View) []model.Finding {
 		return nil
 	}
 	return []model.Finding{{
-		Title: fmt.Sprintf("%s %s held up: %s", v.JoinNames(rule.IDs(nodes)), phrase.Agree(len(nodes), "is", "are"), c.text),
+		Title: fmt.Sprintf("%s %s stalled: %s", v.JoinNames(rule.IDs(nodes)), phrase.Agree(len(nodes), "is", "are"), c.text),
 		Nodes: rule.IDs(nodes), Why: c.why + " " + standsStill, Do: c.do, Evidence: c.evidence,
 	}}
 }

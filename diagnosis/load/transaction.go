@@ -113,7 +113,7 @@ func idleTransactions(v *rule.View) []model.Finding {
 			does := "has been idle in a transaction for " + phrase.Span(t.p.Time) + ", holding its locks"
 			held := threads.Behind(n, t.p.ID)
 			if held > 0 {
-				does = "holds up " + phrase.Count(held, "thread") + ", idle in a transaction for " + phrase.Span(t.p.Time)
+				does = "blocks " + phrase.Count(held, "thread") + ", idle in a transaction for " + phrase.Span(t.p.Time)
 			}
 			f := model.Finding{
 				Action: "kill-connection", Thread: t.p.ID, Timed: true,

@@ -115,7 +115,7 @@ func nonRestartingLink(_ *rule.View, l *link) *model.Finding {
 		return nil
 	}
 	return &model.Finding{
-		Title: "The link from " + l.name + " into the cluster ends when " + l.replica.Name + " leaves the group",
+		Title: "The link from " + l.name + " into the cluster ends when " + l.replica.Name + " leaves the cluster",
 		Why:   "After a lost quorum or a state transfer, replication stays stopped until somebody starts it again.",
 		Do:    l.fillNames([]string{"Set wsrep_restart_slave=ON on {replica}, and on every node that may take over the link."}),
 		Evidence: []model.Evidence{

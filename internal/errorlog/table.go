@@ -290,7 +290,7 @@ var causes = []Cause{
 
 	// The group.
 	{
-		ID: CauseNotLast, Meaning: "it is not allowed to bootstrap: it was not the last to leave",
+		ID: CauseNotLast, Meaning: "it is not allowed to bootstrap, as it was not the last to leave",
 		Cure: "If a Primary Component runs, start it without bootstrapping. " +
 			"If not, galeratop recover finds the node with the highest position.",
 		Traces: anywhere("may not be safe to bootstrap", "is not safe to bootstrap"),
@@ -329,12 +329,12 @@ var causes = []Cause{
 		Traces: anywhere("handshake with remote endpoint", "no shared cipher"),
 	},
 	{
-		ID: "provider-version", Meaning: "its Galera library is too old for the group",
+		ID: "provider-version", Meaning: "its Galera library is too old for the cluster",
 		Cure:   "Upgrade the server and the Galera library to the versions of the other nodes.",
 		Traces: anywhere("max supported by this node", "unrecognized gmcast protocol version"),
 	},
 	{
-		ID: CauseAhead, Meaning: "it has writes that the group lacks",
+		ID: CauseAhead, Meaning: "it has writes that the cluster lacks",
 		Cure: "The wrong node was bootstrapped. Save this data before anything else; then rebuild either this node or the others.",
 		Traces: slices.Concat(
 			anywhere("Reversing history"),
@@ -342,7 +342,7 @@ var causes = []Cause{
 		),
 	},
 	{
-		ID: CauseOutvoted, Lasting: true, Meaning: "it left the group because its data differs",
+		ID: CauseOutvoted, Lasting: true, Meaning: "it left the cluster because its data differs",
 		Cure:   "Keep a copy of its data if you need the differences, then restart it: it gets an SST.",
 		Traces: anywhere("Inconsistent by consensus", "is inconsistent with group", "Inconsistency detected", "Node consistency compromi"),
 	},
@@ -363,7 +363,7 @@ var causes = []Cause{
 		Traces: inErrors("invalid UUID: 00000000"),
 	},
 	{
-		ID: "evicted", Lasting: true, Meaning: "the group evicted it",
+		ID: "evicted", Lasting: true, Meaning: "the cluster evicted it",
 		Cure:   "Mend its network, remove gvwstate.dat from its data directory, and start it again.",
 		Traces: anywhere("evicted out of the cluster", "evicted permanently from cluster"),
 	},
@@ -587,7 +587,7 @@ var causes = []Cause{
 		Traces: anywhere("got signal ", "got exception 0x", "Assertion failure", "code=dumped"),
 	},
 	{
-		ID: CauseKilled, Rank: Vague, Meaning: "it ended without a word: it was killed, or its host went down",
+		ID: CauseKilled, Rank: Vague, Meaning: "it was killed, or its host went down",
 		Cure: "Look in the logs of the system for who killed it.",
 		Rivals: []model.Rival{
 			{Cause: "the kernel killed it for lack of memory", Check: "dmesg or the pod's status says so"},

@@ -1,0 +1,39 @@
+package judge
+
+import (
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Stopped reports whether a node's host has shown that its server does not run.
+func Stopped(s *model.Snapshot, n *model.Node) bool {
+	o := s.OutageOf(n.ID)
+	return !n.Up() && o != nil && (o.State == model.OutageEnded || o.State == model.OutageFailed)
+}
+
+// CalledDown chooses between the words "down" and "no answer". It is no proof to act on: a firewall closes a port too.
+func CalledDown(s *model.Snapshot, n *model.Node) bool {
+	closed := !n.Up() && n.Failure != nil && n.Failure.Kind == model.FailRefused
+	return closed || Stopped(s, n)
+}
+
+// Absence says of nodes that cannot be read which are down and which do not answer.
+func Absence(s *model.Snapshot, nodes []*model.Node) string {
+	var down, silent, parts []string
+	for _, n := range nodes {
+		if CalledDown(s, n) {
+			down = append(down, n.Name)
+		} else {
+			silent = append(silent, n.Name)
+		}
+	}
+	if len(down) > 0 {
+		parts = append(parts, phrase.Some(down)+phrase.Agree(len(down), " is down", " are down"))
+	}
+	if len(silent) > 0 {
+		parts = append(parts, "no answer from "+phrase.Some(silent))
+	}
+	return strings.Join(parts, ", ")
+}

@@ -1,0 +1,39 @@
+package ui
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// wholeCluster matches the places that are no single node.
+var wholeCluster = regexp.MustCompile(`^No writes for|^Every commit|\d+ nodes?|No node|arbitrator|Primary Components|lb\d`)
+
+// checkHeadline holds a verdict to the rules for headlines, and draws it at 80x24.
+func checkHeadline(t *testing.T, s *shell) {
+	t.Helper()
+	h := s.Snap.Headline
+	if strings.Count(h.Text, ": ") > 1 {
+		t.Errorf("more than one colon: %s", h.Text)
+	}
+	if h.Level < model.LevelWarning {
+		return
+	}
+	start := ansi.Truncate(h.Text, 50, "")
+	named := func(n *model.Node) bool { return strings.Contains(start, n.Name) }
+	if !slices.ContainsFunc(s.Snap.Nodes, named) && !wholeCluster.MatchString(start) {
+		t.Errorf("the first 50 columns do not say where: %s", h.Text)
+	}
+	s.Width, s.Height = 80, 24
+	const keys = "v details  R recover "
+	lines := verdictLines(&s.Console, keys)
+	shown := strings.Join(strings.Fields(ansi.Strip(strings.Join(lines, " "))), " ")
+	if len(lines) > 2 || !strings.Contains(shown, start) || !strings.HasSuffix(ansi.Strip(lines[len(lines)-1]), keys) {
+		t.Errorf("the start or the keys of %q are cut off: %s", h.Text, shown)
+	}
+}
