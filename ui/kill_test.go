@@ -88,7 +88,7 @@ func TestAGroupOfShortStatementsIsNotKilledButOpened(t *testing.T) {
 		for _, key := range []string{"x", "X", "\x0b", "\x18"} {
 			s.Press(key).Lacks("Run this?")
 		}
-		s.Press("Enter").Has("DELETE FROM carts WHERE id = 7").Lacks("SELECT 2").Press("Esc").Has("grouped by statement")
+		s.Press("Enter").Has("DELETE FROM carts WHERE id = 7").Lacks("SELECT 2").Press("Esc").Has("Statements under 1s")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
 		}

@@ -6,6 +6,7 @@ import (
 	"iter"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -48,7 +49,7 @@ func TestAThreadThatHoldsOthersUpIsListedOnceAndOnItsOwnNode(t *testing.T) {
 func TestBlockersAreListedAndWaitersCounted(t *testing.T) {
 	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Line("  601").Has("blocks 15 threads, idle in a transaction")
-		s.Line("Running for").Has("15 behind them")
+		s.Line("Running for").Has("15 blocked by them")
 		s.Lacks("  602", "  615").Press("/", "id:615", "Enter").Has("  615")
 	})
 }
@@ -96,24 +97,57 @@ func TestShortStatementsAreCountedInGroupsThatStayForAWhile(t *testing.T) {
 		return []string{"SELECT 1 FROM early", "SELECT 2 FROM early"}
 	})
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
-		s.Tick(2).Line("from early").Has("    4 ", "100%", "2 nodes")
-		s.Tick(10).Line("from early").Has("    0 ")
-		s.Line("from later").Has("    2 ")
+		s.Tick(2).Line("from early").Has("    8 ", "100%", "2 nodes")
+		s.Tick(10).Line("from early").Has("   12 ")
+		s.Has("from later")
 		s.Tick(30).Lacks("from early")
 		s.Press("@", "Home").Has("from early").Lacks("from later").Press("z").Has("from later").Lacks("from early")
 	})
 }
 
-func TestGroupsOfSimilarWeightKeepTheirOrder(t *testing.T) {
+func TestGroupsAreSortedByTheirCountAndSeldomMove(t *testing.T) {
 	w := running(1, func(tick uint64) []string {
 		return []string{"SELECT 1 FROM a", "SELECT 1 FROM b", []string{"SELECT 2 FROM a", "SELECT 2 FROM b"}[tick/4%2]}
 	})
 	s := staticShell(t, w, console.Options{}, 1)
+	count := func(row string) int { n, _ := strconv.Atoi(strings.Fields(row)[0]); return n }
+	moves, aLeads := 0, true
 	for range 100 {
 		s.addSnapshot(w.Next())
-		if rows := s.drawnLines("select ? from"); len(rows) != 2 || !strings.Contains(rows[0], "from a") {
+		rows := s.drawnLines("select ? from")
+		if len(rows) != 2 || count(rows[0]) < count(rows[1]) || count(rows[1]) == 0 {
 			t.Fatalf("tick %d: %q", s.Snap.Tick, rows)
 		}
+		if strings.Contains(rows[0], "from a") != aLeads {
+			moves, aLeads = moves+1, !aLeads
+		}
+	}
+	if moves > 10 {
+		t.Errorf("the order changed %d times", moves)
+	}
+}
+
+func TestNoShortStatementsAreListedWhileNoNodeAnswers(t *testing.T) {
+	w := running(1, func(uint64) []string { return []string{"SELECT 1 FROM early"} })
+	w.on("db1", 4, func(n *model.Node) { n.Link = model.LinkDown })
+	watch(t, w, console.Options{}, 160, 50, func(s *screen) { s.Tick(2).Has("from early").Tick(3).Lacks("from early") })
+}
+
+func TestAFlatGraphTakesNoRoomAndStaysOpenOnceItHasRisen(t *testing.T) {
+	w := cluster(3).with(func(tick uint64, n *model.Node) {
+		n.Rates.Paused, n.Rates.CertFailures, n.Rates.BFAborts, n.Sample.Status.RecvQueue = model.R(0), model.R(0), model.R(0), model.N(0)
+		if tick >= 10 && tick%7 == 3 {
+			n.Rates.Paused, n.Sample.Status.RecvQueue = model.R(0.5), model.N(50)
+		}
+	})
+	s := staticShell(t, w, console.Options{}, 2)
+	var places []int
+	for range 60 {
+		s.addSnapshot(w.Next())
+		places = append(places, slices.IndexFunc(s.drawnLines(""), func(l string) bool { return strings.Contains(l, "Running for") }))
+	}
+	if places = slices.Compact(places); len(places) != 2 || places[1]-places[0] < 5 {
+		t.Errorf("the threads began in the lines %v", places)
 	}
 }
 
@@ -134,7 +168,7 @@ func TestTheDemoFillsTheScreenAtOnceAndStaysCalm(t *testing.T) {
 		}
 		now := s.drawnLines("")
 		used := slices.DeleteFunc(slices.Clone(now), func(line string) bool { return strings.TrimSpace(line) == "" })
-		if writes := s.Plot(snap.Nodes, metrics.Replicated, 40, false); len(used) < 45 || writes[0].V == 0 || s.PlotSpan() != 5*time.Minute {
+		if writes := s.Plot(snap.Nodes, metrics.Replicated, 40, false); len(used) < 38 || writes[0].V == 0 || s.PlotSpan() != 5*time.Minute {
 			t.Fatalf("after %v, %d lines are used:\n%s", sim.Now(), len(used), strings.Join(now, "\n"))
 		}
 		for y := range before {

@@ -2,6 +2,7 @@ package panes
 
 import (
 	"math"
+	"strings"
 
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
@@ -16,6 +17,7 @@ type chart struct {
 	useMax      bool    // plot the maximum over nodes instead of the sum
 	top         float64 // fixed top of the scale; 0 scales to the peak
 	minTop      float64 // lower bound when scaling to the peak
+	flatBelow   float64 // while no node reaches this, the Overview shows only the value
 	format      func(model.Real) string
 	galeraOnly  bool
 	replicaOnly bool // shown only for replication without a cluster
@@ -23,13 +25,13 @@ type chart struct {
 
 // charts are those of the Overview, the most important first.
 var charts = []chart{
-	{name: "writes/s", metric: metrics.Replicated, minTop: 10, format: draw.Rate, galeraOnly: true},
-	{name: "paused", metric: metrics.Paused, useMax: true, top: 1, format: draw.Percent, galeraOnly: true},
-	{name: "behind", metric: metrics.ReplicaLag, useMax: true, minTop: 10, format: formatSeconds, replicaOnly: true},
+	{name: "writes/s", metric: metrics.Replicated, minTop: 10, flatBelow: 0.1, format: draw.Rate, galeraOnly: true},
+	{name: "paused", metric: metrics.Paused, useMax: true, top: 1, flatBelow: 0.01, format: draw.Percent, galeraOnly: true},
+	{name: "behind", metric: metrics.ReplicaLag, useMax: true, minTop: 10, flatBelow: 2, format: formatSeconds, replicaOnly: true},
 	{name: "running", metric: metrics.Running, minTop: 10, format: draw.Rate},
 	{name: "queries/s", metric: metrics.Questions, minTop: 100, format: draw.Rate},
-	{name: "conflicts/s", metric: metrics.Conflicts, minTop: 1, format: draw.Rate, galeraOnly: true},
-	{name: "receive queue", metric: metrics.RecvQueue, useMax: true, minTop: 10, format: draw.Rate, galeraOnly: true},
+	{name: "conflicts/s", metric: metrics.Conflicts, minTop: 1, flatBelow: 1.5, format: draw.Rate, galeraOnly: true},
+	{name: "receive queue", metric: metrics.RecvQueue, useMax: true, minTop: 10, flatBelow: 4, format: draw.Rate, galeraOnly: true},
 }
 
 const (
@@ -54,12 +56,38 @@ func chartsFor(e *console.Env) []*chart {
 	return list
 }
 
-// chartLines renders as many of the cluster's charts as fit, in one tier or two, and in at most height lines.
-func chartLines(e *console.Env, width, height int) (lines []string) {
-	list, tiers := chartsFor(e), 1
-	across := max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap)))
-	if height >= twoTiersFrom && across < len(list) {
+// chartLines renders the cluster's charts in at most height lines. The flat ones share one line.
+func chartLines(e *console.Env, width, height int) []string {
+	var drawn []*chart
+	var flat []string
+	for _, c := range chartsFor(e) {
+		if c.flat(e) {
+			flat = append(flat, c.title(e, e.Snap.Nodes))
+		} else {
+			drawn = append(drawn, c)
+		}
+	}
+	if len(flat) == 0 || height <= minChart+1 {
+		return chartTiers(e, drawn, width, height)
+	}
+	l := e.Line(width).To(1).Put(e.St.Dim, "flat graphs: ").Put(e.St.Text, strings.Join(flat, " "+e.G.Dot+" "))
+	return append(chartTiers(e, drawn, width, height-1), l.String())
+}
+
+// flat reports whether the whole graph is next to 0. One peak keeps it open until that has scrolled out, so the layout seldom moves.
+func (c *chart) flat(e *console.Env) bool {
+	return c.flatBelow > 0 && draw.Peak(e.Plot(e.Snap.Nodes, c.metric, chartWidth, true), 0) < c.flatBelow
+}
+
+// chartTiers renders as many charts as fit, in one tier or two. The room of a tier that is not needed is left to the threads.
+func chartTiers(e *console.Env, list []*chart, width, height int) (lines []string) {
+	across, tiers := max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap))), 1
+	switch {
+	case height < twoTiersFrom:
+	case across < len(list):
 		tiers, across = 2, min(across, (len(list)+1)/2)
+	default:
+		height /= 2
 	}
 	for ; tiers > 0; tiers-- {
 		rows := min((height-len(lines))/tiers-1, maxChart)
@@ -102,7 +130,7 @@ func (c *chart) lines(e *console.Env, of []*model.Node, width, rows int) []strin
 		top = closeTop(draw.Peak(points, c.minTop))
 	}
 	lines := make([]string, 0, rows+1)
-	lines = append(lines, e.Rule(width, c.name+" "+c.format(c.now(e, of)), "last "+e.PlotSpanLabel(), "", ""))
+	lines = append(lines, e.Rule(width, c.title(e, of), "last "+e.PlotSpanLabel(), "", ""))
 	for row := range rows {
 		l := e.Line(width)
 		block := draw.Graph(e.G, points, top, row, rows)
@@ -151,6 +179,10 @@ func (c *chart) style(e *console.Env, v model.Real) draw.Style {
 		return pausedGraphStyle(e, v)
 	}
 	return e.St.Graph
+}
+
+func (c *chart) title(e *console.Env, of []*model.Node) string {
+	return c.name + " " + c.format(c.now(e, of))
 }
 
 // now returns the current value.

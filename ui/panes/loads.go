@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -13,9 +14,9 @@ import (
 // digests cost the servers more and have their own pane.
 type loads struct {
 	byForm map[string]*load
-	list   []*load // heaviest first, as far as that keeps the order calm
+	list   []*load // highest count first
 	tick   uint64
-	weighs uint64 // the tick at which shares and order are due again
+	weighs uint64 // the tick at which counts and order are due again
 	taken  int    // snapshots sampled
 	rough  bool   // only some of the threads were looked at
 }
@@ -23,10 +24,10 @@ type loads struct {
 // load is a group of short statements. It is no thread, and has nothing that a kill could use.
 type load struct {
 	form         string
-	now          int     // threads that run it
-	weight       float64 // decaying count of the threads seen
-	share        float64 // of all weights
-	seen         uint64  // tick
+	threads      [stayTicks]int // how many ran it in each of the last ticks, by tick modulo stayTicks
+	count        int            // their sum when it was last weighed
+	share        float64        // of all counts
+	seen         uint64         // tick
 	nodes, users sightings
 }
 
@@ -34,17 +35,17 @@ type load struct {
 type sightings map[string]uint64
 
 const (
-	decayPerTick      = 1 - 1.0/30
 	maxSamplesPerTick = 100
 	maxLoads          = 200
-	stayTicks         = 30  // how long a group is listed after it was last seen
-	weighTicks        = 10  // how often shares and order change
-	overtakes         = 1.5 // how much heavier than the group above it one must be to move up
+	stayTicks         = 30 // how long a group is listed after it was last seen
+	weighTicks        = 10 // how often counts and order change
 )
 
 // at returns the groups for the displayed snapshot. Those of the past come from that snapshot alone.
 func (c *loads) at(e *console.Env, rows []statements.BusyRow, keep string) *loads {
 	switch {
+	case e.Snap.AllUnreachable():
+		return &loads{}
 	case c.byForm != nil && e.Snap.Tick == c.tick:
 		return c
 	case e.Behind > 0:
@@ -54,26 +55,27 @@ func (c *loads) at(e *console.Env, rows []statements.BusyRow, keep string) *load
 	}
 	c.age(e.Snap.Tick, keep)
 	c.sample(e, rows)
-	if c.taken++; c.tick >= c.weighs || c.taken <= weighTicks/2 { // the first few say little
+	c.taken++
+	due := c.tick >= c.weighs || c.taken <= weighTicks/2 // the first few say little
+	if due {
 		c.weighs = c.tick + weighTicks
-		c.weigh()
 	}
+	c.weigh(due)
 	return c
 }
 
-// age fades the groups, and drops those that were not seen for long, except the one to keep.
+// age forgets old samples, and drops the groups that were not seen for long, except the one to keep.
 func (c *loads) age(tick uint64, keep string) {
 	if c.byForm == nil {
 		c.byForm = make(map[string]*load)
 	}
-	fade := 1.0
-	for range min(tick-c.tick, 10*stayTicks) { // ticks are missed while another pane is open
-		fade *= decayPerTick
-	}
+	passed := min(tick-c.tick, stayTicks) // ticks are missed while another pane is open
 	c.tick = tick
-	old := func(_ string, seen uint64) bool { return tick-seen > stayTicks }
+	old := func(_ string, seen uint64) bool { return tick-seen >= stayTicks }
 	c.list = slices.DeleteFunc(c.list, func(g *load) bool {
-		g.now, g.weight = 0, g.weight*fade
+		for back := range passed {
+			g.threads[(tick-back)%stayTicks] = 0
+		}
 		maps.DeleteFunc(g.nodes, old)
 		maps.DeleteFunc(g.users, old)
 		gone := old("", g.seen) && g.form != keep
@@ -84,7 +86,7 @@ func (c *loads) age(tick uint64, keep string) {
 	})
 }
 
-// sample counts the short statements that run now. New groups come last.
+// sample counts the short statements that run now.
 func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
 	short := func(b *statements.BusyRow) bool {
 		return b.Short() && b.Query != "" && !threads.OwnThread(b.Process, b.Node.Sample)
@@ -106,7 +108,8 @@ func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
 			continue
 		}
 		g := c.group(e.Top.Form(b.Query))
-		g.now, g.weight, g.seen = g.now+step, g.weight+float64(step), c.tick
+		g.threads[c.tick%stayTicks] += step
+		g.seen = c.tick
 		g.nodes[b.Node.Name], g.users[b.User] = c.tick, c.tick
 	}
 }
@@ -120,18 +123,23 @@ func (c *loads) group(form string) *load {
 	return g
 }
 
-// weigh renews the shares, and moves a group up only past those that are clearly lighter.
-func (c *loads) weigh() {
-	all := 0.0
-	for i, g := range c.list {
-		all += g.weight
-		for ; i > 0 && g.weight > overtakes*c.list[i-1].weight; i-- {
-			c.list[i], c.list[i-1] = c.list[i-1], g
+// weigh counts the new groups, or all of them, and sorts the list.
+func (c *loads) weigh(all bool) {
+	total := 0
+	for _, g := range c.list {
+		if all || g.count == 0 {
+			sum := 0
+			for _, n := range g.threads {
+				sum += n
+			}
+			g.count = cmp.Or(sum, g.count) // one that stays because it is selected keeps its count
 		}
+		total += g.count
 	}
 	for _, g := range c.list {
-		g.share = g.weight / all
+		g.share = float64(g.count) / float64(total)
 	}
+	slices.SortStableFunc(c.list, func(a, b *load) int { return b.count - a.count })
 }
 
 // rows returns copies of the first groups.

@@ -278,12 +278,12 @@ func (o *Overview) hidden() string {
 	}
 	add(b.Unread, "more not read")
 	if o.queries.Filter == nil {
-		add(b.Folded, "behind them")
+		add(b.Folded, "blocked by them")
 		add(b.Held, "held by flow control")
 		add(b.Certifying, "more certifying")
 		short -= b.Folded + b.Held + b.Certifying
 	}
-	add(short, "shorter")
+	add(short, "under 1s")
 	add(b.Idle+b.System, "idle or system")
 	return strings.Join(parts, ", ")
 }

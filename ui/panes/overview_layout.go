@@ -101,7 +101,7 @@ func (o *Overview) appendShort(lines []string, width, height int) []string {
 	if room > queryLines {
 		room--
 		o.groups.Height = min(rows, room-1)
-		lines = append(lines, o.e.Rule(width, "Shorter", "grouped by statement", o.groups.Window(), o.e.St.Dim))
+		lines = append(lines, o.e.Rule(width, "Statements under 1s", "most seen first, last 30 samples", o.groups.Window(), o.e.St.Dim))
 	}
 	return o.groups.Append(lines, o.e.Kit, width, min(rows+1, room))
 }

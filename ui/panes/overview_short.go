@@ -17,17 +17,17 @@ func newShortTable(e *console.Env, rough func() bool) *table.Table[load] {
 		return func(g *load) (string, draw.Style) { return text(g), e.St.Dim }
 	}
 	count := func(g *load) string {
-		if g.now > 0 && rough() {
-			return "~" + draw.Short(float64(g.now))
+		if rough() {
+			return "~" + draw.Short(float64(g.count))
 		}
-		return strconv.Itoa(g.now)
+		return strconv.Itoa(g.count)
 	}
 	share := func(g *load) string { return draw.Percent(model.Real{V: g.share, Known: g.share > 0}) }
 	nodes := func(g *load) string { return g.nodes.label("node", func(name string) string { return name }) }
 	return &table.Table[load]{
 		Key: func(g *load) table.RowKey { return table.RowKey{Node: g.form} },
 		Columns: []table.Column[load]{
-			{Title: "count", About: "threads that run it now; ~ marks an estimate", Min: 5, Max: 6, Right: true, Cell: dim(count)},
+			{Title: "seen", About: "times seen running in the last 30 samples; ~ marks an estimate", Min: 5, Max: 6, Right: true, Cell: dim(count)},
 			{Title: "share", About: "its share of the short statements seen running lately", Min: 5, Max: 5, Right: true, Cell: dim(share)},
 			{Min: 10, Max: 10, Priority: 3, Draw: func(l *draw.Line, g *load, width int) { l.Meter(e.St.Graph, e.St.Border, g.share, width) }},
 			{Title: "on", Min: 7, Max: 16, Priority: 1, Cell: dim(nodes)},
