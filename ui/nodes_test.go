@@ -142,3 +142,19 @@ func TestOtherPanesOpenTheDetailsOfANode(t *testing.T) {
 		s.Press("2", "Enter").Has("── db3").Press("Esc").Has("▼ Flow control")
 	})
 }
+
+func TestTheOnlyWriterIsNotMarkedForHavingTheClients(t *testing.T) {
+	w := cluster(3).with(func(tick uint64, n *model.Node) {
+		n.Rates.Questions, n.Rates.Replicated, n.Rates.Received = model.R(3), model.R(0), model.R(300)
+		if n.Name == "db1" {
+			n.Rates.Questions, n.Rates.Replicated, n.Rates.Received = model.R(3000), model.R(300), model.R(0)
+			n.Sample.Status.RowLockWaits = model.N(40)
+		} else if tick > 10 {
+			n.Rates.Replicated = model.R(20)
+		}
+	})
+	watch(t, w, console.Options{}, 160, 80, func(s *screen) {
+		s.Tick(1).Press("2").Tick(7).marks("queries/s").marks("write-sets out/s").marks("write-sets in/s").marks("row lock waits", "db1")
+		s.Tick(10).marks("write-sets out/s", "db1")
+	})
+}

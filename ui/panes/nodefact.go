@@ -39,6 +39,8 @@ type nodeFact struct {
 	number func(inspected) model.Real // must be of the same magnitude on all peers
 	noise  float64                    // a smaller distance between numbers means nothing
 	format func(model.Real) string
+	// followsClients is set for a number that depends on where the clients are, so that the only writer has no peer in it.
+	followsClients bool
 
 	graph      *chart // of the same quantity as number
 	detailOnly bool
@@ -96,6 +98,8 @@ func (f nodeFact) limits(warn, crit float64) nodeFact {
 }
 
 func (f nodeFact) styled(style func(inspected) draw.Style) nodeFact { f.style = style; return f }
+
+func (f nodeFact) ofClients() nodeFact { f.followsClients = true; return f }
 
 // warns colours a fact that only appears when something is amiss.
 func (f nodeFact) warns() nodeFact {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -83,6 +84,7 @@ func (o *outliers) update(e *console.Env, sections []factSection, all []nodeRow)
 // oddCells returns the values that stand out in this snapshot.
 func oddCells(e *console.Env, sections []factSection, all []nodeRow) (out []factOfNode) {
 	for _, group := range peerGroups(e.Snap, all) {
+		writer := onlyWriter(e, group)
 		for i := range sections {
 			s := &sections[i]
 			peers := make([]inspected, 0, len(group))
@@ -92,13 +94,29 @@ func oddCells(e *console.Env, sections []factSection, all []nodeRow) (out []fact
 				}
 			}
 			for j := range s.facts {
-				for _, at := range s.facts[j].odd(peers) {
+				for _, at := range s.facts[j].odd(peers, writer) {
 					out = append(out, factOfNode{&s.facts[j], peers[at].ID})
 				}
 			}
 		}
 	}
 	return out
+}
+
+// onlyWriter returns the node that has sent next to all write-sets of the last ticks, or nil.
+func onlyWriter(e *console.Env, peers []*nodeRow) *nodeRow {
+	const ticks, share = 10, 0.95 // the others may write a heartbeat
+	sent, all := make([]float64, len(peers)), 0.0
+	for i, n := range peers {
+		for _, v := range e.History(n.ID, metrics.Replicated, ticks) {
+			sent[i] += v.V
+		}
+		all += sent[i]
+	}
+	if i := slices.IndexFunc(sent, func(v float64) bool { return v > share*all }); i >= 0 {
+		return peers[i]
+	}
+	return nil
 }
 
 // peerGroups groups the nodes that should be alike: the members of one cluster, the replicas, and the other servers.
@@ -121,7 +139,7 @@ type peerKind struct {
 }
 
 // odd returns the indexes of the peers that stand out.
-func (f *nodeFact) odd(peers []inspected) []int {
+func (f *nodeFact) odd(peers []inspected, writer *nodeRow) []int {
 	switch {
 	case f.key != nil:
 		keys := make([]string, len(peers))
@@ -132,6 +150,9 @@ func (f *nodeFact) odd(peers []inspected) []int {
 	case f.number != nil:
 		values := make([]model.Real, len(peers))
 		for i, n := range peers {
+			if f.followsClients && n.nodeRow == writer {
+				continue
+			}
 			if values[i] = f.number(n); values[i].Known && f.graph != nil {
 				values[i].V = medianOf(n.e.History(n.ID, f.graph.metric, smoothTicks)).Or(values[i].V)
 			}

@@ -46,7 +46,7 @@ func hostSection() factSection {
 func hostFacts() []nodeFact {
 	type host = *model.HostUsage
 	return []nodeFact{
-		metricFact("CPU", draw.Percent, 0.3, metrics.CPU, 1).limits(0.9, 0).followedBy(func(n inspected) string {
+		metricFact("CPU", draw.Percent, 0.3, metrics.CPU, 1).ofClients().limits(0.9, 0).followedBy(func(n inspected) string {
 			return " of " + draw.Rate(n.HostUsage().Cores) + " cores, " + draw.Percent(n.HostUsage().ServerCPU) + " by the server"
 		}),
 		hostFact("waiting for CPU", draw.Percent, 0.2, func(h host) model.Real { return h.CPUPressure }).unit("of the time"),
@@ -85,17 +85,17 @@ func (f nodeFact) whileKnown(m metrics.Metric) nodeFact {
 func usageFacts() []nodeFact {
 	type usage = *model.Usage
 	return []nodeFact{
-		usageFact("cores busy", draw.Rate, 1, func(u usage) model.Real { return u.CPU }).unit("with statements that have ended"),
-		metricFact("rows read/s", draw.Rate, 20_000, metrics.RowsRead, 100).
+		usageFact("cores busy", draw.Rate, 1, func(u usage) model.Real { return u.CPU }).unit("with statements that have ended").ofClients(),
+		metricFact("rows read/s", draw.Rate, 20_000, metrics.RowsRead, 100).ofClients().
 			followedBy(func(n inspected) string { return ", " + draw.Rate(n.Usage().RowsScanned) + " without an index" }),
-		usageFact("rows changed/s", draw.Rate, 500, func(u usage) model.Real { return u.RowsChanged }),
-		metricFact("pool misses/s", draw.Rate, 100, metrics.PoolMisses, 10).
+		usageFact("rows changed/s", draw.Rate, 500, func(u usage) model.Real { return u.RowsChanged }).ofClients(),
+		metricFact("pool misses/s", draw.Rate, 100, metrics.PoolMisses, 10).ofClients().
 			followedBy(func(n inspected) string { return ", " + draw.Percent(n.Usage().MissShare()) + " of the requests" }),
 		usageFact("pool dirty", draw.Percent, 0.2, func(u usage) model.Real { return u.PoolDirty }).followedBy(func(n inspected) string {
 			return " of " + formatBytes(console.Real64(n.Usage().PoolBytes)) + ", " + draw.Percent(n.Usage().PoolFree) + " free"
 		}),
 		usageFact("waits for a page/s", draw.Rate, 1, func(u usage) model.Real { return u.PoolWaits }).limits(1, 0).ifAny(0.05),
-		metricFact("fsyncs/s", draw.Rate, 50, metrics.Fsyncs, 10).followedBy(func(n inspected) string {
+		metricFact("fsyncs/s", draw.Rate, 50, metrics.Fsyncs, 10).ofClients().followedBy(func(n inspected) string {
 			return ", " + draw.Rate(n.Usage().Reads) + " reads, " + draw.Rate(n.Usage().Writes) + " writes"
 		}),
 		usageFact("fsync takes", formatMillis, 5, func(u usage) model.Real { return u.SyncLatency }).inDetails(),
@@ -108,7 +108,7 @@ func usageFacts() []nodeFact {
 		metricFact("redo log used", draw.Percent, 0.4, metrics.Checkpoint, 1).limits(0.9, 0).
 			followedBy(func(n inspected) string { return ", " + draw.BytesPerSecond(n.Usage().RedoBytes) }),
 		usageFact("redo log waits/s", draw.Rate, 1, func(u usage) model.Real { return u.RedoWaits }).limits(1, 0).ifAny(0.05),
-		usageFact("disk temporaries/s", draw.Rate, 10, func(u usage) model.Real { return u.DiskTemporaries }).unit("tables"),
+		usageFact("disk temporaries/s", draw.Rate, 10, func(u usage) model.Real { return u.DiskTemporaries }).unit("tables").ofClients(),
 		usageFact("table cache misses/s", draw.Rate, 20, func(u usage) model.Real { return u.TableCacheMisses }),
 		metricFact("server memory", formatBytes, 512*megabyte, metrics.ServerMemory, megabyte).unit("by its own count"),
 	}

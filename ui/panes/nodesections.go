@@ -99,24 +99,24 @@ func workFacts() []nodeFact {
 		return sum
 	}
 	return []nodeFact{
-		rateFact("queries/s", 20, func(r *model.Rates) model.Real { return r.Questions }).graphed(metrics.Questions, 10),
+		rateFact("queries/s", 20, func(r *model.Rates) model.Real { return r.Questions }).graphed(metrics.Questions, 10).ofClients(),
 		rateFact("write-sets out/s", 10, func(r *model.Rates) model.Real { return r.Replicated }).
-			graphed(metrics.Replicated, 10).where(runsGalera).followedBy(func(n inspected) string {
+			graphed(metrics.Replicated, 10).ofClients().where(runsGalera).followedBy(func(n inspected) string {
 			return ", " + draw.BytesPerSecond(n.Rates.ReplicatedBps) + ", " + draw.Rate(n.Rates.LocalCommits) + " local commits"
 		}),
 		rateFact("write-sets in/s", 10, func(r *model.Rates) model.Real { return r.Received }).
-			graphed(metrics.Received, 10).where(runsGalera).
+			graphed(metrics.Received, 10).ofClients().where(runsGalera).
 			followedBy(func(n inspected) string { return ", " + draw.BytesPerSecond(n.Rates.ReceivedBps) }),
 		rateFact("conflicts/s", 3, conflicts).limits(1, 0).graphed(metrics.Conflicts, 5).where(runsGalera).followedBy(func(n inspected) string {
 			return ": " + draw.Rate(n.Rates.CertFailures) + " certification failures, " + draw.Rate(n.Rates.BFAborts) + " brute-force aborts"
 		}),
-		gaugeFact("threads running", 10, func(s *model.Status) model.Num { return s.ThreadsRunning }).graphed(metrics.Running, 10),
-		gaugeFact("threads connected", 20, func(s *model.Status) model.Num { return s.ThreadsConnected }),
+		gaugeFact("threads running", 10, func(s *model.Status) model.Num { return s.ThreadsRunning }).graphed(metrics.Running, 10).ofClients(),
+		gaugeFact("threads connected", 20, func(s *model.Status) model.Num { return s.ThreadsConnected }).ofClients(),
 		rateFact("slow queries/s", 2, func(r *model.Rates) model.Real { return r.SlowQueries }),
 		gaugeFact("row lock waits", 3, func(s *model.Status) model.Num { return s.RowLockWaits }).limits(1, 0).unit("now"),
 		metricFact("history list", draw.Rate, 1e4, metrics.HistoryLength, 1000).limits(1e5, 1e6).unit("undo logs to purge"),
 		gaugeFact("open transactions", 10, func(s *model.Status) model.Num { return s.OpenTransactions }).
-			where(runsGalera).unit("with writes in the provider"),
+			where(runsGalera).unit("with writes in the provider").ofClients(),
 	}
 }
 
