@@ -98,10 +98,12 @@ func configVerdict(e *console.Env, r *configRow) (string, draw.Style) {
 		return "must differ", st
 	case r.Wrong != "":
 		return "must be equal", st
-	case len(r.Findings) > 0:
+	case len(r.Findings) > 0 && r.Findings[0].Level >= model.LevelWarning:
 		return "dangerous", st
 	case len(r.pending) > 0:
 		return "danger in file", st
+	case len(r.Findings) > 0:
+		return "has a risk", st
 	case r.drift() > settings.DriftNone:
 		return configDrifts[r.drift()], e.St.Notice
 	case r.Differs && r.Class == settings.ConfigFree:
