@@ -216,3 +216,14 @@ func TestEventsFromTheLogsFillOnlyWhatWasNotRecorded(t *testing.T) {
 	opt := console.Options{Past: func(context.Context) iter.Seq[*model.Snapshot] { return past }}
 	watch(t, w, opt, 80, 24, func(s *screen) { s.Tick(1).Press("8").Has("in the pause").Lacks("while recording") })
 }
+
+func TestHiddenLinesInARowTakeOneLine(t *testing.T) {
+	h := &loggingHost{text: "2026-03-01 12:00:01 0 [Note] InnoDB: Starting shutdown\n" + strings.Repeat("secret\n", 47)}
+	watch(t, cluster(3), h.options(), 80, 24, func(s *screen) {
+		s.Tick(1).Press("L", "Up").Lacks("InnoDB").Press("P").Has("InnoDB", "47 lines").Lacks("secret")
+		if n := strings.Count(s.styled(), "hidden"); n != 1 {
+			t.Errorf("%d lines stand for them", n)
+		}
+		s.Press("P").Has("secret")
+	})
+}

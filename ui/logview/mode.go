@@ -49,6 +49,7 @@ type mode struct {
 	inner      int // rows of the selected line that are above the screen, if it is taller than that
 	below      int // and those that are below
 	markedOnly bool
+	privacy    bool // as last drawn
 
 	// Input is the text to search for. It is typed while typing is set, and the search then starts from origin.
 	console.Input
@@ -130,7 +131,7 @@ func (m *mode) switchNode(s *console.Console, by int) {
 }
 
 func (m *mode) visible(i int) bool {
-	return !m.markedOnly || m.lines[i].label != "" || m.lines[i].remark
+	return m.lines[i].label != "" || m.lines[i].remark || (!m.markedOnly && !m.folded(i))
 }
 
 // find returns the nearest line before or after from that is wanted, or -1.
@@ -261,11 +262,14 @@ func (m *mode) copyLines(s *console.Console, chosen []int) tea.Cmd {
 		if text.Len() > maxClipboard-2*maxText {
 			break
 		}
+		if m.folded(i) {
+			continue
+		}
 		l := &m.lines[i]
 		if l.Stamped {
 			text.WriteString(l.At.Local().Format("2006-01-02 15:04:05 -0700 "))
 		}
-		text.WriteString(levelTags[l.Level] + shownText(&s.Env, l) + "\n")
+		text.WriteString(levelTags[l.Level] + m.foldedText(&s.Env, i) + "\n")
 		copied++
 	}
 	s.Notify("copied " + phrase.Count(copied, "line"))

@@ -2,6 +2,7 @@ package logview
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -26,20 +27,46 @@ var ofAView = regexp.MustCompile(`^[ ={}]*$|^View:$|^ +(?:id: ` + uuid + `:-?\d+
 
 const uuid = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`
 
-// shownText masks a line in privacy mode. One that continues another may be any part of a row or a statement.
+// mayBeData reports whether a line continues another, and so may be any part of a row or a statement.
+func (l *line) mayBeData() bool {
+	return !l.Stamped && l.Level == errorlog.Plain && !l.remark && !ofAView.MatchString(l.Text)
+}
+
+// shownText masks a line in privacy mode.
 func shownText(e *console.Env, l *line) string {
 	switch {
 	case !e.Privacy || l.remark || ofAView.MatchString(l.Text):
 		return l.Text
-	case !l.Stamped && l.Level == errorlog.Plain:
+	case l.mayBeData():
 		return "(hidden: it may contain data)"
 	}
 	return e.RedactLogLine(l.Text)
 }
 
+// folded reports whether a line is hidden like the one before it, which then stands for both.
+func (m *mode) folded(i int) bool {
+	return m.privacy && i > 0 && i < len(m.lines) && m.lines[i].label == "" && m.lines[i].mayBeData() && m.lines[i-1].mayBeData()
+}
+
+// foldedText is like shownText, but counts the lines that are folded into this one.
+func (m *mode) foldedText(e *console.Env, i int) string {
+	n := 1
+	for m.folded(i + n) {
+		n++
+	}
+	if n > 1 {
+		return fmt.Sprintf("(%d lines hidden: they may contain data)", n)
+	}
+	return shownText(e, &m.lines[i])
+}
+
 // Body renders the log.
 func (m *mode) Body(s *console.Console, width, height int) []string {
 	e := &s.Env
+	m.privacy = e.Privacy
+	for m.folded(m.cursor) {
+		m.cursor--
+	}
 	n := s.Present().Node(m.node)
 	var notes []string
 	for _, text := range m.notes(s, n) {
@@ -170,7 +197,7 @@ func (m *mode) rows(e *console.Env, i, width int) (rows []string) {
 	case l.label == "" && l.Level != errorlog.Warning:
 		st = e.St.Dim
 	}
-	put(st, cmp.Or(shownText(e, l), " "))
+	put(st, cmp.Or(m.foldedText(e, i), " "))
 	if l.meaning != "" {
 		put(e.St.Accent, e.G.To+" "+l.meaning)
 	}
