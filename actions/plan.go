@@ -19,7 +19,7 @@ const (
 	LevelNone    Level = iota // changes nothing
 	LevelYes                  // y; no is the default
 	LevelNode                 // the node's name, typed
-	LevelCluster              // the cluster's name, typed, with every precondition on screen
+	LevelCluster              // the cluster's name, typed
 )
 
 // Verdict is the result of checking a precondition.

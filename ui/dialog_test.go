@@ -357,3 +357,21 @@ func TestARunCanBeCancelledOnce(t *testing.T) {
 		s.settle().Has("Finished", "1 not run")
 	})
 }
+
+func TestPassedChecksAreFoldedUntilTabEvenWhileANameIsTyped(t *testing.T) {
+	plan := func(*model.Snapshot) *actions.Plan {
+		p := onePlan(nil)
+		p.Level, p.Effects = actions.LevelNode, slices.Repeat(p.Effects, 20)
+		p.Checks = append(p.Checks, actions.Check{Text: "db3 is stopped", Verdict: actions.Waived})
+		return p
+	}
+	for _, size := range sizes {
+		withPlan(t, console.Options{}, size[0], size[1], plan, func(s *screen, r *fakeRunner) {
+			s.Press("!").Has("db3 is stopped", "KILL QUERY ID 7", "2 checks").Lacks("still runs")
+			s.Press("d", "Tab").Has("still runs").Press("b", "Tab").Lacks("still runs").Press("1", "Enter")
+			if len(r.plans) != 1 || len(r.plans[0].Checks) != 3 {
+				t.Errorf("ran %+v", r.plans)
+			}
+		})
+	}
+}

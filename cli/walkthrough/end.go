@@ -36,7 +36,7 @@ func (w *Walkthrough) leave(ctx context.Context) {
 		w.Print("This can be undone now. q or Ctrl-C leaves it as it is.")
 	}
 	for err := ctx.Err(); err == nil && m.Kind != steps.Done; m = g.Standing(ctx) {
-		w.Show(m)
+		w.showFolded(m)
 		err = w.follow(ctx, m)
 	}
 	w.printLeft(m.Left)

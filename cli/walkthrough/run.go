@@ -97,7 +97,7 @@ func (w *Walkthrough) walk(ctx context.Context) error {
 			return ErrLeft
 		}
 		m := w.Guide.Next()
-		w.Show(m)
+		w.showFolded(m)
 		if m.Kind == steps.Done {
 			return w.done(m)
 		}
@@ -120,8 +120,14 @@ func (w *Walkthrough) follow(ctx context.Context, m *steps.Move) error {
 	return w.watch(ctx, m)
 }
 
-// Show prints a move.
+// Show prints a move with all its checks.
 func (w *Walkthrough) Show(m *steps.Move) { w.printOnce(textOf(m), m.Title, m.Kind == steps.Watch) }
+
+// showFolded prints a move for a person who is about to answer it.
+func (w *Walkthrough) showFolded(m *steps.Move) {
+	p := page{folded: true}
+	w.printOnce(p.move(m), m.Title, m.Kind == steps.Watch)
+}
 
 // progressInterval is how often progress is printed while waiting.
 const progressInterval = 10 * time.Second
@@ -247,15 +253,15 @@ func (w *Walkthrough) watch(ctx context.Context, m *steps.Move) error {
 func (w *Walkthrough) runAlternative(ctx context.Context, m *steps.Move) error {
 	switch m.Kind {
 	case steps.Act:
-		w.Show(m)
+		w.showFolded(m)
 		return w.act(ctx, m)
 	case steps.Ask:
 		if m.Question.Need == steps.NeedWords {
-			w.Show(m) // with the risk
+			w.showFolded(m) // with the risk
 		}
 		return w.ask(ctx, m)
 	}
-	w.Show(m)
+	w.showFolded(m)
 	return w.awaitSnapshot(ctx)
 }
 

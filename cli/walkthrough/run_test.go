@@ -123,3 +123,12 @@ func TestQLeavesWhileTooLittleIsKnown(t *testing.T) {
 		}
 	})
 }
+
+func TestBeforeAQuestionPassedChecksAreOnlyCounted(t *testing.T) {
+	var out strings.Builder
+	New(nil, &out, nil).showFolded(step())
+	_, after, _ := strings.Cut(out.String(), "db1 answers")
+	if !strings.Contains(after, "1 check") || strings.Contains(out.String(), "as process 7") {
+		t.Error(out.String())
+	}
+}

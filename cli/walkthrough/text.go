@@ -7,7 +7,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/checklist"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // width is the column at which text wraps.
@@ -19,8 +21,9 @@ func WriteText(to io.Writer, m *steps.Move) error {
 	return err
 }
 
-func textOf(m *steps.Move) string {
-	var p page
+func textOf(m *steps.Move) string { return new(page).move(m) }
+
+func (p *page) move(m *steps.Move) string {
 	p.line("")
 	p.part("SITUATION", m.Name)
 	for _, r := range m.Found {
@@ -73,15 +76,25 @@ var kindWords = map[steps.Kind]string{
 var verdictMarks = map[actions.Verdict]string{actions.Met: "ok", actions.Failed: "FAILED", actions.Unknown: "UNKNOWN", actions.Waived: "declared"}
 
 // page is text for people, cut into lines.
-type page struct{ text strings.Builder }
+type page struct {
+	text   strings.Builder
+	folded bool // checks that passed are only counted
+}
 
 func (p *page) line(text string) { p.text.WriteString(text + "\n") }
 
 // plan shows what is run, and what was checked for it.
 func (p *page) plan(plan *actions.Plan) {
 	p.part("PLAN", plan.Title)
-	for _, c := range plan.Checks {
+	listed, passed := checklist.Split(plan.Checks)
+	if !p.folded {
+		listed, passed = append(listed, passed...), nil
+	}
+	for _, c := range listed {
 		p.part("  "+verdictMarks[c.Verdict], c.Summary())
+	}
+	if len(passed) > 0 {
+		p.part("  "+verdictMarks[actions.Met], phrase.Count(len(passed), "check")+" passed (the audit log keeps all)")
 	}
 	p.part("  on", plan.Route)
 	for i, s := range plan.Steps {

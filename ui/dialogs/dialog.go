@@ -57,7 +57,7 @@ type DialogMode struct {
 	word     string
 	typed    console.Input
 	mistyped string // what was typed instead of the word
-	listAll  bool   // every statement is listed
+	listAll  bool   // every check and statement is listed
 	cramped  bool   // the screen has no room for the title, the question and a line of the plan
 	staleFor string // how long the feed has been silent
 	pending  string // what the plan is waiting for; empty once it is ready

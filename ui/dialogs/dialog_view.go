@@ -7,13 +7,14 @@ import (
 	"strconv"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/checklist"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
 var verdictWords = map[actions.Verdict]string{
-	actions.Met: "met", actions.Failed: "FAILED", actions.Unknown: "UNKNOWN", actions.Waived: "waived",
+	actions.Met: "passed", actions.Failed: "FAILED", actions.Unknown: "UNKNOWN", actions.Waived: "waived",
 }
 
 // How many entries of a long list are shown until it is expanded.
@@ -70,29 +71,30 @@ func (m *DialogMode) Title(e *console.Env) string {
 	return e.RedactPlan(m.Plan.Title)
 }
 
-// Text renders the whole plan, in two columns on a wide screen. On a narrow one the preconditions come first only if
-// the plan is refused, since they would push the steps out of view.
+// Text renders the whole plan, in two columns on a wide screen. The checks come first, so that Tab opens them in view.
 func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
 	p := e.PlanPage(width, spaced)
 	switch {
 	case p.Wide():
 		p.Columns(func(p *console.Page) { m.notes(e, m.effects(e, m.checks(e, p))) }, func(p *console.Page) { m.steps(e, p) })
 	case m.refusal() == "" && len(m.Plan.Places) > 0: // the commands of a balancer alone fill a small screen
-		m.notes(e, m.checks(e, m.steps(e, m.effects(e, p))))
-	case m.refusal() == "":
-		m.notes(e, m.checks(e, m.effects(e, m.steps(e, p))))
+		m.notes(e, m.steps(e, m.effects(e, m.checks(e, p))))
 	default:
 		m.notes(e, m.effects(e, m.steps(e, m.checks(e, p))))
 	}
 	return p.Lines()
 }
 
-// checks adds the preconditions with their evidence.
+// checks adds the checks with their evidence, the worst first. Those that passed are only counted until Tab is pressed.
 func (m *DialogMode) checks(e *console.Env, p *console.Page) *console.Page {
-	if len(m.Plan.Checks) > 0 {
-		p.Heading("Preconditions")
+	listed, passed := checklist.Split(m.Plan.Checks)
+	if m.listAll {
+		listed, passed = append(listed, passed...), nil
 	}
-	for _, c := range m.Plan.Checks {
+	if len(listed) > 0 || (len(passed) > 0 && p.Spaced) {
+		p.Heading("Checks")
+	}
+	for _, c := range listed {
 		sign, st := e.G.Level[0], e.St.Ok
 		switch c.Verdict {
 		case actions.Failed:
@@ -103,6 +105,9 @@ func (m *DialogMode) checks(e *console.Env, p *console.Page) *console.Page {
 			sign, st = e.G.Level[2], e.St.Warn
 		}
 		p.Item(e.Line(11).To(1).Put(st, sign+" "+verdictWords[c.Verdict]), e.St.Text, c.Summary())
+	}
+	if len(passed) > 0 {
+		p.Item(e.Mark(e.St.Ok, e.G.Level[0]), e.St.Dim, phrase.Count(len(passed), "check")+" passed (Tab shows all)")
 	}
 	return p
 }
@@ -228,7 +233,12 @@ func (m *DialogMode) Footer(s *console.Console, l *draw.Line) {
 		esc = "cancel"
 	}
 	folded := len(m.Plan.Steps) > m.stepLimit(s.Height >= console.RoomyHeight)+1 || len(m.Plan.Excluded) > maxExcluded+1
+	_, passed := checklist.Split(m.Plan.Checks)
+	tab := "show all"
+	if m.listAll {
+		tab = "show less"
+	}
 	s.KeyHelp(l, console.KeyIf(ready && refused && m.waiver() != nil, "Enter", "declare it"),
 		console.KeyIf(asks && m.level <= actions.LevelYes, "y", "run"), console.KeyIf(asks && m.level > actions.LevelYes, "Enter", "run"),
-		console.Key("Esc", esc), console.KeyIf(folded, "Tab", "list all"), m.ScrollKey())
+		console.Key("Esc", esc), console.KeyIf(folded || len(passed) > 0, "Tab", tab), m.ScrollKey())
 }
