@@ -103,3 +103,26 @@ func TestAHundredNodesScrollWithTheSelection(t *testing.T) {
 	z.Update(tea.MouseClickMsg{X: 4, Y: 24 - 3, Button: tea.MouseLeft})
 	z.picks("db99").keys(tea.KeyUp).picks("db97").keys(tea.KeyHome).picks("db1")
 }
+
+func TestANodeIsDownOnlyIfItsServerIsKnownNotToRun(t *testing.T) {
+	for _, c := range []struct {
+		failure model.FailureKind
+		host    model.OutageState
+		want    string
+	}{
+		{model.FailRefused, model.OutageUnknown, "down"},
+		{model.FailTimeout, model.OutageEnded, "down"},
+		{model.FailTimeout, model.OutageUnknown, "no answer"},
+		{model.FailRefused, model.OutageRunning, "port closed"},
+		{model.FailAccess, model.OutageEnded, "access denied"},
+	} {
+		w := cluster(3).on("db3", 2, func(n *model.Node) {
+			n.Link, n.Listed, n.Failure = model.LinkDown, false, &model.Failure{Kind: c.failure}
+		})
+		w.diagnose = func(s *model.Snapshot) { s.Outages = []model.Outage{{Node: s.Nodes[2].ID, State: c.host}} }
+		s := staticShell(t, w, console.Options{}, 3)
+		if n := s.Snap.Nodes[2]; s.Condition(n).Word != c.want || s.Absence(n) != c.want {
+			t.Errorf("%v: %q and %q", c, s.Condition(n).Word, s.Absence(n))
+		}
+	}
+}

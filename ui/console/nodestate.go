@@ -176,7 +176,7 @@ func (e *Env) unreachable(n *model.Node) Condition {
 	case n.Link == model.LinkConnecting:
 		return e.conditionOf(model.LevelNotice, e.G.Connecting, "connecting")
 	case n.Defunct(): // a leftover in wsrep_cluster_address
-		return e.conditionOf(model.LevelNotice, e.G.Down, "no answer")
+		return e.conditionOf(model.LevelNotice, e.G.Down, e.absentWord(n))
 	case n.Link == model.LinkStale:
 		return e.conditionOf(model.LevelWarning, e.G.Stale, "stale "+draw.Duration(n.Age))
 	case e.refusal(n) != "":
@@ -185,7 +185,31 @@ func (e *Env) unreachable(n *model.Node) Condition {
 		// It has no SQL port while it receives an SST.
 		return e.conditionOf(model.LevelNotice, e.G.State[model.StateJoining], TransferWord("Joining", t))
 	}
-	return e.conditionOf(model.LevelCritical, e.G.Down, cmp.Or(podWord(n.Pod), "no answer"))
+	return e.conditionOf(model.LevelCritical, e.G.Down, cmp.Or(podWord(n.Pod), e.absentWord(n)))
+}
+
+// absentWord says why a node has no current sample. Only a server that is known not to run is down; without an answer, it is unknown.
+func (e *Env) absentWord(n *model.Node) string {
+	kind, host := model.FailTimeout, model.OutageUnknown
+	if n.Failure != nil {
+		kind = n.Failure.Kind
+	}
+	if o := e.Snap.OutageOf(n.ID); o != nil {
+		host = o.State
+	}
+	// A source or replica that never answered may listen on another address.
+	mayRun := host != model.OutageUnknown || diagnosis.AwaitsData(e.Snap, n) || n.RegisteredOnly() || (n.Origin && n.Sample == nil)
+	switch {
+	case kind == model.FailFull:
+		return "no free slot"
+	case !slices.Contains([]model.FailureKind{model.FailRefused, model.FailTimeout, model.FailLost, model.FailOther}, kind):
+		return string(kind)
+	case host == model.OutageEnded, host == model.OutageFailed, kind == model.FailRefused && !mayRun:
+		return "down"
+	case kind == model.FailRefused:
+		return "port closed"
+	}
+	return "no answer"
 }
 
 // podWord says why no container runs in a pod, which may be nil; or returns "".
@@ -216,9 +240,9 @@ func (e *Env) Absence(n *model.Node) string {
 	if n.Link == model.LinkUp || n.Link == model.LinkConnecting && n.Failure == nil {
 		return ""
 	}
-	text, since := "silent", n.Since
+	text, since := e.absentWord(n), n.Since
 	if n.Failure != nil {
-		text, since = string(n.Failure.Kind), n.Failure.Since
+		since = n.Failure.Since
 	}
 	if word := podWord(n.Pod); word != "" {
 		return word // its time is the pod's, not that of the connection

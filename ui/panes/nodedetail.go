@@ -104,6 +104,9 @@ func connectionSection(e *console.Env, n *nodeRow) draw.Section {
 	s := draw.Section{Title: n.Name, Detail: n.Address}
 	s.Facts = append(s.Facts, draw.Fact{Name: "now", Value: n.cond.String(), St: n.cond.St})
 	link := string(n.Link)
+	if n.Link == model.LinkDown {
+		link = "failing" // the server need not be down
+	}
 	if ago := e.Ago(n.Since); ago != "" {
 		link += " for " + ago
 	}
@@ -137,7 +140,7 @@ func connectionSection(e *console.Env, n *nodeRow) draw.Section {
 }
 
 func failureText(e *console.Env, n *nodeRow) string {
-	return string(n.Failure.Kind) + ": " + e.RedactError(n.Failure.Text)
+	return cmp.Or(e.RedactError(n.Failure.Text), string(n.Failure.Kind))
 }
 
 // listedText says whether the group counts a node that does not answer as a member.

@@ -87,7 +87,7 @@ func downNote(e *console.Env, n *model.Node) string {
 	}
 	parts := []string{e.Absence(n), console.Restarts(n)}
 	if slices.ContainsFunc(e.Snap.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
-		parts[0] = "takes no clients yet" // "refused" would suggest that the transfer was refused
+		parts[0] = "takes no clients yet"
 	}
 	if s := n.Sample; s != nil {
 		parts = append(parts, "last "+s.Status.State().String()+" at seqno "+draw.Seqno(s.Status.LastCommitted))
