@@ -29,7 +29,7 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 	}
 	dry := &person{}
 	err := dry.recovers(t, c, recoverOptions{dry: true})
-	if e, ok := errors.AsType[*exitError](err); !ok || e.code == 0 || !strings.Contains(dry.text(), "Whose history is kept?") {
+	if e, ok := errors.AsType[*exitError](err); !ok || e.code == 0 || !strings.Contains(dry.text(), "Whose history do you keep?") {
 		t.Errorf("%v\n%s", err, dry.text())
 	}
 	p := &person{side: one.Name, copy: "no", again: 30}

@@ -400,7 +400,7 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	}
 	allSynced(t, c)
 	checksums(t, c, "founded.t")
-	if got := three.Transfer(); got != "SST" || !strings.HasPrefix(p.steps[0], "Stop the server of db3") {
+	if got := three.Transfer(); got != "SST" || !strings.HasPrefix(p.steps[0], "Stop db3") {
 		t.Errorf("db3 came back by %q after %q\n%s", got, p.steps, p.text())
 	}
 	t.Logf("confirmed steps: %q", p.steps)

@@ -36,7 +36,9 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 		if got.code != exitWatch || got.err != "" {
 			t.Fatalf("%+v", got)
 		}
-		for _, word := range []string{"Full crash: no node is in a group", a, b, "galera_recovery", "unreachable means unknown", "host_command", "LOST"} {
+		for _, word := range []string{
+			"Full crash: no node is in the cluster", a, b, "galera_recovery", "unreachable means unknown", "host_command", "LOST",
+		} {
 			if !strings.Contains(strings.Join(strings.Fields(got.out), " "), word) {
 				t.Errorf("it does not say %q:\n%s", word, got.out)
 			}

@@ -133,7 +133,7 @@ func TestASignalEndsTheConsoleAndRestoresTheTerminal(t *testing.T) {
 func TestARecoveryIsLeftAndTakenUpAgain(t *testing.T) {
 	path := file(t, "config.toml", "[clusters.shop]\nseeds = [\""+closedPort(t)+"\", \""+closedPort(t)+"\"]\n")
 	x := inTerminal(t, "recover", "--config", path, "shop")
-	x.shows("Full crash: no node is in a group")
+	x.shows("Full crash: no node is in the cluster")
 	x.shows("galera_new_cluster")
 	if _, err := x.screen.WriteString("q\n"); err != nil {
 		t.Fatal(err)
@@ -145,7 +145,7 @@ func TestARecoveryIsLeftAndTakenUpAgain(t *testing.T) {
 
 func TestAPasswordDoesNotShowInTheListOfProcesses(t *testing.T) {
 	x := inTerminal(t, "-u", "nobody", "-pverysecret", "--wait", closedPort(t))
-	x.shows("no answer")
+	x.shows("down")
 	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", x.cmd.Process.Pid))
 	if err != nil {
 		t.Fatal(err)
@@ -159,7 +159,7 @@ func TestAPasswordIsAskedForWithoutAnEcho(t *testing.T) {
 	x := inTerminal(t, "-u", "nobody", "-p", "--wait", closedPort(t))
 	x.shows("Enter password: ")
 	_, _ = x.screen.WriteString("verysecret\n")
-	x.shows("no answer")
+	x.shows("down")
 	if strings.Contains(x.text(), "verysecret") {
 		t.Errorf("the password was shown: %q", x.text())
 	}

@@ -130,7 +130,7 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	held, _ := lowestCached(last)
 	f.Kind, f.Donor, f.Last, f.Full = ProspectIST, donor.ID, last.ID, GcacheFull(last)
 	f.Left = model.N(min(at-first, at+1-held))
-	f.Why = donor.Name + " still holds what it lacks"
+	f.Why = donor.Name + " has the missing write-sets"
 	switch {
 	case f.Rate.Known && f.Rate.V <= 0:
 		f.Endless = true
@@ -160,7 +160,7 @@ func (f *JoinForecast) withoutISTDonor(s *model.Snapshot, g *Group, j *Joiner, f
 			}
 		}
 	}
-	why := "the members that hold what it lacks are not Synced"
+	why := "the members that have the missing write-sets are not Synced"
 	if passed > 0 {
 		why = "the group's gcache has moved past it by " + phrase.Count(int(passed), "write-set")
 	}

@@ -227,9 +227,9 @@ func TestANodeThatNeverAnsweredHasNoValues(t *testing.T) {
 		n.Failure = &model.Failure{Kind: model.FailTimeout, Text: "dial tcp 10.0.0.12:3306: i/o timeout", Since: noon}
 	})
 	watch(t, w, console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(9).Line("? db2").Has("? db2 timeout for 9s")
+		s.Tick(9).Line("? db2").Has("? db2 no answer for 9s")
 		s.Line("i/o timeout").Has("db2", "no answer")
-		s.Press("2", "End", "Enter").Has("never answered", "in the group's view").Lacks("── Flow control")
+		s.Press("2", "End", "Enter").Has("never answered", "in the cluster's view").Lacks("── Flow control")
 	})
 }
 
@@ -286,7 +286,7 @@ func TestWhoPausesTheGroupIsSaidInWords(t *testing.T) {
 	watch(t, incident(), console.Options{}, 120, 40, func(s *screen) {
 		s.Past(22).Tick(3).Line("── Nodes").Has("writers paused by db1")
 		s.Line("db1   ●").Has("◀ NOW").Line("db4   ◌").Has("stale 8s")
-		s.Has("╱╱", "non-Primary · 1 member").Press("2").Line("  pauses the group").Has("◀ YES")
+		s.Has("╱╱", "non-Primary · 1 member").Press("2").Line("  pauses the cluster").Has("◀ YES")
 		s.Press("Right", "Enter").Has("is paused by another node")
 	})
 }

@@ -75,7 +75,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 		}
 		at[n.Name], most = p.Seqno, max(most, p.Seqno)
 	}
-	s.shows("No answer from", "R recovery").Press("R").shows("Full crash: no node is in a group", "Enter: read now")
+	s.shows("No answer from", "R recovery").Press("R").shows("Full crash: no node is in the cluster", "Enter: read now")
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
 	checkWhole(t, c, "crash.t")
@@ -133,7 +133,7 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 	if err := c.Heal(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	s.shows("SPLIT BRAIN", "R recovery").Press("R").shows("The sides", "Which side is kept?")
+	s.shows("SPLIT BRAIN", "R recovery").Press("R").shows("The sides", "Which side do you keep?")
 	r := rescuer{side: "db2", copy: "yes"}
 	r.recovers(s, 3*time.Minute)
 	checkWhole(t, c, "split.t")

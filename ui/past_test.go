@@ -160,7 +160,7 @@ func TestGraphsShowTheDayBeforeTheConsoleWasStarted(t *testing.T) {
 	watch(t, cluster(3), opt, 160, 50, func(s *screen) {
 		full := "████████████████████"
 		s.Tick(3).Row(-1).Has("H: graphs of the last 1h, 6h or 24h")
-		s.Has("paused 0%  last 3s").Press("H").Has("paused 0%  last 1h", full).Press("H").Has("6h", full).Press("H").Has("24h", full)
+		s.Has("last 3s").Press("H").Has("paused 0%  last 1h", full).Press("H").Has("6h", full).Press("H").Has("24h", full)
 		s.Press("2").Has("up to 24h back", full).Press("3").Has("24h ago", full).Press("H").Lacks(full)
 	})
 	if asked != 1 {

@@ -147,7 +147,7 @@ func TestPicturesShowEveryPane(t *testing.T) {
 	}{
 		{"pane-1-overview", "runaway", 40 * time.Second, nil, "idle in a transaction"},
 		{"pane-2-nodes", "flow-control", 30 * time.Second, []string{"2"}, "writers paused"},
-		{"pane-3-flow-control", "flow-control", 30 * time.Second, []string{"3"}, "Who pauses the group"},
+		{"pane-3-flow-control", "flow-control", 30 * time.Second, []string{"3"}, "Who pauses the cluster"},
 		{"pane-4-queries", "lock-chain", 40 * time.Second, []string{"4", "Down"}, "Queries: "},
 		{"pane-5-top-queries", "runaway", 40 * time.Second, []string{"5", "Down"}, "digests"},
 		{"pane-6-locks", "lock-chain", 40 * time.Second, []string{"6", "Down"}, "threads wait"},

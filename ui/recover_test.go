@@ -150,7 +150,7 @@ func wordsMove() *steps.Move {
 func sideMove() *steps.Move {
 	const history = "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77"
 	return &steps.Move{
-		Situation: "split-brain", Kind: steps.Ask, Title: "Which side is kept?",
+		Situation: "split-brain", Kind: steps.Ask, Title: "Which side do you keep?",
 		Found: []model.Evidence{
 			{Node: "db1", Variable: "says", Value: "Primary, Synced, seqno 48210"},
 			{Node: "db2", Variable: "says", Value: "Primary, Synced, seqno 48210"},
@@ -375,14 +375,14 @@ func TestAnswersAreTypedAndWrongOnesAskedForAgain(t *testing.T) {
 		g.wants(t, "answer db9", "answer db1")
 	})
 	withRecovery(t, sideMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Press("Enter").Has("Which side is kept?")
+		s.Press("Enter").Has("Which side do you keep?")
 		g.wants(t, "again")
 	})
 }
 
 func TestAStepIsConfirmedByItsWordRunAndFollowedByTheNext(t *testing.T) {
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Press("Enter").Has("Lost: nothing that any", "no Primary Component exists anywhere", "Type shop-prod and Enter").Press("y", "Enter").Has(`"y" is not "shop-prod"`)
+		s.Press("Enter").Has("Lost: nothing that any", "passed", "Type shop-prod and Enter").Press("y", "Enter").Has(`"y" is not "shop-prod"`)
 		s.Press("Esc").Has("Enter: show the plan").Press("Enter", "db2", "Enter").Has(`"db2" is not`)
 		g.wants(t)
 		s.Tick(1).Press("shop-prod", "Enter").Has("Running", "galera_new_cluster")
@@ -428,22 +428,23 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-pro")
 		g.set(positionMove())
-		s.Tick(1).Lacks("Type shop-prod").Has("The next step has changed. Before: Bootstrap the cluster from db2", "Enter: go on with this step")
-		s.Press("d", "y", "y").Has("Enter: go on with this step").Press("Enter").Has("y runs it").Lacks("The next step has changed")
+		s.Tick(1).Lacks("Type shop-prod").
+			Has("The next step has changed. Before: Bootstrap the cluster from db2", "Enter: continue with this step")
+		s.Press("d", "y", "y").Has("Enter: continue with this step").Press("Enter").Has("y runs it").Lacks("The next step has changed")
 		g.wants(t)
 	})
 	// The same key copies a command here, and runs servers there.
 	withRecovery(t, handMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("y")
 		g.set(positionMove())
-		s.Tick(1).Press("y", "y").Has("The next step has changed", "Enter: go on with this step")
+		s.Tick(1).Press("y", "y").Has("The next step has changed", "Enter: continue with this step")
 		g.wants(t)
 	})
 	// The step changes between confirmation and start.
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("Enter", "shop-prod")
 		g.set(wordsMove())
-		s.Press("Enter").Has("The next step has changed", "(nothing", "Enter: go on with this step").Press("Enter").Has("Type db3 is dead")
+		s.Press("Enter").Has("The next step has changed", "(nothing", "Enter: continue with this step").Press("Enter").Has("Type db3 is dead")
 		g.wants(t)
 	})
 }

@@ -55,7 +55,7 @@ var prompts = []struct {
 }{
 	{regexp.MustCompile(`Type (.+) and Enter to run this`), func(_ *rescuer, m []string) []string { return []string{m[1], "Enter"} }},
 	{finishedWell, func(*rescuer, []string) []string { return nil }}, // the walkthrough resumes by itself
-	{regexp.MustCompile(`Enter: (read now|show the plan|go on with this)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
+	{regexp.MustCompile(`Enter: (read now|show the plan|continue with this)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
 	{regexp.MustCompile(`y runs it, Esc leaves`), func(*rescuer, []string) []string { return []string{"y"} }},
 	{regexp.MustCompile(`Type the name of a node of the side to keep`), func(r *rescuer, _ []string) []string { return []string{r.side, "Enter"} }},
 	{regexp.MustCompile(`Say how db\d comes back`), func(*rescuer, []string) []string { return []string{"sst", "Enter"} }},
@@ -116,7 +116,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db3"}, demo.Action{Do: demo.Crash, Node: "db2"})
 		s.shows("No answer from db1, db2 and db3", "R recovery").Press("R")
-		s.shows("Full crash: no node is in a group", "unreachable means", "Read the hosts of db1, db2 and db3")
+		s.shows("Full crash: no node is in the cluster", "unreachable means", "Read the hosts of db1, db2 and db3")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
 		s.shows("3  Mark db", "5  Start the server")
@@ -157,7 +157,7 @@ func TestASimulatedSplitBrainIsHealedBySSTFromTheKeyboard(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		s.shows("SPLIT BRAIN").Press("R").shows("The sides", "db1 and db2", "Which side is kept?", "it has to come back by SST")
+		s.shows("SPLIT BRAIN").Press("R").shows("The sides", "db1 and db2", "Which side do you keep?", "it has to come back by SST")
 		r := rescuer{side: "db2", copy: "no"}
 		r.recovers(s, 3*time.Minute)
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "SST") {

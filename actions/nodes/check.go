@@ -40,7 +40,7 @@ func isPrimary(c *Case) actions.Check {
 // StateText describes a node's cluster status and local state: "Primary, Synced".
 func StateText(n *model.Node) string {
 	s := n.Status()
-	status := cmp.Or(s.ClusterStatus, "in no group")
+	status := cmp.Or(s.ClusterStatus, "not in the cluster")
 	if !s.LocalState.Known {
 		return status
 	}

@@ -15,7 +15,7 @@ var wsrepDesync = setting{names: []string{"wsrep_desync"}}
 var desyncRows = []*nodeRow{
 	{
 		id: "desync", name: "Desync", title: "Desync {node}: take it out of flow control",
-		about: "lets it fall behind without blocking the group's writers", level: actions.LevelNode, opposite: "resync",
+		about: "lets it fall behind without flow control", level: actions.LevelNode, opposite: "resync",
 		statements: []statementSpec{{setting: wsrepDesync, to: "ON"}},
 		checks:     []Check{Answers, settingKnown(wsrepDesync), isSynced, NotDonor, anotherSynced},
 		effects: func(c *Case) []string {
@@ -80,7 +80,7 @@ func queueEffects(c *Case) []string {
 	queue, limit := c.node.Status().RecvQueue, galera.QueueLimit(c.node)
 	switch {
 	case !queue.Known:
-		return []string{"the length of its queue is unknown: a long queue blocks all writers in the group"}
+		return []string{"the length of its queue is unknown: a long queue blocks all writers in the cluster"}
 	case queue.V == 0:
 		return nil
 	case !limit.Known:
@@ -88,5 +88,6 @@ func queueEffects(c *Case) []string {
 	case float64(queue.V) < limit.V:
 		return []string{fmt.Sprintf("%d write-sets are queued there, below the %.0f at which it would block the writers", queue.V, limit.V)}
 	}
-	return []string{fmt.Sprintf("WARNING: %d write-sets are queued there. From %.0f on, it blocks ALL WRITERS in the group until they are applied; wait until it has caught up", queue.V, limit.V)}
+	return []string{fmt.Sprintf("WARNING: %d write-sets are queued there. "+
+		"From %.0f on, it blocks ALL WRITERS in the cluster until they are applied; wait until it has caught up", queue.V, limit.V)}
 }

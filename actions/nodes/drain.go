@@ -20,7 +20,8 @@ import (
 var drainRows = []*nodeRow{
 	{
 		id: traffic.Drain, name: "Drain", title: "Drain {node}: send its clients elsewhere",
-		about: "has load balancers send its clients elsewhere; the node stays a member", level: actions.LevelNode, opposite: traffic.Undrain,
+		about: "moves its clients to other nodes at the load balancers; the node stays a member", level: actions.LevelNode,
+		opposite: traffic.Undrain,
 		statements: []statementSpec{
 			{setting: rejectQueries, to: "ALL", when: (*Case).rejectsAtOnce},
 			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance, isSignal: true},
@@ -30,7 +31,7 @@ var drainRows = []*nodeRow{
 	},
 	{
 		id: traffic.DrainKill, name: "Drain and disconnect", title: "Drain {node} and disconnect its clients",
-		about: "also closes their connections, and refuses those who come back", level: actions.LevelNode, opposite: traffic.Undrain,
+		about: "also closes their connections, and refuses new ones", level: actions.LevelNode, opposite: traffic.Undrain,
 		statements: []statementSpec{
 			{setting: rejectQueries, to: "ALL_KILL", when: (*Case).rejectsAtOnce},
 			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance, isSignal: true},

@@ -19,13 +19,13 @@ const memberUUID = "{gcomm uuid}"
 // evictRows evict a member and clear the eviction list.
 var evictRows = []*nodeRow{
 	{
-		id: "evict", name: "Evict", title: "Evict {node} from the group for good",
-		about: "shuts out a silent or flapping member until its server is restarted", level: actions.LevelNode,
+		id: "evict", name: "Evict", title: "Evict {node} from the cluster",
+		about: "removes a hung or flapping node until it is restarted", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, to: memberUUID, isCommand: true, runOn: firstHealthy}},
 		checks:     []Check{silentOrDelayed, isListed, uuidKnown, healthyAgent, quorumWithout},
 		effects: func(c *Case) []string {
 			return []string{
-				"the group continues without " + c.node.Name + " and does not let its server back in under this ID",
+				"the cluster continues without " + c.node.Name + " and does not let its server back in under this ID",
 				"it can only come back under a new ID: after a restart; after a long absence, that needs an SST",
 				"its server keeps its port open and refuses statements that touch data, with error 1047",
 			}
@@ -52,7 +52,7 @@ var evictRows = []*nodeRow{
 		checks:     []Check{hasEvictions},
 		effects: func(c *Case) []string {
 			return []string{
-				"the group lets back in: " + strings.Join(evicted(c), ", "),
+				"the cluster lets back in: " + strings.Join(evicted(c), ", "),
 				"each node keeps its own list: the command goes to every node that lists one",
 			}
 		},
@@ -90,7 +90,7 @@ func quorumWithout(c *Case) actions.Check {
 
 // silentOrDelayed keeps a healthy node from being evicted.
 func silentOrDelayed(c *Case) actions.Check {
-	text := c.node.Name + " does not answer, or is delayed in the group"
+	text := c.node.Name + " does not answer, or is delayed in the cluster"
 	if !c.node.Up() {
 		return actions.Require(true, text, "it does not answer")
 	}
@@ -108,7 +108,7 @@ func isListed(c *Case) actions.Check {
 	text := c.node.Name + " is still listed as a member"
 	holding := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 	if len(holding) == 0 {
-		return actions.Require(false, text, "no Primary node that answers lists it: it is already out of the group").RefusedAs("not-listed")
+		return actions.Require(false, text, "no Primary node that answers lists it: it is already out of the cluster").RefusedAs("not-listed")
 	}
 	return actions.Require(true, text, actions.Names(holding)+" "+phrase.Agree(len(holding), "lists", "list")+" it")
 }

@@ -43,7 +43,7 @@ func TestAServerThatSaysOKAndDoesNothingIsNotBelieved(t *testing.T) {
 		{"fc-limit", "64", nil, "gcs.fc_limit is still 16"},
 		{"appliers", "9", nil, "wsrep_slave_threads is still 4"},
 		{"weight", "3", nil, "pc.weight is still 1"},
-		{"reconnect", "", nil, "it has not left the group yet"},
+		{"reconnect", "", nil, "it has not left the cluster yet"},
 		{"stop", "", nil, "it still answers"},
 		{"make-primary", "", withoutQuorum, "the server said OK, wsrep_cluster_status is still non-Primary"},
 	} {

@@ -128,7 +128,7 @@ func nothingToMakePrimary(t *testing.T, c *cluster.Cluster) {
 func reconnectNode(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	before := actiontest.Status(t, c.Node(2), "wsrep_gcomm_uuid")
-	mustRun(console, "db2", "reconnect", "", "back in the group and Synced")
+	mustRun(console, "db2", "reconnect", "", "back in the cluster and Synced")
 	if after := actiontest.Status(t, c.Node(2), "wsrep_gcomm_uuid"); after == before {
 		t.Error("it has the id in the group that it had before")
 	}

@@ -267,7 +267,7 @@ func (c *Case) membershipChanged(subject *nodeSubject) *actions.Refusal {
 	if subject.sentAt.IsZero() && subject.before != nil {
 		was, is := subject.before.Status().GcommUUID, c.node.Status().GcommUUID
 		if was != "" && strings.Trim(is, "0-") != "" && was != is {
-			return actions.NewRefusal("rejoined", c.node.Name+" has left and rejoined the group since this was chosen: start over")
+			return actions.NewRefusal("rejoined", c.node.Name+" has left and rejoined the cluster since this was chosen: start over")
 		}
 	}
 	if with := c.peerNames(); subject.row.rereadMembers && with != subject.peers {

@@ -66,7 +66,8 @@ func isCutOff(c *Case) actions.Check {
 	case s.InPrimary():
 		return actions.Require(false, text, "it is Primary already").RefusedAs("already-primary")
 	case s.Connected != model.On || !strings.EqualFold(s.ClusterStatus, model.NonPrimary):
-		return actions.Require(false, text, "it is "+StateText(c.node)+" and not connected to a group: start it or reconnect it instead").RefusedAs("disconnected")
+		return actions.Require(false, text,
+			"it is "+StateText(c.node)+" and not connected to a cluster: start it or reconnect it instead").RefusedAs("disconnected")
 	case s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining:
 		return actions.Require(false, text, "it is joining a Primary Component").RefusedAs("joining")
 	}
@@ -88,7 +89,7 @@ func NoPrimary(c *Case) actions.Check {
 		return actions.Require(false, text, actions.Names(joining)+" "+phrase.Agree(len(joining), "is", "are")+" joining one that is not visible here").RefusedAs("primary-hidden")
 	}
 	if !c.node.Up() && len(c.Others((*model.Node).Up)) == 0 {
-		return actions.Require(true, text, "no node answers; the next checks show whether one is Primary out of sight")
+		return actions.Require(true, text, "no node answers; the next checks show whether one is Primary but unreachable")
 	}
 	return actions.Require(true, text, "every node that answers is non-Primary")
 }

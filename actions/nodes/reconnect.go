@@ -19,8 +19,8 @@ const reconnect = "SET GLOBAL wsrep_cluster_address = @@wsrep_cluster_address"
 // reconnectRows leave the group and join it again.
 var reconnectRows = []*nodeRow{
 	{
-		id: "reconnect", name: "Reconnect", title: "Reconnect {node} to the group",
-		about: "leaves and rejoins the group over the same wsrep_cluster_address", level: actions.LevelNode,
+		id: "reconnect", name: "Reconnect", title: "Reconnect {node} to the cluster",
+		about: "leaves and rejoins the cluster over the same wsrep_cluster_address", level: actions.LevelNode,
 		statements: []statementSpec{{sql: reconnect, isCommand: true}},
 		checks: []Check{
 			Answers, addressJoins, notLastMember, oneHistory, notVotedOut, notDiverged, servedByIST, NotDonor, QuorumAfterStop, AnotherServes,
@@ -37,7 +37,7 @@ var reconnectRows = []*nodeRow{
 			"whether it was Primary on its own before this console was watching: then its rows differ, IST leaves them so, and it must come back by SST instead",
 			"on MariaDB, whether it was ever bootstrapped by an empty gcomm:// while running: it remembers that, and would bootstrap again",
 		},
-		verify:      "samples are watched until it has a new id in the group and is Synced in the Primary Component, for up to 60 s",
+		verify:      "samples are watched until it has a new id in the cluster and is Synced in the Primary Component, for up to 60 s",
 		checkEffect: verifyRejoined, verifyTimeout: time.Minute, statementTimeout: 40 * time.Second, rereadAll: true,
 	},
 }
@@ -58,7 +58,7 @@ func addressJoins(c *Case) actions.Check {
 // stillConnected requires a provider that has not given up. After "exception from gcomm, backend must be restarted", a
 // reconnect mostly ends in "FIFO violation". Over SQL that looks like any other way to be Disconnected.
 func stillConnected(c *Case) actions.Check {
-	const text = "its provider still runs its side of the group"
+	const text = "its group communication still runs"
 	if !strings.EqualFold(c.node.Status().ClusterStatus, "Disconnected") {
 		return actions.Require(true, text, "it is "+c.node.Status().ClusterStatus)
 	}
@@ -74,7 +74,8 @@ func notLastMember(c *Case) actions.Check {
 	const text = "another node is in the Primary Component"
 	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() })
 	if len(rest) == 0 {
-		return actions.Require(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no group left to rejoin").RefusedAs("last-primary")
+		return actions.Require(false, text, c.node.Name+" is the last one that answers: if it leaves, there is no cluster left to rejoin").
+			RefusedAs("last-primary")
 	}
 	return actions.Require(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "answers", "answer")+" from it")
 }
@@ -160,9 +161,9 @@ func verifyRejoined(c *Case) (actions.Stage, string) {
 	case !c.node.Up() || !c.node.Sample.At.After(c.sentAt):
 		return actions.Verifying, "it does not answer yet"
 	case s.GcommUUID == c.before.Status().GcommUUID && s.GcommUUID != "":
-		return actions.Verifying, "it has not left the group yet"
+		return actions.Verifying, "it has not left the cluster yet"
 	case !c.node.Synced():
 		return actions.Verifying, "rejoining: " + StateText(c.node)
 	}
-	return actions.Done, "back in the group and Synced"
+	return actions.Done, "back in the cluster and Synced"
 }

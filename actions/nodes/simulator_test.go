@@ -142,7 +142,7 @@ func TestATransactionThatASimulatedLinkStoppedAtIsSkipped(t *testing.T) {
 func TestASimulatedNodeReconnects(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, _ := actiontest.Simulated(t, demo.Options{Speed: 5}, actions.Session{})
-		mustRun(c, "db2", "reconnect", "", "back in the group and Synced")
+		mustRun(c, "db2", "reconnect", "", "back in the cluster and Synced")
 	})
 }
 
@@ -176,7 +176,7 @@ func TestTheLastSimulatedMemberThatReconnectsAnywayEndsDisconnected(t *testing.T
 		if _, err := actiontest.Client(t, sim, 0).ExecContext(t.Context(), reconnect); err != nil {
 			t.Errorf("it says %v, not OK", err)
 		}
-		c.Until("db1 in no group", func(s *model.Snapshot) bool {
+		c.Until("db1 not in the cluster", func(s *model.Snapshot) bool {
 			return s.Node(c.NodeID("db1")).Status().ClusterStatus == model.Disconnected
 		})
 	})

@@ -19,7 +19,7 @@ const shutdown = "SHUTDOWN"
 var stopRows = []*nodeRow{
 	{
 		id: "stop", name: "Stop", title: "Stop the server of {node}",
-		about: "shuts the server down, leaving the group cleanly", level: actions.LevelNode,
+		about: "shuts the server down, leaving the cluster cleanly", level: actions.LevelNode,
 		statements: []statementSpec{{sql: shutdown, isCommand: true}},
 		checks:     []Check{Answers, oneSide, Stable, QuorumAfterStop, OthersSynced, anotherSynced, AnotherServes, NotDonor, CertificatesLast},
 		effects: func(c *Case) []string {

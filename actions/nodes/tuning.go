@@ -22,7 +22,7 @@ const verifyByValue = "the setting is checked until it has its new value"
 var tuningRows = []*nodeRow{
 	{
 		id: "fc-limit", name: "Flow-control limit", title: "Set gcs.fc_limit of {node} to {value}",
-		about: "queue length at which it pauses the group", level: actions.LevelNode, opposite: "fc-limit",
+		about: "queue length at which it pauses the cluster", level: actions.LevelNode, opposite: "fc-limit",
 		ask:        &question{setting: queueLimit, minimum: 1, maximum: 1_000_000, integer: true},
 		statements: []statementSpec{{setting: queueLimit}},
 		checks:     []Check{Answers, settingKnown(queueLimit)},
@@ -36,13 +36,14 @@ var tuningRows = []*nodeRow{
 	},
 	{
 		id: "fc-factor", name: "Flow-control factor", title: "Set gcs.fc_factor of {node} to {value}",
-		about: "share of the limit at which the group resumes", level: actions.LevelNode, opposite: "fc-factor",
+		about: "share of the limit at which the cluster resumes", level: actions.LevelNode, opposite: "fc-factor",
 		ask:        &question{setting: queueFactor, minimum: 0, maximum: 1},
 		statements: []statementSpec{{setting: queueFactor}},
 		checks:     []Check{Answers, settingKnown(queueFactor)},
 		effects: func(c *Case) []string {
 			return append([]string{
-				"after a pause the group resumes when the queue of " + c.node.Name + " is down to this share of its limit: near 1, pauses are short and frequent; near 0, long and rare",
+				"after a pause the cluster resumes when the queue of " + c.node.Name + " is down to this share of its limit: " +
+					"near 1, pauses are short and frequent; near 0, long and rare",
 			}, mismatchEffects(c, queueFactor)...)
 		},
 		verify: verifyByValue,
@@ -65,7 +66,7 @@ var tuningRows = []*nodeRow{
 	},
 	{
 		id: "weight", name: "Weight in quorum", title: "Set pc.weight of {node} to {value}",
-		about: "how much its vote counts if the group splits", level: actions.LevelNode, opposite: "weight",
+		about: "how much its vote counts if the cluster splits", level: actions.LevelNode, opposite: "weight",
 		ask:        &question{setting: pcWeight, minimum: 0, maximum: 255, integer: true},
 		statements: []statementSpec{{setting: pcWeight}},
 		checks:     []Check{Answers, settingKnown(pcWeight), isPrimary, OnePrimary, Stable, votesKnown, votesLeft},
@@ -103,7 +104,8 @@ func mismatchEffects(c *Case, l setting) []string {
 		return nil
 	}
 	value, _ := l.value(differ[0])
-	return []string{fmt.Sprintf("%s then differs from %s (%s there); the node with the lowest limit pauses the group first", c.node.Name, actions.Names(differ), value)}
+	return []string{fmt.Sprintf("%s then differs from %s (%s there); the node with the lowest limit pauses the cluster first",
+		c.node.Name, actions.Names(differ), value)}
 }
 
 // Quorum returns the quorum of the node's Primary Component; nil if unknown.

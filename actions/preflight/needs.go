@@ -166,7 +166,7 @@ func (c *analysis) protocolLacks() []lack {
 	limit, _ := model.ProviderOption(c.option("wsrep_provider_options"), "repl.proto_max")
 	for _, n := range c.members() {
 		if own, group := model.ParseNum(limit), n.Status().ProtocolVersion; own.Known && group.Known && own.V < group.V {
-			text := fmt.Sprintf("its repl.proto_max is %d, and the group speaks %d", own.V, group.V)
+			text := fmt.Sprintf("its repl.proto_max is %d, and the cluster speaks %d", own.V, group.V)
 			return []lack{{reason: "library-too-old", weight: fatal, text: text, do: "Remove repl.proto_max from wsrep_provider_options."}}
 		}
 	}
@@ -194,7 +194,7 @@ func (c *analysis) cloneLacks() []lack {
 			continue
 		}
 		l := lack{
-			reason: "view-cloned", weight: fatal, text: "its gvwstate.dat is a copy of that of " + n.Name + ": the group has that UUID already",
+			reason: "view-cloned", weight: fatal, text: "its gvwstate.dat is a copy of that of " + n.Name + ": the cluster has that UUID already",
 			do: "Remove gvwstate.dat from its data directory.",
 		}
 		if len(members) == 1 { // a member on its own has been seen to let its twin in

@@ -141,7 +141,7 @@ func (c *analysis) groupLacks(group endpoint) []lack {
 	}
 	if c.every(group.host, netip.Addr.IsLoopback) && c.livePeersAre(c.foreign) {
 		out = append(out, lack{
-			reason: "address-loopback", weight: fatal, text: "it talks to the group from " + group.String() + ", which no other host can reach",
+			reason: "address-loopback", weight: fatal, text: "it talks to the cluster from " + group.String() + ", which no other host can reach",
 			do: "Set gmcast.listen_addr to an address that the members can reach, or remove it.",
 		})
 	}

@@ -37,7 +37,7 @@ func (c *analysis) tlsLacks() []lack {
 	file, _ := c.CertificateFiles()
 	out := c.expiredMembers()
 	if file == "" && c.Around.Build.Flavour == model.FlavourPXC && c.option("pxc_encrypt_cluster_traffic") == "" {
-		return append(out, notChecked("TLS in the group", "pxc_encrypt_cluster_traffic is not known"))
+		return append(out, notChecked("TLS in the cluster", "pxc_encrypt_cluster_traffic is not known"))
 	}
 	if file != "" {
 		out = append(c.ownCertificateLacks(file), out...)
@@ -129,7 +129,7 @@ func (c *analysis) greetingLack(g *Greeting, usesTLS bool) *lack {
 	dynamic, _ := model.ParseBool(c.setting("socket.dynamic"))
 	switch {
 	case g.Plain && usesTLS && !dynamic:
-		return &lack{reason: "tls-one-side", weight: fatal, text: "it uses TLS in the group, but " + g.Address + " does not", do: allOrNone}
+		return &lack{reason: "tls-one-side", weight: fatal, text: "it uses TLS in the cluster, but " + g.Address + " does not", do: allOrNone}
 	case g.Plain:
 		return nil
 	case g.Chain == nil:
@@ -137,7 +137,7 @@ func (c *analysis) greetingLack(g *Greeting, usesTLS bool) *lack {
 	case usesTLS:
 		return c.trustLack(g)
 	}
-	l := &lack{reason: "tls-one-side", weight: fatal, text: g.Address + " uses TLS in the group, but this node does not", do: allOrNone}
+	l := &lack{reason: "tls-one-side", weight: fatal, text: g.Address + " uses TLS in the cluster, but this node does not", do: allOrNone}
 	switch {
 	case slices.ContainsFunc(c.members(), acceptsBoth):
 		return nil

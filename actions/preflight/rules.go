@@ -281,7 +281,9 @@ func (c *analysis) forecast() *Verdict {
 	case galera.ProspectSST:
 		c.checkSST(v)
 	case galera.ProspectImpossible:
-		v.Kind, v.Do = Refused, []string{"Keep a copy of its data: it holds writes that the group does not have. Then let it come back by a full copy."}
+		v.Kind, v.Do = Refused, []string{
+			"Keep a copy of its data: it holds writes that the cluster does not have. Then let it come back by a full copy.",
+		}
 		if f.Ahead == 0 {
 			v.Kind, v.Do = Waits, []string{"Wait until a donor is Synced, then ask again."}
 			return cmp.Or(c.unknownDonors(), v)
@@ -305,7 +307,7 @@ func noQuorum(c *analysis) *Verdict {
 	}
 	return &Verdict{
 		Kind: Waits, Reason: "no-primary", Text: "no member that answers is in a Primary Component (" + names(m) + "): the node would wait with them",
-		Do: []string{"Restore the group first: galeratop shows why it has no Primary Component, and how to get one."},
+		Do: []string{"Restore the cluster first: galeratop shows why it has no Primary Component, and how to get one."},
 	}
 }
 
@@ -370,7 +372,7 @@ func savedView(c *analysis) *Verdict {
 		Kind: Waits, Reason: reason.SavedView,
 		Text: fmt.Sprintf("no other member is alive, and its gvwstate.dat makes it wait, with its SQL port closed, until all %d members of its last view are back", len(view.Members)),
 		Do: []string{
-			"Start the other members as well: once all of them are back, the group rebuilds itself.",
+			"Start the other members as well: once all of them are back, the cluster rebuilds itself.",
 			"If one of them is lost for good, find the most advanced node and bootstrap from it: galeratop recover guides you through it.",
 		},
 		Evidence: []model.Evidence{{Node: c.Name, Variable: "gvwstate.dat", Value: strings.Join(view.Members, ", ")}},
@@ -380,7 +382,7 @@ func savedView(c *analysis) *Verdict {
 func nobodyAlive(*analysis) *Verdict {
 	return &Verdict{
 		Kind: Fails, Reason: reason.AllDown,
-		Text: "no other member is alive, so there is no group to join: the server gives up after pc.wait_prim_timeout, 30 s by default",
+		Text: "no other member is alive, so there is no cluster to join: the server gives up after pc.wait_prim_timeout, 30 s by default",
 		Do: []string{"Find the most advanced node and bootstrap from it: galeratop recover guides you through it. " +
 			"With --bootstrap, this command says whether it may be this one."},
 	}

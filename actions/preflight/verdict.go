@@ -259,7 +259,8 @@ func (c *analysis) safe() (safe, known bool, evidence string) {
 			return false, false, "the server is running, and writes safe_to_bootstrap when it stops"
 		}
 		size := n.Status().ClusterSize.V
-		return size <= 1, true, "the server is running in a group of " + strconv.FormatInt(size, 10) + ", and writes safe_to_bootstrap accordingly when it stops"
+		return size <= 1, true, "the server is running in a cluster of " + strconv.FormatInt(size, 10) +
+			", and writes safe_to_bootstrap accordingly when it stops"
 	}
 	switch g := c.State.Grastate; {
 	case c.stateElsewhere() != "":

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -19,7 +20,11 @@ func (w *world) ahead(m *steps.Move) []string {
 		return nil
 	}
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
-		return []string{"Stop the servers that are given up", "Bring them back by SST"}
+		var sides []string
+		for _, side := range slices.Backward(m.Sides) { // the first is the most likely to be kept
+			sides = append(sides, side.Names)
+		}
+		return []string{"Stop the side you give up: " + strings.Join(sides, ", or "), "Bring that side back by SST"}
 	}
 	stops, starts := w.nodesAhead(m)
 	founds := m.Order != nil && (bootstraps(*m.Order) || m.Order.Action == opMakePrimary)
@@ -42,7 +47,7 @@ func (w *world) nodesAhead(m *steps.Move) (stops, starts []string) {
 		stopsNow := orders(m, n, service.Stop, service.Kill, opStopSQL)
 		stopsLater := (givenUp && !stopsNow) || slices.Contains(m.Covers, steps.Order{Node: n.ID, Action: service.Stop})
 		if stopsLater {
-			stops = append(stops, "Stop the server of "+n.Name)
+			stops = append(stops, "Stop "+n.Name)
 		}
 		out := stopsNow || stopsLater || !w.needsNoStart(n)
 		if out && !n.dead && !orders(m, n, returns...) {

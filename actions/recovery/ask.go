@@ -35,7 +35,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Ask, Title: title, Found: w.rows(nodes), Means: means,
 		Will: []string{
-			"each server runs briefly in a mode that recovers InnoDB, prints its position and exits; it joins no group and takes no clients",
+			"each server runs briefly in a mode that recovers InnoDB, prints its position and exits; it joins no cluster and takes no clients",
 			"on a large server this takes as long as crash recovery at startup",
 		},
 		Question: &steps.Question{
@@ -49,7 +49,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move {
 	words := n.deadWords
 	return &steps.Move{
-		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " lost for good?", Found: w.rows(found), Means: means,
+		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " permanently lost?", Found: w.rows(found), Means: means,
 		Will: []string{
 			"restore access to its host, or start it: its state then shows here, and you need not type anything",
 			"or, if you know that its server is stopped and will stay stopped, type: " + words,
@@ -132,7 +132,7 @@ func (w *world) stopOrKill(n *node, m steps.Move) *steps.Move {
 		m.Title = "Kill the server of " + n.Name + ", like the one before"
 		return w.act(kill, m)
 	}
-	m.Title = "Stop the server of " + n.Name
+	m.Title = "Stop " + n.Name
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }
 

@@ -15,7 +15,10 @@ const compareFirst = "compare what each side has before you choose: waiting chan
 
 // concurrentPrimaries returns the conflict between Primary Components that exist side by side.
 func concurrentPrimaries(w *world) *conflict {
-	c := &conflict{code: "concurrent-primaries", title: "Which side is kept?", means: splitMeans, advice: "stop application writes to the side that you will give up, now, at the load balancer"}
+	c := &conflict{
+		code: "concurrent-primaries", title: "Which side do you keep?", means: splitMeans,
+		advice: "stop application writes to the side that you will give up, now, at the load balancer",
+	}
 	c.kept, c.keptBy = judge.Of(w.Snapshot).Kept()
 	for _, p := range w.primaries {
 		c.sides = append(c.sides, w.membersOf(p))
@@ -37,7 +40,10 @@ func pastSplit(w *world) *conflict {
 	if p == nil {
 		return nil
 	}
-	c := &conflict{code: "past-split", title: "Whose data is kept? A split brain left two versions of it", means: partedMeans, proof: p.Proof, fork: p.Fork, since: p.Since, advice: compareFirst}
+	c := &conflict{
+		code: "past-split", title: "Whose data do you keep? A split brain left two versions of it", means: partedMeans, proof: p.Proof,
+		fork: p.Fork, since: p.Since, advice: compareFirst,
+	}
 	kept, by := judge.Of(w.Snapshot).KeptSide(p)
 	c.kept, c.keptBy = p.Sides[kept].Nodes, by
 	for _, s := range p.Sides {
@@ -64,7 +70,7 @@ func (n *node) isEmpty() bool {
 // be kept after all.
 func onlyLosersLeft(w *world) *conflict {
 	c := &conflict{
-		code: "only-losers", title: "Whose data is kept after all? What is left was given up",
+		code: "only-losers", title: "Whose data do you keep? Only data that was given up is left",
 		means: "The only stopped nodes with complete data are ones that were given up before.", advice: compareFirst,
 	}
 	for _, n := range w.inState(isStopped) {
@@ -89,7 +95,7 @@ func splitWhenLastSeen(w *world) *conflict {
 		return nil // the others are losers then, so not candidates
 	}
 	return &conflict{
-		code: "split-last-seen", title: "Which side is kept? The nodes were in a split brain when they went down",
+		code: "split-last-seen", title: "Which side do you keep? The nodes were in a split brain when they went down",
 		means: splitMeans + " Their seqnos cannot be compared, although they share one history.", sides: sides, advice: compareFirst,
 	}
 }
@@ -121,7 +127,7 @@ func splitOnDisk(w *world) *conflict {
 		return nil
 	}
 	return &conflict{
-		code: "split-on-disk", title: "Which side is kept? Their files show that the nodes were not in one group when they went down",
+		code: "split-on-disk", title: "Which side do you keep? Their files show that the nodes were not in one cluster when they went down",
 		means: splitMeans + " Their seqnos cannot be compared, although they share one history. The error logs say no more.", sides: nodesOf(views), advice: compareFirst,
 	}
 }
@@ -177,7 +183,9 @@ func unknownSide(w *world) *conflict {
 			continue
 		}
 		c := &conflict{
-			code: "unknown-side", title: "Whose data is kept? Nothing shows which side of the split brain the data of " + names(nodesIn(others)) + " came from",
+			code: "unknown-side",
+			title: "Whose data do you keep? Nothing shows which side of the split brain the data of " +
+				names(nodesIn(others)) + " came from",
 			means: "Their seqnos cannot be compared with those of the side that was kept.", sides: [][]*node{nodesIn(kept)}, advice: compareFirst,
 		}
 		for _, o := range others {
@@ -227,7 +235,7 @@ func historyConflict(sides [][]*node) *conflict {
 		return nil
 	}
 	return &conflict{
-		code: "several-histories", title: "Whose history is kept? The nodes belong to different ones", sides: sides,
+		code: "several-histories", title: "Whose history do you keep? The nodes belong to different ones", sides: sides,
 		means: "Seqnos of different histories cannot be compared. One of them was started later, by a bootstrap or on an empty data directory, " +
 			"and only you can say which one is the cluster.",
 		advice: "find out which history holds your data: check the error logs, and when each history began",
@@ -249,7 +257,9 @@ func leftBehind(w *world) *conflict {
 		return nil
 	}
 	return &conflict{
-		code: "left-behind", title: "Whose data is kept? The group went on without what " + names(strays) + " " + phrase.Agree(len(strays), "has", "have"),
+		code: "left-behind",
+		title: "Whose data do you keep? The cluster continued without writes that " +
+			names(strays) + " " + phrase.Agree(len(strays), "has", "have"),
 		means: "The Primary Component was bootstrapped again, or went on, without these writes. Being Primary now, or having more nodes, does not make its data the right one.",
 		proof: proof, sides: [][]*node{group, strays}, advice: compareFirst,
 	}
@@ -264,14 +274,14 @@ func (w *world) ownWrites(n *node) string {
 	case n.state != isStopped:
 		return apart.PositionMismatch(w.Snapshot, n.ID, apart.PositionOf(n.Node))
 	case n.reading.State.RestoresPrimary():
-		return "its gvwstate.dat shows it alone in its last view, while the group was elsewhere"
+		return "its gvwstate.dat shows it alone in its last view, while the cluster was elsewhere"
 	}
 	p := w.positionOf(n)
 	if p.none != "" || !p.Exact() {
 		return ""
 	}
 	if !p.HasHistory() && !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return o.Status().NoHistory() }) {
-		return "its data comes from a group without a history, whose seqnos mean nothing here"
+		return "its data comes from a cluster without a history, whose seqnos mean nothing here"
 	}
 	at := apart.Position{History: p.UUID, Seqno: p.Seqno}
 	if !w.sampledSince(n) {

@@ -27,7 +27,7 @@ func fullCrash(w *world) *steps.Move {
 	return nil
 }
 
-const crashMeans = "No node is in a group. The one with every committed write must start first, so all of them have to be checked: " +
+const crashMeans = "No node is in the cluster. The one with every committed write must start first, so all of them have to be checked: " +
 	"unreachable means unknown, never dead."
 
 func crashUnread(w *world) *steps.Move {
@@ -56,10 +56,12 @@ func crashRunning(w *world) *steps.Move {
 	slices.SortStableFunc(list, func(a, b *node) int { return bit(b.loopsForEver()) - bit(a.loopsForEver()) })
 	n := list[0]
 	m := &steps.Move{
-		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + ": its server runs but is in no group",
-		Means: "It is starting, or waiting for the others: after a crash, servers re-form the old group by themselves, but only once all its last members are back. " +
+		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members),
+		Title: "Waiting for " + n.Name + ": its server runs but is not in the cluster",
+		Means: "It is starting, or waiting for the others: " +
+			"after a crash, servers re-form the old cluster by themselves, but only once all its last members are back. " +
 			"Positions cannot be compared while it runs.",
-		Will: []string{"if it finds its group, the next step follows from that"},
+		Will: []string{"if it finds its cluster, the next step follows from that"},
 	}
 	out := steps.Move{Found: m.Found, Means: "It serves no clients. Once stopped, it can be compared with the others."}
 	if n.loops() {
@@ -115,7 +117,7 @@ func crashPositions(w *world) *steps.Move {
 			m := w.askDead(n, []*node{n}, "The position of "+n.Name+" is unknown: "+p.unknown+". It may be the most advanced node.",
 				"writes that only "+n.Name+" has are lost")
 			if n.reading.Broken != "" {
-				m.Title = "Go on without the data of " + n.Name + "?"
+				m.Title = "Continue without the data of " + n.Name + "?"
 				m.Will[0] = "if its data can be repaired, do that first: its state then shows here, and you need not type anything"
 				m.Will[1] = "or, if the writes that only it has may be lost, type: " + n.deadWords + "; it comes back by SST later"
 			}

@@ -96,13 +96,14 @@ func (w *world) coverStarts(m *steps.Move, first *node) {
 		m.Covers = append(m.Covers, steps.Order{Node: n.ID, Action: service.Start})
 	}
 	if len(rest) > 0 {
-		m.Will = append(m.Will, "then "+names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" started, one at a time, and "+phrase.Agree(len(rest), "gets", "get")+" from it what "+phrase.Agree(len(rest), "it lacks", "they lack"))
+		m.Will = append(m.Will, "then "+names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" started, one at a time, and "+
+			phrase.Agree(len(rest), "gets", "get")+" the missing write-sets from it")
 	}
 }
 
 func whyFirst(best candidate, all []candidate) string {
 	if !best.HasHistory() {
-		return "The rows of " + best.Name + " are kept. Its group had no history, so it starts one, and all others get an SST."
+		return "The rows of " + best.Name + " are kept. Its cluster had no history, so it starts one, and all others get an SST."
 	}
 	equal := 0
 	for _, c := range all {

@@ -16,7 +16,7 @@ func (w *world) crashByHand() *steps.Move {
 		steps.ManualCommand{Node: "the node with the highest seqno", Line: "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat", Why: "all uuids must match; if they do not, stop here"},
 		steps.ManualCommand{Node: "the node with the highest seqno", Line: "galera_new_cluster", Why: "PXC: systemctl start mysql@bootstrap. On this node only, and only once"},
 		steps.ManualCommand{Node: "each other node, one at a time", Line: "systemctl start mariadb", Why: "wait until it is Synced before starting the next one"})
-	m := w.byHand("bootstrap-by-hand", "Bring the cluster back by hand: no command reaches the hosts", crashMeans, w.members, list)
+	m := w.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts", crashMeans, w.members, list)
 	m.Lost = []string{"every write beyond the seqno of the node that you bootstrap: check all nodes first"}
 	if text := lostIfCrashed(w.members); text != "" {
 		m.Lost = append(m.Lost, "if they crashed, "+text)

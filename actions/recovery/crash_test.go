@@ -51,8 +51,14 @@ func TestAFullCrash(t *testing.T) {
 			t.Readings["db1:3306"].Recovered = nil
 			t.Readings["db1:3306"].State.Server.Value.Scripts = []string{"2792"}
 		}, "stray-transfer watch: stray-script (db1)", []string{"db1: kill 2792"}},
-		{"a position is to be recovered", func(t fixture) { t.Readings["db1:3306"].Recovered = nil }, "full-crash ask position: (db1)", []string{"joins no group"}},
-		{"the most advanced is to be marked", func(fixture) {}, "full-crash act mark-bootstrap db2", []string{"seqno 1007", "db1 host the server is stopped, position " + history + ":1000", "db3 host"}},
+		{
+			"a position is to be recovered", func(t fixture) { t.Readings["db1:3306"].Recovered = nil }, "full-crash ask position: (db1)",
+			[]string{"joins no cluster"},
+		},
+		{
+			"the most advanced is to be marked", func(fixture) {}, "full-crash act mark-bootstrap db2",
+			[]string{"seqno 1007", "db1 host the server is down, position " + history + ":1000", "db3 host"},
+		},
 		{"the most advanced is marked", func(t fixture) { t.safe(2) }, "full-crash act bootstrap db2", []string{"no node of the history " + history + " is ahead of it", "one at a time"}},
 		{"a less advanced one is marked", func(t fixture) { t.safe(1) }, "full-crash act mark-bootstrap db2", []string{"safe_to_bootstrap 1"}},
 		{"a tie goes to the one that is marked", func(t fixture) { t.crashed(3, 1007); t.safe(3) }, "full-crash act bootstrap db3", []string{"2 nodes are at that seqno", "marks it safe"}},
@@ -68,7 +74,10 @@ func TestAFullCrash(t *testing.T) {
 		{"a graceful stop needs no recovery", func(t fixture) { t.read(1, 1010) }, "full-crash act mark-bootstrap db1", []string{"seqno 1010"}},
 		{"mixed histories", func(t fixture) { t.Readings["db3:3306"].Recovered.UUID = foreign }, "full-crash ask side: several-histories (db1 db2 db3)", []string{foreign, history, "cannot be compared"}},
 		{"mixed histories, one left out", func(t fixture) { t.Readings["db3:3306"].Recovered.UUID = foreign; t.declare("db3 is dead") }, "full-crash act mark-bootstrap db2", nil},
-		{"one has no history", func(t fixture) { t.Readings["db2:3306"].Recovered = &host.Position{UUID: zero, Seqno: -1} }, "full-crash act mark-bootstrap db3", []string{"db2 host the server is stopped, position none: its data belongs to no history"}},
+		{
+			"one has no history", func(t fixture) { t.Readings["db2:3306"].Recovered = &host.Position{UUID: zero, Seqno: -1} },
+			"full-crash act mark-bootstrap db3", []string{"db2 host the server is down, position none: its data belongs to no history"},
+		},
 		{"one has no database", func(t fixture) {
 			t.Readings["db2:3306"].State.Grastate.Value, t.Readings["db2:3306"].State.Empty = nil, true
 		}, "full-crash act mark-bootstrap db3", []string{"needs an SST"}},
@@ -153,7 +162,9 @@ func TestAFullCrash(t *testing.T) {
 			t.setGvwstate(2, 2, 3)
 			t.setGvwstate(3, 2, 3)
 			clear(t.Logs)
-		}, "full-crash ask side: split-on-disk (db1 db2 db3)", []string{"not in one group", "unless db1 is kept", "unless db2 and db3 are kept"}},
+		}, "full-crash ask side: split-on-disk (db1 db2 db3)", []string{
+			"not in one cluster", "unless db1 is kept", "unless db2 and db3 are kept",
+		}},
 		{"a side that crashed apart was given up", func(t fixture) {
 			t.setGvwstate(1, 1)
 			t.setGvwstate(2, 2, 3)

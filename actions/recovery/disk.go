@@ -45,7 +45,7 @@ func (w *world) refuseOwnDisk(n *node) *steps.Move {
 	}
 	dir := n.reading.State.DataDir.Value.Path
 	m := w.refuse("disk-full", "Make room on the disk of "+n.Name,
-		"The disk of "+n.Name+" is full: "+full+". Its server can neither start nor receive what it lacks.", []*node{n},
+		"The disk of "+n.Name+" is full: "+full+". Its server can neither start nor receive the missing write-sets.", []*node{n},
 		"enlarge that disk, or remove files that are not the database's; df -h "+dir+" shows it")
 	if slices.Contains(n.reading.State.Leftovers.Value, ".sst") {
 		m.Will = append(m.Will, dir+"/.sst has only what a failed transfer brought, and may be removed")

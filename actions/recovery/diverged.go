@@ -36,7 +36,7 @@ func (w *world) divergence(n *node) string {
 	case n.state == isStopped && n.reading.Broken != "":
 		return "its server cannot read its data"
 	case n.state == isStopped && w.Choices.Way[n.ID] == waySST:
-		return "nothing proves that its rows match the group's, and you chose to replace them by SST"
+		return "nothing proves that its rows match the cluster's, and you chose to replace them by SST"
 	case n.Up() && n.WithoutGalera():
 		if w.finding("unreplicated", n.ID) == nil {
 			return "" // it may be a replica, whose data an SST would replace
@@ -72,7 +72,7 @@ func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 	switch n.state {
 	case nonPrimary, outside:
 		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-			Title: "Stop the server of " + n.Name, Found: w.rows([]*node{n}), Means: means,
+			Title: "Stop " + n.Name, Found: w.rows([]*node{n}), Means: means,
 			Will: []string{"its clients are disconnected", "then you can keep a copy of its data, and it comes back by SST"}, Lost: []string{"nothing yet: its data stays where it is"},
 		})
 	case unresponsive:

@@ -255,7 +255,7 @@ func (b *ballot) undecided() *steps.Move {
 		n := b.unknown[lost]
 		m.Question = b.askDead(n, nil, "", "writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters").Question
 		m.Question.Answers = []string{n.deadWords}
-		m.Will = append(m.Will, "or, if you know that "+n.Name+" is stopped for good, and its writes may be lost, type: "+n.deadWords)
+		m.Will = append(m.Will, "or, if you know that "+n.Name+" is permanently stopped, and its writes may be lost, type: "+n.deadWords)
 	}
 	return m
 }

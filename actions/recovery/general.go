@@ -40,9 +40,9 @@ func lockedOut(w *world) *steps.Move {
 		n := shut[i]
 		return w.refuse(
 			"unaccepted", n.Name+" is not accepted, so it was not asked",
-			"Only the group lists it, or did. It may be Primary; nothing is done until that is known.", shut,
+			"Only the cluster lists it, or did. It may be Primary; nothing is done until that is known.", shut,
 			"if it is yours, accept it: galeratop accept "+n.Address+"; recovery continues within a minute",
-			"if it is not, find out who joined the group, then forget it: galeratop forget "+n.Address)
+			"if it is not, find out who joined the cluster, then forget it: galeratop forget "+n.Address)
 	}
 	return w.refuse(
 		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
@@ -70,7 +70,8 @@ func healthy(w *world) *steps.Move {
 		n := behind[i]
 		return &steps.Move{
 			Kind: steps.Watch, Code: "donor-without-joiner", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: w.rows(w.members),
-			Means: "Its joiner is gone, or is none of the nodes here. Until its transfer script notices, it applies none of the group's writes, or falls behind.",
+			Means: "Its joiner is gone, or is none of the nodes here. " +
+				"Until its transfer script notices, it applies none of the cluster's writes, or falls behind.",
 		}
 	}
 	left := slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool { return !n.dead })
@@ -97,7 +98,8 @@ func healthy(w *world) *steps.Move {
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil {
 		m.Lost = w.lostByNewHistory(f)
-		means = append(means, "The group was bootstrapped anew without these writes, before this recovery. Look for them in backups, and in the binary logs of the nodes that had them.")
+		means = append(means, "The cluster was bootstrapped again without these writes, before this recovery. "+
+			"Look for them in backups, and in the binary logs of the nodes that had them.")
 	}
 	m.Means = strings.Join(means, " ")
 	return m

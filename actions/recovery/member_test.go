@@ -46,7 +46,10 @@ func TestASingleNode(t *testing.T) {
 		}, "well done", []string{"what db3 had written, up to seqno 900"}},
 		{"its host is read", oneStopped(), func(t fixture) { clear(t.Readings) }, "unread ask read: (db3)", nil},
 		{"it comes back by IST", oneStopped(), func(fixture) {}, "stopped act start db3: IST", []string{"IST from db"}},
-		{"its logs are gone, so nothing tells whose rows it has", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306") }, "stopped ask way: (db3)", []string{"an SST gives it the rows of the group", "type ist"}},
+		{
+			"its logs are gone, so nothing tells whose rows it has", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306") },
+			"stopped ask way: (db3)", []string{"an SST gives it the rows", "type ist"},
+		},
 		{"and it is rebuilt", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart ask copy: (db3)", nil},
 		{"and somebody knows where it was", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: IST", nil},
 		{"the rows of one are in doubt", newFixture(3), func(t fixture) { delete(t.Logs, "db2:3306") }, "well done: unverified; db1, db2 and db3 are Synced", []string{"no error log shows where db2 wrote before", "compare them"}},

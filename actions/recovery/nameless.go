@@ -10,7 +10,7 @@ import (
 )
 
 const namelessMeans = "All members had lost their grastate.dat and regrouped by their last view, with nothing to compare. Each kept its own rows and says Synced. " +
-	"Such a group works, but no node can join it by IST, and rows that differ stay different."
+	"Such a cluster works, but no node can join it by IST, and rows that differ stay different."
 
 // nameless handles a group without a history. Once the operator has chosen whose rows to keep and the others are
 // stopped, the last member is bootstrapped, which starts a history.
@@ -29,7 +29,7 @@ func nameless(w *world) *steps.Move {
 		}
 	}
 	m := steps.Move{
-		Title: "Stop the server of " + n.Name + ", so that it can start a history", Found: w.rows(w.members), Means: namelessMeans,
+		Title: "Stop " + n.Name + ", to bootstrap the cluster from it", Found: w.rows(w.members), Means: namelessMeans,
 		Will: []string{"no node takes writes until the cluster is bootstrapped from " + n.Name + ", which is the next step"},
 		Lost: []string{"nothing: its data stays where it is"},
 	}
@@ -65,8 +65,9 @@ func uncompared(w *world) *conflict {
 		return nil
 	}
 	c := &conflict{
-		code: "uncompared", title: "Whose rows are kept? Nobody has compared those of " + names(all), means: namelessMeans, advice: compareFirst,
-		lost: "rows that only it has",
+		code: "uncompared", title: "Whose rows do you keep? Nobody has compared those of " + names(all), means: namelessMeans,
+		advice: compareFirst,
+		lost:   "rows that only it has",
 	}
 	for _, n := range all {
 		c.sides = append(c.sides, []*node{n})

@@ -9,7 +9,8 @@ import (
 
 const readLogs = "Reading the nodes' error logs"
 
-const partedMeans = "They were Primary at the same time, and both took writes. Galera cannot tell such data apart: going by seqno, it lets the nodes back into one group, " +
+const partedMeans = "They were Primary at the same time, and both took writes. Galera cannot tell such data apart: " +
+	"going by seqno, it lets the nodes back into one cluster, " +
 	"or rejects the one that happens to be ahead. Being Primary now, or having more nodes, does not make a side's data the right one."
 
 // awaitLogs waits for the error logs: they may show that data diverged, which decides which nodes come back and how.

@@ -26,7 +26,7 @@ func (w *world) rowsOf(n *node) []model.Evidence {
 	case inPrimary, isJoining, nonPrimary, outside:
 		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoText(s.LastCommitted)))}
 	case isStopped:
-		out := append([]model.Evidence{row(n.Name, "host", "the server is stopped, position "+w.positionOf(n).text())}, hostRows(n)...)
+		out := append([]model.Evidence{row(n.Name, "host", "the server is down, position "+w.positionOf(n).text())}, hostRows(n)...)
 		if a := w.lastAttempt(n); a != nil {
 			out = append(out, attemptRows(n, a)...)
 		}
@@ -141,7 +141,7 @@ func (w *world) positionOf(n *node) position {
 	case slices.Contains(w.Choices.Losers, n.ID):
 		return position{none: "its writes were given up"}
 	case n.Sample != nil && n.Status().State() == model.StateInconsistent, n.Exit != nil && n.Exit.Reason == model.ExitOutvoted:
-		return position{none: "it was voted out of the group as inconsistent"}
+		return position{none: "it was voted out of the cluster as inconsistent"}
 	}
 	p := position{Position: r.Position(), torn: r.LacksHistory()}
 	switch {

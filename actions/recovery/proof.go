@@ -30,11 +30,12 @@ func (w *world) askWay(n *node) *steps.Move {
 		return nil
 	}
 	return &steps.Move{
-		Kind: steps.Ask, Node: n.ID, Title: "Does " + n.Name + " have the rows of the group?", Found: w.rows([]*node{n}),
-		Means: "By its position it only lacks some write-sets, which an IST would bring. But no error log shows which group its last write-sets came from. " +
+		Kind: steps.Ask, Node: n.ID, Title: "Does " + n.Name + " have the rows of the cluster?", Found: w.rows([]*node{n}),
+		Means: "By its position it only lacks some write-sets, which an IST would bring. " +
+			"But no error log shows which cluster its last write-sets came from. " +
 			"If it was Primary apart from the others for a while, an IST silently keeps its rows.",
 		Will: []string{
-			"an SST gives it the rows of the group in any case: type " + waySST,
+			"an SST gives it the rows of the cluster in any case: type " + waySST,
 			"if you know that it was never Primary apart from the others, type " + wayIST,
 		},
 		Lost: []string{"with SST, everything that only " + n.Name + " has"}, GivesUp: []string{n.ID},

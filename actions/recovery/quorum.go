@@ -46,7 +46,9 @@ func quorumSettles(w *world) *steps.Move {
 		default:
 			continue
 		}
-		m.Instead = w.stopOrKill(n, steps.Move{Found: m.Found, Means: "If nothing moves, it never will. Once it is stopped, its position can be read."})
+		m.Instead = w.stopOrKill(n, steps.Move{
+			Found: m.Found, Means: "If its queue does not shrink, it is stuck. Once it is stopped, its position can be read.",
+		})
 		return m
 	}
 	return nil
@@ -98,7 +100,9 @@ func quorumHistories(w *world) *steps.Move {
 	}
 	for _, n := range w.inState(nonPrimary) {
 		if slices.Contains(w.Choices.Losers, n.ID) {
-			return w.stopLoser(n, steps.Move{Found: w.rows(w.members), Means: "Its writes were given up, and it waits for a group that must not come back."})
+			return w.stopLoser(n, steps.Move{
+				Found: w.rows(w.members), Means: "Its writes were given up, and it waits for a cluster that must not come back.",
+			})
 		}
 	}
 	return nil
@@ -112,14 +116,15 @@ func quorumBlank(w *world) *steps.Move {
 		return nil
 	}
 	return w.stopWaiting(n, "no-history", "so that its data can be compared with the others'", "the most advanced one",
-		n.Name+" was started and waits for a group that is gone. It knows no history, so it cannot be made Primary, and it serves no clients. Once it is stopped, its position can be read on its host.")
+		n.Name+" was started and waits for a cluster that is gone. It knows no history, so it cannot be made Primary, "+
+			"and it serves no clients. Once it is stopped, its position can be read on its host.")
 }
 
 // stopWaiting stops a server that is waiting for its group, so that the cluster can be bootstrapped.
 func (w *world) stopWaiting(n *node, code, purpose, from, means string) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-		Code: code, Title: "Stop the server of " + n.Name + ", " + purpose, Found: w.rows(w.members), Means: means,
-		Will: []string{"once no server is left waiting for its group, the cluster is bootstrapped from " + from + ", and the others join it"},
+		Code: code, Title: "Stop " + n.Name + ", " + purpose, Found: w.rows(w.members), Means: means,
+		Will: []string{"once no server is left waiting for its cluster, the cluster is bootstrapped from " + from + ", and the others join it"},
 		Lost: []string{"nothing: its data stays where it is"},
 	})
 }

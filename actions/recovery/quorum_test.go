@@ -53,7 +53,10 @@ func TestALostQuorum(t *testing.T) {
 		{"read-only", allIsolated(), func(t fixture) { t.Session.ReadOnly = true }, "no-primary refused", []string{"read-only"}},
 		{"the silent are looked at first", survivor(), func(t fixture) { clear(t.Readings) }, "no-primary ask read: (db2 db3)", []string{"Primary somewhere else"}},
 		{"a position is recovered", survivor(), func(t fixture) { t.Readings["db2:3306"].Recovered = nil }, "no-primary ask position: (db2)", nil},
-		{"stopped ones need not be declared dead", survivor(), func(fixture) {}, "no-primary act make-primary db1", []string{"the server is stopped, position " + history + ":998"}},
+		{
+			"stopped ones need not be declared dead", survivor(), func(fixture) {}, "no-primary act make-primary db1",
+			[]string{"the server is down, position " + history + ":998"},
+		},
 		{"the silent are never declared dead by themselves", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3) }, "no-primary ask words db2 is dead: waiver (db1)", []string{"unreachable does not mean down", "split brain"}},
 		{"one was declared", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3); t.declare("db2 is dead") }, "no-primary ask words db3 is dead", nil},
 		{"all were declared", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3); t.declare(both...) }, "no-primary act make-primary db1", []string{"declared lost"}},

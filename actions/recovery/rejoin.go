@@ -28,13 +28,13 @@ func leftovers(w *world) *steps.Move {
 		}
 		if len(n.reading.State.Leftovers.Value) == 0 {
 			return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
-				Title: "Remove the last view of " + n.Name, Found: w.rows([]*node{n}),
+				Title: "Remove gvwstate.dat of " + n.Name, Found: w.rows([]*node{n}),
 				Means: "It was alone in its last view. When started, it would make itself Primary again, apart from the others.",
 				Will:  []string{"gvwstate.dat is removed; then it is started and joins the others"}, Lost: []string{"nothing: its data is not touched"},
 			})
 		}
 		return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
-			Title: "Clean up after a dead state transfer on " + n.Name, Found: w.rows([]*node{n}),
+			Title: "Clean up after a failed state transfer on " + n.Name, Found: w.rows([]*node{n}),
 			Means: "A state transfer to it died. Its leftovers make the next one fail, or make the start script empty the directory.",
 			Will:  []string{"these files are removed: " + phrase.And(left), "then it is started and gets an SST"}, Lost: []string{"nothing: its data was incomplete"},
 		})
@@ -50,7 +50,7 @@ func cutOff(w *world) *steps.Move {
 	if list := w.inState(nonPrimary, outside); len(list) > 0 {
 		n := list[0]
 		m := &steps.Move{Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
-		m.Means = "It runs but is connected to no group: it is starting, has left, or was rejected. Its error log says why."
+		m.Means = "It runs but is not connected to the cluster: it is starting, has left, or was rejected. Its error log says why."
 		if n.state == nonPrimary {
 			m.Means = "It runs but does not see the others: the network between the servers is down, or its certificate does not match theirs. Once they can connect, it rejoins by itself."
 		}
@@ -63,13 +63,13 @@ func cutOff(w *world) *steps.Move {
 // rejoin has a server that runs look for the group anew. Only for one that is non-Primary is a reconnect known to be safe.
 func (w *world) rejoin(n *node, m steps.Move) *steps.Move {
 	if n.state == nonPrimary {
-		m.Title = "Reconnect " + n.Name + " to the group"
+		m.Title = "Reconnect " + n.Name + " to the cluster"
 		return w.act(steps.Order{Node: n.ID, Action: opReconnect}, m)
 	}
 	m.Will = []string{"it is started again next: that keeps its position, while a reconnect can make it abort"}
 	switch {
 	case !w.hasHostAccess():
-		m.Title = "Stop the server of " + n.Name
+		m.Title = "Stop " + n.Name
 		return w.act(steps.Order{Node: n.ID, Action: opStopSQL}, m)
 	case n.reading == nil:
 		return w.askRead([]*node{n}, m.Means)
@@ -92,7 +92,8 @@ func stopped(w *world) *steps.Move {
 		}
 	}
 	if len(crashed) > 0 {
-		return w.askPosition(crashed, "Before it is started, its position must show whether it has writes that the group lacks, and whether it comes back by IST or SST.")
+		return w.askPosition(crashed, "Before it is started, its position must show whether it has writes that the cluster lacks, "+
+			"and whether it comes back by IST or SST.")
 	}
 	if len(list) > 0 {
 		// One may need another as its donor.
@@ -118,7 +119,7 @@ func (w *world) startNode(n *node) *steps.Move {
 	words := forecast.Describe(w.Snapshot)
 	m := steps.Move{
 		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which comes back by " + string(forecast.Kind), Found: w.rows([]*node{n}),
-		Means: "It is stopped, and the group runs without it.",
+		Means: "It is stopped, and the cluster runs without it.",
 		Will:  []string{n.Name + " starts and joins " + names(w.inState(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
 	}
 	if forecast.Kind == galera.ProspectIST && !w.proven(n) {
@@ -134,14 +135,17 @@ func (w *world) startNode(n *node) *steps.Move {
 		}
 	case galera.ProspectSST:
 		if w.positionOf(n).none == "" && !w.proven(n) {
-			return w.rejoinBySST(n, "no error log proves that the group has all its writes")
+			return w.rejoinBySST(n, "no error log proves that the cluster has all its writes")
 		}
 		if ask := w.askDonorSize(); ask != nil {
 			return ask
 		}
-		m.Lost = []string{"nothing that the group lacks: its data is replaced by a donor's"}
+		m.Lost = []string{"nothing that the cluster lacks: its data is replaced by a donor's"}
 		if l := w.Logs[n.ID]; l != nil && l.ZeroUUIDView != nil {
-			m.Lost = []string{"what was written on " + n.Name + " while it was Primary by itself, in a group without a history, at " + l.ZeroUUIDView.At.Local().Format(time.DateTime)}
+			m.Lost = []string{
+				"what was written on " + n.Name + " while it was Primary by itself, in a cluster without a history, at " +
+					l.ZeroUUIDView.At.Local().Format(time.DateTime),
+			}
 			m.GivesUp = []string{n.ID}
 		}
 	case galera.ProspectUnknown:
@@ -187,7 +191,7 @@ func (w *world) startByHand() *steps.Move {
 		return nil
 	}
 	n := list[0]
-	return w.byHand("start-by-hand", "Bring "+n.Name+" back by hand: no command reaches its host",
+	return w.byHand("start-by-hand", "Bring "+n.Name+" back by hand: galeratop has no access to its host",
 		"It does not answer. If its server is stopped, start it normally, never as a bootstrap, and only one node at a time.", list, []steps.ManualCommand{
 			{Node: n.Name, Line: "systemctl is-active mariadb", Why: "is it running? Then it hangs, or is receiving an SST: look at its log before you stop it"},
 			{Node: n.Name, Line: "tail -n 80 /var/log/mysql/error.log", Why: "why it stopped, or what it is doing"},
@@ -224,7 +228,7 @@ func hung(w *world) *steps.Move {
 			}
 		}
 		m.Instead = w.stopOrKill(n, steps.Move{
-			Found: m.Found, Means: "Only if nothing moves: stopping it during an SST means starting the transfer over.",
+			Found: m.Found, Means: "Only if there is no progress: stopping it during an SST means starting the transfer over.",
 		})
 		return m
 	}
@@ -242,11 +246,12 @@ func silent(w *world) *steps.Move {
 		}
 	}
 	for _, n := range w.inState(unreadable) {
-		return w.askDead(n, []*node{n}, "The group runs without "+n.Name+". Cannot tell whether its server runs: "+n.hostError()+".",
+		return w.askDead(n, []*node{n}, "The cluster runs without "+n.Name+". Cannot tell whether its server runs: "+n.hostError()+".",
 			n.Name+" is left out, and the cluster continues without it")
 	}
 	for _, n := range w.inState(rejectsUs) {
-		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses this console. The group keeps running.", []*node{n}, "fix what the error says")
+		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses this console. The cluster keeps running.",
+			[]*node{n}, "fix what the error says")
 	}
 	return nil
 }

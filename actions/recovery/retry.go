@@ -112,7 +112,7 @@ func cannotJoin(w *world) *steps.Move {
 			continue
 		}
 		a := actions.AttemptOf(n.Node, o)
-		name, means := n.Name+" cannot join: "+a.Cause(), "Its server runs, but waiting will hardly help: "
+		name, means := n.Name+" cannot join: "+a.Cause(), "Its server runs, but waiting will probably not help: "
 		if o.State == model.OutageRetrying {
 			name, means = n.Name+" is starting again; the last attempt failed: "+a.Cause(), "Unless that was mended, this one fails too: "
 		}

@@ -50,7 +50,7 @@ func lockedByOther(w *world) *steps.Move {
 			Means: "On the host of " + n.Name + ", " + holder.String() + ". Two must not work on the same data.",
 			Will: []string{
 				"agree on who leads; the other person leaves with q",
-				"once that has ended, the next step is found anew",
+				"once that has ended, the next step is shown",
 			},
 		}
 	}

@@ -92,7 +92,7 @@ const noneServes = "NO NODE SERVES CLIENTS from the last stop until the side tha
 
 // stopLoser stops a node whose side was given up.
 func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
-	m.Code, m.Title = "given-up", "Stop the server of "+n.Name+", whose side is given up"
+	m.Code, m.Title = "given-up", "Stop "+n.Name+", whose side is given up"
 	m.Will = []string{"its clients are disconnected; what they wrote there stays in its data until the SST"}
 	m.Lost = []string{"nothing yet: its data stays where it is"}
 	if !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return !slices.Contains(w.losers(), o.ID) }) {

@@ -26,11 +26,13 @@ func outdated(w *world) *steps.Move {
 				return m
 			}
 			m := &steps.Move{
-				Kind: steps.Watch, Code: "old-view", Node: n.ID, Title: "Waiting for " + n.Name + " to notice that the group went on without it", Found: w.rows(w.members),
-				Means: "Its view of the group is older than that of the others. It was hung or cut off, and rejoins by itself within seconds.",
+				Kind: steps.Watch, Code: "old-view", Node: n.ID,
+				Title: "Waiting for " + n.Name + " to notice that the cluster continued without it", Found: w.rows(w.members),
+				Means: "Its view of the cluster is older than that of the others. It was hung or cut off, and rejoins by itself within seconds.",
 			}
 			if n.Status().State() == model.StateDonor {
-				m.Means = "Its view of the group is older than that of the others. A donor that holds a read lock catches up only when its backup or transfer ends. " +
+				m.Means = "Its view of the cluster is older than that of the others. " +
+					"A donor that holds a read lock catches up only when its backup or transfer ends. " +
 					"If its joiner is gone, look for a leftover wsrep_sst script on its host."
 			}
 			return m
@@ -99,7 +101,7 @@ func joining(w *world) *steps.Move {
 	for _, n := range w.inState(inPrimary, isJoining) {
 		if f := w.finding("joiner-stuck", n.ID); f != nil {
 			return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-				Code: "no-donor", Title: "Stop the server of " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
+				Code: "no-donor", Title: "Stop " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
 				Will: []string{"it is stopped, checked and started again; then it asks for a donor again"}, Lost: []string{"nothing: it serves no clients yet"},
 			})
 		}
@@ -118,7 +120,7 @@ func joining(w *world) *steps.Move {
 		if state := n.Status().State(); n.state == isJoining || state == model.StateJoined || state == model.StateJoining {
 			means := "It has its data and is applying what was written meanwhile."
 			if n.state == isJoining {
-				means = "It is requesting the writes it lacks."
+				means = "It is requesting the missing write-sets."
 			}
 			return &steps.Move{
 				Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queueSuffix(n), Found: w.rows(w.members), Means: means,
@@ -154,7 +156,7 @@ func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 		return nil
 	}
 	return w.act(steps.Order{Node: joiner.ID, Action: service.Stop}, steps.Move{
-		Code: "idle-donor", Title: "Stop the server of " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
+		Code: "idle-donor", Title: "Stop " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
 		Means: donor.Name + " calls itself a donor, but no transfer script runs on its host. It has to be restarted, which is possible once no node is joining.",
 		Will:  []string{"then " + donor.Name + " is restarted, and " + joiner.Name + " is started again"}, Lost: []string{"nothing: it serves no clients yet"},
 	})
@@ -242,7 +244,7 @@ func stuckDonor(w *world) *steps.Move {
 	}
 	if m.ByHand = killScripts(n, r); m.ByHand == nil {
 		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-			Title: "Stop the server of " + n.Name + ", which is stuck as a donor", Found: f.Evidence,
+			Title: "Stop " + n.Name + ", which is stuck as a donor", Found: f.Evidence,
 			Means:  "No transfer script runs on its host any more, and no node is joining: it has to be restarted.",
 			Will:   []string{"then it is started again, and comes back by IST"},
 			Covers: []steps.Order{{Node: n.ID, Action: service.Start}},
@@ -289,7 +291,7 @@ func unreadHosts(w *world) *steps.Move {
 		return nil
 	}
 	shows := phrase.Agree(len(list), "Its host shows whether it is", "Their hosts show whether they are")
-	m := w.askRead(list, "The group runs without "+names(list)+", or waits. "+shows+" stopped, starting or hung.")
+	m := w.askRead(list, "The cluster runs without "+names(list)+", or waits. "+shows+" stopped, starting or hung.")
 	m.Will = append(m.Will, "the hosts of the Synced members are read too: one of them will be the donor")
 	return m
 }

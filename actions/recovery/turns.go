@@ -27,7 +27,7 @@ func (w *world) turns(m *steps.Move) []steps.Turn {
 		case n.ID == m.Node && m.Kind != steps.Done:
 			out[i].State, out[i].Text = steps.Current, "this step"
 		case n.state == inPrimary:
-			out[i].State, out[i].Text = steps.Finished, "in the group"
+			out[i].State, out[i].Text = steps.Finished, "in the cluster"
 		case n.dead:
 			out[i].State, out[i].Text = steps.FinishedAtCost, "declared lost"
 		case m.Kind == steps.Act:

@@ -170,7 +170,7 @@ func describeOrder(s *model.Snapshot, o *Order) []string {
 	}
 	return append(describeDrain(s, o), does,
 		"the next one follows once it is Synced, and "+phrase.Span(o.Settle)+" later: it could be picked as a donor right away",
-		"each one waits until all others are Synced with nothing to apply, keep quorum without it, and can give it IST",
+		"each one waits until all others are Synced with nothing to apply, keep quorum without it, and can be its donor for an IST",
 		"if a step fails, the restart stops until you tell it to go on")
 }
 

@@ -323,7 +323,7 @@ func sstEffects(c *hostCase) []string {
 	case at.Seqno > head.Status().LastCommitted.V:
 		out = append(out, fmt.Sprintf("it is ahead by %d write-sets: those are lost, unless a copy is kept", at.Seqno-head.Status().LastCommitted.V))
 	default:
-		out = append(out, "by its position, it has nothing that the group lacks; rows that differ at the same position are lost")
+		out = append(out, "by its position, it has nothing that the cluster lacks; rows that differ at the same position are lost")
 	}
 	out = append(out, traffic.StartEffects(c.Snapshot, c.node.ID, true)...)
 	return append(out, "its donor falls behind or takes no writes meanwhile, depending on the SST method")

@@ -26,7 +26,8 @@ var killRow = &hostRow{
 	effects: func(c *hostCase) []string {
 		out := []string{"its process ends at once; open transactions are rolled back when it starts"}
 		if c.node.Listed {
-			out = append(out, "the group still counts it as a member: if only the connection from here is broken, it is serving clients, and they are cut off")
+			out = append(out, "the cluster still counts it as a member: "+
+				"if only the connection from here is broken, it is serving clients, and they are cut off")
 		}
 		if n := len(c.state().Server.Value.Scripts); n > 0 {
 			out = append(out, "a state transfer is running on its host: if the node is receiving it, it starts over")
@@ -68,7 +69,7 @@ func hangs(c *hostCase) actions.Check {
 	if judge.Of(c.Snapshot).StillCommits(c.node.ID) {
 		return actions.Require(false, text, "its clients still commit: only new logins fail").RefusedAs("not-hung")
 	}
-	return actions.Require(silent >= longSilence, text, "it has been silent for "+phrase.Span(silent)).RefusedAs("not-hung")
+	return actions.Require(silent >= longSilence, text, "it has not answered for "+phrase.Span(silent)).RefusedAs("not-hung")
 }
 
 // silence returns how long a node has been unresponsive.

@@ -51,7 +51,7 @@ func quorumKept(c *hostCase) actions.Check {
 	if c.lastMustRestart() {
 		why := "cannot be a donor until it is restarted"
 		if c.node.Status().NoHistory() {
-			why = "its group has no history: it gets one when it is bootstrapped"
+			why = "its cluster has no history: it gets one when it is bootstrapped"
 		}
 		out := actions.Unproven(text, c.node.Name+" is the last member, and "+why).RefusedAs("last-must-restart")
 		out.Waivers = []actions.Waiver{{Risk: "no node is Primary until the cluster is bootstrapped from " + c.node.Name + " again, which comes next", Words: "stop the last member"}}
@@ -144,7 +144,7 @@ func rejoined(c *hostCase) (actions.Stage, string) {
 		return actions.Verifying, "its server is still process " + was
 	}
 	if c.node.Up() && c.before != nil && c.node.Status().GcommUUID == c.before.Status().GcommUUID {
-		return actions.Verifying, "not yet seen in the group under a new ID"
+		return actions.Verifying, "not yet seen in the cluster under a new ID"
 	}
 	return joined(c)
 }

@@ -21,8 +21,8 @@ var blocked = map[string]string{
 	"wsrep_provider":         "the library is loaded when the server starts: set it in the option file and restart the node",
 	"wsrep_provider_options": "set its options one by one, under their own names: gcs.fc_limit",
 	"wsrep_start_position":   "the server manages its position; setting it by hand loses or repeats write-sets",
-	"wsrep_cluster_name":     "a group gets its name at bootstrap; a node with another name is refused when it rejoins",
-	"gmcast.isolate":         "it cuts the node off from its group",
+	"wsrep_cluster_name":     "a cluster gets its name at bootstrap; a node with another name is refused when it rejoins",
+	"gmcast.isolate":         "it cuts the node off from its cluster",
 	"gcs.check_appl_proto":   "it decides whether members of other releases may join",
 	"auto_increment_offset":  "Galera sets it on every membership change",
 }

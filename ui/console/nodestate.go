@@ -135,7 +135,7 @@ var ruleLabels = map[string]string{
 	"logs-expire": "needs old logs", "logs-purged": "logs purged", "errant-writes": "errant writes", "semi-sync-off": "no semi-sync",
 	"link-parallel": "wrong setting", "links-unread": "link stopped", "long-write-set": "applies slowly",
 	"nobody-serves": "refuses queries", "not-serving": "refuses queries", "logins-refused": "refuses logins", "clients-wait": "clients wait",
-	"statements-fail": "statements fail", "connections-cut": "cuts clients", "writes-stay": "not replicated",
+	"statements-fail": "statements fail", "connections-cut": "drops clients", "writes-stay": "not replicated",
 	"clients-unseen": "partly unread", "clients-pile-up": "clients wait",
 	"deadlocks": "deadlocks", "saturated": "saturated", "statement-changed": "slow statement", "memory-limit": "low on memory",
 	"pod-restarted": "restarted", "probe-too-short": "short probe",
@@ -144,7 +144,7 @@ var ruleLabels = map[string]string{
 	"forced-format": "wrong setting", "local-ddl": "wrong setting", "forced-engine": "wrong setting",
 	"history-list": "purge behind",
 	"misrouted":    "fails clients", "check-fails": "fails check", "held-out": "held out", "drained": "drained",
-	"no-node-left": "gets no clients", "two-writers": "two writers", "foreign-backend": "no member", "backend-missing": "in no pool",
+	"no-node-left": "gets no clients", "two-writers": "two writers", "foreign-backend": "not a member", "backend-missing": "in no pool",
 }
 
 // worstFinding returns the worst finding about this particular node, or nil.
@@ -312,7 +312,7 @@ func (e *Env) LinkCondition(l *model.Source) Condition {
 	case l.Running() && l.Hold() == model.HoldUnread && late < time.Minute:
 		return e.conditionOf(model.LevelNotice, e.G.Replica, "lag unknown")
 	case l.Running() && l.Stalled():
-		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], "held up")
+		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], "stalled")
 	case l.Running() && late >= time.Minute:
 		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], draw.Duration(late)+" late")
 	case l.Running() && l.Delayed() > 0:

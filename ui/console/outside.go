@@ -3,7 +3,6 @@ package console
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -54,7 +53,7 @@ func (e *Env) whyOutside(n *model.Node, c Condition) string {
 		why = c.Word
 	}
 	if !n.Up() && n.Listed {
-		why += ", still listed by the group"
+		why += ", still listed by the cluster"
 	}
 	return why
 }
@@ -155,7 +154,7 @@ func (e *Env) BoxTitle(c *model.Component, detail int) string {
 		title += " " + e.G.Dot + " conf_id " + draw.Count(c.ConfID)
 	}
 	if detail == 0 && c.Quorum != nil && c.Size.V > 1 {
-		title += " " + e.G.Dot + " survives " + crashes(c.Quorum.Crashes)
+		title += " " + e.G.Dot + " " + tolerance(c.Quorum.Crashes)
 	}
 	return title
 }
@@ -169,14 +168,11 @@ func (e *Env) ClusterOf(c *model.Component) string {
 	return cmp.Or(abroad[c.Nodes[0]], e.Snap.Cluster)
 }
 
-func crashes(n int) string {
-	switch n {
-	case 0:
-		return "no crash"
-	case 1:
-		return "1 crash"
+func tolerance(crashes int) string {
+	if crashes == 0 {
+		return "cannot lose a node"
 	}
-	return strconv.Itoa(n) + " crashes at once"
+	return "can lose " + phrase.Count(crashes, "node")
 }
 
 // DetailLevels is the number of box layouts. From longest to shortest: crash tolerance and every member's state;

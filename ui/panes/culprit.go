@@ -24,14 +24,14 @@ func (p *flowControl) culprits(width, height int) []string {
 	e := p.e
 	if len(p.pausing) > 0 {
 		note := e.G.Sends + " " + strings.Join(rowNames(p.pausing), ", ")
-		return append([]string{e.Rule(width, "Who pauses the group", "", note, e.St.Crit)}, culpritLines(e, p.pausing, width, height)...)
+		return append([]string{e.Rule(width, "Who pauses the cluster", "", note, e.St.Crit)}, culpritLines(e, p.pausing, width, height)...)
 	}
 	lines := p.noCulpritLines(width)
 	if len(p.lagging) == 0 {
 		return lines
 	}
 	note := strings.Join(rowNames(p.lagging), ", ")
-	lines = append(lines, e.Rule(width, "Who falls behind", "without pausing the group", note, e.St.Warn))
+	lines = append(lines, e.Rule(width, "Who falls behind", "without pausing the cluster", note, e.St.Warn))
 	return append(lines, culpritLines(e, p.lagging, width, height)...)
 }
 
@@ -71,7 +71,7 @@ func (p *flowControl) noCulpritLines(width int) []string {
 	case share.V > 0:
 		text, st = "Nobody now: writers were paused for "+draw.Percent(share)+" of the last interval, too little to matter.", e.St.Text
 	}
-	return e.AppendProse([]string{e.Rule(width, "Who pauses the group", "", "", "")}, st, text, width)
+	return e.AppendProse([]string{e.Rule(width, "Who pauses the cluster", "", "", "")}, st, text, width)
 }
 
 // unreachableMembers returns the names of nodes that the group lists but that do not answer.
@@ -163,7 +163,7 @@ func reason(n *flowRow) string {
 	case model.BecauseHuge:
 		return "Nothing applied for " + draw.Duration(f.Trend.Frozen) + ": probably one huge write-set"
 	case model.BecauseSlow, model.BecauseAppliers:
-		text := "It applies more slowly than the group writes"
+		text := "It applies more slowly than the cluster writes"
 		if a := n.applied(); a.Known {
 			text += ", " + draw.Short(a.V) + " write-sets/s"
 		}

@@ -90,7 +90,7 @@ func applierLines(e *console.Env, n *flowRow, width, height int) []string {
 		return []string{e.Rule(width, title, "", "", ""), e.Line(width).To(1).Put(e.St.Dim, whyNoAppliers(e, n)).String()}
 	}
 	working := slices.DeleteFunc(slices.Clone(all), func(t threads.Thread) bool { return rests(&t) })
-	detail := fmt.Sprintf("%d of %d at work", len(working), len(all))
+	detail := fmt.Sprintf("%d of %d busy", len(working), len(all))
 	if n.flow.Parallel.V >= 1 {
 		detail += "; the writes would allow " + strconv.Itoa(int(n.flow.Parallel.V)) + " in parallel"
 	}

@@ -104,7 +104,7 @@ func flowColumns(e *console.Env) []table.Column[flowRow] {
 			}
 			return e.Number(draw.ShortCount(n.flow.Queue), console.Real64(n.flow.Queue), warn, crit)
 		}, func(n *flowRow) model.Real { return console.Real64(n.flow.Queue) }),
-		realColumn("limit", "queue length at which the node asks the group to pause", 6, 2, func(n *flowRow) (string, draw.Style) {
+		realColumn("limit", "queue length at which the node asks the cluster to pause", 6, 2, func(n *flowRow) (string, draw.Style) {
 			return draw.Rate(n.flow.Limit), e.St.Dim
 		}, func(n *flowRow) model.Real { return n.flow.Limit }),
 		realColumn("grows/s", "growth of the queue in write-sets, negative while it shrinks", 7, 4, func(n *flowRow) (string, draw.Style) {

@@ -91,7 +91,7 @@ func (p *nodes) historySection(n *nodeRow) draw.Section {
 		}
 	}
 	const rows = 3
-	kept := "the console remembers up to " + draw.Duration(p.e.Snap.Interval*time.Duration(p.e.HistoryLen())) + " back"
+	kept := "history of up to " + draw.Duration(p.e.Snap.Interval*time.Duration(p.e.HistoryLen())) + " back"
 	return draw.Section{Title: "History", Detail: kept, Wide: func(width int) (lines []string) {
 		for some := range slices.Chunk(graphs, max(1, (width+chartGap)/(chartWidth+chartGap))) {
 			lines = append(lines, chartRow(p.e, some, []*model.Node{n.Node}, width, rows)...)
@@ -115,7 +115,7 @@ func connectionSection(e *console.Env, n *nodeRow) draw.Section {
 		s.Facts = append(s.Facts, draw.Fact{Name: "failure", Value: failureText(e, n), St: e.St.Crit})
 	}
 	if !n.Up() {
-		s.Facts = append(s.Facts, e.Plain("in the group's view", listedText(e, n)))
+		s.Facts = append(s.Facts, e.Plain("in the cluster's view", listedText(e, n)))
 	}
 	if m := n.Manager; m != nil {
 		s.Facts = append(s.Facts, e.Plain("managed by", m.Describe()+": "+m.Evidence))

@@ -77,7 +77,7 @@ func (m *nodeMatrix) foot() string {
 	if !n.Up() {
 		l.Put(e.St.Accent, n.Name)
 		if !outsideGroup(n) {
-			l.Put(e.St.Dim, " in the group's view: ").Put(e.St.Text, listedText(e, n))
+			l.Put(e.St.Dim, " in the cluster's view: ").Put(e.St.Text, listedText(e, n))
 		}
 		if n.Failure != nil {
 			l.Put(e.St.Dim, " "+e.G.Dot+" ").Put(n.cond.St, failureText(e, n))

@@ -98,7 +98,7 @@ func usageFacts() []nodeFact {
 		metricFact("fsyncs/s", draw.Rate, 50, metrics.Fsyncs, 10).ofClients().followedBy(func(n inspected) string {
 			return ", " + draw.Rate(n.Usage().Reads) + " reads, " + draw.Rate(n.Usage().Writes) + " writes"
 		}),
-		usageFact("fsync takes", formatMillis, 5, func(u usage) model.Real { return u.SyncLatency }).inDetails(),
+		usageFact("fsync latency", formatMillis, 5, func(u usage) model.Real { return u.SyncLatency }).inDetails(),
 		usageFact("pending I/O", draw.Rate, 4, pendingIO).followedBy(func(n inspected) string {
 			u := n.Usage()
 			return ": " + draw.Count(u.PendingReads) + " reads, " + draw.Count(u.PendingWrites) + " writes, " +
@@ -108,7 +108,7 @@ func usageFacts() []nodeFact {
 		metricFact("redo log used", draw.Percent, 0.4, metrics.Checkpoint, 1).limits(0.9, 0).
 			followedBy(func(n inspected) string { return ", " + draw.BytesPerSecond(n.Usage().RedoBytes) }),
 		usageFact("redo log waits/s", draw.Rate, 1, func(u usage) model.Real { return u.RedoWaits }).limits(1, 0).ifAny(0.05),
-		usageFact("disk temporaries/s", draw.Rate, 10, func(u usage) model.Real { return u.DiskTemporaries }).unit("tables").ofClients(),
+		usageFact("disk tmp tables/s", draw.Rate, 10, func(u usage) model.Real { return u.DiskTemporaries }).unit("tables").ofClients(),
 		usageFact("table cache misses/s", draw.Rate, 20, func(u usage) model.Real { return u.TableCacheMisses }),
 		metricFact("server memory", formatBytes, 512*megabyte, metrics.ServerMemory, megabyte).unit("by its own count"),
 	}

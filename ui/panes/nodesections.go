@@ -23,7 +23,7 @@ func factSections() []factSection {
 		{title: "Work", facts: workFacts()},
 		hostSection(),
 		{title: "Resources", facts: usageFacts()},
-		{title: "Group", facts: groupFacts(), covers: runsGalera},
+		{title: "Cluster", facts: groupFacts(), covers: runsGalera},
 		{title: "Position", facts: positionFacts(), covers: runsGalera},
 		{title: "Server", facts: serverFacts(), belowGraphs: true},
 		{title: "Variables", facts: variableFacts(), belowGraphs: true, reading: func(n inspected) *model.Reading {
@@ -55,7 +55,7 @@ func flowFacts() []nodeFact {
 func pausingFact() nodeFact {
 	// A node asks and stops asking many times a second, so the last interval counts too.
 	pauses := func(n inspected) bool { return n.Pauses() || n.Rates.FCSent.V > 0 }
-	f := textFact("pauses the group", func(n inspected) string {
+	f := textFact("pauses the cluster", func(n inspected) string {
 		switch {
 		case !n.Up():
 			return draw.Unknown
@@ -150,7 +150,7 @@ func groupFacts() []nodeFact {
 		textFact("segment", func(n inspected) string { return draw.Count(n.Status().Segment) }),
 		equalFact("evs state", func(n inspected) string { return n.Status().EVSState }),
 		equalFact("history", func(n inspected) string { return n.Status().LocalStateUUID }).styled(critUnless(oneHistory)),
-		textFact("group's history", func(n inspected) string { return n.Status().ClusterStateUUID }).
+		textFact("cluster's history", func(n inspected) string { return n.Status().ClusterStateUUID }).
 			styled(critUnless(oneHistory)).where(func(n inspected) bool { return !oneHistory(n.Status()) }),
 		textFact("delayed members", func(n inspected) string { return n.Status().EVSDelayed }).warns(),
 		countFact("desync count", func(s *model.Status) model.Num { return s.DesyncCount }).
@@ -198,7 +198,7 @@ func serverFacts() []nodeFact {
 		equalFact("provider", func(n inspected) string { return n.Status().ProviderVersion }).
 			followedBy(func(n inspected) string { return "  " + n.Sample.Server.Provider }),
 		countFact("protocol", func(s *model.Status) model.Num { return s.ProtocolVersion }).where(runsGalera),
-		measuredFact("up for", formatSeconds, 600, uptime).comparedAs(func(n inspected) model.Real {
+		measuredFact("uptime", formatSeconds, 600, uptime).comparedAs(func(n inspected) model.Real {
 			return model.Real{V: min(uptime(n).V, time.Hour.Seconds()), Known: uptime(n).Known} // only a recent start is news
 		}),
 		equalFact("manager", func(n inspected) string { return n.Manager.Describe() }),
@@ -206,7 +206,7 @@ func serverFacts() []nodeFact {
 		textFact("also reached at", func(n inspected) string { return strings.Join(n.Aliases, ", ") }).inDetails(),
 		textFact("hostname", func(n inspected) string { return n.Sample.Server.Hostname }).
 			followedBy(func(n inspected) string { return ", port " + draw.Count(n.Sample.Server.Port) }),
-		textFact("known to the group as", func(n inspected) string { return n.Sample.Server.Incoming }).inDetails(),
+		textFact("known to the cluster as", func(n inspected) string { return n.Sample.Server.Incoming }).inDetails(),
 		textFact("server uuid", func(n inspected) string { return n.Sample.Server.UUID }).inDetails(),
 		textFact("gcomm uuid", func(n inspected) string { return n.Status().GcommUUID }).inDetails(),
 		equalFact("cluster name", func(n inspected) string { return n.Sample.Server.ClusterName }).where(runsGalera),

@@ -85,7 +85,7 @@ func downNote(e *console.Env, n *model.Node) string {
 	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
 		return "Enter asks whether it is yours " + e.G.Dot + " " + e.RedactError(n.Failure.Text)
 	}
-	parts := []string{e.Absence(n), console.Restarts(n)}
+	parts := []string{strings.TrimPrefix(e.Absence(n), e.Condition(n).Word+" "), console.Restarts(n)}
 	if slices.ContainsFunc(e.Snap.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
 		parts[0] = "takes no clients yet"
 	}
@@ -93,7 +93,7 @@ func downNote(e *console.Env, n *model.Node) string {
 		parts = append(parts, "last "+s.Status.State().String()+" at seqno "+draw.Seqno(s.Status.LastCommitted))
 	}
 	if n.Listed {
-		parts = append(parts, "the group still lists it")
+		parts = append(parts, "the cluster still lists it")
 	}
 	if n.Failure != nil { // last, since it can be long
 		parts = append(parts, e.RedactError(n.Failure.Text))
@@ -154,9 +154,9 @@ func nodeColumns(e *console.Env) []table.Column[nodeRow] {
 		},
 		countColumn(e, "lag", "write-sets behind the most advanced node; a few are measurement noise", 3, 0, 0,
 			func(n *nodeRow) model.Num { return n.lag }),
-		rateColumn(e, "out/s", "write-sets per second sent to the group", 2, 0,
+		rateColumn(e, "out/s", "write-sets per second sent to the cluster", 2, 0,
 			func(n *nodeRow) model.Real { return n.Rates.Replicated }),
-		rateColumn(e, "in/s", "write-sets per second received from the group", 2, 0,
+		rateColumn(e, "in/s", "write-sets per second received from the cluster", 2, 0,
 			func(n *nodeRow) model.Real { return n.Rates.Received }),
 		countColumn(e, "recvq", "write-sets waiting to be applied, now", 1, 16, 100,
 			func(n *nodeRow) model.Num { return n.Status().RecvQueue }),
@@ -197,7 +197,7 @@ func pausedColumn(e *console.Env) table.Column[nodeRow] {
 
 func senderColumn(e *console.Env) table.Column[nodeRow] {
 	return table.Column[nodeRow]{
-		Title: "sender", About: "who makes the group pause: NOW, or pauses per second in the last interval",
+		Title: "sender", About: "who makes the cluster pause: NOW, or pauses per second in the last interval",
 		Min: 6, Max: 6, Right: true, Priority: 1,
 		Cell: func(n *nodeRow) (string, draw.Style) {
 			sent := n.Rates.FCSent

@@ -54,9 +54,9 @@ func (t *topologyPane) place(n *model.Node) draw.Section {
 		}
 		weight := phrase.Int(c.Quorum.Vote(n.ID).Weight) + " of " + phrase.Int(c.Quorum.Total)
 		if c.Quorum.Assumed {
-			weight += ", taking 1 where it is not read"
+			weight += ", assuming 1 where it is unknown"
 		}
-		crash := draw.Fact{Name: "if it crashes", Value: "its component is Primary no longer", St: e.St.Warn}
+		crash := draw.Fact{Name: "if it crashes", Value: "the others lose quorum", St: e.St.Warn}
 		silent := slices.DeleteFunc(slices.Clone(c.Silent), func(id string) bool { return id == n.ID })
 		if c.Quorum.AfterCrash(append(silent, n.ID)...) {
 			crash = e.Plain(crash.Name, "the others stay Primary")

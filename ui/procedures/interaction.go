@@ -36,7 +36,7 @@ func (w *Walkthrough) interaction(s *console.Console) interaction {
 	case m == nil:
 		return interaction{prompt: "checking the cluster", passive: true}
 	case w.changed != "":
-		return byEnter("Enter: go on with this step", "go on", (*Walkthrough).accept)
+		return byEnter("Enter: continue with this step", "continue", (*Walkthrough).accept)
 	}
 	return interactions[m.Kind](s, w, m)
 }

@@ -45,7 +45,7 @@ func (p *stepProposal) About(e *console.Env) []string {
 		out = append(out, "Lost: "+e.RedactPlan(text))
 	}
 	if len(m.Covers) > 0 {
-		out = append(out, "This also confirms the steps that follow: they start automatically, and Esc stops them")
+		out = append(out, "This also confirms the steps that follow: they start unless you press Esc")
 	}
 	return out
 }

@@ -97,7 +97,7 @@ func (w *Walkthrough) nextSteps(e *console.Env, p *console.Page, m *steps.Move, 
 	}
 	for i, text := range m.Then[:min(most, len(m.Then))] {
 		if rest := len(m.Then) - most; i == most-1 && rest > 0 {
-			text += fmt.Sprintf(", and %d more", rest)
+			text += fmt.Sprintf(" (step %d of %d)", number+i, number+i+rest)
 		}
 		p.Item(stepLabel(e, e.St.Dim, e.G.Dot, number+i), e.St.Dim, text)
 	}

@@ -19,7 +19,7 @@ func (d *painter) title(g *Group, detail int) string {
 	case g.Kind == Scattered:
 		return d.dotted(g.Cluster, "non-Primary", phrase.Count(len(g.Cards()), "node")+", each alone")
 	case g.Kind == Outside:
-		return "In no component"
+		return "Not in the cluster"
 	case len(d.Groups) > 1:
 		return "Without Galera"
 	}
@@ -235,7 +235,7 @@ func (d *painter) heading(l *draw.Line, c *Card, depth int) {
 	more, st := "", d.St.Dim
 	switch m := c.strained(); {
 	case c.Pauses:
-		more, st = " pauses the group", d.St.Crit
+		more, st = " pauses the cluster", d.St.Crit
 		if len(more) > l.Left() {
 			more = " pauses"
 		}

@@ -135,7 +135,7 @@ func (c *carder) describeAbsent(card *Card, n *model.Node) {
 		card.Notes = append(card.Notes, why)
 	}
 	if n.Listed {
-		card.Notes = append(card.Notes, "the group lists it")
+		card.Notes = append(card.Notes, "the cluster lists it")
 	}
 	if s := n.Status(); s.Galera() {
 		card.Notes = append(card.Notes, "was "+s.State().String(), "at seqno "+draw.Seqno(s.LastCommitted))

@@ -38,7 +38,7 @@ var gauges = []gauge{
 		},
 	},
 	{
-		label: "queue", about: "write-sets waiting to be applied, of the number at which it pauses the group", galeraOnly: true,
+		label: "queue", about: "write-sets waiting to be applied, of the number at which it pauses the cluster", galeraOnly: true,
 		warn: 0.75, crit: 1,
 		read: func(_ *carder, n *model.Node) (model.Real, string) {
 			limit := galera.QueueLimit(n)
