@@ -14,6 +14,8 @@ import (
 type runningStatement struct {
 	*model.Process
 	use *topUse
+	// truncated is its own part of use, for as long as only its first 100 characters are known.
+	truncated *topUse
 }
 
 // scan is one pass over a node's process list.
@@ -23,17 +25,19 @@ type scan struct {
 	waiting map[uint64]bool
 	seen    map[uint64]runningStatement
 	sampled int64
+	glance  bool // statements are truncated
 }
 
 func (t *Top) scanThreads(n *topNode, s *model.Sample) {
-	g := scan{slot: slotOf(t.now), step: s.At.Sub(n.last), waiting: waiters(s), seen: n.spare}
+	g := scan{slot: slotOf(t.now), step: s.At.Sub(n.last), waiting: waiters(s), seen: n.spare, glance: s.Processes.Glance}
 	if n.last.IsZero() || g.step > maxGap {
 		g.step = 0
 	}
 	if n.source == FromSamples && (g.step == 0 || !n.chained) {
 		n.markGap(t.now)
 	}
-	if s.Processes.Glance {
+	t.glance = g.glance
+	if g.glance {
 		n.glanced = t.now
 	}
 	for i := range s.Processes.Rows {
@@ -74,19 +78,39 @@ func (t *Top) addThread(n *topNode, p *model.Process, g *scan) {
 	if again = again && p.Continues(before.Process); again {
 		delete(n.running, p.ID)
 	}
-	u := before.use
-	if !again || u.digest.kind == Others || sqltext.IsCut(u.digest.text) {
-		u = t.use(t.digest(sqltext.Normalise(p.Query)), n)
+	now, cut := before, g.glance && strings.HasSuffix(p.Query, "…")
+	switch {
+	case !again || now.use.digest.kind == Others:
+		now = runningStatement{use: t.use(t.digest(sqltext.Normalise(p.Query)), n)}
+		if cut {
+			now.truncated = &topUse{digest: &topDigest{first: t.now}}
+		}
+	case !cut && (now.truncated != nil || p.Query != before.Query):
+		now.moveTo(t.use(t.digest(sqltext.Normalise(p.Query)), n), g.slot)
 	}
-	u.digest.seen = t.now
-	u.digest.keepExample(n, p.Query, p.DB)
-	g.seen[p.ID] = runningStatement{p, u}
+	now.Process = p
+	g.seen[p.ID] = now
+	d := now.use.digest
+	d.seen, d.full = t.now, d.full || !cut || !sqltext.IsCut(d.text)
+	d.keepExample(n, p.Query, p.DB)
 	waits := g.waiting[p.ID] || strings.HasPrefix(p.State, "Waiting for")
+	if n.samples(p) && g.step > 0 && !waits {
+		g.sampled++
+	}
+	if !again {
+		before.Process = nil
+	}
+	n.countThread(now.use, p, before.Process, g, waits)
+	if now.truncated != nil {
+		n.countThread(now.truncated, p, before.Process, g, waits)
+	}
+}
+
+// countThread adds a thread's time since the last scan to u. before is nil if its statement is new.
+func (n *topNode) countThread(u *topUse, p, before *model.Process, g *scan, waits bool) {
+	again := before != nil
 	switch {
 	case n.samples(p) && g.step > 0:
-		if !waits {
-			g.sampled++
-		}
 		u.sample(g.slot, g.step, p, again, waits)
 	case n.source != FromDigests || n.samples(p) || p.Time < longRunning:
 	case g.step == 0:
@@ -221,6 +245,11 @@ func (n *topNode) resetWindow(now time.Time) {
 	for _, u := range n.uses {
 		u.ring = topRing{}
 	}
+	for _, r := range n.running {
+		if r.truncated != nil {
+			r.truncated.ring = topRing{}
+		}
+	}
 }
 
 func (t *Top) rowDigest(row *model.Digest) *topDigest {
@@ -229,6 +258,7 @@ func (t *Top) rowDigest(row *model.Digest) *topDigest {
 		return t.left
 	}
 	d := t.digest(sqltext.Normalise(row.Text))
+	d.full = true
 	d.addSchema(row.Schema)
 	return d
 }
@@ -299,7 +329,8 @@ func (t *Top) byPrefix(form string) *topDigest {
 	}
 	var found *topDigest
 	for text, d := range t.digests {
-		if known, cut := strings.CutSuffix(text, sqltext.CutMark); strings.HasPrefix(text, start) || (cut && strings.HasPrefix(start, known)) {
+		known, cut := strings.CutSuffix(text, sqltext.CutMark)
+		if strings.HasPrefix(text, start) || (cut && (d.full || t.glance) && strings.HasPrefix(start, known)) {
 			if found != nil {
 				return nil
 			}

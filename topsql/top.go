@@ -3,9 +3,11 @@ package topsql
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // Source is where the numbers about a node's statements come from.
@@ -51,6 +53,8 @@ type Top struct {
 	now     time.Time
 	started time.Time // the first snapshot
 	swept   time.Time
+	glance  bool // the process list that was read last has truncated statements
+	grown   bool // there are new digests since mergeTruncated
 	nodes   []*topNode
 	digests map[string]*topDigest
 	cut     map[string]*topDigest // truncated forms, matched by prefix
@@ -107,6 +111,7 @@ type topDigest struct {
 	pastSlot int64
 	uses     []*topUse
 
+	full       bool // more is known of it than the first 100 characters
 	monitoring bool // the text only looks at the server
 }
 
@@ -215,6 +220,10 @@ func (t *Top) Add(s *model.Snapshot) {
 	}
 	t.dropMissing(nodes)
 	t.nodes = nodes
+	if t.grown && !t.glance {
+		t.grown = false
+		t.mergeTruncated()
+	}
 	if t.now.Sub(t.swept) > maxGap {
 		t.expire()
 	}
@@ -333,7 +342,12 @@ func (t *Top) digest(form string) *topDigest {
 		}
 	}
 	d := &topDigest{text: form, first: t.now, seen: t.now, monitoring: looksAtServer.MatchString(form)}
-	t.digests[form] = d
+	t.digests[form], t.grown = d, true
+	for start := range t.cut {
+		if strings.HasPrefix(form, strings.TrimSuffix(start, sqltext.CutMark)) {
+			delete(t.cut, start) // it no longer stands for one statement
+		}
+	}
 	return d
 }
 
@@ -396,7 +410,7 @@ func (t *Top) expire() {
 		return
 	}
 	gone := make(map[*topDigest]bool)
-	for form, d := range t.digests {
+	for _, d := range t.digests {
 		if t.now.Sub(d.seen) < staleAfter {
 			continue
 		}
@@ -404,7 +418,14 @@ func (t *Top) expire() {
 			t.use(t.others, u.node).since.add(&u.since, 1)
 		}
 		gone[d] = true
-		delete(t.digests, form)
+	}
+	t.remove(gone)
+}
+
+// remove forgets digests.
+func (t *Top) remove(gone map[*topDigest]bool) {
+	for d := range gone {
+		delete(t.digests, d.text)
 	}
 	for form, d := range t.cut {
 		if gone[d] {

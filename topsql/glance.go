@@ -1,0 +1,79 @@
+package topsql
+
+import (
+	"strings"
+
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// merge adds what another entry has counted; with sign -1 it takes that away.
+func (u *topUse) merge(o *topUse, slot, sign int64) {
+	u.ring.forget(slot)
+	o.ring.forget(slot)
+	for i := range u.ring.cells {
+		u.ring.cells[i].add(&o.ring.cells[i], sign)
+	}
+	u.since.add(&o.since, sign)
+}
+
+// merge does the same for the trend.
+func (d *topDigest) merge(o *topDigest, slot, sign int64) {
+	d.forget(slot)
+	o.forget(slot)
+	for i := range d.past {
+		d.past[i] = max(0, d.past[i]+float32(sign)*o.past[i])
+	}
+	if o.first.Before(d.first) {
+		d.first = o.first
+	}
+}
+
+// moveTo gives a running statement another digest, with what was counted while only its start was known.
+func (r *runningStatement) moveTo(to *topUse, slot int64) {
+	if part := r.truncated; part != nil && to != r.use {
+		r.use.merge(part, slot, -1)
+		r.use.digest.merge(part.digest, slot, -1)
+		r.use.owed = max(0, r.use.owed-part.owed)
+		to.merge(part, slot, 1)
+		to.digest.merge(part.digest, slot, 1)
+		to.owed += part.owed
+	}
+	r.use, r.truncated = to, nil
+}
+
+// mergeTruncated adds the statements that ended while only their start was known to the full statement with that start.
+func (t *Top) mergeTruncated() {
+	slot, gone := slotOf(t.now), make(map[*topDigest]bool)
+	for _, d := range t.digests {
+		if d.full || d.seen.Equal(t.now) {
+			continue
+		}
+		if full := t.onlyOneLike(d.example); full != nil {
+			for _, u := range d.uses {
+				t.use(full, u.node).merge(u, slot, 1)
+			}
+			full.merge(d, slot, 1)
+			gone[d] = true
+		}
+	}
+	t.remove(gone)
+}
+
+// onlyOneLike returns the full statement that begins as a truncated one does, unless there are several.
+func (t *Top) onlyOneLike(truncated string) (found *topDigest) {
+	start := sqltext.Normalise(strings.TrimSuffix(truncated, "…")) // with the ellipsis, its last clause would be left out
+	start = start[:strings.LastIndexByte(start, ' ')+1]            // possibly half a word
+	if len(start) < minPrefix {
+		return nil
+	}
+	for text, d := range t.digests {
+		if !d.full || !strings.HasPrefix(text, start) {
+			continue
+		}
+		if found != nil {
+			return nil
+		}
+		found = d
+	}
+	return found
+}
