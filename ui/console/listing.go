@@ -54,7 +54,10 @@ func (p *Listing[T]) Describe() [][2]string { return p.List.Describe() }
 
 // WhyNoRow returns a reason for Action.Unless if no row is selected, otherwise "".
 func (p *Listing[T]) WhyNoRow() string {
-	if p.List.Current() == nil {
+	switch {
+	case len(p.List.Rows) == 0:
+		return "the list is empty"
+	case p.List.Current() == nil:
 		return "no row selected"
 	}
 	return ""

@@ -85,6 +85,7 @@ func NewConfiguration(e *console.Env) *Configuration {
 		Hide:   func(r *configRow) bool { return p.List.Filter == nil && !configViews[p.view].shows(r) },
 		Frozen: 3, Tight: true,
 	}
+	p.List.Default = p.List.CurrentOrFirst
 	return p
 }
 
@@ -105,7 +106,7 @@ func (p *Configuration) Refresh() {
 	}
 	slices.SortStableFunc(rows, func(a, b configRow) int { return cmp.Compare(b.Level(), a.Level()) })
 	p.updateColumns()
-	if !p.viewPinned && p.List.Current() == nil { // if nothing is wrong, show the non-default settings
+	if !p.viewPinned && !p.List.Selected { // if nothing is wrong, show the non-default settings
 		if p.view = 0; !slices.ContainsFunc(rows, func(r configRow) bool { return r.needsAttention() }) {
 			p.view = 1
 		}

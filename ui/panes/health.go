@@ -85,6 +85,7 @@ func NewHealth(e *console.Env) console.Pane {
 			},
 		},
 	}
+	p.List.Default = p.List.CurrentOrFirst
 	return p
 }
 
@@ -110,7 +111,6 @@ func (p *health) Refresh() {
 		p.registerAccounts(&all[i])
 	}
 	p.List.Set(all)
-	p.selectWorst()
 }
 
 // registerAccounts tells the redactor about accounts that a check found, which may never appear in a process list.
@@ -131,13 +131,6 @@ func (p *health) registerAccounts(r *healthRow) {
 				p.e.Host(host)
 			}
 		}
-	}
-}
-
-// selectWorst selects the first finding if none is selected.
-func (p *health) selectWorst() {
-	if !p.List.Selected {
-		p.List.Pick(0)
 	}
 }
 
@@ -208,14 +201,6 @@ func (p *health) copy(s *console.Console) tea.Cmd {
 	s.Notify("copied the statement; read its cost before you run it")
 	return tea.SetClipboard(p.List.Current().SQL)
 }
-
-func (p *health) SetFilter(f *table.Filter) (shown, all int) {
-	shown, all = p.Listing.SetFilter(f)
-	p.selectWorst()
-	return shown, all
-}
-
-func (p *health) Back() bool { return false }
 
 // View draws the list, and below it the selected finding in full.
 func (p *health) View(width, height int) []string {

@@ -34,6 +34,18 @@ func (p *Locks) initLost() {
 			})
 		},
 	}
+	p.List.Default = firstIf(p.List, func() bool { return !p.onDeadlocks() })
+	p.deadlocks.List.Default = firstIf(p.deadlocks.List, p.onDeadlocks)
+}
+
+// firstIf selects a list's first row by default while that list has the cursor.
+func firstIf[T any](list *table.Table[T], hasCursor func() bool) func() *T {
+	return func() *T {
+		if !hasCursor() {
+			return nil
+		}
+		return list.CurrentOrFirst()
+	}
 }
 
 func (p *Locks) refreshLost() {

@@ -297,9 +297,9 @@ func (p *Locks) blindSpots() []string {
 	return reasons
 }
 
-// Preview renders details of the selected thread, or else the first, if there is room.
+// Preview renders details of the selected thread, if there is room.
 func (p *Locks) Preview(width, height int) []string {
-	r := p.List.CurrentOrFirst()
+	r := p.List.Current()
 	crowded := !p.List.Selected && p.List.Spare(height) < height/3
 	if r == nil || r.queue != nil || height < 14 || crowded {
 		return nil

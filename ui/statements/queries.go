@@ -47,7 +47,7 @@ var (
 func NewQueries(e *console.Env) *Queries {
 	q := &Queries{e: e, List: newThreadTable(e)}
 	q.lens = terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
-	q.List.Hide = q.hides
+	q.List.Hide, q.List.Default = q.hides, q.List.CurrentOrFirst
 	q.List.Match = func(f *table.Filter, t *threads.Thread) bool { return matchThread(e, f, t, &q.lens) }
 	return q
 }
@@ -254,6 +254,7 @@ func (q *Queries) Group(s *console.Console) {
 	}
 	q.openGroup = nil
 	q.Groups = NewGroupTable(q.e, &Groupings[q.by])
+	q.Groups.Default = q.Groups.CurrentOrFirst
 	q.rearrange()
 	s.Notify("grouped by " + Groupings[q.by].name)
 }

@@ -97,10 +97,10 @@ func (q *Queries) View(width, height int) []string {
 	return q.e.Fit(lines, width, height)
 }
 
-// previewed returns the selected thread. Without one it returns the first, if the list leaves room and that thread has
+// previewed returns the selected thread. If the user has not picked it, then only if the list leaves room and it has
 // run long enough to be read.
 func (q *Queries) previewed(height int) *threads.Thread {
-	t := q.List.CurrentOrFirst()
+	t := q.List.Current()
 	if t == nil || q.List.Selected || t.Time >= 2*time.Second && q.List.Spare(height) >= height/3 {
 		return t
 	}

@@ -42,6 +42,7 @@ func newTop(e *console.Env) *top {
 			return strings.Join([]string{p.Title(r), strings.Join(r.Schemas, " "), p.nodeShares(r), p.note(r)}, " ")
 		},
 	}
+	p.List.Default = p.List.CurrentOrFirst
 	return p
 }
 

@@ -25,9 +25,9 @@ func (p *top) previewLines(height, screen int) int {
 	return rest
 }
 
-// preview renders the selected digest, or else the first: its text in full, its trend, its nodes and its numbers.
+// preview renders the selected digest: its text in full, its trend, its nodes and its numbers.
 func (p *top) preview(width, height int) []string {
-	e, r := p.e, p.List.CurrentOrFirst()
+	e, r := p.e, p.List.Current()
 	if height == 0 || r == nil {
 		return nil
 	}

@@ -69,6 +69,7 @@ func newWho(e *console.Env, by topsql.By) *who {
 				strings.Compare(a.Name, b.Name), strings.Compare(a.Table, b.Table))
 		},
 	}
+	p.List.Default = p.List.CurrentOrFirst
 	return p
 }
 
@@ -146,12 +147,12 @@ func (p *who) View(width, height int) []string {
 	if most := max(2, height/3); len(lines) > most {
 		lines = append(lines[:most-1], e.Line(width).To(1).Put(e.St.Notice, e.G.Ellipsis+" more notes need a larger screen").String())
 	}
-	g := p.List.CurrentOrFirst()
-	if g == nil {
+	g := p.List.Current()
+	if len(p.List.Rows) == 0 {
 		return e.Fit(append(lines, e.Line(width).To(1).Put(e.St.Dim, "No "+p.by.String()+" to show.").String()), width, height)
 	}
 	rest := min(2+len(p.from), (height-len(lines))/2)
-	if rest < minPreviewLines {
+	if g == nil || rest < minPreviewLines {
 		return e.Fit(p.List.Append(lines, e.Kit, width, height-len(lines)), width, height)
 	}
 	rest = max(rest, p.List.Spare(height-len(lines))-1)

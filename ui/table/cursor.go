@@ -13,6 +13,7 @@ type place[T any] struct {
 	blank int  // padding above it when there are too few rows
 	last  T    // its last known value
 	gone  bool // it has ended, but is still drawn before the row at At
+	lost  bool // it no longer passes the filter; Default must not put another row under the user's next key
 }
 
 // follow finds the selected row again. If stay is set, the row keeps its screen line, even when it is gone.
@@ -31,7 +32,9 @@ func (t *Table[T]) follow(stay bool) {
 		t.scrollToLine(line)
 		return
 	default:
+		lost := stay && (t.Selected || t.lost)
 		t.drop()
+		t.lost = lost
 	}
 	t.Clamp()
 }
@@ -74,14 +77,18 @@ func (t *Table[T]) Clamp() {
 		t.scrollToLine(t.At - t.Top + t.blank)
 		return
 	}
+	row := t.byDefault()
+	if row != nil {
+		t.At = slices.Index(t.Rows, row)
+	}
 	t.At = max(0, min(t.At, len(t.Rows)-1))
 	t.Top = max(0, min(t.Top, len(t.Rows)-max(t.Height, 1)))
-	if t.Selected && t.Height > 0 {
+	if (t.Selected || row != nil) && t.Height > 0 {
 		t.Top = max(min(t.Top, t.At), t.At-t.Height+1)
 	}
 }
 
-// Move moves the cursor; the first move only reveals it. It reports whether the target was within the list.
+// Move moves the cursor; if there is none, it only appears. It reports whether the target was within the list.
 func (t *Table[T]) Move(by int) bool {
 	if len(t.Rows) == 0 {
 		t.drop()
@@ -89,6 +96,8 @@ func (t *Table[T]) Move(by int) bool {
 	}
 	target := t.At + by
 	switch {
+	case t.byDefault() != nil:
+		target = slices.Index(t.Rows, t.byDefault()) + by
 	case !t.Selected:
 		target = max(t.At, 0)
 	case t.gone && by > 0:
@@ -125,7 +134,10 @@ func (t *Table[T]) IsSelected(row *T) bool { return t.Selected && t.Key(row) == 
 
 // Current returns the selected row, or nil.
 func (t *Table[T]) Current() *T {
-	if !t.Selected || t.gone || t.At >= len(t.Rows) {
+	if !t.Selected {
+		return t.byDefault()
+	}
+	if t.gone || t.At >= len(t.Rows) {
 		return nil
 	}
 	return t.Rows[t.At]

@@ -1,11 +1,22 @@
 package table
 
-// CurrentOrFirst returns the selected row or, while nothing is selected, the first. It is for showing, not for acting on.
+// CurrentOrFirst returns the selected row or, while nothing is selected, the first. It is the usual Default.
 func (t *Table[T]) CurrentOrFirst() *T {
-	if t.Selected || len(t.Rows) == 0 {
+	switch {
+	case t.Selected:
 		return t.Current()
+	case t.lost || len(t.Rows) == 0:
+		return nil
 	}
 	return t.Rows[0]
+}
+
+// byDefault returns the row that is selected without having been picked, or nil.
+func (t *Table[T]) byDefault() *T {
+	if t.Selected || t.lost || t.Default == nil {
+		return nil
+	}
+	return t.Default()
 }
 
 // Spare returns how many of height lines the header and the rows leave free. It changes in steps, so that what is drawn

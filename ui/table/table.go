@@ -63,6 +63,9 @@ type Table[T any] struct {
 	// Ordered is for rows whose order matters, as in a tree: the selected row keeps its screen line by scrolling, never
 	// by reordering.
 	Ordered bool
+	// Default, if set, returns the row that is selected until the user picks one. Unlike a picked row, it is not held on
+	// its line, so the list stays in order.
+	Default func() *T
 	// Prefs holds the user's choices and outlives the table.
 	Prefs *Prefs
 	// Tags maps tagged rows to their Identity when tagged. A row loses its tag if that changes.
@@ -223,14 +226,15 @@ func (t *Table[T]) Tag() {
 	if row == nil || t.Identity == nil {
 		return
 	}
-	if _, there := t.Tags[t.cursor]; there {
-		delete(t.Tags, t.cursor)
+	key := t.Key(row)
+	if _, there := t.Tags[key]; there {
+		delete(t.Tags, key)
 		return
 	}
 	if t.Tags == nil {
 		t.Tags = make(map[RowKey]string)
 	}
-	t.Tags[t.cursor] = t.Identity(row)
+	t.Tags[key] = t.Identity(row)
 }
 
 // Tagged reports whether a row is marked.

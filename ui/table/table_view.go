@@ -68,7 +68,7 @@ func (t *Table[T]) head(k draw.Kit, cols []shownColumn, width, gap int) string {
 
 func (t *Table[T]) row(k draw.Kit, cols []shownColumn, i, width, gap int) string {
 	l := k.Line(width)
-	if t.Selected && !t.gone && i == t.At {
+	if t.Rows[i] == t.Current() {
 		l.Over = k.St.Selection
 	}
 	return t.cells(k, l, cols, t.Rows[i], gap)
