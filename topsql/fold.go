@@ -184,7 +184,7 @@ func (u *topUse) addRunning(slot int64, step time.Duration, p *model.Process, ag
 func (d *topDigest) keepExample(n *topNode, query, schema string) {
 	whole := len(query) < sqltext.DigestLimit && !strings.HasSuffix(query, "…")
 	if d.kind == Statement && (d.example == "" || (whole && !d.whole)) {
-		d.example, d.whole, d.sampled = query, whole, n.id
+		d.example, d.whole, d.sampled, d.database = query, whole, n.id, schema
 	}
 	d.addSchema(schema)
 }
@@ -267,7 +267,7 @@ func (t *Top) rowDigest(row *model.Digest) *topDigest {
 func (u *topUse) learnRow(row *model.Digest) {
 	u.age, u.max, u.p95 = row.Age, max(u.max, row.Max), row.P95
 	if d := u.digest; row.Sample != "" && !d.whole && d.kind == Statement {
-		d.example, d.sampled = row.Sample, u.node.id
+		d.example, d.sampled, d.database = row.Sample, u.node.id, row.Schema
 		d.whole = len(row.Sample) < sqltext.DigestLimit && !strings.HasSuffix(row.Sample, "…")
 	}
 }

@@ -83,6 +83,7 @@ type Row struct {
 	Schemas   []string
 	Example   string // a statement with its literals, as seen; may be empty
 	ExampleOf string // the node it ran on
+	ExampleDB string // its default database
 	All       Numbers
 	Nodes     []Numbers // of the nodes where it ran, the busiest first
 	Trend     Trend
@@ -215,7 +216,7 @@ func load(m *Measure, covered, span time.Duration, since bool) float64 {
 }
 
 func (t *Top) row(d *topDigest, slot int64, since bool, sums map[*topNode]Measure, all float64) (Row, bool) {
-	r := Row{Kind: d.kind, Text: d.text, Schemas: d.schemas, Example: d.example, ExampleOf: d.sampled}
+	r := Row{Kind: d.kind, Text: d.text, Schemas: d.schemas, Example: d.example, ExampleOf: d.sampled, ExampleDB: d.database}
 	for _, u := range d.uses {
 		sum, here := sums[u.node]
 		m := u.measure(slot, since)

@@ -103,6 +103,7 @@ type topDigest struct {
 	text     string
 	schemas  []string
 	example  string
+	database string // the default database of the example
 	whole    bool   // the example is not cut
 	sampled  string // the node it is from
 	first    time.Time

@@ -25,7 +25,7 @@ func (s *shell) listKeys() []console.Action {
 	if sorts > 2 { // short lists hardly need it
 		choose = choose.InFooter("sort")
 	}
-	return []console.Action{
+	return append(explainKeys(s.Pane()),
 		choose,
 		console.Act("reverse the order", func(c *console.Console) tea.Cmd {
 			of, list := c.Pane().Columns()
@@ -34,7 +34,7 @@ func (s *shell) listKeys() []console.Action {
 		}, "S"),
 		console.Act("copy the row; Y: the list, as Markdown", copyRow, "y"),
 		console.Act("copy the list, as Markdown", copyList, "Y"),
-	}
+	)
 }
 
 // columnsMode is the menu for sorting a list and choosing its columns.

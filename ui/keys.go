@@ -70,6 +70,36 @@ func (s *shell) actions() []console.Action {
 	return slices.Concat(s.userKeys(), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.recovery.Keys(&s.Console), s.rolling.Keys(&s.Console), dialogs.KillKeys(&s.Console), s.shellKeys())
 }
 
+// binds reports whether one of the actions has the key.
+func binds(among []console.Action, key string) bool {
+	return slices.ContainsFunc(among, func(a console.Action) bool { return slices.Contains(a.Binding.Keys(), key) })
+}
+
+// explainKeys gives a list of threads the key e of a thread's details.
+func explainKeys(p console.Pane) []console.Action {
+	list, ok := p.(dialogs.ThreadSelector)
+	if !ok || binds(p.Keys(), "e") {
+		return nil
+	}
+	explain := func(c *console.Console) tea.Cmd {
+		statements.OpenBusy(c, &statements.BusyRow{Thread: list.SelectedThreads()[0]})
+		return c.Mode.Press(c, tea.KeyPressMsg{Code: 'e', Text: "e"})
+	}
+	whyNot := func() string {
+		switch chosen := list.SelectedThreads(); {
+		case len(chosen) == 0:
+			return "no thread selected"
+		case len(chosen) > 1:
+			return "several threads are tagged; U removes the tags"
+		case chosen[0].Query == "":
+			return "the thread runs no query"
+		}
+		return ""
+	}
+	key := console.Act("explain the query", explain, "e").Detail("EXPLAIN for the selected thread")
+	return []console.Action{key.AlwaysInFooter("explain").Unless(whyNot)}
+}
+
 // plain adapts a function without arguments for console.Do.
 func plain(run func()) func(*console.Console) { return func(*console.Console) { run() } }
 

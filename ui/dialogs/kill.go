@@ -16,6 +16,9 @@ import (
 // cursor, or the tagged ones.
 type ThreadSelector interface{ SelectedThreads() []threads.Thread }
 
+// indirectSelector is a ThreadSelector that can have a selection without a thread, such as a statement that nobody runs.
+type indirectSelector interface{ WhyNoThread() string }
+
 // KillSuggester is a pane that suggests a target when nothing is selected: the longest-running statement.
 type KillSuggester interface {
 	ThreadSelector
@@ -70,6 +73,9 @@ func whyNoKill(s *console.Console) string {
 	chosen := activeSelector(s).SelectedThreads()
 	switch len(chosen) {
 	case 0:
+		if c, ok := activeSelector(s).(indirectSelector); ok {
+			return c.WhyNoThread()
+		}
 		return "no thread selected"
 	case 1:
 		return threads.Protected(chosen[0].Process, chosen[0].Node.Sample)
@@ -95,9 +101,12 @@ func KillHints(s *console.Console) []console.Hint {
 		return dead("no cluster")
 	}
 	chosen := len(activeSelector(s).SelectedThreads())
+	_, indirect := activeSelector(s).(indirectSelector)
 	switch {
 	case chosen == 0 && s.Mode != nil:
 		return dead("nothing to kill")
+	case chosen == 0 && indirect:
+		return dead(whyNoKill(s))
 	case chosen == 0:
 		hint := dead("select a thread")
 		hint[0].Rank = console.RankSpare

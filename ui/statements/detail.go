@@ -26,6 +26,8 @@ type detail struct {
 	blocks  int
 	gone    string // why it is no longer followed
 	seen    []seenStatement
+	example bool         // it shows an example from Top queries, which has no thread
+	under   console.Mode // where Esc leads
 
 	inspection  *model.Inspection // the last successful one, or nil
 	failed      string            // error of the latest inspection
@@ -71,6 +73,9 @@ func (d *detail) Demand() model.Subject {
 
 // follow looks the thread up in the newest snapshot.
 func (d *detail) follow(e *console.Env) {
+	if d.example {
+		return
+	}
 	n := e.Snap.Node(d.key.Node)
 	if n == nil || !n.Up() {
 		d.gone = "its node does not answer"
@@ -130,15 +135,11 @@ func (d *detail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	d.notice = ""
 	switch k.String() {
 	case "e":
-		if why := whyNoInspect(s); why != "" {
-			d.notice = "e: " + why
-			return nil
-		}
 		return d.explain(s)
 	case "y":
 		return d.copy(s)
-	case "P":
-		s.TogglePrivacy()
+	case "esc":
+		s.Mode = d.under
 	default:
 		d.Scroller.Press(s, k)
 	}
@@ -203,3 +204,6 @@ func (d *detail) SelectedThreads() []threads.Thread {
 	now := d.process
 	return []threads.Thread{{Node: d.node, Process: &now, Trx: d.trx, Wait: d.wait, Blocks: d.blocks}}
 }
+
+// WhyNoThread says why it does not.
+func (d *detail) WhyNoThread() string { return d.gone }

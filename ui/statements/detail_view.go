@@ -21,6 +21,9 @@ func (d *detail) Body(s *console.Console, width, height int) []string {
 		lines = append(lines, d.planLines(e, width)...)
 	}
 	lines = append(lines, d.textLines(e, width)...)
+	if d.example {
+		return d.Window(lines, height)
+	}
 	lines = append(lines, e.Arrange([]draw.Section{d.clientSection(e), d.transaction(e)}, width, height)...)
 	lines = append(lines, d.lockLines(e, width)...)
 	lines = append(lines, d.historyLines(e, width)...)
@@ -30,6 +33,9 @@ func (d *detail) Body(s *console.Console, width, height int) []string {
 
 // head renders what the thread is doing and when that was read.
 func (d *detail) head(e *console.Env, width int) []string {
+	if d.example {
+		return []string{e.Rule(width, "Example from "+d.node.Name, "it has ended", "", "")}
+	}
 	p := &d.process
 	note, look := "", e.St.Dim
 	switch {

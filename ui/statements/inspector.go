@@ -80,7 +80,10 @@ func (d *detail) storeInspection(msg InspectedMsg) {
 
 // explain requests a plan. Further calls toggle between table and JSON.
 func (d *detail) explain(s *console.Console) tea.Cmd {
-	switch {
+	switch why := whyNoInspect(s); {
+	case why != "":
+		d.notice = "e: " + why
+		return nil
 	case d.planning:
 		return nil
 	case d.plan != nil || d.planFailed != "":

@@ -5,7 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -22,6 +25,8 @@ type top struct {
 	ahead      bool              // the display is paused and the numbers are newer
 	names      map[string]string // node names by ID
 	sql        draw.SQLView      // of the preview
+	runningOf  string            // the statement for which runningNow was looked up in this snapshot
+	runningNow []threads.Thread
 }
 
 // topRow is a digest and its rank.
@@ -61,6 +66,7 @@ func (p *top) Refresh() {
 }
 
 func (p *top) fill() {
+	p.runningOf, p.runningNow = "", nil
 	if p.sum = p.e.Top; p.e.PastTop != nil {
 		p.sum = p.e.PastTop()
 	}
@@ -80,6 +86,8 @@ func (p *top) Keys() []console.Action {
 	return slices.Concat([]console.Action{
 		console.Do("details of the digest", p.open, "enter").
 			Detail("nodes, numbers, an example, current threads").InFooter("open").Unless(p.WhyNoRow),
+		console.Act("explain the query", func(s *console.Console) tea.Cmd { return p.explain(s, p.List.Current()) }, "e").
+			Detail("of the thread that runs it longest, or else its example").AlwaysInFooter("explain").Unless(p.WhyNoRow),
 		console.Do("switch", p.togglePeriod, "t").Detail("live / since start").InFooter("live/start"),
 	}, console.Moves(p))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 
 	tea "charm.land/bubbletea/v2"
@@ -43,6 +44,8 @@ func threadsPane(s *console.Console) int {
 func (m *topDetail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	i := threadsPane(s)
 	switch {
+	case k.String() == "e":
+		return m.p.explain(s, &m.row)
 	case k.String() == "t":
 		m.p.togglePeriod(s)
 	case k.String() == "4" && i >= 0 && m.row.Kind == topsql.Statement:
@@ -57,11 +60,15 @@ func (m *topDetail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 }
 
 func (m *topDetail) Footer(s *console.Console, l *draw.Line) {
-	m.Scroller.Footer(s, l)
-	l.Put(s.St.Key, "  t").Put(s.St.Dim, " live/start")
-	if threadsPane(s) >= 0 && m.row.Kind == topsql.Statement {
-		l.Put(s.St.Key, "  4").Put(s.St.Dim, " its threads")
+	all := append([]console.Hint{{Keys: "Esc", Word: "back"}}, dialogs.KillHints(s)...)
+	if m.row.Kind == topsql.Statement {
+		all = append(all, console.Hint{Keys: "e", Word: "explain"}, console.Hint{Keys: "4", Word: "its threads", Rank: console.RankUsual})
 	}
+	all = append(all, console.Hint{Keys: "t", Word: "live/start", Rank: console.RankSpare})
+	if m.Lines > m.Height {
+		all = append(all, console.Hint{Keys: "PgDn", Word: "scroll", Rank: console.RankUsual})
+	}
+	console.Hints(l, s.Kit, all)
 }
 
 // follow looks the digest up in the newest numbers.
@@ -196,7 +203,7 @@ func (p *top) threads(r *topRow, width int) []string {
 	if r.Kind != topsql.Statement {
 		return nil
 	}
-	now := p.sum.Threads(e.Snap, r.Text)
+	now := p.running(r)
 	lines := []string{e.Rule(width, "Threads running it now", strconv.Itoa(len(now)), "", "")}
 	for i := range now[:min(len(now), maxThreadsListed)] {
 		t := &now[i]

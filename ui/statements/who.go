@@ -99,7 +99,8 @@ func (p *who) Refresh() {
 
 func (p *who) Keys() []console.Action {
 	open := console.Do("the threads of the "+p.by.String(), p.open, "enter").InFooter("threads").Unless(p.WhyNoRow)
-	return append([]console.Action{open}, console.Moves(p)...)
+	explain := console.Do("explain the query", nil, "e").Unless(func() string { return "press Enter first, for the threads" })
+	return append([]console.Action{open, explain}, console.Moves(p)...)
 }
 
 func (p *who) open(s *console.Console) {

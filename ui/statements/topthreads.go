@@ -1,0 +1,104 @@
+package statements
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/topsql"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+// running returns the threads that run a row's statement, the longest first.
+func (p *top) running(r *topRow) []threads.Thread {
+	if r == nil || r.Kind != topsql.Statement {
+		return nil
+	}
+	if p.runningOf != r.Text {
+		p.runningOf, p.runningNow = r.Text, p.sum.Threads(p.e.Snap, r.Text)
+	}
+	return p.runningNow
+}
+
+// killable leaves out the threads whose statement is truncated: it may be another one with the same start.
+func (p *top) killable(r *topRow) []threads.Thread {
+	return slices.DeleteFunc(slices.Clone(p.running(r)), func(t threads.Thread) bool {
+		return truncated(t.Query) && sqltext.IsCut(sqltext.Normalise(t.Query))
+	})
+}
+
+func truncated(query string) bool {
+	return len(query) >= sqltext.DigestLimit || strings.HasSuffix(query, "…") || strings.HasSuffix(query, "...")
+}
+
+const notRunning = "no thread runs it now"
+
+// whyNoThread says why killable has no thread.
+func (p *top) whyNoThread(r *topRow) string {
+	switch {
+	case r == nil:
+		return p.WhyNoRow()
+	case r.Kind != topsql.Statement:
+		return "this row is many statements"
+	case len(p.running(r)) > 0:
+		return "text is truncated; e, then x"
+	}
+	return notRunning
+}
+
+// toExplain returns the view in which a row is explained: of its longest running thread, or else of its example.
+func (p *top) toExplain(r *topRow) (*detail, error) {
+	if r == nil || r.Kind != topsql.Statement {
+		return nil, errors.New(p.whyNoThread(r))
+	}
+	if now := p.running(r); len(now) > 0 {
+		return &detail{key: now[0].Key(), node: now[0].Node, process: *now[0].Process}, nil
+	}
+	n := p.e.Snap.Node(r.ExampleOf)
+	switch {
+	case r.Example == "":
+		return nil, errors.New(notRunning + ", and no example with values was seen yet")
+	case truncated(r.Example):
+		return nil, errors.New(notRunning + ", and its example is truncated")
+	case n == nil || !n.Up():
+		return nil, errors.New(notRunning + ", and the node of its example does not answer")
+	}
+	return &detail{node: n, process: model.Process{Query: r.Example, DB: r.ExampleDB}, example: true, gone: notRunning}, nil
+}
+
+func (p *top) explain(s *console.Console, r *topRow) tea.Cmd {
+	d, err := p.toExplain(r)
+	if err != nil {
+		s.Notify("e: " + err.Error())
+		return nil
+	}
+	d.under, s.Mode = s.Mode, d
+	return d.explain(s)
+}
+
+// SelectedThreads returns the threads that run the selected statement.
+func (p *topPane) SelectedThreads() []threads.Thread {
+	if v, ok := p.topView.(*top); ok {
+		return v.killable(v.List.Current())
+	}
+	return nil
+}
+
+// WhyNoThread says why there are none.
+func (p *topPane) WhyNoThread() string {
+	if v, ok := p.topView.(*top); ok {
+		return v.whyNoThread(v.List.Current())
+	}
+	return "press Enter first"
+}
+
+// SelectedThreads returns the threads that run the statement.
+func (m *topDetail) SelectedThreads() []threads.Thread { return m.p.killable(&m.row) }
+
+// WhyNoThread says why there are none.
+func (m *topDetail) WhyNoThread() string { return m.p.whyNoThread(&m.row) }
