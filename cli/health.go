@@ -18,7 +18,7 @@ import (
 func healthChecks(to driver, hosts *actions.Hosts, private bool, col *collector.Collector, kept func(*model.Snapshot) *verify.Store) []*console.HealthCheck {
 	return []*console.HealthCheck{
 		{
-			Key: "c", Word: "schemas", Desc: "check schemas, servers and statements, as galeratop report does; again to end it",
+			Key: "E", Word: "schemas", Desc: "check schemas, servers and statements, as galeratop report does; again to end it",
 			Run: func(ctx context.Context, s *model.Snapshot, progress func(string)) (*console.Health, error) {
 				found, err := survey(ctx, to, hosts, private, s, nil, nil, func(name string, done, all int) { progress(fmt.Sprintf("schema %d of %d: %s", done+1, all, name)) })
 				if err != nil {

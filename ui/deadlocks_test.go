@@ -55,12 +55,12 @@ func TestDeadlocksAndConflictsLookAsTheyDid(t *testing.T) {
 func TestDeadlocksOfAllNodesAreFoldedAndOpened(t *testing.T) {
 	watch(t, losing(lockChain()), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Press("6").Tick(2).Line("db1,db2").Has("34", "shop.stock (PRIMARY)", "cleaner, seller")
-		s.Press("Down", "d", "Down").Tick(1)
+		s.Press("Down", "D", "Down").Tick(1)
 		if !strings.Contains(s.Selected(), "shop.carts") {
 			t.Fatalf("selected: %q", s.Selected())
 		}
 		s.Press("Enter").Has("DELETE FROM carts WHERE mail = 'anna@example.org'").Lacks("shop.stock")
-		s.Press("Esc", "d", "Down")
+		s.Press("Esc", "D", "Down")
 		if !strings.Contains(s.Selected(), "501") {
 			t.Errorf("back in the trees: %q", s.Selected())
 		}
@@ -78,7 +78,7 @@ func TestPrivacyHoldsForDeadlocks(t *testing.T) {
 func TestDeadlocksFitEveryScreen(t *testing.T) {
 	for _, size := range [][2]int{{40, 10}, {60, 12}, {80, 24}} {
 		watch(t, losing(metadataPileUp()), console.Options{NoColor: true}, size[0], size[1], func(s *screen) {
-			s.Press("6").Tick(2).Press("d", "Down").Has("Locks")
+			s.Press("6").Tick(2).Press("D", "Down").Has("Locks")
 		})
 	}
 }

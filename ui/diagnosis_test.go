@@ -210,14 +210,14 @@ func TestACopiedFindingSaysWhenItWasOver(t *testing.T) {
 }
 
 func TestHealthShowsFindingsWithTheirSQL(t *testing.T) {
-	schemas := &console.HealthCheck{Key: "c", Word: "schemas", Desc: "check schemas", Run: func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) {
+	schemas := &console.HealthCheck{Key: "E", Word: "schemas", Desc: "check schemas", Run: func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) {
 		return &console.Health{Summary: "12 tables", Findings: []model.Finding{{
 			Rule: "no-primary-key", About: "shop.log", Level: model.LevelWarning, Title: "shop.log has no primary key", SQL: "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);",
 		}}}, nil
 	}}
 	watch(t, cluster(3), console.Options{Health: []*console.HealthCheck{schemas}}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("9").Has("not checked yet").Lacks("ALTER TABLE")
-		s.Press("c").Has("12 tables", "shop.log has no primary key", "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);")
+		s.Press("E").Has("12 tables", "shop.log has no primary key", "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);")
 		s.Press("y").Row(-1).Has("copied the statement")
 	})
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {

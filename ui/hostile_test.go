@@ -128,7 +128,7 @@ func (p spoiler) options(g *fakeGuide) console.Options {
 		Preflight: func(ctx context.Context, s *model.Snapshot, n *model.Node) *preflight.Verdict {
 			return spoil(p, secondClusterVerdict(ctx, s, n))
 		},
-		Health: []*console.HealthCheck{{Key: "c", Word: "schemas", Run: health}},
+		Health: []*console.HealthCheck{{Key: "E", Word: "schemas", Run: health}},
 	}
 }
 

@@ -224,7 +224,7 @@ func TestPrivacyHoldsInTheQueriesPaneGroupedFilteredAndScrolled(t *testing.T) {
 			v.Press("b", "Down", "Enter", "Down")
 		}
 		v.Press("b", "Esc", "Esc", "Esc")
-		v.Press("i", "t", "s", "S", "Right", "Right", "Right", "Right", "Right", "Right", "Right", "Right")
+		v.Press("i", "I", "s", "S", "Right", "Right", "Right", "Right", "Right", "Right", "Right", "Right")
 		v.Press("/", "node:db1", "Enter", "Down", "b", "?", "Esc", ":", "Down", "Esc", "Esc", "Esc", "Esc", "Esc")
 	}, "by user", "by host", "by digest", "kill ?", "Commands")
 }
@@ -234,7 +234,7 @@ func TestPrivacyHoldsInTheTopQueriesAndTheirDetail(t *testing.T) {
 		privately(t, build, "Top queries", func(v *privacyTour) {
 			v.tick(8)
 			for range 6 {
-				v.Press("Down", "Enter", "PgDn", "PgDn", "t", "Home", "Esc")
+				v.Press("Down", "Enter", "PgDn", "PgDn", "m", "Home", "Esc")
 			}
 			v.Press("s", "/", "db1", "Enter", "Esc", "Esc")
 		}, "Example", "Threads running it now", "Sampled on")
@@ -286,7 +286,7 @@ func TestPrivacyHoldsInTheDialogsAndRunsOfKills(t *testing.T) {
 		v.Press("Down", "x", "Tab", "PgDn", "y", "PgDn", "Down", "Esc", "J", "Esc")
 		v.Press("Down", "X", "PgDn", "PgDn", "Esc", "Down", "X", "PgDn", "Esc")
 		v.Press("Space", "Space", "Space", "x", "Tab", "PgDn", "PgDn", "Esc", "X", "y", "PgDn", "Esc", "U")
-		v.Press("/", "node:db1", "Enter", "t", "Ctrl-X", "Tab", "PgDn", "y", "PgDn", "Esc", "Esc")
+		v.Press("/", "node:db1", "Enter", "I", "Ctrl-X", "Tab", "PgDn", "y", "PgDn", "Esc", "Esc")
 	}, "Run this?", "KILL QUERY ID 7", "KILL CONNECTION 1", " connections on db1", "INSERT for ", "Finished", "Access denied for user ?@?")
 }
 

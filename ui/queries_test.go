@@ -52,8 +52,8 @@ func TestTheQueriesPaneShowsWhatRunsAndCountsWhatItHides(t *testing.T) {
 		s.Line("db1     1001").Has("1102 row").Line("ALTER TABLE").Has("db2", "1m12s", "copy to tmp table", "41%")
 		s.Line("db2     1302").Has("held by flow control").Line("db1     1002").Has("certifying").Line("db1     1004").Has("committing")
 		s.Lacks("system user", "1103").Press("i").Row(-1).Has("idle clients shown").Has("1103")
-		s.Press("t").Has("system user").Line("── Queries").Has("57 threads").Lacks("hidden")
-		s.Press("t").Press("i").Lacks("system user", "1103")
+		s.Press("I").Has("system user").Line("── Queries").Has("57 threads").Lacks("hidden")
+		s.Press("I").Press("i").Lacks("system user", "1103")
 	})
 }
 

@@ -117,7 +117,7 @@ func TestTheTopPaneTurnsBetweenLiveAndTheStart(t *testing.T) {
 	watch(t, shopping("db1", "db2", "db3"), console.Options{}, 120, 30, func(s *screen) {
 		s.Press("5").Tick(1).Has("since the start; live needs a second reading", "update stock")
 		s.Tick(12).Has("live, over the last 30s")
-		s.Press("t").Has("since the start (t: live)").Press("t").Has("live, over the last 30s")
+		s.Press("m").Has("since the start (m: live)").Press("m").Has("live, over the last 30s")
 		s.Press("/", "update", "Enter").Has("update stock").Lacks("insert into")
 	})
 }
@@ -178,7 +178,7 @@ func TestStatementsCountBeforeThePaneIsOpen(t *testing.T) {
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
 		s.Past(92).Tick(3).Press("5").Has("live, over the last 30s", "Only the first 100 characters of statements").Line("  1 ").Has("from orders a")
 		s.Tick(12).Has("Full statements have been read for 8s, before that only their first 100 characters")
-		s.Past(37).Tick(3).Lacks("100 characters").Press("t").Has("Full statements have been read for 48s")
+		s.Past(37).Tick(3).Lacks("100 characters").Press("m").Has("Full statements have been read for 48s")
 	})
 }
 

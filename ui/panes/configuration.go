@@ -147,11 +147,11 @@ func (p *Configuration) Keys() []console.Action {
 	return slices.Concat([]console.Action{
 		console.Do("setting details", p.open, "enter").
 			Detail("the source of each value, what it means").InFooter("open").Unless(p.WhyNoRow),
-		console.Do("show", func(s *console.Console) {
+		console.Do("differences", func(s *console.Console) {
 			p.view, p.viewPinned = (p.view+1)%len(configViews), true
 			p.List.Arrange()
 			s.Notify("showing " + configViews[p.view].name)
-		}, "d").Detail("what differs, non-default settings, everything").InFooter("defaults"),
+		}, "d").Detail("between nodes, from the defaults, or all settings").InFooter("differences"),
 		console.Act("compare with the option files", readFiles, "f").
 			Detail("reads them on the nodes' hosts").InFooter("files").Unless(func() string { return p.e.WhyNoFiles }),
 		console.Do("scroll the columns right", func(s *console.Console) { p.scroll(s, 1) }, "right", "l"),

@@ -28,7 +28,8 @@ func SettingKeys(s *console.Console) []console.Action {
 			InFooter("change").Unless(func() string { return whyUnchangeable(s, p) }),
 		console.Do("change the setting on all nodes, one after the other", func(s *console.Console) { s.Mode = newSettingPrompt(s, p.chosen(s), "") }, "C").
 			InFooter("on all").Unless(func() string { return whyUnchangeable(s, p) }),
-		console.Do("settings changed since the console started", func(s *console.Console) { s.Mode = &changesMode{under: s.Mode} }, "t"),
+		console.Do("since the start", func(s *console.Console) { s.Mode = &changesMode{under: s.Mode} }, "m").
+			Detail("settings changed while the console ran"),
 	}
 }
 

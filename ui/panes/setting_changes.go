@@ -22,7 +22,7 @@ func (m *changesMode) Below() console.Mode { return m.under }
 func (m *changesMode) Demand() model.Subject { return model.SubjectVariables }
 
 func (m *changesMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	if k.String() == "esc" || k.String() == "t" {
+	if k.String() == "esc" || k.String() == "m" {
 		s.Mode = m.under
 		return nil
 	}

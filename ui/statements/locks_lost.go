@@ -114,7 +114,7 @@ func (p *Locks) switchKey() console.Action {
 			p.List.Unselect()
 			p.deadlocks.List.Pick(0)
 		}
-	}, "d").InFooter("deadlocks").Unless(func() string {
+	}, "D").InFooter("deadlocks").Unless(func() string {
 		if len(p.deadlocks.List.Rows) == 0 {
 			return "no deadlock was seen"
 		}

@@ -296,7 +296,7 @@ func (q *Queries) Keys() []console.Action {
 		}),
 		console.Do("group by user, host, database, digest, node or not", q.Group, "b").InFooterIfRoom("group"),
 		console.Do("show or hide idle clients", q.toggle(&q.ShowIdle, "idle clients"), "i").InFooterIfRoom("idle"),
-		console.Do("show or hide the servers' own threads", q.toggle(&q.ShowSystem, "system threads"), "t").InFooterIfRoom("system"),
+		console.Do("show or hide system threads", q.toggle(&q.ShowSystem, "system threads"), "I").InFooterIfRoom("system"),
 		console.Do("show or hide long queues behind one thread", q.toggle(&q.ShowQueues, "queues"), "o").InFooterIfRoom("waiting").Unless(func() string {
 			if len(q.queued) == 0 {
 				return "no long queue"

@@ -88,7 +88,7 @@ func (p *top) Keys() []console.Action {
 			Detail("nodes, numbers, an example, current threads").InFooter("open").Unless(p.WhyNoRow),
 		console.Act("explain the query", func(s *console.Console) tea.Cmd { return p.explain(s, p.List.Current()) }, "e").
 			Detail("of the thread that runs it longest, or else its example").AlwaysInFooter("explain").Unless(p.WhyNoRow),
-		console.Do("switch", p.togglePeriod, "t").Detail("live / since start").InFooter("live/start"),
+		console.Do("since the start", p.togglePeriod, "m").Detail("totals, or back to live figures").InFooter("live/start"),
 	}, console.Moves(p))
 }
 
@@ -131,14 +131,14 @@ func (p *top) View(width, height int) []string {
 }
 
 func (p *top) rule(width int) string {
-	detail := "live, over the last " + draw.Interval(topsql.Window) + " (t: since the start)"
+	detail := "live, over the last " + draw.Interval(topsql.Window) + " (m: since the start)"
 	switch {
 	case p.e.PastTop != nil:
 		detail = "over the " + draw.Interval(topsql.Window) + " before the moment shown"
 	case p.e.Snap.AllUnreachable():
 		detail = "from before the nodes stopped answering"
 	case p.sinceStart:
-		detail = "since the start (t: live)"
+		detail = "since the start (m: live)"
 	case p.cumulative():
 		detail = "since the start; live needs a second reading"
 	}

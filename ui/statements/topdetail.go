@@ -46,7 +46,7 @@ func (m *topDetail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch {
 	case k.String() == "e":
 		return m.p.explain(s, &m.row)
-	case k.String() == "t":
+	case k.String() == "m":
 		m.p.togglePeriod(s)
 	case k.String() == "4" && i >= 0 && m.row.Kind == topsql.Statement:
 		s.Mode = nil
@@ -64,7 +64,7 @@ func (m *topDetail) Footer(s *console.Console, l *draw.Line) {
 	if m.row.Kind == topsql.Statement {
 		all = append(all, console.Hint{Keys: "e", Word: "explain"}, console.Hint{Keys: "4", Word: "its threads", Rank: console.RankUsual})
 	}
-	all = append(all, console.Hint{Keys: "t", Word: "live/start", Rank: console.RankSpare})
+	all = append(all, console.Hint{Keys: "m", Word: "live/start", Rank: console.RankSpare})
 	if m.Lines > m.Height {
 		all = append(all, console.Hint{Keys: "PgDn", Word: "scroll", Rank: console.RankUsual})
 	}
