@@ -40,19 +40,18 @@ func (s *shell) dispatch(k tea.KeyPressMsg) tea.Cmd {
 	if cmd, found := s.PressAction(k, s.actions()); found {
 		return cmd
 	}
-	if c := k.String(); len(c) == 1 && c[0] >= '0' && c[0] <= '9' {
-		s.Notify("there is no pane " + c + ": " + paneNames(&s.Console))
-	}
+	s.unbound(k)
 	return nil
 }
 
 // pressMode passes a key to the mode. Kill keys work in any mode that selects threads.
 func (s *shell) pressMode(k tea.KeyPressMsg) tea.Cmd {
 	if _, ok := s.Mode.(dialogs.ThreadSelector); ok {
-		if cmd, found := s.PressAction(k, dialogs.KillKeys(&s.Console)); found {
+		if cmd, found := s.PressAction(mapFunctionKey(k), dialogs.KillKeys(&s.Console)); found {
 			return cmd
 		}
 	}
+	s.Unbound = s.unbound
 	return s.Mode.Press(&s.Console, k)
 }
 
@@ -124,7 +123,7 @@ func (s *shell) shellKeys() []console.Action {
 			Detail("all keys of this pane").AlwaysInFooter("help"),
 		console.Do("commands by name", func(c *console.Console) { c.Mode = &paletteMode{of: s} }, ":").InFooterIfRoom("commands"),
 		console.Act("quit", func(*console.Console) tea.Cmd { return tea.Quit }, "q").InFooterIfRoom("quit"),
-		console.Do("back", plain(s.back), "esc"),
+		console.Do("back", plain(s.back), "esc").Detail("out of details, a selection, a filter, the past or a pause"),
 		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.WhyNoRun(&s.Console) }),
 		console.Do("watch rule", s.watch.Open, "W").Detail("automatically kill what runs too long; previews first").Unless(s.WhyReadOnly),
 		console.Do("refresh more often", func(c *console.Console) { changeInterval(c, -1) }, "-"),
@@ -187,7 +186,7 @@ func (s *shell) togglePause() {
 	}
 }
 
-// back undoes one step: a cursor, a filter, or a jump to another pane.
+// back undoes one step: details, a selection, a filter, a jump to another pane, and last the past or a pause.
 func (s *shell) back() {
 	shower, _ := s.Pane().(statements.DigestShower)
 	switch {
@@ -198,8 +197,12 @@ func (s *shell) back() {
 		s.Pane().SetFilter(nil)
 	case s.Zoomed():
 		toggleTopology(&s.Console)
-	default:
+	case len(s.Previous) > 0:
 		previousPane(&s.Console)
+	case s.Paused:
+		s.togglePause()
+	default:
+		s.Notify("Esc: nothing to close; q quits, ? lists the keys")
 	}
 }
 

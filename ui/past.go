@@ -81,7 +81,7 @@ func (s *shell) showSnapshot(i int) {
 		s.Notify("this is the oldest snapshot: " + s.describeHistory())
 		i = 0
 	case !s.Rewound:
-		s.Notify(s.describeHistory() + "; z returns to the present")
+		s.Notify(s.describeHistory() + "; z or Esc returns to the present")
 	}
 	p := s.past.At(i)
 	s.Paused, s.Rewound = true, true

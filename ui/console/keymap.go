@@ -69,7 +69,7 @@ var keyNames = map[string]string{
 	"enter": "Enter", "esc": "Esc", "tab": "Tab", "shift+tab": "Shift-Tab", "up": "Up", "down": "Down",
 	"left": "Left", "right": "Right", "pgup": "PgUp", "pgdown": "PgDn", "home": "Home", "end": "End",
 	"ctrl+z": "Ctrl-Z", "space": "Space", "ctrl+c": "Ctrl-C", "ctrl+k": "Ctrl-K", "ctrl+x": "Ctrl-X",
-	"ctrl+d": "Ctrl-D", "ctrl+u": "Ctrl-U",
+	"ctrl+d": "Ctrl-D", "ctrl+u": "Ctrl-U", "ctrl+f": "Ctrl-F", "ctrl+b": "Ctrl-B", "backspace": "Backspace",
 }
 
 // KeyName returns the display name of a key.

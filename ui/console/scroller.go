@@ -37,6 +37,10 @@ func (m *Scroller) Press(s *Console, k tea.KeyPressMsg) {
 		s.Mode = nil
 	case "P":
 		s.TogglePrivacy()
+	default:
+		if s.Unbound != nil {
+			s.Unbound(k)
+		}
 	}
 	m.Top = max(0, min(m.Top+by, m.Lines-m.Height))
 }
@@ -61,5 +65,11 @@ func (m *Scroller) WindowWithMore(e *Env, lines []string, width, height int) []s
 // ScrollKey returns the hint for scrolling, enabled if there is more than fits.
 func (m *Scroller) ScrollKey() key.Binding { return KeyIf(m.Lines > m.Height, "PgUp PgDn", "scroll") }
 
-// Footer renders the key hints.
-func (m *Scroller) Footer(s *Console, l *draw.Line) { s.KeyHelp(l, Key("Esc", "back"), m.ScrollKey()) }
+// Footer renders a message, or else the key hints.
+func (m *Scroller) Footer(s *Console, l *draw.Line) {
+	if s.Message != "" {
+		l.To(1).Put(s.St.Notice, s.Message)
+		return
+	}
+	s.KeyHelp(l, Key("Esc", "back"), m.ScrollKey())
+}

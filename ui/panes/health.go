@@ -142,9 +142,13 @@ func (p *health) Keys() []console.Action {
 	if f := p.List.Current(); f != nil && f.SQL != "" { // otherwise y copies the row, as in other panes
 		keys = append(keys, console.Act("copy the statement that fixes the selected finding", p.copy, "y").InFooter("copy SQL"))
 	}
-	if f := p.List.Current(); f != nil && (f.more > 0 || f.follows) {
-		keys = append(keys, console.Do("show or fold the other findings of this kind", p.toggleFold, "enter").InFooter("more/less"))
-	}
+	fold := console.Do("show or fold the other findings of this kind", p.toggleFold, "enter").InFooter("more/less")
+	keys = append(keys, fold.Unless(func() string {
+		if f := p.List.Current(); f != nil && f.more == 0 && !f.follows {
+			return "nothing more to open: the details are below"
+		}
+		return p.WhyNoRow()
+	}))
 	return append(keys, console.Moves(p)...)
 }
 

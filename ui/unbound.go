@@ -1,0 +1,55 @@
+package ui
+
+import (
+	"strings"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+// movedKeys has, by pane and former key, what is now on another key.
+var movedKeys = map[[2]string]struct{ what, key string }{
+	{"Locks", "d"}:  {"deadlocks", "D"},
+	{"Health", "c"}: {"check schemas", "E"},
+}
+
+// unbound answers a key that does nothing here.
+func (s *shell) unbound(k tea.KeyPressMsg) {
+	key := mapFunctionKey(k).String()
+	s.Notify(model.Printable(console.KeyName(k.String()), 20) + ": " + s.whereKeyWorks(key))
+}
+
+func (s *shell) whereKeyWorks(key string) string {
+	moved, isMoved := movedKeys[[2]string{s.Names[s.Current], key}]
+	panes := s.panesWith(key)
+	switch {
+	case binds(s.actions(), key):
+		return "not in this view; press Esc first"
+	case isMoved && binds(s.userKeys(), moved.key):
+		return "type :" + moved.what + " (its key is now " + moved.key + ", which runs your command)"
+	case isMoved && binds(s.actions(), moved.key):
+		return `the key for "` + moved.what + `" is now ` + moved.key
+	case len(panes) > 0:
+		return "works in " + strings.Join(panes, ", ")
+	case len(key) == 1 && key[0] >= '0' && key[0] <= '9':
+		return "there is no pane " + key + ": " + paneNames(&s.Console)
+	case s.Mode != nil:
+		return "does nothing here; Esc, then ? lists the keys"
+	}
+	return "does nothing here; ? lists the keys"
+}
+
+// panesWith names the panes that bind a key.
+func (s *shell) panesWith(key string) (names []string) {
+	current, zoom, mode := s.Current, s.Zoom, s.Mode
+	for i := range s.Panes {
+		s.Current, s.Zoom, s.Mode = i, nil, nil
+		if binds(s.actions(), key) {
+			names = append(names, registry[i].key+" "+s.Names[i])
+		}
+	}
+	s.Current, s.Zoom, s.Mode = current, zoom, mode
+	return names
+}
