@@ -110,10 +110,10 @@ func (s *shell) shellKeys() []console.Action {
 	}
 	keys = append(
 		keys,
-		console.Do("explain the verdict", plain(s.explainWorst), "v").
-			Detail("meaning, evidence, what to do").AlwaysInFooter("why").Unless(s.whyNoExplanation),
+		console.Do("details of the verdict", plain(s.explainWorst), "v").
+			Detail("meaning, evidence, what to do").AlwaysInFooter("details").Unless(s.whyNoExplanation),
 		console.Act("acknowledge the verdict", func(*console.Console) tea.Cmd { return s.toggleAck(&s.Snap.Findings[0]) }, "A").
-			Detail("not the headline for 8h, 1h if critical; press again in its explanation (v) to undo").Unless(s.whyNoAck),
+			Detail("hides it for 8h, 1h if critical; A in its details (v) undoes that").Unless(s.whyNoAck),
 		logview.Key(&s.Console, s.logWanted),
 		console.Do("filter the list", func(c *console.Console) { c.Mode = newFilterMode(c.Pane().Filtered()) }, "/").InFooter("filter"),
 		console.Do("next finding or match; N: previous", plain(func() { s.next(1) }), "n"),
@@ -131,7 +131,7 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("graphs", plain(s.nextSpan), "H").Detail("last minutes, 1h, 6h or 24h"),
 		topologyKey(&s.Console),
 		console.Do("big verdict, for a wall display", func(c *console.Console) { c.Mode = &bigMode{s} }, "B"),
-		console.Do("privacy", (*console.Console).TogglePrivacy, "P").Detail("hide literals, users and hosts"),
+		console.Do("privacy", (*console.Console).TogglePrivacy, "P").Detail("hide values, users and hosts"),
 		console.Do("mouse", s.toggleMouse, "M").Detail("on, or off to select text"),
 		console.Do("next theme", plain(s.nextTheme), "T"),
 		console.Do("next pane", func(c *console.Console) { switchPane(c, (c.Current+1)%len(c.Panes)) }, "tab"),

@@ -70,7 +70,7 @@ func (m *PickMode) matches(e *console.Env) []pickRow {
 	for i, n := range e.Snap.Nodes {
 		rest[i] = n.ID
 	}
-	add("In no component", rest)
+	add("Not in the cluster", rest)
 	return out
 }
 

@@ -201,7 +201,7 @@ func (p *Configuration) emptyText() string {
 	case p.List.Filter != nil:
 		return "No setting matches."
 	}
-	return p.allClearText() + " d shows them."
+	return p.allClearText() + " d shows more settings."
 }
 
 func (p *Configuration) allClearText() string {

@@ -229,7 +229,7 @@ func (p *events) rule(width int) string {
 	if below := len(p.List.Rows) - p.List.Top - p.List.Height; p.List.Selected && below > 0 {
 		note, st = fmt.Sprintf("%s %d newer, End", p.e.G.More, below), p.e.St.Notice
 	} else if p.List.Selected {
-		note = "pinned, Esc follows"
+		note = "Esc shows the newest"
 	}
 	return p.e.Rule(width, "Events", detail, note, st)
 }

@@ -74,7 +74,7 @@ func (c *conflicts) summary() string {
 	if c.rate == 0 {
 		return "none now"
 	}
-	return draw.Rate(model.R(c.rate)) + " transactions a second are lost"
+	return draw.Rate(model.R(c.rate)) + " transactions a second are rolled back"
 }
 
 // view renders the conflicts, the most important lines first.
@@ -105,7 +105,7 @@ func (c *conflicts) view(e *console.Env, width int) []string {
 	if clients := c.abortedClients(e); len(clients) > 0 {
 		lines = e.AppendProse(lines, e.St.Text, "Aborted or killed at this moment: "+phrase.Some(clients), width)
 	}
-	lines = e.AppendProse(lines, e.St.Dim, "Cure: send the writes of these tables to one node. Clients get error 1213 as for a deadlock, "+
+	lines = e.AppendProse(lines, e.St.Dim, "What to do: send the writes of these tables to one node. Clients get error 1213 as for a deadlock, "+
 		"but another node changed the same rows first: a certification failure is found at COMMIT, a brute-force abort ends an open "+
 		"transaction. One transaction may count as both.", width)
 	return e.AppendProse(lines, e.St.Dim, c.moreDetail(), width)

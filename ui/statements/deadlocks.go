@@ -209,10 +209,10 @@ func (r *deadlockRow) describe(e *console.Env, width, linesEach int) []string {
 			lines = append(lines, e.Line(width).To(3).Put(e.St.Text, part).String())
 		}
 	}
-	cure := "Cure: change rows in the same order everywhere, and keep transactions short. Writing to one node only does not help. " +
+	cure := "What to do: change rows in the same order everywhere, and keep transactions short. Writing to one node only does not help. " +
 		"The locks that they held may come from earlier statements of their transactions."
 	if r.TooDeep {
-		cure = "InnoDB found no cycle: it gave up searching a long queue for the same rows. Cure: fewer writers at once on these rows."
+		cure = "InnoDB found no cycle: it gave up searching a long queue for the same rows. What to do: fewer writers at once on these rows."
 	}
 	return e.AppendProse(lines, e.St.Dim, cure, width)
 }

@@ -45,7 +45,7 @@ func (d *detail) clientFact(e *console.Env) draw.Fact {
 	case found.err != nil:
 		f.Value, f.St = "unknown: "+e.RedactError(found.err.Error()), e.St.Warn
 	case found.client == "":
-		f.Value = "no balancer names one"
+		f.Value = "not known to any balancer"
 	default:
 		f.Value, f.St = e.Host(found.client)+" through "+found.via, e.St.Text
 		multiplexes := func(b model.Balancer) bool { return b.Name == found.via && b.Kind == model.BalancerProxySQL }

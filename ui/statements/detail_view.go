@@ -75,7 +75,7 @@ func (d *detail) activity(e *console.Env) draw.Fact {
 	case d.gone != "":
 		return draw.Fact{Name: "now", Value: d.gone + "; the last known state is below", St: e.St.Warn}
 	case p.System():
-		return draw.Fact{Name: "now", Value: "server thread: applier, rollbacker, replication or event scheduler", St: e.St.Text}
+		return draw.Fact{Name: "now", Value: "system thread: applier, rollbacker, replication or event scheduler", St: e.St.Text}
 	case p.Idle() && d.trx != nil:
 		return draw.Fact{Name: "now", Value: "idle for " + draw.Duration(p.Time) + " with an open transaction", St: e.DurationStyle(p.Time)}
 	case p.Idle():

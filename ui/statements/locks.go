@@ -51,7 +51,7 @@ func (r *lockRow) root() bool { return len(r.lasts) == 0 }
 // NewLocks returns the Locks pane.
 func NewLocks(e *console.Env) *Locks {
 	p := &Locks{e: e, lens: terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}}
-	p.Of, p.List = "trees of locks", &table.Table[lockRow]{
+	p.Of, p.List = "lock waits", &table.Table[lockRow]{
 		Columns: lockColumns(e),
 		Prefs:   e.PrefsFor("locks"),
 		Sort:    "waiting for",
@@ -148,8 +148,8 @@ func (p *Locks) Keys() []console.Action {
 			}
 			return p.WhyNoRow()
 		}),
-		console.Do("go to the root of the tree", func(*console.Console) { p.toRoot() }, "r").
-			Detail("who blocks them all").InFooter("root").Unless(p.WhyNoRow),
+		console.Do("go to the blocker", func(*console.Console) { p.toRoot() }, "r").
+			Detail("the thread that they all wait for").InFooter("blocker").Unless(p.WhyNoRow),
 		p.switchKey(),
 	}, console.Moves(p))
 }

@@ -8,6 +8,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
@@ -37,7 +38,7 @@ type topRow struct {
 
 func newTop(e *console.Env) *top {
 	p := &top{e: e, sum: e.Top, names: make(map[string]string)}
-	p.Of, p.List = "digests", &table.Table[topRow]{
+	p.Of, p.List = "statements", &table.Table[topRow]{
 		Columns: p.columns(),
 		Prefs:   e.PrefsFor("top queries"),
 		Sort:    "share",
@@ -84,7 +85,7 @@ func (p *top) cumulative() bool { return p.sinceStart || !p.sum.Live() }
 
 func (p *top) Keys() []console.Action {
 	return slices.Concat([]console.Action{
-		console.Do("details of the digest", p.open, "enter").
+		console.Do("details of the statement", p.open, "enter").
 			Detail("nodes, numbers, an example, current threads").InFooter("open").Unless(p.WhyNoRow),
 		console.Act("explain the query", func(s *console.Console) tea.Cmd { return p.explain(s, p.List.Current()) }, "e").
 			Detail("of the thread that runs it longest, or else its example").AlwaysInFooter("explain").Unless(p.WhyNoRow),
@@ -96,7 +97,7 @@ func (p *top) togglePeriod(s *console.Console) {
 	p.sinceStart = !p.sinceStart
 	p.fill()
 	if !p.sinceStart && p.cumulative() {
-		s.Notify("live numbers need a second reading")
+		s.Notify("live figures come in a few seconds")
 	}
 }
 
@@ -112,13 +113,13 @@ func (p *top) View(width, height int) []string {
 		lines = p.e.AppendWrapped(lines, s.st, s.text, width)
 	}
 	if most := max(2, height/3); len(lines) > most {
-		lines = append(lines[:most-1], p.e.Line(width).To(1).Put(p.e.St.Dim, p.e.G.Ellipsis+" more in the details of a digest (Enter)").String())
+		lines = append(lines[:most-1], p.e.Line(width).To(1).Put(p.e.St.Dim, p.e.G.Ellipsis+" more in the details (Enter)").String())
 	}
 	if len(p.List.Rows) == 0 {
 		text := "No statements yet."
 		switch {
 		case p.List.Filter != nil && len(p.List.All) > 0:
-			text = "No digest matches."
+			text = "No statement matches."
 		case slices.ContainsFunc(p.from, func(n topsql.Node) bool { return n.Pending }):
 			text = ""
 		}
@@ -140,12 +141,12 @@ func (p *top) rule(width int) string {
 	case p.sinceStart:
 		detail = "since the start (m: live)"
 	case p.cumulative():
-		detail = "since the start; live needs a second reading"
+		detail = "since the start; live in a few seconds"
 	}
 	if p.ahead {
 		detail = "still updating while the screen is frozen; " + detail
 	}
-	return p.e.Rule(width, "Top queries", detail, p.Count(p.e, fmt.Sprintf("%d digests", len(p.List.All))), p.e.St.Dim)
+	return p.e.Rule(width, "Top queries", detail, p.Count(p.e, phrase.Count(len(p.List.All), "statement")), p.e.St.Dim)
 }
 
 const maxNodesNamed = 1
@@ -177,7 +178,7 @@ func (p *top) Title(r *topRow) string {
 	case topsql.Left:
 		return "(statements that did not fit in the server's digest table)"
 	case topsql.Others:
-		return "(all other digests: more than this console tracks)"
+		return "(all other statements: more than this console tracks)"
 	}
 	return DigestText(p.e, r.Text)
 }

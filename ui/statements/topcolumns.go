@@ -12,24 +12,37 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// share formats a digest's share with its error margin: 31% ±4.
+// share formats a digest's share; an estimate is marked: ~31%.
 func (p *top) share(n *topsql.Numbers) string {
-	text := draw.Percent(n.Share)
 	if n.Share.Known && n.Margin.V >= 0.005 {
-		text += " " + p.plusMinus() + strconv.Itoa(int(n.Margin.V*100+0.5))
+		return estimate(draw.Percent(n.Share))
 	}
-	return text
+	return draw.Percent(n.Share)
 }
 
-// mean formats the mean time per call.
+// meanOf returns the mean time per call. Samples alone tell it only for calls that last several intervals.
+func (p *top) meanOf(n *topsql.Numbers) model.Real {
+	switch onlySampled := !n.Examined.Known; {
+	case !n.AtMost || !n.Mean.Known:
+		return n.Mean
+	case onlySampled && n.Mean.V < 3*p.e.Snap.Interval.Seconds():
+		return model.Real{}
+	}
+	return model.R(min(n.Mean.V, n.Max.Seconds()))
+}
+
+// mean formats it.
 func (p *top) mean(n *topsql.Numbers) string {
-	if !n.Mean.Known {
+	switch mean := p.meanOf(n); {
+	case !mean.Known:
 		return draw.Unknown
+	case n.AtMost:
+		return estimate(draw.Roughly(draw.Seconds(mean.V)))
 	}
-	return bound(p.e, false, n.AtMost, draw.Roughly(draw.Seconds(n.Mean.V)))
+	return draw.Roughly(draw.Seconds(n.Mean.V))
 }
 
-func (p *top) calls(n *topsql.Numbers) string { return bound(p.e, true, n.AtLeast, draw.Rate(n.Rate)) }
+func (p *top) calls(n *topsql.Numbers) string { return atLeast(p.e, n.AtLeast, draw.Rate(n.Rate)) }
 
 // took formats a duration; zero means unknown.
 func took(d time.Duration) string {
@@ -73,7 +86,8 @@ func (p *top) columns() []table.Column[topRow] {
 			Cell: func(r *topRow) (string, draw.Style) { return strconv.Itoa(r.rank), p.e.St.Dim },
 		},
 		{
-			Title: "share", About: "of the total statement time in the cluster; with error margin where sampled", Min: 8, Max: 8, Right: true, Descending: true,
+			Title: "share", About: "of the total statement time in the cluster; ~ is an estimate",
+			Min: 8, Max: 8, Right: true, Descending: true,
 			Cell:    func(r *topRow) (string, draw.Style) { return p.share(&r.All), p.shareStyle(r) },
 			Compare: func(a, b *topRow) int { return cmp.Compare(a.All.Load, b.All.Load) },
 		},
@@ -82,7 +96,7 @@ func (p *top) columns() []table.Column[topRow] {
 		p.numeric("calls/s", "calls per second", 7, 0, func(r *topRow) string { return p.calls(&r.All) },
 			func(r *topRow) float64 { return r.All.Rate.Or(-1) }),
 		p.numeric("mean", "mean time per call", 6, 0, func(r *topRow) string { return p.mean(&r.All) },
-			func(r *topRow) float64 { return r.All.Mean.Or(-1) }),
+			func(r *topRow) float64 { return p.meanOf(&r.All).Or(-1) }),
 		p95,
 		p.numeric("max", "longest call since server start; where sampled, the longest seen", 6, 8, func(r *topRow) string { return took(r.All.Max) },
 			func(r *topRow) float64 { return float64(r.All.Max) }),
@@ -92,8 +106,9 @@ func (p *top) columns() []table.Column[topRow] {
 		p.real("sent/s", "rows sent per second", 6, 11, func(r *topRow) model.Real { return r.All.Sent }),
 		p.real("chg/s", "rows changed per second", 5, 12, func(r *topRow) model.Real { return r.All.Affected }),
 		{
-			Title: "note", About: "new: first seen in the last ten minutes; rising, falling: vs. the minutes before; " +
-				"slower: two standard deviations above its usual mean; waits: mostly waiting for locks or the group", Min: 7, Max: 15, Priority: 1,
+			Title: "note", About: "new: first seen in the last ten minutes; rising, falling: against the minutes before; " +
+				"slower: much slower than usual; waits: mostly waiting for locks or replication",
+			Min: 7, Max: 15, Priority: 1,
 			When: some(func(r *topRow) bool { return p.note(r) != "" }),
 			Cell: func(r *topRow) (string, draw.Style) {
 				st := p.e.St.Notice
@@ -109,7 +124,7 @@ func (p *top) columns() []table.Column[topRow] {
 			Cell: func(r *topRow) (string, draw.Style) { return p.nodeShares(r), p.e.St.Accent },
 		},
 		{
-			Title: "statement", About: "without literals; Enter shows an example", Min: 30, Share: 40,
+			Title: "statement", About: "without values; Enter shows an example", Min: 30, Share: 40,
 			Cell: func(r *topRow) (string, draw.Style) {
 				if r.Kind != topsql.Statement {
 					return p.Title(r), p.e.St.Dim

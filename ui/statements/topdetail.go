@@ -83,7 +83,7 @@ func (m *topDetail) follow() {
 func (m *topDetail) Body(s *console.Console, width, height int) []string {
 	m.follow()
 	e, p, r := &s.Env, m.p, &m.row
-	lines := []string{e.Rule(width, "Digest", m.heading(), "", "")}
+	lines := []string{e.Rule(width, "Statement", m.heading(), "", "")}
 	lines = e.AppendWrapped(lines, e.St.Text, p.Title(r), width)
 	if m.gone {
 		lines = e.AppendWrapped(lines, e.St.Warn, "Not seen in the last "+draw.Interval(topsql.Window)+"; showing the last known numbers.", width)
@@ -115,8 +115,8 @@ func (p *top) numbers(r *topRow) draw.Section {
 		}
 		return draw.Short(v.V) + " " + what
 	}
-	calls := bound(p.e, true, n.AtLeast, draw.Rate(n.Calls))
-	if n.Calls.V > 0 {
+	calls := atLeast(p.e, n.AtLeast, draw.Rate(n.Calls))
+	if n.Calls.V > 0 && p.calls(n) != draw.Unknown {
 		calls += ", " + p.calls(n) + " a second"
 	}
 	mean := p.mean(n)

@@ -81,7 +81,7 @@ func (p *top) trend(r *topRow, width, rows int) []string {
 	}
 	loads, step := p.sum.Loads(&r.Row)
 	if len(loads) == 0 {
-		lines := []string{e.Rule(width, "Trend", "", "", ""), e.Line(width).To(1).Put(e.St.Dim, "needs some seconds of readings").String()}
+		lines := []string{e.Rule(width, "Trend", "", "", ""), e.Line(width).To(1).Put(e.St.Dim, "shown in a few seconds").String()}
 		return e.Fit(lines, width, rows+1)
 	}
 	points := make([]model.Real, room)
@@ -125,10 +125,18 @@ func (p *top) nodeMeters(r *topRow, width, height int) []string {
 		if r.All.Load > 0 {
 			part = model.R(n.Load / r.All.Load)
 		}
-		figures := fmt.Sprintf(" %4s %6s calls/s %7s mean", draw.Percent(part), p.calls(n), p.mean(n))
+		figures := fmt.Sprintf(" %4s %14s %12s", draw.Percent(part), withUnit(p.calls(n), "calls/s"), withUnit(p.mean(n), "mean"))
 		l := e.Line(width).To(1).Field(e.St.Accent, p.names[n.Node], name, false).Fill("", " ", 1)
 		l.Meter(e.St.Graph, e.St.Border, part.V, max(0, l.Left()-draw.Cells(figures)-1))
 		lines = append(lines, l.Put(e.St.Text, figures).String())
 	}
 	return lines
+}
+
+// withUnit leaves out a figure that is not known.
+func withUnit(figure, unit string) string {
+	if figure == draw.Unknown {
+		return ""
+	}
+	return figure + " " + unit
 }

@@ -19,7 +19,7 @@ type styledText struct {
 func (p *top) sources() []styledText {
 	var counted, pending, nothing []string
 	var out []styledText
-	sampled, nodes, looks, prepared := make(map[string][]string), p.from, int64(0), int64(0)
+	sampled, nodes, prepared := make(map[string][]string), p.from, int64(0)
 	var whys []string
 	for i := range nodes {
 		n := &nodes[i]
@@ -34,7 +34,6 @@ func (p *top) sources() []styledText {
 				whys = append(whys, n.Why)
 			}
 			sampled[n.Why] = append(sampled[n.Why], n.Name)
-			looks += n.Samples
 		default:
 			nothing = append(nothing, n.Name+": "+p.e.RedactError(n.Why))
 		}
@@ -47,16 +46,15 @@ func (p *top) sources() []styledText {
 			"; statements over 5s count while still running.", p.e.St.Text})
 	}
 	if prepared > 0 {
-		out = append(out, styledText{fmt.Sprintf("Prepared statements are not in these counts: they are sampled every %s, %s is two standard errors (%d samples).",
-			draw.Interval(p.e.Snap.Interval), p.plusMinus(), prepared), p.e.St.Text})
+		out = append(out, styledText{fmt.Sprintf("Prepared statements are estimated (~) from the process list, read every %s.",
+			draw.Interval(p.e.Snap.Interval)), p.e.St.Text})
 	}
 	for _, why := range whys {
 		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", nodeList(sampled[why], len(nodes)), p.e.RedactError(why)), p.e.St.Text})
 	}
 	if len(whys) > 0 {
 		every := draw.Interval(p.e.Snap.Interval)
-		out = append(out, styledText{fmt.Sprintf("One sample every %s: shorter statements are mostly missed; calls are a lower bound, means an upper bound, "+
-			"%s is two standard errors (%d samples).", every, p.plusMinus(), looks), p.e.St.Dim})
+		out = append(out, styledText{"~ is an estimate. Most statements shorter than " + every + " are missed.", p.e.St.Dim})
 	}
 	out = append(out, p.coverageNotes(nodes)...)
 	for _, n := range nothing {
@@ -84,10 +82,10 @@ func (p *top) coverageNotes(nodes []topsql.Node) []styledText {
 	}
 	switch {
 	case glanced > time.Second:
-		out = append(out, styledText{"Full statements have been read for " + draw.Duration(glanced) + ", before that only their first 100 characters: " +
-			"longer ones with the same start may share a digest.", p.e.St.Dim})
+		text := "Until " + draw.Duration(glanced) + " ago only 100 characters were read: a row may mix statements."
+		out = append(out, styledText{text, p.e.St.Dim})
 	case glanced > 0:
-		out = append(out, styledText{"Only the first 100 characters of statements have been read: longer ones with the same start may share a digest.", p.e.St.Dim})
+		out = append(out, styledText{"Only the first 100 characters were read: a row may mix statements.", p.e.St.Dim})
 	}
 	return out
 }
@@ -131,24 +129,23 @@ func nodeList(names []string, all int) string {
 	return strings.Join(names, ", ")
 }
 
-func (p *top) plusMinus() string {
-	if p.e.G == draw.ASCII {
-		return "+-"
+// estimate marks a figure as one. "<1%" needs no second sign.
+func estimate(text string) string {
+	if strings.ContainsAny(text, "<>") {
+		return text
 	}
-	return "±"
+	return "~" + text
 }
 
-// bound marks text as a lower or upper bound, if it is one.
-func bound(e *console.Env, lower, is bool, text string) string {
+// atLeast marks text as a lower bound, if it is one. A bound of nearly nothing is no figure.
+func atLeast(e *console.Env, is bool, text string) string {
 	switch {
 	case !is || text == draw.Unknown:
 		return text
-	case e.G == draw.ASCII && lower:
-		return ">" + text
+	case text == "0" || strings.HasPrefix(text, "<"):
+		return draw.Unknown
 	case e.G == draw.ASCII:
-		return "<" + text
-	case lower:
-		return "≥" + text
+		return ">" + text
 	}
-	return "≤" + text
+	return "≥" + text
 }

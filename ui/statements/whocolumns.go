@@ -28,9 +28,9 @@ func (p *who) amount(title, about string, priority int, write func(model.Real) s
 			case !a.Known:
 				return draw.Unknown, st
 			case a.Sampled && !a.AtLeast:
-				return "~" + write(a.Real), st
+				return estimate(write(a.Real)), st
 			}
-			return bound(p.e, true, a.AtLeast, write(a.Real)), st
+			return atLeast(p.e, a.AtLeast, write(a.Real)), st
 		},
 	}
 }
