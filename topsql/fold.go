@@ -81,12 +81,12 @@ func (t *Top) addThread(n *topNode, p *model.Process, g *scan) {
 	now, cut := before, g.glance && strings.HasSuffix(p.Query, "…")
 	switch {
 	case !again || now.use.digest.kind == Others:
-		now = runningStatement{use: t.use(t.digest(sqltext.Normalise(p.Query)), n)}
+		now = runningStatement{use: t.use(t.digest(sqltext.Normalise(p.Query), n.source), n)}
 		if cut {
 			now.truncated = &topUse{digest: &topDigest{first: t.now}}
 		}
 	case !cut && (now.truncated != nil || p.Query != before.Query):
-		now.moveTo(t.use(t.digest(sqltext.Normalise(p.Query)), n), g.slot)
+		now.moveTo(t.use(t.digest(sqltext.Normalise(p.Query), n.source), n), g.slot)
 	}
 	now.Process = p
 	g.seen[p.ID] = now
@@ -257,7 +257,7 @@ func (t *Top) rowDigest(row *model.Digest) *topDigest {
 		t.left.seen = t.now
 		return t.left
 	}
-	d := t.digest(sqltext.Normalise(row.Text))
+	d := t.digest(sqltext.Normalise(row.Text), FromDigests)
 	d.full = true
 	d.addSchema(row.Schema)
 	return d
@@ -319,7 +319,7 @@ func (u *topUse) ended(slot int64, m Measure) {
 const minPrefix = 24
 
 // byPrefix returns the digest of a truncated statement, if exactly one matches.
-func (t *Top) byPrefix(form string) *topDigest {
+func (t *Top) byPrefix(form string, source Source) *topDigest {
 	if d := t.cut[form]; d != nil {
 		return d
 	}
@@ -330,7 +330,10 @@ func (t *Top) byPrefix(form string) *topDigest {
 	var found *topDigest
 	for text, d := range t.digests {
 		known, cut := strings.CutSuffix(text, sqltext.CutMark)
-		if strings.HasPrefix(text, start) || (cut && (d.full || t.glance) && strings.HasPrefix(start, known)) {
+		if cut && !t.glance && (!d.full || source == FromSamples) {
+			continue // it is known less well than form, or as well and differs
+		}
+		if strings.HasPrefix(text, start) || (cut && strings.HasPrefix(start, known)) {
 			if found != nil {
 				return nil
 			}

@@ -324,12 +324,12 @@ func (n *topNode) restart() {
 }
 
 // digest returns the entry for a normal form, creating it if there is room.
-func (t *Top) digest(form string) *topDigest {
+func (t *Top) digest(form string, source Source) *topDigest {
 	if d := t.digests[form]; d != nil {
 		d.seen = t.now
 		return d
 	}
-	if d := t.byPrefix(form); d != nil {
+	if d := t.byPrefix(form, source); d != nil {
 		d.seen = t.now
 		return d
 	}
