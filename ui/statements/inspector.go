@@ -49,7 +49,7 @@ func whyNoInspect(s *console.Console) string {
 
 // Next inspects the thread again when due. At most one request is in flight.
 func (d *detail) Next(s *console.Console) tea.Cmd {
-	if whyNoInspect(s) != "" || d.inspecting || d.gone != "" || s.Paused {
+	if whyNoInspect(s) != "" || d.inspecting || d.planning || d.gone != "" || s.Paused {
 		return nil
 	}
 	if !d.inspectedAt.IsZero() && s.Now().Sub(d.inspectedAt) < inspectEvery {

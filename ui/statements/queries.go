@@ -254,7 +254,6 @@ func (q *Queries) Group(s *console.Console) {
 	}
 	q.openGroup = nil
 	q.Groups = NewGroupTable(q.e, &Groupings[q.by])
-	q.Groups.Default = q.Groups.CurrentOrFirst
 	q.rearrange()
 	s.Notify("grouped by " + Groupings[q.by].name)
 }
