@@ -255,6 +255,10 @@ func (m *diffMode) events(a, b *console.Env, width int) (lines []string) {
 }
 
 func (m *diffMode) Footer(s *console.Console, l *draw.Line) {
+	if s.Message != "" {
+		m.Scroller.Footer(s, l)
+		return
+	}
 	which := "from"
 	if m.second {
 		which = "to"

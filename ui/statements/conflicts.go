@@ -105,7 +105,8 @@ func (c *conflicts) view(e *console.Env, width int) []string {
 	if clients := c.abortedClients(e); len(clients) > 0 {
 		lines = e.AppendProse(lines, e.St.Text, "Aborted or killed at this moment: "+phrase.Some(clients), width)
 	}
-	lines = e.AppendProse(lines, e.St.Dim, "What to do: send the writes of these tables to one node. Clients get error 1213 as for a deadlock, "+
+	lines = e.AppendProse(lines, e.St.Dim, "What to do: send the writes of these tables to one node. "+
+		"Clients get error 1213 as for a deadlock, "+
 		"but another node changed the same rows first: a certification failure is found at COMMIT, a brute-force abort ends an open "+
 		"transaction. One transaction may count as both.", width)
 	return e.AppendProse(lines, e.St.Dim, c.moreDetail(), width)

@@ -148,8 +148,8 @@ func (p *Locks) Keys() []console.Action {
 			}
 			return p.WhyNoRow()
 		}),
-		console.Do("go to the blocker", func(*console.Console) { p.toRoot() }, "r").
-			Detail("the thread that they all wait for").InFooter("blocker").Unless(p.WhyNoRow),
+		console.Do("go to the root blocker", func(*console.Console) { p.toRoot() }, "r").
+			Detail("the thread that they all wait for").InFooter("root blocker").Unless(p.WhyNoRow),
 		p.switchKey(),
 	}, console.Moves(p))
 }
