@@ -59,7 +59,7 @@ func TestTheConfigurationPaneLooksAsItDid(t *testing.T) {
 			name := fmt.Sprintf("configuration-%s-%dx%d", scene, size[0], size[1])
 			t.Run(name, func(t *testing.T) {
 				watch(t, build(), console.Options{NoColor: true}, size[0], size[1], func(s *screen) {
-					s.Tick(3).Press("7").Tick(1).Press("Down", "Down").Golden(name, false)
+					s.Tick(3).Press("7").Tick(1).Press("Home", "Down").Golden(name, false)
 				})
 			})
 		}
@@ -87,7 +87,7 @@ func TestTheFilterSearchesAllSettings(t *testing.T) {
 
 func TestASettingsDetailTellsWhereEachValueComesFrom(t *testing.T) {
 	watch(t, drifted(3), console.Options{}, 120, 40, func(s *screen) {
-		s.Tick(3).Press("7").Tick(1).Press("/", "s", "q", "l", "_", "Enter", "Down", "Enter")
+		s.Tick(3).Press("7").Tick(1).Press("/", "s", "q", "l", "_", "Enter", "Home", "Enter")
 		s.Has("db1", "default", "db2", "set at runtime", "lost at the next restart unless the option file says the same", "default value")
 		s.Press("Esc").Has("sql_mode")
 	})
@@ -165,7 +165,7 @@ func withDangerousFiles(t *testing.T, watched func(*screen)) {
 func TestADangerThatOnlyTheOptionFileHoldsIsAsBadAsOneThatRuns(t *testing.T) {
 	withDangerousFiles(t, func(s *screen) {
 		s.Line("wsrep_cluster_address").Has("!", "danger in file", "gcomm://db1,db2,db3 *")
-		s.Press("Down").Has("The option files of db2 say gcomm://, effective at its next start. Then: The next restart of db2 may")
+		s.Has("The option files of db2 say gcomm://, effective at its next start. Then: The next restart of db2 may")
 		s.Press("Enter").Has("Then: The next restart of db2 may bootstrap a")
 	})
 }

@@ -60,7 +60,7 @@ func TestDeadlocksOfAllNodesAreFoldedAndOpened(t *testing.T) {
 			t.Fatalf("selected: %q", s.Selected())
 		}
 		s.Press("Enter").Has("DELETE FROM carts WHERE mail = 'anna@example.org'").Lacks("shop.stock")
-		s.Press("Esc", "D", "Down")
+		s.Press("Esc", "D")
 		if !strings.Contains(s.Selected(), "501") {
 			t.Errorf("back in the trees: %q", s.Selected())
 		}
@@ -71,7 +71,7 @@ func TestDeadlocksOfAllNodesAreFoldedAndOpened(t *testing.T) {
 func TestPrivacyHoldsForDeadlocks(t *testing.T) {
 	watch(t, losing(lockScenes["calm"]()), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Press("6", "P").Tick(2).Has("shop.stock").Lacks("anna", "cleaner", "seller", "10.4.1.12")
-		s.Press("Down", "Enter").Has("shop.stock").Lacks("anna", "cleaner", "seller", "10.4.1.12")
+		s.Press("Enter").Has("shop.stock").Lacks("anna", "cleaner", "seller", "10.4.1.12")
 	})
 }
 

@@ -210,7 +210,9 @@ func TestACopiedFindingSaysWhenItWasOver(t *testing.T) {
 }
 
 func TestHealthShowsFindingsWithTheirSQL(t *testing.T) {
-	schemas := &console.HealthCheck{Key: "E", Word: "schemas", Desc: "check schemas", Run: func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) {
+	schemas := &console.HealthCheck{Key: "E", Word: "schemas", Desc: "check schemas", Run: func(
+		context.Context, *model.Snapshot, func(string),
+	) (*console.Health, error) {
 		return &console.Health{Summary: "12 tables", Findings: []model.Finding{{
 			Rule: "no-primary-key", About: "shop.log", Level: model.LevelWarning, Title: "shop.log has no primary key", SQL: "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);",
 		}}}, nil

@@ -148,7 +148,7 @@ func TestALongQueueForALockIsOneLineUntilSomebodyOpensIt(t *testing.T) {
 func TestAThreadOfTheLocksPaneIsFollowedAndOpened(t *testing.T) {
 	w := lockChain()
 	watch(t, w, console.Options{NoColor: true}, 120, 30, func(s *screen) {
-		s.Press("6").Tick(2).Press("Down", "Down")
+		s.Press("6").Tick(2).Press("Home", "Down")
 		if !strings.Contains(s.Selected(), "502") {
 			t.Fatalf("selected: %q", s.Selected())
 		}
@@ -161,9 +161,9 @@ func TestAThreadOfTheLocksPaneIsFollowedAndOpened(t *testing.T) {
 		if !strings.Contains(s.Selected(), "501") {
 			t.Errorf("the root: %q", s.Selected())
 		}
-		s.Press("Enter").Has("501").Press("Esc", "Esc")
-		if s.Selected() != "" {
-			t.Errorf("still selected: %q", s.Selected())
+		s.Press("Enter").Has("501").Press("Esc", "Down", "Esc")
+		if !strings.Contains(s.Selected(), "501") {
+			t.Errorf("not back at the first row: %q", s.Selected())
 		}
 	})
 }
@@ -172,10 +172,6 @@ func TestTheThreadOfTheSelectedRowIsChosen(t *testing.T) {
 	e := &console.Env{Snap: lockChain().Next(), Kit: draw.Kit{St: &draw.Styles{}, G: draw.Unicode}}
 	p := statements.NewLocks(e)
 	p.Refresh()
-	if p.SelectedThreads() != nil {
-		t.Error("one is chosen before any is selected")
-	}
-	p.End(false)
 	if c := p.SelectedThreads(); len(c) != 1 || c[0].ID != 501 || c[0].Blocks != 3 {
 		t.Errorf("chosen: %+v", c)
 	}
@@ -203,7 +199,7 @@ func TestTheLocksPaneShowsAThreadWithItsWholeTree(t *testing.T) {
 
 func TestNoLiteralIsShownInTheLocksPane(t *testing.T) {
 	watch(t, lockChain(), console.Options{NoColor: true, Privacy: true}, 160, 50, func(s *screen) {
-		s.Press("6").Tick(2).Press("Down", "Down").Lacks("4111", "88121", "shop_web", "10.1.2.9")
+		s.Press("6").Tick(2).Press("Home", "Down").Lacks("4111", "88121", "shop_web", "10.1.2.9")
 	})
 }
 

@@ -66,7 +66,7 @@ func TestAFrozenScreenTellsThatItGotWorse(t *testing.T) {
 func TestNoProcedureStartsWhileRewound(t *testing.T) {
 	opt := console.Options{Recovery: &fakeGuide{move: doneMove()}, FakeRunner: &fakeRunner{}}
 	watch(t, cluster(3), opt, 120, 30, func(s *screen) {
-		s.Tick(5).Press("[", "Esc").Row(-1).Has("kill: not in the past").Has("z present")
+		s.Tick(5).Press("[", "1").Row(-1).Has("kill: not in the past").Has("z present")
 		s.Press("R").Row(-1).Has("the screen shows the past")
 		s.Press("z", "R").Has("── Recovery")
 	})

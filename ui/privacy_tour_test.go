@@ -234,7 +234,7 @@ func TestPrivacyHoldsInTheTopQueriesAndTheirDetail(t *testing.T) {
 		privately(t, build, "Top queries", func(v *privacyTour) {
 			v.tick(8)
 			for range 6 {
-				v.Press("Down", "Enter", "PgDn", "PgDn", "m", "Home", "Esc")
+				v.Press("Enter", "PgDn", "PgDn", "m", "Home", "Esc", "Down")
 			}
 			v.Press("s", "/", "db1", "Enter", "Esc", "Esc")
 		}, "Example", "Threads running it now", "Sampled on")
@@ -251,7 +251,7 @@ func TestPrivacyHoldsInTheLocksPane(t *testing.T) {
 
 func TestPrivacyHoldsInTheDetailOfAThreadAndItsPlans(t *testing.T) {
 	privately(t, threeNodes, "Queries", func(v *privacyTour) {
-		v.Press("Down", "Enter", "PgDn", "PgDn", "PgDn", "Home")
+		v.Press("Home", "Enter", "PgDn", "PgDn", "PgDn", "Home")
 		for range 3 {
 			v.Press("e", "PgDn", "PgDn", "PgDn", "Home")
 		}
@@ -267,7 +267,7 @@ func TestACopiedStatementIsAsPrivateAsTheScreen(t *testing.T) {
 	open := 0
 	for seed := range uint64(20) {
 		r := newMarkerSource(seed)
-		v := startTour(t, r, withMarkers(r, threeNodes()), console.Options{Privacy: true}, "Queries", 160, 50).Press("Down", "Enter", "y")
+		v := startTour(t, r, withMarkers(r, threeNodes()), console.Options{Privacy: true}, "Queries", 160, 50).Press("Home", "Enter", "y")
 		if m := reveals(v.copied, r.markers); m != "" || v.copied == "" {
 			t.Errorf("seed %d: copied %q with %s", seed, v.copied, m)
 		}
@@ -283,7 +283,7 @@ func TestACopiedStatementIsAsPrivateAsTheScreen(t *testing.T) {
 
 func TestPrivacyHoldsInTheDialogsAndRunsOfKills(t *testing.T) {
 	privately(t, threeNodes, "Queries", func(v *privacyTour) {
-		v.Press("Down", "x", "Tab", "PgDn", "y", "PgDn", "Down", "Esc", "J", "Esc")
+		v.Press("Home", "x", "Tab", "PgDn", "y", "PgDn", "Down", "Esc", "J", "Esc")
 		v.Press("Down", "X", "PgDn", "PgDn", "Esc", "Down", "X", "PgDn", "Esc")
 		v.Press("Space", "Space", "Space", "x", "Tab", "PgDn", "PgDn", "Esc", "X", "y", "PgDn", "Esc", "U")
 		v.Press("/", "node:db1", "Enter", "I", "Ctrl-X", "Tab", "PgDn", "y", "PgDn", "Esc", "Esc")
@@ -334,7 +334,7 @@ func TestAFilterTypedBeforePrivacyIsNotShownWithIt(t *testing.T) {
 func TestClientsWhoLeftBeforePrivacyWasOnAreStillRedacted(t *testing.T) {
 	r := newMarkerSource(8)
 	v := startTour(t, r, withMarkers(r, threeNodes()), console.Options{}, "Queries", 160, 50)
-	v.Press("Down", "X", "y", "Esc")
+	v.Press("Home", "X", "y", "Esc")
 	v.w.with(func(_ uint64, n *model.Node) { n.Sample.Processes.Rows = nil })
 	v.tick(3).Press("J")
 	if reveals(v.s.content, r.markers) == "" {

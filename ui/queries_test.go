@@ -124,10 +124,6 @@ func TestAnActionIsAboutTheTaggedThreadsElseTheSelectedOne(t *testing.T) {
 	s := staticShell(t, queue(3), console.Options{}, 2)
 	q := statements.NewQueries(&s.Env)
 	q.Refresh()
-	if q.SelectedThreads() != nil {
-		t.Error("nothing was chosen")
-	}
-	q.Move(1)
 	if c := q.SelectedThreads(); len(c) != 1 || c[0].Key() != q.List.Current().Key() {
 		t.Errorf("chosen %v", c)
 	}
@@ -166,7 +162,7 @@ func TestTheSelectedThreadStaysOnItsLine(t *testing.T) {
 		}
 	})
 	watch(t, w, console.Options{}, 120, 24, func(s *screen) {
-		s.Tick(1).Press("4", "j", "j", "j", "j", "j", "j")
+		s.Tick(1).Press("4", "Home", "j", "j", "j", "j", "j")
 		before := slices.Index(s.Text(), s.Selected())
 		id := strings.Fields(s.Selected())[1]
 		for range 20 {
@@ -243,7 +239,7 @@ func TestHostileStatementsStayOneCleanLine(t *testing.T) {
 	})
 	s := staticShell(t, w, console.Options{}, 2)
 	s.Show(3)
-	for _, press := range []string{"", "i", "t", "b", "b", "b", "b", "b"} {
+	for _, press := range []string{"", "i", "I", "b", "b", "b", "b", "b"} {
 		for _, a := range s.Pane().Keys() {
 			if press != "" && a.Binding.Keys()[0] == press {
 				a.Run(&s.Console)
@@ -279,16 +275,16 @@ func TestQueriesLookAsTheyDid(t *testing.T) {
 		}
 	}
 	watch(t, queue(3), console.Options{NoColor: true, ASCII: true}, 80, 24, func(s *screen) {
-		s.Past(9).Tick(3).Press("4", "j", " ").Golden("queries-tagged-ascii-80x24", true).uncoloured(true)
+		s.Past(9).Tick(3).Press("4", "Home", " ").Golden("queries-tagged-ascii-80x24", true).uncoloured(true)
 	})
 }
 
 func TestTheSelectedThreadIsShownUnderTheList(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
-		s.Tick(2).Press("4", "i").Has("── Thread 1000").Press("Down", "Down").Has("── Thread 1300", "── Statement")
+		s.Tick(2).Press("4", "i").Has("── Thread 1000").Press("Home", "Down").Has("── Thread 1300", "── Statement")
 		s.Press("Esc").Has("── Thread 1000").Press("/", "time<1", "Enter").Lacks("── Statement") // gone before it is read
 	})
 	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
-		s.Tick(2).Press("4", "i", "Down").Lacks("── Statement") // every line is needed for the list
+		s.Tick(2).Press("4", "i", "Home").Lacks("── Statement") // every line is needed for the list
 	})
 }

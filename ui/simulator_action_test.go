@@ -146,7 +146,8 @@ func TestASettingOfSimulatedNodesIsChangedFromTheKeyboardAndUndone(t *testing.T)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
-		s.Press("7").shows("Configuration", "settings compared").Press("/", "max_conn", "Enter").shows("2000").Press("Down", "C").shows("max_connections on all nodes")
+		s.Press("7").shows("Configuration", "settings compared").Press("/", "max_conn", "Enter").shows("2000").
+			Press("C").shows("max_connections on all nodes")
 		s.Press("3000", "Enter").shows("Set max_connections to 3000 on db1, db2 and db3", "Type shop-prod and Enter").Press("shop-prod", "Enter")
 		s.shows("Finished", "3 done", "To persist it", "max_connections = 3000", "u undo", "y copy the lines")
 		for i := range 3 {
@@ -156,7 +157,8 @@ func TestASettingOfSimulatedNodesIsChangedFromTheKeyboardAndUndone(t *testing.T)
 		for i := range 3 {
 			s.wants(setting(t, actiontest.Client(t, sim, i), "max_connections"), "2000")
 		}
-		s.Press("Esc", "/", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "fc_limit", "Enter").shows("gcs.fc_limit").Press("Down", "c").shows("gcs.fc_limit: on which node?").Press("Down", "Enter")
+		s.Press("Esc", "/", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace", "Backspace",
+			"fc_limit", "Enter").shows("gcs.fc_limit").Press("c").shows("gcs.fc_limit: on which node?").Press("Down", "Enter")
 		s.shows("gcs.fc_limit on db2", "must be equal on all nodes").Press("64", "Enter").shows("only db2", "db1 has 16 and db3")
 		s.Press("only db2", "Enter").shows("Type db2 and Enter").Press("db2", "Enter").shows("Finished", "gcs.fc_limit is 64, it was 16", "wsrep_provider_options = gcs.fc_limit=64")
 		s.Press("Esc", "m").shows("Changed since the console started")

@@ -58,8 +58,12 @@ func TestTheTopPaneSaysWhereItsNumbersComeFrom(t *testing.T) {
 		says  []string
 		lacks []string
 	}{
-		{"counted", func() *world { return shopping("db1", "db2", "db3") }, []string{"Counted by performance_schema on all 3 nodes"}, []string{"Sampled", "±"}},
-		{"sampled", func() *world { return shopping() }, []string{"Sampled on all 3 nodes: performance_schema is off", "lower bound", "±"}, []string{"Counted"}},
+		{
+			"counted", func() *world { return shopping("db1", "db2", "db3") },
+			[]string{"Counted by performance_schema on all 3 nodes"},
+			[]string{"Sampled", "~"},
+		},
+		{"sampled", func() *world { return shopping() }, []string{"all 3 nodes: performance_schema is off", "~"}, []string{"Counted"}},
 		{"mixed", func() *world { return shopping("db1", "db3") }, []string{"Counted by performance_schema on db1, db3", "Sampled on db2", "≥"}, nil},
 	} {
 		for _, size := range sizes {
@@ -69,7 +73,7 @@ func TestTheTopPaneSaysWhereItsNumbersComeFrom(t *testing.T) {
 					s.Press("5").Past(92).Tick(3).Golden("top-"+name, false)
 					if size[0] == 160 {
 						s.Has(c.says...).Lacks(c.lacks...)
-						s.Press("Down", "Enter").Golden("top-detail-"+c.name, false)
+						s.Press("Enter").Golden("top-detail-"+c.name, false)
 					}
 				})
 			})
@@ -93,7 +97,8 @@ func TestPreparedStatementsAreSampledWhereDigestsLeaveThemOut(t *testing.T) {
 	}
 	for _, size := range [][2]int{{160, 50}, {80, 24}} {
 		watch(t, shopping("db1", "db2", "db3").with(change), console.Options{}, size[0], size[1], func(s *screen) {
-			s.Past(92).Tick(3).Press("5").Tick(3).Has("Prepared statements are not in these", "Counted by performance_schema").Line("select a.* from orders").Has("±", "≥")
+			s.Past(92).Tick(3).Press("5").Tick(3).Has("Prepared statements", "Counted by performance_schema").
+				Line("select a.* from orders").Has("~")
 			s.Golden(fmt.Sprintf("top-prepared-%dx%d", size[0], size[1]), false)
 			if size[0] > 100 {
 				s.Press("Home", "Enter").Line("db2").Has("sampled: prepared statements are not counted")
@@ -107,7 +112,7 @@ func TestABadQueryIsOnTopWhileItRuns(t *testing.T) {
 		watch(t, shopping(perf...), console.Options{}, 160, 50, func(s *screen) {
 			s.Press("5").Tick(100)
 			s.Line("  1 ").Has("from orders a", "db2 100%", "new ").Lacks("Meier")
-			s.Press("Down", "Enter").Has("orders", "'Meier'", "Threads running it now", "report@10.1.9.9:4711", "77")
+			s.Press("Enter").Has("orders", "'Meier'", "Threads running it now", "report@10.1.9.9:4711", "77")
 			s.Press("Esc").Press("P", "Enter").Has("Threads running it now").Lacks("Meier")
 		})
 	}
@@ -115,7 +120,7 @@ func TestABadQueryIsOnTopWhileItRuns(t *testing.T) {
 
 func TestTheTopPaneTurnsBetweenLiveAndTheStart(t *testing.T) {
 	watch(t, shopping("db1", "db2", "db3"), console.Options{}, 120, 30, func(s *screen) {
-		s.Press("5").Tick(1).Has("since the start; live needs a second reading", "update stock")
+		s.Press("5").Tick(1).Has("since the start;", "update stock")
 		s.Tick(12).Has("live, over the last 30s")
 		s.Press("m").Has("since the start (m: live)").Press("m").Has("live, over the last 30s")
 		s.Press("/", "update", "Enter").Has("update stock").Lacks("insert into")
@@ -155,7 +160,7 @@ func sameDigest() *world {
 func TestADigestShowsItsThreadsInTheQueriesPane(t *testing.T) {
 	watch(t, sameDigest(), console.Options{}, 160, 50, func(s *screen) {
 		s.Past(72).Tick(3).Press("4", "b", "/", "user:web", "Enter").Line("── Queries").Has("by user")
-		s.Press("5", "Down", "Enter").Has("Threads running it now").Row(-1).Has("4 its threads").Press("4")
+		s.Press("5", "Home", "Enter").Has("Threads running it now").Row(-1).Has("4 its threads").Press("4")
 		s.Line("── Queries").Has("3 running on 3 nodes", "select a.*").Lacks("by user", "user:web")
 		s.Has("'Meier'", "'Schulz", "   79 ").Lacks("shop_web", "UPDATE stock")
 		s.Press("/", "Schulz", "Enter").Line("── Queries").Has("2 of 3 match").Press("Esc").Line("── Queries").Has("3 running")
@@ -167,7 +172,7 @@ func TestADigestShowsItsThreadsInTheQueriesPane(t *testing.T) {
 func TestTheThreadsOfADigestEndWithIt(t *testing.T) {
 	w := sameDigest().on("db2", 80, func(n *model.Node) { n.Sample.Processes.Rows = n.Sample.Processes.Rows[:2] })
 	watch(t, w, console.Options{}, 120, 30, func(s *screen) {
-		s.Past(72).Tick(3).Press("5", "Down", "Enter", "4").Line("── Queries").Has("3 running").Press("P").Lacks("Meier", "Schulz")
+		s.Past(72).Tick(3).Press("5", "Home", "Enter", "4").Line("── Queries").Has("3 running").Press("P").Lacks("Meier", "Schulz")
 		s.Tick(6).Line("── Queries").Has("0 running", "select a.*")
 		s.Press("b").Line("── Queries").Has("by user").Press("Esc").Line("── Queries").Lacks("select a.*")
 	})
@@ -176,9 +181,9 @@ func TestTheThreadsOfADigestEndWithIt(t *testing.T) {
 func TestStatementsCountBeforeThePaneIsOpen(t *testing.T) {
 	w := shopping().with(func(tick uint64, n *model.Node) { n.Sample.Processes.Glance = tick < 100 })
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
-		s.Past(92).Tick(3).Press("5").Has("live, over the last 30s", "Only the first 100 characters of statements").Line("  1 ").Has("from orders a")
-		s.Tick(12).Has("Full statements have been read for 8s, before that only their first 100 characters")
-		s.Past(37).Tick(3).Lacks("100 characters").Press("m").Has("Full statements have been read for 48s")
+		s.Past(92).Tick(3).Press("5").Has("live, over the last 30s", "Only the first 100 characters").Line("  1 ").Has("from orders a")
+		s.Tick(12).Has("8s ago", "100 characters")
+		s.Past(37).Tick(3).Lacks("100 characters").Press("m").Has("48s ago")
 	})
 }
 
@@ -197,7 +202,7 @@ func TestDigestCountsShowThePeriodTheyCover(t *testing.T) {
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
 		s.Tick(19).Press("5").Has("Reading performance_schema on all 3 nodes").Lacks("No data")
 		s.Tick(7).Has("Counts only cover the last 6s: digests are only read while this pane is open")
-		s.Press("1").Past(61).Tick(3).Press("5").Has("since the start; live needs").Tick(7).Has("Counts only cover the last")
+		s.Press("1").Past(61).Tick(3).Press("5").Has("since the start;").Tick(7).Has("Counts only cover the last")
 		s.Past(37).Tick(3).Lacks("Counts only cover")
 	})
 }
@@ -227,6 +232,6 @@ func TestAThreadOfADigestIsTheOneThatIsKilled(t *testing.T) {
 func TestTheFirstOrSelectedDigestIsShownBelowTheList(t *testing.T) {
 	watch(t, shopping("db1", "db2", "db3"), console.Options{}, 160, 50, func(s *screen) {
 		s.Press("5").Tick(100).Has("── Statement 1", "── Trend", "── Where it runs").Line("db2 █").Has("100%")
-		s.Press("Down", "Down").Has("── Statement 2").Press("Esc").Has("── Statement 1")
+		s.Press("Down").Has("── Statement 2").Press("Esc").Has("── Statement 1")
 	})
 }

@@ -16,8 +16,8 @@ import (
 func TestTheVerdictSaysForHowLongAndIsNotCutBeforeTheCounts(t *testing.T) {
 	for _, width := range []int{80, 160} {
 		watch(t, splitBrain(), console.Options{}, width, 24, func(s *screen) {
-			s.Tick(17).Row(1).Lacks(" for ").Row(-1).Lacks("v why")
-			s.Tick(13).Row(1).Has("✗ CRITICAL", "Split brain: db1, db2", "(+1 more)", "for 12s").Row(-1).Has("v why")
+			s.Tick(17).Row(1).Lacks(" for ").Row(-1).Lacks("v details")
+			s.Tick(13).Row(1).Has("✗ CRITICAL", "Split brain: db1, db2", "(+1 more)", "for 12s").Row(-1).Has("v details")
 		})
 	}
 }

@@ -36,7 +36,7 @@ func TestTopQueriesGroupsByWho(t *testing.T) {
 				s.Press("b").Has("~100%") // at once, from what the console remembers
 				s.Tick(3).Golden(fmt.Sprintf("who-%s-%dx%d", by, size[0], size[1]), false)
 			}
-			s.Press("b").Has("digests")
+			s.Press("b").Lacks("Top queries by")
 		})
 	}
 }
@@ -46,7 +46,7 @@ func TestEnterListsExactlyTheThreadsOfAGroup(t *testing.T) {
 		watch(t, pooled(), console.Options{Privacy: private}, 160, 50, func(s *screen) {
 			s.Tick(3).Press("5")
 			for range 3 { // account, host, schema
-				s.Press("b", "Down", "Enter").Has("7001", "7002").Lacks("7003")
+				s.Press("b", "Enter").Has("7001", "7002").Lacks("7003")
 				if private {
 					s.Lacks("pool", "db8")
 				}
@@ -54,7 +54,7 @@ func TestEnterListsExactlyTheThreadsOfAGroup(t *testing.T) {
 					s.Lacks("pool", "db8")
 				}
 			}
-			s.Press("b", "Down", "Enter").Has("7001").Lacks("7002", "7003")
+			s.Press("b", "Enter").Has("7001").Lacks("7002", "7003")
 			s.Press("Esc", "4").Lacks("7002", "of table")
 		})
 	}
@@ -62,7 +62,7 @@ func TestEnterListsExactlyTheThreadsOfAGroup(t *testing.T) {
 
 func TestAHostHasThePseudonymOfItsThreads(t *testing.T) {
 	watch(t, pooled(), console.Options{Privacy: true}, 160, 50, func(s *screen) {
-		pseudonym := regexp.MustCompile(`host-\w+`).FindString(strings.Join(s.Tick(1).Press("4", "Down", "Enter").Text(), " "))
+		pseudonym := regexp.MustCompile(`host-\w+`).FindString(strings.Join(s.Tick(1).Press("4", "Home", "Enter").Text(), " "))
 		if pseudonym == "" {
 			t.Fatal("the thread has no host")
 		}
