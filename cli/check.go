@@ -110,7 +110,7 @@ that is then run for each finding that appears or ends.`
 func (a *app) check() *cobra.Command {
 	var f config.Flags
 	var watch bool
-	format := "text"
+	var format string
 	var timeout time.Duration
 	c := &cobra.Command{
 		Use:     "check [flags] [HOST[:PORT]... | CLUSTER]",
@@ -143,7 +143,7 @@ func (a *app) check() *cobra.Command {
 	// Parsing stops at a bad flag, which may stand before --format.
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return a.noVerdict(cmp.Or(formatIn(os.Args), format), err) })
 	connectFlags(c.Flags(), &f)
-	c.Flags().StringVar(&format, "format", format, "text, json or nagios")
+	formatFlag(c, &format, "text", "text", "json", "nagios")
 	c.Flags().BoolVar(&watch, "watch", false, "keep running, and print each change of the verdict")
 	c.Flags().DurationVar(&timeout, "timeout", 0, "without --watch: give up after this time, with exit code 3")
 	privacyFlag(c.Flags(), &f)
@@ -151,10 +151,6 @@ func (a *app) check() *cobra.Command {
 }
 
 func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verdict, error) {
-	write, ok := checkFormats[format]
-	if !ok {
-		return verdict{}, usage("--format %s: use text, json or nagios", format)
-	}
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return verdict{}, err
@@ -165,7 +161,7 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verd
 	}
 	s = redactorFor(t)(s)
 	v := verdictOf(s, t)
-	return v, write(a, v, s)
+	return v, checkFormats[format](a, v, s)
 }
 
 // settledSnapshot polls a cluster until its findings are confirmed.

@@ -45,14 +45,9 @@ func completeCluster(c *cobra.Command, args []string, typed string) ([]string, c
 }
 
 func completeFormat(c *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
-	formats := []string{"json", "text"}
-	switch watch, _ := c.Flags().GetBool("watch"); {
-	case c.Name() == "report":
-		formats = slices.Sorted(maps.Keys(reportFormats))
-	case c.Name() == "logs":
-		formats = logFormats
-	case c.Name() == "check" && !watch:
-		formats = slices.Sorted(maps.Keys(checkFormats))
+	formats := slices.Sorted(slices.Values(c.Flag("format").Annotations[formatsKey]))
+	if watch, _ := c.Flags().GetBool("watch"); watch {
+		formats = slices.Sorted(maps.Keys(changeFormats))
 	}
 	return startingWith(typed, formats), cobra.ShellCompDirectiveNoFileComp
 }

@@ -58,15 +58,11 @@ func (a *app) doctor() *cobra.Command {
 	})
 	c.SetFlagErrorFunc(unknownOnFlagError)
 	connectFlags(c.Flags(), &f)
-	c.Flags().StringVar(&format, "format", "text", "text or json")
+	formatFlag(c, &format, "text", "text", "json")
 	return c
 }
 
 func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]doctor.Node, error) {
-	write, ok := doctorFormats[format]
-	if !ok {
-		return nil, usage("--format %s: use text or json", format)
-	}
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return nil, err
@@ -84,7 +80,7 @@ func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]d
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	return result.all(), write(a.out, result)
+	return result.all(), doctorFormats[format](a.out, result)
 }
 
 // discover finds the nodes as the console does. It returns nil if there is no snapshot in time.

@@ -31,8 +31,6 @@ histories parted, who left last.
 It reads files, folders and standard input (-), compressed or not and in any order, and needs no server for that.
 NAME=FILE says whose log a file is, if the file does not. The logs of a cluster are fetched through its host_command.`
 
-var logFormats = []string{"json", "md", "text"}
-
 type logsOptions struct {
 	since, until, format string
 	zones                []string
@@ -53,7 +51,7 @@ func (a *app) logs() *cobra.Command {
 	c.Flags().StringVar(&o.since, "since", "", "start at this time: 2026-03-12T10:30, 10:30, or 2h before the end")
 	c.Flags().StringVar(&o.until, "until", "", "end at this time")
 	c.Flags().StringArrayVar(&o.zones, "zone", nil, "`zone` of times that have none, and of the output: UTC, +02:00, Europe/Berlin, FILE=ZONE")
-	c.Flags().StringVar(&o.format, "format", "text", "text, md or json")
+	formatFlag(c, &o.format, "text", "text", "md", "json")
 	c.Flags().BoolVar(&o.all, "all", false, "fold nothing, and show the steps of failed starts")
 	c.Flags().BoolVar(&f.NoColor, "no-color", false, "use no colours (also: NO_COLOR)")
 	privacyFlag(c.Flags(), &f)
@@ -62,9 +60,6 @@ func (a *app) logs() *cobra.Command {
 }
 
 func (a *app) runLogs(ctx context.Context, f config.Flags, o *logsOptions) (err error) {
-	if !slices.Contains(logFormats, o.format) {
-		return usage("--format %s: use text, md or json", o.format)
-	}
 	wish := timeline.Options{All: o.all}
 	if wish.Since, err = timeline.ParseBound(o.since); err != nil {
 		return usage("--since %s: %w", o.since, err)

@@ -60,7 +60,7 @@ func (a *app) preflight() *cobra.Command {
 	c.Flags().StringVar(&f.unit, "unit", "", "systemd unit that starts the server, such as mariadb@shop (default: the one this runs in, or the package's)")
 	c.Flags().StringVar(&f.container, "container", "",
 		"ask about this container of a cluster with runtime in config.toml, not about this host")
-	c.Flags().StringVar(&f.format, "format", "text", "text or json")
+	formatFlag(c, &f.format, "text", "text", "json")
 	c.Flags().BoolVar(&f.recover, "recover-position", false, "after a crash, let the stopped server recover its position; this replays the InnoDB redo log")
 	c.Flags().BoolVar(&f.bootstrap, "bootstrap", false, "the node is to be bootstrapped")
 	c.Flags().BoolVar(&f.acceptSST, "accept-sst", false, "a full copy of the data (SST) is acceptable")
@@ -84,10 +84,6 @@ var preflightFormats = map[string]func(io.Writer, *preflight.Verdict) error{
 }
 
 func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
-	write, ok := preflightFormats[f.format]
-	if !ok {
-		return usage("--format %s: use text or json", f.format)
-	}
 	o, err := f.options()
 	if err != nil {
 		return err
@@ -109,7 +105,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	if err := ctx.Err(); err != nil {
 		return noAnswer("interrupted before all members were asked")
 	}
-	if err := write(a.out, v); err != nil {
+	if err := preflightFormats[f.format](a.out, v); err != nil {
 		return err
 	}
 	if v.Code != preflight.CodeSafe {

@@ -39,6 +39,9 @@ func (a *app) record() *cobra.Command {
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		if o.output != "" && c.Flags().Changed("format") {
+			return usage("--format json prints lines and -o writes a recording: use only one of them")
+		}
 		return a.runRecord(ctx, f, o)
 	})
 	connectFlags(c.Flags(), &f)
@@ -48,6 +51,8 @@ func (a *app) record() *cobra.Command {
 	c.Flags().IntVar(&o.maxMB, "max-mb", 1000, "with -o: start a new file at this size (0: no limit), and keep the previous one as FILE.old")
 	c.Flags().DurationVar(&o.maxAge, "max-age", 0, "with -o: also start a new file after this time, such as 24h")
 	c.Flags().BoolVar(&o.full, "full", false, "also record all settings and the digests of performance_schema, which take much more room")
+	formatFlag(c, new(string), "json", "json")
+	c.Flag("format").Usage += ", one snapshot per line; not with -o"
 	privacyFlag(c.Flags(), &f)
 	return c
 }

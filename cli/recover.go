@@ -50,7 +50,8 @@ func (a *app) recover() *cobra.Command {
 	})
 	connectFlags(c.Flags(), &f)
 	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the next step and exit")
-	c.Flags().BoolVar(&o.json, "json", false, "with --dry-run: print it as JSON")
+	jsonFlags(c, &o.json)
+	c.Flag("format").Usage += "; json only with --dry-run"
 	c.Flags().StringSliceVar(&o.keep, "keep", nil, "the rows were compared and differ: keep those of these nodes and rebuild all others by SST")
 	c.Flags().BoolVar(&f.ReadOnly, "read-only", false, "change nothing")
 	return c
@@ -64,7 +65,7 @@ type recoverOptions struct {
 func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) error {
 	switch {
 	case o.json && !o.dry:
-		return usage("--json requires --dry-run")
+		return usage("--format json or --json requires --dry-run")
 	case o.dry && o.keep != nil:
 		return usage("--keep cannot be combined with --dry-run")
 	case !o.dry && !a.onTerminal():

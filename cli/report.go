@@ -73,7 +73,8 @@ func (a *app) reportCommand() *cobra.Command {
 	})
 	c.SetFlagErrorFunc(unknownOnFlagError)
 	connectFlags(c.Flags(), &f)
-	c.Flags().StringVar(&o.format, "format", "", "html, md or json (default: by the name of the file, else md)")
+	formatFlag(c, &o.format, "", "html", "md", "json")
+	c.Flag("format").Usage += " (default: by the name of the file, else md)"
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write to this file")
 	c.Flags().StringVar(&o.since, "since", "", "compare with this earlier report, in JSON")
 	c.Flags().BoolVar(&o.resume, "resume", false, "skip the schemas that a cancelled report has already read")
@@ -86,7 +87,7 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 	format := cmp.Or(o.format, strings.TrimPrefix(filepath.Ext(o.output), "."), "md")
 	write := reportFormats[format]
 	if write == nil {
-		return nil, usage("--format %s: use html, md or json", format)
+		return nil, usage("-o %s: name the file .html, .md or .json, or add --format", o.output)
 	}
 	if _, err := path.Match(strings.Join(schemas, ""), ""); err != nil {
 		return nil, usage("--schema %s: %v", strings.Join(schemas, ","), err)

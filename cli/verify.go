@@ -42,7 +42,7 @@ func (a *app) verify() *cobra.Command {
 		Long:  verifyHelp,
 		Example: "galeratop verify shop-prod\n" +
 			"galeratop verify --table shop.orders --table 'shop.item*' shop-prod\n" +
-			"galeratop verify --table '!shop.log' --fast --json db1.shop",
+			"galeratop verify --table '!shop.log' --fast --format json db1.shop",
 		Args: cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
@@ -60,7 +60,7 @@ func (a *app) verify() *cobra.Command {
 	c.Flags().StringArrayVar(&o.tables, "table", nil, "compare only these: SCHEMA or SCHEMA.TABLE, with * and ?; a leading ! excludes them")
 	c.Flags().BoolVar(&o.fast, "fast", false, "do not yield to load, unless the servers show strain")
 	c.Flags().BoolVar(&o.fresh, "fresh", false, "start over instead of resuming the last comparison")
-	c.Flags().BoolVar(&o.json, "json", false, "print the result as JSON")
+	jsonFlags(c, &o.json)
 	privacyFlag(c.Flags(), &f)
 	return c
 }
