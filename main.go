@@ -2,15 +2,21 @@
 package main
 
 import (
+	"embed"
 	"os"
 
 	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/internal/heap"
+	"github.com/galeratop/galeratop/internal/manual"
 )
+
+//go:embed docs/*.md
+var pages embed.FS
 
 func main() {
 	if os.Getenv("GOGC") == "" {
 		heap.Pace()
 	}
+	manual.Files = pages
 	os.Exit(cli.Main())
 }

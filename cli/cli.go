@@ -7,10 +7,10 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/signal"
 	"strings"
 	"syscall"
 
-	"charm.land/fang/v2"
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/apart"
@@ -57,15 +57,13 @@ func (a *app) run(ctx context.Context, args []string) int {
 	root.SetIn(a.in)
 	root.SetOut(a.out)
 	root.SetErr(a.streams.err)
-	err := fang.Execute(ctx, root,
-		fang.WithVersion(ownVersion()),
-		fang.WithErrorHandler(func(io.Writer, fang.Styles, error) {}),
-		fang.WithNotifySignal(os.Interrupt, syscall.SIGTERM, syscall.SIGHUP))
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	err := root.ExecuteContext(ctx)
+	stop()
 	for _, cleanup := range a.cleanups {
 		cleanup()
 	}
-	// Only command line syntax errors arrive here. A command's own error is stored in the app to bypass fang, which
-	// queries the terminal for its colours before printing an error.
+	// Only command line syntax errors arrive here. A command's own error is stored in the app.
 	if err != nil {
 		a.err = err
 		if _, ok := errors.AsType[*exitError](err); !ok {

@@ -67,6 +67,20 @@ func completeTheme(_ *cobra.Command, _ []string, typed string) ([]string, cobra.
 	return startingWith(typed, names), cobra.ShellCompDirectiveDefault
 }
 
+// completeTopic offers what help knows: commands, and pages of the manual.
+func completeTopic(help *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+	var topics []string
+	if c, rest, err := help.Root().Find(args); err == nil && len(rest) == 0 {
+		for _, e := range commandEntries(c) {
+			topics = append(topics, cobra.CompletionWithDesc(e.term, e.meaning))
+		}
+	}
+	if len(args) == 0 {
+		topics = append(topics, pageTopics(help.Root())...)
+	}
+	return startingWith(typed, topics), cobra.ShellCompDirectiveNoFileComp
+}
+
 func startingWith(prefix string, words []string) []string {
 	return slices.DeleteFunc(words, func(word string) bool { return !strings.HasPrefix(word, prefix) })
 }

@@ -15,12 +15,16 @@ import (
 // askPassword is what a bare -p means.
 const askPassword = "\x00ask"
 
+// connectionKey is the annotation of the flags that the help lists after a command's own.
+const connectionKey = "connection"
+
 // connectFlags adds the flags that say where and how to connect, named as the
 // mysql client names them.
 func connectFlags(fs *pflag.FlagSet, f *config.Flags) { connectFlagsWith(fs, f, "defaults-file") }
 
 // connectFlagsWith is connectFlags with --defaults-file renamed, for commands where that flag means the server's file.
-func connectFlagsWith(fs *pflag.FlagSet, f *config.Flags, defaultsFile string) {
+func connectFlagsWith(all *pflag.FlagSet, f *config.Flags, defaultsFile string) {
+	fs := pflag.NewFlagSet(connectionKey, pflag.ContinueOnError)
 	fs.SortFlags = false
 	fs.StringVarP(&f.Host, "host", "h", "", "connect to this host, list or URL; more may follow as arguments")
 	fs.IntVarP(&f.Port, "port", "P", 0, "port (default 3306)")
@@ -44,6 +48,9 @@ func connectFlagsWith(fs *pflag.FlagSet, f *config.Flags, defaultsFile string) {
 	fs.StringVar(&f.SSLCert, "ssl-cert", "", "client certificate, a PEM file")
 	fs.StringVar(&f.SSLKey, "ssl-key", "", "key of the client certificate, a PEM file")
 	fs.StringVar(&f.ConfigFile, "config", "", "configuration file (default: see galeratop config path)")
+	fs.VisitAll(func(flag *pflag.Flag) { flag.Annotations = map[string][]string{connectionKey: nil} })
+	all.SortFlags = false
+	all.AddFlagSet(fs)
 }
 
 // switchFlags adds a switch as the mariadb client spells it: --NAME, --NAME=0, --skip-NAME, --disable-NAME. The last wins.

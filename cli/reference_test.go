@@ -49,21 +49,9 @@ func flagRows(c *cobra.Command) (rows []flagRow) {
 		if f.Hidden {
 			return
 		}
-		value, usage := pflag.UnquoteUsage(f)
-		spelling := "--" + f.Name
-		if f.Shorthand != "" {
-			spelling = "-" + f.Shorthand + ", " + spelling
-		}
-		switch {
-		case value == "":
-		case f.NoOptDefVal != "":
-			spelling += "[=" + value + "]"
-		default:
-			spelling += " " + value
-		}
-		preset := ""
-		if !slices.Contains([]string{"", "0", "0s", "false", "[]"}, f.DefValue) {
-			preset = docpage.Code(f.DefValue)
+		spelling, usage, preset := describeFlag(f)
+		if preset != "" {
+			preset = docpage.Code(preset)
 		}
 		rows = append(rows, flagRow{f.Name, docpage.Row(docpage.Code(spelling), docpage.Plain(usage), preset)})
 	})

@@ -21,11 +21,15 @@ func (a *app) root() *cobra.Command {
 		Use:   "galeratop [flags] [HOST[:PORT]... | CLUSTER]",
 		Short: "The live console for Galera Cluster",
 		Long: "galeratop shows a whole Galera cluster live: point it at one node and it finds the others.\n" +
-			"It reads the option files of the mysql client, and clusters by name from its own configuration file.",
+			"It reads the option files of the mysql client, and clusters by name from its own configuration file.\n\n" +
+			"Cluster down? Run: galeratop help emergency",
 		Example: "galeratop -u monitor -p db1.shop\n" +
 			"galeratop shop-prod\n" +
 			"galeratop demo",
-		Args: cobra.ArbitraryArgs,
+		Args:          cobra.ArbitraryArgs,
+		Version:       ownVersion(),
+		SilenceUsage:  true,
+		SilenceErrors: true,
 	}
 	root.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
 		return a.live(ctx, f, wait)
@@ -36,7 +40,8 @@ func (a *app) root() *cobra.Command {
 	screenFlags(root.Flags(), &f)
 	root.Flags().BoolVar(&wait, "wait", false, "start the console even if no server answers yet")
 	root.AddCommand(a.demo(), a.check(), a.record(), a.replay(), a.bundle(), a.reportCommand(), a.accept(), a.forget(), a.equal(), a.verify(), a.preflight(), a.recover(), a.rolling(), a.config())
-	root.AddCommand(a.doctor(), a.logs(), a.serve())
+	root.AddCommand(a.doctor(), a.logs(), a.serve(), a.man())
+	addHelp(root)
 	addCompletions(root)
 	suggestCommands(root, &f, net.DefaultResolver.LookupHost)
 	return root

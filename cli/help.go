@@ -1,0 +1,208 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/charmbracelet/x/term"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/galeratop/galeratop/internal/manual"
+	"github.com/galeratop/galeratop/internal/wrap"
+)
+
+// addHelp replaces cobra's help, which mixes all flags and wraps nothing.
+func addHelp(root *cobra.Command) {
+	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
+		_, _ = io.WriteString(c.OutOrStdout(), helpText(c, proseWidth(c.OutOrStdout())))
+	})
+	root.SetHelpCommand(&cobra.Command{
+		Use:               "help [COMMAND | PAGE]",
+		Short:             "Print the help of a command, or a page of the manual",
+		Example:           "galeratop help emergency\ngaleratop help recover.md | less",
+		RunE:              runHelp,
+		ValidArgsFunction: completeTopic,
+	})
+}
+
+func runHelp(help *cobra.Command, args []string) error {
+	if c, rest, err := help.Root().Find(args); err == nil && (c.HasParent() || len(rest) == 0) {
+		c.InitDefaultVersionFlag()
+		return c.Help()
+	}
+	topic := strings.Join(args, " ")
+	page, ok := manual.Page(topic)
+	if !ok {
+		return usage("%s is not a command or a page; the pages are: %s", topic, cmp.Or(pageList(help.Root()), "none in this build"))
+	}
+	_, err := io.WriteString(help.OutOrStdout(), page)
+	return err
+}
+
+// pageTopics returns what to type after "help" for each page: a command hides the page of its name.
+func pageTopics(root *cobra.Command) []string {
+	pages := manual.Pages()
+	for _, c := range root.Commands() {
+		if i := slices.Index(pages, c.Name()); i >= 0 {
+			pages[i] += ".md"
+		}
+	}
+	return pages
+}
+
+func pageList(root *cobra.Command) string { return strings.Join(pageTopics(root), ", ") }
+
+// proseWidth is the width of a terminal, as far as lines stay readable, and 80 elsewhere.
+func proseWidth(out io.Writer) int {
+	if f := terminalOf(out); f != nil {
+		if width, _, err := term.GetSize(f.Fd()); err == nil && width > 0 {
+			return min(max(width, 50), 120)
+		}
+	}
+	return 80
+}
+
+func helpText(c *cobra.Command, width int) string {
+	var b strings.Builder
+	section := func(title, body string) {
+		if body != "" {
+			b.WriteString(title + ":\n" + body + "\n")
+		}
+	}
+	for _, p := range paragraphs(c) {
+		b.WriteString(reflow(p, width) + "\n")
+	}
+	own, connection := flagEntries(c)
+	section("Usage", indented(synopsis(c)))
+	section("Examples", indented(c.Example))
+	section("Commands", twoColumns(commandEntries(c), width))
+	section("Flags", twoColumns(own, width))
+	section("Connection flags", twoColumns(connection, width))
+	switch pages := manual.Pages(); {
+	case !c.HasParent() && len(pages) > 0:
+		section("Manual (galeratop help PAGE)", wrap.Hanging("  ", pageList(c), width))
+	case c.Parent() == c.Root() && slices.Contains(pages, c.Name()):
+		section("Manual", indented("galeratop help "+c.Name()+".md prints the page."))
+	}
+	return strings.TrimSuffix(b.String(), "\n")
+}
+
+func paragraphs(c *cobra.Command) []string {
+	return strings.Split(strings.TrimSpace(cmp.Or(c.Long, c.Short+".")), "\n\n")
+}
+
+func synopsis(c *cobra.Command) string {
+	var lines []string
+	if c.Runnable() {
+		lines = append(lines, c.UseLine())
+	}
+	if c.HasAvailableSubCommands() {
+		lines = append(lines, c.CommandPath()+" COMMAND [flags]")
+	}
+	return strings.Join(lines, "\n")
+}
+
+func indented(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "  " + strings.ReplaceAll(text, "\n", "\n  ") + "\n"
+}
+
+// reflow wraps a paragraph of a description. One that starts with a tab has commands to copy, and stays as it is.
+func reflow(paragraph string, width int) string {
+	if strings.HasPrefix(paragraph, "\t") {
+		return paragraph + "\n"
+	}
+	if list := listEntries(paragraph); list != nil {
+		return twoColumns(list, width)
+	}
+	return wrap.Hanging("", paragraph, width)
+}
+
+// helpEntry is a line of a list in the help or the man page.
+type helpEntry struct{ term, meaning string }
+
+// listEntries reads a paragraph whose lines are "  term  meaning". Prose has no entries.
+func listEntries(paragraph string) (list []helpEntry) {
+	if !strings.HasPrefix(paragraph, "  ") {
+		return nil
+	}
+	for line := range strings.Lines(paragraph) {
+		name, meaning, _ := strings.Cut(strings.TrimSpace(line), "  ")
+		list = append(list, helpEntry{name, strings.TrimSpace(meaning)})
+	}
+	return list
+}
+
+func commandEntries(c *cobra.Command) (list []helpEntry) {
+	for _, sub := range c.Commands() {
+		if !sub.Hidden {
+			list = append(list, helpEntry{sub.Name(), sub.Short})
+		}
+	}
+	return list
+}
+
+func flagEntries(c *cobra.Command) (own, connection []helpEntry) {
+	add := func(f *pflag.Flag) {
+		if f.Hidden {
+			return
+		}
+		spelling, meaning, preset := describeFlag(f)
+		if preset != "" {
+			meaning += " (default " + preset + ")"
+		}
+		if _, connects := f.Annotations[connectionKey]; connects {
+			connection = append(connection, helpEntry{spelling, meaning})
+		} else {
+			own = append(own, helpEntry{spelling, meaning})
+		}
+	}
+	c.LocalFlags().VisitAll(add)
+	c.InheritedFlags().VisitAll(add)
+	return own, connection
+}
+
+// describeFlag leaves out a default that is the zero value.
+func describeFlag(f *pflag.Flag) (spelling, meaning, preset string) {
+	value, meaning := pflag.UnquoteUsage(f)
+	spelling = "--" + f.Name
+	if f.Shorthand != "" {
+		spelling = "-" + f.Shorthand + ", " + spelling
+	}
+	switch {
+	case value == "":
+	case f.NoOptDefVal != "":
+		spelling += "[=" + value + "]"
+	default:
+		spelling += " " + value
+	}
+	if !slices.Contains([]string{"", "0", "0s", "false", "[]"}, f.DefValue) {
+		preset = f.DefValue
+	}
+	return spelling, meaning, preset
+}
+
+// twoColumns gives the terms at most a third of the width. A longer one gets a line of its own.
+func twoColumns(list []helpEntry, width int) string {
+	column := 0
+	for _, e := range list {
+		if len(e.term) <= width/3 {
+			column = max(column, len(e.term))
+		}
+	}
+	var b strings.Builder
+	for _, e := range list {
+		if len(e.term) > column {
+			b.WriteString(indented(e.term))
+			e.term = ""
+		}
+		b.WriteString(wrap.Hanging(fmt.Sprintf("  %-*s  ", column, e.term), e.meaning, width))
+	}
+	return b.String()
+}

@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/spf13/pflag"
+
+	"github.com/galeratop/galeratop/internal/manual"
+)
+
+func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
+	for _, c := range commandsFrom((&app{}).root()) {
+		help := command(t, strings.Fields(c.CommandPath() + " --help")[1:]...).out
+		for line := range strings.SplitSeq(help, "\n") {
+			if len([]rune(line)) > 80 {
+				t.Errorf("%s: too long: %s", c.Name(), line)
+			}
+		}
+		own, _, _ := strings.Cut(help, "-h, --host")
+		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			_, connects := f.Annotations[connectionKey]
+			listed := regexp.MustCompile(`(?m)^  (-., )?--` + f.Name + `[\s[]`).MatchString
+			if !f.Hidden && (!listed(help) || listed(own) == connects) {
+				t.Errorf("%s: --%s is missing or misplaced", c.Name(), f.Name)
+			}
+		})
+	}
+}
+
+func TestHelpPrintsPagesOfTheManual(t *testing.T) {
+	before := manual.Files
+	t.Cleanup(func() { manual.Files = before })
+	manual.Files = fstest.MapFS{
+		"docs/emergency.md": {Data: []byte("E")}, "docs/recover.md": {Data: []byte("R")}, "docs/reference/keys.md": {Data: []byte("K")},
+	}
+	for topic, want := range map[string]string{
+		"emergency": "E", "recover.md": "R", "docs/recover.md": "R", "docs/recover.md#quorum": "R", "keys": "K", "reference/keys": "K",
+		"recover": command(t, "recover", "--help").out, "config init": command(t, "config", "init", "--help").out,
+	} {
+		if got := command(t, strings.Fields("help "+topic)...); got != (outcome{out: want}) {
+			t.Errorf("help %s: %+v", topic, got)
+		}
+	}
+	for line, want := range map[string]string{
+		"help": "galeratop help emergency", "help recover": "galeratop help recover.md", "__complete help em": "emergency",
+	} {
+		if got := command(t, strings.Fields(line)...); !strings.Contains(got.out, want) {
+			t.Errorf("%s does not name %s: %+v", line, want, got)
+		}
+	}
+	if got := command(t, "help", "nosuch"); got.code != exitUsage || !strings.Contains(got.err, "emergency, recover.md, reference/keys") {
+		t.Errorf("an unknown topic: %+v", got)
+	}
+}
+
+func TestManPageHasItsSectionsAndSpellsFlagsAsTyped(t *testing.T) {
+	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(command(t, "man").out)
+	for _, want := range []string{
+		".SH KEYS", ".SH FILES", ".SH EXAMPLES", ".SH EXIT STATUS", ".B -h, --host", ".B --client-defaults-file", ".SS galeratop config init",
+	} {
+		if n := strings.Count(page, want); n != 1 {
+			t.Errorf("%s is there %d times", want, n)
+		}
+	}
+	if wrong := regexp.MustCompile(`--\w\b`).FindString(page); wrong != "" {
+		t.Errorf("there is no flag %s", wrong)
+	}
+}
