@@ -15,9 +15,9 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-const doctorHelp = `doctor says, node by node, what works and what is missing: login, TLS, privileges, plugins, performance_schema, host
-access and sudoers. For each gap it says what cannot be seen without it, and prints the statements or lines that close it.
-It changes nothing.
+const doctorHelp = `doctor says what works and what is missing: login, TLS, privileges, plugins, performance_schema, host access and
+sudoers. It prints one block of statements to paste for each purpose: to watch, to kill, to operate, to report. Nodes are
+named, in brackets, only where they differ. It changes nothing.
 
 It exits 0 if watching lacks nothing, 1 if something is missing, 3 if something could not be examined.`
 
@@ -30,7 +30,7 @@ type examined struct {
 func (e examined) all() []doctor.Node { return slices.Concat(e.Nodes, e.Balancers) }
 
 var doctorFormats = map[string]func(io.Writer, examined) error{
-	"text": func(w io.Writer, e examined) error { return doctor.WriteText(w, e.all()) },
+	"text": func(w io.Writer, e examined) error { return doctor.WriteText(w, e.Nodes, e.Balancers, proseWidth(w)) },
 	"json": func(w io.Writer, e examined) error { return json.NewEncoder(w).Encode(e) },
 }
 

@@ -144,6 +144,16 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		must(t, two.Start(t.Context()))
 		mustExec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
 	})
+	t.Run("doctor's first block is enough to watch", func(t *testing.T) {
+		mustExec(t, one, "CREATE USER pasted IDENTIFIED BY '...'")
+		_, rest, _ := strings.Cut(runAs(t, "pasted", all, "doctor").out, "\n-- ")
+		block, _, _ := strings.Cut(rest, "\n\n")
+		mustExec(t, one, strings.Split(block, "\n")[1:]...)
+		if nodes, code := examine(t, "pasted", all); code != 0 {
+			t.Errorf("after %s doctor ends with %d: %+v", block, code, nodes)
+		}
+		mustExec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
+	})
 	t.Run("the grants to watch", func(t *testing.T) {
 		mustExec(t, one, documentedGrants(t, "MariaDB")...)
 		if nodes, code := examine(t, "galeratop", all); code != 0 {

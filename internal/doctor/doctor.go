@@ -32,6 +32,8 @@ type Check struct {
 	Text    string   `json:"text"`
 	Without []string `json:"without,omitempty"` // what the gap hides or prevents
 	Fix     Fix      `json:"fix,omitzero"`
+
+	purpose purpose // the block that has Fix.SQL, if any
 }
 
 // Fix closes a gap.
@@ -118,7 +120,7 @@ func noLogin(f *model.Failure) Check {
 	c.Text = "login: " + model.Printable(f.Text, 500)
 	switch f.Kind { //nolint:exhaustive // the text of the others has their advice
 	case model.FailAccess:
-		c.Fix.Advice = "if there is no account yet, docs/privileges.md has the statements that create one"
+		c.Fix.Advice = "if there is no account yet, docs/start.md has the statements that create one"
 	case model.FailTLS:
 		c.ID = "tls"
 	}

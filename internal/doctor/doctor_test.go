@@ -99,11 +99,47 @@ func TestNodesWithoutALoginAndASudoThatRefuses(t *testing.T) {
 	if Count(nodes, Unknown) != 2 || Count(nodes, OK) != 0 {
 		t.Errorf("%+v", nodes)
 	}
+	matchGolden(t, "testdata/refused.golden", nodes)
+}
+
+func withoutGrants(name string, flavour model.Flavour, release model.Release) Node {
+	s := &model.Server{Flavour: flavour, Release: release, Provider: "/usr/lib/libgalera_smm.so"}
+	n := Node{Name: name, Address: name + ":3306", Checks: []Check{{ID: "login", Status: OK, Text: "login"}}}
+	for _, p := range slices.Concat(toWatch(s), beyondWatching(s)) {
+		if p.names != "" {
+			n.Checks = append(n.Checks, p.gap("mon"))
+		}
+	}
+	return n
+}
+
+func TestWatchingNeverTakesSuperOrFile(t *testing.T) {
+	for flavour, releases := range map[model.Flavour][]model.Release{
+		model.FlavourMariaDB: {100339, 100508, 101106, 110803}, model.FlavourPXC: {50744, 80036},
+	} {
+		for _, release := range releases {
+			block := strings.Fields(strings.Join(withoutGrants("db1", flavour, release).statements(watching), " "))
+			if !slices.Contains(block, "PROCESS") || slices.Contains(block, "SUPER") || slices.Contains(block, "FILE") {
+				t.Errorf("%v %v: %v", flavour, release, block)
+			}
+		}
+	}
+}
+
+func TestNodesAreNamedOnlyWhereTheyDiffer(t *testing.T) {
+	matchGolden(t, "testdata/two-versions.golden", []Node{
+		withoutGrants("db1", model.FlavourMariaDB, 101106),
+		withoutGrants("db2", model.FlavourMariaDB, 101106),
+		withoutGrants("db3", model.FlavourMariaDB, 100434),
+	})
+}
+
+func matchGolden(t *testing.T, golden string, nodes []Node) {
+	t.Helper()
 	var got strings.Builder
-	if err := WriteText(&got, nodes); err != nil {
+	if err := WriteText(&got, nodes, nil, 80); err != nil {
 		t.Fatal(err)
 	}
-	const golden = "testdata/refused.golden"
 	if *update {
 		if err := os.WriteFile(golden, []byte(got.String()), 0o600); err != nil {
 			t.Fatal(err)

@@ -135,5 +135,6 @@ func (s *server) metadataLocks(ctx context.Context) Check {
 		return c
 	}
 	gap.Fix = Fix{SQL: []string{"INSTALL SONAME 'metadata_lock_info';"}}
+	gap.purpose = watching
 	return s.expect(ctx, gap, pluginSQL("METADATA_LOCK_INFO"))
 }

@@ -24,7 +24,7 @@ var hostGaps = map[resources.Gap]struct{ id, text, without, advice string }{
 	},
 	resources.OtherServers: {
 		"host-process", "the server's process: none on the host is known to be this node's", serverFigures,
-		"allow readlink of /proc/PID/cwd in sudoers, as docs/host-commands.md does; with containers, let host_command enter the node's",
+		"allow readlink of /proc/PID/cwd in sudoers, as docs/hosts.md does; with containers, let host_command enter the node's",
 	},
 	resources.NoDevice: {
 		"host-device", "the data directory's device: it has no single one, as on btrfs, ZFS, NFS or overlay",
@@ -50,7 +50,7 @@ func (d *Doctor) hostResources(ctx context.Context, n *model.Node) []Check {
 	if err != nil {
 		all.Status, all.Text = Optional, all.Text+": "+model.Printable(err.Error(), 300)
 		all.Without = []string{"their meters, and the findings that need them"}
-		all.Fix.Advice = "the user who logs in must be able to run sh, without sudo and with input: see docs/host-commands.md"
+		all.Fix.Advice = "the user who logs in must be able to run sh, without sudo and with input: see docs/hosts.md"
 	}
 	checks := []Check{all}
 	for _, gap := range gaps {

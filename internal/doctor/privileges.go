@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -13,14 +14,27 @@ import (
 // privilege is a grant and what it is for.
 type privilege struct {
 	id      string
-	absent  Status // Missing if watching needs it
-	names   string // as in GRANT; "" if this server has no use for it
-	on      string // "" for *.*
+	purpose purpose // none for a wide grant that only adds a detail: it is offered alone, with its risk
+	names   string  // as in GRANT; "" if this server has no use for it
+	on      string  // "" for *.*
 	without string
 	// probe is a reading statement that the server refuses without the privilege. It settles what roles and wider
 	// grants add up to. Privileges to act cannot be tried, so they are looked up in SHOW GRANTS.
 	probe string
 	need  *needs.Need // of an action
+}
+
+// String returns the privilege as GRANT has it.
+func (p *privilege) String() string { return p.names + " ON " + cmp.Or(p.on, "*.*") }
+
+// gap is the result for an account that lacks the privilege.
+func (p *privilege) gap(account string) Check {
+	c := Check{ID: p.id, Status: Optional, Text: p.String(), Without: []string{p.without}, purpose: p.purpose}
+	c.Fix.SQL = []string{"GRANT " + c.Text + " TO " + account + ";"}
+	if p.purpose == watching {
+		c.Status = Missing
+	}
+	return c
 }
 
 // spelling is a privilege's name from a release on.
@@ -57,42 +71,42 @@ func toWatch(s *model.Server) []privilege {
 	}
 	return []privilege{
 		{
-			id: "process", absent: Missing, names: "PROCESS", probe: "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1",
+			id: "process", purpose: watching, names: "PROCESS", probe: "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1",
 			without: "other accounts' processes, transactions and locks; the verdict is never OK",
 		},
 		{
-			id: "members", absent: Missing, names: members, on: "mysql.wsrep_cluster_members",
+			id: "members", purpose: watching, names: members, on: "mysql.wsrep_cluster_members",
 			probe: "SELECT 1 FROM mysql.wsrep_cluster_members LIMIT 0", without: "names of members that do not answer, and arbitrators",
 		},
 		{
-			id: "replication", absent: Missing, probe: links, without: "asynchronous replication: lag and errors",
+			id: "replication", purpose: watching, probe: links, without: "asynchronous replication: lag and errors",
 			names: spell(s, names{{0, client}, {100502, "REPLICATION SLAVE ADMIN"}, {100509, "SLAVE MONITOR"}}, names{{0, client}}),
 		},
 		{
-			id: "binary-logs", absent: Missing, names: spell(s, names{{0, client}, {100502, "BINLOG MONITOR"}}, nil),
+			id: "binary-logs", purpose: watching, names: spell(s, names{{0, client}, {100502, "BINLOG MONITOR"}}, nil),
 			probe:   "SHOW MASTER STATUS",
 			without: "binary logs that were purged before a replica read them; binlog filters, which preflight reads too",
 		},
 		{
-			id: "rebuilt", absent: Missing, names: spell(s, names{{0, "SELECT"}}, nil), on: "mysql.gtid_slave_pos",
+			id: "rebuilt", purpose: watching, names: spell(s, names{{0, "SELECT"}}, nil), on: "mysql.gtid_slave_pos",
 			probe: "SELECT 1 FROM mysql.gtid_slave_pos LIMIT 0", without: "whether the node was rebuilt by SST since it started",
 		},
 		{
-			id: "read-performance-schema", absent: Missing, names: "SELECT", on: "performance_schema.*",
+			id: "read-performance-schema", purpose: watching, names: "SELECT", on: "performance_schema.*",
 			probe: "SELECT 1 FROM performance_schema.events_statements_summary_by_digest, performance_schema.threads, " +
 				"performance_schema.setup_instruments, performance_schema.host_cache LIMIT 0",
 			without: "all that performance_schema tells: top statements, failing statements, refused hosts",
 		},
 		{
-			id: "replicas", absent: Optional, probe: replicas, without: "the addresses that replicas register with their source",
+			id: "replicas", probe: replicas, without: "the addresses that replicas register with their source",
 			names: spell(s, names{{0, "REPLICATION SLAVE"}, {100502, "REPLICATION MASTER ADMIN"}}, names{{0, "REPLICATION SLAVE"}}),
 		},
 		{
-			id: "accounts", absent: Optional, names: "SELECT", on: "mysql.user", probe: "SELECT 1 FROM mysql.user LIMIT 0",
+			id: "accounts", names: "SELECT", on: "mysql.user", probe: "SELECT 1 FROM mysql.user LIMIT 0",
 			without: "which account is at its limit of connections (the grant also shows password hashes)",
 		},
 		{
-			id: "file", absent: Optional, names: spell(s, names{{0, "FILE"}}, nil),
+			id: "file", names: spell(s, names{{0, "FILE"}}, nil),
 			without: "which disk is full (the grant also lets the account read and write the server's files)",
 		},
 	}
@@ -101,18 +115,17 @@ func toWatch(s *model.Server) []privilege {
 // beyondWatching lists the privileges of the other commands, and of actions.
 func beyondWatching(s *model.Server) []privilege {
 	all := []privilege{
-		{id: "tables", names: "SELECT", without: "report and verify: they read only the tables that the account may see"},
-		{id: "definitions", names: "SHOW VIEW, EVENT, TRIGGER", without: "views, events and triggers in report"},
-		{id: "kill", need: &needs.Kill, without: "killing other accounts' queries"},
-		{id: "settings", need: &needs.Settings, without: "changing settings, desync, pc.bootstrap"},
-		{id: "shutdown", need: &needs.Shutdown, without: "stopping the node over SQL"},
+		{id: "tables", purpose: reporting, names: "SELECT", without: "report and verify: they read only the tables that the account may see"},
+		{id: "definitions", purpose: reporting, names: "SHOW VIEW, EVENT, TRIGGER", without: "views, events and triggers in report"},
+		{id: "kill", purpose: killing, need: &needs.Kill, without: "killing other accounts' queries"},
+		{id: "settings", purpose: operating, need: &needs.Settings, without: "changing settings, desync, pc.bootstrap"},
+		{id: "shutdown", purpose: operating, need: &needs.Shutdown, without: "stopping the node over SQL"},
 		{
-			id: "control-replication", need: &needs.Replication,
+			id: "control-replication", purpose: operating, need: &needs.Replication,
 			without: "starting and stopping replication, changing its source",
 		},
 	}
 	for i := range all {
-		all[i].absent = Optional
 		if need := all[i].need; need != nil {
 			all[i].names = need.Name(s)
 		}
@@ -125,15 +138,12 @@ func (s *server) privileges(ctx context.Context) (checks []Check) {
 		if p.names == "" {
 			continue
 		}
-		c := Check{ID: p.id, Status: OK, Text: p.names + " ON *.*"}
-		if p.on != "" {
-			c.Text = p.names + " ON " + p.on
-		}
+		c := Check{ID: p.id, Status: OK, Text: p.String()}
 		switch has, err := s.has(ctx, &p); {
 		case err != nil:
 			c = unknown(c.ID, c.Text, err)
 		case !has:
-			c.Status, c.Without, c.Fix.SQL = p.absent, []string{p.without}, []string{"GRANT " + c.Text + " TO " + s.account + ";"}
+			c = p.gap(s.account)
 		}
 		checks = append(checks, c)
 	}
