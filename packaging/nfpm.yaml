@@ -20,6 +20,7 @@ contents:
   - { src: "${FILES}/systemd/*.service", dst: /usr/lib/systemd/system/, expand: true }
   - { src: "${FILES}/monitoring/*", dst: /usr/share/galeratop/monitoring/, expand: true }
   - { src: "${FILES}/*.md", dst: /usr/share/doc/galeratop/, expand: true }
+  - { src: "${FILES}/docs", dst: /usr/share/doc/galeratop/docs, type: tree, expand: true }
   - { src: "${FILES}/LICENSE", dst: /usr/share/doc/galeratop/copyright, expand: true }
   - { src: "${FILES}/config.toml", dst: /usr/share/doc/galeratop/examples/config.toml, expand: true }
   - { dst: /etc/galeratop, type: dir, file_info: { mode: 0755 } }
