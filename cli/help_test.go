@@ -59,7 +59,8 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 func TestManPageHasItsSectionsAndSpellsFlagsAsTyped(t *testing.T) {
 	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(command(t, "man").out)
 	for _, want := range []string{
-		".SH KEYS", ".SH FILES", ".SH EXAMPLES", ".SH EXIT STATUS", ".B -h, --host", ".B --client-defaults-file", ".SS galeratop config init",
+		".SH KEYS", ".SH FILES", ".SH EXAMPLES", ".SH EXIT STATUS",
+		".B -h, --host", ".B --client-defaults-file", ".SS galeratop config init",
 	} {
 		if n := strings.Count(page, want); n != 1 {
 			t.Errorf("%s is there %d times", want, n)

@@ -115,7 +115,10 @@ func toWatch(s *model.Server) []privilege {
 // beyondWatching lists the privileges of the other commands, and of actions.
 func beyondWatching(s *model.Server) []privilege {
 	all := []privilege{
-		{id: "tables", purpose: reporting, names: "SELECT", without: "report and verify: they read only the tables that the account may see"},
+		{
+			id: "tables", purpose: reporting, names: "SELECT",
+			without: "report and verify: they read only the tables that the account may see",
+		},
 		{id: "definitions", purpose: reporting, names: "SHOW VIEW, EVENT, TRIGGER", without: "views, events and triggers in report"},
 		{id: "kill", purpose: killing, need: &needs.Kill, without: "killing other accounts' queries"},
 		{id: "settings", purpose: operating, need: &needs.Settings, without: "changing settings, desync, pc.bootstrap"},
