@@ -18,7 +18,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// AuditVersion is the version of the line format described in docs/audit.md. It is incremented when a field changes
+// AuditVersion is the version of the line format described in docs/reference/audit.md. It is incremented when a field changes
 // meaning or is removed.
 const AuditVersion = 1
 

@@ -41,5 +41,5 @@ func TestReferenceOfActions(t *testing.T) {
 		}
 		text.WriteString(docpage.Row(docpage.Code(id), name, runs))
 	}
-	docpage.Keep(t, "../docs/actions.md", "actions", text.String(), *update)
+	docpage.Keep(t, "../docs/reference/actions.md", "actions", text.String(), *update)
 }

@@ -17,7 +17,7 @@ import (
 // are dropped.
 const maxQueuedEvents = 100
 
-// findingEvent is the input of the on_finding program; see docs/monitor.md.
+// findingEvent is the input of the on_finding program; see docs/reference/output.md.
 type findingEvent struct {
 	Event   string        `json:"event"` // appeared, worse, ended
 	At      time.Time     `json:"time"`

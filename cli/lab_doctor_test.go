@@ -18,10 +18,10 @@ import (
 	"github.com/galeratop/galeratop/report"
 )
 
-// documentedGrants returns the statements of the block in docs/privileges.md that starts with a comment, as written.
+// documentedGrants returns the statements of the block in docs/start.md that starts with a comment, as written.
 func documentedGrants(t *testing.T, comment string) (statements []string) {
 	t.Helper()
-	page, err := os.ReadFile("../docs/privileges.md")
+	page, err := os.ReadFile("../docs/start.md")
 	must(t, err)
 	_, rest, found := strings.Cut(string(page), "```sql\n-- "+comment)
 	if !found {

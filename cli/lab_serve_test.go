@@ -16,10 +16,10 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
-// startServedFront starts two HAProxy as docs/serve.md has them, each with a serve of its own.
+// startServedFront starts two HAProxy as docs/balancers.md has them, each with a serve of its own.
 func startServedFront(t *testing.T, c *cluster.Cluster) *front {
 	t.Helper()
-	page, err := os.ReadFile("../docs/serve.md")
+	page, err := os.ReadFile("../docs/balancers.md")
 	must(t, err)
 	_, sections, _ := strings.Cut(string(page), "```haproxy\n")
 	sections, _, _ = strings.Cut(sections, "```")

@@ -13,7 +13,7 @@ import (
 
 func TestReferenceOfCommandsAndFlags(t *testing.T) {
 	root := (&app{}).root()
-	docpage.Keep(t, "../docs/flags.md", "commands and flags", commandReference(root, flagRows(root)), *update)
+	docpage.Keep(t, "../docs/reference/flags.md", "commands and flags", commandReference(root, flagRows(root)), *update)
 }
 
 // commandReference describes a command and those below it. Flags that it shares with the console are only named.

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// verdictChange is a line of check --watch in its JSON form; docs/monitor.md describes it.
+// verdictChange is a line of check --watch in its JSON form; docs/reference/output.md describes it.
 type verdictChange struct {
 	At      time.Time `json:"time"`
 	Cluster string    `json:"cluster"`

@@ -34,7 +34,7 @@ var heldCases = []heldCase{
 	{locks: []string{"LOCK TABLES m WRITE"}, change: "DROP TABLE m"},
 }
 
-// causeAccounts have the privileges to watch that docs/privileges.md lists, and all.
+// causeAccounts have the privileges to watch that docs/start.md lists, and all.
 var causeAccounts = []string{"least", "lab"}
 
 // TestCausesOnARealCluster holds a node up in several ways. Consoles that watched and checks that start late must name

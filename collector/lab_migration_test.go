@@ -19,11 +19,11 @@ import (
 // block matches a code block and the server that it runs on.
 var block = regexp.MustCompile("(?s)```(sql|sh)\n(?:-- (?:on|look on) ([a-z0-9-]+)[^\n]*\n)?(.*?)```")
 
-// TestTheMigrationPageIsTrue does what docs/migration.md says, in its order and with its own
+// TestTheMigrationPageIsTrue does what docs/replication.md says, in its order and with its own
 // commands, while clients write.
 func TestTheMigrationPageIsTrue(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile(filepath.Join("..", "docs", "migration.md"))
+	page, err := os.ReadFile(filepath.Join("..", "docs", "replication.md"))
 	must(t, err)
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"), cluster.WithOption("skip_slave_start", "ON"))
 	ctx := timeoutContext(t, 4*time.Minute)

@@ -72,7 +72,7 @@ func TestALocalHostCommandWarnsWithSeveralHosts(t *testing.T) {
 }
 
 func TestTheDocumentedExamplesAreValid(t *testing.T) {
-	text, err := os.ReadFile("../docs/host-commands.md")
+	text, err := os.ReadFile("../docs/hosts.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,7 +35,7 @@ var (
 // MayHoldPassword reports whether a text looks like a URL or DSN with a password, well-formed or not.
 func MayHoldPassword(text string) bool { return credential.MatchString(text) }
 
-// parsePasted reads addresses in all the forms that docs/connecting.md lists.
+// parsePasted reads addresses in all the forms that docs/configure.md lists.
 func parsePasted(raw string) (*pasted, error) {
 	p := &pasted{options: map[string]string{}}
 	if filepath.IsAbs(raw) {

@@ -107,7 +107,7 @@ func (r *resolver) containers() error {
 		t.HostNames, t.Containers = names, nil
 	case len(t.Containers) < len(addresses):
 		where := r.doc.where("clusters", r.name, "containers")
-		return &Error{Where: where, What: "two of them are on one host", Hint: "see docs/containers.md"}
+		return &Error{Where: where, What: "two of them are on one host", Hint: "see docs/hosts.md"}
 	}
 	return nil
 }

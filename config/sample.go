@@ -27,7 +27,7 @@ read_only = false
 # A program that galeratop check --watch runs when a finding appears or ends, with JSON on its standard input.
 #on_finding = ["/usr/local/bin/page-dba"]
 
-# Programs of your own, each started by a key. No shell is involved; docs/commands.md has the placeholders.
+# Programs of your own, each started by a key. No shell is involved; docs/configure.md has the placeholders.
 #[[commands]]
 #key = "ctrl+l"
 #name = "error log"
@@ -74,7 +74,7 @@ read_only = false
 # A Prometheus-compatible server that scrapes mysqld_exporter: graphs then reach back a day. It may need a user and a password.
 #history_url = "https://reader:secret@prometheus.example:9090"
 # Prefix that runs a command on a node's host: {host} is that host, and {limit} the seconds that the command may take.
-# Unset: SQL only; [] runs commands here, for a node on this host. docs/host-commands.md has examples.
+# Unset: SQL only; [] runs commands here, for a node on this host. docs/hosts.md has examples.
 #host_command = ["ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=5", "{host}", "sudo", "-n"]
 # {host} of a node, if it is not the host in its address.
 #host_names = { "10.0.0.11:3306" = "db1.shop" }
@@ -110,7 +110,7 @@ const sampleFile = Sample + `
 # Where that socket is, if not here. host_command must lead there.
 #host = "lb1.shop"
 
-# Servers in containers: "docker" or "podman", and their names in place of seeds. See docs/containers.md.
+# Servers in containers: "docker" or "podman", and their names in place of seeds. See docs/hosts.md.
 #[clusters.shop-docker]
 #runtime = "docker"
 #containers = ["db1", "db2", "db3"]

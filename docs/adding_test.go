@@ -22,7 +22,7 @@ var listing = regexp.MustCompile("(?s)```(go|diff)\n(?://|---) (\\S+)\n(.*?)```"
 func examples(t *testing.T) map[string]string {
 	t.Helper()
 	files := map[string]string{}
-	for _, m := range listing.FindAllStringSubmatch(read(t, "adding.md"), -1) {
+	for _, m := range listing.FindAllStringSubmatch(read(t, "dev/adding.md"), -1) {
 		kind, path, text := m[1], m[2], m[3]
 		if kind == "go" {
 			files[path] = text
@@ -43,7 +43,7 @@ func examples(t *testing.T) map[string]string {
 
 func TestTheWorkedExamplesApplyToTheSource(t *testing.T) {
 	files := examples(t)
-	if blocks := strings.Count(read(t, "adding.md"), "```") / 2; len(files) != blocks {
+	if blocks := strings.Count(read(t, "dev/adding.md"), "```") / 2; len(files) != blocks {
 		t.Errorf("%d of %d listings were recognised", len(files), blocks)
 	}
 	for path, source := range files {

@@ -19,5 +19,5 @@ func TestReferenceOfCauses(t *testing.T) {
 		meaning := docpage.Plain(strings.Join(meanings, "; or "))
 		text.WriteString(docpage.Row(docpage.Code(c.ID), string(c.Grade()), meaning, docpage.Plain(c.Cure)))
 	}
-	docpage.Keep(t, "not-joining.md", "causes", text.String(), *update)
+	docpage.Keep(t, "reference/causes.md", "causes", text.String(), *update)
 }

@@ -12,12 +12,8 @@ import (
 var place = regexp.MustCompile("`((?:[a-z_]+/)+[a-z_]+\\.go)`(?:,\\s+`(\\w+)`)?")
 
 func TestFilesAndNamesInThePagesExist(t *testing.T) {
-	pages, err := filepath.Glob("*.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	found := 0
-	for _, page := range append(pages, "../README.md", "../CONTRIBUTING.md") {
+	for _, page := range append(pages(t), "../README.md", "../CONTRIBUTING.md") {
 		text, err := os.ReadFile(page)
 		if err != nil {
 			t.Fatal(err)

@@ -26,6 +26,12 @@ func glob(t *testing.T, pattern string) []string {
 	return paths
 }
 
+// pages returns all pages of the manual.
+func pages(t *testing.T) []string {
+	t.Helper()
+	return append(glob(t, "*.md"), glob(t, "*/*.md")...)
+}
+
 func prose(t *testing.T, page string) string {
 	t.Helper()
 	return fenced.ReplaceAllString(read(t, page), "")
@@ -46,7 +52,7 @@ func anchors(t *testing.T, page string) (ids []string) {
 
 func TestLinksLeadSomewhereAndEveryPictureIsShown(t *testing.T) {
 	linked := map[string]bool{}
-	for _, page := range append(glob(t, "../docs/*.md"), glob(t, "../*.md")...) {
+	for _, page := range slices.Concat(glob(t, "../docs/*.md"), glob(t, "../docs/*/*.md"), glob(t, "../*.md")) {
 		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
 			if strings.Contains(m[1], "://") {
 				continue
@@ -74,11 +80,11 @@ func TestLinksLeadSomewhereAndEveryPictureIsShown(t *testing.T) {
 func TestTheReadmeListsEveryPage(t *testing.T) {
 	var listed []string
 	for _, cells := range tableRows(section(t, "../README.md", "## The manual")) {
-		for _, m := range link.FindAllStringSubmatch(cells[0], -1) {
+		for _, m := range link.FindAllStringSubmatch(strings.Join(cells, " "), -1) {
 			listed = append(listed, strings.TrimPrefix(m[1], "docs/"))
 		}
 	}
-	sameNames(t, "the pages in the README's table", listed, glob(t, "*.md"))
+	sameNames(t, "the pages in the README's table", listed, pages(t))
 }
 
 func TestTheReadmeIsShortAndStartsWithWhatANewUserNeeds(t *testing.T) {
@@ -92,5 +98,26 @@ func TestTheReadmeIsShortAndStartsWithWhatANewUserNeeds(t *testing.T) {
 		if !strings.Contains(first, command) {
 			t.Errorf("the first %d lines lack %q", screen, command)
 		}
+	}
+}
+
+func TestTheEmergencyPageIsOneScreenAndEasyToFind(t *testing.T) {
+	const rows, columns = 24, 80
+	page := read(t, "emergency.md")
+	if n := strings.Count(page, "\n"); n > rows {
+		t.Errorf("it has %d lines, want at most %d", n, rows)
+	}
+	for line := range strings.SplitSeq(page, "\n") {
+		if len(line) > columns {
+			t.Errorf("wider than %d columns: %s", columns, line)
+		}
+	}
+	for _, words := range []string{"cluster is down", "non-Primary", "split brain", "does not join", "slow"} {
+		if !strings.Contains(page, words) {
+			t.Errorf("a search for %q does not find it", words)
+		}
+	}
+	if top, _, _ := strings.Cut(read(t, "../README.md"), "\n!["); !strings.Contains(top, "(docs/emergency.md)") {
+		t.Error("the top of the README does not link to it")
 	}
 }

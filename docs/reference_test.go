@@ -39,25 +39,25 @@ func TestReferenceOfFindings(t *testing.T) {
 		}
 		text.WriteString(docpage.Row(docpage.Code(f.Rule), level, docpage.Plain(f.Title), docpage.Plain(f.Why)))
 	}
-	docpage.Keep(t, "findings.md", "findings", text.String(), *update)
+	docpage.Keep(t, "reference/findings.md", "findings", text.String(), *update)
 }
 
 func TestReferenceOfThemes(t *testing.T) {
 	var listed []string
-	for _, cells := range tableRows(section(t, "display.md", "## Themes")) {
+	for _, cells := range tableRows(section(t, "configure.md", "## Themes")) {
 		listed = append(listed, strings.Trim(cells[0], "`"))
 	}
-	sameNames(t, "the themes in display.md", listed, append(themes.Names(), "auto"))
+	sameNames(t, "the themes in configure.md", listed, append(themes.Names(), "auto"))
 }
 
 func TestReferenceOfJSONFields(t *testing.T) {
 	var listed []string
-	for _, cells := range tableRows(section(t, "preflight.md", "## JSON")) {
+	for _, cells := range tableRows(section(t, "reference/output.md", "### JSON of preflight")) {
 		listed = append(listed, strings.Trim(cells[0], "`"))
 	}
-	sameNames(t, "the fields in preflight.md", listed, jsonFields[preflight.Verdict]())
+	sameNames(t, "the fields of preflight", listed, jsonFields[preflight.Verdict]())
 
-	audit := read(t, "audit.md")
+	audit := read(t, "reference/audit.md")
 	for _, name := range jsonFields[actions.AuditLine]() {
 		if !strings.Contains(audit, "`"+name+"`") && !strings.Contains(audit, "`"+name+".") {
 			t.Errorf("audit.md does not describe the field %s", name)

@@ -10,7 +10,7 @@ import (
 type Outage struct {
 	Node  string      `json:"node"` // ID
 	State OutageState `json:"state"`
-	// Cause is an ID from docs/not-joining.md. If it is empty, Line may still have the first error.
+	// Cause is an ID from docs/reference/causes.md. If it is empty, Line may still have the first error.
 	Cause   string `json:"cause,omitempty"`
 	Meaning string `json:"meaning,omitempty"` // a clause about the witness
 	Cure    string `json:"cure,omitempty"`

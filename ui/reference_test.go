@@ -49,7 +49,7 @@ func TestReferenceOfKeys(t *testing.T) {
 	}) {
 		text.WriteString(docpage.Row(docpage.Code(strings.ToUpper(name)), docpage.Code(string(functionKeys[name]))))
 	}
-	docpage.Keep(t, "../docs/keys.md", "keys", text.String(), *update)
+	docpage.Keep(t, "../docs/reference/keys.md", "keys", text.String(), *update)
 }
 
 // keyRow returns "" for what only the palette offers.

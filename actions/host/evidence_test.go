@@ -35,19 +35,13 @@ esac`)
 	if o := h.Outage("db9", nil, time.Time{}, time.Time{}); o.Cause != errorlog.CauseOOM {
 		t.Errorf("%+v", o)
 	}
-	page, err := os.ReadFile("../../docs/not-joining.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	commands, err := os.ReadFile(log)
 	if err != nil {
 		t.Fatal(err)
 	}
 	rules := sudoers(t)
 	for c := range strings.SplitSeq(strings.TrimSpace(string(commands)), "\n") {
-		as, command, _ := strings.Cut(c, " ")
-		added := strings.Contains(string(page), "galeratop ALL = ("+as+") NOPASSWD: /usr/bin/"+command+"\n")
-		if !added && !slices.ContainsFunc(rules, func(rule string) bool { return covers(rule, c) }) {
+		if !slices.ContainsFunc(rules, func(rule string) bool { return covers(rule, c) }) {
 			t.Errorf("no rule allows: %s", c)
 		}
 	}

@@ -15,7 +15,7 @@ type Failure struct {
 	Cause Cause  `json:"cause,omitempty"`
 }
 
-// Cause classifies a server's startup error: one of the IDs in docs/not-joining.md.
+// Cause classifies a server's startup error: one of the IDs in docs/reference/causes.md.
 type Cause string
 
 // The commonest causes.

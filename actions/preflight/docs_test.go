@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheDocumentationListsEveryVerdictAndCode(t *testing.T) {
-	text, err := os.ReadFile("../../docs/preflight.md")
+	text, err := os.ReadFile("../../docs/reference/output.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@ import (
 // moveVersion is the version of MoveJSON. Increase it when a field is removed or changes its meaning.
 const moveVersion = 1
 
-// MoveJSON is the JSON form of a move; see docs/recovery.md.
+// MoveJSON is the JSON form of a move; see docs/reference/output.md.
 type MoveJSON struct {
 	Version   int              `json:"v"`
 	Situation string           `json:"situation"`

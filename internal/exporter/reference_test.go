@@ -18,7 +18,7 @@ import (
 var update = flag.Bool("update", false, "write the manual's list of metrics anew")
 
 const (
-	manualFile    = "../../docs/metrics.md"
+	manualFile    = "../../docs/reference/metrics.md"
 	alertsFile    = "../../packaging/monitoring/alerts.yml"
 	alertTests    = "../../packaging/monitoring/alerts_test.yml"
 	dashboardFile = "../../packaging/monitoring/dashboard.json"

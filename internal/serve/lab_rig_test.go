@@ -195,7 +195,7 @@ type proxy struct {
 func startProxy(t *testing.T, c *cluster.Cluster, i *instance, more string) *proxy {
 	t.Helper()
 	p := &proxy{writes: daemon.FreeAddress(t), reads: daemon.FreeAddress(t)}
-	p.sections = strings.Join(haproxy.Published(t, "../../docs/serve.md", p.writes, p.reads, i.address, c.Addresses()), "") + more
+	p.sections = strings.Join(haproxy.Published(t, "../../docs/balancers.md", p.writes, p.reads, i.address, c.Addresses()), "") + more
 	p.HAProxy = haproxy.Start(t, "haproxy", p.sections)
 	return p
 }

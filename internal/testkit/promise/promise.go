@@ -1,4 +1,4 @@
-// Package promise lets tests compare what programs rely on with what the last release offered; see docs/compatibility.md.
+// Package promise lets tests compare what programs rely on with what the last release offered; see docs/trust.md.
 package promise
 
 import (

@@ -154,7 +154,7 @@ type Right struct {
 	Verbs     []string
 }
 
-// Rights returns the Role of docs/kubernetes.md.
+// Rights returns the Role of docs/managed.md.
 func Rights() []Right {
 	follow := []string{"get", "list", "watch"}
 	return []Right{

@@ -8,7 +8,7 @@ import (
 )
 
 func TestTheLabGrantsExactlyTheRoleOfTheManual(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/kubernetes.md")
+	page, err := os.ReadFile("../../../../docs/managed.md")
 	if err != nil {
 		t.Fatal(err)
 	}
