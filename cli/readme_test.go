@@ -1,0 +1,119 @@
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/demo"
+)
+
+var (
+	// printedCode matches shell blocks, indented lines and inline code.
+	printedCode = regexp.MustCompile("(?m)^```sh\n[^`]*```|^    .*|`[^`\n]+`")
+	// printedCommand matches a call of galeratop in such code, up to its comment.
+	printedCommand = regexp.MustCompile("(?m)^[ `]*(?:galeratop|go run \\.) ([^#`\n]+)")
+)
+
+// printedCommands returns the arguments of each call of galeratop on the pages.
+func printedCommands(t *testing.T, pages ...string) (lines []string) {
+	t.Helper()
+	for _, page := range pages {
+		text, err := os.ReadFile(page)
+		must(t, err)
+		code := strings.Join(printedCode.FindAllString(string(text), -1), "\n")
+		for _, m := range printedCommand.FindAllStringSubmatch(code, -1) {
+			lines = append(lines, strings.TrimSpace(m[1]))
+		}
+	}
+	return lines
+}
+
+// printedRun is a command of the manual, the cluster that it meets, and what has to come of it.
+type printedRun struct {
+	line, scenario string
+	shows, quit    string
+	code           int
+}
+
+func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
+	t.Parallel()
+	runs := []printedRun{
+		{line: "help emergency", shows: "cluster is down"},
+		{line: "help PAGE", shows: "host_command"},
+		{line: "help recover.md", shows: "galera.cache"},
+		{line: "demo", shows: "Synced", quit: "q"},
+		{line: "-u galeratop -p db1.shop", shows: "db3", quit: "q"},
+		{line: "doctor -u galeratop -p db1.shop", shows: "db3", code: exitUnknown}, // the simulator has no accounts to examine
+		{line: "recover db1,db2,db3", scenario: "full-crash", shows: "galera_new_cluster", quit: "q\n", code: exitFailed},
+		{line: "recover db1,db2,db3", scenario: "no-primary", shows: "is dead", quit: "q\n", code: exitFailed},
+		{line: "recover db1,db2,db3", scenario: "split-brain", shows: "Split brain", quit: "q\n", code: exitFailed},
+		{line: "db1,db2,db3", scenario: "ddl-stall", shows: "ALTER", quit: "q"},
+		{line: "logs db1.err db3.err", shows: "foo=secret"},
+		{line: "verify db1,db2,db3", shows: "are equal", code: 1}, // one table is MyISAM
+	}
+	printed := printedCommands(t, "../README.md", "../docs/emergency.md")
+	for _, line := range printed {
+		if !slices.ContainsFunc(runs, func(r printedRun) bool { return r.line == line }) {
+			t.Errorf("nothing here runs: galeratop %s", line)
+		}
+	}
+	for _, r := range runs {
+		if !slices.Contains(printed, r.line) {
+			t.Errorf("no page has: galeratop %s", r.line)
+		}
+		t.Run(strings.TrimSpace(r.line+" "+r.scenario), func(t *testing.T) {
+			if strings.HasPrefix(r.line, "help ") {
+				r.tryHelp(t)
+			} else {
+				r.try(t)
+			}
+		})
+	}
+}
+
+// tryHelp runs the real program, since only package main holds the manual.
+func (r printedRun) tryHelp(t *testing.T) {
+	t.Helper()
+	args := strings.Fields("run .. " + strings.ReplaceAll(r.line, "PAGE", "hosts"))
+	if out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil || !strings.Contains(string(out), r.shows) {
+		t.Errorf("want %q, got %v:\n%s", r.shows, err, out)
+	}
+}
+
+// try types the command into a terminal. Only the names of hosts, files and the account are replaced.
+func (r printedRun) try(t *testing.T) {
+	t.Helper()
+	sim, err := demo.Start(t.Context(), demo.Options{Scenario: r.scenario, Threads: 4, Seed: 1})
+	must(t, err)
+	t.Cleanup(func() { _ = sim.Close() })
+	sim.Advance(25 * time.Second) // into the incident
+
+	here := strings.NewReplacer("db1,db2,db3", strings.Join(sim.Addresses(), ","), "db1.shop", sim.Addresses()[0], "galeratop", sim.User(),
+		"db1.err", file(t, "db1.err", failedStart), "db3.err", file(t, "db3.err", failedStart))
+	args := strings.Fields(r.line)
+	for i := range args {
+		args[i] = here.Replace(args[i])
+	}
+	home, asks := t.TempDir(), slices.Contains(args, "-p")
+	if !asks {
+		must(t, os.WriteFile(home+"/.my.cnf", []byte("[client]\nuser="+sim.User()+"\npassword="+sim.Password()+"\n"), 0o600))
+	}
+	x := inTerminalWith(t, []string{"HOME=" + home, "XDG_CONFIG_HOME=" + home, "XDG_STATE_HOME=" + home}, args...)
+	if asks {
+		x.shows("Enter password: ")
+		_, _ = x.screen.WriteString(sim.Password() + "\n")
+	}
+	x.shows(r.shows)
+	x.wait("to end", func() bool {
+		_, _ = x.screen.WriteString(r.quit) // again and again: what is typed ahead of a question does not count
+		return len(x.done) > 0
+	})
+	if code := x.waitExit(); code != r.code {
+		t.Errorf("exit code %d, want %d:\n%s", code, r.code, x.text())
+	}
+}
