@@ -134,7 +134,7 @@ func (a *Assistant) readHosts(ctx context.Context, nodes []*model.Node) {
 	a.store(fresh)
 }
 
-// store saves host readings, unless newer ones are known.
+// store keeps the newest reading of each host, with a recovered position that still holds.
 func (a *Assistant) store(readings []*actions.Reading) {
 	if a.readings == nil {
 		a.readings = map[string]*actions.Reading{}
@@ -142,6 +142,8 @@ func (a *Assistant) store(readings []*actions.Reading) {
 	for _, r := range readings {
 		if old := a.readings[r.Node]; old == nil || !r.At.Before(old.At) {
 			a.readings[r.Node] = r.CarryOver(old)
+		} else {
+			a.readings[r.Node] = old.CarryOver(r) // positions are recovered side by side, and each run reads other hosts too
 		}
 	}
 }

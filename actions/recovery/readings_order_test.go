@@ -1,0 +1,23 @@
+package recovery
+
+import (
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+)
+
+func TestARecoveredPositionOutlivesANewerReadingThatCameFirst(t *testing.T) {
+	for _, running := range []bool{false, true} {
+		recovered, newer := actiontest.CrashedReading(), actiontest.CrashedReading()
+		recovered.Recovered = &host.Position{Seqno: 7}
+		newer.At, newer.State.Server.Value.Running = recovered.At.Add(time.Second), running
+		var a Assistant
+		a.store([]*actions.Reading{newer, recovered})
+		if got := a.readings[newer.Node]; !got.At.Equal(newer.At) || (got.Recovered == nil) != running {
+			t.Errorf("running %t: %+v", running, got)
+		}
+	}
+}
