@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/internal/manual"
 )
 
-//go:embed docs/*.md
+//go:embed docs/*.md docs/*/*.md
 var pages embed.FS
 
 func main() {

@@ -141,7 +141,7 @@ func diagnoseLoneArbitrator(t *testing.T, c *cluster.Cluster) {
 	}
 	f := w.expect(incident{
 		rule: "nobody-answers", level: model.LevelCritical, within: 6,
-		title: "No answer from db1, db2, db3 and db4: the state of the cluster is unknown, and an arbitrator may be alone",
+		title: "All 4 nodes seem to be down (ports closed); an arbitrator may still run",
 		proof: rows("db1", "connection", "", "db4", "connection", "", "", "arbitrators when a node last answered", "1"),
 	})
 	if !slices.ContainsFunc(f.Do, func(step string) bool { return strings.HasPrefix(step, "Stop garbd") }) {
@@ -196,7 +196,7 @@ func diagnoseHalf(t *testing.T, c *cluster.Cluster) {
 	}
 	w.expect(incident{
 		rule: "primary-unknown", level: model.LevelCritical, within: 6,
-		title: "db1 and db2 refuse all queries; db3 and db4 may still be Primary but do not answer",
+		title: "db1 and db2 refuse all queries; db3 and db4 cannot be reached, and may still be Primary",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db2", "wsrep_cluster_status", "non-Primary",
 			"db3", "connection", "refused", "db4", "connection", "refused"),
 	})
@@ -223,7 +223,8 @@ func diagnoseHalves(t *testing.T, c *cluster.Cluster) {
 		must(t, n.WaitStatus(ctx, "wsrep_cluster_status", "non-Primary", "wsrep_cluster_size", "2"))
 	}
 	w.expect(incident{
-		rule: "no-primary", level: model.LevelCritical, within: 5, title: "NO WRITES ANYWHERE: db1, db2, db3 and db4 are all non-Primary, equally advanced",
+		rule: "no-primary", level: model.LevelCritical, within: 5,
+		title: "NO WRITES ANYWHERE: db1, db2, db3 and db4 are all non-Primary, at the same seqno",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db1", "wsrep_incoming_addresses", left[0].Address, "db1", "wsrep_incoming_addresses", left[1].Address,
 			"db4", "wsrep_cluster_status", "non-Primary", "db4", "wsrep_incoming_addresses", right[0].Address, "db4", "wsrep_incoming_addresses", right[1].Address),
 	})

@@ -61,7 +61,7 @@ func diagnoseIdleTransaction(t *testing.T, c *cluster.Cluster) {
 	waited := make(chan error, 1)
 	go func() { waited <- c.Node(1).Exec(ctx, "UPDATE locks.r SET b = 3 WHERE a = 1") }()
 	w.expect(incident{
-		rule: "idle-transaction", level: model.LevelWarning, within: 15, title: "Thread ", names: " on db1 holds up 1 thread, ",
+		rule: "idle-transaction", level: model.LevelWarning, within: 15, title: "Thread ", names: " on db1 blocks 1 thread, ",
 		proof: rows("db1", "thread", "of root, Sleep", "db1", "transaction", "1 row changed", "db1", "Innodb_row_lock_current_waits", "1"),
 	})
 	letGo()
@@ -185,7 +185,8 @@ func diagnoseQuorumLost(t *testing.T, c *cluster.Cluster) {
 		must(t, n.WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"))
 	}
 	w.expect(incident{
-		rule: "no-primary", level: model.LevelCritical, within: 5, title: "NO WRITES ANYWHERE: db1, db2 and db3 are all non-Primary, equally advanced",
+		rule: "no-primary", level: model.LevelCritical, within: 5,
+		title: "NO WRITES ANYWHERE: db1, db2 and db3 are all non-Primary, at the same seqno",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db2", "wsrep_cluster_status", "non-Primary", "db3", "wsrep_cluster_status", "non-Primary",
 			"db2", "wsrep_incoming_addresses", c.Node(2).Address, "db3", "wsrep_last_committed", ""),
 	})

@@ -148,7 +148,7 @@ func diagnoseCrash(t *testing.T, c *cluster.Cluster) {
 	c.Node(3).Crash()
 	waitPrimary(ctx, t, c.Node(1), c.Node(2))
 	w.expect(incident{
-		rule: "silent", level: model.LevelWarning, within: 6, title: "db3 is down or cut off: it does not answer and is no longer a member",
+		rule: "silent", level: model.LevelWarning, within: 6, title: "db3 is down and is no longer a member",
 		proof: rows("db3", "connection", "refused", "db1 and db2", "wsrep_incoming_addresses", "does not list db3",
 			"db1 and db2", "further crashes survived", "0"),
 	})
@@ -164,7 +164,7 @@ func diagnoseHang(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(2).Hang())
 	waitPrimary(ctx, t, c.Node(1), c.Node(3))
 	w.expect(incident{
-		rule: "silent", level: model.LevelWarning, within: 6, title: "db2 is hung, down or cut off: it does not answer and is no longer a member",
+		rule: "silent", level: model.LevelWarning, within: 6, title: "db2 does not answer and is no longer a member",
 		proof: rows("db2", "connection", "", "db1 and db3", "wsrep_incoming_addresses", "does not list db2"),
 	})
 	must(t, c.Node(2).Resume())

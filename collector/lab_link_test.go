@@ -66,7 +66,7 @@ func diagnoseFlaps(t *testing.T, c *cluster.Cluster) {
 		return synced(3)(s) && finding(s, "partition") == nil && finding(s, "flapping") != nil
 	})
 	w.expect(incident{
-		rule: "flapping", level: model.LevelWarning, within: 6, title: "db3 keeps leaving the group: 3 times in ",
+		rule: "flapping", level: model.LevelWarning, within: 6, title: "db3 keeps leaving the cluster: 3 times in ",
 		watched: "a group tells its view and not how often that changed of late",
 	})
 }

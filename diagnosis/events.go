@@ -116,6 +116,8 @@ var changeDetectors = []changeDetector{
 			return model.LevelOK, "answers"
 		case now.Failure != nil && now.Failure.Kind == model.FailLost:
 			return model.LevelWarning, "does not answer: connection lost"
+		case now.Failure != nil && now.Failure.Kind == model.FailRefused:
+			return model.LevelWarning, "is down: port closed"
 		case now.Failure != nil && now.Failure.Kind != model.FailOther:
 			return model.LevelWarning, "does not answer: " + string(now.Failure.Kind)
 		}

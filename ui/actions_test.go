@@ -261,7 +261,7 @@ func TestTheCommandPaletteDoesAnActionOnANodeByItsName(t *testing.T) {
 
 func TestTheActionsAreOnThePanesOfNodes(t *testing.T) {
 	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
-		s.Press("2", "l", "a").Has("Actions on db2").Press("Esc", "3", "j", "a").Has("Actions on db1")
+		s.Press("2", "l", "a").Has("Actions on db2").Press("Esc", "3", "a").Has("Actions on db1")
 		s.Press("Esc", "?").Line("  a ").Has("actions on the selected node")
 		s.Press("Esc", "4", "a").Lacks("Actions on").Press("1", "End", "a").Has("Actions on db")
 	})

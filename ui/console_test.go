@@ -142,7 +142,7 @@ func TestSortingSaysByWhatAndCanBeReversed(t *testing.T) {
 func TestPauseFreezesTheFrameAndSaysHowOldItIs(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(3).Press("z").Row(1).Has("PAUSED")
-		s.Tick(5).Row(0).Has("12:00:03").Row(1).Has("PAUSED, 5s old")
+		s.Tick(5).Row(0).Has("12:00:03").Row(1).Has("PAUSED, 6s old")
 		s.Press("2").Row(0).Has("12:00:03").Press("z").Row(0).Has("12:00:08").Row(1).Lacks("PAUSED")
 	})
 }
@@ -151,7 +151,7 @@ func TestAStalledFeedIsReported(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(2).Row(1).Lacks("no data")
 		time.Sleep(5 * time.Second)
-		s.settle().Row(1).Has("no data for 5s")
+		s.settle().Row(1).Has("no data for 6s")
 		close(s.feed.ch)
 		s.settle().Row(1).Has("END")
 		s.Has("db1")

@@ -103,7 +103,7 @@ func TestFlowControlNamesTheCulprit(t *testing.T) {
 		s.Past(27).Tick(3).Press("3").Has("Nobody").Lacks("◀ NOW").Line("◀ db3").Has("▂▂▂")
 		s.Past(27).Tick(3).Has("◀ db2", "waiting for a lock", "thread 1301", "FLUSH TABLES WITH READ LOCK", "backup from 10.1.2.9:40112", "once the lock is released")
 		s.Line("db2   ●").Has("111", "+7.2", "never").Line("db1   ●").Has("empty")
-		s.Press("Down", "Down", "Enter").Has("── db2").Press("Esc").Has("Writers paused")
+		s.Press("Home", "Down", "Enter").Has("── db2").Press("Esc").Has("Writers paused")
 	})
 }
 

@@ -191,9 +191,9 @@ func (s *shell) background() (text string, st draw.Style) {
 // footerKeys returns the key hints. Kill keys come first and are greyed out with a reason when disabled; other disabled
 // keys are omitted.
 func (s *shell) footerKeys() []console.Hint {
-	out := dialogs.KillHints(&s.Console)
+	out, own := dialogs.KillHints(&s.Console), s.userKeys()
 	for _, a := range slices.Concat(s.recovery.Keys(&s.Console), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.shellKeys()) {
-		if a.FooterLabel != "" && a.Reason() == "" {
+		if a.FooterLabel != "" && a.Reason() == "" && !binds(own, a.Binding.Help().Key) {
 			out = append(out, console.Hint{Keys: a.Binding.Help().Key, Word: a.FooterLabel, Rank: a.Rank})
 		}
 	}

@@ -66,7 +66,8 @@ func paneNames(s *console.Console) string {
 
 // actions returns all key bindings in order of precedence.
 func (s *shell) actions() []console.Action {
-	return slices.Concat(s.userKeys(), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.recovery.Keys(&s.Console), s.rolling.Keys(&s.Console), dialogs.KillKeys(&s.Console), s.shellKeys())
+	return slices.Concat(s.userKeys(), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), s.remedyKeys(),
+		dialogs.NodeKeys(&s.Console), s.recovery.Keys(&s.Console), s.rolling.Keys(&s.Console), dialogs.KillKeys(&s.Console), s.shellKeys())
 }
 
 // binds reports whether one of the actions has the key.

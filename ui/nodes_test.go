@@ -137,7 +137,7 @@ func TestTheNodesPaneIsFilteredClickedAndCopied(t *testing.T) {
 
 func TestOtherPanesOpenTheDetailsOfANode(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
-		s.Tick(30).Press("3", "Down", "Down", "Enter").Has("── db2").Golden("nodes-details", false)
+		s.Tick(30).Press("3", "Home", "Down", "Enter").Has("── db2").Golden("nodes-details", false)
 		s.Press("Right").Has("── db3").Press("Esc").Has("── Writers paused")
 		s.Press("2", "Enter").Has("── db3").Press("Esc").Has("▼ Flow control")
 	})

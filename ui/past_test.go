@@ -59,7 +59,7 @@ func TestAFrozenScreenTellsThatItGotWorse(t *testing.T) {
 	watch(t, incident(), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(2).Press("z").Row(1).Has("PAUSED").Lacks("now ")
 		s.Tick(25).Row(1).Has("old, now WARNING")
-		s.Press("z", "[").Row(1).Has("PAST").Lacks("now ")
+		s.Press("z", "[").Row(2).Has("PAST").Lacks("now ")
 	})
 }
 

@@ -144,7 +144,7 @@ type (
 )
 
 // clockPeriod is just over the usual refresh. A snapshot does the clock's work too, so the clock then never wakes the process.
-const clockPeriod = 1100 * time.Millisecond
+const clockPeriod = 1050 * time.Millisecond
 
 // wait blocks until the next snapshot, or for about a second.
 func (s *shell) wait() tea.Msg {

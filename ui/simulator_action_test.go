@@ -69,7 +69,7 @@ func TestSettingsOfASimulatedNodeAreTypedAndUndone(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := onSimulator(t, console.Options{})
-		s.Press("3", "Down", "Down", "Down", "a").shows("Actions on db3").Press("weight", "Enter").shows("pc.weight on db3: a whole number from 0 to 255, now 1")
+		s.Press("3", "End", "a").shows("Actions on db3").Press("weight", "Enter").shows("pc.weight on db3: a whole number from 0 to 255, now 1")
 		s.Press("300", "Enter").shows(`"300" is not valid for pc.weight`).Press("Backspace", "Backspace", "Backspace", "3", "Enter")
 		s.shows("Set pc.weight of db3 to 3", "then: total weight 5", "pc.weight=3", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight 5")
 		s.Press("u").shows("Set pc.weight of db3 to 1", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight 3")
@@ -85,7 +85,7 @@ func TestASimulatedNodeIsStoppedFromTheKeyboardAndTheLastOnesAreNot(t *testing.T
 		s.Press("2", "End", "a", "cleanly", "Enter").shows("Stop the server of db3", "the rest stays Primary: total weight 2", "Type db3 and Enter")
 		s.Press("db3", "Enter").shows("Finished", "1 done", "stopped; db1 and db2 are Primary without it")
 		s.Press("Esc", "Home", "a", "cleanly", "Enter").shows("Stop the server of db1", "Type db1 and Enter").Press("db1", "Enter").shows("Finished", "1 done", "stopped; db2 is Primary without it")
-		s.Press("Esc", "Down", "a", "cleanly").shows("Refused now").Press("Enter").shows("REFUSED", "db2 is the last").Press("Esc", "Esc", "Esc")
+		s.Press("Esc", "Down", "a", "cleanly").shows("Refused now").Press("Enter").shows("REFUSED", "db2 is the only node left").Press("Esc", "Esc", "Esc")
 	})
 }
 

@@ -115,7 +115,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db3"}, demo.Action{Do: demo.Crash, Node: "db2"})
-		s.shows("No answer from db1, db2 and db3", "R recovery").Press("R")
+		s.shows("All 3 nodes", "R recovery").Press("R")
 		s.shows("Full crash: no node is in the cluster", "unreachable means", "Read the hosts of db1, db2 and db3")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)

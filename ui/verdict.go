@@ -17,7 +17,7 @@ var levelWords = [...]string{"OK", "NOTICE", "WARNING", "CRITICAL"}
 // On a narrow screen a bad verdict always has two lines, so that the pane does not jump when its text changes.
 const (
 	twoLinesBelow = 120 // columns
-	twoLinesFrom  = 20  // rows
+	twoLinesFrom  = 22  // rows
 )
 
 // verdictStyles are those of a level. A critical verdict colours its whole lines, to be visible from a distance.
@@ -124,10 +124,34 @@ func (s *shell) verdictKeys() string {
 		return "" // it is not why
 	case procedures.Recoverable(*f) && s.recovery.WhyUnavailable(&s.Console) == "":
 		return "v details  R recover "
-	case s.WhyReadOnly() == "" && dialogs.RemedyNode(&s.Console, f) != nil:
+	case s.offersRemedy():
 		return "v details  a actions "
 	}
 	return "v details "
+}
+
+// offersRemedy reports whether a leads to the action of a bad verdict. With a node selected, it lists that node's actions.
+func (s *shell) offersRemedy() bool {
+	if p, ok := s.Pane().(dialogs.NodePicker); ok && p.PickedNode() != "" {
+		return false
+	}
+	if len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning || s.WhyReadOnly() != "" {
+		return false
+	}
+	f := &s.Snap.Findings[0]
+	return !f.Silenced() && !procedures.Recoverable(*f) && dialogs.RemedyNode(&s.Console, f) != nil
+}
+
+// remedyKeys opens the plan of that action above the verdict's details, where Esc then leads.
+func (s *shell) remedyKeys() []console.Action {
+	if !s.offersRemedy() {
+		return nil
+	}
+	open := func(c *console.Console) {
+		s.explainWorst()
+		dialogs.Remedy(c, &c.Snap.Findings[0])
+	}
+	return []console.Action{console.Do("actions for the verdict", open, "a").Detail("shows the plan and asks first")}
 }
 
 // verdictParts is the verdict, split so that truncating its text keeps the rest visible.

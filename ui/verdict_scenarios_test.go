@@ -106,7 +106,7 @@ func TestTheHeaderNamesTheStateThatRaisedTheVerdict(t *testing.T) {
 		s.Headline = diagnosis.Verdict(s)
 	}
 	s := staticShell(t, w, console.Options{}, 2)
-	if len(s.drawnLines("no answer from db3; late")) != 1 || s.Snap.Headline.Level != model.LevelWarning {
+	if len(s.drawnLines("no answer from db3; 2 of 3 nodes Synced, Primary; late")) != 1 || s.Snap.Headline.Level != model.LevelWarning {
 		t.Errorf("%+v is shown as %q", s.Snap.Headline, s.drawnLines("")[1])
 	}
 	for node, want := range map[string]model.Level{"db2": model.LevelWarning, "db3": model.LevelNotice} {

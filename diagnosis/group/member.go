@@ -145,7 +145,7 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Why = "A joiner does not open its SQL port until the SST is complete."
 		f.Do = []string{"Wait for the transfer. If it makes no progress for a long time, read the error logs of " + n.Name + " and " + donor + "."}
 	case n.Listed && refused:
-		f.Title = n.Name + " is down but still a member: it has just crashed, is starting, or receives an SST"
+		f.Title = n.Name + " has its port closed, but is still a member: it has just crashed, is starting, or receives an SST"
 		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
 		f.Do = []string{"Check on its host whether the server is running, and read its error log.", "Do not kill it until you are sure that no transfer is running."}
 	case n.Listed:

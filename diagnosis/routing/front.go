@@ -161,7 +161,7 @@ func (rs routes) doing(one, many string) string {
 	return rs.places() + " " + phrase.Agree(len(rs.balancers()), one, many)
 }
 
-// quoteWhy returns the first account that a balancer gives of a state, after a colon; or "".
+// quoteWhy returns the first account that a balancer gives of a state, in brackets; or "".
 func (rs routes) quoteWhy() string {
 	if whys := rs.distinct(func(r route) string { return r.Why }); len(whys) > 0 {
 		return " (" + mark.Message(model.Printable(whys[0], 80)) + ")"

@@ -59,7 +59,7 @@ func (s *sudo) close(ctx context.Context, gap Check, denied []host.Command) Chec
 		}
 	}
 	gap.Fix.Sudoers = slices.Compact(slices.Sorted(slices.Values(gap.Fix.Sudoers)))
-	gap.Fix.Advice = "run doctor again: one command leads to the next. docs/hosts.md has all rules, also those of recover"
+	gap.Fix.Advice = "run doctor again: one command leads to the next. docs/reference/host-commands.md has all rules, also those of recover"
 	if len(unwritten) > 0 {
 		programs := strings.Join(slices.Compact(slices.Sorted(slices.Values(unwritten))), ", ")
 		gap.Fix.Advice = "no rule for " + programs + " (not found, or not safe to write); " + gap.Fix.Advice

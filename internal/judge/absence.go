@@ -16,7 +16,11 @@ func Stopped(s *model.Snapshot, n *model.Node) bool {
 // CalledDown chooses between the words "down" and "no answer". It is no proof to act on: a firewall closes a port too.
 func CalledDown(s *model.Snapshot, n *model.Node) bool {
 	closed := !n.Up() && n.Failure != nil && n.Failure.Kind == model.FailRefused
-	return closed || Stopped(s, n)
+	o := s.OutageOf(n.ID)
+	hostUnread := o == nil || o.State == model.OutageUnknown
+	// A source or replica that never answered may listen on another address.
+	neverRead := n.RegisteredOnly() || (n.Origin && n.Sample == nil)
+	return Stopped(s, n) || (closed && hostUnread && !neverRead)
 }
 
 // Absence says of nodes that cannot be read which are down and which do not answer.

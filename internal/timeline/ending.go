@@ -35,7 +35,7 @@ func (l *lineage) ending(partings []Conclusion) []Conclusion {
 		c.Text = "The logs do not show who left last."
 	case len(serving) > 0:
 		c.Nodes = serving
-		c.Text = fmt.Sprintf("The logs end with %s in a Primary Component: still running, or killed before anything was logged.", phrase.And(serving))
+		c.Text = fmt.Sprintf("The logs end with %s in a Primary Component: still running, or killed.", phrase.And(serving))
 		if !l.tooShort() {
 			c.Advice = "Bootstrap nothing while a node is Primary. If all are down, " + compareFirst
 		}

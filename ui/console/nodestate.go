@@ -188,23 +188,18 @@ func (e *Env) unreachable(n *model.Node) Condition {
 	return e.conditionOf(model.LevelCritical, e.G.Down, cmp.Or(podWord(n.Pod), e.absentWord(n)))
 }
 
-// absentWord says why a node has no current sample. Only a server that is known not to run is down; without an answer, it is unknown.
+// absentWord says why a node has no current sample.
 func (e *Env) absentWord(n *model.Node) string {
-	kind, host := model.FailTimeout, model.OutageUnknown
+	kind := model.FailTimeout
 	if n.Failure != nil {
 		kind = n.Failure.Kind
 	}
-	if o := e.Snap.OutageOf(n.ID); o != nil {
-		host = o.State
-	}
-	// A source or replica that never answered may listen on another address.
-	mayRun := host != model.OutageUnknown || diagnosis.AwaitsData(e.Snap, n) || n.RegisteredOnly() || (n.Origin && n.Sample == nil)
 	switch {
 	case kind == model.FailFull:
-		return "no free slot"
+		return "max_connections"
 	case !slices.Contains([]model.FailureKind{model.FailRefused, model.FailTimeout, model.FailLost, model.FailOther}, kind):
 		return string(kind)
-	case host == model.OutageEnded, host == model.OutageFailed, kind == model.FailRefused && !mayRun:
+	case judge.Stopped(e.Snap, n), judge.CalledDown(e.Snap, n) && !diagnosis.AwaitsData(e.Snap, n):
 		return "down"
 	case kind == model.FailRefused:
 		return "port closed"

@@ -66,7 +66,10 @@ func (m *mode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.pressInSearch(s, k)
 		return nil
 	}
-	cmd, _ := s.PressAction(k, m.keys())
+	cmd, found := s.PressAction(k, m.keys())
+	if !found && s.Unbound != nil {
+		s.Unbound(k)
+	}
 	return cmd
 }
 

@@ -30,7 +30,9 @@ var (
 
 // NewFlowControl returns the Flow control pane.
 func NewFlowControl(e *console.Env) console.Pane {
-	return &flowControl{e: e, Listing: console.Listing[flowRow]{List: newFlowTable(e), Of: "nodes"}}
+	p := &flowControl{e: e, Listing: console.Listing[flowRow]{List: newFlowTable(e), Of: "nodes"}}
+	p.List.Default = p.suspectOrFirst
+	return p
 }
 
 // Demand requests the culprit's statements, locks and queue limits.

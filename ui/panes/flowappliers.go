@@ -29,6 +29,10 @@ func (p *flowControl) focus() *flowRow {
 	if n := p.List.Current(); n != nil {
 		return n
 	}
+	return p.suspectOrFirst()
+}
+
+func (p *flowControl) suspectOrFirst() *flowRow {
 	var first *flowRow
 	for _, n := range p.List.Rows {
 		if n.Up() && (first == nil || n.ID == p.suspect) {

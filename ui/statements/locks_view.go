@@ -270,7 +270,7 @@ func (p *Locks) blindSpots() []string {
 			continue
 		}
 		if !n.Up() {
-			add("no answer", n)
+			add(p.e.Condition(n).Word, n)
 			continue
 		}
 		if o := &n.Sample.Processes; o.OwnOnly {
