@@ -26,6 +26,10 @@ var errStopped = errors.New("stopped by a signal")
 // exitTimeout is how long a blocked terminal may delay the exit.
 const exitTimeout = 900 * time.Millisecond
 
+// framesPerSecond limits only a burst, such as a held key: a single change is drawn at once. After each frame, Bubble Tea
+// wakes at this rate for half a second to look for more.
+const framesPerSecond = 10
+
 // Run shows the console until the user quits, which returns nil, ctx is
 // cancelled, the terminal is lost or something breaks. The terminal is restored
 // in every case.
@@ -66,7 +70,7 @@ func run(ctx context.Context, feed console.Feed, opt console.Options, options ..
 	if err != nil {
 		return err
 	}
-	options = append(options, tea.WithContext(ctx), tea.WithFPS(20), tea.WithoutSignalHandler())
+	options = append(options, tea.WithContext(ctx), tea.WithFPS(framesPerSecond), tea.WithoutSignalHandler())
 	if opt.NoColor {
 		options = append(options, tea.WithColorProfile(colorprofile.ASCII))
 	}
