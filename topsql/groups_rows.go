@@ -65,7 +65,7 @@ func (g *Groups) Rows(s *model.Snapshot) (rows []Group, sources []GroupSource) {
 		switch n := g.nodes[node.ID]; {
 		case node.RegisteredOnly():
 		case n == nil || !node.Up():
-			sources = append(sources, GroupSource{Name: node.Name, Unread: "it does not answer"})
+			sources = append(sources, GroupSource{Name: node.Name, Unread: "it cannot be read"})
 		default:
 			v := g.view(n, node)
 			views, sources, total = append(views, v), append(sources, v.GroupSource), total+v.total

@@ -216,7 +216,7 @@ func (t *Top) Add(s *model.Snapshot) {
 		if n.Up() {
 			t.addNode(tn, n)
 		} else {
-			tn.setSource(Nothing, "it does not answer", "")
+			tn.setSource(Nothing, "it cannot be read", "")
 		}
 	}
 	t.dropMissing(nodes)

@@ -162,3 +162,14 @@ func TestTopQueriesActsOnlyOnStatementsThatItKnowsInFull(t *testing.T) {
 		}
 	}
 }
+
+func TestASettingThatTheFilterNamesInFullIsSelected(t *testing.T) {
+	w := cluster(3).with(func(_ uint64, n *model.Node) {
+		n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"extra_max_connections": "1", "max_connections": "151"}}
+	})
+	watch(t, w, console.Options{NoColor: true}, 80, 24, func(s *screen) {
+		if row := s.Tick(2).Press("7", "/", "max_connections", "Enter").Has("extra_max").Selected(); !strings.Contains(row, "151") {
+			t.Errorf("selected: %s", row)
+		}
+	})
+}

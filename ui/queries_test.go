@@ -221,7 +221,7 @@ func TestIncompleteProcessListsAreReported(t *testing.T) {
 	w.change = w.change[1:]
 	watch(t, w, console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(2).Press("4").Line("── Queries").Has("7 more not read")
-		s.Line("own threads").Has("only own threads on db1: needs GRANT PROCESS", "no process list from db2: Lost connection, db3: no answer")
+		s.Line("own threads").Has("only own threads on db1: needs GRANT PROCESS", "no process list from db2: Lost connection, db3")
 	})
 }
 

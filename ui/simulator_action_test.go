@@ -85,7 +85,8 @@ func TestASimulatedNodeIsStoppedFromTheKeyboardAndTheLastOnesAreNot(t *testing.T
 		s.Press("2", "End", "a", "cleanly", "Enter").shows("Stop the server of db3", "the rest stays Primary: total weight 2", "Type db3 and Enter")
 		s.Press("db3", "Enter").shows("Finished", "1 done", "stopped; db1 and db2 are Primary without it")
 		s.Press("Esc", "Home", "a", "cleanly", "Enter").shows("Stop the server of db1", "Type db1 and Enter").Press("db1", "Enter").shows("Finished", "1 done", "stopped; db2 is Primary without it")
-		s.Press("Esc", "Down", "a", "cleanly").shows("Refused now").Press("Enter").shows("REFUSED", "db2 is the only node left").Press("Esc", "Esc", "Esc")
+		s.Press("Esc", "Down", "a", "cleanly").shows("Refused now").Press("Enter").
+			shows("REFUSED", "db2 is the only node left").Press("Esc", "Esc", "Esc")
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/dialogs"
 )
 
 // wholeCluster matches the places that are no single node.
@@ -35,5 +36,18 @@ func checkHeadline(t *testing.T, s *shell) {
 	shown := strings.Join(strings.Fields(ansi.Strip(strings.Join(lines, " "))), " ")
 	if len(lines) > 2 || !strings.Contains(shown, start) || !strings.HasSuffix(ansi.Strip(lines[len(lines)-1]), keys) {
 		t.Errorf("the start or the keys of %q are cut off: %s", h.Text, shown)
+	}
+}
+
+func TestTheKeyBesideTheVerdictOpensItsAction(t *testing.T) {
+	for _, pane := range []string{"1", "4", "8"} {
+		s := keyShell(t)
+		db2 := s.Snap.Nodes[1].ID
+		s.Snap.Findings = []model.Finding{{Level: model.LevelWarning, Nodes: []string{db2}, Action: "desync"}}
+		s.Snap.Headline.Level = model.LevelWarning
+		typeKeys(s, pane+"a")
+		if m, ok := s.Mode.(*dialogs.DialogMode); !ok || m.Plan.Action != "desync" {
+			t.Errorf("in pane %s, a opens %T", pane, s.Mode)
+		}
 	}
 }

@@ -76,7 +76,8 @@ func TestAFullCrash(t *testing.T) {
 		{"mixed histories, one left out", func(t fixture) { t.Readings["db3:3306"].Recovered.UUID = foreign; t.declare("db3 is dead") }, "full-crash act mark-bootstrap db2", nil},
 		{
 			"one has no history", func(t fixture) { t.Readings["db2:3306"].Recovered = &host.Position{UUID: zero, Seqno: -1} },
-			"full-crash act mark-bootstrap db3", []string{"db2 host the server is down, position none: its data belongs to no history"},
+			"full-crash act mark-bootstrap db3",
+			[]string{"db2 host the server is down, position none: its data belongs to no history"},
 		},
 		{"one has no database", func(t fixture) {
 			t.Readings["db2:3306"].State.Grastate.Value, t.Readings["db2:3306"].State.Empty = nil, true

@@ -48,7 +48,8 @@ func TestASingleNode(t *testing.T) {
 		{"it comes back by IST", oneStopped(), func(fixture) {}, "stopped act start db3: IST", []string{"IST from db"}},
 		{
 			"its logs are gone, so nothing tells whose rows it has", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306") },
-			"stopped ask way: (db3)", []string{"an SST gives it the rows", "type ist"},
+			"stopped ask way: (db3)",
+			[]string{"an SST gives it the rows", "type ist"},
 		},
 		{"and it is rebuilt", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart ask copy: (db3)", nil},
 		{"and somebody knows where it was", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: IST", nil},

@@ -234,6 +234,9 @@ func findNobody(v *rule.View) []model.Finding {
 		},
 		Rivals: whySilent(v, v.NodesOf(away)...),
 	}
+	if everyNode(v, judge.Stopped) {
+		f.Why, f.Do[0] = "Their hosts show that no server runs.", "Check that every member of the cluster is on this screen."
+	}
 	addOutages(v, away, &f)
 	if v.Past.Arbitration.Now > 0 {
 		warnOfLoneArbitrator(&f, v.Past.Arbitration.Now)
@@ -245,19 +248,20 @@ func findNobody(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
+func everyNode(v *rule.View, is func(*model.Snapshot, *model.Node) bool) bool {
+	return !slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return !is(v.Snapshot, n) })
+}
+
 // nobodyTitle states that the cluster is down only if all hosts say so. Closed ports may be a firewall or a dead tunnel.
 func nobodyTitle(v *rule.View) string {
-	all := func(is func(*model.Snapshot, *model.Node) bool) bool {
-		return !slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return !is(v.Snapshot, n) })
-	}
 	count, who := len(v.Nodes), v.JoinNames(rule.IDs(v.Nodes))
 	if count > 2 {
 		who = "All " + phrase.Count(count, "node")
 	}
 	switch {
-	case all(judge.Stopped):
+	case everyNode(v, judge.Stopped):
 		return who + phrase.Agree(count, " is down", " are down")
-	case all(judge.CalledDown):
+	case everyNode(v, judge.CalledDown):
 		return who + phrase.Agree(count, " seems to be down (port closed)", " seem to be down (ports closed)")
 	}
 	return "No node can be reached; " + judge.Absence(v.Snapshot, v.Nodes)

@@ -85,8 +85,18 @@ func NewConfiguration(e *console.Env) *Configuration {
 		Hide:   func(r *configRow) bool { return p.List.Filter == nil && !configViews[p.view].shows(r) },
 		Frozen: 3, Tight: true,
 	}
-	p.List.Default = p.List.CurrentOrFirst
+	p.List.Default = p.namedOrFirst
 	return p
+}
+
+// namedOrFirst prefers the setting that the filter names in full: max_connections to extra_max_connections.
+func (p *Configuration) namedOrFirst() *configRow {
+	for _, r := range p.List.Rows {
+		if strings.EqualFold(r.Name, p.List.Filter.String()) {
+			return r
+		}
+	}
+	return p.List.CurrentOrFirst()
 }
 
 // Demand returns the data to poll while this is shown.

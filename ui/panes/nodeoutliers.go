@@ -150,14 +150,12 @@ func (f *nodeFact) odd(peers []inspected, writer *nodeRow) []int {
 	case f.number != nil:
 		values := make([]model.Real, len(peers))
 		for i, n := range peers {
-			if f.followsClients && n.nodeRow == writer {
-				continue
-			}
 			if values[i] = f.number(n); values[i].Known && f.graph != nil {
 				values[i].V = medianOf(n.e.History(n.ID, f.graph.metric, smoothTicks)).Or(values[i].V)
 			}
 		}
-		return oddNumbers(values, f.noise)
+		expected := func(i int) bool { return f.followsClients && peers[i].nodeRow == writer }
+		return slices.DeleteFunc(oddNumbers(values, f.noise), expected)
 	}
 	return nil
 }

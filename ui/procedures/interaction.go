@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -242,9 +243,10 @@ func (w *Walkthrough) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		return w.Leave(s)
 	}
 	if m := w.shown(); m != nil && w.busy == "" && !w.stepRunning() && needsDecision(m) && s.Now().Sub(w.shownAt) < s.Opt.ConfirmDelay {
-		w.errText = console.TooEarly
+		w.keyNote = console.TooEarly
 		return nil
 	}
+	w.keyNote = ""
 	t := w.interaction(s)
 	if does := t.keys[name]; does != nil {
 		return does(w, s)
@@ -255,6 +257,8 @@ func (w *Walkthrough) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		w.typed.Press(k)
 	case name == "P":
 		s.TogglePrivacy()
+	default:
+		w.keyNote = console.KeyName(model.Printable(name, 20)) + " does nothing here: the last line has the keys"
 	}
 	return nil
 }

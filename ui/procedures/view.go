@@ -179,6 +179,7 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, "Lost: "+strings.Join(losses(m), "; "))
 	}
 	brief(e.St.Crit, w.errText)
+	brief(e.St.Notice, w.keyNote)
 	switch {
 	case t.takesText:
 		p.Prompt(t.prompt, &w.typed)

@@ -35,7 +35,8 @@ type Walkthrough struct {
 	run           *console.Running // the running step, or nil
 	typed         console.Input
 	errText       string
-	held          bool // Esc was pressed: nothing starts automatically until the next confirmation
+	keyNote       string // why the last key did nothing
+	held          bool   // Esc was pressed: nothing starts automatically until the next confirmation
 	done          []doneStep
 	marked        int  // index of the manual command to copy
 	markedLine    int  // its line in the body
@@ -157,7 +158,7 @@ func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
 	same := before != nil && StepID(before) == StepID(w.shown())
 	if !same {
 		w.shownAt, w.errText, w.marked, w.Top = s.Now(), "", 0, 0
-		w.typed.Text = nil
+		w.typed.Text, w.keyNote = nil, ""
 		switch {
 		case !news:
 			w.changed = ""

@@ -63,7 +63,7 @@ func (r *threadCounts) addNode(n *model.Node) {
 		return
 	}
 	if !n.Up() {
-		r.failed = append(r.failed, n.Name+": no answer")
+		r.failed = append(r.failed, n.Name)
 		return
 	}
 	p := &n.Sample.Processes

@@ -192,10 +192,13 @@ func waitColumn(e *console.Env) threadColumn {
 }
 
 func blockedBy(w *model.LockWait) string {
-	who := "?"
-	if w.Blocker != 0 {
-		who = strconv.FormatUint(w.Blocker, 10)
+	if w.Blocker == 0 && w.Kind == model.LockUnknown {
+		return "unknown"
 	}
+	if w.Blocker == 0 {
+		return string(w.Kind)
+	}
+	who := strconv.FormatUint(w.Blocker, 10)
 	if w.Inferred {
 		who = "~" + who
 	}
