@@ -116,6 +116,19 @@ func inspectNode(t *testing.T, way Transport, n *cluster.Node) *State {
 	return nil
 }
 
+// recoverNode waits likewise: while another test's server is being installed, nothing shows which data that one uses.
+func recoverNode(t *testing.T, way Transport, n *cluster.Node, line func(string)) (p Position, err error) {
+	t.Helper()
+	for range 30 {
+		p, err = Recover(t.Context(), way, ip(n), factsOf(n), line)
+		if !refusedFor(err, "server-unknown") {
+			break
+		}
+		time.Sleep(time.Second)
+	}
+	return p, err
+}
+
 func TestHostsOfARealCluster(t *testing.T) {
 	c := cluster.Start(t, 3)
 	service := serveLab(t, c)
@@ -185,7 +198,7 @@ func hostStopped(t *testing.T, c *cluster.Cluster, service *Service) {
 		s.Grastate.Value.SafeToBootstrap != g.SafeToBootstrap || g.Seqno < 0 || s.Gvwstate.Value != nil || !s.Gvwstate.Known() || len(s.Leftovers.Value) > 0 {
 		t.Errorf("%+v %+v %+v, want %+v", s.Server, s.Grastate, s.Gvwstate, g)
 	}
-	p, err := Recover(t.Context(), local, ip(n), factsOf(n), nil)
+	p, err := recoverNode(t, local, n, nil)
 	if err != nil || p.String() != g.String() {
 		t.Errorf("recovered %v, %v; want %v", p, err, g.Position)
 	}
@@ -215,7 +228,7 @@ func hostCrashed(t *testing.T, c *cluster.Cluster, service *Service) {
 		t.Errorf("%+v", s.Gvwstate)
 	}
 	var said []string
-	p, err := Recover(t.Context(), way, ip(n), factsOf(n), func(l string) { said = append(said, l) })
+	p, err := recoverNode(t, way, n, func(l string) { said = append(said, l) })
 	if err != nil || len(said) == 0 {
 		t.Fatalf("%v %q", err, said)
 	}
@@ -241,7 +254,7 @@ func hostFresh(t *testing.T, c *cluster.Cluster, _ *Service) {
 	if s.Server.Value.Running || !s.Grastate.Known() || s.Grastate.Value != nil || !s.Gvwstate.Known() || s.Gvwstate.Value != nil {
 		t.Errorf("%+v %+v", s.Grastate, s.Gvwstate)
 	}
-	p, err := Recover(t.Context(), local, ip(n), factsOf(n), nil)
+	p, err := recoverNode(t, local, n, nil)
 	if err != nil || p.HasHistory() || p.Exact() {
 		t.Errorf("%v %v", p, err)
 	}
