@@ -100,13 +100,7 @@ func headline(s *model.Snapshot) model.Headline {
 	case t.primaries > 1:
 		return model.Headline{Level: model.LevelCritical, Text: fmt.Sprintf("%d Primary Components at once", t.primaries)}
 	}
-	text := t.describe(s.Arbitrators)
-	switch absence := judge.Absence(s, t.silent); {
-	case absence != "" && t.synced < t.total:
-		text = absence + "; " + text
-	case absence != "":
-		text += "; " + absence
-	}
+	text := t.withAbsent(s, t.describe(s.Arbitrators))
 	if t.synced < t.total {
 		return model.Headline{Level: model.LevelWarning, Text: text}
 	}
@@ -117,6 +111,17 @@ func headline(s *model.Snapshot) model.Headline {
 		return model.Headline{Level: model.LevelNotice, Text: text + "; looking for other nodes"}
 	}
 	return model.Headline{Level: model.LevelOK, Text: text}
+}
+
+// withAbsent adds the nodes that cannot be read. They come first if a member is out of service.
+func (t *tally) withAbsent(s *model.Snapshot, text string) string {
+	switch {
+	case len(t.silent) == 0:
+		return text
+	case t.synced < t.total:
+		return judge.Absence(s, t.silent) + "; " + text
+	}
+	return text + "; " + judge.Absence(s, t.silent)
 }
 
 func (t *tally) describe(arbitrators int) string {

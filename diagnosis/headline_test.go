@@ -17,24 +17,54 @@ func TestTheHeadlineSaysInWordsWhatTheNodesSay(t *testing.T) {
 		want  string
 	}{
 		"nobody yet": {[]*model.Node{{Name: "a", Link: model.LinkConnecting}}, model.LevelNotice, "connecting"},
-		"all well":   {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"), modeltest.Answering("b", model.Primary, model.StateSynced, "a", "b")}, model.LevelOK, "2 of 2 nodes Synced, Primary"},
-		"one alone":  {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a")}, model.LevelOK, "1 of 1 node Synced, Primary"},
-		"with garbd": {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b", ""), modeltest.Answering("b", model.Primary, model.StateSynced, "a", "b", "")}, model.LevelOK, "2 of 2 nodes Synced, Primary, with 1 arbitrator"},
+		"all well": {
+			[]*model.Node{
+				modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"),
+				modeltest.Answering("b", model.Primary, model.StateSynced, "a", "b"),
+			},
+			model.LevelOK, "2 of 2 nodes Synced, Primary",
+		},
+		"one alone": {
+			[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a")},
+			model.LevelOK, "1 of 1 node Synced, Primary",
+		},
+		"with garbd": {
+			[]*model.Node{
+				modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b", ""),
+				modeltest.Answering("b", model.Primary, model.StateSynced, "a", "b", ""),
+			},
+			model.LevelOK, "2 of 2 nodes Synced, Primary, with 1 arbitrator",
+		},
 		"one silent": {
 			[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"), modeltest.Silent("b")},
 			model.LevelWarning, "no answer from b; 1 of 2 nodes Synced, Primary",
 		},
-		"one desynced": {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"), modeltest.Answering("b", model.Primary, model.StateDonor, "a", "b")}, model.LevelWarning, "1 of 2 nodes Synced, Primary"},
+		"one desynced": {
+			[]*model.Node{
+				modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"),
+				modeltest.Answering("b", model.Primary, model.StateDonor, "a", "b"),
+			},
+			model.LevelWarning, "1 of 2 nodes Synced, Primary",
+		},
 		"quorum lost": {
 			[]*model.Node{modeltest.Answering("a", model.NonPrimary, model.StateInitialized, "a"), modeltest.Silent("b"), modeltest.Silent("c")},
 			model.LevelCritical, "no Primary Component, 1 node non-Primary",
 		},
-		"two halves": {[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a"), modeltest.Answering("b", model.Primary, model.StateSynced, "b")}, model.LevelCritical, "2 Primary Components at once"},
+		"two halves": {
+			[]*model.Node{
+				modeltest.Answering("a", model.Primary, model.StateSynced, "a"),
+				modeltest.Answering("b", model.Primary, model.StateSynced, "b"),
+			},
+			model.LevelCritical, "2 Primary Components at once",
+		},
 		"one stranger": {
 			[]*model.Node{modeltest.Answering("a", model.Primary, model.StateSynced, "a", "b"), modeltest.NotAccepted("b")},
 			model.LevelWarning, "1 of 2 nodes Synced, Primary; b not accepted yet",
 		},
-		"all silent": {[]*model.Node{modeltest.Silent("a"), modeltest.Silent("b"), modeltest.Silent("c")}, model.LevelCritical, "no answer from any of 3 nodes"},
+		"all silent": {
+			[]*model.Node{modeltest.Silent("a"), modeltest.Silent("b"), modeltest.Silent("c")},
+			model.LevelCritical, "no answer from any of 3 nodes",
+		},
 		"not Galera": {[]*model.Node{meant}, model.LevelWarning, "no Galera here: the server answers, but wsrep is not running"},
 	} {
 		s := &model.Snapshot{Nodes: c.nodes}

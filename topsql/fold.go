@@ -78,21 +78,8 @@ func (t *Top) addThread(n *topNode, p *model.Process, g *scan) {
 	if again = again && p.Continues(before.Process); again {
 		delete(n.running, p.ID)
 	}
-	now, cut := before, g.glance && strings.HasSuffix(p.Query, "…")
-	switch {
-	case !again || now.use.digest.kind == Others:
-		now = runningStatement{use: t.use(t.digest(sqltext.Normalise(p.Query), n.source), n)}
-		if cut {
-			now.truncated = &topUse{digest: &topDigest{first: t.now}}
-		}
-	case !cut && (now.truncated != nil || p.Query != before.Query):
-		now.moveTo(t.use(t.digest(sqltext.Normalise(p.Query), n.source), n), g.slot)
-	}
-	now.Process = p
+	now := t.attribute(n, p, g, before, again)
 	g.seen[p.ID] = now
-	d := now.use.digest
-	d.seen, d.full = t.now, d.full || !cut || !sqltext.IsCut(d.text)
-	d.keepExample(n, p.Query, p.DB)
 	waits := g.waiting[p.ID] || strings.HasPrefix(p.State, "Waiting for")
 	if n.samples(p) && g.step > 0 && !waits {
 		g.sampled++
@@ -104,6 +91,25 @@ func (t *Top) addThread(n *topNode, p *model.Process, g *scan) {
 	if now.truncated != nil {
 		n.countThread(now.truncated, p, before.Process, g, waits)
 	}
+}
+
+// attribute finds the digest of a thread's statement. If again is set, it is the statement that ran before.
+func (t *Top) attribute(n *topNode, p *model.Process, g *scan, before runningStatement, again bool) runningStatement {
+	now, cut := before, g.glance && strings.HasSuffix(p.Query, "…")
+	switch {
+	case !again || now.use.digest.kind == Others:
+		now = runningStatement{use: t.use(t.digest(sqltext.Normalise(p.Query), n.source), n)}
+		if cut {
+			now.truncated = &topUse{digest: &topDigest{first: t.now}}
+		}
+	case !cut && (now.truncated != nil || p.Query != before.Query):
+		now.moveTo(t.use(t.digest(sqltext.Normalise(p.Query), n.source), n), g.slot)
+	}
+	now.Process = p
+	d := now.use.digest
+	d.seen, d.full = t.now, d.full || !cut || !sqltext.IsCut(d.text)
+	d.keepExample(n, p.Query, p.DB)
+	return now
 }
 
 // countThread adds a thread's time since the last scan to u. before is nil if its statement is new.

@@ -364,7 +364,7 @@ func TestWhyASourceIsNotTheBest(t *testing.T) {
 		"the consumer is off":    {func(n *model.Node) { n.Sample.Slow.Digests = &model.Digests{} }, FromSamples, "statements_digest", ""},
 		"no reading yet":         {func(n *model.Node) { n.Sample.Slow.Digests = nil }, Nothing, "being read", ""},
 		"only the own processes": {func(n *model.Node) { n.Sample.Server.PerfSchema, n.Sample.Processes.OwnOnly = model.Off, true }, FromSamples, "own threads", "PROCESS"},
-		"it cannot be read":     {func(n *model.Node) { n.Link = model.LinkDown }, Nothing, "does not answer", ""},
+		"it cannot be read":      {func(n *model.Node) { n.Link = model.LinkDown }, Nothing, "cannot be read", ""},
 	} {
 		w := newTopWorld([]string{"db1"}, nil)
 		w.change = c.change

@@ -123,7 +123,7 @@ func (p *printer) blocks(nodes []Node) {
 			}
 			p.prose("", intro)
 			intro = ""
-			fmt.Fprintf(p, "-- %s%s\n%s\n\n", heading, block.where(nodes), strings.Join(block.value, "\n"))
+			fmt.Fprintf(&p.Builder, "-- %s%s\n%s\n\n", heading, block.where(nodes), strings.Join(block.value, "\n"))
 		}
 	}
 }

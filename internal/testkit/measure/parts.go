@@ -62,11 +62,11 @@ func console(ctx context.Context, b *bench) error {
 	compared("private memory (RssAnon)", u.privateMB, 16, "MB")
 	if peerErr != nil {
 		fmt.Println("innotop does not run, so the CPU has no budget; it needs Perl's DBD::mysql and Term::ReadKey:", peerErr)
-		return nil
+	} else {
+		row("  innotop, one node: bytes a second", peer.bytesPerSecond/1000, 0, "KB")
+		row("  innotop: CPU, of a core", peer.cpuPercent, 0, "%")
+		row("  innotop: private memory", peer.privateMB, 0, "MB")
 	}
-	row("  innotop, one node: bytes a second", peer.bytesPerSecond/1000, 0, "KB")
-	row("  innotop: CPU, of a core", peer.cpuPercent, 0, "%")
-	row("  innotop: private memory", peer.privateMB, 0, "MB")
 	return nil
 }
 
