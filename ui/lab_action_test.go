@@ -98,7 +98,7 @@ func TestOperationsOnRealHostsAreDoneFromTheKeyboard(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)
 	createTable(t, c, "back")
-	s := rescueConsole(t, c)
+	s := rescueConsole(t, c, 160, 50)
 	for _, part := range []struct {
 		name string
 		run  func(*testing.T, *lab.Cluster, *labScreen)
@@ -151,7 +151,7 @@ func returnsTheEvicted(t *testing.T, c *lab.Cluster, s *labScreen) {
 	if err := c.Node(2).Resume(); err != nil {
 		t.Fatal(err)
 	}
-	s.showsWithin(time.Minute, "db2 cannot join: the group evicted it")
+	s.showsWithin(time.Minute, "db2 cannot join: the cluster evicted it")
 	s.Press(":", "restart db2", "Enter").shows("Restart the server of db2").confirm()
 	s.showsWithin(time.Minute, "Finished", "1 done", "Synced").Press("Esc")
 	checkWhole(t, c, "back.t")

@@ -36,8 +36,8 @@ func TestLinksOfMySQLServersAreMendedKeyByKey(t *testing.T) {
 
 	s := onScreen(t, 80, 24, filepath.Join(t.TempDir(), "audit.jsonl"), []string{source.Address, heir.Address, replica.Address},
 		actiontest.LabUser("lab"), actions.Hosts{}, console.Options{Interval: time.Second})
-	ip, _, _ := strings.Cut(replica.Address, ":") // abbreviated in the verdict
-	s.shows("CRITICAL", ip[strings.LastIndex(ip, "."):]+" stopped replicating", ": it already").Press(":", "skip-transaction "+replica.Address, "Enter")
+	s.shows("CRITICAL", replica.Address+" stopped replicating", "a row with that key").
+		Press(":", "skip-transaction "+replica.Address, "Enter")
 	s.shows("Skip the transaction", "Type "+replica.Address+" and Enter")
 	s.Press(replica.Address, "Enter").shows("Finished  1 done")
 	if log, err := os.ReadFile(s.audit); err != nil || !strings.Contains(string(log), "row changes in shop.t") {

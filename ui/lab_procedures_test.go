@@ -15,11 +15,12 @@ import (
 )
 
 // rescueConsole starts the console on a lab cluster, with host access.
-func rescueConsole(t *testing.T, c *lab.Cluster) *labScreen {
+func rescueConsole(t *testing.T, c *lab.Cluster, width, height int) *labScreen {
 	t.Helper()
 	h := service.Of(c)
 	hosts := actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}
-	return onHosts(t, c.Addresses(), actiontest.LabUser("ops"), hosts, console.Options{Interval: 500 * time.Millisecond, Cluster: "lab"}).shows("3 of 3 nodes Synced")
+	audit, opt := t.TempDir()+"/audit.jsonl", console.Options{Interval: 500 * time.Millisecond, Cluster: "lab"}
+	return onScreen(t, width, height, audit, c.Addresses(), actiontest.LabUser("ops"), hosts, opt).shows("3 of 3 nodes Synced")
 }
 
 func execOn(t *testing.T, n *lab.Node, statements ...string) {
@@ -58,7 +59,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3, lab.WithOption("innodb_flush_log_at_trx_commit", "2"))
 	createTable(t, c, "crash")
-	s := rescueConsole(t, c)
+	s := rescueConsole(t, c, 80, 24)
 	c.Node(1).Crash()
 	if err := c.Node(2).WaitStatus(t.Context(), "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"); err != nil {
 		t.Fatal(err)
@@ -92,7 +93,7 @@ func TestARealLostQuorumIsEndedKeyByKey(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)
 	createTable(t, c, "quorum")
-	s := rescueConsole(t, c)
+	s := rescueConsole(t, c, 160, 50)
 	c.Node(1).Crash()
 	c.Node(3).Crash()
 	s.showsWithin(time.Minute, "R recovery", "non-Primary").Press("R").shows("No Primary Component: nodes run and refuse queries")
@@ -114,7 +115,7 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 	c := lab.Start(t, 3, lab.WithPartitions())
 	one, three := c.Node(1), c.Node(3)
 	execOn(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))", "INSERT INTO split.t VALUES (1, 'both')")
-	s := rescueConsole(t, c)
+	s := rescueConsole(t, c, 160, 50)
 	if err := c.Partition(t.Context(), []*lab.Node{one, c.Node(2)}, []*lab.Node{three}); err != nil {
 		t.Fatal(err)
 	}
