@@ -171,7 +171,7 @@ func (l *outageLab) launch(args ...string) {
 func (l *outageLab) fails(args ...string) {
 	before := len(l.joiner.Output())
 	// Galera's group thread can end before it is set up. The log then has this in place of the cause.
-	const race = "Failed to set thread schedparams"
+	const race = "thread schedparams" // "Failed to set", or "to read"
 	races := strings.Count(l.joiner.Log(), race)
 	l.launch(args...)
 	l.ends()
