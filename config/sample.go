@@ -5,7 +5,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 )
+
+// movedPages corrects the pages that Sample names. Its value is released, and cannot change.
+var movedPages = strings.NewReplacer("docs/commands.md", "docs/configure.md", "docs/host-commands.md", "docs/hosts.md")
 
 // Sample is a commented config.toml. Lines with no space after the # are options that can be uncommented.
 const Sample = `# Configuration of galeratop. galeratop config check validates it.
@@ -27,7 +31,7 @@ read_only = false
 # A program that galeratop check --watch runs when a finding appears or ends, with JSON on its standard input.
 #on_finding = ["/usr/local/bin/page-dba"]
 
-# Programs of your own, each started by a key. No shell is involved; docs/configure.md has the placeholders.
+# Programs of your own, each started by a key. No shell is involved; docs/commands.md has the placeholders.
 #[[commands]]
 #key = "ctrl+l"
 #name = "error log"
@@ -74,7 +78,7 @@ read_only = false
 # A Prometheus-compatible server that scrapes mysqld_exporter: graphs then reach back a day. It may need a user and a password.
 #history_url = "https://reader:secret@prometheus.example:9090"
 # Prefix that runs a command on a node's host: {host} is that host, and {limit} the seconds that the command may take.
-# Unset: SQL only; [] runs commands here, for a node on this host. docs/hosts.md has examples.
+# Unset: SQL only; [] runs commands here, for a node on this host. docs/host-commands.md has examples.
 #host_command = ["ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=5", "{host}", "sudo", "-n"]
 # {host} of a node, if it is not the host in its address.
 #host_names = { "10.0.0.11:3306" = "db1.shop" }
@@ -98,7 +102,7 @@ read_only = false
 `
 
 // sampleFile is what WriteSample writes. Sample is an exported constant, so its value stays as it was released.
-const sampleFile = Sample + `
+var sampleFile = movedPages.Replace(Sample) + `
 # Lower a rule or a check of the report to "warning" or "notice", or silence it. The reason is shown with its findings.
 #[clusters.shop-prod.rules]
 #durability = { level = "silenced", reason = "the nodes are in three data centres" }

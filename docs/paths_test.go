@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/config"
 )
 
 // manualPath matches a path into the manual, but not the end of a URL or of another project's path.
@@ -22,6 +24,10 @@ func TestEveryPathIntoTheManualExists(t *testing.T) {
 			return filepath.SkipDir
 		case !entry.Type().IsRegular():
 			return nil
+		}
+		if path == "../config/sample.go" { // its constant is as released: what counts is the file that users get
+			path = t.TempDir() + "/config.toml"
+			must(t, config.WriteSample(path))
 		}
 		for _, named := range manualPaths(read(t, path)) {
 			found++
