@@ -51,7 +51,8 @@ func startSSHD(t *testing.T) *sshd {
 	s.port = freePort(t)
 	s.write("sshd_config", "Port "+s.port, "ListenAddress 127.0.0.1", "HostKey "+s.dir+"/host", "AuthorizedKeysFile "+s.dir+"/authorized_keys",
 		"StrictModes no", "PasswordAuthentication no", "KbdInteractiveAuthentication no", "PubkeyAuthentication yes", "PermitRootLogin prohibit-password",
-		"UsePAM no", "PidFile none", "MaxStartups 100", "MaxSessions 100")
+		"UsePAM no", "PidFile none", "MaxStartups 100", "MaxSessions 100",
+		"SetEnv HOME="+s.dir) // the user's own .bashrc may print, or hang
 	pub := strings.Fields(s.read("host.pub"))
 	s.write("known_hosts", fmt.Sprintf("[127.0.0.1]:%s %s %s", s.port, pub[0], pub[1]))
 	s.write("nobody_known")
