@@ -1,0 +1,84 @@
+package ddl
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// IndexChange adds or drops one index. It is stored in the audit log.
+type IndexChange struct {
+	Table Name  `json:"table"`
+	Index Index `json:"index"` // complete for a drop too, which can thus be undone
+	Drop  bool  `json:"drop,omitempty"`
+}
+
+// SQL returns the statement for a plain index.
+func (c IndexChange) SQL() string {
+	if c.Drop {
+		return "ALTER TABLE " + c.Table.SQL() + " DROP INDEX " + Quote(c.Index.Name)
+	}
+	parts := make([]string, len(c.Index.Parts))
+	for i, p := range c.Index.Parts {
+		parts[i] = Quote(p.Column)
+		if p.Prefix > 0 {
+			parts[i] += fmt.Sprintf("(%d)", p.Prefix)
+		}
+		if p.Descending {
+			parts[i] += " DESC"
+		}
+	}
+	return "ALTER TABLE " + c.Table.SQL() + " ADD INDEX " + Quote(c.Index.Name) + " (" + strings.Join(parts, ", ") + ")"
+}
+
+// Why nodes may not differ in an index.
+var (
+	ErrNotPlain   = errors.New("it is not a plain, non-unique index of columns")
+	ErrNoKey      = errors.New("the table is not InnoDB with a primary key, so the nodes would apply its writes in different ways")
+	ErrForeignKey = errors.New("a foreign key needs it")
+	ErrAutoColumn = errors.New("the AUTO_INCREMENT column needs it")
+)
+
+// NodeByNode returns nil if the nodes may differ in this index for a while. children are the foreign keys that refer
+// to the table.
+func (c IndexChange) NodeByNode(t *Table, children []ForeignKey) error {
+	x := &c.Index
+	unknown := func(p Part) bool { return t.Column(p.Column) == nil }
+	switch {
+	case x.Kind != Plain || len(x.Parts) == 0 || slices.ContainsFunc(x.Parts, unknown) || (x.Hidden && !c.Drop):
+		return ErrNotPlain
+	case t.Engine != "innodb" || !slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Kind == Primary }):
+		return ErrNoKey
+	case !c.Drop:
+		return nil
+	}
+	for _, k := range t.Foreign {
+		if x.aloneServes(t, k.Columns) {
+			return ErrForeignKey
+		}
+	}
+	// Galera makes certification keys from the position of the index that a child refers to.
+	if slices.ContainsFunc(children, func(k ForeignKey) bool { return x.StartsWith(k.Referred) && !t.keyStartsWith(k.Referred) }) {
+		return ErrForeignKey
+	}
+	if first := t.Column(x.Parts[0].Column); first.AutoIncrement && x.aloneServes(t, []string{first.Name}) {
+		return ErrAutoColumn
+	}
+	return nil
+}
+
+// StartsWith reports whether these whole columns lead the index.
+func (x *Index) StartsWith(columns []string) bool {
+	whole := func(p Part, name string) bool { return p.Prefix == 0 && strings.EqualFold(p.Column, name) }
+	return len(x.Parts) >= len(columns) && slices.EqualFunc(x.Parts[:len(columns)], columns, whole)
+}
+
+func (x *Index) aloneServes(t *Table, columns []string) bool {
+	other := func(o Index) bool { return !strings.EqualFold(o.Name, x.Name) && o.StartsWith(columns) }
+	return x.StartsWith(columns) && !slices.ContainsFunc(t.Indexes, other)
+}
+
+func (t *Table) keyStartsWith(columns []string) bool {
+	return slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Kind == Primary && x.StartsWith(columns) })
+}
