@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"maps"
 	"slices"
 	"strings"
 )
@@ -26,6 +27,26 @@ type Table struct {
 	Columns []Column
 	Indexes []Index
 	Foreign []ForeignKey
+	Checks  []Check
+
+	Charset      string // the default for new columns
+	Collation    string
+	Options      map[string]string // the others, by their names in lower case: row_format, comment
+	Partitioning Expression        // what follows PARTITION BY
+	Versioned    bool              // WITH SYSTEM VERSIONING
+	Periods      Expression
+
+	// SHOW CREATE TABLE does not show these, but they can turn an instant change into a rebuild.
+	RowFormat   string // as stored, in lower case; "" stands for the declared one, or else dynamic
+	HiddenDocID bool   // InnoDB has a column FTS_DOC_ID, which stays when the last FULLTEXT index is dropped
+	RowVersions int    // TOTAL_ROW_VERSIONS in INNODB_TABLES, from MySQL 8.0.29
+}
+
+// Check is a CHECK constraint of a table.
+type Check struct {
+	Name        string
+	Condition   Expression
+	NotEnforced bool
 }
 
 // Column is a column of a table.
@@ -37,7 +58,22 @@ type Column struct {
 	Collation     string
 	Nullable      bool
 	AutoIncrement bool
+
+	Scale     int // digits after the point
+	Unsigned  bool
+	Zerofill  bool
+	Values    []string   // of an ENUM or a SET
+	Default   Expression // nil for none and for NULL
+	OnUpdate  bool       // ON UPDATE CURRENT_TIMESTAMP
+	Generated Expression
+	Stored    bool       // of a generated column
+	Check     Expression // MariaDB keeps it with the column
+	Invisible bool
+	Comment   string
+	Rare      Expression // attributes that no rule knows, such as COMPRESSED
 }
+
+func (c *Column) virtual() bool { return c.Generated != nil && !c.Stored }
 
 // IndexKind is the type of an index.
 type IndexKind string
@@ -57,6 +93,10 @@ type Index struct {
 	Kind   IndexKind `json:"kind"`
 	Parts  []Part    `json:"parts"`
 	Hidden bool      `json:"hidden,omitempty"` // invisible or ignored
+
+	Using   string `json:"using,omitempty"` // btree, hash or rtree, if declared
+	Comment string `json:"comment,omitempty"`
+	Options string `json:"options,omitempty"` // any others, for comparison only
 }
 
 // Part is a column of an index.
@@ -64,6 +104,7 @@ type Part struct {
 	Column     string `json:"column"`           // "" for an expression
 	Prefix     int    `json:"prefix,omitempty"` // 0 for the whole column
 	Descending bool   `json:"descending,omitempty"`
+	Expression string `json:"expression,omitempty"` // for comparison only
 }
 
 // ForeignKey is a foreign key of a child table.
@@ -73,22 +114,71 @@ type ForeignKey struct {
 	Columns  []string
 	Parent   Name
 	Referred []string
+	OnDelete string // "cascade", "set null" or "set default"; "" restricts
+	OnUpdate string
 }
 
 // Column returns the named column, or nil.
-func (t *Table) Column(name string) *Column {
-	i := slices.IndexFunc(t.Columns, func(c Column) bool { return strings.EqualFold(c.Name, name) })
-	if i < 0 {
-		return nil
-	}
-	return &t.Columns[i]
-}
+func (t *Table) Column(name string) *Column { return find(t.Columns, name) }
 
 // Index returns the named index, or nil.
-func (t *Table) Index(name string) *Index {
-	i := slices.IndexFunc(t.Indexes, func(x Index) bool { return strings.EqualFold(x.Name, name) })
-	if i < 0 {
-		return nil
+func (t *Table) Index(name string) *Index { return find(t.Indexes, name) }
+
+// Clone returns a copy that can be changed. Expressions and lists of values are shared.
+func (t *Table) Clone() *Table {
+	c := *t
+	c.Columns, c.Indexes = slices.Clone(t.Columns), slices.Clone(t.Indexes)
+	c.Foreign, c.Checks = slices.Clone(t.Foreign), slices.Clone(t.Checks)
+	c.Options = map[string]string{}
+	maps.Copy(c.Options, t.Options)
+	for i := range c.Indexes {
+		c.Indexes[i].Parts = slices.Clone(c.Indexes[i].Parts)
 	}
-	return &t.Indexes[i]
+	for i := range c.Foreign {
+		c.Foreign[i].Columns = slices.Clone(c.Foreign[i].Columns)
+	}
+	return &c
+}
+
+func (t *Table) has(kind IndexKind) bool {
+	return slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Kind == kind })
+}
+
+func (x *Index) columns() []string {
+	names := make([]string, len(x.Parts))
+	for i, p := range x.Parts {
+		names[i] = p.Column
+	}
+	return names
+}
+
+type named interface{ name() string }
+
+func (c Column) name() string     { return c.Name }
+func (x Index) name() string      { return x.Name }
+func (k ForeignKey) name() string { return k.Name }
+func (c Check) name() string      { return c.Name }
+
+func position[T named](list []T, name string) int {
+	return slices.IndexFunc(list, func(item T) bool { return strings.EqualFold(item.name(), name) })
+}
+
+func find[T named](list []T, name string) *T {
+	if i := position(list, name); i >= 0 {
+		return &list[i]
+	}
+	return nil
+}
+
+// remove reports whether the name was in the list.
+func remove[T named](list *[]T, name string) bool {
+	i := position(*list, name)
+	if i >= 0 {
+		*list = slices.Delete(*list, i, i+1)
+	}
+	return i >= 0
+}
+
+func among(name string, names ...string) bool {
+	return slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) })
 }

@@ -1,0 +1,65 @@
+package ddl
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Other character sets have one byte a character, and a default collation that ends in general_ci.
+var charsets = map[string]struct {
+	bytes     int
+	collation string
+}{
+	"latin1": {1, "swedish_ci"}, "dec8": {1, "swedish_ci"}, "swe7": {1, "swedish_ci"}, "hp8": {1, "english_ci"},
+	"latin5": {1, "turkish_ci"}, "tis620": {1, "thai_ci"}, "euckr": {2, "korean_ci"},
+	"big5": {2, "chinese_ci"}, "gb2312": {2, "chinese_ci"}, "gbk": {2, "chinese_ci"}, "gb18030": {4, "chinese_ci"},
+	"sjis": {2, "japanese_ci"}, "cp932": {2, "japanese_ci"}, "ujis": {3, "japanese_ci"}, "eucjpms": {3, "japanese_ci"},
+	"ucs2": {bytes: 2}, "utf8mb3": {bytes: 3}, "utf8mb4": {bytes: 4},
+	"utf16": {bytes: 4}, "utf16le": {bytes: 4}, "utf32": {bytes: 4},
+}
+
+func charBytes(charset string) int { return max(1, charsets[charset].bytes) }
+
+// charset reads the name of a character set or a collation.
+func (p *parser) charset() string {
+	p.accept("=")
+	p.require(!p.at("default"))
+	name := strings.ToLower(p.value())
+	if name == "utf8" || strings.HasPrefix(name, "utf8_") {
+		return "utf8mb3" + name[len("utf8"):]
+	}
+	return name
+}
+
+// collate completes a character set and a collation, either of which may be missing, from the table's defaults.
+func (s Server) collate(charset, collation string, t *Table) (string, string) {
+	switch {
+	case collation == "bin" || strings.HasPrefix(collation, "uca1400_"):
+		charset = cmp.Or(charset, t.Charset)
+		return charset, charset + "_" + collation
+	case collation != "":
+		charset, _, _ = strings.Cut(collation, "_")
+		return charset, collation
+	case charset != "":
+		return charset, s.defaultCollation(charset)
+	}
+	return t.Charset, t.Collation
+}
+
+func (s Server) defaultCollation(charset string) string {
+	pairs, known := s.Variables["character_set_collations"]
+	for pair := range strings.SplitSeq(pairs, ",") {
+		if collation, ok := strings.CutPrefix(pair, charset+"="); ok {
+			return collation
+		}
+	}
+	switch {
+	case charset == "binary":
+		return charset
+	case !known && s.since(110500, never) && among(charset, "utf8mb3", "utf8mb4", "ucs2", "utf16", "utf32"):
+		return charset + "_uca1400_ai_ci"
+	case s.since(never, 80000) && charset == "utf8mb4":
+		return "utf8mb4_0900_ai_ci"
+	}
+	return charset + "_" + cmp.Or(charsets[charset].collation, "general_ci")
+}

@@ -1,0 +1,99 @@
+package ddl
+
+import (
+	"slices"
+	"strings"
+)
+
+// Expression is SQL that is compared but not understood: its tokens, with names unquoted and in lower case.
+// It is not fit to be sent to a server.
+type Expression []string
+
+func (e Expression) String() string { return strings.Join(e, " ") }
+
+func (e Expression) mentions(column string) bool { return among(column, e...) }
+
+func (e Expression) renamed(names map[string]string) Expression {
+	e = slices.Clone(e)
+	for i, word := range e {
+		if name, ok := names[word]; ok {
+			e[i] = strings.ToLower(name)
+		}
+	}
+	return e
+}
+
+func expressionOf(tokens []token) Expression {
+	var e Expression
+	for i, t := range tokens {
+		switch {
+		case t.kind == stringToken:
+			e = append(e, "'"+t.text+"'")
+		case i+1 == len(tokens) || !introduces(t, tokens[i+1]):
+			e = append(e, strings.ToLower(t.text))
+		}
+	}
+	return e
+}
+
+// introduces recognises _utf8mb4'text'.
+func introduces(t, next token) bool {
+	return t.kind == wordToken && next.kind == stringToken && (t.text[0] == '_' || t.is("n"))
+}
+
+// expression reads one in brackets.
+func (p *parser) expression() Expression {
+	p.expect("(")
+	tokens := p.until(")")
+	p.require(len(tokens) > 0)
+	p.expect(")")
+	// MySQL prints a second pair.
+	if inner := (parser{tokens: tokens}); inner.accept("(") {
+		if within := inner.until(")"); len(inner.tokens) == 1 && len(within) > 0 {
+			tokens = within
+		}
+	}
+	return expressionOf(tokens)
+}
+
+const currentTime = "current_timestamp"
+
+func (p *parser) currentTime() bool {
+	found := p.accept(currentTime, "now", "localtime", "localtimestamp")
+	if found && p.accept("(") {
+		p.until(")")
+		p.expect(")")
+	}
+	return found
+}
+
+// defaultValue returns a constant as one token in quotes, as MySQL prints it, and anything computed in brackets.
+func (p *parser) defaultValue() Expression {
+	if introduces(p.peek(0), p.peek(1)) {
+		p.next()
+	}
+	from := p.tokens
+	switch {
+	case p.accept("null"):
+		return nil
+	case p.accept("true", "false"):
+		return Expression{map[bool]string{true: "'1'", false: "'0'"}[from[0].is("true")]}
+	case p.currentTime():
+		return Expression{currentTime}
+	case p.at("("):
+		return slices.Concat(Expression{"("}, p.expression(), Expression{")"})
+	case p.peek(1).kind == stringToken && p.accept("b", "x"):
+		return Expression{strings.ToLower(from[0].text) + "'" + p.literal() + "'"}
+	case p.peek(0).kind == wordToken && strings.HasPrefix(p.peek(0).text, "0"): // 0x1F, 0b1
+		return Expression{p.value()}
+	case p.peek(0).kind == wordToken || p.peek(0).kind == nameToken:
+		p.next()
+		if p.accept("(") {
+			p.until(")")
+			p.expect(")")
+		}
+		return slices.Concat(Expression{"("}, expressionOf(p.since(from)), Expression{")"})
+	}
+	sign := strings.TrimPrefix(p.choose("-", "+"), "+")
+	return Expression{"'" + sign + p.value() + "'"}
+}

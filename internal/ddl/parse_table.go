@@ -1,0 +1,80 @@
+package ddl
+
+import "strings"
+
+// ParseTable reads the output of SHOW CREATE TABLE. Its errors are a *SyntaxError or a *Rejection.
+func ParseTable(schema, showCreateTable string) (*Table, error) {
+	// Servers print no strings in double quotes, only names under ANSI_QUOTES.
+	p := newParser(showCreateTable, schema, Server{}.With("sql_mode", "ansi_quotes"))
+	p.expect("create table", "create temporary table")
+	name := p.table()
+	c := p.tableBody()
+	p.require(p.done() && len(c.columns) > 0)
+	if p.err != nil {
+		return nil, p.err
+	}
+	e := c.apply(&Table{Name: name}, Server{})
+	if e.rejection != nil {
+		return nil, e.rejection
+	}
+	return e.after, nil
+}
+
+func (p *parser) tableBody() *clauses {
+	c := newClauses()
+	if !p.at("( select") && p.accept("(") {
+		p.elements(c, false)
+	}
+	for p.tableOption(c) {
+		p.accept(",")
+	}
+	c.versioned = p.accept("with system versioning")
+	if p.accept("partition by") {
+		c.partitioning = expressionOf(p.until("as", "select", "( select"))
+	}
+	return c
+}
+
+// elements reads columns and constraints up to the closing bracket.
+func (p *parser) elements(c *clauses, optional bool) {
+	for more := true; more; more = p.accept(",") {
+		if p.accept("period for") {
+			c.periods = append(c.periods, expressionOf(p.until(",", ")"))...)
+		} else if !p.constraint(&c.constraints) {
+			c.addColumn(p.column(), "", optional)
+		}
+	}
+	p.expect(")")
+}
+
+var tableOptions = []string{
+	"engine", "auto_increment", "comment", "row_format", "key_block_size", "stats_persistent", "stats_auto_recalc",
+	"stats_sample_pages", "avg_row_length", "max_rows", "min_rows", "pack_keys", "checksum", "delay_key_write",
+	"page_checksum", "transactional", "page_compressed", "page_compression_level", "encrypted", "encryption_key_id",
+	"encryption", "compression", "tablespace", "data directory", "index directory", "insert_method", "autoextend_size",
+	"sequence", "storage",
+}
+
+func (p *parser) tableOption(c *clauses) bool {
+	name := p.choose(tableOptions...)
+	switch {
+	case name != "":
+	case p.accept("default character set", "default charset", "character set", "charset"):
+		c.charset = p.charset()
+		return true
+	case p.accept("default collate", "collate"):
+		c.collation = p.charset()
+		return true
+	case p.peek(0).kind == nameToken && p.peek(1).is("="): // an option that the engine defines
+		name = strings.ToLower(p.name())
+	default:
+		return false
+	}
+	p.accept("=")
+	value := p.value()
+	if !among(name, "comment", "data directory", "index directory") {
+		value = strings.ToLower(value)
+	}
+	c.options[name] = value
+	return true
+}
