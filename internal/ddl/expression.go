@@ -43,10 +43,8 @@ func introduces(t, next token) bool {
 
 // expression reads one in brackets.
 func (p *parser) expression() Expression {
-	p.expect("(")
-	tokens := p.until(")")
+	tokens := p.brackets()
 	p.require(len(tokens) > 0)
-	p.expect(")")
 	// MySQL prints a second pair.
 	if inner := (parser{tokens: tokens}); inner.accept("(") {
 		if within := inner.until(")"); len(inner.tokens) == 1 && len(within) > 0 {
@@ -60,9 +58,8 @@ const currentTime = "current_timestamp"
 
 func (p *parser) currentTime() bool {
 	found := p.accept(currentTime, "now", "localtime", "localtimestamp")
-	if found && p.accept("(") {
-		p.until(")")
-		p.expect(")")
+	if found && p.at("(") {
+		p.brackets()
 	}
 	return found
 }
@@ -88,9 +85,8 @@ func (p *parser) defaultValue() Expression {
 		return Expression{p.value()}
 	case p.peek(0).kind == wordToken || p.peek(0).kind == nameToken:
 		p.next()
-		if p.accept("(") {
-			p.until(")")
-			p.expect(")")
+		if p.at("(") {
+			p.brackets()
 		}
 		return slices.Concat(Expression{"("}, expressionOf(p.since(from)), Expression{")"})
 	}

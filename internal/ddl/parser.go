@@ -165,6 +165,13 @@ func (p *parser) until(phrases ...string) []token {
 	return p.since(from)
 }
 
+// brackets reads a pair, and returns what is between them.
+func (p *parser) brackets() []token {
+	p.expect("(")
+	defer p.expect(")")
+	return p.until(")")
+}
+
 // since returns what was read after p.tokens was from.
 func (p *parser) since(from []token) []token { return from[:len(from)-len(p.tokens)] }
 

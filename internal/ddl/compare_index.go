@@ -1,0 +1,116 @@
+package ddl
+
+import (
+	"slices"
+	"strings"
+)
+
+// hashed reports whether MariaDB keeps the index on a hidden column of hashes.
+func (e *edit) hashed(x Index) bool {
+	return e.server.mariaDB() && x.Kind == Unique && x.Using == "hash"
+}
+
+// clustered returns the index that InnoDB sorts the rows by, or nil.
+func (e *edit) clustered(t *Table) *Index {
+	if key := t.Index(primaryName); key != nil {
+		return key
+	}
+	unfit := func(p Part) bool {
+		c := t.Column(p.Column)
+		return c == nil || c.Nullable || c.virtual() || p.Prefix > 0
+	}
+	for i, x := range t.Indexes {
+		if x.Kind == Unique && !e.hashed(x) && !slices.ContainsFunc(x.Parts, unfit) {
+			return &t.Indexes[i]
+		}
+	}
+	return nil
+}
+
+// sameEntries reports whether the entries of an old index can stay for a new one.
+func (e *edit) sameEntries(old, x *Index) bool {
+	order := func(c *Column) string { return strings.TrimPrefix(c.Collation, c.Charset) }
+	same := func(a, b Part) bool {
+		from, to := e.before.Column(a.Column), e.after.Column(b.Column)
+		a.Column = e.newName(a.Column)
+		return a == b && (from == nil || to == nil || order(from) == order(to))
+	}
+	return old.Kind == x.Kind && old.Options == x.Options && e.hashed(*old) == e.hashed(*x) && slices.EqualFunc(old.Parts, x.Parts, same)
+}
+
+// successor returns the index that takes over the entries of an old one, or nil.
+func (p *plan) successor(old *Index, candidates []Index) *Index {
+	name := old.Name
+	for _, change := range p.indexEdits {
+		if change.to != "" && among(old.Name, change.name) {
+			name = change.to
+		}
+	}
+	for _, x := range candidates {
+		// MariaDB sees a rename in a drop and an add.
+		renamed := p.server.mariaDB() && p.after.Index(name) == nil && p.before.Index(x.Name) == nil
+		if (renamed || among(x.Name, name)) && p.sameEntries(old, &x) {
+			return &x
+		}
+	}
+	return nil
+}
+
+func (p *plan) compareIndexes() {
+	p.builds = slices.Clone(p.after.Indexes)
+	var dropped []Index
+	for _, old := range p.before.Indexes {
+		x := p.successor(&old, p.builds)
+		if x == nil {
+			dropped = append(dropped, old)
+			continue
+		}
+		remove(&p.builds, x.Name)
+		if x.Name != old.Name || x.Hidden != old.Hidden || x.Comment != old.Comment {
+			p.note(describeIndex, old.Name)
+		}
+	}
+	for _, x := range p.builds {
+		switch {
+		case p.hashed(x):
+			p.note(hashIndex, x.Name)
+		case x.Kind == Fulltext && !p.before.hasDocID():
+			p.note(firstFulltext, x.Name)
+		default:
+			p.note(addIndex, x.Name)
+		}
+	}
+	for _, x := range dropped {
+		p.note(either(p.hashed(x), hashIndex, dropIndex), x.Name)
+	}
+	p.compareClustered()
+}
+
+func (p *plan) compareClustered() {
+	switch old, key := p.clustered(p.before), p.clustered(p.after); {
+	case old == nil && key == nil:
+	case key == nil:
+		p.note(dropKey, "")
+	case old == nil || find(p.builds, key.Name) != nil:
+		p.note(changeKey, "")
+	case !p.sameEntries(old, key):
+		p.note(dropKey, "")
+	}
+}
+
+func (p *plan) compareConstraints() {
+	for _, k := range p.newForeign {
+		p.note(either(p.server.on("foreign_key_checks", true), checkForeign, addForeign), k.Name)
+	}
+	for _, k := range p.newChecks {
+		p.note(addCheck, k.Name)
+	}
+	for _, d := range p.drops {
+		if among(d.what, "foreign key", "constraint") && find(p.before.Foreign, d.name) != nil {
+			p.note(dropForeign, d.name)
+		}
+		if among(d.what, "check", "constraint") && find(p.before.Checks, d.name) != nil {
+			p.note(dropCheck, d.name)
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package ddl
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// plan is the rules that match an edit, and the highest cost so far with its reason.
+type plan struct {
+	*edit
+	rules  []*rule
+	builds []Index
+	cost   cost
+	reason string
+}
+
+func (e *edit) plan() *plan {
+	p := &plan{edit: e}
+	p.compareColumns()
+	p.compareIndexes()
+	p.compareConstraints()
+	p.compareOptions()
+	p.reason = cmp.Or(p.reason, "it changes nothing")
+	if e.server.mariaDB() {
+		p.limitsOfMariaDB()
+	} else {
+		p.limitsOfMySQL()
+	}
+	p.limitsOfBoth()
+	p.obey()
+	return p
+}
+
+func (p *plan) note(r *rule, name string) {
+	p.rules = append(p.rules, r)
+	c := r.mySQL
+	if p.server.mariaDB() {
+		c = r.mariaDB
+	}
+	p.raise(true, c, strings.TrimSpace("it "+r.words+" "+name))
+}
+
+func (p *plan) raise(when bool, to cost, reason string) {
+	if when && (to > p.cost || p.reason == "") {
+		p.cost, p.reason = to, reason
+	}
+}
+
+// does reports whether any of the rules has matched.
+func (p *plan) does(rules ...*rule) bool {
+	return slices.ContainsFunc(p.rules, func(r *rule) bool { return slices.Contains(rules, r) })
+}
+
+// only reports whether no other rule has matched.
+func (p *plan) only(rules ...*rule) bool {
+	return !slices.ContainsFunc(p.rules, func(r *rule) bool { return !slices.Contains(rules, r) })
+}
+
+func (p *plan) algorithm() Algorithm {
+	if p.cost == noRebuild && !p.server.mariaDB() {
+		return InPlace
+	}
+	return [...]Algorithm{Instant, NoCopy, InPlace, Copy, Unknown}[p.cost]
+}
+
+func (p *plan) compareOptions() {
+	for _, name := range slices.Sorted(maps.Keys(p.options)) {
+		p.note(cmp.Or(optionRules[name], rareOption), strings.ToUpper(name))
+	}
+	if p.operation != "" {
+		p.note(cmp.Or(optionRules[p.operation], rareOption), strings.ToUpper(p.operation))
+	}
+	if p.charset+p.collation != "" || p.convert != nil {
+		p.note(setOption, "default collation")
+	}
+	if p.force {
+		p.note(setStorage, "FORCE or OPTIMIZE")
+	}
+	if p.rename != nil {
+		p.note(renameTable, "")
+	}
+}
+
+// requested returns the ALGORITHM of the statement or the session, or Unknown.
+func (p *plan) requested() Algorithm {
+	name := p.clauses.algorithm
+	if among(name, "", "default") && !p.server.since(110500, never) {
+		name = p.server.value("alter_algorithm", "default")
+		if p.server.on("old_alter_table", false) || among(p.server.Variables["old_alter_table"], "copy") {
+			return Copy
+		}
+	}
+	return map[string]Algorithm{"instant": Instant, "nocopy": NoCopy, "inplace": InPlace, "copy": Copy}[name]
+}
+
+// obey applies ALGORITHM and LOCK.
+func (p *plan) obey() {
+	wanted := p.requested()
+	p.raise(wanted == Copy, copying, "ALGORITHM=COPY is asked for, by the statement or by a setting")
+	switch {
+	case p.cost == unknown:
+	case wanted == NoCopy && !p.server.mariaDB():
+		p.reject(Unsupported, "only MariaDB has ALGORITHM=NOCOPY")
+	case wanted != Unknown && p.algorithm() > wanted:
+		p.reject(Unsupported, "ALGORITHM=%s is not possible: %s", wanted, p.reason)
+	case wanted == Instant && !p.server.mariaDB() && !among(p.lock, "", "default"):
+		p.reject(Unsupported, "ALGORITHM=INSTANT allows no LOCK clause")
+	case p.lock == "none" && p.needsLock():
+		p.reject(Unsupported, "LOCK=NONE is not possible: %s", p.reason)
+	}
+}
+
+func (p *plan) needsLock() bool {
+	if p.server.since(110200, never) && p.cost == copying {
+		return p.does(addCounter)
+	}
+	built := &Table{Indexes: p.builds}
+	if p.cost == rebuild {
+		built = p.after
+	}
+	return p.cost == copying || p.does(addCounter) || built.has(Fulltext) || built.has(Spatial)
+}

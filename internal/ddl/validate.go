@@ -1,0 +1,47 @@
+package ddl
+
+import "slices"
+
+// validate looks for what a server refuses in the new definition.
+func (e *edit) validate() {
+	t := e.after
+	if len(t.Columns) == 0 {
+		e.reject(Invalid, "the table would have no columns")
+	}
+	for i, c := range t.Columns {
+		e.duplicate(position(t.Columns, c.Name) == i, "column", c.Name)
+		if c.AutoIncrement && t.Engine == "innodb" && !t.serves([]string{c.Name}) {
+			e.reject(Needed, "the AUTO_INCREMENT column %s needs an index", c.Name)
+		}
+	}
+	for i := range t.Indexes {
+		x := &t.Indexes[i]
+		e.duplicate(position(t.Indexes, x.Name) == i, "index", x.Name)
+		e.fitIndex(x)
+	}
+	for _, k := range t.Foreign {
+		if !t.serves(k.Columns) && e.server.on("foreign_key_checks", true) {
+			e.reject(Needed, "the foreign key %s needs a column or an index that is dropped", k.Name)
+		}
+	}
+}
+
+// fitIndex does what the server does about an index that is too long.
+func (e *edit) fitIndex(x *Index) {
+	t := e.after
+	if x.Kind == Fulltext {
+		if slices.ContainsFunc(t.Columns, func(c Column) bool { return among(c.Name, x.columns()...) && !c.holdsText() }) {
+			e.reject(Invalid, "the FULLTEXT index %s would have a column without text", x.Name)
+		}
+		return
+	}
+	switch {
+	case t.keyBytes(x.Parts...) <= maxKeyBytes:
+	case e.server.mariaDB() && x.Kind == Unique:
+		x.Using = "hash"
+	case (e.server.mariaDB() || !e.server.strict()) && x.Kind == Plain && len(x.Parts) == 1:
+		x.Parts[0].Prefix = maxKeyBytes / charBytes(t.Column(x.Parts[0].Column).Charset)
+	default:
+		e.reject(Invalid, "the index %s would be longer than %d bytes", x.Name, maxKeyBytes)
+	}
+}
