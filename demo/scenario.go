@@ -94,6 +94,10 @@ func findScenario(name string) *Scenario {
 // play runs the steps that are due. It silently skips those that no longer apply, say because the user stopped the
 // node.
 func (p *player) play(e *group.Engine) {
+	if e.Now < e.ScriptResumes {
+		p.began += group.StepTime
+		return
+	}
 	at := e.Now - p.began
 	for p.next < len(p.scenario.Steps) && p.scenario.Steps[p.next].At <= at {
 		step := p.scenario.Steps[p.next]

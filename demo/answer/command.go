@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -30,6 +31,7 @@ func compileCommands() {
 		{`(START|STOP) (?:ALL SLAVES|SLAVE|REPLICA)\b.*`, (*Session).startOrStopReplica},
 		{`(BEGIN|COMMIT|ROLLBACK|START TRANSACTION)( READ ONLY)?`, (*Session).transact},
 		{`BEGIN NOT ATOMIC (.+); END`, (*Session).block},
+		{alterForm, (*Session).alter},
 		{`SHUTDOWN`, (*Session).shutdown},
 	} {
 		commands = append(commands, command{regexp.MustCompile("^" + c.form + "$"), c.do})
@@ -52,7 +54,7 @@ func (s *Session) Answer(sql string) (*protocol.Result, error) {
 		return s.plan(m[1], m[2], m[3])
 	}
 	if strings.Contains(sql, " FROM `") && s.Node.ServesData(s.dirtyReads) {
-		if r := s.selectRows(sql); r != nil {
+		if r := cmp.Or(s.sampleRows(sql), s.selectRows(sql)); r != nil {
 			return r, nil
 		}
 	}
@@ -160,6 +162,7 @@ func (s *Session) set(words []string) error {
 	case name == "wsrep_dirty_reads":
 		s.dirtyReads = value == "ON"
 	}
+	s.variables[v.Name] = value
 	return nil
 }
 

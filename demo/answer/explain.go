@@ -26,7 +26,11 @@ func (s *Session) plan(format, number, text string) (*protocol.Result, error) {
 	} else if err := s.checkExplainable(text); err != nil {
 		return nil, err
 	}
+	s.Node.PostponeRollback()
 	steps, columns := planOf(text), planColumns
+	if step := s.lookup(text); step != nil {
+		steps = list(step)
+	}
 	if s.Node.Engine.Profile.Flavour == group.MariaDB {
 		columns = slices.DeleteFunc(slices.Clone(columns), func(c column) bool { return c.name == "partitions" || c.name == "filtered" })
 	}
@@ -90,6 +94,28 @@ func tablesOf(text string) (out []string) {
 type planStep struct {
 	table, access, keys, key, ref, extra, condition string
 	rows                                            int64
+}
+
+var lookupForm = regexp.MustCompile(`FROM (?:shop\.)?(\w+) WHERE (\w+) = (\d+)$`)
+
+// lookup plans a search of the shop by one column, with the indexes of this node. It returns nil for other statements.
+func (s *Session) lookup(text string) *planStep {
+	m := lookupForm.FindStringSubmatch(text)
+	if m == nil {
+		return nil
+	}
+	r := s.relation("shop", m[1])
+	if r == nil {
+		return nil
+	}
+	step := &planStep{table: r.name, access: "ALL", rows: r.rows, extra: "Using where", condition: r.name + "." + m[2] + " = " + m[3]}
+	if i := slices.IndexFunc(r.keys, func(k indexPart) bool { return k.at == 1 && k.column == m[2] }); i >= 0 {
+		step.access, step.keys, step.key, step.ref, step.rows = "ref", r.keys[i].name, r.keys[i].name, "const", rowsPerValue
+		if r.keys[i].unique {
+			step.rows = 1
+		}
+	}
+	return step
 }
 
 // planOf makes up a plan: the first table by its conditions, all others by their

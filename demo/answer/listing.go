@@ -127,12 +127,18 @@ func (l *listing) item(f *group.Profile, text string) column {
 		expression, name = m[1], m[1]
 	}
 	if variable, ok := strings.CutPrefix(expression, "@@"); ok {
-		v := f.Variable(strings.ToLower(strings.TrimPrefix(variable, "GLOBAL.")))
+		bare, own := strings.CutPrefix(strings.ToLower(variable), "session.")
+		v := f.Variable(strings.TrimPrefix(bare, "global."))
 		if v == nil {
 			l.err = protocol.Errorf(protocol.ErrNoVariable, "Unknown system variable '%s'", variable)
 			return column{}
 		}
-		return column{name, func(s *Session, _ any) value { return textValue(v.Value(s.Node)) }}
+		return column{name, func(s *Session, _ any) value {
+			if set, ok := s.variables[v.Name]; ok && own {
+				return textValue(set)
+			}
+			return textValue(v.Value(s.Node))
+		}}
 	}
 	if m := literal.FindStringSubmatch(expression); m != nil {
 		return column{name, func(*Session, any) value { return value{m[1] + m[2], m[0] != "NULL"} }}

@@ -143,25 +143,29 @@ var (
 
 func parseRelations() {
 	for _, r := range relations {
-		if r.engine == "" {
-			r.engine = "InnoDB"
-		}
-		for line := range strings.SplitSeq(r.definition, "\n") {
-			if m := indexForm.FindStringSubmatch(line); m != nil {
-				if m[1] == "PRIMARY " {
-					m[2] = "PRIMARY"
-				}
-				for i, name := range strings.Split(m[3], ",") {
-					r.keys = append(r.keys, indexPart{r, m[2], m[1] != "", name, i + 1})
-				}
-			} else if m := foreignKeyForm.FindStringSubmatch(line); m != nil {
-				r.foreignKeys = append(r.foreignKeys, foreignKey{r, m[1], m[2], m[3], m[4], m[5]})
-			} else if m := fieldForm.FindStringSubmatch(line); m != nil {
-				if m[3] == "" && strings.ContainsAny(m[2][:1], "tv") && !strings.HasPrefix(m[2], "tiny") { // text and varchar
-					m[3] = "utf8mb4"
-				}
-				r.fields = append(r.fields, field{r, len(r.fields) + 1, m[1], m[2], m[3], line[len(m[1])+1:]})
+		r.parse()
+	}
+}
+
+func (r *relation) parse() {
+	if r.engine == "" {
+		r.engine = "InnoDB"
+	}
+	for line := range strings.SplitSeq(r.definition, "\n") {
+		if m := indexForm.FindStringSubmatch(line); m != nil {
+			if m[1] == "PRIMARY " {
+				m[2] = "PRIMARY"
 			}
+			for i, name := range strings.Split(m[3], ",") {
+				r.keys = append(r.keys, indexPart{r, m[2], m[1] != "", name, i + 1})
+			}
+		} else if m := foreignKeyForm.FindStringSubmatch(line); m != nil {
+			r.foreignKeys = append(r.foreignKeys, foreignKey{r, m[1], m[2], m[3], m[4], m[5]})
+		} else if m := fieldForm.FindStringSubmatch(line); m != nil {
+			if m[3] == "" && strings.ContainsAny(m[2][:1], "tv") && !strings.HasPrefix(m[2], "tiny") { // text and varchar
+				m[3] = "utf8mb4"
+			}
+			r.fields = append(r.fields, field{r, len(r.fields) + 1, m[1], m[2], m[3], line[len(m[1])+1:]})
 		}
 	}
 }
@@ -179,13 +183,13 @@ func (r *relation) create() string {
 
 // each returns a row source that concatenates of(r) for all relations.
 func each[T any](of func(*relation) []T) func(*Session) []any {
-	return func(*Session) []any {
+	return func(s *Session) []any {
 		out := make([]any, 0, 8*len(relations))
-		for _, r := range relations {
+		for _, r := range s.relations() {
 			out = append(out, list(of(r)...)...)
 		}
 		return out
 	}
 }
 
-func relationRows(*Session) []any { return list(relations...) }
+func relationRows(s *Session) []any { return list(s.relations()...) }

@@ -38,6 +38,33 @@ func (s *Session) selectRows(sql string) *protocol.Result {
 	return nil
 }
 
+var (
+	sampleForm = regexp.MustCompile("\\(SELECT ([^;]+?) FROM `\\w+`\\.`\\w+`(?: WHERE `id` >= (\\d+))?[^()]* LIMIT (\\d{1,4})\\)")
+	endsForm   = regexp.MustCompile("^SELECT MIN\\(`id`\\), MAX\\(`id`\\) FROM `(\\w+)`\\.`(\\w+)`$")
+)
+
+// rowsPerValue is how many neighbouring rows have the same value in a sampled column.
+const rowsPerValue = 4
+
+// sampleRows answers the queries that sample a table for index advice, and returns nil for all others.
+func (s *Session) sampleRows(sql string) *protocol.Result {
+	if m := endsForm.FindStringSubmatch(sql); m != nil && s.relation(m[1], m[2]) != nil {
+		return textResult(2, [][]string{{"1", intValue(s.relation(m[1], m[2]).rows).s}})
+	}
+	var rows [][]string
+	for _, m := range sampleForm.FindAllStringSubmatch(sql, -1) {
+		from, _ := strconv.Atoi(m[2])
+		count, _ := strconv.Atoi(m[3])
+		for id := from; id < from+count; id++ {
+			rows = append(rows, slices.Repeat([]string{strconv.Itoa(id / rowsPerValue)}, len(splitList(m[1]))))
+		}
+	}
+	if rows == nil {
+		return nil
+	}
+	return textResult(len(rows[0]), rows)
+}
+
 // span selects the ids in (after, to], or those listed.
 type span struct {
 	after, to int

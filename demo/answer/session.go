@@ -22,8 +22,9 @@ type Session struct {
 	Quit       bool            // the connection ends after this answer
 	stop       chan struct{}   // delivers KILL QUERY to a SLEEP
 	dirtyReads bool
-	readOnly   bool   // START TRANSACTION READ ONLY is in effect
-	note       string // the last explained statement, for SHOW WARNINGS
+	readOnly   bool              // START TRANSACTION READ ONLY is in effect
+	note       string            // the last explained statement, for SHOW WARNINGS
+	variables  map[string]string // what SET SESSION changed
 	listings   map[string]*listing
 }
 
@@ -33,7 +34,7 @@ var prepared sync.Once
 // New returns a session on a node. cluster guards all simulated state; over is closed when the simulation ends.
 func New(n *group.Node, cluster sync.Locker, over <-chan struct{}, hangUp func()) *Session {
 	prepared.Do(func() { compileCommands(); parseRelations() })
-	s := &Session{Node: n, cluster: cluster, done: over, hangUp: hangUp, stop: make(chan struct{}, 1)}
+	s := &Session{Node: n, cluster: cluster, done: over, hangUp: hangUp, stop: make(chan struct{}, 1), variables: map[string]string{}}
 	s.Thread = &group.Thread{Node: n, Real: s, Opened: group.NoTransaction, Memory: 90 << 10}
 	return s
 }

@@ -195,20 +195,20 @@ func catalogTables() map[string]*table {
 		},
 		"statistics": {
 			columns: indexColumns,
-			rows:    each(func(r *relation) []indexPart { return r.keys }), fixed: true,
+			rows:    each(func(r *relation) []indexPart { return r.keys }),
 		},
 		"key_column_usage": {
 			columns: foreignKeyColumns,
-			rows:    each(func(r *relation) []foreignKey { return r.foreignKeys }), fixed: true,
+			rows:    each(func(r *relation) []foreignKey { return r.foreignKeys }),
 		},
 		"referential_constraints": {
 			columns: foreignKeyColumns,
-			rows:    each(func(r *relation) []foreignKey { return r.foreignKeys }), fixed: true,
+			rows:    each(func(r *relation) []foreignKey { return r.foreignKeys }),
 		},
-		"show create table": {columns: createColumns, rows: relationRows, fixed: true},
+		"show create table": {columns: createColumns, rows: relationRows},
 		"table_io_waits_summary_by_index_usage": {
 			columns: indexColumns,
-			rows:    each(func(r *relation) []indexPart { return r.keys }), fixed: true,
+			rows:    each(func(r *relation) []indexPart { return r.keys }),
 		},
 		"routines": {
 			columns: texts("ROUTINE_SCHEMA", "ROUTINE_NAME", "DEFINER", "SECURITY_TYPE", "KIND", "BODY"),

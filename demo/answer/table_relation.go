@@ -31,6 +31,7 @@ var relationColumns = []column{
 		return intValue(r.next)
 	}),
 	constant("CREATE_OPTIONS", textValue("")),
+	constant("ROW_FORMAT", textValue("Dynamic")),
 	constant("WRITTEN", null),
 	constant("idle", null),
 	constant("CREATE_TIME", textValue("2026-02-03 09:41:07")),

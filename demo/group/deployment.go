@@ -11,7 +11,7 @@ const roleScan = "scan"
 
 // What a scan of cart_items costs.
 const (
-	scanRows = 2_400_000
+	scanRows = 1_240_000
 	scanCPU  = 0.55 // seconds
 )
 
@@ -26,6 +26,47 @@ func (l *threadList) DropIndex(clients int) {
 		l.pin(roleScan, "shop_app")
 	}
 	l.node.Load.scanning = true
+	l.node.IndexEdits = append(l.node.IndexEdits, migration...)
+}
+
+const cartItems = "shop.cart_items"
+
+// migration drops a foreign key, and the indexes that served it.
+var migration = []IndexEdit{{Table: cartItems, Name: "of_cart"}, {Table: cartItems, Name: "cart"}, {Table: cartItems, Name: "cart_product"}}
+
+func (n *Node) deployed() bool { return slices.Contains(n.IndexEdits, migration[0]) }
+
+func (n *Node) rollBackDeployment() {
+	if n.deployed() {
+		n.IndexEdits = slices.DeleteFunc(n.IndexEdits, func(edit IndexEdit) bool { return slices.Contains(migration, edit) })
+		n.Load.dismissed = 0
+	}
+}
+
+// PostponeRollback gives somebody who looks into a bad deployment the time to mend it.
+func (n *Node) PostponeRollback() {
+	if e := n.Engine; n.deployed() {
+		e.ScriptResumes = max(e.ScriptResumes, e.Now+5*time.Minute)
+	}
+}
+
+// moveScanners keeps the scanning clients away while the node is drained or has an index for them.
+func (w *workload) moveScanners() {
+	n := w.node
+	drained := !n.Serving() || (len(n.servers) > 0 && !slices.ContainsFunc(n.servers, (*Server).receives))
+	if !drained && !n.hasAdded(cartItems, "cart_id") {
+		for ; w.dismissed > 0; w.dismissed-- {
+			n.Threads.pin(roleScan, "shop_app")
+			w.scanning = true
+		}
+		return
+	}
+	for _, t := range slices.Clone(n.Threads.Clients) {
+		if t.Role == roleScan && (!t.Running || t.until <= n.Engine.Now) {
+			n.Threads.drop(t)
+			w.dismissed++
+		}
+	}
 }
 
 // scan ends and starts the scans that are due. They share the cores, and one that is killed is sent again.

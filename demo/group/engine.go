@@ -23,6 +23,8 @@ const ClusterName = "shop-prod"
 // Engine is the simulated cluster without its sockets. It is not safe for concurrent use and never reads the real
 // clock: only Step advances time.
 type Engine struct {
+	ScriptResumes time.Duration // the scenario stands still until then
+
 	Setup
 	Profile    *Profile
 	rng        rng

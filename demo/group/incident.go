@@ -174,6 +174,7 @@ func (l *threadList) EndIncidents() {
 		}
 	}
 	l.hot, l.node.Mishaps = false, mishaps{}
+	l.node.rollBackDeployment()
 }
 
 // Leak opens idle connections up to a share of max_connections.

@@ -55,6 +55,8 @@ type Node struct {
 	Link     *upstream            // nil: not a replica
 	servers  []*Server            // what stands for it in the balancers' pools
 
+	IndexEdits []IndexEdit // oldest first
+
 	// Its place in the group.
 	View         *view // nil when not connected to one
 	UUID         string

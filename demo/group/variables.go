@@ -299,6 +299,7 @@ var Variables = []Variable{
 	text("version_comment", "", "").from(func(n *Node) string { return n.Engine.Profile.Comment }),
 	number("wait_timeout", "", "28800").as(both),
 
+	{Name: "sql_log_bin", kind: kindSwitch, Access: SessionOnly, Initial: fixedText("ON")},
 	text("wsrep_osu_method", MariaDB, "TOI").as(both),
 	text("wsrep_osu_method", PXC, "TOI").as(both),
 	text("wsrep_sr_store", MariaDB, "table"),

@@ -17,6 +17,7 @@ type workload struct {
 	Unsent     float64 // length of the send queue
 	Digests    []DigestRow
 	scanning   bool // a deployment has dropped an index
+	dismissed  int  // scanning clients that left, and come back if the node serves without the index
 }
 
 // traffic returns the shop's relative load, around 1: a cycle of a few minutes, with ripples.
@@ -63,6 +64,9 @@ func (w *workload) UsualRate() float64 {
 func (w *workload) step() {
 	n := w.node
 	w.Noise = 1 + (w.Noise-1)*0.98 + n.Engine.rng.NormFloat64()*0.02
+	if n.deployed() && !n.Hung {
+		w.moveScanners()
+	}
 	if !n.Serving() {
 		return
 	}
