@@ -28,11 +28,11 @@ func (c *clauses) apply(t *Table, s Server) *edit {
 		}
 	}
 	added := e.placeColumns(e.changeColumns())
+	e.editIndexes()
 	e.followColumns()
 	if c.convert != nil {
 		e.convertColumns()
 	}
-	e.editIndexes()
 	e.addConstraints(append(added, c.constraints))
 	if c.rename != nil {
 		e.after = e.after.Renamed(*c.rename)
@@ -211,6 +211,9 @@ func (e *edit) followInIndex(x *Index) {
 		e.reject(Needed, "the unique index %s needs a column that is dropped", x.Name)
 	}
 	x.Parts = parts
+	if e.hashed(*x) { // any ALTER forgets USING HASH; fitIndex restores it where the length demands it
+		x.Using = ""
+	}
 }
 
 func (e *edit) convertColumns() {

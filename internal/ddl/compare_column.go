@@ -21,9 +21,15 @@ func (p *plan) compareColumns() {
 		if at < last[c.virtual()] {
 			p.note(either(c.virtual(), changeVirtual, moveColumn), "")
 		}
+		if c.virtual() && at != i {
+			p.note(shiftVirtual, c.Name)
+		}
 		last[c.virtual()] = at
 	}
 	for i, c := range p.after.Columns {
+		if !kept[c.Name] && c.lacksValue() {
+			p.note(addWithoutValue, c.Name)
+		}
 		if !kept[c.Name] {
 			p.note(p.ruleForNew(&c, i > last[c.virtual()]), c.Name)
 		}
@@ -43,7 +49,7 @@ func (p *plan) ruleForNew(c *Column, last bool) *rule {
 		return rareColumn
 	case c.virtual():
 		return addVirtual
-	case c.Stored, len(c.Default) > 1:
+	case c.Stored, len(c.Default) > 1 && (!p.server.mariaDB() || c.Default.variesByRow()):
 		return compute
 	case c.AutoIncrement:
 		return addCounter
@@ -61,13 +67,14 @@ func (p *plan) compareColumn(old, c *Column) {
 		p.note(renameColumn, old.Name)
 	}
 	if slices.ContainsFunc(p.columns, func(d columnClause) bool { return among(d.old, old.Name) }) {
-		p.note(describeColumn, c.Name)
+		// MariaDB takes an expression that is written again for a new one.
+		p.note(either(c.Generated != nil && p.server.mariaDB() && (c.Stored || p.after.indexed(c.Name)), changeVirtual, describeColumn), c.Name)
 	}
 }
 
 func (p *plan) ruleForType(old, c *Column) *rule {
 	switch {
-	case old.Type != c.Type, old.Unsigned != c.Unsigned, old.Scale != c.Scale:
+	case old.Type != c.Type, old.Unsigned != c.Unsigned, old.Scale != c.Scale, old.checksJSON() != c.checksJSON():
 		return convertColumn
 	case c.class() == integerClass:
 		return nil
@@ -96,10 +103,14 @@ func (p *plan) ruleForCollation(old, c *Column) *rule {
 	switch {
 	case old.Collation == c.Collation:
 		return nil
+	case c.class() == listClass && p.server.mariaDB():
+		return convertCharset
 	case old.Charset != c.Charset && !widened, !p.server.since(0, 80014):
 		return convertCharset
-	case !p.server.mariaDB() && p.after.indexed(c.Name):
+	case (!p.server.mariaDB() || c.class() == blobClass) && (p.before.indexed(old.Name) || p.after.indexed(c.Name)):
 		return recollateKey
+	case c.class() == listClass:
+		return describeColumn
 	}
 	return recollate
 }
@@ -131,3 +142,11 @@ func (p *plan) ruleForValue(old, c *Column) *rule {
 	}
 	return nil
 }
+
+// lacksValue reports whether the rows that exist would get no valid value in a new column.
+func (c *Column) lacksValue() bool {
+	return !c.Nullable && c.Default == nil && c.Generated == nil && (among(c.Type, "date", "datetime") || c.class() == spatialClass)
+}
+
+// checksJSON recognises what MariaDB makes of the type JSON.
+func (c *Column) checksJSON() bool { return len(c.Check) > 0 && c.Check[0] == "json_valid" }

@@ -10,6 +10,9 @@ func (e *edit) hashed(x Index) bool {
 	return e.server.mariaDB() && x.Kind == Unique && x.Using == "hash"
 }
 
+// functional reports whether MySQL keeps a part of the index on a hidden virtual column.
+func functional(x Index) bool { return slices.Contains(x.columns(), "") }
+
 // clustered returns the index that InnoDB sorts the rows by, or nil.
 func (e *edit) clustered(t *Table) *Index {
 	if key := t.Index(primaryName); key != nil {
@@ -29,13 +32,23 @@ func (e *edit) clustered(t *Table) *Index {
 
 // sameEntries reports whether the entries of an old index can stay for a new one.
 func (e *edit) sameEntries(old, x *Index) bool {
-	order := func(c *Column) string { return strings.TrimPrefix(c.Collation, c.Charset) }
+
 	same := func(a, b Part) bool {
 		from, to := e.before.Column(a.Column), e.after.Column(b.Column)
 		a.Column = e.newName(a.Column)
-		return a == b && (from == nil || to == nil || order(from) == order(to))
+		return a == b && (from == nil || to == nil || e.sameKeys(from, to))
 	}
-	return old.Kind == x.Kind && old.Options == x.Options && e.hashed(*old) == e.hashed(*x) && slices.EqualFunc(old.Parts, x.Parts, same)
+	return old.Kind == x.Kind && old.Options == x.Options && old.Using == x.Using && slices.EqualFunc(old.Parts, x.Parts, same)
+}
+
+func (e *edit) sameKeys(from, to *Column) bool {
+	if from.maxBytes() != to.maxBytes() && !e.server.since(0, 50723) {
+		return false
+	}
+	// The server marks keys of 8 bytes and more as packed, and takes that for another index.
+	packed := func(c *Column) bool { return c.maxBytes() >= 8 }
+	order := func(c *Column) string { return strings.TrimPrefix(c.Collation, c.Charset) }
+	return order(from) == order(to) && packed(from) == packed(to)
 }
 
 // successor returns the index that takes over the entries of an old one, or nil.
@@ -68,8 +81,15 @@ func (p *plan) compareIndexes() {
 		remove(&p.builds, x.Name)
 		if x.Name != old.Name || x.Hidden != old.Hidden || x.Comment != old.Comment {
 			p.note(describeIndex, old.Name)
+		} else if slices.ContainsFunc(p.drops, func(d dropClause) bool { return d.what == "index" && among(d.name, x.Name) }) {
+			p.note(repeatIndex, old.Name)
 		}
 	}
+	p.noteIndexes(dropped)
+	p.compareClustered()
+}
+
+func (p *plan) noteIndexes(dropped []Index) {
 	for _, x := range p.builds {
 		switch {
 		case p.hashed(x):
@@ -77,13 +97,21 @@ func (p *plan) compareIndexes() {
 		case x.Kind == Fulltext && !p.before.hasDocID():
 			p.note(firstFulltext, x.Name)
 		default:
-			p.note(addIndex, x.Name)
+			p.note(either(x.unique(), addUnique, addIndex), x.Name)
+		}
+		if functional(x) {
+			p.note(addVirtual, "for the index "+x.Name)
 		}
 	}
 	for _, x := range dropped {
-		p.note(either(p.hashed(x), hashIndex, dropIndex), x.Name)
+		p.note(either(p.hashed(x), hashIndex, either(x.unique(), dropUnique, dropIndex)), x.Name)
+		if functional(x) {
+			p.note(dropVirtual, "of the index "+x.Name)
+		}
 	}
-	p.compareClustered()
+	if len(p.before.Columns) != len(p.after.Columns) && slices.ContainsFunc(p.before.Indexes, functional) {
+		p.note(shiftVirtual, "of an index")
+	}
 }
 
 func (p *plan) compareClustered() {

@@ -3,6 +3,8 @@ package ddl
 import (
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // Expression is SQL that is compared but not understood: its tokens, with names unquoted and in lower case.
@@ -12,6 +14,14 @@ type Expression []string
 func (e Expression) String() string { return strings.Join(e, " ") }
 
 func (e Expression) mentions(column string) bool { return among(column, e...) }
+
+// variesByRow is false for a default that MariaDB is known to compute once for all rows.
+func (e Expression) variesByRow() bool {
+	return slices.ContainsFunc(e, func(word string) bool {
+		isName := word != "" && sqltext.WordByte(word[0]) && numberPattern.FindString(word) != word
+		return isName && !among(word, currentTime, "now", "curdate", "current_date", "utc_timestamp", "json_array", "json_object", "rand")
+	})
+}
 
 func (e Expression) renamed(names map[string]string) Expression {
 	e = slices.Clone(e)

@@ -12,8 +12,22 @@ func (p *plan) limitsOfMariaDB() {
 		forbidden := allowed == "never" || (allowed == "add_last" && p.does(insertColumn, dropColumn, moveColumn))
 		p.raise(forbidden, rebuild, "innodb_instant_alter_column_allowed is "+allowed)
 		p.limitsOfLayout()
-		p.raise(len(p.builds) > 0, rebuild, "it changes the columns and builds an index in one statement")
+
+		p.raise(p.before.indexesVirtual(), rebuild, p.said(layout...)+", which is not instant beside an index on a virtual column")
 	}
+	p.raise(len(p.builds) > 0 && (p.does(layout...) || p.does(allowNullOld)), rebuild,
+		"it changes the columns and builds an index in one statement")
+	p.raise(p.does(setOption) && !p.only(append(outsideInnoDB, setOption, recollate, dropCounter)...) && !p.does(layout...), noRebuild, p.reason)
+	p.limitsOfVirtual()
+}
+
+func (p *plan) copiesOfMariaDB() {
+	p.raise(slices.ContainsFunc(p.before.Indexes, p.hashed) && !p.only(describeColumn, renameTable, addIndex, dropIndex), copying,
+		"the table has a long unique index, whose hidden hash column is made anew")
+	p.raise(p.before.Partitioning != nil && p.does(repeatIndex), copying, p.said(repeatIndex)+" in a partitioned table")
+	p.raise(p.before.Versioned && p.does(firstFulltext), copying, "it adds a FULLTEXT index to a system-versioned table")
+	computed := p.after.indexesVirtual() || slices.ContainsFunc(p.after.Columns, func(c Column) bool { return c.Stored })
+	p.raise(computed && p.does(forbidNull), copying, p.said(forbidNull)+", and the table stores or indexes a generated column")
 }
 
 func (p *plan) limitsOfMySQL() {
@@ -21,20 +35,33 @@ func (p *plan) limitsOfMySQL() {
 	p.raise(release < 80012, noRebuild, p.reason)
 	p.raise(release < 80028 && p.does(renameColumn), noRebuild, p.reason)
 	p.raise(p.requested() == InPlace, noRebuild, p.reason)
+	p.raise(p.does(setOption) && !p.only(append(outsideInnoDB, setOption)...), rebuild, "it sets a table option and makes another change in one statement")
+	p.raise(p.does(moveColumn) && (release < 80029 || !p.does(appendColumn, insertColumn, dropColumn)), rebuild, "it "+moveColumn.words)
 	if p.does(layout...) {
 		tooOld := release < 80012 || (release < 80029 && p.does(insertColumn, dropColumn))
-		p.raise(tooOld, rebuild, p.reason+", which is not instant in this release")
+		p.raise(tooOld, rebuild, p.said(layout...)+", which is not instant in this release")
 		p.limitsOfLayout()
 		p.raise(p.before.RowVersions >= maxRowVersions, rebuild, "the table has used all of its 64 instant changes")
 		p.raise(p.cost > instant, rebuild, "it adds or drops a column, and another clause prevents INSTANT")
+	}
+}
+
+func (p *plan) copiesOfMySQL() {
+	if p.does(addVirtual, dropVirtual, shiftVirtual) {
+		alone := p.only(append(outsideInnoDB, addVirtual, dropVirtual)...)
+		carried := p.does(dropColumn) || (p.does(appendColumn, insertColumn) && !p.does(dropVirtual))
+		p.raise(!alone && !carried, noRebuild, p.reason)
+		if p.cost > instant {
+			p.limitsOfVirtual()
+		}
 	}
 	p.raise(p.cost == rebuild && p.before.has(Fulltext) && p.after.has(Fulltext), copying,
 		p.reason+"; a table with a FULLTEXT index is not rebuilt in place")
 }
 
 func (p *plan) limitsOfLayout() {
-	p.raise(p.before.rowFormat() == "compressed", rebuild, p.reason+", which is not instant in a COMPRESSED table")
-	p.raise(p.before.hasDocID(), rebuild, p.reason+", which is not instant in a table that has or had a FULLTEXT index")
+	p.raise(p.before.rowFormat() == "compressed", rebuild, p.said(layout...)+", which is not instant in a COMPRESSED table")
+	p.raise(p.before.hasDocID(), rebuild, p.said(layout...)+", which is not instant in a table that has or had a FULLTEXT index")
 }
 
 func (p *plan) limitsOfBoth() {
@@ -44,8 +71,27 @@ func (p *plan) limitsOfBoth() {
 	}
 	fulltext := slices.DeleteFunc(slices.Clone(built), func(x Index) bool { return x.Kind != Fulltext })
 	p.raise(len(fulltext) > 1, copying, "it builds several FULLTEXT indexes, and only one can be built in place")
+	p.raise(p.before.oldTimes, copying, "the table has dates or times in an old format, which an ALTER converts")
 	p.raise(p.before.Engine != p.after.Engine, copying, "it changes the engine")
-	p.raise(p.before.Engine != "innodb" && !p.only(renameTable), copying, "the table is not InnoDB")
+	_, comment := p.options["comment"]
+	described := among(p.before.Engine, "myisam", "aria") && len(p.foreign) == 0 &&
+		(p.only(describeColumn, renameColumn, appendValues, renameTable) || (comment && p.count == 1))
+	p.raise(p.before.Engine != "innodb" && !described, copying, "the table is not InnoDB")
+	p.raise(p.does(switchKeys) && !p.only(switchKeys, renameTable), copying, "it has ENABLE or DISABLE KEYS beside another clause")
+	ranges := len(p.before.Partitioning) > 0 && among(p.before.Partitioning[0], "range", "list")
+	p.raise(p.operation == "add partition" && !ranges, copying, "it spreads the rows over more partitions")
 	p.raise(p.twice, unknown, "two clauses name the same column")
 	p.raise(!p.server.since(100400, 50700), unknown, "galeratop has no rules for this release")
+}
+
+func (p *plan) limitsOfVirtual() {
+	if p.does(addVirtual, dropVirtual, shiftVirtual) {
+		p.raise(!p.only(addVirtual, dropVirtual, shiftVirtual, addIndex, dropIndex), copying,
+			"it adds, drops or shifts a virtual column, and makes another change")
+		p.raise(p.before.Partitioning != nil, copying, "it adds, drops or shifts a virtual column of a partitioned table")
+	}
+}
+
+func (t *Table) indexesVirtual() bool {
+	return slices.ContainsFunc(t.Columns, func(c Column) bool { return c.virtual() && t.indexed(c.Name) })
 }

@@ -13,7 +13,7 @@ func ParseTable(schema, showCreateTable string) (*Table, error) {
 	if p.err != nil {
 		return nil, p.err
 	}
-	e := c.apply(&Table{Name: name}, Server{})
+	e := c.apply(&Table{Name: name, oldTimes: strings.Contains(showCreateTable, "/* mariadb-5.3 */")}, Server{})
 	if e.rejection != nil {
 		return nil, e.rejection
 	}

@@ -10,10 +10,11 @@ import (
 // plan is the rules that match an edit, and the highest cost so far with its reason.
 type plan struct {
 	*edit
-	rules  []*rule
-	builds []Index
-	cost   cost
-	reason string
+	rules     []*rule
+	sentences []string // one for each of rules
+	builds    []Index
+	cost      cost
+	reason    string
 }
 
 func (e *edit) plan() *plan {
@@ -25,21 +26,34 @@ func (e *edit) plan() *plan {
 	p.reason = cmp.Or(p.reason, "it changes nothing")
 	if e.server.mariaDB() {
 		p.limitsOfMariaDB()
+		p.copiesOfMariaDB()
 	} else {
 		p.limitsOfMySQL()
+		p.copiesOfMySQL()
 	}
 	p.limitsOfBoth()
+	if p.before.Versioned && p.after.Versioned && p.does(appendColumn, insertColumn, dropColumn, convertColumn) &&
+		p.server.value("system_versioning_alter_history", "error") == "error" {
+		p.reject(Invalid, "the table is system-versioned, and system_versioning_alter_history is not KEEP")
+	}
 	p.obey()
 	return p
 }
 
 func (p *plan) note(r *rule, name string) {
-	p.rules = append(p.rules, r)
-	c := r.mySQL
-	if p.server.mariaDB() {
-		c = r.mariaDB
+	sentence := strings.TrimSpace("it " + r.words + " " + name)
+	p.rules, p.sentences = append(p.rules, r), append(p.sentences, sentence)
+	p.raise(true, either(p.server.mariaDB(), r.mariaDB, r.mySQL), sentence)
+}
+
+// said returns the words for the first match of these rules.
+func (p *plan) said(rules ...*rule) string {
+	for i, r := range p.rules {
+		if slices.Contains(rules, r) {
+			return p.sentences[i]
+		}
 	}
-	p.raise(true, c, strings.TrimSpace("it "+r.words+" "+name))
+	return ""
 }
 
 func (p *plan) raise(when bool, to cost, reason string) {

@@ -3,7 +3,6 @@ package ddl
 import (
 	"cmp"
 	"errors"
-	"slices"
 )
 
 // Algorithm is how a server changes a table, by the name that this server has for it. The known ones are in order of cost.
@@ -90,16 +89,12 @@ func (t *Table) hasDocID() bool { return t.HiddenDocID || t.has(Fulltext) }
 
 func (t *Table) storeAnew(s Server) {
 	t.RowFormat = cmp.Or(t.declaredFormat(), s.value("innodb_default_row_format", "dynamic"))
-	t.HiddenDocID, t.RowVersions = t.has(Fulltext), 0
+	t.HiddenDocID, t.RowVersions, t.oldTimes = t.has(Fulltext), 0, false
 }
 
 // updateStorage keeps what later statements on the table depend on.
 func (p *plan) updateStorage() {
-	switch p.cost {
-	case copying:
-		p.after.storeAnew(p.server)
-		return
-	case rebuild:
+	if p.cost == rebuild || p.cost == copying {
 		p.after.storeAnew(p.server)
 		return
 	}
@@ -120,7 +115,7 @@ func (p *plan) indexChange() *IndexChange {
 	case len(p.drops) == 1 && p.drops[0].what == "index" && p.before.Index(p.drops[0].name) != nil:
 		c.Index, c.Drop = *p.before.Index(p.drops[0].name), true
 	}
-	if x := &c.Index; x.Kind != Plain || x.Comment+x.Options != "" || slices.Contains(x.columns(), "") {
+	if x := c.Index; x.Kind != Plain || x.Comment+x.Options != "" || functional(x) {
 		return nil
 	}
 	return c

@@ -36,6 +36,11 @@ func (p *plan) risks() []Risk {
 			risks = append(risks, Risk{Kind: Orphans, Name: k.Name, Columns: p.oldNames(k.Columns), Foreign: &k})
 		}
 	}
+	for _, c := range p.after.Columns {
+		if p.oldName(c.Name) == "" && c.lacksValue() && p.server.strict() && p.server.mode("no_zero_date") {
+			risks = append(risks, Risk{Kind: Nulls, Name: c.Name, Columns: []string{""}, To: &c})
+		}
+	}
 	for _, k := range p.newChecks {
 		if !k.NotEnforced {
 			risks = append(risks, Risk{Kind: FailedCheck, Name: k.Name})

@@ -40,6 +40,8 @@ type Table struct {
 	RowFormat   string // as stored, in lower case; "" stands for the declared one, or else dynamic
 	HiddenDocID bool   // InnoDB has a column FTS_DOC_ID, which stays when the last FULLTEXT index is dropped
 	RowVersions int    // TOTAL_ROW_VERSIONS in INNODB_TABLES, from MySQL 8.0.29
+
+	oldTimes bool // a column is in the format from before MariaDB 10.1
 }
 
 // Check is a CHECK constraint of a table.

@@ -135,10 +135,13 @@ func (c *Column) complete(t *Table, s Server) {
 	c.setDefault(c.Default)
 }
 
-// setDefault drops the zeros that servers pad a fraction with.
+// setDefault drops the zeros that servers pad a number with.
 func (c *Column) setDefault(value Expression) {
 	c.Default = slices.Clone(value)
+	if c.Zerofill && len(value) == 1 {
+		c.Default[0] = "'" + strings.TrimLeft(value[0], "'0")
+	}
 	if (c.class() == fractionClass || c.class() == timeClass) && len(value) == 1 && strings.Contains(value[0], ".") {
-		c.Default[0] = strings.TrimSuffix(strings.TrimRight(value[0], "0'"), ".") + "'"
+		c.Default[0] = strings.TrimSuffix(strings.TrimRight(c.Default[0], "0'"), ".") + "'"
 	}
 }

@@ -19,9 +19,30 @@ func (e *edit) validate() {
 		e.duplicate(position(t.Indexes, x.Name) == i, "index", x.Name)
 		e.fitIndex(x)
 	}
-	for _, k := range t.Foreign {
-		if !t.serves(k.Columns) && e.server.on("foreign_key_checks", true) {
+	e.validateForeignKeys()
+	for _, old := range e.before.Columns {
+		uses := func(c Column) bool { return c.Generated.mentions(old.Name) }
+		if t.Column(old.Name) == nil && slices.ContainsFunc(t.Columns, uses) {
+			e.reject(Needed, "a generated column needs the column %s", old.Name)
+		}
+	}
+}
+
+func (e *edit) validateForeignKeys() {
+	checked := e.server.on("foreign_key_checks", true) || e.server.since(never, 80000)
+	for _, k := range e.after.Foreign {
+		if e.after.Partitioning != nil {
+			e.reject(Invalid, "a partitioned table cannot have a foreign key")
+		}
+		if checked && !e.after.serves(k.Columns) {
 			e.reject(Needed, "the foreign key %s needs a column or an index that is dropped", k.Name)
+		}
+		for _, name := range k.Columns {
+			old, c := e.before.Column(e.oldName(name)), e.after.Column(name)
+			retyped := old != nil && c.class() == integerClass && (old.Type != c.Type || old.Unsigned != c.Unsigned)
+			if checked && retyped && find(e.newForeign, k.Name) == nil && k.Parent != k.Child {
+				e.reject(Needed, "the foreign key %s needs the type that %s has", k.Name, name)
+			}
 		}
 	}
 }
