@@ -7,10 +7,7 @@ import (
 	"strings"
 )
 
-const (
-	primaryName = "PRIMARY"
-	maxKeyBytes = 3072
-)
+const primaryName = "PRIMARY"
 
 func (x *Index) unique() bool { return x.Kind == Primary || x.Kind == Unique }
 
@@ -87,6 +84,9 @@ func (e *edit) addIndex(x indexClause) {
 	if x.Kind == Primary {
 		x.Name = primaryName
 	}
+	if !x.optional || t.Index(x.Name) == nil {
+		t.Indexes = slices.DeleteFunc(t.Indexes, func(old Index) bool { return old.implicit && x.StartsWith(old.columns()) })
+	}
 	if x.Name == "" {
 		base := cmp.Or(x.Parts[0].Column, "functional_index")
 		x.Name = base
@@ -110,7 +110,7 @@ func (e *edit) addForeignKey(k foreignClause) {
 	k.Name = cmp.Or(k.Name, nextName(slices.Concat(e.before.Foreign, t.Foreign), t.Name.Table+"_ibfk_"))
 	k.Child, k.Parent.Schema = t.Name, cmp.Or(k.Parent.Schema, t.Name.Schema)
 	if !t.serves(k.Columns) && e.server.Release > 0 {
-		x := Index{Name: k.index, Kind: Plain}
+		x := Index{Name: k.index, Kind: Plain, implicit: true}
 		for _, name := range k.Columns {
 			x.Parts = append(x.Parts, Part{Column: name})
 		}

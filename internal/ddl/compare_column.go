@@ -19,7 +19,7 @@ func (p *plan) compareColumns() {
 		p.compareColumn(old, c)
 		at := position(p.after.Columns, c.Name)
 		if at < last[c.virtual()] {
-			p.note(either(c.virtual(), changeVirtual, moveColumn), "")
+			p.note(either(c.virtual(), changeVirtual, moveColumn), c.Name)
 		}
 		if c.virtual() && at != i {
 			p.note(shiftVirtual, c.Name)
@@ -67,8 +67,9 @@ func (p *plan) compareColumn(old, c *Column) {
 		p.note(renameColumn, old.Name)
 	}
 	if slices.ContainsFunc(p.columns, func(d columnClause) bool { return among(d.old, old.Name) }) {
-		// MariaDB takes an expression that is written again for a new one.
-		p.note(either(c.Generated != nil && p.server.mariaDB() && (c.Stored || p.after.indexed(c.Name)), changeVirtual, describeColumn), c.Name)
+		// Only MySQL 8 recognises an expression that is written again.
+		recomputed := c.Generated != nil && !p.server.since(never, 80000) && (c.Stored || p.after.indexed(c.Name))
+		p.note(either(recomputed, changeVirtual, describeColumn), c.Name)
 	}
 }
 
@@ -107,12 +108,20 @@ func (p *plan) ruleForCollation(old, c *Column) *rule {
 		return convertCharset
 	case old.Charset != c.Charset && !widened, !p.server.since(0, 80014):
 		return convertCharset
-	case (!p.server.mariaDB() || c.class() == blobClass) && (p.before.indexed(old.Name) || p.after.indexed(c.Name)):
+	case p.collationNeedsCopy(old, c):
 		return recollateKey
 	case c.class() == listClass:
 		return describeColumn
 	}
 	return recollate
+}
+
+func (p *plan) collationNeedsCopy(old, c *Column) bool {
+	if !p.server.mariaDB() || c.class() == blobClass {
+		return p.before.indexed(old.Name) || p.after.indexed(c.Name)
+	}
+	key := p.clustered(p.before)
+	return key != nil && among(old.Name, key.columns()...) && !p.sameKeys(old, c)
 }
 
 func (t *Table) indexed(column string) bool {

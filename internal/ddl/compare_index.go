@@ -32,7 +32,6 @@ func (e *edit) clustered(t *Table) *Index {
 
 // sameEntries reports whether the entries of an old index can stay for a new one.
 func (e *edit) sameEntries(old, x *Index) bool {
-
 	same := func(a, b Part) bool {
 		from, to := e.before.Column(a.Column), e.after.Column(b.Column)
 		a.Column = e.newName(a.Column)
@@ -42,7 +41,7 @@ func (e *edit) sameEntries(old, x *Index) bool {
 }
 
 func (e *edit) sameKeys(from, to *Column) bool {
-	if from.maxBytes() != to.maxBytes() && !e.server.since(0, 50723) {
+	if from.maxBytes() != to.maxBytes() && either(e.server.mariaDB(), !to.holdsText(), e.server.Release < 50723) {
 		return false
 	}
 	// The server marks keys of 8 bytes and more as packed, and takes that for another index.
@@ -62,11 +61,18 @@ func (p *plan) successor(old *Index, candidates []Index) *Index {
 	for _, x := range candidates {
 		// MariaDB sees a rename in a drop and an add.
 		renamed := p.server.mariaDB() && p.after.Index(name) == nil && p.before.Index(x.Name) == nil
-		if (renamed || among(x.Name, name)) && p.sameEntries(old, &x) {
+		if (renamed || among(x.Name, name)) && p.sameEntries(old, &x) && !p.losesTrack(old, &x) {
 			return &x
 		}
 	}
 	return nil
+}
+
+// losesTrack reports whether MariaDB builds an index again because of two changes, each of which it would take.
+func (p *plan) losesTrack(old, x *Index) bool {
+	renamed, commented := old.Name != x.Name, old.Comment != x.Comment
+	extended := p.before.keyBytes(old.Parts...) != p.after.keyBytes(x.Parts...)
+	return p.server.mariaDB() && ((renamed && commented) || (extended && (renamed || commented)))
 }
 
 func (p *plan) compareIndexes() {

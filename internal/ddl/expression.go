@@ -1,6 +1,7 @@
 package ddl
 
 import (
+	"encoding/hex"
 	"slices"
 	"strings"
 
@@ -90,9 +91,9 @@ func (p *parser) defaultValue() Expression {
 	case p.at("("):
 		return slices.Concat(Expression{"("}, p.expression(), Expression{")"})
 	case p.peek(1).kind == stringToken && p.accept("b", "x"):
-		return Expression{strings.ToLower(from[0].text) + "'" + p.literal() + "'"}
+		return binaryLiteral(from[0].text + p.literal())
 	case p.peek(0).kind == wordToken && strings.HasPrefix(p.peek(0).text, "0"): // 0x1F, 0b1
-		return Expression{p.value()}
+		return binaryLiteral(p.value()[1:])
 	case p.peek(0).kind == wordToken || p.peek(0).kind == nameToken:
 		p.next()
 		if p.at("(") {
@@ -102,4 +103,13 @@ func (p *parser) defaultValue() Expression {
 	}
 	sign := strings.TrimPrefix(p.choose("-", "+"), "+")
 	return Expression{"'" + sign + p.value() + "'"}
+}
+
+// binaryLiteral takes x1F or b1. Newer releases print in hexadecimal what older ones print as a string.
+func binaryLiteral(text string) Expression {
+	digits, isHex := strings.CutPrefix(strings.ToLower(text), "x")
+	if value, err := hex.DecodeString(digits); isHex && err == nil {
+		return Expression{"'" + string(value) + "'"}
+	}
+	return Expression{strings.ToLower(text)}
 }

@@ -76,13 +76,13 @@ func (g *generator) extra(c drawnColumn) string {
 	switch {
 	case c.kind == "datetime" || c.kind == "timestamp":
 		return g.pick("DEFAULT '2020-01-01 00:00:00'", "DEFAULT CURRENT_TIMESTAMP", "DEFAULT NOW() ON UPDATE CURRENT_TIMESTAMP")
-	case g.IntN(10) == 0 && c.is("int", "char", "text"):
+	case g.IntN(10) == 0 && c.is("int", "char", "text", "enum"):
 		return g.pick("DEFAULT (1 + 1)", "DEFAULT (rand())", "DEFAULT (ascii(uuid()))",
 			"DEFAULT (n + 1)", "CHECK ("+c.name+" is not null)", "INVISIBLE")
 	case c.is("int", "char", "dec", "enum", "set"):
 		return g.maybe(50, "DEFAULT '1'", "DEFAULT '1'", "COMMENT 'it''s'")
 	}
-	return g.maybe(20, "COMMENT 'x'")
+	return g.maybe(20, "COMMENT 'x'", "COMMENT 'x'", "CHECK ("+c.name+" is not null)")
 }
 
 func (g *generator) parts() string {

@@ -13,6 +13,7 @@ func (p *plan) limitsOfMariaDB() {
 		p.raise(forbidden, rebuild, "innodb_instant_alter_column_allowed is "+allowed)
 		p.limitsOfLayout()
 
+		p.raise(p.does(allowNullOld), rebuild, p.said(layout...)+", and allows NULL in the same statement")
 		p.raise(p.before.indexesVirtual(), rebuild, p.said(layout...)+", which is not instant beside an index on a virtual column")
 	}
 	p.raise(len(p.builds) > 0 && (p.does(layout...) || p.does(allowNullOld)), rebuild,
@@ -22,9 +23,10 @@ func (p *plan) limitsOfMariaDB() {
 }
 
 func (p *plan) copiesOfMariaDB() {
-	p.raise(slices.ContainsFunc(p.before.Indexes, p.hashed) && !p.only(describeColumn, renameTable, addIndex, dropIndex), copying,
+	p.raise(slices.ContainsFunc(p.before.Indexes, p.hashed) && !p.only(renameTable, switchKeys), copying,
 		"the table has a long unique index, whose hidden hash column is made anew")
-	p.raise(p.before.Partitioning != nil && p.does(repeatIndex), copying, p.said(repeatIndex)+" in a partitioned table")
+	p.raise(p.before.Partitioning != nil && p.does(repeatIndex, changeKey), copying,
+		p.said(repeatIndex, changeKey)+", in a partitioned table")
 	p.raise(p.before.Versioned && p.does(firstFulltext), copying, "it adds a FULLTEXT index to a system-versioned table")
 	computed := p.after.indexesVirtual() || slices.ContainsFunc(p.after.Columns, func(c Column) bool { return c.Stored })
 	p.raise(computed && p.does(forbidNull), copying, p.said(forbidNull)+", and the table stores or indexes a generated column")
@@ -36,7 +38,7 @@ func (p *plan) limitsOfMySQL() {
 	p.raise(release < 80028 && p.does(renameColumn), noRebuild, p.reason)
 	p.raise(p.requested() == InPlace, noRebuild, p.reason)
 	p.raise(p.does(setOption) && !p.only(append(outsideInnoDB, setOption)...), rebuild, "it sets a table option and makes another change in one statement")
-	p.raise(p.does(moveColumn) && (release < 80029 || !p.does(appendColumn, insertColumn, dropColumn)), rebuild, "it "+moveColumn.words)
+	p.raise(p.does(moveColumn) && (release < 80029 || !p.does(appendColumn, insertColumn, dropColumn)), rebuild, p.said(moveColumn))
 	if p.does(layout...) {
 		tooOld := release < 80012 || (release < 80029 && p.does(insertColumn, dropColumn))
 		p.raise(tooOld, rebuild, p.said(layout...)+", which is not instant in this release")
@@ -47,16 +49,19 @@ func (p *plan) limitsOfMySQL() {
 }
 
 func (p *plan) copiesOfMySQL() {
+	p.raise(p.does(describeColumn) && p.after.checksAgain(), copying, "it changes a column, and the server then tests all rows for a CHECK")
 	if p.does(addVirtual, dropVirtual, shiftVirtual) {
 		alone := p.only(append(outsideInnoDB, addVirtual, dropVirtual)...)
 		carried := p.does(dropColumn) || (p.does(appendColumn, insertColumn) && !p.does(dropVirtual))
 		p.raise(!alone && !carried, noRebuild, p.reason)
 		if p.cost > instant {
+			placed := slices.ContainsFunc(p.columns, func(c columnClause) bool { return c.virtual() && (c.first || c.after != "") })
+			p.raise(placed && p.count > 1, copying, "it inserts a virtual column, and makes another change")
 			p.limitsOfVirtual()
 		}
 	}
-	p.raise(p.cost == rebuild && p.before.has(Fulltext) && p.after.has(Fulltext), copying,
-		p.reason+"; a table with a FULLTEXT index is not rebuilt in place")
+	p.raise(p.cost == rebuild && p.before.hasDocID() && (p.after.has(Fulltext) || p.after.has(Spatial)), copying,
+		p.reason+"; a table that has or had a FULLTEXT index is not rebuilt in place")
 }
 
 func (p *plan) limitsOfLayout() {
@@ -88,10 +93,19 @@ func (p *plan) limitsOfVirtual() {
 	if p.does(addVirtual, dropVirtual, shiftVirtual) {
 		p.raise(!p.only(addVirtual, dropVirtual, shiftVirtual, addIndex, dropIndex), copying,
 			"it adds, drops or shifts a virtual column, and makes another change")
+		p.raise(p.does(addVirtual) && p.does(shiftVirtual, dropVirtual), copying, "it adds a virtual column, and shifts or drops another")
 		p.raise(p.before.Partitioning != nil, copying, "it adds, drops or shifts a virtual column of a partitioned table")
 	}
 }
 
 func (t *Table) indexesVirtual() bool {
 	return slices.ContainsFunc(t.Columns, func(c Column) bool { return c.virtual() && t.indexed(c.Name) })
+}
+
+// checksAgain reports whether a CHECK is on a column of a type that MySQL always takes for changed.
+func (t *Table) checksAgain() bool {
+	return slices.ContainsFunc(t.Columns, func(c Column) bool {
+		mistaken := c.class() == listClass || c.class() == timeClass || (c.class() == blobClass && !among(c.Type, "text", "blob", "json"))
+		return mistaken && slices.ContainsFunc(t.Checks, func(k Check) bool { return !k.NotEnforced && k.Condition.mentions(c.Name) })
+	})
 }

@@ -7,10 +7,8 @@ var plainStatements = []struct {
 }{
 	{Account, []string{"grant", "revoke", "rename user", "set password", "set default role", "flush privileges"}},
 	{Set, []string{"set transaction", "set session transaction", "set role"}},
-	{UnlockTables, []string{"unlock tables", "unlock table"}},
 	{Savepoint, []string{"savepoint", "release savepoint", "rollback to", "rollback work to"}},
 	{Begin, []string{"start transaction"}},
-	{Commit, []string{"commit", "rollback"}},
 	{Select, []string{"select", "show"}},
 	{Prepare, []string{"prepare", "deallocate prepare", "drop prepare"}},
 	{Call, []string{"call", "execute", "do"}},
@@ -37,6 +35,10 @@ func (p *parser) statement(s *Statement) {
 		s.Kind, s.Settings = Set, list(p, p.setting)
 	case p.accept("begin work", "begin"):
 		s.Kind = Begin
+	case p.accept("commit work", "commit", "rollback work", "rollback"):
+		s.Kind = Commit
+	case p.accept("unlock tables", "unlock table"):
+		s.Kind = UnlockTables
 	default:
 		p.maintenance(s)
 	}

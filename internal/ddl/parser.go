@@ -157,6 +157,8 @@ func (p *parser) until(phrases ...string) []token {
 			depth++
 		case t.is(")"):
 			depth--
+		case t.is(".") && p.peek(1).kind == wordToken: // a name, even if it looks like a keyword
+			p.next()
 		}
 		p.require(depth >= 0 && !p.at(";"))
 		p.next()

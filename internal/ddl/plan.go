@@ -42,6 +42,9 @@ func (e *edit) plan() *plan {
 
 func (p *plan) note(r *rule, name string) {
 	sentence := strings.TrimSpace("it " + r.words + " " + name)
+	if p.only(describeColumn) { // any other rule says more
+		p.reason = ""
+	}
 	p.rules, p.sentences = append(p.rules, r), append(p.sentences, sentence)
 	p.raise(true, either(p.server.mariaDB(), r.mariaDB, r.mySQL), sentence)
 }
@@ -95,44 +98,4 @@ func (p *plan) compareOptions() {
 	if p.rename != nil {
 		p.note(renameTable, "")
 	}
-}
-
-// requested returns the ALGORITHM of the statement or the session, or Unknown.
-func (p *plan) requested() Algorithm {
-	name := p.clauses.algorithm
-	if among(name, "", "default") && !p.server.since(110500, never) {
-		name = p.server.value("alter_algorithm", "default")
-		if p.server.on("old_alter_table", false) || among(p.server.Variables["old_alter_table"], "copy") {
-			return Copy
-		}
-	}
-	return map[string]Algorithm{"instant": Instant, "nocopy": NoCopy, "inplace": InPlace, "copy": Copy}[name]
-}
-
-// obey applies ALGORITHM and LOCK.
-func (p *plan) obey() {
-	wanted := p.requested()
-	p.raise(wanted == Copy, copying, "ALGORITHM=COPY is asked for, by the statement or by a setting")
-	switch {
-	case p.cost == unknown:
-	case wanted == NoCopy && !p.server.mariaDB():
-		p.reject(Unsupported, "only MariaDB has ALGORITHM=NOCOPY")
-	case wanted != Unknown && p.algorithm() > wanted:
-		p.reject(Unsupported, "ALGORITHM=%s is not possible: %s", wanted, p.reason)
-	case wanted == Instant && !p.server.mariaDB() && !among(p.lock, "", "default"):
-		p.reject(Unsupported, "ALGORITHM=INSTANT allows no LOCK clause")
-	case p.lock == "none" && p.needsLock():
-		p.reject(Unsupported, "LOCK=NONE is not possible: %s", p.reason)
-	}
-}
-
-func (p *plan) needsLock() bool {
-	if p.server.since(110200, never) && p.cost == copying {
-		return p.does(addCounter)
-	}
-	built := &Table{Indexes: p.builds}
-	if p.cost == rebuild {
-		built = p.after
-	}
-	return p.cost == copying || p.does(addCounter) || built.has(Fulltext) || built.has(Spatial)
 }

@@ -72,6 +72,9 @@ func (s *Statement) Create(server Server) (*Table, error) {
 	if e.rejection != nil && s.Query == "" {
 		return nil, e.rejection
 	}
+	if e.after.Engine == "aria" {
+		e.after.Options["page_checksum"] = cmp.Or(e.after.Options["page_checksum"], "1")
+	}
 	e.after.storeAnew(server)
 	return e.after, nil
 }

@@ -22,7 +22,7 @@ var (
 	insertColumn    = &rule{instant, instant, "adds, before others, the column"}
 	addWithoutValue = &rule{instant, rebuild, "adds, NOT NULL and without a default, the date or geometry"}
 	dropColumn      = &rule{instant, instant, "drops the column"}
-	moveColumn      = &rule{instant, instant, "changes the order of columns"}
+	moveColumn      = &rule{instant, instant, "changes the order of columns, at"}
 	renameColumn    = &rule{instant, instant, "renames the column"}
 	describeColumn  = &rule{instant, instant, "changes only the description of"}
 	appendValues    = &rule{instant, instant, "appends values to"}

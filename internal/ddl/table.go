@@ -99,6 +99,8 @@ type Index struct {
 	Using   string `json:"using,omitempty"` // btree, hash or rtree, if declared
 	Comment string `json:"comment,omitempty"`
 	Options string `json:"options,omitempty"` // any others, for comparison only
+
+	implicit bool // made for a foreign key; SHOW CREATE TABLE does not tell
 }
 
 // Part is a column of an index.

@@ -137,6 +137,9 @@ func (c *Column) complete(t *Table, s Server) {
 
 // setDefault drops the zeros that servers pad a number with.
 func (c *Column) setDefault(value Expression) {
+	if c.AutoIncrement {
+		value = nil
+	}
 	c.Default = slices.Clone(value)
 	if c.Zerofill && len(value) == 1 {
 		c.Default[0] = "'" + strings.TrimLeft(value[0], "'0")

@@ -56,8 +56,9 @@ func (e *edit) fitIndex(x *Index) {
 		}
 		return
 	}
+	maxKeyBytes := either(t.Engine == "myisam", 1000, 3072)
 	switch {
-	case t.keyBytes(x.Parts...) <= maxKeyBytes:
+	case t.keyBytes(x.Parts...) <= int64(maxKeyBytes):
 	case e.server.mariaDB() && x.Kind == Unique:
 		x.Using = "hash"
 	case (e.server.mariaDB() || !e.server.strict()) && x.Kind == Plain && len(x.Parts) == 1:
