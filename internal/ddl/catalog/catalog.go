@@ -115,10 +115,9 @@ func query(ctx context.Context, s *ask.Session, sql string, columns int, row fun
 }
 
 func where(schemaColumn, tableColumn string, name ddl.Name) string {
-	return " WHERE " + schemaColumn + " = " + Literal(name.Schema) + " AND " + tableColumn + " = " + Literal(name.Table)
+	return " WHERE " + schemaColumn + " = " + literal(name.Schema) + " AND " + tableColumn + " = " + literal(name.Table)
 }
 
-// Literal quotes a string for the statements of this package.
-func Literal(text string) string {
+func literal(text string) string {
 	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `''`).Replace(text) + "'"
 }

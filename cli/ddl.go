@@ -1,0 +1,173 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/ddl/impact"
+	"github.com/galeratop/galeratop/internal/ddl/script"
+	"github.com/galeratop/galeratop/internal/ddl/summary"
+	"github.com/galeratop/galeratop/model"
+)
+
+const ddlHelp = `ddl says what a schema change would do to the cluster as it is now: the algorithm, for how long all writes would stand
+still, the disk space, what is in the way, what is dangerous, and the best way to make it. Judging changes nothing.
+
+Later statements are judged on the schema that the earlier ones leave. A file may have up to 16 MiB. The account needs
+PROCESS, and SELECT on the tables.
+
+Exit code: 0 harmless, 1 stops writes for longer than --max-stall, 2 dangerous, 3 unknown.`
+
+type ddlOptions struct {
+	flags                  config.Flags
+	execute                []string
+	file, database, format string
+	maxStall               time.Duration
+	target                 []string // the arguments that name the cluster
+}
+
+var ddlCodes = map[impact.Verdict]int{impact.Harmless: exitOK, impact.Stalls: 1, impact.Dangerous: 2, impact.Unknown: exitUnknown}
+
+func (a *app) ddl() *cobra.Command { return a.ddlCommand(&ddlOptions{}) }
+
+func (a *app) ddlCommand(o *ddlOptions) *cobra.Command {
+	c := &cobra.Command{
+		Use:   "ddl [flags] [HOST[:PORT]... | CLUSTER]",
+		Short: "Say what a schema change would do; exit 0 harmless, 1 stops writes, 2 dangerous, 3 unknown",
+		Long:  ddlHelp,
+		Example: "galeratop ddl -e 'ALTER TABLE shop.orders ADD INDEX (customer_id)' shop-prod\n" +
+			"galeratop ddl -D shop --file migration.sql --format md shop-prod",
+		Args: cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&o.flags, func(ctx context.Context) error {
+		o.target = targetArguments(c.Flags())
+		report, _, err := a.judgeDDL(ctx, o)
+		if err == nil {
+			err = a.printDDL(report, o.format)
+		}
+		switch {
+		case err != nil:
+			return &exitError{exitUnknown, err}
+		case report.Verdict != impact.Harmless:
+			return &exitError{ddlCodes[report.Verdict], errSilent}
+		}
+		return nil
+	})
+	c.SetFlagErrorFunc(unknownOnFlagError)
+	connectFlags(c.Flags(), &o.flags)
+	c.Flags().StringArrayVarP(&o.execute, "execute", "e", nil, "the statements to judge")
+	c.Flags().Func("file", "judge the statements of this `file`; - is standard input", func(path string) error {
+		if o.file != "" {
+			return errors.New("give one file, or pipe several into --file -")
+		}
+		o.file = path
+		return nil
+	})
+	c.Flags().StringVarP(&o.database, "database", "D", "", "the database of tables that are named without one")
+	c.Flags().DurationVar(&o.maxStall, "max-stall", time.Second, "for how long one statement may stop writes")
+	formatFlag(c, &o.format, "text", "text", "json", "md")
+	return c
+}
+
+// targetArguments repeats how the cluster was named, without what may hold a password.
+func targetArguments(fs *pflag.FlagSet) []string {
+	var args []string
+	fs.Visit(func(f *pflag.Flag) {
+		if _, connects := f.Annotations[connectionKey]; connects && f.Name != "password" {
+			args = append(args, "--"+f.Name+"="+f.Value.String())
+		}
+	})
+	args = append(args, fs.Args()...)
+	if slices.ContainsFunc(args, func(arg string) bool { return strings.ContainsAny(arg, "@?;") }) {
+		return []string{"CLUSTER"}
+	}
+	if fs.Changed("password") {
+		args = append(args, "-p")
+	}
+	return args
+}
+
+// judgeDDL also returns the target, so that a password is asked for only once.
+func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*impact.Report, *config.Target, error) {
+	if o.maxStall <= 0 {
+		return nil, nil, errors.New("--max-stall must be more than 0")
+	}
+	statements, err := a.readStatements(o)
+	if err != nil {
+		return nil, nil, err
+	}
+	t, err := a.target(ctx, o.flags)
+	if err != nil {
+		return nil, nil, err
+	}
+	col := collectorOf(t, hostsOf(t))
+	s, stop, err := start(ctx, col, t, true)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer stop()
+	col.SetInterval(config.MinRefresh) // discovery counts snapshots
+	s = col.Discover(ctx, s)
+	col.SetInterval(t.Refresh)
+	report, err := impact.Judge(ctx, statements, impact.Options{
+		Snapshot: s, Schema: o.database, MaxStall: o.maxStall, Target: o.target,
+		Open: func(ctx context.Context, n *model.Node) (*ask.Session, error) {
+			cfg, err := t.Driver(n.Address)
+			if err != nil {
+				return nil, err
+			}
+			return ask.Open(ctx, cfg)
+		},
+	})
+	return report, t, err
+}
+
+func (a *app) readStatements(o *ddlOptions) ([]script.Statement, error) {
+	in := a.in
+	switch {
+	case (len(o.execute) == 0) == (o.file == ""):
+		return nil, errors.New("give either -e STATEMENT or --file FILE; --file - reads standard input")
+	case o.file == "":
+		in = strings.NewReader(strings.Join(o.execute, "\n;"))
+	case o.file != "-":
+		file, err := os.Open(o.file)
+		if err != nil {
+			return nil, err
+		}
+		defer func() { _ = file.Close() }()
+		in = file
+	}
+	statements, err := script.Read(in)
+	if err == nil && len(statements) == 0 { // the program before the pipe may have failed
+		err = errors.New("it has no statement")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", cmp.Or(o.file, "-e"), err)
+	}
+	return statements, nil
+}
+
+func (a *app) printDDL(report *impact.Report, format string) error {
+	write := summary.Text
+	switch format {
+	case "json":
+		return json.NewEncoder(a.out).Encode(report)
+	case "md":
+		write = summary.Markdown
+	}
+	_, err := io.WriteString(a.out, write(report))
+	return err
+}

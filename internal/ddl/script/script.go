@@ -1,0 +1,190 @@
+// Package script splits a migration file into statements, as the mysql client, Flyway and Liquibase do.
+package script
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// MaxSize is the limit of a file, in bytes.
+const MaxSize = 16 << 20
+
+// Why a file is not read.
+var (
+	ErrTooLarge = fmt.Errorf("it is larger than %d MiB: split it, or dump with --no-data", MaxSize>>20)
+	ErrNotText  = errors.New("it has NUL bytes, so it is UTF-16, compressed or no text: save it as UTF-8")
+)
+
+// Why the text of a statement is not what a server would get.
+var (
+	ErrUnclosed    = errors.New("a quote, comment or BEGIN is not closed before the end of the file")
+	ErrPlaceholder = errors.New("it has a placeholder, ${...}: replace that by its value")
+)
+
+// Statement is one statement of a file.
+type Statement struct {
+	Line int    // where it begins, from 1
+	Text string // each run of spaces and comments is one space; /*! */ is kept
+	Err  error
+}
+
+// Read splits a file.
+func Read(r io.Reader) ([]Statement, error) {
+	data, err := io.ReadAll(io.LimitReader(r, MaxSize+1))
+	text := string(data)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(text) > MaxSize:
+		return nil, ErrTooLarge
+	case strings.Contains(text, "\x00"):
+		return nil, ErrNotText
+	case !strings.Contains(text, "\n"):
+		text = strings.ReplaceAll(text, "\r", "\n")
+	}
+	return Split(text), nil
+}
+
+// Split returns the statements of a text.
+func Split(text string) []Statement {
+	s := splitter{line: 1, delimiter: ";"}
+	for text != "" {
+		n := s.step(text)
+		s.line += strings.Count(text[:n], "\n")
+		text = text[n:]
+	}
+	s.end()
+	return s.done
+}
+
+type splitter struct {
+	done      []Statement
+	line      int
+	delimiter string
+	liquibase bool
+	lineEnder string // Liquibase's endDelimiter, which counts at the end of a line
+
+	current Statement
+	text    []byte
+	spaced  bool
+	body    body
+}
+
+const byteOrderMark = "\ufeff"
+
+var (
+	delimiterLine = regexp.MustCompile(`(?i)^delimiter[ \t]+['"]?([^\s'"]{1,16})['"]?`)
+	liquibaseLine = regexp.MustCompile(`(?i)^--\s*liquibase formatted`)
+	changesetLine = regexp.MustCompile(`(?i)^--\s*changeset\s(?:.*endDelimiter:"?(?:\\n)?([^\s"]{1,16}))?`)
+	// The sandbox line of mariadb-dump has a backslash after its version, and is for the client.
+	executable = regexp.MustCompile(`^/\*M?!\d*[^\\\d]`)
+	lineEnd    = regexp.MustCompile(`^[ \t\r]*(\n|$)`)
+)
+
+// step consumes one token, and returns its length.
+func (s *splitter) step(rest string) int {
+	if n := s.terminator(rest); n > 0 {
+		s.end()
+		return n
+	}
+	if n := s.blank(rest); n > 0 {
+		s.spaced = true
+		return n
+	}
+	if len(s.text) == 0 {
+		if m := delimiterLine.FindStringSubmatch(rest); m != nil {
+			s.delimiter = m[1]
+			return len(m[0])
+		}
+		s.current.Line = s.line
+	} else if s.spaced {
+		s.text = append(s.text, ' ')
+	}
+	n := s.token(rest)
+	if rest[0] != '\'' && strings.Contains(rest[:min(n+1, len(rest))], "${") {
+		s.current.Err = ErrPlaceholder
+	}
+	if s.delimiter == ";" {
+		s.body.read(rest[:n])
+	}
+	s.text, s.spaced = append(s.text, rest[:n]...), false
+	return n
+}
+
+func (s *splitter) terminator(rest string) int {
+	if s.lineEnder != "" && s.lineEnder != ";" && strings.HasPrefix(rest, s.lineEnder) && lineEnd.MatchString(rest[len(s.lineEnder):]) {
+		return len(s.lineEnder)
+	}
+	if s.body.depth <= 0 && strings.HasPrefix(rest, s.delimiter) {
+		return len(s.delimiter)
+	}
+	return 0
+}
+
+// blank returns the length of the space or comment that rest begins with.
+func (s *splitter) blank(rest string) int {
+	switch {
+	case strings.IndexByte(" \t\r\n\f\v", rest[0]) >= 0:
+		return 1
+	case strings.HasPrefix(rest, byteOrderMark): // also where files were joined
+		return len(byteOrderMark)
+	case rest[0] == '#' || s.dashes(rest):
+		line, _, _ := strings.Cut(rest, "\n")
+		s.liquibase = s.liquibase || liquibaseLine.MatchString(line)
+		if m := changesetLine.FindStringSubmatch(line); m != nil && s.liquibase {
+			s.end()
+			s.lineEnder = strings.ReplaceAll(m[1], `\`, "")
+		}
+		return len(line)
+	case strings.HasPrefix(rest, "/*") && !executable.MatchString(rest):
+		if end := strings.Index(rest[2:], "*/"); end >= 0 {
+			return end + 4
+		}
+	}
+	return 0
+}
+
+// dashes reports whether a comment begins. Within a statement, 1--1 is a subtraction.
+func (s *splitter) dashes(rest string) bool {
+	return strings.HasPrefix(rest, "--") && (len(rest) == 2 || rest[2] <= ' ' || len(s.text) == 0 || (s.liquibase && s.spaced))
+}
+
+func (s *splitter) token(rest string) int {
+	n := 1
+	switch first := rest[0]; {
+	case first == '\'' || first == '"' || first == '`':
+		for ; n < len(rest); n++ {
+			if rest[n] == first {
+				return n + 1
+			}
+			if rest[n] == '\\' && first != '`' {
+				n++
+			}
+		}
+	case strings.HasPrefix(rest, "*/"):
+		return 2
+	case !strings.HasPrefix(rest, "/*") || executable.MatchString(rest):
+		for sqltext.WordByte(first) && n < len(rest) && sqltext.WordByte(rest[n]) && s.terminator(rest[n:]) == 0 {
+			n++
+		}
+		return n
+	}
+	s.current.Err = ErrUnclosed
+	return len(rest)
+}
+
+func (s *splitter) end() {
+	if s.body.depth > 0 {
+		s.current.Err = ErrUnclosed
+	}
+	if len(s.text) > 0 {
+		s.current.Text = string(s.text)
+		s.done = append(s.done, s.current)
+	}
+	s.current, s.text, s.body = Statement{}, s.text[:0], body{}
+}
