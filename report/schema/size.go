@@ -4,23 +4,19 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/ddl/impact"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// How fast an ALTER copies a table. Two million small rows took 21 to 45 seconds on MariaDB 10.11.
-const (
-	copiedRows  = 60_000   // per second
-	copiedBytes = 60 << 20 // per second
-)
-
 // bytes returns the size of the table including its indexes.
 func (t *Table) bytes() int64 { return t.Data.Or(0) + t.Secondary.Or(0) }
 
-// RebuildTime estimates how long it takes to copy the table.
+// RebuildTime estimates how long it takes to copy the table. It takes the slow end of the range: two million small rows
+// took 21 to 45 seconds on a cluster of MariaDB 10.11.
 func (t *Table) RebuildTime() time.Duration {
-	return time.Duration(max(float64(t.Rows.Or(0))/copiedRows, float64(t.bytes())/copiedBytes) * float64(time.Second))
+	return impact.CopyTime(t.Rows.Or(0), t.Data.Or(0), t.Secondary.Or(0)).High
 }
 
 // rebuildCost describes the impact of a statement that copies the table.

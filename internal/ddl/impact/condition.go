@@ -3,7 +3,6 @@ package impact
 import (
 	"errors"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/ddl"
@@ -45,5 +44,5 @@ func plainCondition(where string) (sql string, columns []string, err error) {
 	if depth != 0 {
 		return "", nil, errNotPlain
 	}
-	return strings.Join(tokens, " "), slices.Compact(columns), nil
+	return strings.Join(tokens, " "), columns, nil
 }

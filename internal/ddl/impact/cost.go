@@ -70,8 +70,8 @@ func dropCost(t *catalog.Table) time.Duration {
 
 // CopyTime estimates ALGORITHM=COPY for a table of which only the sizes are known.
 func CopyTime(rows, dataBytes, indexBytes int64) Range {
-	const entryBytes = 30
-	return around(copying.of(rows, dataBytes) + sortCost(indexBytes/entryBytes, indexBytes))
+	const entryBytes, mostIndexes = 30, 10
+	return around(copying.of(rows, dataBytes) + sortCost(min(indexBytes/entryBytes, rows*mostIndexes), indexBytes))
 }
 
 // IndexTime estimates how long one node of usual speed takes to build an index.

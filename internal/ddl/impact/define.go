@@ -31,7 +31,11 @@ func (m *migration) create(ctx context.Context, r *Result, s *ddl.Statement) {
 	if t.now.Table == nil {
 		return
 	}
+	before := m.table(ctx, name).doubtsBefore
 	m.replace(name, t)
+	if s.IfExists { // an unknown statement may have created it
+		t.doubtsBefore = before
+	}
 	m.checkParents(ctx, r, t.now.Foreign)
 	if s.Query != "" {
 		m.write(ctx, r, s)

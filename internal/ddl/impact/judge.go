@@ -43,11 +43,19 @@ func Judge(ctx context.Context, statements []script.Statement, o Options) (*Repo
 		return nil, err
 	}
 	defer c.close()
-	m := &migration{
+	return newMigration(c, o).judge(ctx, statements)
+}
+
+func newMigration(c *cluster, o Options) *migration {
+	return &migration{
 		Options: o, cluster: c, session: session{defaults: c.nodes[0].server, set: map[string]string{}},
-		tables: map[ddl.Name]*table{}, collations: map[string]string{}, doubts: doubts{words: map[string]doubt{}},
+		tables: map[ddl.Name]*table{}, collations: map[string]string{},
+		doubts: doubts{words: map[string]doubt{}, texts: map[string]string{}},
 	}
-	report := &Report{Version: 1, Cluster: cmp.Or(o.Snapshot.Cluster, c.nodes[0].Name), Galera: c.galera, FreeBytes: c.free}
+}
+
+func (m *migration) judge(ctx context.Context, statements []script.Statement) (*Report, error) {
+	report := &Report{Version: 1, Cluster: cmp.Or(m.Snapshot.Cluster, m.nodes[0].Name), Galera: m.galera, FreeBytes: m.free}
 	for _, s := range statements {
 		report.Statements = append(report.Statements, m.statement(ctx, s))
 		if ctx.Err() != nil {
@@ -56,7 +64,7 @@ func Judge(ctx context.Context, statements []script.Statement, o Options) (*Repo
 	}
 	// Many tools create a table first, and add its key later.
 	for _, t := range m.tables {
-		if t.definedBy != nil && m.doubts.about(t).line == 0 {
+		if t.definedBy != nil {
 			m.checkReplicable(t.definedBy, t)
 		}
 	}
@@ -77,6 +85,7 @@ func (m *migration) statement(ctx context.Context, text script.Statement) *Resul
 		return r
 	}
 	r.Kind, r.Tables, m.once = s.Kind, s.Tables, s.Settings
+	m.doubts.follow(r.SQL, s)
 	switch s.Kind {
 	case ddl.Empty, ddl.Select, ddl.Prepare, ddl.Savepoint, ddl.LockTables, ddl.UnlockTables:
 	case ddl.Use:

@@ -195,11 +195,15 @@ func rowKey(t *ddl.Table) *ddl.Index {
 }
 
 func (m *migration) checkReplicable(r *Result, t *table) {
+	verdict, is := Dangerous, "is"
+	if m.doubts.about(t).line > 0 {
+		verdict, is = Unknown, "may be"
+	}
 	switch {
 	case !m.galera || t.temporary():
 	case t.now.Engine != innoDB:
-		r.note(NotInnoDB, Dangerous, "%s is left with the engine %s: Galera replicates only InnoDB safely", t.name, t.now.Engine)
+		r.note(NotInnoDB, verdict, "%s %s left with the engine %s: Galera replicates only InnoDB safely", t.name, is, t.now.Engine)
 	case rowKey(t.now.Table) == nil:
-		r.note(NoKey, Dangerous, "%s is left without a primary key: the other nodes may scan it for each row that changes", t.name)
+		r.note(NoKey, verdict, "%s %s left without a primary key: the other nodes may scan it for each row that changes", t.name, is)
 	}
 }
