@@ -131,7 +131,7 @@ func (e *edit) define(column *Column, c *columnClause) {
 
 // placeColumns adds and moves columns, and returns the constraints that come with their definitions.
 func (e *edit) placeColumns(applied map[int]bool) []constraints {
-	var inline []constraints
+	inline := make([]constraints, 0, len(e.columns))
 	t := e.after
 	for n, c := range e.columns {
 		existing := t.Column(cmp.Or(c.old, c.Name))

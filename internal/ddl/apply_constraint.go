@@ -40,6 +40,8 @@ func (e *edit) editIndexes() {
 		switch i := position(old, change.name); {
 		case i < 0:
 			e.missing(change.optional, "index", change.name)
+		case old[i].Kind == Primary && (change.to != "" || change.hidden):
+			e.reject(Invalid, "the primary key cannot be renamed or hidden")
 		case change.to != "":
 			e.after.Indexes[i].Name = change.to
 		default:

@@ -45,7 +45,7 @@ func either[T any](condition bool, yes, no T) T {
 
 func (p *plan) ruleForNew(c *Column, last bool) *rule {
 	switch {
-	case c.Rare != nil:
+	case c.Rare != nil, among(c.Name, "FTS_DOC_ID"):
 		return rareColumn
 	case c.virtual():
 		return addVirtual
@@ -62,6 +62,10 @@ func (p *plan) compareColumn(old, c *Column) {
 		if r != nil {
 			p.note(r, c.Name)
 		}
+	}
+	// With a CHECK of its own, JSON is stored as LONGTEXT, so MariaDB sees a new type each time.
+	if d := find(p.columns, c.Name); d != nil && d.Type == "json" && d.Check != nil {
+		p.note(convertColumn, c.Name)
 	}
 	if old.Name != c.Name {
 		p.note(renameColumn, old.Name)

@@ -27,7 +27,9 @@ func (c drawnColumn) String() string {
 
 var (
 	integers = []string{"int", "int(11)", "integer(5)", "int unsigned", "bigint", "bigint(20) unsigned", "bool", "tinyint", "int zerofill"}
-	varchars = []string{"varchar(20)", "varchar(31)", "varchar(40)", "varchar(60)", "varchar(70)", "varchar(191)", "varchar(255)", "varchar(900)"}
+	varchars = []string{
+		"varchar(20)", "varchar(31)", "varchar(40)", "varchar(60)", "varchar(70)", "varchar(191)", "varchar(255)", "varchar(900)",
+	}
 	families = [][]string{
 		integers, integers, varchars, varchars, varchars,
 		{"varchar(1)", "varchar(5)", "varchar(12)"},
@@ -125,7 +127,7 @@ func (g *generator) table() string {
 	elements = slices.DeleteFunc(elements, func(s string) bool { return s == "" })
 	return "CREATE TABLE t (" + strings.Join(elements, ", ") + ") " + g.pick(drawnCharsets...) +
 		g.maybe(20, " ROW_FORMAT=COMPACT", " ROW_FORMAT=REDUNDANT", " ROW_FORMAT=COMPRESSED", " ROW_FORMAT=DYNAMIC") +
-		g.maybe(4, " PAGE_COMPRESSED=1", " KEY_BLOCK_SIZE=8", " ENGINE=Aria") +
+		g.maybe(4, " PAGE_COMPRESSED=1", " KEY_BLOCK_SIZE=8", either(g.mariaDB, " ENGINE=Aria", "")) +
 		g.maybe(18, " ENGINE=MyISAM", " WITH SYSTEM VERSIONING", " PARTITION BY HASH (id) PARTITIONS 2",
 			" PARTITION BY RANGE (id) (PARTITION p0 VALUES LESS THAN (10), PARTITION p1 VALUES LESS THAN (20))")
 }
@@ -189,7 +191,8 @@ func (g *generator) clause(t *Table) string {
 	}
 	return g.pick(
 		"RENAME INDEX "+index+" TO "+g.name("x"), "ALTER INDEX "+index+either(g.mariaDB, " IGNORED", " INVISIBLE"),
-		"DROP INDEX k1, ADD INDEX k1 "+g.parts(), "DROP INDEX kn, ADD INDEX "+g.pick("kn", "kn2")+" (n)"+g.maybe(40, " USING BTREE", " COMMENT 'x'"),
+		"DROP INDEX k1, ADD INDEX k1 "+g.parts(),
+		"DROP INDEX kn, ADD INDEX "+g.pick("kn", "kn2")+" (n)"+g.maybe(40, " USING BTREE", " COMMENT 'x'"),
 		"ADD FULLTEXT "+g.name("x")+" (s)", "DROP INDEX ft", "ADD INDEX xe ((n + 2))", "ADD INDEX xv (v)",
 		"DROP PRIMARY KEY, ADD PRIMARY KEY "+g.pick("(id)", "(id, n)"), "ADD PRIMARY KEY (id)", "ADD seq serial",
 		"ADD INDEX xn (n), ADD CONSTRAINT fk2 FOREIGN KEY (n) REFERENCES parent (id)", "DROP FOREIGN KEY fk",

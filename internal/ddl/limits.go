@@ -18,7 +18,8 @@ func (p *plan) limitsOfMariaDB() {
 	}
 	p.raise(len(p.builds) > 0 && (p.does(layout...) || p.does(allowNullOld)), rebuild,
 		"it changes the columns and builds an index in one statement")
-	p.raise(p.does(setOption) && !p.only(append(outsideInnoDB, setOption, recollate, dropCounter)...) && !p.does(layout...), noRebuild, p.reason)
+	p.raise(p.does(setOption) && !p.only(append(outsideInnoDB, setOption, recollate, dropCounter)...) && !p.does(layout...),
+		noRebuild, p.reason)
 	p.limitsOfVirtual()
 }
 
@@ -37,7 +38,8 @@ func (p *plan) limitsOfMySQL() {
 	p.raise(release < 80012, noRebuild, p.reason)
 	p.raise(release < 80028 && p.does(renameColumn), noRebuild, p.reason)
 	p.raise(p.requested() == InPlace, noRebuild, p.reason)
-	p.raise(p.does(setOption) && !p.only(append(outsideInnoDB, setOption)...), rebuild, "it sets a table option and makes another change in one statement")
+	p.raise(p.does(setOption) && !p.only(append(outsideInnoDB, setOption)...), rebuild,
+		"it sets a table option and makes another change in one statement")
 	p.raise(p.does(moveColumn) && (release < 80029 || !p.does(appendColumn, insertColumn, dropColumn)), rebuild, p.said(moveColumn))
 	if p.does(layout...) {
 		tooOld := release < 80012 || (release < 80029 && p.does(insertColumn, dropColumn))
@@ -49,7 +51,8 @@ func (p *plan) limitsOfMySQL() {
 }
 
 func (p *plan) copiesOfMySQL() {
-	p.raise(p.does(describeColumn) && p.after.checksAgain(), copying, "it changes a column, and the server then tests all rows for a CHECK")
+	p.raise(p.does(describeColumn) && p.after.checksAgain(), copying,
+		"it changes a column, and the server then tests all rows for a CHECK")
 	if p.does(addVirtual, dropVirtual, shiftVirtual) {
 		alone := p.only(append(outsideInnoDB, addVirtual, dropVirtual)...)
 		carried := p.does(dropColumn) || (p.does(appendColumn, insertColumn) && !p.does(dropVirtual))
@@ -79,7 +82,7 @@ func (p *plan) limitsOfBoth() {
 	p.raise(p.before.oldTimes, copying, "the table has dates or times in an old format, which an ALTER converts")
 	p.raise(p.before.Engine != p.after.Engine, copying, "it changes the engine")
 	_, comment := p.options["comment"]
-	described := among(p.before.Engine, "myisam", "aria") && len(p.foreign) == 0 &&
+	described := among(p.before.Engine, "myisam", "aria") && len(p.foreign) == 0 && p.before.Partitioning == nil &&
 		(p.only(describeColumn, renameColumn, appendValues, renameTable) || (comment && p.count == 1))
 	p.raise(p.before.Engine != "innodb" && !described, copying, "the table is not InnoDB")
 	p.raise(p.does(switchKeys) && !p.only(switchKeys, renameTable), copying, "it has ENABLE or DISABLE KEYS beside another clause")

@@ -30,6 +30,13 @@ type indexEdit struct {
 	hidden, optional bool
 }
 
+// maxClauses bounds the time to apply a statement. InnoDB allows 1,017 columns and 64 indexes.
+const maxClauses = 1200
+
+func (c *clauses) size() int {
+	return len(c.columns) + len(c.indexes) + len(c.foreign) + len(c.checks) + len(c.drops) + len(c.indexEdits)
+}
+
 func newClauses() *clauses { return &clauses{options: map[string]string{}} }
 
 func (c *clauses) addColumn(column columnClause, old string, optional bool) {

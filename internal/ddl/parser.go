@@ -15,7 +15,7 @@ type SyntaxError struct {
 
 func (e *SyntaxError) Error() string {
 	if e.Near == "" {
-		return "the statement seems incomplete"
+		return "the statement seems incomplete, or has too many clauses"
 	}
 	return fmt.Sprintf("the statement is not understood at %.40q", e.Near)
 }

@@ -92,7 +92,9 @@ func TestDifferencesIgnoreSpellings(t *testing.T) {
 	if found := Differences(a, b); found != nil {
 		t.Error(found)
 	}
-	for _, changes := range []string{"MODIFY s varchar(61)", "MODIFY n int FIRST", "ADD KEY (s)", "DROP FOREIGN KEY fk", "ALTER n SET DEFAULT 1"} {
+	for _, changes := range []string{
+		"MODIFY s varchar(61)", "MODIFY n int FIRST", "ADD KEY (s)", "DROP FOREIGN KEY fk", "ALTER n SET DEFAULT 1",
+	} {
 		if found := Differences(altered(t, mySQL80, "").After, altered(t, mySQL80, changes).After); len(found) != 1 {
 			t.Errorf("%s: %q", changes, found)
 		}

@@ -25,7 +25,7 @@ type Risk struct {
 }
 
 func (p *plan) risks() []Risk {
-	risks := p.columnRisks()
+	risks := slices.Concat(p.columnRisks(), p.newColumnRisks())
 	for _, x := range p.builds {
 		if x.unique() && !p.ignore && !p.staysUnique(&x) {
 			risks = append(risks, Risk{Kind: Duplicates, Name: x.Name, Columns: p.oldNames(x.columns()), Index: &x})
@@ -34,11 +34,6 @@ func (p *plan) risks() []Risk {
 	for _, k := range p.newForeign {
 		if p.does(checkForeign) && !slices.ContainsFunc(k.Columns, p.allNull) {
 			risks = append(risks, Risk{Kind: Orphans, Name: k.Name, Columns: p.oldNames(k.Columns), Foreign: &k})
-		}
-	}
-	for _, c := range p.after.Columns {
-		if p.oldName(c.Name) == "" && c.lacksValue() && p.server.strict() && p.server.mode("no_zero_date") {
-			risks = append(risks, Risk{Kind: Nulls, Name: c.Name, Columns: []string{""}, To: &c})
 		}
 	}
 	for _, k := range p.newChecks {
@@ -64,6 +59,21 @@ func (p *plan) columnRisks() []Risk {
 		}
 		if p.cost == copying && c.Check != nil && !slices.Equal(old.Check.renamed(p.names), c.Check) {
 			risks = append(risks, Risk{Kind: FailedCheck, Name: c.Name, Columns: []string{old.Name}})
+		}
+	}
+	return risks
+}
+
+func (p *plan) newColumnRisks() []Risk {
+	var risks []Risk
+	for _, c := range p.after.Columns {
+		validJSON := c.checksJSON() && (c.Nullable || c.Default != nil)
+		switch {
+		case p.oldName(c.Name) != "":
+		case c.lacksValue() && p.server.strict() && p.server.mode("no_zero_date"):
+			risks = append(risks, Risk{Kind: Nulls, Name: c.Name, Columns: []string{""}, To: &c})
+		case p.cost == copying && c.Check != nil && !validJSON:
+			risks = append(risks, Risk{Kind: FailedCheck, Name: c.Name})
 		}
 	}
 	return risks

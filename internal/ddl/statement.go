@@ -78,7 +78,7 @@ func Parse(text, defaultSchema string, server Server) (*Statement, error) {
 	if !p.done() {
 		p.statement(s)
 	}
-	p.require(p.done())
+	p.require(p.done() && (s.clauses == nil || s.clauses.size() <= maxClauses))
 	if p.err != nil {
 		return nil, p.err
 	}

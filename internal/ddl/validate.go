@@ -10,6 +10,9 @@ func (e *edit) validate() {
 	}
 	for i, c := range t.Columns {
 		e.duplicate(position(t.Columns, c.Name) == i, "column", c.Name)
+		if c.AutoIncrement && slices.ContainsFunc(t.Columns[:i], func(other Column) bool { return other.AutoIncrement }) {
+			e.reject(Invalid, "%s would be a second AUTO_INCREMENT column", c.Name)
+		}
 		if c.AutoIncrement && t.Engine == "innodb" && !t.serves([]string{c.Name}) {
 			e.reject(Needed, "the AUTO_INCREMENT column %s needs an index", c.Name)
 		}
@@ -39,7 +42,7 @@ func (e *edit) validateForeignKeys() {
 		}
 		for _, name := range k.Columns {
 			old, c := e.before.Column(e.oldName(name)), e.after.Column(name)
-			retyped := old != nil && c.class() == integerClass && (old.Type != c.Type || old.Unsigned != c.Unsigned)
+			retyped := old != nil && c != nil && c.class() == integerClass && (old.Type != c.Type || old.Unsigned != c.Unsigned)
 			if checked && retyped && find(e.newForeign, k.Name) == nil && k.Parent != k.Child {
 				e.reject(Needed, "the foreign key %s needs the type that %s has", k.Name, name)
 			}
