@@ -126,7 +126,7 @@ func (r *Report) htmlQueries() g.Node {
 	rows := g.Map(r.Checked.Queries, func(q servers.Query) g.Node {
 		read := q.Examined / max(q.Calls, 1)
 		return h.Tr(numberCell(q.Share, phrase.Percent(q.Share)), numberCell(q.Calls, phrase.Int(q.Calls)), numberCell(int64(q.Average()), phrase.Millis(q.Average().Seconds())),
-			numberCell(read, phrase.Int(read)), h.Td(literal(q.Text), g.Map(q.Plan, aside)))
+			numberCell(read, phrase.Int(read)), h.Td(literal(q.Text), g.Map(q.Advice, aside), g.Map(q.Plan, aside)))
 	})
 	return section(title, h.P(dim("On all nodes together, since their last reset.")),
 		table(title, "sortable", g.Group{heads("number", "time", "calls", "average", "rows read/call"), heads("", "statement")}, rows))

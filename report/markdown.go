@@ -57,6 +57,7 @@ func (r *Report) Markdown(out io.Writer) error {
 			q := &r.Checked.Queries[i]
 			row(&b, phrase.Percent(q.Share), phrase.Int(q.Calls), phrase.Millis(q.Average().Seconds()), phrase.Int(q.Examined/max(q.Calls, 1)), code(q.Text), strings.Join(q.Plan, "; "))
 		}
+		r.advice(&b)
 	}
 	r.since(&b)
 	if len(r.Checked.Gaps) > 0 {
@@ -168,6 +169,15 @@ func row(b *strings.Builder, cells ...any) {
 		}
 	}
 	b.WriteString("|\n")
+}
+
+// advice lists the index advice. Its lines are indented as code, because they hold names and SQL.
+func (r *Report) advice(b *strings.Builder) {
+	for i := range r.Checked.Queries {
+		if q := &r.Checked.Queries[i]; len(q.Advice) > 0 {
+			b.WriteString("\nAdvice for " + code(q.Text).String() + ":\n\n    " + strings.Join(q.Advice, "\n    ") + "\n")
+		}
+	}
 }
 
 // cell escapes text for Markdown.

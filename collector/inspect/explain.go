@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/advice"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -38,15 +39,33 @@ const (
 // statement's plan. Failing that, it explains the text through ExplainDriver in a read-only transaction, since EXPLAIN
 // may evaluate subqueries and stored functions. If the statement has ended, p.Query is used and must be complete.
 func (i *Inspector) Explain(ctx context.Context, address string, server *model.Server, p model.Process, json bool) (*model.Explanation, error) {
+	x, err := i.explain(ctx, address, server, p, planOptions{json: json})
+	if err != nil {
+		return nil, err
+	}
+	return x.Out, nil
+}
+
+type planOptions struct {
+	json     bool
+	advising bool // the text of a write is planned as the SELECT that finds its rows
+	typed    bool // by our own user, so the connecting account may plan it if there is no other
+}
+
+func (i *Inspector) explain(ctx context.Context, address string, server *model.Server, p model.Process, o planOptions) (*Explainer, error) {
 	out := &model.Explanation{}
+	x := &Explainer{planOptions: o, Out: out, db: p.DB, Text: p.Query}
 	begin := time.Now()
 	err := i.Session(ctx, address, server, func(ctx context.Context, s *ask.Session) error {
+		x.s = s
+		if o.typed {
+			return i.explainText(ctx, x, address, false)
+		}
 		var seen model.Inspection
 		raw, err := i.identify(ctx, s, address, &p, &seen)
 		if err != nil {
 			return err
 		}
-		x := &Explainer{s: s, json: json, Out: out, db: p.DB, Text: p.Query}
 		ended := seen.Gone != "" || seen.Changed || seen.Process.Idle()
 		if !ended {
 			x.db, x.Text = seen.Process.DB, raw
@@ -61,13 +80,14 @@ func (i *Inspector) Explain(ctx context.Context, address string, server *model.S
 	}
 	out.At = time.Now()
 	out.Took = out.At.Sub(begin)
-	return out, nil
+	return x, nil
 }
 
 // Explainer is one request for a plan.
 type Explainer struct {
+	planOptions
 	s           *ask.Session
-	json        bool
+	rawJSON     string // with secrets, so never shown
 	Out         *model.Explanation
 	db, Text    string
 	liveFailure string   // why the running statement's plan was unavailable
@@ -152,6 +172,9 @@ func sameStatement(a, b string) bool {
 func (i *Inspector) explainText(ctx context.Context, x *Explainer, address string, ended bool) error {
 	why := unexplainable(x.Text)
 	if why == "" && i.ExplainDriver == nil {
+		if x.typed {
+			return x.fromText(ctx, ended)
+		}
 		why = "it may run user-defined functions, so it needs an account of its own: explain in config.toml"
 	}
 	if why != "" {
@@ -188,6 +211,10 @@ func (x *Explainer) fromText(ctx context.Context, ended bool) error {
 	if ended {
 		x.Out.Source = "made from its text, as it has ended"
 	}
+	text := x.Text
+	if search := advice.AsSelect(text); x.advising && search != text && unexplainable(search) == "" {
+		text, x.Out.Source = search, "of a SELECT that finds the same rows"
+	}
 	if err := x.setTimeout(ctx, textTimeout); err != nil {
 		return err
 	}
@@ -209,7 +236,7 @@ func (x *Explainer) fromText(ctx context.Context, ended bool) error {
 		}
 	}
 	if err == nil {
-		err = x.readPlan(ctx, explain+x.Text)
+		err = x.readPlan(ctx, explain+text)
 	}
 	if ask.Broken(err) {
 		return err
@@ -225,7 +252,8 @@ func (x *Explainer) readPlan(ctx context.Context, sql string) error {
 	x.Out.Columns, x.Out.Rows = nil, nil
 	names, err := x.s.EachNamed(ctx, sql, 0, func(r ask.Row) {
 		if x.json {
-			x.Out.JSON = RedactPlan(model.PrintableLines(strings.Clone(r.Raw(0)), planLimit))
+			x.rawJSON = model.PrintableLines(strings.Clone(r.Raw(0)), planLimit)
+			x.Out.JSON = RedactPlan(x.rawJSON)
 			return
 		}
 		cells := make([]string, len(r))
@@ -309,9 +337,11 @@ func (x *Explainer) explainFailure(err error) string {
 		return "the thread has ended"
 	case ask.IsServerError(err, 1047):
 		return "the node refuses it: not in a Primary Component, or not ready"
+	case ask.IsServerError(err, 1046) && x.typed:
+		return "the statement needs a default database: name it with -D"
 	case ask.IsServerError(err, 1046):
 		return "the statement needs a default database, and the thread has none"
-	case ask.IsServerError(err, errSyntax):
+	case ask.IsServerError(err, errSyntax) && !x.typed:
 		return "the server cannot parse its text: a prepared statement parameter, or a statement type without a plan"
 	}
 	x.messages = append(x.messages, sqltext.HideSecrets(model.Printable(message(err), 300)))

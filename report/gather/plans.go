@@ -6,12 +6,13 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/inspect"
+	"github.com/galeratop/galeratop/internal/advice"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report/servers"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// Plans adds an EXPLAIN plan to each query that is running in the snapshot. A digest has no literals and cannot be
+// Plans adds an EXPLAIN plan and index advice to each query that is running in the snapshot. A digest has no literals and cannot be
 // explained.
 func Plans(ctx context.Context, by *inspect.Inspector, s *model.Snapshot, queries []servers.Query) {
 	asked := map[int]bool{}
@@ -26,8 +27,13 @@ func Plans(ctx context.Context, by *inspect.Inspector, s *model.Snapshot, querie
 				continue
 			}
 			asked[i] = true
-			if x, err := by.Explain(ctx, n.Address, &n.Sample.Server, p, false); err == nil {
-				queries[i].Plan = steps(x)
+			found, err := by.Advise(ctx, advice.Question{Node: n, Others: s.Members().Nodes, Process: p})
+			if err != nil {
+				continue
+			}
+			queries[i].Plan = steps(found.Explanation)
+			for _, l := range found.Lines() {
+				queries[i].Advice = append(queries[i].Advice, string(l.Topic)+": "+l.Text)
 			}
 		}
 	}

@@ -4,35 +4,19 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/redundant"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report/check"
 )
 
-// serves reports whether a key part finds all that another finds, as fast: z serves z(10), and z(10) does not serve z.
-func (p Part) serves(other Part) bool {
-	longer := p.Prefix == 0 || (other.Prefix > 0 && p.Prefix >= other.Prefix)
-	return p.Column == other.Column && p.Expr == other.Expr && p.Descending == other.Descending && longer
-}
+func (x *Index) replaces(other *Index) bool { return x.outline().Replaces(other.outline()) }
 
-// sameColumns reports whether two indexes have the same parts, in any order.
-func (x *Index) sameColumns(other *Index) bool {
-	absent := func(p Part) bool {
-		return !slices.ContainsFunc(other.Parts, func(o Part) bool { return p.serves(o) && o.serves(p) })
+func (x *Index) outline() *redundant.Index {
+	out := &redundant.Index{Primary: x.Name == primary, Unique: x.Unique, Hidden: x.Hidden, Kind: x.Kind}
+	for _, p := range x.Parts {
+		out.Parts = append(out.Parts, redundant.Part{Column: p.Column, Expr: p.Expr, Prefix: p.Prefix, Descending: p.Descending})
 	}
-	return len(x.Parts) == len(other.Parts) && !slices.ContainsFunc(x.Parts, absent)
-}
-
-// replaces reports whether x does all that other does, for queries, as a constraint and for foreign keys.
-func (x *Index) replaces(other *Index) bool {
-	switch {
-	case other.Name == primary || x.Kind != other.Kind || (x.Hidden && !other.Hidden):
-		return false
-	case other.Unique && (!x.Unique || !x.sameColumns(other)): // a shorter unique key, or a prefix, forbids more
-		return false
-	case x.Kind != "BTREE": // the other kinds are used with all their columns or not at all
-		return x.sameColumns(other)
-	}
-	return len(x.Parts) >= len(other.Parts) && slices.EqualFunc(x.Parts[:len(other.Parts)], other.Parts, Part.serves)
+	return out
 }
 
 // outranks reports whether x is kept instead of other. Of two equal indexes it is the first by name, except where the

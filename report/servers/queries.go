@@ -24,8 +24,9 @@ type Query struct {
 	OnDisk   int64         `json:"disk_tables"`
 	Errors   int64         `json:"errors"`
 	Changed  int64         `json:"rows_changed"`
-	Plan     []string      `json:"plan,omitempty"` // from a running instance, one line per table
-	Share    float64       `json:"share"`          // fraction of total statement time
+	Plan     []string      `json:"plan,omitempty"`   // from a running instance, one line per table
+	Advice   []string      `json:"advice,omitempty"` // that plan in words, and the index that would cure it or why none can
+	Share    float64       `json:"share"`            // fraction of total statement time
 }
 
 // Average returns the mean time per call.

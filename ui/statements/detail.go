@@ -41,6 +41,7 @@ type detail struct {
 	planFailed string
 	planning   bool
 	json       bool
+	advice     *consultation // nil until a plan is asked for
 
 	notice  string
 	sqlView draw.SQLView
@@ -136,6 +137,8 @@ func (d *detail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch k.String() {
 	case "e":
 		return d.explain(s)
+	case "I":
+		return d.addIndex(s)
 	case "y":
 		return d.copy(s)
 	case "esc":
@@ -189,6 +192,9 @@ func (d *detail) Footer(s *console.Console, l *draw.Line) {
 		explain.Word = "explain as a table"
 	}
 	all := append([]console.Hint{{Keys: "Esc", Word: "back"}}, dialogs.KillHints(s)...)
+	if d.advice.hasCure() {
+		all = append(all, console.Hint{Keys: "I", Word: "add the index", Disabled: d.advice.whyNoIndex(s) != nil})
+	}
 	all = append(all, explain, console.Hint{Keys: "y", Word: "copy", Rank: console.RankUsual}, console.Hint{Keys: "P", Word: "privacy", Rank: console.RankSpare})
 	if d.Lines > d.Height {
 		all = append(all, console.Hint{Keys: "PgUp PgDn", Word: "scroll", Rank: console.RankSpare})

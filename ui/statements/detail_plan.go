@@ -16,7 +16,7 @@ func (d *detail) planLines(e *console.Env, width int) []string {
 	if d.json {
 		title = "EXPLAIN FORMAT=JSON"
 	}
-	p := d.plan
+	p := d.shownPlan()
 	switch {
 	case d.planning:
 		asking := e.Line(width).To(1).Put(e.St.Dim, "asking "+d.node.Name+e.G.Ellipsis).String()

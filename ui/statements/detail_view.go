@@ -18,6 +18,7 @@ func (d *detail) Body(s *console.Console, width, height int) []string {
 	d.follow(e)
 	lines := d.head(e, width)
 	if d.planning || d.plan != nil || d.planFailed != "" {
+		lines = append(lines, d.advice.lines(e, d.text(), width)...)
 		lines = append(lines, d.planLines(e, width)...)
 	}
 	lines = append(lines, d.textLines(e, width)...)

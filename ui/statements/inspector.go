@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/galeratop/galeratop/internal/advice"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -49,6 +50,9 @@ func whyNoInspect(s *console.Console) string {
 
 // Next inspects the thread again when due. At most one request is in flight.
 func (d *detail) Next(s *console.Console) tea.Cmd {
+	if d.advice.pending() && !d.planning {
+		return d.advice.send(s)
+	}
 	if whyNoInspect(s) != "" || d.inspecting || d.planning || d.gone != "" || s.Paused {
 		return nil
 	}
@@ -92,6 +96,9 @@ func (d *detail) explain(s *console.Console) tea.Cmd {
 	p := d.process
 	p.Query = d.text()
 	d.planning = true
+	if _, ok := s.Opt.Inspector.(adviser); ok && !d.json && !d.advice.pending() {
+		d.advice = &consultation{question: advice.Question{Node: d.node, Others: s.Present().Members().Nodes, Process: p}}
+	}
 	ctx, inspector, address, server, json := s.Ctx, s.Opt.Inspector, d.node.Address, d.node.Sample.Server, d.json
 	return func() tea.Msg {
 		plan, err := inspector.Explain(ctx, address, &server, p, json)

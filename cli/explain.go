@@ -1,0 +1,157 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/inspect"
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/advice"
+	"github.com/galeratop/galeratop/internal/wrap"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+const explainHelp = `explain says why a statement is slow: its plan in words, the index that would cure it or why none can, and whether
+the plan differs between nodes. It changes nothing, and does not run the statement.
+
+The plan is made in a read-only transaction, by the explain account if config.toml has one. To judge an index, explain
+reads at most 10,000 rows of each table. It exits with 0 if there is a plan, and with 3 if there is none.`
+
+func (a *app) explain() *cobra.Command {
+	var f config.Flags
+	var p model.Process
+	var format string
+	c := &cobra.Command{
+		Use:     "explain -e STATEMENT [flags] [HOST[:PORT]... | CLUSTER]",
+		Short:   "Say why a statement is slow, and which index would cure it",
+		Long:    explainHelp,
+		Example: "galeratop explain -D shop -e 'SELECT * FROM orders WHERE customer_id = 7' shop-prod",
+		Args:    cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		found, err := a.advise(ctx, f, p)
+		if err != nil {
+			return &exitError{exitUnknown, err}
+		}
+		out := explained{Advice: found, Words: found.Lines(), Columns: found.Explanation.Columns, Rows: found.Explanation.Rows}
+		for i := range found.Cures {
+			run := []string{"galeratop", "ddl", "--run", "-e", found.Cures[i].Change.SQL()}
+			out.Commands = append(out.Commands, model.Printable(host.Line(append(run, connectionArguments(c.Flags())...)), 0))
+		}
+		if format == "json" {
+			return json.NewEncoder(a.out).Encode(out)
+		}
+		_, err = io.WriteString(a.out, out.text())
+		return err
+	})
+	c.SetFlagErrorFunc(unknownOnFlagError)
+	connectFlags(c.Flags(), &f)
+	c.Flags().StringVarP(&p.Query, "execute", "e", "", "the statement, with its values; it is not run")
+	c.Flags().StringVarP(&p.DB, "database", "D", "", "its default database")
+	formatFlag(c, &format, "text", "text", "json")
+	return c
+}
+
+// advise asks the least busy node, and compares the others with it.
+func (a *app) advise(ctx context.Context, f config.Flags, p model.Process) (*advice.Advice, error) {
+	if strings.TrimSpace(p.Query) == "" {
+		return nil, usage("name the statement with -e")
+	}
+	t, err := a.target(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	col := watcherOf(t, hostsOf(t))
+	s, stop, err := start(ctx, col, t, false)
+	if err != nil {
+		return nil, err
+	}
+	defer stop()
+	s = col.Settle(ctx, s)
+	nodes := nodesToSurvey(s)
+	if len(nodes) == 0 {
+		return nil, errors.New("no server answers")
+	}
+	// Read-only mode withholds the explain account from other people's texts. Here the alternative has more privileges.
+	accounts := *t
+	accounts.ReadOnly = false
+	inspector := inspect.NewInspector(t.Driver)
+	inspector.ExplainDriver = accounts.ExplainDriver()
+	found, err := inspector.Advise(ctx, advice.Question{Node: nodes[0], Others: s.Members().Nodes, Process: p, Typed: true})
+	if err != nil {
+		return nil, err
+	}
+	if found.Explanation.Refused != "" {
+		return nil, noPlan(found.Explanation, t.Privacy)
+	}
+	return found, nil
+}
+
+func noPlan(x *model.Explanation, private bool) error {
+	parts := []string{"no plan", x.Refused}
+	for _, message := range x.ServerMessages {
+		if private {
+			message = sqltext.MaskLiterals(message)
+		}
+		parts = append(parts, message)
+	}
+	if x.Grant != "" {
+		parts = append(parts, "the account needs "+x.Grant)
+	}
+	return errors.New(strings.Join(parts, ": "))
+}
+
+// connectionArguments repeats how the cluster was named, without passwords.
+func connectionArguments(fs *pflag.FlagSet) (args []string) {
+	fs.Visit(func(f *pflag.Flag) {
+		switch {
+		case f.Name == "password":
+			args = append(args, "-p")
+		case !slices.Contains([]string{"execute", "database", "format"}, f.Name):
+			args = append(args, "--"+f.Name+"="+f.Value.String())
+		}
+	})
+	args = append(args, fs.Args()...)
+	if slices.ContainsFunc(args, func(arg string) bool { return strings.ContainsAny(arg, "@?") }) { // a URL may hold one
+		return []string{"CLUSTER"}
+	}
+	return args
+}
+
+// explained is the output of explain.
+type explained struct {
+	*advice.Advice
+	Words    []advice.Line `json:"words"`
+	Commands []string      `json:"commands,omitempty"`
+	Columns  []string      `json:"explain_columns"`
+	Rows     [][]string    `json:"explain_rows"`
+}
+
+func (x *explained) text() string {
+	const width = 80
+	var b strings.Builder
+	for _, l := range x.Words {
+		b.WriteString(wrap.Hanging(fmt.Sprintf("%-7s", l.Topic), l.Text, width))
+	}
+	if len(x.Commands) > 0 {
+		b.WriteString("\nA plain ALTER stops all writes of a Galera cluster. To go node by node:\n  " + strings.Join(x.Commands, "\n  ") + "\n")
+	}
+	b.WriteString("\nEXPLAIN on " + x.Node + ", " + x.Explanation.Source + ":\n")
+	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	for _, row := range append([][]string{x.Columns}, x.Rows...) {
+		_, _ = fmt.Fprintln(table, strings.Join(row, "\t"))
+	}
+	_ = table.Flush() // a Builder does not fail
+	return b.String()
+}

@@ -1,0 +1,155 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/advice"
+	"github.com/galeratop/galeratop/internal/ddl"
+	"github.com/galeratop/galeratop/internal/ddl/catalog"
+	"github.com/galeratop/galeratop/internal/ddl/impact"
+	"github.com/galeratop/galeratop/model"
+)
+
+// mostPeers bounds the nodes that a plan is compared with.
+const mostPeers = 8
+
+// Advise says why a statement is slow, and which index would cure it. It gets plans under the rules of Explain, and
+// reads a bounded sample of the searched columns. If there is no plan, only the result's Explanation is set. Its
+// argument and result are internal to galeratop, and may change.
+func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advice, error) {
+	x, err := i.planOn(ctx, q.Node, q.Process, planOptions{json: true, advising: true, typed: q.Typed})
+	if err != nil {
+		return nil, err
+	}
+	table, err := i.planOn(ctx, q.Node, q.Process, planOptions{advising: true, typed: q.Typed})
+	if err != nil {
+		return nil, err
+	}
+	if x.Out.Refused != "" {
+		return &advice.Advice{Node: q.Node.Name, Explanation: table.Out}, nil
+	}
+	q.Process = model.Process{Query: x.Text, DB: x.db} // in full
+	out := i.conclude(ctx, q, x.rawJSON)
+	out.Node, out.Explanation = q.Node.Name, table.Out
+	out.Schema, out.Statement = x.db, x.Out.Statement
+	return out, nil
+}
+
+func (i *Inspector) planOn(ctx context.Context, n *model.Node, p model.Process, o planOptions) (*Explainer, error) {
+	return i.explain(ctx, n.Address, &n.Sample.Server, p, o)
+}
+
+func (i *Inspector) conclude(ctx context.Context, q advice.Question, json string) *advice.Advice {
+	plan, err := advice.ReadPlan(json)
+	if err != nil {
+		return &advice.Advice{Reasons: []advice.Reason{{Code: advice.Unread, Error: err.Error()}}}
+	}
+	tables, unread := i.tables(ctx, q.Node, &q.Process)
+	analysis := advice.Analyse(plan, q.Process.Query, q.Process.DB, tables, time.Now())
+	if unread == nil {
+		unread = i.readData(ctx, q.Node, func(ctx context.Context, s *ask.Session) error { return sampleAll(ctx, s, analysis, tables) })
+	}
+	out := analysis.Advise(i.peers(ctx, q), unread)
+	for _, t := range tables {
+		for k := range out.Cures {
+			if c := &out.Cures[k]; c.Change.Table == t.Name {
+				c.Bytes = impact.IndexBytes(&catalog.Table{Table: t.Definition, Rows: t.Rows}, c.Change.Index)
+				c.Writes = i.writeRate(ctx, q.Node, t.Name)
+			}
+		}
+		t.Sample = advice.Sample{}
+	}
+	return out
+}
+
+// readData runs statements of our own on the application's tables. A monitoring account often may not read those, so
+// the explain account is tried next.
+func (i *Inspector) readData(ctx context.Context, n *model.Node, read func(context.Context, *ask.Session) error) error {
+	var failed error
+	err := i.Session(ctx, n.Address, &n.Sample.Server, func(ctx context.Context, s *ask.Session) error {
+		failed = read(ctx, s)
+		return nil
+	})
+	if errors.Is(failed, catalog.ErrDenied) && i.ExplainDriver != nil {
+		return NewInspector(i.ExplainDriver).readData(ctx, n, read)
+	}
+	return cmp.Or(err, failed)
+}
+
+// tables reads all tables of a statement, or none.
+func (i *Inspector) tables(ctx context.Context, n *model.Node, p *model.Process) (all []*advice.Table, err error) {
+	err = i.readData(ctx, n, func(ctx context.Context, s *ask.Session) error {
+		for _, name := range advice.TablesOf(p.Query, p.DB) {
+			t, err := catalog.Read(ctx, s, name)
+			if err != nil {
+				all = nil
+				return fmt.Errorf("%s: %w", name, err)
+			}
+			all = append(all, &advice.Table{Name: name, Rows: t.Rows, Bytes: t.DataBytes + t.IndexBytes, Indexes: t.Indexes, Definition: t.Table})
+		}
+		return nil
+	})
+	return all, err
+}
+
+// peers asks the other nodes at once. What one does not tell stays nil, and is reported as not compared.
+func (i *Inspector) peers(ctx context.Context, q advice.Question) []advice.Peer {
+	others := slices.DeleteFunc(slices.Clone(q.Others), func(n *model.Node) bool { return n.ID == q.Node.ID })
+	peers := make([]advice.Peer, min(len(others), mostPeers))
+	var wg sync.WaitGroup
+	for k, n := range others[:len(peers)] {
+		peers[k].Node = n.Name
+		if !n.Up() {
+			continue
+		}
+		wg.Go(func() {
+			x, err := i.planOn(ctx, n, q.Process, planOptions{json: true, advising: true, typed: q.Typed})
+			if err == nil {
+				peers[k].Plan, _ = advice.ReadPlan(x.rawJSON)
+				peers[k].Tables, _ = i.tables(ctx, n, &q.Process)
+			}
+		})
+	}
+	wg.Wait()
+	return peers
+}
+
+// writeCounters count the rows written to a table. The first that has a row is used.
+var writeCounters = []string{
+	"SELECT COUNT_WRITE FROM performance_schema.table_io_waits_summary_by_table" +
+		" WHERE COUNT_STAR <> 0 AND OBJECT_SCHEMA = _utf8mb4 x'%x' AND OBJECT_NAME = _utf8mb4 x'%x'",
+	"SELECT ROWS_CHANGED FROM information_schema.TABLE_STATISTICS" +
+		" WHERE @@userstat AND TABLE_SCHEMA = _utf8mb4 x'%x' AND TABLE_NAME = _utf8mb4 x'%x'",
+}
+
+// writeRate watches a table for a second. Any failure leaves the rate unknown.
+func (i *Inspector) writeRate(ctx context.Context, n *model.Node, name ddl.Name) (rate model.Real) {
+	_ = i.Session(ctx, n.Address, &n.Sample.Server, func(ctx context.Context, s *ask.Session) error {
+		count := func() (rows model.Num) {
+			for k := 0; k < len(writeCounters) && !rows.Known; k++ {
+				_ = s.Each(ctx, fmt.Sprintf(writeCounters[k], name.Schema, name.Table), 1, func(r ask.Row) { rows = r.Num(0) })
+			}
+			return rows
+		}
+		before, began := count(), time.Now()
+		if !before.Known {
+			return nil
+		}
+		select {
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+		}
+		if after := count(); after.Known && after.V >= before.V {
+			rate = model.R(float64(after.V-before.V) / time.Since(began).Seconds())
+		}
+		return nil
+	})
+	return rate
+}

@@ -1,0 +1,240 @@
+package advice
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Question asks for advice on the statement of a thread, or on a text in Process.Query.
+type Question struct {
+	Node    *model.Node
+	Others  []*model.Node // to compare with; Node may be among them
+	Process model.Process
+	Typed   bool // by our own user, so that it needs no account of its own
+}
+
+// Advice is the answer. Only Statement holds literals.
+type Advice struct {
+	Node        string             `json:"node"`
+	Steps       []Step             `json:"steps,omitempty"` // worst first
+	Sorts       bool               `json:"sorts"`
+	Read        int64              `json:"rows_read"`
+	ReadAfter   int64              `json:"rows_read_after,omitempty"` // with all cures
+	Cures       []Cure             `json:"cures,omitempty"`
+	Reasons     []Reason           `json:"reasons,omitempty"` // why there is none
+	Tables      []*Table           `json:"tables,omitempty"`
+	Nodes       []Comparison       `json:"nodes,omitempty"`
+	Schema      string             `json:"-"`
+	Statement   string             `json:"-"`
+	Explanation *model.Explanation `json:"-"` // the server's table, or why there is no plan
+}
+
+// Step is the estimated work on one table.
+type Step struct {
+	Table  string `json:"table"`
+	Access string `json:"access"` // EXPLAIN's type
+	Index  string `json:"index,omitempty"`
+	Whole  bool   `json:"whole"` // all rows are read, each time
+	Times  int64  `json:"times"`
+	Read   int64  `json:"rows_read"`           // in total
+	Kept   int64  `json:"rows_kept,omitempty"` // 0 if unknown
+}
+
+// Code names a reason.
+type Code string
+
+// Why no index is advised.
+const (
+	Function     Code = "function"
+	Conversion   Code = "conversion"
+	Wildcard     Code = "leading-wildcard"
+	Collation    Code = "collation"
+	Alternatives Code = "or"
+	Offset       Code = "large-offset"
+	Stale        Code = "stale-statistics"
+	Unused       Code = "unused-index"
+	HiddenIndex  Code = "hidden-index"
+	OtherNodes   Code = "index-on-other-nodes"
+	FewRows      Code = "few-rows"
+	Unread       Code = "unread"
+	NoAdvice     Code = "no-advice"
+)
+
+// Reason is why no index is advised.
+type Reason struct {
+	Code   Code     `json:"code"`
+	Table  string   `json:"table,omitempty"`
+	Column string   `json:"column,omitempty"`
+	Index  string   `json:"index,omitempty"`
+	Nodes  []string `json:"nodes,omitempty"`
+	Error  string   `json:"error,omitempty"` // for Unread
+}
+
+// fewRows is the number of rows read below which an index is not worth its cost.
+const fewRows = 500
+
+// Analysis is a plan whose conditions have been read. Sample the columns that it wants, then call Advise.
+type Analysis struct {
+	plan        *Plan
+	text        tokens
+	schema      string
+	tables      []*Table
+	now         time.Time
+	fixedOrder  bool  // outer joins bind the join order
+	sorted      *step // the table that ORDER BY refers to, if an index could give that order
+	sortColumns []string
+	obstacles   map[*step][]Reason
+	work        map[*step]work
+}
+
+// Analyse takes over a plan. tables are all that the statement names, or nil: a view can hide any alias.
+func Analyse(p *Plan, statement, schema string, tables []*Table, now time.Time) *Analysis {
+	a := &Analysis{plan: p, text: tokenize(statement), schema: schema, tables: tables, now: now, obstacles: map[*step][]Reason{}}
+	a.fixedOrder = a.text.has("left", "right", "straight_join")
+	for _, s := range p.steps() {
+		if !s.derived {
+			s.table = tableOf(a.text, s.alias, schema, tables)
+		}
+	}
+	for _, b := range p.blocks {
+		for _, s := range b.steps {
+			a.readFilters(b, s)
+		}
+	}
+	top := p.blocks[0]
+	top.shape = shapeOf(a.text)
+	a.sorted, a.sortColumns = a.sortedBy(top)
+	return a
+}
+
+// sortedBy returns the sort key, if it consists of columns of one table in one direction.
+func (a *Analysis) sortedBy(b *block) (table *step, columns []string) {
+	keys := b.order.split(",")
+	if len(b.sortKey) > 0 {
+		keys = b.sortKey.split(",")
+	}
+	for _, key := range keys {
+		ref := key.before("asc", "desc").column()
+		for _, s := range b.steps {
+			if _, c := b.resolve(columnRef{s.alias, ref.name}); c != nil && !a.text.definesAlias(ref.name) {
+				ref.alias = cmp.Or(ref.alias, s.alias)
+			}
+		}
+		s, c := b.resolve(ref)
+		if s == nil || (table != nil && s != table) || key.has("desc") != keys[0].has("desc") {
+			return nil, nil
+		}
+		table, columns = s, append(columns, c.Name)
+	}
+	return table, columns
+}
+
+func (a *Analysis) obstacle(code Code, b *block, ref columnRef) {
+	s, c := b.resolve(ref)
+	if s != nil && !slices.ContainsFunc(a.obstacles[s], func(r Reason) bool { return r.Code == code }) {
+		a.obstacles[s] = append(a.obstacles[s], Reason{Code: code, Table: s.table.Name.Table, Column: c.Name})
+	}
+}
+
+// Wanted returns the columns of a table that its sample needs.
+func (a *Analysis) Wanted(t *Table) (columns []string) {
+	for _, s := range a.plan.steps() {
+		if s.table != t {
+			continue
+		}
+		for _, f := range s.filters {
+			columns = append(columns, f.column.Name)
+		}
+		if s == a.sorted {
+			columns = append(columns, a.sortColumns[0])
+		}
+	}
+	slices.Sort(columns)
+	return slices.Compact(columns)
+}
+
+// Advise concludes. unread is why a table or its sample is missing; the plan is then only described.
+func (a *Analysis) Advise(peers []Peer, unread error) *Advice {
+	for _, s := range a.plan.steps() {
+		s.measure()
+		s.opaque = s.opaque || (unread != nil && len(s.conditions) > 0)
+	}
+	a.work = a.plan.current()
+	out := &Advice{Tables: a.tables, Sorts: a.plan.blocks[0].sorts, Nodes: a.compareAll(peers)}
+	for _, s := range a.plan.steps() {
+		described := a.describe(s)
+		out.Steps, out.Read = append(out.Steps, described), out.Read+described.Read
+	}
+	slices.SortStableFunc(out.Steps, func(x, y Step) int { return cmp.Compare(y.Read, x.Read) })
+	switch {
+	case unread != nil:
+		out.Reasons = append(a.obstaclesOf(float64(out.Read)), Reason{Code: Unread, Error: unread.Error()})
+	case slices.ContainsFunc(a.plan.steps(), func(s *step) bool { return s.table == nil && !s.derived }):
+		out.Reasons = []Reason{{Code: NoAdvice}}
+	case out.Read < fewRows:
+		out.Reasons = []Reason{{Code: FewRows}}
+	default:
+		a.prescribe(out, peers)
+	}
+	return out
+}
+
+func (a *Analysis) describe(s *step) Step {
+	w := a.work[s]
+	out := Step{Table: s.alias, Access: s.access, Index: s.key, Times: count(w.times), Read: count(w.read), Whole: s.access == "ALL" && w.read >= s.rows}
+	if s.table != nil {
+		out.Table, out.Whole = s.table.Name.Table, s.scans() && w.read >= s.table.size()
+		if !s.opaque && len(s.filters) > 0 {
+			out.Kept = count(w.kept)
+		}
+	}
+	return out
+}
+
+func count(rows float64) int64 { return int64(max(math.Round(rows), 1)) }
+
+func (a *Analysis) prescribe(out *Advice, peers []Peer) {
+	read, possible := float64(out.Read), a.estimate(nil)
+	if possible > read/gain {
+		out.Cures = a.cures(read / gain)
+	}
+	for i := range out.Cures {
+		if r, exists := a.existing(&out.Cures[i], peers); exists {
+			out.Cures, out.Reasons = nil, []Reason{r}
+			return
+		}
+	}
+	if len(out.Cures) > 0 {
+		out.ReadAfter = count(a.estimate(out.Cures))
+		return
+	}
+	out.Reasons = a.obstaclesOf(read)
+	switch {
+	case len(out.Reasons) > 0:
+	case possible <= read/gain:
+		out.Reasons = []Reason{{Code: Unused, Table: out.Steps[0].Table}}
+	default:
+		out.Reasons = []Reason{{Code: NoAdvice}}
+	}
+}
+
+// obstaclesOf returns what hinders the steps that do a real part of the work.
+func (a *Analysis) obstaclesOf(read float64) (all []Reason) {
+	for _, s := range a.plan.steps() {
+		if s.table == nil || a.work[s].read < max(read/gain, fewRows) {
+			continue
+		}
+		all = append(all, a.obstacles[s]...)
+		if s.table.Rows*gain < int64(s.table.Sample.Rows) || float64(s.table.Rows) > gain*s.table.size() {
+			all = append(all, Reason{Code: Stale, Table: s.table.Name.Table})
+		}
+	}
+	if a.plan.blocks[0].offset >= max(read/gain, fewRows) {
+		all = append(all, Reason{Code: Offset})
+	}
+	return all
+}
