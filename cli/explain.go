@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -72,16 +74,17 @@ func (a *app) advise(ctx context.Context, f config.Flags, p model.Process) (*adv
 	if err != nil {
 		return nil, err
 	}
+	t.Refresh = 200 * time.Millisecond // discovery takes a few ticks
 	col := watcherOf(t, hostsOf(t))
-	s, stop, err := start(ctx, col, t, false)
+	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
 	}
 	defer stop()
-	s = col.Settle(ctx, s)
+	s = col.Discover(ctx, s)
 	nodes := nodesToSurvey(s)
 	if len(nodes) == 0 {
-		return nil, errors.New("no server answers")
+		return nil, cmp.Or(startupError(s, t, false), errors.New("no server answers"))
 	}
 	// Read-only mode withholds the explain account from other people's texts. Here the alternative has more privileges.
 	accounts := *t
@@ -118,6 +121,8 @@ func connectionArguments(fs *pflag.FlagSet) (args []string) {
 		switch {
 		case f.Name == "password":
 			args = append(args, "-p")
+		case f.Value.Type() == "bool" && f.Value.String() == "true":
+			args = append(args, "--"+f.Name)
 		case !slices.Contains([]string{"execute", "database", "format"}, f.Name):
 			args = append(args, "--"+f.Name+"="+f.Value.String())
 		}

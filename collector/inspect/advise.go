@@ -33,7 +33,11 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 		return nil, err
 	}
 	if x.Out.Refused != "" {
-		return &advice.Advice{Node: q.Node.Name, Explanation: table.Out}, nil
+		out := &advice.Advice{Node: q.Node.Name, Explanation: table.Out}
+		if table.Out.Refused == "" {
+			out.Reasons = []advice.Reason{{Code: advice.Unread, Error: "the server gave no plan in JSON; it may need the explain account"}}
+		}
+		return out, nil
 	}
 	q.Process = model.Process{Query: x.Text, DB: x.db} // in full
 	out := i.conclude(ctx, q, x.rawJSON)
@@ -42,8 +46,13 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 	return out, nil
 }
 
+// planOn falls back on the text if the thread moves on meanwhile, as it soon does after a short statement.
 func (i *Inspector) planOn(ctx context.Context, n *model.Node, p model.Process, o planOptions) (*Explainer, error) {
-	return i.explain(ctx, n.Address, &n.Sample.Server, p, o)
+	x, err := i.explain(ctx, n.Address, &n.Sample.Server, p, o)
+	if err == nil && x.movedOn {
+		return i.explain(ctx, n.Address, &n.Sample.Server, model.Process{Query: x.Text, DB: x.db}, o)
+	}
+	return x, err
 }
 
 func (i *Inspector) conclude(ctx context.Context, q advice.Question, json string) *advice.Advice {
@@ -56,7 +65,7 @@ func (i *Inspector) conclude(ctx context.Context, q advice.Question, json string
 	if unread == nil {
 		unread = i.readData(ctx, q.Node, func(ctx context.Context, s *ask.Session) error { return sampleAll(ctx, s, analysis, tables) })
 	}
-	out := analysis.Advise(i.peers(ctx, q), unread)
+	out := analysis.Advise(i.peers(ctx, q), withoutServerText(unread))
 	for _, t := range tables {
 		for k := range out.Cures {
 			if c := &out.Cures[k]; c.Change.Table == t.Name {
@@ -67,6 +76,15 @@ func (i *Inspector) conclude(ctx context.Context, q advice.Question, json string
 		t.Sample = advice.Sample{}
 	}
 	return out
+}
+
+// withoutServerText replaces errors that may name accounts or quote data: advice is shown as it is in privacy mode.
+func withoutServerText(err error) error {
+	own := []error{catalog.ErrDenied, catalog.ErrLocked, catalog.ErrMissing, catalog.ErrView, errEngine}
+	if err == nil || slices.ContainsFunc(own, func(known error) bool { return errors.Is(err, known) }) {
+		return err
+	}
+	return errors.New("reading its tables failed, or took too long")
 }
 
 // readData runs statements of our own on the application's tables. A monitoring account often may not read those, so

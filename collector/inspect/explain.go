@@ -86,6 +86,7 @@ func (i *Inspector) explain(ctx context.Context, address string, server *model.S
 // Explainer is one request for a plan.
 type Explainer struct {
 	planOptions
+	movedOn     bool
 	s           *ask.Session
 	rawJSON     string // with secrets, so never shown
 	Out         *model.Explanation
@@ -154,6 +155,7 @@ func (x *Explainer) verify(ctx context.Context, p *model.Process, noted bool) er
 		return err
 	}
 	if explained == "" || !sameStatement(explained, x.Text) {
+		x.movedOn = true
 		x.Refuse("the thread moved on to another statement while its plan was being read; try again")
 		return nil
 	}

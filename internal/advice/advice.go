@@ -57,6 +57,7 @@ const (
 	Offset       Code = "large-offset"
 	Stale        Code = "stale-statistics"
 	Unused       Code = "unused-index"
+	Hint         Code = "index-hint"
 	HiddenIndex  Code = "hidden-index"
 	OtherNodes   Code = "index-on-other-nodes"
 	FewRows      Code = "few-rows"
@@ -163,6 +164,7 @@ func (a *Analysis) Advise(peers []Peer, unread error) *Advice {
 		s.measure()
 		s.opaque = s.opaque || (unread != nil && len(s.conditions) > 0)
 	}
+	a.plan.sizeDerived()
 	a.work = a.plan.current()
 	out := &Advice{Tables: a.tables, Sorts: a.plan.blocks[0].sorts, Nodes: a.compareAll(peers)}
 	for _, s := range a.plan.steps() {
@@ -177,6 +179,8 @@ func (a *Analysis) Advise(peers []Peer, unread error) *Advice {
 		out.Reasons = []Reason{{Code: NoAdvice}}
 	case out.Read < fewRows:
 		out.Reasons = []Reason{{Code: FewRows}}
+	case a.text.hasIndexHint():
+		out.Reasons = []Reason{{Code: Hint}}
 	default:
 		a.prescribe(out, peers)
 	}
@@ -185,7 +189,8 @@ func (a *Analysis) Advise(peers []Peer, unread error) *Advice {
 
 func (a *Analysis) describe(s *step) Step {
 	w := a.work[s]
-	out := Step{Table: s.alias, Access: s.access, Index: s.key, Times: count(w.times), Read: count(w.read), Whole: s.access == "ALL" && w.read >= s.rows}
+	out := Step{Table: s.alias, Access: s.access, Index: s.key, Times: count(w.times), Read: count(w.read)}
+	out.Whole = s.access == "ALL" && w.read >= s.rows
 	if s.table != nil {
 		out.Table, out.Whole = s.table.Name.Table, s.scans() && w.read >= s.table.size()
 		if !s.opaque && len(s.filters) > 0 {

@@ -33,7 +33,8 @@ type Cure struct {
 }
 
 const (
-	gain           = 10 // indexes must divide the rows read by this
+	gain           = 10  // indexes must divide the rows read by this
+	negligible     = 100 // rows
 	mostCandidates = 40
 	mostParts      = 5
 	longestKey     = 3072 // bytes, in InnoDB
@@ -43,9 +44,12 @@ const (
 // cures returns the fewest indexes that cut the rows read to goal, the most useful first; or none.
 func (a *Analysis) cures(goal float64) []Cure {
 	chosen := a.candidates()
-	if a.estimate(chosen) > goal {
+	best := a.estimate(chosen)
+	if best > goal {
 		return nil
 	}
+	// Stay near the best plan: without an index on its filter, a server does not see which table to start with.
+	goal = min(goal, max(best*gain, negligible))
 	for len(chosen) > 0 {
 		without := make([]float64, len(chosen))
 		for i := range chosen {

@@ -48,6 +48,20 @@ func (b *block) runs(now map[*step]work) float64 {
 // work is what a step does in one run of the statement.
 type work struct{ times, read, kept float64 }
 
+// sizeDerived corrects the rows of derived tables, which the server estimates without knowing what the filters keep.
+func (p *Plan) sizeDerived() {
+	for _, b := range slices.Backward(p.blocks) {
+		if b.fills == nil || len(b.steps) == 0 {
+			continue
+		}
+		found := 1.0
+		for i, s := range b.steps {
+			found *= s.kept(b.steps[i:])
+		}
+		b.fills.rows = min(b.fills.rows, max(found, 1))
+	}
+}
+
 // current estimates the work of the server's plan.
 func (p *Plan) current() map[*step]work {
 	out := map[*step]work{}
@@ -91,7 +105,8 @@ func (a *Analysis) estimate(added []Cure) (total float64) {
 }
 
 func (a *Analysis) mayReorder(b *block) bool {
-	return !a.fixedOrder && !slices.ContainsFunc(b.steps, func(s *step) bool { return s.table == nil })
+	const most = 8 // tables; bounds the search
+	return !a.fixedOrder && len(b.steps) <= most && !slices.ContainsFunc(b.steps, func(s *step) bool { return s.table == nil })
 }
 
 // orderFrom returns a join order that always goes on with the table that adds the fewest rows.

@@ -100,7 +100,7 @@ func (a *Analysis) readAlternatives(b *block, s *step, ts tokens) (out filter, o
 	for i, part := range ts.split("or") {
 		f, ok := a.readComparison(b, s, part.bare())
 		switch earlier := out.test; {
-		case !ok:
+		case !ok || i == mostConditions:
 			return out, false
 		case i == 0:
 			out = f
@@ -163,7 +163,7 @@ func (a *Analysis) compared(c *ddl.Column, operator string, right tokens) (filte
 		switch {
 		case !known && f.role == Equal && !right.has("rand", "uuid", "sysdate", "collate"):
 			return f, ""
-		case !known:
+		case !known, value.kind == number && c.Type == "enum":
 			return f, NoAdvice
 		case value.kind == number && familyOf(c) == textual:
 			return f, Conversion

@@ -16,6 +16,7 @@ type Plan struct{ blocks []*block }
 // block is one SELECT of a statement.
 type block struct {
 	parent  *block
+	fills   *step   // the derived table that holds its result, if any
 	steps   []*step // in join order
 	sorts   bool
 	sortKey tokens // MariaDB only
@@ -43,8 +44,9 @@ var ErrPlan = errors.New("the server's plan is not understood")
 
 // Bounds on a plan.
 const (
-	mostSteps = 24
-	mostRows  = 1e15
+	mostSteps      = 24
+	mostConditions = 64 // of a step, and within one OR
+	mostRows       = 1e15
 )
 
 // ReadPlan reads the output of EXPLAIN FORMAT=JSON.
@@ -96,7 +98,11 @@ func (p *Plan) walk(key string, value any, b *block) {
 		b.steps = append(b.steps, readStep(table, object))
 	}
 	for _, key := range slices.Sorted(maps.Keys(object)) {
+		next := len(p.blocks)
 		p.walk(key, object[key], b)
+		if strings.HasPrefix(key, "materialized") && next < len(p.blocks) {
+			p.blocks[next].fills = b.step(textOf(object["table_name"]))
+		}
 	}
 }
 
@@ -115,6 +121,9 @@ func readStep(table, around map[string]any) *step {
 	}
 	for _, condition := range []any{table["index_condition"], table["attached_condition"], around["attached_condition"]} {
 		s.conditions = append(s.conditions, conjuncts(tokenize(textOf(condition)))...)
+	}
+	if len(s.conditions) > mostConditions {
+		s.conditions, s.opaque = s.conditions[:mostConditions], true
 	}
 	return s
 }

@@ -114,3 +114,12 @@ func (ts tokens) definesAlias(name string) bool {
 		return len(item) > 1 && strings.EqualFold(item[len(item)-1].text, name) && item.before("as").column().name != name
 	})
 }
+
+func (ts tokens) hasIndexHint() bool {
+	for i := range ts {
+		if ts.is(i, "use", "force", "ignore") && ts.is(i+1, "index", "key") {
+			return true
+		}
+	}
+	return false
+}

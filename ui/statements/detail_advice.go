@@ -64,7 +64,7 @@ func (c *consultation) lines(e *console.Env, statement string, width int) []stri
 	case c.err != nil:
 		return append([]string{e.Rule(width, title, "none", "", "")}, remarks(e, c.err.Error(), "", width)...)
 	case len(c.found.Reasons)+len(c.found.Cures) == 0:
-		return []string{e.Rule(width, title, "none without a plan in JSON", "", "")}
+		return nil // there is no plan, and its section says why
 	}
 	note := ""
 	if sqltext.Normalise(statement) != sqltext.Normalise(c.found.Statement) {
