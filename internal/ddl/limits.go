@@ -57,9 +57,10 @@ func (p *plan) copiesOfMySQL() {
 		alone := p.only(append(outsideInnoDB, addVirtual, dropVirtual)...)
 		carried := p.does(dropColumn) || (p.does(appendColumn, insertColumn) && !p.does(dropVirtual))
 		p.raise(!alone && !carried, noRebuild, p.reason)
+		// Some of these are instant; what tells them apart is not known.
+		placed := slices.ContainsFunc(p.columns, func(c columnClause) bool { return c.virtual() && (c.first || c.after != "") })
+		p.raise(placed && p.server.Release >= 80000, copying, "it puts a virtual column before others, which can need a copy")
 		if p.cost > instant {
-			placed := slices.ContainsFunc(p.columns, func(c columnClause) bool { return c.virtual() && (c.first || c.after != "") })
-			p.raise(placed && p.count > 1, copying, "it inserts a virtual column, and makes another change")
 			p.limitsOfVirtual()
 		}
 	}

@@ -10,8 +10,8 @@ import (
 // doubts remembers which tables the unknown statements may have changed.
 type doubts struct {
 	count int
-	all   doubt            // the last that may have changed any table
-	words map[string]doubt // the last that has this word
+	all   doubt             // the last that may have changed any table
+	words map[string]doubt  // the last that has this word
 	texts map[string]string // what a user variable or a prepared statement may hold
 }
 
@@ -21,7 +21,7 @@ var (
 	// explicitVerb begins a statement that changes only what it names.
 	explicitVerb = regexp.MustCompile(`^(select|alter|create|drop|rename|insert|replace|update|delete|load|flush|check|repair|analyze) `)
 	word         = regexp.MustCompile(`[\pL\d_$]+`)
-	choice = regexp.MustCompile(`(?s)^(?:\( ?select )?if ?\(.*, ?'((?:[^'\\]|'')*)' ?, ?'((?:[^'\\]|'')*)' ?\) ?\)?$`)
+	choice       = regexp.MustCompile(`(?s)^(?:\( ?select )?if ?\(.*, ?'((?:[^'\\]|'')*)' ?, ?'((?:[^'\\]|'')*)' ?\) ?\)?$`)
 )
 
 // follow knows MySQL's way to a conditional change: SET @s = IF(..., 'ALTER ...', 'SELECT 1'), PREPARE and EXECUTE.

@@ -102,8 +102,8 @@ func TestAStatementIsJudgedOnWhatTheEarlierOnesLeave(t *testing.T) {
 func TestTheVerdictOfAFile(t *testing.T) {
 	for sql, want := range map[string]Verdict{
 		"CREATE TABLE a (k int); ALTER TABLE a ADD PRIMARY KEY (k)": Harmless,
-		"ALTER TABLE big FORCE; CALL p()": Unknown,
-		"DROP TABLE a; CALL p()": Dangerous,
+		"ALTER TABLE big FORCE; CALL p()":                           Unknown,
+		"DROP TABLE a; CALL p()":                                    Dangerous,
 	} {
 		if report, _ := offline(t).judge(t.Context(), script.Split(sql)); report.Verdict != want {
 			t.Errorf("%s: %v", sql, report.Verdict)
@@ -122,9 +122,9 @@ func TestARebuildNeedsRoom(t *testing.T) {
 func TestOnlyPlainConditionsAreRun(t *testing.T) {
 	for where, want := range map[string]string{
 		"t.a>=1 AND (`b` in ('x''y',2) or notes is null)": "`a` >= 1 AND ( `b` in ( 'x''y' , 2 ) or `notes` is null )",
-		"a < NOW() - INTERVAL 3 DAY": "`a` < NOW() - INTERVAL 3 DAY",
-		"a--1": "`a` - - 1",
-		"f(1)": "", "`f` (1)": "", "app.f(1)": "", "now ()": "", "a IN (SELECT 1)": "", "@a := 1": "", "1) OR (1": "",
+		"a < NOW() - INTERVAL 3 DAY":                      "`a` < NOW() - INTERVAL 3 DAY",
+		"a--1":                                            "`a` - - 1",
+		"f(1)":                                            "", "`f` (1)": "", "app.f(1)": "", "now ()": "", "a IN (SELECT 1)": "", "@a := 1": "", "1) OR (1": "",
 		`a = '\''`: "", `a = "b"`: "", "1 INTO OUTFILE 'x'": "", "NEXT VALUE FOR s": "", "a = '${x}'": "", "1; DO 1": "",
 	} {
 		if got, _, _ := plainCondition(where); got != want {

@@ -163,7 +163,7 @@ func TestChangesAreJudgedOnARealCluster(t *testing.T) {
 			"CREATE FULLTEXT INDEX c ON big (c)": OnlineTool, "OPTIMIZE TABLE big": OnlineTool,
 			"ALTER TABLE big CHANGE k z bigint": QuietTime, "UPDATE big SET k = 0": InBatches,
 			"CREATE TRIGGER g BEFORE INSERT ON big FOR EACH ROW SET @a = 1; OPTIMIZE TABLE big": QuietTime,
-			"ALTER TABLE child ADD FOREIGN KEY (id) REFERENCES big (id); OPTIMIZE TABLE big": QuietTime,
+			"ALTER TABLE child ADD FOREIGN KEY (id) REFERENCES big (id); OPTIMIZE TABLE big":    QuietTime,
 		} {
 			if r := expect(t, one, sql, "stalls"); r.Way != want {
 				t.Errorf("%+v", r)

@@ -125,7 +125,9 @@ func (r *Result) add(notes ...Note) {
 	}
 }
 
-func (r *Result) note(code Code, v Verdict, format string, args ...any) { r.add(note(code, v, format, args...)) }
+func (r *Result) note(code Code, v Verdict, format string, args ...any) {
+	r.add(note(code, v, format, args...))
+}
 
 func (r *Result) reject(format string, args ...any) {
 	r.note(Rejected, Dangerous, "the server would reject it: "+format, args...)

@@ -123,7 +123,9 @@ func notNull(columns []string) string {
 	return strings.Join(terms, " AND ")
 }
 
-func converted(value, charset string) string { return "CONVERT(" + value + " USING " + ddl.Quote(charset) + ")" }
+func converted(value, charset string) string {
+	return "CONVERT(" + value + " USING " + ddl.Quote(charset) + ")"
+}
 
 func duplicates(stored, after *ddl.Table, risk ddl.Risk) (string, error) {
 	keys := make([]string, len(risk.Columns))

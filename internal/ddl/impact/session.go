@@ -45,7 +45,9 @@ func (s *session) value(name string) string {
 	return strings.ToLower(value)
 }
 
-func (s *session) off(name string) bool { return slices.Contains([]string{"0", "off", "false"}, s.value(name)) }
+func (s *session) off(name string) bool {
+	return slices.Contains([]string{"0", "off", "false"}, s.value(name))
+}
 
 func (s *session) assign(settings []ddl.Setting) error {
 	s.once = nil

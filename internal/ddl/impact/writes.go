@@ -19,7 +19,9 @@ type writeSet struct {
 	open        bool // by BEGIN
 }
 
-func (w writeSet) with(rows, width int64) writeSet { return writeSet{w.rows + rows, w.bytes + rows*width, w.open} }
+func (w writeSet) with(rows, width int64) writeSet {
+	return writeSet{w.rows + rows, w.bytes + rows*width, w.open}
+}
 
 // stall is how long the other nodes take to apply it. They commit nothing later until then.
 func (w writeSet) stall() Range { return around(applying.of(w.rows, w.bytes)) }
