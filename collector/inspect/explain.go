@@ -66,7 +66,9 @@ func (i *Inspector) explain(ctx context.Context, address string, server *model.S
 		if err != nil {
 			return err
 		}
-		ended := seen.Gone != "" || seen.Changed || seen.Process.Idle()
+		// The next call of the same statement needs the same index.
+		repeated := o.advising && seen.Process.DB == p.DB && sqltext.Normalise(raw) == sqltext.Normalise(p.Query)
+		ended := seen.Gone != "" || (seen.Changed && !repeated) || seen.Process.Idle()
 		if !ended {
 			x.db, x.Text = seen.Process.DB, raw
 			if done, err := x.live(ctx, &seen.Process); done || err != nil {

@@ -137,10 +137,17 @@ func (a *Analysis) joined(b *block, order []*step, added []Cure) float64 {
 	switch {
 	case len(b.order) == 0:
 		return (first + rest) * b.stopsAfter(found)
-	case sorted < mostRows:
+	case sorted < mostRows && !order[0].table.ratherSorts(sorted, b.stopsAfter(found)):
 		return min(first+rest, (sorted+rest)*b.stopsAfter(found))
 	}
 	return first + rest
+}
+
+// ratherSorts reports whether servers would sort instead of reading a share of these rows along an index. Where the
+// index filters little, they follow it for about as many rows as the table has pages.
+func (t *Table) ratherSorts(rows, share float64) bool {
+	const rowsPerPage, always = 200, 20
+	return rows > 0.9*t.size() && rows*share > max(t.size()/rowsPerPage, always)
 }
 
 // access returns the rows that the best index reads, and the best of those in the order of ORDER BY, or else mostRows.

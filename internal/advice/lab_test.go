@@ -3,6 +3,7 @@ package advice_test
 import (
 	"database/sql"
 	"testing"
+	"time"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -52,6 +53,22 @@ func rowsRead(t *testing.T, conn *sql.Conn, statement string) int64 {
 	return total() - before - (before - first) // counting reads rows too
 }
 
+// adviseRunning checks that a running write needs no explain account.
+func adviseRunning(t *testing.T, conn *sql.Conn, n *model.Node) {
+	p := model.Process{DB: "advised", Query: "UPDATE orders SET code = SLEEP(1) WHERE customer_id = 777"}
+	if err := conn.QueryRowContext(t.Context(), "SELECT CONNECTION_ID(), SUBSTRING_INDEX(USER(), '@', 1)").Scan(&p.ID, &p.User); err != nil {
+		t.Fatal(err)
+	}
+	done := make(chan sql.Result)
+	go func() { done <- must(conn.ExecContext(t.Context(), p.Query)) }()
+	time.Sleep(500 * time.Millisecond)
+	a := must(inspect.NewInspector(account("lab")).Advise(t.Context(), advice.Question{Node: n, Process: p}))
+	<-done
+	if summary(a) != "orders(customer_id)" {
+		t.Errorf("a running UPDATE: %v %s", a.Lines(), a.Explanation.Refused)
+	}
+}
+
 func TestAdviceOnRealServers(t *testing.T) {
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema())
 	conn, ctx := fillShop(t, c.Node(1)), t.Context()
@@ -90,6 +107,7 @@ func TestAdviceOnRealServers(t *testing.T) {
 	if err := conn.QueryRowContext(ctx, "SELECT COUNT(*) FROM orders").Scan(&left); err != nil || left != 10000 {
 		t.Errorf("%d orders are left: %v", left, err)
 	}
+	adviseRunning(t, conn, nodes[0])
 
 	must(conn.ExecContext(ctx, "SET SESSION wsrep_OSU_method = 'RSU'"))
 	must(conn.ExecContext(ctx, "ALTER TABLE orders ADD INDEX here (customer_id)"))

@@ -1,0 +1,34 @@
+package cli
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/galeratop/galeratop/demo"
+)
+
+func TestExplainPrintsACommandWithoutSecrets(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Password: "hunter2"})
+		explain := func(statement string) outcome {
+			return commandWithDialer(t, sim.Dial, "explain", "--no-defaults", "-u", sim.User(), "--password=hunter2",
+				"-D", "shop", "-e", statement, "--format", "json", sim.Addresses()[0])
+		}
+		got := explain("DELETE FROM order_items WHERE product_id = 7654321")
+		var out explained
+		if err := json.Unmarshal([]byte(got.out), &out); err != nil || len(out.Commands) != 1 {
+			t.Fatalf("%v: %+v", err, got)
+		}
+		quoted := strings.Contains(out.Commands[0], "-e '"+out.Cures[0].Change.SQL()+"'")
+		if !quoted || strings.Contains(got.out, "hunter2") || strings.Contains(got.out, "7654321") {
+			t.Error(got.out)
+		}
+		for _, statement := range []string{"", "DROP TABLE orders", "ANALYZE SELECT 1", "SELECT 1; DELETE FROM orders"} {
+			if got := explain(statement); got.code != exitUnknown {
+				t.Errorf("%q: %+v", statement, got)
+			}
+		}
+	})
+}
