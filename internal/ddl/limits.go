@@ -28,7 +28,9 @@ func (p *plan) copiesOfMariaDB() {
 		"the table has a long unique index, whose hidden hash column is made anew")
 	p.raise(p.before.Partitioning != nil && p.does(repeatIndex, changeKey), copying,
 		p.said(repeatIndex, changeKey)+", in a partitioned table")
-	p.raise(p.before.Versioned && p.does(firstFulltext), copying, "it adds a FULLTEXT index to a system-versioned table")
+	built := &Table{Indexes: p.builds}
+	p.raise(p.before.Versioned && (built.has(Fulltext) || built.has(Spatial)), copying,
+		"it builds a FULLTEXT or SPATIAL index in a system-versioned table")
 	computed := p.after.indexesVirtual() || slices.ContainsFunc(p.after.Columns, func(c Column) bool { return c.Stored })
 	p.raise(computed && p.does(forbidNull), copying, p.said(forbidNull)+", and the table stores or indexes a generated column")
 }
