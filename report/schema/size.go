@@ -13,10 +13,10 @@ import (
 // bytes returns the size of the table including its indexes.
 func (t *Table) bytes() int64 { return t.Data.Or(0) + t.Secondary.Or(0) }
 
-// RebuildTime estimates how long it takes to copy the table. It takes the slow end of the range: two million small rows
-// took 21 to 45 seconds on a cluster of MariaDB 10.11.
+// RebuildTime estimates how long it takes to copy the table.
 func (t *Table) RebuildTime() time.Duration {
-	return impact.CopyTime(t.Rows.Or(0), t.Data.Or(0), t.Secondary.Or(0)).High
+	took := impact.CopyTime(t.Rows.Or(0), t.Data.Or(0), t.Secondary.Or(0))
+	return (took.Low + took.High) / 2
 }
 
 // rebuildCost describes the impact of a statement that copies the table.

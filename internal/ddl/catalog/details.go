@@ -38,7 +38,7 @@ func Triggers(ctx context.Context, s *ask.Session, name ddl.Name) ([]string, err
 
 // Tables names the tables and views of a database that the account sees.
 func Tables(ctx context.Context, s *ask.Session, schema string) ([]string, error) {
-	return column(ctx, s, "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = "+literal(schema))
+	return column(ctx, s, "SHOW TABLES FROM "+ddl.Quote(schema))
 }
 
 // Collation returns the default of a database, or "" if the account sees no such database.

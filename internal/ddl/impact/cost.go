@@ -52,6 +52,9 @@ var (
 	applying   = rate{5000, 8} // by the bytes of the write-set
 )
 
+// rowByRow is how much longer COPY takes for an index than sorting does.
+const rowByRow = 2
+
 func (r rate) of(rows, bytes int64) time.Duration {
 	const year = 365 * 24 * time.Hour // keeps a join's worst case from overflowing
 	return time.Duration(min(r.row*float64(rows)+r.byte*float64(bytes), float64(year)))
@@ -71,7 +74,7 @@ func dropCost(t *catalog.Table) time.Duration {
 // CopyTime estimates ALGORITHM=COPY for a table of which only the sizes are known.
 func CopyTime(rows, dataBytes, indexBytes int64) Range {
 	const entryBytes, mostIndexes = 30, 10
-	return around(copying.of(rows, dataBytes) + sortCost(min(indexBytes/entryBytes, rows*mostIndexes), indexBytes))
+	return around(copying.of(rows, dataBytes) + rowByRow*sortCost(min(indexBytes/entryBytes, rows*mostIndexes), indexBytes))
 }
 
 // IndexTime estimates how long one node of usual speed takes to build an index.
@@ -110,9 +113,11 @@ func IndexBytes(t *catalog.Table, x ddl.Index) int64 {
 	return t.Rows * (header + width)
 }
 
+const rowHeader = 18 // bytes
+
 // rowWidth guesses the bytes of a row from the definition.
 func rowWidth(t *ddl.Table) int64 {
-	width := 20
+	width := rowHeader
 	for _, c := range t.Columns {
 		width += c.Bytes()
 	}
@@ -122,13 +127,13 @@ func rowWidth(t *ddl.Table) int64 {
 // changeCost returns the time of a change at the measured rates, and the disk space for new files and sorting.
 func changeCost(t catalog.Table, c *ddl.Change) (cost time.Duration, disk int64) {
 	t.Table = c.After
-	indexes := c.Builds
+	indexes, slower := c.Builds, time.Duration(1)
 	if c.Rebuilds {
 		indexes, cost, disk = t.Indexes, rebuilding.of(t.Rows, t.DataBytes), t.DataBytes
 	}
 	switch {
-	case c.Algorithm == ddl.Copy:
-		cost = copying.of(t.Rows, t.DataBytes)
+	case c.Algorithm == ddl.Copy: // it fills the indexes, and looks up the parents, row by row
+		cost, slower = copying.of(t.Rows*int64(1+len(t.Foreign)), t.DataBytes), rowByRow
 	case slices.ContainsFunc(c.Builds, func(x ddl.Index) bool { return x.Kind == ddl.Primary }):
 		cost, disk = cost+sortCost(t.Rows, t.DataBytes), disk+2*t.DataBytes
 	}
@@ -136,7 +141,8 @@ func changeCost(t catalog.Table, c *ddl.Change) (cost time.Duration, disk int64)
 	for _, x := range indexes {
 		if x.Kind != ddl.Primary {
 			bytes := IndexBytes(&t, x)
-			cost, built, largest = cost+indexCost(&t, x), built+bytes, max(largest, bytes)
+			cost += slower * indexCost(&t, x)
+			built, largest = built+bytes, max(largest, bytes)
 		}
 	}
 	if c.Rebuilds {

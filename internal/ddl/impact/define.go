@@ -173,7 +173,7 @@ func (m *migration) collation(ctx context.Context, r *Result, schema string) str
 // tablesOf returns the names that a database has, or has had.
 func (m *migration) tablesOf(ctx context.Context, r *Result, schema string) []ddl.Name {
 	tables, err := read(ctx, m.nodes[0], catalog.Tables, schema)
-	if err != nil {
+	if err != nil && !errors.Is(err, catalog.ErrMissing) {
 		r.note(NotRead, Unknown, "%s: %v", schema, err)
 	}
 	for name := range m.tables {

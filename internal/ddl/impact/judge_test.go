@@ -124,7 +124,8 @@ func TestOnlyPlainConditionsAreRun(t *testing.T) {
 		"t.a>=1 AND (`b` in ('x''y',2) or notes is null)": "`a` >= 1 AND ( `b` in ( 'x''y' , 2 ) or `notes` is null )",
 		"a < NOW() - INTERVAL 3 DAY":                      "`a` < NOW() - INTERVAL 3 DAY",
 		"a--1":                                            "`a` - - 1",
-		"f(1)":                                            "", "`f` (1)": "", "app.f(1)": "", "now ()": "", "a IN (SELECT 1)": "", "@a := 1": "", "1) OR (1": "",
+
+		"f(1)": "", "`f` (1)": "", "app.f(1)": "", "now ()": "", "a IN (SELECT 1)": "", "@a := 1": "", "1) OR (1": "",
 		`a = '\''`: "", `a = "b"`: "", "1 INTO OUTFILE 'x'": "", "NEXT VALUE FOR s": "", "a = '${x}'": "", "1; DO 1": "",
 	} {
 		if got, _, _ := plainCondition(where); got != want {

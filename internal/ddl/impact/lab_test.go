@@ -23,9 +23,7 @@ import (
 func judgeOn(t *testing.T, seed *lab.Node, sql string) *Report {
 	t.Helper()
 	login := func(address string) (*mysql.Config, error) {
-		cfg := mysql.NewConfig()
-		cfg.User, cfg.Passwd, cfg.Net, cfg.Addr = "reader", "reader", "tcp", address
-		return cfg, nil
+		return mysql.ParseDSN("reader:reader@tcp(" + address + ")/")
 	}
 	col := collector.New(collector.Options{Seeds: []string{seed.Address}, Interval: 100 * time.Millisecond, Driver: login})
 	watching, stop := context.WithCancel(t.Context())
@@ -137,7 +135,8 @@ func TestChangesAreJudgedOnARealCluster(t *testing.T) {
 		}
 	})
 	t.Run("dangers", func(t *testing.T) {
-		everywhere(t, c, "USE app; CREATE TABLE drift LIKE d; CREATE TABLE `f-t` (id int PRIMARY KEY, s text, FULLTEXT (s)); DROP INDEX s ON `f-t`")
+		everywhere(t, c, "USE app; CREATE TABLE drift LIKE d")
+		everywhere(t, c, "USE app; CREATE TABLE `f-t` (id int PRIMARY KEY, s text, FULLTEXT (s)); DROP INDEX s ON `f-t`")
 		hold(t, two, "USE app; SET wsrep_on = 0; CREATE INDEX k ON drift (k); CREATE TABLE alone LIKE d; SET GLOBAL wsrep_max_ws_rows = 500")()
 		expect(t, one, "ALTER TABLE drift ADD x int", "dangerous definition-differs")
 		expect(t, one, "DROP TABLE alone", "dangerous definition-differs")

@@ -19,7 +19,7 @@ type speed struct {
 
 // timeFor adapts a cost to the slowest node, and says what the range rests on.
 func (c *cluster) timeFor(ctx context.Context, t *table, cost time.Duration) (took Range, basis string) {
-	if t.speed == nil && t.stored != nil && t.stored.Engine == innoDB && t.stored.Rows >= 1000 && cost > overhead/4 {
+	if t.speed == nil && t.stored != nil && t.stored.Engine == innoDB && t.stored.Rows >= 1000 && cost > overhead/20 {
 		speeds := make([]speed, len(c.nodes))
 		// All at once, as they would make the change: they may share a host or a disk.
 		c.each(func(i int, n *node) { speeds[i], _ = read(ctx, n, measure, t.stored) })

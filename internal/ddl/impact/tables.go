@@ -111,6 +111,9 @@ func (c *cluster) load(ctx context.Context, name ddl.Name) *table {
 		}
 	}
 	t.unsized = c.recount(ctx, s)
+	if s.DataBytes < s.Rows*rowHeader { // InnoDB renews the size later than the number of rows
+		s.DataBytes = s.Rows * rowWidth(s.Table)
+	}
 	t.now = *s
 	return t
 }

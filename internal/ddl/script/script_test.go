@@ -17,7 +17,9 @@ var files = map[string]struct{ text, want string }{
 		"2 /*!40101 SET a=1 */|4 /*!50003 CREATE*/ /*!50003 x; y */|6 B",
 	},
 	"a delimiter after a word": {"delimiter $$\r\nA; END$$\nB$$", "2 A; END|3 B"},
-	"a column named delimiter": {"CREATE TABLE t (\ndelimiter int, event int, begin int);B", "1 CREATE TABLE t ( delimiter int, event int, begin int)|2 B"},
+	"a column named delimiter": {
+		"CREATE TABLE t (\ndelimiter int, event int, begin int);B", "1 CREATE TABLE t ( delimiter int, event int, begin int)|2 B",
+	},
 	"a body without DELIMITER": {
 		"CREATE PROCEDURE p() BEGIN IF a THEN b; END IF; CASE c; END CASE; SET t.end = CASE d END; END;\nBEGIN;B",
 		"1 CREATE PROCEDURE p() BEGIN IF a THEN b; END IF; CASE c; END CASE; SET t.end = CASE d END; END|2 BEGIN|2 B",

@@ -26,7 +26,7 @@ func Text(report *impact.Report) string {
 		if brief(report, r) {
 			b.WriteString(label + model.Printable(r.Statement, width-len(label)) + "\n")
 		} else {
-			b.WriteString("\n" + wrap.Hanging(label, r.Statement, width))
+			b.WriteString("\n" + wrap.Hanging(label, model.Printable(r.Statement, 2*width), width))
 		}
 		for _, f := range facts(report, r) {
 			b.WriteString(wrap.Hanging(fmt.Sprintf("  %-11s", f.label), f.text, width))
@@ -130,10 +130,11 @@ func disk(report *impact.Report, need int64) string {
 	if len(report.FreeBytes) == 0 {
 		return text + "; the free space is not known"
 	}
-	for _, name := range slices.Sorted(maps.Keys(report.FreeBytes)) {
-		text += fmt.Sprintf("; %s has %s free", name, phrase.Bytes(report.FreeBytes[name]))
+	free := slices.Sorted(maps.Keys(report.FreeBytes))
+	for i, name := range free {
+		free[i] = fmt.Sprintf("%s has %s free", name, phrase.Bytes(report.FreeBytes[name]))
 	}
-	return text
+	return text + "; " + strings.Join(free, ", ")
 }
 
 func about(node, text string) string {
@@ -165,11 +166,11 @@ func verdict(report *impact.Report) string {
 	for _, r := range report.Statements {
 		lines[r.Verdict] = append(lines[r.Verdict], strconv.Itoa(r.Line))
 	}
-	text := fmt.Sprintf("%s: %s: %s", report.Cluster, strings.ToUpper(report.Verdict.String()), phrase.Count(len(report.Statements), "statement"))
+	parts := []string{phrase.Count(len(report.Statements), "statement")}
 	for v := impact.Dangerous; v > impact.Harmless && len(report.Statements) > 1; v-- {
 		if at := slices.Compact(lines[v]); len(at) > 0 {
-			text += fmt.Sprintf("; %s in %s %s", v, phrase.Agree(len(at), "line", "lines"), phrase.Some(at))
+			parts = append(parts, fmt.Sprintf("%s in %s %s", v, phrase.Agree(len(at), "line", "lines"), phrase.Some(at)))
 		}
 	}
-	return text
+	return fmt.Sprintf("%s: %s: %s", report.Cluster, strings.ToUpper(report.Verdict.String()), strings.Join(parts, "; "))
 }
