@@ -97,7 +97,7 @@ func (p *plan) limitsOfBoth() {
 
 func (p *plan) limitsOfVirtual() {
 	if p.does(addVirtual, dropVirtual, shiftVirtual) {
-		p.raise(!p.only(addVirtual, dropVirtual, shiftVirtual, addIndex, dropIndex), copying,
+		p.raise(!p.only(addVirtual, dropVirtual, shiftVirtual, addIndex, dropIndex) || len(p.indexEdits) > 0, copying,
 			"it adds, drops or shifts a virtual column, and makes another change")
 		p.raise(p.does(addVirtual) && p.does(shiftVirtual, dropVirtual), copying, "it adds a virtual column, and shifts or drops another")
 		p.raise(p.before.Partitioning != nil, copying, "it adds, drops or shifts a virtual column of a partitioned table")
