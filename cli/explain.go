@@ -7,13 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/inspect"
@@ -48,8 +46,8 @@ func (a *app) explain() *cobra.Command {
 		}
 		out := explained{Advice: found, Words: found.Lines(), Columns: found.Explanation.Columns, Rows: found.Explanation.Rows}
 		for i := range found.Cures {
-			run := []string{"galeratop", "ddl", "--run", "-e", found.Cures[i].Change.SQL()}
-			out.Commands = append(out.Commands, model.Printable(host.Line(append(run, connectionArguments(c.Flags())...)), 0))
+			run := append([]string{"galeratop", "ddl", "--run", "-e", found.Cures[i].Change.SQL()}, targetArguments(c.Flags())...)
+			out.Commands = append(out.Commands, model.Printable(host.Line(run), 0))
 		}
 		if format == "json" {
 			return json.NewEncoder(a.out).Encode(out)
@@ -113,25 +111,6 @@ func noPlan(x *model.Explanation, private bool) error {
 		parts = append(parts, "the account needs "+x.Grant)
 	}
 	return errors.New(strings.Join(parts, ": "))
-}
-
-// connectionArguments repeats how the cluster was named, without passwords.
-func connectionArguments(fs *pflag.FlagSet) (args []string) {
-	fs.Visit(func(f *pflag.Flag) {
-		switch {
-		case f.Name == "password":
-			args = append(args, "-p")
-		case f.Value.Type() == "bool" && f.Value.String() == "true":
-			args = append(args, "--"+f.Name)
-		case !slices.Contains([]string{"execute", "database", "format"}, f.Name):
-			args = append(args, "--"+f.Name+"="+f.Value.String())
-		}
-	})
-	args = append(args, fs.Args()...)
-	if slices.ContainsFunc(args, func(arg string) bool { return strings.ContainsAny(arg, "@?") }) { // a URL may hold one
-		return []string{"CLUSTER"}
-	}
-	return args
 }
 
 // explained is the output of explain.
