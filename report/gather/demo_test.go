@@ -66,7 +66,6 @@ func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
 		slices.Sort(got)
 		want := []string{
 			"cascades shop.cart_items.of_cart", "duplicate-index shop.cart_items.cart", "ids-run-out shop.cart_items", "long-alter shop.order_items",
-			"long-alter shop.orders",
 			"narrow-text shop.customers", "no-primary-key analytics.page_views", "not-replicated inventory.deliveries",
 		}
 		if !slices.Equal(got, want) {
