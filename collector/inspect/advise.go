@@ -35,7 +35,7 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 	if x.Out.Refused != "" {
 		out := &advice.Advice{Node: q.Node.Name, Explanation: table.Out}
 		if table.Out.Refused == "" {
-			out.Reasons = []advice.Reason{{Code: advice.Unread, Error: "the server gave no plan in JSON; it may need the explain account"}}
+			out.Reasons = []advice.Reason{{Code: advice.Unread, Error: "the plan lacks its conditions; check the explain account"}}
 		}
 		return out, nil
 	}

@@ -111,6 +111,9 @@ var liveForms = []struct {
 
 // live reads the running statement's plan; done means that Out has the plan or a final refusal.
 func (x *Explainer) live(ctx context.Context, p *model.Process) (done bool, err error) {
+	if x.advising && x.json && x.s.Server.Flavour != mariadbOnly { // MySQL leaves the conditions out of another thread's plan
+		return false, nil
+	}
 	for k := range liveForms {
 		f := &liveForms[k]
 		if f.json != x.json || !f.form.Supports(&x.s.Server) {
