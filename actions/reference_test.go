@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	_ "github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 )
 
@@ -21,6 +22,7 @@ func TestReferenceOfActions(t *testing.T) {
 	// Actions that are in no menu have no name in the code.
 	names := map[string]string{
 		"kill-query": "Kill query (`x`)", "kill-connection": "Kill connection (`X`)", "set-variable": "Change a setting (`c`, `C`)",
+		alter.Index: "Add or drop an index on one node (`F`, `ddl --run`)", alter.Instant: "Instant schema change (`ddl --run`)",
 	}
 	onHost := map[string]string{}
 	for _, a := range service.Actions() {

@@ -43,7 +43,7 @@ func (a *app) equal() *cobra.Command {
 }
 
 func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.Audit) error {
-	w, stop, err := a.startWalkthrough(ctx, t, hostsOf(t), audit, true)
+	w, stop, err := a.startWalkthrough(ctx, t, hostsOf(t), audit, true, 0)
 	if err != nil {
 		return err
 	}

@@ -171,7 +171,7 @@ func (r *round) reloads() {
 // console starts one that has seen nothing yet.
 func (r *round) console() (c *actiontest.Console, stop func()) {
 	a := &app{streams: streams{out: io.Discard, err: io.Discard}}
-	w, stop, err := a.startWalkthrough(r.Context(), labTarget(r.T, a, r.cluster, r.front.toml()), labHosts(r.cluster), drillAudit(), true)
+	w, stop, err := a.startWalkthrough(r.Context(), labTarget(r.T, a, r.cluster, r.front.toml()), labHosts(r.cluster), drillAudit(), true, 0)
 	must(r.T, err)
 	return &actiontest.Console{T: r.T, Runner: w.Runner}, stop
 }

@@ -49,7 +49,7 @@ func readyAgent(t *testing.T) string {
 func actOnLab(t *testing.T, c *cluster.Cluster, f *front, id string) actions.Result {
 	t.Helper()
 	a := &app{streams: streams{out: io.Discard, err: io.Discard}}
-	w, stop, err := a.startWalkthrough(t.Context(), labTarget(t, a, c, f.toml()), actions.Hosts{}, actiontest.TempAudit(t), false)
+	w, stop, err := a.startWalkthrough(t.Context(), labTarget(t, a, c, f.toml()), actions.Hosts{}, actiontest.TempAudit(t), false, 0)
 	actiontest.Must(t, err)
 	defer stop()
 	console := &actiontest.Console{T: t, Runner: w.Runner}

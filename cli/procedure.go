@@ -38,10 +38,12 @@ func (a *app) procedureTarget(ctx context.Context, f config.Flags) (*config.Targ
 }
 
 // startWalkthrough returns a walkthrough without a guide, fed with snapshots until stop is called. With settle, it
-// first waits for the findings to be confirmed.
-func (a *app) startWalkthrough(ctx context.Context, t *config.Target, hosts actions.Hosts, audit *actions.Audit, settle bool) (w *walkthrough.Walkthrough, stop func(), err error) {
+// first waits for the findings to be confirmed. more is read besides what every action needs.
+func (a *app) startWalkthrough(
+	ctx context.Context, t *config.Target, hosts actions.Hosts, audit *actions.Audit, settle bool, more model.Subject,
+) (w *walkthrough.Walkthrough, stop func(), err error) {
 	col := collectorOf(t, hosts)
-	col.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectGrants)
+	col.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectGrants | more)
 	lasting, end := a.pastInterrupt(ctx)
 	started := context.AfterFunc(ctx, end) // until then there is nothing to undo
 	defer started()

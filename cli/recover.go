@@ -80,7 +80,7 @@ func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) 
 
 // recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
 func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o recoverOptions, audit *actions.Audit) error {
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, o.dry || o.keep != nil)
+	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, o.dry || o.keep != nil, 0)
 	if err != nil {
 		return err
 	}

@@ -73,7 +73,7 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 	if o.dry {
 		audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	}
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false)
+	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false, 0)
 	if err != nil {
 		return err
 	}

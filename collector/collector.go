@@ -54,6 +54,8 @@ type Options struct {
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
 	// NextStart asks a node's host what its next start would do, after each call of Manager; nil without host access.
 	NextStart func(ctx context.Context, n *model.Node) *model.NextStart
+	// IndexChange reads a cluster's unfinished index change from the journal. It is optional, and may return nil.
+	IndexChange func(cluster string) *model.IndexChange
 }
 
 // Collector produces snapshots of one cluster. Create it with New and start it with Run.

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -83,6 +84,20 @@ func TestADesyncByHandIsReportedAtOnceAndBecomesAWarning(t *testing.T) {
 		{rule: "desync-left", name: "recent", facts: "db2", level: model.LevelNotice, bad: desync, near: over},
 		{rule: "desync-left", name: "forgotten", facts: "db2", level: model.LevelWarning, seconds: 302, bad: desync},
 	})
+}
+
+func TestAnIndexChangeWarnsOnceItIsLeft(t *testing.T) {
+	for running, level := range map[bool]model.Level{true: model.LevelNotice, false: model.LevelWarning} {
+		s := &model.Snapshot{At: modeltest.HealthyStart, Nodes: modeltest.Healthy(0)}
+		s.IndexChange = &model.IndexChange{
+			Table: "shop.orders", Title: "Add index by_date to shop.orders", LastStep: "Undrain db3", At: s.At, Running: running,
+		}
+		galera.Complete(s)
+		newDiagnosis(ownRules()).Next(s)
+		if f := findingOf(s, "index-change-unfinished"); f == nil || f.Level != level {
+			t.Errorf("running %t: %+v", running, f)
+		}
+	}
 }
 
 func TestSettingsThatDifferAreFound(t *testing.T) {

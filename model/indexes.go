@@ -1,5 +1,7 @@
 package model
 
+import "time"
+
 // Indexes lists the indexes of a server's InnoDB tables, by schema.table. Tables beyond the row limit are missing.
 type Indexes struct {
 	Reading
@@ -10,4 +12,13 @@ type Indexes struct {
 type TableIndexes struct {
 	Names  []string
 	Unique bool // one of them is the primary key, or unique
+}
+
+// IndexChange is an index that is being added or dropped node by node, as this machine's journal has it.
+type IndexChange struct {
+	Table    string // schema.table
+	Title    string
+	LastStep string
+	At       time.Time // of that step
+	Running  bool      // a console is at work on it
 }

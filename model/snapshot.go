@@ -39,6 +39,8 @@ type Snapshot struct {
 	FullDisks []FullDisk `json:"full_disks,omitempty"`
 	// DataSize is that of one member's tablespaces. It is read only where a probe limits how long an SST may take.
 	DataSize Num `json:"data_bytes,omitzero"`
+	// IndexChange is the one that is unfinished, if any. Only its finding is recorded.
+	IndexChange *IndexChange `json:"-"`
 	// Untraced lists the nodes for which no error log with their view history is available.
 	Untraced []string  `json:"-"`
 	Founded  *Founding `json:"founded,omitempty"` // set after a recent bootstrap that lost other nodes' writes

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/request"
 	"github.com/galeratop/galeratop/ui/panes"
 	"github.com/galeratop/galeratop/ui/procedures"
 	"github.com/galeratop/galeratop/ui/table"
@@ -20,6 +21,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/themes"
@@ -257,6 +259,9 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 		return nil, true
 	case procedures.Continuation:
 		return msg(&s.Console), true
+	case request.AddIndex:
+		s.rolling.ChangeIndex(&s.Console, &alter.Order{IndexChange: msg.Change, Statement: msg.Statement})
+		return nil, true
 	case eventMsg:
 		s.applyEvent(msg)
 		return nil, true
@@ -310,6 +315,9 @@ func (s *shell) updateDemand() {
 	demand := s.Pane().Demand()
 	if m, ok := s.Mode.(console.Demander); ok {
 		demand |= m.Demand()
+	}
+	for _, w := range s.walkthroughs {
+		demand |= w.Demand()
 	}
 	if s.watch.Rule != nil {
 		demand |= dialogs.WatchDemand

@@ -1,6 +1,7 @@
 package rolling
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -37,6 +39,7 @@ type Assistant struct {
 	ran       bool               // it has run one
 	mended    string             // see View
 	declared  []string           // likewise
+	watch     stopwatch
 }
 
 const (
@@ -86,6 +89,7 @@ func (a *Assistant) Request(o Order) {
 	defer a.mutex.Unlock()
 	if !a.leads {
 		a.Requested, a.proc, a.begun, a.view, a.viewErr = o, nil, false, nil, nil
+		a.watch, a.declared = stopwatch{}, nil
 	}
 }
 
@@ -96,13 +100,23 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	s := a.Runner.Latest()
 	a.mutex.Lock()
 	recent, cached := a.view != nil && a.now().Sub(a.at) < pollInterval, a.readings
+	index, earlier := a.Requested.Index, a.view
 	a.mutex.Unlock()
 	if s == nil || recent {
 		return
 	}
-	v, err := a.readView(ctx, s.Members(), cached)
+	v := &View{Session: a.Session, Hosts: a.Hosts}
+	if index != nil {
+		v.copies = alter.Read(ctx, a.Runner, index.Table, cmp.Or(earlier, v).copies)
+	} else {
+		v.Readings = a.readHosts(ctx, s.Members(), cached)
+	}
+	err := a.readJournal(v)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
+	if index != a.Requested.Index {
+		return // this was read for an earlier request
+	}
 	a.at, a.viewErr = a.now(), err
 	if err != nil {
 		return
@@ -111,21 +125,24 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	a.syncProcedure(v.History)
 }
 
-// readView builds a new view, reusing the host readings that are still valid.
-func (a *Assistant) readView(ctx context.Context, s *model.Snapshot, cached []*actions.Reading) (*View, error) {
-	v := &View{Session: a.Session, Hosts: a.Hosts, Readings: make([]*actions.Reading, len(s.Nodes))}
+// readHosts reads all hosts, reusing the readings that are still valid.
+func (a *Assistant) readHosts(ctx context.Context, s *model.Snapshot, cached []*actions.Reading) []*actions.Reading {
+	out := make([]*actions.Reading, len(s.Nodes))
 	var all sync.WaitGroup
 	for i, n := range s.Nodes {
-		all.Go(func() { v.Readings[i] = a.readHost(ctx, n, cached) })
+		all.Go(func() { out[i] = a.readHost(ctx, n, cached) })
 	}
 	all.Wait()
-	var err error
+	return out
+}
+
+func (a *Assistant) readJournal(v *View) (err error) {
 	if v.History, err = a.Audit.History(a.cluster()); err != nil {
-		return nil, err
+		return err
 	}
 	others, err := a.Audit.Others(a.cluster(), a.now())
 	v.Others = &others
-	return v, err
+	return err
 }
 
 // readHost returns a current reading of a node's host, running as few commands as it can.
@@ -156,28 +173,32 @@ func (a *Assistant) currentView() *View {
 // syncProcedure reloads the procedure from the journal: another console may have paused it.
 func (a *Assistant) syncProcedure(h *actions.History) {
 	if a.proc == nil || !a.begun {
-		if open := Open(h); open != nil {
+		if open := a.resumable(h); open != nil {
 			a.proc, a.begun = open, true
 			return
 		}
 	}
 	for i := range h.Procedures {
 		if a.begun && h.Procedures[i].ID == a.proc.ID {
+			was := a.order().Index
 			a.proc = &h.Procedures[i]
-			a.leads = a.leads && a.proc.State == Begun
+			now := a.order().Index
+			reversed := was != nil && now != nil && was.SQL() != now.SQL() // by another console
+			a.leads = a.leads && a.proc.State == Begun && !reversed
 		}
 	}
 }
 
 // draft sorts the nodes once their write rates are known. The order then stays: someone is reading it.
 func (a *Assistant) draft(s *model.Snapshot) error {
-	if a.proc != nil || !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Rates.Replicated.Known }) {
+	rated := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Rates.Replicated.Known })
+	if a.proc != nil || a.view == nil || !rated {
 		return nil
 	}
 	o := a.Requested
 	o.Nodes = RestartOrder(s)
 	var err error
-	a.proc, err = Draft(o)
+	a.proc, err = draftAfter(a.view.History, o, a.now())
 	return err
 }
 
@@ -199,14 +220,21 @@ func (a *Assistant) Next() *steps.Move {
 		return a.withSituation(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
 	}
 	m := Next(a.currentView(), a.proc)
-	if m.Kind == Finished && a.begun && a.proc.State == Begun && !a.Audit.ReadOnly {
+	if m.Kind == Finished && a.isOpen() {
 		if err := a.setState(Ended); err != nil {
 			a.leads = false
-			return a.withSituation(&steps.Move{Kind: steps.Refused, Title: "All nodes were restarted, but that cannot be logged", Means: model.Printable(err.Error(), 300)})
+			const title = "All nodes are done, but that cannot be logged"
+			return a.withSituation(&steps.Move{Kind: steps.Refused, Title: title, Means: model.Printable(err.Error(), 300)})
 		}
 	}
 	a.leads = a.leads && (m.Kind == Act || m.Kind == Wait)
-	return a.withSituation(a.toStep(s, m))
+	return a.withSituation(a.timed(s, a.toStep(s, m)))
+}
+
+// isOpen reports whether the procedure's end is still to be logged. A draft may have taken the place of a logged one.
+func (a *Assistant) isOpen() bool {
+	logged := slices.ContainsFunc(a.view.History.Procedures, func(p actions.Procedure) bool { return p.ID == a.proc.ID })
+	return (a.begun || logged) && a.proc.State == Begun && !a.Audit.ReadOnly
 }
 
 // Read does nothing: hosts are read by Refresh.
@@ -249,6 +277,9 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	o, err := OrderOf(a.proc)
 	if err != nil {
 		return err
+	}
+	if o.Index != nil && a.watch.before != nil {
+		o.Index.Before = alter.Measure(a.watch.before, o.Index.Table, a.Requested.Index.Statement)
 	}
 	p, err := Begin(a.Audit, a.cluster(), *o, a.now())
 	if err != nil {

@@ -97,7 +97,11 @@ func (t *progress) giveBack() *Move {
 // planTraffic plans a drain or an undrain, with what the operator has declared.
 func (t *progress) planTraffic(id string, o traffic.Order) *actions.Plan {
 	o.Wait = t.order.Drain
-	p := nodes.PlanTraffic(t.Snapshot, t.Session, id, o)
+	return t.declare(nodes.PlanTraffic(t.Snapshot, t.Session, id, o))
+}
+
+// declare applies the phrases that the operator has typed to a plan.
+func (t *progress) declare(p *actions.Plan) *actions.Plan {
 	var words []string
 	for _, w := range p.Waivers() {
 		if slices.Contains(t.Declared, w.Words) {
@@ -123,7 +127,7 @@ func (t *progress) actOrAsk(p *actions.Plan) Move {
 
 // drained returns the run that drained the node; nil if there is none or it was undone, as by a restart.
 func (t *progress) drained() *actions.PastRun {
-	drains := t.runsOf(t.member, drain, traffic.Undrain)
+	drains := t.runsOf(t.member, drain, traffic.Undrain, resync)
 	if len(drains) == 0 {
 		return nil
 	}
@@ -142,7 +146,7 @@ func toldServer(r *actions.PastRun) bool {
 // desyncedByDrain reports whether the procedure's own drain explains why a node is not Synced.
 func (t *progress) desyncedByDrain(n *model.Node) bool {
 	return n == t.node && n.Status().State() == model.StateDonor &&
-		slices.ContainsFunc(t.runsOf(t.member, drain), func(r actions.PastRun) bool { return toldServer(&r) })
+		slices.ContainsFunc(t.runsOf(t.member, drain, desync), func(r actions.PastRun) bool { return toldServer(&r) })
 }
 
 // StillOut says which nodes the restart has taken out at load balancers and not returned.

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -28,7 +29,10 @@ const (
 	Finished             // all nodes were restarted, or it was aborted
 )
 
-const codeAborted = "aborted"
+const (
+	codeAborted   = "aborted"
+	codeCompleted = "completed"
+)
 
 // Move is the next thing to do.
 type Move struct {
@@ -72,6 +76,8 @@ type View struct {
 	Logs     map[string]*apart.Log       // the runner's
 	Mended   string                      // ID of the failed start after which the operator said to continue
 	Declared []string                    // the phrases that the operator has typed about load balancers
+
+	copies alter.Copies // the table of an index change
 }
 
 // Next returns the next move of a procedure.
@@ -141,6 +147,10 @@ func (t *progress) runsOf(m Member, ids ...string) []actions.PastRun {
 // isBack reports whether a node was stopped and started since the procedure began, according to the journal or, if that
 // was interrupted, to the server's uptime.
 func (t *progress) isBack(m Member) (came actions.Arrival, how string, back bool) {
+	if x := t.order.Index; x != nil {
+		n := m.in(t.Snapshot)
+		return "", "has the change", n != nil && t.copies.Has(n.ID, x.IndexChange)
+	}
 	stops, starts := t.runsOf(m, service.Stop), t.runsOf(m, service.Start)
 	if len(stops) == 0 || (t.order.Upgrade && !t.wasUpgraded(m)) {
 		return "", "", false
@@ -172,11 +182,14 @@ func (t *progress) move() Move {
 	case Paused:
 		return Move{Kind: Stopped, Code: "paused", Why: "paused; " + t.remaining()}
 	}
+	if t.order.Index != nil {
+		return t.indexMove()
+	}
 	if m := t.giveBack(); m != nil {
 		return *m
 	}
 	if len(t.left) == 0 {
-		return t.whenQuiet(Move{Kind: Finished, Code: "completed", Why: "all nodes have been restarted"})
+		return t.whenQuiet(Move{Kind: Finished, Code: codeCompleted, Why: "all nodes have been restarted"})
 	}
 	if t.Session.ReadOnly {
 		return Move{Kind: Refused, Code: "plan-refused", Node: t.left[0], Why: actions.ReadOnly}
@@ -201,8 +214,8 @@ func (t *progress) move() Move {
 
 // heldUp returns the move if a step has failed, or another console is at work; else nil.
 func (t *progress) heldUp() *Move {
-	if why := t.failure(); why != "" {
-		return &Move{Kind: Stopped, Code: "step-failed", Node: t.member.Name, Why: why}
+	if t.last != nil && t.hasFailed(t.last) {
+		return &Move{Kind: Stopped, Code: "step-failed", Node: t.member.Name, Why: failureText(t.last)}
 	}
 	if t.Others != nil && len(t.Others.Busy) > 0 {
 		return new(t.wait("busy", strings.Join(t.Others.Busy, "; ")))
@@ -212,18 +225,20 @@ func (t *progress) heldUp() *Move {
 
 // remaining says how far the restart has come.
 func (t *progress) remaining() string {
+	do, done := t.order.verb()
 	if len(t.left) == 0 {
-		return "all nodes have been restarted"
+		return "all nodes have been " + done
 	}
-	return "still to restart: " + phrase.And(t.left)
+	return "still to " + do + ": " + phrase.And(t.left)
 }
 
-// failure describes a step that failed since the operator last resumed; "" if none did.
-func (t *progress) failure() string {
-	if t.last == nil || !t.last.Ended || t.last.Stage == actions.Done.String() || t.last.Began.Before(t.procedure.At) {
-		return ""
-	}
-	return fmt.Sprintf("%q did not succeed: %s; check it, then continue", t.last.Title, t.last.Text)
+// hasFailed reports whether a step failed since the operator last resumed.
+func (t *progress) hasFailed(r *actions.PastRun) bool {
+	return r.Ended && r.Stage != actions.Done.String() && !r.Began.Before(t.procedure.At)
+}
+
+func failureText(r *actions.PastRun) string {
+	return fmt.Sprintf("%q did not succeed: %s; check it, then continue", r.Title, r.Text)
 }
 
 func (t *progress) wait(code, why string) Move {
@@ -232,7 +247,7 @@ func (t *progress) wait(code, why string) Move {
 
 // waitForRecovery waits on a problem that will not clear by itself.
 func (t *progress) waitForRecovery(code, why string) Move {
-	m := t.wait(code, why+". If this persists, use the recovery: R in the console, or galeratop recover; the restart continues afterwards")
+	m := t.wait(code, why+". If this persists, use the recovery: R in the console, or galeratop recover; this continues afterwards")
 	m.Recover = true
 	return m
 }
@@ -324,9 +339,9 @@ func (t *progress) whenQuiet(m Move) Move {
 		switch {
 		case n.Defunct():
 		case !n.Up():
-			return t.waitForRecovery(actions.CodeUnreachable, n.Name+" does not answer: all nodes must be in the cluster before one is stopped")
+			return t.waitForRecovery(actions.CodeUnreachable, n.Name+" does not answer: all nodes must be in the cluster before one is taken out")
 		case isOutside(n):
-			return t.waitForRecovery("outside", n.Name+" is outside the Primary Component: all nodes must be in the cluster before one is stopped")
+			return t.waitForRecovery("outside", n.Name+" is outside the Primary Component: all nodes must be in the cluster before one is taken out")
 		case !n.Synced() && !t.desyncedByDrain(n):
 			return t.wait("not-synced", n.Name+" is "+n.Status().ClusterStatus+", "+n.Status().State().String())
 		case judge.LagOf(n) > judge.CaughtUp:

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -33,6 +34,24 @@ type Order struct {
 	Drain time.Duration `json:"drain_ns"`
 	// Settle is the pause after a node has joined, since it could become the next node's donor.
 	Settle time.Duration `json:"settle_ns"`
+	// Index, if set, is changed on each node, and no server is restarted.
+	Index *alter.Order `json:"index,omitempty"`
+}
+
+// kind returns the kind of the order's procedure in the journal.
+func (o *Order) kind() string {
+	if o.Index != nil {
+		return alter.Procedure
+	}
+	return Name
+}
+
+// verb says what is done to each node, and its past participle.
+func (o *Order) verb() (do, done string) {
+	if o.Index != nil {
+		return "change", "changed"
+	}
+	return "restart", "restarted"
 }
 
 // The defaults of Order.Drain and Order.Settle.
@@ -50,7 +69,7 @@ type Member struct {
 // OrderOf decodes the order of a procedure.
 func OrderOf(p *actions.Procedure) (*Order, error) {
 	var o Order
-	if err := json.Unmarshal(p.Details, &o); err != nil || p.Kind != Name || len(o.Nodes) == 0 {
+	if err := json.Unmarshal(p.Details, &o); err != nil || p.Kind != o.kind() || len(o.Nodes) == 0 {
 		return nil, fmt.Errorf("the journal does not say which nodes procedure %s is about", p.ID)
 	}
 	recorded := slices.Clone(o.Nodes)
@@ -113,14 +132,29 @@ func Begin(a *actions.Audit, cluster string, o Order, now time.Time) (*actions.P
 	if err != nil {
 		return nil, err
 	}
-	if open := Open(h); open != nil {
-		return nil, fmt.Errorf("a rolling restart started at %s %w", open.At.Format(time.DateTime), errUnfinished)
-	}
-	p, err := Draft(o)
+	p, err := draftAfter(h, o, now)
 	if err != nil {
 		return nil, err
 	}
 	return p, SetState(a, cluster, p, Begun, now)
+}
+
+// draftAfter is Draft, unless another procedure is in the way. An order about the index of an unfinished change takes
+// that one's place, and with it the nodes that it has left out of service.
+func draftAfter(h *actions.History, o Order, now time.Time) (*actions.Procedure, error) {
+	if open := Open(h); open != nil {
+		return nil, fmt.Errorf("a rolling restart started at %s %w", open.At.Format(time.DateTime), errUnfinished)
+	}
+	p, err := Draft(o)
+	old, change := alter.Unfinished(h)
+	switch {
+	case err != nil || old == nil:
+	case o.Index != nil && o.Index.SameIndex(change):
+		p.ID, p.At = old.ID, now
+	case o.Index != nil || old.State != Aborted:
+		return nil, fmt.Errorf("%q %w with galeratop ddl --resume, or use --undo", alter.Title(change.IndexChange), errUnfinished)
+	}
+	return p, err
 }
 
 // Draft returns a procedure that is not in the journal, to preview its first move.
@@ -128,7 +162,7 @@ func Draft(o Order) (*actions.Procedure, error) {
 	if len(o.Nodes) == 0 {
 		return nil, errors.New("no node to restart")
 	}
-	p := actions.NewProcedure(Name)
+	p := actions.NewProcedure(o.kind())
 	p.State = Begun
 	var err error
 	p.Details, err = json.Marshal(o)

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -21,7 +22,7 @@ type obstacle struct {
 
 // The codes of the preconditions that do not depend on the state of the cluster, and of those that pass by themselves.
 var (
-	lastingCodes = []string{"no-command", permit.Code, traffic.CodeUnusable}
+	lastingCodes = []string{"no-command", permit.Code, traffic.CodeUnusable, alter.CodeDiffers, alter.CodeUnsafe, alter.CodeNameTaken}
 	passingCodes = []string{actions.CodeBusy, actions.CodeNothingToDo, "unstable", "reading-stale"}
 )
 
@@ -53,8 +54,11 @@ func (t *progress) lookAhead(quiet bool) *Move {
 	return new(t.blockedBy(all))
 }
 
-// unmet returns what the plans for a node's turn would refuse, one precondition for each code.
-func (t *progress) unmet(n *model.Node, quiet bool) (out []actions.Check) {
+// turnChecks returns the preconditions of a node's turn, apart from its drain. The first does not pass by itself.
+func (t *progress) turnChecks(n *model.Node) []actions.Check {
+	if t.order.Index != nil {
+		return t.indexChecks(n)
+	}
 	o := t.hostOrder(service.Stop)
 	o.Node = n.ID
 	stop := service.Plan(t.Snapshot, t.Session, o)
@@ -65,10 +69,16 @@ func (t *progress) unmet(n *model.Node, quiet bool) (out []actions.Check) {
 	for i := range all {
 		all[i].Waivers = nil // the stops are not confirmed one by one, so nothing can be declared for them
 	}
+	return all
+}
+
+// unmet returns what the plans for a node's turn would refuse, one precondition for each code.
+func (t *progress) unmet(n *model.Node, quiet bool) (out []actions.Check) {
+	all := t.turnChecks(n)
 	if t.order.Drain > 0 {
 		all = append(all, checksOf(t.planTraffic(drain, traffic.Order{Node: n.ID}))...)
 	}
-	if lost := galera.RejoinWarning(t.Snapshot, n.ID); lost != "" && !t.order.Upgrade {
+	if lost := galera.RejoinWarning(t.Snapshot, n.ID); lost != "" && !t.order.Upgrade && t.order.Index == nil {
 		why := lost + ": a restart is not enough, it needs a rolling upgrade"
 		all = append(all, actions.Require(false, "", why).RefusedAs("needs-upgrade"))
 	}
@@ -103,13 +113,14 @@ func checksOf(p *actions.Plan) []actions.Check {
 // or a balancer that does not answer.
 func (t *progress) blockedBy(all []obstacle) Move {
 	m := Move{Kind: Refused, Code: all[0].Code, Node: all[0].nodes[0]}
+	_, done := t.order.verb()
 	reasons := make([]string, 0, len(all))
 	for _, o := range all {
 		why := o.Evidence
 		if o.Text != "" {
 			why = "requires that " + o.Text + "; found: " + why
 		}
-		reasons = append(reasons, phrase.And(o.nodes)+" cannot be restarted: "+why)
+		reasons = append(reasons, phrase.And(o.nodes)+" cannot be "+done+": "+why)
 	}
 	m.Why = strings.Join(reasons, ". ")
 	if len(t.runs) > 0 && !slices.ContainsFunc(all, func(o obstacle) bool { return o.Verdict == actions.Failed }) {

@@ -43,6 +43,8 @@ func (t *progress) standingOfNode() (text string, undo *Move) {
 		return "WAS STOPPED, and is no longer known", nil
 	case t.node == nil:
 		return "", nil
+	case t.order.Index != nil:
+		return t.standingDesync()
 	case away && !t.node.Up():
 		return "IS STOPPED and has to be started", new(t.hostAction(service.Start))
 	case away && t.startedAfter(t.node, stop.Began) && !t.node.Synced():
@@ -89,13 +91,15 @@ func (t *progress) lastSent(id string) *actions.PastRun {
 
 // isSignalling reports whether the setting that the procedure's drain has changed on the server may still hold.
 func (t *progress) isSignalling() bool {
-	runs := t.runsOf(t.member, drain, traffic.Undrain)
+	runs := t.runsOf(t.member, drain, traffic.Undrain, resync)
 	runs = slices.DeleteFunc(runs, func(r actions.PastRun) bool { return !toldServer(&r) })
 	if len(runs) == 0 || t.startedAfter(t.node, runs[len(runs)-1].Last) {
 		return false
 	}
 	last := runs[len(runs)-1]
-	if last.Action == traffic.Undrain && last.Stage == actions.Done.String() {
+	byDesync := t.node.Sample != nil && t.node.Sample.Server.Flavour != model.FlavourPXC
+	undone := last.Action == traffic.Undrain || (last.Action == resync && byDesync)
+	if undone && last.Stage == actions.Done.String() {
 		return false
 	}
 	if !t.node.Up() || t.node.Sample.Slow.Variables == nil || !t.node.Sample.Slow.Variables.At.After(last.Last) {
@@ -141,7 +145,8 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 func (a *Assistant) undoStep(s *model.Snapshot, m *Move) *steps.Move {
 	o := a.order()
 	out := &steps.Move{Kind: steps.Watch, Code: codeUndo, Node: o.idOf(s, m.Node), Title: m.Why}
-	out.Means = "The restart is not finished. This puts " + m.Node + " back into service."
+	do, _ := o.verb()
+	out.Means = "The " + do + " is not finished. This puts " + m.Node + " back into service."
 	if m.Kind == Act {
 		out.Kind, out.Plan, out.Order = steps.Act, m.Plan, &steps.Order{Node: out.Node, Action: m.Plan.Action}
 	}
@@ -153,6 +158,7 @@ func (a *Assistant) undoStep(s *model.Snapshot, m *Move) *steps.Move {
 func (a *Assistant) Close(ctx context.Context) error {
 	a.mutex.Lock()
 	ran, open := a.ran, a.begun && (a.proc.State == Begun || a.proc.State == Paused)
+	index := a.order().Index != nil
 	a.mutex.Unlock()
 	if !ran {
 		return nil
@@ -160,7 +166,9 @@ func (a *Assistant) Close(ctx context.Context) error {
 	ended, cancel := context.WithCancel(ctx)
 	cancel() // no host is read
 	left := a.Standing(ended).Left
-	if open {
+	if open && index {
+		left = append(left, "the index change is unfinished: galeratop ddl --resume continues it, and --undo takes it back")
+	} else if open {
 		left = append(left, "the rolling restart is unfinished: galeratop rolling continues it, or undoes it with --abort")
 	}
 	if len(left) == 0 {

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -34,8 +35,12 @@ func (a *Assistant) order() Order {
 }
 
 func (a *Assistant) withSituation(m *steps.Move) *steps.Move {
-	s := situations[a.order().Upgrade]
+	o := a.order()
+	s := situations[o.Upgrade]
 	m.Situation, m.Name = s[0], s[1]
+	if o.Index != nil {
+		m.Situation, m.Name = alter.Procedure, alter.Title(o.Index.IndexChange)
+	}
 	return m
 }
 
@@ -69,9 +74,7 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		out.Means = strings.TrimSpace(out.Means + " It cannot go on. After abort, what is left can be undone.")
 		out.Question = a.question("end it as it is", Abort)
 	case !a.begun:
-		out.Kind, out.Title = steps.Ask, "Restart "+phrase.And(m.Left)+", one after the other"
-		out.Will = slices.Concat(describeOrder(s, &o), linkEffects(s), []string{"first: " + m.Why})
-		out.Question = a.question("restart all of them in this order", a.confirmWord(s))
+		a.askToBegin(out, s, &o, m)
 	case m.Attempt != nil:
 		out.Kind, out.Means = steps.Ask, "Unless something has changed, "+service.RetryRisk+". Why: "+m.Attempt.String()
 		out.Will = []string{m.Attempt.Cure(), "to continue is to say that this is mended: " + m.Node + " is started again"}
@@ -90,6 +93,18 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		out.Kind, out.Instead = steps.Watch, a.askWaiver(m)
 	}
 	return out
+}
+
+func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m Move) {
+	do, _ := o.verb()
+	out.Kind, out.Question = steps.Ask, a.question(do+" all of them in this order", a.confirmWord(s))
+	if o.Index != nil {
+		out.Title, out.Will = alter.Title(o.Index.IndexChange)+", node by node", a.describeIndex(s, o)
+	} else {
+		out.Title = "Restart " + phrase.And(m.Left) + ", one after the other"
+		out.Will = append(describeOrder(s, o), linkEffects(s)...)
+	}
+	out.Will = append(out.Will, "first: "+m.Why)
 }
 
 // askWaiver returns the question that ends a wait, or nil. It is only offered: most balancers come back by themselves.
@@ -129,7 +144,9 @@ func (a *Assistant) turns(s *model.Snapshot, o *Order, m Move) []steps.Turn {
 		t := steps.Turn{Name: member.Name, Address: member.Address, Text: "waiting"}
 		done := slices.IndexFunc(m.Done, func(d Outcome) bool { return d.Node == member.Name })
 		switch {
-		case done >= 0:
+		case done >= 0 && o.Index != nil && m.Node != member.Name:
+			t.State, t.Text = steps.Finished, "done"
+		case done >= 0 && o.Index == nil:
 			t.State, t.Text = cameBack(&m.Done[done])
 		case a.begun && m.Node == member.Name:
 			t.State, t.Text = steps.Current, "its turn"

@@ -25,6 +25,7 @@ var Rules = rule.Table(
 	[]rule.Rule{
 		durability,
 		sharedNames,
+		halfChanged,
 		{
 			ID: "settings-differ", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 3, Clear: 2,
 			Source: "documentation of the variables", Find: differing,

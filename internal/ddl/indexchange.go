@@ -32,11 +32,28 @@ func (c IndexChange) SQL() string {
 	return "ALTER TABLE " + c.Table.SQL() + " ADD INDEX " + Quote(c.Index.Name) + " (" + strings.Join(parts, ", ") + ")"
 }
 
+// Concerns reports whether x is the index of the change. Older servers ignore DESC, and all drop a prefix that is the
+// whole column, so only the columns count.
+func (c IndexChange) Concerns(x *Index) bool {
+	same := func(a, b Part) bool { return strings.EqualFold(a.Column, b.Column) }
+	return x.Kind == c.Index.Kind && slices.EqualFunc(x.Parts, c.Index.Parts, same)
+}
+
+// MadeIn reports whether a table is as the change leaves it.
+func (c IndexChange) MadeIn(t *Table) bool {
+	x := t.Index(c.Index.Name)
+	if c.Drop {
+		return x == nil
+	}
+	return x != nil && c.Concerns(x)
+}
+
 // Why nodes may not differ in an index.
 var (
 	ErrNotPlain   = errors.New("it is not a plain, non-unique index of columns")
 	ErrNoKey      = errors.New("the table is not InnoDB with a primary key, so the nodes would apply its writes in different ways")
 	ErrForeignKey = errors.New("a foreign key needs it")
+	ErrReferred   = errors.New("a foreign key refers to a non-unique index of the table")
 	ErrAutoColumn = errors.New("the AUTO_INCREMENT column needs it")
 )
 
@@ -50,6 +67,8 @@ func (c IndexChange) NodeByNode(t *Table, children []ForeignKey) error {
 		return ErrNotPlain
 	case t.Engine != "innodb" || !slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Kind == Primary }):
 		return ErrNoKey
+	case slices.ContainsFunc(children, func(k ForeignKey) bool { return !t.uniqueStartsWith(k.Referred) }):
+		return ErrReferred // Galera's certification keys hold the position of that index, which any other one may shift
 	case !c.Drop:
 		return nil
 	}
@@ -57,10 +76,6 @@ func (c IndexChange) NodeByNode(t *Table, children []ForeignKey) error {
 		if x.aloneServes(t, k.Columns) {
 			return ErrForeignKey
 		}
-	}
-	// Galera makes certification keys from the position of the index that a child refers to.
-	if slices.ContainsFunc(children, func(k ForeignKey) bool { return x.StartsWith(k.Referred) && !t.keyStartsWith(k.Referred) }) {
-		return ErrForeignKey
 	}
 	if first := t.Column(x.Parts[0].Column); first.AutoIncrement && x.aloneServes(t, []string{first.Name}) {
 		return ErrAutoColumn
@@ -79,6 +94,6 @@ func (x *Index) aloneServes(t *Table, columns []string) bool {
 	return x.StartsWith(columns) && !slices.ContainsFunc(t.Indexes, other)
 }
 
-func (t *Table) keyStartsWith(columns []string) bool {
-	return slices.ContainsFunc(t.Indexes, func(x Index) bool { return x.Kind == Primary && x.StartsWith(columns) })
+func (t *Table) uniqueStartsWith(columns []string) bool {
+	return slices.ContainsFunc(t.Indexes, func(x Index) bool { return (x.Kind == Primary || x.Kind == Unique) && x.StartsWith(columns) })
 }

@@ -127,6 +127,8 @@ func beyondWatching(s *model.Server) []privilege {
 			id: "control-replication", purpose: operating, need: &needs.Replication,
 			without: "starting and stopping replication, changing its source",
 		},
+		{id: "alter", purpose: altering, names: "ALTER", without: "ddl --run, and adding an advised index"},
+		{id: "skip-binlog", purpose: altering, need: &needs.SkipBinlog, without: "changing an index on nodes with a binary log"},
 	}
 	for i := range all {
 		if need := all[i].need; need != nil {

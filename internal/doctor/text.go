@@ -18,6 +18,7 @@ const (
 	killing   purpose = "To kill queries of other accounts"
 	operating purpose = "To operate (settings, desync, bootstrap, shutdown, replication)"
 	reporting purpose = "To report and verify (can read all tables, create events and triggers)"
+	altering  purpose = "To add indexes, together with the two blocks above (can change all tables)"
 )
 
 // WriteText writes the results for people. Prose is wrapped at width columns; lines to paste are not.
@@ -116,7 +117,7 @@ func (p *printer) working(nodes []Node) {
 // blocks writes the statements by purpose, the least first. Nodes of different versions may need different ones.
 func (p *printer) blocks(nodes []Node) {
 	intro := "Paste the blocks that you need once, as an administrator: they replicate."
-	for _, heading := range []purpose{watching, killing, operating, reporting} {
+	for _, heading := range []purpose{watching, killing, operating, reporting, altering} {
 		for _, block := range fold(nodes, func(n Node) [][]string { return [][]string{n.statements(heading)} }) {
 			if len(block.value) == 0 {
 				continue

@@ -23,6 +23,7 @@ const super = "SUPER"
 var (
 	Kill        = Need{mariaDB: "CONNECTION ADMIN", mySQL: "CONNECTION_ADMIN", leftSuper: 110000}
 	Settings    = setting(super)
+	SkipBinlog  = setting("BINLOG ADMIN")
 	Shutdown    = Need{mariaDB: "SHUTDOWN", mySQL: "SHUTDOWN"}
 	Replication = Need{mariaDB: "REPLICATION SLAVE ADMIN", mySQL: "REPLICATION_SLAVE_ADMIN", leftSuper: 110000}
 )

@@ -18,6 +18,7 @@ var kinds = []struct {
 	{[]string{"SET gtid_next "}, []Need{{
 		mySQL: "SESSION_VARIABLES_ADMIN", leftSuper: 110000, also: []string{"SYSTEM_VARIABLES_ADMIN", "REPLICATION_APPLIER"},
 	}}},
+	{[]string{"SET SESSION sql_log_bin "}, []Need{SkipBinlog}},
 	{[]string{"SET SESSION wsrep_dirty_reads ", "SET default_master_connection ", "BEGIN", "COMMIT", "END"}, nil},
 
 	{global(

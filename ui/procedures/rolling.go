@@ -3,6 +3,7 @@ package procedures
 import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -18,7 +19,7 @@ func NewRolling(r console.Roller, usual rolling.Order) *Rolling {
 	if r == nil {
 		return nil
 	}
-	return &Rolling{Walkthrough{guide: r, title: "Rolling restart", escHint: "leave", returnHint: `":rolling restart" returns to it`}, r, usual}
+	return &Rolling{Walkthrough{guide: r, escHint: "leave"}, r, usual}
 }
 
 // Keys returns the palette commands.
@@ -27,8 +28,7 @@ func (r *Rolling) Keys(s *console.Console) []console.Action {
 		run := func(s *console.Console) tea.Cmd {
 			o := r.defaults
 			o.Upgrade = upgrade
-			r.roller.Request(o)
-			r.show(s)
+			r.request(s, o)
 			return nil
 		}
 		return console.Keyless(name, run).Detail(detail).Unless(func() string { return r.whyUnavailable(s) })
@@ -36,11 +36,32 @@ func (r *Rolling) Keys(s *console.Console) []console.Action {
 	return []console.Action{
 		command("rolling restart", "all servers, one after the other", false),
 		command("rolling upgrade", "all servers, with the configured upgrade command while each is stopped", true),
+		console.Keyless("rolling index", r.resumeIndex).Detail("return to an index that is being changed node by node").
+			Unless(func() string { return r.whyNoCluster(s) }),
 	}
+}
+
+// request shows the procedure for an order, or the one that is running.
+func (r *Rolling) request(s *console.Console, o rolling.Order) {
+	if !r.unattended() {
+		r.roller.Request(o)
+		r.title, r.returnHint, r.demand = "Rolling restart", `":rolling restart" returns to it`, 0
+		if o.Index != nil {
+			r.title, r.returnHint, r.demand = alter.Title(o.Index.IndexChange), `":rolling index" returns to it`, alter.Demand
+		}
+	}
+	r.show(s)
 }
 
 // whyUnavailable returns why a rolling restart cannot be opened, or "".
 func (r *Rolling) whyUnavailable(s *console.Console) string {
+	if why := r.whyNoCluster(s); why != "" || s.Runner.Hosts().Known() {
+		return why
+	}
+	return "cannot run commands on hosts: set host_command in config.toml"
+}
+
+func (r *Rolling) whyNoCluster(s *console.Console) string {
 	switch {
 	case r == nil:
 		return "not connected to a live cluster"
@@ -48,8 +69,6 @@ func (r *Rolling) whyUnavailable(s *console.Console) string {
 		return console.ShowsPast
 	case s.Snap.PlainOnly():
 		return console.NoCluster
-	case !s.Runner.Hosts().Known():
-		return "cannot run commands on hosts: set host_command in config.toml"
 	}
 	return ""
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -25,7 +26,7 @@ const staleSteps = time.Hour
 
 // byTurns reports whether the table of nodes is the list of steps.
 func byTurns(m *steps.Move) bool {
-	return m != nil && (m.Situation == rolling.Name || m.Situation == rolling.UpgradeName)
+	return m != nil && (m.Situation == rolling.Name || m.Situation == rolling.UpgradeName || m.Situation == alter.Procedure)
 }
 
 // record adds the shown step to those that are done. One that is repeated counts once.

@@ -19,6 +19,7 @@ type Walkthrough struct {
 	title         string
 	escHint       string          // what Esc does
 	returnHint    string          // how to return to it
+	demand        model.Subject   // beyond that of any action
 	open          bool            // visible, or beneath its plan dialog
 	move          *steps.Move     // the next step; nil until known
 	shownAt       time.Time       // when that step was first shown
@@ -64,8 +65,13 @@ func (w *Walkthrough) show(s *console.Console) {
 	s.Mode = w
 }
 
-// Demand returns the data that steps are derived from.
-func (w *Walkthrough) Demand() model.Subject { return dialogs.ActionDemand }
+// Demand returns the data that steps are derived from, while they are shown or go on in the background.
+func (w *Walkthrough) Demand() model.Subject {
+	if !w.open && !w.unattended() {
+		return 0
+	}
+	return dialogs.ActionDemand | w.demand
+}
 
 // shown returns the step on the screen.
 func (w *Walkthrough) shown() *steps.Move {

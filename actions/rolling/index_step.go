@@ -1,0 +1,88 @@
+package rolling
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/ddl"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/topsql"
+)
+
+// stopwatch times the application's statements before the first step of an index change, and after the last.
+type stopwatch struct{ before, after *topsql.Top }
+
+// measuring feeds a snapshot to one of them, and reports whether that needs more.
+func measuring(top **topsql.Top, s *model.Snapshot) bool {
+	if *top == nil {
+		*top = topsql.New()
+	}
+	(*top).Add(s)
+	return (*top).Watched() < alter.MeasureFor
+}
+
+// timed holds the question and the result back until statements have been timed, and adds the times to the result.
+func (a *Assistant) timed(s *model.Snapshot, m *steps.Move) *steps.Move {
+	o := a.order().Index
+	if o == nil {
+		return m
+	}
+	wait := &steps.Move{Kind: steps.Watch, Code: "measuring", Title: "Timing the statements on the table", Turns: m.Turns}
+	switch {
+	case !a.begun:
+		if measuring(&a.watch.before, s) && m.Kind == steps.Ask {
+			return wait
+		}
+	case m.Kind != steps.Done || m.Aborted:
+	case o.Before == nil:
+		m.Means = "No statement on the table was seen before the change, so there is no time to compare."
+	case measuring(&a.watch.after, s):
+		wait.Unattended = true
+		return wait
+	default:
+		m.Found = []model.Evidence{
+			{Variable: "statement", Value: model.Printable(o.Before.Statement, 300)},
+			{Variable: "before", Value: o.Before.String()},
+			{Variable: "after", Value: alter.Measure(a.watch.after, o.Table, o.Before.Statement).String()},
+		}
+	}
+	return m
+}
+
+// resumable returns the procedure in the journal that the request continues as it is, or nil.
+func (a *Assistant) resumable(h *actions.History) *actions.Procedure {
+	want := a.Requested.Index
+	if want == nil {
+		return Open(h)
+	}
+	if p, o := alter.Unfinished(h); p != nil && p.State != Aborted && o.SQL() == want.SQL() {
+		return p
+	}
+	return nil
+}
+
+// describeIndex lists what happens to each node.
+func (a *Assistant) describeIndex(s *model.Snapshot, o *Order) []string {
+	change := o.Index.IndexChange
+	does := "desynced, and changed on its own (RSU): " + model.Printable(change.SQL(), 1000)
+	var caveats []string
+	if all := a.view.copies; all.Known().Verdict == actions.Met && !change.Drop {
+		takes := alter.Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()
+		does += "; that takes " + takes.String() + " on each"
+		if slices.ContainsFunc(all[0].Table.Foreign, func(k ddl.ForeignKey) bool { return change.Index.StartsWith(k.Columns) }) {
+			caveats = append(caveats, "the server may replace a foreign key's own index with this one, which then cannot be dropped again")
+		}
+	}
+	if change.Drop {
+		caveats = append(caveats, "statements that use the index may become slow, and those that name it in a hint fail")
+	}
+	if slices.ContainsFunc(s.Members().Nodes, alter.Logs) {
+		caveats = append(caveats, "the change is not in the binary logs: make it on asynchronous replicas too")
+	}
+	return slices.Concat(describeDrain(s, o), []string{
+		does, "resynced once it has caught up; the other nodes go on writing all the time",
+		"until all nodes are done, make no other change to this table",
+	}, caveats)
+}

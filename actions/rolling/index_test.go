@@ -1,0 +1,113 @@
+package rolling
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/ddl"
+	"github.com/galeratop/galeratop/internal/ddl/catalog"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/model"
+)
+
+var byA = ddl.IndexChange{
+	Table: ddl.Name{Schema: "shop", Table: "t"}, Index: ddl.Index{Name: "by_a", Kind: ddl.Plain, Parts: []ddl.Part{{Column: "a"}}},
+}
+
+// indexFixture is about to add byA, to db3 first.
+func indexFixture(t *testing.T) *fixture {
+	t.Helper()
+	s := newFixture()
+	s.procedure.Kind, s.order.Index = alter.Procedure, &alter.Order{IndexChange: byA}
+	for _, n := range s.Snapshot.Nodes {
+		table, err := ddl.ParseTable("shop", "CREATE TABLE t (id int NOT NULL, a int, PRIMARY KEY (id)) ENGINE=InnoDB")
+		actiontest.Must(t, err)
+		s.copies = append(s.copies, alter.Copy{Node: n, Table: &catalog.Table{Table: table, Rows: 2e6, DataBytes: 400 << 20}})
+		n.Rates.Replicated, n.Rates.ReplicatedBps = model.R(0), model.R(0)
+		n.Sample.Slow.Variables.At = noon
+		n.Sample.Slow.Variables.Values["wsrep_provider_options"] += "; gcache.size = 128M"
+	}
+	return s
+}
+
+func (s *fixture) desync() {
+	s.addRun(drain, "db3", "done", time.Minute)
+	db3 := s.Snapshot.Nodes[2].Sample
+	db3.Status.Set("wsrep_local_state", "2")
+	db3.Slow.Variables.Values["wsrep_desync"] = "ON"
+}
+
+func (s *fixture) give(x ddl.Index, nodes ...int) {
+	for _, i := range nodes {
+		s.copies[i].Table.Indexes = append(s.copies[i].Table.Indexes, x)
+	}
+}
+
+func TestTheNextMoveOfAnIndexChange(t *testing.T) {
+	db3 := func(s *fixture) *model.Node { return s.Snapshot.Nodes[2] }
+	changed := func(s *fixture) { s.desync(); s.give(byA.Index, 2) }
+	onID := []ddl.Part{{Column: "id"}}
+	for name, c := range map[string]struct {
+		change func(*fixture)
+		kind   Kind
+		what   string // the action, or the code
+	}{
+		"it begins with a drain":   {func(*fixture) {}, Act, drain},
+		"a drained node":           {(*fixture).desync, Act, alter.Index},
+		"a desync without a drain": {func(s *fixture) { s.order.Drain = 0 }, Act, desync},
+		"writers that stay":        {func(s *fixture) { s.desync(); db3(s).Rates.Replicated = model.R(4) }, Wait, alter.CodeStillWrites},
+		"a long queue":             {func(s *fixture) { changed(s); db3(s).Sample.Status.Set("wsrep_local_recv_queue", "900") }, Wait, "lagging"},
+		"caught up":                {changed, Act, resync},
+		"a failed change":          {func(s *fixture) { s.desync(); s.addRun(alter.Index, "db3", "failed", time.Second) }, Act, resync},
+		"a failed resync":          {func(s *fixture) { changed(s); s.addRun(resync, "db3", "failed", time.Second) }, Stopped, "step-failed"},
+		"the build of a dead console": {
+			func(s *fixture) { s.desync(); db3(s).Sample.Status.Set("wsrep_desync_count", "2") }, Wait, "plan-refused",
+		},
+		"an undo before the change": {func(s *fixture) { s.desync(); s.order.Index.Drop = true }, Act, resync},
+		"a node that is down":       {(*fixture).stop, Wait, "unreachable"},
+		"too many writes":           {func(s *fixture) { db3(s).Rates.ReplicatedBps = model.R(100 << 20) }, Refused, alter.CodeQueue},
+		"a hidden table":            {func(s *fixture) { s.copies[0].Err = catalog.ErrDenied }, Refused, "table-unread"},
+		"another unique key":        {func(s *fixture) { s.give(ddl.Index{Name: "u", Kind: ddl.Unique, Parts: onID}, 0) }, Refused, alter.CodeDiffers},
+		"the name is taken": {
+			func(s *fixture) { s.give(ddl.Index{Name: "by_a", Kind: ddl.Plain, Parts: onID}, 0) }, Refused, alter.CodeNameTaken,
+		},
+		"a unique index": {func(s *fixture) { s.order.Index.Index.Kind = ddl.Unique }, Refused, alter.CodeUnsafe},
+		"a child of a non-unique index": {
+			func(s *fixture) { s.copies[2].Children = []ddl.ForeignKey{{Referred: []string{"a"}}} }, Refused, alter.CodeUnsafe,
+		},
+		"all have it": {func(s *fixture) { s.give(byA.Index, 0, 1, 2) }, Finished, codeCompleted},
+	} {
+		s := indexFixture(t)
+		c.change(s)
+		m := s.next(t)
+		what := m.Code
+		if m.Plan != nil {
+			what = m.Plan.Action
+		}
+		if m.Kind != c.kind || what != c.what {
+			t.Errorf("%s: %d %s, want %d %s: %s", name, m.Kind, what, c.kind, c.what, m.Why)
+		}
+	}
+}
+
+func TestAnUnfinishedIndexChangeAdmitsOnlyItsOwnUndo(t *testing.T) {
+	audit, o := actiontest.TempAudit(t), indexFixture(t).order
+	first, err := Begin(audit, "shop", o, noon)
+	actiontest.Must(t, err)
+	another := alter.Order{IndexChange: byA}
+	another.Index.Name = "other"
+	for _, index := range []*alter.Order{nil, &another} {
+		if _, err := Begin(audit, "shop", Order{Nodes: o.Nodes, Index: index}, noon); !errors.Is(err, errUnfinished) {
+			t.Errorf("%+v: %v", index, err)
+		}
+	}
+	if h, _ := audit.History("shop"); Open(h) != nil {
+		t.Error("it passes for a restart")
+	}
+	o.Index = o.Index.Undo().Undo()
+	if undo, err := Begin(audit, "shop", o, noon); err != nil || undo.ID != first.ID || !o.Index.Drop {
+		t.Errorf("the undo: %+v, %v", undo, err)
+	}
+}

@@ -1,0 +1,161 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+)
+
+// alterLab runs `galeratop ddl --run` and its relatives. more is added to config.toml.
+func alterLab(t *testing.T, c *cluster.Cluster, audit *actions.Audit, more string, o runOptions, out *typist) error {
+	t.Helper()
+	in, hands := io.Pipe()
+	defer func() { _ = in.Close(); _ = hands.Close() }()
+	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
+	defer cancel()
+	out.input, out.interrupt = hands, cancel
+	a := &app{streams: streams{in: in, out: out, err: io.Discard}}
+	o.drain, o.judging.MaxStall = 2*time.Second, time.Second
+	err := a.alterTarget(ctx, labTarget(t, a, c, more), o, audit)
+	t.Logf("%v\n%s", err, out)
+	return err
+}
+
+// nodesWith returns the names of the nodes whose definition of a table contains a text.
+func nodesWith(t *testing.T, c *cluster.Cluster, table, text string) string {
+	t.Helper()
+	var names []string
+	for _, n := range c.Nodes() {
+		var name, definition string
+		actiontest.Must(t, n.DB().QueryRowContext(t.Context(), "SHOW CREATE TABLE "+table).Scan(&name, &definition))
+		if strings.Contains(definition, text) {
+			names = append(names, n.Name)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+const mayAlter = "GRANT SELECT, ALTER ON *.* TO ops@'%'"
+
+func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
+	c := patientCluster(t)
+	prepareSysbench(t, c)
+	mustExec(t, c.Node(1), append([]string{mayAlter}, witness.Schema...)...)
+	for id := 50_001; id < 2_000_000; id += 50_000 {
+		const fill = "INSERT INTO sbtest.sbtest1 SELECT seq, CRC32(seq) DIV 4, MD5(seq), '' FROM sbtest.seq_%d_to_%d"
+		mustExec(t, c.Node(1), fmt.Sprintf(fill, id, id+49_999))
+	}
+	checksums(t, c, "sbtest.sbtest1")
+	f := startFront(t, c, nil)
+	during := func(what string, change func()) (pause time.Duration, results map[string]int) {
+		clients, stop := witness.Start(t, f.binds, f.binds)
+		defer stop()
+		load := startTransactions(t, f.binds...)
+		began := time.Now()
+		change()
+		load.awaitMore(t)
+		pause, _ = clients.Role(true)[0].Outage(began) // the one that connects anew each time
+		load.stop()
+		t.Logf("%s: took %v, longest time between two writes %v, transactions %v", what, time.Since(began), pause, load.results())
+		return pause, load.results()
+	}
+	pause, results := during("node by node", func() {
+		o := runOptions{statement: "CREATE INDEX by_k ON sbtest.sbtest1 (k)"}
+		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), f.toml(), o, &typist{answers: []string{"shop", "q"}}))
+	})
+	if pause > time.Second || len(results) != 1 {
+		t.Error("writes have paused or failed")
+	}
+	if has, held := nodesWith(t, c, "sbtest.sbtest1", "by_k"), f.held(); has != "db1 db2 db3" || held != "" {
+		t.Errorf("the index is on %q; out afterwards: %q", has, held)
+	}
+	allSynced(t, c)
+	mustExec(t, c.Node(1), "DROP INDEX by_k ON sbtest.sbtest1")
+	plain, _ := during("plain ALTER", func() { mustExec(t, c.Node(1), "CREATE INDEX by_k ON sbtest.sbtest1 (k)") })
+	if plain <= pause {
+		t.Error("the witness has not noticed a plain ALTER")
+	}
+	checksums(t, c, "sbtest.sbtest1")
+}
+
+func TestDDLRunOnARealCluster(t *testing.T) {
+	c, audit := patientCluster(t), actiontest.TempAudit(t)
+	mustExec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.users (id INT PRIMARY KEY)", "GRANT SELECT ON *.* TO ops@'%'",
+		"CREATE TABLE shop.t (id INT PRIMARY KEY, a INT, user INT, CONSTRAINT owner FOREIGN KEY (user) REFERENCES shop.users (id))",
+		"INSERT INTO shop.t SELECT seq, seq, NULL FROM shop.seq_1_to_1000")
+	checksums(t, c, "shop.t")
+	add := runOptions{statement: "ALTER TABLE shop.t ADD INDEX (a)"}
+	run := func(o runOptions, answers ...string) error {
+		return alterLab(t, c, audit, "", o, &typist{answers: append(answers, "q", "q")})
+	}
+	expect := func(text, nodes string, unfinished bool) {
+		t.Helper()
+		h, err := audit.History("shop")
+		actiontest.Must(t, err)
+		if got, open := nodesWith(t, c, "shop.t", text), alter.Standing(h, time.Now()); got != nodes || (open != nil) != unfinished {
+			t.Fatalf("%s is on %q, want %q; unfinished: %+v", text, got, nodes, open)
+		}
+	}
+	leaveHalfWay := func() {
+		t.Helper()
+		hands := &typist{answers: []string{"shop", "q"}, interruptAt: []string{"definition has the change"}}
+		if err := alterLab(t, c, audit, "", add, hands); !errors.Is(err, walkthrough.ErrLeft) {
+			t.Fatal(err)
+		}
+		if has := nodesWith(t, c, "shop.t", "KEY `a`"); len(strings.Fields(has)) != 1 {
+			t.Fatalf("the index is on %q", has)
+		}
+		expect("KEY `a_2`", "", true)
+	}
+
+	t.Log("a change that the server denies gives its node back")
+	if err := run(add, "shop", "abort"); !errors.Is(err, walkthrough.ErrAborted) {
+		t.Fatal(err)
+	}
+	allSynced(t, c)
+	expect("KEY `a`", "", false)
+	mustExec(t, c.Node(1), mayAlter)
+
+	for _, only := range []string{"ADD UNIQUE (a)", "DROP INDEX owner", "MODIFY a BIGINT", "ADD b INT; DROP TABLE shop.t"} {
+		if err := run(runOptions{statement: "ALTER TABLE shop.t " + only}); err == nil || errors.Is(err, walkthrough.ErrLeft) {
+			t.Errorf("%s is not refused: %v", only, err)
+		}
+	}
+
+	leaveHalfWay()
+	actiontest.Must(t, run(runOptions{undo: true}, "shop"))
+	allSynced(t, c)
+	expect("KEY `a`", "", false)
+
+	leaveHalfWay()
+	actiontest.Must(t, run(add, "shop"))
+	allSynced(t, c)
+	expect("KEY `a`", "db1 db2 db3", false)
+	expect("KEY `a_2`", "", false)
+
+	t.Log("an instant change waits for no lock")
+	instant := runOptions{statement: "ALTER TABLE shop.t ADD note TEXT"}
+	holder, err := c.Node(3).DB().Conn(t.Context())
+	actiontest.Must(t, err)
+	_, err = holder.ExecContext(t.Context(), "FLUSH TABLES WITH READ LOCK")
+	actiontest.Must(t, err)
+	if err := run(instant, "shop"); err == nil {
+		t.Error("it has run beside a global read lock")
+	}
+	_, err = holder.ExecContext(t.Context(), "UNLOCK TABLES")
+	actiontest.Must(t, errors.Join(err, holder.Close()))
+	allSynced(t, c)
+	actiontest.Must(t, run(instant, "shop"))
+	expect("`note`", "db1 db2 db3", false)
+}

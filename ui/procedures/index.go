@@ -1,0 +1,42 @@
+package procedures
+
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+// ChangeIndex opens the procedure for an index.
+func (r *Rolling) ChangeIndex(s *console.Console, change *alter.Order) {
+	if why := r.whyNoCluster(s); why != "" {
+		s.Notify(why)
+		return
+	}
+	r.request(s, rolling.Order{Drain: r.defaults.Drain, Index: change})
+}
+
+// resumeIndex shows the index change that runs here, or else the one that the journal has.
+func (r *Rolling) resumeIndex(s *console.Console) tea.Cmd {
+	if r.demand != 0 && (r.unattended() || r.unseen) {
+		r.show(s)
+		return nil
+	}
+	o := s.Opt.Runner.Options
+	return func() tea.Msg {
+		h, err := o.Audit.History(o.Session.Cluster)
+		_, change := alter.Unfinished(h)
+		return Continuation(func(s *console.Console) tea.Cmd {
+			switch {
+			case err != nil:
+				s.Notify(err.Error())
+			case change == nil:
+				s.Notify("no index change is unfinished; to start one, press e on a statement, then F")
+			default:
+				r.ChangeIndex(s, change)
+			}
+			return nil
+		})
+	}
+}
