@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -45,8 +46,7 @@ func AwaitsData(s *model.Snapshot, n *model.Node) bool {
 	saysSo := func(f model.Finding) bool {
 		return f.OwnLevel() == model.LevelNotice && (f.Rule == "transfer" || f.Rule == "silent") && (f.About == n.ID || f.About == n.Name)
 	}
-	receives := slices.ContainsFunc(s.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID })
-	return n.Link != model.LinkStale && (receives || n.Listed && slices.ContainsFunc(s.Findings, saysSo))
+	return n.Link != model.LinkStale && (judge.ReceivesData(s, n) || (n.Listed && slices.ContainsFunc(s.Findings, saysSo)))
 }
 
 // Milder reports whether the verdict is worse than its leading finding counts, and so starts with the state of the nodes.

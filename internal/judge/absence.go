@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -20,7 +21,12 @@ func CalledDown(s *model.Snapshot, n *model.Node) bool {
 	hostUnread := o == nil || o.State == model.OutageUnknown
 	// A source or replica that never answered may listen on another address.
 	neverRead := n.RegisteredOnly() || (n.Origin && n.Sample == nil)
-	return Stopped(s, n) || (closed && hostUnread && !neverRead)
+	return Stopped(s, n) || (closed && hostUnread && !neverRead && !ReceivesData(s, n))
+}
+
+// ReceivesData reports whether a node is the joiner of a state transfer. Its SQL port stays closed until that is over.
+func ReceivesData(s *model.Snapshot, n *model.Node) bool {
+	return slices.ContainsFunc(s.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID })
 }
 
 // Absence says of nodes that cannot be read which are down and which do not answer.
