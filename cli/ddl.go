@@ -41,8 +41,7 @@ type ddlOptions struct {
 
 var ddlCodes = map[impact.Verdict]int{impact.Harmless: exitOK, impact.Stalls: 1, impact.Dangerous: 2, impact.Unknown: exitUnknown}
 
-func (a *app) ddl() *cobra.Command { return a.ddlCommand(&ddlOptions{}) }
-
+// ddlCommand is the part of ddl that only judges.
 func (a *app) ddlCommand(o *ddlOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "ddl [flags] [HOST[:PORT]... | CLUSTER]",
@@ -54,7 +53,7 @@ func (a *app) ddlCommand(o *ddlOptions) *cobra.Command {
 	}
 	c.RunE = a.clusterCommand(&o.flags, func(ctx context.Context) error {
 		o.target = targetArguments(c.Flags())
-		report, _, err := a.judgeDDL(ctx, o)
+		report, err := a.judgeDDL(ctx, o)
 		if err == nil {
 			err = a.printDDL(report, o.format)
 		}
@@ -100,39 +99,33 @@ func targetArguments(fs *pflag.FlagSet) []string {
 	return args
 }
 
-// judgeDDL also returns the target, so that a password is asked for only once.
-func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*impact.Report, *config.Target, error) {
+func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*impact.Report, error) {
 	if o.maxStall <= 0 {
-		return nil, nil, errors.New("--max-stall must be more than 0")
+		return nil, errors.New("--max-stall must be more than 0")
 	}
 	statements, err := a.readStatements(o)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	t, err := a.target(ctx, o.flags)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	col := collectorOf(t, hostsOf(t))
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	defer stop()
 	col.SetInterval(config.MinRefresh) // discovery counts snapshots
 	s = col.Discover(ctx, s)
 	col.SetInterval(t.Refresh)
-	report, err := impact.Judge(ctx, statements, impact.Options{
-		Snapshot: s, Schema: o.database, MaxStall: o.maxStall, Target: o.target,
+	return impact.Judge(ctx, statements, impact.Options{
+		Snapshot: s, Schema: o.database, MaxStall: o.maxStall, Target: o.target, Private: t.Privacy,
 		Open: func(ctx context.Context, n *model.Node) (*ask.Session, error) {
-			cfg, err := t.Driver(n.Address)
-			if err != nil {
-				return nil, err
-			}
-			return ask.Open(ctx, cfg)
+			return ask.Dial(ctx, t.Driver, n.Address, n.Sample.Server.SparePort)
 		},
 	})
-	return report, t, err
 }
 
 func (a *app) readStatements(o *ddlOptions) ([]script.Statement, error) {

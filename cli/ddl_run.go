@@ -33,7 +33,7 @@ type runOptions struct {
 	judging           impact.Options
 }
 
-func (a *app) ddlAndRun() *cobra.Command {
+func (a *app) ddl() *cobra.Command {
 	var d ddlOptions
 	var o runOptions
 	c := a.ddlCommand(&d)
@@ -82,6 +82,7 @@ func (a *app) runDDL(ctx context.Context, d *ddlOptions, o runOptions) error {
 // alterTarget guides the operator through a schema change. Without a statement, that is the unfinished one.
 func (a *app) alterTarget(ctx context.Context, t *config.Target, o runOptions, audit *actions.Audit) error {
 	hosts := hostsOf(t)
+	o.judging.Private = t.Privacy
 	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, true, alter.Demand)
 	if err != nil {
 		return err

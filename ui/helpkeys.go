@@ -47,7 +47,8 @@ func (s *shell) groups() []keyGroup {
 		group("Custom", nil, s.userKeys()),
 		group(pane, [][2]string{{"g G j k", "first, last, next, previous row; Ctrl-D, Ctrl-U: half a page"}}, s.Pane().Keys(), s.listKeys()),
 		group("Everywhere", [][2]string{{"1 to " + registry[len(s.Panes)-1].key, "the panes; Tab: the next one"}}, everywhere),
-		group("Change the cluster", nil, dialogs.KillKeys(c), dialogs.NodeKeys(c), panes.SettingKeys(c), s.recovery.Keys(c), s.rolling.Keys(c)),
+		group("Change the cluster", [][2]string{{"F", "after e: add the advised index"}},
+			dialogs.KillKeys(c), dialogs.NodeKeys(c), panes.SettingKeys(c), s.recovery.Keys(c), s.rolling.Keys(c)),
 		group("Time", [][2]string{{"[ ]", "one snapshot back, forward"}, {"{ }", "previous, next event"}, {"+ -", "refresh less, more often"}}, past),
 	}, func(g keyGroup) bool { return len(g.keys)+len(g.more) == 0 })
 }

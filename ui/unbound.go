@@ -31,6 +31,8 @@ func (s *shell) whereKeyWorks(key string) string {
 		return "type :" + moved.what + " (its key is now " + moved.key + ", which runs your command)"
 	case isMoved && binds(s.actions(), moved.key):
 		return `the key for "` + moved.what + `" is now ` + moved.key
+	case key == "F":
+		return "adds an advised index: press e on a statement first"
 	case len(panes) > 0:
 		return "works in " + strings.Join(panes, ", ")
 	case len(key) == 1 && key[0] >= '0' && key[0] <= '9':

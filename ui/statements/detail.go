@@ -137,7 +137,7 @@ func (d *detail) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch k.String() {
 	case "e":
 		return d.explain(s)
-	case "I":
+	case "F":
 		return d.addIndex(s)
 	case "y":
 		return d.copy(s)
@@ -193,7 +193,7 @@ func (d *detail) Footer(s *console.Console, l *draw.Line) {
 	}
 	all := append([]console.Hint{{Keys: "Esc", Word: "back"}}, dialogs.KillHints(s)...)
 	if d.advice.hasCure() {
-		all = append(all, console.Hint{Keys: "I", Word: "add the index", Disabled: d.advice.whyNoIndex(s) != nil})
+		all = append(all, console.Hint{Keys: "F", Word: "add the index", Disabled: d.advice.whyNoIndex(s) != nil})
 	}
 	all = append(all, explain, console.Hint{Keys: "y", Word: "copy", Rank: console.RankUsual}, console.Hint{Keys: "P", Word: "privacy", Rank: console.RankSpare})
 	if d.Lines > d.Height {

@@ -104,7 +104,7 @@ func (c *consultation) whyNoIndex(s *console.Console) error {
 // addIndex asks the shell to add the most useful index.
 func (d *detail) addIndex(s *console.Console) tea.Cmd {
 	if err := d.advice.whyNoIndex(s); err != nil {
-		d.notice = "I: " + err.Error()
+		d.notice = "F: " + err.Error()
 		return nil
 	}
 	found := d.advice.found

@@ -14,17 +14,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Blockers returns what holds these tables on one server now. Pass the tables of their foreign keys too. totalOrder says
-// that Galera replicates the change: it then aborts ordinary transactions, where any other change waits for them.
-func Blockers(ctx context.Context, s *ask.Session, tables []ddl.Name, totalOrder bool) ([]Note, error) {
-	l, err := readLocks(ctx, s, totalOrder)
-	if err != nil {
-		return nil, err
-	}
-	return l.on(tables), nil
-}
-
-func (c *cluster) blockers(ctx context.Context, tables []ddl.Name) []Note {
+// blockers returns what holds these tables now, on any node.
+func (c *cluster) blockers(ctx context.Context, tables []ddl.Name, private bool) []Note {
 	found := make([][]Note, len(c.nodes))
 	c.each(func(i int, n *node) {
 		if n.locks == nil {
@@ -34,6 +25,7 @@ func (c *cluster) blockers(ctx context.Context, tables []ddl.Name) []Note {
 				return
 			}
 		}
+		n.locks.private = private
 		for _, b := range n.locks.on(tables) {
 			found[i] = append(found[i], b.on(n.Name))
 		}
@@ -44,7 +36,8 @@ func (c *cluster) blockers(ctx context.Context, tables []ddl.Name) []Note {
 // locks is one reading of a server's locks, transactions and threads.
 type locks struct {
 	node       *model.Node
-	totalOrder bool
+	totalOrder bool // Galera then aborts ordinary transactions, where any other change waits for them
+	private    bool
 	inUse      []string // where metadata locks are not visible: the tables that are open without a statement
 }
 
@@ -186,7 +179,7 @@ func (l *locks) age(thread uint64) time.Duration {
 }
 
 func (l *locks) thread(id uint64) string {
-	if p := l.node.Process(id); p != nil {
+	if p := l.node.Process(id); p != nil && !l.private {
 		return fmt.Sprintf("thread %d of %s", id, p.User)
 	}
 	return fmt.Sprintf("thread %d", id)

@@ -10,7 +10,8 @@ import (
 
 var errNotPlain = errors.New("its condition has more than columns, constants and operators, so galeratop does not run it")
 
-const identifier = "(?:[\\pL_][\\pL\\d_$]*|`[^`]+`)"
+// identifier avoids \pL, whose tables every command would build at its start.
+const identifier = "(?-i:[a-zA-Z_[:^ascii:]][\\w$[:^ascii:]]*|`[^`]+`)"
 
 // conditionToken has a group each for an operator, a constant and a column. Strings are those that end at the same place in
 // every sql_mode, and hold no placeholder.

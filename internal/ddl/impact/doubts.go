@@ -20,7 +20,7 @@ type doubt struct{ number, line int }
 var (
 	// explicitVerb begins a statement that changes only what it names.
 	explicitVerb = regexp.MustCompile(`^(select|alter|create|drop|rename|insert|replace|update|delete|load|flush|check|repair|analyze) `)
-	word         = regexp.MustCompile(`[\pL\d_$]+`)
+	word         = regexp.MustCompile(`[\w$[:^ascii:]]+`)
 	choice       = regexp.MustCompile(`(?s)^(?:\( ?select )?if ?\(.*, ?'((?:[^'\\]|'')*)' ?, ?'((?:[^'\\]|'')*)' ?\) ?\)?$`)
 )
 

@@ -22,6 +22,7 @@ type Options struct {
 	Open     func(context.Context, *model.Node) (*ask.Session, error)
 	Schema   string // the default database
 	MaxStall time.Duration
+	Private  bool     // hides literals and accounts, except in an advised command
 	Target   []string // the arguments by which an advised command of galeratop finds the cluster
 }
 
@@ -77,6 +78,9 @@ func (m *migration) judge(ctx context.Context, statements []script.Statement) (*
 
 func (m *migration) statement(ctx context.Context, text script.Statement) *Result {
 	r := &Result{Line: text.Line, SQL: text.Text, Schema: m.Schema, Statement: model.Printable(sqltext.HideSecrets(text.Text), 400)}
+	if m.Private {
+		r.Statement = sqltext.MaskLiterals(r.Statement)
+	}
 	m.once = nil
 	s, err := m.parse(text)
 	if err != nil {
@@ -143,7 +147,7 @@ func (m *migration) define(ctx context.Context, r *Result, s *ddl.Statement) {
 		locked = append(locked, m.related(ctx, r, name)...)
 	}
 	m.pending = writeSet{}
-	r.Blockers = m.blockers(ctx, locked)
+	r.Blockers = m.blockers(ctx, locked, m.Private)
 	m.checkReplicated(r, true)
 }
 
