@@ -144,6 +144,10 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	expect("KEY `a`", "db1 db2 db3", false)
 	expect("KEY `a_2`", "", false)
 
+	t.Log("an index may take the place of a foreign key's own")
+	actiontest.Must(t, run(runOptions{statement: "CREATE INDEX wider ON shop.t (user, a)"}, "shop"))
+	expect("KEY `wider`", "db1 db2 db3", false)
+
 	t.Log("an instant change waits for no lock")
 	instant := runOptions{statement: "ALTER TABLE shop.t ADD note TEXT"}
 	holder, err := c.Node(3).DB().Conn(t.Context())

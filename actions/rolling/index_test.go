@@ -69,13 +69,18 @@ func TestTheNextMoveOfAnIndexChange(t *testing.T) {
 		"a node that is down":       {(*fixture).stop, Wait, "unreachable"},
 		"too many writes":           {func(s *fixture) { db3(s).Rates.ReplicatedBps = model.R(100 << 20) }, Refused, alter.CodeQueue},
 		"a hidden table":            {func(s *fixture) { s.copies[0].Err = catalog.ErrDenied }, Refused, "table-unread"},
-		"another unique key":        {func(s *fixture) { s.give(ddl.Index{Name: "u", Kind: ddl.Unique, Parts: onID}, 0) }, Refused, alter.CodeDiffers},
+		"another unique key": {
+			func(s *fixture) { s.give(ddl.Index{Name: "u", Kind: ddl.Unique, Parts: onID}, 0) }, Refused, alter.CodeDiffers,
+		},
 		"the name is taken": {
 			func(s *fixture) { s.give(ddl.Index{Name: "by_a", Kind: ddl.Plain, Parts: onID}, 0) }, Refused, alter.CodeNameTaken,
 		},
 		"a unique index": {func(s *fixture) { s.order.Index.Index.Kind = ddl.Unique }, Refused, alter.CodeUnsafe},
 		"a child of a non-unique index": {
 			func(s *fixture) { s.copies[2].Children = []ddl.ForeignKey{{Referred: []string{"a"}}} }, Refused, alter.CodeUnsafe,
+		},
+		"a table that would be copied": {
+			func(s *fixture) { s.give(ddl.Index{Name: "u", Kind: ddl.Unique, Using: "hash", Parts: onID}, 0, 1, 2) }, Refused, alter.CodeUnsafe,
 		},
 		"all have it": {func(s *fixture) { s.give(byA.Index, 0, 1, 2) }, Finished, codeCompleted},
 	} {

@@ -14,7 +14,7 @@ func IndexOf(ctx context.Context, r *actions.Runner, sql, schema string, unfinis
 	var server ddl.Server
 	for _, n := range r.Latest().Members().Nodes {
 		if n.Up() {
-			server = ddl.Server{Flavour: n.Sample.Server.Flavour, Release: n.Sample.Server.Release}
+			server = serverOf(n)
 		}
 	}
 	st, err := ddl.Parse(sql, schema, server)

@@ -2,6 +2,7 @@ package alter
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"strings"
@@ -99,14 +100,30 @@ func (t Turn) Possible(s *model.Snapshot) []actions.Check {
 	}
 	differs := t.Copies.Differences(false)
 	same := actions.Require(len(differs) == 0, "columns and unique keys are the same on all nodes", strings.Join(differs, "; "))
-	safe := actions.Require(true, "the nodes may differ in this index for a while", "it is not unique, and no foreign key needs it")
-	if err := t.Change.NodeByNode(c.Table.Table, c.Children); err != nil {
+	safe := actions.Require(true, "this index can be changed node by node", "it is not unique, and no foreign key needs it")
+	if err := cmp.Or(t.Change.NodeByNode(c.Table.Table, c.Children), t.inPlace(c)); err != nil {
 		safe = actions.Require(false, safe.Text, err.Error()).RefusedAs(CodeUnsafe)
 	}
 	if x := c.Table.Index(t.Change.Index.Name); x != nil && !t.Change.Concerns(x) {
 		safe = actions.Require(false, "no other index has that name", c.Node.Name+" has one").RefusedAs(CodeNameTaken)
 	}
 	return []actions.Check{known, same.RefusedAs(CodeDiffers), safe, t.queueLasts(s)}
+}
+
+// inPlace returns why the server would reject the change or rebuild the table for it, or nil.
+func (t Turn) inPlace(c *Copy) error {
+	st, err := ddl.Parse(t.statement(), "", serverOf(c.Node))
+	if err != nil || t.Change.MadeIn(c.Table.Table) {
+		return err
+	}
+	if forecast := st.Apply(c.Table.Table, serverOf(c.Node)); forecast.Algorithm == ddl.Unknown || forecast.Rebuilds {
+		return errors.New(model.Printable(forecast.Reason, 300))
+	}
+	return nil
+}
+
+func serverOf(n *model.Node) ddl.Server {
+	return ddl.Server{Flavour: n.Sample.Server.Flavour, Release: n.Sample.Server.Release}
 }
 
 // queueLasts requires room for what the cluster writes meanwhile. Beyond its gcache a node fills its disk, and would

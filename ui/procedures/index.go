@@ -23,6 +23,10 @@ func (r *Rolling) resumeIndex(s *console.Console) tea.Cmd {
 		r.show(s)
 		return nil
 	}
+	if s.Opt.Runner == nil {
+		s.Notify("not connected to a live cluster")
+		return nil
+	}
 	o := s.Opt.Runner.Options
 	return func() tea.Msg {
 		h, err := o.Audit.History(o.Session.Cluster)
