@@ -167,11 +167,11 @@ func (a *assembler) run(ctx context.Context) {
 
 // settle ends the tick without waiting for the remaining nodes.
 func (a *assembler) settle() {
-	a.finishTick()
 	if a.nodes.anyUp() {
 		a.releaseAwait()
 	}
 	a.markSettled()
+	a.finishTick()
 }
 
 // background runs slow work, then runs the function that it returns on the assembler's goroutine.
@@ -332,6 +332,7 @@ func (a *assembler) markSettled() {
 // releaseAwait publishes the pending snapshot and lets Await return.
 func (a *assembler) releaseAwait() {
 	a.c.once.Do(func() {
+		a.waiting = true // the tick may have ended before the seeds answered
 		a.finishTick()
 		close(a.c.settled)
 	})
