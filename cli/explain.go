@@ -36,7 +36,7 @@ func (a *app) explain() *cobra.Command {
 		Use:     "explain -e STATEMENT [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Say why a statement is slow, and which index would cure it",
 		Long:    explainHelp,
-		Example: "galeratop explain -D shop -e 'SELECT * FROM orders WHERE customer_id = 7' shop-prod",
+		Example: "galeratop explain -D shop -e 'SELECT * FROM orders WHERE user = 7' shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {

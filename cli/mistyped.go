@@ -38,7 +38,8 @@ func mistypedCommand(root *cobra.Command, f *config.Flags, args []string, lookup
 	word := args[0]
 	names := []string{"version"}
 	for _, c := range root.Commands() {
-		if !c.Hidden {
+		// Two edits turn almost any short host name, such as db1, into a command of three letters.
+		if short := len(c.Name()) <= 3; !c.Hidden && (!short || strings.Trim(word, c.Name()) == "") {
 			names = append(names, c.Name())
 		}
 	}

@@ -18,7 +18,7 @@ const (
 	killing   purpose = "To kill queries of other accounts"
 	operating purpose = "To operate (settings, desync, bootstrap, shutdown, replication)"
 	reporting purpose = "To report and verify (can read all tables, create events and triggers)"
-	altering  purpose = "To add indexes, together with the two blocks above (can change all tables)"
+	altering  purpose = "To add indexes (with operate and report; can alter all tables)"
 )
 
 // WriteText writes the results for people. Prose is wrapped at width columns; lines to paste are not.
