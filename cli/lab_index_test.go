@@ -53,7 +53,7 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 	prepareSysbench(t, c)
 	mustExec(t, c.Node(1), append([]string{mayAlter}, witness.Schema...)...)
 	for id := 50_001; id < 2_000_000; id += 50_000 {
-		const fill = "INSERT INTO sbtest.sbtest1 SELECT seq, CRC32(seq) DIV 4, MD5(seq), '' FROM sbtest.seq_%d_to_%d"
+		const fill = "INSERT INTO sbtest.sbtest1 SELECT NULL, CRC32(seq) DIV 4, MD5(seq), '' FROM sbtest.seq_%d_to_%d"
 		mustExec(t, c.Node(1), fmt.Sprintf(fill, id, id+49_999))
 	}
 	checksums(t, c, "sbtest.sbtest1")
