@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"syscall"
 	"time"
 
@@ -19,23 +20,26 @@ const maxQueuedEvents = 100
 
 // findingEvent is the input of the on_finding program; see docs/reference/output.md.
 type findingEvent struct {
-	Event   string        `json:"event"` // appeared, worse, ended
-	At      time.Time     `json:"time"`
-	Cluster string        `json:"cluster"`
-	Finding model.Finding `json:"finding"`
+	Event    string        `json:"event"` // appeared, worse, ended; better
+	At       time.Time     `json:"time"`
+	Cluster  string        `json:"cluster"`
+	Finding  model.Finding `json:"finding"`
+	Headline string        `json:"headline"`
+	Incident string        `json:"incident,omitempty"` // began, worsened, ended
 }
 
 // findingHook runs the on_finding program for each finding that appears, gets worse or ends. It never blocks polling.
 type findingHook struct {
-	argv    []string
-	timeout time.Duration // for one run
-	grace   time.Duration // for draining the queue on exit
-	warnf   func(format string, args ...any)
-	known   map[model.FindingID]model.Finding
-	queue   chan findingEvent
-	done    chan struct{}
-	cancel  context.CancelFunc
-	full    bool // the last event was dropped
+	argv     []string
+	timeout  time.Duration // for one run
+	grace    time.Duration // for draining the queue on exit
+	warnf    func(format string, args ...any)
+	known    map[model.FindingID]model.Finding
+	incident model.Level // the highest of the one that lasts
+	queue    chan findingEvent
+	done     chan struct{}
+	cancel   context.CancelFunc
+	full     bool // the last event was dropped
 }
 
 func (a *app) startFindingHook(ctx context.Context, argv []string) *findingHook {
@@ -52,26 +56,51 @@ func (a *app) startFindingHook(ctx context.Context, argv []string) *findingHook 
 
 // compare queues an event for each finding that changed since the previous snapshot.
 func (c *findingHook) compare(s *model.Snapshot, cluster string) {
-	now := make(map[model.FindingID]model.Finding, len(s.Findings))
-	for i := range s.Findings {
-		f := &s.Findings[i]
+	now, worst := make(map[model.FindingID]model.Finding, len(s.Findings)), model.LevelOK
+	var events, better []findingEvent
+	for _, f := range s.Findings {
 		if f.Silenced() {
 			continue
 		}
-		now[f.ID()] = *f
+		now[f.ID()], worst = f, max(worst, f.Level)
 		switch before, old := c.known[f.ID()]; {
 		case !old:
-			c.enqueue(findingEvent{"appeared", s.At, cluster, *f})
+			events = append(events, findingEvent{Event: "appeared", Finding: f})
 		case f.Level > before.Level:
-			c.enqueue(findingEvent{"worse", s.At, cluster, *f})
+			events = append(events, findingEvent{Event: "worse", Finding: f})
+		case f.Level < before.Level:
+			better = append(better, findingEvent{Event: "better", Finding: f})
 		}
 	}
 	for id, f := range c.known {
 		if _, still := now[id]; !still {
-			c.enqueue(findingEvent{"ended", s.At, cluster, f})
+			events = append(events, findingEvent{Event: "ended", Finding: f})
 		}
 	}
+	for _, e := range c.markIncident(events, better, worst) {
+		e.At, e.Cluster, e.Headline = s.At, cluster, s.Headline.Text
+		c.enqueue(e)
+	}
 	c.known = now
+}
+
+// markIncident marks the one event with which an incident begins, gets worse or ends. An incident lasts while any
+// finding is a warning or critical. One of better is used only if no other event can end it.
+func (c *findingHook) markIncident(events, better []findingEvent, worst model.Level) []findingEvent {
+	switch open := c.incident >= model.LevelWarning; {
+	case worst >= model.LevelWarning && worst > c.incident:
+		first := &events[slices.IndexFunc(events, func(e findingEvent) bool { return e.Finding.Level == worst })]
+		first.Incident, c.incident = "began", worst
+		if open {
+			first.Incident = "worsened"
+		}
+	case worst < model.LevelWarning && open:
+		if len(events) == 0 {
+			events = better[:1]
+		}
+		events[len(events)-1].Incident, c.incident = "ended", model.LevelOK
+	}
+	return events
 }
 
 func (c *findingHook) enqueue(r findingEvent) {
