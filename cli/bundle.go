@@ -123,7 +123,7 @@ func (a *app) bundleFromCluster(ctx context.Context, t *config.Target, o *bundle
 	if !ok {
 		return nil, usage("--from %s: use a time of day, as 03:10, or how long ago, as 1h", o.from)
 	}
-	col := watcherOf(t, hostsOf(t))
+	col := a.watcher(t, hostsOf(t))
 	col.Demand(model.SubjectVariables | model.SubjectSettings | model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | model.SubjectReplication)
 	first, stop, err := start(ctx, col, t, true)
 	if err != nil {

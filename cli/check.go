@@ -109,7 +109,7 @@ that is then run for each finding that appears or ends.`
 
 func (a *app) check() *cobra.Command {
 	var f config.Flags
-	var watch bool
+	var watch, all bool
 	var format string
 	var timeout time.Duration
 	c := &cobra.Command{
@@ -120,6 +120,9 @@ func (a *app) check() *cobra.Command {
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		if watch && all {
+			return a.noVerdict(format, usage("--watch is for one cluster: start one for each"))
+		}
 		if watch {
 			if err := a.runWatch(ctx, f, format); err != nil {
 				return a.noVerdict(format, err)
@@ -130,6 +133,9 @@ func (a *app) check() *cobra.Command {
 			var stop context.CancelFunc
 			ctx, stop = context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no verdict within %v: raise --timeout", timeout))
 			defer stop()
+		}
+		if all {
+			return a.checkAll(ctx, c.Flags(), f, format)
 		}
 		v, err := a.runCheck(ctx, f, format)
 		switch {
@@ -144,6 +150,7 @@ func (a *app) check() *cobra.Command {
 	c.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return a.noVerdict(cmp.Or(formatIn(os.Args), format), err) })
 	connectFlags(c.Flags(), &f)
 	formatFlag(c, &format, "text", "text", "json", "nagios")
+	c.Flags().BoolVar(&all, "all", false, "check all clusters of config.toml, or those named; exit with the worst")
 	c.Flags().BoolVar(&watch, "watch", false, "keep running, and print each change of the verdict")
 	c.Flags().DurationVar(&timeout, "timeout", 0, "without --watch: give up after this time, with exit code 3")
 	privacyFlag(c.Flags(), &f)
@@ -155,7 +162,7 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verd
 	if err != nil {
 		return verdict{}, err
 	}
-	s, err := settledSnapshot(ctx, t)
+	s, err := a.settledSnapshot(ctx, t)
 	if err = cmp.Or(err, ctx.Err()); err != nil { // an interrupted check may have missed a problem
 		return verdict{}, err
 	}
@@ -165,9 +172,9 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verd
 }
 
 // settledSnapshot polls a cluster until its findings are confirmed.
-func settledSnapshot(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
+func (a *app) settledSnapshot(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
 	t.Refresh = 500 * time.Millisecond
-	col := watcherOf(t, hostsOf(t))
+	col := a.watcher(t, hostsOf(t))
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err

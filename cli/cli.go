@@ -46,7 +46,8 @@ type app struct {
 	dial    func(ctx context.Context, network, address string) (net.Conn, error) // nil except in tests
 	signals chan os.Signal                                                       // likewise
 
-	cleanups []func() // run when the command has ended
+	apart    *apart.Store // of one cluster of a fleet; nil for that of the process
+	cleanups []func()     // run when the command has ended
 }
 
 func run(ctx context.Context, args []string, s streams) int { return (&app{streams: s}).run(ctx, args) }
@@ -60,9 +61,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	err := root.ExecuteContext(ctx)
 	stop()
-	for _, cleanup := range a.cleanups {
-		cleanup()
-	}
+	a.close()
 	// Only command line syntax errors arrive here. A command's own error is stored in the app.
 	if err != nil {
 		a.err = err
@@ -143,4 +142,10 @@ func usage(format string, args ...any) error {
 
 func noAnswer(format string, args ...any) error {
 	return &exitError{exitNoAnswer, fmt.Errorf(format, args...)}
+}
+
+func (a *app) close() {
+	for _, cleanup := range a.cleanups {
+		cleanup()
+	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/history"
 	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/counters"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui"
@@ -43,6 +44,8 @@ type consoleSetup struct {
 	history                                             *history.Server        // may be nil
 	commands                                            []console.UserCommand  // user-defined
 	health                                              []*console.HealthCheck // none for recordings
+	fleet                                               []string
+	switchTo                                            func(cluster string) // nil outside a fleet
 }
 
 func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) error {
@@ -50,7 +53,10 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 		Acks:    s.acks(),
 		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii, Bell: s.bell,
 		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundleWriter(nil), Commands: s.commands, HostOf: s.hosts.Name,
-		Input: a.in, Output: a.out, PastMetrics: s.pastMetrics,
+		Input: a.in, Output: a.out, PastMetrics: s.pastMetrics, Fleet: s.fleet, SwitchTo: s.switchTo,
+	}
+	if s.driver != nil {
+		opt.Counters = &counters.Reader{Driver: s.driver}
 	}
 	if s.history != nil {
 		opt.History = func(ctx context.Context, nodes []*model.Node, until time.Time) (*metrics.Day, error) {

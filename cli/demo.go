@@ -69,6 +69,9 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	if !d.serve { // other processes could not reach it
 		o.Balancing = demo.OneBalancer()
 	}
+	if d.scenario == fleetScenario {
+		return a.watchDemoFleet(ctx, o, look)
+	}
 	sim, err := demo.Start(ctx, o)
 	if err != nil {
 		return err
@@ -77,12 +80,21 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	if d.serve {
 		return a.serveDemo(ctx, sim)
 	}
-	return a.watchDemo(ctx, d, sim, look)
+	c, setup, stop, err := collectDemo(ctx, d.scenario, sim, look)
+	if err != nil {
+		return err
+	}
+	defer stop()
+	return a.console(ctx, c, *setup)
+}
+
+func scenarios() []demo.Scenario {
+	return append(demo.Scenarios(), demo.Scenario{Name: fleetScenario, About: "four clusters in one list, three of them in trouble"})
 }
 
 // listScenarios prints every scenario, with its recovery exercise if it has one.
 func (a *app) listScenarios() error {
-	for _, s := range demo.Scenarios() {
+	for _, s := range scenarios() {
 		text := fmt.Sprintf("%-24s %s\n", s.Name, s.About)
 		if s.Practise != "" {
 			text += fmt.Sprintf("%-24s   practise: %s\n", "", s.Practise)
@@ -107,12 +119,14 @@ func displayFlagsOnly(f config.Flags) config.Flags {
 
 func (d *demoFlags) validate() error {
 	names := make([]string, 0, 8)
-	for _, s := range demo.Scenarios() {
+	for _, s := range scenarios() {
 		names = append(names, s.Name)
 	}
 	switch {
 	case !slices.Contains(names, d.scenario):
 		return usage("--scenario %s: use %s", d.scenario, strings.Join(names, ", "))
+	case d.serve && d.scenario == fleetScenario:
+		return usage("--serve serves one cluster: choose another scenario")
 	case d.nodes < 1 || d.nodes > 100:
 		return usage("--nodes %d: use 1 to 100", d.nodes)
 	case d.threads < 0 || d.threads > 10000:
@@ -123,30 +137,31 @@ func (d *demoFlags) validate() error {
 	return nil
 }
 
-func (a *app) watchDemo(ctx context.Context, d demoFlags, sim *demo.Cluster, look *config.Target) error {
+func collectDemo(
+	ctx context.Context, scenario string, sim *demo.Cluster, look *config.Target,
+) (c *collector.Collector, setup *consoleSetup, stop func(), err error) {
 	book, hosts, balancers := apart.New(""), demoHosts(sim), sim.Balancers()
 	o := collector.Options{
 		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Resolve: demo.NoSuchHost, Apart: book,
-		Log: hosts.Log, Size: hosts.Size, Resources: hosts.Resources, Balancers: balancers,
+		Log: hosts.Log, Size: hosts.Size, Resources: hosts.Resources, Balancers: balancers, Cluster: look.Cluster,
 	}
 	if sim.InPods() {
 		o.Pods = sim.Pods
 	}
-	c := collector.New(o)
+	c = collector.New(o)
 	first, stop, err := start(ctx, c, look, true)
 	if err != nil {
-		return err
+		return nil, nil, nil, err
 	}
-	defer stop()
 	inspector := inspect.NewInspector(sim.Driver)
 	inspector.ExplainDriver = sim.ExplainDriver
-	return a.console(ctx, c, consoleSetup{
+	return c, &consoleSetup{
 		cluster: first.Cluster, interval: look.Refresh, theme: look.Theme, noColor: look.NoColor, ascii: look.ASCII, bell: look.Bell,
-		readOnly: look.ReadOnly, privacy: look.Privacy, demo: d.scenario, inspector: inspector, driver: sim.Driver,
+		readOnly: look.ReadOnly, privacy: look.Privacy, demo: scenario, inspector: inspector, driver: sim.Driver,
 		pastMetrics: func(ctx context.Context) iter.Seq[*model.Snapshot] { return sim.Before(ctx, look.Refresh) },
-		hosts:       hosts, apart: book, balancers: balancers,
+		hosts:       hosts, apart: book, balancers: balancers, production: look.Production,
 		health: healthChecks(sim.Driver, &hosts, look.Privacy, c, func(*model.Snapshot) *verify.Store { return new(verify.Store) }),
-	})
+	}, stop, nil
 }
 
 func (a *app) serveDemo(ctx context.Context, sim *demo.Cluster) error {

@@ -73,7 +73,7 @@ func (a *app) advise(ctx context.Context, f config.Flags, p model.Process) (*adv
 		return nil, err
 	}
 	t.Refresh = 200 * time.Millisecond // discovery takes a few ticks
-	col := watcherOf(t, hostsOf(t))
+	col := a.watcher(t, hostsOf(t))
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err

@@ -80,7 +80,7 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 		defer func() { failed = cmp.Or(failed, file.Close()) }()
 		keep = file.add
 	}
-	col := watcherOf(t, hostsOf(t))
+	col := a.watcher(t, hostsOf(t))
 	if o.full {
 		col.Demand(model.SubjectDigests | model.SubjectSettings)
 	}

@@ -39,7 +39,7 @@ Save a report as JSON and pass it to a later one with --since, to see what is ne
 
 type reportOptions struct {
 	format, output, since string
-	resume                bool
+	resume, all           bool
 }
 
 var reportFormats = map[string]func(*report.Report, io.Writer) error{
@@ -58,6 +58,13 @@ func (a *app) reportCommand() *cobra.Command {
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		if o.all {
+			worst, err := a.reportAll(ctx, c.Flags(), f, o, schemas)
+			if err != nil {
+				return &exitError{exitUnknown, err}
+			}
+			return exitWith(worst)
+		}
 		r, err := a.runReport(ctx, f, o, schemas)
 		switch {
 		case err != nil:
@@ -77,6 +84,7 @@ func (a *app) reportCommand() *cobra.Command {
 	c.Flag("format").Usage += " (default: by the name of the file, else md)"
 	c.Flags().StringVarP(&o.output, "output", "o", "", "write to this file")
 	c.Flags().StringVar(&o.since, "since", "", "compare with this earlier report, in JSON")
+	c.Flags().BoolVar(&o.all, "all", false, "rank all clusters of config.toml, or those named, on one page")
 	c.Flags().BoolVar(&o.resume, "resume", false, "skip the schemas that a cancelled report has already read")
 	c.Flags().StringSliceVar(&schemas, "schema", nil, "only these schemas; * and ? stand for any characters")
 	privacyFlag(c.Flags(), &f)
@@ -118,7 +126,7 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOptions, schemas []string) (*report.Report, error) {
 	t.Refresh = 500 * time.Millisecond
 	hosts := hostsOf(t)
-	col := watcherOf(t, hosts)
+	col := a.watcher(t, hosts)
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
@@ -278,15 +286,20 @@ func checkWritable(name string) error {
 	return failed
 }
 
-func (a *app) writeReport(r *report.Report, write func(*report.Report, io.Writer) error, name string) error {
+// writeTo writes to a file, or to standard output if its name is "".
+func (a *app) writeTo(name string, write func(io.Writer) error) error {
 	if name == "" {
-		return write(r, a.out)
+		return write(a.out)
 	}
 	file, err := os.OpenFile(name, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(write(r, file), file.Close()); err != nil {
+	return errors.Join(write(file), file.Close())
+}
+
+func (a *app) writeReport(r *report.Report, write func(*report.Report, io.Writer) error, name string) error {
+	if err := a.writeTo(name, func(w io.Writer) error { return write(r, w) }); err != nil || name == "" {
 		return err
 	}
 	var text strings.Builder
@@ -294,6 +307,6 @@ func (a *app) writeReport(r *report.Report, write func(*report.Report, io.Writer
 	for i, t := range r.First() {
 		fmt.Fprintf(&text, "  %d. %s: %s\n", i+1, t.Level, t.Heading())
 	}
-	_, err = io.WriteString(a.out, text.String())
+	_, err := io.WriteString(a.out, text.String())
 	return err
 }

@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
@@ -40,7 +43,7 @@ func (a *app) root() *cobra.Command {
 	screenFlags(root.Flags(), &f)
 	root.Flags().BoolVar(&wait, "wait", false, "start the console even if no server answers yet")
 	root.AddCommand(a.demo(), a.check(), a.record(), a.replay(), a.bundle(), a.reportCommand(), a.accept(), a.forget(), a.equal(), a.verify(), a.preflight(), a.recover(), a.rolling(), a.config())
-	root.AddCommand(a.doctor(), a.logs(), a.serve(), a.man(), a.ddl(), a.explain())
+	root.AddCommand(a.doctor(), a.logs(), a.serve(), a.man(), a.ddl(), a.explain(), a.fleet())
 	addHelp(root)
 	addCompletions(root)
 	suggestCommands(root, &f, net.DefaultResolver.LookupHost)
@@ -56,23 +59,28 @@ func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
 		return err
 	}
 	hosts := hostsOf(t)
-	c := watcherOf(t, hosts)
+	c := a.watcher(t, hosts)
 	first, stop, err := start(ctx, c, t, wait)
 	if err != nil {
 		return err
 	}
 	defer stop()
+	setup := a.liveSetup(t, hosts, c, first)
+	defer closeBalancers(setup.balancers)
+	return a.console(ctx, c, setup)
+}
+
+// liveSetup configures the console of a real cluster. The caller closes its balancers.
+func (a *app) liveSetup(t *config.Target, hosts actions.Hosts, c *collector.Collector, first *model.Snapshot) consoleSetup {
 	now := time.Now()
 	past, notice := recordedSnapshots(t, now.Add(-backfillSpan), now)
 	inspector := inspect.NewInspector(t.Driver)
 	inspector.ExplainDriver = t.ExplainDriver()
-	balancers := balancersOf(t)
-	defer closeBalancers(balancers)
-	return a.console(ctx, c, consoleSetup{
+	return consoleSetup{
 		cluster: clusterName(t, first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell,
 		readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production, inspector: inspector, driver: t.Driver,
-		hosts: hosts, balancers: balancers, apart: apart.Default(),
+		hosts: hosts, balancers: balancersOf(t), apart: cmp.Or(a.apart, apart.Default()),
 		health: healthChecks(t.Driver, &hosts, t.Privacy, c, func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }), commands: customCommands(t),
 		past: past, notice: notice, history: t.History,
-	})
+	}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -84,9 +85,10 @@ func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 	return collector.New(collectorOptions(t, hosts))
 }
 
-// watcherOf is collectorOf for commands that show or judge the load. It stays logged in to each host.
-func watcherOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
+// watcher is collectorOf for commands that show or judge the load. It stays logged in to each host.
+func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collector {
 	o := collectorOptions(t, hosts)
+	o.Apart = cmp.Or(a.apart, o.Apart)
 	if hosts.Known() {
 		o.Resources, o.FollowLog = hosts.Resources, hosts.LogNews
 	}

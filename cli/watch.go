@@ -41,7 +41,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 	if err != nil {
 		return err
 	}
-	col := watcherOf(t, hostsOf(t))
+	col := a.watcher(t, hostsOf(t))
 	_, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return err

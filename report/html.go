@@ -26,22 +26,26 @@ var (
 // HTML writes the report as a self-contained page. It avoids html/template, which calls methods by name: the linker
 // would keep every method, adding 3 MB to the binary.
 func (r *Report) HTML(out io.Writer) error {
-	title, at := "Health of "+r.Cluster, r.At.Format(time.DateTime)
+	return writePage(out, "Health of "+r.Cluster, r.At,
+		r.htmlVerdict(),
+		g.If(len(r.Findings) > 0, section("The cluster", g.Map(r.ClusterItems(), htmlFinding))),
+		r.htmlChecks(),
+		g.Iff(len(r.Checked.Figures) > 0, r.htmlCapacity),
+		g.Iff(len(r.Checked.Sizes) > 0, r.htmlSizes),
+		g.Iff(len(r.Checked.Queries) > 0, r.htmlQueries),
+		g.Iff(r.Since != nil, r.htmlSince),
+		g.If(len(r.Checked.Gaps) > 0, section("Not checked", h.Ul(g.Map(r.Checked.Gaps, htmlGap)))),
+	)
+}
+
+func writePage(out io.Writer, title string, made time.Time, content ...g.Node) error {
+	at := made.Format(time.DateTime)
 	page := h.Doctype(h.HTML(h.Lang("en"),
 		h.Head(h.Meta(h.Charset("utf-8")), h.Meta(h.Name("viewport"), h.Content("width=device-width, initial-scale=1")),
 			h.TitleEl(g.Text(title+", "+at)), h.StyleEl(g.Raw(style))),
 		h.Body(
-			h.Header(h.H1(g.Text(title)), h.P(h.Time(h.DateTime(r.At.Format(time.RFC3339)), dim(at)))),
-			h.Main(
-				r.htmlVerdict(),
-				g.If(len(r.Findings) > 0, section("The cluster", g.Map(r.ClusterItems(), htmlFinding))),
-				r.htmlChecks(),
-				g.Iff(len(r.Checked.Figures) > 0, r.htmlCapacity),
-				g.Iff(len(r.Checked.Sizes) > 0, r.htmlSizes),
-				g.Iff(len(r.Checked.Queries) > 0, r.htmlQueries),
-				g.Iff(r.Since != nil, r.htmlSince),
-				g.If(len(r.Checked.Gaps) > 0, section("Not checked", h.Ul(g.Map(r.Checked.Gaps, htmlGap)))),
-			),
+			h.Header(h.H1(g.Text(title)), h.P(h.Time(h.DateTime(made.Format(time.RFC3339)), dim(at)))),
+			h.Main(content...),
 			h.Script(g.Raw(script)))))
 	buffered := bufio.NewWriter(out)
 	if err := page.Render(buffered); err != nil {
@@ -54,7 +58,7 @@ func (r *Report) htmlVerdict() g.Node {
 	return g.Group{
 		h.P(h.Class("verdict "+r.Headline.Level.String()), g.Text(r.Headline.Text)),
 		h.P(h.Class("verdict "+r.shownLevel().String()), g.Text(r.Summary())),
-		htmlFirst(r.First()),
+		htmlFirst("Do first", r.First()),
 		table("Nodes", "", g.Group{heads("", "node", "version", "state"), heads("number", "up")}, g.Map(r.Nodes, func(n Node) g.Node {
 			return h.Tr(rowHead(n.Name), textCell(n.Version), textCell(n.State), h.Td(h.Class("number"), g.If(n.Uptime > 0, g.Text(phrase.Roughly(n.Uptime)))))
 		})),
@@ -62,8 +66,8 @@ func (r *Report) htmlVerdict() g.Node {
 	}
 }
 
-func htmlFirst(first []Priority) g.Node {
-	return g.If(len(first) > 0, section("Do first", h.Ol(g.Map(first, func(t Priority) g.Node {
+func htmlFirst(title string, first []Priority) g.Node {
+	return g.If(len(first) > 0, section(title, h.Ol(g.Map(first, func(t Priority) g.Node {
 		return h.Li(h.Strong(level(t.Level, "")), g.Text(" "+t.Heading()), aside(strings.Join(t.Do, " ")))
 	}))))
 }

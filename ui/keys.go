@@ -124,7 +124,7 @@ func (s *shell) shellKeys() []console.Action {
 			Detail("all keys of this pane").AlwaysInFooter("help"),
 		console.Do("commands by name", func(c *console.Console) { c.Mode = &paletteMode{of: s} }, ":").InFooterIfRoom("commands"),
 		console.Act("quit", func(*console.Console) tea.Cmd { return tea.Quit }, "q").InFooterIfRoom("quit"),
-		console.Do("back", plain(s.back), "esc").Detail("out of details, a selection, a filter, the past or a pause"),
+		console.Act("back", s.back, "esc").Detail("out of details, a selection, a filter, the past or a pause"),
 		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.WhyNoRun(&s.Console) }),
 		console.Do("watch rule", s.watch.Open, "W").Detail("automatically kill what runs too long; previews first").Unless(s.WhyReadOnly),
 		console.Do("refresh more often", func(c *console.Console) { changeInterval(c, -1) }, "-"),
@@ -188,7 +188,7 @@ func (s *shell) togglePause() {
 }
 
 // back undoes one step: details, a selection, a filter, a jump to another pane, and last the past or a pause.
-func (s *shell) back() {
+func (s *shell) back(*console.Console) tea.Cmd {
 	shower, _ := s.Pane().(statements.DigestShower)
 	switch {
 	case s.Pane().Back():
@@ -202,9 +202,12 @@ func (s *shell) back() {
 		previousPane(&s.Console)
 	case s.Paused:
 		s.togglePause()
+	case s.Opt.SwitchTo != nil:
+		return s.switchTo("")
 	default:
 		s.Notify("Esc: nothing to close; q quits, ? lists the keys")
 	}
+	return nil
 }
 
 // previousPane returns to the pane that led to this one, if any.

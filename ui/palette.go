@@ -24,6 +24,9 @@ type paletteMode struct {
 func (m *paletteMode) matches() []console.Action {
 	s, words := m.of, strings.Fields(strings.ToLower(string(m.Text)))
 	all := s.actions()
+	if len(words) > 0 && len(words[0]) > 1 && strings.HasPrefix("cluster", words[0]) {
+		all = append(s.fleetKeys(), all...)
+	}
 	if len(words) == 0 {
 		slices.SortStableFunc(all, func(a, b console.Action) int {
 			return slices.Index(s.recentCommands, b.Binding.Help().Desc) - slices.Index(s.recentCommands, a.Binding.Help().Desc)

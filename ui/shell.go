@@ -48,6 +48,7 @@ type shell struct {
 	snapshots    <-chan *model.Snapshot
 	clock        *time.Ticker
 
+	leaving       bool   // for another cluster: keys that are typed ahead are not for this one
 	mouseReleased bool   // mouse capture is off
 	pasteWarning  string // shown until the next key
 	past          record.Memory
@@ -178,12 +179,15 @@ func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
 			m, cmd = s, tea.Quit
 		}
 	}()
-	if s.err != nil {
+	if s.err != nil || s.leaving {
 		return s, tea.Quit
 	}
 	cmd, changed := s.handle(msg)
 	if m, ok := s.Mode.(console.Fetcher); ok {
 		cmd = tea.Batch(cmd, m.Next(&s.Console))
+	}
+	if p, ok := s.Pane().(console.Fetcher); ok {
+		cmd = tea.Batch(cmd, p.Next(&s.Console))
 	}
 	for _, w := range s.walkthroughs {
 		cmd = tea.Batch(cmd, w.Poll(&s.Console))
@@ -262,6 +266,8 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 	case request.AddIndex:
 		s.rolling.ChangeIndex(&s.Console, &alter.Order{IndexChange: msg.Change, Statement: msg.Statement})
 		return nil, true
+	case request.SavePrefs:
+		return s.savePrefs(), false
 	case eventMsg:
 		s.applyEvent(msg)
 		return nil, true

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/counters"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/table"
@@ -69,6 +70,12 @@ type Options struct {
 	Recovery   steps.Guide
 	Rolling    Roller
 	ShortWaits bool // for tests: drain and settle for one second each
+	// Counters reads all status variables; nil without live servers.
+	Counters *counters.Reader
+	// Fleet names the clusters that can be switched to. SwitchTo gets one, or "" for their list, and the console then
+	// ends. It is nil for a single cluster.
+	Fleet    []string
+	SwitchTo func(cluster string)
 	// ConfirmDelay is how long a prompt is shown before it accepts an answer; 0: the default.
 	ConfirmDelay time.Duration
 	// Input and Output replace the terminal, for tests; nil is the terminal.

@@ -30,6 +30,7 @@ var measurements = []measurement{
 	{"console", console, true, true},
 	{"hang", hang, true, true},
 	{"many", many, false, false},
+	{"fleet", fleet, false, false},
 	{"verify", verifyCosts, true, false},
 }
 
@@ -45,7 +46,7 @@ type bench struct {
 
 func main() {
 	seconds := flag.Int("seconds", 60, "length of a measurement")
-	only := flag.String("only", "", "comma-separated measurements: sources, server, first, console, hang, many, verify")
+	only := flag.String("only", "", "comma-separated measurements: sources, server, first, console, hang, many, fleet, verify")
 	load := flag.String("load", "shop", "what keeps the nodes busy: shop, or sysbench where it is installed")
 	before := flag.String("before", "", "another galeratop to measure beside this one, in first, console and many")
 	flag.Parse()

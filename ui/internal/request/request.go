@@ -9,3 +9,6 @@ type AddIndex struct {
 	// The statement that the index is for, with its literals, and its default database.
 	Schema, Statement string
 }
+
+// SavePrefs asks to store the preferences of the lists.
+type SavePrefs struct{}

@@ -1,0 +1,101 @@
+package cli
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/fleet"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/console"
+)
+
+const fleetHelp = `fleet lists the clusters of config.toml, the worst first. Enter opens a cluster's console, Esc leads back, and
+":cluster NAME" switches to another. A cluster that asks for a password does so when you open it.`
+
+func (a *app) fleet() *cobra.Command {
+	var f config.Flags
+	c := &cobra.Command{
+		Use:     "fleet [flags] [CLUSTER...]",
+		Short:   "Watch all configured clusters, and open their consoles",
+		Long:    fleetHelp,
+		Example: "galeratop fleet\ngaleratop fleet shop-prod shop-staging",
+		Args:    cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		if !a.onTerminal() {
+			return usage("fleet needs a terminal; without one use galeratop check --all")
+		}
+		all, err := a.fleetOf(ctx, c.Flags(), f)
+		if err != nil {
+			return err
+		}
+		clusters := make([]*fleet.Cluster, len(all.names))
+		for i, name := range all.names {
+			connect := func(ctx context.Context, prompt bool) (*fleet.Source, error) { return all.connect(ctx, name, prompt) }
+			clusters[i] = &fleet.Cluster{Name: name, Connect: connect}
+		}
+		f.Args = nil
+		look, err := config.Resolve(ctx, displayFlagsOnly(f), config.OSEnv())
+		if err != nil { // the rows say what is wrong with the file
+			look = &config.Target{Theme: f.Theme, NoColor: f.NoColor, ASCII: f.ASCII, Bell: f.Bell}
+		}
+		return a.showFleet(ctx, clusters, look, "")
+	})
+	c.Flags().StringVar(&f.ConfigFile, "config", "", "configuration file (default: see galeratop config path)")
+	c.Flags().BoolVar(&f.NoDefaults, "no-defaults", false, "read no option files")
+	screenFlags(c.Flags(), &f)
+	return c
+}
+
+func (a *app) showFleet(ctx context.Context, clusters []*fleet.Cluster, look *config.Target, demo string) error {
+	if err := a.needTerminal(); err != nil {
+		return err
+	}
+	return fleet.Run(ctx, clusters, console.Options{
+		Input: a.in, Output: a.out, Theme: look.Theme, NoColor: look.NoColor, ASCII: look.ASCII, Bell: look.Bell, Demo: demo,
+	})
+}
+
+func (c *fleetConfig) connect(ctx context.Context, name string, prompt bool) (*fleet.Source, error) {
+	a, t, err := c.open(ctx, name, prompt)
+	if err != nil {
+		return nil, err
+	}
+	hosts := hostsOf(t)
+	col := a.watcher(t, hosts)
+	first, stop, err := start(ctx, col, t, true)
+	if err != nil {
+		a.close()
+		return nil, err
+	}
+	return &fleet.Source{
+		Feed: col, Refresh: t.Refresh, Judge: listed(t, actions.DefaultAcks()), Stop: func() { stop(); a.close() },
+		Console: func(ctx context.Context, feed console.Feed, switchTo func(string)) error {
+			setup := a.liveSetup(t, hosts, col, first)
+			defer closeBalancers(setup.balancers)
+			setup.fleet, setup.switchTo = c.names, switchTo
+			return a.console(ctx, feed, setup)
+		},
+	}, nil
+}
+
+// listed returns how a cluster's snapshots become its row. acks may be nil.
+func listed(t *config.Target, acks *actions.Acks) func(*model.Snapshot) fleet.Row {
+	redact := redactorFor(t)
+	return func(s *model.Snapshot) fleet.Row {
+		shown := *redact(diagnosis.Acknowledged(s, acks.Of(s)))
+		shown.Pending = false // as in the console, a suspicion does not count until it is confirmed
+		return rowOf(&shown, t)
+	}
+}
+
+func rowOf(s *model.Snapshot, t *config.Target) fleet.Row {
+	v := verdictOf(s, t)
+	r := fleet.Row{Name: t.Cluster, Status: fleet.Status(v.code), Text: v.withCaveat(s), Snapshot: s, Production: t.Production}
+	r.Members, r.Synced = countMembers(s)
+	return r
+}

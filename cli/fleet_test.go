@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/spf13/pflag"
+
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+)
+
+// mixedFleet has one cluster that works, and one for each way of failing.
+func mixedFleet(t *testing.T, sim *demo.Cluster) string {
+	t.Helper()
+	section := func(name, seed, rest string) string {
+		return fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = %q\n%s\n", name, seed, sim.User(), rest)
+	}
+	seed, asks := sim.Addresses()[0], file(t, "asks.cnf", "[client]\npassword\n")
+	return file(t, "config.toml", section("asks", seed, fmt.Sprintf("defaults_file = %q", asks))+
+		section("broken", seed, `password = "not closed`)+section("calm", seed, fmt.Sprintf("password = %q", sim.Password()))+
+		section("dead", "127.0.0.1:1", "")+section("typo", seed, "pasword = 1")+section("wrong", seed, `password = "x"`))
+}
+
+func TestAClusterThatFailsCostsOnlyItsOwnRow(t *testing.T) {
+	for _, name := range []string{"check", "report"} {
+		synctest.Test(t, func(t *testing.T) {
+			sim := simulate(t, demo.Options{Threads: 2})
+			got := commandWithDialer(t, sim.Dial, name, "--all", "--format", "json", "--config", mixedFleet(t, sim))
+			var page struct {
+				Clusters []struct{ Cluster, Level string }
+			}
+			if err := json.Unmarshal([]byte(got.out), &page); err != nil || len(page.Clusters) != 6 {
+				t.Fatalf("%s: %v, %+v", name, err, got)
+			}
+			for _, c := range page.Clusters {
+				if c.Cluster != "dead" && (c.Level == "unknown") == (c.Cluster == "calm") {
+					t.Errorf("%s: %+v", name, c)
+				}
+			}
+			if got.code < 2 || statusNames[got.code] != page.Clusters[0].Level {
+				t.Errorf("%s: exit code %d for %+v", name, got.code, page)
+			}
+		})
+	}
+}
+
+func TestCheckAllHasALineForEachCluster(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 2})
+		for args, want := range map[string][2]int{
+			"calm": {0, 1}, "calm typo": {3, 2}, "--format nagios calm typo": {3, 3}, "-psecret": {3, 0}, "nowhere": {3, 0}, "--watch": {3, 0},
+		} {
+			got := commandWithDialer(t, sim.Dial, slices.Concat([]string{"check", "--all", "--config", mixedFleet(t, sim)}, strings.Fields(args))...)
+			if [2]int{got.code, strings.Count(got.out, "\n")} != want {
+				t.Errorf("%s: %+v", args, got)
+			}
+		}
+	})
+}
+
+func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
+	t.Setenv("MYSQL_PWD", "of one of them")
+	path := file(t, "config.toml", "[clusters.a]\nseeds = ['127.0.0.1:1']\n[clusters.b]\nseeds = ['127.0.0.1:2']\n")
+	f := config.Flags{ConfigFile: path, NoDefaults: true, Args: []string{"a"}}
+	all, err := (&app{dial: refuse}).fleetOf(t.Context(), &pflag.FlagSet{}, f)
+	actiontest.Must(t, err)
+	_, target, err := all.open(t.Context(), "a", false)
+	actiontest.Must(t, err)
+	for address, foreign := range map[string]bool{"127.0.0.1:1": false, "127.0.0.1:2": true} {
+		cfg, err := target.Driver(address)
+		actiontest.Must(t, err)
+		_, err = cfg.DialFunc(t.Context(), "tcp", address)
+		if errors.Is(err, otherClusterError("b")) != foreign || cfg.Passwd != "" {
+			t.Errorf("%s: %v, with the password %q", address, err, cfg.Passwd)
+		}
+	}
+}
