@@ -29,7 +29,7 @@ still, the disk space, what is in the way, what is dangerous, and the best way t
 Later statements are judged on the schema that the earlier ones leave. A file may have up to 16 MiB. The account needs
 PROCESS, and SELECT on the tables.
 
-Exit code: 0 harmless, 1 stops writes for longer than --max-stall, 2 dangerous, 3 unknown.`
+Exit code: 0 harmless, 1 stops writes for longer than --max-stall or has something in its way, 2 dangerous, 3 unknown.`
 
 type ddlOptions struct {
 	flags                  config.Flags

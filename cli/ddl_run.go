@@ -24,7 +24,8 @@ const ddlRunHelp = `
 
 --run makes one change, after you type the cluster's name. A non-unique index is added or dropped node by node: each is
 drained, changed on its own, and returned when it has caught up. An instant change runs as it is. Anything else is refused.
-Exit code with --run, --resume and --undo: 0 done, 1 failed or left before the end, 7 refused; 2 and 3 as elsewhere.`
+galeratop doctor prints the grants for it. Exit code with --run, --resume and --undo: 0 done, 1 failed or left before
+the end, 2 wrong use, 3 unknown flag or no server, 7 refused.`
 
 type runOptions struct {
 	run, resume, undo bool

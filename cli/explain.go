@@ -46,8 +46,8 @@ func (a *app) explain() *cobra.Command {
 		}
 		out := explained{Advice: found, Words: found.Lines(), Columns: found.Explanation.Columns, Rows: found.Explanation.Rows}
 		for i := range found.Cures {
-			run := []string{"galeratop", "ddl", "--run", "-e", found.Cures[i].Change.SQL()}
-			out.Commands = append(out.Commands, model.Printable(host.Line(append(run, targetArguments(c.Flags())...)), 0))
+			run := append([]string{"galeratop", "ddl", "--run", "-e", found.Cures[i].Change.SQL()}, targetArguments(c.Flags())...)
+			out.Commands = append(out.Commands, model.Printable(host.Line(run), 0))
 		}
 		if format == "json" {
 			return json.NewEncoder(a.out).Encode(out)

@@ -24,7 +24,7 @@ type paletteMode struct {
 func (m *paletteMode) matches() []console.Action {
 	s, words := m.of, strings.Fields(strings.ToLower(string(m.Text)))
 	all := s.actions()
-	if len(words) > 0 && len(words[0]) > 1 && strings.HasPrefix("cluster", words[0]) {
+	if len(words) > 0 && strings.HasPrefix(words[0], "cl") {
 		all = append(s.fleetKeys(), all...)
 	}
 	if len(words) == 0 {

@@ -37,7 +37,7 @@ func (a *Assistant) timed(s *model.Snapshot, m *steps.Move) *steps.Move {
 		}
 	case m.Kind != steps.Done || m.Aborted:
 	case o.Before == nil:
-		m.Means = "No statement on the table was seen before the change, so there is no time to compare."
+		m.Means = "No slow statement on the table was seen before the change, so there is no time to compare."
 	case measuring(&a.watch.after, s):
 		wait.Unattended = true
 		return wait

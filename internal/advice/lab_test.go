@@ -78,7 +78,8 @@ func TestAdviceOnRealServers(t *testing.T) {
 	}
 	inspector := inspect.NewInspector(account("mon"))
 	ask := func(on int, statement string) *advice.Advice {
-		return must(inspector.Advise(ctx, advice.Question{Node: nodes[on], Others: nodes, Process: model.Process{Query: statement, DB: "advised"}}))
+		p := model.Process{Query: statement, DB: "advised"}
+		return must(inspector.Advise(ctx, advice.Question{Node: nodes[on], Others: nodes, Process: p}))
 	}
 	if a := ask(0, cases[0].statement); a.Explanation.Refused == "" || a.Explanation.Grant != "" {
 		t.Errorf("a client's text was sent without the explain account: %+v", a.Explanation)
@@ -112,7 +113,8 @@ func TestAdviceOnRealServers(t *testing.T) {
 	must(conn.ExecContext(ctx, "SET SESSION wsrep_OSU_method = 'RSU'"))
 	must(conn.ExecContext(ctx, "ALTER TABLE orders ADD INDEX here (customer_id)"))
 	with, without := ask(0, cases[0].statement), ask(1, cases[0].statement)
-	if with.Nodes[0].Outcome != advice.MissingIndex || without.Nodes[0].Outcome != advice.ExtraIndex || summary(without) != string(advice.OtherNodes) {
+	if with.Nodes[0].Outcome != advice.MissingIndex || without.Nodes[0].Outcome != advice.ExtraIndex ||
+		summary(without) != string(advice.OtherNodes) {
 		t.Errorf("an index on one node: %v, and %v", with.Lines(), without.Lines())
 	}
 }

@@ -19,6 +19,9 @@ const Demand = model.SubjectDigests | model.SubjectProcesses | model.SubjectLive
 // MeasureFor is how long statements are watched before and after a change.
 const MeasureFor = 6 * time.Second
 
+// leastSampledLoad keeps a fast statement that was caught once from looking slow before a change, and cured after it.
+const leastSampledLoad = 0.5
+
 // Timing is what a statement costs while the application runs it. galeratop never runs it itself.
 type Timing struct {
 	Statement string     `json:"statement"` // in normal form
@@ -34,7 +37,8 @@ func Measure(top *topsql.Top, table ddl.Name, statement string) *Timing {
 			here := strings.EqualFold(t.Schema, table.Schema) || (t.Schema == "" && slices.Contains(r.Schemas, table.Schema))
 			return here && strings.EqualFold(t.Name, table.Table)
 		}
-		busiest := statement == "" && slices.ContainsFunc(sqltext.Tables(r.Text), names)
+		chance := r.All.AtMost && r.All.Load < leastSampledLoad
+		busiest := statement == "" && !chance && slices.ContainsFunc(sqltext.Tables(r.Text), names)
 		if r.Kind == topsql.Statement && (busiest || r.Text == statement || r.Text == top.Form(statement)) {
 			return &Timing{Statement: r.Text, Mean: r.All.Mean, Sampled: r.All.AtMost, Load: r.All.Load}
 		}

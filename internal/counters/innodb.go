@@ -25,8 +25,7 @@ func Lines(text string, private bool) []string {
 		}
 		text = text[:at[0]] + "(transactions, deadlocks and foreign key errors are hidden in privacy mode)" + rest
 	}
-	var lines []string
-	from := 0
+	lines, from := make([]string, 0, strings.Count(text, "\n")+1), 0
 	for _, at := range append(entryStart.FindAllStringIndex(text, -1), []int{len(text)}) {
 		entry := strings.TrimSuffix(text[from:at[0]], "\n")
 		lines, from = append(lines, strings.Split(sqltext.HideSecrets(entry), "\n")...), at[0]

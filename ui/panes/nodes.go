@@ -170,7 +170,7 @@ func (p *nodes) Keys() []console.Action {
 	if !p.showsDetails() {
 		keys[0], keys[3], keys[4] = keys[0].InFooter("details"), keys[3].InFooterIfRoom("next that differs"), keys[4].InFooter("fold")
 	}
-	return append(keys, p.viewKeys()...)
+	return slices.Concat(keys, p.viewKeys())
 }
 
 // standsOut reports whether a node is worth a look.

@@ -60,13 +60,13 @@ func (v *statusView) Refresh() {
 		}
 		return "", ""
 	}
-	columns := []table.Column[string]{
+	v.List.Columns = []table.Column[string]{
 		{Title: " ", Min: 1, Max: 1, Cell: pin},
 		{Title: "variable", Min: 38, Max: max(38, v.s.Width/3), Cell: func(name *string) (string, draw.Style) { return *name, "" }},
 	}
 	order := map[string]string{}
 	for _, n := range v.s.Snap.Nodes {
-		columns = append(columns, table.Column[string]{
+		v.List.Columns = append(v.List.Columns, table.Column[string]{
 			Title: n.Name, Min: 12, Max: max(12, v.s.Width/7), Right: true, Priority: 1, Descending: true,
 			Cell: func(name *string) (string, draw.Style) { return v.cell(n, *name) },
 			Rank: func(name *string) float64 { return v.typical(n, *name).V },
@@ -76,7 +76,6 @@ func (v *statusView) Refresh() {
 			order[name] = mark + strings.ToLower(name)
 		}
 	}
-	v.List.Columns = columns
 	v.List.All = slices.SortedFunc(maps.Keys(order), func(a, b string) int { return strings.Compare(order[a], order[b]) })
 	v.List.Arrange()
 }

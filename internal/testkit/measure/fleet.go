@@ -23,7 +23,8 @@ func fleet(ctx context.Context, b *bench) error {
 			return err
 		}
 		context.AfterFunc(ctx, func() { _ = sim.Close() })
-		config = fmt.Appendf(config, "[clusters.c%d]\nseeds = [%q]\nuser = %q\npassword = %q\n", n, sim.Addresses()[0], sim.User(), sim.Password())
+		config = fmt.Appendf(config, "[clusters.c%d]\nseeds = [%q]\nuser = %q\npassword = %q\n",
+			n, sim.Addresses()[0], sim.User(), sim.Password())
 		if n != 5 && n != 50 {
 			continue
 		}
