@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/backup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -17,7 +18,7 @@ func confirmKeep(ctx context.Context, w *walkthrough.Walkthrough, names []string
 		return err
 	}
 	w.Print("The rows of " + strings.Join(names, ", ") + " are kept. LOST: everything that only " + strings.Join(called, ", ") + " has. " +
-		"You can keep a copy of each before it is rebuilt by SST.")
+		"You can keep a copy of each before it is rebuilt by SST; " + backup.Brief(w.Runner.Latest()) + ".")
 	for {
 		if ok, err := w.Confirm(ctx, w.Runner.Options.Session.Cluster); err != nil {
 			return err

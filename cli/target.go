@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/backup/source"
 	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/model"
 )
@@ -96,10 +97,11 @@ func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collecto
 }
 
 func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
+	backups := source.Sources{Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Operator: t.OperatorBackups, Expected: t.BackupMaxAge > 0}
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
 		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits, Balancers: balancersOf(t),
-		IndexChange: unfinishedIndex,
+		IndexChange: unfinishedIndex, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
 	}
 	if t.Pods != nil {
 		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members

@@ -38,6 +38,7 @@ type assembler struct {
 	known         map[string]*node // room for the index that discover makes
 	diagnosis     *diagnosis.Diagnosis
 	dataSize      dataSize
+	backups       backups
 	journal       journalReader
 	interval      time.Duration
 	tick          uint64

@@ -56,6 +56,10 @@ type Options struct {
 	NextStart func(ctx context.Context, n *model.Node) *model.NextStart
 	// IndexChange reads a cluster's unfinished index change from the journal. It is optional, and may return nil.
 	IndexChange func(cluster string) *model.IndexChange
+	// Backups finds the last backup, every few minutes. It is optional.
+	Backups func(ctx context.Context, members []*model.Node) model.Backups
+	// BackupMaxAge is the age from which that backup is a finding; 0 for none.
+	BackupMaxAge time.Duration
 }
 
 // Collector produces snapshots of one cluster. Create it with New and start it with Run.

@@ -221,6 +221,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.fillManagers(s)
 	a.fillBalancers(s)
 	a.fillDataSize(s)
+	a.fillBackups(s)
 	a.fillIndexChange(s)
 	a.fillPartings(s)
 	a.fillHosts(s)

@@ -141,6 +141,7 @@ func (t *Target) OpenKube(ctx context.Context) (stop func(), err error) {
 	}
 	t.Cluster = cmp.Or(t.Cluster, t.Kube.String()) // all clusters of mariadb-operator have the same wsrep_cluster_name
 	t.Seeds, t.Dial, t.Pods, t.PodManager = nil, c.Dial, c.Pods, c.Manager
+	t.OperatorBackups = c.Backups()
 	for _, m := range c.Pods().Members {
 		t.Seeds = append(t.Seeds, m.Address)
 	}

@@ -101,8 +101,18 @@ read_only = false
 #user = "mysql"
 `
 
+// backupKeys belong to the cluster's own table, which ends at serviceHeading.
+const (
+	serviceHeading = "\n# Override the default commands"
+	backupKeys     = `# Warn if the last backup is older, in hours or days. See docs/data.md.
+#backup_max_age = "36h"
+# Where mariadb-backup or xtrabackup writes on the nodes' hosts, if it runs without --history.
+#backup_dir = "/var/backups/mysql"
+`
+)
+
 // sampleFile is what WriteSample writes. Sample is an exported constant, so its value stays as it was released.
-var sampleFile = movedPages.Replace(Sample) + `
+var sampleFile = strings.Replace(movedPages.Replace(Sample), serviceHeading, backupKeys+serviceHeading, 1) + `
 # Lower a rule or a check of the report to "warning" or "notice", or silence it. The reason is shown with its findings.
 #[clusters.shop-prod.rules]
 #durability = { level = "silenced", reason = "the nodes are in three data centres" }

@@ -65,6 +65,11 @@ type Target struct {
 	// History provides the last day's metrics; it may be nil.
 	History *history.Server `json:"-"`
 
+	BackupDir    string        `json:",omitempty"` // on the nodes' hosts, or ""
+	BackupMaxAge time.Duration `json:",omitempty"` // 0: no age is a finding
+	// OperatorBackups lists an operator's finished backups. OpenKube sets it, if there is an operator.
+	OperatorBackups func(context.Context) ([]model.Backup, error) `json:"-"`
+
 	// Dial, if set, replaces the network dialer.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error) `json:"-"`
 
@@ -284,6 +289,7 @@ func (r *resolver) fill() {
 	if address := r.cluster.HistoryURL; address != nil {
 		t.History, _ = history.New(*address) // already validated
 	}
+	t.BackupDir, t.BackupMaxAge = deref(r.cluster.BackupDir), parseAge(deref(r.cluster.BackupMaxAge))
 	t.ServerDefaults, t.ServerUser = deref(r.cluster.Service.DefaultsFile), deref(r.cluster.Service.User)
 	if way := (host.Transport{Prefix: t.HostCommand}); way.Known() && !way.PerHost() && max(len(r.cluster.Seeds), len(r.cluster.Nodes)) > 1 {
 		t.Warnings = append(t.Warnings, r.doc.where("clusters", r.name, "host_command")+" has no {host}: commands work only for nodes on this host")

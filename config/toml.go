@@ -64,6 +64,8 @@ type clusterConfig struct {
 	Service         service           `toml:"service"`
 	Recording       *string           `toml:"recording"`
 	HistoryURL      *string           `toml:"history_url"`
+	BackupDir       *string           `toml:"backup_dir"`
+	BackupMaxAge    *string           `toml:"backup_max_age"`
 	Explain         explainAccount    `toml:"explain"`
 
 	Rules     map[string]ruleLimit `toml:"rules"`

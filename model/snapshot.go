@@ -39,6 +39,8 @@ type Snapshot struct {
 	FullDisks []FullDisk `json:"full_disks,omitempty"`
 	// DataSize is that of one member's tablespaces. It is read only where a probe limits how long an SST may take.
 	DataSize Num `json:"data_bytes,omitzero"`
+	// Backups is nil until their sources have answered.
+	Backups *Backups `json:"backups,omitempty"`
 	// IndexChange is the one that is unfinished, if any. Only its finding is recorded.
 	IndexChange *IndexChange `json:"-"`
 	// Untraced lists the nodes for which no error log with their view history is available.

@@ -54,6 +54,7 @@ func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 	}
 	r.samples = samples
 	out.Outages, out.Balancers = r.outages(s.Outages), r.balancers(s.Balancers)
+	out.Backups = r.backups(s.Backups)
 	if !s.Marked {
 		r.searchOwnWords(&out)
 	}
@@ -69,6 +70,18 @@ func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 	out.Earlier = slices.Clone(s.Earlier)
 	for i := range out.Earlier {
 		out.Earlier[i].Text = r.LogLine(out.Earlier[i].Text)
+	}
+	return &out
+}
+
+func (r *Redactor) backups(b *model.Backups) *model.Backups {
+	if b == nil {
+		return nil
+	}
+	out := *b
+	out.Unread = nil
+	for _, why := range b.Unread {
+		out.Unread = append(out.Unread, r.Error(why))
 	}
 	return &out
 }

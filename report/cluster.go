@@ -86,7 +86,7 @@ func (r *Report) Figures() [][]string {
 func (r *Report) Caveats() []string {
 	out := []string{
 		"A container may have less memory than its host.",
-		"Backups are seen by their locks only: dumps in one transaction, snapshots and backups of replicas take none.",
+		"These figures count backups by their locks only: dumps in one transaction, snapshots and backups of replicas take none.",
 	}
 	if !r.Checked.Cluster {
 		return out

@@ -63,6 +63,7 @@ func (r *Report) htmlVerdict() g.Node {
 			return h.Tr(rowHead(n.Name), textCell(n.Version), textCell(n.State), h.Td(h.Class("number"), g.If(n.Uptime > 0, g.Text(phrase.Roughly(n.Uptime)))))
 		})),
 		g.If(len(r.Topology) > 0, h.Ul(items(r.Topology))),
+		g.If(len(r.Backups) > 0, h.Ul(items(r.Backups))),
 	}
 }
 

@@ -23,6 +23,7 @@ func (r *Report) Markdown(out io.Writer) error {
 		row(&b, n.Name, n.Version, n.State, phrase.Roughly(n.Uptime))
 	}
 	bullets(&b, r.Topology)
+	bullets(&b, r.Backups)
 	if now := r.ClusterItems(); len(now) > 0 {
 		b.WriteString("\n## The cluster\n")
 		for i := range now {

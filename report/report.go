@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/backup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/servers"
@@ -28,6 +29,7 @@ type Report struct {
 	Headline model.Headline  `json:"headline"`
 	Nodes    []Node          `json:"nodes"`
 	Topology []string        `json:"topology,omitempty"`
+	Backups  []string        `json:"backups,omitempty"`
 	Findings []model.Finding `json:"findings"` // from the diagnosis rules, as in the console
 	Checked  Checked         `json:"checked"`
 	Since    *Change         `json:"since,omitempty"`
@@ -117,7 +119,7 @@ func (g *Gap) Remedy() string {
 // Of returns the report for a snapshot. The caller fills in Checked.
 func Of(s *model.Snapshot) *Report {
 	r := &Report{V: Version, Cluster: s.Cluster, At: s.At, Headline: s.Headline, Topology: topology(s), Findings: slices.Clone(s.Findings)}
-	r.Edition = edition
+	r.Edition, r.Backups = edition, backup.Describe(s)
 	for _, n := range s.Nodes {
 		out := Node{Name: n.Name, State: "no answer"}
 		if n.Sample != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/backup"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -65,6 +66,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		Kind: steps.Ask, Code: c.code, Title: c.title, Found: slices.Concat(c.proof, w.rows(w.members)), Means: c.means,
 		Will: []string{
 			c.advice, "the nodes of the other side are stopped one by one; you can keep a copy of their data; then they get an SST",
+			backup.Brief(w.Snapshot),
 		},
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}

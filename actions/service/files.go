@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/internal/backup"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -325,6 +326,7 @@ func sstEffects(c *hostCase) []string {
 	default:
 		out = append(out, "by its position, it has nothing that the cluster lacks; rows that differ at the same position are lost")
 	}
+	out = append(out, backup.Brief(c.Snapshot))
 	out = append(out, traffic.StartEffects(c.Snapshot, c.node.ID, true)...)
 	return append(out, "its donor falls behind or takes no writes meanwhile, depending on the SST method")
 }

@@ -26,6 +26,7 @@ var Rules = rule.Table(
 		durability,
 		sharedNames,
 		halfChanged,
+		backupRule,
 		{
 			ID: "settings-differ", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 3, Clear: 2,
 			Source: "documentation of the variables", Find: differing,
@@ -149,7 +150,7 @@ func desyncLeft(v *rule.View) []model.Finding {
 		if lasted >= desyncWarns {
 			level = model.LevelWarning
 		}
-		out = append(out, model.Finding{
+		f := model.Finding{
 			About: n.ID, Level: level, Title: n.Name + " is desynced by hand", Since: from, Nodes: []string{n.ID}, Action: "resync",
 			Why: "A desynced node is exempt from flow control: it can fall behind without limit, its readers see stale data, " +
 				"and if it falls behind the others' gcache, it cannot catch up by IST.",
@@ -162,7 +163,8 @@ func desyncLeft(v *rule.View) []model.Finding {
 				rule.Reported(n, "wsrep_desync_count", n.Status().DesyncCount.Text()),
 				rule.Reported(n, "wsrep_local_recv_queue", n.Status().RecvQueue.Text()),
 			},
-		})
+		}
+		out = append(out, explainDesync(f, n))
 	}
 	return out
 }

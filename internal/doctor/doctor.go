@@ -68,7 +68,8 @@ func Count(nodes []Node, status Status) (count int) {
 type Doctor struct {
 	Driver    func(address string) (*mysql.Config, error)
 	Hosts     actions.Hosts
-	Verifying bool // the TLS mode verifies the server's certificate
+	Verifying bool   // the TLS mode verifies the server's certificate
+	BackupDir string // on the hosts, or ""
 }
 
 // serverLimit bounds all statements on one server together.
@@ -109,7 +110,7 @@ func (d *Doctor) server(ctx context.Context, n *model.Node) []Check {
 	}
 	s.account = quoteAccount(user)
 	login := Check{ID: "login", Status: OK, Text: "login as " + s.account + " to " + s.Server.Version}
-	return slices.Concat([]Check{login, d.encryption(ctx, s, n.Address)}, s.features(ctx), s.privileges(ctx))
+	return slices.Concat([]Check{login, d.encryption(ctx, s, n.Address)}, s.features(ctx), s.privileges(ctx), []Check{s.backupHistory(ctx)})
 }
 
 func noLogin(f *model.Failure) Check {

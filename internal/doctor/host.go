@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/backup/source"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -39,6 +40,9 @@ func (d *Doctor) host(ctx context.Context, n *model.Node) []Check {
 		facts.Flavour = reading.Flavour
 		_ = host.TryFollow(ctx, hosts.Transport, name, facts) // likewise
 		hosts.Capacity(ctx, n)
+		if d.BackupDir != "" {
+			_, _ = source.Directory(ctx, &hosts, n, d.BackupDir) // likewise
+		}
 	}
 	unread := unreadParts(reading.State)
 	switch {

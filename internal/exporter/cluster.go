@@ -3,6 +3,7 @@ package exporter
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/backup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,6 +33,11 @@ func clusterFamilies() []family {
 			name:    "crashes_survived",
 			help:    "How many members may crash at once, in the worst case, before the rest loses quorum.",
 			collect: ofGroup(crashesSurvived),
+		},
+		{
+			name:    "backup_age_seconds",
+			help:    "Time since the last finished backup ended. Unknown if no backup is known.",
+			collect: single(backupAge),
 		},
 	}
 }
@@ -75,6 +81,11 @@ func diverged(v *view) model.Real {
 		return model.Real{}
 	}
 	return truth(len(v.Partings) > 0)
+}
+
+func backupAge(v *view) model.Real {
+	age, known := backup.Age(v.Snapshot)
+	return model.Real{V: age.Seconds(), Known: known}
 }
 
 func crashesSurvived(s *model.Snapshot) model.Real {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/backup"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -66,13 +67,24 @@ func (e *Env) inGroup(n *model.Node) Condition {
 	case s.State() == model.StateDonor && e.transferFrom(n.ID) != nil:
 		return level(e.plannedLevel(n), symbol, TransferWord("Donor", e.transferFrom(n.ID)))
 	}
-	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning && ruleLabels[f.Rule] != "" {
+	return e.desynced(n)
+}
+
+// desynced returns the condition of a member that is not Synced, and in no state transfer.
+func (e *Env) desynced(n *model.Node) Condition {
+	state := n.Status().State()
+	level, symbol := e.conditionOf, e.G.State[state]
+	switch f := e.worstFinding(n); {
+	case f != nil && f.Rule == "read-lock" && backup.Running(n):
+		return level(f.Level, symbol, "backup")
+	case f != nil && f.Level >= model.LevelWarning && ruleLabels[f.Rule] != "":
 		return level(f.Level, symbol, ruleLabels[f.Rule])
+	case state != model.StateDonor:
+		return level(model.LevelWarning, symbol, state.String())
+	case backup.Running(n):
+		return level(e.plannedLevel(n), symbol, "backup")
 	}
-	if s.State() == model.StateDonor {
-		return level(e.plannedLevel(n), symbol, s.State().String())
-	}
-	return level(model.LevelWarning, symbol, s.State().String())
+	return level(e.plannedLevel(n), symbol, state.String())
 }
 
 // plannedLevel returns the level of a donor or a desynced node. Both are part of restarts and backups, so they are a
@@ -103,6 +115,9 @@ func (e *Env) synced(n *model.Node) Condition {
 	}
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "drained" && f.About == n.ID }) {
 		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], ruleLabels["drained"])
+	}
+	if backup.Running(n) {
+		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced, backup")
 	}
 	return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced")
 }

@@ -165,6 +165,9 @@ func Rights() []Right {
 		{"apps", []string{"statefulsets"}, follow[1:]},
 		{"k8s.mariadb.com", []string{"mariadbs"}, follow[1:]},
 		{"pxc.percona.com", []string{"perconaxtradbclusters"}, follow[1:]},
+		{"k8s.mariadb.com", []string{"backups", "physicalbackups"}, []string{"list"}},
+		{"batch", []string{"cronjobs"}, []string{"get"}},
+		{"pxc.percona.com", []string{"perconaxtradbclusterbackups"}, []string{"list"}},
 	}
 }
 
