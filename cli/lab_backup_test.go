@@ -22,6 +22,8 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 		cluster.WithOption("log_slave_updates", "ON"))
 	one, two, dir := c.Node(1), c.Node(2), t.TempDir()
 	mustExec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)", "CREATE USER least IDENTIFIED BY '...'")
+	catchUp := func() { must(t, c.Equal(t.Context(), "shop.t")) }
+	catchUp()
 	nodes, _ := examine(t, "least", c.Addresses())
 	grant := ""
 	for _, check := range nodes[0].Checks {
@@ -34,13 +36,15 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 	take := func(name string, succeeds bool, flags ...string) {
 		t.Helper()
 		argv := []string{"mariadb-backup", "--no-defaults", "--backup", "--user=root", "--socket=" + two.Socket, "--history=db2"}
-		out, err := two.Command(t.Context(), slices.Concat(argv, []string{"--target-dir=" + filepath.Join(dir, name)}, flags)...).CombinedOutput()
+		argv = slices.Concat(argv, []string{"--target-dir=" + filepath.Join(dir, name)}, flags)
+		out, err := two.Command(t.Context(), argv...).CombinedOutput()
 		if (err == nil) != succeeds {
 			t.Fatalf("%s: %v\n%s", name, err, out)
 		}
 	}
 	expect := func(keys, want string) *model.Snapshot {
 		t.Helper()
+		catchUp()
 		file := filepath.Join(t.TempDir(), "config.toml")
 		must(t, os.WriteFile(file, fmt.Appendf(nil, "[clusters.lab]\nseeds = [%q]\n%s", one.Address, keys), 0o600))
 		got := runAs(t, "least", []string{"lab"}, "check", "--format", "json", "--config", file)

@@ -11,7 +11,7 @@ import (
 
 func TestAnOldAMissingAndAnUnreadableBackupAreToldApart(t *testing.T) {
 	const day = 24 * time.Hour
-	last := &model.Backup{Source: "/backups/monday", Ended: modeltest.Noon.Add(-3 * day), Node: "db2", Took: time.Minute}
+	last := &model.Backup{Source: "/backups/monday", Ended: modeltest.Noon.Add(-3 * day), Took: time.Minute}
 	unread := []string{"the history table: no node answers"}
 	for _, c := range []struct {
 		want    string

@@ -16,13 +16,13 @@ func TestOnlyTheLogsOfTheBackupsNodeCount(t *testing.T) {
 	modeltest.Set(nodes[1], "log_bin", "OFF")
 	modeltest.Set(nodes[2], "log_slave_updates", "OFF")
 	for last, want := range map[model.Backup]Reach{
-		{Node: "db1", BinaryLog: "log.000005"}: Reaches,
-		{Node: "db1", BinaryLog: "log.000004"}: LogsPurged,
-		{Node: "db1", BinaryLog: "log.000010"}: ReachUnknown,
-		{Node: "db1", BinaryLog: "bin.000005"}: ReachUnknown,
-		{Node: "db2", BinaryLog: "log.000005"}: LogsOff,
-		{Node: "db3", BinaryLog: "log.000005"}: LogsPartial,
-		{BinaryLog: "log.000005"}:              ReachUnknown,
+		{Node: nodes[0].ID, BinaryLog: "log.000005"}: Reaches,
+		{Node: nodes[0].ID, BinaryLog: "log.000004"}: LogsPurged,
+		{Node: nodes[0].ID, BinaryLog: "log.000010"}: ReachUnknown,
+		{Node: nodes[0].ID, BinaryLog: "bin.000005"}: ReachUnknown,
+		{Node: nodes[1].ID, BinaryLog: "log.000005"}: LogsOff,
+		{Node: nodes[2].ID, BinaryLog: "log.000005"}: LogsPartial,
+		{BinaryLog: "log.000005"}:                    ReachUnknown,
 	} {
 		if got := LogsReach(&model.Snapshot{Nodes: nodes, Backups: &model.Backups{Last: &last}}); got != want {
 			t.Errorf("%+v: %v, want %v", last, got, want)

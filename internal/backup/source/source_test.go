@@ -11,8 +11,8 @@ func TestTheNewestFinishedBackupOfADirectoryCounts(t *testing.T) {
 	files := func(day, partial, kind string) string {
 		return fmt.Sprintf(`/b/%[1]s/xtrabackup_info:start_time = 2026-01-%[1]s 02:00:00
 /b/%[1]s/xtrabackup_info:end_time = 2026-01-%[1]s 03:00:00
-/b/%[1]s/xtrabackup_info:partial = %s
-/b/%[1]s/xtrabackup_checkpoints:backup_type = %s
+/b/%[1]s/xtrabackup_info:partial = %[2]s
+/b/%[1]s/xtrabackup_checkpoints:backup_type = %[3]s
 `, day, partial, kind)
 	}
 	const full = "full-backuped"
