@@ -109,7 +109,10 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	at := j.Seqno.V
 	f.Evidence = append(f.Evidence, model.Evidence{Node: j.name(s), Variable: "position", Value: j.Seqno.Text()})
 	first, ok := g.LowestISTSeqno()
-	if member := s.Node(j.Node); g.head >= 0 && at > g.head && (member == nil || !member.Synced()) {
+	// A member that seems ahead was only sampled after the others.
+	member := s.Node(j.Node)
+	inGroup := member != nil && member.Up() && member.Status().InPrimary()
+	if g.head >= 0 && at > g.head && !inGroup {
 		f.Kind = ProspectImpossible
 		f.Ahead = at - g.head
 		f.Why = fmt.Sprintf("it is %s ahead of the group, and Galera aborts a node that would reverse history", phrase.Count(int(at-g.head), "write-set"))

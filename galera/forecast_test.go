@@ -194,3 +194,15 @@ func TestBytesAreFormatted(t *testing.T) {
 		}
 	}
 }
+
+// The writer is sampled an instant after its peers, and a drain has desynced it.
+func TestAMemberIsNeverAheadOfItsOwnGroup(t *testing.T) {
+	s := &model.Snapshot{Nodes: modeltest.Healthy(100)}
+	writer := s.Nodes[2]
+	modeltest.Donate(writer)
+	writer.Sample.Status.LastCommitted.V += 5
+	Complete(s)
+	if f := ForecastJoin(s, JoinerOf(writer), model.R(10)); f.Kind != ProspectIST {
+		t.Errorf("%s: %s", f.Kind, f.Why)
+	}
+}
