@@ -52,7 +52,9 @@ func (a *assembler) fillBackups(s *model.Snapshot) {
 func (b *backups) take(found *model.Backups) {
 	pause := backupInterval
 	if len(found.Unread) > 0 {
-		pause = backupRetry
+		if found.MaxAge > 0 { // a warning may depend on it
+			pause = backupRetry
+		}
 		if was := b.known; was != nil && was.Last != nil && (found.Last == nil || was.Last.Ended.After(found.Last.Ended)) {
 			found.Last = was.Last
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/backup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -101,7 +102,10 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 	if !decided {
 		return &steps.Move{
 			Kind: steps.Ask, Node: n.ID, Title: "Keep a copy of the data of " + n.Name + " first?", Found: found, Means: means,
-			Will: []string{"with a copy, what only " + n.Name + " has can be looked up later and merged by hand", "the copy stays on its host and takes as much space as the data"},
+			Will: []string{
+				"with a copy, what only " + n.Name + " has can be looked up later and merged by hand",
+				"the copy stays on its host and takes as much space as the data", backup.Brief(w.Snapshot),
+			},
 			Lost: []string{"without a copy, " + w.uniqueWrites(n)}, GivesUp: []string{n.ID},
 			Question: &steps.Question{
 				Need: steps.NeedCopy, Nodes: []string{n.ID}, Answers: []string{"yes", "no"}, Text: "keep a copy of the data of " + n.Name + " before the SST replaces it",
