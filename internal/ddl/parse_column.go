@@ -8,13 +8,14 @@ import (
 // columnClause adds or changes a column.
 type columnClause struct {
 	Column
-	old      string        // "" adds it
-	edit     func(*Column) // changes one attribute, in place of a whole definition
-	optional bool          // IF [NOT] EXISTS
-	saysNull bool
-	first    bool
-	after    string
-	inline   constraints
+	old         string        // "" adds it
+	edit        func(*Column) // changes one attribute, in place of a whole definition
+	optional    bool          // IF [NOT] EXISTS
+	saysNull    bool
+	defaultNull bool
+	first       bool
+	after       string
+	inline      constraints
 }
 
 func (p *parser) column() columnClause {
@@ -111,6 +112,7 @@ func (p *parser) valueAttribute(c *columnClause) bool {
 	case p.accept("null"):
 		c.Nullable, c.saysNull = true, true
 	case p.accept("default"):
+		c.defaultNull = p.at("null")
 		c.Default = p.defaultValue()
 	case p.accept("on update"):
 		p.require(p.currentTime())

@@ -1,6 +1,10 @@
 package ddl
 
-import "slices"
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
 
 // validate looks for what a server refuses in the new definition.
 func (e *edit) validate() {
@@ -23,11 +27,59 @@ func (e *edit) validate() {
 		e.fitIndex(x)
 	}
 	e.validateForeignKeys()
+	e.validateNames()
+	e.validateColumns()
 	for _, old := range e.before.Columns {
 		uses := func(c Column) bool { return c.Generated.mentions(old.Name) }
 		if t.Column(old.Name) == nil && slices.ContainsFunc(t.Columns, uses) {
 			e.reject(Needed, "a generated column needs the column %s", old.Name)
 		}
+	}
+}
+
+func (e *edit) validateNames() {
+	const longest = 64
+	t := e.after
+	for _, name := range slices.Concat([]string{t.Name.Table}, namesOf(t.Columns), namesOf(t.Indexes), namesOf(e.newForeign)) {
+		if utf8.RuneCountInString(name) > longest {
+			e.reject(Invalid, "the name %s has more than %d characters", name, longest)
+		}
+	}
+}
+
+func namesOf[T named](list []T) []string {
+	names := make([]string, len(list))
+	for i, item := range list {
+		names[i] = item.name()
+	}
+	return names
+}
+
+func (e *edit) validateColumns() {
+	const longestRow = 65535
+	e.validateCollation(e.after.Collation)
+	var bytes int64
+	for _, c := range e.after.Columns {
+		e.validateCollation(c.Collation)
+		if c.class() == stringClass && !c.virtual() {
+			bytes += c.maxBytes()
+		}
+	}
+	if bytes > longestRow && e.server.strict() && e.convert == nil { // otherwise the server may make a TEXT of it
+		e.reject(Invalid, "its CHAR and VARCHAR columns could hold more than %d bytes together", longestRow)
+	}
+	for _, c := range e.columns {
+		if c.defaultNull && !c.Nullable && !c.AutoIncrement {
+			e.reject(Invalid, "%s is NOT NULL, and has DEFAULT NULL", c.Name)
+		}
+	}
+}
+
+// validateCollation knows the collations that dumps carry from one family of servers to the other.
+func (e *edit) validateCollation(name string) {
+	ofMySQL := strings.Contains(name, "_0900_") && !e.server.since(110405, 80000)
+	if ofMySQL || (strings.Contains(name, "_uca1400_") && !e.server.since(101000, never)) {
+		e.reject(Invalid, "this release has no collation %s", name)
 	}
 }
 

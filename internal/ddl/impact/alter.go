@@ -29,7 +29,7 @@ func (m *migration) alter(ctx context.Context, r *Result, s *ddl.Statement, name
 	r.Algorithm, r.Rebuilds, r.Reason = max(r.Algorithm, c.Algorithm), c.Rebuilds, model.Printable(c.Reason, 500)
 	children := m.children(ctx, r, t)
 	m.checkChildren(r, t.now.Table, &c, children)
-	m.checkParents(ctx, r, slices.DeleteFunc(slices.Clone(c.After.Foreign), func(k ddl.ForeignKey) bool {
+	m.checkParents(ctx, r, c.After, slices.DeleteFunc(slices.Clone(c.After.Foreign), func(k ddl.ForeignKey) bool {
 		return k.Parent == c.After.Name || hasForeign(t.now.Table, k)
 	}))
 	m.checkRows(ctx, r, t, &c)
@@ -71,6 +71,9 @@ func (t *table) change(r *Result, after *ddl.Table) {
 	// The statement to blame for a missing key or a wrong engine is the one that last changed either.
 	if t.definedBy == nil || after.Engine != t.now.Engine || (rowKey(after) == nil) != (rowKey(t.now.Table) == nil) {
 		t.definedBy = r
+	}
+	if renames {
+		t.filled = ""
 	}
 	t.now.Table = after
 }

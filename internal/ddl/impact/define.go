@@ -36,7 +36,7 @@ func (m *migration) create(ctx context.Context, r *Result, s *ddl.Statement) {
 	if s.IfExists { // an unknown statement may have created it
 		t.doubtsBefore = before
 	}
-	m.checkParents(ctx, r, t.now.Foreign)
+	m.checkParents(ctx, r, t.now.Table, t.now.Foreign)
 	if s.Query != "" {
 		m.write(ctx, r, s)
 		t.notes = []Note{note(AfterUnknown, Unknown, "the columns of %s come from the query in line %d", name, r.Line)}
@@ -66,12 +66,29 @@ func (m *migration) definition(ctx context.Context, r *Result, s *ddl.Statement)
 	return t
 }
 
-func (m *migration) checkParents(ctx context.Context, r *Result, keys []ddl.ForeignKey) {
+func (m *migration) checkParents(ctx context.Context, r *Result, child *ddl.Table, keys []ddl.ForeignKey) {
 	for _, k := range keys {
-		if !m.off("foreign_key_checks") && m.table(ctx, k.Parent).missing() {
+		switch parent := m.table(ctx, k.Parent); {
+		case !m.off("foreign_key_checks") && parent.missing():
 			m.existing(ctx, r, k.Parent, false)
+		case parent.err == nil && !fits(k, child, parent.now.Table):
+			m.use(ctx, r, k.Parent)
+			r.reject("the foreign key %s needs columns of the same types and collations in %s", k.Name, k.Parent)
 		}
 	}
+}
+
+func fits(k ddl.ForeignKey, child, parent *ddl.Table) bool {
+	return slices.EqualFunc(k.Columns, k.Referred, func(own, referred string) bool {
+		a, b := child.Column(own), parent.Column(referred)
+		if a == nil || b == nil {
+			return false
+		}
+		if integer(a) && integer(b) {
+			return a.Type == b.Type && a.Unsigned == b.Unsigned
+		}
+		return a.Collation == b.Collation || a.Values != nil || b.Values != nil // an ENUM is stored as a number
+	})
 }
 
 // drop judges a statement that discards all rows of its tables.

@@ -57,6 +57,14 @@ const (
 
 var migrations = []struct{ sql, want string }{
 	{"ALTER TABLE big ADD x int", "harmless"},
+	{"ALTER TABLE big ADD x int NOT NULL DEFAULT NULL", "dangerous rejected"},
+	{"ALTER TABLE big ADD x varchar(30000) CHARSET utf8mb4", "dangerous rejected"},
+	{"ALTER TABLE big ADD " + strings.Repeat("x", 65) + " int", "dangerous rejected"},
+	{"CREATE TABLE a (id int PRIMARY KEY) COLLATE utf8mb4_0900_ai_ci", "dangerous rejected"},
+	{"CREATE TABLE a (id bigint PRIMARY KEY, FOREIGN KEY (id) REFERENCES big (id))", "dangerous rejected"},
+	{"SET @@SESSION.sql_mode = CONCAT(CONCAT(@@sql_mode, ',STRICT_ALL_TABLES'), ',X'); ALTER TABLE big ADD x int", "harmless"},
+	{"UPDATE big SET k = 0 WHERE k IS NULL; ALTER TABLE big MODIFY k int NOT NULL", "stalls"},
+	{"UPDATE big SET k = 0 WHERE id IS NULL; ALTER TABLE big MODIFY k int NOT NULL", "unknown not-checked"},
 	{"ALTER TABLE big ADD x int; ALTER TABLE big ADD x int", "dangerous rejected"},
 	{"RENAME TABLE big TO a; ALTER TABLE a FORCE", "stalls"},
 	{"ALTER TABLE big RENAME TO a; ALTER TABLE big FORCE", "dangerous rejected"},

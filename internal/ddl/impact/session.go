@@ -2,6 +2,7 @@ package impact
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -67,6 +68,9 @@ func (s *session) assign(settings []ddl.Setting) error {
 	return nil
 }
 
+// addedModes is how Rails extends sql_mode.
+var addedModes = regexp.MustCompile(`^(concat\(|@@sql_mode|'[\w,]*'|[ ,)])+$`)
+
 func (s *session) evaluate(setting ddl.Setting) (value string, known bool) {
 	text := strings.ToLower(setting.Value)
 	switch {
@@ -74,6 +78,8 @@ func (s *session) evaluate(setting ddl.Setting) (value string, known bool) {
 		return setting.Value, true
 	case text == "default":
 		return s.defaults.Variables[setting.Name], true
+	case setting.Name == "sql_mode" && addedModes.MatchString(text):
+		return strings.NewReplacer("@@sql_mode", s.value("sql_mode"), "concat(", "", ")", "", "'", "", " ", "").Replace(text), true
 	case strings.HasPrefix(text, "@@"):
 		name := strings.TrimPrefix(text[2:], "session.")
 		return s.value(name), slices.Contains(variables, name)

@@ -25,6 +25,7 @@ type table struct {
 	added        map[string]bool // the columns that are not stored, in lower case; true if all rows have NULL there
 	writtenAt    int             // the last line that changes rows
 	unsized      error           // why the number of rows is unknown
+	filled       string          // the column in which that line has replaced each NULL
 	triggered    bool
 	hides        *table // of a temporary table
 	definedBy    *Result

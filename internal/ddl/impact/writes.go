@@ -60,6 +60,7 @@ func (m *migration) write(ctx context.Context, r *Result, s *ddl.Statement) {
 		m.checkReplicable(r, t)
 	}
 	t.written(r.Line)
+	t.filled = filledBy(r.SQL)
 	if s.Joined {
 		for _, other := range m.named(ctx, r.SQL) {
 			other.written(r.Line)
@@ -73,8 +74,18 @@ func (m *migration) write(ctx context.Context, r *Result, s *ddl.Statement) {
 	}
 }
 
+var fillsNulls = regexp.MustCompile("(?i)^update \\S+ set `?(\\w+)`? ?= ?(?:'[^']*'|-?[\\d.]+|true|false) where `?(\\w+)`? is null$")
+
+// filledBy returns the column that a statement leaves without NULL, as frameworks do before NOT NULL; or "".
+func filledBy(sql string) string {
+	if m := fillsNulls.FindStringSubmatch(sql); m != nil && m[1] == m[2] {
+		return m[1]
+	}
+	return ""
+}
+
 func (t *table) written(line int) {
-	t.writtenAt = line
+	t.writtenAt, t.filled = line, ""
 	for name := range t.added {
 		t.added[name] = false
 	}
