@@ -119,7 +119,11 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 		expect("KEY `a_2`", "", true)
 	}
 
+	if err := run(add); err == nil || errors.Is(err, walkthrough.ErrLeft) {
+		t.Errorf("not refused without ALTER: %v", err)
+	}
 	t.Log("a change that the server denies gives its node back")
+	mustExec(t, c.Node(1), "GRANT ALTER ON other.* TO ops@'%'")
 	if err := run(add, "shop", "abort"); !errors.Is(err, walkthrough.ErrAborted) {
 		t.Fatal(err)
 	}

@@ -142,7 +142,7 @@ func (a *Assistant) readJournal(v *View) (err error) {
 	}
 	others, err := a.Audit.Others(a.cluster(), a.now())
 	v.Others = &others
-	return err
+	return cmp.Or(err, alter.RunElsewhere(v.History, a.now()))
 }
 
 // readHost returns a current reading of a node's host, running as few commands as it can.
@@ -213,7 +213,7 @@ func (a *Assistant) Next() *steps.Move {
 	switch old := a.Runner.Stale(s); {
 	case a.viewErr != nil:
 		a.leads = false
-		return a.withSituation(&steps.Move{Kind: steps.Refused, Title: "The check failed", Means: model.Printable(a.viewErr.Error(), 300)})
+		return a.withSituation(refusalFor(a.viewErr))
 	case old != "":
 		return a.withSituation(&steps.Move{Kind: steps.Watch, Title: "On hold: " + old, Unattended: a.leads})
 	case a.view == nil || a.proc == nil:
@@ -229,6 +229,14 @@ func (a *Assistant) Next() *steps.Move {
 	}
 	a.leads = a.leads && (m.Kind == Act || m.Kind == Wait)
 	return a.withSituation(a.timed(s, a.toStep(s, m)))
+}
+
+func refusalFor(err error) *steps.Move {
+	m := &steps.Move{Kind: steps.Refused, Title: "The check failed", Means: model.Printable(err.Error(), 300)}
+	if errors.Is(err, errUnfinished) || errors.Is(err, alter.ErrRunElsewhere) {
+		m.Code, m.Title = actions.CodeBusy, "Another change is not finished"
+	}
+	return m
 }
 
 // isOpen reports whether the procedure's end is still to be logged. A draft may have taken the place of a logged one.

@@ -147,7 +147,18 @@ func (t *progress) indexTurn() Move {
 // indexChecks returns the preconditions of a node's turn, apart from its drain.
 func (t *progress) indexChecks(n *model.Node) []actions.Check {
 	p := &actions.Plan{Checks: t.turnOf(n).Possible(t.Snapshot)}
-	permit.Check(p, t.Snapshot, []actions.Step{{Node: n.ID, Text: strings.Join(alter.Setup(n), "; ")}})
+	var sent []actions.Step // to all nodes, so that one message names all that is missing
+	for _, c := range t.copies {
+		if c.Err == nil {
+			sql := append(alter.Setup(c.Node), "SET GLOBAL wsrep_desync = ON")
+			sent = append(sent, actions.Step{Node: c.Node.ID, Text: strings.Join(sql, "; ")})
+		}
+	}
+	permit.Check(p, t.Snapshot, sent)
+	if slices.ContainsFunc(t.copies, func(c alter.Copy) bool { return c.LacksAlter }) {
+		const why = "it lacks ALTER; galeratop doctor prints all grants for adding indexes"
+		p.Checks = slices.Insert(p.Checks, 1, actions.Require(false, "the account may change the table", why).RefusedAs(permit.Code))
+	}
 	return append(p.Checks, checksOf(nodes.Plan(t.Snapshot, t.Session, n.ID, desync, ""))...)
 }
 

@@ -81,7 +81,7 @@ func (a *Assistant) describeIndex(s *model.Snapshot, o *Order) []string {
 	if slices.ContainsFunc(s.Members().Nodes, alter.Logs) {
 		caveats = append(caveats, "the change is not in the binary logs: make it on asynchronous replicas too")
 	}
-	return slices.Concat(describeDrain(s, o), []string{
+	return slices.Concat(alter.OldTransactions(s.Members().Nodes...), describeDrain(s, o), []string{
 		does, "resynced once it has caught up; the other nodes go on writing all the time",
 		"until all nodes are done, make no other change to this table",
 	}, caveats)

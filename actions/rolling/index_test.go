@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/internal/ddl"
 	"github.com/galeratop/galeratop/internal/ddl/catalog"
@@ -20,6 +21,7 @@ var byA = ddl.IndexChange{
 func indexFixture(t *testing.T) *fixture {
 	t.Helper()
 	s := newFixture()
+	s.Hosts = &actions.Hosts{}
 	s.procedure.Kind, s.order.Index = alter.Procedure, &alter.Order{IndexChange: byA}
 	for _, n := range s.Snapshot.Nodes {
 		table, err := ddl.ParseTable("shop", "CREATE TABLE t (id int NOT NULL, a int, PRIMARY KEY (id)) ENGINE=InnoDB")
@@ -82,7 +84,8 @@ func TestTheNextMoveOfAnIndexChange(t *testing.T) {
 		"a table that would be copied": {
 			func(s *fixture) { s.give(ddl.Index{Name: "u", Kind: ddl.Unique, Using: "hash", Parts: onID}, 0, 1, 2) }, Refused, alter.CodeUnsafe,
 		},
-		"all have it": {func(s *fixture) { s.give(byA.Index, 0, 1, 2) }, Finished, codeCompleted},
+		"no ALTER anywhere": {func(s *fixture) { s.copies[1].LacksAlter = true }, Refused, "no-privilege"},
+		"all have it":       {func(s *fixture) { s.give(byA.Index, 0, 1, 2) }, Finished, codeCompleted},
 	} {
 		s := indexFixture(t)
 		c.change(s)
@@ -93,6 +96,20 @@ func TestTheNextMoveOfAnIndexChange(t *testing.T) {
 		}
 		if m.Kind != c.kind || what != c.what {
 			t.Errorf("%s: %d %s, want %d %s: %s", name, m.Kind, what, c.kind, c.what, m.Why)
+		}
+	}
+}
+
+func TestAnIndexChangeIsLeftToTheConsoleThatRunsIt(t *testing.T) {
+	s := indexFixture(t)
+	s.desync()
+	s.next(t)
+	s.History.Runs[0].Host = "elsewhere"
+	for state, busy := range map[string]bool{Begun: true, Paused: false} {
+		s.procedure.State = state
+		s.History.Procedures = []actions.Procedure{s.procedure}
+		if err := alter.RunElsewhere(s.History, noon); (err != nil) != busy || alter.RunElsewhere(s.History, noon.Add(time.Hour)) != nil {
+			t.Errorf("%s: %v", state, err)
 		}
 	}
 }

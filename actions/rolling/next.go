@@ -386,7 +386,7 @@ func (t *progress) hostOrder(id string) actions.HostOrder {
 func (t *progress) act(p *actions.Plan) Move {
 	p.Part = t.procedure.ID
 	if why := p.Refusal(); why != "" {
-		if t.Session.ReadOnly || !t.Hosts.Known() {
+		if t.Session.ReadOnly || (!t.Hosts.Known() && t.order.Index == nil) {
 			return Move{Kind: Refused, Code: "plan-refused", Node: t.member.Name, Why: why}
 		}
 		return t.wait("plan-refused", p.Title+" must wait: "+why)

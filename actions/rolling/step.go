@@ -84,6 +84,8 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		out.Kind, out.Means = steps.Ask, "It was started at "+a.proc.At.Local().Format(time.DateTime)+", and is not being run from here."
 		if m.Kind != Stopped {
 			out.Title = "Go on? " + m.Why
+		} else if a.ran {
+			out.Means = ""
 		}
 		out.Question = a.question("continue, or end it as it is", a.confirmWord(s), Abort)
 	case m.Kind == Act:

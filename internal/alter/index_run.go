@@ -1,8 +1,11 @@
 package alter
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -10,14 +13,33 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // buildLimit is no estimate: a server goes on building after its client has left, so leaving gains nothing.
 const buildLimit = 24 * time.Hour
 
+// lockWait is how long a node waits for the table. Unlike a replicated change, one under RSU aborts nobody.
+const lockWait = 10 * time.Second
+
+// OldTransactions names the oldest transaction of each node, if the change would not outwait it. A node may be nil.
+func OldTransactions(all ...*model.Node) (out []string) {
+	for _, n := range all {
+		if n == nil || !n.Up() || n.Sample.Slow.Transactions == nil || len(n.Sample.Slow.Transactions.Rows) == 0 {
+			continue
+		}
+		t := slices.MaxFunc(n.Sample.Slow.Transactions.Rows, func(a, b model.Transaction) int { return cmp.Compare(a.Age, b.Age) })
+		if t.Age >= lockWait/2 {
+			const text = "thread %d on %s has a transaction open for %s: if that has used the table, the change fails until it ends"
+			out = append(out, fmt.Sprintf(text, t.Thread, n.Name, phrase.Span(t.Age)))
+		}
+	}
+	return out
+}
+
 // Setup returns the statements that keep a session's schema changes on its own node.
 func Setup(n *model.Node) []string {
-	all := []string{"SET SESSION wsrep_OSU_method = 'RSU'", "SET SESSION lock_wait_timeout = 10"}
+	all := []string{"SET SESSION wsrep_OSU_method = 'RSU'", fmt.Sprint("SET SESSION lock_wait_timeout = ", lockWait.Seconds())}
 	all = append(all, withoutTimeLimit(n)...)
 	if Logs(n) { // each node would log it under a GTID of its own, and a replica that changes its source would get it twice
 		all = append(all, "SET SESSION sql_log_bin = 0")
@@ -84,6 +106,9 @@ func executeIndex(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 	}
 	out := l.Apply(ctx, buildLimit, t.statement())
 	out.Ran = append(setup.Ran, out.Ran...)
+	if out.Stage == actions.Wrong {
+		out.Text = strings.Join(append([]string{out.Text}, OldTransactions(r.Runner.Latest().Node(n.ID))...), "; ")
+	}
 	return out
 }
 

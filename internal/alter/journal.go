@@ -2,6 +2,9 @@ package alter
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -57,6 +60,29 @@ func Unfinished(h *actions.History) (*actions.Procedure, *Order) {
 // idleFor is how long a living console may run no step, as while a node catches up, before its change counts as left.
 const idleFor = 10 * time.Minute
 
+// atWork reports whether the console of a procedure's last run goes on with it.
+func atWork(p *actions.Procedure, r *actions.PastRun, now time.Time) bool {
+	return p.State == "begun" && r.Alive(now) && (!r.Ended || now.Sub(r.Last) < idleFor)
+}
+
+// ErrRunElsewhere refuses to touch a change that another process is making.
+var ErrRunElsewhere = errors.New("wait for it, or pause or end it there")
+
+// RunElsewhere returns ErrRunElsewhere, with who it is, or nil.
+func RunElsewhere(h *actions.History, now time.Time) error {
+	p, o := Unfinished(h)
+	for _, r := range slices.Backward(h.Runs) {
+		if p == nil || r.Part != p.ID {
+			continue
+		}
+		if r.PID == os.Getpid() || r.Began.Before(p.At) || !atWork(p, &r, now) {
+			break
+		}
+		return fmt.Errorf("%q is being run by %s on %s (process %d): %w", Title(o.IndexChange), r.User, r.Host, r.PID, ErrRunElsewhere)
+	}
+	return nil
+}
+
 // Standing describes the unfinished change for the diagnosis, or returns nil.
 func Standing(h *actions.History, now time.Time) *model.IndexChange {
 	p, o := Unfinished(h)
@@ -65,7 +91,7 @@ func Standing(h *actions.History, now time.Time) *model.IndexChange {
 			return &model.IndexChange{
 				Table: model.Printable(o.Table.String(), 200), Title: Title(o.IndexChange),
 				LastStep: model.Printable(r.Title, 300), At: r.Last,
-				Running: p.State == "begun" && r.Alive(now) && (!r.Ended || now.Sub(r.Last) < idleFor),
+				Running: atWork(p, &r, now),
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package alter
 import (
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -18,10 +19,11 @@ import (
 
 // Copy is a table as one node has it.
 type Copy struct {
-	Node     *model.Node
-	Table    *catalog.Table
-	Children []ddl.ForeignKey
-	Err      error
+	Node       *model.Node
+	Table      *catalog.Table
+	Children   []ddl.ForeignKey
+	LacksAlter bool // the account has ALTER on no table at all
+	Err        error
 }
 
 // Copies is a table on all members.
@@ -29,7 +31,10 @@ type Copies []Copy
 
 const readTimeout = 15 * time.Second
 
-var errSilent = errors.New("it does not answer")
+var (
+	errSilent  = errors.New("it does not answer")
+	alterGrant = regexp.MustCompile(`\b(ALTER|ALL PRIVILEGES)\b`)
+)
 
 // Read reads a table from all members at once. Finding its children opens every table of a server, so those of
 // earlier, which may be nil, are kept.
@@ -59,6 +64,9 @@ func (c *Copy) read(ctx context.Context, r *actions.Runner, name ddl.Name, earli
 	if s.Server.UUID != c.Node.Sample.Server.UUID {
 		return errors.New("another server answers at its address")
 	}
+	granted := false
+	err = s.Each(ctx, "SHOW GRANTS", 1, func(r ask.Row) { granted = granted || alterGrant.MatchString(r.Raw(0)) })
+	c.LacksAlter = err == nil && !granted
 	c.Table, err = catalog.Read(ctx, s, name)
 	switch {
 	case err != nil:

@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/topsql"
 )
 
-// Demand is what the collector has to read: statements for a Timing, and wsrep_desync without delay.
-const Demand = model.SubjectDigests | model.SubjectProcesses | model.SubjectLiveVariables
+// Demand is what the collector has to read: statements for a Timing, transactions, and wsrep_desync without delay.
+const Demand = model.SubjectDigests | model.SubjectProcesses | model.SubjectTransactions | model.SubjectLiveVariables
 
 // MeasureFor is how long statements are watched before and after a change.
 const MeasureFor = 6 * time.Second
