@@ -2,6 +2,7 @@ package rolling
 
 import (
 	"errors"
+	"os"
 	"testing"
 	"time"
 
@@ -104,7 +105,7 @@ func TestAnIndexChangeIsLeftToTheConsoleThatRunsIt(t *testing.T) {
 	s := indexFixture(t)
 	s.desync()
 	s.next(t)
-	s.History.Runs[0].Host = "elsewhere"
+	s.History.Runs[0].Host, s.History.Runs[0].PID = "elsewhere", os.Getpid() // as in two containers
 	for state, busy := range map[string]bool{Begun: true, Paused: false} {
 		s.procedure.State = state
 		s.History.Procedures = []actions.Procedure{s.procedure}

@@ -70,12 +70,14 @@ var ErrRunElsewhere = errors.New("wait for it, or pause or end it there")
 
 // RunElsewhere returns ErrRunElsewhere, with who it is, or nil.
 func RunElsewhere(h *actions.History, now time.Time) error {
+	machine, _ := os.Hostname() // as the audit log has it, empty if unknown
 	p, o := Unfinished(h)
 	for _, r := range slices.Backward(h.Runs) {
 		if p == nil || r.Part != p.ID {
 			continue
 		}
-		if r.PID == os.Getpid() || r.Began.Before(p.At) || !atWork(p, &r, now) {
+		own := r.Host == machine && r.PID == os.Getpid()
+		if own || r.Began.Before(p.At) || !atWork(p, &r, now) {
 			break
 		}
 		return fmt.Errorf("%q is being run by %s on %s (process %d): %w", Title(o.IndexChange), r.User, r.Host, r.PID, ErrRunElsewhere)
