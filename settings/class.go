@@ -19,7 +19,7 @@ const (
 
 // String describes the class.
 func (c ConfigClass) String() string {
-	return [...]string{"may differ", "must be equal", "must differ", "per node"}[c]
+	return [...]string{"OK to differ", "must be equal", "must differ", "per node"}[c]
 }
 
 // mustMatch maps settings that must be equal, beyond those in Equal, to the consequence of a mismatch.

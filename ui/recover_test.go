@@ -429,7 +429,7 @@ func TestAChangedWorldChangesTheStepUnderAnOpenPlanAndRunsNothing(t *testing.T) 
 		s.Press("Enter", "shop-pro")
 		g.set(positionMove())
 		s.Tick(1).Lacks("Type shop-prod").
-			Has("The next step has changed. Before: Bootstrap the cluster from db2", "Enter: continue with this step")
+			Has("The next step has changed. It was: Bootstrap the cluster from db2", "Enter: continue with this step")
 		s.Press("d", "y", "y").Has("Enter: continue with this step").Press("Enter").Has("y runs it").Lacks("The next step has changed")
 		g.wants(t)
 	})
@@ -453,7 +453,7 @@ func TestWhatIsTypedForOneQuestionIsNoAnswerToTheNext(t *testing.T) {
 	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		s.Press("db3 is de")
 		g.set(sideMove())
-		s.Tick(1).Has("The next step has changed. Before: Is db3 lost for good?")
+		s.Tick(1).Has("The next step has changed. It was: Is db3 lost for good?")
 		s.Press("a", "d", "Enter").Has("the side to keep: db1 or db2").Lacks("db3 is de").Press("Enter")
 		g.wants(t, "again")
 	})

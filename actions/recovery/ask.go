@@ -119,7 +119,8 @@ func (w *world) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 	}
 	return &steps.Move{
 		GivesUp: about,
-		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: "Before: " + m.Title, Found: m.Found, Means: m.Plan.Refusal(),
+		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: m.Title + " (confirm a risk first)",
+		Found: m.Found, Means: m.Plan.Refusal(),
 		Will:     []string{"if it is true, type: " + asked.Words},
 		Lost:     []string{asked.Risk},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Dead: asked.Dead, Risk: asked.Risk, Text: "declare it"},

@@ -84,7 +84,7 @@ func (m *configDetail) problems(e *console.Env, width int) []string {
 	put := func(st draw.Style, text string) { lines = e.AppendWrapped(lines, st, text, width) }
 	if r.Wrong != "" && len(r.Findings) == 0 {
 		_, st := configSign(e, r)
-		put(st, "The values "+r.Class.String()+" here. "+r.Wrong)
+		put(st, "The values "+classWords[r.Class]+". "+r.Wrong)
 	}
 	for _, f := range r.Findings {
 		put(e.St.Text, f.Title)

@@ -121,7 +121,7 @@ func (m *settingPrompt) Body(s *console.Console, width, height int) []string {
 
 // classWords complete the sentence "The values ...".
 var classWords = map[settings.ConfigClass]string{
-	settings.ConfigFree: "of the nodes may differ", settings.ConfigEqual: "must be equal on all nodes",
+	settings.ConfigFree: "need not be equal", settings.ConfigEqual: "must be equal on all nodes",
 	settings.ConfigUnique: "must differ from node to node", settings.ConfigLocal: "are specific to each node",
 }
 

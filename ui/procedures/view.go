@@ -2,6 +2,7 @@ package procedures
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
@@ -89,6 +90,14 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 	}
 }
 
+// lossLabel tells what a step loses from what a wrong declaration would do.
+func lossLabel(m *steps.Move) string {
+	if m.Question != nil && slices.Equal(m.Lost, []string{m.Question.Risk}) {
+		return "Risk: "
+	}
+	return "Lost: "
+}
+
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
 func losses(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
@@ -172,11 +181,11 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 		return cut
 	}
 	if w.changed != "" && w.busy == "" {
-		brief(e.St.Warn, e.G.Level[2]+" The next step has changed. Before: "+w.changed)
+		brief(e.St.Warn, e.G.Level[2]+" The next step has changed. It was: "+w.changed)
 	}
 	if m != nil {
 		brief(kindStyle(e, m), kindName(m)+m.Title)
-		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, "Lost: "+strings.Join(losses(m), "; "))
+		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, lossLabel(m)+strings.Join(losses(m), "; "))
 	}
 	brief(e.St.Crit, w.errText)
 	brief(e.St.Notice, w.keyNote)
