@@ -31,15 +31,14 @@ func (p *parser) insert(s *Statement) {
 	p.accept("ignore")
 	p.accept("into")
 	s.Kind, s.Tables = Insert, []Name{p.table()}
-	if p.at("(") && !p.at(queryStarts...) {
-		p.brackets()
+	if !p.accept("( )") && p.at("(") && !p.at(queryStarts...) {
+		s.Columns = bracketed(p, p.writtenColumn)
 	}
 	switch {
 	case p.accept("values", "value"):
 		s.Rows = len(list(p, p.brackets))
 	case p.accept("set"):
-		s.Rows = 1
-		p.until()
+		s.Rows, s.Columns = 1, p.assignments("on duplicate key", "returning")
 	default:
 		s.Query = p.query()
 	}
@@ -48,11 +47,45 @@ func (p *parser) insert(s *Statement) {
 	}
 }
 
+// writtenColumn reads a column, and leaves out its table and database.
+func (p *parser) writtenColumn() string {
+	name := p.name()
+	for p.accept(".") {
+		name = p.name()
+	}
+	return name
+}
+
+// assignments reads what follows SET, up to one of the phrases, and returns the columns.
+func (p *parser) assignments(ends ...string) []string {
+	ends = append([]string{","}, ends...)
+	return list(p, func() string {
+		column := p.writtenColumn()
+		p.expect("=", ": =")
+		p.until(ends...)
+		return column
+	})
+}
+
+// filledColumn returns c if the rest is "c = CONSTANT WHERE c IS NULL". It looks ahead on a copy of the parser.
+func filledColumn(p parser) string {
+	column := p.writtenColumn()
+	p.expect("= -", "=")
+	if !p.accept("true", "false") {
+		p.next(stringToken, numberToken)
+	}
+	p.expect("where")
+	if strings.EqualFold(column, p.writtenColumn()) && p.accept("is null") && p.done() {
+		return column
+	}
+	return ""
+}
+
 func (p *parser) updateOrDelete(s *Statement) {
 	s.Kind = map[string]Kind{"update": Update, "delete": Delete}[p.choose("update", "delete")]
 	p.accept("low_priority")
 	p.accept("quick")
-	p.accept("ignore")
+	ignores := p.accept("ignore")
 	if s.Kind == Delete {
 		s.Joined = len(p.until("from")) > 0
 		p.expect("from")
@@ -67,7 +100,10 @@ func (p *parser) updateOrDelete(s *Statement) {
 	}
 	if s.Kind == Update {
 		p.expect("set")
-		p.until(ends[1:]...)
+		if !ignores && !s.Joined {
+			s.Fills = filledColumn(*p)
+		}
+		s.Columns = p.assignments(ends[1:]...)
 	}
 	if p.accept("where") {
 		s.Where = p.source(p.until(ends[2:]...))

@@ -56,6 +56,9 @@ type Statement struct {
 	Where     string // as written, without comments; "" for all rows. It may call any function.
 	Limit     int    // 0 for none
 
+	Columns []string // Insert and Update: those that it names to write them
+	Fills   string   // Update: the column in which it replaces every NULL, as frameworks do before NOT NULL
+
 	clauses *clauses
 }
 

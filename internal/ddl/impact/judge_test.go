@@ -30,7 +30,7 @@ func offline(t *testing.T) *migration {
 	parsed, err := ddl.ParseTable("app", "CREATE TABLE big (id int NOT NULL, k int, PRIMARY KEY (id)) ENGINE=InnoDB")
 	must(t, err)
 	big := catalog.Table{Table: parsed, Rows: 1e6, DataBytes: 50e6}
-	m.replace(parsed.Name, &table{now: big, stored: &big, added: map[string]bool{}, childrenRead: true})
+	m.replace(parsed.Name, &table{now: big, stored: &big, added: map[string]bool{}, childrenRead: true, triggersRead: true})
 	for _, name := range []string{"a", "b"} {
 		m.replace(ddl.Name{Schema: "app", Table: name}, &table{err: catalog.ErrMissing})
 	}
@@ -65,6 +65,20 @@ var migrations = []struct{ sql, want string }{
 	{"SET @@SESSION.sql_mode = CONCAT(CONCAT(@@sql_mode, ',STRICT_ALL_TABLES'), ',X'); ALTER TABLE big ADD x int", "harmless"},
 	{"UPDATE big SET k = 0 WHERE k IS NULL; ALTER TABLE big MODIFY k int NOT NULL", "stalls"},
 	{"UPDATE big SET k = 0 WHERE id IS NULL; ALTER TABLE big MODIFY k int NOT NULL", "unknown not-checked"},
+	{"UPDATE `big` SET `big`.`k` = 'it''s' WHERE `big`.`K` IS NULL; ALTER TABLE big MODIFY k int NOT NULL", "stalls"},
+	{"UPDATE big SET k = id WHERE k IS NULL AND id > 5; ALTER TABLE big MODIFY k int NOT NULL", "unknown not-checked"},
+	{"UPDATE big SET k = 0 WHERE k IS NULL LIMIT 0; ALTER TABLE big MODIFY k int NOT NULL", "unknown not-checked"},
+	{"UPDATE big SET k = 1 / 0 WHERE k IS NULL; ALTER TABLE big MODIFY k int NOT NULL", "unknown not-checked"},
+	{"UPDATE IGNORE big SET k = 0 WHERE k IS NULL; ALTER TABLE big MODIFY k int NOT NULL", "unknown not-checked"},
+	{
+		"CREATE TRIGGER x BEFORE UPDATE ON big FOR EACH ROW SET NEW.k = NULL;" +
+			"UPDATE big SET k = 0 WHERE k IS NULL; ALTER TABLE big MODIFY k int NOT NULL", "unknown not-checked",
+	},
+	{"UPDATE big SET k = 1, x = 2 LIMIT 1", "dangerous rejected"},
+	{"INSERT INTO big (id, x) VALUES (1, 2)", "dangerous rejected"},
+	{"INSERT INTO big SET x = 2", "dangerous rejected"},
+	{"INSERT INTO big () VALUES ()", "harmless"},
+	{"ALTER TABLE big ADD x int; UPDATE big b SET b.X = IF(k, 1, 2) LIMIT 1", "harmless"},
 	{"ALTER TABLE big ADD x int; ALTER TABLE big ADD x int", "dangerous rejected"},
 	{"RENAME TABLE big TO a; ALTER TABLE a FORCE", "stalls"},
 	{"ALTER TABLE big RENAME TO a; ALTER TABLE big FORCE", "dangerous rejected"},

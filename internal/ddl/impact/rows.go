@@ -88,7 +88,7 @@ func (m *migration) checkRows(ctx context.Context, r *Result, t *table, c *ddl.C
 
 func (m *migration) violated(ctx context.Context, t *table, after *ddl.Table, risk ddl.Risk) (bool, error) {
 	if risk.Kind == ddl.Nulls && t.filled != "" && strings.EqualFold(risk.Columns[0], t.filled) {
-		return false, nil
+		return false, m.withoutTriggers(ctx, t) // one could put the NULLs back
 	}
 	allNull := func(name string) bool { return t.added[strings.ToLower(name)] }
 	if risk.Kind != ddl.FailedCheck && slices.ContainsFunc(risk.Columns, allNull) {

@@ -33,6 +33,7 @@ type table struct {
 
 	children     []ddl.ForeignKey // as stored
 	childrenRead bool
+	triggersRead bool
 	speed        *speed
 }
 
@@ -170,6 +171,21 @@ func (m *migration) children(ctx context.Context, r *Result, t *table) []ddl.For
 	}
 	slices.SortFunc(keys, func(a, b ddl.ForeignKey) int { return cmp.Compare(a.Child.String()+a.Name, b.Child.String()+b.Name) })
 	return keys
+}
+
+// withoutTriggers returns nil if a table would have no trigger by now, of those that the account sees.
+func (m *migration) withoutTriggers(ctx context.Context, t *table) error {
+	if t.stored != nil && !t.triggersRead {
+		found, err := read(ctx, m.nodes[0], catalog.Triggers, t.stored.Name)
+		if err != nil {
+			return err
+		}
+		t.triggered, t.triggersRead = t.triggered || len(found) > 0, true
+	}
+	if t.triggered {
+		return errors.New("the table has triggers")
+	}
+	return nil
 }
 
 // related returns a table with its parents and children, which a change may lock too.

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/ddl"
-	"github.com/galeratop/galeratop/internal/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
@@ -68,11 +67,7 @@ func (m *migration) unfitTable(ctx context.Context, r *Result, t *table) error {
 	if children := m.children(ctx, r, t); len(children) > 0 {
 		return fmt.Errorf("a foreign key of %s refers to the table, and would have to be rebuilt", children[0].Child)
 	}
-	triggers, err := read(ctx, m.nodes[0], catalog.Triggers, cmp.Or(t.stored, &t.now).Name)
-	if t.triggered || len(triggers) > 0 {
-		return errors.New("the table has triggers")
-	}
-	return err
+	return m.withoutTriggers(ctx, t)
 }
 
 const qualified = identifier + `(?:\.` + identifier + `)?`

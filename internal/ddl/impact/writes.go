@@ -45,6 +45,7 @@ func (m *migration) write(ctx context.Context, r *Result, s *ddl.Statement) {
 	if t == nil {
 		return
 	}
+	checkColumns(r, s, t)
 	e := m.extentOf(ctx, r, s, t)
 	if !t.temporary() {
 		m.checkReplicated(r, false)
@@ -60,7 +61,7 @@ func (m *migration) write(ctx context.Context, r *Result, s *ddl.Statement) {
 		m.checkReplicable(r, t)
 	}
 	t.written(r.Line)
-	t.filled = filledBy(r.SQL)
+	t.filled = s.Fills
 	if s.Joined {
 		for _, other := range m.named(ctx, r.SQL) {
 			other.written(r.Line)
@@ -74,14 +75,15 @@ func (m *migration) write(ctx context.Context, r *Result, s *ddl.Statement) {
 	}
 }
 
-var fillsNulls = regexp.MustCompile("(?i)^update \\S+ set `?(\\w+)`? ?= ?(?:'[^']*'|-?[\\d.]+|true|false) where `?(\\w+)`? is null$")
-
-// filledBy returns the column that a statement leaves without NULL, as frameworks do before NOT NULL; or "".
-func filledBy(sql string) string {
-	if m := fillsNulls.FindStringSubmatch(sql); m != nil && m[1] == m[2] {
-		return m[1]
+func checkColumns(r *Result, s *ddl.Statement, t *table) {
+	if s.Joined || t.now.Versioned { // a column may be of another table, or the hidden row_start
+		return
 	}
-	return ""
+	for _, name := range s.Columns {
+		if t.now.Column(name) == nil {
+			r.reject("%s has no column %s", t.name, name)
+		}
+	}
 }
 
 func (t *table) written(line int) {
