@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/privilege"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -39,30 +40,8 @@ func IsDataOnlyGrant(grant string) bool {
 	harmless := harmlessOnData
 	if m[2] == "*" {
 		harmless = harmlessEverywhere
-	} else if covers(m[3], "mysql") {
+	} else if privilege.Covers(m[3], "mysql") {
 		return false
 	}
 	return !slices.ContainsFunc(strings.Split(m[1], ", "), func(right string) bool { return !slices.Contains(harmless, right) })
-}
-
-// covers reports whether a grant's pattern matches a database.
-func covers(pattern, database string) bool {
-	var form strings.Builder
-	escaped := false
-	for _, r := range pattern {
-		switch {
-		case !escaped && r == '\\':
-			escaped = true
-			continue
-		case !escaped && r == '%':
-			form.WriteString(".*")
-		case !escaped && r == '_':
-			form.WriteString(".")
-		default:
-			form.WriteString(regexp.QuoteMeta(string(r)))
-		}
-		escaped = false
-	}
-	is, err := regexp.MatchString("(?i)^"+form.String()+"$", database)
-	return err != nil || is
 }

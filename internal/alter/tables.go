@@ -3,7 +3,6 @@ package alter
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -13,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/ddl"
 	"github.com/galeratop/galeratop/internal/ddl/catalog"
+	"github.com/galeratop/galeratop/internal/privilege"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -22,7 +22,7 @@ type Copy struct {
 	Node       *model.Node
 	Table      *catalog.Table
 	Children   []ddl.ForeignKey
-	LacksAlter bool // the account has ALTER on no table at all
+	LacksAlter bool // no grant of the account allows it
 	Err        error
 }
 
@@ -31,10 +31,7 @@ type Copies []Copy
 
 const readTimeout = 15 * time.Second
 
-var (
-	errSilent  = errors.New("it does not answer")
-	alterGrant = regexp.MustCompile(`\b(ALTER|ALL PRIVILEGES)\b`)
-)
+var errSilent = errors.New("it does not answer")
 
 // Read reads a table from all members at once. Finding its children opens every table of a server, so those of
 // earlier, which may be nil, are kept.
@@ -65,7 +62,9 @@ func (c *Copy) read(ctx context.Context, r *actions.Runner, name ddl.Name, earli
 		return errors.New("another server answers at its address")
 	}
 	granted := false
-	err = s.Each(ctx, "SHOW GRANTS", 1, func(r ask.Row) { granted = granted || alterGrant.MatchString(r.Raw(0)) })
+	err = s.Each(ctx, "SHOW GRANTS", 1, func(r ask.Row) {
+		granted = granted || privilege.MayAlter(r.Raw(0), name.Schema, name.Table)
+	})
 	c.LacksAlter = err == nil && !granted
 	c.Table, err = catalog.Read(ctx, s, name)
 	switch {
