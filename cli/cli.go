@@ -46,6 +46,7 @@ type app struct {
 	dial    func(ctx context.Context, network, address string) (net.Conn, error) // nil except in tests
 	signals chan os.Signal                                                       // likewise
 
+	inFleet  bool         // it serves one cluster of several
 	apart    *apart.Store // of one cluster of a fleet; nil for that of the process
 	cleanups []func()     // run when the command has ended
 }

@@ -99,7 +99,7 @@ func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*app,
 		}
 		t.SetPassword(password)
 	}
-	own := &app{streams: streams{in: c.app.in, out: c.app.out, err: io.Discard}, apart: apart.New("")}
+	own := &app{streams: streams{in: c.app.in, out: c.app.out, err: io.Discard}, inFleet: true, apart: apart.New("")}
 	if dir := statefile.Dir(); dir != "" {
 		own.apart = apart.New(filepath.Join(dir, "apart.json"))
 	}

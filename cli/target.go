@@ -89,7 +89,7 @@ func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 // watcher is collectorOf for commands that show or judge the load. It stays logged in to each host.
 func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collector {
 	o := collectorOptions(t, hosts)
-	o.Apart = cmp.Or(a.apart, o.Apart)
+	o.Apart, o.InFleet = cmp.Or(a.apart, o.Apart), a.inFleet
 	if hosts.Known() {
 		o.Resources, o.FollowLog = hosts.Resources, hosts.LogNews
 	}

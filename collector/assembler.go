@@ -57,6 +57,7 @@ type assembler struct {
 	clusters     roster.Clusters // as loaded from the roster
 	rosterLoaded bool
 	rosterFailed bool           // a roster error has been reported
+	own          roster.Cluster // the entry of this cluster, once it is known
 	gone         []*roster.Node // nodes of this cluster that the user declared gone
 	rosterDirty  bool
 	rosterSaved  time.Time

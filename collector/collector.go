@@ -30,6 +30,9 @@ type Options struct {
 	Driver func(address string) (*mysql.Config, error)
 	// Resolve looks up a host name that a server mentions; nil uses the system's resolver.
 	Resolve func(ctx context.Context, network, host string) ([]netip.Addr, error)
+	// InFleet keeps the password from other clusters: sources of replication are not looked for, and a server that was
+	// accepted for another cluster is not trusted.
+	InFleet bool
 	// Limits are the rules to lower or silence.
 	Limits model.Limits
 	// Pods returns the cluster's pods at once. If it is set, they are the nodes, and no others are looked for.

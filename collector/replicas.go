@@ -33,7 +33,7 @@ func (a *assembler) followReplicas() {
 		slices.SortStableFunc(listed, func(x, y model.Registered) int { return cmp.Compare(x.ServerID.V, y.ServerID.V) })
 		for _, accepted := range []bool{true, false} {
 			for i := range listed {
-				if a.clusters.Accepted(listed[i].Address()) == accepted {
+				if a.wasAccepted(listed[i].Address()) == accepted {
 					a.followReplica(by, &listed[i])
 				}
 			}
@@ -61,7 +61,7 @@ func (a *assembler) followReplica(by *node, r *model.Registered) {
 
 // addReplica adds a replica and polls it if it was accepted before. It returns nil at the limit.
 func (a *assembler) addReplica(address, fedBy string) *node {
-	if !a.clusters.Accepted(address) {
+	if !a.wasAccepted(address) {
 		return a.addUntrusted(address, fedBy)
 	}
 	if len(slices.DeleteFunc(slices.Clone(a.nodes), func(n *node) bool { return n.fedBy == "" || n.untrusted })) >= maxReplicas {

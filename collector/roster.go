@@ -247,7 +247,7 @@ func (ns nodes) anyConnecting() bool {
 }
 
 func (a *assembler) restoreNodes(cluster *roster.Cluster, lead bool, now time.Time) {
-	a.gone = nil
+	a.own, a.gone = *cluster, nil
 	for i := range cluster.Nodes {
 		r := &cluster.Nodes[i]
 		if r.Gone() {

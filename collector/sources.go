@@ -14,7 +14,7 @@ const maxSources = 20
 // followSources adds the servers that a node replicates from. Like its wsrep_cluster_address, they are trusted because
 // its administrator configured them.
 func (a *assembler) followSources(n *node) {
-	if a.inKubernetes() {
+	if a.inKubernetes() || a.c.options.InFleet {
 		return
 	}
 	sources := n.sources()

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -138,7 +139,15 @@ func (a *assembler) trusts(n *node) (is, known bool) {
 
 // trustsAddress reports whether an address itself is trusted, whoever answers there.
 func (a *assembler) trustsAddress(address string) bool {
-	return a.clusters.Accepted(address) || slices.Contains(a.c.options.Named, address) || a.nodes.isSource(address)
+	isSource := !a.c.options.InFleet && a.nodes.isSource(address)
+	return a.wasAccepted(address) || slices.Contains(a.c.options.Named, address) || isSource
+}
+
+func (a *assembler) wasAccepted(address string) bool {
+	if a.c.options.InFleet {
+		return roster.Clusters{a.own}.Accepted(address)
+	}
+	return a.clusters.Accepted(address)
 }
 
 // isSource reports whether a trusted server replicates from an address.

@@ -3,10 +3,12 @@ package collector
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -82,5 +84,25 @@ func TestMembersAreTrustedBeforeAServersVariablesAreRead(t *testing.T) {
 	a.nodes = []*node{by}
 	if is, known := a.trusts(&node{id: "10.0.0.2:13306", address: "10.0.0.2:13306", untrusted: true}); !is || !known {
 		t.Errorf("%v, %v", is, known)
+	}
+}
+
+func TestInAFleetReplicationLeadsThePasswordToNoOtherCluster(t *testing.T) {
+	a, by, _ := sourceWithReplicas(t, registration(2, "10.0.1.1"), registration(3, "10.0.0.9"))
+	a.c.options.InFleet = true
+	by.slow.Replication = &model.Replication{Sources: []model.Source{
+		{Host: "10.0.1.1", Port: model.N(3306)}, {Host: "10.0.1.2", Port: model.N(3306)},
+	}}
+	accepting := func(name, address string) roster.Cluster {
+		return roster.Cluster{Name: name, TracksAccepted: true, Nodes: []roster.Node{{Address: address, Accepted: time.Now()}}}
+	}
+	a.clusters = roster.Clusters{accepting("shop", "10.0.0.9:3306"), accepting("blog", "10.0.1.1:3306")}
+	a.restoreNodes(&a.clusters[0], true, time.Now())
+	a.followReplicas()
+	a.followSources(by)
+	a.admit(time.Now())
+	a.nodes = slices.DeleteFunc(a.nodes, func(n *node) bool { return n.untrusted })
+	if asked := a.others(); asked != "10.0.0.9:3306" {
+		t.Errorf("asks %s", asked)
 	}
 }
