@@ -61,7 +61,7 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	r, cluster := j.result(), cmp.Or(session.Cluster, s.Cluster)
 	p := &actions.Plan{
 		Action: Instant, Title: "Change the table on all nodes at once", Cluster: cluster, Level: actions.LevelCluster, Word: cluster,
-		Effects: []string{"all writes stand still for " + r.Stall.String(), "galeratop cannot undo it: what it drops is lost"},
+		Effects: []string{"all writes stand still for " + r.Stall.String(), "galeratop cannot undo it: if it drops something, that is lost"},
 		Verify:  "the table's definition is compared on all nodes", Subject: j, Tick: s.Tick, Session: session,
 	}
 	if session.ReadOnly {
@@ -137,6 +137,6 @@ func verifyInstant(ctx context.Context, r *actions.Run, steps []int) {
 		case len(all.Differences(true)) > 0:
 			return actions.Verifying, "the table differs between " + strings.Join(all.Differences(true), "; ")
 		}
-		return actions.Done, "the table is the same on all nodes"
+		return actions.Done, "the table's definition is the same on all nodes"
 	})
 }

@@ -16,11 +16,14 @@ func (e Expression) String() string { return strings.Join(e, " ") }
 
 func (e Expression) mentions(column string) bool { return among(column, e...) }
 
+func isName(word string) bool {
+	return word != "" && sqltext.WordByte(word[0]) && numberPattern.FindString(word) != word
+}
+
 // variesByRow is false for a default that MariaDB is known to compute once for all rows.
 func (e Expression) variesByRow() bool {
 	return slices.ContainsFunc(e, func(word string) bool {
-		isName := word != "" && sqltext.WordByte(word[0]) && numberPattern.FindString(word) != word
-		return isName && !among(word, currentTime, "now", "curdate", "current_date", "utc_timestamp", "json_array", "json_object", "rand")
+		return isName(word) && !among(word, currentTime, "now", "curdate", "current_date", "utc_timestamp", "json_array", "json_object", "rand")
 	})
 }
 

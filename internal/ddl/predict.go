@@ -34,6 +34,7 @@ type Change struct {
 	Reason    string     // contains names as they were written
 	Rejection *Rejection // if set, After is the table as it was
 	Risks     []Risk
+	Computed  []Computed
 	Index     *IndexChange // set if that is all that the statement does
 }
 
@@ -51,7 +52,7 @@ func (s *Statement) Apply(t *Table, server Server) Change {
 	p.updateStorage()
 	return Change{
 		After: e.after, Algorithm: p.algorithm(), Rebuilds: p.cost == rebuild || p.cost == copying, Builds: p.builds,
-		Reason: p.reason, Risks: p.risks(), Index: p.indexChange(),
+		Reason: p.reason, Risks: p.risks(), Computed: e.computed(), Index: p.indexChange(),
 	}
 }
 

@@ -33,6 +33,7 @@ func (m *migration) alter(ctx context.Context, r *Result, s *ddl.Statement, name
 		return k.Parent == c.After.Name || hasForeign(t.now.Table, k)
 	}))
 	m.checkRows(ctx, r, t, &c)
+	m.checkComputed(r, t, &c)
 	m.estimate(ctx, r, t, &c)
 	if c.Index != nil && m.galera && c.Index.NodeByNode(t.now.Table, children) == nil {
 		r.Index = c.Index

@@ -193,6 +193,27 @@ func TestChangesAreJudgedOnARealCluster(t *testing.T) {
 	})
 }
 
+func TestRowsDivergeWhereThatIsForeseen(t *testing.T) {
+	c := lab.Start(t, 2)
+	everywhere(t, c, smallTables)
+	for sql, differs := range computedValues {
+		everywhere(t, c, "USE app; DROP TABLE IF EXISTS a;"+computedTable)
+		verdict := judgeOn(t, c.Node(1), sql).Verdict
+		everywhere(t, c, "USE app;"+sql)
+		column := "ts"
+		if strings.Contains(sql, " c ") {
+			column = "c"
+		}
+		var values [2]string
+		for i, n := range c.Nodes() {
+			must(t, n.DB().QueryRow("SELECT CONCAT_WS('', MAX("+column+")) FROM app.a").Scan(&values[i]))
+		}
+		if (values[0] != values[1]) != differs || (verdict == Dangerous) != differs {
+			t.Errorf("%s: %v, and the nodes have %q", sql, verdict, values)
+		}
+	}
+}
+
 func TestChangesAreJudgedOnMySQLWithoutGalera(t *testing.T) {
 	n := lab.StartMySQL(t, 1, lab.WithPerformanceSchema())[0]
 	hold(t, n, smallTables+"UPDATE performance_schema.setup_instruments SET ENABLED = 'YES' WHERE NAME LIKE '%/mdl';"+

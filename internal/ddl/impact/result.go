@@ -55,6 +55,7 @@ const (
 	NotInnoDB     Code = "not-innodb"
 	Rejected      Code = "rejected"
 	FailsOnData   Code = "fails-on-data"
+	Diverges      Code = "rows-diverge"
 	WriteSetLimit Code = "write-set-limit"
 	NotReplicated Code = "not-replicated"
 	DiskFull      Code = "disk-full"

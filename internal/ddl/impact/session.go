@@ -13,6 +13,7 @@ import (
 // variables are those that a judgement depends on.
 var variables = slices.Concat(ddl.Variables, []string{
 	"autocommit", "collation_server", "innodb_buffer_pool_size", "lower_case_table_names", "sql_log_bin",
+	"system_time_zone", "time_zone",
 	"wsrep_max_ws_rows", "wsrep_max_ws_size", "wsrep_on", "wsrep_osu_method", "wsrep_trx_fragment_size",
 })
 
