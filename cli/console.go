@@ -23,6 +23,7 @@ import (
 	"github.com/galeratop/galeratop/history"
 	"github.com/galeratop/galeratop/internal/balancer"
 	"github.com/galeratop/galeratop/internal/counters"
+	"github.com/galeratop/galeratop/internal/fleet"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui"
@@ -45,7 +46,7 @@ type consoleSetup struct {
 	commands                                            []console.UserCommand  // user-defined
 	health                                              []*console.HealthCheck // none for recordings
 	fleet                                               []string
-	switchTo                                            func(cluster string) // nil outside a fleet
+	visit                                               *fleet.Visit // nil outside a fleet
 }
 
 func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) error {
@@ -53,7 +54,11 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 		Acks:    s.acks(),
 		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii, Bell: s.bell,
 		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundleWriter(nil), Commands: s.commands, HostOf: s.hosts.Name,
-		Input: a.in, Output: a.out, PastMetrics: s.pastMetrics, Fleet: s.fleet, SwitchTo: s.switchTo,
+		Input: a.in, Output: a.out, PastMetrics: s.pastMetrics,
+	}
+	if v := s.visit; v != nil {
+		opt.Fleet, opt.SwitchTo = s.fleet, v.SwitchTo
+		opt.Privacy, opt.OnPrivacy = opt.Privacy || v.Privacy.Load(), v.Privacy.Store
 	}
 	if s.driver != nil {
 		opt.Counters = &counters.Reader{Driver: s.driver}

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/fleet"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -74,20 +75,24 @@ func (c *fleetConfig) connect(ctx context.Context, name string, prompt bool) (*f
 	}
 	return &fleet.Source{
 		Feed: col, Refresh: t.Refresh, Judge: listed(t, actions.DefaultAcks()), Stop: func() { stop(); a.close() },
-		Console: func(ctx context.Context, feed console.Feed, switchTo func(string)) error {
+		Console: func(ctx context.Context, v *fleet.Visit) error {
 			setup := a.liveSetup(t, hosts, col, first)
 			defer closeBalancers(setup.balancers)
-			setup.fleet, setup.switchTo = c.names, switchTo
-			return a.console(ctx, feed, setup)
+			setup.fleet, setup.visit = c.names, v
+			return a.console(ctx, v.Feed, setup)
 		},
 	}, nil
 }
 
 // listed returns how a cluster's snapshots become its row. acks may be nil.
-func listed(t *config.Target, acks *actions.Acks) func(*model.Snapshot) fleet.Row {
-	redact := redactorFor(t)
-	return func(s *model.Snapshot) fleet.Row {
-		shown := *redact(diagnosis.Acknowledged(s, acks.Of(s)))
+func listed(t *config.Target, acks *actions.Acks) func(*model.Snapshot, bool) fleet.Row {
+	redactor := privacy.NewRedactor()
+	return func(s *model.Snapshot, private bool) fleet.Row {
+		s = diagnosis.Acknowledged(s, acks.Of(s))
+		if private || t.Privacy {
+			s = redactor.Snapshot(s)
+		}
+		shown := *s
 		shown.Pending = false // as in the console, a suspicion does not count until it is confirmed
 		return rowOf(&shown, t)
 	}

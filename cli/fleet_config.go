@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -118,6 +119,9 @@ func runWithoutTerminal(ctx context.Context, argv []string) ([]byte, error) {
 type otherClusterError string
 
 func (e otherClusterError) Error() string { return e.Reason() }
+
+// FailureKind keeps a server that was not asked from counting as one that hangs.
+func (otherClusterError) FailureKind() model.FailureKind { return model.FailAccess }
 
 func (e otherClusterError) Reason() string {
 	return "not asked, since it belongs to " + string(e) + " in config.toml, which has its own password"

@@ -8,7 +8,6 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/fleet"
-	"github.com/galeratop/galeratop/ui/console"
 )
 
 const fleetScenario = "fleet"
@@ -41,9 +40,9 @@ func (a *app) demoSource(ctx context.Context, o demo.Options, t *config.Target, 
 	}
 	return &fleet.Source{
 		Feed: col, Refresh: t.Refresh, Judge: listed(t, nil), Stop: func() { stop(); _ = sim.Close() },
-		Console: func(ctx context.Context, feed console.Feed, switchTo func(string)) error {
-			setup.fleet, setup.switchTo = names, switchTo
-			return a.console(ctx, feed, *setup)
+		Console: func(ctx context.Context, v *fleet.Visit) error {
+			setup.fleet, setup.visit = names, v
+			return a.console(ctx, v.Feed, *setup)
 		},
 	}, nil
 }

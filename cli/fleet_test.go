@@ -11,9 +11,11 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/model"
 )
 
 // mixedFleet has one cluster that works, and one for each way of failing.
@@ -79,6 +81,9 @@ func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
 		_, err = cfg.DialFunc(t.Context(), "tcp", address)
 		if errors.Is(err, otherClusterError("b")) != foreign || cfg.Passwd != "" {
 			t.Errorf("%s: %v, with the password %q", address, err, cfg.Passwd)
+		}
+		if kind := ask.KindOf(err); (kind == model.FailAccess) != foreign {
+			t.Errorf("%s counts as %q", address, kind)
 		}
 	}
 }

@@ -52,8 +52,17 @@ func dialersReason(err error) string {
 	return ""
 }
 
+// classifiedError is a dialer's error that knows its kind.
+type classifiedError interface {
+	error
+	FailureKind() model.FailureKind
+}
+
 // KindOf classifies a connection or query error.
 func KindOf(err error) model.FailureKind {
+	if e, ok := errors.AsType[classifiedError](err); ok {
+		return e.FailureKind()
+	}
 	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		for _, k := range codeKinds {
 			if slices.Contains(k.codes, e.Number) {
@@ -68,6 +77,10 @@ func KindOf(err error) model.FailureKind {
 	if _, ok := errors.AsType[*invalidResponseError](err); ok || errors.Is(err, errTooLarge) {
 		return model.FailOther
 	}
+	return networkKind(err)
+}
+
+func networkKind(err error) model.FailureKind {
 	var (
 		dns    *net.DNSError
 		auth   x509.UnknownAuthorityError

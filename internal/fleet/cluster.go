@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
@@ -24,10 +25,16 @@ const (
 type Source struct {
 	console.Feed
 	Refresh time.Duration // of its console
-	Judge   func(*model.Snapshot) Row
-	// Console shows it until the user quits, or has been given to switchTo where to go: a cluster, or "" for the list.
-	Console func(ctx context.Context, feed console.Feed, switchTo func(string)) error
-	Stop    func() // closes the feed
+	Judge   func(s *model.Snapshot, private bool) Row
+	Console func(context.Context, *Visit) error // shows it until the user quits or switches
+	Stop    func()                              // closes the feed
+}
+
+// Visit is what a console gets from the fleet.
+type Visit struct {
+	Feed     console.Feed
+	SwitchTo func(cluster string) // "" for the list
+	Privacy  *atomic.Bool         // the mode of all clusters: a shared screen stays shared
 }
 
 // Cluster is a member of the fleet.
@@ -35,6 +42,8 @@ type Cluster struct {
 	Name string
 	// Connect starts to collect. With prompt it has the terminal, and may ask for a password.
 	Connect func(ctx context.Context, prompt bool) (*Source, error)
+
+	privacy *atomic.Bool // set by Run
 
 	mutex      sync.Mutex
 	row        Row
@@ -91,7 +100,7 @@ func (c *Cluster) follow(source *Source) {
 	settled, began := false, time.Now()
 	for s := range source.Snapshots() {
 		settled = settled || first.Done(s) || time.Since(began) > collector.SettleLimit
-		row, pace := source.Judge(s), max(calmPace, source.Refresh)
+		row, pace := source.Judge(s, c.privacy.Load()), max(calmPace, source.Refresh)
 		if !settled && row.Status == OK {
 			row.Status, row.Text = Unknown, "checking"
 		}
@@ -128,7 +137,11 @@ func (c *Cluster) Row() Row {
 	case c.latest != nil && age > 3*max(calmPace, c.pace):
 		return Failed(c.Name, fmt.Errorf("no data for %s", phrase.Span(age)))
 	}
-	return c.row
+	row := c.row
+	if c.privacy.Load() && row.Snapshot != nil && !row.Snapshot.Private {
+		row.Text = "hidden until the next sample"
+	}
+	return row
 }
 
 // openFeed is a source as its console sees it.

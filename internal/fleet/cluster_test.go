@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/privacy"
 )
 
 // watched returns a cluster that has been in the list for a minute.
@@ -18,10 +19,15 @@ func watched(t *testing.T) (*Cluster, *demo.Cluster) {
 	t.Helper()
 	sim, err := demo.Start(t.Context(), demo.Options{Portless: true, Threads: 2, Seed: 1})
 	actiontest.Must(t, err)
-	c := &Cluster{Name: "shop", Connect: func(ctx context.Context, _ bool) (*Source, error) {
+	c := &Cluster{Name: "shop", privacy: new(atomic.Bool), Connect: func(ctx context.Context, _ bool) (*Source, error) {
 		feed := collector.New(collector.Options{Seeds: sim.Addresses(), Driver: sim.Driver, Resolve: demo.NoSuchHost})
 		go feed.Run(ctx)
-		judge := func(s *model.Snapshot) Row { return Row{Name: "shop", Snapshot: s} }
+		judge := func(s *model.Snapshot, private bool) Row {
+			if private {
+				return Row{Name: "shop", Text: "user1", Snapshot: privacy.NewRedactor().Snapshot(s)}
+			}
+			return Row{Name: "shop", Text: "alice", Snapshot: s}
+		}
 		return &Source{Feed: feed, Refresh: time.Second, Judge: judge, Stop: func() {}}, nil
 	}}
 	ended := make(chan struct{})
@@ -49,22 +55,42 @@ func TestASplitBrainLeadsWithinTenSeconds(t *testing.T) {
 func TestOnlyTheOpenClusterIsSampledOften(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, _ := watched(t)
-		c.source.Console = func(_ context.Context, feed console.Feed, switchTo func(string)) error {
+		c.source.Console = func(_ context.Context, v *Visit) error {
 			began := time.Now()
-			if first := <-feed.Snapshots(); first.Interval != calmPace || time.Since(began) > 0 {
+			if first := <-v.Feed.Snapshots(); first.Interval != calmPace || time.Since(began) > 0 {
 				t.Errorf("the first snapshot came after %v, at a pace of %v", time.Since(began), first.Interval)
 			}
 			time.Sleep(calmPace)
-			if s := <-feed.Snapshots(); s.Interval != time.Second {
+			if s := <-v.Feed.Snapshots(); s.Interval != time.Second {
 				t.Errorf("open: %v", s.Interval)
 			}
-			switchTo("other")
+			v.SwitchTo("other")
 			return nil
 		}
 		next, goesOn, err := c.visit(t.Context())
 		time.Sleep(time.Minute)
 		if pace := c.Row().Snapshot.Interval; next != "other" || !goesOn || err != nil || pace != calmPace {
 			t.Errorf("afterwards: %q %t %v %v", next, goesOn, err, pace)
+		}
+	})
+}
+
+func TestPrivacyModeOutlastsAVisit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, _ := watched(t)
+		var wasOn bool
+		c.source.Console = func(_ context.Context, v *Visit) error {
+			wasOn = v.Privacy.Swap(true)
+			return nil
+		}
+		for _, want := range []bool{false, true} {
+			if _, _, err := c.visit(t.Context()); err != nil || wasOn != want || c.Row().Text == "alice" {
+				t.Errorf("%v, began with privacy %t, and the list shows %q", err, wasOn, c.Row().Text)
+			}
+		}
+		time.Sleep(calmPace)
+		if text := c.Row().Text; text != "user1" {
+			t.Errorf("later it shows %q", text)
 		}
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -29,6 +30,7 @@ type list struct {
 	width, height int
 	message       string
 	chosen        string
+	privacy       atomic.Bool
 }
 
 func newList(clusters []*Cluster, look console.Options) (*list, error) {
@@ -128,6 +130,9 @@ func (l *list) press(key string) tea.Cmd {
 	case "enter":
 		l.chosen = l.List.Current().Name
 		return tea.Quit
+	case "P":
+		l.privacy.Store(!l.privacy.Load())
+		l.refresh()
 	case "up", "k":
 		l.Move(-1)
 	case "down", "j":
@@ -163,7 +168,10 @@ func (l *list) View() tea.View {
 	}
 	keys := l.Line(l.width)
 	console.Hints(keys, l.Kit, []console.Hint{
-		{Keys: "Enter", Word: "open; Esc comes back"}, {Keys: "Up Down", Word: "select"}, {Keys: "q", Word: "quit"},
+		{Keys: "Enter", Word: "open; Esc comes back"},
+		{Keys: "Up Down", Word: "select"},
+		{Keys: "P", Word: "privacy"},
+		{Keys: "q", Word: "quit"},
 	})
 	v := tea.NewView(strings.Join(append(l.Fit(lines, l.width, max(l.height-1, 0)), keys.String()), "\n"))
 	v.AltScreen, v.WindowTitle = true, strings.ToUpper(l.List.All[0].Status.String())+" fleet - galeratop"
@@ -171,10 +179,14 @@ func (l *list) View() tea.View {
 }
 
 func (l *list) tally() string {
+	text := Tally(l.List.All)
 	if l.look.Demo != "" {
-		return Tally(l.List.All) + "  DEMO"
+		text += "  DEMO"
 	}
-	return Tally(l.List.All)
+	if l.privacy.Load() {
+		text += "  PRIVACY"
+	}
+	return text
 }
 
 // Tally counts rows by status: "3 clusters: 1 critical, 2 ok".

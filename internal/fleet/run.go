@@ -21,6 +21,7 @@ func Run(ctx context.Context, clusters []*Cluster, look console.Options) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	for _, c := range clusters {
+		c.privacy = &l.privacy
 		watching.Go(func() { c.Watch(ctx) })
 	}
 	for name, goesOn := "", true; goesOn && ctx.Err() == nil; {
@@ -46,6 +47,7 @@ func (c *Cluster) visit(ctx context.Context) (next string, goesOn bool, err erro
 	}
 	feed, giveBack := c.lend()
 	defer giveBack()
-	err = source.Console(ctx, feed, func(name string) { next, goesOn = name, true })
+	switchTo := func(name string) { next, goesOn = name, true }
+	err = source.Console(ctx, &Visit{Feed: feed, SwitchTo: switchTo, Privacy: c.privacy})
 	return next, goesOn, err
 }

@@ -127,6 +127,9 @@ func (s *Console) PressAction(k tea.KeyPressMsg, among []Action) (cmd tea.Cmd, f
 // TogglePrivacy turns privacy mode on or off.
 func (s *Console) TogglePrivacy() {
 	s.Privacy = !s.Privacy
+	if s.Opt.OnPrivacy != nil {
+		s.Opt.OnPrivacy(s.Privacy)
+	}
 	if s.Snap.Private {
 		s.Notify("recorded with privacy on: there is nothing to reveal")
 	}

@@ -76,6 +76,8 @@ type Options struct {
 	// ends. It is nil for a single cluster.
 	Fleet    []string
 	SwitchTo func(cluster string)
+	// OnPrivacy is told when the user switches privacy mode. It may be nil.
+	OnPrivacy func(on bool)
 	// ConfirmDelay is how long a prompt is shown before it accepts an answer; 0: the default.
 	ConfirmDelay time.Duration
 	// Input and Output replace the terminal, for tests; nil is the terminal.
