@@ -173,9 +173,13 @@ func (t *progress) compare() Move {
 			return Move{Kind: Refused, Code: alter.CodeDiffers, Why: why}
 		}
 	}
+	done := "all nodes have the index"
+	if t.order.Index.Drop {
+		done = "no node has the index"
+	}
 	if differs := t.copies.Differences(true); len(differs) > 0 {
-		why := "all nodes have the change, but the table DIFFERS in other ways between " + strings.Join(differs, "; ")
+		why := done + ", but the table DIFFERS in other ways between " + strings.Join(differs, "; ")
 		return Move{Kind: Finished, Code: alter.CodeDiffers, Why: why}
 	}
-	return Move{Kind: Finished, Code: codeCompleted, Why: "all nodes have the change, and the table is the same on all"}
+	return Move{Kind: Finished, Code: codeCompleted, Why: done + ", and the table's definition is the same on all"}
 }

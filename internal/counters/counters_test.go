@@ -46,3 +46,14 @@ func TestInnoDBStatusKeepsSecretsAndPrivacy(t *testing.T) {
 		}
 	}
 }
+
+func TestLevelsAreToldFromCounters(t *testing.T) {
+	for name, want := range map[string]bool{
+		"Threads_running": true, "wsrep_local_state": true, "Open_tables": true, "wsrep_local_recv_queue": true,
+		"Threads_created": false, "Opened_tables": false, "wsrep_flow_control_paused_ns": false, "wsrep_local_cert_failures": false,
+	} {
+		if IsLevel(name) != want {
+			t.Errorf("%s: not %t", name, want)
+		}
+	}
+}

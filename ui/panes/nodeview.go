@@ -35,7 +35,8 @@ func (p *nodes) viewKeys() []console.Action {
 	}
 	return []console.Action{
 		console.Do("status variables", open(newStatusView), "V").Detail("any counter, on all nodes").InFooterIfRoom("all counters"),
-		console.Do("InnoDB status", open(newEngineView), "K").Detail("SHOW ENGINE INNODB STATUS").Unless(p.WhyNoRow),
+		console.Do("InnoDB status", open(newEngineView), "K").
+			Detail("SHOW ENGINE INNODB STATUS").InFooterIfRoom("InnoDB").Unless(p.WhyNoRow),
 	}
 }
 

@@ -37,7 +37,9 @@ type engineLayout struct {
 func newEngineView(base nodeView) console.Pane {
 	v := &engineView{nodeView: base, readings: map[string]counters.Reading{}}
 	v.Of, v.List = "lines", &table.Table[engineLine]{
-		Columns: []table.Column[engineLine]{{Title: "text", Min: 20, Cell: func(l *engineLine) (string, draw.Style) { return l.text, "" }}},
+		Columns: []table.Column[engineLine]{{
+			Title: "SHOW ENGINE INNODB STATUS", Min: 25, Cell: func(l *engineLine) (string, draw.Style) { return l.text, "" },
+		}},
 		Key:     func(l *engineLine) table.RowKey { return table.RowKey{Thread: l.number} },
 		Text:    func(l *engineLine) string { return l.text },
 		Ordered: true,

@@ -85,8 +85,10 @@ func (v *statusView) hides(name *string) bool {
 	return v.changing && !v.pins.Columns[*name] && !slices.ContainsFunc(v.s.Snap.Nodes, changes)
 }
 
+func (v *statusView) asRate(name string) bool { return !v.values && !counters.IsLevel(name) }
+
 func (v *statusView) typical(n *model.Node, name string) model.Real {
-	return medianOf(v.of(n).Points(name, !v.values, smoothTicks))
+	return medianOf(v.of(n).Points(name, v.asRate(name), smoothTicks))
 }
 
 // counterNoise is the least difference that is marked, since nothing is known of a variable's unit.
@@ -113,8 +115,8 @@ func (v *statusView) cell(n *model.Node, name string) (string, draw.Style) {
 		return "-", e.St.Dim
 	case !numeric && e.Privacy && !harmlessText.MatchString(text):
 		return "hidden", e.St.Dim
-	case numeric && !v.values:
-		text = signed(rate)
+	case numeric && v.asRate(name):
+		text = signed(rate) + "/s"
 	}
 	if v.standsOut(n, name) {
 		return differsMark(e) + " " + text, markedStyle(e, "")
@@ -122,7 +124,7 @@ func (v *statusView) cell(n *model.Node, name string) (string, draw.Style) {
 	return text, ""
 }
 
-// signed writes a rate. That of a level, such as Threads_running, can be negative.
+// signed writes a rate. That of a level that is not known as one can be negative.
 func signed(rate model.Real) string {
 	if rate.V < 0 {
 		return "-" + draw.Rate(model.R(-rate.V))
@@ -159,7 +161,7 @@ func (v *statusView) pin(*console.Console) tea.Cmd {
 func (v *statusView) Back() bool { return v.leave(v.Filtered() != nil) }
 
 func (v *statusView) View(width, height int) []string {
-	e, unit, note := &v.s.Env, "change per second", ""
+	e, unit, note := &v.s.Env, "counters per second", ""
 	if v.values {
 		unit = "values"
 	}
@@ -184,7 +186,7 @@ func (v *statusView) graph(width, height int) []string {
 	}
 	points := make([][]model.Real, len(nodes))
 	for i, n := range nodes {
-		points[i] = v.of(n).Points(*name, !v.values, width-label-1)
+		points[i] = v.of(n).Points(*name, v.asRate(*name), width-label-1)
 	}
 	top, rows := draw.RoundTop(draw.Peak(slices.Concat(points...), 1)), min((height-1)/len(nodes), 3)
 	lines := []string{e.Rule(width, *name, "0 to "+draw.Short(top), "a column for each refresh", e.St.Dim)}

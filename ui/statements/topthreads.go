@@ -62,7 +62,7 @@ func (p *top) toExplain(r *topRow) (*detail, error) {
 	n := p.e.Snap.Node(r.ExampleOf)
 	switch {
 	case r.Example == "":
-		return nil, errors.New(notRunning + ", and no example with values was seen yet")
+		return nil, errors.New("no example with values yet; try again, or run galeratop explain -e SQL")
 	case truncated(r.Example):
 		return nil, errors.New(notRunning + ", and its example is truncated")
 	case n == nil || !n.Up():
