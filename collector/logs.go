@@ -125,7 +125,8 @@ func (r *logReader) fetch(ctx context.Context, n *model.Node) {
 	}
 	if err == nil {
 		got.log = l
-		if at := n.Status().LastCommitted; at.Known {
+		// The last sample of a node that does not answer may be of data that an SST has replaced since.
+		if at := n.Status().LastCommitted; at.Known && (n.Up() || n.Sample.At.After(l.Copied)) {
 			l.SetPosition(n.Status().ClusterStateUUID, at.V)
 		}
 	}

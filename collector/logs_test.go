@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,4 +28,29 @@ View:
 		w := watch(t, Options{Seeds: []string{"127.0.0.1:1"}, Driver: driver, Log: log})
 		w.within(5, "the name", func(s *model.Snapshot) bool { return s.Nodes[0].Name == "db7" })
 	})
+}
+
+// A rebuilt node's log can be read before its server answers again. Its last sample is then of the data that is gone.
+func TestAPositionFromBeforeAnSSTShowsNoDivergence(t *testing.T) {
+	const history, at = "11111111-1111-1111-1111-111111111111", "2026-03-01 12:00:00 2 [Note] WSREP: "
+	view := func(seqno, own, size int) string {
+		text := fmt.Sprintf("%s======================\nView:\n  id: %s:%d\n  status: primary\n  own_index: %d\n  members(%d):\n",
+			at, history, seqno, own, size)
+		for i := range size {
+			text += fmt.Sprintf("\t%d: 0000000%[1]d-1111-1111-1111-111111111111, db%[1]d\n", i)
+		}
+		return text + "======================\n"
+	}
+	donor := apart.ParseLog(view(30, 0, 2)+view(31, 0, 3), time.UTC)
+	for sampled, diverged := range map[time.Duration]bool{-time.Minute: false, time.Minute: true} {
+		joiner := apart.ParseLog(at+"SST received: "+history+":30\n"+view(30, 1, 2), time.UTC)
+		n := &model.Node{Link: model.LinkDown, Sample: &model.Sample{At: joiner.Copied.Add(sampled)}}
+		n.Sample.Status = model.Status{ClusterStateUUID: history, LastCommitted: model.N(38)}
+		read := func(context.Context, *model.Node) (*apart.Log, error) { return joiner, nil }
+		r := logReader{read: read, results: make(chan logResult, 1)}
+		r.fetch(t.Context(), n)
+		if fork := apart.Compare((<-r.results).log, donor); (fork != nil) != diverged {
+			t.Errorf("sampled %v after the SST: %+v", sampled, fork)
+		}
+	}
 }
