@@ -93,7 +93,7 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	c, audit := patientCluster(t), actiontest.TempAudit(t)
 	mustExec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.users (id INT PRIMARY KEY)", "GRANT SELECT ON *.* TO ops@'%'",
 		"CREATE TABLE shop.t (id INT PRIMARY KEY, a INT, user INT, CONSTRAINT owner FOREIGN KEY (user) REFERENCES shop.users (id))",
-		"INSERT INTO shop.t SELECT seq, seq, NULL FROM shop.seq_1_to_1000")
+		"CREATE TABLE shop.T LIKE shop.users", "INSERT INTO shop.t SELECT seq, seq, NULL FROM shop.seq_1_to_1000")
 	checksums(t, c, "shop.t")
 	add := runOptions{statement: "ALTER TABLE shop.t ADD INDEX (a)"}
 	run := func(o runOptions, answers ...string) error {
@@ -119,11 +119,12 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 		expect("KEY `a_2`", "", true)
 	}
 
+	mustExec(t, c.Node(1), "GRANT ALTER ON other.* TO ops@'%'")
 	if err := run(add); err == nil || errors.Is(err, walkthrough.ErrLeft) {
 		t.Errorf("not refused without ALTER: %v", err)
 	}
 	t.Log("a change that the server denies gives its node back")
-	mustExec(t, c.Node(1), "GRANT ALTER ON other.* TO ops@'%'")
+	mustExec(t, c.Node(1), "GRANT ALTER ON shop.T TO ops@'%'") // another table for the server, but maybe the same for us
 	if err := run(add, "shop", "abort"); !errors.Is(err, walkthrough.ErrAborted) {
 		t.Fatal(err)
 	}

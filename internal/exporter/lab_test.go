@@ -133,6 +133,7 @@ func TestPrometheusRulesPassTheirTests(t *testing.T) {
 func TestPrometheusAlertsOnARealSplitBrain(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithOption("log_bin", "binlog"), cluster.WithOption("log_slave_updates", "ON"),
 		cluster.WithProvider("evs.suspect_timeout=PT8S;evs.inactive_timeout=PT15S"))
+	takeBackup(t, c.Node(1))
 	replica, err := c.Plain(t.Context())
 	must(t, err)
 	must(t, replica.Follow(t.Context(), c.Node(1)))
@@ -164,6 +165,12 @@ func TestPrometheusAlertsOnARealSplitBrain(t *testing.T) {
 
 	m.stopServe()
 	m.await(t, `ALERTS{alertname="GaleratopDown", cluster="shop"} and on () absent(galeratop_verdict)`)
+}
+
+func takeBackup(t *testing.T, n *cluster.Node) {
+	t.Helper()
+	run(t, nil, "mariadb-backup", "--no-defaults", "--backup", "--history", "--user=root", "--socket="+n.Socket, "--target-dir="+t.TempDir())
+	must(t, n.Exec(t.Context(), "GRANT SELECT ON mysql.mariadb_backup_history TO mon@'%'"))
 }
 
 func everyMetricAndPanelHasData(t *testing.T, m *monitoring) {
