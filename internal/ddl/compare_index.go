@@ -59,8 +59,8 @@ func (p *plan) successor(old *Index, candidates []Index) *Index {
 		}
 	}
 	for _, x := range candidates {
-		// MariaDB sees a rename in a drop and an add.
-		renamed := p.server.mariaDB() && p.after.Index(name) == nil && p.before.Index(x.Name) == nil
+		// MariaDB sees a rename in a drop and an add, though not always of a FULLTEXT index.
+		renamed := p.server.mariaDB() && x.Kind != Fulltext && p.after.Index(name) == nil && p.before.Index(x.Name) == nil
 		if (renamed || among(x.Name, name)) && p.sameEntries(old, &x) && !p.losesTrack(old, &x) {
 			return &x
 		}

@@ -40,6 +40,7 @@ func TestTheAlgorithmDependsOnTheFamilyAndTheTable(t *testing.T) {
 		"ADD FULLTEXT f (s); DROP KEY f; ADD a int": {InPlace, InPlace},
 		"ADD a int, ENCRYPTION='Y'":                 {Unknown, Unknown},
 
+		"ADD FULLTEXT f (s); ADD FULLTEXT g (s), DROP KEY f":   {NoCopy, InPlace},
 		strings.Repeat("ADD a int; DROP a;", 32) + "ADD a int": {Instant, InPlace},
 	} {
 		if got := [2]Algorithm{altered(t, mariaDB1011, changes).Algorithm, altered(t, mySQL80, changes).Algorithm}; got != want {
