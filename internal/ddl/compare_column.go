@@ -112,6 +112,8 @@ func (p *plan) ruleForCollation(old, c *Column) *rule {
 		return convertCharset
 	case old.Charset != c.Charset && !widened, !p.server.since(0, 80014):
 		return convertCharset
+	case widened && c.Type == "char" && p.before.rowFormat() == "redundant": // it is padded to its full width
+		return convertCharset
 	case p.collationNeedsCopy(old, c):
 		return recollateKey
 	case c.class() == listClass:
@@ -123,6 +125,10 @@ func (p *plan) ruleForCollation(old, c *Column) *rule {
 func (p *plan) collationNeedsCopy(old, c *Column) bool {
 	if !p.server.mariaDB() || c.class() == blobClass {
 		return p.before.indexed(old.Name) || p.after.indexed(c.Name)
+	}
+	prefix := func(part Part) bool { return part.Prefix > 0 && among(old.Name, part.Column) }
+	if slices.ContainsFunc(p.before.Indexes, func(x Index) bool { return slices.ContainsFunc(x.Parts, prefix) }) {
+		return true
 	}
 	key := p.clustered(p.before)
 	return key != nil && among(old.Name, key.columns()...) && !p.sameKeys(old, c)

@@ -40,8 +40,10 @@ func TestTheAlgorithmDependsOnTheFamilyAndTheTable(t *testing.T) {
 		"ADD FULLTEXT f (s); DROP KEY f; ADD a int": {InPlace, InPlace},
 		"ADD a int, ENCRYPTION='Y'":                 {Unknown, Unknown},
 
-		"ADD FULLTEXT f (s); ADD FULLTEXT g (s), DROP KEY f":   {NoCopy, InPlace},
-		strings.Repeat("ADD a int; DROP a;", 32) + "ADD a int": {Instant, InPlace},
+		"ADD FULLTEXT f (s); ADD FULLTEXT g (s), DROP KEY f":                                 {NoCopy, InPlace},
+		"ADD a varchar(20) CHARSET utf8, ADD KEY (a(5)); CONVERT TO CHARSET utf8mb4":         {Copy, Copy},
+		"ADD a char(9) CHARSET utf8, ROW_FORMAT=REDUNDANT; MODIFY a char(9) CHARSET utf8mb4": {Copy, Copy},
+		strings.Repeat("ADD a int; DROP a;", 32) + "ADD a int":                               {Instant, InPlace},
 	} {
 		if got := [2]Algorithm{altered(t, mariaDB1011, changes).Algorithm, altered(t, mySQL80, changes).Algorithm}; got != want {
 			t.Errorf("%s: got %v, want %v", changes, got, want)
