@@ -3,6 +3,7 @@ package collector
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -34,12 +35,13 @@ View:
 func TestAPositionFromBeforeAnSSTShowsNoDivergence(t *testing.T) {
 	const history, at = "11111111-1111-1111-1111-111111111111", "2026-03-01 12:00:00 2 [Note] WSREP: "
 	view := func(seqno, own, size int) string {
-		text := fmt.Sprintf("%s======================\nView:\n  id: %s:%d\n  status: primary\n  own_index: %d\n  members(%d):\n",
+		var text strings.Builder
+		fmt.Fprintf(&text, "%s======================\nView:\n  id: %s:%d\n  status: primary\n  own_index: %d\n  members(%d):\n",
 			at, history, seqno, own, size)
 		for i := range size {
-			text += fmt.Sprintf("\t%d: 0000000%[1]d-1111-1111-1111-111111111111, db%[1]d\n", i)
+			fmt.Fprintf(&text, "\t%d: 0000000%[1]d-1111-1111-1111-111111111111, db%[1]d\n", i)
 		}
-		return text + "======================\n"
+		return text.String() + "======================\n"
 	}
 	donor := apart.ParseLog(view(30, 0, 2)+view(31, 0, 3), time.UTC)
 	for sampled, diverged := range map[time.Duration]bool{-time.Minute: false, time.Minute: true} {
