@@ -34,6 +34,7 @@ func watched(t *testing.T) (*Cluster, *demo.Cluster) {
 	go func() { defer close(ended); c.Watch(t.Context()) }()
 	t.Cleanup(func() { <-ended; _ = sim.Close() })
 	time.Sleep(time.Minute)
+	synctest.Wait() // sleeping alone does not order the test after the connection
 	return c, sim
 }
 
