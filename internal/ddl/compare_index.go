@@ -129,6 +129,8 @@ func (p *plan) compareClustered() {
 		p.note(changeKey, "")
 	case !p.sameEntries(old, key):
 		p.note(dropKey, "")
+	case !p.server.mariaDB() && p.successor(old, p.after.Indexes) == nil: // MySQL does not let a duplicate take over
+		p.note(dropKey, "")
 	}
 }
 

@@ -43,6 +43,7 @@ func TestTheAlgorithmDependsOnTheFamilyAndTheTable(t *testing.T) {
 		"ADD FULLTEXT f (s); ADD FULLTEXT g (s), DROP KEY f":                                 {NoCopy, InPlace},
 		"ADD a varchar(20) CHARSET utf8, ADD KEY (a(5)); CONVERT TO CHARSET utf8mb4":         {Copy, Copy},
 		"ADD a char(9) CHARSET utf8, ROW_FORMAT=REDUNDANT; MODIFY a char(9) CHARSET utf8mb4": {Copy, Copy},
+		"DROP PRIMARY KEY, ADD UNIQUE a (id), ADD UNIQUE b (id); DROP KEY a":                 {NoCopy, Copy},
 		strings.Repeat("ADD a int; DROP a;", 32) + "ADD a int":                               {Instant, InPlace},
 	} {
 		if got := [2]Algorithm{altered(t, mariaDB1011, changes).Algorithm, altered(t, mySQL80, changes).Algorithm}; got != want {
