@@ -104,8 +104,8 @@ linters:
             - github.com/galeratop/galeratop/diagnosis/
             - github.com/galeratop/galeratop/galera
             - github.com/galeratop/galeratop/gtid
-            - github.com/galeratop/galeratop/internal/backup$
-            - github.com/galeratop/galeratop/internal/dialect
+            - github.com/galeratop/galeratop/internal/around/backup$
+            - github.com/galeratop/galeratop/internal/server/dialect
             - github.com/galeratop/galeratop/internal/judge
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase

@@ -6,8 +6,8 @@ import (
 	"os"
 
 	"github.com/galeratop/galeratop/cli"
-	"github.com/galeratop/galeratop/internal/heap"
-	"github.com/galeratop/galeratop/internal/manual"
+	"github.com/galeratop/galeratop/internal/process/heap"
+	"github.com/galeratop/galeratop/internal/terminal/manual"
 )
 
 //go:embed docs/*.md docs/*/*.md

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 

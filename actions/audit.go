@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/owned"
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 

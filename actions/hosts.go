@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 

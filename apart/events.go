@@ -1,6 +1,6 @@
 package apart
 
-import "github.com/galeratop/galeratop/internal/errorlog"
+import "github.com/galeratop/galeratop/internal/logs/errorlog"
 
 // TakeEvents returns the events that the log was made of, once: a Log is kept for long, and they are not.
 func (l *Log) TakeEvents() []errorlog.Event {

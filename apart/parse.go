@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
 // View is the membership of a Primary Component, as logged. With Galera 4 it is an event in the total order and has its

@@ -3,7 +3,7 @@ package apart
 import (
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
 // request is a logged request for a state transfer. The log gives joiner and donor by name, which several members may

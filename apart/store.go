@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -17,9 +17,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/ddl/impact"
-	"github.com/galeratop/galeratop/internal/ddl/script"
-	"github.com/galeratop/galeratop/internal/ddl/summary"
+	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/internal/schema/ddl/script"
+	"github.com/galeratop/galeratop/internal/schema/ddl/summary"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -14,9 +14,9 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/alter"
-	"github.com/galeratop/galeratop/internal/ddl/impact"
-	"github.com/galeratop/galeratop/internal/ddl/summary"
+	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/internal/schema/ddl/summary"
 	"github.com/galeratop/galeratop/model"
 )
 

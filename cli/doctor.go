@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/doctor"
+	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -16,8 +16,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/advice"
-	"github.com/galeratop/galeratop/internal/wrap"
+	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )

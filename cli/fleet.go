@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/fleet"
+	"github.com/galeratop/galeratop/internal/terminal/fleet"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/privacy"
 	"github.com/galeratop/galeratop/ui/console"

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/fleet"
+	"github.com/galeratop/galeratop/internal/terminal/fleet"
 	"github.com/galeratop/galeratop/report"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

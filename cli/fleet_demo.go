@@ -7,7 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/fleet"
+	"github.com/galeratop/galeratop/internal/terminal/fleet"
 )
 
 const fleetScenario = "fleet"

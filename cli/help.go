@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/galeratop/galeratop/internal/manual"
-	"github.com/galeratop/galeratop/internal/wrap"
+	"github.com/galeratop/galeratop/internal/terminal/manual"
+	"github.com/galeratop/galeratop/internal/terminal/wrap"
 )
 
 // addHelp replaces cobra's help, which mixes all flags and wraps nothing.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/galeratop/galeratop/internal/manual"
+	"github.com/galeratop/galeratop/internal/terminal/manual"
 )
 
 func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {

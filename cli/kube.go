@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/kube"
+	"github.com/galeratop/galeratop/internal/around/kube"
 	"github.com/galeratop/galeratop/model"
 )
 

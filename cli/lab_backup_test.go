@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/backup"
-	"github.com/galeratop/galeratop/internal/doctor"
+	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/doctor"
+	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"

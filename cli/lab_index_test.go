@@ -11,7 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/cli/walkthrough"
-	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"

@@ -14,7 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/doctor"
+	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/model"
 )

@@ -3,7 +3,7 @@ package cli
 import (
 	"path/filepath"
 
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/table"
 )

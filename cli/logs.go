@@ -19,7 +19,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/timeline"
+	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"

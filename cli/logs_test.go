@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/timeline"
+	"github.com/galeratop/galeratop/internal/logs/timeline"
 )
 
 const failedStart = `2026-03-12 12:00:00 0 [Note] Starting MariaDB 10.11.9-MariaDB source revision abc as process 7

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/cli/walkthrough"
-	"github.com/galeratop/galeratop/internal/backup"
+	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/model"
 )
 

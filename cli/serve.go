@@ -13,8 +13,8 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/serve"
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/serving/serve"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -15,8 +15,8 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/backup/source"
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/backup/source"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/grouptls"
+	"github.com/galeratop/galeratop/internal/server/grouptls"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/errorlog"
-	"github.com/galeratop/galeratop/internal/timeline"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

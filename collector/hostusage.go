@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/backoff"
+	"github.com/galeratop/galeratop/internal/process/backoff"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 

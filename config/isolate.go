@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/owned"
+	"github.com/galeratop/galeratop/internal/process/owned"
 )
 
 // ClusterNames lists the clusters of config.toml, including those whose own sections have a mistake.

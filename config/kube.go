@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/galeratop/galeratop/internal/kube"
+	"github.com/galeratop/galeratop/internal/around/kube"
 	"github.com/galeratop/galeratop/model"
 )
 

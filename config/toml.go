@@ -13,7 +13,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/internal/owned"
+	"github.com/galeratop/galeratop/internal/process/owned"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/pelletier/go-toml/v2"
 	"github.com/pelletier/go-toml/v2/unstable"

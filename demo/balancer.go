@@ -10,7 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/demo/haproxy"
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 

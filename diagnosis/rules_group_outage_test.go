@@ -8,7 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/group"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )

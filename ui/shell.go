@@ -21,7 +21,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/themes"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/counters"
+	"github.com/galeratop/galeratop/internal/server/counters"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/table"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/rowcount"
+	"github.com/galeratop/galeratop/internal/schema/rowcount"
 )
 
 // countPause is the time between two readings of counts that differ.

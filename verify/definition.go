@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/rowcount"
+	"github.com/galeratop/galeratop/internal/schema/rowcount"
 	"github.com/galeratop/galeratop/model"
 )
 

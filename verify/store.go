@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 )
 
 // Store persists the checkpoint for a cluster and a set of tables. The zero Store saves nothing.

@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/grouptls"
+	"github.com/galeratop/galeratop/internal/server/grouptls"
 )
 
 // certificateBlock matches a certificate and nothing else: its file may hold the private key too.

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
 // ReadEvidence is ReadHistory with what else may explain a failed start or transfer. absent says that the node is down

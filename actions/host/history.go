@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
 // History holds lines from a node's error logs. ReadHistory keeps those that tell of events and errors, from the

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/privilege"
+	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
 )
 

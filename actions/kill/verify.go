@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/backoff"
+	"github.com/galeratop/galeratop/internal/process/backoff"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

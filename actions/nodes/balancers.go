@@ -6,7 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

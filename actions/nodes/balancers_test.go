@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/demo/group"
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 )

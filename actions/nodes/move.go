@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
-	"github.com/galeratop/galeratop/internal/dialect"
+	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"

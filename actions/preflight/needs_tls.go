@@ -9,7 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/grouptls"
+	"github.com/galeratop/galeratop/internal/server/grouptls"
 	"github.com/galeratop/galeratop/model"
 )
 

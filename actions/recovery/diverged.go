@@ -6,7 +6,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/backup"
+	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/model"
 )
 

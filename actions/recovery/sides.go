@@ -10,7 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/internal/backup"
+	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"

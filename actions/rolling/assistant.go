@@ -12,7 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 )
 

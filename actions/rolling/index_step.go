@@ -5,8 +5,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/alter"
-	"github.com/galeratop/galeratop/internal/ddl"
+	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/topsql"
 )

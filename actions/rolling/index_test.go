@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/alter"
-	"github.com/galeratop/galeratop/internal/ddl"
-	"github.com/galeratop/galeratop/internal/ddl/catalog"
+	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 )

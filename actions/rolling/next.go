@@ -11,8 +11,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/alter"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

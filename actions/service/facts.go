@@ -11,7 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/grouptls"
+	"github.com/galeratop/galeratop/internal/server/grouptls"
 	"github.com/galeratop/galeratop/model"
 )
 

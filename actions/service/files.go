@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
-	"github.com/galeratop/galeratop/internal/backup"
+	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/phrase"
 )
 

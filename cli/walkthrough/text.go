@@ -7,7 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/checklist"
+	"github.com/galeratop/galeratop/internal/terminal/checklist"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/advice"
-	"github.com/galeratop/galeratop/internal/ddl"
-	"github.com/galeratop/galeratop/internal/ddl/catalog"
-	"github.com/galeratop/galeratop/internal/ddl/impact"
+	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
+	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
 )
 

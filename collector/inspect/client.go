@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 

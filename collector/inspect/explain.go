@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/advice"
+	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/privilege"
+	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/sqltext"
 )
 

@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/advice"
-	"github.com/galeratop/galeratop/internal/ddl"
-	"github.com/galeratop/galeratop/internal/ddl/catalog"
+	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 )
 
 const sampleRows = advice.SampleRuns * advice.RunRows

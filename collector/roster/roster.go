@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 )
 
 // File stores the roster; the zero value stores nothing.

@@ -2,7 +2,7 @@ package configuration
 
 import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/backup"
+	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
-	"github.com/galeratop/galeratop/internal/dialect"
+	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/inspect"
-	"github.com/galeratop/galeratop/internal/advice"
+	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report/servers"
 	"github.com/galeratop/galeratop/sqltext"

@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/statefile"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/report"
 )
 

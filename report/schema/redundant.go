@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/galeratop/galeratop/internal/redundant"
+	"github.com/galeratop/galeratop/internal/schema/redundant"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report/check"
 )

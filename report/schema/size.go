@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/ddl/impact"
+	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"

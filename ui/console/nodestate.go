@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/backup"
+	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/diagnosis"
-	"github.com/galeratop/galeratop/internal/counters"
+	"github.com/galeratop/galeratop/internal/server/counters"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/table"

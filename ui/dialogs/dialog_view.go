@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/checklist"
+	"github.com/galeratop/galeratop/internal/terminal/checklist"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/internal/errorlog"
-	"github.com/galeratop/galeratop/internal/timeline"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/model"
 )
 

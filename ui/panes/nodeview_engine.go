@@ -5,7 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"github.com/galeratop/galeratop/internal/counters"
+	"github.com/galeratop/galeratop/internal/server/counters"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"

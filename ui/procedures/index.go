@@ -4,7 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -3,7 +3,7 @@ package procedures
 import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/internal/alter"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/ui/console"
 )
 

@@ -3,7 +3,7 @@ package statements
 import (
 	"testing"
 
-	"github.com/galeratop/galeratop/internal/advice"
+	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/internal/request"
 )

@@ -6,7 +6,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 
 	tea "charm.land/bubbletea/v2"
-	"github.com/galeratop/galeratop/internal/advice"
+	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/privilege"
+	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"

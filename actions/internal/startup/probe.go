@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
-	"github.com/galeratop/galeratop/internal/grouptls"
+	"github.com/galeratop/galeratop/internal/server/grouptls"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/go-sql-driver/mysql"

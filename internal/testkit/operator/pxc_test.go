@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"

@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/demo/group"
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
 // sitting is a recovery that a test follows, up to the points where something has to be mended.

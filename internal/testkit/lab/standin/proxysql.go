@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/demo/protocol"
-	"github.com/galeratop/galeratop/internal/balancer"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
 )
 

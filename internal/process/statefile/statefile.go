@@ -1,0 +1,108 @@
+package statefile
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"github.com/galeratop/galeratop/internal/process/owned"
+)
+
+// Dir returns the state directory, under $XDG_STATE_HOME or ~/.local/state, or "" if neither is known.
+func Dir() string {
+	state := os.Getenv("XDG_STATE_HOME")
+	if !filepath.IsAbs(state) {
+		home, err := os.UserHomeDir()
+		if err != nil {
+			return ""
+		}
+		state = filepath.Join(home, ".local", "state")
+	}
+	return filepath.Join(state, "galeratop")
+}
+
+// File stores a T as JSON. The zero value reads as empty and cannot be updated.
+type File[T any] struct{ Path string }
+
+// Read returns the content, or the zero value if the file does not exist.
+func (f File[T]) Read() (T, error) {
+	var content T
+	if f.Path == "" {
+		return content, nil
+	}
+	if err := owned.Check(f.Path); err != nil {
+		return content, err
+	}
+	text, err := os.ReadFile(f.Path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return content, nil
+	}
+	if err != nil {
+		return content, err
+	}
+	if err := json.Unmarshal(text, &content); err != nil {
+		var none T
+		return none, fmt.Errorf("%s is damaged: %w", f.Path, err)
+	}
+	return content, nil
+}
+
+// Update applies change to the current content under a lock, saves it if change returns true, and returns the result.
+func (f File[T]) Update(change func(*T) bool) (T, error) {
+	var none T
+	if f.Path == "" {
+		return none, errors.New("no state directory: neither XDG_STATE_HOME nor HOME is set")
+	}
+	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
+		return none, err
+	}
+	unlock, err := lock(f.Path + ".lock")
+	if err != nil {
+		return none, err
+	}
+	defer unlock()
+	content, err := f.Read()
+	if err != nil || !change(&content) {
+		return content, err
+	}
+	return content, f.replace(content)
+}
+
+// lock blocks until it holds the lock. The lock file is separate and permanent: locking a file that gets replaced or
+// removed protects nothing.
+func lock(path string) (unlock func(), err error) {
+	l, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	if err := syscall.Flock(int(l.Fd()), syscall.LOCK_EX); err != nil {
+		_ = l.Close()
+		return nil, fmt.Errorf("lock %s: %w", path, err)
+	}
+	return func() { _ = l.Close() }, nil
+}
+
+// replace writes the file atomically.
+func (f File[T]) replace(content T) error {
+	text, err := json.MarshalIndent(content, "", "  ")
+	if err != nil {
+		return err
+	}
+	next, err := os.CreateTemp(filepath.Dir(f.Path), filepath.Base(f.Path)+".*") // mode 0600
+	if err != nil {
+		return err
+	}
+	_, err = next.Write(append(text, '\n'))
+	err = errors.Join(err, next.Sync(), next.Close())
+	if err == nil {
+		err = os.Rename(next.Name(), f.Path)
+	}
+	if err != nil {
+		_ = os.Remove(next.Name())
+	}
+	return err
+}

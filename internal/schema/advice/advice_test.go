@@ -1,0 +1,129 @@
+package advice_test
+
+import (
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+)
+
+var releases = []string{"mariadb-10.11", "mariadb-11.8", "mysql-5.7", "mysql-8.0"}
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+func recorded(release string) []string {
+	return strings.Split(string(must(os.ReadFile("testdata/"+release+".txt"))), "\n\n")
+}
+
+// shop returns the tables of the cases with every nth row as their sample, and more indexes on orders.
+func shop(nth int, indexes ...ddl.Index) (tables []*advice.Table) {
+	for i, definition := range []string{customers, orders} {
+		d := must(ddl.ParseTable("shop", definition))
+		if definition == orders {
+			d.Indexes = append(d.Indexes, indexes...)
+		}
+		t := &advice.Table{Name: d.Name, Definition: d, Indexes: d.Indexes, Rows: []int64{2000, 10000}[i]}
+		t.Sample = advice.Sample{Whole: nth == 1, Columns: map[string][]sql.NullString{}}
+		for n := 1; n <= int(t.Rows); n += nth {
+			t.Sample.Rows++
+			for name, v := range map[string]any{
+				"id": n, "email": fmt.Sprintf("u%d@x", n), "code": n, "customer_id": n % 2000, "status": n % 3,
+				"created": time.Date(2020, 1, 1, n, 0, 0, 0, time.UTC).Format(time.DateTime),
+			} {
+				t.Sample.Columns[name] = append(t.Sample.Columns[name], sql.NullString{String: fmt.Sprint(v), Valid: true})
+			}
+		}
+		tables = append(tables, t)
+	}
+	return tables
+}
+
+func analysed(release string, i int, tables []*advice.Table) *advice.Analysis {
+	return advice.Analyse(must(advice.ReadPlan(recorded(release)[i])), cases[i].statement, "shop", tables, time.Now())
+}
+
+func TestRecordedPlansGetTheirAdviceWithoutLiterals(t *testing.T) {
+	tables := shop(1)
+	for _, release := range releases {
+		for i, c := range cases {
+			a := analysed(release, i, tables).Advise(nil, nil)
+			shown := string(must(json.Marshal([]any{a, a.Lines()})))
+			if summary(a) != c.want || strings.Contains(shown, "777") {
+				t.Errorf("%s: %s: want %s, got %v", release, c.statement, c.want, a.Lines())
+			}
+		}
+	}
+}
+
+func TestACureNamesItsRolesAndWhatItReplaces(t *testing.T) {
+	c := analysed(releases[0], 3, shop(7)).Advise(nil, nil).Cures[0]
+	if !slices.Equal(c.Roles, []advice.Role{advice.Equal, advice.Sort}) || !slices.Equal(c.Redundant, []string{"status"}) {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestAnIndexThatExistsOrCannotBeJudgedIsNotAdvised(t *testing.T) {
+	x := ddl.Index{Name: "x", Kind: ddl.Plain, Parts: []ddl.Part{{Column: "customer_id"}, {Column: "code"}}}
+	hidden, stale := x, shop(1, x)
+	hidden.Hidden, stale[1].Rows = true, 3
+	for want, a := range map[advice.Code]*advice.Advice{
+		advice.Unused:      analysed(releases[0], 0, shop(7, x)).Advise(nil, nil),
+		advice.Stale:       analysed(releases[0], 0, stale).Advise(nil, nil),
+		advice.HiddenIndex: analysed(releases[0], 0, shop(7, hidden)).Advise(nil, nil),
+		advice.OtherNodes:  analysed(releases[0], 0, shop(7)).Advise([]advice.Peer{{Node: "db2", Tables: shop(7, x)}}, nil),
+		advice.Unread:      analysed(releases[0], 0, nil).Advise(nil, errors.New("denied")),
+	} {
+		if summary(a) != string(want) {
+			t.Errorf("want %s, got %v", want, a.Lines())
+		}
+	}
+}
+
+func TestWritesBecomeTheirSearch(t *testing.T) {
+	for text, want := range map[string]string{
+		"UPDATE IGNORE t SET a = (SELECT 1 WHERE 2), b = ' where ' WHERE c LIMIT 1": "SELECT * FROM t WHERE c LIMIT 1",
+		"/* from */ DELETE a FROM a JOIN b WHERE c RETURNING d":                     "SELECT * FROM a JOIN b WHERE c",
+		"SELECT a FROM t WHERE b FOR UPDATE SKIP LOCKED":                            "SELECT a FROM t WHERE b",
+		"INSERT INTO t SET a = 1":                                                   "INSERT INTO t SET a = 1",
+		"UPDATE":                                                                    "UPDATE",
+	} {
+		if got := strings.Join(strings.Fields(advice.AsSelect(text)), " "); got != want {
+			t.Errorf("%s became %s", text, got)
+		}
+	}
+}
+
+func FuzzReadPlan(f *testing.F) {
+	for _, release := range releases {
+		for i, plan := range recorded(release) {
+			f.Add(plan, cases[i].statement)
+		}
+	}
+	tables := shop(97)
+	f.Fuzz(func(t *testing.T, text, statement string) {
+		if search := advice.AsSelect(statement); len(search) > len(statement)+len("SELECT * FROM ") {
+			t.Errorf("it grew to %q", search)
+		}
+		plan, err := advice.ReadPlan(text)
+		if err != nil {
+			return
+		}
+		a := advice.Analyse(plan, statement, "shop", tables, time.Now()).Advise(nil, nil)
+		if (len(a.Cures) == 0) == (len(a.Reasons) == 0) || a.Read < 0 || strings.ContainsAny(fmt.Sprint(a.Lines()), "\x1b\n") {
+			t.Errorf("%+v", a)
+		}
+	})
+}

@@ -1,0 +1,152 @@
+package advice
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/schema/redundant"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Role is why a column is in an index.
+type Role string
+
+// The roles, in the order that they have in an index.
+const (
+	Equal Role = "equal"
+	Join  Role = "join"
+	Sort  Role = "sort"
+	Range Role = "range"
+)
+
+// Cure is an index to add.
+type Cure struct {
+	Change    ddl.IndexChange `json:"change"`
+	Roles     []Role          `json:"roles"`               // one for each column
+	Redundant []string        `json:"redundant,omitempty"` // the indexes that it replaces
+	Bytes     int64           `json:"bytes"`
+	Writes    model.Real      `json:"rows_written_per_second"`
+}
+
+const (
+	gain           = 10  // indexes must divide the rows read by this
+	negligible     = 100 // rows
+	mostCandidates = 40
+	mostParts      = 5
+	longestKey     = 3072 // bytes, in InnoDB
+	longestColumn  = 255  // characters that are indexed whole
+)
+
+// cures returns the fewest indexes that cut the rows read to goal, the most useful first; or none.
+func (a *Analysis) cures(goal float64) []Cure {
+	chosen := a.candidates()
+	best := a.estimate(chosen)
+	if best > goal {
+		return nil
+	}
+	// Stay near the best plan: without an index on its filter, a server does not see which table to start with.
+	goal = min(goal, max(best*gain, negligible))
+	for len(chosen) > 0 {
+		without := make([]float64, len(chosen))
+		for i := range chosen {
+			without[i] = a.estimate(slices.Concat(chosen[:i], chosen[i+1:]))
+		}
+		least := slices.Index(without, slices.Min(without))
+		if without[least] > goal {
+			break
+		}
+		chosen = slices.Delete(chosen, least, least+1)
+	}
+	slices.SortStableFunc(chosen, func(x, y Cure) int { return cmp.Compare(a.estimate([]Cure{x}), a.estimate([]Cure{y})) })
+	return chosen
+}
+
+// candidates returns the indexes that could serve a step. The widest come first, so that they are given up first.
+func (a *Analysis) candidates() (all []Cure) {
+	for _, s := range a.plan.steps() {
+		if s.table == nil || s.table.Sample.Rows == 0 {
+			continue
+		}
+		for _, filters := range a.columnOrders(s) {
+			c := cureOf(s.table, filters)
+			known := slices.ContainsFunc(all, func(o Cure) bool { return o.Change.SQL() == c.Change.SQL() })
+			if x := s.table.covering(c.Change.Index); len(c.Roles) > 0 && !known && (x == nil || x.Hidden) {
+				all = append(all, c)
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(x, y Cure) int { return len(y.Roles) - len(x.Roles) })
+	return all[max(0, len(all)-mostCandidates):]
+}
+
+// columnOrders combines the equalities with the joins from each table, and then with a range or the sort key.
+func (a *Analysis) columnOrders(s *step) (all [][]filter) {
+	filters := slices.SortedStableFunc(slices.Values(s.filters), func(x, y filter) int { return cmp.Compare(x.share, y.share) })
+	sources, ends := []*step{nil}, [][]filter{nil}
+	for _, f := range filters {
+		if !slices.Contains(sources, f.from) {
+			sources = append(sources, f.from)
+		}
+		if f.role == Range && f.share < 1 {
+			ends = append(ends, []filter{f})
+		}
+	}
+	if s == a.sorted {
+		key := make([]filter, len(a.sortColumns))
+		for i, name := range a.sortColumns {
+			key[i] = filter{column: s.table.Definition.Column(name), role: Sort}
+		}
+		ends = slices.Insert(ends, 0, key)
+	}
+	for _, from := range sources {
+		equal := slices.DeleteFunc(slices.Clone(filters), func(f filter) bool {
+			return f.role == Range || (f.role == Join && f.from != from)
+		})
+		for _, end := range ends {
+			all = append(all, slices.Concat(equal[:min(len(equal), mostParts-1)], end))
+		}
+	}
+	return all
+}
+
+func cureOf(t *Table, filters []filter) Cure {
+	c := Cure{Change: ddl.IndexChange{Table: t.Name, Index: ddl.Index{Kind: ddl.Plain}}}
+	x, bytes := &c.Change.Index, 0
+	for _, f := range filters {
+		p := ddl.Part{Column: f.column.Name}
+		if f.column.Length > longestColumn || strings.HasSuffix(f.column.Type, "text") {
+			p.Prefix = PrefixLength
+		}
+		if slices.Contains(x.Parts, p) {
+			continue
+		}
+		bytes += 4 * max(cmp.Or(p.Prefix, f.column.Length), 4)
+		if bytes > longestKey || len(x.Parts) == mostParts || slices.Equal(t.Key(), []ddl.Part{p}) {
+			break
+		}
+		x.Parts, c.Roles = append(x.Parts, p), append(c.Roles, f.role)
+	}
+	x.Name = freeName(t.Definition, x.Parts)
+	for _, old := range t.Definition.Indexes {
+		if redundant.Of(*x).Replaces(redundant.Of(old)) {
+			c.Redundant = append(c.Redundant, old.Name)
+		}
+	}
+	return c
+}
+
+var notInName = regexp.MustCompile(`\W+`)
+
+func freeName(t *ddl.Table, parts []ddl.Part) string {
+	stem := "idx_" + strings.ToLower(strings.Trim(notInName.ReplaceAllString(columnList(parts), "_"), "_"))
+	stem = stem[:min(len(stem), 60)]
+	name := stem
+	for n := 2; t.Index(name) != nil; n++ {
+		name = fmt.Sprintf("%s_%d", stem, n)
+	}
+	return name
+}

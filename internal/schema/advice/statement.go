@@ -1,0 +1,125 @@
+package advice
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// AsSelect returns a SELECT that searches the rows which an UPDATE, a DELETE or a locking read searches: servers refuse
+// to plan those in a read-only transaction. Any other statement is returned as it is.
+func AsSelect(text string) string {
+	ts := tokenize(text)
+	offset := func(i int) int {
+		if i >= len(ts) {
+			return len(text)
+		}
+		return ts[i].at
+	}
+	switch last := len(ts) - len(ts.after("where").after("for")); {
+	case ts.is(0, "delete") && ts.find("from") < ts.find("returning"):
+		return "SELECT * " + text[offset(ts.find("from")):offset(ts.find("returning"))]
+	case ts.is(0, "update") && ts.find("set") < ts.find("where", "order", "limit"):
+		first := 1
+		for ts.is(first, "low_priority", "ignore") {
+			first++
+		}
+		return "SELECT * FROM " + text[offset(first):offset(ts.find("set"))] + " " + text[offset(ts.find("where", "order", "limit")):]
+	case ts.is(0, "select") && ts.is(last, "update"):
+		return text[:offset(last-1)]
+	}
+	return text
+}
+
+// TablesOf returns the tables that a statement names.
+func TablesOf(text, schema string) (names []ddl.Name) {
+	for _, t := range sqltext.Tables(text) {
+		if name := (ddl.Name{Schema: cmp.Or(t.Schema, schema), Table: t.Name}); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// tableOf returns the table that a plan calls alias, or nil if it could be none or several.
+func tableOf(ts tokens, alias, schema string, tables []*Table) (found *Table) {
+	for i := range ts {
+		if !ts.is(i-1, "from", "join", "straight_join", "update", "ignore", "low_priority", ",", "(") {
+			continue
+		}
+		ref, end := ts.columnAt(i)
+		if ts.is(end, "as") {
+			end++
+		}
+		t := tableNamed(tables, ddl.Name{Schema: cmp.Or(ref.alias, schema), Table: ref.name})
+		meant := ref.name == alias || (ts.isName(end) && ts[end].text == alias)
+		if t == nil || !meant {
+			continue
+		}
+		if found != nil && found != t {
+			return nil
+		}
+		found = t
+	}
+	return found
+}
+
+// shape is what plans do not tell about the outermost query.
+type shape struct {
+	order   tokens  // of ORDER BY; MySQL's plans have no sort key
+	limit   float64 // rows after which it may stop, with the offset; 0 if it needs all
+	offset  float64
+	extreme bool // MIN or MAX, which stops early only with an index
+}
+
+func shapeOf(ts tokens) shape {
+	items := ts.after("select").before("from")
+	if ts.find("union", "except", "intersect", "group", "having", "distinct", "sql_calc_found_rows") < len(ts) || items.has("over") {
+		return shape{}
+	}
+	if only := items.before("as"); only.is(0, "min", "max") && only.enclosed(1) && !items.has(",") {
+		return shape{order: only[1:].bare(), limit: 1, extreme: true}
+	}
+	if items.has("count", "sum", "avg", "min", "max", "group_concat", "json_arrayagg", "std", "stddev", "variance") {
+		return shape{}
+	}
+	out := shape{order: ts.after("order").after("by").before("limit", "for", ";")}
+	limit := ts.after("limit")
+	out.limit = limit.number(0)
+	switch {
+	case limit.is(1, ","):
+		out.limit, out.offset = out.limit+limit.number(2), out.limit
+	case limit.is(1, "offset"):
+		out.limit, out.offset = out.limit+limit.number(2), limit.number(2)
+	}
+	return out
+}
+
+// number returns the value of token i, or 0.
+func (ts tokens) number(i int) float64 {
+	if i >= len(ts) || ts[i].kind != number {
+		return 0
+	}
+	n, _ := strconv.ParseFloat(ts[i].text, 64)
+	return min(n, mostRows)
+}
+
+// definesAlias reports whether the select list gives this name to an expression. ORDER BY then means that one.
+func (ts tokens) definesAlias(name string) bool {
+	return slices.ContainsFunc(ts.after("select").before("from").split(","), func(item tokens) bool {
+		return len(item) > 1 && strings.EqualFold(item[len(item)-1].text, name) && item.before("as").column().name != name
+	})
+}
+
+func (ts tokens) hasIndexHint() bool {
+	for i := range ts {
+		if ts.is(i, "use", "force", "ignore") && ts.is(i+1, "index", "key") {
+			return true
+		}
+	}
+	return false
+}

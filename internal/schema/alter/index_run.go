@@ -1,0 +1,144 @@
+package alter
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// buildLimit is no estimate: a server goes on building after its client has left, so leaving gains nothing.
+const buildLimit = 24 * time.Hour
+
+// lockWait is how long a node waits for the table. Unlike a replicated change, one under RSU aborts nobody.
+const lockWait = 10 * time.Second
+
+// OldTransactions names the oldest transaction of each node, if the change would not outwait it. A node may be nil.
+func OldTransactions(all ...*model.Node) (out []string) {
+	for _, n := range all {
+		if n == nil || !n.Up() || n.Sample.Slow.Transactions == nil || len(n.Sample.Slow.Transactions.Rows) == 0 {
+			continue
+		}
+		t := slices.MaxFunc(n.Sample.Slow.Transactions.Rows, func(a, b model.Transaction) int { return cmp.Compare(a.Age, b.Age) })
+		if t.Age >= lockWait/2 {
+			const text = "thread %d on %s has a transaction open for %s: if that has used the table, the change fails until it ends"
+			out = append(out, fmt.Sprintf(text, t.Thread, n.Name, phrase.Span(t.Age)))
+		}
+	}
+	return out
+}
+
+// Setup returns the statements that keep a session's schema changes on its own node.
+func Setup(n *model.Node) []string {
+	all := []string{"SET SESSION wsrep_OSU_method = 'RSU'", fmt.Sprint("SET SESSION lock_wait_timeout = ", lockWait.Seconds())}
+	all = append(all, withoutTimeLimit(n)...)
+	if Logs(n) { // each node would log it under a GTID of its own, and a replica that changes its source would get it twice
+		all = append(all, "SET SESSION sql_log_bin = 0")
+	}
+	return all
+}
+
+// withoutTimeLimit lifts the limit that every session of galeratop has. MySQL's is only for SELECT.
+func withoutTimeLimit(n *model.Node) []string {
+	if n.Sample.Server.Flavour != model.FlavourMariaDB {
+		return nil
+	}
+	return []string{"SET SESSION max_statement_time = 0"}
+}
+
+// Logs reports whether a node may write a binary log.
+func Logs(n *model.Node) bool {
+	value, _ := n.Running("log_bin")
+	return model.ParseFlag(value) != model.Off
+}
+
+// statement makes the server refuse where it would have to copy the table.
+func (t Turn) statement() string { return t.Change.SQL() + ", ALGORITHM=INPLACE, LOCK=NONE" }
+
+func notRun(code, why string) actions.Outcome {
+	return actions.Outcome{Stage: actions.Stopped, Code: code, Text: "not run: " + model.Printable(why, 500)}
+}
+
+// reread returns the snapshot with a fresh sample of every member.
+func reread(ctx context.Context, r *actions.Run) *model.Snapshot {
+	s := *r.Runner.Latest()
+	members := s.Members()
+	s.Nodes = slices.Clone(s.Nodes)
+	for i, n := range s.Nodes {
+		if n.Up() && members.Node(n.ID) != nil {
+			s.Nodes[i], _ = r.RereadOrStale(ctx, n) // the checks refuse for a stale one
+		}
+	}
+	galera.Complete(&s)
+	return &s
+}
+
+func executeIndex(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
+	t := r.Plan.Subject.(Turn)
+	t.Copies = Read(ctx, r.Runner, t.Change.Table, nil)
+	if t.Copies.Has(t.Node, t.Change) {
+		return actions.Outcome{Stage: actions.Done, Text: "somebody has done it meanwhile"}
+	}
+	s := reread(ctx, r)
+	if p := t.Plan(s, r.Runner.Options.Session, r.Plan.Declared); p.Refusal() != "" {
+		return notRun(p.RefusalCode(), p.Refusal())
+	}
+	n := s.Node(t.Node)
+	l, err := r.Link(ctx, n)
+	if err != nil {
+		return notRun(actions.CodeUnreachable, err.Error())
+	}
+	setup := l.Script(ctx, actions.StatementTimeout, Setup(n))
+	if setup.Stage == actions.Wrong {
+		return setup
+	}
+	if methodOf(ctx, l) != "RSU" {
+		return notRun("wrong-method", "the session is not in RSU, so the change would stop all nodes")
+	}
+	out := l.Apply(ctx, buildLimit, t.statement())
+	out.Ran = append(setup.Ran, out.Ran...)
+	if out.Stage == actions.Wrong {
+		out.Text = strings.Join(append([]string{out.Text}, OldTransactions(r.Runner.Latest().Node(n.ID))...), "; ")
+	}
+	return out
+}
+
+// methodOf returns the session's wsrep_OSU_method, or "" if it cannot be read.
+func methodOf(ctx context.Context, l *actions.Link) (method string) {
+	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
+	defer cancel()
+	take := func(r ask.Row) { method = r.Text(0, 16) }
+	if l.Session == nil || l.DropIfBroken(l.Session.Rows(ctx, "SELECT @@session.wsrep_OSU_method", 1, take)) != nil {
+		return ""
+	}
+	return method
+}
+
+func verifyIndex(ctx context.Context, r *actions.Run, steps []int) {
+	t := r.Plan.Subject.(Turn)
+	r.Watch(steps, r.Runner.Options.VerifyTimeout, func(int) (actions.Stage, string) {
+		ctx, cancel := context.WithTimeout(ctx, readTimeout)
+		defer cancel()
+		l, err := r.Link(ctx, t.Copies.On(t.Node).Node)
+		if err != nil {
+			return actions.Verifying, "cannot be checked: " + err.Error()
+		}
+		table, err := catalog.Read(ctx, l.Session, t.Change.Table)
+		switch {
+		case l.DropIfBroken(err) != nil:
+			return actions.Verifying, "cannot be checked: " + model.Printable(err.Error(), 300)
+		case !t.Change.MadeIn(table.Table):
+			return actions.Verifying, "the table's definition is still the old one"
+		}
+		return actions.Done, "the table's definition has the change"
+	})
+}

@@ -1,0 +1,142 @@
+package alter
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/internal/schema/ddl/script"
+	"github.com/galeratop/galeratop/model"
+)
+
+// CodeNotHarmless refuses to run a statement as it is.
+const CodeNotHarmless = "not-harmless"
+
+func init() {
+	actions.Register(&actions.Action{
+		ID: Instant, Exclusive: true, Execute: executeInstant, Verify: verifyInstant,
+		Replan: func(s *model.Snapshot, session actions.Session, p *actions.Plan, _ int) *actions.Plan {
+			return p.Subject.(*Judged).Plan(s, session)
+		},
+	})
+}
+
+// Judged is one statement with its forecast.
+type Judged struct {
+	Report  *impact.Report
+	options impact.Options
+}
+
+// Judge forecasts a statement. Of the options, the snapshot and the connections are optional.
+func Judge(ctx context.Context, r *actions.Runner, sql string, o impact.Options) (*Judged, error) {
+	o.Snapshot = cmp.Or(o.Snapshot, r.Latest())
+	o.Open = func(ctx context.Context, n *model.Node) (*ask.Session, error) {
+		return ask.Dial(ctx, r.Options.Driver, n.Address, n.Sample.Server.SparePort)
+	}
+	report, err := impact.Judge(ctx, []script.Statement{{Line: 1, Text: sql}}, o)
+	return &Judged{report, o}, err
+}
+
+func (j *Judged) result() *impact.Result { return j.Report.Statements[0] }
+
+// Runnable reports whether it may run as it is, on all nodes at once.
+func (j *Judged) Runnable() bool {
+	r := j.result()
+	alters := r.Kind == ddl.AlterTable && strings.HasPrefix(strings.ToUpper(r.SQL), "ALTER")
+	return alters && r.Algorithm == ddl.Instant && r.Verdict == impact.Harmless
+}
+
+// onlyInstant makes the servers refuse if the forecast is wrong.
+const onlyInstant = ", ALGORITHM=INSTANT"
+
+// Plan returns the plan to run it as it is.
+func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
+	r, cluster := j.result(), cmp.Or(session.Cluster, s.Cluster)
+	p := &actions.Plan{
+		Action: Instant, Title: "Change the table on all nodes at once", Cluster: cluster, Level: actions.LevelCluster, Word: cluster,
+		Effects: []string{"all writes stand still for " + r.Stall.String(), "galeratop cannot undo it: if it drops something, that is lost"},
+		Verify:  "the table's definition is compared on all nodes", Subject: j, Tick: s.Tick, Session: session,
+	}
+	if session.ReadOnly {
+		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
+	}
+	found := []string{r.Algorithm.String()}
+	for _, n := range slices.Concat(r.Blockers, r.Notes) {
+		text := strings.TrimPrefix(n.Node+": "+n.Text, ": ")
+		if n.Verdict == impact.Harmless {
+			p.Effects = append(p.Effects, text)
+		} else {
+			found = append(found, text)
+		}
+	}
+	p.Add(actions.Require(j.Runnable(), "it is instant, and nothing is in its way", strings.Join(found, "; ")).RefusedAs(CodeNotHarmless))
+	members, ruling := s.Members(), judge.Of(s)
+	i := slices.IndexFunc(members.Nodes, func(n *model.Node) bool { return ruling.Reason(n.ID, model.PoolWrites) == judge.Synced })
+	if i < 0 {
+		p.Reject(actions.NewRefusal(actions.CodeUnreachable, "no node takes writes"))
+		return p
+	}
+	n := members.Nodes[i]
+	for _, check := range []nodes.Check{nodes.Answers, nodes.OnePrimary, nodes.Stable} {
+		p.Add(check(nodes.CaseOf(members, n, nil)))
+	}
+	p.Steps = []actions.Step{{Node: n.ID, Name: n.Name, Text: strings.Join(j.script(), "; ")}}
+	return p
+}
+
+func (j *Judged) script() (all []string) {
+	if schema := j.result().Schema; schema != "" {
+		all = append(all, "USE "+ddl.Quote(schema))
+	}
+	return append(all, j.result().SQL+onlyInstant)
+}
+
+func executeInstant(ctx context.Context, r *actions.Run, step int) actions.Outcome {
+	old := r.Plan.Subject.(*Judged)
+	o := old.options
+	o.Snapshot = reread(ctx, r)
+	j, err := Judge(ctx, r.Runner, old.result().SQL, o)
+	if err != nil {
+		return notRun(actions.CodeUnreachable, err.Error())
+	}
+	if p := j.Plan(o.Snapshot, r.Runner.Options.Session); p.Refusal() != "" {
+		return notRun(p.RefusalCode(), p.Refusal())
+	}
+	n := o.Snapshot.Node(r.Plan.Steps[step].Node)
+	if n == nil {
+		return notRun(actions.CodeNodeGone, actions.ErrNodeGone.Error())
+	}
+	l, err := r.Link(ctx, n)
+	if err != nil {
+		return notRun(actions.CodeUnreachable, err.Error())
+	}
+	// A change that times out on its first node, and succeeds on the others, gets that node expelled.
+	out := l.Script(ctx, buildLimit, append(withoutTimeLimit(n), j.script()...))
+	if l.Session == nil {
+		out.Stage, out.Text = actions.NotYet, "the connection was lost: look at the table before you try again"
+	}
+	return out
+}
+
+func verifyInstant(ctx context.Context, r *actions.Run, steps []int) {
+	var all Copies
+	r.Watch(steps, r.Runner.Options.VerifyTimeout, func(int) (actions.Stage, string) {
+		all = Read(ctx, r.Runner, r.Plan.Subject.(*Judged).result().Tables[0], all)
+		switch known := all.Known(); {
+		case all.Gone():
+			return actions.Done, "the table is renamed on all nodes"
+		case known.Verdict != actions.Met:
+			return actions.Verifying, "the table cannot be read " + known.Evidence
+		case len(all.Differences(true)) > 0:
+			return actions.Verifying, "the table differs between " + strings.Join(all.Differences(true), "; ")
+		}
+		return actions.Done, "the table's definition is the same on all nodes"
+	})
+}

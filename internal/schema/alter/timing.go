@@ -1,0 +1,61 @@
+package alter
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/topsql"
+)
+
+// Demand is what the collector has to read: statements for a Timing, transactions, and wsrep_desync without delay.
+const Demand = model.SubjectDigests | model.SubjectProcesses | model.SubjectTransactions | model.SubjectLiveVariables
+
+// MeasureFor is how long statements are watched before and after a change.
+const MeasureFor = 6 * time.Second
+
+// leastSampledLoad keeps a fast statement that was caught once from looking slow before a change, and cured after it.
+const leastSampledLoad = 0.5
+
+// Timing is what a statement costs while the application runs it. galeratop never runs it itself.
+type Timing struct {
+	Statement string     `json:"statement"` // in normal form
+	Mean      model.Real `json:"mean_s"`
+	Sampled   bool       `json:"sampled"` // Mean is an upper bound
+	Load      float64    `json:"load"`    // threads that are busy with it
+}
+
+// Measure returns the timing of a statement, or if that is "", of the busiest one on a table. It is nil if none was seen.
+func Measure(top *topsql.Top, table ddl.Name, statement string) *Timing {
+	for _, r := range top.Rows(false) {
+		names := func(t sqltext.Table) bool {
+			here := strings.EqualFold(t.Schema, table.Schema) || (t.Schema == "" && slices.Contains(r.Schemas, table.Schema))
+			return here && strings.EqualFold(t.Name, table.Table)
+		}
+		chance := r.All.AtMost && r.All.Load < leastSampledLoad
+		busiest := statement == "" && !chance && slices.ContainsFunc(sqltext.Tables(r.Text), names)
+		if r.Kind == topsql.Statement && (busiest || r.Text == statement || r.Text == top.Form(statement)) {
+			return &Timing{Statement: r.Text, Mean: r.All.Mean, Sampled: r.All.AtMost, Load: r.All.Load}
+		}
+	}
+	return nil
+}
+
+func (t *Timing) String() string {
+	if t == nil {
+		return "not seen in " + phrase.Span(MeasureFor) + ": too fast to be sampled, or not run"
+	}
+	busy := fmt.Sprintf("%.1f threads busy with it", t.Load)
+	switch {
+	case !t.Mean.Known:
+		return "no call has ended, " + busy
+	case t.Sampled:
+		return "at most " + phrase.Millis(t.Mean.V) + " a call, " + busy
+	}
+	return phrase.Millis(t.Mean.V) + " a call, " + busy
+}

@@ -1,0 +1,123 @@
+// Package catalog reads the definition and size of a table from a server. Its functions leave the session with a short
+// lock_wait_timeout and the server's sql_mode.
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Table is a definition with the server's estimates of its size.
+type Table struct {
+	*ddl.Table
+	Rows       int64
+	DataBytes  int64
+	IndexBytes int64
+}
+
+// Why a table cannot be read.
+var (
+	ErrMissing = errors.New("the table does not exist")
+	ErrDenied  = errors.New("the account lacks SELECT on the table")
+	ErrView    = errors.New("it is a view")
+	ErrLocked  = errors.New("the table is locked")
+)
+
+// Error codes of the server.
+const (
+	errNoDatabase = 1049
+	errNoTable    = 1146
+	errLockWait   = 1205
+)
+
+// Read returns a table. It waits at most two seconds for a lock.
+func Read(ctx context.Context, s *ask.Session, name ddl.Name) (*Table, error) {
+	var definition string
+	var view bool
+	err := query(ctx, s, "SHOW CREATE TABLE "+name.SQL(), 0, func(r ask.Row) {
+		view = len(r) != 2
+		definition = strings.Clone(r.Raw(len(r) - 1))
+	})
+	switch {
+	case err != nil:
+		return nil, err
+	case view:
+		return nil, ErrView
+	case definition == "":
+		return nil, ErrMissing
+	}
+	parsed, err := ddl.ParseTable(name.Schema, definition)
+	if err != nil {
+		return nil, fmt.Errorf("its definition is not understood: %w", err)
+	}
+	if s.Server.Flavour != model.FlavourMariaDB {
+		_ = s.Exec(ctx, "SET SESSION information_schema_stats_expiry = 0") // MySQL 8 keeps sizes for a day; 5.7 refuses this
+	}
+	t := &Table{Table: parsed}
+	const sizes = "SELECT TABLE_ROWS, DATA_LENGTH, INDEX_LENGTH, ROW_FORMAT FROM information_schema.TABLES"
+	sizeErr := ErrLocked // information_schema skips a table that it cannot open
+	err = query(ctx, s, sizes+where("TABLE_SCHEMA", "TABLE_NAME", name), 4, func(r ask.Row) {
+		t.Rows, t.DataBytes, t.IndexBytes = r.Num(0).V, r.Num(1).V, r.Num(2).V
+		t.RowFormat = strings.ToLower(r.Text(3, 32))
+		if r.Num(0).Known {
+			sizeErr = nil
+		}
+	})
+	if err := cmp.Or(err, sizeErr); err != nil {
+		return nil, err
+	}
+	return t, nil
+}
+
+// Children returns the foreign keys that refer to a table, without their actions, from the tables that the account sees.
+func Children(ctx context.Context, s *ask.Session, name ddl.Name) ([]ddl.ForeignKey, error) {
+	sql := "SELECT TABLE_SCHEMA, TABLE_NAME, CONSTRAINT_NAME, COLUMN_NAME, REFERENCED_COLUMN_NAME" +
+		" FROM information_schema.KEY_COLUMN_USAGE" + where("REFERENCED_TABLE_SCHEMA", "REFERENCED_TABLE_NAME", name) +
+		" ORDER BY TABLE_SCHEMA, TABLE_NAME, CONSTRAINT_NAME, ORDINAL_POSITION"
+	var keys []ddl.ForeignKey
+	err := query(ctx, s, sql, 5, func(r ask.Row) {
+		text := func(i int) string { return strings.Clone(r.Raw(i)) }
+		next := ddl.ForeignKey{Name: text(2), Child: ddl.Name{Schema: text(0), Table: text(1)}, Parent: name}
+		if n := len(keys); n == 0 || keys[n-1].Name != next.Name || keys[n-1].Child != next.Child {
+			keys = append(keys, next)
+		}
+		k := &keys[len(keys)-1]
+		k.Columns, k.Referred = append(k.Columns, text(3)), append(k.Referred, text(4))
+	})
+	return keys, err
+}
+
+// query clears sql_mode for one statement, since it changes both literals and what SHOW CREATE TABLE prints.
+func query(ctx context.Context, s *ask.Session, sql string, columns int, row func(ask.Row)) error {
+	if err := s.Exec(ctx, "SET SESSION lock_wait_timeout = 2, sql_mode = ''"); err != nil {
+		return err
+	}
+	err := s.Each(ctx, sql, columns, row)
+	if ask.Broken(err) {
+		return err
+	}
+	switch {
+	case ask.IsServerError(err, errNoDatabase, errNoTable):
+		err = ErrMissing
+	case ask.IsServerError(err, ask.Denied...):
+		err = ErrDenied
+	case ask.IsServerError(err, errLockWait):
+		err = ErrLocked
+	}
+	return cmp.Or(err, s.Exec(ctx, "SET SESSION sql_mode = DEFAULT"))
+}
+
+func where(schemaColumn, tableColumn string, name ddl.Name) string {
+	return " WHERE " + schemaColumn + " = " + literal(name.Schema) + " AND " + tableColumn + " = " + literal(name.Table)
+}
+
+func literal(text string) string {
+	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `''`).Replace(text) + "'"
+}

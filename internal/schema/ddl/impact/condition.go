@@ -1,0 +1,49 @@
+package impact
+
+import (
+	"errors"
+	"regexp"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+)
+
+var errNotPlain = errors.New("its condition has more than columns, constants and operators, so galeratop does not run it")
+
+// identifier avoids \pL, whose tables every command would build at its start.
+const identifier = "(?-i:[a-zA-Z_[:^ascii:]][\\w$[:^ascii:]]*|`[^`]+`)"
+
+// conditionToken has a group each for an operator, a constant and a column. Strings are those that end at the same place in
+// every sql_mode, and hold no placeholder.
+var conditionToken = regexp.MustCompile(`(?i)^\s*(?:` +
+	`(<=>|<>|<<|>>|[<>!]=|[-+*/%=<>(),]|(?:and|or|not|in|is|like|between)\b)|` +
+	`('(?:[^'\\{]|'')*'|\d+(?:\.\d+)?\b|now\(\)|curdate\(\)|(?:null|true|false|interval \d+ (?:minute|hour|day|week|month|year))\b)|` +
+	`(?:` + identifier + `\.)?(` + identifier + `))`)
+
+// plainCondition writes a WHERE anew, from tokens that cannot call anything: a function of the file's author must not run
+// with our account. It also returns the columns.
+func plainCondition(where string) (sql string, columns []string, err error) {
+	var tokens []string
+	depth, afterOperand := 0, false
+	for rest := strings.TrimSpace(where); rest != ""; {
+		m := conditionToken.FindStringSubmatch(rest)
+		if m == nil {
+			return "", nil, errNotPlain
+		}
+		rest = rest[len(m[0]):]
+		token, operand := m[1]+m[2], m[1] == ""
+		if m[3] != "" {
+			columns = append(columns, strings.Trim(m[3], "`"))
+			token = ddl.Quote(columns[len(columns)-1])
+		}
+		depth += strings.Count(m[1], "(") - strings.Count(m[1], ")")
+		if depth < 0 || (afterOperand && (operand || token == "(")) {
+			return "", nil, errNotPlain
+		}
+		tokens, afterOperand = append(tokens, token), operand
+	}
+	if depth != 0 {
+		return "", nil, errNotPlain
+	}
+	return strings.Join(tokens, " "), columns, nil
+}

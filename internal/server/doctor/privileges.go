@@ -1,0 +1,171 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	needs "github.com/galeratop/galeratop/internal/server/privilege"
+	"github.com/galeratop/galeratop/model"
+)
+
+// privilege is a grant and what it is for.
+type privilege struct {
+	id      string
+	purpose purpose // none for a wide grant that only adds a detail: it is offered alone, with its risk
+	names   string  // as in GRANT; "" if this server has no use for it
+	on      string  // "" for *.*
+	without string
+	// probe is a reading statement that the server refuses without the privilege. It settles what roles and wider
+	// grants add up to. Privileges to act cannot be tried, so they are looked up in SHOW GRANTS.
+	probe string
+	need  *needs.Need // of an action
+}
+
+// String returns the privilege as GRANT has it.
+func (p *privilege) String() string { return p.names + " ON " + cmp.Or(p.on, "*.*") }
+
+// gap is the result for an account that lacks the privilege.
+func (p *privilege) gap(account string) Check {
+	c := Check{ID: p.id, Status: Optional, Text: p.String(), Without: []string{p.without}, purpose: p.purpose}
+	c.Fix.SQL = []string{"GRANT " + c.Text + " TO " + account + ";"}
+	if p.purpose == watching {
+		c.Status = Missing
+	}
+	return c
+}
+
+// spelling is a privilege's name from a release on.
+type spelling struct {
+	since model.Release
+	name  string
+}
+
+// spell returns the last name that the server knows, or "".
+func spell(s *model.Server, mariaDB, mySQL []spelling) (name string) {
+	all := mySQL
+	if s.Flavour == model.FlavourMariaDB {
+		all = mariaDB
+	}
+	for _, one := range all {
+		if s.Release >= one.since {
+			name = one.name
+		}
+	}
+	return name
+}
+
+// toWatch lists the privileges that the console and check use.
+func toWatch(s *model.Server) []privilege {
+	type names = []spelling
+	const client = "REPLICATION CLIENT"
+	links, replicas := "SHOW SLAVE STATUS", "SHOW SLAVE HOSTS"
+	if s.Flavour != model.FlavourMariaDB && s.Release >= 80022 {
+		links, replicas = "SHOW REPLICA STATUS", "SHOW REPLICAS"
+	}
+	members := ""
+	if ask.HasProvider(s) {
+		members = spell(s, names{{100400, "SELECT"}}, names{{80000, "SELECT"}})
+	}
+	return []privilege{
+		{
+			id: "process", purpose: watching, names: "PROCESS", probe: "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1",
+			without: "other accounts' processes, transactions and locks; the verdict is never OK",
+		},
+		{
+			id: "members", purpose: watching, names: members, on: "mysql.wsrep_cluster_members",
+			probe: "SELECT 1 FROM mysql.wsrep_cluster_members LIMIT 0", without: "names of members that do not answer, and arbitrators",
+		},
+		{
+			id: "replication", purpose: watching, probe: links, without: "asynchronous replication: lag and errors",
+			names: spell(s, names{{0, client}, {100502, "REPLICATION SLAVE ADMIN"}, {100509, "SLAVE MONITOR"}}, names{{0, client}}),
+		},
+		{
+			id: "binary-logs", purpose: watching, names: spell(s, names{{0, client}, {100502, "BINLOG MONITOR"}}, nil),
+			probe:   "SHOW MASTER STATUS",
+			without: "binary logs that were purged before a replica read them; binlog filters, which preflight reads too",
+		},
+		{
+			id: "rebuilt", purpose: watching, names: spell(s, names{{0, "SELECT"}}, nil), on: "mysql.gtid_slave_pos",
+			probe: "SELECT 1 FROM mysql.gtid_slave_pos LIMIT 0", without: "whether the node was rebuilt by SST since it started",
+		},
+		{
+			id: "read-performance-schema", purpose: watching, names: "SELECT", on: "performance_schema.*",
+			probe: "SELECT 1 FROM performance_schema.events_statements_summary_by_digest, performance_schema.threads, " +
+				"performance_schema.setup_instruments, performance_schema.host_cache LIMIT 0",
+			without: "all that performance_schema tells: top statements, failing statements, refused hosts",
+		},
+		{
+			id: "replicas", probe: replicas, without: "the addresses that replicas register with their source",
+			names: spell(s, names{{0, "REPLICATION SLAVE"}, {100502, "REPLICATION MASTER ADMIN"}}, names{{0, "REPLICATION SLAVE"}}),
+		},
+		{
+			id: "accounts", names: "SELECT", on: "mysql.user", probe: "SELECT 1 FROM mysql.user LIMIT 0",
+			without: "which account is at its limit of connections (the grant also shows password hashes)",
+		},
+		{
+			id: "file", names: spell(s, names{{0, "FILE"}}, nil),
+			without: "which disk is full (the grant also lets the account read and write the server's files)",
+		},
+	}
+}
+
+// beyondWatching lists the privileges of the other commands, and of actions.
+func beyondWatching(s *model.Server) []privilege {
+	all := []privilege{
+		{
+			id: "tables", purpose: reporting, names: "SELECT",
+			without: "report and verify: they read only the tables that the account may see",
+		},
+		{id: "definitions", purpose: reporting, names: "SHOW VIEW, EVENT, TRIGGER", without: "views, events and triggers in report"},
+		{id: "kill", purpose: killing, need: &needs.Kill, without: "killing other accounts' queries"},
+		{id: "settings", purpose: operating, need: &needs.Settings, without: "changing settings, desync, pc.bootstrap"},
+		{id: "shutdown", purpose: operating, need: &needs.Shutdown, without: "stopping the node over SQL"},
+		{
+			id: "control-replication", purpose: operating, need: &needs.Replication,
+			without: "starting and stopping replication, changing its source",
+		},
+		{id: "alter", purpose: altering, names: "ALTER", without: "ddl --run, and adding an advised index"},
+		{id: "skip-binlog", purpose: altering, need: &needs.SkipBinlog, without: "changing an index on nodes with a binary log"},
+	}
+	for i := range all {
+		if need := all[i].need; need != nil {
+			all[i].names = need.Name(s)
+		}
+	}
+	return all
+}
+
+func (s *server) privileges(ctx context.Context) (checks []Check) {
+	for _, p := range slices.Concat(toWatch(&s.Server), beyondWatching(&s.Server)) {
+		if p.names == "" {
+			continue
+		}
+		c := Check{ID: p.id, Status: OK, Text: p.String()}
+		switch has, err := s.has(ctx, &p); {
+		case err != nil:
+			c = unknown(c.ID, c.Text, err)
+		case !has:
+			c = p.gap(s.account)
+		}
+		checks = append(checks, c)
+	}
+	return checks
+}
+
+func (s *server) has(ctx context.Context, p *privilege) (bool, error) {
+	if p.probe != "" {
+		err := s.Each(ctx, p.probe, 0, func(ask.Row) {})
+		if ask.IsServerError(err, ask.Denied...) {
+			return false, nil
+		}
+		return err == nil, err
+	}
+	if p.need != nil {
+		return p.need.MetBy(&s.Server, s.global.Has), nil
+	}
+	lacks := slices.ContainsFunc(strings.Split(p.names, ", "), func(name string) bool { return !s.global.Has(name) })
+	return !lacks, nil
+}
