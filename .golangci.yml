@@ -53,7 +53,7 @@ linters:
       rules:
         phrase:
           list-mode: lax
-          files: ["**/phrase/*.go", "**/gtid/*.go", "!$test"]
+          files: ["**/phrase/*.go", "**/gtid/*.go", "**/internal/server/quote/*.go", "!$test"]
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: words know nothing of databases }
         model:

@@ -3,12 +3,12 @@ package actions
 import (
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/server/privilege"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -31,8 +31,8 @@ func RejectsQueries(n *model.Node) bool {
 	return n.Status().Ready == model.Off || (n.Up() && judge.Rejects(n))
 }
 
-// Quoted returns a string literal that is safe in any sql_mode. The value must not contain a backslash.
-func Quoted(value string) string { return "'" + strings.ReplaceAll(value, "'", "''") + "'" }
+// Quoted returns a string literal that is safe in any sql_mode, for a place that takes an expression.
+func Quoted(value string) string { return quote.Literal(value) }
 
 // Prepare runs a statement that sets up the session, and repeats it after a reconnect.
 func (l *Link) Prepare(ctx context.Context, sql string) Outcome {

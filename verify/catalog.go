@@ -8,21 +8,22 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // name is a qualified table name.
 type name struct{ schema, table string }
 
 func (n name) String() string { return n.schema + "." + n.table }
-func (n name) quoted() string { return quoteName(n.schema) + "." + quoteName(n.table) }
+func (n name) quoted() string { return quote.Name(n.schema, n.table) }
 
 // whereTables returns an information_schema WHERE clause for tables of one schema.
 func whereTables(names []name) string {
 	tables := make([]string, len(names))
 	for i, n := range names {
-		tables[i] = quoteText(n.table)
+		tables[i] = quote.Literal(n.table)
 	}
-	return " WHERE TABLE_SCHEMA = " + quoteText(names[0].schema) + " AND TABLE_NAME IN (" + strings.Join(tables, ", ") + ")"
+	return " WHERE TABLE_SCHEMA = " + quote.Literal(names[0].schema) + " AND TABLE_NAME IN (" + strings.Join(tables, ", ") + ")"
 }
 
 var systemSchemas = []string{"information_schema", "performance_schema", "mysql", "sys"}
@@ -63,7 +64,7 @@ func (r *run) names(ctx context.Context) ([]name, error) {
 			if err != nil {
 				break
 			}
-			sql := "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = " + quoteText(schema) + " AND TABLE_TYPE <> 'TEMPORARY'"
+			sql := "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = " + quote.Literal(schema) + " AND TABLE_TYPE <> 'TEMPORARY'"
 			err = r.query(ctx, s, sql, 1, func(row ask.Row) {
 				if table := strings.Clone(row.Raw(0)); Wanted(r.Tables, schema, table) {
 					has[i] = append(has[i], name{schema, table})

@@ -3,6 +3,8 @@ package verify
 import (
 	"fmt"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // class selects how a column is serialised, so that values have the same text on every server exactly if they are
@@ -48,7 +50,7 @@ func (c *column) computed() bool {
 // hashInput returns an expression that serialises the value. It contains commas only behind a length prefix, and is
 // NULL only if the value cannot be read.
 func (c *column) hashInput() string {
-	n := quoteName(c.name)
+	n := quote.Name(c.name)
 	switch c.class() {
 	case text:
 		return "IF(" + n + " IS NULL,'-',CONCAT(LENGTH(" + n + "),':',CAST(" + n + " AS BINARY)))"
@@ -63,7 +65,7 @@ func (c *column) hashInput() string {
 
 // hashArguments returns arguments of CONCAT that give the same text as hashInput, at less cost, if the value is not NULL.
 func (c *column) hashArguments() string {
-	n := quoteName(c.name)
+	n := quote.Name(c.name)
 	switch c.class() {
 	case text:
 		return "LENGTH(" + n + "),':',CAST(" + n + " AS BINARY)"
@@ -76,7 +78,7 @@ func (c *column) hashArguments() string {
 
 // exact returns an expression whose result round-trips through literal.
 func (c *column) exact() string {
-	n := quoteName(c.name)
+	n := quote.Name(c.name)
 	switch c.class() {
 	case text:
 		return "HEX(" + n + ")"
@@ -110,7 +112,7 @@ func (c *column) literal(value string) string {
 	bytes := c.class() == text || c.class() == long
 	switch {
 	case c.class() == plain:
-		return "'" + value + "'"
+		return quote.Literal(value)
 	case bytes && c.charset != "":
 		return "_" + c.charset + " X'" + value + "'"
 	case bytes:
@@ -119,13 +121,6 @@ func (c *column) literal(value string) string {
 		return value + "e0"
 	}
 	return value
-}
-
-func quoteName(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
-
-// quoteText quotes a string for a session with an empty sql_mode.
-func quoteText(s string) string {
-	return "'" + strings.NewReplacer(`\`, `\\`, "'", `\'`).Replace(s) + "'"
 }
 
 // comparableType returns the type and collation, which must match for values to be compared.

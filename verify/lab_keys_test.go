@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
@@ -69,7 +70,7 @@ func plantAwkwardTables(ctx context.Context, t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	create, change := []string{"SET NAMES utf8mb4", "CREATE DATABASE odd", "USE odd"}, []string{"SET SESSION wsrep_on = OFF"}
 	for name, a := range awkwardTables {
-		name = "odd." + quoteName(name)
+		name = "odd." + quote.Name(name)
 		create = append(create, "CREATE TABLE "+name+a.definition,
 			fmt.Sprintf("INSERT INTO %s (a, v) SELECT %s FROM seq_1_to_%d", name, a.fill, a.rows))
 		change = append(change, "UPDATE "+name+" SET "+a.change)

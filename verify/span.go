@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // key is a position in an index: one column.exact value per column.
@@ -25,7 +26,7 @@ func (t *table) from() string {
 	if t.key == nil {
 		return " FROM " + t.name.quoted()
 	}
-	return " FROM " + t.name.quoted() + " FORCE INDEX (" + quoteName(t.key.name) + ")"
+	return " FROM " + t.name.quoted() + " FORCE INDEX (" + quote.Name(t.key.name) + ")"
 }
 
 // within returns the WHERE clause for a span on server i.
@@ -37,7 +38,7 @@ func (t *table) within(i int, s span) string {
 	if s.upTo != nil {
 		last := t.beyond(i, s.upTo, 0, "<", "<=")
 		if first := t.key.columns[0]; s.after == nil && t.nullable(first) {
-			last = "(" + last + " OR " + quoteName(first) + " IS NULL)"
+			last = "(" + last + " OR " + quote.Name(first) + " IS NULL)"
 		}
 		conditions = append(conditions, last)
 	}
@@ -51,7 +52,7 @@ func (t *table) within(i int, s span) string {
 // is the operator for the final column, sign for the others.
 func (t *table) beyond(i int, k key, column int, sign, last string) string {
 	c := t.defs[i].column(t.key.columns[column])
-	name, value := quoteName(c.name), c.literal(k[column])
+	name, value := quote.Name(c.name), c.literal(k[column])
 	if column == len(k)-1 {
 		return name + last + value
 	}
@@ -65,7 +66,7 @@ func (t *table) at(i int, keys []key) string {
 		cells := make([]string, len(k))
 		for n, value := range k {
 			c := t.defs[i].column(t.identity[n])
-			cells[n] = quoteName(c.name) + "=" + c.literal(value)
+			cells[n] = quote.Name(c.name) + "=" + c.literal(value)
 		}
 		rows[j] = "(" + strings.Join(cells, " AND ") + ")"
 	}
@@ -89,7 +90,7 @@ func (t *table) keys(columns []string) string {
 func (t *table) order() string {
 	out := make([]string, len(t.key.columns))
 	for i, name := range t.key.columns {
-		out[i] = quoteName(name)
+		out[i] = quote.Name(name)
 	}
 	return strings.Join(out, ",")
 }
@@ -118,7 +119,7 @@ func (t *table) guessEnd(s span, rows, size int64) key {
 func (r *run) rangeEnd(ctx context.Context, t *table, i int, s span, rows int64) (k key, err error) {
 	valued := ""
 	if first := t.key.columns[0]; t.nullable(first) {
-		valued = " AND " + quoteName(first) + " IS NOT NULL"
+		valued = " AND " + quote.Name(first) + " IS NOT NULL"
 	}
 	sql := "SELECT " + t.keys(t.key.columns) + t.from() + t.within(i, s) + valued +
 		" ORDER BY " + t.order() + " LIMIT 2 OFFSET " + strconv.FormatInt(max(rows-1, 0), 10)

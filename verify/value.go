@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // maxValueChars is how much of a value is shown, and leadChars how much of that comes before the first difference.
@@ -20,7 +21,7 @@ const cutMark = "..."
 
 // display returns an expression for a readable part of the value. from counts characters, or bytes, from 1.
 func (c *column) display(from int64) string {
-	n := quoteName(c.name)
+	n := quote.Name(c.name)
 	part, length := "CONCAT('0x',HEX(SUBSTRING(%s,%d,%d)))", int64(maxValueChars/2)
 	switch {
 	case c.charset != "":
@@ -76,7 +77,7 @@ func (w *tableRun) aroundDifference(ctx context.Context, k key, c *column) ([]st
 		unit = "byte"
 	}
 	values := make([]string, len(w.t.servers))
-	err = w.readRow(ctx, k, []string{"IF(" + quoteName(c.name) + " IS NULL,NULL," + c.display(at-leadChars) + ")"}, func(i int, row ask.Row) {
+	err = w.readRow(ctx, k, []string{"IF(" + quote.Name(c.name) + " IS NULL,NULL," + c.display(at-leadChars) + ")"}, func(i int, row ask.Row) {
 		if values[i] = displayed(row, 0); row[0] != nil {
 			values[i] += fmt.Sprintf(" from %s %d", unit, at-leadChars)
 		}
@@ -93,7 +94,7 @@ const segments = 16
 // firstDifference returns the position at which the values that are not NULL first differ, or 0. Only hashes are sent: a
 // value may be larger than a packet.
 func (w *tableRun) firstDifference(ctx context.Context, k key, c *column) (int64, error) {
-	n := quoteName(c.name)
+	n := quote.Name(c.name)
 	lengths := make([]int64, len(w.t.servers))
 	err := w.readRow(ctx, k, []string{"CHAR_LENGTH(" + n + ")"}, func(i int, row ask.Row) { lengths[i] = row.Num(0).Or(0) })
 	from := int64(1)

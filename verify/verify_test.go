@@ -54,9 +54,6 @@ func TestKeyValuesCannotInjectSQL(t *testing.T) {
 			}
 		}
 	}
-	if got := quoteName("a`b") + quoteText(`it's \`); got != "`a``b`"+`'it\'s \\'` {
-		t.Error(got)
-	}
 }
 
 func TestARangeOfKeysIsComparedColumnByColumn(t *testing.T) {

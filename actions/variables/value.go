@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -104,14 +104,14 @@ func literal(name, value, now string) string {
 	if numeralForm.MatchString(value) && numeralForm.MatchString(now) && !isIdentifier(name) || isSwitch && (value == "ON" || value == "OFF") {
 		return value
 	}
-	return actions.Quoted(value)
+	return quote.Literal(value)
 }
 
 // assignment returns the statement that changes a setting from now to value.
 func assignment(n *model.Node, name, value, now string) string {
 	server := serverName(n, name)
 	if strings.Contains(name, ".") && server == "wsrep_provider_options" {
-		return "SET GLOBAL wsrep_provider_options = " + actions.Quoted(name+"="+value)
+		return "SET GLOBAL wsrep_provider_options = " + quote.Literal(name+"="+value)
 	}
 	if server != name {
 		return "SET GLOBAL " + server + " = " + pluginLiteral(value)
@@ -135,5 +135,5 @@ func pluginLiteral(value string) string {
 			return bytes
 		}
 	}
-	return actions.Quoted(value)
+	return quote.Literal(value)
 }

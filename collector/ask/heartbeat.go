@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -61,7 +62,7 @@ func (s *Session) readBeats(ctx context.Context, sample *model.Sample) error {
 // beatsIn reads one schema's table, with a short timeout in case it is locked.
 func beatsIn(schema string) *Statement {
 	columns := []string{"server_id", "ts", "here", "utc"}
-	sql := "server_id, ts, NOW(6) AS here, UTC_TIMESTAMP(6) AS utc FROM `" + strings.ReplaceAll(schema, "`", "``") + "`.heartbeat ORDER BY ts DESC LIMIT 20"
+	sql := "server_id, ts, NOW(6) AS here, UTC_TIMESTAMP(6) AS utc FROM " + quote.Name(schema) + ".heartbeat ORDER BY ts DESC LIMIT 20"
 	return &Statement{
 		Name: "heartbeats",
 		Forms: []Form{

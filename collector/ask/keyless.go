@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -155,7 +156,7 @@ func keysOf(table string) []*Statement {
 	if name == nil {
 		return nil
 	}
-	of := " WHERE TABLE_SCHEMA = '" + name[1] + "' AND TABLE_NAME = '" + name[2] + "'"
+	of := " WHERE TABLE_SCHEMA = " + quote.Literal(name[1]) + " AND TABLE_NAME = " + quote.Literal(name[2])
 	columns := []string{"unique_keys"}
 	return []*Statement{
 		{Name: "keys of a table", Forms: []Form{{
@@ -168,7 +169,7 @@ func keysOf(table string) []*Statement {
 			Flavours: []model.Flavour{model.FlavourMariaDB},
 			SQL: "SELECT SUM(i.TYPE & 2 > 0 AND i.NAME <> 'FTS_DOC_ID_INDEX') AS unique_keys FROM information_schema.INNODB_SYS_TABLES t" +
 				" STRAIGHT_JOIN information_schema.INNODB_SYS_INDEXES i ON i.TABLE_ID = t.TABLE_ID" +
-				" WHERE SUBSTRING_INDEX(t.NAME, '#', 1) = '" + fileName.Replace(name[1]+"/"+name[2]) + "'",
+				" WHERE SUBSTRING_INDEX(t.NAME, '#', 1) = " + quote.Literal(fileName.Replace(name[1]+"/"+name[2])),
 			Columns: columns,
 		}}},
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/load"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -190,7 +191,7 @@ func LockedObject(on, name string) string {
 	if !strings.HasPrefix(strings.ToLower(on), "user") {
 		return name
 	}
-	return "GET_LOCK('" + strings.ReplaceAll(strings.TrimPrefix(name, "."), "'", "''") + "')"
+	return "GET_LOCK(" + quote.Shown(strings.TrimPrefix(name, ".")) + ")"
 }
 
 // metadataKind parses an object type from the plugin or performance_schema.

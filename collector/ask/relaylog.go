@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -16,23 +17,21 @@ const (
 	maxFailed   = 5   // statements kept
 )
 
-// quotable matches names that are safe to quote in every SQL mode.
-var quotable = regexp.MustCompile(`^[^'\\%]*$`)
-
 // FailedStatements reads the transaction that a link stopped at from the relay log. It returns nothing if that cannot
 // be identified.
 func (s *Session) FailedStatements(ctx context.Context, l *model.Source) ([]string, error) {
-	if l.RelayFile == "" || !quotable.MatchString(l.RelayFile+l.Connection) {
+	if l.RelayFile == "" || !quote.IsPlain(l.RelayFile+l.Connection) || strings.Contains(l.RelayFile+l.Connection, "%") {
 		return nil, nil
 	}
-	where := fmt.Sprintf("EVENTS IN '%s' FROM %d LIMIT %d", l.RelayFile, l.RelayPos.V, relayEvents)
+	where := fmt.Sprintf("EVENTS IN %s FROM %d LIMIT %d", quote.Plain(l.RelayFile), l.RelayPos.V, relayEvents)
+	link := quote.Plain(l.Connection)
 	columns := []string{"Event_type", "Info", "End_log_pos"}
 	var all []relayEvent
 	err := s.Ask(ctx, &Statement{
 		Name: "relay log",
 		Forms: []Form{
-			{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW RELAYLOG '" + l.Connection + "' " + where, ByName: true, Columns: columns},
-			{Flavours: MySQLFamily, SQL: "SHOW RELAYLOG " + where + " FOR CHANNEL '" + l.Connection + "'", ByName: true, Columns: columns},
+			{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SHOW RELAYLOG " + link + " " + where, ByName: true, Columns: columns},
+			{Flavours: MySQLFamily, SQL: "SHOW RELAYLOG " + where + " FOR CHANNEL " + link, ByName: true, Columns: columns},
 		},
 		Row: func(_ *model.Sample, r Row) {
 			kind, info := r.Text(0, 40), r.Text(1, 300)

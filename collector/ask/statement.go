@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -116,7 +117,10 @@ func Statements() []*Statement {
 // inList formats names as the list of an IN clause. A server sorts it at each execution, which costs less if it is sorted.
 func inList(names []string) string {
 	names = slices.Compact(slices.Sorted(slices.Values(names)))
-	return "('" + strings.Join(names, "','") + "')"
+	for i, name := range names {
+		names[i] = quote.Literal(name)
+	}
+	return "(" + strings.Join(names, ",") + ")"
 }
 
 // AskAll issues a statement, or all its parts.

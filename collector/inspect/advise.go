@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -142,9 +143,9 @@ func (i *Inspector) peers(ctx context.Context, q advice.Question) []advice.Peer 
 // writeCounters count the rows written to a table. The first that has a row is used.
 var writeCounters = []string{
 	"SELECT COUNT_WRITE FROM performance_schema.table_io_waits_summary_by_table" +
-		" WHERE COUNT_STAR <> 0 AND OBJECT_SCHEMA = _utf8mb4 x'%x' AND OBJECT_NAME = _utf8mb4 x'%x'",
+		" WHERE COUNT_STAR <> 0 AND OBJECT_SCHEMA = %s AND OBJECT_NAME = %s",
 	"SELECT ROWS_CHANGED FROM information_schema.TABLE_STATISTICS" +
-		" WHERE @@userstat AND TABLE_SCHEMA = _utf8mb4 x'%x' AND TABLE_NAME = _utf8mb4 x'%x'",
+		" WHERE @@userstat AND TABLE_SCHEMA = %s AND TABLE_NAME = %s",
 }
 
 // writeRate watches a table for a second. Any failure leaves the rate unknown.
@@ -152,7 +153,8 @@ func (i *Inspector) writeRate(ctx context.Context, n *model.Node, name ddl.Name)
 	_ = i.Session(ctx, n.Address, &n.Sample.Server, func(ctx context.Context, s *ask.Session) error {
 		count := func() (rows model.Num) {
 			for k := 0; k < len(writeCounters) && !rows.Known; k++ {
-				_ = s.Each(ctx, fmt.Sprintf(writeCounters[k], name.Schema, name.Table), 1, func(r ask.Row) { rows = r.Num(0) })
+				sql := fmt.Sprintf(writeCounters[k], quote.Literal(name.Schema), quote.Literal(name.Table))
+				_ = s.Each(ctx, sql, 1, func(r ask.Row) { rows = r.Num(0) })
 			}
 			return rows
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -234,7 +235,7 @@ func (x *Explainer) fromText(ctx context.Context, ended bool) error {
 	}
 	before := []string{"START TRANSACTION READ ONLY"}
 	if x.db != "" {
-		before = append(before, "USE `"+strings.ReplaceAll(x.db, "`", "``")+"`")
+		before = append(before, "USE "+quote.Name(x.db))
 	}
 	var err error
 	for _, sql := range before {

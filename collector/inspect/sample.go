@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 const sampleRows = advice.SampleRuns * advice.RunRows
@@ -45,7 +46,7 @@ func sample(ctx context.Context, s *ask.Session, t *advice.Table, columns []stri
 	}
 	items := make([]string, len(columns))
 	for i, name := range columns {
-		items[i] = fmt.Sprintf("LEFT(%s, %d)", ddl.Quote(name), advice.PrefixLength)
+		items[i] = fmt.Sprintf("LEFT(%s, %d)", quote.Name(name), advice.PrefixLength)
 	}
 	start := "(SELECT " + strings.Join(items, ", ") + " FROM " + t.Name.SQL()
 	read := func(runs ...string) error {
@@ -65,7 +66,7 @@ func sample(ctx context.Context, s *ask.Session, t *advice.Table, columns []stri
 	if t.Sample.Whole || len(key) == 0 || key[0].Prefix > 0 { // ordering by a prefix would sort the whole table
 		return nil
 	}
-	runs, err := spreadRuns(ctx, s, t.Name, ddl.Quote(key[0].Column), strings.HasSuffix(t.Definition.Column(key[0].Column).Type, "int"))
+	runs, err := spreadRuns(ctx, s, t.Name, quote.Name(key[0].Column), strings.HasSuffix(t.Definition.Column(key[0].Column).Type, "int"))
 	if err != nil {
 		return err
 	}

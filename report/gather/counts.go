@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/rowcount"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
@@ -68,9 +69,9 @@ func (v *Survey) readCounts(ctx context.Context, name string, tables []*schema.T
 	for some := range slices.Chunk(tables, batch) {
 		names := make([]string, len(some))
 		for i, t := range some {
-			names[i] = literal(t.Name)
+			names[i] = quote.Literal(t.Name)
 		}
-		sql := "SELECT TABLE_NAME, ENGINE, TABLE_ROWS FROM information_schema.TABLES WHERE TABLE_SCHEMA = " + literal(name) +
+		sql := "SELECT TABLE_NAME, ENGINE, TABLE_ROWS FROM information_schema.TABLES WHERE TABLE_SCHEMA = " + quote.Literal(name) +
 			" AND TABLE_NAME IN (" + strings.Join(names, ", ") + ")"
 		for i, s := range v.Servers {
 			err := s.rows(ctx, sql, func(r ask.Row) {

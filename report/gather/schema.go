@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/schema"
@@ -116,7 +117,7 @@ func (b *builder) read(ctx context.Context) error {
 		if p.versionColumns != nil {
 			sql = fmt.Sprintf(sql, p.versionColumns(b.server.info()))
 		}
-		err := b.server.rows(ctx, sql+literal(b.name), func(r ask.Row) { p.row(b, r) })
+		err := b.server.rows(ctx, sql+quote.Literal(b.name), func(r ask.Row) { p.row(b, r) })
 		switch {
 		case err == nil:
 		case p.required || ctx.Err() != nil:
@@ -130,9 +131,9 @@ func (b *builder) read(ctx context.Context) error {
 
 // definition sets c.Definition from SHOW CREATE TABLE, and leaves it empty on failure.
 func (b *builder) definition(ctx context.Context, t *schema.Table, c *schema.Column) {
-	_ = b.server.rows(ctx, "SHOW CREATE TABLE "+quoted(b.name)+"."+quoted(t.Name), func(r ask.Row) {
+	_ = b.server.rows(ctx, "SHOW CREATE TABLE "+quote.Name(b.name, t.Name), func(r ask.Row) {
 		for line := range strings.Lines(r.Raw(1)) {
-			if rest, is := strings.CutPrefix(strings.TrimSpace(line), quoted(c.Name)+" "); is {
+			if rest, is := strings.CutPrefix(strings.TrimSpace(line), quote.Name(c.Name)+" "); is {
 				c.Definition = strings.Clone(strings.TrimSuffix(rest, ","))
 			}
 		}

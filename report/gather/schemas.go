@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
@@ -231,7 +232,7 @@ func (v *Survey) countIndexReads(ctx context.Context, name string, b *builder) e
 	sums, seen := map[key]int64{}, map[key]int{}
 	for _, s := range v.readers() {
 		err := s.rows(ctx, "SELECT OBJECT_NAME, INDEX_NAME, COUNT_READ FROM performance_schema.table_io_waits_summary_by_index_usage"+
-			" WHERE INDEX_NAME IS NOT NULL AND OBJECT_SCHEMA = "+literal(name), func(r ask.Row) {
+			" WHERE INDEX_NAME IS NOT NULL AND OBJECT_SCHEMA = "+quote.Literal(name), func(r ask.Row) {
 			k := key{strings.Clone(r.Raw(0)), strings.Clone(r.Raw(1))}
 			sums[k] += r.Num(2).Or(0)
 			seen[k]++

@@ -2,10 +2,8 @@ package gather
 
 import (
 	"context"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
@@ -71,11 +69,6 @@ func (s *Server) Close() {
 	s.session.Close()
 	s.session = nil
 }
-
-// literal returns text as an SQL string literal.
-func literal(text string) string { return "_utf8mb4 x'" + hex.EncodeToString([]byte(text)) + "'" }
-
-func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 // deniedCodes are the error codes for missing privileges.
 var deniedCodes = []uint16{1044, 1045, 1142, 1143, 1227}

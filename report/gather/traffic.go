@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // trafficSources count the rows read and written per table; the schema name is appended. The first with rows is used.
@@ -19,7 +20,7 @@ func (v *Survey) countTraffic(ctx context.Context, b *builder) {
 	for _, s := range v.readers() {
 		counts := false
 		for i := 0; i < len(trafficSources) && !counts; i++ {
-			_ = s.rows(ctx, trafficSources[i]+literal(b.name), func(r ask.Row) {
+			_ = s.rows(ctx, trafficSources[i]+quote.Literal(b.name), func(r ask.Row) {
 				if t := b.tables[r.Raw(0)]; t != nil {
 					t.Read, t.Written, counts = t.Read+r.Num(1).V, t.Written+r.Num(2).V, true
 				}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report/check"
 )
@@ -60,19 +61,17 @@ func (s *indexedScope) qualified(object string) string { return s.Name + "." + o
 
 // alter returns an ALTER TABLE statement, or "" if a name makes it unsafe to paste.
 func (s *indexedScope) alter(t *Table, what string) string {
-	sql := "ALTER TABLE " + quoted(s.Name) + "." + quoted(t.Name) + " " + what + ";"
+	sql := "ALTER TABLE " + quote.Name(s.Name, t.Name) + " " + what + ";"
 	if t.Versioned { // with SET STATEMENT, the setting replicates along with the DDL
 		sql = "SET STATEMENT system_versioning_alter_history=KEEP FOR " + sql
 	}
 	return check.Copyable(sql)
 }
 
-func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
-
 func quotedAll(names []string) string {
 	out := make([]string, len(names))
 	for i, n := range names {
-		out[i] = quoted(n)
+		out[i] = quote.Name(n)
 	}
 	return strings.Join(out, ", ")
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report/check"
 )
@@ -85,7 +86,7 @@ func parentMissing(s *indexedScope, t *Table, k *ForeignKey) *fault {
 		Title:    s.qualified(t.Name) + " refers to " + k.Parent + ", which does not exist",
 		Evidence: []model.Evidence{check.Fact(s.Node, k.Name, k.String())},
 		Do:       []string{"Create the parent again, or drop the foreign key."},
-		SQL:      s.alter(t, "DROP FOREIGN KEY "+quoted(k.Name)), Cost: "It is quick.",
+		SQL:      s.alter(t, "DROP FOREIGN KEY "+quote.Name(k.Name)), Cost: "It is quick.",
 	}
 }
 
@@ -220,7 +221,7 @@ func duplicateKey(s *indexedScope, t *Table, k *ForeignKey) *fault {
 	}
 	if twin.sameActions(k) {
 		f.Do = []string{"Drop it, unless migrations name it."}
-		f.SQL, f.Cost = s.alter(t, "DROP FOREIGN KEY "+quoted(k.Name)), "It is quick."
+		f.SQL, f.Cost = s.alter(t, "DROP FOREIGN KEY "+quote.Name(k.Name)), "It is quick."
 	}
 	return f
 }

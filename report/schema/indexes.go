@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
@@ -78,13 +79,13 @@ func unused(s *indexedScope, t *Table) []fault {
 		}
 		switch {
 		case x.Hidden:
-			f.Do, f.SQL, f.Cost = []string{"It is hidden from queries. If nothing has become slower since, drop it."}, s.alter(t, "DROP INDEX "+quoted(x.Name)), dropIndexCost
+			f.Do, f.SQL, f.Cost = []string{"It is hidden from queries. If nothing has become slower since, drop it."}, s.alter(t, "DROP INDEX "+quote.Name(x.Name)), dropIndexCost
 		case s.Invisible && s.MariaDB:
-			f.SQL = s.alter(t, "ALTER INDEX "+quoted(x.Name)+" IGNORED")
+			f.SQL = s.alter(t, "ALTER INDEX "+quote.Name(x.Name)+" IGNORED")
 		case s.Invisible:
-			f.SQL = s.alter(t, "ALTER INDEX "+quoted(x.Name)+" INVISIBLE")
+			f.SQL = s.alter(t, "ALTER INDEX "+quote.Name(x.Name)+" INVISIBLE")
 		default:
-			f.Do, f.SQL, f.Cost = []string{"Drop it, unless month-end or year-end reports need it."}, s.alter(t, "DROP INDEX "+quoted(x.Name)), dropIndexCost
+			f.Do, f.SQL, f.Cost = []string{"Drop it, unless month-end or year-end reports need it."}, s.alter(t, "DROP INDEX "+quote.Name(x.Name)), dropIndexCost
 		}
 		out = append(out, f)
 	}

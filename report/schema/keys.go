@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
@@ -41,12 +42,12 @@ func noPrimaryKey(s *indexedScope, t *Table) []fault {
 		f.Level = model.LevelNotice // appliers use it to find rows
 		f.Evidence = append(f.Evidence, check.Fact(s.Node, "unique index without NULLs", x.Name))
 		f.Do = []string{"Make its unique index " + x.Name + " the primary key."}
-		f.SQL = s.alter(t, "ADD PRIMARY KEY ("+x.list()+"), DROP INDEX "+quoted(x.Name))
+		f.SQL = s.alter(t, "ADD PRIMARY KEY ("+x.list()+"), DROP INDEX "+quote.Name(x.Name))
 		return []fault{f}
 	}
 	if i := slices.IndexFunc(t.Columns, func(c Column) bool { return c.AutoIncrement }); i >= 0 && len(t.Partitions) == 0 {
 		f.Do = []string{"Make " + t.Columns[i].Name + " the primary key: it is AUTO_INCREMENT already. Duplicate values would be rejected."}
-		f.SQL = s.alter(t, "ADD PRIMARY KEY ("+quoted(t.Columns[i].Name)+")")
+		f.SQL = s.alter(t, "ADD PRIMARY KEY ("+quote.Name(t.Columns[i].Name)+")")
 		return []fault{f}
 	}
 	// Offer no statement: adding an AUTO_INCREMENT column makes nodes and replicas diverge, since each numbers the rows
@@ -77,7 +78,7 @@ func (t *Table) uniqueKey() *Index {
 func (x *Index) list() string {
 	parts := make([]string, len(x.Parts))
 	for i, p := range x.Parts {
-		switch parts[i] = quoted(p.Column); {
+		switch parts[i] = quote.Name(p.Column); {
 		case p.Column == "":
 			parts[i] = "(" + p.Expr + ")"
 		case p.Prefix > 0:
@@ -152,7 +153,7 @@ func idsRunOut(s *indexedScope, t *Table) []fault {
 		f.Level = model.LevelCritical
 	}
 	if definition := c.enlarged(); definition != "" && !s.inForeignKey(t, c) {
-		f.SQL, f.Cost = s.alter(t, "MODIFY "+quoted(c.Name)+" "+definition), s.rebuildCost(t)
+		f.SQL, f.Cost = s.alter(t, "MODIFY "+quote.Name(c.Name)+" "+definition), s.rebuildCost(t)
 	}
 	return []fault{f}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/schema/redundant"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report/check"
 )
@@ -55,7 +56,7 @@ func duplicates(s *indexedScope, t *Table) []fault {
 			Object: t.Name + "." + x.Name, Title: fmt.Sprintf("Index %s of %s is part of %s", x.Name, s.qualified(t.Name), nameOf(other)),
 			Evidence: []model.Evidence{check.Fact(s.Node, x.Name, columnList(x)), check.Fact(s.Node, other.Name, columnList(other))},
 			Do:       []string{"Drop it, unless queries name it in a hint."},
-			SQL:      s.alter(t, "DROP INDEX "+quoted(x.Name)), Cost: "It is quick.",
+			SQL:      s.alter(t, "DROP INDEX "+quote.Name(x.Name)), Cost: "It is quick.",
 		}
 		switch x.Kind {
 		case "FULLTEXT":

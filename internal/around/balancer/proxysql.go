@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector/ask"
@@ -145,11 +146,8 @@ func proxyAddress(r ask.Row, column int) string {
 func addressIs(hostField, portField, address string) (condition string, ok bool) {
 	host, port, _ := net.SplitHostPort(address)
 	number, err := strconv.ParseUint(port, 10, 16)
-	return fmt.Sprintf("%s = %s AND %s = %d", hostField, quote(host), portField, number), err == nil && model.Printable(host, 0) == host
+	return fmt.Sprintf("%s = %s AND %s = %d", hostField, quote.SQLite(host), portField, number), err == nil && model.Printable(host, 0) == host
 }
-
-// quote makes a string of SQLite's, which knows no other escape.
-func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
 
 func (p *proxySQL) Read(ctx context.Context) (reading Reading, err error) {
 	err = p.withSession(ctx, func() error {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -80,14 +81,14 @@ func (p *proxySQL) rewrite(ctx context.Context, from, to []serverRow) error {
 	values, wanted := make([]string, len(to)), tableOf(to)
 	for i, row := range to {
 		for column := range row {
-			row[column] = quote(row[column])
+			row[column] = quote.SQLite(row[column])
 		}
 		values[i] = "(" + strings.Join(row[:], ", ") + ")"
 	}
 	var removed, statements []string
 	for _, row := range from {
 		if _, stays := wanted[row.key()]; !stays {
-			removed = append(removed, quote(strings.Join(row[:statusColumn], " ")))
+			removed = append(removed, quote.SQLite(strings.Join(row[:statusColumn], " ")))
 		}
 	}
 	if len(values) > 0 {

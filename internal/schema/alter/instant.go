@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/schema/ddl/script"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -93,7 +94,7 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 
 func (j *Judged) script() (all []string) {
 	if schema := j.result().Schema; schema != "" {
-		all = append(all, "USE "+ddl.Quote(schema))
+		all = append(all, "USE "+quote.Name(schema))
 	}
 	return append(all, j.result().SQL+onlyInstant)
 }

@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // generator draws tables and changes. It knows none of the rules, and the server rejects some of what it draws.
@@ -171,7 +173,7 @@ func (g *generator) modify() string {
 func (g *generator) clause(t *Table) string {
 	index := "k1"
 	if len(t.Indexes) > 0 {
-		index = Quote(t.Indexes[g.IntN(len(t.Indexes))].Name)
+		index = quote.Name(t.Indexes[g.IntN(len(t.Indexes))].Name)
 	}
 	switch n := g.IntN(100); {
 	case n < 16:

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // IndexChange adds or drops one index. It is stored in the audit log.
@@ -17,11 +19,11 @@ type IndexChange struct {
 // SQL returns the statement for a plain index.
 func (c IndexChange) SQL() string {
 	if c.Drop {
-		return "ALTER TABLE " + c.Table.SQL() + " DROP INDEX " + Quote(c.Index.Name)
+		return "ALTER TABLE " + c.Table.SQL() + " DROP INDEX " + quote.Name(c.Index.Name)
 	}
 	parts := make([]string, len(c.Index.Parts))
 	for i, p := range c.Index.Parts {
-		parts[i] = Quote(p.Column)
+		parts[i] = quote.Name(p.Column)
 		if p.Prefix > 0 {
 			parts[i] += fmt.Sprintf("(%d)", p.Prefix)
 		}
@@ -29,7 +31,7 @@ func (c IndexChange) SQL() string {
 			parts[i] += " DESC"
 		}
 	}
-	return "ALTER TABLE " + c.Table.SQL() + " ADD INDEX " + Quote(c.Index.Name) + " (" + strings.Join(parts, ", ") + ")"
+	return "ALTER TABLE " + c.Table.SQL() + " ADD INDEX " + quote.Name(c.Index.Name) + " (" + strings.Join(parts, ", ") + ")"
 }
 
 // Concerns reports whether x is the index of the change. Older servers ignore DESC, and all drop a prefix that is the

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // Name is a table's qualified name, unquoted.
@@ -15,10 +17,7 @@ type Name struct {
 func (n Name) String() string { return n.Schema + "." + n.Table }
 
 // SQL returns the name for use in a statement.
-func (n Name) SQL() string { return Quote(n.Schema) + "." + Quote(n.Table) }
-
-// Quote returns an identifier that is safe in any sql_mode.
-func Quote(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
+func (n Name) SQL() string { return quote.Name(n.Schema, n.Table) }
 
 // Table is the definition of a base table.
 type Table struct {

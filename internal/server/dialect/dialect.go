@@ -4,6 +4,7 @@ package dialect
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -46,7 +47,7 @@ func Of(s *model.Server) Words {
 // Link returns a statement for one link: RESET SLAVE 'name' ALL, or RESET REPLICA ALL FOR CHANNEL 'name'. MySQL gets
 // even an empty name, since without one it means all links.
 func (w Words) Link(verb, name, rest string) string {
-	statement, quoted := verb+" "+w.replica, "'"+strings.ReplaceAll(name, "'", "''")+"'"
+	statement, quoted := verb+" "+w.replica, quote.Plain(name)
 	if !w.mariaDB {
 		return strings.TrimSpace(statement+" "+rest) + " FOR CHANNEL " + quoted
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
@@ -139,11 +140,11 @@ func quoteAccount(current string) string {
 	if at < 0 || model.Printable(current, 1000) != current {
 		return "<the account>"
 	}
-	quote := func(name string) string {
+	part := func(name string) string {
 		if name == "" {
 			return "''"
 		}
-		return "`" + strings.ReplaceAll(name, "`", "``") + "`"
+		return quote.Name(name)
 	}
-	return quote(current[:at]) + "@" + quote(current[at+1:])
+	return part(current[:at]) + "@" + part(current[at+1:])
 }

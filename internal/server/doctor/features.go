@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -82,7 +83,7 @@ func (s *server) cpuTime(ctx context.Context) []Check {
 }
 
 func pluginSQL(name string) string {
-	return "SELECT COUNT(*) FROM information_schema.PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE' AND PLUGIN_NAME = '" + name + "'"
+	return "SELECT COUNT(*) FROM information_schema.PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE' AND PLUGIN_NAME = " + quote.Literal(name)
 }
 
 // expect returns gap, unless the statement yields 1.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -65,7 +66,8 @@ func (s *Sources) history(ctx context.Context, members []*model.Node) (found []m
 func (s *Sources) query(ctx context.Context, session *ask.Session, table string, row func(ask.Row)) error {
 	if !s.Expected || s.Dir != "" || s.Operator != nil {
 		schema, name, _ := strings.Cut(table, ".")
-		sql := "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = '" + schema + "' AND TABLE_NAME = '" + name + "'"
+		sql := "SELECT TABLE_NAME FROM information_schema.TABLES" +
+			" WHERE TABLE_SCHEMA = " + quote.Literal(schema) + " AND TABLE_NAME = " + quote.Literal(name)
 		visible := false
 		if err := session.Each(ctx, sql, 1, func(ask.Row) { visible = true }); err != nil || !visible {
 			return err

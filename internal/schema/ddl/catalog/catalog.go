@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -115,9 +116,5 @@ func query(ctx context.Context, s *ask.Session, sql string, columns int, row fun
 }
 
 func where(schemaColumn, tableColumn string, name ddl.Name) string {
-	return " WHERE " + schemaColumn + " = " + literal(name.Schema) + " AND " + tableColumn + " = " + literal(name.Table)
-}
-
-func literal(text string) string {
-	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `''`).Replace(text) + "'"
+	return " WHERE " + schemaColumn + " = " + quote.Literal(name.Schema) + " AND " + tableColumn + " = " + quote.Literal(name.Table)
 }

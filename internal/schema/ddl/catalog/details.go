@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,7 +25,7 @@ func AddStorage(ctx context.Context, s *ask.Session, t *ddl.Table) error {
 	}
 	file := encoded.ReplaceAllString(t.Name.Schema, "%") + "/" + encoded.ReplaceAllString(t.Name.Table, "%")
 	sql := "SELECT i.NAME, " + versions + " FROM " + prefix + "TABLES t STRAIGHT_JOIN " + prefix + "INDEXES i ON i.TABLE_ID = t.TABLE_ID" +
-		" WHERE SUBSTRING_INDEX(t.NAME, '#', 1) LIKE " + literal(file)
+		" WHERE SUBSTRING_INDEX(t.NAME, '#', 1) LIKE " + quote.Literal(file)
 	return s.Each(ctx, sql, 2, func(r ask.Row) {
 		t.HiddenDocID = t.HiddenDocID || r.Raw(0) == "FTS_DOC_ID_INDEX"
 		t.RowVersions = max(t.RowVersions, int(r.Num(1).V))
@@ -38,12 +39,12 @@ func Triggers(ctx context.Context, s *ask.Session, name ddl.Name) ([]string, err
 
 // Tables names the tables and views of a database that the account sees.
 func Tables(ctx context.Context, s *ask.Session, schema string) ([]string, error) {
-	return column(ctx, s, "SHOW TABLES FROM "+ddl.Quote(schema))
+	return column(ctx, s, "SHOW TABLES FROM "+quote.Name(schema))
 }
 
 // Collation returns the default of a database, or "" if the account sees no such database.
 func Collation(ctx context.Context, s *ask.Session, schema string) (string, error) {
-	found, err := column(ctx, s, "SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = "+literal(schema))
+	found, err := column(ctx, s, "SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = "+quote.Literal(schema))
 	if len(found) == 0 {
 		return "", err
 	}

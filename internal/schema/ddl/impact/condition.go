@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 var errNotPlain = errors.New("its condition has more than columns, constants and operators, so galeratop does not run it")
@@ -34,7 +34,7 @@ func plainCondition(where string) (sql string, columns []string, err error) {
 		token, operand := m[1]+m[2], m[1] == ""
 		if m[3] != "" {
 			columns = append(columns, strings.Trim(m[3], "`"))
-			token = ddl.Quote(columns[len(columns)-1])
+			token = quote.Name(columns[len(columns)-1])
 		}
 		depth += strings.Count(m[1], "(") - strings.Count(m[1], ")")
 		if depth < 0 || (afterOperand && (operand || token == "(")) {

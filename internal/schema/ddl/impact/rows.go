@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -101,7 +102,7 @@ func (m *migration) violated(ctx context.Context, t *table, after *ddl.Table, ri
 	var err error
 	switch risk.Kind {
 	case ddl.Nulls:
-		condition = ddl.Quote(risk.Columns[0]) + " IS NULL"
+		condition = quote.Name(risk.Columns[0]) + " IS NULL"
 	case ddl.Duplicates:
 		condition, err = duplicates(t.stored.Table, after, risk)
 	case ddl.Narrowing:
@@ -121,23 +122,23 @@ func (m *migration) violated(ctx context.Context, t *table, after *ddl.Table, ri
 func notNull(columns []string) string {
 	terms := make([]string, len(columns))
 	for i, name := range columns {
-		terms[i] = ddl.Quote(name) + " IS NOT NULL"
+		terms[i] = quote.Name(name) + " IS NOT NULL"
 	}
 	return strings.Join(terms, " AND ")
 }
 
 func converted(value, charset string) string {
-	return "CONVERT(" + value + " USING " + ddl.Quote(charset) + ")"
+	return "CONVERT(" + value + " USING " + quote.Name(charset) + ")"
 }
 
 func duplicates(stored, after *ddl.Table, risk ddl.Risk) (string, error) {
 	keys := make([]string, len(risk.Columns))
 	for i, p := range risk.Index.Parts {
 		from, to := stored.Column(risk.Columns[i]), after.Column(p.Column)
-		keys[i] = ddl.Quote(from.Name)
+		keys[i] = quote.Name(from.Name)
 		switch {
 		case to.Collation != "" && to.Collation != from.Collation:
-			keys[i] = converted(keys[i], to.Charset) + " COLLATE " + ddl.Quote(to.Collation)
+			keys[i] = converted(keys[i], to.Charset) + " COLLATE " + quote.Name(to.Collation)
 		case to.Collation == "" && (to.Type != from.Type || to.Scale < from.Scale) && (!integer(from) || !integer(to)):
 			return "", errNoQuery
 		}
@@ -160,7 +161,7 @@ func orphans(parent *table, risk ddl.Risk) (string, error) {
 	}
 	terms := make([]string, len(risk.Columns))
 	for i, name := range risk.Columns {
-		terms[i] = "p." + ddl.Quote(risk.Foreign.Referred[i]) + " = t." + ddl.Quote(name)
+		terms[i] = "p." + quote.Name(risk.Foreign.Referred[i]) + " = t." + quote.Name(name)
 	}
 	return fmt.Sprintf("%s AND NOT EXISTS (SELECT 1 FROM %s AS p WHERE %s)",
 		notNull(risk.Columns), parent.stored.Name.SQL(), strings.Join(terms, " AND ")), nil
@@ -172,7 +173,7 @@ func integer(c *ddl.Column) bool {
 
 // misfits returns the condition for values that a column's new type cannot hold.
 func misfits(from, to *ddl.Column) (string, error) {
-	value := ddl.Quote(from.Name)
+	value := quote.Name(from.Name)
 	numeric := integer(from) || slices.Contains([]string{"decimal", "float", "double"}, from.Type)
 	switch {
 	case numeric && integer(to) && to.Unsigned:
@@ -185,9 +186,9 @@ func misfits(from, to *ddl.Column) (string, error) {
 	case to.Type == "enum" && from.Charset != "":
 		values := make([]string, len(to.Values))
 		for i, v := range to.Values {
-			values[i] = converted(fmt.Sprintf("_utf8mb4 x'%x'", v), to.Charset)
+			values[i] = converted(quote.Hex(v), to.Charset)
 		}
-		return converted(value, to.Charset) + " COLLATE " + ddl.Quote(to.Collation) + " NOT IN (" + strings.Join(values, ", ") + ")", nil
+		return converted(value, to.Charset) + " COLLATE " + quote.Name(to.Collation) + " NOT IN (" + strings.Join(values, ", ") + ")", nil
 	}
 	return misfitStrings(from, to)
 }
@@ -197,14 +198,14 @@ var blobBits = map[string]int{
 }
 
 func misfitStrings(from, to *ddl.Column) (string, error) {
-	value, lost := ddl.Quote(from.Name), ""
+	value, lost := quote.Name(from.Name), ""
 	if to.Charset != "" && to.Charset != from.Charset {
 		value = converted(value, to.Charset)
 		back := value
 		if from.Charset != "" {
 			back = converted(value, from.Charset)
 		}
-		lost = fmt.Sprintf(" OR NOT (CAST(%s AS BINARY) <=> CAST(%s AS BINARY))", back, ddl.Quote(from.Name))
+		lost = fmt.Sprintf(" OR NOT (CAST(%s AS BINARY) <=> CAST(%s AS BINARY))", back, quote.Name(from.Name))
 	}
 	switch {
 	case to.Type == "char" || to.Type == "varchar":

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -161,7 +162,7 @@ func (m *migration) count(ctx context.Context, e *extent) error {
 	if err != nil {
 		return err
 	}
-	if len(columns) == 1 && e.source.added[strings.ToLower(columns[0])] && strings.EqualFold(condition, ddl.Quote(columns[0])+" IS NULL") {
+	if len(columns) == 1 && e.source.added[strings.ToLower(columns[0])] && strings.EqualFold(condition, quote.Name(columns[0])+" IS NULL") {
 		return nil // it fills a new column
 	}
 	if err := e.source.readable(columns...); err != nil {
