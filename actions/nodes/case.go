@@ -30,6 +30,8 @@ type Case struct {
 	// For planning an action at the load balancers: what was asked for, and what they would be told now.
 	drain *drainState
 	shift *traffic.Shift
+	// unquotable is set when a statement needs a name that cannot be quoted.
+	unquotable *actions.Refusal
 }
 
 // CaseOf returns a Case, so that other packages can reuse these preconditions. declared holds the waiver words typed so

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/internal/server/dialect"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -138,8 +139,12 @@ func linkOf(n *model.Node, connection string) *model.Source {
 	return nil
 }
 
-// linkStatement returns a statement for one link: START SLAVE 'name', or START REPLICA FOR CHANNEL 'name'.
+// linkStatement returns a statement for one link: START SLAVE 'name', or START REPLICA FOR CHANNEL 'name'. A name that
+// cannot be quoted refuses the plan, whichever action asks.
 func (c *Case) linkStatement(l *model.Source, verb, rest string) string {
+	if !quote.IsPlain(l.Connection) {
+		c.unquotable = actions.NewRefusal("link-name", "the link's name has a backslash or a control character: do it by hand")
+	}
 	return dialect.Of(&c.node.Sample.Server).Link(verb, l.Connection, rest)
 }
 
@@ -154,17 +159,17 @@ func changeSource(c *Case) []string {
 		return nil
 	}
 	host, port, _ := net.SplitHostPort(to.Address)
-	change := "CHANGE REPLICATION SOURCE TO SOURCE_HOST = " + actions.Quoted(host) + ", SOURCE_PORT = " + port + " FOR CHANNEL " + actions.Quoted(l.Connection)
+	change := "CHANGE REPLICATION SOURCE TO SOURCE_HOST = " + quote.Plain(host) + ", SOURCE_PORT = " + port + " FOR CHANNEL " + quote.Plain(l.Connection)
 	if mySQLBefore(c.node, saysSource) {
-		change = "CHANGE MASTER TO MASTER_HOST = " + actions.Quoted(host) + ", MASTER_PORT = " + port +
-			" FOR CHANNEL " + actions.Quoted(l.Connection)
+		change = "CHANGE MASTER TO MASTER_HOST = " + quote.Plain(host) + ", MASTER_PORT = " + port +
+			" FOR CHANNEL " + quote.Plain(l.Connection)
 	}
 	if c.node.Sample.Server.Flavour == model.FlavourMariaDB {
 		change = "CHANGE MASTER TO"
 		if l.Connection != "" {
-			change = "CHANGE MASTER " + actions.Quoted(l.Connection) + " TO"
+			change = "CHANGE MASTER " + quote.Plain(l.Connection) + " TO"
 		}
-		change += " MASTER_HOST = " + actions.Quoted(host) + ", MASTER_PORT = " + port
+		change += " MASTER_HOST = " + quote.Plain(host) + ", MASTER_PORT = " + port
 	}
 	return []string{change, c.linkStatement(l, "START", "")}
 }
@@ -206,9 +211,6 @@ func sameLink(c *Case) actions.Check {
 	const text = "its link is unchanged since planning"
 	l, _ := c.move()
 	was := linkOf(c.before, l.Connection)
-	if strings.Contains(l.Connection, `\`) {
-		return actions.Require(false, text, "its name has a backslash: do it by hand").RefusedAs("link-name")
-	}
 	return actions.Require(was == nil || was.Address() == l.Address(), text, "it uses "+c.SourceName(l)).RefusedAs("link-changed")
 }
 
@@ -216,7 +218,7 @@ func sameLink(c *Case) actions.Check {
 // send the replication credentials elsewhere.
 func sourceReachable(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	host, port, err := net.SplitHostPort(to.Address)
-	if err != nil || strings.ContainsAny(host, `/\'`) {
+	if err != nil || strings.ContainsAny(host, `/'`) || !quote.IsPlain(host) {
 		return actions.Require(false, text, to.Address+" is valid on this host only").RefusedAs("local-address")
 	}
 	if ip := net.ParseIP(host); strings.EqualFold(host, "localhost") || ip != nil && ip.IsLoopback() {

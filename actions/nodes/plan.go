@@ -147,6 +147,7 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 		p.Steps = old.Steps[min(from, len(old.Steps)):]
 		p.Reject(cmp.Or(c.membershipChanged(subject), c.changed(subject, p.Steps), c.shiftChanged(subject, p.Steps)))
 	}
+	p.Reject(c.unquotable)
 	permit.Check(p, c.Snapshot, p.Steps)
 	if p.Refusal() == "" && len(p.Steps) == 0 {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, c.nothingToDo()))

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -47,12 +48,12 @@ func (l setting) set(n *model.Node, value string) string {
 	if plugin := l.plugin(n); l.option != "" && plugin != "" {
 		name = plugin
 	} else if l.option != "" {
-		return fmt.Sprintf("SET GLOBAL wsrep_provider_options = '%s=%s'", l.option, value)
+		return "SET GLOBAL wsrep_provider_options = " + quote.Literal(l.option+"="+value)
 	}
 	if _, err := strconv.ParseFloat(value, 64); err == nil || unquoted[value] {
 		return fmt.Sprintf("SET GLOBAL %s = %s", name, value)
 	}
-	return fmt.Sprintf("SET GLOBAL %s = '%s'", name, value)
+	return fmt.Sprintf("SET GLOBAL %s = %s", name, quote.Literal(value))
 }
 
 // unquoted lists the keywords that servers accept without quotes.

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -71,10 +72,11 @@ func skipStatements(c *Case) []string {
 	l := c.failedLink()
 	start := c.linkStatement(l, "START", "")
 	if c.node.Sample.Server.Flavour == model.FlavourMariaDB {
-		return []string{"BEGIN NOT ATOMIC SET default_master_connection = " + actions.Quoted(l.Connection) + "; SET GLOBAL sql_slave_skip_counter = 1; " + start + "; END"}
+		choose := "SET default_master_connection = " + quote.Literal(l.Connection)
+		return []string{"BEGIN NOT ATOMIC " + choose + "; SET GLOBAL sql_slave_skip_counter = 1; " + start + "; END"}
 	}
 	if id := gtid.Single(l.FailedGTID); id != "" {
-		return []string{"SET gtid_next = '" + id + "'", "BEGIN", "COMMIT", "SET gtid_next = 'AUTOMATIC'", start}
+		return []string{"SET gtid_next = " + quote.Literal(id), "BEGIN", "COMMIT", "SET gtid_next = 'AUTOMATIC'", start}
 	}
 	if mySQLBefore(c.node, saysCounter) {
 		return []string{"SET GLOBAL sql_slave_skip_counter = 1", start}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -212,9 +211,6 @@ func partCheck(code, text string, met func(*Case, *part) (bool, string)) Check {
 
 func samePart(c *Case, p *part) (ok bool, found string) {
 	was := linkOf(c.before, p.link.Connection)
-	if strings.Contains(p.link.Connection, `\`) {
-		return false, "its name has a backslash: do it by hand"
-	}
 	return was == nil || was.Address() == p.link.Address(), "it uses " + c.SourceName(p.link)
 }
 
