@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/model"
@@ -30,11 +31,7 @@ type Session struct {
 	conflicts          conflictMemory
 }
 
-// serverTimeout bounds every statement on the server side, in case this client disappears.
-const serverTimeout = 10 * time.Second
-
-// Open connects, turns wsrep_sync_wait off (on a stalled node even SHOW would hang for 30 s), identifies the server and
-// sets a statement timeout.
+// Open connects, identifies the server and sets up the session as internal/server/dial says.
 func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
 	heard := &pluginLogger{next: cfg.Logger}
 	cfg = cfg.Clone()
@@ -54,7 +51,7 @@ func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
 }
 
 func (s *Session) prepare(ctx context.Context) error {
-	if err := s.Exec(ctx, "SET SESSION wsrep_sync_wait = 0"); err != nil && !UnknownVariable(err) {
+	if err := s.Exec(ctx, dial.NoSyncWait); err != nil && !UnknownVariable(err) {
 		return err
 	}
 	var sample model.Sample
@@ -73,12 +70,10 @@ func (s *Session) prepare(ctx context.Context) error {
 	}
 	s.Thread = sample.Processes.Rows[0].ID
 	Own.Add(s.Server.UUID, s.Thread)
-	limit := fmt.Sprintf("SET SESSION max_execution_time = %d", serverTimeout.Milliseconds())
-	if s.Server.Flavour == model.FlavourMariaDB {
-		limit = fmt.Sprintf("SET SESSION max_statement_time = %d", int(serverTimeout.Seconds()))
-	}
-	if err := s.Exec(ctx, limit); err != nil && !UnknownVariable(err) {
-		return err
+	for _, sql := range dial.Settings(&s.Server) {
+		if err := s.Exec(ctx, sql); err != nil && !UnknownVariable(err) {
+			return err
+		}
 	}
 	switch err := s.Ask(ctx, access, &sample, 0); {
 	case err == nil:

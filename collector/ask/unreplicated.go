@@ -2,10 +2,10 @@ package ask
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/symptom"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -71,15 +71,14 @@ func (s *Session) listUnreplicated(ctx context.Context, sample *model.Sample) er
 
 // askBriefly gives a statement one second on a MariaDB server.
 func (s *Session) askBriefly(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
-	const limit = "SET SESSION max_statement_time = %d"
-	if err := s.Exec(ctx, fmt.Sprintf(limit, 1)); err != nil {
+	if err := s.Exec(ctx, dial.TimeLimit(&s.Server, time.Second)); err != nil {
 		return err
 	}
 	asked := s.Ask(ctx, st, sample, rows)
 	if Broken(asked) {
 		return asked
 	}
-	if err := s.Exec(ctx, fmt.Sprintf(limit, int(serverTimeout.Seconds()))); err != nil {
+	if err := s.Exec(ctx, dial.TimeLimit(&s.Server, dial.ServerTimeout)); err != nil {
 		return err
 	}
 	return asked

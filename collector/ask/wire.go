@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/model"
@@ -136,12 +137,8 @@ func connect(ctx context.Context, cfg *mysql.Config) (*wire, error) {
 		w.relay, err = newRelay(ctx, w.in, encryption)
 		return w.relay, err
 	}
-	err := catchPanic(func() error {
-		connector, err := mysql.NewConnector(cfg)
-		if err != nil {
-			return err
-		}
-		w.Conn, err = connector.Connect(ctx)
+	err := catchPanic(func() (err error) {
+		w.Conn, err = dial.Connect(ctx, cfg)
 		return err
 	})
 	return w, w.markHung(w.cause(err))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -299,11 +300,7 @@ func RedactPlan(plan string) string {
 }
 
 func (x *Explainer) setTimeout(ctx context.Context, d time.Duration) error {
-	limit := fmt.Sprintf("SET SESSION max_execution_time = %d", d.Milliseconds())
-	if x.s.Server.Flavour == mariadbOnly {
-		limit = fmt.Sprintf("SET SESSION max_statement_time = %g", d.Seconds())
-	}
-	if err := x.s.Exec(ctx, limit); err != nil && !ask.UnknownVariable(err) {
+	if err := x.s.Exec(ctx, dial.TimeLimit(&x.s.Server, d)); err != nil && !ask.UnknownVariable(err) {
 		return err
 	}
 	return nil
