@@ -1,25 +1,23 @@
 package ask
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Privileges is the set of an account's global privileges, by name in upper case.
 type Privileges map[string]bool
 
-// globalGrant matches a row of SHOW GRANTS for *.*. No quote may precede ON, so that a name cannot pose as a privilege.
-var globalGrant = regexp.MustCompile(`^GRANT ([A-Z_ ,]+) ON \*\.\* TO `)
-
 // AddGrant adds the privileges in a row of SHOW GRANTS, which unlike USER_PRIVILEGES includes those of active roles.
-func (p Privileges) AddGrant(r Row) {
-	if m := globalGrant.FindStringSubmatch(r.Raw(0)); m != nil {
-		for name := range strings.SplitSeq(m[1], ",") {
-			p[strings.Clone(strings.TrimSpace(name))] = true
+func (p Privileges) AddGrant(r Row) { p.add(privilege.Parse(r.Raw(0))) }
+
+func (p Privileges) add(g privilege.Grant) {
+	if g.Global {
+		for _, name := range g.Privileges {
+			p[name] = true
 		}
 	}
 }
@@ -36,27 +34,19 @@ var grants = &Statement{
 	Row:     addGrant,
 }
 
-// quotedName matches a user, a host or a role.
-const quotedName = "(?:`(?:[^`]|``)*`|'[^']*')"
-
-var (
-	grantee     = regexp.MustCompile(`^GRANT [A-Z_ ,]+ ON \*\.\* TO (` + quotedName + `)(@` + quotedName + `)?`)
-	roleGrant   = regexp.MustCompile(`^GRANT ` + quotedName + `@`) // only MySQL's roles have a host
-	defaultRole = regexp.MustCompile(`^SET DEFAULT ROLE (` + quotedName + `)`)
-)
-
 // addGrant reads a row of SHOW GRANTS. The rows show the roles that this session got when it logged in, but an action
 // logs in anew. MariaDB names the role of a new session, in its last row; MySQL does not.
 func addGrant(s *model.Sample, r Row) {
-	g, row := s.Slow.Grants, r.Raw(0)
-	Privileges(g.Global).AddGrant(r)
-	if to := grantee.FindStringSubmatch(row); to != nil && to[2] == "" {
-		g.Roles = append(g.Roles, strings.Clone(to[1]))
-	} else if to != nil && g.Account == "" {
-		g.Account = model.Printable(to[1]+to[2], 300)
+	g, row := s.Slow.Grants, privilege.Parse(r.Raw(0))
+	Privileges(g.Global).add(row)
+	switch {
+	case !row.Global || row.User == "":
+	case row.Host == "":
+		g.Roles = append(g.Roles, row.User)
+	case g.Account == "":
+		g.Account = model.Printable(row.User+"@"+row.Host, 300)
 	}
-	role := defaultRole.FindStringSubmatch(row)
-	if roleGrant.MatchString(row) || (role != nil && !slices.Contains(g.Roles, role[1])) {
+	if row.MySQLRole || (row.DefaultRole != "" && !slices.Contains(g.Roles, row.DefaultRole)) {
 		g.Partial = true
 	}
 }

@@ -2,7 +2,6 @@ package inspect
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -28,20 +27,18 @@ func excessGrant(ctx context.Context, s *ask.Session) (string, error) {
 	return sqltext.HideSecrets(found), err
 }
 
-var grantForm = regexp.MustCompile("^GRANT (.+) ON (?:TABLE )?(?:(\\*)|`((?:[^`]|``)*)`)\\.\\S+ TO ")
-
 // IsDataOnlyGrant reports whether a line of SHOW GRANTS allows only data access to specific databases. Roles never
 // qualify, since their privileges may change.
 func IsDataOnlyGrant(grant string) bool {
-	m := grantForm.FindStringSubmatch(grant)
-	if m == nil || strings.Contains(grant, " WITH GRANT OPTION") {
+	g := privilege.Parse(grant)
+	if g.Grantable || (!g.Global && g.Database == "") {
 		return false
 	}
 	harmless := harmlessOnData
-	if m[2] == "*" {
+	if g.Global {
 		harmless = harmlessEverywhere
-	} else if privilege.Covers(m[3], "mysql") {
+	} else if privilege.Covers(g.Database, "mysql") {
 		return false
 	}
-	return !slices.ContainsFunc(strings.Split(m[1], ", "), func(right string) bool { return !slices.Contains(harmless, right) })
+	return !slices.ContainsFunc(g.Privileges, func(right string) bool { return !slices.Contains(harmless, right) })
 }
