@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -58,7 +59,7 @@ func (c *proxyChange) add(address string, backends []model.Backend) {
 	case byScript(backends):
 		c.update("status = 'OFFLINE_SOFT'", server+inPools(backends)+" AND UPPER(status) <> 'OFFLINE_HARD'")
 	default:
-		c.update("comment = '"+drainMark+"' || weight || ': ' || comment, weight = 0", server+" AND weight > 0")
+		c.update("comment = "+quote.SQLite(drainMark)+" || weight || ': ' || comment, weight = 0", server+" AND weight > 0")
 	}
 	c.addresses = append(c.addresses, address)
 	c.loads = len(c.updates) > 0 || checkedBy(model.CheckMonitor, backends)
@@ -80,13 +81,13 @@ func (c *proxyChange) putBack(server string, backends []model.Backend) {
 		}
 		return b.Check != model.CheckScript && !b.State.Held()
 	})
-	if unmarked := server + " AND instr(comment, '" + drainMark + "') = 0"; checkedBy(model.CheckMonitor, offline) {
+	if unmarked := server + " AND instr(comment, " + quote.SQLite(drainMark) + ") = 0"; checkedBy(model.CheckMonitor, offline) {
 		c.update("status = 'ONLINE'", unmarked) // the monitor moves rows, so the hostgroup in memory may be another
 	} else if len(offline) > 0 {
 		c.update("status = 'ONLINE'", unmarked+inPools(offline))
 	}
 	const restore = "weight = CAST(substr(comment, %d) AS INTEGER), comment = substr(comment, instr(comment, ': ') + 2)"
-	c.update(fmt.Sprintf(restore, len(drainMark)+1), server+" AND weight = 0 AND comment LIKE '"+drainMark+"%'")
+	c.update(fmt.Sprintf(restore, len(drainMark)+1), server+" AND weight = 0 AND comment LIKE "+quote.SQLite(drainMark+"%"))
 }
 
 // byScript reports whether the scheduler, not the Galera monitor, looks after the server.
