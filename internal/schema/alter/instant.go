@@ -118,8 +118,15 @@ func executeInstant(ctx context.Context, r *actions.Run, step int) actions.Outco
 	if err != nil {
 		return notRun(actions.CodeUnreachable, err.Error())
 	}
+	setup, err := ensure(ctx, l, onAllNodes)
+	if err != nil {
+		out := notRun(codeWrongSession, "on "+n.Name+", "+err.Error())
+		out.Ran = setup
+		return out
+	}
 	// A change that times out on its first node, and succeeds on the others, gets that node expelled.
 	out := l.Script(ctx, buildLimit, append(withoutTimeLimit(n), j.script()...))
+	out.Ran = append(setup, out.Ran...)
 	if l.Session == nil {
 		out.Stage, out.Text = actions.NotYet, "the connection was lost: look at the table before you try again"
 	}
