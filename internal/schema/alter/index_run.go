@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
@@ -101,26 +100,16 @@ func executeIndex(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 	if setup.Stage == actions.Wrong {
 		return setup
 	}
-	if methodOf(ctx, l) != "RSU" {
-		return notRun("wrong-method", "the session is not in RSU, so the change would stop all nodes")
+	more, err := ensure(ctx, l, onOneNode)
+	if err != nil {
+		return notRun(codeWrongSession, "on "+n.Name+", "+err.Error())
 	}
 	out := l.Apply(ctx, buildLimit, t.statement())
-	out.Ran = append(setup.Ran, out.Ran...)
+	out.Ran = slices.Concat(setup.Ran, more, out.Ran)
 	if out.Stage == actions.Wrong {
 		out.Text = strings.Join(append([]string{out.Text}, OldTransactions(r.Runner.Latest().Node(n.ID))...), "; ")
 	}
 	return out
-}
-
-// methodOf returns the session's wsrep_OSU_method, or "" if it cannot be read.
-func methodOf(ctx context.Context, l *actions.Link) (method string) {
-	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
-	defer cancel()
-	take := func(r ask.Row) { method = r.Text(0, 16) }
-	if l.Session == nil || l.DropIfBroken(l.Session.Rows(ctx, "SELECT @@session.wsrep_OSU_method", 1, take)) != nil {
-		return ""
-	}
-	return method
 }
 
 func verifyIndex(ctx context.Context, r *actions.Run, steps []int) {
