@@ -125,6 +125,12 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	}
 	f.Lacks = model.N(max(g.head-at, 0))
 	able := g.istDonors(at)
+	if donor, _ := g.sstDonor(j); len(able) == 0 && donor != nil {
+		// The margin only steers the choice of the donor. Whoever is chosen sends an IST if it can.
+		if held, ok := lowestCached(donor); ok && held <= at+1 {
+			able, first = []*model.Node{donor}, held-1
+		}
+	}
 	if len(able) == 0 {
 		f.withoutISTDonor(s, g, j, first)
 		return

@@ -57,6 +57,11 @@ func forecast(j Joiner, nodes ...*model.Node) (JoinForecast, *model.Snapshot) {
 	return ForecastJoin(s, j, model.R(10)), s
 }
 
+// behindAnother returns a, which has cached all, behind b in the view, which has only the last write-set.
+func behindAnother(head int64) []*model.Node {
+	return []*model.Node{indexed(serving("a", 1, head), 1), indexed(serving("b", head, head), 0)}
+}
+
 func TestISTNeedsADonorThatHoldsWhatIsMissing(t *testing.T) {
 	for name, c := range map[string]struct {
 		nodes []*model.Node
@@ -67,11 +72,13 @@ func TestISTNeedsADonorThatHoldsWhatIsMissing(t *testing.T) {
 		"well inside":                         {[]*model.Node{serving("a", 1, 1000)}, 900, ProspectIST, "a"},
 		"nothing is missing":                  {[]*model.Node{serving("a", 1, 1000)}, 1000, ProspectIST, "a"},
 		"at the lowest that is cached":        {[]*model.Node{serving("a", 100, 200)}, 100, ProspectIST, "a"},
-		"the next seqno is the lowest":        {[]*model.Node{serving("a", 100, 200)}, 99, ProspectSST, "a"},
-		"inside the margin":                   {[]*model.Node{serving("a", 1, 128_001)}, 1000, ProspectSST, "a"},
-		"at the margin":                       {[]*model.Node{serving("a", 1, 128_001)}, 1001, ProspectIST, "a"},
-		"the margin ends at 2^20":             {[]*model.Node{serving("a", 1, 1<<40)}, 1<<20 + 1, ProspectIST, "a"},
-		"and not before":                      {[]*model.Node{serving("a", 1, 1<<40)}, 1 << 20, ProspectSST, "a"},
+		"the next seqno is the lowest":        {[]*model.Node{serving("a", 100, 200)}, 99, ProspectIST, "a"},
+		"the next seqno is gone":              {[]*model.Node{serving("a", 100, 200)}, 98, ProspectSST, "a"},
+		"inside the margin":                   {[]*model.Node{serving("a", 1, 128_001)}, 1000, ProspectIST, "a"},
+		"inside it, any member is chosen":     {behindAnother(128_001), 1000, ProspectSST, "b"},
+		"at the margin":                       {behindAnother(128_001), 1001, ProspectIST, "a"},
+		"the margin ends at 2^20":             {behindAnother(1 << 40), 1<<20 + 1, ProspectIST, "a"},
+		"and not before":                      {behindAnother(1 << 40), 1 << 20, ProspectSST, "b"},
 		"only one of them holds it":           {[]*model.Node{serving("a", 500, 1000), serving("b", 100, 1000)}, 200, ProspectIST, "b"},
 		"of several, who holds least":         {[]*model.Node{serving("a", 1, 1000), serving("b", 500, 1000)}, 900, ProspectIST, "b"},
 		"of equals, the last in the view":     {[]*model.Node{indexed(serving("a", 1, 1000), 1), indexed(serving("b", 1, 1000), 0)}, 900, ProspectIST, "a"},
@@ -101,7 +108,7 @@ func TestAForecastSaysWhyAndHowLong(t *testing.T) {
 		want   string
 	}{
 		"IST":                   {joinerAt(90_000), []*model.Node{a, b}, "IST from b: it lacks 10,000 write-sets, and that stays possible for at least 2 hours at the current write rate"},
-		"the window has passed": {joinerAt(100), []*model.Node{a, b}, "SST from a: the group's gcache has moved past it by 682 write-sets"},
+		"the window has passed": {joinerAt(100), []*model.Node{b}, "SST from b: the group's gcache has moved past it by 50,291 write-sets"},
 		"another history":       {Joiner{UUID: foreignHistory, Seqno: model.N(5)}, []*model.Node{a, b}, "SST from a: its data belongs to another history"},
 		"no history":            {Joiner{UUID: strings.Repeat("0", 8) + "-0000-0000-0000-000000000000", Seqno: model.N(-1)}, []*model.Node{a, b}, "SST from a: its data belongs to no history"},
 		"size and pace": {
@@ -116,8 +123,8 @@ func TestAForecastSaysWhyAndHowLong(t *testing.T) {
 		"no Primary":     {joinerAt(5), []*model.Node{modeltest.Answering("a", model.NonPrimary, model.StateInitialized, "a")}, "cannot join now: no member is in a Primary Component: the node would wait for one"},
 		"one is silent": {
 			joinerAt(100),
-			[]*model.Node{a, modeltest.Silent("b")},
-			"not known: no reachable member can serve it by IST, but not all are reachable (b does not answer)",
+			[]*model.Node{modeltest.Silent("a"), b},
+			"not known: no reachable member can serve it by IST, but not all are reachable (a does not answer)",
 		},
 		"ahead": {joinerAt(100_005), []*model.Node{a, b}, "cannot join now: it is 5 write-sets ahead of the group, and Galera aborts a node that would reverse history"},
 		"skip": {

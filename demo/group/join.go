@@ -126,17 +126,17 @@ func (j *Join) chooseDonor() {
 	i := slices.IndexFunc(donors, func(d *Node) bool {
 		return !n.blank && n.History == d.History && canServeIST(j.From, d.CachedDownto, v.Seqno, lowest)
 	})
-	j.SST = i < 0
-	if j.SST {
-		// A running server cannot take a physical SST, so it aborts.
-		if n.Life == LifeRunning {
-			n.Engine.Narrate(n.Name + ": needs a full state transfer and aborts, it must be restarted")
-			n.Log.Errorf("WSREP: Need state transfer by SST, which a running server cannot take. Will abort.")
-			n.Failed, n.Join = true, nil // its data is untouched
-			n.Quit(true)
-			return
-		}
+	if i < 0 {
 		i = n.preferredDonor(donors)
+	}
+	// The margin only steers the choice: whoever is chosen sends an IST if it can.
+	j.SST = n.blank || n.History != donors[i].History || j.From < 0 || donors[i].CachedDownto > j.From+1
+	if j.SST && n.Life == LifeRunning { // a running server cannot take a physical SST
+		n.Engine.Narrate(n.Name + ": needs a full state transfer and aborts, it must be restarted")
+		n.Log.Errorf("WSREP: Need state transfer by SST, which a running server cannot take. Will abort.")
+		n.Failed, n.Join = true, nil // its data is untouched
+		n.Quit(true)
+		return
 	}
 	j.Donor, j.began = donors[i], n.Engine.Now
 	j.Donor.Donating++
