@@ -47,8 +47,10 @@ type Facts struct {
 	Chosen bool
 	// ClusterNames holds wsrep_cluster_name of the members that are down, as far as known.
 	ClusterNames []string
-	// GivenUp means that its side of a split brain is being given up, which the snapshot does not say yet.
+	// GivenUp means that its side of a split brain is not kept, which the snapshot does not say.
 	GivenUp bool
+	// Minority means that, by its error log, it last was Primary with at most half of the members that it had before.
+	Minority bool
 	// AcceptSST approves a full copy.
 	AcceptSST bool
 	// Guard blocks only starts that could do harm.

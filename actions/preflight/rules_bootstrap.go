@@ -165,12 +165,8 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 	if c.Chosen {
 		return rightBootstrap(c, why+", no other member is alive, and none is more advanced", byHand)
 	}
-	if c.Snapshot != nil && judge.Of(c.Snapshot).HasDiverged(c.Self) { // it may well have left last, and with the highest seqno
-		return &Verdict{
-			Kind: LosesWrites, Reason: reason.LostSide,
-			Text: why + ", but its side of a split brain is not the one that is kept: it lacks the writes of that one",
-			Do:   []string{"Bootstrap from a node of the side that is kept: galeratop recover guides you through it."},
-		}
+	if v := c.wrongSide(why); v != nil {
+		return v
 	}
 	_, known, evidence := c.safe()
 	if !known {
@@ -215,6 +211,25 @@ func judgeBootstrap(c *analysis, why string, byHand bool) *Verdict {
 		}
 	}
 	return rightBootstrap(c, why+", no other member is alive, and "+evidence, byHand)
+}
+
+// wrongSide applies to a node that was Primary apart from others. It may well have left last, and with the highest seqno.
+func (c *analysis) wrongSide(why string) *Verdict {
+	switch {
+	case c.GivenUp || (c.Snapshot != nil && judge.Of(c.Snapshot).HasDiverged(c.Self)):
+		return &Verdict{
+			Kind: LosesWrites, Reason: reason.LostSide,
+			Text: why + ", but its side of a split brain is not the one that is kept: it lacks the writes of that one",
+			Do:   []string{"Bootstrap from a node of the side that is kept: galeratop recover guides you through it."},
+		}
+	case c.Minority:
+		return &Verdict{
+			Kind: Unknown, Reason: reason.Minority,
+			Text: why + ", but it last was Primary without most of the others: whether they took writes too is unknown",
+			Do:   []string{"Compare all nodes first: galeratop recover guides you through it."},
+		}
+	}
+	return nil
 }
 
 // rightBootstrap returns the verdict for the right node.

@@ -10,6 +10,7 @@ const (
 	NoData            = "no-data"
 	PositionUnknown   = "position-unknown"
 	LostSide          = "lost-side"
+	Minority          = "minority"
 	NotSafe           = "not-safe"
 	AllDown           = "all-down"
 	SavedView         = "saved-view"

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -67,7 +68,11 @@ func Collect(ctx context.Context, o Options) *preflight.Facts {
 	values := f.Options.Value.Values
 	f.Name = cmp.Or(values["wsrep_node_name"], o.Host, "this node")
 	o.dataDir(ctx, f)
-	o.peers(ctx, f, startup.IdentityOf(values, o.Names))
+	me := startup.IdentityOf(values, o.Names)
+	o.peers(ctx, f, me)
+	serves := slices.ContainsFunc(f.Peers, func(p preflight.Peer) bool { return p.Answer == preflight.Serves })
+	f.Chosen = o.Guard && !serves && startup.IsChosen(f.State.Server.Value.Holder, time.Now())
+	o.past(ctx, f, facts, me)
 	o.readStopped(ctx, f, facts.Flavour)
 	o.around(ctx, f, &startup.Host{
 		Transport: o.Transport, Name: o.Host, Facts: facts, Release: installed.Release, Remote: o.Names != nil,
