@@ -142,6 +142,9 @@ const UnknownNode = "a node not visible here"
 // AnotherServes requires that the clients have another node once this one is gone: readers and writers, and those of each
 // pool of the balancers.
 func AnotherServes(c *Case) actions.Check {
+	if c.shift != nil {
+		return drainLeavesAMember(c)
+	}
 	member := anotherMemberServes(c)
 	for _, pools := range traffic.PoolsKeepANode(c.Snapshot, c.node.ID) {
 		if member.Verdict == actions.Met && pools.Verdict != actions.Met {
@@ -161,16 +164,6 @@ func anotherMemberServes(c *Case) actions.Check {
 	}
 	theyAre := actions.Names(next.To) + " " + phrase.Agree(len(next.To), "is", "are")
 	return actions.Require(true, text, theyAre+" Synced and open to "+string(next.Role))
-}
-
-// anotherSynced requires another node that could serve a joiner: neither desynced nor already a donor.
-func anotherSynced(c *Case) actions.Check {
-	const text = "another node stays Synced and can be a donor"
-	rest := c.Others((*model.Node).Synced)
-	if len(rest) == 0 {
-		return actions.Require(false, text, "no other node that answers is Synced").RefusedAs("last-synced")
-	}
-	return actions.Require(true, text, actions.Names(rest)+" "+phrase.Agree(len(rest), "is Synced", "are Synced"))
 }
 
 // split reports whether there are several Primary Components.

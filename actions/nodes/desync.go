@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -15,9 +16,10 @@ var wsrepDesync = setting{names: []string{"wsrep_desync"}}
 var desyncRows = []*nodeRow{
 	{
 		id: "desync", name: "Desync", title: "Desync {node}: take it out of flow control",
+		does:  effect.Desyncs,
 		about: "lets it fall behind without flow control", level: actions.LevelNode, opposite: "resync",
 		statements: []statementSpec{{setting: wsrepDesync, to: "ON"}},
-		checks:     []Check{Answers, settingKnown(wsrepDesync), isSynced, NotDonor, anotherSynced},
+		checks:     []Check{Answers, settingKnown(wsrepDesync), isSynced},
 		effects: func(c *Case) []string {
 			return []string{
 				c.node.Name + " leaves flow control: it may fall behind without limit, and its readers see stale data",
@@ -35,6 +37,7 @@ var desyncRows = []*nodeRow{
 	},
 	{
 		id: "resync", name: "Resync", title: "Resync {node}: back into flow control",
+		does:  effect.Opens,
 		about: "ends a manual desync; the node catches up and becomes Synced", level: actions.LevelYes, opposite: "desync",
 		statements: []statementSpec{{setting: wsrepDesync, to: "OFF"}},
 		checks:     []Check{Answers, settingKnown(wsrepDesync), isPrimary, isDesynced},

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -20,6 +21,7 @@ import (
 var drainRows = []*nodeRow{
 	{
 		id: traffic.Drain, name: "Drain", title: "Drain {node}: send its clients elsewhere",
+		does:  effect.TakesOut,
 		about: "moves its clients to other nodes at the load balancers; the node stays a member", level: actions.LevelNode,
 		opposite: traffic.Undrain,
 		statements: []statementSpec{
@@ -31,6 +33,7 @@ var drainRows = []*nodeRow{
 	},
 	{
 		id: traffic.DrainKill, name: "Drain and disconnect", title: "Drain {node} and disconnect its clients",
+		does:  effect.TakesOut,
 		about: "also closes their connections, and refuses new ones", level: actions.LevelNode, opposite: traffic.Undrain,
 		statements: []statementSpec{
 			{setting: rejectQueries, to: "ALL_KILL", when: (*Case).rejectsAtOnce},
@@ -42,13 +45,14 @@ var drainRows = []*nodeRow{
 	},
 	{
 		id: traffic.Undrain, name: "Undrain", title: "Undrain {node}: let clients back",
+		does:  effect.Opens,
 		about: "ends a drain: the node takes clients again", level: actions.LevelYes, opposite: traffic.Drain,
 		statements: []statementSpec{
 			{setting: rejectQueries, to: "NONE", when: resets(rejectQueries)},
 			{flavours: []model.Flavour{model.FlavourPXC}, setting: pxcMaintMode, to: "DISABLED", when: resets(pxcMaintMode)},
 			{setting: wsrepDesync, to: "OFF", when: resets(wsrepDesync)}, // last: health checks pass it from then on
 		},
-		checks:      []Check{Answers, settingKnown(rejectQueries), isPrimary, notGivenUp},
+		checks:      []Check{Answers, settingKnown(rejectQueries), isPrimary},
 		atBalancers: describeUndrain, verify: verifyByValue, checkEffect: verifyUndrained, verifyTimeout: 30 * time.Second,
 	},
 }
@@ -96,6 +100,18 @@ func (c *rowCase) sets(l setting) bool {
 	})
 }
 
+// drainLeavesAMember concerns the clients that no balancer moves. The pools of the balancers are checked with the shift.
+func drainLeavesAMember(c *Case) actions.Check {
+	found := anotherMemberServes(c)
+	switch {
+	case c.drain.order.GivenUp:
+		return actions.Require(true, found.Text, "does not matter: its side is given up")
+	case c.shift.Complete() || !c.answers():
+		return actions.Require(true, found.Text, "each load balancer is checked for that")
+	}
+	return found
+}
+
 // describeDrain adds the preconditions and effects, which depend on what the balancers can do.
 func describeDrain(c *rowCase, p *actions.Plan) {
 	rejects, maintenance, desync := c.sets(rejectQueries), c.sets(pxcMaintMode), c.sets(wsrepDesync)
@@ -104,9 +120,6 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 			return
 		}
 		p.Add(settingKnown(rejectQueries)(c.Case))
-		if !c.drain.order.GivenUp && !c.shift.Complete() {
-			p.Add(anotherMemberServes(c.Case))
-		}
 	}
 	c.describeShift(p)
 	if c.split() {
@@ -181,14 +194,6 @@ func describeUndrain(c *rowCase, p *actions.Plan) {
 	if !c.shift.Complete() {
 		p.Unknowns = append(p.Unknowns, "whether a load balancer fails back to it and leaves clients on its backup, which makes two writers")
 	}
-}
-
-func notGivenUp(c *Case) actions.Check {
-	const text = "its data is not given up"
-	if c.GivenUp(c.node.ID) {
-		return actions.Require(false, text, "it was on the losing side of a split brain, and needs an SST first").RefusedAs("given-up")
-	}
-	return actions.Require(true, text, "no such decision is recorded")
 }
 
 // fitToServe requires that clients find a node open and up to date once the action's own statements have run.

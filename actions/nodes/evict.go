@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -20,9 +22,10 @@ const memberUUID = "{gcomm uuid}"
 var evictRows = []*nodeRow{
 	{
 		id: "evict", name: "Evict", title: "Evict {node} from the cluster",
+		does:  effect.Expels,
 		about: "removes a hung or flapping node until it is restarted", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, to: memberUUID, isCommand: true, runOn: firstHealthy}},
-		checks:     []Check{silentOrDelayed, isListed, uuidKnown, healthyAgent, quorumWithout},
+		checks:     []Check{silentOrDelayed, isListed, uuidKnown, healthyAgent},
 		effects: func(c *Case) []string {
 			return []string{
 				"the cluster continues without " + c.node.Name + " and does not let its server back in under this ID",
@@ -47,6 +50,7 @@ var evictRows = []*nodeRow{
 	},
 	{
 		id: "unevict", name: "Forget evictions", title: "Forget all evictions, including those of {node}",
+		does:  effect.Adjusts,
 		about: "lets evicted servers back in under their old IDs", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, isCommand: true, runOn: evictors}},
 		checks:     []Check{hasEvictions},
@@ -124,7 +128,7 @@ func uuidKnown(c *Case) actions.Check {
 
 // firstHealthy returns a Synced node to run the eviction on.
 func firstHealthy(c *Case) []*model.Node {
-	if all := c.Others((*model.Node).Synced); len(all) > 0 {
+	if all := judge.Of(c.Snapshot).Donors(c.node.ID); len(all) > 0 {
 		return all[:1]
 	}
 	return nil

@@ -42,7 +42,7 @@ func LinkEffects(c *Case) []string {
 func takeoverAdvice(s *model.Snapshot, n *model.Node, l *model.Source) string {
 	why := "no other Synced member has a link to it"
 	for _, o := range galera.Counterparts(s, n, l) {
-		if !o.Synced() {
+		if !o.Synced() || s.GivenUp(o.ID) {
 			continue
 		}
 		var at gtid.Position
@@ -64,7 +64,7 @@ func newSourceAdvice(s *model.Snapshot, replica, source *model.Node) string {
 			continue
 		}
 		refused := ""
-		for _, check := range moveRows[0].checks {
+		for _, check := range moveRows[0].allChecks() {
 			if found := check(&Case{Snapshot: s, node: replica, value: moveTo(replica, l, to)}); found.Verdict != actions.Met {
 				refused = found.Evidence
 				break

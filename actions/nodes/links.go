@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -15,6 +16,7 @@ import (
 // endRows remove a server's replication links for good, after a failover or a migration.
 var endRows = []*nodeRow{{
 	id: "end-replication", name: "End replication", title: "End replication on {node} for good",
+	does:  effect.Adjusts,
 	about: "forgets its source: for a replica that has taken over", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
 	statements: []statementSpec{{isCommand: true, script: forgetLinks}},
 	checks:     []Check{Answers, knowsLinks, hasSource, allApplied},

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
@@ -22,6 +23,7 @@ import (
 var moveRows = []*nodeRow{
 	{
 		id: "move-replica", name: "Change source", title: "Make {node} replicate from {value}",
+		does:  effect.ChoosesSource.And(effect.Opens),
 		about: "switches to another source by GTID, when the current one is lost or has to be stopped", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
 		ask: &question{choices: movesOf, about: "new source", current: func(c *Case) string { return phrase.And(c.SourceNames(c.node)) }},
 		statements: []statementSpec{

@@ -116,6 +116,9 @@ func planNode(s *model.Snapshot, session actions.Session, subject *nodeSubject, 
 
 func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actions.Plan, from int) *actions.Plan {
 	row := c.row
+	if row.does.Elects() && c.Members().Node(subject.node) != nil {
+		c.Snapshot = c.Members()
+	}
 	p := &actions.Plan{
 		Action: row.id, Cluster: cmp.Or(session.Cluster, c.Cluster), Level: session.Raise(row.level),
 		Unknowns: row.unknowns, Verify: row.verify, Declared: c.declared, Subject: subject, Tick: c.Tick, Session: session,
@@ -169,10 +172,10 @@ func (row *nodeRow) formatTitle(node, value string) string {
 // addChecks evaluates the preconditions. It stops if the first one fails: the last sample of an unreachable node proves
 // nothing.
 func (c *rowCase) addChecks(p *actions.Plan) {
-	for _, check := range c.row.checks {
+	for _, check := range c.row.allChecks() {
 		found := check(c.Case)
 		p.Add(found)
-		if len(p.Checks) == 1 && found.Verdict != actions.Met {
+		if len(c.row.checks) > 0 && len(p.Checks) == 1 && found.Verdict != actions.Met {
 			return
 		}
 	}

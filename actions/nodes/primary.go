@@ -8,6 +8,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -15,20 +17,23 @@ import (
 // primaryRows make a Primary Component.
 var primaryRows = []*nodeRow{{
 	id: "make-primary", name: "Make Primary", title: "Make the component of {node} the Primary one",
+	does:  effect.MakesPrimary,
 	about: "restores quorum by hand (pc.bootstrap), on one node of a cluster without a Primary Component", level: actions.LevelCluster,
 	statements: []statementSpec{{setting: pcBootstrap, to: "1", isCommand: true}},
-	checks: []Check{
-		Answers, isCutOff, NoPrimary, DeadStaySilent, allAnswer, allKnown, sharedHistory, appliedAll, mostAdvanced, stoppedAreBehind, Stable,
-	},
+	checks:     []Check{Answers, isCutOff, Stable},
 	effects: func(c *Case) []string {
 		with := "it alone"
 		if home := c.component(); home != nil && len(home.Nodes) > 1 {
 			with = c.JoinNames(home.Nodes)
 		}
-		return []string{
+		out := []string{
 			"the component of " + c.node.Name + " (" + with + ") becomes Primary and takes writes again",
 			"nodes that can reach it later join it, by IST if they are behind",
 		}
+		for _, n := range c.maybeRunning() {
+			out = append(out, effect.ReturnWarning(n.Name))
+		}
+		return out
 	},
 	unknowns: []string{
 		"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain",
@@ -133,7 +138,9 @@ func mostAdvanced(c *Case) actions.Check {
 		return actions.Unproven(text, "its wsrep_last_committed is not known").RefusedAs("seqno-unknown")
 	}
 	var best *model.Node
-	for _, n := range c.Others((*model.Node).Up) {
+	ruling := judge.Of(c.Snapshot)
+	// The seqno of another side counts other writes.
+	for _, n := range c.Others(func(n *model.Node) bool { return n.Up() && !ruling.HasDiverged(n.ID) }) {
 		theirs := n.Status().LastCommitted
 		if !theirs.Known {
 			return actions.Unproven(text, "wsrep_last_committed of "+n.Name+" is not known").RefusedAs("seqno-unknown")

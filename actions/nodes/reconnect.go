@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
@@ -20,12 +21,10 @@ const reconnect = "SET GLOBAL wsrep_cluster_address = @@wsrep_cluster_address"
 var reconnectRows = []*nodeRow{
 	{
 		id: "reconnect", name: "Reconnect", title: "Reconnect {node} to the cluster",
+		does:  effect.Leaves,
 		about: "leaves and rejoins the cluster over the same wsrep_cluster_address", level: actions.LevelNode,
 		statements: []statementSpec{{sql: reconnect, isCommand: true}},
-		checks: []Check{
-			Answers, addressJoins, notLastMember, oneHistory, notVotedOut, notDiverged, servedByIST, NotDonor, QuorumAfterStop, AnotherServes,
-			CertificatesLast, stillConnected,
-		},
+		checks:     []Check{Answers, addressJoins, notLastMember, oneHistory, notVotedOut, notDiverged, servedByIST, stillConnected},
 		effects: func(c *Case) []string {
 			return []string{
 				fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", Connections(c.node)),

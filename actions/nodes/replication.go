@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -26,6 +27,7 @@ var readOnly = setting{names: []string{"read_only"}}
 var replicationRows = []*nodeRow{
 	{
 		id: "start-replication", name: "Start replication", title: "Start replication on {node}",
+		does:  effect.Opens,
 		about: "starts both threads of every link; after an error, once its cause is removed", level: actions.LevelNode, needsLinks: true, allowsPlain: true, opposite: "stop-replication",
 		statements: startLinks, checks: []Check{Answers, knowsLinks, linksStopped, notTakenOver, resendable},
 		undoWith: func(c *Case) (id, value string) {
@@ -49,6 +51,7 @@ var replicationRows = []*nodeRow{
 	},
 	{
 		id: "stop-replication", name: "Stop replication", title: "Stop replication on {node}",
+		does:  effect.Adjusts,
 		about: "stops both threads of every link; it can resume from there later", level: actions.LevelNode, needsLinks: true, allowsPlain: true, opposite: "start-replication",
 		statements: stopLinks, checks: []Check{Answers, knowsLinks, linksRun, resendable},
 		undoWith: func(c *Case) (id, value string) {
@@ -71,6 +74,7 @@ var replicationRows = []*nodeRow{
 	},
 	{
 		id: "take-over-replication", name: "Take over replication", title: "Let {node} replicate in place of another member",
+		does:  effect.Opens,
 		about: "continues from the cluster's position, when the member that replicated from outside is gone", level: actions.LevelNode, needsLinks: true, opposite: "stop-replication",
 		flavours: onMariaDB,
 		statements: []statementSpec{
@@ -94,6 +98,7 @@ var replicationRows = []*nodeRow{
 	},
 	{
 		id: "read-only", name: "Make read-only", title: "Make {node} read-only",
+		does:  effect.Adjusts, // it is only for servers outside a cluster
 		about: "lets only replication and administrators write", level: actions.LevelNode, allowsPlain: true, onlyPlain: true, opposite: "writable",
 		statements: []statementSpec{{setting: readOnly, to: "ON"}}, checks: []Check{Answers, settingKnown(readOnly)},
 		effects: func(c *Case) []string {
@@ -103,6 +108,7 @@ var replicationRows = []*nodeRow{
 	},
 	{
 		id: "writable", name: "Make writable", title: "Let clients write to {node}",
+		does:  effect.Opens,
 		about: "ends read_only; for a replica that takes over", level: actions.LevelNode, allowsPlain: true, onlyPlain: true, opposite: "read-only",
 		statements: []statementSpec{{setting: readOnly, to: "OFF"}}, checks: []Check{Answers, notReplicating, settingKnown(readOnly)},
 		effects: func(c *Case) []string {

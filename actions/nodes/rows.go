@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -16,6 +17,7 @@ type nodeRow struct {
 	about string // what it does and what for, in one line
 	title string // of a plan; {node} and {value} are filled in
 	level actions.Level
+	does  effect.Effect // its guards follow from this
 	// flavours limits the action to some servers; nil means all.
 	flavours []model.Flavour
 	// needsLinks limits the action to replicas. allowsPlain extends it to servers without Galera, and onlyPlain limits
@@ -23,7 +25,7 @@ type nodeRow struct {
 	needsLinks, allowsPlain, onlyPlain bool
 	ask                                *question       // the input it needs, if any
 	statements                         []statementSpec // what is sent, in this order
-	checks                             []Check
+	checks                             []Check         // what only this action needs
 	effects                            func(*Case) []string
 	unknowns                           []string
 	verify                             string

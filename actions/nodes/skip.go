@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -17,6 +18,7 @@ import (
 // skipRows skip a transaction that cannot be applied.
 var skipRows = []*nodeRow{{
 	id: "skip-transaction", name: "Skip one transaction", title: "Skip the transaction that {node} stopped at, and never apply it",
+	does:  effect.Opens,
 	about: "a last resort when an event cannot be applied: its data then differs from the source's", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
 	statements: []statementSpec{{isCommand: true, script: skipStatements}},
 	checks:     []Check{Answers, knowsLinks, stoppedByEvent, sameEvent, skipIsExact, notPromoted},

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -19,9 +20,10 @@ const shutdown = "SHUTDOWN"
 var stopRows = []*nodeRow{
 	{
 		id: "stop", name: "Stop", title: "Stop the server of {node}",
+		does:  effect.Stops,
 		about: "shuts the server down, leaving the cluster cleanly", level: actions.LevelNode,
 		statements: []statementSpec{{sql: shutdown, isCommand: true}},
-		checks:     []Check{Answers, oneSide, Stable, QuorumAfterStop, OthersSynced, anotherSynced, AnotherServes, NotDonor, CertificatesLast},
+		checks:     []Check{Answers},
 		effects: func(c *Case) []string {
 			out := []string{
 				fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", Connections(c.node)),

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -16,6 +17,7 @@ import (
 var threadRows = []*nodeRow{
 	{
 		id: "start-link", name: "Start one link or thread", title: "Start {value} on {node}",
+		does:  effect.Opens,
 		about: "starts only receiving or only applying, or one of several links", level: actions.LevelNode, needsLinks: true, allowsPlain: true, opposite: "stop-link",
 		ask:        &question{choices: partsThat(isStopped), about: "link or thread", current: linksNow},
 		statements: []statementSpec{{isCommand: true, script: func(c *Case) []string { return c.partStatement("START") }}},
@@ -58,6 +60,7 @@ var threadRows = []*nodeRow{
 	},
 	{
 		id: "stop-link", name: "Stop one link or thread", title: "Stop {value} on {node}",
+		does:  effect.Adjusts,
 		about: "stops only receiving or only applying, or one of several links", level: actions.LevelNode, needsLinks: true, allowsPlain: true, opposite: "start-link",
 		ask:        &question{choices: partsThat(isRunning), about: "link or thread", current: linksNow},
 		statements: []statementSpec{{isCommand: true, script: func(c *Case) []string { return c.partStatement("STOP") }}},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -22,6 +23,7 @@ const verifyByValue = "the setting is checked until it has its new value"
 var tuningRows = []*nodeRow{
 	{
 		id: "fc-limit", name: "Flow-control limit", title: "Set gcs.fc_limit of {node} to {value}",
+		does:  effect.Adjusts,
 		about: "queue length at which it pauses the cluster", level: actions.LevelNode, opposite: "fc-limit",
 		ask:        &question{setting: queueLimit, minimum: 1, maximum: 1_000_000, integer: true},
 		statements: []statementSpec{{setting: queueLimit}},
@@ -36,6 +38,7 @@ var tuningRows = []*nodeRow{
 	},
 	{
 		id: "fc-factor", name: "Flow-control factor", title: "Set gcs.fc_factor of {node} to {value}",
+		does:  effect.Adjusts,
 		about: "share of the limit at which the cluster resumes", level: actions.LevelNode, opposite: "fc-factor",
 		ask:        &question{setting: queueFactor, minimum: 0, maximum: 1},
 		statements: []statementSpec{{setting: queueFactor}},
@@ -50,6 +53,7 @@ var tuningRows = []*nodeRow{
 	},
 	{
 		id: "appliers", name: "Appliers", title: "Set the number of appliers of {node} to {value}",
+		does:  effect.Adjusts,
 		about: "how many threads apply the others' writes", level: actions.LevelNode, opposite: "appliers",
 		ask:        &question{setting: applierThreads, minimum: 1, maximum: 512, integer: true},
 		statements: []statementSpec{{setting: applierThreads}},
@@ -66,6 +70,7 @@ var tuningRows = []*nodeRow{
 	},
 	{
 		id: "weight", name: "Weight in quorum", title: "Set pc.weight of {node} to {value}",
+		does:  effect.Adjusts,
 		about: "how much its vote counts if the cluster splits", level: actions.LevelNode, opposite: "weight",
 		ask:        &question{setting: pcWeight, minimum: 0, maximum: 255, integer: true},
 		statements: []statementSpec{{setting: pcWeight}},

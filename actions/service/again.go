@@ -36,6 +36,11 @@ func (c *hostCase) bootstrapsLater() actions.Check {
 	if found := dataKnown(c); found.Verdict != actions.Met && !c.safe() {
 		return found // it could not be marked safe
 	}
+	for _, check := range []hostCheck{dataKnown, cachePathKnown} {
+		if found := check(c); found.Verdict != actions.Met && c.subject.order.ID == bootstrapAnew {
+			return found
+		}
+	}
 	if _, err := c.commands(host.Bootstrap); err != nil {
 		return actions.Require(false, startsAgainText, err.Error()).RefusedAs("no-start-command")
 	}
@@ -73,7 +78,11 @@ func (c *hostCase) wayBack(judge hostCheck) actions.Check {
 // nobody, or the wrong side.
 func startsAgain(c *hostCase) actions.Check {
 	var judge hostCheck
-	if c.Primary() != nil && !c.lost(c.node.ID) && c.Divergence(c.node.ID) == nil && !c.lastMustRestart() {
+	switch {
+	case c.Primary() == nil || c.lost(c.node.ID) || c.Divergence(c.node.ID) != nil:
+	case c.lastMustRestart():
+		judge = (*hostCase).bootstrapsLater
+	default:
 		judge = mayStart(upgraded)
 	}
 	found := c.wayBack(judge)

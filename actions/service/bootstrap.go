@@ -10,35 +10,32 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// bootstrapChecks prove that the cluster is down and that this is the node to bootstrap from.
-var bootstrapChecks = []hostCheck{
-	serverStopped, noTransferRuns, bySQL(nodes.NoPrimary), bySQL(nodes.DeadStaySilent), allStopped, noArbitrator, allMembersKnown, dataComplete,
-	positionsShared, isMostAdvanced,
-}
-
 var bootstrapTask = task{
 	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Bootstrap) },
 	run:   runOperation(host.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true, starts: true,
-	checks: slices.Concat(bootstrapChecks, []hostCheck{mayStart(asFirst)}),
+	checks: []hostCheck{serverStopped, noTransferRuns},
 }
 
 var bootstrapRows = []*hostRow{
 	{
 		id: Bootstrap, name: "Bootstrap", title: "Bootstrap the cluster from {node}",
 		about: "starts the server as the first of a new Primary Component, keeping its history", level: actions.LevelCluster, allHosts: true,
-		checks: bootstrapTask.checks, tasks: []task{bootstrapTask}, effects: bootstrapEffects, unknowns: bootstrapUnknowns, verify: bootstrapVerify, undo: "stop it",
+		does: effect.MakesPrimary, checks: bootstrapTask.checks, tasks: []task{bootstrapTask},
+		effects: bootstrapEffects, unknowns: bootstrapUnknowns, verify: bootstrapVerify, undo: "stop it",
 	},
 	{
 		id: MarkAndBootstrap, name: "Mark safe, and bootstrap", title: "Mark {node} safe to bootstrap, and bootstrap the cluster from it",
 		about: "for the most advanced node if grastate.dat does not mark it safe, as after a crash", level: actions.LevelCluster, allHosts: true,
-		checks:  slices.Concat(bootstrapChecks, []hostCheck{dataKnown, notMarkedYet, mayStart(asFirst, marked)}),
+		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks, lastChecks: []hostCheck{notMarkedYet},
 		tasks:   []task{markTask, bootstrapTask},
 		effects: bootstrapEffects, unknowns: bootstrapUnknowns, verify: "grastate.dat is read again; then " + bootstrapVerify, undo: "stop it",
 	},
+	anewRow,
 }
 
 const bootstrapVerify = "samples are watched until it is Primary and Synced, with its old history and position"
@@ -46,15 +43,17 @@ const bootstrapVerify = "samples are watched until it is Primary and Synced, wit
 var bootstrapUnknowns = []string{"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain"}
 
 func bootstrapEffects(c *hostCase) []string {
-	out := []string{fmt.Sprintf("%s becomes Primary alone, at %s, and takes writes", c.node.Name, c.reading().Position())}
-	if dead := c.dead(); len(dead) > 0 {
-		out = append(out, "writes that only "+actions.Names(dead)+" "+phrase.Agree(len(dead), "has", "have")+" are lost: "+phrase.Agree(len(dead), "its position was", "their positions were")+" never read")
+	out := []string{fmt.Sprintf("%s becomes Primary alone, at %s, and takes writes", c.node.Name, c.ownPosition())}
+	if c.startsHistory() {
+		out = append(out, "it starts a new history: every other node can join only by SST")
+	} else {
+		out = append(out, "the others join it when they are started, one by one")
 	}
-	return append(out, "the others join it when they are started, one by one")
+	for _, n := range c.dead() {
+		out = append(out, "writes that only "+n.Name+" has are lost: its position was never read", c.afterReturn(n.Name))
+	}
+	return out
 }
-
-// bySQL adapts a check that needs only the snapshot.
-func bySQL(f nodes.Check) hostCheck { return func(c *hostCase) actions.Check { return f(c.Case) } }
 
 const bootstrapTimeout = 5 * time.Minute
 
@@ -205,7 +204,7 @@ func dataComplete(c *hostCase) actions.Check {
 // positionsShared requires that all positions are known and of one history.
 func positionsShared(c *hostCase) actions.Check {
 	const text = "all positions are known and belong to one history"
-	at := c.reading().Position()
+	at := c.ownPosition()
 	if !at.Exact() {
 		return actions.Unproven(text, "the position of "+c.node.Name+" is "+at.String()+": recover it first").RefusedAs("position-unknown")
 	}
@@ -234,7 +233,7 @@ func positionsShared(c *hostCase) actions.Check {
 // isMostAdvanced requires the highest seqno. On a tie, a node that is safe to bootstrap wins.
 func isMostAdvanced(c *hostCase) actions.Check {
 	text := "no node is more advanced than " + c.node.Name
-	at := c.reading().Position()
+	at := c.ownPosition()
 	for _, n := range c.compared() {
 		r := c.subject.Reading(n.ID)
 		if r == nil || r.State == nil {
@@ -260,11 +259,13 @@ func bootstrapped(c *hostCase) (actions.Stage, string) {
 		return joined(c)
 	}
 	switch {
-	case now.ClusterStateUUID != was.UUID && c.subject.initial.LacksHistory():
+	case now.ClusterStateUUID == was.UUID && c.subject.row.id == bootstrapAnew:
+		return actions.Wrong, "it is Primary, but has kept its history: keep the nodes that were declared lost from starting"
+	case now.ClusterStateUUID != was.UUID && c.startsHistory():
 		if !c.node.Synced() {
 			return actions.Verifying, "Primary; its state is " + now.State().String()
 		}
-		return actions.Done, fmt.Sprintf("Primary and Synced; it started history %s, because its grastate.dat had none: all others get an SST", now.ClusterStateUUID)
+		return actions.Done, fmt.Sprintf("Primary and Synced; it started history %s: all others get an SST", now.ClusterStateUUID)
 	case now.ClusterStateUUID != was.UUID:
 		return actions.Wrong, fmt.Sprintf("it started a new history, %s instead of %s: stop it, the others would need an SST", now.ClusterStateUUID, was.UUID)
 	case now.LastCommitted.Known && now.LastCommitted.V < was.Seqno:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -76,12 +77,16 @@ func donorFree(c *hostCase) actions.Check {
 		}
 		return actions.Require(false, text, cmp.Or(t.Donor, nodes.UnknownNode)+" is serving "+cmp.Or(t.Joiner, nodes.UnknownNode)+": wait for it to finish, or two nodes are out of service at once").RefusedAs("transfer-running")
 	}
-	free := c.Others((*model.Node).Synced)
+	free := judge.Of(c.Snapshot).Donors(c.node.ID)
+	givenUp := c.Others(func(n *model.Node) bool { return n.Synced() && c.GivenUp(n.ID) })
 	switch {
 	case len(c.Primaries()) == 0:
 		return actions.Require(true, text, "does not matter: there is no Primary Component")
+	case len(givenUp) > 0 && len(c.Primaries()) == 1: // Galera chooses the donor
+		found := "the data of " + actions.Names(givenUp) + " is given up, but may be copied from there: run galeratop recover"
+		return actions.Require(false, text, found).RefusedAs("source-diverged")
 	case len(free) == 0:
-		return actions.Require(false, text, "no other node is Synced").RefusedAs("no-donor")
+		return actions.Require(false, text, "no other node is Synced with the data that is kept").RefusedAs("no-donor")
 	}
 	return actions.Require(true, text, actions.Names(free)+" "+phrase.Agree(len(free), "is", "are")+" Synced")
 }

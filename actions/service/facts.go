@@ -22,7 +22,7 @@ func withoutState(f *preflight.Facts) {
 	f.State.Grastate, f.State.Gvwstate = host.Part[*host.Grastate]{}, host.Part[*host.Gvwstate]{}
 }
 
-// asFirst relies on bootstrapChecks.
+// asFirst relies on the other guards of a bootstrap.
 func asFirst(f *preflight.Facts) { f.Bootstrapping, f.Chosen = true, true }
 
 func othersStopped(f *preflight.Facts) {

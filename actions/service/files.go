@@ -13,6 +13,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -21,7 +23,7 @@ var fileRows = []*hostRow{
 	{
 		id: RecoverPosition, name: "Recover position", title: "Recover the position of {node}",
 		about: "reads the position from InnoDB: briefly starts the server in a mode that only prints it", level: actions.LevelYes,
-		checks:     []hostCheck{serverStopped, noTransferRuns},
+		does: effect.Adjusts, checks: []hostCheck{serverStopped, noTransferRuns},
 		tasks:      []task{recoverTask},
 		effects:    func(*hostCase) []string { return []string{"InnoDB replays its log; no data is changed"} },
 		verify:     "the position is printed",
@@ -30,8 +32,8 @@ var fileRows = []*hostRow{
 	{
 		id: MarkSafe, name: "Mark safe to bootstrap", title: "Set safe_to_bootstrap of {node} to 1",
 		about: "allows the next bootstrap from this node", level: actions.LevelCluster, allHosts: true,
-		checks: slices.Concat(bootstrapChecks, []hostCheck{dataKnown, notMarkedYet, mayStart(asFirst, marked)}),
-		tasks:  []task{markTask},
+		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks, lastChecks: []hostCheck{notMarkedYet},
+		tasks: []task{markTask},
 		effects: func(c *hostCase) []string {
 			return []string{"a bootstrap from " + c.node.Name + " is no longer refused"}
 		},
@@ -41,21 +43,23 @@ var fileRows = []*hostRow{
 	{
 		id: CopyData, name: "Keep a copy of the data", title: "Copy the data of {node}",
 		about: "keeps a copy beside the data directory, before an SST replaces the data", level: actions.LevelNode,
-		checks: copyChecks, tasks: []task{copyTask}, effects: copyEffects,
+		does: effect.Adjusts, checks: slices.Concat(stoppedChecks, copyChecks), tasks: []task{copyTask}, effects: copyEffects,
 		verify: "owner, mode and size of the copy are compared with the original",
 		undo:   "remove the copy by hand; galeratop never does",
 	},
 	{
 		replaces: true, id: ForceSST, name: "Force an SST", title: "Let {node} come back by SST",
 		about: "moves grastate.dat aside and starts the server, so that a donor replaces all its data", level: actions.LevelCluster, allHosts: true,
-		checks: forceSSTChecks, tasks: []task{moveStateTask, removeCacheTask, startBlank}, effects: sstEffects,
+		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks,
+		tasks: []task{moveStateTask, removeCacheTask, startBlank}, effects: sstEffects,
 		verify: "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
 		undo:   "before the server is started: rename grastate.dat back by hand",
 	},
 	{
 		replaces: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy", title: "Copy the data of {node} and let it come back by SST",
 		about: "copies the data, moves grastate.dat aside and starts the server", level: actions.LevelCluster, allHosts: true,
-		checks: slices.Concat(forceSSTChecks, copyChecks[len(stoppedChecks):]), tasks: []task{copyTask, moveStateTask, removeCacheTask, startBlank},
+		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: copyChecks,
+		tasks:   []task{copyTask, moveStateTask, removeCacheTask, startBlank},
 		effects: func(c *hostCase) []string { return append(copyEffects(c), sstEffects(c)...) },
 		verify:  "the copy is compared with the original; then samples are watched until the node is Synced in the Primary Component",
 		undo:    "stop the server and put the copy back by hand",
@@ -63,15 +67,15 @@ var fileRows = []*hostRow{
 	{
 		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files", title: "Let {node} come back by SST, without the files that keep it from starting",
 		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, allHosts: true,
-		checks: append(slices.Clone(forceSSTChecks), recreatesEngineFiles),
-		tasks:  []task{moveStateTask, removeCacheTask, removeEngineTask, startBlank}, effects: removeEngineEffects,
+		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: []hostCheck{recreatesEngineFiles},
+		tasks: []task{moveStateTask, removeCacheTask, removeEngineTask, startBlank}, effects: removeEngineEffects,
 		verify: "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
 	},
 	{
 		id: ClearLeftovers, name: "Clear leftovers", title: "Remove failed state transfer leftovers on {node}",
 		about: "removes files such as sst_in_progress, which make the next transfer fail", level: actions.LevelNode,
-		checks: slices.Concat(stoppedChecks, []hostCheck{hasLeftovers, hasNoDonor}),
-		tasks:  []task{changeTask(clearLeftovers, isClear, "")},
+		does: effect.Adjusts, checks: slices.Concat(stoppedChecks, []hostCheck{hasLeftovers, hasNoDonor}),
+		tasks: []task{changeTask(clearLeftovers, isClear, "")},
 		effects: func(c *hostCase) []string {
 			if slices.Contains(c.state().Leftovers.Value, "sst_in_progress") {
 				return []string{"its data is still that of an unfinished SST: the next start must bring a full copy"}
@@ -86,9 +90,9 @@ var fileRows = []*hostRow{
 var stoppedChecks = []hostCheck{serverStopped, noTransferRuns, dataKnown}
 
 var (
-	copyChecks     = slices.Concat(stoppedChecks, []hostCheck{nothingOutside, roomForCopy})
-	sstChecks      = slices.Concat(stoppedChecks, []hostCheck{cachePathKnown, noLeftovers, donorFree})
-	forceSSTChecks = append(slices.Clone(sstChecks), stateKnown, mayStart(withoutState))
+	copyChecks     = []hostCheck{nothingOutside, roomForCopy}
+	sstChecks      = slices.Concat(stoppedChecks, []hostCheck{cachePathKnown, noLeftovers})
+	forceSSTChecks = append(slices.Clone(sstChecks), stateKnown)
 )
 
 // changeTask returns a task for one file change. By default it cannot be cancelled halfway.
@@ -144,13 +148,13 @@ var moveStateTask = func() task {
 
 var removeCacheTask = func() task {
 	t := changeTask(cacheRemoval, cacheRemoved, "its saved view and its cached write-sets may be from its own side")
-	t.checks = append(slices.Clone(sstChecks), stateAbsent, mayStart(withoutState))
+	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
 
 var removeEngineTask = func() task {
 	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() }, engineFilesRemoved, "the server cannot start with them, and the SST brings new ones")
-	t.checks = append(slices.Clone(sstChecks), stateAbsent, mayStart(withoutState))
+	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
 
@@ -194,7 +198,7 @@ func cachePathKnown(c *hostCase) actions.Check {
 var startBlank = func() task {
 	t := startTask
 	t.verify = joinedBlank
-	t.checks, t.about = slices.Concat(sstChecks, []hostCheck{stateAbsent, mayStart()}), "receives all data from a donor"
+	t.checks, t.about = append(slices.Clone(sstChecks), stateAbsent), "receives all data from a donor"
 	return t
 }()
 
@@ -312,6 +316,8 @@ func sstEffects(c *hostCase) []string {
 	out := []string{"ALL data of " + c.node.Name + " is replaced by a copy of a donor's"}
 	head, at := c.mostAdvanced(), c.reading().Position()
 	switch {
+	case c.Divergence(c.node.ID) != nil && c.Divergence(c.node.ID).Known == model.PartingDeclared:
+		out = append(out, "writes that only it has, if there are any, are lost unless a copy is kept")
 	case c.GivenUp(c.node.ID) || c.Divergence(c.node.ID) != nil || c.onLosingSide():
 		out = append(out, "everything written on its side of the split brain is lost, unless a copy is kept")
 	case head == nil:

@@ -8,7 +8,6 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/playbook"
 )
 
 const (
@@ -33,12 +32,10 @@ func MayStart(s *model.Snapshot, o actions.HostOrder) actions.Check {
 	switch found := hostRead(c); {
 	case found.Verdict != actions.Met:
 		return found
-	case c.subject.row.replaces:
-		return mayStart(withoutState)(c)
-	case TaskOf(o.ID) == playbook.Force:
+	case o.ID == Bootstrap: // it is marked first where that is needed
 		return mayStart(asFirst, marked)(c)
 	}
-	return mayStart()(c)
+	return mayStartAsPlanned(c)
 }
 
 // mayStart asks preflight, the only judge of a start. before is what the plan does first.

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -18,7 +19,7 @@ import (
 var killRow = &hostRow{
 	id: Kill, name: "Kill the server", title: "Kill the server of {node}",
 	about: "kills a hung server that ignores a normal stop, like a crash", level: actions.LevelNode,
-	checks: []hostCheck{serverRuns, hangs, quorumKept, startsAgain},
+	does: effect.Expels.And(effect.StaysDown), checks: []hostCheck{serverRuns, hangs},
 	tasks: []task{{
 		lines: func(c *hostCase) ([]string, error) { return c.commands(host.Kill) },
 		run:   kill, verify: wasKilled,

@@ -47,8 +47,8 @@ func sameRows(t *testing.T, c *cluster.Cluster) {
 	actiontest.Must(t, c.Equal(t.Context(), "hosts.t"))
 }
 
-// effect asserts that the plan predicts text.
-func effect(c *actiontest.Console, p *actions.Plan, text string) {
+// predicts asserts that the plan predicts text.
+func predicts(c *actiontest.Console, p *actions.Plan, text string) {
 	c.T.Helper()
 	if all := strings.Join(p.Effects, "; "); !strings.Contains(all, text) {
 		c.T.Errorf("%s predicts %q, which lacks %q", p.Title, all, text)
@@ -97,7 +97,7 @@ func crashedStarts(t *testing.T, c *cluster.Cluster) {
 	o := order(console, "db3", Start)
 	o.Readings = append(o.Readings, run.Readings()...)
 	p = Plan(console.Latest(), console.Options.Session, o)
-	effect(console, p, "IST from ")
+	predicts(console, p, "IST from ")
 	if result, _ := console.RunPlan(p); result.Stage != actions.Done || !strings.Contains(result.Text, "it came back by IST") || c.Node(3).Transfer() != "IST" {
 		t.Fatalf("%+v, the log says %q", result, c.Node(3).Transfer())
 	}
@@ -115,11 +115,11 @@ func killsTheHung(t *testing.T, c *cluster.Cluster) {
 
 func stopsAndStarts(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	effect(console, mustRun(console, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
+	predicts(console, mustRun(console, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO hosts.t VALUES (4, 4)"))
 	awaitDown(console, "db2")
-	effect(console, mustRun(console, "db2", Start, "Synced; it came back by IST"), "IST from ")
-	effect(console, mustRun(console, "db1", Restart, "Synced"), "when it comes back: IST")
+	predicts(console, mustRun(console, "db2", Start, "Synced; it came back by IST"), "IST from ")
+	predicts(console, mustRun(console, "db1", Restart, "Synced"), "when it comes back: IST")
 }
 
 func votedOut(t *testing.T, c *cluster.Cluster) {
@@ -137,7 +137,7 @@ func votedOut(t *testing.T, c *cluster.Cluster) {
 	mustRun(console, "db3", Stop, "stopped")
 	awaitDown(console, "db3")
 	p := mustRun(console, "db3", ForceSSTWithCopy, "")
-	effect(console, p, "ALL data of db3 is replaced")
+	predicts(console, p, "ALL data of db3 is replaced")
 	if !slices.ContainsFunc(p.Steps, func(s actions.Step) bool { return strings.Contains(s.Text, "/custom.cache") }) {
 		t.Errorf("no step removes the configured gcache: %+v", p.Steps)
 	}
@@ -238,7 +238,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 			t.Errorf("%s is given up: %t", n.Name, got)
 		}
 	}
-	effect(console, mustRun(console, "db3", ForceSST, ""), "everything written on its side of the split brain is lost")
+	predicts(console, mustRun(console, "db3", ForceSST, ""), "everything written on its side of the split brain is lost")
 	if loser.Transfer() != "SST" {
 		t.Errorf("it got %q", loser.Transfer())
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -78,7 +79,11 @@ func lock(ctx context.Context, r *actions.Run, subject *hostSubject) error {
 			continue
 		}
 		name, facts := hosts.Of(n)
-		taken, err := host.TakeLock(ctx, hosts.Transport, name, facts, reading.State.DataDir.Value.Path, subject.row.id)
+		what := subject.row.id
+		if n == c.node && subject.row.does.Elects() && subject.row.starts() {
+			what = startup.BootstrapHere
+		}
+		taken, err := host.TakeLock(ctx, hosts.Transport, name, facts, reading.State.DataDir.Value.Path, what)
 		switch {
 		case errors.Is(err, host.ErrLocked):
 			return fmt.Errorf("%s: %w", n.Name, err)

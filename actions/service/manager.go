@@ -21,7 +21,7 @@ var managedWays = map[string]managedWay{
 	Restart: {playbook.Restart, host.Restart}, Upgrade: {task: playbook.Hold},
 	ForceSST: {playbook.Rebuild, host.Start}, ForceSSTWithCopy: {playbook.Rebuild, host.Start}, ForceSSTAnew: {playbook.Rebuild, host.Start},
 	Bootstrap: {playbook.Force, host.Bootstrap}, MarkAndBootstrap: {playbook.Force, host.Bootstrap}, MarkSafe: {task: playbook.Force},
-	ClearLeftovers: {task: playbook.Rebuild},
+	ClearLeftovers: {task: playbook.Rebuild}, bootstrapAnew: {playbook.Force, host.Bootstrap},
 }
 
 // TaskOf returns what a manager is asked for in place of an operation.

@@ -42,6 +42,9 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 func newHostCase(s *model.Snapshot, subject *hostSubject, declared []string) *hostCase {
 	s = galera.ClusterOf(s, subject.order.Node)
 	n := s.Node(subject.order.Node)
+	if subject.row.does.Elects() && s.Members().Node(subject.order.Node) != nil {
+		s = s.Members()
+	}
 	return &hostCase{
 		Case: nodes.CaseOf(s, n, declared), node: n, before: subject.before, declared: declared, subject: subject, hosts: subject.order.Hosts,
 	}
@@ -109,10 +112,7 @@ func (c *hostCase) route() string {
 // checkAll adds a task's preconditions. It reports whether the host was read; if not, the other checks would prove
 // nothing.
 func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
-	checks := c.subject.row.checks
-	if from > 0 && from < len(c.subject.row.tasks) {
-		checks = c.subject.row.tasks[from].checks
-	}
+	c.task = from
 	if !c.addManager(p) {
 		return false
 	}
@@ -129,7 +129,7 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 	if holder := c.lockHolder(); holder != nil {
 		p.Add(*holder)
 	}
-	for _, check := range checks {
+	for _, check := range c.subject.row.checksBefore(from) {
 		p.Add(check(c))
 	}
 	if from == 0 && c.subject.row.starts() {

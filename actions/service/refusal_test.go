@@ -181,6 +181,8 @@ var hostRefusals = []struct {
 		m.state(2).Options.Value.Values["wsrep_cluster_address"] = "gcomm://a,b,c,d?x=y"
 	}, "member-unknown: wsrep_cluster_address 4"},
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.state(1).Leftovers.Value = []string{"sst_in_progress"} }, "sst-unfinished"},
+	{bootstrapAnew, down, "primary-exists: db2 db3"},
+	{bootstrapAnew, func(m *machines) { *m = *allDown(); m.grastate(2).Seqno = 1009 }, "behind: db1 1007 db2 1009"},
 	{"dance", func(*machines) {}, "unknown-action: dance"},
 }
 

@@ -58,7 +58,7 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 		return false // it has just been tried, with every precondition met
 	case cause == errorlog.CauseNotLast, cause == errorlog.CauseAfterBoot, a.Interrupted() && a.Why.Donor == "":
 		return true
-	case row.id == Bootstrap || row.id == MarkAndBootstrap:
+	case row.does.Elects():
 		known := errorlog.CauseByID(cause)
 		whileJoining := a.Why.Donor != "" || a.Elsewhere() || known != nil && known.Side == errorlog.AnyMember
 		return whileJoining || slices.Contains(groupCauses, cause)

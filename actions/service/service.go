@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,14 +20,17 @@ type hostRow struct {
 	about string // one-line description
 	title string // of a plan; {node} is filled in
 	level actions.Level
+	does  effect.Effect // its guards follow from this
 	// dangerous, if set and true, raises the level to LevelCluster.
 	dangerous func(*hostCase) bool
-	checks    []hostCheck // before the first task
-	tasks     []task      // run in order
-	effects   func(*hostCase) []string
-	unknowns  []string
-	verify    string
-	undo      string
+	// checks are what only this operation needs before its first task. The guards follow them, and then lastChecks.
+	checks, lastChecks []hostCheck
+	tasks              []task   // run in order
+	prepares           []change // what the tasks change for the start
+	effects            func(*hostCase) []string
+	unknowns           []string
+	verify             string
+	undo               string
 	// allHosts rereads every node's host before each task, not just this node's.
 	allHosts   bool
 	concurrent bool // see actions.Action
@@ -130,6 +134,7 @@ type hostCase struct {
 	startedAt time.Time   // when the last command started; only newer data verifies it
 	subject   *hostSubject
 	hosts     *actions.Hosts
+	task      int             // the next one to run
 	arrival   actions.Arrival // set once a started node is Synced
 }
 

@@ -11,10 +11,8 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 )
-
-// joinChecks apply to a normal start.
-var joinChecks = []hostCheck{serverStopped, noTransferRuns, noLeftovers, donorFree, mayStart()}
 
 // startTask starts the server and watches it join.
 var startTask = task{
@@ -27,7 +25,8 @@ var serviceRows = []*hostRow{
 	{
 		id: Start, name: "Start", title: "Start the server of {node}",
 		about: "starts the service on its host and watches it join", level: actions.LevelNode,
-		dangerous: needsSST, checks: joinChecks, tasks: []task{startTask}, effects: joinEffects,
+		does: effect.Joins, checks: []hostCheck{serverStopped, noTransferRuns, noLeftovers},
+		dangerous: needsSST, tasks: []task{startTask}, effects: joinEffects,
 		unknowns: []string{"how long the start takes: it depends on crash recovery and on how much it must receive"},
 		verify:   "samples are watched until it is Synced in the Primary Component",
 		undo:     "stop it",
@@ -35,7 +34,7 @@ var serviceRows = []*hostRow{
 	{
 		id: Stop, name: "Stop through the service", title: "Stop the server of {node} through its service",
 		about: "stops it through the service manager, so it stays down", level: actions.LevelNode,
-		checks: append(slices.Clone(leaveChecks), startsAgain), effects: leaveEffects,
+		does: effect.Stops.And(effect.StaysDown), checks: []hostCheck{serverRuns}, effects: leaveEffects,
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Stop) },
 			run:   runOperation(host.Stop), verify: hasStopped, timeout: 2 * time.Minute, cancellable: true,
@@ -48,9 +47,8 @@ var serviceRows = []*hostRow{
 	{
 		id: Restart, name: "Restart", title: "Restart the server of {node}",
 		about: "restarts it through the service manager and watches it come back", level: actions.LevelNode,
-		checks: slices.Concat(leaveChecks, []hostCheck{
-			survivesRestart, noLeftovers, donorFree, mayStart(), comesBackByIST,
-		}),
+		does: effect.Stops.And(effect.Joins), checks: []hostCheck{serverRuns, survivesRestart, noLeftovers},
+		lastChecks: []hostCheck{comesBackByIST},
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
 			run:   runOperation(host.Restart), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
@@ -66,7 +64,7 @@ var serviceRows = []*hostRow{
 	{
 		id: Upgrade, name: "Upgrade", title: "Upgrade the stopped server of {node}",
 		about: "runs the configured upgrade command on its host", level: actions.LevelNode,
-		checks: []hostCheck{serverStopped, noTransferRuns},
+		does: effect.Adjusts, checks: []hostCheck{serverStopped, noTransferRuns},
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Upgrade) },
 			run:   runOperation(host.Upgrade), verify: isUpgraded, cancellable: true,
@@ -95,12 +93,6 @@ func isUpgraded(c *hostCase) (actions.Stage, string) {
 		return actions.Wrong, incomplete(&r.Installed)
 	}
 	return actions.Done, "installed: " + r.Installed.Text
-}
-
-// leaveChecks apply to stopping a running server.
-var leaveChecks = []hostCheck{
-	serverRuns, ifInPrimary(nodes.OnePrimary), quorumKept, ifInPrimary(nodes.Stable), ifInPrimary(nodes.OthersSynced),
-	ifInPrimary(nodes.AnotherServes), notDonating, ifInPrimary(nodes.CertificatesLast),
 }
 
 // joined verifies that a started server is Synced.

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
@@ -159,6 +160,10 @@ func (c *settingCase) check(p *actions.Plan) (dangers []model.Finding) {
 		return dangers // restoring the old value is allowed; its dangers are only shown
 	}
 	p.Add(c.harmless(dangers))
+	value, _ := c.valueAfter(c.nodes[0])
+	for _, g := range effect.OfSetting(c.subject.name, value) {
+		p.Add(guards[g](c))
+	}
 	switch class, why := settings.ClassOf(c.subject.name); class {
 	case settings.ConfigEqual:
 		p.Add(c.sameEverywhere(why))

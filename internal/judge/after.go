@@ -117,6 +117,19 @@ func (r *Ruling) handover(id string, role model.PoolRole, others []*node) Handov
 	return h
 }
 
+// Donors returns the other nodes that could give a node its data: they are Synced, and their rows are the ones that are
+// kept, or at least those of the node's own side.
+func (r *Ruling) Donors(id string) []*model.Node {
+	var out []*model.Node
+	for _, n := range r.nodes {
+		worse := r.snapshot.GivenUp(n.ID) || (r.HasDiverged(n.ID) && !r.HasDiverged(id))
+		if n.ID != id && n.Synced() && !n.Defunct() && !worse {
+			out = append(out, n.Node)
+		}
+	}
+	return out
+}
+
 // Reopened returns how fit a node is for clients once its settings let them in, and a desync by hand has ended. Short of
 // CaughtUp it is Stale: back in flow control, its queue would block all writers.
 func Reopened(s *model.Snapshot, id string) Reason {

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
@@ -73,7 +74,8 @@ func (t Turn) Plan(s *model.Snapshot, session actions.Session, declared []string
 	}
 	s = galera.ClusterOf(s, n.ID)
 	c := nodes.CaseOf(s, n, declared)
-	for _, check := range []nodes.Check{nodes.Answers, nodes.OnePrimary, nodes.Stable, nodes.NotDonor, nodes.AnotherServes} {
+	p.Add(nodes.Answers(c))
+	for _, check := range nodes.Guards(effect.ChangesSchema.And(effect.Desyncs)) {
 		p.Add(check(c))
 	}
 	for _, check := range append(t.Possible(s), outOfFlowControl(n), takesNoWrites(n)) {

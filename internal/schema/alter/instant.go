@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/schema/ddl/script"
@@ -85,8 +86,10 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 		return p
 	}
 	n := members.Nodes[i]
-	for _, check := range []nodes.Check{nodes.Answers, nodes.OnePrimary, nodes.Stable} {
-		p.Add(check(nodes.CaseOf(members, n, nil)))
+	c := nodes.CaseOf(members, n, nil)
+	p.Add(nodes.Answers(c))
+	for _, check := range nodes.Guards(effect.ChangesSchema) {
+		p.Add(check(c))
 	}
 	p.Steps = []actions.Step{{Node: n.ID, Name: n.Name, Text: strings.Join(j.script(), "; ")}}
 	return p

@@ -1,0 +1,56 @@
+package service
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/judge/effect"
+)
+
+const bootstrapAnew = "bootstrap-anew"
+
+// anewRow bootstraps under a new state UUID. A lost node may have write-sets under seqnos that the cluster will use again.
+// Galera compares only UUID and seqno, so only another UUID keeps it from joining by IST with those rows.
+var anewRow = &hostRow{
+	id: bootstrapAnew, name: "Bootstrap with a new history", title: "Bootstrap the cluster from {node}, with a new history",
+	about: "if a node is lost: no node can then join without a full copy (SST)", level: actions.LevelCluster, allHosts: true,
+	does: effect.MakesPrimary, prepares: []change{withoutState}, checks: anewChecks,
+	tasks: []task{
+		withChecks(removeCacheTask, "its saved view and its cached write-sets belong to the old history", anewChecks),
+		withChecks(moveStateTask, "without grastate.dat the server keeps its rows, and starts a new history", anewChecks),
+		withChecks(bootstrapTask, "", append(slices.Clone(bootstrapTask.checks), stateAbsent)),
+	},
+	effects: bootstrapEffects, unknowns: bootstrapUnknowns,
+	verify: "samples are watched until it is Primary and Synced, with another state UUID", undo: "stop it",
+}
+
+var anewChecks = append(slices.Clone(stoppedChecks), cachePathKnown, stateKnown)
+
+func withChecks(t task, about string, checks []hostCheck) task {
+	t.about, t.checks = about, checks
+	return t
+}
+
+// startsHistory reports whether the bootstrap gives the cluster a new state UUID.
+func (c *hostCase) startsHistory() bool {
+	return c.subject.row.id == bootstrapAnew || c.subject.initial.LacksHistory()
+}
+
+// ownPosition returns the position of the node's data. That outlasts the grastate.dat which this run sets aside.
+func (c *hostCase) ownPosition() host.Position {
+	if c.subject.row.id == bootstrapAnew && c.subject.running() {
+		return c.subject.initial.Position()
+	}
+	return c.reading().Position()
+}
+
+// afterReturn says what happens if a node that was declared lost starts again, and what to do before that.
+func (c *hostCase) afterReturn(name string) string {
+	if !c.startsHistory() {
+		return effect.ReturnWarning(name)
+	}
+	return fmt.Sprintf("if %[1]s starts again, an SST overwrites its rows; to save them, boot its host with the unit masked. "+
+		"Before that host gets power, make sure that it reaches %[2]s: alone, it may make itself Primary again", name, c.node.Name)
+}
