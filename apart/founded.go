@@ -64,11 +64,14 @@ func primaryHistory(s *model.Snapshot) string {
 	return ""
 }
 
-// FillFounded records the result of Founded in an unpublished snapshot.
+// FillFounded records the result of Founded in an unpublished snapshot, unless a person had given up the others first.
 func (b *Store) FillFounded(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
-	s.Founded = Founded(s, b.logs)
+	history := primaryHistory(s)
+	if !slices.ContainsFunc(b.known.Partings, func(p parting) bool { return p.NewHistory == history && history != "" }) {
+		s.Founded = Founded(s, b.logs)
+	}
 }
 
 // saveFormer saves the current position before data of another history replaces it.

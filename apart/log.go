@@ -193,7 +193,7 @@ func (l *Log) SetPosition(history string, seqno int64) {
 
 // lastView returns the node's last view, or nil if the log does not show it.
 func (l *Log) lastView() *View {
-	if len(l.segments) == 0 {
+	if l == nil || len(l.segments) == 0 {
 		return nil
 	}
 	return l.segments[len(l.segments)-1].view

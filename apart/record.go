@@ -1,6 +1,7 @@
 package apart
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -120,13 +121,38 @@ func (r *record) detectSSTs(s *model.Snapshot, logs map[string]*Log) bool {
 			changed = r.applySST(s, n.ID, "", at) || changed
 		}
 		for i := range r.Partings {
-			history := n.Status().ClusterStateUUID
-			if m := r.Partings[i].memberFor(s, n.ID); m != nil && m.History != "" && history != "" && history != m.History {
-				m.Settled, m.At, changed = "it has the data of another history", s.At, true
-			}
+			changed = r.Partings[i].noteHistory(s, n) || changed
 		}
 	}
 	return changed
+}
+
+// noteHistory handles a Synced node whose history has changed.
+func (p *parting) noteHistory(s *model.Snapshot, n *model.Node) bool {
+	m, history := p.memberFor(s, n.ID), n.Status().ClusterStateUUID
+	switch {
+	case m == nil || m.History == "" || history == "" || history == m.History:
+		return false
+	case p.Known == model.PartingDeclared && !m.GivenUp: // what was given up stays so
+		m.History, p.NewHistory = history, history
+	default:
+		m.Settled, m.At = "it has the data of another history", s.At
+	}
+	return true
+}
+
+// keptHistory returns the state UUID of the nodes that are not given up, by their samples or logs; "" if it is unknown.
+func keptHistory(s *model.Snapshot, losers []string, logs map[string]*Log) string {
+	for _, n := range s.Nodes {
+		history := historyOf(n)
+		if l := logs[n.ID]; l != nil && !n.Up() {
+			history = cmp.Or(l.history, history)
+		}
+		if history != "" && !slices.Contains(losers, n.ID) {
+			return history
+		}
+	}
+	return ""
 }
 
 // sstTime returns when a node's data files were created if the server was already running then, which only happens in
@@ -225,8 +251,8 @@ func (r *record) markEqual(s *model.Snapshot, ids []string, at time.Time) bool {
 }
 
 // giveUp marks the losing side of every parting, and creates a parting if none was observed: a node declared lost may
-// have writes that the others lack.
-func (r *record) giveUp(s *model.Snapshot, losers []string, at time.Time) bool {
+// have writes that the others lack. history stands in for that of a node which was never sampled.
+func (r *record) giveUp(s *model.Snapshot, losers []string, history string, at time.Time) bool {
 	changed := false
 	told := map[string]bool{}
 	for i := range r.Partings {
@@ -265,6 +291,9 @@ func (r *record) giveUp(s *model.Snapshot, losers []string, at time.Time) bool {
 	}
 	if names == nil {
 		return changed
+	}
+	for i := range next.Members {
+		next.Members[i].History = cmp.Or(next.Members[i].History, history)
 	}
 	next.Proof = []model.Evidence{{Node: strings.Join(names, ", "), Variable: "given up", Value: formatTime(at)}}
 	r.Partings = append(r.Partings, next)

@@ -44,6 +44,8 @@ type parting struct {
 	Proof   []model.Evidence   `json:"proof"`
 	Members []member           `json:"members"`
 	Ongoing bool               `json:"ongoing,omitempty"`
+	// NewHistory is the state UUID that the kept side of a declared parting has had since; "" if it has kept the old one.
+	NewHistory string `json:"new_history,omitempty"`
 }
 
 // New returns the store backed by a file. With an empty path it is kept in memory only.
@@ -119,6 +121,7 @@ func (p *parting) resolve(s *model.Snapshot) *model.Parting {
 		return nil
 	}
 	out := &model.Parting{Since: p.Since, Fork: p.Fork, Known: p.Known, Proof: p.Proof, Ongoing: p.Ongoing}
+	out.NewHistory = p.NewHistory != ""
 	for _, i := range order {
 		out.Sides = append(out.Sides, *sides[i])
 	}
@@ -169,7 +172,8 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 // GiveUp records the user's decision to discard these nodes' writes: they may rejoin by SST only. It replaces any
 // earlier decision. After an error, nothing has changed.
 func (b *Store) GiveUp(s *model.Snapshot, losers []string, now time.Time) error {
-	return b.decide(func(r *record) bool { return r.giveUp(s, losers, now) })
+	history := keptHistory(s, losers, b.Logs())
+	return b.decide(func(r *record) bool { return r.giveUp(s, losers, history, now) })
 }
 
 // MarkEqual records that the user compared these nodes' rows and found them equal. After an error, nothing has changed.

@@ -191,6 +191,29 @@ func TestANodeDeclaredLostReturnsAsDiverged(t *testing.T) {
 	}
 }
 
+func TestANodeThatWasGivenUpStaysSoThroughANewHistoryUntilItHasIt(t *testing.T) {
+	b, d := New(""), diagnosis.NewDiagnosis()
+	if err := b.GiveUp(snapshotOf(0, "(db1) (db3)"), []string{"db3:3306"}, noon); err != nil {
+		t.Fatal(err)
+	}
+	anew := func(sides string) *model.Snapshot {
+		s := snapshotOf(time.Minute, sides)
+		for _, n := range s.Nodes {
+			if n.Up() {
+				n.Sample.Status.ClusterStateUUID = "22222222-1111-1111-1111-111111111111"
+			}
+		}
+		observe(b, d, s)
+		return s
+	}
+	if s := anew("db1 (db3)"); describePartings(b, s) != "db1|db3 given up" || !s.Partings[0].NewHistory {
+		t.Errorf("while it is away: %+v", s.Partings)
+	}
+	if got := describePartings(b, anew("db1+db3")); got != "" {
+		t.Errorf("once it has joined: %q", got)
+	}
+}
+
 // db1 is rebuilt from db3, then db3 from db1: neither log still shows what only db2 has.
 func TestACopyOfTheWrongSideIsNoCure(t *testing.T) {
 	b, _ := splitStore(t)

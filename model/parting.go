@@ -18,6 +18,8 @@ type Parting struct {
 	Proof []Evidence   `json:"proof"`
 	// Ongoing is true from when the sides were seen Primary apart until that is known to have ended.
 	Ongoing bool `json:"ongoing,omitempty"`
+	// NewHistory is true if the side that is kept has had a new state UUID since, so that the others can join only by SST.
+	NewHistory bool `json:"new_history,omitempty"`
 }
 
 // PartedSide is a group of nodes that continued together.

@@ -11,7 +11,7 @@ import (
 // returns lists the actions after which a node is in the group.
 var returns = []string{
 	service.Start, service.ForceSST, service.ForceSSTWithCopy, service.ForceSSTAnew, service.Bootstrap, service.MarkAndBootstrap,
-	opMakePrimary, opReconnect,
+	opBootstrapAnew, opMakePrimary, opReconnect,
 }
 
 // ahead forecasts the steps after m. It decides nothing: each step is derived anew when its time comes.

@@ -380,7 +380,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		delete(a.choices.Copy, m.Order.Node)
 		delete(a.choices.Copied, m.Order.Node)
 		delete(a.choices.Way, m.Order.Node)
-	case slices.Contains([]string{service.Bootstrap, service.MarkAndBootstrap, opMakePrimary}, m.Order.Action):
+	case bootstraps(*m.Order) || m.Order.Action == opMakePrimary:
 		// Declarations about the cluster apply to this crash only.
 		a.choices.IgnoredBootstrap = false
 		a.choices.OthersStopped = a.choices.OthersStopped || !a.choices.Words[allStoppedWords].At.IsZero()
@@ -406,7 +406,13 @@ func (a *Assistant) recordGivenUp(m *steps.Move) error {
 	if err != nil {
 		return err
 	}
-	lost := newWorld(e).givenUpBy(*m.Order)
+	w := newWorld(e)
+	lost := w.givenUpBy(*m.Order)
+	if w.startsHistory(*m.Order) {
+		a.mutex.Lock()
+		a.choices.contained = w.containedIn(m.Order.Node)
+		a.mutex.Unlock()
+	}
 	if len(m.Sides) > 1 && m.Order.Action == service.Stop {
 		lost = append(lost, m.Order.Node)
 	}

@@ -57,7 +57,7 @@ func TestWordsHaveToBeTypedExactly(t *testing.T) {
 	if err := a.Answer(m, " db3 is dead "); err != nil {
 		t.Error(err)
 	}
-	expect(t, "declared", a.Next(), "full-crash act mark-bootstrap db2")
+	expect(t, "declared", a.Next(), "full-crash act bootstrap-anew db2")
 }
 
 func TestASideThatWasGivenUpIsRememberedByTheNextConsole(t *testing.T) {

@@ -31,16 +31,23 @@ func crashHistories(w *world) *steps.Move {
 	if c := onlyLosersLeft(w); c != nil {
 		return w.askSide(c)
 	}
-	if len(w.candidates()) == 0 {
-		return w.refuse("no-position", "No node has a position, so none can start first",
-			"Without a history there is nothing to continue from. A newly bootstrapped node has whatever data it has, and all others get a copy of that.", w.members,
-			"find out why on the hosts: emptied data directories, or a state transfer that died",
-			"restore a backup on one node if no data is left")
+	if m := crashWithoutData(w); m != nil {
+		return m
 	}
 	for _, look := range []func(*world) *conflict{severalHistories, unknownSide, uncompared, splitOnDisk} {
 		if c := look(w); c != nil {
 			return w.askSide(c)
 		}
+	}
+	return nil
+}
+
+func crashWithoutData(w *world) *steps.Move {
+	if len(w.candidates()) == 0 {
+		return w.refuse("no-position", "No node has a position, so none can start first",
+			"Without a history there is nothing to continue from. A newly bootstrapped node has whatever data it has, and all others get a copy of that.", w.members,
+			"find out why on the hosts: emptied data directories, or a state transfer that died",
+			"restore a backup on one node if no data is left")
 	}
 	return nil
 }
@@ -72,7 +79,7 @@ func (c *candidate) safe() bool {
 // crashBootstrap bootstraps from the most advanced node.
 func crashBootstrap(w *world) *steps.Move {
 	all := w.candidates()
-	best, refusal := w.firstToStart(all)
+	best, refusal := w.firstToStart(all, w.mayStart)
 	if refusal != nil {
 		return refusal
 	}
@@ -86,7 +93,7 @@ func crashBootstrap(w *world) *steps.Move {
 	m.Title = "Bootstrap the cluster from " + best.Name
 	m.Will = append(m.Will, best.Name+" starts as the first node of a new Primary Component, at "+best.String())
 	w.coverStarts(&m, best.node)
-	return w.act(order, m)
+	return w.withNewHistory(best, w.act(order, m))
 }
 
 // coverStarts makes the confirmation of m also cover starting the other stopped nodes.

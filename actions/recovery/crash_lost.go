@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -11,9 +12,9 @@ import (
 const flushVariable = "innodb_flush_log_at_trx_commit"
 
 // lostBy describes what a bootstrap from the node gives up.
-func (ms members) lostBy(best candidate) []string {
-	out := ms.lostByDeclared(best.Seqno)
-	if text := ms.lostByCrash(best); text != "" {
+func (w *world) lostBy(best candidate) []string {
+	out := append(w.lostByDeclared(best.Seqno), w.lostByRollback(best.node, best.Seqno)...)
+	if text := w.lostByCrash(best); text != "" {
 		out = append(out, text)
 	}
 	return out
@@ -21,13 +22,47 @@ func (ms members) lostBy(best candidate) []string {
 
 // lostByDeclared describes what is given up with the nodes that were declared lost.
 func (ms members) lostByDeclared(seqno int64) (out []string) {
-	const lost = "whatever %s committed beyond seqno %d, an unknown amount: it was declared lost, and comes back by SST only"
+	const lost = "whatever %s committed beyond seqno %d, an unknown amount: it was declared lost"
 	for _, n := range ms {
 		if n.dead {
 			out = append(out, fmt.Sprintf(lost, n.Name, seqno))
 		}
 	}
 	return out
+}
+
+// lostByRollback names the nodes that may have gone on without the most advanced one, and no longer have what they wrote:
+// their disks were restored, replaced or emptied. The highest seqno is then not the newest that there was.
+func (w *world) lostByRollback(best *node, seqno int64) (out []string) {
+	view := apart.LatestView(map[string]*apart.Log{best.ID: w.Logs[best.ID]})
+	leftEarly := false // it stopped in order, and others stayed
+	if best.state == isStopped {
+		g := best.reading.State.Grastate.Value
+		if g != nil && g.SafeToBootstrap {
+			return nil
+		}
+		leftEarly = g != nil && g.Exact()
+	}
+	for _, n := range w.inState(isStopped) {
+		if n == best || slices.Contains(w.Choices.Losers, n.ID) || (view != nil && !w.isNamedIn(n, view)) {
+			continue
+		}
+		p := w.positionOf(n)
+		behind := p.none != "" || p.Seqno < seqno
+		beforeView := view != nil && p.none == "" && p.Exact() && p.Seqno < view.Seqno
+		if (leftEarly && behind) || beforeView || n.reading.State.Empty {
+			out = append(out, fmt.Sprintf("whatever %s committed beyond seqno %d, an unknown amount: it may have run longer than %s, "+
+				"but its data is older or gone. If its disk was restored or replaced, look for the newer one first", n.Name, seqno, best.Name))
+		}
+	}
+	return out
+}
+
+// isNamedIn reports whether a node may have been a member of a view. Its own log may be as old as its data.
+func (w *world) isNamedIn(n *node, v *apart.View) bool {
+	l := w.Logs[n.ID]
+	named := func(name string) bool { return n.hasHost(name) || (l != nil && l.Name == name) }
+	return len(v.Names) == 0 || slices.ContainsFunc(v.Names, named)
 }
 
 // lostByCrash warns that the newest commits may not have reached any disk. Positions cannot show this: a node that lost

@@ -1,6 +1,9 @@
 package recovery
 
-import "github.com/galeratop/galeratop/actions/steps"
+import (
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge/effect"
+)
 
 // crashByHand returns manual instructions for when there is no host access.
 func (w *world) crashByHand() *steps.Move {
@@ -17,7 +20,10 @@ func (w *world) crashByHand() *steps.Move {
 		steps.ManualCommand{Node: "the node with the highest seqno", Line: "galera_new_cluster", Why: "PXC: systemctl start mysql@bootstrap. On this node only, and only once"},
 		steps.ManualCommand{Node: "each other node, one at a time", Line: "systemctl start mariadb", Why: "wait until it is Synced before starting the next one"})
 	m := w.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts", crashMeans, w.members, list)
-	m.Lost = []string{"every write beyond the seqno of the node that you bootstrap: check all nodes first"}
+	m.Lost = []string{
+		"every write beyond the seqno of the node that you bootstrap: check all nodes first",
+		effect.ReturnWarning("a node that you cannot check"),
+	}
 	if text := lostIfCrashed(w.members); text != "" {
 		m.Lost = append(m.Lost, "if they crashed, "+text)
 	}

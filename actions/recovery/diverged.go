@@ -32,6 +32,8 @@ func diverged(w *world) *steps.Move {
 // divergence returns why a node's data differs from the group's; "" if nothing suggests that.
 func (w *world) divergence(n *node) string {
 	switch {
+	case w.isContained(n):
+		return "it belongs to the old history"
 	case slices.Contains(w.Choices.Losers, n.ID):
 		return "its writes were given up: it was on the losing side of a split brain, or was declared lost"
 	case n.state == isStopped && n.reading.Broken != "":
@@ -97,6 +99,13 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 	}
 	if ask := w.askDonorSize(); ask != nil {
 		return ask
+	}
+	if w.isContained(n) && !w.Choices.StartFailed[n.ID] {
+		return w.act(steps.Order{Node: n.ID, Action: service.ForceSST}, steps.Move{
+			Title: "Let " + n.Name + " come back by SST", Found: found, Means: containedMeans,
+			Will: []string{"it is started, and a donor sends it all the data"},
+			Lost: []string{"nothing that the cluster lacks: its data is replaced by a donor's"},
+		})
 	}
 	wanted, decided := w.Choices.Copy[n.ID]
 	if !decided {

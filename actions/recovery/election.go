@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -266,6 +267,9 @@ func (b *ballot) decided() *steps.Move {
 	right := fmt.Sprintf("%s is the right node, at seqno %d", best.Name, best.Seqno)
 	m := b.refusal(codeHeldUp, right)
 	m.Node, m.Lost, m.GivesUp = best.ID, b.lostByDeclared(best.Seqno), b.deadIDs()
+	for _, n := range b.lostAhead(best.Position) {
+		m.Lost = append(m.Lost, effect.ReturnWarning(n.Name))
+	}
 	elects := playbook.Elects(b.manager.Manager)
 	switch {
 	case len(wrong) > 0:

@@ -62,6 +62,10 @@ type Choices struct {
 	Agreed map[steps.Order]time.Time
 	// Tried are the steps at load balancers that this console has run, and when, whatever came of them.
 	Tried map[steps.Order]time.Time
+
+	// contained has, by node ID, the positions of nodes whose writes are all in a history that this console has started.
+	// It is nil if the console has started none.
+	contained map[string]host.Position
 }
 
 // Declaration is something that the operator vouched for.
@@ -184,9 +188,11 @@ func (w *world) classify(n *model.Node) *node {
 		out.state = reachableState(n)
 	}
 	// A node seen running is not dead, whatever was typed before. And once there is a
-	// Primary Component, a node seen stopped may come back.
+	// Primary Component that is kept, a node seen stopped may come back.
 	silent := out.state == unread || out.state == unreadable
-	serving := slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o.Up() && o.Status().InPrimary() })
+	serving := slices.ContainsFunc(w.Nodes, func(o *model.Node) bool {
+		return o.Up() && o.Status().InPrimary() && !slices.Contains(w.Choices.Losers, o.ID)
+	})
 	out.dead = (silent && (!serving || out.state == unreadable || !w.hasHostAccess()) || out.state == isStopped && !serving) && w.declared(out.deadWords)
 	return out
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -94,9 +95,19 @@ func healthy(w *world) *steps.Move {
 		means = append(means, "It is not proven that all rows are equal: compare them with galeratop verify. If they differ, galeratop recover --keep NODE keeps the rows of that node and rebuilds the others by SST, one at a time.")
 	default:
 		m.Code, m.Title = "incomplete", "The cluster is up: "+m.Title+", without "+names(left)
-		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out. If its server starts again, check it before it takes clients.")
+		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out.")
 	}
-	if f := apart.Founded(w.Snapshot, w.Logs); f != nil {
+	for _, n := range left {
+		switch p := w.Divergence(n.ID); {
+		case p == nil:
+			means = append(means, "If "+n.Name+" starts again, check it before it takes clients.")
+		case p.NewHistory:
+			means = append(means, "If "+n.Name+" starts again, it gets a full copy (SST).")
+		default:
+			means = append(means, effect.ReturnWarning(n.Name)+".")
+		}
+	}
+	if f := apart.Founded(w.Snapshot, w.Logs); f != nil && w.Choices.contained == nil {
 		m.Lost = w.lostByNewHistory(f)
 		means = append(means, "The cluster was bootstrapped again without these writes, before this recovery. "+
 			"Look for them in backups, and in the binary logs of the nodes that had them.")

@@ -10,11 +10,12 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
-// IDs of the SQL actions that moves use; package service has those of host actions.
+// IDs of actions that moves use; package service has those of the other host actions.
 const (
-	opMakePrimary = "make-primary"
-	opReconnect   = "reconnect"
-	opStopSQL     = "stop"
+	opBootstrapAnew = "bootstrap-anew"
+	opMakePrimary   = "make-primary"
+	opReconnect     = "reconnect"
+	opStopSQL       = "stop"
 )
 
 // overSQL lists the actions that need no host access.
@@ -22,7 +23,7 @@ var overSQL = []string{opMakePrimary, opReconnect, opStopSQL, traffic.DrainKill,
 
 // bootstraps reports whether an order starts a server as the first of a cluster.
 func bootstraps(o steps.Order) bool {
-	return o.Action == service.Bootstrap || o.Action == service.MarkAndBootstrap
+	return o.Action == service.Bootstrap || o.Action == service.MarkAndBootstrap || o.Action == opBootstrapAnew
 }
 
 // plan builds the plan for an order and applies the declarations made so far.

@@ -2,8 +2,10 @@ package recovery
 
 import (
 	"slices"
+	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -59,8 +61,30 @@ func differentData(w *world) *steps.Move {
 		if n.state != inPrimary && n.state != isJoining {
 			continue
 		}
+		m := steps.Move{Found: w.rows(w.members), Means: partedMeans}
+		if p := w.Divergence(n.ID); p != nil && p.Known == model.PartingDeclared {
+			if n.state == isJoining && p.NewHistory {
+				continue // it can only get an SST
+			}
+			m.Means = n.Name + " was declared lost, and has joined again. Nothing shows that it has the rows of the others."
+			if w.logsLagBehind(n) {
+				m.Kind, m.Code, m.Node, m.Title = steps.Watch, "reading-logs", n.ID, readLogs
+				return &m
+			}
+		}
 		// Stop all losers before any SST: one of them might become the donor.
-		return w.stopLoser(n, steps.Move{Found: w.rows(w.members), Means: partedMeans})
+		return w.stopLoser(n, m)
 	}
 	return nil
+}
+
+// logsLagBehind reports whether the error logs are about to show how a node has just joined. They may prove its rows equal.
+func (w *world) logsLagBehind(n *node) bool {
+	const patience = 15 * time.Second
+	newest := apart.LatestView(w.Logs)
+	stale := func(o *node) bool {
+		own := apart.LatestView(map[string]*apart.Log{o.ID: w.Logs[o.ID]})
+		return own == nil || own.Seqno != newest.Seqno || int64(len(own.Members)) != o.Status().ClusterSize.Or(0)
+	}
+	return w.hasHostAccess() && w.At.Sub(n.Since) < patience && slices.ContainsFunc(w.inState(inPrimary, isJoining), stale)
 }

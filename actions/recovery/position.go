@@ -138,6 +138,8 @@ func (w *world) positionOf(n *node) position {
 		return position{none: "a state transfer to it never finished, so its data is incomplete"}
 	case r.State.Empty:
 		return position{none: "there is no database in its data directory: it needs an SST"}
+	case w.isContained(n):
+		return position{none: "its data belongs to the old history"}
 	case slices.Contains(w.Choices.Losers, n.ID):
 		return position{none: "its writes were given up"}
 	case n.Sample != nil && n.Status().State() == model.StateInconsistent, n.Exit != nil && n.Exit.Reason == model.ExitOutvoted:

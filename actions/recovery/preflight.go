@@ -45,36 +45,44 @@ func (w *world) refuseStart(n *node, verdict actions.Check) *steps.Move {
 	return m
 }
 
-// keptCannotStart holds up the stop of the last servers that have clients, if the side that is kept is down and none of
-// its nodes is known to be able to start; nil otherwise.
+// mayBootstrapLater returns preflight's verdict on a bootstrap that follows the stop of all servers.
+func (w *world) mayBootstrapLater(n *node, action string) actions.Check {
+	return service.StartsAgain(w.Snapshot, w.hostOrder(steps.Order{Node: n.ID, Action: action}))
+}
+
+// keptCannotStart holds up the stop of the last servers that have clients, if the side that is kept is down. It takes the
+// steps of a full crash on that side now, up to the bootstrap, and returns the first that is open; nil if none is.
 func (w *world) keptCannotStart() *steps.Move {
-	const why = "The servers that are given up keep running until the side that is kept can take over."
-	kept := slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
-		return n.dead || n.state == inPrimary || slices.Contains(w.Choices.Losers, n.ID)
+	later := *w
+	later.primaries = nil
+	later.members = slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
+		return n.state == inPrimary || slices.Contains(w.Choices.Losers, n.ID)
 	})
-	runs := func(n *node) bool { return n.state != unread && n.state != unreadable && n.state != isStopped }
-	if len(kept) == 0 || !w.hasHostAccess() || slices.ContainsFunc(kept, runs) {
+	if len(later.members) == 0 || !w.hasHostAccess() || len(later.inState(isJoining, nonPrimary)) > 0 {
 		return nil
 	}
-	if c, ok := service.ManagerCheck(service.Bootstrap, kept[0].ID, modelNodes(w.members), w.Hosts); ok && c.Verdict != actions.Met {
+	if c, ok := service.ManagerCheck(service.Bootstrap, later.members[0].ID, modelNodes(w.members), w.Hosts); ok && c.Verdict != actions.Met {
 		return nil // the stops are handed over to the manager too
 	}
-	if open := kept.inState(unread); len(open) > 0 {
-		return w.askRead(open, why)
+	for _, step := range []func(*world) *steps.Move{
+		crashUnread, crashUnreadable, crashRunning, crashArbitrators,
+		func(*world) *steps.Move { return crashUnknownMembers(w) }, // those that are given up are known
+		crashPositions, crashWithoutData, crashCannotStart,
+	} {
+		if m := step(&later); m != nil {
+			m.Means += " The servers that are given up keep running until the side that is kept can take over."
+			if m.Kind == steps.Refused {
+				m.Will = append(m.Will, "or keep the side that runs after all: galeratop recover --keep NODE")
+			}
+			return m
+		}
 	}
-	verdict := func(n *node) actions.Check {
-		return service.StartsAgain(w.Snapshot, w.hostOrder(steps.Order{Node: n.ID, Action: service.MarkAndBootstrap}))
-	}
-	if slices.ContainsFunc(kept, func(n *node) bool { return !needsMending(verdict(n)) }) {
-		return nil
-	}
-	m := w.refuseStart(kept[0], verdict(kept[0]))
-	m.Means += " " + why
-	if kept[0].state == unreadable {
-		return orWithout(kept[0], m)
-	}
-	m.Will = append(m.Will, "or stop the servers that are given up yourself: then no node serves clients")
-	return m
+	return nil
+}
+
+func crashCannotStart(w *world) *steps.Move {
+	_, refusal := w.firstToStart(w.candidates(), w.mayBootstrapLater)
+	return refusal
 }
 
 // orWithout adds to a refusal the way to go on without the node.
@@ -91,14 +99,14 @@ func orWithout(n *node, m *steps.Move) *steps.Move {
 
 // firstToStart returns the candidate to bootstrap from: the best, or its equal if preflight refuses the best. If it
 // refuses them all, the move says why.
-func (w *world) firstToStart(all []candidate) (candidate, *steps.Move) {
+func (w *world) firstToStart(all []candidate, mayStart func(*node, string) actions.Check) (candidate, *steps.Move) {
 	best := bestCandidate(all)
 	able := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool {
 		equal := c.Seqno == best.Seqno && c.safe() == best.safe()
-		return !equal || needsMending(w.mayStart(c.node, service.MarkAndBootstrap))
+		return !equal || needsMending(mayStart(c.node, service.MarkAndBootstrap))
 	})
 	if len(able) == 0 {
-		return best, orWithout(best.node, w.refuseStart(best.node, w.mayStart(best.node, service.MarkAndBootstrap)))
+		return best, orWithout(best.node, w.refuseStart(best.node, mayStart(best.node, service.MarkAndBootstrap)))
 	}
 	return bestCandidate(able), nil
 }

@@ -34,13 +34,13 @@ func TestTheNodeToBootstrapFromIsJudged(t *testing.T) {
 
 func TestTheLastServersAreNotStoppedForASideThatCannotStart(t *testing.T) {
 	for want, change := range map[string]func(fixture){
-		"parted act service-stop db1":                        func(fixture) {},
-		"parted ask read":                                    func(w fixture) { delete(w.Readings, "db3:3306") },
-		"parted refused words db3 is dead: host-unreachable": func(w fixture) { w.unreadable(3) },
-		"parted refused: galera-off (db3)": func(w fixture) {
+		"parted act service-stop db1":                func(fixture) {},
+		"parted ask read":                            func(w fixture) { delete(w.Readings, "db3:3306") },
+		"parted ask words db3 is dead: declare-lost": func(w fixture) { w.unreadable(3) },
+		"parted refused words db3 is dead: galera-off": func(w fixture) {
 			w.Readings["db3:3306"].State.Options.Value.Values["wsrep_on"] = "OFF"
 		},
-		"parted refused: data-unknown (db3)": func(w fixture) { w.Readings["db3:3306"].State.Data.Unknown = "no stat" },
+		"parted refused words db3 is dead: data-unknown": func(w fixture) { w.Readings["db3:3306"].State.Data.Unknown = "no stat" },
 	} {
 		w := oneStopped()
 		w.running(1)

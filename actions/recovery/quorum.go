@@ -155,12 +155,18 @@ func quorumIgnoredBootstrap(w *world) *steps.Move {
 	}
 	m := w.stopWaiting(n, "ignored-bootstrap", "which ignores pc.bootstrap", "the most advanced one",
 		"The setting was accepted but changed nothing: a server ignores it if its connection to the group calls itself Primary while the group does not. It serves no clients.")
+	w.coverStops(m, n)
+	return m
+}
+
+// coverStops makes the confirmation of m also cover stopping the other non-Primary nodes.
+func (w *world) coverStops(m *steps.Move, first *node) {
 	for _, o := range w.inState(nonPrimary) {
-		if o != n && m.Kind == steps.Act {
+		if o != first && m.Kind == steps.Act {
 			m.Covers = append(m.Covers, steps.Order{Node: o.ID, Action: service.Stop})
+			m.Will = append(m.Will, o.Name+" is stopped the same way")
 		}
 	}
-	return m
 }
 
 // mostAdvanced returns the node to make Primary: the highest seqno wins, then the largest component.
@@ -204,5 +210,6 @@ func quorumMake(w *world) *steps.Move {
 		}
 	}
 	w.coverStarts(&m, n)
-	return w.act(steps.Order{Node: n.ID, Action: opMakePrimary}, m)
+	m.Lost = append(m.Lost, w.lostByRollback(n, n.lastPosition().Seqno)...)
+	return w.stopForNewHistory(n, w.act(steps.Order{Node: n.ID, Action: opMakePrimary}, m))
 }

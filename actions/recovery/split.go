@@ -199,25 +199,16 @@ func (w *world) losers() []string {
 // ahead of the chosen node. The group will reuse their seqnos for other writes, and an IST would keep their own, so
 // they must come back by SST.
 func (w *world) givenUpBy(o steps.Order) []string {
-	var uuid string
-	var seqno int64
-	n := w.find(o.Node)
-	switch {
-	case bootstraps(o):
-		p := w.positionOf(n)
-		uuid, seqno = p.UUID, p.Seqno
-	case o.Action == opMakePrimary:
-		uuid, seqno = n.Status().ClusterStateUUID, n.Status().LastCommitted.Or(-1)
-	default:
-		return nil
+	switch n := w.find(o.Node); {
+	case w.startsHistory(o): // it no longer shares one with the others
+		return slices.DeleteFunc(ids(w.members), func(id string) bool { return id == o.Node })
+	case bootstraps(o), o.Action == opMakePrimary:
+		return ids(w.lostAhead(n.lastPosition()))
 	}
-	// A node that starts a new history no longer shares one with the others.
-	anew := bootstraps(o) && w.positionOf(n).torn
-	var out []string
-	for _, n := range w.members {
-		if p := w.positionOf(n); anew && n.ID != o.Node || n.dead && (!p.Exact() || p.UUID != uuid || p.Seqno > seqno) {
-			out = append(out, n.ID)
-		}
-	}
-	return out
+	return nil
+}
+
+// startsHistory reports whether an order gives the cluster a new state UUID.
+func (w *world) startsHistory(o steps.Order) bool {
+	return o.Action == opBootstrapAnew || (bootstraps(o) && w.positionOf(w.find(o.Node)).torn)
 }

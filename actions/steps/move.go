@@ -46,7 +46,7 @@ type Move struct {
 	// and runs without another confirmation.
 	Agreed bool
 	Plan   *actions.Plan // for Act: the plan for Order
-	// Instead is the alternative, if any, when a Watch makes no progress.
+	// Instead is the alternative, if any: when a Watch makes no progress, or to an Act that has a price.
 	Instead *Move
 	// Turns lists the nodes in processing order, if the procedure has one.
 	Turns []Turn

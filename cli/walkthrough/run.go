@@ -240,7 +240,7 @@ func (w *Walkthrough) watch(ctx context.Context, m *steps.Move) error {
 		switch {
 		case !open || l.text == quitWord:
 			return ErrLeft
-		case l.text == "i" && m.Instead != nil:
+		case l.text == insteadWord && m.Instead != nil:
 			return w.runAlternative(ctx, m.Instead)
 		}
 		return nil
@@ -249,7 +249,7 @@ func (w *Walkthrough) watch(ctx context.Context, m *steps.Move) error {
 	}
 }
 
-// runAlternative runs the move that is offered in case a wait is stuck.
+// runAlternative runs the move that is offered in place of a step, or in case a wait is stuck.
 func (w *Walkthrough) runAlternative(ctx context.Context, m *steps.Move) error {
 	switch m.Kind {
 	case steps.Act:
@@ -273,8 +273,14 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 	}
 	if m.Agreed {
 		w.Print("Confirmed with an earlier step; running it now.")
-	} else if ok, err := w.Confirm(ctx, word); err != nil || !ok {
-		return err
+	} else {
+		typed, err := w.confirmation(ctx, word, m.Instead != nil)
+		switch {
+		case err == nil && typed == insteadWord && m.Instead != nil:
+			return w.runAlternative(ctx, m.Instead)
+		case err != nil || typed != word:
+			return err
+		}
 	}
 	run, instead := w.Guide.Start(ctx, m)
 	if instead != nil {
@@ -296,18 +302,27 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 
 // Confirm prompts for word and reports whether it was typed.
 func (w *Walkthrough) Confirm(ctx context.Context, word string) (bool, error) {
+	typed, err := w.confirmation(ctx, word, false)
+	return err == nil && typed == word, err
+}
+
+// insteadWord shows the alternative to a step.
+const insteadWord = "i"
+
+// confirmation prompts for word, and returns what was typed.
+func (w *Walkthrough) confirmation(ctx context.Context, word string, hasAlternative bool) (string, error) {
 	typed, err := w.Prompt(ctx, "To do this, type "+word+"; Enter looks again, q leaves:")
 	if err != nil {
-		return false, err
+		return "", err
 	}
 	if declines(typed, word) {
-		return false, ErrLeft
+		return "", ErrLeft
 	}
 	w.shown = ""
-	if typed != word && typed != "" {
+	if typed != word && typed != "" && (typed != insteadWord || !hasAlternative) {
 		w.Print("That is not " + word + ". Nothing was done.")
 	}
-	return typed == word, nil
+	return typed, nil
 }
 
 // logGrace is how long a cancelled run gets to end its command and log that, when nobody wants to wait.

@@ -63,7 +63,11 @@ func (p *page) move(m *steps.Move) string {
 	if m.Kind == steps.Act {
 		p.plan(m.Plan)
 	}
-	if m.Instead != nil && m.Kind != steps.Done {
+	switch {
+	case m.Instead == nil || m.Kind == steps.Done:
+	case m.Kind == steps.Act:
+		p.part("  instead", m.Instead.Title+": i shows that plan")
+	default:
 		p.part("  instead", m.Instead.Title+": type i if nothing moves")
 	}
 	return p.text.String()

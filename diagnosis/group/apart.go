@@ -19,7 +19,8 @@ var apartRules = []rule.Rule{{
 func findApart(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for i := range v.Partings {
-		if p := &v.Partings[i]; !splitNow(v, p) {
+		// After a new history, no start can mix the data.
+		if p := &v.Partings[i]; !splitNow(v, p) && !p.NewHistory {
 			out = append(out, divergenceFinding(v, p))
 		}
 	}

@@ -154,7 +154,13 @@ func forAction(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	if m.Agreed {
 		return interaction{prompt: "Confirmed with an earlier step, starts automatically. Esc stops it", passive: true}
 	}
-	return byEnter("Enter: show the plan. Nothing runs until you confirm", "plan", (*Walkthrough).confirm)
+	t := byEnter("Enter: show the plan. Nothing runs until you confirm", "plan", (*Walkthrough).confirm)
+	if m.Instead != nil {
+		t.prompt += ". Or i: " + m.Instead.Title
+		t.hints = append(t.hints, console.Key("i", "instead"))
+		t.keys["i"] = (*Walkthrough).showAlternative
+	}
+	return t
 }
 
 func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {

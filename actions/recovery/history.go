@@ -1,0 +1,104 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// A node that is declared lost may be ahead, and its host may start it at any time. If the cluster has kept its history,
+// it then joins by IST with its own rows. So the cluster gets a new history, at the price of an SST for every other node.
+
+// lostAhead returns the nodes that were declared lost, and are not known to be at or behind a position.
+func (w *world) lostAhead(at host.Position) []*node {
+	return slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
+		p := w.positionOf(n)
+		return !n.dead || (p.Exact() && p.UUID == at.UUID && p.Seqno <= at.Seqno)
+	})
+}
+
+// withNewHistory returns the bootstrap that keeps lost nodes out. plain keeps the history: it stays on offer, and is
+// returned where no new history can be started.
+func (w *world) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
+	lost := slices.DeleteFunc(w.lostAhead(best.Position), func(n *node) bool {
+		p := w.positionOf(n)
+		return p.Exact() && p.UUID != best.UUID // it gets an SST in any case
+	})
+	if len(lost) == 0 || best.torn || plain.Kind != steps.Act {
+		return plain
+	}
+	m := steps.Move{
+		Title: "Bootstrap the cluster from " + best.Name + ", with a new history", Found: plain.Found,
+		Means: plain.Means + " " + whyNewHistory(lost), Lost: plain.Lost, GivesUp: plain.GivesUp,
+		Will: []string{best.Name + " keeps its rows, and takes writes"},
+	}
+	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n == best.node })
+	if len(rest) > 0 {
+		m.Will = append(m.Will, "the price: "+names(rest)+" "+phrase.Agree(len(rest), "needs", "need")+" a full copy (SST) too. "+
+			"That is a step of its own, and may block writes on "+best.Name+" while it runs")
+	}
+	anew := w.act(steps.Order{Node: best.ID, Action: opBootstrapAnew}, m)
+	if anew.Kind != steps.Act {
+		plain.Will = append(plain.Will, "no new history can be started, which would keep "+names(lost)+" out: "+anew.Means)
+		return plain
+	}
+	if len(rest) > 0 {
+		plain.Title = "Keep the history, so that " + names(rest) + " may come back by IST, and keep " + names(lost) + " out yourself"
+		anew.Instead = plain
+	}
+	return anew
+}
+
+func whyNewHistory(lost []*node) string {
+	return names(lost) + " may have newer rows, and could bring them back unnoticed, by IST. A new history makes that impossible."
+}
+
+// stopForNewHistory turns the step that makes a running node Primary into its stop, if a lost node may be ahead: only a
+// bootstrap starts a new history. The node serves no clients, and is stopped only if it is known to start again.
+func (w *world) stopForNewHistory(n *node, makePrimary *steps.Move) *steps.Move {
+	lost := w.lostAhead(n.lastPosition())
+	if len(lost) == 0 || makePrimary.Kind != steps.Act || !w.hasHostAccess() {
+		return makePrimary
+	}
+	if c, ok := service.ManagerCheck(opBootstrapAnew, n.ID, modelNodes(w.members), w.Hosts); ok && c.Verdict != actions.Met {
+		return makePrimary
+	}
+	if n.reading == nil {
+		return w.askRead([]*node{n}, whyNewHistory(lost))
+	}
+	stop := w.stopWaiting(n, "new-history", "to bootstrap the cluster with a new history", "the most advanced one",
+		whyNewHistory(lost)+" It takes a restart, and each other node then needs a full copy (SST).")
+	if stop.Kind != steps.Act || w.mayBootstrapLater(n, opBootstrapAnew).Verdict != actions.Met {
+		return makePrimary
+	}
+	w.coverStops(stop, n)
+	if !stop.Agreed {
+		makePrimary.Title = "Make " + n.Name + " Primary at once, and keep " + names(lost) + " out yourself"
+		stop.Instead = makePrimary
+	}
+	return stop
+}
+
+// containedIn returns the positions of the stopped nodes that, by their error logs, have nothing that a founder lacks.
+func (w *world) containedIn(founder string) map[string]host.Position {
+	all, out := w.candidates(), map[string]host.Position{}
+	i := slices.IndexFunc(all, func(c candidate) bool { return c.ID == founder })
+	for _, c := range all {
+		if i >= 0 && c.ID != founder && c.Seqno <= all[i].Seqno && w.sharedLineage([]candidate{c, all[i]}) {
+			out[c.ID] = c.Position
+		}
+	}
+	return out
+}
+
+// isContained reports whether a stopped node needs an SST only because this console has started a new history.
+func (w *world) isContained(n *node) bool {
+	at, ok := w.Choices.contained[n.ID]
+	return ok && n.state == isStopped && n.reading.Position() == at
+}
+
+const containedMeans = "The cluster has a new history, which it can only join by a full copy."
