@@ -64,7 +64,8 @@ func (r *run) names(ctx context.Context) ([]name, error) {
 			if err != nil {
 				break
 			}
-			sql := "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = " + quote.Literal(schema) + " AND TABLE_TYPE <> 'TEMPORARY'"
+			sql := "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = " + quote.Literal(schema) +
+				" AND TABLE_TYPE <> 'TEMPORARY'"
 			err = r.query(ctx, s, sql, 1, func(row ask.Row) {
 				if table := strings.Clone(row.Raw(0)); Wanted(r.Tables, schema, table) {
 					has[i] = append(has[i], name{schema, table})

@@ -161,7 +161,8 @@ func changeSource(c *Case) []string {
 		return nil
 	}
 	host, port, _ := net.SplitHostPort(to.Address)
-	change := "CHANGE REPLICATION SOURCE TO SOURCE_HOST = " + quote.Plain(host) + ", SOURCE_PORT = " + port + " FOR CHANNEL " + quote.Plain(l.Connection)
+	change := "CHANGE REPLICATION SOURCE TO SOURCE_HOST = " + quote.Plain(host) + ", SOURCE_PORT = " + port +
+		" FOR CHANNEL " + quote.Plain(l.Connection)
 	if mySQLBefore(c.node, saysSource) {
 		change = "CHANGE MASTER TO MASTER_HOST = " + quote.Plain(host) + ", MASTER_PORT = " + port +
 			" FOR CHANNEL " + quote.Plain(l.Connection)

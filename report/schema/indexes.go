@@ -79,13 +79,15 @@ func unused(s *indexedScope, t *Table) []fault {
 		}
 		switch {
 		case x.Hidden:
-			f.Do, f.SQL, f.Cost = []string{"It is hidden from queries. If nothing has become slower since, drop it."}, s.alter(t, "DROP INDEX "+quote.Name(x.Name)), dropIndexCost
+			f.Do = []string{"It is hidden from queries. If nothing has become slower since, drop it."}
+			f.SQL, f.Cost = s.alter(t, "DROP INDEX "+quote.Name(x.Name)), dropIndexCost
 		case s.Invisible && s.MariaDB:
 			f.SQL = s.alter(t, "ALTER INDEX "+quote.Name(x.Name)+" IGNORED")
 		case s.Invisible:
 			f.SQL = s.alter(t, "ALTER INDEX "+quote.Name(x.Name)+" INVISIBLE")
 		default:
-			f.Do, f.SQL, f.Cost = []string{"Drop it, unless month-end or year-end reports need it."}, s.alter(t, "DROP INDEX "+quote.Name(x.Name)), dropIndexCost
+			f.Do = []string{"Drop it, unless month-end or year-end reports need it."}
+			f.SQL, f.Cost = s.alter(t, "DROP INDEX "+quote.Name(x.Name)), dropIndexCost
 		}
 		out = append(out, f)
 	}
