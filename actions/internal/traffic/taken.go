@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -30,6 +31,29 @@ func Taken(h *actions.History, part string, n *model.Node) (out []actions.Place)
 		}
 	}
 	return out
+}
+
+// Lack says which clients have no node but this one: those of the cluster, or of a pool in which it was taken out. It returns
+// "" if all have another. A pool that a person has agreed to empty does not count.
+func Lack(s *model.Snapshot, node string, taken []actions.Place, declared []string) string {
+	ruling := judge.Of(s)
+	if next := ruling.Without(node); len(next.To) == 0 {
+		return "no other node can take " + string(next.Role)
+	}
+	for i := range s.Balancers {
+		b := &s.Balancers[i]
+		for _, pool := range b.Pools() {
+			ours := func(be model.Backend) bool { return be.Node == node && !be.State.In() && covers(taken, b, be) }
+			agreed := isDoor(pool) || slices.Contains(declared, new(Shift).emptying(pool[0].Pool).Words)
+			if !b.Up() || agreed || pool[0].Reserve || !slices.ContainsFunc(pool, ours) {
+				continue
+			}
+			if next, _ := ruling.WithoutIn(pool, node); len(next.To) == 0 {
+				return "pool " + pool[0].Pool + " of " + b.Name + " has no other node"
+			}
+		}
+	}
+	return ""
 }
 
 // mayHaveRun allows for a console that died between a command and its record, and for a reply that was lost.
