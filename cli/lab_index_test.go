@@ -2,9 +2,11 @@ package cli
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -87,6 +89,47 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 		t.Error("the witness has not noticed a plain ALTER")
 	}
 	checksums(t, c, "sbtest.sbtest1")
+}
+
+func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
+	c := patientCluster(t)
+	mustExec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
+	f := startFront(t, c, nil)
+	out := &typist{answers: []string{"shop"}}
+	ended := make(chan error, 1)
+	go func() {
+		ended <- alterLab(t, c, actiontest.TempAudit(t), f.toml(), runOptions{statement: "CREATE INDEX by_a ON shop.t (a)"}, out)
+	}()
+	await := func(what string, ok func() bool) {
+		t.Helper()
+		for end := time.Now().Add(time.Minute); !ok(); time.Sleep(100 * time.Millisecond) {
+			if time.Now().After(end) {
+				t.Fatalf("not seen: %s\n%s", what, out)
+			}
+		}
+	}
+	await("a drain", func() bool { return f.held() != "" })
+	others := slices.DeleteFunc(slices.Clone(c.Nodes()), func(n *cluster.Node) bool { return strings.Contains(f.held(), n.Name) })
+	actiontest.Must(t, others[0].Stop(t.Context()))
+	await("a wait", func() bool { return strings.Contains(out.String(), others[0].Name+" does not answer") })
+	if f.held() == "" {
+		t.Error("it was returned while clients had another node")
+	}
+	actiontest.Must(t, others[1].Stop(t.Context()))
+	await("the return", func() bool { return f.held() == "" })
+	await("a client that is served", func() bool {
+		db, err := sql.Open("mysql", "monitor:monitor@tcp("+f.binds[0]+")/")
+		actiontest.Must(t, err)
+		defer func() { _ = db.Close() }()
+		return db.PingContext(t.Context()) == nil
+	})
+	for _, n := range others {
+		actiontest.Must(t, n.Start(t.Context()))
+	}
+	actiontest.Must(t, <-ended)
+	if has, held := nodesWith(t, c, "shop.t", "by_a"), f.held(); has != "db1 db2 db3" || held != "" {
+		t.Errorf("the index is on %q; out afterwards: %q", has, held)
+	}
 }
 
 func TestDDLRunOnARealCluster(t *testing.T) {

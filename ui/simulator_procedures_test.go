@@ -264,6 +264,28 @@ func TestWhatAnAbortedRestartHasLeftIsUndoneInTheConsole(t *testing.T) {
 	})
 }
 
+func TestAPausedRestartReturnsItsNodeBehindAClosedScreen(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, sim := onIncident(t, console.Options{})
+		s.Press(":", "rolling restart", "Enter").shows("Type shop-prod")
+		s.Press("shop-prod", "Enter").shows("left to disconnect").Press("p").shows("paused;", "WAS DRAINED").Press("Esc")
+		h, err := (&actions.Audit{Path: s.audit}).History("shop-prod")
+		actiontest.Must(t, err)
+		for _, name := range []string{"db1", "db2", "db3"} {
+			if name != h.Runs[0].Steps[0].Node {
+				actiontest.Must(t, sim.Do(demo.Action{Do: demo.Stop, Node: name}))
+			}
+		}
+		time.Sleep(15 * time.Second) // on synctest's clock
+		h, err = (&actions.Audit{Path: s.audit}).History("shop-prod")
+		actiontest.Must(t, err)
+		if len(h.Runs) != 2 || h.Runs[1].Action != "undrain" || h.Runs[1].Stage != actions.Done.String() {
+			t.Errorf("%+v", h.Runs)
+		}
+	})
+}
+
 func TestAReadOnlyConsoleRestartsNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -36,6 +36,7 @@ type Assistant struct {
 	proc      *actions.Procedure // nil until the write rates are known
 	begun     bool               // it is in the journal
 	leads     bool               // this console runs its steps
+	confirmed string             // ID of the procedure for which the cluster's name was typed here
 	ran       bool               // it has run one
 	mended    string             // see View
 	declared  []string           // likewise
@@ -106,9 +107,12 @@ func (a *Assistant) Refresh(ctx context.Context) {
 		return
 	}
 	v := &View{Session: a.Session, Hosts: a.Hosts}
-	if index != nil {
+	switch back := a.Needed(); {
+	case earlier != nil && back != nil && back.Kind == steps.Act: // a host that is lost would hold it up
+		v.copies, v.Readings = earlier.copies, earlier.Readings
+	case index != nil:
 		v.copies = alter.Read(ctx, a.Runner, index.Table, cmp.Or(earlier, v).copies)
-	} else {
+	default:
 		v.Readings = a.readHosts(ctx, s.Members(), cached)
 	}
 	err := a.readJournal(v)
@@ -167,6 +171,7 @@ func (a *Assistant) currentView() *View {
 	v.Snapshot, v.Now = a.Runner.Latest(), a.now()
 	v.Attempts, v.Logs, v.Mended = a.Runner.Attempts(), a.Runner.Logs(), a.mended
 	v.Declared = a.declared
+	v.onlooker = !a.begun || a.proc.ID != a.confirmed
 	return &v
 }
 
@@ -279,7 +284,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 		return errors.New("nothing was started: " + old)
 	}
 	if a.begun {
-		a.leads, a.mended = true, m.Question.Attempt
+		a.leads, a.confirmed, a.mended = true, a.proc.ID, m.Question.Attempt
 		return a.setState(Begun)
 	}
 	o, err := OrderOf(a.proc)
@@ -293,7 +298,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if err != nil {
 		return err
 	}
-	a.proc, a.begun, a.leads = p, true, true
+	a.proc, a.begun, a.leads, a.confirmed = p, true, true, p.ID
 	a.at = time.Time{}
 	return nil
 }
@@ -323,12 +328,16 @@ func (a *Assistant) Pause() error {
 func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps.Move) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if m.Kind != steps.Act || (!a.leads && m.Code != codeUndo) {
+	if m.Kind != steps.Act || (!a.leads && m.Code != codeUndo && m.Code != codeNeeded) {
 		return nil, a.withSituation(&steps.Move{Kind: steps.Watch, Title: "Checking the cluster and its hosts"})
 	}
 	a.dropCache()
 	a.ran = true
-	return a.Runner.Start(ctx, m.Plan), nil
+	run := a.Runner.Start(ctx, m.Plan)
+	if m.Plan.Action == drain {
+		go a.cancelIfLast(ctx, run, m.Node)
+	}
+	return run, nil
 }
 
 // Ended drops the cached readings.

@@ -30,6 +30,9 @@ func (t *progress) takeOut() *Move {
 		recent := slices.DeleteFunc(t.runsOf(t.member, drain), func(r actions.PastRun) bool { return r.Began.Before(t.procedure.At) })
 		if len(recent) >= maxDrains {
 			why := "something keeps putting it back: " + traffic.Whereabouts(t.Snapshot, t.node.ID)
+			if drained == nil && t.lastSent(traffic.Undrain) != nil {
+				why = "it was returned several times, since clients had no other node"
+			}
 			return &Move{Kind: Stopped, Code: traffic.CodePutBack, Node: t.member.Name, Why: why}
 		}
 		return new(t.actOrAsk(p))

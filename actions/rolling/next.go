@@ -77,7 +77,8 @@ type View struct {
 	Mended   string                      // ID of the failed start after which the operator said to continue
 	Declared []string                    // the phrases that the operator has typed about load balancers
 
-	copies alter.Copies // the table of an index change
+	copies   alter.Copies // the table of an index change
+	onlooker bool         // the procedure was not confirmed in this process
 }
 
 // Next returns the next move of a procedure.
@@ -92,6 +93,9 @@ func Next(v *View, p *actions.Procedure) Move {
 	if a := t.unmended(); a != nil && m.Kind != Finished && m.Kind != Refused {
 		m = Move{Kind: Stopped, Code: service.CodeStartFailed, Node: t.member.Name, Attempt: a}
 		m.Why = t.member.Name + ": its start failed: " + a.Cause()
+	}
+	if back := t.needed(); back != nil && back.Kind == Act { // ahead of every wait, refusal and end
+		m = *back
 	}
 	m.standing, m.undo = t.standing()
 	if m.Kind == Finished || m.Kind == Stopped || m.Kind == Refused {
@@ -112,6 +116,7 @@ type progress struct {
 	member    Member      // the current member
 	node      *model.Node // its node; nil if none is left or it is not in the snapshot
 	last      *actions.PastRun
+	urgent    bool // clients need the node
 }
 
 // partition splits the members into done and remaining.

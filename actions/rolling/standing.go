@@ -56,7 +56,7 @@ func (t *progress) standingOfNode() (text string, undo *Move) {
 }
 
 func (t *progress) standingDrain() (text string, undo *Move) {
-	o := traffic.Order{Node: t.node.ID, Limited: true, Places: traffic.Taken(t.History, t.procedure.ID, t.node)}
+	o := traffic.Order{Node: t.node.ID, Limited: true, Places: t.taken()}
 	o.Server = t.isSignalling()
 	if o.Server {
 		text = "WAS DRAINED and stays so until someone undrains it"
@@ -121,24 +121,34 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 		return &steps.Move{Kind: steps.Done}
 	}
 	v := a.currentView()
-	var err error
-	if v.History, err = a.Audit.History(a.cluster()); err != nil {
+	t, err := a.progressNow(v)
+	if err != nil {
 		return &steps.Move{Kind: steps.Done, Left: []string{"not known: " + model.Printable(err.Error(), 300)}}
 	}
 	// The snapshot may be older than the last command.
 	reread, cancel := context.WithTimeout(context.WithoutCancel(ctx), rereadLimit)
 	defer cancel()
 	v.Snapshot.Balancers = traffic.Reread(reread, a.Runner, v.Snapshot.Balancers)
-	o := a.order()
-	t := &progress{View: v, procedure: a.proc, order: &o}
-	t.partition()
 	left, undo := t.standing()
 	if undo == nil {
 		return &steps.Move{Kind: steps.Done, Left: left}
 	}
 	out := a.undoStep(v.Snapshot, undo)
+	if back := t.needed(); back != nil && back.Kind == Act {
+		out = a.neededStep(v.Snapshot, back)
+	}
 	out.Left = left
 	return out
+}
+
+// progressNow returns the procedure's state by the journal as it is now, which it puts into the view.
+func (a *Assistant) progressNow(v *View) (_ *progress, err error) {
+	if v.History, err = a.Audit.History(a.cluster()); err != nil {
+		return nil, err
+	}
+	t := &progress{View: v, procedure: a.proc, order: new(a.order())}
+	t.partition()
+	return t, nil
 }
 
 // undoStep converts a move of standing.
@@ -154,7 +164,7 @@ func (a *Assistant) undoStep(s *model.Snapshot, m *Move) *steps.Move {
 }
 
 // Close is for a console that quits. If it has run steps of a restart that is unfinished or has left something out of
-// service, the error says so.
+// service, the error says so. It first calls ReturnNeeded.
 func (a *Assistant) Close(ctx context.Context) error {
 	a.mutex.Lock()
 	ran, open := a.ran, a.begun && (a.proc.State == Begun || a.proc.State == Paused)
@@ -165,7 +175,8 @@ func (a *Assistant) Close(ctx context.Context) error {
 	}
 	ended, cancel := context.WithCancel(ctx)
 	cancel() // no host is read
-	left := a.Standing(ended).Left
+	left := a.ReturnNeeded(ctx)
+	left = append(left, a.Standing(ended).Left...)
 	if open && index {
 		left = append(left, "the index change is unfinished: galeratop ddl --resume continues it, and --undo takes it back")
 	} else if open {

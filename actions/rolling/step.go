@@ -55,6 +55,10 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		a.guide(out, s, &o)
 	}
 	switch {
+	case m.Code == codeNeeded:
+		back := a.neededStep(s, &m)
+		back.Turns, back.Left = out.Turns, out.Left
+		return back
 	case m.Kind == Finished:
 		out.Kind, out.Unattended = steps.Done, false
 		out.Aborted = m.Code == codeAborted

@@ -39,6 +39,9 @@ func (w *Walkthrough) leave(ctx context.Context) {
 		w.showFolded(m)
 		err = w.follow(ctx, m)
 	}
+	if w.returnNeeded(ctx) {
+		m = g.Standing(ctx)
+	}
 	w.printLeft(m.Left)
 	if m.Kind != steps.Done {
 		w.Print("To undo it later, press a on the node in the console: Start if it is stopped, then Undrain.")

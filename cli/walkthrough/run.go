@@ -66,17 +66,24 @@ func (w *Walkthrough) Print(text string) {
 
 func (w *Walkthrough) printNodeLine(node, text string) { w.Print("  " + node + ": " + text) }
 
-// Prompt prints text and reads a line. It returns ErrLeft for q.
+// Prompt prints text and reads a line. It returns ErrLeft for q, and an empty line if a step cannot wait for the answer.
 func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 	w.input.promptedAt = time.Now()
 	w.mutex.Lock()
 	_, _ = fmt.Fprint(w.out, text+" ")
 	w.mutex.Unlock()
-	return w.input.next(ctx, func(text string) {
+	waiting, stop := w.untilNeeded(ctx)
+	defer stop()
+	line, err := w.input.next(waiting, func(text string) {
 		if text != "" {
 			w.Print(fmt.Sprintf("(%q was typed before the question, and was ignored)", model.Printable(text, 80)))
 		}
 	})
+	if err != nil && waiting.Err() != nil && ctx.Err() == nil {
+		w.Print("")
+		return "", nil
+	}
+	return line, err
 }
 
 // Run works through the steps. It returns nil only if the procedure is complete; otherwise it has said what is left,

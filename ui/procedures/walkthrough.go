@@ -43,6 +43,7 @@ type Walkthrough struct {
 	markedLine    int  // its line in the body
 	scrollPending bool // scroll it into view
 	unseen        bool // it stopped while the screen was closed
+	keepsOut      bool // it has a node out of service, which clients may come to need
 }
 
 var (
@@ -67,7 +68,7 @@ func (w *Walkthrough) show(s *console.Console) {
 
 // Demand returns the data that steps are derived from, while they are shown or go on in the background.
 func (w *Walkthrough) Demand() model.Subject {
-	if !w.open && !w.unattended() {
+	if !w.follows() {
 		return 0
 	}
 	return dialogs.ActionDemand | w.demand
@@ -86,9 +87,12 @@ func (w *Walkthrough) stepRunning() bool { return w.run != nil }
 // unattended reports whether the procedure continues without the user.
 func (w *Walkthrough) unattended() bool { return w.move != nil && w.move.Unattended }
 
+// follows reports whether the next step is of interest.
+func (w *Walkthrough) follows() bool { return w.open || w.unattended() || w.keepsOut }
+
 // Poll asks the guide for the next step after each snapshot, and when the feed goes stale.
 func (w *Walkthrough) Poll(s *console.Console) tea.Cmd {
-	if !w.open && !w.unattended() || w.polling || w.busy != "" || w.stepRunning() {
+	if !w.follows() || w.polling || w.busy != "" || w.stepRunning() {
 		return nil
 	}
 	quiet := s.StaleFor() != ""
@@ -146,7 +150,7 @@ func (w *Walkthrough) Hold() {
 
 // applyHold returns m, with its earlier confirmation revoked if the user has pressed Esc since.
 func (w *Walkthrough) applyHold(m *steps.Move) *steps.Move {
-	if !w.held || !m.Agreed {
+	if !w.held || !m.Agreed || m.Unattended {
 		return m
 	}
 	out := *m
@@ -160,6 +164,9 @@ func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
 	before := w.shown()
 	w.unseen = w.unseen || !w.open && w.unattended() && !m.Unattended
 	w.move = w.applyHold(m)
+	if m.Turns != nil {
+		w.keepsOut = len(m.Left) > 0
+	}
 	w.instead = w.instead && keepsAlternative(m, before)
 	same := before != nil && StepID(before) == StepID(w.shown())
 	if !same {

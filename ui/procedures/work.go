@@ -124,7 +124,7 @@ func (w *Walkthrough) startStep(s *console.Console, plan *actions.Plan) tea.Cmd 
 
 // started tracks a step that has begun to run.
 func (w *Walkthrough) started(s *console.Console, m *steps.Move, run steps.Run) tea.Cmd {
-	if m.Agreed && w.held {
+	if m.Agreed && w.held && !m.Unattended {
 		run.Cancel()
 	}
 	g := w.guide
