@@ -83,17 +83,29 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 			return gather.Node(ctx, &s.hosts, snap, n)
 		}
 	}
-	return errors.Join(ui.Run(ctx, feed, opt), unfinishedRestart(ctx, opt.Rolling))
+	return errors.Join(ui.Run(ctx, feed, opt), unfinishedRestart(ctx, opt.Rolling, feed))
 }
 
 // unfinishedRestart returns an error that says what is left, if the console was closed in the middle of its own
 // restart.
-func unfinishedRestart(ctx context.Context, r console.Roller) error {
+func unfinishedRestart(ctx context.Context, r console.Roller, feed console.Feed) error {
 	guide, ok := r.(*rolling.Assistant)
 	if !ok {
 		return nil
 	}
-	return guide.Close(ctx)
+	closed := make(chan error)
+	go func() { closed <- guide.Close(ctx) }()
+	for snapshots := feed.Snapshots(); ; { // it may have to return a node, and no screen passes them on any more
+		select {
+		case err := <-closed:
+			return err
+		case s, open := <-snapshots:
+			guide.Runner.Observe(s)
+			if !open {
+				return <-closed
+			}
+		}
+	}
 }
 
 // bundleWriter returns a function that writes the console's snapshots to a bundle in the working directory.

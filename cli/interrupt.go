@@ -34,3 +34,10 @@ func (a *app) pastInterrupt(ctx context.Context) (context.Context, context.Cance
 	}()
 	return lasting, cancel
 }
+
+// pastSignals returns the context for a collector, which ends with ctx only until started is called. From then on it
+// outlives any signal: a process that ends may still have to return a node to its clients.
+func pastSignals(ctx context.Context) (polling context.Context, started func() bool) {
+	polling, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	return polling, context.AfterFunc(ctx, cancel)
+}

@@ -47,7 +47,9 @@ func (a *app) startWalkthrough(
 	lasting, end := a.pastInterrupt(ctx)
 	started := context.AfterFunc(ctx, end) // until then there is nothing to undo
 	defer started()
-	first, stopPolling, err := startMembers(lasting, col, t)
+	polling, polls := pastSignals(ctx)
+	first, stopPolling, err := startMembers(polling, col, t)
+	polls()
 	if err != nil {
 		end()
 		return nil, nil, err

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
 func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
@@ -46,6 +48,8 @@ type typist struct {
 	// interruptAt lists the texts at which Ctrl-C is pressed, in order.
 	interruptAt []string
 	interrupt   func()
+	// meanwhile, if set, is called first at each of those texts, and returns the signal that is sent instead. nil is none.
+	meanwhile func() os.Signal
 }
 
 func (s *typist) Write(p []byte) (int, error) {
@@ -94,7 +98,16 @@ func rollWith(
 	defer cancel()
 	if out.interruptAt != nil {
 		a.signals = make(chan os.Signal, 2)
-		out.interrupt = func() { cancel(); a.signals <- os.Interrupt }
+		out.interrupt = func() {
+			sent := os.Interrupt
+			if out.meanwhile != nil {
+				sent = out.meanwhile()
+			}
+			if sent != nil {
+				cancel()
+				a.signals <- sent
+			}
+		}
 	}
 	err = a.rollTarget(ctx, target, hosts, o, audit)
 	return out.String(), err
@@ -222,6 +235,49 @@ func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
 				o.abort = true
 				if text, err := runRollingRestart(t, sim, audit, o, "q"); !errors.Is(err, walkthrough.ErrAborted) {
 					t.Errorf("%v\n%s", err, text)
+				}
+			})
+		})
+	}
+}
+
+func TestARollingRestartReturnsItsNodeWhenClientsHaveNoOther(t *testing.T) {
+	const drained = "left to disconnect"
+	for name, c := range map[string]struct {
+		at        []string // the others fail at the last, and Ctrl-C is pressed at those before
+		balancers int
+		signal    os.Signal
+		ran       string
+	}{
+		"while it waits":        {at: []string{drained}, ran: "drain undrain"},
+		"while a drain waits":   {at: []string{"waiting for its clients to leave"}, balancers: 1, ran: "undrain"},
+		"at a question":         {at: []string{drained, "To do this"}, ran: "drain undrain"},
+		"at Ctrl-C":             {at: []string{drained}, signal: os.Interrupt, ran: "drain undrain"},
+		"with no terminal left": {at: []string{drained}, signal: syscall.SIGHUP, ran: "drain undrain"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("XDG_STATE_HOME", t.TempDir())
+			synctest.Test(t, func(t *testing.T) {
+				fronts := group.Balancing{Balancers: c.balancers, OneWriter: true, Pooled: true}
+				sim, audit := simulate(t, demo.Options{Threads: 4, Seed: 2, Balancing: fronts}), actiontest.TempAudit(t)
+				hands := &typist{answers: []string{"shop"}, interruptAt: c.at}
+				hands.meanwhile = func() os.Signal {
+					if len(hands.interruptAt) > 0 {
+						return os.Interrupt
+					}
+					h, err := audit.History("shop")
+					actiontest.Must(t, err)
+					for _, name := range []string{"db1", "db2", "db3"} {
+						if name != h.Runs[0].Steps[0].Node {
+							actiontest.Must(t, sim.Do(demo.Action{Do: demo.Set, Node: name, Text: "read_only=ON"}))
+						}
+					}
+					time.Sleep(time.Minute) // on synctest's clock
+					return c.signal
+				}
+				text, err := rollWith(t, sim, demoHosts(sim), audit, rollingOptions{drain: time.Hour}, hands)
+				if ran := journalOf(t, audit); err == nil || ran != c.ran {
+					t.Errorf("%v after %s\n%s", err, ran, text)
 				}
 			})
 		})

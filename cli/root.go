@@ -60,7 +60,9 @@ func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
 	}
 	hosts := hostsOf(t)
 	c := a.watcher(t, hosts)
-	first, stop, err := start(ctx, c, t, wait)
+	polling, started := pastSignals(ctx)
+	first, stop, err := start(polling, c, t, wait)
+	started()
 	if err != nil {
 		return err
 	}
