@@ -141,12 +141,18 @@ func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o runOptions) er
 	return nil
 }
 
-// unfinishedIndex reads this user's journal for the diagnosis. A journal that is damaged is reported by any action.
 func unfinishedIndex(cluster string) *model.IndexChange {
+	return alter.Standing(ownHistory(cluster), time.Now())
+}
+
+func ownDesyncs(cluster string) []model.OwnDesync { return alter.Desyncs(ownHistory(cluster)) }
+
+// ownHistory reads this user's journal for the diagnosis. A journal that is damaged is reported by any action.
+func ownHistory(cluster string) *actions.History {
 	path, err := actions.AuditPath()
 	if err != nil {
-		return nil
+		return &actions.History{}
 	}
 	h, _ := (&actions.Audit{Path: path}).History(cluster)
-	return alter.Standing(h, time.Now())
+	return h
 }

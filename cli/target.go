@@ -101,7 +101,7 @@ func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
 		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits, Balancers: balancersOf(t),
-		IndexChange: unfinishedIndex, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
+		IndexChange: unfinishedIndex, OwnDesyncs: ownDesyncs, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
 	}
 	if t.Pods != nil {
 		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members

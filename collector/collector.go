@@ -59,6 +59,8 @@ type Options struct {
 	NextStart func(ctx context.Context, n *model.Node) *model.NextStart
 	// IndexChange reads a cluster's unfinished index change from the journal. It is optional, and may return nil.
 	IndexChange func(cluster string) *model.IndexChange
+	// OwnDesyncs reads from the journal who has desynced which node. It is optional, and needs IndexChange.
+	OwnDesyncs func(cluster string) []model.OwnDesync
 	// Backups finds the last backup, every few minutes. It is optional.
 	Backups func(ctx context.Context, members []*model.Node) model.Backups
 	// BackupMaxAge is the age from which that backup is a finding; 0 for none.

@@ -2,42 +2,50 @@ package collector
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
-// How often the journal is read, with and without an unfinished change in it.
+// How often the journal is read: with an unfinished change in it or a desynced node, and without.
 const (
 	journalBusy = 2 * time.Second
 	journalIdle = 15 * time.Second
 )
 
-// journalReader keeps what the journal last said of an index change.
+// journalReader keeps what the journal last said of an index change, and of desyncs.
 type journalReader struct {
-	change *model.IndexChange
-	due    time.Time
-	errand statefile.Errand
+	change  *model.IndexChange
+	desyncs []model.OwnDesync
+	asked   time.Time
+	errand  statefile.Errand
 }
 
 func (a *assembler) fillIndexChange(s *model.Snapshot) {
-	j, read, cluster := &a.journal, a.c.options.IndexChange, s.Cluster
-	s.IndexChange = j.change
-	if read == nil || cluster == "" || s.At.Before(j.due) {
+	j, o, cluster, pause := &a.journal, &a.c.options, s.Cluster, journalIdle
+	s.IndexChange, s.OwnDesyncs = j.change, j.desyncs
+	desynced := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Status().DesyncCount.V > 0 })
+	if j.change != nil || desynced {
+		pause = journalBusy
+	}
+	if o.IndexChange == nil || cluster == "" || s.At.Sub(j.asked) < pause {
 		return
 	}
-	j.due = s.At.Add(journalIdle)
+	j.asked = s.At
 	a.background(func(context.Context) func() {
-		var found *model.IndexChange
-		if !j.errand.Try(statefile.Patience, func() { found = read(cluster) }) {
-			return func() {}
-		}
-		return func() {
-			j.change = found
-			if found != nil {
-				j.due = time.Now().Add(journalBusy)
+		var change *model.IndexChange
+		var desyncs []model.OwnDesync
+		read := func() {
+			change = o.IndexChange(cluster)
+			if desynced && o.OwnDesyncs != nil {
+				desyncs = o.OwnDesyncs(cluster)
 			}
 		}
+		if !j.errand.Try(statefile.Patience, read) {
+			return func() {}
+		}
+		return func() { j.change, j.desyncs = change, desyncs }
 	})
 }

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -84,6 +85,27 @@ func TestADesyncByHandIsReportedAtOnceAndBecomesAWarning(t *testing.T) {
 		{rule: "desync-left", name: "recent", facts: "db2", level: model.LevelNotice, bad: desync, near: over},
 		{rule: "desync-left", name: "forgotten", facts: "db2", level: model.LevelWarning, seconds: 302, bad: desync},
 	})
+}
+
+func TestADesyncIsOursOnlyIfTheServerHasRunSince(t *testing.T) {
+	for ago, ours := range map[time.Duration]bool{time.Minute: true, 2 * time.Hour: false} {
+		s := &model.Snapshot{At: modeltest.HealthyStart, Nodes: modeltest.Healthy(0)}
+		n := s.Nodes[1]
+		modeltest.Donate(n)
+		modeltest.Set(n, "wsrep_desync", "ON")
+		n.Sample.Status.Uptime = model.N(3600)
+		s.OwnDesyncs = []model.OwnDesync{{Node: n.Name, Address: n.Address, User: "ann", Host: "jump", At: s.At.Add(-ago)}}
+		galera.Complete(s)
+		d := newDiagnosis(ownRules())
+		for range 5 { // until it is confirmed
+			s.Tick, s.At = s.Tick+1, s.At.Add(time.Second)
+			n.Sample.At = s.At
+			d.Next(s)
+		}
+		if f := findingOf(s, "desync-left"); f == nil || strings.Contains(f.Title, "ann") != ours {
+			t.Errorf("%v ago: %+v", ago, f)
+		}
+	}
 }
 
 func TestAnIndexChangeWarnsOnceItIsLeft(t *testing.T) {

@@ -22,3 +22,11 @@ type IndexChange struct {
 	At       time.Time // of that step
 	Running  bool      // a console is at work on it
 }
+
+// OwnDesync is a desync that this machine's journal has, and whose end it has not.
+type OwnDesync struct {
+	Node, Address string // name and address at that time
+	User, Host    string // who did it, and from where
+	For           string // the index change or the action
+	At            time.Time
+}

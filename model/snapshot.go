@@ -43,6 +43,8 @@ type Snapshot struct {
 	Backups *Backups `json:"backups,omitempty"`
 	// IndexChange is the one that is unfinished, if any. Only its finding is recorded.
 	IndexChange *IndexChange `json:"-"`
+	// OwnDesyncs are those made with galeratop. Only their findings are recorded.
+	OwnDesyncs []OwnDesync `json:"-"`
 	// Untraced lists the nodes for which no error log with their view history is available.
 	Untraced []string  `json:"-"`
 	Founded  *Founding `json:"founded,omitempty"` // set after a recent bootstrap that lost other nodes' writes

@@ -1,6 +1,8 @@
 package configuration
 
 import (
+	"time"
+
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 )
@@ -30,4 +32,19 @@ func findHalfChanged(v *rule.View) []model.Finding {
 		f.Do = []string{"Make no other change to this table until it is done, and do not resync or undrain its node."}
 	}
 	return []model.Finding{f}
+}
+
+// desyncShows is how long a desync may take to show in the samples.
+const desyncShows = 10 * time.Second
+
+// ownDesync returns the journal's record of a node's desync. It is nil if there is none, or that desync is known to have ended.
+func ownDesync(v *rule.View, n *model.Node) *model.OwnDesync {
+	started := n.Sample.At.Add(-time.Duration(n.Status().Uptime.V) * time.Second)
+	for _, d := range v.OwnDesyncs {
+		ended := started.After(d.At) || v.Past.Node(n.ID).NotDesynced.After(d.At.Add(desyncShows))
+		if (d.Address == n.Address || d.Node == n.Name) && !ended {
+			return &d
+		}
+	}
+	return nil
 }

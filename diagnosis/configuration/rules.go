@@ -164,7 +164,7 @@ func desyncLeft(v *rule.View) []model.Finding {
 				rule.Reported(n, "wsrep_local_recv_queue", n.Status().RecvQueue.Text()),
 			},
 		}
-		out = append(out, explainDesync(f, n))
+		out = append(out, explainDesync(f, n, ownDesync(v, n)))
 	}
 	return out
 }

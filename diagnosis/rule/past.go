@@ -30,6 +30,7 @@ type NodePast struct {
 	State       model.State         // of the last sample
 	StateSince  time.Time           // when it entered State
 	Desynced    time.Time           // time of the first status with desync_count > 0; zero if not desynced
+	NotDesynced time.Time           // time of the last status with desync_count = 0
 	ViewChanges []time.Time         // when the view changed, in the last ten minutes
 	confID      model.Num           // the last that was known
 	LastPrimary time.Time           // when it was last seen in a Primary Component
@@ -103,7 +104,7 @@ func (p *NodePast) update(n *model.Node, now time.Time) {
 			p.Desynced = v.At.Add(-1)
 		}
 	case !desynced:
-		p.Desynced = time.Time{}
+		p.Desynced, p.NotDesynced = time.Time{}, n.Sample.At
 	}
 	if st.ConfID.Known {
 		if p.confID.Known && st.ConfID != p.confID {

@@ -99,3 +99,29 @@ func Standing(h *actions.History, now time.Time) *model.IndexChange {
 	}
 	return nil
 }
+
+// Desyncs returns the desyncs that no later run has ended, those of a drain too.
+func Desyncs(h *actions.History) (out []model.OwnDesync) {
+	p, o := Unfinished(h)
+	for _, r := range h.Runs {
+		for _, s := range r.Steps {
+			value, sets := strings.CutPrefix(s.Text, "SET GLOBAL wsrep_desync = ")
+			notSent := r.Ended && s.Stage != actions.Done.String() && s.Stage != actions.NotYet.String()
+			if !sets || notSent {
+				continue
+			}
+			out = slices.DeleteFunc(out, func(d model.OwnDesync) bool { return s.RanOn(d.Node, d.Address) })
+			what := r.Title
+			if p != nil && r.Part == p.ID {
+				what = Title(o.IndexChange)
+			}
+			if model.ParseFlag(value) == model.On {
+				out = append(out, model.OwnDesync{
+					Node: s.Node, Address: s.Address, At: r.Last,
+					User: model.Printable(r.User, 80), Host: model.Printable(r.Host, 80), For: model.Printable(what, 300),
+				})
+			}
+		}
+	}
+	return out
+}
