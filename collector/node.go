@@ -45,6 +45,7 @@ type node struct {
 	pollStarted time.Time // zero if no poll is in flight
 	sample      *model.Sample
 	rates       model.Rates
+	lastWrite   time.Time
 	slow        model.Slow
 	usage       usageParts
 	restart     time.Time
@@ -91,6 +92,9 @@ func (n *node) recordSample(s *model.Sample) (moved bool) {
 		n.restart = s.At
 	}
 	n.rates = model.RatesBetween(n.sample, s)
+	if n.rates.Replicated.V > 0 {
+		n.lastWrite = s.At
+	}
 	viewed := n.sample == nil || n.sample.Status.ConfID != s.Status.ConfID ||
 		n.sample.Status.GcommUUID != s.Status.GcommUUID || n.sample.Status.ClusterStatus != s.Status.ClusterStatus ||
 		n.sample.Status.ClusterSize != s.Status.ClusterSize || n.sample.Status.DesyncCount != s.Status.DesyncCount ||
@@ -157,7 +161,7 @@ func (n *node) view(now time.Time) *model.Node {
 		ID: n.id, Name: strings.TrimSuffix(n.address, ":3306"), Address: n.address, Expected: n.expected, Seed: n.seed,
 		Link: n.link, Since: n.since, Failure: n.failure, Rates: n.rates, Restart: n.restart,
 		Aliases: slices.Clone(n.aliases), Elsewhere: n.elsewhere, Named: n.named, Member: n.member, Origin: n.origin, FedBy: n.fedBy,
-		Pod: n.pod,
+		Pod: n.pod, LastWrite: n.lastWrite,
 	}
 	if n.name != "" {
 		v.Name = n.name

@@ -79,6 +79,8 @@ type Node struct {
 	Behind time.Duration `json:"behind_ns,omitempty"`
 	// Wrote is when the group last received its write-sets. It is set only for a member that does not answer.
 	Wrote time.Time `json:"wrote,omitzero"`
+	// LastWrite is the time of the last sample that showed a write on it; zero if none has. It is not recorded.
+	LastWrite time.Time `json:"-"`
 	// Elsewhere counts how often another server answered at the address: a load
 	// balancer.
 	Elsewhere int `json:"elsewhere,omitempty"`
