@@ -157,6 +157,15 @@ func TestAPauseLetsTheStepEndAndStartsNoOther(t *testing.T) {
 	})
 }
 
+func TestAnOverrideIsWithinReachWhileItRunsUnattended(t *testing.T) {
+	const words = "go on without lb1"
+	override := &steps.Move{Kind: steps.Ask, Question: &steps.Question{Need: steps.NeedWords, Words: words, Answers: []string{words}}}
+	waits := rollMove(steps.Move{Kind: steps.Watch, Node: "db2", Unattended: true, Instead: override})
+	withRolling(t, console.Options{}, waits, 80, 24, func(s *screen, _ *fakeRoller) {
+		openRolling(s).Press("i").Tick(3).Has("Type " + words)
+	})
+}
+
 func TestARollingRestartContinuesInTheBackground(t *testing.T) {
 	withRolling(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
 		s.Press("Esc").Has("continues in the background").Press("2").Tick(1)

@@ -118,7 +118,11 @@ func (t *progress) settingsAreFresh() bool {
 }
 
 func (t *progress) turnOf(n *model.Node) alter.Turn {
-	return alter.Turn{Change: t.order.Index.IndexChange, Node: n.ID, Copies: t.copies}
+	turn := alter.Turn{Change: t.order.Index.IndexChange, Node: n.ID, Copies: t.copies}
+	if last := t.drained(); n == t.node && last != nil && len(last.Places) > 0 {
+		turn.Moved = last.Last
+	}
+	return turn
 }
 
 // indexTurn takes the current node out and changes it.
@@ -141,7 +145,11 @@ func (t *progress) indexTurn() Move {
 	if !alter.Desynced(t.node) {
 		return t.act(nodes.Plan(t.Snapshot, t.Session, t.node.ID, desync, ""))
 	}
-	return t.actOrAsk(t.declare(t.turnOf(t.node).Plan(t.Snapshot, t.Session, nil)))
+	m := t.actOrAsk(t.declare(t.turnOf(t.node).Plan(t.Snapshot, t.Session, nil)))
+	if m.Code == alter.CodeStillWrites {
+		m.Why += ". Move its writers to another node, or let them wait"
+	}
+	return m
 }
 
 // indexChecks returns the preconditions of a node's turn, apart from its drain.

@@ -4,10 +4,13 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/topsql"
 )
 
@@ -61,6 +64,28 @@ func (a *Assistant) resumable(h *actions.History) *actions.Procedure {
 		return p
 	}
 	return nil
+}
+
+// warnOfWriters adds to the first question that the change would wait for ever, if it would. That is no refusal: writers
+// can be moved only to a node that is done, and a balancer that is not configured may notice the drain.
+func warnOfWriters(out *steps.Move, s *model.Snapshot, o *Order, left []string) {
+	var names []string
+	for _, member := range o.Nodes {
+		n := member.in(s)
+		if n == nil || !slices.Contains(left, member.Name) || (alter.Turn{Node: n.ID}).TakesNoWrites(s).Verdict != actions.Failed {
+			continue
+		}
+		if o.Drain <= 0 || !traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID}).Reaches() {
+			names = append(names, member.Name)
+		}
+	}
+	if len(names) == 0 {
+		return
+	}
+	out.Code = alter.CodeStillWrites
+	out.Title += ". It CANNOT FINISH by itself: clients write directly on " + phrase.And(names) + ", and galeratop cannot move them"
+	out.Means = "To let it finish, add your load balancer to config.toml, and let it drain. Or start now: when it waits for the writers, " +
+		"move them to a node that is done, or choose the override (i) that lets them wait for the index."
 }
 
 // describeIndex lists what happens to each node.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
@@ -61,10 +62,21 @@ func TestTheNextMoveOfAnIndexChange(t *testing.T) {
 		"a drained node":           {(*fixture).desync, Act, alter.Index},
 		"a desync without a drain": {func(s *fixture) { s.order.Drain = 0 }, Act, desync},
 		"writers that stay":        {func(s *fixture) { s.desync(); db3(s).Rates.Replicated = model.R(4) }, Wait, alter.CodeStillWrites},
-		"a long queue":             {func(s *fixture) { changed(s); db3(s).Sample.Status.Set("wsrep_local_recv_queue", "900") }, Wait, "lagging"},
-		"caught up":                {changed, Act, resync},
-		"a failed change":          {func(s *fixture) { s.desync(); s.addRun(alter.Index, "db3", "failed", time.Second) }, Act, resync},
-		"a failed resync":          {func(s *fixture) { changed(s); s.addRun(resync, "db3", "failed", time.Second) }, Stopped, "step-failed"},
+		"writers that pause": {
+			func(s *fixture) { s.desync(); db3(s).LastWrite = noon.Add(-20 * time.Second) }, Wait, alter.CodeStillWrites,
+		},
+		"writers that have left": {func(s *fixture) { s.desync(); db3(s).LastWrite = noon.Add(-time.Minute) }, Act, alter.Index},
+		"writers that a balancer has moved": {
+			func(s *fixture) {
+				s.desync()
+				s.History.Runs[0].Places, s.History.Runs[0].Last = []actions.Place{{Balancer: "lb1"}}, noon.Add(-5*time.Second)
+				s.order.Drain, db3(s).LastWrite = time.Second, noon.Add(-6*time.Second)
+			}, Act, alter.Index,
+		},
+		"a long queue":    {func(s *fixture) { changed(s); db3(s).Sample.Status.Set("wsrep_local_recv_queue", "900") }, Wait, "lagging"},
+		"caught up":       {changed, Act, resync},
+		"a failed change": {func(s *fixture) { s.desync(); s.addRun(alter.Index, "db3", "failed", time.Second) }, Act, resync},
+		"a failed resync": {func(s *fixture) { changed(s); s.addRun(resync, "db3", "failed", time.Second) }, Stopped, "step-failed"},
 		"the build of a dead console": {
 			func(s *fixture) { s.desync(); db3(s).Sample.Status.Set("wsrep_desync_count", "2") }, Wait, "plan-refused",
 		},
@@ -98,6 +110,45 @@ func TestTheNextMoveOfAnIndexChange(t *testing.T) {
 		if m.Kind != c.kind || what != c.what {
 			t.Errorf("%s: %d %s, want %d %s: %s", name, m.Kind, what, c.kind, c.what, m.Why)
 		}
+	}
+}
+
+func TestWritersThatNothingCanMoveAreNamedBeforeTheStart(t *testing.T) {
+	for _, state := range []model.BackendState{"", model.BackendActive} {
+		s := indexFixture(t)
+		s.Snapshot.Nodes[0].LastWrite = noon.Add(-5 * time.Second)
+		want := alter.CodeStillWrites
+		if state != "" {
+			s.balance(state, state, state)
+			want = ""
+		}
+		var question steps.Move
+		warnOfWriters(&question, s.Snapshot, &s.order, s.next(t).Left)
+		if question.Code != want {
+			t.Errorf("at the balancer %q: %+v", state, question)
+		}
+	}
+}
+
+func TestAWriterGoesLastEvenInAPause(t *testing.T) {
+	s := indexFixture(t).Snapshot
+	s.Nodes[0].LastWrite = noon.Add(-5 * time.Second)
+	if order := RestartOrder(s); order[2].Name != "db1" {
+		t.Error(order)
+	}
+}
+
+func TestTheJournalSaysWhoseDesyncStands(t *testing.T) {
+	set := func(node, value, stage string) actions.PastRun {
+		step := actions.PastStep{Node: node, Text: "SET GLOBAL wsrep_desync = " + value, Stage: stage}
+		return actions.PastRun{User: "ann", Ended: true, Steps: []actions.PastStep{step}}
+	}
+	got := alter.Desyncs(&actions.History{Runs: []actions.PastRun{
+		set("db1", "ON", "done"), set("db2", "ON", "done"), set("db3", "ON", "failed"),
+		set("db1", "OFF", "done"), set("db2", "OFF", "failed"),
+	}})
+	if len(got) != 1 || got[0].Node != "db2" || got[0].User != "ann" {
+		t.Errorf("%+v", got)
 	}
 }
 

@@ -45,9 +45,13 @@ func TestANodeIsReturnedOnlyIfItIsOursFitAndNeeded(t *testing.T) {
 		change   func(*fixture)
 		returned bool
 	}{
-		"the others are gone":    {last, true},
-		"one other is left":      {func(s *fixture) { s.desync(); world(s).Silence(1) }, false},
-		"the others only read":   {func(s *fixture) { s.desync(); world(s).Set(1, "read_only", "ON"); world(s).Set(2, "read_only", "ON") }, true},
+		"the others are gone": {last, true},
+		"one other is left":   {func(s *fixture) { s.desync(); world(s).Silence(1) }, false},
+		"the others only read": {func(s *fixture) {
+			s.desync()
+			world(s).Set(1, "read_only", "ON")
+			world(s).Set(2, "read_only", "ON")
+		}, true},
 		"paused":                 {func(s *fixture) { last(s); s.procedure.State = Paused }, true},
 		"aborted":                {func(s *fixture) { last(s); s.procedure.State = Aborted }, true},
 		"another console works":  {func(s *fixture) { last(s); s.Others = &actions.Others{Busy: []string{"a start"}} }, true},
@@ -66,7 +70,8 @@ func TestANodeIsReturnedOnlyIfItIsOursFitAndNeeded(t *testing.T) {
 		}, false},
 		"given up": {func(s *fixture) {
 			last(s)
-			s.Snapshot.Partings = []model.Parting{{Sides: []model.PartedSide{{Nodes: []string{"db3"}, GivenUp: true}, {Nodes: []string{"db1"}}}}}
+			sides := []model.PartedSide{{Nodes: []string{"db3"}, GivenUp: true}, {Nodes: []string{"db1"}}}
+			s.Snapshot.Partings = []model.Parting{{Sides: sides}}
 		}, false},
 		"an empty pool":         {func(s *fixture) { s.balance(down, down, out); s.drainAt("lb1") }, true},
 		"a pool with a node":    {func(s *fixture) { s.balance(down, in, out); s.drainAt("lb1") }, false},

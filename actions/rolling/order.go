@@ -101,12 +101,18 @@ func RestartOrder(s *model.Snapshot) []Member {
 	for _, n := range nodes {
 		writes[segment(n)] += n.Rates.Replicated.V
 	}
+	load := func(n *model.Node) int {
+		if s.At.Sub(n.LastWrite) < alter.QuietFor { // its writers may pause
+			return 1 + magnitude(n.Rates.Replicated.V)
+		}
+		return magnitude(n.Rates.Replicated.V)
+	}
 	slices.SortStableFunc(nodes, func(a, b *model.Node) int {
 		if x, y := segment(a), segment(b); x != y {
 			return cmp.Or(cmp.Compare(magnitude(writes[x]), magnitude(writes[y])), cmp.Compare(x, y))
 		}
 		return cmp.Or(
-			cmp.Compare(magnitude(a.Rates.Replicated.V), magnitude(b.Rates.Replicated.V)),
+			cmp.Compare(load(a), load(b)),
 			cmp.Compare(magnitude(float64(a.Status().ThreadsConnected.Or(0))), magnitude(float64(b.Status().ThreadsConnected.Or(0)))),
 			phrase.CompareNatural(a.Name, b.Name),
 		)

@@ -106,6 +106,7 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 	out.Kind, out.Question = steps.Ask, a.question(do+" all of them in this order", a.confirmWord(s))
 	if o.Index != nil {
 		out.Title, out.Will = alter.Title(o.Index.IndexChange)+", node by node", a.describeIndex(s, o)
+		warnOfWriters(out, s, o, m.Left)
 	} else {
 		out.Title = "Restart " + phrase.And(m.Left) + ", one after the other"
 		out.Will = append(describeOrder(s, o), linkEffects(s)...)

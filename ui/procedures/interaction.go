@@ -30,7 +30,7 @@ func (w *Walkthrough) interaction(s *console.Console) interaction {
 	case w.busy != "":
 		took := s.Now().Sub(w.began)
 		return interaction{prompt: s.Spinner(took) + " " + w.busy + ", for " + draw.Duration(took), passive: true}
-	case w.unattended():
+	case w.unattended() && !w.instead:
 		return forUnattended(w)
 	case w.stepRunning():
 		return byEnter("A step is running. Enter shows it", "show it", (*Walkthrough).showRun)
@@ -49,6 +49,8 @@ func forUnattended(w *Walkthrough) interaction {
 		t.prompt = "A step is running. The next starts automatically"
 		t.hints = append(t.hints, console.Key("Enter", "details"))
 		t.keys["enter"] = (*Walkthrough).showRun
+	} else {
+		t.offerAlternative(w.move)
 	}
 	return t
 }
@@ -171,12 +173,16 @@ func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 		t.prompt, t.passive = "y: copy the command for "+c.Node+". Its effect is detected automatically", false
 		t.addCopyKeys(m)
 	}
+	t.offerAlternative(m)
+	return t
+}
+
+func (t *interaction) offerAlternative(m *steps.Move) {
 	if m.Instead != nil {
 		t.prompt += ". If nothing happens, i: " + m.Instead.Title
 		t.hints = append(t.hints, console.Key("i", "instead"))
 		t.keys["i"] = (*Walkthrough).showAlternative
 	}
-	return t
 }
 
 // addCopyKeys lets the user choose among the commands of a step, and copy one.

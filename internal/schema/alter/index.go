@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
@@ -41,6 +42,7 @@ type Turn struct {
 	Change ddl.IndexChange
 	Node   string // ID
 	Copies Copies
+	Moved  time.Time // when the balancers had taken its clients off; zero if none has
 }
 
 // Title names a change: "Add index by_date to shop.orders".
@@ -78,7 +80,7 @@ func (t Turn) Plan(s *model.Snapshot, session actions.Session, declared []string
 	for _, check := range nodes.Guards(effect.ChangesSchema.And(effect.Desyncs)) {
 		p.Add(check(c))
 	}
-	for _, check := range append(t.Possible(s), outOfFlowControl(n), takesNoWrites(n)) {
+	for _, check := range append(t.Possible(s), outOfFlowControl(n), t.TakesNoWrites(s)) {
 		p.Add(check)
 	}
 	p.Title += " on " + n.Name
@@ -171,13 +173,26 @@ func outOfFlowControl(n *model.Node) actions.Check {
 	return actions.Require(ok, n.Name+" is desynced", "it is "+nodes.StateText(n)).RefusedAs("not-desynced")
 }
 
-// takesNoWrites finds the clients that a drain has not moved, and asynchronous replication.
-func takesNoWrites(n *model.Node) actions.Check {
-	text, rate := "nobody writes on "+n.Name, n.Rates.Replicated
+// QuietFor is how long a node must have had no write before its writers count as gone. Any load has shorter pauses.
+const QuietFor = time.Minute
+
+// TakesNoWrites finds the clients that no drain has moved, and asynchronous replication.
+func (t Turn) TakesNoWrites(s *model.Snapshot) actions.Check {
+	n := s.Node(t.Node)
+	text, rate, quiet := "nobody writes on "+n.Name, n.Rates.Replicated, s.At.Sub(n.LastWrite)
 	if !rate.Known {
 		return actions.Unproven(text, "its rate of writes is not known yet").RefusedAs(CodeStillWrites)
 	}
-	c := actions.Require(rate.V == 0, text, fmt.Sprintf("%.0f writes a second", math.Ceil(rate.V))).RefusedAs(CodeStillWrites)
+	if rate.V > 0 {
+		quiet = 0
+	}
+	// The first samples after a drain still count writes from before it.
+	writes := rate.V > 0 || (quiet < QuietFor && n.LastWrite.After(t.Moved.Add(2*s.Interval)))
+	found := "no write was seen"
+	if writes {
+		found = "a write " + phrase.Span(quiet) + " ago, and it takes a minute without one"
+	}
+	c := actions.Require(!writes, text, found).RefusedAs(CodeStillWrites)
 	c.Waivers = []actions.Waiver{{
 		Words: "let its writers wait", Deliberate: true,
 		Risk: "clients that write on a node cannot commit until its index is done, and their locks can make the change fail",
