@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -64,26 +65,53 @@ type Clients []*Client
 // Start runs writers of each habit and readers, until stop is called or the test ends.
 func Start(tb testing.TB, writes, reads []string) (all Clients, stop func()) {
 	tb.Helper()
-	_ = mysql.SetLogger(&mysql.NopLogger{})
-	ctx, cancel := context.WithCancel(tb.Context())
-	var running sync.WaitGroup
 	add := func(addresses []string, writes bool, habits ...Habit) {
 		for i, habit := range habits {
-			db, err := sql.Open("mysql", "shop:shop@tcp("+addresses[i%len(addresses)]+")/shop")
-			if err != nil {
-				tb.Fatal(err)
-			}
-			db.SetMaxIdleConns(0)
-			c := &Client{Habit: habit, Writes: writes, db: db}
-			all = append(all, c)
-			running.Go(func() { c.run(ctx) })
+			all = append(all, &Client{Habit: habit, Writes: writes, db: Open(tb, addresses[i%len(addresses)], nil)})
 		}
 	}
 	add(writes, true, Fresh, Pinned, Pooled)
 	add(reads, false, Fresh, Pooled)
+	return all, all.start(tb)
+}
+
+// StartWriters runs a writer at each address, until stop is called or the test ends.
+func StartWriters(tb testing.TB, dial Dial, addresses ...string) (all Clients, stop func()) {
+	tb.Helper()
+	for _, address := range addresses {
+		all = append(all, &Client{Habit: Pooled, Writes: true, db: Open(tb, address, dial)})
+	}
+	return all, all.start(tb)
+}
+
+// Dial makes a connection. Nil is the usual way.
+type Dial func(ctx context.Context, network, address string) (net.Conn, error)
+
+// Open returns a handle with the account of the clients. It keeps no idle connection.
+func Open(tb testing.TB, address string, dial Dial) *sql.DB {
+	tb.Helper()
+	config := mysql.NewConfig()
+	config.User, config.Passwd, config.DBName = "shop", "shop", "shop"
+	config.Net, config.Addr, config.DialFunc, config.Logger = "tcp", address, dial, &mysql.NopLogger{}
+	connector, err := mysql.NewConnector(config)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	db := sql.OpenDB(connector)
+	db.SetMaxIdleConns(0)
+	return db
+}
+
+func (all Clients) start(tb testing.TB) (stop func()) {
+	tb.Helper()
+	ctx, cancel := context.WithCancel(tb.Context())
+	var running sync.WaitGroup
+	for _, c := range all {
+		running.Go(func() { c.run(ctx) })
+	}
 	stop = func() { cancel(); running.Wait() }
 	tb.Cleanup(stop)
-	return all, stop
+	return stop
 }
 
 const (

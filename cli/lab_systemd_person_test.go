@@ -1,0 +1,262 @@
+//go:build linux
+
+package cli
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/creack/pty"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
+	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+)
+
+// wording is all that the tests under systemd know of galeratop's words.
+var wording = struct {
+	move, title, running, lost, noLoss, instead                    *regexp.Regexp
+	prompt, offer, confirmation, dead                              *regexp.Regexp
+	startLimit, down, confirmStart, finished, plan, lostItsAddress *regexp.Regexp
+}{
+	move:    regexp.MustCompile(`(?m)^SITUATION`),
+	title:   regexp.MustCompile(`(?m)^(NEXT STEP|ASKED|WAITING|REFUSED|DONE) .*`),
+	running: regexp.MustCompile(`(?m)^NEXT STEP`),
+	lost:    regexp.MustCompile(`(?m)^\s*LOST\s+(.*)`),
+	noLoss:  regexp.MustCompile(`(?i)^nothing`),
+	instead: regexp.MustCompile(`(?i)\btype i\b`),
+
+	prompt:       regexp.MustCompile(`(?i)[^\n]*\bq\b[^\n]*: $`),
+	offer:        regexp.MustCompile(`(?i)\btype ([^;]+);`),
+	confirmation: regexp.MustCompile(`^To `),
+	dead:         regexp.MustCompile(`(?i)\b(dead|lost|gone)\b`),
+
+	startLimit:     regexp.MustCompile(`(?i)reset-failed|start.?limit|too quickly`),
+	down:           regexp.MustCompile(`(?i)db2\S* is down`),
+	confirmStart:   regexp.MustCompile(`(?i)type db2`),
+	finished:       regexp.MustCompile(`Finished`),
+	plan:           regexp.MustCompile(`(?i)refused|type shop`),
+	lostItsAddress: regexp.MustCompile(`no longer known|cannot be reached`),
+}
+
+const (
+	triesInstead = 15 * time.Second // of a wait in which nothing moves; twice as long each further time
+	leavesAfter  = time.Minute      // without a step or a question. The second time, it is a dead end
+	givesUpAfter = 6 * time.Minute
+	sameAnswers  = 3 // to the same question
+
+	screenWidth, screenHeight = 140, 50
+)
+
+// obedient is a person who does what recover offers, and nothing else, and who does not call a host dead that is not.
+type obedient struct {
+	*blackout
+	since    time.Time
+	wasDown  bool
+	typed    map[string]int // by question and answer
+	insteads int
+	kept     string
+	wrote    bool // a client has, since recover began
+
+	// Of the present run.
+	term     *terminal
+	read     int // how much of the screen has been answered
+	moved    time.Time
+	looked   time.Time
+	wholeAt  time.Time
+	announce []string // losses that the person has agreed to
+}
+
+func (b *blackout) open(args ...string) *terminal {
+	cmd := b.lab.Command(b.Context(), append([]string{"galeratop"}, args...)...)
+	screen, err := pty.StartWithSize(cmd, &pty.Winsize{Cols: screenWidth, Rows: screenHeight})
+	must(b.T, err)
+	term := &terminal{t: b.T, cmd: cmd, screen: screen, done: make(chan error, 1), read: make(chan struct{})}
+	go term.follow()
+	go func() { term.done <- cmd.Wait() }()
+	b.Cleanup(func() { _ = screen.Close() })
+	return term
+}
+
+// heal runs recover until the cluster is whole. It returns where the person got stuck, if so.
+func (o *obedient) heal() (stuck string) {
+	for stalls := 0; stalls < 2 && time.Since(o.since) < givesUpAfter; {
+		stalled := o.sit()
+		if stalled {
+			stalls++
+		}
+		o.within(3*time.Second, o.whole)
+		// A host that boots now has not been before recover yet.
+		if booted := o.bootLatecomers(); !booted && o.whole() && len(o.due(backSoon))+len(o.due(backLate)) == 0 {
+			return ""
+		}
+	}
+	return fmt.Sprintf("%v of %v serve after %.0f s, at: %s", o.serving(), o.powered(), time.Since(o.since).Seconds(), o.title())
+}
+
+// bootLatecomers gives power to the hosts whose time has come, and reports whether there were any.
+func (o *obedient) bootLatecomers() bool {
+	before := len(o.powered())
+	if time.Since(o.since) > 3*time.Second+o.story.bootGap {
+		o.boot(backSoon)
+	}
+	if served := o.clients.Served(o.since); !o.wrote && len(served) > 0 {
+		o.wrote = true
+		first := slices.MinFunc(served, func(a, b witness.Request) int { return a.Ended.Compare(b.Ended) })
+		if o.wasDown {
+			o.note("MEASURED: writes are back %.0f s after recover began; hosts gone: %d", first.Ended.Sub(o.since).Seconds(), 3-before)
+		}
+	}
+	if o.wrote {
+		o.boot(backLate)
+	}
+	return len(o.powered()) > before
+}
+
+// sit is one run of recover. It reports whether the person left because nothing moved.
+func (o *obedient) sit() (stalled bool) {
+	o.note("recover begins")
+	o.term, o.read, o.moved, o.wholeAt, o.announce = o.open("recover", systemd.Cluster), 0, time.Now(), time.Time{}, nil
+	defer o.leave()
+	o.within(givesUpAfter-time.Since(o.since), func() bool {
+		if o.bootLatecomers() {
+			o.moved = time.Now()
+		}
+		o.react()
+		stalled = time.Since(o.moved) > leavesAfter
+		return stalled || len(o.term.done) > 0 || o.satisfied()
+	})
+	return stalled
+}
+
+// satisfied reports whether the cluster is whole and recover has offered nothing for a while, as when it waits for a dead host.
+func (o *obedient) satisfied() bool {
+	const while = 5 * time.Second
+	if time.Since(o.moved) < time.Second || o.title() == "" || !o.whole() {
+		o.wholeAt = time.Time{}
+		return false
+	}
+	if o.wholeAt.IsZero() {
+		o.wholeAt = time.Now()
+	}
+	return time.Since(o.wholeAt) > while
+}
+
+func (o *obedient) leave() {
+	o.note("recover ends at: %s", o.title())
+	fmt.Fprintf(&o.screen, "%s\n", o.plainText())
+	// The first Ctrl-C may only lead to an offer to undo.
+	for try := 0; try < 30 && len(o.term.done) == 0; try++ {
+		_, _ = o.term.screen.WriteString("\x03")
+		time.Sleep(300 * time.Millisecond)
+	}
+	for _, loss := range o.announce {
+		named := o.named(loss)
+		if len(named) == 0 {
+			named = o.hosts
+		}
+		for _, h := range named {
+			o.givenUp[h.Name] = time.Now()
+		}
+	}
+}
+
+func (o *obedient) plainText() string { return strings.ReplaceAll(o.term.text(), "\r", "") }
+
+// newestMove returns the end of a screen, with its wrapped lines joined.
+func newestMove(screen string) string {
+	moves := wording.move.Split(screen, -1)
+	return strings.ReplaceAll(moves[len(moves)-1], "\n"+strings.Repeat(" ", 13), " ")
+}
+
+func (o *obedient) title() string {
+	return strings.Join(strings.Fields(wording.title.FindString(newestMove(o.plainText()))), " ")
+}
+
+func (o *obedient) named(text string) []*systemd.Host {
+	return slices.DeleteFunc(slices.Clone(o.hosts), func(h *systemd.Host) bool {
+		return !strings.Contains(text, h.Name) && !strings.Contains(text, h.Address)
+	})
+}
+
+func (o *obedient) react() {
+	screen := o.plainText()
+	move, prompt := newestMove(screen), wording.prompt.FindString(screen[o.read:])
+	say := func(words string) {
+		o.read, o.looked = len(screen), time.Now()
+		_, _ = o.term.screen.WriteString(words + "\n")
+	}
+	answer := o.choose(prompt)
+	switch {
+	case answer != "":
+		o.note("types %q at: %s", answer, o.title())
+		o.agree(move, answer)
+		say(answer)
+	case prompt != "":
+		if time.Since(o.looked) > 4*time.Second {
+			say("") // looks again
+		}
+	case wording.running.MatchString(move):
+		o.moved = time.Now()
+	case wording.instead.MatchString(move) && time.Since(o.moved) > triesInstead<<o.insteads:
+		o.note("types i at: %s", o.title())
+		o.insteads++
+		say("i")
+	}
+}
+
+// agree notes what an answer gives up.
+func (o *obedient) agree(move, answer string) {
+	o.moved = time.Now()
+	o.typed[o.title()+answer]++
+	for _, line := range wording.lost.FindAllStringSubmatch(move, -1) {
+		if !wording.noLoss.MatchString(line[1]) {
+			o.announce = append(o.announce, line[1])
+		}
+	}
+	if wording.dead.MatchString(answer) {
+		o.announce = append(o.announce, answer)
+	}
+}
+
+// choose returns what to type at a prompt, or "" if nothing that is offered is true and worth another try.
+func (o *obedient) choose(prompt string) string {
+	offer := wording.offer.FindStringSubmatch(prompt)
+	if offer == nil {
+		return ""
+	}
+	confirms := wording.confirmation.MatchString(prompt)
+	answers := slices.DeleteFunc(strings.Split(offer[1], " or "), func(answer string) bool {
+		lie := wording.dead.MatchString(answer) && slices.ContainsFunc(o.named(answer), func(h *systemd.Host) bool {
+			return h.On() || slices.Contains(o.due(backSoon), h)
+		})
+		return lie || answer == "ist" || !confirms && o.typed[o.title()+answer] >= sameAnswers
+	})
+	switch {
+	case len(answers) == 0:
+		return ""
+	case slices.Contains(answers, "no") && !o.story.keepsCopy:
+		return "no"
+	case len(answers) > 1 && len(o.named(answers[0])) > 0 && !wording.dead.MatchString(answers[0]):
+		return o.chooseSide(answers)
+	}
+	return answers[0]
+}
+
+// chooseSide keeps the node that was kept before, or else the one that has confirmed the latest write.
+func (o *obedient) chooseSide(answers []string) string {
+	if slices.Contains(answers, o.kept) {
+		return o.kept
+	}
+	o.kept = answers[0]
+	var latest time.Time
+	for _, r := range o.clients.Served(time.Time{}) {
+		i := slices.IndexFunc(answers, func(answer string) bool { return slices.Equal(o.named(answer), o.named(r.Node)) })
+		if i >= 0 && r.Ended.After(latest) {
+			o.kept, latest = answers[i], r.Ended
+		}
+	}
+	return o.kept
+}

@@ -1,0 +1,100 @@
+//go:build linux
+
+package systemd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+const galeraOptions = `[galera]
+wsrep_on = ON
+wsrep_provider = /usr/lib/galera/libgalera_smm.so
+wsrep_provider_options = gcache.size=8M
+wsrep_cluster_name = shop
+wsrep_cluster_address = gcomm://db1.shop,db2.shop,db3.shop
+wsrep_node_address = %s
+binlog_format = row
+default_storage_engine = InnoDB
+innodb_autoinc_lock_mode = 2
+bind-address = 0.0.0.0
+`
+
+const clusterConfig = `[clusters.shop]
+seeds = ["db1.shop", "db2.shop", "db3.shop"]
+user = "galeratop"
+password_command = "echo lab"
+`
+
+// Clients have the account shop, with its name as password.
+const accounts = `CREATE USER galeratop IDENTIFIED BY 'lab'; GRANT ALL ON *.* TO galeratop;
+CREATE USER shop IDENTIFIED BY 'shop'; GRANT ALL ON shop.* TO shop`
+
+// put writes a file of a host that has not booted yet, or of "all".
+func (l *Lab) put(host, path, text string, mode os.FileMode) error {
+	path = filepath.Join("/proc", l.hub, "root/run/lab", host, "files", path)
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	return os.WriteFile(path, []byte(text), mode)
+}
+
+func (l *Lab) install(context.Context) error {
+	binary, err := os.ReadFile(l.product.binary)
+	names := []string{"127.0.0.1 localhost", workstation + " ws"}
+	for i, h := range l.Hosts {
+		names = append(names, fmt.Sprintf("%s %s.shop %[2]s", h.Address, h.Name))
+		err = errors.Join(err,
+			l.put(h.Name, "/etc/hostname", h.Name+"\n", 0o644),
+			l.put(h.Name, "/etc/machine-id", fmt.Sprintf("%032x\n", i+1), 0o644),
+			l.put(h.Name, "/etc/mysql/mariadb.conf.d/60-galera.cnf", fmt.Sprintf(galeraOptions, h.Address), 0o644),
+			l.put(h.Name, "/etc/sudoers.d/galeratop", l.product.sudoers, 0o440))
+	}
+	return errors.Join(err,
+		l.put("all", "/usr/bin/galeratop", string(binary), 0o755),
+		l.put("all", "/etc/hosts", strings.Join(names, "\n")+"\n", 0o644),
+		l.put("all", "/etc/resolv.conf", "", 0o644),
+		l.put("ws", "/root/.ssh/config", l.product.ssh, 0o600),
+		l.put("ws", "/root/.config/galeratop/config.toml", clusterConfig+l.product.hostCommand, 0o600))
+}
+
+// equipWorkstation lets it log in to the hosts, which ssh knows by their names only.
+func (l *Lab) equipWorkstation(ctx context.Context) error {
+	if _, err := output(l.call(ctx, "workstation", workstation)); err != nil {
+		return err
+	}
+	key, err := l.Run(ctx, `cd ~/.ssh; echo "db1.shop,db2.shop,db3.shop $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts
+		ssh-keygen -q -t ed25519 -N '' -f id_ed25519; cat id_ed25519.pub`)
+	for _, h := range l.Hosts {
+		err = errors.Join(err, l.put(h.Name, "/home/galeratop/.ssh/authorized_keys", key+"\n", 0o644))
+	}
+	return err
+}
+
+// found boots the hosts for the first time, and makes a cluster of them.
+func (l *Lab) found(ctx context.Context) error {
+	if err := Boot(ctx, l.Hosts...); err != nil {
+		return err
+	}
+	start := `visudo -cq; galera_new_cluster; mariadb -e "` + accounts + `"`
+	for _, h := range l.Hosts {
+		if _, err := h.Run(ctx, "systemctl -q enable mariadb; "+start); err != nil {
+			return fmt.Errorf("%w\n%s", err, h.Journal(context.WithoutCancel(ctx)))
+		}
+		start = "systemctl start mariadb"
+	}
+	return nil
+}
+
+// Guard gives each host the manual's drop-in for mariadb.service, or takes it away.
+func (l *Lab) Guard(ctx context.Context, guarded bool) error {
+	text := ""
+	if guarded {
+		text = l.product.guard
+	}
+	return each(l.Hosts, func(h *Host) error { return h.DropIn(ctx, "override", text) })
+}
