@@ -42,10 +42,10 @@ var wording = struct {
 }
 
 const (
-	triesInstead = 15 * time.Second // of a wait in which nothing moves; twice as long each further time
-	leavesAfter  = time.Minute      // without a step or a question. The second time, it is a dead end
+	triesInstead = 30 * time.Second // of a wait in which nothing moves; twice as long each further time
+	leavesAfter  = 75 * time.Second // without a step or a question. The second time, it is a dead end
 	givesUpAfter = 6 * time.Minute
-	sameAnswers  = 3 // to the same question
+	sameAnswers  = 2 // to the same question
 
 	screenWidth, screenHeight = 140, 50
 )
@@ -133,7 +133,7 @@ func (o *obedient) sit() (stalled bool) {
 
 // satisfied reports whether the cluster is whole and recover has offered nothing for a while, as when it waits for a dead host.
 func (o *obedient) satisfied() bool {
-	const while = 5 * time.Second
+	const while = 15 * time.Second
 	if time.Since(o.moved) < time.Second || o.title() == "" || !o.whole() {
 		o.wholeAt = time.Time{}
 		return false

@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -190,7 +189,7 @@ func (b *blackout) within(limit time.Duration, so func() bool) bool {
 
 func (b *blackout) play(s blackoutStory) {
 	b.story = s
-	b.note("the story: %+v", s)
+	b.note("the story: guarded %v, known to galeratop %v, hasty %v, copies kept %v", s.guarded, s.known, s.hasty, s.keepsCopy)
 	b.prepare()
 	b.depart()
 	b.boot(backAtOnce)
@@ -221,13 +220,16 @@ func (b *blackout) depart() {
 			hosts = append(hosts, b.lab.Hosts[number])
 		}
 		last := i == len(b.story.departures)-1
-		if last {
+		if last && b.story.lastRows > 0 {
 			b.note("%s takes %d more rows", hosts[0], b.write(hosts[0], b.story.lastRows))
 		}
 		if d.orderly {
 			cut, err := hosts[0].ShutDown(b.Context(), 45*time.Second)
 			must(b.T, err)
-			b.note("%s is shut down; that hung, and its power was cut: %v", hosts[0], cut)
+			b.note("%s is shut down", hosts[0])
+			if cut {
+				b.note("that hung, so its power was cut")
+			}
 		} else {
 			must(b.T, systemd.Cut(b.Context(), hosts...))
 			b.note("the power of %v is cut", hosts)
@@ -266,21 +268,13 @@ func (b *blackout) boot(when comeback) {
 // recover has the person make the cluster whole, as far as it has power, and judges the result.
 func (b *blackout) recover() {
 	if !b.story.hasty {
-		b.within(12*time.Second, b.settled)
+		b.within(12*time.Second, b.whole)
 	}
 	o := &obedient{blackout: b, since: time.Now(), wasDown: len(b.serving()) == 0, typed: map[string]int{}}
 	if stuck := o.heal(); stuck != "" {
 		b.Fatalf("DEAD END: %s", stuck)
 	}
 	b.judge()
-}
-
-// settled reports whether every server serves, or its unit has given up.
-func (b *blackout) settled() bool {
-	serving := b.serving()
-	return !slices.ContainsFunc(b.powered(), func(h *systemd.Host) bool {
-		return !slices.Contains(serving, h) && h.Unit(b.Context()) != "failed"
-	})
 }
 
 func (b *blackout) judge() {
