@@ -24,6 +24,9 @@ default_storage_engine = InnoDB
 innodb_autoinc_lock_mode = 2
 bind-address = 0.0.0.0
 skip_ssl
+
+[client-mariadb]
+skip_ssl
 `
 
 const clusterConfig = `[clusters.shop]

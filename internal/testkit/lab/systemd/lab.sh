@@ -17,7 +17,7 @@ mount_root() {
 # hold lasts until its input ends. All else but the control groups lives in the namespaces of the hub, and ends with it.
 hold() {
   unshare --net --mount --uts --ipc --pid --fork --kill-child bash -c "$BASH_EXECUTION_STRING" lab hub || true
-  remove_group .
+  remove_group ""
 }
 
 # hub prints its process id, as seen from outside.
