@@ -82,6 +82,7 @@ func TestUnderSystemdANodeThatTheConsoleStartsKeepsItsHost(t *testing.T) {
 	t.Cleanup(func() { _ = screen.Close() })
 	press := func(keys string, awaited *regexp.Regexp) {
 		t.Helper()
+		time.Sleep(2 * time.Second) // the console ignores a key that comes before its screen can be read
 		_, err := term.screen.WriteString(keys)
 		must(t, err)
 		appeared := b.within(2*time.Minute, func() bool {
@@ -109,7 +110,7 @@ func TestUnderSystemdANodeThatTheConsoleStartsKeepsItsHost(t *testing.T) {
 	}
 	_, err := term.screen.WriteString("\x1b")
 	must(t, err)
-	time.Sleep(5 * time.Second) // for the console to discover the members anew
+	time.Sleep(3 * time.Second) // for the console to discover the members anew
 	press(":rolling restart\r", wording.plan)
 	keepsHost()
 }
