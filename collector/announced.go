@@ -17,7 +17,7 @@ const announceWait = time.Second
 // awaitNamed reports whether a node that the user named is about to give its first answer.
 func (ns nodes) awaitNamed(now time.Time) bool {
 	return slices.ContainsFunc(ns, func(n *node) bool {
-		return (n.seed || n.expected) && n.link == model.LinkConnecting && now.Sub(n.since) < announceWait
+		return n.configured() && n.link == model.LinkConnecting && now.Sub(n.since) < announceWait
 	})
 }
 

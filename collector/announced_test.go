@@ -108,3 +108,20 @@ func TestANodeThatLeavesItsBalancerDuringAPollIsPolledAgain(t *testing.T) {
 		t.Errorf("at %s with %d polls requested", n.address, len(n.poller.wake))
 	}
 }
+
+func TestANodeKeepsItsConfiguredNameWhicheverAddressAnswersFirst(t *testing.T) {
+	const db1, db2, name = "10.0.0.1:3306", "10.0.0.2:3306", "db2.shop:3306"
+	for _, order := range [][]string{{name}, {db2, name}} {
+		a := idleAssembler(t, db1, name)
+		a.handleResult(result{poller: a.nodes[1].poller, failure: &model.Failure{Kind: model.FailRefused}})
+		answer(a, db1, "db1", db1, db1+","+db2)
+		for _, address := range order {
+			answer(a, address, "db2", db2, db1+","+db2)
+		}
+		answer(a, db1, "db1", db1, db1+","+db2)
+		s := a.snapshot(time.Now())
+		if n := s.Node(name); len(s.Nodes) != 2 || n == nil || !n.Up() || n.Address != name {
+			t.Errorf("%v: nodes at %v", order, addressesOf(a, false))
+		}
+	}
+}

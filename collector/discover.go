@@ -143,15 +143,30 @@ func (a *assembler) duplicate(n *node, s *model.Sample) bool {
 	if own := n.ownAddress(); moved && own != "" && own != n.address {
 		return a.readdress(n, withPort(own))
 	}
-	if !moved && n.sample == nil {
-		a.drop(n)
-		for _, name := range append([]string{n.address}, n.aliases...) {
-			other.addAlias(name)
-		}
-		other.seed, other.expected = other.seed || n.seed, other.expected || n.expected
+	switch {
+	case moved:
+		return false
+	case n.configured() && !other.configured():
+		// Whichever answered first: plans, host_names and ssh know the node by the address that a person wrote.
+		a.merge(other, n)
+		return false
+	case n.sample == nil:
+		a.merge(n, other)
 		return true
 	}
 	return false
+}
+
+// configured reports whether a person has named the node's address.
+func (n *node) configured() bool { return n.seed || n.expected }
+
+// merge drops a node that has turned out to be another address of the one that is kept.
+func (a *assembler) merge(dropped, kept *node) {
+	a.drop(dropped)
+	for _, name := range append([]string{dropped.address}, dropped.aliases...) {
+		kept.addAlias(name)
+	}
+	kept.seed, kept.expected = kept.seed || dropped.seed, kept.expected || dropped.expected
 }
 
 // leaveBalancer switches a node behind a load balancer to its own address, provided that another node is reachable that
