@@ -47,6 +47,8 @@ const (
 	CauseUnschedulable   = "pod-unschedulable"
 	CausePodWaits        = "pod-waits"
 	CauseExited          = "exited"
+	CauseStartPre        = "start-pre"
+	CauseStartPost       = "start-post"
 )
 
 // OutageState says what has become of a node's server.
@@ -60,6 +62,7 @@ const (
 	OutageRetrying OutageState = "retrying" // it is starting again, and has not got further than the start that failed
 	OutageStuck    OutageState = "stuck"    // it runs, but something keeps it from joining
 	OutageRunning  OutageState = "running"  // it runs, and no log has a complaint
+	OutageStarting OutageState = "starting" // it does not run yet, but systemd is starting it
 	// OutageRestarted is over: a new container runs in its pod, and this is why the last one ended.
 	OutageRestarted OutageState = "restarted"
 )

@@ -136,6 +136,9 @@ func (b *bundle) runScript(ctx context.Context, w Transport, name string, prefix
 		}
 		return
 	}
+	if len(outs) < 2 && ctx.Err() != nil && w.suspects != nil {
+		w.suspects.note(name, ctx.Err())
+	}
 	b.mutex.Lock()
 	b.refused = b.refused || len(outs) < 2
 	b.mutex.Unlock()

@@ -56,13 +56,22 @@ func (r *reader) containerServer(c *container.Container, dir Part[DataDir]) Part
 		}
 		c = now
 	}
+	if c.Status == container.Stopped {
+		users, err := r.usersOf(e, c.MountOf(dir.Value.Path))
+		if err != nil {
+			return unknownErr[Server](err)
+		}
+		if slices.Contains(users, c.Name) { // the next turn has begun since
+			again := *c
+			again.Status, c = container.Restarting, &again
+		} else if why := r.otherServer(e, users); why != "" {
+			return unknown[Server](why)
+		}
+	}
 	s := Server{Running: c.Status != container.Stopped, Frozen: c.Status == container.Paused, Since: c.Started}
 	s.Loops = c.Loops(time.Now())
 	switch c.Status {
 	case container.Stopped:
-		if why := r.otherServer(e, c.MountOf(dir.Value.Path)); why != "" {
-			return unknown[Server](why)
-		}
 	case container.Running:
 		list, _ := r.processList()
 		found, _, _ := r.classify(list, dir)
@@ -76,16 +85,18 @@ func (r *reader) containerServer(c *container.Container, dir Part[DataDir]) Part
 	return known(s)
 }
 
-// otherServer returns why a server in another container may be using a volume, or "". That is how people bootstrap by hand.
-func (r *reader) otherServer(e *engine, m *container.Mount) string {
+// usersOf returns the names of the running containers that have a volume, which may be nil.
+func (r *reader) usersOf(e *engine, m *container.Mount) ([]string, error) {
 	if m == nil {
-		return ""
+		return nil, nil
 	}
 	names, err := e.run(r.ctx, "ps", "--filter=volume="+cmp.Or(m.Name, m.Source), "--format={{.Names}}")
-	if err != nil {
-		return err.Error()
-	}
-	for name := range strings.FieldsSeq(string(names)) {
+	return strings.Fields(string(names)), err
+}
+
+// otherServer returns why a server in one of these containers may be using the data, or "". That is how people bootstrap by hand.
+func (r *reader) otherServer(e *engine, names []string) string {
+	for _, name := range names {
 		if strings.HasPrefix(name, readerName) || CheckName(name) != "" {
 			continue
 		}

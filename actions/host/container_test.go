@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -105,5 +106,40 @@ func TestTheRuntimeIsAskedOnTheHostOfTheContainer(t *testing.T) {
 	}
 	if _, err := way.Argv("b", c); kindOf(err) != BadName || ContainerService(way, "b", nil) != nil {
 		t.Errorf("a host without a container: %v", err)
+	}
+}
+
+// looping is what a runtime says of a container that its policy has restarted many times.
+func looping(status string) string {
+	return `echo '[{"Id": "0123456789ab", "Name": "db1", "Image": "ba9876543210", "Path": "mariadbd", "RestartCount": 9,
+"State": {"Status": "` + status + `", "StartedAt": "` + time.Now().Format(time.RFC3339Nano) + `"},
+"HostConfig": {"RestartPolicy": {"Name": "always"}}, "Mounts": [{"Type": "volume", "Name": "data", "Destination": "/var/lib/mysql"}]}]'`
+}
+
+func TestAContainerThatStartsAgainWhileItIsReadIsNotAnotherServer(t *testing.T) {
+	shorten(t, &retryPause, 0)
+	way := runtimeThat(t, `case $1 in container) `+looping("exited")+`;; ps) echo db1;; top) echo mariadbd;; *) exit 1;; esac`)
+	r := &reader{ctx: t.Context(), transport: way, host: "db1"}
+	server, _ := r.processes(known(DataDir{Path: "/var/lib/mysql"}))
+	if !server.Known() || !server.Value.Running || !server.Value.Loops {
+		t.Errorf("%+v", server)
+	}
+}
+
+func TestAReadingThatAContainerEndsUnderIsRepeatedInAHelper(t *testing.T) {
+	for _, exec := range []string{
+		`exit 137`,
+		`echo "Error: OCI runtime error: runc: exec failed: read init-p: connection reset by peer" >&2; exit 255`,
+		`echo "Error: runc: exec failed: lstat /proc/3149/ns/ipc: no such file or directory" >&2; exit 127`,
+	} {
+		for _, status := range []string{"running", "exited"} {
+			way := runtimeThat(t, `case $1 in container) `+looping(status)+`;; run) echo helper;; exec) `+exec+`;; esac`)
+			if out, err := way.Run(t.Context(), "db1", reading("ls")); err != nil || string(out.Stdout) != "helper\n" {
+				t.Errorf("%s, %s: %v", status, exec, err)
+			}
+			if _, err := way.Run(t.Context(), "db1", Command{Argv: []string{"rm"}}); err == nil {
+				t.Errorf("%s, %s: a change is repeated", status, exec)
+			}
+		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"errors"
 	"io"
 	"path"
 	"slices"
@@ -62,6 +63,26 @@ func (e *engine) inspect(ctx context.Context) (*container.Container, error) {
 		return nil, err
 	}
 	return container.Parse(text)
+}
+
+// endedUnder returns the container if a command has failed for lack of a running one, and a helper can stand in; else nil. One
+// that ends at that very moment makes the runtime say all sorts of things, with the exit codes of a lost connection, a missing
+// program or a kill. So for those the runtime is asked.
+func (e *engine) endedUnder(ctx context.Context, command Command, err error) *container.Container {
+	failed, ok := errors.AsType[*Error](err)
+	if !ok {
+		return nil
+	}
+	stopped := failed.Kind == ContainerStopped
+	doubtful := command.OnlyReads && !failed.silent && (failed.Exit == exitKilled || failed.Exit > exitTimeout && !failed.inner)
+	if !stopped && !doubtful {
+		return nil
+	}
+	c, _ := e.inspect(ctx)
+	if c == nil || noHelper(c) != "" || !stopped && c.Status == container.Running && !c.Loops(time.Now()) {
+		return nil
+	}
+	return c
 }
 
 // InspectContainer asks docker or podman about a node's container.

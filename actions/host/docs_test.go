@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -66,7 +67,8 @@ func covers(rule, command string) bool {
 func commandsOfARun(t *testing.T) []string {
 	t.Helper()
 	log := t.TempDir() + "/commands"
-	way := fakeHost(t, `shift 2
+	way := fakeHost(t, `[ "$1" = sudo ] || exit 1 # as without D-Bus
+shift 2
 as=root
 if [ "$1" = -u ]; then as=$2; shift 2; fi
 if [ "$1" = sh ]; then echo "Sorry, user galeratop is not allowed to execute '$1' as $as on db1." >&2; exit 1; fi
@@ -93,6 +95,10 @@ esac`)
 	service, err := Detect(t.Context(), way, "db1", facts.Flavour, nil)
 	if err != nil {
 		t.Fatal(err)
+	}
+	service.state = errorlog.Unit{Active: "failed", Result: "signal"}
+	if _, err := ReadThreads(t.Context(), way, "db1", "7"); err != nil {
+		t.Error(err)
 	}
 	for _, op := range append(slices.Clone(Operations), Kill) {
 		if _, err := service.Do(t.Context(), way, "db1", op, facts, nil); err != nil {

@@ -40,6 +40,8 @@ type Error struct {
 	Begun bool
 
 	suspended bool // for ContainerStopped: the container is paused or about to restart
+	inner     bool // as in failure
+	silent    bool // for Unreachable: nothing answers at the host's address
 }
 
 // IsUnreachable reports whether err means the host is not responding, so other commands will fail too.
@@ -117,6 +119,9 @@ var reachSigns = []sign{
 	{text: "too many authentication failures"},
 	{text: "bad configuration option"},
 }
+
+// silenceSigns are those among them that take their time.
+var silenceSigns = []sign{{text: "timed out"}, {text: "no route to host"}}
 
 // containerSigns are the connection errors of container runtimes, which have no exit code for them.
 var containerSigns = []sign{

@@ -72,6 +72,9 @@ func (r *reader) examine(h *errorlog.Host, server Part[Server], dir Part[DataDir
 		text, err := r.run("journalctl", "--no-pager", "-o", "short-iso", "-n", strconv.Itoa(logLines), "-u", unit)
 		noteUnread(h, "the journal", err)
 		h.AddJournal("journal of "+unit, text, zone)
+		if h.Gone {
+			r.addUnitState(h)
+		}
 	}
 	run := h.LastRun()
 	if run == nil || !run.Joined && run.Donor != "" {

@@ -13,7 +13,8 @@ import (
 
 func TestTheDocumentedSudoRulesLetTheCauseOfAnOutageBeRead(t *testing.T) {
 	log := t.TempDir() + "/commands"
-	way := fakeHost(t, `shift 2
+	way := fakeHost(t, `[ "$1" = sudo ] || exit 0 # it needs no rule
+shift 2
 as=root
 if [ "$1" = -u ]; then as=$2; shift 2; fi
 if [ "$1" = sh ]; then echo "Sorry, user galeratop is not allowed to execute '$1' as $as on db9." >&2; exit 1; fi

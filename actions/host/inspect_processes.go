@@ -23,6 +23,8 @@ type Server struct {
 	Since string `json:"since,omitempty"`
 	// Loops means that its container ends soon after each start, and that the runtime starts it again.
 	Loops bool `json:"loops,omitempty"`
+	// Starting means that systemd is starting it, and that it is not ready yet. It may not have a process.
+	Starting bool `json:"starting,omitempty"`
 	// Holder is who has locked the data directory; zero if nobody has.
 	Holder Holder `json:"holder,omitzero"`
 }

@@ -46,6 +46,9 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		}
 		d.Output, err = way.Run(ctx, at, c)
 		done = append(done, d)
+		if step.optional && (kindOf(err) == Denied || kindOf(err) == Failed) {
+			continue
+		}
 		if err != nil {
 			return done, err
 		}

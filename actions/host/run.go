@@ -72,15 +72,27 @@ func (w Transport) Run(ctx context.Context, name string, c Command) (*Output, er
 	if c.stopped != nil {
 		return w.engine(name).runInHelper(ctx, c.stopped, c)
 	}
-	out, err := w.runOnce(ctx, name, c)
-	if e := w.engine(name); e != nil && kindOf(err) == ContainerStopped && !w.exact {
-		if stopped, _ := e.inspect(ctx); stopped != nil && noHelper(stopped) == "" {
-			return e.runInHelper(ctx, stopped, c)
+	out, err := w.runUnlessSilent(ctx, name, c)
+	if e := w.engine(name); e != nil && !w.exact {
+		if ended := e.endedUnder(ctx, c, err); ended != nil {
+			return e.runInHelper(ctx, ended, c)
 		}
 	}
 	if e, ok := errors.AsType[*Error](err); ok && e.Kind == Denied && !e.Begun && w.OnDenied != nil {
 		w.OnDenied(c)
 	}
+	return out, err
+}
+
+func (w Transport) runUnlessSilent(ctx context.Context, name string, c Command) (*Output, error) {
+	if w.suspects == nil || !c.OnlyReads {
+		return w.runOnce(ctx, name, c)
+	}
+	if err := w.suspects.check(ctx, w, name, c); err != nil {
+		return &Output{}, err
+	}
+	out, err := w.runOnce(ctx, name, c)
+	w.suspects.note(name, err)
 	return out, err
 }
 
@@ -94,6 +106,11 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 	}
 	if out, ok, err := w.runShared(ctx, name, c); ok {
 		return out, err
+	}
+	if w.suspects != nil && w.bundle != nil && c.OnlyReads { // the shared login may just have waited in vain
+		if err := w.suspects.check(ctx, w, name, c); err != nil {
+			return &Output{}, err
+		}
 	}
 	limit := c.timeout()
 	if w.has(limitMark) {
@@ -233,6 +250,7 @@ const (
 // explain converts the failure to an *Error.
 func (f *failure) explain() error {
 	e := &Error{Host: f.host, Command: Line(f.command.Argv), Limit: f.command.timeout(), Text: lastLine(f.out), Begun: true}
+	e.inner = f.inner
 	if !f.transport.PerHost() {
 		e.Host = ""
 	}
@@ -276,6 +294,7 @@ func (f *failure) classify(e *Error, code int) {
 	case code == exitSSH && f.transport.program() == shellProgram && !f.inner:
 		// Without a known connection error, the command may have started.
 		e.Kind, e.Begun = Unreachable, !lost
+		_, e.silent = findSign(stderr, silenceSigns)
 		hint(reach)
 	case (code == exitTimeout || code == exitKilled) && f.transport.has(limitMark) && f.out.Took >= f.command.timeout():
 		e.Kind = TimeOut

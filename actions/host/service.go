@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -89,6 +90,7 @@ type Service struct {
 
 	scriptOnly bool // PXC without a bootstrap unit; see scriptArgv
 	unitActive bool
+	state      errorlog.Unit
 	engine     *engine // set if the server is the command of a container
 	paused     bool    // that container
 }
@@ -108,7 +110,10 @@ func (s *Service) Steps(op Operation) ([]Step, error) {
 	if words == nil || unit == "" {
 		return nil, &Error{Kind: NoTransport, Text: fmt.Sprintf("no command to %s the server%s; set %s under the cluster's service in config.toml", op, s.noDefaultReason(), op)}
 	}
-	return s.fill(op, words, unit), nil
+	if s.state.Masked() && (op == Start || op == Restart || op == Bootstrap) {
+		return nil, &Error{Kind: NoTransport, Text: s.whyMasked()}
+	}
+	return s.withReset(op, s.fill(op, words, unit)), nil
 }
 
 // fill expands an operation's default command into steps.
@@ -167,7 +172,8 @@ type Step struct {
 	Command
 	Local bool // it contains {host} and runs locally
 
-	way *Transport // to the host of a container
+	way      *Transport // to the host of a container
+	optional bool       // the next step runs even if the host refuses this one
 }
 
 func step(op Operation, argv ...string) Step {

@@ -104,24 +104,33 @@ func (s *Session) start(ctx context.Context, argv []string, shell Command) error
 	return nil
 }
 
+// last returns the index of the last of these programs in the prefix, or -1.
+func (w Transport) last(programs ...string) int {
+	for i, word := range slices.Backward(w.Prefix) {
+		if slices.Contains(programs, path.Base(word)) {
+			return i
+		}
+	}
+	return -1
+}
+
+// withoutSudo returns the transport for commands that any user may run. A refusal of those calls for no rule in sudoers.
+func (w Transport) withoutSudo() Transport {
+	if w.makesRoot() {
+		w.Prefix = w.Prefix[:w.last("sudo", "doas")]
+	}
+	w.OnDenied = nil
+	return w
+}
+
 // forSession returns the transport without a final timeout and sudo, and with the input that container runtimes pass on only
 // if asked.
 func (w Transport) forSession() Transport {
-	last := func(names ...string) int {
-		for i, word := range slices.Backward(w.Prefix) {
-			if slices.Contains(names, path.Base(word)) {
-				return i
-			}
-		}
-		return -1
-	}
-	if at := last("timeout"); at >= 0 && strings.Contains(w.Prefix[len(w.Prefix)-1], limitMark) {
+	if at := w.last("timeout"); at >= 0 && strings.Contains(w.Prefix[len(w.Prefix)-1], limitMark) {
 		w.Prefix = w.Prefix[:at]
 	}
-	if w.makesRoot() {
-		w.Prefix = w.Prefix[:last("sudo", "doas")]
-	}
-	if at := slices.Index(w.Prefix, "exec"); at > 0 && (w.InContainer() || last("crictl") >= 0) {
+	w = w.withoutSudo()
+	if at := slices.Index(w.Prefix, "exec"); at > 0 && (w.InContainer() || w.last("crictl") >= 0) {
 		w.Prefix = slices.Insert(slices.Clone(w.Prefix), at+1, "-i")
 	}
 	return w

@@ -38,9 +38,10 @@ type Transport struct {
 	// Containers maps a host to the name of its container, which replaces ContainerMark in the prefix.
 	Containers map[string]string
 
-	bundle *bundle // if nil, each command logs in separately
-	visit  *visit  // if nil, each command enters the container separately
-	exact  bool    // no helper stands in for a stopped container
+	bundle   *bundle   // if nil, each command logs in separately
+	visit    *visit    // if nil, each command enters the container separately
+	suspects *suspects // if nil, each command finds out for itself that a host is silent
+	exact    bool      // no helper stands in for a stopped container
 }
 
 // Through runs a command in-process, for simulators. It receives only commands that the Transport accepts, without the

@@ -55,10 +55,13 @@ func noRoom(v *rule.View, n *model.Node) *model.Finding {
 var outageVerbs = map[model.OutageState]string{
 	model.OutageEnded: " is down", model.OutageFailed: " failed to start", model.OutageStuck: " cannot join",
 	model.OutageRetrying: " is starting again; the last attempt failed", model.OutageRestarted: " was restarted",
+	model.OutageStarting: " is being started by systemd",
 }
 
 // quotedInTitle are the causes whose line says which option, file or program is meant.
-var quotedInTitle = []string{"", model.CauseOptions, model.CauseProgram, model.CauseFiles, model.CauseEntrypoint}
+var quotedInTitle = []string{
+	"", model.CauseOptions, model.CauseProgram, model.CauseFiles, model.CauseEntrypoint, model.CauseStartPre, model.CauseStartPost,
+}
 
 // outageTitle says in one line why a node is absent.
 func outageTitle(n *model.Node, o *model.Outage) string {
@@ -133,7 +136,7 @@ func explainOutage(v *rule.View, n *model.Node, f *model.Finding) bool {
 	}
 	f.Title, f.Do = outageTitle(n, o), []string{cureOf(v, n, o)}
 	f.Rivals = o.Rivals
-	if o.State != model.OutageEnded && n.Pod == nil {
+	if o.State != model.OutageEnded && o.State != model.OutageStarting && n.Pod == nil {
 		f.Do = append(f.Do, "Mend that before the next start of "+n.Name+": an unchanged one fails the same way, and may cost a full SST.")
 	}
 	return true
@@ -176,7 +179,7 @@ func addOutages(v *rule.View, ids []string, f *model.Finding) (title string) {
 		f.Evidence = append(f.Evidence, outageEvidence(v, n, o)...)
 		weight := 1
 		// These two call for a start, and which node goes first is for the recovery to say.
-		if o.Cause != model.CauseStopped && o.Cause != model.CauseAlone {
+		if o.Cause != model.CauseStopped && o.Cause != model.CauseAlone && o.State != model.OutageStarting {
 			weight, f.Do = 2, append(f.Do, "Before you start "+n.Name+": "+cureOf(v, n, o))
 			if o.State != model.OutageEnded {
 				weight++

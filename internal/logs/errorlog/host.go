@@ -18,6 +18,9 @@ type Host struct {
 	events []Event // requests and troubles, those of other files included
 	runs   []*Run  // the last few
 	unit   unitStart
+
+	service    Unit
+	serviceEnd unitEnd
 }
 
 // unitStart is the last start in the journal of the unit.
@@ -126,7 +129,7 @@ func (h *Host) AddJournal(file, text string, zone *time.Location) {
 		h.add(file, l)
 		l.File = file
 		switch cause := Match(l); {
-		case strings.HasPrefix(l.Text, "Starting ") && strings.HasSuffix(l.Text, "..."):
+		case isUnitStart(l.Text):
 			u = unitStart{Run: Run{Start: Line{At: l.At}, Whole: true}}
 		case strings.HasPrefix(l.Text, "Started "):
 			u.Joined, u.Clues = true, nil

@@ -40,6 +40,9 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 		o.Donor = ""
 	}
 	h.quote(&o, node, r, others)
+	if h.Gone {
+		h.applyUnit(&o, node, r)
+	}
 	if o.State != model.OutageRunning && r.rank() != Root && !r.is(CauseStopped) {
 		blameDisk(&o, o.Donor, others[o.Donor])
 		blameDisk(&o, node, h)

@@ -58,6 +58,32 @@ var causes = []Cause{
 		),
 	},
 	{
+		ID: causeMasked, Meaning: "its unit is masked",
+		Cure: "If Pacemaker or another program starts the server, leave it so. If not, find out why it was masked, and then run " +
+			"systemctl unmask with the unit's name.",
+	},
+	{
+		ID: CauseStartLimit, Meaning: "systemd has given up: the unit has reached its start limit",
+		Cure: "Read in its log why it ended so often. A start needs systemctl reset-failed with the unit's name first, as in " +
+			"systemctl reset-failed mariadb. galeratop runs that itself if sudoers allows it.",
+	},
+	{
+		ID: CauseStartPre, Meaning: "a command that its unit runs before the server (ExecStartPre) failed",
+		Cure: "Correct what that command complains of. The server was not started. systemctl cat with the unit's name shows the command.",
+	},
+	{
+		ID: CauseStartPost, Meaning: "a command that its unit runs after the start (ExecStartPost) failed, so systemd stopped it",
+		Cure: "Correct what that command complains of. The server itself did start. systemctl cat with the unit's name shows the command.",
+	},
+	{
+		ID: causeAutoRestart, Meaning: "its server ended, and the unit restarts it",
+		Cure: "Wait for it, and read in its log why it ended.",
+	},
+	{
+		ID: causeActivating, Meaning: "its unit has not got as far as the server yet",
+		Cure: "Wait for it. If that lasts, systemctl status with the unit's name shows which command runs.",
+	},
+	{
 		ID: model.CauseProbe, Rank: Likely, Meaning: "it failed a probe, for which Kubernetes ends it",
 		Cure: "kubectl describe pod shows the probe's error. If the server was still starting, raise the startup probe's " +
 			"failureThreshold; if it was busy, the probe's timeoutSeconds. If the probe cannot log in, give it the password that the data has.",
