@@ -163,6 +163,7 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 		all.Go(part)
 	}
 	all.Wait()
+	r.Service.Complete(r.State)
 	if host.IsUnreachable(r.Err) {
 		way = host.Transport{} // do not wait for it again
 	}

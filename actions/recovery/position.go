@@ -33,6 +33,9 @@ func (w *world) rowsOf(n *node) []model.Evidence {
 		return out
 	case unresponsive:
 		words := "the server runs as process " + n.reading.State.Server.Value.PID + " but does not answer"
+		if n.reading.State.Server.Value.Starting {
+			words = "systemd is starting the server, which does not answer yet"
+		}
 		if n.stopping() {
 			words += "; it was told to stop but has not exited"
 		}

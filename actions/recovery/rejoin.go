@@ -208,6 +208,9 @@ func hung(w *world) *steps.Move {
 			Means: "A joiner keeps its port closed until its SST is done. It may also be hung.",
 		}
 		server := n.reading.State.Server.Value
+		if server.Starting {
+			m.Title = "Waiting for " + n.Name + ": systemd is starting its server"
+		}
 		if server.Loops {
 			m.Means = n.whyLoops()
 		}
