@@ -85,6 +85,7 @@ func (b *bundle) collect(ctx context.Context, recording string) error {
 		return err
 	}
 	b.readLogs(ctx)
+	b.readEvidence()
 	if err := b.readAudit(); err != nil {
 		b.Missing = append(b.Missing, "the audit log: "+err.Error())
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/logs/evidence"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -182,6 +183,32 @@ func TestAServerNameCannotEscapeTheArchive(t *testing.T) {
 	for name, want := range map[string]string{"db1": "db1", "../../etc/passwd": "_.._etc_passwd", "db 1/ü": "db_1__", "-rf": "rf"} {
 		if got := fileName(name); got != want {
 			t.Errorf("%s becomes %s", name, got)
+		}
+	}
+}
+
+func TestTheEvidenceOfAHangIsBundledLikeTheRest(t *testing.T) {
+	s := source(t)
+	record := evidence.Record{
+		Cluster: "shop", Node: "db2", At: modeltest.Noon.Add(-time.Hour), Threads: []string{"77 Dl io_schedule"},
+		Missing:   []string{"InnoDB status: Access denied for user '" + user + "'"},
+		Processes: []model.Process{{User: user, Host: client + ":5000", Query: "UPDATE cards SET n = " + secret}},
+		InnoDB:    []string{"SEMAPHORES", "TRANSACTIONS", "INSERT '", "FILE I/O", secret + "'", "FILE I/O", "Pending flushes"},
+		Log:       evidence.LogLines(errorLog, time.UTC),
+	}
+	if _, err := evidence.Save(evidence.Dir(s.Audit.Path), &record); err != nil {
+		t.Fatal(err)
+	}
+	name := "evidence/db2-" + record.At.Local().Format("20060102-150405") + ".txt"
+	for _, plain := range []bool{false, true} {
+		s.Plain = plain
+		text := unpacked(t, s)[name]
+		for mark, want := range map[string]bool{
+			secret: plain, user: plain, client: plain, "SEMAPHORES": true, "Pending flushes": true, "io_schedule": true, "an old trouble": true,
+		} {
+			if strings.Contains(text, mark) != want {
+				t.Errorf("plain %t, %s:\n%s", plain, mark, text)
+			}
 		}
 	}
 }

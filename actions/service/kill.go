@@ -22,9 +22,9 @@ var killRow = &hostRow{
 	does: effect.Expels.And(effect.StaysDown), checks: []hostCheck{serverRuns, hangs},
 	tasks: []task{{
 		lines: func(c *hostCase) ([]string, error) { return c.commands(host.Kill) },
-		run:   kill, verify: wasKilled,
+		run:   keepingEvidence(kill), verify: wasKilled,
 	}},
-	effects: func(c *hostCase) []string {
+	effects: withEvidenceEffect(func(c *hostCase) []string {
 		out := []string{"its process ends at once; open transactions are rolled back when it starts"}
 		if c.node.Listed {
 			out = append(out, "the cluster still counts it as a member: "+
@@ -34,7 +34,7 @@ var killRow = &hostRow{
 			out = append(out, "a state transfer is running on its host: if the node is receiving it, it starts over")
 		}
 		return out
-	},
+	}),
 	unknowns: []string{"whether something other than systemd watches it and restarts it"},
 	verify:   "its host is checked until the process is gone",
 	undo:     "start it",

@@ -105,7 +105,8 @@ func hasStopped(c *hostCase) (actions.Stage, string) {
 		}
 		return actions.Verifying, "its server is still running: shutdown in progress"
 	}
-	if c.onLosingSide() || c.before == nil || !c.before.Status().InPrimary() {
+	neverJoined := c.subject.initial.State.Server.Value.Starting && c.before != nil && !c.before.Listed // its sample is of an earlier run
+	if c.onLosingSide() || c.before == nil || !c.before.Status().InPrimary() || neverJoined {
 		return actions.Done, "stopped" + c.stopPosition()
 	}
 	if size := c.before.Status().ClusterSize; size.Known && size.V == 1 {

@@ -23,7 +23,9 @@ const RetryRisk = "it fails the same way, which may cost a full SST"
 
 // The causes that a start cures by itself.
 var (
-	curedBySST = []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "system-tables", "sst-leftovers"}
+	// A plan waits for the unit, and resets it.
+	curedByAnyStart = []string{errorlog.CauseNotLast, errorlog.CauseAfterBoot, errorlog.CauseStartLimit}
+	curedBySST      = []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "system-tables", "sst-leftovers"}
 	// A forced SST also removes gvwstate.dat, the gcache and, if need be, the files that the server cannot read.
 	curedByForcedSST = []string{errorlog.CauseCorrupt, "gcache", "tc-log", "same-uuid"}
 	foundNobody      = []string{errorlog.CauseAlone, "unresolved"}
@@ -56,7 +58,7 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 	switch {
 	case a.Action == row.id:
 		return false // it has just been tried, with every precondition met
-	case cause == errorlog.CauseNotLast, cause == errorlog.CauseAfterBoot, a.Interrupted() && a.Why.Donor == "":
+	case slices.Contains(curedByAnyStart, cause), a.Interrupted() && a.Why.Donor == "":
 		return true
 	case row.does.Elects():
 		known := errorlog.CauseByID(cause)

@@ -169,7 +169,7 @@ func (c *hostCase) changedOnHost() string {
 		return ""
 	}
 	ends := c.subject.row.id == Stop || c.subject.row.id == Kill
-	if ends && was.State.Server.Value.Loops && !c.node.Up() {
+	if server := &was.State.Server.Value; ends && (server.Loops || server.Starting) && !c.node.Up() {
 		return "" // each turn of the loop is another process, and the stop is meant for all of them
 	}
 	for _, part := range []struct {
@@ -246,6 +246,7 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		if stage == actions.Wrong {
 			text = c.recordFailure(ctx, r, step, text)
 		}
+		text += subject.evidenceNote()
 		if stage != actions.Verifying {
 			r.Arrival = c.arrival
 			r.Settle(step, stage, text)

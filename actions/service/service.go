@@ -101,6 +101,7 @@ type hostSubject struct {
 	failure     string                      // the last command's error
 	mayStillRun bool                        // despite that error
 	output      []string                    // the tail of its output
+	evidence    string                      // what a result adds about the evidence of a hang
 	locks       map[string]*host.Lock       // those that the run holds, by node
 }
 

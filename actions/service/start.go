@@ -34,10 +34,9 @@ var serviceRows = []*hostRow{
 	{
 		id: Stop, name: "Stop through the service", title: "Stop the server of {node} through its service",
 		about: "stops it through the service manager, so it stays down", level: actions.LevelNode,
-		does: effect.Stops.And(effect.StaysDown), checks: []hostCheck{serverRuns}, effects: leaveEffects,
+		does: effect.Stops.And(effect.StaysDown), checks: []hostCheck{serverRuns}, effects: withEvidenceEffect(leaveEffects),
 		tasks: []task{{
-			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Stop) },
-			run:   runOperation(host.Stop), verify: hasStopped, timeout: 2 * time.Minute, cancellable: true,
+			lines: (*hostCase).stopCommands, run: keepingEvidence(stop), verify: hasStopped, timeout: 2 * time.Minute, cancellable: true,
 		}},
 		unknowns: []string{"how long the shutdown takes: a big rollback or many dirty pages slow it down"},
 		verify:   "its host is checked until no process uses its data, and samples until the others are Primary without it",
@@ -51,11 +50,11 @@ var serviceRows = []*hostRow{
 		lastChecks: []hostCheck{comesBackByIST},
 		tasks: []task{{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
-			run:   runOperation(host.Restart), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
+			run:   keepingEvidence(runOperation(host.Restart)), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
 		}},
-		effects: func(c *hostCase) []string {
+		effects: withEvidenceEffect(func(c *hostCase) []string {
 			return append(traffic.FailbackWarnings(c.Snapshot, c.node.ID), leaveEffects(c)...)
-		},
+		}),
 		unknowns: []string{
 			"how long the shutdown and the start take: a big rollback or many dirty pages slow them down",
 		},

@@ -1,0 +1,167 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/logs/evidence"
+	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/model"
+)
+
+// evidenceTime bounds the reading of the evidence. Writing it gets a second more.
+const evidenceTime = 3 * time.Second
+
+// mayHang reports whether a server has a process that does not answer, or that applies too little. One that is starting
+// has a reason for both.
+func (c *hostCase) mayHang() bool {
+	server := &c.state().Server.Value
+	return server.Running && !server.Starting && !server.Loops && (!c.node.Up() || judge.LagOf(c.node) >= judge.Lagging)
+}
+
+// withEvidenceEffect adds to the effects of a row whose task keeps the evidence.
+func withEvidenceEffect(effects func(*hostCase) []string) func(*hostCase) []string {
+	return func(c *hostCase) []string {
+		if !c.mayHang() {
+			return effects(c)
+		}
+		return append(effects(c), "first, its process list, InnoDB status, thread states and log are saved here, if they come within 3 s")
+	}
+}
+
+// keepingEvidence returns a task that first saves the evidence of a hang. Nothing that goes wrong there stops it.
+func keepingEvidence(run func(context.Context, *hostWork) error) func(context.Context, *hostWork) error {
+	return func(ctx context.Context, w *hostWork) error {
+		if w.mayHang() {
+			note := w.saveEvidence(ctx)
+			w.report(note)
+			w.subject.mutex.Lock()
+			w.subject.evidence = "; " + note
+			w.subject.mutex.Unlock()
+		}
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		return run(ctx, w)
+	}
+}
+
+func (h *hostSubject) evidenceNote() string {
+	h.mutex.Lock()
+	defer h.mutex.Unlock()
+	return h.evidence
+}
+
+func (w *hostWork) saveEvidence(ctx context.Context) (note string) {
+	record := w.readEvidence(ctx)
+	var path string
+	var err error
+	var writing statefile.Errand
+	switch {
+	case !writing.Do(time.Second, func() { path, err = evidence.Save(evidence.Dir(w.run.Runner.Options.Audit.Path), record) }):
+		return "the evidence was not saved in time"
+	case err != nil:
+		return "the evidence was not saved: " + err.Error()
+	}
+	return "the evidence is in " + path
+}
+
+// readEvidence reads all parts at once, and returns those that have come in time.
+func (w *hostWork) readEvidence(ctx context.Context) *evidence.Record {
+	ctx, cancel := context.WithTimeout(ctx, evidenceTime)
+	defer cancel()
+	r := &evidence.Record{Cluster: w.run.Plan.Cluster, Node: w.node.Name, At: w.run.Runner.Options.Clock()}
+	if s := w.node.Sample; s != nil {
+		r.ProcessesAt, r.Processes = s.At, s.Processes.Rows[:min(len(s.Processes.Rows), evidence.MostProcesses)]
+	}
+	type reader func(context.Context) (keep func(*evidence.Record), err error)
+	var all sync.WaitGroup
+	var mutex sync.Mutex
+	for what, read := range map[string]reader{
+		"process list": w.readProcesses, "InnoDB status": w.readInnoDB, "thread states": w.readThreads, "log": w.readLog,
+	} {
+		all.Go(func() {
+			keep, err := within(ctx, read)
+			mutex.Lock()
+			defer mutex.Unlock()
+			if err != nil {
+				r.Missing = append(r.Missing, what+": "+model.Printable(err.Error(), outputChars))
+				return
+			}
+			keep(r)
+		})
+	}
+	all.Wait()
+	return r
+}
+
+// within gives up when ctx ends, without waiting for a command to be killed.
+func within[T any](ctx context.Context, read func(context.Context) (T, error)) (none T, _ error) {
+	var value T
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		value, err = read(ctx)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return value, err
+	case <-ctx.Done():
+		return none, fmt.Errorf("no answer within %s", evidenceTime)
+	}
+}
+
+// dial opens a connection of its own, since either statement may hang.
+func (w *hostWork) dial(ctx context.Context) (*ask.Session, error) {
+	last := cmp.Or(w.node.Sample, &model.Sample{}).Server
+	s, err := ask.Dial(ctx, w.run.Runner.Options.Driver, w.node.Address, last.SparePort)
+	if err == nil && last.UUID != "" && s.Server.UUID != last.UUID {
+		s.Close()
+		return nil, errors.New("another server answers at its address")
+	}
+	return s, err
+}
+
+func (w *hostWork) readProcesses(ctx context.Context) (func(*evidence.Record), error) {
+	s, err := w.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	sample := model.Sample{Server: s.Server}
+	err = s.AskAll(ctx, ask.Processes, &sample, evidence.MostProcesses)
+	return func(r *evidence.Record) { r.ProcessesAt, r.Processes = r.At, sample.Processes.Rows }, err
+}
+
+func (w *hostWork) readInnoDB(ctx context.Context) (func(*evidence.Record), error) {
+	s, err := w.dial(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	var lines []string
+	err = s.Rows(ctx, "SHOW ENGINE INNODB STATUS", 1, func(row ask.Row) { lines = evidence.Lines(strings.Clone(row.Raw(len(row) - 1))) })
+	return func(r *evidence.Record) { r.InnoDB = lines }, err
+}
+
+func (w *hostWork) readThreads(ctx context.Context) (func(*evidence.Record), error) {
+	text, err := host.ReadThreads(ctx, w.hosts.Transport, w.host, w.state().Server.Value.PID)
+	return func(r *evidence.Record) { r.Threads = evidence.Lines(text) }, err
+}
+
+func (w *hostWork) readLog(ctx context.Context) (func(*evidence.Record), error) {
+	log, err := w.hosts.LogTail(ctx, w.node)
+	if err != nil {
+		return nil, err
+	}
+	return func(r *evidence.Record) { r.Log = evidence.LogLines(log.Text, log.Zone) }, nil
+}

@@ -1,0 +1,51 @@
+package service
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// startingGrace is how long a server that is not ready yet gets to react to a stop. While it looks for its group it ignores
+// the signal, and systemd would wait a quarter of an hour. It has no clients, and no transactions of theirs to finish.
+const startingGrace = 3 * time.Second
+
+// killIfDeaf returns the commands that follow a stop which a starting server ignores; nil for any other server.
+func (c *hostCase) killIfDeaf() []string {
+	if !c.state().Server.Value.Starting || c.node.Up() {
+		return nil
+	}
+	lines, _ := c.commands(host.Kill) // without one, it is an ordinary stop
+	return lines
+}
+
+func (c *hostCase) stopCommands() ([]string, error) {
+	lines, err := c.commands(host.Stop)
+	if kill := c.killIfDeaf(); kill != nil {
+		lines = append(lines, "if it is still starting after "+phrase.Span(startingGrace)+": "+strings.Join(kill, "; "))
+	}
+	return lines, err
+}
+
+func stop(ctx context.Context, w *hostWork) error {
+	if w.killIfDeaf() == nil {
+		return runOperation(host.Stop)(ctx, w)
+	}
+	brief, cancel := context.WithTimeout(ctx, startingGrace)
+	defer cancel()
+	err := runOperation(host.Stop)(brief, w)
+	if err == nil || brief.Err() == nil || ctx.Err() != nil {
+		return err
+	}
+	// It may have got ready just before the signal, and is then shutting down in order.
+	if n := w.run.Runner.Latest().Node(w.node.ID); n == nil || n.Sample != nil && n.Sample.At.After(w.At) {
+		return runOperation(host.Stop)(ctx, w)
+	}
+	stopped := w.ran
+	err = runOperation(host.Kill)(ctx, w)
+	w.ran = append(stopped, w.ran...)
+	return err
+}

@@ -1,0 +1,83 @@
+package service
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/logs/evidence"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+)
+
+// withHungNode returns a simulated cluster in which db2 hangs. Its hosts run commands through what change makes of the usual way.
+func withHungNode(t *testing.T, change func(host.Through) host.Through) *actiontest.Console {
+	t.Helper()
+	c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop-prod"})
+	c.Options.Hosts = actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: change(sim.RunOnHost)}, Name: sim.HostOf}
+	actiontest.Must(t, sim.Do(demo.Action{Do: demo.Hang, Node: "db2"}))
+	time.Sleep(time.Minute)
+	return c
+}
+
+func TestAStartingServerThatIgnoresAStopIsStoppedAllTheSame(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c := withHungNode(t, func(usual host.Through) host.Through {
+			return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
+				if slices.Equal(argv, []string{"systemctl", "stop", "mariadb"}) {
+					<-ctx.Done()
+					return 0, ctx.Err()
+				}
+				var out bytes.Buffer
+				code, err := usual(ctx, name, argv, &out, stderr)
+				_, _ = io.WriteString(stdout, strings.ReplaceAll(out.String(), "ActiveState=active", "ActiveState=activating\nSubState=start"))
+				return code, err
+			}
+		})
+		p := allowed(c, "db2", Stop)
+		if result, _ := c.RunPlan(p); result.Stage != actions.Done || !strings.Contains(p.Steps[0].Text, "--signal=KILL") {
+			t.Errorf("%s: %+v", p.Steps[0].Text, result)
+		}
+	})
+}
+
+func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
+	t.Parallel()
+	for _, writable := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			c := withHungNode(t, func(usual host.Through) host.Through {
+				return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
+					if argv[0] == "ps" && argv[1] == "-L" {
+						<-ctx.Done()
+						return 0, ctx.Err()
+					}
+					return usual(ctx, name, argv, stdout, stderr)
+				}
+			})
+			dir := evidence.Dir(c.Options.Audit.Path)
+			if !writable {
+				actiontest.Must(t, os.MkdirAll(filepath.Dir(dir), 0o700))
+				actiontest.Must(t, os.WriteFile(dir, nil, 0o600))
+			}
+			p, begin := allowed(c, "db2", Kill), time.Now()
+			result, _ := c.RunPlan(p)
+			if result.Stage != actions.Done || time.Since(begin) > 10*time.Second {
+				t.Errorf("after %s: %+v", time.Since(begin), result)
+			}
+			saved, _ := evidence.Read(dir, "shop-prod")
+			if writable && (len(saved) != 1 || len(saved[0].Processes) == 0 || len(saved[0].Log) == 0 || !strings.Contains(result.Text, dir)) {
+				t.Errorf("%s: %+v", result.Text, saved)
+			}
+		})
+	}
+}
