@@ -204,7 +204,8 @@ func TestTheEvidenceOfAHangIsBundledLikeTheRest(t *testing.T) {
 		s.Plain = plain
 		text := unpacked(t, s)[name]
 		for mark, want := range map[string]bool{
-			secret: plain, user: plain, client: plain, "SEMAPHORES": true, "Pending flushes": true, "io_schedule": true, "an old trouble": true,
+			secret: plain, user: plain, client: plain,
+			"SEMAPHORES": true, "Pending flushes": true, "io_schedule": true, "an old trouble": true,
 		} {
 			if strings.Contains(text, mark) != want {
 				t.Errorf("plain %t, %s:\n%s", plain, mark, text)

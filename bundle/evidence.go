@@ -2,8 +2,8 @@ package bundle
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -75,7 +75,8 @@ func evidenceText(r *evidence.Record) string {
 	var processes []string
 	for i := range r.Processes {
 		p := &r.Processes[i]
-		processes = append(processes, fmt.Sprintf("%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s", p.ID, p.User, p.Host, p.DB, p.Command, p.Time, p.State, p.Query))
+		columns := []string{strconv.FormatUint(p.ID, 10), p.User, p.Host, p.DB, p.Command, p.Time.String(), p.State, p.Query}
+		processes = append(processes, strings.Join(columns, "\t"))
 	}
 	var out strings.Builder
 	section := func(title string, lines []string) {

@@ -41,14 +41,15 @@ func unitIs(active, sub, result string) string {
 }
 
 func execLine(key, ignored, end string) string {
-	return key + "={ path=/bin/guard ; argv[]=/bin/guard --now ; ignore_errors=" + ignored + " ; start_time=[n/a] ; stop_time=[n/a] ; pid=5 ; " +
-		end + " }\n"
+	return key + "={ path=/bin/guard ; argv[]=/bin/guard --now ; ignore_errors=" + ignored +
+		" ; start_time=[n/a] ; stop_time=[n/a] ; pid=5 ; " + end + " }\n"
 }
 
 func TestTheStateOfAUnitExplainsAnOutage(t *testing.T) {
 	const (
-		refusal = "old words\nStarting mariadb.service - MariaDB...\nno volume\nmariadb.service: Control process exited, code=exited, status=3\n"
-		limit   = "mariadb.service: Start request repeated too quickly.\n"
+		refusal = "old words\nStarting mariadb.service - MariaDB...\nno volume\n" +
+			"mariadb.service: Control process exited, code=exited, status=3\n"
+		limit = "mariadb.service: Start request repeated too quickly.\n"
 	)
 	failed, three := unitIs("failed", "failed", "exit-code"), "code=exited ; status=3"
 	for name, c := range map[string]struct {
@@ -56,17 +57,29 @@ func TestTheStateOfAUnitExplainsAnOutage(t *testing.T) {
 		state         model.OutageState
 		cause, quote  string
 	}{
-		"stopped":         {unitIs("inactive", "dead", "signal"), limit, model.OutageEnded, "", ""},
-		"between two":     {unitIs("activating", "auto-restart", "signal"), "", model.OutageStarting, "auto-restart", ""},
-		"before":          {unitIs("activating", "start-pre", "success"), "", model.OutageStarting, "activating", ""},
-		"the limit":       {unitIs("failed", "failed", "start-limit-hit"), "", model.OutageFailed, "start-limit", ""},
-		"after crashes":   {unitIs("failed", "failed", "signal"), limit, model.OutageFailed, "start-limit", ""},
-		"an old limit":    {unitIs("failed", "failed", "signal"), limit + "Starting mariadb.service...\n", model.OutageEnded, "", ""},
-		"too long":        {unitIs("failed", "failed", "timeout") + execLine("ExecStartPre", "no", "code=killed ; status=15/TERM"), "", model.OutageFailed, "start-timeout", ""},
-		"masked":          {"LoadState=masked\nActiveState=inactive\n", "", model.OutageEnded, "masked", ""},
-		"a guard":         {failed + execLine("ExecStartPre", "no", three), refusal, model.OutageFailed, "start-pre", "/bin/guard --now ended with exit code 3: no volume"},
-		"after a reload":  {failed + execLine("ExecStartPre", "no", "code=(null) ; status=0/0"), refusal, model.OutageFailed, "start-pre", "no volume"},
-		"after the start": {failed + execLine("ExecStartPre", "yes", three) + execLine("ExecStartPost", "no", three), refusal, model.OutageFailed, "start-post", "no volume"},
+		"stopped":       {unitIs("inactive", "dead", "signal"), limit, model.OutageEnded, "", ""},
+		"between two":   {unitIs("activating", "auto-restart", "signal"), "", model.OutageStarting, "auto-restart", ""},
+		"before":        {unitIs("activating", "start-pre", "success"), "", model.OutageStarting, "activating", ""},
+		"the limit":     {unitIs("failed", "failed", "start-limit-hit"), "", model.OutageFailed, "start-limit", ""},
+		"after crashes": {unitIs("failed", "failed", "signal"), limit, model.OutageFailed, "start-limit", ""},
+		"an old limit":  {unitIs("failed", "failed", "signal"), limit + "Starting mariadb.service...\n", model.OutageEnded, "", ""},
+		"too long": {
+			unitIs("failed", "failed", "timeout") + execLine("ExecStartPre", "no", "code=killed ; status=15/TERM"), "",
+			model.OutageFailed, "start-timeout", "",
+		},
+		"masked": {"LoadState=masked\nActiveState=inactive\n", "", model.OutageEnded, "masked", ""},
+		"a guard": {
+			failed + execLine("ExecStartPre", "no", three), refusal,
+			model.OutageFailed, "start-pre", "/bin/guard --now ended with exit code 3: no volume",
+		},
+		"after a reload": {
+			failed + execLine("ExecStartPre", "no", "code=(null) ; status=0/0"), refusal,
+			model.OutageFailed, "start-pre", "no volume",
+		},
+		"after the start": {
+			failed + execLine("ExecStartPre", "yes", three) + execLine("ExecStartPost", "no", three), refusal,
+			model.OutageFailed, "start-post", "no volume",
+		},
 	} {
 		way, _ := systemdHost(t, c.unit, c.journal)
 		_, h, _ := ReadEvidence(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB, DataDir: "/data"}, true)

@@ -23,7 +23,8 @@ import (
 func withHungNode(t *testing.T, change func(host.Through) host.Through) *actiontest.Console {
 	t.Helper()
 	c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop-prod"})
-	c.Options.Hosts = actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: change(sim.RunOnHost)}, Name: sim.HostOf}
+	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: change(sim.RunOnHost)}
+	c.Options.Hosts = actions.Hosts{Transport: way, Name: sim.HostOf}
 	actiontest.Must(t, sim.Do(demo.Action{Do: demo.Hang, Node: "db2"}))
 	time.Sleep(time.Minute)
 	return c
@@ -40,7 +41,8 @@ func TestAStartingServerThatIgnoresAStopIsStoppedAllTheSame(t *testing.T) {
 				}
 				var out bytes.Buffer
 				code, err := usual(ctx, name, argv, &out, stderr)
-				_, _ = io.WriteString(stdout, strings.ReplaceAll(out.String(), "ActiveState=active", "ActiveState=activating\nSubState=start"))
+				starting := strings.ReplaceAll(out.String(), "ActiveState=active", "ActiveState=activating\nSubState=start")
+				_, _ = io.WriteString(stdout, starting)
 				return code, err
 			}
 		})
@@ -75,7 +77,8 @@ func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
 				t.Errorf("after %s: %+v", time.Since(begin), result)
 			}
 			saved, _ := evidence.Read(dir, "shop-prod")
-			if writable && (len(saved) != 1 || len(saved[0].Processes) == 0 || len(saved[0].Log) == 0 || !strings.Contains(result.Text, dir)) {
+			kept := len(saved) == 1 && len(saved[0].Processes) > 0 && len(saved[0].Log) > 0
+			if writable && (!kept || !strings.Contains(result.Text, dir)) {
 				t.Errorf("%s: %+v", result.Text, saved)
 			}
 		})

@@ -31,7 +31,8 @@ func TestTextsAreBoundedAndHaveNoSecrets(t *testing.T) {
 	const secret = "CREATE USER a IDENTIFIED BY\n'hunter2'\n"
 	text := "first\n" + secret + strings.Repeat("---TRANSACTION 5\n", mostBytes/8) + "last\n"
 	kept := strings.Join(Lines(text), "\n")
-	if len(kept) > mostBytes+100 || !strings.HasPrefix(kept, "first") || !strings.HasSuffix(kept, "last") || strings.Contains(kept, "hunter2") {
+	bothEnds := strings.HasPrefix(kept, "first") && strings.HasSuffix(kept, "last")
+	if len(kept) > mostBytes+100 || !bothEnds || strings.Contains(kept, "hunter2") {
 		t.Errorf("%d bytes: %.100s", len(kept), kept)
 	}
 	log := LogLines(strings.Repeat("2026-01-05 10:00:00 0 [Note] x\n", 2*mostLogLines)+"2026-01-05 10:00:01 0 [ERROR] "+secret, time.UTC)
