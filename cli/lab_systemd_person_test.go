@@ -17,13 +17,14 @@ import (
 
 // wording is all that the tests under systemd know of galeratop's words.
 var wording = struct {
-	move, title, running, lost, noLoss, instead                    *regexp.Regexp
+	move, title, running, refused, lost, noLoss, instead           *regexp.Regexp
 	prompt, offer, confirmation, dead                              *regexp.Regexp
 	startLimit, down, confirmStart, finished, plan, lostItsAddress *regexp.Regexp
 }{
 	move:    regexp.MustCompile(`(?m)^SITUATION`),
 	title:   regexp.MustCompile(`(?m)^(NEXT STEP|ASKED|WAITING|REFUSED|DONE) .*`),
 	running: regexp.MustCompile(`(?m)^NEXT STEP`),
+	refused: regexp.MustCompile(`^REFUSED`),
 	lost:    regexp.MustCompile(`(?m)^\s*LOST\s+(.*)`),
 	noLoss:  regexp.MustCompile(`(?i)^nothing`),
 	instead: regexp.MustCompile(`(?i)\btype i\b`),
@@ -89,7 +90,7 @@ func (o *obedient) heal() (stuck string) {
 		}
 		o.within(3*time.Second, o.whole)
 		// A host that boots now has not been before recover yet.
-		if booted := o.bootLatecomers(); !booted && o.whole() && len(o.due(backSoon))+len(o.due(backLate)) == 0 {
+		if booted := o.bootLatecomers(); !booted && o.healed() && len(o.due(backSoon))+len(o.due(backLate)) == 0 {
 			return ""
 		}
 	}
@@ -131,10 +132,16 @@ func (o *obedient) sit() (stalled bool) {
 	return stalled
 }
 
-// satisfied reports whether the cluster is whole and recover has offered nothing for a while, as when it waits for a dead host.
+// healed reports whether the cluster is whole, and recover does not refuse a step that it wants for a host with power.
+func (o *obedient) healed() bool {
+	title := o.title()
+	return o.whole() && (!wording.refused.MatchString(title) || !slices.ContainsFunc(o.named(title), (*systemd.Host).On))
+}
+
+// satisfied reports whether it is healed and recover has offered nothing for a while, as when it waits for a dead host.
 func (o *obedient) satisfied() bool {
 	const while = 15 * time.Second
-	if time.Since(o.moved) < time.Second || o.title() == "" || !o.whole() {
+	if time.Since(o.moved) < time.Second || o.title() == "" || !o.healed() {
 		o.wholeAt = time.Time{}
 		return false
 	}
@@ -195,7 +202,7 @@ func (o *obedient) react() {
 		o.agree(move, answer)
 		say(answer)
 	case prompt != "":
-		if time.Since(o.looked) > 4*time.Second {
+		if time.Since(o.looked) > 8*time.Second {
 			say("") // looks again
 		}
 	case wording.running.MatchString(move):
