@@ -72,6 +72,10 @@ func TestTheStateOfAUnitExplainsAnOutage(t *testing.T) {
 			failed + execLine("ExecStartPre", "no", three), refusal,
 			model.OutageFailed, "start-pre", "/bin/guard --now ended with exit code 3: no volume",
 		},
+		"a verdict first": {
+			failed + execLine("ExecStartPre", "no", three), strings.Replace(refusal, "no volume", "NO\nbecause\nrow 1\nrow 2\nrow 3", 1),
+			model.OutageFailed, "start-pre", ": NO because ... row 3",
+		},
 		"after a reload": {
 			failed + execLine("ExecStartPre", "no", "code=(null) ; status=0/0"), refusal,
 			model.OutageFailed, "start-pre", "no volume",

@@ -50,12 +50,11 @@ func (u *Unit) Starting() bool {
 type unitEnd struct {
 	limited       bool
 	commandFailed bool
-	said          string // the last words of that command
+	said          string // by that command
 }
 
 // AddUnit takes the unit's state and, if it has failed, enough of its journal to reach back over a shutdown.
 func (h *Host) AddUnit(u Unit, journal string) {
-	const most = 3 // lines
 	h.service, h.serviceEnd = u, unitEnd{}
 	var said []string
 	for _, l := range linesOf(journal, time.UTC) {
@@ -65,13 +64,21 @@ func (h *Host) AddUnit(u Unit, journal string) {
 		case strings.Contains(l.Text, "Start request repeated too quickly"):
 			h.serviceEnd.limited = true
 		case strings.Contains(l.Text, "Control process exited"):
-			h.serviceEnd.commandFailed, h.serviceEnd.said = true, strings.Join(said[max(len(said)-most, 0):], " ")
+			h.serviceEnd.commandFailed, h.serviceEnd.said = true, gist(said)
 		case l.Stamped && l.Level != Plain: // the server's
 			said = nil
 		default:
 			said = append(said, strings.TrimSpace(l.Text))
 		}
 	}
+}
+
+// gist returns both ends of a command's output: some programs give their verdict first, others last.
+func gist(lines []string) string {
+	if len(lines) > 3 {
+		lines = []string{lines[0], lines[1], "...", lines[len(lines)-1]}
+	}
+	return strings.Join(lines, " ")
 }
 
 func isUnitStart(text string) bool {
