@@ -1,6 +1,8 @@
 package collector
 
 import (
+	"net"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -19,6 +21,28 @@ func (ns nodes) awaitNamed(now time.Time) bool {
 	return slices.ContainsFunc(ns, func(n *node) bool {
 		return n.configured() && n.link == model.LinkConnecting && now.Sub(n.since) < announceWait
 	})
+}
+
+// silentAt returns the configured node whose name stands for a member's IP address and for no other. It has never answered,
+// so it cannot tell that the entry is its own. resolved is false while a name is being looked up.
+func (a *assembler) silentAt(member *node) (named *node, resolved bool) {
+	ip, port, _ := net.SplitHostPort(member.address)
+	if _, err := netip.ParseAddr(ip); err != nil || member.fedBy != "" {
+		return nil, true
+	}
+	resolved = true
+	for _, n := range a.nodes {
+		host, serves, _ := net.SplitHostPort(n.address)
+		if !n.configured() || n.sample != nil || serves != port {
+			continue
+		}
+		addresses, known := a.resolve(host)
+		if slices.Equal(addresses, []string{ip}) {
+			return n, true
+		}
+		resolved = resolved && known
+	}
+	return nil, resolved
 }
 
 // dropStandIn drops the node that was made from the group's list before n had told that this entry is its own.

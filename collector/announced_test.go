@@ -125,3 +125,20 @@ func TestANodeKeepsItsConfiguredNameWhicheverAddressAnswersFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestASeedThatIsDownIsNotListedAgainByItsIPAddress(t *testing.T) {
+	const db1, db2, listed = "10.0.0.1:3306", "db2.shop:3306", "10.0.0.2:3306"
+	for name, c := range map[string]struct{ resolves, want []string }{
+		"its own name":       {[]string{"10.0.0.2"}, []string{db1, db2}},
+		"a name for several": {[]string{"10.0.0.2", "10.0.0.3"}, []string{db1, listed, db2}},
+		"another host":       {[]string{"10.0.0.3"}, []string{db1, listed, db2}},
+	} {
+		a := idleAssembler(t, db1, db2)
+		a.hosts["db2.shop"] = lookup{c.resolves, time.Now()}
+		answer(a, db1, "db1", db1, db1+","+listed)
+		a.admit(time.Now().Add(announceWait))
+		if got := addressesOf(a, false); !slices.Equal(got, c.want) {
+			t.Errorf("%s: nodes at %v", name, got)
+		}
+	}
+}

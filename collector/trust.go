@@ -42,7 +42,12 @@ func (a *assembler) admit(now time.Time) {
 		return
 	}
 	for _, n := range untrusted {
+		named, resolved := a.silentAt(n)
 		switch is, known := a.trusts(n); {
+		case named != nil:
+			a.merge(n, named)
+		case !resolved:
+			a.discovering = true
 		case is:
 			a.accept(n, now)
 		case !known:
