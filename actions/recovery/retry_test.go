@@ -50,6 +50,7 @@ func TestWhichFailuresHoldUpWhichStart(t *testing.T) {
 	madeHere := func(w fixture) {
 		w.Attempts = map[string]*actions.Attempt{"db3:3306": {Action: service.Start, Ended: noon}}
 	}
+	byOurGuard := func(w fixture) { w.Snapshot.Outages[0].Line = "/usr/bin/galeratop preflight --guard --service mariadb" }
 	for _, c := range []struct {
 		name, cause, witness, donor string
 		change                      func(fixture)
@@ -59,6 +60,8 @@ func TestWhichFailuresHoldUpWhichStart(t *testing.T) {
 		{"there was no group then", errorlog.CauseAlone, "db3", "", beforeTheGroup, starts},
 		{"it was told to bootstrap", errorlog.CauseNotLast, "db3", "", nil, starts},
 		{"the same start has just failed so", errorlog.CauseNotLast, "db3", "", madeHere, late},
+		{"our guard refused it", errorlog.CauseStartPre, "db3", "", byOurGuard, starts},
+		{"the site's own command refused it", errorlog.CauseStartPre, "db3", "", nil, asksMended},
 		{"killed while it waited", errorlog.CauseKilled, "db3", "", nil, starts},
 		{"killed in its transfer", errorlog.CauseKilled, "db3", "db1", nil, late},
 		{"damaged data would be kept", errorlog.CauseCorrupt, "db3", "", nil, late},

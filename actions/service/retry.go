@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"time"
 
@@ -33,6 +34,9 @@ var (
 	groupCauses = slices.Concat(foundNobody, []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "provider-version"})
 )
 
+// ownGuard matches the ExecStartPre that the manual recommends.
+var ownGuard = regexp.MustCompile(`\bpreflight\b.* --guard\b`)
+
 // Unmended returns the failed start that an order would only repeat; nil if there is none, or the order cures it.
 func Unmended(s *model.Snapshot, o actions.HostOrder) *actions.Attempt {
 	row := hostRowOf(o.ID)
@@ -60,6 +64,8 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 		return false // it has just been tried, with every precondition met
 	case slices.Contains(curedByAnyStart, cause), a.Interrupted() && a.Why.Donor == "":
 		return true
+	case cause == errorlog.CauseStartPre && ownGuard.MatchString(a.Why.Line):
+		return true // the plan asks the same judge
 	case row.does.Elects():
 		known := errorlog.CauseByID(cause)
 		whileJoining := a.Why.Donor != "" || a.Elsewhere() || known != nil && known.Side == errorlog.AnyMember
