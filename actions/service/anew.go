@@ -14,7 +14,7 @@ const bootstrapAnew = "bootstrap-anew"
 // anewRow bootstraps under a new state UUID. A lost node may have write-sets under seqnos that the cluster will use again.
 // Galera compares only UUID and seqno, so only another UUID keeps it from joining by IST with those rows.
 var anewRow = &hostRow{
-	id: bootstrapAnew, name: "Bootstrap with a new history", title: "Bootstrap the cluster from {node}, with a new history",
+	id: bootstrapAnew, name: "Bootstrap, new history", title: "Bootstrap the cluster from {node}, with a new history",
 	about: "if a node is lost: no node can then join without a full copy (SST)", level: actions.LevelCluster, allHosts: true,
 	does: effect.MakesPrimary, prepares: []change{withoutState}, checks: anewChecks,
 	tasks: []task{

@@ -38,7 +38,7 @@ func TestAStepIsShownWithItsEvidence(t *testing.T) {
 		"SITUATION    Split brain\n", "  found      db3, says: Primary", "  side       db1 and db2: seqno 7, clients 3",
 		"MEANS        Every side takes writes.\n", "NEXT STEP    Stop the server of db3\n", "  then       its clients", "  LOST       nothing yet\n",
 		"  ok         it runs: as process 7\n", "  declared   db1 answers: declared\n", "  step 1     on db3: shuts it down\n             systemctl stop mariadb\n",
-		"  undone by  start it\n", "  instead    Wait: type i",
+		"  undone by  start it\n", "  instead    Wait: i shows",
 	} {
 		if !strings.Contains(text, word) {
 			t.Errorf("lacks %q:\n%s", word, text)
