@@ -84,7 +84,8 @@ func indexTurn(t *testing.T, s *site, n *model.Node) alter.Turn {
 	if err != nil {
 		t.Fatal(err)
 	}
-	turn := alter.Turn{Node: n.ID, Change: ddl.IndexChange{Table: ddl.Name{Schema: "shop", Table: "t"}, Index: *table.Index("by_a"), Drop: true}}
+	change := ddl.IndexChange{Table: ddl.Name{Schema: "shop", Table: "t"}, Index: *table.Index("by_a"), Drop: true}
+	turn := alter.Turn{Node: n.ID, Change: change}
 	for _, member := range s.Nodes[:3] {
 		turn.Copies = append(turn.Copies, alter.Copy{Node: member, Table: &catalog.Table{Table: table}})
 	}

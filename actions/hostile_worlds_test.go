@@ -41,7 +41,10 @@ func (s *site) addPlain(name string, replication *model.Replication) {
 }
 
 func link(from string) model.Source {
-	return model.Source{Host: from, Port: model.N(3306), Receives: model.On, Applies: model.On, GTID: true, GotGTID: "0-1-7", DoneGTID: "0-1-7"}
+	return model.Source{
+		Host: from, Port: model.N(3306), Receives: model.On, Applies: model.On,
+		GTID: true, GotGTID: "0-1-7", DoneGTID: "0-1-7",
+	}
 }
 
 func runningHost(n *model.Node) *actions.Reading {
@@ -71,7 +74,8 @@ func (s *site) stop(members ...int) {
 	}
 	for i, n := range s.Nodes[:3] {
 		if n.Up() {
-			s.Status(i+1, "wsrep_cluster_size", string(size), "wsrep_cluster_weight", string(size), "wsrep_incoming_addresses", addresses[:len(addresses)-1])
+			s.Status(i+1, "wsrep_cluster_size", string(size), "wsrep_cluster_weight", string(size),
+				"wsrep_incoming_addresses", addresses[:len(addresses)-1])
 		}
 	}
 }

@@ -72,7 +72,7 @@ func withoutTransactions(lines []string) []string {
 }
 
 func evidenceText(r *evidence.Record) string {
-	var processes []string
+	processes := make([]string, 0, len(r.Processes))
 	for i := range r.Processes {
 		p := &r.Processes[i]
 		columns := []string{strconv.FormatUint(p.ID, 10), p.User, p.Host, p.DB, p.Command, p.Time.String(), p.State, p.Query}

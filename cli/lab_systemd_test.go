@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -40,7 +41,7 @@ func playLane(t *testing.T, product *systemd.Product, seeds <-chan uint64) {
 	t.Helper()
 	var lab *systemd.Lab
 	for seed := range seeds {
-		healed := t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		healed := t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			if lab == nil {
 				lab = startSystemd(t, product)
 			}

@@ -40,34 +40,41 @@ func (s *Service) readUnits(ctx context.Context, w Transport, name, own string) 
 	if err != nil {
 		return err
 	}
-	var usual, masked, configured, bootstrap errorlog.Unit
+	found := s.takeUnits(out)
+	switch {
+	case s.Bootstrapped:
+		s.state = found.bootstrap
+	case unitForm.MatchString(own) && found.last.Sub != "":
+		s.state = found.last
+	case len(s.Custom[Start]) > 0: // no unit is known to run this server
+	case s.Unit != "":
+		s.state = found.usual
+	default:
+		s.state = found.masked
+	}
+	return nil
+}
+
+// shownUnits are the units that may run the server. A configured one is shown last.
+type shownUnits struct{ usual, masked, bootstrap, last errorlog.Unit }
+
+func (s *Service) takeUnits(out *Output) (found shownUnits) {
 	for block := range strings.SplitSeq(string(out.Stdout), "\n\n") { // one for each unit, with aliases resolved
 		u := parseUnit(properties(block))
 		active, ours := u.Active != "inactive" && u.Active != "failed", slices.Contains(units[s.Flavour], u.Name)
 		switch {
 		case u.Name+".service" == bootstrapUnit:
-			bootstrap, s.Bootstrapped = u, s.Flavour == model.FlavourPXC && active
+			found.bootstrap, s.Bootstrapped = u, s.Flavour == model.FlavourPXC && active
 			s.scriptOnly = s.Flavour == model.FlavourPXC && u.Load == "not-found"
 		case ours && u.Load == "loaded" && s.Unit == "":
-			usual, s.Unit, s.unitActive = u, u.Name, active
-		case ours && u.Masked() && masked.Name == "":
-			masked = u
+			found.usual, s.Unit, s.unitActive = u, u.Name, active
+		case ours && u.Masked() && found.masked.Name == "":
+			found.masked = u
 		}
-		configured = u // the last
+		found.last = u
 		s.Stopping = s.Stopping || u.Active == "deactivating"
 	}
-	switch {
-	case s.Bootstrapped:
-		s.state = bootstrap
-	case unitForm.MatchString(own) && configured.Sub != "":
-		s.state = configured
-	case len(s.Custom[Start]) > 0: // no unit is known to run this server
-	case s.Unit != "":
-		s.state = usual
-	default:
-		s.state = masked
-	}
-	return nil
+	return found
 }
 
 func parseUnit(is map[string][]string) errorlog.Unit {

@@ -26,14 +26,15 @@ var primaryRows = []*nodeRow{{
 		if home := c.component(); home != nil && len(home.Nodes) > 1 {
 			with = c.JoinNames(home.Nodes)
 		}
-		out := []string{
+		missing := c.maybeRunning()
+		warnings := make([]string, len(missing))
+		for i, n := range missing {
+			warnings[i] = effect.ReturnWarning(n.Name)
+		}
+		return append([]string{
 			"the component of " + c.node.Name + " (" + with + ") becomes Primary and takes writes again",
 			"nodes that can reach it later join it, by IST if they are behind",
-		}
-		for _, n := range c.maybeRunning() {
-			out = append(out, effect.ReturnWarning(n.Name))
-		}
-		return out
+		}, warnings...)
 	},
 	unknowns: []string{
 		"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain",

@@ -45,7 +45,8 @@ func crashHistories(w *world) *steps.Move {
 func crashWithoutData(w *world) *steps.Move {
 	if len(w.candidates()) == 0 {
 		return w.refuse("no-position", "No node has a position, so none can start first",
-			"Without a history there is nothing to continue from. A newly bootstrapped node has whatever data it has, and all others get a copy of that.", w.members,
+			"Without a history there is nothing to continue from. "+
+				"A newly bootstrapped node has whatever data it has, and all others get a copy of that.", w.members,
 			"find out why on the hosts: emptied data directories, or a state transfer that died",
 			"restore a backup on one node if no data is left")
 	}

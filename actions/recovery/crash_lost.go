@@ -49,13 +49,16 @@ func (w *world) lostByRollback(best *node, seqno int64) (out []string) {
 		}
 		p := w.positionOf(n)
 		behind := p.none != "" || p.Seqno < seqno
-		beforeView := view != nil && p.none == "" && p.Exact() && p.Seqno < view.Seqno
-		if (leftEarly && behind) || beforeView || n.reading.State.Empty {
+		if (leftEarly && behind) || p.isBefore(view) || n.reading.State.Empty {
 			out = append(out, fmt.Sprintf("whatever %s committed beyond seqno %d, an unknown amount: it may have run longer than %s, "+
 				"but its data is older or gone. If its disk was restored or replaced, look for the newer one first", n.Name, seqno, best.Name))
 		}
 	}
 	return out
+}
+
+func (p position) isBefore(v *apart.View) bool {
+	return v != nil && p.none == "" && p.Exact() && p.Seqno < v.Seqno
 }
 
 // isNamedIn reports whether a node may have been a member of a view. Its own log may be as old as its data.

@@ -41,7 +41,11 @@ func TestAFullCrash(t *testing.T) {
 		{"whether the server runs cannot be read", func(t fixture) {
 			t.Readings["db3:3306"].State.Server.Unknown = "the processes of other users are hidden"
 		}, "full-crash ask words db3 is dead", []string{"processes of other users"}},
-		{"it was declared lost", func(t fixture) { t.unreadable(3); t.declare("db3 is dead") }, "full-crash act bootstrap-anew db2", []string{"whatever db3 committed beyond seqno 1007"}},
+		{
+			"it was declared lost", func(t fixture) { t.unreadable(3); t.declare("db3 is dead") },
+			"full-crash act bootstrap-anew db2",
+			[]string{"whatever db3 committed beyond seqno 1007"},
+		},
 		{"a node was on no side of a split brain, and its log is gone", func(t fixture) {
 			t.decided()
 			delete(t.Logs, "db2:3306")

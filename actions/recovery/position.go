@@ -126,6 +126,10 @@ func (p position) text() string {
 	return p.String()
 }
 
+func (n *node) wasOutvoted() bool {
+	return (n.Sample != nil && n.Status().State() == model.StateInconsistent) || (n.Exit != nil && n.Exit.Reason == model.ExitOutvoted)
+}
+
 func (w *world) positionOf(n *node) position {
 	r := n.reading
 	if n.state != isStopped {
@@ -145,7 +149,7 @@ func (w *world) positionOf(n *node) position {
 		return position{none: "its data belongs to the old history"}
 	case slices.Contains(w.Choices.Losers, n.ID):
 		return position{none: "its writes were given up"}
-	case n.Sample != nil && n.Status().State() == model.StateInconsistent, n.Exit != nil && n.Exit.Reason == model.ExitOutvoted:
+	case n.wasOutvoted():
 		return position{none: "it was voted out of the cluster as inconsistent"}
 	}
 	p := position{Position: r.Position(), torn: r.LacksHistory()}

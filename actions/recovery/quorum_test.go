@@ -59,7 +59,11 @@ func TestALostQuorum(t *testing.T) {
 		},
 		{"the silent are never declared dead by themselves", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3) }, "no-primary ask words db2 is dead: waiver (db1)", []string{"unreachable does not mean down", "split brain"}},
 		{"one was declared", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3); t.declare("db2 is dead") }, "no-primary ask words db3 is dead", nil},
-		{"all were declared", survivor(), func(t fixture) { t.lose(2); t.lose(3); t.unreadable(1) }, "no-primary act make-primary db1", []string{"declared lost"}},
+		{
+			"all were declared", survivor(), func(t fixture) { t.lose(2); t.lose(3); t.unreadable(1) },
+			"no-primary act make-primary db1",
+			[]string{"declared lost"},
+		},
 		{"one is ahead", survivor(), func(t fixture) { t.crashed(3, 1003); t.running(1) }, "no-primary act service-stop db1: stopped-ahead; db3", []string{"write-sets 1001 to 1003", "serves no clients"}},
 		{"it was started since, and has no history", survivor(), func(t fixture) {
 			t.status(1, "wsrep_cluster_state_uuid", zero, "wsrep_last_committed", "0")
@@ -70,7 +74,11 @@ func TestALostQuorum(t *testing.T) {
 			t.Readings["db3:3306"].State.Leftovers.Value = []string{"sst_in_progress"}
 			t.Readings["db3:3306"].Recovered = nil
 		}, "no-primary act make-primary db1", nil},
-		{"one is ahead and is given up", survivor(), func(t fixture) { t.crashed(3, 1003); t.declare(both...); t.unreadable(1) }, "no-primary act make-primary db1", []string{"whatever db3 committed"}},
+		{
+			"one is ahead and is given up", survivor(), func(t fixture) { t.crashed(3, 1003); t.declare(both...); t.unreadable(1) },
+			"no-primary act make-primary db1",
+			[]string{"whatever db3 committed"},
+		},
 		{"one runs and does not answer", survivor(), func(t fixture) { t.running(2); t.declare(both...) }, "no-primary watch: unresponsive (db2)", []string{"be Primary for clients", "instead no-primary"}},
 		{"a host cannot be read", survivor(), func(t fixture) { t.unreadable(2) }, "no-primary ask words db2 is dead", []string{"db2 host cannot be read"}},
 		{"no host access", survivor(), func(t fixture) { t.Hosts = nil; clear(t.Readings) }, "no-primary ask words db2 is dead", nil},

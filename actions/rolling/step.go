@@ -65,18 +65,8 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		if m.undo != nil {
 			out.Instead = a.undoStep(s, m.undo)
 		}
-	case m.Kind == Refused && m.Waiver != nil:
-		ask := a.askWaiver(m)
-		out.Kind, out.Lost, out.Question = steps.Refused, ask.Lost, ask.Question
-		if a.begun {
-			out.Question.Words, out.Question.Answers = "", append(out.Question.Answers, Abort)
-		}
-	case m.Kind == Refused && !a.begun:
-		out.Kind, out.Means = steps.Refused, cmp.Or(out.Means, "Nothing was changed.")
 	case m.Kind == Refused:
-		out.Kind = steps.Refused
-		out.Means = strings.TrimSpace(out.Means + " It cannot go on. After abort, what is left can be undone.")
-		out.Question = a.question("end it as it is", Abort)
+		a.showRefusal(out, m)
 	case !a.begun:
 		a.askToBegin(out, s, &o, m)
 	case m.Attempt != nil:
@@ -99,6 +89,23 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		out.Kind, out.Instead = steps.Watch, a.askWaiver(m)
 	}
 	return out
+}
+
+func (a *Assistant) showRefusal(out *steps.Move, m Move) {
+	out.Kind = steps.Refused
+	switch {
+	case m.Waiver != nil:
+		ask := a.askWaiver(m)
+		out.Lost, out.Question = ask.Lost, ask.Question
+		if a.begun {
+			out.Question.Words, out.Question.Answers = "", append(out.Question.Answers, Abort)
+		}
+	case !a.begun:
+		out.Means = cmp.Or(out.Means, "Nothing was changed.")
+	default:
+		out.Means = strings.TrimSpace(out.Means + " It cannot go on. After abort, what is left can be undone.")
+		out.Question = a.question("end it as it is", Abort)
+	}
 }
 
 func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m Move) {

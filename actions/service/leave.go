@@ -112,6 +112,11 @@ func hasStopped(c *hostCase) (actions.Stage, string) {
 	if size := c.before.Status().ClusterSize; size.Known && size.V == 1 {
 		return actions.Done, "stopped" + c.stopPosition() + "; it was the last member"
 	}
+	return c.restGoesOn()
+}
+
+// restGoesOn verifies that the other members are Primary without the stopped node.
+func (c *hostCase) restGoesOn() (actions.Stage, string) {
 	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && n.Sample.At.After(c.startedAt) })
 	holding := slices.DeleteFunc(slices.Clone(rest), func(n *model.Node) bool { return !nodes.Lists(n, c.node) })
 	if len(holding) < len(rest) { // a member that is behind has the new view still in its queue

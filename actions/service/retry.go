@@ -37,6 +37,10 @@ var (
 // ownGuard matches the ExecStartPre that the manual recommends.
 var ownGuard = regexp.MustCompile(`\bpreflight\b.* --guard\b`)
 
+func isRefusedByOurGuard(a *actions.Attempt) bool {
+	return a.Why.Cause == errorlog.CauseStartPre && ownGuard.MatchString(a.Why.Line)
+}
+
 // Unmended returns the failed start that an order would only repeat; nil if there is none, or the order cures it.
 func Unmended(s *model.Snapshot, o actions.HostOrder) *actions.Attempt {
 	row := hostRowOf(o.ID)
@@ -64,7 +68,7 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 		return false // it has just been tried, with every precondition met
 	case slices.Contains(curedByAnyStart, cause), a.Interrupted() && a.Why.Donor == "":
 		return true
-	case cause == errorlog.CauseStartPre && ownGuard.MatchString(a.Why.Line):
+	case isRefusedByOurGuard(a):
 		return true // the plan asks the same judge
 	case row.does.Elects():
 		known := errorlog.CauseByID(cause)

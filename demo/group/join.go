@@ -130,7 +130,7 @@ func (j *Join) chooseDonor() {
 		i = n.preferredDonor(donors)
 	}
 	// The margin only steers the choice: whoever is chosen sends an IST if it can.
-	j.SST = n.blank || n.History != donors[i].History || j.From < 0 || donors[i].CachedDownto > j.From+1
+	j.SST = !j.isCachedOn(donors[i])
 	if j.SST && n.Life == LifeRunning { // a running server cannot take a physical SST
 		n.Engine.Narrate(n.Name + ": needs a full state transfer and aborts, it must be restarted")
 		n.Log.Errorf("WSREP: Need state transfer by SST, which a running server cannot take. Will abort.")
@@ -147,6 +147,11 @@ func (j *Join) chooseDonor() {
 	} else if j.SST {
 		n.Engine.Narrate(n.Name + ": receives a full copy (SST) from " + j.Donor.Name)
 	}
+}
+
+// isCachedOn reports whether a donor has all write-sets that the joiner lacks.
+func (j *Join) isCachedOn(donor *Node) bool {
+	return !j.node.blank && j.node.History == donor.History && j.From >= 0 && donor.CachedDownto <= j.From+1
 }
 
 // transfer advances a state transfer, and the shift from Joined to Synced.

@@ -60,13 +60,13 @@ func (h *Host) AddUnit(u Unit, journal string) {
 	for _, l := range linesOf(journal, time.UTC) {
 		switch {
 		case isUnitStart(l.Text):
-			h.serviceEnd, said = unitEnd{}, nil
+			h.serviceEnd, said = unitEnd{}, said[:0]
 		case strings.Contains(l.Text, "Start request repeated too quickly"):
 			h.serviceEnd.limited = true
 		case strings.Contains(l.Text, "Control process exited"):
 			h.serviceEnd.commandFailed, h.serviceEnd.said = true, gist(said)
 		case l.Stamped && l.Level != Plain: // the server's
-			said = nil
+			said = said[:0]
 		default:
 			said = append(said, strings.TrimSpace(l.Text))
 		}

@@ -56,7 +56,8 @@ func (l *Lab) put(host, path, text string, mode os.FileMode) error {
 
 func (l *Lab) install(context.Context) error {
 	binary, err := os.ReadFile(l.product.binary)
-	names := []string{"127.0.0.1 localhost", workstation + " ws"}
+	names := make([]string, 0, 2+len(l.Hosts))
+	names = append(names, "127.0.0.1 localhost", workstation+" ws")
 	for i, h := range l.Hosts {
 		names = append(names, fmt.Sprintf("%s %s.shop %[2]s", h.Address, h.Name))
 		err = errors.Join(err,

@@ -83,7 +83,7 @@ func systemdBelow(pid string) int64 {
 
 // Cut takes the power from hosts at once. Their network goes first, so that no connection is closed in order.
 func Cut(ctx context.Context, hosts ...*Host) error {
-	unplug := []string{"unplug"}
+	unplug := append(make([]string, 0, 1+len(hosts)), "unplug")
 	for _, h := range hosts {
 		unplug = append(unplug, h.Name)
 	}

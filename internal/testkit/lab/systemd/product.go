@@ -62,7 +62,8 @@ func readManual(dir string) (*Product, error) {
 			return nil, fmt.Errorf("%s has no example with %q", part.page, part.mark)
 		}
 	}
-	p.hostCommand = p.hostCommand[strings.Index(p.hostCommand, "host_command"):]
+	_, value, _ := strings.Cut(p.hostCommand, "host_command")
+	p.hostCommand = "host_command" + value
 	return p, nil
 }
 
