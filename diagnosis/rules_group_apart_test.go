@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/group"
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -13,15 +14,21 @@ import (
 
 // diagnoseDiverged runs the group rules on nodes whose sides are known to have diverged.
 func diagnoseDiverged(known model.PartingProof, sides [][]string, nodes ...*model.Node) *model.Snapshot {
-	s := &model.Snapshot{At: modeltest.Noon, Nodes: nodes}
 	p := model.Parting{Since: modeltest.Noon.Add(-rule.RestartGrace), Known: known, Proof: []model.Evidence{rule.Fact("db3", "error log, from seqno 13 on", "ordered by db3")}}
 	for _, side := range sides {
 		p.Sides = append(p.Sides, model.PartedSide{Nodes: side})
 	}
-	s.Partings = []model.Parting{p}
-	modeltest.MarkListed(s)
-	galera.Complete(s)
-	newDiagnosis(group.Rules).Next(s)
+	return diagnoseParted(1, p, nodes...)
+}
+
+func diagnoseParted(rounds int, p model.Parting, nodes ...*model.Node) (s *model.Snapshot) {
+	d := newDiagnosis(group.Rules)
+	for i := range rounds {
+		s = &model.Snapshot{At: modeltest.Noon.Add(time.Duration(i) * time.Second), Nodes: nodes, Partings: []model.Parting{p}}
+		modeltest.MarkListed(s)
+		galera.Complete(s)
+		d.Next(s)
+	}
 	return s
 }
 
@@ -62,6 +69,23 @@ func TestDivergedDataStaysCriticalWhateverTheNodesSay(t *testing.T) {
 	split := diagnoseDiverged(model.PartingSeen, sides, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"), modeltest.Synced("db3", "db3"))
 	if slices.ContainsFunc(split.Findings, func(f model.Finding) bool { return f.Rule == "apart" }) {
 		t.Errorf("beside a split brain that goes on: %s", ids(split))
+	}
+}
+
+func TestALostNodeIsNotCalledDivergedAfterANewHistory(t *testing.T) {
+	for _, anew := range []bool{false, true} {
+		p := model.Parting{
+			Since: modeltest.Noon.Add(-time.Hour), Known: model.PartingDeclared, NewHistory: anew,
+			Sides: []model.PartedSide{{Nodes: []string{"db1:3306", "db2:3306"}}, {Nodes: []string{"db3:3306"}, GivenUp: true}},
+		}
+		s := diagnoseParted(3, p, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"),
+			failing("db3", model.LinkDown, model.FailRefused, time.Hour))
+		diverged := slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+			return f.Rule == "apart" || slices.Contains(f.Evidence, rule.Reported(s.Nodes[2], "its data", "has diverged"))
+		})
+		if diverged == anew || len(s.Findings) == 0 {
+			t.Errorf("new history %t: %s", anew, ids(s))
+		}
 	}
 }
 

@@ -89,6 +89,10 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		if slices.Contains(outside, kept[0]) { // nobody could give the others the data that is kept
 			f.Do[3] = "Follow galeratop recover: " + sideLabel(v, kept) + " has to be Primary before any node gets a new copy."
 		}
+	case p.Known == model.PartingDeclared && by == model.KeptByChoice: // as during the bootstrap that gives them up
+		f.Title = "The cluster has to start from " + sideLabel(v, kept) + ": " + sideLabel(v, lost) + " may come back only by SST"
+		f.Why = "A person has chosen whose data is kept."
+		f.Do = []string{"Follow galeratop recover, or let its bootstrap finish.", "Do not start " + sideLabel(v, lost) + " by hand."}
 	default:
 		f.Title = strings.Join(sides, " and ") + " diverged: only one side's writes can be kept"
 		f.Why = "They share one history and continued from the same seqno, so their positions cannot be compared: the highest seqno is not the newest data."

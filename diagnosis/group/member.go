@@ -285,7 +285,15 @@ func warnIfDiverged(v *rule.View, n *model.Node, f *model.Finding) *model.Findin
 		f.Evidence = append(f.Evidence, rule.Reported(n, "error log", mark.LogLine(n.Exit.Line)))
 		f.Title = n.Name + " cannot rejoin: " + exitWords[n.Exit.Reason]
 	}
-	if exit || v.Divergence(n.ID) != nil {
+	switch p := v.Divergence(n.ID); {
+	case !exit && p != nil && p.NewHistory:
+		f.Why += " Its writes were given up, and the cluster has a new history. So it can join only by a full copy (SST)."
+		f.Rivals = nil
+		f.Do = []string{
+			"If you need the rows that only " + n.Name + " has, copy its data directory before its server starts: the SST overwrites it.",
+			"Make sure that its host reaches the other nodes, and then start it. Alone, it may make itself Primary again.",
+		}
+	case exit || p != nil:
 		f.Why += " Its data has diverged from the group's."
 		f.Rivals = nil // the advice is about that, whatever keeps it away
 		f.Evidence = append(f.Evidence, rule.Reported(n, "its data", "has diverged"))
