@@ -44,7 +44,7 @@ func crashUnreadable(w *world) *steps.Move {
 	}
 	n := list[0]
 	return w.askDead(n, list, "Cannot tell whether the server of "+n.Name+" runs: "+n.hostError()+". "+crashMeans,
-		"if it is not, there will be two clusters, or writes that only "+n.Name+" has are lost; this cluster loses them in any case")
+		"writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters")
 }
 
 // crashRunning handles servers that run without being in a group.

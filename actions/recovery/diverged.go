@@ -104,7 +104,7 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 		return w.act(steps.Order{Node: n.ID, Action: service.ForceSST}, steps.Move{
 			Title: "Let " + n.Name + " come back by SST", Found: found, Means: containedMeans,
 			Will: []string{"it is started, and a donor sends it all the data"},
-			Lost: []string{"nothing that the cluster lacks: its data is replaced by a donor's"},
+			Lost: []string{nothingLost(n)},
 		})
 	}
 	wanted, decided := w.Choices.Copy[n.ID]
@@ -159,4 +159,9 @@ func (w *world) uniqueWrites(n *node) string {
 		}
 	}
 	return "everything that only " + n.Name + " has"
+}
+
+// nothingLost is for an SST that overwrites only what the cluster has too.
+func nothingLost(n *node) string {
+	return "nothing: the cluster has all that " + n.Name + " has, and replaces its data with a copy"
 }

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
@@ -33,29 +34,37 @@ func (w *world) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
 	}
 	m := steps.Move{
 		Title: "Bootstrap the cluster from " + best.Name + ", with a new history", Found: plain.Found,
-		Means: plain.Means + " " + whyNewHistory(lost), Lost: plain.Lost, GivesUp: plain.GivesUp,
-		Will: []string{best.Name + " keeps its rows, and takes writes"},
+		Means: fmt.Sprintf("%s is at seqno %d, the highest that could be read. %s", best.Name, best.Seqno, whyNewHistory(lost)),
+		Lost:  plain.Lost, GivesUp: plain.GivesUp,
 	}
 	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n == best.node })
 	if len(rest) > 0 {
-		m.Will = append(m.Will, "the price: "+names(rest)+" "+phrase.Agree(len(rest), "needs", "need")+" a full copy (SST) too. "+
-			"That is a step of its own, and may block writes on "+best.Name+" while it runs")
+		m.Will = append(m.Will, "the price: "+names(rest)+" "+phrase.Agree(len(rest), "needs", "need")+" an SST too, which may block "+
+			"writes on "+best.Name+". That is a step of its own")
 	}
+	m.Will = append(m.Will, best.Name+" keeps all its rows, and takes writes. Seqnos start again from 0")
 	anew := w.act(steps.Order{Node: best.ID, Action: opBootstrapAnew}, m)
 	if anew.Kind != steps.Act {
 		plain.Will = append(plain.Will, "no new history can be started, which would keep "+names(lost)+" out: "+anew.Means)
 		return plain
 	}
 	if len(rest) > 0 {
-		plain.Title = "Keep the history, so that " + names(rest) + " may come back by IST, and keep " + names(lost) + " out yourself"
+		plain.Title = "Bootstrap from " + best.Name + " with the old history: faster, but " + mustStayAway(lost)
+		plain.Means = riskOfOldHistory(lost) + " " + names(rest) + " may come back by IST. " + plain.Means
 		anew.Instead = plain
 	}
 	return anew
 }
 
 func whyNewHistory(lost []*node) string {
-	return names(lost) + " may have newer rows, and could bring them back unnoticed, by IST. A new history makes that impossible."
+	return riskOfOldHistory(lost) + " A new history (state UUID) prevents that: every node then needs a full copy (SST) to join."
 }
+
+func riskOfOldHistory(lost []*node) string {
+	return names(lost) + " may have newer rows, and could later join and serve different rows than the others."
+}
+
+func mustStayAway(lost []*node) string { return names(lost) + " must stay off the network" }
 
 // stopForNewHistory turns the step that makes a running node Primary into its stop, if a lost node may be ahead: only a
 // bootstrap starts a new history. The node serves no clients, and is stopped only if it is known to start again.
@@ -71,13 +80,14 @@ func (w *world) stopForNewHistory(n *node, makePrimary *steps.Move) *steps.Move 
 		return w.askRead([]*node{n}, whyNewHistory(lost))
 	}
 	stop := w.stopWaiting(n, "new-history", "to bootstrap the cluster with a new history", "the most advanced one",
-		whyNewHistory(lost)+" It takes a restart, and each other node then needs a full copy (SST).")
+		whyNewHistory(lost)+" It takes a restart.")
 	if stop.Kind != steps.Act || w.mayBootstrapLater(n, opBootstrapAnew).Verdict != actions.Met {
 		return makePrimary
 	}
 	w.coverStops(stop, n)
 	if !stop.Agreed {
-		makePrimary.Title = "Make " + n.Name + " Primary at once, and keep " + names(lost) + " out yourself"
+		makePrimary.Title = "Make " + n.Name + " Primary at once: faster, but " + mustStayAway(lost)
+		makePrimary.Means = riskOfOldHistory(lost) + " " + makePrimary.Means
 		stop.Instead = makePrimary
 	}
 	return stop

@@ -140,7 +140,7 @@ func (w *world) startNode(n *node) *steps.Move {
 		if ask := w.askDonorSize(); ask != nil {
 			return ask
 		}
-		m.Lost = []string{"nothing that the cluster lacks: its data is replaced by a donor's"}
+		m.Lost = []string{nothingLost(n)}
 		if l := w.Logs[n.ID]; l != nil && l.ZeroUUIDView != nil {
 			m.Lost = []string{
 				"what was written on " + n.Name + " while it was Primary by itself, in a cluster without a history, at " +

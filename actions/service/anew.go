@@ -23,7 +23,8 @@ var anewRow = &hostRow{
 		withChecks(bootstrapTask, "", append(slices.Clone(bootstrapTask.checks), stateAbsent)),
 	},
 	effects: bootstrapEffects, unknowns: bootstrapUnknowns,
-	verify: "samples are watched until it is Primary and Synced, with another state UUID", undo: "stop it",
+	verify: "samples are watched until it is Primary and Synced, with another state UUID",
+	undo:   "it cannot be undone: the cluster keeps the new history",
 }
 
 var anewChecks = append(slices.Clone(stoppedChecks), cachePathKnown, stateKnown)
@@ -51,6 +52,6 @@ func (c *hostCase) afterReturn(name string) string {
 	if !c.startsHistory() {
 		return effect.ReturnWarning(name)
 	}
-	return fmt.Sprintf("if %[1]s starts again, an SST overwrites its rows; to save them, boot its host with the unit masked. "+
+	return fmt.Sprintf("if %[1]s starts again, an SST overwrites its rows; to save them, boot its host with systemd.mask= for its unit. "+
 		"Before that host gets power, make sure that it reaches %[2]s: alone, it may make itself Primary again", name, c.node.Name)
 }

@@ -45,7 +45,10 @@ var bootstrapUnknowns = []string{"whether there is a node or an arbitrator that 
 func bootstrapEffects(c *hostCase) []string {
 	out := []string{fmt.Sprintf("%s becomes Primary alone, at %s, and takes writes", c.node.Name, c.ownPosition())}
 	if c.startsHistory() {
-		out = append(out, "it starts a new history: every other node can join only by SST")
+		out = []string{
+			fmt.Sprintf("%s becomes Primary alone, with its data of %s, and takes writes", c.node.Name, c.ownPosition()),
+			"it starts a new history, with a new state UUID and seqnos from 0: every other node can join only by SST",
+		}
 	} else {
 		out = append(out, "the others join it when they are started, one by one")
 	}

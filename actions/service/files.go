@@ -147,7 +147,7 @@ var moveStateTask = func() task {
 }()
 
 var removeCacheTask = func() task {
-	t := changeTask(cacheRemoval, cacheRemoved, "its saved view and its cached write-sets may be from its own side")
+	t := changeTask(cacheRemoval, cacheRemoved, "its saved view and its cached write-sets may not be those of the cluster")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()

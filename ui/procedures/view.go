@@ -239,6 +239,8 @@ func (w *Walkthrough) Footer(s *console.Console, l *draw.Line) {
 	}
 	esc := w.escHint
 	switch {
+	case w.instead && w.move != nil && w.move.Kind == steps.Act:
+		esc = "back to the first choice"
 	case w.instead:
 		esc = "back to waiting"
 	case w.unattended():
