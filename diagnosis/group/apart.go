@@ -58,12 +58,7 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 	at, by := rule.Ruling(v).KeptSide(p)
 	kept := p.Sides[at].Nodes
 	lost := slices.DeleteFunc(slices.Clone(all), func(id string) bool { return slices.Contains(kept, id) })
-	f := model.Finding{About: lost[0], Nodes: all, Evidence: slices.Clone(p.Proof), Since: p.Since}
-	for _, n := range v.NodesOf(all) {
-		if n.Up() {
-			f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_cluster_status", n.Status().ClusterStatus+", "+n.Status().State().String()))
-		}
-	}
+	f := model.Finding{About: lost[0], Nodes: all, Evidence: slices.Concat(p.Proof, statesOf(v, all)), Since: p.Since}
 	choose := keptSentence(v, kept, by) + " Compare the data on each side, and confirm or change that in galeratop recover."
 	losers := sideLabel(v, lost)
 	if by == model.KeptByDefault { // a guess names nobody for rebuilding
@@ -102,6 +97,15 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		f.Why += " It was declared lost, or abandoned, when it may have had writes that the others lack."
 	}
 	return f
+}
+
+func statesOf(v *rule.View, ids []string) (out []model.Evidence) {
+	for _, n := range v.NodesOf(ids) {
+		if n.Up() {
+			out = append(out, rule.Reported(n, "wsrep_cluster_status", n.Status().ClusterStatus+", "+n.Status().State().String()))
+		}
+	}
+	return out
 }
 
 func sideLabel(v *rule.View, ids []string) string { return strings.Join(v.SortedNames(ids), "+") }
