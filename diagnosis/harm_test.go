@@ -56,7 +56,7 @@ var proofs = map[string]needs{
 	"split-brain":         twoSides,
 	"founded-alone":       twoSides,
 	"founded-anew":        {harm.Restart: "seqno in the old history"},
-	"apart":               {harm.Restart: forked, harm.Bootstrap: forked},
+	"apart":               {harm.Restart: forked + "|given up", harm.Bootstrap: forked},
 	"evicted":             {harm.Restart: "error log", harm.Remove: "error log"},
 	"silent":              {harm.Restart: "answers", harm.Rebuild: forked, harm.Remove: "killed by"},
 	"flapping":            {harm.Restart: "dropped out of the Primary Component"},

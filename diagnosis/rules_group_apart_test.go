@@ -77,6 +77,7 @@ func TestALostNodeIsNotCalledDivergedAfterANewHistory(t *testing.T) {
 		p := model.Parting{
 			Since: modeltest.Noon.Add(-time.Hour), Known: model.PartingDeclared, NewHistory: anew,
 			Sides: []model.PartedSide{{Nodes: []string{"db1:3306", "db2:3306"}}, {Nodes: []string{"db3:3306"}, GivenUp: true}},
+			Proof: []model.Evidence{rule.Fact("db3", "given up", "11:00:00")},
 		}
 		s := diagnoseParted(3, p, modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2"),
 			failing("db3", model.LinkDown, model.FailRefused, time.Hour))
