@@ -91,6 +91,20 @@ func TestWhatTheBalancersWouldDoDecidesADrain(t *testing.T) {
 	}
 }
 
+func TestClientsOfANodeThatRejectsThemGetNoTimeToLeave(t *testing.T) {
+	w := behindTwo()
+	wait := func(change balancer.Change) time.Duration {
+		return traffic.New(w.Snapshot, change, traffic.Order{Node: w.Nodes[0].ID}).Wait
+	}
+	if got := wait(balancer.Drain); got != traffic.DefaultWait {
+		t.Errorf("while it serves: %v", got)
+	}
+	w.Set(1, "wsrep_reject_queries", "ALL")
+	if drain, back := wait(balancer.Drain), wait(balancer.Return); drain > time.Second || back != traffic.DefaultWait {
+		t.Errorf("while it rejects: %v for a drain, %v for the clients of a spare", drain, back)
+	}
+}
+
 func destinations(p *actions.Plan) string {
 	var out []string
 	for i := range p.Steps {

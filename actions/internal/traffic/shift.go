@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -21,6 +22,9 @@ const (
 
 // DefaultWait is how long clients get to leave a node.
 const DefaultWait = 10 * time.Second
+
+// refusedWait is for a node that answers each query with an error. Its clients have nothing to finish, and fail until they are cut.
+const refusedWait = time.Second
 
 // Order says for which node, and how.
 type Order struct {
@@ -71,6 +75,9 @@ const (
 // New plans a change to a node at every balancer that can be told.
 func New(s *model.Snapshot, change balancer.Change, o Order) *Shift {
 	o.Wait = cmp.Or(o.Wait, DefaultWait)
+	if n := s.Node(o.Node); n != nil && change == balancer.Drain && n.Up() && judge.Rejects(n) {
+		o.Wait = min(o.Wait, refusedWait)
+	}
 	sh := &Shift{Order: o, change: change, snapshot: s, name: nameOf(s, o.Node)}
 	first, then := sh.takeOut, sh.cutRest
 	if change == balancer.Return {
