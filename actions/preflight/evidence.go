@@ -94,5 +94,6 @@ func (c *analysis) unchecked() []string {
 	add("the free space on its disk", cmp.Or(c.State.Disk.Unknown, c.OwnSize.Unknown))
 	add("whether something else makes this start bootstrap a cluster", c.State.Bootstraps.Unknown)
 	add("its position", c.NotRecovered)
+	add("whether it last was Primary without most of the others", c.LogNotRead)
 	return append(out, c.uncheckedOptions()...)
 }

@@ -51,6 +51,8 @@ type Facts struct {
 	GivenUp bool
 	// Minority means that, by its error log, it last was Primary with at most half of the members that it had before.
 	Minority bool
+	// LogNotRead is why the error log could not tell that; "" if it was read, or was not needed.
+	LogNotRead string
 	// AcceptSST approves a full copy.
 	AcceptSST bool
 	// Guard blocks only starts that could do harm.

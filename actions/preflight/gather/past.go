@@ -24,9 +24,13 @@ func (o *Options) past(ctx context.Context, f *preflight.Facts, facts host.Facts
 	if g := f.State.Grastate.Value; g == nil || !g.SafeToBootstrap {
 		return // Galera refuses it anyway, or it has nothing to go by
 	}
-	if h, err := host.ReadHistory(ctx, o.Transport, o.Host, facts); err == nil {
-		f.Minority = wentOnAsMinority(errorlog.Parse(h.Text, h.Zone))
+	h, err := host.ReadHistory(ctx, o.Transport, o.Host, facts)
+	if err != nil {
+		// The unit's account often may not read the journal, and a refusal would stop every proper bootstrap there.
+		f.LogNotRead = "its error log cannot be read: " + err.Error()
+		return
 	}
+	f.Minority = wentOnAsMinority(errorlog.Parse(h.Text, h.Zone))
 }
 
 // lostOnRecord asks the state directory, which knows nodes by their addresses.

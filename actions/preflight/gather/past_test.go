@@ -52,6 +52,9 @@ func TestTheLogTellsAMinorityFromTheLastToLeave(t *testing.T) {
 		}
 	}
 	f := Collect(t.Context(), Options{Transport: stoppedMachine().way(), Dial: network(nil), Bootstrapping: true, Guard: true})
+	if f.LogNotRead == "" || !strings.Contains(strings.Join(preflight.Decide(f).Unchecked, "\n"), f.LogNotRead) {
+		t.Errorf("a log that was not read goes unmentioned: %q", f.LogNotRead)
+	}
 	f.Minority = true
 	if v := preflight.Decide(f); v.Reason != reason.Minority || v.Code != preflight.CodeUnknown {
 		t.Errorf("%s with exit code %d", v.Reason, v.Code)
