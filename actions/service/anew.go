@@ -52,6 +52,10 @@ func (c *hostCase) afterReturn(name string) string {
 	if !c.startsHistory() {
 		return effect.ReturnWarning(name)
 	}
-	return fmt.Sprintf("if %[1]s starts again, an SST overwrites its rows; to save them, boot its host with systemd.mask= for its unit. "+
-		"Before that host gets power, make sure that it reaches %[2]s: alone, it may make itself Primary again", name, c.node.Name)
+	hold := "keep its server from starting"
+	if s := c.reading().Service; s != nil && s.Init == host.Systemd && s.Unit != "" {
+		hold = "boot its host with the kernel option systemd.mask=" + s.Unit + ".service"
+	}
+	return fmt.Sprintf("if %[1]s starts again, an SST overwrites its rows; to save them, %[3]s. "+
+		"Before that host gets power, make sure that it reaches %[2]s: alone, it may make itself Primary again", name, c.node.Name, hold)
 }
