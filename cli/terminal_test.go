@@ -217,7 +217,7 @@ func TestOnARealCluster(t *testing.T) {
 	t.Run("a cluster that is down altogether is watched until it returns", func(t *testing.T) {
 		c.Node(1).Crash()
 		x := inTerminal(t, append([]string{"-u", "mon", "-pmon"}, c.Addresses()...)...)
-		x.shows("no answer from any of 3 nodes")
+		x.shows("3 nodes seem to be down")
 		if err := c.Bootstrap(t.Context()); err != nil {
 			t.Fatal(err)
 		}
