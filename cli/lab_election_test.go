@@ -35,7 +35,8 @@ func (g *guided) on(host, line string) string {
 	}
 	out, err := g.Hosts[i].Run(ctx, "sh", "-c", line)
 	if err != nil {
-		g.Fatal(err)
+		state, _ := g.Hosts[i].Run(g.Context(), "timeout", "20", "crm_mon", "-1rfA")
+		g.Fatalf("%v\n%s", err, state)
 	}
 	return out
 }
