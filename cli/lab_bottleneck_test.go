@@ -166,25 +166,31 @@ func (l *bottleneckLab) awaitTrouble() {
 	}))
 }
 
+// coldCheck returns the snapshot on which a check that has just started would give its verdict.
+func coldCheck(ctx context.Context, seeds []string, user string, hosts actions.Hosts) *model.Snapshot {
+	o := collector.Options{
+		Seeds: seeds, Interval: 500 * time.Millisecond,
+		Driver: func(address string) (*mysql.Config, error) {
+			return mysql.ParseDSN(user + ":" + user + "@tcp(" + address + ")/?timeout=3s")
+		},
+	}
+	if hosts.Known() {
+		o.Resources = hosts.Resources
+	}
+	col := collector.New(o)
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { col.Run(ctx) })
+	defer running.Wait()
+	defer cancel()
+	return col.Settle(ctx, col.Await(ctx))
+}
+
 // coldChecks runs two checks side by side, one with access to the hosts and one without.
 func (l *bottleneckLab) coldChecks() (withHost, alone *model.Snapshot) {
 	check := func(how string, hosts actions.Hosts) *model.Snapshot {
-		o := collector.Options{
-			Seeds: l.c.Addresses()[:1], Interval: 500 * time.Millisecond,
-			Driver: func(address string) (*mysql.Config, error) {
-				return mysql.ParseDSN("mon:mon@tcp(" + address + ")/?timeout=3s")
-			},
-		}
-		if hosts.Known() {
-			o.Resources = hosts.Resources
-		}
-		began, col := time.Now(), collector.New(o)
-		ctx, cancel := context.WithCancel(l.Context())
-		var running sync.WaitGroup
-		running.Go(func() { col.Run(ctx) })
-		defer running.Wait()
-		defer cancel()
-		s := col.Settle(ctx, col.Await(ctx))
+		began := time.Now()
+		s := coldCheck(l.Context(), l.c.Addresses()[:1], "mon", hosts)
 		l.Logf("%s, %.1f s, %s: %s", how, time.Since(began).Seconds(), causeIn(s), s.Headline.Text)
 		return s
 	}

@@ -1,6 +1,6 @@
 package model
 
-// Cause is the bottleneck of a node that lags, pauses the group or lets its clients pile up; "" if none was looked for.
+// Cause is why a node lags or stands still, pauses the group or lets its clients pile up; "" if none was looked for.
 type Cause string
 
 // The causes. Their values are stable.
@@ -20,6 +20,19 @@ const (
 	CauseDisk       Cause = "disk"
 	CauseAppliers   Cause = "appliers"
 	CauseNetwork    Cause = "network"
+)
+
+// The causes that stop a node, or make its transactions fail.
+const (
+	CauseLock         Cause = "lock"
+	CauseSchemaChange Cause = "schema-change"
+	CauseLarge        Cause = "large-write-set"
+	CauseDiskFull     Cause = "disk-full"
+	CauseSilent       Cause = "silent-member"
+	CauseDeadlock     Cause = "applier-deadlock"
+	CauseVolume       Cause = "volume" // a file system does not answer, or very slowly
+	CauseHook         Cause = "hook"   // a program that the server has started does not end
+	CauseWriters      Cause = "several-writers"
 )
 
 // Decided reports whether a bottleneck is named.
@@ -52,6 +65,11 @@ func (c Cause) Label() string {
 		return "few appliers"
 	case CauseNetwork:
 		return "network"
+	case CauseVolume:
+		return "disk hangs"
+	case CauseHook:
+		return "script hangs"
+	case CauseUndecided, CauseLock, CauseSchemaChange, CauseLarge, CauseDiskFull, CauseSilent, CauseDeadlock, CauseWriters: // the rule says more
 	}
 	return ""
 }

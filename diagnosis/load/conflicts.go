@@ -22,7 +22,7 @@ func conflicts(v *rule.View) []model.Finding {
 		share           = 0.02      // of all local transactions
 	)
 	var lost, commits float64
-	f := model.Finding{Level: model.LevelNotice}
+	f := model.Finding{Level: model.LevelNotice, Cause: model.CauseWriters}
 	where := make(map[string]int)
 	for _, n := range v.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {

@@ -87,7 +87,7 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 	n := v.Node(b.ID)
 	advice := adviceOn(v, b, n)
 	out := model.Finding{
-		Level: level(f.Paused.V), Cause: b.Cause,
+		Level: level(f.Paused.V), Cause: causeOf(b),
 		Title: pausedTitle(f.Paused.V) + ": " + draftReason(v, b, n),
 		Why:   "Flow control pauses every writer in the cluster until " + n.Name + " has caught up. " + advice.why,
 		Do:    advice.do(b, n), Nodes: []string{n.ID}, Action: cmp.Or(advice.frees, advice.helps),
@@ -103,6 +103,13 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 		out.Evidence = append(out.Evidence, rule.Reported(other, "also pauses", string(brakes[i+1].Brake)))
 	}
 	return []model.Finding{out}
+}
+
+func causeOf(f *model.FlowNode) model.Cause {
+	return cmp.Or(f.Cause, map[model.Reason]model.Cause{
+		model.BecauseLock: model.CauseLock, model.BecauseDDL: model.CauseSchemaChange,
+		model.BecauseKeyless: model.CauseKeyless, model.BecauseHuge: model.CauseLarge,
+	}[f.Reason])
 }
 
 func pausedTitle(share float64) string {
@@ -355,7 +362,7 @@ func lagging(v *rule.View) []model.Finding {
 			words += v.Bottleneck(n).Clause()
 		}
 		out = append(out, model.Finding{
-			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: advice.helps, Cause: b.Cause,
+			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: advice.helps, Cause: causeOf(b),
 			Title: fmt.Sprintf("%s lags behind by %d write-sets%s", n.Name, b.Queue.V, words),
 			Why:   "Readers on the node see stale data, and if the queue reaches its limit, flow control pauses every writer. " + advice.why,
 			Do:    append([]string{"Send no reads that need fresh data to " + n.Name + " until its queue is short."}, advice.do(b, n)...),

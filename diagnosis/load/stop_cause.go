@@ -13,6 +13,7 @@ import (
 
 // cause is a cause of a write stop, with its evidence.
 type cause struct {
+	id       model.Cause
 	text     string   // follows "No writes for 12s" in the title
 	nodes    []string // IDs, main suspect first
 	why      string
@@ -22,8 +23,6 @@ type cause struct {
 	// thread is the lock holder, whose kill unblocks the writers. It is set only if the server identifies it.
 	thread uint64
 	action string
-	// bottleneck is that of a node that pauses the writers.
-	bottleneck model.Cause
 }
 
 // stopCauses is ordered by strength of evidence: reported thread states come before inferences.
@@ -70,7 +69,7 @@ func fullDisk(v *rule.View, _ *stop) *cause {
 
 func diskCause(n *model.Node, threads []*model.Process) *cause {
 	c := &cause{
-		text: "the disk of " + n.Name + " is full", nodes: []string{n.ID},
+		id: model.CauseDiskFull, text: "the disk of " + n.Name + " is full", nodes: []string{n.ID},
 		why: "Its threads wait for space, appliers included, and once its receive queue is full, flow control pauses every writer in the group.",
 		do: []string{
 			"Free some MB on " + n.Name + " outside the server first: old logs, temporary files, or a larger file system. While the disk is full, PURGE BINARY LOGS waits for space too.",
@@ -116,7 +115,7 @@ func heldLock(v *rule.View, s *stop) *cause {
 
 // lockCause blames a lock on a node, and names the schema changes that wait there: all, or only the given one.
 func lockCause(v *rule.View, n *model.Node, holder *threads.Owner, only *model.Process) *cause {
-	what, c := "the writes", &cause{nodes: []string{n.ID}}
+	what, c := "the writes", &cause{id: model.CauseLock, nodes: []string{n.ID}}
 	for _, change := range rule.Once(v, changes) {
 		for _, at := range change.Blocked {
 			if at.Node == n && (only == nil || at.Thread == only) {
@@ -132,7 +131,7 @@ func lockCause(v *rule.View, n *model.Node, holder *threads.Owner, only *model.P
 // lockedDonor blames the lock that an SST takes on its donor.
 func lockedDonor(t *model.Transfer, n *model.Node) *cause {
 	return &cause{
-		text: n.Name + " blocks writes while it sends " + t.Joiner + " its data", nodes: []string{n.ID},
+		id: model.CauseLock, text: n.Name + " blocks writes while it sends " + t.Joiner + " its data", nodes: []string{n.ID},
 		why: "Its state transfer method locks the donor until all files are copied. Clients that write to other nodes are not affected.",
 		do: []string{
 			"Send writes to another node until the transfer is complete.",
@@ -148,8 +147,8 @@ func runningChange(v *rule.View, s *stop) *cause {
 			continue
 		}
 		out := &cause{
-			text: c.Draft(),
-			why:  "A schema change runs on all nodes at the same point in the write-set order, and no node commits anything after it until it is done.",
+			id: model.CauseSchemaChange, text: c.Draft(),
+			why: "A schema change runs on all nodes at the same point in the write-set order, and no node commits anything after it until it is done.",
 			do: []string{
 				"Let it finish if the writers can wait: killing it on one node leaves the nodes different.",
 				"Check its progress to estimate the wait. It takes as long as copying the table.",
@@ -179,7 +178,7 @@ func silentMember(v *rule.View, _ *stop) *cause {
 			continue
 		}
 		return &cause{
-			text: judge.Absence(v.Snapshot, []*model.Node{n}) + "; the cluster may wait for it", nodes: []string{n.ID},
+			id: model.CauseSilent, text: judge.Absence(v.Snapshot, []*model.Node{n}) + "; the cluster may wait for it", nodes: []string{n.ID},
 			rivals: []model.Rival{
 				{Cause: n.Name + " is down or cut off", Check: "the group drops it within seconds, and writes go on"},
 				{Cause: n.Name + " runs, but applies nothing", Check: "it stays a member, and flow control pauses the writers"},
@@ -211,7 +210,7 @@ func flowControlCause(v *rule.View, _ *stop) *cause {
 	b := &found[0]
 	c := &cause{
 		text:  "flow control pauses the writers, but no reachable node asks for it",
-		nodes: b.Nodes, why: b.Why, do: b.Do, evidence: b.Evidence, action: b.Action, bottleneck: b.Cause,
+		nodes: b.Nodes, why: b.Why, do: b.Do, evidence: b.Evidence, action: b.Action, id: b.Cause,
 		rivals: b.Rivals,
 	}
 	if brakes := f.Brakes(); len(brakes) > 0 {

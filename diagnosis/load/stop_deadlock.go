@@ -20,6 +20,7 @@ const deadlockShown = time.Minute
 // only once nothing has moved for deadlockShown, with the disks at rest.
 func applierDeadlock(v *rule.View, s *stop) *cause {
 	c := &cause{
+		id:  model.CauseDeadlock,
 		why: "A replicated statement waits for a row whose holder waits for its turn to commit. If that turn is later, neither ever continues. pt-table-checksum under load can cause this.",
 	}
 	// Commits that another node's flow control holds back look the same.

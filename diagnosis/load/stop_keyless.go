@@ -16,7 +16,7 @@ func keylessTable(v *rule.View, _ *stop) *cause { return keylessOn(v.Select((*mo
 
 // keylessOn describes the table without a key that the nodes are changing, or returns nil.
 func keylessOn(nodes []*model.Node) *cause {
-	c := &cause{why: keylessWhy}
+	c := &cause{id: model.CauseKeyless, why: keylessWhy}
 	var table string
 	var searching []string
 	for _, n := range nodes {

@@ -58,7 +58,7 @@ func longWriteSets(v *rule.View) []model.Finding {
 	}
 	return []model.Finding{{
 		Title: fmt.Sprintf("%s %s stalled: %s", v.JoinNames(rule.IDs(nodes)), phrase.Agree(len(nodes), "is", "are"), c.text),
-		Nodes: rule.IDs(nodes), Why: c.why + " " + standsStill, Do: c.do, Evidence: c.evidence,
+		Nodes: rule.IDs(nodes), Cause: c.id, Why: c.why + " " + standsStill, Do: c.do, Evidence: c.evidence,
 	}}
 }
 
@@ -85,6 +85,7 @@ func heldUp(n *model.Node) bool {
 // largeOn describes the large write-set that the nodes commit or apply, or returns nil.
 func largeOn(v *rule.View, nodes []*model.Node) *cause {
 	c := &cause{
+		id:  model.CauseLarge,
 		why: "On commit, the whole transaction is sent as one write-set. Each node applies it with a single thread, and nothing behind it commits until it is done.",
 		do: []string{
 			"Wait: it can no longer be killed, and will finish on its own.",

@@ -37,7 +37,7 @@ func noWrites(v *rule.View) []model.Finding {
 	c := s.causes[0]
 	f.Title += ": " + c.text
 	f.Why, f.Do, f.Action, f.Thread = c.why, c.do, c.action, c.thread
-	f.Cause, f.Rivals = c.bottleneck, c.rivals
+	f.Cause, f.Rivals = c.id, c.rivals
 	f.Nodes = slices.Concat(c.nodes, without(f.Nodes, c.nodes))
 	f.Evidence = slices.Concat(c.evidence, f.Evidence)
 	for _, other := range s.causes[1:] {

@@ -48,16 +48,9 @@ func MissingForMachines() error {
 // UseMachine moves the data of a stopped node to a Machine. The caller must call Close, even after an error.
 func (n *Node) UseMachine(ctx context.Context, megabytes int) (*Machine, error) {
 	m := &Machine{node: n, group: filepath.Base(n.cluster.Dir) + "-" + n.Name}
-	cmd := exec.CommandContext(context.WithoutCancel(ctx), "/bin/sh", "-c", "tac | sh")
-	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{Setsid: true}
-	pipe, err := cmd.StdinPipe()
-	if err != nil {
+	if err := m.startUndo(ctx); err != nil {
 		return m, err
 	}
-	if err := cmd.Start(); err != nil {
-		return m, err
-	}
-	m.undo = &reaper{cmd: cmd, pipe: pipe}
 	for _, controller := range controllers() {
 		dir := filepath.Join(cgroupRoot, controller, m.group)
 		// It cannot be removed until the last thread of a killed server has left. cpu and cpuacct may be one hierarchy.
@@ -67,6 +60,20 @@ func (n *Node) UseMachine(ctx context.Context, megabytes int) (*Machine, error) 
 		}
 	}
 	return m, m.makeDisk(ctx, megabytes)
+}
+
+func (m *Machine) startUndo(ctx context.Context) error {
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), "/bin/sh", "-c", "tac | sh")
+	cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{Setsid: true}
+	pipe, err := cmd.StdinPipe()
+	if err != nil {
+		return err
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	m.undo = &reaper{cmd: cmd, pipe: pipe}
+	return nil
 }
 
 // later adds a command to those that remove the machine.
