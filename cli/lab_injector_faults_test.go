@@ -67,9 +67,10 @@ var otherFaults = []fault{
 		flag := r.hook + "." + n.Name
 		must(r.T, os.WriteFile(flag, nil, 0o644))
 		r.undo(func() error { return os.Remove(flag) })
-		r.weight = 3 - r.weight // a change of weight is a new view, of which the hook is told
-		for _, member := range r.running() {
-			r.send(member, fmt.Sprintf("SET GLOBAL wsrep_provider_options = 'pc.weight=%d'", r.weight))
+		ctx, cancel := context.WithTimeout(r.Context(), 5*time.Second) // a member that hangs may keep it waiting
+		defer cancel()
+		if guest, _ := r.c.Garbd(ctx); guest != nil { // the hook is told of each new member
+			r.undo(func() error { guest.Crash(); return nil })
 		}
 	}},
 	{name: "the process is stopped", causes: gone, place: besideWriter, inject: func(r *staging, n *cluster.Node) {
@@ -130,7 +131,7 @@ var otherFaults = []fault{
 	sets("max_connections", "10", "151", onWriter, "turns-away", "connections"),
 	sets("read_only", "ON", "OFF", onWriter, "read-only"),
 	sets("wsrep_reject_queries", "ALL", "NONE", anywhere, "rejects-queries", "turns-away"),
-	sets("wsrep_max_ws_size", "100", "2147483647", onWriter),
+	sets("max_statement_time", "0.02", "0", onWriter),
 	sets("binlog_commit_wait_usec = 3000000, GLOBAL binlog_commit_wait_count", "500", "0", anywhere),
 }
 

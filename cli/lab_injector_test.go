@@ -36,7 +36,6 @@ type site struct {
 	mounts  *cluster.Volumes
 	volumes map[string]*cluster.Volume
 	hook    string
-	weight  int
 }
 
 func newSite(t *testing.T) *site {
@@ -47,7 +46,7 @@ func newSite(t *testing.T) *site {
 		cluster.WithOption("slow_query_log", "ON"), cluster.WithOption("long_query_time", "0"), cluster.WithOption("log_slow_rate_limit", "20"),
 		cluster.WithOption("max_binlog_size", "8M"), cluster.WithOption("binlog_expire_logs_seconds", "5"))
 	must(t, err)
-	s := &site{c: c, volumes: map[string]*cluster.Volume{}, hook: filepath.Join(c.Dir, "notify"), weight: 1}
+	s := &site{c: c, volumes: map[string]*cluster.Volume{}, hook: filepath.Join(c.Dir, "notify")}
 	s.mounts, err = cluster.NewVolumes(ctx)
 	t.Cleanup(func() { s.close(t) })
 	must(t, err)
@@ -84,10 +83,6 @@ func (s *site) close(t *testing.T) {
 		must(t, errors.Join(s.mounts.Close(), s.c.Close()))
 		s.c = nil
 	}
-}
-
-func (s *site) running() []*cluster.Node {
-	return slices.DeleteFunc(s.c.Nodes(), func(n *cluster.Node) bool { return !n.Running() })
 }
 
 // whole reports whether all nodes are Synced, and have applied everything, before the time is up.
@@ -354,6 +349,10 @@ func (truth incident) judge(s *model.Snapshot, sum *score) (wrongs []string) {
 
 func (truth incident) judgeLevel(s *model.Snapshot, code int) (wrongs []string) {
 	down := slices.ContainsFunc(truth.bystanders, func(b injected) bool { return b.name == bystanders[0].name })
+	// With SQL alone, the clients of a node that does not answer cannot be seen.
+	if slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Hangs() && n.Host == nil }) && truth.met == metNoWrites {
+		truth.met = metTrouble
+	}
 	for what, is := range map[string]bool{
 		"a level without a finding": code != exitOK && len(s.Findings) == 0,
 		"too mild":                  (truth.met == metNoWrites && code != 2) || (truth.met == metTrouble && code != 1 && code != 2),

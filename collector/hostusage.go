@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/process/backoff"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // HostReader reads the resources of a node's host through one login. It is closed after its first error.
@@ -46,7 +47,8 @@ type hostWatch struct {
 	latest atomic.Pointer[model.HostUsage]
 }
 
-// watchHost starts to read a node's host once its server has answered and named its data directory, and passes on what is known.
+// watchHost starts to read a node's host once its server has answered and named its data directory, or hangs.
+// It passes on what is known.
 func (a *assembler) watchHost(n *model.Node) *hostWatch {
 	w := a.hostWatches[n.ID]
 	if w != nil && w.address != n.Address {
@@ -54,7 +56,8 @@ func (a *assembler) watchHost(n *model.Node) *hostWatch {
 		delete(a.hostWatches, n.ID)
 		w = nil
 	}
-	if a.c.options.Resources == nil || n.Sample == nil || (w == nil && (!n.Up() || n.Sample.Slow.Variables == nil)) {
+	introduced := n.Up() && n.Sample.Slow.Variables != nil
+	if a.c.options.Resources == nil || (w == nil && !introduced && !n.Hangs()) {
 		return nil
 	}
 	known := *n // the snapshot is still being written
@@ -93,15 +96,16 @@ func (a *assembler) paceHosts(s *model.Snapshot) {
 	calm := max(calmHostPace, time.Duration(len(s.Nodes))*hostPacePerNode, s.Interval)
 	for id, w := range a.hostWatches {
 		pace, age := calm, s.At.Sub(w.began)
-		if age < hostWarmUp || (model.Subject(a.c.demand.Load())|s.Wanted[id])&model.SubjectUsage != 0 {
+		if age < hostWarmUp || (model.Subject(a.c.demand.Load())|s.Wanted[id])&model.SubjectUsage != 0 || threads.StandsStill(s.Node(id)) {
 			pace = max(quickHostPace, s.Interval)
 		}
 		if w.pace.Swap(int64(pace)) > int64(pace) && w.latest.Load() != nil && w.latest.Load().Error == "" {
 			w.rouse()
 		}
-		if n := s.Node(id); age < hostPatience && n.HostUsage().Span == 0 && n.HostUsage().Error == "" {
-			s.Pending = true
-		}
+		usage := s.Node(id).HostUsage()
+		firstRates := age < hostPatience && usage.Span == 0 && usage.Error == ""
+		firstWait := age < hostPatience+model.LongWait && len(usage.Waits) > 0 && usage.Waits[0].For < model.LongWait
+		s.Pending = s.Pending || firstRates || firstWait
 	}
 }
 

@@ -209,6 +209,15 @@ func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Throttle(0.9, 40, a, b, c)
 				c.Sample.Status.LastCommitted = model.N(100_000)
+				c.Sample.Processes.Rows = append(c.Sample.Processes.Rows, model.Process{ID: 2, User: model.SystemUser, Command: "Sleep"})
+				c.Sample.Slow.Transactions = &model.Transactions{Rows: []model.Transaction{{Thread: 2, Modified: 5000}}}
+			},
+		},
+		{
+			rule: "flow-control-standstill", name: "no size is known", reason: model.BecauseStuck, facts: "90% db3", level: model.LevelCritical,
+			bad: func(_ int, a, b, c *model.Node) {
+				modeltest.Throttle(0.9, 40, a, b, c)
+				c.Sample.Status.LastCommitted = model.N(100_000)
 			},
 		},
 		{

@@ -101,8 +101,10 @@ func reasonOf(s *model.Snapshot, n *model.Node, f *model.FlowNode) (reason model
 		return model.BecauseJoined, 0, runs
 	case evidenceDue(n, f):
 		return model.BecauseUnknown, 0, runs
-	case f.Trend.Frozen >= HugeAfter && f.Queue.V > 0:
+	case f.Trend.Frozen >= HugeAfter && f.Queue.V > 0 && threads.AppliesLarge(n, f.Trend.Frozen):
 		return model.BecauseHuge, 0, runs
+	case f.Trend.Frozen >= HugeAfter && f.Queue.V > 0:
+		return model.BecauseStuck, 0, runs
 	case f.Appliers.Known && f.Appliers.V == 1 && f.Parallel.V >= worthParallel:
 		return model.BecauseAppliers, 0, runs
 	}

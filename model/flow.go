@@ -51,6 +51,7 @@ const (
 	BecauseKeyless  Reason = "table without a key"
 	BecauseUnknown  Reason = "not known yet" // it stands still, and the evidence is still to come
 	BecauseHuge     Reason = "huge write-set"
+	BecauseStuck    Reason = "stands still" // and nothing shows why
 	BecauseAppliers Reason = "too few appliers"
 	BecauseSlow     Reason = "slow"
 )

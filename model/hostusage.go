@@ -40,6 +40,26 @@ type HostUsage struct {
 	DiskLimit     DiskLimit `json:"disk_limit,omitempty"`
 	DiskLimitRate Num       `json:"disk_limit_per_s,omitzero"`
 	DiskLimitUsed Real      `json:"disk_limit_share,omitzero"`
+
+	// Waits are read only while the server seems to stand still. The longest comes first.
+	Waits []HostWait `json:"waits,omitempty"`
+}
+
+// HostWait is something outside of a server that one of its threads waits for: a child process, or else a volume.
+type HostWait struct {
+	For     time.Duration `json:"for_ns"`           // at least
+	File    string        `json:"file,omitempty"`   // "" if the login may not see it, or it is mapped into memory
+	Volume  string        `json:"volume,omitempty"` // the file's mount point
+	Process int64         `json:"process,omitempty"`
+	Program string        `json:"program,omitempty"`
+}
+
+// LongWait is longer than a disk that works takes for one request.
+const LongWait = 2 * time.Second
+
+// Hangs reports whether a node is still a member, and neither answers nor refuses.
+func (n *Node) Hangs() bool {
+	return n.Listed && (n.Link == LinkStale || (n.Link == LinkDown && n.Failure != nil && n.Failure.Kind == FailTimeout))
 }
 
 // DiskLimit is what a cgroup limits, per second.

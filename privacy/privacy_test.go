@@ -16,7 +16,7 @@ import (
 // public lists the snapshot fields that may survive redaction, as Type.Field. A new text field fails the test until it
 // is redacted or listed here.
 var public = []string{
-	"Node.SharedName", "HostUsage.Device", "HostUsage.DiskLimit",
+	"Node.SharedName", "HostUsage.Device", "HostUsage.DiskLimit", "HostWait.",
 	"Snapshot.Cluster", "Snapshot.Home", "Finding.Cluster", "Node.ID", "Node.Name", "Node.Address", "Node.Link", "Node.Aliases", "Node.FedBy", "Failure.Kind",
 	"Server.", "Status.", "Component.", "Site.", "Quorum.", "QuorumVote.", "Vote.", "LogPosition.", "BinaryLogs.", "Replication.Position", "Replication.Logged", "Replication.Keyless", "Transfer.", "Flow.", "FlowNode.", "Member.",
 	"Process.DB", "Process.Command", "Processes.Grant", "Reading.Grant", "Variables.Values", "Settings.Rows",

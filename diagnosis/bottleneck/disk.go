@@ -117,17 +117,25 @@ func smallRedoLog(c *comparison) *rule.Bottleneck {
 }
 
 func slowDisk(c *comparison) *rule.Bottleneck {
-	says := c.diskByHost()
-	if says == "" && !c.diskIdle() {
-		says = c.diskBySQL()
-	}
-	if says == "" {
+	var rivals []model.Rival
+	says, waits := c.diskByHost(), c.own.HostUsage().Waits
+	at := slices.IndexFunc(waits, func(w model.HostWait) bool { return w.Volume != "" })
+	switch {
+	case says != "":
+	case at >= 0 && c.boundByCommits(): // it may be another than that of the data
+		says = "waits for the volume " + waits[at].Volume + ", which is slow"
+	case c.diskIdle() || c.diskBySQL() == "":
 		return nil
+	default: // a server does not time its fsyncs
+		says = c.diskBySQL()
+		rivals = []model.Rival{{
+			Cause: "a setting delays its commits", Check: "the disk is idle, and binlog_commit_wait_count or the like is set",
+		}}
 	}
 	name := c.own.Name
 	return &rule.Bottleneck{
-		Says: says,
-		Why:  "Its " + c.workers() + " wait for the disk. More threads would only make the disk's queue longer.",
+		Says: says, Rivals: rivals,
+		Why: "Its " + c.workers() + " wait for the disk. More threads would only make the disk's queue longer.",
 		Do: []string{
 			"Look for what else uses the disk of " + name + " (iotop): a backup, a snapshot, a RAID rebuild.",
 			"If nothing does, check the device: used-up burst credits, an I/O limit, a failed write cache. Then give it a faster one.",

@@ -48,6 +48,9 @@ func conflicts(v *rule.View) []model.Finding {
 	if lost >= warning && part >= 5*share {
 		f.Level = model.LevelWarning
 	}
+	if writers := v.Select(func(n *model.Node) bool { return n.Up() && commitsOrFails(n) }); len(writers) < 2 {
+		return []model.Finding{withOneWriter(v, f, lost, part)}
+	}
 	f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail because nodes write the same rows",
 		nodeList(v, f.Nodes), lost, phrase.Percent(part))
 	f.Why = "Two nodes change the same rows at the same time; one of the two transactions is rolled back and its client gets " +
@@ -61,6 +64,35 @@ func conflicts(v *rule.View) []model.Finding {
 		"Keep transactions short, and spread shared counters and queues over several rows.",
 		"To see which statements, turn on wsrep_log_conflicts for a minute and read the error log.")
 	return []model.Finding{f}
+}
+
+// commitsOrFails reports whether a node replicates rows. A schema change counts as no commit.
+func commitsOrFails(n *model.Node) bool {
+	return n.Rates.LocalCommits.V > 0 || n.Rates.LostToConflicts() > 0
+}
+
+// withOneWriter completes the finding if no second node was seen to write rows. What else aborts a transaction is a
+// statement in total order, which a node replicates without a commit.
+func withOneWriter(v *rule.View, f model.Finding, lost, part float64) model.Finding {
+	changes, unread := 0.0, false
+	for _, n := range v.Nodes {
+		changes += max(n.Rates.Replicated.V-n.Rates.LocalCommits.V-n.Rates.CertFailures.V, 0)
+		unread = unread || (n.Listed && !n.Rates.LocalCommits.Known)
+	}
+	f.Cause = model.CauseSchemaChange
+	f.Title = fmt.Sprintf("Schema changes abort %.0f transactions a second (%s) on %s", lost, phrase.Percent(part), nodeList(v, f.Nodes))
+	f.Why = "Each TRUNCATE, CREATE, ALTER or DROP rolls back the open transactions that use its table, even with IF NOT EXISTS. " +
+		"Their clients get a deadlock error. Applications that do not retry lose data."
+	f.Do = []string{"Find the code that changes the schema while it serves requests. Use DELETE for TRUNCATE, and create tables only once."}
+	f.Evidence = append(f.Evidence, rule.Fact("", "write-sets without a commit", fmt.Sprintf("%.1f a second; only one node commits rows", changes)))
+	if unread || changes == 0 {
+		f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail", nodeList(v, f.Nodes), lost, phrase.Percent(part))
+		f.Cause, f.Rivals = model.CauseUndecided, []model.Rival{
+			{Cause: "schema changes abort them", Check: "Com_truncate, Com_create_table or Com_alter_table grow"},
+			{Cause: "another node writes the same rows", Check: "its wsrep_local_commits grows"},
+		}
+	}
+	return f
 }
 
 // failingWith names the statement that fails most along with a node's conflicts. A COMMIT does not tell its rows.

@@ -32,7 +32,7 @@ func findExplanations(v *rule.View) explanations {
 
 // hasCause reports whether something was seen that holds a node back, as opposed to inferred from its rates.
 func hasCause(b *model.FlowNode) bool {
-	return b.Reason != model.BecauseSlow && b.Reason != model.BecauseAppliers && b.Reason != model.BecauseUnknown
+	return !slices.Contains([]model.Reason{model.BecauseSlow, model.BecauseAppliers, model.BecauseUnknown, model.BecauseStuck}, b.Reason)
 }
 
 // stopsAll reports whether a finding about the whole cluster's writes blames the node.

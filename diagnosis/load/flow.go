@@ -93,7 +93,11 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 		Do:    advice.do(b, n), Nodes: []string{n.ID}, Action: cmp.Or(advice.frees, advice.helps),
 		Evidence: append([]model.Evidence{rule.Fact("", "paused share, from wsrep_flow_control_paused_ns", phrase.Percent(f.Paused.V))}, flowEvidence(b, n)...),
 	}
-	out.Evidence = append(out.Evidence, advice.evidence...)
+	out.Evidence, out.Rivals = append(out.Evidence, advice.evidence...), advice.rivals
+	if c := hostWait(n); c != nil {
+		out.Title, out.Cause, out.Rivals = pausedTitle(f.Paused.V)+": "+c.text, c.id, nil
+		out.Why, out.Do, out.Action, out.Evidence = c.why, c.do, "", append(c.evidence, out.Evidence...)
+	}
 	if b.Reason == model.BecauseLock && b.Holder != 0 {
 		out.Thread, out.Action = killAction(n, &threads.Owner{ID: b.Holder, Thread: n.Process(b.Holder)})
 	}
@@ -137,6 +141,8 @@ func Reason(f *model.FlowNode, n *model.Node) string {
 		return fmt.Sprintf("%s (%s)", keylessText(table, []string{n.Name}), queue)
 	case model.BecauseUnknown:
 		return fmt.Sprintf("%s holds them up, cause not known yet (%s)", n.Name, queue)
+	case model.BecauseStuck:
+		return fmt.Sprintf("%s has applied nothing for %s (%s)", n.Name, phrase.Span(f.Trend.Frozen), queue)
 	case model.BecauseHuge:
 		return fmt.Sprintf("%s has been busy with one write-set for %s (%s)", n.Name, phrase.Span(f.Trend.Frozen), queue)
 	}
@@ -152,6 +158,8 @@ func Reason(f *model.FlowNode, n *model.Node) string {
 // draftReason is Reason for a finding, which may also quote a statement.
 func draftReason(v *rule.View, f *model.FlowNode, n *model.Node) string {
 	switch b := v.Bottleneck(n); {
+	case f.Reason == model.BecauseStuck:
+		return standing(n) + " (queue " + f.Queue.Text() + ")"
 	case f.Cause == b.Cause && b.Statement != "":
 		return n.Name + " " + b.Words()
 	case f.Cause == model.CauseKeyless && b.Table != "":
@@ -211,15 +219,19 @@ type advice struct {
 type reasoned struct {
 	advice
 	evidence []model.Evidence
+	rivals   []model.Rival
 }
 
 // adviceOn follows a node's bottleneck where one was looked for, and else its reason.
 func adviceOn(v *rule.View, f *model.FlowNode, n *model.Node) reasoned {
 	b := v.Bottleneck(n)
+	if f.Reason == model.BecauseStuck {
+		return reasoned{advice: adviceFor[f.Reason], rivals: standingRivals(n)}
+	}
 	if f.Cause == "" || f.Reason == model.BecauseKeyless {
 		return reasoned{advice: adviceFor[f.Reason]}
 	}
-	out := reasoned{advice{why: b.Why, helps: b.Action}, b.Evidence}
+	out := reasoned{advice{why: b.Why, helps: b.Action}, b.Evidence, b.Rivals}
 	do := slices.Clone(b.Do)
 	if f.Runs != 0 && b.Cause == model.CauseUndecided {
 		do = append(do, fmt.Sprintf("Check thread %d, whose statement has run longest there: it may be what loads the node.", f.Runs))
@@ -270,6 +282,10 @@ var adviceFor = map[model.Reason]advice{
 			"Find the job behind it and have it commit every few thousand rows; check that its table has a primary key.",
 		}
 	}, "desync", ""},
+	model.BecauseStuck: {
+		why: "No lock, schema change or large write-set was found there.",
+		do:  func(_ *model.FlowNode, n *model.Node) []string { return standingAdvice(n) },
+	},
 	model.BecauseAppliers: beingCompared,
 	model.BecauseSlow:     beingCompared,
 }
@@ -362,7 +378,7 @@ func lagging(v *rule.View) []model.Finding {
 			words += v.Bottleneck(n).Clause()
 		}
 		out = append(out, model.Finding{
-			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: advice.helps, Cause: causeOf(b),
+			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: advice.helps, Cause: causeOf(b), Rivals: advice.rivals,
 			Title: fmt.Sprintf("%s lags behind by %d write-sets%s", n.Name, b.Queue.V, words),
 			Why:   "Readers on the node see stale data, and if the queue reaches its limit, flow control pauses every writer. " + advice.why,
 			Do:    append([]string{"Send no reads that need fresh data to " + n.Name + " until its queue is short."}, advice.do(b, n)...),

@@ -28,7 +28,7 @@ func findPiles(v *rule.View) (out []model.Finding) {
 		}
 		running := n.Status().ThreadsRunning
 		out = append(out, model.Finding{
-			About: n.ID, Nodes: []string{n.ID}, Cause: b.Cause, Do: b.Do,
+			About: n.ID, Nodes: []string{n.ID}, Cause: b.Cause, Do: b.Do, Rivals: b.Rivals,
 			Title: "Clients pile up on " + n.Name + b.Clause(),
 			Why:   "Their statements are slow, and each keeps a connection in use. " + b.Why,
 			Evidence: append([]model.Evidence{

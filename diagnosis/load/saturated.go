@@ -68,7 +68,8 @@ func saturationOf(v *rule.View, n *model.Node) (s saturation, proven bool) {
 		return s, false
 	}
 	if s.host != nil {
-		return s, s.host.CPU.V >= fullCPU
+		const some = 0.05 // clients that use less are stuck, whatever their state says
+		return s, s.host.CPU.V >= fullCPU && (!s.host.ServerCPU.Known || s.host.ServerCPU.V >= some)
 	}
 	return s, s.computes(n.Usage())
 }

@@ -27,7 +27,7 @@ type cause struct {
 
 // stopCauses is ordered by strength of evidence: reported thread states come before inferences.
 var stopCauses = []func(*rule.View, *stop) *cause{
-	fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, silentMember, applierDeadlock, flowControlCause,
+	waitsOnHost, fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, silentMember, applierDeadlock, flowControlCause,
 }
 
 func causesOf(v *rule.View, s *stop) []*cause {
@@ -172,7 +172,11 @@ func runningChange(v *rule.View, s *stop) *cause {
 }
 
 // silentMember blames an unreachable member: no write-set is ordered until it answers or is evicted.
+// A node that has write-sets to apply does not wait for that: they are ordered. Its list of members may be out of date.
 func silentMember(v *rule.View, _ *stop) *cause {
+	if len(v.Select(backedUp)) > 0 {
+		return nil
+	}
 	for _, n := range v.Nodes {
 		if n.Up() || !n.Listed || n.Link == model.LinkConnecting {
 			continue
@@ -215,6 +219,8 @@ func flowControlCause(v *rule.View, _ *stop) *cause {
 	}
 	if brakes := f.Brakes(); len(brakes) > 0 {
 		c.text = draftReason(v, &brakes[0], v.Node(brakes[0].ID))
+	} else if len(v.Select(backedUp)) > 0 { // it has asked, and its status is stuck too
+		return nil
 	}
 	return c
 }

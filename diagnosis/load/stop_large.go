@@ -44,7 +44,10 @@ func committing(n *model.Node) threads.Place {
 }
 
 func largeWriteSet(v *rule.View, _ *stop) *cause {
-	return largeOn(v, v.Nodes)
+	if c := largeOn(v, v.Nodes); c != nil && c.rivals == nil {
+		return c
+	}
+	return nil
 }
 
 // longWriteSets finds nodes that stand still for one write-set while the others still commit.
@@ -58,7 +61,7 @@ func longWriteSets(v *rule.View) []model.Finding {
 	}
 	return []model.Finding{{
 		Title: fmt.Sprintf("%s %s stalled: %s", v.JoinNames(rule.IDs(nodes)), phrase.Agree(len(nodes), "is", "are"), c.text),
-		Nodes: rule.IDs(nodes), Cause: c.id, Why: c.why + " " + standsStill, Do: c.do, Evidence: c.evidence,
+		Nodes: rule.IDs(nodes), Cause: c.id, Rivals: c.rivals, Why: c.why + " " + standsStill, Do: c.do, Evidence: c.evidence,
 	}}
 }
 
@@ -123,6 +126,11 @@ func largeOn(v *rule.View, nodes []*model.Node) *cause {
 		most, by = max(most, w.Rows), " by "+mark.User(w.User)+" from "+w.Node
 		author := fmt.Sprintf("thread %d of %s, %d rows", w.Thread, mark.User(w.User), w.Rows)
 		c.evidence = append(c.evidence, rule.Fact(w.Node, "written by", author))
+	}
+	if most < smallRows { // its size does not explain the time
+		n := v.Node(c.nodes[0])
+		c.id, c.why, c.do = model.CauseUndecided, "It has been busy with one small write-set for long.", standingAdvice(n)
+		c.rivals = append(standingRivals(n), model.Rival{Cause: "each row takes long", Check: "the count of rows in the evidence grows"})
 	}
 	c.text = "a write-set of " + formatRows(most)
 	if table := threads.ChangedTable(query); table != "" {

@@ -15,9 +15,13 @@ import (
 var StopRules = rule.Table([]rule.Rule{
 	{
 		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "galera#476; measured here", Find: noWrites,
-		Covers: []string{"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall"},
+		Covers: []string{"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall", "host-wait"},
 	},
 	{ID: "disk-full", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "mysys/errors.c: EE_DISK_FULL", Find: diskFull},
+	{
+		ID: "host-wait", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 3, Source: "proc(5)", Find: hostWaits,
+		Covers: []string{"lagging", "long-write-set", "certification-hung", "zombie", "slow-answer", "clients-pile-up"},
+	},
 })
 
 func noWrites(v *rule.View) []model.Finding {
@@ -32,7 +36,7 @@ func noWrites(v *rule.View) []model.Finding {
 		f.Evidence = append(f.Evidence, rule.Reported(s.longest.Node, "longest wait", rule.DraftThread(s.longest.Thread)))
 	}
 	if len(s.causes) == 0 {
-		return []model.Finding{withUnknownCause(v, f)}
+		return []model.Finding{withUnknownCause(v, s, f)}
 	}
 	c := s.causes[0]
 	f.Title += ": " + c.text
@@ -47,14 +51,12 @@ func noWrites(v *rule.View) []model.Finding {
 }
 
 // withUnknownCause completes the finding when nothing visible explains the stop.
-func withUnknownCause(v *rule.View, f model.Finding) model.Finding {
-	f.Title += ", cause not known yet"
-	f.Why = "Clients are waiting to commit on every node, and no seqno advances. No schema change, lock, large write-set or full disk was found."
-	f.Do = []string{
-		"Compare the nodes' seqnos and queues: start with one that is behind the others or has a long queue.",
-		"Read its error log, and check its disk and network.",
-		"Do not restart anything until you know more: a hung node can still give a stack dump, and the others need it for quorum.",
-	}
+func withUnknownCause(v *rule.View, s *stop, f model.Finding) model.Finding {
+	n := suspect(v, s)
+	f.Title += ": " + standing(n)
+	f.Nodes = slices.Concat([]string{n.ID}, without(f.Nodes, []string{n.ID}))
+	f.Why = "Clients are waiting to commit, and no seqno advances. No schema change, lock, large write-set or full disk was found."
+	f.Do, f.Cause, f.Rivals = standingAdvice(n), model.CauseUndecided, standingRivals(n)
 	for _, n := range v.Nodes {
 		if n.Up() && n.Status().InPrimary() {
 			f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_last_committed", fmt.Sprintf("%s, receive queue %s, send queue %s",

@@ -67,5 +67,6 @@ func (l *link) addBottleneck(v *rule.View, f *model.Finding) {
 	f.Cause, f.Evidence = b.Cause, append(f.Evidence, b.Evidence...)
 	if b.Cause.Decided() {
 		f.Title, f.Why, f.Do = f.Title+b.Clause(), f.Why+" "+b.Why, slices.Concat(b.Do, f.Do[len(f.Do)-1:])
+		f.Rivals = append(f.Rivals, b.Rivals...)
 	}
 }

@@ -20,7 +20,8 @@ type Bottleneck struct {
 	Why       string
 	Do        []string
 	Evidence  []model.Evidence
-	Action    string // that removes the cause, if any
+	Rivals    []model.Rival // if the evidence does not show it
+	Action    string        // that removes the cause, if any
 }
 
 // Words returns Says, with the statement.

@@ -82,7 +82,7 @@ var (
 	stops   = []string{"no-writes", "ddl-stall", "flow-control", "flow-control-standstill", "flow-control-unseen"}
 	holdups = []string{
 		"idle-transaction", "read-lock", "long-write-set", "disk-full", "certification-hung", "zombie", "semi-sync-stall",
-		"saturated", "clients-pile-up",
+		"saturated", "clients-pile-up", "host-wait",
 	}
 )
 

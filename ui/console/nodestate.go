@@ -148,7 +148,7 @@ var ruleLabels = map[string]string{
 	"send-queue": "sends slowly", "clock-skew": "wrong clock", "semi-sync-stall": "commits wait", "source-returned": "writable",
 	"link-connecting": "link down", "link-twice": "writes twice", "writes-twice": "writes twice", "partial-log": "partial binlog",
 	"logs-expire": "needs old logs", "logs-purged": "logs purged", "errant-writes": "errant writes", "semi-sync-off": "no semi-sync",
-	"link-parallel": "wrong setting", "links-unread": "link stopped", "long-write-set": "applies slowly",
+	"link-parallel": "wrong setting", "links-unread": "link stopped", "long-write-set": "applies slowly", "host-wait": "hangs",
 	"nobody-serves": "refuses queries", "not-serving": "refuses queries", "logins-refused": "refuses logins", "clients-wait": "clients wait",
 	"statements-fail": "statements fail", "connections-cut": "drops clients", "writes-stay": "not replicated",
 	"clients-unseen": "partly unread", "clients-pile-up": "clients wait",

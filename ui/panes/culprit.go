@@ -161,7 +161,9 @@ func reason(n *flowRow) string {
 	case model.BecauseUnknown:
 		return "The cause is not known yet"
 	case model.BecauseHuge:
-		return "Nothing applied for " + draw.Duration(f.Trend.Frozen) + ": probably one huge write-set"
+		return "Nothing applied for " + draw.Duration(f.Trend.Frozen) + ": one huge write-set"
+	case model.BecauseStuck:
+		return "Nothing applied for " + draw.Duration(f.Trend.Frozen) + ", and no lock or large write-set was found"
 	case model.BecauseSlow, model.BecauseAppliers:
 		text := "It applies more slowly than the cluster writes"
 		if a := n.applied(); a.Known {

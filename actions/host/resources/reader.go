@@ -49,6 +49,7 @@ type Reader struct {
 	searches int // since the process was last lost
 	rounds   int // since the process was looked for
 	last     files
+	sleepers map[string]sleeper // by thread
 
 	space             space
 	spaceAt, spaceDue time.Time
@@ -96,6 +97,9 @@ func (r *Reader) Read(ctx context.Context, server Server) (*model.HostUsage, err
 	}
 	u := r.usage(r.last, now)
 	r.last = now
+	if server.StandsStill && r.process.pid != "" {
+		u.Waits = r.findWaits(ctx, uptime(now).V)
+	}
 	u.At, u.Took = time.Now(), time.Since(began).Round(time.Millisecond)
 	if u.At.Sub(r.spaceAt) < 3*spaceInterval {
 		u.DiskSize, u.DiskFree = r.space.size, r.space.free

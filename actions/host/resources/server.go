@@ -13,19 +13,21 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // Server is what tells a node's server from others on its host.
 type Server struct {
-	DataDir   string
-	Uptime    model.Num // seconds, now
-	Connected time.Time // of the connection to it; after a new one it may be another process
-	Running   bool      // if not, no process is looked for: it would be another server's
+	DataDir     string
+	Uptime      model.Num // seconds, now
+	Connected   time.Time // of the connection to it; after a new one it may be another process
+	Running     bool      // if not, no process is looked for: it would be another server's
+	StandsStill bool      // so what its threads wait for is read too
 }
 
 // ServerOf returns what a node has told of its server.
 func ServerOf(n *model.Node, now time.Time) Server {
-	s := Server{Running: n.Up()}
+	s := Server{Running: n.Up() || n.Hangs(), StandsStill: threads.StandsStill(n)}
 	s.DataDir, _ = n.Running("datadir")
 	if n.Sample == nil {
 		return s
@@ -115,7 +117,7 @@ func (r *Reader) choose(ctx context.Context, all []process, server Server, since
 			dirs[p.pid], r.err = r.session.Link(ctx, p.file("cwd"))
 		}
 	}
-	if len(all) == 1 && dirs[all[0].pid] == "" {
+	if len(all) == 1 && (dirs[all[0].pid] == "" || server.DataDir == "") {
 		return all[0], 0
 	}
 	// A server with a root of its own sees only the end of the path.
@@ -134,7 +136,9 @@ func (r *Reader) choose(ctx context.Context, all []process, server Server, since
 	behindLink := func(p process) bool {
 		return isPlainPath(server.DataDir) && dirs[p.pid] != "" && dirs[p.pid] == target()
 	}
-	for _, fits := range []func(process) bool{inDataDir, startedThen, toldBySudo, behindLink} {
+	// One that has hung since before we came has told us nothing.
+	sleeps := func(p process) bool { return server.StandsStill && server.DataDir == "" && len(r.asleep(ctx, p)) > 0 }
+	for _, fits := range []func(process) bool{inDataDir, startedThen, toldBySudo, behindLink, sleeps} {
 		fitting := slices.DeleteFunc(slices.Clone(all), func(p process) bool { return !fits(p) })
 		if len(fitting) == 1 {
 			return fitting[0], 0

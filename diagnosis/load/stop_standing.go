@@ -1,0 +1,57 @@
+package load
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/threads"
+)
+
+// backedUp reports whether a node has write-sets that it does not get to.
+func backedUp(n *model.Node) bool {
+	return n.Synced() && n.Status().RecvQueue.V > 0 && n.Rates.Committed.Known && n.Rates.Committed.V == 0
+}
+
+// suspect returns the node that a stop without a known cause begins on: the one that is furthest behind, then the one
+// with the longest queue, then the one with the most waiting clients. A desynced node holds up only its own clients.
+func suspect(v *rule.View, s *stop) *model.Node {
+	return slices.MinFunc(slices.Concat(s.nodes, v.Select((*model.Node).Synced)), func(a, b *model.Node) int {
+		x, y := a.Status(), b.Status()
+		return cmp.Or(cmp.Compare(x.LastCommitted.V, y.LastCommitted.V), cmp.Compare(y.RecvQueue.V, x.RecvQueue.V))
+	})
+}
+
+// standing says where a node stands still, as far as SQL shows.
+func standing(n *model.Node) string {
+	p := threads.Foremost(n)
+	if stalls := threads.Stalls(n, 0); p == nil && len(stalls) > 0 {
+		p = stalls[0].Clients[0]
+	}
+	switch {
+	case p != nil && p.System():
+		return n.Name + ` stands still, with an applier in "` + mark.Label(p.State) + `"`
+	case p != nil:
+		return n.Name + ` stands still, with a client in "` + mark.Label(p.State) + `"`
+	case threads.AppliersIdle(n):
+		return n.Name + " stands still, and its appliers take no write-set"
+	}
+	return n.Name + " stands still"
+}
+
+func standingAdvice(n *model.Node) []string {
+	return []string{
+		"Start with " + n.Name + ": read its error log, and check its disks. With access to its host, galeratop shows what it waits for.",
+		"Do not restart anything until you know more: a hung node can still give a stack dump, and the others need it for quorum.",
+	}
+}
+
+func standingRivals(n *model.Node) []model.Rival {
+	rivals := []model.Rival{{Cause: "one of its volumes does not answer", Check: "ps -eLo stat,comm on its host shows a thread of the server in state D"}}
+	if n.Setting("wsrep_notify_cmd") != "" {
+		rivals = append(rivals, model.Rival{Cause: "its wsrep_notify_cmd does not end", Check: "ps shows it as a child of the server"})
+	}
+	return append(rivals, model.Rival{Cause: "the server hangs, or waits on purpose", Check: "its host is idle. Compare its settings with its peers'"})
+}
