@@ -39,6 +39,12 @@ type site struct {
 }
 
 func newSite(t *testing.T) *site {
+	if os.Getenv("GALERATOP_LAB") != "long" {
+		t.Skip("a round takes half a minute: GALERATOP_LAB=long")
+	}
+	if err := cluster.MissingForMachines(); err != nil {
+		t.Skip(err)
+	}
 	ctx := t.Context()
 	c, err := cluster.New(ctx, 3, cluster.WithLifetime(3*time.Hour), cluster.WithOption("log_slave_updates", "ON"),
 		cluster.WithOption("sync_binlog", "1"), cluster.WithOption("innodb_flush_log_at_trx_commit", "1"),
@@ -199,14 +205,16 @@ func (m met) String() string { return [...]string{"nothing", "little", "trouble"
 
 // incident is the truth of a round.
 type incident struct {
+	writer             *cluster.Node
+	load               string
 	faults, bystanders []injected
 	met                met
 }
 
-func (r *staging) draw(random *rand.Rand) (writer *cluster.Node, truth incident) {
-	nodes := r.c.Nodes()
+func (s *site) draw(random *rand.Rand) (truth incident) {
+	nodes := s.c.Nodes()
 	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
-	writer = nodes[0]
+	truth.writer = nodes[0]
 	pick := func(from []fault) injected {
 		f := from[random.IntN(len(from))]
 		choice := map[place][]*cluster.Node{anywhere: nodes, onWriter: nodes[:1], besideWriter: nodes[1:]}[f.place]
@@ -228,12 +236,12 @@ func (r *staging) draw(random *rand.Rand) (writer *cluster.Node, truth incident)
 			truth.faults = append(truth.faults, f)
 		}
 	}
-	return writer, truth
+	truth.load = loads[random.IntN(len(loads))]
+	return truth
 }
 
 // play stages an incident, and returns what cold checks say of it with the hosts and without.
-func (r *staging) play(random *rand.Rand) (truth incident, withHost, alone *model.Snapshot) {
-	writer, truth := r.draw(random)
+func (r *staging) play(truth *incident) (withHost, alone *model.Snapshot) {
 	var end context.CancelFunc
 	r.ctx, end = context.WithCancel(r.Context())
 	defer func() {
@@ -248,7 +256,7 @@ func (r *staging) play(random *rand.Rand) (truth incident, withHost, alone *mode
 	for _, b := range truth.bystanders {
 		b.inject(r, b.node)
 	}
-	r.repeat(writer, 12, 150*time.Millisecond, loads[random.IntN(len(loads))], r.witness)
+	r.repeat(truth.writer, 12, 150*time.Millisecond, truth.load, r.witness)
 	time.Sleep(2 * time.Second)
 	slices.SortStableFunc(truth.faults, func(a, b injected) int { return strings.Count(b.name, " = ") - strings.Count(a.name, " = ") })
 	for _, f := range truth.faults { // settings first, while the nodes still answer
@@ -265,7 +273,7 @@ func (r *staging) play(random *rand.Rand) (truth incident, withHost, alone *mode
 	both.Go(func() { alone = coldCheck(r.Context(), r.c.Addresses(), "watcher", actions.Hosts{}) })
 	both.Wait()
 	truth.met = r.meets(time.Since(began))
-	return truth, withHost, alone
+	return withHost, alone
 }
 
 func (r *staging) witness(took time.Duration, err error) {
@@ -366,13 +374,28 @@ func (truth incident) judgeLevel(s *model.Snapshot, code int) (wrongs []string) 
 	return wrongs
 }
 
+func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
+	s, grid := newSite(t), append(volumeFaults(), otherFaults...)
+	for name, want := range map[string]model.Cause{
+		"binlog hangs": model.CauseVolume, "notify_cmd hangs": model.CauseHook, "TRUNCATE floods": model.CauseSchemaChange,
+	} {
+		if !s.whole(t.Context()) {
+			t.Fatal("the cluster has not recovered")
+		}
+		f := grid[slices.IndexFunc(grid, func(f fault) bool { return f.name == name })]
+		truth := incident{writer: s.c.Node(1), load: loads[1], faults: []injected{{f, s.c.Node(3)}}}
+		withHost, alone := (&staging{T: t, site: s}).play(&truth)
+		if got := causeIn(withHost); got != want {
+			t.Errorf("%s: %q in %s", name, got, withHost.Headline.Text)
+		}
+		var sum score
+		if wrongs := slices.Concat(truth.judge(withHost, &sum), truth.judge(alone, &sum)); wrongs != nil || sum.rightNode != sum.suffered {
+			t.Errorf("%s: %q, %+v: %s", name, wrongs, sum, alone.Headline.Text)
+		}
+	}
+}
+
 func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
-	if os.Getenv("GALERATOP_LAB") != "long" {
-		t.Skip("a round takes half a minute: GALERATOP_LAB=long")
-	}
-	if err := cluster.MissingForMachines(); err != nil {
-		t.Skip(err)
-	}
 	firstSeed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
 	s := newSite(t)
 	scores := map[string]*score{"host": {}, "SQL": {}}
@@ -381,7 +404,8 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 			s.close(t)
 			s = newSite(t)
 		}
-		truth, withHost, alone := (&staging{T: t, site: s}).play(rand.New(rand.NewPCG(seed, 0)))
+		truth := s.draw(rand.New(rand.NewPCG(seed, 0)))
+		withHost, alone := (&staging{T: t, site: s}).play(&truth)
 		t.Logf("seed %d: %v, beside %v; clients met %v", seed, truth.faults, truth.bystanders, truth.met)
 		for how, snapshot := range map[string]*model.Snapshot{"host": withHost, "SQL": alone} {
 			before := *scores[how]
