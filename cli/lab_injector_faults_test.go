@@ -140,8 +140,8 @@ var busy = claims(model.CauseNeighbour, model.CauseCores, model.CauseRedo, model
 
 func holds(statements string, where place) fault {
 	return fault{
-		name: statements, place: where, effects: claims("long-transaction", "backup-runs"),
-		causes: claims(model.CauseLock, "read-lock", "idle-transaction"),
+		name: statements, place: where, effects: claims("long-transaction"),
+		causes: claims(model.CauseLock, "read-lock", "idle-transaction", "backup"),
 		inject: func(r *staging, n *cluster.Node) { r.hold(n, strings.Split(statements, "; ")...) },
 	}
 }
@@ -160,7 +160,7 @@ var bystanders = []fault{
 			must(r.T, n.Stop(r.Context()))
 			r.undo(func() error { return n.Start(context.Background()) })
 		}},
-	{name: "a backup", effects: claims("backup-runs"), inject: func(r *staging, n *cluster.Node) {
+	{name: "a backup", effects: claims("backup"), inject: func(r *staging, n *cluster.Node) {
 		r.hold(n, "BACKUP STAGE START", "BACKUP STAGE FLUSH")
 	}},
 	{name: "a long report", effects: claims("long-transaction"), inject: func(r *staging, n *cluster.Node) {

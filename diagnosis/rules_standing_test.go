@@ -66,6 +66,21 @@ func TestAStopBeginsOnTheNodeThatHasWriteSetsLeft(t *testing.T) {
 	}
 }
 
+func TestACrowdOfWritersThatWaitsWhileNothingCommitsIsCritical(t *testing.T) {
+	for clients, want := range map[int]model.Level{4: model.LevelWarning, 12: model.LevelCritical} {
+		s := diagnosed(Rules(), 12, func(i int, a, b, c *model.Node) {
+			halted(i, a, b, c)
+			for id := range uint64(clients) {
+				p := model.Process{ID: 100 + id, User: "app", Command: "Query", State: "Logging slow query", Query: "COMMIT", Time: time.Minute}
+				a.Sample.Processes.Rows = append(a.Sample.Processes.Rows, p)
+			}
+		})
+		if f := findingOf(s, "clients-wait"); f == nil || f.Level != want {
+			t.Errorf("%d clients: %+v", clients, f)
+		}
+	}
+}
+
 func TestSeveralWritersNeedTwoNodesThatCommit(t *testing.T) {
 	for _, c := range []struct {
 		elsewhere, changes float64

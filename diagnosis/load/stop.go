@@ -80,25 +80,7 @@ func (s *stop) count(n *model.Node) int {
 			s.longest = threads.Place{Node: n, Thread: p}
 		}
 	}
-	if here == 0 {
-		return s.countElsewhere(n)
-	}
 	return here
-}
-
-// countElsewhere counts a crowd of writers that stands in one state outside of the commit, as behind a log that hangs.
-func (s *stop) countElsewhere(n *model.Node) int {
-	const crowd = 3
-	reads := func(p *model.Process) bool { return !threads.Begins(p.Query, writingVerbs) }
-	for _, stall := range threads.Stalls(n, 0) {
-		if stall.Lock == "" && len(slices.DeleteFunc(slices.Clone(stall.Clients), reads)) >= crowd {
-			if s.longest.Thread == nil {
-				s.longest = threads.Place{Node: n, Thread: stall.Clients[0]}
-			}
-			return len(stall.Clients)
-		}
-	}
-	return 0
 }
 
 // wantsCommit reports whether a client is waiting to commit or cannot write. It excludes large transactions, which

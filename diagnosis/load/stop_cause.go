@@ -28,6 +28,7 @@ type cause struct {
 // stopCauses is ordered by strength of evidence: reported thread states come before inferences.
 var stopCauses = []func(*rule.View, *stop) *cause{
 	waitsOnHost, fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, silentMember, applierDeadlock, flowControlCause,
+	lockedClients,
 }
 
 func causesOf(v *rule.View, s *stop) []*cause {
@@ -111,6 +112,15 @@ func heldLock(v *rule.View, s *stop) *cause {
 		return lockCause(v, n, threads.ChangeOwner(n, own), own)
 	}
 	return nil
+}
+
+// lockedClients blames a lock that only clients wait for, on a node where nothing commits or applies that could hold it.
+func lockedClients(v *rule.View, s *stop) *cause {
+	n := s.longest.Node
+	if n == nil || !threads.WaitsForLock(s.longest.Thread) || threads.Foremost(n) != nil || len(v.Select(backedUp)) > 0 {
+		return nil
+	}
+	return lockCause(v, n, threads.LockOwner(n), nil)
 }
 
 // lockCause blames a lock on a node, and names the schema changes that wait there: all, or only the given one.

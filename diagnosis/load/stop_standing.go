@@ -26,11 +26,7 @@ func suspect(v *rule.View, s *stop) *model.Node {
 
 // standing says where a node stands still, as far as SQL shows.
 func standing(n *model.Node) string {
-	p := threads.Foremost(n)
-	if stalls := threads.Stalls(n, 0); p == nil && len(stalls) > 0 {
-		p = stalls[0].Clients[0]
-	}
-	switch {
+	switch p := threads.Foremost(n); {
 	case p != nil && p.System():
 		return n.Name + ` stands still, with an applier in "` + mark.Label(p.State) + `"`
 	case p != nil:

@@ -48,6 +48,9 @@ func findWaits(v *rule.View) []model.Finding {
 		f.Title += fmt.Sprintf(", %d of them", len(main.Clients))
 	}
 	f.Title += " " + waitsFor(&main)
+	if stopsWrites(v, &main) {
+		f.Level = model.LevelCritical
+	}
 	f.Why = "Each of them keeps a request of the application waiting, and a connection in use."
 	f.Do = []string{
 		"Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known.",
@@ -57,6 +60,18 @@ func findWaits(v *rule.View) []model.Finding {
 		f.Do[1] = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.", main.Holder)
 	}
 	return []model.Finding{f}
+}
+
+// stopsWrites reports whether a crowd has long stood in its writes, while nothing commits on any node.
+func stopsWrites(v *rule.View, s *threads.Stall) bool {
+	const crowd, long = 10, 10 * time.Second
+	writers := 0
+	for _, p := range s.Clients {
+		if threads.Begins(p.Query, []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "COMMIT"}) {
+			writers++
+		}
+	}
+	return writers >= crowd && s.Longest >= long && v.Past.Writes.Stalled() >= time.Second
 }
 
 func waitsFor(s *threads.Stall) string {
