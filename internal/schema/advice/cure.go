@@ -20,7 +20,9 @@ const (
 	Equal Role = "equal"
 	Join  Role = "join"
 	Sort  Role = "sort"
+	Group Role = "group"
 	Range Role = "range"
+	Cover Role = "cover"
 )
 
 // Cure is an index to add.
@@ -49,7 +51,8 @@ func (a *Analysis) cures(goal float64) []Cure {
 		return nil
 	}
 	// Stay near the best plan: without an index on its filter, a server does not see which table to start with.
-	goal = min(goal, max(best*gain, negligible))
+	// A row costs several times more through an index than in a scan, so a narrower index must still save far more.
+	goal = min(goal, max(best*1.5, negligible, min(best*gain, goal/gain)))
 	for len(chosen) > 0 {
 		without := make([]float64, len(chosen))
 		for i := range chosen {
@@ -65,13 +68,40 @@ func (a *Analysis) cures(goal float64) []Cure {
 	return chosen
 }
 
+// covered adds to an index the other columns that the statement reads of its table, if they are few and short. The server
+// then needs no lookup for each row.
+func (a *Analysis) covered(c Cure) Cure {
+	t := tableNamed(a.tables, c.Change.Table)
+	var key []filter
+	for i, p := range c.Change.Index.Parts {
+		key = append(key, t.orderedBy([]ddl.Part{p}, c.Roles[i])...)
+	}
+	for i, word := range a.text {
+		column := t.Definition.Column(word.text)
+		switch {
+		case a.text.is(0, "update", "delete"), a.text.is(i, "*") && a.text.is(i-1, "select", "distinct", ",", "."):
+			return c
+		case !a.text.isName(i) || column == nil || slices.Contains(t.Key(), ddl.Part{Column: column.Name}):
+		case IsLong(column) || familyOf(column) == unindexable:
+			return c
+		case !slices.Contains(columnsOf(key), column.Name):
+			key = append(key, filter{column: column, role: Cover})
+		}
+	}
+	// Another column before the primary key would end the order.
+	if wider := cureOf(t, key); len(wider.Roles) == len(key) && a.estimate([]Cure{wider}) <= a.estimate([]Cure{c}) {
+		return wider
+	}
+	return c
+}
+
 // candidates returns the indexes that could serve a step. The widest come first, so that they are given up first.
 func (a *Analysis) candidates() (all []Cure) {
 	for _, s := range a.plan.steps() {
 		if s.table == nil || s.table.Sample.Rows == 0 {
 			continue
 		}
-		for _, filters := range a.columnOrders(s) {
+		for _, filters := range columnOrders(s, slices.Concat(s.filters, s.offered)) {
 			c := cureOf(s.table, filters)
 			known := slices.ContainsFunc(all, func(o Cure) bool { return o.Change.SQL() == c.Change.SQL() })
 			if x := s.table.covering(c.Change.Index); len(c.Roles) > 0 && !known && (x == nil || x.Hidden) {
@@ -83,28 +113,32 @@ func (a *Analysis) candidates() (all []Cure) {
 	return all[max(0, len(all)-mostCandidates):]
 }
 
-// columnOrders combines the equalities with the joins from each table, and then with a range or the sort key.
-func (a *Analysis) columnOrders(s *step) (all [][]filter) {
-	filters := slices.SortedStableFunc(slices.Values(s.filters), func(x, y filter) int { return cmp.Compare(x.share, y.share) })
+// columnOrders combines the equalities with the joins from each table, and then with lists and a range, or with the key of
+// the order or the groups. Each side of an OR gets its own.
+func columnOrders(s *step, filters []filter) (all [][]filter) {
+	filters = slices.SortedStableFunc(slices.Values(filters), func(x, y filter) int { return cmp.Compare(x.share, y.share) })
+	lists := slices.DeleteFunc(slices.Clone(filters), func(f filter) bool { return f.list == 0 || f.share == 1 })
 	sources, ends := []*step{nil}, [][]filter{nil}
 	for _, f := range filters {
 		if !slices.Contains(sources, f.from) {
 			sources = append(sources, f.from)
 		}
 		if f.role == Range && f.share < 1 {
-			ends = append(ends, []filter{f})
+			ends = append(ends, []filter{f}, append(slices.Clone(lists), f))
+		}
+		for _, branch := range f.branches {
+			all = append(all, columnOrders(s, branch)...)
 		}
 	}
-	if s == a.sorted {
-		key := make([]filter, len(a.sortColumns))
-		for i, name := range a.sortColumns {
-			key[i] = filter{column: s.table.Definition.Column(name), role: Sort}
-		}
-		ends = slices.Insert(ends, 0, key)
+	if s == s.block.sorted {
+		ends = slices.Insert(ends, 0, s.table.orderedBy(s.block.sortBy, Sort))
+	}
+	if s == s.block.grouped {
+		all = append(all, s.block.jumpKey(s.filters))
 	}
 	for _, from := range sources {
 		equal := slices.DeleteFunc(slices.Clone(filters), func(f filter) bool {
-			return f.role == Range || (f.role == Join && f.from != from)
+			return f.role != Equal && (f.role != Join || f.from != from)
 		})
 		for _, end := range ends {
 			all = append(all, slices.Concat(equal[:min(len(equal), mostParts-1)], end))
@@ -113,15 +147,27 @@ func (a *Analysis) columnOrders(s *step) (all [][]filter) {
 	return all
 }
 
+func (t *Table) orderedBy(parts []ddl.Part, role Role) (key []filter) {
+	for _, p := range parts {
+		key = append(key, filter{column: t.Definition.Column(p.Column), role: role, descending: p.Descending})
+	}
+	return key
+}
+
+// IsLong reports whether only the start of a column's values is indexed.
+func IsLong(c *ddl.Column) bool {
+	return c.Length > longestColumn || strings.HasSuffix(c.Type, "text") || strings.HasSuffix(c.Type, "blob")
+}
+
 func cureOf(t *Table, filters []filter) Cure {
 	c := Cure{Change: ddl.IndexChange{Table: t.Name, Index: ddl.Index{Kind: ddl.Plain}}}
 	x, bytes := &c.Change.Index, 0
 	for _, f := range filters {
-		p := ddl.Part{Column: f.column.Name}
-		if f.column.Length > longestColumn || strings.HasSuffix(f.column.Type, "text") {
+		p := ddl.Part{Column: f.column.Name, Descending: f.descending}
+		if IsLong(f.column) {
 			p.Prefix = PrefixLength
 		}
-		if slices.Contains(x.Parts, p) {
+		if slices.ContainsFunc(x.Parts, func(o ddl.Part) bool { return o.Column == p.Column }) {
 			continue
 		}
 		bytes += 4 * max(cmp.Or(p.Prefix, f.column.Length), 4)

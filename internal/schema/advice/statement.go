@@ -1,16 +1,15 @@
 package advice
 
 import (
-	"cmp"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/galeratop/galeratop/internal/schema/ddl"
-	"github.com/galeratop/galeratop/sqltext"
 )
 
-// AsSelect returns a SELECT that searches the rows which an UPDATE, a DELETE or a locking read searches: servers refuse
+var lastOn = regexp.MustCompile(`(?i)\bON\s+$`) // of ON DUPLICATE KEY
+
+// AsSelect returns a SELECT that searches the rows which a write or a locking read searches: servers refuse
 // to plan those in a read-only transaction. Any other statement is returned as it is.
 func AsSelect(text string) string {
 	ts := tokenize(text)
@@ -20,7 +19,7 @@ func AsSelect(text string) string {
 		}
 		return ts[i].at
 	}
-	switch last := len(ts) - len(ts.after("where").after("for")); {
+	switch lock := ts.find("for"); {
 	case ts.is(0, "delete") && ts.find("from") < ts.find("returning"):
 		return "SELECT * " + text[offset(ts.find("from")):offset(ts.find("returning"))]
 	case ts.is(0, "update") && ts.find("set") < ts.find("where", "order", "limit"):
@@ -29,46 +28,16 @@ func AsSelect(text string) string {
 			first++
 		}
 		return "SELECT * FROM " + text[offset(first):offset(ts.find("set"))] + " " + text[offset(ts.find("where", "order", "limit")):]
-	case ts.is(0, "select") && ts.is(last, "update"):
-		return text[:offset(last-1)]
+	case ts.is(0, "insert", "replace") && ts.find("select") < ts.find("duplicate", "returning"):
+		search := text[offset(ts.find("select")):offset(ts.find("duplicate", "returning"))]
+		return lastOn.ReplaceAllString(search, "")
+	case ts.is(0, "select") && ts.is(lock+1, "update"):
+		return text[:offset(lock)]
 	}
 	return text
 }
 
-// TablesOf returns the tables that a statement names.
-func TablesOf(text, schema string) (names []ddl.Name) {
-	for _, t := range sqltext.Tables(text) {
-		if name := (ddl.Name{Schema: cmp.Or(t.Schema, schema), Table: t.Name}); !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// tableOf returns the table that a plan calls alias, or nil if it could be none or several.
-func tableOf(ts tokens, alias, schema string, tables []*Table) (found *Table) {
-	for i := range ts {
-		if !ts.is(i-1, "from", "join", "straight_join", "update", "ignore", "low_priority", ",", "(") {
-			continue
-		}
-		ref, end := ts.columnAt(i)
-		if ts.is(end, "as") {
-			end++
-		}
-		t := tableNamed(tables, ddl.Name{Schema: cmp.Or(ref.alias, schema), Table: ref.name})
-		meant := ref.name == alias || (ts.isName(end) && ts[end].text == alias)
-		if t == nil || !meant {
-			continue
-		}
-		if found != nil && found != t {
-			return nil
-		}
-		found = t
-	}
-	return found
-}
-
-// shape is what plans do not tell about the outermost query.
+// shape is what plans do not tell about a query.
 type shape struct {
 	order   tokens  // of ORDER BY; MySQL's plans have no sort key
 	limit   float64 // rows after which it may stop, with the offset; 0 if it needs all
@@ -76,13 +45,57 @@ type shape struct {
 	extreme bool // MIN or MAX, which stops early only with an index
 }
 
+// conditionsOn returns the conditions of a query's ON and WHERE that name a table.
+func (ts tokens) conditionsOn(alias string) (all []tokens) {
+	for ts = ts.after("on", "where"); len(ts) > 0; ts = ts.after("on", "where") {
+		all = append(all, conjuncts(ts.before("left", "right", "inner", "join", "where", "group", "order", "limit"))...)
+	}
+	return slices.DeleteFunc(all, func(c tokens) bool {
+		return c.has("is") || !slices.ContainsFunc(c.columns(), func(ref columnRef) bool { return ref.alias == alias })
+	})
+}
+
+// items returns the select list.
+func (ts tokens) items() []tokens {
+	list := ts.after("select").before("from")
+	for list.is(0, "distinct", "sql_calc_found_rows", "sql_no_cache") {
+		list = list[1:]
+	}
+	return list.split(",")
+}
+
+// groupKeys returns what a query groups by.
+func (ts tokens) groupKeys() []tokens {
+	if ts.is(ts.find("select")+1, "distinct") {
+		return ts.items()
+	}
+	if items := ts.items(); len(items) == 1 && items[0].is(0, "count") && items[0].is(2, "distinct") && !ts.has("group") {
+		return items[0][3:].before(")").split(",")
+	}
+	return ts.after("group").after("by").before("having", "order", "limit", "with", ";").split(",")
+}
+
+// extremes returns the argument of MIN and MAX. ok is false if a query needs more of a group than its first and last row.
+func (ts tokens) extremes() (argument []tokens, ok bool) {
+	for _, item := range ts.items() {
+		switch inner := item[min(2, len(item)):].before(")"); {
+		case item.is(0, "min", "max") && (argument == nil || argument[0].column() == inner.column()):
+			argument = []tokens{inner}
+		case item.is(0, "count") && inner.is(0, "distinct") && len(ts.items()) == 1 && !ts.has("group"):
+		case item.has("(", "*"):
+			return nil, false
+		}
+	}
+	return argument, !ts.after("having").has("(")
+}
+
 func shapeOf(ts tokens) shape {
 	items := ts.after("select").before("from")
 	if ts.find("union", "except", "intersect", "group", "having", "distinct", "sql_calc_found_rows") < len(ts) || items.has("over") {
 		return shape{}
 	}
-	if only := items.before("as"); only.is(0, "min", "max") && only.enclosed(1) && !items.has(",") {
-		return shape{order: only[1:].bare(), limit: 1, extreme: true}
+	if only := items.before("as"); only.is(0, "min", "max") && only.is(1, "(") && !items.has(",") {
+		return shape{order: only[2:].before(")"), limit: 1, extreme: true}
 	}
 	if items.has("count", "sum", "avg", "min", "max", "group_concat", "json_arrayagg", "std", "stddev", "variance") {
 		return shape{}
@@ -110,7 +123,7 @@ func (ts tokens) number(i int) float64 {
 
 // definesAlias reports whether the select list gives this name to an expression. ORDER BY then means that one.
 func (ts tokens) definesAlias(name string) bool {
-	return slices.ContainsFunc(ts.after("select").before("from").split(","), func(item tokens) bool {
+	return slices.ContainsFunc(ts.items(), func(item tokens) bool {
 		return len(item) > 1 && strings.EqualFold(item[len(item)-1].text, name) && item.before("as").column().name != name
 	})
 }

@@ -29,6 +29,11 @@ func TestPredictionsAgreeWithTheServer(t *testing.T) {
 			t.Fatal("the server accepts too little")
 		}
 		o.try(&generator{Rand: rand.New(rand.NewPCG(seed, n)), mariaDB: o.server.mariaDB()})
+		if o.broken { // it does not recover
+			score := o.score
+			o = startOracle(t)
+			o.score = score
+		}
 	}
 	t.Logf("release %s, seed %d: %v", o.server.Release, seed, o.score)
 	if o.score["lighter"] > 0 {
@@ -42,6 +47,7 @@ func TestPredictionsAgreeWithTheServer(t *testing.T) {
 type oracle struct {
 	*testing.T
 	conn   *sql.Conn
+	broken bool // the server has damaged its dictionary
 	server Server
 	score  map[string]int
 	format string   // the default when the table was made, as before an upgrade
@@ -79,7 +85,12 @@ func (o *oracle) exec(statements ...string) error {
 
 func (o *oracle) value(query string) string {
 	var value sql.NullString
-	must(o, o.conn.QueryRowContext(o.Context(), query).Scan(&value))
+	err := o.conn.QueryRowContext(o.Context(), query).Scan(&value)
+	if answer, ok := errors.AsType[*mysql.MySQLError](err); ok && answer.Number == 1812 { // MySQL 8.0 can lose the files of a FULLTEXT index
+		o.broken = true
+		return ""
+	}
+	must(o, err)
 	return value.String
 }
 
@@ -228,11 +239,14 @@ func (o *oracle) try(g *generator) {
 	text := "ALTER TABLE t " + method + clauses
 	c := o.predict(text, table)
 	truth, err := o.run(method, clauses, c)
-	if err != nil {
+	switch {
+	case o.broken:
+		o.miss("damaged", text)
+	case err != nil:
 		o.rejected(text, c, err)
-		return
+	default:
+		o.grade(text, c, truth)
 	}
-	o.grade(text, c, truth)
 }
 
 func (o *oracle) grade(text string, c Change, truth outcome) {

@@ -146,6 +146,9 @@ var migrations = []struct{ sql, want string }{
 	{"SET STATEMENT character_set_collations = 'x' FOR ALTER TABLE big CHARSET utf8mb4 COLLATE utf8mb4_bin", "harmless"},
 	{"SET character_set_collations = 'utf8mb4=utf8mb4_bin'; ALTER TABLE big CHARSET utf8mb4", "dangerous nodes-disagree setting"},
 
+	{"CREATE TABLE a (id int PRIMARY KEY) ENGINE=Aria; INSERT INTO a VALUES (1); ALTER TABLE a ENGINE=InnoDB", "unknown rows-diverge"},
+	{createA + "CREATE TABLE b (id int, x int) ENGINE=Aria; UPDATE a JOIN b USING (id) SET b.x = 1", "unknown not-checked"},
+
 	{"LOCK TABLES big WRITE; ALTER TABLE big ADD x int", "harmless"},
 	{"LOCK TABLES big READ; ALTER TABLE big ADD x int", "dangerous nodes-disagree"},
 	{"LOCK TABLES big WRITE; RENAME TABLE big TO a", "dangerous nodes-disagree"},
@@ -153,6 +156,7 @@ var migrations = []struct{ sql, want string }{
 	{createA + "LOCK TABLES big WRITE; DELETE FROM a", "dangerous rejected"},
 	{"CREATE TEMPORARY TABLE big (k int); RENAME TABLE big TO a", "unknown nodes-disagree"},
 	{createA + "SET autocommit = 0; DELETE FROM a", "unknown uncommitted"},
+	{createA + "ALTER TABLE a ADD FOREIGN KEY (k) REFERENCES big (id); LOCK TABLES a WRITE; ALTER TABLE a RENAME b", "unknown not-checked"},
 	{"BEGIN; ROLLBACK TO x", "dangerous rejected"},
 
 	{"CREATE SEQUENCE a", "dangerous rejected"},
@@ -161,6 +165,7 @@ var migrations = []struct{ sql, want string }{
 	{"CREATE VIEW a AS SELECT x FROM big", "dangerous rejected"},
 	{"CREATE PROCEDURE p() DO 1; CREATE PROCEDURE p() DO 1", "dangerous rejected"},
 	{"CREATE EVENT e ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL RAND() DAY DO DO 1", "unknown nodes-disagree"},
+	{"SET time_zone = '+05:00'; CREATE EVENT e ON SCHEDULE EVERY 1 DAY DO DO 1", "unknown nodes-disagree"},
 	{"GRANT SELECT ON app.* TO u", "unknown privilege untried"},
 	{"SELECT myfunction(1)", "unknown runs-code"},
 	{"CREATE FUNCTION myf() RETURNS int RETURN 1; SELECT myf()", "harmless"},

@@ -141,6 +141,8 @@ func (o *oracle) prepare(f drawn) error {
 		}
 		all = append(all, "DROP TABLE t, p")
 	}
+	// An event leaves its time zone in the appliers, for all later files.
+	all = append(all, "CREATE EVENT zone ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1", "DROP EVENT zone")
 	o.dirty = regexp.MustCompile(`\b[ur][01]\b`).MatchString(strings.Join(f.file, ";"))
 	err := o.cluster.Node(1).Exec(o.t.Context(), append(all, f.before...)...)
 	for _, n := range o.cluster.Nodes() {
@@ -293,6 +295,9 @@ var samples = []struct {
 	{"admin", "SET innodb_strict_mode=OFF; CREATE TABLE n (id int PRIMARY KEY, " + wide(40) + ")", differ, Dangerous},
 	{"admin", "LOCK TABLES t WRITE; RENAME TABLE t TO t9; UNLOCK TABLES", differ, Dangerous},
 	{"owner", "CREATE FUNCTION f1(x int) RETURNS int DETERMINISTIC RETURN x + 1", differ, Dangerous},
+	{"admin", "CREATE TABLE m (id int PRIMARY KEY) ENGINE=Aria; INSERT INTO m VALUES (1); ALTER TABLE m ENGINE=InnoDB", differ, Dangerous},
+	{"admin", "ALTER TABLE t ADD CHECK (a >= 2)", wasRefused, Dangerous},
+	{"admin", "SET @o = @@SQL_MODE; SET SQL_MODE = @o; ALTER TABLE t ADD CHECK (a >= 0 AND b IN ('x', 'y'))", noHarm, Harmless},
 	{"admin", "CREATE SEQUENCE s1", wasRefused, Dangerous},
 	{"admin", "SET NAMES utf8mb4 ALTER TABLE t ADD z int", wasRefused, Unknown},
 	{"admin", "UPDATE t SET a = 1 WHERE id = 1 DROP TABLE t", wasRefused, Unknown},
