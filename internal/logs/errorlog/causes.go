@@ -1,6 +1,7 @@
 package errorlog
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -28,7 +29,22 @@ type Trace struct {
 	Words string // at least four bytes
 	Also  string // must be in the line too
 	Level Level  // the line's is at least this
+	// OfFile asks for a line that names a file: the system has the same words for a port.
+	OfFile bool
 }
+
+// fits reports whether a line that has the words has the rest too.
+func (t *Trace) fits(text string) bool {
+	return strings.Contains(text, t.Also) && (!t.OfFile || namesFile(text)) && !misleads(text, t.Words)
+}
+
+var (
+	// speaker is the path of the program that writes a line, or a place in its source.
+	speaker  = regexp.MustCompile(`^\S+d: |\S+\.[ch](?:c|pp)?:`)
+	fileName = regexp.MustCompile(`(?i)(?:^|['"(= ])\.?/\w|file|director|unix socket`)
+)
+
+func namesFile(text string) bool { return fileName.MatchString(speaker.ReplaceAllString(text, "")) }
 
 // Side says whose log may have the trace.
 type Side uint8
@@ -111,6 +127,7 @@ var misleading = []string{
 	"check sector file", "closed the table properly", "is marked as crashed", "logger not in path", "pv not found", "'pv' not found",
 	"Incorrect definition of table mysql.", "Native table 'performance_schema'", "mysql_upgrade", "mariadb-upgrade", "Slave I/O", "Slave SQL",
 	"Replica I/O", "Replica SQL", "Event Scheduler", "Aborted connection", "io_uring", "ib_buffer_pool", "mbind", "test file",
+	"permissive=1",
 }
 
 // consequences are in errors that explain nothing: they follow from an earlier one, or do no harm.

@@ -13,7 +13,11 @@ func TestEveryCauseIsCompleteAndEachTraceLeadsToItsOwn(t *testing.T) {
 			t.Errorf("%s is incomplete, or there twice", c.ID)
 		}
 		for _, trace := range c.Traces {
-			if got := Match(Line{Text: trace.Also + " " + trace.Words, Level: trace.Level}); got != c || len(trace.Words) < 4 {
+			text := trace.Also + " " + trace.Words
+			if trace.OfFile {
+				text += " './ibdata1'"
+			}
+			if got := Match(Line{Text: text, Level: trace.Level}); got != c || len(trace.Words) < 4 {
 				t.Errorf("%s: %+v leads to %+v", c.ID, trace, got)
 			}
 		}

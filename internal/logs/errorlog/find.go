@@ -65,10 +65,8 @@ func (f *finder) find(l *Line) (m *message, c *Cause) {
 			case l.Level < w.Level || !strings.HasPrefix(text, w.Words):
 			case w.message != nil && (m == nil || w.rank < messageRank):
 				m, messageRank = w.message, w.rank
-			case w.cause != nil && (c == nil || w.rank < causeRank) && strings.Contains(l.Text, w.Also):
-				if !misleads(l.Text, w.Words) {
-					c, causeRank = w.cause, w.rank
-				}
+			case w.cause != nil && (c == nil || w.rank < causeRank) && w.fits(l.Text):
+				c, causeRank = w.cause, w.rank
 			}
 		}
 	}

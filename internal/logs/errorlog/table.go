@@ -50,6 +50,19 @@ var causes = []Cause{
 		),
 	},
 	{
+		ID: "port-denied", Side: JoinerDonor, Meaning: "it is not allowed to listen on a port, or to connect to one",
+		Cure: "Look for a denial by SELinux or AppArmor in the audit log, and allow the port there. Galera uses 4567, 4568 and 4444.",
+		Traces: slices.Concat(
+			beside(
+				"Permission denied", "trying to listen", "Failed to listen", "IST listener", "Bind on TCP/IP port", "bind(", "bind: ",
+				"connect(", "connect: ", "IST sender, failed",
+			),
+			beside("Permission denied (13)", "failed to connect to"), // rsync
+			beside("mysqld_t", "{ name_bind }", "{ name_connect }"),  // SELinux
+			beside(`comm="mariadbd"`, "{ name_bind }", "{ name_connect }"),
+		),
+	},
+	{
 		ID: CauseTimeout, Rank: Likely, Meaning: "systemd ended the start because it took too long",
 		Cure: "Set TimeoutStartSec=infinity in a drop-in for the unit: an SST or a crash recovery can take hours.",
 		Traces: anywhere(
@@ -455,20 +468,24 @@ var causes = []Cause{
 		Traces: inErrors("Percona-XtraDB-Cluster prohibits setting", "Percona-XtraDB-Cluster prohibits use of MyISAM"),
 	},
 	{
-		ID: "port-denied", Meaning: "it is not allowed to listen on its port",
-		Cure:   "Look for a denial by SELinux or AppArmor in the audit log, and allow the port there.",
-		Traces: beside("Permission denied", "while trying to listen", "Bind on TCP/IP port", "] E bind("),
-	},
-	{
 		ID: CauseOwner, Side: JoinerDonor, Meaning: "it is not allowed to read or write its files",
 		Cure: "Give the files to the server's account with chown -R, or in a pod with fsGroup. If they are its own, look for a denial by " +
 			"SELinux or AppArmor in the audit log.",
 		Traces: slices.Concat(
-			inErrors("ermission denied", "rrcode: 13", "errno: 13", "must be writable", "does not have the access rights"),
+			[]Trace{{Words: "ermission denied", Level: Error, OfFile: true}},
+			inErrors("rrcode: 13", "errno: 13", "must be writable", "does not have the access rights"),
 			beside("Permission denied", "stream: ", "rsync: ", "mkdir: ", "rm: ", "wsrep_sst_", "Can't "),
 			beside("Operation not permitted", "Failed to open file", "chown: "),
 			beside("permission denied", "Error writing Galera config"),
 		),
+	},
+	{
+		ID: "denied", Side: JoinerDonor, Rank: Likely, Meaning: "it was refused something, perhaps by SELinux or AppArmor",
+		Cure: "Look for a denial in the audit log: it names the file or the port.",
+		Rivals: []model.Rival{
+			{Cause: "a file belongs to another account", Check: "ls -l in the data directory shows one"},
+		},
+		Traces: inErrors("ermission denied"),
 	},
 	{
 		ID: CausePort, Meaning: "its port is taken",
