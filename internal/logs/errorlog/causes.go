@@ -85,6 +85,7 @@ const (
 	CauseAhead    = "ahead"
 	CauseOutvoted = "outvoted"
 	CauseConflict = "conflicting-primaries"
+	CauseRows     = "rows-differ"
 	CauseOOM      = model.CauseOOM
 	CauseTimeout  = "start-timeout"
 	CauseCrashed  = "crashed"
@@ -145,15 +146,20 @@ var consequences = append([]string{
 
 // isConsequence reports whether an error explains nothing. One that only ends in "Aborting" gives its reason first.
 func isConsequence(text string) bool {
-	return strings.HasPrefix(text, "Aborting") || containsAny(text, consequences)
+	return strings.HasPrefix(text, "Aborting") || (containsAny(text, consequences) && !strings.Contains(text, byApplier))
 }
+
+// byApplier tells an applier's error from that of asynchronous replication, which has the same words and does not end a
+// node. It stands for the name of the binlog, which a write-set does not have.
+const byApplier = " log FIRST"
 
 // misleads reports whether a line has the words of a trace without being one.
 func misleads(text, words string) bool {
 	_, rest, _ := strings.Cut(text, words)
 	longerNumber := isDigit(words[len(words)-1]) && rest != "" && isDigit(rest[0])
 	repeated := strings.HasPrefix(strings.TrimSpace(text), "at ") // Galera's backtrace has a part of the line before
-	return longerNumber || repeated || (containsAny(text, misleading) && !containsAny(words, misleading))
+	harmless := containsAny(text, misleading) && !containsAny(words, misleading) && !strings.Contains(text, byApplier)
+	return longerNumber || repeated || harmless
 }
 
 func anywhere(fragments ...string) []Trace { return traces(Plain, "", fragments) }

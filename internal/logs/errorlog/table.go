@@ -386,6 +386,14 @@ var causes = []Cause{
 		Traces: anywhere("Inconsistent by consensus", "is inconsistent with group", "Inconsistency detected", "Node consistency compromi"),
 	},
 	{
+		ID: CauseRows, Rank: Likely, Meaning: "its rows differ from those that a write-set of the cluster expects",
+		Cure: "If the other nodes have no such error, keep a copy of its data and give it an SST: galeratop act force-sst. " +
+			"A plain start may fail on the same row again.",
+		Traces: traces(Error, byApplier, []string{
+			"HA_ERR_FOUND_DUPP_KEY", "HA_ERR_KEY_NOT_FOUND", "HA_ERR_END_OF_FILE", "HA_ERR_ROW_IS_REFERENCED", "HA_ERR_NO_REFERENCED_ROW",
+		}),
+	},
+	{
 		ID: CauseConflict, Lasting: true, Meaning: "it met another Primary Component",
 		Cure:   "Two parts were Primary at once. Save the data of both, and decide which to keep.",
 		Traces: anywhere("conflicting prims"),
@@ -407,9 +415,15 @@ var causes = []Cause{
 		Traces: anywhere("evicted out of the cluster", "evicted permanently from cluster"),
 	},
 	{
-		ID: model.CauseUnresolved, Rank: Vague, Meaning: "the name of a member does not resolve",
-		Cure:   "Correct wsrep_cluster_address or the name service. If all nodes are down, galeratop recover brings them back.",
-		Traces: beside("://", "Failed to resolve"),
+		ID: model.CauseUnresolved, Rank: Vague, Meaning: "the names of other members may not resolve",
+		Cure: "Correct wsrep_cluster_address or the name service. If all nodes are down, galeratop recover brings them back.",
+		Rivals: []model.Rival{
+			{Cause: "wsrep_cluster_address names only this node", Check: "the log has no line with Failed to resolve"},
+		},
+		Traces: slices.Concat(
+			beside("://", "Failed to resolve"),
+			inErrors("No address to connect"), // so it has not sent a packet
+		),
 	},
 	{
 		ID: CauseAlone, Rank: Likely, Meaning: "it found no Primary Component",
@@ -417,7 +431,7 @@ var causes = []Cause{
 			"If no Primary Component is left, run galeratop recover.",
 		Traces: slices.Concat(
 			anywhere("failed to reach primary view"),
-			inErrors("No address to connect", "gcs connect failed: Connection timed out"),
+			inErrors("gcs connect failed: Connection timed out"),
 		),
 	},
 
@@ -533,6 +547,12 @@ var causes = []Cause{
 		Traces: inErrors("Corrupt buffer header", "Failed to recover GCache"),
 	},
 	{
+		ID: "gcache-size", Rank: Likely, Meaning: "it could not allocate a file of its gcache",
+		Cure: "Make room on the disk of galera.cache, or lower gcache.size: df -h shows what is free. " +
+			"Older Galera libraries print a wrong error number in this line.",
+		Traces: inErrors("File preallocation failed"),
+	},
+	{
 		ID: "system-tables", Rank: Likely, Meaning: "its system tables may be missing",
 		Cure: "Look for the directory mysql in datadir. An SST or a first start that was cut short leaves none.",
 		Rivals: []model.Rival{
@@ -599,6 +619,11 @@ var causes = []Cause{
 		Traces: inErrors("apply finished with error", "Move failed, keeping"),
 	},
 	{
+		ID: "sst-rsync", Side: JoinerDonor, Rank: Vague, Meaning: "the rsync SST failed on the joiner",
+		Cure:   "The line names a file in the joiner's data directory, and the error. Check that path on the joiner.",
+		Traces: beside("rsync: ", "(in rsync_sst"),
+	},
+	{
 		ID: "sst-stream", Side: JoinerDonor, Rank: Vague, Meaning: "the SST broke off",
 		Cure: "Read the logs of both sides. If they have no other error, check the network and that [sst] is the same on both.",
 		Traces: inErrors(
@@ -618,6 +643,11 @@ var causes = []Cause{
 		Cure: "Read the donor's error log, " +
 			"and mariabackup.backup.log or innobackup.backup.log in its data directory.",
 		Traces: inErrors("Will never receive state", "xtrabackup_checkpoints missing"),
+	},
+	{
+		ID: "apply-failed", Rank: Vague, Meaning: "it could not apply a write-set of the cluster",
+		Cure:   "Read the error before this line: it names the table. Compare that table and its rows with those of another node.",
+		Traces: inErrors("Failed to apply trx", "Failed to apply writeset", "Failed to apply write set"),
 	},
 	{
 		ID: "ist-broken", Rank: Vague, Meaning: "the IST broke off",

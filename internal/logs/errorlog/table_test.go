@@ -19,6 +19,7 @@ var proofs = map[string]string{
 	CausePort:        "Can't start server: Bind on TCP/IP port. Got error: 98: Address already in use",
 	"tc-log":         "Found 1 prepared transactions! It means that the server was not shut down properly",
 	"gcache":         "WSREP: Corrupt buffer header: addr: 0x7f00, seqno: 5",
+	CauseRows:        "Slave SQL: Duplicate entry '3'; handler error HA_ERR_FOUND_DUPP_KEY; the event's master log FIRST",
 	CauseCorrupt:     "InnoDB: Database page corruption on disk or a failed read of file './d/t.ibd'",
 }
 

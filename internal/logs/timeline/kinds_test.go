@@ -69,3 +69,29 @@ func TestARefusalIsAboutWhatItsLineNames(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 }
+
+func TestTheParticularErrorBeatsTheGeneralOneAfterIt(t *testing.T) {
+	const (
+		noRow = "[ERROR] Slave SQL: Could not execute Update_rows_v1 event on table crm.notes; Can't find record in 'notes', " +
+			"Error_code: 1032; handler error HA_ERR_KEY_NOT_FOUND; the event's master log "
+		noTable  = "[ERROR] Slave SQL: Error executing row event: 'Table 'crm.notes' doesn't exist', Internal MariaDB error code: 1146"
+		notApply = "[ERROR] WSREP: receiving IST failed, node restart required: Failed to apply trx 88 4 times"
+		broken   = "[ERROR] WSREP: Receiving IST failed, node restart required: end of file"
+		crash    = "[ERROR] mysqld got signal 6 ;"
+	)
+	expectTold(t, map[string]told{
+		"a row in an IST":  {"rows-differ", 1, []string{noRow + "FIRST, end_log_pos 9", notApply}},
+		"a row, a crash":   {"rows-differ", 1, []string{noRow + "FIRST, end_log_pos 9", crash}},
+		"a replica's row":  {"ist-broken", 2, []string{noRow + "bin.000007, end_log_pos 9", broken}},
+		"a table":          {"apply-failed", 1, []string{noTable, notApply}},
+		"an applier's":     {"", 1, []string{"[ERROR] Slave SQL: a new error; the event's master log FIRST", broken}},
+		"the vote decides": {"outvoted", 1, []string{noRow + "FIRST", "[ERROR] WSREP: Inconsistency detected: Inconsistent by consensus"}},
+		"no name resolves": {"unresolved", 1, []string{"[ERROR] WSREP: failed to open gcomm backend connection: 131: No address to connect"}},
+		"no room": {
+			"gcache-size", 1, []string{"[ERROR] WSREP: File preallocation failed: 2 (No such file or directory)", "[ERROR] wsrep::init() failed"},
+		},
+		"only rsync's lines": {
+			"sst-rsync", 1, []string{`rsync: mkstemp "/crm/.notes.ibd" (in rsync_sst) failed: Is a directory (21)`, "rsync error: (code 23)"},
+		},
+	})
+}
