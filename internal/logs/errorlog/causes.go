@@ -93,6 +93,7 @@ const (
 	CauseStopped  = model.CauseStopped
 
 	causeSSTVersion   = "sst-version"
+	causeEarlierSST   = "sst-earlier"
 	causeDataVersion  = "data-version"
 	causeDonorFailed  = "donor-failed"
 	causeLoopback     = "loopback-address"

@@ -25,6 +25,7 @@ const (
 	Transferred    Kind = "transferred"     // the donor has sent all: Transfer
 	TransferFailed Kind = "transfer-failed" // Transfer
 	ReceivedSST    Kind = "received-sst"    // the SST script left it at Position; the script also runs before an IST
+	CompletedSST   Kind = "completed-sst"   // the same in the server's words, with Galera 3: Position has only the seqno
 	ReceivingIST   Kind = "receiving-ist"   // an IST delivers what follows the seqno of Position
 	ReceivedIST    Kind = "received-ist"    // Position
 

@@ -47,6 +47,7 @@ var messages = []message{
 	{words: "IST receiver addr using ", read: (*reader).offersAddress, repeats: true},
 	{words: "Will never receive state", read: (*reader).donorFailed},
 	{words: "SST received: ", read: positioned(ReceivedSST)},
+	{words: "SST complete, seqno: ", read: (*reader).completedSST},
 	{words: "Receiving IST: ", read: (*reader).receivingIST},
 	{words: "IST received: ", read: positioned(ReceivedIST)},
 

@@ -143,6 +143,7 @@ func isShellTrace(text string) bool {
 func (p *reader) tell(e Event) {
 	e.Line, e.Cause, p.told = cleanLine(p.line), p.cause, true
 	p.current().last = e.Line
+	p.run.overcome(&e)
 	p.out(e)
 }
 

@@ -11,7 +11,8 @@ type life struct {
 	Run
 	last      Line // of its last event
 	lastDonor string
-	loopback  Line // in which it offers its donor such an address
+	loopback  Line  // in which it offers its donor such an address
+	success   Event // of its last SST
 	ended     time.Time
 	late      []Clue // after its end: the service manager's, or those of a start that fails before its first line
 
@@ -110,7 +111,7 @@ func (r *life) cleansUp(late Clue) bool {
 		return false
 	}
 	telling := func(c Clue) bool { return c.Level == Error && (c.Cause == nil || c.Cause.Rank != Vague) }
-	return strings.HasPrefix(late.Text, "rm: ") || slices.ContainsFunc(r.Clues, telling)
+	return isCleanup(late.Text) || slices.ContainsFunc(r.Clues, telling)
 }
 
 func since(clues []Clue, t time.Time) []Clue {
@@ -122,10 +123,11 @@ func (p *reader) addClue() {
 		return
 	}
 	r, c := p.current(), Clue{cleanLine(p.line), p.cause}
-	if c.Cause != nil && !r.synced && slices.Contains([]string{CauseAlone, CauseNotLast, CauseTimeout}, c.Cause.ID) {
+	if c.Cause != nil && !r.synced && slices.Contains([]string{CauseAlone, CauseNotLast, CauseTimeout, causeEarlierSST}, c.Cause.ID) {
 		r.joining()
 	}
 	switch {
+	case r.success.Overcomes(c):
 	case r.End != Unended:
 		r.late = withClue(since(r.late, c.At.Add(-clueAge)), c)
 	case r.Joined:

@@ -171,8 +171,14 @@ var causes = []Cause{
 		Traces: slices.Concat(
 			beside("Address already in use", "socat[", "rsync"),
 			beside("port", "has been taken"),
-			anywhere("SST script still running", "daemon still running", "daemon already running"),
+			anywhere("daemon still running", "daemon already running"),
 		),
+	},
+	{
+		ID: causeEarlierSST, Rank: Likely, Meaning: "it waits for an earlier SST to end",
+		Cure: "End the wsrep_sst script, rsync or stunnel that an earlier attempt left behind: ps shows it. If there is none, " +
+			"as in a new container, remove wsrep_sst.pid from the data directory.",
+		Traces: anywhere("SST is not completed, waiting", "daemon found at startup", "SST script still running"),
 	},
 	{
 		ID: "sst-unreachable", Side: JoinerDonor, Rank: Likely, Meaning: "the joiner's SST port cannot be reached",

@@ -10,6 +10,7 @@ import (
 // proofs has, for each cause whose cure can hurt, an error that must be in the log.
 var proofs = map[string]string{
 	"sst-port-taken": "socat[7] E bind(5, {AF=2 0.0.0.0:4444}, 16): Address already in use",
+	causeEarlierSST:  "previous SST script still running...",
 	"sst-leftovers":  "mbstream: Can't create/write to file './ibdata1' (Errcode: 17 File exists)",
 	"sst-position":   "WSREP: SST position can't be set in past. Requested: 5, Current: 9",
 	CauseAhead:       "WSREP: Reversing history: 9 -> 5, this member has applied 4 more events than the group",

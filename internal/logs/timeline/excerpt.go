@@ -25,14 +25,40 @@ func (s *study) looseErrors(told []Conclusion) (out []Conclusion) {
 		if n.files[0].source.Fetched || slices.ContainsFunc(told, tells) {
 			continue
 		}
-		events := s.looseEvents(n)
-		if e := cmp.Or(bestClue(events), firstError(events)); e != nil {
-			out = append(out, s.wordError(n, e))
-		} else if len(s.nodes) == 1 {
-			out = append(out, s.cutOff(n)...)
+		out = append(out, s.looseError(n)...)
+	}
+	return out
+}
+
+// looseError tells the error that explains most, of those that the node has not got past.
+func (s *study) looseError(n *node) []Conclusion {
+	events := s.looseEvents(n)
+	steps := slices.DeleteFunc(slices.Clone(events), func(e *event) bool { return !e.Succeeded() && e.Kind != errorlog.Requested })
+	stepPast := func(e *event) *event {
+		clue := errorlog.Clue{Line: e.Line, Cause: e.Cause}
+		return firstOf(steps, func(step *event) bool { return step.file == e.file && step.Overcomes(clue) })
+	}
+	open := slices.DeleteFunc(slices.Clone(events), func(e *event) bool { return stepPast(e) != nil })
+	if e := cmp.Or(bestClue(open), firstError(open)); e != nil {
+		return []Conclusion{s.wordError(n, e)}
+	}
+	var out []Conclusion
+	if len(s.nodes) == 1 {
+		out = s.cutOff(n)
+	}
+	if e := cmp.Or(bestClue(events), firstError(events)); e != nil {
+		if step := stepPast(e); step != nil && step.Succeeded() {
+			out = append(out, s.wordHarmless(n, e, step))
 		}
 	}
 	return out
+}
+
+func (s *study) wordHarmless(n *node, e, success *event) Conclusion {
+	c := Conclusion{Topic: TopicError, Level: model.LevelNotice, Nodes: []string{n.name}, At: s.local(e.At)}
+	c.Text = n.name + " logged an error " + s.when(&c) + ", but its SST completed."
+	c.Evidence = []Quote{s.quote(n, e), s.quote(n, success)}
+	return c
 }
 
 // cutOff tells of a log that ends outside the Primary Component, which takes no error.

@@ -95,3 +95,44 @@ func TestTheParticularErrorBeatsTheGeneralOneAfterIt(t *testing.T) {
 		},
 	})
 }
+
+const (
+	notRemoved  = "rm: cannot remove '/tmp/crm/pipe': Permission denied"
+	scriptEnded = "[ERROR] WSREP: Process completed with error: wsrep_sst_rsync --role 'joiner': 1 (Operation not permitted)"
+	sstComplete = "[Note] WSREP: SST complete, seqno: 70"
+	sstReceived = "[Note] WSREP: SST received: " + history
+)
+
+func TestWhatAnSSTHasSurvivedIsNoFailure(t *testing.T) {
+	for _, lines := range [][]string{
+		{notRemoved, scriptEnded, sstComplete},
+		{sstComplete, notRemoved, scriptEnded},
+		{"2023/07/11 04:30:09 socat[8] E connect(5, AF=2 192.0.2.7:4444, 16): Connection refused", sstReceived + ":70"},
+	} {
+		a := excerpt(t, lines...)
+		if c := only(t, a, TopicError); c.Level != model.LevelNotice || c.Cause != "" || c.Advice != "" || len(c.Evidence) != 2 {
+			t.Error(a.Text(160, false))
+		}
+	}
+	const damage = "[ERROR] InnoDB: Database page corruption on disk"
+	expectTold(t, map[string]told{
+		"a later error":      {"", 3, []string{notRemoved, sstComplete, "[ERROR] InnoDB: a new error"}},
+		"a later clean-up":   {"corrupt", 3, []string{sstComplete, notRemoved, damage}},
+		"the server's error": {"corrupt", 1, []string{damage, sstReceived + ":70"}},
+		"an SST that failed": {"owner", 1, []string{notRemoved, sstReceived + ":-1"}},
+	})
+}
+
+func TestANodeMayWaitForAnEarlierSST(t *testing.T) {
+	const (
+		waits   = "WSREP_SST: [INFO] Previous SST is not completed, waiting for it to exit (20230711 04:30:09.100)"
+		request = "[Note] WSREP: Member 1.0 (db2) requested state transfer from '*any*'. Selected 0.0 (db1)(SYNCED) as donor."
+	)
+	expectTold(t, map[string]told{
+		"it waits":        {"sst-earlier", 1, []string{waits, waits}},
+		"for rsync":       {"sst-earlier", 1, []string{"WSREP_SST: [INFO] Lingering rsync daemon found at startup, waiting for it to exit"}},
+		"it gives up":     {"sst-earlier", 1, []string{"WSREP_SST: [ERROR] previous SST script still running...", scriptEnded}},
+		"the wait ended":  {"sst-timeout", 3, []string{waits, request, "WSREP_SST: [ERROR] Possible timeout in receiving first data"}},
+		"another's start": {"sst-earlier", 3, []string{waits, request, waits}},
+	})
+}

@@ -1,0 +1,48 @@
+package errorlog
+
+import (
+	"slices"
+	"strings"
+)
+
+// A start that goes well logs troubles too. What the node has got past does not explain what happens to it later.
+
+// Succeeded reports whether the event says that the joiner's SST script has done its work.
+func (e *Event) Succeeded() bool {
+	return (e.Kind == ReceivedSST || e.Kind == CompletedSST) && e.Position.Seqno >= 0
+}
+
+// Overcomes reports whether the event proves that a line of the same log did no harm.
+func (e *Event) Overcomes(c Clue) bool {
+	before := c.Number < e.Number
+	switch {
+	case e.Kind == Requested:
+		return before && c.Cause != nil && c.Cause.ID == causeEarlierSST
+	case !e.Succeeded():
+		return false
+	case before:
+		// The server opens its data before it reports the SST, so its own errors may be about something else.
+		return !c.Stamped || c.Level < Error || !explains(c.Line, c.Cause)
+	}
+	return c.At.Sub(e.At) <= windDown && (isCleanup(c.Text) || strings.Contains(c.Text, "Process completed with error"))
+}
+
+// isCleanup reports whether a line is from a script that removes its files.
+func isCleanup(text string) bool {
+	return strings.HasPrefix(text, "rm: ") || strings.HasPrefix(text, "rmdir: ")
+}
+
+// overcome drops the clues that an event has made harmless.
+func (r *life) overcome(e *Event) {
+	if r.End != Unended {
+		return
+	}
+	r.Clues = slices.DeleteFunc(r.Clues, e.Overcomes)
+	if e.Succeeded() {
+		r.success = *e
+	}
+}
+
+func (p *reader) completedSST() {
+	p.tell(Event{Kind: CompletedSST, Position: Position{Seqno: numberAfter(p.line.Text, "seqno: ")}})
+}
