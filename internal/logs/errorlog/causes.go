@@ -26,11 +26,10 @@ func (c *Cause) Grade() model.Grade { return model.GradeOf(c.Rivals) }
 
 // Trace is what a cause leaves in a line.
 type Trace struct {
-	Words string // at least four bytes
-	Also  string // must be in the line too
-	Level Level  // the line's is at least this
-	// OfFile asks for a line that names a file: the system has the same words for a port.
-	OfFile bool
+	Words  string // at least four bytes
+	Also   string // must be in the line too
+	Level  Level  // the line's is at least this
+	OfFile bool   // the line must name a file: the system has the same words for a port
 }
 
 // fits reports whether a line that has the words has the rest too.

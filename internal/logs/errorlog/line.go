@@ -42,14 +42,39 @@ func unwrapLines(r io.Reader, zone *time.Location, pasted bool) iter.Seq2[Line, 
 		u := unwrapper{zone: cmp.Or(zone, time.UTC), pasted: pasted}
 		for raw, err := range rawLines(r) {
 			if err != nil {
-				yield(Line{Number: u.number, At: u.at}, err)
+				if u.release(yield) {
+					yield(Line{Number: u.number, At: u.at}, err)
+				}
 				return
 			}
-			if !u.unwrap(raw, func(l Line) bool { return yield(l, nil) }) {
+			if !u.unwrap(raw, func(l Line) bool { return u.hold(l, yield) }) {
 				return
 			}
 		}
+		u.release(yield)
 	}
+}
+
+// maxHeld bounds the first lines of a syslog, which have no year, and wait for a line of the server that has one.
+const maxHeld = 200
+
+func (u *unwrapper) hold(l Line, yield func(Line, error) bool) bool {
+	if u.dated || u.at.IsZero() || len(u.held) >= maxHeld {
+		return u.release(yield) && yield(l, nil)
+	}
+	u.held = append(u.held, l)
+	return true
+}
+
+func (u *unwrapper) release(yield func(Line, error) bool) bool {
+	for _, l := range u.held {
+		l.At = inYearNear(l.At, u.at)
+		if !yield(l, nil) {
+			return false
+		}
+	}
+	u.held = u.held[:0]
+	return true
 }
 
 // cutLevel takes the thread, the level and MySQL's tags off what follows the time: ` 0 [Note] [MY-000000] [Galera] `.

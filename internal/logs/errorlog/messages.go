@@ -57,6 +57,9 @@ var messages = []message{
 	{words: "Inconsistent by consensus", read: plain(Outvoted)},
 	{words: "inconsistent with group. Leaving cluster", read: plain(Outvoted)},
 
+	{words: "Stopping MariaDB", read: (*reader).unitStops},
+	{words: "Stopping Percona XtraDB", read: (*reader).unitStops},
+	{words: "ontrol process exited", read: (*reader).commandFailed},
 	{words: "Normal shutdown", read: (*reader).stopping},
 	{words: "Received SHUTDOWN from", read: (*reader).stopping},
 	{words: "Received shutdown signal", read: (*reader).stopping},

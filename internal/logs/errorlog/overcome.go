@@ -5,14 +5,12 @@ import (
 	"strings"
 )
 
-// A start that goes well logs troubles too. What the node has got past does not explain what happens to it later.
-
 // Succeeded reports whether the event says that the joiner's SST script has done its work.
 func (e *Event) Succeeded() bool {
 	return (e.Kind == ReceivedSST || e.Kind == CompletedSST) && e.Position.Seqno >= 0
 }
 
-// Overcomes reports whether the event proves that a line of the same log did no harm.
+// Overcomes reports whether the event proves that a line of the same log did no harm: a start that goes well logs troubles too.
 func (e *Event) Overcomes(c Clue) bool {
 	before := c.Number < e.Number
 	switch {
@@ -28,12 +26,9 @@ func (e *Event) Overcomes(c Clue) bool {
 }
 
 // isCleanup reports whether a line is from a script that removes its files.
-func isCleanup(text string) bool {
-	return strings.HasPrefix(text, "rm: ") || strings.HasPrefix(text, "rmdir: ")
-}
+func isCleanup(text string) bool { return strings.HasPrefix(text, "rm: ") }
 
-// overcome drops the clues that an event has made harmless.
-func (r *life) overcome(e *Event) {
+func (r *life) dropOvercome(e *Event) {
 	if r.End != Unended {
 		return
 	}

@@ -113,6 +113,9 @@ type reader struct {
 	block *viewBlock
 	group gcommView
 	run   *life
+
+	command      Line // in which systemd says that a command of the unit failed
+	unitStopping bool // so that command is not one of the start
 }
 
 func (p *reader) read(l Line) {
@@ -143,7 +146,7 @@ func isShellTrace(text string) bool {
 func (p *reader) tell(e Event) {
 	e.Line, e.Cause, p.told = cleanLine(p.line), p.cause, true
 	p.current().last = e.Line
-	p.run.overcome(&e)
+	p.run.dropOvercome(&e)
 	p.out(e)
 }
 

@@ -59,7 +59,7 @@ func (p *reader) begin() {
 	early := p.takeClues(windDown) // MySQL reads its options before it says that it starts
 	p.closeRun()
 	p.run = &life{Run: Run{Start: cleanLine(p.line), Whole: true, Clues: early}}
-	p.group = gcommView{own: -1}
+	p.group, p.command, p.unitStopping = gcommView{own: -1}, Line{}, false
 }
 
 // takeClues takes from the run before what cannot be about it, and is recent.
@@ -224,8 +224,21 @@ func (p *reader) ready() {
 	p.tell(Event{Kind: Ready})
 }
 
+func (p *reader) unitStops() { p.unitStopping = true }
+
+func (p *reader) commandFailed() {
+	if !p.unitStopping && containsAny(p.line.Text, []string{"mariadb", "mysql"}) {
+		p.command = cleanLine(p.line)
+	}
+}
+
 func (p *reader) stopping() {
 	if r := p.current(); !r.Told && r.End == Unended {
+		if p.command.Text != "" && p.line.At.Sub(p.command.At) <= windDown {
+			cause := CauseByID(CauseStartPost)
+			r.Clues = withClue(r.Clues, Clue{p.command, cause})
+			p.out(Event{Line: p.command, Kind: Trouble, Cause: cause})
+		}
 		r.Told = true
 		p.tell(Event{Kind: Stopping})
 	}

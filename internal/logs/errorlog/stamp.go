@@ -9,6 +9,7 @@ import (
 type stamp struct {
 	at    time.Time
 	zoned bool // it has Z or an offset
+	guess bool // its year is from another time
 }
 
 // cutStamp takes a time off the front of a text: 2026-12-22 18:32:11, with slashes, T, a fraction, Z or an offset, or
@@ -36,7 +37,7 @@ func cutStamp(text string, zone *time.Location) (s stamp, rest string, ok bool) 
 		zone = time.UTC
 	}
 	at := time.Date(year, time.Month(month), day, hour, minute, second, nanos, zone)
-	return stamp{at.Add(-offset), zoned}, c.text, true
+	return stamp{at: at.Add(-offset), zoned: zoned}, c.text, true
 }
 
 func validDate(month, day int) bool { return month >= 1 && month <= 12 && day >= 1 && day <= 31 }
@@ -56,18 +57,23 @@ func cutSyslogStamp(text string, zone *time.Location, near time.Time) (s stamp, 
 	if err != nil {
 		return stamp{}, text, false
 	}
-	const halfYear = 183 * 24 * time.Hour
 	if near.IsZero() {
 		near = time.Now().Add(24*time.Hour - halfYear) // logs are about the past
 	}
-	at = at.AddDate(near.Year(), 0, 0)
+	return stamp{at: inYearNear(at, near), guess: true}, strings.TrimLeft(text[len(time.Stamp):], ".0123456789"), true
+}
+
+const halfYear = 183 * 24 * time.Hour
+
+func inYearNear(at, near time.Time) time.Time {
+	at = at.AddDate(near.Year()-at.Year(), 0, 0)
 	switch {
 	case at.Sub(near) > halfYear:
 		at = at.AddDate(-1, 0, 0)
 	case near.Sub(at) > halfYear:
 		at = at.AddDate(1, 0, 0)
 	}
-	return stamp{at: at}, strings.TrimLeft(text[len(time.Stamp):], ".0123456789"), true
+	return at
 }
 
 // cursor reads a text from the left, and remembers whether anything was not as expected.

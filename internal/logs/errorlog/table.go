@@ -86,7 +86,8 @@ var causes = []Cause{
 	},
 	{
 		ID: CauseStartPost, Meaning: "a command that its unit runs after the start (ExecStartPost) failed, so systemd stopped it",
-		Cure: "Correct what that command complains of. The server itself did start. systemctl cat with the unit's name shows the command.",
+		Cure: "Correct what that command complains of. The server itself did start, but takes no statements until it is Synced. " +
+			"systemctl cat with the unit's name shows the command.",
 	},
 	{
 		ID: causeAutoRestart, Meaning: "its server ended, and the unit restarts it",
@@ -393,7 +394,7 @@ var causes = []Cause{
 	},
 	{
 		ID: CauseRows, Rank: Likely, Meaning: "its rows differ from those that a write-set of the cluster expects",
-		Cure: "If the other nodes have no such error, keep a copy of its data and give it an SST: galeratop act force-sst. " +
+		Cure: "If the other nodes have no such error, keep a copy of its data and give it an SST with the action force-sst. " +
 			"A plain start may fail on the same row again.",
 		Traces: traces(Error, byApplier, []string{
 			"HA_ERR_FOUND_DUPP_KEY", "HA_ERR_KEY_NOT_FOUND", "HA_ERR_END_OF_FILE", "HA_ERR_ROW_IS_REFERENCED", "HA_ERR_NO_REFERENCED_ROW",
@@ -554,8 +555,7 @@ var causes = []Cause{
 	},
 	{
 		ID: "gcache-size", Rank: Likely, Meaning: "it could not allocate a file of its gcache",
-		Cure: "Make room on the disk of galera.cache, or lower gcache.size: df -h shows what is free. " +
-			"Older Galera libraries print a wrong error number in this line.",
+		Cure:   "Make room on the disk of galera.cache, or lower gcache.size: df -h shows what is free. The line's errno may be wrong.",
 		Traces: inErrors("File preallocation failed"),
 	},
 	{

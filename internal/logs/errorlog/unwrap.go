@@ -18,6 +18,8 @@ type unwrapper struct {
 	number int
 	at     time.Time
 	times  map[string]time.Time // at, by container
+	dated  bool                 // a line has had a year
+	held   []Line               // that wait for one
 
 	prefixes map[string]int // how many words a viewer puts before a line, by the first
 
@@ -128,7 +130,7 @@ func (u *unwrapper) unstamped(text string, w *wrapping) Line {
 // message yields a line with its time and file. rsyslog has put the lines of a message into one.
 func (u *unwrapper) message(l Line, w wrapping, yield func(Line) bool) bool {
 	if !w.at.IsZero() {
-		u.at = w.at
+		u.at, u.dated = w.at, u.dated || !w.guess
 	}
 	if w.container != "" {
 		u.keepTimeOf(w.container, !w.at.IsZero())

@@ -136,3 +136,28 @@ func TestANodeMayWaitForAnEarlierSST(t *testing.T) {
 		"another's start": {"sst-earlier", 3, []string{waits, request, waits}},
 	})
 }
+
+func TestACommandOfTheUnitMayStopTheServer(t *testing.T) {
+	const (
+		said     = "Dec 31 23:59:59 db1 grants.sh[31]: ERROR 1047 (08S01) at line 4: WSREP has not yet prepared node for application use"
+		failed   = "Dec 31 23:59:59 db1 systemd[1]: mysql.service: Control process exited, code=exited, status=2"
+		shutdown = "Jan 01 00:00:00 db1 mysqld[27]: 2022-01-01  0:00:00 0 [Note] mysqld (initiated by: unknown): Normal shutdown"
+	)
+	c := excerpt(t, said, failed, shutdown).Conclusions[0]
+	if c.Cause != "start-post" || len(c.Evidence) != 2 || c.Evidence[0].Line != 1 || c.At.Year() != 2021 {
+		t.Errorf("%+v", c)
+	}
+	for title, lines := range map[string][]string{
+		"another unit's": {strings.Replace(failed, "mysql.", "nginx.", 1), shutdown},
+		"long before":    {strings.Replace(failed, "23:59", "23:50", 1), shutdown},
+		"of its stop":    {"Dec 31 23:59:58 db1 systemd[1]: Stopping Percona XtraDB Cluster...", failed, shutdown},
+	} {
+		if c := excerpt(t, lines...).Conclusions[0]; c.Cause != "" {
+			t.Errorf("%s: %+v", title, c)
+		}
+	}
+	before := read(t, Options{}, text("x.log", failed+"\n"+logOf("db1").start(5).synced().stop(6).String()))
+	if len(before.on(TopicKilled, TopicError, TopicFailedStart)) > 0 {
+		t.Errorf("a command before the server:\n%s", before.Text(160, false))
+	}
+}
