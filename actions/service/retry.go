@@ -28,7 +28,7 @@ var (
 	curedByAnyStart = []string{errorlog.CauseNotLast, errorlog.CauseAfterBoot, errorlog.CauseStartLimit}
 	curedBySST      = []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "system-tables", "sst-leftovers"}
 	// A forced SST also removes gvwstate.dat, the gcache and, if need be, the files that the server cannot read.
-	curedByForcedSST = []string{errorlog.CauseCorrupt, "gcache", "tc-log", "same-uuid"}
+	curedByForcedSST = []string{errorlog.CauseCorrupt, errorlog.CauseRows, "gcache", "tc-log", "same-uuid"}
 	foundNobody      = []string{errorlog.CauseAlone, "unresolved"}
 	// A bootstrap needs no other node.
 	groupCauses = slices.Concat(foundNobody, []string{errorlog.CauseAhead, errorlog.CauseOutvoted, errorlog.CauseConflict, "provider-version"})
