@@ -51,7 +51,7 @@ func TestARefusalIsAboutWhatItsLineNames(t *testing.T) {
 	)
 	expectTold(t, map[string]told{
 		"the group's port": {"port-denied", 2, []string{bare, listen, passed}},
-		"socat connects":   {"port-denied", 1, []string{"2023/07/11 04:30:10 socat[8] E connect(5, AF=2 192.0.2.7:4444, 16): Permission denied"}},
+		"socat connects":   {"port-denied", 1, []string{"2023/07/11 04:30:10 socat[8] E connect(5, AF=2 db2:4444, 16): Permission denied"}},
 		"rsync connects":   {"port-denied", 1, []string{"rsync: [sender] failed to connect to db2 (192.0.2.7): Permission denied (13)"}},
 		"rsync listens":    {"port-denied", 1, []string{"rsyncd[8]: bind() failed: Permission denied (address-family 2)"}},
 		"an IST is sent":   {"port-denied", 1, []string{"[ERROR] WSREP: IST sender, failed to connect 'tcp://db2:4568': Permission denied"}},
