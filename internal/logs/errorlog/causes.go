@@ -1,6 +1,7 @@
 package errorlog
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -25,10 +26,24 @@ func (c *Cause) Grade() model.Grade { return model.GradeOf(c.Rivals) }
 
 // Trace is what a cause leaves in a line.
 type Trace struct {
-	Words string // at least four bytes
-	Also  string // must be in the line too
-	Level Level  // the line's is at least this
+	Words  string // at least four bytes
+	Also   string // must be in the line too
+	Level  Level  // the line's is at least this
+	OfFile bool   // the line must name a file: the system has the same words for a port
 }
+
+// fits reports whether a line that has the words has the rest too.
+func (t *Trace) fits(text string) bool {
+	return strings.Contains(text, t.Also) && (!t.OfFile || namesFile(text)) && !misleads(text, t.Words)
+}
+
+var (
+	// speaker is the path of the program that writes a line, or a place in its source.
+	speaker  = regexp.MustCompile(`^\S+d: |\S+\.[ch](?:c|pp)?:`)
+	fileName = regexp.MustCompile(`(?i)(?:^|['"(= ])\.?/\w|file|director|unix socket`)
+)
+
+func namesFile(text string) bool { return fileName.MatchString(speaker.ReplaceAllString(text, "")) }
 
 // Side says whose log may have the trace.
 type Side uint8
@@ -69,6 +84,7 @@ const (
 	CauseAhead    = "ahead"
 	CauseOutvoted = "outvoted"
 	CauseConflict = "conflicting-primaries"
+	CauseRows     = "rows-differ"
 	CauseOOM      = model.CauseOOM
 	CauseTimeout  = "start-timeout"
 	CauseCrashed  = "crashed"
@@ -76,6 +92,7 @@ const (
 	CauseStopped  = model.CauseStopped
 
 	causeSSTVersion   = "sst-version"
+	causeEarlierSST   = "sst-earlier"
 	causeDataVersion  = "data-version"
 	causeDonorFailed  = "donor-failed"
 	causeLoopback     = "loopback-address"
@@ -111,6 +128,7 @@ var misleading = []string{
 	"check sector file", "closed the table properly", "is marked as crashed", "logger not in path", "pv not found", "'pv' not found",
 	"Incorrect definition of table mysql.", "Native table 'performance_schema'", "mysql_upgrade", "mariadb-upgrade", "Slave I/O", "Slave SQL",
 	"Replica I/O", "Replica SQL", "Event Scheduler", "Aborted connection", "io_uring", "ib_buffer_pool", "mbind", "test file",
+	"permissive=1",
 }
 
 // consequences are in errors that explain nothing: they follow from an earlier one, or do no harm.
@@ -128,15 +146,20 @@ var consequences = append([]string{
 
 // isConsequence reports whether an error explains nothing. One that only ends in "Aborting" gives its reason first.
 func isConsequence(text string) bool {
-	return strings.HasPrefix(text, "Aborting") || containsAny(text, consequences)
+	return strings.HasPrefix(text, "Aborting") || (containsAny(text, consequences) && !strings.Contains(text, byApplier))
 }
+
+// byApplier tells an applier's error from that of asynchronous replication, which has the same words and does not end a
+// node. It stands for the name of the binlog, which a write-set does not have.
+const byApplier = " log FIRST"
 
 // misleads reports whether a line has the words of a trace without being one.
 func misleads(text, words string) bool {
 	_, rest, _ := strings.Cut(text, words)
 	longerNumber := isDigit(words[len(words)-1]) && rest != "" && isDigit(rest[0])
 	repeated := strings.HasPrefix(strings.TrimSpace(text), "at ") // Galera's backtrace has a part of the line before
-	return longerNumber || repeated || (containsAny(text, misleading) && !containsAny(words, misleading))
+	harmless := containsAny(text, misleading) && !containsAny(words, misleading) && !strings.Contains(text, byApplier)
+	return longerNumber || repeated || harmless
 }
 
 func anywhere(fragments ...string) []Trace { return traces(Plain, "", fragments) }

@@ -50,6 +50,19 @@ var causes = []Cause{
 		),
 	},
 	{
+		ID: "port-denied", Side: JoinerDonor, Meaning: "it is not allowed to listen on a port, or to connect to one",
+		Cure: "Look for a denial by SELinux or AppArmor in the audit log, and allow the port there. Galera uses 4567, 4568 and 4444.",
+		Traces: slices.Concat(
+			beside(
+				"Permission denied", "trying to listen", "Failed to listen", "IST listener", "Bind on TCP/IP port", "bind(", "bind: ",
+				"connect(", "connect: ", "IST sender, failed",
+			),
+			beside("Permission denied (13)", "failed to connect to"), // rsync
+			beside("mysqld_t", "{ name_bind }", "{ name_connect }"),  // SELinux
+			beside(`comm="mariadbd"`, "{ name_bind }", "{ name_connect }"),
+		),
+	},
+	{
 		ID: CauseTimeout, Rank: Likely, Meaning: "systemd ended the start because it took too long",
 		Cure: "Set TimeoutStartSec=infinity in a drop-in for the unit: an SST or a crash recovery can take hours.",
 		Traces: anywhere(
@@ -73,7 +86,8 @@ var causes = []Cause{
 	},
 	{
 		ID: CauseStartPost, Meaning: "a command that its unit runs after the start (ExecStartPost) failed, so systemd stopped it",
-		Cure: "Correct what that command complains of. The server itself did start. systemctl cat with the unit's name shows the command.",
+		Cure: "Correct what that command complains of. The server itself did start, but takes no statements until it is Synced. " +
+			"systemctl cat with the unit's name shows the command.",
 	},
 	{
 		ID: causeAutoRestart, Meaning: "its server ended, and the unit restarts it",
@@ -158,8 +172,14 @@ var causes = []Cause{
 		Traces: slices.Concat(
 			beside("Address already in use", "socat[", "rsync"),
 			beside("port", "has been taken"),
-			anywhere("SST script still running", "daemon still running", "daemon already running"),
+			anywhere("daemon still running", "daemon already running"),
 		),
+	},
+	{
+		ID: causeEarlierSST, Rank: Likely, Meaning: "it waits for an earlier SST to end",
+		Cure: "End the wsrep_sst script, rsync or stunnel that an earlier attempt left behind: ps shows it. If there is none, " +
+			"as in a new container, remove wsrep_sst.pid from the data directory.",
+		Traces: anywhere("SST is not completed, waiting", "daemon found at startup", "SST script still running"),
 	},
 	{
 		ID: "sst-unreachable", Side: JoinerDonor, Rank: Likely, Meaning: "the joiner's SST port cannot be reached",
@@ -373,6 +393,14 @@ var causes = []Cause{
 		Traces: anywhere("Inconsistent by consensus", "is inconsistent with group", "Inconsistency detected", "Node consistency compromi"),
 	},
 	{
+		ID: CauseRows, Rank: Likely, Meaning: "its rows differ from those that a write-set of the cluster expects",
+		Cure: "If the other nodes have no such error, keep a copy of its data and give it an SST with the action force-sst. " +
+			"A plain start may fail on the same row again.",
+		Traces: traces(Error, byApplier, []string{
+			"HA_ERR_FOUND_DUPP_KEY", "HA_ERR_KEY_NOT_FOUND", "HA_ERR_END_OF_FILE", "HA_ERR_ROW_IS_REFERENCED", "HA_ERR_NO_REFERENCED_ROW",
+		}),
+	},
+	{
 		ID: CauseConflict, Lasting: true, Meaning: "it met another Primary Component",
 		Cure:   "Two parts were Primary at once. Save the data of both, and decide which to keep.",
 		Traces: anywhere("conflicting prims"),
@@ -394,9 +422,15 @@ var causes = []Cause{
 		Traces: anywhere("evicted out of the cluster", "evicted permanently from cluster"),
 	},
 	{
-		ID: model.CauseUnresolved, Rank: Vague, Meaning: "the name of a member does not resolve",
-		Cure:   "Correct wsrep_cluster_address or the name service. If all nodes are down, galeratop recover brings them back.",
-		Traces: beside("://", "Failed to resolve"),
+		ID: model.CauseUnresolved, Rank: Vague, Meaning: "the names of other members may not resolve",
+		Cure: "Correct wsrep_cluster_address or the name service. If all nodes are down, galeratop recover brings them back.",
+		Rivals: []model.Rival{
+			{Cause: "wsrep_cluster_address names only this node", Check: "the log has no line with Failed to resolve"},
+		},
+		Traces: slices.Concat(
+			beside("://", "Failed to resolve"),
+			inErrors("No address to connect"), // so it has not sent a packet
+		),
 	},
 	{
 		ID: CauseAlone, Rank: Likely, Meaning: "it found no Primary Component",
@@ -404,7 +438,7 @@ var causes = []Cause{
 			"If no Primary Component is left, run galeratop recover.",
 		Traces: slices.Concat(
 			anywhere("failed to reach primary view"),
-			inErrors("No address to connect", "gcs connect failed: Connection timed out"),
+			inErrors("gcs connect failed: Connection timed out"),
 		),
 	},
 
@@ -455,20 +489,24 @@ var causes = []Cause{
 		Traces: inErrors("Percona-XtraDB-Cluster prohibits setting", "Percona-XtraDB-Cluster prohibits use of MyISAM"),
 	},
 	{
-		ID: "port-denied", Meaning: "it is not allowed to listen on its port",
-		Cure:   "Look for a denial by SELinux or AppArmor in the audit log, and allow the port there.",
-		Traces: beside("Permission denied", "while trying to listen", "Bind on TCP/IP port", "] E bind("),
-	},
-	{
 		ID: CauseOwner, Side: JoinerDonor, Meaning: "it is not allowed to read or write its files",
 		Cure: "Give the files to the server's account with chown -R, or in a pod with fsGroup. If they are its own, look for a denial by " +
 			"SELinux or AppArmor in the audit log.",
 		Traces: slices.Concat(
-			inErrors("ermission denied", "rrcode: 13", "errno: 13", "must be writable", "does not have the access rights"),
+			[]Trace{{Words: "ermission denied", Level: Error, OfFile: true}},
+			inErrors("rrcode: 13", "errno: 13", "must be writable", "does not have the access rights"),
 			beside("Permission denied", "stream: ", "rsync: ", "mkdir: ", "rm: ", "wsrep_sst_", "Can't "),
 			beside("Operation not permitted", "Failed to open file", "chown: "),
 			beside("permission denied", "Error writing Galera config"),
 		),
+	},
+	{
+		ID: "denied", Side: JoinerDonor, Rank: Likely, Meaning: "it was refused something, perhaps by SELinux or AppArmor",
+		Cure: "Look for a denial in the audit log: it names the file or the port.",
+		Rivals: []model.Rival{
+			{Cause: "a file belongs to another account", Check: "ls -l in the data directory shows one"},
+		},
+		Traces: inErrors("ermission denied"),
 	},
 	{
 		ID: CausePort, Meaning: "its port is taken",
@@ -514,6 +552,11 @@ var causes = []Cause{
 		ID: "gcache", Rank: Likely, Meaning: "its gcache is damaged",
 		Cure:   "Remove galera.cache from the data directory, and start it again.",
 		Traces: inErrors("Corrupt buffer header", "Failed to recover GCache"),
+	},
+	{
+		ID: "gcache-size", Rank: Likely, Meaning: "it could not allocate a file of its gcache",
+		Cure:   "Make room on the disk of galera.cache, or lower gcache.size: df -h shows what is free. The line's errno may be wrong.",
+		Traces: inErrors("File preallocation failed"),
 	},
 	{
 		ID: "system-tables", Rank: Likely, Meaning: "its system tables may be missing",
@@ -582,6 +625,11 @@ var causes = []Cause{
 		Traces: inErrors("apply finished with error", "Move failed, keeping"),
 	},
 	{
+		ID: "sst-rsync", Side: JoinerDonor, Rank: Vague, Meaning: "the rsync SST failed on the joiner",
+		Cure:   "The line names a file in the joiner's data directory, and the error. Check that path on the joiner.",
+		Traces: beside("rsync: ", "(in rsync_sst"),
+	},
+	{
 		ID: "sst-stream", Side: JoinerDonor, Rank: Vague, Meaning: "the SST broke off",
 		Cure: "Read the logs of both sides. If they have no other error, check the network and that [sst] is the same on both.",
 		Traces: inErrors(
@@ -601,6 +649,11 @@ var causes = []Cause{
 		Cure: "Read the donor's error log, " +
 			"and mariabackup.backup.log or innobackup.backup.log in its data directory.",
 		Traces: inErrors("Will never receive state", "xtrabackup_checkpoints missing"),
+	},
+	{
+		ID: "apply-failed", Rank: Vague, Meaning: "it could not apply a write-set of the cluster",
+		Cure:   "Read the error before this line: it names the table. Compare that table and its rows with those of another node.",
+		Traces: inErrors("Failed to apply trx", "Failed to apply writeset", "Failed to apply write set"),
 	},
 	{
 		ID: "ist-broken", Rank: Vague, Meaning: "the IST broke off",
