@@ -50,7 +50,7 @@ var FlowRules = rule.Table([]rule.Rule{
 		Find:   func(v *rule.View) []model.Finding { return flowControl(v, pauseLevel) },
 	},
 	{
-		ID: "read-lock", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3,
+		ID: "read-lock", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3, Covers: []string{"backup"},
 		Source: "Percona blog 2013-10-08", Find: readLocked,
 	},
 	{
