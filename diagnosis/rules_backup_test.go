@@ -31,3 +31,79 @@ func TestAnOldAMissingAndAnUnreadableBackupAreToldApart(t *testing.T) {
 		}
 	}
 }
+
+func backupStage(mode string) change {
+	return func(_ int, _, _, c *model.Node) {
+		c.Sample.Status.BackupStatements = model.N(3)
+		modeltest.AddThreads(c, model.Process{ID: 42, User: "root", Host: "localhost", Command: "Sleep", Time: time.Second})
+		holdLock(c, mode, "")
+	}
+}
+
+func TestABackupIsOneNoticeUnlessItHurts(t *testing.T) {
+	paused := func(i int, _, _, c *model.Node) { readLock(i, c) }
+	thread := func(p model.Process) change { return func(_ int, _, _, c *model.Node) { modeltest.AddThreads(c, p) } }
+	writer := thread(model.Process{
+		ID: 7, User: "app", Host: "web1", Command: "Query", State: "Waiting for backup lock", Query: "DELETE FROM t", Time: 3 * time.Second,
+	})
+	dump := thread(model.Process{ID: 42, User: "ann", Host: "db3", Command: "Query", Query: "SELECT /*!40001 SQL_NO_CACHE */ * FROM t"})
+	account := thread(model.Process{ID: 42, User: "mariabackup", Host: "localhost", Command: "Sleep"})
+	globalLock := func(_ int, _, _, c *model.Node) { holdLock(c, "BACKUP_FTWRL2", "") }
+	otherLock := func(_ int, _, _, c *model.Node) {
+		c.Sample.Slow.Locks.Known = append(c.Sample.Slow.Locks.Known, model.Lock{Thread: 9, Kind: model.LockBackup, Mode: "BACKUP_FTWRL2"})
+	}
+	blind := func(_ int, _, _, c *model.Node) {
+		c.Sample.Status.BackupStatements = model.N(3)
+		c.Sample.Slow.Locks = &model.Locks{Reading: model.Reading{At: c.Sample.At}}
+	}
+	byHand := func(_ int, _, _, c *model.Node) {
+		modeltest.Donate(c)
+		modeltest.Set(c, "wsrep_desync", "ON")
+	}
+	ends := func(i int, a, b, c *model.Node) {
+		if i < 3 {
+			backupStage("BACKUP_START")(i, a, b, c)
+		} else {
+			c.Sample.Status.LocalState = model.N(int64(model.StateJoined))
+		}
+	}
+	last := together(backupStage("BACKUP_WAIT_COMMIT"), paused)
+	for name, c := range map[string]struct {
+		seconds int
+		do      change
+		want    string
+	}{
+		"its first second":           {1, backupStage("BACKUP_START"), "notice backup"},
+		"its last lock":              {40, last, "notice backup"},
+		"its last lock, for long":    {70, last, "warning read-lock"},
+		"a writer waits":             {12, together(last, writer), "warning read-lock"},
+		"a dump with a read lock":    {12, together(dump, globalLock, paused), "notice backup"},
+		"desynced by its script":     {400, together(dump, byHand), "notice backup"},
+		"beside the lock of another": {12, together(backupStage("BACKUP_START"), otherLock, paused), "warning read-lock"},
+		"no list of locks":           {40, together(blind, paused), "notice backup"},
+		"no list, but its account":   {1, together(blind, account), "notice backup"},
+		"no list, and no sign":       {12, blind, ""},
+		"only its account":           {12, account, ""},
+		"it catches up":              {12, ends, "notice backup"},
+	} {
+		s := diagnosed(Rules(), c.seconds, c.do)
+		if got := ids(s); got != c.want || (len(s.Findings) > 0 && s.Headline.Level != s.Findings[0].Level) {
+			t.Errorf("%s: %q and %+v, not %q", name, got, s.Headline, c.want)
+		}
+	}
+}
+
+func TestTheLocksAreReadAfterEachStatementOfABackup(t *testing.T) {
+	for statements, wanted := range map[int64]bool{5: false, 6: true} {
+		s := diagnosed(ownRules(), 10, func(i int, _, _, c *model.Node) {
+			c.Sample.Status.BackupStatements = model.N(5)
+			c.Sample.Slow.Locks = &model.Locks{Reading: model.Reading{At: modeltest.HealthyStart.Add(time.Second)}, Metadata: true}
+			if i == 9 {
+				c.Sample.Status.BackupStatements = model.N(statements)
+			}
+		})
+		if got := s.Wanted[s.Nodes[2].ID]&model.SubjectLocks != 0; got != wanted || s.Pending != wanted {
+			t.Errorf("%d statements: wanted %v, pending %v", statements, got, s.Pending)
+		}
+	}
+}

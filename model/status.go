@@ -62,6 +62,8 @@ type Status struct {
 	SlowQueries      Num `json:"Slow_queries"`
 	RowLockWaits     Num `json:"Innodb_row_lock_current_waits"`
 	HistoryLength    Num `json:"Innodb_history_list_length"` // MariaDB
+	// BackupStatements counts BACKUP STAGE on MariaDB, and LOCK INSTANCE FOR BACKUP on MySQL. 0 may read as unknown.
+	BackupStatements Num `json:"Com_backup,omitzero"`
 }
 
 // StatusVariable is one row of SHOW GLOBAL STATUS that a Status holds.
@@ -124,6 +126,8 @@ var StatusVariables = []StatusVariable{
 	{"Slow_queries", num(func(s *Status) *Num { return &s.SlowQueries })},
 	{"Innodb_row_lock_current_waits", num(func(s *Status) *Num { return &s.RowLockWaits })},
 	{"Innodb_history_list_length", num(func(s *Status) *Num { return &s.HistoryLength })},
+	{"Com_backup", num(func(s *Status) *Num { return &s.BackupStatements })},
+	{"Com_lock_instance", num(func(s *Status) *Num { return &s.BackupStatements })},
 }
 
 var statusByName = func() map[string]StatusVariable {

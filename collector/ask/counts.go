@@ -90,7 +90,7 @@ var usualCommands = []string{
 	"Com_admin_commands", "Com_call_procedure", "Com_change_db", "Com_do", "Com_release_savepoint", "Com_savepoint",
 	"Com_select", "Com_set_option", "Com_show_binlog_events", "Com_show_binlog_status", "Com_show_engine_status",
 	"Com_show_fields", "Com_show_grants", "Com_show_processlist", "Com_show_slave_status", "Com_show_status",
-	"Com_show_variables", "Com_show_warnings", xaStarts,
+	"Com_show_variables", "Com_show_warnings", xaStarts, "Com_backup", "Com_lock_instance",
 }
 
 // calmStatus is wideStatus with only the usual commands. A server copies a row for each of its 160 commands before it

@@ -48,11 +48,6 @@ func findOverdueBackup(v *rule.View) []model.Finding {
 // explainDesync adds what backups have to do with wsrep_desync=ON. The lock of one that dies is released, but what its
 // script has set stays.
 func explainDesync(f model.Finding, n *model.Node, own *model.OwnDesync) model.Finding {
-	if backup.Running(n) {
-		f.Title, f.Action = n.Name+" is desynced, and a backup runs on it", ""
-		f.Do[0] = "Wait for the backup to end. Its script should then set wsrep_desync to OFF."
-		return f
-	}
 	if own != nil {
 		f.Title = n.Name + " was desynced by " + mark.User(own.User) + " with galeratop"
 		f.Do[0] = "Ask whether that work is done. If an index change is unfinished, galeratop ddl --resume returns the node."

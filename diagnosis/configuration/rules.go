@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
@@ -140,6 +141,9 @@ func desyncLeft(v *rule.View) []model.Finding {
 	for _, n := range v.Nodes {
 		value, ok := n.Running("wsrep_desync")
 		if !ok || !on(n, value) || n.Status().DesyncCount.Or(1) < 1 {
+			continue
+		}
+		if backup.Running(n) { // its script has desynced the node, and it has its own finding
 			continue
 		}
 		from := v.Past.Node(n.ID).Desynced

@@ -20,6 +20,7 @@ func readLocked(v *rule.View) []model.Finding {
 		b := &v.Flow.Nodes[i]
 		n := v.Node(b.ID)
 		switch {
+		case heldByHarmlessBackup(v, n):
 		case n.Status().State() != model.StateDonor:
 			if tableLocked(v, n) && !stopsAll(v, n) && !names(ddlStall(v), n) {
 				out = append(out, lockFinding(n, b, "a table lock", threads.LockOwner(n)))

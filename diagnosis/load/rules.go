@@ -18,6 +18,7 @@ var Rules = rule.Table([]rule.Rule{
 	{ID: "idle-transaction", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "documentation of INNODB_TRX", Find: idleTransactions},
 	{ID: "huge-transaction", Level: model.LevelWarning, Kind: model.KindForecast, Confirm: 2, Clear: 2, Source: "icingadb#941", Find: hugeTransactions},
 	pileRule,
+	backupRule,
 	{
 		ID: "statement-changed", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 5,
 		Source: "LibertyBans#136; magento2#36667", Find: changedStatement,

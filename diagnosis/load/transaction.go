@@ -173,7 +173,7 @@ func hugeTransactions(v *rule.View) []model.Finding {
 func longTransactions(v *rule.View) []model.Finding {
 	return oldestOf(
 		v, func(n *model.Node, t openTrx) bool {
-			return t.Age >= longAfter && !t.p.Idle() && !holdsPurge(v, n, t) // history-list names that one
+			return t.Age >= longAfter && !t.p.Idle() && !holdsPurge(v, n, t) && !threads.Dumps(t.p) // history-list and backup name those
 		},
 		func(n *model.Node, t openTrx) model.Finding {
 			return model.Finding{

@@ -152,6 +152,9 @@ func donorStuck(v *rule.View) []model.Finding {
 		if past.Desynced.IsZero() || lasted < loneDonor || !desyncedByItself(v, n) || galera.HasUnseenMember(v.Snapshot, n) {
 			continue
 		}
+		if heldByHarmlessBackup(v, n) {
+			continue
+		}
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID},
 			Title: fmt.Sprintf("%s has been a donor for %s without a joiner", n.Name, phrase.Span(lasted)),
