@@ -7,7 +7,7 @@ import (
 )
 
 // Undecided reports whether monitoring must call the state unknown, whatever the level of the headline. That is so if no server
-// answers, since unreachable never means dead, and if all looks well only because something is still open, or
+// answers, unless the cluster is plainly down, and if all looks well only because something is still open, or
 // could not be judged.
 func Undecided(s *model.Snapshot) bool {
 	if len(s.Findings) > 0 && s.Findings[0].Rule == notJudged {
@@ -15,5 +15,20 @@ func Undecided(s *model.Snapshot) bool {
 	}
 	suspicious := s.Pending && s.Suspected >= model.LevelWarning
 	open := s.Looking || suspicious || slices.ContainsFunc(s.Nodes, (*model.Node).Connecting)
-	return s.AllUnreachable() || (open && s.Headline.Level < model.LevelWarning)
+	return (s.AllUnreachable() && !allRefuse(s)) || (open && s.Headline.Level < model.LevelWarning)
+}
+
+// allRefuse reports whether a cluster that was seen before is down: the host of each member says that nothing listens.
+// Silence proves less, since it may be our own network, and an address that never was a member may be mistyped.
+func allRefuse(s *model.Snapshot) bool {
+	known := false
+	for _, n := range s.Members().Nodes {
+		member := !n.Member.IsZero()
+		refuses := n.Failure != nil && n.Failure.Kind == model.FailRefused
+		if !refuses && (member || n.Connecting()) {
+			return false
+		}
+		known = known || member
+	}
+	return known
 }
