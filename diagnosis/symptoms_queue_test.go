@@ -96,6 +96,12 @@ func habitCases() []ruleCase {
 			rule: id, name: "too many rows, as ever", facts: "db2 wsrep_max_ws_rows",
 			bad: together(inserting(20, 20, 20), lasted(3600), setting("wsrep_max_ws_rows", "4")),
 		},
+		{
+			rule: id, name: "snapshot isolation", facts: "db2 1020",
+			bad: together(inserting(20, 20, 20), setting("innodb_snapshot_isolation", "ON"), func(_ int, _, b, _ *model.Node) {
+				b.Sample.Counts.Of[model.CountAskedBegins] = 20
+			}),
+		},
 		{rule: id, name: "inserts that never arrive", facts: "db2 9", bad: inserting(9, 0, 0), near: released},
 		{rule: id, name: "XA", facts: "db2 3 XA", bad: together(counting(1, nil), xa, lasted(3600))},
 	}

@@ -21,7 +21,7 @@ var shownVariables = []string{
 	"slave_parallel_mode", "slave_parallel_threads", "sql_mode", "super_read_only", "sync_binlog", "version",
 	"binlog_commit_wait_count", "binlog_group_commit_sync_delay", "binlog_do_db", "binlog_ignore_db", "enforce_storage_engine",
 	"lower_case_table_names", "replicate_do_db", "replicate_ignore_db", "replicate_rewrite_db", "replicate_do_table",
-	"replicate_ignore_table", "replicate_wild_do_table", "replicate_wild_ignore_table",
+	"replicate_ignore_table", "replicate_wild_do_table", "replicate_wild_ignore_table", "innodb_snapshot_isolation",
 }
 
 // Variables reads the settings that the collector needs on each server.

@@ -13,10 +13,10 @@ func adviseOnFailures(v *rule.View, f *model.Finding, habit, named bool) {
 		explainFailures(v, f, named)
 		return
 	}
-	f.Rivals = []model.Rival{
-		{Cause: "the application expects duplicate keys", Check: "its requests succeed"},
-		{Cause: "some writes always fail, on a key or a constraint", Check: "its log has errors, or rows are missing"},
-	}
+	suspectSnapshotIsolation(v, f)
+	f.Rivals = append(f.Rivals,
+		model.Rival{Cause: "the application expects duplicate keys", Check: "its requests succeed"},
+		model.Rival{Cause: "some writes always fail, on a key or a constraint", Check: "its log has errors, or rows are missing"})
 	asHabit(f)
 }
 
@@ -37,7 +37,31 @@ func explainFailures(v *rule.View, f *model.Finding, named bool) {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "wsrep_max_ws_rows", n.Setting("wsrep_max_ws_rows")))
 		f.Rivals = []model.Rival{{Cause: "transactions exceed wsrep_max_ws_rows", Check: "the error is 1180"}}
 	}
+	suspectSnapshotIsolation(v, f)
 	f.Rivals = append(f.Rivals,
 		model.Rival{Cause: "an AUTO_INCREMENT is used up, or a definer is missing", Check: "galeratop report lists it"},
 		model.Rival{Cause: "the statements or their values do not fit the schema", Check: "they fail by hand too"})
+}
+
+// suspectSnapshotIsolation names error 1020 where it can happen. No status variable counts it. The title has it only if
+// the server rolls back clients' transactions, and nothing else is suspected there.
+func suspectSnapshotIsolation(v *rule.View, f *model.Finding) {
+	const name = "innodb_snapshot_isolation"
+	for _, id := range f.Nodes {
+		n := v.Snapshot.Whole().Node(id)
+		if model.ParseFlag(n.Setting(name)) != model.On {
+			continue
+		}
+		counts := total(v, n)
+		inTransactions := counts.Of[model.CountAskedBegins]+counts.Of[model.CountAskedCommits] > 0
+		if inTransactions && unaskedRollbacks(counts) > 0 && len(f.Rivals) == 0 {
+			f.Title += ", perhaps with error 1020"
+		}
+		f.Evidence = append(f.Evidence, rule.Reported(n, name, n.Setting(name)))
+		f.Rivals = append(f.Rivals, model.Rival{
+			Cause: name + " ends transactions whose rows another has changed since their first read",
+			Check: "the error is 1020, which the application must retry like a deadlock",
+		})
+		return
+	}
 }
