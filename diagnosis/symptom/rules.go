@@ -65,6 +65,10 @@ var Rules = rule.Table([]rule.Rule{
 		Source: "Aborted_clients", Find: findCutConnections,
 	},
 	{
+		ID: "stale-reads", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 2, Clear: 30,
+		Source: "documentation of wsrep_sync_wait", Find: findStaleReads,
+	},
+	{
 		ID: "clients-unseen", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 1,
 		Source: "a check that could not run never reads OK", Find: findUnseen,
 		Causes: rule.Causes{Local: []string{"turns-away"}},
