@@ -53,13 +53,17 @@ func (a *assembler) startPollers(n *node) {
 		address: n.address, config: a.c.options.Driver, demand: &a.c.demand,
 		wake: make(chan request, 1), results: a.results, retryNow: make(chan struct{}, 1),
 	}
-	n.slowPoller = &slowPoller{
-		id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand, wanted: &n.wanted,
+	n.slowPoller, n.causalPoller = a.newSlowPoller(n, slowLane), a.newSlowPoller(n, causalLane)
+	n.poller.setLead(n.lead)
+	stopFast, stopSlow, stopCausal := a.spawn(n.poller.run), a.spawn(n.slowPoller.run), a.spawn(n.causalPoller.run)
+	n.stop = func() { stopFast(); stopSlow(); stopCausal() }
+}
+
+func (a *assembler) newSlowPoller(n *node, l lane) *slowPoller {
+	return &slowPoller{
+		lane: l, id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand, wanted: &n.wanted,
 		wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject, 1), results: a.slow,
 	}
-	n.poller.setLead(n.lead)
-	stopFast, stopSlow := a.spawn(n.poller.run), a.spawn(n.slowPoller.run)
-	n.stop = func() { stopFast(); stopSlow() }
 }
 
 // hasAddress reports whether the address is known to reach this node.

@@ -52,7 +52,8 @@ func TestTheMembershipTableIsReadOnEveryFlavour(t *testing.T) {
 		driver, address := simulated(t, flavour)
 		results := make(chan slowResult)
 		p := &slowPoller{
-			id: "db1", address: address, config: driver, demand: new(atomic.Uint32), wanted: new(atomic.Uint32),
+			lane: slowLane,
+			id:   "db1", address: address, config: driver, demand: new(atomic.Uint32), wanted: new(atomic.Uint32),
 			wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject), results: results,
 		}
 		p.demand.Store(uint32(model.SubjectMembers))

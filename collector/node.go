@@ -39,6 +39,8 @@ type node struct {
 	wanted     atomic.Uint32 // the subjects that the rules ask for
 	stop       context.CancelFunc
 
+	causalPoller *slowPoller
+
 	link        model.Link
 	since       time.Time // of link
 	failure     *model.Failure
@@ -108,9 +110,11 @@ func (n *node) recordSample(s *model.Sample) (moved bool) {
 		default:
 		}
 	}
-	select {
-	case n.slowPoller.wake <- s:
-	default:
+	for _, p := range []*slowPoller{n.slowPoller, n.causalPoller} {
+		select {
+		case p.wake <- s:
+		default:
+		}
 	}
 	return viewed
 }

@@ -17,8 +17,28 @@ const (
 	idleTimeout = 20 * time.Second
 )
 
+// causalTimeout exceeds Galera's repl.causal_read_timeout. Nothing else ends that wait on the server, so a connection that
+// we gave up sooner would stay there, and look like a client that hangs.
+const causalTimeout = 35 * time.Second
+
+// lane is the statements that share a connection.
+type lane struct {
+	statements []*ask.Statement
+	timeout    time.Duration // of one
+	// refusedFor is how long a refused login stands for all subjects. A login for each would itself look like clients
+	// that cannot get in.
+	refusedFor time.Duration
+}
+
+// A causal read hangs on a node that is paused, just when its locks must be read.
+var (
+	slowLane   = lane{statements: ask.Slow, timeout: slowTimeout, refusedFor: 4 * time.Second}
+	causalLane = lane{statements: []*ask.Statement{ask.CausalRead}, timeout: causalTimeout, refusedFor: time.Minute}
+)
+
 // slowPoller reads one server's slow subjects on a separate connection, so that they never delay a tick.
 type slowPoller struct {
+	lane
 	id      string
 	address string
 	config  func(address string) (*mysql.Config, error)
@@ -49,7 +69,7 @@ func (p *slowPoller) run(ctx context.Context) {
 	var (
 		s    *ask.Session
 		wait retries
-		read = make(map[model.Subject]ask.LastRead, len(ask.Slow))
+		read = make(map[model.Subject]ask.LastRead, len(p.statements))
 		used = time.Now()
 	)
 	defer func() { s.Close() }()
@@ -62,7 +82,7 @@ func (p *slowPoller) run(ctx context.Context) {
 		}
 		select { // a refresh is sent before the sample that caused it
 		case subjects := <-p.refresh:
-			for _, st := range ask.Slow {
+			for _, st := range p.statements {
 				if subjects&st.Subject != 0 {
 					delete(read, st.Subject)
 				}
@@ -77,7 +97,7 @@ func (p *slowPoller) run(ctx context.Context) {
 		if needed&model.SubjectLiveVariables != 0 {
 			delete(read, model.SubjectVariables)
 		}
-		for _, st := range ask.Slow {
+		for _, st := range p.statements {
 			now := time.Now()
 			if !st.Cadence.Due(needed&st.Subject != 0, sample, read[st.Subject], now) {
 				continue
@@ -99,7 +119,7 @@ func (p *slowPoller) run(ctx context.Context) {
 func (p *slowPoller) read(
 	ctx context.Context, s **ask.Session, st *ask.Statement, wait *retries, of *model.Sample,
 ) (slow *model.Slow, ok bool) {
-	ctx, cancel := context.WithTimeout(ctx, slowTimeout)
+	ctx, cancel := context.WithTimeout(ctx, p.timeout)
 	defer cancel()
 	r := slowResult{id: p.id, subject: st.Subject}
 	r.sample.Slow.CopySubject(st.Subject, &p.kept)
@@ -191,12 +211,8 @@ func (p *slowPoller) query(ctx context.Context, s **ask.Session, st *ask.Stateme
 	return (*s).AskAll(ctx, st, sample, st.Cadence.Rows)
 }
 
-// refusedFor is how long a refusal stands for all subjects. A login for each would itself look like clients that cannot
-// get in.
-const refusedFor = 4 * time.Second
-
 func (p *slowPoller) connect(ctx context.Context) (*ask.Session, error) {
-	if time.Since(p.refused) < refusedFor {
+	if time.Since(p.refused) < p.refusedFor {
 		return nil, p.refusal
 	}
 	cfg, err := p.config(p.address)

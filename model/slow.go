@@ -23,6 +23,7 @@ type Slow struct {
 	Indexes      *Indexes      `json:"-"` // findings carry what matters of them
 	Tallies      *Tallies      `json:"-"` // findings carry what matters of them
 	Grants       *Grants       `json:"-"` // only plans need them
+	CausalRead   *CausalRead   `json:"-"` // only measured while it is shown
 
 	// The summaries are not stored: Top queries samples the threads of the past.
 	ByAccount *Summary `json:"-"`
@@ -37,6 +38,12 @@ type Reading struct {
 	Took  time.Duration `json:"took_ns"` // network and connecting included
 	Error string        `json:"error,omitempty"`
 	Grant string        `json:"grant,omitempty"` // the privilege that was missing
+}
+
+// CausalRead is how long a read with wsrep_sync_wait=1 waited for the node to apply what the cluster had committed.
+type CausalRead struct {
+	Reading
+	Waited time.Duration // without the round trip to the server
 }
 
 // Subject identifies a part of Slow; panes declare the ones they need.
@@ -72,6 +79,7 @@ const (
 	// SubjectLiveVariables requests the variables after every sample, for a health check: they say if clients are let in.
 	SubjectLiveVariables
 	SubjectGrants
+	SubjectCausalRead
 )
 
 // slowFields maps each subject to its field.
@@ -94,6 +102,7 @@ var slowFields = map[Subject]slowField{
 	SubjectTallies:      fieldAt(func(s *Slow) **Tallies { return &s.Tallies }),
 	SubjectIndexes:      fieldAt(func(s *Slow) **Indexes { return &s.Indexes }),
 	SubjectGrants:       fieldAt(func(s *Slow) **Grants { return &s.Grants }),
+	SubjectCausalRead:   fieldAt(func(s *Slow) **CausalRead { return &s.CausalRead }),
 	SubjectUsage:        fieldAt(func(s *Slow) **Usage { return &s.Usage }),
 	SubjectByAccount:    fieldAt(func(s *Slow) **Summary { return &s.ByAccount }),
 	SubjectByHost:       fieldAt(func(s *Slow) **Summary { return &s.ByHost }),

@@ -43,8 +43,11 @@ func Protected(p *model.Process, on *model.Sample) string {
 
 // OwnThread reports whether the thread is one of this console's connections.
 func OwnThread(p *model.Process, on *model.Sample) bool {
-	return slices.Contains(on.Processes.Own, p.ID)
+	return slices.Contains(on.Processes.Own, p.ID) || p.Query == CausalRead // that of another console may hang, and is no client
 }
+
+// CausalRead is the statement with which galeratop measures how long a causal read waits.
+const CausalRead = "SELECT 1 AS galeratop_causal_read"
 
 func userIs(name string) func(*model.Process, *model.Sample) bool {
 	return func(p *model.Process, _ *model.Sample) bool { return p.User == name }

@@ -77,7 +77,7 @@ func outsideGroup(n *nodeRow) bool {
 }
 
 func (p *nodes) Demand() model.Subject {
-	const always = model.SubjectVariables | model.SubjectMembers | model.SubjectUsage
+	const always = model.SubjectVariables | model.SubjectMembers | model.SubjectUsage | model.SubjectCausalRead
 	if p.showsDetails() {
 		return always | model.SubjectTransactions | model.SubjectDigests
 	}

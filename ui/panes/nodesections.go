@@ -44,6 +44,7 @@ func flowFacts() []nodeFact {
 			limits(16, 100).graphed(metrics.RecvQueue, 10).unit("write-sets"),
 		gaugeFact("send queue", 16, func(s *model.Status) model.Num { return s.SendQueue }).
 			limits(16, 100).graphed(metrics.SendQueue, 10).unit("write-sets"),
+		causalReadFact(),
 		countFact("appliers", func(s *model.Status) model.Num { return s.ApplierThreads }).
 			followedBy(func(n inspected) string { return " of " + draw.Count(n.Status().WsrepThreads) + " wsrep threads" }),
 		equalFact("queue limits", func(n inspected) string { return n.Status().FCInterval }),

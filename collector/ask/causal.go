@@ -1,0 +1,32 @@
+package ask
+
+import (
+	"context"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
+)
+
+// CausalRead times a read that waits until the node has applied all that the cluster had committed. That sends one message
+// to the group, and no write-set. It leaves wsrep_sync_wait on and may hang, so it needs a connection of its own.
+var CausalRead = &Statement{
+	Name: "causal read", Subject: model.SubjectCausalRead,
+	Cadence: Cadence{
+		Visible: 1800 * time.Millisecond, // every other tick
+		Unless:  func(s *model.Sample) bool { return s.Status.State() != model.StateSynced },
+	},
+	Start: func(s *model.Sample) { s.Slow.CausalRead = &model.CausalRead{} },
+	Then:  (*Session).timeCausalRead,
+}
+
+func (s *Session) timeCausalRead(ctx context.Context, sample *model.Sample) error {
+	begin := time.Now()
+	if err := s.Exec(ctx, "SET SESSION wsrep_sync_wait = 1"); err != nil {
+		return err
+	}
+	roundTrip := time.Since(begin)
+	err := s.Rows(ctx, threads.CausalRead, 1, func(Row) {})
+	sample.Slow.CausalRead.Waited = max(time.Since(begin)-2*roundTrip, 0)
+	return err
+}
