@@ -109,7 +109,7 @@ that is then run for each finding that appears or ends.`
 
 func (a *app) check() *cobra.Command {
 	var f config.Flags
-	var watch, all bool
+	var watch, all, details bool
 	var format string
 	var timeout time.Duration
 	c := &cobra.Command{
@@ -123,6 +123,9 @@ func (a *app) check() *cobra.Command {
 		if watch && all {
 			return a.noVerdict(format, usage("--watch is for one cluster: start one for each"))
 		}
+		if watch && details {
+			return a.noVerdict(format, usage("--details is for one verdict: leave out --watch"))
+		}
 		if watch {
 			if err := a.runWatch(ctx, f, format); err != nil {
 				return a.noVerdict(format, err)
@@ -135,9 +138,9 @@ func (a *app) check() *cobra.Command {
 			defer stop()
 		}
 		if all {
-			return a.checkAll(ctx, c.Flags(), f, format)
+			return a.checkAll(ctx, c.Flags(), f, format, details)
 		}
-		v, err := a.runCheck(ctx, f, format)
+		v, err := a.runCheck(ctx, f, format, details)
 		switch {
 		case err != nil:
 			return a.noVerdict(format, cmp.Or(context.Cause(ctx), err))
@@ -151,13 +154,14 @@ func (a *app) check() *cobra.Command {
 	connectFlags(c.Flags(), &f)
 	formatFlag(c, &format, "text", "text", "json", "nagios")
 	c.Flags().BoolVar(&all, "all", false, "check all clusters of config.toml, or those named; exit with the worst")
+	c.Flags().BoolVar(&details, "details", false, "add each finding with its evidence and advice, below the verdict")
 	c.Flags().BoolVar(&watch, "watch", false, "keep running, and print each change of the verdict")
 	c.Flags().DurationVar(&timeout, "timeout", 0, "without --watch: give up after this time, with exit code 3")
 	privacyFlag(c.Flags(), &f)
 	return c
 }
 
-func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verdict, error) {
+func (a *app) runCheck(ctx context.Context, f config.Flags, format string, details bool) (verdict, error) {
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return verdict{}, err
@@ -168,7 +172,10 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string) (verd
 	}
 	s = redactorFor(t)(s)
 	v := verdictOf(s, t)
-	return v, checkFormats[format](a, v, s)
+	if err := checkFormats[format](a, v, s); err != nil || !details {
+		return v, err
+	}
+	return v, writeDetails(a.out, format, "", s.Findings)
 }
 
 // settledSnapshot polls a cluster until its findings are confirmed.

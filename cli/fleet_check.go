@@ -26,7 +26,7 @@ func exitWith(s fleet.Status) error {
 }
 
 // checkAll is check for several clusters.
-func (a *app) checkAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, format string) error {
+func (a *app) checkAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, format string, details bool) error {
 	all, err := a.fleetOf(ctx, fs, f)
 	if err != nil {
 		return a.noVerdict(format, err)
@@ -34,6 +34,9 @@ func (a *app) checkAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, f
 	rows := make([]fleet.Row, len(all.names))
 	errs := all.each(ctx, len(rows), func(i int, own *app, t *config.Target) error {
 		s, err := own.settledSnapshot(ctx, t)
+		if err == nil {
+			s = withHungSource(ctx, s, t)
+		}
 		if err := cmp.Or(context.Cause(ctx), err); err != nil {
 			return err
 		}
@@ -48,6 +51,14 @@ func (a *app) checkAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, f
 	slices.SortFunc(rows, fleet.WorstFirst)
 	if err := writeRows(a.out, rows, format); err != nil {
 		return &exitError{exitUnknown, err}
+	}
+	for _, r := range rows {
+		if !details || r.Snapshot == nil {
+			continue
+		}
+		if err := writeDetails(a.out, format, r.Name+": ", r.Snapshot.Findings); err != nil {
+			return &exitError{exitUnknown, err}
+		}
 	}
 	return exitWith(rows[0].Status)
 }

@@ -1,0 +1,45 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/terminal/wrap"
+	"github.com/galeratop/galeratop/model"
+)
+
+// detailsWidth lets a chat show the text without breaking its lines again.
+const detailsWidth = 100
+
+// writeDetails writes findings with their evidence and advice, each title after the prefix. JSON has them already.
+func writeDetails(out io.Writer, format, prefix string, findings []model.Finding) error {
+	if format == "json" {
+		return nil
+	}
+	var b strings.Builder
+	line := func(label, text string) {
+		b.WriteString(wrap.Hanging(label, model.Printable(text, 2000), detailsWidth))
+	}
+	for i := range findings {
+		f := &findings[i]
+		if f.Silenced() {
+			continue
+		}
+		b.WriteString("\n")
+		line(prefix+f.LevelName()+": ", f.Title+" ["+f.Rule+"]")
+		line("  why:  ", f.Why)
+		for _, e := range f.Evidence {
+			line("  seen: ", e.Node+" "+e.Variable+": "+e.Value)
+		}
+		for step, do := range f.Do {
+			line(fmt.Sprintf("  do %d: ", step+1), do)
+		}
+	}
+	text := b.String()
+	if format == "nagios" {
+		text = strings.ReplaceAll(text, "|", "/") // a bar would start performance data
+	}
+	_, err := io.WriteString(out, text)
+	return err
+}

@@ -1,0 +1,58 @@
+package cli
+
+import (
+	"context"
+	"net"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestDetailsFollowAnUnchangedVerdict(t *testing.T) {
+	for _, args := range []string{"dead", "--all dead", "--format nagios dead"} {
+		synctest.Test(t, func(t *testing.T) {
+			sim := simulate(t, demo.Options{Threads: 2})
+			check := append([]string{"check", "--config", mixedFleet(t, sim)}, strings.Fields(args)...)
+			plain := commandWithDialer(t, refuse, check...)
+			long := commandWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
+			details, same := strings.CutPrefix(long.out, plain.out)
+			if !same || long.code != plain.code || !strings.Contains(details, "[no-answer]") || !strings.Contains(details, "do 1:") {
+				t.Errorf("%s: %+v, then %+v", args, plain, long)
+			}
+		})
+	}
+}
+
+func TestDetailsBreakNoFormat(t *testing.T) {
+	findings := []model.Finding{{Rule: "silent", Title: "a|b\x1b[2J", Evidence: []model.Evidence{{Variable: "c", Value: "d|e"}}}}
+	var nagios, json strings.Builder
+	if err := writeDetails(&nagios, "nagios", "", findings); err != nil || strings.ContainsAny(nagios.String(), "|\x1b") {
+		t.Errorf("%v, %q", err, &nagios)
+	}
+	if err := writeDetails(&json, "json", "", findings); err != nil || json.Len() > 0 {
+		t.Errorf("%v, %q", err, &json)
+	}
+}
+
+func TestOnlyASourceThatHangsEndsTheOK(t *testing.T) {
+	mute := func(context.Context, string, string) (net.Conn, error) {
+		ours, _ := net.Pipe()
+		return ours, nil
+	}
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 2})
+		s := &model.Snapshot{Findings: []model.Finding{
+			{Rule: "source-unreached", About: sim.Addresses()[0], Level: model.LevelNotice, Kind: model.KindStanding},
+		}}
+		for name, target := range map[string]*config.Target{"hangs": {Dial: mute}, "denies": {Dial: sim.Dial}, "refuses": {Dial: refuse}} {
+			if got := withHungSource(t.Context(), s, target).Headline; (got.Level == model.LevelWarning) != (name == "hangs") {
+				t.Errorf("it %s: %+v", name, got)
+			}
+		}
+	})
+}
