@@ -14,14 +14,14 @@ import (
 )
 
 func TestDetailsFollowAnUnchangedVerdict(t *testing.T) {
+	path := file(t, "config.toml", "[clusters.dead]\nseeds = ['127.0.0.1:1']\n")
 	for _, args := range []string{"dead", "--all dead", "--format nagios dead"} {
 		synctest.Test(t, func(t *testing.T) {
-			sim := simulate(t, demo.Options{Threads: 2})
-			check := append([]string{"check", "--config", mixedFleet(t, sim)}, strings.Fields(args)...)
+			check := append([]string{"check", "--no-defaults", "--config", path}, strings.Fields(args)...)
 			plain := commandWithDialer(t, refuse, check...)
 			long := commandWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
 			details, same := strings.CutPrefix(long.out, plain.out)
-			if !same || long.code != plain.code || !strings.Contains(details, "[no-answer]") || !strings.Contains(details, "do 1:") {
+			if !same || long.code != plain.code || !strings.Contains(details, "[nobody-answers]") || !strings.Contains(details, "do 1:") {
 				t.Errorf("%s: %+v, then %+v", args, plain, long)
 			}
 		})
@@ -49,7 +49,12 @@ func TestOnlyASourceThatHangsEndsTheOK(t *testing.T) {
 		s := &model.Snapshot{Findings: []model.Finding{
 			{Rule: "source-unreached", About: sim.Addresses()[0], Level: model.LevelNotice, Kind: model.KindStanding},
 		}}
-		for name, target := range map[string]*config.Target{"hangs": {Dial: mute}, "denies": {Dial: sim.Dial}, "refuses": {Dial: refuse}} {
+		flags := config.Flags{ConfigFile: file(t, "config.toml", ""), NoDefaults: true, Args: sim.Addresses()}
+		for name, a := range map[string]*app{"hangs": {dial: mute}, "denies": {dial: sim.Dial}, "refuses": {dial: refuse}} {
+			target, err := a.target(t.Context(), flags)
+			if err != nil {
+				t.Fatal(err)
+			}
 			if got := withHungSource(t.Context(), s, target).Headline; (got.Level == model.LevelWarning) != (name == "hangs") {
 				t.Errorf("it %s: %+v", name, got)
 			}

@@ -5,6 +5,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -67,11 +68,11 @@ func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
 	tool, err := two.DB().Conn(t.Context())
 	must(t, err)
 	defer func() { _ = tool.Close() }()
-	expectAt := func(stage string, grade model.Grade) {
+	expectAt := func(stage string) {
 		t.Helper()
 		_, err := tool.ExecContext(t.Context(), "BACKUP STAGE "+stage)
 		must(t, err)
-		if code, f := checkFor(t, c, "backup"); code != exitOK || f == nil || f.Grade != grade || f.About != two.Address {
+		if code, f := checkFor(t, c, "backup"); code != exitOK || f == nil || f.Grade != model.GradeShown || f.About != two.Address {
 			t.Fatalf("%s: exit code %d, %+v", stage, code, f)
 		}
 	}
@@ -80,10 +81,10 @@ func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
 		must(t, err)
 		must(t, two.WaitSynced(t.Context()))
 	}
-	_ = two.Exec(t.Context(), "INSTALL SONAME 'metadata_lock_info'") // it may be there
-	expectAt("START", model.GradeShown)
-	expectAt("BLOCK_DDL", model.GradeShown)
-	expectAt("BLOCK_COMMIT", model.GradeShown)
+	mustExec(t, two, "INSTALL SONAME 'metadata_lock_info'")
+	expectAt("START")
+	expectAt("BLOCK_DDL")
+	expectAt("BLOCK_COMMIT")
 	keepRunning(t, two, 200*time.Millisecond, "REPLACE INTO shop.t VALUES (2, 0)")
 	time.Sleep(3 * time.Second)
 	if code, _ := checkFor(t, c, "backup"); code != 1 && code != 2 {
@@ -104,22 +105,21 @@ func TestTheRealBackupToolNeverEndsTheOK(t *testing.T) {
 	stream, err := tool.StdoutPipe()
 	must(t, err)
 	must(t, tool.Start())
-	named := 0
-	for more := true; more; { // the tool stands still during each check, as with a slow target
-		_, err := io.CopyN(io.Discard, stream, 4<<20)
-		more = err == nil
-		code, f := checkFor(t, c, "backup")
-		if code != exitOK {
-			t.Errorf("exit code %d, %+v", code, f)
+	// The tool stands still while its stream is not read, as with a slow target. This server lists no locks.
+	for _, state := range []string{"Synced", "Donor/Desynced"} {
+		for now := ""; now != state; {
+			_, err := io.CopyN(io.Discard, stream, 32<<10)
+			must(t, err)
+			status, err := two.Status(t.Context(), "wsrep_local_state_comment")
+			must(t, err)
+			now = status["wsrep_local_state_comment"]
 		}
-		if f != nil {
-			named++
+		if code, f := checkFor(t, c, "backup"); code != exitOK || f == nil || f.Grade != model.GradePossible {
+			t.Errorf("%s: exit code %d, %+v", state, code, f)
 		}
 	}
-	must(t, tool.Wait())
-	if named == 0 {
-		t.Error("no check named the backup")
-	}
+	_, err = io.Copy(io.Discard, stream)
+	must(t, errors.Join(err, tool.Wait()))
 }
 
 func TestReadsBesideARealWriterAreCalledStale(t *testing.T) {

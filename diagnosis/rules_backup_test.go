@@ -48,6 +48,7 @@ func TestABackupIsOneNoticeUnlessItHurts(t *testing.T) {
 	})
 	dump := thread(model.Process{ID: 42, User: "ann", Host: "db3", Command: "Query", Query: "SELECT /*!40001 SQL_NO_CACHE */ * FROM t"})
 	account := thread(model.Process{ID: 42, User: "mariabackup", Host: "localhost", Command: "Sleep"})
+	local := thread(model.Process{ID: 42, User: "root", Host: "localhost", Command: "Sleep"})
 	globalLock := func(_ int, _, _, c *model.Node) { holdLock(c, "BACKUP_FTWRL2", "") }
 	otherLock := func(_ int, _, _, c *model.Node) {
 		c.Sample.Slow.Locks.Known = append(c.Sample.Slow.Locks.Known, model.Lock{Thread: 9, Kind: model.LockBackup, Mode: "BACKUP_FTWRL2"})
@@ -82,6 +83,8 @@ func TestABackupIsOneNoticeUnlessItHurts(t *testing.T) {
 		"beside the lock of another": {12, together(backupStage("BACKUP_START"), otherLock, paused), "warning read-lock"},
 		"no list of locks":           {40, together(blind, paused), "notice backup"},
 		"no list, but its account":   {1, together(blind, account), "notice backup"},
+		"no list, but its sessions":  {1, together(blind, local, local, local), "notice backup"},
+		"no list, and a local DBA":   {12, together(blind, local), ""},
 		"no list, and no sign":       {12, blind, ""},
 		"only its account":           {12, account, ""},
 		"it catches up":              {12, ends, "notice backup"},

@@ -71,8 +71,8 @@ func backupOn(v *rule.View, n *model.Node) *runningBackup {
 	return b
 }
 
-// guess finds a backup without the list of locks, on a server where one has run since its start: by the name of its
-// account, or because the node has paused itself.
+// guess finds a backup without the list of locks, on a server where one has run since its start: by its sessions, or
+// because the node has paused itself.
 func (b *runningBackup) guess(v *rule.View, n *model.Node) bool {
 	if locks := n.Sample.Slow.Locks; n.Status().BackupStatements.V == 0 || locks == nil || locks.Metadata {
 		return false
@@ -80,11 +80,30 @@ func (b *runningBackup) guess(v *rule.View, n *model.Node) bool {
 	b.guessed = true
 	rows := n.Sample.Processes.Rows
 	for i := range rows {
-		if p := &rows[i]; strings.Contains(strings.ToLower(p.User), "backup") && !threads.OwnThread(p, n.Sample) {
+		if p := &rows[i]; likeBackupTool(n, p) && !threads.OwnThread(p, n.Sample) {
 			b.ID, b.Thread, b.Age = p.ID, p, max(b.Age, p.Time)
 		}
 	}
 	return b.Thread != nil || pausedByLock(v, n)
+}
+
+// likeBackupTool reports whether a session's account is named for backups, or it looks like mariadb-backup since 10.11.8:
+// that opens several local sessions without a schema, and goes through five stages.
+func likeBackupTool(n *model.Node, p *model.Process) bool {
+	const stages, sessions = 5, 3
+	if strings.Contains(strings.ToLower(p.User), "backup") {
+		return true
+	}
+	if n.Status().BackupStatements.V%stages == 0 || p.Host != "localhost" || p.DB != "" || p.User == n.Sample.Server.User {
+		return false
+	}
+	alike := 0
+	for i := range n.Sample.Processes.Rows {
+		if o := &n.Sample.Processes.Rows[i]; o.User == p.User && o.Host == p.Host && o.DB == "" {
+			alike++
+		}
+	}
+	return alike >= sessions
 }
 
 // owns reports whether a lock is the backup's. A parallel dump takes it on one connection, and reads on others.
