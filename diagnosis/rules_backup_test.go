@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -90,7 +91,8 @@ func TestABackupIsOneNoticeUnlessItHurts(t *testing.T) {
 		"it catches up":              {12, ends, "notice backup"},
 	} {
 		s := diagnosed(Rules(), c.seconds, c.do)
-		if got := ids(s); got != c.want || (len(s.Findings) > 0 && s.Headline.Level != s.Findings[0].Level) {
+		warns := s.Headline.Level >= model.LevelWarning
+		if got := ids(s); got != c.want || warns != strings.HasPrefix(c.want, "warning") {
 			t.Errorf("%s: %q and %+v, not %q", name, got, s.Headline, c.want)
 		}
 	}

@@ -20,10 +20,10 @@ type Slow struct {
 	Usage        *Usage        `json:"usage,omitempty"`
 	Deadlocks    *Deadlocks    `json:"deadlocks,omitempty"`
 	Conflicts    *Conflicts    `json:"conflicts,omitempty"`
+	CausalRead   *CausalRead   `json:"causal_read,omitempty"`
 	Indexes      *Indexes      `json:"-"` // findings carry what matters of them
 	Tallies      *Tallies      `json:"-"` // findings carry what matters of them
 	Grants       *Grants       `json:"-"` // only plans need them
-	CausalRead   *CausalRead   `json:"-"` // only measured while it is shown
 
 	// The summaries are not stored: Top queries samples the threads of the past.
 	ByAccount *Summary `json:"-"`
@@ -43,7 +43,7 @@ type Reading struct {
 // CausalRead is how long a read with wsrep_sync_wait=1 waited for the node to apply what the cluster had committed.
 type CausalRead struct {
 	Reading
-	Waited time.Duration // without the round trip to the server
+	Waited time.Duration `json:"waited_ns"` // without the round trip to the server
 }
 
 // Subject identifies a part of Slow; panes declare the ones they need.

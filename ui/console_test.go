@@ -46,7 +46,7 @@ func TestPaneKeysAndTabGoThroughThePanes(t *testing.T) {
 		const settings = model.SubjectSettings | model.SubjectVariables
 		const locks = 84 | model.SubjectDeadlocks | model.SubjectConflicts
 		const members = model.SubjectMembers
-		const nodes = members | model.SubjectVariables | model.SubjectUsage
+		const nodes = members | model.SubjectVariables | model.SubjectUsage | model.SubjectCausalRead
 		want := []model.Subject{members, nodes, 23, 84, 28, locks, settings, 0, members, 0, nodes, members}
 		for _, w := range want {
 			select {

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,13 +17,14 @@ func TestABadDeploymentIsOneFindingUntilItIsRolledBack(t *testing.T) {
 		if began.IsZero() {
 			began = snap.At
 		}
+		// The shop reads on all nodes, and takes a dump now and then.
+		f := slices.DeleteFunc(slices.Clone(snap.Findings), func(f model.Finding) bool { return f.Rule == "stale-reads" || f.Rule == "backup" })
 		switch at := snap.At.Sub(began); {
 		case at > 25*time.Second && at < 74*time.Second:
-			f := snap.Findings
 			if len(f) != 1 || f[0].Rule != "statement-changed" || len(f[0].Nodes) != 3 || !strings.Contains(f[0].Title, "cart_items") {
 				t.Errorf("at %v: %s", at, snap.Headline.Text)
 			}
-		case (at < 8*time.Second || at > 92*time.Second) && len(snap.Findings) > 0:
+		case (at < 8*time.Second || at > 92*time.Second) && len(f) > 0:
 			t.Errorf("at %v: %s", at, snap.Headline.Text)
 		}
 	})

@@ -95,7 +95,7 @@ func TestOnlyPeersThatAnswerAreCompared(t *testing.T) {
 
 func TestSectionsFoldAndSayWhatTheyHide(t *testing.T) {
 	w := cluster(3).on("db2", 0, withVariable("max_connections", "9")).on("db2", 0, withVariable("wsrep_sync_wait", "1"))
-	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
+	watch(t, w, console.Options{}, 80, 25, func(s *screen) {
 		s.Tick(1).Press("2").marks("max_connections", "db2").Lacks("wsrep_on").Has("  receive queue")
 		s.Press(" ").Lacks("  receive queue").Press(" ").Has("  receive queue")
 		s.click("Variables").Press("PgDn").Has("wsrep_on").click("Variables").Lacks("  max_connections")

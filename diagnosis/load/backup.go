@@ -190,6 +190,9 @@ func (b *runningBackup) finding(n *model.Node, began time.Time, age time.Duratio
 	case b.holds:
 		f.Title += "; the node has applied nothing for " + phrase.Span(max(b.held, time.Second))
 	}
+	if n.Synced() && !b.holds { // the verdict has nothing to explain
+		f.Kind = model.KindStanding
+	}
 	if !b.harmless() {
 		f.Level, f.Kind = model.LevelWarning, model.KindFault
 		f.Do = []string{"Send the clients of " + n.Name + " to another node.", "Read the log of the backup job: its target may be slow or full."}
