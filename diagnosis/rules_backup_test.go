@@ -49,6 +49,7 @@ func TestABackupIsOneNoticeUnlessItHurts(t *testing.T) {
 	})
 	dump := thread(model.Process{ID: 42, User: "ann", Host: "db3", Command: "Query", Query: "SELECT /*!40001 SQL_NO_CACHE */ * FROM t"})
 	account := thread(model.Process{ID: 42, User: "mariabackup", Host: "localhost", Command: "Sleep"})
+	idle := func(_ int, _, _, c *model.Node) { c.Process(42).Time = 2 * time.Minute }
 	local := thread(model.Process{ID: 42, User: "root", Host: "localhost", Command: "Sleep"})
 	globalLock := func(_ int, _, _, c *model.Node) { holdLock(c, "BACKUP_FTWRL2", "") }
 	otherLock := func(_ int, _, _, c *model.Node) {
@@ -78,6 +79,7 @@ func TestABackupIsOneNoticeUnlessItHurts(t *testing.T) {
 		"its first second":           {1, backupStage("BACKUP_START"), "notice backup"},
 		"its last lock":              {40, last, "notice backup"},
 		"its last lock, for long":    {70, last, "warning read-lock"},
+		"long before we came":        {4, together(last, idle), "warning read-lock"},
 		"a writer waits":             {12, together(last, writer), "warning read-lock"},
 		"a dump with a read lock":    {12, together(dump, globalLock, paused), "notice backup"},
 		"desynced by its script":     {400, together(dump, byHand), "notice backup"},

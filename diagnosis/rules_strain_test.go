@@ -272,7 +272,7 @@ func TestAPurgeThatFallsBehindNamesItsHolder(t *testing.T) {
 		"an idle reader":      {together(long, holding(time.Hour, "", 0)), "warning history-list", "42 db2 2.0 1h", true},
 		"early":               {together(unpurged(2e5, 500), holding(5*time.Minute, "", 0)), "notice history-list", "42 db2 0.2 5m", true},
 		"a report":            {together(long, holding(time.Hour, "SELECT * FROM t", 0)), "warning history-list", "42 db2", false},
-		"a dump":              {together(long, holding(time.Hour, dump, 0)), "notice backup, notice history-list", "db2", false},
+		"a dump":              {together(long, holding(time.Hour, dump, 0)), "notice history-list, notice backup", "db2", false},
 		"idle with locks":     {together(long, holding(time.Hour, "", 5)), "warning idle-transaction", "42 db2", true},
 		"too young":           {together(long, holding(90*time.Second, "", 0)), "notice history-list", "db2 has", false},
 		"without a read view": {together(long, holding(time.Hour, "", 0, 42)), "notice history-list", "db2 has", false},

@@ -64,11 +64,21 @@ func backupOn(v *rule.View, n *model.Node) *runningBackup {
 		b.held = 0
 		return b
 	}
-	b.holds, b.held, b.hurts = true, max(b.held, n.Behind), clientsStall(n)
-	if owner != nil && owner.Thread != nil { // it took the lock before its present statement or pause
-		b.held = max(b.held, owner.Thread.Time)
-	}
+	b.holds, b.held, b.hurts = true, max(b.held, b.lockAge(n, owner)), clientsStall(n)
 	return b
+}
+
+// lockAge tells a process that has just started for how long the backup has held its node.
+func (b *runningBackup) lockAge(n *model.Node, owner *threads.Owner) time.Duration {
+	switch {
+	case b.Lock != "" && b.Thread != nil: // idle since its last stage began
+		return b.Thread.Time
+	case b.Lock != "":
+		return 0
+	case owner != nil: // a dump locks at its start
+		return b.Age
+	}
+	return n.Behind // only an estimate from the rate of writes
 }
 
 // guess finds a backup without the list of locks, on a server where one has run since its start: by its sessions, or
