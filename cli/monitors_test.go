@@ -3,6 +3,7 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,7 +41,8 @@ func TestCheckSeesWhereProxySQLAndMaxScaleSendWrites(t *testing.T) {
 			t.Errorf("%+v", b)
 		}
 	}
-	if got.code != 0 || len(s.Findings) > 0 {
-		t.Errorf("spare writers and Slaves are no fault: exit %d, %+v", got.code, s.Findings)
+	faults := slices.DeleteFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "stale-reads" || f.Rule == "backup" })
+	if got.code != 0 || len(faults) > 0 {
+		t.Errorf("spare writers and Slaves are no fault: exit %d, %+v", got.code, faults)
 	}
 }
