@@ -57,6 +57,8 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 		v.text = s.Nodes[i].Name + " has not answered yet; " + v.text
 	case !s.Looking && s.Pending && s.Suspected >= model.LevelWarning:
 		v.text = "signs of trouble come and go, watch it in the console; " + v.text
+	case s.Looking:
+		v.text = "the members, pods or backups are still being read, so try again; " + v.text
 	}
 	v.code = exitUnknown
 	if s.AllUnreachable() {

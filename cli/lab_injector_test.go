@@ -374,6 +374,13 @@ func (truth incident) judgeLevel(s *model.Snapshot, code int) (wrongs []string) 
 	return wrongs
 }
 
+func titlesOf(s *model.Snapshot) (all []string) {
+	for i := range s.Findings {
+		all = append(all, s.Findings[i].LevelName()+": "+s.Findings[i].Title)
+	}
+	return all
+}
+
 func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
 	s, grid := newSite(t), append(volumeFaults(), otherFaults...)
 	for name, want := range map[string]model.Cause{
@@ -414,7 +421,7 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 			t.Logf("  %-4s node %d cause %d of %d: %s", how, now.rightNode-before.rightNode, now.rightCause-before.rightCause,
 				now.suffered-before.suffered, snapshot.Headline.Text)
 			for _, wrong := range wrongs {
-				t.Errorf("  WRONG in seed %d, %s: %s", seed, how, wrong)
+				t.Errorf("  WRONG in seed %d, %s: %s; all findings: %q", seed, how, wrong, titlesOf(snapshot))
 			}
 		}
 	}
