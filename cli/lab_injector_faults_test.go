@@ -132,7 +132,7 @@ var otherFaults = []fault{
 	sets("read_only", "ON", "OFF", onWriter, "read-only"),
 	sets("wsrep_reject_queries", "ALL", "NONE", anywhere, "rejects-queries", "turns-away"),
 	sets("max_statement_time", "0.02", "0", onWriter),
-	sets("binlog_commit_wait_usec = 3000000, GLOBAL binlog_commit_wait_count", "500", "0", anywhere),
+	sets("binlog_commit_wait_usec = 3000000, GLOBAL binlog_commit_wait_count", "500", "0", anywhere, string(model.CauseCommitWait)),
 }
 
 // busy is what may be said of nodes that share their processors with a heavy load.

@@ -105,6 +105,12 @@ var bottlenecks = []struct {
 		appliersIn(c, inCommit, "")
 		c.Host.DiskLimit, c.Host.DiskLimitRate, c.Host.DiskLimitUsed = model.LimitWrites, model.N(40), model.R(1)
 	}},
+	{"commit wait", model.CauseCommitWait, true, func(_, _, c *model.Node) {
+		slowSyncs(c)
+		modeltest.Set(c, "log_bin", "ON")
+		modeltest.Set(c, "binlog_commit_wait_count", "500")
+		modeltest.Set(c, "binlog_commit_wait_usec", "1000000")
+	}},
 	{"durability", model.CauseDurability, true, func(a, b, c *model.Node) {
 		slowSyncs(c)
 		modeltest.Set(a, "innodb_flush_log_at_trx_commit", "2")

@@ -20,6 +20,7 @@ const (
 	CauseDisk       Cause = "disk"
 	CauseAppliers   Cause = "appliers"
 	CauseNetwork    Cause = "network"
+	CauseCommitWait Cause = "commit-wait" // for others, to write them to the binary log together
 )
 
 // The causes that stop a node, or make its transactions fail.
@@ -65,6 +66,8 @@ func (c Cause) Label() string {
 		return "few appliers"
 	case CauseNetwork:
 		return "network"
+	case CauseCommitWait:
+		return "commit wait"
 	case CauseVolume:
 		return "disk hangs"
 	case CauseHook:

@@ -28,6 +28,7 @@ var candidates = []candidate{
 	{model.CauseColdPool, coldPool, []*figure{misses, pendingReads, poolFree, poolSize, diskBusy}},
 	{model.CauseSmallPool, smallPool, []*figure{misses, pendingReads, poolFree, poolSize, diskBusy}},
 	{model.CauseRedo, smallRedoLog, []*figure{checkpoint, redoWritten, diskBusy}},
+	{model.CauseCommitWait, commitWait, []*figure{fsyncs, diskBusy}},
 	{model.CauseNetwork, network, []*figure{answer}},
 	{model.CauseDurability, durability, []*figure{fsyncs, diskLatency, diskBusy}},
 	{model.CauseDisk, slowDisk, []*figure{diskLatency, diskBusy, diskLimit, fsyncs, pendingReads, checkpoint, answer}},

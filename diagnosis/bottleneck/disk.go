@@ -85,6 +85,22 @@ func durability(c *comparison) *rule.Bottleneck {
 	}
 }
 
+// commitWait finds a group commit that waits for more transactions than the node has, and for long.
+func commitWait(c *comparison) *rule.Bottleneck {
+	const count, wait, long = "binlog_commit_wait_count", "binlog_commit_wait_usec", 100_000
+	wanted, micros := model.ParseNum(c.own.Setting(count)).V, model.ParseNum(c.own.Setting(wait)).V
+	logs := model.ParseFlag(c.own.Setting("log_bin")) == model.On
+	if !logs || wanted <= c.own.Status().ThreadsRunning.V || micros < long || !c.boundByCommits() {
+		return nil
+	}
+	return &rule.Bottleneck{
+		Says:     fmt.Sprintf("delays each commit by up to %s, %s=%d", millis(float64(micros)/1000), count, wanted),
+		Why:      "A commit waits until that many are ready to be written together, and so many never are.",
+		Do:       []string{"Set " + count + " to 0 on " + c.own.Name + ", or lower " + wait + " to a few thousand."},
+		Evidence: []model.Evidence{c.commitEvidence(), rule.Reported(c.own.Node, wait, c.own.Setting(wait))},
+	}
+}
+
 // redoSize returns the variable that sets the size of a node's redo log, and its value.
 func redoSize(n *model.Node) (string, model.Num) {
 	if capacity := model.ParseNum(n.Setting("innodb_redo_log_capacity")); capacity.Known {
