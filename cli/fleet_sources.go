@@ -31,7 +31,9 @@ func withHungSource(ctx context.Context, s *model.Snapshot, t *config.Target) *m
 		hung := mark.Finding(model.Finding{
 			Rule: f.Rule, About: f.About, Nodes: f.Nodes, Since: f.Since, Grade: f.Grade, Level: model.LevelWarning, Kind: model.KindFault,
 			Title: f.About + ", a source of replication, takes connections but does not answer", Why: f.Why, Evidence: f.Evidence,
-			Do: []string{"Check that server and its host. To watch it, add it to the seeds of this cluster, or give it a section of its own."},
+			Do: []string{
+				"Check that server and its host. To watch it, add it to the seeds of this cluster, or give it a section of its own.",
+			},
 		})
 		out := *s
 		out.Findings = slices.Concat([]model.Finding{hung}, s.Findings[:i], s.Findings[i+1:])

@@ -105,7 +105,8 @@ var otherFaults = []fault{
 	{
 		name: "a long ALTER", causes: claims(model.CauseSchemaChange, "ddl-stall"), spreads: true,
 		inject: func(r *staging, n *cluster.Node) { // it computes for long, and writes little
-			r.send(n, "ALTER TABLE shop.spare ADD slow int DEFAULT (BENCHMARK(2e7, MD5(id)) + id), FORCE", "ALTER TABLE shop.spare DROP slow")
+			r.send(n, "ALTER TABLE shop.spare ADD slow int DEFAULT (BENCHMARK(2e7, MD5(id)) + id), FORCE",
+				"ALTER TABLE shop.spare DROP slow")
 		},
 	},
 	{
@@ -155,11 +156,13 @@ func sets(variable, value, usual string, where place, causes ...string) fault {
 
 // bystanders do no harm.
 var bystanders = []fault{
-	{name: "a node is down", place: besideWriter, effects: append(claims("last-survivor", "no-crash-survived"), gone...),
+	{
+		name: "a node is down", place: besideWriter, effects: append(claims("last-survivor", "no-crash-survived"), gone...),
 		inject: func(r *staging, n *cluster.Node) {
 			must(r.T, n.Stop(r.Context()))
 			r.undo(func() error { return n.Start(context.Background()) })
-		}},
+		},
+	},
 	{name: "a backup", effects: claims("backup"), inject: func(r *staging, n *cluster.Node) {
 		r.hold(n, "BACKUP STAGE START", "BACKUP STAGE FLUSH")
 	}},

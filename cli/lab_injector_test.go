@@ -49,7 +49,8 @@ func newSite(t *testing.T) *site {
 	c, err := cluster.New(ctx, 3, cluster.WithLifetime(3*time.Hour), cluster.WithOption("log_slave_updates", "ON"),
 		cluster.WithOption("sync_binlog", "1"), cluster.WithOption("innodb_flush_log_at_trx_commit", "1"),
 		cluster.WithOption("wsrep_slave_threads", "2"), cluster.WithOption("innodb_buffer_pool_size", "64M"),
-		cluster.WithOption("slow_query_log", "ON"), cluster.WithOption("long_query_time", "0"), cluster.WithOption("log_slow_rate_limit", "20"),
+		cluster.WithOption("slow_query_log", "ON"), cluster.WithOption("long_query_time", "0"),
+		cluster.WithOption("log_slow_rate_limit", "20"),
 		cluster.WithOption("max_binlog_size", "8M"), cluster.WithOption("binlog_expire_logs_seconds", "5"))
 	must(t, err)
 	s := &site{c: c, volumes: map[string]*cluster.Volume{}, hook: filepath.Join(c.Dir, "notify")}

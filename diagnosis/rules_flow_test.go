@@ -214,7 +214,8 @@ func TestFlowControlIsFoundWithItsBrakeAndTheReason(t *testing.T) {
 			},
 		},
 		{
-			rule: "flow-control-standstill", name: "no size is known", reason: model.BecauseStuck, facts: "90% db3", level: model.LevelCritical,
+			rule: "flow-control-standstill", name: "no size is known", reason: model.BecauseStuck, facts: "90% db3",
+			level: model.LevelCritical,
 			bad: func(_ int, a, b, c *model.Node) {
 				modeltest.Throttle(0.9, 40, a, b, c)
 				c.Sample.Status.LastCommitted = model.N(100_000)

@@ -71,7 +71,9 @@ func TestACrowdOfWritersThatWaitsWhileNothingCommitsIsCritical(t *testing.T) {
 		s := diagnosed(Rules(), 12, func(i int, a, b, c *model.Node) {
 			halted(i, a, b, c)
 			for id := range uint64(clients) {
-				p := model.Process{ID: 100 + id, User: "app", Command: "Query", State: "Logging slow query", Query: "COMMIT", Time: time.Minute}
+				p := model.Process{
+					ID: 100 + id, User: "app", Command: "Query", State: "Logging slow query", Query: "COMMIT", Time: time.Minute,
+				}
 				a.Sample.Processes.Rows = append(a.Sample.Processes.Rows, p)
 			}
 		})

@@ -39,40 +39,14 @@ const (
 // Decided reports whether a bottleneck is named.
 func (c Cause) Decided() bool { return c != "" && c != CauseUndecided }
 
-// Label names a decided cause in at most 12 characters, and is "" for any other.
-func (c Cause) Label() string {
-	switch c {
-	case CauseSwap:
-		return "swapping"
-	case CauseIndex:
-		return "lacks index"
-	case CauseKeyless:
-		return "no key"
-	case CauseStatements:
-		return "own queries"
-	case CauseColdPool:
-		return "cold pool"
-	case CauseSmallPool:
-		return "small pool"
-	case CauseRedo:
-		return "redo log"
-	case CauseDurability:
-		return "durability"
-	case CauseSteal, CauseNeighbour, CauseCores:
-		return "short of CPU"
-	case CauseDisk:
-		return "slow disk"
-	case CauseAppliers:
-		return "few appliers"
-	case CauseNetwork:
-		return "network"
-	case CauseCommitWait:
-		return "commit wait"
-	case CauseVolume:
-		return "disk hangs"
-	case CauseHook:
-		return "script hangs"
-	case CauseUndecided, CauseLock, CauseSchemaChange, CauseLarge, CauseDiskFull, CauseSilent, CauseDeadlock, CauseWriters: // the rule says more
-	}
-	return ""
+// Label names a cause in at most 12 characters, or is "".
+func (c Cause) Label() string { return causeLabels[c] }
+
+// causeLabels leaves out the causes about which the rule says more.
+var causeLabels = map[Cause]string{
+	CauseSwap: "swapping", CauseIndex: "lacks index", CauseKeyless: "no key", CauseStatements: "own queries",
+	CauseColdPool: "cold pool", CauseSmallPool: "small pool", CauseRedo: "redo log", CauseDurability: "durability",
+	CauseSteal: "short of CPU", CauseNeighbour: "short of CPU", CauseCores: "short of CPU",
+	CauseDisk: "slow disk", CauseAppliers: "few appliers", CauseNetwork: "network", CauseCommitWait: "commit wait",
+	CauseVolume: "disk hangs", CauseHook: "script hangs",
 }

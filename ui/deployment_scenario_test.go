@@ -18,7 +18,8 @@ func TestABadDeploymentIsOneFindingUntilItIsRolledBack(t *testing.T) {
 			began = snap.At
 		}
 		// The shop reads on all nodes, and takes a dump now and then.
-		f := slices.DeleteFunc(slices.Clone(snap.Findings), func(f model.Finding) bool { return f.Rule == "stale-reads" || f.Rule == "backup" })
+		usual := func(f model.Finding) bool { return f.Rule == "stale-reads" || f.Rule == "backup" }
+		f := slices.DeleteFunc(slices.Clone(snap.Findings), usual)
 		switch at := snap.At.Sub(began); {
 		case at > 25*time.Second && at < 74*time.Second:
 			if len(f) != 1 || f[0].Rule != "statement-changed" || len(f[0].Nodes) != 3 || !strings.Contains(f[0].Title, "cart_items") {

@@ -205,7 +205,9 @@ func (b *runningBackup) finding(n *model.Node, began time.Time, age time.Duratio
 	}
 	if !b.harmless() {
 		f.Level, f.Kind = model.LevelWarning, model.KindFault
-		f.Do = []string{"Send the clients of " + n.Name + " to another node.", "Read the log of the backup job: its target may be slow or full."}
+		f.Do = []string{
+			"Send the clients of " + n.Name + " to another node.", "Read the log of the backup job: its target may be slow or full.",
+		}
 	}
 	if b.guessed {
 		f.Title = "Perhaps a" + strings.TrimPrefix(f.Title, "A")

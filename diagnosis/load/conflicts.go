@@ -37,6 +37,9 @@ func conflicts(v *rule.View) []model.Finding {
 		f.Evidence = append(f.Evidence, rule.Conflicts(n))
 		countWriters(n, where)
 	}
+	writers := v.Select(func(n *model.Node) bool { // one that writes little commits nothing in most ticks
+		return v.Past.Spells.Lately(rule.Spell{What: "replicates rows", About: n.ID}, n.Up() && commitsOrFails(n))
+	})
 	part := lost / (lost + commits)
 	if lost < notice || part < share {
 		return nil
@@ -48,7 +51,7 @@ func conflicts(v *rule.View) []model.Finding {
 	if lost >= warning && part >= 5*share {
 		f.Level = model.LevelWarning
 	}
-	if writers := v.Select(func(n *model.Node) bool { return n.Up() && commitsOrFails(n) }); len(writers) < 2 {
+	if len(writers) < 2 {
 		return []model.Finding{withOneWriter(v, f, lost, part)}
 	}
 	f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail because nodes write the same rows",
@@ -84,9 +87,11 @@ func withOneWriter(v *rule.View, f model.Finding, lost, part float64) model.Find
 	f.Why = "Each TRUNCATE, CREATE, ALTER or DROP rolls back the open transactions that use its table, even with IF NOT EXISTS. " +
 		"Their clients get a deadlock error. Applications that do not retry lose data."
 	f.Do = []string{"Find the code that changes the schema while it serves requests. Use DELETE for TRUNCATE, and create tables only once."}
-	f.Evidence = append(f.Evidence, rule.Fact("", "write-sets without a commit", fmt.Sprintf("%.1f a second; only one node commits rows", changes)))
+	seen := fmt.Sprintf("%.1f a second; only one node commits rows", changes)
+	f.Evidence = append(f.Evidence, rule.Fact("", "write-sets without a commit", seen))
 	if unread || changes == 0 {
-		f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail", nodeList(v, f.Nodes), lost, phrase.Percent(part))
+		f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail",
+			nodeList(v, f.Nodes), lost, phrase.Percent(part))
 		f.Cause, f.Rivals = model.CauseUndecided, []model.Rival{
 			{Cause: "schema changes abort them", Check: "Com_truncate, Com_create_table or Com_alter_table grow"},
 			{Cause: "another node writes the same rows", Check: "its wsrep_local_commits grows"},

@@ -158,7 +158,8 @@ func runningChange(v *rule.View, s *stop) *cause {
 		}
 		out := &cause{
 			id: model.CauseSchemaChange, text: c.Draft(),
-			why: "A schema change runs on all nodes at the same point in the write-set order, and no node commits anything after it until it is done.",
+			why: "A schema change runs on all nodes at the same point in the write-set order, " +
+				"and no node commits anything after it until it is done.",
 			do: []string{
 				"Let it finish if the writers can wait: killing it on one node leaves the nodes different.",
 				"Check its progress to estimate the wait. It takes as long as copying the table.",
@@ -192,7 +193,8 @@ func silentMember(v *rule.View, _ *stop) *cause {
 			continue
 		}
 		return &cause{
-			id: model.CauseSilent, text: judge.Absence(v.Snapshot, []*model.Node{n}) + "; the cluster may wait for it", nodes: []string{n.ID},
+			id: model.CauseSilent, nodes: []string{n.ID},
+			text: judge.Absence(v.Snapshot, []*model.Node{n}) + "; the cluster may wait for it",
 			rivals: []model.Rival{
 				{Cause: n.Name + " is down or cut off", Check: "the group drops it within seconds, and writes go on"},
 				{Cause: n.Name + " runs, but applies nothing", Check: "it stays a member, and flow control pauses the writers"},

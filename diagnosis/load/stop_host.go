@@ -34,12 +34,14 @@ func volumeWait(n *model.Node, w model.HostWait) *cause {
 		text: n.Name + " waits for " + what + ", which does not answer",
 		why:  "A thread of its server sleeps in the kernel until the volume answers. No signal can end that sleep.",
 		do: []string{
-			"On the host of " + n.Name + ", look at " + where + ": dmesg for a failed device or network storage, and whether a snapshot has frozen it.",
+			"On the host of " + n.Name + ", look at " + where + ": dmesg for a failed device or network storage, " +
+				"and whether a snapshot has frozen it.",
 			"Do not restart the server: it cannot end while it waits. It goes on by itself when the volume answers.",
 			"If that takes too long and the others keep quorum without it, power off the host: writes resume when it has left the group.",
 		},
 		evidence: []model.Evidence{
-			rule.Reported(n, "in uninterruptible sleep", "a thread, for at least "+phrase.Span(w.For)+", on "+cmp.Or(w.File, "a file that is not known")),
+			rule.Reported(n, "in uninterruptible sleep",
+				"a thread, for at least "+phrase.Span(w.For)+", on "+cmp.Or(w.File, "a file that is not known")),
 		},
 	}
 }
@@ -54,10 +56,13 @@ func programWait(n *model.Node, w model.HostWait) *cause {
 		text: fmt.Sprintf("%s waits for %s, process %d", n.Name, what, w.Process),
 		why:  "The server runs wsrep_notify_cmd when the membership or its own state changes, and applies nothing until that has ended.",
 		do: []string{
-			fmt.Sprintf("On the host of %s, see with ps what process %d and its children wait for. If you end them, the server goes on.", n.Name, w.Process),
+			fmt.Sprintf("On the host of %s, see with ps what process %d and its children wait for. ", n.Name, w.Process) +
+				"If you end them, the server goes on.",
 			"Have the script give up after a few seconds, or do its work in the background.",
 		},
-		evidence: []model.Evidence{rule.Reported(n, "child process", fmt.Sprintf("%d (%s), for %s", w.Process, w.Program, phrase.Span(w.For)))},
+		evidence: []model.Evidence{
+			rule.Reported(n, "child process", fmt.Sprintf("%d (%s), for %s", w.Process, w.Program, phrase.Span(w.For))),
+		},
 	}
 }
 

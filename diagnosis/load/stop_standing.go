@@ -45,9 +45,11 @@ func standingAdvice(n *model.Node) []string {
 }
 
 func standingRivals(n *model.Node) []model.Rival {
-	rivals := []model.Rival{{Cause: "one of its volumes does not answer", Check: "ps -eLo stat,comm on its host shows a thread of the server in state D"}}
+	rivals := []model.Rival{
+		{Cause: "one of its volumes does not answer", Check: "ps -eLo stat,comm on its host shows a thread of the server in state D"},
+	}
 	if n.Setting("wsrep_notify_cmd") != "" {
 		rivals = append(rivals, model.Rival{Cause: "its wsrep_notify_cmd does not end", Check: "ps shows it as a child of the server"})
 	}
-	return append(rivals, model.Rival{Cause: "the server hangs, or waits on purpose", Check: "its host is idle. Compare its settings with its peers'"})
+	return append(rivals, model.Rival{Cause: "the server hangs, or waits on purpose", Check: "its host is idle"})
 }

@@ -49,7 +49,8 @@ func TestTheAdvisedIndexMendsTheBadDeployment(t *testing.T) {
 			t.Errorf("after each node: %v", then)
 		}
 		time.Sleep(25 * time.Second)
-		if s = <-feed.Snapshots(); len(s.Findings) > 0 {
+		s = <-feed.Snapshots()
+		if slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Kind != model.KindStanding }) {
 			t.Errorf("afterwards: %s", s.Headline.Text)
 		}
 	})
