@@ -211,7 +211,11 @@ func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapsh
 			continue
 		}
 		x.missing++
-		if x.confirmed && x.missing < max(d.rule(key.Rule).Clear, 1) {
+		kept := d.rule(key.Rule).Gap
+		if x.confirmed {
+			kept = d.rule(key.Rule).Clear - 1
+		}
+		if x.missing <= kept {
 			continue
 		}
 		delete(d.seen, key)

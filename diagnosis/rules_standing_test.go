@@ -99,3 +99,17 @@ func TestSeveralWritersNeedTwoNodesThatCommit(t *testing.T) {
 		}
 	}
 }
+
+func TestConflictsThatComeInBurstsAreFound(t *testing.T) {
+	for every, want := range map[int]bool{2: true, 3: true, 6: false} {
+		s := diagnosed(ownRules(), 30, func(i int, first, _, _ *model.Node) {
+			first.Rates.LocalCommits, first.Rates.BFAborts = model.R(20), model.R(0)
+			if i%every == 0 {
+				first.Rates.BFAborts = model.R(10)
+			}
+		})
+		if got := findingOf(s, "conflicts") != nil; got != want {
+			t.Errorf("in one of %d snapshots: found %t", every, got)
+		}
+	}
+}

@@ -27,7 +27,10 @@ var Rules = rule.Table([]rule.Rule{
 		ID: "saturated", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 4, Covers: []string{"slow-answer"},
 		Causes: rule.Causes{Local: []string{"statement-changed"}}, Source: "measured on MariaDB 10.11", Find: saturated,
 	},
-	{ID: "conflicts", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 10, Source: "galera#391; mysql-wsrep#140", Find: conflicts},
+	{
+		ID: "conflicts", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Gap: 2, Clear: 10,
+		Source: "galera#391; mysql-wsrep#140", Find: conflicts,
+	},
 	{
 		ID: "turns-away", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Covers: []string{"connections"},
 		Source: "ER_CON_COUNT_ERROR, ER_TOO_MANY_USER_CONNECTIONS, wsrep_ready", Find: findRejectedClients,

@@ -15,7 +15,9 @@ type Rule struct {
 	// Confirm is how many consecutive snapshots must show a finding before it is reported, and Clear how many must lack
 	// it before it is withdrawn; 0 counts as 1.
 	Confirm, Clear int
-	Recover        bool // copied to its findings
+	// Gap is how many snapshots in a row may lack an unconfirmed finding that comes in bursts.
+	Gap     int
+	Recover bool // copied to its findings
 	// Covers lists less specific rules that are suppressed while this one has a finding.
 	Covers []string
 	// Causes makes the rule a symptom: what clients experience, whatever the reason. A finding of one of these rules
