@@ -159,7 +159,7 @@ func (r *staging) repeat(n *cluster.Node, clients int, pause time.Duration, tran
 		for _, w := range witness {
 			w(time.Since(began), err)
 		}
-		time.Sleep(pause)
+		time.Sleep(pause/2 + rand.N(pause+1)) // with equal pauses, clients fall into step and stop meeting each other
 	}
 	for i := range clients {
 		statements := strings.Split(strings.ReplaceAll(transaction, "#", strconv.Itoa(i+1)), "; ")
