@@ -113,3 +113,19 @@ func TestConflictsThatComeInBurstsAreFound(t *testing.T) {
 		}
 	}
 }
+
+func TestALockWithoutAKnownHolderIsShownOnlyIfNoServerThreadCouldHoldIt(t *testing.T) {
+	for state, want := range map[string]model.Grade{
+		"Waiting for table metadata lock": model.GradePossible, "Waiting for backup lock": model.GradeShown,
+	} {
+		s := diagnosed(ownRules(), 12, func(i int, first, second, third *model.Node) {
+			stuck(first, 3, halted(i, first, second, third))
+			second.Sample.Status.RecvQueue, second.Rates.Committed = model.N(4), model.R(0)
+			applier := model.Process{ID: 2, User: "system user", Command: "Sleep", State: state, Time: time.Minute}
+			second.Sample.Processes.Rows = append(second.Sample.Processes.Rows, applier)
+		})
+		if f := findingOf(s, "no-writes"); f == nil || f.Cause != model.CauseLock || f.Grade != want {
+			t.Errorf("%s: %+v", state, f)
+		}
+	}
+}

@@ -94,6 +94,9 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 		Evidence: append([]model.Evidence{rule.Fact("", "paused share, from wsrep_flow_control_paused_ns", phrase.Percent(f.Paused.V))}, flowEvidence(b, n)...),
 	}
 	out.Evidence, out.Rivals = append(out.Evidence, advice.evidence...), advice.rivals
+	if b.Reason == model.BecauseLock && b.Holder == 0 && out.Rivals == nil {
+		out.Rivals = holderRivals(n)
+	}
 	if c := hostWait(n); c != nil {
 		out.Title, out.Cause, out.Rivals = pausedTitle(f.Paused.V)+": "+c.text, c.id, nil
 		out.Why, out.Do, out.Action, out.Evidence = c.why, c.do, "", append(c.evidence, out.Evidence...)

@@ -34,6 +34,7 @@ func blameUnknownHolder(c *cause, n *model.Node, what string) {
 	stuck, onlySuch := stuckClients(n)
 	switch {
 	case stuck == nil:
+		c.rivals = holderRivals(n)
 	case onlySuch:
 		c.text = fmt.Sprintf("a commit on %s and %s wait for each other", n.Name, what)
 		c.do = deadlockAdvice(n)
@@ -47,6 +48,17 @@ func blameUnknownHolder(c *cause, n *model.Node, what string) {
 				Check: "no KILL helps, only a restart. That shows here once the other clients have left " + n.Name,
 			},
 		}
+	}
+}
+
+// holderRivals are for a lock whose holder is unknown. One on the whole server is always a client's.
+func holderRivals(n *model.Node) []model.Rival {
+	if threads.HeldGlobally(n) {
+		return nil
+	}
+	return []model.Rival{
+		{Cause: "a client holds the lock", Check: "writes go on as soon as it disconnects"},
+		{Cause: "the server's own purge holds it, and waits for a slow disk", Check: "iostat -x on " + n.Name + " shows a busy volume"},
 	}
 }
 
