@@ -44,6 +44,8 @@ type Server struct {
 	User string `json:"-"`
 	// MaxConnections is max_connections when this connection began: a full server refuses the one that reads variables.
 	MaxConnections Num `json:"-"`
+	// MaxPrepared is max_prepared_stmt_count when this connection began.
+	MaxPrepared Num `json:"-"`
 	// Connected is when this connection began: only a server that lost it can have restarted.
 	Connected time.Time `json:"-"`
 }

@@ -31,8 +31,7 @@ const (
 // sessionSettings make the session read-only, and make all servers format values identically whatever their
 // configuration. Metadata lock waits are short, so that DDL takes priority.
 var sessionSettings = []string{
-	"SET NAMES utf8mb4",
-	"SET SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, lock_wait_timeout = 2, sql_select_limit = 18446744073709551615",
+	"SET SESSION time_zone = '+00:00', lock_wait_timeout = 2",
 	"SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED, READ ONLY",
 }
 

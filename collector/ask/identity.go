@@ -13,7 +13,7 @@ var identityVariables = []string{
 	"version", "version_comment", "hostname", "port", "server_uuid", "server_uid", "pid_file", "datadir",
 	"performance_schema", "wsrep_on", "wsrep_node_name", "wsrep_cluster_name", "wsrep_node_incoming_address",
 	"wsrep_node_address", "wsrep_provider", "extra_port", "admin_port", "wsrep_cluster_address", "report_host",
-	"max_connections",
+	"max_connections", "max_prepared_stmt_count",
 }
 
 // identity runs first on every connection: it determines which forms are used.
@@ -55,6 +55,7 @@ var identityOf = map[string]func(*model.Server, string){
 	"wsrep_cluster_address":       func(s *model.Server, v string) { s.Peers = v },
 	"report_host":                 func(s *model.Server, v string) { s.ReportHost = v },
 	"max_connections":             func(s *model.Server, v string) { s.MaxConnections = model.ParseNum(v) },
+	"max_prepared_stmt_count":     func(s *model.Server, v string) { s.MaxPrepared = model.ParseNum(v) },
 	"extra_port":                  func(s *model.Server, v string) { s.SparePort = model.ParseNum(v) },
 	"admin_port":                  func(s *model.Server, v string) { s.SparePort = model.ParseNum(v) },
 }

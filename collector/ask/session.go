@@ -15,7 +15,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Session is a connection with wsrep_sync_wait off and a statement timeout. It is not safe for concurrent use.
+// Session is a connection that is set up as internal/server/dial says. It is not safe for concurrent use.
 type Session struct {
 	Wire   *wire
 	Server model.Server
@@ -51,7 +51,7 @@ func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
 }
 
 func (s *Session) prepare(ctx context.Context) error {
-	if err := s.Exec(ctx, dial.NoSyncWait); err != nil && !UnknownVariable(err) {
+	if err := s.setUp(ctx); err != nil {
 		return err
 	}
 	var sample model.Sample
@@ -70,16 +70,27 @@ func (s *Session) prepare(ctx context.Context) error {
 	}
 	s.Thread = sample.Processes.Rows[0].ID
 	Own.Add(s.Server.UUID, s.Thread)
-	for _, sql := range dial.Settings(&s.Server) {
-		if err := s.Exec(ctx, sql); err != nil && !UnknownVariable(err) {
-			return err
-		}
-	}
 	switch err := s.Ask(ctx, access, &sample, 0); {
 	case err == nil:
 		s.Server.CanSeeAll = true
 	case Broken(err):
 		return err
+	}
+	return nil
+}
+
+// setUp sets all that our statements rely on, as far as the server has the variables.
+func (s *Session) setUp(ctx context.Context) error {
+	rest := []string{dial.NoSyncWait}
+	if err := s.Exec(ctx, dial.Settings); UnknownVariable(err) {
+		rest = append(rest, dial.EachSetting()...)
+	} else if err != nil {
+		return err
+	}
+	for _, sql := range rest {
+		if err := s.Exec(ctx, sql); err != nil && !UnknownVariable(err) {
+			return err
+		}
 	}
 	return nil
 }
@@ -147,7 +158,7 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 		most = rows
 	}
 	query := s.Wire.query
-	if st.Prepared {
+	if st.Prepared && s.Server.MaxPrepared != model.N(0) { // our own refused attempts would count as failing statements
 		query = s.Wire.queryPrepared
 	}
 	return query(ctx, sql, most, func(columns []string) (err error) {

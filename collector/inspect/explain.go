@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -262,7 +263,7 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 	case x.s.Server.Flavour != mariadbOnly:
 		explain = "EXPLAIN FORMAT=TRADITIONAL " // newer releases default to a tree
 	}
-	before := []string{"START TRANSACTION READ ONLY"}
+	before := []string{dial.AsClients, "START TRANSACTION READ ONLY"}
 	if x.db != "" {
 		before = append(before, "USE "+quote.Name(x.db))
 	}
@@ -285,7 +286,7 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 		x.Refuse(x.withLiveFailure(x.explainFailure(err)))
 		x.Out.Grant = missingGrant(err, x.db)
 	}
-	return x.s.Exec(ctx, "ROLLBACK")
+	return cmp.Or(x.s.Exec(ctx, "ROLLBACK"), x.s.Exec(ctx, dial.AsOurs))
 }
 
 func (x *Explainer) readPlan(ctx context.Context, sql string) error {

@@ -41,7 +41,6 @@ func (s *Server) rows(ctx context.Context, sql string, row func(ask.Row)) error 
 			fmt.Sprintf("SET SESSION max_statement_time = %d", int(queryTimeout.Seconds())),
 			fmt.Sprintf("SET SESSION max_execution_time = %d", queryTimeout.Milliseconds()),
 			"SET SESSION information_schema_stats_expiry = 0", // MySQL 8 caches AUTO_INCREMENT for a day
-			"SET SESSION sql_mode = '', sql_quote_show_create = ON",
 		} {
 			if err := session.Exec(ctx, set); err != nil && !ask.UnknownVariable(err) {
 				s.Close()

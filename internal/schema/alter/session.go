@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -31,11 +32,19 @@ var (
 // codeWrongSession refuses a change whose session could reach other nodes than the plan says.
 const codeWrongSession = "wrong-method"
 
+var errLost = errors.New("the connection was lost")
+
 // ensure gives a session the values, and returns the statements that it took. It sets only what differs, since some
 // variables need a privilege even for the value that they have.
 func ensure(ctx context.Context, l *actions.Link, all []variable) (ran []string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
 	defer cancel()
+	if l.Session == nil {
+		return nil, errLost
+	}
+	if err := l.Exec(ctx, dial.AsClients); err != nil { // the change was judged with the site's settings
+		return nil, err
+	}
 	for _, v := range all {
 		holds, err := v.holds(ctx, l)
 		if err == nil && !holds {
@@ -56,9 +65,6 @@ func ensure(ctx context.Context, l *actions.Link, all []variable) (ran []string,
 }
 
 func (v variable) holds(ctx context.Context, l *actions.Link) (bool, error) {
-	if l.Session == nil {
-		return false, errors.New("the connection was lost")
-	}
 	now := ""
 	err := l.DropIfBroken(l.Session.Rows(ctx, "SELECT @@session."+v.name, 1, func(r ask.Row) { now = r.Text(0, 32) }))
 	if v.value == "ON" { // a switch reads as 1

@@ -1,5 +1,5 @@
 // Package catalog reads the definition and size of a table from a server. Its functions leave the session with a short
-// lock_wait_timeout and the server's sql_mode.
+// lock_wait_timeout.
 package catalog
 
 import (
@@ -100,15 +100,12 @@ func Children(ctx context.Context, s *ask.Session, name ddl.Name) ([]ddl.Foreign
 	return keys, err
 }
 
-// query clears sql_mode for one statement, since it changes both literals and what SHOW CREATE TABLE prints.
+// query clears sql_mode again, since the session may have run a client's statement.
 func query(ctx context.Context, s *ask.Session, sql string, columns int, row func(ask.Row)) error {
-	if err := s.Exec(ctx, "SET SESSION lock_wait_timeout = 2, sql_mode = ''"); err != nil {
+	if err := s.Exec(ctx, "SET SESSION lock_wait_timeout = 2, sql_mode = 0"); err != nil {
 		return err
 	}
 	err := s.Each(ctx, sql, columns, row)
-	if ask.Broken(err) {
-		return err
-	}
 	switch {
 	case ask.IsServerError(err, errNoDatabase, errNoTable):
 		err = ErrMissing
@@ -117,7 +114,7 @@ func query(ctx context.Context, s *ask.Session, sql string, columns int, row fun
 	case ask.IsServerError(err, errLockWait):
 		err = ErrLocked
 	}
-	return cmp.Or(err, s.Exec(ctx, "SET SESSION sql_mode = DEFAULT"))
+	return err
 }
 
 func where(schemaColumn, tableColumn string, name ddl.Name) string {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
@@ -80,7 +81,7 @@ func prepare(ctx context.Context, s *ask.Session, sql, mode string) error {
 	if err := s.Exec(ctx, "SET @galeratop = "+quote.Literal(sql)+", SESSION sql_mode = "+quote.Literal(mode)); err != nil {
 		return err
 	}
-	return cmp.Or(s.Exec(ctx, "PREPARE galeratop FROM @galeratop"), s.Exec(ctx, "SET SESSION sql_mode = DEFAULT"))
+	return cmp.Or(s.Exec(ctx, "PREPARE galeratop FROM @galeratop"), s.Exec(ctx, dial.AsOurs))
 }
 
 func objection(err error) error {

@@ -1,0 +1,88 @@
+package dial
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// NoSyncWait comes before the server is identified: on a stalled node even SHOW would hang for 30 s.
+const NoSyncWait = "SET SESSION wsrep_sync_wait = 0"
+
+// ServerTimeout bounds every statement on the server side, in case this client disappears.
+const ServerTimeout = 10 * time.Second
+
+// A session starts with the site's global values, and then runs its init_connect. These lists undo what either could
+// do to our statements. None of them needs a privilege.
+var (
+	everywhere = []string{
+		"autocommit = 0", "autocommit = 1", // the change ends a transaction that init_connect has left open
+		"completion_type = 0",
+		"sql_mode = 0",         // '' would be NULL under EMPTY_STRING_IS_NULL
+		"time_zone = 'SYSTEM'", // InnoDB tells the start of a transaction in that zone
+		"timestamp = DEFAULT",
+		"lc_messages = 'en_US'",
+		"sql_select_limit = " + unlimited,
+		"max_join_size = " + unlimited,
+		"sql_big_selects = 1",
+		"sql_quote_show_create = 1",
+		atLeast("wait_timeout", 8*60*60),
+		atLeast("net_write_timeout", 60),
+		atLeast("lock_wait_timeout", 60),
+		atLeast("group_concat_max_len", 1<<20),
+		atLeast("max_sort_length", 1<<10),
+		atLeast("max_error_count", 64),
+		atLeast("div_precision_increment", 4),
+		atLeast("sort_buffer_size", 256<<10),
+		atLeast("tmp_table_size", 16<<20),
+		atLeast("max_heap_table_size", 16<<20),
+	}
+	onMariaDB = []string{
+		fmt.Sprint("max_statement_time = ", ServerTimeout.Seconds()),
+		"idle_transaction_timeout = 0", "idle_readonly_transaction_timeout = 0",
+		"system_versioning_asof = DEFAULT",
+		atLeast("max_session_mem_used", 1<<30),
+		atLeast("tmp_disk_table_size", 1<<30),
+	}
+	onMySQL = []string{fmt.Sprint("max_execution_time = ", ServerTimeout.Milliseconds())}
+)
+
+const unlimited = "18446744073709551615"
+
+func atLeast(name string, least int) string {
+	return fmt.Sprintf("%[1]s = GREATEST(@@%[1]s, %[2]d)", name, least)
+}
+
+const names = "SET NAMES utf8mb4 COLLATE utf8mb4_general_ci"
+
+// Settings makes a session ours, in one round trip. It comes before the server is identified, so each flavour gets its
+// part in a comment that the other one skips.
+var Settings = names + ", " + strings.Join(everywhere, ", ") +
+	" /*M! , " + strings.Join(onMariaDB, ", ") + " */ /*!50708 , " + strings.Join(onMySQL, ", ") + " */"
+
+// EachSetting is Settings for a server that lacks one of the variables.
+func EachSetting() []string {
+	all := []string{names}
+	for _, list := range [][]string{everywhere, onMariaDB, onMySQL} {
+		for _, one := range list {
+			all = append(all, "SET "+one)
+		}
+	}
+	return all
+}
+
+// AsClients precedes a statement that the site's people wrote, and that means what their settings say. AsOurs undoes it.
+const (
+	AsClients = "SET SESSION sql_mode = DEFAULT, time_zone = DEFAULT"
+	AsOurs    = "SET SESSION sql_mode = 0, time_zone = 'SYSTEM'"
+)
+
+// TimeLimit returns the statement that limits a session's statements; 0 lifts the limit. MySQL's is only for SELECT.
+func TimeLimit(s *model.Server, limit time.Duration) string {
+	if s.Flavour == model.FlavourMariaDB {
+		return fmt.Sprintf("SET SESSION max_statement_time = %g", limit.Seconds())
+	}
+	return fmt.Sprintf("SET SESSION max_execution_time = %d", limit.Milliseconds())
+}
