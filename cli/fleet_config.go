@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -104,8 +105,8 @@ func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*app,
 	if dir := statefile.Dir(); dir != "" {
 		own.apart = apart.New(filepath.Join(dir, "apart.json"))
 	}
-	t.Dial = c.dialer(name)
-	return own, t, own.openKube(ctx, t)
+	t.Dial = c.dialer(name, t)
+	return own, t, cmp.Or(own.openTunnel(ctx, t, prompt), own.openKube(ctx, t))
 }
 
 // runWithoutTerminal makes a password manager fail where it would write its prompt over the list.
@@ -128,7 +129,7 @@ func (e otherClusterError) Reason() string {
 }
 
 // dialer keeps a cluster's login from the servers of the others. Entries that share an address are one cluster.
-func (c *fleetConfig) dialer(name string) func(ctx context.Context, network, address string) (net.Conn, error) {
+func (c *fleetConfig) dialer(name string, t *config.Target) func(ctx context.Context, network, address string) (net.Conn, error) {
 	own := func(address string) bool { return slices.Contains(c.addresses[name], address) }
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		for other, theirs := range c.addresses {
@@ -139,7 +140,7 @@ func (c *fleetConfig) dialer(name string) func(ctx context.Context, network, add
 		if c.app.dial != nil {
 			return c.app.dial(ctx, network, address)
 		}
-		return new(net.Dialer).DialContext(ctx, network, address)
+		return t.Tunnel.Dial(ctx, network, address)
 	}
 }
 

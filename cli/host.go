@@ -15,7 +15,7 @@ import (
 
 // wayOf returns how to run commands on the target's hosts.
 func wayOf(t *config.Target) host.Transport {
-	return host.Transport{Prefix: t.HostCommand, Containers: t.Containers}.Remembering()
+	return host.Transport{Prefix: t.HostCommand, Containers: t.Containers, Proxy: t.Tunnel.ProxyCommand()}.Remembering()
 }
 
 // serviceCommands returns the configured commands that start and stop servers.

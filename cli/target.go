@@ -43,10 +43,23 @@ func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error
 		}
 		t.SetPassword(password)
 	}
-	if err := a.openKube(ctx, t); err != nil {
+	if err := cmp.Or(a.openTunnel(ctx, t, terminalOf(a.in) != nil), a.openKube(ctx, t)); err != nil {
 		return nil, err
 	}
 	return t, nil
+}
+
+// openTunnel logs in to the target's bastion, if it has one. The login lasts until the command ends.
+func (a *app) openTunnel(ctx context.Context, t *config.Target, ask bool) error {
+	if t.Via == "" {
+		return nil
+	}
+	stop, err := t.OpenTunnel(ctx, ask)
+	if err != nil {
+		return noAnswer("%w", err)
+	}
+	a.cleanups = append(a.cleanups, stop)
+	return nil
 }
 
 // mayBePassword reports whether the command line reads like "-p secret host". It could be "-p db1 db2" too, and asking a
@@ -102,6 +115,7 @@ func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
 		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits, Balancers: balancersOf(t),
 		IndexChange: unfinishedIndex, OwnDesyncs: ownDesyncs, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
+		Tunnel: t.Tunnel,
 	}
 	if t.Pods != nil {
 		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members

@@ -5,7 +5,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"io"
-	"net"
 	"slices"
 	"syscall"
 	"time"
@@ -31,10 +30,10 @@ type greeting struct {
 }
 
 // handshake connects to a group port and only reads, which leaves no trace on the member.
-func handshake(ctx context.Context, place string) (g greeting) {
+func (c *Collector) handshake(ctx context.Context, place string) (g greeting) {
 	ctx, cancel := context.WithTimeout(ctx, greetingTimeout)
 	defer cancel()
-	conn, err := new(net.Dialer).DialContext(ctx, "tcp", place)
+	conn, err := c.options.Tunnel.Dial(ctx, "tcp", place)
 	if err != nil {
 		g.refused = errors.Is(err, syscall.ECONNREFUSED)
 		return g
@@ -74,7 +73,7 @@ func (a *assembler) probeArbitrators(now time.Time) {
 		}
 		n.probed = now
 		a.background(func(ctx context.Context) func() {
-			g := handshake(ctx, place)
+			g := a.c.handshake(ctx, place)
 			g.node, g.first = n, first
 			return func() { a.handleGreeting(g) }
 		})

@@ -13,6 +13,7 @@ var retryDelays = map[model.FailureKind]backoff.Range{
 	model.FailRefused: {First: 200 * time.Millisecond, Last: 800 * time.Millisecond},
 	model.FailLost:    {First: 100 * time.Millisecond, Last: 800 * time.Millisecond},
 	model.FailTimeout: {First: 100 * time.Millisecond, Last: 800 * time.Millisecond},
+	model.FailTunnel:  {First: 200 * time.Millisecond, Last: 800 * time.Millisecond},
 	model.FailHost:    {First: time.Second, Last: 15 * time.Second},
 	model.FailAccess:  {First: 2 * time.Second, Last: 30 * time.Second},
 	model.FailTLS:     {First: 2 * time.Second, Last: 30 * time.Second},

@@ -79,7 +79,7 @@ func (c *Collector) certificateOf(ctx context.Context, n *model.Node) *model.Cer
 	local := galera.IsLoopback(n.Address) || filepath.IsAbs(n.Address)
 	for _, endpoint := range endpoints {
 		if chain == nil && n.Pod == nil && (local || !galera.IsLoopback(endpoint)) {
-			chain, _ = grouptls.Presented(ctx, endpoint)
+			chain, _ = grouptls.PresentedThrough(ctx, c.options.Tunnel, endpoint)
 		}
 	}
 	if chain == nil && endpoints != nil && c.options.Presented != nil {

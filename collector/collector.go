@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,6 +29,8 @@ type Options struct {
 	// Driver returns the driver configuration for an address given by the user or a server: credentials, TLS, and where
 	// to dial instead (tunnels, NAT).
 	Driver func(address string) (*mysql.Config, error)
+	// Tunnel is the way through a bastion that Driver takes; nil without one.
+	Tunnel *tunnel.Tunnel
 	// Resolve looks up a host name that a server mentions; nil uses the system's resolver.
 	Resolve func(ctx context.Context, network, host string) ([]netip.Addr, error)
 	// InFleet keeps the password from other clusters: sources of replication are not looked for, and a server that was

@@ -222,6 +222,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	for _, n := range a.nodes {
 		s.Nodes = append(s.Nodes, n.view(now))
 	}
+	blameTunnel(s, a.c.options.Tunnel.Broken())
 	// Seeds come first, so they determine the home cluster.
 	if i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Sample != nil && !n.WithoutGalera() }); i >= 0 {
 		s.Home = s.Nodes[i].Sample.Server.ClusterName

@@ -232,11 +232,12 @@ func hostOfEndpoint(address string) string {
 }
 
 func (r *resolver) balancerDialer(on string) func(ctx context.Context, network, address string) (net.Conn, error) {
-	if on == "" {
-		return new(net.Dialer).DialContext
-	}
-	way := host.Transport{Prefix: r.cluster.HostCommand}
+	t := r.target // its tunnel is opened later
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		if on == "" {
+			return t.Tunnel.Dial(ctx, network, address)
+		}
+		way := host.Transport{Prefix: r.cluster.HostCommand, Proxy: t.Tunnel.ProxyCommand()}
 		return way.DialOn(ctx, on, network, address)
 	}
 }

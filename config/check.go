@@ -53,6 +53,9 @@ func (t *Target) summary() string {
 	if t.Kube != nil {
 		parts[0] = "the pods of " + t.Kube.String()
 	}
+	if t.Via != "" {
+		parts[0] += " via " + t.Via
+	}
 	switch from := t.Origin("password"); {
 	case t.Kube != nil && from == "":
 		parts[1] = "account from their secret"

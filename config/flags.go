@@ -21,6 +21,8 @@ type Flags struct {
 	Socket        string
 	Protocol      string // TCP or SOCKET
 
+	Via string // [USER@]HOST[:PORT] of a bastion
+
 	Kube    string // NAMESPACE/NAME
 	Context string // of kubectl
 

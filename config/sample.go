@@ -71,6 +71,8 @@ read_only = false
 #read_only = false
 #privacy = false
 #refresh = "2s"
+# A bastion: all nodes, hosts and balancers are reached through one login of your own ssh.
+#via = "alice@bastion.shop"
 # Where to connect instead of the address that a server announces: tunnels, NAT.
 #address_map = { "10.0.0.11:3306" = "localhost:13306" }
 # A file that galeratop record writes: the console then knows what happened before it was started.

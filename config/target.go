@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/history"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -24,6 +25,10 @@ type Target struct {
 	Seeds      []string          // "host:port", "[ipv6]:port", or the absolute path of a socket; at least one
 	Expected   []string          // members that must be there, as "host:port"
 	AddressMap map[string]string // address that a server announces -> address to dial; Driver applies it
+
+	// Via is the bastion through which all addresses are reached, or "". OpenTunnel sets Tunnel.
+	Via    string         `json:",omitempty"`
+	Tunnel *tunnel.Tunnel `json:"-"`
 
 	// Kube is set if the cluster is in Kubernetes. Seeds then mean nothing until OpenKube, which also sets the two functions.
 	Kube       *Kube                           `json:",omitempty"`
@@ -177,6 +182,7 @@ func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error
 		return nil, err
 	}
 	for _, step := range []func() error{
+		r.readVia,
 		func() error { return r.readSeeds(hosts) },
 		func() error { return r.merged.validate() },
 		func() error { r.fill(); return nil },
@@ -363,10 +369,11 @@ func (r *resolver) seed(a address) string {
 	if r.portIsExplicit() && protocol != "SOCKET" {
 		return a.join(r.target.port)
 	}
-	if s := r.merged["socket"].value; s != "" {
+	here := r.target.Via == "" // or else this machine's files say nothing of the socket
+	if s := r.merged["socket"].value; s != "" && (here || r.flags.Socket != "" || r.cluster.Socket != nil) {
 		return r.env.expand(s, "")
 	}
-	if s := localSocket(r.env); s != "" {
+	if s := localSocket(r.env); s != "" && here {
 		return s
 	}
 	a.host = "127.0.0.1"

@@ -37,6 +37,7 @@ type fileConfig struct {
 type clusterConfig struct {
 	Seeds           []string          `toml:"seeds"`
 	Nodes           []string          `toml:"nodes"`
+	Via             *string           `toml:"via"`
 	Kube            *string           `toml:"kube"`
 	Context         *string           `toml:"context"`
 	DefaultsFile    *string           `toml:"defaults_file"`

@@ -24,7 +24,7 @@ func allRefuse(s *model.Snapshot) bool {
 	known := false
 	for _, n := range s.Members().Nodes {
 		member := !n.Member.IsZero()
-		refuses := n.Failure != nil && n.Failure.Kind == model.FailRefused
+		refuses := n.Failure != nil && n.Failure.Kind == model.FailRefused && !n.Failure.Forwarded
 		if !refuses && (member || n.Connecting()) {
 			return false
 		}

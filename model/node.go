@@ -24,6 +24,10 @@ type Failure struct {
 	Since time.Time   `json:"since"`
 	// Mute is true if the port accepts connections but nothing answers. The server may still serve those who are connected.
 	Mute bool `json:"mute,omitempty"`
+	// Answered is true if the error is the server's own: it runs, and has been reached.
+	Answered bool `json:"answered,omitempty"`
+	// Forwarded is true if a port of this machine has refused in the node's place, as after the end of a tunnel.
+	Forwarded bool `json:"forwarded,omitempty"`
 	// Reason is Text without the address. It is not recorded.
 	Reason string `json:"-"`
 }
@@ -46,6 +50,7 @@ const (
 	FailOther       FailureKind = "error"          // anything else, in the server's words
 	FailNotAccepted FailureKind = "not accepted"   // known only from the group or a source, so not queried
 	FailOtherServer FailureKind = "another server" // the address answers for a node already known
+	FailTunnel      FailureKind = "no tunnel"      // the way through the bastion is broken, or forbidden
 )
 
 // Node is one server of the cluster in a snapshot.

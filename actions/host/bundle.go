@@ -122,7 +122,7 @@ func (b *bundle) runScript(ctx context.Context, w Transport, name string, prefix
 	defer cancel()
 	streams, mark := newCaptures(nil), []byte("\n"+word+" ")
 	begin := time.Now()
-	cmd := newCmd(append(slices.Clip(prefix), "sh", "-c", quote(script.String())), streams)
+	cmd := w.newCmd(append(slices.Clip(prefix), "sh", "-c", quote(script.String())), streams)
 	tieToParent(cmd.SysProcAttr)
 	_, err := awaitOutput(ctx, cmd)
 	took := time.Since(begin)

@@ -34,7 +34,8 @@ func (w Transport) engine(name string) *engine {
 	if len(target) != 1 || first < 0 || w.Through != nil || CheckName(name) != "" {
 		return nil
 	}
-	e := &engine{way: Transport{Prefix: runtime.Prefix[:first:first], OnDenied: w.OnDenied}, name: w.fill(target[0], name, 0)}
+	way := Transport{Prefix: runtime.Prefix[:first:first], OnDenied: w.OnDenied, Proxy: w.Proxy}
+	e := &engine{way: way, name: w.fill(target[0], name, 0)}
 	for _, word := range runtime.Prefix[first:] {
 		e.program = append(e.program, w.fill(word, name, 0))
 	}

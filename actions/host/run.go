@@ -7,6 +7,8 @@ import (
 	"errors"
 	"os"
 	"os/exec"
+	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -124,7 +126,7 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 	if w.Through != nil {
 		err = w.through(bounded, name, c.Argv, streams)
 	} else {
-		cmd := newCmd(argv, streams)
+		cmd := w.newCmd(argv, streams)
 		if c.OnlyReads {
 			tieToParent(cmd.SysProcAttr)
 		}
@@ -142,6 +144,8 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 	return out, f.explain()
 }
 
+var namesJumpHost = regexp.MustCompile(`^-J|(?i)Proxy(Jump|Command)`)
+
 // runShared runs a command together with others. ok is false if it must be run on its own.
 func (w Transport) runShared(ctx context.Context, name string, c Command) (out *Output, ok bool, err error) {
 	if !c.OnlyReads {
@@ -156,7 +160,10 @@ func (w Transport) runShared(ctx context.Context, name string, c Command) (out *
 	return out, ok, err
 }
 
-func newCmd(argv []string, streams *captures) *exec.Cmd {
+func (w Transport) newCmd(argv []string, streams *captures) *exec.Cmd {
+	if w.Proxy != "" && path.Base(argv[0]) == "ssh" && !slices.ContainsFunc(w.Prefix, namesJumpHost.MatchString) {
+		argv = slices.Insert(slices.Clone(argv), 1, "-o", "ProxyCommand="+w.Proxy)
+	}
 	cmd := exec.Command(argv[0], argv[1:]...) //nolint:noctx // await ends it, gently first
 	cmd.Env = append(os.Environ(), "SSH_ASKPASS_REQUIRE=never", "LC_ALL=C")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}

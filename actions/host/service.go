@@ -226,5 +226,5 @@ func (s *Step) Route(w Transport, name string) (Transport, Command, error) {
 	for i, word := range c.Argv {
 		c.Argv[i] = fill(word, name, c.timeout())
 	}
-	return Transport{Prefix: []string{}, Through: w.Through}, c, nil
+	return Transport{Prefix: []string{}, Through: w.Through, Proxy: w.Proxy}, c, nil
 }

@@ -82,7 +82,7 @@ func (s *Session) start(ctx context.Context, argv []string, shell Command) error
 	}
 	s.in, s.out, s.lines, s.ended = in, out, bufio.NewReaderSize(out, answerLineLimit), make(chan struct{})
 	streams := newCaptures(nil)
-	cmd := newCmd(argv, streams)
+	cmd := s.transport.newCmd(argv, streams)
 	if !shell.runtime { // a runtime has to pass on the end of the input, and then removes its container
 		tieToParent(cmd.SysProcAttr)
 	}

@@ -70,7 +70,8 @@ func (s *suspects) check(ctx context.Context, w Transport, name string, c Comman
 	}
 	if h.probe == nil || !h.probe.ended.IsZero() && time.Since(h.probe.ended) > probeShared {
 		h.probe = &probe{done: make(chan struct{})}
-		go s.runProbe(context.WithoutCancel(ctx), Transport{Prefix: w.withoutSudo().Prefix, Containers: w.Containers}, name, h, h.probe)
+		plain := Transport{Prefix: w.withoutSudo().Prefix, Containers: w.Containers, Proxy: w.Proxy}
+		go s.runProbe(context.WithoutCancel(ctx), plain, name, h, h.probe)
 	}
 	p := h.probe
 	s.mutex.Unlock()

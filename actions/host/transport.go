@@ -37,6 +37,8 @@ type Transport struct {
 	OnDenied func(Command)
 	// Containers maps a host to the name of its container, which replaces ContainerMark in the prefix.
 	Containers map[string]string
+	// Proxy is the ProxyCommand for a prefix that begins with ssh and names no jump host of its own; "" for none.
+	Proxy string
 
 	bundle   *bundle   // if nil, each command logs in separately
 	visit    *visit    // if nil, each command enters the container separately

@@ -38,7 +38,26 @@ var codeKinds = []struct {
 func Failure(address string, err error, now time.Time) *model.Failure {
 	kind := KindOf(err)
 	reason := model.Printable(cmp.Or(dialersReason(err), wrongPort(address, kind, err), failureText(kind, err)), 300)
-	return &model.Failure{Kind: kind, Text: address + ": " + reason, Reason: reason, Since: now, Mute: isHung(err)}
+	f := &model.Failure{Kind: kind, Reason: reason, Since: now, Mute: isHung(err)}
+	_, f.Answered = errors.AsType[*mysql.MySQLError](err)
+	if port := forwardedPort(address, err); port != "" && kind == model.FailRefused {
+		f.Forwarded, f.Reason = true, "its forwarded port "+port+" is closed: the tunnel has ended, or the server is down"
+	}
+	f.Text = address + ": " + f.Reason
+	return f
+}
+
+// forwardedPort returns the port of this machine that was dialled for another address, or "".
+func forwardedPort(address string, err error) string {
+	op, ok := errors.AsType[*net.OpError](err)
+	if !ok {
+		return ""
+	}
+	dialled, ok := op.Addr.(*net.TCPAddr)
+	if !ok || !dialled.IP.IsLoopback() || strings.HasSuffix(address, fmt.Sprint(":", dialled.Port)) {
+		return ""
+	}
+	return dialled.String()
 }
 
 // dialersReason returns why a dialer that knows more than the network could not connect, or "".

@@ -2,8 +2,14 @@ package ask
 
 import (
 	"net"
+	"net/netip"
 	"strings"
+	"sync/atomic"
+	"syscall"
 	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/server/dial"
 )
 
 // resultSet encodes a result of short text values.
@@ -48,5 +54,33 @@ func TestAServerWithoutAConnectionIDIsRejected(t *testing.T) {
 	if !Broken(err) {
 		s.Close()
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestAServerThatLacksOneVariableGetsTheOtherSettings(t *testing.T) {
+	var accepted atomic.Int64
+	address := hostile(t, func(c net.Conn, sql string) {
+		if strings.Contains(sql, "system_versioning_asof") {
+			_, _ = c.Write(packet(1, "\xff\xa9\x04#HY000Unknown system variable"))
+			return
+		}
+		if strings.HasPrefix(sql, "SET ") {
+			accepted.Add(1)
+		}
+		_, _ = c.Write(packet(1, okay))
+	})
+	s, _ := Open(t.Context(), accountAt(address))
+	s.Close()
+	if want := len(dial.EachSetting()); accepted.Load() != int64(want) { // less that one, and with NoSyncWait
+		t.Errorf("%d statements were accepted, want %d", accepted.Load(), want)
+	}
+}
+
+func TestARefusalByThisMachineIsNotTheNodes(t *testing.T) {
+	for dialled, want := range map[string]bool{"127.0.0.1:13306": true, "10.0.0.1:13306": false, "127.0.1.1:3306": false} {
+		err := &net.OpError{Op: "dial", Addr: net.TCPAddrFromAddrPort(netip.MustParseAddrPort(dialled)), Err: syscall.ECONNREFUSED}
+		if f := Failure("db1:3306", err, time.Time{}); f.Forwarded != want || f.Answered {
+			t.Errorf("%s: %+v", dialled, f)
+		}
 	}
 }

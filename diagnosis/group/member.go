@@ -148,6 +148,9 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Title = n.Name + " has its port closed, but is still a member: it has just crashed, is starting, or receives an SST"
 		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
 		f.Do = []string{"Check on its host whether the server is running, and read its error log.", "Do not kill it until you are sure that no transfer is running."}
+		if neverReached(n) { // a firewall may refuse too
+			f.Do = append(f.Do, useBastion)
+		}
 	case n.Listed:
 		describeListed(v, n, f)
 	default:
@@ -172,8 +175,19 @@ func describeListed(v *rule.View, n *model.Node, f *model.Finding) {
 		f.Evidence = append(f.Evidence, rule.Reported(n, "its write-sets", "the other nodes receive them"))
 	case mute(n):
 		f.Title = n.Name + " does not answer logins, but is still a member: it may wait for DNS, or hang"
+	case neverReached(n):
+		f.Title = n.Name + " is a member, but cannot be reached from here"
+		f.Why = "The other members hear from it, and its SQL port has never answered here. " +
+			"Usually a firewall is in between, or only some nodes have a tunnel."
+		f.Do = []string{useBastion, f.Do[0]}
 	}
 }
+
+const useBastion = "If you reach the nodes through a bastion, name it with --via HOST: one tunnel then serves all of them. " +
+	"For tunnels of your own, see address_map."
+
+// neverReached reports whether nothing has ever come back from a node's address.
+func neverReached(n *model.Node) bool { return n.Sample == nil && n.Pod == nil && !mute(n) }
 
 func hasDonor(v *rule.View, n *model.Node) bool {
 	return slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID && t.Donor != "" })
@@ -352,11 +366,16 @@ var lockedOut = map[model.FailureKind]string{
 	model.FailBlocked:     "The server blocked this host after connection errors: find the cause, then flush the server's host cache.",
 	model.FailNotAccepted: "If it is yours, accept it: press Enter on it in the console, or run galeratop accept with its address. If not, find out who joined your group.",
 	model.FailHost:        "Check the host name and name resolution on this machine.",
+	model.FailTunnel:      "Check ssh to the bastion. galeratop logs in again by itself; if ssh has to ask you something, start galeratop again.",
+	model.FailOther:       "The server answers, but with an error. Read it: it usually names a limit or a setting, such as init_connect.",
 }
 
 // LockedOut reports whether the node may be healthy although galeratop cannot query it.
 func LockedOut(n *model.Node) bool {
-	return !n.Up() && n.Failure != nil && lockedOut[n.Failure.Kind] != ""
+	if n.Up() || n.Failure == nil {
+		return false
+	}
+	return lockedOut[n.Failure.Kind] != "" && (n.Failure.Kind != model.FailOther || n.Failure.Answered)
 }
 
 func unreadable(v *rule.View, n *model.Node) *model.Finding {
@@ -368,6 +387,9 @@ func unreadable(v *rule.View, n *model.Node) *model.Finding {
 		Evidence: append([]model.Evidence{rule.Reported(n, "connection", connectionText(n, v))}, reportedByOthers(n)...),
 		Why:      "Nothing can be read from this node itself, so problems on it would go unnoticed. All that is known comes from the other nodes.",
 		Do:       []string{lockedOut[n.Failure.Kind]},
+	}
+	if n.Failure.Kind == model.FailOther {
+		f.Title = n.Name + " answers with an error: " + mark.Message(n.Failure.Reason)
 	}
 	if n.Failure.Kind == model.FailNotAccepted {
 		f.Title = n.Name + " is a member known only from the group and not queried"

@@ -247,7 +247,24 @@ func findNobody(v *rule.View) []model.Finding {
 		f.Level, f.Title = model.LevelWarning, "No node lets galeratop log in: the state of the cluster is unknown"
 		f.Do = []string{"Check the user, password and TLS settings that galeratop connects with, and the errors that the servers return."}
 	}
+	blameTunnel(v, &f)
 	return []model.Finding{f}
+}
+
+// blameTunnel rewrites the finding that no node answers if the fault is, or may be, on our own way to them.
+func blameTunnel(v *rule.View, f *model.Finding) {
+	broken := v.Select(func(n *model.Node) bool { return n.Failure != nil && n.Failure.Kind == model.FailTunnel })
+	forwarded := v.Select(func(n *model.Node) bool { return n.Failure != nil && n.Failure.Forwarded })
+	switch {
+	case len(broken) > 0:
+		f.Level, f.Rivals = model.LevelWarning, nil
+		f.Title = "The tunnel is broken: the state of the cluster is unknown"
+		f.Why = "galeratop reaches the nodes through a bastion, and that way is closed. This says nothing about the servers."
+		f.Do = []string{lockedOut[model.FailTunnel]}
+	case len(forwarded) > 0 && !everyNode(v, judge.Stopped):
+		f.Title = "The forwarded ports are closed: your tunnel has ended, or the servers are down"
+		f.Do = append([]string{"Start your tunnel again. With --via HOST, galeratop keeps one open by itself."}, f.Do...)
+	}
 }
 
 func everyNode(v *rule.View, is func(*model.Snapshot, *model.Node) bool) bool {

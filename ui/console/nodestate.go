@@ -212,6 +212,8 @@ func (e *Env) absentWord(n *model.Node) string {
 	switch {
 	case kind == model.FailFull:
 		return "max_connections"
+	case kind == model.FailOther && n.Failure.Answered:
+		return string(kind)
 	case !slices.Contains([]model.FailureKind{model.FailRefused, model.FailTimeout, model.FailLost, model.FailOther}, kind):
 		return string(kind)
 	case judge.Stopped(e.Snap, n), judge.CalledDown(e.Snap, n) && !diagnosis.AwaitsData(e.Snap, n):

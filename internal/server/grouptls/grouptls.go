@@ -13,6 +13,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -26,9 +27,14 @@ const timeout = 2 * time.Second
 // Presented begins a TLS handshake with a group port and hangs up once it has the certificates, the member's own
 // first. The member logs one note, as for any connection that ends early.
 func Presented(ctx context.Context, address string) ([]*x509.Certificate, error) {
+	return PresentedThrough(ctx, nil, address)
+}
+
+// PresentedThrough is Presented behind a bastion.
+func PresentedThrough(ctx context.Context, via *tunnel.Tunnel, address string) ([]*x509.Certificate, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	raw, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	raw, err := via.Dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}

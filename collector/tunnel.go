@@ -1,0 +1,24 @@
+package collector
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/model"
+)
+
+// blameTunnel takes the silence of nodes for that of the tunnel, if it is broken. Their own connections would take
+// seconds to fail, and would then blame the servers.
+func blameTunnel(s *model.Snapshot, broken error) {
+	silent := func(n *model.Node) bool {
+		return n.Link == model.LinkStale || (n.Failure != nil && n.Failure.Kind != model.FailRefused)
+	}
+	if broken == nil || !slices.ContainsFunc(s.Nodes, silent) {
+		return
+	}
+	for _, n := range s.Nodes {
+		if n.Failure == nil || n.Failure.Kind != model.FailNotAccepted {
+			n.Link, n.Rates, n.Failure = model.LinkDown, model.Rates{}, ask.Failure(n.Address, broken, n.Since)
+		}
+	}
+}
