@@ -144,6 +144,7 @@ var bottlenecks = []struct {
 		c.Host.Cores, c.Host.Throttled = model.R(0.5), model.R(0.95)
 	}},
 	{"neighbour", model.CauseNeighbour, false, func(_, _, c *model.Node) { noCPU(c, 0.1) }},
+	{"asleep on a busy host", model.CauseUndecided, false, func(_, _, c *model.Node) { noCPU(c, 0.002) }},
 	{"steal", model.CauseSteal, false, func(_, _, c *model.Node) { noCPU(c, 0.3); c.Host.Steal = model.R(0.6) }},
 	{"swap", model.CauseSwap, false, func(_, _, c *model.Node) {
 		slowSyncs(c)

@@ -24,7 +24,10 @@ func stolenCPU(c *comparison) *rule.Bottleneck {
 
 // neighbour needs more than a busy CPU when the peers' is as busy: they may share the machine.
 func neighbour(c *comparison) *rule.Bottleneck {
-	const full = 0.9
+	const full, asleep = 0.9, 0.01
+	if c.value(serverCPU) < asleep { // one that wants the CPU gets some of it, so this one waits for something else
+		return nil
+	}
 	usual, _ := c.onPeers(cpu)
 	shared := usual.V >= full && c.value(throttled) < 0.5
 	if !c.starved() || !serverCPU.of(c.own).Known || c.serverTakesCPU() || shared {

@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // kind is whose work is slow.
@@ -92,7 +93,7 @@ func pilesUp(v *rule.View, n *model.Node, all int64, calm *calmPast) bool {
 	onPeers := float64(all-st.ThreadsRunning.V) / float64(max(len(v.Nodes)-1, 1))
 	earlier := calm.of(n)
 	unusual := running >= pileFactor*onPeers || earlier != nil && earlier.running.Known && running >= pileFactor*float64(earlier.running.V)
-	return unusual && lookAt(n).threads[ofClients].busy >= pile
+	return unusual && !threads.Held(n) && lookAt(n).threads[ofClients].busy >= pile
 }
 
 // calmPast remembers how each node was when nothing was wrong with it.
