@@ -288,6 +288,22 @@ func TestClientsThatPileUpAreToldWhatTheyWaitFor(t *testing.T) {
 	})
 }
 
+func TestTheNetworkIsOnlyPossibleBesideLargeWriteSets(t *testing.T) {
+	for rows, want := range map[int64]model.Grade{10: model.GradeShown, 150_000: model.GradePossible} {
+		s := diagnosed(Rules(), 12, func(i int, a, b, c *model.Node) {
+			measured(a, b, c)
+			runOn(c, 20, inCommit, "COMMIT")
+			c.Sample.Status.EVSReplLatency = "0.19/0.2/0.21/0.01/" + model.N(int64(50*(i+1))).Text()
+			modeltest.AddThreads(a, model.Process{ID: 77, User: "batch", Command: "Query", Query: "UPDATE wide SET v = 1"})
+			a.Sample.Slow.Transactions = &model.Transactions{Rows: []model.Transaction{{Thread: 77, Modified: rows}}}
+			a.Sample.Slow.Transactions.At = a.Sample.At
+		})
+		if f := findingOf(s, "clients-pile-up"); f == nil || f.Cause != model.CauseNetwork || f.Grade != want {
+			t.Errorf("%d rows: %+v", rows, f)
+		}
+	}
+}
+
 func TestALaggingNodeIsToldItsBottleneck(t *testing.T) {
 	s := diagnosed(Rules(), 12, func(i int, a, b, c *model.Node) {
 		measured(a, b, c)

@@ -19,9 +19,17 @@ func network(c *comparison) *rule.Bottleneck {
 			return nil
 		}
 	}
+	var rivals []model.Rival
+	if c.Past.Large.Origin("") != nil {
+		rivals = []model.Rival{
+			{Cause: "a slow or lossy link", Check: "the delay stays when only small transactions run"},
+			{Cause: "large write-sets hold up the messages behind them", Check: "it comes and goes with them"},
+		}
+	}
 	return &rule.Bottleneck{
-		Says: "waits for the network, " + phrase.Millis(delay) + " for each commit",
-		Why:  "A write-set is ordered only when all nodes have it, so the slowest path between them is part of every commit.",
+		Rivals: rivals,
+		Says:   "waits for the network, " + phrase.Millis(delay) + " for each commit",
+		Why:    "A write-set is ordered only when all nodes have it, so the slowest path between them is part of every commit.",
 		Do: []string{
 			"On every host, check for retransmissions to the other nodes (ss -ti 'dport = 4567'), interface errors and a full link.",
 			"If the distance is meant, commit more rows at a time.",
