@@ -35,6 +35,22 @@ func ResolveAlone(ctx context.Context, f Flags, env Env, cluster string) (*Targe
 	})
 }
 
+// loadFor loads config.toml for a command. If that names a cluster, a mistake in another one's section is only a warning.
+func loadFor(env Env, f *Flags) (d *document, warnings []string, err error) {
+	d, mistake := loadDocument(env, f.ConfigFile)
+	if mistake == nil || len(f.Args) != 1 {
+		return d, nil, mistake
+	}
+	d, _, err = loadAlone(env, f.ConfigFile, f.Args[0])
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case d.config.Clusters[f.Args[0]] == nil: // it may be the cluster whose header is wrong
+		return nil, nil, mistake
+	}
+	return d, []string{mistake.Error()}, nil
+}
+
 // sectionHeader has the name of a cluster in one of its groups, or in none for another section.
 var sectionHeader = regexp.MustCompile(`^\s*\[+\s*(?:clusters\s*\.\s*(?:"([^"]+)"|'([^']+)'|([\w-]+))|\w)`)
 
@@ -60,5 +76,9 @@ func loadAlone(env Env, file, cluster string) (d *document, others []string, err
 		}
 	}
 	d, err = parseDocument(path, []byte(strings.Join(lines, "\n")))
-	return d, others, err
+	if err != nil {
+		return nil, nil, err
+	}
+	d.readable = othersCanRead(path)
+	return d, others, nil
 }

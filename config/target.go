@@ -134,13 +134,18 @@ func (t *Target) NearestCluster(arg string) string {
 // option. As in the mysql client, localhost without a port means the Unix socket. As in the mariadb client, a port from
 // an option file does not count for this, only one on the command line, in the address or in the cluster's section.
 func Resolve(ctx context.Context, f Flags, env Env) (*Target, error) {
-	d, err := loadDocument(env, f.ConfigFile)
+	d, warnings, err := loadFor(env, &f)
 	if err != nil {
 		return nil, err
 	}
-	return resolve(&f, env, d, func(where string, argv []string) (string, error) {
+	t, err := resolve(&f, env, d, func(where string, argv []string) (string, error) {
 		return runPasswordCommand(ctx, env, where, argv)
 	})
+	if err != nil {
+		return nil, err
+	}
+	t.Warnings = append(t.Warnings, warnings...)
+	return t, nil
 }
 
 // passwordSource gets a password from a command; where is the option that names it.

@@ -143,9 +143,13 @@ func loadDocument(env Env, named string) (*document, error) {
 	if err != nil {
 		return nil, err
 	}
-	info, err := os.Stat(path)
-	d.readable = err == nil && info.Mode().Perm()&0o077 != 0
+	d.readable = othersCanRead(path)
 	return d, nil
+}
+
+func othersCanRead(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().Perm()&0o077 != 0
 }
 
 // parseDocument decodes config.toml strictly and validates all values, even for unused clusters.
@@ -195,6 +199,10 @@ func decodeError(path string, data []byte, err error) error {
 	key := e.Key()
 	if len(key) == 0 {
 		key = keyAt(data, row)
+	}
+	if first := keyLines(data)[strings.Join(key, keySep)]; first > 0 && first < row && strings.Contains(e.Error(), "already exists") {
+		what := "[" + strings.Join(key, ".") + "] is already in line " + strconv.Itoa(first)
+		return &Error{Where: at(path, row), What: what, Hint: "join the two sections, or rename one"}
 	}
 	if want := expectedType(key); want != "" {
 		return &Error{Where: at(path, row), What: strings.Join(key, ".") + " must be " + want}

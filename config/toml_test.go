@@ -342,3 +342,12 @@ func FuzzConfigFile(f *testing.F) {
 		}
 	})
 }
+
+func TestASectionThatStandsTwiceIsNamedWithBothLines(t *testing.T) {
+	w := newTestEnv(t)
+	w.config("[clusters.a]\nseeds = ['db1']\n[clusters.b]\nseeds = ['db2']\n[clusters.a]\nuser = 'x'\n")
+	w.refuses(Flags{Args: []string{"a"}}, "config.toml:5", "[clusters.a]", "line 1")
+	if b := w.resolve(Flags{Args: []string{"b"}}); b.Cluster != "b" || len(b.Warnings) != 1 {
+		t.Errorf("%+v", b)
+	}
+}
