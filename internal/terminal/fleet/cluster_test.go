@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"context"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -12,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/ui/console"
 )
 
 // watched returns a cluster that has been in the list for a minute.
@@ -94,4 +96,16 @@ func TestPrivacyModeOutlastsAVisit(t *testing.T) {
 			t.Errorf("later it shows %q", text)
 		}
 	})
+}
+
+func TestTheListMarksPrivacyThatNoKeyHasSet(t *testing.T) {
+	hidden, open := Row{Snapshot: &model.Snapshot{Private: true}}, Row{Snapshot: &model.Snapshot{}}
+	for want, rows := range map[string][]Row{"": {open, {}}, "PRIVACY": {hidden, hidden}, "PRIVACY in 1": {hidden, open}} {
+		l, err := newList(nil, console.Options{})
+		actiontest.Must(t, err)
+		l.List.All = rows
+		if got := strings.TrimSpace(strings.TrimPrefix(l.tally(), Tally(rows))); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
 }

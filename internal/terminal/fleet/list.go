@@ -183,10 +183,19 @@ func (l *list) tally() string {
 	if l.look.Demo != "" {
 		text += "  DEMO"
 	}
-	if l.privacy.Load() {
-		text += "  PRIVACY"
+	return text + l.privacyMark()
+}
+
+// privacyMark says whether the screen may be shared. A flag or config.toml may set the mode too, and for some clusters only.
+func (l *list) privacyMark() string {
+	private := len(slices.DeleteFunc(slices.Clone(l.List.All), func(r Row) bool { return r.Snapshot == nil || !r.Snapshot.Private }))
+	switch {
+	case l.privacy.Load(), private == len(l.List.All):
+		return "  PRIVACY"
+	case private > 0:
+		return "  PRIVACY in " + strconv.Itoa(private)
 	}
-	return text
+	return ""
 }
 
 // Tally counts rows by status: "3 clusters: 1 critical, 2 ok".
