@@ -46,9 +46,10 @@ type app struct {
 	dial    func(ctx context.Context, network, address string) (net.Conn, error) // nil except in tests
 	signals chan os.Signal                                                       // likewise
 
-	inFleet  bool         // it serves one cluster of several
-	apart    *apart.Store // of one cluster of a fleet; nil for that of the process
-	cleanups []func()     // run when the command has ended
+	inFleet  bool                 // it serves one cluster of several
+	apart    *apart.Store         // of one cluster of a fleet; nil for that of the process
+	onMember func(address string) // set in a fleet; see collector.Options
+	cleanups []func()             // run when the command has ended
 }
 
 func run(ctx context.Context, args []string, s streams) int { return (&app{streams: s}).run(ctx, args) }

@@ -69,7 +69,7 @@ func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]d
 	}
 	s := discover(ctx, t)
 	// A refused login is a result. A host that does not exist is a mistake, which may have a better explanation.
-	if s == nil || !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Failure == nil || n.Failure.Kind != model.FailHost }) {
+	if s == nil || !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return !unresolved(n) }) {
 		if err := startupError(s, t, true); err != nil {
 			return nil, err
 		}

@@ -104,7 +104,13 @@ func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*app,
 	if dir := statefile.Dir(); dir != "" {
 		own.apart = apart.New(filepath.Join(dir, "apart.json"))
 	}
-	t.Dial = c.dialer(name)
+	var members sync.Map
+	t.Dial = c.dialer(name, &members)
+	own.onMember = func(address string) {
+		if cfg, err := t.Driver(address); err == nil {
+			members.Store(cfg.Addr, true)
+		}
+	}
 	return own, t, own.openKube(ctx, t)
 }
 
@@ -121,18 +127,20 @@ type otherClusterError string
 func (e otherClusterError) Error() string { return e.Reason() }
 
 // FailureKind keeps a server that was not asked from counting as one that hangs.
-func (otherClusterError) FailureKind() model.FailureKind { return model.FailAccess }
+func (otherClusterError) FailureKind() model.FailureKind { return model.FailOtherCluster }
 
 func (e otherClusterError) Reason() string {
 	return "not asked, since it belongs to " + string(e) + " in config.toml, which has its own password"
 }
 
-// dialer keeps a cluster's login from the servers of the others. Entries that share an address are one cluster.
-func (c *fleetConfig) dialer(name string) func(ctx context.Context, network, address string) (net.Conn, error) {
+// dialer keeps a cluster's login from the servers of the others. Entries that share an address are one cluster, and
+// so are those whose addresses the cluster's own group lists as members.
+func (c *fleetConfig) dialer(name string, members *sync.Map) func(ctx context.Context, network, address string) (net.Conn, error) {
 	own := func(address string) bool { return slices.Contains(c.addresses[name], address) }
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		_, member := members.Load(address)
 		for other, theirs := range c.addresses {
-			if slices.Contains(theirs, address) && !slices.ContainsFunc(theirs, own) {
+			if !member && slices.Contains(theirs, address) && !slices.ContainsFunc(theirs, own) {
 				return nil, otherClusterError(other)
 			}
 		}

@@ -82,8 +82,35 @@ func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
 		if errors.Is(err, otherClusterError("b")) != foreign || cfg.Passwd != "" {
 			t.Errorf("%s: %v, with the password %q", address, err, cfg.Passwd)
 		}
-		if kind := ask.KindOf(err); (kind == model.FailAccess) != foreign {
+		if kind := ask.KindOf(err); (kind == model.FailOtherCluster) != foreign {
 			t.Errorf("%s counts as %q", address, kind)
 		}
 	}
+}
+
+func TestTwoEntriesMayLeadToOneCluster(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sim, text := simulate(t, demo.Options{Threads: 2}), ""
+		for name, node := range map[string]int{"shop": 0, "reports": 2} {
+			text += fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = %q\npassword = %q\n", name, sim.Addresses()[node], sim.User(), sim.Password())
+		}
+		if got := commandWithDialer(t, sim.Dial, "check", "--all", "--config", file(t, "config.toml", text)); got.code != 0 {
+			t.Errorf("%+v", got)
+		}
+	})
+}
+
+func TestAMistakeInOneSectionBlocksOnlyItsCluster(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sim := simulate(t, demo.Options{Threads: 2})
+		for name, want := range map[string]struct {
+			code  int
+			names string
+		}{"calm": {0, "config.toml:8"}, "typo": {3, "pasword"}, "unlisted": {3, "config.toml:8"}} {
+			got := commandWithDialer(t, sim.Dial, "check", "--config", mixedFleet(t, sim), name)
+			if got.code != want.code || !strings.Contains(got.err, want.names) {
+				t.Errorf("%s: %+v", name, got)
+			}
+		}
+	})
 }

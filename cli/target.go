@@ -89,7 +89,7 @@ func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
 // watcher is collectorOf for commands that show or judge the load. It stays logged in to each host.
 func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collector {
 	o := collectorOptions(t, hosts)
-	o.Apart, o.InFleet = cmp.Or(a.apart, o.Apart), a.inFleet
+	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
 	if hosts.Known() {
 		o.Resources, o.FollowLog = hosts.Resources, hosts.LogNews
 	}
@@ -194,7 +194,7 @@ func permanentlyFailed(nodes []*model.Node) *model.Node {
 		case n.Failure == nil:
 		case n.Failure.Kind == model.FailAccess, n.Failure.Kind == model.FailTLS:
 			return n
-		case n.Failure.Kind == model.FailHost, n.Failure.Kind == model.FailBlocked:
+		case unresolved(n), n.Failure.Kind == model.FailBlocked:
 			hopeless++
 		}
 	}
@@ -204,9 +204,13 @@ func permanentlyFailed(nodes []*model.Node) *model.Node {
 	return nil
 }
 
+func unresolved(n *model.Node) bool {
+	return n.Failure != nil && (n.Failure.Kind == model.FailHost || n.Failure.Kind == model.FailLookup)
+}
+
 // clusterHint suggests a configured cluster whose name resembles an unknown host.
 func clusterHint(t *config.Target, n *model.Node) string {
-	if n.Failure.Kind != model.FailHost {
+	if !unresolved(n) {
 		return ""
 	}
 	name := strings.TrimSuffix(n.Address, ":3306")

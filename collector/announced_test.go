@@ -135,7 +135,7 @@ func TestASeedThatIsDownIsNotListedAgainByItsIPAddress(t *testing.T) {
 		"another host":       {[]string{"10.0.0.3"}, []string{db1, listed, db2}},
 	} {
 		a := idleAssembler(t, db1, db2)
-		a.hosts["db2.shop"] = lookup{c.resolves, time.Now()}
+		a.hosts["db2.shop"] = lookup{addresses: c.resolves, at: time.Now()}
 		answer(a, db1, "db1", db1, db1+","+listed)
 		a.admit(time.Now().Add(announceWait))
 		if got := addressesOf(a, false); !slices.Equal(got, c.want) {

@@ -63,7 +63,8 @@ type assembler struct {
 	rosterSaved  time.Time
 
 	began          time.Time
-	partingsFailed bool // an error of the record of diverged data has been reported
+	newChance      time.Time // for a refused login; see noteAccounts
+	partingsFailed bool      // an error of the record of diverged data has been reported
 
 	balancers []*balancerWatch
 
@@ -197,7 +198,10 @@ func (a *assembler) beginTick() {
 	a.waiting = true
 	now, rows := time.Now(), a.rowLimit()
 	for _, n := range a.nodes {
-		n.requestPoll(now, rows)
+		a.useCertifiedName(n)
+		if !a.wouldRefuse(n, now) {
+			n.requestPoll(now, rows)
+		}
 	}
 	if a.discovering {
 		a.followLeads(now)
@@ -246,6 +250,8 @@ func (a *assembler) handleResult(r result) {
 	if r.failure != nil {
 		a.rosterDirty = a.rosterDirty || n.link == model.LinkUp
 		n.recordFailure(r.failure)
+		n.misnamed = r.misnamed
+		a.useCertifiedName(n)
 		if !a.nodes.anyUp() {
 			a.applyRoster(time.Now())
 		}
@@ -263,6 +269,8 @@ func (a *assembler) handleResult(r result) {
 		return
 	}
 	n.setLead(false)
+	n.misnamed = nil
+	a.noteAccounts(n, r)
 	first := n.sample == nil
 	a.rosterDirty = n.recordSample(r.sample) || a.rosterDirty
 	a.dropStandIn(n)

@@ -14,11 +14,14 @@ var retryDelays = map[model.FailureKind]backoff.Range{
 	model.FailLost:    {First: 100 * time.Millisecond, Last: 800 * time.Millisecond},
 	model.FailTimeout: {First: 100 * time.Millisecond, Last: 800 * time.Millisecond},
 	model.FailHost:    {First: time.Second, Last: 15 * time.Second},
-	model.FailAccess:  {First: 2 * time.Second, Last: 30 * time.Second},
-	model.FailTLS:     {First: 2 * time.Second, Last: 30 * time.Second},
+	model.FailLookup:  {First: time.Second, Last: 15 * time.Second},
+	model.FailAccess:  {First: 10 * time.Second, Last: time.Minute},
+	model.FailTLS:     {First: 10 * time.Second, Last: time.Minute},
 	model.FailFull:    {First: time.Second, Last: 10 * time.Second},
 	model.FailQuota:   {First: time.Second, Last: 10 * time.Second},
 	model.FailBlocked: {First: 10 * time.Second, Last: 60 * time.Second},
+
+	model.FailOtherCluster: {First: 200 * time.Millisecond, Last: 800 * time.Millisecond}, // it is not even dialled
 }
 
 var defaultRetryDelay = backoff.Range{First: 500 * time.Millisecond, Last: 5 * time.Second}

@@ -33,6 +33,8 @@ type Options struct {
 	// InFleet keeps the password from other clusters: sources of replication are not looked for, and a server that was
 	// accepted for another cluster is not trusted.
 	InFleet bool
+	// OnMember is told the address of each listed member until that answers. It is optional, and must not block.
+	OnMember func(address string)
 	// Limits are the rules to lower or silence.
 	Limits model.Limits
 	// Pods returns the cluster's pods at once. If it is set, they are the nodes, and no others are looked for.

@@ -99,6 +99,9 @@ func (a *assembler) discover(n *node) {
 		if m != nil {
 			m.member = n.sample.At
 		}
+		if m != nil && m.sample == nil && a.c.options.OnMember != nil {
+			a.c.options.OnMember(m.address)
+		}
 	}
 }
 
@@ -205,7 +208,7 @@ func (a *assembler) readdress(n *node, address string) bool {
 	n.stop()
 	n.aliases = append(n.aliases, n.address)
 	n.address = address
-	n.failure = nil
+	n.failure, n.misnamed, n.refusals = nil, nil, refusals{}
 	n.setLink(model.LinkConnecting, time.Now())
 	a.startPollers(n)
 	n.requestPoll(time.Now(), a.rowLimit())

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -38,7 +39,7 @@ func (a *assembler) followLeads(now time.Time) {
 	a.followed = now
 	views, places := make([]*model.Node, len(a.nodes)), make(map[model.Peer]*node, len(a.nodes))
 	for i, n := range a.nodes {
-		views[i], n.named = n.view(now), false
+		views[i], n.named, n.namesUnchecked = n.view(now), false, false
 		if at := views[i].GroupAddress(); at.Host != "" && places[at] == nil {
 			places[at] = n
 		}
@@ -106,6 +107,10 @@ func (a *assembler) followPeer(views []*model.Node, by *model.Node, p model.Peer
 	unintroduced := func(n *node) bool { return !n.lead && n.link == model.LinkConnecting }
 	if !known || len(addresses) == 0 && slices.ContainsFunc(a.nodes, unintroduced) {
 		a.discovering = true
+		return
+	}
+	if a.hosts[p.Host].unanswered && a.takenForMembers(views, by) {
+		a.nodes[slices.Index(views, by)].namesUnchecked = true
 		return
 	}
 	if isServerLocal(p.Host, by.Address) || slices.ContainsFunc(addresses, func(at string) bool { return isServerLocal(at, by.Address) }) {
@@ -242,6 +247,8 @@ func (n *node) addAlias(address string) {
 type lookup struct {
 	addresses []string
 	at        time.Time
+	// unanswered is true if the name server has not said that there is no such host either.
+	unanswered bool
 }
 
 // resolve returns a host's addresses without blocking; known is false during the first lookup. An unknown host has
@@ -268,13 +275,13 @@ func (a *assembler) startLookup(host string) {
 	a.background(func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 		defer cancel()
-		ips, _ := a.c.options.Resolve(ctx, "ip", host)
+		ips, err := a.c.options.Resolve(ctx, "ip", host)
 		found := make([]string, len(ips))
 		for i, ip := range ips {
 			found[i] = ip.Unmap().String()
 		}
 		return func() {
-			a.hosts[host] = lookup{found, time.Now()}
+			a.hosts[host] = lookup{addresses: found, at: time.Now(), unanswered: ask.LookupFailed(err)}
 			a.followLeads(time.Now())
 		}
 	})

@@ -3,6 +3,7 @@ package collector
 import (
 	"cmp"
 	"context"
+	"crypto/x509"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -54,6 +55,11 @@ type node struct {
 	aliases     []string
 	elsewhere   int
 	lag         map[string]*lagState // by link
+
+	namesUnchecked bool // see model.Node
+	refusals       refusals
+	accountChanges int64             // as of sample
+	misnamed       *x509.Certificate // presented at the last attempt, and not valid for address
 }
 
 func (n *node) setLead(lead bool) {
@@ -81,6 +87,7 @@ func (n *node) recordFailure(f *model.Failure) {
 		f.Since = n.failure.Since
 	}
 	n.failure = f
+	n.refusals.record(f)
 	link := model.LinkDown
 	if f.Kind == model.FailTimeout && n.sample != nil && n.link != model.LinkDown {
 		link = model.LinkStale
@@ -165,7 +172,7 @@ func (n *node) view(now time.Time) *model.Node {
 		ID: n.id, Name: strings.TrimSuffix(n.address, ":3306"), Address: n.address, Expected: n.expected, Seed: n.seed,
 		Link: n.link, Since: n.since, Failure: n.failure, Rates: n.rates, Restart: n.restart,
 		Aliases: slices.Clone(n.aliases), Elsewhere: n.elsewhere, Named: n.named, Member: n.member, Origin: n.origin, FedBy: n.fedBy,
-		Pod: n.pod, LastWrite: n.lastWrite,
+		Pod: n.pod, LastWrite: n.lastWrite, NamesUnchecked: n.namesUnchecked,
 	}
 	if n.name != "" {
 		v.Name = n.name

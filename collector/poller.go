@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"crypto/x509"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -51,6 +52,9 @@ type result struct {
 	poller  *poller
 	sample  *model.Sample
 	failure *model.Failure
+
+	accountChanges int64             // comes with a sample
+	misnamed       *x509.Certificate // comes with a failure, if the certificate is for other hosts
 }
 
 // run polls whenever it is woken, until the context ends.
@@ -79,10 +83,12 @@ func (p *poller) run(ctx context.Context) {
 		r := result{poller: p, sample: sample}
 		if err == nil {
 			wait.reset()
+			r.accountChanges = s.AccountChanges()
 		} else {
 			s.Close()
 			s = nil
 			r.failure = ask.Failure(p.address, err, time.Now())
+			r.misnamed = ask.Misnamed(err)
 			spare.Use = r.failure.Kind == model.FailFull && !spare.Use
 			pause := wait.next(r.failure.Kind)
 			if p.lead.Load() {

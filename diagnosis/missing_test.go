@@ -109,3 +109,32 @@ func TestAnOldAddressThatLeadsToAnotherClusterIsNoSplitBrain(t *testing.T) {
 		t.Errorf("%+v", s.Headline)
 	}
 }
+
+func TestASilentNameServerHereProvesNothingAboutANode(t *testing.T) {
+	s := diagnoseGroup(3, twoOfThree(time.Minute, func(n *model.Node) { n.Failure.Kind = model.FailLookup })...)
+	f := findingOf(s, "unreadable")
+	if f == nil || f.Level != model.LevelWarning || findingOf(s, "silent") != nil {
+		t.Fatalf("%v", ids(s))
+	}
+	checkTitle(t, "no name server", f, "db3 DNS")
+}
+
+func TestALoginThatWorksOnlyLocallyIsOneFinding(t *testing.T) {
+	for address, local := range map[string]bool{"/run/mysqld/mysqld.sock": true, "127.0.0.1:3306": true, "db1:3306": false} {
+		nodes := []*model.Node{modeltest.Synced("db1", "db1", "db2", "db3")}
+		nodes[0].Address = address
+		for _, name := range []string{"db2", "db3"} {
+			n := failing(name, model.LinkDown, model.FailAccess, time.Second)
+			n.Listed = true
+			nodes = append(nodes, n)
+		}
+		s := diagnoseGroup(3, nodes...)
+		f := findingOf(s, "local-account")
+		if (f != nil) != local || (findingOf(s, "unreadable") != nil) == local || s.Headline.Level != model.LevelWarning {
+			t.Errorf("%s: %v, %+v", address, ids(s), s.Headline)
+		}
+		if f != nil {
+			checkTitle(t, "root on the socket", f, "db2 db3 db1 Synced 3")
+		}
+	}
+}

@@ -29,6 +29,10 @@ var blindSpots = []struct {
 	{model.Unseen{ID: "binlog-filters", What: "binlog filters", Why: "no REPLICATION CLIENT"}, func(n *model.Node) bool {
 		return hidesFilters(n) && hasBinaryLog(n)
 	}},
+	{
+		model.Unseen{ID: "peer-names", What: "the hosts in wsrep_cluster_address", Why: "this machine's DNS does not answer"},
+		func(n *model.Node) bool { return n.NamesUnchecked },
+	},
 }
 
 func hasBinaryLog(n *model.Node) bool { return model.ParseFlag(n.Setting("log_bin")) == model.On }

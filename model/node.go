@@ -46,6 +46,9 @@ const (
 	FailOther       FailureKind = "error"          // anything else, in the server's words
 	FailNotAccepted FailureKind = "not accepted"   // known only from the group or a source, so not queried
 	FailOtherServer FailureKind = "another server" // the address answers for a node already known
+
+	FailLookup       FailureKind = "no name server" // the name could not be looked up from here, so it may well exist
+	FailOtherCluster FailureKind = "other cluster"  // config.toml has the address under another cluster, so not queried
 )
 
 // Node is one server of the cluster in a snapshot.
@@ -81,6 +84,9 @@ type Node struct {
 	Wrote time.Time `json:"wrote,omitzero"`
 	// LastWrite is the time of the last sample that showed a write on it; zero if none has. It is not recorded.
 	LastWrite time.Time `json:"-"`
+	// NamesUnchecked is true if its wsrep_cluster_address has names that are taken for the known members, because they
+	// could not be looked up. It is not recorded.
+	NamesUnchecked bool `json:"-"`
 	// Elsewhere counts how often another server answered at the address: a load
 	// balancer.
 	Elsewhere int `json:"elsewhere,omitempty"`

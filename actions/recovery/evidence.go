@@ -229,7 +229,7 @@ func (n *node) unreachableState() nodeState {
 // rejections are the failures that mean a server runs but rejects this console.
 var rejections = map[model.FailureKind]bool{
 	model.FailAccess: true, model.FailTLS: true, model.FailFull: true, model.FailQuota: true, model.FailBlocked: true, model.FailNotReady: true,
-	model.FailNotAccepted: true,
+	model.FailNotAccepted: true, model.FailOtherCluster: true,
 }
 
 // awaitsState reports whether a node is non-Primary only because its state transfer is pending. Unlike a node that lost

@@ -93,6 +93,17 @@ var usualCommands = []string{
 	"Com_show_variables", "Com_show_warnings", xaStarts, "Com_backup", "Com_lock_instance",
 }
 
+// accountCommands may let a login in that was refused. Appliers count them too.
+var accountCommands = []string{"Com_alter_user", "Com_create_user", "Com_grant", "Com_rename_user"}
+
+// AccountChanges returns how many statements on accounts the server had run when the counters were last read.
+func (s *Session) AccountChanges() (count int64) {
+	for _, name := range accountCommands {
+		count += s.counts.totals[name]
+	}
+	return count
+}
+
 // calmStatus is wideStatus with only the usual commands. A server copies a row for each of its 160 commands before it
 // looks at the value, which is a third of the cost. Other commands then look like statements that never ran: if they
 // are many, that is suspicious, and wideStatus sets it right on the next tick.
@@ -100,7 +111,7 @@ var calmStatus = &Statement{
 	Name:     "status with the usual counters",
 	Prepared: true,
 	Forms: []Form{{
-		SQL:     statusOf(slices.Concat(wideNames(), usualCommands, slices.Collect(maps.Keys(counters)))),
+		SQL:     statusOf(slices.Concat(wideNames(), usualCommands, accountCommands, slices.Collect(maps.Keys(counters)))),
 		Columns: Status.Forms[0].Columns,
 	}},
 	Start: Status.Start,

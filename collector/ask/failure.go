@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/go-sql-driver/mysql"
 )
 
@@ -37,7 +38,7 @@ var codeKinds = []struct {
 // Failure classifies an error and describes it in one line, with the address and a hint.
 func Failure(address string, err error, now time.Time) *model.Failure {
 	kind := KindOf(err)
-	reason := model.Printable(cmp.Or(dialersReason(err), wrongPort(address, kind, err), failureText(kind, err)), 300)
+	reason := model.Printable(cmp.Or(dialersReason(err), wrongPort(address, kind, err), tlsReason(err), failureText(kind, err)), 300)
 	return &model.Failure{Kind: kind, Text: address + ": " + reason, Reason: reason, Since: now, Mute: isHung(err)}
 }
 
@@ -90,7 +91,9 @@ func networkKind(err error) model.FailureKind {
 		neterr net.Error
 	)
 	switch {
-	case errors.As(err, &dns) && !dns.IsTimeout:
+	case LookupFailed(err):
+		return model.FailLookup
+	case errors.As(err, &dns):
 		return model.FailHost
 	case errors.Is(err, mysql.ErrNoTLS), errors.As(err, &auth), errors.As(err, &name), errors.As(err, &cert),
 		errors.As(err, &rec), strings.Contains(err.Error(), "tls: "):
@@ -103,6 +106,12 @@ func networkKind(err error) model.FailureKind {
 		return model.FailLost
 	}
 	return model.FailOther
+}
+
+// LookupFailed reports whether the name server was silent or failed, which says nothing about the host.
+func LookupFailed(err error) bool {
+	dns, ok := errors.AsType[*net.DNSError](err)
+	return ok && (dns.IsTimeout || dns.IsTemporary)
 }
 
 // lostErrors are the ways in which a closed connection shows.
@@ -127,6 +136,7 @@ var advice = map[model.FailureKind]string{
 	model.FailTimeout: "no answer in time: the server may hang, or the network may drop packets",
 	model.FailLost:    "connection lost: the server stopped or closed the connection",
 	model.FailHost:    "unknown host name",
+	model.FailLookup:  "unknown host, because the name server (DNS) of this machine does not answer",
 }
 
 // wrongPort explains the failure of a port that is not for SQL, or returns "". The group port sends a greeting of its own
@@ -172,6 +182,49 @@ func failureText(kind model.FailureKind, err error) string {
 		return text
 	}
 	return err.Error()
+}
+
+// Misnamed returns the certificate that was rejected because it is for other hosts, or nil. Nothing else of it is verified.
+func Misnamed(err error) *x509.Certificate {
+	wrong, _ := errors.AsType[x509.HostnameError](err)
+	return wrong.Certificate
+}
+
+// plainLoginError is a wrong password, or a login without TLS that needs it: MariaDB has one error for both.
+type plainLoginError struct{ error }
+
+func (e plainLoginError) Unwrap() error { return e.error }
+
+// markPlain wraps the error of a login over the network for which TLS was switched off.
+func markPlain(cfg *mysql.Config, err error) error {
+	const accessDenied = 1045
+	if cfg.TLS == nil && cfg.Net == "tcp" && IsServerError(err, accessDenied) {
+		return plainLoginError{err}
+	}
+	return err
+}
+
+// tlsReason names the causes that the words of Go and of the server hide, or returns "".
+func tlsReason(err error) string {
+	if _, plain := errors.AsType[plainLoginError](err); plain {
+		_, text, _ := ServerError(err)
+		return text + " (TLS is off here, which require_secure_transport and REQUIRE SSL refuse with these words: " +
+			"leave out --skip-ssl or ssl-mode DISABLED; else check user, password and the account's host part)"
+	}
+	wrong, ok := errors.AsType[x509.HostnameError](err)
+	if !ok || wrong.Certificate == nil {
+		return ""
+	}
+	hosts := slices.Clone(wrong.Certificate.DNSNames)
+	for _, ip := range wrong.Certificate.IPAddresses {
+		hosts = append(hosts, ip.String())
+	}
+	if len(hosts) == 0 {
+		return "TLS: the certificate names its host only as the Common Name (CN), which VERIFY_IDENTITY does not accept: " +
+			"issue one with a subjectAltName, or use --ssl-mode=VERIFY_CA"
+	}
+	return "TLS: the certificate is for " + phrase.Some(hosts) + ", not for " + wrong.Host +
+		": give each node by the name in its certificate, as arguments or as seeds"
 }
 
 // Denied lists the error codes for a missing privilege.

@@ -39,7 +39,7 @@ func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
 	w, err := connect(ctx, cfg)
 	if err != nil {
 		w.close()
-		return nil, heard.annotate(err)
+		return nil, heard.annotate(markPlain(cfg, err))
 	}
 	s := &Session{Wire: w}
 	if err := s.prepare(ctx); err != nil {

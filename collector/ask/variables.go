@@ -22,7 +22,7 @@ var shownVariables = []string{
 	"binlog_commit_wait_count", "binlog_group_commit_sync_delay", "binlog_do_db", "binlog_ignore_db", "enforce_storage_engine",
 	"lower_case_table_names", "replicate_do_db", "replicate_ignore_db", "replicate_rewrite_db", "replicate_do_table",
 	"replicate_ignore_table", "replicate_wild_do_table", "replicate_wild_ignore_table", "innodb_snapshot_isolation",
-	"binlog_commit_wait_usec",
+	"binlog_commit_wait_usec", "skip_name_resolve",
 }
 
 // Variables reads the settings that the collector needs on each server.

@@ -39,6 +39,10 @@ var memberRules = []rule.Rule{
 		Find:   each(manyServers),
 	},
 	{
+		ID: "local-account", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 1,
+		Source: "root as the packages of MariaDB set it up", Find: findLocalAccount,
+	},
+	{
 		ID: "unreadable", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 1,
 		Source: "a check that could not run never reads OK",
 		Find:   each(unreadable),
@@ -352,6 +356,9 @@ var lockedOut = map[model.FailureKind]string{
 	model.FailBlocked:     "The server blocked this host after connection errors: find the cause, then flush the server's host cache.",
 	model.FailNotAccepted: "If it is yours, accept it: press Enter on it in the console, or run galeratop accept with its address. If not, find out who joined your group.",
 	model.FailHost:        "Check the host name and name resolution on this machine.",
+
+	model.FailLookup:       "Check /etc/resolv.conf on this machine. Until it works, give the nodes by IP address, or put them into /etc/hosts.",
+	model.FailOtherCluster: "If it has left this cluster, remove it from wsrep_cluster_address. If not, add it to this cluster's seeds.",
 }
 
 // LockedOut reports whether the node may be healthy although galeratop cannot query it.
@@ -363,6 +370,9 @@ func unreadable(v *rule.View, n *model.Node) *model.Finding {
 	if !LockedOut(n) || n.Failure.Kind == model.FailFull || n.Failure.Kind == model.FailQuota || n.RegisteredOnly() {
 		return nil // connection limits and unseen replicas have their own rules
 	}
+	if refusesLocalAccount(v, n) {
+		return nil // one finding has all of these
+	}
 	f := &model.Finding{
 		Title:    fmt.Sprintf("%s cannot be read: %s", n.Name, n.Failure.Kind),
 		Evidence: append([]model.Evidence{rule.Reported(n, "connection", connectionText(n, v))}, reportedByOthers(n)...),
@@ -372,6 +382,9 @@ func unreadable(v *rule.View, n *model.Node) *model.Finding {
 	if n.Failure.Kind == model.FailNotAccepted {
 		f.Title = n.Name + " is a member known only from the group and not queried"
 		f.Why = "It is in no address given here and in no trusted server's wsrep_cluster_address. Anyone who can reach the group's port can join it, and would be sent this account's password."
+	}
+	if n.Failure.Kind == model.FailLookup {
+		f.Title = n.Name + " cannot be looked up: the name server (DNS) of this machine does not answer"
 	}
 	if n.Defunct() {
 		f.Level = model.LevelNotice

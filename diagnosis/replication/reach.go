@@ -36,7 +36,7 @@ func hangs(v *rule.View, n *model.Node) bool {
 // refuses reports whether a server rejects our login, which proves that it is alive.
 func refuses(n *model.Node) bool {
 	return n.Failure != nil && slices.Contains([]model.FailureKind{
-		model.FailAccess, model.FailTLS, model.FailFull, model.FailQuota, model.FailBlocked, model.FailNotReady,
+		model.FailAccess, model.FailTLS, model.FailFull, model.FailQuota, model.FailBlocked, model.FailNotReady, model.FailOtherCluster,
 	}, n.Failure.Kind)
 }
 

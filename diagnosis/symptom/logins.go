@@ -147,3 +147,22 @@ func (r *refusal) findLimit(n *model.Node) {
 		r.who = fmt.Sprintf(", not for a password; %s holds the most connections, %d", mark.User(pools[0].User), pools[0].Connections)
 	}
 }
+
+// loginState is that of a new client while the server works on its login. One that the server waits for reads from the net.
+const loginState = "login"
+
+// explainLogins completes a finding about clients in loginState. No server tells what they wait for.
+func explainLogins(n *model.Node, f *model.Finding) {
+	f.Why = "New connections wait for the server before they are logged in. Those that are open still work, and so may other hosts."
+	f.Do = []string{"Do not restart the server, and kill nothing: new clients would wait in the same place."}
+	if model.ParseFlag(n.Setting("skip_name_resolve")) != model.On {
+		f.Title += ": the server may wait for DNS"
+		f.Rivals = append(f.Rivals, model.Rival{
+			Cause: "the server looks up each client's address, and its name server (DNS) does not answer",
+			Check: `"getent hosts CLIENT_IP" is slow on its host. A line for the client in /etc/hosts there helps at once`,
+		})
+	}
+	f.Rivals = append(f.Rivals,
+		model.Rival{Cause: "an authentication plugin waits for PAM or LDAP", Check: "an account with a password of its own logs in at once"},
+		model.Rival{Cause: "the accounts are being reloaded", Check: "the query list has a statement that changes or reloads them"})
+}

@@ -17,6 +17,7 @@ const lookAhead = 4 * time.Second
 func findWaits(v *rule.View) []model.Finding {
 	var f model.Finding
 	var main threads.Stall
+	var mainNode *model.Node
 	clients := 0
 	for _, n := range servers(v) {
 		if !n.Up() {
@@ -34,7 +35,7 @@ func findWaits(v *rule.View) []model.Finding {
 			clients += len(s.Clients)
 			f.Evidence = append(f.Evidence, stallEvidence(n, &s)...)
 			if len(s.Clients) > len(main.Clients) {
-				main = s
+				main, mainNode = s, n
 			}
 		}
 	}
@@ -59,6 +60,9 @@ func findWaits(v *rule.View) []model.Finding {
 	if main.Holder != 0 && !main.Inferred {
 		f.Do[1] = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.", main.Holder)
 	}
+	if main.State == loginState {
+		explainLogins(mainNode, &f)
+	}
 	return []model.Finding{f}
 }
 
@@ -75,6 +79,9 @@ func stopsWrites(v *rule.View, s *threads.Stall) bool {
 }
 
 func waitsFor(s *threads.Stall) string {
+	if s.State == loginState {
+		return "to log in"
+	}
 	if s.Lock == "" {
 		return `in state "` + mark.Label(s.State) + `"`
 	}
