@@ -90,10 +90,10 @@ func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
 
 func TestTwoEntriesMayLeadToOneCluster(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		sim, text := simulate(t, demo.Options{Threads: 2}), ""
-		for name, node := range map[string]int{"shop": 0, "reports": 2} {
-			text += fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = %q\npassword = %q\n", name, sim.Addresses()[node], sim.User(), sim.Password())
-		}
+		const section = "[clusters.%s]\nseeds = [%q]\nuser = %q\npassword = %q\n"
+		sim := simulate(t, demo.Options{Threads: 2})
+		text := fmt.Sprintf(section, "shop", sim.Addresses()[0], sim.User(), sim.Password()) +
+			fmt.Sprintf(section, "reports", sim.Addresses()[2], sim.User(), sim.Password())
 		if got := commandWithDialer(t, sim.Dial, "check", "--all", "--config", file(t, "config.toml", text)); got.code != 0 {
 			t.Errorf("%+v", got)
 		}

@@ -113,7 +113,7 @@ func (a *assembler) followPeer(views []*model.Node, by *model.Node, p model.Peer
 		a.nodes[slices.Index(views, by)].namesUnchecked = true
 		return
 	}
-	if isServerLocal(p.Host, by.Address) || slices.ContainsFunc(addresses, func(at string) bool { return isServerLocal(at, by.Address) }) {
+	if slices.ContainsFunc(append([]string{p.Host}, addresses...), func(at string) bool { return isServerLocal(at, by.Address) }) {
 		return
 	}
 	for i, n := range views {

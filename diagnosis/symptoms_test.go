@@ -126,7 +126,10 @@ func waitCases() []ruleCase {
 			rule: "clients-wait", name: "unknown state", facts: "14 db2 20s Pondering", bad: clientsIn(14, "Pondering", 20*s),
 			near: clientsIn(14, "Pondering", 2*s),
 		},
-		{rule: "clients-wait", name: "logins", facts: "9 db2 6s DNS", bad: clientsIn(9, "login", 6*s), near: clientsIn(9, "Reading from net", 6*s)},
+		{
+			rule: "clients-wait", name: "logins", facts: "9 db2 6s DNS",
+			bad: clientsIn(9, "login", 6*s), near: clientsIn(9, "Reading from net", 6*s),
+		},
 		{
 			rule: "clients-wait", name: "logins without lookups", facts: "9 db2 6s",
 			bad: together(clientsIn(9, "login", 6*s), setting("skip_name_resolve", "ON")),

@@ -357,7 +357,7 @@ var lockedOut = map[model.FailureKind]string{
 	model.FailNotAccepted: "If it is yours, accept it: press Enter on it in the console, or run galeratop accept with its address. If not, find out who joined your group.",
 	model.FailHost:        "Check the host name and name resolution on this machine.",
 
-	model.FailLookup:       "Check /etc/resolv.conf on this machine. Until it works, give the nodes by IP address, or put them into /etc/hosts.",
+	model.FailLookup:       "Check /etc/resolv.conf on this machine. Until it works, put the nodes into /etc/hosts.",
 	model.FailOtherCluster: "If it has left this cluster, remove it from wsrep_cluster_address. If not, add it to this cluster's seeds.",
 }
 
