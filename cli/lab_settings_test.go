@@ -150,7 +150,7 @@ func (s *siteOfSettings) change(random *rand.Rand) (made, undo []string) {
 			old = quote.Literal(old)
 		}
 		switch inGreeting := v.scope == "SESSION ONLY" || (v.scope == "SESSION" && random.IntN(4) == 0); {
-		case inGreeting && s.mayGreet(assignment):
+		case inGreeting && s.mayGreet(append(greeting, "SET "+assignment)):
 			greeting = append(greeting, "SET "+assignment)
 		case !inGreeting && s.set(assignment):
 			made, undo = append(made, assignment), append(undo, v.name+" = DEFAULT", v.name+" = "+old)
@@ -161,12 +161,12 @@ func (s *siteOfSettings) change(random *rand.Rand) (made, undo []string) {
 	return append(made, assignment), append(undo, "init_connect = ''")
 }
 
-// mayGreet reports whether the site's clients could still log in with the assignment.
-func (s *siteOfSettings) mayGreet(assignment string) bool {
-	db, err := sql.Open("mysql", "site:site@tcp("+s.c.Node(1).Address+")/")
+// mayGreet reports whether the site's clients could still log in with these statements.
+func (s *siteOfSettings) mayGreet(statements []string) bool {
+	db, err := sql.Open("mysql", "site:site@tcp("+s.c.Node(1).Address+")/?multiStatements=true")
 	must(s.T, err)
 	defer func() { _ = db.Close() }()
-	_, err = db.ExecContext(s.Context(), "SET "+assignment)
+	_, err = db.ExecContext(s.Context(), strings.Join(statements, "; "))
 	return err == nil
 }
 
@@ -270,9 +270,15 @@ func unannounced(usual, now, settings []string) (wrong []string) {
 		})
 	}
 	namesOne := func(line string) bool {
+		line = strings.ReplaceAll(line, "-", "_") // the server spells some as options
 		return slices.ContainsFunc(settings, func(s string) bool { return strings.Contains(line, strings.Fields(s)[0]) })
 	}
 	added := only(now, usual)
+	for _, line := range added {
+		if !namesOne(line) {
+			wrong = append(wrong, "+ "+line)
+		}
+	}
 	for _, line := range only(usual, now) {
 		command := strings.Fields(line)[0]
 		excuses := func(l string) bool {
@@ -281,9 +287,6 @@ func unannounced(usual, now, settings []string) (wrong []string) {
 		if !slices.ContainsFunc(added, excuses) {
 			wrong = append(wrong, "- "+fact(line))
 		}
-	}
-	for _, line := range slices.DeleteFunc(added, namesOne) {
-		wrong = append(wrong, "+ "+line)
 	}
 	return wrong
 }
@@ -302,6 +305,11 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 			t.Fatalf("%q is not among %q", want, usual)
 		}
 	}
+	s.set("init_connect = 'INSERT INTO audit.logins VALUES (1)'")
+	if got := command(t, "check", "-u", "site", "-psite", s.c.Node(1).Address); got.code != 3 || !strings.Contains(got.out, "init_connect") {
+		t.Errorf("an init_connect that fails: %+v", got)
+	}
+	s.set("init_connect = ''")
 	first, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
 	right := 0
 	for seed := first; seed < first+uint64(*settingSets); seed++ {

@@ -90,6 +90,8 @@ var ShowProcesses = &Statement{
 		Flavours: []model.Flavour{model.FlavourMariaDB},
 		SQL:      "SHOW PROCESSLIST",
 		Columns:  []string{"Id", "User", "Host", "db", "Command", "Time", "State", "Info", "Progress"},
+		ByName:   true,
+		Needed:   8, // old_mode can drop the last
 	}},
 	Start: func(s *model.Sample) {
 		startProcesses(s)

@@ -18,6 +18,8 @@ func (d *painter) title(g *Group, detail int) string {
 		return d.BoxTitle(g.Component, detail)
 	case g.Kind == Scattered:
 		return d.dotted(g.Cluster, "non-Primary", phrase.Count(len(g.Cards()), "node")+", each alone")
+	case g.Kind == Outside && d.Snap.AllUnreachable(): // they may all be members
+		return "Not reached"
 	case g.Kind == Outside:
 		return "Not in the cluster"
 	case len(d.Groups) > 1:
