@@ -304,6 +304,19 @@ func TestTheNetworkIsOnlyPossibleBesideLargeWriteSets(t *testing.T) {
 	}
 }
 
+func TestANeighbourIsOnlyPossibleWhileAnIdleServerCommits(t *testing.T) {
+	for own, want := range map[float64]model.Grade{0.3: model.GradeShown, 0.02: model.GradePossible} {
+		s := diagnosed(Rules(), 12, func(_ int, a, b, c *model.Node) {
+			measured(a, b, c)
+			runOn(c, 20, inCommit, "COMMIT")
+			noCPU(c, own)
+		})
+		if f := findingOf(s, "clients-pile-up"); f == nil || f.Cause != model.CauseNeighbour || f.Grade != want {
+			t.Errorf("with %.2f of the CPU: %+v", own, f)
+		}
+	}
+}
+
 func TestALaggingNodeIsToldItsBottleneck(t *testing.T) {
 	s := diagnosed(Rules(), 12, func(i int, a, b, c *model.Node) {
 		measured(a, b, c)

@@ -2,6 +2,7 @@ package bottleneck
 
 import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -24,7 +25,7 @@ func stolenCPU(c *comparison) *rule.Bottleneck {
 
 // neighbour needs more than a busy CPU when the peers' is as busy: they may share the machine.
 func neighbour(c *comparison) *rule.Bottleneck {
-	const full, asleep = 0.9, 0.01
+	const full, asleep, drowsy, waiting = 0.9, 0.01, 0.1, 0.7
 	if c.value(serverCPU) < asleep { // one that wants the CPU gets some of it, so this one waits for something else
 		return nil
 	}
@@ -34,11 +35,18 @@ func neighbour(c *comparison) *rule.Bottleneck {
 		return nil
 	}
 	others := c.value(cpu) - c.value(serverCPU)
-	return &rule.Bottleneck{
+	b := &rule.Bottleneck{
 		Says: "loses its CPU to other programs, which take " + phrase.Percent(others) + " of it",
 		Why:  "The CPU of its host or container is full, and the server has the smaller part of it.",
 		Do:   []string{"Find them with top on the host of " + c.own.Name + ", often a backup or its compression, and stop, move or renice them."},
 	}
+	if c.own.inCommit(c.kind) >= waiting && c.value(serverCPU) < drowsy {
+		b.Rivals = []model.Rival{
+			{Cause: "other programs take the CPU", Check: "it is well again when they are stopped"},
+			{Cause: "its commits wait for a disk", Check: "iostat -x on " + c.own.Name + " shows a slow volume"},
+		}
+	}
+	return b
 }
 
 func fewCores(c *comparison) *rule.Bottleneck {
