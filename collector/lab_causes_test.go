@@ -18,13 +18,14 @@ type heldCase struct {
 	locks  []string
 	change string // waits for them on the same node
 	node   int    // where it is tried in a short run; 0: only in a long one
+	hurts  bool   // a client waits too: until then, it passes for a backup, which is only a notice
 }
 
 var heldCases = []heldCase{
 	{locks: []string{"FLUSH TABLES WITH READ LOCK"}, node: 1},
 	{locks: []string{"FLUSH /*!40101 LOCAL */ TABLES", "FLUSH TABLES WITH READ LOCK"}, node: 2}, // mysqldump --lock-all-tables
-	{locks: []string{"BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT"}, node: 3},
-	{locks: []string{"SET GLOBAL wsrep_desync = ON", "FLUSH TABLES WITH READ LOCK"}},
+	{locks: []string{"BACKUP STAGE START", "BACKUP STAGE BLOCK_COMMIT"}, node: 3, hurts: true},
+	{locks: []string{"SET GLOBAL wsrep_desync = ON", "FLUSH TABLES WITH READ LOCK"}, hurts: true},
 	{locks: []string{"FLUSH TABLES shop.orders FOR EXPORT"}, node: 2},
 	{locks: []string{"LOCK TABLES m WRITE"}, change: "ALTER TABLE m ADD COLUMN x INT", node: 2},
 	{locks: []string{"LOCK TABLES m WRITE"}, change: "CREATE INDEX i ON m (v)", node: 1},
@@ -150,9 +151,12 @@ func (h heldCase) run(t *testing.T, c *cluster.Cluster, node int) {
 	defer innocent.end()
 	defer func() { must(t, <-changed) }()
 	defer endClient(ctx, t, n, holder)
-	if h.change == "" {
+	switch {
+	case h.hurts:
+		go func() { changed <- n.Exec(ctx, "INSERT INTO app.m VALUES (1, 1)") }()
+	case h.change == "":
 		changed <- nil
-	} else {
+	default:
 		go func() { changed <- n.Exec(ctx, "USE app", h.change) }()
 	}
 	want := holder.id
