@@ -83,16 +83,23 @@ func (r *Report) markdownFirst(b *strings.Builder) {
 	b.WriteString("\n## Nodes\n")
 }
 
-// markdownRest names the folded findings of a group.
+// maxNames is about how many bytes the names of a group's folded findings may take.
+const maxNames = 600
+
+// markdownRest names the first folded findings of a group.
 func markdownRest(b *strings.Builder, rest []Item) {
 	if len(rest) == 0 {
 		return
 	}
-	names := make([]string, len(rest))
-	for i := range rest {
-		names[i] = rest[i].About
+	names := rest[0].About
+	for i := 1; i < len(rest); i++ {
+		if len(names) > maxNames {
+			names += " and others"
+			break
+		}
+		names += ", " + rest[i].About
 	}
-	fmt.Fprintf(b, "\nAnd %d more, which HTML and JSON have in full: %s.\n", len(rest), cell(strings.Join(names, ", ")))
+	fmt.Fprintf(b, "\nAnd %d more, which HTML and JSON have in full: %s.\n", len(rest), cell(names))
 }
 
 func (i *Item) markdown(b *strings.Builder, heading string) {

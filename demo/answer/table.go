@@ -221,7 +221,7 @@ func catalogTables() map[string]*table {
 			columns: texts("TABLE_SCHEMA", "TABLE_NAME", "DEFINER", "SECURITY_TYPE", "BODY"),
 			rows:    noRows,
 		},
-		"triggers": {columns: texts("TRIGGER_SCHEMA", "TRIGGER_NAME", "DEFINER", "BODY"), rows: noRows},
+		"triggers": {columns: texts("EVENT_OBJECT_SCHEMA", "TRIGGER_NAME", "DEFINER", "BODY"), rows: noRows},
 		"events":   {columns: texts("EVENT_SCHEMA", "EVENT_NAME", "DEFINER", "RUNS", "BODY"), rows: noRows},
 		"user":     {columns: accountColumns, rows: accountRows},
 		"user_privileges": {

@@ -38,6 +38,9 @@ func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if len(v.usage) == 0 {
+			t.Errorf("%s: no reads of indexes are counted", flavour)
+		}
 		for _, g := range found.Gaps {
 			if !slices.Equal(g.Checks, []string{"unused-index"}) && !slices.Contains(g.Checks, servers.MemoryShort) { // uptime below a week, no host access
 				t.Errorf("%s: %s is not checked: %s", flavour, g.What, g.Why)

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
@@ -31,6 +30,7 @@ type Survey struct {
 	Done map[string]*report.Checked
 
 	common  schema.Scope  // shared by all schemas
+	usage   usage         // of all schemas
 	mySQL   *Server       // see findMigration
 	settled time.Duration // see servers.Server; tests cannot wait an hour
 }
@@ -46,6 +46,10 @@ func (v *Survey) Close() {
 func (v *Survey) readers() []*Server { return slices.Concat(v.Servers, v.Others) }
 
 var systemSchemas = []string{"information_schema", "performance_schema", "mysql", "sys"}
+
+func (v *Survey) wants(schema string) bool {
+	return !slices.Contains(systemSchemas, strings.ToLower(schema)) && (v.Wanted == nil || v.Wanted(schema))
+}
 
 // Run reads and checks one schema at a time. If ctx ends, it returns what it has and lists the rest as gaps.
 func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
@@ -64,6 +68,7 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 	}
 	v.servers(ctx, out)
 	v.queries(ctx, out)
+	v.readUsage(ctx, out)
 	for i, name := range names {
 		if ctx.Err() != nil {
 			for _, left := range names[i:] {
@@ -102,7 +107,7 @@ func hiddenTables(asked bool) report.Gap {
 func (v *Survey) names(ctx context.Context, out *report.Checked) (names []string, err error) {
 	for i, s := range v.Servers {
 		err := s.rows(ctx, "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA", func(r ask.Row) {
-			if name := strings.Clone(r.Raw(0)); !slices.Contains(systemSchemas, strings.ToLower(name)) && (v.Wanted == nil || v.Wanted(name)) {
+			if name := strings.Clone(r.Raw(0)); v.wants(name) {
 				names = append(names, name)
 			}
 		})
@@ -208,13 +213,7 @@ func (v *Survey) schema(ctx context.Context, name string, out *report.Checked) {
 	scope.Copies, scope.MixedVersions = v.copies(ctx, name, v.Servers[1:], out), v.mixedVersions()
 	v.readOnMySQL(ctx, &scope, out)
 	v.countRows(ctx, &scope, out)
-	if scope.IndexStatsSpan > 0 {
-		if err := v.countIndexReads(ctx, name, b); err != nil {
-			scope.IndexStatsSpan = 0
-			out.Gaps = append(out.Gaps, gap("which indexes of "+label+" are read", err, "GRANT SELECT ON performance_schema.*", "unused-index"))
-		}
-	}
-	v.countTraffic(ctx, b)
+	v.usage.fill(&scope.Schema, len(v.readers()))
 	for _, t := range scope.Tables {
 		out.Sizes = append(out.Sizes, report.Size{
 			Table: model.Printable(name+"."+t.Name, 200), Bytes: t.Data.Or(0) + t.Secondary.Or(0), Rows: t.Rows.Or(0),
@@ -224,31 +223,6 @@ func (v *Survey) schema(ctx context.Context, name string, out *report.Checked) {
 	out.Findings = append(out.Findings, v.confirmDifferences(ctx, &scope, schema.Run(&scope), out)...)
 	out.Schemas++
 	out.Tables += len(scope.Tables)
-}
-
-// countIndexReads adds up how often each index was read, on all servers.
-func (v *Survey) countIndexReads(ctx context.Context, name string, b *builder) error {
-	type key struct{ table, index string }
-	sums, seen := map[key]int64{}, map[key]int{}
-	for _, s := range v.readers() {
-		err := s.rows(ctx, "SELECT OBJECT_NAME, INDEX_NAME, COUNT_READ FROM performance_schema.table_io_waits_summary_by_index_usage"+
-			" WHERE INDEX_NAME IS NOT NULL AND OBJECT_SCHEMA = "+quote.Literal(name), func(r ask.Row) {
-			k := key{strings.Clone(r.Raw(0)), strings.Clone(r.Raw(1))}
-			sums[k] += r.Num(2).Or(0)
-			seen[k]++
-		})
-		if err != nil {
-			return err
-		}
-	}
-	for _, t := range b.tables {
-		for _, x := range t.Indexes {
-			if k := (key{t.Name, x.Name}); seen[k] == len(v.readers()) {
-				x.Reads = model.N(sums[k])
-			}
-		}
-	}
-	return nil
 }
 
 // byName orders tables independently of any server's collation.
