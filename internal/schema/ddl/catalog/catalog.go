@@ -84,13 +84,22 @@ func Read(ctx context.Context, s *ask.Session, name ddl.Name) (*Table, error) {
 
 // Children returns the foreign keys that refer to a table, without their actions, from the tables that the account sees.
 func Children(ctx context.Context, s *ask.Session, name ddl.Name) ([]ddl.ForeignKey, error) {
-	sql := "SELECT TABLE_SCHEMA, TABLE_NAME, CONSTRAINT_NAME, COLUMN_NAME, REFERENCED_COLUMN_NAME" +
-		" FROM information_schema.KEY_COLUMN_USAGE" + where("REFERENCED_TABLE_SCHEMA", "REFERENCED_TABLE_NAME", name) +
+	return foreignKeys(ctx, s, where("REFERENCED_TABLE_SCHEMA", "REFERENCED_TABLE_NAME", name))
+}
+
+// AllChildren is Children for all tables at once. It costs the same: the server opens every table for either.
+func AllChildren(ctx context.Context, s *ask.Session) ([]ddl.ForeignKey, error) {
+	return foreignKeys(ctx, s, " WHERE REFERENCED_TABLE_NAME IS NOT NULL")
+}
+
+func foreignKeys(ctx context.Context, s *ask.Session, condition string) ([]ddl.ForeignKey, error) {
+	sql := "SELECT TABLE_SCHEMA, TABLE_NAME, CONSTRAINT_NAME, COLUMN_NAME, REFERENCED_COLUMN_NAME," +
+		" REFERENCED_TABLE_SCHEMA, REFERENCED_TABLE_NAME FROM information_schema.KEY_COLUMN_USAGE" + condition +
 		" ORDER BY TABLE_SCHEMA, TABLE_NAME, CONSTRAINT_NAME, ORDINAL_POSITION"
 	var keys []ddl.ForeignKey
-	err := query(ctx, s, sql, 5, func(r ask.Row) {
+	err := query(ctx, s, sql, 7, func(r ask.Row) {
 		text := func(i int) string { return strings.Clone(r.Raw(i)) }
-		next := ddl.ForeignKey{Name: text(2), Child: ddl.Name{Schema: text(0), Table: text(1)}, Parent: name}
+		next := ddl.ForeignKey{Name: text(2), Child: ddl.Name{Schema: text(0), Table: text(1)}, Parent: ddl.Name{Schema: text(5), Table: text(6)}}
 		if n := len(keys); n == 0 || keys[n-1].Name != next.Name || keys[n-1].Child != next.Child {
 			keys = append(keys, next)
 		}

@@ -23,6 +23,8 @@ type cluster struct {
 	general []Note
 	free    map[string]int64
 	scanned time.Duration
+
+	foreignKeys func() ([]ddl.ForeignKey, error) // see storedChildren
 }
 
 type node struct {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
@@ -151,11 +152,25 @@ func (c *cluster) recount(ctx context.Context, t *catalog.Table) error {
 	return nil
 }
 
+// storedChildren asks a server once for the whole file. Names are compared as information_schema does, without case.
+func (c *cluster) storedChildren(ctx context.Context, parent ddl.Name) ([]ddl.ForeignKey, error) {
+	if c.foreignKeys == nil {
+		all := func(ctx context.Context, s *ask.Session, _ struct{}) ([]ddl.ForeignKey, error) {
+			return catalog.AllChildren(ctx, s)
+		}
+		c.foreignKeys = sync.OnceValues(func() ([]ddl.ForeignKey, error) { return read(ctx, c.nodes[0], all, struct{}{}) })
+	}
+	keys, err := c.foreignKeys()
+	return slices.DeleteFunc(slices.Clone(keys), func(k ddl.ForeignKey) bool {
+		return !strings.EqualFold(k.Parent.Schema, parent.Schema) || !strings.EqualFold(k.Parent.Table, parent.Table)
+	}), err
+}
+
 // children returns the foreign keys that would refer to a table by now.
 func (m *migration) children(ctx context.Context, r *Result, t *table) []ddl.ForeignKey {
 	if t.stored != nil && !t.childrenRead {
 		var err error
-		if t.children, err = read(ctx, m.nodes[0], catalog.Children, t.stored.Name); err != nil {
+		if t.children, err = m.storedChildren(ctx, t.stored.Name); err != nil {
 			t.notes = append(t.notes, note(NotRead, Unknown, "the foreign keys to %s cannot be read: %v", t.name, err))
 			r.add(t.notes...)
 		}
