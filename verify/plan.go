@@ -101,22 +101,33 @@ func (r *run) recheckDefinitions(ctx context.Context, names []name, first map[na
 	})
 }
 
-// describeBatch is how many tables are described per query. One by one, thousands would take minutes; a larger batch
+// describeBatch is how many tables are described per query at first. One by one, thousands would take minutes; a larger batch
 // times out if the server must open them from disk.
 const describeBatch = 50
 
+// quickBatch is the time below which a batch is doubled. A server lists the whole schema for each query, so batches of a fixed
+// size would cost the square of its tables.
+const quickBatch = time.Second
+
 // definitions calls do for each table, with its definition on every server that should have it.
 func (r *run) definitions(ctx context.Context, step string, names []name, do func(name, []*server, []*definition)) error {
+	size := describeBatch
 	for done := 0; done < len(names); {
-		some := names[done:min(done+describeBatch, len(names))]
+		some := names[done:min(done+size, len(names))]
 		if other := slices.IndexFunc(some, func(n name) bool { return n.schema != some[0].schema }); other > 0 {
 			some = some[:other]
 		}
 		r.report(step, some[0].String(), done)
+		begin := time.Now()
 		if err := r.readDefinitionBatch(ctx, some, do); err != nil {
 			return err
 		}
 		done += len(some)
+		if len(some) == size && time.Since(begin) < quickBatch {
+			size *= 2
+		} else {
+			size = max(size/2, describeBatch)
+		}
 	}
 	return nil
 }
