@@ -18,8 +18,8 @@ import (
 )
 
 const verifyHelp = `verify compares the rows of all tables on all servers of a cluster, and on its replicas, while they are in use. It only
-reads and takes no locks. It runs at full speed while the servers are idle, yields to load as soon as that arrives, and
-pauses while one of them is behind.
+reads and takes no locks. It uses one core of each server, slows down when they show strain, and pauses while one of
+them is behind. With --gentle it also yields to any load, and then takes up to 50 times as long.
 
 The account needs SELECT on the tables. Ctrl-C ends it and prints what was compared so far. The same command continues from
 there within a day, unless a node was restarted, left or joined meanwhile.
@@ -28,7 +28,7 @@ Exit code: 0 all rows are the same, 1 something could not be compared, 2 rows or
 
 type verifyOptions struct {
 	tables []string
-	fast   bool
+	gentle bool
 	fresh  bool
 	json   bool
 }
@@ -42,7 +42,7 @@ func (a *app) verify() *cobra.Command {
 		Long:  verifyHelp,
 		Example: "galeratop verify shop-prod\n" +
 			"galeratop verify --table shop.orders --table 'shop.item*' shop-prod\n" +
-			"galeratop verify --table '!shop.log' --fast --format json db1.shop",
+			"galeratop verify --table '!shop.log' --gentle --format json db1.shop",
 		Args: cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
@@ -58,7 +58,9 @@ func (a *app) verify() *cobra.Command {
 	c.SetFlagErrorFunc(unknownOnFlagError)
 	connectFlags(c.Flags(), &f)
 	c.Flags().StringArrayVar(&o.tables, "table", nil, "compare only these: SCHEMA or SCHEMA.TABLE, with * and ?; a leading ! excludes them")
-	c.Flags().BoolVar(&o.fast, "fast", false, "do not yield to load, unless the servers show strain")
+	c.Flags().Bool("fast", false, "do not yield to load, unless the servers show strain; this is so unless --gentle is given")
+	c.Flags().BoolVar(&o.gentle, "gentle", false, "yield to any load: work only 2% of the time while the servers are busy")
+	c.MarkFlagsMutuallyExclusive("fast", "gentle")
 	c.Flags().BoolVar(&o.fresh, "fresh", false, "start over instead of resuming the last comparison")
 	jsonFlags(c, &o.json)
 	privacyFlag(c.Flags(), &f)
@@ -130,7 +132,7 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 	result, err := verify.Run(ctx, verify.Options{
 		From: from, Save: kept.Save,
 		Driver: t.Driver, Latest: func() *model.Snapshot { return col.Await(ctx) },
-		Tables: o.tables, Fast: o.fast, Private: t.Privacy, Progress: func(now verify.Progress) { progress.show(summary.Progress(now)) },
+		Tables: o.tables, Fast: !o.gentle, Private: t.Privacy, Progress: func(now verify.Progress) { progress.show(summary.Progress(now)) },
 	})
 	progress.clear()
 	if errors.Is(err, verify.ErrNoTables) {
