@@ -32,6 +32,7 @@ var measurements = []measurement{
 	{"many", many, false, false},
 	{"fleet", fleet, false, false},
 	{"verify", verifyCosts, true, false},
+	{"report", reportCosts, false, false}, // on a cluster of its own
 }
 
 // bench is what the measurements share.
@@ -46,12 +47,13 @@ type bench struct {
 
 func main() {
 	seconds := flag.Int("seconds", 60, "length of a measurement")
-	only := flag.String("only", "", "comma-separated measurements: sources, server, first, console, hang, many, fleet, verify")
+	only := flag.String("only", "", "comma-separated measurements: sources, server, first, console, hang, many, fleet, verify, report")
 	load := flag.String("load", "shop", "what keeps the nodes busy: shop, or sysbench where it is installed")
 	before := flag.String("before", "", "another galeratop to measure beside this one, in first, console and many")
+	binary := flag.String("binary", "", "measure this galeratop instead of building the checkout")
 	flag.Parse()
 	ctx, cancel := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := measure(ctx, &bench{seconds: *seconds, kind: *load, before: *before}, *only)
+	err := measure(ctx, &bench{binary: *binary, seconds: *seconds, kind: *load, before: *before}, *only)
 	cancel()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "measure:", err)
@@ -73,11 +75,8 @@ func measure(ctx context.Context, b *bench, only string) error {
 	if err := os.Setenv("XDG_STATE_HOME", dir); err != nil { // state saved for other clusters must not affect the results
 		return err
 	}
-	b.binary = filepath.Join(dir, "galeratop")
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", b.binary, ".")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped
-	if out, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("build: %w: %s", err, out)
+	if err := b.build(ctx, dir); err != nil {
+		return err
 	}
 	var chosen []measurement
 	needLab := false
@@ -103,6 +102,19 @@ func measure(ctx context.Context, b *bench, only string) error {
 		}
 	}
 	return b.setLoad(ctx, false)
+}
+
+func (b *bench) build(ctx context.Context, dir string) error {
+	if b.binary != "" {
+		return nil
+	}
+	b.binary = filepath.Join(dir, "galeratop")
+	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", b.binary, ".")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped
+	if out, err := build.CombinedOutput(); err != nil {
+		return fmt.Errorf("build: %w: %s", err, out)
+	}
+	return nil
 }
 
 // setLoad starts or stops the load.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net"
 	"os/exec"
 	"slices"
 	"sync"
@@ -13,7 +14,9 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
-// verifyCosts measures verify on a million rows: its speed on an idle cluster, and what it takes from a load.
+const catchUp = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1 FROM information_schema.SCHEMATA"
+
+// verifyCosts measures verify on a million rows: beside pt-table-checksum, and what --gentle takes from a load.
 func verifyCosts(ctx context.Context, b *bench) error {
 	statements := []string{
 		"CREATE USER verifier IDENTIFIED BY 'verifier'", "GRANT SELECT, PROCESS, BINLOG MONITOR, SLAVE MONITOR ON *.* TO verifier",
@@ -24,14 +27,13 @@ func verifyCosts(ctx context.Context, b *bench) error {
 		return err
 	}
 	// Each node writes its own rows: replicating them takes several times as long.
-	const catchUp = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1 FROM information_schema.SCHEMATA"
 	const fill = "INSERT INTO big.t SELECT seq, seq % 1000, LEFT(SHA2(seq, 512), 119), LEFT(SHA2(-seq, 256), 59) FROM big.seq_1_to_1000000"
 	begin := time.Now()
 	if err := onAll(ctx, b.cluster.Nodes(), catchUp, "SET wsrep_on = OFF", fill, "SET wsrep_on = ON"); err != nil {
 		return err
 	}
 	row("writing a million rows to verify", time.Since(begin).Seconds(), 0, "s")
-	return errors.Join(verifyIdle(ctx, b), verifyAsLoadArrives(ctx, b), verifyUnderLoad(ctx, b))
+	return errors.Join(verifyIdle(ctx, b), verifyUnderLoad(ctx, b), gentleAsLoadArrives(ctx, b), gentleUnderLoad(ctx, b))
 }
 
 func (b *bench) verify(ctx context.Context, flags ...string) *exec.Cmd {
@@ -50,36 +52,60 @@ func onAll(ctx context.Context, nodes []*cluster.Node, statements ...string) err
 	return errors.Join(errs...)
 }
 
-// verifyIdle takes the median of three rounds. The times of verify are those of the whole command.
-func verifyIdle(ctx context.Context, b *bench) error {
-	ways := []func() error{
-		func() error { return onAll(ctx, b.cluster.Nodes()[:1], "CHECKSUM TABLE big.t") },
-		func() error { return onAll(ctx, b.cluster.Nodes(), "CHECKSUM TABLE big.t") },
-		func() error { return b.verify(ctx, "--fast").Run() },
-		func() error { return b.verify(ctx).Run() },
-	}
-	times := make([][]float64, len(ways))
+// checksum runs pt-table-checksum as it is meant for Galera: it compares the checksums of all members.
+func (b *bench) checksum(ctx context.Context) *exec.Cmd {
+	host, port, _ := net.SplitHostPort(b.cluster.Addresses()[0])
+	return exec.CommandContext(ctx, "pt-table-checksum", "--no-version-check", "--no-check-binlog-format", //nolint:gosec // the lab's address
+		"--recursion-method=cluster", "--databases=big", "h="+host+",P="+port+",u=lab,p=lab")
+}
+
+// besideChecksum runs both tools in turn, and returns the medians of three rounds. load may be nil.
+func (b *bench) besideChecksum(ctx context.Context, load *cluster.Load) (ours, theirs effort, err error) {
+	var runs [2][]effort
 	for range 3 {
-		for i, way := range ways {
-			begin := time.Now()
-			if err := way(); err != nil {
-				return err
+		for i, cmd := range []*exec.Cmd{b.verify(ctx), b.checksum(ctx)} {
+			e, err := effortOf(cmd, b.cluster, load)
+			if err != nil {
+				return ours, theirs, err
 			}
-			times[i] = append(times[i], time.Since(begin).Seconds())
+			runs[i] = append(runs[i], e)
 		}
 	}
-	median := func(i int) float64 { return slices.Sorted(slices.Values(times[i]))[1] }
-	row("CHECKSUM TABLE on one node", median(0), 0, "s")
-	row("CHECKSUM TABLE on all three at once", median(1), 0, "s")
-	row("verify --fast, against 3 times one node", median(2), 3*median(0), "s")
-	row("verify --fast, against 3 times all three", median(2), 3*median(1), "s")
-	row("verify, idle", median(3), 1.5*median(2), "s")
+	return median(runs[0]), median(runs[1]), nil
+}
+
+func verifyIdle(ctx context.Context, b *bench) error {
+	ours, theirs, err := b.besideChecksum(ctx, nil)
+	if err != nil {
+		return err
+	}
+	row("pt-table-checksum, idle", theirs.seconds, 0, "s")
+	row("verify, idle, against half of that", ours.seconds, theirs.seconds/2, "s")
+	row("  servers' CPU, against pt-table-checksum", ours.serverCPU, theirs.serverCPU, "s")
 	return nil
 }
 
-// whileVerifying calls do once a comparison at the default pace has been running for lead.
+var saturating = cluster.LoadOptions{Threads: 12, Customers: 10_000, Items: 10_000}
+
+func verifyUnderLoad(ctx context.Context, b *bench) error {
+	load, err := b.cluster.Load(ctx, saturating)
+	if err != nil {
+		return err
+	}
+	defer load.Stop()
+	ours, theirs, err := b.besideChecksum(ctx, load)
+	if err != nil {
+		return err
+	}
+	row("verify under load, against pt-table-checksum", ours.seconds, theirs.seconds, "s")
+	row("  clients' throughput lost meanwhile", 100*ours.loss, 100*theirs.loss, "%")
+	row("  that is, seconds of their work", ours.loss*ours.seconds, theirs.loss*theirs.seconds, "s")
+	return nil
+}
+
+// whileVerifying calls do once a gentle comparison has been running for lead.
 func (b *bench) whileVerifying(ctx context.Context, lead time.Duration, do func() error) error {
-	cmd := b.verify(ctx)
+	cmd := b.verify(ctx, "--gentle")
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -92,8 +118,8 @@ func (b *bench) whileVerifying(ctx context.Context, lead time.Duration, do func(
 	return err
 }
 
-// verifyAsLoadArrives measures a server's CPU time for verify just after clients have begun to read on another node.
-func verifyAsLoadArrives(ctx context.Context, b *bench) error {
+// gentleAsLoadArrives measures a server's CPU time for verify just after clients have begun to read on another node.
+func gentleAsLoadArrives(ctx context.Context, b *bench) error {
 	const length = 4 * time.Second
 	m := &meter{node: b.cluster.Node(2), user: "verifier"}
 	return b.whileVerifying(ctx, 1500*time.Millisecond, func() error {
@@ -105,26 +131,21 @@ func verifyAsLoadArrives(ctx context.Context, b *bench) error {
 		before, errBefore := m.cpu(ctx)
 		time.Sleep(length)
 		after, errAfter := m.cpu(ctx)
-		row("verify's CPU as reads arrive, of a core", 100*(after-before)/length.Seconds(), 5, "%")
+		row("--gentle: CPU as reads arrive, of a core", 100*(after-before)/length.Seconds(), 5, "%")
 		return errors.Join(errBefore, errAfter)
 	})
 }
 
-// verifyUnderLoad compares the throughput of clients that never pause in windows with and without verify. Each window with
+// gentleUnderLoad compares the throughput of clients that never pause in windows with and without verify. Each window with
 // it lies between two without, so that a drift cancels out.
-func verifyUnderLoad(ctx context.Context, b *bench) error {
+func gentleUnderLoad(ctx context.Context, b *bench) error {
 	const windows, length = 11, 5 * time.Second
-	load, err := b.cluster.Load(ctx, cluster.LoadOptions{Threads: 12, Customers: 10_000, Items: 10_000})
+	load, err := b.cluster.Load(ctx, saturating)
 	if err != nil {
 		return err
 	}
 	defer load.Stop()
-	rate := func() float64 {
-		begin, before := time.Now(), load.Counts()
-		time.Sleep(length)
-		after := load.Counts()
-		return float64(after.Orders+after.Reads-before.Orders-before.Reads) / time.Since(begin).Seconds()
-	}
+	rate := func() float64 { return throughput(load, func() { time.Sleep(length) }) }
 	rate() // warms up
 	var sum, squares float64
 	alone := rate()
@@ -138,7 +159,7 @@ func verifyUnderLoad(ctx context.Context, b *bench) error {
 		sum, squares, alone = sum+loss, squares+loss*loss, next
 	}
 	mean := sum / windows
-	row("verify takes from a saturating load", mean, 5, "%")
+	row("--gentle takes from a saturating load", mean, 5, "%")
 	row("  its standard error", math.Sqrt(max(squares/windows-mean*mean, 0)/(windows-1)), 0, "%")
 	row("  transactions a second without it", alone, 0, "")
 	return nil
