@@ -42,7 +42,7 @@ func TestAnyCounterIsFoundAndPinned(t *testing.T) {
 			Interval: time.Second, Output: io.Discard, Counters: &counters.Reader{Driver: sim.Driver},
 			SavePrefs: func(now func() map[string]table.Prefs) error { saved <- now(); return nil },
 		}).shows("3 of 3")
-		s.Press("2", "V").shows("Bytes_sent").Press("/", "wsrep_incoming", "Enter").shows("wsrep_incoming_addresses", "127.0.0.1")
+		s.Press("2", "V").shows("Bytes_sent", "B/s").Press("/", "wsrep_incoming", "Enter").shows("wsrep_incoming_addresses", "127.0.0.1")
 		s.Press("P").shows("hidden").Press(" ")
 		if pins := (<-saved)["pinned counters"].Columns; len(pins) != 1 || !pins["wsrep_incoming_addresses"] {
 			t.Errorf("pinned: %v", pins)

@@ -109,14 +109,17 @@ var harmlessText = regexp.MustCompile(`^(|ON|OFF|Primary|non-Primary|Synced|Join
 func (v *statusView) cell(n *model.Node, name string) (string, draw.Style) {
 	e := &v.s.Env
 	text, known := v.of(n).Last.Values[name]
-	numeric := v.of(n).Points(name, false, 1)[0].Known
+	value := v.of(n).Points(name, false, 1)[0]
+	numeric := value.Known
 	switch rate := v.of(n).Points(name, true, 1)[0]; {
 	case !known || !n.Up():
 		return "-", e.St.Dim
 	case !numeric && e.Privacy && !harmlessText.MatchString(text):
 		return "hidden", e.St.Dim
 	case numeric && v.asRate(name):
-		text = signed(rate) + "/s"
+		text = amount(name, rate) + "/s"
+	case numeric && counters.InBytes(name):
+		text = amount(name, value)
 	}
 	if v.standsOut(n, name) {
 		return differsMark(e) + " " + text, markedStyle(e, "")
@@ -124,12 +127,12 @@ func (v *statusView) cell(n *model.Node, name string) (string, draw.Style) {
 	return text, ""
 }
 
-// signed writes a rate. That of a level that is not known as one can be negative.
-func signed(rate model.Real) string {
-	if rate.V < 0 {
-		return "-" + draw.Rate(model.R(-rate.V))
+// amount writes a value or a rate of a variable. The rate of a level that is not known as one can be negative.
+func amount(name string, x model.Real) string {
+	if x.Known && counters.InBytes(name) {
+		return draw.Bytes(x.V) + "B"
 	}
-	return draw.Rate(rate)
+	return draw.Rate(x)
 }
 
 func (v *statusView) Keys() []console.Action {
@@ -189,7 +192,7 @@ func (v *statusView) graph(width, height int) []string {
 		points[i] = v.of(n).Points(*name, v.asRate(*name), width-label-1)
 	}
 	top, rows := draw.RoundTop(draw.Peak(slices.Concat(points...), 1)), min((height-1)/len(nodes), 3)
-	lines := []string{e.Rule(width, *name, "0 to "+draw.Short(top), "a column for each refresh", e.St.Dim)}
+	lines := []string{e.Rule(width, *name, "0 to "+amount(*name, model.R(top)), "a column for each refresh", e.St.Dim)}
 	for i, n := range nodes {
 		for row := range rows {
 			l, glyph := e.Line(width).To(1), draw.Graph(e.G, points[i], top, row, rows)

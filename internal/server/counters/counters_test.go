@@ -1,6 +1,7 @@
 package counters
 
 import (
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -47,13 +48,36 @@ func TestInnoDBStatusKeepsSecretsAndPrivacy(t *testing.T) {
 	}
 }
 
-func TestLevelsAreToldFromCounters(t *testing.T) {
-	for name, want := range map[string]bool{
-		"Threads_running": true, "wsrep_local_state": true, "Open_tables": true, "wsrep_local_recv_queue": true,
-		"Threads_created": false, "Opened_tables": false, "wsrep_flow_control_paused_ns": false, "wsrep_local_cert_failures": false,
-	} {
-		if IsLevel(name) != want {
-			t.Errorf("%s: not %t", name, want)
+// kinds reads the numeric status variables of MariaDB 10.5, 10.11 and 11.8 and of MySQL 8.0, each judged by hand.
+func kinds(t *testing.T) map[string]string {
+	t.Helper()
+	text, err := os.ReadFile("testdata/status.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := map[string]string{}
+	for line := range strings.Lines(string(text)) {
+		name, kind, _ := strings.Cut(strings.TrimSpace(line), " ")
+		all[name] = kind
+	}
+	return all
+}
+
+func kindOf(name string) string {
+	kind := "counter"
+	if IsLevel(name) {
+		kind = "level"
+	}
+	if InBytes(name) {
+		kind += " bytes"
+	}
+	return kind
+}
+
+func TestEveryStatusVariableHasItsKind(t *testing.T) {
+	for name, want := range kinds(t) {
+		if got := kindOf(name); got != want {
+			t.Errorf("%s is a %s, not a %s", name, want, got)
 		}
 	}
 }
