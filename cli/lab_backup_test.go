@@ -33,10 +33,11 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 			_, grant, _ = strings.Cut(check.Fix.Advice, ": ")
 		}
 	}
+	zone := "UTC0"
 	take := func(name string, succeeds bool, flags ...string) {
 		t.Helper()
-		argv := []string{"mariadb-backup", "--no-defaults", "--backup", "--user=root", "--socket=" + two.Socket, "--history=db2"}
-		argv = slices.Concat(argv, []string{"--target-dir=" + filepath.Join(dir, name)}, flags)
+		argv := []string{"env", "TZ=" + zone, "mariadb-backup", "--no-defaults", "--backup", "--user=root", "--socket=" + two.Socket}
+		argv = slices.Concat(argv, []string{"--history=db2", "--target-dir=" + filepath.Join(dir, name)}, flags)
 		out, err := two.Command(t.Context(), argv...).CombinedOutput()
 		if (err == nil) != succeeds {
 			t.Fatalf("%s: %v\n%s", name, err, out)
@@ -67,16 +68,31 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 
 	expect("", "")
 	expect(byHistory, "unreadable")
-	expect(byDir, "missing")
+	if s := expect(byDir, "missing"); s.Backups.Dir.Missing {
+		t.Error("an empty directory is taken for none")
+	}
+	if s := expect(strings.Replace(byDir, dir, dir+"/gone", 1), "missing"); !s.Backups.Dir.Missing {
+		t.Errorf("a directory that does not exist: %+v", s.Backups)
+	}
 
 	take("partial", true, "--databases=shop")
 	mustExec(t, one, grant)
 	mustExec(t, two, "CREATE USER weak@localhost", "GRANT PROCESS, BINLOG MONITOR, CREATE, ALTER, INSERT ON *.* TO weak@localhost")
 	take("failed", false, "--user=weak") // it may not take the lock
-	expect(byHistory, "missing")
+	if b := expect(byHistory, "missing").Backups.NotCounted; b == nil || !strings.Contains(b.Flaw, "--databases=shop") {
+		t.Errorf("the partial backup is %+v", b)
+	}
 	expect(byDir, "missing")
 
-	take("good", true)
+	stamp := filepath.Join(t.TempDir(), "done")
+	byStamp := byHistory + "host_command = []\nbackup_stamp = '" + stamp + "'"
+	if s := expect(byStamp, "missing"); !s.Backups.Stamp.Missing {
+		t.Errorf("a stamp that does not exist: %+v", s.Backups)
+	}
+	must(t, os.WriteFile(stamp, nil, 0o600))
+	expect(byStamp, "")
+
+	take("good", true, "--databases-exclude=lost+found")
 	s := expect(byHistory, "")
 	if age, _ := backup.Age(s); age > time.Minute || s.Backups.Last.Node != s.Nodes[1].ID || backup.LogsReach(s) != backup.Reaches {
 		t.Errorf("the backup is %+v", s.Backups.Last)
@@ -87,5 +103,14 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 	expect(byHistory, "missing")
 	if last := expect(byDir, "").Backups.Last; last.Source != filepath.Join(dir, "good") || last.BinaryLog != s.Backups.Last.BinaryLog {
 		t.Errorf("the directory has %+v", last)
+	}
+
+	for _, zone = range []string{"JST-9", "PST8"} {
+		take(zone, true)
+		mustExec(t, two, "DROP TABLE "+s.Backups.Last.Source)
+		now := expect(byDir, "")
+		if age, _ := backup.Age(now); age > time.Minute || now.Backups.Last.Source != filepath.Join(dir, zone) {
+			t.Errorf("%s: the backup is %+v", zone, now.Backups.Last)
+		}
 	}
 }

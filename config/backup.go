@@ -7,11 +7,15 @@ import (
 	"time"
 )
 
-// checkBackups validates backup_dir and backup_max_age.
+// checkBackups validates backup_dir, backup_stamp and backup_max_age.
 func (d *document) checkBackups(name string, c *clusterConfig) error {
 	if age := c.BackupMaxAge; age != nil && parseAge(*age) <= 0 {
 		where := d.where("clusters", name, "backup_max_age")
 		return &Error{Where: where, What: fmt.Sprintf("%q is not an age", *age), Hint: `write hours or days, as in "36h" or "2d"`}
+	}
+	if file := c.BackupStamp; file != nil && (!serverPath.MatchString(*file) || strings.HasSuffix(*file, "/")) {
+		where := d.where("clusters", name, "backup_stamp")
+		return &Error{Where: where, What: fmt.Sprintf("%q: give a file's absolute path, of letters, digits and ._/@+- only", *file)}
 	}
 	where := d.where("clusters", name, "backup_dir")
 	switch dir := c.BackupDir; {

@@ -108,6 +108,8 @@ const (
 #backup_max_age = "36h"
 # Where mariadb-backup or xtrabackup writes on the nodes' hosts, if it runs without --history.
 #backup_dir = "/var/backups/mysql"
+# A file that any backup job touches after success: on a node's host or, without host access, on this machine.
+#backup_stamp = "/var/backups/mysql.done"
 `
 )
 

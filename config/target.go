@@ -66,6 +66,7 @@ type Target struct {
 	History *history.Server `json:"-"`
 
 	BackupDir    string        `json:",omitempty"` // on the nodes' hosts, or ""
+	BackupStamp  string        `json:",omitempty"` // a file that a backup job touches, or ""
 	BackupMaxAge time.Duration `json:",omitempty"` // 0: no age is a finding
 	// OperatorBackups lists an operator's finished backups. OpenKube sets it, if there is an operator.
 	OperatorBackups func(context.Context) ([]model.Backup, error) `json:"-"`
@@ -289,6 +290,7 @@ func (r *resolver) fill() {
 	if address := r.cluster.HistoryURL; address != nil {
 		t.History, _ = history.New(*address) // already validated
 	}
+	t.BackupStamp = deref(r.cluster.BackupStamp)
 	t.BackupDir, t.BackupMaxAge = deref(r.cluster.BackupDir), parseAge(deref(r.cluster.BackupMaxAge))
 	t.ServerDefaults, t.ServerUser = deref(r.cluster.Service.DefaultsFile), deref(r.cluster.Service.User)
 	if way := (host.Transport{Prefix: t.HostCommand}); way.Known() && !way.PerHost() && max(len(r.cluster.Seeds), len(r.cluster.Nodes)) > 1 {

@@ -65,6 +65,7 @@ type clusterConfig struct {
 	Recording       *string           `toml:"recording"`
 	HistoryURL      *string           `toml:"history_url"`
 	BackupDir       *string           `toml:"backup_dir"`
+	BackupStamp     *string           `toml:"backup_stamp"`
 	BackupMaxAge    *string           `toml:"backup_max_age"`
 	Explain         explainAccount    `toml:"explain"`
 

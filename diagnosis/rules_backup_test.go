@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -29,6 +30,29 @@ func TestAnOldAMissingAndAnUnreadableBackupAreToldApart(t *testing.T) {
 		newDiagnosis(ownRules()).Next(s)
 		if f := findingOf(s, "backup-overdue"); (f == nil) != (c.want == "") || (f != nil && f.About != c.want) {
 			t.Errorf("want %q, got %+v", c.want, f)
+		}
+	}
+}
+
+func TestAnOverdueBackupNamesWhatWasSeenAndAsksForNothingThatIsSet(t *testing.T) {
+	partial := &model.Backup{Source: "history", Ended: modeltest.Noon.Add(-time.Hour), Flaw: "--databases=shop"}
+	old := &model.Backup{Source: "history", Ended: modeltest.Noon.Add(-72 * time.Hour)}
+	for _, c := range []struct {
+		backups       model.Backups
+		names, spares string
+	}{
+		{model.Backups{NotCounted: partial}, partial.Flaw, "--history"},
+		{model.Backups{NotCounted: partial, Last: old}, partial.Flaw, "--history"},
+		{model.Backups{Dir: model.BackupPath{Path: "/gone", Missing: true}}, "/gone", "backup_dir"},
+		{model.Backups{Stamp: model.BackupPath{Path: "/done", Missing: true}}, "/done", "backup_stamp"},
+	} {
+		c.backups.MaxAge = time.Hour
+		s := &model.Snapshot{At: modeltest.Noon, Nodes: modeltest.Healthy(0), Backups: &c.backups}
+		galera.Complete(s)
+		newDiagnosis(ownRules()).Next(s)
+		f := findingOf(s, "backup-overdue")
+		if f == nil || !strings.Contains(fmt.Sprint(f.Evidence), c.names) || strings.Contains(fmt.Sprint(f.Do), c.spares) {
+			t.Errorf("%s: %+v", c.names, f)
 		}
 	}
 }

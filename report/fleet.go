@@ -9,6 +9,8 @@ import (
 
 	g "maragu.dev/gomponents"
 	h "maragu.dev/gomponents/html"
+
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Fleet is one page about several clusters.
@@ -32,6 +34,13 @@ func (r *Ranked) texts() (now, found string, first []Priority) {
 	return r.Report.Headline.Text, r.Report.Summary(), r.Report.First()
 }
 
+func (r *Ranked) backupAge() string {
+	if r.Report == nil || r.Report.BackupEnded.IsZero() {
+		return "unknown"
+	}
+	return phrase.Roughly(max(r.Report.At.Sub(r.Report.BackupEnded), 0)) + " ago"
+}
+
 const (
 	fleetTitle = "Health of all clusters"
 	fleetHint  = "galeratop report CLUSTER has all findings of one cluster."
@@ -44,10 +53,10 @@ func (f *Fleet) JSON(out io.Writer) error { return json.NewEncoder(out).Encode(f
 func (f *Fleet) Markdown(out io.Writer) error {
 	var b, todo strings.Builder
 	fmt.Fprintf(&b, "# %s\n\n%s. %s\n\n", fleetTitle, f.At.Format(time.DateTime), fleetHint)
-	b.WriteString("| cluster | level | now | found |\n|---|---|---|---|\n")
+	b.WriteString("| cluster | level | now | last backup | found |\n|---|---|---|---|---|\n")
 	for _, r := range f.Clusters {
 		now, found, first := r.texts()
-		row(&b, r.Cluster, r.Level, now, found)
+		row(&b, r.Cluster, r.Level, now, r.backupAge(), found)
 		if len(first) > 0 {
 			fmt.Fprintf(&todo, "\n## Do first in %s\n\n", cell(r.Cluster))
 		}
@@ -64,9 +73,9 @@ func (f *Fleet) HTML(out io.Writer) error {
 	rows, todo := make(g.Group, len(f.Clusters)), make(g.Group, len(f.Clusters))
 	for i, r := range f.Clusters {
 		now, found, first := r.texts()
-		rows[i] = h.Tr(rowHead(r.Cluster), h.Td(h.Strong(h.Class(r.Level), g.Text(r.Level))), textCell(now), textCell(found))
+		rows[i] = h.Tr(rowHead(r.Cluster), h.Td(h.Strong(h.Class(r.Level), g.Text(r.Level))), textCell(now), textCell(r.backupAge()), textCell(found))
 		todo[i] = htmlFirst("Do first in "+r.Cluster, first)
 	}
-	ranking := table("Clusters", "", g.Group{heads("", "cluster", "level", "now", "found")}, rows)
+	ranking := table("Clusters", "", g.Group{heads("", "cluster", "level", "now", "last backup", "found")}, rows)
 	return writePage(out, fleetTitle, f.At, ranking, h.P(dim(fleetHint)), todo)
 }

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"io"
 	"strings"
 	"testing"
+	"time"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -61,6 +63,34 @@ func TestManyFindingsAreFoldedAndNoneIsLost(t *testing.T) {
 		}
 		if !strings.Contains(page.String(), "shop.t29") || !strings.Contains(text.String(), "shop.t29") {
 			t.Errorf("%s: the last one is missing", level)
+		}
+	}
+}
+
+func TestThousandsOfFindingsMakeNoLongLine(t *testing.T) {
+	r := reported()
+	for i := range 5000 {
+		r.Checked.Findings = append(r.Checked.Findings, finding("narrow-text", fmt.Sprintf("shop.t%d", i), model.LevelNotice))
+	}
+	var text strings.Builder
+	if err := r.Markdown(&text); err != nil {
+		t.Fatal(err)
+	}
+	for line := range strings.Lines(text.String()) {
+		if len(line) > 1500 {
+			t.Errorf("%d bytes: %.80s", len(line), line)
+		}
+	}
+}
+
+func TestTheFleetsPageHasTheAgeOfEachBackup(t *testing.T) {
+	now := time.Now()
+	r := Of(&model.Snapshot{At: now, Backups: &model.Backups{Last: &model.Backup{Ended: now.Add(-5 * time.Hour)}}})
+	f := &Fleet{Clusters: []Ranked{{Cluster: "shop", Report: r}, {Cluster: "down", Error: "no answer"}}}
+	for _, write := range []func(io.Writer) error{f.Markdown, f.HTML} {
+		var page strings.Builder
+		if err := write(&page); err != nil || strings.Count(page.String(), "5 hours") != 1 {
+			t.Errorf("%v: %s", err, page.String())
 		}
 	}
 }

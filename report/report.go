@@ -22,17 +22,19 @@ const edition = 1
 
 // Report is the health of a cluster at one time. Its JSON form is what a later report is compared with.
 type Report struct {
-	V        int             `json:"v"`
-	Cluster  string          `json:"cluster"`
-	At       time.Time       `json:"at"`
-	Took     time.Duration   `json:"took_ns"`
-	Headline model.Headline  `json:"headline"`
-	Nodes    []Node          `json:"nodes"`
-	Topology []string        `json:"topology,omitempty"`
-	Backups  []string        `json:"backups,omitempty"`
-	Findings []model.Finding `json:"findings"` // from the diagnosis rules, as in the console
-	Checked  Checked         `json:"checked"`
-	Since    *Change         `json:"since,omitempty"`
+	V        int            `json:"v"`
+	Cluster  string         `json:"cluster"`
+	At       time.Time      `json:"at"`
+	Took     time.Duration  `json:"took_ns"`
+	Headline model.Headline `json:"headline"`
+	Nodes    []Node         `json:"nodes"`
+	Topology []string       `json:"topology,omitempty"`
+	Backups  []string       `json:"backups,omitempty"`
+	// BackupEnded is when the last known backup ended.
+	BackupEnded time.Time       `json:"backup_ended,omitzero"`
+	Findings    []model.Finding `json:"findings"` // from the diagnosis rules, as in the console
+	Checked     Checked         `json:"checked"`
+	Since       *Change         `json:"since,omitempty"`
 	// Edition rises when a check stops reporting something, so that a comparison does not take that for a repair.
 	Edition int `json:"edition,omitempty"`
 
@@ -120,6 +122,9 @@ func (g *Gap) Remedy() string {
 func Of(s *model.Snapshot) *Report {
 	r := &Report{V: Version, Cluster: s.Cluster, At: s.At, Headline: s.Headline, Topology: topology(s), Findings: slices.Clone(s.Findings)}
 	r.Edition, r.Backups = edition, backup.Describe(s)
+	if _, known := backup.Age(s); known {
+		r.BackupEnded = s.Backups.Last.Ended
+	}
 	for _, n := range s.Nodes {
 		out := Node{Name: n.Name, State: "no answer"}
 		if n.Sample != nil {

@@ -26,10 +26,15 @@ func findOverdueBackup(v *rule.View) []model.Finding {
 		About: "missing", Title: "No finished backup was found",
 		Why:      "A DROP TABLE or a wrong DELETE reaches every node at once. Only a backup brings those rows back.",
 		Evidence: []model.Evidence{rule.Fact("", "backup_max_age", phrase.Span(b.MaxAge))},
-		Do: []string{
-			"Read the log of the backup job. Failed and partial backups do not count.",
-			"If the job works, give mariadb-backup or xtrabackup the option --history, or set backup_dir in config.toml.",
-		},
+		Do:       backupAdvice(b),
+	}
+	for _, missing := range backup.MissingPaths(b) {
+		f.Title = "No backup was found: " + missing
+		f.Evidence = append(f.Evidence, rule.Fact("", "not found", missing))
+	}
+	if b.NotCounted != nil {
+		f.Title = "A backup was found, but does not count: " + b.NotCounted.Flaw
+		f.Evidence = append(f.Evidence, rule.Fact("", "not counted", backup.Flawed(v.Snapshot)))
 	}
 	for _, why := range b.Unread {
 		f.Evidence = append(f.Evidence, rule.Fact("", "not read", mark.Message(why)))
@@ -43,6 +48,26 @@ func findOverdueBackup(v *rule.View) []model.Finding {
 		f.Evidence = append(f.Evidence, rule.Fact("", "last backup", backup.Details(v.Snapshot)))
 	}
 	return []model.Finding{f}
+}
+
+// backupAdvice follows from what is set and what was seen.
+func backupAdvice(b *model.Backups) []string {
+	do := []string{"Read the log of the backup job. Failed and partial backups do not count."}
+	switch seen := b.Last != nil || b.NotCounted != nil; {
+	case b.Dir.Missing:
+		do = append(do, "No node's host has "+b.Dir.Path+". Correct that path in config.toml, or mount its file system.")
+	case b.Dir.Path != "" && !seen && len(b.Unread) == 0:
+		do = append(do, "Archives and dumps in "+b.Dir.Path+" are not read. For a streamed backup, point --extra-lsndir there.")
+	case b.Dir.Path == "" && b.Stamp.Path == "" && !seen:
+		do = append(do, "If the job works, give mariadb-backup or xtrabackup the option --history, or set backup_dir in config.toml.")
+	}
+	switch {
+	case b.Stamp.Path != "":
+		do = append(do, "After each success, the job must touch "+b.Stamp.Path+": on a node's host, or without host access on this machine.")
+	case b.Last == nil || b.NotCounted != nil:
+		do = append(do, "To count any backup that you trust, let its job touch a file after success, and name that as backup_stamp in config.toml.")
+	}
+	return do
 }
 
 // explainDesync adds what backups have to do with wsrep_desync=ON. The lock of one that dies is released, but what its

@@ -34,16 +34,41 @@ func Describe(s *model.Snapshot) (lines []string) {
 	default:
 		lines = []string{"The last backup " + Details(s), reachWords[LogsReach(s)]}
 	}
+	if b.NotCounted != nil {
+		lines = append(lines, "A backup does not count: "+Flawed(s))
+	}
+	lines = append(lines, MissingPaths(b)...)
 	for _, why := range b.Unread {
 		lines = append(lines, "A source of backups cannot be read: "+why)
 	}
 	return lines
 }
 
+// MissingPaths has a sentence for each path of config.toml that no host has.
+func MissingPaths(b *model.Backups) (lines []string) {
+	if b.Dir.Missing {
+		lines = append(lines, "backup_dir "+b.Dir.Path+" does not exist")
+	}
+	if b.Stamp.Missing {
+		lines = append(lines, "backup_stamp "+b.Stamp.Path+" does not exist")
+	}
+	return lines
+}
+
+// Flawed says why a backup does not count, and which one. There must be one.
+func Flawed(s *model.Snapshot) string {
+	b := s.Backups.NotCounted
+	if b.Ended.After(s.At.Add(time.Minute)) {
+		return b.Flaw + " (" + b.Source + ")"
+	}
+	return b.Flaw + ". It " + details(s, b)
+}
+
 // Details says when, where and how the last backup was taken. There must be one.
-func Details(s *model.Snapshot) string {
-	last := s.Backups.Last
-	age, _ := Age(s)
+func Details(s *model.Snapshot) string { return details(s, s.Backups.Last) }
+
+func details(s *model.Snapshot, last *model.Backup) string {
+	age := max(s.At.Sub(last.Ended), 0)
 	node := "an unknown node"
 	if n := s.Node(last.Node); n != nil {
 		node = n.Name

@@ -71,6 +71,8 @@ type Doctor struct {
 	Hosts     actions.Hosts
 	Verifying bool   // the TLS mode verifies the server's certificate
 	BackupDir string // on the hosts, or ""
+	// BackupStamp is a file on the hosts, or "".
+	BackupStamp string
 }
 
 // serverLimit bounds all statements on one server together.

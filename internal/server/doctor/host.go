@@ -43,6 +43,9 @@ func (d *Doctor) host(ctx context.Context, n *model.Node) []Check {
 		if d.BackupDir != "" {
 			_, _ = source.Directory(ctx, &hosts, n, d.BackupDir) // likewise
 		}
+		if d.BackupStamp != "" {
+			_, _ = source.Stamp(ctx, &hosts, n, d.BackupStamp) // likewise
+		}
 	}
 	unread := unreadParts(reading.State)
 	switch {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -32,7 +33,23 @@ func columns(k draw.Kit) []table.Column[Row] {
 		figure("queries/s", 4, func(r *Row) string { return sum(r, func(x *model.Rates) model.Real { return x.Questions }) }),
 		figure("paused", 3, paused),
 		figure("version", 5, version),
+		{Title: "backup", Min: 6, Max: 7, Right: true, Priority: 2, Cell: func(r *Row) (string, draw.Style) { return backupAge(k, r.Snapshot) }},
 		{Title: "headline", Min: 30, Cell: func(r *Row) (string, draw.Style) { return r.Text, "" }},
+	}
+}
+
+// backupAge is shown while a cluster is down, too: it matters most then.
+func backupAge(k draw.Kit, s *model.Snapshot) (string, draw.Style) {
+	if s == nil {
+		return "-", k.St.Dim
+	}
+	switch age, known := backup.Age(s); {
+	case !known:
+		return "-", k.St.Dim
+	case s.Backups.MaxAge > 0 && age > s.Backups.MaxAge:
+		return draw.Duration(age), k.St.Warn
+	default:
+		return draw.Duration(age), ""
 	}
 }
 

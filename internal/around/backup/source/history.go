@@ -27,11 +27,10 @@ func Table(s *model.Server) string {
 	return "PERCONA_SCHEMA.xtrabackup_history"
 }
 
-// lastRow leaves the age to the server's clock. An SST has a row only if an option file says history: MariaDB's is
-// partial, since it excludes lost+found, and PXC's has an account of its own.
-const lastRow = `SELECT UNIX_TIMESTAMP() - UNIX_TIMESTAMP(end_time), UNIX_TIMESTAMP(end_time) - UNIX_TIMESTAMP(start_time),
- name, incremental, binlog_pos FROM %s WHERE partial = 'N' AND end_time <= NOW() + INTERVAL 1 HOUR
- AND LOCATE('mysql.pxc.sst.user', COALESCE(tool_command, '')) = 0 ORDER BY end_time DESC LIMIT 1`
+// lastRows leaves the age to the server's clock. An SST of PXC has an account of its own.
+const lastRows = `SELECT UNIX_TIMESTAMP() - UNIX_TIMESTAMP(end_time), UNIX_TIMESTAMP(end_time) - UNIX_TIMESTAMP(start_time),
+ name, incremental, binlog_pos, partial, tool_command FROM %s WHERE partial = '%s' AND end_time IS NOT NULL
+ AND LOCATE('mysql.pxc.sst.user', COALESCE(tool_command, '')) = 0 ORDER BY end_time DESC LIMIT 100`
 
 func (s *Sources) history(ctx context.Context, members []*model.Node) (found []model.Backup, err error) {
 	i := slices.IndexFunc(members, (*model.Node).Synced)
@@ -47,10 +46,14 @@ func (s *Sources) history(ctx context.Context, members []*model.Node) (found []m
 	if err == nil {
 		defer session.Close()
 		err = s.query(ctx, session, table, func(r ask.Row) {
-			found = append(found, model.Backup{
+			b := model.Backup{
 				Source: table, Ended: time.Now().Add(-r.Duration(0, time.Second)).Truncate(time.Second), Took: r.Duration(1, time.Second),
 				Node: nodeNamed(members, r.Raw(2)), Incremental: r.Raw(3) == "Y", BinaryLog: logOf(r.Text(4, 512)),
-			})
+			}
+			if r.Raw(5) != "N" {
+				b.Flaw = whyPartial(r.Raw(6))
+			}
+			found = append(found, b)
 		})
 	}
 	switch {
@@ -64,7 +67,7 @@ func (s *Sources) history(ctx context.Context, members []*model.Node) (found []m
 
 // query risks a refusal, which the server counts and may log, only if backups are expected and nothing else can tell of them.
 func (s *Sources) query(ctx context.Context, session *ask.Session, table string, row func(ask.Row)) error {
-	if !s.Expected || s.Dir != "" || s.Operator != nil {
+	if !s.Expected || s.Dir != "" || s.Stamp != "" || s.Operator != nil {
 		schema, name, _ := strings.Cut(table, ".")
 		sql := "SELECT TABLE_NAME FROM information_schema.TABLES" +
 			" WHERE TABLE_SCHEMA = " + quote.Literal(schema) + " AND TABLE_NAME = " + quote.Literal(name)
@@ -73,7 +76,12 @@ func (s *Sources) query(ctx context.Context, session *ask.Session, table string,
 			return err
 		}
 	}
-	return session.Each(ctx, fmt.Sprintf(lastRow, table), 5, row)
+	for _, partial := range []string{"N", "Y"} { // apart, or many partial ones would hide the last whole one
+		if err := session.Each(ctx, fmt.Sprintf(lastRows, table, partial), 7, row); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // nodeNamed returns the ID of the one node that --history=NAME names, or "". Nothing else in a row tells its node.

@@ -1,9 +1,11 @@
 // Package source finds a cluster's last backup: in the history table of the backup tools, in a directory on the nodes'
-// hosts, and in an operator's resources.
+// hosts, in a file that a job touches, and in an operator's resources.
 package source
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -14,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Sources are the places that may know of a cluster's backups.
@@ -21,11 +24,12 @@ type Sources struct {
 	Driver   func(address string) (*mysql.Config, error)
 	Hosts    actions.Hosts
 	Dir      string                                        // backup_dir, or ""
+	Stamp    string                                        // backup_stamp, or ""
 	Operator func(context.Context) ([]model.Backup, error) // nil without one
 	Expected bool                                          // backup_max_age is set
 }
 
-// Read asks all sources at once: the history on one member, since it replicates, and the directory on each.
+// Read asks all sources at once: the history on one member, since it replicates, and the paths on each.
 func (s *Sources) Read(ctx context.Context, members []*model.Node) model.Backups {
 	var (
 		reading sync.WaitGroup
@@ -33,26 +37,43 @@ func (s *Sources) Read(ctx context.Context, members []*model.Node) model.Backups
 		all     []model.Backup
 		unread  []string
 	)
-	add := func(found []model.Backup, err error) {
-		mutex.Lock()
-		defer mutex.Unlock()
-		all = append(all, found...)
-		if err != nil {
-			unread = append(unread, model.Printable(err.Error(), 500))
-		}
+	asked, absent := map[string]int{}, map[string]int{} // by path
+	read := func(path string, source func() ([]model.Backup, error)) {
+		asked[path]++
+		reading.Go(func() {
+			found, err := source()
+			mutex.Lock()
+			defer mutex.Unlock()
+			all = append(all, found...)
+			if path != "" && errors.Is(err, fs.ErrNotExist) { // usually only one host has it
+				absent[path]++
+			} else if err != nil {
+				unread = append(unread, model.Printable(err.Error(), 500))
+			}
+		})
 	}
-	reading.Go(func() { add(s.history(ctx, members)) })
+	read("", func() ([]model.Backup, error) { return s.history(ctx, members) })
 	if s.Operator != nil {
-		reading.Go(func() { add(s.Operator(ctx)) })
+		read("", func() ([]model.Backup, error) { return s.Operator(ctx) })
+	}
+	if s.Stamp != "" && !s.Hosts.Known() {
+		read(s.Stamp, func() ([]model.Backup, error) { return localStamp(s.Stamp) })
 	}
 	for _, n := range members {
 		if s.Dir != "" && !n.Defunct() {
-			reading.Go(func() { add(Directory(ctx, &s.Hosts, n, s.Dir)) })
+			read(s.Dir, func() ([]model.Backup, error) { return Directory(ctx, &s.Hosts, n, s.Dir) })
+		}
+		if s.Stamp != "" && s.Hosts.Known() && !n.Defunct() {
+			read(s.Stamp, func() ([]model.Backup, error) { return Stamp(ctx, &s.Hosts, n, s.Stamp) })
 		}
 	}
 	reading.Wait()
 	slices.Sort(unread)
-	return model.Backups{Last: newest(all, time.Now()), Unread: unread}
+	state := func(path string) model.BackupPath {
+		return model.BackupPath{Path: path, Missing: absent[path] > 0 && absent[path] == asked[path]}
+	}
+	last, flawed := choose(all, time.Now())
+	return model.Backups{Last: last, NotCounted: flawed, Unread: unread, Dir: state(s.Dir), Stamp: state(s.Stamp)}
 }
 
 const (
@@ -62,9 +83,30 @@ const (
 	sameWithin = 2 * time.Second
 )
 
+// choose returns the last backup that counts, and a later one that does not. Either may be nil.
+func choose(all []model.Backup, now time.Time) (last, notCounted *model.Backup) {
+	var good, flawed []model.Backup
+	for _, b := range all {
+		if b.Ended.Sub(now) > maxAhead {
+			b.Flaw = "it is dated " + phrase.Roughly(b.Ended.Sub(now)) + " ahead: a clock or a time zone is wrong"
+		}
+		switch {
+		case b.Ended.IsZero():
+		case b.Flaw == "":
+			good = append(good, b)
+		default:
+			flawed = append(flawed, b)
+		}
+	}
+	last, notCounted = newest(good), newest(flawed)
+	if last != nil && notCounted != nil && notCounted.Ended.Sub(last.Ended) <= sameWithin {
+		return last, nil
+	}
+	return last, notCounted
+}
+
 // newest returns the last backup, or nil. It has a node if the sources agree on one: all hosts see a shared directory.
-func newest(all []model.Backup, now time.Time) *model.Backup {
-	all = slices.DeleteFunc(all, func(b model.Backup) bool { return b.Ended.IsZero() || b.Ended.Sub(now) > maxAhead })
+func newest(all []model.Backup) *model.Backup {
 	if len(all) == 0 {
 		return nil
 	}
