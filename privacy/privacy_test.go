@@ -29,7 +29,7 @@ var public = []string{
 	"Source.Connection", "Source.Host", "Source.GotGTID", "Source.DoneGTID", "Source.FailedGTID", "Source.RelayFile", "Source.Filters", "Source.LateBy",
 	"DeadlockParty.Table", "DeadlockParty.Partition", "DeadlockParty.Index", "DeadlockParty.Mode",
 	"Manager.", "NextStart.", "ManagerRecord.", "Pod.", "PodEnd.",
-	"Chain.Hold", "Chain.HeldAt", "PartedSide.Kept", "Backup.",
+	"Chain.Hold", "Chain.HeldAt", "PartedSide.Kept", "Backup.", "BackupPath.Path",
 	"Balancer.", "Backend.Pool", "Backend.Role", "Backend.Name", "Backend.Address", "Backend.Node", "Backend.State", "Backend.Check",
 }
 

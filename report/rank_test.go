@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-	"time"
 
 	"github.com/galeratop/galeratop/model"
 )

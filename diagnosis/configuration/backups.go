@@ -29,11 +29,11 @@ func findOverdueBackup(v *rule.View) []model.Finding {
 		Do:       backupAdvice(b),
 	}
 	for _, missing := range backup.MissingPaths(b) {
-		f.Title = "No backup was found: " + missing
+		f.Title = "No finished backup was found: " + missing
 		f.Evidence = append(f.Evidence, rule.Fact("", "not found", missing))
 	}
 	if b.NotCounted != nil {
-		f.Title = "A backup was found, but does not count: " + b.NotCounted.Flaw
+		f.Title = "The backup that was found does not count: " + b.NotCounted.Flaw
 		f.Evidence = append(f.Evidence, rule.Fact("", "not counted", backup.Flawed(v.Snapshot)))
 	}
 	for _, why := range b.Unread {

@@ -75,8 +75,13 @@ func measure(ctx context.Context, b *bench, only string) error {
 	if err := os.Setenv("XDG_STATE_HOME", dir); err != nil { // state saved for other clusters must not affect the results
 		return err
 	}
-	if err := b.build(ctx, dir); err != nil {
-		return err
+	if b.binary == "" {
+		b.binary = filepath.Join(dir, "galeratop")
+		build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", b.binary, ".")
+		build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped
+		if out, err := build.CombinedOutput(); err != nil {
+			return fmt.Errorf("build: %w: %s", err, out)
+		}
 	}
 	var chosen []measurement
 	needLab := false
@@ -102,19 +107,6 @@ func measure(ctx context.Context, b *bench, only string) error {
 		}
 	}
 	return b.setLoad(ctx, false)
-}
-
-func (b *bench) build(ctx context.Context, dir string) error {
-	if b.binary != "" {
-		return nil
-	}
-	b.binary = filepath.Join(dir, "galeratop")
-	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags", "-s -w", "-o", b.binary, ".")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0") // as it is shipped
-	if out, err := build.CombinedOutput(); err != nil {
-		return fmt.Errorf("build: %w: %s", err, out)
-	}
-	return nil
 }
 
 // setLoad starts or stops the load.
