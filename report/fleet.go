@@ -73,7 +73,8 @@ func (f *Fleet) HTML(out io.Writer) error {
 	rows, todo := make(g.Group, len(f.Clusters)), make(g.Group, len(f.Clusters))
 	for i, r := range f.Clusters {
 		now, found, first := r.texts()
-		rows[i] = h.Tr(rowHead(r.Cluster), h.Td(h.Strong(h.Class(r.Level), g.Text(r.Level))), textCell(now), textCell(r.backupAge()), textCell(found))
+		level := h.Td(h.Strong(h.Class(r.Level), g.Text(r.Level)))
+		rows[i] = h.Tr(rowHead(r.Cluster), level, textCell(now), textCell(r.backupAge()), textCell(found))
 		todo[i] = htmlFirst("Do first in "+r.Cluster, first)
 	}
 	ranking := table("Clusters", "", g.Group{heads("", "cluster", "level", "now", "last backup", "found")}, rows)

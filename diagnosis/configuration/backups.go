@@ -65,7 +65,8 @@ func backupAdvice(b *model.Backups) []string {
 	case b.Stamp.Path != "":
 		do = append(do, "After each success, the job must touch "+b.Stamp.Path+": on a node's host, or without host access on this machine.")
 	case b.Last == nil || b.NotCounted != nil:
-		do = append(do, "To count any backup that you trust, let its job touch a file after success, and name that as backup_stamp in config.toml.")
+		do = append(do, "To count any backup that you trust, let its job touch a file after success, "+
+			"and name that as backup_stamp in config.toml.")
 	}
 	return do
 }

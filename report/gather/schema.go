@@ -92,7 +92,9 @@ var parts = []part{
 	program("routine", "SELECT LOWER(ROUTINE_TYPE) AS KIND, ROUTINE_NAME, DEFINER, SECURITY_TYPE, '', SHA2(ROUTINE_DEFINITION, 256) AS BODY FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = "),
 	program("view", "SELECT 'view', TABLE_NAME, DEFINER, SECURITY_TYPE, '', SHA2(VIEW_DEFINITION, 256) AS BODY FROM information_schema.VIEWS WHERE TABLE_SCHEMA = "),
 	// A trigger is in the schema of its table. For TRIGGER_SCHEMA, the server would go through all schemas.
-	program("trigger", "SELECT 'trigger', TRIGGER_NAME, DEFINER, '', '', SHA2(CONCAT(EVENT_OBJECT_TABLE, ACTION_TIMING, EVENT_MANIPULATION, ACTION_STATEMENT), 256) AS BODY FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = "),
+	program("trigger", "SELECT 'trigger', TRIGGER_NAME, DEFINER, '', '',"+
+		" SHA2(CONCAT(EVENT_OBJECT_TABLE, ACTION_TIMING, EVENT_MANIPULATION, ACTION_STATEMENT), 256) AS BODY"+
+		" FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = "),
 	program("event", "SELECT 'event', EVENT_NAME, DEFINER, '', IF(STATUS = 'ENABLED' AND @@global.event_scheduler = 'ON', 'ENABLED', '') AS RUNS, SHA2(EVENT_DEFINITION, 256) AS BODY FROM information_schema.EVENTS WHERE EVENT_SCHEMA = "),
 }
 

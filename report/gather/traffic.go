@@ -46,7 +46,8 @@ func (v *Survey) readUsage(ctx context.Context, out *report.Checked) {
 		}
 		if _, err := v.addUsage(ctx, s, indexReads); err != nil {
 			v.common.IndexStatsSpan = 0
-			out.Gaps = append(out.Gaps, gap("which indexes are read on "+s.Name, err, "GRANT SELECT ON performance_schema.*", "unused-index"))
+			unread := gap("which indexes are read on "+s.Name, err, "GRANT SELECT ON performance_schema.*", "unused-index")
+			out.Gaps = append(out.Gaps, unread)
 		}
 	}
 }

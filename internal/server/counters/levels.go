@@ -9,7 +9,7 @@ import (
 // Servers do not say what a variable is. testdata/status.txt has all that they list, with the kind that follows from these.
 var (
 	levels = anyOf(
-		`^(open_|max_used_|memory_used|uptime|threads_(running|connected|cached)$|threadpool_|prepared_stmt_count|acl_)`,
+		`^(open_|max_used_|(max_)?memory_used|uptime|threads_(running|connected|cached)$|threadpool_|prepared_stmt_count|acl_)`,
 		`^(last_query_|ongoing_|not_flushed_|slaves_|stack_usage|binlog_disk_use|tc_log_max_|error_log_(buffered|latest)_)`,
 		`^innodb_buffer_pool_(bytes_|resize_|pages_(data|dirty|free|latched|misc|old|total)$)`,
 		`^innodb_(checkpoint_|history_list|mem_|num_open|max_trx_id|available_|onlineddl_|undo_tablespaces_|ibuf_free_list)`,
@@ -21,7 +21,7 @@ var (
 		`_(pending|avg|blocks_(not|un|used|warm)|open_temp)`,
 	)
 	bytes = anyOf(
-		`bytes|^memory_used|^stack_usage|^binlog_disk_use|(_memory|space_used|page_size|pool_size)$`,
+		`bytes|memory_used|^stack_usage|^binlog_disk_use|(_memory|space_used|page_size|pool_size)$`,
 		`^innodb_(mem_|checkpoint_|data_(read|written)$|os_log_written|page_compression_saved|redo_log_.*(_size|_resized)$)`,
 	)
 )

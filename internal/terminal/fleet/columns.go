@@ -33,7 +33,9 @@ func columns(k draw.Kit) []table.Column[Row] {
 		figure("queries/s", 4, func(r *Row) string { return sum(r, func(x *model.Rates) model.Real { return x.Questions }) }),
 		figure("paused", 3, paused),
 		figure("version", 5, version),
-		{Title: "backup", Min: 6, Max: 7, Right: true, Priority: 2, Cell: func(r *Row) (string, draw.Style) { return backupAge(k, r.Snapshot) }},
+		{Title: "backup", Min: 6, Max: 7, Right: true, Priority: 2, Cell: func(r *Row) (string, draw.Style) {
+			return backupAge(k, r.Snapshot)
+		}},
 		{Title: "headline", Min: 30, Cell: func(r *Row) (string, draw.Style) { return r.Text, "" }},
 	}
 }

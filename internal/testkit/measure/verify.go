@@ -55,8 +55,8 @@ func onAll(ctx context.Context, nodes []*cluster.Node, statements ...string) err
 // checksum runs pt-table-checksum as it is meant for Galera: it compares the checksums of all members.
 func (b *bench) checksum(ctx context.Context) *exec.Cmd {
 	host, port, _ := net.SplitHostPort(b.cluster.Addresses()[0])
-	return exec.CommandContext(ctx, "pt-table-checksum", "--no-version-check", "--no-check-binlog-format", //nolint:gosec // the lab's address
-		"--recursion-method=cluster", "--databases=big", "h="+host+",P="+port+",u=lab,p=lab")
+	return exec.CommandContext(ctx, "pt-table-checksum", "--no-version-check", //nolint:gosec // the lab's address
+		"--no-check-binlog-format", "--recursion-method=cluster", "--databases=big", "h="+host+",P="+port+",u=lab,p=lab")
 }
 
 // besideChecksum runs both tools in turn, and returns the medians of three rounds. load may be nil.

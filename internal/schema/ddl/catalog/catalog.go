@@ -99,7 +99,8 @@ func foreignKeys(ctx context.Context, s *ask.Session, condition string) ([]ddl.F
 	var keys []ddl.ForeignKey
 	err := query(ctx, s, sql, 7, func(r ask.Row) {
 		text := func(i int) string { return strings.Clone(r.Raw(i)) }
-		next := ddl.ForeignKey{Name: text(2), Child: ddl.Name{Schema: text(0), Table: text(1)}, Parent: ddl.Name{Schema: text(5), Table: text(6)}}
+		child, parent := ddl.Name{Schema: text(0), Table: text(1)}, ddl.Name{Schema: text(5), Table: text(6)}
+		next := ddl.ForeignKey{Name: text(2), Child: child, Parent: parent}
 		if n := len(keys); n == 0 || keys[n-1].Name != next.Name || keys[n-1].Child != next.Child {
 			keys = append(keys, next)
 		}
