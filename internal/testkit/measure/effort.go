@@ -58,9 +58,9 @@ func throughput(load *cluster.Load, do func()) float64 {
 }
 
 func median(runs []effort) effort {
-	var seconds, cpu, loss []float64
-	for _, e := range runs {
-		seconds, cpu, loss = append(seconds, e.seconds), append(cpu, e.serverCPU), append(loss, e.loss)
+	seconds, cpu, loss := make([]float64, len(runs)), make([]float64, len(runs)), make([]float64, len(runs))
+	for i, e := range runs {
+		seconds[i], cpu[i], loss[i] = e.seconds, e.serverCPU, e.loss
 	}
 	middle := func(all []float64) float64 { return slices.Sorted(slices.Values(all))[len(all)/2] }
 	return effort{middle(seconds), middle(cpu), middle(loss)}

@@ -32,10 +32,10 @@ func reportCosts(ctx context.Context, b *bench) error {
 
 // reportOn adds schemas of 25 tables, and returns the median of three reports.
 func (b *bench) reportOn(ctx context.Context, c *cluster.Cluster, from, to int) (effort, error) {
-	const table = "CREATE TABLE s%d.t%d (id INT PRIMARY KEY, a INT, b INT, c INT, KEY (a), KEY (b), KEY (c))"
+	const tables, table = 25, "CREATE TABLE s%d.t%d (id INT PRIMARY KEY, a INT, b INT, c INT, KEY (a), KEY (b), KEY (c))"
 	for s := from; s < to; s++ {
-		statements := []string{fmt.Sprintf("CREATE DATABASE s%d", s)}
-		for t := range 25 {
+		statements := append(make([]string, 0, 1+tables), fmt.Sprintf("CREATE DATABASE s%d", s))
+		for t := range tables {
 			statements = append(statements, fmt.Sprintf(table, s, t))
 		}
 		if err := c.Node(1).Exec(ctx, statements...); err != nil {
