@@ -86,12 +86,11 @@ var rowWaits = &Statement{
 // metadataInfo lists granted metadata locks through MariaDB's plugin, which does not show requests.
 var metadataInfo = &Statement{
 	Name: "metadata lock info", Grant: "PROCESS",
-	Forms: []Form{{
-		Flavours: []model.Flavour{model.FlavourMariaDB},
-		SQL: `SELECT THREAD_ID, LOCK_MODE, LOCK_TIME_MS, LOCK_TYPE, TABLE_SCHEMA, TABLE_NAME
- FROM information_schema.METADATA_LOCK_INFO WHERE THREAD_ID <> CONNECTION_ID() ORDER BY LOCK_TIME_MS DESC LIMIT %d`,
-		Columns: []string{"THREAD_ID", "LOCK_MODE", "LOCK_TIME_MS", "LOCK_TYPE", "TABLE_SCHEMA", "TABLE_NAME"},
-	}},
+	// A lock's age came with a maintenance release of each series from 10.6 on, so the server's answer decides there.
+	Forms: []Form{
+		metadataInfoForm(100600, "LOCK_TIME_MS", "LOCK_TIME_MS DESC"),
+		metadataInfoForm(0, "NULL AS LOCK_TIME_MS", "THREAD_ID"),
+	},
 	Start: func(s *model.Sample) { s.Slow.Locks.Metadata = true },
 	Row: func(s *model.Sample, r Row) {
 		addLock(s, model.Lock{
@@ -105,8 +104,19 @@ var metadataInfo = &Statement{
 			s.Slow.Locks.Blind = "metadata locks not visible: INSTALL SONAME 'metadata_lock_info'"
 		case IsServerError(err, Denied...):
 			s.Slow.Locks.Blind = "metadata locks not visible: the account lacks PROCESS"
+		case !errors.Is(err, ErrNoForm):
+			s.Slow.Locks.Blind = "metadata locks not visible: reading metadata_lock_info fails; galeratop doctor says why"
 		}
 	},
+}
+
+func metadataInfoForm(since model.Release, age, order string) Form {
+	return Form{
+		Flavours: []model.Flavour{model.FlavourMariaDB}, Since: since,
+		SQL: "SELECT THREAD_ID, LOCK_MODE, " + age + `, LOCK_TYPE, TABLE_SCHEMA, TABLE_NAME
+ FROM information_schema.METADATA_LOCK_INFO WHERE THREAD_ID <> CONNECTION_ID() ORDER BY ` + order + " LIMIT %d",
+		Columns: []string{"THREAD_ID", "LOCK_MODE", "LOCK_TIME_MS", "LOCK_TYPE", "TABLE_SCHEMA", "TABLE_NAME"},
+	}
 }
 
 // errUnknownTable is ER_UNKNOWN_TABLE, for tables of information_schema.
