@@ -2,6 +2,9 @@ package doctor
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
@@ -22,6 +25,26 @@ func (s *server) mariaDB() bool { return s.Server.Flavour == model.FlavourMariaD
 func (s *server) value(ctx context.Context, sql string, column int) (text string, err error) {
 	err = s.Each(ctx, sql, column+1, func(r ask.Row) { text = strings.Clone(r.Raw(column)) })
 	return text, err
+}
+
+// read runs the collector's statements of these names, as far as the server has a form for them. A plugin that is
+// installed, or a privilege that is granted, does not prove that the server takes what the console sends.
+func (s *server) read(ctx context.Context, names []string) error {
+	sample := &model.Sample{Server: s.Server}
+	for _, whole := range ask.Slow {
+		whole.Start(sample) // what its parts add to
+	}
+	all := ask.Statements()
+	for _, name := range names {
+		i := slices.IndexFunc(all, func(st *ask.Statement) bool { return st.Name == name })
+		if i < 0 {
+			return fmt.Errorf("galeratop has no statement %q", name)
+		}
+		if err := s.Ask(ctx, all[i], sample, 1); err != nil && !errors.Is(err, ask.ErrNoForm) {
+			return err
+		}
+	}
+	return nil
 }
 
 func (d *Doctor) encryption(ctx context.Context, s *server, address string) Check {
@@ -63,7 +86,10 @@ func (s *server) features(ctx context.Context) []Check {
 		Fix: Fix{SQL: []string{"INSTALL SONAME 'disks';"}},
 	}
 	// What needs no restart comes first.
-	return []Check{locks, s.expect(ctx, userstat, "SELECT @@GLOBAL.userstat"), s.expect(ctx, disks, pluginSQL("DISKS")), schema}
+	return []Check{
+		locks, s.expect(ctx, userstat, "SELECT @@GLOBAL.userstat", "refused accounts"),
+		s.expect(ctx, disks, pluginSQL("DISKS"), "file systems"), schema,
+	}
 }
 
 // cpuTime checks the consumer with which MySQL, since 8.0.28, counts the CPU time of statements.
@@ -86,15 +112,22 @@ func pluginSQL(name string) string {
 	return "SELECT COUNT(*) FROM information_schema.PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE' AND PLUGIN_NAME = " + quote.Literal(name)
 }
 
-// expect returns gap, unless the statement yields 1.
-func (s *server) expect(ctx context.Context, gap Check, sql string) Check {
+// expect returns gap, unless the statement yields 1 and the collector's statements named by reads work.
+func (s *server) expect(ctx context.Context, gap Check, sql string, reads ...string) Check {
 	switch got, err := s.value(ctx, sql, 0); {
 	case err != nil:
 		return unknown(gap.ID, gap.Text, err)
-	case got == "1":
-		return Check{ID: gap.ID, Status: OK, Text: gap.Text}
+	case got != "1":
+		return gap
 	}
-	return gap
+	switch err := s.read(ctx, reads); {
+	case ask.IsServerError(err, ask.Denied...):
+		gap.Fix = Fix{Advice: "it is on, but the account may not read it: grant the privileges to watch"}
+		return gap
+	case err != nil:
+		return unknown(gap.ID, gap.Text, err)
+	}
+	return Check{ID: gap.ID, Status: OK, Text: gap.Text}
 }
 
 func (s *server) performanceSchema() Check {
@@ -131,11 +164,11 @@ func (s *server) metadataLocks(ctx context.Context) Check {
 	if s.Server.PerfSchema == model.On {
 		gap.Fix.SQL = []string{"UPDATE " + instrument + " SET ENABLED = 'YES'" + named + ";"}
 	}
-	c := s.expect(ctx, gap, "SELECT ENABLED = 'YES' FROM "+instrument+named)
+	c := s.expect(ctx, gap, "SELECT ENABLED = 'YES' FROM "+instrument+named, "metadata locks")
 	if c.Status == OK || !s.mariaDB() {
 		return c
 	}
 	gap.Fix = Fix{SQL: []string{"INSTALL SONAME 'metadata_lock_info';"}}
 	gap.purpose = watching
-	return s.expect(ctx, gap, pluginSQL("METADATA_LOCK_INFO"))
+	return s.expect(ctx, gap, pluginSQL("METADATA_LOCK_INFO"), "metadata lock info")
 }

@@ -21,6 +21,7 @@ type privilege struct {
 	// probe is a reading statement that the server refuses without the privilege. It settles what roles and wider
 	// grants add up to. Privileges to act cannot be tried, so they are looked up in SHOW GRANTS.
 	probe string
+	reads []string    // names of the collector's statements that must work once the probe does
 	need  *needs.Need // of an action
 }
 
@@ -73,37 +74,44 @@ func toWatch(s *model.Server) []privilege {
 		{
 			id: "process", purpose: watching, names: "PROCESS", probe: "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1",
 			without: "other accounts' processes, transactions and locks; the verdict is never OK",
+			reads:   []string{"processes", "glance", "transactions", "row locks", "latest deadlock"},
 		},
 		{
 			id: "members", purpose: watching, names: members, on: "mysql.wsrep_cluster_members",
 			probe: "SELECT 1 FROM mysql.wsrep_cluster_members LIMIT 0", without: "names of members that do not answer, and arbitrators",
+			reads: []string{"members"},
 		},
 		{
 			id: "replication", purpose: watching, probe: links, without: "asynchronous replication: lag and errors",
 			names: spell(s, names{{0, client}, {100502, "REPLICATION SLAVE ADMIN"}, {100509, "SLAVE MONITOR"}}, names{{0, client}}),
+			reads: []string{"replication sources"},
 		},
 		{
-			id: "binary-logs", purpose: watching, names: spell(s, names{{0, client}, {100502, "BINLOG MONITOR"}}, nil),
-			probe:   "SHOW MASTER STATUS",
+			id: "binary-logs", purpose: watching, names: spell(s, names{{0, client + ", REPLICATION SLAVE"}, {100502, "BINLOG MONITOR"}}, nil),
+			probe: "SHOW MASTER STATUS", reads: []string{"oldest binary log", "newest binary log"},
 			without: "binary logs that were purged before a replica read them; binlog filters, which preflight reads too",
 		},
 		{
 			id: "rebuilt", purpose: watching, names: spell(s, names{{0, "SELECT"}}, nil), on: "mysql.gtid_slave_pos",
 			probe: "SELECT 1 FROM mysql.gtid_slave_pos LIMIT 0", without: "whether the node was rebuilt by SST since it started",
+			reads: []string{"files"},
 		},
 		{
 			id: "read-performance-schema", purpose: watching, names: "SELECT", on: "performance_schema.*",
 			probe: "SELECT 1 FROM performance_schema.events_statements_summary_by_digest, performance_schema.threads, " +
 				"performance_schema.setup_instruments, performance_schema.host_cache LIMIT 0",
 			without: "all that performance_schema tells: top statements, failing statements, refused hosts",
+			reads:   []string{"digests", "failed statements", "failed digests", "refused hosts", "refused logins", "row waits"},
 		},
 		{
 			id: "replicas", probe: replicas, without: "the addresses that replicas register with their source",
 			names: spell(s, names{{0, "REPLICATION SLAVE"}, {100502, "REPLICATION MASTER ADMIN"}}, names{{0, "REPLICATION SLAVE"}}),
+			reads: []string{"registered replicas"},
 		},
 		{
 			id: "accounts", names: "SELECT", on: "mysql.user", probe: "SELECT 1 FROM mysql.user LIMIT 0",
 			without: "which account is at its limit of connections (the grant also shows password hashes)",
+			reads:   []string{"account limits"},
 		},
 		{
 			id: "file", names: spell(s, names{{0, "FILE"}}, nil),
@@ -158,6 +166,9 @@ func (s *server) privileges(ctx context.Context) (checks []Check) {
 func (s *server) has(ctx context.Context, p *privilege) (bool, error) {
 	if p.probe != "" {
 		err := s.Each(ctx, p.probe, 0, func(ask.Row) {})
+		if err == nil {
+			err = s.read(ctx, p.reads)
+		}
 		if ask.IsServerError(err, ask.Denied...) {
 			return false, nil
 		}
