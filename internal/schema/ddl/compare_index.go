@@ -46,8 +46,12 @@ func (e *edit) sameKeys(from, to *Column) bool {
 	}
 	// The server marks keys of 8 bytes and more as packed, and takes that for another index.
 	packed := func(c *Column) bool { return c.maxBytes() >= 8 }
-	order := func(c *Column) string { return strings.TrimPrefix(c.Collation, c.Charset) }
-	return order(from) == order(to) && packed(from) == packed(to)
+	return sameOrder(from, to) && packed(from) == packed(to)
+}
+
+// sameOrder reports whether two collations differ at most in their character set.
+func sameOrder(from, to *Column) bool {
+	return strings.TrimPrefix(from.Collation, from.Charset) == strings.TrimPrefix(to.Collation, to.Charset)
 }
 
 // successor returns the index that takes over the entries of an old one, or nil.

@@ -52,6 +52,22 @@ func TestTheAlgorithmDependsOnTheFamilyAndTheTable(t *testing.T) {
 	}
 }
 
+func TestBefore106AnotherOrderOfAnIndexedColumnTakesACopy(t *testing.T) {
+	old := mariaDB1011
+	old.Release = 100523
+	for changes, want := range map[string][2]Algorithm{
+		"MODIFY s varchar(60) COLLATE utf8mb4_bin":              {Instant, Instant},
+		"ADD KEY (s); MODIFY s varchar(60) COLLATE utf8mb4_bin": {Copy, NoCopy},
+	} {
+		if got := [2]Algorithm{altered(t, old, changes).Algorithm, altered(t, mariaDB1011, changes).Algorithm}; got != want {
+			t.Errorf("%s: got %v, want %v", changes, got, want)
+		}
+	}
+	if _, err := Parse("ALTER TABLE t ALTER INDEX kn IGNORED", "d", old); err == nil {
+		t.Error("10.5 has no ignored indexes")
+	}
+}
+
 func TestAVersionedTableHasHiddenColumns(t *testing.T) {
 	const versioned = "DROP FOREIGN KEY fk; ADD SYSTEM VERSIONING;"
 	keeps := mariaDB1011.With("system_versioning_alter_history", "KEEP")
