@@ -60,4 +60,6 @@ type LockWait struct {
 	Age     time.Duration `json:"age_ns"`           // of the wait; 0 when not known
 	// Inferred is true if the blocker was deduced from thread states, not reported by the server.
 	Inferred bool `json:"inferred,omitempty"`
+	// Guessed is true if nothing shows that the blocker holds any lock: it is only the likeliest client.
+	Guessed bool `json:"guessed,omitempty"`
 }

@@ -32,6 +32,11 @@ type Branch struct {
 	oldest   time.Duration
 }
 
+// Guessed reports whether it is only a guess that the thread blocks anybody.
+func (b *Branch) Guessed() bool {
+	return len(b.Behind) > 0 && !slices.ContainsFunc(b.Behind, func(c Branch) bool { return !c.Wait.Guessed })
+}
+
 // Protected reports whether the root is a system thread, which must not be killed.
 func (t *Tree) Protected() bool { return t.Root.Known && t.Root.System() }
 

@@ -95,7 +95,7 @@ func (f *waitFinder) resolve(i int) model.LockWait {
 	sample := *f.n.Sample
 	sample.Processes.Rows, sorted.Sample = f.rows, &sample
 	if p := likelyHolder(&sorted); p != nil && p.ID != r.p.ID {
-		w.Blocker = p.ID
+		w.Blocker, w.Guessed = p.ID, true
 		for verb, kind := range map[string]model.LockKind{"FLUSH ": model.LockGlobal, "BACKUP ": model.LockBackup, "LOCK TABLE": model.LockTable} {
 			if Begins(p.Query, []string{verb}) {
 				w.Kind = kind

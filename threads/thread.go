@@ -13,7 +13,7 @@ type Thread struct {
 	*model.Process
 	Trx    *model.Transaction // its open transaction; nil: none, or not known
 	Wait   *model.LockWait    // nil: no known wait
-	Blocks int                // threads on its node that it blocks, directly or indirectly
+	Blocks int                // threads on its node that it blocks, directly or indirectly; guesses do not count
 }
 
 // ThreadKey identifies one thread in the cluster.
@@ -57,7 +57,7 @@ func newThreadFacts(n *model.Node) *threadFacts {
 	}
 	for waiter := range f.wait {
 		seen := map[uint64]bool{waiter: true}
-		for w := f.wait[waiter]; w != nil && !seen[w.Blocker] && w.Blocker != 0; w = f.wait[w.Blocker] {
+		for w := f.wait[waiter]; w != nil && !w.Guessed && !seen[w.Blocker] && w.Blocker != 0; w = f.wait[w.Blocker] {
 			seen[w.Blocker] = true
 			f.blocks[w.Blocker]++
 		}

@@ -84,6 +84,14 @@ func metadataPileUp() *world {
 	})
 }
 
+// listedPileUp is metadataPileUp on a server that lists the holder's lock.
+func listedPileUp() *world {
+	return metadataPileUp().on("db2", 1, func(n *model.Node) {
+		held := model.Lock{Thread: 601, Kind: model.LockMetadata, Object: "shop.orders", Mode: "SHARED_READ"}
+		n.Sample.Slow.Locks = &model.Locks{Reading: model.Reading{At: n.Sample.At}, Metadata: true, Known: []model.Lock{held}}
+	})
+}
+
 func readLock() *world {
 	return locked(model.Locks{Metadata: true}).on("db3", 1, func(n *model.Node) {
 		n.Sample.Slow.Locks.Known = []model.Lock{{Thread: 701, Kind: model.LockBackup, Mode: "BACKUP_FTWRL2", Age: time.Minute}}
@@ -127,9 +135,12 @@ func TestTheLocksPaneLooksAsItDid(t *testing.T) {
 }
 
 func TestALocksRootTellsWhatItHoldsUp(t *testing.T) {
-	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
+	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Press("6").Tick(2).Line("601").Has("blocks 15, oldest 44s", "idle in an open transaction")
 		s.Line("602").Has("metadata lock shop.orders", "ALTER TABLE orders")
+	})
+	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
+		s.Press("6").Tick(2).Line("601").Has("a guess")
 		s.Has("INSTALL SONAME 'metadata_lock_info'")
 	})
 }
@@ -187,6 +198,20 @@ func TestTheThreadOfTheSelectedRowIsChosen(t *testing.T) {
 	p.End(false)
 	if c := p.SelectedThreads(); c != nil || len(p.List.Rows) == 0 {
 		t.Errorf("a thread of which only the number is known is chosen: %+v", c)
+	}
+}
+
+func TestAGuessedHolderIsNotOfferedForAKill(t *testing.T) {
+	e := &console.Env{Snap: metadataPileUp().Next(), Kit: draw.Kit{St: &draw.Styles{}, G: draw.Unicode}}
+	p := statements.NewLocks(e)
+	p.Refresh()
+	if p.End(false); p.List.Current().ID != 601 || p.SelectedThreads() != nil || p.WhyNoThread() == "" {
+		t.Errorf("at thread %d, chosen: %+v", p.List.Current().ID, p.SelectedThreads())
+	}
+	e.Snap = listedPileUp().Next()
+	p.Refresh()
+	if c := p.SelectedThreads(); len(c) != 1 || c[0].ID != 601 {
+		t.Errorf("once the server lists its lock, chosen: %+v", c)
 	}
 }
 

@@ -47,10 +47,14 @@ func TestAThreadThatHoldsOthersUpIsListedOnceAndOnItsOwnNode(t *testing.T) {
 }
 
 func TestBlockersAreListedAndWaitersCounted(t *testing.T) {
-	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
+	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Line("  601").Has("blocks 15 threads, idle in a transaction")
 		s.Line("Running for").Has("15 blocked by them")
 		s.Lacks("  602", "  615").Press("/", "id:615", "Enter").Has("  615")
+	})
+	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
+		s.Tick(2).Line("  602").Has("blocks 14 threads") // who blocks the ALTER is only a guess
+		s.Lacks("  601", "  615")
 	})
 }
 

@@ -69,7 +69,7 @@ func TestThreadsAreFilteredByTerms(t *testing.T) {
 }
 
 func TestALongQueueBehindAThreadIsHiddenUntilSomebodyLooksForIt(t *testing.T) {
-	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
+	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Press("4").Line("── Queries").Has("15 wait behind another")
 		s.Has("   601 ").Lacks("   602 ", "   615 ").Press("o").Has("   602 ", "   615 ")
 		s.Press("o").Lacks("   615 ").Press("/", "id:615", "Enter").Has("   615 ", "1 of ")

@@ -1,6 +1,7 @@
 package dialogs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,6 +19,14 @@ type ThreadSelector interface{ SelectedThreads() []threads.Thread }
 
 // indirectSelector is a ThreadSelector that can have a selection without a thread, such as a statement that nobody runs.
 type indirectSelector interface{ WhyNoThread() string }
+
+// whyNoThread returns why a selection has no thread, or "" if nothing is selected.
+func whyNoThread(s *console.Console) string {
+	if c, ok := activeSelector(s).(indirectSelector); ok {
+		return c.WhyNoThread()
+	}
+	return ""
+}
 
 // KillSuggester is a pane that suggests a target when nothing is selected: the longest-running statement.
 type KillSuggester interface {
@@ -73,10 +82,7 @@ func whyNoKill(s *console.Console) string {
 	chosen := activeSelector(s).SelectedThreads()
 	switch len(chosen) {
 	case 0:
-		if c, ok := activeSelector(s).(indirectSelector); ok {
-			return c.WhyNoThread()
-		}
-		return "no thread selected"
+		return cmp.Or(whyNoThread(s), "no thread selected")
 	case 1:
 		return threads.Protected(chosen[0].Process, chosen[0].Node.Sample)
 	}
@@ -101,11 +107,10 @@ func KillHints(s *console.Console) []console.Hint {
 		return dead("no cluster")
 	}
 	chosen := len(activeSelector(s).SelectedThreads())
-	_, indirect := activeSelector(s).(indirectSelector)
 	switch {
 	case chosen == 0 && s.Mode != nil:
 		return dead("nothing to kill")
-	case chosen == 0 && indirect:
+	case chosen == 0 && whyNoThread(s) != "":
 		return dead(whyNoKill(s))
 	case chosen == 0:
 		hint := dead("select a thread")

@@ -116,7 +116,9 @@ func (d *detail) blocker(e *console.Env, w *model.LockWait) string {
 	if i := slices.IndexFunc(rows, func(p model.Process) bool { return p.ID == w.Blocker }); i >= 0 {
 		who += " (" + e.User(rows[i].User) + ")"
 	}
-	if w.Inferred {
+	if w.Guessed {
+		who += ", a guess"
+	} else if w.Inferred {
 		who += ", probably"
 	}
 	return who + ", " + text

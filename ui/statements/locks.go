@@ -128,12 +128,20 @@ func (p *Locks) appendTree(rows []lockRow, t *threads.Tree, b *threads.Branch, l
 	return rows
 }
 
-// SelectedThreads returns the thread of the selected row, if it is known.
+// SelectedThreads returns the thread of the selected row, if it is known and no guess.
 func (p *Locks) SelectedThreads() []threads.Thread {
-	if r := p.List.Current(); r != nil && r.Known && r.queue == nil {
+	if r := p.List.Current(); r != nil && r.Known && r.queue == nil && !r.Guessed() {
 		return []threads.Thread{r.Thread}
 	}
 	return nil
+}
+
+// WhyNoThread says why the selected row is not offered for a kill.
+func (p *Locks) WhyNoThread() string {
+	if r := p.List.Current(); r != nil && r.Guessed() {
+		return "this holder is a guess"
+	}
+	return ""
 }
 
 // Keys returns the pane's key bindings.

@@ -57,6 +57,8 @@ func (r *lockRow) blockSummary() string {
 		text = "waits for itself"
 	}
 	switch {
+	case r.Guessed():
+		return fmt.Sprintf("a guess: may block %d", r.tree.Holds)
 	case r.Deadlock:
 		return text + "; deadlock"
 	case r.tree.Protected():
@@ -323,12 +325,17 @@ func (p *Locks) Preview(width, height int) []string {
 		if w.Mode != "" {
 			text += ", mode " + w.Mode
 		}
-		if w.Inferred {
+		if w.Guessed {
+			text += "; the blocker is a guess"
+		} else if w.Inferred {
 			text += "; the blocker is inferred from thread states, not reported by the server"
 		}
 		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, text).String())
 	} else {
 		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, "not waiting, "+r.blockSummary()).String())
+	}
+	if r.Guessed() {
+		lines = append(lines, e.Line(width).To(3).Put(e.St.Warn, "Ask its owner first. If you are sure, kill it in the Queries pane.").String())
 	}
 	text, st := lockStatement(e, r)
 	parts := draw.Wrap(text, width-4, 0)
