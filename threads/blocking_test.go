@@ -195,6 +195,17 @@ func TestARootCountsWhatItBlocks(t *testing.T) {
 	}
 }
 
+func TestAGuessedHolderBlocksNobodyForCertain(t *testing.T) {
+	listed := &model.Locks{Metadata: true, Known: []model.Lock{tableLock(1, "shop.t", "SHARED_READ", 0)}}
+	for locks, blocks := range map[*model.Locks]int{nil: 0, listed: 2} {
+		n := busyNode("db1", locks, lockSleeps(1, 30), lockRuns(2, 20, mdlState, "ALTER TABLE t FORCE"), lockRuns(3, 9, mdlState, "SELECT * FROM t"))
+		root := Forest(&model.Snapshot{Nodes: []*model.Node{n}})[0].Root
+		if root.ID != 1 || root.Guessed() != (locks == nil) || root.Behind[0].Guessed() || Behind(n, 1) != blocks || Behind(n, 2) != 1 {
+			t.Errorf("with the locks %+v: root %d, guessed %v, blocks %d", locks, root.ID, root.Guessed(), Behind(n, 1))
+		}
+	}
+}
+
 // randomNode returns a node with arbitrary, even impossible, locks and states.
 func randomNode(r *rand.Rand, name string) *model.Node {
 	states := []string{mdlState, backupState, "Updating", "Waiting for TOI DDL", "Waiting to execute in isolation", "Sending data", ""}
@@ -323,6 +334,16 @@ func TestStatementsAreKnownByTheirBeginning(t *testing.T) {
 	} {
 		if Begins(query, ddlVerbs) != want {
 			t.Errorf("%q", query)
+		}
+	}
+}
+
+func TestOnlyAnOldServersCommitMayBeHeldByFlowControl(t *testing.T) {
+	for release, want := range map[model.Release]Phase{100523: PhaseFlow, 101119: PhaseCommitting} {
+		n := busyNode("db1", nil, lockRuns(1, 5, "Commit", "UPDATE t SET a = 1"))
+		n.Sample.Server, n.Sample.Status.FCActive = model.Server{Flavour: model.FlavourMariaDB, Release: release}, model.On
+		if got := (&Thread{Node: n, Process: n.Process(1)}).Phase(); got != want {
+			t.Errorf("%s: %s", release, got)
 		}
 	}
 }

@@ -48,6 +48,7 @@ var phases = []struct {
 	{text: "wsrep: initiating replication for write set", phase: PhaseReplicating},
 	{text: "waiting for toi", phase: PhaseTOI},
 	{text: "waiting to execute in isolation", phase: PhaseIsolation},
+	{text: acquiresIsolation, phase: PhaseIsolation},
 	{text: "wsrep: initiating toi", phase: PhaseIsolation},
 	{text: "wsrep: preparing for to isolation", phase: PhaseIsolation},
 	{text: "waiting for certification", phase: PhaseCertifying},
@@ -66,9 +67,11 @@ var phases = []struct {
 	{text: "aborter idle", phase: PhaseStandby, system: true},
 	{text: "applier idle", phase: PhaseStandby, system: true},
 	{text: "innobase_commit_low (-1)", phase: PhaseStandby, system: true}, // PXC: it has had no write-set yet
+	{text: "closing tables", phase: PhaseStandby, system: true},           // MariaDB 10.5: the last it got was a change of membership
 	{text: "aborter active", phase: PhaseRollingBack, system: true},
 	{text: "rolling back", phase: PhaseRollingBack},
 	{text: "rollback", phase: PhaseRollingBack},
+	{text: "after apply log event", phase: PhaseApplied, system: true}, // MariaDB 10.5: the last it applied was a schema change
 	{text: "applier committed", phase: PhaseApplied, system: true},
 	{text: "committed write set", phase: PhaseApplied, system: true},
 	{text: "applied write set", phase: PhaseApplied, system: true},
@@ -87,7 +90,16 @@ var phases = []struct {
 }
 
 // commits must match exactly: the words also occur in other states.
-var commits = []string{"Commit", "commit", "Committing"}
+var commits = []string{commitState, "commit", "Committing"}
+
+// commitState is where a client of MariaDB before 10.7 waits for the group too: it has no states for that.
+const commitState = "Commit"
+
+// mayCertify reports whether a client may be waiting for the group in its commit, on a server that does not say so.
+func mayCertify(on *model.Sample, p *model.Process) bool {
+	old := on != nil && on.Server.Flavour == model.FlavourMariaDB && on.Server.Release < 100700
+	return old && p.State == commitState && !p.System()
+}
 
 // Phase interprets the thread's state. No server reports flow control reliably: paused clients show "Waiting for
 // certification" on MariaDB, and that they are replicating on PXC. On a node that is or was recently paused, these
@@ -101,7 +113,8 @@ func (t *Thread) Phase() Phase {
 		return PhaseCommitting
 	}
 	const much = 0.1
-	if (p == PhaseCertifying || p == PhaseReplicating) && (t.Node.Status().FCActive == model.On || t.Node.Rates.Paused.V >= much) {
+	waits := p == PhaseCertifying || p == PhaseReplicating || mayCertify(t.Node.Sample, t.Process)
+	if waits && (t.Node.Status().FCActive == model.On || t.Node.Rates.Paused.V >= much) {
 		return PhaseFlow
 	}
 	return p

@@ -133,8 +133,11 @@ func OpenTransaction(n *model.Node, thread uint64) *model.Transaction {
 // ddlVerbs begin statements that Galera runs in total order isolation.
 var ddlVerbs = []string{"ALTER ", "CREATE ", "DROP ", "TRUNCATE", "RENAME ", "OPTIMIZE ", "REPAIR ", "ANALYZE TABLE"}
 
+// acquiresIsolation stands for Isolated in a client of MariaDB before 10.7.
+const acquiresIsolation = "acquiring total order isolation"
+
 // turnStates are those in which a client's schema change waits for its turn: MariaDB's, then PXC's.
-var turnStates = []string{Isolated, "wsrep: preparing for TO isolation", "wsrep: initiating TOI"}
+var turnStates = []string{Isolated, acquiresIsolation, "wsrep: preparing for TO isolation", "wsrep: initiating TOI"}
 
 // waitsForChange is the state in which a client of MariaDB waits for another's schema change.
 const waitsForChange = "Waiting for TOI DDL"

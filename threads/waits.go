@@ -301,7 +301,8 @@ func (f *waitFinder) commits() {
 		return
 	}
 	for i := range f.rows {
-		if p := &f.rows[i]; p.Active() && strings.HasPrefix(p.State, "Waiting for certification") {
+		p := &f.rows[i]
+		if p.Active() && (strings.HasPrefix(p.State, "Waiting for certification") || mayCertify(f.n.Sample, p)) {
 			f.add(model.LockWait{Waiter: p.ID, Blocker: holder.Thread, Kind: globalKind(holder.Mode), Age: p.Time, Inferred: true})
 		}
 	}

@@ -143,8 +143,8 @@ func (s *Session) lacksKey(ctx context.Context, sample *model.Sample, table stri
 	return keys.unique == model.N(0), nil
 }
 
-// plainTable matches a schema.table that needs no escaping.
-var plainTable = regexp.MustCompile(`^([\w$-]+)\.([\w$-]+)$`)
+// plainTable matches a table, with or without its schema, that needs no escaping.
+var plainTable = regexp.MustCompile(`^(?:([\w$-]+)\.)?([\w$-]+)$`)
 
 // fileName spells a plain name as InnoDB's dictionary does.
 var fileName = strings.NewReplacer("$", "@0024", "-", "@002d")
@@ -158,6 +158,10 @@ func keysOf(table string) []*Statement {
 	}
 	of := " WHERE TABLE_SCHEMA = " + quote.Literal(name[1]) + " AND TABLE_NAME = " + quote.Literal(name[2])
 	columns := []string{"unique_keys"}
+	listed, file := "SUBSTRING_INDEX(t.NAME, '#', 1)", name[1]+"/"+name[2]
+	if name[1] == "" { // the appliers of MariaDB 10.5 show no schema, so all tables of that name must lack a key
+		listed, file = "SUBSTRING_INDEX("+listed+", '/', -1)", name[2]
+	}
 	return []*Statement{
 		{Name: "keys of a table", Forms: []Form{{
 			SQL: "SELECT (SELECT COUNT(*) FROM information_schema.STATISTICS" + of + " AND NON_UNIQUE = 0) AS unique_keys" +
@@ -169,7 +173,7 @@ func keysOf(table string) []*Statement {
 			Flavours: []model.Flavour{model.FlavourMariaDB},
 			SQL: "SELECT SUM(i.TYPE & 2 > 0 AND i.NAME <> 'FTS_DOC_ID_INDEX') AS unique_keys FROM information_schema.INNODB_SYS_TABLES t" +
 				" STRAIGHT_JOIN information_schema.INNODB_SYS_INDEXES i ON i.TABLE_ID = t.TABLE_ID" +
-				" WHERE SUBSTRING_INDEX(t.NAME, '#', 1) = " + quote.Literal(fileName.Replace(name[1]+"/"+name[2])),
+				" WHERE " + listed + " = " + quote.Literal(fileName.Replace(file)),
 			Columns: columns,
 		}}},
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // QueryLimit bounds the text of a statement in the process list, in bytes.
@@ -112,8 +113,20 @@ var ShowProcesses = &Statement{
 		if progress := r.Real(8); progress.V > 0 {
 			p.Progress = progress
 		}
-		s.Processes.Rows = append(s.Processes.Rows, p)
+		addProcess(s, p)
 	},
+}
+
+// commitVerbs begin the statements that do nothing for long but commit.
+var commitVerbs = []string{"COMMIT", "BEGIN", "START TRANSACTION", "SET AUTOCOMMIT"}
+
+// addProcess gives an explicit commit the state of an automatic one. MariaDB leaves it in the first state of every
+// statement, before 10.7 even while it waits for the group.
+func addProcess(s *model.Sample, p model.Process) {
+	if p.State == "starting" && s.Server.Flavour == model.FlavourMariaDB && threads.Begins(p.Query, commitVerbs) {
+		p.State = "Commit"
+	}
+	s.Processes.Rows = append(s.Processes.Rows, p)
 }
 
 func startProcesses(s *model.Sample) {
@@ -144,7 +157,7 @@ func processesOf(table string, figures [3]string, order string) string {
 }
 
 func readProcess(s *model.Sample, r Row) {
-	s.Processes.Rows = append(s.Processes.Rows, model.Process{
+	addProcess(s, model.Process{
 		ID:       thread(r, 0),
 		QueryID:  r.Num(1),
 		User:     r.Word(2, 128),

@@ -179,6 +179,16 @@ func TestRowsAreReadWhateverTheDriverMakesOfThem(t *testing.T) {
 	}
 }
 
+func TestAnExplicitCommitHasTheStateOfAnAutomaticOne(t *testing.T) {
+	for query, want := range map[string]string{"commit": "Commit", "/* app */ BEGIN": "Commit", "SELECT 1": "starting"} {
+		s := model.Sample{Server: *server(model.FlavourMariaDB, 100523, model.Off)}
+		ShowProcesses.Row(&s, Row{int64(7), "app", "h:1", nil, "Query", int64(9), "starting", query, nil})
+		if got := s.Processes.Rows[0].State; got != want {
+			t.Errorf("%s is in the state %q", query, got)
+		}
+	}
+}
+
 func TestCredentialsInVariablesAreHidden(t *testing.T) {
 	if got := redact("wsrep_sst_auth", "root:secret"); got != "********" {
 		t.Errorf("shown as %q", got)

@@ -61,7 +61,7 @@ func rollsBack(n *model.Node, p *model.Process) bool {
 }
 
 // inCommit reports whether a client waits for its turn to commit. Under LOCK TABLES, MariaDB does that after the
-// statement, in the state of its cleanup.
+// statement, in the state of its cleanup. Before 10.7 it does not tell the wait from the commit itself.
 func inCommit(p *model.Process) bool {
-	return threads.Certifies(p) || (p.State == "Freeing items" && threads.Begins(p.Query, writingVerbs))
+	return threads.Certifies(p) || p.State == "Commit" || (p.State == "Freeing items" && threads.Begins(p.Query, writingVerbs))
 }
