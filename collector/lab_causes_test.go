@@ -161,6 +161,9 @@ func (h heldCase) run(t *testing.T, c *cluster.Cluster, node int) {
 	}
 	cw.expect(ctx, func(s *model.Snapshot, f *model.Finding) bool {
 		id := named(s, n.Name).ID
+		if before106(s) && h.locks[0] == "BACKUP STAGE START" { // it pauses the provider, so no thread waits for the lock
+			return f.Rule == "backup" && slices.Equal(f.Nodes, []string{id})
+		}
 		locked := slices.ContainsFunc(s.Flow.Nodes, func(b model.FlowNode) bool { return b.ID == id && b.Reason == model.BecauseLock })
 		blamed := f.Thread == want && (f.Action != "") == (want != 0)
 		return locked && blamed && f.Level >= model.LevelWarning && len(f.Nodes) > 0 && f.Nodes[0] == id
@@ -168,6 +171,10 @@ func (h heldCase) run(t *testing.T, c *cluster.Cluster, node int) {
 		waitItOut := slices.ContainsFunc(f.Do, func(do string) bool { return strings.HasPrefix(do, "Let ") })
 		return f.Action == "desync" || f.Thread != 0 && f.Thread != want || f.Kind == model.KindFault && waitItOut
 	})
+}
+
+func before106(s *model.Snapshot) bool {
+	return slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Up() && n.Sample.Server.Release < 100600 })
 }
 
 // rollingChange desyncs a node and pauses its appliers just as a read lock does.
@@ -205,6 +212,10 @@ func keylessChange(t *testing.T, c *cluster.Cluster, key, change string) {
 	must(t, c.Node(1).Exec(ctx, "USE app", change))
 	cw.expect(ctx, func(s *model.Snapshot, f *model.Finding) bool {
 		named := slices.ContainsFunc(s.Flow.Nodes, func(b model.FlowNode) bool { return b.Reason == model.BecauseKeyless })
-		return named && f.Level >= model.LevelWarning && strings.Contains(f.Title, "app.k")
+		table := "app.k"
+		if before106(s) { // appliers show no schema
+			table = " k"
+		}
+		return named && f.Level >= model.LevelWarning && strings.Contains(f.Title, table)
 	}, func(_ *model.Snapshot, f *model.Finding) bool { return f.Action == "desync" })
 }

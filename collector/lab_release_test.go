@@ -1,73 +1,60 @@
 package collector
 
 import (
+	"fmt"
 	"slices"
-	"strings"
 	"testing"
+	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
-// TestNewerServersAreNoFault watches healthy clusters of MariaDB 11.8, and one in the
-// middle of an upgrade to it.
-func TestNewerServersAreNoFault(t *testing.T) {
+// TestEachReleaseIsUnderstood has what was seen to differ between the releases of MariaDB.
+func TestEachReleaseIsUnderstood(t *testing.T) {
 	t.Parallel()
-	newer, durable := cluster.FindRelease(t, "trixie"), cluster.WithOption("innodb_flush_log_at_trx_commit", "1")
-	t.Run("all", func(t *testing.T) {
-		t.Parallel()
-		c := cluster.Start(t, 3, cluster.WithRelease(newer), durable)
-		runSteps(t, c, labStep{"no finding and no difference", nothingWrong}, labStep{"an unknown way to log in", loginByParsec})
-	})
-	t.Run("one", func(t *testing.T) {
-		t.Parallel()
-		c := cluster.Start(t, 3, cluster.WithRelease(newer, "db1"), durable)
-		runSteps(t, c, labStep{"no finding and no difference", nothingWrong}, labStep{"the state before the versions", stateFirst})
+	c := cluster.Start(t, 2, cluster.WithPerformanceSchema(), cluster.WithOption("userstat", "ON"),
+		cluster.WithOption("wsrep_slave_threads", "4"))
+	must(t, c.Node(1).Exec(timeoutContext(t, time.Minute), "INSTALL SONAME 'metadata_lock_info'", "INSTALL SONAME 'disks'",
+		"CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)", "CREATE TABLE app.other (id INT PRIMARY KEY)"))
+	runSteps(t, c, []labStep{
+		{"every statement", func(t *testing.T, c *cluster.Cluster) { runAllStatements(t, c.Addresses()[0], model.FlavourMariaDB) }},
+		{"appliers rest after a join and after schema changes", appliersRest},
+		{"the holder of a metadata lock is not the oldest sleeper", holderAmongSleepers},
+		{"a COMMIT waits for a read lock", commitBehindReadLock},
+	}...)
+}
+
+func appliersRest(t *testing.T, c *cluster.Cluster) {
+	watchAll(t, c).within(10, "idle appliers", func(s *model.Snapshot) bool {
+		return synced(2)(s) && !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return !threads.AppliersIdle(n) })
 	})
 }
 
-func stateFirst(t *testing.T, c *cluster.Cluster) {
-	for _, account := range []string{"mon", "lab"} {
-		checkLate(t, []*watcher{watchFirst(t, c, account)}, func(s *model.Snapshot) bool {
-			return finding(s, "versions-differ") != nil && strings.HasPrefix(s.Headline.Text, "3 of 3 nodes Synced")
-		})
+func holderAmongSleepers(t *testing.T, c *cluster.Cluster) {
+	ctx, n := timeoutContext(t, time.Minute), c.Node(1)
+	older := connectTo(ctx, t, n, "BEGIN", "SELECT * FROM app.other")
+	defer older.end()
+	time.Sleep(2 * time.Second)
+	holder := connectTo(ctx, t, n, "BEGIN", "SELECT * FROM app.t")
+	// A replicated change would abort the holder.
+	alter := connectTo(ctx, t, n, "SET wsrep_on = OFF").runs(ctx, "ALTER TABLE app.t COMMENT 'new'")
+	defer alter.end()
+	defer holder.end()
+	w := watchAll(t, c)
+	w.expectLockTree(fmt.Sprintf("%d[%d(metadata app.t)]", holder.id, alter.id))
+	if wait := threads.Forest(w.last)[0].Root.Behind[0].Wait; wait.Inferred {
+		t.Errorf("the server lists the holder: %+v", wait)
 	}
 }
 
-func nothingWrong(t *testing.T, c *cluster.Cluster) {
-	diagnoseHealthy(t, c)
-	w := watch(t, Options{Seeds: c.Addresses(), Expected: c.Addresses(), Driver: credentials("mon")})
-	w.Demand(model.SubjectSettings)
-	w.within(6, "all settings of all nodes", func(s *model.Snapshot) bool {
-		for _, n := range s.Nodes {
-			if n.Sample == nil || n.Sample.Slow.Settings == nil {
-				return false
-			}
-		}
-		return len(s.Nodes) == 3
-	})
-	for _, f := range w.last.Findings {
-		t.Logf("%s: %s", f.Rule, f.Title)
-		if f.Rule == "settings-differ" {
-			t.Error("a difference that is none")
-		}
-	}
-	m := configuration.SideBySide(w.last)
-	for i := range m.Rows {
-		// The default character set really does differ between the releases.
-		if r := &m.Rows[i]; r.Notable() && !slices.Contains([]string{"version", "character_set_server", "collation_server"}, r.Name) {
-			t.Errorf("%s: %s; wrong %q, %d findings, %+v", r.Name, r.Summary(m.Nodes), r.Wrong, len(r.Findings), r.Cells)
-		}
-	}
-}
-
-// loginByParsec uses the authentication plugin that MariaDB 11.8 recommends and the driver lacks.
-func loginByParsec(t *testing.T, c *cluster.Cluster) {
-	must(t, c.Node(1).Exec(t.Context(), "INSTALL SONAME 'auth_parsec'", "CREATE USER modern@'%' IDENTIFIED VIA parsec USING PASSWORD('modern')"))
-	w := watchFirst(t, c, "modern")
-	w.within(3, "the plugin's name", func(s *model.Snapshot) bool {
-		f := s.Nodes[0].Failure
-		return f != nil && f.Kind == model.FailAccess && strings.Contains(f.Text, "plugin parsec") && strings.Contains(f.Text, "ed25519")
-	})
+func commitBehindReadLock(t *testing.T, c *cluster.Cluster) {
+	ctx, n := timeoutContext(t, time.Minute), c.Node(2)
+	writer := connectTo(ctx, t, n, "BEGIN", "INSERT INTO app.other VALUES (1)")
+	defer writer.end()
+	holder := connectTo(ctx, t, n, "FLUSH TABLES WITH READ LOCK")
+	defer holder.end()
+	writer.runs(ctx, "COMMIT")
+	watchAll(t, c).expectLockTree(fmt.Sprintf("%d[%d(read lock )]", holder.id, writer.id))
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # release.sh [NAME]: put another Debian release with its database servers into a directory, for tests on that version,
-# and print the directory. trixie, the default, has MariaDB 11.8 and Galera; sid has MySQL. It takes two to three minutes
-# once; a directory that is there is brought up to date after a day.
+# and print the directory. trixie, the default, has MariaDB 11.8 and Galera; bullseye has 10.5; sid has MySQL.
+# It takes two to three minutes once; a directory that is there is brought up to date after a day.
 set -euo pipefail
 name=${1:-trixie}
 [ "$(id -u)" = 0 ] || exec sudo GALERATOP_LAB_RELEASES="${GALERATOP_LAB_RELEASES:-}" "$0" "$@"

@@ -32,8 +32,15 @@ type settings struct {
 // GALERATOP_LAB_UPGRADED=db1,db2 runs any test in the middle of a rolling upgrade.
 const upgradedVariable = "GALERATOP_LAB_UPGRADED"
 
+// errorsVariable names a file to which every MariaDB server appends the statements that failed on it. A fallback can
+// hide such a failure from a test.
+const errorsVariable = "GALERATOP_LAB_SQL_ERRORS"
+
 func newSettings(opts []Option) (settings, error) {
 	s := settings{node: map[string][]setting{}, releases: map[string]Release{}, lifetime: 30 * time.Minute}
+	if file := os.Getenv(errorsVariable); file != "" {
+		s.server = []setting{{"plugin_load_add", "sql_errlog"}, {"sql_error_log_filename", file}, {"sql_error_log_rotations", "0"}}
+	}
 	for _, o := range opts {
 		o(&s)
 	}
