@@ -234,8 +234,16 @@ func (b *inspectFixture) longStatement(ctx context.Context) {
 func (b *inspectFixture) plans(ctx context.Context) {
 	t := b.t
 	insert := b.runs(ctx, "INSERT INTO w (b) SELECT x.a FROM t x JOIN t y ON x.b = y.a WHERE SLEEP(0.1) = 0")
+	var version string
+	must(t, b.n.DB().QueryRowContext(ctx, "SELECT VERSION()").Scan(&version))
 	for _, json := range []bool{false, true} {
 		plan := b.explain(ctx, insert, json)
+		if json && strings.Contains(version, "MariaDB") && model.ParseRelease(version) < 100900 { // no running plan comes as JSON
+			if plan.Refused == "" {
+				t.Errorf("an INSERT is planned anew: %+v", plan)
+			}
+			continue
+		}
 		if plan.Refused != "" || !plan.Live || plan.Statement != insert.Query || json != strings.Contains(plan.JSON, "query_block") {
 			t.Errorf("of a running INSERT ... SELECT, json %v: %+v", json, plan)
 		}

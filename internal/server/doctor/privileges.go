@@ -74,7 +74,7 @@ func toWatch(s *model.Server) []privilege {
 		{
 			id: "process", purpose: watching, names: "PROCESS", probe: "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1",
 			without: "other accounts' processes, transactions and locks; the verdict is never OK",
-			reads:   []string{"processes", "glance", "transactions", "row locks", "latest deadlock"},
+			reads:   []string{"processes", "transactions", "row locks", "latest deadlock"},
 		},
 		{
 			id: "members", purpose: watching, names: members, on: "mysql.wsrep_cluster_members",
