@@ -1,17 +1,19 @@
 package ask
 
 import (
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/load"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // BinaryLogs reads which binary logs a server can still send to replicas.
 var BinaryLogs = &Statement{
 	Name: "binary logs", Subject: model.SubjectBinaryLogs, Grant: "REPLICATION CLIENT",
-	Cadence: Cadence{Hidden: time.Minute, Visible: time.Minute, Unless: load.ShowsStall, Prompted: reconnected},
+	Cadence: Cadence{Hidden: time.Minute, Visible: time.Minute, Unless: logMayBeLocked, Prompted: reconnected},
 	Start:   func(s *model.Sample) { s.Slow.BinaryLogs = &model.BinaryLogs{} },
 	Parts:   []*Statement{logList, oldestLog, newestLog, purged},
 }
@@ -63,4 +65,13 @@ var purged = &Statement{
 		Flavours: MySQLFamily, Since: 50700, SQL: "SELECT @@GLOBAL.gtid_purged AS purged", Columns: []string{"purged"},
 	}},
 	Row: func(s *model.Sample, r Row) { s.Slow.BinaryLogs.Purged = gtids(r.Text(0, gtidLimit)) },
+}
+
+// logMayBeLocked reports whether a statement on the binary log could hang. No timeout ends one, so each try would keep a
+// connection. On MariaDB 10.5, an applier that holds the log's lock on a full disk shows only that it commits.
+func logMayBeLocked(s *model.Sample) bool {
+	return load.ShowsStall(s) || slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool {
+		commits := threads.PhaseOf(p.State, p.System()) == threads.PhaseCommitting
+		return p.Time >= time.Second && (commits || strings.HasPrefix(p.Query, "SHOW BINLOG EVENTS"))
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -185,6 +186,20 @@ func TestAnExplicitCommitHasTheStateOfAnAutomaticOne(t *testing.T) {
 		ShowProcesses.Row(&s, Row{int64(7), "app", "h:1", nil, "Query", int64(9), "starting", query, nil})
 		if got := s.Processes.Rows[0].State; got != want {
 			t.Errorf("%s is in the state %q", query, got)
+		}
+	}
+}
+
+func TestTheBinaryLogIsNotAskedForWhileItMayBeLocked(t *testing.T) {
+	for p, due := range map[model.Process]bool{
+		{User: model.SystemUser, Command: "Sleep", State: "wsrep applier committed"}:            true,
+		{User: model.SystemUser, Command: "Sleep", State: "committing"}:                         false,
+		{User: "mon", Command: "Query", State: "starting", Query: "SHOW BINLOG EVENTS LIMIT 2"}: false,
+	} {
+		p.Time = 9 * time.Second
+		s := &model.Sample{Processes: model.Processes{Rows: []model.Process{p}}}
+		if BinaryLogs.Cadence.Due(true, s, LastRead{}, time.Now()) != due {
+			t.Errorf("beside %+v, due is not %v", p, due)
 		}
 	}
 }
