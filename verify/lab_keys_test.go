@@ -50,7 +50,7 @@ var awkwardTables = map[string]awkward{
 	"hashed":      {"(a TEXT NOT NULL, v INT, UNIQUE (a) USING HASH)", words, 50, seventh, 1, "-1"},
 	"descending":  {"(a INT, v INT, PRIMARY KEY (a DESC))", numbers, 5000, "v = -1 WHERE v IN (7, 4999)", 2, "-1"},
 	"invisible":   {"(a INT INVISIBLE NOT NULL DEFAULT 0 PRIMARY KEY, v INT)", numbers, 50, seventh, 1, "-1"},
-	"ignored":     {"(a INT NOT NULL, v INT, UNIQUE (v), KEY (a) IGNORED)", numbers, 50, seventh, 0, ""},
+	"ignored":     {"(a INT NOT NULL, v INT, UNIQUE (v), KEY (a) /*M!100600 IGNORED */)", numbers, 50, seventh, 0, ""},
 	"partitioned": {"(a INT PRIMARY KEY, v INT) PARTITION BY HASH (a) PARTITIONS 3", numbers, 5000, seventh, 1, "-1"},
 	"gaps":        {"(a BIGINT PRIMARY KEY, v INT)", "seq * 3 + (seq DIV 4000) * 1e9, seq", 9000, "v = -1 WHERE v % 1000 = 0", 9, "-1"},
 

@@ -37,8 +37,8 @@ var faulty = []string{
 	"CREATE TABLE faulty.twins (id INT PRIMARY KEY, p INT, a TEXT, z VARCHAR(99), g POINT NOT NULL, FULLTEXT f1 (a, z), FULLTEXT f2 (z, a)," +
 		" SPATIAL s1 (g), SPATIAL s2 (g), KEY z (z), KEY z10 (z(10)), CONSTRAINT k1 FOREIGN KEY (p) REFERENCES faulty.parent (id)," +
 		" CONSTRAINT k2 FOREIGN KEY (p) REFERENCES faulty.parent (id) ON DELETE NO ACTION)",
-	"CREATE TABLE sound.twins (id INT PRIMARY KEY, z VARCHAR(99), a INT, KEY z (z), UNIQUE (z(10)), KEY (a, id), KEY (a DESC, id)," +
-		" FOREIGN KEY (a) REFERENCES sound.twins (id) ON DELETE CASCADE)",
+	"CREATE TABLE sound.twins (id INT PRIMARY KEY, z VARCHAR(99), a INT, KEY z (z), UNIQUE (z(10)), KEY (a, id)," +
+		" /*M!100800 KEY (a DESC, id), */ FOREIGN KEY (a) REFERENCES sound.twins (id) ON DELETE CASCADE)",
 	"CREATE TABLE sound.parent (id INT PRIMARY KEY, code VARCHAR(10), KEY (code))",
 	"CREATE TABLE sound.child (id INT PRIMARY KEY, parent INT, code VARCHAR(10), a INT, KEY (code), KEY (a, code), CONSTRAINT up FOREIGN KEY (parent) REFERENCES sound.parent (id))",
 	"CREATE TABLE faulty.days (d DATE NOT NULL PRIMARY KEY) PARTITION BY RANGE COLUMNS (d) (PARTITION p1 VALUES LESS THAN ('2020-01-01'))",

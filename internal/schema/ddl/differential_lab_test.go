@@ -47,7 +47,7 @@ func TestPredictionsAgreeWithTheServer(t *testing.T) {
 type oracle struct {
 	*testing.T
 	conn   *sql.Conn
-	broken bool // the server has damaged its dictionary
+	broken bool // the server has damaged its dictionary, or crashed
 	server Server
 	score  map[string]int
 	format string   // the default when the table was made, as before an upgrade
@@ -65,7 +65,11 @@ func startOracle(t *testing.T) *oracle {
 	var err error
 	o.conn, err = node.DB().Conn(t.Context())
 	must(t, err)
-	t.Cleanup(func() { must(t, o.conn.Close()) })
+	t.Cleanup(func() {
+		if err := o.conn.Close(); !o.broken {
+			must(t, err)
+		}
+	})
 	o.server.Release = model.ParseRelease(o.value("SELECT VERSION()"))
 	must(t, o.exec("CREATE DATABASE d", "USE d", "CREATE TABLE parent (id int PRIMARY KEY)", "INSERT INTO parent VALUES (1)"))
 	return o
@@ -74,7 +78,10 @@ func startOracle(t *testing.T) *oracle {
 func (o *oracle) exec(statements ...string) error {
 	for _, s := range statements {
 		if _, err := o.conn.ExecContext(o.Context(), s); err != nil {
-			if !errors.As(err, new(*mysql.MySQLError)) {
+			lost := !errors.As(err, new(*mysql.MySQLError))
+			if lost && strings.HasPrefix(s, "ALTER ") && !o.server.since(100600, 0) { // 10.5.23 crashes on a few, and gets no more fixes
+				o.broken = true
+			} else if lost {
 				o.Fatalf("%v: %s; %s", err, strings.Join(o.setup, "; "), s)
 			}
 			return err
@@ -165,6 +172,9 @@ func (o *oracle) prepare(g *generator) *Table {
 	if g.IntN(3) == 0 && o.exec(past) == nil {
 		o.setup = append(o.setup, past)
 		predicted = o.predict(past, predicted).After
+	}
+	if o.broken {
+		return nil
 	}
 	table := o.compareTable("", predicted)
 	table.HiddenDocID, table.RowVersions, table.RowFormat = predicted.HiddenDocID, predicted.RowVersions, predicted.RowFormat
