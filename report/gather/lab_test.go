@@ -93,6 +93,9 @@ func TestEachFaultOfASchemaIsFoundAndItsStatementMendsIt(t *testing.T) {
 	if !strings.Contains(definition, "`id` bigint(20) unsigned NOT NULL INVISIBLE AUTO_INCREMENT COMMENT 'it''s, `id` too',") {
 		t.Errorf("on the other node it is now %s", definition)
 	}
+	for _, n := range c.Nodes() { // on MariaDB 10.5, the table's estimate of rows is 0 after the change
+		run(t, n, "ANALYZE LOCAL TABLE faulty.child")
+	}
 	run(t, c.Node(2), "SET SESSION wsrep_on = OFF", "ALTER TABLE sound.keyed ADD COLUMN only_here INT", "CREATE DATABASE lonely", "CREATE TABLE lonely.t (id INT PRIMARY KEY)")
 	found = survey(ctx, t, c)
 	want = []string{
