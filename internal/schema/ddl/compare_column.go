@@ -126,7 +126,7 @@ func (p *plan) collationNeedsCopy(old, c *Column) bool {
 	if !p.server.mariaDB() || c.class() == blobClass {
 		return p.before.indexed(old.Name) || p.after.indexed(c.Name)
 	}
-	if !p.server.since(100600, never) && !sameOrder(old, c) && p.before.indexed(old.Name) { // MDEV-26294
+	if !p.server.since(100600, never) && p.before.indexed(old.Name) { // MDEV-26294
 		return true
 	}
 	prefix := func(part Part) bool { return part.Prefix > 0 && among(old.Name, part.Column) }

@@ -46,12 +46,8 @@ func (e *edit) sameKeys(from, to *Column) bool {
 	}
 	// The server marks keys of 8 bytes and more as packed, and takes that for another index.
 	packed := func(c *Column) bool { return c.maxBytes() >= 8 }
-	return sameOrder(from, to) && packed(from) == packed(to)
-}
-
-// sameOrder reports whether two collations differ at most in their character set.
-func sameOrder(from, to *Column) bool {
-	return strings.TrimPrefix(from.Collation, from.Charset) == strings.TrimPrefix(to.Collation, to.Charset)
+	order := func(c *Column) string { return strings.TrimPrefix(c.Collation, c.Charset) }
+	return order(from) == order(to) && packed(from) == packed(to)
 }
 
 // successor returns the index that takes over the entries of an old one, or nil.

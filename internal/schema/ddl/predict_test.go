@@ -52,12 +52,14 @@ func TestTheAlgorithmDependsOnTheFamilyAndTheTable(t *testing.T) {
 	}
 }
 
-func TestBefore106AnotherOrderOfAnIndexedColumnTakesACopy(t *testing.T) {
+func TestBefore106AnotherCollationOfAnIndexedColumnTakesACopy(t *testing.T) {
 	old := mariaDB1011
 	old.Release = 100523
 	for changes, want := range map[string][2]Algorithm{
 		"MODIFY s varchar(60) COLLATE utf8mb4_bin":              {Instant, Instant},
 		"ADD KEY (s); MODIFY s varchar(60) COLLATE utf8mb4_bin": {Copy, NoCopy},
+
+		"ADD a varchar(20) CHARSET utf8, ADD KEY (a); MODIFY a varchar(20) CHARSET utf8mb4": {Copy, Instant},
 	} {
 		if got := [2]Algorithm{altered(t, old, changes).Algorithm, altered(t, mariaDB1011, changes).Algorithm}; got != want {
 			t.Errorf("%s: got %v, want %v", changes, got, want)
