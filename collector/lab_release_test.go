@@ -43,10 +43,12 @@ func holderAmongSleepers(t *testing.T, c *cluster.Cluster) {
 	defer alter.end()
 	defer holder.end()
 	w := watchAll(t, c)
-	w.expectLockTree(fmt.Sprintf("%d[%d(metadata app.t)]", holder.id, alter.id))
-	if wait := threads.Forest(w.last)[0].Root.Behind[0].Wait; wait.Inferred {
-		t.Errorf("the server lists the holder: %+v", wait)
-	}
+	w.shows("two nodes", synced(2))
+	w.within(12, "the holder that the server lists", func(s *model.Snapshot) bool {
+		return slices.ContainsFunc(threads.Waits(named(s, n.Name)), func(wait model.LockWait) bool {
+			return wait.Waiter == alter.id && wait.Blocker == holder.id && !wait.Inferred
+		})
+	})
 }
 
 func commitBehindReadLock(t *testing.T, c *cluster.Cluster) {
