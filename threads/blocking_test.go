@@ -198,7 +198,8 @@ func TestARootCountsWhatItBlocks(t *testing.T) {
 func TestAGuessedHolderBlocksNobodyForCertain(t *testing.T) {
 	listed := &model.Locks{Metadata: true, Known: []model.Lock{tableLock(1, "shop.t", "SHARED_READ", 0)}}
 	for locks, blocks := range map[*model.Locks]int{nil: 0, listed: 2} {
-		n := busyNode("db1", locks, lockSleeps(1, 30), lockRuns(2, 20, mdlState, "ALTER TABLE t FORCE"), lockRuns(3, 9, mdlState, "SELECT * FROM t"))
+		n := busyNode("db1", locks, lockSleeps(1, 30),
+			lockRuns(2, 20, mdlState, "ALTER TABLE t FORCE"), lockRuns(3, 9, mdlState, "SELECT * FROM t"))
 		root := Forest(&model.Snapshot{Nodes: []*model.Node{n}})[0].Root
 		if root.ID != 1 || root.Guessed() != (locks == nil) || root.Behind[0].Guessed() || Behind(n, 1) != blocks || Behind(n, 2) != 1 {
 			t.Errorf("with the locks %+v: root %d, guessed %v, blocks %d", locks, root.ID, root.Guessed(), Behind(n, 1))
