@@ -107,7 +107,8 @@ type siteOfSettings struct {
 }
 
 func newSiteOfSettings(t *testing.T) *siteOfSettings {
-	s := &siteOfSettings{T: t, c: cluster.Start(t, 2, cluster.WithNodeOption("db1", "performance_schema", "ON"), cluster.WithLifetime(time.Hour))}
+	c := cluster.Start(t, 2, cluster.WithNodeOption("db1", "performance_schema", "ON"), cluster.WithLifetime(time.Hour))
+	s := &siteOfSettings{T: t, c: c}
 	mustExec(t, s.c.Node(1), "SET NAMES utf8mb4", "CREATE USER site IDENTIFIED BY 'site'", "CREATE USER stays IDENTIFIED BY 'site'",
 		"GRANT PROCESS, SLAVE MONITOR, BINLOG MONITOR, SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO site, stays",
 		"CREATE DATABASE shop CHARACTER SET utf8mb4", "USE shop", "CREATE TABLE `größe` (a int)",
@@ -332,5 +333,5 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 			s.set(assignment)
 		}
 	}
-	t.Logf("%d of %d sets, drawn from %d variables, changed no answer unannounced", right, *settingSets, len(s.all))
+	t.Logf("MEASURED: %d of %d sets, drawn from %d variables, changed no answer unannounced", right, *settingSets, len(s.all))
 }

@@ -95,8 +95,8 @@ var commits = []string{commitState, "commit", "Committing"}
 // commitState is where a client of MariaDB before 10.7 waits for the group too: it has no states for that.
 const commitState = "Commit"
 
-// mayCertify reports whether a client may be waiting for the group in its commit, on a server that does not say so.
-func mayCertify(on *model.Sample, p *model.Process) bool {
+// MayCertify reports whether a client may be waiting for the group in its commit, on a server that does not say so.
+func MayCertify(on *model.Sample, p *model.Process) bool {
 	old := on != nil && on.Server.Flavour == model.FlavourMariaDB && on.Server.Release < 100700
 	return old && p.State == commitState && !p.System()
 }
@@ -113,7 +113,7 @@ func (t *Thread) Phase() Phase {
 		return PhaseCommitting
 	}
 	const much = 0.1
-	waits := p == PhaseCertifying || p == PhaseReplicating || mayCertify(t.Node.Sample, t.Process)
+	waits := p == PhaseCertifying || p == PhaseReplicating || MayCertify(t.Node.Sample, t.Process)
 	if waits && (t.Node.Status().FCActive == model.On || t.Node.Rates.Paused.V >= much) {
 		return PhaseFlow
 	}

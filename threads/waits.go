@@ -302,7 +302,7 @@ func (f *waitFinder) commits() {
 	}
 	for i := range f.rows {
 		p := &f.rows[i]
-		if p.Active() && (strings.HasPrefix(p.State, "Waiting for certification") || mayCertify(f.n.Sample, p)) {
+		if p.Active() && (strings.HasPrefix(p.State, "Waiting for certification") || MayCertify(f.n.Sample, p)) {
 			f.add(model.LockWait{Waiter: p.ID, Blocker: holder.Thread, Kind: globalKind(holder.Mode), Age: p.Time, Inferred: true})
 		}
 	}

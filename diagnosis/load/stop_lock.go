@@ -95,7 +95,7 @@ func holderAdvice(n *model.Node, h *threads.Owner) []string {
 	case p == nil:
 	case stuckInCommit(n, p):
 		return deadlockAdvice(n)
-	case inCommit(p):
+	case inCommit(n, p):
 		return []string{
 			fmt.Sprintf("Wait some seconds: thread %d is in its commit, where no KILL reaches it.", h.ID),
 			"If that lasts, check the disk of " + n.Name + " (iostat -x, dmesg). If the disk is idle, the server is deadlocked.",

@@ -28,7 +28,7 @@ func stuckClients(n *model.Node) (longest *model.Process, onlySuch bool) {
 // stuckInCommit reports whether a client has long waited for its turn to commit, on a node where nothing is at work
 // before it. If what has the turn waits for this client's lock, neither goes on, and KILL only marks the thread.
 func stuckInCommit(n *model.Node, p *model.Process) bool {
-	if p == nil || !n.Synced() || p.Time < deadlockAfter || !inCommit(p) || n.Rates.Committed.V > 0 {
+	if p == nil || !n.Synced() || p.Time < deadlockAfter || !inCommit(n, p) || n.Rates.Committed.V > 0 {
 		return false
 	}
 	works := func(o model.Process) bool {
@@ -52,7 +52,7 @@ func deadlockAdvice(n *model.Node) []string {
 
 // beyondKill reports whether a KILL has been tried, or cannot reach the thread because its write-set has its place.
 func beyondKill(n *model.Node, p *model.Process) bool {
-	return threads.Ending(p) || rollsBack(n, p) || inCommit(p)
+	return threads.Ending(p) || rollsBack(n, p) || inCommit(n, p)
 }
 
 func rollsBack(n *model.Node, p *model.Process) bool {
@@ -62,6 +62,7 @@ func rollsBack(n *model.Node, p *model.Process) bool {
 
 // inCommit reports whether a client waits for its turn to commit. Under LOCK TABLES, MariaDB does that after the
 // statement, in the state of its cleanup. Before 10.7 it does not tell the wait from the commit itself.
-func inCommit(p *model.Process) bool {
-	return threads.Certifies(p) || p.State == "Commit" || (p.State == "Freeing items" && threads.Begins(p.Query, writingVerbs))
+func inCommit(n *model.Node, p *model.Process) bool {
+	cleansUp := p.State == "Freeing items" && threads.Begins(p.Query, writingVerbs)
+	return threads.Certifies(p) || threads.MayCertify(n.Sample, p) || cleansUp
 }
