@@ -38,8 +38,8 @@ func TestAFaultOnOurWayIsNoOutage(t *testing.T) {
 		failure model.Failure
 		level   model.Level
 	}{
-		"a broken tunnel":       {model.Failure{Kind: model.FailTunnel}, model.LevelWarning},
-		"servers that complain": {model.Failure{Kind: model.FailOther, Answered: true}, model.LevelWarning},
+		"a broken tunnel":       {model.Failure{Kind: model.FailTunnel, Text: "db1:3306: no tunnel through jump"}, model.LevelWarning},
+		"servers that complain": {model.Failure{Kind: model.FailOther, Answered: true, Reason: "init_connect failed"}, model.LevelWarning},
 		"closed forwards":       {model.Failure{Kind: model.FailRefused, Forwarded: true}, model.LevelCritical},
 	} {
 		s := diagnosed(Rules(), 8, func(_ int, a, b, third *model.Node) {

@@ -29,7 +29,7 @@ func Table(s *model.Server) string {
 
 // lastRows leaves the age to the server's clock. An SST of PXC has an account of its own.
 const lastRows = `SELECT UNIX_TIMESTAMP() - UNIX_TIMESTAMP(end_time), UNIX_TIMESTAMP(end_time) - UNIX_TIMESTAMP(start_time),
- name, incremental, binlog_pos, partial, tool_command FROM %s WHERE partial = '%s' AND end_time IS NOT NULL
+ name, incremental, binlog_pos, partial, tool_command FROM %s WHERE partial = %s AND end_time IS NOT NULL
  AND LOCATE('mysql.pxc.sst.user', COALESCE(tool_command, '')) = 0 ORDER BY end_time DESC LIMIT 100`
 
 func (s *Sources) history(ctx context.Context, members []*model.Node) (found []model.Backup, err error) {
@@ -77,7 +77,7 @@ func (s *Sources) query(ctx context.Context, session *ask.Session, table string,
 		}
 	}
 	for _, partial := range []string{"N", "Y"} { // apart, or many partial ones would hide the last whole one
-		if err := session.Each(ctx, fmt.Sprintf(lastRows, table, partial), 7, row); err != nil {
+		if err := session.Each(ctx, fmt.Sprintf(lastRows, table, quote.Literal(partial)), 7, row); err != nil {
 			return err
 		}
 	}
