@@ -402,7 +402,7 @@ func unreadable(v *rule.View, n *model.Node) *model.Finding {
 		Do:       []string{lockedOut[n.Failure.Kind]},
 	}
 	if n.Failure.Kind == model.FailOther {
-		f.Title = n.Name + " answers with an error: " + mark.Message(n.Failure.Reason)
+		f.Title = n.Name + " replies with an error: " + mark.Message(n.Failure.Reason)
 	}
 	if n.Failure.Kind == model.FailNotAccepted {
 		f.Title = n.Name + " is a member known only from the group and not queried"
