@@ -70,7 +70,9 @@ func (b *bastion) signal(s syscall.Signal) {
 func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 	c := cluster.Start(t, 3)
 	b := newBastion(t)
-	check := func() outcome { return command(t, "check", "--via", "bastion", "-u", "mon", "-pmon", c.Node(1).Address) }
+	check := func() outcome {
+		return command(t, "check", "--via", "bastion", "-u", "mon", "-pmon", c.Node(1).Address)
+	}
 	if got := check(); got.code != 0 || !strings.Contains(got.out, "3 of 3") || len(b.logins()) != 1 {
 		t.Errorf("%d logins: %+v", len(b.logins()), got)
 	}
@@ -130,8 +132,8 @@ func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 	must(t, os.Remove(b.dir+"/down"))
 	await(healthy)
 
+	port := b.listen(t)
 	t.Run("commands for hosts share the login", func(t *testing.T) {
-		port := b.listen(t)
 		before := len(b.logins())
 		way := host.Transport{Prefix: []string{"ssh", "-p", port, "{host}"}, Proxy: wayOf(target).Proxy}
 		run := func() error {

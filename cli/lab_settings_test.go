@@ -88,6 +88,8 @@ func (v variable) draw(random *rand.Rand) string {
 		return map[bool]string{true: "OFF", false: "ON"}[v.value == "ON"]
 	case v.kind == "DOUBLE":
 		return []string{"0.001", "1", "100"}[random.IntN(3)]
+	case v.name == "max_session_mem_used": // below what a login takes, no client gets in, and 11.8 may crash
+		return []string{"150000", "500000"}[random.IntN(2)]
 	case v.least != "":
 		return []string{v.least, "1", "2", "1024"}[random.IntN(4)]
 	case v.kind == "FLAGSET":

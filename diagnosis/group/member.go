@@ -152,9 +152,7 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Title = n.Name + " has its port closed, but is still a member: it has just crashed, is starting, or receives an SST"
 		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
 		f.Do = []string{"Check on its host whether the server is running, and read its error log.", "Do not kill it until you are sure that no transfer is running."}
-		if neverReached(n) { // a firewall may refuse too
-			f.Do = append(f.Do, useBastion)
-		}
+		f.Do = append(f.Do, bastionAdvice(n)...) // a firewall may refuse too
 	case n.Listed:
 		describeListed(v, n, f)
 	default:
@@ -176,9 +174,7 @@ func describeListed(v *rule.View, n *model.Node, f *model.Finding) {
 		f.Title = n.Name + " does not answer galeratop, but its clients still commit"
 		f.Why = "The server works. New clients may be unable to log in, as galeratop is."
 		f.Do = []string{"Do not restart it: that would cut the clients that work."}
-		if neverReached(n) {
-			f.Do = append(f.Do, useBastion)
-		}
+		f.Do = append(f.Do, bastionAdvice(n)...)
 		f.Evidence = append(f.Evidence, rule.Reported(n, "its write-sets", "the other nodes receive them"))
 	case mute(n):
 		f.Title = n.Name + " does not answer logins, but is still a member: it may wait for DNS, or hang"
@@ -186,15 +182,9 @@ func describeListed(v *rule.View, n *model.Node, f *model.Finding) {
 		f.Title = n.Name + " is a member, but cannot be reached from here"
 		f.Why = "The other members hear from it, and its SQL port has never answered here. " +
 			"Usually a firewall is in between, or only some nodes have a tunnel."
-		f.Do = []string{useBastion, f.Do[0]}
+		f.Do = append(bastionAdvice(n), f.Do[0])
 	}
 }
-
-const useBastion = "If you reach the nodes through a bastion, name it with --via HOST: one tunnel then serves all of them. " +
-	"For tunnels of your own, see address_map."
-
-// neverReached reports whether nothing has ever come back from a node's address.
-func neverReached(n *model.Node) bool { return n.Sample == nil && n.Pod == nil && !mute(n) }
 
 func hasDonor(v *rule.View, n *model.Node) bool {
 	return slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID && t.Donor != "" })

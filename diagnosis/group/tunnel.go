@@ -28,3 +28,15 @@ func findBrokenTunnel(v *rule.View) []model.Finding {
 		Evidence: []model.Evidence{rule.Reported(cut[0], "connection", mark.Message(cut[0].Failure.Text))},
 	}}
 }
+
+// neverReached reports whether nothing has ever come back from a node's address.
+func neverReached(n *model.Node) bool { return n.Sample == nil && n.Pod == nil && !mute(n) }
+
+// bastionAdvice is for a member that may only be out of this machine's reach.
+func bastionAdvice(n *model.Node) []string {
+	if !neverReached(n) {
+		return nil
+	}
+	return []string{"If you reach the nodes through a bastion, name it with --via HOST: one tunnel then serves all of them. " +
+		"For tunnels of your own, see address_map."}
+}

@@ -66,6 +66,7 @@ func (t *Tunnel) logIn(ctx context.Context, ask bool) (*login, error) {
 	}
 	defer func() { _ = said.Close() }()
 	_ = os.Remove(t.socket()) // an ssh that was killed leaves it
+
 	cmd := exec.CommandContext(ctx, "ssh", append(args, destination(t.host)...)...) //nolint:gosec // IsHost has accepted it
 	cmd.Stderr = said
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: !ask} // without a terminal, no jump host can prompt over the screen

@@ -18,7 +18,7 @@ const (
 	// The silence of the bastion must be known before a node counts as stale, 650 ms after it was asked.
 	pingInterval = 250 * time.Millisecond
 	silentAfter  = 550 * time.Millisecond
-	deniedPause = 5 * time.Minute
+	deniedPause  = 5 * time.Minute
 )
 
 var loginDelays = backoff.Range{First: 250 * time.Millisecond, Last: 5 * time.Second}
@@ -118,7 +118,8 @@ func (t *Tunnel) logInAgain(ctx context.Context) *login {
 // logs nothing.
 func (l *login) ping(ctx context.Context) {
 	defer func() { _ = l.Close() }()
-	defer context.AfterFunc(ctx, func() { _ = l.Close() })()
+	stop := context.AfterFunc(ctx, func() { _ = l.Close() })
+	defer stop()
 	ended := make(chan error, 1)
 	go func() { ended <- l.Wait() }()
 	for {
