@@ -165,8 +165,8 @@ func (h heldCase) run(t *testing.T, c *cluster.Cluster, node int) {
 	}
 	cw.expect(ctx, func(s *model.Snapshot, f *model.Finding) bool {
 		id := named(s, n.Name).ID
-		if before106(s) && h.locks[0] == "BACKUP STAGE START" { // it pauses the provider, so no thread waits for the lock
-			return f.Rule == "backup" && slices.Equal(f.Nodes, []string{id})
+		if before106(s) && h.locks[0] == "BACKUP STAGE START" { // the server does not list the stage, so no holder is named
+			return f.Rule == "read-lock" && slices.Equal(f.Nodes, []string{id})
 		}
 		locked := slices.ContainsFunc(s.Flow.Nodes, func(b model.FlowNode) bool { return b.ID == id && b.Reason == model.BecauseLock })
 		blamed := f.Thread == want && (f.Action != "") == (want != 0)

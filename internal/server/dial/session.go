@@ -15,15 +15,15 @@ const NoSyncWait = "SET SESSION wsrep_sync_wait = 0"
 const ServerTimeout = 10 * time.Second
 
 // A session starts with the site's global values, and then runs its init_connect. These lists undo what either could
-// do to our statements. None of them needs a privilege.
+// do to our statements. None of them needs a privilege. Texts name their character set: they are read before ours is set.
 var (
 	everywhere = []string{
 		"autocommit = 0", "autocommit = 1", // the change ends a transaction that init_connect has left open
 		"completion_type = 0",
-		"sql_mode = 0",         // '' would be NULL under EMPTY_STRING_IS_NULL
-		"time_zone = 'SYSTEM'", // InnoDB tells the start of a transaction in that zone
+		"sql_mode = 0",                // '' would be NULL under EMPTY_STRING_IS_NULL
+		"time_zone = _latin1'SYSTEM'", // InnoDB tells the start of a transaction in that zone
 		"timestamp = DEFAULT",
-		"lc_messages = 'en_US'",
+		"lc_messages = _latin1'en_US'",
 		"sql_select_limit = " + unlimited,
 		"max_join_size = " + unlimited,
 		"sql_big_selects = 1",
