@@ -334,6 +334,8 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 		for _, assignment := range undo {
 			s.set(assignment)
 		}
+		// After a hundred runs, doctor's probes would be a finding of the report.
+		mustExec(t, s.c.Node(1), "SET wsrep_on = OFF", "TRUNCATE performance_schema.events_statements_summary_by_digest")
 	}
 	t.Logf("MEASURED: %d of %d sets, drawn from %d variables, changed no answer unannounced", right, *settingSets, len(s.all))
 }
