@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/collector/inspect"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/topsql"
@@ -343,6 +344,7 @@ func runAllStatements(t *testing.T, address string, flavour model.Flavour) {
 	s, err := ask.Open(ctx, cfg)
 	must(t, err)
 	defer s.Close()
+	must(t, s.Exec(ctx, dial.Settings)) // Open would hide a refusal
 	for _, st := range ask.Statements() {
 		sample := model.Sample{Server: s.Server}
 		for _, whole := range []*ask.Statement{ask.Locks, ask.Settings, ask.Replication, ask.Registry, ask.BinaryLogs, ask.Tallies} {

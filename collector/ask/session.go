@@ -79,16 +79,18 @@ func (s *Session) prepare(ctx context.Context) error {
 	return nil
 }
 
-// setUp sets all that our statements rely on, as far as the server has the variables.
+// setUp sets all that our statements rely on, as far as the server takes it: releases and forks differ.
 func (s *Session) setUp(ctx context.Context) error {
+	const needsPrivilege, wrongValue, wrongType = 1227, 1231, 1232
+	notTaken := func(err error) bool { return IsServerError(err, errUnknownVariable, needsPrivilege, wrongValue, wrongType) }
 	rest := []string{dial.NoSyncWait}
-	if err := s.Exec(ctx, dial.Settings); UnknownVariable(err) {
+	if err := s.Exec(ctx, dial.Settings); notTaken(err) {
 		rest = append(rest, dial.EachSetting()...)
 	} else if err != nil {
 		return err
 	}
 	for _, sql := range rest {
-		if err := s.Exec(ctx, sql); err != nil && !UnknownVariable(err) {
+		if err := s.Exec(ctx, sql); err != nil && !notTaken(err) {
 			return err
 		}
 	}

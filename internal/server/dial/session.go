@@ -15,7 +15,7 @@ const NoSyncWait = "SET SESSION wsrep_sync_wait = 0"
 const ServerTimeout = 10 * time.Second
 
 // A session starts with the site's global values, and then runs its init_connect. These lists undo what either could
-// do to our statements. None of them needs a privilege. Texts name their character set: they are read before ours is set.
+// do to our statements. Texts name their character set: they are read before ours is set.
 var (
 	everywhere = []string{
 		"autocommit = 0", "autocommit = 1", // the change ends a transaction that init_connect has left open
@@ -52,7 +52,7 @@ var (
 const unlimited = "18446744073709551615"
 
 func atLeast(name string, least int) string {
-	return fmt.Sprintf("%[1]s = GREATEST(@@%[1]s, %[2]d)", name, least)
+	return fmt.Sprintf("%[1]s = CAST(GREATEST(@@%[1]s, %[2]d) AS UNSIGNED)", name, least) // MySQL would make it a decimal
 }
 
 const names = "SET NAMES utf8mb4 COLLATE utf8mb4_general_ci"
@@ -62,7 +62,7 @@ const names = "SET NAMES utf8mb4 COLLATE utf8mb4_general_ci"
 var Settings = names + ", " + strings.Join(everywhere, ", ") +
 	" /*M! , " + strings.Join(onMariaDB, ", ") + " */ /*!50708 , " + strings.Join(onMySQL, ", ") + " */"
 
-// EachSetting is Settings for a server that lacks one of the variables.
+// EachSetting is Settings for a server that does not take one of them.
 func EachSetting() []string {
 	all := []string{names}
 	for _, list := range [][]string{everywhere, onMariaDB, onMySQL} {
