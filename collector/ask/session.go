@@ -82,7 +82,9 @@ func (s *Session) prepare(ctx context.Context) error {
 // setUp sets all that our statements rely on, as far as the server takes it: releases and forks differ.
 func (s *Session) setUp(ctx context.Context) error {
 	const needsPrivilege, wrongValue, wrongType = 1227, 1231, 1232
-	notTaken := func(err error) bool { return IsServerError(err, errUnknownVariable, needsPrivilege, wrongValue, wrongType) }
+	notTaken := func(err error) bool {
+		return IsServerError(err, errUnknownVariable, needsPrivilege, wrongValue, wrongType)
+	}
 	rest := []string{dial.NoSyncWait}
 	if err := s.Exec(ctx, dial.Settings); notTaken(err) {
 		rest = append(rest, dial.EachSetting()...)
