@@ -120,8 +120,11 @@ func (l *login) ping(ctx context.Context) {
 	defer func() { _ = l.Close() }()
 	stop := context.AfterFunc(ctx, func() { _ = l.Close() })
 	defer stop()
-	ended := make(chan error, 1)
-	go func() { ended <- l.Wait() }()
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		_ = l.Wait()
+	}()
 	for {
 		select {
 		case <-ended:

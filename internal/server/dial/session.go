@@ -51,8 +51,9 @@ var (
 
 const unlimited = "18446744073709551615"
 
+// atLeast does without GREATEST, which rounds large numbers on MariaDB. MySQL would make a decimal of the result.
 func atLeast(name string, least int) string {
-	return fmt.Sprintf("%[1]s = CAST(GREATEST(@@%[1]s, %[2]d) AS UNSIGNED)", name, least) // MySQL would make it a decimal
+	return fmt.Sprintf("%[1]s = CAST(IF(@@%[1]s < %[2]d, %[2]d, @@%[1]s) AS UNSIGNED)", name, least)
 }
 
 const names = "SET NAMES utf8mb4 COLLATE utf8mb4_general_ci"
