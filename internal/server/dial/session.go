@@ -33,7 +33,6 @@ var (
 		atLeast("lock_wait_timeout", 60),
 		atLeast("group_concat_max_len", 1<<20),
 		atLeast("max_sort_length", 1<<10),
-		atLeast("max_error_count", 64),
 		atLeast("div_precision_increment", 4),
 		atLeast("sort_buffer_size", 256<<10),
 		atLeast("tmp_table_size", 16<<20),
@@ -43,6 +42,7 @@ var (
 		fmt.Sprint("max_statement_time = ", ServerTimeout.Seconds()),
 		"idle_transaction_timeout = 0", "idle_readonly_transaction_timeout = 0",
 		"system_versioning_asof = DEFAULT",
+		atLeast("max_error_count", 64), // on MySQL it needs a privilege
 		atLeast("max_session_mem_used", 1<<30),
 		atLeast("tmp_disk_table_size", 1<<30),
 	}
@@ -51,9 +51,9 @@ var (
 
 const unlimited = "18446744073709551615"
 
-// atLeast does without GREATEST, which rounds large numbers on MariaDB. MySQL would make a decimal of the result.
+// atLeast compares two unsigned numbers. With a signed one, servers would make a decimal of the result, or round it.
 func atLeast(name string, least int) string {
-	return fmt.Sprintf("%[1]s = CAST(IF(@@%[1]s < %[2]d, %[2]d, @@%[1]s) AS UNSIGNED)", name, least)
+	return fmt.Sprintf("%[1]s = GREATEST(@@%[1]s, CAST(%[2]d AS UNSIGNED))", name, least)
 }
 
 const names = "SET NAMES utf8mb4 COLLATE utf8mb4_general_ci"
@@ -68,7 +68,7 @@ func EachSetting() []string {
 	all := []string{names}
 	for _, list := range [][]string{everywhere, onMariaDB, onMySQL} {
 		for _, one := range list {
-			all = append(all, "SET "+one)
+			all = append(all, "SET SESSION "+one)
 		}
 	}
 	return all
