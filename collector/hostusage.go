@@ -104,7 +104,8 @@ func (a *assembler) paceHosts(s *model.Snapshot) {
 		}
 		usage := s.Node(id).HostUsage()
 		firstRates := age < hostPatience && usage.Span == 0 && usage.Error == ""
-		firstWait := age < hostPatience+model.LongWait && len(usage.Waits) > 0 && usage.Waits[0].For < model.LongWait
+		waits := usage.AllWaits()
+		firstWait := age < hostPatience+model.LongWait && len(waits) > 0 && waits[0].For < model.LongWait
 		s.Pending = s.Pending || firstRates || firstWait
 	}
 }

@@ -71,8 +71,6 @@ read_only = false
 #read_only = false
 #privacy = false
 #refresh = "2s"
-# A bastion: all nodes, hosts and balancers are reached through one login of your own ssh.
-#via = "alice@bastion.shop"
 # Where to connect instead of the address that a server announces: tunnels, NAT.
 #address_map = { "10.0.0.11:3306" = "localhost:13306" }
 # A file that galeratop record writes: the console then knows what happened before it was started.
@@ -103,10 +101,12 @@ read_only = false
 #user = "mysql"
 `
 
-// backupKeys belong to the cluster's own table, which ends at serviceHeading.
+// laterKeys belong to the cluster's own table, which ends at serviceHeading.
 const (
 	serviceHeading = "\n# Override the default commands"
-	backupKeys     = `# Warn if the last backup is older, in hours or days. See docs/data.md.
+	laterKeys      = `# A bastion: all nodes, hosts and balancers are reached through one login of your own ssh.
+#via = "alice@bastion.shop"
+# Warn if the last backup is older, in hours or days. See docs/data.md.
 #backup_max_age = "36h"
 # Where mariadb-backup or xtrabackup writes on the nodes' hosts, if it runs without --history.
 #backup_dir = "/var/backups/mysql"
@@ -116,7 +116,7 @@ const (
 )
 
 // sampleFile is what WriteSample writes. Sample is an exported constant, so its value stays as it was released.
-var sampleFile = strings.Replace(movedPages.Replace(Sample), serviceHeading, backupKeys+serviceHeading, 1) + `
+var sampleFile = strings.Replace(movedPages.Replace(Sample), serviceHeading, laterKeys+serviceHeading, 1) + `
 # Lower a rule or a check of the report to "warning" or "notice", or silence it. The reason is shown with its findings.
 #[clusters.shop-prod.rules]
 #durability = { level = "silenced", reason = "the nodes are in three data centres" }

@@ -7,7 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-func waitsOn(n *model.Node, w model.HostWait) { n.Host = &model.HostUsage{Waits: []model.HostWait{w}} }
+func waitsOn(n *model.Node, w model.HostWait) { n.Host = &model.HostUsage{Waits: &[]model.HostWait{w}} }
 
 var frozenVolume = model.HostWait{For: 5 * time.Second, File: "/srv/binlog/log.000001", Volume: "/srv/binlog"}
 

@@ -41,8 +41,17 @@ type HostUsage struct {
 	DiskLimitRate Num       `json:"disk_limit_per_s,omitzero"`
 	DiskLimitUsed Real      `json:"disk_limit_share,omitzero"`
 
-	// Waits are read only while the server seems to stand still. The longest comes first.
-	Waits []HostWait `json:"waits,omitempty"`
+	// Waits are read only while the server seems to stand still. The longest comes first. It is a pointer so that
+	// HostUsage stays comparable.
+	Waits *[]HostWait `json:"waits,omitempty"`
+}
+
+// AllWaits returns Waits, which may be nil.
+func (u *HostUsage) AllWaits() []HostWait {
+	if u.Waits == nil {
+		return nil
+	}
+	return *u.Waits
 }
 
 // HostWait is something outside of a server that one of its threads waits for: a child process, or else a volume.

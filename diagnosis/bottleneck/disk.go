@@ -134,7 +134,7 @@ func smallRedoLog(c *comparison) *rule.Bottleneck {
 
 func slowDisk(c *comparison) *rule.Bottleneck {
 	var rivals []model.Rival
-	says, waits := c.diskByHost(), c.own.HostUsage().Waits
+	says, waits := c.diskByHost(), c.own.HostUsage().AllWaits()
 	at := slices.IndexFunc(waits, func(w model.HostWait) bool { return w.Volume != "" })
 	switch {
 	case says != "":

@@ -12,7 +12,7 @@ import (
 
 // hostWait returns what a node's server has long waited for outside of itself, as its host shows, or nil.
 func hostWait(n *model.Node) *cause {
-	for _, w := range n.HostUsage().Waits {
+	for _, w := range n.HostUsage().AllWaits() {
 		switch {
 		case w.For < model.LongWait:
 		case w.Process == 0:

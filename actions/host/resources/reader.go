@@ -98,7 +98,9 @@ func (r *Reader) Read(ctx context.Context, server Server) (*model.HostUsage, err
 	u := r.usage(r.last, now)
 	r.last = now
 	if server.StandsStill && r.process.pid != "" {
-		u.Waits = r.findWaits(ctx, uptime(now).V)
+		if waits := r.findWaits(ctx, uptime(now).V); len(waits) > 0 {
+			u.Waits = &waits
+		}
 	}
 	u.At, u.Took = time.Now(), time.Since(began).Round(time.Millisecond)
 	if u.At.Sub(r.spaceAt) < 3*spaceInterval {

@@ -32,7 +32,7 @@ func TestAThreadThatHasNotRunIsAWaitForItsVolume(t *testing.T) {
 		{For: 2 * time.Second, File: "/srv/bin log/log.000001", Volume: "/srv/bin log"},
 		{},
 	}
-	if got := read(t, r, still).Waits; !slices.Equal(got, want) {
+	if got := read(t, r, still).AllWaits(); !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
 	}
 }
