@@ -85,13 +85,18 @@ func (s *Session) setUp(ctx context.Context) error {
 	notTaken := func(err error) bool {
 		return IsServerError(err, errUnknownVariable, needsPrivilege, wrongValue, wrongType)
 	}
-	rest := []string{dial.NoSyncWait}
+	var needed, rest []string
 	if err := s.Exec(ctx, dial.Settings); notTaken(err) {
-		rest = append(rest, dial.EachSetting()...)
+		needed, rest = dial.EachSetting()
 	} else if err != nil {
 		return err
 	}
-	for _, sql := range rest {
+	for _, sql := range needed {
+		if err := s.Exec(ctx, sql); err != nil {
+			return fmt.Errorf("%s: %w", sql, err)
+		}
+	}
+	for _, sql := range append(rest, dial.NoSyncWait) {
 		if err := s.Exec(ctx, sql); err != nil && !notTaken(err) {
 			return err
 		}

@@ -71,8 +71,28 @@ func TestAServerThatLacksOneVariableGetsTheOtherSettings(t *testing.T) {
 	})
 	s, _ := Open(t.Context(), accountAt(address))
 	s.Close()
-	if want := len(dial.EachSetting()); accepted.Load() != int64(want) { // less that one, and with NoSyncWait
+	needed, others := dial.EachSetting()
+	if want := len(needed) + len(others); accepted.Load() != int64(want) { // less that one, and with NoSyncWait
 		t.Errorf("%d statements were accepted, want %d", accepted.Load(), want)
+	}
+}
+
+func TestASessionThatWouldStayInATransactionIsNotUsed(t *testing.T) {
+	var later atomic.Int64
+	address := hostile(t, func(c net.Conn, sql string) {
+		if strings.Contains(sql, "autocommit = 1") {
+			_, _ = c.Write(packet(1, "\xff\xcf\x04#42000Variable 'autocommit' can't be set to the value of '1'"))
+			return
+		}
+		if !strings.HasPrefix(sql, "SET ") {
+			later.Add(1)
+		}
+		_, _ = c.Write(packet(1, okay))
+	})
+	s, err := Open(t.Context(), accountAt(address))
+	s.Close()
+	if !IsServerError(err, 1231) || later.Load() > 0 {
+		t.Errorf("%v, after %d queries", err, later.Load())
 	}
 }
 

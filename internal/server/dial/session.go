@@ -2,6 +2,7 @@ package dial
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,14 +18,16 @@ const ServerTimeout = 10 * time.Second
 // A session starts with the site's global values, and then runs its init_connect. These lists undo what either could
 // do to our statements. Texts name their character set: they are read before ours is set.
 var (
-	everywhere = []string{
+	vital = []string{
 		"autocommit = 0", "autocommit = 1", // the change ends a transaction that init_connect has left open
 		"completion_type = 0",
-		"sql_mode = 0",                // '' would be NULL under EMPTY_STRING_IS_NULL
+		"sql_mode = 0", // '' would be NULL under EMPTY_STRING_IS_NULL
+		"sql_select_limit = " + unlimited,
+	}
+	everywhere = []string{
 		"time_zone = _latin1'SYSTEM'", // InnoDB tells the start of a transaction in that zone
 		"timestamp = DEFAULT",
 		"lc_messages = _latin1'en_US'",
-		"sql_select_limit = " + unlimited,
 		"max_join_size = " + unlimited,
 		"sql_big_selects = 1",
 		"sql_quote_show_create = 1",
@@ -60,16 +63,18 @@ const names = "SET NAMES utf8mb4 COLLATE utf8mb4_general_ci"
 
 // Settings makes a session ours, in one round trip. It comes before the server is identified, so each flavour gets its
 // part in a comment that the other one skips.
-var Settings = names + ", " + strings.Join(everywhere, ", ") +
+var Settings = names + ", " + strings.Join(slices.Concat(vital, everywhere), ", ") +
 	" /*M! , " + strings.Join(onMariaDB, ", ") + " */ /*!50708 , " + strings.Join(onMySQL, ", ") + " */"
 
-// EachSetting is Settings for a server that does not take one of them.
-func EachSetting() []string {
-	all := []string{names}
-	for _, list := range [][]string{everywhere, onMariaDB, onMySQL} {
-		for _, one := range list {
-			all = append(all, "SET SESSION "+one)
-		}
+// EachSetting is Settings for a server that does not take one of them. Without one that is needed, we would harm the
+// server or misread it. Without one of the others, a statement can fail, which is then told.
+func EachSetting() (needed, others []string) {
+	return append([]string{names}, statements(vital)...), statements(slices.Concat(everywhere, onMariaDB, onMySQL))
+}
+
+func statements(settings []string) (all []string) {
+	for _, one := range settings {
+		all = append(all, "SET SESSION "+one)
 	}
 	return all
 }
