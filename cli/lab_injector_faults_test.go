@@ -116,7 +116,8 @@ var otherFaults = []fault{
 		},
 	},
 	{
-		name: "large write-sets flood", causes: claims(model.CauseLarge, "huge-transaction"), spreads: true, effects: busy,
+		name: "large write-sets flood", causes: claims(model.CauseLarge, "huge-transaction"), spreads: true,
+		effects: append(claims(model.CauseRedo), busy...),
 		inject: func(r *staging, n *cluster.Node) { r.repeat(n, 1, time.Second, "UPDATE wide SET v = v + 1") },
 	},
 	{
@@ -137,7 +138,7 @@ var otherFaults = []fault{
 }
 
 // busy is what may be said of nodes that share their processors with a heavy load.
-var busy = claims(model.CauseNeighbour, model.CauseCores, model.CauseRedo, model.CauseSmallPool, "saturated", "long-transaction")
+var busy = claims(model.CauseNeighbour, model.CauseCores, model.CauseSmallPool, "saturated", "long-transaction")
 
 func holds(statements string, where place) fault {
 	return fault{

@@ -92,14 +92,19 @@ func (s *site) close(t *testing.T) {
 	}
 }
 
-// whole reports whether all nodes are Synced, and have applied everything, before the time is up.
+// whole reports whether all nodes are Synced, and have ended and applied everything, before the time is up.
 func (s *site) whole(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 40*time.Second)
 	defer cancel()
-	return !slices.ContainsFunc(s.c.Nodes(), func(n *cluster.Node) bool {
-		return n.WaitStatus(ctx, "wsrep_local_state_comment", "Synced", "wsrep_cluster_size", "3", "wsrep_local_recv_queue", "0") != nil ||
+	// A statement goes on when its client has left, and could commit in the next round.
+	works := func(n *cluster.Node) bool {
+		return n.WaitStatus(ctx, "wsrep_local_state_comment", "Synced", "wsrep_open_transactions", "0") != nil
+	}
+	lags := func(n *cluster.Node) bool {
+		return n.WaitStatus(ctx, "wsrep_cluster_size", "3", "wsrep_local_recv_queue", "0") != nil ||
 			n.Exec(ctx, "UPDATE shop.other SET v = v + 1") != nil
-	})
+	}
+	return !slices.ContainsFunc(s.c.Nodes(), works) && !slices.ContainsFunc(s.c.Nodes(), lags)
 }
 
 // staging is one round.

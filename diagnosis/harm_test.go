@@ -26,7 +26,7 @@ type needs map[harm.Kind]string
 
 const (
 	deadlock = "wait for each other"
-	culprit  = "holds the lock|heaviest statement|" + deadlock
+	culprit  = "holds the lock|heaviest statement|child process|" + deadlock
 	inPool   = ".*, pool .*"
 	forked   = "error log.*|its data"
 )
@@ -43,6 +43,7 @@ var proofs = map[string]needs{
 	"flow-control":            heldUp,
 	"flow-control-standstill": heldUp,
 	"read-lock":               heldUp,
+	"host-wait":               {harm.Kill: "child process"},
 	"disk-full":               {harm.Restart: "waiting for space", harm.Remove: "waiting for space"},
 	"no-room":                 {harm.Remove: "df of the data directory"},
 	"certification-hung":      {harm.Restart: "longest wait"},

@@ -304,7 +304,7 @@ func TestTheNetworkIsOnlyPossibleBesideLargeWriteSets(t *testing.T) {
 	}
 }
 
-func TestANeighbourIsOnlyPossibleWhileAnIdleServerCommits(t *testing.T) {
+func TestANeighbourIsOnlyPossibleWhileTheServerIsNearlyIdle(t *testing.T) {
 	for own, want := range map[float64]model.Grade{0.3: model.GradeShown, 0.02: model.GradePossible} {
 		s := diagnosed(Rules(), 12, func(_ int, a, b, c *model.Node) {
 			measured(a, b, c)
@@ -313,6 +313,33 @@ func TestANeighbourIsOnlyPossibleWhileAnIdleServerCommits(t *testing.T) {
 		})
 		if f := findingOf(s, "clients-pile-up"); f == nil || f.Cause != model.CauseNeighbour || f.Grade != want {
 			t.Errorf("with %.2f of the CPU: %+v", own, f)
+		}
+	}
+}
+
+func TestClientsOutsideThePrimaryComponentHaveNoBottleneck(t *testing.T) {
+	s := diagnosed(Rules(), 12, func(_ int, a, b, c *model.Node) {
+		measured(a, b, c)
+		runOn(c, 20, inCommit, "COMMIT")
+		noCPU(c, 0.3)
+		c.Sample.Status.ClusterStatus = "non-Primary"
+	})
+	if f := findingOf(s, "clients-pile-up"); f != nil {
+		t.Errorf("%+v", f)
+	}
+}
+
+func TestOnlyClientsThatWriteWaitForTheRedoLog(t *testing.T) {
+	for query, want := range map[string]bool{"UPDATE orders SET paid = 1": true, "SELECT COUNT(*) FROM orders": false} {
+		s := diagnosed(Rules(), 12, func(_ int, a, b, c *model.Node) {
+			measured(a, b, c)
+			runOn(c, 20, "Sending data", query)
+			c.Usage().Checkpoint = model.R(0.97)
+			modeltest.Set(c, "innodb_log_file_size", "50331648")
+		})
+		f := findingOf(s, "clients-pile-up")
+		if got := f != nil && f.Cause == model.CauseRedo; got != want {
+			t.Errorf("%s: %+v", query, f)
 		}
 	}
 }

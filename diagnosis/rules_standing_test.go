@@ -1,9 +1,11 @@
 package diagnosis
 
 import (
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,6 +30,7 @@ func TestWhatAServerWaitsForIsAFinding(t *testing.T) {
 		{
 			rule: "host-wait", name: "a script", facts: "db3 4711", level: model.LevelWarning,
 			bad: func(_ int, _, _, c *model.Node) {
+				modeltest.Set(c, "wsrep_notify_cmd", "/usr/local/bin/notify")
 				waitsOn(c, model.HostWait{For: time.Minute, Process: 4711, Program: "sh"})
 			},
 			near: func(_ int, _, _, c *model.Node) {
@@ -36,6 +39,62 @@ func TestWhatAServerWaitsForIsAFinding(t *testing.T) {
 			},
 		},
 	})
+}
+
+func TestAChildIsShownAsTheHookOnlyByItsName(t *testing.T) {
+	const hook = "/usr/local/bin/tell-the-balancers.py --all"
+	for _, c := range []struct {
+		command, program string
+		want             model.Grade
+	}{
+		{hook, "sh", model.GradeShown},
+		{hook, "tell-the-balanc", model.GradeShown},
+		{hook, "curl", model.GradePossible},
+		{hook, "auth_pam_tool", ""},
+		{hook, "wsrep_sst_maria", ""},
+		{"", "sh", ""},
+	} {
+		s := diagnosed(ownRules(), 12, func(_ int, _, _, n *model.Node) {
+			modeltest.Set(n, "wsrep_notify_cmd", c.command)
+			waitsOn(n, model.HostWait{For: time.Minute, Process: 4711, Program: c.program})
+		})
+		var got model.Grade
+		if f := findingOf(s, "host-wait"); f != nil {
+			got = f.Grade
+		}
+		if got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestAHostMayBePoweredOffOnlyIfTheOthersKeepQuorum(t *testing.T) {
+	for _, silent := range []bool{false, true} {
+		s := diagnosed(ownRules(), 12, func(_ int, _, b, c *model.Node) {
+			waitsOn(c, frozenVolume)
+			if silent {
+				b.Link, b.Listed = model.LinkStale, true
+			}
+		})
+		advice := findingOf(s, "host-wait").Do
+		if warns := strings.HasPrefix(advice[len(advice)-1], "Do not"); warns != silent {
+			t.Errorf("another member is silent: %t; %q", silent, advice)
+		}
+	}
+}
+
+func TestAWriterThatHasPausedItselfWaitsForALock(t *testing.T) {
+	for byHand, want := range map[string]model.Cause{"OFF": model.CauseLock, "ON": model.CauseUndecided} {
+		s := diagnosed(ownRules(), 14, func(i int, first, second, third *model.Node) {
+			stuck(first, 3, halted(i, first, second, third))
+			modeltest.Donate(first)
+			modeltest.Set(first, "wsrep_desync", byHand)
+			first.Sample.Status.DesyncCount, first.Sample.Slow.Variables.At = model.N(1), first.Sample.At
+		})
+		if f := findingOf(s, "no-writes"); f == nil || f.Cause != want || f.Grade != model.GradePossible {
+			t.Errorf("wsrep_desync is %s: %+v", byHand, f)
+		}
+	}
 }
 
 func TestAStopBeginsOnTheNodeThatHasWriteSetsLeft(t *testing.T) {
@@ -66,19 +125,31 @@ func TestAStopBeginsOnTheNodeThatHasWriteSetsLeft(t *testing.T) {
 	}
 }
 
-func TestACrowdOfWritersThatWaitsWhileNothingCommitsIsCritical(t *testing.T) {
-	for clients, want := range map[int]model.Level{4: model.LevelWarning, 12: model.LevelCritical} {
-		s := diagnosed(Rules(), 12, func(i int, a, b, c *model.Node) {
-			halted(i, a, b, c)
-			for id := range uint64(clients) {
-				p := model.Process{
-					ID: 100 + id, User: "app", Command: "Query", State: "Logging slow query", Query: "COMMIT", Time: time.Minute,
-				}
-				a.Sample.Processes.Rows = append(a.Sample.Processes.Rows, p)
+func TestACrowdWithWritersThatWaitsWhileItsNodeCommitsNothingIsCritical(t *testing.T) {
+	for _, c := range []struct {
+		clients, writers uint64
+		commits          bool
+		want             model.Level
+	}{
+		{4, 4, false, model.LevelWarning},
+		{12, 3, false, model.LevelCritical},
+		{12, 0, false, model.LevelWarning},
+		{12, 12, true, model.LevelWarning},
+	} {
+		s := diagnosed(Rules(), 12, func(i int, first, second, third *model.Node) {
+			halted(i, first, second, third)
+			second.Sample.Status.LocalCommits = model.N(int64(i))
+			if c.commits {
+				first.Sample.Status.LocalCommits = model.N(int64(i))
+			}
+			for id := range c.clients {
+				p := model.Process{ID: 100 + id, User: "app", Command: "Query", State: "Logging slow query", Time: time.Minute}
+				p.Query = map[bool]string{true: "COMMIT", false: "SELECT 1"}[id < c.writers]
+				modeltest.AddThreads(first, p)
 			}
 		})
-		if f := findingOf(s, "clients-wait"); f == nil || f.Level != want {
-			t.Errorf("%d clients: %+v", clients, f)
+		if f := findingOf(s, "clients-wait"); f == nil || f.Level != c.want {
+			t.Errorf("%+v: %+v", c, f)
 		}
 	}
 }

@@ -25,7 +25,7 @@ func stolenCPU(c *comparison) *rule.Bottleneck {
 
 // neighbour needs more than a busy CPU when the peers' is as busy: they may share the machine.
 func neighbour(c *comparison) *rule.Bottleneck {
-	const full, asleep, drowsy, waiting = 0.9, 0.01, 0.1, 0.7
+	const full, asleep, drowsy = 0.9, 0.01, 0.1
 	if c.value(serverCPU) < asleep { // one that wants the CPU gets some of it, so this one waits for something else
 		return nil
 	}
@@ -40,10 +40,10 @@ func neighbour(c *comparison) *rule.Bottleneck {
 		Why:  "The CPU of its host or container is full, and the server has the smaller part of it.",
 		Do:   []string{"Find them with top on the host of " + c.own.Name + ", often a backup or its compression, and stop, move or renice them."},
 	}
-	if c.own.inCommit(c.kind) >= waiting && c.value(serverCPU) < drowsy {
+	if c.value(serverCPU) < drowsy { // it may not want more
 		b.Rivals = []model.Rival{
 			{Cause: "other programs take the CPU", Check: "it is well again when they are stopped"},
-			{Cause: "its commits wait for a disk", Check: "iostat -x on " + c.own.Name + " shows a slow volume"},
+			{Cause: "it waits for a disk or the network", Check: "iostat -x on " + c.own.Name + " shows a slow volume, or ping a loss"},
 		}
 	}
 	return b

@@ -113,7 +113,7 @@ func redoSize(n *model.Node) (string, model.Num) {
 // enough for them, this node's disk is what differs.
 func smallRedoLog(c *comparison) *rule.Bottleneck {
 	variable, own := redoSize(c.own.Node)
-	if c.value(checkpoint) < redoFull || !own.Known || !c.hasCPU() {
+	if c.value(checkpoint) < redoFull || !own.Known || !c.hasCPU() || c.own.mostlyReads(c.kind) {
 		return nil
 	}
 	says := "waits for its redo log of " + phrase.Bytes(own.V) + ", " + phrase.Percent(c.value(checkpoint)) + " full"

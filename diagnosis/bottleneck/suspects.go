@@ -50,8 +50,9 @@ func suspects(v *rule.View, calm *calmPast) (out []suspect) {
 		}
 	}
 	for _, n := range v.Nodes {
-		// While the group is paused, the clients of every node pile up as its victims.
-		if !paused && n.Up() && pilesUp(v, n, running, calm) {
+		// While the group is paused or has lost a node, that node's clients pile up as victims.
+		cutOff := n.Status().Galera() && !n.Status().InPrimary()
+		if !paused && !cutOff && n.Up() && pilesUp(v, n, running, calm) {
 			out = append(out, suspect{n.ID, ofClients})
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -37,6 +38,7 @@ type look struct {
 type activity struct {
 	busy       int
 	committing int    // of these
+	writing    int    // of these: they commit or change rows
 	seeksIn    string // the table in which one of them looks for a row
 }
 
@@ -77,6 +79,9 @@ func lookAt(n *model.Node) look {
 		a.busy++
 		if commits(p) {
 			a.committing++
+		}
+		if whose != ofClients || commits(p) || queue.Writes(p) {
+			a.writing++
 		}
 		if a.seeksIn == "" && whose != ofClients && seeks(p) {
 			if tables := threads.Tables(p); len(tables) > 0 {
@@ -141,6 +146,15 @@ func (t *trail) inCommit(whose kind) float64 {
 		}
 		return model.R(float64(a.committing) / float64(max(a.busy, 1)))
 	}).V
+}
+
+// mostlyReads reports whether most of the busy threads change nothing.
+func (t *trail) mostlyReads(whose kind) bool {
+	readers := mean(t.looks, func(l look) model.Real {
+		a := l.threads[whose]
+		return model.R(float64(a.busy-a.writing) / float64(max(a.busy, 1)))
+	})
+	return readers.V >= 0.5
 }
 
 // soughtIn returns the table in which the threads look for rows most often, and in what share of the looks.

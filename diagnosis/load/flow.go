@@ -97,8 +97,8 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 	if b.Reason == model.BecauseLock && b.Holder == 0 && out.Rivals == nil {
 		out.Rivals = holderRivals(n)
 	}
-	if c := hostWait(n); c != nil {
-		out.Title, out.Cause, out.Rivals = pausedTitle(f.Paused.V)+": "+c.text, c.id, nil
+	if c := hostWait(v, n); c != nil {
+		out.Title, out.Cause, out.Rivals = pausedTitle(f.Paused.V)+": "+c.text, c.id, c.rivals
 		out.Why, out.Do, out.Action, out.Evidence = c.why, c.do, "", append(c.evidence, out.Evidence...)
 	}
 	if b.Reason == model.BecauseLock && b.Holder != 0 {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -96,7 +97,7 @@ func wantsCommit(n *model.Node, p *model.Process) bool {
 		return false
 	}
 	if threads.WaitsForLock(p) {
-		return threads.Begins(p.Query, writingVerbs)
+		return queue.Writes(p)
 	}
 	phase := threads.PhaseOf(p.State, false)
 	return phase >= threads.PhaseIsolation && phase <= threads.PhaseCommitting
@@ -132,9 +133,6 @@ func largeCommit(n *model.Node, p *model.Process) bool {
 	trx := threads.OpenTransaction(n, p.ID)
 	return trx != nil && trx.Modified > smallRows
 }
-
-// writingVerbs begin statements that change rows or end a transaction that may have.
-var writingVerbs = []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "COMMIT", "LOAD DATA", "CALL "}
 
 // spaceState is the state of a thread blocked by a full file system. The server retries once a minute.
 const spaceState = "Waiting for someone to free space"

@@ -28,7 +28,7 @@ type cause struct {
 // stopCauses is ordered by strength of evidence: reported thread states come before inferences.
 var stopCauses = []func(*rule.View, *stop) *cause{
 	waitsOnHost, fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, silentMember, applierDeadlock, flowControlCause,
-	lockedClients,
+	lockedClients, pausedWriter,
 }
 
 func causesOf(v *rule.View, s *stop) []*cause {
@@ -121,6 +121,18 @@ func lockedClients(v *rule.View, s *stop) *cause {
 		return nil
 	}
 	return lockCause(v, n, threads.LockOwner(n), nil)
+}
+
+// pausedWriter blames the lock with which a node has desynced itself, where the server lists no locks.
+func pausedWriter(v *rule.View, s *stop) *cause {
+	n := s.nodes[0]
+	if servesJoiner(v, n) != nil || !pausedByLock(v, n) || !desyncedByItself(v, n) {
+		return nil
+	}
+	c := lockCause(v, n, nil, nil)
+	c.text = "a backup or a global read lock has paused " + n.Name
+	c.rivals = []model.Rival{rivalClient, rivalDisk}
+	return c
 }
 
 // lockCause blames a lock on a node, and names the schema changes that wait there: all, or only the given one.

@@ -3,6 +3,9 @@ package load
 import (
 	"cmp"
 	"fmt"
+	"path"
+	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
@@ -11,20 +14,20 @@ import (
 )
 
 // hostWait returns what a node's server has long waited for outside of itself, as its host shows, or nil.
-func hostWait(n *model.Node) *cause {
+func hostWait(v *rule.View, n *model.Node) *cause {
 	for _, w := range n.HostUsage().AllWaits() {
 		switch {
 		case w.For < model.LongWait:
 		case w.Process == 0:
-			return volumeWait(n, w)
-		case !n.Up() || n.Synced(): // a donor or a joiner waits for its SST script
+			return volumeWait(v, n, w)
+		case mayBeHook(n, w):
 			return programWait(n, w)
 		}
 	}
 	return nil
 }
 
-func volumeWait(n *model.Node, w model.HostWait) *cause {
+func volumeWait(v *rule.View, n *model.Node, w model.HostWait) *cause {
 	what, where := "a disk or a volume", "its volumes"
 	if w.Volume != "" {
 		what, where = "the volume "+w.Volume, w.Volume
@@ -37,7 +40,7 @@ func volumeWait(n *model.Node, w model.HostWait) *cause {
 			"On the host of " + n.Name + ", look at " + where + ": dmesg for a failed device or network storage, " +
 				"and whether a snapshot has frozen it.",
 			"Do not restart the server: it cannot end while it waits. It goes on by itself when the volume answers.",
-			"If that takes too long and the others keep quorum without it, power off the host: writes resume when it has left the group.",
+			powerOffAdvice(v, n),
 		},
 		evidence: []model.Evidence{
 			rule.Reported(n, "in uninterruptible sleep",
@@ -46,31 +49,70 @@ func volumeWait(n *model.Node, w model.HostWait) *cause {
 	}
 }
 
-func programWait(n *model.Node, w model.HostWait) *cause {
-	what := "a program that it has started"
-	if n.Setting("wsrep_notify_cmd") != "" { // a Synced server starts no other
-		what = "its wsrep_notify_cmd"
+// powerOffAdvice counts the members that do not answer as lost too.
+func powerOffAdvice(v *rule.View, n *model.Node) string {
+	primary := v.SolePrimary()
+	if primary == nil || primary.Quorum == nil || primary.Quorum.Vote(n.ID) == nil {
+		return "Do not power off the host yet: it is not known whether the others would keep quorum."
 	}
-	return &cause{
+	lost := rule.IDs(v.Select(func(o *model.Node) bool { return o == n || !o.Up() }))
+	if !primary.Quorum.AfterCrash(lost...) {
+		return "Do not power off the host: the others could lose quorum, and would then refuse reads too."
+	}
+	return "If that takes too long, power off the host. The others keep quorum, and writes resume when it has left the group."
+}
+
+// mayBeHook rules out the other children of a server: the script of an SST, and the helper of a login by PAM.
+func mayBeHook(n *model.Node, w model.HostWait) bool {
+	if command, known := n.Variable("wsrep_notify_cmd"); known && command == "" {
+		return false
+	}
+	if w.Program == "auth_pam_tool" || strings.HasPrefix(w.Program, "wsrep_sst") {
+		return false
+	}
+	return !n.Up() || n.Synced()
+}
+
+// isHook reports whether a child has the name of wsrep_notify_cmd, or of the shell that runs it. The kernel cuts names.
+func isHook(n *model.Node, w model.HostWait) bool {
+	words := strings.Fields(n.Setting("wsrep_notify_cmd"))
+	if len(words) == 0 || w.Program == "" {
+		return false
+	}
+	shell := slices.Contains([]string{"sh", "bash", "dash"}, w.Program)
+	return strings.HasPrefix(path.Base(words[0]), w.Program) || (shell && n.Up())
+}
+
+func programWait(n *model.Node, w model.HostWait) *cause {
+	c := &cause{
 		id: model.CauseHook, nodes: []string{n.ID},
-		text: fmt.Sprintf("%s waits for %s, process %d", n.Name, what, w.Process),
+		text: fmt.Sprintf("%s waits for its wsrep_notify_cmd, process %d", n.Name, w.Process),
 		why:  "The server runs wsrep_notify_cmd when the membership or its own state changes, and applies nothing until that has ended.",
 		do: []string{
-			fmt.Sprintf("On the host of %s, see with ps what process %d and its children wait for. ", n.Name, w.Process) +
-				"If you end them, the server goes on.",
+			fmt.Sprintf("On the host of %s, see with ps what process %d and its children wait for.", n.Name, w.Process),
+			"If that will not come, end them: the server then goes on.",
 			"Have the script give up after a few seconds, or do its work in the background.",
 		},
 		evidence: []model.Evidence{
 			rule.Reported(n, "child process", fmt.Sprintf("%d (%s), for %s", w.Process, w.Program, phrase.Span(w.For))),
 		},
 	}
+	if !isHook(n, w) {
+		c.text = fmt.Sprintf("%s may wait for a program that it has started, process %d", n.Name, w.Process)
+		c.do = c.do[:1]
+		c.rivals = []model.Rival{
+			{Cause: "the program belongs to its wsrep_notify_cmd", Check: "that script starts " + w.Program},
+			{Cause: "the server waits for something else", Check: "the program is another, such as the script of an SST"},
+		}
+	}
+	return c
 }
 
 // waitsOnHost blames a stop on what a node waits for.
 func waitsOnHost(v *rule.View, _ *stop) *cause {
 	var found *cause
 	for _, n := range v.Select(threads.StandsStill) {
-		switch c := hostWait(n); {
+		switch c := hostWait(v, n); {
 		case c == nil:
 		case found == nil:
 			found = c
@@ -84,11 +126,13 @@ func waitsOnHost(v *rule.View, _ *stop) *cause {
 // hostWaits finds such a wait before it stops all writes, and on a node that no longer answers.
 func hostWaits(v *rule.View) (out []model.Finding) {
 	for _, n := range v.Nodes {
-		c := hostWait(n)
+		c := hostWait(v, n)
 		if c == nil {
 			continue
 		}
-		f := model.Finding{About: n.ID, Nodes: c.nodes, Cause: c.id, Title: c.text, Why: c.why, Do: c.do, Evidence: c.evidence}
+		f := model.Finding{
+			About: n.ID, Nodes: c.nodes, Cause: c.id, Title: c.text, Why: c.why, Do: c.do, Evidence: c.evidence, Rivals: c.rivals,
+		}
 		if n.Hangs() { // its clients hang too, and soon flow control pauses all others
 			f.Level, f.Title = model.LevelCritical, f.Title+"; the server hangs"
 		}

@@ -51,13 +51,15 @@ func blameUnknownHolder(c *cause, n *model.Node, what string) {
 	}
 }
 
+var rivalClient = model.Rival{Cause: "a client holds the lock", Check: "writes go on as soon as it disconnects"}
+
 // holderRivals are for a lock whose holder is unknown. One on the whole server is always a client's.
 func holderRivals(n *model.Node) []model.Rival {
 	if threads.HeldGlobally(n) {
 		return nil
 	}
 	return []model.Rival{
-		{Cause: "a client holds the lock", Check: "writes go on as soon as it disconnects"},
+		rivalClient,
 		{Cause: "the server's own purge holds it, and waits for a slow disk", Check: "iostat -x on " + n.Name + " shows a busy volume"},
 	}
 }

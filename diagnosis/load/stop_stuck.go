@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -63,6 +64,6 @@ func rollsBack(n *model.Node, p *model.Process) bool {
 // inCommit reports whether a client waits for its turn to commit. Under LOCK TABLES, MariaDB does that after the
 // statement, in the state of its cleanup. Before 10.7 it does not tell the wait from the commit itself.
 func inCommit(n *model.Node, p *model.Process) bool {
-	cleansUp := p.State == "Freeing items" && threads.Begins(p.Query, writingVerbs)
+	cleansUp := p.State == "Freeing items" && queue.Writes(p)
 	return threads.Certifies(p) || threads.MayCertify(n.Sample, p) || cleansUp
 }

@@ -26,12 +26,18 @@ func lastApplied(s *model.Snapshot) (ago time.Duration, known bool) {
 
 // writes remembers whether the group commits anything.
 type writes struct {
-	head    int64            // the highest seqno of all nodes
-	commits map[string]int64 // by node
-	from    time.Time        // when either last changed
-	at      time.Time        // of the oldest of the newest samples
-	began   time.Time        // start of the current write stop, or zero
-	seen    time.Time        // when a client was last seen waiting
+	head    int64                   // the highest seqno of all nodes
+	commits map[string]localCommits // by node
+	from    time.Time               // when either last changed
+	at      time.Time               // of the oldest of the newest samples
+	began   time.Time               // start of the current write stop, or zero
+	seen    time.Time               // when a client was last seen waiting
+}
+
+// localCommits is the count of one node's commits, and when it was first and last seen with that value.
+type localCommits struct {
+	count    int64
+	from, at time.Time
 }
 
 // stopOver is how long without waiting clients ends a stop, even if nothing was committed.
@@ -40,7 +46,7 @@ const stopOver = 10 * time.Second
 func (w *writes) update(s *model.Snapshot) {
 	head, moved, oldest := int64(0), w.commits == nil, time.Time{}
 	if moved {
-		w.commits = make(map[string]int64)
+		w.commits = make(map[string]localCommits)
 	}
 	for _, n := range s.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {
@@ -51,9 +57,13 @@ func (w *writes) update(s *model.Snapshot) {
 		}
 		head = max(head, n.Status().LastCommitted.V)
 		if now := n.Status().LocalCommits; now.Known {
-			before, known := w.commits[n.ID]
-			moved = moved || known && now.V != before
-			w.commits[n.ID] = now.V
+			own, known := w.commits[n.ID]
+			if !known || now.V != own.count {
+				own = localCommits{count: now.V, from: n.Sample.At}
+				moved = moved || known
+			}
+			own.at = n.Sample.At
+			w.commits[n.ID] = own
 		}
 	}
 	if moved || head != w.head {
@@ -64,6 +74,9 @@ func (w *writes) update(s *model.Snapshot) {
 
 // Stalled returns how long no commit has been observed.
 func (w *writes) Stalled() time.Duration { return max(w.at.Sub(w.from), 0) }
+
+// StalledOn returns how long the clients of one member have committed nothing.
+func (w *writes) StalledOn(id string) time.Duration { return w.commits[id].at.Sub(w.commits[id].from) }
 
 // StopDuration records an ongoing write stop and returns its duration, given the longest client wait. Thread times
 // cover the period before this console started.

@@ -2,8 +2,10 @@ package symptom
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -49,7 +51,7 @@ func findWaits(v *rule.View) []model.Finding {
 		f.Title += fmt.Sprintf(", %d of them", len(main.Clients))
 	}
 	f.Title += " " + waitsFor(&main)
-	if stopsWrites(v, &main) {
+	if stopsWrites(v, mainNode, &main) {
 		f.Level = model.LevelCritical
 	}
 	f.Why = "Each of them keeps a request of the application waiting, and a connection in use."
@@ -66,16 +68,13 @@ func findWaits(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// stopsWrites reports whether a crowd has long stood in its writes, while nothing commits on any node.
-func stopsWrites(v *rule.View, s *threads.Stall) bool {
+// stopsWrites reports whether a crowd with writers in it has long stood on a node whose clients commit nothing.
+func stopsWrites(v *rule.View, n *model.Node, s *threads.Stall) bool {
 	const crowd, long = 10, 10 * time.Second
-	writers := 0
-	for _, p := range s.Clients {
-		if threads.Begins(p.Query, []string{"INSERT", "UPDATE", "DELETE", "REPLACE", "COMMIT"}) {
-			writers++
-		}
+	if len(s.Clients) < crowd || s.Longest < long {
+		return false
 	}
-	return writers >= crowd && s.Longest >= long && v.Past.Writes.Stalled() >= time.Second
+	return slices.ContainsFunc(s.Clients, queue.Writes) && v.Past.Writes.StalledOn(n.ID) >= time.Second
 }
 
 func waitsFor(s *threads.Stall) string {
