@@ -389,8 +389,9 @@ func titlesOf(s *model.Snapshot) (all []string) {
 
 func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
 	s, grid := newSite(t), append(volumeFaults(), otherFaults...)
-	for name, want := range map[string]model.Cause{
-		"binlog hangs": model.CauseVolume, "notify_cmd hangs": model.CauseHook, "TRUNCATE floods": model.CauseSchemaChange,
+	for name, want := range map[string][]string{
+		"binlog hangs": claims(model.CauseVolume), "notify_cmd hangs": claims(model.CauseHook),
+		"TRUNCATE floods": claims(model.CauseSchemaChange, "ddl-stall"), // it also waits until its victims have rolled back
 	} {
 		if !s.whole(t.Context()) {
 			t.Fatal("the cluster has not recovered")
@@ -398,8 +399,8 @@ func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
 		f := grid[slices.IndexFunc(grid, func(f fault) bool { return f.name == name })]
 		truth := incident{writer: s.c.Node(1), load: loads[1], faults: []injected{{f, s.c.Node(3)}}}
 		withHost, alone := (&staging{T: t, site: s}).play(&truth)
-		if got := causeIn(withHost); got != want {
-			t.Errorf("%s: %q in %s", name, got, withHost.Headline.Text)
+		if len(withHost.Findings) == 0 || !slices.Contains(want, claimOf(&withHost.Findings[0])) {
+			t.Errorf("%s: want %q first in %q", name, want, titlesOf(withHost))
 		}
 		var sum score
 		if wrongs := slices.Concat(truth.judge(withHost, &sum), truth.judge(alone, &sum)); wrongs != nil || sum.rightNode != sum.suffered {
