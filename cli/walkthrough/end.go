@@ -29,6 +29,9 @@ func (w *Walkthrough) leave(ctx context.Context) {
 	if ctx.Err() != nil && w.Lasting != nil {
 		ctx = w.Lasting
 	}
+	if w.neededNow() { // not as a step below: the signal that has brought us here may yet end ctx
+		w.returnNeeded(ctx)
+	}
 	m := g.Standing(ctx)
 	offered := m.Kind != steps.Done && ctx.Err() == nil
 	if offered {

@@ -12,11 +12,20 @@ type keeper interface {
 	ReturnNeeded(context.Context) []string
 }
 
+// neededNow reports whether such a step is due.
+func (w *Walkthrough) neededNow() bool {
+	g, ok := w.Guide.(keeper)
+	if !ok {
+		return false
+	}
+	m := g.Needed()
+	return m != nil && m.Kind == steps.Act
+}
+
 // untilNeeded returns a context that also ends when such a step is due: it cannot wait for the answer to a question.
 func (w *Walkthrough) untilNeeded(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
-	g, ok := w.Guide.(keeper)
-	if !ok {
+	if _, ok := w.Guide.(keeper); !ok {
 		return ctx, cancel
 	}
 	go func() {
@@ -28,7 +37,7 @@ func (w *Walkthrough) untilNeeded(ctx context.Context) (context.Context, context
 			case <-ctx.Done():
 				return
 			}
-			if m := g.Needed(); m != nil && m.Kind == steps.Act {
+			if w.neededNow() {
 				return
 			}
 		}
