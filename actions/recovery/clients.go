@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -24,6 +25,10 @@ func (w *world) throughBalancers(situation string, m *steps.Move) *steps.Move {
 	undecided := m.Question != nil && m.Question.Need == steps.NeedSide
 	if len(w.Balancers) == 0 || undecided || w.Session.ReadOnly || situation == steps.Blind {
 		return m
+	}
+	// A step that is planned now would pass over that balancer, or leave a node out there.
+	if slices.ContainsFunc(w.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
+		return &steps.Move{Kind: steps.Watch, Code: "connecting", Title: "Waiting for a first reply from the load balancers"}
 	}
 	for _, n := range w.members { // first, since a side that was given up may have been kept after all
 		if back := w.giveBack(n, m); back != nil {

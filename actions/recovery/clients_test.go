@@ -58,6 +58,9 @@ func TestTheBalancersComeFirstAndBlockNothing(t *testing.T) {
 		"even the last of its pool": {chosen(), func(f fixture) {
 			f.Snapshot.Balancers[0].Backends = f.Snapshot.Balancers[0].Backends[2:]
 		}, steps.Act, traffic.DrainKill},
+		"not before each has answered": {chosen(), func(f fixture) {
+			f.Snapshot.Balancers = append(f.Snapshot.Balancers, model.Balancer{Name: "lb2", Link: model.LinkConnecting})
+		}, steps.Watch, ""},
 		"a failure is passed over": {chosen(), func(f fixture) { f.failedAt(traffic.DrainKill) }, steps.Act, service.Stop},
 		"it is returned":           {healed(), func(fixture) {}, steps.Act, traffic.Undrain},
 		"not while it lags":        {healed(), func(f fixture) { f.status(3, "wsrep_local_recv_queue", "900") }, steps.Watch, ""},
