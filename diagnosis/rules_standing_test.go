@@ -83,6 +83,24 @@ func TestAHostMayBePoweredOffOnlyIfTheOthersKeepQuorum(t *testing.T) {
 	}
 }
 
+func TestOfTwoLockedTablesTheOneThatAnApplierNamesIsBlamed(t *testing.T) {
+	for other, want := range map[string]uint64{"shop.items": 42, "archive.orders": 0} {
+		s := diagnosed(ownRules(), 12, func(i int, first, second, third *model.Node) {
+			stuck(first, 3, halted(i, first, second, third))
+			modeltest.AddThreads(second, model.Process{
+				ID: 2, User: model.SystemUser, Command: "Sleep", State: "Waiting for table metadata lock", Time: time.Minute,
+				Query: "insert into orders(v) values(1)",
+			}, model.Process{ID: 42, User: "app", Host: "web1", Command: "Sleep"})
+			holdLock(second, "SHARED_READ_ONLY", "shop.orders")
+			locks := second.Sample.Slow.Locks
+			locks.Known = append(locks.Known, model.Lock{Thread: 43, Kind: model.LockMetadata, Mode: "SHARED_READ_ONLY", Object: other})
+		})
+		if f := findingOf(s, "no-writes"); f == nil || f.Cause != model.CauseLock || f.Thread != want {
+			t.Errorf("beside a lock on %s: %+v", other, f)
+		}
+	}
+}
+
 func TestAWriterThatHasPausedItselfWaitsForALock(t *testing.T) {
 	for byHand, want := range map[string]model.Cause{"OFF": model.CauseLock, "ON": model.CauseUndecided} {
 		s := diagnosed(ownRules(), 14, func(i int, first, second, third *model.Node) {

@@ -92,10 +92,21 @@ func GlobalOwner(n *model.Node) *Owner {
 	return &Owner{ID: best.Thread, Thread: n.Process(best.Thread)}
 }
 
-// soleTableOwner returns the only session with an explicit table lock. It blocks a replicated statement whose table is
-// not known, because those abort the holders of any other metadata lock.
+// soleTableOwner returns the only session with an explicit table lock, or else the only one with such a lock on a table that
+// a waiting applier names. It blocks a replicated statement, because those abort the holders of any other metadata lock.
 func soleTableOwner(n *model.Node) *Owner {
-	var only *Owner
+	owners := tableOwners(n)
+	several := func() bool { return slices.ContainsFunc(owners, func(o Owner) bool { return o.ID != owners[0].ID }) }
+	if several() {
+		owners = slices.DeleteFunc(owners, func(o Owner) bool { return !applierWaitsFor(n, o.Object) })
+	}
+	if len(owners) == 0 || several() {
+		return nil
+	}
+	return &owners[len(owners)-1]
+}
+
+func tableOwners(n *model.Node) (owners []Owner) {
 	known := n.Sample.Slow.Locks.Known
 	for i := range known {
 		l := &known[i]
@@ -103,12 +114,22 @@ func soleTableOwner(n *model.Node) *Owner {
 		if l.Pending || l.Kind != model.LockMetadata || !explicit(l) || p != nil && (p.System() || DefinesTables(p.Query)) {
 			continue
 		}
-		if only != nil && only.ID != l.Thread {
-			return nil
-		}
-		only = &Owner{l.Thread, p, l.Object}
+		owners = append(owners, Owner{l.Thread, p, l.Object})
 	}
-	return only
+	return owners
+}
+
+// applierWaitsFor takes a table without a schema for that of any: an applier does not show its client's current one.
+func applierWaitsFor(n *model.Node, object string) bool {
+	_, table, _ := strings.Cut(object, ".")
+	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
+		if !p.System() || !WaitsForLock(&p) {
+			return false
+		}
+		p.DB = ""
+		named := Tables(&p)
+		return slices.Contains(named, object) || slices.Contains(named, table)
+	})
 }
 
 // explicit reports whether a lock, unless a schema change holds it, is from LOCK TABLES or from FLUSH TABLES with a list.

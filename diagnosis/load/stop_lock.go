@@ -123,16 +123,23 @@ func holderAdvice(n *model.Node, h *threads.Owner) []string {
 
 // unknownHolderAdvice returns the steps to take when the server does not identify the holder.
 func unknownHolderAdvice(n *model.Node) []string {
-	if n.WithoutGalera() {
+	const spareWaiters = "Do not kill what is waiting: a schema change that is killed on one node only leaves it different from the others."
+	switch locks := n.Sample.Slow.Locks; {
+	case n.WithoutGalera():
 		return []string{
 			"Find out on " + n.Name + " who holds the lock: usually an idle session with an open transaction, or a backup.",
 			"To see the holder, enable the metadata_lock_info plugin on MariaDB, or performance_schema's metadata locks.",
+		}
+	case locks != nil && locks.Metadata:
+		return []string{
+			"Read the server's list of metadata locks on " + n.Name + " before you kill anything: no single holder follows from it.",
+			spareWaiters,
 		}
 	}
 	return []string{
 		"Find out on " + n.Name + " who holds the lock before you kill anything: a backup, FLUSH TABLES WITH READ LOCK or LOCK TABLES, usually in a session that is now idle.",
 		"To see the holder next time, enable the metadata_lock_info plugin on MariaDB, or performance_schema's metadata lock instrument elsewhere. Not now: installing the plugin would hang too.",
-		"Do not kill what is waiting: a schema change that is killed on one node only leaves it different from the others.",
+		spareWaiters,
 	}
 }
 
