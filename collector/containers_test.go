@@ -3,6 +3,7 @@ package collector
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -48,5 +49,19 @@ func TestAStoppedContainerThatIsStillListedIsNoFurtherNode(t *testing.T) {
 	two.discoverFormer(two.nodes[2])
 	if got := owners(two, "10.0.0.2:3306"); !slices.Equal(got, []string{"db2:3306"}) {
 		t.Errorf("the group names it db2, but it is taken for %v", got)
+	}
+}
+
+func TestAMembersStaleTableDoesNotRenewWhoHasLeft(t *testing.T) {
+	a := idleAssembler(t)
+	left, stays := a.add("10.0.0.2:3306"), a.add("10.0.0.1:3306")
+	answer(a, stays.address, "first", stays.address, stays.address)
+	stays.sample.Status.ClusterStatus = "Primary"
+	then := time.Now().Add(-time.Hour)
+	left.member = then
+	stays.slow.Members = &model.Members{Reading: model.Reading{At: time.Now()}, Rows: []model.Member{{Address: left.address}}}
+	a.discoverFormer(stays)
+	if !left.member.Equal(then) {
+		t.Errorf("a member at %v", left.member)
 	}
 }

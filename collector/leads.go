@@ -301,7 +301,8 @@ func (a *assembler) discoverFormer(n *node) {
 		if known == nil {
 			continue
 		}
-		if m.At.After(known.member) {
+		// A member's own view is newer than its table, which an applier writes.
+		if known.member.IsZero() || (m.At.After(known.member) && !n.sample.Status.InPrimary()) {
 			known.member = m.At
 		}
 		known.name = cmp.Or(known.name, row.Name)
