@@ -184,12 +184,16 @@ func failureText(kind model.FailureKind, err error) string {
 		return e.Message + " (raise the account's limit, or close unused connections)"
 	case errors.As(err, &e) && kind == model.FailTLS:
 		return e.Message + " (the server requires TLS: use --ssl-mode=REQUIRED)"
+	case errors.As(err, &e) && strings.TrimSpace(model.Printable(e.Message, 300)) == "":
+		return fmt.Sprintf("error %d without a text: init_connect may change the character set, and then fail", e.Number)
 	case errors.As(err, &e):
 		return e.Message
 	case isUnsafeLogin(err):
 		return "the server asks for the password in a form that would reveal it: use an account with mysql_native_password, ed25519 or caching_sha2_password"
 	case errors.Is(err, mysql.ErrNoTLS):
 		return "the server offers no TLS, but --ssl-mode requires it"
+	case errors.Is(err, errAfterLogin):
+		return "the login works, but no statement is answered in time: the server may hang, or its init_connect may be slow"
 	case isHung(err):
 		return "no answer in time, but the port is open: the server may hang, be overloaded, or wait for DNS"
 	case kind == model.FailTLS:
@@ -281,6 +285,16 @@ func (w *wire) markHung(err error) error {
 		return &hungError{err}
 	}
 	return err
+}
+
+var errAfterLogin = errors.New("after the login")
+
+// markLoggedIn wraps a timeout of a session's first statements. The server runs init_connect before it reads them.
+func markLoggedIn(err error) error {
+	if _, answered := errors.AsType[*mysql.MySQLError](err); answered || KindOf(err) != model.FailTimeout {
+		return err
+	}
+	return &hungError{fmt.Errorf("%w: %w", errAfterLogin, err)}
 }
 
 func isHung(err error) bool {

@@ -44,7 +44,7 @@ func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
 	s := &Session{Wire: w}
 	if err := s.prepare(ctx); err != nil {
 		s.Close()
-		return nil, err
+		return nil, markLoggedIn(err)
 	}
 	s.Server.User = cfg.User
 	return s, nil

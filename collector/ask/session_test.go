@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"context"
 	"net"
 	"net/netip"
 	"strings"
@@ -10,6 +11,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/dial"
+	"github.com/galeratop/galeratop/model"
+	"github.com/go-sql-driver/mysql"
 )
 
 // resultSet encodes a result of short text values.
@@ -93,6 +96,22 @@ func TestASessionThatWouldStayInATransactionIsNotUsed(t *testing.T) {
 	s.Close()
 	if !IsServerError(err, 1231) || later.Load() > 0 {
 		t.Errorf("%v, after %d queries", err, later.Load())
+	}
+}
+
+func TestSilenceAfterTheLoginIsTheServersAndNotTheNetworks(t *testing.T) {
+	address := hostile(t, func(net.Conn, string) {})
+	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+	defer cancel()
+	_, err := Open(ctx, accountAt(address))
+	if f := Failure(address, err, time.Now()); f.Kind != model.FailTimeout || !f.Mute {
+		t.Errorf("%+v", f)
+	}
+}
+
+func TestAnErrorWithoutATextIsToldByItsNumber(t *testing.T) {
+	if f := Failure("db1:3306", &mysql.MySQLError{Number: 1184}, time.Now()); !strings.Contains(f.Reason, "1184") {
+		t.Errorf("%+v", f)
 	}
 }
 

@@ -157,7 +157,7 @@ func whereToLook(v *rule.View, n *model.Node) string {
 	where := ""
 	for _, other := range append([]*model.Node{n}, v.Nodes...) {
 		if file, _ := other.Running("log_error"); path.IsAbs(file) {
-			where = " (" + file + " on " + other.Name + ")"
+			where = " (on " + other.Name + " that is " + file + ")"
 			break
 		}
 	}

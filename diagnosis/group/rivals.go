@@ -16,6 +16,10 @@ var (
 		Cause: "the server has no free thread or file for a new client",
 		Check: "its error log names the thread pool or too many open files, and extra_port may still answer",
 	}
+	rivalInitConnect = model.Rival{
+		Cause: "its init_connect is slow",
+		Check: "root gets an answer at once: it does not run init_connect",
+	}
 	rivalFrozen = model.Rival{
 		Cause: "the server or its host hangs",
 		Check: "it does not answer on its own socket either. Look at the host's disk, memory and swap",
@@ -58,7 +62,7 @@ func silenceRivals(v *rule.View, n *model.Node) []model.Rival {
 	case rule.Ruling(v).StillCommits(n.ID):
 		return []model.Rival{rivalResolver, rivalNoThread, rivalPath}
 	case mute(n):
-		return []model.Rival{rivalResolver, rivalNoThread, rivalFrozen}
+		return []model.Rival{rivalResolver, rivalNoThread, rivalFrozen, rivalInitConnect}
 	case refused && n.Listed:
 		return []model.Rival{rivalJoining, rivalEnded, rivalPath}
 	case refused:

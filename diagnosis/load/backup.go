@@ -215,6 +215,9 @@ func (b *runningBackup) finding(n *model.Node, began time.Time, age time.Duratio
 			{Cause: "a backup runs", Check: "a backup tool runs on its host"},
 			{Cause: "it is another session", Check: "the Locks pane shows no backup lock, once the plugin metadata_lock_info is installed"},
 		}
+		if b.Thread == nil {
+			f.Rivals = append(f.Rivals, model.Rival{Cause: "it was a donor, and its joiner is gone", Check: "a script wsrep_sst_ runs there"})
+		}
 	}
 	return f
 }
