@@ -216,7 +216,9 @@ func (b *runningBackup) finding(n *model.Node, began time.Time, age time.Duratio
 			{Cause: "it is another session", Check: "the Locks pane shows no backup lock, once the plugin metadata_lock_info is installed"},
 		}
 		if b.Thread == nil {
-			f.Rivals = append(f.Rivals, model.Rival{Cause: "it was a donor, and its joiner is gone", Check: "a script wsrep_sst_ runs there"})
+			f.Rivals = append(f.Rivals, model.Rival{
+				Cause: "it was a donor, and its joiner is gone", Check: "a script wsrep_sst_ runs on its host",
+			})
 		}
 	}
 	return f
