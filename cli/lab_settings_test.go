@@ -193,8 +193,12 @@ type told struct {
 		Findings []model.Finding
 		Gaps     []report.Gap
 	}
-	Nodes  []doctor.Node
-	Tables []verify.Table
+	Nodes   []doctor.Node
+	Tables  []verify.Table
+	Servers []struct {
+		Name    string
+		LeftOut string `json:"left_out"`
+	}
 	Schema []verify.Difference `json:"schema_differences"`
 }
 
@@ -215,6 +219,11 @@ func (o *told) facts() (all []string) {
 		all = append(all, "reads "+n.Name)
 		for _, c := range n.Checks {
 			all = append(all, fmt.Sprint(n.Name, " ", c.ID, " ", c.Status, "\t", c))
+		}
+	}
+	for _, server := range o.Servers {
+		if server.LeftOut != "" {
+			all = append(all, "leaves out "+server.Name+"\t"+server.LeftOut)
 		}
 	}
 	for _, table := range o.Tables {
@@ -277,8 +286,14 @@ func unannounced(usual, now, settings []string) (wrong []string) {
 		return slices.ContainsFunc(settings, func(s string) bool { return strings.Contains(line, strings.Fields(s)[0]) })
 	}
 	added := only(now, usual)
+	// A server that finds our first statement too long changes every answer, and says why.
+	lockedOut := func(line string) bool {
+		return slices.ContainsFunc(added, func(l string) bool {
+			return strings.Fields(l)[0] == strings.Fields(line)[0] && strings.Contains(l, "'max_allowed_packet'") && namesOne(l)
+		})
+	}
 	for _, line := range added {
-		if !namesOne(line) {
+		if !namesOne(line) && !lockedOut(line) {
 			wrong = append(wrong, "+ "+line)
 		}
 	}
@@ -287,7 +302,7 @@ func unannounced(usual, now, settings []string) (wrong []string) {
 		excuses := func(l string) bool {
 			return strings.HasPrefix(l, command) && !strings.Contains(l, " finds ") && namesOne(l)
 		}
-		if !slices.ContainsFunc(added, excuses) {
+		if !slices.ContainsFunc(added, excuses) && !lockedOut(line) {
 			wrong = append(wrong, "- "+fact(line))
 		}
 	}

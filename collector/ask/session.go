@@ -159,6 +159,10 @@ func (s *Session) skip(forms []string) {
 	}
 }
 
+// manyPrepared is the least max_prepared_stmt_count that has room for ours. Below it they would take the places of the
+// site's own, and those that are refused would count as failing statements.
+const manyPrepared = 100
+
 func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *model.Sample, sql string, rows int) error {
 	var places []int
 	var picked Row
@@ -167,7 +171,7 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 		most = rows
 	}
 	query := s.Wire.query
-	if st.Prepared && s.Server.MaxPrepared != model.N(0) { // our own refused attempts would count as failing statements
+	if st.Prepared && s.Server.MaxPrepared.Or(manyPrepared) >= manyPrepared {
 		query = s.Wire.queryPrepared
 	}
 	return query(ctx, sql, most, func(columns []string) (err error) {
