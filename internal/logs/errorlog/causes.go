@@ -95,6 +95,7 @@ const (
 	causeEarlierSST   = "sst-earlier"
 	causeDataVersion  = "data-version"
 	causeDonorFailed  = "donor-failed"
+	causeTLSOneSide   = "tls-one-side"
 	causeLoopback     = "loopback-address"
 	causeStopCutShort = "stop-cut-short"
 )

@@ -26,6 +26,7 @@ var messages = []message{
 	{words: "wsrep_load(): loading provider library", read: (*reader).loadingLibrary},
 	{words: "Setting GCS initial position to ", read: positioned(Positioned)},
 	{words: "Setting initial position to ", read: positioned(Positioned)}, // Galera 3
+	{words: ") listening at ", read: (*reader).listens},
 	{words: "gcomm: bootstrapping new group", read: plain(Founding)},
 	{words: "Local state: ", read: positioned(Behind)},
 	{words: "Shifting ", read: (*reader).shifted},

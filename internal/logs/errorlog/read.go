@@ -116,6 +116,7 @@ type reader struct {
 
 	command      Line // in which systemd says that a command of the unit failed
 	unitStopping bool // so that command is not one of the start
+	takesPlain   bool // its group port takes connections without TLS
 }
 
 func (p *reader) read(l Line) {
@@ -123,6 +124,9 @@ func (p *reader) read(l Line) {
 		return
 	}
 	m, cause := p.finder.find(&l)
+	if p.usual(cause) {
+		cause = nil
+	}
 	p.line, p.cause, p.told = l, cause, false
 	if m != nil && l.File == "" && !isShellTrace(l.Text) {
 		m.read(p)
