@@ -283,7 +283,8 @@ func (k *kubeTest) theOperatorRecovers() {
 	for i := range 3 {
 		k.Delete(i)
 	}
-	k.Patch(`{"spec": {"suspend": true}, "status": {"conditions": [{"type": "GaleraReady", "status": "False"}],
+	k.Patch(`{"spec": {"suspend": true}, "status": {"conditions": [{"type": "GaleraReady", "status": "False"},
+		{"type": "Ready", "status": "False", "reason": "GaleraNotReady"}],
 		"galeraRecovery": {"bootstrap": {"pod": "db-1"},
 		"state": {"db-1": {"uuid": "` + history + `", "seqno": -1}}, "recovered": {"db-1": {"uuid": "` + history + `", "seqno": 7}}}}}`)
 	s, got := k.coldCheck()
@@ -291,7 +292,7 @@ func (k *kubeTest) theOperatorRecovers() {
 		k.t.Fatalf("%d nodes, exit code %d: %s", len(s.Nodes), got.code, s.Headline.Text)
 	}
 	want := model.ManagerRecord{History: history, Seqno: model.Num{V: 7, Known: true}, Chosen: true}
-	if m := s.Nodes[1].Manager; m == nil || m.Suspended || m.Record == nil || *m.Record != want {
+	if m := s.Nodes[1].Manager; m == nil || m.Suspended || m.Activity == "" || m.Record == nil || *m.Record != want {
 		k.t.Errorf("the manager is %+v", m)
 	}
 }

@@ -59,7 +59,10 @@ const (
 // membershipKey changes whenever a node's log is worth rereading.
 func membershipKey(n *model.Node) string {
 	s := n.Status()
-	if !n.Up() {
+	switch {
+	case !n.Up() && n.Pod != nil && n.Pod.LastEnd != nil: // each end of a container leaves last words
+		return "silent since " + n.Pod.LastEnd.At.String()
+	case !n.Up():
 		return "silent"
 	}
 	return s.GcommUUID + " " + s.ClusterStatus + " " + s.IncomingAddrs

@@ -66,7 +66,7 @@ func (m *managerState) due(n *model.Node, now time.Time) bool {
 	switch {
 	case m.busy || n.Connecting():
 		return false
-	case m.membership != membershipKey(n):
+	case m.membership != membershipKey(n), n.Pod != nil && !n.Up():
 		wait = managerPause
 	case m.next != nil && m.next.Bootstraps != "":
 		wait = correctionInterval

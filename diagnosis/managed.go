@@ -57,12 +57,7 @@ func throughManager(f model.Finding, s *model.Snapshot) model.Finding {
 	case c == cureStart && !slices.ContainsFunc(s.Nodes, (*model.Node).Absent) && f.Kind == model.KindForecast:
 		// All are there, and the advice is about weights.
 	case c == cureBootstrap:
-		f.Do = []string{
-			"Check the network between the nodes, and from here to them: servers that still run regroup by themselves.",
-			"Start, bootstrap and edit nothing by hand beside " + who + ": that makes two clusters. " + playbook.Election(n.Manager),
-			"See what it is doing: " + playbook.Line(playbook.Look, n),
-			"galeratop recover compares the nodes, says whether the right one is taken, and gives the commands to force it.",
-		}
+		f.Do = withoutPrimary(n)
 	case c == cureRebuild:
 		f.Do = []string{
 			"Decide whose data is kept. Stop the application's writes to all other nodes, and save what only those have.",
@@ -72,12 +67,34 @@ func throughManager(f model.Finding, s *model.Snapshot) model.Finding {
 	case c == cureOther, n.Exit != nil, s.Divergence(n.ID) != nil, c == cureStart && n.Up():
 		f.Do = slices.Concat([]string{only + "galeratop recover gives the commands."}, f.Do)
 	case c == cureRestart && f.Rivals != nil: // a guess gets no command for a restart
+	case c == cureStart && n.Pod != nil && n.Pod.Refused == "":
+		f.Do = append(slices.Clone(f.Do), "If it does not come back, see why: "+playbook.Line(playbook.Start, n))
+	case c == cureStart && n.Pod != nil:
+		f.Do = append(slices.Clone(f.Do), "To start "+n.Name+": "+playbook.Line(playbook.Start, n))
 	case c == cureStart:
 		f.Do = slices.Concat([]string{only + "To start " + n.Name + ": " + playbook.Line(playbook.Start, n)}, f.Do)
 	default:
 		f.Do = slices.Concat([]string{only + "If one restarts " + n.Name + ": " + playbook.Line(playbook.Restart, n)}, f.Do)
 	}
 	return f
+}
+
+// withoutPrimary is the advice for a cluster that only its manager may bring back.
+func withoutPrimary(n *model.Node) []string {
+	m := n.Manager
+	handsOff := "Start, bootstrap and edit nothing by hand beside " + m.Kind.Name() + ": that makes two clusters. " + playbook.Election(m)
+	look := "See what it is doing: " + playbook.Line(playbook.Look, n)
+	const compare = "galeratop recover compares the nodes, says whether the right one is taken, and gives the commands to force it."
+	switch m.Activity {
+	case model.ManagerWaiting, model.ManagerRecovering:
+		return []string{"Wait: " + m.Doing + ".", handsOff, compare}
+	case model.ManagerSuspended, model.ManagerStopped:
+		return []string{m.Doing + ". Ask who did that. To give control back: " + playbook.Line(playbook.Resume, n), handsOff, compare}
+	case model.ManagerStuck:
+		return []string{m.Doing + ".", handsOff, look, compare}
+	}
+	const network = "Check the network between the nodes, and from here to them: servers that still run regroup by themselves."
+	return []string{network, handsOff, look, compare}
 }
 
 // managedNodeOf returns the node that a finding is about if it has such a manager, and else the first of its nodes that has.

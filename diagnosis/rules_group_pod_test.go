@@ -77,3 +77,22 @@ func TestAPodThatRunsAgainSaysWhyItEnded(t *testing.T) {
 		checkTitle(t, name, f, c.facts)
 	}
 }
+
+func TestAnOutageUnderAnOperatorLeadsWithWhatItDoes(t *testing.T) {
+	for _, activity := range []model.ManagerActivity{model.ManagerRecovering, model.ManagerSuspended} {
+		var nodes []*model.Node
+		var outages []model.Outage
+		for _, name := range []string{"db1", "db2", "db3"} {
+			n := failing(name, model.LinkDown, model.FailRefused, time.Minute)
+			n.Pod = &model.Pod{Name: name, Gone: true}
+			n.Manager = &model.Manager{Kind: model.ManagerMariaDBOperator, Activity: activity, Doing: "it is at work"}
+			nodes = append(nodes, n)
+			outages = append(outages, model.Outage{Node: n.ID, State: model.OutageEnded, Cause: model.CausePodDeleted, Meaning: "gone"})
+		}
+		s := diagnoseHosts(model.Snapshot{Nodes: nodes, Outages: outages})
+		f := &s.Findings[0]
+		if !strings.HasSuffix(f.Title, string(activity)) || !strings.Contains(f.Do[0], "it is at work") || Undecided(s) {
+			t.Errorf("%s: %+v", activity, f)
+		}
+	}
+}

@@ -23,7 +23,7 @@ func Undecided(s *model.Snapshot) bool {
 func allRefuse(s *model.Snapshot) bool {
 	known := false
 	for _, n := range s.Members().Nodes {
-		member := !n.Member.IsZero()
+		member := !n.Member.IsZero() || n.Pod != nil
 		refuses := n.Failure != nil && n.Failure.Kind == model.FailRefused && !n.Failure.Forwarded
 		if !refuses && (member || n.Connecting()) {
 			return false

@@ -55,9 +55,29 @@ type Manager struct {
 	Recovering bool `json:"recovering,omitempty"`
 	// Paused is true if it was told to stop all servers, and keeps them so.
 	Paused bool `json:"paused,omitempty"`
+	// Activity is what it does about the cluster, and Doing says that in a sentence. Both are "" if it has nothing to do,
+	// or does not tell.
+	Activity ManagerActivity `json:"activity,omitempty"`
+	Doing    string          `json:"doing,omitempty"`
+	// Primary is true for the node to which it sends the writers.
+	Primary bool `json:"primary,omitempty"`
+	// Deployment is NAMESPACE/NAME of an operator's own deployment; "" if that may not be read.
+	Deployment string `json:"deployment,omitempty"`
 	// Record is what it has noted of the node in order to choose the one that starts first; nil if nothing, or unknown.
 	Record *ManagerRecord `json:"record,omitempty"`
 }
+
+// ManagerActivity is what a manager does about a cluster.
+type ManagerActivity string
+
+// The activities.
+const (
+	ManagerWaiting    ManagerActivity = "waiting" // for the servers to regroup, before it recovers them
+	ManagerRecovering ManagerActivity = "recovering"
+	ManagerSuspended  ManagerActivity = "suspended"
+	ManagerStopped    ManagerActivity = "stopped" // its own process was
+	ManagerStuck      ManagerActivity = "stuck"
+)
 
 // ManagerRecord is a stopped node's position as its manager has found it, from grastate.dat or by recovering it.
 type ManagerRecord struct {

@@ -44,6 +44,7 @@ const (
 	CauseProbeSST        = "probe-sst"
 	CauseProbeNonPrimary = "probe-non-primary"
 	CausePodDeleted      = "pod-deleted"
+	CausePodRefused      = "pod-refused"
 	CauseUnschedulable   = "pod-unschedulable"
 	CausePodWaits        = "pod-waits"
 	CauseExited          = "exited"

@@ -10,6 +10,10 @@ type Pod struct {
 	Waiting  string    `json:"waiting,omitempty"` // why none runs, such as CrashLoopBackOff or Unschedulable
 	Restarts int       `json:"restarts,omitempty"`
 	LastEnd  *PodEnd   `json:"last_end,omitempty"`
+	Deleted  bool      `json:"deleted,omitempty"` // it still exists, and has been told to end
+	Refused  string    `json:"refused,omitempty"` // why its StatefulSet could not make one that is Gone
+	// Holders are the finished pods of backups that keep its volume claim from being deleted, with spaces between them.
+	Holders string `json:"holders,omitempty"`
 
 	MemoryLimit Num `json:"memory_limit_bytes,omitzero"`
 	// Probe is the one that kills a container whose server does not come up, and ProbeLimit is after how long. They are

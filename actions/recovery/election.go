@@ -192,8 +192,12 @@ func (w *world) compareForManager() *steps.Move {
 	default:
 		m = b.decided()
 	}
+	b.leadWithActivity(m)
 	m.Found = append(m.Found, w.managerRows(w.members)...)
 	m.Offer(playbook.Look, b.manager.Node)
+	if manager := b.manager.Manager; manager.Activity != "" && m.Code != codeWrong && m.Question == nil {
+		return m // it is known what it does, and there is no reason to interfere
+	}
 	if !b.manager.Manager.Suspended {
 		m.Offer(playbook.Suspend, b.manager.Node)
 	}
@@ -297,7 +301,7 @@ func (b *ballot) decided() *steps.Move {
 func (b *ballot) findsByItself() bool { return b.manager.Manager.Kind == model.ManagerMariaDBOperator }
 
 func (b *ballot) letGoOn(m *steps.Move) {
-	if b.manager.Manager.Suspended {
+	if idle(b.manager.Manager) {
 		m.Tell(playbook.Resume, b.manager.Node)
 	}
 	if pick := b.picks()[0]; pick.record().Chosen {
@@ -333,7 +337,7 @@ func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 		m.Tell(playbook.Suspend, b.manager.Node)
 	}
 	m.Tell(playbook.Force, best.Node)
-	if pauses || (manager.Suspended && manager.Kind != model.ManagerBitnami) {
+	if pauses || (idle(manager) && manager.Kind != model.ManagerBitnami) {
 		m.Tell(playbook.Resume, b.manager.Node)
 	}
 	m.Tell(playbook.Unforce, best.Node)

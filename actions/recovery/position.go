@@ -42,7 +42,7 @@ func (w *world) rowsOf(n *node) []model.Evidence {
 		return append([]model.Evidence{row(n.Name, "host", words)}, hostRows(n)...)
 	}
 	out := []model.Evidence{row(n.Name, "connection", n.connectionError())}
-	if n.state == unreadable {
+	if noContainer := n.Pod != nil && n.Pod.Started.IsZero(); n.state == unreadable && !noContainer {
 		out = append(out, row(n.Name, "host", "cannot be read: "+n.hostError()))
 	}
 	if n.dead {

@@ -103,10 +103,17 @@ func attemptRows(n *node, a *actions.Attempt) []model.Evidence {
 // cannotJoin handles a server that runs, or is started over and over, although the logs show that it will not get in. It
 // is not stopped unasked: if they mislead, that would throw a transfer away.
 func cannotJoin(w *world) *steps.Move {
-	if len(w.primaries) != 1 || apart.Founded(w.Snapshot, w.Logs) != nil { // what a joiner is about to lose then matters more
+	if len(w.primaries) != 1 {
 		return nil
 	}
+	founded := apart.Founded(w.Snapshot, w.Logs) != nil // what a joiner is about to lose then matters more
 	for _, n := range w.inState(isJoining, unresponsive) {
+		if m := w.podFault(n); m != nil {
+			return m
+		}
+		if founded || (n.Pod != nil && !n.Up()) {
+			continue
+		}
 		o := w.OutageOf(n.ID)
 		if !o.Explained() || o.State != model.OutageStuck && o.State != model.OutageRetrying || w.finding("joiner-stuck", n.ID) != nil {
 			continue

@@ -44,6 +44,7 @@ var Situations = []Situation{
 	{"cut-off", "A node runs outside the Primary Component", cutOff},
 	{"stopped", "A node is down", stopped},
 	{"held-up", "A node cannot come back until something is mended", heldUp},
+	{"pod-down", "A pod runs no server", podDown},
 	{"hung", "A server runs but does not answer", hung},
 	{"silent", "A node does not answer, and its host does not say why", silent},
 	{"well", "One Primary Component", healthy},

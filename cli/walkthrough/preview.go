@@ -2,6 +2,7 @@ package walkthrough
 
 import (
 	"context"
+	"slices"
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/collector"
@@ -12,12 +13,26 @@ const maxHostReads = 5
 
 // Preview returns the next step without running it. It may read hosts, but changes nothing.
 func (w *Walkthrough) Preview(ctx context.Context) *steps.Move {
-	m := w.Guide.Next()
+	m := w.settled(ctx)
 	for range maxHostReads {
 		if m.Kind != steps.Ask || m.Question.Need != steps.NeedRead {
 			break
 		}
 		w.Guide.Read(ctx, m.Question, w.printNodeLine)
+		m = w.settled(ctx)
+	}
+	return m
+}
+
+// stillLooking are the codes of steps that say only that galeratop has not yet seen enough.
+var stillLooking = []string{"connecting", "discovering", "reading-logs"}
+
+// settled returns the next step that is none of those, if one comes soon.
+func (w *Walkthrough) settled(ctx context.Context) *steps.Move {
+	waiting, enough := context.WithTimeout(ctx, collector.SettleLimit)
+	defer enough()
+	m := w.Guide.Next()
+	for m.Kind == steps.Watch && slices.Contains(stillLooking, m.Code) && w.awaitSnapshot(waiting) == nil {
 		m = w.Guide.Next()
 	}
 	return m

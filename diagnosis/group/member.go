@@ -148,6 +148,8 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Title = fmt.Sprintf("%s probably receives an SST from %s: it is a member, but its port is closed", n.Name, donor)
 		f.Why = "A joiner does not open its SQL port until the SST is complete."
 		f.Do = []string{"Wait for the transfer. If it makes no progress for a long time, read the error logs of " + n.Name + " and " + donor + "."}
+	case n.Listed && refused && n.Pod != nil:
+		describeClosedPod(n, f)
 	case n.Listed && refused:
 		f.Title = n.Name + " has its port closed, but is still a member: it has just crashed, is starting, or receives an SST"
 		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
@@ -204,6 +206,9 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	if judge.CalledDown(v.Snapshot, n) {
 		f.Title = n.Name + " is down and is no longer a member"
 	}
+	if n.Pod != nil && n.Pod.Deleted {
+		f.Title = n.Name + " is shutting down: its pod was deleted"
+	}
 	if !n.Belongs() {
 		f.Title = n.Name + " never answered and is not a cluster member"
 	}
@@ -224,7 +229,7 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	}
 	if explainOutage(v, n, f) {
 		f.Why = "The cluster runs on without it."
-		f.Do = append(f.Do, startAdvice(n))
+		f.Do = append(f.Do, startAdvice(v, n)...)
 	}
 	warnIfDiverged(v, n, f)
 	if n.Sample == nil && !n.Expected {

@@ -18,7 +18,7 @@ func reportedByOthers(n *model.Node) []model.Evidence {
 	if n.Named {
 		out = append(out, model.Evidence{Variable: "wsrep_cluster_address of other nodes", Value: "names " + n.Name})
 	}
-	if n.Expected {
+	if n.Expected && n.Pod == nil {
 		out = append(out, model.Evidence{Variable: "nodes in config.toml", Value: "names " + n.Name})
 	}
 	if !n.Member.IsZero() {

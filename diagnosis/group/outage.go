@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -170,9 +171,13 @@ func whereToLook(v *rule.View, n *model.Node) string {
 // and returns it.
 func addOutages(v *rule.View, ids []string, f *model.Finding) (title string) {
 	best, brief := 0, ""
+	manager := atWork(v.NodesOf(ids))
+	if manager != nil {
+		f.Title += "; " + manager.Kind.Name() + " is " + string(manager.Activity)
+	}
 	for _, n := range v.NodesOf(ids) {
 		o := v.OutageOf(n.ID)
-		if !o.Explained() {
+		if !o.Explained() || (manager != nil && judge.PassesByItself(o)) { // it stops and starts pods itself
 			continue
 		}
 		f.Evidence = append(f.Evidence, rule.Reported(n, "on its host", outageTitle(n, o)))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -164,7 +165,12 @@ func podCure(v *rule.View, n *model.Node, o *model.Outage) string {
 	case o.Cause == model.CauseOOM:
 		return memoryCure(n.Pod.MemoryLimit, needOf(v, n))
 	case o.Cause == model.CauseProbeSST:
-		return raiseProbe(n, estimateSST(v)) + " Then delete the pod " + n.Pod.Name + ", since only a new one gets the setting."
+		return raiseProbe(n, estimateSST(v)) + " That restarts all pods, one after the other. " +
+			"Delete the pod " + n.Pod.Name + " first, since only a new one gets the setting."
+	case o.Cause == model.CausePodRefused && n.Pod.Holders != "":
+		return "Delete the finished pods that hold the claim: " + n.Pod.Holders + ". The backups that they have made stay."
+	case o.Cause == model.CauseSpace && n.Manager != nil && n.Manager.Kind == model.ManagerMariaDBOperator:
+		return "Raise spec.storage.size in the MariaDB resource; its StorageClass must allow that. An SST needs room for all the data."
 	}
 	return ""
 }
@@ -175,6 +181,8 @@ func podMeaning(n *model.Node, o *model.Outage) string {
 	case p == nil:
 	case o.Cause == model.CausePodWaits:
 		return o.Meaning + " (" + p.Waiting + ")"
+	case o.Cause == model.CausePodRefused && p.Holders != "":
+		return "it gets no new pod, because a finished backup's pod holds its old volume claim"
 	case o.Cause == model.CauseOOM && p.MemoryLimit.Known:
 		return "it was OOM-killed at its limit of " + phrase.Bytes(p.MemoryLimit.V)
 	case o.Cause == model.CauseProbeSST && p.LastEnd != nil:
@@ -211,10 +219,33 @@ func podEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evi
 	return rows
 }
 
-// startAdvice says how a node that is down comes back.
-func startAdvice(n *model.Node) string {
-	if n.Pod != nil {
-		return "Kubernetes starts it again by itself. Do not force a bootstrap: the cluster is running."
+// describeClosedPod is for a member whose port is closed while its container runs, so that its server has not crashed.
+func describeClosedPod(n *model.Node, f *model.Finding) {
+	f.Title, f.Rivals = n.Name+" is a member with its port closed: it is starting, or receives an SST", []model.Rival{rivalJoining}
+	if n.Pod.Deleted {
+		f.Title, f.Rivals = n.Name+" is shutting down: its pod was deleted", nil
 	}
-	return "Start it normally, never as a bootstrap. If it died during an SST, use galeratop recover."
+	f.Why = "The group counts it as a member, but it serves no clients."
+	f.Do = []string{"Wait. If it lasts, read its log with galeratop logs."}
+}
+
+// startAdvice says how a node that is down comes back.
+func startAdvice(v *rule.View, n *model.Node) []string {
+	switch {
+	case n.Pod == nil:
+		return []string{"Start it normally, never as a bootstrap. If it died during an SST, use galeratop recover."}
+	case n.Pod.Gone && !judge.PassesByItself(v.OutageOf(n.ID)):
+		return nil
+	}
+	return []string{"Kubernetes starts it again by itself. Do not force a bootstrap: the cluster is running."}
+}
+
+// atWork returns the manager of the nodes if it tells what it is doing, or nil.
+func atWork(nodes []*model.Node) *model.Manager {
+	for _, n := range nodes {
+		if n.Manager != nil && n.Manager.Activity != "" {
+			return n.Manager
+		}
+	}
+	return nil
 }

@@ -24,6 +24,23 @@ func CalledDown(s *model.Snapshot, n *model.Node) bool {
 	return Stopped(s, n) || (closed && hostUnread && !neverRead && !ReceivesData(s, n))
 }
 
+// passing are the ends of a server that say nothing against its next start.
+var passing = []string{
+	model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CausePodDeleted, model.CauseProbeNonPrimary,
+}
+
+// PassesByItself reports whether Kubernetes may well end a pod's outage alone. A server that has ended for another
+// reason gets one more start before that is given up.
+func PassesByItself(o *model.Outage) bool {
+	switch {
+	case o.Cause == model.CausePodRefused, o.Cause == model.CauseUnschedulable, o.Cause == model.CauseSpace:
+		return false
+	case o.Cause == model.CausePodWaits: // the other reasons are errors, such as ImagePullBackOff
+		return slices.Contains([]string{"Pending", "ContainerCreating", "PodInitializing", "Running"}, o.Line)
+	}
+	return slices.Contains(passing, o.Cause) || o.State == model.OutageEnded
+}
+
 // ReceivesData reports whether a node is the joiner of a state transfer. Its SQL port stays closed until that is over.
 func ReceivesData(s *model.Snapshot, n *model.Node) bool {
 	return slices.ContainsFunc(s.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID })

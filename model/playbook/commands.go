@@ -12,17 +12,19 @@ type Task int
 
 // The tasks. Not every manager can do each.
 const (
-	Look    Task = iota // show what it is doing
-	Start               // have a stopped server started
-	Restart             // have a server stopped and started
-	Hold                // have a server stopped, and kept so
-	Release             // end that
-	Rebuild             // have a node come back by SST
-	Force               // have a node bootstrapped
-	Unforce             // take back what Force has left behind
-	Suspend             // have it leave the servers alone
-	Resume              // give control back
-	wake                // run it again on a host where it does not
+	Look       Task = iota // show what it is doing
+	Start                  // have a stopped server started
+	Restart                // have a server stopped and started
+	Hold                   // have a server stopped, and kept so
+	Release                // end that
+	Rebuild                // have a node come back by SST
+	Force                  // have a node bootstrapped
+	Unforce                // take back what Force has left behind
+	Suspend                // have it leave the servers alone
+	Resume                 // give control back
+	wake                   // run it again on a host where it does not
+	lookForPod             // show why a pod is not made
+	makePod                // have a pod made that was refused
 )
 
 // Command is a line for someone to type.
@@ -43,12 +45,13 @@ func Commands(task Task, nodes ...*model.Node) []Command {
 	if len(nodes) == 0 || nodes[0].Manager == nil {
 		return nil
 	}
-	if m := nodes[0].Manager; task == Start && m.Kind == model.ManagerPacemaker && m.Member == "" {
-		task = wake // it has not even told its name for the node
-	}
+	task = taskFor(task, nodes[0])
 	var out []Command
 	for _, t := range templatesOf(nodes[0].Manager) {
 		for i := 0; t.task == task && i < len(nodes); i++ {
+			if strings.Contains(t.line, "{holders}") && holders(nodes) == "" {
+				continue
+			}
 			fill := placeholders(nodes[i], nodes)
 			c := Command{Where: nodes[i].Name, Line: fill.Replace(t.line), Why: fill.Replace(t.why)}
 			if inPods(nodes[i].Manager.Kind) {
@@ -60,6 +63,21 @@ func Commands(task Task, nodes ...*model.Node) []Command {
 		}
 	}
 	return out
+}
+
+// taskFor returns what a task comes to in the state of a node.
+func taskFor(task Task, n *model.Node) Task {
+	switch m := n.Manager; {
+	case task == Start && m.Kind == model.ManagerPacemaker && m.Member == "":
+		return wake // it has not even told its name for the node
+	case task == Start && n.Pod != nil && n.Pod.Refused != "":
+		return makePod
+	case task == Start && n.Pod != nil && n.Pod.Gone:
+		return lookForPod
+	case task == Resume && m.Activity == model.ManagerStopped && !m.Suspended && !m.Recovering:
+		return wake
+	}
+	return task
 }
 
 // Line returns the commands of a task for one node, to be quoted in a sentence.
@@ -80,7 +98,7 @@ func templatesOf(m *model.Manager) []template {
 		}
 		return slices.Concat(pacemaker, galeraAgent)
 	case model.ManagerMariaDBOperator:
-		if m.Recovering {
+		if m.Recovering || m.Activity == model.ManagerStopped {
 			return slices.Concat(mariadbOperator, operatorProcess, pods)
 		}
 		return slices.Concat(mariadbOperator, pods)
@@ -108,12 +126,29 @@ func placeholders(n *model.Node, all []*model.Node) *strings.Replacer {
 		kubectl, helm = kubectl+" --context="+quoted(m.Context), helm+" --kube-context="+quoted(m.Context)
 	}
 	namespace, resource := " -n "+name(m.Namespace, "NAMESPACE"), name(m.Resource, "RESOURCE")
+	itsNamespace, operator, found := strings.Cut(m.Deployment, "/")
 	return strings.NewReplacer(
+		"{its namespace}", name(itsNamespace, "ITS_NAMESPACE"), "{operator}", name(operator, "mariadb-operator"),
+		"{find operator}", when(!found, "; get deployment -A shows its namespace and name"),
+		"{holders}", holders(all), "{set}", name(m.Member[:max(strings.LastIndex(m.Member, "-"), 0)], "STATEFULSET"),
 		"{node}", n.Name, "{member}", member(m), "{members}", strings.Join(members, " "), "{volumes}", strings.Join(volumes, " "),
 		"{kubectl}", kubectl+namespace, "{helm}", helm+namespace, "{kubectl anywhere}", kubectl,
 		"{resource}", resource, "{primitive}", name(m.Primitive, "RESOURCE"), "{release}", strings.TrimSuffix(resource, "-mariadb-galera"),
 		"{ordinal}", name(m.Member[strings.LastIndex(m.Member, "-")+1:], "NUMBER"),
 	)
+}
+
+func holders(nodes []*model.Node) string {
+	var all []string
+	for _, n := range nodes {
+		if n.Pod == nil {
+			continue
+		}
+		for holder := range strings.FieldsSeq(n.Pod.Holders) {
+			all = append(all, name(holder, "POD"))
+		}
+	}
+	return strings.Join(all, " ")
 }
 
 func member(m *model.Manager) string {

@@ -45,3 +45,12 @@ func TestAContextIsQuoted(t *testing.T) {
 		t.Errorf("%s\nwant %s", got, want)
 	}
 }
+
+func TestARebuildFirstFreesTheClaim(t *testing.T) {
+	m := &model.Manager{Kind: model.ManagerMariaDBOperator, Member: "db-0", Namespace: "shop"}
+	free := Commands(Rebuild, &model.Node{Manager: m, Pod: &model.Pod{}})
+	held := Commands(Rebuild, &model.Node{Manager: m, Pod: &model.Pod{Holders: "nightly-1 nightly-2"}})
+	if len(free) != 1 || len(held) != 2 || !strings.HasSuffix(held[0].Line, " nightly-1 nightly-2") || held[1] != free[0] {
+		t.Errorf("%+v, and while it is held %+v", free, held)
+	}
+}

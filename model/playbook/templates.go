@@ -31,10 +31,19 @@ var galeraAgent = []template{
 	{Force, "crm_attribute -N {member} -l reboot -n master-{primitive} -v 100", "Pacemaker bootstraps it, then starts the others"},
 }
 
+const (
+	freeClaims    = "{kubectl} delete pod --ignore-not-found {holders}"
+	whyFreeClaims = "finished pods of backups keep a volume claim from being deleted; the backups themselves stay"
+)
+
 // pods has what is the same for all managers in Kubernetes, where a server cannot be kept stopped.
 var pods = []template{
 	{Start, "{kubectl} describe pod {member}", "Kubernetes starts it by itself; this shows why it has not"},
+	{lookForPod, "{kubectl} describe statefulset {set}", "it makes a new pod by itself; this shows why it has not"},
+	{makePod, freeClaims, whyFreeClaims},
+	{makePod, "{kubectl} annotate --overwrite statefulset {set} retried-at=$(date +%s)", "has it try again at once"},
 	{Restart, "{kubectl} delete pod {member}", "a new pod takes its place, with the same data"},
+	{Rebuild, freeClaims, whyFreeClaims},
 	{
 		Rebuild, "{kubectl} delete pvc {volumes} --wait=false && {kubectl} delete pod {members}",
 		"DELETES THEIR DATA: dump first what only they have. Only when all pods reach each other; new ones then get an SST",
@@ -57,16 +66,16 @@ var mariadbOperator = []template{
 	{Resume, patchMariaDB + `'{"spec":{"suspend":false,"galera":{"recovery":{"enabled":true}}}}'`, "gives control back"},
 }
 
-const scaleOperator = "{kubectl anywhere} -n ITS_NAMESPACE scale deployment mariadb-operator --replicas="
+const scaleOperator = "{kubectl anywhere} -n {its namespace} scale deployment {operator} --replicas="
 
 // operatorProcess is for a recovery of mariadb-operator that has begun: it does not look at spec.suspend again.
 var operatorProcess = []template{
 	{
 		Suspend, scaleOperator + "0",
-		"spec.suspend does not stop a recovery that has begun. This stops the operator for ALL its clusters; " +
-			"get deployment -A shows its namespace and name",
+		"spec.suspend does not stop a recovery that has begun. This stops the operator for ALL its clusters{find operator}",
 	},
-	{Resume, scaleOperator + "1", "if you have stopped the operator"},
+	{Resume, scaleOperator + "1", "starts the operator again, if it was stopped"},
+	{wake, scaleOperator + "1", "starts the operator again"},
 }
 
 const patchPXC = "{kubectl} patch pxc {resource} --type merge -p "

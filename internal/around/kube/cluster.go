@@ -32,6 +32,7 @@ type Cluster struct {
 	mu       sync.Mutex
 	names    []string // of the pods that exist or should
 	seen     model.Pods
+	around   surroundings
 	forwards map[string]*forward // by address
 	kills    map[string]*kill    // by pod
 	lookups  int                 // of events, in flight
@@ -102,6 +103,7 @@ func newCluster(ctx context.Context, k *kubectl, w *workload) *Cluster {
 func (c *Cluster) begin(ctx context.Context) error {
 	var reading sync.WaitGroup
 	reading.Go(func() { c.beginOwner(ctx) })
+	reading.Go(func() { c.lookAround(ctx) })
 	err := c.pods.list(ctx)
 	reading.Wait()
 	if err != nil {
@@ -111,6 +113,7 @@ func (c *Cluster) begin(ctx context.Context) error {
 		return &Error{Failed, fmt.Sprintf("%s/%s has no pods: its StatefulSet is scaled to 0", c.kubectl.namespace, c.name)}
 	}
 	c.spawn(func(ctx context.Context) { c.pods.follow(ctx, c.costs("changes of pods are noticed late")) })
+	c.spawn(c.keepLookingAround)
 	return nil
 }
 
@@ -207,6 +210,7 @@ func (c *Cluster) update() {
 	c.seen.Members = nil
 	for _, name := range c.names {
 		m := model.PodMember{Address: net.JoinHostPort(name, strconv.Itoa(c.port())), Pod: &model.Pod{Name: name, Gone: true}}
+		m.Pod.Refused = c.around.refusal(name)
 		if p := pods[name]; p != nil {
 			m.Pod = c.describe(p)
 			c.explainEnd(p, m.Pod.LastEnd)
@@ -214,6 +218,7 @@ func (c *Cluster) update() {
 				m.IPs = append(m.IPs, ip.IP)
 			}
 		}
+		m.Pod.Holders = c.around.holders(name)
 		m.Pod.ForcedBootstrap = c.forcedBootstrap(name, pods[name])
 		c.seen.Members = append(c.seen.Members, m)
 	}

@@ -18,15 +18,12 @@ func (c *Cluster) Manager(name string) *model.Manager {
 	if r == nil || err != nil {
 		r = &resource{} // what it said earlier proves nothing
 	}
-	isOff := func(setting *bool) bool { return setting != nil && !*setting }
 	owner, remark := "StatefulSet", ""
 	switch c.kind {
 	case model.ManagerMariaDBOperator:
 		owner, m.Record = "MariaDB", r.record(name, r.notesHold(c.lastRun(r.Status.GaleraRecovery.Bootstrap.Pod)))
-		_, m.Recovering = r.recoveringSince()
-		told := r.Spec.Suspend || isOff(r.Spec.Galera.Recovery.Enabled)
-		m.Suspended = told && !m.Recovering
-		if told && m.Recovering {
+		c.describeOperator(m, r)
+		if r.toldToRest() && m.Recovering {
 			remark = "; its recovery has begun, and neither suspend nor recovery.enabled stops that"
 		}
 	case model.ManagerPerconaOperator:
@@ -45,12 +42,12 @@ func (c *Cluster) Manager(name string) *model.Manager {
 	return m
 }
 
-// recoveringSince returns when mariadb-operator began the recovery that it is in. It clears its notes then, and at no other time.
+func isOff(setting *bool) bool { return setting != nil && !*setting }
+
+// recoveringSince returns when mariadb-operator found that a recovery is needed. It clears its notes then, and at no other time.
 func (r *resource) recoveringSince() (since time.Time, recovers bool) {
-	for _, c := range r.Status.Conditions {
-		if c.Type == "GaleraReady" && c.Status == "False" {
-			return c.LastTransitionTime, true
-		}
+	if c := conditionOf(r.Status.Conditions, "GaleraReady"); c.Status == "False" {
+		return c.LastTransitionTime, true
 	}
 	return time.Time{}, false
 }

@@ -12,10 +12,11 @@ import (
 // These types hold only the fields of the API's objects that are used here. Fields match their keys regardless of case.
 
 type metadata struct {
-	Name, UID       string
-	ResourceVersion string
-	Labels          map[string]string
-	OwnerReferences []owner
+	Name, UID         string
+	ResourceVersion   string
+	Labels            map[string]string
+	OwnerReferences   []owner
+	DeletionTimestamp time.Time
 }
 
 type owner struct{ Kind, Name string }
@@ -52,9 +53,22 @@ type pod struct {
 	Status   struct {
 		Phase, Reason                            string
 		PodIPs                                   []struct{ IP string }
-		Conditions                               []struct{ Type, Status, Reason string }
+		Conditions                               []condition
 		InitContainerStatuses, ContainerStatuses []containerStatus
 	}
+}
+
+type condition struct {
+	Type, Status, Reason string
+	LastTransitionTime   time.Time
+}
+
+// conditionOf returns the condition of a type, or an empty one.
+func conditionOf(all []condition, kind string) condition {
+	if i := slices.IndexFunc(all, func(c condition) bool { return c.Type == kind }); i >= 0 {
+		return all[i]
+	}
+	return condition{}
 }
 
 type podSpec struct {
@@ -89,9 +103,10 @@ type variable struct {
 type secretKey struct{ Name, Key string }
 
 type volume struct {
-	Name      string
-	Secret    secretFiles
-	Projected struct {
+	Name                  string
+	Secret                secretFiles
+	PersistentVolumeClaim struct{ ClaimName string }
+	Projected             struct {
 		Sources []struct{ Secret secretFiles }
 	}
 }
@@ -124,7 +139,7 @@ type containerState struct {
 }
 
 type event struct {
-	Message                                  string
+	Reason, Message                          string
 	FirstTimestamp, LastTimestamp, EventTime time.Time
 }
 
@@ -139,6 +154,7 @@ type resource struct {
 			Recovery struct {
 				Enabled                    *bool
 				ForceClusterBootstrapInPod string
+				ClusterHealthyTimeout      string
 			}
 		}
 		PXC struct {
@@ -148,10 +164,8 @@ type resource struct {
 		}
 	}
 	Status struct {
-		Conditions []struct {
-			Type, Status       string
-			LastTransitionTime time.Time
-		}
+		Conditions     []condition
+		CurrentPrimary string
 		GaleraRecovery struct {
 			PodsRestarted    bool
 			State, Recovered map[string]*position // by pod

@@ -26,6 +26,7 @@ func (w *workload) server(p *pod) (spec container, status containerStatus) {
 func (w *workload) describe(p *pod) *model.Pod {
 	spec, status := w.server(p)
 	out := &model.Pod{Name: p.Metadata.Name, Restarts: status.RestartCount, MemoryLimit: quantity(spec.Resources.Limits.Memory)}
+	out.Deleted = !p.Metadata.DeletionTimestamp.IsZero()
 	out.Probe, out.ProbeLimit = killingProbe(&spec)
 	if status.State.Running != nil {
 		out.Started = status.State.Running.StartedAt
@@ -42,10 +43,8 @@ func (w *workload) describe(p *pod) *model.Pod {
 
 // whyWaiting returns why the server's container does not run, as kubectl get pods would.
 func whyWaiting(p *pod, state *containerState) string {
-	for _, c := range p.Status.Conditions {
-		if c.Type == "PodScheduled" && c.Status == "False" && c.Reason != "" {
-			return c.Reason
-		}
+	if c := conditionOf(p.Status.Conditions, "PodScheduled"); c.Status == "False" && c.Reason != "" {
+		return c.Reason
 	}
 	for _, init := range p.Status.InitContainerStatuses {
 		if waiting := init.State.Waiting; waiting != nil && waiting.Reason != "PodInitializing" {

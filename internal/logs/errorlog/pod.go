@@ -28,7 +28,7 @@ const (
 func (h *Host) PodOutage(node string, pod *model.Pod, others map[string]*Host, member, now time.Time) model.Outage {
 	h = h.inPod(pod)
 	if id := whyNoContainer(pod); id != "" {
-		o := model.Outage{State: model.OutageEnded, Witness: node, File: podFile, Line: cmp.Or(pod.Waiting, "deleted")}
+		o := model.Outage{State: model.OutageEnded, Witness: node, File: podFile, Line: cmp.Or(pod.Waiting, pod.Refused, "deleted")}
 		setCause(&o, CauseByID(id))
 		return o
 	}
@@ -77,6 +77,8 @@ func (h *Host) inPod(pod *model.Pod) *Host {
 // whyNoContainer returns the cause if Kubernetes does not get as far as running the server, or "".
 func whyNoContainer(pod *model.Pod) string {
 	switch {
+	case pod.Gone && pod.Refused != "":
+		return model.CausePodRefused
 	case pod.Gone:
 		return model.CausePodDeleted
 	case !pod.Started.IsZero(), pod.Waiting == "", pod.CrashLoops():

@@ -101,3 +101,15 @@ func TestWhatWrapsAServerHidesNothingAndMayFailItself(t *testing.T) {
 		}
 	}
 }
+
+func TestAServerThatAlsoListensWithoutTLSLogsAWrongVersionAtEachStart(t *testing.T) {
+	for scheme, want := range map[string]string{"tcp": "", "ssl": causeTLSOneSide} {
+		own := "(b6eebdff-9638, '" + scheme + "://0.0.0.0:4567')"
+		h := &Host{Running: true}
+		h.AddLog(startLog("11:00:00", "[Note] WSREP: "+own+" listening at "+scheme+"://0.0.0.0:4567",
+			"[Note] WSREP: Failed to establish connection: wrong version number"), time.UTC)
+		if o := h.Outage("db3", nil, time.Time{}, atEleven(5)); o.Cause != want {
+			t.Errorf("%s: %+v", scheme, o)
+		}
+	}
+}

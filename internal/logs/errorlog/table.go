@@ -117,6 +117,10 @@ var causes = []Cause{
 		Cure: "Its StatefulSet makes a new one, unless it waits for another pod or is refused: kubectl describe statefulset says why.",
 	},
 	{
+		ID: model.CausePodRefused, Meaning: "Kubernetes cannot make its pod anew",
+		Cure: "Remove what the event of its StatefulSet names. The StatefulSet tries again by itself, but ever more seldom.",
+	},
+	{
 		ID: model.CauseUnschedulable, Meaning: "no Kubernetes node can take its pod",
 		Cure: "kubectl describe pod says what is lacking: memory or CPU, a node that the anti-affinity allows, or its volume.",
 	},
@@ -355,7 +359,7 @@ var causes = []Cause{
 		Traces: anywhere("certificate expired", "certificate has expired"),
 	},
 	{
-		ID: "tls-one-side", Side: AnyMember, Meaning: "perhaps only one side uses TLS for the group",
+		ID: causeTLSOneSide, Side: AnyMember, Meaning: "perhaps only one side uses TLS for the group",
 		Cure: "Set socket.ssl and its files, or pxc_encrypt_cluster_traffic, the same on all nodes.",
 		Rivals: []model.Rival{
 			{Cause: "a scanner or a health check reached port 4567", Check: "the sender's address is no node's"},

@@ -167,6 +167,8 @@ func Rights() []Right {
 		{"pxc.percona.com", []string{"perconaxtradbclusters"}, follow[1:]},
 		{"k8s.mariadb.com", []string{"backups", "physicalbackups"}, []string{"list"}},
 		{"batch", []string{"cronjobs"}, []string{"get"}},
+		{"batch", []string{"jobs"}, []string{"list"}},
+		{"snapshot.storage.k8s.io", []string{"volumesnapshots"}, []string{"list"}},
 		{"pxc.percona.com", []string{"perconaxtradbclusterbackups"}, []string{"list"}},
 	}
 }

@@ -1,0 +1,87 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
+)
+
+// podDown handles pods that cannot be read, beside a Primary Component. Mostly no container runs in them: Kubernetes says
+// why, and the diagnosis has put that together with the logs.
+func podDown(w *world) *steps.Move {
+	if len(w.primaries) != 1 {
+		return nil
+	}
+	var wait *steps.Move
+	for _, n := range w.inState(unread, unreadable) {
+		if n.Pod == nil {
+			continue
+		}
+		if m := w.podFault(n); m != nil {
+			return m
+		}
+		if w.divergence(n) != "" && !n.Pod.Gone && playbook.Applies(n.Manager) {
+			return w.handOver(&steps.Move{Found: w.rows([]*node{n})}, n, playbook.Rebuild)
+		}
+		if wait == nil && (n.Pod.Started.IsZero() || n.Pod.Deleted || n.reading == nil || w.At.Sub(n.Pod.Started) < readingTTL) {
+			wait = &steps.Move{
+				Kind: steps.Watch, Code: "pod-starts", Node: n.ID, Title: "Waiting for Kubernetes to start " + n.Name,
+				Found: w.rows([]*node{n}), Means: "The cluster runs without it. Nothing is known that would keep it from coming back.",
+			}
+			wait.Offer(playbook.Start, n.Node)
+		}
+	}
+	return wait
+}
+
+// podFault returns what check says of a pod that does not come back by itself, or nil.
+func (w *world) podFault(n *node) *steps.Move {
+	f, o := w.finding("silent", n.ID), w.OutageOf(n.ID)
+	if n.Pod == nil || f == nil || !o.Explained() || judge.PassesByItself(o) {
+		return nil
+	}
+	if o.Rivals != nil && !n.Pod.Started.IsZero() { // this start may disprove it
+		return nil
+	}
+	m := &steps.Move{
+		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Name: f.Title, Title: "Mend what keeps " + n.Name + " from coming back",
+		Found: f.Evidence, Means: "Kubernetes tries again and again, and waiting will not help.", Will: f.Do,
+	}
+	if o.Cause == model.CausePodRefused {
+		m.Tell(playbook.Start, n.Node)
+	} else {
+		m.Offer(playbook.Start, n.Node)
+	}
+	if !n.Pod.Gone {
+		m.Offer(playbook.Rebuild, n.Node)
+	}
+	return m
+}
+
+// idle reports whether a manager does nothing until somebody lets it.
+func idle(m *model.Manager) bool { return m.Suspended || m.Activity == model.ManagerStopped }
+
+// leadWithActivity puts first what the manager is doing, and then whether to wait for it.
+func (b *ballot) leadWithActivity(m *steps.Move) {
+	manager := b.manager.Manager
+	if manager.Activity == "" {
+		return
+	}
+	m.Name = manager.Doing
+	works := manager.Activity == model.ManagerRecovering || manager.Activity == model.ManagerWaiting
+	needed := func(c steps.ManualCommand) bool { return !c.Optional }
+	switch {
+	case m.Code == codeUndecided && len(b.unknown) > 0 && works:
+		m.Title, m.Question, m.ByHand = "Wait for "+b.who()+": it finds the positions itself", nil, nil
+		m.Will = []string{"once every position is known, the nodes are compared here"}
+	case m.Code == codeUndecided && idle(manager):
+		m.Title, m.Question, m.ByHand = "Nothing happens until you give control back to "+b.who(), nil, nil
+		m.Will = []string{"ask first who has stopped it, and why", "it then finds the positions, and they are compared here"}
+		m.Tell(playbook.Resume, b.manager.Node)
+	case m.Code == codeRight && idle(manager) && !slices.ContainsFunc(m.ByHand, needed):
+		m.Tell(playbook.Resume, b.manager.Node)
+	}
+}

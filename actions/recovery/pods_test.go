@@ -1,0 +1,63 @@
+package recovery
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
+)
+
+func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
+	held := model.Pod{Gone: true, Refused: "pvc storage-db3 is being deleted", Holders: "nightly-1"}
+	for name, c := range map[string]struct {
+		pod    model.Pod
+		outage model.Outage
+		want   string
+		tasks  []asked
+	}{
+		"deleted": {model.Pod{Gone: true}, model.Outage{State: model.OutageEnded, Cause: model.CausePodDeleted}, "pod-down watch", nil},
+		"its claim is held": {
+			held, model.Outage{State: model.OutageEnded, Cause: model.CausePodRefused}, "pod-down refused", []asked{task(playbook.Start, 3)},
+		},
+		"its disk is full": {
+			model.Pod{Waiting: "CrashLoopBackOff"}, model.Outage{State: model.OutageFailed, Cause: model.CauseSpace}, "pod-down refused", nil,
+		},
+		"no image": {
+			model.Pod{Waiting: "ImagePullBackOff"},
+			model.Outage{State: model.OutageEnded, Cause: model.CausePodWaits, Line: "ImagePullBackOff"},
+			"pod-down refused", nil,
+		},
+		"its next SST is killed too": {
+			model.Pod{Started: noon}, model.Outage{State: model.OutageRetrying, Cause: model.CauseProbeSST}, "cannot-join refused", nil,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := managedFixture(model.ManagerMariaDBOperator)
+			f.gone(3)
+			f.unreadable(3)
+			if !c.pod.Started.IsZero() {
+				f.running(3)
+			}
+			c.outage.Node, f.node(3).Pod = f.node(3).ID, &c.pod
+			f.Snapshot.Outages = []model.Outage{c.outage}
+			f.addFinding("silent", f.node(3).ID)
+			f.tells(t, c.want, c.tasks...)
+		})
+	}
+}
+
+func TestWhatTheOperatorDoesDecidesWhetherToWait(t *testing.T) {
+	for activity, tasks := range map[model.ManagerActivity][]asked{
+		model.ManagerWaiting: nil, model.ManagerRecovering: nil,
+		model.ManagerSuspended: {task(playbook.Resume, 1)}, model.ManagerStopped: {task(playbook.Resume, 1)},
+	} {
+		f := crashedUnder(model.ManagerMariaDBOperator, 10, -1, -1)
+		for _, n := range f.Snapshot.Nodes {
+			n.Manager.Activity, n.Manager.Doing, n.Manager.Suspended = activity, string(activity), activity == model.ManagerSuspended
+		}
+		m := f.tells(t, "election refused: election-undecided", tasks...)
+		if m.Name != string(activity) || m.Question != nil || len(m.ByHand) != len(tasks)+1 { // and the one that looks
+			t.Errorf("%s: %s", activity, moveText(m))
+		}
+	}
+}

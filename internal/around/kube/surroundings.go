@@ -1,0 +1,127 @@
+package kube
+
+import (
+	"context"
+	"net/url"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// The surroundings matter only in an incident, so they are not worth a process that watches each.
+const (
+	lookInTrouble = 10 * time.Second
+	lookInCalm    = 5 * time.Minute
+)
+
+// surroundings are the objects beside a cluster that can keep its pods from coming back. What may not be read is empty.
+type surroundings struct {
+	events   []*event    // of the StatefulSet
+	jobPods  []*pod      // those that have ended
+	operator *deployment // nil unless there is exactly one
+}
+
+type deployment struct {
+	Metadata struct{ Name, Namespace string }
+	Spec     struct{ Replicas int }
+	Status   struct{ ReadyReplicas int }
+}
+
+func itemsAt[T any](ctx context.Context, k *kubectl, path string, query url.Values) []*T {
+	found, err := get[list[T]](ctx, k, path+"?"+query.Encode())
+	if err != nil {
+		return nil
+	}
+	return found.Items
+}
+
+func (c *Cluster) lookAround(ctx context.Context) {
+	var found surroundings
+	var reading sync.WaitGroup
+	k := c.kubectl
+	reading.Go(func() {
+		ofSet := "involvedObject.kind=StatefulSet,involvedObject.name=" + c.set.Metadata.Name
+		found.events = itemsAt[event](ctx, k, k.path(coreGroup, "events"), url.Values{"fieldSelector": {ofSet}})
+	})
+	if c.kind == model.ManagerMariaDBOperator {
+		reading.Go(func() {
+			ended := url.Values{"labelSelector": {"job-name"}, "fieldSelector": {"status.phase!=Running,status.phase!=Pending"}}
+			found.jobPods = itemsAt[pod](ctx, k, k.path(coreGroup, "pods"), ended)
+		})
+		named := url.Values{"labelSelector": {"app.kubernetes.io/name=mariadb-operator"}}
+		if all := itemsAt[deployment](ctx, k, appsGroup+"/deployments", named); len(all) == 1 {
+			found.operator = all[0]
+		}
+	}
+	reading.Wait()
+	c.mu.Lock()
+	c.around = found
+	c.mu.Unlock()
+	c.update()
+}
+
+func (c *Cluster) keepLookingAround(ctx context.Context) {
+	for last := time.Now(); ; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(lookInTrouble):
+		}
+		if ready, _ := c.readyPods(); ready < len(c.Pods().Members) || time.Since(last) >= lookInCalm {
+			c.lookAround(ctx)
+			last = time.Now()
+		}
+	}
+}
+
+// readyPods returns how many pods pass their readiness probe, and when that has last changed for any.
+func (c *Cluster) readyPods() (ready int, changed time.Time) {
+	pods, _ := c.pods.get()
+	for _, p := range pods {
+		state := conditionOf(p.Status.Conditions, "Ready")
+		if state.Status == "True" {
+			ready++
+		}
+		if state.LastTransitionTime.After(changed) {
+			changed = state.LastTransitionTime
+		}
+	}
+	return ready, changed
+}
+
+// refusal returns why the StatefulSet's last attempt to make a pod has failed, or "".
+func (s *surroundings) refusal(pod string) string {
+	var last *event
+	for _, e := range s.events {
+		about := strings.Contains(e.Message, " Pod "+pod+" ")
+		if about && (last == nil || e.LastTimestamp.After(last.LastTimestamp) || e.supersedes(last)) {
+			last = e
+		}
+	}
+	if last == nil || last.Reason != "FailedCreate" {
+		return ""
+	}
+	_, why, _ := strings.Cut(last.Message, "failed error: ")
+	return model.Printable(why, 300)
+}
+
+// supersedes reports whether a pod was made in the same second in which an attempt failed.
+func (e *event) supersedes(other *event) bool {
+	return e.LastTimestamp.Equal(other.LastTimestamp) && e.Reason == "SuccessfulCreate"
+}
+
+// holders returns the ended pods that name the claim of a pod's data. Kubernetes does not delete it before them.
+func (s *surroundings) holders(pod string) string {
+	var names []string
+	namesClaim := func(v volume) bool { return v.PersistentVolumeClaim.ClaimName == "storage-"+pod }
+	for _, p := range s.jobPods {
+		ended := p.Status.Phase == "Succeeded" || p.Status.Phase == "Failed"
+		if ended && IsName(p.Metadata.Name) && slices.ContainsFunc(p.Spec.Volumes, namesClaim) {
+			names = append(names, p.Metadata.Name)
+		}
+	}
+	return strings.Join(names, " ")
+}
