@@ -222,6 +222,9 @@ func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, 
 		one := &gather.Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
 			return ask.Dial(ctx, to, n.Address, n.Sample.Server.SparePort)
 		}}
+		if n.Manager != nil {
+			one.Manager = n.Manager.Kind
+		}
 		if hosts.Known() {
 			one.Host = func(ctx context.Context) host.Capacity { return hosts.Capacity(ctx, n) }
 		}

@@ -109,6 +109,9 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 func (r *reader) logsToContainer(file string) bool {
 	c, _ := r.container()
 	noFile := file == "" || file == "stderr"
+	if c == nil && r.transport.InContainer() { // a pod
+		return noFile || r.isOutput(file)
+	}
 	return c != nil && (noFile || (path.IsAbs(file) && c.MountOf(file) == nil))
 }
 

@@ -36,3 +36,15 @@ func TestNoNodeIsDrainedIfAManagerKeepsAnyFromBeingRestarted(t *testing.T) {
 		}
 	}
 }
+
+func TestTheOperatorsPrimaryIsRestartedLast(t *testing.T) {
+	s := newFixture().Snapshot
+	for _, primary := range s.Nodes {
+		for _, n := range s.Nodes {
+			n.Manager = &model.Manager{Kind: model.ManagerMariaDBOperator, Primary: n == primary}
+		}
+		if order := RestartOrder(s); order[2].Name != primary.Name {
+			t.Errorf("%s is the primary: %v", primary.Name, order)
+		}
+	}
+}

@@ -112,6 +112,7 @@ func RestartOrder(s *model.Snapshot) []Member {
 			return cmp.Or(cmp.Compare(magnitude(writes[x]), magnitude(writes[y])), cmp.Compare(x, y))
 		}
 		return cmp.Or(
+			cmp.Compare(primary(a), primary(b)),
 			cmp.Compare(load(a), load(b)),
 			cmp.Compare(magnitude(float64(a.Status().ThreadsConnected.Or(0))), magnitude(float64(b.Status().ThreadsConnected.Or(0)))),
 			phrase.CompareNatural(a.Name, b.Name),
@@ -122,6 +123,14 @@ func RestartOrder(s *model.Snapshot) []Member {
 		out[i] = Member{n.Name, n.Address}
 	}
 	return out
+}
+
+// primary is 1 for the node to which a manager sends the writers, even if they are idle now.
+func primary(n *model.Node) int {
+	if n.Manager != nil && n.Manager.Primary {
+		return 1
+	}
+	return 0
 }
 
 // magnitude buckets a value by powers of two: a one-second rate is no more precise than that.

@@ -14,9 +14,10 @@ import (
 
 // Server is a server to read from.
 type Server struct {
-	Name string
-	Dial func(context.Context) (*ask.Session, error)
-	Host func(context.Context) host.Capacity // nil without host access
+	Name    string
+	Dial    func(context.Context) (*ask.Session, error)
+	Host    func(context.Context) host.Capacity // nil without host access
+	Manager model.ManagerKind                   // "" if unknown
 
 	session *ask.Session
 }

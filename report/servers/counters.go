@@ -22,6 +22,7 @@ type Server struct {
 	Accounts  []Account                      // nil: not read
 	Account   func(user, host string) string // formats an account name; nil leaves it unchanged
 	Host      *host.Capacity                 // nil: not read
+	Manager   model.ManagerKind              // "" if unknown
 	MinUptime time.Duration                  // before averages are used; 0 means an hour
 }
 
@@ -34,7 +35,15 @@ type (
 )
 
 // Run runs all checks over a server.
-func Run(s *Server, cluster bool) []model.Finding { return check.Run(Checks, s, cluster, "") }
+func Run(s *Server, cluster bool) []model.Finding {
+	found := check.Run(Checks, s, cluster, "")
+	for i := range found {
+		if do := operatorFields[s.Manager][found[i].Rule]; do != "" {
+			found[i].Do = []string{do + restartsPods}
+		}
+	}
+	return found
+}
 
 // settled reports whether the server has run long enough for its averages to mean something.
 func (s *Server) settled() bool { return s.uptime() >= cmp.Or(s.MinUptime, time.Hour) }

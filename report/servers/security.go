@@ -105,7 +105,7 @@ func accounts(is func(*Account) bool, what, do string) func(*Server) []fault {
 			if s.Account != nil {
 				name = s.Account(a.User, a.Host)
 			}
-			out = append(out, fault{Object: name, Title: name + " " + what, Do: []string{do}, Accounts: []string{account}})
+			out = append(out, fault{Object: name, Title: name + " " + what, Do: []string{cmp.Or(s.operatorsAccount(a), do)}, Accounts: []string{account}})
 		}
 		return out
 	}
