@@ -1,0 +1,219 @@
+package cli
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
+)
+
+var operatorRounds = flag.Int("operator-rounds", 10, "how many rounds are played on mariadb-operator; seeds count up from GALERATOP_SEED")
+
+// podIncident is what a round does.
+type podIncident struct {
+	victims  []string
+	crash    bool   // or else they are deleted
+	operator string // runs, restarts or is suspended
+	volume   string // of the first victim: stays, is lost, is rebuilt as printed, or is full
+	backup   bool
+}
+
+func drawPodIncident(seed uint64) podIncident {
+	random := rand.New(rand.NewPCG(seed, 0))
+	pick := func(from ...string) string { return from[random.IntN(len(from))] }
+	pods := slices.Clone(operatorPods)
+	random.Shuffle(len(pods), func(i, j int) { pods[i], pods[j] = pods[j], pods[i] })
+	return podIncident{
+		victims: pods[:1+random.IntN(3)], crash: random.IntN(2) == 0, backup: random.IntN(2) == 0,
+		operator: pick("runs", "runs", "restarts", "is suspended"), volume: pick("stays", "stays", "stays", "is lost", "is rebuilt", "is full"),
+	}
+}
+
+// trueCauses are the reasons why a pod may be down in the incident. Pods that find no Primary Component end or are
+// killed, and the operator deletes them.
+func (i *podIncident) trueCauses() []string {
+	all := []string{
+		"", model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CausePodDeleted, model.CausePodWaits,
+		model.CauseProbe, model.CauseProbeNonPrimary, model.CauseProbeSST, model.CauseExited, errorlog.CauseKilled,
+	}
+	if i.crash {
+		all = append(all, errorlog.CauseCrashed)
+	}
+	switch i.volume {
+	case "is full":
+		all = append(all, model.CauseSpace)
+	case "is lost", "is rebuilt":
+		all = append(all, model.CausePodRefused)
+	}
+	return all
+}
+
+// podRound is one incident, and somebody who does what galeratop prints.
+type podRound struct {
+	operatorSite
+	podIncident
+	backedUp time.Time
+	full     bool
+	story    []string
+}
+
+func (r *podRound) note(format string, args ...any) {
+	line := fmt.Sprintf(format, args...)
+	if !slices.Contains(r.story, line) {
+		r.story = append(r.story, line)
+		r.Log(time.Now().Format(time.TimeOnly), line)
+	}
+}
+
+func (r *podRound) run(line string) {
+	out, err := exec.CommandContext(r.Context(), "sh", "-c", line).CombinedOutput()
+	r.note("$ %s", line)
+	if err != nil && !strings.Contains(line, " describe ") { // what it describes may have gone meanwhile
+		r.Errorf("WRONG: a printed command fails: %s: %v: %s", line, err, out)
+	}
+}
+
+func (r *podRound) check() *model.Snapshot {
+	got := command(r.T, "check", "--format=json", "--kube", r.namespace+"/db")
+	s, err := model.ReadSnapshot([]byte(got.out))
+	if err != nil {
+		r.Fatalf("check: %v: %+v", err, got)
+	}
+	r.note("check %d: %s", got.code, s.Headline.Text)
+	for _, o := range s.Outages {
+		if o.Rivals == nil && o.State != model.OutageRestarted && !slices.Contains(r.trueCauses(), o.Cause) {
+			r.Errorf("WRONG: a false cause is shown: %+v", o)
+		}
+	}
+	if b := s.Backups; b != nil && b.Last != nil && !r.backedUp.IsZero() && !b.Last.Ended.Equal(r.backedUp) {
+		r.note("backup: %+v", b.Last)
+		if b.Last.Ended.After(r.backedUp.Add(2 * time.Second)) {
+			r.Errorf("WRONG: the backup ended at %v, not at %v", r.backedUp, b.Last.Ended)
+		}
+	}
+	return s
+}
+
+func (r *podRound) stage() {
+	if r.backup {
+		r.backedUp = r.backUp()
+	}
+	first := r.victims[0]
+	if r.operator == "is suspended" {
+		r.kubectl("patch", "mariadb", "db", "--type=merge", "-p", `{"spec": {"suspend": true}}`)
+	}
+	others := r.victims
+	switch r.volume {
+	case "is full":
+		r.full = r.fill(first)
+		r.note("the volume is small enough to be filled: %t", r.full)
+	case "is lost":
+		r.kubectl("delete", "pvc", "storage-"+first, "--wait=false")
+		r.kubectl("delete", "pod", first, "--wait=false")
+		others = others[1:]
+	case "is rebuilt":
+		s := r.check()
+		for _, c := range playbook.Commands(playbook.Rebuild, s.Nodes[slices.Index(operatorPods, first)]) {
+			r.run(c.Line)
+		}
+		others = others[1:]
+	}
+	var all sync.WaitGroup
+	for _, pod := range others {
+		if r.crash { // the first process of a container gets only the signals that it handles
+			all.Go(func() { _, _ = r.shell(pod, "kill -s SEGV 1") })
+		} else {
+			r.kubectl("delete", "pod", pod, "--wait=false")
+		}
+	}
+	all.Wait()
+	if r.operator == "restarts" {
+		time.Sleep(40 * time.Second) // a recovery has then begun, if one is needed
+		r.kubectl("delete", "pod", "--all-namespaces", "-l", "app.kubernetes.io/name=mariadb-operator", "--wait=false")
+	}
+}
+
+// obey looks once, and does what is printed. It reports whether recover says that all is done.
+func (r *podRound) obey() bool {
+	s := r.check()
+	isFull := func(o model.Outage) bool { return o.Cause == model.CauseSpace }
+	if r.full && (len(s.FullDisks) > 0 || slices.ContainsFunc(s.Outages, isFull)) {
+		r.note("room is made")
+		r.makeRoom(r.victims[0])
+		r.full = false
+	}
+	got := command(r.T, "recover", "--dry-run", "--json", "--kube", r.namespace+"/db")
+	var m walkthrough.MoveJSON
+	if err := json.Unmarshal([]byte(got.out), &m); err != nil {
+		r.Fatalf("recover: %v: %+v", err, got)
+	}
+	r.note("recover %d, %s: %s: %s", got.code, m.Situation, m.Name, m.Title)
+	if got.code == exitAsk && strings.Contains(got.out, " is dead") {
+		r.Errorf("WRONG: it asks to declare a pod lost: %s", got.out)
+	}
+	for _, c := range m.ByHand {
+		if !c.Optional {
+			r.run(c.Line)
+		}
+	}
+	return got.code == exitOK
+}
+
+func (r *podRound) play() {
+	r.Setenv("XDG_STATE_HOME", r.TempDir())
+	endWrites := r.write()
+	defer endWrites()
+	time.Sleep(3 * time.Second)
+	r.stage()
+	healed := r.within(10*time.Minute, func() bool { return r.obey() && r.healthy() })
+	confirmed := endWrites()
+	if !healed {
+		r.Fatalf("WRONG: a dead end:\n%s", r.kubectl("get", "pods,pvc,mariadb"))
+	}
+	if r.volume == "is lost" || r.volume == "is rebuilt" {
+		delete(confirmed, r.victims[0]) // the others may have ended before they had applied its last rows
+	}
+	for _, pod := range operatorPods {
+		has := strings.Fields(r.sql(pod, "SET wsrep_sync_wait = 1; SELECT id FROM shop.orders"))
+		for through, rows := range confirmed {
+			if lost := slices.DeleteFunc(slices.Clone(rows), func(id string) bool { return slices.Contains(has, id) }); len(lost) > 0 {
+				r.Errorf("WRONG: %s lacks %d of the %d rows that %s has confirmed", pod, len(lost), len(rows), through)
+			}
+		}
+	}
+	if r.full {
+		r.makeRoom(r.victims[0])
+	}
+	r.kubectl("delete", "physicalbackups", "--all", "--cascade=foreground")
+	r.kubectl("delete", "pvc", "nightly", "--ignore-not-found", "--wait=false")
+}
+
+func TestUnderMariaDBOperatorWhoeverObeysHealsTheCluster(t *testing.T) {
+	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
+	firstSeed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
+	site := newOperatorSite(t)
+	for seed := firstSeed; seed < firstSeed+uint64(*operatorRounds); seed++ {
+		if !site.healthy() {
+			site.kubectl("delete", "namespace", site.namespace, "--wait=false")
+			site = newOperatorSite(t)
+		}
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
+			r := &podRound{operatorSite: operatorSite{t, site.namespace}, podIncident: drawPodIncident(seed)}
+			r.note("%+v", r.podIncident)
+			r.play()
+		})
+	}
+}
