@@ -36,6 +36,7 @@ const (
 	CauseSpace   = "space"
 	CauseStopped = "stopped"
 	CauseAlone   = "alone"
+	CauseNotLast = "not-last"
 
 	CauseOOM             = "oom-kill"
 	CauseUnresolved      = "unresolved"

@@ -48,13 +48,16 @@ func (w *world) podFault(n *node) *steps.Move {
 	}
 	m := &steps.Move{
 		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Name: f.Title, Title: "Mend what keeps " + n.Name + " from coming back",
-		Found: f.Evidence, Means: "Kubernetes tries again and again, and waiting will not help.", Will: f.Do,
+		Found: f.Evidence, Means: "Kubernetes tries again and again, but each try fails in the same way.",
+		Will: f.Do[:min(len(f.Do), 1)], // the cure
 	}
-	if o.Cause == model.CausePodRefused {
+	switch o.Cause {
+	case model.CausePodRefused:
 		m.Tell(playbook.Start, n.Node)
-	} else {
-		m.Offer(playbook.Start, n.Node)
+	case model.CauseNotLast:
+		m.Tell(playbook.Rejoin, n.Node)
 	}
+	m.Offer(playbook.Start, n.Node)
 	if !n.Pod.Gone {
 		m.Offer(playbook.Rebuild, n.Node)
 	}

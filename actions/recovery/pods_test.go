@@ -22,6 +22,12 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 		"its disk is full": {
 			model.Pod{Waiting: "CrashLoopBackOff"}, model.Outage{State: model.OutageFailed, Cause: model.CauseSpace}, "pod-down refused", nil,
 		},
+		"it is still told to bootstrap": {
+			model.Pod{Waiting: "CrashLoopBackOff"},
+			model.Outage{State: model.OutageFailed, Cause: model.CauseNotLast},
+			"pod-down refused",
+			[]asked{task(playbook.Rejoin, 3)},
+		},
 		"no image": {
 			model.Pod{Waiting: "ImagePullBackOff"},
 			model.Outage{State: model.OutageEnded, Cause: model.CausePodWaits, Line: "ImagePullBackOff"},

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -169,7 +170,11 @@ func podCure(v *rule.View, n *model.Node, o *model.Outage) string {
 			"Delete the pod " + n.Pod.Name + " first, since only a new one gets the setting."
 	case o.Cause == model.CausePodRefused && n.Pod.Holders != "":
 		return "Delete the finished pods that hold the claim: " + n.Pod.Holders + ". The backups that they have made stay."
-	case o.Cause == model.CauseSpace && n.Manager != nil && n.Manager.Kind == model.ManagerMariaDBOperator:
+	case n.Manager == nil || n.Manager.Kind != model.ManagerMariaDBOperator:
+	case o.Cause == model.CauseNotLast && v.AnyPrimary():
+		return "The operator takes back its order to bootstrap only when all pods are ready, and this one cannot start with it. " +
+			"To remove it: " + playbook.Line(playbook.Rejoin, n)
+	case o.Cause == model.CauseSpace:
 		return "Raise spec.storage.size in the MariaDB resource; its StorageClass must allow that. An SST needs room for all the data."
 	}
 	return ""
@@ -234,8 +239,8 @@ func startAdvice(v *rule.View, n *model.Node) []string {
 	switch {
 	case n.Pod == nil:
 		return []string{"Start it normally, never as a bootstrap. If it died during an SST, use galeratop recover."}
-	case n.Pod.Gone && !judge.PassesByItself(v.OutageOf(n.ID)):
-		return nil
+	case !judge.PassesByItself(v.OutageOf(n.ID)):
+		return []string{"Do not force a bootstrap: the cluster is running."}
 	}
 	return []string{"Kubernetes starts it again by itself. Do not force a bootstrap: the cluster is running."}
 }

@@ -22,6 +22,7 @@ const (
 	Unforce                // take back what Force has left behind
 	Suspend                // have it leave the servers alone
 	Resume                 // give control back
+	Rejoin                 // have a node that the manager keeps bootstrapping join the others instead
 	wake                   // run it again on a host where it does not
 	lookForPod             // show why a pod is not made
 	makePod                // have a pod made that was refused
@@ -120,6 +121,9 @@ func placeholders(n *model.Node, all []*model.Node) *strings.Replacer {
 	members, volumes := make([]string, len(all)), make([]string, len(all))
 	for i, o := range all {
 		members[i], volumes[i] = member(o.Manager), volumePrefixes[m.Kind]+member(o.Manager)
+		if m.Kind == model.ManagerMariaDBOperator { // with an order to bootstrap left in it, the empty pod would found a cluster
+			volumes[i] += " galera-" + members[i]
+		}
 	}
 	kubectl, helm := "kubectl", "helm"
 	if m.Context != "" {

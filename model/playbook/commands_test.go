@@ -46,6 +46,13 @@ func TestAContextIsQuoted(t *testing.T) {
 	}
 }
 
+func TestARebuildLeavesNoOrderToBootstrapBehind(t *testing.T) {
+	n := &model.Node{Manager: &model.Manager{Kind: model.ManagerMariaDBOperator, Member: "db-0", Namespace: "shop"}}
+	if line := Line(Rebuild, n); !strings.Contains(line, " storage-db-0 galera-db-0 ") {
+		t.Error(line)
+	}
+}
+
 func TestARebuildFirstFreesTheClaim(t *testing.T) {
 	m := &model.Manager{Kind: model.ManagerMariaDBOperator, Member: "db-0", Namespace: "shop"}
 	free := Commands(Rebuild, &model.Node{Manager: m, Pod: &model.Pod{}})

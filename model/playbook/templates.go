@@ -45,7 +45,7 @@ var pods = []template{
 	{Restart, "{kubectl} delete pod {member}", "a new pod takes its place, with the same data"},
 	{Rebuild, freeClaims, whyFreeClaims},
 	{
-		Rebuild, "{kubectl} delete pvc {volumes} --wait=false && {kubectl} delete pod {members}",
+		Rebuild, "{kubectl} delete pvc {volumes} --ignore-not-found --wait=false && {kubectl} delete pod {members}",
 		"DELETES THEIR DATA: dump first what only they have. Only when all pods reach each other; new ones then get an SST",
 	},
 }
@@ -61,6 +61,10 @@ var mariadbOperator = []template{
 	{
 		Unforce, patchMariaDB + `'{"spec":{"galera":{"recovery":{"forceClusterBootstrapInPod":null}}}}'`,
 		"once all are Synced; or else every later recovery starts from {node}, whatever its data",
+	},
+	{
+		Rejoin, "{kubectl} delete pvc galera-{member} --wait=false && {kubectl} delete pod {member}",
+		"that claim has only Galera's settings, and the operator's order to bootstrap; the data stays",
 	},
 	{Suspend, patchMariaDB + `'{"spec":{"suspend":true}}'`, "the operator then recovers nothing; the probes still restart servers"},
 	{Resume, patchMariaDB + `'{"spec":{"suspend":false,"galera":{"recovery":{"enabled":true}}}}'`, "gives control back"},

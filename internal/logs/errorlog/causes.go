@@ -80,7 +80,7 @@ const (
 	CauseAlone    = model.CauseAlone
 	CauseFiles    = model.CauseFiles
 	CauseProgram  = model.CauseProgram
-	CauseNotLast  = "not-last"
+	CauseNotLast  = model.CauseNotLast
 	CauseAhead    = "ahead"
 	CauseOutvoted = "outvoted"
 	CauseConflict = "conflicting-primaries"
