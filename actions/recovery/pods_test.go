@@ -40,9 +40,8 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := managedFixture(model.ManagerMariaDBOperator)
 			f.gone(3)
-			f.unreadable(3)
-			if !c.pod.Started.IsZero() {
-				f.running(3)
+			if c.pod.Started.IsZero() { // the host of a joiner is not read
+				f.unreadable(3)
 			}
 			c.outage.Node, f.node(3).Pod = f.node(3).ID, &c.pod
 			f.Snapshot.Outages = []model.Outage{c.outage}

@@ -106,12 +106,16 @@ func cannotJoin(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	founded := apart.Founded(w.Snapshot, w.Logs) != nil // what a joiner is about to lose then matters more
-	for _, n := range w.inState(isJoining, unresponsive) {
-		if m := w.podFault(n); m != nil {
-			return m
+	for _, n := range w.members {
+		if runs := n.Pod != nil && !n.Pod.Started.IsZero(); runs && w.podFault(n) != nil {
+			return w.podFault(n)
 		}
-		if founded || (n.Pod != nil && !n.Up()) {
+	}
+	if apart.Founded(w.Snapshot, w.Logs) != nil { // what a joiner is about to lose then matters more
+		return nil
+	}
+	for _, n := range w.inState(isJoining, unresponsive) {
+		if n.Pod != nil && !n.Up() {
 			continue
 		}
 		o := w.OutageOf(n.ID)
