@@ -48,7 +48,8 @@ func (i *podIncident) trueCauses() []string {
 	all := []string{
 		"", model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CausePodDeleted, model.CausePodWaits,
 		model.CauseProbe, model.CauseProbeNonPrimary, model.CauseProbeSST, model.CauseExited, errorlog.CauseKilled,
-		model.CauseNotLast, // the pod that it has bootstrapped is killed before the others are ready
+		model.CauseSameUUID, // a pod is back before the others have forgotten it
+		model.CauseNotLast,  // the pod that it has bootstrapped is killed before the others are ready
 	}
 	if i.crash {
 		all = append(all, errorlog.CauseCrashed)

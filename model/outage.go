@@ -30,13 +30,14 @@ type Outage struct {
 
 // The causes of an outage that rules tell apart.
 const (
-	CauseOptions = "options"
-	CauseProgram = "sst-program"
-	CauseFiles   = "file-error"
-	CauseSpace   = "space"
-	CauseStopped = "stopped"
-	CauseAlone   = "alone"
-	CauseNotLast = "not-last"
+	CauseOptions  = "options"
+	CauseProgram  = "sst-program"
+	CauseFiles    = "file-error"
+	CauseSpace    = "space"
+	CauseStopped  = "stopped"
+	CauseAlone    = "alone"
+	CauseNotLast  = "not-last"
+	CauseSameUUID = "same-uuid"
 
 	CauseOOM             = "oom-kill"
 	CauseUnresolved      = "unresolved"

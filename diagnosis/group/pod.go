@@ -37,7 +37,7 @@ func podRestarted(v *rule.View, n *model.Node) *model.Finding {
 		Title: outageTitle(n, o), Since: n.Pod.LastEnd.At, Evidence: outageEvidence(v, n, o), Do: []string{cureOf(v, n, o)},
 		Why: "It runs again, but its clients lost their connections, and what ended it may do so again. This is shown for an hour.",
 	}
-	if slices.Contains([]string{model.CauseStopped, model.CauseAlone, model.CauseUnresolved}, o.Cause) {
+	if slices.Contains([]string{model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CauseSameUUID}, o.Cause) {
 		f.Level, f.Do = model.LevelNotice, []string{"Nothing, unless it happens again."}
 	}
 	return f

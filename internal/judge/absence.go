@@ -27,6 +27,7 @@ func CalledDown(s *model.Snapshot, n *model.Node) bool {
 // passing are the ends of a server that say nothing against its next start.
 var passing = []string{
 	model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CausePodDeleted, model.CauseProbeNonPrimary,
+	model.CauseSameUUID, // the server removes the file that has it
 }
 
 // PassesByItself reports whether Kubernetes may well end a pod's outage alone. A server that has ended for another

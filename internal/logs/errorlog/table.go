@@ -410,7 +410,7 @@ var causes = []Cause{
 		Traces: anywhere("conflicting prims"),
 	},
 	{
-		ID: "same-uuid", Meaning: "a member has the same UUID",
+		ID: model.CauseSameUUID, Meaning: "a member has the same UUID",
 		Cure: "If its data directory is a copy of a member's, remove gvwstate.dat from it. " +
 			"If not, the group still remembers its last run: start it again in a minute.",
 		Traces: anywhere("same UUID already exists"),
