@@ -33,6 +33,6 @@ func (s *Server) operatorsAccount(a *Account) string {
 	if a.Host != "%" || a.NoPassword || !slices.Contains(operatorUsers[s.Manager], a.User) {
 		return ""
 	}
-	return "Leave it as it is: " + s.Manager.Name() + " needs it, from pods whose addresses change. " +
+	return "Leave it as it is: " + s.Manager.Name() + " logs in with it, and pods that fail its checks are killed. " +
 		"Use a NetworkPolicy to limit who reaches the servers."
 }
