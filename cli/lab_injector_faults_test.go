@@ -118,7 +118,7 @@ var otherFaults = []fault{
 	{
 		name: "large write-sets flood", causes: claims(model.CauseLarge, "huge-transaction"), spreads: true,
 		effects: append(claims(model.CauseRedo), busy...),
-		inject: func(r *staging, n *cluster.Node) { r.repeat(n, 1, time.Second, "UPDATE wide SET v = v + 1") },
+		inject:  func(r *staging, n *cluster.Node) { r.repeat(n, 1, time.Second, "UPDATE wide SET v = v + 1") },
 	},
 	{
 		name: "a second writer floods", causes: claims(model.CauseWriters), place: besideWriter, spreads: true, effects: claims("deadlocks"),

@@ -173,21 +173,21 @@ func wrongPort(address string, kind model.FailureKind, err error) string {
 	return ""
 }
 
+// serverHints follow the words of a server.
+var serverHints = map[model.FailureKind]string{
+	model.FailAccess: " (check user, password and the account's host part)",
+	model.FailFull:   " (raise max_connections, or give the server an extra_port or admin_port)",
+	model.FailQuota:  " (raise the account's limit, or close unused connections)",
+	model.FailTLS:    " (the server requires TLS: use --ssl-mode=REQUIRED)",
+}
+
 func failureText(kind model.FailureKind, err error) string {
-	var e *mysql.MySQLError
+	e, answered := errors.AsType[*mysql.MySQLError](err)
 	switch {
-	case errors.As(err, &e) && kind == model.FailAccess:
-		return e.Message + " (check user, password and the account's host part)"
-	case errors.As(err, &e) && kind == model.FailFull:
-		return e.Message + " (raise max_connections, or give the server an extra_port or admin_port)"
-	case errors.As(err, &e) && kind == model.FailQuota:
-		return e.Message + " (raise the account's limit, or close unused connections)"
-	case errors.As(err, &e) && kind == model.FailTLS:
-		return e.Message + " (the server requires TLS: use --ssl-mode=REQUIRED)"
-	case errors.As(err, &e) && strings.TrimSpace(model.Printable(e.Message, 300)) == "":
+	case answered && strings.TrimSpace(model.Printable(e.Message, 300)) == "":
 		return fmt.Sprintf("error %d without a text: init_connect may change the character set, and then fail", e.Number)
-	case errors.As(err, &e):
-		return e.Message
+	case answered:
+		return e.Message + serverHints[kind]
 	case isUnsafeLogin(err):
 		return "the server asks for the password in a form that would reveal it: use an account with mysql_native_password, ed25519 or caching_sha2_password"
 	case errors.Is(err, mysql.ErrNoTLS):
