@@ -67,16 +67,24 @@ func throughManager(f model.Finding, s *model.Snapshot) model.Finding {
 	case c == cureOther, n.Exit != nil, s.Divergence(n.ID) != nil, c == cureStart && n.Up():
 		f.Do = slices.Concat([]string{only + "galeratop recover gives the commands."}, f.Do)
 	case c == cureRestart && f.Rivals != nil: // a guess gets no command for a restart
-	case c == cureStart && n.Pod != nil && n.Pod.Refused == "":
-		f.Do = append(slices.Clone(f.Do), "If it does not come back, see why: "+playbook.Line(playbook.Start, n))
-	case c == cureStart && n.Pod != nil:
-		f.Do = append(slices.Clone(f.Do), "To start "+n.Name+": "+playbook.Line(playbook.Start, n))
 	case c == cureStart:
-		f.Do = slices.Concat([]string{only + "To start " + n.Name + ": " + playbook.Line(playbook.Start, n)}, f.Do)
+		f.Do = withStart(f.Do, n, only)
 	default:
 		f.Do = slices.Concat([]string{only + "If one restarts " + n.Name + ": " + playbook.Line(playbook.Restart, n)}, f.Do)
 	}
 	return f
+}
+
+// withStart adds how a node is started. Kubernetes does that by itself, so for a pod the cure stays first.
+func withStart(do []string, n *model.Node, only string) []string {
+	line := playbook.Line(playbook.Start, n)
+	switch {
+	case n.Pod == nil:
+		return slices.Concat([]string{only + "To start " + n.Name + ": " + line}, do)
+	case n.Pod.Refused != "":
+		return append(slices.Clone(do), "To start "+n.Name+": "+line)
+	}
+	return append(slices.Clone(do), "If it does not come back, see why: "+line)
 }
 
 // withoutPrimary is the advice for a cluster that only its manager may bring back.

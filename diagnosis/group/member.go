@@ -148,13 +148,8 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Title = fmt.Sprintf("%s probably receives an SST from %s: it is a member, but its port is closed", n.Name, donor)
 		f.Why = "A joiner does not open its SQL port until the SST is complete."
 		f.Do = []string{"Wait for the transfer. If it makes no progress for a long time, read the error logs of " + n.Name + " and " + donor + "."}
-	case n.Listed && refused && n.Pod != nil:
-		describeClosedPod(n, f)
 	case n.Listed && refused:
-		f.Title = n.Name + " has its port closed, but is still a member: it has just crashed, is starting, or receives an SST"
-		f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
-		f.Do = []string{"Check on its host whether the server is running, and read its error log.", "Do not kill it until you are sure that no transfer is running."}
-		f.Do = append(f.Do, bastionAdvice(n)...) // a firewall may refuse too
+		describeClosed(n, f)
 	case n.Listed:
 		describeListed(v, n, f)
 	default:
@@ -162,6 +157,21 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 	}
 	f.Evidence = append(f.Evidence, model.Evidence{Node: names, Variable: "wsrep_incoming_addresses", Value: listing(n)})
 	return f
+}
+
+// describeClosed completes the finding for a member whose port is closed.
+func describeClosed(n *model.Node, f *model.Finding) {
+	if n.Pod != nil {
+		describeClosedPod(n, f)
+		return
+	}
+	f.Title = n.Name + " has its port closed, but is still a member: it has just crashed, is starting, or receives an SST"
+	f.Why = "The group still counts it as a member. After a crash the others take a few seconds to notice, and writes wait meanwhile."
+	f.Do = []string{
+		"Check on its host whether the server is running, and read its error log.",
+		"Do not kill it until you are sure that no transfer is running.",
+	}
+	f.Do = append(f.Do, bastionAdvice(n)...) // a firewall may refuse too
 }
 
 // describeListed completes the finding for a member that still talks to the group, or did a moment ago.

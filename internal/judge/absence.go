@@ -33,10 +33,10 @@ var passing = []string{
 // PassesByItself reports whether Kubernetes may well end a pod's outage alone. A server that has ended for another
 // reason gets one more start before that is given up.
 func PassesByItself(o *model.Outage) bool {
-	switch {
-	case o.Cause == model.CausePodRefused, o.Cause == model.CauseUnschedulable, o.Cause == model.CauseSpace:
+	switch o.Cause {
+	case model.CausePodRefused, model.CauseUnschedulable, model.CauseSpace:
 		return false
-	case o.Cause == model.CausePodWaits: // the other reasons are errors, such as ImagePullBackOff
+	case model.CausePodWaits: // the other reasons are errors, such as ImagePullBackOff
 		return slices.Contains([]string{"Pending", "ContainerCreating", "PodInitializing", "Running"}, o.Line)
 	}
 	return slices.Contains(passing, o.Cause) || o.State == model.OutageEnded

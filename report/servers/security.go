@@ -105,7 +105,8 @@ func accounts(is func(*Account) bool, what, do string) func(*Server) []fault {
 			if s.Account != nil {
 				name = s.Account(a.User, a.Host)
 			}
-			out = append(out, fault{Object: name, Title: name + " " + what, Do: []string{cmp.Or(s.operatorsAccount(a), do)}, Accounts: []string{account}})
+			advice := cmp.Or(s.operatorsAccount(a), do)
+			out = append(out, fault{Object: name, Title: name + " " + what, Do: []string{advice}, Accounts: []string{account}})
 		}
 		return out
 	}

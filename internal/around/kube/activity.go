@@ -40,25 +40,33 @@ func (r *resource) recovers() bool {
 
 // activity returns what the operator does, and the rest of a sentence that begins with its name.
 func (o *operatorView) activity() (model.ManagerActivity, string) {
-	since, _ := o.recoveringSince()
 	switch d := o.deployment; {
 	case d != nil && d.Spec.Replicas == 0:
 		return model.ManagerStopped, "does not run: its deployment is scaled to 0"
-	case o.toldToRest() && !o.recovers() && o.Spec.Suspend:
-		return model.ManagerSuspended, "is suspended by spec.suspend, so it recovers nothing"
 	case o.toldToRest() && !o.recovers():
-		return model.ManagerSuspended, "is suspended by spec.galera.recovery.enabled, so it recovers nothing"
+		setting := map[bool]string{true: "spec.suspend", false: "spec.galera.recovery.enabled"}[o.Spec.Suspend]
+		return model.ManagerSuspended, "is suspended by " + setting + ", so it recovers nothing"
 	case o.ready == len(o.pods) && !o.recovers():
 		return "", ""
 	case d != nil && d.Status.ReadyReplicas == 0:
 		return model.ManagerStuck, "has no pod that is ready, in the namespace " + model.Printable(d.Metadata.Namespace, 63)
-	case o.recovers() && o.ready == 0 && o.now.Sub(since) > stuckAfter:
-		return model.ManagerStuck, "may be stuck: it began to recover " + o.ago(since) + ", and still " + o.step()
 	case o.recovers():
-		return model.ManagerRecovering, "began to recover the cluster " + o.ago(since) + ", and " + o.step()
+		return o.duringRecovery()
 	case o.ready > 0 || conditionOf(o.Status.Conditions, "GaleraReady").Status == "":
 		return "", ""
 	}
+	return o.beforeRecovery()
+}
+
+func (o *operatorView) duringRecovery() (model.ManagerActivity, string) {
+	since, _ := o.recoveringSince()
+	if o.ready == 0 && o.now.Sub(since) > stuckAfter {
+		return model.ManagerStuck, "may be stuck: it began to recover " + o.ago(since) + ", and still " + o.step()
+	}
+	return model.ManagerRecovering, "began to recover the cluster " + o.ago(since) + ", and " + o.step()
+}
+
+func (o *operatorView) beforeRecovery() (model.ManagerActivity, string) {
 	patience, err := time.ParseDuration(o.Spec.Galera.Recovery.ClusterHealthyTimeout)
 	if err != nil {
 		patience = usualHealthyTimeout

@@ -25,6 +25,7 @@ func statusWith(ready, galera, notes string) string {
 
 func TestWhatTheOperatorDoesFollowsFromItsResource(t *testing.T) {
 	const suspend, chosen = `"spec": {"suspend": true}, `, `{"bootstrap": {"pod": "db-2", "time": "2026-12-29T04:42:31Z"}}`
+	const patient = `"spec": {"galera": {"recovery": {"clusterHealthyTimeout": "5m0s"}}}, `
 	notReady, begun := statusWith("StatefulSetNotReady", "True", "null"), statusWith("GaleraNotReady", "False", chosen)
 	for name, c := range map[string]struct {
 		resource string
@@ -36,7 +37,7 @@ func TestWhatTheOperatorDoesFollowsFromItsResource(t *testing.T) {
 		"one pod is down":           {notReady, 2, time.Hour, nil, ""},
 		"all have just failed":      {notReady, 0, 20 * time.Second, nil, model.ManagerWaiting},
 		"it does not notice":        {notReady, 0, 2 * time.Minute, nil, model.ManagerStuck},
-		"it was told to be patient": {`"spec": {"galera": {"recovery": {"clusterHealthyTimeout": "5m0s"}}}, ` + notReady, 0, 2 * time.Minute, nil, model.ManagerWaiting},
+		"it was told to be patient": {patient + notReady, 0, 2 * time.Minute, nil, model.ManagerWaiting},
 		"it recovers":               {begun, 0, 2 * time.Minute, nil, model.ManagerRecovering},
 		"it does not get on":        {begun, 0, time.Hour, nil, model.ManagerStuck},
 		"a long SST":                {begun, 1, time.Hour, nil, model.ManagerRecovering},
