@@ -144,7 +144,9 @@ func (r *podRound) stage() {
 	all.Wait()
 	if r.operator == "restarts" {
 		time.Sleep(40 * time.Second) // a recovery has then begun, if one is needed
-		r.kubectl("delete", "pod", "--all-namespaces", "-l", "app.kubernetes.io/name=mariadb-operator", "--wait=false")
+		const operator = "--selector=app.kubernetes.io/name=mariadb-operator"
+		home := r.kubectl("get", "deployments", "--all-namespaces", operator, "-o", "jsonpath={.items[0].metadata.namespace}")
+		r.kubectl("delete", "pod", "--namespace", home, operator, "--wait=false")
 	}
 }
 
