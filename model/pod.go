@@ -55,4 +55,6 @@ type PodEnd struct {
 	ExitCode  int       `json:"exit_code"`
 	OOMKilled bool      `json:"oom_killed,omitempty"`
 	KilledBy  Probe     `json:"killed_by,omitempty"` // from the pod's events, which are kept for an hour
+	// KilledBefore is when the startup probe killed the container before this one, if no probe has killed this one.
+	KilledBefore time.Time `json:"killed_before,omitzero"`
 }

@@ -3,7 +3,6 @@ package group
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 	"time"
 
@@ -37,7 +36,7 @@ func podRestarted(v *rule.View, n *model.Node) *model.Finding {
 		Title: outageTitle(n, o), Since: n.Pod.LastEnd.At, Evidence: outageEvidence(v, n, o), Do: []string{cureOf(v, n, o)},
 		Why: "It runs again, but its clients lost their connections, and what ended it may do so again. This is shown for an hour.",
 	}
-	if slices.Contains([]string{model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CauseSameUUID}, o.Cause) {
+	if judge.EndedHarmlessly(o) {
 		f.Level, f.Do = model.LevelNotice, []string{"Nothing, unless it happens again."}
 	}
 	return f
@@ -190,7 +189,7 @@ func podMeaning(n *model.Node, o *model.Outage) string {
 		return "it gets no new pod, because a finished backup's pod holds its old volume claim"
 	case o.Cause == model.CauseOOM && p.MemoryLimit.Known:
 		return "it was OOM-killed at its limit of " + phrase.Bytes(p.MemoryLimit.V)
-	case o.Cause == model.CauseProbeSST && p.LastEnd != nil:
+	case o.Cause == model.CauseProbeSST && p.LastEnd != nil && p.LastEnd.KilledBefore.IsZero():
 		return fmt.Sprintf("its %s probe killed it during its state transfer, after %s", o.Probe, phrase.Span(p.LastEnd.Lived()))
 	}
 	return o.Meaning
@@ -205,6 +204,8 @@ func podEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evi
 	rows = append(rows, rule.Reported(n, "restarts", fmt.Sprintf("%d; the last container ended %s ago, after %s",
 		p.Restarts, phrase.Span(max(v.At.Sub(p.LastEnd.At), 0)), phrase.Span(p.LastEnd.Lived()))))
 	switch {
+	case o.Probe != "" && !p.LastEnd.KilledBefore.IsZero():
+		rows = append(rows, rule.Reported(n, "the one before", "killed by its startup probe, says an event of the pod"))
 	case o.Probe != "" && p.LastEnd.KilledBy == "":
 		rows = append(rows, rule.Reported(n, "killed by", "probably its "+string(o.Probe)+" probe: no event says so, but its time was up"))
 	case o.Probe != "":

@@ -24,10 +24,10 @@ func CalledDown(s *model.Snapshot, n *model.Node) bool {
 	return Stopped(s, n) || (closed && hostUnread && !neverRead && !ReceivesData(s, n))
 }
 
-// passing are the ends of a server that say nothing against its next start.
-var passing = []string{
-	model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CausePodDeleted, model.CauseProbeNonPrimary,
-	model.CauseSameUUID, // the server removes the file that has it
+// EndedHarmlessly reports whether the end of a server in a pod is part of the routine of operators and charts.
+func EndedHarmlessly(o *model.Outage) bool {
+	// After CauseSameUUID the server removes the file that has the UUID.
+	return slices.Contains([]string{model.CauseStopped, model.CauseAlone, model.CauseUnresolved, model.CauseSameUUID}, o.Cause)
 }
 
 // PassesByItself reports whether Kubernetes may well end a pod's outage alone. A server that has ended for another
@@ -38,8 +38,10 @@ func PassesByItself(o *model.Outage) bool {
 		return false
 	case model.CausePodWaits: // the other reasons are errors, such as ImagePullBackOff
 		return slices.Contains([]string{"Pending", "ContainerCreating", "PodInitializing", "Running"}, o.Line)
+	case model.CausePodDeleted, model.CauseProbeNonPrimary:
+		return true
 	}
-	return slices.Contains(passing, o.Cause) || o.State == model.OutageEnded
+	return EndedHarmlessly(o) || o.State == model.OutageEnded
 }
 
 // ReceivesData reports whether a node is the joiner of a state transfer. Its SQL port stays closed until that is over.

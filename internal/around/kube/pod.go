@@ -85,8 +85,9 @@ func (p *probe) sparesSST() bool {
 
 // kill is what the events say of the end of one container.
 type kill struct {
-	at time.Time
-	by model.Probe
+	at     time.Time
+	by     model.Probe
+	before time.Time // see model.PodEnd.KilledBefore
 }
 
 // explainEnd adds the probe that killed a container. The events are read once for each end. The caller holds c.mu.
@@ -95,7 +96,7 @@ func (c *Cluster) explainEnd(p *pod, end *model.PodEnd) {
 		return
 	}
 	if known := c.kills[p.Metadata.Name]; known != nil && known.at.Equal(end.At) {
-		end.KilledBy = known.by
+		end.KilledBy, end.KilledBefore = known.by, known.before
 		return
 	}
 	found := &kill{at: end.At}
@@ -110,6 +111,9 @@ func (c *Cluster) explainEnd(p *pod, end *model.PodEnd) {
 		c.mu.Lock()
 		if err == nil {
 			found.by = killer(events.Items, c.container.Name, end)
+		}
+		if err == nil && found.by == "" {
+			found.before = killedBefore(events.Items, c.container.Name, end)
 		}
 		c.mu.Unlock()
 		c.update()
@@ -128,10 +132,28 @@ func killer(events []*event, container string, end *model.PodEnd) model.Probe {
 			continue
 		}
 		for _, probe := range []model.Probe{model.ProbeStartup, model.ProbeLiveness} {
-			if strings.Contains(e.Message, " "+container+" failed "+string(probe)+" probe") {
+			if e.blames(probe, container) {
 				return probe
 			}
 		}
 	}
 	return ""
+}
+
+// longestPause is the most between a kill and the next start: the time to end, and the kubelet's longest back-off.
+const longestPause = 6 * time.Minute
+
+// killedBefore returns when the startup probe has killed a container shortly before one began, or zero.
+func killedBefore(events []*event, container string, end *model.PodEnd) time.Time {
+	for _, e := range events {
+		at := cmp.Or(e.LastTimestamp, e.EventTime)
+		if pause := end.Started.Sub(at); pause >= 0 && pause < longestPause && e.blames(model.ProbeStartup, container) {
+			return at
+		}
+	}
+	return time.Time{}
+}
+
+func (e *event) blames(probe model.Probe, container string) bool {
+	return strings.Contains(e.Message, " "+container+" failed "+string(probe)+" probe")
 }

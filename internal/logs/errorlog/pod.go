@@ -38,6 +38,9 @@ func (h *Host) PodOutage(node string, pod *model.Pod, others map[string]*Host, m
 	}
 	last, failed := h.lastEnd(node, pod, others)
 	run, lived := h.LastRun(), pod.LastEnd.Lived()
+	if last.Probe != "" && pod.LastEnd.KilledBy == "" {
+		lived = max(lived, pod.ProbeLimit) // the start that it killed may be the one before
+	}
 	joinedSince := run != nil && run.Joined && run.Start.At.After(pod.LastEnd.At)
 	switch {
 	case pod.Started.IsZero() && failed:
@@ -110,6 +113,11 @@ func (h *Host) lastEnd(node string, pod *model.Pod, others map[string]*Host) (o 
 		id = CauseOOM
 	case probe != "" && !precedesProbe(r, end):
 		id = whyProbed(run)
+	case r.is(model.CauseSameUUID) && !end.KilledBefore.IsZero(): // the group still remembered the killed server
+		o.Probe, id = model.ProbeStartup, model.CauseProbe
+		if o.Donor = donorBefore(node, end.KilledBefore, pod.ProbeLimit, others); o.Donor != "" {
+			id = model.CauseProbeSST
+		}
 	case r.Found() && !r.is(CauseKilled):
 		h.quote(&o, node, r, others)
 		return o, failed
@@ -119,6 +127,20 @@ func (h *Host) lastEnd(node string, pod *model.Pod, others map[string]*Host) (o 
 	setCause(&o, CauseByID(id))
 	o.Witness, o.File, o.Line = node, podFile, "exit code "+strconv.Itoa(end.ExitCode)
 	return o, failed
+}
+
+// donorBefore returns the donor that a node got in the time before it was killed, or "". Kubernetes no longer has the
+// node's own log of that.
+func donorBefore(node string, killed time.Time, limit time.Duration, others map[string]*Host) string {
+	for _, other := range others {
+		for _, e := range slices.Backward(other.events) {
+			age := killed.Sub(e.At)
+			if e.Kind == Requested && e.Transfer.Joiner.Name == node && age >= 0 && age <= limit+probeEarly {
+				return e.Transfer.Donor.Name
+			}
+		}
+	}
+	return ""
 }
 
 // runOf returns the last run that a container has logged, or nil.

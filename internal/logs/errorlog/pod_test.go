@@ -69,6 +69,27 @@ func TestThePodSaysWhoEndedAContainerAndTheLogWhatItWasDoing(t *testing.T) {
 	}
 }
 
+func TestAStartThatTheGroupRefusesDoesNotHideTheKillBeforeIt(t *testing.T) {
+	const request = "[Note] WSREP: Member 1.0 (db3) requested state transfer from '*any*'. Selected 0.0 (db1)(SYNCED) as donor."
+	donor, refused := &Host{}, &Host{}
+	donor.AddLog(logLinesAt("11:00:05", request), time.UTC)
+	refused.AddLog(startLog("11:01:00", "[ERROR] WSREP: A node with the same UUID already exists in the cluster", "[ERROR] Aborting"), time.UTC)
+	for want, c := range map[string]struct {
+		killed time.Time
+		others map[string]*Host
+	}{
+		model.CauseProbeSST: {atEleven(50), map[string]*Host{"db1": donor}},
+		model.CauseProbe:    {killed: atEleven(50)},
+		model.CauseSameUUID: {others: map[string]*Host{"db1": donor}},
+	} {
+		end := &model.PodEnd{Started: atEleven(60), At: atEleven(62), ExitCode: 1, KilledBefore: c.killed}
+		pod := &model.Pod{LastEnd: end, Started: atEleven(80), Probe: model.ProbeStartup, ProbeLimit: 50 * time.Second}
+		if o := refused.PodOutage("db3", pod, c.others, time.Time{}, atEleven(100)); o.Cause != want || o.State != model.OutageRetrying {
+			t.Errorf("%s: %+v", want, o)
+		}
+	}
+}
+
 func TestWhatWrapsAServerHidesNothingAndMayFailItself(t *testing.T) {
 	const (
 		bitnami  = "\x1b[38;5;6mmariadb \x1b[38;5;5m11:00:00.10 \x1b[0m\x1b[38;5;2mINFO \x1b[0m ==> ** Starting MariaDB setup **\n"
