@@ -195,7 +195,7 @@ func (w *world) compareForManager() *steps.Move {
 	b.leadWithActivity(m)
 	m.Found = append(m.Found, w.managerRows(w.members)...)
 	m.Offer(playbook.Look, b.manager.Node)
-	if manager := b.manager.Manager; manager.Activity != "" && m.Code != codeWrong && m.Question == nil {
+	if doing := b.manager.Manager.Activity; doing != "" && doing != model.ManagerStuck && m.Code != codeWrong && m.Question == nil {
 		return m // it is known what it does, and there is no reason to interfere
 	}
 	if !b.manager.Manager.Suspended {

@@ -138,7 +138,7 @@ func fillDataDir(m *steps.Move, n *node) {
 // remind adds to the last step that a suspended manager should get control back.
 func (w *world) remind(m *steps.Move) {
 	if i := slices.IndexFunc(w.members, func(n *node) bool { return playbook.Applies(n.Manager) && idle(n.Manager) }); i >= 0 {
-		m.Title += "; " + w.members[i].Manager.Kind.Name() + " is still suspended"
+		m.Title += "; " + w.members[i].Manager.Kind.Name() + " does nothing until you give control back"
 		m.Tell(playbook.Resume, w.members[i].Node)
 	}
 }

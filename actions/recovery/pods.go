@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
@@ -20,16 +21,20 @@ func podDown(w *world) *steps.Move {
 		if n.Pod == nil {
 			continue
 		}
-		if m := w.podFault(n); m != nil {
-			return m
-		}
+		// Mending a fault lets the pod join, so first comes what it would lose by that.
 		if w.divergence(n) != "" && !n.Pod.Gone && playbook.Applies(n.Manager) {
 			return w.handOver(&steps.Move{Found: w.rows([]*node{n})}, n, playbook.Rebuild)
+		}
+		if m := w.podFault(n); m != nil {
+			return m
 		}
 		if wait == nil && (n.Pod.Started.IsZero() || n.Pod.Deleted || n.reading == nil || w.At.Sub(n.Pod.Started) < readingTTL) {
 			wait = &steps.Move{
 				Kind: steps.Watch, Code: "pod-starts", Node: n.ID, Title: "Waiting for Kubernetes to start " + n.Name,
 				Found: w.rows([]*node{n}), Means: "The cluster runs without it. Nothing is known that would keep it from coming back.",
+			}
+			if n.Pod.Deleted {
+				wait.Will = []string{"if it stays Terminating, its Kubernetes node may be lost. Power that node off before you force the pod's end"}
 			}
 			wait.Offer(playbook.Start, n.Node)
 		}
@@ -55,10 +60,12 @@ func (w *world) podFault(n *node) *steps.Move {
 	case model.CausePodRefused:
 		m.Tell(playbook.Start, n.Node)
 	case model.CauseNotLast:
+		m.Lost = []string{"if " + n.Name + " is ahead of the cluster, which cannot be read: " + w.uniqueWrites(n)}
 		m.Tell(playbook.Rejoin, n.Node)
 	}
 	m.Offer(playbook.Start, n.Node)
-	if !n.Pod.Gone {
+	if a := actions.AttemptOf(n.Node, o); mayBeItsData(a) && !n.Pod.Gone {
+		m.Lost = []string{"only if you delete its volume: " + w.uniqueWrites(n)}
 		m.Offer(playbook.Rebuild, n.Node)
 	}
 	return m

@@ -1,8 +1,11 @@
 package recovery
 
 import (
+	"slices"
 	"testing"
 
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -28,6 +31,9 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 			"pod-down refused",
 			[]asked{task(playbook.Rejoin, 3)},
 		},
+		"its data is damaged": {
+			model.Pod{Waiting: "CrashLoopBackOff"}, model.Outage{State: model.OutageFailed, Cause: errorlog.CauseCorrupt}, "pod-down refused", nil,
+		},
 		"no image": {
 			model.Pod{Waiting: "ImagePullBackOff"},
 			model.Outage{State: model.OutageEnded, Cause: model.CausePodWaits, Line: "ImagePullBackOff"},
@@ -46,7 +52,12 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 			c.outage.Node, f.node(3).Pod = f.node(3).ID, &c.pod
 			f.Snapshot.Outages = []model.Outage{c.outage}
 			f.addFinding("silent", f.node(3).ID)
-			f.tells(t, c.want, c.tasks...)
+			m := f.tells(t, c.want, c.tasks...)
+			rebuild := playbook.Commands(playbook.Rebuild, f.node(3))
+			offered := slices.ContainsFunc(m.ByHand, func(c steps.ManualCommand) bool { return c.Line == rebuild[len(rebuild)-1].Line })
+			if damaged := c.outage.Cause == errorlog.CauseCorrupt; offered != damaged || (offered && m.Lost == nil) {
+				t.Errorf("its data is damaged: %t; %s", damaged, moveText(m))
+			}
 		})
 	}
 }

@@ -107,8 +107,8 @@ func cannotJoin(w *world) *steps.Move {
 		return nil
 	}
 	for _, n := range w.members {
-		if runs := n.Pod != nil && !n.Pod.Started.IsZero(); runs && w.podFault(n) != nil {
-			return w.podFault(n)
+		if m := w.podFault(n); m != nil && !n.Pod.Started.IsZero() {
+			return m
 		}
 	}
 	if apart.Founded(w.Snapshot, w.Logs) != nil { // what a joiner is about to lose then matters more

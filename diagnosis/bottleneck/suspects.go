@@ -50,7 +50,7 @@ func suspects(v *rule.View, calm *calmPast) (out []suspect) {
 		}
 	}
 	for _, n := range v.Nodes {
-		// While the group is paused or has lost a node, that node's clients pile up as victims.
+		// Clients also pile up as victims: everywhere while the group is paused, and on a node that is cut off.
 		cutOff := n.Status().Galera() && !n.Status().InPrimary()
 		if !paused && !cutOff && n.Up() && pilesUp(v, n, running, calm) {
 			out = append(out, suspect{n.ID, ofClients})

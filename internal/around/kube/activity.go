@@ -42,7 +42,7 @@ func (r *resource) recovers() bool {
 func (o *operatorView) activity() (model.ManagerActivity, string) {
 	switch d := o.deployment; {
 	case d != nil && d.Spec.Replicas == 0:
-		return model.ManagerStopped, "does not run: its deployment is scaled to 0"
+		return model.ManagerStopped, "does not run: the deployment " + d.name() + " is scaled to 0"
 	case o.toldToRest() && !o.recovers():
 		setting := map[bool]string{true: "spec.suspend", false: "spec.galera.recovery.enabled"}[o.Spec.Suspend]
 		return model.ManagerSuspended, "is suspended by " + setting + ", so it recovers nothing"
@@ -111,7 +111,7 @@ func (c *Cluster) describeOperator(m *model.Manager, r *resource) {
 	m.Suspended = r.toldToRest() && !m.Recovering
 	m.Primary = r.Status.CurrentPrimary == m.Member
 	if d := o.deployment; d != nil {
-		m.Deployment = model.Printable(d.Metadata.Namespace+"/"+d.Metadata.Name, 320)
+		m.Deployment = d.name()
 	}
 	if activity, doing := o.activity(); activity != "" {
 		m.Activity, m.Doing = activity, c.kind.Name()+" "+doing

@@ -62,6 +62,25 @@ func TestWhatTheOperatorDoesFollowsFromItsResource(t *testing.T) {
 	}
 }
 
+func TestAnOperatorOfOtherNamespacesIsNotOurs(t *testing.T) {
+	for watched, ignores := range map[string]bool{"": false, "shop": false, "blog,shop": false, "shop2": true} {
+		var d deployment
+		d.Spec.Template.Spec.Containers = []container{{Env: []variable{{Name: "WATCH_NAMESPACE", Value: watched}}}}
+		if d.ignores("shop") != ignores {
+			t.Errorf("%q is ignored: %t", watched, !ignores)
+		}
+	}
+}
+
+func TestTheKillOfTheContainerBeforeIsRemembered(t *testing.T) {
+	killed := &event{Message: "Container mariadb failed startup probe, will be restarted", LastTimestamp: crashedAt}
+	for pause, want := range map[time.Duration]time.Time{30 * time.Second: crashedAt, time.Hour: {}, -time.Minute: {}} {
+		if got := killedBefore([]*event{killed}, "mariadb", &model.PodEnd{Started: crashedAt.Add(pause)}); !got.Equal(want) {
+			t.Errorf("after %v: %v", pause, got)
+		}
+	}
+}
+
 func TestAPodThatIsNotMadeHasTheReasonAndTheHolderOfItsClaim(t *testing.T) {
 	const (
 		failed = `{"reason": "FailedCreate", "lastTimestamp": "2026-12-29T04:48:16Z",

@@ -26,13 +26,29 @@ type surroundings struct {
 
 type deployment struct {
 	Metadata struct{ Name, Namespace string }
-	Spec     struct{ Replicas int }
-	Status   struct{ ReadyReplicas int }
+	Spec     struct {
+		Replicas int
+		Template struct{ Spec podSpec }
+	}
+	Status struct{ ReadyReplicas int }
 }
 
-func itemsAt[T any](ctx context.Context, k *kubectl, path string, query url.Values) []*T {
+func (d *deployment) name() string {
+	return model.Printable(d.Metadata.Namespace+"/"+d.Metadata.Name, 320)
+}
+
+// ignores reports whether the operator is confined to other namespaces.
+func (d *deployment) ignores(namespace string) bool {
+	return slices.ContainsFunc(d.Spec.Template.Spec.Containers, func(c container) bool {
+		watched := c.variable("WATCH_NAMESPACE").Value
+		return watched != "" && !slices.Contains(strings.Split(watched, ","), namespace)
+	})
+}
+
+func itemsAt[T any](ctx context.Context, k *kubectl, path string, query url.Values, failed func(error)) []*T {
 	found, err := get[list[T]](ctx, k, path+"?"+query.Encode())
 	if err != nil {
+		failed(err)
 		return nil
 	}
 	return found.Items
@@ -44,15 +60,18 @@ func (c *Cluster) lookAround(ctx context.Context) {
 	k := c.kubectl
 	reading.Go(func() {
 		ofSet := "involvedObject.kind=StatefulSet,involvedObject.name=" + c.set.Metadata.Name
-		found.events = itemsAt[event](ctx, k, k.path(coreGroup, "events"), url.Values{"fieldSelector": {ofSet}})
+		found.events = itemsAt[event](ctx, k, k.path(coreGroup, "events"), url.Values{"fieldSelector": {ofSet}},
+			c.costs("it is unknown why a pod is not made"))
 	})
 	if c.kind == model.ManagerMariaDBOperator {
 		reading.Go(func() {
 			ended := url.Values{"labelSelector": {"job-name"}, "fieldSelector": {"status.phase!=Running,status.phase!=Pending"}}
-			found.jobPods = itemsAt[pod](ctx, k, k.path(coreGroup, "pods"), ended)
+			found.jobPods = itemsAt[pod](ctx, k, k.path(coreGroup, "pods"), ended, c.costs("it is unknown what holds a volume claim"))
 		})
 		named := url.Values{"labelSelector": {"app.kubernetes.io/name=mariadb-operator"}}
-		if all := itemsAt[deployment](ctx, k, appsGroup+"/deployments", named); len(all) == 1 {
+		all := itemsAt[deployment](ctx, k, appsGroup+"/deployments", named, func(error) {}) // a Role does not reach that far
+		all = slices.DeleteFunc(all, func(d *deployment) bool { return d.ignores(k.namespace) })
+		if len(all) == 1 {
 			found.operator = all[0]
 		}
 	}
