@@ -51,6 +51,9 @@ func (i *podIncident) trueCauses() []string {
 		model.CauseSameUUID, // a pod is back before the others have forgotten it
 		model.CauseNotLast,  // the pod that it has bootstrapped is killed before the others are ready
 	}
+	if len(i.victims) > 1 {
+		all = append(all, "no-donor") // the only other member already serves a joiner
+	}
 	if i.crash {
 		all = append(all, errorlog.CauseCrashed)
 	}
@@ -182,7 +185,10 @@ func (r *podRound) play() {
 	defer endWrites()
 	time.Sleep(3 * time.Second)
 	r.stage()
-	healed := r.within(10*time.Minute, func() bool { return r.obey() && r.healthy() })
+	healed := r.within(10*time.Minute, func() bool {
+		time.Sleep(10 * time.Second) // a look takes dozens of kubectl processes, and starved pods fail their probes
+		return r.obey() && r.healthy()
+	})
 	confirmed := endWrites()
 	if !healed {
 		r.Fatalf("WRONG: a dead end:\n%s", r.kubectl("get", "pods,pvc,mariadb"))

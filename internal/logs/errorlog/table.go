@@ -330,8 +330,8 @@ var causes = []Cause{
 	},
 	{
 		ID: "no-donor", Side: AnyMember, Lasting: true, Meaning: "no member can be its donor",
-		Cure: "wsrep_sst_donor takes node names, not addresses; a comma at its end allows any other. " +
-			"One of them must be Synced.",
+		Cure: "Another member must be Synced. If wsrep_sst_donor is set, it takes node names, not addresses; " +
+			"a comma at its end allows any other.",
 		Traces: anywhere(
 			"impossible to select State Transfer donor",
 			"Requesting state transfer failed: -113", // reads "No route to host", and is not about the network
