@@ -37,10 +37,7 @@ func (h *Host) PodOutage(node string, pod *model.Pod, others map[string]*Host, m
 		return o
 	}
 	last, failed := h.lastEnd(node, pod, others)
-	run, lived := h.LastRun(), pod.LastEnd.Lived()
-	if last.Probe != "" && pod.LastEnd.KilledBy == "" {
-		lived = max(lived, pod.ProbeLimit) // the start that it killed may be the one before
-	}
+	run, lived := h.LastRun(), timeToFail(pod)
 	joinedSince := run != nil && run.Joined && run.Start.At.After(pod.LastEnd.At)
 	switch {
 	case pod.Started.IsZero() && failed:
@@ -56,6 +53,14 @@ func (h *Host) PodOutage(node string, pod *model.Pod, others map[string]*Host, m
 		return o // the log knows, though its times do not fit the pod's
 	}
 	return last
+}
+
+// timeToFail returns how long a start took to fail. The one that a probe has killed may be the one before the last.
+func timeToFail(pod *model.Pod) time.Duration {
+	if pod.LastEnd.KilledBefore.IsZero() {
+		return pod.LastEnd.Lived()
+	}
+	return max(pod.LastEnd.Lived(), pod.ProbeLimit)
 }
 
 // Restart says why the container before the present one ended. The pod must have a LastEnd; h may be nil.

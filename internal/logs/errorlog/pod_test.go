@@ -73,7 +73,7 @@ func TestAStartThatTheGroupRefusesDoesNotHideTheKillBeforeIt(t *testing.T) {
 	const request = "[Note] WSREP: Member 1.0 (db3) requested state transfer from '*any*'. Selected 0.0 (db1)(SYNCED) as donor."
 	donor, refused := &Host{}, &Host{}
 	donor.AddLog(logLinesAt("11:00:05", request), time.UTC)
-	refused.AddLog(startLog("11:01:00", "[ERROR] WSREP: A node with the same UUID already exists in the cluster", "[ERROR] Aborting"), time.UTC)
+	refused.AddLog(startLog("11:01:00", "[ERROR] WSREP: A node with the same UUID already exists", "[ERROR] Aborting"), time.UTC)
 	for want, c := range map[string]struct {
 		killed time.Time
 		others map[string]*Host
