@@ -36,7 +36,7 @@ func (a *app) bundle() *cobra.Command {
 	var o bundleOptions
 	c := &cobra.Command{
 		Use:     "bundle [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Write an archive with a timeline, recording, logs and settings, for the post-mortem",
+		Short:   "Pack a timeline, logs and settings for the post-mortem",
 		Long:    bundleHelp,
 		Example: "galeratop bundle shop-prod\ngaleratop bundle --recording shop.gtr --from 03:10 --to 04:00 shop-prod",
 		Args:    cobra.ArbitraryArgs,

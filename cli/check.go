@@ -116,7 +116,7 @@ func (a *app) check() *cobra.Command {
 	var timeout time.Duration
 	c := &cobra.Command{
 		Use:     "check [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Print the state of the cluster once, or whenever it changes; exit 0 ok, 1 warning, 2 critical, 3 unknown",
+		Short:   "Say in one line what is wrong; also for scripts and alerts",
 		Long:    checkHelp,
 		Example: "galeratop check --format nagios shop-prod\ngaleratop check --watch shop-prod",
 		Args:    cobra.ArbitraryArgs,

@@ -49,7 +49,7 @@ var ddlCodes = map[impact.Verdict]int{impact.Harmless: exitOK, impact.Stalls: 1,
 func (a *app) ddlCommand(o *ddlOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "ddl [flags] [HOST[:PORT]... | CLUSTER]",
-		Short: "Say what a schema change would do; exit 0 harmless, 1 stops writes, 2 dangerous, 3 unknown",
+		Short: "Check a schema change, or add an index node by node",
 		Long:  ddlHelp,
 		Example: "galeratop ddl -e 'ALTER TABLE shop.orders ADD INDEX (customer_id)' shop-prod\n" +
 			"galeratop ddl -D shop --file migration.sql --format md shop-prod",

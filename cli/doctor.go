@@ -39,7 +39,7 @@ func (a *app) doctor() *cobra.Command {
 	var format string
 	c := &cobra.Command{
 		Use:     "doctor [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Say what galeratop lacks on each node, and how to add it; exit 0 ok, 1 missing, 3 unknown",
+		Short:   "Say what galeratop lacks on each node, and how to add it",
 		Long:    doctorHelp,
 		Example: "galeratop doctor shop-prod\ngaleratop doctor -u galeratop -p db1.shop",
 		Args:    cobra.ArbitraryArgs,

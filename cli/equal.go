@@ -23,7 +23,7 @@ func (a *app) equal() *cobra.Command {
 	var f config.Flags
 	c := &cobra.Command{
 		Use:     "equal [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Confirm that all rows were compared after a split brain and are the same",
+		Short:   "Confirm that a split brain has left no different rows",
 		Long:    equalHelp,
 		Example: "galeratop equal shop-prod",
 		Args:    cobra.ArbitraryArgs,

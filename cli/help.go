@@ -36,6 +36,10 @@ func runHelp(help *cobra.Command, args []string) error {
 	}
 	topic := strings.Join(args, " ")
 	page, ok := manual.Page(topic)
+	if topic == connectionKey {
+		_, all := flagEntries(help.Root())
+		page, ok = "Flags of the console, and of every command that connects:\n"+twoColumns(all, proseWidth(help.OutOrStdout())), true
+	}
 	if !ok {
 		return usage("%s is not a command or a page; the pages are: %s", topic, cmp.Or(pageList(help.Root()), "none in this build"))
 	}
@@ -79,16 +83,29 @@ func helpText(c *cobra.Command, width int) string {
 	own, connection := flagEntries(c)
 	section("Usage", indented(synopsis(c)))
 	section("Examples", indented(c.Example))
-	section("Commands", twoColumns(commandEntries(c), width))
+	if page := pageOf(c); page != "" {
+		section("Manual", indented("galeratop help "+page+" shows it at work, and how to read the output."))
+	}
+	if c.HasParent() {
+		section("Commands", twoColumns(commandEntries(c), width))
+	} else {
+		b.WriteString(groupedCommands(c, width))
+	}
 	section("Flags", twoColumns(own, width))
-	section("Connection flags", twoColumns(connection, width))
-	switch pages := manual.Pages(); {
-	case !c.HasParent() && len(pages) > 0:
+	if connection = slices.DeleteFunc(connection, isRare); len(connection) > 0 {
+		more := "galeratop help connection has the others: TLS, sockets and option files."
+		section("Connection flags", twoColumns(connection, width)+indented(more))
+	}
+	if !c.HasParent() && len(manual.Pages()) > 0 {
 		section("Manual (galeratop help PAGE)", wrap.Hanging("  ", pageList(c), width))
-	case c.Parent() == c.Root() && slices.Contains(pages, c.Name()):
-		section("Manual", indented("galeratop help "+c.Name()+".md prints the page."))
 	}
 	return strings.TrimSuffix(b.String(), "\n")
+}
+
+// isRare reports whether a connection flag is left to "help connection".
+func isRare(e helpEntry) bool {
+	usual := []string{"-h,", "-P,", "-u,", "-p,", "--via", "--kube", "--client-defaults-file"}
+	return !slices.Contains(usual, strings.Fields(e.term)[0])
 }
 
 func paragraphs(c *cobra.Command) []string {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -19,7 +20,10 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 				t.Errorf("%s: too long: %s", c.Name(), line)
 			}
 		}
-		own, _, _ := strings.Cut(help, "-h, --host")
+		own, _, connecting := strings.Cut(help, "-h, --host")
+		if connecting {
+			help += command(t, "help", "connection").out
+		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			_, connects := f.Annotations[connectionKey]
 			listed := regexp.MustCompile(`(?m)^  (-., )?--` + f.Name + `[\s[]`).MatchString
@@ -27,6 +31,22 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 				t.Errorf("%s: --%s is missing or misplaced", c.Name(), f.Name)
 			}
 		})
+	}
+}
+
+func TestEachCommandHasOneLineInTheHelpAndAPageThatShowsIt(t *testing.T) {
+	help := command(t, "--help").out
+	for _, c := range (&app{}).root().Commands() {
+		if c.Hidden {
+			continue
+		}
+		if !regexp.MustCompile(`(?m)^  ` + c.Name() + ` +` + regexp.QuoteMeta(c.Short) + `$`).MatchString(help) {
+			t.Errorf("%s has no line of its own", c.Name())
+		}
+		page, _ := os.ReadFile("../docs/" + strings.TrimSuffix(pageOf(c), ".md") + ".md")
+		if c.Name() != "completion" && !strings.Contains(string(page), "galeratop "+c.Name()) {
+			t.Errorf("%s is not on the page %q", c.Name(), pageOf(c))
+		}
 	}
 }
 

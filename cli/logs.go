@@ -42,7 +42,7 @@ func (a *app) logs() *cobra.Command {
 	var o logsOptions
 	c := &cobra.Command{
 		Use:     "logs [flags] FILE... | CLUSTER",
-		Short:   "Merge the error logs of several nodes into one timeline, and say what it means",
+		Short:   "Merge the error logs of the nodes, and say what they mean",
 		Long:    logsHelp,
 		Example: "galeratop logs db1.err db2.err db3.err.gz\ngaleratop logs --since 2h --format md shop-prod",
 		Args:    cobra.ArbitraryArgs,

@@ -42,7 +42,7 @@ func (a *app) preflight() *cobra.Command {
 	var f preflightFlags
 	c := &cobra.Command{
 		Use:   "preflight [flags] [HOST[:PORT]... | CLUSTER]",
-		Short: "On a database host: show what starting or restarting this node would do; exit 0 only if safe",
+		Short: "On a database host: say what the next start would do",
 		Long: "preflight reads what the server on this host would read at its next start, asks the other members, and\n" +
 			"shows what would happen. It changes nothing. Exit codes:\n\n" + exitCodes() +
 			"\nThe members are those in wsrep_cluster_address and those named on the command line.",

@@ -33,7 +33,7 @@ func (a *app) record() *cobra.Command {
 	var o recordOptions
 	c := &cobra.Command{
 		Use:     "record [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Write a recording to replay later, or print one JSON snapshot per line",
+		Short:   "Record the cluster to a file, or print it as JSON lines",
 		Long:    recordHelp,
 		Example: "galeratop record -o shop.gtr shop-prod\ngaleratop replay --from 14:30 shop.gtr",
 		Args:    cobra.ArbitraryArgs,

@@ -40,7 +40,7 @@ func (a *app) recover() *cobra.Command {
 	var o recoverOptions
 	c := &cobra.Command{
 		Use:     "recover [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Recover from a full crash, a lost quorum or a split brain, one confirmed step at a time",
+		Short:   "Recover from a crash, a lost quorum or a split brain",
 		Long:    recoverHelp,
 		Example: "galeratop recover --dry-run shop-prod\ngaleratop recover shop-prod",
 		Args:    cobra.ArbitraryArgs,

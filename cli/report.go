@@ -31,6 +31,7 @@ import (
 
 const reportHelp = `report reads the state of the cluster and the definitions of all tables, and writes what will hurt next: why it matters
 in a Galera cluster, what to do, and the statement to copy with its cost. It changes nothing.
+It exits with 0 if all is well, 1 for warnings, 2 if something is critical, and 3 if something is unknown.
 
 One schema is read at a time, on the least busy node, and compared with the others. Ctrl-C ends it: the report then has
 what was read, and lists what was not.
@@ -52,7 +53,7 @@ func (a *app) reportCommand() *cobra.Command {
 	var schemas []string
 	c := &cobra.Command{
 		Use:     "report [flags] [HOST[:PORT]... | CLUSTER]",
-		Short:   "Write a health report on schemas and servers; exit 0 ok, 1 warnings, 2 critical, 3 unknown",
+		Short:   "Write a health report on schemas and servers",
 		Long:    reportHelp,
 		Example: "galeratop report -o health.html shop-prod\ngaleratop report --since last-month.json -o health.html shop-prod",
 		Args:    cobra.ArbitraryArgs,

@@ -22,7 +22,7 @@ import (
 func (a *app) accept() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "accept NODE...",
-		Short: "Accept a member or a replica as yours, so that galeratop connects to it",
+		Short: "Let galeratop log in to a member or a replica that is yours",
 		Long: "Anyone who can reach the port of a group can join it, and whoever may replicate from a server can\n" +
 			"register there under any address. A member that is in no address given to galeratop and in no\n" +
 			"wsrep_cluster_address of a trusted server is shown, but is not sent the account's password until you\n" +
@@ -37,7 +37,7 @@ func (a *app) accept() *cobra.Command {
 func (a *app) forget() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "forget [NODE...]",
-		Short: "Forget a node that is gone for good; without NODE, list the remembered nodes",
+		Short: "List the remembered nodes, or forget one that is gone",
 		Long: "A node that left the group is reported missing until it comes back. One that was decommissioned is\n" +
 			"reported for as long as a server's wsrep_cluster_address lists it or this machine remembers it. A\n" +
 			"replica that only its source lists is shown for as long as that lists it.\n" +
