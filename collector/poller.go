@@ -134,7 +134,7 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 	if err := (*s).AskStatusWith(ctx, sample, needed); err != nil {
 		return nil, err
 	}
-	sample.At = time.Now()
+	sample.At, sample.OwnQuestions = time.Now(), (*s).Sent()
 	ask.CompleteIdentity(sample)
 	(*s).Server = sample.Server
 	list, bound := p.processList(sample, want)

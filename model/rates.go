@@ -16,7 +16,7 @@ type Rates struct {
 	LocalCommits  Real          `json:"local_commits_per_s"`
 	CertFailures  Real          `json:"cert_failures_per_s"`
 	BFAborts      Real          `json:"bf_aborts_per_s"`
-	Questions     Real          `json:"questions_per_s"`
+	Questions     Real          `json:"questions_per_s"` // without those of this process
 	SlowQueries   Real          `json:"slow_queries_per_s"`
 	FCSent        Real          `json:"fc_sent_per_s"`
 	Paused        Real          `json:"paused_share"` // 0..1 of the interval that flow control held writers
@@ -71,6 +71,10 @@ func RatesBetween(older, newer *Sample) Rates {
 		if before.Known && after.Known && after.V >= before.V {
 			*c.target(&r) = R(float64(after.V-before.V) / seconds * c.scale).Rounded(rateDigits)
 		}
+	}
+	if own := newer.OwnQuestions - older.OwnQuestions; own > 0 && r.Questions.Known {
+		all := newer.Status.Questions.V - older.Status.Questions.V
+		r.Questions = R(float64(max(all-own, 0)) / seconds).Rounded(rateDigits)
 	}
 	// The server's clock and ours differ slightly, but a pause cannot exceed the interval.
 	r.Paused.V = min(r.Paused.V, 1)

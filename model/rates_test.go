@@ -27,6 +27,18 @@ func TestARateIsTheDifferenceOverTheSamplesOwnInterval(t *testing.T) {
 	}
 }
 
+func TestOurOwnStatementsAreNoQueriesOfClients(t *testing.T) {
+	older := sampleAt(0, 100, func(s *Status) { s.Questions = N(10) })
+	newer := sampleAt(2, 102, func(s *Status) { s.Questions = N(20) })
+	older.OwnQuestions = 100
+	for own, want := range map[int64]Real{104: R(3), 111: R(0), 2: R(5)} { // the last has begun to count anew
+		newer.OwnQuestions = own
+		if got := RatesBetween(older, newer).Questions; got != want {
+			t.Errorf("with %d of our own: %v", own, got)
+		}
+	}
+}
+
 func TestNoRateIsComputedFromLessThanTwoSamples(t *testing.T) {
 	s := sampleAt(0, 1, func(s *Status) { s.Replicated = N(1) })
 	for name, pair := range map[string][2]*Sample{"none": {}, "only one": {nil, s}, "the same twice": {s, s}} {

@@ -16,6 +16,8 @@ type Sample struct {
 	Slow      Slow          `json:"slow"`
 	// Counts is the newest reading of the counters, which several samples may share. Findings carry what matters of it.
 	Counts *Counts `json:"-"`
+	// OwnQuestions counts what this process has added to Questions, from an arbitrary start.
+	OwnQuestions int64 `json:"-"`
 }
 
 // Server identifies the server that answered. It is read once per connection.

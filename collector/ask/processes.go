@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -181,10 +182,11 @@ func readProcess(s *model.Sample, r Row) {
 type OwnThreads struct {
 	mutex sync.Mutex
 	Of    map[string][]uint64
+	sent  map[string]*atomic.Int64 // statements of all these threads
 }
 
 // Own holds the threads of all open sessions.
-var Own = OwnThreads{Of: make(map[string][]uint64)}
+var Own = OwnThreads{Of: make(map[string][]uint64), sent: make(map[string]*atomic.Int64)}
 
 // Add registers a thread.
 func (o *OwnThreads) Add(server string, thread uint64) {
@@ -203,7 +205,18 @@ func (o *OwnThreads) Remove(server string, thread uint64) {
 	}
 	if o.Of[server] = kept; len(kept) == 0 {
 		delete(o.Of, server)
+		delete(o.sent, server)
 	}
+}
+
+// counter returns what the registered threads of a server count their statements with.
+func (o *OwnThreads) counter(server string) *atomic.Int64 {
+	o.mutex.Lock()
+	defer o.mutex.Unlock()
+	if o.sent[server] == nil {
+		o.sent[server] = new(atomic.Int64)
+	}
+	return o.sent[server]
 }
 
 // List returns the registered threads on a server.

@@ -70,6 +70,7 @@ func (s *Session) prepare(ctx context.Context) error {
 	}
 	s.Thread = sample.Processes.Rows[0].ID
 	Own.Add(s.Server.UUID, s.Thread)
+	s.Wire.sent = Own.counter(s.Server.UUID)
 	switch err := s.Ask(ctx, access, &sample, 0); {
 	case err == nil:
 		s.Server.CanSeeAll = true
@@ -195,6 +196,9 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 		st.Row(sample, row)
 	})
 }
+
+// Sent returns how many statements this process has sent to the server, from an arbitrary start.
+func (s *Session) Sent() int64 { return s.Wire.sent.Load() }
 
 // Close closes the session without waiting for a hung server.
 func (s *Session) Close() {

@@ -46,8 +46,9 @@ func catchPanic(do func() error) (err error) {
 // wire is a connection to one server.
 type wire struct {
 	Conn  driver.Conn
-	in    *limitedConn // nil until it is connected
-	relay *relay       // nil without TLS
+	in    *limitedConn  // nil until it is connected
+	relay *relay        // nil without TLS
+	sent  *atomic.Int64 // counts its statements
 	// prepared caches prepared statements by SQL; a nil entry means that preparing does not work.
 	prepared map[string]driver.StmtQueryContext
 	drainFor time.Duration // drainTimeout, except in tests
@@ -115,7 +116,7 @@ func (w *wire) abort() {
 }
 
 func connect(ctx context.Context, cfg *mysql.Config) (*wire, error) {
-	w := &wire{drainFor: drainTimeout}
+	w := &wire{drainFor: drainTimeout, sent: new(atomic.Int64)}
 	through := cfg.DialFunc
 	if through == nil {
 		through = (&net.Dialer{Timeout: cfg.Timeout}).DialContext
@@ -163,6 +164,7 @@ func (w *wire) exec(ctx context.Context, sql string) error {
 		return driver.ErrSkip
 	}
 	w.in.reset()
+	w.sent.Add(1)
 	return w.cause(catchPanic(func() error {
 		_, err := execer.ExecContext(ctx, sql, nil)
 		return err
@@ -211,6 +213,7 @@ func (w *wire) queryPrepared(ctx context.Context, sql string, most int, head fun
 
 func (w *wire) read(issue func() (driver.Rows, error), most int, head func([]string) error, row func(Row)) error {
 	w.in.reset()
+	w.sent.Add(1)
 	return w.cause(catchPanic(func() error {
 		answer, err := issue()
 		if err != nil {
