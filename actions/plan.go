@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/galeratop/galeratop/actions/internal/remedy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -183,8 +184,10 @@ func (p *Plan) ShortRefusal() string {
 	return p.Checks[i].Evidence
 }
 
-// refusal describes an unmet precondition. Without the prefix it would read as if it were met.
-func (c *Check) refusal() string { return "requires that " + c.Text + "; found: " + c.Evidence }
+// refusal says what is wrong, and then what to do. So the evidence of an unmet precondition must be clear without its Text.
+func (c *Check) refusal() string {
+	return remedy.After(cmp.Or(c.Evidence, "it is not so that "+c.Text), c.Code)
+}
 
 // Stage is the state of a step or a whole run.
 type Stage int

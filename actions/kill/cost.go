@@ -47,7 +47,7 @@ func (k *killPlanner) finish() *actions.Plan {
 		p.Reject(actions.NewRefusal(p.Excluded[0].Code, fmt.Sprintf("none of the %d chosen threads can be killed; the first is %s: %s",
 			len(p.Excluded), p.Excluded[0].What, p.Excluded[0].Reason)))
 	case k.count == 0:
-		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "no thread was selected"))
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the chosen query has already ended"))
 	}
 	switch {
 	case k.count == 0:

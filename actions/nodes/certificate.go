@@ -44,7 +44,7 @@ func certificatesValid(c *Case, at time.Time, ended string) actions.Check {
 	}
 	switch {
 	case pending != nil:
-		return actions.Unproven(text, "that of "+actions.Names(pending)+" is being read").RefusedAs("certificate-unread")
+		return actions.Unproven(text, "the certificate of "+actions.Names(pending)+" is being read").RefusedAs("certificate-unread")
 	case unseen != nil:
 		return actions.Require(true, text, "that of "+actions.Names(unseen)+" could not be seen")
 	case seen != nil:

@@ -22,20 +22,22 @@ func Answers(c *Case) actions.Check {
 	text := c.node.Name + " answers"
 	switch {
 	case !c.node.Up():
-		return actions.Unproven(text, "no answer; unreachable does not mean down").RefusedAs(actions.CodeUnreachable)
+		return actions.Unproven(text, c.node.Name+" does not answer, but may still be running").RefusedAs(actions.CodeUnreachable)
 	case c.node.Age > actions.MaxAge(c.Snapshot):
-		return actions.Unproven(text, fmt.Sprintf("last sample is %s old", phrase.Span(c.node.Age))).RefusedAs(actions.CodeStale)
+		return actions.Unproven(text, "the last sample of "+c.node.Name+" is "+phrase.Span(c.node.Age)+" old").RefusedAs(actions.CodeStale)
 	}
 	return actions.Require(true, text, fmt.Sprintf("sampled %s before this view", c.node.Age.Round(10*time.Millisecond)))
 }
 
 func isSynced(c *Case) actions.Check {
-	return actions.Require(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", "it is "+StateText(c.node)).RefusedAs("not-synced")
+	return actions.Require(c.node.Synced(), c.node.Name+" is a Synced member of the Primary Component", c.state()).RefusedAs("not-synced")
 }
 
 func isPrimary(c *Case) actions.Check {
-	return actions.Require(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", "it is "+StateText(c.node)).RefusedAs("not-primary")
+	return actions.Require(c.node.Status().InPrimary(), c.node.Name+" is in the Primary Component", c.state()).RefusedAs("not-primary")
 }
+
+func (c *Case) state() string { return c.node.Name + " is " + StateText(c.node) }
 
 // StateText describes a node's cluster status and local state: "Primary, Synced".
 func StateText(n *model.Node) string {
@@ -87,13 +89,13 @@ func OnePrimary(c *Case) actions.Check {
 		return actions.Require(true, text, c.JoinNames(all[0].Nodes)+" "+phrase.Agree(len(all[0].Nodes), "answers", "answer")+" from it")
 	}
 	if len(all) == 0 {
-		return actions.Require(false, text, "no node that answers is in one").RefusedAs("no-primary")
+		return actions.Require(false, text, "no node that answers is in a Primary Component").RefusedAs("no-primary")
 	}
 	sides := make([]string, len(all))
 	for i, p := range all {
 		sides[i] = c.JoinNames(p.Nodes)
 	}
-	return actions.Require(false, text, "SPLIT BRAIN: there are several, one with "+strings.Join(sides, "; one with ")+
+	return actions.Require(false, text, "SPLIT BRAIN: there are several Primary Components, one with "+strings.Join(sides, "; one with ")+
 		"; the losing side must come back by SST, never by IST").RefusedAs("split-brain")
 }
 
@@ -116,7 +118,7 @@ func Stable(c *Case) actions.Check {
 	if state == "" {
 		return actions.Require(true, text, "the server does not report wsrep_evs_state")
 	}
-	return actions.Require(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state is "+state).RefusedAs("unstable")
+	return actions.Require(strings.EqualFold(state, "OPERATIONAL"), text, "wsrep_evs_state of "+c.node.Name+" is "+state).RefusedAs("unstable")
 }
 
 // NotDonor requires that the node is not serving a state transfer or a backup.
@@ -124,14 +126,15 @@ func NotDonor(c *Case) actions.Check {
 	text := c.node.Name + " is not serving a joiner"
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.DonorID == c.node.ID {
-			return actions.Require(false, text, "it is the donor of "+cmp.Or(t.Joiner, UnknownNode)+": the transfer would fail").RefusedAs("donor")
+			return actions.Require(false, text, c.node.Name+" is the donor of "+cmp.Or(t.Joiner, UnknownNode)+": the transfer would fail").
+				RefusedAs("donor")
 		}
 	}
 	if value, ok := c.node.Running("wsrep_desync"); c.node.Status().State() == model.StateDonor && (!ok || equal(value, "OFF")) {
-		return actions.Require(false, text, "it is "+StateText(c.node)+" and was not desynced by hand: a state transfer or a backup is running").RefusedAs("donor")
+		return actions.Require(false, text, "a state transfer or a backup is running: "+c.state()+", not by hand").RefusedAs("donor")
 	}
 	if c.node.Status().DesyncCount.V > 1 {
-		return actions.Require(false, text, "it is desynced more than once: a state transfer or a backup is running").RefusedAs("donor")
+		return actions.Require(false, text, "a state transfer or a backup is running: "+c.node.Name+" is desynced twice").RefusedAs("donor")
 	}
 	return actions.Require(true, text, "it is "+StateText(c.node))
 }
@@ -159,7 +162,7 @@ func anotherMemberServes(c *Case) actions.Check {
 	const text = "another node can take the clients"
 	next := judge.Of(c.Snapshot).Without(c.node.ID)
 	if len(next.To) == 0 {
-		evidence := strings.TrimSuffix("no other node can take "+string(next.Role)+": "+next.Why(), ": ")
+		evidence := strings.TrimSuffix(c.node.Name+" is the last node known to take "+string(next.Role)+"; not "+next.Why(), "; not ")
 		return traffic.LastNode(text, evidence, c.node.Name, next).RefusedAs("last-serving")
 	}
 	theyAre := actions.Names(next.To) + " " + phrase.Agree(len(next.To), "is", "are")

@@ -42,7 +42,7 @@ func DeadStaySilent(c *Case) actions.Check {
 	const text = "no node declared dead answers"
 	for _, n := range c.Others((*model.Node).Up) {
 		if slices.Contains(c.declared, DeadWords(c.DeadName(n))) {
-			return actions.Require(false, text, n.Name+" answers, it is "+StateText(n)).RefusedAs("dead-answers")
+			return actions.Require(false, text, n.Name+" was declared dead, but answers as "+StateText(n)).RefusedAs("dead-answers")
 		}
 	}
 	if len(c.declared) == 0 {
@@ -66,7 +66,8 @@ func allAnswer(c *Case) actions.Check {
 			return actions.Require(false, text, "the server of "+n.Name+" is running, as process "+r.State.Server.Value.PID+", and may be Primary").RefusedAs("member-running")
 		}
 	}
-	out := actions.Unproven(text, actions.Names(silent)+" "+phrase.Agree(len(silent), "does", "do")+" not answer and may still be Primary; unreachable does not mean down").RefusedAs("member-unreachable")
+	found := actions.Names(silent) + " " + phrase.Agree(len(silent), "does", "do") + " not answer, and may still be Primary"
+	out := actions.Unproven(text, found).RefusedAs("member-unreachable")
 	for _, n := range silent {
 		out.Waivers = append(out.Waivers, DeadWaiver(c.DeadName(n), c.DeadRisk(n)))
 	}
@@ -126,7 +127,7 @@ func allKnown(c *Case) actions.Check {
 	if len(lost) == 0 {
 		return actions.Require(true, text, evidence)
 	}
-	return withLost(actions.Unproven(text, "cannot be reached and may still be Primary: "+phrase.And(lost)).RefusedAs("member-unknown"), lost)
+	return withLost(actions.Unproven(text, phrase.And(lost)+" cannot be reached, and may still be Primary").RefusedAs("member-unknown"), lost)
 }
 
 // arbitratorsHere counts the arbitrators in the node's own component, which therefore cannot be Primary elsewhere.

@@ -67,7 +67,7 @@ func settingKnown(l setting) Check {
 		text := "the current " + name + " is known"
 		value, ok := l.value(c.node)
 		if !ok {
-			return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet").RefusedAs("settings-unread")
+			return actions.Unproven(text, name+" of "+c.node.Name+" has not been read yet").RefusedAs("settings-unread")
 		}
 		return actions.Require(true, text, "it is "+value)
 	}
@@ -75,7 +75,8 @@ func settingKnown(l setting) Check {
 
 func isDesynced(c *Case) actions.Check {
 	value, _ := wsrepDesync.value(c.node)
-	return actions.Require(equal(value, "ON"), c.node.Name+" was desynced by hand", "its wsrep_desync is "+value).RefusedAs("not-desynced")
+	found := "wsrep_desync of " + c.node.Name + " is " + value
+	return actions.Require(equal(value, "ON"), c.node.Name+" was desynced by hand", found).RefusedAs("not-desynced")
 }
 
 // queueEffects warns that a resync can block the group: the node sends flow control while its queue is over the limit.

@@ -204,18 +204,18 @@ func fitToServe(c *rowCase) actions.Check {
 			return actions.Require(false, text, "something else has set its "+l.name(c.node)+" to "+value).RefusedAs("closed")
 		}
 	}
-	evidence := "it is " + StateText(c.node) + ", with " + status.RecvQueue.Text() + " write-sets to apply"
+	evidence := c.state() + ", with " + status.RecvQueue.Text() + " write-sets to apply"
 	risk := "its clients read old data or wait, and a long queue blocks all writers once it is back in flow control"
 	code, why := "not-synced", judge.Reopened(c.Snapshot, c.node.ID)
 	switch {
 	case why == judge.Diverged, why.WrongSide():
-		text, evidence, code = c.node.Name+" has the data that is kept", why.String(), "diverged"
+		text, evidence, code = c.node.Name+" has the data that is kept", c.node.Name+": "+why.String(), "diverged"
 		risk = "its clients miss rows of the side that is kept, and what they write there may be lost"
 	case why == judge.Stale:
 		code = traffic.CodeLagging
 	case why != judge.Synced && (why != judge.AllowedDonor || !c.sets(wsrepDesync)):
 	case c.refusesItsWriters():
-		text, evidence, code = c.node.Name+" takes the writes that it would get", "it is read-only", "node-read-only"
+		text, evidence, code = c.node.Name+" takes the writes that it would get", c.node.Name+" is read-only", "node-read-only"
 		risk = "the writes that a balancer sends there fail with error 1290"
 	default:
 		return actions.Require(true, text, evidence)

@@ -89,7 +89,8 @@ func quorumWithout(c *Case) actions.Check {
 	}
 	gone := append([]string{c.node.ID}, p.Silent...)
 	rest := p.Quorum.Without(gone...).Total
-	return actions.Require(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("weight %d of %d remains", rest, p.Quorum.Total)).RefusedAs("quorum-lost")
+	found := fmt.Sprintf("the other nodes have %d of %d votes", rest, p.Quorum.Total)
+	return actions.Require(p.Quorum.AfterCrash(gone...), text, found).RefusedAs("quorum-lost")
 }
 
 // silentOrDelayed keeps a healthy node from being evicted.
@@ -105,14 +106,14 @@ func silentOrDelayed(c *Case) actions.Check {
 	if len(saying) > 0 {
 		return actions.Require(true, text, actions.Names(saying)+" "+phrase.Agree(len(saying), "names", "name")+" it in wsrep_evs_delayed")
 	}
-	return actions.Require(false, text, "it answers and no member reports it as delayed; to take it out, stop it").RefusedAs("healthy")
+	return actions.Require(false, text, c.node.Name+" answers in time. To take it out, stop it").RefusedAs("healthy")
 }
 
 func isListed(c *Case) actions.Check {
 	text := c.node.Name + " is still listed as a member"
 	holding := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 	if len(holding) == 0 {
-		return actions.Require(false, text, "no Primary node that answers lists it: it is already out of the cluster").RefusedAs("not-listed")
+		return actions.Require(false, text, c.node.Name+" is already out of the cluster").RefusedAs("not-listed")
 	}
 	return actions.Require(true, text, actions.Names(holding)+" "+phrase.Agree(len(holding), "lists", "list")+" it")
 }
@@ -121,7 +122,7 @@ func uuidKnown(c *Case) actions.Check {
 	const text = "its group ID is known"
 	id := c.node.Status().GcommUUID
 	if id == "" || strings.Trim(id, "0123456789abcdefABCDEF-") != "" {
-		return actions.Unproven(text, "its wsrep_gcomm_uuid was never seen here").RefusedAs("uuid-unknown")
+		return actions.Unproven(text, "the wsrep_gcomm_uuid of "+c.node.Name+" was never seen here").RefusedAs("uuid-unknown")
 	}
 	return actions.Require(true, text, id)
 }
@@ -177,7 +178,7 @@ func hasEvictions(c *Case) actions.Check {
 	const text = "there is an eviction to forget"
 	all := evicted(c)
 	if len(all) == 0 {
-		return actions.Require(false, text, "wsrep_evs_evict_list is empty on every node that answers").RefusedAs("no-evictions")
+		return actions.Require(false, text, "no node that answers has an eviction in wsrep_evs_evict_list").RefusedAs("no-evictions")
 	}
 	return actions.Require(true, text, phrase.And(all))
 }

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -55,7 +56,8 @@ func forgetLinks(c *Case) []string {
 }
 
 func hasSource(c *Case) actions.Check {
-	return actions.Require(len(c.node.Links()) > 0, "it replicates from another server", phrase.And(c.SourceNames(c.node))).RefusedAs("no-links")
+	found := c.node.Name + " replicates from " + cmp.Or(phrase.And(c.SourceNames(c.node)), "no other server")
+	return actions.Require(len(c.node.Links()) > 0, "it replicates from another server", found).RefusedAs("no-links")
 }
 
 // unapplied describes what a link has received but not applied; "" if nothing.

@@ -206,7 +206,7 @@ func someSource(c *Case) actions.Check {
 	if to == nil {
 		return actions.Require(false, text, c.value+" is not known here").RefusedAs("source-unknown")
 	}
-	return actions.Require(c.SourceOf(l) != to, text, "it replicates from "+c.SourceName(l)+" now").RefusedAs("same-source")
+	return actions.Require(c.SourceOf(l) != to, text, c.node.Name+" replicates from "+c.SourceName(l)+" now").RefusedAs("same-source")
 }
 
 // sameLink requires that the link's source has not changed since the plan was made.
@@ -214,7 +214,7 @@ func sameLink(c *Case) actions.Check {
 	const text = "its link is unchanged since planning"
 	l, _ := c.move()
 	was := linkOf(c.before, l.Connection)
-	return actions.Require(was == nil || was.Address() == l.Address(), text, "it uses "+c.SourceName(l)).RefusedAs("link-changed")
+	return actions.Require(was == nil || was.Address() == l.Address(), text, "the link now uses "+c.SourceName(l)).RefusedAs("link-changed")
 }
 
 // sourceReachable requires an address that means the same server to the replica. The address of a local tunnel would
@@ -239,11 +239,11 @@ func sourceReachable(c *Case, _ *model.Source, to *model.Node, text string) acti
 func ownServerID(c *Case, _ *model.Source, to *model.Node, text string) actions.Check {
 	id, known := c.node.Running("server_id")
 	if _, there := to.Running("server_id"); !known || !there {
-		return actions.Unproven(text, "not read yet").RefusedAs("settings-unread")
+		return actions.Unproven(text, "the settings have not been read yet").RefusedAs("settings-unread")
 	}
 	for _, o := range append(c.Replicas(to), to) {
 		if o != c.node && o.Setting("server_id") == id {
-			return actions.Require(false, text, o.Name+" has "+id+" too").RefusedAs("same-server-id")
+			return actions.Require(false, text, o.Name+" has the server_id "+id+" too").RefusedAs("same-server-id")
 		}
 	}
 	return actions.Require(true, text, "it is "+id)
@@ -334,7 +334,7 @@ func logsGoBack(c *Case, l *model.Source, to *model.Node, text string) actions.C
 			return actions.Unproven(text, "gtid_purged cannot be compared").RefusedAs("purged-unknown")
 		}
 		if lost != "" {
-			return actions.Require(false, text, "purged: "+lost).RefusedAs("logs-purged")
+			return actions.Require(false, text, "the new source has purged "+lost).RefusedAs("logs-purged")
 		}
 		return actions.Require(true, text, "nothing that it needs is purged")
 	case !c.final:
@@ -342,7 +342,7 @@ func logsGoBack(c *Case, l *model.Source, to *model.Node, text string) actions.C
 	case c.log == nil:
 		return actions.Unproven(text, to.Name+" does not answer").RefusedAs("source-unreachable")
 	case c.log.err != "":
-		return actions.Unproven(text, "they cannot be read: "+c.log.err).RefusedAs("logs-unreadable")
+		return actions.Unproven(text, "the binary logs cannot be read: "+c.log.err).RefusedAs("logs-unreadable")
 	}
 	if missed := logGap(c.log, gtid.Parse(l.DoneGTID), gtid.Parse(to.Sample.Slow.Replication.Position)); missed != "" {
 		return actions.Require(false, text, missed).RefusedAs("log-gap")

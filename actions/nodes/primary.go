@@ -70,12 +70,12 @@ func isCutOff(c *Case) actions.Check {
 	s, text := c.node.Status(), c.node.Name+" is connected and non-Primary"
 	switch {
 	case s.InPrimary():
-		return actions.Require(false, text, "it is Primary already").RefusedAs("already-primary")
+		return actions.Require(false, text, c.node.Name+" is Primary already").RefusedAs("already-primary")
 	case s.Connected != model.On || !strings.EqualFold(s.ClusterStatus, model.NonPrimary):
 		return actions.Require(false, text,
-			"it is "+StateText(c.node)+" and not connected to a cluster: start it or reconnect it instead").RefusedAs("disconnected")
+			c.state()+", and not connected to a cluster. Start it or reconnect it instead").RefusedAs("disconnected")
 	case s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining:
-		return actions.Require(false, text, "it is joining a Primary Component").RefusedAs("joining")
+		return actions.Require(false, text, c.node.Name+" is joining a Primary Component").RefusedAs("joining")
 	}
 	return actions.Require(true, text, "it is "+StateText(c.node))
 }
@@ -92,7 +92,8 @@ func NoPrimary(c *Case) actions.Check {
 		return n.Up() && s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 	})
 	if len(joining) > 0 {
-		return actions.Require(false, text, actions.Names(joining)+" "+phrase.Agree(len(joining), "is", "are")+" joining one that is not visible here").RefusedAs("primary-hidden")
+		why := actions.Names(joining) + " " + phrase.Agree(len(joining), "is", "are") + " joining an unseen Primary Component"
+		return actions.Require(false, text, why).RefusedAs("primary-hidden")
 	}
 	if !c.node.Up() && len(c.Others((*model.Node).Up)) == 0 {
 		return actions.Require(true, text, "no node answers; the next checks show whether one is Primary but unreachable")
@@ -105,12 +106,13 @@ func sharedHistory(c *Case) actions.Check {
 	const text = "all nodes share one history"
 	mine := c.node.Status().ClusterStateUUID
 	if strings.Trim(mine, "0-") == "" {
-		return actions.Unproven(text, c.node.Name+" has none (wsrep_cluster_state_uuid is "+mine+")").RefusedAs("no-history")
+		return actions.Unproven(text, c.node.Name+" has no history (its state UUID is "+mine+")").RefusedAs("no-history")
 	}
 	// A node that was given up comes back by SST, whatever its history.
 	other := c.Others(func(n *model.Node) bool { return n.Up() && !c.GivenUp(n.ID) && apart.PositionOf(n).History != mine })
 	if len(other) > 0 {
-		return actions.Require(false, text, fmt.Sprintf("%s has %s, %s has %s", c.node.Name, mine, other[0].Name, apart.PositionOf(other[0]).History)).RefusedAs("other-history")
+		found := fmt.Sprintf("%s has the history %s, %s has %s", c.node.Name, mine, other[0].Name, apart.PositionOf(other[0]).History)
+		return actions.Require(false, text, found).RefusedAs("other-history")
 	}
 	return actions.Require(true, text, mine)
 }
@@ -125,7 +127,8 @@ func appliedAll(c *Case) actions.Check {
 		case !queue.Known:
 			return actions.Unproven(text, n.Name+" does not report its queue").RefusedAs("queue-unknown")
 		case queue.V > 0:
-			return actions.Require(false, text, fmt.Sprintf("%s is still applying %d: wait for it", n.Name, queue.V)).RefusedAs("queue-not-empty")
+			found := fmt.Sprintf("%s still applies %d write-sets. Wait for it", n.Name, queue.V)
+			return actions.Require(false, text, found).RefusedAs("queue-not-empty")
 		}
 	}
 	return actions.Require(true, text, "all queues are empty")
@@ -136,7 +139,7 @@ func mostAdvanced(c *Case) actions.Check {
 	text := "no node is more advanced than " + c.node.Name
 	mine := c.node.Status().LastCommitted
 	if !mine.Known || mine.V < 0 {
-		return actions.Unproven(text, "its wsrep_last_committed is not known").RefusedAs("seqno-unknown")
+		return actions.Unproven(text, "the seqno of "+c.node.Name+" is not known").RefusedAs("seqno-unknown")
 	}
 	var best *model.Node
 	ruling := judge.Of(c.Snapshot)

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -49,9 +50,10 @@ func addressJoins(c *Case) actions.Check {
 		return actions.Unproven(text, "the settings of "+c.node.Name+" have not been read yet").RefusedAs("settings-unread")
 	}
 	if settings.IsBootstrapAddress(address) {
-		return actions.Require(false, text, "it is "+address+": that would bootstrap a second cluster").RefusedAs("would-bootstrap")
+		found := "wsrep_cluster_address is " + address + ": that would bootstrap a second cluster"
+		return actions.Require(false, text, found).RefusedAs("would-bootstrap")
 	}
-	return actions.Require(address != "", text, "it is "+address).RefusedAs("no-address")
+	return actions.Require(address != "", text, "wsrep_cluster_address is "+cmp.Or(address, "empty")).RefusedAs("no-address")
 }
 
 // stillConnected requires a provider that has not given up. After "exception from gcomm, backend must be restarted", a
@@ -61,7 +63,7 @@ func stillConnected(c *Case) actions.Check {
 	if !strings.EqualFold(c.node.Status().ClusterStatus, "Disconnected") {
 		return actions.Require(true, text, "it is "+c.node.Status().ClusterStatus)
 	}
-	out := actions.Unproven(text, "it is Disconnected: stop and start it instead, which keeps its position").RefusedAs("disconnected")
+	out := actions.Unproven(text, c.node.Name+" is Disconnected. Stop and start it, which keeps its position").RefusedAs("disconnected")
 	out.Waivers = []actions.Waiver{{
 		Risk: "its server may abort and forget its position, which costs a full SST", Words: "it may abort", Deliberate: true,
 	}}
@@ -125,7 +127,7 @@ func notDiverged(c *Case) actions.Check {
 	if why == "" {
 		return actions.Require(true, text, "no console on this machine has seen any, nor does any log that was read show any")
 	}
-	out := actions.Require(false, text, why+": "+wayBack(c)).RefusedAs("diverged")
+	out := actions.Require(false, text, c.node.Name+": "+why+"; "+wayBack(c)).RefusedAs("diverged")
 	if c.Divergence(c.node.ID) != nil && !c.GivenUp(c.node.ID) {
 		out.Waivers = []actions.Waiver{{
 			Risk:  "if its rows were not compared with the others', IST leaves them as they are, and it reports Synced with different data",
@@ -150,7 +152,7 @@ func servedByIST(c *Case) actions.Check {
 
 func notVotedOut(c *Case) actions.Check {
 	return actions.Require(c.node.Status().State() != model.StateInconsistent, c.node.Name+" was not voted out as inconsistent",
-		"its state is "+c.node.Status().State().String()).RefusedAs("inconsistent")
+		"the state of "+c.node.Name+" is "+c.node.Status().State().String()).RefusedAs("inconsistent")
 }
 
 // verifyRejoined checks that the node left the group and is Synced again.

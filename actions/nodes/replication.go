@@ -128,7 +128,7 @@ func knowsLinks(c *Case) actions.Check {
 	server := &c.node.Sample.Server
 	switch {
 	case r == nil:
-		return actions.Unproven(text, "not read yet").RefusedAs("links-unread")
+		return actions.Unproven(text, "the state of replication has not been read yet").RefusedAs("links-unread")
 	case r.Error != "":
 		return actions.Unproven(text, r.Error).RefusedAs("links-unreadable")
 	case server.Flavour != model.FlavourMariaDB && server.Release < 80022:
@@ -144,7 +144,7 @@ func linksStopped(c *Case) actions.Check {
 			return actions.Require(true, text, linkState(&l))
 		}
 	}
-	return actions.Require(false, text, "all of them run").RefusedAs("link-running")
+	return actions.Require(false, text, "replication runs already").RefusedAs("link-running")
 }
 
 // notReplicating keeps clients from writing while a source does.
@@ -165,7 +165,7 @@ func linksRun(c *Case) actions.Check {
 			return actions.Require(true, text, linkState(&l))
 		}
 	}
-	return actions.Require(false, text, "none does").RefusedAs("link-stopped")
+	return actions.Require(false, text, "replication is stopped already").RefusedAs("link-stopped")
 }
 
 // successors returns the other reachable members with an active link to the same source.
@@ -205,7 +205,8 @@ func (c *Case) link() *model.Source {
 }
 
 func oneLink(c *Case) actions.Check {
-	return actions.Require(len(c.node.Links()) == 1, "it has one link", phrase.Count(len(c.node.Links()), "link")).RefusedAs("not-one-link")
+	return actions.Require(len(c.node.Links()) == 1, "it has one link", c.node.Name+" has "+phrase.Count(len(c.node.Links()), "link")).
+		RefusedAs("not-one-link")
 }
 
 // nobodyElseReplicates requires every other member to confirm that it does not replicate from the source. An
@@ -214,7 +215,7 @@ func nobodyElseReplicates(c *Case) actions.Check {
 	const text = "no other member replicates from there"
 	p := c.Primary()
 	if p == nil {
-		return actions.Require(false, text, "it is "+StateText(c.node)).RefusedAs("not-primary")
+		return actions.Require(false, text, c.state()).RefusedAs("not-primary")
 	}
 	if seen := len(p.Nodes) + p.Arbitrators; p.Size.Or(0) > int64(seen) {
 		return actions.Unproven(text, fmt.Sprintf("%d of %d members answer here; another one might", seen, p.Size.V)).RefusedAs("member-unreachable")
@@ -225,7 +226,7 @@ func nobodyElseReplicates(c *Case) actions.Check {
 		}
 	}
 	if others := c.successors(c.link()); len(others) > 0 {
-		return actions.Require(false, text, actions.Names(others)+" "+phrase.Agree(len(others), "does", "do")+": stop it there first").RefusedAs("other-replicates")
+		return actions.Require(false, text, "replication runs on "+actions.Names(others)+". Stop it there first").RefusedAs("other-replicates")
 	}
 	return actions.Require(true, text, "none of "+phrase.Count(len(p.Nodes), "member")+" does")
 }
@@ -233,7 +234,8 @@ func nobodyElseReplicates(c *Case) actions.Check {
 // queueEmpty requires that the node has applied everything, because the position is taken from its own binary log.
 func queueEmpty(c *Case) actions.Check {
 	queue := c.node.Status().RecvQueue
-	return actions.Require(queue.Known && queue.V == 0, "it has applied all write-sets", queue.Text()+" wait").RefusedAs("queue-not-empty")
+	return actions.Require(queue.Known && queue.V == 0, "it has applied all write-sets", queue.Text()+" write-sets wait").
+		RefusedAs("queue-not-empty")
 }
 
 func positionKnown(c *Case) actions.Check {

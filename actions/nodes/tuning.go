@@ -125,7 +125,7 @@ func votesKnown(c *Case) actions.Check {
 	const text = "the weights of all members are known"
 	q := c.Quorum()
 	if q == nil || q.Vote(c.node.ID) == nil {
-		return actions.Unproven(text, "they do not add up to the weight of the component, or have not been read yet").RefusedAs("weights-unknown")
+		return actions.Unproven(text, "the weights of the members are not known, or do not add up").RefusedAs("weights-unknown")
 	}
 	evidence := fmt.Sprintf("%d in total", q.Total)
 	if q.Assumed {

@@ -20,7 +20,10 @@ func awaitLogs(w *world) *steps.Move {
 	if !w.Looking || !w.hasHostAccess() || len(w.primaries) > 1 {
 		return nil
 	}
-	return &steps.Move{Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: w.rows(w.members), Means: "After a split brain, only they show whose rows differ. This takes a few seconds."}
+	return &steps.Move{
+		Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: w.rows(w.members),
+		Means: "Only the logs can show whether there was a split brain. Reading them takes a few seconds.",
+	}
 }
 
 // undecided returns a divergence with no side chosen, or nil. If all its sides were given up for another node's data,

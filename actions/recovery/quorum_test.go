@@ -57,7 +57,10 @@ func TestALostQuorum(t *testing.T) {
 			"stopped ones need not be declared dead", survivor(), func(fixture) {}, "no-primary act make-primary db1",
 			[]string{"the server is down, position " + history + ":998"},
 		},
-		{"the silent are never declared dead by themselves", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3) }, "no-primary ask words db2 is dead: waiver (db1)", []string{"unreachable does not mean down", "split brain"}},
+		{
+			"the silent are never declared dead by themselves", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3) },
+			"no-primary ask words db2 is dead: waiver (db1)", []string{"may still be Primary", "split brain"},
+		},
 		{"one was declared", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3); t.declare("db2 is dead") }, "no-primary ask words db3 is dead", nil},
 		{
 			"all were declared", survivor(), func(t fixture) { t.lose(2); t.lose(3); t.unreadable(1) },

@@ -169,7 +169,7 @@ func describeDrain(s *model.Snapshot, o *Order) []string {
 	case o.Drain <= 0:
 		return []string{"not drained: its clients are disconnected, and new ones fail until health checks notice"}
 	case len(s.Balancers) == 0:
-		return []string{"drained: clustercheck, ProxySQL and MaxScale can see that, a port check cannot; its clients get " + wait + " to move"}
+		return []string{"drained, and its clients get " + wait + " to move; a balancer that checks only the port does not notice a drain"}
 	}
 	names := make([]string, len(s.Balancers))
 	for i := range s.Balancers {

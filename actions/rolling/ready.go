@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/permit"
+	"github.com/galeratop/galeratop/actions/internal/remedy"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
@@ -116,11 +117,7 @@ func (t *progress) blockedBy(all []obstacle) Move {
 	_, done := t.order.verb()
 	reasons := make([]string, 0, len(all))
 	for _, o := range all {
-		why := o.Evidence
-		if o.Text != "" {
-			why = "requires that " + o.Text + "; found: " + why
-		}
-		reasons = append(reasons, phrase.And(o.nodes)+" cannot be "+done+": "+why)
+		reasons = append(reasons, phrase.And(o.nodes)+" cannot be "+done+": "+remedy.After(o.Evidence, o.Code))
 	}
 	m.Why = strings.Join(reasons, ". ")
 	if len(t.runs) > 0 && !slices.ContainsFunc(all, func(o obstacle) bool { return o.Verdict == actions.Failed }) {

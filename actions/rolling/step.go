@@ -110,7 +110,7 @@ func (a *Assistant) showRefusal(out *steps.Move, m Move) {
 
 func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m Move) {
 	do, _ := o.verb()
-	out.Kind, out.Question = steps.Ask, a.question(do+" all of them in this order", a.confirmWord(s))
+	out.Kind, out.Question = steps.Ask, a.question(do+" all servers in this order", a.confirmWord(s))
 	if o.Index != nil {
 		out.Title, out.Will = alter.Title(o.Index.IndexChange)+", node by node", a.describeIndex(s, o)
 		warnOfWriters(out, s, o, m.Left)

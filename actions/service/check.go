@@ -18,11 +18,11 @@ func serverStopped(c *hostCase) actions.Check {
 	server := &c.state().Server
 	switch {
 	case c.node.Up() && c.node.Age <= actions.MaxAge(c.Snapshot):
-		return actions.Require(false, text, "it answers at "+c.node.Address).RefusedAs("server-answers")
+		return actions.Require(false, text, c.node.Name+" answers at "+c.node.Address).RefusedAs("server-answers")
 	case !server.Known():
 		return actions.Unproven(text, server.Unknown).RefusedAs("server-unknown")
 	case server.Value.Running:
-		return actions.Require(false, text, "it is running, as process "+server.Value.PID+": it was started since, or does not answer").RefusedAs("server-running")
+		return actions.Require(false, text, "the server of "+c.node.Name+" is running, as process "+server.Value.PID).RefusedAs("server-running")
 	}
 	return actions.Require(true, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory"))
 }
@@ -35,7 +35,7 @@ func serverRuns(c *hostCase) actions.Check {
 	case !server.Known():
 		return actions.Unproven(text, server.Unknown).RefusedAs("server-unknown")
 	case !server.Value.Running:
-		return actions.Require(false, text, "no process is using "+cmp.Or(c.state().DataDir.Value.Path, "its data directory")+": it is already stopped").RefusedAs("server-stopped")
+		return actions.Require(false, text, "the server of "+c.node.Name+" is already stopped").RefusedAs("server-stopped")
 	}
 	return actions.Require(true, text, "as process "+server.Value.PID)
 }

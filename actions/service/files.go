@@ -344,7 +344,8 @@ func hasLeftovers(c *hostCase) actions.Check {
 		return actions.Unproven(text, left.Unknown).RefusedAs("leftovers-unknown")
 	}
 	names := c.state().Clearable()
-	return actions.Require(len(names) > 0, text, cmp.Or(phrase.And(names), "nothing to remove")).RefusedAs("no-leftovers")
+	found := cmp.Or(phrase.And(names), "no state transfer has left anything behind")
+	return actions.Require(len(names) > 0, text, found).RefusedAs("no-leftovers")
 }
 
 // hasNoDonor requires that no donor is serving the node.
@@ -352,7 +353,7 @@ func hasNoDonor(c *hostCase) actions.Check {
 	text := "no donor is serving " + c.node.Name
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.JoinerID == c.node.ID && t.DonorID != "" {
-			return actions.Require(false, text, t.Donor+" is").RefusedAs("being-served")
+			return actions.Require(false, text, t.Donor+" is sending it a state transfer").RefusedAs("being-served")
 		}
 	}
 	return actions.Require(true, text, "no node that answers is")

@@ -65,12 +65,12 @@ func hangs(c *hostCase) actions.Check {
 	text := c.node.Name + " has not answered for a while"
 	silent := c.silence(c.node)
 	if c.node.Up() {
-		return actions.Require(false, text, "it answers at "+c.node.Address+": stop it instead").RefusedAs("server-answers")
+		return actions.Require(false, text, c.node.Name+" answers at "+c.node.Address+": stop it instead").RefusedAs("server-answers")
 	}
 	if judge.Of(c.Snapshot).StillCommits(c.node.ID) {
 		return actions.Require(false, text, "its clients still commit: only new logins fail").RefusedAs("not-hung")
 	}
-	return actions.Require(silent >= longSilence, text, "it has not answered for "+phrase.Span(silent)).RefusedAs("not-hung")
+	return actions.Require(silent >= longSilence, text, c.node.Name+" has not answered for "+phrase.Span(silent)).RefusedAs("not-hung")
 }
 
 // silence returns how long a node has been unresponsive.

@@ -69,7 +69,8 @@ func quorumKept(c *hostCase) actions.Check {
 		}
 		gone := slices.DeleteFunc(slices.Clone(p.Silent), func(id string) bool { return id != c.node.ID && c.votes(p, id) })
 		rest := p.Quorum.Without(gone...).Total
-		out := actions.Require(p.Quorum.AfterCrash(gone...), text, fmt.Sprintf("it does not answer but is still a member; weight %d of %d remains", rest, p.Quorum.Total)).RefusedAs("quorum-lost")
+		found := fmt.Sprintf("%s is silent but still a member; the other nodes have %d of %d votes", c.node.Name, rest, p.Quorum.Total)
+		out := actions.Require(p.Quorum.AfterCrash(gone...), text, found).RefusedAs("quorum-lost")
 		words := "stop without quorum"
 		if len(p.Nodes) == 1 && c.Node(p.Nodes[0]).Status().State() == model.StateDonor {
 			words = "stop the joiner"

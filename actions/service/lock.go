@@ -39,7 +39,7 @@ func (c *hostCase) lockedNodes() []*model.Node {
 func (c *hostCase) lockHolder() *actions.Check {
 	for _, n := range c.lockedNodes() {
 		if holder := c.subject.Reading(n.ID).State.Server.Value.Holder; holder != (host.Holder{}) {
-			found := actions.Require(false, "nobody else is working on the data of "+n.Name, holder.String())
+			found := actions.Require(false, "nobody else is working on the data of "+n.Name, "on "+n.Name+", "+holder.String())
 			found.ID.Name = CodeLocked
 			return new(found.RefusedAs(CodeLocked))
 		}

@@ -173,9 +173,9 @@ func hostRead(c *hostCase) actions.Check {
 	r := c.reading()
 	switch {
 	case !c.hosts.Known():
-		return actions.Require(false, text, "no command can be run on hosts: set host_command for the cluster in config.toml").RefusedAs("no-host-command")
+		return actions.Require(false, text, "galeratop has no access to the hosts. Set host_command in config.toml").RefusedAs("no-host-command")
 	case r == nil || r.State == nil:
-		return actions.Unproven(text, "it has not been read yet").RefusedAs("host-unread")
+		return actions.Unproven(text, "the host has not been read yet").RefusedAs("host-unread")
 	case r.Err != nil:
 		return actions.Unproven(text, r.Err.Error()).RefusedAs("host-unreachable")
 	case !c.subject.running() && c.At.Sub(r.At) > actions.MaxReadingAge:

@@ -66,7 +66,7 @@ func (c *settingCase) allReachable() actions.Check {
 		return actions.Require(false, text, found.Evidence).RefusedAs(found.Code)
 	}
 	if silent := all[0].Silent; len(silent) > 0 {
-		return actions.Unproven(text, group.JoinNames(silent)+" "+phrase.Agree(len(silent), "is", "are")+" in it but not answering; unreachable does not mean down").RefusedAs("member-unreachable")
+		return actions.Unproven(text, group.JoinNames(silent)+" may still be running, but cannot be read").RefusedAs("member-unreachable")
 	}
 	return actions.Require(true, text, actions.Names(c.nodes)+" "+phrase.Agree(len(c.nodes), "is", "are")+" in it")
 }
@@ -79,7 +79,7 @@ func (c *settingCase) known() actions.Check {
 			return actions.Check{Verdict: actions.Met, Evidence: displayValue(a.Value)}
 		}
 		if s := n.Sample.Slow.Settings; s != nil && len(s.Rows) > 0 {
-			return actions.Check{Verdict: actions.Failed, Code: "no-such-setting", Evidence: "its server has no such setting"}
+			return actions.Check{Verdict: actions.Failed, Code: "no-such-setting", Evidence: "there is no setting " + c.subject.name}
 		}
 		return actions.Check{Verdict: actions.Unknown, Code: "settings-unread", Evidence: "its settings have not been read yet"}
 	})
@@ -180,7 +180,8 @@ func (c *settingCase) sameEverywhere(why string) actions.Check {
 	case len(with) > 0 || c.clusterWide():
 		return actions.Require(true, text, "more nodes agree than before; "+c.values(apart)+" still "+phrase.Agree(len(apart), "differs", "differ"))
 	}
-	check := actions.Require(false, text, c.values(apart)+"; change it on all nodes").RefusedAs("would-differ")
+	check := actions.Require(false, text, c.subject.name+" would differ: "+c.values(apart)+". Change it on all nodes").
+		RefusedAs("would-differ")
 	check.Waivers = []actions.Waiver{{Risk: why, Words: "only " + c.nodes[0].Name, Deliberate: true}}
 	return check
 }
@@ -214,7 +215,8 @@ func (c *settingCase) distinct(why string) actions.Check {
 	}
 	for _, n := range c.others() {
 		if value, ok := c.valueAfter(n); ok && mine != "" && !strings.EqualFold(mine, "AUTO") && settings.Equivalent(c.subject.name, value, mine) {
-			return actions.Require(false, text, n.Name+" has "+displayValue(value)+" already. "+why).RefusedAs("value-taken")
+			return actions.Require(false, text, c.subject.name+" of "+n.Name+" is "+displayValue(value)+" already. "+why).
+				RefusedAs("value-taken")
 		}
 	}
 	return actions.Require(true, text, "no other node that answers has "+displayValue(mine))

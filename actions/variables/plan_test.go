@@ -119,7 +119,7 @@ func TestASettingIsRefusedWithTheReason(t *testing.T) {
 		{"gmcast.isolate", "1", "db1", nil, "blocked: gmcast.isolate"},
 		{"wsrep_sst_auth", "sst:secret", "db1", nil, "secret"},
 		{"auto_increment_offset", "2", "db1", nil, "blocked: auto_increment_offset"},
-		{"no_such_thing", "1", "db1", nil, "no-such-setting: no_such_thing db1"},
+		{"no_such_thing", "1", "db1", nil, "no-such-setting: db1 no_such_thing"},
 		{"version", "11", "db1", nil, "needs-restart"},
 		{"gcache.size", "1G", "db1", nil, "needs-restart"},
 		{"pc.recovery", "false", "", nil, "needs-restart"},

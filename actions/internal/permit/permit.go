@@ -33,7 +33,7 @@ func Check(p *actions.Plan, s *model.Snapshot, steps []actions.Step) {
 	switch {
 	case len(f.grants) > 0:
 		c.Verdict, c.Code = actions.Failed, Code
-		c.Evidence = "not on " + phrase.And(f.lacking) + "; an administrator can run: " + strings.Join(f.grants, "; ")
+		c.Evidence = "the account lacks a privilege on " + phrase.And(f.lacking) + ". An administrator can run: " + strings.Join(f.grants, "; ")
 	case len(f.unsure) == 0 && len(f.met) > 0:
 		c.Verdict, c.Evidence = actions.Met, "it may use "+phrase.And(f.met)
 	default:

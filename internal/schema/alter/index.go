@@ -109,7 +109,7 @@ func (t Turn) Possible(s *model.Snapshot) []actions.Check {
 		safe = actions.Require(false, safe.Text, err.Error()).RefusedAs(CodeUnsafe)
 	}
 	if x := c.Table.Index(t.Change.Index.Name); x != nil && !t.Change.Concerns(x) {
-		safe = actions.Require(false, "no other index has that name", c.Node.Name+" has one").RefusedAs(CodeNameTaken)
+		safe = actions.Require(false, "no other index has that name", c.Node.Name+" has another index of that name").RefusedAs(CodeNameTaken)
 	}
 	return []actions.Check{known, same.RefusedAs(CodeDiffers), safe, t.queueLasts(s)}
 }
@@ -170,7 +170,7 @@ func Desynced(n *model.Node) bool {
 // pause all writers.
 func outOfFlowControl(n *model.Node) actions.Check {
 	ok := Desynced(n) && n.Status().InPrimary()
-	return actions.Require(ok, n.Name+" is desynced", "it is "+nodes.StateText(n)).RefusedAs("not-desynced")
+	return actions.Require(ok, n.Name+" is desynced", n.Name+" is "+nodes.StateText(n)).RefusedAs("not-desynced")
 }
 
 // QuietFor is how long a node must have had no write before its writers count as gone. Any load has shorter pauses.
