@@ -134,7 +134,7 @@ func TestAChangedStatementIsFoundByDigests(t *testing.T) {
 	const id = "statement-changed"
 	checkRules(t, []ruleCase{
 		{
-			rule: id, name: "new", facts: "db1 db2 db3 orders", level: model.LevelNotice,
+			rule: id, name: "new", facts: "all orders", level: model.LevelNotice,
 			bad: together(everywhere, digesting(fresh, usual, 0, 1, 2)),
 		},
 		{

@@ -81,7 +81,7 @@ func (r *Report) Groups() (groups []Group, fine []string) {
 		items := by[c.ID]
 		if len(items) == 0 {
 			if (r.Checked.Cluster || !c.ClusterOnly) && r.ran(c.ID) {
-				fine = append(fine, strings.ToLower(c.Name[:1])+c.Name[1:])
+				fine = append(fine, inSentence(c.Name))
 			}
 			continue
 		}
@@ -91,6 +91,14 @@ func (r *Report) Groups() (groups []Group, fine []string) {
 	}
 	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Or(cmp.Compare(b.Level, a.Level), cmp.Compare(b.Weight, a.Weight)) })
 	return groups, fine
+}
+
+// inSentence lowers the first letter of a name, unless that is part of a word such as JSON or InnoDB.
+func inSentence(name string) string {
+	if word, _, _ := strings.Cut(name[1:], " "); word != strings.ToLower(word) {
+		return name
+	}
+	return strings.ToLower(name[:1]) + name[1:]
 }
 
 // ClusterItems returns the findings of the diagnosis rules.

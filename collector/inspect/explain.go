@@ -229,9 +229,9 @@ func (i *Inspector) explainText(ctx context.Context, x *Explainer, address strin
 
 // fromText runs EXPLAIN in a read-only transaction.
 func (x *Explainer) fromText(ctx context.Context, ended bool) error {
-	x.Out.Statement, x.Out.Source = sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit)), "made from its text"
+	x.Out.Statement, x.Out.Source = sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit)), "from the statement's text"
 	if ended {
-		x.Out.Source = "made from its text, as it has ended"
+		x.Out.Source = "of a finished statement"
 	}
 	text := x.Text
 	if search := advice.AsSelect(text); x.advising && search != text && unexplainable(search) == "" {

@@ -250,7 +250,7 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 		return
 	}
 	f.Evidence = append(f.Evidence, model.Evidence{Node: names, Variable: "further crashes survived", Value: "0"})
-	f.Why += " But it cannot lose another node: after one more crash no node accepts writes."
+	f.Why += " After one more crash, though, no node would accept writes."
 	if v.LongGone(n) {
 		f.Level = model.LevelCritical
 		f.Title += ", and one more crash could stop writes"

@@ -118,7 +118,7 @@ func findPartition(v *rule.View) []model.Finding {
 		Why:   names + " lost the majority: clients there get error 1047 until the partition heals. The Primary Component is now " + rest + ".",
 		Do: []string{
 			"Send clients to " + rest + " only.",
-			"Restore the network between " + names + " and " + rest + ", ports 4567 and 4568. The nodes then rejoin on their own.",
+			"Restore the network from " + names + " to " + rest + ", ports 4567 and 4568. The nodes then rejoin on their own.",
 			"Do not bootstrap " + names + ": with a Primary Component elsewhere, that causes a split brain.",
 		},
 	}}

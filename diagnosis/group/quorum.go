@@ -170,7 +170,7 @@ func noCrashSurvived(v *rule.View, c *model.Component) *model.Finding {
 	switch {
 	case len(expelled) > 0:
 		f.Level, f.Kind = model.LevelWarning, model.KindExposed
-		f.Do = []string{"Bring " + v.JoinNames(append(away, expelled...)) + " back into the group, as the findings about them say."}
+		f.Do = []string{"Bring " + v.JoinNames(append(away, expelled...)) + " back into the group. The other findings say how."}
 	case len(away) > 0:
 		f.Level, f.Kind = model.LevelWarning, model.KindExposed
 		f.Do = []string{"Bring " + v.JoinNames(away) + " back into the group. Restore the network of a node that is cut off; start a stopped node normally, never as a bootstrap."}

@@ -225,7 +225,7 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 	return []model.Finding{{
 		About: n.ID, Evidence: evidence, Nodes: sideNodes(sides), Action: rule.Drain(n),
 		Title: "ACCIDENTAL BOOTSTRAP: " + n.Name + " started its own cluster; " + sidesAtWork(sides),
-		Why: "This is not a network partition: " + n.Name + " counts its views from 1, so it was started as the first node of a cluster. " +
+		Why: "This is not a network partition: " + n.Name + " was started as the first node of a cluster: its conf_id began at 1. " +
 			"Its writes never reach " + others + ", and theirs never reach it.",
 		Do: []string{
 			"Stop application writes to " + n.Name + " now, at the load balancer or with wsrep_reject_queries=ALL.",

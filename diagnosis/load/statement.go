@@ -167,7 +167,7 @@ func slower(n *model.Node, top *rule.StatementLoad, all *rule.Digests) *shift {
 		return nil
 	}
 	found := &shift{
-		subject:  fmt.Sprintf("A statement is %.0f times slower", factor),
+		subject:  fmt.Sprintf("A statement is about %.0f times slower", model.R(factor).Rounded(1).V),
 		evidence: []model.Evidence{rule.Reported(n, "one call until now", d.Before.Describe()+", on average over "+phrase.Span(d.Age))},
 	}
 	if d.Recent.Count == 0 {
@@ -211,8 +211,8 @@ func shiftByPast(v *rule.View, top *rule.StatementLoad) *shift {
 func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, busy []*model.Node) model.Finding {
 	f := model.Finding{
 		Level: s.level, Since: s.since, Evidence: append(top.Evidence(n), s.evidence...),
-		Why: "That is what a release does that lacks an index, or a plan that the optimizer has changed. The statement takes CPU " +
-			"and connections from all others, and it will on any node that its clients are sent to.",
+		Why: "The usual causes are a release that lacks an index, and a plan that the optimizer has changed. The statement takes CPU " +
+			"and connections from all other statements. Sending its clients to another node does not help.",
 		Do: []string{
 			"Find out what changed when it began: a release, a migration that dropped an index, a new job. Rolling that back is the quickest cure.",
 			explainAdvice + " If the index exists, ANALYZE TABLE may bring the old plan back.",
@@ -234,13 +234,19 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 		}
 	}
 	if len(full) > 0 {
-		does = fmt.Sprintf("saturates %s with %s of the load", nodeList(v, full), phrase.Percent(top.Share))
+		does = "saturates " + nodeList(v, full)
+	}
+	if len(full) == len(f.Nodes) {
+		does = "saturates " + phrase.Agree(len(full), "it", "them")
 	}
 	f.Title = fmt.Sprintf("%s on %s, and %s: %s", s.subject, nodeList(v, f.Nodes), does, top.Draft(titleStatement))
 	return f
 }
 
 func nodeList(v *rule.View, ids []string) string {
+	if len(ids) > 1 && len(ids) == len(v.Nodes) {
+		return "all nodes"
+	}
 	if len(ids) > nodesCompared {
 		return phrase.Count(len(ids), "node")
 	}

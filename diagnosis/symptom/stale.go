@@ -56,7 +56,7 @@ func findStaleReads(v *rule.View) []model.Finding {
 		},
 		Rivals: []model.Rival{
 			{Cause: "clients read without waiting", Check: "a row that was just written is sometimes missing"},
-			{Cause: "their sessions set wsrep_sync_wait, which galeratop cannot see", Check: "the application or its proxy does so"},
+			{Cause: "their sessions set wsrep_sync_wait, which galeratop cannot see", Check: "the application or its proxy has that setting"},
 		},
 		Evidence: []model.Evidence{rule.Fact("", "clients write on", phrase.And(rule.NodeNames(writers)))},
 	}

@@ -671,7 +671,7 @@ var causes = []Cause{
 	},
 	{
 		ID: CauseKilled, Rank: Vague, Meaning: "it was killed, or its host went down",
-		Cure: "Look in the logs of the system for who killed it.",
+		Cure: "Look in the system log to see what ended it.",
 		Rivals: []model.Rival{
 			{Cause: "the kernel killed it for lack of memory", Check: "dmesg or the pod's status says so"},
 			{Cause: "a person or a service manager killed it", Check: "the journal or the pod's events say so"},

@@ -266,8 +266,8 @@ func (l *lineage) noParting(doubts []fork) Conclusion {
 		}
 	}
 	c := Conclusion{Topic: TopicNoParting, Level: model.LevelOK, At: l.local(from), Until: l.local(to), Count: len(l.groups)}
-	c.Text = fmt.Sprintf("No parting shows from %s to %s, the time that all logs cover: their Primary views form one line. "+
-		"Logs do not show changes that were kept from replication.", l.stamp(from), l.stampAfter(to, from))
+	c.Text = fmt.Sprintf("There was no split brain from %s to %s, the time that all logs cover. "+
+		"Logs do not show writes that bypassed replication.", l.stamp(from), l.stampAfter(to, from))
 	return c
 }
 
