@@ -3,9 +3,9 @@ package cli
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
-	"io/fs"
 	"iter"
 	"os"
 	"path/filepath"
@@ -151,7 +151,7 @@ func (s *consoleSetup) enableActions(o *console.Options) (notice string) {
 	path, err := actions.AuditPath()
 	audit := &actions.Audit{Path: path, ReadOnly: s.readOnly}
 	if err == nil && s.demo != "" {
-		audit, err = demoAudit(path)
+		audit = demoAudit(filepath.Dir(path))
 	}
 	if err != nil {
 		return "nothing can be changed from here: " + err.Error()
@@ -167,16 +167,16 @@ func (s *consoleSetup) enableActions(o *console.Options) (notice string) {
 	return ""
 }
 
-// demoAudit returns an empty audit log next to the real one. Practice runs must not be mistaken for actions on a real
-// cluster of the same name, nor carry over to the next demo.
-func demoAudit(path string) (*actions.Audit, error) {
-	audit := &actions.Audit{Path: filepath.Join(filepath.Dir(path), "demo.jsonl")}
-	for _, file := range []string{audit.Path, audit.Journal().Path} {
-		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
+// demoAudit returns a new audit log next to the real one. Practice runs must not be mistaken for actions on a real
+// cluster of the same name, nor hold up another demo.
+func demoAudit(dir string) *actions.Audit {
+	earlier, _ := filepath.Glob(filepath.Join(dir, "*demo*.jsonl*"))
+	for _, file := range earlier {
+		if info, err := os.Stat(file); err == nil && time.Since(info.ModTime()) > 24*time.Hour {
+			_ = os.Remove(file)
 		}
 	}
-	return audit, nil
+	return &actions.Audit{Path: filepath.Join(dir, "demo-"+rand.Text()[:8]+".jsonl")}
 }
 
 // needTerminal returns an error unless the terminal can show the console.

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -52,5 +54,18 @@ func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 	var recorded console.Options
 	if notice := (&consoleSetup{}).enableActions(&recorded); recorded.Runner != nil || recorded.Recovery != nil || recorded.Rolling != nil || notice != "" {
 		t.Errorf("a recording can be recovered: %+v %q", recorded, notice)
+	}
+}
+
+func TestTwoDemosShareNoAuditLogAndOldOnesAreRemoved(t *testing.T) {
+	dir := t.TempDir()
+	old, kept := demoAudit(dir).Path, filepath.Join(dir, "audit.jsonl")
+	for _, path := range []string{old, kept} {
+		must(t, os.WriteFile(path, nil, 0o600))
+		must(t, os.Chtimes(path, time.Time{}, time.Now().AddDate(0, 0, -2)))
+	}
+	next := demoAudit(dir).Path
+	if left, _ := filepath.Glob(filepath.Join(dir, "*")); next == old || len(left) != 1 || left[0] != kept {
+		t.Errorf("after %s comes %s, and %q are left", old, next, left)
 	}
 }

@@ -139,7 +139,7 @@ func TestHostsThatCannotBeReadSayWhy(t *testing.T) {
 	})
 	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		r.hosts = actions.Hosts{}
-		s.Press("a", "starts the service").Has("no command can be run on hosts", "host_command for the cluster in config.toml").Press("Enter")
+		s.Press("a", "starts the service").Has("no access to the hosts", "host_command in config.toml").Press("Enter")
 		s.Has("── Refused", "FAILED", "host_command")
 		if r.asked > 0 {
 			t.Error("a host was read without a way to it")

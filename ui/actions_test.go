@@ -188,10 +188,16 @@ func TestAChangeUnderAnOpenPlanIsReportedAndBlocksIt(t *testing.T) {
 		change func(n *model.Node)
 		said   []string
 	}{
-		"the node dies": {func(n *model.Node) { n.Link = model.LinkDown }, []string{"no longer true: db2 answers", "REFUSED: requires that db2 answers; found: no answer; unreachable does not mean down"}},
-		"it goes stale": {func(n *model.Node) { n.Age = 9 * time.Second }, []string{"REFUSED: requires that db2 answers; found: last sample is 9s old"}},
+		"the node dies": {
+			func(n *model.Node) { n.Link = model.LinkDown },
+			[]string{"no longer true: db2 answers", "REFUSED: db2 does not answer, but may still be running. Find out"},
+		},
+		"it goes stale": {func(n *model.Node) { n.Age = 9 * time.Second }, []string{"REFUSED: the last sample of db2 is 9s old. Try again"}},
 		"somebody else": {func(n *model.Node) { set(n, "wsrep_desync", "ON") }, []string{"REFUSED: wsrep_desync on db2 is now ON, it was OFF when this was chosen: someone else has"}},
-		"it is a donor": {func(n *model.Node) { n.Sample.Status.LocalState = model.N(2) }, []string{"no longer true: db2 is a Synced member", "it is Primary, Donor/Desynced"}},
+		"it is a donor": {
+			func(n *model.Node) { n.Sample.Status.LocalState = model.N(2) },
+			[]string{"no longer true: db2 is a Synced member", "db2 is Primary, Donor/Desynced"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withActions(t, settledCluster().on("db2", 5, c.change), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
@@ -211,7 +217,7 @@ func TestAPlanThatWasRefusedCanBeRunOnceItMay(t *testing.T) {
 		}
 	})
 	withActions(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
-		s.Press("a", "Enter").Has("REFUSED: requires that the current wsrep_desync is known; found: the settings of db2 have").Tick(3)
+		s.Press("a", "Enter").Has("REFUSED: wsrep_desync of db2 has not been read").Tick(3)
 		s.Has("now true: the current wsrep_desync is known: it is OFF", "Type db2 and Enter").Press("db2", "Enter").Has("Running")
 		if got := r.ran(); !slices.Equal(got, []string{"db2: SET GLOBAL wsrep_desync = ON"}) {
 			t.Errorf("ran %q", got)
@@ -243,7 +249,7 @@ func TestAReadOnlyConsoleShowsTheActionsAndDoesNone(t *testing.T) {
 
 func TestTheMenuFollowsTheClusterAndKeepsItsCursor(t *testing.T) {
 	withActions(t, desynced(5), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
-		s.Press("a", "Down").Line("Resync").Has("wsrep_desync is OFF").Tick(3).Line("   Resync").Has("ON", "ends a manual desync")
+		s.Press("a", "Down").Line("Resync").Has("wsrep_desync of db2 is OFF").Tick(3).Line("   Resync").Has("ON", "ends a manual desync")
 		s.Line("   Desync").Has("✗")
 		s.Press("Enter").Has("Resync db2: back into flow control", "Run this?")
 	})
@@ -262,7 +268,7 @@ func TestTheCommandPaletteDoesAnActionOnANodeByItsName(t *testing.T) {
 func TestTheActionsAreOnThePanesOfNodes(t *testing.T) {
 	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
 		s.Press("2", "l", "a").Has("Actions on db2").Press("Esc", "3", "a").Has("Actions on db1")
-		s.Press("Esc", "?").Line("  a ").Has("actions on the selected node")
+		s.Press("Esc", "?", "PgDn").Line("actions on the selected node").Has(" a ")
 		s.Press("Esc", "4", "a").Lacks("Actions on").Press("1", "End", "a").Has("Actions on db")
 	})
 }
@@ -298,7 +304,8 @@ func quorumLostAndOneDown() *world {
 
 func TestAWaivedCheckStillNeedsConfirmation(t *testing.T) {
 	withActions(t, quorumLostAndOneDown(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
-		s.Press("a", "primary", "Enter").Has("REFUSED: requires that every known member answers or is proven stopped; found: db3 does not", "Only you can know this. If it is not true: db3", "Type db3 is dead and Enter to declare it")
+		s.Press("a", "primary", "Enter").
+			Has("REFUSED: db3 does not answer", "Only you can know this. If it is not true: db3", "Type db3 is dead and Enter to declare it")
 		s.Press("y", "Enter").Has(`"y" is not "db3 is dead": nothing was declared`).Tick(1).Press("shop-prod", "Enter").Has("nothing was declared").Tick(1)
 		if s.Press("db3 is dead", "Enter").Has("waived", "Type shop-prod and Enter to run this").Lacks("REFUSED"); len(r.plans) > 0 {
 			t.Fatal("a declaration ran the plan")
@@ -317,7 +324,8 @@ func TestADeclarationThatTurnsOutWrongRefusesThePlan(t *testing.T) {
 		}
 	})
 	withActions(t, w, console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
-		s.Press("a", "primary", "Enter", "db3 is dead", "Enter").Has("Type shop-prod").Tick(3).Has("REFUSED: requires that no node declared dead answers; found: db3 answers").Lacks("Type ")
+		s.Press("a", "primary", "Enter", "db3 is dead", "Enter").Has("Type shop-prod").Tick(3).
+			Has("REFUSED: db3 was declared dead, but answers").Lacks("Type ")
 		s.Press("Enter").Row(-1).Lacks("Running")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())

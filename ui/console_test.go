@@ -173,10 +173,24 @@ func TestTheIntervalGoesUpAndDownInSteps(t *testing.T) {
 
 func TestHelpListsEveryKeyAndWhyOneIsDisabled(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 100, func(s *screen) {
-		s.Tick(1).Press("?").Line("Enter ").Has("no row selected")
+		s.Tick(1).Press("?").Line(" Enter   ").Has("no row selected")
 		s.Line(" /  ").Has("filter").Line("recvq").Has("write-sets").Has("Donor/Desynced:")
-		s.Press("Esc", "Down", "?").Line("Enter ").Lacks("no row selected").Press("Esc")
+		s.Press("Esc", "Down", "?").Line(" Enter   ").Lacks("no row selected").Press("Esc")
 	})
+}
+
+func TestNothingInTheHelpIsCutOff(t *testing.T) {
+	s := staticShell(t, settledCluster(), console.Options{}, 3)
+	for i := range s.Panes {
+		s.Show(i)
+		for _, width := range []int{80, 100, 129, 130, 160} {
+			for _, line := range (&helpMode{of: s}).Body(&s.Console, width, 300) {
+				if strings.Contains(line, s.G.Ellipsis) {
+					t.Errorf("%s at %d columns: %s", s.Names[i], width, line)
+				}
+			}
+		}
+	}
 }
 
 func TestThePaletteRunsACommandByItsWords(t *testing.T) {

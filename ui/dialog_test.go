@@ -249,8 +249,8 @@ func TestAWordHasToBeTypedExactly(t *testing.T) {
 func TestARefusedPlanSaysWhyAndCannotBeRun(t *testing.T) {
 	for _, key := range []string{"y", "Enter"} {
 		withPlan(t, console.Options{}, 80, 24, refusedPlan, func(s *screen, r *fakeRunner) {
-			s.Press("!").Has("REFUSED: requires that the thread still runs the chosen query; found:", "? UNKNOWN", "✗ FAILED", "ADMIN ON *.* TO").Lacks("Run this?")
-			s.Press(key).Row(-1).Has("not run: requires that the thread still runs")
+			s.Press("!").Has("REFUSED: db1 does not answer", "? UNKNOWN", "✗ FAILED", "ADMIN ON *.* TO").Lacks("Run this?")
+			s.Press(key).Row(-1).Has("not run: db1 does not answer")
 			if len(r.plans) > 0 {
 				t.Errorf("%s ran a refused plan", key)
 			}

@@ -16,6 +16,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // explainMode explains the findings: what each means, its evidence, what to do. It
@@ -237,6 +238,8 @@ func (m *explainMode) list(e *console.Env, list []model.Finding, width, height i
 		switch {
 		case n > 0 && level == int(model.LevelOK):
 			detail = append(detail, fmt.Sprintf("%d silenced", n))
+		case n > 0 && level < int(model.LevelCritical):
+			detail = append(detail, phrase.Count(n, model.Level(level).String()))
 		case n > 0:
 			detail = append(detail, fmt.Sprintf("%d %s", n, model.Level(level)))
 		}

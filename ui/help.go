@@ -20,17 +20,20 @@ func (m *helpMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 
 func (m *helpMode) Body(_ *console.Console, width, height int) []string {
 	s := m.of
-	p := s.PlanPage(width, true).Put(s.keyGroups(width))
+	p := s.PlanPage(width, true)
+	s.putKeys(p)
 	if d, ok := s.Pane().(console.Describer); ok {
 		p.Heading("Columns")
 		for _, c := range d.Describe() {
-			p.Add(helpRow(s.Line(width), s.St.Title, c[0], "", c[1]))
+			helpRow(&s.Env, p, s.St.Title, c[0], c[1])
 		}
 	}
-	return m.WindowWithMore(&s.Env, p.Heading("Symbols").Add(legend(&s.Console, width)...).Lines(), width, height)
+	legend(&s.Console, p.Heading("Symbols"))
+	return m.WindowWithMore(&s.Env, p.Lines(), width, height)
 }
 
-// helpRow fills a line with a term and what it stands for.
-func helpRow(l *draw.Line, termStyle draw.Style, term string, st draw.Style, text string) string {
-	return l.Fill("", " ", 2).Field(termStyle, term, 16, false).Put(st, text).String()
+// helpRow adds a term and what it stands for.
+func helpRow(e *console.Env, p *console.Page, termStyle draw.Style, term, text string) {
+	const termWidth = 18
+	p.Verbatim(e.Line(termWidth).To(1).Field(termStyle, term, termWidth-1, false), "", text)
 }

@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/ui/console"
@@ -46,22 +47,29 @@ func (s *shell) groups() []keyGroup {
 	return slices.DeleteFunc([]keyGroup{
 		group("Custom", nil, s.userKeys()),
 		group(pane, [][2]string{{"g G j k", "first, last, next, previous row; Ctrl-D, Ctrl-U: half a page"}}, s.Pane().Keys(), s.listKeys()),
-		group("Everywhere", [][2]string{{"1 to " + registry[len(s.Panes)-1].key, "the panes; Tab: the next one"}}, everywhere),
-		group("Change the cluster", [][2]string{{"F", "after e: add the advised index"}},
-			dialogs.KillKeys(c), dialogs.NodeKeys(c), panes.SettingKeys(c), s.recovery.Keys(c), s.rolling.Keys(c)),
+		group("Everywhere", [][2]string{{"Tab", "the next pane"}}, everywhere),
+		group("Change the cluster", nil, dialogs.KillKeys(c), dialogs.NodeKeys(c), panes.SettingKeys(c), s.recovery.Keys(c), s.rolling.Keys(c)),
 		group("Time", [][2]string{{"[ ]", "one snapshot back, forward"}, {"{ }", "previous, next event"}, {"+ -", "refresh less, more often"}}, past),
 	}, func(g keyGroup) bool { return len(g.keys)+len(g.more) == 0 })
 }
 
-// twoColumns is the minimum width for two-column help.
-const twoColumns = 76
+// mostUsed are the keys that come first.
+var mostUsed = [][2]string{
+	{"v", "explain the top line: the evidence, and what to do"},
+	{"a", "list the actions for the top line, or for the selected node"},
+	{"R", "recover from a crash, a lost quorum or a split brain"},
+	{"1 to 9", "open a pane; 4 has all queries, 5 the heaviest, 6 the locks"},
+	{"Down", "select a row; Enter opens the row, and Esc goes back"},
+	{"e", "explain the selected query; F then adds the advised index"},
+	{"x", "kill the selected query; you are asked first"},
+	{"/", "filter the list"},
+	{"t", "go back in time; Esc returns to the present"},
+	{"q", "quit"},
+}
 
-// keyGroups draws the keys, in two columns of about the same height if there is room.
-func (s *shell) keyGroups(width int) draw.Block {
-	groups, each := s.groups(), (width-draw.ColumnGap)/2
-	if width < twoColumns {
-		return drawKeys(&s.Console, groups, width)
-	}
+// putKeys adds the keys, in two columns of about the same height if there is room.
+func (s *shell) putKeys(p *console.Page) {
+	groups := slices.Concat([]keyGroup{{title: "Most used", more: mostUsed}}, s.groups())
 	split, left, all := 0, 0, 0
 	for _, g := range groups {
 		all += g.height()
@@ -70,43 +78,31 @@ func (s *shell) keyGroups(width int) draw.Block {
 		left += groups[split].height()
 		split++
 	}
-	return s.Row(draw.ColumnGap, drawKeys(&s.Console, groups[:split], each), drawKeys(&s.Console, groups[split:], width-each-draw.ColumnGap))
+	p.Spaced = false
+	p.Columns(func(p *console.Page) { s.putGroups(p, groups[:split]) }, func(p *console.Page) { s.putGroups(p, groups[split:]) })
+	p.Spaced = true
 }
 
 func (g *keyGroup) height() int { return 1 + len(g.keys) + len(g.more) }
 
-// drawKeys draws groups one below the other.
-func drawKeys(s *console.Console, groups []keyGroup, width int) draw.Block {
-	var lines []string
+// putGroups wraps what is too long, and dims a key that is disabled, with the reason.
+func (s *shell) putGroups(p *console.Page, groups []keyGroup) {
+	const keyWidth = 8
+	label := func(st draw.Style, key string) *draw.Line {
+		return s.Line(keyWidth+1).To(1).Field(st, key, keyWidth, false)
+	}
 	for _, g := range groups {
-		lines = append(lines, s.Rule(width, g.title, "", "", ""))
-		for i := range g.keys {
-			lines = append(lines, shortHelp(s, &g.keys[i], width))
+		p.Heading(g.title)
+		for _, a := range g.keys {
+			key, does := cmp.Or(a.Binding.Help().Key, ":"), a.Binding.Help().Desc // the palette has those without a key
+			if why := a.Reason(); why != "" {
+				p.Verbatim(label(s.St.Dim, key), s.St.Dim, does+" ("+why+")")
+			} else {
+				p.Verbatim(label(s.St.Key, key), "", does)
+			}
 		}
 		for _, m := range g.more {
-			lines = append(lines, s.Line(width).To(1).Field(s.St.Key, m[0], keyWidth, false).Put("", m[1]).String())
+			p.Verbatim(label(s.St.Key, m[0]), "", m[1])
 		}
 	}
-	return draw.Drawn(lines...)
-}
-
-// keyWidth is the width of the key column.
-const keyWidth = 8
-
-// shortHelp renders a key, its description and, if it is disabled, the reason.
-func shortHelp(s *console.Console, a *console.Action, width int) string {
-	name, desc, why := a.Binding.Help().Key, a.Binding.Help().Desc, a.Reason()
-	if name == "" {
-		name = ":" // it has no key of its own
-	}
-	l := s.Line(width).To(1)
-	if why == "" {
-		return l.Field(s.St.Key, name, keyWidth, false).Put("", desc).String()
-	}
-	l.Field(s.St.Dim, name, keyWidth, false)
-	why = " (" + why + ")"
-	if room := l.Left() - draw.Cells(why); room >= 12 {
-		return l.Clip(s.St.Dim, desc, room).Put(s.St.Dim, why).String()
-	}
-	return l.Put(s.St.Dim, a.Name).String()
 }

@@ -137,7 +137,7 @@ func TestDisabledKillKeysSayWhy(t *testing.T) {
 					t.Fatalf("%s: key %q", name, key)
 				}
 			}
-			s.Press("?").Line(" x  ").Has(c.why)
+			s.Press("?").helpSays("kill the query of the selected thread; asks first (" + c.why)
 		})
 	}
 	onKill(t, steady(), console.Options{}, 80, 24, func(s *screen, _ *fakeRunner) {

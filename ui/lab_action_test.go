@@ -75,7 +75,8 @@ func weighsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 }
 
 func refusesBootstrap(_ *testing.T, _ *lab.Cluster, s *labScreen) {
-	s.Press("a", "primary", "Enter").shows("Refused", "no Primary Component exists: db1 and db3 are Primary", "REFUSED: requires that db2 is connected and non-Primary; found: it is Primary already")
+	s.Press("a", "primary", "Enter").
+		shows("Refused", "no Primary Component exists: db1 and db3 are Primary", "REFUSED: db2 is Primary already")
 	s.Press("Esc", "Esc", "Esc").shows("▼ Flow control")
 }
 

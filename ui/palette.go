@@ -101,7 +101,7 @@ func (m *paletteMode) Body(_ *console.Console, width, height int) []string {
 		if i == m.at {
 			l.Over = s.St.Selection
 		}
-		lines = append(lines, helpRow(l, keys, strings.Join(names, " "), st, desc))
+		lines = append(lines, l.Fill("", " ", 2).Field(keys, strings.Join(names, " "), 16, false).Put(st, desc).String())
 	}
 	return lines
 }

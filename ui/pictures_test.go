@@ -3,8 +3,10 @@ package ui
 import (
 	"context"
 	"flag"
+	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,7 +15,10 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/docpage"
 	"github.com/galeratop/galeratop/internal/testkit/film"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -31,17 +36,7 @@ type filmed struct {
 func shoot(t *testing.T, name, scenario string, width, height int, play func(*filmed)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		sim, err := demo.Start(context.Background(), demo.Options{
-			Portless: true, Scenario: scenario, Seed: 1, Balancing: demo.OneBalancer(),
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = sim.Close() })
-		hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
-		opt := console.Options{Interval: time.Second, Cluster: "shop-prod"}
-		audit := filepath.Join(t.TempDir(), "audit.jsonl")
-		s := &filmed{labScreen: onScreen(t, width, height, audit, sim.Addresses()[:1], sim.Driver, hosts, opt, sim.Balancers()...)}
+		s := &filmed{labScreen: onDemo(t, scenario, width, height, nil)}
 		play(s)
 		if *filmedInto == "" || name == "" || t.Failed() {
 			return
@@ -57,6 +52,41 @@ func shoot(t *testing.T, name, scenario string, width, height int, play func(*fi
 			t.Error(err)
 		}
 	})
+}
+
+// onDemo starts the console as the command demo does. See onScreen for output.
+func onDemo(t *testing.T, scenario string, width, height int, output io.Writer) *labScreen {
+	t.Helper()
+	sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Scenario: scenario, Seed: 1, Balancing: demo.OneBalancer()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = sim.Close() })
+	hosts := actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	inspector := inspect.NewInspector(sim.Driver)
+	inspector.ExplainDriver = sim.ExplainDriver
+	opt := console.Options{Interval: time.Second, Cluster: "shop-prod", Inspector: inspector, Output: output}
+	look := collector.Options{Seeds: sim.Addresses()[:1], Driver: sim.Driver, Balancers: sim.Balancers(), Resources: hosts.Resources}
+	if sim.InPods() {
+		look.Pods = sim.Pods
+	}
+	return onCollector(t, width, height, filepath.Join(t.TempDir(), "audit.jsonl"), look, hosts, opt)
+}
+
+// The steps of a screen in the manual are times to wait, and keys. A plus stands for a space.
+func TestReferenceOfScreens(t *testing.T) {
+	docpage.KeepShown(t, "screen", *update, docpage.Simulated(func(t *testing.T, e docpage.Example) string {
+		t.Helper()
+		s := onDemo(t, e.Scenario, 80, 24, io.Discard)
+		for _, step := range e.Steps {
+			if wait, err := time.ParseDuration(step); err == nil {
+				time.Sleep(wait)
+			} else {
+				s.Press(strings.ReplaceAll(step, "+", " "))
+			}
+		}
+		return s.text()
+	}))
 }
 
 // sees waits until all texts are on the screen.

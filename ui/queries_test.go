@@ -247,8 +247,9 @@ func TestHostileStatementsStayOneCleanLine(t *testing.T) {
 		}
 		for _, size := range sizes {
 			s.Width, s.Height = size[0], size[1]
-			checkSize(t, s.lines(), size[0], size[1])
-			for _, l := range s.lines() {
+			lines := s.lines()
+			checkSize(t, lines, size[0], size[1])
+			for _, l := range lines {
 				if strings.ContainsAny(l, "\x00\a\r\n\t") || strings.Contains(l, "\x1b]") || strings.Contains(l, "\x1b[2J") {
 					t.Errorf("%q", l)
 				}

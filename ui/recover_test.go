@@ -537,7 +537,7 @@ func TestAReadOnlyConsoleShowsTheStepAndDecidesNothing(t *testing.T) {
 func TestWithoutAClusterToChangeThereIsNoRecovery(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
 		s.Tick(2).Press("R").Row(-1).Has("R: not connected to a live cluster")
-		s.Press("?").Line("recovery: step by step out").Has("(not connected to a live cluster)")
+		s.Press("?").helpSays("split brain (not connected to a live cluster)")
 	})
 }
 

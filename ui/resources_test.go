@@ -34,7 +34,7 @@ func TestAStrainedHostStandsOut(t *testing.T) {
 	w.on("db3", 0, func(n *model.Node) { n.Host.DiskBusy, n.Host.DiskLatency = model.R(0.99), model.R(40) })
 	w.on("db1", 10, func(n *model.Node) { n.Host = &model.HostUsage{Reading: model.Reading{Error: "no route to host"}} })
 	watch(t, w, console.Options{}, 160, 80, func(s *screen) {
-		s.Tick(1).Has("cpu ", "75%", "99%").Lacks("redo ")
+		s.Tick(1).Has("cpu ", "75%", "99%").Lacks("redo ░", "redo █")
 		s.Press("2").Tick(4).marks("disk busy", "db3").marks("disk latency", "db3").marks("CPU").Lacks("galeratop doctor")
 		s.Tick(6).Has("not readable").Press("Home", "Enter").Has("no route to host")
 	})

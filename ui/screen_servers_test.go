@@ -73,6 +73,15 @@ func onScreen(
 	opt console.Options, balancers ...balancer.Client,
 ) *labScreen {
 	t.Helper()
+	return onCollector(t, width, height, audit, collector.Options{Seeds: seeds, Driver: driver, Balancers: balancers}, hosts, opt)
+}
+
+// onCollector is onScreen with more options for the collector.
+func onCollector(
+	t *testing.T, width, height int, audit string, look collector.Options, hosts actions.Hosts, opt console.Options,
+) *labScreen {
+	t.Helper()
+	driver, balancers := look.Driver, look.Balancers
 	s := &labScreen{t: t, term: vt.NewSafeEmulator(width, height), keys: newKeyboard(), audit: audit}
 	s.out = &tap{to: s.term}
 	output := tea.WithOutput(s.out)
@@ -83,9 +92,7 @@ func onScreen(
 	ctx, cancel := context.WithCancel(t.Context())
 	book := apart.New("")
 	opt.ConfirmDelay = -1 // no confirm delay
-	look := collector.Options{
-		Seeds: seeds, Interval: opt.Interval, Driver: driver, Resolve: demo.NoSuchHost, Apart: book, Balancers: balancers,
-	}
+	look.Interval, look.Resolve, look.Apart = opt.Interval, demo.NoSuchHost, book
 	if hosts.Known() {
 		look.Log, look.Size = hosts.Log, hosts.Size
 	}

@@ -265,6 +265,15 @@ func (s *screen) Has(texts ...string) *screen {
 	return s
 }
 
+// helpSays expects text in the open help, wherever it is wrapped or scrolled to.
+func (s *screen) helpSays(text string) {
+	s.t.Helper()
+	s.frames.program.Load().Send(tea.WindowSizeMsg{Width: 120, Height: 200}) // one column
+	if all := strings.Join(strings.Fields(strings.Join(s.settle().Text(), " ")), " "); !strings.Contains(all, text) {
+		s.t.Errorf("the help lacks %q:\n%s", text, all)
+	}
+}
+
 // Lacks expects text nowhere on the screen.
 func (s *screen) Lacks(texts ...string) *screen {
 	s.t.Helper()

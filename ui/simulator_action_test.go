@@ -94,7 +94,8 @@ func TestASimulatedPrimaryIsNotBootstrapped(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := onSimulator(t, console.Options{})
-		s.Press("Down", "a", "primary", "Enter").shows("Refused", "no Primary Component exists: db2 and db3 are Primary", "REFUSED: requires that db1 is connected and non-Primary; found: it is Primary already")
+		s.Press("Down", "a", "primary", "Enter").
+			shows("Refused", "no Primary Component exists: db2 and db3 are Primary", "REFUSED: db1 is Primary already")
 		s.Press("shop-prod", "Enter").shows("no match").Press("Esc", "Esc").shows("Running for 1s")
 	})
 }
@@ -104,8 +105,8 @@ func TestANodeThatDiesUnderAnOpenPlanIsNotTouched(t *testing.T) {
 		do   demo.Verb
 		said []string
 	}{
-		"it crashes": {demo.Crash, []string{"no longer true: db2 answers", "REFUSED: requires that db2 answers"}},
-		"it hangs":   {demo.Hang, []string{"no longer true: db2 answers", "REFUSED: requires that db2 answers"}},
+		"it crashes": {demo.Crash, []string{"no longer true: db2 answers", "REFUSED: db2 does not answer"}},
+		"it hangs":   {demo.Hang, []string{"no longer true: db2 answers", "REFUSED: db2 does not answer"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -115,7 +116,7 @@ func TestANodeThatDiesUnderAnOpenPlanIsNotTouched(t *testing.T) {
 				if err := sim.Do(demo.Action{Do: c.do, Node: "db2"}); err != nil {
 					t.Fatal(err)
 				}
-				s.shows(c.said...).Press("Enter").shows("not run: requires that db2 answers")
+				s.shows(c.said...).Press("Enter").shows("not run: db2 does not answer")
 			})
 		})
 	}

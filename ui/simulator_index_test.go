@@ -16,6 +16,15 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
+func TestTheHeaviestStatementOfACalmDemoGetsItsIndex(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s := onDemo(t, "calm", 80, 24, io.Discard).shows("3 of 3 nodes Synced").Press("5").shows("sessions")
+		time.Sleep(10 * time.Second)
+		s.Press("e").shows("ADD INDEX").Press("F").shows("Type shop-prod")
+	})
+}
+
 func TestABadDeploymentIsMendedByKeyboard(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 )
 
 // wholeCluster matches the places that are no single node.
-var wholeCluster = regexp.MustCompile(`^No writes for|^Every commit|\d+ nodes?|No node|arbitrator|Primary Components|lb\d`)
+var wholeCluster = regexp.MustCompile(`on all nodes|^No writes for|^Every commit|\d+ nodes?|No node|arbitrator|Primary Components|lb\d`)
 
 // checkHeadline holds a verdict to the rules for headlines, and draws it at 80x24.
 func checkHeadline(t *testing.T, s *shell) {

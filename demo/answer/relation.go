@@ -84,6 +84,7 @@ KEY of_order (order_id)`,
 	{
 		schema: "shop", name: "sessions", rows: 96_000, data: 61, next: 9_990_000,
 		definition: `id int(10) unsigned NOT NULL AUTO_INCREMENT
+customer_id int(10) unsigned NOT NULL
 last_seen datetime NOT NULL
 data text NOT NULL
 PRIMARY KEY (id)`,

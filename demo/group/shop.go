@@ -29,6 +29,9 @@ type Template struct {
 // writes reports whether the statement produces a write-set.
 func (t *Template) writes() bool { return t.Affected > 0 }
 
+// sessionLookup is the place in Templates of the heaviest statement of a calm day. It lacks an index, to practise on.
+const sessionLookup = 1
+
 // Templates lists the shop's statements, in the same order as each node's digests.
 var Templates = []Template{
 	{
@@ -37,8 +40,8 @@ var Templates = []Template{
 			"WHERE p.category_id = {3-480} AND p.visible = 1 ORDER BY p.rank LIMIT 24",
 	},
 	{
-		user: "shop_app", Schema: "shop", rate: 11, Took: 14, Examined: 1900, sent: 20, share: 22, state: "FULLTEXT initialization",
-		text: "SELECT id, title, price_cents FROM products WHERE MATCH(title, description) AGAINST ('winter boots {36-47}' IN BOOLEAN MODE) LIMIT 20",
+		user: "shop_app", Schema: "shop", rate: 22, Took: 45, Examined: 96_000, sent: 4, share: 22, state: "Sending data",
+		text: "SELECT id, last_seen FROM sessions WHERE customer_id = {10000-990000}", // at sessionLookup
 	},
 	{
 		user: "shop_app", Schema: "shop", rate: 220, Took: 0.6, Examined: 1, sent: 1, share: 10, state: "Statistics",

@@ -87,6 +87,10 @@ func (w *workload) step() {
 		if t.rate == 0 || i == replaced || (stalled && t.writes()) {
 			continue
 		}
+		if i == sessionLookup && n.hasAdded("shop.sessions", "customer_id") {
+			cured := *t
+			cured.Took, cured.Examined, t = 0.7, t.sent, &cured
+		}
 		factor := reading
 		if t.writes() {
 			factor = writing

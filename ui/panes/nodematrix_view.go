@@ -74,6 +74,9 @@ func (m *nodeMatrix) view(width, height int) []string {
 func (m *nodeMatrix) foot() string {
 	e, n := m.p.e, m.p.List.Current()
 	l := e.Line(m.layout.width).To(1)
+	if n == nil {
+		return l.String()
+	}
 	if !n.Up() {
 		l.Put(e.St.Accent, n.Name)
 		if !outsideGroup(n) {

@@ -34,7 +34,9 @@ var (
 )
 
 // NewNodes returns the Nodes pane.
-func NewNodes(e *console.Env) console.Pane {
+func NewNodes(e *console.Env) console.Pane { return newNodes(e) }
+
+func newNodes(e *console.Env) *nodes {
 	p := &nodes{e: e, sections: factSections()}
 	differs := table.Column[nodeRow]{
 		Title: "differs", About: "in how many rows the node is marked", Descending: true,

@@ -22,7 +22,9 @@ type Overview struct {
 	groups  *table.Table[load]
 	busy    statements.Busy
 	loads   loads
-	rough   bool // the counts of the groups are estimates
+	rough   bool   // the counts of the groups are estimates
+	spare   *nodes // fills the room that is left; nil until there is some
+	spareOf *model.Snapshot
 
 	longRoom, shortRoom reserve
 	many                bool // the node count has exceeded manyNodes

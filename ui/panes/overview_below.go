@@ -36,5 +36,22 @@ func (o *Overview) eventLines(all []eventRow, width, height int) []string {
 	if len(all) == 0 {
 		lines = append(lines, o.e.Line(width).To(1).Put(o.e.St.Dim, "none since the console started").String())
 	}
-	return o.e.Fit(lines, width, height)
+	return lines
+}
+
+// spareLines fills what a calm cluster leaves blank with the first rows of the Nodes pane.
+func (o *Overview) spareLines(width, height int) []string {
+	const least = 9
+	if height < least || len(o.e.Snap.Nodes) == 0 {
+		return nil
+	}
+	if o.spare == nil {
+		o.spare = newNodes(o.e)
+	}
+	if o.spareOf != o.e.Snap {
+		o.spareOf = o.e.Snap
+		o.spare.Refresh()
+		o.spare.List.Selected = false
+	}
+	return append([]string{o.e.Rule(width, "The nodes side by side", "2 has more", "", "")}, o.spare.matrix.view(width, height)...)
 }

@@ -37,6 +37,7 @@ func (o *Overview) View(width, height int) []string {
 	events := o.recentEvents()
 	lines = o.appendShort(lines, width, height-eventsHeight(len(events), height-len(lines)))
 	lines = append(lines, o.eventLines(events, width, height-len(lines))...)
+	lines = append(lines, o.spareLines(width, height-len(lines))...)
 	return o.e.Fit(lines, width, height)
 }
 

@@ -15,7 +15,7 @@ import (
 // Body draws the question between the steps that are done and those to come. Its reasons follow, and only they scroll.
 func (w *Walkthrough) Body(s *console.Console, width, height int) []string {
 	e, m, detail := &s.Env, w.shown(), ""
-	if m != nil {
+	if m != nil && w.progress(m) != w.title {
 		detail = w.progress(m)
 	}
 	head := e.PlanPage(width, false).Rule(w.title, detail, dialogs.ProductionNote(s), e.St.Crit)
@@ -181,7 +181,11 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 		return cut
 	}
 	if w.changed != "" && w.busy == "" {
-		brief(e.St.Warn, e.G.Level[2]+" The next step has changed. It was: "+w.changed)
+		text := " The next step has changed. It was: " + w.changed
+		if m != nil && m.Title == w.changed {
+			text = " The details of this step have changed. Read them again"
+		}
+		brief(e.St.Warn, e.G.Level[2]+text)
 	}
 	if m != nil {
 		brief(kindStyle(e, m), kindName(m)+m.Title)

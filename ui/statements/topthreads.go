@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -56,10 +57,12 @@ func (p *top) toExplain(r *topRow) (*detail, error) {
 	if r == nil || r.Kind != topsql.Statement {
 		return nil, errors.New(p.whyNoThread(r))
 	}
-	if now := p.running(r); len(now) > 0 {
+	n := p.e.Snap.Node(r.ExampleOf)
+	hasExample := r.Example != "" && !truncated(r.Example) && n != nil && n.Up()
+	brief := r.All.Mean.Known && !r.All.AtMost && r.All.Mean.V < 0.5 // its thread would soon show another statement beside the plan
+	if now := p.running(r); len(now) > 0 && (!brief || !hasExample || now[0].Time >= time.Second) {
 		return &detail{key: now[0].Key(), node: now[0].Node, process: *now[0].Process}, nil
 	}
-	n := p.e.Snap.Node(r.ExampleOf)
 	switch {
 	case r.Example == "":
 		return nil, errors.New("no example with values yet; try again, or run galeratop explain -e SQL")
@@ -68,7 +71,7 @@ func (p *top) toExplain(r *topRow) (*detail, error) {
 	case n == nil || !n.Up():
 		return nil, errors.New(notRunning + ", and the node of its example does not answer")
 	}
-	return &detail{node: n, process: model.Process{Query: r.Example, DB: r.ExampleDB}, example: true, gone: notRunning}, nil
+	return &detail{node: n, process: model.Process{Query: r.Example, DB: r.ExampleDB}, example: true, gone: "this call has ended"}, nil
 }
 
 func (p *top) explain(s *console.Console, r *topRow) tea.Cmd {
