@@ -4,7 +4,7 @@
 build: ## one static binary
 	packaging/build galeratop
 
-release: ## archives, packages and checksums in dist/; TARGETS and FORMATS restrict them, see docs/start.md
+release: ## archives, packages and checksums in dist/; TARGETS and FORMATS restrict them, see docs/reference/connecting.md
 	packaging/release
 
 demo: ## a simulated split brain

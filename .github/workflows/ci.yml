@@ -10,19 +10,7 @@ permissions:
   contents: read
 jobs:
   run:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    container:
-      image: debian:12
-      options: --privileged # network namespaces, and a root directory with MariaDB 11.8
-    steps:
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
-        with:
-          go-version-file: go.mod
-      - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/run
+    uses: ./.github/workflows/run.yml
   parts:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
@@ -39,7 +27,7 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 30 # 25 for the part
+    timeout-minutes: 45 # most parts take less than 25
     container:
       image: debian:12
       options: --privileged
@@ -55,3 +43,7 @@ jobs:
       - run: .ci/long "$PART"
         env:
           PART: ${{ matrix.part }}
+          # These need programs that are in no registry.
+          GALERATOP_EXCUSED: >-
+            operator monitors drill-proxysql drill-maxscale
+            TestInPodmanTheOfficialEntrypointIsRecoveredAndRolled TestInPodmanBitnamisEntrypointIsRecoveredAndRolled

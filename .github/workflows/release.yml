@@ -4,11 +4,18 @@ on:
   push:
     tags: ["v[0-9]*"]
 permissions:
-  contents: write
+  contents: read
 jobs:
+  test:
+    uses: ./.github/workflows/run.yml
   release:
+    needs: test
     runs-on: ubuntu-latest
     timeout-minutes: 30
+    permissions:
+      contents: write
+      id-token: write
+      attestations: write
     steps:
       - uses: actions/checkout@v4
         with:
@@ -17,7 +24,11 @@ jobs:
         with:
           go-version-file: go.mod
           cache: false
+      - run: .ci/long vulnerabilities
       - run: make release VERSION="$GITHUB_REF_NAME"
+      - uses: actions/attest-build-provenance@v2
+        with:
+          subject-path: dist/*
       - run: gh release create "$GITHUB_REF_NAME" dist/* --draft --verify-tag --notes-file CHANGELOG.md
         env:
           GH_TOKEN: ${{ github.token }}
