@@ -63,7 +63,12 @@ func command(t *testing.T, args ...string) outcome {
 // commandWithDialer is command with dial in place of the network.
 func commandWithDialer(t *testing.T, dial func(context.Context, string, string) (net.Conn, error), args ...string) outcome {
 	t.Helper()
-	home := t.TempDir()
+	return commandAt(t, t.TempDir(), dial, args...)
+}
+
+// commandAt is commandWithDialer in a home directory that may have files.
+func commandAt(t *testing.T, home string, dial func(context.Context, string, string) (net.Conn, error), args ...string) outcome {
+	t.Helper()
 	for _, name := range []string{"MYSQL_HOST", "MYSQL_PWD", "MYSQL_TCP_PORT", "MYSQL_UNIX_PORT", "MYSQL_TEST_LOGIN_FILE"} {
 		t.Setenv(name, "")
 	}
@@ -184,6 +189,7 @@ func TestCheckIsNotOKWhileAMemberHangs(t *testing.T) {
 
 func TestHelpUsesTheMysqlClientsFlagNames(t *testing.T) {
 	got := command(t, "--help")
+	got.out += command(t, "help", "connection").out
 	for _, word := range []string{"-h", "--host", "-P", "-u", "-p", "--defaults-file", "--login-path", "--ssl-mode", "demo", "config"} {
 		if !strings.Contains(got.out, word) {
 			t.Errorf("help lacks %s", word)

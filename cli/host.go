@@ -13,9 +13,12 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
+var simulatedHosts host.Through // nil except in tests
+
 // wayOf returns how to run commands on the target's hosts.
 func wayOf(t *config.Target) host.Transport {
-	return host.Transport{Prefix: t.HostCommand, Containers: t.Containers, Proxy: t.Tunnel.ProxyCommand()}.Remembering()
+	way := host.Transport{Prefix: t.HostCommand, Containers: t.Containers, Proxy: t.Tunnel.ProxyCommand(), Through: simulatedHosts}
+	return way.Remembering()
 }
 
 // serviceCommands returns the configured commands that start and stop servers.

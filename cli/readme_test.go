@@ -3,9 +3,11 @@ package cli
 import (
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -56,6 +58,10 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		{line: "logs db1.err db3.err", shows: "foo=secret"},
 		{line: "verify db1,db2,db3", shows: "are equal", code: 1}, // one table is MyISAM
 	}
+	program := sync.OnceValues(func() (string, error) {
+		path := filepath.Join(t.TempDir(), "galeratop")
+		return path, exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", path, "..").Run()
+	})
 	printed := printedCommands(t, "../README.md", "../docs/emergency.md")
 	for _, line := range printed {
 		if !slices.ContainsFunc(runs, func(r printedRun) bool { return r.line == line }) {
@@ -68,7 +74,9 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		}
 		t.Run(strings.TrimSpace(r.line+" "+r.scenario), func(t *testing.T) {
 			if strings.HasPrefix(r.line, "help ") {
-				r.tryHelp(t)
+				path, err := program()
+				must(t, err)
+				r.tryHelp(t, path)
 			} else {
 				r.try(t)
 			}
@@ -77,10 +85,10 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 }
 
 // tryHelp runs the real program, since only package main holds the manual.
-func (r printedRun) tryHelp(t *testing.T) {
+func (r printedRun) tryHelp(t *testing.T, program string) {
 	t.Helper()
-	args := strings.Fields("run .. " + strings.ReplaceAll(r.line, "PAGE", "hosts"))
-	if out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil || !strings.Contains(string(out), r.shows) {
+	args := strings.Fields(strings.ReplaceAll(r.line, "PAGE", "hosts"))
+	if out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput(); err != nil || !strings.Contains(string(out), r.shows) {
 		t.Errorf("want %q, got %v:\n%s", r.shows, err, out)
 	}
 }

@@ -76,7 +76,11 @@ func TestTheDocumentedExamplesAreValid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := strings.Split(string(text), "```toml\n")[1:]
+	details, err := os.ReadFile("../docs/reference/host-commands.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	blocks := strings.Split(string(text)+string(details), "```toml\n")[1:]
 	if len(blocks) < 5 {
 		t.Fatalf("%d examples", len(blocks))
 	}

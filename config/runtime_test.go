@@ -43,7 +43,7 @@ func TestARuntimeIsCheckedWithTheFile(t *testing.T) {
 }
 
 func TestTheExamplesInTheDocsAreValid(t *testing.T) {
-	for _, page := range []string{"configure.md", "managed.md", "monitor.md", "balancers.md"} {
+	for _, page := range []string{"configure.md", "managed.md", "monitor.md", "balancers.md", "reference/monitoring.md"} {
 		text, err := os.ReadFile("../docs/" + page)
 		if err != nil {
 			t.Fatal(err)

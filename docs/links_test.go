@@ -103,7 +103,7 @@ func TestTheReadmeIsShortAndStartsWithWhatANewUserNeeds(t *testing.T) {
 
 func TestTheEmergencyPageIsOneScreenAndEasyToFind(t *testing.T) {
 	const rows, columns = 24, 80
-	page := read(t, "emergency.md")
+	page := regexp.MustCompile(`(?m)^<!--.*\n`).ReplaceAllString(read(t, "emergency.md"), "") // as help prints it
 	if n := strings.Count(page, "\n"); n > rows {
 		t.Errorf("it has %d lines, want at most %d", n, rows)
 	}

@@ -4,6 +4,7 @@ import (
 	"embed"
 	"io/fs"
 	"path"
+	"regexp"
 	"strings"
 )
 
@@ -21,13 +22,16 @@ func Pages() (names []string) {
 	return names
 }
 
+// comment matches the lines that tell the tests what to generate.
+var comment = regexp.MustCompile(`(?m)^<!-- .* -->\n`)
+
 // Page returns the Markdown of a page. The topic is its path, with or without folders, ".md" and an anchor.
 func Page(topic string) (text string, ok bool) {
 	wanted := nameOf(topic)
 	for _, name := range Pages() {
 		if wanted == name || wanted == path.Base(name) {
 			page, err := fs.ReadFile(Files, "docs/"+name+".md")
-			return string(page), err == nil
+			return comment.ReplaceAllString(string(page), ""), err == nil
 		}
 	}
 	return "", false

@@ -14,12 +14,8 @@ const Command = "go test ./docs ./actions ./cli ./ui ./internal/serving/exporter
 // Keep fails the test unless the named part of the page is text. With update, it writes the part instead.
 func Keep(t testing.TB, path, name, text string, update bool) {
 	t.Helper()
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
 	begin, end := "<!-- generated: "+name+" -->\n", "<!-- end -->\n"
-	before, rest, begun := strings.Cut(string(page), begin)
+	before, rest, begun := strings.Cut(read(t, path), begin)
 	old, after, ended := strings.Cut(rest, end)
 	if !begun || !ended {
 		t.Fatalf("%s lacks the lines %q and %q", path, begin, end)
@@ -28,11 +24,25 @@ func Keep(t testing.TB, path, name, text string, update bool) {
 	switch {
 	case old == text:
 	case update:
-		if err := os.WriteFile(path, []byte(before+begin+text+end+after), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		write(t, path, before+begin+text+end+after)
 	default:
 		t.Errorf("%s: the %s are not those of the code; run: %s", path, name, Command)
+	}
+}
+
+func read(t testing.TB, path string) string {
+	t.Helper()
+	page, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(page)
+}
+
+func write(t testing.TB, path, text string) {
+	t.Helper()
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
 	}
 }
 
