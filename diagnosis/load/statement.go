@@ -167,7 +167,7 @@ func slower(n *model.Node, top *rule.StatementLoad, all *rule.Digests) *shift {
 		return nil
 	}
 	found := &shift{
-		subject:  fmt.Sprintf("A statement is about %.0f times slower", model.R(factor).Rounded(1).V),
+		subject:  fmt.Sprintf("A statement is %.0f times slower", model.R(factor).Rounded(1).V),
 		evidence: []model.Evidence{rule.Reported(n, "one call until now", d.Before.Describe()+", on average over "+phrase.Span(d.Age))},
 	}
 	if d.Recent.Count == 0 {
