@@ -98,7 +98,7 @@ func (w *workload) step() {
 		calls := n.Engine.rng.poisson(t.rate * factor)
 		w.Digests[i].advance(n.Engine.Now, t, calls, slower)
 		n.Count.Questions += calls
-		n.Count.RowsRead += calls * t.Examined
+		n.Count.RowsRead += calls * t.lookups()
 		if t.Took*slower > 2000 {
 			n.Count.Slow += calls
 		}
