@@ -117,7 +117,7 @@ func TestARunOfAnActionLooksAsItDid(t *testing.T) {
 			close(news)
 			s.settle().Has("Finished").Row(-1).Has("u undo", "Any key goes back")
 			look("done")
-			s.Press("Enter").Has("Running for 1s").Tick(1)
+			s.Press("Enter").Has("Running for 1s").Tick(7) // until its settings are read again
 			s.Press("a", "stop", "Enter", "db2", "Enter")
 			news = r.jobs[1].news
 			failed := actions.Progress{Step: 0, Stage: actions.Wrong, Text: "not run: the account may not do this: GRANT SHUTDOWN ON *.* TO the account (error 1227: Access denied)"}
@@ -277,6 +277,16 @@ func TestWithoutAChosenNodeTheActionsAskForOne(t *testing.T) {
 	withActions(t, settledCluster(), console.Options{}, 120, 30, func(s *screen, _ *fakeRunner) {
 		s.Press("Esc", "a").Has("on which node?", "Primary · 3 members").Press("Down", "Enter").Has("Actions on db2").Press("Esc").Has("on which node?")
 		s.Press("3").Lacks("   db1").Press("Enter").Has("Actions on db3").Press("Esc", "Esc").Has("Running for 1s")
+	})
+}
+
+func TestTheNextActionOnANodeIsNotPlannedFromItsOldSettings(t *testing.T) {
+	withActions(t, desynced(5), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
+		s.Press("a", "Enter", "db2", "Enter")
+		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "desynced"}
+		close(r.jobs[0].news)
+		s.settle().Press("Esc", ":", "drain-kill db2", "Enter").Has("REFUSED").Lacks("Type db2")
+		s.Tick(7).Has("Type db2").Lacks("REFUSED", "wsrep_desync = ON")
 	})
 }
 

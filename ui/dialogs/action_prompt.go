@@ -57,7 +57,7 @@ func (m *actionPrompt) submit(s *console.Console) error {
 	if err != nil {
 		return err
 	}
-	Propose(s, &ChangeProposal{Node: m.node, id: m.id, value: value, Session: s.Session()})
+	Propose(s, &ChangeProposal{Node: m.node, id: m.id, value: value, Session: s.Session(), changedAt: lastChange(s, m.node)})
 	return nil
 }
 

@@ -62,7 +62,7 @@ func startAction(s *console.Console, node string, choice *actions.NodeChoice) {
 	case choice.NeedsValue:
 		s.Mode = newActionPrompt(s, node, choice.ID)
 	default:
-		Propose(s, &ChangeProposal{Node: node, id: choice.ID, Session: s.Session()})
+		Propose(s, &ChangeProposal{Node: node, id: choice.ID, Session: s.Session(), changedAt: lastChange(s, node)})
 	}
 }
 
@@ -113,7 +113,8 @@ func (c *ChangeProposal) build(now *model.Snapshot) (*actions.Plan, []string) {
 		return c.replan(now)
 	}
 	c.First = p
-	if n := now.Node(c.Node); n != nil && n.Up() && p.Refusal() != "" && c.settingsStale(n) {
+	// A plan that may run is held too: from old values, a drain right after a resync would leave out its desync.
+	if n := now.Node(c.Node); n != nil && n.Up() && c.settingsStale(n) {
 		p.Refused = "the settings of " + n.Name + " have changed and are being reread; this takes a few seconds"
 		return p, nil
 	}
@@ -121,6 +122,17 @@ func (c *ChangeProposal) build(now *model.Snapshot) (*actions.Plan, []string) {
 		c.initialChecks = p.Checks
 	}
 	return p, ChangedChecks(c.initialChecks, p.Checks)
+}
+
+// lastChange returns when a recent run of this console has set a variable of a node, or zero.
+func lastChange(s *console.Console, node string) time.Time {
+	sets := func(step actions.Step) bool { return step.Node == node && step.Sets.Name != "" }
+	for _, r := range slices.Backward(s.Runs) {
+		if slices.ContainsFunc(r.Plan.Steps, sets) {
+			return r.Until
+		}
+	}
+	return time.Time{}
 }
 
 // settingsStale reports whether the settings of a node were read before this console
