@@ -23,7 +23,7 @@ type operatorSite struct {
 var operatorPods = []string{"db-0", "db-1", "db-2"}
 
 const operatorsMariaDB = `{"apiVersion": "k8s.mariadb.com/v1alpha1", "kind": "MariaDB", "metadata": {"name": "db"},
-	"spec": {"replicas": 3, "storage": {"size": "1Gi"}, "galera": {"enabled": true}}}`
+	"spec": {"replicas": 3, "storage": {"size": "1Gi"}, "galera": {"enabled": true}, "tls": {"enabled": %t}}}`
 
 // Its schedule is only there so that it can be suspended.
 const operatorsBackup = `{"apiVersion": "k8s.mariadb.com/v1alpha1", "kind": "PhysicalBackup", "metadata": {"name": "nightly"},
@@ -32,7 +32,8 @@ const operatorsBackup = `{"apiVersion": "k8s.mariadb.com/v1alpha1", "kind": "Phy
 
 const asRoot = `MYSQL_PWD=$MARIADB_ROOT_PASSWORD mariadb -uroot -N -n`
 
-func newOperatorSite(t *testing.T) *operatorSite {
+// newOperatorSite makes one with TLS or without. Only without it do crashed pods regroup before the operator acts.
+func newOperatorSite(t *testing.T, tls bool) *operatorSite {
 	t.Helper()
 	kubeconfig := os.Getenv("GALERATOP_LAB_OPERATOR")
 	if kubeconfig == "" {
@@ -42,7 +43,7 @@ func newOperatorSite(t *testing.T) *operatorSite {
 	s := &operatorSite{t, "galeratop-" + strings.ToLower(rand.Text()[:6])}
 	s.kubectl("create", "namespace", s.namespace)
 	t.Cleanup(func() { _, _ = s.try(context.Background(), "", "delete", "namespace", s.namespace, "--wait=false") })
-	s.apply(operatorsMariaDB)
+	s.apply(fmt.Sprintf(operatorsMariaDB, tls))
 	if !s.within(10*time.Minute, s.healthy) {
 		t.Fatal("the cluster does not come up")
 	}

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -70,6 +71,8 @@ func (i *podIncident) trueCauses() []string {
 type podRound struct {
 	operatorSite
 	podIncident
+	home     string // keeps the answer to a question for later commands
+	kept     string // the pod whose rows were chosen, if that was asked
 	backedUp time.Time
 	full     bool
 	story    []string
@@ -91,8 +94,29 @@ func (r *podRound) run(line string) {
 	}
 }
 
+func (r *podRound) galeratop(args ...string) outcome {
+	return commandAt(r.T, r.home, nil, append(args, "--kube", r.namespace+"/db")...)
+}
+
+// keepMostRows answers the question whose rows are kept, as somebody would who has compared them.
+func (r *podRound) keepMostRows(pods []string) {
+	rows := map[string]int{}
+	for _, pod := range pods {
+		count, _ := r.shell(pod, asRoot+` -e "SELECT COUNT(*) FROM shop.orders"`)
+		rows[pod], _ = strconv.Atoi(count)
+	}
+	r.kept = slices.MaxFunc(pods, func(a, b string) int { return rows[a] - rows[b] })
+	r.note("rows: %v; %s is kept", rows, r.kept)
+	x := inTerminalWith(r.T, nil, "recover", "--kube", r.namespace+"/db")
+	if asks := func() bool { return strings.Contains(x.text(), "side to keep") }; r.within(30*time.Second, asks) {
+		_, _ = x.screen.WriteString(r.kept + "\n")
+		r.within(30*time.Second, func() bool { return len(x.done) > 0 })
+	}
+	_ = x.cmd.Process.Kill()
+}
+
 func (r *podRound) check() *model.Snapshot {
-	got := command(r.T, "check", "--format=json", "--kube", r.namespace+"/db")
+	got := r.galeratop("check", "--format=json")
 	s, err := model.ReadSnapshot([]byte(got.out))
 	if err != nil {
 		r.Fatalf("check: %v: %+v", err, got)
@@ -162,7 +186,7 @@ func (r *podRound) obey() bool {
 		r.makeRoom(r.victims[0])
 		r.full = false
 	}
-	got := command(r.T, "recover", "--dry-run", "--json", "--kube", r.namespace+"/db")
+	got := r.galeratop("recover", "--dry-run", "--json")
 	var m walkthrough.MoveJSON
 	if err := json.Unmarshal([]byte(got.out), &m); err != nil {
 		r.Fatalf("recover: %v: %+v", err, got)
@@ -170,6 +194,10 @@ func (r *podRound) obey() bool {
 	r.note("recover %d, %s: %s: %s", got.code, m.Situation, m.Name, m.Title)
 	if got.code == exitAsk && strings.Contains(got.out, " is dead") {
 		r.Errorf("WRONG: it asks to declare a pod lost: %s", got.out)
+	}
+	if m.Question != nil && m.Situation == "nameless" {
+		r.keepMostRows(m.Question.Answers)
+		return false
 	}
 	for _, c := range m.ByHand {
 		if !c.Optional {
@@ -180,7 +208,7 @@ func (r *podRound) obey() bool {
 }
 
 func (r *podRound) play() {
-	r.Setenv("XDG_STATE_HOME", r.TempDir())
+	r.home = r.TempDir()
 	endWrites := r.write()
 	defer endWrites()
 	time.Sleep(3 * time.Second)
@@ -195,6 +223,9 @@ func (r *podRound) play() {
 	}
 	if r.volume == "is lost" || r.volume == "is rebuilt" {
 		delete(confirmed, r.victims[0]) // the others may have ended before they had applied its last rows
+	}
+	if r.kept != "" { // the question has said so
+		maps.DeleteFunc(confirmed, func(through string, _ []string) bool { return through != r.kept })
 	}
 	for _, pod := range operatorPods {
 		has := strings.Fields(r.sql(pod, "SET wsrep_sync_wait = 1; SELECT id FROM shop.orders"))
@@ -214,11 +245,12 @@ func (r *podRound) play() {
 func TestUnderMariaDBOperatorWhoeverObeysHealsTheCluster(t *testing.T) {
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 	firstSeed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
-	site := newOperatorSite(t)
+	tls := firstSeed%2 == 0
+	site := newOperatorSite(t, tls)
 	for seed := firstSeed; seed < firstSeed+uint64(*operatorRounds); seed++ {
 		if !site.healthy() {
 			site.kubectl("delete", "namespace", site.namespace, "--wait=false")
-			site = newOperatorSite(t)
+			site = newOperatorSite(t, tls)
 		}
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			r := &podRound{operatorSite: operatorSite{t, site.namespace}, podIncident: drawPodIncident(seed)}

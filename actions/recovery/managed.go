@@ -135,11 +135,17 @@ func fillDataDir(m *steps.Move, n *node) {
 	}
 }
 
-// remind adds to the last step that a suspended manager should get control back.
+// remind adds to the last step that a suspended manager should get control back, and that a forced bootstrap must be undone.
 func (w *world) remind(m *steps.Move) {
 	if i := slices.IndexFunc(w.members, func(n *node) bool { return playbook.Applies(n.Manager) && idle(n.Manager) }); i >= 0 {
 		m.Title += "; " + w.members[i].Manager.Kind.Name() + " does nothing until you give control back"
 		m.Tell(playbook.Resume, w.members[i].Node)
+	}
+	for _, n := range w.members {
+		if n.Pod != nil && n.Pod.ForcedBootstrap != "" {
+			m.Title += "; " + n.Pod.ForcedBootstrap + " is still set"
+			m.Tell(playbook.Unforce, n.Node)
+		}
 	}
 }
 

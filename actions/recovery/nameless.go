@@ -5,12 +5,15 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
 )
 
-const namelessMeans = "All members had lost their grastate.dat and regrouped by their last view, with nothing to compare. Each kept its own rows and says Synced. " +
-	"Such a cluster works, but no node can join it by IST, and rows that differ stay different."
+const namelessMeans = "All members started without a position and regrouped by their last view, with nothing to compare. " +
+	"Each kept its own rows and says Synced. Such a cluster works, but no node can join it by IST, and rows that differ stay different."
 
 // nameless handles a group without a history. Once the operator has chosen whose rows to keep and the others are
 // stopped, the last member is bootstrapped, which starts a history.
@@ -21,6 +24,8 @@ func nameless(w *world) *steps.Move {
 		return nil // there may be a better choice
 	case len(members) > 1:
 		return w.askSide(uncompared(w))
+	case members[0].underOperator():
+		return w.refound(members[0])
 	}
 	n := members[0]
 	for _, loser := range w.inState(inPrimary) {
@@ -42,11 +47,48 @@ func nameless(w *world) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }
 
-// namelessMembers returns the members of a group without a history, except those given up.
+// refound has mariadb-operator bootstrap the pod that is kept. It does so only once no pod is ready, and servers that stop
+// in order do not regroup by themselves. The kept one stops last, so that it has all that the group has written.
+func (w *world) refound(keep *node) *steps.Move {
+	manager, others := keep.Manager, slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool { return n == keep || !n.underOperator() })
+	m := &steps.Move{
+		Kind: steps.Refused, Code: actions.CodeManaged, Node: keep.ID, Found: w.rows(w.members), Means: namelessMeans,
+		Title: "Have " + manager.Kind.Name() + " bootstrap the cluster from " + keep.Name, GivesUp: ids(others),
+		Will: []string{
+			"run each command once, without a pause; no node takes writes for about two minutes",
+			"the others then get an SST, and the recovery here shows what is left to do",
+		},
+		Lost: []string{"rows that " + keep.Name + " does not have"},
+	}
+	if manager.Recovering { // it must not go on with its own choice
+		m.Tell(playbook.Suspend, keep.Node)
+	}
+	m.Tell(playbook.Force, keep.Node)
+	m.Tell(playbook.RestartAll, modelNodes(slices.DeleteFunc(others, func(n *node) bool { return !n.Up() }))...)
+	if keep.Up() {
+		m.Tell(playbook.Restart, keep.Node)
+	}
+	if manager.Recovering || idle(manager) {
+		m.Tell(playbook.Resume, keep.Node)
+	}
+	return m
+}
+
+func (n *node) underOperator() bool {
+	return n.Manager != nil && n.Manager.Kind == model.ManagerMariaDBOperator
+}
+
+// namelessMembers returns the members of a group without a history, except those given up. The pod that an operator is
+// about to bootstrap counts too: it was ahead when the others regrouped without it.
 func (w *world) namelessMembers() []*node {
 	members := w.inState(inPrimary)
 	if len(w.primaries) != 1 || !slices.ContainsFunc(members, func(n *node) bool { return n.Synced() && n.Status().NoHistory() }) {
 		return nil
+	}
+	for _, n := range w.members {
+		if n.state != inPrimary && n.underOperator() && n.record().Chosen {
+			members = append(members, n)
+		}
 	}
 	return slices.DeleteFunc(members, func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
 }
@@ -66,7 +108,7 @@ func uncompared(w *world) *conflict {
 	}
 	c := &conflict{
 		code: "uncompared", title: "Whose rows do you keep? Nobody has compared those of " + names(all), means: namelessMeans,
-		advice: compareFirst,
+		advice: "first run galeratop verify, which shows the rows that differ; if none does, keep any node",
 		lost:   "rows that only it has",
 	}
 	for _, n := range all {

@@ -77,3 +77,36 @@ func TestWhatTheOperatorDoesDecidesWhetherToWait(t *testing.T) {
 		}
 	}
 }
+
+func TestPodsWithoutAHistoryAreBootstrappedByTheOperatorFromTheOneThatIsKept(t *testing.T) {
+	regrouped := func() fixture {
+		f := managedFixture(model.ManagerMariaDBOperator)
+		for i := 1; i <= 3; i++ {
+			f.status(i, "wsrep_cluster_state_uuid", "00000000-0000-0000-0000-000000000000")
+		}
+		return f
+	}
+	f := regrouped()
+	f.tells(t, "nameless ask")
+	f.Choices.Losers = []string{f.node(1).ID, f.node(3).ID}
+	f.tells(t, "nameless refused", task(playbook.Force, 2), task(playbook.RestartAll, 1, 3), task(playbook.Restart, 2))
+
+	// Two regroup while the operator is about to bootstrap the third.
+	f = regrouped()
+	f.gone(3)
+	f.unreadable(3)
+	f.node(3).Manager.Record = &model.ManagerRecord{Chosen: true}
+	f.node(3).Manager.Recovering = true
+	if m := f.tells(t, "nameless ask"); len(m.Question.Answers) != 3 {
+		t.Error(moveText(m))
+	}
+	f.Choices.Losers = []string{f.node(1).ID, f.node(2).ID}
+	f.tells(t, "nameless refused",
+		task(playbook.Suspend, 3), task(playbook.Force, 3), task(playbook.RestartAll, 1, 2), task(playbook.Resume, 3))
+}
+
+func TestTheLastStepUndoesAForcedBootstrap(t *testing.T) {
+	f := managedFixture(model.ManagerMariaDBOperator)
+	f.node(2).Pod = &model.Pod{ForcedBootstrap: "forceClusterBootstrapInPod"}
+	f.tells(t, "well done", task(playbook.Unforce, 2))
+}

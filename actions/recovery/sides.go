@@ -70,6 +70,9 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		},
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}
+	if slices.ContainsFunc(w.members, func(n *node) bool { return n.Pod != nil }) {
+		m.Will[1] = "the pods of the other side then get an SST: dump first what only they have"
+	}
 	if len(w.Balancers) > 0 {
 		m.Will = slices.Insert(m.Will, 1, "once you choose, the configured load balancers disconnect the clients of the other side")
 	}

@@ -23,6 +23,7 @@ const (
 	Suspend                // have it leave the servers alone
 	Resume                 // give control back
 	Rejoin                 // have a node that the manager keeps bootstrapping join the others instead
+	RestartAll             // have several servers stopped and started at the same time
 	wake                   // run it again on a host where it does not
 	lookForPod             // show why a pod is not made
 	makePod                // have a pod made that was refused

@@ -43,6 +43,7 @@ var pods = []template{
 	{makePod, freeClaims, whyFreeClaims},
 	{makePod, "{kubectl} annotate --overwrite statefulset {set} retried-at=$(date +%s)", "has it try again at once"},
 	{Restart, "{kubectl} delete pod {member}", "a new pod takes its place, with the same data"},
+	{RestartAll, "{kubectl} delete pod {members}", "their servers stop in order; new pods take their places, with the same data"},
 	{Rebuild, freeClaims, whyFreeClaims},
 	{
 		Rebuild, "{kubectl} delete pvc {volumes} --ignore-not-found --wait=false && {kubectl} delete pod {members}",

@@ -101,8 +101,9 @@ func whyNoContainer(pod *model.Pod) string {
 
 // lastEnd explains the end of the container before, and reports whether its server had not joined yet.
 func (h *Host) lastEnd(node string, pod *model.Pod, others map[string]*Host) (o model.Outage, failed bool) {
-	end, probe := pod.LastEnd, killingProbe(pod)
+	end := pod.LastEnd
 	run := h.runOf(end)
+	probe := killingProbe(pod, run)
 	r := Explain(node, run, h.eventsWith(node, others))
 	failed = probe == model.ProbeStartup || end.Lived() < max(pod.ProbeLimit+probeLate, time.Minute)
 	if run != nil {
@@ -162,16 +163,17 @@ func (h *Host) runOf(end *model.PodEnd) *Run {
 }
 
 // killingProbe returns the probe that ended the container before, or "". Events are kept for an hour, and not everybody
-// may read them: a signal just when the probe's time was up counts too.
-func killingProbe(pod *model.Pod) model.Probe {
+// may read them: a signal just when the probe's time was up counts too, unless the server served by then. run may be nil.
+func killingProbe(pod *model.Pod, run *Run) model.Probe {
 	end := pod.LastEnd
 	lived := end.Lived()
 	signalled := end.ExitCode == exitKilled || end.ExitCode == exitTerminated
 	onTime := pod.ProbeLimit > 0 && lived >= pod.ProbeLimit-probeEarly && lived <= pod.ProbeLimit+probeLate
+	served := run != nil && run.Joined && !run.CutOff
 	switch {
 	case end.OOMKilled:
 		return ""
-	case end.KilledBy == "" && signalled && onTime:
+	case end.KilledBy == "" && signalled && onTime && !served:
 		return pod.Probe
 	}
 	return end.KilledBy

@@ -41,6 +41,7 @@ func TestThePodSaysWhoEndedAContainerAndTheLogWhatItWasDoing(t *testing.T) {
 		"killed in its SST":       {sst, ended(byStartup, 0), failed, model.CauseProbeSST},
 		"errors from the signal":  {torn, ended(byStartup, 0), failed, model.CauseProbeSST},
 		"the events are gone":     {sst, ended(model.PodEnd{ExitCode: exitKilled}, 0), failed, model.CauseProbeSST},
+		"killed while it served":  {member, ended(model.PodEnd{ExitCode: exitKilled}, 0), over, model.CauseExited},
 		"the next attempt":        {sst + startLog("11:02:50"), ended(byStartup, 170), model.OutageRetrying, model.CauseProbeSST},
 		"further than before":     {sst + startLog("11:01:00"), ended(byStartup, 60), model.OutageRunning, ""},
 		"more time will not help": {denied, ended(byStartup, 0), failed, "sst-password"},
