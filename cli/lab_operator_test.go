@@ -73,6 +73,7 @@ type podRound struct {
 	podIncident
 	home     string // keeps the answer to a question for later commands
 	kept     string // the pod whose rows were chosen, if that was asked
+	ran      map[string]time.Time
 	backedUp time.Time
 	full     bool
 	story    []string
@@ -200,7 +201,8 @@ func (r *podRound) obey() bool {
 		return false
 	}
 	for _, c := range m.ByHand {
-		if !c.Optional {
+		if !c.Optional && time.Since(r.ran[c.Line]) > 2*time.Minute { // a person gives a command time to work
+			r.ran[c.Line] = time.Now()
 			r.run(c.Line)
 		}
 	}
@@ -208,7 +210,7 @@ func (r *podRound) obey() bool {
 }
 
 func (r *podRound) play() {
-	r.home = r.TempDir()
+	r.home, r.ran = r.TempDir(), map[string]time.Time{}
 	endWrites := r.write()
 	defer endWrites()
 	time.Sleep(3 * time.Second)

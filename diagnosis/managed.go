@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -57,7 +58,7 @@ func throughManager(f model.Finding, s *model.Snapshot) model.Finding {
 	case c == cureStart && !slices.ContainsFunc(s.Nodes, (*model.Node).Absent) && f.Kind == model.KindForecast:
 		// All are there, and the advice is about weights.
 	case c == cureBootstrap:
-		f.Do = withoutPrimary(n)
+		f.Do = withoutPrimary(n, s)
 	case c == cureRebuild:
 		f.Do = []string{
 			"Decide whose data is kept. Stop the application's writes to all other nodes, and save what only those have.",
@@ -88,11 +89,15 @@ func withStart(do []string, n *model.Node, only string) []string {
 }
 
 // withoutPrimary is the advice for a cluster that only its manager may bring back.
-func withoutPrimary(n *model.Node) []string {
+func withoutPrimary(n *model.Node, s *model.Snapshot) []string {
 	m := n.Manager
 	handsOff := "Start, bootstrap and edit nothing by hand beside " + m.Kind.Name() + ": that makes two clusters. " + playbook.Election(m)
 	look := "See what it is doing: " + playbook.Line(playbook.Look, n)
 	const compare = "galeratop recover compares the nodes, says whether the right one is taken, and gives the commands to force it."
+	if pod, o := judge.BlockedPod(s); pod != nil {
+		first := "Mend " + pod.Name + " first: " + m.Kind.Name() + " needs every pod to recover the cluster. " + o.Cure
+		return append(withStart([]string{first}, pod, ""), handsOff, compare)
+	}
 	switch m.Activity {
 	case model.ManagerWaiting, model.ManagerRecovering:
 		return []string{"Wait: " + m.Doing + ".", handsOff, compare}

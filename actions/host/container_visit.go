@@ -182,13 +182,12 @@ func (v *visit) look(ctx context.Context, e *engine) (_ *container.Container, er
 
 // run runs a command in the shell. ok is false if it must be run on its own.
 func (v *visit) run(ctx context.Context, w Transport, name string, c Command) (_ *Output, ok bool, _ error) {
-	e := w.engine(name)
-	if e == nil || c.OnLine != nil || w.makesRoot() {
+	if w.Through != nil || c.OnLine != nil || w.makesRoot() {
 		return nil, false, nil
 	}
 	v.mutex.Lock()
 	defer v.mutex.Unlock()
-	if v.single || v.shell == nil && v.open(ctx, w, name, e) != nil {
+	if v.single || v.shell == nil && v.open(ctx, w, name) != nil {
 		v.single = true
 		return nil, false, nil
 	}
@@ -206,16 +205,18 @@ func (v *visit) run(ctx context.Context, w Transport, name string, c Command) (_
 	return out, true, nil
 }
 
-func (v *visit) open(ctx context.Context, w Transport, name string, e *engine) error {
-	c, err := v.look(ctx, e)
-	if err != nil {
-		return err
-	}
+func (v *visit) open(ctx context.Context, w Transport, name string) error {
 	way, at, shell := w.forSession(), name, Command{Argv: []string{"sh"}}
-	if c.Status != container.Running && noHelper(c) == "" {
-		helper := e.helper(c, "--interactive", "--name="+readerName+rand.Text()[:12])
-		way, at = e.way, e.at
-		shell = Command{Argv: append(helper, "timeout", "-s", "KILL", readerLifetime, "sh"), runtime: true}
+	if e := w.engine(name); e != nil { // a pod has no helpers
+		c, err := v.look(ctx, e)
+		if err != nil {
+			return err
+		}
+		if c.Status != container.Running && noHelper(c) == "" {
+			helper := e.helper(c, "--interactive", "--name="+readerName+rand.Text()[:12])
+			way, at = e.way, e.at
+			shell = Command{Argv: append(helper, "timeout", "-s", "KILL", readerLifetime, "sh"), runtime: true}
+		}
 	}
 	argv, err := way.Argv(at, shell)
 	if err != nil {

@@ -184,7 +184,8 @@ func (w *world) compareForManager() *steps.Move {
 	}
 	b := w.newBallot()
 	var m *steps.Move
-	switch c := w.openConflict(); {
+	c := w.openConflict()
+	switch {
 	case c != nil:
 		m = b.askHistory(c)
 	case len(b.unknown) > 0 || len(b.running) == 0:
@@ -193,6 +194,9 @@ func (w *world) compareForManager() *steps.Move {
 		m = b.decided()
 	}
 	b.leadWithActivity(m)
+	if mend := b.mendFirst(); mend != nil && c == nil && m.Code != codeWrong {
+		mend.Name, m = m.Name, mend
+	}
 	m.Found = append(m.Found, w.managerRows(w.members)...)
 	m.Offer(playbook.Look, b.manager.Node)
 	if doing := b.manager.Manager.Activity; doing != "" && doing != model.ManagerStuck && m.Code != codeWrong && m.Question == nil {

@@ -71,6 +71,44 @@ func (w *world) podFault(n *node) *steps.Move {
 	return m
 }
 
+// mendFirst returns the cure for a pod without which the operator's recovery does not go on, or nil.
+func (b *ballot) mendFirst() *steps.Move {
+	n, o := judge.BlockedPod(b.Snapshot)
+	if n == nil {
+		return b.orderAgain()
+	}
+	m := &steps.Move{
+		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Title: "Mend " + n.Name + " first: " + o.Meaning,
+		Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)), Will: []string{o.Cure},
+		Means: b.who() + " needs every pod to recover the cluster, so waiting does not help.",
+	}
+	if o.Cause == model.CausePodRefused {
+		m.Tell(playbook.Start, n)
+	}
+	m.Offer(playbook.Start, n)
+	return m
+}
+
+// orderAgain handles a pod whose server has ended after its bootstrap. Once others have joined it, it refuses another.
+func (b *ballot) orderAgain() *steps.Move {
+	for _, n := range b.members {
+		o := b.OutageOf(n.ID)
+		if !n.underOperator() || !n.Manager.Recovering || idle(n.Manager) || !o.Explained() || o.Cause != model.CauseNotLast {
+			continue
+		}
+		m := &steps.Move{
+			Kind: steps.Refused, Code: "bootstrap-spent", Node: n.ID, Title: "Have " + b.who() + " bootstrap " + n.Name + " once more",
+			Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)),
+			Means: "The server that it has bootstrapped has ended, and refuses to start first again. " + b.who() +
+				" allows that anew only after its podSyncTimeout, by default five minutes.",
+			Will: []string{"wait that long, or run the command once; the cluster then starts within a minute"},
+		}
+		m.Tell(playbook.Retry, n.Node)
+		return m
+	}
+	return nil
+}
+
 // idle reports whether a manager does nothing until somebody lets it.
 func idle(m *model.Manager) bool { return m.Suspended || m.Activity == model.ManagerStopped }
 
@@ -85,7 +123,7 @@ func (b *ballot) leadWithActivity(m *steps.Move) {
 	needed := func(c steps.ManualCommand) bool { return !c.Optional }
 	switch {
 	case m.Code == codeUndecided && len(b.unknown) > 0 && works:
-		m.Title, m.Question, m.ByHand = "Wait for "+b.who()+": it finds the positions itself", nil, nil
+		m.Title, m.Question, m.ByHand = "Wait for "+b.who()+": it finds the right pod itself", nil, nil
 		m.Will = []string{"once every position is known, the nodes are compared here"}
 	case m.Code == codeUndecided && idle(manager):
 		m.Title, m.Question, m.ByHand = "Nothing happens until you give control back to "+b.who(), nil, nil

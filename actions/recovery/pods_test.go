@@ -110,3 +110,22 @@ func TestTheLastStepUndoesAForcedBootstrap(t *testing.T) {
 	f.node(2).Pod = &model.Pod{ForcedBootstrap: "forceClusterBootstrapInPod"}
 	f.tells(t, "well done", task(playbook.Unforce, 2))
 }
+
+func TestAPodThatTheOperatorWouldWaitForInVainIsMendedFirst(t *testing.T) {
+	f := crashedUnder(model.ManagerMariaDBOperator, 10, -1, -1)
+	for _, n := range f.Snapshot.Nodes {
+		n.Manager.Activity = model.ManagerRecovering
+	}
+	f.node(3).Pod = &model.Pod{Gone: true, Refused: "pvc storage-db3 is being deleted", Holders: "nightly-1"}
+	f.Snapshot.Outages = []model.Outage{{Node: f.node(3).ID, State: model.OutageEnded, Cause: model.CausePodRefused}}
+	f.tells(t, "election refused: pod-fails", task(playbook.Start, 3))
+}
+
+func TestTheOperatorIsHurriedWhenItsBootstrapIsSpent(t *testing.T) {
+	f := crashedUnder(model.ManagerMariaDBOperator, -1, -1, -1)
+	for _, n := range f.Snapshot.Nodes {
+		n.Manager.Activity, n.Manager.Recovering = model.ManagerRecovering, true
+	}
+	f.Snapshot.Outages = []model.Outage{{Node: f.node(2).ID, State: model.OutageFailed, Cause: model.CauseNotLast}}
+	f.tells(t, "election refused: bootstrap-spent", task(playbook.Retry, 2))
+}

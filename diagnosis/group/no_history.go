@@ -26,20 +26,17 @@ func findNoHistory(v *rule.View) []model.Finding {
 		if evidence == nil {
 			continue
 		}
-		do := []string{
-			"Decide which node's data to keep: galeratop verify shows the rows that differ.",
-			"Stop the others, then that one, and bootstrap the cluster from it: this gives the group a history again.",
-			"Start the others one at a time. Each gets an SST.",
-		}
-		if members[0].Pod != nil {
-			do = []string{do[0], "galeratop recover then shows how to bootstrap the cluster from that pod. The others get an SST."}
-		}
 		return []model.Finding{{
-			About: members[0].ID, Nodes: v.Components[i].Nodes, Evidence: evidence, Do: do,
+			About: members[0].ID, Nodes: v.Components[i].Nodes, Evidence: evidence,
 			Title: "NEVER COMPARED: " + strings.Join(v.SortedNames(v.Components[i].Nodes), ", ") + " formed a cluster without a state UUID",
 			Why: "All of them started without a position, as containers do after a crash, and as servers do that have lost grastate.dat. " +
 				"They formed a group from their last view (gvwstate.dat). With nothing to compare, each kept its own rows " +
 				"and reports Synced. A node that crashed a moment after the others may have rows that they lack.",
+			Do: []string{
+				"Decide which node's data to keep: galeratop verify shows the rows that differ.",
+				"Stop the others, then that one, and bootstrap the cluster from it: this gives the group a history again.",
+				"Start the others one at a time. Each gets an SST.",
+			},
 		}}
 	}
 	return nil

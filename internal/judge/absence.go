@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -33,15 +34,32 @@ func EndedHarmlessly(o *model.Outage) bool {
 // PassesByItself reports whether Kubernetes may well end a pod's outage alone. A server that has ended for another
 // reason gets one more start before that is given up.
 func PassesByItself(o *model.Outage) bool {
-	switch o.Cause {
-	case model.CausePodRefused, model.CauseUnschedulable, model.CauseSpace:
+	switch {
+	case blocksPod(o):
 		return false
-	case model.CausePodWaits: // the other reasons are errors, such as ImagePullBackOff
-		return slices.Contains([]string{"Pending", "ContainerCreating", "PodInitializing", "Running"}, o.Line)
-	case model.CausePodDeleted, model.CauseProbeNonPrimary:
+	case slices.Contains([]string{model.CausePodWaits, model.CausePodDeleted, model.CauseProbeNonPrimary}, o.Cause):
 		return true
 	}
 	return EndedHarmlessly(o) || o.State == model.OutageEnded
+}
+
+// blocksPod reports whether no server can run in a pod, whatever the other pods and the operator do.
+func blocksPod(o *model.Outage) bool {
+	if o.Cause == model.CausePodWaits { // the other reasons are errors, such as ImagePullBackOff
+		return !slices.Contains([]string{"Pending", "ContainerCreating", "PodInitializing", "Running"}, o.Line)
+	}
+	return slices.Contains([]string{model.CausePodRefused, model.CauseUnschedulable, model.CauseSpace}, o.Cause)
+}
+
+// BlockedPod returns a pod for which an operator that recovers the cluster would wait in vain, and why. It needs every pod.
+func BlockedPod(s *model.Snapshot) (*model.Node, *model.Outage) {
+	for _, n := range s.Nodes {
+		needed := n.Pod != nil && playbook.Applies(n.Manager) && playbook.Elects(n.Manager)
+		if o := s.OutageOf(n.ID); needed && o.Explained() && blocksPod(o) {
+			return n, o
+		}
+	}
+	return nil, nil
 }
 
 // ReceivesData reports whether a node is the joiner of a state transfer. Its SQL port stays closed until that is over.

@@ -24,6 +24,7 @@ const (
 	Resume                 // give control back
 	Rejoin                 // have a node that the manager keeps bootstrapping join the others instead
 	RestartAll             // have several servers stopped and started at the same time
+	Retry                  // have it begin the present step of its recovery anew
 	wake                   // run it again on a host where it does not
 	lookForPod             // show why a pod is not made
 	makePod                // have a pod made that was refused

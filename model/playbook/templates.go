@@ -80,6 +80,10 @@ var operatorProcess = []template{
 		"spec.suspend does not stop a recovery that has begun. This stops the operator for ALL its clusters{find operator}",
 	},
 	{Resume, scaleOperator + "1", "starts the operator again, if it was stopped"},
+	{
+		Retry, "{kubectl anywhere} -n {its namespace} rollout restart deployment {operator}",
+		"restarts the operator, which then goes on with all its clusters{find operator}",
+	},
 	{wake, scaleOperator + "1", "starts the operator again"},
 }
 

@@ -11,7 +11,7 @@ import (
 const (
 	// usualHealthyTimeout is how long mariadb-operator waits for a ready pod, unless the resource says otherwise.
 	usualHealthyTimeout = 30 * time.Second
-	// noticeSlack is how much later than that it may begin: it looks only every ten seconds, at one cluster at a time.
+	// noticeSlack is how much later than that it may begin: it looks only every ten seconds.
 	noticeSlack = time.Minute
 	// stuckAfter is longer than each step of its recovery may take by default.
 	stuckAfter = 6 * time.Minute

@@ -30,6 +30,9 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	if state == model.OutageRunning {
 		o.State, r = h.whileRunning(node, r, events, now)
 	}
+	if o.State == model.OutageStuck && r.is("no-donor") && anotherJoins(node, others) { // it waits for its turn
+		o.State, r = model.OutageRunning, Reason{}
+	}
 	if o.State == model.OutageFailed || o.State == model.OutageRetrying {
 		o.Failures = max(h.failures(), 1)
 	}
@@ -48,6 +51,16 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 		blameDisk(&o, node, h)
 	}
 	return o
+}
+
+// anotherJoins reports whether a donor is busy with another node.
+func anotherJoins(node string, others map[string]*Host) bool {
+	for name, other := range others {
+		if run := other.LastRun(); name != node && !other.Gone && run != nil && run.End == Unended && !run.Joined && run.Donor != "" {
+			return true
+		}
+	}
+	return false
 }
 
 // eventsWith returns the events of all hosts, by node name.

@@ -1,6 +1,7 @@
 package errorlog
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -132,6 +133,20 @@ func TestAServerThatAlsoListensWithoutTLSLogsAWrongVersionAtEachStart(t *testing
 			"[Note] WSREP: Failed to establish connection: wrong version number"), time.UTC)
 		if o := h.Outage("db3", nil, time.Time{}, atEleven(5)); o.Cause != want {
 			t.Errorf("%s: %+v", scheme, o)
+		}
+	}
+}
+
+func TestAJoinerThatWaitsForABusyDonorIsNotStuck(t *testing.T) {
+	const asks = "[Note] WSREP: Member 1.0 (db%s) requested state transfer from '*any*'"
+	waits, receives := &Host{Running: true}, &Host{Running: true}
+	waits.AddLog(startLog("11:00:00",
+		fmt.Sprintf(asks, "3")+", but it is impossible to select State Transfer donor: Resource temporarily unavailable"), time.UTC)
+	receives.AddLog(startLog("11:00:00", fmt.Sprintf(asks, "2")+". Selected 0.0 (db1)(SYNCED) as donor.",
+		"[Note] WSREP: Shifting PRIMARY -> JOINER (TO: 5)"), time.UTC)
+	for want, others := range map[model.OutageState]map[string]*Host{model.OutageStuck: nil, model.OutageRunning: {"db2": receives}} {
+		if o := waits.Outage("db3", others, time.Time{}, atEleven(20)); o.State != want {
+			t.Errorf("%s: %+v", want, o)
 		}
 	}
 }
