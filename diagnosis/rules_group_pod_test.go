@@ -1,11 +1,13 @@
 package diagnosis
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/testkit/harm"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -43,6 +45,16 @@ func TestAProbeThatKillsAnSSTGetsItsManagersSetting(t *testing.T) {
 		f := &s.Findings[0]
 		if f.Rule != "silent" || !strings.Contains(strings.Join(f.Do, " "), setting) || findingOf(s, "probe-too-short") != nil {
 			t.Errorf("%s: %s, %+v", manager, ids(s), f)
+		}
+	}
+}
+
+func TestOnlyAPodWhoseSpecMayBeAtFaultIsToBeDeleted(t *testing.T) {
+	for cause, want := range map[string]bool{model.CausePodWaits: true, model.CauseSpace: false} {
+		nodes := inPods(model.ManagerMariaDBOperator, twoOfThree(time.Second, func(*model.Node) {}))
+		s := diagnoseHosts(model.Snapshot{Nodes: nodes, Outages: endedBy(nodes, model.OutageFailed, cause, "")})
+		if f := findingOf(s, "silent"); slices.Contains(harm.In(f.Do[1]), harm.Remove) != want {
+			t.Errorf("%s: %+v", cause, f)
 		}
 	}
 }

@@ -244,7 +244,7 @@ func (b *ballot) undecided() *steps.Move {
 		return b.refusal(codeUndecided, "No node has a position, so none can start first")
 	}
 	m := b.refusal(codeUndecided, "Cannot tell which node is right: the position of "+names(b.unknown)+" is unknown")
-	m.Means += " No position is recovered from here: that runs a server on the data, as " + b.who() + " may at the same time."
+	m.Means += " galeratop does not look for positions itself: it would start a server on the data, and " + b.who() + " may do so too."
 	if len(b.running) > 0 {
 		m.Will = append(m.Will, fmt.Sprintf("of the others, %s is the most advanced, at seqno %d", b.running[0].Name, b.running[0].Seqno))
 	}

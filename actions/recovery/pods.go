@@ -56,14 +56,11 @@ func (w *world) podFault(n *node) *steps.Move {
 		Found: f.Evidence, Means: "Kubernetes tries again and again, but each try fails in the same way.",
 		Will: f.Do[:min(len(f.Do), 1)], // the cure
 	}
-	switch o.Cause {
-	case model.CausePodRefused:
-		m.Tell(playbook.Start, n.Node)
-	case model.CauseNotLast:
+	if o.Cause == model.CauseNotLast {
 		m.Lost = []string{"if " + n.Name + " is ahead of the cluster, which cannot be read: " + w.uniqueWrites(n)}
 		m.Tell(playbook.Rejoin, n.Node)
 	}
-	m.Offer(playbook.Start, n.Node)
+	addStart(m, n.Node, o)
 	if a := actions.AttemptOf(n.Node, o); mayBeItsData(a) && !n.Pod.Gone {
 		m.Lost = []string{"only if you delete its volume: " + w.uniqueWrites(n)}
 		m.Offer(playbook.Rebuild, n.Node)
@@ -82,15 +79,27 @@ func (b *ballot) mendFirst() *steps.Move {
 		Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)), Will: []string{o.Cure},
 		Means: b.who() + " needs every pod to recover the cluster, so waiting does not help.",
 	}
+	addStart(m, n, o)
+	return m
+}
+
+// addStart adds how a pod gets going once its fault is mended.
+func addStart(m *steps.Move, n *model.Node, o *model.Outage) {
 	if o.Cause == model.CausePodRefused {
 		m.Tell(playbook.Start, n)
 	}
 	m.Offer(playbook.Start, n)
-	return m
+	if judge.KeepsItsFault(n, o) {
+		m.Will = append(slices.Clone(m.Will), "once its spec is corrected, delete the pod: Kubernetes does not replace one that is not ready")
+		m.Offer(playbook.Restart, n)
+	}
 }
 
 // orderAgain handles a pod whose server has ended after its bootstrap. Once others have joined it, it refuses another.
 func (b *ballot) orderAgain() *steps.Move {
+	if len(b.inState(nonPrimary)) > 0 {
+		return nil // that one had joined, and may be ahead
+	}
 	for _, n := range b.members {
 		o := b.OutageOf(n.ID)
 		if !n.underOperator() || !n.Manager.Recovering || idle(n.Manager) || !o.Explained() || o.Cause != model.CauseNotLast {
@@ -100,8 +109,9 @@ func (b *ballot) orderAgain() *steps.Move {
 			Kind: steps.Refused, Code: "bootstrap-spent", Node: n.ID, Title: "Have " + b.who() + " bootstrap " + n.Name + " once more",
 			Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)),
 			Means: "The server that it has bootstrapped has ended, and refuses to start first again. " + b.who() +
-				" allows that anew only after its podSyncTimeout, by default five minutes.",
-			Will: []string{"wait that long, or run the command once; the cluster then starts within a minute"},
+				" allows that anew only after a timeout, by default of five minutes.",
+			Will: []string{"wait that long, or run the command once; the cluster should then start within a minute"},
+			Lost: []string{"either way, writes that another pod has taken since " + n.Name + " ended, if any"},
 		}
 		m.Tell(playbook.Retry, n.Node)
 		return m

@@ -53,6 +53,10 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 			f.Snapshot.Outages = []model.Outage{c.outage}
 			f.addFinding("silent", f.node(3).ID)
 			m := f.tells(t, c.want, c.tasks...)
+			deletes := func(c steps.ManualCommand) bool { return c.Line == playbook.Line(playbook.Restart, f.node(3)) }
+			if slices.ContainsFunc(m.ByHand, deletes) != (name == "no image") {
+				t.Errorf("only a new pod gets a corrected spec: %s", moveText(m))
+			}
 			rebuild := playbook.Commands(playbook.Rebuild, f.node(3))
 			offered := slices.ContainsFunc(m.ByHand, func(c steps.ManualCommand) bool { return c.Line == rebuild[len(rebuild)-1].Line })
 			if damaged := c.outage.Cause == errorlog.CauseCorrupt; offered != damaged || (offered && m.Lost == nil) {

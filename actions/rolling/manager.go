@@ -43,7 +43,14 @@ func (t *progress) besideManager() (m Move, refused bool) {
 
 // guide adds the manager's own commands for restarting the nodes in turn.
 func (a *Assistant) guide(m *steps.Move, s *model.Snapshot, o *Order) {
-	m.Means = "It would take a stopped server for a failure, and start it in its own way."
+	m.Means = "A manager would take a stopped server for a failure, and start it in its own way."
+	if i := slices.IndexFunc(s.Members().Nodes, func(n *model.Node) bool { return !n.Synced() }); i >= 0 {
+		m.Will = []string{
+			"restart nothing now: " + s.Members().Nodes[i].Name + " is not Synced, and what keeps it out may keep the others out too",
+			"galeratop recover says what to do; once all nodes are Synced, the commands are shown here",
+		}
+		return
+	}
 	m.Will = []string{"before each node, wait until all are Synced; the console shows that"}
 	if o.Upgrade {
 		m.Will = append(m.Will, "to upgrade: replace the packages while a server is stopped; in Kubernetes, change the image instead")

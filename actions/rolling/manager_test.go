@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 )
@@ -34,6 +35,23 @@ func TestNoNodeIsDrainedIfAManagerKeepsAnyFromBeingRestarted(t *testing.T) {
 				t.Errorf("%+v on node %d: %+v", c, node+1, m)
 			}
 		}
+	}
+}
+
+func TestNoRestartIsPrintedWhileANodeIsDown(t *testing.T) {
+	f := newFixture()
+	for _, n := range f.Snapshot.Nodes {
+		n.Manager = &model.Manager{Kind: model.ManagerMariaDBOperator, Member: n.Name}
+	}
+	commands := func() int {
+		var m steps.Move
+		(&Assistant{view: f.View}).guide(&m, f.Snapshot, &f.order)
+		return len(m.ByHand)
+	}
+	whole := commands()
+	f.Snapshot.Nodes[2].Link = model.LinkDown
+	if whole != 3 || commands() != 0 {
+		t.Errorf("%d commands, and %d while a node is down", whole, commands())
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/phrase"
@@ -173,6 +174,9 @@ func podCure(v *rule.View, n *model.Node, o *model.Outage) string {
 	case o.Cause == model.CauseNotLast && v.AnyPrimary():
 		return "The operator takes back its order to bootstrap only when all pods are ready, and this one cannot start with it. " +
 			"To remove it: " + playbook.Line(playbook.Rejoin, n)
+	case o.Cause == errorlog.CauseOptions:
+		return "Correct that option in spec.myCnf of the MariaDB resource, or in the ConfigMap that it names. " +
+			"If you only remove myCnf, its old text stays in use."
 	case o.Cause == model.CauseSpace:
 		return "Raise spec.storage.size in the MariaDB resource; its StorageClass must allow that. An SST needs room for all the data."
 	}
@@ -225,6 +229,11 @@ func podEvidence(v *rule.View, n *model.Node, o *model.Outage) (rows []model.Evi
 	return rows
 }
 
+// closedInPod reports whether nothing listens in a pod. A forward ends inside it, so no firewall can make it seem so.
+func closedInPod(s *model.Snapshot, n *model.Node) bool {
+	return n.Pod != nil && (judge.Stopped(s, n) || n.Failure != nil && n.Failure.Kind == model.FailRefused)
+}
+
 // describeClosedPod is for a member whose port is closed while its container runs, so that its server has not crashed.
 func describeClosedPod(n *model.Node, f *model.Finding) {
 	f.Title, f.Rivals = n.Name+" is a member with its port closed: it is starting, or receives an SST", []model.Rival{rivalJoining}
@@ -240,6 +249,8 @@ func startAdvice(v *rule.View, n *model.Node) []string {
 	switch {
 	case n.Pod == nil:
 		return []string{"Start it normally, never as a bootstrap. If it died during an SST, use galeratop recover."}
+	case judge.KeepsItsFault(n, v.OutageOf(n.ID)):
+		return []string{"If you change its spec for that, delete the pod afterwards: Kubernetes does not replace a pod that is not ready."}
 	case !judge.PassesByItself(v.OutageOf(n.ID)):
 		return []string{"Do not force a bootstrap: the cluster is running."}
 	}

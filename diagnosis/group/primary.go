@@ -240,6 +240,9 @@ func findNobody(v *rule.View) []model.Finding {
 		},
 		Rivals: whySilent(v, v.NodesOf(away)...),
 	}
+	if everyNode(v, closedInPod) {
+		f.Why = "In no pod does a server take connections, so the cluster serves no clients."
+	}
 	if everyNode(v, judge.Stopped) {
 		f.Why, f.Do[0] = "Their hosts show that no server runs.", "Check that every member of the cluster is on this screen."
 	}

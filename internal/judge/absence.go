@@ -51,6 +51,12 @@ func blocksPod(o *model.Outage) bool {
 	return slices.Contains([]string{model.CausePodRefused, model.CauseUnschedulable, model.CauseSpace}, o.Cause)
 }
 
+// KeepsItsFault reports whether a pod's fault may lie in its own spec, which a corrected template does not change.
+func KeepsItsFault(n *model.Node, o *model.Outage) bool {
+	inSpec := []string{model.CausePodWaits, model.CauseUnschedulable, model.CauseOOM, model.CauseProbe}
+	return n.Pod != nil && slices.Contains(inSpec, o.Cause) && !PassesByItself(o)
+}
+
 // BlockedPod returns a pod for which an operator that recovers the cluster would wait in vain, and why. It needs every pod.
 func BlockedPod(s *model.Snapshot) (*model.Node, *model.Outage) {
 	for _, n := range s.Nodes {

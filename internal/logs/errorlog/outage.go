@@ -30,7 +30,7 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	if state == model.OutageRunning {
 		o.State, r = h.whileRunning(node, r, events, now)
 	}
-	if o.State == model.OutageStuck && r.is("no-donor") && anotherJoins(node, others) { // it waits for its turn
+	if o.State == model.OutageStuck && r.is("no-donor") && awaitsItsTurn(node, run, others, now) {
 		o.State, r = model.OutageRunning, Reason{}
 	}
 	if o.State == model.OutageFailed || o.State == model.OutageRetrying {
@@ -53,8 +53,11 @@ func (h *Host) Outage(node string, others map[string]*Host, member, now time.Tim
 	return o
 }
 
-// anotherJoins reports whether a donor is busy with another node.
-func anotherJoins(node string, others map[string]*Host) bool {
+// awaitsItsTurn reports whether a joiner may lack a donor only because that is busy with another node, or just was.
+func awaitsItsTurn(node string, own *Run, others map[string]*Host, now time.Time) bool {
+	if now.Sub(own.Start.At) < retryGrace {
+		return true
+	}
 	for name, other := range others {
 		if run := other.LastRun(); name != node && !other.Gone && run != nil && run.End == Unended && !run.Joined && run.Donor != "" {
 			return true

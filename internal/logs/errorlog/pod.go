@@ -49,9 +49,13 @@ func (h *Host) PodOutage(node string, pod *model.Pod, others map[string]*Host, m
 	default:
 		return o
 	}
-	if last.Cause == model.CauseExited && o.Explained() && o.Cause != CauseKilled {
+	if last.Cause != model.CauseExited {
+		return last
+	}
+	if o.Explained() && o.Cause != CauseKilled {
 		return o // the log knows, though its times do not fit the pod's
 	}
+	blameDisk(&last, node, h)
 	return last
 }
 

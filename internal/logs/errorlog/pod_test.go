@@ -137,6 +137,14 @@ func TestAServerThatAlsoListensWithoutTLSLogsAWrongVersionAtEachStart(t *testing
 	}
 }
 
+func TestAFullDiskExplainsAContainerThatEndsWithoutAWord(t *testing.T) {
+	h := &Host{Total: 1 << 30}
+	pod := &model.Pod{LastEnd: &model.PodEnd{Started: atEleven(0), At: atEleven(2), ExitCode: 1}, Started: atEleven(10)}
+	if o := h.PodOutage("db3", pod, nil, time.Time{}, atEleven(11)); o.Cause != CauseSpace {
+		t.Errorf("%+v", o)
+	}
+}
+
 func TestAJoinerThatWaitsForABusyDonorIsNotStuck(t *testing.T) {
 	const asks = "[Note] WSREP: Member 1.0 (db%s) requested state transfer from '*any*'"
 	waits, receives := &Host{Running: true}, &Host{Running: true}
@@ -145,7 +153,7 @@ func TestAJoinerThatWaitsForABusyDonorIsNotStuck(t *testing.T) {
 	receives.AddLog(startLog("11:00:00", fmt.Sprintf(asks, "2")+". Selected 0.0 (db1)(SYNCED) as donor.",
 		"[Note] WSREP: Shifting PRIMARY -> JOINER (TO: 5)"), time.UTC)
 	for want, others := range map[model.OutageState]map[string]*Host{model.OutageStuck: nil, model.OutageRunning: {"db2": receives}} {
-		if o := waits.Outage("db3", others, time.Time{}, atEleven(20)); o.State != want {
+		if o := waits.Outage("db3", others, time.Time{}, atEleven(40)); o.State != want {
 			t.Errorf("%s: %+v", want, o)
 		}
 	}
