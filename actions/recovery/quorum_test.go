@@ -59,7 +59,8 @@ func TestALostQuorum(t *testing.T) {
 		},
 		{
 			"the silent are never declared dead by themselves", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3) },
-			"no-primary ask words db2 is dead: waiver (db1)", []string{"may still be Primary", "split brain"},
+			"no-primary ask words db2 is dead: waiver (db1)",
+			[]string{"may still be Primary", "split brain"},
 		},
 		{"one was declared", survivor(), func(t fixture) { t.unreadable(2); t.unreadable(3); t.declare("db2 is dead") }, "no-primary ask words db3 is dead", nil},
 		{
