@@ -8,7 +8,6 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/phrase"
@@ -174,7 +173,7 @@ func podCure(v *rule.View, n *model.Node, o *model.Outage) string {
 	case o.Cause == model.CauseNotLast && v.AnyPrimary():
 		return "The operator takes back its order to bootstrap only when all pods are ready, and this one cannot start with it. " +
 			"To remove it: " + playbook.Line(playbook.Rejoin, n)
-	case o.Cause == errorlog.CauseOptions:
+	case o.Cause == model.CauseOptions:
 		return "Correct that option in spec.myCnf of the MariaDB resource, or in the ConfigMap that it names. " +
 			"If you only remove myCnf, its old text stays in use."
 	case o.Cause == model.CauseSpace:
