@@ -462,9 +462,10 @@ var causes = []Cause{
 		Traces: slices.Concat(
 			inErrors(
 				"unknown variable", "unknown option", "ambiguous option", "Error while setting value", "Unknown suffix", "Too many arguments",
-				"requires an argument", "invalid URI", "Invalid backend URI", "Bad value", "is out of range", "Invalid value",
-				"More than one value for", "Error parsing", "wsrep_cluster_address is", "Unknown collation", "is not a compiled character set",
+				"requires an argument", "invalid URI", "Invalid backend URI", "Bad value", "Invalid value", "Error parsing option",
+				"More than one value for", "wsrep_cluster_address is", "Unknown collation", "is not a compiled character set",
 			),
+			traces(Error, "arameter", []string{"is out of range", "Error parsing"}), // a damaged message has these words too
 			anywhere(
 				"Unrecognized parameter", "Unknown parameter '", "Found option without preceding group", "Wrong group definition",
 				"error in defaults handling",

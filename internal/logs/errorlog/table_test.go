@@ -49,6 +49,10 @@ func TestALineThatProvesNothingIsNoTrace(t *testing.T) {
 		"Can't init tc log",
 		"The file may be corrupt, or of another version",
 		"Can't write to table (errno: 135)",
+		"Error parsing action fragment header: -71 (Protocol error).",
+		"Error parsing '/data/pool.dump', unable to load buffer pool (stage 2)",
+		"gcs_proto_ver value 300 is out of range [0, 255]",
+		"BIGINT UNSIGNED value is out of range in 'a - 1'",
 		"\t at gu_asio.cpp:listen():7': 99 (Cannot assign requested address)",
 	} {
 		if c := Match(Line{Level: Error, Text: text}); c != nil {
