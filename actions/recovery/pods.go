@@ -110,7 +110,10 @@ func (b *ballot) orderAgain() *steps.Move {
 			Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)),
 			Means: "The server that it has bootstrapped has ended, and refuses to start first again. " + b.who() +
 				" allows that anew only after a timeout, by default of five minutes.",
-			Will: []string{"wait that long, or run the command once; the cluster should then start within a minute"},
+			Will: []string{
+				"wait that long, or run the command: a restarted operator orders the bootstrap anew",
+				"repeat it only if no server has started after two minutes",
+			},
 			Lost: []string{"either way, writes that another pod has taken since " + n.Name + " ended, if any"},
 		}
 		m.Tell(playbook.Retry, n.Node)
