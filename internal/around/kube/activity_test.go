@@ -111,3 +111,25 @@ func TestAPodThatIsNotMadeHasTheReasonAndTheHolderOfItsClaim(t *testing.T) {
 		t.Errorf("refused are %q and %q", s.refusal("db-0"), s.refusal("db-1"))
 	}
 }
+
+func TestARefusalEndsWithALaterStartOfThePod(t *testing.T) {
+	const events = `[{"reason": "FailedCreate", "lastTimestamp": "2026-12-29T11:32:46Z",
+		"involvedObject": {"kind": "StatefulSet", "name": "db"},
+		"message": "create Pod db-1 in StatefulSet db failed error: pvc storage-db-1 is being deleted"},
+		{"reason": "Started", "lastTimestamp": "2026-12-29T%sZ",
+		"involvedObject": {"kind": "Pod", "name": %q}, "message": "Started container init"}]`
+	for _, c := range []struct {
+		pod, at string
+		refused []string
+	}{
+		{"db-1", "11:32:48", nil},
+		{"db-1", "11:31:44", []string{"db-1"}},
+		{"db-0", "11:32:48", []string{"db-1"}},
+	} {
+		var s surroundings
+		err := json.Unmarshal(fmt.Appendf(nil, events, c.at, c.pod), &s.events)
+		if got := s.refusedPods(); err != nil || !slices.Equal(got, c.refused) {
+			t.Errorf("%s started at %s: %v are refused, %v", c.pod, c.at, got, err)
+		}
+	}
+}

@@ -141,6 +141,7 @@ type containerState struct {
 type event struct {
 	Reason, Message                          string
 	FirstTimestamp, LastTimestamp, EventTime time.Time
+	InvolvedObject                           struct{ Kind, Name string }
 }
 
 // resource is a MariaDB or a PerconaXtraDBCluster.

@@ -19,7 +19,7 @@ const (
 
 // surroundings are the objects beside a cluster that can keep its pods from coming back. What may not be read is empty.
 type surroundings struct {
-	events   []*event    // of the StatefulSet
+	events   []*event    // of the StatefulSet, and the starts of the pods that it has failed to make
 	jobPods  []*pod      // those that have ended
 	operator *deployment // nil unless there is exactly one
 }
@@ -59,9 +59,15 @@ func (c *Cluster) lookAround(ctx context.Context) {
 	var reading sync.WaitGroup
 	k := c.kubectl
 	reading.Go(func() {
-		ofSet := "involvedObject.kind=StatefulSet,involvedObject.name=" + c.set.Metadata.Name
-		found.events = itemsAt[event](ctx, k, k.path(coreGroup, "events"), url.Values{"fieldSelector": {ofSet}},
-			c.costs("it is unknown why a pod is not made"))
+		eventsOf := func(selector string) []*event {
+			query := url.Values{"fieldSelector": {selector}}
+			return itemsAt[event](ctx, k, k.path(coreGroup, "events"), query, c.costs("it is unknown why a pod is not made"))
+		}
+		found.events = eventsOf("involvedObject.kind=StatefulSet,involvedObject.name=" + c.set.Metadata.Name)
+		// Kubernetes drops the events of an object that has many, so the set's success may be missing. A new pod has few.
+		for _, pod := range found.refusedPods() {
+			found.events = append(found.events, eventsOf("reason=Started,involvedObject.kind=Pod,involvedObject.name="+pod)...)
+		}
 	})
 	if c.kind == model.ManagerMariaDBOperator {
 		reading.Go(func() {
@@ -111,12 +117,31 @@ func (c *Cluster) readyPods() (ready int, changed time.Time) {
 	return ready, changed
 }
 
+// pod returns the name of the pod that an event is about, or "".
+func (e *event) pod() string {
+	if e.InvolvedObject.Kind == "Pod" {
+		return e.InvolvedObject.Name
+	}
+	_, rest, _ := strings.Cut(e.Message, " Pod ")
+	name, _, _ := strings.Cut(rest, " ")
+	return name
+}
+
+// refusedPods returns those that have a refusal.
+func (s *surroundings) refusedPods() (names []string) {
+	for _, e := range s.events {
+		if name := e.pod(); IsName(name) && !slices.Contains(names, name) && s.refusal(name) != "" {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // refusal returns why the StatefulSet's last attempt to make a pod has failed, or "".
 func (s *surroundings) refusal(pod string) string {
 	var last *event
 	for _, e := range s.events {
-		about := strings.Contains(e.Message, " Pod "+pod+" ")
-		if about && (last == nil || e.LastTimestamp.After(last.LastTimestamp) || e.supersedes(last)) {
+		if e.pod() == pod && (last == nil || e.LastTimestamp.After(last.LastTimestamp) || e.supersedes(last)) {
 			last = e
 		}
 	}
