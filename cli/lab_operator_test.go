@@ -53,7 +53,8 @@ func (i *podIncident) trueCauses() []string {
 		model.CauseNotLast,  // the pod that it has bootstrapped is killed before the others are ready
 	}
 	if len(i.victims) > 1 {
-		all = append(all, "no-donor") // the only other member already serves a joiner
+		all = append(all, "no-donor")              // the only other member already serves a joiner
+		all = append(all, errorlog.CauseDonorLeft) // the operator's recovery restarts a donor
 	}
 	if i.crash {
 		all = append(all, errorlog.CauseCrashed)

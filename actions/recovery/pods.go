@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -49,6 +50,10 @@ func (w *world) podFault(n *node) *steps.Move {
 		return nil
 	}
 	if o.Rivals != nil && !n.Pod.Started.IsZero() { // this start may disprove it
+		return nil
+	}
+	cutShort := o.Cause == model.CauseExited || o.Cause == errorlog.CauseDonorLeft
+	if cutShort && n.Manager != nil && n.Manager.Activity == model.ManagerRecovering { // it stops pods, also donors
 		return nil
 	}
 	m := &steps.Move{

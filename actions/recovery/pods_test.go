@@ -66,6 +66,20 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 	}
 }
 
+func TestAStartThatARecoveryMayHaveCutShortIsNoFault(t *testing.T) {
+	for _, cause := range []string{model.CauseExited, errorlog.CauseDonorLeft} {
+		f := managedFixture(model.ManagerMariaDBOperator)
+		f.gone(3)
+		f.unreadable(3)
+		f.node(3).Pod = &model.Pod{Waiting: "CrashLoopBackOff"}
+		f.Snapshot.Outages = []model.Outage{{Node: f.node(3).ID, State: model.OutageFailed, Cause: cause}}
+		f.addFinding("silent", f.node(3).ID)
+		f.tells(t, "pod-down refused")
+		f.node(3).Manager.Activity = model.ManagerRecovering
+		f.tells(t, "pod-down watch")
+	}
+}
+
 func TestWhatTheOperatorDoesDecidesWhetherToWait(t *testing.T) {
 	for activity, tasks := range map[model.ManagerActivity][]asked{
 		model.ManagerWaiting: nil, model.ManagerRecovering: nil,

@@ -91,6 +91,7 @@ const (
 	CauseKilled   = "killed"
 	CauseStopped  = model.CauseStopped
 
+	CauseDonorLeft    = "donor-left"
 	causeSSTVersion   = "sst-version"
 	causeEarlierSST   = "sst-earlier"
 	causeDataVersion  = "data-version"

@@ -324,7 +324,7 @@ var causes = []Cause{
 		Traces: anywhere("Donor does not know my secret"),
 	},
 	{
-		ID: "donor-left", Rank: Likely, Meaning: "its donor left during the transfer",
+		ID: CauseDonorLeft, Rank: Likely, Meaning: "its donor left during the transfer",
 		Cure:   "Find out from the donor's log why it left, then start the joiner again.",
 		Traces: anywhere("is no longer in the group. State transfer cannot"),
 	},
