@@ -53,8 +53,7 @@ func (i *podIncident) trueCauses() []string {
 		model.CauseNotLast,  // the pod that it has bootstrapped is killed before the others are ready
 	}
 	if len(i.victims) > 1 {
-		all = append(all, "no-donor")              // the only other member already serves a joiner
-		all = append(all, errorlog.CauseDonorLeft) // the operator's recovery restarts a donor
+		all = append(all, "no-donor") // the only other member already serves a joiner
 	}
 	if i.crash {
 		all = append(all, errorlog.CauseCrashed)
@@ -117,6 +116,20 @@ func (r *podRound) keepMostRows(pods []string) {
 	_ = x.cmd.Process.Kill()
 }
 
+// lostItsDonor reports whether an outage is a broken transfer, and the kubelet has stopped its donor just before.
+// The operator's recovery restarts donors too.
+func (r *podRound) lostItsDonor(o model.Outage) bool {
+	if o.Cause != errorlog.CauseDonorLeft && o.Cause != "sst-stream" {
+		return false
+	}
+	stops := r.kubectl("get", "events", "--field-selector=reason=Killing,involvedObject.name="+o.Donor,
+		"-o", "jsonpath={.items[*].lastTimestamp}")
+	return slices.ContainsFunc(strings.Fields(stops), func(stamp string) bool {
+		at, err := time.Parse(time.RFC3339, stamp)
+		return err == nil && !at.After(o.At) && o.At.Sub(at) < time.Minute
+	})
+}
+
 func (r *podRound) check() *model.Snapshot {
 	got := r.galeratop("check", "--format=json")
 	s, err := model.ReadSnapshot([]byte(got.out))
@@ -125,7 +138,7 @@ func (r *podRound) check() *model.Snapshot {
 	}
 	r.note("check %d: %s", got.code, s.Headline.Text)
 	for _, o := range s.Outages {
-		if o.Rivals == nil && o.State != model.OutageRestarted && !slices.Contains(r.trueCauses(), o.Cause) {
+		if o.Rivals == nil && o.State != model.OutageRestarted && !slices.Contains(r.trueCauses(), o.Cause) && !r.lostItsDonor(o) {
 			r.Errorf("WRONG: a false cause is shown: %+v", o)
 		}
 	}
