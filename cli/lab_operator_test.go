@@ -119,7 +119,7 @@ func (r *podRound) keepMostRows(pods []string) {
 // lostItsDonor reports whether an outage is a broken transfer, and the kubelet has stopped its donor just before.
 // The operator's recovery restarts donors too.
 func (r *podRound) lostItsDonor(o model.Outage) bool {
-	if o.Cause != errorlog.CauseDonorLeft && o.Cause != "sst-stream" {
+	if o.Cause != errorlog.CauseDonorLeft && o.Cause != errorlog.CauseSSTBroke {
 		return false
 	}
 	stops := r.kubectl("get", "events", "--field-selector=reason=Killing,involvedObject.name="+o.Donor,

@@ -95,7 +95,7 @@ func withoutPrimary(n *model.Node, s *model.Snapshot) []string {
 	look := "See what it is doing: " + playbook.Line(playbook.Look, n)
 	const compare = "galeratop recover compares the nodes, says whether the right one is taken, and gives the commands to force it."
 	if pod, o := judge.BlockedPod(s); pod != nil {
-		first := "Mend " + pod.Name + " first: " + m.Kind.Name() + " needs every pod to recover the cluster. " + o.Cure
+		first := "Mend " + pod.Name + " first: " + m.Kind.Name() + " needs every pod to recover the cluster. " + judge.PodCure(pod, o)
 		return append(withStart([]string{first}, pod, ""), handsOff, compare)
 	}
 	switch m.Activity {

@@ -52,7 +52,7 @@ func (w *world) podFault(n *node) *steps.Move {
 	if o.Rivals != nil && !n.Pod.Started.IsZero() { // this start may disprove it
 		return nil
 	}
-	cutShort := o.Cause == model.CauseExited || o.Cause == errorlog.CauseDonorLeft
+	cutShort := slices.Contains([]string{model.CauseExited, errorlog.CauseDonorLeft, errorlog.CauseSSTBroke}, o.Cause)
 	if cutShort && n.Manager != nil && n.Manager.Activity == model.ManagerRecovering { // it stops pods, also donors
 		return nil
 	}
@@ -81,7 +81,7 @@ func (b *ballot) mendFirst() *steps.Move {
 	}
 	m := &steps.Move{
 		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Title: "Mend " + n.Name + " first: " + o.Meaning,
-		Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)), Will: []string{o.Cure},
+		Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)), Will: []string{judge.PodCure(n, o)},
 		Means: b.who() + " needs every pod to recover the cluster, so waiting does not help.",
 	}
 	addStart(m, n, o)

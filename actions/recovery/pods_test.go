@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/steps"
@@ -67,7 +68,7 @@ func TestAPodThatRunsNoServerIsNeverAskedToBeDeclaredLost(t *testing.T) {
 }
 
 func TestAStartThatARecoveryMayHaveCutShortIsNoFault(t *testing.T) {
-	for _, cause := range []string{model.CauseExited, errorlog.CauseDonorLeft} {
+	for _, cause := range []string{model.CauseExited, errorlog.CauseDonorLeft, errorlog.CauseSSTBroke} {
 		f := managedFixture(model.ManagerMariaDBOperator)
 		f.gone(3)
 		f.unreadable(3)
@@ -136,7 +137,10 @@ func TestAPodThatTheOperatorWouldWaitForInVainIsMendedFirst(t *testing.T) {
 	}
 	f.node(3).Pod = &model.Pod{Gone: true, Refused: "pvc storage-db3 is being deleted", Holders: "nightly-1"}
 	f.Snapshot.Outages = []model.Outage{{Node: f.node(3).ID, State: model.OutageEnded, Cause: model.CausePodRefused}}
-	f.tells(t, "election refused: pod-fails", task(playbook.Start, 3))
+	m := f.tells(t, "election refused: pod-fails", task(playbook.Start, 3))
+	if !strings.Contains(strings.Join(m.Will, " "), f.node(3).Pod.Holders) {
+		t.Errorf("the cure does not name the pod that holds the claim: %s", moveText(m))
+	}
 }
 
 func TestTheOperatorIsHurriedWhenItsBootstrapIsSpent(t *testing.T) {

@@ -150,7 +150,7 @@ func cureOf(v *rule.View, n *model.Node, o *model.Outage) string {
 	case o.Witness != n.OwnName():
 		return "About " + o.Witness + " and " + n.Name + ": " + o.Cure
 	}
-	return cmp.Or(podCure(v, n, o), o.Cure)
+	return podCure(v, n, o)
 }
 
 // whereToLook names the files that host access would read.

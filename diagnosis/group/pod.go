@@ -157,29 +157,21 @@ func memoryCure(limit model.Num, need memoryNeed) string {
 		phrase.Bytes(need.total), phrase.Bytes(limit.V))
 }
 
-// podCure returns the cure with the pod's own figures, or "" if the usual one says it all.
+// podCure returns the cure with the pod's own figures.
 func podCure(v *rule.View, n *model.Node, o *model.Outage) string {
 	switch {
 	case n.Pod == nil:
-		return ""
+		return o.Cure
 	case o.Cause == model.CauseOOM:
 		return memoryCure(n.Pod.MemoryLimit, needOf(v, n))
 	case o.Cause == model.CauseProbeSST:
 		return raiseProbe(n, estimateSST(v)) + " That restarts all pods, one after the other. " +
 			"Delete the pod " + n.Pod.Name + " first, since only a new one gets the setting."
-	case o.Cause == model.CausePodRefused && n.Pod.Holders != "":
-		return "Delete the finished pods that hold the claim: " + n.Pod.Holders + ". The backups that they have made stay."
-	case n.Manager == nil || n.Manager.Kind != model.ManagerMariaDBOperator:
-	case o.Cause == model.CauseNotLast && v.AnyPrimary():
+	case o.Cause == model.CauseNotLast && n.Manager != nil && n.Manager.Kind == model.ManagerMariaDBOperator && v.AnyPrimary():
 		return "The operator takes back its order to bootstrap only when all pods are ready, and this one cannot start with it. " +
 			"To remove it: " + playbook.Line(playbook.Rejoin, n)
-	case o.Cause == model.CauseOptions:
-		return "Correct that option in spec.myCnf of the MariaDB resource, or in the ConfigMap that it names. " +
-			"If you only remove myCnf, its old text stays in use."
-	case o.Cause == model.CauseSpace:
-		return "Raise spec.storage.size in the MariaDB resource; its StorageClass must allow that. An SST needs room for all the data."
 	}
-	return ""
+	return judge.PodCure(n, o)
 }
 
 // podMeaning returns the meaning of a cause with the pod's own figures.

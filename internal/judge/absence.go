@@ -68,6 +68,21 @@ func BlockedPod(s *model.Snapshot) (*model.Node, *model.Outage) {
 	return nil, nil
 }
 
+// PodCure is the cure for the outage of a pod, in the terms of Kubernetes where those differ from a host's.
+func PodCure(n *model.Node, o *model.Outage) string {
+	switch {
+	case o.Cause == model.CausePodRefused && n.Pod.Holders != "":
+		return "Delete the finished pods that hold the claim: " + n.Pod.Holders + ". The backups that they have made stay."
+	case n.Manager == nil || n.Manager.Kind != model.ManagerMariaDBOperator:
+	case o.Cause == model.CauseOptions:
+		return "Correct that option in spec.myCnf of the MariaDB resource, or in the ConfigMap that it names. " +
+			"If you only remove myCnf, its old text stays in use."
+	case o.Cause == model.CauseSpace:
+		return "Raise spec.storage.size in the MariaDB resource; its StorageClass must allow that. An SST needs room for all the data."
+	}
+	return o.Cure
+}
+
 // ReceivesData reports whether a node is the joiner of a state transfer. Its SQL port stays closed until that is over.
 func ReceivesData(s *model.Snapshot, n *model.Node) bool {
 	return slices.ContainsFunc(s.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID })

@@ -92,6 +92,7 @@ const (
 	CauseStopped  = model.CauseStopped
 
 	CauseDonorLeft    = "donor-left"
+	CauseSSTBroke     = "sst-stream"
 	causeSSTVersion   = "sst-version"
 	causeEarlierSST   = "sst-earlier"
 	causeDataVersion  = "data-version"

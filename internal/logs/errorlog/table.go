@@ -635,7 +635,7 @@ var causes = []Cause{
 		Traces: beside("rsync: ", "(in rsync_sst"),
 	},
 	{
-		ID: "sst-stream", Side: JoinerDonor, Rank: Vague, Meaning: "the SST broke off",
+		ID: CauseSSTBroke, Side: JoinerDonor, Rank: Vague, Meaning: "the SST broke off",
 		Cure: "Read the logs of both sides. If they have no other error, check the network and that [sst] is the same on both.",
 		Traces: inErrors(
 			"Error while getting data from donor", "Error while sending data to joiner", "rsync returned code", "finished with error: ",
