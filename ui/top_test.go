@@ -201,6 +201,7 @@ func TestDigestCountsShowThePeriodTheyCover(t *testing.T) {
 	})
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
 		s.Tick(19).Press("5").Has("Reading performance_schema on all 3 nodes").Lacks("No data")
+		s.Press("e").Has("too early")
 		s.Tick(7).Has("Counts only cover the last 6s: digests are only read while this pane is open")
 		s.Press("1").Past(61).Tick(3).Press("5").Has("since the start;").Tick(7).Has("Counts only cover the last")
 		s.Past(37).Tick(3).Lacks("Counts only cover")

@@ -93,6 +93,18 @@ func (p *top) Keys() []console.Action {
 	}, console.Moves(p))
 }
 
+// pending reports whether the first answer of a node is still to come.
+func (p *top) pending() bool {
+	return slices.ContainsFunc(p.from, func(n topsql.Node) bool { return n.Pending })
+}
+
+func (p *top) WhyNoRow() string {
+	if len(p.List.All) == 0 && p.pending() {
+		return "too early; press it again when the statements appear"
+	}
+	return p.Listing.WhyNoRow()
+}
+
 func (p *top) togglePeriod(s *console.Console) {
 	p.sinceStart = !p.sinceStart
 	p.fill()
@@ -120,7 +132,7 @@ func (p *top) View(width, height int) []string {
 		switch {
 		case p.List.Filter != nil && len(p.List.All) > 0:
 			text = "No statement matches."
-		case slices.ContainsFunc(p.from, func(n topsql.Node) bool { return n.Pending }):
+		case p.pending():
 			text = ""
 		}
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Dim, text).String())
