@@ -206,7 +206,7 @@ func (n *node) lastPosition() host.Position {
 }
 
 // resolveChoice returns the ID of the node to keep and those of the losers: all nodes on other sides than the named
-// one. Losers of an earlier split brain stay losers, unless that would empty the kept side.
+// one. Losers of an earlier split brain stay losers, unless that would leave the kept side without data.
 func (w *world) resolveChoice(name string) (keep string, losers []string) {
 	c := w.openConflict()
 	if c == nil {
@@ -225,9 +225,11 @@ func (w *world) resolveChoice(name string) (keep string, losers []string) {
 	}
 	losers = append(losers, ids(c.gone)...)
 	losers = slices.DeleteFunc(losers, func(id string) bool { return slices.Contains(kept, id) })
-	rest := slices.DeleteFunc(kept, func(id string) bool { return slices.Contains(w.Choices.Losers, id) })
+	empty := ids(slices.DeleteFunc(w.withIDs(kept), func(n *node) bool { return !n.isEmpty() }))
+	rest := slices.DeleteFunc(kept, func(id string) bool { return slices.Contains(w.Choices.Losers, id) || slices.Contains(empty, id) })
 	if len(rest) == 0 {
-		return keep, losers
+		// The empty nodes must not keep alive the side that has won earlier.
+		return keep, append(losers, empty...)
 	}
 	for _, id := range w.Choices.Losers {
 		if !slices.Contains(losers, id) {

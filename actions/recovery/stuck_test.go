@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -69,6 +70,20 @@ func TestASideWithoutWholeDataIsGivenUpWithTheOthers(t *testing.T) {
 	w.Readings["db1:3306"].State.Leftovers = host.Part[[]string]{Value: []string{"sst_in_progress"}}
 	keep, losers := newWorld(w.Evidence).resolveChoice("db2")
 	if keep != "db2:3306" || len(losers) != 2 {
+		t.Errorf("%s is kept, %v are given up", keep, losers)
+	}
+}
+
+// db1 was given up before, but the only other node of its side has no data to keep in its place.
+func TestAnEarlierLoserIsKeptIfItAloneHasTheDataOfItsSide(t *testing.T) {
+	w := allCrashed()
+	w.Snapshot.Partings = []model.Parting{{Since: noon.Add(-time.Hour), Known: model.PartingLogged, Sides: []model.PartedSide{
+		{Nodes: []string{"db1:3306", "db2:3306"}}, {Nodes: []string{"db3:3306"}},
+	}}}
+	w.Readings["db2:3306"].State.Leftovers = host.Part[[]string]{Value: []string{"sst_in_progress"}}
+	w.Choices.Losers = []string{"db1:3306"}
+	keep, losers := newWorld(w.Evidence).resolveChoice("db1")
+	if keep != "db1:3306" || !slices.Equal(losers, []string{"db3:3306", "db2:3306"}) {
 		t.Errorf("%s is kept, %v are given up", keep, losers)
 	}
 }
