@@ -26,6 +26,7 @@ import (
 // is not safe for concurrent use.
 type Diagnosis struct {
 	rules      []rule.Rule
+	ranks      map[string]int // of the rules, by ID
 	limits     model.Limits
 	memory     judge.Memory
 	past       *rule.Past
@@ -63,7 +64,13 @@ func Without(id string) *Diagnosis {
 }
 
 func newDiagnosis(rules []rule.Rule) *Diagnosis {
-	return &Diagnosis{rules: rules, past: rule.NewPast(), linkedPast: make(map[string]*rule.Past), seen: make(map[model.FindingID]*trackedFinding)}
+	ranks := make(map[string]int, len(rules))
+	for i := range rules {
+		ranks[rules[i].ID] = i
+	}
+	return &Diagnosis{
+		rules: rules, ranks: ranks, past: rule.NewPast(), linkedPast: map[string]*rule.Past{}, seen: map[model.FindingID]*trackedFinding{},
+	}
 }
 
 // ruleTables has all rules in order of priority.
@@ -293,9 +300,7 @@ func (d *Diagnosis) suspected(views []*rule.View) (worst model.Level, pending bo
 }
 
 // rank returns a rule's index, which is its priority.
-func (d *Diagnosis) rank(id string) int {
-	return slices.IndexFunc(d.rules, func(r rule.Rule) bool { return r.ID == id })
-}
+func (d *Diagnosis) rank(id string) int { return d.ranks[id] }
 
 // Verdict returns the headline: the worst finding's title and a count of the rest, or else a summary of the nodes.
 func Verdict(s *model.Snapshot) model.Headline {

@@ -75,7 +75,7 @@ func (f *finder) find(l *Line) (m *message, c *Cause) {
 
 // Landmarks returns an extended regular expression, for grep and awk, of the lines that tell a node's history. Each of
 // them counts, however often it is repeated.
-func Landmarks() string {
+var Landmarks = sync.OnceValue(func() string {
 	const hex = "[0-9a-f]"
 	forms := []string{
 		"=========",                                                                  // the line that has the time of a view
@@ -89,10 +89,10 @@ func Landmarks() string {
 		}
 	}
 	return strings.Join(forms, "|")
-}
+})
 
 // Filter returns an extended regular expression of all lines that Read needs. With it, a host sends little of a large log.
-func Filter() string {
+var Filter = sync.OnceValue(func() string {
 	forms := []string{Landmarks(), "ERROR|FATAL|Error|] E "}
 	for _, m := range messages {
 		if m.repeats {
@@ -107,7 +107,7 @@ func Filter() string {
 		}
 	}
 	return strings.Join(forms, "|")
-}
+})
 
 // quoteERE quotes with brackets, since greps and awks disagree about backslashes.
 func quoteERE(words string) string {
