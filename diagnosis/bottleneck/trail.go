@@ -30,7 +30,6 @@ type trail struct {
 type look struct {
 	at      time.Time
 	took    time.Duration
-	applied model.Real
 	threads [kinds]activity
 }
 
@@ -68,7 +67,7 @@ func keep[T any](list []T, next T, most int) []T {
 }
 
 func lookAt(n *model.Node) look {
-	l := look{at: n.Sample.At, took: n.Sample.Took, applied: n.Rates.Committed}
+	l := look{at: n.Sample.At, took: n.Sample.Took}
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
 		whose, busy := workOf(n.Sample, p)

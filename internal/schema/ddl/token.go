@@ -36,13 +36,12 @@ var (
 )
 
 type lexer struct {
-	text       string
 	server     Server
 	executable bool // inside /*! */
 }
 
 func tokenize(text string, server Server) ([]token, error) {
-	l := lexer{text: text, server: server}
+	l := lexer{server: server}
 	var tokens []token
 	for at := 0; at < len(text); {
 		if n := l.blank(text[at:]); n > 0 {
