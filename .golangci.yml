@@ -69,6 +69,7 @@ linters:
           list-mode: lax
           files: ["**/threads/*.go", "**/settings/*.go", "**/sqltext/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
           deny:
@@ -78,6 +79,8 @@ linters:
           list-mode: lax
           files: ["**/galera/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/lists
+            - github.com/galeratop/galeratop/internal/lookup
             - github.com/galeratop/galeratop/gtid
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
@@ -90,6 +93,7 @@ linters:
           list-mode: lax
           files: ["**/internal/judge/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/galera
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
@@ -101,6 +105,8 @@ linters:
           list-mode: lax
           files: ["**/diagnosis/**.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/lists
+            - github.com/galeratop/galeratop/internal/lookup
             - github.com/galeratop/galeratop/diagnosis/
             - github.com/galeratop/galeratop/galera
             - github.com/galeratop/galeratop/gtid
@@ -136,6 +142,7 @@ linters:
           list-mode: lax
           files: ["**/metrics/*.go", "**/topsql/*.go", "**/terms/*.go", "**/privacy/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
             - github.com/galeratop/galeratop/sqltext

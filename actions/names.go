@@ -3,6 +3,7 @@ package actions
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -17,10 +18,4 @@ func ConfirmName(s *model.Snapshot, n *model.Node) string {
 }
 
 // Names joins node names: "db1, db2 and db3".
-func Names(nodes []*model.Node) string {
-	out := make([]string, len(nodes))
-	for i, n := range nodes {
-		out[i] = n.Name
-	}
-	return phrase.And(out)
-}
+func Names(nodes []*model.Node) string { return phrase.And(lookup.Names(nodes)) }

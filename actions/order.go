@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -69,13 +70,8 @@ func WithDonors(s *model.Snapshot, nodes []*model.Node) []*model.Node {
 	if !slices.ContainsFunc(nodes, func(n *model.Node) bool { return !n.Up() && !n.Plain() }) {
 		return nodes
 	}
-	out := slices.Clone(nodes)
-	for _, n := range s.Nodes {
-		if n.Synced() && !slices.Contains(nodes, n) {
-			out = append(out, n)
-		}
-	}
-	return out
+	donors := lookup.Where(s.Nodes, func(n *model.Node) bool { return n.Synced() && !slices.Contains(nodes, n) })
+	return slices.Concat(nodes, donors)
 }
 
 // TrackReadings keeps an operation's readings available to later orders for the node.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -31,14 +32,9 @@ func confirmKeep(ctx context.Context, w *walkthrough.Walkthrough, names []string
 // nodesNotKept returns the IDs and names of all members except the named ones.
 func nodesNotKept(s *model.Snapshot, names []string) (ids, called []string, err error) {
 	for _, name := range names {
-		var namesakes []string
-		for _, n := range s.Nodes {
-			if strings.EqualFold(n.SharedName, name) && name != "" {
-				namesakes = append(namesakes, n.Name)
-			}
-		}
-		if len(namesakes) > 1 {
-			return nil, nil, sharedName(name, namesakes)
+		namesakes := lookup.Where(s.Nodes, func(n *model.Node) bool { return strings.EqualFold(n.SharedName, name) })
+		if name != "" && len(namesakes) > 1 {
+			return nil, nil, sharedName(name, lookup.Names(namesakes))
 		}
 	}
 	var kept []string

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -36,17 +37,8 @@ func NewAck(s *model.Snapshot, f *model.Finding, now time.Time) Ack {
 // ackNames returns a finding's About and Nodes as names. IDs would not do: consoles may reach a node at different
 // addresses.
 func ackNames(s *model.Snapshot, f *model.Finding) (about string, nodes []string) {
-	name := func(id string) string {
-		if n := s.Node(id); n != nil {
-			return n.Name
-		}
-		return id
-	}
-	for _, id := range f.Nodes {
-		nodes = append(nodes, name(id))
-	}
-	slices.Sort(nodes)
-	if about = name(f.About); f.Cluster != "" { // node names may repeat across clusters
+	nodes = slices.Sorted(slices.Values(lookup.NamesOf(s, f.Nodes)))
+	if about = lookup.NameOf(s, f.About); f.Cluster != "" { // node names may repeat across clusters
 		about = f.Cluster + ": " + about
 	}
 	return about, slices.Compact(nodes)

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/replication"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -62,12 +63,7 @@ func tallyOf(s *model.Snapshot) tally {
 			t.galera++
 		}
 	}
-	here := s.Members()
-	for i := range here.Components {
-		if here.Components[i].Primary {
-			t.primaries++
-		}
-	}
+	t.primaries = len(lookup.Primaries(s.Members()))
 	return t
 }
 

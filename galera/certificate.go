@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -49,13 +50,7 @@ func IsLoopback(address string) bool {
 
 // ExpiredMembers returns the running members whose certificate has expired by then.
 func ExpiredMembers(s *model.Snapshot, at time.Time) []*model.Node {
-	var out []*model.Node
-	for _, n := range s.Nodes {
-		if n.InGroup() && n.Certificate.ExpiredAt(at) {
-			out = append(out, n)
-		}
-	}
-	return out
+	return lookup.Where(s.Nodes, func(n *model.Node) bool { return n.InGroup() && n.Certificate.ExpiredAt(at) })
 }
 
 // RenewCertificate says how a running member gets a new certificate. n may be nil.

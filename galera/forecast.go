@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -205,9 +206,8 @@ func noGroup(s *model.Snapshot, g *Group, j *Joiner) string {
 		return "no member is in a Primary Component: the node would wait for one"
 	}
 	primaries := 0
-	for i := range s.Components {
-		c := &s.Components[i]
-		if c.Primary && slices.ContainsFunc(c.Nodes, func(id string) bool { return id != j.Node }) {
+	for _, c := range lookup.Primaries(s) {
+		if slices.ContainsFunc(c.Nodes, func(id string) bool { return id != j.Node }) {
 			primaries++
 		}
 	}

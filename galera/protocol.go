@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -76,17 +77,13 @@ func otherMembers(s *model.Snapshot, node string) (rest []*model.Node, hidden bo
 
 // buildsOf names the builds of nodes, each with its nodes.
 func buildsOf(nodes []*model.Node) string {
-	var words []string
-	by := map[string][]string{}
+	var builds lists.Groups[string, string]
 	for _, n := range nodes {
-		word := BuildOf(n).String()
-		if by[word] == nil {
-			words = append(words, word)
-		}
-		by[word] = append(by[word], n.Name)
+		builds.Add(BuildOf(n).String(), n.Name)
 	}
-	for i, word := range words {
-		words[i] = word + " on " + phrase.Some(by[word])
+	words := make([]string, len(builds.Keys))
+	for i, build := range builds.Keys {
+		words[i] = build + " on " + phrase.Some(builds.Of[build])
 	}
 	return phrase.Some(words)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -52,9 +53,7 @@ func CompareSource(s *model.Snapshot, n *model.Node, l *model.Source, to *model.
 	}
 	own := errantGTIDs(n, to)
 	for _, id := range own {
-		if !slices.Contains(lacks, id) {
-			lacks = append(lacks, id)
-		}
+		lacks = lists.AppendNew(lacks, id)
 	}
 	return SourceComparison{Lacks: lacks.String(), Own: len(own) > 0}
 }

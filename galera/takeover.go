@@ -4,18 +4,13 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Counterparts returns the other members configured to replicate from the same source.
 func Counterparts(s *model.Snapshot, n *model.Node, l *model.Source) []*model.Node {
-	var out []*model.Node
-	for _, o := range s.Nodes {
-		if o != n && !o.WithoutGalera() && LinkTo(o, l) != nil {
-			out = append(out, o)
-		}
-	}
-	return out
+	return lookup.Where(s.Nodes, func(o *model.Node) bool { return o != n && !o.WithoutGalera() && LinkTo(o, l) != nil })
 }
 
 // LinkTo returns n's link with the same source and connection name as l, or nil.

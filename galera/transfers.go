@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -66,20 +67,14 @@ func desyncedByClient(n *model.Node) bool {
 // HasUnseenMember reports whether a node's group may have a member that is not queried, such as a joiner with its port
 // closed. A listed node that answers as non-Primary is still waiting for a donor.
 func HasUnseenMember(s *model.Snapshot, n *model.Node) bool {
-	for i := range s.Components {
-		c := &s.Components[i]
-		if !slices.Contains(c.Nodes, n.ID) {
-			continue
-		}
-		answering := c.Arbitrators
-		for _, o := range s.Nodes {
-			if slices.Contains(c.Nodes, o.ID) || o.Up() && slices.ContainsFunc(c.Members, o.IsMember) {
-				answering++
-			}
-		}
-		return c.Size.Or(0) > int64(answering)
+	c := lookup.ComponentOf(s, n.ID)
+	if c == nil {
+		return true
 	}
-	return true
+	answering := lookup.Where(s.Nodes, func(o *model.Node) bool {
+		return slices.Contains(c.Nodes, o.ID) || o.Up() && slices.ContainsFunc(c.Members, o.IsMember)
+	})
+	return c.Size.Or(0) > int64(len(answering)+c.Arbitrators)
 }
 
 // Donating returns the nodes that appear to be serving a state transfer. A node does not count if it was desynced
@@ -127,11 +122,7 @@ func Joining(s *model.Snapshot) []JoiningMember {
 	if !busy {
 		return out
 	}
-	for i := range s.Components {
-		c := &s.Components[i]
-		if !c.Primary {
-			continue
-		}
+	for _, c := range lookup.Primaries(s) {
 		for _, address := range c.Members {
 			n := nodeAt(s, address)
 			switch {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -114,7 +115,7 @@ func (f *waitFinder) holder(r *request) *model.Lock {
 		if l.Pending || l.Thread == r.p.ID || !r.conflictsWith(l) {
 			continue
 		}
-		if best == nil || cmp.Or(falseFirst(waits(l), waits(best)), falseFirst(stronger(best, l), stronger(l, best))) < 0 {
+		if best == nil || cmp.Or(lists.FalseFirst(waits(l), waits(best)), lists.FalseFirst(stronger(best, l), stronger(l, best))) < 0 {
 			best = l
 		}
 	}
@@ -207,9 +208,7 @@ func Tables(p *model.Process) []string {
 	}
 	for _, m := range tableNames.FindAllStringSubmatch(p.Query, 8) {
 		name := qualified(p.DB, m[1], m[2])
-		if !slices.Contains(out, name) {
-			out = append(out, name)
-		}
+		out = lists.AppendNew(out, name)
 	}
 	return out
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -141,7 +142,8 @@ func (f *waitFinder) prepare() {
 	f.since = max(s.At.Sub(f.locks.At), 0)
 	f.known = slices.SortedFunc(slices.Values(f.locks.Known), func(a, b model.Lock) int {
 		return cmp.Or(cmp.Compare(a.Thread, b.Thread), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Object, b.Object),
-			cmp.Compare(a.Record, b.Record), cmp.Compare(a.Mode, b.Mode), falseFirst(a.Pending, b.Pending), cmp.Compare(a.Age, b.Age))
+			cmp.Compare(a.Record, b.Record), cmp.Compare(a.Mode, b.Mode),
+			lists.FalseFirst(a.Pending, b.Pending), cmp.Compare(a.Age, b.Age))
 	})
 }
 
@@ -183,7 +185,8 @@ func (f *waitFinder) reported() {
 		waiting[waits[i].Waiter] = true
 	}
 	slices.SortFunc(waits, func(a, b model.LockWait) int {
-		return cmp.Or(cmp.Compare(a.Waiter, b.Waiter), falseFirst(waiting[a.Blocker], waiting[b.Blocker]), cmp.Compare(a.Blocker, b.Blocker), cmp.Compare(b.Age, a.Age))
+		return cmp.Or(cmp.Compare(a.Waiter, b.Waiter), lists.FalseFirst(waiting[a.Blocker], waiting[b.Blocker]),
+			cmp.Compare(a.Blocker, b.Blocker), cmp.Compare(b.Age, a.Age))
 	})
 	for _, w := range waits {
 		if f.mayStillWait(w.Waiter) && (w.Kind != model.LockRow || f.rowWaits()) {
@@ -191,16 +194,6 @@ func (f *waitFinder) reported() {
 			f.add(w)
 		}
 	}
-}
-
-func falseFirst(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case b:
-		return -1
-	}
-	return 1
 }
 
 // rowConflicts are the modes of granted row and table locks of InnoDB that a
@@ -252,7 +245,7 @@ func (f *waitFinder) records() {
 // stronger ranks blocking locks: granted before pending, exclusive before shared, then by age.
 func stronger(a, b *model.Lock) bool {
 	exclusive := func(l *model.Lock) bool { return strings.HasPrefix(l.Mode, "X") }
-	return cmp.Or(falseFirst(a.Pending, b.Pending), falseFirst(exclusive(b), exclusive(a)),
+	return cmp.Or(lists.FalseFirst(a.Pending, b.Pending), lists.FalseFirst(exclusive(b), exclusive(a)),
 		cmp.Compare(b.Age, a.Age), cmp.Compare(a.Thread, b.Thread)) < 0
 }
 

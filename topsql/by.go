@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -54,9 +55,7 @@ func (s *Sorter) statement(p *model.Process) (all []model.Who) {
 			if s.By == ByTable {
 				who.Table = t.Name
 			}
-			if !slices.Contains(all, who) {
-				all = append(all, who)
-			}
+			all = lists.AppendNew(all, who)
 		}
 	}
 	if all == nil {

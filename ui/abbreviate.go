@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -31,12 +32,7 @@ func abbreviateNodes(e *console.Env, text string, width int) string {
 	if !draw.Wider(text, width) {
 		return text
 	}
-	var names []string
-	for _, n := range e.Snap.Nodes {
-		if len(n.Name) >= longName {
-			names = append(names, n.Name)
-		}
-	}
+	names := slices.DeleteFunc(lookup.Names(e.Snap.Nodes), func(name string) bool { return len(name) < longName })
 	if len(names) < 2 {
 		return text
 	}

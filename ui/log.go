@@ -3,6 +3,7 @@ package ui
 import (
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/dialogs"
 )
@@ -30,11 +31,8 @@ func (s *shell) logWanted() (node string, at time.Time) {
 	if p, ok := s.Pane().(eventPicker); ok && p.PickedEvent() != nil {
 		wanted, at = append(wanted, p.PickedEvent().Nodes...), p.PickedEvent().At
 	}
-	for _, n := range s.Snap.Nodes {
-		if !n.Up() {
-			wanted = append(wanted, n.ID)
-		}
-	}
+	down := lookup.Where(s.Snap.Nodes, func(n *model.Node) bool { return !n.Up() })
+	wanted = append(wanted, lookup.IDs(down)...)
 	if len(s.Snap.Findings) > 0 {
 		wanted = append(wanted, s.Snap.Findings[0].Nodes...)
 	}

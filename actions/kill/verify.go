@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/backoff"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -41,18 +42,13 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 
 // pollKilled polls the threads of all steps once and returns the steps still pending.
 func pollKilled(ctx context.Context, r *actions.Run, steps []int) []int {
-	byNode := make(map[string][]int)
-	var order []string
+	var byNode lists.Groups[string, int]
 	for _, i := range steps {
-		id := r.Plan.Steps[i].Node
-		if byNode[id] == nil {
-			order = append(order, id)
-		}
-		byNode[id] = append(byNode[id], i)
+		byNode.Add(r.Plan.Steps[i].Node, i)
 	}
 	var open []int
-	for _, id := range order {
-		for some := range slices.Chunk(byNode[id], batchSize) {
+	for _, id := range byNode.Keys {
+		for some := range slices.Chunk(byNode.Of[id], batchSize) {
 			open = append(open, pollNode(ctx, r, id, some)...)
 		}
 	}

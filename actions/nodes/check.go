@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -51,13 +52,7 @@ func StateText(n *model.Node) string {
 
 // Others returns the other nodes that satisfy ok.
 func (c *Case) Others(ok func(*model.Node) bool) []*model.Node {
-	var out []*model.Node
-	for _, n := range c.Nodes {
-		if n.ID != c.node.ID && !n.Defunct() && ok(n) {
-			out = append(out, n)
-		}
-	}
-	return out
+	return lookup.Where(c.Nodes, func(n *model.Node) bool { return n.ID != c.node.ID && !n.Defunct() && ok(n) })
 }
 
 // Primary returns the node's Primary Component, or nil.
@@ -71,15 +66,7 @@ func (c *Case) Primary() *model.Component {
 }
 
 // Primaries returns all Primary Components.
-func (c *Case) Primaries() []*model.Component {
-	var out []*model.Component
-	for i := range c.Components {
-		if c.Components[i].Primary {
-			out = append(out, &c.Components[i])
-		}
-	}
-	return out
-}
+func (c *Case) Primaries() []*model.Component { return lookup.Primaries(c.Snapshot) }
 
 // OnePrimary requires exactly one Primary Component.
 func OnePrimary(c *Case) actions.Check {
@@ -100,16 +87,7 @@ func OnePrimary(c *Case) actions.Check {
 }
 
 // JoinNames lists the names of the nodes with these IDs.
-func (c *Case) JoinNames(ids []string) string {
-	out := make([]string, len(ids))
-	for i, id := range ids {
-		out[i] = id
-		if n := c.Node(id); n != nil {
-			out[i] = n.Name
-		}
-	}
-	return phrase.And(out)
-}
+func (c *Case) JoinNames(ids []string) string { return phrase.And(lookup.NamesOf(c.Snapshot, ids)) }
 
 // Stable requires that no membership change is in progress.
 func Stable(c *Case) actions.Check {

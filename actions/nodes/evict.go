@@ -9,6 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -147,13 +149,7 @@ func healthyAgent(c *Case) actions.Check {
 // evictors returns the nodes with a non-empty eviction list. The list spreads to all members, but must be cleared on
 // each (seen on Galera 26.4).
 func evictors(c *Case) []*model.Node {
-	var out []*model.Node
-	for _, n := range c.Nodes {
-		if n.Up() && n.Status().EVSEvictList != "" {
-			out = append(out, n)
-		}
-	}
-	return out
+	return lookup.Where(c.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().EVSEvictList != "" })
 }
 
 // evicted returns the evicted UUIDs, with node names where known.
@@ -166,9 +162,7 @@ func evicted(c *Case) []string {
 					id = m.Name + " (" + id + ")"
 				}
 			}
-			if !slices.Contains(out, id) {
-				out = append(out, id)
-			}
+			out = lists.AppendNew(out, id)
 		}
 	}
 	return out

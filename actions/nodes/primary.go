@@ -2,7 +2,6 @@ package nodes
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -10,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -56,14 +56,7 @@ var primaryRows = []*nodeRow{{
 }}
 
 // component returns the node's component, Primary or not.
-func (c *Case) component() *model.Component {
-	for i := range c.Components {
-		if slices.Contains(c.Components[i].Nodes, c.node.ID) {
-			return &c.Components[i]
-		}
-	}
-	return nil
-}
+func (c *Case) component() *model.Component { return lookup.ComponentOf(c.Snapshot, c.node.ID) }
 
 // isCutOff requires a connected, non-Primary node. On a Primary node pc.bootstrap returns OK and does nothing.
 func isCutOff(c *Case) actions.Check {

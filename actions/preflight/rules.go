@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -178,17 +179,11 @@ func otherName(c *analysis) *Verdict {
 
 // primaries returns the Primary Components, except one consisting of this node alone.
 func (c *analysis) primaries() []*model.Component {
-	var out []*model.Component
 	if c.Snapshot == nil {
 		return nil
 	}
-	for i := range c.Snapshot.Components {
-		p := &c.Snapshot.Components[i]
-		if p.Primary && (len(p.Nodes) != 1 || p.Nodes[0] != c.Self) {
-			out = append(out, p)
-		}
-	}
-	return out
+	alone := func(p *model.Component) bool { return len(p.Nodes) == 1 && p.Nodes[0] == c.Self }
+	return slices.DeleteFunc(lookup.Primaries(c.Snapshot), alone)
 }
 
 func split(c *analysis) *Verdict {

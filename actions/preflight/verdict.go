@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -146,13 +147,11 @@ func (c *analysis) members() []*model.Node {
 	if c.Snapshot == nil {
 		return nil
 	}
-	var out []*model.Node
-	for _, n := range c.Snapshot.Nodes {
-		if st := n.Status(); n.ID != c.Self && n.Up() && st.Galera() && !strings.EqualFold(st.ClusterStatus, model.Disconnected) && st.State() != model.StateInconsistent {
-			out = append(out, n)
-		}
-	}
-	return out
+	return lookup.Where(c.Snapshot.Nodes, func(n *model.Node) bool {
+		st := n.Status()
+		return n.ID != c.Self && n.Up() && st.Galera() &&
+			!strings.EqualFold(st.ClusterStatus, model.Disconnected) && st.State() != model.StateInconsistent
+	})
 }
 
 // self returns this node if it answers over SQL, or nil.
@@ -193,13 +192,7 @@ func addresses(peers []Peer) string {
 	return strings.Join(names, ", ")
 }
 
-func names(nodes []*model.Node) string {
-	out := make([]string, len(nodes))
-	for i, n := range nodes {
-		out[i] = n.Name
-	}
-	return strings.Join(out, ", ")
-}
+func names(nodes []*model.Node) string { return strings.Join(lookup.Names(nodes), ", ") }
 
 // alive names the members known to be alive, or returns "".
 func (c *analysis) alive() string {

@@ -15,6 +15,8 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -82,12 +84,7 @@ func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node,
 	if s == nil {
 		return
 	}
-	var nodes []*model.Node
-	for _, n := range s.Nodes {
-		if slices.Contains(q.Nodes, n.ID) {
-			nodes = append(nodes, n)
-		}
-	}
+	nodes := lookup.Where(s.Nodes, func(n *model.Node) bool { return slices.Contains(q.Nodes, n.ID) })
 	if q.Need != steps.NeedPosition {
 		a.readHosts(ctx, actions.WithDonors(s, nodes))
 		return
@@ -332,16 +329,12 @@ const stopTimeout = 20 * time.Second
 
 // dependencies returns the nodes whose hosts a move depends on: its own, all unreachable ones, and their donors.
 func (a *Assistant) dependencies(m *steps.Move) []*model.Node {
-	s, out := a.Runner.Latest(), []*model.Node(nil)
+	s := a.Runner.Latest()
 	if s == nil {
 		return nil
 	}
-	for _, n := range s.Nodes {
-		if !n.Up() || m.Order != nil && n.ID == m.Order.Node {
-			out = append(out, n)
-		}
-	}
-	return actions.WithDonors(s, out)
+	needed := func(n *model.Node) bool { return !n.Up() || m.Order != nil && n.ID == m.Order.Node }
+	return actions.WithDonors(s, lookup.Where(s.Nodes, needed))
 }
 
 // Ended records the result of a run and the host readings taken during it. Unless the run succeeded, the reading of its
@@ -418,9 +411,7 @@ func (a *Assistant) recordGivenUp(m *steps.Move) error {
 	}
 	losers := e.Choices.Losers
 	for _, id := range lost {
-		if !slices.Contains(losers, id) {
-			losers = append(losers, id)
-		}
+		losers = lists.AppendNew(losers, id)
 	}
 	if len(losers) == len(e.Choices.Losers) {
 		return nil

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -206,25 +207,18 @@ func nodesIn(all []candidate) []*node {
 
 // severalHistories returns the conflict between nodes of different histories while none is Primary.
 func severalHistories(w *world) *conflict {
-	var order []string
-	of := map[string][]*node{}
-	add := func(uuid string, n *node) {
-		if of[uuid] == nil {
-			order = append(order, uuid)
-		}
-		of[uuid] = append(of[uuid], n)
-	}
+	var histories lists.Groups[string, *node]
 	for _, n := range w.inState(nonPrimary) {
 		if uuid := n.Status().ClusterStateUUID; strings.Trim(uuid, "0-") != "" && !slices.Contains(w.Choices.Losers, n.ID) {
-			add(uuid, n)
+			histories.Add(uuid, n)
 		}
 	}
 	for _, c := range w.candidates() {
-		add(c.UUID, c.node)
+		histories.Add(c.UUID, c.node)
 	}
-	sides := make([][]*node, len(order))
-	for i, uuid := range order {
-		sides[i] = of[uuid]
+	sides := make([][]*node, len(histories.Keys))
+	for i, uuid := range histories.Keys {
+		sides[i] = histories.Of[uuid]
 	}
 	return historyConflict(sides)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -161,11 +162,7 @@ func newWorld(e *Evidence) *world {
 			w.members = append(w.members, w.classify(n))
 		}
 	}
-	for i := range w.Components {
-		if w.Components[i].Primary {
-			w.primaries = append(w.primaries, &w.Components[i])
-		}
-	}
+	w.primaries = lookup.Primaries(w.Snapshot)
 	return w
 }
 

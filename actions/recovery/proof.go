@@ -6,7 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/internal/lookup"
 )
 
 // A position does not show which write-sets led up to it, but the error logs do. If the node's log and a member's place
@@ -48,21 +48,10 @@ func (w *world) askWay(n *node) *steps.Move {
 
 // equality describes the evidence that the members hold the same rows, and reports whether it is proof.
 func (w *world) equality(members []*node) (words string, proven bool) {
-	all := make([]*model.Node, len(members))
-	for i, n := range members {
-		all[i] = n.Node
-	}
-	since, doubtful := apart.EqualSince(w.Logs, all, w.At)
+	since, doubtful := apart.EqualSince(w.Logs, modelNodes(members), w.At)
 	if len(doubtful) == 0 && !since.IsZero() {
 		return "the error logs show that all members have the same write-sets in the same order since " + since.Local().Format(time.DateTime), true
 	}
-	return "no error log shows where " + names(w.withIDs(idsOf(doubtful))) + " wrote before; it is not known whether all rows are equal", false
-}
-
-func idsOf(nodes []*model.Node) []string {
-	out := make([]string, len(nodes))
-	for i, n := range nodes {
-		out[i] = n.ID
-	}
-	return out
+	unproven := names(w.withIDs(lookup.IDs(doubtful)))
+	return "no error log shows where " + unproven + " wrote before; it is not known whether all rows are equal", false
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -232,9 +233,7 @@ func (w *world) resolveChoice(name string) (keep string, losers []string) {
 		return keep, append(losers, empty...)
 	}
 	for _, id := range w.Choices.Losers {
-		if !slices.Contains(losers, id) {
-			losers = append(losers, id)
-		}
+		losers = lists.AppendNew(losers, id)
 	}
 	if !slices.Contains(rest, keep) {
 		keep = rest[0]

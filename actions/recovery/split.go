@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -58,7 +59,7 @@ func splitBrain(w *world) *steps.Move {
 		return w.askSide(c)
 	}
 	for _, n := range w.inState(inPrimary, isJoining) {
-		if other := w.componentOf(n.ID); other != nil && other.Primary && other != keep {
+		if other := lookup.ComponentOf(w.Snapshot, n.ID); other != nil && other.Primary && other != keep {
 			return w.stopLoser(n, steps.Move{Found: w.rows(w.members), Sides: w.sides(), Means: splitMeans})
 		}
 	}
@@ -107,15 +108,6 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 		return hand
 	}
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
-}
-
-func (w *world) componentOf(id string) *model.Component {
-	for i := range w.Components {
-		if slices.Contains(w.Components[i].Nodes, id) {
-			return &w.Components[i]
-		}
-	}
-	return nil
 }
 
 // sides summarises each Primary Component.

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -182,9 +183,7 @@ func describeDrain(s *model.Snapshot, o *Order) []string {
 	}
 	for _, n := range s.Members().Nodes {
 		for _, text := range traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID}).Caveats() {
-			if !slices.Contains(out, text) {
-				out = append(out, text)
-			}
+			out = lists.AppendNew(out, text)
 		}
 	}
 	return out

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
@@ -23,22 +24,18 @@ type settingCase struct {
 // every evaluates a precondition on each node. It reports the first failure, or else all nodes grouped by their
 // evidence.
 func (c *settingCase) every(text string, find func(*model.Node) actions.Check) actions.Check {
-	var order []string
-	found := make(map[string][]*model.Node)
+	var found lists.Groups[string, *model.Node]
 	for _, n := range c.nodes {
 		check := find(n)
 		evidence := check.Evidence
 		if check.Verdict != actions.Met {
 			return actions.Check{Text: text, Evidence: n.Name + ": " + evidence, Verdict: check.Verdict, Code: check.Code}
 		}
-		if found[evidence] == nil {
-			order = append(order, evidence)
-		}
-		found[evidence] = append(found[evidence], n)
+		found.Add(evidence, n)
 	}
-	all := make([]string, len(order))
-	for i, evidence := range order {
-		if all[i] = actions.Names(found[evidence]); evidence != "" {
+	all := make([]string, len(found.Keys))
+	for i, evidence := range found.Keys {
+		if all[i] = actions.Names(found.Of[evidence]); evidence != "" {
 			all[i] += ": " + evidence
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
@@ -66,11 +67,7 @@ func settingNodes(s *model.Snapshot, subject *settingSubject) []*model.Node {
 			ids = append(ids, subject.targets[i].node)
 		}
 	default:
-		for i := range s.Components {
-			if s.Components[i].Primary {
-				ids = append(ids, s.Components[i].Nodes...)
-			}
-		}
+		ids = lookup.PrimaryIDs(s)
 	}
 	var out []*model.Node
 	for _, id := range ids {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -65,13 +66,8 @@ func findUnseen(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-func certified(v *rule.View, is func(*model.Certificate) bool) (nodes []*model.Node) {
-	for _, n := range v.Nodes {
-		if n.Certificate != nil && n.InGroup() && is(n.Certificate) {
-			nodes = append(nodes, n)
-		}
-	}
-	return nodes
+func certified(v *rule.View, is func(*model.Certificate) bool) []*model.Node {
+	return lookup.Where(v.Nodes, func(n *model.Node) bool { return n.Certificate != nil && n.InGroup() && is(n.Certificate) })
 }
 
 func firstEnd(nodes []*model.Node) time.Time {

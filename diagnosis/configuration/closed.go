@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -31,12 +32,7 @@ var closedRules = []rule.Rule{
 // onAllMembers finds a risky setting that every member has. It skips a cluster that is a replica, which is read-only on
 // purpose.
 func onAllMembers(v *rule.View, id, title, why, do string) []model.Finding {
-	var members []*model.Node
-	for _, n := range v.Nodes {
-		if n.Up() && n.Status().InPrimary() {
-			members = append(members, n)
-		}
-	}
+	members := lookup.Where(v.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() })
 	for i := range risky {
 		s := &risky[i]
 		if s.rule != id || len(members) < 2 {

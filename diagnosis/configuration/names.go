@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -16,23 +17,16 @@ var sharedNames = rule.Rule{
 
 // findSharedNames finds members that have the same wsrep_node_name, or one that differs only by case.
 func findSharedNames(v *rule.View) []model.Finding {
-	var order []string
-	called := map[string][]*model.Node{}
+	var called lists.Groups[string, *model.Node]
 	for _, n := range v.Nodes {
-		name, suspect := groupName(n)
-		if !suspect || n.WithoutGalera() {
-			continue
+		if name, suspect := groupName(n); suspect && !n.WithoutGalera() {
+			called.Add(strings.ToLower(name), n)
 		}
-		name = strings.ToLower(name)
-		if called[name] == nil {
-			order = append(order, name)
-		}
-		called[name] = append(called[name], n)
 	}
 	var out []model.Finding
-	for _, name := range order {
-		if len(called[name]) > 1 {
-			out = append(out, sharedName(name, called[name]))
+	for _, name := range called.Keys {
+		if len(called.Of[name]) > 1 {
+			out = append(out, sharedName(name, called.Of[name]))
 		}
 	}
 	return out

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/settings"
@@ -242,22 +243,17 @@ func valuesOf(v *rule.View, name string) (values map[string][]*model.Node, order
 }
 
 func grouped(v *rule.View, of func(*model.Node) string) (values map[string][]*model.Node, order []string) {
-	values = make(map[string][]*model.Node)
+	var g lists.Groups[string, *model.Node]
 	for _, n := range v.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {
 			continue
 		}
-		value := of(n)
-		if value == "" {
-			continue
+		if value := of(n); value != "" {
+			g.Add(value, n)
 		}
-		if values[value] == nil {
-			order = append(order, value)
-		}
-		values[value] = append(values[value], n)
 	}
-	slices.SortStableFunc(order, func(a, b string) int { return len(values[b]) - len(values[a]) })
-	return values, order
+	slices.SortStableFunc(g.Keys, func(a, b string) int { return len(g.Of[b]) - len(g.Of[a]) })
+	return g.Of, g.Keys
 }
 
 // describeValues lists the nodes by value: "db1 and db2 have 30, db3 has 20".

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -44,27 +45,21 @@ func isEnterprise(n *model.Node) bool {
 }
 
 // nodesByRelease groups the reachable Galera nodes by server release.
-func nodesByRelease(v *rule.View) (by map[model.Release][]*model.Node, order []model.Release) {
-	by = make(map[model.Release][]*model.Node, 1)
+func nodesByRelease(v *rule.View) (releases lists.Groups[model.Release, *model.Node]) {
 	for _, n := range v.Nodes {
-		if !n.Up() || n.Sample.Server.Release == 0 || !n.Status().Galera() || isEnterprise(n) {
-			continue
+		if n.Up() && n.Sample.Server.Release != 0 && n.Status().Galera() && !isEnterprise(n) {
+			releases.Add(n.Sample.Server.Release, n)
 		}
-		r := n.Sample.Server.Release
-		if by[r] == nil {
-			order = append(order, r)
-		}
-		by[r] = append(by[r], n)
 	}
-	return by, order
+	return releases
 }
 
 // knownBugs returns one finding per running release with serious bugs that are fixed later in its series.
 func knownBugs(v *rule.View) []model.Finding {
-	by, order := nodesByRelease(v)
+	releases := nodesByRelease(v)
 	var out []model.Finding
-	for _, release := range order {
-		nodes := by[release]
+	for _, release := range releases.Keys {
+		nodes := releases.Of[release]
 		f := model.Finding{
 			About: release.String(), Nodes: rule.IDs(nodes),
 			Evidence: []model.Evidence{rule.Reported(nodes[0], "version", nodes[0].Sample.Server.Version)},
@@ -95,20 +90,20 @@ func knownBugs(v *rule.View) []model.Finding {
 }
 
 func findEndOfLife(v *rule.View) []model.Finding {
-	by, order := nodesByRelease(v)
+	releases := nodesByRelease(v)
 	var out []model.Finding
 	told := make(map[model.Release]bool, 1)
-	for _, release := range order {
-		n := by[release][0]
+	for _, release := range releases.Keys {
+		n := releases.Of[release][0]
 		end, known := maintained[n.Sample.Server.Flavour][Series(release)]
 		if !known || v.At.Before(end) || told[Series(release)] {
 			continue
 		}
 		told[Series(release)] = true
 		var nodes []*model.Node
-		for _, other := range order {
+		for _, other := range releases.Keys {
 			if Series(other) == Series(release) {
-				nodes = append(nodes, by[other]...)
+				nodes = append(nodes, releases.Of[other]...)
 			}
 		}
 		series := fmt.Sprintf("%s %d.%d", n.Sample.Server.Flavour.Name(), release/10000, release/100%100)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -30,9 +31,8 @@ func findApart(v *rule.View) []model.Finding {
 // splitNow reports whether several sides are still Primary, which splitRules report.
 func splitNow(v *rule.View, p *model.Parting) bool {
 	primary := 0
-	for i := range v.Components {
-		c := &v.Components[i]
-		if c.Primary && slices.ContainsFunc(c.Nodes, func(id string) bool { return p.Side(id) >= 0 }) {
+	for _, c := range lookup.Primaries(v.Snapshot) {
+		if slices.ContainsFunc(c.Nodes, func(id string) bool { return p.Side(id) >= 0 }) {
 			primary++
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -257,15 +258,7 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	}
 }
 
-func primaryNames(v *rule.View) string {
-	var ids []string
-	for i := range v.Components {
-		if v.Components[i].Primary {
-			ids = append(ids, v.Components[i].Nodes...)
-		}
-	}
-	return v.JoinNames(ids)
-}
+func primaryNames(v *rule.View) string { return v.JoinNames(lookup.PrimaryIDs(v.Snapshot)) }
 
 // likelyDonor returns the name of a member in state Donor that is not known to be desynced manually, or "".
 func likelyDonor(v *rule.View, joiner *model.Node) string {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -102,12 +103,7 @@ func findPartition(v *rule.View) []model.Finding {
 	if len(cut) == 0 || !v.AnyPrimary() {
 		return nil
 	}
-	var inside []string
-	for i := range v.Components {
-		if c := &v.Components[i]; c.Primary {
-			inside = append(inside, c.Nodes...)
-		}
-	}
+	inside := lookup.PrimaryIDs(v.Snapshot)
 	names, rest := phrase.Some(v.SortedNames(cut)), v.JoinNames(inside)
 	if len(inside) > readableNames {
 		rest = "the other " + phrase.Count(len(inside), "node")

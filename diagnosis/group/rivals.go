@@ -1,9 +1,8 @@
 package group
 
 import (
-	"slices"
-
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -48,9 +47,7 @@ func whySilent(v *rule.View, nodes ...*model.Node) (rivals []model.Rival) {
 			continue
 		}
 		for _, rival := range silenceRivals(v, n) {
-			if !slices.Contains(rivals, rival) {
-				rivals = append(rivals, rival)
-			}
+			rivals = lists.AppendNew(rivals, rival)
 		}
 	}
 	return rivals

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -68,11 +69,7 @@ func (s *side) clusterName() string {
 // predates this snapshot.
 func sides(v *rule.View) []side {
 	var out []side
-	for i := range v.Components {
-		c := &v.Components[i]
-		if !c.Primary {
-			continue
-		}
+	for _, c := range lookup.Primaries(v.Snapshot) {
 		s := side{c, v.NodesOf(c.Nodes)}
 		told := len(c.Members) > 0 || slices.ContainsFunc(s.nodes, func(n *model.Node) bool { return galera.Instances(n) != nil })
 		stood := slices.ContainsFunc(s.nodes, func(n *model.Node) bool {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -56,16 +57,12 @@ func changedStatement(v *rule.View) []model.Finding {
 }
 
 // busiest returns the nodes on which a statement can dominate, the busiest first.
-func busiest(v *rule.View) (nodes []*model.Node) {
+func busiest(v *rule.View) []*model.Node {
 	working := func(n *model.Node) float64 {
 		_, mean := v.Past.Node(n.ID).Work.Crowded(dominantThreads)
 		return mean
 	}
-	for _, n := range v.Nodes {
-		if n.Up() && working(n) > 0 {
-			nodes = append(nodes, n)
-		}
-	}
+	nodes := lookup.Where(v.Nodes, func(n *model.Node) bool { return n.Up() && working(n) > 0 })
 	slices.SortStableFunc(nodes, func(a, b *model.Node) int { return cmp.Compare(working(b), working(a)) })
 	return nodes
 }

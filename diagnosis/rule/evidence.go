@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,13 +42,7 @@ func ConfID(n model.Num) string {
 }
 
 // IDs returns the nodes' IDs, in order.
-func IDs(nodes []*model.Node) []string {
-	out := make([]string, len(nodes))
-	for i, n := range nodes {
-		out[i] = n.ID
-	}
-	return out
-}
+func IDs(nodes []*model.Node) []string { return lookup.IDs(nodes) }
 
 // KnownIDs returns the IDs that are not empty.
 func KnownIDs(ids ...string) []string {
@@ -69,10 +64,4 @@ func Drain(n *model.Node) string {
 }
 
 // NodeNames returns the nodes' names, in order.
-func NodeNames(nodes []*model.Node) []string {
-	out := make([]string, len(nodes))
-	for i, n := range nodes {
-		out[i] = n.Name
-	}
-	return out
-}
+func NodeNames(nodes []*model.Node) []string { return lookup.Names(nodes) }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -58,16 +59,7 @@ func (v *View) Want(n *model.Node, subjects model.Subject) {
 }
 
 // Names maps node IDs to names.
-func (v *View) Names(ids []string) []string {
-	names := make([]string, len(ids))
-	for i, id := range ids {
-		names[i] = id
-		if n := v.Node(id); n != nil {
-			names[i] = n.Name
-		}
-	}
-	return names
-}
+func (v *View) Names(ids []string) []string { return lookup.NamesOf(v.Snapshot, ids) }
 
 // Settled reports whether the membership has been unchanged for the given number of snapshots.
 func (v *View) Settled(snapshots int) bool { return v.Past.steady >= snapshots }
@@ -146,12 +138,7 @@ func byName(a, b *model.Node) int {
 
 // Select returns the matching nodes, sorted by name.
 func (v *View) Select(match func(*model.Node) bool) []*model.Node {
-	var out []*model.Node
-	for _, n := range v.Nodes {
-		if match(n) {
-			out = append(out, n)
-		}
-	}
+	out := lookup.Where(v.Nodes, match)
 	slices.SortFunc(out, byName)
 	return out
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -92,9 +93,7 @@ func findNoneFit(v *rule.View) []model.Finding {
 			return nil
 		}
 		f.Evidence = append(f.Evidence, rule.Reported(n, "for writes", reason.String()))
-		if !slices.Contains(reasons, reason.String()) {
-			reasons = append(reasons, reason.String())
-		}
+		reasons = lists.AppendNew(reasons, reason.String())
 	}
 	f.Title = "No node is Synced and open for writes: " + strings.Join(reasons, "; ")
 	f.Why = "The usual health check passes none of them, so a load balancer may turn every client away."

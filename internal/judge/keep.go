@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -60,7 +61,7 @@ func (r *Ruling) chooseSide(views []view) {
 // where they are. If that is unknown, it is the side with more writes, or, if the histories differ, the one that was not
 // started anew.
 func (r *Ruling) compareSides(a, b *side, views []view) int {
-	prefer := func(is func(*side) bool) int { return compareBools(is(a), is(b)) }
+	prefer := func(is func(*side) bool) int { return lists.FalseFirst(is(a), is(b)) }
 	x, y := a.newest.Status(), b.newest.Status()
 	writes := 0
 	if x.ClusterStateUUID == y.ClusterStateUUID {
@@ -76,17 +77,6 @@ func (r *Ruling) compareSides(a, b *side, views []view) int {
 		writes,
 		BySeniority(b.senior(), a.senior()),
 	)
-}
-
-// compareBools puts false first.
-func compareBools(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return 1
-	}
-	return -1
 }
 
 func (r *Ruling) getsWriters(s *side) bool {

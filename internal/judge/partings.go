@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -108,10 +109,10 @@ func (r *Ruling) ranked(p *model.Parting) []int {
 	slices.SortStableFunc(order, func(i, j int) int {
 		a, b := p.Sides[i], p.Sides[j]
 		return cmp.Or(
-			compareBools(a.GivenUp, b.GivenUp),
-			compareBools(b.Kept != "", a.Kept != ""),
+			lists.FalseFirst(a.GivenUp, b.GivenUp),
+			lists.FalseFirst(b.Kept != "", a.Kept != ""),
 			cmp.Compare(r.weightOfSide(b), r.weightOfSide(a)),
-			compareBools(primary(b), primary(a)),
+			lists.FalseFirst(primary(b), primary(a)),
 		)
 	})
 	return order

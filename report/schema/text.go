@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
@@ -75,9 +76,7 @@ func narrowText(s *indexedScope, t *Table) []fault {
 	for i := range t.Columns {
 		if c := &t.Columns[i]; slices.Contains(narrow, c.Charset) {
 			columns = append(columns, c.Name)
-			if !slices.Contains(sets, c.Charset) {
-				sets = append(sets, c.Charset)
-			}
+			sets = lists.AppendNew(sets, c.Charset)
 		}
 	}
 	if len(columns) == 0 {

@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -122,10 +123,7 @@ func (s *Console) HostChoices(node string) []actions.NodeChoice {
 
 // Reading returns the text to show while a read is in progress.
 func (*HostReadings) Reading(now *model.Snapshot, node string, all bool) string {
-	name := node
-	if n := now.Node(node); n != nil {
-		name = n.Name
-	}
+	name := lookup.NameOf(now, node)
 	if all {
 		return "reading the hosts of all nodes, " + name + " first"
 	}

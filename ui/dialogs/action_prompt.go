@@ -7,6 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -79,10 +80,7 @@ func (m *actionPrompt) moveChoice(k string) {
 
 func (m *actionPrompt) Body(s *console.Console, width, _ int) []string {
 	e := &s.Env
-	name := m.node
-	if n := s.Present().Node(m.node); n != nil {
-		name = n.Name
-	}
+	name := lookup.NameOf(s.Present(), m.node)
 	note := "current value unknown"
 	if m.question.Current != "" {
 		note = "now " + m.question.Current

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 
@@ -66,11 +67,7 @@ func (m *PickMode) matches(e *console.Env) []pickRow {
 			}
 		}
 	}
-	rest := make([]string, len(e.Snap.Nodes))
-	for i, n := range e.Snap.Nodes {
-		rest[i] = n.ID
-	}
-	add("Not in the cluster", rest)
+	add("Not in the cluster", lookup.IDs(e.Snap.Nodes))
 	return out
 }
 

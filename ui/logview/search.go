@@ -5,6 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -65,9 +66,7 @@ func (m *mode) findMatch(e *console.Env, from, step int) int {
 func lower(text string) string {
 	out := []byte(text)
 	for i, c := range out {
-		if c >= 'A' && c <= 'Z' {
-			out[i] = c + 'a' - 'A'
-		}
+		out[i] = phrase.Lower(c)
 	}
 	return string(out)
 }

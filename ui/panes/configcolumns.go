@@ -3,6 +3,7 @@ package panes
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 	"github.com/galeratop/galeratop/ui/console"
@@ -22,10 +23,7 @@ func (r *configRow) searchText() string {
 
 // updateColumns rebuilds the columns when the nodes have changed.
 func (p *Configuration) updateColumns() {
-	names := make([]string, len(p.matrix.Nodes))
-	for i, n := range p.matrix.Nodes {
-		names[i] = n.Name
-	}
+	names := lookup.Names(p.matrix.Nodes)
 	key := strings.Join(names, "\x00")
 	if p.columns == key && p.List.Columns != nil {
 		return

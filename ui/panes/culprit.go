@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -76,13 +77,7 @@ func (p *flowControl) noCulpritLines(width int) []string {
 
 // unreachableMembers returns the names of nodes that the group lists but that do not answer.
 func unreachableMembers(e *console.Env) []string {
-	var names []string
-	for _, n := range e.Snap.Nodes {
-		if n.Listed && !n.Up() {
-			names = append(names, n.Name)
-		}
-	}
-	return names
+	return lookup.Names(lookup.Where(e.Snap.Nodes, func(n *model.Node) bool { return n.Listed && !n.Up() }))
 }
 
 // culprit says how a node pauses the group and why, and shows the statements that

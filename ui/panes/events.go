@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -245,14 +246,7 @@ func eventTime(e *console.Env, v *model.Event) string {
 
 // eventNodes names the nodes of an event.
 func eventNodes(e *console.Env, v *model.Event) string {
-	names := make([]string, len(v.Nodes))
-	for i, id := range v.Nodes {
-		names[i] = id
-		if n := e.Snap.Node(id); n != nil {
-			names[i] = n.Name
-		}
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(lookup.NamesOf(e.Snap, v.Nodes), ", ")
 }
 
 // mark returns the fold marker of a row that belongs to an incident.

@@ -51,22 +51,7 @@ func flowOf(e *console.Env, n *model.Node) model.FlowNode {
 }
 
 func newFlowTable(e *console.Env) *table.Table[flowRow] {
-	return &table.Table[flowRow]{
-		Columns: flowColumns(e),
-		Prefs:   e.PrefsFor("flow control"),
-		Sort:    "node",
-		Key:     func(n *flowRow) table.RowKey { return table.RowKey{Node: n.ID} },
-		Tie:     func(a, b *flowRow) int { return nodeOrder(&a.nodeRow, &b.nodeRow) },
-		Text:    func(n *flowRow) string { return n.Name + " " + n.Address + " " + n.cond.Word },
-		Keep:    2,
-		Faded:   func(n *flowRow) bool { return !n.Up() },
-		Note: func(n *flowRow) (string, draw.Style) {
-			if n.Link == model.LinkStale && n.Sample != nil {
-				return "", ""
-			}
-			return downNote(e, n.Node), e.St.Dim
-		},
-	}
+	return tableOfNodes(e, "flow control", flowColumns(e), func(r *flowRow) *nodeRow { return &r.nodeRow })
 }
 
 // asFlowColumn adapts a node column to flow rows.

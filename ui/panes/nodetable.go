@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -32,10 +33,8 @@ func nodeRows(e *console.Env) []nodeRow {
 	several := len(e.Snap.Components) > 1 && e.Snap.Components[1].Primary
 	newest := make(map[string]int64) // by the first node of the component
 	group := func(n *model.Node) string {
-		for i := range e.Snap.Components {
-			if c := &e.Snap.Components[i]; several && slices.Contains(c.Nodes, n.ID) {
-				return c.Nodes[0]
-			}
+		if c := lookup.ComponentOf(e.Snap, n.ID); several && c != nil {
+			return c.Nodes[0]
 		}
 		return ""
 	}
@@ -59,16 +58,22 @@ func nodeOrder(a, b *nodeRow) int { return phrase.CompareNatural(a.Name, b.Name)
 
 // newNodeTable returns the Overview's node table.
 func newNodeTable(e *console.Env) *table.Table[nodeRow] {
-	return &table.Table[nodeRow]{
-		Columns: nodeColumns(e),
-		Prefs:   e.PrefsFor("overview"),
+	return tableOfNodes(e, "overview", nodeColumns(e), func(n *nodeRow) *nodeRow { return n })
+}
+
+// tableOfNodes returns a table with a row for each node. The user's choice of columns is kept under name.
+func tableOfNodes[T any](e *console.Env, name string, columns []table.Column[T], node func(*T) *nodeRow) *table.Table[T] {
+	return &table.Table[T]{
+		Columns: columns,
+		Prefs:   e.PrefsFor(name),
 		Sort:    "node",
-		Key:     func(n *nodeRow) table.RowKey { return table.RowKey{Node: n.ID} },
-		Tie:     nodeOrder,
-		Text:    func(n *nodeRow) string { return n.Name + " " + n.Address + " " + n.cond.Word },
+		Key:     func(r *T) table.RowKey { return table.RowKey{Node: node(r).ID} },
+		Tie:     func(a, b *T) int { return nodeOrder(node(a), node(b)) },
+		Text:    func(r *T) string { return node(r).Name + " " + node(r).Address + " " + node(r).cond.Word },
 		Keep:    2,
-		Faded:   func(n *nodeRow) bool { return !n.Up() },
-		Note: func(n *nodeRow) (string, draw.Style) {
+		Faded:   func(r *T) bool { return !node(r).Up() },
+		Note: func(r *T) (string, draw.Style) {
+			n := node(r)
 			if n.Link == model.LinkStale && n.Sample != nil {
 				return "", ""
 			}

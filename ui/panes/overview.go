@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -211,12 +212,7 @@ func (o *Overview) End(last bool) {
 
 // nodeRule renders the heading of the node table: conflicts, who pauses the group, and scroll position.
 func (o *Overview) nodeRule(width int) string {
-	var brakes []string
-	for _, n := range o.e.Snap.Nodes {
-		if n.Pauses() {
-			brakes = append(brakes, n.Name)
-		}
-	}
+	brakes := lookup.Names(lookup.Where(o.e.Snap.Nodes, (*model.Node).Pauses))
 	note, st := o.nodes.Window(), o.e.St.Dim
 	if len(brakes) > 0 {
 		if note != "" {

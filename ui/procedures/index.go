@@ -10,7 +10,7 @@ import (
 
 // ChangeIndex opens the procedure for an index.
 func (r *Rolling) ChangeIndex(s *console.Console, change *alter.Order) {
-	if why := r.whyNoCluster(s); why != "" {
+	if why := whyNoCluster(s, r != nil, ""); why != "" {
 		s.Notify(why)
 		return
 	}

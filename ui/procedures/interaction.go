@@ -50,7 +50,7 @@ func forUnattended(w *Walkthrough) interaction {
 		t.hints = append(t.hints, console.Key("Enter", "details"))
 		t.keys["enter"] = (*Walkthrough).showRun
 	} else {
-		t.offerAlternative(w.move)
+		t.offerAlternative(w.move, "If nothing happens,")
 	}
 	return t
 }
@@ -157,11 +157,7 @@ func forAction(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 		return interaction{prompt: "Confirmed with an earlier step, starts automatically. Esc stops it", passive: true}
 	}
 	t := byEnter("Enter: show the plan. Nothing runs until you confirm", "plan", (*Walkthrough).confirm)
-	if m.Instead != nil {
-		t.prompt += ". Or i: " + m.Instead.Title
-		t.hints = append(t.hints, console.Key("i", "instead"))
-		t.keys["i"] = (*Walkthrough).showAlternative
-	}
+	t.offerAlternative(m, "Or")
 	return t
 }
 
@@ -173,13 +169,13 @@ func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 		t.prompt, t.passive = "y: copy the command for "+c.Node+". Its effect is detected automatically", false
 		t.addCopyKeys(m)
 	}
-	t.offerAlternative(m)
+	t.offerAlternative(m, "If nothing happens,")
 	return t
 }
 
-func (t *interaction) offerAlternative(m *steps.Move) {
+func (t *interaction) offerAlternative(m *steps.Move, when string) {
 	if m.Instead != nil {
-		t.prompt += ". If nothing happens, i: " + m.Instead.Title
+		t.prompt += ". " + when + " i: " + m.Instead.Title
 		t.hints = append(t.hints, console.Key("i", "instead"))
 		t.keys["i"] = (*Walkthrough).showAlternative
 	}

@@ -21,13 +21,18 @@ func NewRecovery(g steps.Guide) *Recovery {
 
 // WhyUnavailable returns why recovery cannot be opened, or "".
 func (r *Recovery) WhyUnavailable(s *console.Console) string {
+	return whyNoCluster(s, r != nil, "; for a cluster that is down, give the addresses of all its nodes")
+}
+
+// whyNoCluster returns why no procedure can be opened, or "". hint follows if the servers are no cluster.
+func whyNoCluster(s *console.Console, live bool, hint string) string {
 	switch {
-	case r == nil:
+	case !live:
 		return "not connected to a live cluster"
 	case s.Rewound:
 		return console.ShowsPast
 	case s.Snap.PlainOnly():
-		return console.NoCluster + "; for a cluster that is down, give the addresses of all its nodes"
+		return console.NoCluster + hint
 	}
 	return ""
 }

@@ -37,7 +37,7 @@ func (r *Rolling) Keys(s *console.Console) []console.Action {
 		command("rolling restart", "all servers, one after the other", false),
 		command("rolling upgrade", "all servers, with the configured upgrade command while each is stopped", true),
 		console.Keyless("rolling index", r.resumeIndex).Detail("return to an index that is being changed node by node").
-			Unless(func() string { return r.whyNoCluster(s) }),
+			Unless(func() string { return whyNoCluster(s, r != nil, "") }),
 	}
 }
 
@@ -55,22 +55,10 @@ func (r *Rolling) request(s *console.Console, o rolling.Order) {
 
 // whyUnavailable returns why a rolling restart cannot be opened, or "".
 func (r *Rolling) whyUnavailable(s *console.Console) string {
-	if why := r.whyNoCluster(s); why != "" || s.Runner.Hosts().Known() {
+	if why := whyNoCluster(s, r != nil, ""); why != "" || s.Runner.Hosts().Known() {
 		return why
 	}
 	return "cannot run commands on hosts: set host_command in config.toml"
-}
-
-func (r *Rolling) whyNoCluster(s *console.Console) string {
-	switch {
-	case r == nil:
-		return "not connected to a live cluster"
-	case s.Rewound:
-		return console.ShowsPast
-	case s.Snap.PlainOnly():
-		return console.NoCluster
-	}
-	return ""
 }
 
 // UnfinishedMsg reports an unfinished rolling restart.

@@ -159,13 +159,7 @@ func NewBusyTable(e *console.Env) *table.Table[BusyRow] {
 
 func textColumn(e *console.Env, title, about string, limit, priority int, of func(*BusyRow) string) table.Column[BusyRow] {
 	return table.Column[BusyRow]{
-		Title: title, About: about, Min: len(title), Max: limit, Priority: priority,
-		Cell: func(b *BusyRow) (string, draw.Style) {
-			if text := of(b); text != "" {
-				return text, e.St.Text
-			}
-			return draw.Unknown, e.St.Dim
-		},
+		Title: title, About: about, Min: len(title), Max: limit, Priority: priority, Cell: textCell(e, of),
 		Compare: func(a, b *BusyRow) int { return strings.Compare(of(a), of(b)) },
 	}
 }

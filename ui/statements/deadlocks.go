@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -162,18 +163,14 @@ func deadlockGaps(e *console.Env, totals deadlockTotals) (gaps []string) {
 	if totals.missed > 0 {
 		gaps = append(gaps, phrase.Int(totals.missed)+" more were counted but not seen: InnoDB describes only its latest")
 	}
-	var reasons []string
-	nodes := make(map[string][]string)
+	var reasons lists.Groups[string, string]
 	for _, n := range e.Snap.Nodes {
 		if reason := whyUndescribed(e, n.Deadlocks()); reason != "" {
-			if nodes[reason] == nil {
-				reasons = append(reasons, reason)
-			}
-			nodes[reason] = append(nodes[reason], n.Name)
+			reasons.Add(reason, n.Name)
 		}
 	}
-	for _, reason := range reasons {
-		gaps = append(gaps, phrase.Some(nodes[reason])+": "+reason)
+	for _, reason := range reasons.Keys {
+		gaps = append(gaps, phrase.Some(reasons.Of[reason])+": "+reason)
 	}
 	return gaps
 }

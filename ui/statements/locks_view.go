@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -81,15 +82,7 @@ func (r *lockRow) waitsFor(e *console.Env) string {
 
 func lockColumns(e *console.Env) []table.Column[lockRow] {
 	word := func(title, about string, limit, priority int, of func(*lockRow) string) table.Column[lockRow] {
-		return table.Column[lockRow]{
-			Title: title, About: about, Min: len(title), Max: limit, Priority: priority,
-			Cell: func(r *lockRow) (string, draw.Style) {
-				if text := of(r); text != "" {
-					return text, e.St.Text
-				}
-				return draw.Unknown, e.St.Dim
-			},
-		}
+		return table.Column[lockRow]{Title: title, About: about, Min: len(title), Max: limit, Priority: priority, Cell: textCell(e, of)}
 	}
 	return []table.Column[lockRow]{
 		byTree(word("node", "", 16, 0, func(r *lockRow) string { return r.Node.Name }), false, func(t *threads.Tree) int { return t.Root.Place }),
@@ -259,40 +252,34 @@ func (p *Locks) emptyView(lines, limits []string, width int) []string {
 
 // blindSpots returns the reasons the trees may be incomplete, each with its nodes.
 func (p *Locks) blindSpots() []string {
-	var reasons []string
-	nodes := make(map[string][]string)
-	add := func(reason string, n *model.Node) {
-		if nodes[reason] == nil {
-			reasons = append(reasons, reason)
-		}
-		nodes[reason] = append(nodes[reason], n.Name)
-	}
+	var nodes lists.Groups[string, string]
 	for _, n := range p.e.Snap.Nodes {
 		if n.RegisteredOnly() { // discovered but never polled; a finding reports that
 			continue
 		}
 		if !n.Up() {
-			add(p.e.Condition(n).Word, n)
+			nodes.Add(p.e.Condition(n).Word, n.Name)
 			continue
 		}
 		if o := &n.Sample.Processes; o.OwnOnly {
-			add("other users' threads not visible: the account lacks "+cmp.Or(o.Grant, "PROCESS"), n)
+			nodes.Add("other users' threads not visible: the account lacks "+cmp.Or(o.Grant, "PROCESS"), n.Name)
 		}
 		switch l := n.Sample.Slow.Locks; {
 		case l == nil:
 		case l.Grant != "":
-			add("locks not visible: the account lacks "+l.Grant, n)
+			nodes.Add("locks not visible: the account lacks "+l.Grant, n.Name)
 		case l.Error != "":
-			add("locks not visible: "+p.e.RedactError(l.Error), n)
+			nodes.Add("locks not visible: "+p.e.RedactError(l.Error), n.Name)
 		case l.Blind != "":
-			add(l.Blind, n)
+			nodes.Add(l.Blind, n.Name)
 		}
 		if l := n.Sample.Slow.Locks; l != nil && l.Left > 0 {
-			add("not all locks were read", n)
+			nodes.Add("not all locks were read", n.Name)
 		}
 	}
+	reasons := nodes.Keys
 	for i, r := range reasons {
-		if list := nodes[r]; len(list) < len(p.e.Snap.Nodes) || len(list) == 1 {
+		if list := nodes.Of[r]; len(list) < len(p.e.Snap.Nodes) || len(list) == 1 {
 			reasons[i] = strings.Join(list, ", ") + ": " + r
 		}
 	}

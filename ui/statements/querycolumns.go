@@ -97,23 +97,27 @@ func examined(n *model.Node, p *model.Process) model.Num {
 }
 
 func wordColumn(e *console.Env, title, about string, limit, priority int, of func(*threads.Thread) string) threadColumn {
-	return threadColumn{
-		Title: title, About: about, Min: len(title), Max: limit, Priority: priority, Word: of,
-		Cell: func(t *threads.Thread) (string, draw.Style) {
-			if text := of(t); text != "" {
-				return text, e.St.Text
-			}
-			return draw.Unknown, e.St.Dim
-		},
+	return threadColumn{Title: title, About: about, Min: len(title), Max: limit, Priority: priority, Word: of, Cell: textCell(e, of)}
+}
+
+// textCell shows an empty text as unknown.
+func textCell[T any](e *console.Env, of func(*T) string) func(*T) (string, draw.Style) {
+	return func(row *T) (string, draw.Style) {
+		if text := of(row); text != "" {
+			return text, e.St.Text
+		}
+		return draw.Unknown, e.St.Dim
 	}
 }
 
-func numberColumn(e *console.Env, title, about string, priority int, write func(model.Num) string, of func(*threads.Thread) model.Num) threadColumn {
+func numberColumn[T any](
+	e *console.Env, title, about string, priority int, write func(model.Num) string, of func(*T) model.Num,
+) table.Column[T] {
 	width := max(5, len(title))
-	return threadColumn{
+	return table.Column[T]{
 		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority,
-		Cell: func(t *threads.Thread) (string, draw.Style) {
-			switch n := of(t); {
+		Cell: func(row *T) (string, draw.Style) {
+			switch n := of(row); {
 			case !n.Known:
 				return draw.Unknown, e.St.Dim
 			case n.V == 0:
@@ -122,7 +126,7 @@ func numberColumn(e *console.Env, title, about string, priority int, write func(
 				return write(n), e.St.Text
 			}
 		},
-		Rank: func(t *threads.Thread) float64 { return rankOf(of(t)) }, Descending: true,
+		Rank: func(row *T) float64 { return rankOf(of(row)) }, Descending: true,
 	}
 }
 

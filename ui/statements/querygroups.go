@@ -129,7 +129,7 @@ func groupColumns(e *console.Env, by *grouping) []table.Column[group] {
 		Word: func(g *group) string { return by.show(e, g.key) },
 	}
 	of := func(title, about string, priority int, get func(*group) int) table.Column[group] {
-		return groupNumber(e, title, about, priority, func(g *group) model.Num { return model.N(int64(get(g))) }, draw.ShortCount)
+		return numberColumn(e, title, about, priority, draw.ShortCount, func(g *group) model.Num { return model.N(int64(get(g))) })
 	}
 	numbers := []table.Column[group]{
 		of("threads", "its threads, including idle ones", 0, func(g *group) int { return g.threads }),
@@ -142,34 +142,16 @@ func groupColumns(e *console.Env, by *grouping) []table.Column[group] {
 		}),
 		groupTime(e, "longest", "its longest running statement", 1, func(g *group) time.Duration { return g.longest }),
 		groupTime(e, "oldest trx", "its oldest open transaction", 3, func(g *group) time.Duration { return g.trx }),
-		groupNumber(e, "examined", "rows read by its statements", 6, func(g *group) model.Num { return g.examined }, draw.ShortCount),
-		groupNumber(e, "sent", "rows its statements sent to clients", 7, func(g *group) model.Num { return g.sent }, draw.ShortCount),
-		groupNumber(e, "changed", "rows changed by its open transactions", 3, func(g *group) model.Num { return g.changed }, draw.ShortCount),
-		groupNumber(e, "memory", "memory used by its threads", 8, func(g *group) model.Num { return g.memory }, size),
+		numberColumn(e, "examined", "rows read by its statements", 6, draw.ShortCount, func(g *group) model.Num { return g.examined }),
+		numberColumn(e, "sent", "rows its statements sent to clients", 7, draw.ShortCount, func(g *group) model.Num { return g.sent }),
+		numberColumn(e, "changed", "rows changed by its open transactions", 3, draw.ShortCount, func(g *group) model.Num { return g.changed }),
+		numberColumn(e, "memory", "memory used by its threads", 8, size, func(g *group) model.Num { return g.memory }),
 	}
 	if by.wide {
 		name.Min, name.Max = 30, 0
 		return append(numbers, name)
 	}
 	return append([]table.Column[group]{name}, numbers...)
-}
-
-func groupNumber(e *console.Env, title, about string, priority int, get func(*group) model.Num, write func(model.Num) string) table.Column[group] {
-	width := max(5, len(title))
-	return table.Column[group]{
-		Title: title, About: about, Min: width, Max: width, Right: true, Priority: priority,
-		Cell: func(g *group) (string, draw.Style) {
-			switch n := get(g); {
-			case !n.Known:
-				return draw.Unknown, e.St.Dim
-			case n.V == 0:
-				return "0", e.St.Dim
-			default:
-				return write(n), e.St.Text
-			}
-		},
-		Rank: func(g *group) float64 { return rankOf(get(g)) }, Descending: true,
-	}
 }
 
 func groupTime(e *console.Env, title, about string, priority int, get func(*group) time.Duration) table.Column[group] {

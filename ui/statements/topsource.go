@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -19,8 +20,8 @@ type styledText struct {
 func (p *top) sources() []styledText {
 	var counted, pending, nothing []string
 	var out []styledText
-	sampled, nodes, prepared := make(map[string][]string), p.from, int64(0)
-	var whys []string
+	var sampled lists.Groups[string, string]
+	nodes, prepared := p.from, int64(0)
 	for i := range nodes {
 		n := &nodes[i]
 		switch {
@@ -30,10 +31,7 @@ func (p *top) sources() []styledText {
 			counted = append(counted, n.Name)
 			prepared += n.Samples
 		case n.Source == topsql.FromSamples:
-			if sampled[n.Why] == nil {
-				whys = append(whys, n.Why)
-			}
-			sampled[n.Why] = append(sampled[n.Why], n.Name)
+			sampled.Add(n.Why, n.Name)
 		default:
 			nothing = append(nothing, n.Name+": "+p.e.RedactError(n.Why))
 		}
@@ -49,10 +47,11 @@ func (p *top) sources() []styledText {
 		out = append(out, styledText{fmt.Sprintf("Prepared statements are estimated (~) from the process list, read every %s.",
 			draw.Interval(p.e.Snap.Interval)), p.e.St.Text})
 	}
-	for _, why := range whys {
-		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", nodeList(sampled[why], len(nodes)), p.e.RedactError(why)), p.e.St.Text})
+	for _, why := range sampled.Keys {
+		where := nodeList(sampled.Of[why], len(nodes))
+		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
 	}
-	if len(whys) > 0 {
+	if len(sampled.Keys) > 0 {
 		every := draw.Interval(p.e.Snap.Interval)
 		out = append(out, styledText{"~ is an estimate. Most statements shorter than " + every + " are missed.", p.e.St.Dim})
 	}
@@ -93,23 +92,20 @@ func (p *top) coverageNotes(nodes []topsql.Node) []styledText {
 // gapNotes warns of missing privileges and overflowing digest tables.
 func (p *top) gapNotes(nodes []topsql.Node) []styledText {
 	var out []styledText
-	without := make(map[string][]string)
-	var grants []string
+	var without lists.Groups[string, string]
 	for i := range nodes {
 		n := &nodes[i]
 		if n.Grant != "" {
-			if without[n.Grant] == nil {
-				grants = append(grants, n.Grant)
-			}
-			without[n.Grant] = append(without[n.Grant], n.Name)
+			without.Add(n.Grant, n.Name)
 		}
 		if n.Left.V >= 0.005 {
 			out = append(out, styledText{fmt.Sprintf("%s of the time on %s went to statements that did not fit in the digest table "+
 				"(performance_schema_digests_size).", draw.Percent(n.Left), n.Name), p.e.St.Warn})
 		}
 	}
-	for _, g := range grants {
-		out = append(out, styledText{fmt.Sprintf("On %s the account needs GRANT %s.", nodeList(without[g], len(nodes)), withScope(g)), p.e.St.Warn})
+	for _, g := range without.Keys {
+		where := nodeList(without.Of[g], len(nodes))
+		out = append(out, styledText{fmt.Sprintf("On %s the account needs GRANT %s.", where, withScope(g)), p.e.St.Warn})
 	}
 	return out
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -16,19 +17,15 @@ type whoNote struct {
 
 // sources explains where the numbers come from. Nodes of which the same is said share a sentence.
 func (p *who) sources() (out []styledText) {
-	var order []whoNote
-	nodes := make(map[whoNote][]string)
+	var notes lists.Groups[whoNote, string]
 	for i := range p.from {
 		for _, note := range p.notes(&p.from[i]) {
-			if !slices.Contains(order, note) {
-				order = append(order, note)
-			}
-			nodes[note] = append(nodes[note], p.from[i].Name)
+			notes.Add(note, p.from[i].Name)
 		}
 	}
-	slices.SortStableFunc(order, func(a, b whoNote) int { return cmp.Compare(p.urgency(b), p.urgency(a)) })
-	for _, note := range order {
-		out = append(out, styledText{note.before + nodeList(nodes[note], len(p.from)) + note.after, note.st})
+	slices.SortStableFunc(notes.Keys, func(a, b whoNote) int { return cmp.Compare(p.urgency(b), p.urgency(a)) })
+	for _, note := range notes.Keys {
+		out = append(out, styledText{note.before + nodeList(notes.Of[note], len(p.from)) + note.after, note.st})
 	}
 	return out
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/verify"
@@ -52,18 +53,14 @@ func resumedText(t *verify.Resumed) string {
 
 // missingText groups the incomplete tables by reason.
 func missingText(tables []verify.Table) (out []string) {
-	var reasons []string
-	of := map[string][]string{}
+	var reasons lists.Groups[string, string]
 	for i := range tables {
 		for _, why := range tables[i].Missing {
-			if of[why] == nil {
-				reasons = append(reasons, why)
-			}
-			of[why] = append(of[why], tables[i].Name)
+			reasons.Add(why, tables[i].Name)
 		}
 	}
-	for _, why := range reasons {
-		out = append(out, phrase.Some(of[why])+": "+why)
+	for _, why := range reasons.Keys {
+		out = append(out, phrase.Some(reasons.Of[why])+": "+why)
 	}
 	return out
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -78,7 +79,7 @@ func New(s *model.Snapshot, change balancer.Change, o Order) *Shift {
 	if n := s.Node(o.Node); n != nil && change == balancer.Drain && n.Up() && judge.Rejects(n) {
 		o.Wait = min(o.Wait, refusedWait)
 	}
-	sh := &Shift{Order: o, change: change, snapshot: s, name: nameOf(s, o.Node)}
+	sh := &Shift{Order: o, change: change, snapshot: s, name: lookup.NameOf(s, o.Node)}
 	first, then := sh.takeOut, sh.cutRest
 	if change == balancer.Return {
 		first, then = sh.giveBack, sh.cutBackups
@@ -92,13 +93,6 @@ func New(s *model.Snapshot, change balancer.Change, o Order) *Shift {
 		}
 	}
 	return sh
-}
-
-func nameOf(s *model.Snapshot, id string) string {
-	if n := s.Node(id); n != nil {
-		return n.Name
-	}
-	return id
 }
 
 // find returns a balancer that the snapshot is known to have.
@@ -204,7 +198,8 @@ func (sh *Shift) cutBackups(b *model.Balancer) {
 			mayYield := be.Backup || b.Kind == model.BalancerProxySQL || slices.ContainsFunc(sh.toReturn(b), isPreferred)
 			used := be.State == model.BackendActive || (be.State == model.BackendStandby && hasClients(be))
 			if be.Node != sh.Node && mayYield && used {
-				about := "only if " + cmp.Or(nameOf(sh.snapshot, be.Node), be.Name) + ", as a spare, has clients after " + phrase.Span(sh.Wait)
+				spare := cmp.Or(lookup.NameOf(sh.snapshot, be.Node), be.Name)
+				about := "only if " + spare + ", as a spare, has clients after " + phrase.Span(sh.Wait)
 				sh.add(b, &Step{purpose: cutBackup, backends: []model.Backend{be}, About: about}, dismissal...)
 			}
 		}

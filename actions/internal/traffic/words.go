@@ -6,6 +6,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -58,9 +60,7 @@ func (sh *Shift) Caveats() (out []string) {
 			continue
 		}
 		for _, text := range balancer.Caveats(find(sh.snapshot, st.Balancer).Kind, sh.change, st.backends) {
-			if !slices.Contains(out, text) {
-				out = append(out, text)
-			}
+			out = lists.AppendNew(out, text)
 		}
 	}
 	return append(out, masterWarnings(sh.snapshot, sh.Node)...)
@@ -184,7 +184,7 @@ func Whereabouts(s *model.Snapshot, node string) string {
 	if len(parts) == 0 {
 		return ""
 	}
-	return nameOf(s, node) + " is " + strings.Join(parts, ", ")
+	return lookup.NameOf(s, node) + " is " + strings.Join(parts, ", ")
 }
 
 // StopEffects warns that a node is stopped while balancers use it.

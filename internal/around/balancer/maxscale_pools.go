@@ -6,6 +6,7 @@ import (
 	"net"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -111,9 +112,7 @@ func withTargets(names []string, services []resource) []string {
 			continue
 		}
 		for _, target := range services[at].Relationships.Services.Data {
-			if !slices.Contains(names, target.ID) {
-				names = append(names, target.ID)
-			}
+			names = lists.AppendNew(names, target.ID)
 		}
 	}
 	return names

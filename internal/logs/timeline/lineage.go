@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
@@ -242,9 +243,7 @@ func (g *group) title() string {
 
 func (g *group) nodes() (names []string) {
 	for _, s := range g.stays {
-		if !slices.Contains(names, s.node.name) {
-			names = append(names, s.node.name)
-		}
+		names = lists.AppendNew(names, s.node.name)
 	}
 	return names
 }

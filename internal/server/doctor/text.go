@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/terminal/wrap"
 )
 
@@ -97,20 +98,14 @@ func (n Node) checks() []Check { return n.Checks }
 
 // working folds all that works into a paragraph for each set of nodes.
 func (p *printer) working(nodes []Node) {
-	var places []string
-	texts := map[string][]string{}
+	var places lists.Groups[string, string]
 	for _, c := range fold(nodes, Node.checks) {
-		if c.value.Status != OK {
-			continue
+		if c.value.Status == OK {
+			places.Add(c.where(nodes), strings.TrimSuffix(c.value.Text, " ON *.*"))
 		}
-		where := c.where(nodes)
-		if texts[where] == nil {
-			places = append(places, where)
-		}
-		texts[where] = append(texts[where], strings.TrimSuffix(c.value.Text, " ON *.*"))
 	}
-	for _, where := range places {
-		p.prose(label(string(OK)), where+" "+strings.Join(texts[where], "; "))
+	for _, where := range places.Keys {
+		p.prose(label(string(OK)), where+" "+strings.Join(places.Of[where], "; "))
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -17,7 +18,7 @@ func clusterFamilies() []family {
 		{
 			name:    "primary_components",
 			help:    "How many of those groups are Primary. A sound cluster has 1.",
-			collect: ofGroup(func(s *model.Snapshot) model.Real { return count(primaries(s)) }),
+			collect: ofGroup(func(s *model.Snapshot) model.Real { return count(len(lookup.Primaries(s))) }),
 		},
 		{
 			name:    "split_brain",
@@ -51,15 +52,6 @@ func ofGroup(value func(members *model.Snapshot) model.Real) func(*view, adder) 
 	}
 }
 
-func primaries(s *model.Snapshot) (n int) {
-	for i := range s.Components {
-		if s.Components[i].Primary {
-			n++
-		}
-	}
-	return n
-}
-
 // splitBrain trusts the rules, since two Primary Components may also be two clusters, or one between two views.
 func splitBrain(s *model.Snapshot) model.Real {
 	split := func(f model.Finding) bool {
@@ -69,7 +61,7 @@ func splitBrain(s *model.Snapshot) model.Real {
 		return truth(true)
 	}
 	mayBeApart := func(n *model.Node) bool { return !n.Up() && !n.Listed && !n.Defunct() }
-	if s.Looking || primaries(s) > 1 || slices.ContainsFunc(s.Nodes, mayBeApart) {
+	if s.Looking || len(lookup.Primaries(s)) > 1 || slices.ContainsFunc(s.Nodes, mayBeApart) {
 		return model.Real{}
 	}
 	return truth(false)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -57,9 +58,7 @@ func (d *painter) origin(r *Route, how detail) text {
 	names, programs := make([]string, 0, len(r.From)), []string(nil)
 	for _, b := range r.From {
 		names = append(names, b.Name)
-		if !slices.Contains(programs, b.Kind.Name()) {
-			programs = append(programs, b.Kind.Name())
-		}
+		programs = lists.AppendNew(programs, b.Kind.Name())
 	}
 	switch {
 	case how == least && len(names) > 1:

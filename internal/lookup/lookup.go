@@ -1,0 +1,81 @@
+// Package lookup picks nodes, and finds their names, IDs and components.
+package lookup
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Names returns the names of nodes.
+func Names(nodes []*model.Node) []string {
+	out := make([]string, len(nodes))
+	for i, n := range nodes {
+		out[i] = n.Name
+	}
+	return out
+}
+
+// IDs returns the IDs of nodes.
+func IDs(nodes []*model.Node) []string {
+	out := make([]string, len(nodes))
+	for i, n := range nodes {
+		out[i] = n.ID
+	}
+	return out
+}
+
+// NameOf returns the name of a node, or its ID if the snapshot has no such node.
+func NameOf(s *model.Snapshot, id string) string {
+	if n := s.Node(id); n != nil {
+		return n.Name
+	}
+	return id
+}
+
+// NamesOf is NameOf for several nodes.
+func NamesOf(s *model.Snapshot, ids []string) []string {
+	out := make([]string, len(ids))
+	for i, id := range ids {
+		out[i] = NameOf(s, id)
+	}
+	return out
+}
+
+// ComponentOf returns the component in which a node answers, Primary or not, or nil.
+func ComponentOf(s *model.Snapshot, id string) *model.Component {
+	for i := range s.Components {
+		if slices.Contains(s.Components[i].Nodes, id) {
+			return &s.Components[i]
+		}
+	}
+	return nil
+}
+
+// Primaries returns the Primary Components.
+func Primaries(s *model.Snapshot) (out []*model.Component) {
+	for i := range s.Components {
+		if s.Components[i].Primary {
+			out = append(out, &s.Components[i])
+		}
+	}
+	return out
+}
+
+// PrimaryIDs returns the IDs of the nodes that answer in any Primary Component.
+func PrimaryIDs(s *model.Snapshot) (ids []string) {
+	for _, c := range Primaries(s) {
+		ids = append(ids, c.Nodes...)
+	}
+	return ids
+}
+
+// Where returns the nodes that match, in their order, or nil.
+func Where(nodes []*model.Node, match func(*model.Node) bool) (out []*model.Node) {
+	for _, n := range nodes {
+		if match(n) {
+			out = append(out, n)
+		}
+	}
+	return out
+}
