@@ -50,14 +50,14 @@ func (p *Process) Active() bool {
 // Processes is a node's process list, active and long-running threads first.
 type Processes struct {
 	Rows    []Process `json:"rows"`
-	Total   int       `json:"total"`            // threads seen, those left out included
-	Idle    int       `json:"idle"`             // of Total, idle clients
-	Left    int       `json:"left_out"`         // of Total, not in Rows
-	Glance  bool      `json:"glance,omitempty"` // the cheap form of the list: statements are truncated at 100 characters
-	OwnOnly bool      `json:"own_only"`         // the account sees only its own threads
-	Grant   string    `json:"grant,omitempty"`  // the privilege needed to see all threads
-	Error   string    `json:"error,omitempty"`  // why there is no list
-	Own     []uint64  `json:"-"`                // threads that are this console's own connections
+	Total   int       `json:"total"`                 // threads seen, those left out included
+	Idle    int       `json:"idle"`                  // of Total, idle clients
+	Left    int       `json:"left_out"`              // of Total, not in Rows
+	Glance  bool      `json:"glance,omitempty"`      // the cheap form of the list: statements are truncated at 100 characters
+	OwnOnly bool      `json:"own_only"`              // the account sees only its own threads
+	Grant   string    `json:"grant,omitempty"`       // the privilege needed to see all threads
+	Error   string    `json:"error,omitempty"`       // why there is no list
+	Own     []uint64  `json:"own_threads,omitempty"` // the IDs of the connections of the galeratop that read the list
 }
 
 // Count sets the totals of a list limited to bound rows. Omitted rows are estimated from the status counters, which may

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // runningStatement is a statement as last sampled.
@@ -41,7 +42,7 @@ func (t *Top) scanThreads(n *topNode, s *model.Sample) {
 		n.glanced = t.now
 	}
 	for i := range s.Processes.Rows {
-		if p := &s.Processes.Rows[i]; p.Active() && p.Query != "" && !slices.Contains(s.Processes.Own, p.ID) {
+		if p := &s.Processes.Rows[i]; p.Active() && p.Query != "" && !threads.OwnThread(p, s) {
 			t.addThread(n, p, &g)
 		}
 	}

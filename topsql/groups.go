@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // Groups adds up the work of accounts, client hosts, schemas or tables over the last Window. It samples the process
@@ -76,7 +77,7 @@ func (g *Groups) sample(n *groupNode, s *model.Sample) {
 	step.work = make(map[model.Who]model.Work)
 	for i := range s.Processes.Rows {
 		p := &s.Processes.Rows[i]
-		if !p.Active() || slices.Contains(s.Processes.Own, p.ID) { // our own statements keep time with the samples
+		if !p.Active() || threads.OwnThread(p, s) { // our own statements keep time with the samples
 			continue
 		}
 		step.total += step.span.Seconds()

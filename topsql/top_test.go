@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // topWorld generates snapshots with scripted statements.
@@ -556,5 +557,14 @@ func TestNoStatementIsOlderThanItsServer(t *testing.T) {
 	w.seconds(20, func(int) { w.call("db1", "SELECT VERSION ( )", 1, time.Second) })
 	if got := w.top.Rows(false); len(got) != 1 || got[0].Age != 4*time.Minute {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestTheProbeOfAnotherConsoleIsNoClient(t *testing.T) {
+	w := newTopWorld(nil, []string{"db1"})
+	w.run("db1", 9, threads.CausalRead)
+	w.seconds(10, nil)
+	if rows := w.top.Rows(false); len(rows) != 0 {
+		t.Errorf("it counts: %+v", rows)
 	}
 }

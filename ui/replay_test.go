@@ -188,6 +188,14 @@ func checkReplay(t *testing.T, live []*model.Snapshot) {
 	}
 }
 
+func TestAReplayKnowsTheThreadsOfItsRecorder(t *testing.T) {
+	s := bare().Next()
+	s.Version, s.Nodes[0].Sample.Processes.Own = model.SnapshotVersion, []uint64{7, 8}
+	if own := replayed(t, []*model.Snapshot{s})[0].Nodes[0].Sample.Processes.Own; !slices.Equal(own, []uint64{7, 8}) {
+		t.Errorf("they are %v, and all others count as clients", own)
+	}
+}
+
 func TestAReplayShowsWhatTheLiveConsoleShowed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 8, Seed: actiontest.Seed(t), Scenario: "split-brain"})
