@@ -26,6 +26,37 @@ func TestAServerThatIgnoresTheOrderToBePrimaryIsStopped(t *testing.T) {
 	}
 }
 
+func TestAScriptThatOutlastsItsJoinerIsNoIST(t *testing.T) {
+	for name, c := range map[string]struct {
+		method, size string
+		scripts      []string
+		lasted       time.Duration
+		code         string
+	}{
+		"a script still runs":      {"rsync", "3", []string{"71"}, 5 * time.Minute, "stuck-donor"},
+		"none runs":                {"rsync", "3", nil, 5 * time.Minute, "transfer"},
+		"it has just begun":        {"rsync", "3", []string{"71"}, 5 * time.Second, "transfer"},
+		"a dump needs a port":      {"mysqldump", "3", []string{"71"}, 5 * time.Minute, "transfer"},
+		"another member may be it": {"rsync", "4", []string{"71"}, 5 * time.Minute, "transfer"},
+	} {
+		w := newFixture(3)
+		for n := 1; n <= 3; n++ {
+			w.status(n, "wsrep_cluster_size", c.size)
+		}
+		w.status(1, "wsrep_local_state", "2")
+		w.status(3, "wsrep_local_state", "1")
+		w.Snapshot.Node("db3:3306").Sample.Slow.Variables.Values["wsrep_sst_method"] = c.method
+		w.running(1).State.Server.Value.Scripts = c.scripts
+		galera.Complete(w.Snapshot)
+		w.Snapshot.Transfers = []model.Transfer{
+			{Donor: "db1", DonorID: "db1:3306", Joiner: "db3", JoinerID: "db3:3306", Kind: model.IST, Since: noon.Add(-c.lasted)},
+		}
+		if m := Next(w.Evidence); m.Code != c.code || len(m.ByHand) > 0 != (c.code == "stuck-donor") {
+			t.Errorf("%s: %s with %v, not %s", name, m.Code, m.ByHand, c.code)
+		}
+	}
+}
+
 func TestADonorThatSendsNothingIsFoundOut(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(donor *actions.Reading, transfer *model.Transfer)

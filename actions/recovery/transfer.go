@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -50,7 +51,28 @@ func (w *world) lockedDonor(n *node) *steps.Move {
 	}) {
 		return nil
 	}
-	const means = "No node is joining, but a donor that holds its read lock notices that only when its transfer script ends."
+	return w.endScript(n, "No node is joining, but a donor that holds its read lock notices that only when its transfer script ends.")
+}
+
+// heldDonor handles a donor that still serves a joiner that has left, while the next one waits. That looks like an IST,
+// but an IST needs its script only for a moment.
+func (w *world) heldDonor(t *model.Transfer) *steps.Move {
+	donor, joiner, overdue := w.find(t.DonorID), w.find(t.JoinerID), t.Since.Add(sstStartTimeout)
+	if donor == nil || joiner == nil || t.Kind != model.IST || w.At.Before(overdue) || !w.hasHostAccess() {
+		return nil
+	}
+	method, known := joiner.Running("wsrep_sst_method")
+	if !known || method == "mysqldump" || galera.HasUnseenMember(w.Snapshot, donor.Node) { // the script may be in use
+		return nil
+	}
+	if r := w.Readings[donor.ID]; r != nil && r.At.After(overdue) && killScripts(donor, r) == nil {
+		return nil
+	}
+	return w.endScript(donor, joiner.Name+" needs no full copy, but it waits if "+donor.Name+" still serves a joiner that has left.")
+}
+
+// endScript asks for the end of the transfer scripts on a donor's host. It returns nil if there are none.
+func (w *world) endScript(n *node, means string) *steps.Move {
 	r := w.Readings[n.ID]
 	if r == nil || w.At.Sub(r.At) > readingTTL {
 		return w.askRead([]*node{n}, means+" Its host shows whether one still runs.")
@@ -111,7 +133,7 @@ func joining(w *world) *steps.Move {
 		if t.Joiner == "" {
 			continue
 		}
-		if m := w.idleDonor(t); m != nil {
+		if m := cmp.Or(w.idleDonor(t), w.heldDonor(t)); m != nil {
 			return m
 		}
 		return w.watchTransfer(t)
