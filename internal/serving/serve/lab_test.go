@@ -237,6 +237,9 @@ func TestBehindHAProxyAFullWriterKeepsItsClientsAndAReloadMovesNone(t *testing.T
 	kept := startClients(t, p.writes, 2)
 	await(t, "one writer", "1", func() string { return strconv.Itoa(len(strings.Fields(p.up("writer")()))) })
 	writer := p.up("writer")()
+	// HAProxy cuts the sessions of a spare when the writer comes up, and the spare may be that same node.
+	kept.stop()
+	kept = startClients(t, p.writes, 2)
 	await(t, "the writes", writer, kept.nodes)
 	cuts := kept.cuts()
 
