@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -42,13 +43,8 @@ func Components(nodes []*model.Node) []model.Component {
 }
 
 func compareComponents(a, b model.Component) int {
-	if a.Primary != b.Primary {
-		if a.Primary {
-			return -1
-		}
-		return 1
-	}
-	return cmp.Or(len(b.Nodes)-len(a.Nodes), phrase.CompareNatural(slices.Min(a.Nodes), slices.Min(b.Nodes)))
+	return cmp.Or(lists.FalseFirst(b.Primary, a.Primary), len(b.Nodes)-len(a.Nodes),
+		phrase.CompareNatural(slices.Min(a.Nodes), slices.Min(b.Nodes)))
 }
 
 // reportedView is a view as nodes report it, or several overlapping views merged.

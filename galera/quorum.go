@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -29,13 +30,7 @@ func quorumOf(c *model.Component, nodes []*model.Node) *model.Quorum {
 
 // byName sorts votes naturally, arbitrators last.
 func byName(a, b model.Vote) int {
-	if a.Arbitrator != b.Arbitrator {
-		if b.Arbitrator {
-			return -1
-		}
-		return 1
-	}
-	return cmp.Or(phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
+	return cmp.Or(lists.FalseFirst(a.Arbitrator, b.Arbitrator), phrase.CompareNatural(a.Name, b.Name), cmp.Compare(a.Node, b.Node))
 }
 
 // votesOf returns the members' votes, and the indices of those whose weight was not read.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -30,13 +31,7 @@ func Real64(n model.Num) model.Real { return model.Real{V: float64(n.V), Known: 
 func ByReal[T any](of func(*T) model.Real) func(a, b *T) int {
 	return func(a, b *T) int {
 		x, y := of(a), of(b)
-		if x.Known != y.Known {
-			if y.Known {
-				return -1
-			}
-			return 1
-		}
-		return cmp.Compare(x.V, y.V)
+		return cmp.Or(lists.FalseFirst(x.Known, y.Known), cmp.Compare(x.V, y.V))
 	}
 }
 
