@@ -161,7 +161,7 @@ func TestAChangedStatementIsFoundByDigests(t *testing.T) {
 			}
 		}),
 	})
-	if s := diagnosed(Rules(), 12, together(four, digesting(usual, usual, 1))); s.Wanted != nil {
+	if s := diagnosed(Rules(), 30, together(four, digesting(usual, usual, 1))); s.Wanted != nil {
 		t.Errorf("a busy node is still asked for %v", s.Wanted)
 	}
 	s := diagnosed(Rules(), 12, together(scanning(12, "Sending data"), hostWith(2, 1), digesting(fresh, usual, 1)))
@@ -169,6 +169,22 @@ func TestAChangedStatementIsFoundByDigests(t *testing.T) {
 		t.Fatalf("on a saturated node: %s", ids(s))
 	}
 	checkTitle(t, "saturating", &s.Findings[0], "db2 orders")
+}
+
+// Digests know only the calls that have ended, so a reading from the start of the trouble shows nothing.
+func TestAStatementIsNotAcquittedByDigestsFromBeforeItChanged(t *testing.T) {
+	const ms, day = time.Millisecond, 24 * time.Hour
+	usual := history{day, ms, ms, 1, 1}
+	lateEnds := func(second int, a, b, c *model.Node) {
+		scan := usual
+		if second >= 10 {
+			scan = history{day, ms, 400 * ms, 1, 1e6}
+		}
+		digesting(scan, usual, 1)(second, a, b, c)
+	}
+	if s := diagnosed(Rules(), 14, together(scanning(4, "Sending data"), lateEnds)); ids(s) != "warning statement-changed" {
+		t.Errorf("found: %q", ids(s))
+	}
 }
 
 func TestAChangedStatementIsFoundByThePast(t *testing.T) {

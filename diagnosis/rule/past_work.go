@@ -26,6 +26,7 @@ type Work struct {
 	digests  []*model.Digests // likewise; kept only while rules ask about the node's statements
 	asked    time.Time
 
+	firstCleared   time.Time // when the digests first showed nothing, until that counts
 	acquitted      string
 	acquittedUntil time.Time
 	acquittedLoad  float64
@@ -157,8 +158,16 @@ func (w *Work) Crowded(least int) (glimpses int, working float64) {
 	return glimpses, working / float64(glimpses)
 }
 
-// Acquit remembers, until a time, that the digests showed nothing wrong with a statement.
+// Acquit remembers, until a time, that the digests showed nothing wrong with a statement. That counts only once all
+// readings are newer than the first such call: older ones may be from before the statement changed.
 func (w *Work) Acquit(form string, until time.Time) {
+	if w.asked.Sub(w.firstCleared) > 2*digestsExpire {
+		w.firstCleared = w.asked
+	}
+	if len(w.digests) > 0 && w.digests[0].At.Before(w.firstCleared) {
+		return
+	}
+	w.firstCleared = time.Time{}
 	w.acquitted, w.acquittedUntil = form, until
 	w.acquittedLoad, _ = w.Threads()
 }
