@@ -65,6 +65,14 @@ linters:
             - { pkg: net/http, desc: model does no I/O }
             - { pkg: os, desc: model does no I/O }
             - { pkg: database/sql, desc: model does no I/O }
+        shared:
+          list-mode: lax
+          files: ["**/internal/lists/*.go", "**/internal/lookup/*.go", "!$test"]
+          allow:
+            - github.com/galeratop/galeratop/model
+          deny:
+            - { pkg: github.com/galeratop/galeratop, desc: the lowest layers import it }
+            - { pkg: os, desc: it does no I/O }
         derived:
           list-mode: lax
           files: ["**/threads/*.go", "**/settings/*.go", "**/sqltext/*.go", "!$test"]
