@@ -152,6 +152,11 @@ func TestTransfersPairDonorsWithJoiners(t *testing.T) {
 			modeltest.Donate(a)
 			c.Sample.Status.LocalState = model.N(int64(model.StateJoining))
 		}, []model.Transfer{{Donor: "db1", DonorID: "db1:3306", Joiner: "db3", JoinerID: "db3:3306", Kind: model.IST}}},
+		"a dump needs the port too": {func(_ int, a, _, c *model.Node) {
+			modeltest.Donate(a)
+			modeltest.Set(c, "wsrep_sst_method", "mysqldump")
+			c.Sample.Status.LocalState = model.N(int64(model.StateJoining))
+		}, []model.Transfer{{Donor: "db1", DonorID: "db1:3306", Joiner: "db3", JoinerID: "db3:3306"}}},
 		"IST with progress": {func(_ int, a, _, c *model.Node) {
 			modeltest.Donate(a)
 			c.Sample.Status.LocalState, c.Sample.Status.ISTStatus = model.N(int64(model.StateJoining)), "37% complete, received seqno 5 of 1-9"

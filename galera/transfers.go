@@ -168,6 +168,9 @@ func kindOf(s *model.Snapshot, j JoiningMember, donor *model.Node) (kind model.T
 		if j.node.Status().ISTStatus != "" {
 			return model.IST, "the joiner reports its progress: " + j.node.Status().ISTStatus
 		}
+		if method, _ := j.node.Running("wsrep_sst_method"); method == "mysqldump" {
+			return "", "its port is open, as it is for both an IST and an SST by mysqldump"
+		}
 		if j.node.Sample.Server.Flavour == model.FlavourMariaDB {
 			return model.IST, "its port is open, which MariaDB keeps closed during an SST"
 		}

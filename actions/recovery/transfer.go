@@ -82,7 +82,8 @@ func (w *world) endScript(n *node, means string) *steps.Move {
 		return nil
 	}
 	return &steps.Move{
-		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: n.Name + " is a donor without a joiner", Found: w.rows(w.members), ByHand: kills,
+		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: n.Name + " is a donor whose joiner has left",
+		Found: w.rows(w.members), ByHand: kills,
 		Means: means + " A backup started by garbd looks the same, and killing the script aborts it: check that none is running.",
 	}
 }
