@@ -143,6 +143,17 @@ var bottlenecks = []struct {
 		oneApplier(c)
 		c.Host.Cores, c.Host.Throttled = model.R(0.5), model.R(0.95)
 	}},
+	{"a quota and a small redo log", model.CauseCores, false, func(_, _, c *model.Node) {
+		noCPU(c, 0.98)
+		fullRedo(c)
+		modeltest.Set(c, "innodb_log_file_size", "50331648")
+		c.Host.Cores, c.Host.Throttled = model.R(0.5), model.R(0.95)
+	}},
+	{"spinning on a small redo log", model.CauseRedo, true, func(_, _, c *model.Node) {
+		fullRedo(c)
+		modeltest.Set(c, "innodb_log_file_size", "50331648")
+		c.Host.CPU, c.Host.ServerCPU, c.Host.Throttled = model.R(0.7), model.R(0.69), model.R(0.61)
+	}},
 	{"neighbour", model.CauseNeighbour, false, func(_, _, c *model.Node) { noCPU(c, 0.1) }},
 	{"asleep on a busy host", model.CauseUndecided, false, func(_, _, c *model.Node) { noCPU(c, 0.002) }},
 	{"steal", model.CauseSteal, false, func(_, _, c *model.Node) { noCPU(c, 0.3); c.Host.Steal = model.R(0.6) }},

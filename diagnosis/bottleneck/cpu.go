@@ -50,7 +50,7 @@ func neighbour(c *comparison) *rule.Bottleneck {
 }
 
 func fewCores(c *comparison) *rule.Bottleneck {
-	if !c.starved() || !c.serverTakesCPU() {
+	if !c.starved() || !c.serverTakesCPU() || c.spinsOnRedo() {
 		return nil
 	}
 	b := &rule.Bottleneck{

@@ -101,6 +101,22 @@ func commitWait(c *comparison) *rule.Bottleneck {
 	}
 }
 
+// largerRedo returns the index of a peer whose redo log is at least twice as large, or -1.
+func (c *comparison) largerRedo() int {
+	_, own := redoSize(c.own.Node)
+	return slices.IndexFunc(c.peers, func(p *trail) bool {
+		_, theirs := redoSize(p.Node)
+		return own.Known && theirs.V >= 2*own.V
+	})
+}
+
+// spinsOnRedo reports whether a full redo log explains a lack of CPU: threads can spin while they wait for room in it.
+// It can also be the other way round, so the log must be what differs from the peers, and not the cores.
+func (c *comparison) spinsOnRedo() bool {
+	theirs, _ := c.onPeers(cores)
+	return c.value(checkpoint) >= redoFull && c.largerRedo() >= 0 && theirs.Known && c.value(cores) >= theirs.V
+}
+
 // redoSize returns the variable that sets the size of a node's redo log, and its value.
 func redoSize(n *model.Node) (string, model.Num) {
 	if capacity := model.ParseNum(n.Setting("innodb_redo_log_capacity")); capacity.Known {
@@ -113,11 +129,11 @@ func redoSize(n *model.Node) (string, model.Num) {
 // enough for them, this node's disk is what differs.
 func smallRedoLog(c *comparison) *rule.Bottleneck {
 	variable, own := redoSize(c.own.Node)
-	if c.value(checkpoint) < redoFull || !own.Known || !c.hasCPU() || c.own.mostlyReads(c.kind) {
+	if c.value(checkpoint) < redoFull || !own.Known || !c.hasCPU() && !c.spinsOnRedo() || c.own.mostlyReads(c.kind) {
 		return nil
 	}
 	says := "waits for its redo log of " + phrase.Bytes(own.V) + ", " + phrase.Percent(c.value(checkpoint)) + " full"
-	larger := slices.IndexFunc(c.peers, func(p *trail) bool { _, theirs := redoSize(p.Node); return theirs.V >= 2*own.V })
+	larger := c.largerRedo()
 	if theirs, _ := c.onPeers(checkpoint); larger < 0 && (theirs.V < redoFull || c.standsOut(diskLatency, slowMillis) || c.syncMillis() > 0) {
 		return nil
 	}
