@@ -243,6 +243,18 @@ func TestTheNodesServerIsToldFromOthers(t *testing.T) {
 	}
 }
 
+func TestAServerThatNeverAnsweredIsToldOnlyIfNoOtherHangs(t *testing.T) {
+	for state, want := range map[string]string{"S (sleeping)": "7", "D (disk sleep)": "", "T (stopped)": ""} {
+		k := plainHost()
+		k["/proc/9/comm"], k["/proc/9/stat"] = "mysqld", stat(0, 0, 510)
+		k["/proc/7/task/8/status"], k["/proc/9/task/9/status"] = "State:\tD (disk sleep)", "State:\t"+state
+		r := &Reader{session: k, refused: true}
+		if read(t, r, Server{Running: true, StandsStill: true}); r.process.pid != want {
+			t.Errorf("beside a server in state %s: process %q", state, r.process.pid)
+		}
+	}
+}
+
 func TestAnotherServerIsNotTakenForOneThatIsDown(t *testing.T) {
 	k := plainHost()
 	r := &Reader{session: k}

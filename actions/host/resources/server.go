@@ -136,9 +136,12 @@ func (r *Reader) choose(ctx context.Context, all []process, server Server, since
 	behindLink := func(p process) bool {
 		return isPlainPath(server.DataDir) && dirs[p.pid] != "" && dirs[p.pid] == target()
 	}
-	// One that has hung since before we came has told us nothing.
-	sleeps := func(p process) bool { return server.StandsStill && server.DataDir == "" && len(r.asleep(ctx, p)) > 0 }
-	for _, fits := range []func(process) bool{inDataDir, startedThen, toldBySudo, behindLink, sleeps} {
+	// One that has hung since before we came has told us nothing. It may be in uninterruptible sleep, or stopped.
+	hangs := func(p process) bool {
+		return server.StandsStill && server.DataDir == "" &&
+			len(r.search(ctx, host.Search{Pattern: "^State:.[DTt]", Glob: p.file("task/*/status")})) > 0
+	}
+	for _, fits := range []func(process) bool{inDataDir, startedThen, toldBySudo, behindLink, hangs} {
 		fitting := slices.DeleteFunc(slices.Clone(all), func(p process) bool { return !fits(p) })
 		if len(fitting) == 1 {
 			return fitting[0], 0
