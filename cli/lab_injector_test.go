@@ -82,6 +82,9 @@ func newSite(t *testing.T) *site {
 		"CREATE TABLE spare (id int PRIMARY KEY) SELECT seq AS id FROM seq_1_to_3",
 		"CREATE TABLE wide (id int PRIMARY KEY, v int) SELECT seq AS id, 0 AS v FROM seq_1_to_150000",
 		"CREATE TABLE log (id int, v int) SELECT seq AS id, 0 AS v FROM seq_1_to_25000"))
+	if !s.whole(ctx) { // or the first fault would meet a node that still creates these tables
+		t.Fatal("the nodes have not applied the site's tables")
+	}
 	return s
 }
 
