@@ -44,7 +44,7 @@ func observeCluster(t *testing.T, scenario string) (*model.Snapshot, *actions.Ho
 	})
 	hosts := &actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 	for s := range col.Snapshots() {
-		if len(s.Nodes) == 3 && s.Node(s.Nodes[0].ID).Synced() && hasVariables(s) {
+		if len(s.Nodes) == 3 && allSyncedWithVariables(s) {
 			return s, hosts
 		}
 	}
@@ -52,9 +52,9 @@ func observeCluster(t *testing.T, scenario string) (*model.Snapshot, *actions.Ho
 	return nil, nil
 }
 
-func hasVariables(s *model.Snapshot) bool {
+func allSyncedWithVariables(s *model.Snapshot) bool {
 	for _, n := range s.Nodes {
-		if n.Up() && n.Sample.Slow.Variables == nil {
+		if !n.Synced() || n.Sample.Slow.Variables == nil {
 			return false
 		}
 	}
