@@ -101,6 +101,11 @@ func commitWait(c *comparison) *rule.Bottleneck {
 	}
 }
 
+// waitsForRedo reports whether the log is full, and the node's work needs it.
+func (c *comparison) waitsForRedo() bool {
+	return c.value(checkpoint) >= redoFull && !c.own.mostlyReads(c.kind)
+}
+
 // largerRedo returns the index of a peer whose redo log is at least twice as large, or -1.
 func (c *comparison) largerRedo() int {
 	_, own := redoSize(c.own.Node)
@@ -114,7 +119,7 @@ func (c *comparison) largerRedo() int {
 // It can also be the other way round, so the log must be what differs from the peers, and not the cores.
 func (c *comparison) spinsOnRedo() bool {
 	theirs, _ := c.onPeers(cores)
-	return c.value(checkpoint) >= redoFull && c.largerRedo() >= 0 && theirs.Known && c.value(cores) >= theirs.V
+	return c.waitsForRedo() && c.largerRedo() >= 0 && theirs.Known && c.value(cores) >= theirs.V
 }
 
 // redoSize returns the variable that sets the size of a node's redo log, and its value.
@@ -129,7 +134,7 @@ func redoSize(n *model.Node) (string, model.Num) {
 // enough for them, this node's disk is what differs.
 func smallRedoLog(c *comparison) *rule.Bottleneck {
 	variable, own := redoSize(c.own.Node)
-	if c.value(checkpoint) < redoFull || !own.Known || !c.hasCPU() && !c.spinsOnRedo() || c.own.mostlyReads(c.kind) {
+	if !c.waitsForRedo() || !own.Known || !c.hasCPU() && !c.spinsOnRedo() {
 		return nil
 	}
 	says := "waits for its redo log of " + phrase.Bytes(own.V) + ", " + phrase.Percent(c.value(checkpoint)) + " full"
