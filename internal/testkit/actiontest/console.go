@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/go-sql-driver/mysql"
@@ -146,7 +147,9 @@ func Simulated(t *testing.T, o demo.Options, session actions.Session) (*Console,
 	}
 	t.Cleanup(func() { _ = sim.Close() })
 	c := OpenConsole(t, sim.Addresses()[:1], sim.Driver, session, sim.Balancers()...)
-	c.Until("three members", func(s *model.Snapshot) bool { return len(s.Nodes) == 3 && s.Nodes[2].Up() })
+	c.Until("three members", func(s *model.Snapshot) bool {
+		return len(s.Nodes) == 3 && len(lookup.Where(s.Nodes, (*model.Node).Up)) == 3
+	})
 	return c, sim
 }
 
