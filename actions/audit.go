@@ -235,7 +235,14 @@ func (a *Audit) write(line *AuditLine) error {
 	if err != nil {
 		return err
 	}
-	f, err := a.open()
+	if err := statefile.WriteAnywhere(a.Path, func(path string) error { return appendLine(path, text) }); err != nil {
+		return err
+	}
+	return a.addToJournal(line)
+}
+
+func appendLine(path string, text []byte) error {
+	f, err := openLog(path)
 	if err != nil {
 		return err
 	}
@@ -247,25 +254,22 @@ func (a *Audit) write(line *AuditLine) error {
 	if _, err := f.Write(text); err != nil {
 		return err
 	}
-	if err := f.Sync(); err != nil {
-		return err
-	}
-	return a.addToJournal(line)
+	return f.Sync()
 }
 
-// open reopens the log for every line, to allow rotation.
-func (a *Audit) open() (*os.File, error) {
-	if a.Path == "" {
+// openLog reopens the log for every line, to allow rotation.
+func openLog(path string) (*os.File, error) {
+	if path == "" {
 		return nil, errors.New("it has no path")
 	}
-	if err := os.MkdirAll(filepath.Dir(a.Path), 0o700); err != nil {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, err
 	}
-	f, err := os.OpenFile(a.Path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
+	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return nil, err
 	}
-	if err := a.ensurePrivate(f); err != nil {
+	if err := ensurePrivate(f); err != nil {
 		_ = f.Close()
 		return nil, err
 	}
@@ -273,15 +277,15 @@ func (a *Audit) open() (*os.File, error) {
 }
 
 // ensurePrivate makes sure the log is a regular file that only its owner can access.
-func (a *Audit) ensurePrivate(f *os.File) error {
+func ensurePrivate(f *os.File) error {
 	info, err := f.Stat()
 	if err != nil {
 		return err
 	}
 	if !info.Mode().IsRegular() {
-		return fmt.Errorf("%s is not a regular file", a.Path)
+		return fmt.Errorf("%s is not a regular file", f.Name())
 	}
-	if err := owned.Check(a.Path); err != nil {
+	if err := owned.Check(f.Name()); err != nil {
 		return err
 	}
 	if info.Mode().Perm()&0o077 != 0 {

@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/statefile"
 )
 
 // The store answers from memory. Its file is read and written by an errand, never under the mutex, so that a held lock
@@ -160,7 +162,7 @@ func (b *Store) needsSaving() bool {
 }
 
 func (b *Store) load() error {
-	now, err := os.Stat(b.file.Path)
+	now, err := os.Stat(statefile.Newest(b.file.Path))
 	unchanged := err == nil && b.fileInfo != nil && os.SameFile(now, b.fileInfo) && now.ModTime().Equal(b.fileInfo.ModTime())
 	if unchanged || errors.Is(err, fs.ErrNotExist) {
 		return nil

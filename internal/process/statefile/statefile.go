@@ -34,6 +34,7 @@ func (f File[T]) Read() (T, error) {
 	if f.Path == "" {
 		return content, nil
 	}
+	f.Path = Newest(f.Path)
 	if err := owned.Check(f.Path); err != nil {
 		return content, err
 	}
@@ -57,10 +58,11 @@ func (f File[T]) Update(change func(*T) bool) (T, error) {
 	if f.Path == "" {
 		return none, errors.New("no state directory: neither XDG_STATE_HOME nor HOME is set")
 	}
-	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
-		return none, err
-	}
-	unlock, err := lock(f.Path + ".lock")
+	var unlock func()
+	err := WriteAnywhere(f.Path+".lock", func(path string) (err error) {
+		unlock, err = lock(path)
+		return err
+	})
 	if err != nil {
 		return none, err
 	}
@@ -69,12 +71,22 @@ func (f File[T]) Update(change func(*T) bool) (T, error) {
 	if err != nil || !change(&content) {
 		return content, err
 	}
-	return content, f.replace(content)
+	before := Newest(f.Path)
+	return content, WriteAnywhere(f.Path, func(path string) error {
+		err := File[T]{path}.replace(content)
+		if moved := before != f.Path && before != path; moved && err == nil {
+			_ = os.Remove(before)
+		}
+		return err
+	})
 }
 
 // lock blocks until it holds the lock. The lock file is separate and permanent: locking a file that gets replaced or
 // removed protects nothing.
 func lock(path string) (unlock func(), err error) {
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return nil, err
+	}
 	l, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, err
@@ -90,6 +102,9 @@ func lock(path string) (unlock func(), err error) {
 func (f File[T]) replace(content T) error {
 	text, err := json.MarshalIndent(content, "", "  ")
 	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(f.Path), 0o700); err != nil {
 		return err
 	}
 	next, err := os.CreateTemp(filepath.Dir(f.Path), filepath.Base(f.Path)+".*") // mode 0600
