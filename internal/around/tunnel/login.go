@@ -53,12 +53,12 @@ func (t *Tunnel) socket() string { return filepath.Join(t.dir, "ssh") }
 
 // logIn runs the user's ssh. With ask, that may use the terminal for a password, a second factor or a new host key.
 func (t *Tunnel) logIn(ctx context.Context, ask bool) (*login, error) {
-	args := slices.Concat(masterOptions, []string{"-S", t.socket()})
+	args := slices.Concat(t.options, masterOptions, []string{"-S", t.socket()})
 	if !ask {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, unaskedTimeout)
 		defer cancel()
-		args = append(args, "-o", "BatchMode=yes")
+		args = append(args, t.prompts.unattended()...)
 	}
 	said, err := os.Create(filepath.Join(t.dir, "stderr")) // a pipe would stay open as long as a ProxyJump runs
 	if err != nil {
@@ -68,8 +68,9 @@ func (t *Tunnel) logIn(ctx context.Context, ask bool) (*login, error) {
 	_ = os.Remove(t.socket()) // an ssh that was killed leaves it
 
 	cmd := exec.CommandContext(ctx, "ssh", append(args, destination(t.host)...)...) //nolint:gosec // IsHost has accepted it
-	cmd.Stderr = said
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: !ask} // without a terminal, no jump host can prompt over the screen
+	cmd.Stderr, cmd.Env = said, append(os.Environ(), t.prompts.environment()...)
+	// Without a terminal, no jump host can prompt over the screen.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: !ask || t.prompts != nil}
 	if err := cmd.Run(); err != nil {
 		text, _ := os.ReadFile(said.Name())
 		return nil, loginError(string(text), err)

@@ -1,5 +1,5 @@
-// Package tunnel reaches servers through a bastion, with one login of the user's own ssh. It opens no port on this
-// machine, which other users could connect to.
+// Package tunnel keeps logins of the user's own ssh: a Tunnel to a bastion, and the Logins to the nodes' hosts. It
+// opens no port on this machine, which other users could connect to.
 package tunnel
 
 import (
@@ -28,7 +28,9 @@ type Tunnel struct {
 	host, dir string
 	stop      context.CancelFunc
 	ended     chan struct{}
-	users     int // guarded by open
+	users     int      // guarded by open
+	options   []string // more for ssh
+	prompts   *prompts // answers for ssh; nil if ssh asks by itself
 
 	mu    sync.Mutex
 	login *login // nil while there is none
@@ -54,7 +56,7 @@ func Open(ctx context.Context, host string, ask bool) (*Tunnel, error) {
 		t.users++
 		return t, nil
 	}
-	dir, err := os.MkdirTemp("/tmp", "galeratop-") // TMPDIR may be too long for a socket's path
+	dir, err := privateDir()
 	if err != nil {
 		return nil, &Error{host, err}
 	}
@@ -90,28 +92,40 @@ func (t *Tunnel) keep(ctx context.Context, l *login) {
 		t.set(l, nil)
 		l.ping(ctx)
 		t.set(nil, errors.New("the connection was lost"))
-		l = t.logInAgain(ctx)
+		l = t.logInAgain(ctx, nil)
 	}
 }
 
-func (t *Tunnel) logInAgain(ctx context.Context) *login {
-	pause := loginDelays.First
+// logInAgain tries until it succeeds, or the context ends. err is that of the attempt before, if any.
+func (t *Tunnel) logInAgain(ctx context.Context, err error) *login {
 	for failures := 0; ; failures++ {
+		pause := loginDelays.Jittered(failures)
+		if _, denied := errors.AsType[*deniedError](err); denied {
+			pause = deniedPause
+		}
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-time.After(pause):
 		}
-		l, err := t.logIn(ctx, false)
+		var l *login
+		l, err = t.logIn(ctx, false)
 		if err == nil {
 			return l
 		}
-		pause = loginDelays.Jittered(failures)
-		if _, denied := errors.AsType[*deniedError](err); denied {
-			pause = deniedPause
-		}
 		t.set(nil, err)
 	}
+}
+
+// privateDir makes a directory for sockets. TMPDIR may be too long for their paths, and any one disk may be full.
+func privateDir() (dir string, err error) {
+	for _, root := range []string{"/tmp", "/dev/shm", "/var/tmp"} {
+		dir, err = os.MkdirTemp(root, "galeratop-")
+		if err == nil {
+			break
+		}
+	}
+	return dir, err
 }
 
 // ping keeps the bastion talking until the login or the context ends. It refuses a channel of an unknown kind, and
