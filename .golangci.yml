@@ -119,6 +119,7 @@ linters:
             - github.com/galeratop/galeratop/galera
             - github.com/galeratop/galeratop/gtid
             - github.com/galeratop/galeratop/internal/around/backup$
+            - github.com/galeratop/galeratop/internal/server/access
             - github.com/galeratop/galeratop/internal/server/dialect
             - github.com/galeratop/galeratop/internal/judge
             - github.com/galeratop/galeratop/model

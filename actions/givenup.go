@@ -2,6 +2,7 @@ package actions
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -44,6 +45,7 @@ func (r *Runner) GiveUp(ids []string) error {
 	if err := r.apart.GiveUp(s, ids, now); err != nil {
 		return fmt.Errorf("cannot record which nodes are given up: %w", err)
 	}
+	r.unshared.Store(true) // the next run does that
 	if r.Options.Audit == nil {
 		return nil
 	}
@@ -105,6 +107,8 @@ func givenUp(s *model.Snapshot) []string {
 
 // DeclareEqual records that the user compared these nodes' rows and found them identical. It takes effect only if the
 // audit log can be written.
+//
+//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
 func (r *Runner) DeclareEqual(ids []string) error {
 	if r.Options.Session.ReadOnly {
 		return errors.New(ReadOnly)
@@ -121,7 +125,12 @@ func (r *Runner) DeclareEqual(ids []string) error {
 	if err := r.Options.Audit.write(line); err != nil {
 		return fmt.Errorf("the audit log cannot be written: %w", err)
 	}
-	return r.apart.MarkEqual(s, ids, now)
+	r.unshared.Store(len(givenUp(s)) > 0)
+	if err := r.apart.MarkEqual(s, ids, now); err != nil {
+		return err
+	}
+	_ = r.shareDecision(context.Background()) // where it fails, there was no note to take back either
+	return nil
 }
 
 func auditNodes(s *model.Snapshot, ids []string) []Loser {

@@ -33,6 +33,8 @@ type Hosts struct {
 	User string
 	// Manager tells who manages a node, where the configuration or Kubernetes knows that. It may be nil, or return nil.
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
+	// Dial connects to a group port, to see whether a server runs on a host that cannot be read. It may be nil.
+	Dial func(ctx context.Context, network, address string) (net.Conn, error)
 }
 
 // Known reports whether commands can be run on hosts at all.
@@ -141,7 +143,7 @@ func (h *Hosts) Inspect(ctx context.Context, n *model.Node, now func() time.Time
 func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now func() time.Time) *Reading {
 	name, facts := h.Of(n)
 	if before != nil && before.State != nil && before.State.Data.Known() {
-		facts.CachedData = &before.State.Data.Value
+		facts.CachedData, facts.Earlier = &before.State.Data.Value, before.State
 	}
 	r := &Reading{Node: n.ID}
 	way := h.Transport.Bundled()
@@ -233,7 +235,7 @@ func (h *Hosts) Log(ctx context.Context, n *model.Node) (*apart.Log, error) {
 		return &apart.Log{Host: evidence}, err
 	}
 	log := apart.ParseLog(told.Text, told.Zone)
-	log.Host = evidence
+	log.Host, log.Notes = evidence, evidence.Notes
 	return log, nil
 }
 

@@ -5,9 +5,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -185,6 +187,8 @@ func (r *Run) run(ctx context.Context) {
 	}
 	r.Publish(Progress{Step: -1, Stage: Running, Text: "running"})
 	ctx = context.WithoutCancel(ctx) // never abandon a statement in flight
+	shared := make(chan error, 1)
+	go func() { shared <- r.Runner.shareDecision(ctx) }() // beside the steps: clients may be waiting
 	stopped := ""
 	for i := range r.Plan.Steps {
 		if stopped = r.step(ctx, i); stopped != "" {
@@ -198,6 +202,9 @@ func (r *Run) run(ctx context.Context) {
 	}
 	if r.action.Release != nil {
 		r.action.Release(r)
+	}
+	if err := <-shared; err != nil {
+		r.Note = strings.TrimPrefix(r.Note+"; "+err.Error(), "; ")
 	}
 	r.end(stopped)
 }
@@ -400,6 +407,8 @@ func (r *Run) end(stopped string) {
 		r.Runner.noteDivergence(r.Plan, &result)
 		if err := r.audit.end(result, r.Runner.Options.Clock().Sub(r.began)); err != nil {
 			result.Text += "; the audit log could not be completed: " + model.Printable(err.Error(), 200)
+		} else if where, diverted := statefile.Diverted(); diverted {
+			result.Text += "; " + where
 		}
 	}
 	r.mutex.Lock()

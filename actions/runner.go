@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -46,6 +47,7 @@ type Runner struct {
 	// lastOperation holds each node's latest host operation, for its readings.
 	lastOperation map[string]readingSource
 	attempts      map[string]*Attempt // by node ID
+	unshared      atomic.Bool         // a decision is not noted on the hosts yet
 }
 
 // readingSource provides the readings taken by a host operation.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -13,6 +14,8 @@ import (
 type Log struct {
 	// Host is what was read with the log about starts that failed; nil if nothing was. It says nothing about the data.
 	Host *errorlog.Host
+	// Notes are what consoles have left beside the data.
+	Notes []notes.Note
 
 	Name string // wsrep_node_name
 	UID  string // MariaDB's server_uid; "" if not logged
@@ -49,6 +52,7 @@ type Log struct {
 	inView     bool        // still in its last view at the end of the log
 	hasStartup bool        // the log includes a server start
 
+	views  []*View          // all that it was a member of, whatever has become of its data
 	events []errorlog.Event // until they are taken
 }
 
@@ -105,6 +109,7 @@ func (l *Log) apply(e *entry, name string) {
 		}
 	case kindView:
 		if e.view.Own {
+			l.views = append(l.views, e.view)
 			l.ExitLine, l.Reason = "", ""
 		}
 		l.enterView(e.view)

@@ -257,6 +257,7 @@ func (r *record) giveUp(s *model.Snapshot, losers []string, history string, at t
 		if p.resolve(s) == nil {
 			continue
 		}
+		changed, p.Decided = true, at
 		kept := map[int]bool{} // sides whose data survives on at least one node
 		for _, n := range s.Nodes {
 			if m := p.memberFor(s, n.ID); m != nil && !slices.Contains(losers, n.ID) {
@@ -270,11 +271,10 @@ func (r *record) giveUp(s *model.Snapshot, losers []string, history string, at t
 			}
 			lost := !kept[m.Side]
 			told[n.ID] = told[n.ID] || lost
-			changed = changed || m.GivenUp != lost
 			m.GivenUp = lost
 		}
 	}
-	next := parting{Since: at, Known: model.PartingDeclared}
+	next := parting{Since: at, Decided: at, Known: model.PartingDeclared}
 	names := []string(nil)
 	for _, n := range s.Nodes {
 		switch lost := slices.Contains(losers, n.ID); {

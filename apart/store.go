@@ -44,6 +44,8 @@ type parting struct {
 	Proof   []model.Evidence   `json:"proof"`
 	Members []member           `json:"members"`
 	Ongoing bool               `json:"ongoing,omitempty"`
+	// Decided is when a person last chose who is given up.
+	Decided time.Time `json:"decided,omitzero"`
 	// NewHistory is the state UUID that the kept side of a declared parting has had since; "" if it has kept the old one.
 	NewHistory string `json:"new_history,omitempty"`
 }
@@ -167,6 +169,7 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 	}
 	logs = withDonorSegments(logs)
 	b.note(func(r *record) bool { return r.applyLogs(s, logs) })
+	b.note(func(r *record) bool { return r.adoptNotes(s, logs) })
 }
 
 // GiveUp records the user's decision to discard these nodes' writes: they may rejoin by SST only. It replaces any
@@ -178,7 +181,14 @@ func (b *Store) GiveUp(s *model.Snapshot, losers []string, now time.Time) error 
 
 // MarkEqual records that the user compared these nodes' rows and found them equal. After an error, nothing has changed.
 func (b *Store) MarkEqual(s *model.Snapshot, ids []string, now time.Time) error {
-	return b.decide(func(r *record) bool { return r.markEqual(s, ids, now) })
+	return b.decide(func(r *record) bool {
+		for i := range r.Partings {
+			if p := &r.Partings[i]; p.resolve(s) != nil {
+				p.Decided = now
+			}
+		}
+		return r.markEqual(s, ids, now)
+	})
 }
 
 // MarkRebuilt records that an SST replaced a node's data; donor is "" if unknown. After an error it is stored later.

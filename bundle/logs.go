@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -22,7 +23,7 @@ const logSlack = time.Minute
 // readLogs reads the error logs of all nodes concurrently.
 func (b *bundle) readLogs(ctx context.Context) {
 	if !b.Hosts.Known() {
-		b.Missing = append(b.Missing, "error logs: without host_command in the configuration no host can be read")
+		b.Missing = append(b.Missing, "error logs: no host can be read; "+access.UseSSH)
 		return
 	}
 	nodes := b.last.Nodes

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"unsafe"
 
@@ -66,4 +67,15 @@ func expandPasswordFlag(args []string) []string {
 		}
 	}
 	return out
+}
+
+// splitSSHFlag reads --ssh=HOST as --ssh HOST.
+func splitSSHFlag(args []string) []string {
+	for i, arg := range args {
+		value, attached := strings.CutPrefix(arg, "--ssh=")
+		if _, err := strconv.ParseBool(value); attached && err != nil {
+			return slices.Replace(args, i, i+1, "--ssh", value)
+		}
+	}
+	return args
 }

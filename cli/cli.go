@@ -15,6 +15,8 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,6 +30,12 @@ const (
 
 // Main runs the command line of this process and returns its exit code.
 func Main() int {
+	if tunnel.RunsForSSH() {
+		if tunnel.AnswerSSH(context.Background(), strings.Join(os.Args[1:], " "), os.Stdout) != nil {
+			return exitFailed
+		}
+		return exitOK
+	}
 	args := takeArgs(os.Args)
 	return run(context.Background(), args, streams{os.Stdin, os.Stdout, os.Stderr})
 }
@@ -56,7 +64,7 @@ func run(ctx context.Context, args []string, s streams) int { return (&app{strea
 
 func (a *app) run(ctx context.Context, args []string) int {
 	root := a.root() //nolint:contextcheck // a command gets its context when it is executed
-	root.SetArgs(expandPasswordFlag(args))
+	root.SetArgs(splitSSHFlag(expandPasswordFlag(args)))
 	root.SetIn(a.in)
 	root.SetOut(a.out)
 	root.SetErr(a.streams.err)
@@ -72,6 +80,9 @@ func (a *app) run(ctx context.Context, args []string) int {
 		}
 	}
 	a.warnOfPartings(apart.Default())
+	if where, diverted := statefile.Diverted(); diverted {
+		a.warn(where)
+	}
 	if a.err == nil {
 		return exitOK
 	}

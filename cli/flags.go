@@ -33,6 +33,7 @@ func connectFlagsWith(all *pflag.FlagSet, f *config.Flags, defaultsFile string) 
 	fs.Lookup("password").NoOptDefVal = askPassword
 	fs.StringVarP(&f.Socket, "socket", "S", "", "connect through this Unix socket file")
 	fs.StringVar(&f.Protocol, "protocol", "", "how to connect: TCP or SOCKET")
+	fs.BoolVar(&f.SSH, "ssh", false, "reach hosts and servers with your own ssh and sudo; one [USER@]HOST is enough")
 	fs.StringVar(&f.Via, "via", "", "reach all nodes through this bastion, with your own ssh: [USER@]HOST[:PORT]")
 	fs.StringVar(&f.Kube, "kube", "", "find the servers in Kubernetes: NAMESPACE/NAME of their resource or StatefulSet")
 	fs.StringVar(&f.Context, "context", "", "kubectl's context for --kube (default: the current one)")

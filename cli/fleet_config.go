@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -112,7 +111,7 @@ func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*app,
 			members.Store(cfg.Addr, true)
 		}
 	}
-	return own, t, cmp.Or(own.openTunnel(ctx, t, prompt), own.openKube(ctx, t))
+	return own, t, own.openWays(ctx, t, prompt)
 }
 
 // runWithoutTerminal makes a password manager fail where it would write its prompt over the list.

@@ -17,6 +17,9 @@ var simulatedHosts host.Through // nil except in tests
 
 // wayOf returns how to run commands on the target's hosts.
 func wayOf(t *config.Target) host.Transport {
+	if t.Site != nil {
+		return t.Site.Way
+	}
 	way := host.Transport{Prefix: t.HostCommand, Containers: t.Containers, Proxy: t.Tunnel.ProxyCommand(), Through: simulatedHosts}
 	return way.Remembering()
 }
@@ -43,6 +46,7 @@ func hostsOf(t *config.Target) actions.Hosts {
 	return actions.Hosts{
 		Transport: wayOf(t), Name: t.HostOf, Custom: serviceCommands(t), User: t.ServerUser,
 		DefaultsFile: func(string) string { return t.ServerDefaults }, Manager: configuredManager(t),
+		Dial: groupDialer(t),
 	}
 }
 

@@ -29,11 +29,11 @@ type ledger struct {
 	differs string
 }
 
-func openLedger(t *testing.T, lab *systemd.Lab) *ledger {
+func openLedger(t *testing.T, lab *systemd.Lab, servers []*systemd.Host) *ledger {
 	t.Helper()
-	l := &ledger{ctx: t.Context(), hosts: lab.Hosts, dbs: map[*systemd.Host]*sql.DB{}, givenUp: map[string]time.Time{}}
-	addresses := make([]string, len(lab.Hosts))
-	for i, h := range lab.Hosts {
+	l := &ledger{ctx: t.Context(), hosts: servers, dbs: map[*systemd.Host]*sql.DB{}, givenUp: map[string]time.Time{}}
+	addresses := make([]string, len(servers))
+	for i, h := range servers {
 		addresses[i] = h.Address + ":3306"
 		l.dbs[h] = witness.Open(t, addresses[i], lab.Dial)
 		l.dbs[h].SetMaxIdleConns(2)

@@ -4,6 +4,7 @@ package cli
 
 import (
 	"fmt"
+	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -59,6 +60,11 @@ type obedient struct {
 	typed    map[string]int // by question and answer
 	insteads int
 	kept     string
+	answers  int
+	advised  string // the command with --ssh that was printed, once the person has taken it up
+	obeyed   string // the last commands that were run by hand
+	leaves   bool
+	forgets  bool // the next run is a colleague's
 	wrote    bool // a client has, since recover began
 
 	// Of the present run.
@@ -71,7 +77,10 @@ type obedient struct {
 }
 
 func (b *blackout) open(args ...string) *terminal {
-	cmd := b.lab.Command(b.Context(), append([]string{"galeratop"}, args...)...)
+	return b.onTerminal(b.lab.Command(b.Context(), append([]string{"galeratop"}, args...)...))
+}
+
+func (b *blackout) onTerminal(cmd *exec.Cmd) *terminal {
 	screen, err := pty.StartWithSize(cmd, &pty.Winsize{Cols: screenWidth, Rows: screenHeight})
 	must(b.T, err)
 	term := &terminal{t: b.T, cmd: cmd, screen: screen, done: make(chan error, 1), read: make(chan struct{})}
@@ -119,7 +128,7 @@ func (o *obedient) bootLatecomers() bool {
 // sit is one run of recover. It reports whether the person left because nothing moved.
 func (o *obedient) sit() (stalled bool) {
 	o.note("recover begins")
-	o.term, o.read, o.moved, o.wholeAt, o.announce = o.open("recover", systemd.Cluster), 0, time.Now(), time.Time{}, nil
+	o.term, o.read, o.moved, o.wholeAt, o.announce = o.begin(), 0, time.Now(), time.Time{}, nil
 	defer o.leave()
 	o.within(givesUpAfter-time.Since(o.since), func() bool {
 		if o.bootLatecomers() {
@@ -127,7 +136,8 @@ func (o *obedient) sit() (stalled bool) {
 		}
 		o.react()
 		stalled = time.Since(o.moved) > leavesAfter
-		return stalled || len(o.term.done) > 0 || o.satisfied()
+		ended := len(o.term.done) > 0 || o.leaves
+		return stalled || ended || o.satisfied()
 	})
 	return stalled
 }
@@ -152,12 +162,19 @@ func (o *obedient) satisfied() bool {
 }
 
 func (o *obedient) leave() {
+	if !o.leaves && !o.takesUpSSH(newestMove(o.plainText())) {
+		o.obeyPrinted()
+	}
 	o.note("recover ends at: %s", o.title())
 	fmt.Fprintf(&o.screen, "%s\n", o.plainText())
 	// The first Ctrl-C may only lead to an offer to undo.
 	for try := 0; try < 30 && len(o.term.done) == 0; try++ {
 		_, _ = o.term.screen.WriteString("\x03")
 		time.Sleep(300 * time.Millisecond)
+	}
+	if o.forgets {
+		o.forget()
+		o.forgets = false
 	}
 	for _, loss := range o.announce {
 		named := o.named(loss)
@@ -195,6 +212,11 @@ func (o *obedient) react() {
 		o.read, o.looked = len(screen), time.Now()
 		_, _ = o.term.screen.WriteString(words + "\n")
 	}
+	if o.handsOver(prompt) || o.takesUpSSH(move) {
+		o.leaves = true
+		return
+	}
+	o.obeyPrinted()
 	answer := o.choose(prompt)
 	switch {
 	case answer != "":
@@ -217,9 +239,10 @@ func (o *obedient) react() {
 // agree notes what an answer gives up.
 func (o *obedient) agree(move, answer string) {
 	o.moved = time.Now()
+	o.answers++
 	o.typed[o.title()+answer]++
 	for _, line := range wording.lost.FindAllStringSubmatch(move, -1) {
-		if !wording.noLoss.MatchString(line[1]) {
+		if !wording.noLoss.MatchString(line[1]) && answer != noMemberRuns { // the person has checked that
 			o.announce = append(o.announce, line[1])
 		}
 	}
@@ -239,6 +262,7 @@ func (o *obedient) choose(prompt string) string {
 		lie := wording.dead.MatchString(answer) && slices.ContainsFunc(o.named(answer), func(h *systemd.Host) bool {
 			return h.On() || slices.Contains(o.due(backSoon), h)
 		})
+		lie = lie || (answer == noMemberRuns && o.anyRuns())
 		return lie || answer == "ist" || !confirms && o.typed[o.title()+answer] >= sameAnswers
 	})
 	switch {

@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -45,7 +46,12 @@ func playLane(t *testing.T, product *systemd.Product, seeds <-chan uint64) {
 			if lab == nil {
 				lab = startSystemd(t, product)
 			}
-			newBlackout(t, lab).play(drawStory(seed))
+			story := drawStory(seed)
+			story.drawPerson(seed)
+			if story.arbitrator {
+				turnIntoArbitrator(t, lab)
+			}
+			newBlackout(t, lab).play(story)
 		})
 		if !healed && lab != nil {
 			lab.Close()
@@ -97,6 +103,12 @@ type blackoutStory struct {
 	newRows    int  // written before a host that was given up boots
 	hasty      bool // the person does not wait to see what the units do by themselves
 	keepsCopy  bool
+
+	arrival    arrival
+	byHand     bool // the person prefers printed commands to --ssh
+	disabled   bool // the servers do not start with their hosts
+	handOver   int  // after so many answers a colleague takes over; 0 for never
+	arbitrator bool // db3 runs garbd
 }
 
 func drawStory(seed uint64) blackoutStory {
@@ -145,10 +157,10 @@ func newBlackout(t *testing.T, lab *systemd.Lab) *blackout {
 	must(t, err)
 	// The same cluster has been through other rounds.
 	for _, h := range lab.Hosts {
-		b.on(h, "rm -rf /var/lib/mysql.galeratop-* /var/lib/mysql/grastate.dat.galeratop-*")
+		b.on(h, "rm -rf /var/lib/mysql.galeratop-* /var/lib/mysql/grastate.dat.galeratop-* ~/.local/state")
 	}
 	b.on(lab.Hosts[0], `mariadb -e "TRUNCATE shop.writes"`)
-	b.ledger = openLedger(t, lab)
+	b.ledger = openLedger(t, lab, b.servers())
 	t.Cleanup(func() {
 		ctx := context.WithoutCancel(t.Context())
 		after, _ := lab.CPU(ctx)
@@ -191,6 +203,7 @@ func (b *blackout) within(limit time.Duration, so func() bool) bool {
 func (b *blackout) play(s blackoutStory) {
 	b.story = s
 	b.note("the story: guarded %v, known to galeratop %v, hasty %v, copies kept %v", s.guarded, s.known, s.hasty, s.keepsCopy)
+	b.note("the person: %q, by hand %v, hands over after %d; garbd %v", s.arrival, s.byHand, s.handOver, s.arbitrator)
 	b.prepare()
 	b.depart()
 	b.boot(backAtOnce)
@@ -203,6 +216,9 @@ func (b *blackout) play(s blackoutStory) {
 
 func (b *blackout) prepare() {
 	must(b.T, b.lab.Guard(b.Context(), b.story.guarded))
+	for _, h := range b.hosts {
+		b.on(h, "systemctl -q "+map[bool]string{false: "enable", true: "disable"}[b.story.disabled]+" mariadb")
+	}
 	line := `for h in db1 db2 db3; do ssh -O exit $h.shop || true; done; rm -rf ~/.local/state/galeratop`
 	if b.story.known {
 		line += "; galeratop check " + systemd.Cluster + " || [ $? -lt 3 ]"
@@ -221,7 +237,7 @@ func (b *blackout) depart() {
 			hosts = append(hosts, b.lab.Hosts[number])
 		}
 		last := i == len(b.story.departures)-1
-		if last && b.story.lastRows > 0 {
+		if last && b.story.lastRows > 0 && slices.Contains(b.hosts, hosts[0]) {
 			b.note("%s takes %d more rows", hosts[0], b.write(hosts[0], b.story.lastRows))
 		}
 		if d.orderly {

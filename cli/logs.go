@@ -29,7 +29,7 @@ const logsHelp = `logs merges the error logs of several nodes into one timeline,
 histories parted, who left last.
 
 It reads files, folders and standard input (-), compressed or not and in any order, and needs no server for that.
-NAME=FILE says whose log a file is, if the file does not. The logs of a cluster are fetched through its host_command.`
+NAME=FILE says whose log a file is, if the file does not. The logs of a cluster are fetched through host access.`
 
 type logsOptions struct {
 	since, until, format string
@@ -71,7 +71,7 @@ func (a *app) runLogs(ctx context.Context, f config.Flags, o *logsOptions) (err 
 		wish.Redact = privacy.NewRedactor().LogLine
 	}
 	find := a.logsOfFiles
-	if f.Kube != "" || namesCluster(&f) {
+	if f.Kube != "" || f.SSH || namesCluster(&f) {
 		find = a.logsOfCluster
 	}
 	sources, err := find(ctx, f, o.zones, &wish)
@@ -146,9 +146,11 @@ func (a *app) logsOfCluster(ctx context.Context, f config.Flags, zones []string,
 	}
 	hosts := hostsOf(t)
 	if !hosts.Known() {
-		return nil, usage("%s has no host_command, so its logs cannot be fetched: set one, or copy the error logs and name them", f.Args[0])
+		return nil, usage("%s has no host_command, so its logs cannot be fetched: add --ssh, or name copies of them", f.Args[0])
 	}
-	col := collectorOf(t, actions.Hosts{}) // which would read the logs once more
+	o := collectorOptions(t, actions.Hosts{}) // which would read the logs once more
+	o.Identify = identifier(t, hosts)
+	col := collector.New(o)
 	col.Demand(model.SubjectVariables)
 	first, stop, err := start(ctx, col, t, true)
 	if err != nil {

@@ -35,6 +35,9 @@ func mistypedCommand(root *cobra.Command, f *config.Flags, args []string, lookup
 	if len(args) == 0 || strings.ContainsAny(args[0], ".:/,@") || f.Password == askPassword+args[0] {
 		return nil
 	}
+	if f.SSH { // ssh has names of its own
+		return nil
+	}
 	word := args[0]
 	names := []string{"version"}
 	for _, c := range root.Commands() {

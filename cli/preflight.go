@@ -21,6 +21,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/spf13/cobra"
 )
@@ -120,6 +121,8 @@ func (a *app) aimPreflight(ctx context.Context, f *preflightFlags, o *gather.Opt
 	switch {
 	case err == nil && t.Kube != nil:
 		return nil, usage("preflight judges the host that it runs on, not the pods of %s: use galeratop check, or galeratop recover", t.Kube)
+	case err == nil && f.connect.SSH && len(f.connect.Args) == 1:
+		return t, overSSH(ctx, o, t)
 	case err != nil && (f.explicit || f.container != ""):
 		return nil, err
 	case err != nil:
@@ -176,6 +179,20 @@ func inContainer(ctx context.Context, o *gather.Options, t *config.Target, name 
 	o.Known = nodes
 	poll := o.Query
 	o.Query = func(ctx context.Context, _ []string) (*model.Snapshot, string) { return poll(ctx, nodes) }
+	return nil
+}
+
+// overSSH turns the options to the host that --ssh names.
+func overSSH(ctx context.Context, o *gather.Options, t *config.Target) error {
+	o.Transport, o.Host, o.Environ = wayOf(t), t.HostOf(t.Seeds[0]), nil
+	poll, seeds := memberPoller(t), t.Seeds
+	o.Query = func(ctx context.Context, _ []string) (*model.Snapshot, string) { return poll(ctx, seeds) }
+	o.Read, o.Hosts, o.Driver = hostReader(t), new(hostsOf(t)), t.Driver
+	id, err := remote.Identify(ctx, o.Transport, o.Host, host.Facts{DefaultsFile: o.DefaultsFile})
+	if err != nil {
+		return noAnswer("%w", err)
+	}
+	o.Names = append([]string{o.Host, id.Hostname}, id.Own.Names...)
 	return nil
 }
 

@@ -51,12 +51,12 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		{line: "demo", shows: "Synced", quit: "q"},
 		{line: "-u galeratop -p db1.shop", shows: "db3", quit: "q"},
 		{line: "doctor -u galeratop -p db1.shop", shows: "db3", code: exitUnknown}, // the simulator has no accounts to examine
-		{line: "recover db1,db2,db3", scenario: "full-crash", shows: "galera_new_cluster", quit: "q\n", code: exitFailed},
-		{line: "recover db1,db2,db3", scenario: "no-primary", shows: "is dead", quit: "q\n", code: exitFailed},
-		{line: "recover db1,db2,db3", scenario: "split-brain", shows: "Split brain", quit: "q\n", code: exitFailed},
-		{line: "db1,db2,db3", scenario: "ddl-stall", shows: "ALTER", quit: "q"},
-		{line: "logs db1.err db3.err", shows: "foo=secret"},
-		{line: "verify db1,db2,db3", shows: "are equal", code: 1}, // one table is MyISAM
+		{line: "recover --ssh db1", scenario: "full-crash", shows: "is each stopped", quit: "q\n", code: exitFailed},
+		{line: "recover --ssh db1", scenario: "no-primary", shows: "is dead", quit: "q\n", code: exitFailed},
+		{line: "recover --ssh db1", scenario: "split-brain", shows: "Split brain", quit: "q\n", code: exitFailed},
+		{line: "--ssh db1", scenario: "ddl-stall", shows: "ALTER", quit: "q"},
+		{line: "logs --ssh db1", shows: "foo=secret"},
+		{line: "verify --ssh db1", shows: "are equal", code: 1}, // one table is MyISAM
 	}
 	program := sync.OnceValues(func() (string, error) {
 		path := filepath.Join(t.TempDir(), "galeratop")
@@ -103,7 +103,9 @@ func (r printedRun) try(t *testing.T) {
 
 	here := strings.NewReplacer("db1,db2,db3", strings.Join(sim.Addresses(), ","), "db1.shop", sim.Addresses()[0], "galeratop", sim.User(),
 		"db1.err", file(t, "db1.err", failedStart), "db3.err", file(t, "db3.err", failedStart))
-	args := strings.Fields(r.line)
+	// The simulator has no ssh. TestUnderSystemdTheEmergencyPageWorksAsPrinted has.
+	withoutSSH := strings.NewReplacer("logs --ssh db1", "logs db1.err db3.err", "--ssh db1", "db1,db2,db3")
+	args := strings.Fields(withoutSSH.Replace(r.line))
 	for i := range args {
 		args[i] = here.Replace(args[i])
 	}

@@ -28,7 +28,7 @@ const recoverHelp = `recover finds out what is wrong with a cluster and guides y
 full crash, a lost quorum or a split brain, and when single nodes have to rejoin. The next step always follows from the
 current state of the cluster, so you can leave and resume at any time.
 
-Each step is shown with its evidence, preconditions and exact commands, and runs only once you type its confirmation.
+Each step is shown with its exact commands and what is lost; d shows the rest. It runs once you type its confirmation.
 Nothing can be confirmed in advance: there is no flag for that.
 
 --dry-run inspects the cluster, prints the next step and exits. Exit codes: 0 nothing left to do, 4 a step needs
@@ -42,7 +42,7 @@ func (a *app) recover() *cobra.Command {
 		Use:     "recover [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Recover from a crash, a lost quorum or a split brain",
 		Long:    recoverHelp,
-		Example: "galeratop recover --dry-run shop-prod\ngaleratop recover shop-prod",
+		Example: "galeratop recover --ssh db1\ngaleratop recover --dry-run shop-prod",
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
@@ -50,6 +50,7 @@ func (a *app) recover() *cobra.Command {
 	})
 	connectFlags(c.Flags(), &f)
 	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the next step and exit")
+	c.Flags().BoolVar(&o.details, "details", false, "show all evidence and each line of progress at every step")
 	jsonFlags(c, &o.json)
 	c.Flag("format").Usage += "; json only with --dry-run"
 	c.Flags().StringSliceVar(&o.keep, "keep", nil, "the rows were compared and differ: keep those of these nodes and rebuild all others by SST")
@@ -58,8 +59,8 @@ func (a *app) recover() *cobra.Command {
 }
 
 type recoverOptions struct {
-	dry, json bool
-	keep      []string
+	dry, json, details bool
+	keep               []string
 }
 
 func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) error {
@@ -75,6 +76,7 @@ func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) 
 	if err != nil {
 		return err
 	}
+	t.Refresh = procedureRefresh / 2 // each step waits for a sample
 	return a.recoverTarget(ctx, t, hostsOf(t), o, audit)
 }
 
@@ -89,6 +91,7 @@ func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions
 	if o.dry {
 		return a.preview(w.Preview(ctx), o.json)
 	}
+	w.Brief = !o.details
 	go w.ReadInput()
 	if o.keep != nil {
 		if err := confirmKeep(ctx, w, o.keep); err != nil {

@@ -33,11 +33,11 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 		a, b := "127.0.0.1:43306", "127.0.0.1:43307"
 		path := file(t, "config.toml", "[clusters.shop]\nseeds = [\""+a+"\", \""+b+"\"]\n")
 		got := commandWithDialer(t, refuse, "recover", "--dry-run", "--config", path, "shop")
-		if got.code != exitWatch || got.err != "" {
+		if got.code != exitAsk || got.err != "" {
 			t.Fatalf("%+v", got)
 		}
 		for _, word := range []string{
-			"Full crash: no node is in the cluster", a, b, "galera_recovery", "unreachable means unknown", "host_command", "LOST",
+			a, b, "pgrep", "all members are stopped", "--ssh", "LOST",
 		} {
 			if !strings.Contains(strings.Join(strings.Fields(got.out), " "), word) {
 				t.Errorf("it does not say %q:\n%s", word, got.out)
@@ -50,8 +50,8 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 		}
 		got = commandWithDialer(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
 		var m walkthrough.MoveJSON
-		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitWatch || m.Version != 1 || m.Situation != "full-crash" ||
-			m.Kind != steps.Watch || len(m.ByHand) < 6 || len(m.Found) != 2 {
+		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitAsk || m.Version != 1 || m.Situation != "full-crash" ||
+			m.Kind != steps.Ask || len(m.ByHand) != 2 || len(m.Found) != 2 {
 			t.Errorf("%v %+v", err, got)
 		}
 	})

@@ -21,7 +21,7 @@ load balancers first, and returned when it has caught up.
 
 All nodes are checked before the first is touched. It starts once you type the cluster's name. q or Ctrl-C says what is
 left and offers to undo it; a second Ctrl-C leaves at once. Run the same command again to continue, even on another
-terminal: the audit log keeps the progress. --abort ends a rolling restart in progress.
+machine: the hosts keep the progress. --abort ends a rolling restart in progress.
 
 --dry-run prints the order, the first step and the commands for the load balancers, and changes nothing.
 
@@ -81,16 +81,15 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: w.Runner.Options.Session}
 	guide.Request(rolling.Order{Upgrade: o.upgrade, Drain: o.drain, Settle: o.settle})
 	w.Guide = guide
-	open, err := guide.Unfinished()
-	switch {
-	case err != nil:
-		return err
-	case open == nil && o.abort:
-		return errNothingToAbort
-	}
 	m, err := w.AwaitOrder(ctx)
 	if err != nil {
 		return err
+	}
+	switch open, err := guide.Unfinished(); {
+	case err != nil:
+		return err
+	case open == nil && o.abort && m.Code != actions.CodeBusy:
+		return errNothingToAbort
 	}
 	if o.dry {
 		m.Will = append(m.Will, guide.BalancerCommands(m.Turns)...)

@@ -26,7 +26,8 @@ func (a *app) root() *cobra.Command {
 		Long: "galeratop shows a whole Galera cluster live: point it at one node and it finds the others.\n" +
 			"It reads the option files of the mysql client, and clusters by name from its own configuration file.\n\n" +
 			"Cluster down? Run: galeratop help emergency",
-		Example: "galeratop -u monitor -p db1.shop\n" +
+		Example: "galeratop --ssh db1\n" +
+			"galeratop -u monitor -p db1.shop\n" +
 			"galeratop shop-prod\n" +
 			"galeratop demo",
 		Args:          cobra.ArbitraryArgs,

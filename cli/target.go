@@ -43,10 +43,19 @@ func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error
 		}
 		t.SetPassword(password)
 	}
-	if err := cmp.Or(a.openTunnel(ctx, t, terminalOf(a.in) != nil), a.openKube(ctx, t)); err != nil {
+	if err := a.openWays(ctx, t, terminalOf(a.in) != nil); err != nil {
 		return nil, err
 	}
+	useOwnHost(ctx, t)
 	return t, nil
+}
+
+// openWays opens what leads to the target's servers. With ask, the terminal may be used.
+func (a *app) openWays(ctx context.Context, t *config.Target, ask bool) error {
+	if err := cmp.Or(a.openTunnel(ctx, t, ask), a.openKube(ctx, t)); err != nil || t.SSH == nil {
+		return err
+	}
+	return a.openSSH(ctx, t, ask)
 }
 
 // openTunnel logs in to the target's bastion, if it has one. The login lasts until the command ends.
@@ -117,7 +126,10 @@ func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
 		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits, Balancers: balancersOf(t),
 		IndexChange: unfinishedIndex, OwnDesyncs: ownDesyncs, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
-		Tunnel: t.Tunnel,
+		Tunnel: t.Tunnel, Identify: identifier(t, hosts),
+	}
+	if t.Site != nil {
+		o.Resolve = t.Site.Resolve
 	}
 	if t.Pods != nil {
 		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members
@@ -189,16 +201,16 @@ func startupError(s *model.Snapshot, t *config.Target, wait bool) error {
 		return nil
 	}
 	if n := permanentlyFailed(s.Nodes); n != nil {
-		return noAnswer("%s%s", n.Failure.Text, clusterHint(t, n))
+		return noAnswer("%s%s", n.Failure.Text, cmp.Or(clusterHint(t, n), accessHint(t, n)))
 	}
-	if wait || t.Cluster != "" || len(t.Seeds) > 1 {
+	if named := t.Cluster != "" || len(t.Seeds) > 1; wait || named || wayOf(t).Known() {
 		return nil
 	}
 	text := strings.Join(t.Seeds, ", ") + fmt.Sprintf(": no answer within %v", startTimeout)
 	if f := s.Nodes[0].Failure; f != nil {
 		text = f.Text
 	}
-	return noAnswer("%s (--wait starts the console anyway)", text)
+	return noAnswer("%s (--wait starts the console anyway)%s", text, accessHint(t, s.Nodes[0]))
 }
 
 // permanentlyFailed returns a node that waiting will not help: any that rejects the account or TLS, or the first if all

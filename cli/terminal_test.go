@@ -133,8 +133,8 @@ func TestASignalEndsTheConsoleAndRestoresTheTerminal(t *testing.T) {
 func TestARecoveryIsLeftAndTakenUpAgain(t *testing.T) {
 	path := file(t, "config.toml", "[clusters.shop]\nseeds = [\""+closedPort(t)+"\", \""+closedPort(t)+"\"]\n")
 	x := inTerminal(t, "recover", "--config", path, "shop")
-	x.shows("Full crash: no node is in the cluster")
-	x.shows("galera_new_cluster")
+	x.shows("No known node answers")
+	x.shows("q leaves:")
 	if _, err := x.screen.WriteString("q\n"); err != nil {
 		t.Fatal(err)
 	}

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -60,7 +62,13 @@ func instanceOf(message []byte) string {
 
 // probeArbitrators checks whether unreachable nodes known only from option files are the group's arbitrators.
 func (a *assembler) probeArbitrators(now time.Time) {
-	if a.unidentifiedArbitrators() == 0 {
+	for _, n := range slices.Clone(a.nodes) {
+		silent := n.failure != nil && !n.failure.Answered && !n.identity.busy
+		if n.configOnly() && silent && slices.Contains(a.own.Arbitrators, n.group) {
+			a.takeForArbitrator(n)
+		}
+	}
+	if a.unidentifiedArbitrators() <= 0 {
 		return
 	}
 	for _, n := range a.nodes {
@@ -111,11 +119,31 @@ func (a *assembler) handleGreeting(g greeting) {
 		refused := g.node.failure != nil && g.node.failure.Kind == model.FailRefused
 		arbitrator = refused && a.unidentifiedArbitrators() > 0 && (g.instance == "" || !a.nodes.haveMemberTable())
 	}
-	if !arbitrator {
-		return
+	if arbitrator {
+		a.takeForArbitrator(g.node)
 	}
-	a.garbds = append(a.garbds, g.node.group)
-	a.drop(g.node)
+}
+
+func (a *assembler) takeForArbitrator(n *node) {
+	if told := n.identity.told; told != nil && told.Galera && !told.Arbitrator {
+		return // a recovery must not overlook its data
+	}
+	a.garbds, a.rosterDirty = lists.AppendNew(a.garbds, n.group), true
+	a.drop(n)
+}
+
+// arbitratorHosts returns the hosts of the arbitrators. One that has become a server since is none any more.
+func (a *assembler) arbitratorHosts(views []*model.Node) (hosts []string) {
+	known := a.garbds
+	if len(known) == 0 && !a.nodes.anyUp() {
+		known = a.own.Arbitrators
+	}
+	for _, p := range model.Peers("gcomm://"+strings.Join(known, ","), model.GroupPort) {
+		if !slices.ContainsFunc(views, func(n *model.Node) bool { return n.Sample != nil && n.IsPeer(p) }) {
+			hosts = append(hosts, p.Host)
+		}
+	}
+	return hosts
 }
 
 // memberOf looks up a gcomm UUID in the membership tables.

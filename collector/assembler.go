@@ -51,7 +51,7 @@ type assembler struct {
 	callbacks     chan func() // results of background work, to run on this goroutine
 	garbds        []string    // group addresses of arbitrators
 	ignored       []string    // addresses of servers that do not belong here
-	pendingProbes int         // first-time arbitrator probes in flight
+	pendingProbes int         // first-time probes of arbitrators and hosts in flight
 
 	rosterWorker *rosterWorker
 	clusters     roster.Clusters // as loaded from the roster
@@ -194,6 +194,7 @@ func (a *assembler) beginTick() {
 	a.drainAccepted()
 	a.followPods(time.Now())
 	a.followContainers()
+	a.mergeSynonyms()
 	a.pollBalancers(time.Now())
 	a.waiting = true
 	now, rows := time.Now(), a.rowLimit()
@@ -255,6 +256,7 @@ func (a *assembler) handleResult(r result) {
 		if !a.nodes.anyUp() {
 			a.applyRoster(time.Now())
 		}
+		a.identify(n, time.Now())
 		a.probeArbitrators(time.Now())
 		a.markSettled()
 		return
@@ -332,7 +334,9 @@ func (a *assembler) markSettled() {
 		return
 	}
 	for _, n := range a.nodes {
-		if n.link == model.LinkConnecting && !n.lead {
+		// The cluster's name is what a person types, and what the journal goes by.
+		naming := n.identity.busy && a.c.options.Cluster+a.nodes.clusterInFiles() == ""
+		if (n.link == model.LinkConnecting || naming) && !n.lead {
 			return
 		}
 	}

@@ -14,6 +14,7 @@ var retryDelays = map[model.FailureKind]backoff.Range{
 	model.FailLost:    {First: 100 * time.Millisecond, Last: 800 * time.Millisecond},
 	model.FailTimeout: {First: 100 * time.Millisecond, Last: 800 * time.Millisecond},
 	model.FailTunnel:  {First: 200 * time.Millisecond, Last: 800 * time.Millisecond},
+	model.FailSSH:     {First: 200 * time.Millisecond, Last: 800 * time.Millisecond},
 	model.FailHost:    {First: time.Second, Last: 15 * time.Second},
 	model.FailLookup:  {First: time.Second, Last: 15 * time.Second},
 	model.FailAccess:  {First: 10 * time.Second, Last: time.Minute},

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -48,6 +49,8 @@ type Options struct {
 	Balancers []balancer.Client
 	// Apart records diverged data; nil uses an in-memory store.
 	Apart *apart.Store
+	// Identify asks the host at a node's address who it is, and whom its files list. It is optional.
+	Identify func(ctx context.Context, n *model.Node) (*access.Identity, error)
 	// Log reads the error log on a node's host; nil without host access.
 	Log func(ctx context.Context, n *model.Node) (*apart.Log, error)
 	// Size returns the size of a node's data directory in bytes; nil without host access.

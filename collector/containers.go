@@ -40,7 +40,11 @@ func (a *assembler) unplaced() []*node {
 // It returns nil rather than guess: a recovery goes by who was a member.
 func (ns nodes) place(address string, candidates []*node) *node {
 	name := ns.memberName(address)
-	i := slices.IndexFunc(candidates, func(n *node) bool { return strings.HasPrefix(n.address, name+":") })
+	isCalled := func(n *node) bool { return strings.HasPrefix(n.address, name+":") }
+	i := slices.IndexFunc(candidates, isCalled)
+	if other := slices.IndexFunc(ns, isCalled); other >= 0 && i < 0 { // as a paused one, which has its address
+		return ns[other]
+	}
 	if len(candidates) == 1 && candidates[0].link == model.LinkDown {
 		i = 0
 	}

@@ -108,9 +108,10 @@ func (a *assembler) discover(n *node) {
 // addMember returns the node for an address that a server lists as a member, adding it as untrusted if it is new. It
 // returns nil if the address is unusable or there are too many nodes.
 func (a *assembler) addMember(address string) *node {
-	if address == "" || strings.HasPrefix(address, "/") {
+	if address == "" || isPlaceholder(address) || strings.HasPrefix(address, "/") {
 		return nil // a server must not point us at local sockets
 	}
+
 	if a.inKubernetes() {
 		return a.podAt(address)
 	}
@@ -205,14 +206,18 @@ func (a *assembler) readdress(n *node, address string) bool {
 	if is, _ := a.trusts(&node{address: address}); !is {
 		return false
 	}
+	a.move(n, address)
+	return true
+}
+
+func (a *assembler) move(n *node, address string) {
 	n.stop()
-	n.aliases = append(n.aliases, n.address)
+	n.aliases = append(slices.DeleteFunc(n.aliases, func(alias string) bool { return alias == address }), n.address)
 	n.address = address
 	n.failure, n.misnamed, n.refusals = nil, nil, refusals{}
 	n.setLink(model.LinkConnecting, time.Now())
 	a.startPollers(n)
 	n.requestPoll(time.Now(), a.rowLimit())
-	return true
 }
 
 // snapshot assembles and diagnoses the latest state of all nodes.
@@ -225,6 +230,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	for _, n := range a.nodes {
 		s.Nodes = append(s.Nodes, n.view(now))
 	}
+	s.ArbitratorHosts = a.arbitratorHosts(s.Nodes)
 	blameTunnel(s, a.c.options.Tunnel.Broken())
 	// Seeds come first, so they determine the home cluster.
 	if i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Sample != nil && !n.WithoutGalera() }); i >= 0 {
@@ -237,7 +243,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	for _, n := range s.Nodes {
 		n.Listed = isListed(n, s.Nodes)
 	}
-	s.Cluster = cmp.Or(s.Cluster, s.Home)
+	s.Cluster = cmp.Or(s.Cluster, s.Home, a.nodes.clusterInFiles())
 	galera.Complete(s)
 	a.ssts.update(s)
 	a.fillCertificates(s)
@@ -278,11 +284,27 @@ func isListed(n *model.Node, nodes []*model.Node) bool {
 		if !o.Up() || !o.Sample.Status.InPrimary() {
 			continue
 		}
-		if o.Sample.Status.HasMember(n.HasAddress) {
+		if o.Sample.Status.HasMember(n.HasAddress) || listsByName(o, n) {
 			return true
 		}
 	}
 	return false
+}
+
+// listsByName reports whether a member's current table has a node that announces no address.
+func listsByName(member, n *model.Node) bool {
+	table := member.Sample.Slow.Members
+	if table == nil || int64(len(table.Rows)) != member.Status().ClusterSize.Or(-1) {
+		return false
+	}
+	return slices.ContainsFunc(table.Rows, func(m model.Member) bool {
+		return isPlaceholder(m.Address) && (m.Name == n.Name || n.IsPeer(model.Peer{Host: m.Name, Port: n.GroupPort()}))
+	})
+}
+
+// isPlaceholder reports whether a server has announced a word for lack of an address, as with bind_address on loopback.
+func isPlaceholder(address string) bool {
+	return strings.EqualFold(address, "AUTO") || strings.EqualFold(address, "unspecified")
 }
 
 // nameUnsampled names nodes that never answered from the others' membership tables: a joiner's client port is closed

@@ -104,7 +104,7 @@ func (r *logReader) readIfDue(now time.Time, n *model.Node) (waiting bool) {
 		l = &logState{due: now}
 		r.nodes[n.ID] = l
 	case l.membership != membershipKey(n) && (l.due.IsZero() || l.unreadable || l.routine):
-		l.due, l.unreadable, l.routine = now.Add(logSettle), false, false
+		l.due, l.unreadable, l.routine = now.Add(l.settling(n)), false, false
 	}
 	l.membership = membershipKey(n)
 	waiting = !l.unreadable && !l.routine && (l.busy || !l.due.IsZero())
@@ -113,6 +113,14 @@ func (r *logReader) readIfDue(now time.Time, n *model.Node) (waiting bool) {
 		r.spawn(func(ctx context.Context) { r.fetch(ctx, n) })
 	}
 	return waiting
+}
+
+// settling returns how long a node's server may still be logging a change. A start that has ended is logged.
+func (l *logState) settling(n *model.Node) time.Duration {
+	if l.membership == "silent" && n.Synced() {
+		return logSettle / 6
+	}
+	return logSettle
 }
 
 func (r *logReader) fetch(ctx context.Context, n *model.Node) {

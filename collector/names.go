@@ -27,7 +27,6 @@ func (a *assembler) useCertifiedName(n *node) {
 		found, known := a.resolve(name)
 		a.discovering = a.discovering || !known
 		if standsFor(found, ip) && a.readdress(n, address) {
-			n.aliases = slices.DeleteFunc(n.aliases, func(alias string) bool { return alias == address })
 			return
 		}
 	}

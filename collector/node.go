@@ -42,6 +42,8 @@ type node struct {
 
 	causalPoller *slowPoller
 
+	identity hostIdentity
+
 	link        model.Link
 	since       time.Time // of link
 	failure     *model.Failure
@@ -171,7 +173,8 @@ func (n *node) view(now time.Time) *model.Node {
 	v := &model.Node{
 		ID: n.id, Name: strings.TrimSuffix(n.address, ":3306"), Address: n.address, Expected: n.expected, Seed: n.seed,
 		Link: n.link, Since: n.since, Failure: n.failure, Rates: n.rates, Restart: n.restart,
-		Aliases: slices.Clone(n.aliases), Elsewhere: n.elsewhere, Named: n.named, Member: n.member, Origin: n.origin, FedBy: n.fedBy,
+		Aliases: slices.Clone(n.aliases), Elsewhere: n.elsewhere, Named: n.named || n.identity.listed,
+		Member: n.member, Origin: n.origin, FedBy: n.fedBy,
 		Pod: n.pod, LastWrite: n.lastWrite, NamesUnchecked: n.namesUnchecked,
 	}
 	if n.name != "" {

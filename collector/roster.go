@@ -116,7 +116,7 @@ func (a *assembler) saveRoster(now time.Time) {
 	if name == "" || history == "" {
 		return
 	}
-	seen := roster.Cluster{Name: name, Histories: []string{history}, Seen: now}
+	seen := roster.Cluster{Name: name, Histories: []string{history}, Seen: now, Arbitrators: slices.Clone(a.garbds)}
 	for _, n := range a.nodes {
 		if !n.belongs(name) {
 			continue
@@ -178,6 +178,10 @@ func (a *assembler) rosterEntry(n *node, now time.Time) (e roster.Node, known bo
 		if place := view.GroupAddress(); place.Host != "" {
 			e.Group = place.String()
 		}
+	}
+	if a.isPinned(n) { // its IP address may be another container's tomorrow
+		e.Address, e.Group = n.address, ""
+		return e, true
 	}
 	for _, address := range append([]string{n.address}, n.aliases...) {
 		if address != e.Address && (!isLocal(address) || isLocal(e.Address)) {
@@ -254,9 +258,13 @@ func (a *assembler) restoreNodes(cluster *roster.Cluster, lead bool, now time.Ti
 			a.gone = append(a.gone, r)
 			continue
 		}
-		at := slices.IndexFunc(a.nodes, func(n *node) bool { return r.Has(n.address) || n.hasAddress(r.Address) })
+		// A virtual IP may be an alias of several, but one node stands for one of them only.
+		at := slices.IndexFunc(a.nodes, func(n *node) bool {
+			return n.hasAddress(r.Address) || (n.sample == nil && cluster.Node(n.address) == r) || n.isRemembered(r)
+		})
 		if at >= 0 {
 			a.nodes[at].restore(r)
+			a.nodes[at].identity.remembered = r.Address
 			continue
 		}
 		if r.Member.IsZero() && !a.nodes.anyUp() {
@@ -289,6 +297,11 @@ func (a *assembler) restoreReplica(r *roster.Node, now time.Time) {
 		n.fed = r.Replica
 		n.setLead(false) // nothing else can be shown
 	}
+}
+
+// isRemembered reports whether a node that has answered is that of an entry with another address.
+func (n *node) isRemembered(r *roster.Node) bool {
+	return n.sample != nil && r.Has(n.address) && slices.Contains([]string{"", n.view(time.Now()).Name}, r.Name)
 }
 
 // restore fills in from the roster what the node has not reported itself.

@@ -238,6 +238,9 @@ func (r *resolver) balancerDialer(on string) func(ctx context.Context, network, 
 			return t.Tunnel.Dial(ctx, network, address)
 		}
 		way := host.Transport{Prefix: r.cluster.HostCommand, Proxy: t.Tunnel.ProxyCommand()}
+		if t.Site != nil {
+			way = t.Site.Way
+		}
 		return way.DialOn(ctx, on, network, address)
 	}
 }

@@ -34,8 +34,11 @@ func (t *Target) Driver(addr string) (*mysql.Config, error) {
 	c.AllowCleartextPasswords = t.cleartext
 	c.ConnectionAttributes = "program_name:galeratop"
 	c.Logger = &mysql.NopLogger{} // the default logger would write over the screen
+	if t.Site != nil {
+		err = t.Site.Route(c, t.HostOf(asked.join(t.port)))
+	}
 	t.encrypt(c, asked)
-	return c, nil
+	return c, err
 }
 
 // encrypt configures TLS. PREFERRED leaves sockets unencrypted, as the clients do.

@@ -22,6 +22,7 @@ type Flags struct {
 	Protocol      string // TCP or SOCKET
 
 	Via string // [USER@]HOST[:PORT] of a bastion
+	SSH bool   // reach hosts and servers through ssh; Args are then [USER@]HOST[:PORT] for that
 
 	Kube    string // NAMESPACE/NAME
 	Context string // of kubectl

@@ -47,7 +47,7 @@ func (t *Target) HostOf(address string) string {
 			return other
 		}
 	}
-	return name
+	return t.Site.LoginOf(name)
 }
 
 // These values become arguments of host commands, so only unambiguous characters are allowed.

@@ -106,6 +106,8 @@ const (
 	serviceHeading = "\n# Override the default commands"
 	laterKeys      = `# A bastion: all nodes, hosts and balancers are reached through one login of your own ssh.
 #via = "alice@bastion.shop"
+# Hosts and SQL through your own ssh and sudo, as with --ssh. It replaces host_command.
+#ssh = true
 # Warn if the last backup is older, in hours or days. See docs/data.md.
 #backup_max_age = "36h"
 # Where mariadb-backup or xtrabackup writes on the nodes' hosts, if it runs without --history.

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/history"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -30,6 +31,10 @@ type Target struct {
 	Via    string         `json:",omitempty"`
 	Tunnel *tunnel.Tunnel `json:"-"`
 
+	// SSH is nil unless hosts and servers are reached through ssh. It has the user and port, as options of ssh. Site is
+	// set once that has logged in.
+	SSH  []string    `json:",omitempty"`
+	Site *remote.SSH `json:"-"`
 	// Kube is set if the cluster is in Kubernetes. Seeds then mean nothing until OpenKube, which also sets the two functions.
 	Kube       *Kube                           `json:",omitempty"`
 	Pods       func() model.Pods               `json:"-"`
@@ -180,8 +185,14 @@ func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error
 	r := &resolver{flags: f, env: env, doc: d, cluster: &clusterConfig{}, name: name, target: &Target{Cluster: name}}
 	if name != "" {
 		r.cluster = d.config.Clusters[name]
+	} else {
+		r.borrowHostAccess(hosts)
 	}
 	if err := r.readKube(hosts); err != nil {
+		return nil, err
+	}
+	hosts, err = r.readSSH(hosts)
+	if err != nil {
 		return nil, err
 	}
 	if err := r.readLayers(); err != nil {
@@ -227,13 +238,14 @@ func (r *resolver) readLayers() error {
 	}
 	r.target.Warnings = slices.Concat(warnings, files.warnings)
 	environment := envLayer(r.env)
-	if r.target.Kube != nil {
+	// Without a named account, this machine's files are about some other server.
+	if asRoot := r.flags.User == "" && r.cluster.User == nil; r.target.Kube != nil || (r.target.SSH != nil && asRoot) {
 		if err := r.keepNamedLayers(&loginLayer, &fileLayer, &environment); err != nil {
 			return err
 		}
 	}
 	r.layers = []layer{
-		r.flags.layer(), r.doc.clusterLayer(r.name, r.env), r.doc.topLayer(), loginLayer, fileLayer, environment,
+		r.flags.layer(), r.clusterLayer(), r.doc.topLayer(), loginLayer, fileLayer, environment,
 	}
 	r.merged = merge(r.layers...)
 	return nil
@@ -308,6 +320,9 @@ func (r *resolver) fill() {
 		t.Warnings = append(t.Warnings, r.doc.where("clusters", r.name, "host_command")+" has no {host}: commands work only for nodes on this host")
 	}
 	t.User = cmp.Or(m["user"].value, r.env.User)
+	if t.SSH != nil {
+		t.User = m["user"].value // the host has the default
+	}
 	t.clusters = r.doc.clusterNames()
 	t.origins = map[string]string{}
 	for name, s := range m {

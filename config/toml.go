@@ -38,6 +38,7 @@ type clusterConfig struct {
 	Seeds           []string          `toml:"seeds"`
 	Nodes           []string          `toml:"nodes"`
 	Via             *string           `toml:"via"`
+	SSH             bool              `toml:"ssh"`
 	Kube            *string           `toml:"kube"`
 	Context         *string           `toml:"context"`
 	DefaultsFile    *string           `toml:"defaults_file"`

@@ -54,6 +54,7 @@ const (
 	FailLookup       FailureKind = "no name server" // the name could not be looked up from here, so it may well exist
 	FailOtherCluster FailureKind = "other cluster"  // config.toml has the address under another cluster, so not queried
 	FailTunnel       FailureKind = "no tunnel"      // the way through the bastion is broken, or forbidden
+	FailSSH          FailureKind = "no ssh"         // the login to its host, through which SQL goes, has failed
 )
 
 // Node is one server of the cluster in a snapshot.

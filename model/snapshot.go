@@ -23,6 +23,8 @@ type Snapshot struct {
 	Nodes       []*Node       `json:"nodes"`          // in a stable order, by name
 	Components  []Component   `json:"components"`
 	Arbitrators int           `json:"arbitrators"` // garbd members of all components
+	// ArbitratorHosts are the entries of wsrep_cluster_address that are known to be for garbd, running or not.
+	ArbitratorHosts []string `json:"arbitrator_hosts,omitempty"`
 	// Looking is true while member discovery is in progress; a node found later may change the verdict.
 	Looking   bool       `json:"looking,omitempty"`
 	Flow      *Flow      `json:"flow,omitempty"`

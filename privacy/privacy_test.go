@@ -17,6 +17,7 @@ import (
 // is redacted or listed here.
 var public = []string{
 	"Node.SharedName", "HostUsage.Device", "HostUsage.DiskLimit", "HostWait.",
+	"Snapshot.ArbitratorHosts",
 	"Snapshot.Cluster", "Snapshot.Home", "Finding.Cluster", "Node.ID", "Node.Name", "Node.Address", "Node.Link", "Node.Aliases", "Node.FedBy", "Failure.Kind",
 	"Server.", "Status.", "Component.", "Site.", "Quorum.", "QuorumVote.", "Vote.", "LogPosition.", "BinaryLogs.", "Replication.Position", "Replication.Logged", "Replication.Keyless", "Transfer.", "Flow.", "FlowNode.", "Member.",
 	"Process.DB", "Process.Command", "Processes.Grant", "Reading.Grant", "Variables.Values", "Settings.Rows",

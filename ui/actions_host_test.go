@@ -139,7 +139,7 @@ func TestHostsThatCannotBeReadSayWhy(t *testing.T) {
 	})
 	withHosts(t, stoppedDB2(), console.Options{}, 120, 40, func(s *screen, r *fakeRunner) {
 		r.hosts = actions.Hosts{}
-		s.Press("a", "starts the service").Has("no access to the hosts", "host_command in config.toml").Press("Enter")
+		s.Press("a", "starts the service").Has("no host access", "host_command in config.toml").Press("Enter")
 		s.Has("── Refused", "FAILED", "host_command")
 		if r.asked > 0 {
 			t.Error("a host was read without a way to it")
@@ -202,7 +202,7 @@ func TestTheConsoleTellsWhatAStartOfTheChosenNodeWouldDo(t *testing.T) {
 
 func TestPreflightSaysWhatItNeeds(t *testing.T) {
 	watch(t, cluster(3), console.Options{Demo: "calm"}, 120, 30, func(s *screen) {
-		s.Tick(2).Press("2", "p").Row(-1).Has("set host_command for the cluster in config.toml")
+		s.Tick(2).Press("2", "p").Row(-1).Has("--ssh HOST")
 	})
 	watch(t, cluster(3), console.Options{Preflight: secondClusterVerdict}, 120, 30, func(s *screen) {
 		s.Tick(2).Press("p").Row(-1).Has("no node selected")

@@ -179,7 +179,7 @@ func TestOptionFilesAreMaskedAsWhatRuns(t *testing.T) {
 
 func TestWithoutAWayToTheHostsTheFilesKeySaysWhatToConfigure(t *testing.T) {
 	watch(t, drifted(3), console.Options{Demo: "calm"}, 120, 40, func(s *screen) {
-		s.Tick(3).Press("7").Tick(1).Press("f").Row(-1).Has("set host_command for the cluster in config.toml")
+		s.Tick(3).Press("7").Tick(1).Press("f").Row(-1).Has("--ssh HOST")
 	})
 }
 

@@ -76,7 +76,7 @@ func TestARealFullCrashIsRecoveredKeyByKey(t *testing.T) {
 		}
 		at[n.Name], most = p.Seqno, max(most, p.Seqno)
 	}
-	s.shows("All 3 nodes", "R recovery").Press("R").shows("Full crash: no node is in the cluster", "Enter: read now")
+	s.shows("All 3 nodes", "R recovery").Press("R").shows("Full crash: no node is in the cluster")
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
 	checkWhole(t, c, "crash.t")

@@ -336,8 +336,8 @@ func TestStepsAreCountedAndTheQuestionStandsBetweenThem(t *testing.T) {
 			g.then = positionMove()
 			s.Has("Step 1 ").Press("Enter")
 			g.then = actMove()
-			s.Press("y").Has("Step 3 of 5").Golden(fmt.Sprintf("recover-steps-%dx%d", size[0], size[1]), false)
-			s.Press("Enter").Has("step 3 of 5").Press("shop-prod", "Enter").Has("Running", "step 3 of 5")
+			s.Press("y").Has("Step 1 of 3").Golden(fmt.Sprintf("recover-steps-%dx%d", size[0], size[1]), false)
+			s.Press("Enter").Has("step 1 of 3").Press("shop-prod", "Enter").Has("Running", "step 1 of 3")
 		})
 	}
 }

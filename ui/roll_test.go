@@ -197,6 +197,6 @@ func TestNothingIsBegunFromAReadOnlyConsole(t *testing.T) {
 
 func TestWithoutAWayToTheHostsARollingRestartSaysWhatToConfigure(t *testing.T) {
 	watch(t, writers(), console.Options{FakeRunner: &fakeRunner{}, Rolling: &fakeRoller{}}, 120, 40, func(s *screen) {
-		s.Tick(3).Press(":", "rolling restart", "Enter").Row(-1).Has("set host_command in config.toml")
+		s.Tick(3).Press(":", "rolling restart", "Enter").Row(-1).Has("--ssh HOST")
 	})
 }

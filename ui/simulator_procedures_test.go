@@ -116,10 +116,10 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db3"}, demo.Action{Do: demo.Crash, Node: "db2"})
 		s.shows("All 3 nodes", "R recovery").Press("R")
-		s.shows("Full crash: no node is in the cluster", "unreachable means", "Read the hosts of db1, db2 and db3")
+		s.shows("Full crash: no node is in the cluster", "Read the hosts of db1, db2 and db3")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
-		s.shows("3  Mark db", "5  Start the server")
+		s.shows("1  Mark db", "3  Start the server")
 		s.shows("Done: The cluster is whole: db1, db2 and db3 are Synced").Press("Esc").shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
 		// One confirmation brings them all back.
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "bootstrap the cluster") || len(r.declared) > 0 {
@@ -184,7 +184,7 @@ func TestAReadOnlyConsoleRecoversNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := onIncident(t, console.Options{ReadOnly: true}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
-		s.shows("R recovery").Press("R").shows("Enter: read now").Press("Enter").shows("Recover the positions of", "this console is read-only")
+		s.shows("R recovery").Press("R").shows("Recover the positions of", "this console is read-only")
 		s.Press("y").shows("this console is read-only").Press("Esc").shows("R returns to the recovery")
 		if _, err := os.Stat(s.audit); err == nil {
 			t.Error("something was written down")

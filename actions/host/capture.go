@@ -23,9 +23,13 @@ type captures struct {
 	out, err capture
 }
 
-func newCaptures(watch func(string)) *captures {
+// newCaptures keeps only what is within the frame, if there is a mark.
+func newCaptures(watch func(string), mark string) *captures {
 	c := &captures{watch: watch}
 	c.out.both, c.err.both = c, c
+	if mark != "" {
+		c.out.frame.mark, c.err.frame.mark = []byte(mark+"\n"), []byte(mark+"\n")
+	}
 	return c
 }
 
@@ -35,6 +39,7 @@ func (c *captures) finish() (stdout, stderr []byte, cut bool) {
 	defer c.mutex.Unlock()
 	c.closed = true
 	for _, s := range []*capture{&c.out, &c.err} {
+		s.keep(s.frame.held) // if the frame never began, this says why
 		s.emit(s.rest)
 		cut = cut || s.cut
 	}
@@ -43,24 +48,29 @@ func (c *captures) finish() (stdout, stderr []byte, cut bool) {
 
 // capture keeps the start of a stream and passes its lines to the callback.
 type capture struct {
-	both *captures
-	kept bytes.Buffer
-	rest []byte
-	cut  bool
+	both  *captures
+	frame unframer
+	kept  bytes.Buffer
+	rest  []byte
+	cut   bool
 }
 
 // Write implements io.Writer. It never fails, since that could kill the command.
 func (c *capture) Write(p []byte) (int, error) {
 	c.both.mutex.Lock()
 	defer c.both.mutex.Unlock()
-	if c.both.closed {
-		return len(p), nil
+	if !c.both.closed {
+		c.keep(c.frame.take(p))
 	}
+	return len(p), nil
+}
+
+func (c *capture) keep(p []byte) {
 	room := outputLimit - c.kept.Len()
 	c.kept.Write(p[:min(len(p), room)])
 	c.cut = c.cut || len(p) > room
 	if c.both.watch == nil {
-		return len(p), nil
+		return
 	}
 	c.rest = append(c.rest, p...)
 	for {
@@ -69,7 +79,7 @@ func (c *capture) Write(p []byte) (int, error) {
 			end = len(c.rest) - 1
 		}
 		if end < 0 {
-			return len(p), nil
+			return
 		}
 		c.emit(c.rest[:end+1])
 		c.rest = append(c.rest[:0], c.rest[end+1:]...)

@@ -42,7 +42,7 @@ func (w Transport) container() (runtime Transport, target []string) {
 	if target != nil && runs("compose") {
 		target = append([]string{"--no-log-prefix"}, target...)
 	}
-	return Transport{Prefix: w.Prefix[:max(at, 0)], Through: w.Through, Proxy: w.Proxy}, target
+	return Transport{Prefix: w.Prefix[:max(at, 0)], Through: w.Through, Proxy: w.Proxy, Logins: w.Logins}, target
 }
 
 // InContainer reports whether commands run inside a container.

@@ -1,12 +1,9 @@
 package host
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
-	"io"
 	"path"
 	"slices"
 	"strconv"
@@ -34,7 +31,7 @@ func (w Transport) engine(name string) *engine {
 	if len(target) != 1 || first < 0 || w.Through != nil || CheckName(name) != "" {
 		return nil
 	}
-	way := Transport{Prefix: runtime.Prefix[:first:first], OnDenied: w.OnDenied, Proxy: w.Proxy}
+	way := Transport{Prefix: runtime.Prefix[:first:first], OnDenied: w.OnDenied, Proxy: w.Proxy, Logins: w.Logins}
 	e := &engine{way: way, name: w.fill(target[0], name, 0)}
 	for _, word := range runtime.Prefix[first:] {
 		e.program = append(e.program, w.fill(word, name, 0))
@@ -192,17 +189,14 @@ func (v *visit) run(ctx context.Context, w Transport, name string, c Command) (_
 		return nil, false, nil
 	}
 	v.idle.Stop()
-	out, code, err := v.shell.run(ctx, c)
+	out, code, err := v.shell.run(ctx, "env "+Line(c.Argv), c.timeout())
 	if err != nil {
 		v.single = true
 		v.close()
 		return nil, false, nil
 	}
 	v.idle.Reset(visitIdle)
-	if code != 0 {
-		return out, true, (&failure{transport: w, host: name, command: c, out: out, err: exited(code), inner: true}).explain()
-	}
-	return out, true, nil
+	return out, true, w.explainExit(name, c, out, code, true)
 }
 
 func (v *visit) open(ctx context.Context, w Transport, name string) error {
@@ -218,12 +212,8 @@ func (v *visit) open(ctx context.Context, w Transport, name string) error {
 			shell = Command{Argv: append(helper, "timeout", "-s", "KILL", readerLifetime, "sh"), runtime: true}
 		}
 	}
-	argv, err := way.Argv(at, shell)
-	if err != nil {
-		return err
-	}
 	s := &Session{transport: way, name: at, mark: rand.Text()}
-	if err := s.start(context.WithoutCancel(ctx), argv, shell); err != nil {
+	if err := s.start(ctx, shell); err != nil {
 		return err
 	}
 	v.shell = s
@@ -250,27 +240,4 @@ func (v *visit) close() {
 		}
 		s.Close()
 	}()
-}
-
-// run runs any command in the shell. The answer is its output, the mark, its errors, the mark, and its exit code.
-func (s *Session) run(ctx context.Context, c Command) (out *Output, code int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, c.timeout())
-	defer cancel()
-	defer context.AfterFunc(ctx, func() { _, _ = s.in.SetDeadline(time.Now()), s.out.SetDeadline(time.Now()) })()
-	begin, mark := time.Now(), []byte("\n"+s.mark+"\n")
-	_, _ = io.WriteString(s.in, "{ e=$(env "+Line(c.Argv)+" 2>&1 >&3 </dev/null); c=$?; } 3>&1; "+
-		`printf '\n`+s.mark+`\n%s\n`+s.mark+`\n%s\n`+s.mark+`\n' "$e" $c`+"\n")
-	var parts [3][]byte
-	for i := range parts {
-		for !bytes.HasSuffix(parts[i], mark) {
-			line, err := s.lines.ReadSlice('\n')
-			if len(line) == 0 || len(parts[i]) > outputLimit {
-				return nil, 0, cmp.Or(err, io.ErrShortBuffer)
-			}
-			parts[i] = append(parts[i], line...)
-		}
-		parts[i] = bytes.TrimSuffix(parts[i], mark)
-	}
-	code, err = strconv.Atoi(string(parts[2]))
-	return &Output{Stdout: parts[0], Stderr: parts[1], Took: time.Since(begin)}, code, err
 }

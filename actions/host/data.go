@@ -38,6 +38,9 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	if why := unsafeDir(d.Dir); why != "" {
 		return unknown[Data](why)
 	}
+	if before := r.facts.CachedData; before != nil && before.Dir == d.Dir {
+		return known(*before)
+	}
 	if d.Owner, err = r.owner(d.Dir); err != nil {
 		return unknownErr[Data](err)
 	}
@@ -48,10 +51,7 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	if d.ParentDisk, err = ParseDF(text); err != nil {
 		return unknownErr[Data](err)
 	}
-	if before := r.facts.CachedData; before != nil && before.Dir == d.Dir {
-		d.Size, d.Outside = before.Size, before.Outside
-		return known(d)
-	}
+
 	if d.Outside, err = r.outside(d.Dir); err != nil {
 		return unknownErr[Data](err)
 	}
@@ -69,15 +69,15 @@ func (r *reader) owner(at string) (string, error) {
 
 // outside lists symbolic links, and the link files of tablespaces elsewhere.
 func (r *reader) outside(dir string) ([]string, error) {
-	text, err := r.runSlow("find", dir, "(", "-type", "l", "-o", "-name", "*.isl", ")")
+	text, err := r.run("find", dir, "(", "-type", "l", "-o", "-name", "*.isl", ")")
 	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' }), err
 }
 
 // size returns a directory's disk usage in bytes.
 func (r *reader) size(dir string) (int64, error) {
-	text, err := r.runSlow("du", "-sk", dir)
+	text, err := r.run("du", "-sk", dir)
 	if kindOf(err) == Failed { // as when a file vanishes meanwhile
-		text, err = r.runSlow("du", "-sk", dir)
+		text, err = r.run("du", "-sk", dir)
 	}
 	if err != nil {
 		return 0, err

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -77,7 +78,7 @@ case "$*" in
 "date +%z") echo +0000;;
 ps*) if [ -e `+log+`.run ]; then echo "7 S mariadbd"; fi; echo "1 Ss init"; echo "40 S garbd";;
 "readlink "*) echo /var/lib/mysql;;
-"ls -1A /var/lib/mysql") printf 'grastate.dat\ngvwstate.dat\nibdata1\nsst_in_progress\nwsrep_sst.pid\n';;
+"ls -1A /var/lib/mysql") printf 'grastate.dat\ngvwstate.dat\nibdata1\nsst_in_progress\nwsrep_sst.pid\ngaleratop.notes\n';;
 "stat -c %F"*) echo regular file;;
 stat*) echo mysql:mysql 755;;
 du*) printf '2048\t/var/lib/mysql\n';;
@@ -87,7 +88,7 @@ df*) printf 'x\n/dev/sda1 4096 1024 3072 25%% /\n';;
 "ls -1 /run") printf 'mariadb-wsrep-new-cluster\nresource-agents\n';;
 crm_mon*--as-xml) if [ -e `+log+`.run ]; then echo '<resources/>'; fi;;
 crm_mon*) exit 64;;
-"flock -n "*) cat;;
+"flock -n "*|tee*) cat;;
 galera_recovery) echo --wsrep_start_position=6d0a2a1e-e792-11f1-a0f5-824a4f6df442:1;;
 esac`)
 	way.Prefix = append(way.Prefix, "sudo", "-n")
@@ -120,6 +121,9 @@ esac`)
 		t.Error(err)
 	} else {
 		lock.Release()
+	}
+	if err := LeaveNote(t.Context(), way, "db1", facts, notes.Note{}); err != nil {
+		t.Error(err)
 	}
 	ReadCapacity(t.Context(), way, "db1", facts)
 	ReadTransfer(t.Context(), way, "db1", facts)

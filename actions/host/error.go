@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/server/access"
 )
 
 // Kind is what went wrong with a command.
@@ -28,7 +30,7 @@ const (
 type Error struct {
 	Host    string
 	Kind    Kind
-	Code    string // identifies the safety check that failed, if one did: "server-running"
+	Code    string // identifies the safety check that failed, or why there is no access: "server-running"
 	Command string // as a user would type it; may be empty
 	Exit    int    // the exit code of Failed
 	Limit   time.Duration
@@ -67,7 +69,7 @@ func (e *Error) Error() string {
 		if e.Text != "" {
 			return e.Text
 		}
-		return "no command can be run on " + where + ": set host_command for the cluster in config.toml"
+		return "no command can be run on " + where + ": " + access.UseSSH
 	case BadName:
 		return "nothing was run on " + where + tail
 	case Missing:
@@ -116,8 +118,8 @@ var reachSigns = []sign{
 	{text: "connection refused"},
 	{text: "kex_exchange_identification"},
 	{text: "banner exchange"},
-	{text: "too many authentication failures"},
-	{text: "bad configuration option"},
+	{text: "too many authentication failures", hint: "set IdentitiesOnly and IdentityFile in ~/.ssh/config"},
+	{text: "bad configuration option", hint: "correct ~/.ssh/config"},
 }
 
 // silenceSigns are those among them that take their time.

@@ -40,6 +40,10 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 	if absent {
 		server, _ = r.processes(dir)
 	}
+	if dir.Known() && w.TakesNotes() {
+		names, _ := r.listDir(dir.Value.Path)
+		h.Notes = r.notes(dir.Value.Path, names)
+	}
 	reading.Wait()
 	if err != nil && r.fatalErr() != nil && !server.Known() {
 		return nil, nil, err

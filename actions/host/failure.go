@@ -1,6 +1,7 @@
 package host
 
 import (
+	"reflect"
 	"strings"
 	"time"
 
@@ -79,6 +80,11 @@ func failureIn(log string) Failure {
 func (r *reader) failure(s *State) Part[Failure] {
 	if !s.Server.Known() || s.Server.Value.Running || !s.Log.Known() {
 		return Part[Failure]{}
+	}
+	if was := r.facts.Earlier; was != nil && s.Log.Value.journal { // which has a line for every attempt
+		if reflect.DeepEqual(was.Log, s.Log) && was.Server.Known() && !was.Server.Value.Running {
+			return was.Failed
+		}
 	}
 	zone := time.UTC
 	if text, err := r.run("date", "+%z"); err == nil {

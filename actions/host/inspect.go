@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,6 +33,8 @@ type Facts struct {
 	// CachedData is an earlier scan to reuse while polling. Rescanning every file would compete with the server for
 	// I/O.
 	CachedData *Data
+	// Earlier is the state of the poll before, if any. What cannot have changed unnoticed is taken from it.
+	Earlier *State
 	// Environ is this process's environment if it runs inside the unit, as in ExecStartPre; otherwise nil.
 	Environ []string
 	// ByHand means that, if there is no unit, the running server's command line is taken for that of its next start.
@@ -70,6 +73,8 @@ type State struct {
 	StartDelay Part[time.Duration] `json:"start_delay_ns,omitzero"`
 	// OneWay is why the node's container could not be read and started again after a stop; "" if it could, or there is none.
 	OneWay string `json:"one_way,omitempty"`
+	// Notes are what other consoles have left in the data directory.
+	Notes []notes.Note `json:"-"`
 }
 
 // DataDir is the server's data directory.
@@ -174,11 +179,6 @@ func (r *reader) hangs(kind Kind) bool {
 
 // run returns a command's stdout. It fails fast once the host is unreachable.
 func (r *reader) run(argv ...string) (string, error) { return r.exec(reading(argv...)) }
-
-// runSlow runs a scan of the data directory outside any bundle, so it delays nothing else.
-func (r *reader) runSlow(argv ...string) (string, error) {
-	return r.exec(Command{Argv: argv, Timeout: DefaultTimeout, OnlyReads: true})
-}
 
 // asServer runs a command as the server's user, who could have planted symlinks in its directories.
 func (r *reader) asServer(argv ...string) (string, error) {

@@ -35,6 +35,7 @@ func (r *reader) files(s *State) {
 	}
 	s.Grastate = readFile(r, s.DataDir.Value.Path, "grastate.dat", names, ParseGrastate)
 	s.Gvwstate = readFile(r, s.DataDir.Value.Path, "gvwstate.dat", names, ParseGvwstate)
+	s.Notes = r.notes(s.DataDir.Value.Path, names)
 	s.Empty = !slices.ContainsFunc(names, func(name string) bool { return slices.Contains(databaseMarks, name) })
 	s.Leftovers = known(slices.DeleteFunc(slices.Clone(leftovers), func(name string) bool { return !slices.Contains(names, name) }))
 }

@@ -27,6 +27,8 @@ type Server struct {
 	Starting bool `json:"starting,omitempty"`
 	// Holder is who has locked the data directory; zero if nobody has.
 	Holder Holder `json:"holder,omitzero"`
+	// Leader is who leads a procedure that includes this node; zero if nobody does.
+	Leader Holder `json:"leader,omitzero"`
 }
 
 // SameRun reports whether both are one process.
@@ -57,6 +59,7 @@ type process struct {
 	pid, name string
 	data      string // the --datadir of a state transfer script, or the directory of a lock
 	holder    Holder // of that lock
+	leads     bool   // that holder only shows itself; see Lead
 	frozen    bool
 }
 
@@ -86,6 +89,7 @@ func parseProcesses(text string) (list []process, whole bool) {
 		}
 		if p.name == lockProgram {
 			p.data, p.holder = parseLock(fields[3:])
+			p.leads = slices.Contains(fields, leaderOption)
 		}
 		if !strings.HasPrefix(fields[1], "Z") {
 			list = append(list, p)
@@ -177,6 +181,8 @@ func (r *reader) classify(list []process, dir Part[DataDir]) (s Server, servers 
 			servers = append(servers, p)
 		case strings.HasPrefix(p.name, scriptPrefix) && r.mayWorkOn(p.data, dir):
 			s.Scripts = append(s.Scripts, p.pid)
+		case p.leads && p.data == dir.Value.Path:
+			s.Leader = p.holder
 		case p.holder != Holder{} && p.data == dir.Value.Path:
 			if s.Holder == (Holder{}) || p.holder.Since.Before(s.Holder.Since) { // a later one is only trying
 				s.Holder = p.holder

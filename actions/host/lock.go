@@ -16,10 +16,11 @@ import (
 // A lock is flock(1) on the data directory itself, so it leaves no file. Its child copies its input, and so ends with
 // galeratop or the connection. The holder is an argument, which any console can read in the process table.
 const (
-	lockProgram = "flock"
-	holderMark  = "galeratop"
-	holderTime  = "20060102T150405.000Z"
-	lockTimeout = 24 * time.Hour // for a prefix with {limit}; longer than any operation
+	lockProgram  = "flock"
+	leaderOption = "-s"
+	holderMark   = "galeratop"
+	holderTime   = "20060102T150405.000Z"
+	lockTimeout  = 24 * time.Hour // for a prefix with {limit}; longer than any operation
 )
 
 // ErrLocked means that somebody else holds the lock of a data directory.
@@ -48,12 +49,16 @@ func newHolder(what string) Holder {
 	return Holder{Who: who, What: what, Since: time.Now().UTC().Truncate(time.Millisecond)}
 }
 
-func lockArgv(dir string, h Holder) []string {
-	label := strings.Join([]string{holderMark, h.Who, h.What, h.Since.Format(holderTime)}, "+")
-	return []string{lockProgram, "-n", dir, "env", "-u", label, "cat"}
+func (h Holder) label() string {
+	return strings.Join([]string{holderMark, h.Who, h.What, h.Since.Format(holderTime)}, "+")
 }
 
-var lockForm = regexp.MustCompile(` -n (/.*) env -u ` + holderMark + `\+([\w.@-]+)\+([\w-]+)\+([0-9TZ.]+) cat$`)
+func lockArgv(dir string, h Holder) []string {
+	return []string{lockProgram, "-n", dir, "env", "-u", h.label(), "cat"}
+}
+
+var lockForm = regexp.MustCompile(
+	` -[nu] (/.*?)(?: env)? -u ` + holderMark + `\+([\w.@-]+)\+([\w-]+)\+([0-9TZ.]+) cat$`)
 
 // parseLock reads the command line of a flock. The holder is zero if it is not that of a lock.
 func parseLock(args []string) (dir string, h Holder) {
@@ -99,16 +104,12 @@ func TakeLock(ctx context.Context, w Transport, name string, facts Facts, dir, w
 	}
 	l := &Lock{Holder: newHolder(what), session: &Session{transport: w, name: name, mark: "locked"}}
 	c := Command{Argv: lockArgv(dir, l.Holder), As: facts.account(), Timeout: lockTimeout}
-	argv, err := w.Argv(name, c)
-	if err != nil {
-		return nil, err
-	}
-	if err := l.session.start(context.WithoutCancel(ctx), argv, c); err != nil {
+	if err := l.session.start(ctx, c); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, DefaultTimeout)
 	defer cancel()
-	_, err = l.session.exchange(ctx, l.session.mark+"\n") // only the child of a flock that has the lock echoes it
+	_, err := l.session.exchange(ctx, l.session.mark+"\n") // only the child of a flock that has the lock echoes it
 	if err == nil {
 		return l, nil
 	}
@@ -122,6 +123,32 @@ func TakeLock(ctx context.Context, w Transport, name string, facts Facts, dir, w
 		return nil, fmt.Errorf("%w: %s", ErrLocked, s.Holder)
 	}
 	return nil, fmt.Errorf("%w: %s is locked", ErrLocked, dir)
+}
+
+// Lead shows on a host that this console leads a procedure for the node with a data directory, until it is released. It
+// locks nothing, so it needs no sudo, and keeps no step from locking. Each console looks for the others after it has
+// shown itself, so two never both succeed. The errors are those of TakeLock.
+func Lead(ctx context.Context, w Transport, name, dir, what string) (*Lock, error) {
+	if err := w.lockable(); err != nil {
+		return nil, err
+	}
+	l := &Lock{Holder: newHolder(what), session: &Session{transport: w.withoutSudo(), name: name, mark: "shown"}}
+	argv := []string{lockProgram, leaderOption, "/", "env", "-u", dir, "-u", l.Holder.label(), "cat"}
+	if err := l.session.start(ctx, Command{Argv: argv, Timeout: lockTimeout}); err != nil {
+		return nil, err
+	}
+	_, err := l.session.exchange(ctx, l.session.mark+"\n")
+	list, listErr := (&reader{ctx: ctx, transport: w, host: name}).processList()
+	for _, p := range list {
+		if p.leads && p.data == dir && p.holder != l.Holder {
+			err = fmt.Errorf("%w: %s", ErrLocked, p.holder)
+		}
+	}
+	if err := cmp.Or(err, listErr); err != nil {
+		l.Release()
+		return nil, err
+	}
+	return l, nil
 }
 
 // Held reports whether the lock has not been lost with its connection.

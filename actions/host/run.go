@@ -1,7 +1,6 @@
 package host
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -16,7 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host/container"
-	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/internal/server/access"
 )
 
 // Command is what to run on a host.
@@ -29,6 +28,10 @@ type Command struct {
 	// As is the user to run as instead of root if the transport uses sudo. Set it for files in directories where that
 	// user could plant symlinks.
 	As string
+	// AnyUser declares that it needs no sudo, and so no rule in sudoers.
+	AnyUser bool
+	// Input is what it reads, if it is not OnlyReads.
+	Input string
 	// OnLine, if set, receives each sanitised line of output as it arrives, from one goroutine at a time.
 	OnLine func(string)
 
@@ -65,12 +68,17 @@ type Output struct {
 	Stderr    []byte
 	Truncated bool
 	Took      time.Duration
+
+	framed bool // the host has begun a frame
 }
 
-// Run runs a command on a host and waits for it. The command has no terminal or stdin, so nothing can prompt for a
+// Run runs a command on a host and waits for it. The command has no terminal, so nothing can prompt for a
 // password. On timeout or cancellation the local process gets SIGTERM, then SIGKILL five seconds later; a remote
 // process keeps running unless the prefix uses {limit}. The error is an *Error or the context's.
 func (w Transport) Run(ctx context.Context, name string, c Command) (*Output, error) {
+	if c.AnyUser {
+		w = w.withoutSudo()
+	}
 	if c.stopped != nil {
 		return w.engine(name).runInHelper(ctx, c.stopped, c)
 	}
@@ -99,34 +107,50 @@ func (w Transport) runUnlessSilent(ctx context.Context, name string, c Command) 
 }
 
 func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output, error) {
-	argv, err := w.Argv(name, c)
-	if err != nil {
+	if _, err := w.Argv(name, c); err != nil {
 		return nil, err
 	}
 	if !w.PerHost() && !isLocalHost(ctx, name) {
-		return nil, &Error{Host: name, Kind: BadName, Text: "host_command has no {host}, so it runs commands on this host, which is a different one"}
+		return nil, notThisHost(name)
 	}
 	if out, ok, err := w.runShared(ctx, name, c); ok {
 		return out, err
 	}
-	if w.suspects != nil && w.bundle != nil && c.OnlyReads { // the shared login may just have waited in vain
+	if w.suspects != nil && w.pool != nil && c.OnlyReads { // the shared login may just have waited in vain
 		if err := w.suspects.check(ctx, w, name, c); err != nil {
 			return &Output{}, err
 		}
 	}
+	l, err := w.launchOf(ctx, name, c, false)
+	if err != nil {
+		return &Output{}, err
+	}
+	return w.runAlone(ctx, name, c, l)
+}
+
+func notThisHost(name string) error {
+	const why = "galeratop has access to its own host only; for the others, " + access.UseSSH
+	return &Error{Host: name, Kind: BadName, Code: access.CodeOtherHost, Text: why}
+}
+
+// runAlone runs a command in a process of its own.
+func (w Transport) runAlone(ctx context.Context, name string, c Command, l launch) (_ *Output, err error) {
 	limit := c.timeout()
 	if w.has(limitMark) {
 		limit += 2 * grace // let the remote timeout fire first
 	}
 	bounded, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	streams := newCaptures(c.OnLine)
+	streams := newCaptures(c.OnLine, l.mark)
 	begin := time.Now()
 	killed := false
 	if w.Through != nil {
 		err = w.through(bounded, name, c.Argv, streams)
 	} else {
-		cmd := w.newCmd(argv, streams)
+		cmd := w.newCmd(l, streams)
+		if input := l.input + c.Input; input != "" {
+			cmd.Stdin = strings.NewReader(input)
+		}
 		if c.OnlyReads {
 			tieToParent(cmd.SysProcAttr)
 		}
@@ -134,6 +158,7 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 	}
 	out := &Output{Took: time.Since(begin)}
 	out.Stdout, out.Stderr, out.Truncated = streams.finish()
+	out.framed = streams.out.frame.begun
 	if err == nil {
 		return out, nil
 	}
@@ -141,6 +166,7 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 		return out, ctx.Err()
 	}
 	f := failure{transport: w, host: name, command: c, out: out, err: err, timedOut: bounded.Err() != nil, killed: killed}
+	f.ended = streams.out.frame.ended
 	return out, f.explain()
 }
 
@@ -154,18 +180,19 @@ func (w Transport) runShared(ctx context.Context, name string, c Command) (out *
 	if w.visit != nil {
 		out, ok, err = w.visit.run(ctx, w, name, c)
 	}
-	if !ok && w.bundle != nil {
-		return w.bundle.run(ctx, w, name, c)
+	if !ok && w.pool != nil {
+		return w.pool.of(name).run(ctx, w, name, c)
 	}
 	return out, ok, err
 }
 
-func (w Transport) newCmd(argv []string, streams *captures) *exec.Cmd {
+func (w Transport) newCmd(l launch, streams *captures) *exec.Cmd {
+	argv := l.argv
 	if w.Proxy != "" && path.Base(argv[0]) == "ssh" && !slices.ContainsFunc(w.Prefix, namesJumpHost.MatchString) {
 		argv = slices.Insert(slices.Clone(argv), 1, "-o", "ProxyCommand="+w.Proxy)
 	}
 	cmd := exec.Command(argv[0], argv[1:]...) //nolint:noctx // await ends it, gently first
-	cmd.Env = append(os.Environ(), "SSH_ASKPASS_REQUIRE=never", "LC_ALL=C")
+	cmd.Env = slices.Concat(os.Environ(), []string{"SSH_ASKPASS_REQUIRE=never", "LC_ALL=C"}, l.env)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	cmd.Stdout, cmd.Stderr = &streams.out, &streams.err
 	return cmd
@@ -232,114 +259,4 @@ func (e terminator) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err 
 		}
 	}
 	return !refused, cmp.Or(err, ctx.Err())
-}
-
-// failure holds the details of a failed command.
-type failure struct {
-	transport        Transport
-	host             string
-	command          Command
-	out              *Output
-	err              error
-	timedOut, killed bool
-	inner            bool // the exit code and the output are the command's own, not those of what leads to it
-}
-
-// Reserved exit codes: ssh uses 255, shells and container runtimes 126 and 127, timeout(1) 124.
-const (
-	exitSSH      = 255
-	exitNotRun   = 126
-	exitNotFound = 127
-	exitTimeout  = 124
-	exitKilled   = 137
-)
-
-// explain converts the failure to an *Error.
-func (f *failure) explain() error {
-	e := &Error{Host: f.host, Command: Line(f.command.Argv), Limit: f.command.timeout(), Text: lastLine(f.out), Begun: true}
-	e.inner = f.inner
-	if !f.transport.PerHost() {
-		e.Host = ""
-	}
-	code, exit := exitCode(f.err)
-	switch {
-	case f.timedOut:
-		e.Kind, e.MayStillRun = TimeOut, f.transport.PerHost() || !f.killed
-	case errors.Is(f.err, exec.ErrNotFound) || errors.Is(f.err, os.ErrNotExist):
-		e.Kind, e.Host, e.Text, e.Begun = Missing, "", "", false
-		if !f.transport.Local() {
-			e.Command = f.transport.Prefix[0]
-		}
-	case errors.Is(f.err, os.ErrPermission):
-		e.Kind, e.Text, e.Begun = Denied, "permission denied", false
-	case exit:
-		f.classify(e, code)
-	default:
-		e.Kind, e.Text = Failed, model.Printable(f.err.Error(), lineLimit)
-	}
-	return e
-}
-
-// classify derives the error's kind from the exit code and stderr.
-func (f *failure) classify(e *Error, code int) {
-	e.Exit = code
-	stderr := string(f.out.Stderr)
-	hint := func(s sign) {
-		if s.hint != "" {
-			e.Text += "; " + s.hint
-		}
-	}
-	reach, lost := findSign(stderr, reachSigns)
-	runtime, gone := findSign(stderr+f.runtimeRemark(), containerSigns)
-	denied, refused := findSign(stderr, deniedSigns)
-	_, missing := findSign(stderr, missingSigns)
-	switch {
-	case gone && f.viaRuntime() && !f.inner:
-		e.Kind, e.Begun = cmp.Or(runtime.kind, Unreachable), false
-		e.suspended = runtime.suspended
-		hint(runtime)
-	case code == exitSSH && f.transport.program() == shellProgram && !f.inner:
-		// Without a known connection error, the command may have started.
-		e.Kind, e.Begun = Unreachable, !lost
-		_, e.silent = findSign(stderr, silenceSigns)
-		hint(reach)
-	case (code == exitTimeout || code == exitKilled) && f.transport.has(limitMark) && f.out.Took >= f.command.timeout():
-		e.Kind = TimeOut
-	case code == exitNotFound, code == exitNotRun && missing:
-		e.Kind, e.Begun = Missing, false
-	case code == exitNotRun, refused:
-		e.Kind, e.Begun = Denied, denied.ran && code != exitNotRun
-		hint(denied)
-	default:
-		e.Kind = Failed
-	}
-}
-
-// viaRuntime reports whether a container runtime's errors can be among the command's.
-func (f *failure) viaRuntime() bool {
-	return f.transport.program() == directProgram || f.transport.InContainer() || f.command.runtime
-}
-
-// kubectlsExit is what kubectl adds after a failed command's own error.
-const kubectlsExit = "command terminated with exit code"
-
-// runtimeRemark returns the error that docker prints to stdout when it cannot start a program in a container.
-func (f *failure) runtimeRemark() string {
-	if !bytes.HasPrefix(f.out.Stdout, []byte("OCI runtime exec failed")) {
-		return ""
-	}
-	return string(f.out.Stdout)
-}
-
-// lastLine returns the last non-empty line of stderr, or else of stdout.
-func lastLine(out *Output) string {
-	for _, text := range [][]byte{out.Stderr, out.Stdout} {
-		lines := strings.Split(string(text), "\n")
-		for _, line := range slices.Backward(lines) {
-			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, kubectlsExit) {
-				return model.Printable(line, lineLimit)
-			}
-		}
-	}
-	return ""
 }

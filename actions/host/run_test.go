@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"reflect"
 	"strconv"
 	"strings"
 	"syscall"
@@ -24,11 +25,14 @@ func TestMain(m *testing.M) {
 
 var local = Transport{Prefix: []string{}}
 
+// refuseFrames is what a forced command does that allows no shell.
+const refuseFrames = `case "$*" in *"sh -c 'LC_ALL=C "*) exit 1;; esac`
+
 // fakeSSH returns a transport whose ssh is the given script.
 func fakeSSH(t *testing.T, script string) Transport {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "ssh")
-	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+script), 0o700); err != nil { //nolint:gosec // a program has to be executable
+	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+refuseFrames+"\n"+script), 0o700); err != nil { //nolint:gosec // a program has to be executable
 		t.Fatal(err)
 	}
 	return Transport{Prefix: []string{path, "{host}"}}
@@ -223,7 +227,7 @@ func TestALocalTransportRefusesOtherHosts(t *testing.T) {
 	for _, name := range []string{"192.0.2.1", "db9.invalid", "2001:db8::1"} {
 		_, err := local.Run(t.Context(), name, Command{Argv: []string{"true"}})
 		var e *Error
-		if !errors.As(err, &e) || e.Kind != BadName || !strings.Contains(err.Error(), "{host}") {
+		if !errors.As(err, &e) || e.Kind != BadName || !reflect.DeepEqual(err, notThisHost(name)) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -17,15 +17,17 @@ import (
 )
 
 // Session is one shell on a host that answers many questions for the price of one login. It runs as the user who logs in,
-// never under sudo, and does nothing unasked. It ends with its input, and so with this process or the connection. It is not
-// safe for concurrent use, and of no use after an error.
+// or as root with Logins, and does nothing unasked. It ends with its input, and so with this process or the connection.
+// It is not safe for concurrent use, and of no use after an error.
 type Session struct {
 	transport Transport
 	name      string
 	in, out   *os.File
 	lines     *bufio.Reader
-	mark      string // ends an answer
-	defined   string // the command that the shell knows as its function
+	mark      string    // ends an answer
+	frameMark string    // what precedes it is the login's; "" once it has come
+	answered  time.Time // when a command last ended
+	defined   string    // the command that the shell knows as its function
 	stop      context.CancelFunc
 	ended     chan struct{}
 	failure   error  // why it ended; set before ended is closed
@@ -57,21 +59,43 @@ var ErrNoInput = errors.New("host_command passes no input to sh: remove -n or St
 func (w Transport) Open(ctx context.Context, name string) (*Session, error) {
 	w = w.forSession()
 	shell := Command{Argv: []string{"sh"}, Timeout: time.Hour}
-	argv, err := w.Argv(name, shell)
-	if err != nil {
+	if _, err := w.Argv(name, shell); err != nil {
 		return nil, err
 	}
 	if !w.PerHost() && !isLocalHost(ctx, name) {
-		return nil, &Error{Host: name, Kind: BadName, Text: "host_command has no {host}, so it cannot reach other hosts"}
+		return nil, notThisHost(name)
 	}
 	s := &Session{transport: w, name: name, mark: rand.Text()[:12]}
 	if w.Through != nil {
 		return s, nil
 	}
-	return s, s.start(context.WithoutCancel(ctx), argv, shell)
+	return s, s.start(ctx, shell)
 }
 
-func (s *Session) start(ctx context.Context, argv []string, shell Command) error {
+// start runs a command that outlasts the context.
+func (s *Session) start(ctx context.Context, c Command) error {
+	l, err := s.transport.launchOf(ctx, s.name, c, true)
+	if err != nil {
+		return err
+	}
+	return s.spawn(ctx, l, c)
+}
+
+// skipLogin reads up to the beginning of the frame.
+func (s *Session) skipLogin() error {
+	for s.frameMark != "" {
+		line, err := s.lines.ReadSlice('\n')
+		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
+			return err
+		}
+		if bytes.HasSuffix(line, []byte(s.frameMark+"\n")) {
+			s.frameMark = ""
+		}
+	}
+	return nil
+}
+
+func (s *Session) spawn(ctx context.Context, l launch, shell Command) error {
 	input, in, err := os.Pipe()
 	if err != nil {
 		return err
@@ -81,13 +105,15 @@ func (s *Session) start(ctx context.Context, argv []string, shell Command) error
 		return errors.Join(err, input.Close(), in.Close())
 	}
 	s.in, s.out, s.lines, s.ended = in, out, bufio.NewReaderSize(out, answerLineLimit), make(chan struct{})
-	streams := newCaptures(nil)
-	cmd := s.transport.newCmd(argv, streams)
+	s.frameMark = l.mark
+	_, _ = io.WriteString(in, l.input)
+	streams := newCaptures(nil, l.mark)
+	cmd := s.transport.newCmd(l, streams)
 	if !shell.runtime { // a runtime has to pass on the end of the input, and then removes its container
 		tieToParent(cmd.SysProcAttr)
 	}
 	cmd.Stdin, cmd.Stdout, cmd.WaitDelay = input, output, lingering
-	ctx, s.stop = context.WithCancel(ctx)
+	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		// The shell has nothing to clean up, so nobody is kept waiting for it.
 		_, err := terminator{graceful.kill, lingering / 4, lingering / 4}.await(ctx, cmd)
@@ -220,6 +246,9 @@ var errLongAnswer = errors.New("the host's answer is too long")
 
 // answer reads up to the mark. It drops overlong lines.
 func (s *Session) answer() (string, error) {
+	if err := s.skipLogin(); err != nil {
+		return "", err
+	}
 	var text, line []byte
 	for size := 0; size < answerLimit; {
 		part, err := s.lines.ReadSlice('\n')

@@ -13,10 +13,10 @@ import (
 // would not see it come back. So a reading never rests on a silence that is more than a moment old. Commands that change
 // something are always tried.
 func (w Transport) Remembering() Transport {
-	if w.Through == nil && w.shells() == 1 && w.last("ssh") >= 0 {
+	if plainSSH := w.shells() == 1 && w.last("ssh") >= 0; plainSSH && w.Through == nil && w.Logins == nil {
 		w.suspects = &suspects{hosts: map[string]*suspect{}}
 	}
-	return w
+	return w.withShells()
 }
 
 // suspects are the hosts on which a reading has had no answer.

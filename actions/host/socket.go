@@ -19,15 +19,20 @@ func SocketCommand(network, address string) Command {
 	return Command{Argv: []string{"socat", "STDIO", kind + address}, Timeout: time.Hour}
 }
 
+// relayScript does without socat where the server's package has brought only perl.
+const relayScript = `command -v socat >/dev/null && exec socat -t 0 STDIO "UNIX-CONNECT:$1"; exec perl -MSocket -e '` +
+	`socket(S, AF_UNIX, SOCK_STREAM, 0); connect(S, pack_sockaddr_un(shift)) or die "$^E\n"; ` +
+	`sub pass { select $_[1]; $| = 1; print $data while sysread $_[0], $data, 65536 } ` +
+	`if ($child = fork) { pass(*S, *STDOUT); kill 9, $child } else { pass(*STDIN, *S); shutdown S, 2 }' "$1"`
+
 // DialOn connects to a socket on a host, through SocketCommand. A failed login shows when the connection is first used.
 func (w Transport) DialOn(ctx context.Context, name, network, address string) (net.Conn, error) {
 	command := SocketCommand(network, address)
-	argv, err := w.Argv(name, command)
-	if err != nil {
-		return nil, err
+	if w.Logins != nil && network == "unix" {
+		w, command.Argv = w.withoutSudo(), []string{"sh", "-c", relayScript, "sh", address}
 	}
 	c := &relayedConn{session: Session{transport: w, name: name}, address: &net.UnixAddr{Net: network, Name: address}}
-	if err := c.session.start(context.WithoutCancel(ctx), argv, command); err != nil {
+	if err := c.session.start(ctx, command); err != nil {
 		return nil, err
 	}
 	return c, nil
@@ -41,7 +46,10 @@ type relayedConn struct {
 }
 
 func (c *relayedConn) Read(p []byte) (int, error) {
-	n, err := c.session.out.Read(p)
+	if err := c.session.skipLogin(); err != nil {
+		return 0, c.explain(err)
+	}
+	n, err := c.session.lines.Read(p)
 	return n, c.explain(err)
 }
 

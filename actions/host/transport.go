@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/around/tunnel"
 )
 
 // The placeholders of a prefix.
@@ -39,11 +41,13 @@ type Transport struct {
 	Containers map[string]string
 	// Proxy is the ProxyCommand for a prefix that begins with ssh and names no jump host of its own; "" for none.
 	Proxy string
+	// Logins, if set, stand in for the ssh and the sudo -n with which the prefix begins.
+	Logins *tunnel.Logins
 
-	bundle   *bundle   // if nil, each command logs in separately
-	visit    *visit    // if nil, each command enters the container separately
-	suspects *suspects // if nil, each command finds out for itself that a host is silent
-	exact    bool      // no helper stands in for a stopped container
+	pool     *shellPool // if nil, each command logs in separately
+	visit    *visit     // if nil, each command enters the container separately
+	suspects *suspects  // if nil, each command finds out for itself that a host is silent
+	exact    bool       // no helper stands in for a stopped container
 }
 
 // Through runs a command in-process, for simulators. It receives only commands that the Transport accepts, without the

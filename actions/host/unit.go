@@ -166,7 +166,7 @@ func (r *reader) hostUnit() Part[Unit] {
 		return unknownErr[Unit](err)
 	}
 	var u Unit
-	for block := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
+	for _, block := range slices.Compact(strings.Split(strings.TrimSpace(text), "\n\n")) { // aliases repeat their unit
 		is := properties(block)
 		if first(is["LoadState"]) != "loaded" || first(is["Id"]) == bootstrapUnit {
 			continue

@@ -13,6 +13,7 @@ import (
 func (w *world) askRead(nodes []*node, means string) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Ask, Title: "Read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes), Found: w.rows(nodes), Means: means,
+		Agreed:   true,
 		Will:     []string{"read-only: looks at what the servers left on disk, at their processes and at their option files"},
 		Question: &steps.Question{Need: steps.NeedRead, Nodes: ids(nodes), Text: "read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes)},
 	}
@@ -141,6 +142,6 @@ func (w *world) stopOrKill(n *node, m steps.Move) *steps.Move {
 func (w *world) byHand(code, title, means string, found []*node, commands []steps.ManualCommand) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Watch, Code: code, Title: title, Found: w.rows(found), Means: means, ByHand: commands,
-		Will: []string{"galeratop waits for the effect, then shows the next step; with host_command set for the cluster in config.toml, it can run the commands itself"},
+		Will: []string{"galeratop waits for the effect; to have it run the commands itself: " + w.overSSH()},
 	}
 }

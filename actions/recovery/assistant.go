@@ -29,9 +29,11 @@ type Assistant struct {
 	Session actions.Session
 	Clock   func() time.Time // nil: time.Now
 
-	mutex    sync.Mutex
-	readings map[string]*actions.Reading
-	choices  Choices
+	mutex     sync.Mutex
+	readings  map[string]*actions.Reading
+	choices   Choices
+	listening []string // see Evidence
+	hindrance string   // likewise
 }
 
 func (a *Assistant) now() time.Time {
@@ -49,6 +51,8 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 		return nil, err
 	}
 	e := &Evidence{Snapshot: a.Runner.Latest(), Session: a.Session, Hosts: a.Hosts, Readings: maps.Clone(a.readings), Logs: a.Runner.Logs(), Choices: a.choices}
+	a.forgetOutages(e.Snapshot)
+	e.listening, e.hindrance = a.listening, a.hindrance
 	e.Attempts, e.Choices.Losers = a.Runner.Attempts(), givenUp(e.Snapshot)
 	e.Choices.Copy, e.Choices.Way, e.Choices.Words = maps.Clone(a.choices.Copy), maps.Clone(a.choices.Way), maps.Clone(a.choices.Words)
 	e.Choices.StartFailed, e.Choices.Copied = maps.Clone(a.choices.StartFailed), maps.Clone(a.choices.Copied)
@@ -64,6 +68,17 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 		}
 	}
 	return e, nil
+}
+
+// forgetOutages drops the answers about an outage that is over. After steps by hand, no run does that.
+func (a *Assistant) forgetOutages(s *model.Snapshot) {
+	for _, n := range lookup.Where(cmp.Or(s, &model.Snapshot{}).Nodes, (*model.Node).Synced) {
+		delete(a.choices.Way, n.ID)
+		if said, ok := a.choices.Words[allStoppedWords]; ok && n.Since.After(said.At) {
+			a.choices.OthersStopped = true
+			delete(a.choices.Words, allStoppedWords)
+		}
+	}
 }
 
 // Next returns the next step for the current state.
@@ -89,7 +104,7 @@ func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node,
 		a.readHosts(ctx, actions.WithDonors(s, nodes))
 		return
 	}
-	a.readHosts(ctx, nodes)
+	a.reread(ctx, nodes, readingTTL/2)
 	var all sync.WaitGroup
 	for _, n := range nodes {
 		all.Go(func() { a.recoverPosition(ctx, n, line) })
@@ -100,6 +115,7 @@ func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node,
 // Refresh rereads hosts before their readings expire, so that a waiting recovery is not interrupted by needless
 // questions.
 func (a *Assistant) Refresh(ctx context.Context) {
+	a.probeGroupPorts(ctx)
 	s := a.Runner.Latest()
 	if s == nil || !a.Hosts.Known() {
 		return
@@ -124,11 +140,31 @@ func (a *Assistant) Refresh(ctx context.Context) {
 
 // readHosts refreshes host readings. A recovered position stays valid as long as nothing was written on the host.
 func (a *Assistant) readHosts(ctx context.Context, nodes []*model.Node) {
-	fresh := a.Hosts.InspectAll(ctx, nodes, a.now)
+	a.keep(ctx, nodes, a.Hosts.InspectAll(ctx, nodes, a.now))
+}
+
+func (a *Assistant) keep(ctx context.Context, nodes []*model.Node, fresh []*actions.Reading) {
 	a.readOutputs(ctx, nodes, fresh)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.store(fresh)
+}
+
+// reread is readHosts for a run that reads them once more under their locks, so that a poll is enough.
+func (a *Assistant) reread(ctx context.Context, nodes []*model.Node, unlessWithin time.Duration) {
+	a.mutex.Lock()
+	before := maps.Clone(a.readings)
+	a.mutex.Unlock()
+	nodes = lookup.Where(nodes, func(n *model.Node) bool {
+		return before[n.ID] == nil || a.now().Sub(before[n.ID].At) >= unlessWithin
+	})
+	fresh := make([]*actions.Reading, len(nodes))
+	var all sync.WaitGroup
+	for i, n := range nodes {
+		all.Go(func() { fresh[i] = a.Hosts.Poll(ctx, n, before[n.ID], a.now) })
+	}
+	all.Wait()
+	a.keep(ctx, nodes, fresh)
 }
 
 // store keeps the newest reading of each host, with a recovered position that still holds.
@@ -145,8 +181,14 @@ func (a *Assistant) store(readings []*actions.Reading) {
 	}
 }
 
-// overtaken are the refusals which mean that somebody else came first. They say nothing about the node's data.
-var overtaken = []string{service.CodeLocked, actions.CodeChangedByOther, "server-running", "server-answers"}
+// overtaken are the refusals which mean that the plan is out of date. They say nothing about the node's data.
+var overtaken = []string{
+	service.CodeLocked, actions.CodeChangedByOther, "server-running", "server-answers",
+	actions.CodeStale, "reading-stale", "host-unread", "cancelled",
+}
+
+// ownFailures are the refusals whose cause is on this machine.
+var ownFailures = []string{"no-audit", actions.CodeBusy, actions.CodeReadOnly}
 
 // recoverPosition finds the position of a stopped server. It runs a regular plan, so that it is checked and audited.
 func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line func(node, text string)) {
@@ -169,6 +211,10 @@ func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line fun
 		a.expire(n.ID)
 		return
 	}
+	if slices.Contains(ownFailures, result.Code) {
+		a.hindrance = result.Text
+		return
+	}
 	if old := a.readings[n.ID]; old != nil && result.Stage != actions.Done && old.Broken == "" && old.StartFailure == nil {
 		failed := *old
 		failed.Err = fmt.Errorf("its position cannot be recovered: %s", result.Text)
@@ -183,6 +229,7 @@ func (a *Assistant) Invalidate(m *steps.Move) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.expire(m.Node)
+	a.hindrance = ""
 	if m.Kind == steps.Refused && m.Order != nil && m.Order.Action == service.ForceSSTWithCopy {
 		delete(a.choices.Copy, m.Node) // there may be no room for a copy, now or ever
 	}
@@ -300,7 +347,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		return nil, m
 	}
 	if a.Hosts.Known() && !movesClients(*m.Order) { // a host that hangs must not keep clients on the wrong side
-		a.readHosts(ctx, a.dependencies(m))
+		a.reread(ctx, a.dependencies(m), 0)
 	}
 	now := a.Next()
 	if instead := now.Instead; instead != nil && instead.ID() == m.ID() {

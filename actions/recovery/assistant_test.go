@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"context"
-	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -28,9 +27,7 @@ func newAssistant(t *testing.T, w fixture, path string) *Assistant {
 	galera.Complete(w.Snapshot)
 	w.Snapshot.Findings = findings
 	clock := func() time.Time { return noon }
-	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: func(context.Context, string, []string, io.Writer, io.Writer) (int, error) {
-		return 0, errors.New("no route to host")
-	}}
+	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: noRoute}
 	hosts := actions.Hosts{Transport: way}
 	book := apart.New(path)
 	for id, l := range w.Logs {
@@ -169,7 +166,7 @@ func TestAStopThatIsConfirmedCoversNoKill(t *testing.T) {
 func TestConfirmingABootstrapCoversTheOtherStarts(t *testing.T) {
 	a := newAssistant(t, allCrashed(), "")
 	m := a.Next()
-	expect(t, "confirmed", m, "full-crash act mark-bootstrap db2", "then db1 and db3 are started, one at a time")
+	expect(t, "confirmed", m, "full-crash act mark-bootstrap db2", "db1 and db3 are started, one at a time")
 	a.Ended(m, actions.Result{Stage: actions.Done}, nil)
 
 	w := oneStopped() // the group is back, and db3 is still down
@@ -182,7 +179,7 @@ func TestConfirmingABootstrapCoversTheOtherStarts(t *testing.T) {
 	}
 	a.Ended(next, actions.Result{Stage: actions.Wrong}, nil)
 	a.readings = w.Readings
-	if again := a.Next(); again.Agreed {
+	if again := a.Next(); again.Agreed && again.Kind == steps.Act {
 		t.Errorf("what has failed is tried again by itself: %s", signature(again))
 	}
 }
@@ -262,4 +259,9 @@ func TestOnlyADeclaredDeathOutlastsABootstrap(t *testing.T) {
 	if _, kept := a.choices.Words[asked.Question.Words]; !kept || len(a.choices.Words) != 1 {
 		t.Errorf("declarations after the bootstrap: %v", a.choices.Words)
 	}
+}
+
+func noRoute(_ context.Context, _ string, _ []string, _, stderr io.Writer) (int, error) {
+	_, err := io.WriteString(stderr, "ssh: no route to host")
+	return 255, err
 }

@@ -11,10 +11,10 @@ import (
 // fullCrash handles a cluster with no node in a group: all are stopped, crashed, or waiting for the others. Every
 // node's state must be known before one is bootstrapped.
 func fullCrash(w *world) *steps.Move {
-	if len(w.primaries) > 0 || len(w.inState(inPrimary, isJoining, nonPrimary)) > 0 {
+	if w.anyInGroup() {
 		return nil
 	}
-	if !w.hasHostAccess() {
+	if !w.reachesAllHosts() {
 		return w.crashByHand()
 	}
 	for _, step := range []func(*world) *steps.Move{
@@ -43,7 +43,8 @@ func crashUnreadable(w *world) *steps.Move {
 		return nil
 	}
 	n := list[0]
-	return w.askDead(n, list, "Cannot tell whether the server of "+n.Name+" runs: "+n.hostError()+". "+crashMeans,
+	return w.askUnreadable(n, list, "Cannot tell whether the server of "+n.Name+" runs: "+n.hostError()+". "+
+		crashMeans,
 		"writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters")
 }
 

@@ -92,7 +92,6 @@ func crashBootstrap(w *world) *steps.Move {
 		m.Will = append(m.Will, "safe_to_bootstrap in its grastate.dat is set to 1; otherwise the server refuses to bootstrap")
 	}
 	m.Title = "Bootstrap the cluster from " + best.Name
-	m.Will = append(m.Will, best.Name+" starts as the first node of a new Primary Component, at "+best.String())
 	w.coverStarts(&m, best.node)
 	return w.withNewHistory(best, w.act(order, m))
 }
@@ -104,7 +103,7 @@ func (w *world) coverStarts(m *steps.Move, first *node) {
 		m.Covers = append(m.Covers, steps.Order{Node: n.ID, Action: service.Start})
 	}
 	if len(rest) > 0 {
-		m.Will = append(m.Will, "then "+names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" started, one at a time, and "+
+		m.Will = append(m.Will, names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" started, one at a time, and "+
 			phrase.Agree(len(rest), "gets", "get")+" the missing write-sets from it")
 	}
 }
@@ -119,7 +118,7 @@ func whyFirst(best candidate, all []candidate) string {
 			equal++
 		}
 	}
-	text := fmt.Sprintf("%s is at seqno %d, and no node of the history %s is ahead of it.", best.Name, best.Seqno, best.UUID)
+	text := fmt.Sprintf("%s is at seqno %d, and no node is ahead of it.", best.Name, best.Seqno)
 	if equal > 1 {
 		text += fmt.Sprintf(" %d nodes are at that seqno", equal)
 		if best.safe() {

@@ -1,24 +1,52 @@
 package recovery
 
 import (
+	"cmp"
+	"path"
+	"slices"
+
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
-// crashByHand returns manual instructions for when there is no host access.
-func (w *world) crashByHand() *steps.Move {
-	list := make([]steps.ManualCommand, 0, 3*len(w.members)+3)
-	for _, n := range w.members {
-		list = append(list, steps.ManualCommand{Node: n.Name, Line: "systemctl is-active mariadb; pgrep -a 'mariadbd|mysqld|garbd'", Why: "must be stopped, and so must any arbitrator: a lone garbd stays Primary"})
+// dataDirByHand expands, in the shell of a node's host, to its data directory: that of the options, or else the built-in one.
+const dataDirByHand = `"$(mariadbd --help --verbose 2>/dev/null | sed -n 's/^datadir  *//p')"`
+
+// dataDirOf returns a node's data directory as a word for the shell.
+func dataDirOf(n *model.Node) string {
+	dir, _ := n.Variable("datadir")
+	if path.IsAbs(dir) && dir == model.Printable(dir, 300) {
+		return host.Line([]string{path.Clean(dir)})
 	}
-	for _, n := range w.members {
-		list = append(list, steps.ManualCommand{Node: n.Name, Line: "cat /var/lib/mysql/grastate.dat", Why: "note uuid, seqno and safe_to_bootstrap"},
+	return dataDirByHand
+}
+
+// crashByHand returns manual instructions for when there is no host access. The person stands in for each guard of a
+// bootstrap, and sees that command only after the first.
+func (w *world) crashByHand() *steps.Move {
+	if !w.declared(allStoppedWords) {
+		return w.askAllStopped()
+	}
+	kept := slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
+	if m := crashSides(w); m != nil || len(kept) == 0 {
+		return cmp.Or(m, crashWithoutData(w))
+	}
+	var list []steps.ManualCommand
+	for _, n := range kept {
+		list = append(list,
+			steps.ManualCommand{Node: n.Name, Line: "cat " + dataDirOf(n.Node) + "/grastate.dat", Why: "note uuid and seqno"},
 			steps.ManualCommand{Node: n.Name, Line: "galera_recovery", Why: "only if seqno is -1: prints the position as uuid:seqno"})
 	}
+	const first = "the node with the highest seqno"
+	mark := "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' " + dataDirOf(kept[0].Node) + "/grastate.dat"
 	list = append(list,
-		steps.ManualCommand{Node: "the node with the highest seqno", Line: "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat", Why: "all uuids must match; if they do not, stop here"},
-		steps.ManualCommand{Node: "the node with the highest seqno", Line: "galera_new_cluster", Why: "PXC: systemctl start mysql@bootstrap. On this node only, and only once"},
-		steps.ManualCommand{Node: "each other node, one at a time", Line: "systemctl start mariadb", Why: "wait until it is Synced before starting the next one"})
+		steps.ManualCommand{Node: first, Line: mark, Why: "all uuids must match; if they do not, stop here"},
+		steps.ManualCommand{
+			Node: first, Line: "galera_new_cluster", Why: "PXC: systemctl start mysql@bootstrap. On this node only, and only once",
+		})
 	m := w.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts", crashMeans, w.members, list)
 	m.Lost = []string{
 		"every write beyond the seqno of the node that you bootstrap: check all nodes first",
@@ -29,3 +57,24 @@ func (w *world) crashByHand() *steps.Move {
 	}
 	return m
 }
+
+// askAllStopped has the person establish the list of members, and account for each.
+func (w *world) askAllStopped() *steps.Move {
+	const risk = "if a member still runs, there will be two clusters; if one is left out, its newest writes are lost"
+	every := phrase.And(append(eachName(w.members), w.ArbitratorHosts...))
+	return &steps.Move{
+		Kind: steps.Ask, Code: "all-stopped", Name: "No known node answers", Title: "Are these all members, and is each stopped?",
+		Found: w.rows(w.members), Means: "A closed port does not prove that a server is stopped.", Lost: []string{risk},
+		Will: []string{
+			"galeratop can check this, and do the rest: " + w.overSSH(),
+			"or check it by hand, and then type: " + allStoppedWords,
+		},
+		ByHand: []steps.ManualCommand{
+			{Node: names(w.members), Line: listMembersByHand, Why: "if it lists another server, run recover again and name that too"},
+			{Node: every, Line: "pgrep -ax 'mariadbd|mysqld|garbd'", Why: "must print nothing: even a lone garbd stays Primary"},
+		},
+		Question: &steps.Question{Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no member runs"},
+	}
+}
+
+const listMembersByHand = "grep -rE '^ *wsrep.cluster.address' /etc/my*"

@@ -92,8 +92,9 @@ const allStoppedWords = "all members are stopped"
 
 // crashUnknownMembers requires that every member named in an option file or last view is known, arbitrators included.
 func crashUnknownMembers(w *world) *steps.Move {
-	strangers, arbitrators, crowded := w.strangers(), w.arbitratorsSeen(), w.withLargerView()
-	if len(strangers) == 0 && arbitrators == 0 && crowded == nil || w.declared(allStoppedWords) {
+	strangers, arbitrators, crowded := w.strangers(), max(w.arbitratorsSeen(), len(w.ArbitratorHosts)), w.withLargerView()
+	allKnown := len(strangers) == 0 && arbitrators == 0 && crowded == nil
+	if (allKnown && w.hasMemberList()) || w.declared(allStoppedWords) {
 		return nil
 	}
 	risk := "if one still runs, there will be two clusters, or the first server does not start; if one has more writes, they are lost"
@@ -108,6 +109,10 @@ func crashUnknownMembers(w *world) *steps.Move {
 		},
 		Question: &steps.Question{Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no other member runs"},
 	}
+	m.ByHand = w.onArbitrators("systemctl stop garb", "an arbitrator must be stopped before a bootstrap")
+	if allKnown {
+		m.Means = "No option file that could be read lists the members. Another one may still be running."
+	}
 	for _, s := range strangers {
 		m.Found = append(m.Found, row(s.by, s.in, s.address))
 	}
@@ -118,6 +123,14 @@ func crashUnknownMembers(w *world) *steps.Move {
 		m.Found = append(m.Found, row("", "arbitrators in the last Primary Component", strconv.Itoa(arbitrators)))
 	}
 	return m
+}
+
+// hasMemberList reports whether anything but the command line has told who the members are.
+func (w *world) hasMemberList() bool {
+	return slices.ContainsFunc(w.members, func(n *node) bool {
+		read := n.reading != nil && n.reading.State != nil
+		return n.Belongs() || (read && model.Peers(n.reading.State.Options.Value.Values["wsrep_cluster_address"], 0) != nil)
+	})
 }
 
 // unknownMember is a member that is listed somewhere but matches no known node.
@@ -199,7 +212,8 @@ func (n *node) hasHost(bare string) bool {
 	if n.SharedName == "" { // or else it may be another member's host name
 		all = append(all, names...)
 	}
-	return slices.ContainsFunc(all, func(a string) bool { return a != "" && strings.EqualFold(bareHost(a), bare) })
+	return slices.ContainsFunc(all, func(a string) bool { return a != "" && strings.EqualFold(bareHost(a), bare) }) ||
+		(n.SharedName == "" && n.IsPeer(model.Peer{Host: bare, Port: n.GroupPort()}))
 }
 
 // bareHost strips the port from an address.

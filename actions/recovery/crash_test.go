@@ -40,7 +40,7 @@ func TestAFullCrash(t *testing.T) {
 		{"a host cannot be read", func(t fixture) { t.unreadable(3) }, "full-crash ask words db3 is dead: declare-lost (db3)", []string{"no route to host", "two clusters"}},
 		{"whether the server runs cannot be read", func(t fixture) {
 			t.Readings["db3:3306"].State.Server.Unknown = "the processes of other users are hidden"
-		}, "full-crash ask words db3 is dead", []string{"processes of other users"}},
+		}, "full-crash refused words db3 is dead: no-access", []string{"processes of other users"}},
 		{
 			"it was declared lost", func(t fixture) { t.unreadable(3); t.declare("db3 is dead") },
 			"full-crash act bootstrap-anew db2",
@@ -63,7 +63,7 @@ func TestAFullCrash(t *testing.T) {
 			"the most advanced is to be marked", func(fixture) {}, "full-crash act mark-bootstrap db2",
 			[]string{"seqno 1007", "db1 host the server is down, position " + history + ":1000", "db3 host"},
 		},
-		{"the most advanced is marked", func(t fixture) { t.safe(2) }, "full-crash act bootstrap db2", []string{"no node of the history " + history + " is ahead of it", "one at a time"}},
+		{"the most advanced is marked", func(t fixture) { t.safe(2) }, "full-crash act bootstrap db2", nil},
 		{"a less advanced one is marked", func(t fixture) { t.safe(1) }, "full-crash act mark-bootstrap db2", []string{"safe_to_bootstrap 1"}},
 		{"a tie goes to the one that is marked", func(t fixture) { t.crashed(3, 1007); t.safe(3) }, "full-crash act bootstrap db3", []string{"2 nodes are at that seqno", "marks it safe"}},
 		{"a tie goes to the one whose grastate.dat is whole", func(t fixture) {
@@ -189,7 +189,11 @@ func TestAFullCrash(t *testing.T) {
 		{"not yet asked", func(t fixture) { t.node(3).Link = model.LinkConnecting }, "blind watch: connecting; db3", nil},
 		{"a stale view", func(t fixture) { t.Stale = "the last sample of the cluster is 9s old: too old to act on" }, "blind refused: stale", []string{"9s old"}},
 		{"nothing known", func(t fixture) { t.Snapshot.Nodes = nil }, "blind refused: no-data", nil},
-		{"no host access", func(t fixture) { t.Hosts = nil }, "full-crash watch: bootstrap-by-hand", []string{"db3: galera_recovery", "galera_new_cluster", "a lone garbd stays Primary", "host_command"}},
+		{"no host access", func(t fixture) { t.Hosts = nil }, "full-crash ask words all members are stopped", nil},
+		{"no host access, and all are stopped", func(t fixture) {
+			t.Hosts = nil
+			t.declare(allStoppedWords)
+		}, "full-crash watch: bootstrap-by-hand", []string{"db3: galera_recovery", "galera_new_cluster", "--ssh db1"}},
 		{"nobody was ever seen to answer", func(t fixture) {
 			for _, n := range t.Snapshot.Nodes {
 				n.Sample, n.Name = nil, n.Address

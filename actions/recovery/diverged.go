@@ -1,10 +1,8 @@
 package recovery
 
 import (
-	"path"
 	"slices"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
@@ -40,7 +38,7 @@ func (w *world) divergence(n *node) string {
 		return "its writes were given up: it was on the losing side of a split brain, or was declared lost"
 	case n.state == isStopped && n.reading.Broken != "":
 		return "its server cannot read its data"
-	case n.state == isStopped && w.Choices.Way[n.ID] == waySST:
+	case w.isAway(n) && w.Choices.Way[n.ID] == waySST:
 		return "nothing proves that its rows match the cluster's, and you chose to replace them by SST"
 	case n.Up() && n.WithoutGalera():
 		if w.finding("unreplicated", n.ID) == nil {
@@ -57,32 +55,34 @@ func (w *world) divergence(n *node) string {
 	return apart.Why(w.Snapshot, n.ID, noPosition)
 }
 
+// isAway reports whether a node is stopped or, where its host cannot show that, neither answers nor is a member.
+func (w *world) isAway(n *node) bool {
+	unseen := !n.Up() && !n.Listed
+	return n.state == isStopped || (unseen && !w.reachesHost(n))
+}
+
 // noPosition is the position of a node that does not report one.
 var noPosition = apart.Position{Seqno: -1}
 
 const copyMeans = "IST trusts the seqno and would silently keep the rows that differ, so it has to come back by SST, which replaces all its data with a donor's."
 
 // sstCommands returns the lines that copy a node's data directory, and that make it forget its position. Each fails
-// rather than overwrite an earlier copy, or do nothing in a wrong directory. Without /., cp would copy only a symbolic link.
+// rather than overwrite an earlier copy, or do nothing in a wrong directory.
 func sstCommands(n *model.Node) (keep, forget string) {
-	dir, _ := n.Variable("datadir")
-	dir = path.Clean(dir)
-	if !path.IsAbs(dir) || dir != model.Printable(dir, 300) {
-		dir = "/var/lib/mysql"
-	}
-	keep = host.Line([]string{"mkdir", dir + ".kept"}) + " && " + host.Line([]string{"cp", "-a", dir + "/.", dir + ".kept"})
-	return keep, host.Line([]string{"cd", dir}) + " && rm grastate.dat && rm -f gvwstate.dat galera.cache"
+	enter := "cd " + dataDirOf(n) + " && "
+	keep = enter + `test -e grastate.dat && mkdir "$PWD.kept" && cp -a . "$PWD.kept"`
+	return keep, enter + "rm grastate.dat && rm -f gvwstate.dat galera.cache"
 }
 
 // rejoinBySST stops a node, keeps a copy of its data if wanted, and forces an SST.
 func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 	means := n.Name + ": " + why + ". " + copyMeans
-	if !w.hasHostAccess() {
+	if !w.reachesHost(n) {
 		keep, forget := sstCommands(n.Node)
 		return w.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.ManualCommand{
 			{Node: n.Name, Line: "systemctl stop mariadb", Why: "on a bootstrapped PXC node: systemctl stop mysql@bootstrap"},
 			{Node: n.Name, Line: keep, Why: "if its data is worth keeping and there is room"},
-			{Node: n.Name, Line: "grep -r wsrep_cluster_address /etc/my*", Why: "it must list the other nodes; never an empty gcomm://"},
+			{Node: n.Name, Line: listMembersByHand, Why: "it must list the other nodes; never an empty gcomm://"},
 			{Node: n.Name, Line: forget, Why: "forces an SST instead of IST, and keeps it from passing on its own write-sets"},
 			{Node: n.Name, Line: "systemctl start mariadb", Why: ""},
 		})

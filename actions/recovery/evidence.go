@@ -1,6 +1,8 @@
 package recovery
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,6 +31,9 @@ type Evidence struct {
 	// History is the journal; nil unless there are load balancers.
 	History *actions.History
 	Choices Choices
+
+	listening []string // IDs of the nodes whose group port is open, although nothing else of them can be read
+	hindrance string   // why galeratop itself could not recover a position
 }
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.
@@ -273,6 +279,22 @@ func (ms members) withIDs(list []string) []*node {
 
 // hasHostAccess reports whether commands can be run on hosts.
 func (e *Evidence) hasHostAccess() bool { return e.Hosts.Known() }
+
+// reachesHost reports whether commands can be run on a node's host, as far as that has been tried.
+func (w *world) reachesHost(n *node) bool {
+	return w.hasHostAccess() && n.accessCode() != access.CodeOtherHost
+}
+
+// accessCode returns the code of the error that has kept its host from being read, or "".
+func (n *node) accessCode() string {
+	if n.reading == nil {
+		return ""
+	}
+	if e, ok := errors.AsType[*host.Error](cmp.Or(n.reading.Err, n.reading.InstalledErr)); ok {
+		return e.Code
+	}
+	return ""
+}
 
 // finding returns a finding of the rule, about the given node if any; nil if there is none.
 func (w *world) finding(rule, about string) *model.Finding {

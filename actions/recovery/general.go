@@ -48,7 +48,8 @@ func lockedOut(w *world) *steps.Move {
 	return w.refuse(
 		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
 		"A server runs there but refuses this console. It may be Primary; nothing is done until that is known.", shut,
-		"fix the account, certificate or limit that the error names; recovery then continues by itself")
+		"fix the account, certificate or limit that the error names; recovery then continues by itself",
+		w.loginAdvice())
 }
 
 // twoClusters handles nodes that never were one cluster.
@@ -84,10 +85,15 @@ func healthy(w *world) *steps.Move {
 		m.Title = serving + " " + phrase.Agree(len(members), "is", "are") + " in one Primary Component"
 		means = append(means, names(behind)+" "+phrase.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")
 	}
-	if w.Choices.OthersStopped {
+	if len(w.ArbitratorHosts) > w.Arbitrators {
+		means = append(means, "The arbitrator is missing: start it now.")
+		m.ByHand = w.onArbitrators("systemctl start garb", "without it, the next crash may stop all writes")
+	} else if w.Choices.OthersStopped {
 		means = append(means, "If an arbitrator was stopped for this, start it again on its host: systemctl start garb.")
 	}
 	switch {
+	case len(left) == 0 && len(m.ByHand) > 0:
+		m.Code, m.Title = "no-arbitrator", "The cluster is up, without its arbitrator: "+m.Title
 	case len(left) == 0 && proven:
 		m.Code, m.Title = "whole", "The cluster is whole: "+m.Title
 	case len(left) == 0:
@@ -114,6 +120,14 @@ func healthy(w *world) *steps.Move {
 	}
 	m.Means = strings.Join(means, " ")
 	return m
+}
+
+// onArbitrators returns a command for each host of an arbitrator.
+func (w *world) onArbitrators(line, why string) (all []steps.ManualCommand) {
+	for _, name := range w.ArbitratorHosts {
+		all = append(all, steps.ManualCommand{Node: name, Line: line, Why: why})
+	}
+	return all
 }
 
 // donates reports whether a node is a donor, and not desynced by hand.

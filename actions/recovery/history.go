@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -112,3 +113,12 @@ func (w *world) isContained(n *node) bool {
 }
 
 const containedMeans = "The cluster has a new history, which it can only join by a full copy."
+
+// announceNote says so if a move gives nodes up, which is then written to the hosts.
+func (w *world) announceNote(m *steps.Move) {
+	chooses := m.Question != nil && m.Question.Need == steps.NeedSide
+	givesUp := chooses || (m.Kind == steps.Act && len(w.givenUpBy(*m.Order)) > 0)
+	if givesUp && w.hasHostAccess() && w.Hosts.Transport.TakesNotes() {
+		m.Will = append(m.Will, "for your colleagues, "+notes.File+" on the nodes that are kept says who is given up")
+	}
+}

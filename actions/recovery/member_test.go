@@ -149,7 +149,10 @@ func TestASingleNode(t *testing.T) {
 		{"its host cannot be read", oneStopped(), func(t fixture) { t.unreadable(3) }, "silent ask words db3 is dead: declare-lost (db3)", []string{"no route to host"}},
 		{"it was declared lost", oneStopped(), func(t fixture) { t.unreadable(3); t.declare("db3 is dead") }, "well done: incomplete; db1 and db2 are Synced in one Primary Component, without db3", []string{"check it before it takes clients"}},
 		{"it does not let us in", oneStopped(), func(t fixture) { t.node(3).Failure.Kind = model.FailAccess }, "silent refused: rejected; db3", nil},
-		{"no host access", oneStopped(), func(t fixture) { t.Hosts = nil; clear(t.Readings) }, "silent watch: start-by-hand; db3", []string{"never as a bootstrap"}},
+		{"no host access", oneStopped(), func(t fixture) { t.Hosts = nil; clear(t.Readings) }, "silent ask way: (db3)", nil},
+		{"no host access, and it never wrote alone", oneStopped(), func(t fixture) {
+			t.Hosts, t.Readings, t.Choices.Way = nil, nil, map[string]string{"db3:3306": wayIST}
+		}, "silent watch: start-by-hand; db3", []string{"never as a bootstrap"}},
 		{"its data directory is empty", oneStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Grastate, t.Readings["db3:3306"].State.Empty = host.Part[*host.Grastate]{}, true
 		}, "stopped act start db3: SST", nil},

@@ -42,7 +42,8 @@ func nameless(w *world) *steps.Move {
 		return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: namelessMeans}
 	}
 	if !w.hasHostAccess() {
-		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n}, []steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "then bootstrap the cluster from it: galera_new_cluster"}})
+		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n},
+			[]steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "the bootstrap is the next step"}})
 	}
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
 }

@@ -1,15 +1,18 @@
 package recovery
 
 import (
+	"path"
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -186,17 +189,38 @@ func (w *world) askDonorSize() *steps.Move {
 
 // startByHand handles unreachable nodes when there is no host access.
 func (w *world) startByHand() *steps.Move {
-	list := w.inState(unread, unreadable)
+	list := slices.DeleteFunc(w.inState(unread, unreadable), w.reachesHost)
 	if len(list) == 0 {
 		return nil
 	}
 	n := list[0]
+	switch ask := w.askWay(n); {
+	case playbook.Applies(n.Manager): // its own commands replace these
+	case n.Listed:
+		return w.byHand("still-member", "Waiting for "+n.Name+": it is a member, but does not answer",
+			"It may be joining, or have crashed a moment ago.", list, []steps.ManualCommand{logByHand(n)})
+	case ask != nil:
+		ask.Means = "It does not answer, and its host cannot be read. If it took writes alone before it stopped, " +
+			"a plain start silently keeps those rows. If you have just compared its position for a bootstrap, it has none."
+		ask.Will = slices.Insert(ask.Will, 0, "galeratop can check this, and start it: "+w.overSSH())
+		return ask
+	}
 	return w.byHand("start-by-hand", "Bring "+n.Name+" back by hand: galeratop has no access to its host",
 		"It does not answer. If its server is stopped, start it normally, never as a bootstrap, and only one node at a time.", list, []steps.ManualCommand{
 			{Node: n.Name, Line: "systemctl is-active mariadb", Why: "is it running? Then it hangs, or is receiving an SST: look at its log before you stop it"},
-			{Node: n.Name, Line: "tail -n 80 /var/log/mysql/error.log", Why: "why it stopped, or what it is doing"},
+			logByHand(n),
+			{Node: n.Name, Line: listMembersByHand, Why: "it must list the other nodes; never an empty gcomm://"},
 			{Node: n.Name, Line: "systemctl start mariadb", Why: "comes back by IST after a short absence, else by SST"},
 		})
+}
+
+// logByHand shows the end of a node's log, wherever it has said that this is.
+func logByHand(n *node) steps.ManualCommand {
+	if file, _ := n.Variable("log_error"); path.IsAbs(file) {
+		return steps.ManualCommand{Node: n.Name, Line: host.Line([]string{"tail", "-n", "80", file}), Why: "what it last did"}
+	}
+	const line = "journalctl --no-pager -n 80 -u mariadb -u mysql -u mysqld"
+	return steps.ManualCommand{Node: n.Name, Line: line, Why: "what it last did; if log_error is set, read that file"}
 }
 
 // hung handles servers that run but do not answer.
@@ -243,18 +267,17 @@ func silent(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	if !w.hasHostAccess() {
-		if m := w.startByHand(); m != nil {
-			return m
-		}
+	if m := w.startByHand(); m != nil {
+		return m
 	}
 	for _, n := range w.inState(unreadable) {
-		return w.askDead(n, []*node{n}, "The cluster runs without "+n.Name+". Cannot tell whether its server runs: "+n.hostError()+".",
+		return w.askUnreadable(n, []*node{n},
+			"The cluster runs without "+n.Name+". Cannot tell whether its server runs: "+n.hostError()+".",
 			n.Name+" is left out, and the cluster continues without it")
 	}
 	for _, n := range w.inState(rejectsUs) {
 		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses this console. The cluster keeps running.",
-			[]*node{n}, "fix what the error says")
+			[]*node{n}, "fix what the error says", w.loginAdvice())
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -137,4 +138,35 @@ func cannotJoin(w *world) *steps.Move {
 		return m
 	}
 	return nil
+}
+
+// restartNeeded matches what Galera logs when it has given up for good. newRun matches the start of a server.
+var (
+	restartNeeded = regexp.MustCompile(`(?i)\[ERROR\].*(WSREP|Galera).*(restart required|must be restarted|need to abort)`)
+	newRun        = regexp.MustCompile(`(?i)starting .*as process|gcomm: connecting to group|Shifting .* -> (JOINED|SYNCED)`)
+)
+
+// needsRestart reports whether the log of a running server says that it will not join without one.
+func (n *node) needsRestart() bool {
+	if n.reading == nil || n.reading.State == nil {
+		return false
+	}
+	for _, line := range slices.Backward(n.reading.State.Log.Value.Lines) {
+		if gaveUp := restartNeeded.MatchString(line); gaveUp || newRun.MatchString(line) {
+			return gaveUp
+		}
+	}
+	return false
+}
+
+// withoutVainWait turns the wait for a node that needs a restart into its stop.
+func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
+	if m.Kind != steps.Watch || m.Instead == nil {
+		return m
+	}
+	n := w.find(m.Node)
+	if n == nil || !n.needsRestart() {
+		return m
+	}
+	return w.stopOrKill(n, steps.Move{Found: m.Found, Means: "Its log says that it needs a restart. It serves no clients."})
 }

@@ -21,6 +21,7 @@ var Situations = []Situation{
 	{steps.Blind, "Too little is known to decide anything", blind},
 	{"just-stopped", "A server has just stopped", justStopped},
 	{"locked-out", "Servers run but refuse this console", lockedOut},
+	{"own-failure", "galeratop itself cannot go on", hindered},
 	{"two-clusters", "These nodes are not one cluster", twoClusters},
 	{service.CodeLocked, "Somebody else is working on a node", lockedByOther},
 	{"rival", "Somebody else is working on the cluster", rival},
@@ -32,6 +33,7 @@ var Situations = []Situation{
 	{"parted", "A split brain has left different data behind", differentData},
 	{"contested", "The cluster continued without the writes of others", contestedGroup},
 	{"stray-transfer", "A state transfer runs on a stopped server", strayTransfer},
+	{"members-unknown", "Not all members of the cluster are known", unaccounted},
 	{"full-crash", "Full crash: no node is in the cluster", fullCrash},
 	{"no-primary", "No Primary Component: nodes run and refuse queries", noPrimary},
 	{"outdated", "A node has not noticed yet that the cluster continued", outdated},
@@ -55,12 +57,14 @@ func Next(e *Evidence) *steps.Move {
 	w := newWorld(e)
 	for i := range Situations {
 		if m := Situations[i].next(w); m != nil {
-			m = w.throughBalancers(Situations[i].ID, w.throughManager(m))
+			m = w.throughBalancers(Situations[i].ID, w.throughManager(w.withoutVainWait(m)))
 			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
-			m.Then = w.ahead(m)
+			m.Then, m.Routine = w.ahead(m), w.routineRows()
+			w.announceNote(m)
 			if m.Instead != nil {
 				m.Instead.Situation, m.Instead.Name, m.Instead.Turns = m.Situation, m.Name, m.Turns
 				m.Instead.Then = w.ahead(m.Instead)
+				w.announceNote(m.Instead)
 			}
 			return m
 		}

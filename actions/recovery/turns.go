@@ -6,7 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
 )
 
 // turns lists the nodes with their positions: which are in the group, which is next, and which follow.
@@ -22,6 +24,7 @@ func (w *world) turns(m *steps.Move) []steps.Turn {
 	out := make([]steps.Turn, len(all))
 	for i, n := range all {
 		out[i] = steps.Turn{Name: n.Name, Address: n.Address, Position: w.shortPosition(n, several)}
+		out[i].Status = n.status()
 		known = known || out[i].Position != unknownPosition
 		switch {
 		case n.ID == m.Node && m.Kind != steps.Done:
@@ -82,4 +85,31 @@ func (w *world) shortPosition(n *node, several bool) string {
 		text = history + ":" + text
 	}
 	return text
+}
+
+// status says in a few words what a node's server does.
+func (n *node) status() string {
+	switch {
+	case n.Up():
+		return nodes.StateText(n.Node)
+	case n.state == isStopped:
+		return "stopped"
+	case n.state == unresponsive || n.state == rejectsUs:
+		return "running, but not answering"
+	}
+	return "unknown"
+}
+
+// routineRows returns the evidence that a table of states and positions makes unnecessary.
+func (w *world) routineRows() (rows []model.Evidence) {
+	for _, n := range w.members {
+		p := w.positionOf(n)
+		switch {
+		case n.Up():
+			rows = append(rows, w.rowsOf(n)...)
+		case p.unknown == "" && p.none == "" && !p.torn:
+			rows = append(rows, w.rowsOf(n)[:2]...) // its position, and its grastate.dat
+		}
+	}
+	return rows
 }

@@ -8,9 +8,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
@@ -41,6 +43,8 @@ type Assistant struct {
 	mended    string             // see View
 	declared  []string           // likewise
 	watch     stopwatch
+	claims    []*host.Lock // held on the hosts while it leads
+	unshared  atomic.Bool  // no host has taken the last note
 }
 
 const (
@@ -77,7 +81,9 @@ func (a *Assistant) cluster() string {
 
 // Unfinished returns the rolling restart that was started and has not ended, or nil.
 func (a *Assistant) Unfinished() (*actions.Procedure, error) {
-	h, err := a.Audit.History(a.cluster())
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	h, err := a.history(a.readings)
 	if err != nil {
 		return nil, err
 	}
@@ -100,6 +106,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	defer a.readMutex.Unlock()
 	s := a.Runner.Latest()
 	a.mutex.Lock()
+	a.release()
 	recent, cached := a.view != nil && a.now().Sub(a.at) < pollInterval, a.readings
 	index, earlier := a.Requested.Index, a.view
 	a.mutex.Unlock()
@@ -141,12 +148,12 @@ func (a *Assistant) readHosts(ctx context.Context, s *model.Snapshot, cached []*
 }
 
 func (a *Assistant) readJournal(v *View) (err error) {
-	if v.History, err = a.Audit.History(a.cluster()); err != nil {
+	if v.History, err = a.history(v.Readings); err != nil {
 		return err
 	}
 	others, err := a.Audit.Others(a.cluster(), a.now())
 	v.Others = &others
-	return cmp.Or(err, alter.RunElsewhere(v.History, a.now()))
+	return cmp.Or(err, alter.RunElsewhere(v.History, a.now()), a.ledElsewhere(v.Readings))
 }
 
 // readHost returns a current reading of a node's host, running as few commands as it can.
@@ -208,6 +215,8 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 }
 
 // Next returns the next step for the current state. Completion is written to the journal before it is shown.
+//
+//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
 func (a *Assistant) Next() *steps.Move {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -238,7 +247,7 @@ func (a *Assistant) Next() *steps.Move {
 
 func refusalFor(err error) *steps.Move {
 	m := &steps.Move{Kind: steps.Refused, Title: "The check failed", Means: model.Printable(err.Error(), 300)}
-	if errors.Is(err, errUnfinished) || errors.Is(err, alter.ErrRunElsewhere) {
+	if errors.Is(err, errUnfinished) || errors.Is(err, alter.ErrRunElsewhere) || errors.Is(err, errLedElsewhere) {
 		m.Code, m.Title = actions.CodeBusy, "Another change is not finished"
 	}
 	return m
@@ -265,6 +274,8 @@ func (a *Assistant) dropCache() {
 }
 
 // Answer starts, resumes or aborts a rolling restart.
+//
+//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
 func (a *Assistant) Answer(m *steps.Move, text string) error {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -283,6 +294,9 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if old := a.Runner.Stale(a.Runner.Latest()); old != "" {
 		return errors.New("nothing was started: " + old)
 	}
+	if err := a.claim(); err != nil {
+		return err
+	}
 	if a.begun {
 		a.leads, a.confirmed, a.mended = true, a.proc.ID, m.Question.Attempt
 		return a.setState(Begun)
@@ -299,6 +313,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 		return err
 	}
 	a.proc, a.begun, a.leads, a.confirmed = p, true, true, p.ID
+	a.share(context.Background(), *p)
 	a.at = time.Time{}
 	return nil
 }
@@ -311,6 +326,8 @@ func (a *Assistant) setState(state string) error {
 	}
 	a.proc, a.at = &p, time.Time{}
 	a.leads = a.leads && state == Begun
+	a.share(context.Background(), p)
+	a.release()
 	return nil
 }
 
@@ -334,11 +351,24 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	a.dropCache()
 	a.ran = true
 	run := a.Runner.Start(ctx, m.Plan)
+	if a.proc != nil && a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
+		go a.shareRun(ctx, *a.proc)
+	}
 	if m.Plan.Action == drain {
 		go a.cancelIfLast(ctx, run, m.Node)
 	}
 	return run, nil
 }
 
-// Ended drops the cached readings.
-func (a *Assistant) Ended(*steps.Move, actions.Result, []*actions.Reading) { a.Invalidate(nil) }
+// Ended notes the run on the hosts, and drops the cached readings.
+//
+//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
+func (a *Assistant) Ended(*steps.Move, actions.Result, []*actions.Reading) {
+	a.mutex.Lock()
+	p := a.proc
+	a.mutex.Unlock()
+	if p != nil {
+		a.share(context.Background(), *p)
+	}
+	a.Invalidate(nil)
+}

@@ -117,6 +117,7 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.leads = false
+	a.release()
 	if !a.begun {
 		return &steps.Move{Kind: steps.Done}
 	}
@@ -130,6 +131,9 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 	defer cancel()
 	v.Snapshot.Balancers = traffic.Reread(reread, a.Runner, v.Snapshot.Balancers)
 	left, undo := t.standing()
+	if a.unshared.Load() && len(left) > 0 {
+		left = append(left, "no host has taken a note of this, so tell your colleagues")
+	}
 	if undo == nil {
 		return &steps.Move{Kind: steps.Done, Left: left}
 	}
@@ -143,7 +147,7 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 
 // progressNow returns the procedure's state by the journal as it is now, which it puts into the view.
 func (a *Assistant) progressNow(v *View) (_ *progress, err error) {
-	if v.History, err = a.Audit.History(a.cluster()); err != nil {
+	if v.History, err = a.history(v.Readings); err != nil {
 		return nil, err
 	}
 	t := &progress{View: v, procedure: a.proc, order: new(a.order())}

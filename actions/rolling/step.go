@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -117,6 +118,9 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 	} else {
 		out.Title = "Restart " + phrase.And(m.Left) + ", one after the other"
 		out.Will = append(describeOrder(s, o), linkEffects(s)...)
+		if a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
+			out.Will = append(out.Will, "the progress is noted in "+notes.File+" on the hosts, so a colleague can take over")
+		}
 	}
 	out.Will = append(out.Will, "first: "+m.Why)
 }

@@ -2,6 +2,7 @@ package service
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -101,4 +102,25 @@ func (c *hostCase) mostAdvanced() *model.Node {
 		}
 	}
 	return best
+}
+
+// sharedDataDir returns the refusal if the commands for two nodes have reached one data directory, or else nil.
+func (c *hostCase) sharedDataDir() *actions.Check {
+	seen := map[string]*model.Node{}
+	for _, n := range c.Nodes {
+		r := c.subject.Reading(n.ID)
+		if r == nil || r.Start == nil || c.hosts.Transport.InContainer() {
+			continue
+		}
+		network := r.Start.Around.Network
+		place := fmt.Sprint(network.Value.Addresses, r.State.DataDir.Value.Path, r.State.Options.Value.Values)
+		if twin := seen[place]; twin != nil && len(network.Value.Addresses) > 0 {
+			found := actions.Require(false, "each node has a data directory of its own", twin.Address+" and "+n.Address+
+				" lead to the same host and data: name each node by its own address, not by a virtual IP")
+			found.ID.Name = "same-data"
+			return new(found.RefusedAs("same-data"))
+		}
+		seen[place] = n
+	}
+	return nil
 }

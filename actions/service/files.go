@@ -217,7 +217,7 @@ var recoverTask = task{
 		if err != nil && (!is || said.Kind != host.Broken && said.Kind != host.StartBlocked) {
 			return err
 		}
-		r := w.hosts.Inspect(ctx, w.node, w.run.Runner.Options.Clock)
+		r := w.hosts.Poll(ctx, w.node, w.reading(), w.run.Runner.Options.Clock)
 		switch {
 		case !is:
 			r.Recovered = &p

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -126,6 +127,9 @@ func (c *hostCase) checkAll(p *actions.Plan, from int) (known bool) {
 		alone.ID.Name = "sole-console"
 		p.Add(alone.RefusedAs(actions.CodeBusy))
 	}
+	if twins := c.sharedDataDir(); twins != nil {
+		p.Add(*twins)
+	}
 	if holder := c.lockHolder(); holder != nil {
 		p.Add(*holder)
 	}
@@ -173,7 +177,7 @@ func hostRead(c *hostCase) actions.Check {
 	r := c.reading()
 	switch {
 	case !c.hosts.Known():
-		return actions.Require(false, text, "galeratop has no access to the hosts. Set host_command in config.toml").RefusedAs("no-host-command")
+		return actions.Require(false, text, "no host access: "+access.UseSSH).RefusedAs("no-host-command")
 	case r == nil || r.State == nil:
 		return actions.Unproven(text, "the host has not been read yet").RefusedAs("host-unread")
 	case r.Err != nil:

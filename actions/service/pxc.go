@@ -39,7 +39,7 @@ const delayPoll = 20 * time.Second
 // awaitUnit inspects the hosts for a task, and goes on doing so until the unit would not refuse it.
 func awaitUnit(ctx context.Context, r *actions.Run, subject *hostSubject, step int) (*hostCase, error) {
 	for {
-		c, err := reinspect(ctx, r, subject, subject.row.allHosts)
+		c, err := reinspect(ctx, r, subject, step)
 		if err != nil || !subject.row.tasks[step].joins || c.startDelay() == 0 {
 			return c, err
 		}

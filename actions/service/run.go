@@ -49,7 +49,7 @@ func (h *hostSubject) keepOutput(line string) {
 }
 
 // reinspect rereads the hosts and combines them with the newest snapshot.
-func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, all bool) (*hostCase, error) {
+func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, step int) (*hostCase, error) {
 	ctx, cancel := context.WithTimeout(ctx, actions.InspectTimeout)
 	defer cancel()
 	s := r.Runner.Latest()
@@ -58,10 +58,20 @@ func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, all bo
 		return nil, actions.ErrNodeGone
 	}
 	nodes := []*model.Node{n}
-	if all {
+	if subject.row.allHosts {
 		nodes = s.Nodes
 	}
-	subject.addReadings(r.Runner.Options.Hosts.InspectAll(ctx, nodes, r.Runner.Options.Clock)...)
+	var reading sync.WaitGroup
+	for _, one := range nodes {
+		// The size of its data and the facts of its start bear only on the step of a bootstrap that starts it.
+		startsNow := one == n && subject.row.tasks[step].starts
+		var before *actions.Reading
+		if subject.row.id == RecoverPosition || (subject.row.does.Elects() && !startsNow) {
+			before = subject.Reading(one.ID)
+		}
+		reading.Go(func() { subject.addReadings(r.Runner.Hosts().Poll(ctx, one, before, r.Runner.Options.Clock)) })
+	}
+	reading.Wait()
 	c := newHostCase(r.Runner.Latest(), subject, r.Plan.Declared)
 	if c.node == nil {
 		return nil, actions.ErrNodeGone
@@ -227,6 +237,9 @@ const pollInterval = 2 * time.Second
 func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step int, deadline <-chan time.Time) {
 	t := &subject.row.tasks[step]
 	var looked time.Time
+	if subject.row.id == RecoverPosition { // its task has read the host
+		looked = time.Now()
+	}
 	for {
 		_, news := r.Runner.Observed()
 		if now := time.Now(); now.Sub(looked) >= pollInterval {

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/model"
 )
 
 // startTask starts the server and watches it join.
@@ -102,6 +103,9 @@ func joined(c *hostCase) (actions.Stage, string) {
 		}
 		c.arrival = c.expectedArrival()
 		return actions.Done, "Synced; " + c.arrival.String()
+	}
+	if f := c.node.Failure; f != nil && (f.Kind == model.FailAccess || f.Kind == model.FailTLS) {
+		return actions.NotYet, "its server runs, but refuses the login: " + f.Reason
 	}
 	r := c.reading()
 	server := &r.State.Server

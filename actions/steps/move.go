@@ -43,13 +43,15 @@ type Move struct {
 	// Covers lists later steps that confirming this one also approves, as described in Will.
 	Covers []Order
 	// Agreed says that the step was confirmed with an earlier one. It gives up no writes,
-	// and runs without another confirmation.
+	// and runs without another confirmation. A reading of hosts needs none either.
 	Agreed bool
 	Plan   *actions.Plan // for Act: the plan for Order
 	// Instead is the alternative, if any: when a Watch makes no progress, or to an Act that has a price.
 	Instead *Move
 	// Turns lists the nodes in processing order, if the procedure has one.
 	Turns []Turn
+	// Routine are those of Found that say no more than Turns does.
+	Routine []model.Evidence
 	// Then lists the steps that are expected after this one, for display. What is found on the way may change them.
 	Then []string
 	// Unattended means the procedure continues in the background until paused.
@@ -86,6 +88,7 @@ type Turn struct {
 	Name     string
 	Address  string
 	State    TurnState
+	Status   string // of its server, in a few words; "" if irrelevant
 	Position string // its replication position; "" if irrelevant
 	Text     string // short outcome or forecast
 }

@@ -31,9 +31,13 @@ var stillLooking = []string{"connecting", "discovering", "reading-logs"}
 func (w *Walkthrough) settled(ctx context.Context) *steps.Move {
 	waiting, enough := context.WithTimeout(ctx, collector.SettleLimit)
 	defer enough()
-	m := w.Guide.Next()
+	next := func() *steps.Move {
+		w.Guide.Refresh(ctx)
+		return w.Guide.Next()
+	}
+	m := next()
 	for m.Kind == steps.Watch && slices.Contains(stillLooking, m.Code) && w.awaitSnapshot(waiting) == nil {
-		m = w.Guide.Next()
+		m = next()
 	}
 	return m
 }

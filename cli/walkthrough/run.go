@@ -21,6 +21,8 @@ type Walkthrough struct {
 	Runner *actions.Runner
 	// Lasting, if set, outlives the Ctrl-C that ends the context of Run. What is left can be undone until it ends too.
 	Lasting context.Context //nolint:containedctx // Run needs two, and its signature is promised
+	// Brief prints only what has changed and what must be decided. The rest is shown on request.
+	Brief bool
 
 	updated chan struct{} // signals a new snapshot
 	in      io.Reader
@@ -29,6 +31,7 @@ type Walkthrough struct {
 	mutex   sync.Mutex // guards out: hosts are read concurrently
 	shown   string     // the last move that was printed
 	shownAt time.Time
+	brief   brief
 }
 
 // New returns a walkthrough. Set Guide before calling Run.
@@ -64,7 +67,13 @@ func (w *Walkthrough) Print(text string) {
 	_, _ = fmt.Fprintln(w.out, text)
 }
 
-func (w *Walkthrough) printNodeLine(node, text string) { w.Print("  " + node + ": " + text) }
+func (w *Walkthrough) printDetail(text string) {
+	if !w.Brief {
+		w.Print(text)
+	}
+}
+
+func (w *Walkthrough) printNodeLine(node, text string) { w.printDetail("  " + node + ": " + text) }
 
 // Prompt prints text and reads a line. It returns ErrLeft for q, and an empty line if a step cannot wait for the answer.
 func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
@@ -83,6 +92,10 @@ func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 		w.Print("")
 		return "", nil
 	}
+	if line == detailsWord && w.brief.last != nil {
+		w.Print(textOf(w.brief.last))
+		return w.Prompt(ctx, text)
+	}
 	return line, err
 }
 
@@ -90,6 +103,9 @@ func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 // and offered to undo it.
 func (w *Walkthrough) Run(ctx context.Context) error {
 	w.Print("Leave at any time with q or Ctrl-C; run the same command again to continue.")
+	if w.Brief {
+		w.Print("At any question, " + detailsWord + " shows all evidence and checks. Reading the cluster ...")
+	}
 	err := w.walk(ctx)
 	if err != nil {
 		w.leave(ctx)
@@ -132,8 +148,11 @@ func (w *Walkthrough) Show(m *steps.Move) { w.printOnce(textOf(m), m.Title, m.Ki
 
 // showFolded prints a move for a person who is about to answer it.
 func (w *Walkthrough) showFolded(m *steps.Move) {
-	p := page{folded: true}
-	w.printOnce(p.move(m), m.Title, m.Kind == steps.Watch)
+	render := (&page{folded: true}).move
+	if w.Brief {
+		render = w.brief.render
+	}
+	w.printOnce(render(m), m.Title, m.Kind == steps.Watch)
 }
 
 // progressInterval is how often progress is printed while waiting.
@@ -143,7 +162,7 @@ const progressInterval = 10 * time.Second
 // per progressInterval.
 func (w *Walkthrough) printOnce(text, line string, waits bool) {
 	switch {
-	case text == w.shown:
+	case text == w.shown || text == "":
 		return
 	case !waits || withoutDigits(text) != withoutDigits(w.shown):
 		w.Print(text)
@@ -169,7 +188,7 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 	q := m.Question
 	switch q.Need {
 	case steps.NeedRead:
-		w.Print("reading ...")
+		w.printDetail("reading ...")
 		w.Guide.Read(ctx, q, w.printNodeLine)
 		return nil
 	case steps.NeedPosition:
@@ -178,7 +197,12 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 			return ErrLeft
 		}
 		if err == nil && answer == q.Answers[0] {
-			w.Guide.Read(ctx, q, w.printNodeLine)
+			ended := make(chan actions.Progress)
+			go func() {
+				defer close(ended)
+				w.Guide.Read(ctx, q, w.printNodeLine)
+			}()
+			w.printProgress(ended, nil)
 		}
 		w.shown = ""
 		return err
@@ -247,6 +271,8 @@ func (w *Walkthrough) watch(ctx context.Context, m *steps.Move) error {
 		switch {
 		case !open || l.text == quitWord:
 			return ErrLeft
+		case l.text == detailsWord:
+			w.Print(textOf(m))
 		case l.text == insteadWord && m.Instead != nil:
 			return w.runAlternative(ctx, m.Instead)
 		}
@@ -279,7 +305,7 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 		word = "y"
 	}
 	if m.Agreed {
-		w.Print("Confirmed with an earlier step; running it now.")
+		w.printDetail("Confirmed with an earlier step; running it now.")
 	} else {
 		typed, err := w.confirmation(ctx, word, m.Instead != nil)
 		switch {
@@ -294,7 +320,12 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 		w.Print("Nothing was done: the next step has changed since this one was shown.")
 		return nil
 	}
+	printed := time.Now()
 	ended := w.printProgress(run.Progress(), func(p actions.Progress) {
+		if w.Brief && !isNews(p, time.Since(printed)) {
+			return
+		}
+		printed = time.Now()
 		w.Print(fmt.Sprintf("  %s %s: %s: %s", time.Now().Format(time.TimeOnly), m.Plan.Steps[p.Step].Where(), p.Stage, p.Text))
 	})
 	if !ended {

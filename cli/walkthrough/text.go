@@ -26,6 +26,7 @@ func textOf(m *steps.Move) string { return new(page).move(m) }
 func (p *page) move(m *steps.Move) string {
 	p.line("")
 	p.part("SITUATION", m.Name)
+	p.text.WriteString(p.table)
 	for _, r := range m.Found {
 		label := r.Variable
 		if r.Node != "" {
@@ -60,7 +61,15 @@ func (p *page) move(m *steps.Move) string {
 		p.line("             " + model.Printable(c.Line, 500))
 		p.part("", c.Why)
 	}
-	if m.Kind == steps.Act {
+	p.next(m)
+	return p.text.String()
+}
+
+// next shows the plan of a move, and its alternative.
+func (p *page) next(m *steps.Move) {
+	if m.Kind == steps.Act && p.brief {
+		p.briefPlan(m.Plan, m.Agreed)
+	} else if m.Kind == steps.Act {
 		p.plan(m.Plan)
 	}
 	switch {
@@ -70,7 +79,6 @@ func (p *page) move(m *steps.Move) string {
 	default:
 		p.part("  instead", m.Instead.Title+": type i if nothing moves")
 	}
-	return p.text.String()
 }
 
 var kindWords = map[steps.Kind]string{
@@ -83,6 +91,8 @@ var verdictMarks = map[actions.Verdict]string{actions.Met: "ok", actions.Failed:
 type page struct {
 	text   strings.Builder
 	folded bool // checks that passed are only counted
+	brief  bool
+	table  string // follows the situation
 }
 
 func (p *page) line(text string) { p.text.WriteString(text + "\n") }
@@ -105,14 +115,18 @@ func (p *page) plan(plan *actions.Plan) {
 		p.part(fmt.Sprintf("  step %d", i+1), "on "+s.Where()+": "+s.About)
 		p.line("             " + model.Printable(s.Text, 2000))
 	}
+	p.forecast(plan)
+	p.part("  seen by", plan.Verify)
+	p.part("  undone by", plan.Undo)
+}
+
+func (p *page) forecast(plan *actions.Plan) {
 	for _, e := range plan.Effects {
 		p.part("  effect", e)
 	}
 	for _, u := range plan.Unknowns {
 		p.part("  unknown", u)
 	}
-	p.part("  seen by", plan.Verify)
-	p.part("  undone by", plan.Undo)
 }
 
 // sideText renders one side of a split brain.

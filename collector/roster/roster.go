@@ -36,6 +36,8 @@ type Cluster struct {
 	Histories []string  `json:"histories"` // wsrep_cluster_state_uuid, at least one, the newest first
 	Seen      time.Time `json:"seen"`
 	Nodes     []Node    `json:"nodes"`
+	// Arbitrators are the group addresses at which a garbd was seen.
+	Arbitrators []string `json:"arbitrators,omitempty"`
 	// TracksAccepted is false in old files that lack Node.Accepted, written when every member was connected to.
 	TracksAccepted bool `json:"asked,omitempty"`
 }
@@ -117,6 +119,9 @@ func (c Clusters) WithAddress(addresses []string) []*Cluster {
 
 // Node returns the node at an address, or nil.
 func (c *Cluster) Node(address string) *Node {
+	if i := slices.IndexFunc(c.Nodes, func(n Node) bool { return n.Address == address }); i >= 0 {
+		return &c.Nodes[i]
+	}
 	if i := slices.IndexFunc(c.Nodes, func(n Node) bool { return n.Has(address) }); i >= 0 {
 		return &c.Nodes[i]
 	}
@@ -152,11 +157,26 @@ func (c *Clusters) Merge(seen Cluster) {
 		}
 	}
 	known.Histories = known.Histories[:min(len(known.Histories), keptHistories)]
+	known.Arbitrators = seen.Arbitrators
+	known.separate(&seen)
 	for i := range seen.Nodes {
 		known.mergeNode(&seen.Nodes[i])
 	}
 	known.dropOldAddresses(&seen)
 	c.prune(seen.Seen)
+}
+
+// separate takes from each entry the aliases that now belong to another node.
+func (c *Cluster) separate(seen *Cluster) {
+	for i := range c.Nodes {
+		n := &c.Nodes[i]
+		own := seen.Node(n.Address)
+		n.Aliases = slices.DeleteFunc(n.Aliases, func(alias string) bool {
+			holder := seen.Node(alias)
+			own = cmp.Or(own, holder)
+			return holder != nil && holder != own
+		})
+	}
 }
 
 // dropOldAddresses removes the old entries of members that came back at another address.
@@ -213,7 +233,7 @@ func (c Clusters) NeedsUpdate(seen *Cluster) bool {
 	if known == nil || !slices.Contains(known.Histories, seen.Histories[0]) {
 		return true
 	}
-	return slices.ContainsFunc(seen.Nodes, func(n Node) bool {
+	return !slices.Equal(known.Arbitrators, seen.Arbitrators) || slices.ContainsFunc(seen.Nodes, func(n Node) bool {
 		k, exact := known.Node(n.Address), departedPrecision
 		if seen.Seen.Sub(n.Member) < departedPrecision {
 			exact = memberPrecision

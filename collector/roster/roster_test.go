@@ -162,3 +162,12 @@ func TestMembersInOldFilesStayAccepted(t *testing.T) {
 		t.Errorf("a person's word: %v", err)
 	}
 }
+
+func TestNodesThatWereStoredAsOneAreSeparated(t *testing.T) {
+	cluster := func(nodes ...Node) Cluster { return Cluster{Name: "shop", Histories: []string{"h"}, Nodes: nodes} }
+	all := Clusters{cluster(Node{Address: "10.0.0.2:3306", Aliases: []string{"db2:3306", "db3:3306"}})}
+	all.Merge(cluster(Node{Address: "db2:3306"}, Node{Address: "db3:3306"}))
+	if len(all[0].Nodes) != 2 || all[0].Node("db2:3306") == all[0].Node("db3:3306") {
+		t.Errorf("%+v", all[0].Nodes)
+	}
+}

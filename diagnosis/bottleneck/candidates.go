@@ -100,7 +100,7 @@ func (c *comparison) undecided() rule.Bottleneck {
 	}
 	b.Do = []string{"Look at the host of " + name + ": " + first + "."}
 	if c.own.Host == nil {
-		b.Do = append(b.Do, "With host_command in the configuration, galeratop reads these itself and decides.")
+		b.Do = append(b.Do, "With --ssh HOST or host_command, galeratop reads these itself and decides.")
 	} else {
 		b.Do = append(b.Do, "Run galeratop doctor: the host's figures would decide, and they cannot be read.")
 	}

@@ -16,7 +16,7 @@ const (
 	secondCluster = "A node that bootstraps a new cluster instead of joining takes its own writes, " +
 		"and the two clusters' data can never be merged again."
 	holdRestart  = "Do not restart {node} until this is corrected, and stop configuration management from restarting it."
-	askTheHost   = "To settle it, set host_command, or run galeratop preflight on {node}."
+	askTheHost   = "To settle it, use --ssh HOST or host_command, or run galeratop preflight on {node}."
 	nameManager  = `If Pacemaker starts the servers, say so in config.toml: manager = "pacemaker".`
 	findStarter  = "Find out what starts {node} before you restart it."
 	onceOrAlways = "Given once, by hand or by Pacemaker, the address is harmless. " +

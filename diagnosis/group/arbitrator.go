@@ -28,6 +28,9 @@ func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
 			"If it was stopped for good on purpose, only the number of members is a concern. Otherwise start it again.",
 		},
 	}
+	if a.Seen.IsZero() { // it left before this process began
+		f.Evidence[0].Value = fmt.Sprintf("%d; expected on %s", a.Now, phrase.And(v.ArbitratorHosts))
+	}
 	if a.Lost {
 		f.Evidence = slices.Insert(f.Evidence, 1, model.Evidence{Variable: "commits stalled", Value: "for " + phrase.Span(a.Stalled) + ", then the view changed"})
 	}
@@ -38,7 +41,7 @@ func arbitratorGone(v *rule.View, c *model.Component) *model.Finding {
 	}
 	f.Title += ": an even network split would now stop writes on both sides"
 	f.Why += "the members left can split into two halves of equal weight. Neither then has a majority, and both refuse all queries."
-	if a.Lost {
+	if a.Lost || a.Seen.IsZero() {
 		f.Level = model.LevelWarning
 	}
 	return f

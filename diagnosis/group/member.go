@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -227,7 +228,7 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 	f.Why = "It left, crashed, or is cut off from both the group and this machine: from outside these look the same. The cluster runs on without it."
 	f.Do = []string{
 		`Check on its host whether the server is running, and read the end of its error log. If that shows "conflicting prims" or "Reversing history", its data has diverged from the group's: do not start it.`,
-		"If it is stopped, start it normally, never as a bootstrap. It rejoins by IST after a short absence, otherwise by SST. If it died during an SST, use galeratop recover.",
+		startByRecovery(v, n),
 	}
 	if mute(n) && n.Belongs() { // its process is there, and answers neither clients nor the group
 		f.Rivals = nil
@@ -375,6 +376,7 @@ var lockedOut = map[model.FailureKind]string{
 	model.FailLookup:       "Check /etc/resolv.conf on this machine. Until it works, put the nodes into /etc/hosts.",
 	model.FailOtherCluster: "If it has left this cluster, remove it from wsrep_cluster_address. If not, add it to this cluster's seeds.",
 	model.FailTunnel:       "Check ssh to the bastion. galeratop logs in again by itself, unless ssh has to ask you something.",
+	model.FailSSH:          "Try ssh and sudo on its host by hand. galeratop logs in again by itself.",
 	model.FailOther:        "The server answers, but with an error. Read it: it usually names a limit or a setting, such as init_connect.",
 }
 
@@ -398,6 +400,9 @@ func unreadable(v *rule.View, n *model.Node) *model.Finding {
 		Evidence: append([]model.Evidence{rule.Reported(n, "connection", connectionText(n, v))}, reportedByOthers(n)...),
 		Why:      "Nothing can be read from this node itself, so problems on it would go unnoticed. All that is known comes from the other nodes.",
 		Do:       []string{lockedOut[n.Failure.Kind]},
+	}
+	if n.Failure.Kind == model.FailAccess && n.Pod == nil {
+		f.Do = append(f.Do, "With ssh and sudo, no account is needed: "+access.Command("", n.Address))
 	}
 	if n.Failure.Kind == model.FailOther {
 		f.Title = n.Name + " replies with an error: " + mark.Message(n.Failure.Reason)

@@ -164,7 +164,7 @@ func whereToLook(v *rule.View, n *model.Node) string {
 	}
 	return "If it does not start or join, read on " + n.Name + " its error log" + where + ", the journal of its unit and dmesg; " +
 		"on its donor, or else on " + cmp.Or(primaryNames(v), "the other nodes") + ", the error log and mariabackup.backup.log or " +
-		"innobackup.backup.log in the data directory. With host_command, galeratop does that itself."
+		"innobackup.backup.log in the data directory. With --ssh HOST or host_command, galeratop does that itself."
 }
 
 // addOutages adds to a finding about several nodes why they are absent. It appends the most telling cause to the title,

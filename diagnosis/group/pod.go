@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 	"github.com/galeratop/galeratop/phrase"
@@ -239,7 +240,7 @@ func describeClosedPod(n *model.Node, f *model.Finding) {
 func startAdvice(v *rule.View, n *model.Node) []string {
 	switch {
 	case n.Pod == nil:
-		return []string{"Start it normally, never as a bootstrap. If it died during an SST, use galeratop recover."}
+		return []string{startByRecovery(v, n)}
 	case judge.KeepsItsFault(n, v.OutageOf(n.ID)):
 		return []string{"If you change its spec for that, delete the pod afterwards: Kubernetes does not replace a pod that is not ready."}
 	case !judge.PassesByItself(v.OutageOf(n.ID)):
@@ -256,4 +257,15 @@ func atWork(nodes []*model.Node) *model.Manager {
 		}
 	}
 	return nil
+}
+
+// startByRecovery is the advice for a node that may be stopped. A snapshot never proves that a plain start is safe:
+// the node may have taken writes alone, before anybody here was looking.
+func startByRecovery(v *rule.View, n *model.Node) string {
+	command := "galeratop recover (R)"
+	if len(v.Untraced) == len(v.Nodes) {
+		command = access.Command("recover", n.Address)
+	}
+	return "To start a stopped node, use " + command + ". It first checks for rows that only that node has, " +
+		"which a plain start would keep. Never bootstrap it."
 }

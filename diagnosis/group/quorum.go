@@ -113,8 +113,7 @@ func lastSurvivor(v *rule.View, c *model.Component) *model.Finding {
 		Do: []string{
 			"Do not stop or restart " + name + ".",
 			"Check on their hosts what " + v.JoinNames(gone) + phrase.Agree(len(gone), " is", " are") + " doing.",
-			"Start the stopped ones one at a time, normally and never as a bootstrap. Each needs a donor, which is " + name + " itself.",
-			"Do not start one like this if it took writes on its own meanwhile: it would keep those rows. It must rejoin by SST.",
+			startByRecovery(v, v.Node(c.Nodes[0])),
 		},
 	}
 	if cause := addOutages(v, gone, f); cause != "" && len(gone) == 1 {
@@ -173,7 +172,10 @@ func noCrashSurvived(v *rule.View, c *model.Component) *model.Finding {
 		f.Do = []string{"Bring " + v.JoinNames(append(away, expelled...)) + " back into the group. The other findings say how."}
 	case len(away) > 0:
 		f.Level, f.Kind = model.LevelWarning, model.KindExposed
-		f.Do = []string{"Bring " + v.JoinNames(away) + " back into the group. Restore the network of a node that is cut off; start a stopped node normally, never as a bootstrap."}
+		f.Do = []string{
+			"Bring " + v.JoinNames(away) + " back into the group. Restore the network of a node that is cut off.",
+			startByRecovery(v, v.Node(away[0])),
+		}
 	}
 	return f
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -38,5 +39,5 @@ func bastionAdvice(n *model.Node) []string {
 		return nil
 	}
 	return []string{"If you reach the nodes through a bastion, name it with --via HOST: one tunnel then serves all of them. " +
-		"For tunnels of your own, see address_map."}
+		"For tunnels of your own, see address_map. With only ssh open: " + access.Command("", n.Address)}
 }

@@ -35,6 +35,9 @@ func (a *Arbitration) update(p *Past, s *model.Snapshot) {
 		a.Most = c.Arbitrators
 	}
 	a.rounds = 0
+	if known := len(s.ArbitratorHosts); known > a.Most {
+		a.Most, a.Seen = known, time.Time{}
+	}
 	before := a.Now
 	a.Now = min(a.Most, max(0, int(c.Size.V)-len(c.Members)))
 	switch {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/check"
@@ -48,7 +49,7 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 
 // hosts reads all hosts concurrently: each may hang until its timeout.
 func (v *Survey) hosts(ctx context.Context) []host.Capacity {
-	const none = "no host_command is configured"
+	const none = "no host access: " + access.UseSSH
 	out := make([]host.Capacity, len(v.Servers))
 	var all sync.WaitGroup
 	for i, s := range v.Servers {

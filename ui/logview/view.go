@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -109,8 +110,8 @@ func (m *mode) notes(s *console.Console, n *model.Node) []string {
 		return []string{"The node is no longer part of the cluster."}
 	case s.Opt.FollowLog == nil:
 		return []string{
-			whereabouts(n), "To read it here, set host_command for the cluster in config.toml, for example:",
-			`host_command = ["ssh", "-o", "BatchMode=yes", "{host}", "sudo", "-n"]`, "galeratop doctor says what else is needed.",
+			whereabouts(n), "To read it here, " + access.UseSSH + ".",
+			"galeratop doctor says what else is needed.",
 		}
 	case m.refused:
 		return []string{s.RedactError(m.err.Error()), "galeratop doctor prints the sudoers rules that are missing; r reads again."}

@@ -3,6 +3,7 @@ package panes
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/ui/console"
 
 	tea "charm.land/bubbletea/v2"
@@ -22,7 +23,7 @@ func WhyNoFiles(o *console.Options) string {
 	case o.Demo == "" && o.Runner == nil:
 		return console.IsRecording
 	}
-	return "cannot run commands on the nodes' hosts: set host_command for the cluster in config.toml"
+	return "cannot run commands on the nodes' hosts: " + access.UseSSH
 }
 
 // readFiles reads the option files on all hosts.

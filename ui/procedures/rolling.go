@@ -4,6 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -58,7 +59,7 @@ func (r *Rolling) whyUnavailable(s *console.Console) string {
 	if why := whyNoCluster(s, r != nil, ""); why != "" || s.Runner.Hosts().Known() {
 		return why
 	}
-	return "cannot run commands on hosts: set host_command in config.toml"
+	return "no host access: " + access.UseSSH
 }
 
 // UnfinishedMsg reports an unfinished rolling restart.

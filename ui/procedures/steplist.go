@@ -16,9 +16,10 @@ import (
 
 // doneStep is a step that was read, answered or run.
 type doneStep struct {
-	text  string
-	stage actions.Stage
-	at    time.Time
+	number int // 0 for an answer or a reading
+	text   string
+	stage  actions.Stage
+	at     time.Time
 }
 
 // staleSteps is how long after the last step a procedure that is opened counts as a new one.
@@ -34,7 +35,19 @@ func (w *Walkthrough) record(s *console.Console, text string, stage actions.Stag
 	if last := len(w.done) - 1; text == "" || byTurns(w.shown()) || last >= 0 && w.done[last].text == text {
 		return
 	}
-	w.done = append(w.done, doneStep{text, stage, s.Now()})
+	step := doneStep{text: text, stage: stage, at: s.Now()}
+	if w.shown().Kind == steps.Act {
+		step.number = w.stepsDone() + 1
+	}
+	w.done = append(w.done, step)
+}
+
+// stepsDone counts the plans that have run. Questions and readings cannot be foreseen, and would make the total grow.
+func (w *Walkthrough) stepsDone() (count int) {
+	for _, d := range w.done {
+		count = max(count, d.number)
+	}
+	return count
 }
 
 // Place says where the procedure stands, as in "step 4 of 7"; "" if no step is due.
@@ -49,14 +62,14 @@ func (w *Walkthrough) Place() string {
 		}
 		return ""
 	}
-	next, all := len(w.done)+1, len(w.done)+len(m.Then)
+	next, all := w.stepsDone()+1, w.stepsDone()+len(m.Then)
 	stops := m.Order != nil && (m.Order.Action == service.Stop || m.Order.Action == service.Kill)
 	switch {
 	case m.Kind == steps.Act && !stops:
 		return fmt.Sprintf("step %d of %d", next, all+1)
 	case m.Kind != steps.Watch && len(m.Then) == 0:
 		return fmt.Sprintf("step %d", next)
-	case m.Kind != steps.Watch: // an answer, or what is found on a stopped server, may add steps or save some
+	case m.Kind == steps.Act: // what is found on a stopped server may add steps or save some
 		return fmt.Sprintf("step %d of about %d", next, all+1)
 	case len(m.Then) > 0:
 		return fmt.Sprintf("before step %d of about %d", next, all)
@@ -65,6 +78,9 @@ func (w *Walkthrough) Place() string {
 }
 
 func stepLabel(e *console.Env, st draw.Style, symbol string, number int) *draw.Line {
+	if number == 0 {
+		return e.Line(7).To(1).Put(st, symbol)
+	}
 	return e.Line(7).To(1).Put(st, symbol).Put(e.St.Dim, fmt.Sprintf("%3d", number))
 }
 
@@ -75,7 +91,7 @@ func (w *Walkthrough) doneSteps(e *console.Env, p *console.Page, from, to int) {
 		if d.stage != actions.Done {
 			symbol = e.G.Level[2]
 		}
-		p.Item(stepLabel(e, e.StageStyle(d.stage), symbol, i+1), e.St.Dim, d.text)
+		p.Item(stepLabel(e, e.StageStyle(d.stage), symbol, d.number), e.St.Dim, d.text)
 	}
 }
 
@@ -92,8 +108,8 @@ func (w *Walkthrough) firstListed(e *console.Env, p *console.Page, lines int) in
 
 // nextSteps adds at most some of the steps to come.
 func (w *Walkthrough) nextSteps(e *console.Env, p *console.Page, m *steps.Move, most int) {
-	number := len(w.done) + 1
-	if m.Kind != steps.Watch { // waiting is no step
+	number := w.stepsDone() + 1
+	if m.Kind == steps.Act {
 		number++
 	}
 	for i, text := range m.Then[:min(most, len(m.Then))] {

@@ -135,6 +135,12 @@ const autoStartDelay = 2 * time.Second
 // read it and press Esc.
 func (w *Walkthrough) autoStart(s *console.Console) tea.Cmd {
 	m := w.shown()
+	if m.Agreed && m.Kind == steps.Ask {
+		if s.Mode != console.Mode(w) {
+			return nil
+		}
+		return w.readHosts(s, m.Question, "reading hosts")
+	}
 	if !m.Agreed || !m.Unattended && (w.changed != "" || s.Mode != console.Mode(w) || s.Now().Sub(w.shownAt) < autoStartDelay) {
 		return nil
 	}

@@ -4,10 +4,14 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/logs/notes"
 )
 
 // Host is what a node's host tells about its server: the error log, and what has been read beside it.
 type Host struct {
+	Notes []notes.Note // that consoles have left there
+
 	Log string // the error log's path, or which journal it is
 	// Running and Gone are both false if the process table was not read.
 	Running, Gone bool

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/around/backup/source"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -17,10 +18,10 @@ const withoutHost = "starting, stopping and recovering servers, rolling restarts
 
 // host inspects a node's host as the console does, and notes what is refused.
 func (d *Doctor) host(ctx context.Context, n *model.Node) []Check {
-	access := Check{ID: "host", Status: Optional, Text: "host access", Without: []string{withoutHost}}
+	reach := Check{ID: "host", Status: Optional, Text: "host access", Without: []string{withoutHost}}
 	if !d.Hosts.Known() {
-		access.Fix.Advice = `in config.toml, for the cluster: host_command = ["ssh", "-o", "BatchMode=yes", "{host}", "sudo", "-n"]`
-		return []Check{access}
+		reach.Fix.Advice = access.UseSSH
+		return []Check{reach}
 	}
 	var mutex sync.Mutex
 	var denied []host.Command
@@ -50,18 +51,18 @@ func (d *Doctor) host(ctx context.Context, n *model.Node) []Check {
 	unread := unreadParts(reading.State)
 	switch {
 	case reading.Err != nil:
-		access.Status, access.Text = Missing, "host access: "+model.Printable(reading.Err.Error(), 500)
+		reach.Status, reach.Text = Missing, "host access: "+model.Printable(reading.Err.Error(), 500)
 	case len(unread) > 0:
-		access.Status, access.Text, access.Without = Missing, "parts of the host", unread
+		reach.Status, reach.Text, reach.Without = Missing, "parts of the host", unread
 	default:
-		access = Check{ID: access.ID, Status: OK, Text: "host access"}
+		reach = Check{ID: reach.ID, Status: OK, Text: "host access"}
 	}
 	if reading.Err != nil && len(denied) == 0 {
-		return []Check{access}
+		return []Check{reach}
 	}
-	checks := append([]Check{access}, d.hostResources(ctx, n)...)
+	checks := append([]Check{reach}, d.hostResources(ctx, n)...)
 	s, usesSudo := sudoOf(d.Hosts.Transport, name)
-	if !usesSudo {
+	if !usesSudo || isRoot(ctx, d.Hosts.Transport, name) {
 		return checks
 	}
 	toRead := Check{ID: "sudoers-read", Status: Missing, Text: "sudoers, to read", Without: []string{"what these commands read"}}

@@ -96,3 +96,12 @@ func rule(user, program string, c host.Command) (line string, ok bool) {
 	}
 	return user + " ALL = (" + as + ") NOPASSWD: " + program + " " + text, true
 }
+
+// isRoot reports whether --ssh has a shell as root on a host, so that no rule is needed.
+func isRoot(ctx context.Context, way host.Transport, name string) bool {
+	if way.Logins == nil {
+		return false
+	}
+	login, err := way.Logins.Access(ctx, name)
+	return err == nil && login.NoRoot == nil
+}

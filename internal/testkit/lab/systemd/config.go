@@ -45,6 +45,11 @@ const (
 const accounts = `CREATE USER galeratop IDENTIFIED BY 'lab'; GRANT ALL ON *.* TO galeratop;
 CREATE USER shop IDENTIFIED BY 'shop'; GRANT ALL ON shop.* TO shop`
 
+// addAdmin makes the account of a person who has not prepared anything: it has ssh, and all of sudo.
+const addAdmin = `useradd -m -s /bin/bash admin; cp -r ~galeratop/.ssh ~admin
+echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin; chmod 440 /etc/sudoers.d/admin
+echo 'User admin' >/root/.ssh/config; `
+
 // put writes a file of a host that has not booted yet, or of "all".
 func (l *Lab) put(host, path, text string, mode os.FileMode) error {
 	path = filepath.Join("/proc", l.hub, "root/run/lab", host, "files", path)
@@ -56,8 +61,8 @@ func (l *Lab) put(host, path, text string, mode os.FileMode) error {
 
 func (l *Lab) install(context.Context) error {
 	binary, err := os.ReadFile(l.product.binary)
-	names := make([]string, 0, 2+len(l.Hosts))
-	names = append(names, "127.0.0.1 localhost", workstation+" ws")
+	names := make([]string, 0, 3+len(l.Hosts))
+	names = append(names, "127.0.0.1 localhost", workstation+" ws", VirtualIP+" vip.shop")
 	for i, h := range l.Hosts {
 		names = append(names, fmt.Sprintf("%s %s.shop %[2]s", h.Address, h.Name))
 		err = errors.Join(err,
@@ -80,10 +85,14 @@ func (l *Lab) equipWorkstation(ctx context.Context) error {
 	if _, err := output(l.call(ctx, "workstation", workstation)); err != nil {
 		return err
 	}
-	key, err := l.Run(ctx, `cd ~/.ssh; echo "db1.shop,db2.shop,db3.shop $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts
+	key, err := l.Run(ctx, `cd ~/.ssh; echo "*.shop $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts
 		ssh-keygen -q -t ed25519 -N '' -f id_ed25519; cat id_ed25519.pub`)
 	for _, h := range l.Hosts {
 		err = errors.Join(err, l.put(h.Name, "/home/galeratop/.ssh/authorized_keys", key+"\n", 0o644))
+		for _, file := range []string{"/root/.ssh/id_ed25519", "/root/.ssh/known_hosts"} { // for a person on that host
+			text, unread := l.Run(ctx, "cat "+file)
+			err = errors.Join(err, unread, l.put(h.Name, file, text+"\n", 0o600))
+		}
 	}
 	return err
 }
@@ -95,7 +104,7 @@ func (l *Lab) found(ctx context.Context) error {
 	}
 	start := `visudo -cq; galera_new_cluster; mariadb -e "` + accounts + `"`
 	for _, h := range l.Hosts {
-		if _, err := h.Run(ctx, "systemctl -q enable mariadb; "+start); err != nil {
+		if _, err := h.Run(ctx, addAdmin+"systemctl -q enable mariadb; "+start); err != nil {
 			return fmt.Errorf("%w\n%s", err, h.Journal(context.WithoutCancel(ctx)))
 		}
 		start = "systemctl start mariadb"

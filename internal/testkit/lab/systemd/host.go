@@ -125,7 +125,8 @@ func (h *Host) awaitEnd(ctx context.Context) error {
 	return err
 }
 
-func (h *Host) command(ctx context.Context, line string) *exec.Cmd {
+// Command returns one that runs a line of shell on the host as root.
+func (h *Host) Command(ctx context.Context, line string) *exec.Cmd {
 	return enter(ctx, strconv.FormatInt(h.pid.Load(), 10), "env", "-i", "HOME=/root", "PATH=/usr/sbin:/usr/bin", "sh", "-ec", line)
 }
 
@@ -134,12 +135,12 @@ func (h *Host) Run(ctx context.Context, line string) (string, error) {
 	if !h.On() {
 		return "", fmt.Errorf("%s is off", h)
 	}
-	return output(h.command(ctx, line))
+	return output(h.Command(ctx, line))
 }
 
 // DropIn sets a drop-in of mariadb.service. An empty text removes it.
 func (h *Host) DropIn(ctx context.Context, name, text string) error {
-	cmd := h.command(ctx, `dir=/etc/systemd/system/mariadb.service.d; file=$dir/`+name+`.conf; text=$(cat)
+	cmd := h.Command(ctx, `dir=/etc/systemd/system/mariadb.service.d; file=$dir/`+name+`.conf; text=$(cat)
 		[ "$text" != "$(cat $file 2>/dev/null)" ] || exit 0
 		if [ -z "$text" ]; then rm $file; else mkdir -p $dir; printf '%s\n' "$text" >$file; fi
 		systemctl daemon-reload`)

@@ -26,6 +26,8 @@ import (
 const (
 	// Cluster is the name by which the workstation knows the hosts.
 	Cluster = "shop"
+	// VirtualIP is called vip.shop. No host has it until a test adds it.
+	VirtualIP = network + "100"
 
 	network     = "10.77.0."
 	workstation = network + "10"

@@ -1,0 +1,134 @@
+package host
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+)
+
+// loopbackSSH joins its arguments for a local shell, as ssh would, and counts logins. The script more runs at each
+// login.
+func loopbackSSH(t *testing.T, more string, behind ...string) (w Transport, logins func() int) {
+	t.Helper()
+	dir := t.TempDir()
+	program := filepath.Join(dir, "bin", "ssh")
+	if err := os.Mkdir(filepath.Dir(program), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	script := "#!/bin/sh\necho login >>" + dir + "/logins\nshift\n" + more + "\nsh -c \"$*\"\n"
+	if err := os.WriteFile(program, []byte(script), 0o700); err != nil { //nolint:gosec // it is a program
+		t.Fatal(err)
+	}
+	return Transport{Prefix: append([]string{program, "{host}"}, behind...)}, func() int {
+		text, _ := os.ReadFile(filepath.Join(dir, "logins"))
+		return strings.Count(string(text), "login")
+	}
+}
+
+// together runs the commands concurrently.
+func together(t *testing.T, w Transport, commands ...[]string) (texts []string) {
+	t.Helper()
+	texts = make([]string, len(commands))
+	var all sync.WaitGroup
+	for i, argv := range commands {
+		all.Go(func() {
+			out, err := w.Run(t.Context(), "db1", reading(argv...))
+			switch {
+			case err != nil:
+				texts[i] = string(kindOf(err)) + ": " + err.Error()
+			default:
+				texts[i] = string(out.Stdout) + "|" + strings.TrimSpace(string(out.Stderr))
+			}
+		})
+	}
+	all.Wait()
+	return texts
+}
+
+// noisy is a login with a banner, a greeting without a line end, a farewell, and another language.
+const noisy = `echo "Access denied to strangers" >&2; printf welcome; trap 'echo bye; echo bye >&2' EXIT; export LC_ALL=POSIX`
+
+func TestACommandGivesTheSameWhateverTheLoginDoes(t *testing.T) {
+	questions := [][]string{
+		{"echo", "it's $HOME; `id`"},
+		{"printf", `no end of line`},
+		{"sh", "-c", "echo $LC_ALL; echo err >&2"},
+		{"false"},
+		{"sh", "-c", "echo broken >&2; exit 3"},
+	}
+	plain, _ := loopbackSSH(t, refuseFrames)
+	want := together(t, plain, questions...)
+	for _, login := range []string{"", noisy, noisy + "; exec </dev/null", refuseFrames} {
+		w, _ := loopbackSSH(t, login)
+		jump, _ := loopbackSSH(t, login, w.Prefix...)
+		for _, way := range []Transport{w, pooled(t, w), jump, pooled(t, jump)} {
+			if login == refuseFrames && way.shells() > 1 {
+				continue
+			}
+			if got := together(t, way, questions...); !slices.Equal(got, want) {
+				t.Errorf("%s:\n%q\n%q", login, got, want)
+			}
+		}
+	}
+}
+
+func TestOnlyCommandsThatReadShareLogins(t *testing.T) {
+	w, logins := loopbackSSH(t, "")
+	w = pooled(t, w)
+	for range 20 {
+		together(t, w, []string{"true"})
+	}
+	if logins() != shellsPerHost {
+		t.Errorf("%d logins", logins())
+	}
+	out, err := w.Run(t.Context(), "db1", Command{Argv: []string{"cat"}, Input: "text"})
+	if err != nil || logins() != shellsPerHost+1 || string(out.Stdout) != "text" {
+		t.Errorf("%d logins, %q, %v", logins(), out.Stdout, err)
+	}
+}
+
+func TestACommandThatHangsLeavesNoAnswerToTheNext(t *testing.T) {
+	w, _ := loopbackSSH(t, "")
+	w = pooled(t, w)
+	slow := Command{Argv: []string{"sleep", "5"}, Timeout: 50 * time.Millisecond, OnlyReads: true}
+	if _, err := w.Run(t.Context(), "db1", slow); kindOf(err) != TimeOut {
+		t.Error(err)
+	}
+	for range shellsPerHost {
+		if got := together(t, w, []string{"echo", "1"}); got[0] != "1\n|" {
+			t.Errorf("%q", got)
+		}
+	}
+}
+
+func TestExitCode255OfACommandIsNoLostConnection(t *testing.T) {
+	w, _ := loopbackSSH(t, "")
+	if _, err := w.Run(t.Context(), "db1", Command{Argv: []string{"sh", "-c", "exit 255"}}); kindOf(err) != Failed {
+		t.Error(err)
+	}
+}
+
+func TestAFrameIsFoundHoweverTheStreamIsCut(t *testing.T) {
+	stream := []byte("hello\nMAMARK\none\nMAR twoMARK\nbye")
+	for size := 1; size <= len(stream); size++ {
+		u, got := unframer{mark: []byte("MARK\n")}, []byte(nil)
+		for part := range slices.Chunk(stream, size) {
+			got = append(got, u.take(part)...)
+		}
+		if string(got) != "one\nMAR two" || !u.ended {
+			t.Errorf("in parts of %d: %q", size, got)
+		}
+	}
+}
+
+// pooled returns the transport with shells that end with the test.
+func pooled(t *testing.T, w Transport) Transport {
+	t.Helper()
+	w = w.Bundled()
+	t.Cleanup(w.pool.of("db1").closeIdle)
+	return w
+}

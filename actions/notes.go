@@ -1,0 +1,53 @@
+package actions
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
+)
+
+// noteTimeout keeps a host that is gone from holding up a step.
+const noteTimeout = 4 * time.Second
+
+// LeaveNotes appends a note on the host of each node. It fails only if none has taken it.
+func (h *Hosts) LeaveNotes(ctx context.Context, nodes []*model.Node, note func(*model.Node) notes.Note) error {
+	if h == nil || !h.Transport.TakesNotes() || len(nodes) == 0 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, noteTimeout)
+	defer cancel()
+	failures := make([]error, len(nodes))
+	var all sync.WaitGroup
+	for i, n := range nodes {
+		all.Go(func() {
+			name, facts := h.Of(n)
+			if facts.Flavour == "" {
+				installed, _ := host.Installed(ctx, h.Transport, name)
+				facts.Flavour = installed.Flavour
+			}
+			failures[i] = host.LeaveNote(ctx, h.Transport, name, facts, note(n))
+		})
+	}
+	all.Wait()
+	if slices.Contains(failures, nil) {
+		return nil
+	}
+	return fmt.Errorf("no note for colleagues could be left on the hosts, so tell them yourself: %w", failures[0])
+}
+
+// shareDecision notes on the hosts of the nodes that are kept who is given up, if a person here has changed that.
+func (r *Runner) shareDecision(ctx context.Context) error {
+	if !r.unshared.Swap(false) {
+		return nil
+	}
+	s := r.Latest()
+	kept := lookup.Where(s.Members().Nodes, func(n *model.Node) bool { return !s.GivenUp(n.ID) })
+	return r.Options.Hosts.LeaveNotes(ctx, kept, func(n *model.Node) notes.Note { return r.apart.NoteFor(s, n.ID) })
+}

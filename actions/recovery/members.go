@@ -1,0 +1,141 @@
+package recovery
+
+import (
+	"context"
+	"net"
+	"path"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model"
+)
+
+// One closed port says nothing about the other members. Before a bootstrap is planned or printed, it must be known who
+// they are, and that none of them runs.
+
+func (w *world) anyInGroup() bool {
+	return len(w.primaries) > 0 || len(w.inState(inPrimary, isJoining, nonPrimary)) > 0
+}
+
+func (w *world) reachesAllHosts() bool {
+	return !slices.ContainsFunc(w.members, func(n *node) bool { return !w.reachesHost(n) })
+}
+
+// overSSH returns the command that gives this recovery access to all hosts and servers. ssh is most likely to know a name.
+func (w *world) overSSH() string {
+	var addresses []string
+	for _, n := range w.members {
+		addresses = slices.Concat(addresses, []string{n.Address}, n.Aliases)
+		for _, p := range n.Peers() {
+			addresses = append(addresses, p.String())
+		}
+	}
+	addresses = slices.DeleteFunc(addresses, path.IsAbs)
+	named := slices.IndexFunc(addresses, func(address string) bool { return net.ParseIP(bareHost(address)) == nil })
+	return access.Command("recover", append(addresses, "")[max(named, 0)])
+}
+
+// loginAdvice is for a server that refuses the login.
+func (w *world) loginAdvice() string {
+	if w.hasHostAccess() && (w.Hosts.Transport.Logins != nil || w.Hosts.Transport.InContainer()) {
+		return "to give a password or another account, run recover again with -p or -u"
+	}
+	return "with ssh and sudo, no account is needed: " + w.overSSH()
+}
+
+// unaccounted keeps a part of the cluster from being taken for a full crash.
+func unaccounted(w *world) *steps.Move {
+	if w.anyInGroup() {
+		return nil
+	}
+	if w.Looking {
+		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members"}
+	}
+	running := slices.DeleteFunc(w.withIDs(w.listening), func(n *node) bool {
+		return n.state != unreadable && (n.state != unread || w.hasHostAccess())
+	})
+	if len(running) > 0 {
+		return w.awaitUnseen(running)
+	}
+	n := w.members[0]
+	if unseen := !w.reachesHost(n) || n.state == unreadable; len(w.members) > 1 || n.Belongs() || !unseen {
+		return nil
+	}
+	return w.refuse("members-unknown", "Only "+n.Name+" is known, and it does not answer",
+		"The other members may be running. A bootstrap would then make a second cluster.", w.members,
+		"let galeratop read the hosts, from any member: "+w.overSSH(), "or name all members: galeratop recover HOST HOST HOST")
+}
+
+// awaitUnseen handles members that run, although neither their servers nor their hosts can be asked.
+func (w *world) awaitUnseen(running []*node) *steps.Move {
+	asks, stops := make([]steps.ManualCommand, 0, 2*len(running)), make([]steps.ManualCommand, 0, len(running))
+	for _, n := range running {
+		asks = append(asks, steps.ManualCommand{
+			Node: n.Name, Line: `mariadb -e "SHOW STATUS LIKE 'wsrep_cluster_status'"`, Why: "Primary: the cluster is running",
+		})
+		stops = append(stops, steps.ManualCommand{
+			Node: n.Name, Line: "systemctl stop mariadb", Optional: true,
+			Why: "only if none is Primary and nothing moves; for an arbitrator: systemctl stop garb",
+		})
+	}
+	m := w.byHand("member-running", "Waiting for "+names(running)+": the group port is open, but SQL is not",
+		"A server or an arbitrator runs there. It may be starting, or be Primary for clients that can reach it.",
+		w.members, append(asks, stops...))
+	m.Name = "Members are running, but cannot be asked"
+	return m
+}
+
+// probeTimeout bounds a connection to a group port.
+const probeTimeout = time.Second
+
+// probeGroupPorts notes which of the nodes listen that cannot be read otherwise. That matters only without a Primary one.
+func (a *Assistant) probeGroupPorts(ctx context.Context) {
+	e, err := a.Evidence()
+	if err != nil || a.Hosts == nil || a.Hosts.Dial == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	w := newWorld(e)
+	open := make([]string, len(w.members))
+	var all sync.WaitGroup
+	for i, n := range w.members {
+		if unseen := n.state == unreadable || !w.hasHostAccess(); !unseen || n.Up() || w.anyInGroup() {
+			continue
+		}
+		all.Go(func() {
+			place := model.Peer{Host: bareHost(n.Address), Port: n.GroupPort()}
+			if conn, err := a.Hosts.Dial(ctx, "tcp", place.String()); err == nil {
+				open[i] = n.ID
+				_ = conn.Close()
+			}
+		})
+	}
+	all.Wait()
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.listening = open
+}
+
+// askUnreadable asks whether a node is lost, unless its host is there and only does not let galeratop in.
+func (w *world) askUnreadable(n *node, found []*node, means, risk string) *steps.Move {
+	answers := n.reading != nil && n.reading.Err == nil && n.Pod == nil
+	if !answers && n.accessCode() != access.CodeLoginRefused {
+		return w.askDead(n, found, means, risk)
+	}
+	m := orWithout(n, w.refuse("no-access", "Give galeratop access to the host of "+n.Name, means, found,
+		"fix what the error says, and press Enter; galeratop doctor lists what is missing"))
+	m.Node, m.Lost, m.Question.Risk = n.ID, []string{"without it, " + risk}, risk
+	return m
+}
+
+// hindered handles a failure of galeratop's own, which says nothing about any node.
+func hindered(w *world) *steps.Move {
+	if w.hindrance == "" {
+		return nil
+	}
+	return w.refuse("own-failure", "The positions were not recovered", w.hindrance, nil, "fix that, and press Enter")
+}

@@ -1,0 +1,70 @@
+package recovery
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/server/access"
+)
+
+// onlyFirst leaves what a person has who names one address.
+func (t fixture) onlyFirst() {
+	t.node(1).Sample, t.node(1).Expected = nil, false
+	t.Snapshot.Nodes, t.Logs = t.Snapshot.Nodes[:1], nil
+}
+
+func TestNoBootstrapIsPlannedOrPrintedForAPartOfTheCluster(t *testing.T) {
+	failing := func(code string) func(fixture) {
+		return func(f fixture) {
+			f.unreadable(3)
+			f.Readings["db3:3306"].Err = &host.Error{Code: code}
+		}
+	}
+	for _, c := range []struct {
+		want   string
+		change func(fixture)
+	}{
+		{"members-unknown refused: members-unknown", func(f fixture) {
+			f.onlyFirst()
+			f.Hosts, f.Readings = nil, nil
+			f.declare(allStoppedWords)
+		}},
+		{"full-crash ask words all members are stopped", func(f fixture) {
+			f.onlyFirst()
+			f.Readings["db1:3306"].State.Options.Value.Values["wsrep_cluster_address"] = "gcomm://"
+		}},
+		{"members-unknown watch: member-running", func(f fixture) {
+			f.Hosts, f.Readings, f.listening = nil, nil, []string{"db2:3306"}
+			f.declare(allStoppedWords)
+		}},
+		{"full-crash ask words all members are stopped: all-stopped", failing(access.CodeOtherHost)},
+		{"full-crash refused words db3 is dead: no-access", failing(access.CodeLoginRefused)},
+		{"full-crash ask words all members are stopped", func(f fixture) { f.Snapshot.ArbitratorHosts = []string{"garb"} }},
+		{"own-failure refused", func(f fixture) { f.hindrance = "no audit log" }},
+	} {
+		f := allCrashed()
+		c.change(f)
+		m := f.next()
+		expect(t, c.want, m, c.want)
+		if strings.Contains(moveText(m), "galera_new_cluster") {
+			t.Error(moveText(m))
+		}
+	}
+}
+
+func TestALongerNameOfAMemberIsNoFurtherMember(t *testing.T) {
+	f := allCrashed()
+	f.Readings["db1:3306"].State.Options.Value.Values["wsrep_cluster_address"] = "gcomm://db1.shop,db2.shop,db3.shop"
+	expect(t, "", f.next(), "full-crash act mark-bootstrap")
+}
+
+func TestAServerThatNeedsARestartIsNotWaitedFor(t *testing.T) {
+	const gaveUp = "0 [ERROR] WSREP: State transfer request failed unrecoverably: 32. Restart required."
+	f := allCrashed()
+	log := &f.running(2).State.Log.Value
+	log.Lines = []string{gaveUp}
+	expect(t, "it has given up", f.next(), "full-crash act service-stop db2")
+	log.Lines = append(log.Lines, "0 [Note] Starting MariaDB 11.8 as process 7")
+	expect(t, "it was started since", f.next(), "full-crash watch: no-group")
+}

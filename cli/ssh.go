@@ -1,0 +1,171 @@
+package cli
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/around/remote"
+	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model"
+)
+
+// openSSH logs in to the target's hosts, and puts all questions that this takes. The logins last until the command ends.
+func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) error {
+	var askPerson tunnel.Ask
+	if attended {
+		askPerson = func(question string, secret bool) (string, error) { return askAtTerminal(ctx, question, secret) }
+	}
+	options := t.SSH
+	if t.Tunnel != nil {
+		options = append(options, "-o", "ProxyCommand="+t.Tunnel.ProxyCommand())
+	}
+	logins, err := tunnel.NewLogins(ctx, askPerson, options...)
+	if err != nil {
+		return err
+	}
+	a.cleanups = append(a.cleanups, logins.Close)
+	var names []string
+	for _, seed := range t.Seeds {
+		names = append(names, t.HostOf(seed))
+	}
+	t.Site = remote.NewSSH(logins, host.Facts{DefaultsFile: t.ServerDefaults, User: t.ServerUser})
+	t.Seeds, err = t.Site.Enter(ctx, names)
+	logins.StopAsking()
+	if err != nil {
+		return noAnswer("%w", err)
+	}
+	for _, name := range t.Site.Entered() {
+		if login, err := logins.Access(ctx, name); err == nil && login.NoRoot != nil && t.User == "" {
+			a.warn("warning: no shell as root on " + name + ": " + login.NoRoot.Error())
+		}
+	}
+	if attended && t.Origin("password") == "" && refusesLogin(ctx, t) {
+		password, err := askPerson("Password of the database account "+cmp.Or(t.User, "root")+": ", true)
+		t.SetPassword(password)
+		return err
+	}
+	return nil
+}
+
+// refusesLogin reports whether the first server that answers wants another password.
+func refusesLogin(ctx context.Context, t *config.Target) bool {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for _, name := range t.Site.Entered() {
+		s, err := ask.Dial(ctx, t.Driver, name, model.Num{})
+		if err == nil {
+			s.Close()
+			return false
+		}
+		if ask.KindOf(err) == model.FailAccess {
+			return true
+		}
+	}
+	return false
+}
+
+// askAtTerminal reads one line from the person's terminal, wherever the standard streams lead.
+func askAtTerminal(ctx context.Context, question string, secret bool) (string, error) {
+	tty, err := os.OpenFile("/dev/tty", os.O_RDWR, 0)
+	if err != nil {
+		return "", err
+	}
+	defer func() { _ = tty.Close() }()
+	if secret {
+		defer func() { _, _ = fmt.Fprintln(tty) }()
+		defer disableEcho(tty.Fd())()
+	}
+	lines := strings.Split(question, "\n")
+	for i := range lines {
+		lines[i] = strings.TrimSpace(model.Printable(lines[i], 300)) // a host can word the question
+	}
+	_, _ = fmt.Fprint(tty, strings.Join(lines, "\n")+" ")
+	typed := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(tty).ReadString('\n')
+		typed <- strings.TrimRight(line, "\r\n")
+	}()
+	select {
+	case line := <-typed:
+		return line, nil
+	case <-ctx.Done():
+		return "", ctx.Err()
+	}
+}
+
+// accessHint says how to get in without an account or an open port.
+func accessHint(t *config.Target, n *model.Node) string {
+	switch {
+	case t.Site != nil:
+		return "; -p asks for a password, and -u names another account"
+	case t.Cluster != "" || t.Kube != nil:
+		return ""
+	}
+	return "; with ssh and sudo, no account is needed: " + access.Command("", n.Address)
+}
+
+// ownNode returns what this machine's option files say, if an address is that of a Galera node on it.
+func ownNode(ctx context.Context, t *config.Target, address string) (*access.Identity, error) {
+	here := host.Transport{Prefix: []string{}}
+	id, err := remote.Identify(ctx, here, t.HostOf(address), host.Facts{DefaultsFile: t.ServerDefaults})
+	if err != nil {
+		return nil, err
+	}
+	bySocket := strings.TrimPrefix(address, "/var") == strings.TrimPrefix(id.Socket, "/var") ||
+		(id.Socket == "" && slices.Contains(config.OSEnv().Sockets, address))
+	if byPort := strings.HasSuffix(address, fmt.Sprint(":", id.Own.SQLPort)); id.Galera && (bySocket || byPort) {
+		return id, nil
+	}
+	return &access.Identity{}, nil
+}
+
+// isDirect reports whether the target's addresses mean what they mean on this machine.
+func isDirect(t *config.Target) bool { return t.Dial == nil && t.Site == nil && len(t.AddressMap) == 0 }
+
+// useOwnHost gives root on a node access to that host.
+func useOwnHost(ctx context.Context, t *config.Target) {
+	if os.Geteuid() != 0 || t.HostCommand != nil || !isDirect(t) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	if id, err := ownNode(ctx, t, t.Seeds[0]); err == nil && id.Galera {
+		t.HostCommand = []string{}
+	}
+}
+
+// identifier returns how the collector asks a node's host who it is, or nil. Anybody may read this machine's options.
+func identifier(t *config.Target, hosts actions.Hosts) func(context.Context, *model.Node) (*access.Identity, error) {
+	switch {
+	case hosts.Transport.InContainer() || hosts.Transport.Through != nil:
+		return nil
+	case hosts.Known():
+		return func(ctx context.Context, n *model.Node) (*access.Identity, error) {
+			name, facts := hosts.Of(n)
+			return remote.Identify(ctx, hosts.Transport, name, facts)
+		}
+	case isDirect(t):
+		return func(ctx context.Context, n *model.Node) (*access.Identity, error) { return ownNode(ctx, t, n.Address) }
+	}
+	return nil
+}
+
+// groupDialer returns how the nodes' group ports are reached, or nil.
+func groupDialer(t *config.Target) func(ctx context.Context, network, address string) (net.Conn, error) {
+	if (t.Dial != nil && t.Tunnel == nil) || len(t.AddressMap) > 0 {
+		return nil
+	}
+	return t.Tunnel.Dial
+}

@@ -1,0 +1,29 @@
+// Package access says who is behind an address, and what to do if galeratop cannot get in there.
+package access
+
+import (
+	"net"
+	"regexp"
+	"strings"
+)
+
+// UseSSH is the one answer to the lack of host access.
+const UseSSH = "use galeratop --ssh HOST, or set host_command in config.toml"
+
+// Codes of a host.Error.
+const (
+	CodeOtherHost    = "other-host"    // commands run on this host only
+	CodeLoginRefused = "login-refused" // the cause is on our side: a key, a host key, or ssh itself
+	CodeSilent       = "host-silent"   // nothing answers at the host's address
+)
+
+// Command returns the command line that gives a subcommand access to the cluster of an address.
+func Command(subcommand, address string) string {
+	name, _, err := net.SplitHostPort(address)
+	if err != nil || !plainName.MatchString(name) {
+		name = "HOST"
+	}
+	return strings.TrimSpace("galeratop "+subcommand) + " --ssh " + name
+}
+
+var plainName = regexp.MustCompile(`^\w[\w.:-]*$`)

@@ -1,0 +1,48 @@
+package access
+
+import (
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Identity is what a host says about its node, whether the server runs or not.
+type Identity struct {
+	// Key is the same for two addresses only if they lead to one data directory.
+	Key      string
+	Hostname string
+	Cluster  string // wsrep_cluster_name; "" if it is not set
+	NodeName string
+	Flavour  model.Flavour
+	Socket   string   // as configured; "" for the server's default
+	Own      Member   // without a host if its options do not say
+	Peers    []Member // the others in its wsrep_cluster_address
+	// Galera says that its server is set up as a node, and Arbitrator that garbd is.
+	Galera, Arbitrator bool
+}
+
+// Member is an entry of wsrep_cluster_address, as that host resolves it.
+type Member struct {
+	model.Peer
+	SQLPort int
+	Names   []string // as listed, and then its other names and IP addresses
+}
+
+// Addresses returns where clients may reach the member, by each of its names.
+func (m *Member) Addresses() []string {
+	all := make([]string, len(m.Names))
+	for i, name := range m.Names {
+		all[i] = net.JoinHostPort(name, strconv.Itoa(m.SQLPort))
+	}
+	return all
+}
+
+// IsCalled reports whether a name belongs to this host for good. A virtual IP does not.
+func (id *Identity) IsCalled(name string) bool {
+	short, _, _ := strings.Cut(id.Hostname, ".")
+	label, _, _ := strings.Cut(name, ".")
+	return strings.EqualFold(label, short) || slices.Contains(id.Own.Names, name)
+}
