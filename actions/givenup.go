@@ -30,6 +30,8 @@ const CodeNotRecorded = "not-recorded"
 
 // GiveUp records the user's decision to discard these nodes' writes. It replaces any earlier decision and holds until
 // an SST replaces their data.
+//
+//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
 func (r *Runner) GiveUp(ids []string) error {
 	if r.Options.Session.ReadOnly {
 		return errors.New(ReadOnly)
@@ -45,7 +47,10 @@ func (r *Runner) GiveUp(ids []string) error {
 	if err := r.apart.GiveUp(s, ids, now); err != nil {
 		return fmt.Errorf("cannot record which nodes are given up: %w", err)
 	}
-	r.unshared.Store(true) // the next run does that
+	r.unshared.Store(true)
+	if r.shareDecision(context.Background()) != nil {
+		r.unshared.Store(true) // the next run tries again, and says so if that fails
+	}
 	if r.Options.Audit == nil {
 		return nil
 	}

@@ -3,6 +3,7 @@ package apart
 import (
 	"cmp"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
@@ -297,3 +298,16 @@ func (l *Log) Views(from, to int64) (count int64) {
 
 // Traced reports whether the log shows where any of the node's write-sets came from.
 func (l *Log) Traced() bool { return l != nil && len(l.segments) > 0 }
+
+// Company returns the names of the other members in the last view in which the node was not alone. l may be nil.
+func (l *Log) Company() []string {
+	if l == nil {
+		return nil
+	}
+	for _, v := range slices.Backward(l.views) {
+		if own := slices.Index(v.Names, l.Name); own >= 0 && len(v.Names) > 1 {
+			return slices.Concat(v.Names[:own], v.Names[own+1:])
+		}
+	}
+	return nil
+}

@@ -21,7 +21,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// openSSH logs in to the target's hosts, and puts all questions that this takes. The logins last until the command ends.
+// openSSH logs in to the target's hosts, and puts all questions that this takes. The logins last until the command
+// ends.
 func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) error {
 	var askPerson tunnel.Ask
 	if attended {
@@ -43,8 +44,11 @@ func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) erro
 	t.Site = remote.NewSSH(logins, host.Facts{DefaultsFile: t.ServerDefaults, User: t.ServerUser})
 	t.Seeds, err = t.Site.Enter(ctx, names)
 	logins.StopAsking()
+	if ctx.Err() != nil {
+		return noAnswer("interrupted before the hosts were read")
+	}
 	if err != nil {
-		return noAnswer("%w", err)
+		return noAnswer("%w; any other member's host will do too", err)
 	}
 	for _, name := range t.Site.Entered() {
 		if login, err := logins.Access(ctx, name); err == nil && login.NoRoot != nil && t.User == "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // One closed port says nothing about the other members. Before a bootstrap is planned or printed, it must be known who
@@ -24,7 +25,8 @@ func (w *world) reachesAllHosts() bool {
 	return !slices.ContainsFunc(w.members, func(n *node) bool { return !w.reachesHost(n) })
 }
 
-// overSSH returns the command that gives this recovery access to all hosts and servers. ssh is most likely to know a name.
+// overSSH returns the command that gives this recovery access to all hosts and servers. ssh is most likely to know a
+// name.
 func (w *world) overSSH() string {
 	var addresses []string
 	for _, n := range w.members {
@@ -48,8 +50,8 @@ func (w *world) loginAdvice() string {
 
 // unaccounted keeps a part of the cluster from being taken for a full crash.
 func unaccounted(w *world) *steps.Move {
-	if w.anyInGroup() {
-		return nil
+	if m := w.askFormerMembers(); m != nil || w.anyInGroup() {
+		return m
 	}
 	if w.Looking {
 		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members"}
@@ -66,7 +68,35 @@ func unaccounted(w *world) *steps.Move {
 	}
 	return w.refuse("members-unknown", "Only "+n.Name+" is known, and it does not answer",
 		"The other members may be running. A bootstrap would then make a second cluster.", w.members,
-		"let galeratop read the hosts, from any member: "+w.overSSH(), "or name all members: galeratop recover HOST HOST HOST")
+		"let galeratop read the hosts, from any member: "+w.overSSH(),
+		"or name all members: galeratop recover HOST HOST HOST")
+}
+
+// askFormerMembers handles a node that knows no other, as after a start with an empty gcomm://, although its log does.
+func (w *world) askFormerMembers() *steps.Move {
+	alone := len(w.members) == 1 && w.members[0].Pod == nil
+	if !alone || w.Looking || w.Choices.OthersStopped {
+		return nil
+	}
+	n := w.members[0]
+	others := w.Logs[n.ID].Company()
+	if len(others) <= w.Arbitrators || w.declared(allStoppedWords) {
+		return nil
+	}
+	const risk = "if one of them runs, there are two clusters, and the writes of one will be lost"
+	command := w.overSSH()
+	for _, name := range others {
+		command += " " + access.Host(name)
+	}
+	return &steps.Move{
+		Kind: steps.Ask, Code: "former-members", Title: "Look at " + phrase.Some(others) + " too", Found: w.rows(w.members),
+		Means: "Only " + n.Name + " is known, but by its error log it was in a cluster with " + phrase.Some(others) + ".",
+		Will:  []string{"name their hosts: " + command, "or, if they are gone for good, type: " + allStoppedWords},
+		Lost:  []string{risk},
+		Question: &steps.Question{
+			Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no other member runs",
+		},
+	}
 }
 
 // awaitUnseen handles members that run, although neither their servers nor their hosts can be asked.
@@ -91,7 +121,8 @@ func (w *world) awaitUnseen(running []*node) *steps.Move {
 // probeTimeout bounds a connection to a group port.
 const probeTimeout = time.Second
 
-// probeGroupPorts notes which of the nodes listen that cannot be read otherwise. That matters only without a Primary one.
+// probeGroupPorts notes which of the nodes listen that cannot be read otherwise. That matters only without a Primary
+// one.
 func (a *Assistant) probeGroupPorts(ctx context.Context) {
 	e, err := a.Evidence()
 	if err != nil || a.Hosts == nil || a.Hosts.Dial == nil {

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model"
 )
 
 // onlyFirst leaves what a person has who names one address.
@@ -67,4 +69,19 @@ func TestAServerThatNeedsARestartIsNotWaitedFor(t *testing.T) {
 	expect(t, "it has given up", f.next(), "full-crash act service-stop db2")
 	log.Lines = append(log.Lines, "0 [Note] Starting MariaDB 11.8 as process 7")
 	expect(t, "it was started since", f.next(), "full-crash watch: no-group")
+}
+
+func TestANodeThatKnowsNoOtherIsNotTheClusterIfItsLogDoes(t *testing.T) {
+	for name, f := range map[string]fixture{"stopped": allCrashed(), "running": newFixture(1)} {
+		f.Snapshot.Nodes = f.Snapshot.Nodes[:1]
+		f.Logs = map[string]*apart.Log{"db1:3306": logOf(0, []model.Member{{Name: "db1"}, {Name: "db2"}, {Name: "$(x)"}})}
+		m := f.next()
+		expect(t, name, m, "members-unknown ask words all members are stopped: former-members")
+		if !strings.HasSuffix(m.Will[0], "--ssh db1 HOST db2") {
+			t.Error(m.Will)
+		}
+		if f.declare(allStoppedWords); f.next().Code == m.Code {
+			t.Error("the answer does not count")
+		}
+	}
 }

@@ -59,7 +59,8 @@ func (l *Logins) Close() {
 	_ = os.RemoveAll(l.dir)
 }
 
-// Await waits until done is closed, or nothing was asked for as long as patience: a dead host must not hold up the rest.
+// Await waits until done is closed, or nothing was asked for as long as patience: a dead host must not hold up the
+// rest.
 func (l *Logins) Await(done <-chan struct{}, patience time.Duration) {
 	for before := int64(-1); ; {
 		l.prompts.mu.Lock()

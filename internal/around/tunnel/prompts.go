@@ -86,7 +86,11 @@ func (p *prompts) answer(q question, topic string) (string, error) {
 			return "", errNobodyToAsk
 		}
 		var err error
-		answer, err = p.ask(q.Text, !strings.Contains(q.Text, "(yes/no"))
+		text := q.Text
+		if repeated {
+			text = "That was not accepted.\n" + text
+		}
+		answer, err = p.ask(text, !strings.Contains(q.Text, "(yes/no"))
 		p.asked.Add(1)
 		if err != nil {
 			return "", err

@@ -35,7 +35,8 @@ func TestOnlyAnswersThatStayTheSameAreRemembered(t *testing.T) {
 	l.StopAsking()
 	t.Setenv(promptVariable, l.prompts.listener.Addr().String())
 	var out strings.Builder
-	if AnswerSSH(t.Context(), key, &out) != nil || AnswerSSH(t.Context(), "(yes/no)? ", &out) == nil || out.String() != "2\n" {
+	if AnswerSSH(t.Context(), key, &out) != nil || AnswerSSH(t.Context(), "(yes/no)? ", &out) == nil ||
+		out.String() != "2\n" {
 		t.Errorf("once nobody is asked: %q", &out)
 	}
 }

@@ -19,11 +19,16 @@ const (
 
 // Command returns the command line that gives a subcommand access to the cluster of an address.
 func Command(subcommand, address string) string {
-	name, _, err := net.SplitHostPort(address)
-	if err != nil || !plainName.MatchString(name) {
-		name = "HOST"
+	name, _, _ := net.SplitHostPort(address)
+	return strings.TrimSpace("galeratop "+subcommand) + " --ssh " + Host(name)
+}
+
+// Host returns a name for a command line that a person will paste, or a placeholder if it is no host name.
+func Host(name string) string {
+	if !plainName.MatchString(name) {
+		return "HOST"
 	}
-	return strings.TrimSpace("galeratop "+subcommand) + " --ssh " + name
+	return name
 }
 
 var plainName = regexp.MustCompile(`^\w[\w.:-]*$`)

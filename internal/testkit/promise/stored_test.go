@@ -14,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
@@ -163,6 +164,19 @@ func TestAnOldStateDirectoryOpensWhole(t *testing.T) {
 		last := verify.StoreOf("lab", []string{"app.orders", "app.events"}).Last()
 		return map[string]*verify.Checkpoint{"lab app.orders app.events": last}, nil
 	})
+}
+
+func TestOldNotesOnAHostOpenWhole(t *testing.T) {
+	text := contents(t, storedDir+"/notes-v1.jsonl")
+	lines, read := slices.Collect(bytes.Lines(text)), notes.Parse(string(text))
+	if len(read) != len(lines) || len(read) < 2 {
+		t.Fatalf("%d notes from %d lines", len(read), len(lines))
+	}
+	for i, note := range read {
+		if paths := Lost(t, lines[i], note); len(paths) > 0 {
+			t.Errorf("line %d: %v", i+1, paths)
+		}
+	}
 }
 
 func TestWhatIsNotReadIsLost(t *testing.T) {
