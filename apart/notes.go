@@ -97,8 +97,8 @@ func isCalled(n *model.Node, names []string) bool {
 	})
 }
 
-// showsNoReturn reports whether the log goes back to a decision, and has nobody join since who may be the node with these
-// names. So a note ends by itself, also if the node was rebuilt without galeratop.
+// showsNoReturn reports whether the log goes back to a decision, and has nobody join since who may be the node with
+// these names. So a note ends by itself, also if the node was rebuilt without galeratop.
 func (l *Log) showsNoReturn(g *notes.GivenUp, names []string) bool {
 	if len(l.views) == 0 || l.views[0].At.After(g.After) {
 		return false

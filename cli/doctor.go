@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"io"
@@ -11,8 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 const doctorHelp = `doctor says what works and what is missing: login, TLS, privileges, plugins, performance_schema, host access and
@@ -36,7 +39,7 @@ var doctorFormats = map[string]func(io.Writer, examined) error{
 
 func (a *app) doctor() *cobra.Command {
 	var f config.Flags
-	var format string
+	var format, installOn string
 	c := &cobra.Command{
 		Use:     "doctor [flags] [HOST[:PORT]... | CLUSTER]",
 		Short:   "Say what galeratop lacks on each node, and how to add it",
@@ -45,6 +48,9 @@ func (a *app) doctor() *cobra.Command {
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		if installOn != "" {
+			return a.printInstaller(ctx, f, installOn)
+		}
 		nodes, err := a.runDoctor(ctx, f, format)
 		switch {
 		case err != nil:
@@ -59,6 +65,7 @@ func (a *app) doctor() *cobra.Command {
 	c.SetFlagErrorFunc(unknownOnFlagError)
 	connectFlags(c.Flags(), &f)
 	formatFlag(c, &format, "text", "text", "json")
+	c.Flags().StringVar(&installOn, "sudoers", "", "print a script that sets up sudo, of any version, on this `node`")
 	return c
 }
 
@@ -81,6 +88,26 @@ func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]d
 		return nil, err
 	}
 	return result.all(), doctorFormats[format](a.out, result)
+}
+
+// printInstaller prints the script that gives galeratop's account its commands on a node's host.
+func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) error {
+	t, err := a.target(ctx, f)
+	if err != nil {
+		return err
+	}
+	all := cmp.Or(discover(ctx, t), &model.Snapshot{}).Nodes
+	found := lookup.Where(all, func(n *model.Node) bool { return n.Name == name || t.HostOf(n.Address) == name })
+	if len(found) != 1 {
+		return usage("--sudoers %s: name one of the nodes: %s", name, phrase.Or(lookup.Names(all)))
+	}
+	d := doctor.Doctor{Hosts: hostsOf(t), BackupDir: t.BackupDir, BackupStamp: t.BackupStamp}
+	script, err := d.Installer(ctx, found[0])
+	if err != nil {
+		return noAnswer("%s: %w", name, err)
+	}
+	_, err = io.WriteString(a.out, script)
+	return err
 }
 
 // discover finds the nodes as the console does. It returns nil if there is no snapshot in time.

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 )
@@ -47,12 +49,7 @@ func composed(t *testing.T, maker containers.Maker) {
 	}
 	l.Run("start", "db1")
 	l.AwaitWhole()
-	l.exec(0, "DELETE FROM acks.writes")
-	stop = l.load()
-	l.lead(&person{words: []string{"shop"}, again: 3}, func(ctx context.Context, a *app, t *config.Target, audit *actions.Audit) error {
-		return a.rollTarget(ctx, t, hostsOf(t), rollingOptions{drain: time.Second, settle: time.Second}, audit)
-	})
-	l.hasAll(stop())
+	l.rollUnderLoad()
 	if got := command(t, "logs", "--config", l.config, "shop"); !strings.Contains(got.out, "Synced") {
 		t.Errorf("%+v", got)
 	}
@@ -69,4 +66,56 @@ func (l *containerLab) noHelperIsLeft() {
 		}
 	}
 	l.t.Errorf("these containers are there: %q", names)
+}
+
+func (l *containerLab) rollUnderLoad() {
+	l.t.Helper()
+	l.exec(0, "DELETE FROM acks.writes")
+	stop := l.load()
+	operator := &person{words: []string{"shop"}, again: 3}
+	l.lead(operator, func(ctx context.Context, a *app, t *config.Target, audit *actions.Audit) error {
+		return a.rollTarget(ctx, t, hostsOf(t), rollingOptions{drain: time.Second, settle: time.Second}, audit)
+	})
+	l.hasAll(stop())
+}
+
+func TestInDockerAComposedClusterIsRolledAndRecovered(t *testing.T) {
+	l := inContainers(t, containers.StartByCompose(t))
+	l.rollUnderLoad()
+	rows := l.rows()
+	l.Run("kill", "db1", "db2", "db3")
+	l.recover(&person{again: 10})
+	l.hasAll(rows)
+	l.noHelperIsLeft()
+
+	command(t, "check", "--config", l.config, "shop") // all three are remembered
+	l.Run("stop", "-t", "120", "db3")
+	l.Run("pause", "db2")
+	command(t, "check", "--config", l.config, "shop")
+	l.Run("unpause", "db2")
+	known, err := roster.Default().Read()
+	if err != nil || len(known[0].Nodes) != 3 || known[0].Node("db2:3306") == known[0].Node("db3:3306") {
+		t.Errorf("one is stopped, and one paused: %+v, %v", known, err)
+	}
+
+	// As after a clean-up of the engine's records.
+	image := strings.Replace(l.Run("inspect", "--format={{.Image}}", "db1"), ":", "/", 1)
+	must(t, os.Remove(l.Dir+"/docker/image/overlay2/imagedb/content/"+image))
+	if r := l.inspect("db1"); r.State.OneWay == "" {
+		t.Error("a container would be stopped for which no helper can be made")
+	}
+}
+
+func TestInPodmanNodesWithAnAddressInTheirOptionsAreRestarted(t *testing.T) {
+	l := startContainers(t)
+	l.Nodes[2].IP = l.Address(1)
+	for n, options := range map[*containers.Node][]string{l.Nodes[1]: nil, l.Nodes[2]: {"--network=host"}} {
+		l.Run("stop", "-t", "120", n.Name)
+		l.Create(n, options, "--wsrep-node-address="+n.IP, "--bind-address="+n.IP+",127.0.0.1",
+			"--wsrep-provider-options=gcache.size=32M;gmcast.listen_addr=tcp://"+n.IP+":4567")
+		l.Run("start", n.Name)
+		l.Follow(n)
+		l.Await(n, "wsrep_local_state_comment", "Synced")
+	}
+	l.rollUnderLoad()
 }

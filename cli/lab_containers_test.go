@@ -29,7 +29,9 @@ type containerLab struct {
 	config string
 }
 
-const byRuntime = "runtime = 'podman'\ncontainers = ['db1', 'db2', 'db3']\n"
+func (l *containerLab) byRuntime() string {
+	return "runtime = '" + l.Runtime + "'\ncontainers = ['db1', 'db2', 'db3']\n"
+}
 
 func startContainers(t *testing.T, options ...string) *containerLab {
 	t.Helper()
@@ -41,7 +43,7 @@ func inContainers(t *testing.T, c *containers.Cluster) *containerLab {
 	l := &containerLab{Cluster: c, t: t}
 	t.Setenv("PATH", filepath.Dir(l.Podman)+":"+os.Getenv("PATH"))
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	l.configure(byRuntime)
+	l.configure(l.byRuntime())
 	l.exec(0, "CREATE DATABASE acks", "CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	l.rows() // a crash during DDL would invalidate a position
 	return l
@@ -315,7 +317,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	}
 	l.Run("run", "-d", "--name=by-hand", "--network=none", "--volumes-from=db3", containers.Image, "mariadbd")
 	refused("a server in another container")
-	l.Run("rm", "--force", "--time=0", "by-hand")
+	l.Remove("by-hand")
 	l.Create(l.Nodes[2], []string{"--restart=always"}, "--no-such-option")
 	l.Run("start", "db3")
 	for range 3 {

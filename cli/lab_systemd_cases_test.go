@@ -13,9 +13,9 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 )
 
-func systemdCase(t *testing.T) *blackout {
+func systemdCase(t *testing.T, traits ...systemd.Trait) *blackout {
 	t.Helper()
-	lab := startSystemd(t, systemd.Build(t))
+	lab := startSystemd(t, systemd.Build(t), traits...)
 	t.Cleanup(lab.Close)
 	return newBlackout(t, lab)
 }

@@ -37,35 +37,30 @@ func TestUnderSystemdWhoeverObeysGetsTheClusterBack(t *testing.T) {
 	lanes.Wait()
 }
 
-// playLane goes on with the same cluster for as long as its rounds heal it.
+// playLane plays one round after the other, each on new hosts.
 func playLane(t *testing.T, product *systemd.Product, seeds <-chan uint64) {
 	t.Helper()
-	var lab *systemd.Lab
 	for seed := range seeds {
-		healed := t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-			if lab == nil {
-				lab = startSystemd(t, product)
-			}
-			story := drawStory(seed)
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
+			story, traits := drawStory(seed), drawTraits(seed)
 			story.drawPerson(seed)
+			t.Logf("the hosts: %q", traits)
+			lab := startSystemd(t, product, traits...)
+			t.Cleanup(lab.Close)
+			if story.arrival == withConfiguration {
+				obeyDoctor(t, lab)
+			}
 			if story.arbitrator {
 				turnIntoArbitrator(t, lab)
 			}
 			newBlackout(t, lab).play(story)
 		})
-		if !healed && lab != nil {
-			lab.Close()
-			lab = nil
-		}
-	}
-	if lab != nil {
-		lab.Close()
 	}
 }
 
-func startSystemd(t *testing.T, product *systemd.Product) *systemd.Lab {
+func startSystemd(t *testing.T, product *systemd.Product, traits ...systemd.Trait) *systemd.Lab {
 	t.Helper()
-	lab, err := systemd.Start(t.Context(), product)
+	lab, err := systemd.Start(t.Context(), product, traits...)
 	must(t, err)
 	if _, err := lab.Hosts[0].Run(t.Context(), `mariadb -e "`+strings.Join(witness.Schema, ";")+`"`); err != nil {
 		lab.Close()
@@ -155,11 +150,6 @@ func newBlackout(t *testing.T, lab *systemd.Lab) *blackout {
 	b := &blackout{T: t, lab: lab, began: time.Now()}
 	before, err := lab.CPU(t.Context())
 	must(t, err)
-	// The same cluster has been through other rounds.
-	for _, h := range lab.Hosts {
-		b.on(h, "rm -rf /var/lib/mysql.galeratop-* /var/lib/mysql/grastate.dat.galeratop-* ~/.local/state")
-	}
-	b.on(lab.Hosts[0], `mariadb -e "TRUNCATE shop.writes"`)
 	b.ledger = openLedger(t, lab, b.servers())
 	t.Cleanup(func() {
 		ctx := context.WithoutCancel(t.Context())

@@ -4,7 +4,6 @@ package cli
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -35,7 +34,7 @@ const noMemberRuns = "all members are stopped"
 
 func (s *blackoutStory) drawPerson(seed uint64) {
 	random := rand.New(rand.NewPCG(seed, 75)) //nolint:gosec // it is to be repeated
-	s.arrival = oneOf(random, withConfiguration, withNameAndSSH, withVirtualIP, withAccount, onANode)
+	s.arrival = oneOf(random, withConfiguration, oneOf(random, withNameAndSSH, withVirtualIP, withAccount, onANode))
 	s.handOver, s.arbitrator = oneOf(random, 0, 0, 1, 2, 3), random.IntN(5) == 0
 	s.byHand = oneOf(random, false, true) && (s.arrival == withAccount || s.arrival == onANode)
 	s.disabled = oneOf(random, false, true)
@@ -48,22 +47,14 @@ func (s *blackoutStory) drawPerson(seed uint64) {
 	}
 }
 
-// turnIntoArbitrator has db3 run garbd in place of its server, until the end of the test.
+// turnIntoArbitrator has db3 run garbd in place of its server.
 func turnIntoArbitrator(t *testing.T, lab *systemd.Lab) {
 	t.Helper()
-	const options = "/etc/mysql/mariadb.conf.d/60-galera.cnf"
-	_, err := lab.Hosts[2].Run(t.Context(), `systemctl -q disable --now mariadb; mv `+options+` /root
+	const options = "/etc/mysql/mariadb.conf.d/*.cnf"
+	_, err := lab.Hosts[2].Run(t.Context(), `systemctl -q disable --now mariadb; sed -i /^wsrep/d `+options+`
 printf 'GALERA_NODES="db1.shop:4567 db2.shop:4567"\nGALERA_GROUP=shop\n' >/etc/default/garb
 systemctl -q enable --now garb; sleep 3`)
 	must(t, err)
-	t.Cleanup(func() {
-		if !t.Failed() {
-			_, err := lab.Hosts[2].Run(context.WithoutCancel(t.Context()), `systemctl -q disable --now garb
-rm /etc/default/garb /var/lib/m*/grastate.dat; mv /root/60-galera.cnf `+options+`
-systemctl -q enable --now mariadb`)
-			must(t, err)
-		}
-	})
 }
 
 func (b *blackout) servers() []*systemd.Host {
@@ -91,7 +82,8 @@ func (o *obedient) begin() *terminal {
 		o.moveVirtualIP(o.powered()[len(o.powered())-1])
 		line = "recover --ssh admin@vip.shop"
 	case withAccount:
-		line = cmp.Or(strings.Replace(o.advised, "--ssh ", "--ssh admin@", 1), "recover -ugaleratop -plab "+first.Name+".shop")
+		line = cmp.Or(strings.Replace(o.advised, "--ssh ", "--ssh admin@", 1),
+			"recover -ugaleratop -plab "+first.Name+".shop")
 	}
 	return o.onTerminal(o.lab.Command(o.Context(), "sh", "-c", unprepared+line))
 }
@@ -314,7 +306,8 @@ func TestUnderSystemdAColleagueKnowsWhoWasGivenUp(t *testing.T) {
 	b.boot(backAtOnce)
 	b.recover()
 	givenUp := func(colleague string) (names []string) {
-		text, _ := b.lab.Run(t.Context(), "XDG_STATE_HOME=/root/"+colleague+" "+unprepared+"check --format json --ssh admin@db2.shop")
+		text, _ := b.lab.Run(t.Context(),
+			"XDG_STATE_HOME=/root/"+colleague+" "+unprepared+"check --format json --ssh admin@db2.shop")
 		s, err := model.ReadSnapshot([]byte(text))
 		must(t, err)
 		return lookup.Names(lookup.Where(s.Nodes, func(n *model.Node) bool { return s.GivenUp(n.ID) }))

@@ -146,7 +146,8 @@ func (a *app) logsOfCluster(ctx context.Context, f config.Flags, zones []string,
 	}
 	hosts := hostsOf(t)
 	if !hosts.Known() {
-		return nil, usage("%s has no host_command, so its logs cannot be fetched: add --ssh, or name copies of them", f.Args[0])
+		return nil, usage("%s has no host_command, so its logs cannot be fetched: add --ssh, or name copies of them",
+			f.Args[0])
 	}
 	o := collectorOptions(t, actions.Hosts{}) // which would read the logs once more
 	o.Identify = identifier(t, hosts)

@@ -50,7 +50,8 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 		}
 		got = commandWithDialer(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
 		var m walkthrough.MoveJSON
-		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitAsk || m.Version != 1 || m.Situation != "full-crash" ||
+		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitAsk || m.Version != 1 ||
+			m.Situation != "full-crash" ||
 			m.Kind != steps.Ask || len(m.ByHand) != 2 || len(m.Found) != 2 {
 			t.Errorf("%v %+v", err, got)
 		}

@@ -31,8 +31,10 @@ func OSEnv() Env {
 		Home:        home,
 		User:        loginName(),
 		GlobalFiles: []string{"/etc/my.cnf", "/etc/mysql/my.cnf"},
-		Sockets:     []string{"/run/mysqld/mysqld.sock", "/var/run/mysqld/mysqld.sock", "/tmp/mysql.sock"},
-		Run:         run,
+		Sockets: []string{
+			"/run/mysqld/mysqld.sock", "/var/run/mysqld/mysqld.sock", "/tmp/mysql.sock", "/var/lib/mysql/mysql.sock",
+		},
+		Run: run,
 	}
 }
 

@@ -26,7 +26,10 @@ func (r *resolver) readSSH(hosts []string) ([]string, error) {
 		return nil, &Error{Where: where, What: "cannot be combined with kube, runtime or --socket", Hint: hint}
 	}
 	if len(hosts)+len(r.cluster.addresses()) == 0 {
-		return nil, &Error{Where: where, What: "needs the host of one node", Hint: "for example: --ssh db1, or --ssh admin@db1"}
+		return nil, &Error{
+			Where: where, What: "needs the host of one node",
+			Hint: "for example: --ssh db1, or --ssh admin@db1",
+		}
 	}
 	r.target.SSH = []string{}
 	names := strings.FieldsFunc(strings.Join(hosts, ","), func(c rune) bool { return c == ',' || c == ' ' })

@@ -12,7 +12,8 @@ func TestSSHTakesItsUserAndPortFromTheHost(t *testing.T) {
 	equal(t, "options", strings.Join(target.SSH, " "), "-l admin -p 2222")
 	equal(t, "the account is the host's", target.User, "")
 	for _, hosts := range [][]string{nil, {"-oProxyCommand=x"}, {"a@db1", "b@db2"}, {"me:secret@db1"}, {"db1;id"}} {
-		if _, err := Resolve(t.Context(), Flags{SSH: true, Args: hosts}, w.Env); err == nil || strings.Contains(err.Error(), "secret") {
+		if _, err := Resolve(t.Context(), Flags{SSH: true, Args: hosts}, w.Env); err == nil ||
+			strings.Contains(err.Error(), "secret") {
 			t.Errorf("%q: %v", hosts, err)
 		}
 	}

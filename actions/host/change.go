@@ -40,8 +40,8 @@ const (
 
 const grastateFile = "grastate.dat"
 
-// MarkSafe sets safe_to_bootstrap to 1. This is atomic: sed writes a new file with the same owner and mode, then
-// renames it.
+// MarkSafe sets safe_to_bootstrap to 1. This is atomic: sed writes a new file with the same owner, mode and SELinux
+// label, then renames it.
 func (d *Data) MarkSafe() Change {
 	return Change{
 		Argv: []string{"sed", "-i", "-e", "s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/", path.Join(d.Dir, grastateFile)},
@@ -138,10 +138,8 @@ func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Fact
 	if err != nil {
 		return err
 	}
-	command := Command{Argv: c.Argv, Timeout: c.limit, OnLine: line, stopped: stopped, volume: c.volume}
-	if c.followsLinks {
-		command.As = facts.account()
-	}
+	command := c.command(facts)
+	command.OnLine, command.stopped = line, stopped
 	if _, err := w.Run(ctx, name, command); err != nil {
 		return err
 	}
@@ -153,6 +151,14 @@ func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Fact
 		return c.verifyMark(r)
 	}
 	return nil
+}
+
+func (c *Change) command(facts Facts) Command {
+	command := Command{Argv: c.Argv, Timeout: c.limit, volume: c.volume}
+	if c.followsLinks {
+		command.As = facts.account()
+	}
+	return command
 }
 
 // verifyMark fails if Galera still reads a 0, from a line that was edited by hand and that the pattern missed.

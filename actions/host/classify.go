@@ -45,7 +45,10 @@ func (w Transport) explainExit(name string, c Command, out *Output, code int, in
 
 // explain converts the failure to an *Error.
 func (f *failure) explain() error {
-	e := &Error{Host: f.host, Command: Line(f.command.Argv), Limit: f.command.timeout(), Text: lastLine(f.out), Begun: true}
+	e := &Error{
+		Host: f.host, Command: Line(f.command.Argv), Limit: f.command.timeout(), Text: lastLine(f.out),
+		Begun: true,
+	}
 	e.inner = f.inner
 	if !f.transport.PerHost() {
 		e.Host = ""
@@ -73,28 +76,43 @@ func (f *failure) explain() error {
 func (f *failure) classify(e *Error, code int) {
 	e.Exit = code
 	stderr := string(f.out.Stderr)
-	hint := func(s sign) {
-		if s.hint != "" {
-			e.Text += "; " + s.hint
-		}
-	}
+
 	runtime, gone := findSign(stderr+f.runtimeRemark(), containerSigns)
-	denied, refused := findSign(stderr, deniedSigns)
-	_, missing := findSign(stderr, missingSigns)
 	switch {
 	case gone && f.viaRuntime() && !f.inner:
 		e.Kind, e.Begun = cmp.Or(runtime.kind, Unreachable), false
 		e.suspended = runtime.suspended
-		hint(runtime)
+		e.addHint(runtime)
 	case code == exitSSH && f.transport.program() == shellProgram && !f.ended:
 		e.setUnreachable(stderr)
 	case (code == exitTimeout || code == exitKilled) && f.transport.has(limitMark) && f.out.Took >= f.command.timeout():
 		e.Kind = TimeOut
+	default:
+		e.setRefusedOrFailed(stderr)
+	}
+}
+
+func (e *Error) addHint(s sign) {
+	if s.hint != "" {
+		e.Text += "; " + s.hint
+	}
+}
+
+// setRefusedOrFailed tells a command that was not run from one that has failed. Only the latter says anything about
+// the host.
+func (e *Error) setRefusedOrFailed(stderr string) {
+	code := e.Exit
+	if refusal := sudoRefusal(stderr); refusal != "" && code == 1 {
+		code, stderr = exitNotRun, refusal
+	}
+	denied, refused := findSign(stderr, deniedSigns)
+	_, missing := findSign(stderr, missingSigns)
+	switch {
 	case code == exitNotFound, code == exitNotRun && missing:
 		e.Kind, e.Begun = Missing, false
 	case code == exitNotRun, refused:
 		e.Kind, e.Begun = Denied, denied.ran && code != exitNotRun
-		hint(denied)
+		e.addHint(denied)
 	default:
 		e.Kind = Failed
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -53,54 +52,6 @@ func (s *Service) runtimeSteps(op Operation) []Step {
 		steps = append(steps, Step{Command: c, Local: s.engine.at == "", way: &s.engine.way})
 	}
 	return steps
-}
-
-// Preparations says what Do does to the files of a stopped container before the commands of an operation.
-func (s *Service) Preparations(op Operation) []string {
-	if s == nil || s.engine == nil || op != Start && op != Bootstrap {
-		return nil
-	}
-	lines := []string{"after a crash: recover its position, and write that to grastate.dat"}
-	if op == Bootstrap && len(s.Custom[Bootstrap]) == 0 {
-		lines = append(lines, "write a gvwstate.dat that lists only this node, and is removed after a minute if unused")
-	}
-	return lines
-}
-
-// prepare does what a package's unit does before a start, and an image does not.
-func (s *Service) prepare(ctx context.Context, w Transport, name string, op Operation, facts Facts, line func(string)) error {
-	if s.Preparations(op) == nil {
-		return nil
-	}
-	r := &reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}
-	state := &State{DataDir: r.dataDir(r.options())}
-	if r.files(state); !state.Grastate.Known() {
-		return r.refuse("grastate-unknown", state.Grastate.Unknown)
-	}
-	dir := state.DataDir.Value.Path
-	if g := state.Grastate.Value; g != nil && g.HasHistory() && !g.Exact() && !slices.Contains(state.Leftovers.Value, "sst_in_progress") {
-		if err := writePosition(ctx, w, name, facts, dir, g.UUID, line); err != nil {
-			return err
-		}
-	}
-	if op != Bootstrap || len(s.Custom[Bootstrap]) > 0 {
-		return nil
-	}
-	return (&reader{ctx: ctx, transport: w.Visiting(), host: name, facts: facts}).writeView(dir)
-}
-
-// writePosition puts the recovered position into grastate.dat, since the command of a container cannot be given it. Without
-// that, a crashed node would need an SST, or would bootstrap as if it had no data.
-func writePosition(ctx context.Context, w Transport, name string, facts Facts, dir, history string, line func(string)) error {
-	at, err := Recover(ctx, w, name, facts, line)
-	if err != nil || !at.Exact() || at.UUID != history {
-		return err
-	}
-	change := Change{
-		Argv: []string{"sed", "-i", "-e", "s/^seqno:.*/seqno:   " + strconv.FormatInt(at.Seqno, 10) + "/", path.Join(dir, grastateFile)},
-		dir:  dir, files: []string{grastateFile}, limit: changeTimeout,
-	}
-	return change.Apply(ctx, w, name, facts, line)
 }
 
 // viewScript writes a saved view that makes the node Primary at its next start (pc.recovery). The server replaces it at once,

@@ -242,6 +242,9 @@ func (r *reader) whyOneWay(c *container.Container, dir Part[DataDir]) string {
 	case file != "":
 		return unreadable + file + " was changed inside it; mount that file instead"
 	}
+	if _, err := r.transport.engine(r.host).run(r.ctx, "image", "inspect", "--format={{.Id}}", c.Image); err != nil {
+		return unreadable + "its image is gone, so create the container again: " + err.Error()
+	}
 	return ""
 }
 

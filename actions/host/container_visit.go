@@ -96,7 +96,10 @@ func InspectContainer(ctx context.Context, w Transport, name string) (*container
 // what finds programs and option files: the rest may be secret.
 func (e *engine) helper(c *container.Container, options ...string) []string {
 	// Under SELinux, a private volume is open to its own container only.
-	argv := e.argv("run", "--rm", "--network=none", "--no-healthcheck", "--security-opt=label=disable", "--volumes-from="+c.ID)
+	argv := e.argv("run", "--rm", "--no-healthcheck", "--security-opt=label=disable", "--volumes-from="+c.ID)
+	if !slices.Contains(options, hostNetwork) {
+		argv = slices.Insert(argv, len(e.program)+2, "--network=none")
+	}
 	for _, option := range [][2]string{{"--user=", c.User}, {"--hostname=", c.Hostname}, {"--userns=", c.UserMap}} {
 		if option[1] != "" {
 			argv = append(argv, option[0]+option[1])
@@ -109,6 +112,9 @@ func (e *engine) helper(c *container.Container, options ...string) []string {
 	}
 	return slices.Concat(argv, options, []string{"--entrypoint=env", c.Image})
 }
+
+// hostNetwork is for a helper that only reads, and needs the addresses and ports that its container would have.
+const hostNetwork = "--network=host"
 
 // noHelper returns why no helper can stand in for a container, or "".
 func noHelper(c *container.Container) string {
@@ -134,6 +140,9 @@ func (e *engine) runInHelper(ctx context.Context, c *container.Container, comman
 	var options []string
 	if command.volume != "" {
 		options = append(options, "--volume="+command.volume)
+	}
+	if command.OnlyReads && c.HostNetwork {
+		options = append(options, hostNetwork)
 	}
 	inner := Line(command.Argv)
 	argv := e.helper(c, options...)

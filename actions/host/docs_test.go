@@ -27,8 +27,8 @@ func sudoersText(t *testing.T) string {
 	return block
 }
 
-// sudoers returns the documented rules as "user program arguments".
-func sudoers(t *testing.T) []string {
+// documentedRules returns the documented rules as "user program arguments".
+func documentedRules(t *testing.T) []string {
 	t.Helper()
 	block := sudoersText(t)
 	accounts := map[string]string{}
@@ -78,7 +78,8 @@ case "$*" in
 "date +%z") echo +0000;;
 ps*) if [ -e `+log+`.run ]; then echo "7 S mariadbd"; fi; echo "1 Ss init"; echo "40 S garbd";;
 "readlink "*) echo /var/lib/mysql;;
-"ls -1A /var/lib/mysql") printf 'grastate.dat\ngvwstate.dat\nibdata1\nsst_in_progress\nwsrep_sst.pid\ngaleratop.notes\n';;
+"ls -1A /var/lib/mysql")
+	printf 'grastate.dat\ngvwstate.dat\nibdata1\nsst_in_progress\nwsrep_sst.pid\ngaleratop.notes\n';;
 "stat -c %F"*) echo regular file;;
 stat*) echo mysql:mysql 755;;
 du*) printf '2048\t/var/lib/mysql\n';;
@@ -138,6 +139,9 @@ esac`)
 			t.Errorf("%s: %v", c.Line(), err)
 		}
 	}
+	for _, c := range []Command{new(setSeqno(data.Dir, 7)).command(facts), makeSystemSchema(data.Dir, "mysql")} {
+		_, _ = way.Run(t.Context(), "db1", c)
+	}
 	if err := os.WriteFile(log+".run", nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +167,7 @@ esac`)
 
 // The rules in the documentation allow every command that is run, and no other.
 func TestTheDocumentedSudoRulesAreThoseThatAreNeeded(t *testing.T) {
-	commands, rules := commandsOfARun(t), sudoers(t)
+	commands, rules := commandsOfARun(t), documentedRules(t)
 	for _, c := range commands {
 		if !slices.ContainsFunc(rules, func(rule string) bool { return covers(rule, c) }) {
 			t.Errorf("no rule allows: %s", c)

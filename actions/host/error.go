@@ -3,6 +3,8 @@ package host
 import (
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -150,7 +152,7 @@ var containerSigns = []sign{
 
 // deniedSigns are what sudo, polkit and kernels print when they refuse.
 var deniedSigns = []sign{
-	{text: "a password is required", hint: "allow the command in sudoers with NOPASSWD"},
+	{text: "a password is required", hint: "allow it with NOPASSWD in sudoers, or use --ssh at a terminal"},
 	{text: "is not in the sudoers file"},
 	{text: "may not run sudo"},
 	{text: "is not allowed to execute", hint: "allow exactly this command in sudoers"},
@@ -160,6 +162,19 @@ var deniedSigns = []sign{
 	{text: "you must have a tty to run sudo"},
 	{text: "permission denied", ran: true},
 	{text: "operation not permitted", ran: true},
+}
+
+// sudoSpeaks matches a message of sudo, sudo-rs or doas, which all exit with 1 whatever is wrong. After one that
+// sudoWarns matches, the command still runs.
+var (
+	sudoSpeaks = regexp.MustCompile(`(?m)^(sudo|sudo-rs|doas): .*`)
+	sudoWarns  = regexp.MustCompile(
+		`unable to (resolve host|send audit|open (audit|log))|setrlimit|sudoers.*(world|owned)`)
+)
+
+// sudoRefusal returns the words with which sudo has not run a command, or "".
+func sudoRefusal(stderr string) string {
+	return strings.Join(slices.DeleteFunc(sudoSpeaks.FindAllString(stderr, -1), sudoWarns.MatchString), "; ")
 }
 
 // missingSigns are what shells and runtimes print about a program that is not there.

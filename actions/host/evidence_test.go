@@ -40,7 +40,7 @@ esac`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	rules := sudoers(t)
+	rules := documentedRules(t)
 	for c := range strings.SplitSeq(strings.TrimSpace(string(commands)), "\n") {
 		if !slices.ContainsFunc(rules, func(rule string) bool { return covers(rule, c) }) {
 			t.Errorf("no rule allows: %s", c)

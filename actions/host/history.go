@@ -172,7 +172,7 @@ func (r *reader) logSource() (kind, source string, err error) {
 		options := r.options()
 		dir := r.dataDir(options)
 		if file == "" && options.Known() {
-			file = errorLogOf(options.Value.Values)
+			file = r.errorLogOf(options.Value.Values)
 		}
 		r.facts.DataDir = dir.Value.Path
 	}
@@ -204,12 +204,3 @@ func (r *reader) isOutput(file string) bool {
 
 // journalUnit returns the unit whose journal has the server's output, or "" if it is unknown.
 func (f *Facts) journalUnit() string { return cmp.Or(f.Unit, defaultUnit(f.Flavour)) }
-
-// errorLogOf returns log_error, adding .err as the server does if it has no extension.
-func errorLogOf(options map[string]string) string {
-	file := options["log_error"]
-	if file != "" && path.Ext(file) == "" {
-		file += ".err"
-	}
-	return file
-}

@@ -242,9 +242,6 @@ func (r *reader) printOptions() (text, source string, err error) {
 	return "", "", err
 }
 
-// defaultDataDir is the default in all packages.
-const defaultDataDir = "/var/lib/mysql"
-
 // dataDir finds the data directory. That of a stopped container must be in a volume: a helper would see the image's.
 func (r *reader) dataDir(options Part[Options]) Part[DataDir] {
 	dir := r.namedDataDir(options)
@@ -265,7 +262,7 @@ func (r *reader) namedDataDir(options Part[Options]) Part[DataDir] {
 	case written != "":
 		return known(DataDir{written, "option files"})
 	case options.Known():
-		return known(DataDir{defaultDataDir, "no option says otherwise"})
+		return r.builtInDataDir()
 	}
 	return unknown[DataDir]("the server never reported it, and its option files cannot be read: " + options.Unknown)
 }

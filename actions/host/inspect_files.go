@@ -63,7 +63,7 @@ const logLines = 80
 func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	file := r.facts.LogError
 	if file == "" && options.Known() {
-		file = errorLogOf(options.Value.Values)
+		file = r.errorLogOf(options.Value.Values)
 	}
 	if r.logsToContainer(file) {
 		return r.containerLines()

@@ -114,7 +114,7 @@ func TakeLock(ctx context.Context, w Transport, name string, facts Facts, dir, w
 		return l, nil
 	}
 	l.Release()
-	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != Failed || e.Exit != 1 || e.Text != "" {
+	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != Failed || e.Exit != 1 || !isQuiet(e.Text) {
 		return nil, err
 	}
 	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
@@ -123,6 +123,13 @@ func TakeLock(ctx context.Context, w Transport, name string, facts Facts, dir, w
 		return nil, fmt.Errorf("%w: %s", ErrLocked, s.Holder)
 	}
 	return nil, fmt.Errorf("%w: %s is locked", ErrLocked, dir)
+}
+
+var complaint = regexp.MustCompile(`^[a-z/._-]+: `)
+
+// isQuiet reports whether no program has complained. A login may print a farewell after a stream.
+func isQuiet(lastLine string) bool {
+	return !complaint.MatchString(lastLine) || sudoWarns.MatchString(lastLine)
 }
 
 // Lead shows on a host that this console leads a procedure for the node with a data directory, until it is released. It

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/galeratop/galeratop/actions/host/container"
 )
 
 // Network is what a Linux host has of addresses and listening TCP ports.
@@ -14,11 +16,13 @@ type Network struct {
 	Addresses []netip.Addr
 	AnyBinds  bool // ip_nonlocal_bind: programs may listen on addresses that the host lacks
 	Listening []netip.AddrPort
+
+	unassigned bool // it is a stopped container, which gets its addresses when it starts
 }
 
 // Has reports whether an address is the host's own.
 func (n *Network) Has(ip netip.Addr) bool {
-	return ip.IsLoopback() || slices.Contains(n.Addresses, ip.Unmap().WithZone(""))
+	return n.unassigned || ip.IsLoopback() || slices.Contains(n.Addresses, ip.Unmap().WithZone(""))
 }
 
 // Taken reports whether a socket is in the way of one that would listen at an address.
@@ -33,6 +37,12 @@ func (n *Network) Taken(at netip.AddrPort) bool {
 // ReadNetwork reads the kernel's tables. It connects to nothing: a waiting SST would take a connection for its donor's.
 func ReadNetwork(ctx context.Context, w Transport, name string) Part[Network] {
 	r := reader{ctx: ctx, transport: w, host: name}
+	if c, _ := r.container(); c != nil && c.Status != container.Running { // a helper's network is not the node's
+		if !c.HostNetwork {
+			return known(Network{unassigned: true})
+		}
+		r.stopped = c
+	}
 	addresses, err := r.runPartly("cat", "/proc/sys/net/ipv4/ip_nonlocal_bind", "/proc/net/fib_trie", "/proc/net/if_inet6")
 	if err != nil {
 		return unknownErr[Network](err)
@@ -50,7 +60,7 @@ func ReadNetwork(ctx context.Context, w Transport, name string) Part[Network] {
 
 // runPartly runs a command on several files, of which some may be absent.
 func (r *reader) runPartly(argv ...string) (string, error) {
-	out, err := r.transport.Run(r.ctx, r.host, reading(argv...))
+	out, err := r.transport.Run(r.ctx, r.host, Command{Argv: argv, OnlyReads: true, stopped: r.stopped})
 	switch {
 	case err != nil && (kindOf(err) != Failed || out == nil || len(out.Stdout) == 0):
 		return "", err

@@ -18,7 +18,7 @@ grep) echo '  sl  local_address rem_address   st'
 	exit 2;;
 esac`)
 	got := ReadNetwork(t.Context(), way, "db1")
-	if text := fmt.Sprint(got.Value); text != "{[10.0.0.13 fd00::13] false [10.0.0.13:4568 [fd00::13]:4444]}" {
+	if text := fmt.Sprint(got.Value); text != "{[10.0.0.13 fd00::13] false [10.0.0.13:4568 [fd00::13]:4444] false}" {
 		t.Fatalf("%s %s", text, got.Unknown)
 	}
 	for address, taken := range map[string]bool{"0.0.0.0:4568": true, "10.0.0.14:4568": false, "0.0.0.0:4444": false} {

@@ -10,12 +10,15 @@ import (
 	"github.com/galeratop/galeratop/internal/logs/notes"
 )
 
+// notesBytes holds a rolling restart of nine nodes.
+const notesBytes = "65536"
+
 // notes returns the newest notes in a data directory that has these names in it.
 func (r *reader) notes(dir string, names []string) []notes.Note {
 	if !slices.Contains(names, notes.File) {
 		return nil
 	}
-	text, _ := r.asServer("tail", "-c", "65536", path.Join(dir, notes.File)) // doctor names the rule that is missing
+	text, _ := r.asServer("tail", "-c", notesBytes, path.Join(dir, notes.File)) // doctor names the rule that is missing
 	return notes.Parse(text)
 }
 
@@ -32,7 +35,10 @@ func LeaveNote(ctx context.Context, w Transport, name string, facts Facts, note 
 	if err := (&Change{dir: dir.Value.Path}).checkFiles(&r); err != nil {
 		return err
 	}
-	c := Command{Argv: []string{"tee", "-a", path.Join(dir.Value.Path, notes.File)}, As: facts.account(), Input: note.Line()}
+	c := Command{
+		Argv: []string{"tee", "-a", path.Join(dir.Value.Path, notes.File)}, As: facts.account(),
+		Input: note.Line(),
+	}
 	if !w.makesRoot() {
 		if uid, _ := r.run("id", "-u"); strings.TrimSpace(uid) == "0" {
 			c.Argv = append([]string{"runuser", "-u", c.As, "--"}, c.Argv...)

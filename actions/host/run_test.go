@@ -32,7 +32,8 @@ const refuseFrames = `case "$*" in *"sh -c 'LC_ALL=C "*) exit 1;; esac`
 func fakeSSH(t *testing.T, script string) Transport {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "ssh")
-	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+refuseFrames+"\n"+script), 0o700); err != nil { //nolint:gosec // a program has to be executable
+	script = "#!/bin/sh\n" + refuseFrames + "\n" + script
+	if err := os.WriteFile(path, []byte(script), 0o700); err != nil { //nolint:gosec // a program has to be executable
 		t.Fatal(err)
 	}
 	return Transport{Prefix: []string{path, "{host}"}}

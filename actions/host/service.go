@@ -88,11 +88,12 @@ type Service struct {
 	// transport.
 	Custom map[Operation][]string
 
-	scriptOnly bool // PXC without a bootstrap unit; see scriptArgv
-	unitActive bool
-	state      errorlog.Unit
-	engine     *engine // set if the server is the command of a container
-	paused     bool    // that container
+	scriptOnly   bool // PXC without a bootstrap unit; see scriptArgv
+	unitActive   bool
+	positionless bool // see Unit
+	state        errorlog.Unit
+	engine       *engine // set if the server is the command of a container
+	paused       bool    // that container
 }
 
 // Steps returns the commands of an operation, in order.

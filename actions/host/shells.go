@@ -34,6 +34,7 @@ type shellPool struct {
 type hostShells struct {
 	idle    chan *Session // has shellsPerHost entries while none is in use; nil stands for one that is not open
 	closing *time.Timer
+	builtIn atomic.Pointer[builtIn]
 	refused atomic.Bool // the host runs no shell, or ssh passes it no input
 }
 

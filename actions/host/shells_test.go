@@ -50,7 +50,8 @@ func together(t *testing.T, w Transport, commands ...[]string) (texts []string) 
 }
 
 // noisy is a login with a banner, a greeting without a line end, a farewell, and another language.
-const noisy = `echo "Access denied to strangers" >&2; printf welcome; trap 'echo bye; echo bye >&2' EXIT; export LC_ALL=POSIX`
+const noisy = `echo "Access denied to strangers" >&2; printf welcome; trap 'echo bye; echo bye >&2' EXIT
+export LC_ALL=POSIX`
 
 func TestACommandGivesTheSameWhateverTheLoginDoes(t *testing.T) {
 	questions := [][]string{

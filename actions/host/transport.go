@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/server/sudoers"
 )
 
 // The placeholders of a prefix.
@@ -136,6 +137,9 @@ func (w Transport) Argv(name string, c Command) ([]string, error) {
 // makesRoot reports whether the prefix ends in a sudo or doas that names no user.
 func (w Transport) makesRoot() bool {
 	for _, word := range slices.Backward(w.Prefix) {
+		if word == sudoers.Program { // which takes -u too
+			continue
+		}
 		if name := path.Base(word); name == "sudo" || name == "doas" {
 			return true
 		}

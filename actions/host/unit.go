@@ -26,6 +26,8 @@ type Unit struct {
 	Command string `json:"command,omitempty"`
 	// Contained means that this is a container's, which cannot be changed but by creating the container anew.
 	Contained bool `json:"contained,omitempty"`
+
+	positionless bool // it starts a crashed server without recovering its position
 }
 
 // Argument is an option on the server's command line.
@@ -243,10 +245,14 @@ func (r *reader) addUnit(u *Unit, is map[string][]string) error {
 			}
 			continue
 		}
+		u.positionless = u.positionless || (u.Name == name && !passesPosition.MatchString(line))
 		u.Arguments = append(u.Arguments, env.expand(line[at[1]:], "the unit "+name)...)
 	}
 	return nil
 }
+
+// passesPosition matches the ways in which a unit gives the server its recovered position.
+var passesPosition = regexp.MustCompile(`(?i)galera.recovery|start.position|mysqld_recover|d[-_]safe`)
 
 // serverWord matches the server binary or its packaged wrapper in a command line.
 var serverWord = regexp.MustCompile(`(^|[\s/])(mariadbd|mysqld)(-safe|_safe)?(\s|$)`)

@@ -124,6 +124,8 @@ func (r *reader) addUnitState(h *errorlog.Host) {
 // Complete adds to an inspection what only the unit tells: a server that systemd is about to start is not a stopped one.
 // Inspect cannot do that, since it also serves the unit's own ExecStartPre.
 func (s *Service) Complete(state *State) {
+	byUnit := len(s.Custom[Start]) == 0 || StartedUnit(s.Custom) != ""
+	s.positionless = byUnit && state.Unit.Value.positionless && s.Flavour == model.FlavourMariaDB
 	if s.state.Masked() && !state.Bootstraps.Known() {
 		state.Bootstraps.Unknown = s.whyMasked()
 	}

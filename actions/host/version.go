@@ -2,7 +2,7 @@ package host
 
 import (
 	"context"
-	"errors"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/galera"
@@ -28,30 +28,38 @@ func Installed(ctx context.Context, w Transport, name string) (Version, error) {
 		out, err := w.Run(ctx, name, reading(argv...))
 		if err == nil {
 			v, err := ParseVersion(string(out.Stdout))
-			v.MissingPackage = missingPackage(ctx, w, name, v)
+			if err == nil {
+				v.MissingPackage, err = missingPackage(ctx, w, name, v)
+			}
 			return v, err
 		}
 		if first == nil {
 			first = err
 		}
-		if kindOf(err) != Missing {
+		if kindOf(err) != Missing && !refusedToRun(err) { // sudo refuses a program without a rule, also if it is missing
 			break
 		}
 	}
 	return Version{}, first
 }
 
-// missingPackage probes for a program from the Galera package. Only a definite "not found" counts.
-func missingPackage(ctx context.Context, w Transport, name string, v Version) string {
+// missingPackage probes for a program from the Galera package. The error means that this is unknown.
+func missingPackage(ctx context.Context, w Transport, name string, v Version) (string, error) {
+	const program = "galera_new_cluster"
 	needs := galera.RequiredPackage(v.Flavour, v.Release)
 	if needs == "" {
-		return ""
+		return "", nil
 	}
-	_, err := w.Run(ctx, name, reading("sh", "-c", "command -v galera_new_cluster"))
-	if e, ok := errors.AsType[*Error](err); ok && (e.Kind == Missing || e.Kind == Failed && e.Exit == 1) {
-		return needs
+	if _, err := w.withoutSudo().Run(ctx, name, reading("sh", "-c", "command -v "+program)); err == nil {
+		return "", nil
 	}
-	return ""
+	// That may have been refused.
+	r := reader{ctx: ctx, transport: w, host: name}
+	names, err := r.runPartly(append([]string{"ls", "-1"}, ProgramDirs...)...)
+	if err != nil || slices.Contains(strings.Fields(names), program) {
+		return "", err
+	}
+	return needs, nil
 }
 
 // ParseVersion reads what a server prints for --version.

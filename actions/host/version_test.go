@@ -1,8 +1,6 @@
 package host
 
 import (
-	"context"
-	"io"
 	"testing"
 
 	"github.com/galeratop/galeratop/model"
@@ -29,27 +27,22 @@ func TestTheInstalledVersionIsReadFromWhatTheServerPrints(t *testing.T) {
 }
 
 func TestAMissingGaleraPackageIsReported(t *testing.T) {
-	for _, c := range []struct {
-		version string
-		found   int // exit code of the search for the program
-		lacks   string
-	}{
-		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 127, "mariadb-server-galera"},
-		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 1, "mariadb-server-galera"},
-		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 0, ""},
-		{"mariadbd  Ver 12.3.2-MariaDB for debian-linux-gnu on x86_64", 255, ""}, // the connection failed
-		{"mariadbd  Ver 11.8.9-MariaDB for debian-linux-gnu on x86_64", 127, ""},
+	const unknown = "unknown"
+	for _, c := range []struct{ release, host, lacks string }{
+		{"12.3.2", "[ $1 = ls ] && echo mariadbd; exit 1", "mariadb-server-galera"},
+		{"12.3.2", "[ $1 = ls ] && echo galera_new_cluster; exit 1", ""},
+		{"12.3.2", "exit 0", ""},
+		{"12.3.2", "echo 'sudo: a password is required' >&2; exit 1", unknown},
+		{"12.3.2", "exit 255", unknown}, // the connection failed
+		{"11.8.9", "exit 127", ""},
 	} {
-		way := Transport{Prefix: []string{}, Through: func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
-			if argv[0] != "mariadbd" {
-				return c.found, nil
-			}
-			_, err := io.WriteString(stdout, c.version+"\n")
-			return 0, err
-		}}
-		got, err := Installed(t.Context(), way, "")
-		if err != nil || got.MissingPackage != c.lacks {
-			t.Errorf("%s, %d: lacks %q, %v", c.version, c.found, got.MissingPackage, err)
+		way := fakeHost(t, "[ $1 = mariadbd ] && echo 'mariadbd  Ver "+c.release+"-MariaDB for Linux' && exit; "+c.host)
+		got, err := Installed(t.Context(), way, "db1")
+		if err != nil {
+			got.MissingPackage = unknown
+		}
+		if got.MissingPackage != c.lacks {
+			t.Errorf("%+v: lacks %q, %v", c, got.MissingPackage, err)
 		}
 	}
 }

@@ -12,7 +12,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// dataDirByHand expands, in the shell of a node's host, to its data directory: that of the options, or else the built-in one.
+// dataDirByHand expands, in the shell of a node's host, to its data directory: that of the options, or else the
+// built-in one.
 const dataDirByHand = `"$(mariadbd --help --verbose 2>/dev/null | sed -n 's/^datadir  *//p')"`
 
 // dataDirOf returns a node's data directory as a word for the shell.
@@ -30,7 +31,8 @@ func (w *world) crashByHand() *steps.Move {
 	if !w.declared(allStoppedWords) {
 		return w.askAllStopped()
 	}
-	kept := slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
+	kept := slices.DeleteFunc(slices.Clone(w.members),
+		func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
 	if m := crashSides(w); m != nil || len(kept) == 0 {
 		return cmp.Or(m, crashWithoutData(w))
 	}
@@ -43,9 +45,13 @@ func (w *world) crashByHand() *steps.Move {
 	const first = "the node with the highest seqno"
 	mark := "sed -i 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' " + dataDirOf(kept[0].Node) + "/grastate.dat"
 	list = append(list,
-		steps.ManualCommand{Node: first, Line: mark, Why: "all uuids must match; if they do not, stop here"},
 		steps.ManualCommand{
-			Node: first, Line: "galera_new_cluster", Why: "PXC: systemctl start mysql@bootstrap. On this node only, and only once",
+			Node: first, Line: mark,
+			Why: "all uuids must match; if they do not, stop here. With Red Hat's package, also put the seqno in place of -1",
+		},
+		steps.ManualCommand{
+			Node: first, Line: "galera_new_cluster",
+			Why: "PXC: systemctl start mysql@bootstrap. On this node only, and only once",
 		})
 	m := w.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts", crashMeans, w.members, list)
 	m.Lost = []string{
@@ -63,17 +69,24 @@ func (w *world) askAllStopped() *steps.Move {
 	const risk = "if a member still runs, there will be two clusters; if one is left out, its newest writes are lost"
 	every := phrase.And(append(eachName(w.members), w.ArbitratorHosts...))
 	return &steps.Move{
-		Kind: steps.Ask, Code: "all-stopped", Name: "No known node answers", Title: "Are these all members, and is each stopped?",
+		Kind: steps.Ask, Code: "all-stopped", Name: "No known node answers",
+		Title: "Are these all members, and is each stopped?",
 		Found: w.rows(w.members), Means: "A closed port does not prove that a server is stopped.", Lost: []string{risk},
 		Will: []string{
 			"galeratop can check this, and do the rest: " + w.overSSH(),
 			"or check it by hand, and then type: " + allStoppedWords,
 		},
 		ByHand: []steps.ManualCommand{
-			{Node: names(w.members), Line: listMembersByHand, Why: "if it lists another server, run recover again and name that too"},
+			{
+				Node: names(w.members), Line: listMembersByHand,
+				Why: "if it lists another server, run recover again and name that too",
+			},
 			{Node: every, Line: "pgrep -ax 'mariadbd|mysqld|garbd'", Why: "must print nothing: even a lone garbd stays Primary"},
 		},
-		Question: &steps.Question{Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no member runs"},
+		Question: &steps.Question{
+			Need: steps.NeedWords, Words: allStoppedWords, Risk: risk,
+			Text: "declare that no member runs",
+		},
 	}
 }
 

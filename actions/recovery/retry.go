@@ -143,7 +143,8 @@ func cannotJoin(w *world) *steps.Move {
 // restartNeeded matches what Galera logs when it has given up for good. newRun matches the start of a server.
 var (
 	restartNeeded = regexp.MustCompile(`(?i)\[ERROR\].*(WSREP|Galera).*(restart required|must be restarted|need to abort)`)
-	newRun        = regexp.MustCompile(`(?i)starting .*as process|gcomm: connecting to group|Shifting .* -> (JOINED|SYNCED)`)
+	newRun        = regexp.MustCompile(
+		`(?i)starting .*as process|gcomm: connecting to group|Shifting .* -> (JOINED|SYNCED)`)
 )
 
 // needsRestart reports whether the log of a running server says that it will not join without one.
@@ -168,5 +169,8 @@ func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
 	if n == nil || !n.needsRestart() {
 		return m
 	}
-	return w.stopOrKill(n, steps.Move{Found: m.Found, Means: "Its log says that it needs a restart. It serves no clients."})
+	return w.stopOrKill(n, steps.Move{
+		Found: m.Found,
+		Means: "Its log says that it needs a restart. It serves no clients.",
+	})
 }

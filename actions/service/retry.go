@@ -4,6 +4,7 @@ import (
 	"context"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -41,6 +42,10 @@ func isRefusedByOurGuard(a *actions.Attempt) bool {
 	return a.Why.Cause == errorlog.CauseStartPre && ownGuard.MatchString(a.Why.Line)
 }
 
+func lacksSystemSchema(a *actions.Attempt) bool {
+	return a.Why.Cause == errorlog.CauseStartPre && strings.Contains(a.Why.Line, errorlog.PrepareDataDir)
+}
+
 // Unmended returns the failed start that an order would only repeat; nil if there is none, or the order cures it.
 func Unmended(s *model.Snapshot, o actions.HostOrder) *actions.Attempt {
 	row := hostRowOf(o.ID)
@@ -68,8 +73,8 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 		return false // it has just been tried, with every precondition met
 	case slices.Contains(curedByAnyStart, cause), a.Interrupted() && a.Why.Donor == "":
 		return true
-	case isRefusedByOurGuard(a):
-		return true // the plan asks the same judge
+	case isRefusedByOurGuard(a), lacksSystemSchema(a):
+		return true // the plan asks the same judge, or prepares the directory
 	case row.does.Elects():
 		known := errorlog.CauseByID(cause)
 		whileJoining := a.Why.Donor != "" || a.Elsewhere() || known != nil && known.Side == errorlog.AnyMember

@@ -42,18 +42,18 @@ type Container struct {
 	// Retries is how often it has done so since a person started it.
 	Retries int
 	// Disposable is why the container is gone once it stops, or "".
-	Disposable string
-	User       string
-	Hostname   string
-	UserMap    string // the mode of its user namespace
-	Command    []string
-	Env        map[string]string
-	Mounts     []Mount
-	Aliases    []string // its other names in its networks, such as that of a compose file's service
+	Disposable  string
+	User        string
+	Hostname    string
+	UserMap     string // the mode of its user namespace
+	Command     []string
+	Env         map[string]string
+	Mounts      []Mount
+	Aliases     []string // its other names in its networks, such as that of a compose file's service
+	HostNetwork bool     // it shares the network of its host
 
-	hostNetwork bool
-	ips         []string
-	ports       map[string][]binding
+	ips   []string
+	ports map[string][]binding
 }
 
 // Mount is a volume or a path of the host.
@@ -101,7 +101,7 @@ func Parse(text []byte) (*Container, error) {
 		Retries:  in.RestartCount,
 		User:     in.Config.User, Hostname: in.Config.Hostname, UserMap: in.HostConfig.UsernsMode,
 		Command: append([]string{in.Path}, in.Args...), Env: Environment(in.Config.Env), Mounts: in.Mounts,
-		hostNetwork: in.HostConfig.NetworkMode == "host", ports: in.NetworkSettings.Ports,
+		HostNetwork: in.HostConfig.NetworkMode == "host", ports: in.NetworkSettings.Ports,
 	}
 	switch {
 	case in.HostConfig.AutoRemove:
@@ -184,7 +184,7 @@ func (c *Container) Endpoint(port string) string {
 		return net.JoinHostPort(ip.String(), b.HostPort)
 	}
 	switch {
-	case c.hostNetwork:
+	case c.HostNetwork:
 		return net.JoinHostPort("127.0.0.1", port)
 	case len(c.ips) > 0:
 		return net.JoinHostPort(c.ips[0], port)

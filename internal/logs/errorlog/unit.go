@@ -149,3 +149,6 @@ func (h *Host) whyFailed(r Reason, telling bool) (cause, line string) {
 	}
 	return "", ""
 }
+
+// PrepareDataDir ends the name of the script by which Red Hat's units refuse a data directory without the schema mysql.
+const PrepareDataDir = "-prepare-db-dir"

@@ -78,6 +78,8 @@ func TestNodesWithoutALoginAndASudoThatRefuses(t *testing.T) {
 		switch last := argv[len(argv)-1]; {
 		case argv[0] == "id":
 			_, _ = io.WriteString(stdout, "ops\n")
+		case last == "-V":
+			_, _ = io.WriteString(stdout, "Sudo version 1.9.13p3\n")
 		case slices.Contains(argv, locate):
 			_, _ = io.WriteString(stdout, "/usr/bin/"+last+"\n")
 		default:

@@ -2,11 +2,11 @@ package doctor
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/around/backup/source"
 	"github.com/galeratop/galeratop/internal/server/access"
@@ -18,10 +18,16 @@ const withoutHost = "starting, stopping and recovering servers, rolling restarts
 
 // host inspects a node's host as the console does, and notes what is refused.
 func (d *Doctor) host(ctx context.Context, n *model.Node) []Check {
+	checks, _ := d.hostAndSudo(ctx, n)
+	return checks
+}
+
+// hostAndSudo also returns the host's sudo, or nil if it needs no rules.
+func (d *Doctor) hostAndSudo(ctx context.Context, n *model.Node) ([]Check, *sudo) {
 	reach := Check{ID: "host", Status: Optional, Text: "host access", Without: []string{withoutHost}}
 	if !d.Hosts.Known() {
 		reach.Fix.Advice = access.UseSSH
-		return []Check{reach}
+		return []Check{reach}, nil
 	}
 	var mutex sync.Mutex
 	var denied []host.Command
@@ -33,12 +39,11 @@ func (d *Doctor) host(ctx context.Context, n *model.Node) []Check {
 			denied = append(denied, c)
 		}
 	}
-	name, _ := hosts.Of(n)
+	name, facts := hosts.Of(n)
 	reading := hosts.Inspect(ctx, n, time.Now)
+	facts.Flavour = reading.Flavour
 	if reading.Err == nil {
-		_, _ = hosts.Log(ctx, n) // only for its refusals: the reading tells whether the log is readable
-		_, facts := hosts.Of(n)
-		facts.Flavour = reading.Flavour
+		_, _ = hosts.Log(ctx, n)                              // only for its refusals
 		_ = host.TryFollow(ctx, hosts.Transport, name, facts) // likewise
 		hosts.Capacity(ctx, n)
 		if d.BackupDir != "" {
@@ -58,15 +63,16 @@ func (d *Doctor) host(ctx context.Context, n *model.Node) []Check {
 		reach = Check{ID: reach.ID, Status: OK, Text: "host access"}
 	}
 	if reading.Err != nil && len(denied) == 0 {
-		return []Check{reach}
+		return []Check{reach}, nil
 	}
 	checks := append([]Check{reach}, d.hostResources(ctx, n)...)
 	s, usesSudo := sudoOf(d.Hosts.Transport, name)
 	if !usesSudo || isRoot(ctx, d.Hosts.Transport, name) {
-		return checks
+		return checks, nil
 	}
 	toRead := Check{ID: "sudoers-read", Status: Missing, Text: "sudoers, to read", Without: []string{"what these commands read"}}
-	return append(checks, s.close(ctx, toRead, denied), s.mayAct(ctx, reading.Service, reading.ServiceErr))
+	s.fitRules(ctx, facts, reading)
+	return slices.Concat(checks, []Check{s.close(ctx, toRead, denied)}, s.mayAct(ctx, reading, facts)), s
 }
 
 func unreadParts(s *host.State) (unread []string) {
@@ -77,6 +83,8 @@ func unreadParts(s *host.State) (unread []string) {
 		{"grastate.dat", s.Grastate.Unknown},
 		{"free disk space", s.Disk.Unknown},
 		{"the error log", s.Log.Unknown},
+		{"the files that a recovery changes", s.Data.Unknown},
+		{"the unit", s.Unit.Unknown},
 	} {
 		if part[1] != "" {
 			unread = append(unread, part[0]+": "+model.Printable(part[1], 300))
@@ -85,28 +93,39 @@ func unreadParts(s *host.State) (unread []string) {
 	return unread
 }
 
-// mayAct asks sudo about the commands that start and stop the server, without running them.
-func (s *sudo) mayAct(ctx context.Context, service *host.Service, detection error) Check {
-	gap := Check{ID: "sudoers-act", Status: Optional, Text: "sudoers, to act", Without: []string{"starting and stopping the server"}}
-	if detection != nil {
-		gap.Text += ": " + model.Printable(detection.Error(), 300)
-		return gap
+// mayAct asks sudo about the commands that start and stop the server, and about those of a recovery.
+func (s *sudo) mayAct(ctx context.Context, r *actions.Reading, facts host.Facts) []Check {
+	act := Check{
+		ID: "sudoers-act", Status: Optional, Text: "sudoers, to act",
+		Without: []string{"starting and stopping the server"},
 	}
-	var denied []host.Command
+	if r.ServiceErr != nil {
+		act.Text += ": " + model.Printable(r.ServiceErr.Error(), 300)
+		return []Check{act}
+	}
+	var commands []host.Command
 	for _, operation := range append(slices.Clone(host.Operations), host.Kill) {
-		steps, _ := service.Steps(operation) // an operation without a command needs no rule
+		steps, _ := r.Service.Steps(operation) // an operation without a command needs no rule
 		for _, step := range steps {
-			if step.Local {
-				continue
-			}
-			_, err := s.run(ctx, slices.Concat([]string{"sudo", "-n", "-l", "--"}, step.Argv)...)
-			e, ok := errors.AsType[*host.Error](err)
-			if ok && (e.Kind == host.Failed || e.Kind == host.Denied || e.Kind == host.Missing) {
-				denied = append(denied, step.Command)
-			} else if err != nil {
-				return unknown(gap.ID, gap.Text, err)
+			if !step.Local {
+				commands = append(commands, step.Command)
 			}
 		}
+	}
+	if !r.State.Data.Known() { // which is a gap of its own
+		return []Check{s.allows(ctx, act, commands)}
+	}
+	repair := Check{
+		ID: "sudoers-recover", Status: Optional, Text: "sudoers, to recover",
+		Without: []string{"recovery from a crash or a split brain, or parts of it"},
+	}
+	return []Check{s.allows(ctx, act, commands), s.allows(ctx, repair, r.Service.RecoveryCommands(r.State, facts))}
+}
+
+func (s *sudo) allows(ctx context.Context, gap Check, commands []host.Command) Check {
+	denied, err := s.refused(ctx, commands)
+	if err != nil {
+		return unknown(gap.ID, gap.Text, err)
 	}
 	return s.close(ctx, gap, denied)
 }

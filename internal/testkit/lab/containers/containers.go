@@ -1,6 +1,7 @@
 package containers
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	_ "embed"
@@ -8,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -28,11 +30,14 @@ var imageScript string
 type Cluster struct {
 	// Podman is a program that runs podman on this cluster's storage. Beside it is one named docker that does the same.
 	Podman string
-	Dir    string
-	Nodes  []*Node
+	// Runtime is podman or docker. With docker, Podman runs that on an engine of this cluster's own.
+	Runtime string
+	Dir     string
+	Nodes   []*Node
 
-	t      *testing.T
-	subnet int // which sixteenth of network
+	t       *testing.T
+	volumes string // their directory
+	subnet  int    // which sixteenth of network
 }
 
 // Node is one container.
@@ -54,12 +59,16 @@ func prepare(t *testing.T) *Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &Cluster{t: t, Dir: dir, Podman: filepath.Join(dir, "bin", "podman")}
+	c := &Cluster{t: t, Dir: dir, volumes: dir + "/storage/volumes", Podman: filepath.Join(dir, "bin", "podman")}
+	c.Runtime = cmp.Or(os.Getenv(RuntimeVariable), "podman")
 	c.claimSubnet()
 	c.removeAtEnd()
 	c.configure(root + "-image")
 	c.run("unshare", "--mount", "env", "CONTAINERS_CONF="+dir+"/containers.conf",
 		"bash", "-c", strings.TrimSpace(imageScript), "image.sh", root, root+"-image")
+	if c.Runtime == "docker" {
+		c.startDocker()
+	}
 	for i := 1; i <= 3; i++ {
 		n := &Node{Name: fmt.Sprint("db", i), IP: c.Address(1 + i)}
 		n.DB = c.open(n.IP)
@@ -72,9 +81,17 @@ func prepare(t *testing.T) *Cluster {
 func Start(t *testing.T, options ...string) *Cluster {
 	t.Helper()
 	c := prepare(t)
-	root := string(cluster.FindRelease(t, "trixie"))
 	for _, n := range c.Nodes {
 		c.Create(n, options)
+	}
+	return c.found()
+}
+
+// found starts the containers for the first time.
+func (c *Cluster) found() *Cluster {
+	c.t.Helper()
+	root := string(cluster.FindRelease(c.t, "trixie"))
+	for _, n := range c.Nodes {
 		// With one position on all of them, they need no SST to meet.
 		c.run("cp", "-a", c.imageData(root+"-image")+"/.", c.DataDir(n))
 	}
@@ -118,6 +135,10 @@ func (c *Cluster) claimSubnet() {
 // still be removing its container, so it tries again.
 const removal = `trap '' HUP INT TERM
 while read -r line; do :; done
+if engine=$(cat "$1/docker.pid"); then
+  "$1/bin/docker" ps -aq | xargs -r "$1/bin/docker" rm --force
+  kill "$engine"; timeout 30 tail --pid="$engine" -f /dev/null
+fi
 for try in 1 2 3; do "$1/bin/podman" rm --all --force --time 0 && break; done
 ip link delete "$2"
 for try in 1 2 3 4 5; do
@@ -156,11 +177,15 @@ func (c *Cluster) removeAtEnd() {
 // Without an IP, it gets a new one at each start.
 func (c *Cluster) Create(n *Node, options []string, arguments ...string) {
 	c.t.Helper()
+	c.Remove(n.Name)
 	argv := append([]string{
-		"create", "--replace", "--pull=never", "--name", n.Name, "--hostname", n.Name, "--network", "lab",
+		"create", "--pull=never", "--name", n.Name, "--hostname", n.Name,
 		"-v", n.Name + ":/var/lib/mysql", "-v", c.Dir + "/galera.cnf:/etc/mysql/conf.d/galera.cnf:ro",
 	}, options...)
-	if n.IP != "" {
+	if !slices.Contains(options, "--network=host") {
+		argv = append(argv, "--network=lab")
+	}
+	if n.IP != "" && n.IP != c.Address(1) {
 		argv = append(argv, "--ip", n.IP)
 	}
 	members := "gcomm://" + c.Address(2) + "," + c.Address(3) + "," + c.Address(4)
@@ -168,16 +193,27 @@ func (c *Cluster) Create(n *Node, options []string, arguments ...string) {
 	c.Run(append(argv, arguments...)...)
 }
 
+// Remove kills and removes a container, if there is one.
+func (c *Cluster) Remove(name string) {
+	_ = exec.CommandContext(c.t.Context(), c.Podman, "kill", name).Run()
+	for range 50 { // the runtime may be removing it too
+		_ = exec.CommandContext(c.t.Context(), c.Podman, "rm", "--force", name).Run()
+		if exec.CommandContext(c.t.Context(), c.Podman, "container", "inspect", name).Run() != nil {
+			return
+		}
+	}
+}
+
 // Follow connects to a node at the address that it has now.
 func (c *Cluster) Follow(n *Node) {
 	c.t.Helper()
 	_ = n.DB.Close()
-	n.IP = c.Run("inspect", "--format={{.NetworkSettings.Networks.lab.IPAddress}}", n.Name)
+	n.IP = cmp.Or(c.Run("inspect", "--format={{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}", n.Name), n.IP)
 	n.DB = c.open(n.IP)
 }
 
 // DataDir returns where a node's volume is on this host.
-func (c *Cluster) DataDir(n *Node) string { return c.Dir + "/storage/volumes/" + n.Name + "/_data" }
+func (c *Cluster) DataDir(n *Node) string { return filepath.Join(c.volumes, n.Name, "_data") }
 
 // Run runs podman and returns its output.
 func (c *Cluster) Run(arguments ...string) string {

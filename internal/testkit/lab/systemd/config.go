@@ -102,9 +102,13 @@ func (l *Lab) found(ctx context.Context) error {
 	if err := Boot(ctx, l.Hosts...); err != nil {
 		return err
 	}
-	start := `visudo -cq; galera_new_cluster; mariadb -e "` + accounts + `"`
+	setup := append(make([]string, 0, 1+len(l.traits)), addAdmin+"visudo -cq; systemctl -q enable mariadb")
+	for _, trait := range l.traits {
+		setup = append(setup, traitScripts[trait])
+	}
+	start := `galera_new_cluster; mariadb -e "` + accounts + `"`
 	for _, h := range l.Hosts {
-		if _, err := h.Run(ctx, addAdmin+"systemctl -q enable mariadb; "+start); err != nil {
+		if _, err := h.Run(ctx, strings.Join(setup, "\n")+"\n"+start); err != nil {
 			return fmt.Errorf("%w\n%s", err, h.Journal(context.WithoutCancel(ctx)))
 		}
 		start = "systemctl start mariadb"

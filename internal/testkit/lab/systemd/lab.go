@@ -42,6 +42,7 @@ type Lab struct {
 	Hosts []*Host
 
 	product    *Product
+	traits     []Trait
 	name, root string
 	holder     *exec.Cmd
 	input      io.Closer // of the holder
@@ -49,9 +50,10 @@ type Lab struct {
 }
 
 // Start returns a lab whose servers are all in one cluster. It lasts until Close, or the end of this process.
-func Start(ctx context.Context, p *Product) (*Lab, error) {
+func Start(ctx context.Context, p *Product, traits ...Trait) (*Lab, error) {
 	releases := cmp.Or(os.Getenv("GALERATOP_LAB_RELEASES"), "/var/cache/galeratop-lab")
 	l := &Lab{product: p, name: "galeratop-lab-" + rand.Text(), root: filepath.Join(releases, "trixie-systemd")}
+	l.traits = traits
 	if _, err := os.Stat(l.root); err != nil {
 		return nil, fmt.Errorf("%w; internal/testkit/lab/systemd/root.sh makes it", err)
 	}
