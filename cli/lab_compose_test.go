@@ -88,10 +88,11 @@ func TestInDockerAComposedClusterIsRolledAndRecovered(t *testing.T) {
 	l.hasAll(rows)
 	l.noHelperIsLeft()
 
-	command(t, "check", "--config", l.config, "shop") // all three are remembered
+	home := t.TempDir()
+	commandAt(t, home, nil, "check", "--config", l.config, "shop") // all three are remembered
 	l.Run("stop", "-t", "120", "db3")
 	l.Run("pause", "db2")
-	command(t, "check", "--config", l.config, "shop")
+	commandAt(t, home, nil, "check", "--config", l.config, "shop")
 	l.Run("unpause", "db2")
 	known, err := roster.Default().Read()
 	if err != nil || len(known[0].Nodes) != 3 || known[0].Node("db2:3306") == known[0].Node("db3:3306") {

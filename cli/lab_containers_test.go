@@ -225,7 +225,7 @@ func TestInPodmanNodesAreRestartedInTurnUnderLoad(t *testing.T) {
 			t.Errorf("%s was started %d times; SST: %v", n.Name, starts, l.gotSST(n.Name))
 		}
 	}
-	if l.Nodes[2].IP == before {
+	if os.Getenv(containers.RuntimeVariable) != "docker" && l.Nodes[2].IP == before { // Docker takes the lowest free one
 		t.Errorf("db3 has kept its address")
 	}
 }
@@ -258,7 +258,8 @@ func TestInPodmanNodesAreRecoveredFromAFullCrash(t *testing.T) {
 func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
 	l := startContainers(t)
 	for _, n := range l.Nodes[:2] { // until db3 is started again
-		l.Run("exec", "--privileged", "db3", "ip", "route", "add", "blackhole", n.IP)
+		pid := l.Run("inspect", "--format={{.State.Pid}}", "db3")
+		must(t, exec.CommandContext(t.Context(), "nsenter", "-n", "-t", pid, "ip", "route", "add", "blackhole", n.IP).Run())
 	}
 	l.Await(l.Nodes[0], "wsrep_cluster_size", "2")
 	l.Await(l.Nodes[2], "wsrep_cluster_status", "non-Primary")
@@ -271,7 +272,7 @@ func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
 	if rows := l.rows(); !slices.Equal(rows, []string{"0/1"}) || !l.gotSST("db3") {
 		t.Errorf("rows %q; SST: %v", rows, l.gotSST("db3"))
 	}
-	if kept, _ := filepath.Glob(l.Dir + "/storage/volumes/db3.galeratop-*/_data/acks/writes.ibd"); len(kept) != 1 {
+	if kept, _ := filepath.Glob(l.Dir + "/*/volumes/db3.galeratop-*/_data/acks/writes.ibd"); len(kept) != 1 {
 		t.Errorf("the copy of its data: %q", kept)
 	}
 }

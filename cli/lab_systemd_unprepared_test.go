@@ -127,6 +127,9 @@ var (
 func (o *obedient) takesUpSSH(move string) bool {
 	before, advice := o.advised, sshAdvice.FindStringSubmatch(move)
 	stuck := wording.refused.MatchString(o.title()) || o.title() == ""
+	if prompt := wording.prompt.FindString(move); prompt != "" && time.Since(o.moved) > triesInstead {
+		stuck = stuck || o.choose(prompt) == ""
+	}
 	switch {
 	case advice == nil || strings.Contains(before, "--ssh"):
 	case o.story.arrival != withAccount && o.story.arrival != onANode:

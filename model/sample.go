@@ -1,6 +1,7 @@
 package model
 
 import (
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -52,9 +53,15 @@ type Server struct {
 	Connected time.Time `json:"-"`
 }
 
+// boundTwice matches what MariaDB announces if bind_address lists loopback too: one member, though it has a comma.
+var boundTwice = regexp.MustCompile(`(^|,)(?:([0-9.]+),127\.0\.0\.1|127\.0\.0\.1,([0-9.]+)):`)
+
 // FillPorts replaces port 0 in a list of incoming addresses with this server's port. MariaDB announces port 0 if
 // wsrep_node_incoming_address is AUTO and no option file sets the port.
 func (s *Server) FillPorts(list string) string {
+	if strings.Contains(list, "127.0.0.1") {
+		list = boundTwice.ReplaceAllString(list, "$1$2$3:")
+	}
 	if !strings.Contains(list, ":0") {
 		return list
 	}

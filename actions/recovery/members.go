@@ -5,6 +5,7 @@ import (
 	"net"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -38,6 +39,19 @@ func (w *world) overSSH() string {
 	addresses = slices.DeleteFunc(addresses, path.IsAbs)
 	named := slices.IndexFunc(addresses, func(address string) bool { return net.ParseIP(bareHost(address)) == nil })
 	return access.Command("recover", append(addresses, "")[max(named, 0)])
+}
+
+// offerSSH adds the way out of a refusal or a question that may only come from what cannot be read from here.
+func (w *world) offerSSH(m *steps.Move) {
+	unseen := func(n *node) bool { return !n.Up() && n.Pod == nil && !w.reachesHost(n) }
+	stops := m.Kind == steps.Refused || m.Kind == steps.Ask
+	if !stops || !slices.ContainsFunc(w.members, unseen) {
+		return
+	}
+	command := w.overSSH()
+	if !slices.ContainsFunc(m.Will, func(line string) bool { return strings.Contains(line, command) }) {
+		m.Will = append(slices.Clip(m.Will), "to let galeratop read all hosts: "+command)
+	}
 }
 
 // loginAdvice is for a server that refuses the login.
@@ -107,8 +121,9 @@ func (w *world) awaitUnseen(running []*node) *steps.Move {
 			Node: n.Name, Line: `mariadb -e "SHOW STATUS LIKE 'wsrep_cluster_status'"`, Why: "Primary: the cluster is running",
 		})
 		stops = append(stops, steps.ManualCommand{
-			Node: n.Name, Line: "systemctl stop mariadb", Optional: true,
-			Why: "only if none is Primary and nothing moves; for an arbitrator: systemctl stop garb",
+			Node: n.Name, Line: "timeout 30 systemctl stop mariadb || systemctl kill -s KILL mariadb", Optional: true,
+			Why: "only if none is Primary and its log shows no progress; a server that waits for others ignores a stop. " +
+				"For an arbitrator: systemctl stop garb",
 		})
 	}
 	m := w.byHand("member-running", "Waiting for "+names(running)+": the group port is open, but SQL is not",

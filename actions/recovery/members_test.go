@@ -85,3 +85,11 @@ func TestANodeThatKnowsNoOtherIsNotTheClusterIfItsLogDoes(t *testing.T) {
 		}
 	}
 }
+
+func TestAQuestionAboutAHostThatCannotBeReadNamesTheCommandThatCan(t *testing.T) {
+	f := survivor()
+	f.Hosts, f.Readings = nil, nil
+	if text := moveText(f.next()); strings.Count(text, "recover --ssh db1") != 1 {
+		t.Error(text)
+	}
+}

@@ -61,6 +61,7 @@ func Next(e *Evidence) *steps.Move {
 			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
 			m.Then, m.Routine = w.ahead(m), w.routineRows()
 			w.announceNote(m)
+			w.offerSSH(m)
 			if m.Instead != nil {
 				m.Instead.Situation, m.Instead.Name, m.Instead.Turns = m.Situation, m.Name, m.Turns
 				m.Instead.Then = w.ahead(m.Instead)
