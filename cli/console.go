@@ -23,6 +23,7 @@ import (
 	"github.com/galeratop/galeratop/history"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/server/counters"
+	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/internal/terminal/fleet"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
@@ -56,6 +57,7 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundleWriter(nil), Commands: s.commands, HostOf: s.hosts.Name,
 		Input: a.in, Output: a.out, PastMetrics: s.pastMetrics,
 	}
+	opt.ASCII = opt.ASCII || (a.out == os.Stdout && charset.OnlyASCII(ctx))
 	if v := s.visit; v != nil {
 		opt.Fleet, opt.SwitchTo = s.fleet, v.SwitchTo
 		opt.Privacy, opt.OnPrivacy = opt.Privacy || v.Privacy.Load(), v.Privacy.Store

@@ -88,7 +88,8 @@ func (v switchValue) Type() string { return "bool" }
 // screenFlags adds the console's display flags.
 func screenFlags(fs *pflag.FlagSet, f *config.Flags) {
 	refreshFlag(fs, f)
-	fs.StringVar(&f.Theme, "theme", "", "auto, dark, light, contrast, colourblind, terminal, or the path of a theme file")
+	fs.StringVar(&f.Theme, "theme", "",
+		"auto, dark, light, neutral, contrast, colourblind, terminal, basic, or the path of a theme file")
 	fs.BoolVar(&f.NoColor, "no-color", false, "use no colours (also: NO_COLOR)")
 	fs.BoolVar(&f.ASCII, "ascii", false, "draw with ASCII only")
 	fs.BoolVar(&f.Bell, "bell", false, "ring the bell and notify when the verdict gets worse")

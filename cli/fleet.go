@@ -2,12 +2,14 @@ package cli
 
 import (
 	"context"
+	"os"
 
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/internal/terminal/fleet"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/privacy"
@@ -57,7 +59,8 @@ func (a *app) showFleet(ctx context.Context, clusters []*fleet.Cluster, look *co
 		return err
 	}
 	return fleet.Run(ctx, clusters, console.Options{
-		Input: a.in, Output: a.out, Theme: look.Theme, NoColor: look.NoColor, ASCII: look.ASCII, Bell: look.Bell, Demo: demo,
+		Input: a.in, Output: a.out, Theme: look.Theme, NoColor: look.NoColor, Bell: look.Bell, Demo: demo,
+		ASCII: look.ASCII || (a.out == os.Stdout && charset.OnlyASCII(ctx)),
 	})
 }
 

@@ -1,9 +1,13 @@
 package themes
 
 import (
+	"cmp"
+	"fmt"
 	"image/color"
 	"math"
 	"testing"
+
+	"github.com/charmbracelet/x/ansi"
 )
 
 // linear is a colour in linear RGB.
@@ -72,8 +76,8 @@ func TestTextCanBeReadAndStatesDiffer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if name == "terminal" {
-			continue // its colours are the user's own
+		if name == "terminal" || name == "basic" || name == "neutral" {
+			continue // the next test has their palettes and backgrounds
 		}
 		sees := func(r Role) (front, back linear) {
 			s := theme.Style(r)
@@ -111,5 +115,58 @@ func TestTextCanBeReadAndStatesDiffer(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// palettes has the 16 colours of terminals as they are installed.
+var palettes = map[string][16]uint32{
+	"xterm": {
+		0x000000, 0xcd0000, 0x00cd00, 0xcdcd00, 0x0000ee, 0xcd00cd, 0x00cdcd, 0xe5e5e5,
+		0x7f7f7f, 0xff0000, 0x00ff00, 0xffff00, 0x5c5cff, 0xff00ff, 0x00ffff, 0xffffff,
+	},
+	"PuTTY": {
+		0x000000, 0xbb0000, 0x00bb00, 0xbbbb00, 0x0000bb, 0xbb00bb, 0x00bbbb, 0xbbbbbb,
+		0x555555, 0xff5555, 0x55ff55, 0xffff55, 0x5555ff, 0xff55ff, 0x55ffff, 0xffffff,
+	},
+}
+
+// shown returns a colour as a terminal shows it: bold makes it bright.
+func shown(c, otherwise color.Color, bold bool, palette [16]uint32) linear {
+	if basic, ok := c.(ansi.BasicColor); ok {
+		if bold {
+			basic |= 8
+		}
+		c = ansi.HexColor(fmt.Sprintf("#%06x", palette[basic]))
+	}
+	return lightOf(cmp.Or(c, otherwise))
+}
+
+func TestEveryRoleCanBeReadOnAnUnknownBackgroundAndInSixteenColours(t *testing.T) {
+	neutral, _ := Load("neutral")
+	dark, _ := Load("dark")
+	both := []uint8{0, 255}
+	grounds := map[*Theme][]uint8{neutral: both, neutral.InSixteenColours(): both, dark.InSixteenColours(): {0}}
+	for theme, greys := range grounds {
+		for r := range roles {
+			s, least := theme.Style(r), 4.0 // no colour has more than 4.6 on both black and white
+			if isFill := r == Border || r == Graph || r >= GraphWrites; isFill {
+				least = 1.9
+			}
+			for terminal, palette := range palettes {
+				for _, grey := range greys {
+					front := shown(s.Foreground, color.Gray{255 - grey}, s.Bold, palette)
+					if c := contrast(front, shown(s.Background, color.Gray{grey}, false, palette)); c < least {
+						t.Errorf("%s in %s on %d: %s has a contrast of %.1f", theme.Name, terminal, grey, r, c)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestAFileWithOneColourForGraphsKeepsIt(t *testing.T) {
+	theme, err := Parse("dark.toml", []byte("[roles]\ngraph = 75"))
+	if err != nil || theme.Style(GraphWrites) != theme.Style(Graph) || theme.InSixteenColours() != theme {
+		t.Error(theme, err)
 	}
 }

@@ -1,6 +1,7 @@
 package themes
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -44,7 +45,23 @@ func Load(nameOrPath string) (*Theme, error) {
 	if err != nil {
 		return nil, fmt.Errorf("no theme %q; %s (or give a path ending in .toml)", nameOrPath, phrase.Hint(nameOrPath, Names()))
 	}
-	return Parse(nameOrPath+".toml", data)
+	t, err := Parse(nameOrPath+".toml", data)
+	if err == nil {
+		t.builtIn = true
+	}
+	return t, err
+}
+
+// InSixteenColours returns the theme for a terminal that has no more. Rounding would turn light blue into dark blue.
+func (t *Theme) InSixteenColours() *Theme {
+	name := "basic"
+	if t.Name == "dark" || t.Name == "terminal" {
+		name = "terminal"
+	}
+	if few, err := Load(name); err == nil && t.builtIn {
+		return few
+	}
+	return t
 }
 
 // Parse parses a theme file. Omitted roles render as plain text. Errors are one line and name the file, line and key.
@@ -70,6 +87,9 @@ func Parse(file string, data []byte) (*Theme, error) {
 				return nil, fmt.Errorf("%s:%d: %w", file, lineOf(&p, e), err)
 			}
 		}
+	}
+	for _, subject := range []Role{GraphWrites, GraphLoad, GraphQueue} {
+		t.styles[subject] = cmp.Or(t.styles[subject], t.styles[Graph])
 	}
 	return t, nil
 }

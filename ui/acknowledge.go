@@ -49,7 +49,10 @@ func (s *shell) whyNoAck() string {
 	case s.Paused:
 		return "the display is paused, z resumes"
 	}
-	return s.whyNoExplanation()
+	if len(s.Snap.Findings) == 0 {
+		return "no finding to acknowledge"
+	}
+	return ""
 }
 
 // toggleAck acknowledges a finding, or removes the acknowledgement.

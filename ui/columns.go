@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ func (s *shell) listKeys() []console.Action {
 	if sorts > 2 { // short lists hardly need it
 		choose = choose.InFooter("sort")
 	}
-	return append(explainKeys(s.Pane()),
+	return []console.Action{
 		choose,
 		console.Act("reverse the order", func(c *console.Console) tea.Cmd {
 			of, list := c.Pane().Columns()
@@ -34,7 +35,7 @@ func (s *shell) listKeys() []console.Action {
 		}, "S"),
 		console.Act("copy the row; Y: the list, as Markdown", copyRow, "y"),
 		console.Act("copy the list, as Markdown", copyList, "Y"),
-	)
+	}
 }
 
 // columnsMode is the menu for sorting a list and choosing its columns.
@@ -185,4 +186,18 @@ func (m prefsSavedMsg) Apply(s *console.Console) bool {
 		s.Notify("cannot save list settings: " + m.err.Error())
 	}
 	return m.err != nil
+}
+
+// newTitles has the columns that earlier releases have stored under another title.
+var newTitles = map[string]string{"via": "clients", "sender": "pausing", "per hit": "read/sent"}
+
+func withNewTitles(p table.Prefs) table.Prefs {
+	p.Sort, p.Columns = cmp.Or(newTitles[p.Sort], p.Sort), maps.Clone(p.Columns)
+	for old, title := range newTitles {
+		if shown, chosen := p.Columns[old]; chosen {
+			p.Columns[title] = shown
+			delete(p.Columns, old)
+		}
+	}
+	return p
 }

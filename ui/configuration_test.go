@@ -252,6 +252,6 @@ func TestAnInvalidValueIsRejectedAtThePrompt(t *testing.T) {
 func TestTheDetailOfAnUnsavedSettingHasTheLinesThatMakeItLast(t *testing.T) {
 	watch(t, drifted(3), console.Options{FakeRunner: &fakeRunner{}}, 120, 40, func(s *screen) {
 		s.onSetting("max_c").Press("Enter").Has("To persist it", "# db3", "max_connections = 3000", "mysql::server::override_options:", "    max_connections: 3000")
-		s.Press("y").Row(-1).Has("copied the lines for the option file, Hiera and Ansible")
+		s.Press("y").Row(-1).Has("copy the lines for the option file, Hiera and Ansible")
 	})
 }

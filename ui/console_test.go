@@ -119,7 +119,7 @@ func TestACursorWhoseRowEndedStandsOnNothing(t *testing.T) {
 func TestTheFilterWorksWhileItIsTyped(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("/", "r", "e", "p", "o").Has("3 of 15 match", "report").Lacks("shop_web")
-		s.Press("(").Row(-1).Has("missing closing )")
+		s.Press("Home", "(").Row(-1).Has("missing closing )")
 		s.Has("report").Lacks("shop_web").Press("Enter").Row(-1).Has("missing closing )")
 		s.Press("Backspace", "Enter").Row(2).Has("filter /repo/")
 		s.Press("/").Press("Backspace", "Backspace", "Backspace", "Backspace", "!repo", "Enter").Has("shop_web").Lacks("report")
@@ -206,7 +206,7 @@ func TestThemesChangeWithoutARestart(t *testing.T) {
 	watch(t, cluster(3), console.Options{Theme: "auto"}, 80, 24, func(s *screen) {
 		s.Tick(1)
 		before := s.styled()
-		s.Press("T").Row(-1).Has("theme light")
+		s.Press("T").Row(-1).Has("theme terminal")
 		if s.styled() == before {
 			t.Error("nothing changed its colour")
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // maxClipboard is the clipboard size, in bytes, that most terminals accept.
@@ -28,8 +29,7 @@ func copyRow(s *console.Console) tea.Cmd {
 			lines = append(lines, model.Printable(rows[0][i]+": "+cell, 0))
 		}
 	}
-	s.Notify("copied the row")
-	return tea.SetClipboard(strings.Join(lines, "\n"))
+	return clipboard.Copy(s, "the row", strings.Join(lines, "\n"))
 }
 
 // markdownCell escapes client text so that it cannot become a link, an image or another cell.
@@ -56,6 +56,6 @@ func copyList(s *console.Console) tea.Cmd {
 		}
 		copied = i
 	}
-	s.Notify(fmt.Sprintf("copied the %s as Markdown: %d of %s", of, copied, phrase.Count(len(rows)-1, "row")))
-	return tea.SetClipboard(b.String())
+	return clipboard.Copy(s, fmt.Sprintf("the %s as Markdown: %d of %s", of, copied, phrase.Count(len(rows)-1, "row")),
+		b.String())
 }

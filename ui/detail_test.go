@@ -154,8 +154,8 @@ func TestTheDetailOfAnIdleTransactionLooksAsItDid(t *testing.T) {
 	}
 }
 
-// clipboard is what the terminal was told to copy (OSC 52).
-func clipboard(t *testing.T, sent []byte) string {
+// copiedText is what the terminal was told to copy (OSC 52).
+func copiedText(t *testing.T, sent []byte) string {
 	t.Helper()
 	_, rest, found := strings.Cut(string(sent), "\x1b]52;c;")
 	end := strings.IndexAny(rest, "\x07\x1b")
@@ -215,8 +215,8 @@ func TestAStatementIsCopiedAsItMayBeShown(t *testing.T) {
 		watch(t, cluster(3), withTerminal(console.Options{Inspector: &fakeInspector{}, Privacy: private}), 120, 30, func(s *screen) {
 			s.Tick(1).openFirst()
 			before := s.out.count()
-			s.Press("y").Row(-1).Has("copied")
-			sent := clipboard(t, s.out.bytes[before:])
+			s.Press("y").Row(-1).Has("copy")
+			sent := copiedText(t, s.out.bytes[before:])
 			if strings.Contains(sent, "fraud") == private || !strings.Contains(sent, "LEFT JOIN customers") {
 				t.Errorf("private %v: copied %q", private, sent)
 			}

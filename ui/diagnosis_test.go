@@ -220,7 +220,7 @@ func TestHealthShowsFindingsWithTheirSQL(t *testing.T) {
 	watch(t, cluster(3), console.Options{Health: []*console.HealthCheck{schemas}}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("9").Has("not checked yet").Lacks("ALTER TABLE")
 		s.Press("E").Has("12 tables", "shop.log has no primary key", "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);")
-		s.Press("y").Row(-1).Has("copied the statement")
+		s.Press("y").Row(-1).Has("copy the statement")
 	})
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("9").Has("── Health").Lacks("not checked yet")

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 	"github.com/galeratop/galeratop/ui/procedures"
 
 	tea "charm.land/bubbletea/v2"
@@ -51,6 +52,8 @@ func (m *explainMode) choose(s *model.Snapshot, list []model.Finding, i int) {
 func (s *shell) explainWorst() {
 	if len(s.Snap.Findings) > 0 {
 		s.Mode = newExplain(s, &s.Snap.Findings[0], s.Snap.At)
+	} else if len(s.Snap.NotSeen) > 0 {
+		s.Mode = &limitsMode{}
 	}
 }
 
@@ -68,7 +71,7 @@ func (s *shell) next(by int) {
 }
 
 func (s *shell) whyNoExplanation() string {
-	if len(s.Snap.Findings) == 0 {
+	if len(s.Snap.Findings)+len(s.Snap.NotSeen) == 0 {
 		return "no finding to explain"
 	}
 	return ""
@@ -139,8 +142,7 @@ func (m *explainMode) Press(_ *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case k.String() == "v":
 		s.Mode = nil
 	case k.String() == "y":
-		s.Notify("copied the finding with its evidence")
-		return tea.SetClipboard(s.ticket(&m.chosen, m.over, m.uncertain(s.Snap)))
+		return clipboard.Copy(&s.Console, "the finding with its evidence", s.ticket(&m.chosen, m.over, m.uncertain(s.Snap)))
 	case k.String() == "A" && m.over.IsZero():
 		if why := s.whyNoAck(); why != "" {
 			s.Notify("A: " + why)
@@ -179,6 +181,9 @@ func (m *explainMode) Body(s *console.Console, width, height int) []string {
 		lines = m.list(e, list, width, max(3, height/3))
 	}
 	text := m.text(width, height >= console.RoomyHeight)
+	if diagnosis.Caveats(e.Snap) != nil {
+		text = append(limitLines(e, width), text...)
+	}
 	return append(lines, m.WindowWithMore(e, text, width, height-len(lines))...)
 }
 

@@ -61,7 +61,7 @@ func (m *filterMode) Footer(s *console.Console, l *draw.Line) {
 			l.Put(s.St.Dim, "words: app user:app time>5 trx>1m !node:db2; ? lists columns; Enter keeps, Esc cancels")
 			return
 		}
-		l.Put(s.St.Dim, "regular expression, leading ! inverts; Enter keeps, Esc cancels")
+		l.Put(s.St.Dim, "text or regular expression, leading ! inverts; Enter keeps, Esc cancels")
 	}
 }
 

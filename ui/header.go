@@ -7,9 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
-	"github.com/galeratop/galeratop/ui/panes"
 )
 
 // header renders cluster, verdict, a watch rule if there is one, and tabs.
@@ -108,12 +106,13 @@ func tabNames(s *console.Console) (name func(int) string, between int) {
 		name    func(int) string
 		between int
 	}{
-		{func(i int) string { return registry[i].key + " " + s.Names[i] }, 1},
-		{func(i int) string { return registry[i].key + " " + registry[i].short }, 0},
+		{func(i int) string { return " " + registry[i].key + " " + s.Names[i] + " " }, 1},
+		{func(i int) string { return " " + registry[i].key + " " + registry[i].short + " " }, 0},
+		{func(i int) string { return " " + registry[i].key + " " + registry[i].short }, 0},
 	} {
 		used := 0
 		for i := range s.Panes {
-			used += draw.Cells(form.name(i)) + 2 + form.between
+			used += draw.Cells(form.name(i)) + form.between
 		}
 		if used <= room {
 			return form.name, form.between
@@ -121,9 +120,9 @@ func tabNames(s *console.Console) (name func(int) string, between int) {
 	}
 	return func(i int) string {
 		if i == s.Current {
-			return registry[i].key + " " + registry[i].short
+			return " " + registry[i].key + " " + registry[i].short + " "
 		}
-		return registry[i].key
+		return " " + registry[i].key + " "
 	}, 1
 }
 
@@ -140,62 +139,10 @@ func tabs(s *console.Console) string {
 		if i == s.Current {
 			st = s.St.Selection
 		}
-		l.Put(st, " "+name(i)+" ")
+		l.Put(st, name(i))
 		l.Fill(border, s.G.Rule, between)
 	}
 	l.Put(s.St.Warn, filterText(s))
 	l.Fill(border, s.G.Rule, l.Left())
 	return l.String()
-}
-
-// footer renders the mode's prompt, else the last message, else the key hints.
-func (s *shell) footer() string {
-	l := s.Line(s.Width)
-	if s.pasteWarning != "" {
-		return l.To(1).Put(s.St.Warn, s.pasteWarning).String()
-	}
-	if _, ok := s.Mode.(dialogs.ThreadSelector); s.Mode != nil && (!ok || s.Message == "") {
-		s.Mode.Footer(&s.Console, l)
-		return l.String()
-	}
-	if s.Message != "" {
-		return l.To(1).Put(s.St.Notice, s.Message).String()
-	}
-	if text, st := s.background(); text != "" {
-		return l.To(1).Put(st, text).String()
-	}
-	console.Hints(l, s.Kit, s.footerKeys())
-	return l.String()
-}
-
-// background returns the status line for background runs, or "".
-func (s *shell) background() (text string, st draw.Style) {
-	for _, w := range s.walkthroughs {
-		if text := w.BackgroundStatus(&s.Env); text != "" {
-			return text, s.St.Notice
-		}
-	}
-	for _, r := range slices.Backward(s.Runs) {
-		if r.Seen {
-			continue
-		}
-		word := "running: "
-		if r.Over {
-			word = "finished: "
-		}
-		return word + s.RedactPlan(r.Summary()) + "  (J shows it)", s.StageStyle(r.Stage())
-	}
-	return "", ""
-}
-
-// footerKeys returns the key hints. Kill keys come first and are greyed out with a reason when disabled; other disabled
-// keys are omitted.
-func (s *shell) footerKeys() []console.Hint {
-	out, own := dialogs.KillHints(&s.Console), s.userKeys()
-	for _, a := range slices.Concat(s.recovery.Keys(&s.Console), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), dialogs.NodeKeys(&s.Console), s.shellKeys()) {
-		if a.FooterLabel != "" && a.Reason() == "" && !binds(own, a.Binding.Help().Key) {
-			out = append(out, console.Hint{Keys: a.Binding.Help().Key, Word: a.FooterLabel, Rank: a.Rank})
-		}
-	}
-	return out
 }

@@ -46,7 +46,8 @@ func (s *shell) groups() []keyGroup {
 	}
 	return slices.DeleteFunc([]keyGroup{
 		group("Custom", nil, s.userKeys()),
-		group(pane, [][2]string{{"g G j k", "first, last, next, previous row; Ctrl-D, Ctrl-U: half a page"}}, s.Pane().Keys(), s.listKeys()),
+		group(pane, [][2]string{{"g G j k", "first, last, next, previous row; Ctrl-D, Ctrl-U: half a page"}},
+			s.Pane().Keys(), explainKeys(s.Pane()), s.listKeys()),
 		group("Everywhere", [][2]string{{"Tab", "the next pane"}}, everywhere),
 		group("Change the cluster", nil, dialogs.KillKeys(c), dialogs.NodeKeys(c), panes.SettingKeys(c), s.recovery.Keys(c), s.rolling.Keys(c)),
 		group("Time", [][2]string{{"[ ]", "one snapshot back, forward"}, {"{ }", "previous, next event"}, {"+ -", "refresh less, more often"}}, past),

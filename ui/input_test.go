@@ -81,7 +81,7 @@ func TestKeysOfPagersMoveThroughLists(t *testing.T) {
 
 func TestThePaletteFindsAbbreviationsAndOffersWhatWasUsedLast(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(1).Press(":", "prvcy", "Enter").Row(0).Has("PRIVACY")
+		s.Tick(1).Press(":", "prvcy", "Enter", "Enter").Row(0).Has("PRIVACY")
 		s.Press(":", "Enter").Row(0).Lacks("PRIVACY")
 		for _, word := range []string{"alert", "oldest"} {
 			s.Press(":", word, "Enter").Row(-1).Has("no such command")

@@ -17,6 +17,9 @@ import (
 
 // press dismisses messages and dispatches a key.
 func (s *shell) press(k tea.KeyPressMsg) tea.Cmd {
+	if k.String() == "ctrl+l" && (s.Mode != nil || !binds(s.userKeys(), "ctrl+l")) {
+		return tea.ClearScreen
+	}
 	s.Message, s.pasteWarning = "", ""
 	if k.String() == "ctrl+c" {
 		return tea.Quit
@@ -66,7 +69,8 @@ func paneNames(s *console.Console) string {
 
 // actions returns all key bindings in order of precedence.
 func (s *shell) actions() []console.Action {
-	return slices.Concat(s.userKeys(), s.Pane().Keys(), s.listKeys(), panes.SettingKeys(&s.Console), s.remedyKeys(),
+	return slices.Concat(s.userKeys(), s.Pane().Keys(), explainKeys(s.Pane()), s.listKeys(),
+		panes.SettingKeys(&s.Console), s.remedyKeys(),
 		dialogs.NodeKeys(&s.Console), s.recovery.Keys(&s.Console), s.rolling.Keys(&s.Console), dialogs.KillKeys(&s.Console), s.shellKeys())
 }
 
@@ -107,7 +111,7 @@ func (s *shell) shellKeys() []console.Action {
 	keys := make([]console.Action, 0, 40)
 	pause := "pause"
 	if s.Rewound {
-		pause = "present"
+		pause = "" // the key bar has it among the keys that come and go
 	}
 	keys = append(
 		keys,
@@ -121,9 +125,9 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("previous finding or match", plain(func() { s.next(-1) }), "N"),
 		console.Do("pause", plain(s.togglePause), "z").Detail("freeze the screen").InFooterIfRoom(pause),
 		console.Do("help", func(c *console.Console) { c.Mode = &helpMode{of: s} }, "?").
-			Detail("all keys of this pane").AlwaysInFooter("help"),
+			Detail("all keys of this pane"),
 		console.Do("commands by name", func(c *console.Console) { c.Mode = &paletteMode{of: s} }, ":").InFooterIfRoom("commands"),
-		console.Act("quit", func(*console.Console) tea.Cmd { return tea.Quit }, "q").InFooterIfRoom("quit"),
+		console.Act("quit", func(*console.Console) tea.Cmd { return tea.Quit }, "q"),
 		console.Act("back", s.back, "esc").Detail("out of details, a selection, a filter, the past or a pause"),
 		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.WhyNoRun(&s.Console) }),
 		console.Do("watch rule", s.watch.Open, "W").Detail("automatically kill what runs too long; previews first").Unless(s.WhyReadOnly),
@@ -137,6 +141,7 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("next theme", plain(s.nextTheme), "T"),
 		console.Do("next pane", func(c *console.Console) { switchPane(c, (c.Current+1)%len(c.Panes)) }, "tab"),
 		console.Do("previous pane", func(c *console.Console) { switchPane(c, (c.Current+len(c.Panes)-1)%len(c.Panes)) }, "shift+tab"),
+		console.Act("redraw the screen", func(*console.Console) tea.Cmd { return tea.ClearScreen }, "ctrl+l"),
 		console.Act("suspend; fg resumes", func(*console.Console) tea.Cmd { return tea.Suspend }, "ctrl+z"),
 	)
 	keys = append(keys, s.rewindKeys()...)

@@ -256,7 +256,7 @@ func TestTheFooterNamesTheKeysThatKillAndWhyTheyAreDead(t *testing.T) {
 			if c.pane == "6" {
 				w = lockChain()
 			}
-			watch(t, w, c.opt, 80, 24, func(s *screen) {
+			watch(t, w, c.opt, 160, 24, func(s *screen) {
 				s.Tick(2).Press(c.pane).Press(c.press...).Tick(1).Row(-1).Has(c.says...)
 			})
 		})

@@ -132,7 +132,8 @@ func TestTheLogIsSearchedAndCopiedAsPrivacyShowsIt(t *testing.T) {
 		s.Press("End", "/", "alice", "Enter").Has("192.0.2.7", "4111").Press("P").Lacks("alice", "192.0.2.7", "4111")
 		before := s.out.count()
 		s.Press("Down", "y")
-		if sent := clipboard(t, s.out.bytes[before:]); !strings.Contains(sent, "INSERT INTO t") || strings.Contains(sent, "4111") {
+		if sent := copiedText(t, s.out.bytes[before:]); !strings.Contains(sent, "INSERT INTO t") ||
+			strings.Contains(sent, "4111") {
 			t.Errorf("copied %q", sent)
 		}
 		s.Press("/", "alice").Has("no line matches")

@@ -1,6 +1,11 @@
 package ui
 
 import (
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/ui/console"
@@ -29,16 +34,48 @@ func (s *shell) handleWheel(m tea.MouseWheelMsg) (cmd tea.Cmd) {
 	return cmd
 }
 
-// handleClick opens a tab, selects a row or sorts by a column. A click never confirms anything.
+// click is where and when the left button was pressed.
+type click struct {
+	line int
+	at   time.Time
+}
+
+const doubleClickWithin = 400 * time.Millisecond
+
+// handleClick opens a tab, selects or opens a row, sorts by a column, or presses a key. It never confirms anything.
 func (s *shell) handleClick(m tea.MouseClickMsg) tea.Cmd {
+	if m.Button != tea.MouseLeft || s.Mode != nil {
+		return nil
+	}
+	double := s.lastClick.line == m.Y && s.Now().Sub(s.lastClick.at) < doubleClickWithin
+	s.lastClick = click{m.Y, s.Now()}
 	switch y := m.Y - len(s.header()); {
-	case m.Button != tea.MouseLeft || s.Mode != nil || m.Y >= s.Height-1:
+	case m.Y >= s.Height-1:
+		if i := slices.IndexFunc(s.buttons, func(b button) bool { return b.from <= m.X && m.X < b.to }); i >= 0 {
+			return s.pressNamed(s.buttons[i].key)
+		}
 	case y == -1:
 		clickTab(&s.Console, m.X)
 	case y >= 0:
 		if order := s.Pane().Click(m.X, y); order != "" {
 			s.Notify(order)
 			return s.savePrefs()
+		}
+		if double && strings.Contains(s.lines()[m.Y], string(s.St.Selection)) {
+			s.lastClick = click{}
+			return s.pressNamed("Enter")
+		}
+	}
+	return nil
+}
+
+// pressNamed runs the built-in action of a key, as the help names it.
+func (s *shell) pressNamed(name string) tea.Cmd {
+	for _, a := range s.actions()[len(s.Opt.Commands):] {
+		if a.Binding.Help().Key == name {
+			s.Message = ""
+			cmd, _ := s.PressAction(tea.KeyPressMsg{Text: a.Binding.Keys()[0]}, []console.Action{a})
+			return cmd
 		}
 	}
 	return nil
@@ -47,7 +84,7 @@ func (s *shell) handleClick(m tea.MouseClickMsg) tea.Cmd {
 func clickTab(s *console.Console, x int) {
 	name, between := tabNames(s)
 	for i, at := 0, tabsStart; i < len(s.Panes); i++ {
-		end := at + draw.Cells(name(i)) + 2
+		end := at + draw.Cells(name(i))
 		if x >= at && x < end {
 			switchPane(s, i)
 			return
@@ -62,7 +99,7 @@ func (s *shell) toggleMouse(c *console.Console) {
 		c.Notify("the mouse selects text now; M gives it back to galeratop")
 		return
 	}
-	c.Notify("the wheel scrolls; tabs, rows and headers can be clicked")
+	c.Notify("the wheel scrolls; tabs, rows, headers and keys can be clicked")
 }
 
 // handlePaste types pasted text into the open input, unless it is a confirmation.
@@ -77,9 +114,12 @@ func (s *shell) handlePaste(m tea.PasteMsg) (cmd tea.Cmd) {
 		return nil
 	}
 	const most = 500
-	for i, r := range m.Content {
+	for i, r := range strings.Trim(m.Content, "\r\n") {
 		if i > most {
 			break
+		}
+		if unicode.IsSpace(r) {
+			r = ' '
 		}
 		if r >= ' ' && r != 0x7f {
 			cmd = tea.Batch(cmd, s.Mode.Press(&s.Console, tea.KeyPressMsg{Code: r, Text: string(r)}))

@@ -150,7 +150,7 @@ func TestAFlatGraphTakesNoRoomAndStaysOpenOnceItHasRisen(t *testing.T) {
 		s.addSnapshot(w.Next())
 		places = append(places, slices.IndexFunc(s.drawnLines(""), func(l string) bool { return strings.Contains(l, "Running for") }))
 	}
-	if places = slices.Compact(places); len(places) != 2 || places[1]-places[0] < 5 {
+	if places = slices.Compact(places); len(places) != 2 || places[1] <= places[0] {
 		t.Errorf("the threads began in the lines %v", places)
 	}
 }

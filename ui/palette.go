@@ -1,47 +1,45 @@
 package ui
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/ui/console"
-	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/sahilm/fuzzy"
 )
 
-// paletteMode finds an action by the words of its description.
+// paletteMode finds an action by its name, or by the words of its description.
 type paletteMode struct {
 	of *shell
 	console.Input
-	at int
+	at    int
+	asked string // the loose match that the next Enter runs
 }
 
-// matches returns the actions whose description contains all typed words, falling back to fuzzy matching. Recent
-// commands come first only while nothing is typed, so the same words always select the same command.
-func (m *paletteMode) matches() []console.Action {
+// matches returns the commands that fit what is typed, the best first. Recent commands come first only while nothing is
+// typed, so the same words always select the same command.
+func (m *paletteMode) matches() []command {
 	s, words := m.of, strings.Fields(strings.ToLower(string(m.Text)))
-	all := s.actions()
-	if len(words) > 0 && strings.HasPrefix(words[0], "cl") {
-		all = append(s.fleetKeys(), all...)
-	}
+	all := s.commands(words)
 	if len(words) == 0 {
-		slices.SortStableFunc(all, func(a, b console.Action) int {
-			return slices.Index(s.recentCommands, b.Binding.Help().Desc) - slices.Index(s.recentCommands, a.Binding.Help().Desc)
-		})
+		recency := func(c command) int { return slices.Index(s.recentCommands, c.Binding.Help().Desc) }
+		slices.SortStableFunc(all, func(a, b command) int { return recency(b) - recency(a) })
 		return all
 	}
-	var out []console.Action
+	var out []command
 	names := make([]string, len(all))
-	for i, a := range all {
-		names[i] = a.Name
-		if console.HasAll(a.Binding.Help().Desc, words) {
-			out = append(out, a)
+	for i, c := range all {
+		names[i] = c.Name
+		if c.fit > noFit {
+			out = append(out, c)
 		}
 	}
-	if out = append(out, dialogs.NodeCommands(&s.Console, words)...); len(out) > 0 {
+	if len(out) > 0 {
+		slices.SortStableFunc(out, func(a, b command) int { return cmp.Compare(b.fit, a.fit) })
 		return out
 	}
 	for _, near := range fuzzy.Find(strings.Join(words, ""), names) {
@@ -54,7 +52,8 @@ func (m *paletteMode) matches() []console.Action {
 }
 
 func (m *paletteMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
-	found := m.matches()
+	found, asked := m.matches(), m.asked
+	m.asked = ""
 	switch k.String() {
 	case "esc":
 		s.Mode = nil
@@ -74,6 +73,11 @@ func (m *paletteMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 			return nil
 		}
 		desc := a.Binding.Help().Desc
+		isGuess := len(m.Text) > 0 && m.at == 0 && !a.spelledOut
+		if isGuess && !a.shows && asked != desc {
+			s.Mode, m.asked = m, desc
+			return nil
+		}
 		m.of.recentCommands = append(slices.DeleteFunc(m.of.recentCommands, func(d string) bool { return d == desc }), desc)
 		return a.Run(s)
 	default:
@@ -101,12 +105,18 @@ func (m *paletteMode) Body(_ *console.Console, width, height int) []string {
 		if i == m.at {
 			l.Over = s.St.Selection
 		}
-		lines = append(lines, l.Fill("", " ", 2).Field(keys, strings.Join(names, " "), 16, false).Put(st, desc).String())
+		name, _, _ := strings.Cut(a.names, ",")
+		l.Fill("", " ", 2).Field(keys, strings.Join(names, " "), 12, false).Field(keys, name, 10, false)
+		lines = append(lines, l.Put(st, desc).String())
 	}
 	return lines
 }
 
 func (m *paletteMode) Footer(s *console.Console, l *draw.Line) {
 	m.Draw(s.Kit, l.To(1).Put(s.St.Key, ":")).To(l.At + 2)
+	if m.asked != "" {
+		l.Put(s.St.Warn, "Enter again runs ").Put("", m.asked)
+		return
+	}
 	s.KeyHelp(l, console.Key("letters", "search"), console.Key("Up Down", "select"), console.Key("Enter", "run"), console.Key("Esc", "cancel"))
 }

@@ -509,13 +509,13 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 func TestCommandsForAPersonAreCopied(t *testing.T) {
 	withRecovery(t, handMove(), withTerminal(console.Options{}), 80, 24, func(s *screen, _ *fakeGuide) {
 		before := s.out.count()
-		s.Press("y").Row(-1).Has("copied the command for db1")
-		if got := clipboard(t, s.out.bytes[before:]); got != "cat /var/lib/mysql/grastate.dat" {
+		s.Press("y").Row(-1).Has("copy the command for db1")
+		if got := copiedText(t, s.out.bytes[before:]); got != "cat /var/lib/mysql/grastate.dat" {
 			t.Errorf("copied %q", got)
 		}
 		before = s.out.count()
 		s.Press("Shift-Tab").Has("▶ on the node with the highest seqno", "galera_new_cluster").Press("y")
-		if got := clipboard(t, s.out.bytes[before:]); got != "galera_new_cluster" {
+		if got := copiedText(t, s.out.bytes[before:]); got != "galera_new_cluster" {
 			t.Errorf("copied %q", got)
 		}
 	})

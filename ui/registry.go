@@ -16,13 +16,25 @@ type entry struct {
 
 // registry is all panes, in the order of the tab bar.
 var registry = []entry{
-	{"1", "Overview", "Over", "the cluster, its nodes, its busiest queries", func(e *console.Env) console.Pane { return panes.NewOverview(e) }},
-	{"2", "Nodes", "Node", "the nodes side by side: which one differs", panes.NewNodes},
+	{
+		"1", "Overview", "Overview", "the cluster, its nodes, its busiest queries",
+		func(e *console.Env) console.Pane { return panes.NewOverview(e) },
+	},
+	{"2", "Nodes", "Nodes", "the nodes side by side: which one differs", panes.NewNodes},
 	{"3", "Flow control", "Flow", "who pauses writers, why, for how long", panes.NewFlowControl},
-	{"4", "Queries", "Query", "all threads on all nodes, who waits for whom", func(e *console.Env) console.Pane { return statements.NewQueries(e) }},
+	{
+		"4", "Queries", "Queries", "all threads on all nodes, who waits for whom",
+		func(e *console.Env) console.Pane { return statements.NewQueries(e) },
+	},
 	{"5", "Top queries", "Top", "the cost of statements by digest, cluster-wide", statements.NewTop},
-	{"6", "Locks", "Lock", "who blocks whom: locks, schema changes, backups", func(e *console.Env) console.Pane { return statements.NewLocks(e) }},
-	{"7", "Configuration", "Conf", "differences between nodes, dangerous settings", func(e *console.Env) console.Pane { return panes.NewConfiguration(e) }},
-	{"8", "Events", "Event", "what happened to the cluster and when", panes.NewEvents},
+	{
+		"6", "Locks", "Locks", "who blocks whom: locks, schema changes, backups",
+		func(e *console.Env) console.Pane { return statements.NewLocks(e) },
+	},
+	{
+		"7", "Configuration", "Config", "differences between nodes, dangerous settings",
+		func(e *console.Env) console.Pane { return panes.NewConfiguration(e) },
+	},
+	{"8", "Events", "Events", "what happened to the cluster and when", panes.NewEvents},
 	{"9", "Health", "Health", "all findings, in the cluster, its schemas and servers", panes.NewHealth},
 }

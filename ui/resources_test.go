@@ -23,7 +23,7 @@ func withHost(n *model.Node) {
 func TestResourcesThatAreNotReportedAreLeftOut(t *testing.T) {
 	w := cluster(3).with(withUsage).on("db2", 4, func(n *model.Node) { n.Sample.Slow.Usage.RedoWaits = model.R(30) })
 	watch(t, w, console.Options{}, 160, 80, func(s *screen) {
-		s.Tick(1).Has("miss ", "redo ").Lacks("cpu ")
+		s.Tick(1).Has("I/O ", "redo ").Lacks("cpu ")
 		s.Press("2").Has("pool misses/s", "redo log used", "galeratop doctor").Lacks("disk busy", "cores busy", "redo log waits/s")
 		s.Tick(8).marks("redo log waits/s", "db2")
 	})

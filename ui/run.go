@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/terminal/sequences"
 	"github.com/galeratop/galeratop/ui/console"
 
 	tea "charm.land/bubbletea/v2"
@@ -36,7 +37,7 @@ const framesPerSecond = 10
 func Run(ctx context.Context, feed console.Feed, opt console.Options) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	options := []tea.ProgramOption{}
+	options := []tea.ProgramOption{sequences.Guard()}
 	if opt.Output == nil {
 		restore, err := terminal(ctx, cancel, &options)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"runtime/debug"
 	"sync/atomic"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/themes"
@@ -48,9 +50,11 @@ type shell struct {
 	snapshots    <-chan *model.Snapshot
 	clock        *time.Ticker
 
-	leaving       bool   // for another cluster: keys that are typed ahead are not for this one
-	mouseReleased bool   // mouse capture is off
-	pasteWarning  string // shown until the next key
+	leaving       bool // for another cluster: keys that are typed ahead are not for this one
+	mouseReleased bool // mouse capture is off
+	lastClick     click
+	buttons       []button // of the key bar, as it was last drawn
+	pasteWarning  string   // shown until the next key
 	past          record.Memory
 	dayNodes      int                                    // node count at the last loadDay; -1: it failed
 	visited       time.Time                              // the last time rewound to
@@ -91,7 +95,7 @@ func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*she
 	s.Opt.ConfirmDelay = cmp.Or(opt.ConfirmDelay, console.ConfirmDelay)
 	name := opt.Theme
 	if s.auto = name == "" || name == "auto"; s.auto {
-		name = "dark"
+		name = "neutral" // until the terminal tells its background, which many never do
 	}
 	var err error
 	if s.theme, err = themes.Load(name); err != nil {
@@ -110,7 +114,7 @@ func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*she
 	s.St = &draw.Styles{}
 	s.restyle()
 	for name, look := range opt.Prefs {
-		*s.PrefsFor(name) = look
+		*s.PrefsFor(name) = withNewTitles(look)
 	}
 	s.Kept = s.kept
 	for _, r := range registry {
@@ -130,6 +134,9 @@ func (s *shell) Init() tea.Cmd {
 	cmds := []tea.Cmd{s.wait, s.rolling.CheckUnfinished(), s.loadRecorded}
 	if s.auto && s.profile > colorprofile.ASCII {
 		cmds = append(cmds, tea.RequestBackgroundColor)
+	}
+	if !s.Opt.ASCII && s.Opt.Output == os.Stdout {
+		cmds = append(cmds, charset.Probe())
 	}
 	return tea.Batch(cmds...)
 }
@@ -218,15 +225,15 @@ func (s *shell) handle(msg tea.Msg) (tea.Cmd, bool) {
 		return nil, true
 	case tea.ColorProfileMsg:
 		if !s.Opt.NoColor {
-			s.profile = msg.Profile
+			s.profile = charset.Colours(msg.Profile, s.Opt.Output)
 			s.restyle()
 		}
 		return nil, true
 	case tea.BackgroundColorMsg:
-		if s.auto && !msg.IsDark() {
-			s.useTheme("light")
-		}
+		s.fitBackground(msg)
 		return nil, true
+	case tea.CursorPositionMsg:
+		return s.fitCharset(msg), true
 	case tea.KeyPressMsg:
 		return s.press(msg), true
 	case tea.MouseWheelMsg:
@@ -335,6 +342,25 @@ func (s *shell) updateDemand() {
 		s.demanded = demand
 		s.Feed.Demand(demand)
 	}
+}
+
+func (s *shell) fitBackground(background tea.BackgroundColorMsg) {
+	switch {
+	case !s.auto:
+	case background.IsDark():
+		s.useTheme("dark")
+	default:
+		s.useTheme("light")
+	}
+}
+
+func (s *shell) fitCharset(answer tea.CursorPositionMsg) tea.Cmd {
+	if !charset.ProbeFailed(answer) {
+		return nil
+	}
+	s.G = draw.ASCII
+	s.Refresh()
+	return charset.Repair()
 }
 
 func (s *shell) useTheme(name string) {

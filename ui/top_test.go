@@ -232,7 +232,7 @@ func TestAThreadOfADigestIsTheOneThatIsKilled(t *testing.T) {
 
 func TestTheFirstOrSelectedDigestIsShownBelowTheList(t *testing.T) {
 	watch(t, shopping("db1", "db2", "db3"), console.Options{}, 160, 50, func(s *screen) {
-		s.Press("5").Tick(100).Has("── Statement 1", "── Trend", "── Where it runs").Line("db2 █").Has("100%")
+		s.Press("5").Tick(100).Has("── Statement 1", "── Trend", "── Where it runs").Line("db2 ━").Has("100%")
 		s.Press("Down").Has("── Statement 2").Press("Esc").Has("── Statement 1")
 	})
 }

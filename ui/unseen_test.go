@@ -15,6 +15,6 @@ func TestAnOKSaysInTheHeaderWhatItCouldNotSee(t *testing.T) {
 			s.Headline = diagnosis.Verdict(s)
 			s.NotSeen = []model.Unseen{{What: "some SQL errors", Why: "performance_schema is off"}}
 		}
-		watch(t, w, console.Options{}, width, 24, func(s *screen) { s.Tick(1).Has(want) })
+		watch(t, w, console.Options{}, width, 24, func(s *screen) { s.Tick(1).Has("1 check").Press("v").Has(want) })
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -101,9 +102,13 @@ func (st verdictStyles) putLast(s *console.Console, l *draw.Line, v verdictParts
 	l.Clip(st.text, v.more, room-l.At).Clip(st.faint, v.since, room-l.At)
 }
 
-// putCaveat ends the line with what a good verdict could not see, in the longest form that fits.
+// putCaveat ends the line of a good verdict with how many checks are limited, if that fits.
 func putCaveat(s *console.Console, l *draw.Line) {
-	for _, caveat := range diagnosis.Caveats(s.Snap) {
+	if diagnosis.Caveats(s.Snap) == nil {
+		return
+	}
+	count := phrase.Count(len(s.Snap.NotSeen), "check") + " limited"
+	for _, caveat := range []string{count + ": v says why", count + " (v)"} {
 		if spare := l.Left() - draw.Cells(caveat) - 1; spare >= 2 {
 			l.Fill("", " ", spare).Put(s.St.Dim, caveat)
 			return

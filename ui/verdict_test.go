@@ -16,7 +16,7 @@ import (
 func TestTheVerdictSaysForHowLongAndIsNotCutBeforeTheCounts(t *testing.T) {
 	for width, last := range map[int]int{80: 2, 160: 1} {
 		watch(t, splitBrain(), console.Options{}, width, 24, func(s *screen) {
-			s.Tick(17).Row(1).Lacks(" for ").Row(-1).Lacks("v details")
+			s.Tick(17).Row(1).Lacks(" for ")
 			s.Tick(13).Row(1).Has("✗ CRITICAL", "Split brain: db1, db2").Row(last).Has("(+1 more)", "for 12s").Row(-1).Has("v details")
 		})
 	}
@@ -111,7 +111,7 @@ func TestWithoutAPlaceToKeepThemNothingIsAcknowledged(t *testing.T) {
 		s.Past(27).Tick(3).Press("A").Row(-1).Has("A: this is a recording")
 	})
 	watch(t, splitBrain(), console.Options{Acks: &actions.Acks{}}, 120, 50, func(s *screen) {
-		s.Tick(10).Press("A").Row(-1).Has("A: no finding to explain")
+		s.Tick(10).Press("A").Row(-1).Has("A: no finding to acknowledge")
 		s.Tick(20).Press("A").Row(-1).Has("not acknowledged: no state directory")
 		s.Row(1).Has("CRITICAL", "Split brain: db1")
 	})

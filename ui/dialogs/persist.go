@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // persistText returns the lines that make settings persistent, ready to paste.
@@ -40,6 +41,5 @@ func CopyPersistLines(s *console.Console, all []variables.ConfigLines) tea.Cmd {
 		s.Notify("y: there is nothing to copy")
 		return nil
 	}
-	s.Notify("copied the lines for the option file, Hiera and Ansible")
-	return tea.SetClipboard(persistText(all))
+	return clipboard.Copy(s, "the lines for the option file, Hiera and Ansible", persistText(all))
 }

@@ -14,7 +14,7 @@ import (
 
 func themedKit(tb testing.TB) Kit {
 	tb.Helper()
-	theme, err := themes.Load(themes.Names()[0])
+	theme, err := themes.Load("dark")
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -77,8 +77,10 @@ func TestBlockCacheKeepsWhatIsInUseAndStaysSmall(t *testing.T) {
 	}
 }
 
-func TestMeterShowsAnyShareAndIsFullOnlyAtOne(t *testing.T) {
-	for share, want := range map[float64]string{-1: "....", 0: "....", 0.001: "|...", 0.5: "||..", 0.999: "|||.", 1: "||||", 7: "||||"} {
+func TestMeterHasHalfCellsAndIsFullOnlyAtOne(t *testing.T) {
+	for share, want := range map[float64]string{
+		-1: "....", 0: "....", 0.001: "....", 0.1: "-...", 0.34: "=-..", 0.5: "==..", 0.999: "===-", 1: "====", 7: "====",
+	} {
 		if got := newLine(ASCII, 4).Meter("", "", share, 4).String(); got != want {
 			t.Errorf("%v is drawn as %q", share, got)
 		}

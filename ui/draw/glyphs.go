@@ -16,6 +16,7 @@ type Glyphs struct {
 	Ascending, Descending, More string
 	Cursor, Top, Tee            string
 	meterFull, meterEmpty       string
+	meterHalf                   string
 }
 
 // Unicode is the default set.
@@ -31,7 +32,7 @@ var Unicode = &Glyphs{
 	Down: "✗", Stale: "◌", Connecting: "◌", Arbitrator: "◇", Replica: "◈", Sends: "◀", To: "▶",
 	Level:     [4]string{"●", "■", "▲", "✗"},
 	Ascending: "▲", Descending: "▼", More: "▼", Cursor: "▏", Top: "╴", Tee: "├",
-	meterFull: "█", meterEmpty: "░",
+	meterFull: "━", meterHalf: "╸", meterEmpty: "·",
 }
 
 // ASCII is the set for terminals and fonts without Unicode.
@@ -47,5 +48,5 @@ var ASCII = &Glyphs{
 	Down: "X", Stale: "?", Connecting: ".", Arbitrator: "g", Replica: "r", Sends: "<", To: ">",
 	Level:     [4]string{"*", "i", "!", "X"},
 	Ascending: "^", Descending: "v", More: "v", Cursor: "_", Top: "^", Tee: "|",
-	meterFull: "|", meterEmpty: ".",
+	meterFull: "=", meterHalf: "-", meterEmpty: ".",
 }

@@ -2,6 +2,7 @@ package draw
 
 import (
 	"math"
+	"slices"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -42,8 +43,12 @@ func (g *Glyphs) Bar(p model.Real, top float64, floor int) string {
 func Graph(g *Glyphs, points []model.Real, top float64, row, rows int) func(int) string {
 	steps := len(g.Spark)
 	floor := (rows - 1 - row) * steps
+	first := slices.IndexFunc(points, func(p model.Real) bool { return p.Known })
 	return func(i int) string {
 		p := points[i]
+		if !p.Known && first >= 0 && i > first {
+			return g.Dot // an empty column would look like zero
+		}
 		if !p.Known {
 			return " "
 		}
@@ -87,15 +92,17 @@ func RoundTop(v float64) float64 {
 	return 10 * unit
 }
 
-// Meter appends a bar that is filled to a share between 0 and 1. Any share above 0 shows, and only 1 fills the bar.
+// Meter appends a bar that is filled to a share between 0 and 1, to the nearest half cell. Only 1 fills it. It is thin,
+// so that the bars of neighbouring rows stay apart.
 func (l *Line) Meter(full, empty Style, share float64, width int) *Line {
 	width = min(width, l.Left())
-	filled := 0
+	halves := 0
 	switch {
 	case share >= 1:
-		filled = width
+		halves = 2 * width
 	case share > 0:
-		filled = min(max(int(math.Round(share*float64(width))), 1), width-1)
+		halves = min(int(math.Round(2*share*float64(width))), 2*width-1)
 	}
-	return l.Fill(full, l.g.meterFull, filled).Fill(empty, l.g.meterEmpty, width-max(filled, 0))
+	l.Fill(full, l.g.meterFull, halves/2).Fill(full, l.g.meterHalf, halves%2)
+	return l.Fill(empty, l.g.meterEmpty, width-(halves+1)/2)
 }

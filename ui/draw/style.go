@@ -22,6 +22,7 @@ type Styles struct {
 	Text, Dim, Accent, Title, Key Style
 	Ok, Notice, Warn, Crit        Style
 	Border, Graph                 Style
+	Writes, Load, Queue           Style // graphs of these subjects
 	GraphWarn, GraphCrit          Style // graph columns above a threshold
 	Bar, BarStrong, BarDim        Style
 	Production, Alarm, Alert      Style
@@ -35,6 +36,9 @@ type Styles struct {
 
 // NewStyles turns a theme's roles into escape sequences that the terminal's colour profile knows.
 func NewStyles(t *themes.Theme, profile colorprofile.Profile) *Styles {
+	if t != nil && profile == colorprofile.ANSI {
+		t = t.InSixteenColours()
+	}
 	s := &Styles{theme: t, profile: profile, blocks: &blockCache{inks: map[Style]lipgloss.Style{}}}
 	of := func(r themes.Role) Style {
 		look := s.Lipgloss(r)
@@ -45,6 +49,7 @@ func NewStyles(t *themes.Theme, profile colorprofile.Profile) *Styles {
 	s.Text, s.Dim, s.Accent, s.Title, s.Key = of(themes.Text), of(themes.Dim), of(themes.Accent), of(themes.Title), of(themes.Key)
 	s.Ok, s.Notice, s.Warn, s.Crit = of(themes.OK), of(themes.Notice), of(themes.Warn), of(themes.Crit)
 	s.Border, s.Graph = of(themes.Border), of(themes.Graph)
+	s.Writes, s.Load, s.Queue = of(themes.GraphWrites), of(themes.GraphLoad), of(themes.GraphQueue)
 	s.GraphWarn, s.GraphCrit = prefix(ink(s.Lipgloss(themes.Warn))), prefix(ink(s.Lipgloss(themes.Crit)))
 	s.Bar, s.BarStrong, s.BarDim = of(themes.Bar), of(themes.BarStrong), of(themes.BarDim)
 	s.Production, s.Alarm, s.Alert, s.Selection = of(themes.Production), of(themes.Alarm), of(themes.Alert), of(themes.Selection)

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 )
 
 // Key returns the key that opens the log. selected returns the ID of a node, and the time of interest or zero.
@@ -275,9 +276,9 @@ func (m *mode) copyLines(s *console.Console, chosen []int) tea.Cmd {
 		text.WriteString(levelTags[l.Level] + m.foldedText(&s.Env, i) + "\n")
 		copied++
 	}
-	s.Notify("copied " + phrase.Count(copied, "line"))
 	if copied == 0 {
+		s.Notify("no line to copy")
 		return nil
 	}
-	return tea.SetClipboard(strings.TrimSuffix(text.String(), "\n"))
+	return clipboard.Copy(s, phrase.Count(copied, "line"), strings.TrimSuffix(text.String(), "\n"))
 }

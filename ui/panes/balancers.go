@@ -17,7 +17,7 @@ import (
 func balancerColumns(e *console.Env) []table.Column[nodeRow] {
 	balanced := func() bool { return len(e.Snap.Balancers) > 0 }
 	connections := func(n *nodeRow) model.Num { return n.standing.Connections }
-	clients := countColumn(e, "via", "connections through the balancers that answer", 2, 0, 0, connections)
+	clients := countColumn(e, "clients", "connections through the balancers that answer", 2, 0, 0, connections)
 	clients.When = balanced
 	return []table.Column[nodeRow]{{
 		Title: "balancer", About: "what the balancers do with it; a/b: they disagree", Min: 8, Max: 20, Priority: 1, When: balanced,

@@ -38,8 +38,8 @@ const (
 	chartWidth   = 36
 	chartGap     = 2
 	minChart     = 3 // rows of bars
-	maxChart     = 12
-	twoTiersFrom = 12 // lines
+	maxChart     = 7
+	twoTiersFrom = 10 // lines
 )
 
 // chartsFor returns the charts that apply to the servers.
@@ -70,7 +70,7 @@ func chartLines(e *console.Env, width, height int) []string {
 	if len(flat) == 0 || height <= minChart+1 {
 		return chartTiers(e, drawn, width, height)
 	}
-	l := e.Line(width).To(1).Put(e.St.Dim, "flat graphs: ").Put(e.St.Text, strings.Join(flat, " "+e.G.Dot+" "))
+	l := e.Line(width).To(1).Put(e.St.Dim, "near zero: ").Put(e.St.Text, strings.Join(flat, " "+e.G.Dot+" "))
 	return append(chartTiers(e, drawn, width, height-1), l.String())
 }
 
@@ -82,12 +82,8 @@ func (c *chart) flat(e *console.Env) bool {
 // chartTiers renders as many charts as fit, in one tier or two. The room of a tier that is not needed is left to the threads.
 func chartTiers(e *console.Env, list []*chart, width, height int) (lines []string) {
 	across, tiers := max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap))), 1
-	switch {
-	case height < twoTiersFrom:
-	case across < len(list):
+	if height >= twoTiersFrom && across < len(list) {
 		tiers, across = 2, min(across, (len(list)+1)/2)
-	default:
-		height /= 2
 	}
 	for ; tiers > 0; tiers-- {
 		rows := min((height-len(lines))/tiers-1, maxChart)
@@ -143,8 +139,12 @@ func (c *chart) lines(e *console.Env, of []*model.Node, width, rows int) []strin
 			}
 			l.End(st)
 		}
-		if row == 0 {
-			l.Put(e.St.Dim, e.G.Top+c.scale(top))
+		l.Put(e.St.Border, e.G.Box[5])
+		switch row {
+		case 0:
+			l.Put(e.St.Dim, c.scale(top))
+		case rows - 1:
+			l.Put(e.St.Dim, "0")
 		}
 		lines = append(lines, l.String())
 	}
@@ -173,12 +173,23 @@ func (c *chart) scale(top float64) string {
 	return text
 }
 
-// style returns the colour of a bar. Paused writers stand out.
+// style returns the colour of a bar, which is that of its subject. Paused writers stand out.
 func (c *chart) style(e *console.Env, v model.Real) draw.Style {
-	if c.metric == metrics.Paused {
-		return pausedGraphStyle(e, v)
+	if !v.Known {
+		return e.St.Border
 	}
-	return e.St.Graph
+	switch c.metric {
+	case metrics.Paused:
+		return pausedGraphStyle(e, v)
+	case metrics.Replicated:
+		return e.St.Writes
+	case metrics.Running, metrics.CPU, metrics.MemoryUsed, metrics.DiskBusy:
+		return e.St.Load
+	case metrics.Conflicts, metrics.RecvQueue, metrics.ReplicaLag:
+		return e.St.Queue
+	default:
+		return e.St.Graph
+	}
 }
 
 func (c *chart) title(e *console.Env, of []*model.Node) string {

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -202,8 +203,7 @@ func (m checkedMsg) Apply(s *console.Console) bool {
 }
 
 func (p *health) copy(s *console.Console) tea.Cmd {
-	s.Notify("copied the statement; read its cost before you run it")
-	return tea.SetClipboard(p.List.Current().SQL)
+	return clipboard.Copy(s, "the statement (read its cost before you run it)", p.List.Current().SQL)
 }
 
 // View draws the list, and below it the selected finding in full.

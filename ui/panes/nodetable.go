@@ -202,8 +202,8 @@ func pausedColumn(e *console.Env) table.Column[nodeRow] {
 
 func senderColumn(e *console.Env) table.Column[nodeRow] {
 	return table.Column[nodeRow]{
-		Title: "sender", About: "who makes the cluster pause: NOW, or pauses per second in the last interval",
-		Min: 6, Max: 6, Right: true, Priority: 1,
+		Title: "pausing", About: "who makes the cluster pause: NOW, or pauses per second in the last interval",
+		Min: 7, Max: 7, Right: true, Priority: 1,
 		Cell: func(n *nodeRow) (string, draw.Style) {
 			sent := n.Rates.FCSent
 			switch {

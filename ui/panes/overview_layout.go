@@ -30,7 +30,8 @@ func (o *Overview) View(width, height int) []string {
 		lists = height / 2
 	}
 	if slices.ContainsFunc(o.e.Snap.Nodes, func(n *model.Node) bool { return n.Sample != nil }) {
-		lines = append(lines, chartLines(o.e, width, height-len(lines)-nodes-lists)...)
+		room := min(height-len(lines)-nodes-lists, max(height/4, minChart+3))
+		lines = append(lines, chartLines(o.e, width, room)...)
 	}
 	lines = o.appendNodes(lines, width, height)
 	lines = o.appendLong(lines, long, width, height)

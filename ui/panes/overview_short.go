@@ -34,7 +34,7 @@ func newShortTable(e *console.Env, rough func() bool) *table.Table[load] {
 			{Title: "by", Min: 7, Max: 16, Priority: 2, Cell: dim(func(g *load) string { return g.users.label("user", e.User) })},
 			{
 				Title: "statement", About: "short statements that differ only in their values; Enter lists their threads", Min: 50,
-				Cell: dim(func(g *load) string { return statements.DigestText(e, g.form) }),
+				Cell: func(g *load) (string, draw.Style) { return statements.DigestText(e, g.form), e.St.Text },
 			},
 		},
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
@@ -225,8 +226,7 @@ func (w *Walkthrough) showRun(s *console.Console) tea.Cmd {
 func (w *Walkthrough) copy(s *console.Console) tea.Cmd {
 	all := w.shown().ByHand
 	c := all[w.marked%len(all)]
-	s.Notify("copied the command for " + c.Node)
-	return tea.SetClipboard(c.Line)
+	return clipboard.Copy(s, "the command for "+c.Node, c.Line)
 }
 
 func (w *Walkthrough) nextCommand(*console.Console) tea.Cmd { return w.mark(1) }

@@ -1,7 +1,6 @@
 package statements
 
 import (
-	"fmt"
 	"strings"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/model"
@@ -164,17 +164,17 @@ func (d *detail) copy(s *console.Console) tea.Cmd {
 		d.notice = "not copied: a mysql client would execute " + command + " in it as a client command"
 		return nil
 	}
-	d.notice = fmt.Sprintf("copied %sB", draw.Bytes(float64(len(text))))
+	what := draw.Bytes(float64(len(text))) + "B"
 	switch {
 	case strings.HasSuffix(text, "…"):
-		d.notice += ", start of the statement only"
+		what += ", start of the statement only"
 	case len(text) > safeClipboardBytes:
-		d.notice += "; some terminals may truncate it"
+		what += ", which may be truncated"
 	}
 	if s.Privacy {
-		d.notice += ", literals hidden"
+		what += ", literals hidden"
 	}
-	return tea.SetClipboard(text)
+	return clipboard.Copy(s, what, text)
 }
 
 func (d *detail) Footer(s *console.Console, l *draw.Line) {

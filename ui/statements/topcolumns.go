@@ -101,7 +101,7 @@ func (p *top) columns() []table.Column[topRow] {
 		p.numeric("max", "longest call since server start; where sampled, the longest seen", 6, 8, func(r *topRow) string { return took(r.All.Max) },
 			func(r *topRow) float64 { return float64(r.All.Max) }),
 		p.real("rows/s", "rows examined per second", 6, 3, func(r *topRow) model.Real { return r.All.Examined }),
-		p.real("per hit", "rows examined per row sent: high if an index is missing", 7, 2,
+		p.real("read/sent", "rows examined per row sent: high if an index is missing", 9, 2,
 			func(r *topRow) model.Real { return r.All.PerSent }),
 		p.real("sent/s", "rows sent per second", 6, 11, func(r *topRow) model.Real { return r.All.Sent }),
 		p.real("chg/s", "rows changed per second", 5, 12, func(r *topRow) model.Real { return r.All.Affected }),

@@ -168,7 +168,7 @@ func (p *top) nodeLines(r *topRow, width int) []string {
 	e := p.e
 	lines := append(make([]string, 0, len(r.Nodes)+2), e.Rule(width, "Nodes", "share of each node's own time", "", ""))
 	head := e.Line(width).To(1)
-	widths := []int{16, 9, 6, 9, 8, 8, 8, 8}
+	widths := []int{16, 9, 6, 9, 8, 8, 8, 9}
 	put := func(l *draw.Line, st draw.Style, cells ...string) {
 		for i, c := range cells {
 			if i > 0 {
@@ -177,7 +177,7 @@ func (p *top) nodeLines(r *topRow, width int) []string {
 			l.Field(st, c, widths[i], i > 0)
 		}
 	}
-	put(head, e.St.Title, "node", "share", "busy", "calls/s", "mean", "max", "rows/s", "per hit")
+	put(head, e.St.Title, "node", "share", "busy", "calls/s", "mean", "max", "rows/s", "read/sent")
 	lines = append(lines, head.String())
 	for i := range r.Nodes {
 		n := &r.Nodes[i]

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"errors"
 	"regexp"
 	"regexp/syntax"
@@ -20,25 +21,44 @@ type Filter struct {
 	Terms  *terms.Filter // set instead of re for thread filters
 }
 
-// NewThreadFilter parses a filter with terms.Parse. Blank text yields nil.
+// NewThreadFilter parses a filter with terms.Parse, or else as plain text. Blank text yields nil.
 func NewThreadFilter(typed string) (*Filter, error) {
-	terms, err := terms.Parse(typed)
-	if err != nil || terms.Empty() {
+	parsed, err := terms.Parse(typed)
+	if err != nil && !meansSyntax.MatchString(typed) {
+		parsed, err = terms.Parse(`"` + strings.ReplaceAll(asText(typed), `"`, `""`) + `"`)
+	}
+	if err != nil || parsed.Empty() {
 		return nil, err
 	}
-	return &Filter{typed: typed, Terms: terms}, nil
+	return &Filter{typed: typed, Terms: parsed}, nil
 }
 
-// NewFilter parses a regular expression filter. Empty text yields nil.
+// meansSyntax matches a filter that is meant as conditions or as a pattern, so that an error is reported.
+var meansSyntax = regexp.MustCompile(`^\s*([!"(\[^]|\w+[:=<>!])|\s!?[a-z]+:`)
+
+// asText returns a pattern for the words of a text, with any white space between them.
+func asText(text string) string {
+	words := strings.Fields(regexp.QuoteMeta(cmp.Or(strings.TrimRight(text, "; "), text)))
+	return "(?i:" + strings.Join(words, `\s+`) + ")"
+}
+
+// NewFilter parses a regular expression, or plain text. Empty text yields nil.
 func NewFilter(typed string) (*Filter, error) {
 	pattern, invert := strings.CutPrefix(typed, "!")
 	if pattern == "" {
 		return nil, nil //nolint:nilnil // no filter is a valid one
 	}
+	text := asText(pattern)
 	if strings.IndexFunc(pattern, unicode.IsUpper) < 0 {
 		pattern = "(?i)" + pattern
 	}
 	re, err := regexp.Compile(pattern)
+	switch {
+	case err == nil && strings.Contains(strings.TrimSpace(typed), " "): // "select * from" is a valid pattern too
+		re, err = regexp.Compile(text + "|" + pattern)
+	case err != nil && !meansSyntax.MatchString(typed):
+		re, err = regexp.Compile(text)
+	}
 	if err != nil {
 		if bad := (*syntax.Error)(nil); errors.As(err, &bad) {
 			return nil, errors.New(bad.Code.String())

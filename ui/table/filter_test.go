@@ -23,7 +23,7 @@ func TestFiltersIgnoreCaseUnlessTheyHaveSome(t *testing.T) {
 			t.Errorf("%q on %q: %v, %v", c.typed, c.text, !c.want, err)
 		}
 	}
-	if _, err := NewFilter("a["); err == nil || strings.Contains(err.Error(), "\n") {
+	if _, err := NewFilter("^a["); err == nil || strings.Contains(err.Error(), "\n") {
 		t.Errorf("got %v", err)
 	}
 }

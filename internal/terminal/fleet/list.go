@@ -12,6 +12,8 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 
+	"github.com/galeratop/galeratop/internal/terminal/charset"
+	"github.com/galeratop/galeratop/internal/terminal/sequences"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/console"
@@ -43,7 +45,7 @@ func newList(clusters []*Cluster, look console.Options) (*list, error) {
 		Default: func() *Row { return l.List.Rows[0] },
 	}
 	if l.automatic() {
-		return l, l.restyle("dark")
+		return l, l.restyle("neutral")
 	}
 	return l, l.restyle(look.Theme)
 }
@@ -64,6 +66,7 @@ func (l *list) choose(ctx context.Context) (string, error) {
 	l.refresh()
 	options := []tea.ProgramOption{
 		tea.WithContext(ctx), tea.WithInput(l.look.Input), tea.WithOutput(l.look.Output), tea.WithFPS(10), tea.WithoutSignalHandler(),
+		sequences.Guard(),
 	}
 	if l.look.NoColor {
 		options = append(options, tea.WithColorProfile(colorprofile.ASCII))
@@ -95,12 +98,14 @@ func (l *list) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		l.width, l.height = msg.Width, msg.Height
 	case tea.ColorProfileMsg:
-		l.profile = msg.Profile
+		l.profile = charset.Colours(msg.Profile, l.look.Output)
 		*l.St = *draw.NewStyles(l.theme, l.profile)
 	case tea.BackgroundColorMsg:
-		if !msg.IsDark() {
-			_ = l.restyle("light") // it is built in
+		theme := "light"
+		if msg.IsDark() {
+			theme = "dark"
 		}
+		_ = l.restyle(theme) // it is built in
 	case tea.KeyPressMsg:
 		return l, l.press(msg.String())
 	}
@@ -130,6 +135,8 @@ func (l *list) press(key string) tea.Cmd {
 	case "enter":
 		l.chosen = l.List.Current().Name
 		return tea.Quit
+	case "ctrl+l":
+		return tea.ClearScreen
 	case "P":
 		l.privacy.Store(!l.privacy.Load())
 		l.refresh()

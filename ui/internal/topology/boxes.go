@@ -1,6 +1,7 @@
 package topology
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -263,7 +264,8 @@ var wideMeter, briefMeter = meterCells{7, 7}, meterCells{5, 4}
 
 const (
 	meterGap       = 2
-	twoColumnsFrom = 35 // cells of a card: each bar has four
+	twoColumnsFrom = 35 // cells of a card
+	limitsFrom     = 43 // below that, the bar needs the room of a long limit
 )
 
 // inTwoColumns reports whether the meters that are too many for one column fit beside it.
@@ -274,9 +276,16 @@ func (c *Card) inTwoColumns(depth, width int) bool {
 
 // meterPair draws the first meter, and beside it the one that is depth further on.
 func (d *painter) meterPair(l *draw.Line, meters []Meter, depth int) {
-	more := wideMeter.label + wideMeter.value - briefMeter.label - briefMeter.value
+	first, room := meters[0], wideMeter
+	if l.Left() < limitsFrom {
+		room.value = briefMeter.value
+		if draw.Cells(first.Value) > room.value {
+			first.Value, _, _ = strings.Cut(first.Value, "/")
+		}
+	}
+	more := room.label + room.value - briefMeter.label - briefMeter.value
 	left := (l.Left() - meterGap + more) / 2
-	d.meter(l, &meters[0], left, wideMeter)
+	d.meter(l, &first, left, room)
 	if depth < len(meters) {
 		l.To(left + meterGap)
 		d.meter(l, &meters[depth], l.Left(), briefMeter)
@@ -286,7 +295,7 @@ func (d *painter) meterPair(l *draw.Line, meters []Meter, depth int) {
 // meter draws a label, a bar and a value in width cells. An unknown share has no bar, since an empty one would say 0.
 func (d *painter) meter(l *draw.Line, m *Meter, width int, room meterCells) {
 	end := l.At + width
-	bar, value := d.St.Graph, d.St.Text
+	bar, value := cmp.Or(m.Style, d.St.Graph), d.St.Text
 	switch m.Level {
 	case model.LevelCritical:
 		bar, value = d.St.GraphCrit, d.St.Crit

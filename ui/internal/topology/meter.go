@@ -14,8 +14,9 @@ type Meter struct {
 	Share model.Real // 0..1; unknown if the value or its limit is
 	Value string
 	Level model.Level
-	Adds  bool // the shares of folded cards add up; otherwise the highest counts
-	Brief bool // its label and value have at most four characters
+	Adds  bool       // the shares of folded cards add up; otherwise the highest counts
+	Style draw.Style // of its subject
+	Brief bool       // its label and value have at most four characters
 }
 
 // gauge is how a meter is read from a node.
@@ -65,7 +66,7 @@ var gauges = []gauge{
 		has: func(n *model.Node) bool { return n.HostUsage().Device != "" }, read: percentOf(metrics.DiskBusy.Of),
 	},
 	{
-		label: "miss", about: "without the host's figures: requests to the buffer pool that had to read a page",
+		label: "I/O", about: "without the host's figures: requests to the buffer pool that had to read a page",
 		has:  func(n *model.Node) bool { return !hostKnown(n) && n.Usage().PoolBytes.Known },
 		read: percentOf(func(n *model.Node) model.Real { return n.Usage().MissShare() }),
 	},
@@ -74,6 +75,19 @@ var gauges = []gauge{
 		has:  func(n *model.Node) bool { return !hostKnown(n) && n.Usage().Checkpoint.Known },
 		read: percentOf(metrics.Checkpoint.Of),
 	},
+}
+
+// style returns the colour that the gauge's subject has in the graphs.
+func (g *gauge) style(st *draw.Styles) draw.Style {
+	switch {
+	case g.has != nil:
+		return st.Load
+	case g.adds:
+		return st.Writes
+	case g.galeraOnly:
+		return st.Queue
+	}
+	return st.Graph
 }
 
 func hostKnown(n *model.Node) bool { return n.HostUsage().Cores.Known }
@@ -111,6 +125,7 @@ func (c *carder) meters(n *model.Node) []Meter {
 			continue
 		}
 		m := Meter{Label: g.label, Adds: g.adds, Brief: g.has != nil}
+		m.Style = g.style(c.e.St)
 		m.Share, m.Value = g.read(c, n)
 		switch {
 		case g.crit > 0 && m.Share.V >= g.crit:
