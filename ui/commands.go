@@ -12,15 +12,16 @@ import (
 // viewNames has, by key, the short names of the commands that only show something. The palette lists the first of each.
 var viewNames = map[string]string{
 	"1": "overview", "2": "nodes", "3": "flow,fc", "4": "queries,threads,processlist,ps", "5": "top,digests",
-	"6": "locks", "7": "config,configuration,settings,variables", "8": "events", "9": "health",
-	"L": "logs,log", "O": "topology", "B": "big", "H": "graphs", "Z": "diff", "J": "jobs", "T": "theme",
+	"6": "locks", "7": "config,configuration,settings,variables", "8": "events", "9": "health,report",
+	"L": "logs,log", "O": "topology", "B": "big", "H": "graphs", "Z": "diff", "J": "jobs", "T": "theme,colours,colors",
 	"?": "help,h,keys", "/": "filter,search", "v": "why,details", "s": "sort,columns", "z": "pause",
-	"[": "rewind", "@": "goto,time", "ctrl+l": "redraw",
+	"[": "rewind,history", "@": "goto,time", "ctrl+l": "redraw",
 }
 
 // commandNames has those of the others.
 var commandNames = map[string]string{
-	"q": "quit,q,q!,qa,exit", "A": "ack", "w": "bundle", "R": "recover", "W": "watch", "x": "kill", "y": "copy",
+	"q": "quit,q,q!,qa,exit", "A": "ack,acknowledge", "w": "bundle", "R": "recover", "W": "watch",
+	"x": "kill", "y": "copy",
 	"P": "privacy", "M": "mouse", "-": "faster", "+": "slower", "a": "actions", "e": "explain",
 }
 
@@ -39,10 +40,9 @@ const (
 // command is an action in the palette.
 type command struct {
 	console.Action
-	names      string // separated by commas
-	shows      bool   // it changes and writes nothing
-	fit        fit
-	spelledOut bool // its name, or the first words of its title, were typed in full
+	names string // separated by commas
+	shows bool   // it changes and writes nothing
+	fit   fit
 }
 
 // commands returns all that the palette offers, each rated for the typed words.
@@ -84,5 +84,4 @@ func (c *command) rate(words []string) {
 	case console.HasAll(c.Binding.Help().Desc, words):
 		c.fit = fitsDescription
 	}
-	c.spelledOut = c.fit == fitsName || strings.HasPrefix(title, typed+" ")
 }

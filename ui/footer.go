@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -37,7 +38,9 @@ func (s *shell) footer() string {
 	case text != "":
 		l.To(1).Put(st, text)
 	default:
-		s.putButtons(l, s.footerKeys(room))
+		steady, changing := s.footerKeys(room)
+		s.putButtons(l, steady)
+		s.putButtons(l.To(room-cellsOf(changing...)), changing)
 	}
 	if s.Mode == nil && l.At <= room {
 		s.putButtons(l.To(room), lastKeys)
@@ -81,11 +84,11 @@ func (s *shell) background() (text string, st draw.Style) {
 }
 
 // footerKeys returns the hints that fit. So that they keep their places, a disabled key is greyed out, and those that
-// come and go are last, and cover others if they must.
-func (s *shell) footerKeys(room int) []console.Hint {
+// come and go grow from the right, and cover others if they must.
+func (s *shell) footerKeys(room int) (steady, changing []console.Hint) {
 	const wideBar = 100
 	c := &s.Console
-	changing := dialogs.KillHints(c)
+	changing = dialogs.KillHints(c)
 	if room < wideBar {
 		changing = briefKill(changing)
 	}
@@ -99,7 +102,9 @@ func (s *shell) footerKeys(room int) []console.Hint {
 	}
 	all := slices.Concat(s.Pane().Keys(), s.shellKeys(), dialogs.NodeKeys(c), panes.SettingKeys(c), s.listKeys())
 	changing = leading(changing, room)
-	return append(leading(s.hintsOf(all), room-cellsOf(changing...)), changing...)
+	kills := func(h console.Hint) bool { return strings.EqualFold(h.Keys[:1], "x") }
+	slices.SortStableFunc(changing, func(a, b console.Hint) int { return lists.FalseFirst(kills(a), kills(b)) })
+	return leading(s.hintsOf(all), room-cellsOf(changing...)), changing
 }
 
 // briefKill drops the second key that kills, or the request to select a thread.

@@ -73,7 +73,7 @@ func (m *paletteMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 			return nil
 		}
 		desc := a.Binding.Help().Desc
-		isGuess := len(m.Text) > 0 && m.at == 0 && !a.spelledOut
+		isGuess := len(m.Text) > 0 && m.at == 0 && a.fit != fitsName
 		if isGuess && !a.shows && asked != desc {
 			s.Mode, m.asked = m, desc
 			return nil

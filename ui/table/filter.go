@@ -36,9 +36,15 @@ func NewThreadFilter(typed string) (*Filter, error) {
 // meansSyntax matches a filter that is meant as conditions or as a pattern, so that an error is reported.
 var meansSyntax = regexp.MustCompile(`^\s*([!"(\[^]|\w+[:=<>!])|\s!?[a-z]+:`)
 
-// asText returns a pattern for the words of a text, with any white space between them.
+var value = regexp.MustCompile(`\b\d+\b|'[^']*'`)
+
+// asText returns a pattern for the words of a text, with any white space between them. A value also matches the
+// placeholder of a digest.
 func asText(text string) string {
 	words := strings.Fields(regexp.QuoteMeta(cmp.Or(strings.TrimRight(text, "; "), text)))
+	for i, word := range words {
+		words[i] = value.ReplaceAllString(word, `(?:$0|\?)`)
+	}
 	return "(?i:" + strings.Join(words, `\s+`) + ")"
 }
 

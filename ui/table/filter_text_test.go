@@ -4,7 +4,7 @@ import "testing"
 
 func TestAPastedStatementMatchesAsText(t *testing.T) {
 	const row = "SELECT * FROM t\nWHERE a=1 AND count(*) > ?"
-	for _, typed := range []string{"select * from", "count(*)", "from t where a=1;"} {
+	for _, typed := range []string{"select * from", "count(*)", "from t where a=1;", "and count(*) > 42"} {
 		if f, err := NewFilter(typed); err != nil || !f.pass(row) || f.pass("select 1") {
 			t.Errorf("%s: %v", typed, err)
 		}

@@ -48,7 +48,7 @@ func Probe() tea.Cmd {
 }
 
 // ProbeFailed reports whether each byte took a cell. What seems to come from the first line is Shift-F3 or the like.
-func ProbeFailed(answer tea.CursorPositionMsg) bool { return answer.Y > 0 && answer.X > 1 }
+func ProbeFailed(answer tea.CursorPositionMsg) bool { return answer.Y > 0 && answer.X == 2 }
 
 // Repair clears the screen after a failed probe. To xterm, one byte of the graphs has meant "protect from erasing".
 func Repair() tea.Cmd {
