@@ -31,7 +31,7 @@ const CodeNotRecorded = "not-recorded"
 // GiveUp records the user's decision to discard these nodes' writes. It replaces any earlier decision and holds until
 // an SST replaces their data.
 //
-//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
+//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
 func (r *Runner) GiveUp(ids []string) error {
 	if r.Options.Session.ReadOnly {
 		return errors.New(ReadOnly)
@@ -113,7 +113,7 @@ func givenUp(s *model.Snapshot) []string {
 // DeclareEqual records that the user compared these nodes' rows and found them identical. It takes effect only if the
 // audit log can be written.
 //
-//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
+//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
 func (r *Runner) DeclareEqual(ids []string) error {
 	if r.Options.Session.ReadOnly {
 		return errors.New(ReadOnly)

@@ -52,8 +52,6 @@ func obeyDoctor(t *testing.T, lab *systemd.Lab) {
 			must(t, err)
 		}
 		if gaps == nil {
-			_, err := lab.Run(t.Context(), "rm -rf ~/.local/state") // the story says what is remembered
-			must(t, err)
 			return
 		}
 		if byProgram {

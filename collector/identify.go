@@ -121,7 +121,11 @@ func (a *assembler) takeIdentity(n *node, told *access.Identity, address string)
 		}
 	}
 	n.identity.told = told
-	if told != nil && told.Arbitrator && !told.Galera && n.configOnly() {
+	onlyArbitrates := told != nil && told.Arbitrator && !told.Galera
+	neverServed := n.sample == nil && n.member.IsZero()
+	if onlyArbitrates && neverServed && len(a.nodes) > 1 { // also if a person has named it among the nodes
+		name, _, _ := net.SplitHostPort(n.address)
+		n.group = cmp.Or(n.group, model.Peer{Host: name, Port: model.GroupPort}.String())
 		a.takeForArbitrator(n)
 	}
 	if told == nil || !told.Galera || n.sample != nil {

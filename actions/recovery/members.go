@@ -43,7 +43,11 @@ func (w *world) overSSH() string {
 
 // offerSSH adds the way out of a refusal or a question that may only come from what cannot be read from here.
 func (w *world) offerSSH(m *steps.Move) {
-	unseen := func(n *node) bool { return !n.Up() && n.Pod == nil && !w.reachesHost(n) }
+	unseen := func(n *node) bool {
+		needsLogin := n.Failure != nil && n.Failure.Kind == model.FailAccess && w.sshGivesLogin()
+		closed := needsLogin || !w.reachesHost(n)
+		return closed && !n.Up() && n.Pod == nil
+	}
 	stops := m.Kind == steps.Refused || m.Kind == steps.Ask
 	if !stops || !slices.ContainsFunc(w.members, unseen) {
 		return
@@ -54,9 +58,13 @@ func (w *world) offerSSH(m *steps.Move) {
 	}
 }
 
+func (w *world) sshGivesLogin() bool {
+	return !w.hasHostAccess() || (w.Hosts.Transport.Logins == nil && !w.Hosts.Transport.InContainer())
+}
+
 // loginAdvice is for a server that refuses the login.
 func (w *world) loginAdvice() string {
-	if w.hasHostAccess() && (w.Hosts.Transport.Logins != nil || w.Hosts.Transport.InContainer()) {
+	if !w.sshGivesLogin() {
 		return "to give a password or another account, run recover again with -p or -u"
 	}
 	return "with ssh and sudo, no account is needed: " + w.overSSH()
@@ -94,14 +102,15 @@ func (w *world) askFormerMembers() *steps.Move {
 	}
 	n := w.members[0]
 	others := w.Logs[n.ID].Company()
-	if len(others) <= w.Arbitrators || w.declared(allStoppedWords) {
+	if len(others) <= w.Arbitrators || w.declared(allStoppedWords) || crashArbitrators(w) != nil {
 		return nil
 	}
 	const risk = "if one of them runs, there are two clusters, and the writes of one will be lost"
-	command := w.overSSH()
+	words := append(make([]string, 0, len(others)+1), w.overSSH())
 	for _, name := range others {
-		command += " " + access.Host(name)
+		words = append(words, access.Host(name))
 	}
+	command := strings.Join(words, " ")
 	return &steps.Move{
 		Kind: steps.Ask, Code: "former-members", Title: "Look at " + phrase.Some(others) + " too", Found: w.rows(w.members),
 		Means: "Only " + n.Name + " is known, but by its error log it was in a cluster with " + phrase.Some(others) + ".",

@@ -216,7 +216,7 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 
 // Next returns the next step for the current state. Completion is written to the journal before it is shown.
 //
-//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
+//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
 func (a *Assistant) Next() *steps.Move {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -275,7 +275,7 @@ func (a *Assistant) dropCache() {
 
 // Answer starts, resumes or aborts a rolling restart.
 //
-//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
+//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
 func (a *Assistant) Answer(m *steps.Move, text string) error {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
@@ -362,7 +362,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 
 // Ended notes the run on the hosts, and drops the cached readings.
 //
-//nolint:contextcheck // its signature is promised, and the note has a time limit of its own
+//nolint:contextcheck,nolintlint // its signature is promised; contextcheck misses this if its cache is warm
 func (a *Assistant) Ended(*steps.Move, actions.Result, []*actions.Reading) {
 	a.mutex.Lock()
 	p := a.proc

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// RuntimeVariable, if it is docker, gives each cluster a real Docker engine. Run the tests in a network namespace of
+// RuntimeVariable set to docker gives each cluster a real Docker engine. Run the tests in a network namespace of
 // their own then: an engine takes the network that it finds for its own.
 const RuntimeVariable = "GALERATOP_LAB_RUNTIME"
 
