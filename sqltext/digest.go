@@ -23,6 +23,9 @@ func Normalise(sql string) string {
 	return normalised.get(sql)
 }
 
+// IsWhole reports whether a statement from a server is certain to have its end.
+func IsWhole(sql string) bool { return complete(sql) }
+
 // IsCut reports whether a normal form comes from a truncated statement.
 func IsCut(normal string) bool { return strings.HasSuffix(normal, CutMark) }
 

@@ -3,11 +3,13 @@ package terms
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"unsafe"
 
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -66,6 +68,31 @@ func (t *Filter) MatchThrough(of *threads.Thread, l *Lens) bool {
 		}
 	}
 	return true
+}
+
+// Certain reports whether a match holds however the thread's statement goes on, if only its start was read.
+func (t *Filter) Certain(of *threads.Thread) bool {
+	return t == nil || sqltext.IsWhole(of.Query) ||
+		!slices.ContainsFunc(t.terms, func(c term) bool { return c.needsEnd(of) })
+}
+
+var (
+	looksAtEnd   = regexp.MustCompile(`\$|\\z`)
+	looksAtStart = regexp.MustCompile(`^\^([\w ]{1,60}|\([\w |]{1,60}\))$`)
+	midWord      = Lens{Query: func(start string) string { return strings.TrimSuffix(start, "…") + "_" }}
+)
+
+// needsEnd reports whether the rest of a statement could undo the condition's match.
+func (c *term) needsEnd(of *threads.Thread) bool {
+	switch {
+	case c.column != nil && c.column.Name != "query":
+		return false
+	case c.re == nil:
+		return true
+	case c.invert:
+		return !looksAtStart.MatchString(c.text) || len(of.Query) < 2*len(c.text)
+	}
+	return looksAtEnd.MatchString(c.text) || !c.match(of, &midWord)
 }
 
 // Empty reports whether every thread matches.

@@ -206,3 +206,22 @@ func TestThreadStatesMapToPhases(t *testing.T) {
 		}
 	}
 }
+
+func TestAMatchOnTheStartOfAStatementIsCertainOnlyIfTheRestCannotUndoIt(t *testing.T) {
+	for text, want := range map[string]bool{
+		"user:app !db:x": true, "query:select.*a": true, "select": true, "!query:^(insert|update)": true,
+		"!query:keepalive": false, "!keepalive": false, "query!=x": false, "query:^[^k]*$": false,
+		"!query:^insert|keepalive": false,
+	} {
+		f, _ := Parse(text)
+		thread, start := session(), "select "+strings.Repeat("a, ", 30)
+		for _, thread.Query = range []string{start + "…", start + "password = ********", strings.Repeat(start, 11)} {
+			if !f.Match(thread) || f.Certain(thread) != want {
+				t.Errorf("%s on %d bytes", text, len(thread.Query))
+			}
+		}
+		if thread.Query = start; !f.Certain(thread) {
+			t.Errorf("%s on a whole statement", text)
+		}
+	}
+}

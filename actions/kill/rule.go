@@ -66,8 +66,11 @@ func ParseRule(text string) (*Rule, error) {
 // Redacted returns the rule without its terms, which may name people.
 func (r *Rule) Redacted() string { return r.prefix + " ..." }
 
-// Match reports whether the rule applies to a thread now. Protected threads never match.
-func (r *Rule) Match(t *threads.Thread) bool {
+// Match reports whether the rule applies to a thread now. Protected threads never match, nor does one that the unread
+// rest of its statement might exempt.
+func (r *Rule) Match(t *threads.Thread) bool { return r.matchesAsRead(t) && r.terms.Certain(t) }
+
+func (r *Rule) matchesAsRead(t *threads.Thread) bool {
 	if t.Time < r.After || r.Kind == Query && !t.Active() {
 		return false
 	}

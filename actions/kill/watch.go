@@ -22,6 +22,7 @@ type Watch struct {
 	Snapshots int       // number of snapshots seen
 	Hits      []Hit     // the last maxHits matches, newest last
 	Total     int       // all matches, including those dropped from Hits
+	Spared    int       // threads that match now, unless the unread rest of their statement exempts them
 	Armed     bool
 	// DisarmReason says why the watch disarmed itself; "" if it did not.
 	DisarmReason string
@@ -61,13 +62,17 @@ func (w *Watch) Observe(s *model.Snapshot) []threads.Thread {
 		w.Began = s.At
 	}
 	gap := s.At.Sub(w.at) > maxSampleAge(s)
-	w.at = s.At
+	w.at, w.Spared = s.At, 0
 	now := make(map[threads.ThreadKey]*model.Process)
 	var due []threads.Thread
 	threads := threads.Threads(s)
 	for i := range threads {
 		t := &threads[i]
-		if t.Node.Age > maxSampleAge(s) || !w.Rule.Match(t) {
+		if t.Node.Age > maxSampleAge(s) || !w.Rule.matchesAsRead(t) {
+			continue
+		}
+		if !w.Rule.terms.Certain(t) {
+			w.Spared++
 			continue
 		}
 		key := t.Key()

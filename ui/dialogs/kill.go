@@ -56,9 +56,11 @@ func KillKeys(s *console.Console) []console.Action {
 	if m, ok := s.Pane().(ThreadMatcher); ok && activeSelector(s) == ThreadSelector(m) {
 		keys = append(
 			keys,
-			console.Do("kill the queries of all threads matching the filter; asks first", func(s *console.Console) { Kill(s, m.Matching(), kill.Query) }, "ctrl+k").
+			console.Do("kill the queries of all threads matching the filter; asks first",
+				func(s *console.Console) { Kill(s, certain(m), kill.Query) }, "ctrl+k").
 				Unless(func() string { return whyNoBulkKill(s, m) }),
-			console.Do("kill the connections of all threads matching the filter; asks first", func(s *console.Console) { Kill(s, m.Matching(), kill.Connection) }, "ctrl+x").
+			console.Do("kill the connections of all threads matching the filter; asks first",
+				func(s *console.Console) { Kill(s, certain(m), kill.Connection) }, "ctrl+x").
 				Unless(func() string { return whyNoBulkKill(s, m) }),
 		)
 	}
@@ -132,7 +134,15 @@ func matchHints(s *console.Console) []console.Hint {
 	if !ok || whyNoBulkKill(s, m) != "" {
 		return nil
 	}
-	return []console.Hint{{Keys: "Ctrl-K Ctrl-X", Word: fmt.Sprintf("kill all %d", len(m.Matching())), Rank: console.RankUsual}}
+	return []console.Hint{{
+		Keys: "Ctrl-K Ctrl-X", Word: fmt.Sprintf("kill all %d", len(certain(m))),
+		Rank: console.RankUsual,
+	}}
+}
+
+// certain returns the matching threads, without those that the unread rest of their statement might exempt.
+func certain(m ThreadMatcher) []threads.Thread {
+	return slices.DeleteFunc(m.Matching(), func(t threads.Thread) bool { return !m.Filtered().Terms.Certain(&t) })
 }
 
 func whyNoBulkKill(s *console.Console, m ThreadMatcher) string {
@@ -143,6 +153,8 @@ func whyNoBulkKill(s *console.Console, m ThreadMatcher) string {
 		return "no filter set: this would kill every thread"
 	case len(m.Matching()) == 0:
 		return "no thread matches the filter"
+	case len(certain(m)) == 0:
+		return "these statements are too long to check against the filter; select them"
 	}
 	return ""
 }

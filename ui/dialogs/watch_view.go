@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -87,7 +88,11 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 		note, st = "on hold: "+why, e.St.Warn
 	}
 	head := e.PlanPage(width, false).Rule(title, "", note, st).Verbatim(e.Line(1), e.St.Accent, ruleText(e, w.Rule))
-	head.Note(e.St.Text, m.status(w)).Gap()
+	head.Note(e.St.Text, m.status(w))
+	if w.Spared > 0 {
+		head.Words(e.St.Warn, "Left running: "+phrase.Count(w.Spared, "statement")+" too long to check against this rule.")
+	}
+	head.Gap()
 	return append(head.Lines(), m.Window(m.list(e, w, width), max(1, height-head.Height()))...)
 }
 
