@@ -145,7 +145,8 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	case f.Rate.Known && f.Rate.V <= 0:
 		f.Endless = true
 	case f.Rate.Known:
-		f.Span = time.Duration(min(float64(f.Left.V)/f.Rate.V, model.Century.Seconds()) * float64(time.Second))
+		span, atLeast := ISTSpan(last, f.Left.V, f.Rate.V)
+		f.Span, f.Full = span, !atLeast
 	}
 	f.Evidence = append(f.Evidence,
 		model.Evidence{Node: donor.Name, Variable: "wsrep_local_cached_downto", Value: donor.Status().CachedDownto.Text()},

@@ -3,6 +3,7 @@ package galera
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
@@ -81,5 +82,16 @@ func TestPausedWritersPromiseNoLongerWindow(t *testing.T) {
 	n := &model.Node{Link: model.LinkUp, Sample: &model.Sample{}, Rates: model.Rates{Committed: model.R(50), Paused: model.R(0.75)}}
 	if got := GroupRate(&model.Snapshot{Nodes: []*model.Node{n}}); got.V != 200 {
 		t.Errorf("%v write-sets a second", got.V)
+	}
+}
+
+func TestLargeWriteSetsShortenTheISTWindow(t *testing.T) {
+	n := cached("a", 1, 4000)
+	n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"wsrep_provider_options": "gcache.size = 64M;"}}
+	for bytes, want := range map[float64]time.Duration{500: 2000 * time.Second, 1 << 20: 64 * time.Second} {
+		n.Rates.ReceivedBps = model.R(bytes)
+		if span, atLeast := ISTSpan(n, 4000, 2); span != want || atLeast != (bytes == 500) {
+			t.Errorf("%v bytes a second: %v, %v", bytes, span, atLeast)
+		}
 	}
 }

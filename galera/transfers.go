@@ -271,6 +271,21 @@ func GcacheFull(n *model.Node) bool {
 	return seen >= 0.98*float64(size) && held*each >= float64(size)/2
 }
 
+// ISTSpan returns how long a node's gcache takes to drop so many write-sets, at a positive rate of new ones. Larger
+// ones than it holds push them out sooner. atLeast means that it still has room.
+func ISTSpan(n *model.Node, writesets int64, rate float64) (span time.Duration, atLeast bool) {
+	seconds, atLeast := float64(writesets)/rate, !GcacheFull(n)
+	size, known := gcacheSize(n)
+	held := n.Status().LastCommitted.V - n.Status().CachedDownto.V + 1
+	if bytesPerSecond := n.Rates.ReplicatedBps.V + n.Rates.ReceivedBps.V; known && bytesPerSecond > 0 {
+		room := float64(size) * min(float64(writesets)/float64(max(held, 1)), 1)
+		if room/bytesPerSecond < seconds {
+			seconds, atLeast = room/bytesPerSecond, false
+		}
+	}
+	return time.Duration(min(seconds, model.Century.Seconds()) * float64(time.Second)), atLeast
+}
+
 func gcacheSize(n *model.Node) (bytes int64, ok bool) {
 	text, _ := n.ProviderOption("gcache.size")
 	size := ParseSize(text)

@@ -19,6 +19,11 @@ type metricQuery struct {
 	query  string
 }
 
+const (
+	certFailures = `rate(mysql_global_status_wsrep_local_cert_failures%[1]s[4m])`
+	aborts       = `rate(mysql_global_status_wsrep_local_bf_aborts%[1]s[4m])`
+)
+
 // series has the PromQL for each metric; %s is the node selector. Rates use a four-minute window because many servers
 // scrape only once a minute.
 var series = []metricQuery{
@@ -29,7 +34,7 @@ var series = []metricQuery{
 	{metrics.Received, "received", `rate(mysql_global_status_wsrep_received%s[4m])`},
 	{metrics.Questions, "questions", `rate(mysql_global_status_questions%s[4m])`},
 	{metrics.Running, "running", `mysql_global_status_threads_running%s`},
-	{metrics.Conflicts, "conflicts", `rate(mysql_global_status_wsrep_local_cert_failures%[1]s[4m]) + rate(mysql_global_status_wsrep_local_bf_aborts%[1]s[4m])`},
+	{metrics.Conflicts, "conflicts", certFailures + " > " + aborts + " or " + aborts}, // the greater: they overlap
 }
 
 const (

@@ -14,7 +14,7 @@ const (
 	Received                  // write-sets per second
 	Questions                 // statements per second
 	Running                   // threads
-	Conflicts                 // certification failures and brute-force aborts per second
+	Conflicts                 // transactions lost to conflicts per second
 	PauseCaused               // like Paused if this node triggered flow control, otherwise 0
 	ReplicaLag                // seconds behind the source, on the slowest replication channel
 
@@ -43,7 +43,7 @@ var metricOf = [numMetrics]func(*model.Node) model.Real{
 		if !n.Rates.CertFailures.Known && !n.Rates.BFAborts.Known {
 			return model.Real{}
 		}
-		return model.R(n.Rates.CertFailures.V + n.Rates.BFAborts.V)
+		return model.R(n.Rates.LostToConflicts())
 	},
 	PauseCaused: func(n *model.Node) model.Real {
 		if !n.Rates.FCSent.Known || !n.Rates.Paused.Known {

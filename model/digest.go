@@ -6,7 +6,8 @@ import "time"
 // total time since the server started or the table was truncated.
 type Digests struct {
 	Reading
-	Rows []Digest `json:"rows"`
+	Rows    []Digest `json:"rows"`
+	Partial bool     `json:"partial,omitempty"` // the table may have more rows
 }
 
 // Digest is one normalised statement in one schema. Its numbers are sums since

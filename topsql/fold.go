@@ -220,7 +220,7 @@ func (t *Top) addDigests(n *topNode, read *model.Digests) {
 	if !fresh {
 		n.resetWindow(t.now)
 	}
-	n.oldest, n.based = 0, true
+	n.oldest, n.based, n.partial = 0, true, read.Partial
 	for i := range read.Rows {
 		row := &read.Rows[i]
 		n.oldest = max(n.oldest, row.Age)

@@ -38,6 +38,7 @@ type Node struct {
 	Why      string        // why it is not performance_schema, or why there is nothing
 	Grant    string        // the privilege that is missing, where one is
 	Pending  bool          // its digests are asked for, and have not arrived yet
+	Partial  bool          // statements that run in several schemas are counted in some of them only
 	Live     bool          // the window has data
 	Load     float64       // threads busy on average in the window
 	Samples  int64         // samples in the window; with digests, of prepared statements only
@@ -116,6 +117,7 @@ func (t *Top) Sources() []Node {
 				m := u.ring.sum(slot)
 				o.Load += m.Total.Seconds() / cover.Total.Seconds()
 			}
+			o.Partial = o.Partial || u.lacksSchemas()
 			since += u.since.Total
 			if u.digest.kind == Left {
 				left += u.since.Total
@@ -267,7 +269,7 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 		out.variance = sigma * sigma
 		return out
 	}
-	out.Max, out.P95 = max(u.max, m.Max), u.p95
+	out.Max, out.P95, out.AtLeast = max(u.max, m.Max), u.p95, u.lacksSchemas()
 	if m.Samples > 0 {
 		out.sampledToo(m, sum, load(sum, covered, covered, false))
 	}
@@ -286,6 +288,9 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 	}
 	return out
 }
+
+// lacksSchemas reports whether some of the digest's rows, of which each schema has one, may not have been read.
+func (u *topUse) lacksSchemas() bool { return u.node.partial && len(u.digest.schemas) > 1 }
 
 // sampledToo turns counts into bounds when prepared statements were sampled. The standard error of k samples is √k; two
 // are added, as in margin.

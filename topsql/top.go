@@ -78,6 +78,7 @@ type topNode struct {
 	read       time.Time // the newest reading of digests
 	pending    bool      // its first digests have not arrived
 	whole      bool      // its digests have prepared statements too
+	partial    bool      // not all rows of its digest table were read
 	based      bool      // count holds a baseline
 	uuid       string
 	uptime     model.Num

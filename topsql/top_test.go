@@ -568,3 +568,17 @@ func TestTheProbeOfAnotherConsoleIsNoClient(t *testing.T) {
 		t.Errorf("it counts: %+v", rows)
 	}
 }
+
+func TestAStatementOfManySchemasIsMarkedIfNotAllRowsWereRead(t *testing.T) {
+	w := newTopWorld([]string{"db1"}, nil)
+	w.change = func(n *model.Node) { n.Sample.Slow.Digests.Partial = true }
+	w.digest("db1", "select shared", time.Hour).Schema = "tenant"
+	w.seconds(12, func(int) {
+		for _, text := range []string{"SELECT shared", "select shared", "select single"} {
+			w.call("db1", text, 10, time.Millisecond)
+		}
+	})
+	if !w.row(t, false, "shared").All.AtLeast || w.row(t, false, "single").All.AtLeast {
+		t.Errorf("%+v", w.top.Rows(false))
+	}
+}

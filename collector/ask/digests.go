@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -9,6 +10,8 @@ import (
 
 // digestText bounds a digest's text and its example, in bytes.
 const digestText = 1024
+
+const digestRows = 200
 
 var digestColumns = []string{
 	"DIGEST", "SCHEMA_NAME", "DIGEST_TEXT", "COUNT_STAR", "SUM_TIMER_WAIT", "MAX_TIMER_WAIT", "SUM_ROWS_EXAMINED",
@@ -29,7 +32,7 @@ func digestsSQL(more string) string {
 // Digests reads performance_schema's statement summary.
 var Digests = &Statement{
 	Name: "digests", Subject: model.SubjectDigests, Grant: "SELECT ON performance_schema.*",
-	Cadence: Cadence{Visible: 5 * time.Second, Rows: 200},
+	Cadence: Cadence{Visible: 5 * time.Second, Rows: digestRows},
 	Forms: []Form{
 		{
 			Flavours: MySQLFamily, Since: 80000, PerfS: true, Columns: digestColumns,
@@ -40,12 +43,30 @@ var Digests = &Statement{
 	Start: func(s *model.Sample) { s.Slow.Digests = &model.Digests{} },
 	Row: func(s *model.Sample, r Row) {
 		s.Slow.Digests.Rows = append(s.Slow.Digests.Rows, model.Digest{
-			ID: r.Text(0, 64), Schema: r.Text(1, 64), Text: r.Text(2, digestText), Calls: r.Num(3).V,
+			ID: r.Text(0, 64), Schema: r.Text(1, 64), Text: markCut(r.Text(2, digestText)), Calls: r.Num(3).V,
 			Total: Picoseconds(r.Real(4)), Max: Picoseconds(r.Real(5)),
 			Examined: r.Num(6).V, Sent: r.Num(7).V, Affected: r.Num(8).V,
 			Age: max(r.Duration(9, time.Second), 0), P95: Picoseconds(r.Real(10)), Sample: sqltext.HideSecrets(r.Text(11, digestText)),
 		})
+		s.Slow.Digests.Partial = len(s.Slow.Digests.Rows) >= digestRows
 	},
+}
+
+// markCut adds the ellipsis that MariaDB omits, if the text has filled the default max_digest_length. There a token
+// takes two bytes, and a name its length and four.
+func markCut(text string) string {
+	used, longest := 0, 0
+	for token := range strings.FieldsSeq(text) {
+		size := 2
+		if token[0] == '`' {
+			size += len(token)
+		}
+		used, longest = used+size, max(longest, size)
+	}
+	if isMarked := strings.HasSuffix(text, "...") || len(text) >= digestText; isMarked || used+longest < digestText {
+		return text
+	}
+	return text + "..."
 }
 
 // Picoseconds converts a performance_schema timer value.

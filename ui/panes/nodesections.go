@@ -94,10 +94,8 @@ func formatSeconds(v model.Real) string {
 }
 
 func workFacts() []nodeFact {
-	conflicts := func(r *model.Rates) (sum model.Real) {
-		addKnown(&sum, r.CertFailures)
-		addKnown(&sum, r.BFAborts)
-		return sum
+	conflicts := func(r *model.Rates) model.Real {
+		return model.Real{V: r.LostToConflicts(), Known: r.CertFailures.Known || r.BFAborts.Known}
 	}
 	return []nodeFact{
 		rateFact("queries/s", 20, func(r *model.Rates) model.Real { return r.Questions }).graphed(metrics.Questions, 10).ofClients(),
@@ -169,8 +167,9 @@ func positionFacts() []nodeFact {
 		textFact("gcache from", func(n inspected) string { return draw.Seqno(n.Status().CachedDownto) }).inDetails(),
 		gaugeFact("IST window", 1000, istWindow).followedBy(func(n inspected) string {
 			if per := writeRate(n.e, n.nodeRow); per.Known && per.V > 0.1 {
-				span := draw.Duration(draw.Seconds(float64(istWindow(n.Status()).V) / per.V))
-				if !galera.GcacheFull(n.Node) {
+				lasts, atLeast := galera.ISTSpan(n.Node, istWindow(n.Status()).V, per.V)
+				span := draw.Duration(lasts)
+				if atLeast {
 					span = "at least " + span
 				}
 				return " write-sets, " + span + " at this rate"

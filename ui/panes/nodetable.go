@@ -273,10 +273,12 @@ func istColumn(e *console.Env) table.Column[nodeRow] {
 				return draw.Unknown, e.St.Dim
 			case perSecond.V < 0.1:
 				return "any", e.St.Dim // no writes
-			case !galera.GcacheFull(n.Node):
-				return draw.Coarse(draw.Seconds(window.V/perSecond.V)) + "+", e.St.Text
 			}
-			return draw.Coarse(draw.Seconds(window.V / perSecond.V)), e.St.Text
+			span, atLeast := galera.ISTSpan(n.Node, int64(window.V), perSecond.V)
+			if atLeast {
+				return draw.Coarse(span) + "+", e.St.Text
+			}
+			return draw.Coarse(span), e.St.Text
 		},
 		Compare: console.ByReal(func(n *nodeRow) model.Real { return console.Real64(istWindow(n.Status())) }), Descending: true,
 	}

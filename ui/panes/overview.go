@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -227,12 +228,11 @@ func (o *Overview) nodeRule(width int) string {
 	return o.e.Rule(width, "Nodes", detail, note, st)
 }
 
-// conflicts returns the cluster's certification failures and brute-force aborts per second.
+// conflicts returns the transactions that the cluster loses to conflicts per second.
 func (o *Overview) conflicts() (sum model.Real) {
 	for _, n := range o.e.Snap.Nodes {
 		if n.Up() {
-			addKnown(&sum, n.Rates.CertFailures)
-			addKnown(&sum, n.Rates.BFAborts)
+			addKnown(&sum, metrics.Conflicts.Of(n))
 		}
 	}
 	return sum

@@ -92,16 +92,25 @@ func (p *top) coverageNotes(nodes []topsql.Node) []styledText {
 // gapNotes warns of missing privileges and overflowing digest tables.
 func (p *top) gapNotes(nodes []topsql.Node) []styledText {
 	var out []styledText
+	var partial []string
 	var without lists.Groups[string, string]
 	for i := range nodes {
 		n := &nodes[i]
 		if n.Grant != "" {
 			without.Add(n.Grant, n.Name)
 		}
+		if n.Partial {
+			partial = append(partial, n.Name)
+		}
 		if n.Left.V >= 0.005 {
 			out = append(out, styledText{fmt.Sprintf("%s of the time on %s went to statements that did not fit in the digest table "+
 				"(performance_schema_digests_size).", draw.Percent(n.Left), n.Name), p.e.St.Warn})
 		}
+	}
+	if partial != nil {
+		text := "Only the busiest digests are read on " + nodeList(partial, len(nodes)) +
+			": the figures of a statement that runs in many schemas are too low."
+		out = append(out, styledText{text, p.e.St.Warn})
 	}
 	for _, g := range without.Keys {
 		where := nodeList(without.Of[g], len(nodes))

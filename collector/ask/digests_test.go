@@ -1,0 +1,17 @@
+package ask
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+func TestADigestThatFillsTheServersBufferIsCut(t *testing.T) {
+	for columns, cut := range map[int]bool{20: false, 27: true} {
+		text := "SELECT " + strings.Repeat("`wide` . `customer_attribute_01` , ", columns) + "`wide`"
+		if sqltext.IsCut(sqltext.Normalise(markCut(text))) != cut {
+			t.Errorf("%d columns in %d bytes", columns, len(text))
+		}
+	}
+}
