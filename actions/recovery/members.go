@@ -102,7 +102,8 @@ func (w *world) askFormerMembers() *steps.Move {
 	}
 	n := w.members[0]
 	others := w.Logs[n.ID].Company()
-	if len(others) <= w.Arbitrators || w.declared(allStoppedWords) || crashArbitrators(w) != nil {
+	hostFirst := (n.state == unread && w.hasHostAccess()) || crashArbitrators(w) != nil
+	if len(others) <= w.Arbitrators || w.declared(allStoppedWords) || hostFirst {
 		return nil
 	}
 	const risk = "if one of them runs, there are two clusters, and the writes of one will be lost"

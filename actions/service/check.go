@@ -109,7 +109,8 @@ func (c *hostCase) sharedDataDir() *actions.Check {
 	seen := map[string]*model.Node{}
 	for _, n := range c.Nodes {
 		r := c.subject.Reading(n.ID)
-		if r == nil || r.Start == nil || c.hosts.Transport.InContainer() {
+		gathered := r != nil && r.Start != nil && r.Start.Around != nil
+		if !gathered || c.hosts.Transport.InContainer() {
 			continue
 		}
 		network := r.Start.Around.Network

@@ -27,7 +27,7 @@ func TestTwoNodesNeverShareOneDataDirectory(t *testing.T) {
 	for second, refused := range map[string]bool{"10.0.0.1": true, "10.0.0.2": false} {
 		m := allDown()
 		for i, address := range []string{"10.0.0.1", second} {
-			m.readings[i].Start = &preflight.Facts{}
+			m.readings[i].Start = &preflight.Facts{Around: &preflight.Around{}}
 			m.readings[i].Start.Around.Network.Value.Addresses = []netip.Addr{netip.MustParseAddr(address)}
 		}
 		checks := m.plan(actions.Session{}, Bootstrap).Checks
