@@ -17,7 +17,7 @@ const Sample = `# Configuration of galeratop. galeratop config check validates i
 
 # Sampling interval: 200ms to 60s.
 refresh = "1s"
-# A theme by name (dark, light, neutral, contrast, colourblind, terminal, basic), or the path of one.
+# A theme by name (dark, light, contrast, colourblind, terminal), or the path of one.
 theme = "auto"
 # Disable everything that changes a server.
 read_only = false

@@ -1,6 +1,7 @@
 package walkthrough
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -18,9 +19,9 @@ const detailsWord = "d"
 
 // brief renders what a person needs of a move, without what is on the screen already.
 type brief struct {
-	last  *steps.Move
-	table string
-	found []model.Evidence
+	last    *steps.Move
+	table   string
+	printed *steps.Move // the last whose evidence is on the screen
 }
 
 func (b *brief) render(m *steps.Move) string {
@@ -37,15 +38,16 @@ func (b *brief) render(m *steps.Move) string {
 		return strings.TrimSuffix(p.move(&short), "\n")
 	}
 	if repeated {
-		b.table, b.found = "", nil
+		b.table, b.printed = "", nil
 	}
+	known := cmp.Or(b.printed, &steps.Move{}).Found
 	short.Found = slices.DeleteFunc(slices.Clone(m.Found), func(r model.Evidence) bool {
-		return slices.Contains(m.Routine, r) || (m.Kind != steps.Watch && slices.Contains(b.found, r))
+		return slices.Contains(m.Routine, r) || (m.Kind != steps.Watch && slices.Contains(known, r))
 	})
 	if table := positions(m.Turns); table != b.table || m.Kind == steps.Watch {
 		p.table, b.table = table, table
 	}
-	b.found = m.Found
+	b.printed = m
 	return strings.TrimSuffix(p.move(&short), "\n")
 }
 
