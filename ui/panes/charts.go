@@ -178,14 +178,19 @@ func (c *chart) style(e *console.Env, v model.Real) draw.Style {
 	if !v.Known {
 		return e.St.Border
 	}
-	switch c.metric {
-	case metrics.Paused:
+	if c.metric == metrics.Paused {
 		return pausedGraphStyle(e, v)
-	case metrics.Replicated:
+	}
+	return subjectStyle(e, c.metric)
+}
+
+func subjectStyle(e *console.Env, m metrics.Metric) draw.Style {
+	switch m {
+	case metrics.Replicated, metrics.Received:
 		return e.St.Writes
 	case metrics.Running, metrics.CPU, metrics.MemoryUsed, metrics.DiskBusy:
 		return e.St.Load
-	case metrics.Conflicts, metrics.RecvQueue, metrics.ReplicaLag:
+	case metrics.Conflicts, metrics.RecvQueue, metrics.SendQueue, metrics.ReplicaLag:
 		return e.St.Queue
 	default:
 		return e.St.Graph

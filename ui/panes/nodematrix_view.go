@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -257,7 +258,8 @@ func (m *nodeMatrix) row(line matrixLine, selected bool) string {
 		}
 		l.To(at.column(i)+2).Clip(st, text, at.each-3)
 		if graphs != nil && text != "" {
-			l.To(at.column(i)+graphedValueWidth).Spark(sparkStyle(in, marked(n)), graphs[i], len(graphs[i]), top)
+			st := sparkStyle(in, f.graph.metric, marked(n))
+			l.To(at.column(i)+graphedValueWidth).Spark(st, graphs[i], len(graphs[i]), top)
 		}
 	}
 	if slices.ContainsFunc(m.p.List.Rows[at.first+at.count:], marked) {
@@ -266,14 +268,14 @@ func (m *nodeMatrix) row(line matrixLine, selected bool) string {
 	return l.String()
 }
 
-func sparkStyle(n inspected, marked bool) draw.Style {
+func sparkStyle(n inspected, m metrics.Metric, marked bool) draw.Style {
 	switch {
 	case !n.Up():
 		return n.e.St.Dim
 	case marked:
 		return n.e.St.GraphWarn
 	}
-	return n.e.St.Graph
+	return subjectStyle(n.e, m)
 }
 
 // graphs returns a fact's history for each visible node, and the scale that they share; nil if there is none or no room.

@@ -132,7 +132,7 @@ func sparkColumn(e *console.Env, title, about string, priority int, m metrics.Me
 		Title: title, About: about, Min: 12, Max: 20, Priority: priority,
 		Draw: func(l *draw.Line, n *nodeRow, width int) {
 			points := e.Plot([]*model.Node{n.Node}, m, width, m == metrics.Paused)
-			st := e.St.Graph
+			st := subjectStyle(e, m)
 			if !n.Up() {
 				st = e.St.Dim
 			}

@@ -50,10 +50,11 @@ func Probe() tea.Cmd {
 // ProbeFailed reports whether each byte took a cell. What seems to come from the first line is Shift-F3 or the like.
 func ProbeFailed(answer tea.CursorPositionMsg) bool { return answer.Y > 0 && answer.X == 2 }
 
-// Repair clears the screen after a failed probe. To xterm, one byte of the graphs has meant "protect from erasing".
+// Repair clears the screen after a failed probe. To xterm, bytes of the graphs have protected cells and set tab stops.
 func Repair() tea.Cmd {
 	const unprotect = "\x1b[0\"q"
-	return tea.Sequence(tea.Raw(unprotect), tea.ClearScreen)
+	usualTabs := ansi.SaveCursor + "\x1b[3g\r" + strings.Repeat("\x1b[8C\x1bH", 64) + ansi.RestoreCursor
+	return tea.Sequence(tea.Raw(unprotect+usualTabs), tea.ClearScreen)
 }
 
 // Colours corrects the profile of an output for GNU screen, which rounds 256 colours unless its own terminal has them.
