@@ -81,6 +81,9 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 		keep = file.add
 	}
 	col := a.watcher(t, hostsOf(t))
+	if o.output != "" {
+		col.VaryTicks()
+	}
 	if o.full {
 		col.Demand(model.SubjectDigests | model.SubjectSettings)
 	}

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -140,6 +141,9 @@ func (a *assembler) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
+			if a.c.varied {
+				ticker.Reset(a.interval*3/4 + rand.N(a.interval/2)) //nolint:gosec // no secret
+			}
 			a.finishTick()
 			a.beginTick()
 		case d := <-a.c.interval:

@@ -85,6 +85,7 @@ type Collector struct {
 	latest   atomic.Pointer[model.Snapshot]
 	settled  chan struct{}
 	once     sync.Once
+	varied   bool
 }
 
 // New returns a collector that is idle until Run.
@@ -112,6 +113,10 @@ func (c *Collector) Limits() model.Limits { return c.options.Limits }
 
 // Demand sets the slow subjects that are on screen.
 func (c *Collector) Demand(subjects model.Subject) { c.demand.Store(uint32(subjects)) }
+
+// VaryTicks moves each tick by a random part of the interval, so that a job with the same period is not always missed.
+// Call it before Run.
+func (c *Collector) VaryTicks() { c.varied = true }
 
 // SetInterval changes the time between ticks.
 func (c *Collector) SetInterval(d time.Duration) {

@@ -56,7 +56,9 @@ func (a *assembler) startPollers(n *node) {
 	n.slowPoller, n.causalPoller = a.newSlowPoller(n, slowLane), a.newSlowPoller(n, causalLane)
 	n.poller.setLead(n.lead)
 	stopFast, stopSlow, stopCausal := a.spawn(n.poller.run), a.spawn(n.slowPoller.run), a.spawn(n.causalPoller.run)
-	n.stop = func() { stopFast(); stopSlow(); stopCausal() }
+	n.profilePoller = a.newSlowPoller(n, profileLane)
+	stopProfile := a.spawn(n.profilePoller.run)
+	n.stop = func() { stopFast(); stopSlow(); stopCausal(); stopProfile() }
 }
 
 func (a *assembler) newSlowPoller(n *node, l lane) *slowPoller {

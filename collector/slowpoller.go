@@ -28,12 +28,16 @@ type lane struct {
 	// refusedFor is how long a refused login stands for all subjects. A login for each would itself look like clients
 	// that cannot get in.
 	refusedFor time.Duration
+	continuous bool // one reading follows the other, without waiting for a tick
 }
 
 // A causal read hangs on a node that is paused, just when its locks must be read.
 var (
-	slowLane   = lane{statements: ask.Slow, timeout: slowTimeout, refusedFor: 4 * time.Second}
-	causalLane = lane{statements: []*ask.Statement{ask.CausalRead}, timeout: causalTimeout, refusedFor: time.Minute}
+	slowLane    = lane{statements: ask.Slow, timeout: slowTimeout, refusedFor: 4 * time.Second}
+	causalLane  = lane{statements: []*ask.Statement{ask.CausalRead}, timeout: causalTimeout, refusedFor: time.Minute}
+	profileLane = lane{
+		statements: []*ask.Statement{ask.Profile}, timeout: slowTimeout, refusedFor: time.Minute, continuous: true,
+	}
 )
 
 // slowPoller reads one server's slow subjects on a separate connection, so that they never delay a tick.
@@ -110,7 +114,19 @@ func (p *slowPoller) run(ctx context.Context) {
 			unread := s == nil // it is due again as soon as there is a connection
 			volatile := unread || (st.Cadence.Volatile != nil && st.Cadence.Volatile(slow))
 			read[st.Subject] = ask.LastRead{At: now, Took: time.Since(now), Volatile: volatile}
+			p.repeat(sample, slow.Reading(st.Subject))
 		}
+	}
+}
+
+// repeat wakes a continuous lane again, unless its reading has failed.
+func (p *slowPoller) repeat(sample *model.Sample, last *model.Reading) {
+	if !p.continuous || last.Error != "" {
+		return
+	}
+	select {
+	case p.wake <- sample:
+	default:
 	}
 }
 

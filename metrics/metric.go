@@ -10,7 +10,7 @@ const (
 	Paused      Metric = iota // share of the interval, 0..1
 	RecvQueue                 // write-sets
 	SendQueue                 // write-sets
-	Replicated                // write-sets per second
+	Replicated                // certified write-sets per second
 	Received                  // write-sets per second
 	Questions                 // statements per second
 	Running                   // threads
@@ -35,7 +35,7 @@ var metricOf = [numMetrics]func(*model.Node) model.Real{
 	Paused:     func(n *model.Node) model.Real { return n.Rates.Paused },
 	RecvQueue:  func(n *model.Node) model.Real { return float(n.Status().RecvQueue) },
 	SendQueue:  func(n *model.Node) model.Real { return float(n.Status().SendQueue) },
-	Replicated: func(n *model.Node) model.Real { return n.Rates.Replicated },
+	Replicated: func(n *model.Node) model.Real { return n.Rates.Writes() },
 	Received:   func(n *model.Node) model.Real { return n.Rates.Received },
 	Questions:  func(n *model.Node) model.Real { return n.Rates.Questions },
 	Running:    func(n *model.Node) model.Real { return float(n.Status().ThreadsRunning) },

@@ -8,6 +8,7 @@ type Digests struct {
 	Reading
 	Rows    []Digest `json:"rows"`
 	Partial bool     `json:"partial,omitempty"` // the table may have more rows
+	Merged  bool     `json:"merged,omitempty"`  // each row is the sum of all schemas, and names one of them
 }
 
 // Digest is one normalised statement in one schema. Its numbers are sums since

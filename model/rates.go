@@ -116,3 +116,8 @@ func Seqno(n Num) Num {
 	}
 	return n
 }
+
+// Writes returns the write-sets per second that were sent to the group and passed certification.
+func (r *Rates) Writes() Real {
+	return Real{V: max(r.Replicated.V-r.CertFailures.V, 0), Known: r.Replicated.Known}
+}

@@ -30,6 +30,7 @@ type Slow struct {
 	ByHost    *Summary `json:"-"`
 	BySchema  *Summary `json:"-"`
 	ByTable   *Summary `json:"-"`
+	Profile   *Profile `json:"-"`
 }
 
 // Reading records when a slow subject was read, and any error.
@@ -80,6 +81,7 @@ const (
 	SubjectLiveVariables
 	SubjectGrants
 	SubjectCausalRead
+	SubjectProfile
 )
 
 // slowFields maps each subject to its field.
@@ -103,6 +105,7 @@ var slowFields = map[Subject]slowField{
 	SubjectIndexes:      fieldAt(func(s *Slow) **Indexes { return &s.Indexes }),
 	SubjectGrants:       fieldAt(func(s *Slow) **Grants { return &s.Grants }),
 	SubjectCausalRead:   fieldAt(func(s *Slow) **CausalRead { return &s.CausalRead }),
+	SubjectProfile:      fieldAt(func(s *Slow) **Profile { return &s.Profile }),
 	SubjectUsage:        fieldAt(func(s *Slow) **Usage { return &s.Usage }),
 	SubjectByAccount:    fieldAt(func(s *Slow) **Summary { return &s.ByAccount }),
 	SubjectByHost:       fieldAt(func(s *Slow) **Summary { return &s.ByHost }),

@@ -59,8 +59,10 @@ func (s *Slow) Summary(subject Subject) **Summary {
 	return &s.ByTable
 }
 
-// DropSummaries forgets all summaries.
-func (s *Slow) DropSummaries() { s.ByAccount, s.ByHost, s.BySchema, s.ByTable = nil, nil, nil, nil }
+// DropSummaries forgets all summaries, and the profile.
+func (s *Slow) DropSummaries() {
+	s.ByAccount, s.ByHost, s.BySchema, s.ByTable, s.Profile = nil, nil, nil, nil, nil
+}
 
 // Clients are the connections of one Who.
 type Clients struct {

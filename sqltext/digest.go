@@ -40,15 +40,15 @@ func StatementTables(sql string) []string {
 }
 
 // truncate returns the part of a statement that is normalised, and whether there was more.
-func truncate(sql string) (text string, cut bool) {
+func truncateAt(sql string, limit int) (text string, cut bool) {
 	text = strings.TrimRight(sql, " \t\r\n")
 	for _, mark := range []string{"…", "..."} {
 		if rest, ok := strings.CutSuffix(text, mark); ok {
 			text, cut = rest, true
 		}
 	}
-	if len(text) >= DigestLimit {
-		text, cut = text[:DigestLimit], true
+	if len(text) >= limit {
+		text, cut = text[:limit], true
 	}
 	if !model.IsPrintableASCII(text) {
 		text = strings.ToValidUTF8(text, "")

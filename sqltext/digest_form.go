@@ -28,13 +28,15 @@ type normaliser struct {
 }
 
 // normalForm is Normalise without the cache.
-func normalForm(sql string) (form string) {
+func normalForm(sql string) string { return normalFormWithin(sql, DigestLimit) }
+
+func normalFormWithin(sql string, limit int) (form string) {
 	defer func() {
 		if recover() != nil { // hostile text must not crash us in the lexer
 			form = "unreadable statement"
 		}
 	}()
-	text, cut := truncate(sql)
+	text, cut := truncateAt(sql, limit)
 	if complete(sql) && !balanced(text, 0, true) && balanced(text, 0, false) {
 		// It parses only under NO_BACKSLASH_ESCAPES, which the lexer does not support.
 		text = strings.ReplaceAll(text, `\`, " ")

@@ -11,7 +11,11 @@ type Table struct{ Schema, Name string }
 // Tables returns the tables that a statement names, each once. Some may be missing if it is truncated. It reads the
 // masked statement, so that no literal, comment or account can pass for a table.
 func Tables(sql string) []Table {
-	text, cut := truncate(sql)
+	limit := DigestLimit
+	if len(sql) > DigestLimit+len(ellipsis) { // it was read in full
+		limit = wholeLimit
+	}
+	text, cut := truncateAt(sql, limit)
 	r := tableReader{words: tableWords(MaskLiterals(text)), levels: []tableLevel{{}}}
 	if cut { // so may its last name be
 		r.words = r.words[:max(0, len(r.words)-1)]

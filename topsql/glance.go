@@ -43,7 +43,7 @@ func (r *runningStatement) moveTo(to *topUse, slot int64) {
 
 // mergeTruncated adds the statements that ended while only their start was known to the full statement with that start.
 func (t *Top) mergeTruncated() {
-	slot, gone := slotOf(t.now), make(map[*topDigest]bool)
+	slot, gone := t.slot(), make(map[*topDigest]bool)
 	for _, d := range t.digests {
 		if d.full || d.seen.Equal(t.now) {
 			continue

@@ -22,13 +22,14 @@ func NewGroups(by By) *Groups {
 }
 
 type groupNode struct {
-	uuid    string
-	uptime  int64
-	last    time.Time      // the newest sample
-	summary *model.Summary // the newest, unless it is older than Window
-	early   map[model.Who]float64
-	sampled []groupStep
-	counted []groupStep
+	uuid     string
+	uptime   int64
+	last     time.Time      // the newest sample
+	summary  *model.Summary // the newest, unless it is older than Window
+	early    map[model.Who]float64
+	sampled  []groupStep
+	counted  []groupStep
+	profiled bool
 }
 
 // groupStep is the work between two samples, or two readings.
@@ -69,23 +70,33 @@ func (g *Groups) Add(s *model.Snapshot) {
 
 // sample gives the time since the last sample to whoever runs a statement now.
 func (g *Groups) sample(n *groupNode, s *model.Sample) {
-	step := groupStep{end: s.At, span: s.At.Sub(n.last), glance: s.Processes.Glance}
-	n.last = s.At
-	if step.span <= 0 || step.span > maxGap || s.Processes.Error != "" {
-		return
+	step := groupStep{end: s.At, glance: s.Processes.Glance, work: make(map[model.Who]model.Work)}
+	profiled := profileOf(s) != nil
+	if profiled && !n.profiled { // one of the earlier samples would outweigh a hundred of these
+		n.sampled, n.last = nil, time.Time{}
 	}
-	step.work = make(map[model.Who]model.Work)
-	for i := range s.Processes.Rows {
-		p := &s.Processes.Rows[i]
-		if !p.Active() || threads.OwnThread(p, s) { // our own statements keep time with the samples
+	n.profiled = profiled
+	for _, m := range momentsAfter(s, n.last) {
+		span := m.At.Sub(n.last)
+		n.last = m.At
+		if span > maxGap || s.Processes.Error != "" {
 			continue
 		}
-		step.total += step.span.Seconds()
-		for _, who := range g.statement(p) {
-			step.work[who] = model.Work{model.FigureTime: model.R(step.work[who][model.FigureTime].V + step.span.Seconds())}
+		step.span += span
+		for i := range m.Calls {
+			p := &m.Calls[i].Process
+			if !p.Active() || threads.OwnThread(p, s) { // our own statements keep time with the samples
+				continue
+			}
+			step.total += span.Seconds()
+			for _, who := range g.statement(p) {
+				step.work[who] = model.Work{model.FigureTime: model.R(step.work[who][model.FigureTime].V + span.Seconds())}
+			}
 		}
 	}
-	n.sampled = append(n.sampled, step)
+	if step.span > 0 {
+		n.sampled = append(n.sampled, step)
+	}
 }
 
 // count records what has grown since the last reading.

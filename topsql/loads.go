@@ -13,7 +13,7 @@ func (t *Top) Loads(r *Row) (loads []model.Real, step time.Duration) {
 	if d == nil {
 		return nil, topSlot
 	}
-	now, from := slotOf(t.now), t.started
+	now, from := t.slot(), t.started
 	for _, u := range d.uses {
 		if u.node.chain.After(from) {
 			from = u.node.chain

@@ -1,14 +1,8 @@
 package topsql
 
 import (
-	"regexp"
 	"time"
 )
-
-// looksAtServer matches the normal forms of what galeratop sends to watch a server.
-var looksAtServer = regexp.MustCompile(
-	`(?i)^(show|set session|set names) |^(select|set) @@|^select (connection_id|unix_timestamp|utc_timestamp)\b|` +
-		`^select .*\b(information_schema|performance_schema|mysql)\.`)
 
 // heavyMonitoring is the load, in busy threads, from which monitoring is listed like any other statement.
 const heavyMonitoring = 0.1

@@ -39,6 +39,7 @@ type Node struct {
 	Grant    string        // the privilege that is missing, where one is
 	Pending  bool          // its digests are asked for, and have not arrived yet
 	Partial  bool          // statements that run in several schemas are counted in some of them only
+	Profiled bool          // it is sampled at random moments, many times a second
 	Live     bool          // the window has data
 	Load     float64       // threads busy on average in the window
 	Samples  int64         // samples in the window; with digests, of prepared statements only
@@ -85,6 +86,8 @@ type Row struct {
 	Example   string // a statement with its literals, as seen; may be empty
 	ExampleOf string // the node it ran on
 	ExampleDB string // its default database
+	Whole     bool   // Example is not truncated
+	Template  string // the statement with placeholders, as a server would accept it; may be empty
 	All       Numbers
 	Nodes     []Numbers // of the nodes where it ran, the busiest first
 	Trend     Trend
@@ -100,13 +103,13 @@ func (r *Row) Key() string {
 
 // Sources describes the source of each node's figures.
 func (t *Top) Sources() []Node {
-	slot := slotOf(t.now)
+	slot := t.slot()
 	out := make([]Node, len(t.nodes))
 	for i, n := range t.nodes {
 		cover := n.cover.sum(slot)
 		o := Node{
 			ID: n.id, Name: n.name, Source: n.source, Why: n.why, Grant: n.grant, Live: cover.Total > 0,
-			Samples: cover.Samples, Chain: t.now.Sub(n.chain), Pending: n.pending,
+			Samples: cover.Samples, Chain: t.now.Sub(n.chain), Pending: n.pending, Profiled: !n.profiled.IsZero(),
 		}
 		if !n.glanced.IsZero() {
 			o.Whole = max(t.now.Sub(n.glanced), time.Nanosecond)
@@ -144,7 +147,7 @@ func (n *topNode) span() time.Duration {
 
 // Live reports whether the window has any data yet.
 func (t *Top) Live() bool {
-	slot := slotOf(t.now)
+	slot := t.slot()
 	for _, n := range t.nodes {
 		if c := n.cover.sum(slot); c.Total > 0 {
 			return true
@@ -160,7 +163,7 @@ func (t *Top) Watched() time.Duration { return t.now.Sub(t.started) }
 // performance_schema, since the first snapshot for sampling.
 func (t *Top) Rows(since bool) []Row {
 	sums := make(map[*topNode]Measure, len(t.nodes))
-	slot := slotOf(t.now)
+	slot := t.slot()
 	for _, n := range t.nodes {
 		sums[n] = n.sum(slot, since)
 	}
@@ -200,7 +203,8 @@ func (u *topUse) measure(slot int64, since bool) Measure {
 	if !since {
 		m, covered = u.ring.sum(slot), u.node.cover.sum(slot).Total
 	}
-	if u.lightMonitoring(&m, covered) {
+	countedElsewhere := (since && u.part) || (!since && u.split && !u.node.profiled.IsZero())
+	if countedElsewhere || u.lightMonitoring(&m, covered) {
 		return Measure{}
 	}
 	return m
@@ -219,6 +223,7 @@ func load(m *Measure, covered, span time.Duration, since bool) float64 {
 
 func (t *Top) row(d *topDigest, slot int64, since bool, sums map[*topNode]Measure, all float64) (Row, bool) {
 	r := Row{Kind: d.kind, Text: d.text, Schemas: d.schemas, Example: d.example, ExampleOf: d.sampled, ExampleDB: d.database}
+	r.Whole, r.Template = d.whole, d.template
 	for _, u := range d.uses {
 		sum, here := sums[u.node]
 		m := u.measure(slot, since)
@@ -261,6 +266,10 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 	if u.means > 1 {
 		out.UsualMean = model.R(u.mean)
 	}
+	// Samples miss nearly all calls of a short statement, so their number says nothing.
+	if onlySampled := m.Samples > 0 && m.Sampled >= m.Total; onlySampled && m.Max < time.Second {
+		out.Rate = model.Real{}
+	}
 	if n.source == FromSamples {
 		out.AtLeast, out.AtMost = true, true
 		out.Margin = model.R(margin(m.Samples, sum.Samples))
@@ -269,11 +278,11 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 		out.variance = sigma * sigma
 		return out
 	}
-	out.Max, out.P95, out.AtLeast = max(u.max, m.Max), u.p95, u.lacksSchemas()
+	out.Max, out.P95, out.AtLeast = max(u.max, m.Max), u.p95, u.lacksSchemas() || !u.counted
 	if m.Samples > 0 {
 		out.sampledToo(m, sum, load(sum, covered, covered, false))
 	}
-	if m.Samples > 0 && m.Sampled >= m.Total {
+	if !u.counted || (m.Samples > 0 && m.Sampled >= m.Total) {
 		return out // sampling yields no row counts
 	}
 	out.examined, out.sent = m.Examined, m.Sent
@@ -290,7 +299,9 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 }
 
 // lacksSchemas reports whether some of the digest's rows, of which each schema has one, may not have been read.
-func (u *topUse) lacksSchemas() bool { return u.node.partial && len(u.digest.schemas) > 1 }
+func (u *topUse) lacksSchemas() bool {
+	return u.node.partial && (u.node.merged || len(u.digest.schemas) > 1)
+}
 
 // sampledToo turns counts into bounds when prepared statements were sampled. The standard error of k samples is √k; two
 // are added, as in margin.
@@ -457,7 +468,7 @@ func (t *Top) Threads(s *model.Snapshot, key string) []threads.Thread {
 		}
 		for i := range n.Sample.Processes.Rows {
 			p := &n.Sample.Processes.Rows[i]
-			if p.Active() && p.Query != "" && t.Form(p.Query) == key {
+			if p.Active() && p.Query != "" && (t.Form(p.Query) == key || t.sampledAs(n, p, key)) {
 				out = append(out, threads.Thread{Node: n, Place: place, Process: p})
 			}
 		}

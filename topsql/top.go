@@ -49,6 +49,7 @@ type Top struct {
 	// Past means that missing digests will never arrive, as in a replay, so threads are sampled instead.
 	Past bool
 
+	period  bool // the window never moves
 	tick    uint64
 	now     time.Time
 	started time.Time // the first snapshot
@@ -68,6 +69,21 @@ func New() *Top {
 		digests: make(map[string]*topDigest), cut: make(map[string]*topDigest),
 		others: &topDigest{kind: Others}, left: &topDigest{kind: Left},
 	}
+}
+
+// NewPeriod makes a Top whose window is all the time that it is given.
+func NewPeriod() *Top {
+	t := New()
+	t.period = true
+	return t
+}
+
+// slot returns the current slot of the window.
+func (t *Top) slot() int64 {
+	if t.period {
+		return slotOf(t.started)
+	}
+	return slotOf(t.now)
 }
 
 type topNode struct {
@@ -94,6 +110,11 @@ type topNode struct {
 	running map[uint64]runningStatement
 	spare   map[uint64]runningStatement
 	count   map[topKey]model.Digest
+
+	period   bool      // as in Top
+	merged   bool      // its digests are sums over schemas
+	profiled time.Time // since when its profile is sampled; zero while it is not
+	coarse   bool      // the window still has samples of before
 }
 
 // topKey is one row of a digest table.
@@ -113,8 +134,9 @@ type topDigest struct {
 	pastSlot int64
 	uses     []*topUse
 
-	full       bool // more is known of it than the first 100 characters
-	monitoring bool // the text only looks at the server
+	template   string // the server's digest text, if that is whole; unlike text, it keeps the case of names
+	full       bool   // more is known of it than the first 100 characters
+	monitoring bool   // the text only looks at the server
 }
 
 // topUse is a digest on a node.
@@ -132,6 +154,10 @@ type topUse struct {
 	means    int64
 	mean, m2 float64
 	outlier  bool
+
+	counted bool // the server has a digest of it
+	split   bool // that digest is cut, and its statements are sampled instead
+	part    bool // it is one of those
 }
 
 // Measure is a digest's activity over an interval.
@@ -239,7 +265,8 @@ func (t *Top) node(n *model.Node) *topNode {
 		}
 	}
 	return &topNode{
-		id: n.ID, name: n.Name, running: make(map[uint64]runningStatement), spare: make(map[uint64]runningStatement),
+		period: t.period,
+		id:     n.ID, name: n.Name, running: make(map[uint64]runningStatement), spare: make(map[uint64]runningStatement),
 		count: make(map[topKey]model.Digest),
 	}
 }
@@ -264,10 +291,7 @@ func (t *Top) addNode(tn *topNode, n *model.Node) {
 	tn.whole = s.Server.Flavour != "" && s.Server.Flavour != model.FlavourMariaDB
 	tn.uuid, tn.uptime = s.Server.UUID, s.Status.Uptime
 	tn.setSource(t.sourceOf(s))
-	if s.At.After(tn.last) {
-		t.scanThreads(tn, s)
-		tn.last = s.At
-	}
+	t.addCalls(tn, s)
 	if d := s.Slow.Digests; tn.source == FromDigests && d.At.After(tn.read) {
 		t.addDigests(tn, d)
 		tn.read = d.At
@@ -316,12 +340,16 @@ func (n *topNode) setSource(source Source, why, grant string) {
 
 // restart forgets the node's numbers.
 func (n *topNode) restart() {
+	n.based = false
+	clear(n.running)
+	clear(n.count)
+	if n.period { // what ran before a crash is wanted most
+		return
+	}
 	for _, u := range n.uses {
 		*u = topUse{node: n, digest: u.digest}
 	}
-	n.cover, n.watched, n.based, n.oldest, n.chained = topRing{}, 0, false, 0, false
-	clear(n.running)
-	clear(n.count)
+	n.cover, n.watched, n.oldest, n.chained = topRing{}, 0, 0, false
 }
 
 // digest returns the entry for a normal form, creating it if there is room.
@@ -334,6 +362,15 @@ func (t *Top) digest(form string, source Source) *topDigest {
 		d.seen = t.now
 		return d
 	}
+	return t.exactDigest(form)
+}
+
+// exactDigest is like digest, but takes no cut form for the start of another.
+func (t *Top) exactDigest(form string) *topDigest {
+	if d := t.digests[form]; d != nil {
+		d.seen = t.now
+		return d
+	}
 	if len(t.digests) >= maxDigests {
 		if t.now.Sub(t.swept) > topSlot {
 			t.expire()
@@ -343,7 +380,7 @@ func (t *Top) digest(form string, source Source) *topDigest {
 			return t.others
 		}
 	}
-	d := &topDigest{text: form, first: t.now, seen: t.now, monitoring: looksAtServer.MatchString(form)}
+	d := &topDigest{text: form, first: t.now, seen: t.now, monitoring: sqltext.IsMonitoring(form)}
 	t.digests[form], t.grown = d, true
 	for start := range t.cut {
 		if strings.HasPrefix(form, strings.TrimSuffix(start, sqltext.CutMark)) {
@@ -376,6 +413,7 @@ func (t *Top) use(d *topDigest, n *topNode) *topUse {
 	u := &topUse{node: n, digest: d}
 	d.uses = append(d.uses, u)
 	n.uses = append(n.uses, u)
+	n.takeOverCut(u)
 	return u
 }
 
@@ -413,7 +451,7 @@ func (t *Top) expire() {
 	}
 	gone := make(map[*topDigest]bool)
 	for _, d := range t.digests {
-		if t.now.Sub(d.seen) < staleAfter {
+		if t.period || t.now.Sub(d.seen) < staleAfter {
 			continue
 		}
 		for _, u := range d.uses {

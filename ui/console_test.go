@@ -45,9 +45,9 @@ func TestPaneKeysAndTabGoThroughThePanes(t *testing.T) {
 		s.Press("0").Row(-1).Has("there is no pane 0", "7 Configuration").Has("Running for 1s")
 		const settings = model.SubjectSettings | model.SubjectVariables
 		const locks = 84 | model.SubjectDeadlocks | model.SubjectConflicts
-		const members = model.SubjectMembers
+		const members, top = model.SubjectMembers, 28 | model.SubjectProfile
 		const nodes = members | model.SubjectVariables | model.SubjectUsage | model.SubjectCausalRead
-		want := []model.Subject{members, nodes, 23, 84, 28, locks, settings, 0, members, 0, nodes, members}
+		want := []model.Subject{members, nodes, 23, 84, top, locks, settings, 0, members, 0, nodes, members}
 		for _, w := range want {
 			select {
 			case got := <-s.feed.demands:

@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"context"
 	"strings"
 	"time"
 
@@ -32,7 +33,7 @@ func digestsSQL(more string) string {
 // Digests reads performance_schema's statement summary.
 var Digests = &Statement{
 	Name: "digests", Subject: model.SubjectDigests, Grant: "SELECT ON performance_schema.*",
-	Cadence: Cadence{Visible: 5 * time.Second, Rows: digestRows},
+	Cadence: Cadence{Visible: 4800 * time.Millisecond, Rows: digestRows, Expensive: true},
 	Forms: []Form{
 		{
 			Flavours: MySQLFamily, Since: 80000, PerfS: true, Columns: digestColumns,
@@ -41,20 +42,61 @@ var Digests = &Statement{
 		{PerfS: true, Columns: digestColumns, SQL: digestsSQL("NULL AS QUANTILE_95, NULL AS QUERY_SAMPLE_TEXT")},
 	},
 	Start: func(s *model.Sample) { s.Slow.Digests = &model.Digests{} },
-	Row: func(s *model.Sample, r Row) {
-		s.Slow.Digests.Rows = append(s.Slow.Digests.Rows, model.Digest{
-			ID: r.Text(0, 64), Schema: r.Text(1, 64), Text: markCut(r.Text(2, digestText)), Calls: r.Num(3).V,
-			Total: Picoseconds(r.Real(4)), Max: Picoseconds(r.Real(5)),
-			Examined: r.Num(6).V, Sent: r.Num(7).V, Affected: r.Num(8).V,
-			Age: max(r.Duration(9, time.Second), 0), P95: Picoseconds(r.Real(10)), Sample: sqltext.HideSecrets(r.Text(11, digestText)),
-		})
-		s.Slow.Digests.Partial = len(s.Slow.Digests.Rows) >= digestRows
-	},
+	Row:   readDigest,
+	Then:  (*Session).completeDigests,
 }
 
-// markCut adds the ellipsis that MariaDB omits, if the text has filled the default max_digest_length. There a token
+func readDigest(s *model.Sample, r Row) {
+	s.Slow.Digests.Rows = append(s.Slow.Digests.Rows, model.Digest{
+		ID: r.Text(0, 64), Schema: r.Text(1, 64), Text: MarkCut(r.Text(2, digestText)), Calls: r.Num(3).V,
+		Total: Picoseconds(r.Real(4)), Max: Picoseconds(r.Real(5)),
+		Examined: r.Num(6).V, Sent: r.Num(7).V, Affected: r.Num(8).V,
+		Age: max(r.Duration(9, time.Second), 0), P95: Picoseconds(r.Real(10)), Sample: sqltext.HideSecrets(r.Text(11, digestText)),
+	})
+	s.Slow.Digests.Partial = len(s.Slow.Digests.Rows) >= digestRows
+}
+
+// mergedDigests is for servers with a schema for each tenant, where a statement has hundreds of rows.
+var mergedDigests = &Statement{
+	Name: "digests of all schemas",
+	Forms: []Form{{PerfS: true, Columns: digestColumns, SQL: `SELECT DIGEST, MIN(SCHEMA_NAME),
+ MIN(LEFT(DIGEST_TEXT, 1024)), SUM(COUNT_STAR), SUM(SUM_TIMER_WAIT), MAX(MAX_TIMER_WAIT), SUM(SUM_ROWS_EXAMINED),
+ SUM(SUM_ROWS_SENT), SUM(SUM_ROWS_AFFECTED), TIMESTAMPDIFF(SECOND, MIN(FIRST_SEEN), NOW()), NULL, NULL
+ FROM performance_schema.events_statements_summary_by_digest GROUP BY DIGEST
+ ORDER BY TIMESTAMPDIFF(SECOND, MAX(LAST_SEEN), NOW()) < 60 DESC,
+ SUM(SUM_TIMER_WAIT) / (TIMESTAMPDIFF(SECOND, MIN(FIRST_SEEN), NOW()) + 10) DESC LIMIT %d`}},
+	Start: func(s *model.Sample) { s.Slow.Digests = &model.Digests{Merged: true} },
+	Row:   readDigest,
+}
+
+// completeDigests sums over schemas where those crowd out statements. If that fails, the figures stay marked.
+func (s *Session) completeDigests(ctx context.Context, sample *model.Sample) error {
+	s.manySchemas = s.manySchemas || crowdedBySchemas(sample.Slow.Digests)
+	if !s.manySchemas {
+		return nil
+	}
+	var merged model.Sample
+	switch err := s.Ask(ctx, mergedDigests, &merged, digestRows); {
+	case err == nil:
+		sample.Slow.Digests = merged.Slow.Digests
+	case Broken(err):
+		return err
+	}
+	return nil
+}
+
+// crowdedBySchemas reports whether rows were left out while statements have several.
+func crowdedBySchemas(d *model.Digests) bool {
+	statements := map[string]bool{}
+	for i := range d.Rows {
+		statements[d.Rows[i].ID] = true
+	}
+	return d.Partial && len(statements) < len(d.Rows)*9/10
+}
+
+// MarkCut adds the ellipsis that MariaDB omits, if the text has filled the default max_digest_length. There a token
 // takes two bytes, and a name its length and four.
-func markCut(text string) string {
+func MarkCut(text string) string {
 	used, longest := 0, 0
 	for token := range strings.FieldsSeq(text) {
 		size := 2

@@ -100,16 +100,7 @@ var ShowProcesses = &Statement{
 		s.Processes.Glance = true
 	},
 	Row: func(s *model.Sample, r Row) {
-		p := model.Process{
-			ID:      thread(r, 0),
-			User:    r.Word(1, 128),
-			Host:    r.Text(2, 256),
-			DB:      r.Word(3, 64),
-			Command: r.Word(4, 32),
-			Time:    max(r.Duration(5, time.Second), 0),
-			State:   r.Word(6, 128),
-			Query:   sqltext.HideSecrets(r.Text(7, QueryLimit)),
-		}
+		p := shownProcess(r, QueryLimit)
 		if len(r.Raw(7)) >= showTextLimit {
 			p.Query += "…"
 		}
@@ -118,6 +109,19 @@ var ShowProcesses = &Statement{
 		}
 		addProcess(s, p)
 	},
+}
+
+func shownProcess(r Row, textLimit int) model.Process {
+	return model.Process{
+		ID:      thread(r, 0),
+		User:    r.Word(1, 128),
+		Host:    r.Text(2, 256),
+		DB:      r.Word(3, 64),
+		Command: r.Word(4, 32),
+		Time:    max(r.Duration(5, time.Second), 0),
+		State:   r.Word(6, 128),
+		Query:   sqltext.HideSecrets(r.Text(7, textLimit)),
+	}
 }
 
 // commitVerbs begin the statements that do nothing for long but commit.

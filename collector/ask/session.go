@@ -29,6 +29,8 @@ type Session struct {
 
 	usage, usageTables totals // the last readings
 	conflicts          conflictMemory
+	profiler           profiler
+	manySchemas        bool // the digests are summed over schemas
 }
 
 // Open connects, identifies the server and sets up the session as internal/server/dial says.

@@ -74,7 +74,7 @@ func (i *Inspector) explain(ctx context.Context, address string, server *model.S
 			return err
 		}
 		// The next call of the same statement needs the same index.
-		repeated := o.advising && seen.Process.DB == p.DB && sqltext.Normalise(raw) == sqltext.Normalise(p.Query)
+		repeated := o.advising && seen.Process.DB == p.DB && callsOf(p.Query)(raw)
 		ended := seen.Gone != "" || (seen.Changed && !repeated) || seen.Process.Idle()
 		if !ended {
 			x.db, x.Text = seen.Process.DB, raw
@@ -168,7 +168,7 @@ func (x *Explainer) verify(ctx context.Context, p *model.Process, noted bool) er
 	if err != nil {
 		return err
 	}
-	repeated := x.advising && sqltext.Normalise(explained) == sqltext.Normalise(x.Text)
+	repeated := x.advising && callsOf(x.Text)(explained)
 	if explained == "" || (!repeated && !sameStatement(explained, x.Text)) {
 		x.movedOn = true
 		x.Refuse("the thread moved on to another statement while its plan was being read; try again")
@@ -197,7 +197,8 @@ func (i *Inspector) explainText(ctx context.Context, x *Explainer, address strin
 		if x.typed {
 			return x.fromText(ctx, ended)
 		}
-		why = "it may run user-defined functions, so it needs an account of its own: explain in config.toml"
+		why = "a call that has ended is planned only with a separate account: set explain in config.toml, " +
+			"or run galeratop explain -e SQL"
 	}
 	if why != "" {
 		x.Refuse(x.withLiveFailure(why))

@@ -22,11 +22,11 @@ const (
 
 var inspectedColumns = []string{"ID", "QUERY_ID", "USER", "HOST", "DB", "COMMAND", "TIME_MS", "STATE", "INFO"}
 
-// ThreadForms read one thread out of the process list.
+// ThreadForms read one thread out of the process list. INFO has a ? for each byte of an emoji or a binary value.
 var ThreadForms = []ask.Form{
 	{
 		Flavours: []model.Flavour{mariadbOnly},
-		SQL: `SELECT ID, QUERY_ID, USER, HOST, DB, COMMAND, TIME_MS, STATE, INFO
+		SQL: `SELECT ID, QUERY_ID, USER, HOST, DB, COMMAND, TIME_MS, STATE, INFO_BINARY AS INFO
  FROM information_schema.PROCESSLIST WHERE ID = %d`,
 		Columns: inspectedColumns,
 	},

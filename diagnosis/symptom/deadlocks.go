@@ -27,6 +27,7 @@ const nextDeadlockWithin = 5 * time.Second
 func findDeadlocks(v *rule.View) []model.Finding {
 	var f model.Finding
 	var count int64
+	var span time.Duration
 	var example *model.Deadlock
 	for _, n := range servers(v) {
 		recent := n.Deadlocks().Recent(v.At)
@@ -40,9 +41,11 @@ func findDeadlocks(v *rule.View) []model.Finding {
 			continue
 		}
 		count += recent.Count
+		within := max(v.At.Sub(recent.From), time.Second)
+		span = max(span, within)
 		f.Level = max(f.Level, deadlockLevel(v, n, recent))
 		f.Nodes = append(f.Nodes, n.ID)
-		f.Evidence = append(f.Evidence, rule.Reported(n, "deadlocks", fmt.Sprintf("%d in the last minute", recent.Count)))
+		f.Evidence = append(f.Evidence, rule.Reported(n, "deadlocks", fmt.Sprintf("%d in %s", recent.Count, phrase.Span(within))))
 		if d := commonest(n.Deadlocks(), v.At); d != nil {
 			f.Evidence = append(f.Evidence, deadlockEvidence(n, d)...)
 			if example == nil || d.Streak > example.Streak {
@@ -53,7 +56,7 @@ func findDeadlocks(v *rule.View) []model.Finding {
 	if count == 0 {
 		return nil
 	}
-	f.Title = fmt.Sprintf("%d deadlocks in a minute on %s", count, names(v, f.Nodes))
+	f.Title = fmt.Sprintf("%d deadlocks in %s on %s", count, phrase.Span(span), names(v, f.Nodes))
 	f.Why = "Transactions on the same node wait for each other's locks, and InnoDB rolls one back with error 1213. " +
 		"Unlike a conflict between nodes, this does not end when all writes go to one node."
 	f.Do = []string{

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/report/check"
 	"github.com/galeratop/galeratop/report/servers"
@@ -17,12 +19,17 @@ const maxQueries = 20
 // queries adds up the cost of statements on all servers.
 func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 	type key struct{ schema, text string }
-	sums, silent := map[key]*servers.Query{}, false
+	sums, silent, counted := map[key]*servers.Query{}, false, false
 	for _, s := range v.Servers {
-		err := s.rows(ctx, `SELECT SCHEMA_NAME, LEFT(DIGEST_TEXT, 1000) AS DIGEST_TEXT, COUNT_STAR, SUM_TIMER_WAIT, SUM_ROWS_EXAMINED, SUM_ROWS_SENT,
+		err := s.rows(ctx, `SELECT SCHEMA_NAME, LEFT(DIGEST_TEXT, 1024) AS DIGEST_TEXT,
+ COUNT_STAR, SUM_TIMER_WAIT, SUM_ROWS_EXAMINED, SUM_ROWS_SENT,
  SUM_NO_INDEX_USED, SUM_CREATED_TMP_DISK_TABLES, SUM_ERRORS, SUM_ROWS_AFFECTED FROM performance_schema.events_statements_summary_by_digest
  WHERE DIGEST_TEXT IS NOT NULL ORDER BY SUM_TIMER_WAIT DESC LIMIT 1000`, func(r ask.Row) {
-			k := key{r.Text(0, 64), sqltext.Normalise(sqltext.HideSecrets(r.Text(1, 1000)))}
+			counted = true
+			k := key{r.Text(0, 64), sqltext.Normalise(sqltext.HideSecrets(ask.MarkCut(r.Text(1, 1024))))}
+			if k.schema == "" && sqltext.IsMonitoring(k.text) {
+				return
+			}
 			q := sums[k]
 			if q == nil {
 				q = &servers.Query{Schema: k.schema, Text: k.text}
@@ -37,12 +44,13 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 			out.Gaps = append(out.Gaps, gap("the cost of statements on "+s.Name, err, "GRANT SELECT ON performance_schema.*", check.IDs(servers.QueryChecks)...))
 		}
 	}
-	if len(sums) == 0 {
+	if !counted {
 		if !silent {
 			out.Gaps = append(out.Gaps, report.Gap{What: "the cost of statements", Why: "no server has performance_schema on", Checks: check.IDs(servers.QueryChecks)})
 		}
 		return
 	}
+	v.notePrepared(ctx, out)
 	all := make([]servers.Query, 0, len(sums))
 	for _, q := range sums {
 		if q.Total > time.Second || q.Errors > 0 { // failing statements take little time
@@ -52,4 +60,21 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 	all = servers.Costliest(all, len(all))
 	out.Queries = slices.DeleteFunc(slices.Clone(all[:min(len(all), maxQueries)]), func(q servers.Query) bool { return q.Total <= time.Second })
 	out.Findings = append(out.Findings, check.Run(servers.QueryChecks, all, v.Cluster, "")...)
+}
+
+// notePrepared tells if clients use prepared statements, which MariaDB's digests leave out.
+func (v *Survey) notePrepared(ctx context.Context, out *report.Checked) {
+	const ofMonitors = 2 // per second
+	for _, s := range v.Servers {
+		status := map[string]int64{}
+		const sql = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_stmt_execute', 'Uptime')"
+		err := s.rows(ctx, sql, func(r ask.Row) { status[r.Text(0, 64)] = r.Num(1).V })
+		calls := status["Com_stmt_execute"]
+		if err == nil && s.info().Flavour == model.FlavourMariaDB && calls > ofMonitors*status["Uptime"] {
+			out.Gaps = append(out.Gaps, report.Gap{
+				What: "the cost of prepared statements on " + s.Name,
+				Why:  "MariaDB has no digests of their " + phrase.Int(calls) + " calls; galeratop top samples them",
+			})
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
@@ -124,6 +125,7 @@ type deadlockTotals struct {
 	recent, total, missed int64
 	partial               bool // there may have been more
 	known                 bool
+	span                  time.Duration // in which the recent ones were counted
 }
 
 func sumDeadlocks(s *model.Snapshot) (sum deadlockTotals) {
@@ -132,6 +134,9 @@ func sumDeadlocks(s *model.Snapshot) (sum deadlockTotals) {
 		if d == nil {
 			sum.partial = sum.partial || n.Up()
 			continue
+		}
+		if recent := d.Recent(s.At); recent.Count > 0 {
+			sum.span = max(sum.span, s.At.Sub(recent.From), time.Second)
 		}
 		total := d.Total.V + d.Uncounted
 		sum.recent, sum.total, sum.missed = sum.recent+d.Recent(s.At).Count, sum.total+total, sum.missed+d.Missed
@@ -153,7 +158,7 @@ func (t deadlockTotals) String() string {
 		text = "at least " + phrase.Int(t.total) + " in all"
 	}
 	if t.recent > 0 {
-		return phrase.Int(t.recent) + " in the last minute, " + text
+		return phrase.Int(t.recent) + " in the last " + phrase.Span(t.span) + ", " + text
 	}
 	return text
 }

@@ -3,6 +3,7 @@ package statements
 import (
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -170,6 +171,9 @@ func (d *detail) copy(s *console.Console) tea.Cmd {
 		what += ", start of the statement only"
 	case len(text) > safeClipboardBytes:
 		what += ", which may be truncated"
+	}
+	if strings.ContainsRune(text, utf8.RuneError) || strings.Contains(text, "??") {
+		what += ", without its binary values"
 	}
 	if s.Privacy {
 		what += ", literals hidden"

@@ -125,7 +125,7 @@ func (p *Locks) switchKey() console.Action {
 // lostNow says what is being lost, for the pane's first line.
 func (p *Locks) lostNow() (text string) {
 	if p.totals.recent > 0 {
-		text += "; " + phrase.Count(int(p.totals.recent), "deadlock") + " in the last minute"
+		text += "; " + phrase.Count(int(p.totals.recent), "deadlock") + " in the last " + phrase.Span(p.totals.span)
 	}
 	if p.conflicts.rate > 0 {
 		text += "; conflicts between nodes"

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
@@ -56,7 +57,7 @@ func (p *top) grouping() string { return "statement" }
 
 // Demand requests digests, full statements on every tick, and transactions to detect waits.
 func (p *top) Demand() model.Subject {
-	return model.SubjectDigests | model.SubjectProcesses | model.SubjectTransactions
+	return model.SubjectDigests | model.SubjectProcesses | model.SubjectTransactions | model.SubjectProfile
 }
 
 func (p *top) Refresh() {
@@ -209,6 +210,9 @@ func (p *top) note(r *topRow) string {
 	}
 	if r.All.Outlier {
 		words = append(words, "slower")
+	}
+	if sqltext.IsCut(r.Text) && r.All.Source == topsql.FromDigests {
+		words = append(words, "cut")
 	}
 	if r.All.Waited > r.All.Total {
 		words = append(words, "waits")

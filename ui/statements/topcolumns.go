@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -80,6 +81,9 @@ func (p *top) columns() []table.Column[topRow] {
 	p95 := p.numeric("p95", "95th percentile since server start; needs MySQL 8", 6, 9,
 		func(r *topRow) string { return took(r.All.P95) }, func(r *topRow) float64 { return float64(r.All.P95) })
 	p95.When = some(func(r *topRow) bool { return r.All.P95 > 0 })
+	margin := p.numeric("+/-", "the true share is this close to the estimate, 19 times in 20", 3, 1,
+		func(r *topRow) string { return draw.Percent(r.All.Margin) }, func(r *topRow) float64 { return r.All.Margin.V })
+	margin.When = some(func(r *topRow) bool { return r.All.Margin.V > 0 })
 	return []table.Column[topRow]{
 		{
 			Title: "#", About: "rank by total time", Min: 3, Max: 3, Right: true, Priority: 6,
@@ -91,6 +95,7 @@ func (p *top) columns() []table.Column[topRow] {
 			Cell:    func(r *topRow) (string, draw.Style) { return p.share(&r.All), p.shareStyle(r) },
 			Compare: func(a, b *topRow) int { return cmp.Compare(a.All.Load, b.All.Load) },
 		},
+		margin,
 		p.numeric("busy", "threads running it, on average", 5, 7,
 			func(r *topRow) string { return draw.Short(r.All.Load) }, func(r *topRow) float64 { return r.All.Load }),
 		p.numeric("calls/s", "calls per second", 7, 0, func(r *topRow) string { return p.calls(&r.All) },
@@ -107,7 +112,8 @@ func (p *top) columns() []table.Column[topRow] {
 		p.real("chg/s", "rows changed per second", 5, 12, func(r *topRow) model.Real { return r.All.Affected }),
 		{
 			Title: "note", About: "new: first seen in the last ten minutes; rising, falling: against the minutes before; " +
-				"slower: much slower than usual; waits: mostly waiting for locks or replication",
+				"slower: much slower than usual; waits: mostly waiting for locks or replication; " +
+				"cut: all statements that begin like this",
 			Min: 7, Max: 15, Priority: 1,
 			When: some(func(r *topRow) bool { return p.note(r) != "" }),
 			Cell: func(r *topRow) (string, draw.Style) {
@@ -129,7 +135,7 @@ func (p *top) columns() []table.Column[topRow] {
 				if r.Kind != topsql.Statement {
 					return p.Title(r), p.e.St.Dim
 				}
-				return p.Title(r), p.e.St.Text
+				return sqltext.Brief(p.Title(r)), p.e.St.Text
 			},
 		},
 	}

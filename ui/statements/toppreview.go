@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -58,10 +59,14 @@ func (p *top) preview(width, height int) []string {
 func (p *top) statement(r *topRow, width, height int) []string {
 	e := p.e
 	head := []string{e.Rule(width, fmt.Sprintf("Statement %d", r.rank), p.share(&r.All)+" of the time", p.note(r), e.St.Warn)}
-	if clauses := p.sql.Of(e.Kit, p.Title(r), width); r.Kind == topsql.Statement && len(clauses) < height {
+	text := p.Title(r)
+	if len(text) > width*height/3 {
+		text = sqltext.Brief(text)
+	}
+	if clauses := p.sql.Of(e.Kit, text, width); r.Kind == topsql.Statement && len(clauses) < height {
 		return append(head, clauses...)
 	}
-	lines := e.AppendWrapped(head, e.St.Text, p.Title(r), width)
+	lines := e.AppendWrapped(head, e.St.Text, text, width)
 	return fitPreview(e, lines, width, min(len(lines), height))
 }
 

@@ -2,6 +2,7 @@ package statements
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -44,22 +45,28 @@ func (p *top) sources() []styledText {
 			"; statements over 5s count while still running.", p.e.St.Text})
 	}
 	if prepared > 0 {
-		out = append(out, styledText{fmt.Sprintf("Prepared statements are estimated (~) from the process list, read every %s.",
-			draw.Interval(p.e.Snap.Interval)), p.e.St.Text})
+		const text = "Prepared statements and very long ones are estimated (~) from the process list."
+		out = append(out, styledText{text, p.e.St.Text})
 	}
 	for _, why := range sampled.Keys {
 		where := nodeList(sampled.Of[why], len(nodes))
 		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
 	}
 	if len(sampled.Keys) > 0 {
-		every := draw.Interval(p.e.Snap.Interval)
-		out = append(out, styledText{"~ is an estimate. Most statements shorter than " + every + " are missed.", p.e.St.Dim})
+		out = append(out, styledText{p.samplingNote(), p.e.St.Dim})
 	}
 	out = append(out, p.coverageNotes(nodes)...)
 	for _, n := range nothing {
 		out = append(out, styledText{"No data from " + n + ".", p.e.St.Warn})
 	}
 	return append(out, p.gapNotes(nodes)...)
+}
+
+func (p *top) samplingNote() string {
+	if slices.ContainsFunc(p.from, func(n topsql.Node) bool { return n.Profiled }) {
+		return "~ is an estimate from random samples. Short calls cannot be counted."
+	}
+	return "~ is an estimate. Most statements shorter than " + draw.Interval(p.e.Snap.Interval) + " are missed."
 }
 
 // coverageNotes warns if counts or full statements cover only part of the period shown.

@@ -1,6 +1,7 @@
 package statements
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -57,21 +58,32 @@ func (p *top) toExplain(r *topRow) (*detail, error) {
 	if r == nil || r.Kind != topsql.Statement {
 		return nil, errors.New(p.whyNoThread(r))
 	}
-	n := p.e.Snap.Node(r.ExampleOf)
-	hasExample := r.Example != "" && !truncated(r.Example) && n != nil && n.Up()
-	brief := r.All.Mean.Known && !r.All.AtMost && r.All.Mean.V < 0.5 // its thread would soon show another statement beside the plan
-	if now := p.running(r); len(now) > 0 && (!brief || !hasExample || now[0].Time >= time.Second) {
+	example, err := p.exampleOf(r)
+	brief := r.All.Mean.Known && r.All.Mean.V < 0.5
+	// The thread of a brief statement would soon show another one beside the plan.
+	if now := p.running(r); len(now) > 0 && (!brief || err != nil || now[0].Time >= time.Second) {
 		return &detail{key: now[0].Key(), node: now[0].Node, process: *now[0].Process}, nil
 	}
+	return example, err
+}
+
+// exampleOf returns the view of a call with its values, or else of the statement with placeholders.
+func (p *top) exampleOf(r *topRow) (*detail, error) {
+	d := &detail{example: true, gone: "this call has ended"}
 	switch {
+	case r.Whole:
+		d.node, d.process = p.e.Snap.Node(r.ExampleOf), model.Process{Query: r.Example, DB: r.ExampleDB}
+	case r.Template != "":
+		d.node, d.process = p.e.Snap.Node(r.Nodes[0].Node), model.Process{Query: r.Template, DB: cmp.Or(r.Schemas...)}
 	case r.Example == "":
 		return nil, errors.New("no example with values yet; try again, or run galeratop explain -e SQL")
-	case truncated(r.Example):
+	default:
 		return nil, errors.New(notRunning + ", and its example is truncated")
-	case n == nil || !n.Up():
+	}
+	if d.node == nil || !d.node.Up() {
 		return nil, errors.New(notRunning + ", and the node of its example does not answer")
 	}
-	return &detail{node: n, process: model.Process{Query: r.Example, DB: r.ExampleDB}, example: true, gone: "this call has ended"}, nil
+	return d, nil
 }
 
 func (p *top) explain(s *console.Console, r *topRow) tea.Cmd {

@@ -76,7 +76,9 @@ func newWho(e *console.Env, by topsql.By) *who {
 func (p *who) grouping() string { return p.by.String() }
 
 // Demand requests full statements, which name the tables, and the summary of this grouping alone.
-func (p *who) Demand() model.Subject { return model.SubjectProcesses | p.by.Subject() }
+func (p *who) Demand() model.Subject {
+	return model.SubjectProcesses | model.SubjectProfile | p.by.Subject()
+}
 
 // Refresh takes what it has not seen from the console's past, so that nothing is added up while the view is hidden.
 func (p *who) Refresh() {

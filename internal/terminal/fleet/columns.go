@@ -29,7 +29,7 @@ func columns(k draw.Kit) []table.Column[Row] {
 			return k.G.Level[levels[r.Status]] + " " + strings.ToUpper(r.Status.String()), k.St.Level(levels[r.Status])
 		}},
 		figure("synced", 1, func(r *Row) string { return fmt.Sprintf("%d/%d", r.Synced, r.Members) }),
-		figure("writes/s", 2, func(r *Row) string { return sum(r, func(x *model.Rates) model.Real { return x.Replicated }) }),
+		figure("writes/s", 2, func(r *Row) string { return sum(r, (*model.Rates).Writes) }),
 		figure("queries/s", 4, func(r *Row) string { return sum(r, func(x *model.Rates) model.Real { return x.Questions }) }),
 		figure("paused", 3, paused),
 		figure("version", 5, version),

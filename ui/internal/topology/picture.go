@@ -151,7 +151,7 @@ func (c *carder) position(of *model.Component) *Position {
 			p.Seqno = model.N(max(p.Seqno.V, s.LastCommitted.V))
 		}
 		if n.Rates.Replicated.Known {
-			p.Writes = model.R(p.Writes.V + n.Rates.Replicated.V)
+			p.Writes = model.R(p.Writes.V + n.Rates.Writes().V)
 		}
 		p.History = cmp.Or(p.History, s.ClusterStateUUID)
 	}

@@ -1,0 +1,22 @@
+package sqltext
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestFormsAgreeWithNormalise(t *testing.T) {
+	var forms Forms
+	for _, sql := range []string{
+		"SELECT a1, -1.5e-3, 0xFF, x'4D', _utf8'a' FROM t2 WHERE `it's` IN (1, 22) -- don't\n AND b = \"x\"",
+		`INSERT /* 'a */ INTO t VALUES (1, 'it\'s'), (2, 'b''c')`, `SELECT 'C:\' FROM t`, "SELECT a FROM t WHERE b = 'c…",
+	} {
+		if got, want := forms.Of(sql), Normalise(sql); got != want {
+			t.Errorf("%q, not %q", got, want)
+		}
+	}
+	long := forms.Of("SELECT " + strings.Repeat("`t`.`column` AS c, ", 200) + "id FROM t WHERE id = 1")
+	if got := Brief(long); got != "select ... from t where id = ?" {
+		t.Error(got)
+	}
+}
