@@ -64,7 +64,9 @@ func run(ctx context.Context, args []string, s streams) int { return (&app{strea
 
 func (a *app) run(ctx context.Context, args []string) int {
 	root := a.root() //nolint:contextcheck // a command gets its context when it is executed
-	root.SetArgs(splitSSHFlag(expandPasswordFlag(args)))
+	args = splitSSHFlag(expandPasswordFlag(args))
+	yieldToCluster(root, args)
+	root.SetArgs(args)
 	root.SetIn(a.in)
 	root.SetOut(a.out)
 	root.SetErr(a.streams.err)

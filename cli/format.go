@@ -1,8 +1,14 @@
 package cli
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
+	"os"
 	"slices"
+	"strconv"
+
+	"github.com/charmbracelet/x/term"
 
 	"github.com/spf13/cobra"
 
@@ -40,4 +46,22 @@ func jsonFlags(c *cobra.Command, asJSON *bool) {
 		*asJSON = format == "json"
 		return nil
 	}
+}
+
+// columns returns the width for tables.
+func (a *app) columns() int {
+	const inPipe = 160
+	width, _ := strconv.Atoi(os.Getenv("COLUMNS"))
+	screen := terminalOf(a.out)
+	if screen != nil {
+		columns, _, _ := term.GetSize(screen.Fd())
+		width = cmp.Or(columns, width)
+	}
+	return min(cmp.Or(width, inPipe), 1000)
+}
+
+func (a *app) printJSON(document any) error {
+	out := json.NewEncoder(a.out)
+	out.SetIndent("", "  ")
+	return out.Encode(document)
 }

@@ -12,7 +12,7 @@ var commandGroups = []struct {
 	title    string
 	commands []string
 }{
-	{"See what is wrong", []string{"demo", "check", "logs", "explain", "fleet"}},
+	{"See what is wrong", []string{"demo", "check", "logs", "top", "explain", "fleet"}},
 	{"Recover or change a cluster", []string{"recover", "ddl", "rolling", "preflight"}},
 	{"Check the data", []string{"report", "verify", "equal"}},
 	{"Monitor and record", []string{"serve", "record", "replay", "bundle"}},
@@ -21,7 +21,7 @@ var commandGroups = []struct {
 
 // commandPages are the pages of the manual, with the commands that each shows.
 var commandPages = map[string][]string{
-	"start": {"demo", "doctor"}, "configure": {"config", "accept", "forget"}, "console": {"fleet"}, "slow": {"explain"},
+	"start": {"demo", "doctor"}, "configure": {"config", "accept", "forget"}, "console": {"fleet"}, "slow": {"top", "explain"},
 	"recover.md": {"recover", "logs", "equal"}, "change": {"ddl", "rolling", "preflight"}, "data": {"report", "verify"},
 	"monitor": {"check", "record", "replay", "bundle"}, "balancers": {"serve"},
 }

@@ -3,17 +3,14 @@ package cli
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"io"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
 
-	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/actions"
@@ -144,28 +141,17 @@ func (a *app) logsOfCluster(ctx context.Context, f config.Flags, zones []string,
 	if err != nil {
 		return nil, err
 	}
-	hosts := hostsOf(t)
-	if !hosts.Known() {
-		return nil, usage("%s has no host_command, so its logs cannot be fetched: add --ssh, or name copies of them",
-			f.Args[0])
-	}
-	o := collectorOptions(t, actions.Hosts{}) // which would read the logs once more
-	o.Identify = identifier(t, hosts)
-	col := collector.New(o)
-	col.Demand(model.SubjectVariables)
-	first, stop, err := start(ctx, col, t, true)
+	hosts, s, err := membersWithHosts(ctx, t, "logs")
 	if err != nil {
 		return nil, err
 	}
-	s := awaitMembers(ctx, col, first)
-	stop()
 	wish.Zone, wish.Now = cmp.Or(shown, time.Local), time.Now()
 	if t.Privacy {
 		redactor := privacy.NewRedactor()
 		redactor.Learn(s)
 		wish.Redact = redactor.LogLine
 	}
-	sources := fetchLogs(ctx, &hosts, s, wish)
+	sources := fetchLogs(ctx, hosts, s, wish)
 	if len(sources) == 0 {
 		return nil, noAnswer("%s", strings.Join(wish.Missing, " "))
 	}
@@ -226,21 +212,12 @@ func fetchLogs(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, wis
 func (a *app) printAccount(account *timeline.Account, format string, noColor bool) (err error) {
 	switch format {
 	case "json":
-		out := json.NewEncoder(a.out)
-		out.SetIndent("", "  ")
-		return out.Encode(account)
+		return a.printJSON(account)
 	case "md":
 		_, err = io.WriteString(a.out, account.Markdown())
 		return err
 	}
-	const inPipe = 160
-	width, _ := strconv.Atoi(os.Getenv("COLUMNS"))
-	screen := terminalOf(a.out)
-	if screen != nil {
-		columns, _, _ := term.GetSize(screen.Fd())
-		width = cmp.Or(columns, width)
-	}
-	colour := screen != nil && !noColor && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
-	_, err = io.WriteString(a.out, account.Text(min(cmp.Or(width, inPipe), 1000), colour))
+	colour := terminalOf(a.out) != nil && !noColor && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
+	_, err = io.WriteString(a.out, account.Text(a.columns(), colour))
 	return err
 }

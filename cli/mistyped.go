@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"slices"
 	"strings"
@@ -70,4 +71,24 @@ func isUnknownHost(ctx context.Context, host string, lookup hostLookup) bool {
 	_, err := lookup(ctx, host)
 	dns, failed := errors.AsType[*net.DNSError](err)
 	return failed && !dns.IsTimeout
+}
+
+// laterCommands were added when clusters could already have their names.
+var laterCommands = []string{"top"}
+
+// yieldToCluster removes a later command if the line, without it, opens a configured cluster of that name.
+func yieldToCluster(root *cobra.Command, args []string) {
+	c, _, err := root.Find(args)
+	if err != nil || !slices.Contains(laterCommands, c.Name()) {
+		return
+	}
+	flags := new(app).root().Flags()
+	flags.SetOutput(io.Discard)
+	if flags.Parse(args) != nil {
+		return
+	}
+	file, _ := flags.GetString("config")
+	if namesCluster(&config.Flags{Args: flags.Args(), ConfigFile: file}) {
+		root.RemoveCommand(c)
+	}
 }

@@ -44,7 +44,7 @@ func (a *app) root() *cobra.Command {
 	screenFlags(root.Flags(), &f)
 	root.Flags().BoolVar(&wait, "wait", false, "start the console even if no server answers yet")
 	root.AddCommand(a.demo(), a.check(), a.record(), a.replay(), a.bundle(), a.reportCommand(), a.accept(), a.forget(), a.equal(), a.verify(), a.preflight(), a.recover(), a.rolling(), a.config())
-	root.AddCommand(a.doctor(), a.logs(), a.serve(), a.man(), a.ddl(), a.explain(), a.fleet())
+	root.AddCommand(a.doctor(), a.logs(), a.serve(), a.man(), a.ddl(), a.explain(), a.fleet(), a.top())
 	addHelp(root)
 	addCompletions(root)
 	suggestCommands(root, &f, net.DefaultResolver.LookupHost)

@@ -2,6 +2,7 @@ package host
 
 import (
 	"bytes"
+	"io"
 	"strings"
 	"sync"
 
@@ -50,6 +51,7 @@ func (c *captures) finish() (stdout, stderr []byte, cut bool) {
 type capture struct {
 	both  *captures
 	frame unframer
+	sink  io.Writer
 	kept  bytes.Buffer
 	rest  []byte
 	cut   bool
@@ -66,6 +68,10 @@ func (c *capture) Write(p []byte) (int, error) {
 }
 
 func (c *capture) keep(p []byte) {
+	if c.sink != nil && (c.frame.mark == nil || c.frame.begun) {
+		_, _ = c.sink.Write(p) // a reader that has left also ends the command
+		return
+	}
 	room := outputLimit - c.kept.Len()
 	c.kept.Write(p[:min(len(p), room)])
 	c.cut = c.cut || len(p) > room

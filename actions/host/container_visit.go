@@ -151,7 +151,9 @@ func (e *engine) runInHelper(ctx context.Context, c *container.Container, comman
 		argv = append(argv, "timeout", "-s", "KILL", strconv.Itoa(int((command.timeout() + grace).Seconds())), "env")
 	}
 	argv = append(argv, command.Argv...)
-	out, err := e.way.Run(ctx, e.at, Command{Argv: argv, Timeout: command.Timeout, OnLine: command.OnLine, runtime: true})
+	out, err := e.way.Run(ctx, e.at, Command{
+		Argv: argv, Timeout: command.Timeout, OnLine: command.OnLine, stdout: command.stdout, runtime: true,
+	})
 	if failed, ok := err.(*Error); ok { //nolint:errorlint // it is changed, so it must not be a wrapped one
 		failed.Host, failed.Command = e.name, inner
 	}

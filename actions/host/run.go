@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"os"
 	"os/exec"
 	"path"
@@ -35,6 +36,7 @@ type Command struct {
 	// OnLine, if set, receives each sanitised line of output as it arrives, from one goroutine at a time.
 	OnLine func(string)
 
+	stdout  io.Writer            // if set, it gets all the output, of which none is kept
 	runtime bool                 // Argv is a command line of docker or podman
 	stopped *container.Container // if set, it runs in a helper for this one, even if that was started meanwhile
 	volume  string               // NAME:PATH of one more volume for the helper
@@ -142,6 +144,7 @@ func (w Transport) runAlone(ctx context.Context, name string, c Command, l launc
 	bounded, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	streams := newCaptures(c.OnLine, l.mark)
+	streams.out.sink = c.stdout
 	begin := time.Now()
 	killed := false
 	if w.Through != nil {
@@ -174,7 +177,7 @@ var namesJumpHost = regexp.MustCompile(`^-J|(?i)Proxy(Jump|Command)`)
 
 // runShared runs a command together with others. ok is false if it must be run on its own.
 func (w Transport) runShared(ctx context.Context, name string, c Command) (out *Output, ok bool, err error) {
-	if !c.OnlyReads {
+	if !c.OnlyReads || c.stdout != nil {
 		return nil, false, nil
 	}
 	if w.visit != nil {

@@ -60,16 +60,28 @@ func begins(in *bufio.Reader, magic string) bool {
 	return string(head) == magic
 }
 
+// Text returns a log as UTF-8, whatever its compression and encoding.
+func Text(r io.Reader) (io.ReadCloser, error) {
+	text, err := unpack(r)
+	if err != nil {
+		return nil, err
+	}
+	return struct {
+		io.Reader
+		io.Closer
+	}{decode(text), text}, nil
+}
+
 // rawLines yields the lines of a file as they are, and at most one error, last.
 func rawLines(r io.Reader) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
-		text, err := unpack(r)
+		text, err := Text(r)
 		if err != nil {
 			yield("", err)
 			return
 		}
 		defer func() { _ = text.Close() }() // it was only read
-		lines := bufio.NewScanner(decode(text))
+		lines := bufio.NewScanner(text)
 		lines.Buffer(make([]byte, 2*maxLine), 2*maxLine)
 		lines.Split(new(splitter).split)
 		for lines.Scan() {

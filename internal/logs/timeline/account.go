@@ -186,8 +186,8 @@ func (s *study) limit(files []*file) error {
 			end = f.last
 		}
 	}
-	s.since = s.Since.in(s.Zone, end)
-	until := s.Until.in(s.Zone, end)
+	s.since = s.Since.In(s.Zone, end)
+	until := s.Until.In(s.Zone, end)
 	if until.IsZero() {
 		return nil
 	}

@@ -47,8 +47,11 @@ func BoundAt(at time.Time) Bound {
 
 func (b Bound) dated() bool { return strings.HasPrefix(b.form, time.DateOnly) }
 
-// in returns the moment. A time of day is its last occurrence before end, and a span counts back from end.
-func (b Bound) in(zone *time.Location, end time.Time) time.Time {
+// Relative reports whether the moment depends on where the data ends.
+func (b Bound) Relative() bool { return b.text != "" && !b.dated() }
+
+// In returns the moment. A time of day is its last occurrence before end, and a span counts back from end.
+func (b Bound) In(zone *time.Location, end time.Time) time.Time {
 	switch {
 	case b.text == "":
 		return time.Time{}

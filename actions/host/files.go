@@ -1,0 +1,68 @@
+package host
+
+import (
+	"context"
+	"errors"
+	"io"
+	"path"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// transferTimeout bounds the transfer of one file.
+const transferTimeout = time.Hour
+
+// Files reads large files of a host as the server's user.
+type Files struct {
+	Transport Transport
+	Host      string
+	Facts     Facts
+}
+
+// List returns the paths that begin with a prefix, the last modified first.
+func (f *Files) List(ctx context.Context, prefix string) (paths []string, err error) {
+	dir := path.Dir(prefix)
+	if cleanPath(prefix) == "" {
+		return nil, errors.New(model.Printable(prefix, 200) + " is not a plain path")
+	}
+	out, err := f.Transport.Run(ctx, f.Host, readingAs(f.Facts.account(), "ls", "-1t", dir))
+	if err != nil {
+		return nil, err
+	}
+	for name := range strings.SplitSeq(string(out.Stdout), "\n") {
+		if strings.HasPrefix(name, path.Base(prefix)) {
+			paths = append(paths, path.Join(dir, name))
+		}
+	}
+	return paths, nil
+}
+
+// Open streams a file that List has named. A failure is the error of a read.
+func (f *Files) Open(ctx context.Context, file string) io.ReadCloser {
+	ctx, cancel := context.WithCancel(ctx)
+	from, to := io.Pipe()
+	c := readingAs(f.Facts.account(), "cat", file)
+	c.Timeout, c.stdout = transferTimeout, to
+	s := &fileStream{PipeReader: from, cancel: cancel}
+	s.running.Go(func() {
+		_, err := f.Transport.Run(ctx, f.Host, c)
+		_ = to.CloseWithError(err)
+	})
+	return s
+}
+
+type fileStream struct {
+	*io.PipeReader
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+}
+
+// Close ends the command.
+func (s *fileStream) Close() error {
+	defer s.running.Wait()
+	s.cancel()
+	return s.PipeReader.Close()
+}

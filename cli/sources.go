@@ -1,0 +1,62 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"regexp"
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/logs/timeline"
+	"github.com/galeratop/galeratop/model"
+)
+
+// fileName matches what is meant as a file, so that a mistyped one is not taken for a host.
+var fileName = regexp.MustCompile(`/|^-$|\.(log|txt|gtr|gtw|jsonl?|gz|bz2|zst|xz|cache)([.-]\d+)?$`)
+
+// namesFiles reports whether the arguments are files, rather than hosts or a cluster.
+func namesFiles(f *config.Flags) bool {
+	if f.Kube != "" || f.SSH || namesCluster(f) {
+		return false
+	}
+	return slices.ContainsFunc(f.Args, func(argument string) bool {
+		_, path := timeline.SplitArgument(argument)
+		if info, err := os.Stat(path); err == nil {
+			return info.Mode()&os.ModeSocket == 0
+		}
+		return fileName.MatchString(path)
+	})
+}
+
+// quietCollector returns a collector that reads no logs.
+func quietCollector(t *config.Target) *collector.Collector {
+	o := collectorOptions(t, actions.Hosts{})
+	o.Identify = identifier(t, hostsOf(t))
+	return collector.New(o)
+}
+
+// membersWithHosts finds the nodes and their variables, for a command that fetches files from their hosts.
+func membersWithHosts(ctx context.Context, t *config.Target, files string) (*actions.Hosts, *model.Snapshot, error) {
+	hosts := hostsOf(t)
+	if !hosts.Known() {
+		const text = "%s has no host_command, so its %s cannot be fetched: add --ssh, or name copies of them"
+		return nil, nil, usage(text, cmp.Or(t.Cluster, "the cluster"), files)
+	}
+	col := quietCollector(t)
+	col.Demand(model.SubjectVariables)
+	first, stop, err := start(ctx, col, t, true)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer stop()
+	return &hosts, awaitMembers(ctx, col, first), nil
+}
+
+func filesOf(hosts *actions.Hosts, n *model.Node) *host.Files {
+	name, facts := hosts.Of(n)
+	return &host.Files{Transport: hosts.Transport, Host: name, Facts: facts}
+}
