@@ -41,6 +41,8 @@ func (t *Top) addDigests(n *topNode, read *model.Digests) {
 		n.count[key] = model.Digest{Calls: row.Calls, Total: row.Total, Examined: row.Examined, Sent: row.Sent, Affected: row.Affected}
 		if fresh && ok {
 			u.ended(slot, delta)
+		} else if fresh {
+			u.ring.at(slot).missed++
 		}
 		if slot-u.ran > 2 {
 			u.owed = 0 // the counters now include the finished statement

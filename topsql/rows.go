@@ -278,7 +278,7 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 		out.variance = sigma * sigma
 		return out
 	}
-	out.Max, out.P95, out.AtLeast = max(u.max, m.Max), u.p95, u.lacksSchemas() || !u.counted
+	out.Max, out.P95, out.AtLeast = max(u.max, m.Max), u.p95, u.lacksSchemas() || !u.counted || m.missed > 0
 	if m.Samples > 0 {
 		out.sampledToo(m, sum, load(sum, covered, covered, false))
 	}

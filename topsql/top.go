@@ -173,6 +173,8 @@ type Measure struct {
 	Samples  int64
 	Sampled  time.Duration // the part of Total that comes from sampling
 	Max      time.Duration // the longest that was seen
+
+	missed int64 // readings at which the server's counter had no baseline
 }
 
 func (m *Measure) add(o *Measure, sign int64) {
@@ -181,6 +183,7 @@ func (m *Measure) add(o *Measure, sign int64) {
 	m.Finished += sign * o.Finished
 	m.Waited += time.Duration(sign) * o.Waited
 	m.Calls += sign * o.Calls
+	m.missed += sign * o.missed
 	m.Examined += sign * o.Examined
 	m.Sent += sign * o.Sent
 	m.Affected += sign * o.Affected
