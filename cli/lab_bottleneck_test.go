@@ -168,6 +168,12 @@ func (l *bottleneckLab) awaitTrouble() {
 
 // coldCheck returns the snapshot on which a check that has just started would give its verdict.
 func coldCheck(ctx context.Context, seeds []string, user string, hosts actions.Hosts) *model.Snapshot {
+	all := coldSnapshots(ctx, seeds, user, hosts)
+	return all[len(all)-1]
+}
+
+// coldSnapshots returns all that such a check sees.
+func coldSnapshots(ctx context.Context, seeds []string, user string, hosts actions.Hosts) []*model.Snapshot {
 	o := collector.Options{
 		Seeds: seeds, Interval: 500 * time.Millisecond,
 		Driver: func(address string) (*mysql.Config, error) {
@@ -183,7 +189,11 @@ func coldCheck(ctx context.Context, seeds []string, user string, hosts actions.H
 	running.Go(func() { col.Run(ctx) })
 	defer running.Wait()
 	defer cancel()
-	return col.Settle(ctx, col.Await(ctx))
+	all, settling := []*model.Snapshot{col.Await(ctx)}, new(collector.Settling)
+	for end := time.Now().Add(collector.SettleLimit); !settling.Done(all[len(all)-1]) && time.Now().Before(end); {
+		all = append(all, <-col.Snapshots())
+	}
+	return all
 }
 
 // coldChecks runs two checks side by side, one with access to the hosts and one without.

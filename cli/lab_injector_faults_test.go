@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ type fault struct {
 	// causes are the claims that name it, and effects those that are true of its node but do not say why.
 	causes, effects []string
 	spreads         bool // its claims are true of every node
+	recurs          bool // clients suffer from it even if the check falls between two bad moments
 }
 
 type place uint8
@@ -43,7 +45,10 @@ func volumeFaults() (all []fault) {
 	for _, name := range volumeNames {
 		all = append(all, fault{name: name + " hangs", causes: disk, inject: func(r *staging, n *cluster.Node) {
 			v := r.volumes[n.Name+name]
-			must(r.T, v.Freeze(r.Context()))
+			if err := v.Freeze(r.Context()); err != nil { // another fault has frozen it
+				r.Log(err)
+				return
+			}
 			r.undo(func() error { return v.Thaw(context.Background()) })
 		}})
 	}
@@ -61,6 +66,78 @@ func volumeFaults() (all []fault) {
 
 // gone are the claims that a member is missing or out of reach.
 var gone = claims(model.CauseSilent, "silent", "partition", "not-joined", "no-member", "unreadable", "disconnected", "evicted", "zombie")
+
+// grid returns all faults.
+func grid() []fault { return slices.Concat(volumeFaults(), otherFaults, unsteadyFaults, sharedFaults) }
+
+var paused = append(claims("commits-stalled"), gone...)
+
+// unsteadyFaults come and go, or have just ended.
+var unsteadyFaults = []fault{
+	{
+		name: "the process pauses again and again", causes: paused, place: besideWriter, recurs: true,
+		inject: func(r *staging, n *cluster.Node) {
+			r.clients.Go(func() {
+				for ; r.ctx.Err() == nil; time.Sleep(4 * time.Second) {
+					freezeBriefly(n)
+				}
+			})
+		},
+	},
+	{
+		name: "a table is locked again and again", place: onWriter, recurs: true, causes: holds("", anywhere).causes,
+		inject: func(r *staging, n *cluster.Node) {
+			r.repeat(n, 1, time.Second, "LOCK TABLES orders WRITE; DO SLEEP(7); UNLOCK TABLES")
+		},
+	},
+	{name: "the process has paused once", causes: paused, inject: func(_ *staging, n *cluster.Node) { freezeBriefly(n) }},
+	{name: "a lock has just ended", inject: func(r *staging, n *cluster.Node) {
+		r.send(n, "LOCK TABLES shop.orders WRITE", "DO SLEEP(5)")
+	}},
+}
+
+func freezeBriefly(n *cluster.Node) {
+	_ = n.Hang() // it may be down
+	time.Sleep(2500 * time.Millisecond)
+	_ = n.Resume()
+}
+
+// sharedFaults hit several nodes, or come from the load.
+var sharedFaults = []fault{
+	onOthers("redo crawls", true),
+	onOthers("binlog hangs", false),
+	{
+		name: "a batch job", causes: claims(model.CauseLarge), place: onWriter, spreads: true,
+		effects: append(claims(model.CauseRedo, model.CauseSurge, "huge-transaction"), busy...),
+		inject:  func(r *staging, n *cluster.Node) { r.repeat(n, 1, 0, "UPDATE wide SET v = v + 1 WHERE id <= 30000") },
+	},
+	{
+		name: "a backup waits behind a batch", place: onWriter, causes: holds("", anywhere).causes,
+		effects: claims("long-transaction"),
+		inject: func(r *staging, n *cluster.Node) {
+			r.hold(n, "UPDATE shop.wide SET v = SLEEP(100) WHERE id = 1")
+			r.hold(n, "DO SLEEP(1)", "FLUSH TABLES WITH READ LOCK")
+		},
+	},
+}
+
+// onOthers has a fault of a volume hit all nodes but the writer, or that too.
+func onOthers(name string, writerToo bool) fault {
+	one := faultNamed(volumeFaults(), name)
+	all := fault{name: name + " on several nodes", causes: one.causes, place: onWriter, spreads: true}
+	all.inject = func(r *staging, writer *cluster.Node) {
+		for _, n := range r.c.Nodes() {
+			if n.Running() && (writerToo || n != writer) {
+				one.inject(r, n)
+			}
+		}
+	}
+	return all
+}
+
+func faultNamed(all []fault, name string) fault {
+	return all[slices.IndexFunc(all, func(f fault) bool { return f.name == name })]
+}
 
 var otherFaults = []fault{
 	{name: "notify_cmd hangs", causes: claims(model.CauseHook), inject: func(r *staging, n *cluster.Node) {
@@ -117,7 +194,7 @@ var otherFaults = []fault{
 	},
 	{
 		name: "large write-sets flood", causes: claims(model.CauseLarge, "huge-transaction"), spreads: true,
-		effects: append(claims(model.CauseRedo), busy...),
+		effects: append(claims(model.CauseRedo, model.CauseSurge), busy...),
 		inject:  func(r *staging, n *cluster.Node) { r.repeat(n, 1, time.Second, "UPDATE wide SET v = v + 1") },
 	},
 	{

@@ -218,6 +218,7 @@ type incident struct {
 	load               string
 	faults, bystanders []injected
 	met                met
+	seen               map[string][]*model.Snapshot // by how the check reads
 }
 
 func (s *site) draw(random *rand.Rand) (truth incident) {
@@ -239,7 +240,11 @@ func (s *site) draw(random *rand.Rand) (truth incident) {
 			nodes = slices.DeleteFunc(nodes, func(n *cluster.Node) bool { return n == b.node })
 		}
 	}
-	grid := slices.DeleteFunc(append(volumeFaults(), otherFaults...), func(f fault) bool { return !strings.Contains(f.name, *onlyFault) })
+	grid := grid()
+	if *onlyFault == "" && random.IntN(4) == 0 {
+		grid = slices.Concat(unsteadyFaults, sharedFaults)
+	}
+	grid = slices.DeleteFunc(grid, func(f fault) bool { return !strings.Contains(f.name, *onlyFault) })
 	for range []int{0, 1, 1, 1, 1, 1, 1, 1, 2, 2}[random.IntN(10)] {
 		if f := pick(grid); !slices.ContainsFunc(truth.faults, func(o injected) bool { return o.node == f.node }) {
 			truth.faults = append(truth.faults, f)
@@ -278,10 +283,17 @@ func (r *staging) play(truth *incident) (withHost, alone *model.Snapshot) {
 	began := time.Now()
 	var both sync.WaitGroup
 	local := actions.Hosts{Transport: host.Transport{Prefix: []string{}}}
-	both.Go(func() { withHost = coldCheck(r.Context(), r.c.Addresses(), "watcher", local) })
-	both.Go(func() { alone = coldCheck(r.Context(), r.c.Addresses(), "watcher", actions.Hosts{}) })
+	var byHost, bySQL []*model.Snapshot
+	both.Go(func() { byHost = coldSnapshots(r.Context(), r.c.Addresses(), "watcher", local) })
+	both.Go(func() { bySQL = coldSnapshots(r.Context(), r.c.Addresses(), "watcher", actions.Hosts{}) })
 	both.Wait()
 	truth.met = r.meets(time.Since(began))
+	if slices.ContainsFunc(truth.faults, func(f injected) bool { return f.recurs }) {
+		truth.met = metTrouble
+	}
+	truth.seen = map[string][]*model.Snapshot{"host": byHost, "SQL": bySQL}
+	withHost, alone = byHost[len(byHost)-1], bySQL[len(bySQL)-1]
+	r.obey(truth, withHost, float64(r.commits.Load())/time.Since(began).Seconds())
 	return withHost, alone
 }
 
@@ -294,8 +306,9 @@ func (r *staging) witness(took time.Duration, err error) {
 	r.slowest.Store(max(r.slowest.Load(), int64(took)))
 }
 
+const usual = 55 // transactions a second
+
 func (r *staging) meets(span time.Duration) met {
-	const usual = 55 // transactions a second
 	commits, failures := float64(r.commits.Load()), float64(r.failures.Load())
 	switch {
 	case commits == 0 && failures == 0:
@@ -326,7 +339,7 @@ func claimOf(f *model.Finding) string {
 }
 
 // score counts rounds.
-type score struct{ rounds, suffered, rightNode, rightCause int }
+type score struct{ rounds, suffered, green, rightNode, rightCause int }
 
 // judge returns what is wrong with a check's verdict, and scores the rounds in which clients suffered.
 func (truth incident) judge(s *model.Snapshot, sum *score) (wrongs []string) {
@@ -345,6 +358,9 @@ func (truth incident) judge(s *model.Snapshot, sum *score) (wrongs []string) {
 	code := verdictOf(s, &config.Target{}).code
 	wrongs = append(wrongs, truth.judgeLevel(s, code)...)
 	sum.rounds++
+	if truth.met >= metTrouble && code == exitOK {
+		sum.green++
+	}
 	if truth.met < metTrouble || len(truth.faults) == 0 || len(s.Findings) == 0 {
 		sum.suffered += map[bool]int{true: 1}[truth.met >= metTrouble && len(truth.faults) > 0]
 		return wrongs
@@ -370,6 +386,11 @@ func (truth incident) judgeLevel(s *model.Snapshot, code int) (wrongs []string) 
 	if slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Hangs() && n.Host == nil }) && truth.met == metNoWrites {
 		truth.met = metTrouble
 	}
+	// The score limits how often a check falls between two bad moments.
+	byChance := slices.ContainsFunc(truth.faults, func(f injected) bool { return f.recurs })
+	if byChance {
+		return nil
+	}
 	for what, is := range map[string]bool{
 		"a level without a finding": code != exitOK && len(s.Findings) == 0,
 		"too mild":                  (truth.met == metNoWrites && code != 2) || (truth.met == metTrouble && code != 1 && code != 2),
@@ -391,7 +412,7 @@ func titlesOf(s *model.Snapshot) (all []string) {
 }
 
 func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
-	s, grid := newSite(t), append(volumeFaults(), otherFaults...)
+	s := newSite(t)
 	for name, want := range map[string][]string{
 		"binlog hangs": claims(model.CauseVolume), "notify_cmd hangs": claims(model.CauseHook),
 		"TRUNCATE floods": claims(model.CauseSchemaChange, "ddl-stall"), // it also waits until its victims have rolled back
@@ -399,7 +420,7 @@ func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
 		if !s.whole(t.Context()) {
 			t.Fatal("the cluster has not recovered")
 		}
-		f := grid[slices.IndexFunc(grid, func(f fault) bool { return f.name == name })]
+		f := faultNamed(grid(), name)
 		truth := incident{writer: s.c.Node(1), load: loads[1], faults: []injected{{f, s.c.Node(3)}}}
 		withHost, alone := (&staging{T: t, site: s}).play(&truth)
 		if len(withHost.Findings) == 0 || !slices.Contains(want, claimOf(&withHost.Findings[0])) {
@@ -424,6 +445,7 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 		truth := s.draw(rand.New(rand.NewPCG(seed, 0)))
 		withHost, alone := (&staging{T: t, site: s}).play(&truth)
 		t.Logf("seed %d: %v, beside %v; clients met %v", seed, truth.faults, truth.bystanders, truth.met)
+		truth.save(t, seed)
 		for how, snapshot := range map[string]*model.Snapshot{"host": withHost, "SQL": alone} {
 			before := *scores[how]
 			wrongs := truth.judge(snapshot, scores[how])
@@ -438,6 +460,9 @@ func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
 	t.Logf("with the hosts %+v, with SQL alone %+v", *scores["host"], *scores["SQL"])
 	// The aims, less one round for chance in a short run.
 	host, alone := scores["host"], scores["SQL"]
+	if 100*(host.green+alone.green) >= 5*max(host.rounds+alone.rounds, 40) {
+		t.Error("want under 5 % of the checks to be green while clients suffer")
+	}
 	if 100*(host.rightNode+alone.rightNode+2) < 95*(host.suffered+alone.suffered) || 100*(host.rightCause+1) < 85*host.suffered {
 		t.Error("want the right node in 95 %, and with the hosts the right cause in 85 %")
 	}

@@ -197,7 +197,8 @@ func startupError(s *model.Snapshot, t *config.Target, wait bool) error {
 	if s == nil {
 		return noAnswer("no answer from %s within %v", strings.Join(t.Seeds, ", "), startTimeout)
 	}
-	if slices.ContainsFunc(s.Nodes, (*model.Node).Up) {
+	answers := func(n *model.Node) bool { return n.Up() || (n.Failure != nil && n.Failure.Partial != nil) }
+	if slices.ContainsFunc(s.Nodes, answers) {
 		return nil
 	}
 	if n := permanentlyFailed(s.Nodes); n != nil {

@@ -251,7 +251,11 @@ func (a *assembler) handleResult(r result) {
 	if n == nil {
 		return // a duplicate that was dropped meanwhile
 	}
-	n.pollStarted = time.Time{}
+	if r.failure != nil && r.failure.Partial != nil { // the poll goes on
+		a.followPartial(n, &r.failure.Partial.Server)
+	} else {
+		n.pollStarted = time.Time{}
+	}
 	if r.failure != nil {
 		a.rosterDirty = a.rosterDirty || n.link == model.LinkUp
 		n.recordFailure(r.failure)

@@ -2,6 +2,7 @@ package collector
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
@@ -36,10 +37,20 @@ func (r *logReader) refresh(s *model.Snapshot, n *model.Node) {
 	if joiner := r.joinerOf(s, n, l); !wanted && joiner != nil {
 		since, wanted = joiner.Since, true
 	}
+	if !wanted && hasFault(s, n) {
+		since, wanted = time.Time{}, true
+	}
 	if wanted {
 		pause := min(max(s.At.Sub(since)/refreshShare, minRefresh), maxRefresh)
 		l.due, l.routine = l.readAt.Add(max(pause, l.took*refreshShare)), true
 	}
+}
+
+// hasFault reports whether clients of a running node are in trouble, of which its log may have the cause.
+func hasFault(s *model.Snapshot, n *model.Node) bool {
+	return n.Up() && slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+		return f.Kind == model.KindFault && f.Level >= model.LevelWarning && slices.Contains(f.Nodes, n.ID)
+	})
 }
 
 // joinerOf returns an absent node about whose last attempt a member's log may have more than was read, or nil.
@@ -80,6 +91,10 @@ func (r *logReader) fillOutages(s *model.Snapshot) {
 		}
 		if hosts[n.OwnName()] == nil || n.Up() { // of two with one name, the member is the donor
 			hosts[n.OwnName()] = l.host
+		}
+		for _, t := range l.host.Troubles(n.OwnName(), s.At.Add(-model.TroubleSpan)) {
+			t.Node = n.ID
+			s.Troubles = append(s.Troubles, t)
 		}
 		if l.host.Full() {
 			s.FullDisks = append(s.FullDisks, model.FullDisk{Node: n.ID, Total: l.host.Total, Available: l.host.Free})

@@ -1,6 +1,7 @@
 package collector
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"slices"
@@ -126,13 +127,13 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 		}
 		*s = connected
 	}
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
-	defer cancel()
+	ctx, done := p.withPatience(ctx, (*s).Server.UUID)
+	defer done()
 	sample := &model.Sample{Server: (*s).Server}
 	begin := time.Now()
 	needed := model.Subject(p.demand.Load()) | want.wanted
 	if err := (*s).AskStatusWith(ctx, sample, needed); err != nil {
-		return nil, err
+		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	sample.At, sample.OwnQuestions = time.Now(), (*s).Sent()
 	ask.CompleteIdentity(sample)
@@ -141,7 +142,7 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 	sample.Processes.Rows = slices.Grow(sample.Processes.Rows, p.lastRows)
 	if err := (*s).Ask(ctx, list, sample, bound, want.pinned...); err != nil {
 		if ask.Broken(err) {
-			return nil, err
+			return nil, cmp.Or(context.Cause(ctx), err)
 		}
 		sample.Processes.Error = model.Printable(err.Error(), 300)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -11,6 +12,9 @@ import (
 func (d *Diagnosis) covered(x *trackedFinding) bool {
 	for _, other := range d.seen {
 		sameSubject := other.About == "" || x.About == "" || other.About == x.About
+		if other.Rivals != nil && rule.Proves(x.Cause, x.Rivals) {
+			continue
+		}
 		if sameSubject && slices.Contains(d.rule(other.Rule).Covers, x.Rule) && d.mayReplace(other, x.Cluster, d.withSymptoms(x).Level) {
 			return true
 		}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/recent"
+
 	"github.com/galeratop/galeratop/diagnosis/bottleneck"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/diagnosis/group"
@@ -76,7 +78,7 @@ func newDiagnosis(rules []rule.Rule) *Diagnosis {
 // ruleTables has all rules in order of priority.
 var ruleTables = [][]rule.Rule{
 	load.StopRules, symptom.OutageRules, group.Rules, load.FlowRules, load.TransferRules, routing.Rules, configuration.Rules,
-	configuration.VersionRules, replication.Rules, load.Rules, symptom.DeadlockRules, symptom.Rules,
+	configuration.VersionRules, replication.Rules, load.Rules, symptom.DeadlockRules, symptom.Rules, recent.Rules,
 }
 
 // Rules returns all rules in order of priority.
@@ -257,7 +259,7 @@ func (d *Diagnosis) confirmed(s *model.Snapshot) []model.Finding {
 	var out []model.Finding
 	for _, x := range d.seen {
 		if x.confirmed && !d.covered(x) {
-			out = append(out, mark.Finding(graded(throughManager(d.withSymptoms(x), s))))
+			out = append(out, mark.Finding(d.advise(d.withSymptoms(x), s)))
 		}
 	}
 	slices.SortFunc(out, func(a, b model.Finding) int {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"unicode"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/testkit/harm"
 	"github.com/galeratop/galeratop/model"
@@ -26,24 +27,26 @@ type needs map[harm.Kind]string
 
 const (
 	deadlock = "wait for each other"
-	culprit  = "holds the lock|heaviest statement|child process|" + deadlock
+	culprit  = "holds the lock|heaviest statement|child process|longest wait|" + deadlock
+	hung     = "in uninterruptible sleep|" + deadlock
 	inPool   = ".*, pool .*"
 	forked   = "error log.*|its data"
 )
 
 var (
-	heldUp   = needs{harm.Kill: culprit, harm.Restart: deadlock}
+	heldUp   = needs{harm.Kill: culprit, harm.Restart: hung}
 	twoSides = needs{harm.Restart: "wsrep_incoming_addresses", harm.Remove: "wsrep_incoming_addresses"}
 )
 
 // proofs lists all advice that can hurt, by rule. None of it may be given for a possible cause.
 var proofs = map[string]needs{
-	"no-writes":               {harm.Kill: culprit, harm.Restart: "waiting for space|" + deadlock, harm.Remove: "waiting for space"},
+	"no-writes":               {harm.Kill: culprit, harm.Restart: "waiting for space|" + hung, harm.Remove: "waiting for space"},
 	"ddl-stall":               {harm.Kill: "runs on|" + culprit, harm.Restart: deadlock},
 	"flow-control":            heldUp,
 	"flow-control-standstill": heldUp,
 	"read-lock":               heldUp,
-	"host-wait":               {harm.Kill: "child process"},
+	"host-wait":               {harm.Kill: "child process", harm.Restart: hung},
+	"clients-wait":            {harm.Kill: "longest wait"},
 	"disk-full":               {harm.Restart: "waiting for space", harm.Remove: "waiting for space"},
 	"no-room":                 {harm.Remove: "df of the data directory"},
 	"certification-hung":      {harm.Restart: "longest wait"},
@@ -84,7 +87,7 @@ var hurtingActions = map[string]harm.Kind{"kill-connection": harm.Kill, "kill-qu
 
 // unproven returns the kinds of harm that a finding advises without the right to.
 func unproven(id string, f *model.Finding) []harm.Kind {
-	kinds := harm.In(graded(*f).Do...)
+	kinds := harm.In(graded(*f, step.Of(f)).Do...)
 	if kind, hurts := hurtingActions[f.Action]; hurts {
 		kinds = append(kinds, kind)
 	}
@@ -103,11 +106,14 @@ func checkHarm(id string, v *rule.View, draft model.Finding) {
 	if _, done := weighed.LoadOrStore(key, true); done {
 		return
 	}
-	f := mark.Finding(draft)
+	f := mark.Finding(step.Render(draft, step.Of(&draft)))
 	for i := range f.Do {
 		advised.Store(f.Do[i], true)
 		for _, o := range v.Snapshot.Whole().Outages { // the table of log causes has a test of its own
 			f.Do[i] = strings.TrimSuffix(f.Do[i], o.Cure)
+		}
+		if harm.In(f.Do[i]) != nil && !slices.ContainsFunc(f.Steps, func(s model.Step) bool { return s.Do == i }) {
+			harmful.Store(id+" does not declare the effect of: "+f.Do[i], true)
 		}
 	}
 	for _, kind := range unproven(id, &f) {
@@ -116,7 +122,7 @@ func checkHarm(id string, v *rule.View, draft model.Finding) {
 			rows = append(rows, e.Variable)
 		}
 		slices.Sort(rows)
-		harmful.Store(fmt.Sprintf("%s (%s) advises %s with only %q", id, graded(f).Grade, kind, slices.Compact(rows)), true)
+		harmful.Store(fmt.Sprintf("%s (%s) advises %s with only %q", id, model.GradeOf(f.Rivals), kind, slices.Compact(rows)), true)
 	}
 }
 

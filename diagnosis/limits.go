@@ -1,8 +1,10 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -14,17 +16,16 @@ func (d *Diagnosis) Limited(limits model.Limits) *Diagnosis {
 
 // WhyFixed says why a rule can be neither lowered nor silenced, or returns "".
 func WhyFixed(id string) string {
-	switch id {
-	case "split-brain", "founded-alone", "lone-founder", "founded-anew", "unreplicated", "source-returned":
-		return "it reports a split brain, in which every further write may be lost"
-	case "apart", "nameless", "evicted", "rows-differ", "definition-differs":
-		return "it reports that the nodes may hold different data"
-	case "nobody-serves", "nobody-answers", "no-primary", "no-writes":
-		return "it reports that the whole cluster may be out of service"
-	case notJudged:
-		return "it reports that galeratop may miss any problem"
+	if stake := cmp.Or(rule.ByID(id).Fixed, stakesWithoutRule[id]); stake != "" {
+		return "it reports " + string(stake)
 	}
 	return ""
+}
+
+// stakesWithoutRule are of the findings that verify and the diagnosis itself make.
+var stakesWithoutRule = map[string]rule.Stake{
+	"rows-differ": rule.DifferentData, "definition-differs": rule.DifferentData,
+	notJudged: "that galeratop may miss any problem",
 }
 
 // heard returns a snapshot's sorted findings without the silenced ones, which come last.

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -65,7 +66,7 @@ func recordFindings() *findingRecorder {
 				defer exitOnPanic()
 				out := find(v)
 				for _, f := range out {
-					l.add(r, mark.Finding(graded(f)))
+					l.add(r, mark.Finding(graded(f, step.Of(&f))))
 					checkHarm(r.ID, v, f)
 					checkMarks(r.ID, v, f)
 				}

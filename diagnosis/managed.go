@@ -3,6 +3,8 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -10,112 +12,107 @@ import (
 
 // The rules advise as if people started the servers. Where a manager does, their advice is adapted here.
 
-// cure is what a rule's advice does to servers.
-type cure int
+// onServers are the effects that concern a manager, the gravest first.
+var onServers = []model.Effect{model.EffectRebuild, model.EffectPowerOff, model.EffectStop, model.EffectRestart}
 
-const (
-	cureNone      cure = iota
-	cureStart          // starts one
-	cureRestart        // may stop and start one
-	cureOther          // stops some, where a restart would do harm
-	cureBootstrap      // makes a Primary Component
-	cureRebuild        // replaces the data of some
-)
-
-func cureOf(f *model.Finding) cure {
-	switch f.Rule {
-	case "no-primary", "primary-unknown", "nobody-answers":
-		if f.Level < model.LevelCritical {
-			return cureNone // the servers run, and refuse the login
-		}
-		return cureBootstrap
-	case "split-brain", "founded-alone", "nameless", "apart", "evicted", "unreplicated":
-		return cureRebuild
-	case "silent", "last-survivor", "no-crash-survived", "lone-founder":
-		return cureStart
-	case "disconnected", "join-fails", "donor-stuck", "joiner-stuck", "certification-hung", "zombie", "turns-away", "memory-limit",
-		"flow-control-unseen", "name-shared", "partial-log":
-		return cureRestart
-	case "founded-anew", "flapping", "certificate-expired":
-		return cureOther
+// remedyOf returns what a finding's advice does to servers, and to which.
+func remedyOf(f *model.Finding, steps []step.Step) model.Step {
+	if remedy := rule.ByID(f.Rule).Remedy; remedy != "" {
+		return model.Step{Effect: remedy}
 	}
-	return cureNone
+	for _, effect := range onServers {
+		if i := slices.IndexFunc(steps, func(s step.Step) bool { return s.Effect == effect }); i >= 0 {
+			return steps[i].Step
+		}
+	}
+	return model.Step{}
 }
 
-// throughManager returns a finding, whose sentences are drafts, with the advice that holds for its nodes' manager.
-func throughManager(f model.Finding, s *model.Snapshot) model.Finding {
-	n := managedNodeOf(&f, s)
+// throughManager returns the steps that hold for the manager of a finding's nodes, and withdraws an action that does not.
+func throughManager(f *model.Finding, steps []step.Step, s *model.Snapshot) []step.Step {
+	remedy := remedyOf(f, steps)
+	n := managedNodeOf(s, slices.Concat(remedy.Nodes, []string{f.About}, f.Nodes))
 	if n == nil {
-		return f
+		return steps
 	}
 	if playbook.React(n.Manager, f.Action).Refuses {
 		f.Action = ""
 	}
-	who := n.Manager.Kind.Name()
+	who, effect := n.Manager.Kind.Name(), remedy.Effect
 	only := "Start and stop servers only through " + who + ", also in the steps below. "
-	switch c := cureOf(&f); {
-	case c == cureNone:
-	case c == cureStart && !slices.ContainsFunc(s.Nodes, (*model.Node).Absent) && f.Kind == model.KindForecast:
-		// All are there, and the advice is about weights.
-	case c == cureBootstrap:
-		f.Do = withoutPrimary(n, s)
-	case c == cureRebuild:
-		f.Do = []string{
+	switch {
+	case leavesServersAlone(f, effect, s):
+		return steps
+	case effect == model.EffectBootstrap:
+		return withoutPrimary(n, s)
+	case effect == model.EffectRebuild:
+		return step.Harmless(
 			"Decide whose data is kept. Stop the application's writes to all other nodes, and save what only those have.",
-			"They must come back BY SST ONLY, and through " + who + ". Do not just restart them: an IST keeps rows that differ.",
+			"They must come back BY SST ONLY, and through "+who+". Do not just restart them: an IST keeps rows that differ.",
 			"galeratop recover compares the sides, and gives the commands for that.",
-		}
-	case c == cureOther, n.Exit != nil, s.Divergence(n.ID) != nil, c == cureStart && n.Up():
-		f.Do = slices.Concat([]string{only + "galeratop recover gives the commands."}, f.Do)
-	case c == cureRestart && f.Rivals != nil: // a guess gets no command for a restart
-	case c == cureStart:
-		f.Do = withStart(f.Do, n, only)
-	default:
-		f.Do = slices.Concat([]string{only + "If one restarts " + n.Name + ": " + playbook.Line(playbook.Restart, n)}, f.Do)
+		)
+	case n.Exit != nil, s.Divergence(n.ID) != nil:
+	case effect == model.EffectStart && !n.Up():
+		return withStart(steps, n, only)
+	case effect == model.EffectRestart && f.Rivals != nil: // a guess gets no command for a restart
+		return steps
+	case effect == model.EffectRestart:
+		return append(step.Harmless(only+"If one restarts "+n.Name+": "+playbook.Line(playbook.Restart, n)), steps...)
 	}
-	return f
+	return append(step.Harmless(only+"galeratop recover gives the commands."), steps...)
+}
+
+func leavesServersAlone(f *model.Finding, effect model.Effect, s *model.Snapshot) bool {
+	switch effect {
+	case model.EffectStart: // all are there, and the advice is about weights
+		return f.Kind == model.KindForecast && !slices.ContainsFunc(s.Nodes, (*model.Node).Absent)
+	case model.EffectBootstrap: // the servers run
+		return f.Level < model.LevelCritical
+	default:
+		return effect == ""
+	}
 }
 
 // withStart adds how a node is started. Kubernetes does that by itself, so for a pod the cure stays first.
-func withStart(do []string, n *model.Node, only string) []string {
+func withStart(steps []step.Step, n *model.Node, only string) []step.Step {
 	line := playbook.Line(playbook.Start, n)
+	start := step.Step{Step: model.Step{Effect: model.EffectStart, Nodes: []string{n.ID}}}
+	start.Text = "To start " + n.Name + ": " + line
 	switch {
 	case n.Pod == nil:
-		return slices.Concat([]string{only + "To start " + n.Name + ": " + line}, do)
+		start.Text = only + start.Text
+		return append([]step.Step{start}, steps...)
 	case n.Pod.Refused != "":
-		return append(slices.Clone(do), "To start "+n.Name+": "+line)
+		return append(steps, start)
 	}
-	return append(slices.Clone(do), "If it does not come back, see why: "+line)
+	return append(steps, step.Step{Text: "If it does not come back, see why: " + line})
 }
 
 // withoutPrimary is the advice for a cluster that only its manager may bring back.
-func withoutPrimary(n *model.Node, s *model.Snapshot) []string {
+func withoutPrimary(n *model.Node, s *model.Snapshot) []step.Step {
 	m := n.Manager
 	handsOff := "Start, bootstrap and edit nothing by hand beside " + m.Kind.Name() + ": that makes two clusters. " + playbook.Election(m)
 	look := "See what it is doing: " + playbook.Line(playbook.Look, n)
 	const compare = "galeratop recover compares the nodes, says whether the right one is taken, and gives the commands to force it."
 	if pod, o := judge.BlockedPod(s); pod != nil {
 		first := "Mend " + pod.Name + " first: " + m.Kind.Name() + " needs every pod to recover the cluster. " + judge.PodCure(pod, o)
-		return append(withStart([]string{first}, pod, ""), handsOff, compare)
+		return append(withStart(step.Harmless(first), pod, ""), step.Harmless(handsOff, compare)...)
 	}
 	switch m.Activity {
 	case model.ManagerWaiting, model.ManagerRecovering:
-		return []string{"Wait: " + m.Doing + ".", handsOff, compare}
+		return step.Harmless("Wait: "+m.Doing+".", handsOff, compare)
 	case model.ManagerSuspended, model.ManagerStopped:
-		return []string{m.Doing + ". Ask who did that. To give control back: " + playbook.Line(playbook.Resume, n), handsOff, compare}
+		return step.Harmless(m.Doing+". Ask who did that. To give control back: "+playbook.Line(playbook.Resume, n), handsOff, compare)
 	case model.ManagerStuck:
-		return []string{m.Doing + ".", handsOff, look, compare}
+		return step.Harmless(m.Doing+".", handsOff, look, compare)
 	}
 	const network = "Check the network between the nodes, and from here to them: servers that still run regroup by themselves."
-	return []string{network, handsOff, look, compare}
+	return step.Harmless(network, handsOff, look, compare)
 }
 
-// managedNodeOf returns the node that a finding is about if it has such a manager, and else the first of its nodes that has.
-func managedNodeOf(f *model.Finding, s *model.Snapshot) *model.Node {
-	if n := s.Node(f.About); n != nil && playbook.Applies(n.Manager) {
-		return n
-	}
-	for _, id := range f.Nodes {
+// managedNodeOf returns the first of these nodes that has such a manager.
+func managedNodeOf(s *model.Snapshot, ids []string) *model.Node {
+	for _, id := range ids {
 		if n := s.Node(id); n != nil && playbook.Applies(n.Manager) {
 			return n
 		}

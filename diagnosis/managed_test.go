@@ -14,7 +14,7 @@ func TestANodeThatWasTurnedAwayGetsNoCommandThatStartsIt(t *testing.T) {
 	n := failing("db3", model.LinkDown, model.FailRefused, time.Minute)
 	n.Manager = &model.Manager{Kind: model.ManagerPacemaker, Resource: "galera", Member: "db3"}
 	starts := func() bool {
-		f := throughManager(model.Finding{Rule: "silent", About: n.ID}, &model.Snapshot{Nodes: []*model.Node{n}})
+		f := NewDiagnosis().advise(model.Finding{Rule: "silent", About: n.ID}, &model.Snapshot{Nodes: []*model.Node{n}})
 		return strings.Contains(f.Do[0], playbook.Line(playbook.Start, n))
 	}
 	if !starts() {

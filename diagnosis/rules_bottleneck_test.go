@@ -412,3 +412,19 @@ func TestAHugeWriteSetIsNotBlamedOnTheResourcesThatItStrains(t *testing.T) {
 		}
 	}
 }
+
+func TestNoNodeIsDesyncedForWhatAllShare(t *testing.T) {
+	for want, stage := range map[model.Cause]func(a, b, c *model.Node){
+		model.CauseDisk: func(_, b, c *model.Node) { slowSyncs(b); slowSyncs(c) },
+		model.CauseLarge: func(_, _, c *model.Node) {
+			c.Rates.Received, c.Usage().RowsChanged = model.R(300), model.R(40_000)
+		},
+	} {
+		s := diagnosed(Rules(), 12, pausedBy(stage, false))
+		f, effects := s.Findings[0], effectsIn(s)
+		relaxes := slices.Contains(effects, model.EffectRelax)
+		if f.Cause != want || slices.Contains(effects, model.EffectDesync) || relaxes != (want == model.CauseDisk) {
+			t.Errorf("%s: %+v", want, f)
+		}
+	}
+}

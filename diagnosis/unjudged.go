@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -101,7 +102,7 @@ func (d *Diagnosis) reportPanics(s *model.Snapshot, earlier []model.Finding) {
 	}
 	findings := slices.Clone(s.Findings[:at]) // they may be those of a published snapshot
 	for _, f := range d.panics {
-		findings = append(findings, mark.Finding(graded(f)))
+		findings = append(findings, mark.Finding(graded(f, step.Of(&f))))
 	}
 	s.Findings = append(findings, s.Findings[at:]...)
 	s.Headline = Verdict(s)

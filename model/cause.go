@@ -20,6 +20,7 @@ const (
 	CauseDisk       Cause = "disk"
 	CauseAppliers   Cause = "appliers"
 	CauseNetwork    Cause = "network"
+	CauseSurge      Cause = "write-surge" // the cluster writes much more than before
 	CauseCommitWait Cause = "commit-wait" // for others, to write them to the binary log together
 )
 
@@ -44,7 +45,8 @@ func (c Cause) Label() string { return causeLabels[c] }
 
 // causeLabels leaves out the causes about which the rule says more.
 var causeLabels = map[Cause]string{
-	CauseSwap: "swapping", CauseIndex: "lacks index", CauseKeyless: "no key", CauseStatements: "own queries",
+	CauseSurge: "write surge",
+	CauseSwap:  "swapping", CauseIndex: "lacks index", CauseKeyless: "no key", CauseStatements: "own queries",
 	CauseColdPool: "cold pool", CauseSmallPool: "small pool", CauseRedo: "redo log", CauseDurability: "durability",
 	CauseSteal: "short of CPU", CauseNeighbour: "short of CPU", CauseCores: "short of CPU",
 	CauseDisk: "slow disk", CauseAppliers: "few appliers", CauseNetwork: "network", CauseCommitWait: "commit wait",

@@ -13,6 +13,7 @@ type Finding struct {
 	Evidence []Evidence `json:"evidence"`
 	Why      string     `json:"why"`             // why it matters: what happens if nothing is done
 	Do       []string   `json:"do"`              // recommended steps, in order
+	Steps    []Step     `json:"steps,omitempty"` // those of them that can hurt
 	Cause    Cause      `json:"cause,omitempty"` // the bottleneck, if it is about a slow node
 	// Grade is GradePossible if the evidence leaves the cause open. Rivals then has the causes that fit it, the likeliest
 	// first. A rule sets only Rivals, and they quote no client or server.

@@ -28,6 +28,8 @@ type Failure struct {
 	Answered bool `json:"answered,omitempty"`
 	// Forwarded is true if a port of this machine has refused in the node's place, as after the end of a tunnel.
 	Forwarded bool `json:"forwarded,omitempty"`
+	// Partial is what the server answers while its SHOW STATUS does not return. It has no Status.
+	Partial *Sample `json:"-"`
 	// Reason is Text without the address. It is not recorded.
 	Reason string `json:"-"`
 }

@@ -36,6 +36,8 @@ type Snapshot struct {
 	// Split is the sides that are Primary at once, from the first sample that shows them: long before a finding has
 	// confirmed it, and possibly in error. It is not recorded.
 	Split *Parting `json:"-"`
+	// Troubles are what the error logs have of the last TroubleSpan. Findings carry what matters of them.
+	Troubles []Trouble `json:"-"`
 	// Outages say why nodes are down or do not join. They need host access, and so do FullDisks.
 	Outages   []Outage   `json:"outages,omitempty"`
 	FullDisks []FullDisk `json:"full_disks,omitempty"`

@@ -53,6 +53,7 @@ func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 		out.Nodes[i] = r.node(n, samples)
 	}
 	r.samples = samples
+	out.Troubles = nil
 	out.Outages, out.Balancers = r.outages(s.Outages), r.balancers(s.Balancers)
 	out.Backups = r.backups(s.Backups)
 	if !s.Marked {
@@ -174,6 +175,7 @@ func (r *Redactor) failure(f *model.Failure) *model.Failure {
 	}
 	out := *f
 	out.Text, out.Reason = r.Error(f.Text), r.Error(f.Reason)
+	out.Partial = nil
 	return &out
 }
 

@@ -24,7 +24,7 @@ type History struct {
 
 // historyScript filters a log file or a unit's journal on the host, to transfer only relevant lines. Its input is
 // bounded, since a log may have grown for years. Between two landmarks, only the first three of a kind of line pass, so
-// that a flood of errors does not push the views out.
+// that a flood of errors does not push the views out. The last lines of a flood show whether it goes on.
 const historyScript = `date +%z
 [ "$1" = journal ] || { [ ! -e "$2" ] && ls -- "$2"[.-]* >/dev/null 2>&1; } || tail -c 1 -- "$2" >/dev/null || exit 1
 if [ "$1" = journal ]; then journalctl --no-pager -o short-iso -n 300000 -u "$2"
@@ -32,8 +32,12 @@ else ls -1tr -- "$2" "$2"[.-]* 2>/dev/null | tail -n 4 | while IFS= read -r f; d
 case $f in *.gz) gzip -dc -- "$f";; *.xz) xz -dc -- "$f";; *.bz2) bzip2 -dc -- "$f";; *.zst) zstd -dcq -- "$f";;
 *) tail -c 67108864 -- "$f";; esac 2>/dev/null | tail -c 67108864; done
 fi | LC_ALL=C grep -aE "$3" | if command -v awk >/dev/null; then LC_ALL=C KEEP=$4 awk '
-$0 ~ ENVIRON["KEEP"] { split("", seen); print; next }
-{ kind = substr($0, 1, 160); gsub(/[0-9]+/, "", kind); if (seen[kind]++ < 3) print substr($0, 1, 4000) }'
+$0 ~ ENVIRON["KEEP"] { split("", seen); n = 0; print; next }
+{ kind = substr($0, 1, 160); gsub(/[0-9]+/, "", kind); $0 = substr($0, 1, 4000) }
+function flush(i) { for (i = n < 5 ? 0 : n - 5; i < n; i++) print last[i % 5]; n = 0 }
+seen[kind]++ < 3 { flush(); print; next }
+{ last[n++ % 5] = $0 }
+END { flush() }'
 else cat; fi | tail -c 900000`
 
 // ReadHistory reads the logs of the node's server.

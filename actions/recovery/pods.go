@@ -52,8 +52,7 @@ func (w *world) podFault(n *node) *steps.Move {
 	if o.Rivals != nil && !n.Pod.Started.IsZero() { // this start may disprove it
 		return nil
 	}
-	cutShort := slices.Contains([]string{model.CauseExited, errorlog.CauseDonorLeft, errorlog.CauseSSTBroke}, o.Cause)
-	if cutShort && n.Manager != nil && n.Manager.Activity == model.ManagerRecovering { // it stops pods, also donors
+	if w.cutShortByManager(n, o) {
 		return nil
 	}
 	m := &steps.Move{
@@ -150,4 +149,18 @@ func (b *ballot) leadWithActivity(m *steps.Move) {
 	case m.Code == codeRight && idle(manager) && !slices.ContainsFunc(m.ByHand, needed):
 		m.Tell(playbook.Resume, b.manager.Node)
 	}
+}
+
+// cutShortByManager reports whether a failure may only follow from a manager that stops pods, also donors: it has no
+// root cause, and another pod is away or has been restarted since.
+func (w *world) cutShortByManager(n *node, o *model.Outage) bool {
+	cause := errorlog.CauseByID(o.Cause)
+	recovers := n.Manager != nil && n.Manager.Activity == model.ManagerRecovering
+	if !recovers || cause == nil || !cause.Interrupted {
+		return false
+	}
+	return slices.ContainsFunc(w.Snapshot.Nodes, func(peer *model.Node) bool {
+		restarted := peer.Pod != nil && !o.At.IsZero() && peer.Pod.Started.After(o.At)
+		return peer.ID != n.ID && (!peer.Up() || restarted)
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
@@ -74,6 +75,7 @@ func TestAStartThatARecoveryMayHaveCutShortIsNoFault(t *testing.T) {
 		f.unreadable(3)
 		f.node(3).Pod = &model.Pod{Waiting: "CrashLoopBackOff"}
 		f.Snapshot.Outages = []model.Outage{{Node: f.node(3).ID, State: model.OutageFailed, Cause: cause}}
+		f.Snapshot.Outages[0].At, f.node(1).Pod = noon.Add(-time.Minute), &model.Pod{Started: noon}
 		f.addFinding("silent", f.node(3).ID)
 		f.tells(t, "pod-down refused")
 		f.node(3).Manager.Activity = model.ManagerRecovering

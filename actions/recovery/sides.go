@@ -91,6 +91,9 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		}
 		m.Lost = append(m.Lost, "unless "+s.Names+" "+phrase.Agree(len(nodes), "is", "are")+" kept: "+s.OwnWrites)
 		for _, n := range nodes {
+			if _, losers := w.resolveChoice(n.Name); slices.Contains(losers, n.ID) {
+				continue // it was given up earlier, and naming it would keep only its partners
+			}
 			m.Question.Nodes = append(m.Question.Nodes, n.ID)
 			m.Question.Answers = append(m.Question.Answers, n.Name)
 		}

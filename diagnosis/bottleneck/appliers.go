@@ -20,7 +20,8 @@ func fewAppliers(c *comparison) *rule.Bottleneck {
 		return nil
 	}
 	says := "has too few appliers, " + f.Appliers.Text()
-	if most, who := c.mostAppliers(); most > f.Appliers.V {
+	most, who := c.mostAppliers()
+	if most > f.Appliers.V {
 		says += " against " + phrase.Int(most) + " on " + who
 	} else if f.Appliers.V > 1 {
 		return nil // as many are enough for its peers
@@ -33,7 +34,7 @@ func fewAppliers(c *comparison) *rule.Bottleneck {
 				"it takes effect at once.", c.own.Name, f.Parallel.V),
 			"Check that its queue shrinks, and put the same value in its configuration file.",
 		},
-		Action: "appliers", Evidence: []model.Evidence{c.commitEvidence()},
+		Alike: most <= f.Appliers.V, Action: "appliers", Evidence: []model.Evidence{c.commitEvidence()},
 	}
 }
 

@@ -15,12 +15,14 @@ type candidate struct {
 	figures []*figure // the evidence
 }
 
-// candidates are tried in order, and a cause stands before those that it brings about: a missing index makes statements
-// heavy, these empty the buffer pool, its misses keep the disk busy, and on a busy disk any number of appliers is too few.
+// Of candidates with equally strong evidence, the first wins. A cause stands before those that it brings about:
+// a missing index makes statements heavy,
+// these empty the buffer pool, its misses keep the disk busy, and on a busy disk any number of appliers is too few.
 var candidates = []candidate{
 	{model.CauseSwap, swapping, []*figure{swapped, majorFaults, poolSize}},
 	{model.CauseIndex, missingIndex, []*figure{rowsRead, rowsScanned, rowsChanged}},
 	{model.CauseKeyless, keyless, []*figure{rowsRead, rowsChanged}},
+	{model.CauseLarge, largeWrites, []*figure{received, rowsChanged}},
 	{model.CauseSteal, stolenCPU, []*figure{steal, cpu}},
 	{model.CauseNeighbour, neighbour, []*figure{cpu, serverCPU, cores, throttled}},
 	{model.CauseStatements, localStatements, []*figure{working, rowsRead, misses, serverCPU, cores, answer}},
@@ -33,6 +35,7 @@ var candidates = []candidate{
 	{model.CauseDurability, durability, []*figure{fsyncs, diskLatency, diskBusy}},
 	{model.CauseDisk, slowDisk, []*figure{diskLatency, diskBusy, diskLimit, fsyncs, pendingReads, checkpoint, answer}},
 	{model.CauseAppliers, fewAppliers, []*figure{cpu, diskBusy, fsyncs, answer}},
+	{model.CauseSurge, surge, []*figure{received, rowsChanged}},
 }
 
 // overview is the evidence when no test passes.
@@ -48,13 +51,46 @@ func (c *comparison) judge() rule.Bottleneck {
 	if h := c.own.Host; h != nil && h.Error == "" && len(c.own.host) < leastReadings {
 		c.incomplete = true
 	}
+	var best *rule.Bottleneck
 	for _, candidate := range candidates {
-		if b := candidate.test(c); b != nil {
+		b := candidate.test(c)
+		if b != nil && (best == nil || strength(b) > strength(best)) {
 			b.Cause, b.Evidence = candidate.cause, append(b.Evidence, c.evidence(candidate.figures...)...)
-			return *b
+			best = b
 		}
 	}
-	return c.undecided()
+	if best == nil {
+		best = new(c.undecided())
+	}
+	best.Shared = best.Shared || len(c.alsoLagging()) > 0
+	return *best
+}
+
+// strength ranks evidence: a guess is weakest, and what sets the node apart from the others is strongest.
+func strength(b *rule.Bottleneck) int {
+	switch {
+	case len(b.Rivals) > 0:
+		return 0
+	case b.Alike:
+		return 1
+	}
+	return 2
+}
+
+// also returns the other members of whose appliers something holds.
+func (c *comparison) also(holds func(*comparison) bool) (nodes []*model.Node) {
+	for _, other := range c.others {
+		if c.kind == ofAppliers && holds(&comparison{View: c.View, own: other, peers: c.peers}) {
+			nodes = append(nodes, other.Node)
+		}
+	}
+	return nodes
+}
+
+// alsoLagging disregards the bursts with which writers overrun all nodes after each pause.
+func (c *comparison) alsoLagging() []*model.Node {
+	share := func(t *trail) float64 { return mean(t.looks, func(l look) model.Real { return count(l.lags) }).V }
+	return c.also(func(o *comparison) bool { return share(o.own) > 0.6*share(c.own) })
 }
 
 // oneWriteSet reports whether the node changes many rows and commits none. A huge write-set strains every resource, and none of

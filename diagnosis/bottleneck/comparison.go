@@ -13,6 +13,7 @@ type comparison struct {
 	kind    kind
 	own     *trail
 	peers   []*trail
+	others  []*trail   // members, whether they keep up or not
 	earlier *calmState // nil if unknown
 	// incomplete is set by a test that has asked for something that may still change the verdict.
 	incomplete bool

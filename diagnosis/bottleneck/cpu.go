@@ -1,6 +1,7 @@
 package bottleneck
 
 import (
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -50,7 +51,7 @@ func neighbour(c *comparison) *rule.Bottleneck {
 }
 
 func fewCores(c *comparison) *rule.Bottleneck {
-	if !c.starved() || !c.serverTakesCPU() || c.spinsOnRedo() {
+	if !c.starved() || !c.serverTakesCPU() {
 		return nil
 	}
 	b := &rule.Bottleneck{
@@ -58,6 +59,8 @@ func fewCores(c *comparison) *rule.Bottleneck {
 		Why:  "The server uses all the CPU that it can get, and no statement of its own stands out. More threads would only share it.",
 		Do:   []string{"Give " + c.own.Name + " more cores, or send its clients to the other nodes."},
 	}
+	theirs, _ := c.onPeers(cores)
+	b.Alike = theirs.Known && c.value(cores) >= theirs.V
 	if c.value(throttled) > 0 {
 		b.Says = "is at its CPU quota, " + c.against(cores, " cores")
 		b.Do = []string{"Raise the CPU limit of the container or unit of " + c.own.Name + " (CPUQuota in systemd), or remove it."}
@@ -95,7 +98,8 @@ func localStatements(c *comparison) *rule.Bottleneck {
 		Says: "is busy with its own clients' statements",
 		Why:  "They take the CPU and the buffer pool that its other work needs. More appliers would not get more of either.",
 		Do: []string{
-			"Open Queries for " + name + ", and end the heavy statements if they can be repeated, or send them to a replica.",
+			step.On(model.EffectKill,
+				"Open Queries for "+name+", and end the heavy statements if they can be repeated, or send them to a replica.", c.own.ID),
 			"Have them explained: an index often removes the load.",
 		},
 	}

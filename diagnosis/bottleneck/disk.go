@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -115,13 +116,6 @@ func (c *comparison) largerRedo() int {
 	})
 }
 
-// spinsOnRedo reports whether a full redo log explains a lack of CPU: threads can spin while they wait for room in it.
-// It can also be the other way round, so the log must be what differs from the peers, and not the cores.
-func (c *comparison) spinsOnRedo() bool {
-	theirs, _ := c.onPeers(cores)
-	return c.waitsForRedo() && c.largerRedo() >= 0 && theirs.Known && c.value(cores) >= theirs.V
-}
-
 // redoSize returns the variable that sets the size of a node's redo log, and its value.
 func redoSize(n *model.Node) (string, model.Num) {
 	if capacity := model.ParseNum(n.Setting("innodb_redo_log_capacity")); capacity.Known {
@@ -134,7 +128,8 @@ func redoSize(n *model.Node) (string, model.Num) {
 // enough for them, this node's disk is what differs.
 func smallRedoLog(c *comparison) *rule.Bottleneck {
 	variable, own := redoSize(c.own.Node)
-	if !c.waitsForRedo() || !own.Known || !c.hasCPU() && !c.spinsOnRedo() {
+	cpuInDoubt := !c.hasCPU() && !c.starved() // threads can spin while they wait for room in the log
+	if !c.waitsForRedo() || !own.Known || cpuInDoubt {
 		return nil
 	}
 	says := "waits for its redo log of " + phrase.Bytes(own.V) + ", " + phrase.Percent(c.value(checkpoint)) + " full"
@@ -147,13 +142,37 @@ func smallRedoLog(c *comparison) *rule.Bottleneck {
 		says += ", against " + phrase.Bytes(theirs.V) + " on " + c.peers[larger].Name
 	}
 	return &rule.Bottleneck{
-		Says: says,
-		Why:  "When the log is nearly full, changes wait until dirty pages are written out. The busy disk is only the result.",
-		Do:   []string{"Raise " + variable + " on " + c.own.Name + "; before MariaDB 10.9 and MySQL 8.0.30 that needs a restart."},
+		Says: says, Alike: larger < 0 && c.starved(),
+		Why: "When the log is nearly full, changes wait until dirty pages are written out. The busy disk is only the result.",
+		Do:  []string{"Raise " + variable + " on " + c.own.Name + "; before MariaDB 10.9 and MySQL 8.0.30 that needs a restart."},
+	}
+}
+
+// slowDisks finds that the appliers of several nodes wait as long for each fsync.
+func slowDisks(c *comparison) *rule.Bottleneck {
+	each := c.syncMillis()
+	others := c.also(func(o *comparison) bool { return o.syncMillis() > each/2 && !o.diskIdle() })
+	if each == 0 || others == nil || c.diskIdle() || len(rule.CommitDelays(c.own.Node)) > 0 {
+		return nil
+	}
+	figure, names := "about "+millis(each)+" for each fsync", c.JoinNames(append(rule.IDs(others), c.own.ID))
+	return &rule.Bottleneck{
+		Says: "has a slow disk like the others, " + figure, Subject: names + " have equally slow disks, " + figure,
+		Why: "No single node is to blame: without it, the next one would pause the writers.",
+		Do: []string{
+			"Raise the number of applier threads on all nodes: their commits then share one fsync. It takes effect at once.",
+			step.Cure(model.EffectRelax, "If that is not enough, set innodb_flush_log_at_trx_commit=2 and sync_binlog=0 on "+
+				"all nodes. If all of them then lose power at once, the last second of commits is lost.", rule.IDs(c.Nodes)...),
+			"Check the storage that they share: used-up burst credits, an I/O limit, a failed write cache.",
+		},
+		Shared: true, Action: "appliers", Evidence: []model.Evidence{c.commitEvidence()},
 	}
 }
 
 func slowDisk(c *comparison) *rule.Bottleneck {
+	if b := slowDisks(c); b != nil {
+		return b
+	}
 	var rivals []model.Rival
 	says, waits := c.diskByHost(), c.own.HostUsage().AllWaits()
 	at := slices.IndexFunc(waits, func(w model.HostWait) bool { return w.Volume != "" })
@@ -172,7 +191,7 @@ func slowDisk(c *comparison) *rule.Bottleneck {
 	name := c.own.Name
 	return &rule.Bottleneck{
 		Says: says, Rivals: rivals,
-		Why: "Its " + c.workers() + " wait for the disk. More threads would only make the disk's queue longer.",
+		Why: "Its " + c.workers() + " wait for the disk.",
 		Do: []string{
 			"Look for what else uses the disk of " + name + " (iotop): a backup, a snapshot, a RAID rebuild.",
 			"If nothing does, check the device: used-up burst credits, an I/O limit, a failed write cache. Then give it a faster one.",

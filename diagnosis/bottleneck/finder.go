@@ -1,6 +1,7 @@
 package bottleneck
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -54,6 +55,11 @@ func (f *Finder) Next(v *rule.View) {
 		c := &comparison{View: v, kind: q.kind, own: f.follow(v, n, before), earlier: f.calm.of(n)}
 		for _, peer := range peersOf(v, q) {
 			c.peers = append(c.peers, f.follow(v, peer, before))
+		}
+		for _, other := range v.Nodes {
+			if other != n && other.Synced() && len(c.others) < maxPeers {
+				c.others = append(c.others, f.follow(v, other, before))
+			}
 		}
 		lasts := v.At.Sub(q.last) <= lull
 		if lasts { // the figures of a node that has recovered say nothing about why it was slow
@@ -113,7 +119,7 @@ func peersOf(v *rule.View, q *inquiry) (out []*model.Node) {
 
 // follow adds the snapshot to a node's trail, and asks for its figures.
 func (f *Finder) follow(v *rule.View, n *model.Node, before map[string]*trail) *trail {
-	t := before[n.ID]
+	t := cmp.Or(f.trails[n.ID], before[n.ID])
 	if t == nil {
 		t = &trail{}
 	}

@@ -28,9 +28,11 @@ type trail struct {
 
 // look is what one sample shows.
 type look struct {
-	at      time.Time
-	took    time.Duration
-	threads [kinds]activity
+	at               time.Time
+	took             time.Duration
+	threads          [kinds]activity
+	bytes, writeSets model.Real // received per second
+	lags             bool
 }
 
 // activity counts threads by what they do.
@@ -67,7 +69,8 @@ func keep[T any](list []T, next T, most int) []T {
 }
 
 func lookAt(n *model.Node) look {
-	l := look{at: n.Sample.At, took: n.Sample.Took}
+	l := look{at: n.Sample.At, took: n.Sample.Took, bytes: n.Rates.ReceivedBps, writeSets: n.Rates.Received}
+	l.lags = lags(n) || n.Rates.FCSent.V > 0
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
 		whose, busy := workOf(n.Sample, p)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -33,7 +34,8 @@ func findExpired(v *rule.View) []model.Finding {
 	f.Do = []string{
 		"Do not stop or restart any node, and keep configuration management and package upgrades from doing so.",
 		galera.RenewCertificate(nodes[0]),
-		"If the server refuses that statement, stop all nodes and bootstrap the cluster with the new files.",
+		step.On(model.EffectStop,
+			"If the server refuses that statement, stop all nodes and bootstrap the cluster with the new files."),
 	}
 	return []model.Finding{f}
 }

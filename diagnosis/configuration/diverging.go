@@ -13,18 +13,21 @@ const compareNodes = "Compare the nodes with galeratop verify. Until they agree,
 var unreplicating = []setting{
 	{
 		rule: "binlog-filter", names: []string{"binlog_do_db"}, bad: isSet,
+		label: "not replicated",
 		level: model.LevelWarning, kind: model.KindExposed, diverges: true,
 		title: "Writes on {node} to other schemas than {value} reach no other node: {name} is set",
 		why:   whyLogFilter, do: dropLogFilter, source: seenOnMariaDB,
 	},
 	{
 		rule: "binlog-ignores", names: []string{"binlog_ignore_db"}, bad: namesUserSchema,
+		label: "not replicated",
 		level: model.LevelWarning, kind: model.KindExposed, diverges: true,
 		title: "Writes on {node} to {value} reach no other node: {name} is set",
 		why:   whyLogFilter, do: dropLogFilter, source: seenOnMariaDB,
 	},
 	{
 		rule: "apply-filter", names: []string{"replicate_rewrite_db", "replicate_do_db", "replicate_ignore_db"}, bad: namesUserSchema,
+		label: "wrong setting",
 		level: model.LevelWarning, kind: model.KindExposed, diverges: true,
 		title: "{node} may not apply all changes of the others: {name} is {value}",
 		why: "From an option file, this filter also applies to Galera: the node skips schema changes, " +
@@ -41,6 +44,7 @@ var unreplicating = []setting{
 	},
 	{
 		rule: "forced-format", names: []string{"wsrep_forced_binlog_format"}, bad: not("NONE", "ROW"),
+		label: "wrong setting",
 		level: model.LevelWarning, kind: model.KindExposed, diverges: true,
 		title: "{node} sends statements instead of rows: {name} is {value}",
 		why:   "A statement with UUID() or LIMIT can give other rows on each node.",
@@ -48,6 +52,7 @@ var unreplicating = []setting{
 	},
 	{
 		rule: "local-ddl", names: []string{"wsrep_osu_method"}, bad: not("TOI", "NBO"),
+		label: "wrong setting",
 		level: model.LevelWarning, kind: model.KindExposed, diverges: true,
 		title: "Schema changes on {node} reach no other node: {name} is {value}",
 		why:   "It holds for every new session there. The first row that does not fit the other nodes' table gets a node expelled.",
@@ -59,6 +64,7 @@ var unreplicating = []setting{
 	},
 	{
 		rule: "forced-engine", names: []string{"enforce_storage_engine"}, bad: not("InnoDB"),
+		label: "wrong setting",
 		level: model.LevelWarning, kind: model.KindForecast, diverges: true,
 		title:  "New tables on {node} do not replicate reliably: {name} is {value}",
 		why:    "Galera replicates the rows of InnoDB tables.",

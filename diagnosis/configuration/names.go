@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
@@ -50,7 +51,8 @@ func sharedName(name string, nodes []*model.Node) model.Finding {
 			"wsrep_sst_donor: a joiner that asks for its own name can be given itself, and aborts.",
 		Do: []string{
 			"Give each its own wsrep_node_name in its option file; without one, a node takes the name of its host.",
-			"The group learns a name when the node joins: restart them one at a time, when it suits you.",
+			step.On(model.EffectRestart,
+				"The group learns a name when the node joins: restart them one at a time, when it suits you."),
 		},
 	}
 	switch {

@@ -3,6 +3,7 @@ package configuration
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
@@ -11,6 +12,7 @@ import (
 var risky = append([]setting{
 	{
 		rule: emptyRule, names: []string{addressName}, level: model.LevelCritical, kind: model.KindExposed, bad: wouldBootstrap,
+		label: "gcomm://",
 		judge: findNextStart,
 		title: "The next restart of {node} may bootstrap a second cluster; its wsrep_cluster_address is {value}",
 		why: "An empty address makes a starting node bootstrap a new cluster instead of joining one. It then takes its own writes, " +
@@ -24,6 +26,7 @@ var risky = append([]setting{
 	},
 	{
 		rule: "ignores-quorum", names: []string{"pc.ignore_quorum", "pc.ignore_sb"}, level: model.LevelCritical, kind: model.KindExposed, bad: on,
+		label: "ignores quorum",
 		title: "{node} would go on without quorum: {name} is on",
 		why: "When the network between the nodes fails, both sides stay Primary and take writes. " +
 			"That is a split brain, with no warning; one side's writes will be lost.",
@@ -37,6 +40,7 @@ var risky = append([]setting{
 	{
 		diverges: true,
 		rule:     "binlog-format", names: []string{"binlog_format"}, level: model.LevelCritical, kind: model.KindFault, bad: not("ROW"),
+		label: "wrong setting",
 		title: "{node} writes {value} instead of ROW events: data may diverge between nodes",
 		why:   "Galera replicates rows. With any other format, statements may have different results on each node, unnoticed until a node is voted out.",
 		do: []string{
@@ -48,6 +52,7 @@ var risky = append([]setting{
 	},
 	{
 		rule: "rejects-queries", names: []string{"wsrep_reject_queries"}, level: model.LevelWarning, kind: model.KindFault, bad: not("NONE"),
+		label: "rejecting", refuses: true, routes: rule.RoutesAreEvidence,
 		title: "{node} refuses all queries: wsrep_reject_queries is {value}",
 		why:   "The node is a full member but serves no clients. Load balancers that check only its state still send it connections.",
 		do: []string{
@@ -59,6 +64,7 @@ var risky = append([]setting{
 	},
 	{
 		rule: "maintenance", names: []string{"pxc_maint_mode"}, level: model.LevelNotice, kind: model.KindExposed, bad: not("DISABLED"),
+		label: "maintenance", refuses: true, routes: rule.RoutesAreEvidence,
 		title:  "{node} is in maintenance: pxc_maint_mode is {value}",
 		why:    "The load balancer sends the node no clients, so the others carry its load.",
 		do:     []string{"Ask whether somebody is working on it.", "If not, and it is not shutting down, set pxc_maint_mode to DISABLED on {node}."},
@@ -67,6 +73,7 @@ var risky = append([]setting{
 	},
 	{
 		rule: "autoinc-lock", names: []string{"innodb_autoinc_lock_mode"}, level: model.LevelWarning, kind: model.KindForecast, bad: not("2"),
+		label: "wrong setting",
 		title: "{node} has innodb_autoinc_lock_mode {value} instead of 2: appliers may deadlock",
 		why:   "The other modes lock the whole table for inserts with generated keys, so parallel appliers and clients can block each other.",
 		do:    []string{"Put innodb_autoinc_lock_mode = 2 in the configuration file of {node}.", "It takes effect at the next planned restart; it cannot be changed at runtime."},
@@ -76,6 +83,7 @@ var risky = append([]setting{
 	{
 		diverges: true,
 		rule:     "storage-engine", names: []string{"default_storage_engine"}, level: model.LevelWarning, kind: model.KindForecast,
+		label:  "wrong setting",
 		bad:    not("InnoDB"),
 		title:  "New tables on {node} default to {value}, which does not replicate reliably",
 		why:    "Galera replicates the rows of InnoDB tables. Tables of other engines silently diverge between nodes.",
@@ -84,6 +92,7 @@ var risky = append([]setting{
 	},
 	{
 		rule: "read-only", names: []string{"super_read_only", "read_only"}, level: model.LevelNotice, kind: model.KindFault,
+		routes: rule.RoutesAreEvidence,
 		bad:    func(n *model.Node, value string) bool { return judge.ReadOnly(n) == model.On && !off(n, value) },
 		title:  "{node} refuses writes from clients: {name} is {value}",
 		why:    "The node applies the group's writes, but its own clients cannot write.",

@@ -20,6 +20,7 @@ var Rules = rule.Table(
 	[]rule.Rule{{
 		ID: "desync-left", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "documentation of wsrep_desync", Find: desyncLeft,
+		Routes: rule.RoutesAreEvidence,
 	}},
 	closedRules,
 	certificateRules,
@@ -49,12 +50,15 @@ type setting struct {
 	// diverges is true if it can make the data of the nodes differ.
 	diverges bool
 	// bad reports whether value is a problem on n.
-	bad    func(n *model.Node, value string) bool
-	title  string // {node}, {value} and {name} are filled in
-	why    string
-	do     []string // same placeholders as title
-	action string   // the action that fixes it, if any
-	source string
+	bad     func(n *model.Node, value string) bool
+	title   string // {node}, {value} and {name} are filled in
+	why     string
+	do      []string // same placeholders as title
+	action  string   // the action that fixes it, if any
+	source  string
+	label   string // these three as in rule.Rule
+	refuses bool
+	routes  rule.Routes
 	// judge, if set, takes the place of the search for bad values.
 	judge func(*setting, *rule.View) []model.Finding
 }
@@ -85,7 +89,10 @@ func settingRules() []rule.Rule {
 	rules := make([]rule.Rule, len(risky))
 	for i := range risky {
 		s := &risky[i]
-		rules[i] = rule.Rule{ID: s.rule, Level: s.level, Kind: s.kind, Confirm: 2, Clear: 2, Source: s.source, Find: s.find}
+		rules[i] = rule.Rule{
+			ID: s.rule, Level: s.level, Kind: s.kind, Confirm: 2, Clear: 2, Source: s.source, Find: s.find,
+			Label: s.label, Refuses: s.refuses, Routes: s.routes,
+		}
 	}
 	return rules
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
@@ -15,6 +16,7 @@ var apartRules = []rule.Rule{{
 	ID: "apart", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 1, Clear: 1, Recover: true,
 	Source: "isolate, pc.bootstrap, write on both sides, heal, restart: the loser got IST and said Synced with other rows",
 	Find:   findApart,
+	Label:  "different data", Fixed: rule.DifferentData, Remedy: model.EffectRebuild,
 }}
 
 func findApart(v *rule.View) []model.Finding {
@@ -65,8 +67,9 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		losers = "the side that you give up"
 	}
 	save := "Save what is only on " + losers + ", with a dump or a copy of the data directory, before it is overwritten."
-	rebuild := "Then stop " + losers + ", move grastate.dat, gvwstate.dat and galera.cache away there, and start one node " +
-		"at a time, for an SST from the side that is kept. A normal start gives it IST, which keeps its rows."
+	rebuild := step.On(model.EffectRebuild,
+		"Then stop "+losers+", move grastate.dat, gvwstate.dat and galera.cache away there, and start one node "+
+			"at a time, for an SST from the side that is kept. A normal start gives it IST, which keeps its rows.")
 	switch {
 	case serving > 1:
 		f.Title = "DIFFERENT DATA: " + strings.Join(sides, " and ") + " diverged, but are one cluster again"
@@ -80,10 +83,10 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		f.Title = sideLabel(v, lost) + " diverged from " + sideLabel(v, kept) + ": a normal start would mix their data"
 		f.Why = "Both sides share one history and continued from the same seqno. A node of the other side may therefore get IST: it then keeps its own rows and reports Synced. " +
 			"That " + sideLabel(v, inside) + " " + phrase.Agree(len(inside), "is", "are") + " Primary now does not make " + phrase.Agree(len(inside), "its", "their") + " writes the right ones to keep."
-		f.Do = []string{"Do not start " + sideLabel(v, outside) + " normally, and remove nothing there yet.", choose, save, rebuild}
 		if slices.Contains(outside, kept[0]) { // nobody could give the others the data that is kept
-			f.Do[3] = "Follow galeratop recover: " + sideLabel(v, kept) + " has to be Primary before any node gets a new copy."
+			rebuild = "Follow galeratop recover: " + sideLabel(v, kept) + " has to be Primary before any node gets a new copy."
 		}
+		f.Do = []string{"Do not start " + sideLabel(v, outside) + " normally, and remove nothing there yet.", choose, save, rebuild}
 	case p.Known == model.PartingDeclared && by == model.KeptByChoice: // as during the bootstrap that gives them up
 		f.Title = "The cluster has to start from " + sideLabel(v, kept) + ": " + sideLabel(v, lost) + " may come back only by SST"
 		f.Why = "A person has chosen whose data is kept."
@@ -91,7 +94,8 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 	default:
 		f.Title = strings.Join(sides, " and ") + " diverged: only one side's writes can be kept"
 		f.Why = "They share one history and continued from the same seqno, so their positions cannot be compared: the highest seqno is not the newest data."
-		f.Do = []string{choose, "Bootstrap from a node of the side to keep.", save, rebuild}
+		f.Do = []string{choose, step.On(model.EffectBootstrap,
+			"Bootstrap from a node of the side to keep."), save, rebuild}
 	}
 	if p.Known == model.PartingDeclared {
 		f.Why += " It was declared lost, or abandoned, when it may have had writes that the others lack."

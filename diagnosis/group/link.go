@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -18,6 +19,7 @@ var linkRules = []rule.Rule{
 		ID: "flapping", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 5,
 		Source: "conf_id rising, PXC-3580; a joiner in a loop, galera#604",
 		Find:   findFlapping,
+		Label:  "flapping",
 	},
 	{
 		ID: "delayed", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 3, Clear: 5,
@@ -62,7 +64,8 @@ func findDropping(v *rule.View) []model.Finding {
 		Why: "Each time, all writers wait until the group gives up on it, and again while it rejoins.",
 		Do: []string{
 			"Check the network link of " + worst.Name + ": cable, switch port, interface errors. Read its error log: a server that keeps restarting looks the same from here.",
-			"Until it is fixed, shut " + worst.Name + " down cleanly if the others keep quorum without it; writers then resume at once.",
+			step.Cure(model.EffectStop,
+				"Until it is fixed, shut "+worst.Name+" down cleanly if the others keep quorum without it; writers then resume at once.", worst.ID),
 		},
 	}}
 }

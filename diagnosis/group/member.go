@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -20,25 +21,30 @@ var memberRules = []rule.Rule{
 		ID: "evicted", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Recover: true,
 		Source: "PXC-4298, PXC-4683",
 		Find:   each(evicted),
+		Fixed:  rule.DifferentData, Routes: rule.RoutesHarmClients, Remedy: model.EffectRebuild,
 	},
 	{
 		ID: "silent", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2, Recover: true,
 		Source: "a joiner under SST has no SQL port; seen on MariaDB 10.11 with Galera 26.4",
 		Find:   each(unreachableNode),
+		Routes: rule.RoutesAreEvidence, Remedy: model.EffectStart,
 	},
 	{
 		ID: "disconnected", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2, Recover: true,
 		Source: "stopped, or refused to bootstrap",
 		Find:   each(disconnected),
+		Routes: rule.RoutesAreEvidence, Remedy: model.EffectRestart,
 	},
 	{
 		ID: "lone-founder", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 1,
 		Source: "a configuration change that emptied wsrep_cluster_address", Find: each(loneFounder),
+		Label: "own cluster", Fixed: rule.SplitBrain, Remedy: model.EffectStart,
 	},
 	{
 		ID: "many-servers", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 3,
 		Source: "an address that reaches a load balancer",
 		Find:   each(manyServers),
+		Label:  "load balancer",
 	},
 	{
 		ID: "local-account", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 1,
@@ -98,14 +104,19 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 	case n.Exit.Reason != model.ExitOutvoted:
 		f.Title = n.Name + " cannot rejoin: " + exitWords[n.Exit.Reason]
 		f.Why = "It was not voted out. Each side has writes that the other lacks, and neither node count nor seqno shows which are the right ones."
-		f.Do = []string{f.Do[0], "Decide whose writes to keep, and save what only the other side has.", "Only then let the other side rejoin, by SST. A normal start may mix the data."}
+		f.Do = []string{
+			v.TakeOut(n) + ".", "Decide whose writes to keep, and save what only the other side has.",
+			step.On(model.EffectRebuild, "Only then let the other side rejoin, by SST. A normal start may mix the data."),
+		}
 	case v.Divergence(n.ID) == nil:
 		f.Title = n.Name + " was voted out of the cluster: its data differs from the others'"
 		f.Why = "A write-set failed on " + n.Name + " with a different result than on the majority, so the group expelled it. " +
 			"Its port is still open, but it is no longer part of the cluster. The vote may have been wrong, so its data may be worth keeping."
 		f.Do = []string{
-			f.Do[0], "Read its error log: the lines about the vote name the table and the error. Keep a copy of its data before the SST overwrites it.",
-			"Stop it, remove grastate.dat and start it so that it rejoins by SST. IST would not fix the difference.",
+			v.TakeOut(n) + ".",
+			"Read its error log: the lines about the vote name the table and the error. Keep a copy of its data before the SST overwrites it.",
+			step.On(model.EffectRebuild,
+				"Stop it, remove grastate.dat and start it so that it rejoins by SST. IST would not fix the difference.", n.ID),
 		}
 	}
 	return f
@@ -145,6 +156,8 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Why = "The group still counts it as a member, but it serves no clients."
 		explainOutage(v, n, f)
 		warnIfDiverged(v, n, f)
+	case answersInPart(n):
+		describePartial(n, f)
 	case n.Listed && refused && donor != "":
 		f.Level = model.LevelNotice
 		f.Title = fmt.Sprintf("%s probably receives an SST from %s: it is a member, but its port is closed", n.Name, donor)
@@ -236,7 +249,8 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 		f.Why = "The group dropped it and runs on without it. If it wakes up, it rejoins on its own."
 		f.Do = []string{
 			"Look at its host: a frozen process or virtual machine, a disk that does not answer, memory that is swapped out.",
-			"If it stays like this, save stack traces and its error log, then restart the server normally, never as a bootstrap.",
+			step.On(model.EffectRestart,
+				"If it stays like this, save stack traces and its error log, then restart the server normally, never as a bootstrap.", n.ID),
 		}
 	}
 	if explainOutage(v, n, f) {
@@ -319,7 +333,8 @@ func warnIfDiverged(v *rule.View, n *model.Node, f *model.Finding) *model.Findin
 		f.Evidence = append(f.Evidence, rule.Reported(n, "its data", "has diverged"))
 		f.Do = []string{
 			"Do not start " + n.Name + " normally: it may get IST, keep its own rows and report Synced.",
-			"Decide whose writes to keep, save what only the other side has, and rebuild that side by SST.",
+			step.On(model.EffectRebuild,
+				"Decide whose writes to keep, save what only the other side has, and rebuild that side by SST."),
 		}
 	}
 	return f

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -13,6 +14,7 @@ import (
 var foundedRules = []rule.Rule{{
 	ID: "founded-anew", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 1,
 	Source: "all nodes killed, one started with an empty gcomm://: systemd started the others, and their data was replaced", Find: findNewHistory,
+	Label: "new cluster", Fixed: rule.SplitBrain, Remedy: model.EffectStop,
 }}
 
 // findNewHistory reports, after the fact, that a healthy-looking cluster lost data in a bootstrap.
@@ -49,7 +51,8 @@ func findNewHistory(v *rule.View) []model.Finding {
 	out.Why = "It was started as a new cluster, with an empty gcomm:// or --wsrep-new-cluster, while others had newer data. Each joiner gets its data by SST and loses its own, " +
 		"and all nodes look fine afterwards."
 	if len(left) > 0 {
-		out.Do = append(out.Do, "Keep "+phrase.And(left)+" from joining: stop its server now, and copy its data directory.")
+		out.Do = append(out.Do, step.On(model.EffectStop,
+			"Keep "+phrase.And(left)+" from joining: stop its server now, and copy its data directory."))
 	}
 	out.Do = append(out.Do, "If the new cluster was intended, acknowledge this. Otherwise stop application writes, and find the newest backup, replica or copy of the data.",
 		"Binary logs on "+phrase.Or(append(gone, left...))+" may still have the writes. Copy them before they are purged.")

@@ -3,6 +3,7 @@ package group
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 )
@@ -12,6 +13,7 @@ var noHistoryRules = []rule.Rule{{
 	ID: "nameless", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 1, Recover: true,
 	Source: "three servers killed, grastate.dat removed on each, started: Primary and Synced with the state UUID 00000000",
 	Find:   findNoHistory,
+	Label:  "never compared", Fixed: rule.DifferentData, Remedy: model.EffectRebuild,
 }}
 
 func findNoHistory(v *rule.View) []model.Finding {
@@ -34,7 +36,8 @@ func findNoHistory(v *rule.View) []model.Finding {
 				"and reports Synced. A node that crashed a moment after the others may have rows that they lack.",
 			Do: []string{
 				"Decide which node's data to keep: galeratop verify shows the rows that differ.",
-				"Stop the others, then that one, and bootstrap the cluster from it: this gives the group a history again.",
+				step.On(model.EffectBootstrap,
+					"Stop the others, then that one, and bootstrap the cluster from it: this gives the group a history again."),
 				"Start the others one at a time. Each gets an SST.",
 			},
 		}}

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
@@ -19,6 +20,7 @@ var joinRules = []rule.Rule{{
 	ID: "join-fails", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 2, Recover: true,
 	Source: "a joiner waits for ever when its donor cannot reach it; seen on MariaDB 10.11",
 	Find:   each(joinFails),
+	Remedy: model.EffectRestart,
 }}
 
 var diskRules = []rule.Rule{{
@@ -49,7 +51,8 @@ func noRoom(v *rule.View, n *model.Node) *model.Finding {
 		Title:    "The disk of " + n.Name + " is full: " + free,
 		Evidence: []model.Evidence{rule.Reported(n, "df of the data directory", free)},
 		Why:      "The next write that needs room stops or ends its server, and it can neither give nor take an SST.",
-		Do:       []string{"Make room on its host. Remove binary logs with PURGE BINARY LOGS, and nothing of InnoDB or Galera."},
+		Do: []string{step.On(model.EffectRemove,
+			"Make room on its host. Remove binary logs with PURGE BINARY LOGS, and nothing of InnoDB or Galera.", n.ID)},
 	}
 }
 

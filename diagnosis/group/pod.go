@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/server/access"
@@ -19,10 +20,12 @@ var podRules = []rule.Rule{
 	{
 		ID: "pod-restarted", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 1,
 		Source: "the last state of the pod's container", Find: each(podRestarted),
+		Label: "restarted",
 	},
 	{
 		ID: "probe-too-short", Level: model.LevelWarning, Kind: model.KindForecast, Confirm: 1, Clear: 1,
 		Source: "bitnami/charts 6397, mariadb-operator 1108", Find: probeTooShort,
+		Label: "short probe",
 	},
 }
 
@@ -166,8 +169,8 @@ func podCure(v *rule.View, n *model.Node, o *model.Outage) string {
 	case o.Cause == model.CauseOOM:
 		return memoryCure(n.Pod.MemoryLimit, needOf(v, n))
 	case o.Cause == model.CauseProbeSST:
-		return raiseProbe(n, estimateSST(v)) + " That restarts all pods, one after the other. " +
-			"Delete the pod " + n.Pod.Name + " first, since only a new one gets the setting."
+		return step.On(model.EffectRestart, raiseProbe(n, estimateSST(v))+" That restarts all pods, one after the other. "+
+			"Delete the pod "+n.Pod.Name+" first, since only a new one gets the setting.", n.ID)
 	case o.Cause == model.CauseNotLast && n.Manager != nil && n.Manager.Kind == model.ManagerMariaDBOperator && v.AnyPrimary():
 		return "The operator takes back its order to bootstrap only when all pods are ready, and this one cannot start with it. " +
 			"To remove it: " + playbook.Line(playbook.Rejoin, n)
@@ -242,7 +245,8 @@ func startAdvice(v *rule.View, n *model.Node) []string {
 	case n.Pod == nil:
 		return []string{startByRecovery(v, n)}
 	case judge.KeepsItsFault(n, v.OutageOf(n.ID)):
-		return []string{"If you change its spec for that, delete the pod afterwards: Kubernetes does not replace a pod that is not ready."}
+		return []string{step.On(model.EffectRestart,
+			"If you change its spec for that, delete the pod afterwards: Kubernetes does not replace a pod that is not ready.", n.ID)}
 	case !judge.PassesByItself(v.OutageOf(n.ID)):
 		return []string{"Do not force a bootstrap: the cluster is running."}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -21,11 +22,13 @@ var primaryRules = []rule.Rule{
 		ID: "no-primary", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 1, Recover: true,
 		Source: "PXC crash-recovery documentation",
 		Find:   findNoPrimary,
+		Fixed:  rule.Outage, Remedy: model.EffectBootstrap,
 	},
 	{
 		ID: "primary-unknown", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 1, Recover: true,
 		Source: "unreachable means unknown, kubeblocks#3144",
 		Find:   findPrimaryUnknown,
+		Remedy: model.EffectBootstrap,
 	},
 	{
 		ID: "tunnel-broken", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 1,
@@ -35,12 +38,14 @@ var primaryRules = []rule.Rule{
 		ID: "nobody-answers", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 1, Recover: true,
 		Source: "a silent server is not a stopped one, and a lone garbd stays Primary",
 		Find:   findNobody,
+		Fixed:  rule.Outage, Remedy: model.EffectBootstrap,
 	},
 	{
 		// Three rounds: a node that starts is non-Primary for a moment too.
 		ID: "partition", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 2, Recover: true,
 		Source: "the joiner's trap",
 		Find:   findPartition,
+		Routes: rule.RoutesHarmClients,
 	},
 	{
 		ID: "not-joined", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2, Recover: true,
@@ -151,8 +156,9 @@ func findNoPrimary(v *rule.View) []model.Finding {
 		f.Nodes = moveToFront(best[0], cut)
 		first := v.NodesOf(best)[0]
 		f.Do = append(f.Do, check,
-			"Only then make exactly one node Primary: "+dialect.SetProviderOption(first, "pc.bootstrap", 1)+" on "+first.Name+
-				", which has the highest wsrep_last_committed. Never do it on two nodes.",
+			step.On(model.EffectBootstrap, "Only then make exactly one node Primary: "+
+				dialect.SetProviderOption(first, "pc.bootstrap", 1)+" on "+first.Name+
+				", which has the highest wsrep_last_committed. Never do it on two nodes.", first.ID),
 			"Check wsrep_cluster_status there afterwards: the statement returns OK even if it did nothing.")
 	}
 	return []model.Finding{f}
@@ -245,6 +251,9 @@ func findNobody(v *rule.View) []model.Finding {
 	addOutages(v, away, &f)
 	if v.Past.Arbitration.Now > 0 {
 		warnOfLoneArbitrator(&f, v.Past.Arbitration.Now)
+	}
+	if partial := v.Select(answersInPart); len(partial) > 0 {
+		describePartial(partial[0], &f)
 	}
 	if len(locked) == len(away) {
 		f.Level, f.Title = model.LevelWarning, "No node lets galeratop log in: the state of the cluster is unknown"

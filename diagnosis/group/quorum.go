@@ -17,6 +17,7 @@ var survivorRules = []rule.Rule{
 		ID: "last-survivor", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2, Recover: true,
 		Source: "the legitimate last survivor, whose peers are down",
 		Find:   withQuorum(lastSurvivor),
+		Label:  "last one left", Remedy: model.EffectStart,
 	},
 }
 
@@ -38,6 +39,7 @@ var quorumRules = []rule.Rule{
 		ID: "no-crash-survived", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 3, Clear: 2,
 		Source: "keep iff 2·present + left > total",
 		Find:   withQuorum(noCrashSurvived),
+		Remedy: model.EffectStart,
 	},
 	{
 		ID: "even-split", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 3, Clear: 2,

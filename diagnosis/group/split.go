@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -19,11 +20,13 @@ var splitRules = []rule.Rule{
 		ID: "split-brain", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 3, Recover: true,
 		Source: "isolate and pc.bootstrap; UUID, conf_id and seqno were all equal",
 		Find:   findSplitBrain,
+		Fixed:  rule.SplitBrain, Routes: rule.RoutesChooseSide,
 	},
 	{
 		ID: "founded-alone", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 3, Recover: true,
 		Source: "cubecos#1328; bitnami/charts#1459",
 		Find:   findFoundedAlone,
+		Label:  "own cluster", Fixed: rule.SplitBrain, Routes: rule.RoutesChooseSide,
 	},
 	{
 		ID: "two-clusters", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
@@ -194,7 +197,8 @@ func findSplitBrain(v *rule.View) []model.Finding {
 				"Each side's writes per second and seqno help you decide.",
 			"Stop application writes to every other side now, at the load balancer or with wsrep_reject_queries=ALL on its nodes.",
 			"Save what only the losing side has, with a dump or a copy of its data, before you stop it for good.",
-			"Stop the nodes of the losing side, make sure that their wsrep_cluster_address points to the side to keep, and remove grastate.dat, gvwstate.dat and galera.cache on each.",
+			step.On(model.EffectRebuild,
+				"Stop the nodes of the losing side, make sure that their wsrep_cluster_address points to the side to keep, and remove grastate.dat, gvwstate.dat and galera.cache on each."),
 			"Start them one at a time, so that each rejoins BY SST ONLY. Not by IST, not by a plain restart and not by setting wsrep_cluster_address: " +
 				"IST trusts the seqno and skips what differs, and the node reports Synced with the wrong rows.",
 		},
@@ -227,8 +231,10 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 		Do: []string{
 			"Stop application writes to " + n.Name + " now, at the load balancer or with wsrep_reject_queries=ALL.",
 			"Save the writes that only " + n.Name + " has, if clients have used it since it started. If those are the ones to keep, keep its side and give up the other.",
-			"Stop " + n.Name + " and find out what bootstrapped it: an empty gcomm:// in an option file, a bootstrap unit, or configuration management.",
-			"Put the addresses of " + others + " into its wsrep_cluster_address, and remove grastate.dat, gvwstate.dat and galera.cache.",
+			step.On(model.EffectRebuild,
+				"Stop "+n.Name+" and find out what bootstrapped it: an empty gcomm:// in an option file, a bootstrap unit, or configuration management.", n.ID),
+			step.On(model.EffectRebuild,
+				"Put the addresses of "+others+" into its wsrep_cluster_address, and remove grastate.dat, gvwstate.dat and galera.cache.", n.ID),
 			"Start it normally, not as a bootstrap, so that it rejoins BY SST ONLY: IST could leave its own writes in place and still report Synced.",
 		},
 	}}

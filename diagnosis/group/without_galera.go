@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/server/dialect"
@@ -19,11 +20,13 @@ var plainRules = []rule.Rule{
 		ID: "unreplicated", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "wsrep_on=OFF, provider none; seen on MariaDB 10.11, also set at runtime",
 		Find:   each(unreplicated),
+		Label:  "not replicated", Fixed: rule.SplitBrain, Routes: rule.RoutesHarmClients,
 	},
 	{
 		ID: "no-member", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2,
 		Source: "a replica or a server of its own among the addresses of a cluster",
 		Find:   each(noMember),
+		Routes: rule.RoutesHarmClients,
 	},
 }
 
@@ -47,7 +50,8 @@ func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 		Do: []string{
 			v.TakeOut(n) + ", or set read_only=ON there.",
 			"Find and save what was written to it since it started.",
-			"Stop it, set wsrep_on=ON and wsrep_provider in its option file, remove grastate.dat, and start it so that it rejoins by SST, not IST.",
+			step.On(model.EffectRebuild,
+				"Stop it, set wsrep_on=ON and wsrep_provider in its option file, remove grastate.dat, and start it so that it rejoins by SST, not IST.", n.ID),
 		},
 	}
 	if n.Replicates() == model.Unknown {
@@ -79,7 +83,8 @@ func switchedOff(v *rule.View, n *model.Node) *model.Finding {
 		Do: []string{
 			v.TakeOut(n) + ", then SET GLOBAL wsrep_on=ON on it and have its clients reconnect.",
 			"Find out who wrote to it in the meantime, and save those rows.",
-			"If anyone did, rebuild it from another node by SST, while the others keep quorum without it.",
+			step.On(model.EffectRebuild,
+				"If anyone did, rebuild it from another node by SST, while the others keep quorum without it.", n.ID),
 		},
 	}
 }

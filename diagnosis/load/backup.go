@@ -101,10 +101,11 @@ func (b *runningBackup) guess(v *rule.View, n *model.Node) bool {
 // that opens several local sessions without a schema, and goes through five stages.
 func likeBackupTool(n *model.Node, p *model.Process) bool {
 	const stages, sessions = 5, 3
+	underWay := n.Status().BackupStatements.V%stages != 0
 	if strings.Contains(strings.ToLower(p.User), "backup") {
-		return true
+		return underWay
 	}
-	if n.Status().BackupStatements.V%stages == 0 || p.Host != "localhost" || p.DB != "" || p.User == n.Sample.Server.User {
+	if !underWay || p.Host != "localhost" || p.DB != "" || p.User == n.Sample.Server.User {
 		return false
 	}
 	alike := 0

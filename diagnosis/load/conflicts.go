@@ -58,11 +58,12 @@ func conflicts(v *rule.View) []model.Finding {
 		nodeList(v, f.Nodes), lost, phrase.Percent(part))
 	f.Why = "Two nodes change the same rows at the same time; one of the two transactions is rolled back and its client gets " +
 		"a deadlock error. Applications that do not retry lose data."
-	f.Do = []string{"Send the writes of the hot tables to one node only; the conflicts stop at once."}
+	tables := ""
 	if hot := mostFrequent(where); hot != "" {
 		f.Evidence = append(f.Evidence, rule.Fact("", "most written now", hot))
-		f.Do[0] = "Send the writes of the hot tables to one node only (most written now: " + hot + "); the conflicts stop at once."
+		tables = " (most written now: " + hot + ")"
 	}
+	f.Do = []string{"Send the writes of the hot tables to one node only" + tables + "; the conflicts stop at once."}
 	f.Do = append(f.Do,
 		"Keep transactions short, and spread shared counters and queues over several rows.",
 		"To see which statements, turn on wsrep_log_conflicts for a minute and read the error log.")

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -39,6 +40,7 @@ var FlowRules = rule.Table([]rule.Rule{
 				return model.LevelOK
 			})
 		},
+		Label: "applies slowly",
 	},
 	{
 		ID: "flow-control-unseen", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3,
@@ -48,18 +50,22 @@ var FlowRules = rule.Table([]rule.Rule{
 		ID: "flow-control", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3,
 		Source: "galera#510",
 		Find:   func(v *rule.View) []model.Finding { return flowControl(v, pauseLevel) },
+		Label:  "applies slowly",
 	},
 	{
 		ID: "read-lock", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3, Covers: []string{"backup"},
 		Source: "Percona blog 2013-10-08", Find: readLocked,
+		Label: "read lock", Routes: rule.RoutesHarmClients,
 	},
 	{
 		ID: "long-write-set", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3,
 		Source: "documentation of Galera's limitations; measured here", Find: longWriteSets,
+		Label: "applies slowly",
 	},
 	{
 		ID: "lagging", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 5, Clear: 3,
 		Source: "documentation of wsrep_local_recv_queue", Find: lagging,
+		Routes: rule.RoutesHarmClients,
 	},
 })
 
@@ -97,13 +103,14 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 	if b.Reason == model.BecauseLock && b.Holder == 0 && out.Rivals == nil {
 		out.Rivals = holderRivals(n)
 	}
-	if c := hostWait(v, n); c != nil {
+	if c := hostWait(n); c != nil && (c.rivals == nil || !rule.Proves(out.Cause, out.Rivals)) {
 		out.Title, out.Cause, out.Rivals = pausedTitle(f.Paused.V)+": "+c.text, c.id, c.rivals
 		out.Why, out.Do, out.Action, out.Evidence = c.why, c.do, "", append(c.evidence, out.Evidence...)
 	}
 	if b.Reason == model.BecauseLock && b.Holder != 0 {
 		out.Thread, out.Action = killAction(n, &threads.Owner{ID: b.Holder, Thread: n.Process(b.Holder)})
 	}
+	out.Evidence = append(out.Evidence, rule.MainWriter(v).Evidence...)
 	for i := range brakes[1:] {
 		other := v.Node(brakes[i+1].ID)
 		out.Nodes = append(out.Nodes, other.ID)
@@ -163,6 +170,8 @@ func draftReason(v *rule.View, f *model.FlowNode, n *model.Node) string {
 	switch b := v.Bottleneck(n); {
 	case f.Reason == model.BecauseStuck:
 		return standing(n) + " (queue " + f.Queue.Text() + ")"
+	case f.Cause == b.Cause && b.Subject != "":
+		return b.Subject
 	case f.Cause == b.Cause && b.Statement != "":
 		return n.Name + " " + b.Words()
 	case f.Cause == model.CauseKeyless && b.Table != "":
@@ -239,7 +248,8 @@ func adviceOn(v *rule.View, f *model.FlowNode, n *model.Node) reasoned {
 	if f.Runs != 0 && b.Cause == model.CauseUndecided {
 		do = append(do, fmt.Sprintf("Check thread %d, whose statement has run longest there: it may be what loads the node.", f.Runs))
 	}
-	if b.Action == "" && b.Cause != model.CauseKeyless { // all nodes search a table without a key
+	ofAll := b.Shared || b.Cause == model.CauseKeyless // the next node would pause the writers instead
+	if b.Action == "" && !ofAll {
 		out.frees, do = "desync", append(do, desyncAdvice(n))
 	}
 	out.do = func(*model.FlowNode, *model.Node) []string { return do }
@@ -247,8 +257,9 @@ func adviceOn(v *rule.View, f *model.FlowNode, n *model.Node) reasoned {
 }
 
 func desyncAdvice(n *model.Node) string {
-	return "If the writers cannot wait, desync " + n.Name +
-		" so that it can lag without slowing the others, and resync it once its queue is short."
+	return step.On(model.EffectDesync,
+		"If the writers cannot wait, desync "+n.Name+
+			" so that it can lag without slowing the others, and resync it once its queue is short.", n.ID)
 }
 
 var adviceFor = map[model.Reason]advice{
@@ -281,7 +292,7 @@ var adviceFor = map[model.Reason]advice{
 	model.BecauseHuge: {"A write-set is applied by a single thread, and nothing after it can commit until it is done.", func(_ *model.FlowNode, n *model.Node) []string {
 		return []string{
 			"Wait for it while its queue is short: it cannot be killed on " + n.Name + ".",
-			"If the writers cannot wait, desync " + n.Name + " and resync it once its queue is short.",
+			desyncAdvice(n),
 			"Find the job behind it and have it commit every few thousand rows; check that its table has a primary key.",
 		}
 	}, "desync", ""},

@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -146,7 +147,8 @@ func (g growth) describe(f *model.Finding, n *model.Node, lasts time.Duration, a
 		}
 	case g.own.V > 2*g.pool: // a restart would only fill the pool again
 		f.Evidence = append(f.Evidence, rule.Reported(n, "growth of the server", aMinute(g.own.V)))
-		f.Do = append(f.Do, "If it keeps growing, restart "+n.Name+" at a quiet time, before the kernel ends it.")
+		f.Do = append(f.Do, step.On(model.EffectRestart,
+			"If it keeps growing, restart "+n.Name+" at a quiet time, before the kernel ends it.", n.ID))
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 var pileRule = rule.Rule{
 	ID: "clients-pile-up", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Covers: []string{"saturated"},
 	Source: "measured on MariaDB 10.11", Find: findPiles,
+	Label: "clients wait",
 }
 
 // findPiles names the bottleneck of a node whose clients pile up. Many busy clients alone are no fault, so it is silent
@@ -47,13 +48,19 @@ func slowNetwork(v *rule.View) []model.Finding {
 	}
 	for i := range found {
 		f := &found[i]
-		f.Cause = model.CauseNetwork
+		f.Cause, f.Evidence = model.CauseNetwork, append(f.Evidence, rule.MainWriter(v).Evidence...)
 		if starved := v.Select(func(n *model.Node) bool { return v.Bottleneck(n).DelaysMessages() }); len(starved) > 0 {
 			n, b := starved[0], v.Bottleneck(starved[0])
 			f.Title, f.Cause, f.Do = "Commits wait for "+n.Name+b.Clause(), b.Cause, b.Do
 			f.Rivals = nil
 			f.Why = "A write-set is ordered only when all nodes have it, and " + n.Name + " is late to answer. " + b.Why
 			f.Nodes, f.Evidence = []string{n.ID}, slices.Concat(f.Evidence, b.Evidence)
+		} else if slow := v.Select(v.Sluggish); len(slow) == 1 {
+			name := slow[0].Name
+			f.Title = "Commits wait for " + name + ", which may lack CPU: plain reads are slow there too"
+			f.Cause, f.Kind, f.Nodes = model.CauseUndecided, model.KindFault, rule.IDs(slow)
+			f.Do = []string{"Check the CPU of " + name + " and its quota. With --ssh, galeratop reads them itself."}
+			f.Rivals = []model.Rival{rule.LacksCPU(name), {Cause: "its network loses packets", Check: "ping shows that"}}
 		} else if busy := v.Select(func(n *model.Node) bool { return mayLackCPU(v, n) }); len(busy) > 0 {
 			names := phrase.Some(rule.NodeNames(busy))
 			f.Cause, f.Title = model.CauseUndecided, f.Title+", or "+names+phrase.Agree(len(busy), " is", " are")+" too busy to answer"

@@ -3,6 +3,7 @@ package load
 import (
 	"fmt"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -55,7 +56,8 @@ func atMaxConnections(n *model.Node) *model.Finding {
 		f.Evidence = append(f.Evidence, pool.Draft(n))
 	}
 	if len(pools) > 0 && 2*pools[0].Idle > pools[0].Connections {
-		f.Do = append(f.Do, "To make room now, kill idle connections of "+mark.User(pools[0].User)+" that have no transaction.")
+		f.Do = append(f.Do, step.On(model.EffectKill,
+			"To make room now, kill idle connections of "+mark.User(pools[0].User)+" that have no transaction.", n.ID))
 	}
 	switch list := &n.Sample.Processes; {
 	case len(pools) == 0 || list.OwnOnly:
@@ -110,7 +112,8 @@ func notReady(v *rule.View, n *model.Node) *model.Finding {
 		Why:   "Clients get error 1047, while load balancers that check only the state consider the node healthy.",
 		Do: []string{
 			v.TakeOut(n) + " and read the end of its error log.",
-			"If it stays like this, shut it down cleanly while the others keep quorum without it, and start it again.",
+			step.On(model.EffectRestart,
+				"If it stays like this, shut it down cleanly while the others keep quorum without it, and start it again.", n.ID),
 		},
 		Evidence: []model.Evidence{rule.Reported(n, "wsrep_ready", "OFF"), rule.Reported(n, "wsrep_local_state_comment", s.State().String())},
 	}

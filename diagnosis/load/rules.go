@@ -12,33 +12,62 @@ import (
 
 // Rules are about transactions, clients and hosts: the worst first.
 var Rules = rule.Table([]rule.Rule{
-	{ID: "certification-hung", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3, Source: "galera#476", Find: certificationHung},
-	{ID: "zombie", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3, Source: "resource-agents#770", Find: zombies},
-	{ID: "ddl-stall", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2, Source: "PXC-3418", Find: ddlStall},
-	{ID: "idle-transaction", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "documentation of INNODB_TRX", Find: idleTransactions},
-	{ID: "huge-transaction", Level: model.LevelWarning, Kind: model.KindForecast, Confirm: 2, Clear: 2, Source: "icingadb#941", Find: hugeTransactions},
+	{
+		ID: "certification-hung", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3,
+		Source: "galera#476", Find: certificationHung,
+		Label: "hangs", Routes: rule.RoutesHarmClients,
+	},
+	{
+		ID: "zombie", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3,
+		Source: "resource-agents#770", Find: zombies,
+		Label: "applies nothing", Routes: rule.RoutesHarmClients,
+	},
+	{
+		ID: "ddl-stall", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
+		Source: "PXC-3418", Find: ddlStall,
+		Label: "schema change",
+	},
+	{
+		ID: "idle-transaction", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2,
+		Source: "documentation of INNODB_TRX", Find: idleTransactions,
+		Label: "idle in trx",
+	},
+	{
+		ID: "huge-transaction", Level: model.LevelWarning, Kind: model.KindForecast, Confirm: 2, Clear: 2,
+		Source: "icingadb#941", Find: hugeTransactions,
+		Label: "huge trx",
+	},
 	pileRule,
 	backupRule,
 	{
 		ID: "statement-changed", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 5,
 		Source: "LibertyBans#136; magento2#36667", Find: changedStatement,
+		Label: "slow statement",
 	},
 	{
 		ID: "saturated", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 4, Covers: []string{"slow-answer"},
 		Causes: rule.Causes{Local: []string{"statement-changed"}}, Source: "measured on MariaDB 10.11", Find: saturated,
+		Label: "saturated",
 	},
 	{
 		ID: "conflicts", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Gap: 2, Clear: 10,
 		Source: "galera#391; mysql-wsrep#140", Find: conflicts,
+		Routes: rule.RoutesSpreadWrites,
 	},
 	{
 		ID: "turns-away", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Covers: []string{"connections"},
 		Source: "ER_CON_COUNT_ERROR, ER_TOO_MANY_USER_CONNECTIONS, wsrep_ready", Find: findRejectedClients,
+		Label: "refusing", Refuses: true, Routes: rule.RoutesAreEvidence,
 	},
-	{ID: "connections", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 5, Source: "max_connections, Threads_connected", Find: perNode(connections)},
+	{
+		ID: "connections", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 5,
+		Source: "max_connections, Threads_connected", Find: perNode(connections),
+		Label: "connections",
+	},
 	{
 		ID: "send-queue", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 5,
 		Source: "documentation of wsrep_local_send_queue", Find: sendQueues,
+		Label: "sends slowly",
 	},
 	{
 		ID: "latency", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 2, Clear: 10,
@@ -48,13 +77,23 @@ var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "history-list", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 5, Clear: 5,
 		Source: "Innodb_history_list_length; measured on MariaDB 10.11", Find: historyList,
+		Label: "purge behind",
 	},
 	{
 		ID: "memory-limit", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 3, Clear: 10,
 		Source: "bitnami/charts#15532; mariadb-operator#787", Find: memoryLimit,
+		Label: "low on memory",
 	},
-	{ID: "slow-answer", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 5, Source: "measured here", Find: unexplained(slowAnswer)},
-	{ID: "clock-skew", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 2, Source: "documentation of NOW()", Find: clockSkew},
+	{
+		ID: "slow-answer", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 5,
+		Source: "measured here", Find: unexplained(slowAnswer),
+		Label: "slow to answer",
+	},
+	{
+		ID: "clock-skew", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 2,
+		Source: "documentation of NOW()", Find: clockSkew,
+		Label: "wrong clock",
+	},
 })
 
 // perNode turns a check of one reachable node into a rule's Find function.

@@ -1,9 +1,11 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
@@ -23,9 +25,11 @@ type cause struct {
 	// thread is the lock holder, whose kill unblocks the writers. It is set only if the server identifies it.
 	thread uint64
 	action string
+	// waitIsSeen is true if the threads show the cause, so that rivals are only about who is behind it.
+	waitIsSeen bool
 }
 
-// stopCauses is ordered by strength of evidence: reported thread states come before inferences.
+// stopCauses has the order of causes of one grade: reported thread states come before inferences.
 var stopCauses = []func(*rule.View, *stop) *cause{
 	waitsOnHost, fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, silentMember, applierDeadlock, flowControlCause,
 	lockedClients, pausedWriter,
@@ -38,7 +42,15 @@ func causesOf(v *rule.View, s *stop) []*cause {
 			out = append(out, c)
 		}
 	}
+	slices.SortStableFunc(out, func(a, b *cause) int { return cmp.Compare(b.strength(), a.strength()) })
 	return out
+}
+
+func (c *cause) strength() int {
+	if c.waitIsSeen || rule.Proves(c.id, c.rivals) {
+		return 1
+	}
+	return 0
 }
 
 func changes(v *rule.View) []threads.SchemaChange { return threads.SchemaChanges(v.Snapshot) }
@@ -73,10 +85,13 @@ func diskCause(n *model.Node, threads []*model.Process) *cause {
 		id: model.CauseDiskFull, text: "the disk of " + n.Name + " is full", nodes: []string{n.ID},
 		why: "Its threads wait for space, appliers included, and once its receive queue is full, flow control pauses every writer in the group.",
 		do: []string{
-			"Free some MB on " + n.Name + " outside the server first: old logs, temporary files, or a larger file system. While the disk is full, PURGE BINARY LOGS waits for space too.",
-			"Once it runs again, purge old binary logs with PURGE BINARY LOGS on that node.",
+			step.On(model.EffectRemove,
+				"Free some MB on "+n.Name+" outside the server first: old logs, temporary files, or a larger file system. While the disk is full, PURGE BINARY LOGS waits for space too.", n.ID),
+			step.On(model.EffectRemove,
+				"Once it runs again, purge old binary logs with PURGE BINARY LOGS on that node.", n.ID),
 			"Then wait: the server retries once a minute and resumes on its own.",
-			"If that takes too long and the others keep quorum without it, stop " + n.Name + ": writes resume as soon as it has left the group. The server itself may end only once there is space.",
+			step.Cure(model.EffectStop,
+				"If that takes too long, stop "+n.Name+": writes resume as soon as it has left the group. The server itself may end only once there is space.", n.ID),
 		},
 	}
 	for _, p := range threads[:min(len(threads), 3)] {
@@ -141,12 +156,13 @@ func lockCause(v *rule.View, n *model.Node, holder *threads.Owner, only *model.P
 	for _, change := range rule.Once(v, changes) {
 		for _, at := range change.Blocked {
 			if at.Node == n && (only == nil || at.Thread == only) {
-				what = change.What
+				what, c.waitIsSeen = change.What, true
 				c.evidence = append(c.evidence, rule.Reported(n, "the schema change", rule.DraftThread(at.Thread)))
 			}
 		}
 	}
 	blameLockHolder(c, n, holder, what)
+	c.do = append(rule.CancelFlush(n), c.do...)
 	return c
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -50,16 +51,17 @@ func applierDeadlock(v *rule.View, s *stop) *cause {
 		return c
 	}
 	c.evidence = append(c.evidence, rule.Fact("", waitForEachOther, "nothing has moved for "+phrase.Span(s.lasts)))
-	c.do = append(c.do, restartAdvice(names)...)
+	c.do = append(c.do, restartAdvice(names, c.nodes...)...)
 	return c
 }
 
 // waitForEachOther labels the evidence of a deadlock that the server cannot end.
 const waitForEachOther = "wait for each other"
 
-func restartAdvice(names string) []string {
+func restartAdvice(names string, ids ...string) []string {
 	return []string{
-		"Shut down " + names + ". The stop may hang: kill a server once it has left the group, or if the rest keeps quorum.",
+		step.On(model.EffectRestart,
+			"Shut down "+names+". The stop may hang: kill a server once it has left the group, or if the rest keeps quorum.", ids...),
 		"Then bring the stopped nodes back with galeratop recover.",
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -14,12 +15,12 @@ import (
 )
 
 // hostWait returns what a node's server has long waited for outside of itself, as its host shows, or nil.
-func hostWait(v *rule.View, n *model.Node) *cause {
+func hostWait(n *model.Node) *cause {
 	for _, w := range n.HostUsage().AllWaits() {
 		switch {
 		case w.For < model.LongWait:
 		case w.Process == 0:
-			return volumeWait(v, n, w)
+			return volumeWait(n, w)
 		case mayBeHook(n, w):
 			return programWait(n, w)
 		}
@@ -27,7 +28,7 @@ func hostWait(v *rule.View, n *model.Node) *cause {
 	return nil
 }
 
-func volumeWait(v *rule.View, n *model.Node, w model.HostWait) *cause {
+func volumeWait(n *model.Node, w model.HostWait) *cause {
 	what, where := "a disk or a volume", "its volumes"
 	if w.Volume != "" {
 		what, where = "the volume "+w.Volume, w.Volume
@@ -40,26 +41,14 @@ func volumeWait(v *rule.View, n *model.Node, w model.HostWait) *cause {
 			"On the host of " + n.Name + ", look at " + where + ": dmesg for a failed device or network storage, " +
 				"and whether a snapshot has frozen it.",
 			"Do not restart the server: it cannot end while it waits. It goes on by itself when the volume answers.",
-			powerOffAdvice(v, n),
+			step.Cure(model.EffectPowerOff, "If that takes too long, power off the host. "+
+				"The others keep quorum, and writes resume when it has left the group.", n.ID),
 		},
 		evidence: []model.Evidence{
 			rule.Reported(n, "in uninterruptible sleep",
 				"a thread, for at least "+phrase.Span(w.For)+", on "+cmp.Or(w.File, "a file that is not known")),
 		},
 	}
-}
-
-// powerOffAdvice counts the members that do not answer as lost too.
-func powerOffAdvice(v *rule.View, n *model.Node) string {
-	primary := v.SolePrimary()
-	if primary == nil || primary.Quorum == nil || primary.Quorum.Vote(n.ID) == nil {
-		return "Do not power off the host yet: it is not known whether the others would keep quorum."
-	}
-	lost := rule.IDs(v.Select(func(o *model.Node) bool { return o == n || !o.Up() }))
-	if !primary.Quorum.AfterCrash(lost...) {
-		return "Do not power off the host: the others could lose quorum, and would then refuse reads too."
-	}
-	return "If that takes too long, power off the host. The others keep quorum, and writes resume when it has left the group."
 }
 
 // mayBeHook rules out the other children of a server: the script of an SST, and the helper of a login by PAM.
@@ -90,8 +79,8 @@ func programWait(n *model.Node, w model.HostWait) *cause {
 		why:  "The server runs wsrep_notify_cmd when the membership or its own state changes, and applies nothing until that has ended.",
 		do: []string{
 			fmt.Sprintf("On the host of %s, see with ps what process %d and its children wait for.", n.Name, w.Process),
-			"If that will not come, end them: the server then goes on.",
-			"Have the script give up after a few seconds, or do its work in the background.",
+			step.Cure(model.EffectKill,
+				"If that will not come, end them: the server then goes on.", n.ID),
 		},
 		evidence: []model.Evidence{
 			rule.Reported(n, "child process", fmt.Sprintf("%d (%s), for %s", w.Process, w.Program, phrase.Span(w.For))),
@@ -99,12 +88,13 @@ func programWait(n *model.Node, w model.HostWait) *cause {
 	}
 	if !isHook(n, w) {
 		c.text = fmt.Sprintf("%s may wait for a program that it has started, process %d", n.Name, w.Process)
-		c.do = c.do[:1]
 		c.rivals = []model.Rival{
 			{Cause: "the program belongs to its wsrep_notify_cmd", Check: "that script starts " + w.Program},
 			{Cause: "the server waits for something else", Check: "the program is another, such as the script of an SST"},
 		}
+		return c
 	}
+	c.do = append(c.do, "Have the script give up after a few seconds, or do its work in the background.")
 	return c
 }
 
@@ -112,7 +102,7 @@ func programWait(n *model.Node, w model.HostWait) *cause {
 func waitsOnHost(v *rule.View, _ *stop) *cause {
 	var found *cause
 	for _, n := range v.Select(threads.StandsStill) {
-		switch c := hostWait(v, n); {
+		switch c := hostWait(n); {
 		case c == nil:
 		case found == nil:
 			found = c
@@ -126,7 +116,7 @@ func waitsOnHost(v *rule.View, _ *stop) *cause {
 // hostWaits finds such a wait before it stops all writes, and on a node that no longer answers.
 func hostWaits(v *rule.View) (out []model.Finding) {
 	for _, n := range v.Nodes {
-		c := hostWait(v, n)
+		c := hostWait(n)
 		if c == nil {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -116,14 +117,16 @@ func holderAdvice(n *model.Node, h *threads.Owner) []string {
 		who = " (" + mark.Client(h.Thread) + ")"
 	}
 	return []string{
-		fmt.Sprintf("Have the owner of thread %d on %s%s commit, unlock its tables or end its backup.", h.ID, n.Name, who),
-		"If nobody answers, kill that connection: this releases its lock. A killed backup has to start over.",
+		fmt.Sprintf("Have the owner of thread %d on %s%s commit, unlock its tables or finish its backup.", h.ID, n.Name, who),
+		step.Kill(n.ID, h.ID,
+			"If nobody answers, kill that connection: this releases its lock. A killed backup has to start over."),
 	}
 }
 
+const spareWaiters = "Do not kill what is waiting: a schema change that is killed on one node only leaves it different from the others."
+
 // unknownHolderAdvice returns the steps to take when the server does not identify the holder.
 func unknownHolderAdvice(n *model.Node) []string {
-	const spareWaiters = "Do not kill what is waiting: a schema change that is killed on one node only leaves it different from the others."
 	switch locks := n.Sample.Slow.Locks; {
 	case n.WithoutGalera():
 		return []string{

@@ -16,11 +16,17 @@ var StopRules = rule.Table([]rule.Rule{
 	{
 		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "galera#476; measured here", Find: noWrites,
 		Covers: []string{"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall", "host-wait"},
+		Label:  "stops writes", Fixed: rule.Outage,
 	},
-	{ID: "disk-full", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "mysys/errors.c: EE_DISK_FULL", Find: diskFull},
+	{
+		ID: "disk-full", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
+		Source: "mysys/errors.c: EE_DISK_FULL", Find: diskFull,
+		Label: "disk full",
+	},
 	{
 		ID: "host-wait", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 3, Source: "proc(5)", Find: hostWaits,
 		Covers: []string{"lagging", "long-write-set", "certification-hung", "zombie", "slow-answer", "clients-pile-up"},
+		Label:  "hangs",
 	},
 })
 

@@ -48,7 +48,7 @@ func stuckInCommit(n *model.Node, p *model.Process) bool {
 
 func deadlockAdvice(n *model.Node) []string {
 	first := "No KILL helps: the holder of the lock is in its commit, behind what waits for the lock. " + n.Name + " needs a restart."
-	return append([]string{first}, restartAdvice(n.Name)...)
+	return append([]string{first}, restartAdvice(n.Name, n.ID)...)
 }
 
 // beyondKill reports whether a KILL has been tried, or cannot reach the thread because its write-set has its place.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
@@ -122,14 +123,15 @@ func idleTransactions(v *rule.View) []model.Finding {
 					"and schema changes to its tables cannot start.",
 				Do: []string{
 					fmt.Sprintf("Find the application behind %s and have it commit or roll back.", mark.Client(t.p)),
-					fmt.Sprintf("If nobody answers, kill connection %d%s.", t.p.ID, rollbackClause(t.Modified)),
+					step.Kill(n.ID, t.p.ID,
+						fmt.Sprintf("If nobody answers, kill connection %d%s.", t.p.ID, rollbackClause(t.Modified))),
 				},
 			}
 			if w := n.Status().RowLockWaits; w.V > 0 {
 				f.Evidence = []model.Evidence{rule.Reported(n, "Innodb_row_lock_current_waits", w.Text())}
 			}
 			if held == 0 && t.Age < idleAfter { // it is only idle while others wait
-				f.Action, f.Thread, f.Do = "", 0, f.Do[:1]
+				f.Action, f.Thread = "", 0
 				f.Title += "; others may wait for it"
 				f.Rivals = []model.Rival{
 					{Cause: "the waiting clients need its rows", Check: "the Locks pane lists them under this thread"},
@@ -253,7 +255,7 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 	alone := isRSU(v, place, blocked)
 	if alone {
 		f.Why = "The schema change runs on " + place.Name + " only (wsrep_OSU_method=RSU). That node is desynced and commits nothing until it is done; the others go on."
-		f.Do = f.Do[:len(f.Do)-1]
+		f.Do = without(f.Do, []string{spareWaiters})
 	}
 	if place.WithoutGalera() {
 		f.Why = "Every later statement on its table waits behind it."
@@ -268,7 +270,7 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 		blameUnknownHolder(&c, place, "")
 		f.Evidence = append(f.Evidence, c.evidence...)
 		if alone {
-			f.Do = append(f.Do, cancelAdvice)
+			f.Do = append(f.Do, step.Kill(place.ID, blocked.ID, cancelAdvice))
 		} else {
 			f.Do, f.Rivals = c.do, c.rivals
 		}
@@ -279,7 +281,7 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 	f.Do = holderAdvice(place, h)
 	switch {
 	case alone:
-		f.Do = append(f.Do, cancelAdvice)
+		f.Do = append(f.Do, step.Kill(place.ID, blocked.ID, cancelAdvice))
 	case !place.WithoutGalera():
 		f.Do = append(f.Do, "Do not kill the schema change itself: if it completes on one node but not another, they differ.")
 	}
@@ -346,13 +348,15 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 		}
 	}
 	f.Do = []string{
-		"Let it finish: killing it may leave the nodes different, or the server may refuse the kill anyway.",
 		"Estimate the wait from the size of the table: the change takes as long as copying it.",
 		"Run the next one with an online schema change tool or node by node, off-peak.",
 	}
 	if v.Node(f.Nodes[0]).WithoutGalera() {
-		f.Why, f.Do = "Writes to its table wait until it is done.", f.Do[1:]
+		f.Why = "Writes to its table wait until it is done."
+		return f
 	}
+	const finish = "Let it finish: killing it may leave the nodes different, or the server may refuse the kill anyway."
+	f.Do = append([]string{finish}, f.Do...)
 	return f
 }
 
@@ -415,7 +419,8 @@ func certificationHung(v *rule.View) []model.Finding {
 			Do: []string{
 				v.TakeOut(n) + ", so that no more clients hang.",
 				"If you can, take a stack dump of the server process first: without one the cause will stay unknown.",
-				"Restart only this node, and only while the others keep quorum without it.",
+				step.On(model.EffectRestart,
+					"Restart only this node, and only while the others keep quorum without it.", n.ID),
 			},
 			Evidence: []model.Evidence{
 				rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text()+" for "+phrase.Span(stuckFor(v.Past.Node(n.ID).Queue))),
@@ -426,13 +431,13 @@ func certificationHung(v *rule.View) []model.Finding {
 	return out
 }
 
-// unlessDisk takes back all but the first step for a node that seems to hang, if a commit there may wait for the disk.
+// unlessDisk makes it a guess that a node hangs, if a commit there may wait for the disk.
 func unlessDisk(n *model.Node, f model.Finding) model.Finding {
 	if !commitMayWaitForDisk(n, 0) {
 		return f
 	}
 	f.Title = n.Name + " commits nothing: it may wait for its disk, or hang"
-	f.Why, f.Do = "Its clients wait without an error, though it reports Synced.", f.Do[:1]
+	f.Why = "Its clients wait without an error, though it reports Synced."
 	f.Rivals = []model.Rival{rivalDisk, {Cause: "the server hangs", Check: "the disk is idle. Save a stack dump"}}
 	return f
 }
@@ -458,7 +463,8 @@ func zombies(v *rule.View) []model.Finding {
 			Why:   "Its readers see stale data and its writers fail, while load balancers consider it healthy.",
 			Do: []string{
 				v.TakeOut(n) + ".",
-				"Read its error log, then restart only this node while the others keep quorum without it.",
+				step.On(model.EffectRestart,
+					"Read its error log, then restart only this node while the others keep quorum without it.", n.ID),
 			},
 			Evidence: []model.Evidence{
 				rule.Reported(n, "wsrep_last_committed", st.LastCommitted.Text()+" for "+phrase.Span(stuckFor(past))),

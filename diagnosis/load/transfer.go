@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
@@ -29,6 +30,7 @@ var TransferRules = rule.Table([]rule.Rule{
 	{
 		ID: "donor-stuck", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2, Recover: true,
 		Source: "PXC-3388; galera#133", Find: donorStuck,
+		Remedy: model.EffectRestart,
 	},
 	{
 		ID: "joiner-stuck", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2, Recover: true,
@@ -199,8 +201,9 @@ func joinerStuck(v *rule.View) []model.Finding {
 			Do: []string{
 				"Read the end of the error log on the host of " + n.Name + ": it names the chosen donor and the last transfer error.",
 				"Check that another node is Synced and that the two can reach each other on ports 4444 and 4568.",
-				"If no wsrep_sst_ script is running on its host and its data directory is not growing, restart " + n.Name + "; it will request a donor again. " +
-					"Interrupting a transfer leaves its data unusable and forces a full SST.",
+				step.On(model.EffectRestart,
+					"If no wsrep_sst_ script is running on its host and its data directory is not growing, restart "+n.Name+"; it will request a donor again. "+
+						"Interrupting a transfer leaves its data unusable and forces a full SST.", n.ID),
 			},
 			Evidence: []model.Evidence{
 				rule.Reported(n, "wsrep_local_state_comment", n.Status().State().String()+" for "+lasted),

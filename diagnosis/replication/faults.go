@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -25,14 +26,18 @@ type replicationFault struct {
 }
 
 const (
-	stepCompareRow      = "Compare the row on {source} and {replica}. Bring {replica} to what {source} had before this event, then run {start}."
-	stepFindWriter      = "Find out who writes to {replica} besides its source, and set read_only=ON there. More rows may differ."
-	stepAvoidSkip       = "Skip the event only if you know what will differ afterwards: any later change to these rows may stop replication again."
-	stepPromote         = "If {source} is lost, promote the replica that has received the most."
-	stepOtherSource     = "If another server still has them, point {replica} at that one by GTID."
-	stepRebuild         = "Rebuild {replica} from a fresh backup of {source} or of another replica."
+	stepCompareRow  = "Compare the row on {source} and {replica}. Bring {replica} to what {source} had before this event, then run {start}."
+	stepFindWriter  = "Find out who writes to {replica} besides its source, and set read_only=ON there. More rows may differ."
+	stepAvoidSkip   = "Skip the event only if you know what will differ afterwards: any later change to these rows may stop replication again."
+	stepPromote     = "If {source} is lost, promote the replica that has received the most."
+	stepOtherSource = "If another server still has them, point {replica} at that one by GTID."
+	stepStart       = "Then run {start} on {replica}."
+)
+
+var (
+	stepRebuild = step.On(model.EffectRemove,
+		"Rebuild {replica} from a fresh backup of {source} or of another replica.")
 	stepRebuildIfPurged = "If none has them: " + stepRebuild
-	stepStart           = "Then run {start} on {replica}."
 )
 
 var rivalPosition = model.Rival{Cause: "the link was given a wrong position", Check: "it has not run since it was set"}
@@ -108,8 +113,9 @@ var replicationFaults = []replicationFault{
 		what: "both have the same server_id or server_uuid",
 		why:  "A replica ignores events with its own ID, so it refuses to start.",
 		do: []string{
-			"Give {replica} a server_id of its own; " +
-				"after cloning a disk, remove auto.cnf from its data directory and restart it.",
+			step.On(model.EffectRestart,
+				"Give {replica} a server_id of its own; "+
+					"after cloning a disk, remove auto.cnf from its data directory and restart it."),
 			stepStart,
 		},
 	},

@@ -76,7 +76,7 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 		Do: l.fillNames([]string{
 			"Check what {replica} is applying: one long transaction or schema change holds up everything behind it. Without a primary key, each changed row costs a table scan.",
 			"More appliers help if transactions are small and independent: {workers}.",
-			"Take {replica} out of the load balancer until it has caught up.",
+			l.protectReaders(),
 		}),
 		Evidence: append(l.lagEvidence(),
 			rule.Reported(l.replica, "Seconds_Behind", l.Behind.Text()), rule.Reported(l.replica, "SQL_Delay", l.Delay.Text()),
@@ -85,16 +85,25 @@ func laggingLink(v *rule.View, l *link) *model.Finding {
 	}
 	if l.replica.InGroup() {
 		f.Why = "All members get these writes through " + l.replica.Name + ", so the whole cluster has stale data."
-		f.Do[2] = "Read from " + l.name + " what must be current, and do not switch over to the cluster until it has caught up."
 	}
 	if trend.Growth.Known {
 		f.Evidence = append(f.Evidence, rule.Reported(l.replica, "lag trend", fmt.Sprintf("%+.1f s a second", trend.Growth.V)))
 	}
 	if l.Hold() != "" {
 		f.Title += ": " + v.Whole.DescribeHold(l.Source)
-		f.Do = []string{"Look upstream first: " + l.replica.Name + " cannot be more current than " + l.name + ".", f.Do[2]}
+		f.Do = []string{
+			"Look upstream first: " + l.replica.Name + " cannot be more current than " + l.name + ".",
+			l.protectReaders(),
+		}
 	} else if !l.othersLag() {
 		l.addLagCause(v, f)
 	}
 	return f
+}
+
+func (l *link) protectReaders() string {
+	if l.replica.InGroup() {
+		return "Read from " + l.name + " what must be current, and do not switch over to the cluster until it has caught up."
+	}
+	return "Take " + l.replica.Name + " out of the load balancer until it has caught up."
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -29,7 +30,8 @@ func (l *link) addLagCause(v *rule.View, f *model.Finding) {
 	switch {
 	case at.Owner != nil:
 		why = fmt.Sprintf("thread %d there holds a lock that it needs", at.Owner.ID)
-		do = fmt.Sprintf("Have thread %d on {replica} commit or roll back, or kill it: nothing is applied until then.", at.Owner.ID)
+		do = step.Kill(l.replica.ID, at.Owner.ID,
+			fmt.Sprintf("Have thread %d on {replica} commit or roll back, or kill it: nothing is applied until then.", at.Owner.ID))
 		f.Action, f.Thread = "kill-connection", at.Owner.ID
 		if at.Owner.Thread != nil {
 			f.Evidence = append(f.Evidence, rule.Reported(l.replica, "holds the lock", rule.DraftThread(at.Owner.Thread)))
@@ -54,7 +56,7 @@ func (l *link) addLagCause(v *rule.View, f *model.Finding) {
 		return
 	}
 	f.Title += ": " + why
-	f.Do = append(l.fillNames([]string{do}), f.Do[len(f.Do)-1])
+	f.Do = append(l.fillNames([]string{do}), l.protectReaders())
 	f.Evidence = append(f.Evidence, rule.Reported(l.replica, "applies", rule.DraftThread(at.By)))
 }
 
@@ -66,7 +68,8 @@ func (l *link) addBottleneck(v *rule.View, f *model.Finding) {
 	}
 	f.Cause, f.Evidence = b.Cause, append(f.Evidence, b.Evidence...)
 	if b.Cause.Decided() {
-		f.Title, f.Why, f.Do = f.Title+b.Clause(), f.Why+" "+b.Why, slices.Concat(b.Do, f.Do[len(f.Do)-1:])
+		f.Title, f.Why = f.Title+b.Clause(), f.Why+" "+b.Why
+		f.Do = append(slices.Clip(b.Do), l.protectReaders())
 		f.Rivals = append(f.Rivals, b.Rivals...)
 	}
 }

@@ -20,63 +20,78 @@ var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "link-broken", Level: model.LevelCritical, Kind: model.KindFault, Clear: 2,
 		Source: "SHOW REPLICA STATUS; error numbers of MySQL and MariaDB", Find: eachLink(brokenLink),
+		Label: "link broken",
 	},
 	{
 		ID: "link-connecting", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 4, Clear: 2,
 		Source: "Slave_IO_Running: Connecting", Find: eachLink(connectingLink),
+		Label: "link down",
 	},
 	{
 		ID: "same-server-id", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "documentation of server_id", Find: eachLink(sameIDs),
+		Label: "same server_id",
 	},
 	{
 		ID: "semi-sync-stall", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "documentation of semi-synchronous replication", Find: semiSync,
+		Label: "commits wait",
 	},
 	{
 		ID: "semi-sync-off", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2,
 		Source: "documentation of rpl_semi_sync_master_timeout", Find: semiSyncOff,
+		Label: "no semi-sync",
 	},
 	{
 		ID: "links-unread", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 2, Clear: 2,
 		Source: "privileges of SHOW REPLICA STATUS", Find: unreadLinks,
+		Label: "link stopped",
 	},
 	{
 		ID: "link-parallel", Level: model.LevelWarning, Kind: model.KindStanding, Confirm: 2, Clear: 2,
 		Source: "documentation of MariaDB replication with Galera", Find: eachLink(parallelLink),
+		Label: "wrong setting",
 	},
 	{
 		// At the pace of check, two snapshots share one reading, which may fall between a STOP and its START.
 		ID: "link-stopped", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2,
 		Source: "STOP SLAVE", Find: eachLink(stoppedLink),
+		Label: "link stopped",
 	},
 	{
 		ID: "link-lost", Level: model.LevelCritical, Kind: model.KindFault, Clear: 2,
 		Source: "the incident of a node that died with its link", Find: lostLink,
+		Label: "link lost",
 	},
 	{
 		ID: "link-twice", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "documentation of GTIDs", Find: eachLink(doubleLink),
+		Label: "writes twice",
 	},
 	{
 		ID: "writes-twice", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "documentation of gtid_ignore_duplicates", Find: eachLink(duplicatePaths),
+		Label: "writes twice",
 	},
 	{
 		ID: "partial-log", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "documentation of log_slave_updates with wsrep", Find: partialLog,
+		Label: "partial binlog",
 	},
 	{
 		ID: "errant-writes", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2,
 		Source: "documentation of GTIDs", Find: eachLink(errantWrites),
+		Label: "errant writes",
 	},
 	{
 		ID: "logs-purged", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "documentation of PURGE BINARY LOGS", Find: eachLink(purgedLogs),
+		Label: "logs purged",
 	},
 	{
 		ID: "logs-expire", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 2,
 		Source: "documentation of binlog_expire_logs_seconds and slave_connections_needed_for_purge", Find: eachLink(expiringLogs),
+		Label: "needs old logs",
 	},
 	{
 		ID: "gtid-domains", Level: model.LevelWarning, Kind: model.KindStanding, Confirm: 3, Clear: 2,
@@ -89,10 +104,12 @@ var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "source-stalled", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2,
 		Source: "Seconds_Behind_Master ignores what the source has not logged", Find: eachLink(stalledSource),
+		Routes: rule.RoutesHarmClients,
 	},
 	{
 		ID: "replica-lags", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 5, Clear: 5,
 		Source: "heartbeat tables, commit times, GTIDs, Seconds_Behind_Master", Find: eachLink(laggingLink),
+		Label: "lags", Routes: rule.RoutesHarmClients,
 	},
 	{
 		ID: "replica-writable", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,
@@ -101,6 +118,7 @@ var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "source-returned", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2,
 		Source: "an old source that comes back after a failover", Find: returnedSources,
+		Label: "writable", Fixed: rule.SplitBrain,
 	},
 	{
 		ID: "ring-writable", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 3, Clear: 2,

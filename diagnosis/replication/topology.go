@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
@@ -152,7 +153,8 @@ func filteredLink(v *rule.View, l *link) *model.Finding {
 		Why:   "Filtered writes are silently missing there, and GTIDs do not show it.",
 		Do: l.fillNames([]string{
 			"If intended, nothing is wrong. Do not let {replica} take over from {source}.",
-			"If not, remove the filters and " + repair + ": skipped writes are not sent again.",
+			step.On(model.EffectRemove,
+				"If not, remove the filters and "+repair+": skipped writes are not sent again.", l.replica.ID),
 		}),
 		Evidence: []model.Evidence{rule.Reported(l.replica, "filters", l.Filters)},
 	}

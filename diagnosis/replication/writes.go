@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
@@ -44,8 +45,10 @@ func partialLog(v *rule.View) []model.Finding {
 				Title: phrase.And(names) + " " + phrase.Agree(len(names), "misses", "miss") + " the writes of other nodes: " + n.Name + " logs only its own",
 				Why:   "Without log_slave_updates, a server leaves what it receives from others out of its binary log. Its replicas diverge without an error.",
 				Do: []string{
-					"Set log_slave_updates=ON in the option file of " + n.Name + " and restart it, one node at a time if others lack it too.",
-					"Then rebuild " + phrase.And(names) + ": the missed writes will not arrive later.",
+					step.On(model.EffectRestart,
+						"Set log_slave_updates=ON in the option file of "+n.Name+" and restart it, one node at a time if others lack it too.", n.ID),
+					step.On(model.EffectRemove,
+						"Then rebuild "+phrase.And(names)+": the missed writes will not arrive later."),
 				},
 				Evidence: []model.Evidence{rule.Reported(n, "log_slave_updates", value)},
 			})
@@ -97,16 +100,16 @@ func errantWrites(v *rule.View, l *link) *model.Finding {
 		Why: "Rows may differ. If " + l.replica.Name + " becomes the source, " +
 			"the others fetch these transactions from it, or stop because they are purged.",
 		Do: l.fillNames([]string{
-			"Find out what they are: SHOW BINLOG EVENTS or mysqlbinlog on {replica}, from the first of them.",
+			stepFindErrant,
 			"Set read_only=ON on {replica}.",
-			"Repeat the ones you need on {source}, then rebuild {replica} from a backup: it has them already, so its replication may stop on them.",
+			step.On(model.EffectRemove,
+				"Repeat the ones you need on {source}, then rebuild {replica} from a backup: it has them already, so its replication may stop on them.", l.replica.ID),
 		}),
 		Evidence: []model.Evidence{rule.Reported(l.replica, "own transactions", own), rule.Reported(l.replica, "applied GTIDs", rule.OrNone(l.DoneGTID))},
 	}
 	if TookOver(v.Whole, l.replica, l.Source) {
-		f.Do, f.Rivals = f.Do[:1], promotionRivals
+		f.Do, f.Rivals = l.fillNames([]string{stepFindErrant}), promotionRivals
 	} else if level == model.LevelNotice {
-		f.Do = f.Do[:2]
 		f.Rivals = []model.Rival{
 			{Cause: "they are from when it was set up", Check: "they only create accounts or load the first copy"},
 			{Cause: "a client wrote to the replica", Check: "they change the application's rows"},
@@ -174,3 +177,5 @@ func doubleLink(v *rule.View, l *link) *model.Finding {
 	}
 	return nil
 }
+
+const stepFindErrant = "Find out what they are: SHOW BINLOG EVENTS or mysqlbinlog on {replica}, from the first of them."

@@ -16,23 +16,22 @@ func Inform(v *rule.View, x *model.Finding) {
 		return
 	}
 	f := rule.Once(v, frontOf)
-	switch x.Rule {
-	case "split-brain", "founded-alone":
+	switch rule.ByID(x.Rule).Routes {
+	case rule.RoutesChooseSide:
 		f.informOfSides(x)
-	case "partition", "evicted", "unreplicated", "no-member", "zombie", "certification-hung", "read-lock", "lagging",
-		"replica-lags", "source-stalled":
+	case rule.RoutesHarmClients:
 		f.informOfClients(x)
-	case "conflicts":
+	case rule.RoutesSpreadWrites:
 		f.informOfSpread(x)
-	case "logins-refused":
+	case rule.RoutesLogIn:
 		if failing := f.routesOf(x).where(route.failing); len(failing) > 0 {
 			x.Do = slices.Concat([]string{"The check of " + failing.places() + " fails there too: try its account first."}, x.Do)
 		}
-	case "deadlocks":
+	case rule.RoutesMimic:
 		if v.Active("two-writers") {
 			x.Do = slices.Concat([]string{"End the two writers first: their conflicts give clients the same error 1213."}, x.Do)
 		}
-	case "silent", "disconnected", "not-serving", "turns-away", "rejects-queries", "read-only", "maintenance", "desync-left":
+	case rule.RoutesAreEvidence:
 		x.Evidence = slices.Concat(x.Evidence, f.evidence(f.routesOf(x)))
 	}
 	if n := v.Node(x.About); n != nil && x.Action == "drain" && v.Drained(n) && !f.split() { // there it also stops direct clients

@@ -14,20 +14,24 @@ var Rules = rule.Table([]rule.Rule{
 		Source: "percona-clustercheck#29; proxysql#1883, #3618", Find: behind(findEmptyPools),
 		Covers: []string{"check-fails", "held-out"},
 		Causes: outages,
+		Label:  "gets no clients",
 	},
 	{
 		ID: "misrouted", Level: model.LevelCritical, Kind: model.KindFault, Clear: 3,
 		Source: "rancher-catalog#95; proxysql#974, #1605", Find: behind(findMisrouted),
-		Causes: rule.Causes{Group: outages.Group, Local: []string{"ddl-stall"}}, // ending that also ends the node's lag
+		Causes: rule.Causes{Group: outages.Group, Local: []string{"ddl-stall"}}, // ending that also ends the node's lag,
+		Label:  "fails clients",
 	},
 	{
 		// It stays as long as the conflicts do that it stands for.
 		ID: "two-writers", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 2, Clear: 10, Covers: []string{"conflicts"},
 		Source: "proxysql#3241; documentation of on-marked-up", Find: behind(findTwoWriters),
+		Label: "two writers",
 	},
 	{
 		ID: "foreign-backend", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 4, Clear: 2,
 		Source: "proxysql#2232", Find: behind(findForeignBackends),
+		Label: "not a member",
 	},
 	{
 		ID: "balancer-unread", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 1,
@@ -36,18 +40,22 @@ var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "check-fails", Level: model.LevelWarning, Kind: model.KindExposed, Clear: 2,
 		Source: "percona-clustercheck#29; proxysql#2950", Find: behind(findFailingChecks),
+		Label: "fails check",
 	},
 	{
 		ID: "held-out", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 1,
 		Source: "documentation of HAProxy's set server", Find: behind(findHeldOut),
+		Label: "held out",
 	},
 	{
 		ID: "drained", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 1,
 		Source: "documentation of HAProxy's set server", Find: behind(findDrained),
+		Label: "drained",
 	},
 	{
 		ID: "backend-missing", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 4, Clear: 2,
 		Source: "a node that was added to the cluster, but not to its balancers", Find: behind(findMissingBackends),
+		Label: "in no pool",
 	},
 })
 

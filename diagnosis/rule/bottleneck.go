@@ -15,6 +15,9 @@ type Bottleneck struct {
 	Lasts bool
 	// Says follows the node's name, as in "has a slow disk, 40ms a request". It quotes no client.
 	Says      string
+	Subject   string // replaces the name and Says in a title, if the node is not to blame
+	Alike     bool   // the other nodes have the same resource, or the same load
+	Shared    bool   // other nodes are as slow, for the same reason
 	Statement string // the one to blame, if any
 	Table     string // likewise
 	Why       string

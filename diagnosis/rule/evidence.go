@@ -2,6 +2,7 @@ package rule
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/galeratop/galeratop/internal/judge"
@@ -65,3 +66,23 @@ func Drain(n *model.Node) string {
 
 // NodeNames returns the nodes' names, in order.
 func NodeNames(nodes []*model.Node) []string { return lookup.Names(nodes) }
+
+// Proves reports whether a cause is named, and is no guess.
+func Proves(cause model.Cause, rivals []model.Rival) bool { return cause.Decided() && len(rivals) == 0 }
+
+// commitDelays are the settings that make each commit wait, unless they are off.
+var commitDelays = []string{
+	"binlog_commit_wait_count", "binlog_group_commit_sync_delay", "rpl_semi_sync_master_enabled", "rpl_semi_sync_source_enabled",
+}
+
+// CommitDelays returns those that are on.
+func CommitDelays(n *model.Node) []string {
+	return slices.DeleteFunc(slices.Clone(commitDelays), func(name string) bool {
+		return n.Setting(name) == "" || model.ParseFlag(n.Setting(name)) == model.Off
+	})
+}
+
+// LacksCPU is the rival for a node that is slow at plain reads too.
+func LacksCPU(name string) model.Rival {
+	return model.Rival{Cause: name + " lacks CPU", Check: "top shows no idle time, or cpu.stat that it is throttled"}
+}

@@ -12,10 +12,11 @@ import (
 
 // Past is what a diagnosis remembers from snapshot to snapshot.
 type Past struct {
-	steady int                  // snapshots in a row with the same membership
-	shape  []seat               // the membership
-	nodes  map[string]*NodePast // by ID
-	states workStates
+	steady   int                  // snapshots in a row with the same membership
+	shape    []seat               // the membership
+	nodes    map[string]*NodePast // by ID
+	states   workStates
+	troubles []model.Trouble
 
 	Arbitration Arbitration
 	Writes      writes
@@ -45,7 +46,9 @@ type NodePast struct {
 	Waits       queue.Memory        // where its clients stood lately
 	History     []galera.QueuePoint // length of InnoDB's history list
 	Memory      Memory
-	inside      bool // it was in a Primary Component, by its own status or the group's
+	sent        float64         // bytes of write-sets per second, smoothed
+	answers     []time.Duration // how long its last samples took
+	inside      bool            // it was in a Primary Component, by its own status or the group's
 }
 
 const (
@@ -69,6 +72,7 @@ func (p *Past) Node(id string) *NodePast {
 
 // Add records a snapshot.
 func (p *Past) Add(s *model.Snapshot) {
+	p.updateTroubles(s)
 	shape := membership(s)
 	if slices.Equal(shape, p.shape) {
 		p.steady++
@@ -126,6 +130,8 @@ func (p *NodePast) update(n *model.Node, now time.Time) {
 	if len(p.Queue) > 0 && !n.Sample.At.After(p.Queue[len(p.Queue)-1].At) {
 		return
 	}
+	p.sent += (n.Rates.ReplicatedBps.V - p.sent) / float64(min(max(len(p.answers), 1), queueDepth/2))
+	p.answers = append(p.answers[max(0, len(p.answers)-queueDepth):], n.Sample.Took)
 	p.Queue = appendPoint(p.Queue, galera.QueuePoint{At: n.Sample.At, Queue: st.RecvQueue.Or(0), Applied: st.LastCommitted.Or(0), View: st.ConfID.Or(-1)})
 }
 

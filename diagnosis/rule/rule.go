@@ -2,7 +2,9 @@ package rule
 
 import (
 	"slices"
+	"sync"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -26,12 +28,53 @@ type Rule struct {
 	// Source is where the rule comes from: documentation, source code, an incident.
 	Source string
 	Find   func(*View) []model.Finding
+
+	Label   string // for the row of a node that has the finding
+	Refuses bool   // that node refuses some or all clients
+	Fixed   Stake  // if set, it can be neither lowered nor silenced
+	Routes  Routes // what the balancers add to its findings
+	// Remedy is what its advice comes to, where that is left to recover or to a cause in a log, and so is no step.
+	Remedy model.Effect
+}
+
+// Stake is what a rule reports that nobody may miss.
+type Stake string
+
+// The stakes.
+const (
+	SplitBrain    Stake = "a split brain, in which every further write may be lost"
+	DifferentData Stake = "that the nodes may hold different data"
+	Outage        Stake = "that the whole cluster may be out of service"
+)
+
+// Routes is what the routes of the load balancers mean for a finding.
+type Routes uint8
+
+// What they can mean.
+const (
+	RoutesAreEvidence Routes = iota + 1
+	RoutesHarmClients        // clients should not get to its nodes
+	RoutesChooseSide
+	RoutesSpreadWrites
+	RoutesLogIn // the balancers' checks may be the clients in question
+	RoutesMimic // two writers give clients the same error
+)
+
+var declared sync.Map
+
+// ByID returns a rule of any Table, or one without traits.
+func ByID(id string) *Rule {
+	if r, known := declared.Load(id); known {
+		return r.(*Rule) //nolint:forcetypeassert // only Table stores
+	}
+	return &Rule{ID: id}
 }
 
 // Table joins lists of rules for export. Their Find returns plain text with its marks, unless the view asks for drafts.
 func Table(lists ...[]Rule) []Rule {
 	rules := slices.Concat(lists...)
 	for i := range rules {
+		declared.Store(rules[i].ID, &rules[i])
 		draft := rules[i].Find
 		rules[i].Find = func(v *View) []model.Finding {
 			found := draft(v)
@@ -40,7 +83,7 @@ func Table(lists ...[]Rule) []Rule {
 			}
 			plain := slices.Clone(found) // rules share what they find
 			for i := range plain {
-				plain[i] = mark.Finding(plain[i])
+				plain[i] = mark.Finding(step.Render(plain[i], step.Of(&plain[i])))
 			}
 			return plain
 		}

@@ -17,6 +17,7 @@ import (
 var DeadlockRules = rule.Table([]rule.Rule{{
 	ID: "deadlocks", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 1, Clear: 3,
 	Source: "Innodb_deadlocks, SHOW ENGINE INNODB STATUS", Find: findDeadlocks,
+	Label: "deadlocks", Routes: rule.RoutesMimic,
 }})
 
 // nextDeadlockWithin is how long after a deadlock it is worth waiting for another.

@@ -126,19 +126,16 @@ func findSlowCommits(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
-// commitDelays are the settings that make each commit wait, unless they are off.
-var commitDelays = []string{
-	"binlog_commit_wait_count", "binlog_group_commit_sync_delay", "rpl_semi_sync_master_enabled", "rpl_semi_sync_source_enabled",
-}
-
 func explainCommits(v *rule.View, f *model.Finding) {
 	n := v.Snapshot.Whole().Node(f.Nodes[0])
 	f.Do = []string{"Compare the nodes in the Nodes pane. Until the cause is found, write more rows in each transaction."}
-	for _, name := range commitDelays {
-		if value := n.Setting(name); value != "" && model.ParseFlag(value) != model.Off {
-			f.Evidence = append(f.Evidence, rule.Reported(n, name, value))
-			f.Rivals = append(f.Rivals, model.Rival{Cause: name + " delays them", Check: "they are fast without it"})
-		}
+	for _, name := range rule.CommitDelays(n) {
+		f.Evidence = append(f.Evidence, rule.Reported(n, name, n.Setting(name)))
+		f.Rivals = append(f.Rivals, model.Rival{Cause: name + " delays them", Check: "they are fast without it"})
+	}
+	if v.Sluggish(n) {
+		f.Title += "; " + n.Name + " may lack CPU"
+		f.Rivals = append(f.Rivals, rule.LacksCPU(n.Name))
 	}
 	f.Rivals = append(f.Rivals,
 		model.Rival{Cause: "the disk is slow to sync", Check: "iostat -x on the host shows about the same wait"},

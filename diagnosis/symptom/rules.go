@@ -13,6 +13,7 @@ var OutageRules = rule.Table([]rule.Rule{{
 	ID: "nobody-serves", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 1, Recover: true,
 	Source: "wsrep_cluster_status, wsrep_ready", Find: findOutage,
 	Causes: rule.Causes{Group: []string{"no-primary", "primary-unknown", "no-node-open"}},
+	Label:  "refuses queries", Fixed: rule.Outage,
 }})
 
 // Rules rank below all causes of their level.
@@ -21,36 +22,43 @@ var Rules = rule.Table([]rule.Rule{
 		ID: "not-serving", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 4, Clear: 1,
 		Source: "wsrep_cluster_status, wsrep_ready", Find: findClosed,
 		Causes: rule.Causes{Group: outages, Local: closings},
+		Label:  "refuses queries", Routes: rule.RoutesAreEvidence,
 	},
 	{
 		ID: "no-node-fit", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 1,
 		Source: "clustercheck, and the monitors of ProxySQL and MaxScale", Find: findNoneFit,
 		Causes: rule.Causes{Group: slices.Concat(outages, []string{"no-node-writable", "no-node-left"})},
+		Label:  "not for writes",
 	},
 	{
 		ID: "writes-stay", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
 		Source: "measured on MariaDB 10.11 and 11.8", Find: findStrayWrites,
 		Causes: rule.Causes{Local: []string{"unreplicated"}},
+		Label:  "not replicated",
 	},
 	{
 		ID: "logins-refused", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
 		Source: "Aborted_connects, performance_schema.host_cache", Find: findRefusedLogins,
 		Causes: rule.Causes{Local: []string{"turns-away"}},
+		Label:  "refuses logins", Routes: rule.RoutesLogIn,
 	},
 	{
 		ID: "clients-wait", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
 		Source: "the process list", Find: findWaits, Covers: []string{"clients-queue", "slow-commits"},
 		Causes: rule.Causes{Group: stops, Local: holdups},
+		Label:  "clients wait",
 	},
 	{
 		ID: "clients-queue", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
 		Source: "the process list", Find: findQueues, Covers: []string{"slow-commits"},
 		Causes: rule.Causes{Group: stops, Local: holdups},
+		Label:  "clients wait",
 	},
 	{
 		ID: "slow-commits", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 2, Clear: 3,
 		Source: "the process list, wsrep_local_commits", Find: findSlowCommits,
 		Causes: rule.Causes{Group: slices.Concat(stops, []string{"latency"}), Local: holdups},
+		Label:  "slow commits",
 	},
 	{
 		ID: "statements-fail", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
@@ -59,10 +67,12 @@ var Rules = rule.Table([]rule.Rule{
 			Group: slices.Concat(outages, []string{"no-node-writable"}),
 			Local: slices.Concat(closings, []string{"not-serving", "read-only", "conflicts", "zombie"}),
 		},
+		Label: "statements fail",
 	},
 	{
 		ID: "connections-cut", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
 		Source: "Aborted_clients", Find: findCutConnections,
+		Label: "drops clients",
 	},
 	{
 		ID: "stale-reads", Level: model.LevelNotice, Kind: model.KindStanding, Confirm: 2, Clear: 30,
@@ -72,6 +82,7 @@ var Rules = rule.Table([]rule.Rule{
 		ID: "clients-unseen", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 1,
 		Source: "a check that could not run never reads OK", Find: findUnseen,
 		Causes: rule.Causes{Local: []string{"turns-away"}},
+		Label:  "partly unread",
 	},
 })
 

@@ -55,13 +55,13 @@ func findWaits(v *rule.View) []model.Finding {
 		f.Level = model.LevelCritical
 	}
 	f.Why = "Each of them keeps a request of the application waiting, and a connection in use."
-	f.Do = []string{
-		"Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known.",
-		"Find out what they wait for before you end anything: the waiting clients are the victims, and new ones would take their place.",
-	}
+	next := "Find out what they wait for before you end anything: " +
+		"the waiting clients are the victims, and new ones would take their place."
 	if main.Holder != 0 && !main.Inferred {
-		f.Do[1] = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.", main.Holder)
+		next = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.", main.Holder)
 	}
+	const look = "Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known."
+	f.Do = append(rule.CancelFlush(mainNode), look, next)
 	if main.State == loginState {
 		explainLogins(mainNode, &f)
 	}

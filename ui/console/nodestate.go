@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
@@ -36,7 +37,7 @@ func (e *Env) Condition(n *model.Node) Condition {
 	case n.WithoutGalera():
 		if c, ok := e.plainCondition(n); ok {
 			if f := e.worstFinding(n); f != nil && c.Level == model.LevelOK && f.Level >= model.LevelWarning {
-				return level(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), ruleLabels[f.Rule], "in trouble"))
+				return level(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label, "in trouble"))
 			}
 			return c
 		}
@@ -77,8 +78,8 @@ func (e *Env) desynced(n *model.Node) Condition {
 	switch f := e.worstFinding(n); {
 	case f != nil && f.Rule == "read-lock" && backup.Running(n):
 		return level(f.Level, symbol, "backup")
-	case f != nil && f.Level >= model.LevelWarning && ruleLabels[f.Rule] != "":
-		return level(f.Level, symbol, ruleLabels[f.Rule])
+	case f != nil && f.Level >= model.LevelWarning && rule.ByID(f.Rule).Label != "":
+		return level(f.Level, symbol, rule.ByID(f.Rule).Label)
 	case state != model.StateDonor:
 		return level(model.LevelWarning, symbol, state.String())
 	case backup.Running(n):
@@ -108,13 +109,13 @@ func (e *Env) synced(n *model.Node) Condition {
 		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], "split brain")
 	}
 	if len(e.Snap.Partings) > 0 && judge.Of(e.Snap).HasDiverged(n.ID) {
-		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], ruleLabels["apart"])
+		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], rule.ByID("apart").Label)
 	}
 	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning {
-		return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), ruleLabels[f.Rule], "in trouble"))
+		return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label, "in trouble"))
 	}
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "drained" && f.About == n.ID }) {
-		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], ruleLabels["drained"])
+		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], rule.ByID("drained").Label)
 	}
 	if backup.Running(n) {
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced, backup")
@@ -122,44 +123,14 @@ func (e *Env) synced(n *model.Node) Condition {
 	return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced")
 }
 
-// refusalLabels maps the rules that detect a node refusing clients to the label for its row.
-var refusalLabels = map[string]string{"rejects-queries": "rejecting", "turns-away": "refusing", "maintenance": "maintenance"}
-
 // refusal returns a label if the node refuses some or all clients, otherwise "".
 func (e *Env) refusal(n *model.Node) string {
 	for i := range e.Snap.Findings {
-		if f := &e.Snap.Findings[i]; f.About == n.ID && refusalLabels[f.Rule] != "" {
-			return refusalLabels[f.Rule]
+		if f := &e.Snap.Findings[i]; f.About == n.ID && rule.ByID(f.Rule).Refuses {
+			return rule.ByID(f.Rule).Label
 		}
 	}
 	return ""
-}
-
-// ruleLabels maps rule IDs to the label for the affected node's row.
-var ruleLabels = map[string]string{
-	"flow-control": "applies slowly", "flow-control-standstill": "applies slowly", "read-lock": "read lock",
-	"certification-hung": "hangs", "zombie": "applies nothing", "disk-full": "disk full", "slow-answer": "slow to answer",
-	"idle-transaction": "idle in trx", "huge-transaction": "huge trx", "ddl-stall": "schema change", "no-writes": "stops writes", "connections": "connections",
-	"empty-gcomm": "gcomm://", "flapping": "flapping", "unreplicated": "not replicated",
-	"link-broken": "link broken", "link-stopped": "link stopped", "link-lost": "link lost", "replica-lags": "lags",
-	"founded-alone": "own cluster", "lone-founder": "own cluster", "founded-anew": "new cluster", "last-survivor": "last one left",
-	"apart": "different data", "nameless": "never compared", "ignores-quorum": "ignores quorum", "many-servers": "load balancer",
-	"binlog-format": "wrong setting", "autoinc-lock": "wrong setting", "storage-engine": "wrong setting", "same-server-id": "same server_id",
-	"send-queue": "sends slowly", "clock-skew": "wrong clock", "semi-sync-stall": "commits wait", "source-returned": "writable",
-	"link-connecting": "link down", "link-twice": "writes twice", "writes-twice": "writes twice", "partial-log": "partial binlog",
-	"logs-expire": "needs old logs", "logs-purged": "logs purged", "errant-writes": "errant writes", "semi-sync-off": "no semi-sync",
-	"link-parallel": "wrong setting", "links-unread": "link stopped", "long-write-set": "applies slowly", "host-wait": "hangs",
-	"nobody-serves": "refuses queries", "not-serving": "refuses queries", "logins-refused": "refuses logins", "clients-wait": "clients wait",
-	"statements-fail": "statements fail", "connections-cut": "drops clients", "writes-stay": "not replicated",
-	"clients-unseen": "partly unread", "clients-pile-up": "clients wait",
-	"deadlocks": "deadlocks", "saturated": "saturated", "statement-changed": "slow statement", "memory-limit": "low on memory",
-	"pod-restarted": "restarted", "probe-too-short": "short probe",
-	"clients-queue": "clients wait", "slow-commits": "slow commits", "no-node-fit": "not for writes",
-	"binlog-filter": "not replicated", "binlog-ignores": "not replicated", "apply-filter": "wrong setting",
-	"forced-format": "wrong setting", "local-ddl": "wrong setting", "forced-engine": "wrong setting",
-	"history-list": "purge behind",
-	"misrouted":    "fails clients", "check-fails": "fails check", "held-out": "held out", "drained": "drained",
-	"no-node-left": "gets no clients", "two-writers": "two writers", "foreign-backend": "not a member", "backend-missing": "in no pool",
 }
 
 // worstFinding returns the worst finding about this particular node, or nil.

@@ -10,13 +10,15 @@ import (
 
 // Cause is a reason why a server does not start, does not join or has ended.
 type Cause struct {
-	ID      string
-	Traces  []Trace
-	Side    Side
-	Rank    Rank
-	Lasting bool   // a server may live on with it for hours
-	Meaning string // a short clause, true of the node whose log has the trace
-	Cure    string // sentences
+	ID          string
+	Traces      []Trace
+	Side        Side
+	Rank        Rank
+	Lasting     bool   // a server may live on with it for hours
+	Running     bool   // a server that logs it may go on, and fail its clients
+	Interrupted bool   // a stop of the node or of its donor leaves it too
+	Meaning     string // a short clause, true of the node whose log has the trace
+	Cure        string // sentences
 	// Rivals leave the same trace. A cause that has some is worded as a possibility, and its cure cannot hurt.
 	Rivals []model.Rival
 }
@@ -93,6 +95,7 @@ const (
 
 	CauseDonorLeft    = "donor-left"
 	CauseSSTBroke     = "sst-stream"
+	causeFrozen       = "frozen"
 	causeSSTVersion   = "sst-version"
 	causeEarlierSST   = "sst-earlier"
 	causeDataVersion  = "data-version"
@@ -145,6 +148,7 @@ var consequences = append([]string{
 	"Application received wrong state", "Application state transfer failed", "SST request callback failed", "Failed to create a new provider",
 	"Failed to load provider", "wsrep::init() failed", "SST failed", "SST preparation failed", "exiting on signal",
 	"xb_stream_write_data() failed", "failed to copy datafile", "Could not open mysql.plugin table", "rbr write fail",
+	"Can't find record in",
 }, misleading...)
 
 // isConsequence reports whether an error explains nothing. One that only ends in "Aborting" gives its reason first.

@@ -25,6 +25,7 @@ type Host struct {
 
 	service    Unit
 	serviceEnd unitEnd
+	cutOff     []time.Time
 }
 
 // unitStart is the last start in the journal of the unit.
@@ -42,7 +43,9 @@ const (
 
 // AddLog takes the error log. It comes before the other files.
 func (h *Host) AddLog(text string, zone *time.Location) {
-	for _, e := range Parse(text, zone) {
+	events := Parse(text, zone)
+	h.cutOff = cutOffs(events)
+	for _, e := range events {
 		switch {
 		case e.Kind == Summary:
 			h.runs = append(h.runs, e.Run)

@@ -145,6 +145,11 @@ func (h *Host) whileRunning(node string, r Reason, events map[string][]Event, no
 		if r.Cause != nil && r.Cause.Lasting && r.Cause.Side == Own { // it has left the group, and runs on
 			return model.OutageStuck, r
 		}
+		for _, e := range slices.Backward(h.events) {
+			if run.suffers(&e) && e.Cause.Rank != Vague && now.Sub(e.At) < model.TroubleSpan {
+				return model.OutageStuck, Reason{Node: node, Line: e.Line, Cause: e.Cause}
+			}
+		}
 		return model.OutageRunning, Reason{}
 	}
 	if r.Cause != nil && (r.Cause.Rank != Vague || r.Node != node) {

@@ -17,12 +17,14 @@ var causes = []Cause{
 			anywhere("No space left", "isk is full", "Disk full", "Disk quota exceeded", "not enough free space"),
 			inErrors("error number 28", "errno: 28", "Errcode: 28", "error 28"),
 		),
+		Running: true,
 	},
 	{
 		ID: "read-only-disk", Side: JoinerDonor, Meaning: "its file system is read-only",
 		Cure: "Look for disk errors with dmesg and mount it for writing. If the unit has ProtectSystem, add the directory to " +
 			"ReadWritePaths.",
-		Traces: inErrors("Read-only file system"),
+		Traces:  inErrors("Read-only file system"),
+		Running: true,
 	},
 	{
 		ID: CauseOOM, Meaning: "the kernel killed it for lack of memory",
@@ -40,6 +42,7 @@ var causes = []Cause{
 			inErrors("annot allocate memory", "Out of memory"),
 			anywhere("std::bad_alloc"),
 		),
+		Running: true,
 	},
 	{
 		ID: "open-files", Side: JoinerDonor, Meaning: "it may not open enough files",
@@ -48,6 +51,7 @@ var causes = []Cause{
 			anywhere("Too many open files"),
 			inErrors("error number 24"),
 		),
+		Running: true,
 	},
 	{
 		ID: "port-denied", Side: JoinerDonor, Meaning: "it is not allowed to listen on a port, or to connect to one",
@@ -130,7 +134,8 @@ var causes = []Cause{
 	},
 	{
 		ID: model.CauseExited, Rank: Vague, Meaning: "its container ended, and no log says why",
-		Cure: "Read kubectl logs --previous and kubectl describe pod.",
+		Cure:        "Read kubectl logs --previous and kubectl describe pod.",
+		Interrupted: true,
 	},
 	{
 		ID: model.CauseEntrypoint, Rank: Likely, Meaning: "its container's entrypoint refuses the settings",
@@ -325,8 +330,9 @@ var causes = []Cause{
 	},
 	{
 		ID: CauseDonorLeft, Rank: Likely, Meaning: "its donor left during the transfer",
-		Cure:   "Find out from the donor's log why it left, then start the joiner again.",
-		Traces: anywhere("is no longer in the group. State transfer cannot"),
+		Cure:        "Find out from the donor's log why it left, then start the joiner again.",
+		Traces:      anywhere("is no longer in the group. State transfer cannot"),
+		Interrupted: true,
 	},
 	{
 		ID: "no-donor", Side: AnyMember, Lasting: true, Meaning: "no member can be its donor",
@@ -554,6 +560,35 @@ var causes = []Cause{
 		Traces: inErrors("prepared transactions!", "Bad magic header in tc log"),
 	},
 	{
+		ID: "tc-log-open", Rank: Vague, Meaning: "it cannot open its transaction coordinator log",
+		Cure: "Check the free space, and then tc.log in the data directory, or the last binary log and its index.",
+		Rivals: []model.Rival{
+			{Cause: "the disk is full", Check: "df shows it"},
+			{Cause: "tc.log or the binary log is damaged", Check: "it is empty or was cut short, often by a full disk"},
+		},
+		Traces: inErrors("Can't init tc log"),
+	},
+	{
+		ID: causeFrozen, Rank: Vague, Running: true,
+		Meaning: "the server did not run for seconds, and may have lost its peers for that",
+		Cure:    "Look at its host at that time.",
+		Rivals: []model.Rival{
+			{Cause: "its virtual machine was paused", Check: "a snapshot or a migration ran then"},
+			{Cause: "it swapped or got no CPU", Check: "sar or vmstat shows that"},
+		},
+		Traces: anywhere("last inactive check more than"),
+	},
+	{
+		ID: "no-threads", Rank: Likely, Running: true, Meaning: "it cannot start more threads",
+		Cure:   "Raise TasksMax and LimitNPROC in the unit, or the container's limit of processes, and check the free memory.",
+		Traces: anywhere("Can't create thread to handle", "Can't create a new thread"),
+	},
+	{
+		ID: "table-full", Rank: Vague, Running: true, Meaning: "a table cannot grow",
+		Cure:   "Check the free space of the data directory and of tmpdir, and max_heap_table_size for a MEMORY table.",
+		Traces: traces(Error, "The table '", []string{"' is full"}),
+	},
+	{
 		ID: "gcache", Rank: Likely, Meaning: "its gcache is damaged",
 		Cure:   "Remove galera.cache from the data directory, and start it again.",
 		Traces: inErrors("Corrupt buffer header", "Failed to recover GCache"),
@@ -588,6 +623,7 @@ var causes = []Cause{
 			"ria recovery failed", "./ib_logfile0 was not found",
 			"Space id and page no stored in the page", "Space ID in fsp header is", "Invalid redo log header",
 		),
+		Running: true,
 	},
 
 	// Where it went wrong, when nothing says why.
@@ -608,6 +644,7 @@ var causes = []Cause{
 			anywhere("transaction size limit (", "Maximum writeset size exceeded", "more than 'max_binlog_cache_size'"),
 			beside("more than 'max_binlog_cache_size'", "Replica SQL", "Slave SQL"),
 		),
+		Running: true,
 	},
 	{
 		ID: "applier-stopped", Rank: Likely, Meaning: "its applier was stopped in the middle of a write-set",
@@ -641,6 +678,7 @@ var causes = []Cause{
 			"Error while getting data from donor", "Error while sending data to joiner", "rsync returned code", "finished with error: ",
 			"ended without creating",
 		),
+		Interrupted: true,
 	},
 	{
 		ID: causeLoopback, Rank: Vague, Meaning: "it gave its donor a loopback address, which may be why nothing came",
@@ -659,6 +697,11 @@ var causes = []Cause{
 		ID: "apply-failed", Rank: Vague, Meaning: "it could not apply a write-set of the cluster",
 		Cure:   "Read the error before this line: it names the table. Compare that table and its rows with those of another node.",
 		Traces: inErrors("Failed to apply trx", "Failed to apply writeset", "Failed to apply write set"),
+	},
+	{
+		ID: "row-missing", Rank: Likely, Meaning: "a row that the cluster changed is missing here, so its data differs",
+		Cure:   "The error before this line names the table. Compare it with that of another node: galeratop verify.",
+		Traces: beside("seqno", "apply failed: 120"),
 	},
 	{
 		ID: "ist-broken", Rank: Vague, Meaning: "the IST broke off",

@@ -46,7 +46,6 @@ func TestALineThatProvesNothingIsNoTrace(t *testing.T) {
 	for _, text := range []string{
 		"Data Dictionary initialization failed.",
 		"Do you already have another server running on port: 3306 ?",
-		"Can't init tc log",
 		"The file may be corrupt, or of another version",
 		"Can't write to table (errno: 135)",
 		"Error parsing action fragment header: -71 (Protocol error).",

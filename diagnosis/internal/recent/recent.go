@@ -1,0 +1,182 @@
+// Package recent has the rules about the last minutes, since people arrive between two bad moments. One event is a
+// notice, and trouble that repeats is a warning until it has stayed away.
+package recent
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Rules rank last: what is wrong now says more.
+var Rules = rule.Table([]rule.Rule{
+	{
+		ID: "crashed", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "crashes",
+		Find: pattern{kind: model.TroubleCrash, repeats: 3, describe: describeCrashes}.find,
+	},
+	{
+		ID: "was-cut-off", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "flapping",
+		Find: pattern{kind: model.TroubleCutOff, repeats: 3, describe: describeCutOffs}.find,
+	},
+	{
+		ID: "logs-errors", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "logs errors",
+		Find: pattern{kind: model.TroubleError, repeats: 3, describe: describeErrors}.find,
+	},
+	{
+		ID: "commits-stalled", Level: model.LevelNotice, Kind: model.KindForecast, Source: "wsrep_evs_repl_latency",
+		Label: "stalls", Find: findStalls,
+	},
+	{ID: "restarted", Level: model.LevelNotice, Kind: model.KindStanding, Source: "Uptime", Find: findRestarts},
+})
+
+const (
+	sameEvent = 2 * time.Second
+	// Trouble has stayed away after quietGaps of its own rhythm, and at least after leastQuiet.
+	leastQuiet, quietGaps = time.Minute, 3
+	// nextStall is how long after a stall a one-shot check waits for another.
+	nextStall = 12 * time.Second
+)
+
+// series is the separate events of one kind, oldest first.
+type series []model.Trouble
+
+func seriesOf(all []model.Trouble) (events series) {
+	for _, t := range all {
+		if len(events) == 0 || t.At.Sub(events.last().At) >= sameEvent {
+			events = append(events, t)
+		}
+	}
+	return events
+}
+
+func (s series) last() *model.Trouble { return &s[len(s)-1] }
+
+// finding has the level of a series, and in its title how often and when.
+func (s series) finding(now time.Time, repeats int) model.Finding {
+	ago := max(now.Sub(s.last().At), time.Second)
+	f := model.Finding{Title: phrase.Span(ago) + " ago", Since: s[0].At, Timed: true}
+	if len(s) == 1 {
+		return f
+	}
+	f.Title = fmt.Sprintf("%d times in %s, last %s", len(s), phrase.Span(now.Sub(s[0].At)), f.Title)
+	gap := s.last().At.Sub(s[0].At) / time.Duration(len(s)-1)
+	if len(s) >= repeats && ago < max(leastQuiet, quietGaps*gap) {
+		f.Level, f.Kind = model.LevelWarning, model.KindExposed
+	}
+	return f
+}
+
+// pattern finds trouble that a node's own log has.
+type pattern struct {
+	kind     model.TroubleKind
+	repeats  int // from so many events on, it is a warning
+	describe func(f *model.Finding, name string, last *model.Trouble)
+}
+
+func (p pattern) find(v *rule.View) (found []model.Finding) {
+	var byNode lists.Groups[string, model.Trouble]
+	for _, t := range v.Recent(p.kind) {
+		byNode.Add(t.Node, t)
+	}
+	for _, id := range byNode.Keys {
+		n, events := v.Node(id), seriesOf(byNode.Of[id])
+		if p.kind == model.TroubleCrash && n.Pod != nil { // Kubernetes says more
+			continue
+		}
+		f, last := events.finding(v.At, p.repeats), events.last()
+		f.About, f.Nodes, f.Rivals = id, []string{id}, last.Rivals
+		f.Evidence = []model.Evidence{rule.Reported(n, "error log", cmp.Or(mark.LogLine(last.Line), f.Title))}
+		f.Do = []string{"Run galeratop logs --since 15m: it shows what happened on all nodes, and what to do."}
+		p.describe(&f, n.Name, last)
+		found = append(found, f)
+	}
+	return found
+}
+
+func describeCrashes(f *model.Finding, name string, last *model.Trouble) {
+	f.Title = name + " restarted after a crash " + f.Title
+	if last.Meaning != "" {
+		f.Title += ": " + last.Meaning
+	}
+	f.Why = "Each time, its clients lose their transactions, and all writes wait until the group has dropped it."
+}
+
+func describeCutOffs(f *model.Finding, name string, _ *model.Trouble) {
+	f.Title = name + " was outside the Primary Component " + f.Title
+	f.Why = "It refused its clients meanwhile."
+	f.Rivals = []model.Rival{
+		{Cause: "the network failed", Check: "the other nodes lost it at that time"},
+		{Cause: "other members failed", Check: "their logs show crashes or pauses"},
+	}
+}
+
+func describeErrors(f *model.Finding, name string, last *model.Trouble) {
+	f.Title = name + " logged trouble " + f.Title + ": " + last.Meaning
+	f.Why = "The server runs on, but clients may have waited or failed."
+}
+
+func findStalls(v *rule.View) []model.Finding {
+	all := v.Recent(model.TroubleStall)
+	if len(all) == 0 {
+		return nil
+	}
+	events := seriesOf(all)
+	if len(events) == 1 && v.At.Sub(events.last().At) < nextStall {
+		v.Suspect(model.LevelNotice)
+	}
+	worst := slices.MaxFunc(all, func(a, b model.Trouble) int { return cmp.Compare(a.Lasted, b.Lasted) })
+	f, writer := events.finding(v.At, 2), v.Node(worst.Node)
+	if len(events) == 1 {
+		f.Title = "recently"
+	}
+	f.Title = fmt.Sprintf("Commits stalled for up to %.1fs %s", worst.Lasted.Seconds(), f.Title)
+	f.Why = "A commit waits until every member has its write-set, so a pause of one member stops all writers."
+	f.Evidence = []model.Evidence{rule.Reported(writer, "wsrep_evs_repl_latency", writer.Status().EVSReplLatency)}
+	f.Do = []string{"Run galeratop logs --since 15m: a server that has paused says so."}
+	f.Rivals = []model.Rival{
+		{Cause: "a member pauses: a snapshot of its machine, swapping", Check: `its log has "last inactive check"`},
+		{Cause: "a member crashed, or its network failed", Check: `the logs have "timed out" or "suspecting node"`},
+		{Cause: "a very large write-set was sent", Check: "wsrep_replicated_bytes jumps at that time"},
+	}
+	for _, late := range v.Recent(model.TroubleLate) {
+		if late.At.Sub(events.last().At).Abs() <= sameEvent {
+			f.Nodes = lists.AppendNew(f.Nodes, late.Node)
+		}
+	}
+	if f.Nodes != nil {
+		f.Title += ", while " + v.JoinNames(f.Nodes) + " did not answer"
+	}
+	return []model.Finding{f}
+}
+
+// findRestarts tells of servers that are much younger than their cluster, where no log says how they had ended.
+func findRestarts(v *rule.View) []model.Finding {
+	uptime := func(n *model.Node) time.Duration { return time.Duration(n.Status().Uptime.V) * time.Second }
+	var oldest time.Duration
+	for _, n := range v.Nodes {
+		oldest = max(oldest, uptime(n))
+	}
+	young := v.Select(func(n *model.Node) bool {
+		unexplained := n.Restart.IsZero() && n.Pod == nil && slices.Contains(v.Untraced, n.ID)
+		return unexplained && n.Synced() && uptime(n) < min(model.TroubleSpan, oldest-rule.RestartGrace)
+	})
+	if len(young) == 0 {
+		return nil
+	}
+	f := model.Finding{
+		Nodes: rule.IDs(young), Title: v.JoinNames(rule.IDs(young)) + " started in the last ten minutes",
+		Why: "If nobody has restarted a server, it has crashed, and may do so again.",
+		Do:  []string{"Add --ssh: the error log shows whether that was a crash."},
+	}
+	for _, n := range young {
+		f.Evidence = append(f.Evidence, rule.Reported(n, "Uptime", phrase.Span(uptime(n))))
+	}
+	return []model.Finding{f}
+}

@@ -1,0 +1,64 @@
+package errorlog
+
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Troubles returns what has gone wrong with a node's server since a time.
+func (h *Host) Troubles(node string, since time.Time) (all []model.Trouble) {
+	add := func(kind model.TroubleKind, at time.Time, line string, cause *Cause) {
+		t := model.Trouble{Kind: kind, At: at, Line: line}
+		if cause != nil {
+			t.Meaning, t.Cure, t.Rivals = cause.Meaning, cause.Cure, cause.Rivals
+		}
+		if at.After(since) {
+			all = append(all, t)
+		}
+	}
+	for i, run := range h.runs[:max(len(h.runs)-1, 0)] {
+		// A server that is killed logs nothing, so only the next start is dated.
+		next := h.runs[i+1].Start.At
+		if orderly := run.Told || run.End == EndStopped; run.Joined && !orderly && next.After(since) {
+			why := Explain(node, run, h.eventsWith(node, nil))
+			add(model.TroubleCrash, next, why.Line.Text, why.Cause)
+		}
+	}
+	for _, at := range h.cutOff {
+		add(model.TroubleCutOff, at, "", nil)
+	}
+	for i := range h.events {
+		if e := &h.events[i]; h.LastRun().suffers(e) {
+			add(model.TroubleError, e.At, e.Text, e.Cause)
+		}
+	}
+	return all
+}
+
+// suffers reports whether an event is trouble that a server has lived on with. r may be nil.
+func (r *Run) suffers(e *Event) bool {
+	if r == nil || !r.Joined || e.Cause == nil {
+		return false
+	}
+	return e.Cause.Running && e.File == "" && !e.At.Before(r.Start.At)
+}
+
+// cutOffs returns when a server came back into the Primary Component, which it had lost without being stopped.
+func cutOffs(events []Event) (times []time.Time) {
+	var inside, lost bool
+	for i := range events {
+		switch e := &events[i]; {
+		case e.Kind == Summary:
+			inside, lost = false, false
+		case e.Kind != Viewed:
+		case !e.View.Primary:
+			lost = inside && e.View.Own >= 0
+		case lost:
+			times, lost = append(times, e.At), false
+		default:
+			inside = true
+		}
+	}
+	return times
+}
