@@ -19,6 +19,7 @@ type Result struct {
 	Stage Stage      // the worst stage of any step
 	Text  string     // what was and was not done
 	Steps []Progress // the last update of each step
+	Note  string     // the run's, which Text has too
 }
 
 // Run is a plan being executed.
@@ -390,7 +391,7 @@ func (r *Run) end(stopped string) {
 	r.mutex.Lock()
 	steps := slices.Clone(r.steps)
 	r.mutex.Unlock()
-	result := Result{Code: r.stopCode, Stage: Done, Steps: steps}
+	result := Result{Code: r.stopCode, Stage: Done, Steps: steps, Note: r.Note}
 	for i, s := range steps {
 		if r.Plan.Steps[i].Target >= 0 || s.Stage == Wrong {
 			result.Stage = max(result.Stage, s.Stage)

@@ -9,7 +9,7 @@ import (
 )
 
 func TestEveryCommandWithMachineOutputTakesFormatJSON(t *testing.T) {
-	without := strings.Fields("galeratop accept bundle config demo equal fleet forget help man replay rolling serve")
+	without := strings.Fields("galeratop accept bundle config demo equal fleet forget help man replay rolling salvage serve")
 	absent := t.TempDir() + "/absent.toml" // ends a command before it connects
 	for _, c := range commandsFrom((&app{}).root()) {
 		name := c.Name()

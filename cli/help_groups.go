@@ -12,8 +12,8 @@ var commandGroups = []struct {
 	title    string
 	commands []string
 }{
-	{"See what is wrong", []string{"demo", "check", "logs", "top", "explain", "fleet"}},
-	{"Recover or change a cluster", []string{"recover", "ddl", "rolling", "preflight"}},
+	{"See what is wrong", []string{"demo", "check", "logs", "top", "writes", "explain", "fleet"}},
+	{"Recover or change a cluster", []string{"recover", "salvage", "ddl", "rolling", "preflight"}},
 	{"Check the data", []string{"report", "verify", "equal"}},
 	{"Monitor and record", []string{"serve", "record", "replay", "bundle"}},
 	{"Set up", []string{"doctor", "config", "accept", "forget", "completion", "help"}},
@@ -21,8 +21,10 @@ var commandGroups = []struct {
 
 // commandPages are the pages of the manual, with the commands that each shows.
 var commandPages = map[string][]string{
-	"start": {"demo", "doctor"}, "configure": {"config", "accept", "forget"}, "console": {"fleet"}, "slow": {"top", "explain"},
-	"recover.md": {"recover", "logs", "equal"}, "change": {"ddl", "rolling", "preflight"}, "data": {"report", "verify"},
+	"start": {"demo", "doctor"}, "configure": {"config", "accept", "forget"}, "console": {"fleet"},
+	"slow":       {"top", "writes", "explain"},
+	"recover.md": {"recover", "salvage", "logs", "equal"},
+	"change":     {"ddl", "rolling", "preflight"}, "data": {"report", "verify"},
 	"monitor": {"check", "record", "replay", "bundle"}, "balancers": {"serve"},
 }
 

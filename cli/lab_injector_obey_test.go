@@ -63,7 +63,7 @@ func (r *staging) take(step model.Step, n *cluster.Node) {
 		err = run("SET GLOBAL wsrep_desync = ON")
 		r.undos = slices.Insert(r.undos, 0, func() error { return run("SET GLOBAL wsrep_desync = OFF") })
 	case model.EffectRelax:
-		err = run("SET GLOBAL innodb_flush_log_at_trx_commit = 2, sync_binlog = 0")
+		err = run("SET GLOBAL innodb_flush_log_at_trx_commit = 0, sync_binlog = 0")
 		r.undo(func() error { return run("SET GLOBAL innodb_flush_log_at_trx_commit = 1, sync_binlog = 1") })
 	case model.EffectRemove:
 		err = r.volumes[n.Name+"binlog"].Empty()

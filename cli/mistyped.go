@@ -74,7 +74,7 @@ func isUnknownHost(ctx context.Context, host string, lookup hostLookup) bool {
 }
 
 // laterCommands were added when clusters could already have their names.
-var laterCommands = []string{"top"}
+var laterCommands = []string{"top", "writes", "salvage"}
 
 // yieldToCluster removes a later command if the line, without it, opens a configured cluster of that name.
 func yieldToCluster(root *cobra.Command, args []string) {

@@ -25,6 +25,7 @@ var public = []string{
 	"Transaction.State", "Transactions.Keyless", "Digest.ID", "Digest.Schema", "LockWait.Kind", "LockWait.Mode", "Lock.Kind",
 	"Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
 	"Finding.Cause", "Finding.Grade", "Rival.", "Unseen.", "Lowering.Reason", "Outage.Probe",
+	"Step.Nodes", "Step.Effect",
 	"Finding.Rule", "Event.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "FormerPosition.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Registered.", "GroupMember.",
 	"Source.Connection", "Source.Host", "Source.GotGTID", "Source.DoneGTID", "Source.FailedGTID", "Source.RelayFile", "Source.Filters", "Source.LateBy",

@@ -25,6 +25,7 @@ type Files struct {
 // List returns the paths that begin with a prefix, the last modified first.
 func (f *Files) List(ctx context.Context, prefix string) (paths []string, err error) {
 	dir := path.Dir(prefix)
+	_, start := path.Split(prefix)
 	if cleanPath(prefix) == "" {
 		return nil, errors.New(model.Printable(prefix, 200) + " is not a plain path")
 	}
@@ -33,7 +34,7 @@ func (f *Files) List(ctx context.Context, prefix string) (paths []string, err er
 		return nil, err
 	}
 	for name := range strings.SplitSeq(string(out.Stdout), "\n") {
-		if strings.HasPrefix(name, path.Base(prefix)) {
+		if name != "" && strings.HasPrefix(name, start) {
 			paths = append(paths, path.Join(dir, name))
 		}
 	}

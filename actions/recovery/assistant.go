@@ -34,6 +34,8 @@ type Assistant struct {
 	choices   Choices
 	listening []string // see Evidence
 	hindrance string   // likewise
+	own       ownWrites
+	remarks   []string // where lost writes were saved
 }
 
 func (a *Assistant) now() time.Time {
@@ -52,7 +54,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	}
 	e := &Evidence{Snapshot: a.Runner.Latest(), Session: a.Session, Hosts: a.Hosts, Readings: maps.Clone(a.readings), Logs: a.Runner.Logs(), Choices: a.choices}
 	a.forgetOutages(e.Snapshot)
-	e.listening, e.hindrance = a.listening, a.hindrance
+	e.listening, e.hindrance, e.ownLines = a.listening, a.hindrance, a.own.lines
 	e.Attempts, e.Choices.Losers = a.Runner.Attempts(), givenUp(e.Snapshot)
 	e.Choices.Copy, e.Choices.Way, e.Choices.Words = maps.Clone(a.choices.Copy), maps.Clone(a.choices.Way), maps.Clone(a.choices.Words)
 	e.Choices.StartFailed, e.Choices.Copied = maps.Clone(a.choices.StartFailed), maps.Clone(a.choices.Copied)
@@ -90,7 +92,13 @@ func (a *Assistant) Next() *steps.Move {
 			Will: []string{"make that file readable: it records which side of a split brain was given up"},
 		}
 	}
-	return Next(e)
+	m := Next(e)
+	if m.Kind == steps.Done {
+		a.mutex.Lock()
+		defer a.mutex.Unlock()
+		m.Will = append(m.Will, a.remarks...)
+	}
+	return m
 }
 
 // Read performs a NeedRead or NeedPosition question. Failures show up in the next move.
@@ -120,6 +128,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	if s == nil || !a.Hosts.Known() {
 		return
 	}
+	defer a.readOwnWrites(ctx)
 	var due []*model.Node
 	a.mutex.Lock()
 	for _, n := range s.Nodes {
@@ -229,7 +238,7 @@ func (a *Assistant) Invalidate(m *steps.Move) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.expire(m.Node)
-	a.hindrance = ""
+	a.hindrance, a.own.read = "", ""
 	if m.Kind == steps.Refused && m.Order != nil && m.Order.Action == service.ForceSSTWithCopy {
 		delete(a.choices.Copy, m.Node) // there may be no room for a copy, now or ever
 	}
@@ -332,7 +341,7 @@ func (a *Assistant) choose(name string) error {
 	if err := a.Runner.GiveUp(losers); err != nil {
 		return err
 	}
-	a.choices.Keep, a.choices.Tried = keep, nil
+	a.choices.Keep, a.choices.Tried, a.own.read = keep, nil, ""
 	for _, id := range losers { // as the question says
 		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: service.Stop}, a.now())
 		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: traffic.DrainKill}, a.now())
@@ -404,6 +413,9 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		a.choices.StartFailed = withEntry(a.choices.StartFailed, m.Order.Node, failedToStart(result))
 	}
 	if replaces {
+		if result.Note != "" {
+			a.remarks = append(a.remarks, result.Note)
+		}
 		if m.Order.Action == service.ForceSSTWithCopy && len(result.Steps) > 0 && result.Steps[0].Stage == actions.Done {
 			a.choices.Copied = withEntry(a.choices.Copied, m.Order.Node, a.now())
 		}
@@ -419,6 +431,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	case replaces:
 		delete(a.choices.Copy, m.Order.Node)
 		delete(a.choices.Copied, m.Order.Node)
+		a.own.read, a.own.lines = "", nil
 		delete(a.choices.Way, m.Order.Node)
 	case bootstraps(*m.Order) || m.Order.Action == opMakePrimary:
 		// Declarations about the cluster apply to this crash only.

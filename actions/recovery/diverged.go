@@ -167,13 +167,17 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 
 // uniqueWrites describes the data that no other node has, with figures if known.
 func (w *world) uniqueWrites(n *node) string {
+	line := w.ownLines[n.ID]
+	if line.counted {
+		return "what only " + n.Name + " has: " + line.text
+	}
 	for i := range w.Partings {
 		p := &w.Partings[i]
 		if last := n.lastPosition().Seqno; p.Fork.Known && p.Side(n.ID) >= 0 && last >= p.Fork.V {
-			return "what only " + n.Name + " has: " + writesSince(p.Fork, p.Since, model.N(last), w.Logs[n.ID])
+			return "what only " + n.Name + " has: " + line.with(writesSince(p.Fork, p.Since, model.N(last), w.Logs[n.ID]))
 		}
 	}
-	return "everything that only " + n.Name + " has"
+	return line.with("everything that only " + n.Name + " has")
 }
 
 // nothingLost is for an SST that overwrites only what the cluster has too.

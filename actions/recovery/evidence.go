@@ -32,8 +32,9 @@ type Evidence struct {
 	History *actions.History
 	Choices Choices
 
-	listening []string // IDs of the nodes whose group port is open, although nothing else of them can be read
-	hindrance string   // why galeratop itself could not recover a position
+	listening []string           // IDs of the nodes whose group port is open, although nothing else of them can be read
+	hindrance string             // why galeratop itself could not recover a position
+	ownLines  map[string]ownLine // by node ID
 }
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.

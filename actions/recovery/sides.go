@@ -82,7 +82,8 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	}
 	for i, nodes := range c.sides {
 		s := sideOf(nodes)
-		if s.OwnWrites = cmp.Or(c.lost, c.own(i, w.logOf(nodes))); c.emptyNodes != nil && len(c.emptyNodes[i]) > 0 {
+		s.OwnWrites = cmp.Or(c.lost, w.ownLines[nodes[0].ID].with(c.own(i, w.logOf(nodes))))
+		if c.emptyNodes != nil && len(c.emptyNodes[i]) > 0 {
 			s.OwnWrites += "; that includes what clients wrote to " + names(c.emptyNodes[i])
 		}
 		m.Sides = append(m.Sides, s)

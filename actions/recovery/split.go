@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions/service"
@@ -96,6 +97,11 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	m.Code, m.Title = "given-up", "Stop "+n.Name+", whose side is given up"
 	m.Will = []string{"its clients are disconnected; what they wrote there stays in its data until the SST"}
 	m.Lost = []string{"nothing yet: its data stays where it is"}
+	for _, side := range m.Sides {
+		if line := w.ownLines[cmp.Or(side.Nodes...)]; line.counted {
+			m.Will = append(m.Will, "written on "+side.Names+" alone: "+line.text)
+		}
+	}
 	if !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return !slices.Contains(w.losers(), o.ID) }) {
 		if refusal := w.keptCannotStart(); refusal != nil {
 			return refusal

@@ -51,7 +51,7 @@ var fileRows = []*hostRow{
 		replaces: true, id: ForceSST, name: "Force an SST", title: "Let {node} come back by SST",
 		about: "moves grastate.dat aside and starts the server, so that a donor replaces all its data", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks,
-		tasks: []task{moveStateTask, removeCacheTask, startBlank}, effects: sstEffects,
+		tasks: []task{savingLostWrites(moveStateTask), removeCacheTask, startBlank}, effects: sstEffects,
 		verify: "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
 		undo:   "before the server is started: rename grastate.dat back by hand",
 	},
@@ -59,7 +59,7 @@ var fileRows = []*hostRow{
 		replaces: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy", title: "Copy the data of {node} and let it come back by SST",
 		about: "copies the data, moves grastate.dat aside and starts the server", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: copyChecks,
-		tasks:   []task{copyTask, moveStateTask, removeCacheTask, startBlank},
+		tasks:   []task{savingLostWrites(copyTask), moveStateTask, removeCacheTask, startBlank},
 		effects: func(c *hostCase) []string { return append(copyEffects(c), sstEffects(c)...) },
 		verify:  "the copy is compared with the original; then samples are watched until the node is Synced in the Primary Component",
 		undo:    "stop the server and put the copy back by hand",
@@ -68,8 +68,9 @@ var fileRows = []*hostRow{
 		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files", title: "Let {node} come back by SST, without the files that keep it from starting",
 		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: []hostCheck{recreatesEngineFiles},
-		tasks: []task{moveStateTask, removeCacheTask, removeEngineTask, startBlank}, effects: removeEngineEffects,
-		verify: "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
+		tasks:   []task{savingLostWrites(moveStateTask), removeCacheTask, removeEngineTask, startBlank},
+		effects: removeEngineEffects,
+		verify:  "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
 	},
 	{
 		id: ClearLeftovers, name: "Clear leftovers", title: "Remove failed state transfer leftovers on {node}",
@@ -331,6 +332,9 @@ func sstEffects(c *hostCase) []string {
 		out = append(out, fmt.Sprintf("it is ahead by %d write-sets: those are lost, unless a copy is kept", at.Seqno-head.Status().LastCommitted.V))
 	default:
 		out = append(out, "by its position, it has nothing that the cluster lacks; rows that differ at the same position are lost")
+	}
+	if c.hasOwnWrites() {
+		out = append(out, "first, its own writes are saved here for galeratop salvage, as far as its gcache can be read")
 	}
 	out = append(out, backup.Brief(c.Snapshot))
 	out = append(out, traffic.StartEffects(c.Snapshot, c.node.ID, true)...)

@@ -130,3 +130,13 @@ func (e *Engine) newBranch() uint64 {
 	e.branches++
 	return e.branches
 }
+
+// BranchAt returns the branch that has filled a seqno.
+func (l lineage) BranchAt(seqno int64) uint64 {
+	for _, b := range l {
+		if seqno <= b.to {
+			return b.id
+		}
+	}
+	return l.newest()
+}

@@ -60,6 +60,9 @@ func runCat(sh *Shell, args []string) (int, Pending) {
 		case f.Dir:
 			return sh.fail(exitFailure, "cat: "+name+": Is a directory"), nil
 		}
+		if path.Base(name) == "galera.cache" {
+			f.Text = gcacheOf(sh.Node)
+		}
 		sh.print(f.Text)
 	}
 	return 0, nil

@@ -142,7 +142,7 @@ func smallRedoLog(c *comparison) *rule.Bottleneck {
 		says += ", against " + phrase.Bytes(theirs.V) + " on " + c.peers[larger].Name
 	}
 	return &rule.Bottleneck{
-		Says: says, Alike: larger < 0 && c.starved(),
+		Says: says, Alike: larger < 0, Shared: larger < 0,
 		Why: "When the log is nearly full, changes wait until dirty pages are written out. The busy disk is only the result.",
 		Do:  []string{"Raise " + variable + " on " + c.own.Name + "; before MariaDB 10.9 and MySQL 8.0.30 that needs a restart."},
 	}
@@ -161,8 +161,8 @@ func slowDisks(c *comparison) *rule.Bottleneck {
 		Why: "No single node is to blame: without it, the next one would pause the writers.",
 		Do: []string{
 			"Raise the number of applier threads on all nodes: their commits then share one fsync. It takes effect at once.",
-			step.Cure(model.EffectRelax, "If that is not enough, set innodb_flush_log_at_trx_commit=2 and sync_binlog=0 on "+
-				"all nodes. If all of them then lose power at once, the last second of commits is lost.", rule.IDs(c.Nodes)...),
+			step.Cure(model.EffectRelax, "If that is not enough, set innodb_flush_log_at_trx_commit=0 and sync_binlog=0 on "+
+				"all nodes. If all of them then crash at once, the last second of commits is lost.", rule.IDs(c.Nodes)...),
 			"Check the storage that they share: used-up burst credits, an I/O limit, a failed write cache.",
 		},
 		Shared: true, Action: "appliers", Evidence: []model.Evidence{c.commitEvidence()},
@@ -190,7 +190,7 @@ func slowDisk(c *comparison) *rule.Bottleneck {
 	}
 	name := c.own.Name
 	return &rule.Bottleneck{
-		Says: says, Rivals: rivals,
+		Says: says, Rivals: rivals, Alike: smallRedoLog(c) != nil, // a full log keeps any disk busy
 		Why: "Its " + c.workers() + " wait for the disk.",
 		Do: []string{
 			"Look for what else uses the disk of " + name + " (iotop): a backup, a snapshot, a RAID rebuild.",

@@ -72,6 +72,9 @@ func outageTitle(n *model.Node, o *model.Outage) string {
 	if o.State == model.OutageFailed && (o.Donor != "" || o.Witness != n.OwnName()) {
 		return n.Name + " failed to join" + outageCause(n, o)
 	}
+	if o.State == model.OutageStuck && n.Listed && mute(n) {
+		return n.Name + " lets nobody log in" + outageCause(n, o)
+	}
 	return n.Name + outageVerbs[o.State] + outageCause(n, o)
 }
 

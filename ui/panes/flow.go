@@ -62,6 +62,7 @@ func (p *flowControl) Refresh() {
 func (p *flowControl) Keys() []console.Action {
 	return slices.Concat([]console.Action{
 		console.Do("open the node", func(s *console.Console) { s.OpenNode(p.List.Current().ID) }, "enter").InFooter("open").Unless(p.WhyNoRow),
+		console.Act("who wrote what", openWrites, "u").Detail("the last five minutes, from the gcache").InFooter("writes"),
 	}, console.Moves(p))
 }
 

@@ -136,7 +136,7 @@ func findStalls(v *rule.View) []model.Finding {
 	if len(events) == 1 {
 		f.Title = "recently"
 	}
-	f.Title = fmt.Sprintf("Commits stalled for up to %.1fs %s", worst.Lasted.Seconds(), f.Title)
+	f.Title = fmt.Sprintf("Commits on %s stalled for up to %.1fs %s", writer.Name, worst.Lasted.Seconds(), f.Title)
 	f.Why = "A commit waits until every member has its write-set, so a pause of one member stops all writers."
 	f.Evidence = []model.Evidence{rule.Reported(writer, "wsrep_evs_repl_latency", writer.Status().EVSReplLatency)}
 	f.Do = []string{"Run galeratop logs --since 15m: a server that has paused says so."}

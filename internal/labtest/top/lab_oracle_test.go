@@ -208,11 +208,17 @@ func TestTopReadsRotatedLogsOnTheHost(t *testing.T) {
 	const on, off = "SET GLOBAL slow_query_log_file = 's.log', slow_query_log = ON", "SET GLOBAL slow_query_log = OFF"
 	program.Must(t, n.Exec(t.Context(), on, "SET slow_query_log = ON, long_query_time = 0.1", "DO SLEEP(0.2)", off))
 	program.Must(t, exec.CommandContext(t.Context(), "gzip", "-S", ".1.gz", n.DataDir+"/s.log").Run())
-	program.Must(t, n.Exec(t.Context(), on, "SET slow_query_log = ON, long_query_time = 0.1", "DO SLEEP(0.3)"))
+	program.Must(t, n.Exec(t.Context(), on, "SET slow_query_log = ON, long_query_time = 0.1", "DO SLEEP(0.3)", off))
 	config := filepath.Join(t.TempDir(), "config.toml")
 	text := "[clusters.lab]\nseeds = ['" + n.Address + "']\nhost_command = []\n"
 	program.Must(t, os.WriteFile(config, []byte(text), 0o600))
-	r := program.JSON[ranking.Ranking](t, "top", "--no-defaults", "-umon", "-pmon", "--since=1m", "--config", config, "lab")
+	line := []string{"top", "--no-defaults", "-umon", "-pmon", "--since=1m", "--config", config, "lab"}
+	r := program.JSON[ranking.Ranking](t, line...)
+	_, printed, _ := strings.Cut(r.Notes[len(r.Notes)-1], ": ")
+	program.Must(t, n.Exec(t.Context(), printed))
+	if after := program.JSON[ranking.Ranking](t, line...); len(after.Notes) >= len(r.Notes) {
+		t.Errorf("the log is still off: %q", after.Notes)
+	}
 	if r.Distinct == 0 || r.Statements[0].Calls.V != 2 || r.Statements[0].Nodes[n.Name] < 0.5 {
 		t.Errorf("%+v", r)
 	}

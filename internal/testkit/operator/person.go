@@ -192,8 +192,9 @@ func (p *person) chooseSide(ctx context.Context, c *Console, m *steps.Move) {
 	best := slices.MaxFunc(m.Sides, func(a, b steps.Side) int {
 		return cmp.Or(before(a)-before(b), cmp.Compare(len(a.Nodes), len(b.Nodes)), cmp.Compare(a.Seqno.Or(-1), b.Seqno.Or(-1)))
 	})
-	if before(best) == 0 {
-		p.kept = best.Nodes[0]
+	offered := func(id string) bool { return slices.Contains(m.Question.Nodes, id) }
+	if before(best) == 0 || !offered(p.kept) {
+		p.kept = best.Nodes[slices.IndexFunc(best.Nodes, offered)]
 	}
 	for _, s := range m.Sides {
 		if !slices.Equal(s.Nodes, best.Nodes) {

@@ -1,0 +1,124 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/writeset/sides"
+)
+
+const (
+	ownWritesWait = 3 * time.Second // then the question is asked without them: clients are on the wrong side meanwhile
+	ownWritesTime = 2 * time.Minute
+)
+
+// ownWrites is what the gcaches say of the sides of one conflict.
+type ownWrites struct {
+	read  string             // the ID of the move
+	lines map[string]ownLine // by the ID of each node of a side; replaced, never changed
+	busy  bool
+}
+
+type ownLine struct {
+	text    string
+	counted bool // else text says why not
+}
+
+// with returns the line, or adds it to the estimate from seqnos.
+func (l ownLine) with(estimate string) string {
+	if l.counted {
+		return l.text
+	}
+	return strings.TrimSuffix(estimate+"; "+l.text, "; ")
+}
+
+// readOwnWrites reads one node of each side, once for each question and whenever the person asks to look again.
+func (a *Assistant) readOwnWrites(ctx context.Context) {
+	e, err := a.Evidence()
+	if err != nil {
+		return
+	}
+	m := Next(e)
+	all := sidesAtStake(e, m)
+	if len(all) < 2 {
+		return
+	}
+	a.mutex.Lock()
+	if a.own.busy || a.own.read == m.ID() {
+		a.mutex.Unlock()
+		return
+	}
+	waiting := func(int) ownLine { return ownLine{text: "its gcache is still being read"} }
+	a.own = ownWrites{read: m.ID(), busy: true, lines: linesOf(all, waiting)}
+	a.mutex.Unlock()
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		lines := newWorld(e).compareSides(ctx, all)
+		a.mutex.Lock()
+		defer a.mutex.Unlock()
+		a.own.lines, a.own.busy = lines, false
+	}()
+	select {
+	case <-done:
+	case <-time.After(ownWritesWait):
+	}
+}
+
+// sidesAtStake returns the sides between whose data a person is asked to choose. A step that runs by itself has none.
+func sidesAtStake(e *Evidence, m *steps.Move) []steps.Side {
+	switch {
+	case m.Question != nil && m.Question.Need == steps.NeedCopy:
+		w, id := newWorld(e), m.Question.Nodes[0]
+		donors := judge.Of(e.Snapshot).Donors(id)
+		if len(donors) > 0 && (e.Snapshot.GivenUp(id) || e.Snapshot.Divergence(id) != nil) {
+			return []steps.Side{sideOf(w.withIDs([]string{id})), sideOf(w.withIDs([]string{donors[0].ID}))}
+		}
+	case m.Question != nil && m.Question.Need == steps.NeedSide, m.Kind == steps.Act && !m.Agreed && !movesClients(*m.Order):
+		return m.Sides
+	}
+	return nil
+}
+
+func (w *world) compareSides(ctx context.Context, all []steps.Side) map[string]ownLine {
+	ctx, cancel := context.WithTimeout(ctx, ownWritesTime)
+	defer cancel()
+	sources := make([]*sides.Source, len(all))
+	for i, side := range all {
+		nodes := w.withIDs(side.Nodes)
+		if len(nodes) == 0 {
+			return nil
+		}
+		n := slices.MaxFunc(nodes, func(a, b *node) int {
+			return cmp.Compare(a.lastPosition().Seqno, b.lastPosition().Seqno)
+		})
+		sources[i] = sides.OnHost(w.Hosts, n.Node, w.Readings[n.ID])
+		sources[i].Log = w.Logs[n.ID]
+	}
+	found := sides.Compare(ctx, 0, sources...)
+	return linesOf(all, func(i int) ownLine {
+		switch {
+		case found[i].Unread != "":
+			return ownLine{text: "its gcache cannot be read, so galeratop cannot save them"}
+		case all[i].Clients.Known:
+			return ownLine{"so far " + found[i].Line(), true}
+		}
+		return ownLine{found[i].Line(), true}
+	})
+}
+
+func linesOf(all []steps.Side, of func(side int) ownLine) map[string]ownLine {
+	lines := map[string]ownLine{}
+	for i, side := range all {
+		line := of(i)
+		for _, id := range side.Nodes {
+			lines[id] = line
+		}
+	}
+	return lines
+}

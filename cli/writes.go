@@ -1,0 +1,109 @@
+package cli
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/internal/writeset/sides"
+	"github.com/spf13/cobra"
+)
+
+const writesHelp = `writes lists transactions, rows and bytes by node, table and statement. It shows no values.
+
+It reads the write-sets in galera.cache, so it needs neither a binary log nor performance_schema. Name a cluster with
+host access, or copies of galera.cache, its page files, binary logs or a whole data directory.`
+
+type writesOptions struct {
+	since, until timeFlag
+	zone         zoneFlag
+	seqnos       writeset.Range
+	node         string
+	asJSON       bool
+}
+
+func (a *app) writes() *cobra.Command {
+	var f config.Flags
+	o := writesOptions{zone: zoneFlag{time.Local}}
+	c := &cobra.Command{
+		Use:     "writes [flags] CLUSTER | FILE...",
+		Short:   "Show who wrote what, from the gcache",
+		Long:    writesHelp,
+		Example: "galeratop writes --since 10m --ssh db1\ngaleratop writes --from-seqno 1200 galera.cache",
+		Args:    cobra.ArbitraryArgs,
+	}
+	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error { return a.runWrites(ctx, f, &o) })
+	periodFlags(c.Flags(), &o.since, &o.until, &o.zone)
+	c.Flags().Int64Var(&o.seqnos.First, "from-seqno", 0, "start at this seqno")
+	c.Flags().Int64Var(&o.seqnos.Last, "to-seqno", 0, "end at this seqno")
+	c.Flags().StringVar(&o.node, "node", "", "the `name` of the node to read")
+	jsonFlags(c, &o.asJSON)
+	privacyFlag(c.Flags(), &f)
+	connectFlags(c.Flags(), &f)
+	return c
+}
+
+func (a *app) runWrites(ctx context.Context, f config.Flags, o *writesOptions) error {
+	if o.seqnos.Last != 0 && o.seqnos.Last < max(o.seqnos.First, 0) {
+		return usage("--to-seqno %d: it is below --from-seqno", o.seqnos.Last)
+	}
+	read := a.writesOfCluster
+	if namesFiles(&f) {
+		read = writesOfFiles
+	}
+	sum, err := read(ctx, &f, o)
+	if err != nil {
+		return err
+	}
+	sum.Finish(f.Privacy)
+	if o.asJSON {
+		return a.printJSON(sum)
+	}
+	_, err = io.WriteString(a.out, sum.Text(o.zone.Location, a.columns()))
+	return err
+}
+
+func (o *writesOptions) filter(end time.Time) (f sides.Filter, err error) {
+	f.Seqnos = o.seqnos
+	f.From, f.To, err = periodOf(&o.since, &o.until, o.zone.Location, end)
+	return f, err
+}
+
+func writesOfFiles(ctx context.Context, f *config.Flags, o *writesOptions) (*writeset.Summary, error) {
+	source, err := sides.Copies(f.Args...)
+	if err != nil {
+		return nil, usage("%w", err)
+	}
+	all := &writeset.Summary{}
+	if o.since.Relative() || o.until.Relative() {
+		all, _ = source.Summarise(ctx, sides.Filter{}) // the second pass reports errors
+	}
+	filter, err := o.filter(all.To)
+	if err != nil {
+		return nil, err
+	}
+	sum, err := source.Summarise(ctx, filter)
+	if err != nil {
+		return nil, usage("%w", err)
+	}
+	return sum, nil
+}
+
+func (a *app) writesOfCluster(ctx context.Context, f *config.Flags, o *writesOptions) (*writeset.Summary, error) {
+	filter, err := o.filter(time.Now())
+	if err != nil {
+		return nil, err
+	}
+	t, err := a.target(ctx, *f)
+	if err != nil {
+		return nil, err
+	}
+	f.Privacy = t.Privacy
+	hosts, s, err := membersWithHosts(ctx, t, "gcache files")
+	if err != nil {
+		return nil, err
+	}
+	return sides.OfCluster(ctx, hosts, s, o.node, filter)
+}

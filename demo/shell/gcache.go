@@ -1,0 +1,61 @@
+package shell
+
+import (
+	"encoding/binary"
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/internal/writeset"
+)
+
+var le = binary.LittleEndian
+
+// gcacheOf makes up the content of a node's last write-sets, which the simulation only counts.
+func gcacheOf(n *group.Node) string {
+	const kept, perSecond, preamble = 30_000, 400, 1280
+	file := make([]byte, preamble)
+	copy(file, "Version: 2\nGID: "+n.History+"\n")
+	now := n.Engine.WallMicro(n.Engine.Clock().UnixMicro()) / 1e6
+	for seqno := max(n.Committed-kept, n.CachedDownto, 1); seqno <= n.Committed; seqno++ {
+		set := make([]byte, 56)
+		copy(set, "G\x55\x40\x04\x41") // version 5, with data, a whole transaction
+		le.PutUint64(set[16:], n.Rows.BranchAt(seqno))
+		sum := writeset.Checksum(set)
+		set = append(append(set, sum[:8]...), recordSet(sale(seqno, now-(n.Committed-seqno)/perSecond))...)
+		file = append(number(number(number(file, seqno, 8), 0, 8), int64(24+len(set)), 4), 1, 0, 1, 0)
+		file = append(file, set...)
+	}
+	return string(file)
+}
+
+func number(to []byte, n int64, size int) []byte {
+	return le.AppendUint64(to, uint64(max(n, 0)))[:len(to)+size]
+}
+
+func recordSet(records []byte) []byte {
+	header := number(nil, 0x2b|int64(24+len(records)-1)<<18, 8)
+	records = append(records, make([]byte, -len(records)&7)...)
+	sum := writeset.Checksum(records, header)
+	return slices.Concat(header, sum[:], records)
+}
+
+// sale returns the events of an order, or now and then of a change of the stock.
+func sale(seqno, at int64) (events []byte) {
+	const annotate, tableMap, insert, update, tableID = 160, 19, 23, 24, "\x01\x00\x00\x00\x00\x00\x00\x00"
+	event := func(kind byte, body string) {
+		events = number(number(append(number(events, at, 4), kind), 1, 4), int64(19+len(body)), 4)
+		events = append(number(events, 0, 6), body...)
+	}
+	row := func(id, value int64) string { return string(number(number([]byte{0}, id, 8), value, 8)) }
+	if item := seqno % 997; seqno%12 == 0 {
+		event(annotate, fmt.Sprint("UPDATE stock SET quantity = quantity - 1 WHERE product_id = ", item))
+		event(tableMap, tableID+"\x04shop\x00\x05stock\x00\x02\x08\x08\x00\x00")
+		event(update, tableID+"\x02\x03\x03"+row(item, 50)+row(item, 49))
+	} else {
+		event(annotate, fmt.Sprintf("INSERT INTO orders (customer_id) VALUES (%d)", item))
+		event(tableMap, tableID+"\x04shop\x00\x06orders\x00\x02\x08\x08\x00\x00")
+		event(insert, tableID+"\x02\x03"+row(seqno, item))
+	}
+	return events
+}

@@ -1,0 +1,129 @@
+package writeset
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+)
+
+// The types of columns in row events.
+const (
+	typeTiny, typeShort, typeLong, typeFloat, typeDouble = 1, 2, 3, 4, 5
+	typeLongLong, typeMedium, typeDate, typeYear         = 8, 9, 10, 13
+	typeVarchar, typeBit                                 = 15, 16
+	typeTimestamp, typeDateTime, typeTime                = 17, 18, 19
+	typePackedBlob, typePackedVarchar                    = 140, 141
+	typeJSON, typeDecimal, typeEnum, typeSet             = 245, 246, 247, 248
+	typeBlob, typeString, typeGeometry                   = 252, 254, 255
+)
+
+// layouts has the bytes of a type's metadata and, if that is fixed, of its value. The temporal types of before MariaDB
+// 10.1 are missing: events do not say how long those are.
+var layouts = [256]struct{ meta, size int }{
+	typeTiny: {0, 1}, typeShort: {0, 2}, typeMedium: {0, 3}, typeLong: {0, 4}, typeLongLong: {0, 8},
+	typeFloat: {1, 4}, typeDouble: {1, 8}, typeDate: {0, 3}, typeYear: {0, 1},
+	typeTimestamp: {1, 4}, typeDateTime: {1, 5}, typeTime: {1, 3},
+	typeVarchar: {2, 0}, typePackedVarchar: {2, 0}, typeString: {2, 0}, typeBit: {2, 0}, typeDecimal: {2, 0},
+	typeBlob: {1, 0}, typePackedBlob: {1, 0}, typeJSON: {1, 0}, typeGeometry: {1, 0},
+}
+
+// Row is a row before and after its change. An insert has no Before, and a delete no After.
+type Row struct{ Before, After []Value }
+
+// Value is one column of a row.
+type Value struct {
+	Null   bool
+	Absent bool // binlog_row_image has left it out
+	Data   []byte
+	kind   byte
+	meta   int
+}
+
+// Equal compares two values of one column.
+func (v Value) Equal(o Value) bool { return v.Null == o.Null && bytes.Equal(v.Data, o.Data) }
+
+// Rows decodes the rows, as far as that is possible.
+func (c *Change) Rows() (rows []Row, err error) {
+	if len(c.Table.Meta) != len(c.Table.Types) {
+		return nil, errShort
+	}
+	err = c.walk(true, func(r Row) { rows = append(rows, r) })
+	return rows, err
+}
+
+func (c *Change) walk(withValues bool, each func(Row)) error {
+	in, width := &cursor{rest: c.Data}, (len(c.Table.Types)+7)/8
+	before := in.take(width)
+	after := before
+	if c.Operation == Update {
+		after = in.take(width)
+	}
+	for left := len(in.rest); left > 0; left = len(in.rest) {
+		var r Row
+		if c.Operation != Insert {
+			r.Before = c.Table.image(in, before, withValues)
+		}
+		if c.Operation != Delete {
+			r.After = c.Table.image(in, after, withValues)
+		}
+		if in.failed || len(in.rest) == left {
+			return errors.New(c.Table.String() + " has a type of column that is not supported")
+		}
+		each(r)
+	}
+	return nil
+}
+
+func isSet(bitmap []byte, i int) bool { return i/8 < len(bitmap) && bitmap[i/8]&(1<<(i%8)) != 0 }
+
+func (t *Table) image(in *cursor, present []byte, withValues bool) (values []Value) {
+	count := 0
+	for i := range t.Types {
+		if isSet(present, i) {
+			count++
+		}
+	}
+	nulls, next := in.take((count+7)/8), 0
+	for i, kind := range t.Types {
+		v := Value{kind: kind, meta: int(t.Meta[i]), Absent: !isSet(present, i)}
+		if kind == typeString && (v.meta&0xff == typeEnum || v.meta&0xff == typeSet) {
+			v.kind = typeEnum
+		}
+		if !v.Absent {
+			v.Null = isSet(nulls, next)
+			next++
+		}
+		if !v.Absent && !v.Null {
+			v.Data = in.take(v.size(in))
+		}
+		if withValues {
+			values = append(values, v)
+		}
+	}
+	return values
+}
+
+// size returns the bytes of the value that follows, or -1.
+func (v Value) size(in *cursor) int {
+	low, high := v.meta&0xff, v.meta>>8
+	switch v.kind {
+	case typeVarchar, typePackedVarchar:
+		return in.number(1 + min(high, 1))
+	case typeString: // two bits of the type are cleared for lengths above 255
+		return in.number(1 + min(low&0x30^0x30, 1))
+	case typeEnum:
+		return high
+	case typeBlob, typePackedBlob, typeJSON, typeGeometry:
+		return in.number(v.meta)
+	case typeBit:
+		return high + min(low, 1)
+	case typeDecimal:
+		if low == 0 || high > low {
+			return -1
+		}
+		return decimalBytes(low-high) + decimalBytes(high)
+	case typeTimestamp, typeDateTime, typeTime:
+		return layouts[v.kind].size + (min(v.meta, 6)+1)/2
+	}
+	return cmp.Or(layouts[v.kind].size, -1)
+}

@@ -1,0 +1,69 @@
+package salvage
+
+import (
+	"fmt"
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/model"
+	"golang.org/x/text/encoding/charmap"
+)
+
+var fixedWidths = map[string]int{"uuid": 16, "inet6": 16, "inet4": 4}
+
+// text restores the zeros at the end of a binary value, which events leave out.
+func (c *Column) text(v writeset.Value) string {
+	text, width := v.Text(strings.Contains(c.Type, " unsigned")), fixedWidths[c.Type]
+	if rest, fixed := strings.CutPrefix(c.Type, "binary("); fixed {
+		width, _ = strconv.Atoi(strings.TrimSuffix(rest, ")"))
+	}
+	return text + strings.Repeat("\x00", max(width-len(text), 0))
+}
+
+// readable reports whether a string has the same bytes in UTF-8, and shows all of them.
+func (c *Column) readable(text string) bool {
+	if strings.HasPrefix(c.Charset, "utf8") {
+		return utf8.ValidString(text) && model.Printable(text, 0) == text
+	}
+	return (c.Charset == "ascii" || strings.HasPrefix(c.Charset, "latin")) && model.IsPrintableASCII(text)
+}
+
+var charsetName = regexp.MustCompile(`^\w+$`)
+
+// literal means the same under any sql_mode, and nothing to a client. Other strings are hexadecimal.
+func (c *Column) literal(v writeset.Value) string {
+	switch text := c.text(v); {
+	case v.Null:
+		return "NULL"
+	case v.Class() == writeset.Number:
+		return text
+	case v.Class() == writeset.Temporal, c.readable(text) && quote.IsPlain(text):
+		return quote.Plain(text)
+	case charsetName.MatchString(c.Charset):
+		return fmt.Sprintf("_%s X'%x'", c.Charset, text)
+	default:
+		return fmt.Sprintf("X'%x'", text)
+	}
+}
+
+// shown returns a value for a person; nil stands for NULL.
+func (c *Column) shown(v writeset.Value) *string {
+	text := c.text(v)
+	members, isEnum := strings.CutPrefix(c.Type, "enum('")
+	names := strings.Split(strings.TrimSuffix(members, "')"), "','")
+	switch position, _ := strconv.Atoi(text); {
+	case v.Null:
+		return nil
+	case isEnum && position > 0 && position <= len(names):
+		text = names[position-1]
+	case c.Charset == "latin1":
+		text, _ = charmap.Windows1252.NewDecoder().String(text)
+	case v.Class() == writeset.Opaque || fixedWidths[c.Type] > 0 || !utf8.ValidString(text):
+		text = fmt.Sprintf("0x%x", text)
+	}
+	return &text
+}

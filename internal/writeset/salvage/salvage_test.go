@@ -1,0 +1,100 @@
+package salvage
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"io"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/internal/writeset/sides"
+)
+
+func stored(t *testing.T) (*Saved, []byte) {
+	data, err := os.ReadFile("../../../testdata/stored/lost-writes-v1.gtw")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Load(bytes.NewReader(data))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, data
+}
+
+func fates(p *Plan) map[int64]Reason {
+	all := map[int64]Reason{}
+	for _, e := range slices.Concat(p.Restored, p.Held) {
+		all[e.Seqno] = e.Reason
+	}
+	return all
+}
+
+var want = map[int64]Reason{
+	14: Conflict, 15: Depends, 16: "", 17: "", 18: Conflict, 19: "",
+	20: Cascade, 21: NoKey, 22: Trigger, 23: Schema, 24: Schema,
+}
+
+func TestAStoredFileOpensWholeOrNotAtAll(t *testing.T) {
+	s, data := stored(t)
+	if got := fates(NewPlan(s, false)); !maps.Equal(got, want) {
+		t.Error(got)
+	}
+	for size := range len(data) {
+		if _, err := Load(bytes.NewReader(data[:size])); err == nil {
+			t.Fatalf("%d of %d bytes pass", size, len(data))
+		}
+	}
+}
+
+func TestCopiesShowTheirForkAndAreSavedWithoutPasswords(t *testing.T) {
+	s, _ := stored(t)
+	lost, _ := sides.Copies("../testdata/lost.cache")
+	kept, _ := sides.Copies("../testdata/kept.cache")
+	both := sides.Compare(t.Context(), 0, lost, kept)
+	s.Lost, s.Kept = both[0], both[1]
+	if got := fates(NewPlan(s, false)); !maps.Equal(got, want) {
+		t.Error(got)
+	}
+	path, err := s.Save(Dir(t.TempDir()), time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	info, _ := os.Stat(path)
+	data, _ := os.ReadFile(path)
+	packed, _ := gzip.NewReader(bytes.NewReader(data))
+	if text, _ := io.ReadAll(packed); info.Mode().Perm() != 0o600 || bytes.Contains(text, []byte("hunter2")) {
+		t.Errorf("%v: %s", info.Mode(), text)
+	}
+	if late := sides.Compare(t.Context(), 15, lost, kept); late[0].Gaps == nil {
+		t.Error("a fork that is dated too late is believed")
+	}
+}
+
+func TestAGapHoldsBackWhatFollowsIt(t *testing.T) {
+	s, _ := stored(t)
+	s.Lost.Gaps = writeset.Ranges{{First: 18, Last: 18}}
+	if got := fates(NewPlan(s, false)); got[17] != "" || got[19] != Gap {
+		t.Error(got)
+	}
+	s.Kept.Unread = "denied"
+	if len(NewPlan(s, false).Restored) > 0 || !maps.Equal(fates(NewPlan(s, true)), want) {
+		t.Error("want nothing, and with despiteGaps the usual")
+	}
+}
+
+func TestAPrivateListHasNoValues(t *testing.T) {
+	s, _ := stored(t)
+	for _, private := range []bool{false, true} {
+		text, err := json.Marshal(NewPlan(s, false).List(private))
+		if err != nil || regexp.MustCompile(`Bob|500|user late`).Match(text) == private {
+			t.Errorf("%v: %s", err, text)
+		}
+	}
+}

@@ -1,0 +1,113 @@
+// Package salvage keeps the writes that a split brain loses, and turns them into SQL and a list for a person to review.
+// It changes no server.
+package salvage
+
+import (
+	"cmp"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/internal/writeset/sides"
+)
+
+// Saved is both sides of a split brain. Its file is gzipped JSON: this, and then the transactions of each side.
+type Saved struct {
+	Format  string        `json:"format"`
+	Version int           `json:"version"`
+	Cluster string        `json:"cluster"`
+	Lost    *sides.Side   `json:"lost"`
+	Kept    *sides.Side   `json:"kept"`
+	Counts  [2]int        `json:"counts"`
+	Tables  []*Definition `json:"tables"` // on the side that is kept
+}
+
+const format, version, extension = "galeratop lost writes", 1, ".gtw"
+
+// Dir returns where files are saved, given the state directory. galeratop never removes one.
+func Dir(state string) string { return filepath.Join(state, "lost-writes") }
+
+// Files returns those of a folder, oldest first.
+func Files(dir string) (paths []string) {
+	entries, _ := os.ReadDir(dir) // then there are none
+	for _, e := range entries {
+		if strings.HasSuffix(e.Name(), extension) {
+			paths = append(paths, filepath.Join(dir, e.Name()))
+		}
+	}
+	return paths
+}
+
+// Save writes a new file that only this user can read.
+func (s *Saved) Save(dir string, now time.Time) (path string, err error) {
+	if err := errors.Join(os.MkdirAll(dir, 0o700), owned.Check(dir)); err != nil {
+		return "", err
+	}
+	file, err := os.CreateTemp(dir, now.UTC().Format("20060102T150405Z")+"-*"+extension)
+	if err != nil {
+		return "", err
+	}
+	s.Format, s.Version, s.Counts = format, version, [2]int{len(s.Lost.Transactions), len(s.Kept.Transactions)}
+	packer := gzip.NewWriter(file)
+	out := json.NewEncoder(packer)
+	err = out.Encode(s)
+	for _, t := range slices.Concat(s.Lost.Transactions, s.Kept.Transactions) {
+		err = cmp.Or(err, out.Encode(t))
+	}
+	if err := errors.Join(err, packer.Close(), file.Sync(), file.Close()); err != nil {
+		return "", errors.Join(err, os.Remove(file.Name()))
+	}
+	return file.Name(), nil
+}
+
+// Load reads a file whole, or not at all.
+func Load(file io.Reader) (*Saved, error) {
+	foreign := errors.New("it is no file of lost writes; for copies of galera.cache, use --lost and --kept")
+	plain, err := gzip.NewReader(file)
+	if err != nil {
+		return nil, foreign
+	}
+	s, in := &Saved{}, json.NewDecoder(plain)
+	err = in.Decode(s)
+	switch {
+	case s.Format == format && s.Version > version:
+		return nil, fmt.Errorf("it has version %d: use a newer galeratop", s.Version)
+	case err != nil:
+	case s.Format != format || s.Lost == nil || s.Kept == nil:
+		return nil, foreign
+	default:
+		err = s.loadTransactions(in)
+	}
+	if err == nil {
+		_, err = io.Copy(io.Discard, plain) // the checksum comes last
+	}
+	if err != nil {
+		return nil, fmt.Errorf("it is damaged or cut off, so copy it again: %w", err)
+	}
+	return s, nil
+}
+
+func (s *Saved) loadTransactions(in *json.Decoder) error {
+	for i, side := range []*sides.Side{s.Lost, s.Kept} {
+		for range s.Counts[i] {
+			t := &writeset.Transaction{}
+			if err := in.Decode(t); err != nil {
+				return err
+			}
+			if slices.ContainsFunc(t.Changes, func(c writeset.Change) bool { return c.Table == nil }) {
+				return errors.New("a change has no table")
+			}
+			side.Transactions = append(side.Transactions, t)
+		}
+	}
+	return nil
+}

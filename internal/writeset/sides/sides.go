@@ -1,0 +1,169 @@
+package sides
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Side is what one node has written since a fork, and the others lack.
+type Side struct {
+	Node    string `json:"node"`
+	History string `json:"history,omitempty"`
+	// Gaps are the seqnos that could not be read, and may be its own. If the fork is unknown, the first begins at 0.
+	Gaps         writeset.Ranges         `json:"gaps,omitempty"`
+	Unread       string                  `json:"unread,omitempty"` // why nothing could be read
+	Notes        []string                `json:"notes,omitempty"`
+	Transactions []*writeset.Transaction `json:"-"` // in order
+
+	source *Source
+	ids    map[int64]uint64
+	fork   int64 // 0 if unknown
+	last   int64
+	bytes  int
+}
+
+// mostBytes bounds the memory for one side. What does not fit becomes a gap.
+const mostBytes = 512 << 20
+
+// Compare reads all sources at once. fork is the first seqno at which they differ, or 0 to find that out.
+func Compare(ctx context.Context, fork int64, sources ...*Source) []*Side {
+	logged, at := forkInLogs(sources)
+	fork = cmp.Or(fork, logged)
+	all := make([]*Side, len(sources))
+	var reading sync.WaitGroup
+	for i, source := range sources {
+		all[i] = &Side{Node: source.Name, source: source, ids: map[int64]uint64{}, fork: fork}
+		source.parted = at
+		reading.Go(func() { all[i].read(ctx) })
+	}
+	reading.Wait()
+	for i, s := range all {
+		s.keepOwn(slices.Concat(all[:i], all[i+1:]))
+	}
+	return all
+}
+
+// forkInLogs returns zeros unless the error logs show where each two nodes parted, within one history.
+func forkInLogs(sources []*Source) (fork int64, before time.Time) {
+	for i, a := range sources {
+		for _, b := range sources[:i] {
+			var found *apart.Fork
+			if a.Log != nil && b.Log != nil && a.history == b.history {
+				found = apart.Compare(a.Log, b.Log)
+			}
+			if found == nil {
+				return 0, time.Time{}
+			}
+			if fork == 0 || found.Seqno < fork {
+				fork, before = found.Seqno, found.At.Add(-time.Minute)
+			}
+		}
+	}
+	return fork, before
+}
+
+func (s *Side) read(ctx context.Context) {
+	const overhead = 300
+	r := &writeset.Reader{Each: func(t *writeset.Transaction) {
+		if t.Seqno < s.fork-1 || s.bytes > mostBytes {
+			return
+		}
+		s.ids[t.Seqno] = t.ID
+		s.bytes += t.Bytes + overhead
+		if t.Writes() {
+			s.Transactions = append(s.Transactions, t.Keep())
+		}
+	}}
+	notes, err := s.source.read(ctx, r, func() bool { return s.fork > 0 && r.Has.Span().First > s.fork })
+	if err != nil {
+		s.Unread = model.Printable(err.Error(), 400)
+	}
+	s.Notes, s.History, s.last = notes, r.History, max(s.source.Last, r.Has.Span().Last)
+	slices.SortFunc(s.Transactions, func(a, b *writeset.Transaction) int { return cmp.Compare(a.Seqno, b.Seqno) })
+}
+
+// keepOwn drops what all others have too, and finds the gaps.
+func (s *Side) keepOwn(others []*Side) {
+	fork := int64(math.MaxInt64)
+	for _, other := range others {
+		fork = min(fork, s.forkFrom(other))
+	}
+	s.Transactions = slices.DeleteFunc(s.Transactions, func(t *writeset.Transaction) bool {
+		lacks := func(other *Side) bool { return t.ID == 0 || other.ids[t.Seqno] != t.ID }
+		return t.Seqno < fork || !slices.ContainsFunc(others, lacks)
+	})
+	var has writeset.Ranges
+	for _, seqno := range slices.Sorted(maps.Keys(s.ids)) {
+		has.Add(seqno)
+	}
+	// Binary logs have no views.
+	s.Gaps = slices.DeleteFunc(has.Lacking(writeset.Range{First: fork, Last: s.last}), func(gap writeset.Range) bool {
+		return gap.First > 0 && s.source.Log.Views(gap.First, gap.Last) == gap.Last-gap.First+1
+	})
+}
+
+// forkFrom returns a seqno below which the side has nothing of its own, or 0 if none is known.
+func (s *Side) forkFrom(other *Side) int64 {
+	if s.History != other.History && s.History != "" && other.History != "" {
+		if log := other.source.Log; log != nil && log.Former.History == s.History && log.Former.Seqno >= 0 {
+			return log.Former.Seqno + 1
+		}
+		if log := s.source.Log; log != nil && log.Founded != nil && log.Former.History == other.History {
+			return 1
+		}
+		return 0
+	}
+	// A log that does not reach back far enough dates the fork too late.
+	own, theirs := s.ids[s.fork-1], other.ids[s.fork-1]
+	if differedBefore := own != 0 && theirs != 0 && own != theirs; s.fork > 0 && !differedBefore {
+		return s.fork
+	}
+	return s.afterLastShared(other)
+}
+
+// afterLastShared ends at the first difference: nodes that have rejoined by IST share later write-sets again.
+func (s *Side) afterLastShared(other *Side) (fork int64) {
+	for _, seqno := range slices.Sorted(maps.Keys(s.ids)) {
+		switch own, theirs := s.ids[seqno], other.ids[seqno]; {
+		case own == 0 || theirs == 0:
+		case own != theirs:
+			return fork
+		default:
+			fork = seqno + 1
+		}
+	}
+	return fork
+}
+
+// Missing describes the gaps, or is empty.
+func (s *Side) Missing() string {
+	switch {
+	case s.Unread != "":
+		return "its write-sets could not be read: " + strings.TrimSuffix(s.Unread, ".")
+	case len(s.Gaps) == 0:
+		return ""
+	case s.Gaps[0].First == 0:
+		return "the start of the split is unknown, so some may be missing, or older than it"
+	}
+	return "seqnos " + s.Gaps.String() + " could not be read"
+}
+
+// Line sums the side up.
+func (s *Side) Line() string {
+	sum := writeset.NewSummary()
+	for _, t := range s.Transactions {
+		sum.Add(t)
+	}
+	sum.Finish(false)
+	return strings.TrimSuffix(sum.Line()+"; "+s.Missing(), "; ")
+}

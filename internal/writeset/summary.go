@@ -1,0 +1,201 @@
+package writeset
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/terminal/wrap"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/privacy"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// Summary adds up transactions in bounded memory. It has no values.
+type Summary struct {
+	Version int       `json:"version"`
+	From    time.Time `json:"from,omitzero"`
+	To      time.Time `json:"to,omitzero"`
+	Count
+	Tables     []*Count `json:"tables"`
+	Statements []*Count `json:"statements"`
+	Nodes      []*Count `json:"nodes"`
+	// Has are the seqnos that could be read, in the period or not. Lacks are the missing ones that may be in it.
+	Has   Ranges   `json:"has"`
+	Lacks Ranges   `json:"lacks"`
+	Notes []string `json:"notes,omitempty"`
+
+	tables, statements, nodes counts
+	names                     map[string]string
+	forms                     sqltext.Forms
+	undecoded                 int
+}
+
+// Count is the writes to one table, of one statement or from one node.
+type Count struct {
+	Name         string `json:"name,omitempty"`
+	Transactions int    `json:"transactions"`
+	Inserted     int    `json:"inserted"`
+	Updated      int    `json:"updated"`
+	Deleted      int    `json:"deleted"`
+	Bytes        int    `json:"bytes"` // of the rows
+	last         int64
+}
+
+type counts map[string]*Count
+
+const schemaChanges = "(schemas and accounts)"
+
+// NewSummary returns an empty one.
+func NewSummary() *Summary {
+	return &Summary{Version: 1, tables: counts{}, statements: counts{}, nodes: counts{}, names: map[string]string{}}
+}
+
+func (all counts) of(name string) *Count {
+	const most, longest = 5000, 2 << 10
+	name = name[:min(len(name), longest)]
+	if all[name] == nil && len(all) >= most {
+		name = "(others)"
+	}
+	if all[name] == nil {
+		name = strings.Clone(name)
+		all[name] = &Count{Name: name}
+	}
+	return all[name]
+}
+
+// Learn takes the names of members, by their Origin.
+func (s *Summary) Learn(members map[string]string) { maps.Copy(s.names, members) }
+
+// Add counts a transaction.
+func (s *Summary) Add(t *Transaction) {
+	if !t.Writes() {
+		return
+	}
+	if s.From.IsZero() || t.At.Before(s.From) {
+		s.From = t.At
+	}
+	if t.At.After(s.To) {
+		s.To = t.At
+	}
+	add := func(table, form string, c *Change) {
+		for _, sum := range []*Count{&s.Count, s.tables.of(table), s.statements.of(form), s.nodes.of(t.Origin)} {
+			sum.add(t.Seqno, c)
+		}
+	}
+	text, form := "", "(not recorded)"
+	for i := range t.Changes {
+		c := &t.Changes[i]
+		if c.Statement != text {
+			text, form = c.Statement, s.forms.Of(c.Statement)
+		}
+		add(c.Table.String(), form, c)
+	}
+	for _, text := range t.Statements {
+		add(schemaChanges, s.forms.Of(text), &Change{})
+	}
+	if t.Undecoded != "" {
+		s.undecoded++
+		s.add(t.Seqno, &Change{})
+	}
+}
+
+func (c *Count) add(seqno int64, change *Change) {
+	if c.last != seqno {
+		c.last = seqno
+		c.Transactions++
+	}
+	c.Bytes += len(change.Data)
+	switch change.Operation {
+	case Insert:
+		c.Inserted += change.Count
+	case Update:
+		c.Updated += change.Count
+	case Delete:
+		c.Deleted += change.Count
+	}
+}
+
+// Finish sorts the counts by their bytes. Privacy masks account names.
+func (s *Summary) Finish(private bool) {
+	sorted := func(all counts, name func(string) string) []*Count {
+		list := make([]*Count, 0, len(all))
+		for key, c := range all {
+			c.Name = model.Printable(name(key), 0)
+			list = append(list, c)
+		}
+		slices.SortFunc(list, func(a, b *Count) int { return cmp.Or(b.Bytes-a.Bytes, cmp.Compare(a.Name, b.Name)) })
+		return list
+	}
+	statement := strings.TrimSpace
+	if private {
+		statement = privacy.Form
+	}
+	s.Tables, s.Statements = sorted(s.tables, strings.TrimSpace), sorted(s.statements, statement)
+	s.Nodes = sorted(s.nodes, func(origin string) string {
+		return cmp.Or(s.names[origin], fmt.Sprintf("%.4x", origin), "(not recorded)")
+	})
+	if s.undecoded > 0 {
+		s.Notes = append(s.Notes, "Some rows of "+phrase.Count(s.undecoded, "transaction")+" could not be decoded.")
+	}
+}
+
+// Line is the summary for a choice between sides.
+func (s *Summary) Line() string {
+	const named = 4
+	if s.Transactions == 0 {
+		return "no transactions"
+	}
+	var tables []string
+	for _, c := range s.Tables[:min(len(s.Tables), named)] {
+		text := c.Name
+		for i, rows := range []int{c.Inserted, c.Deleted, c.Updated} {
+			if rows > 0 {
+				text += fmt.Sprintf([]string{" +%d", " -%d", " %d changed"}[i], rows)
+			}
+		}
+		tables = append(tables, text)
+	}
+	if len(s.Tables) > named {
+		tables = append(tables, phrase.Count(len(s.Tables)-named, "more table"))
+	}
+	return s.period(time.Local) + "; " + strings.Join(tables, ", ")
+}
+
+func (s *Summary) period(zone *time.Location) string {
+	from, to := s.From.In(zone).Format(time.DateTime), s.To.In(zone).Format(time.DateTime)
+	to = strings.TrimPrefix(to, from[:len(time.DateOnly)+1])
+	return phrase.Count(s.Transactions, "transaction") + ", " + from + " to " + to
+}
+
+// Text renders the first of each list.
+func (s *Summary) Text(zone *time.Location, width int) string {
+	const listed, format, figures = 15, "%7v %8v %8v %8v %9v  ", 46
+	title := "No transactions."
+	if s.Transactions > 0 {
+		title = s.period(zone) + s.To.In(zone).Format(" MST.")
+	}
+	var out strings.Builder
+	seqnos := "Seqnos read: " + s.Has.String() + ". Missing: " + s.Lacks.String() + "."
+	for _, line := range append([]string{title, seqnos}, s.Notes...) {
+		out.WriteString(wrap.Hanging("", line, width))
+	}
+	for i, list := range [][]*Count{s.Nodes, s.Tables, s.Statements} {
+		if len(list) > 0 {
+			fmt.Fprintf(&out, "\n"+format+"%s\n", "trx", "inserted", "updated", "deleted", "bytes",
+				[]string{"written on", "table", "statement"}[i])
+		}
+		for _, c := range list[:min(len(list), listed)] {
+			label := fmt.Sprintf(format, c.Transactions, c.Inserted, c.Updated, c.Deleted, phrase.Bytes(int64(c.Bytes)))
+			out.WriteString(wrap.Hanging(label, model.Printable(sqltext.Brief(c.Name), 3*max(width-figures, 1)), width))
+		}
+		if len(list) > listed {
+			fmt.Fprintf(&out, "%*sand %d more\n", figures, "", len(list)-listed)
+		}
+	}
+	return out.String()
+}

@@ -1,0 +1,152 @@
+// Package writeset reads the transactions in Galera's gcache and in binary logs. It only reads, as a stream.
+package writeset
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// Transaction is what one seqno stands for. A change of the membership, or a write-set that failed certification, has
+// no changes.
+type Transaction struct {
+	Seqno   int64     `json:"seqno"`
+	ID      uint64    `json:"id,omitempty"` // the same on every node that has it; 0 if unknown
+	At      time.Time `json:"at,omitzero"`
+	Origin  string    `json:"-"` // the member's UUID, in 16 bytes
+	Bytes   int       `json:"bytes,omitempty"`
+	Changes []Change  `json:"changes,omitempty"`
+	// Statements were replicated as text: changes of schemas and accounts.
+	Statements []string          `json:"statements,omitempty"`
+	Fragment   bool              `json:"fragment,omitempty"`  // of streaming replication, which may have been rolled back
+	Undecoded  string            `json:"undecoded,omitempty"` // why some of its changes are missing
+	Members    map[string]string `json:"-"`                   // of a view: names by Origin
+}
+
+// Operation is what is done to rows.
+type Operation string
+
+// The operations.
+const (
+	Insert Operation = "insert"
+	Update Operation = "update"
+	Delete Operation = "delete"
+)
+
+// Change is some rows of one table that one statement has changed.
+type Change struct {
+	Table     *Table    `json:"table"`
+	Operation Operation `json:"operation"`
+	Statement string    `json:"statement,omitempty"` // if the server annotates its rows
+	Count     int       `json:"count"`
+	Data      []byte    `json:"data"` // as in the row event, from its bitmaps on
+}
+
+// Table is a table as row events describe it: without the names of its columns.
+type Table struct {
+	Name
+	Types []byte   `json:"types"`
+	Meta  []uint16 `json:"meta"`
+}
+
+// Name is a table's.
+type Name struct {
+	Schema string `json:"schema"`
+	Table  string `json:"table"`
+}
+
+func (n Name) String() string { return model.Printable(n.Schema+"."+n.Table, 0) }
+
+// Writes reports whether it changes anything.
+func (t *Transaction) Writes() bool { return len(t.Changes)+len(t.Statements) > 0 || t.Undecoded != "" }
+
+// Keep returns a copy that outlives the read, without passwords: those in statements, and the rows of account tables.
+func (t *Transaction) Keep() *Transaction {
+	const longest = 4 << 10
+	kept := *t
+	kept.Changes, kept.Statements = slices.Clone(t.Changes), nil
+	for _, text := range t.Statements {
+		kept.Statements = append(kept.Statements, sqltext.HideSecrets(text))
+	}
+	for i := range kept.Changes {
+		c := &kept.Changes[i]
+		c.Statement, c.Data = sqltext.HideSecrets(model.Printable(c.Statement, longest)), bytes.Clone(c.Data)
+		if c.Table.Schema == "mysql" {
+			c.Statement, c.Data, kept.Undecoded = sqltext.MaskLiterals(c.Statement), nil, "it changes a system table"
+		}
+	}
+	return &kept
+}
+
+// The errors for files that cannot be read at all.
+var (
+	ErrUnknown   = errors.New("it is neither a gcache of Galera 4 nor a binary log, or it is encrypted")
+	ErrEncrypted = errors.New("it is encrypted")
+)
+
+// Reader reads the files of one node.
+type Reader struct {
+	// Each gets each seqno once, in no order. The transaction is valid until it returns.
+	Each    func(*Transaction)
+	Has     Ranges
+	History string // the state UUID, if a gcache was read
+	Damaged int    // write-sets that fail their checksums, or are too large to be read
+
+	// DiscardedSince, if set, takes only the write-sets of after that time that Galera has given up but not overwritten.
+	// It gives up all older ones when it removes a page file, as at a stop. Earlier ones may be of another history.
+	DiscardedSince time.Time
+
+	events decoder
+	buffer []byte
+}
+
+// largest bounds a write-set that is read, in bytes.
+const largest = 256 << 20
+
+// Read takes a gcache, one of its page files, or a binary log. What came before an error has been delivered.
+func (r *Reader) Read(file io.Reader) error {
+	in := bufio.NewReaderSize(file, 1<<20)
+	start, err := in.Peek(preambleSize)
+	switch {
+	case err != nil && !errors.Is(err, io.EOF):
+		return err
+	case bytes.HasPrefix(start, []byte(binlogMagic)):
+		return r.readBinlog(in)
+	case bytes.HasPrefix(start, []byte("\xfdbin")), encrypted.Match(start):
+		return ErrEncrypted
+	}
+	if found := preamble.FindSubmatch(start); found != nil {
+		r.History = string(found[1])
+		_, _ = in.Discard(preambleSize) // a shorter file has no buffers
+	} else if _, isPage := headerOf(start); !isPage {
+		return ErrUnknown
+	}
+	return r.readBuffers(in)
+}
+
+func (r *Reader) deliver(t *Transaction) {
+	if r.Has.Add(t.Seqno) {
+		r.Each(t)
+	}
+}
+
+// readMore appends to the buffer. That grows with what arrives, since a damaged size must not cost memory.
+func (r *Reader) readMore(in io.Reader, size int) error {
+	for size > 0 {
+		have := len(r.buffer)
+		part := min(size, max(have, 1<<20))
+		r.buffer = slices.Grow(r.buffer, part)[:have+part]
+		if _, err := io.ReadFull(in, r.buffer[have:]); err != nil {
+			return fmt.Errorf("it ends in the middle of a transaction: %w", err)
+		}
+		size -= part
+	}
+	return nil
+}
