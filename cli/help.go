@@ -36,6 +36,9 @@ func runHelp(help *cobra.Command, args []string) error {
 	}
 	topic := strings.Join(args, " ")
 	page, ok := manual.Page(topic)
+	if out := help.OutOrStdout(); terminalOf(out) != nil {
+		page = manual.Render(page, proseWidth(out))
+	}
 	if topic == connectionKey {
 		_, all := flagEntries(help.Root())
 		page, ok = "Flags of the console, and of every command that connects:\n"+twoColumns(all, proseWidth(help.OutOrStdout())), true
