@@ -13,7 +13,7 @@ const (
 
 var arrivals = map[Arrival]string{
 	ArrivalUnknown: "how it got its state is unknown", ArrivalCurrent: "it has received nothing since",
-	ArrivalIST: "it came back by IST", ArrivalSST: "it came back by SST",
+	ArrivalIST: "it rejoined by IST", ArrivalSST: "it rejoined by SST",
 }
 
 func (a Arrival) String() string { return arrivals[a] }

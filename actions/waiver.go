@@ -3,8 +3,8 @@ package actions
 import (
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -48,7 +48,7 @@ func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Pla
 	next.Declared = slices.Clone(p.Declared)
 	asked := p.Waivers()
 	for _, text := range words {
-		text = strings.TrimSpace(text)
+		text = typed.Answer(text)
 		if !slices.ContainsFunc(asked, func(w Waiver) bool { return w.Words == text }) {
 			return nil, fmt.Errorf("%q is not a valid answer here", model.Printable(text, 80))
 		}
@@ -57,7 +57,9 @@ func Declare(s *model.Snapshot, session Session, p *Plan, words ...string) (*Pla
 	return Replan(s, session, &next), nil
 }
 
-func (p *Plan) declared(words string) bool { return slices.Contains(p.Declared, words) }
+func (p *Plan) declared(words string) bool {
+	return slices.ContainsFunc(p.Declared, func(text string) bool { return typed.Answer(text) == words })
+}
 
 // Add appends a precondition, marking it Waived if all its phrases have been typed. It numbers those without a name.
 func (p *Plan) Add(c Check) {

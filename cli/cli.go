@@ -57,7 +57,7 @@ type app struct {
 	inFleet  bool                 // it serves one cluster of several
 	apart    *apart.Store         // of one cluster of a fleet; nil for that of the process
 	onMember func(address string) // set in a fleet; see collector.Options
-	cleanups []func()             // run when the command has ended
+	cleanups []func()             // run when the command has finished
 }
 
 func run(ctx context.Context, args []string, s streams) int { return (&app{streams: s}).run(ctx, args) }

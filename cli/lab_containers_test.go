@@ -199,7 +199,7 @@ func TestInPodmanNodesAreCheckedAndAStoppedOneIsBroughtBack(t *testing.T) {
 	l.recover(&person{again: 3})
 	l.hasAll([]string{"0/0"})
 	if l.gotSST("db2") {
-		t.Error("db2 came back by SST")
+		t.Error("db2 rejoined by SST")
 	}
 }
 
@@ -246,7 +246,7 @@ func TestInPodmanNodesAreRecoveredFromAFullCrash(t *testing.T) {
 	l.hasAll(acknowledged)
 	l.Await(l.Nodes[0], "wsrep_cluster_state_uuid", history)
 	if len(p.declared) > 0 || slices.ContainsFunc(l.Nodes, func(n *containers.Node) bool { return l.gotSST(n.Name) }) {
-		t.Errorf("declared %q, or a node came back by SST", p.declared)
+		t.Errorf("declared %q, or a node rejoined by SST", p.declared)
 	}
 	// Whichever was bootstrapped, its next start joins.
 	for _, name := range []string{"db2", "db3"} {

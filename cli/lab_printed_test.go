@@ -75,7 +75,7 @@ func printedLab(t *testing.T, options ...cluster.Option) *cluster.Cluster {
 	return c
 }
 
-// underWrites requires that the cluster is whole after do, and has each write that a node has acknowledged.
+// underWrites requires that the cluster is complete after do, and has each write that a node has acknowledged.
 func underWrites(t *testing.T, c *cluster.Cluster, round int, do func()) {
 	t.Helper()
 	clients := writeTo(t, c, round)

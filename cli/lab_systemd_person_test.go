@@ -90,7 +90,7 @@ func (b *blackout) onTerminal(cmd *exec.Cmd) *terminal {
 	return term
 }
 
-// heal runs recover until the cluster is whole. It returns where the person got stuck, if so.
+// heal runs recover until the cluster is complete. It returns where the person got stuck, if so.
 func (o *obedient) heal() (stuck string) {
 	for stalls := 0; stalls < 2 && time.Since(o.since) < givesUpAfter; {
 		stalled := o.sit()
@@ -142,7 +142,7 @@ func (o *obedient) sit() (stalled bool) {
 	return stalled
 }
 
-// healed reports whether the cluster is whole, and recover does not refuse a step that it wants for a host with power.
+// healed reports whether the cluster is complete, and recover does not refuse a step that it wants for a host with power.
 func (o *obedient) healed() bool {
 	title := o.title()
 	return o.whole() && (!wording.refused.MatchString(title) || !slices.ContainsFunc(o.named(title), (*systemd.Host).On))

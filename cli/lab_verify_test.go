@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
-// TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual lets a side that wrote on its own come back by IST: then every node
+// TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual lets a side that wrote on its own rejoin by IST: then every node
 // says Synced, and only the rows tell.
 func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	t.Parallel()
@@ -34,7 +34,7 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	must(t, three.Stop(t.Context()))
 	must(t, three.Start(t.Context()))
 	if got := three.Transfer(); got != "IST" {
-		t.Fatalf("db3 came back by %q", got)
+		t.Fatalf("db3 rejoined by %q", got)
 	}
 	allSynced(t, c)
 

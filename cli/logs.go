@@ -23,7 +23,7 @@ import (
 )
 
 const logsHelp = `logs merges the error logs of several nodes into one timeline, and says what it means: why starts failed, whether
-histories parted, who left last.
+histories diverged, who left last.
 
 It reads files, folders and standard input (-), compressed or not and in any order, and needs no server for that.
 NAME=FILE says whose log a file is, if the file does not. The logs of a cluster are fetched through host access.`

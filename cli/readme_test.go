@@ -55,6 +55,8 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		{line: "recover --ssh db1", scenario: "no-primary", shows: "is dead", quit: "q\n", code: exitFailed},
 		{line: "recover --ssh db1", scenario: "split-brain", shows: "Split brain", quit: "q\n", code: exitFailed},
 		{line: "--ssh db1", scenario: "ddl-stall", shows: "ALTER", quit: "q"},
+		{line: "top --ssh --since 02:50 --until 03:10 db1", shows: "orders"},
+		{line: "salvage -o lost", shows: "recover", code: exitFailed}, // nothing was saved
 		{line: "logs --ssh db1", shows: "foo=secret"},
 		{line: "verify --ssh db1", shows: "are equal", code: 1}, // one table is MyISAM
 	}
@@ -102,9 +104,11 @@ func (r printedRun) try(t *testing.T) {
 	sim.Advance(25 * time.Second) // into the incident
 
 	here := strings.NewReplacer("db1,db2,db3", strings.Join(sim.Addresses(), ","), "db1.shop", sim.Addresses()[0], "galeratop", sim.User(),
-		"db1.err", file(t, "db1.err", failedStart), "db3.err", file(t, "db3.err", failedStart))
+		"db1.err", file(t, "db1.err", failedStart), "db3.err", file(t, "db3.err", failedStart),
+		"slow.log", file(t, "slow.log", "# Query_time: 2  Lock_time: 0\nSET timestamp=1700000000;\nSELECT * FROM orders;\n"))
 	// The simulator has no ssh. TestUnderSystemdTheEmergencyPageWorksAsPrinted has.
-	withoutSSH := strings.NewReplacer("logs --ssh db1", "logs db1.err db3.err", "--ssh db1", "db1,db2,db3")
+	withoutSSH := strings.NewReplacer("logs --ssh db1", "logs db1.err db3.err",
+		"top --ssh --since 02:50 --until 03:10 db1", "top slow.log", "--ssh db1", "db1,db2,db3")
 	args := strings.Fields(withoutSSH.Replace(r.line))
 	for i := range args {
 		args[i] = here.Replace(args[i])

@@ -33,7 +33,7 @@ Nothing can be confirmed in advance: there is no flag for that.
 
 --dry-run inspects the cluster, prints the next step and exits. Exit codes: 0 nothing left to do, 4 a step needs
 confirmation, 5 a question is open, 6 something is in progress or to be done by hand, 7 refused; 1 to 3 as elsewhere.
-Without it: 0 the cluster is whole, 1 left before that, 7 refused.`
+Without it: 0 the cluster is complete, 1 left before that, 7 refused.`
 
 func (a *app) recover() *cobra.Command {
 	var f config.Flags

@@ -40,7 +40,7 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 	checksums(t, c, "mixed.t")
 	var i int
 	if err := three.DB().QueryRowContext(t.Context(), "SELECT i FROM mixed.t").Scan(&i); err != nil || i != 1 || three.Transfer() != "SST" || two.Transfer() == "SST" {
-		t.Errorf("row %d, %v; db2 came back by %q, db3 by %q", i, err, two.Transfer(), three.Transfer())
+		t.Errorf("row %d, %v; db2 rejoined by %q, db3 by %q", i, err, two.Transfer(), three.Transfer())
 	}
 	t.Logf("confirmed steps: %q", p.steps)
 }
@@ -83,7 +83,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 	}
 	donor, pid := freezeDonorScript(t, c.Node(1), c.Node(2))
 	three.Crash()
-	p := &person{copy: "no", again: 200, words: []string{"mended"}}
+	p := &person{copy: "no", again: 200, words: []string{"fixed"}}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)

@@ -303,7 +303,7 @@ func TestASplitBrainIsHealedBySST(t *testing.T) {
 		t.Errorf("%q, %v", rows, err)
 	}
 	if got := three.Transfer(); got != "SST" {
-		t.Errorf("db3 came back by %q", got)
+		t.Errorf("db3 rejoined by %q", got)
 	}
 	kept, err := filepath.Glob(three.DataDir + "*/split/t.ibd")
 	if err != nil || len(kept) != 2 {
@@ -347,7 +347,7 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	}
 	for _, n := range c.Nodes()[1:] {
 		if n.Transfer() != "IST" {
-			t.Errorf("%s came back by %q", n.Name, n.Transfer())
+			t.Errorf("%s rejoined by %q", n.Name, n.Transfer())
 		}
 	}
 }
@@ -369,11 +369,11 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 	allSynced(t, c)
 	checksums(t, c, "votes.t")
 	whole := &person{}
-	if err := whole.recovers(t, c, recoverOptions{dry: true}); err != nil || !strings.Contains(whole.text(), "DONE         The cluster is whole: db1, db2 and db3") {
+	if err := whole.recovers(t, c, recoverOptions{dry: true}); err != nil || !strings.Contains(whole.text(), "DONE         The cluster is complete: db1, db2 and db3") {
 		t.Errorf("%v\n%s", err, whole.text())
 	}
 	if got := three.Transfer(); got != "SST" {
-		t.Errorf("db3 came back by %q", got)
+		t.Errorf("db3 rejoined by %q", got)
 	}
 	t.Logf("confirmed steps: %q", p.steps)
 }
@@ -401,7 +401,7 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	allSynced(t, c)
 	checksums(t, c, "founded.t")
 	if got := three.Transfer(); got != "SST" || !strings.HasPrefix(p.steps[0], "Stop db3") {
-		t.Errorf("db3 came back by %q after %q\n%s", got, p.steps, p.text())
+		t.Errorf("db3 rejoined by %q after %q\n%s", got, p.steps, p.text())
 	}
 	t.Logf("confirmed steps: %q", p.steps)
 }

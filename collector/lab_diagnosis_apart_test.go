@@ -17,7 +17,7 @@ func TestASplitBrainOutlivesItsMergeOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	runSteps(t, c, []labStep{
-		{"the minority comes back by IST, and all is green", mergedByIST},
+		{"the minority rejoins by IST, and all is green", mergedByIST},
 		{"the majority is turned away", turnedAway},
 		{"a group that was split and wrote nothing", splitWithoutWrites},
 	}...)
@@ -55,7 +55,7 @@ func mergedByIST(t *testing.T, c *cluster.Cluster) {
 	must(t, c.Node(3).Stop(ctx))
 	must(t, c.Node(3).Start(ctx))
 	if got := c.Node(3).Transfer(); got != "IST" {
-		t.Fatalf("db3 came back by %q", got)
+		t.Fatalf("db3 rejoined by %q", got)
 	}
 	// No console was running, so the error logs are the only evidence.
 	w := watchAll(t, c)

@@ -106,7 +106,7 @@ func TestDiagnosisOnARealCluster(t *testing.T) {
 		{"a hung server", diagnoseHang},
 		{"a partition of two and one", diagnosePartition},
 		{"a forgotten desync", diagnoseDesync},
-		{"a node that turns clients away", diagnoseRefusal},
+		{"a node that rejects clients", diagnoseRefusal},
 		{"an empty gcomm:// at runtime", diagnoseEmptyAddress},
 		{"flow control by a read lock", diagnoseReadLock},
 		{"a schema change that waits for an idle transaction", diagnoseSchemaChange},

@@ -5,7 +5,7 @@ import "time"
 // groupScenarios cover membership: partitions, lost quorum, split brains, second clusters.
 var groupScenarios = []Scenario{
 	{
-		Name: "crash", About: "a server is killed and comes back by IST", Every: 60 * second, RestartAfter: 20 * second,
+		Name: "crash", About: "a server is killed and rejoins by IST", Every: 60 * second, RestartAfter: 20 * second,
 		Steps: []Step{
 			{8 * second, Action{Do: Crash, Node: "db2"}, "db2: kill -9"},
 			{25 * second, Action{Do: Launch, Node: "db2"}, "db2: is started again"},

@@ -48,7 +48,7 @@ func throughManager(f *model.Finding, steps []step.Step, s *model.Snapshot) []st
 	case effect == model.EffectRebuild:
 		return step.Harmless(
 			"Decide whose data is kept. Stop the application's writes to all other nodes, and save what only those have.",
-			"They must come back BY SST ONLY, and through "+who+". Do not just restart them: an IST keeps rows that differ.",
+			"They must rejoin BY SST ONLY, and through "+who+". Do not just restart them: an IST keeps rows that differ.",
 			"galeratop recover compares the sides, and gives the commands for that.",
 		)
 	case n.Exit != nil, s.Divergence(n.ID) != nil:
@@ -95,7 +95,7 @@ func withoutPrimary(n *model.Node, s *model.Snapshot) []step.Step {
 	look := "See what it is doing: " + playbook.Line(playbook.Look, n)
 	const compare = "galeratop recover compares the nodes, says whether the right one is taken, and gives the commands to force it."
 	if pod, o := judge.BlockedPod(s); pod != nil {
-		first := "Mend " + pod.Name + " first: " + m.Kind.Name() + " needs every pod to recover the cluster. " + judge.PodCure(pod, o)
+		first := "Fix " + pod.Name + " first: " + m.Kind.Name() + " needs every pod to recover the cluster. " + judge.PodCure(pod, o)
 		return append(withStart(step.Harmless(first), pod, ""), step.Harmless(handsOff, compare)...)
 	}
 	switch m.Activity {

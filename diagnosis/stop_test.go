@@ -231,7 +231,7 @@ func TestNoWriteStopWhereNobodyIsHeldUp(t *testing.T) {
 func TestADiskThatIsFullIsFoundBeforeItStopsAll(t *testing.T) {
 	s := diagnosed(ownRules(), 12, func(_ int, _, _, c *model.Node) {
 		modeltest.AddThreads(c, model.Process{ID: 9, User: "etl", Host: "web1", Command: "Query", State: "Waiting for someone to free space", Query: "INSERT INTO t VALUES (1)", Time: 9 * time.Second})
-		c.Sample.Slow.Disks = &model.Disks{Reading: model.Reading{Error: "the plugin disks is not installed"}}
+		c.Sample.Slow.Disks = &model.Disks{Reading: model.Reading{Error: "the disks plugin is not installed"}}
 	})
 	f := findingOf(s, "disk-full")
 	if f == nil || f.Level != model.LevelCritical {

@@ -77,14 +77,14 @@ func TestLinksLeadSomewhereAndEveryPictureIsShown(t *testing.T) {
 	}
 }
 
-func TestTheReadmeListsEveryPage(t *testing.T) {
-	var listed []string
-	for _, cells := range tableRows(section(t, "../README.md", "## The manual")) {
+func TestTheContentsListEveryPage(t *testing.T) {
+	listed := []string{"README.md"}
+	for _, cells := range tableRows(section(t, "README.md", "## Contents")) {
 		for _, m := range link.FindAllStringSubmatch(strings.Join(cells, " "), -1) {
-			listed = append(listed, strings.TrimPrefix(m[1], "docs/"))
+			listed = append(listed, m[1])
 		}
 	}
-	sameNames(t, "the pages in the README's table", listed, pages(t))
+	sameNames(t, "the pages in the table of contents", listed, pages(t))
 }
 
 func TestTheReadmeIsShortAndStartsWithWhatANewUserNeeds(t *testing.T) {

@@ -21,7 +21,7 @@ const (
 type Step struct {
 	Do     int      `json:"do"` // the entry's index
 	Effect Effect   `json:"effect"`
-	Nodes  []string `json:"nodes,omitempty"`  // IDs; none if a person has to choose
+	Nodes  []string `json:"nodes,omitempty"`  // IDs; none if a manual choice is needed
 	Thread uint64   `json:"thread,omitempty"` // to kill
 	Cures  bool     `json:"cures,omitempty"`  // it promises that clients are served again
 }

@@ -96,7 +96,7 @@ func TestARealLostQuorumIsEndedKeyByKey(t *testing.T) {
 	s := rescueConsole(t, c, 160, 50)
 	c.Node(1).Crash()
 	c.Node(3).Crash()
-	s.showsWithin(time.Minute, "R recovery", "non-Primary").Press("R").shows("No Primary Component: nodes run and refuse queries")
+	s.showsWithin(time.Minute, "R recovery", "non-Primary").Press("R").shows("No Primary Component: nodes are up but refuse queries")
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
 	checkWhole(t, c, "quorum.t")
@@ -143,7 +143,7 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 		t.Errorf("%q, %v", rows, err)
 	}
 	if got := three.Transfer(); got != "SST" {
-		t.Errorf("db3 came back by %q", got)
+		t.Errorf("db3 rejoined by %q", got)
 	}
 	if kept, err := filepath.Glob(three.DataDir + "*/split/t.ibd"); err != nil || len(kept) != 2 {
 		t.Errorf("the copy of its data: %v, %v", kept, err)
@@ -152,7 +152,7 @@ func TestARealSplitBrainIsHealedBySSTKeyByKey(t *testing.T) {
 }
 
 // TestRealServersAreRestartedOneAfterTheOtherKeyByKey restarts three real servers
-// under load: each comes back by IST, and writes never fail for want of a quorum.
+// under load: each rejoins by IST, and writes never fail for want of a quorum.
 func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
 	t.Parallel()
 	c := lab.Start(t, 3)
@@ -177,7 +177,7 @@ func TestRealServersAreRestartedOneAfterTheOtherKeyByKey(t *testing.T) {
 	t.Log(s.text())
 	for _, n := range c.Nodes() {
 		if got := n.Transfer(); got != "IST" || n.PID() == pids[n.Name] {
-			t.Errorf("%s came back by %q, process %d as before: %t", n.Name, got, n.PID(), n.PID() == pids[n.Name])
+			t.Errorf("%s rejoined by %q, process %d as before: %t", n.Name, got, n.PID(), n.PID() == pids[n.Name])
 		}
 	}
 	did := load.Stop()

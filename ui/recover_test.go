@@ -161,7 +161,7 @@ func sideMove() *steps.Move {
 			{Nodes: []string{"db3"}, Names: "db3", History: history, Seqno: model.N(48199), Clients: model.N(31), OwnWrites: "the write-sets 48102 to 48199, 98 transactions and schema changes, since 2026-11-23 11:58:07"},
 		},
 		Means: "Every side takes writes that the others never see. Galera does not merge them again, not even when the network is whole. " +
-			"The sides share a history, so a node of the wrong side that merely restarts may get IST and report Synced with rows that differ: it has to come back by SST.",
+			"The sides share a history, so a node of the wrong side that merely restarts may get IST and report Synced with rows that differ: it has to rejoin by SST.",
 		Will: []string{"stop the applications' writes to the side that you do not keep, now, at the load balancer"},
 		Lost: []string{"for this cluster, everything that was written to the other side since they parted"},
 		Question: &steps.Question{
@@ -192,7 +192,7 @@ func actMove() *steps.Move {
 func watchMove() *steps.Move {
 	m := &steps.Move{
 		Situation: "joining", Kind: steps.Watch, Node: "db1", Title: "Waiting for db1, which receives its data from db2 by SST, 41 % done, for 3 min",
-		Found: sideMove().Found, Means: "One node comes back at a time: a second joiner would take a second donor out of service. An SST of much data takes hours.",
+		Found: sideMove().Found, Means: "One node rejoins at a time: a second joiner would take a second donor out of service. An SST of much data takes hours.",
 	}
 	m.Instead = actMove()
 	m.Instead.Situation, m.Instead.Title, m.Instead.Lost = "joining", "Stop the server of db1", nil
@@ -201,7 +201,7 @@ func watchMove() *steps.Move {
 }
 
 func doneMove() *steps.Move {
-	return &steps.Move{Situation: "well", Kind: steps.Done, Title: "The cluster is whole: db1, db2 and db3 are Synced in one Primary Component", Found: sideMove().Found}
+	return &steps.Move{Situation: "well", Kind: steps.Done, Title: "The cluster is complete: db1, db2 and db3 are Synced in one Primary Component", Found: sideMove().Found}
 }
 
 func refusedMove() *steps.Move {
@@ -358,7 +358,7 @@ func TestPositionsInProductionAreRecoveredByTheClustersNameOnly(t *testing.T) {
 		s.Has("Type shop-prod and Enter to run this:").Press("y", "Enter").Has(`"y" is not "shop-prod": nothing was run`)
 		s.Press("Enter").Press("shop", "Enter").Has(`"shop" is not "shop-prod"`)
 		g.wants(t, "again")
-		s.Press("shop-prod", "Enter").Has("Done: The cluster is whole")
+		s.Press("shop-prod", "Enter").Has("Done: The cluster is complete")
 		g.wants(t, "again", "read position [db1 db2 db3]")
 	})
 }
@@ -371,7 +371,7 @@ func TestAnswersAreTypedAndWrongOnesAskedForAgain(t *testing.T) {
 		g.wants(t, "answer db3 is Dead", "answer db3 is dead")
 	})
 	withRecovery(t, sideMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Press("db9", "Enter").Has("that is not a valid").Press("db1", "Enter").Has("Done: The cluster is whole")
+		s.Press("db9", "Enter").Has("that is not a valid").Press("db1", "Enter").Has("Done: The cluster is complete")
 		g.wants(t, "answer db9", "answer db1")
 	})
 	withRecovery(t, sideMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
@@ -391,7 +391,7 @@ func TestAStepIsConfirmedByItsWordRunAndFollowedByTheNext(t *testing.T) {
 		g.run.news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "Primary and Synced"}
 		close(g.run.news)
 		s.settle().Has("checking the cluster", "1  Bootstrap the cluster from db2: done, Primary and Synced")
-		s.Tick(1).Has("Done: The cluster is whole", "1  Bootstrap")
+		s.Tick(1).Has("Done: The cluster is complete", "1  Bootstrap")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
 	})
 }
@@ -487,7 +487,7 @@ func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
 		s.Press("Enter", "shop-prod", "Enter", "Esc", "Esc").Row(-1).Has("the running step continues")
 		s.Press("1").Row(-1).Has("running: Bootstrap the cluster from db2", "J shows it")
 		close(g.run.news)
-		s.settle().Press("R").Tick(1).Has("Done: The cluster is whole")
+		s.settle().Press("R").Tick(1).Has("Done: The cluster is complete")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
 	})
 }
@@ -501,7 +501,7 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 		s.Press("i").Has("Stop the server of db1", "Enter: show the plan").Tick(1).Has("Stop the server of db1")
 		s.Press("Esc").Has("Watching for ").Press("i", "Enter").Has("Type shop-prod")
 		g.set(doneMove())
-		s.Tick(1).Has("The next step has changed", "Done: The cluster is whole")
+		s.Tick(1).Has("The next step has changed", "Done: The cluster is complete")
 		g.wants(t)
 	})
 }

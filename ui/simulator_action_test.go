@@ -198,7 +198,7 @@ func TestACrashedNodeIsStartedFromTheKeyboardAndComesBackByIST(t *testing.T) {
 		s.Press("Down", "Down").inject(sim, demo.Action{Do: demo.Crash, Node: "db2"}).shows("✗ no answer")
 		s.Press("a").shows("Actions on db2", "On its host: service").Press("starts the service").shows("Shows the plan; confirm by typing").Press("Enter")
 		s.shows("Start the server of db2", "systemctl start mariadb", "passed").confirm().
-			shows("Finished", "1 done", "Synced; it came back by IST").Press("Esc")
+			shows("Finished", "1 done", "Synced; it rejoined by IST").Press("Esc")
 		s.shows("3 of 3 nodes Synced")
 	})
 }
@@ -208,8 +208,8 @@ func TestAnSSTIsForcedFromTheKeyboardAndACopyIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulatedHosts(t, console.Options{})
 		s.inject(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer").Press(":", "force-sst-copy db3", "Enter")
-		s.shows("Copy the data of db3 and let it come back by SST", "Type shop-prod and Enter").Press("db3", "Enter").shows(`"db3" is not "shop-prod": nothing was run`)
-		s.confirm().showsWithin(2*time.Minute, "Finished", " done", "it came back by SST").Press("Esc").shows("3 of 3 nodes Synced")
+		s.shows("Copy the data of db3 and let it rejoin by SST", "Type shop-prod and Enter").Press("db3", "Enter").shows(`"db3" is not "shop-prod": nothing was run`)
+		s.confirm().showsWithin(2*time.Minute, "Finished", " done", "it rejoined by SST").Press("Esc").shows("3 of 3 nodes Synced")
 	})
 }
 

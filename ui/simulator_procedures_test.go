@@ -120,7 +120,7 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
 		s.shows("1  Mark db", "3  Start the server")
-		s.shows("Done: The cluster is whole: db1, db2 and db3 are Synced").Press("Esc").shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
+		s.shows("Done: The cluster is complete: db1, db2 and db3 are Synced").Press("Esc").shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
 		// One confirmation brings them all back.
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "bootstrap the cluster") || len(r.declared) > 0 {
 			t.Errorf("confirmed %q, declared %q", r.steps, r.declared)
@@ -157,7 +157,7 @@ func TestASimulatedSplitBrainIsHealedBySSTFromTheKeyboard(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		s.shows("SPLIT BRAIN").Press("R").shows("The sides", "db1 and db2", "Which side do you keep?", "it has to come back by SST")
+		s.shows("SPLIT BRAIN").Press("R").shows("The sides", "db1 and db2", "Which side do you keep?", "it has to rejoin by SST")
 		r := rescuer{side: "db2", copy: "no"}
 		r.recovers(s, 3*time.Minute)
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "SST") {
@@ -171,7 +171,7 @@ func TestASimulatedClusterWithoutQuorumIsBootstrappedFromTheKeyboard(t *testing.
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := onIncident(t, console.Options{}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
-		s.shows("R recovery", "non-Primary").Press("R").shows("No Primary Component: nodes run and refuse queries")
+		s.shows("R recovery", "non-Primary").Press("R").shows("No Primary Component: nodes are up but refuse queries")
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "db1") || len(r.declared) > 0 {

@@ -83,7 +83,7 @@ func OnePrimary(c *Case) actions.Check {
 		sides[i] = c.JoinNames(p.Nodes)
 	}
 	return actions.Require(false, text, "SPLIT BRAIN: there are several Primary Components, one with "+strings.Join(sides, "; one with ")+
-		"; the losing side must come back by SST, never by IST").RefusedAs("split-brain")
+		"; the losing side must rejoin by SST, never by IST").RefusedAs("split-brain")
 }
 
 // JoinNames lists the names of the nodes with these IDs.

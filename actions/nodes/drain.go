@@ -258,7 +258,7 @@ func verifyDrained(c *Case) (actions.Stage, string) {
 	open := Connections(c.node) + " open, including galeratop's own"
 	switch {
 	case actions.RejectsQueries(c.node):
-		return actions.Done, "it turns clients away; " + open
+		return actions.Done, "it rejects clients; " + open
 	case !c.isPXC() && c.node.Status().State() == model.StateSynced:
 		return actions.Verifying, "wsrep_desync is ON, the state is still Synced"
 	}

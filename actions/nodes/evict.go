@@ -39,7 +39,7 @@ var evictRows = []*nodeRow{
 			"whether it still serves clients, if only the network between the servers is down",
 			"why it is silent: evicting it ends the waiting, but does not fix the cause",
 		},
-		verify: "samples are watched until no member lists it any more, for up to 30 s",
+		verify: "status is polled until no member lists it any more, for up to 30 s",
 		undo:   "restart its server: it gets a new ID; after a crash it comes back with the old one, which needs Forget evictions",
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			left := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
@@ -63,7 +63,7 @@ var evictRows = []*nodeRow{
 			}
 		},
 		unknowns: []string{"whether the reason for the eviction is gone"},
-		verify:   "samples are watched until wsrep_evs_evict_list is empty on every node, for up to 30 s",
+		verify:   "status is polled until wsrep_evs_evict_list is empty on every node, for up to 30 s",
 		undo:     "Evict",
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			switch {

@@ -39,7 +39,7 @@ var primaryRows = []*nodeRow{{
 	unknowns: []string{
 		"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain",
 	},
-	verify: "the server's OK proves nothing: samples are watched until its wsrep_cluster_status is Primary and it is Synced, for up to 30 s",
+	verify: "the server's OK proves nothing: status is polled until its wsrep_cluster_status is Primary and it is Synced, for up to 30 s",
 	checkEffect: func(c *Case) (actions.Stage, string) {
 		if !c.node.Up() || !c.node.Sample.At.After(c.sentAt) {
 			return actions.Verifying, "not seen since"
@@ -101,7 +101,7 @@ func sharedHistory(c *Case) actions.Check {
 	if strings.Trim(mine, "0-") == "" {
 		return actions.Unproven(text, c.node.Name+" has no history (its state UUID is "+mine+")").RefusedAs("no-history")
 	}
-	// A node that was given up comes back by SST, whatever its history.
+	// A node that was given up rejoins by SST, whatever its history.
 	other := c.Others(func(n *model.Node) bool { return n.Up() && !c.GivenUp(n.ID) && apart.PositionOf(n).History != mine })
 	if len(other) > 0 {
 		found := fmt.Sprintf("%s has the history %s, %s has %s", c.node.Name, mine, other[0].Name, apart.PositionOf(other[0]).History)

@@ -34,10 +34,10 @@ var reconnectRows = []*nodeRow{
 		},
 		unknowns: []string{
 			"whether it joins: the server answers OK even if that fails",
-			"whether it was Primary on its own before this console was watching: then its rows differ, IST leaves them so, and it must come back by SST instead",
+			"whether it was Primary on its own before this console was watching: then its rows differ, IST leaves them so, and it must rejoin by SST instead",
 			"on MariaDB, whether it was ever bootstrapped by an empty gcomm:// while running: it remembers that, and would bootstrap again",
 		},
-		verify:      "samples are watched until it has a new id in the cluster and is Synced in the Primary Component, for up to 60 s",
+		verify:      "status is polled until it has a new id in the cluster and is Synced in the Primary Component, for up to 60 s",
 		checkEffect: verifyRejoined, verifyTimeout: time.Minute, statementTimeout: 40 * time.Second, rereadAll: true,
 	},
 }
@@ -107,7 +107,7 @@ func wayBack(c *Case) string {
 	if judge.Of(c.Snapshot).HoldsKeptWrites(c.node.ID) {
 		return "its side is the one that is kept, so leave its data alone and run galeratop recover"
 	}
-	return "it must come back by SST only"
+	return "it must rejoin by SST only"
 }
 
 // history returns the state UUID of a node's data. A node that left the group or was evicted reports zeros as the
@@ -139,7 +139,7 @@ func notDiverged(c *Case) actions.Check {
 
 // servedByIST requires that IST is possible. An SST needs a restart, and a running server that is offered one exits.
 func servedByIST(c *Case) actions.Check {
-	const text = "it can come back by IST"
+	const text = "it can rejoin by IST"
 	f := galera.ForecastJoin(c.Snapshot, galera.JoinerOf(c.node), galera.GroupRate(c.Snapshot))
 	switch f.Kind {
 	case galera.ProspectIST:

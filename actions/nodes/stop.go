@@ -27,7 +27,7 @@ var stopRows = []*nodeRow{
 		effects: func(c *Case) []string {
 			out := []string{
 				fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", Connections(c.node)),
-				"when it comes back: " + istWindow(c),
+				"when it rejoins: " + istWindow(c),
 			}
 			if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.split() {
 				out = slices.Insert(out, 1, "the rest stays Primary: "+Forecast(q.Without(c.node.ID), c.node))
@@ -42,7 +42,7 @@ var stopRows = []*nodeRow{
 			"when its process ends: some time after its port closes, and only its host shows it",
 			"whether something on its host restarts the server automatically",
 		},
-		verify:      "samples are watched until its port is closed and the others are Primary without it, for up to 2 min",
+		verify:      "status is polled until its port is closed and the others are Primary without it, for up to 2 min",
 		undo:        "start the service on its host",
 		checkEffect: verifyStopped, verifyTimeout: 2 * time.Minute, rereadAll: true,
 	},

@@ -237,7 +237,7 @@ func (c *analysis) holdsKeptWrites() bool {
 // whatever the kind of the verdict.
 const ReasonDiverged = "diverged"
 
-const needsFullCopy = "Do not let it come back by IST: stop it, keep a copy of its data, " +
+const needsFullCopy = "Do not let it rejoin by IST: stop it, keep a copy of its data, " +
 	"and remove grastate.dat so that it gets a full copy."
 
 // divergence returns why the node's data is not the group's, or "". A node that was Primary on its own keeps the
@@ -277,7 +277,7 @@ func (c *analysis) forecast() *Verdict {
 		c.checkSST(v)
 	case galera.ProspectImpossible:
 		v.Kind, v.Do = Refused, []string{
-			"Keep a copy of its data: it holds writes that the cluster does not have. Then let it come back by a full copy.",
+			"Keep a copy of its data: it holds writes that the cluster does not have. Then let it rejoin by a full copy.",
 		}
 		if f.Ahead == 0 {
 			v.Kind, v.Do = Waits, []string{"Wait until a donor is Synced, then ask again."}

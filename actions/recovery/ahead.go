@@ -24,7 +24,7 @@ func (w *world) ahead(m *steps.Move) []string {
 		for _, side := range slices.Backward(m.Sides) { // the first is the most likely to be kept
 			sides = append(sides, side.Names)
 		}
-		return []string{"Stop the side you give up: " + strings.Join(sides, ", or "), "Bring that side back by SST"}
+		return []string{"Stop the side you give up: " + strings.Join(sides, ", or "), "Rebuild that side by SST"}
 	}
 	stops, starts := w.nodesAhead(m)
 	founds := m.Order != nil && (bootstraps(*m.Order) || m.Order.Action == opMakePrimary)
@@ -35,7 +35,7 @@ func (w *world) ahead(m *steps.Move) []string {
 		return slices.Concat(stops, []string{"Make the most advanced nodes Primary"}, starts)
 	}
 	// Which node comes first is not known yet.
-	others := slices.Repeat([]string{"Bring the next node back"}, max(0, len(starts)-1))
+	others := slices.Repeat([]string{"Rejoin the next node"}, max(0, len(starts)-1))
 	return slices.Concat(stops, []string{"Bootstrap the cluster from the most advanced node"}, others)
 }
 

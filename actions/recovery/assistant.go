@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -267,7 +268,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if q == nil {
 		return errors.New("there is no question to answer here")
 	}
-	text = expandYesNo(q, strings.TrimSpace(text))
+	text = expandYesNo(q, typed.Answer(text))
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if q.Words != "" && text != q.Words || q.Words == "" && !slices.Contains(q.Answers, text) {
@@ -281,20 +282,20 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	case steps.NeedTransfer:
 		a.choices.Way = withEntry(a.choices.Way, q.Nodes[0], text)
 	case steps.NeedMended:
-		a.answerMended(q, text)
+		a.answerFixed(q, text)
 	case steps.NeedSide:
 		return a.choose(text)
 	}
 	return nil
 }
 
-// answerMended lets the node be started again, with its data or by SST, or leaves it out.
-func (a *Assistant) answerMended(q *steps.Question, text string) {
+// answerFixed lets the node be started again, with its data or by SST, or leaves it out.
+func (a *Assistant) answerFixed(q *steps.Question, text string) {
 	id := q.Nodes[0]
 	switch text {
 	case waySST:
 		a.choices.Way = withEntry(a.choices.Way, id, waySST)
-	case service.Mended:
+	case typed.Fixed:
 	default:
 		a.choices.Words = withEntry(a.choices.Words, text, Declaration{At: a.now(), Dead: true})
 		return

@@ -12,7 +12,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-const compareFirst = "compare what each side has before you choose: only a side that runs can change meanwhile"
+const compareFirst = "compare what each side has before you choose: only a running side can still change"
 
 // concurrentPrimaries returns the conflict between Primary Components that exist side by side.
 func concurrentPrimaries(w *world) *conflict {

@@ -96,11 +96,11 @@ func (n *node) loopsForEver() bool {
 }
 
 func (n *node) whyLoops() string {
-	text := "The container of " + n.Name + " ends after each start, and its restart policy starts it again"
+	text := "The container of " + n.Name + " exits after each start, and its restart policy starts it again"
 	if n.loopsForEver() {
 		return text + ": " + n.reading.State.Bootstraps.Value + ", and after a crash Galera refuses to bootstrap."
 	}
-	return text + "; galeratop logs says why it ends."
+	return text + "; galeratop logs shows why it exits."
 }
 
 // waitIsPointless reports whether a server will never find its group: a member that it needs is lost or was stopped for
@@ -120,7 +120,7 @@ func crashPositions(w *world) *steps.Move {
 			if n.reading.Broken != "" {
 				m.Title = "Continue without the data of " + n.Name + "?"
 				m.Will[0] = "if its data can be repaired, do that first: its state then shows here, and you need not type anything"
-				m.Will[1] = "or, if the writes that only it has may be lost, type: " + n.deadWords + "; it comes back by SST later"
+				m.Will[1] = "or, if the writes that only it has may be lost, type: " + n.deadWords + "; it rejoins by SST later"
 			}
 			return m
 		case p.recover && p.none == "":

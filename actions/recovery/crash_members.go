@@ -100,7 +100,7 @@ func crashUnknownMembers(w *world) *steps.Move {
 	risk := "if one still runs, there will be two clusters, or the first server does not start; if one has more writes, they are lost"
 	m := &steps.Move{
 		Kind: steps.Ask, Title: "Are there members that cannot be checked from here?", Found: w.rows(w.members), Lost: []string{risk},
-		Means: "The cluster had a member that is none of the nodes above. It may be the most advanced one, or still be running; " +
+		Means: "The cluster had a member that is not listed above. It may be the most advanced one, or still be running; " +
 			"an arbitrator left alone stays Primary.",
 		Will: []string{
 			"restart galeratop with its address added to the nodes of the cluster in config.toml, or on the command line",

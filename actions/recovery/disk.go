@@ -44,11 +44,11 @@ func (w *world) refuseOwnDisk(n *node) *steps.Move {
 		return nil
 	}
 	dir := n.reading.State.DataDir.Value.Path
-	m := w.refuse("disk-full", "Make room on the disk of "+n.Name,
+	m := w.refuse("disk-full", "Free up disk space on "+n.Name,
 		"The disk of "+n.Name+" is full: "+full+". Its server can neither start nor receive the missing write-sets.", []*node{n},
-		"enlarge that disk, or remove files that are not the database's; df -h "+dir+" shows it")
+		"enlarge that disk, or remove non-database files; df -h "+dir+" shows it")
 	if slices.Contains(n.reading.State.Leftovers.Value, ".sst") {
-		m.Will = append(m.Will, dir+"/.sst has only what a failed transfer brought, and may be removed")
+		m.Will = append(m.Will, dir+"/.sst holds only files from a failed transfer, and may be removed")
 	}
 	m.Name = "The disk of " + n.Name + " is full"
 	return m
@@ -63,10 +63,10 @@ func (w *world) refuseDonorDisk(n *node) *steps.Move {
 	if donor == nil {
 		return nil
 	}
-	m := w.refuse("donor-disk-full", "Make room on the disk of "+donor.Name+", which may be the donor of "+n.Name,
+	m := w.refuse("donor-disk-full", "Free up disk space on "+donor.Name+", which may be the donor of "+n.Name,
 		"The disk of "+donor.Name+" is full: "+service.FullDisk(w.Readings[donor.ID])+". A donor writes to it during a transfer, so "+
 			n.Name+" could not join. The next writes of clients may stop "+donor.Name+" too.", []*node{n},
-		"enlarge that disk, purge binary logs there, or remove files that are not the database's",
+		"enlarge that disk, purge binary logs there, or remove non-database files",
 		"or name another member in wsrep_sst_donor, in the option files of "+n.Name)
 	m.Name = "The disk of " + donor.Name + " is full, and it may be the donor of " + n.Name
 	return m

@@ -64,7 +64,7 @@ func (w *world) isAway(n *node) bool {
 // noPosition is the position of a node that does not report one.
 var noPosition = apart.Position{Seqno: -1}
 
-const copyMeans = "IST trusts the seqno and would silently keep the rows that differ, so it has to come back by SST, which replaces all its data with a donor's."
+const copyMeans = "IST trusts the seqno and would silently keep the rows that differ, so it has to rejoin by SST, which replaces all its data with a donor's."
 
 // sstCommands returns the lines that copy a node's data directory, and that make it forget its position. Each fails
 // rather than overwrite an earlier copy, or do nothing in a wrong directory.
@@ -91,7 +91,7 @@ func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 	case nonPrimary, outside:
 		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 			Title: "Stop " + n.Name, Found: w.rows([]*node{n}), Means: means,
-			Will: []string{"its clients are disconnected", "then you can keep a copy of its data, and it comes back by SST"}, Lost: []string{"nothing yet: its data stays where it is"},
+			Will: []string{"its clients are disconnected", "then you can keep a copy of its data, and it rejoins by SST"}, Lost: []string{"nothing yet: its data stays where it is"},
 		})
 	case unresponsive:
 		m := &steps.Move{
@@ -117,7 +117,7 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 	}
 	if w.isContained(n) && !w.Choices.StartFailed[n.ID] {
 		return w.act(steps.Order{Node: n.ID, Action: service.ForceSST}, steps.Move{
-			Title: "Let " + n.Name + " come back by SST", Found: found, Means: containedMeans,
+			Title: "Let " + n.Name + " rejoin by SST", Found: found, Means: containedMeans,
 			Will: []string{"it is started, and a donor sends it all the data"},
 			Lost: []string{nothingLost(n)},
 		})
@@ -127,7 +127,7 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 		return &steps.Move{
 			Kind: steps.Ask, Node: n.ID, Title: "Keep a copy of the data of " + n.Name + " first?", Found: found, Means: means,
 			Will: []string{
-				"with a copy, what only " + n.Name + " has can be looked up later and merged by hand",
+				"with a copy, data that only " + n.Name + " has can be looked up later and merged by hand",
 				"the copy stays on its host and takes as much space as the data", backup.Brief(w.Snapshot),
 			},
 			Lost: []string{"without a copy, " + w.uniqueWrites(n)}, GivesUp: []string{n.ID},
@@ -142,23 +142,23 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 	}
 	order := steps.Order{Node: n.ID, Action: service.ForceSST}
 	m := steps.Move{
-		Title: "Let " + n.Name + " come back by SST", Found: found, Means: means, Lost: []string{w.uniqueWrites(n) + "; no copy is kept"}, GivesUp: []string{n.ID},
-		Will: []string{"its grastate.dat is set aside, so it cannot get IST", "it is started, and a donor sends it all the data"},
+		Title: "Let " + n.Name + " rejoin by SST", Found: found, Means: means, Lost: []string{w.uniqueWrites(n) + "; no copy is kept"}, GivesUp: []string{n.ID},
+		Will: []string{"its grastate.dat is renamed, so it cannot get IST", "it is started, and a donor sends it all the data"},
 	}
 	at, copied := w.Choices.Copied[n.ID]
 	copied = copied && (n.Sample == nil || n.Sample.At.Before(at)) // else it may have written since
 	switch {
 	case copied:
-		m.Lost = []string{"for the cluster, " + w.uniqueWrites(n) + "; the copy made earlier still has it"}
+		m.Lost = []string{"from the cluster: " + w.uniqueWrites(n) + "; the copy made earlier still has it"}
 	case wanted:
 		order.Action = service.ForceSSTWithCopy
-		m.Title = "Keep a copy of the data of " + n.Name + ", and let it come back by SST"
+		m.Title = "Keep a copy of the data of " + n.Name + ", and let it rejoin by SST"
 		m.Will = append([]string{"its data directory is copied on its own host"}, m.Will...)
-		m.Lost = []string{"for the cluster, " + w.uniqueWrites(n) + "; the copy still has it"}
+		m.Lost = []string{"from the cluster: " + w.uniqueWrites(n) + "; the copy still has it"}
 	}
 	if broken && (!wanted || copied) {
 		order.Action = service.ForceSSTAnew
-		m.Title = "Let " + n.Name + " come back by SST, without the files that keep it from starting"
+		m.Title = "Let " + n.Name + " rejoin by SST, without the files that keep it from starting"
 		m.Means = "Its server cannot use its data (" + n.unusable() + "), so it does not start, not even to receive an SST. " + means
 		m.Will = append([]string{"the system files of InnoDB and Aria are removed; after that, what is left of its data is unreadable"}, m.Will...)
 	}
@@ -169,12 +169,12 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 func (w *world) uniqueWrites(n *node) string {
 	line := w.ownLines[n.ID]
 	if line.counted {
-		return "what only " + n.Name + " has: " + line.text
+		return "writes only " + n.Name + " has: " + line.text
 	}
 	for i := range w.Partings {
 		p := &w.Partings[i]
 		if last := n.lastPosition().Seqno; p.Fork.Known && p.Side(n.ID) >= 0 && last >= p.Fork.V {
-			return "what only " + n.Name + " has: " + line.with(writesSince(p.Fork, p.Since, model.N(last), w.Logs[n.ID]))
+			return "writes only " + n.Name + " has: " + line.with(writesSince(p.Fork, p.Since, model.N(last), w.Logs[n.ID]))
 		}
 	}
 	return line.with("everything that only " + n.Name + " has")

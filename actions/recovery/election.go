@@ -282,7 +282,7 @@ func (b *ballot) decided() *steps.Move {
 	switch {
 	case len(wrong) > 0:
 		m.Code, m.Title = codeWrong, "WRONG NODE: "+b.who()+" takes "+either(wrong)+"; "+right
-		m.Lost = append(m.Lost, "if it goes on, the writes of "+best.Name+" that its choice lacks")
+		m.Lost = append(m.Lost, "if it continues, the writes of "+best.Name+" that its choice lacks")
 	case len(b.inState(nonPrimary, isJoining, outside, unresponsive)) > 0:
 		m.Code, m.Title = codeRight, right+"; servers still run, so leave it to "+b.who()
 		m.Will = []string{"if the network between them comes back first, they regroup by themselves"}
@@ -292,7 +292,7 @@ func (b *ballot) decided() *steps.Move {
 		return m
 	case len(b.picks()) > 0 && (len(awaited) == 0 || b.findsByItself()):
 		m.Code, m.Title = codeRight, right+", and "+b.who()+" takes "+either(b.picks())
-		m.Will = []string{"nothing is lost by its choice: let it go on"}
+		m.Will = []string{"nothing is lost by its choice: let it continue"}
 		b.letGoOn(m)
 		return m
 	case elects:
@@ -321,7 +321,7 @@ func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 	pauses := manager.Kind == model.ManagerPerconaOperator || (manager.Kind == model.ManagerMariaDBOperator && len(wrong) > 0)
 	switch mustReport := manager.Kind == model.ManagerPacemaker || manager.Kind == model.ManagerPerconaOperator; {
 	case playbook.Commands(playbook.Force, best.Node) == nil:
-		m.Will = []string{"suspend " + b.who() + ", and set start and bootstrap under service in config.toml: the recovery here then goes on"}
+		m.Will = []string{"suspend " + b.who() + ", and set start and bootstrap under service in config.toml: this recovery then continues"}
 		return m
 	case mustReport && !best.reported():
 		m.Will = []string{best.Name + " must report to " + b.who() + " first: no other node may be bootstrapped"}

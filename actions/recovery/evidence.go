@@ -45,7 +45,7 @@ type Choices struct {
 	// Keep is the ID of a node of the side to keep in a split brain.
 	Keep string
 	// Losers are the IDs of nodes of a side that was given up, as the snapshot has them.
-	// They come back by SST only, no matter who is Primary later.
+	// They rejoin by SST only, no matter who is Primary later.
 	Losers []string
 	// Copy says by node ID whether to keep a copy of the data before an SST; absent means undecided.
 	Copy map[string]bool

@@ -40,14 +40,14 @@ func lockedOut(w *world) *steps.Move {
 	if i := slices.IndexFunc(shut, func(n *node) bool { return n.Failure.Kind == model.FailNotAccepted }); i >= 0 {
 		n := shut[i]
 		return w.refuse(
-			"unaccepted", n.Name+" is not accepted, so it was not asked",
+			"unaccepted", n.Name+" is not accepted, so it was not queried",
 			"Only the cluster lists it, or did. It may be Primary; nothing is done until that is known.", shut,
 			"if it is yours, accept it: galeratop accept "+n.Address+"; recovery continues within a minute",
 			"if it is not, find out who joined the cluster, then forget it: galeratop forget "+n.Address)
 	}
 	return w.refuse(
 		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
-		"A server runs there but refuses this console. It may be Primary; nothing is done until that is known.", shut,
+		"A server is running there but refuses the login. It may be Primary; nothing is done until that is known.", shut,
 		"fix the account, certificate or limit that the error names; recovery then continues by itself",
 		w.loginAdvice())
 }
@@ -72,7 +72,7 @@ func healthy(w *world) *steps.Move {
 		n := behind[i]
 		return &steps.Move{
 			Kind: steps.Watch, Code: "donor-without-joiner", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: w.rows(w.members),
-			Means: "Its joiner is gone, or is none of the nodes here. " +
+			Means: "Its joiner is gone, or is not a known node. " +
 				"Until its transfer script notices, it applies none of the cluster's writes, or falls behind.",
 		}
 	}
@@ -95,7 +95,7 @@ func healthy(w *world) *steps.Move {
 	case len(left) == 0 && len(m.ByHand) > 0:
 		m.Code, m.Title = "no-arbitrator", "The cluster is up, without its arbitrator: "+m.Title
 	case len(left) == 0 && proven:
-		m.Code, m.Title = "whole", "The cluster is whole: "+m.Title
+		m.Code, m.Title = "whole", "The cluster is complete: "+m.Title
 	case len(left) == 0:
 		m.Code, m.Title = "unverified", "The cluster is up: "+m.Title
 		means = append(means, "It is not proven that all rows are equal: compare them with galeratop verify. If they differ, galeratop recover --keep NODE keeps the rows of that node and rebuilds the others by SST, one at a time.")

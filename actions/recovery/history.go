@@ -41,7 +41,7 @@ func (w *world) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
 	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n == best.node })
 	if len(rest) > 0 {
 		m.Will = append(m.Will, "the price: "+names(rest)+" "+phrase.Agree(len(rest), "needs", "need")+" an SST too, which may block "+
-			"writes on "+best.Name+". That is a step of its own")
+			"writes on "+best.Name+". That is a separate step")
 	}
 	m.Will = append(m.Will, best.Name+" keeps all its rows, and takes writes. Seqnos start again from 0")
 	anew := w.act(steps.Order{Node: best.ID, Action: opBootstrapAnew}, m)
@@ -51,7 +51,7 @@ func (w *world) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
 	}
 	if len(rest) > 0 {
 		plain.Title = "Bootstrap from " + best.Name + " with the old history: faster, but " + mustStayAway(lost)
-		plain.Means = riskOfOldHistory(lost) + " " + names(rest) + " may come back by IST. " + plain.Means
+		plain.Means = riskOfOldHistory(lost) + " " + names(rest) + " may rejoin by IST. " + plain.Means
 		anew.Instead = plain
 	}
 	return anew
@@ -81,7 +81,7 @@ func (w *world) stopForNewHistory(n *node, makePrimary *steps.Move) *steps.Move 
 		return w.askRead([]*node{n}, whyNewHistory(lost))
 	}
 	stop := w.stopWaiting(n, "new-history", "to bootstrap the cluster with a new history", "the most advanced one",
-		whyNewHistory(lost)+" It takes a restart.")
+		whyNewHistory(lost)+" It requires a restart.")
 	if stop.Kind != steps.Act || w.mayBootstrapLater(n, opBootstrapAnew).Verdict != actions.Met {
 		return makePrimary
 	}

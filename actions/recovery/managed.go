@@ -88,8 +88,8 @@ func (w *world) handOver(m *steps.Move, n *node, task playbook.Task) *steps.Move
 	who, about := n.Manager.Kind.Name(), []*node{n}
 	out := &steps.Move{
 		Kind: steps.Refused, Code: actions.CodeManaged, Node: n.ID, Sides: m.Sides, Found: slices.Concat(m.Found, w.managerRows(about)),
-		Means: "Nothing is started, stopped or changed beside " + who + ": it would take that for a failure, or do the same at once.",
-		Will:  []string{"the recovery here goes on once that has taken effect"},
+		Means: "Nothing is started, stopped or changed beside " + who + ": it would treat that as a failure, or do the same concurrently.",
+		Will:  []string{"this recovery continues once that has taken effect"},
 	}
 	if task == playbook.Hold || task == playbook.Rebuild && n.Manager.Kind != model.ManagerPacemaker {
 		// All at once: one that is left might become the donor of another.
@@ -160,9 +160,9 @@ func (w *world) managerRows(nodes []*node) (out []model.Evidence) {
 		case noted:
 			text = "its position is " + at.String()
 		case r.Seqno.Known:
-			text = "has noted seqno " + strconv.FormatInt(r.Seqno.V, 10)
+			text = "has recorded seqno " + strconv.FormatInt(r.Seqno.V, 10)
 		case n.Manager.Member != "" && len(w.primaries) == 0 && playbook.Elects(n.Manager):
-			text = "has noted no position"
+			text = "has recorded no position"
 		}
 		if r.Safe {
 			text += ", safe to bootstrap"

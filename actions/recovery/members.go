@@ -114,8 +114,8 @@ func (w *world) askFormerMembers() *steps.Move {
 	command := strings.Join(words, " ")
 	return &steps.Move{
 		Kind: steps.Ask, Code: "former-members", Title: "Look at " + phrase.Some(others) + " too", Found: w.rows(w.members),
-		Means: "Only " + n.Name + " is known, but by its error log it was in a cluster with " + phrase.Some(others) + ".",
-		Will:  []string{"name their hosts: " + command, "or, if they are gone for good, type: " + allStoppedWords},
+		Means: "Only " + n.Name + " is known, but its error log shows it was in a cluster with " + phrase.Some(others) + ".",
+		Will:  []string{"name their hosts: " + command, "or, if they are permanently gone, type: " + allStoppedWords},
 		Lost:  []string{risk},
 		Question: &steps.Question{
 			Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no other member runs",
@@ -139,7 +139,7 @@ func (w *world) awaitUnseen(running []*node) *steps.Move {
 	m := w.byHand("member-running", "Waiting for "+names(running)+": the group port is open, but SQL is not",
 		"A server or an arbitrator runs there. It may be starting, or be Primary for clients that can reach it.",
 		w.members, append(asks, stops...))
-	m.Name = "Members are running, but cannot be asked"
+	m.Name = "Members are running, but cannot be queried"
 	return m
 }
 
@@ -183,7 +183,7 @@ func (w *world) askUnreadable(n *node, found []*node, means, risk string) *steps
 		return w.askDead(n, found, means, risk)
 	}
 	m := orWithout(n, w.refuse("no-access", "Give galeratop access to the host of "+n.Name, means, found,
-		"fix what the error says, and press Enter; galeratop doctor lists what is missing"))
+		"fix the reported error, and press Enter; galeratop doctor lists what is missing"))
 	m.Node, m.Lost, m.Question.Risk = n.ID, []string{"without it, " + risk}, risk
 	return m
 }

@@ -108,14 +108,14 @@ func uncompared(w *world) *conflict {
 		return nil
 	}
 	c := &conflict{
-		code: "uncompared", title: "Whose rows do you keep? Nobody has compared those of " + names(all), means: namelessMeans,
+		code: "uncompared", title: "Whose rows do you keep? They were not compared on " + names(all), means: namelessMeans,
 		advice: "first run galeratop verify, which shows the rows that differ; if none does, keep any node",
 		lost:   "rows that only it has",
 	}
 	for _, n := range all {
 		c.sides = append(c.sides, []*node{n})
 		if l := w.Logs[n.ID]; l != nil && strings.Trim(l.Started.History, "0-") != "" {
-			c.proof = append(c.proof, row(n.Name, "initial position, by its error log", fmt.Sprintf("%s:%d", l.Started.History, l.Started.Seqno)))
+			c.proof = append(c.proof, row(n.Name, "initial position, from its error log", fmt.Sprintf("%s:%d", l.Started.History, l.Started.Seqno)))
 		}
 	}
 	return c

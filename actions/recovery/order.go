@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -32,7 +33,7 @@ func (w *world) plan(o steps.Order) *actions.Plan {
 	for {
 		var words []string
 		for _, asked := range p.Waivers() {
-			if w.declared(asked.Words) || asked.Words == service.Mended && w.mended(w.find(o.Node)) {
+			if w.declared(asked.Words) || asked.Words == typed.Fixed && w.mended(w.find(o.Node)) {
 				words = append(words, asked.Words)
 			}
 		}

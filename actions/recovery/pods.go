@@ -32,10 +32,10 @@ func podDown(w *world) *steps.Move {
 		if wait == nil && (n.Pod.Started.IsZero() || n.Pod.Deleted || n.reading == nil || w.At.Sub(n.Pod.Started) < readingTTL) {
 			wait = &steps.Move{
 				Kind: steps.Watch, Code: "pod-starts", Node: n.ID, Title: "Waiting for Kubernetes to start " + n.Name,
-				Found: w.rows([]*node{n}), Means: "The cluster runs without it. Nothing is known that would keep it from coming back.",
+				Found: w.rows([]*node{n}), Means: "The cluster runs without it. No known problem prevents it from rejoining.",
 			}
 			if n.Pod.Deleted {
-				wait.Will = []string{"if it stays Terminating, its Kubernetes node may be lost. Power that node off before you force the pod's end"}
+				wait.Will = []string{"if it stays Terminating, its Kubernetes node may be lost. Power that node off before you force-delete the pod"}
 			}
 			wait.Offer(playbook.Start, n.Node)
 		}
@@ -56,8 +56,8 @@ func (w *world) podFault(n *node) *steps.Move {
 		return nil
 	}
 	m := &steps.Move{
-		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Name: f.Title, Title: "Mend what keeps " + n.Name + " from coming back",
-		Found: f.Evidence, Means: "Kubernetes tries again and again, but each try fails in the same way.",
+		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Name: f.Title, Title: "Fix what keeps " + n.Name + " from coming back",
+		Found: f.Evidence, Means: "Kubernetes keeps retrying, but each attempt fails in the same way.",
 		Will: f.Do[:min(len(f.Do), 1)], // the cure
 	}
 	if o.Cause == model.CauseNotLast {
@@ -79,7 +79,7 @@ func (b *ballot) mendFirst() *steps.Move {
 		return b.orderAgain()
 	}
 	m := &steps.Move{
-		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Title: "Mend " + n.Name + " first: " + o.Meaning,
+		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Title: "Fix " + n.Name + " first: " + o.Meaning,
 		Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)), Will: []string{judge.PodCure(n, o)},
 		Means: b.who() + " needs every pod to recover the cluster, so waiting does not help.",
 	}
@@ -113,9 +113,9 @@ func (b *ballot) orderAgain() *steps.Move {
 			Kind: steps.Refused, Code: "bootstrap-spent", Node: n.ID, Title: "Have " + b.who() + " bootstrap " + n.Name + " once more",
 			Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)),
 			Means: "The server that it has bootstrapped has ended, and refuses to start first again. " + b.who() +
-				" allows that anew only after a timeout, by default of five minutes.",
+				" allows that again only after a timeout, by default of five minutes.",
 			Will: []string{
-				"wait that long, or run the command: a restarted operator orders the bootstrap anew",
+				"wait that long, or run the command: a restarted operator retries the bootstrap",
 				"repeat it only if no server has started after two minutes",
 			},
 			Lost: []string{"either way, writes that another pod has taken since " + n.Name + " ended, if any"},

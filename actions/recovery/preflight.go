@@ -33,8 +33,8 @@ func (w *world) refuseJoin(n *node) *steps.Move {
 }
 
 func (w *world) refuseStart(n *node, verdict actions.Check) *steps.Move {
-	m := w.refuse(verdict.Code, "Mend this before "+n.Name+" is started", n.Name+": "+verdict.Evidence+".",
-		[]*node{n}, "mend that on its host, and make sure that configuration management does not undo it",
+	m := w.refuse(verdict.Code, "Fix this before "+n.Name+" is started", n.Name+": "+verdict.Evidence+".",
+		[]*node{n}, "fix that on its host, and make sure that configuration management does not undo it",
 		"once that is done, Enter looks again")
 	m.Node = n.ID
 	if verdict.Code == service.CodeWouldBootstrap {
@@ -72,7 +72,7 @@ func (w *world) keptCannotStart() *steps.Move {
 		if m := step(&later); m != nil {
 			m.Means += " The servers that are given up keep running until the side that is kept can take over."
 			if m.Kind == steps.Refused {
-				m.Will = append(m.Will, "or keep the side that runs after all: galeratop recover --keep NODE")
+				m.Will = append(m.Will, "or keep the running side instead: galeratop recover --keep NODE")
 			}
 			return m
 		}

@@ -31,17 +31,17 @@ func (w *world) askWay(n *node) *steps.Move {
 	}
 	return &steps.Move{
 		Kind: steps.Ask, Node: n.ID, Title: "Does " + n.Name + " have the rows of the cluster?", Found: w.rows([]*node{n}),
-		Means: "By its position it only lacks some write-sets, which an IST would bring. " +
+		Means: "By its position it only lacks some write-sets, which an IST would transfer. " +
 			"But no error log shows which cluster its last write-sets came from. " +
-			"If it was Primary apart from the others for a while, an IST silently keeps its rows.",
+			"If it was Primary in a separate component for a while, an IST silently keeps its rows.",
 		Will: []string{
 			"an SST gives it the rows of the cluster in any case: type " + waySST,
-			"if you know that it was never Primary apart from the others, type " + wayIST,
+			"if you know that it was never Primary in a separate component, type " + wayIST,
 		},
 		Lost: []string{"with SST, everything that only " + n.Name + " has"}, GivesUp: []string{n.ID},
 		Question: &steps.Question{
 			Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST, wayIST}, Text: "say how " + n.Name + " comes back",
-			Risk: "if it wrote apart from the others and comes back by IST, its rows will differ",
+			Risk: "if it wrote apart from the others and rejoins by IST, its rows will differ",
 		},
 	}
 }

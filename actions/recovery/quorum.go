@@ -116,7 +116,7 @@ func quorumBlank(w *world) *steps.Move {
 		return nil
 	}
 	return w.stopWaiting(n, "no-history", "so that its data can be compared with the others'", "the most advanced one",
-		n.Name+" was started and waits for a cluster that is gone. It knows no history, so it cannot be made Primary, "+
+		n.Name+" was started and waits for a cluster that is gone. It has no history, so it cannot be made Primary, "+
 			"and it serves no clients. Once it is stopped, its position can be read on its host.")
 }
 

@@ -96,7 +96,7 @@ func stopped(w *world) *steps.Move {
 	}
 	if len(crashed) > 0 {
 		return w.askPosition(crashed, "Before it is started, its position must show whether it has writes that the cluster lacks, "+
-			"and whether it comes back by IST or SST.")
+			"and whether it rejoins by IST or SST.")
 	}
 	if len(list) > 0 {
 		// One may need another as its donor.
@@ -121,7 +121,7 @@ func (w *world) startNode(n *node) *steps.Move {
 	}
 	words := forecast.Describe(w.Snapshot)
 	m := steps.Move{
-		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which comes back by " + string(forecast.Kind), Found: w.rows([]*node{n}),
+		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which rejoins by " + string(forecast.Kind), Found: w.rows([]*node{n}),
 		Means: "It is stopped, and the cluster runs without it.",
 		Will:  []string{n.Name + " starts and joins " + names(w.inState(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
 	}
@@ -210,7 +210,7 @@ func (w *world) startByHand() *steps.Move {
 			{Node: n.Name, Line: "systemctl is-active mariadb", Why: "is it running? Then it hangs, or is receiving an SST: look at its log before you stop it"},
 			logByHand(n),
 			{Node: n.Name, Line: listMembersByHand, Why: "it must list the other nodes; never an empty gcomm://"},
-			{Node: n.Name, Line: "systemctl start mariadb", Why: "comes back by IST after a short absence, else by SST"},
+			{Node: n.Name, Line: "systemctl start mariadb", Why: "rejoins by IST after a short absence, else by SST"},
 		})
 }
 
@@ -276,8 +276,8 @@ func silent(w *world) *steps.Move {
 			n.Name+" is left out, and the cluster continues without it")
 	}
 	for _, n := range w.inState(rejectsUs) {
-		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses this console. The cluster keeps running.",
-			[]*node{n}, "fix what the error says", w.loginAdvice())
+		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses the login. The cluster keeps running.",
+			[]*node{n}, "fix the reported error", w.loginAdvice())
 	}
 	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
@@ -37,14 +38,14 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 		failed = n.Name + " failed to join"
 	}
 	q := &steps.Question{
-		Need: steps.NeedMended, Nodes: []string{n.ID}, Attempt: a.ID, Answers: []string{service.Mended},
+		Need: steps.NeedMended, Nodes: []string{n.ID}, Attempt: a.ID, Answers: []string{typed.Fixed},
 		Risk: service.RetryRisk, Text: "when " + n.Name + " may be started again, type",
 	}
 	m := &steps.Move{
 		Kind: steps.Ask, Code: service.CodeStartFailed, Node: n.ID, Name: failed + ": " + a.Cause(), Question: q,
-		Title: "Mend this first: " + failed + ": " + a.Cause(), Found: append(w.rows([]*node{n}), w.diskRows()...),
+		Title: "Fix this first: " + failed + ": " + a.Cause(), Found: append(w.rows([]*node{n}), w.diskRows()...),
 		Means: failed + ": " + a.Cause() + ". Unless something has changed, " + service.RetryRisk + ".",
-		Will:  append(cureOf(n, a), "once that is done, or if it is over by itself, type "+service.Mended),
+		Will:  append(cureOf(n, a), "once that is done, or if it has resolved itself, type "+typed.Fixed),
 	}
 	if a.Why.Cause == "" && a.Why.Line != "" {
 		m.Means += " First, " + a.Why.Witness + " " + model.LogQuote + a.Why.Line
@@ -52,14 +53,14 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 	switch {
 	case bootstraps(o):
 		q.Answers = append(q.Answers, n.deadWords)
-		m.Will = append(m.Will, "or, if it cannot be mended and the writes that only it has may be lost, type: "+n.deadWords)
+		m.Will = append(m.Will, "or, if it cannot be fixed and the writes that only it has may be lost, type: "+n.deadWords)
 		m.Lost, m.GivesUp = []string{"without it, writes that only " + n.Name + " has are lost"}, []string{n.ID}
 	case mayBeItsData(a) && w.Choices.Way[n.ID] != waySST:
 		q.Answers = append(q.Answers, waySST)
 		m.Will = append(m.Will, "or, if its data may be the cause, let an SST replace it: type "+waySST)
 	}
 	if len(q.Answers) == 1 {
-		q.Words = service.Mended
+		q.Words = typed.Fixed
 	}
 	return m
 }
@@ -126,14 +127,14 @@ func cannotJoin(w *world) *steps.Move {
 		a := actions.AttemptOf(n.Node, o)
 		name, means := n.Name+" cannot join: "+a.Cause(), "Its server runs, but waiting will probably not help: "
 		if o.State == model.OutageRetrying {
-			name, means = n.Name+" is starting again; the last attempt failed: "+a.Cause(), "Unless that was mended, this one fails too: "
+			name, means = n.Name+" is starting again; the last attempt failed: "+a.Cause(), "Unless that was fixed, this one fails too: "
 		}
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "cannot-join", Node: n.ID, Name: name, Title: name, Means: means + a.String(),
 			Found: append(w.rows([]*node{n}), w.diskRows()...), Will: []string{a.Cure()},
 		}
 		m.Instead = w.stopOrKill(n, steps.Move{
-			Found: m.Found, Means: "It serves no clients. Once the cause is mended, it is started again.", Will: m.Will,
+			Found: m.Found, Means: "It serves no clients. Once the cause is fixed, it is started again.", Will: m.Will,
 		})
 		return m
 	}

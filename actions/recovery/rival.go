@@ -48,7 +48,7 @@ func lockedByOther(w *world) *steps.Move {
 		return &steps.Move{
 			Kind: steps.Watch, Code: service.CodeLocked, Node: n.ID, Found: w.rows(w.members),
 			Title: "Waiting for " + holder.Who + ", who is working on " + n.Name,
-			Means: "On the host of " + n.Name + ", " + holder.String() + ". Two must not work on the same data.",
+			Means: "On the host of " + n.Name + ", " + holder.String() + ". Only one person may work on this data.",
 			Will: []string{
 				"agree on who leads; the other person leaves with q",
 				"once that has ended, the next step is shown",

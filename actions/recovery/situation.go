@@ -18,36 +18,36 @@ type Situation struct {
 // Situations lists all recognised situations. The first match wins, so cluster-wide ones come before those of a single
 // node.
 var Situations = []Situation{
-	{steps.Blind, "Too little is known to decide anything", blind},
+	{steps.Blind, "Not enough information to decide", blind},
 	{"just-stopped", "A server has just stopped", justStopped},
-	{"locked-out", "Servers run but refuse this console", lockedOut},
-	{"own-failure", "galeratop itself cannot go on", hindered},
+	{"locked-out", "Servers are running but refuse the login", lockedOut},
+	{"own-failure", "galeratop itself cannot continue", hindered},
 	{"two-clusters", "These nodes are not one cluster", twoClusters},
 	{service.CodeLocked, "Somebody else is working on a node", lockedByOther},
 	{"rival", "Somebody else is working on the cluster", rival},
-	{"founded-alone", "A node was started as a cluster of its own", bootstrappedAlone},
+	{"founded-alone", "A node was started as a separate cluster", bootstrappedAlone},
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
 	{"reading", "The error logs of the hosts are being read", awaitLogs},
 	{electionID, "No Primary Component, and a manager decides who starts first", election},
-	{"nameless", "A cluster without a history: nobody compared its members' data", nameless},
-	{"parted", "A split brain has left different data behind", differentData},
+	{"nameless", "A cluster without a history: its members' data was not compared", nameless},
+	{"parted", "Data has diverged after a split brain", differentData},
 	{"contested", "The cluster continued without the writes of others", contestedGroup},
 	{"stray-transfer", "A state transfer runs on a stopped server", strayTransfer},
 	{"members-unknown", "Not all members of the cluster are known", unaccounted},
 	{"full-crash", "Full crash: no node is in the cluster", fullCrash},
-	{"no-primary", "No Primary Component: nodes run and refuse queries", noPrimary},
+	{"no-primary", "No Primary Component: nodes are up but refuse queries", noPrimary},
 	{"outdated", "A node has not noticed yet that the cluster continued", outdated},
 	{"cannot-join", "A node cannot join", cannotJoin},
 	{"joining", "A node is joining", joining},
 	{"stuck-donor", "A donor has no joiner", stuckDonor},
 	{"unread", "A node is down or does not answer", unreadHosts},
 	{"leftovers", "A state transfer left files behind", leftovers},
-	{"apart", "A node's data is not the cluster's: it comes back by SST only", diverged},
+	{"apart", "A node's data has diverged: it rejoins by SST only", diverged},
 	{"cut-off", "A node runs outside the Primary Component", cutOff},
 	{"stopped", "A node is down", stopped},
-	{"held-up", "A node cannot come back until something is mended", heldUp},
-	{"pod-down", "A pod runs no server", podDown},
-	{"hung", "A server runs but does not answer", hung},
+	{"held-up", "A node cannot rejoin until a problem is fixed", heldUp},
+	{"pod-down", "A pod's server is down", podDown},
+	{"hung", "A server is up but not responding", hung},
 	{"silent", "A node does not answer, and its host does not say why", silent},
 	{"well", "One Primary Component", healthy},
 }
@@ -70,5 +70,5 @@ func Next(e *Evidence) *steps.Move {
 			return m
 		}
 	}
-	return &steps.Move{Situation: steps.Blind, Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state", Title: "The assistant does not know this cluster state", Found: w.rows(w.members)}
+	return &steps.Move{Situation: steps.Blind, Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state", Title: "The assistant does not recognize this cluster state", Found: w.rows(w.members)}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 const splitMeans = "Each side takes writes that the others never see. Galera never merges them, not even once the network is back. " +
-	"The sides share a history, so a node of the wrong side that is merely restarted may get IST and report Synced with rows that differ: it has to come back by SST."
+	"The sides share a history, so a node of the wrong side that is merely restarted may get IST and report Synced with rows that differ: it has to rejoin by SST."
 
 // bootstrappedAlone handles a node that was bootstrapped while its peers were up.
 func bootstrappedAlone(w *world) *steps.Move {
@@ -27,7 +27,7 @@ func bootstrappedAlone(w *world) *steps.Move {
 	}
 	return w.stopLoser(n, steps.Move{
 		Found: f.Evidence, Sides: w.sides(),
-		Means: f.Title + ". The next steps stop that node. It comes back by SST only, and you can keep a copy of its data first. Before it is started again, its option files are checked for what made it bootstrap.",
+		Means: f.Title + ". The next steps stop that node. It rejoins by SST only, and you can keep a copy of its data first. Before it is started again, its option files are checked for what made it bootstrap.",
 	})
 }
 
@@ -46,7 +46,7 @@ func splitBrain(w *world) *steps.Move {
 	if keep == nil || !w.allGivenUp(keep) {
 		if w.finding("split-brain", "") == nil && w.finding("founded-alone", "") == nil {
 			return &steps.Move{
-				Kind: steps.Watch, Code: "unconfirmed", Title: "Several Primary Components are seen: looking again", Found: w.rows(w.members), Sides: w.sides(),
+				Kind: steps.Watch, Code: "unconfirmed", Title: "Several Primary Components detected: checking again", Found: w.rows(w.members), Sides: w.sides(),
 				Means: "While the membership changes, nodes may briefly show two views.",
 			}
 		}
@@ -195,7 +195,7 @@ func (w *world) losers() []string {
 
 // givenUpBy returns the nodes whose writes an order may give up: those declared lost, unless they are known not to be
 // ahead of the chosen node. The group will reuse their seqnos for other writes, and an IST would keep their own, so
-// they must come back by SST.
+// they must rejoin by SST.
 func (w *world) givenUpBy(o steps.Order) []string {
 	switch n := w.find(o.Node); {
 	case w.startsHistory(o): // it no longer shares one with the others

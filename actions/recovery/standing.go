@@ -20,7 +20,7 @@ func (a *Assistant) Standing(context.Context) *steps.Move {
 		case !n.Synced():
 			m.Left = append(m.Left, n.Name+" is "+nodes.StateText(n))
 		case actions.RejectsQueries(n):
-			m.Left = append(m.Left, n.Name+" turns clients away")
+			m.Left = append(m.Left, n.Name+" rejects clients")
 		case a.Runner.Latest().GivenUp(n.ID):
 			m.Left = append(m.Left, n.Name+" is given up, but still takes clients: what they write there will be lost")
 		}

@@ -107,7 +107,7 @@ func (a *Assistant) describeIndex(s *model.Snapshot, o *Order) []string {
 		caveats = append(caveats, "the change is not in the binary logs: make it on asynchronous replicas too")
 	}
 	return slices.Concat(alter.OldTransactions(s.Members().Nodes...), describeDrain(s, o), []string{
-		does, "resynced once it has caught up; the other nodes go on writing all the time",
+		does, "resynced once it has caught up; the other nodes keep accepting writes",
 		"until all nodes are done, make no other change to this table",
 	}, caveats)
 }

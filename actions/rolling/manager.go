@@ -43,7 +43,7 @@ func (t *progress) besideManager() (m Move, refused bool) {
 
 // guide adds the manager's own commands for restarting the nodes in turn.
 func (a *Assistant) guide(m *steps.Move, s *model.Snapshot, o *Order) {
-	m.Means = "A manager would take a stopped server for a failure, and start it in its own way."
+	m.Means = "A manager would treat a stopped server as a failure, and start it in its own way."
 	if i := slices.IndexFunc(s.Members().Nodes, func(n *model.Node) bool { return !n.Synced() }); i >= 0 {
 		m.Will = []string{
 			"restart nothing now: " + s.Members().Nodes[i].Name + " is not Synced, and what keeps it out may keep the others out too",

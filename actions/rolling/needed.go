@@ -117,7 +117,7 @@ func (a *Assistant) Needed() *steps.Move {
 func (a *Assistant) neededStep(s *model.Snapshot, m *Move) *steps.Move {
 	out := a.undoStep(s, m)
 	out.Code, out.Agreed, out.Unattended = codeNeeded, m.Kind == Act, true
-	out.Means = "Service comes first. The procedure can go on once the other nodes are back."
+	out.Means = "Availability first. The procedure can continue once the other nodes are back."
 	return out
 }
 

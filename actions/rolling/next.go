@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
@@ -58,7 +59,7 @@ type Move struct {
 type Outcome struct {
 	Node string // its name
 	Came actions.Arrival
-	Text string // for display: "it came back by IST"
+	Text string // for display: "it rejoined by IST"
 }
 
 func (o Outcome) String() string { return o.Node + ": " + o.Text }
@@ -168,7 +169,7 @@ func (t *progress) isBack(m Member) (came actions.Arrival, how string, back bool
 	if n == nil || !n.Synced() || !t.startedAfter(n, stop.Began) {
 		return "", "", false
 	}
-	return "", "Synced; how it came back was not seen", true
+	return "", "Synced; how it rejoined was not observed", true
 }
 
 func (t *progress) startedAfter(n *model.Node, moment time.Time) bool {
@@ -294,7 +295,7 @@ func (t *progress) takeDown() Move {
 		return t.wait("joining", t.node.Name+" is joining: it is "+t.node.Status().ClusterStatus+", "+t.node.Status().State().String())
 	}
 	if len(t.Snapshot.Partings) > 0 { // preflight would refuse every node, but a recovery can end that
-		const why = "the data of the members has diverged: a node that is stopped now may not come back by IST"
+		const why = "the data of the members has diverged: a node that is stopped now may not rejoin by IST"
 		return t.whenQuiet(t.waitForRecovery("diverged", why))
 	}
 	calm := t.whenQuiet(Move{Kind: Act})
@@ -324,9 +325,9 @@ func (t *progress) sstRisk() string {
 	words := f.Describe(t.Snapshot)
 	switch {
 	case f.Kind != galera.ProspectIST:
-		return t.member.Name + " would not come back by IST: " + words
+		return t.member.Name + " would not rejoin by IST: " + words
 	case f.Rate.Known && !f.Endless && f.Full && f.Span < minDowntime:
-		return t.member.Name + " might not come back by IST in time: " + words
+		return t.member.Name + " might not rejoin by IST in time: " + words
 	}
 	return ""
 }
@@ -374,7 +375,7 @@ func (t *progress) hostAction(id string) Move {
 	o := t.hostOrder(id)
 	p := service.Plan(t.Snapshot, t.Session, o)
 	if a := service.Unmended(t.Snapshot, o); a != nil && a.ID == t.Mended {
-		if declared, err := actions.Declare(t.Snapshot, t.Session, p, service.Mended); err == nil {
+		if declared, err := actions.Declare(t.Snapshot, t.Session, p, typed.Fixed); err == nil {
 			p = declared
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
@@ -120,7 +121,7 @@ func (s *fixture) provider(db3, others string) {
 // addRun records a past run of the procedure.
 func (s *fixture) addRun(action, node, stage string, ago time.Duration) {
 	s.History.Runs = append(s.History.Runs, actions.PastRun{
-		Action: action, Part: "p", Title: action + " of " + node, Ended: stage != "", Stage: stage, Text: "it came back by IST", Came: actions.ArrivalIST,
+		Action: action, Part: "p", Title: action + " of " + node, Ended: stage != "", Stage: stage, Text: "it rejoined by IST", Came: actions.ArrivalIST,
 		Began: noon.Add(-ago), Last: noon.Add(-ago), Steps: []actions.PastStep{{Node: node}},
 	})
 }
@@ -400,8 +401,8 @@ func TestAFailedStartIsRepeatedOnlyAfterTheOperatorHasSeenItsCause(t *testing.T)
 		t.Fatalf("at first: %+v", m)
 	}
 	s.Mended = m.Attempt.ID
-	if m = s.next(t); m.Kind != Act || !slices.Equal(m.Plan.Declared, []string{service.Mended}) {
-		t.Fatalf("once it is mended: %+v", m)
+	if m = s.next(t); m.Kind != Act || !slices.Equal(m.Plan.Declared, []string{typed.Fixed}) {
+		t.Fatalf("once it is fixed: %+v", m)
 	}
 	s.Readings[2].State.Failed.Value.At = "2026-11-23 11:59:50"
 	if m = s.next(t); m.Code != service.CodeStartFailed {

@@ -132,7 +132,7 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 	v.Snapshot.Balancers = traffic.Reread(reread, a.Runner, v.Snapshot.Balancers)
 	left, undo := t.standing()
 	if a.unshared.Load() && len(left) > 0 {
-		left = append(left, "no host has taken a note of this, so tell your colleagues")
+		left = append(left, "this is not recorded on any host, so tell your colleagues")
 	}
 	if undo == nil {
 		return &steps.Move{Kind: steps.Done, Left: left}
@@ -182,7 +182,7 @@ func (a *Assistant) Close(ctx context.Context) error {
 	left := a.ReturnNeeded(ctx)
 	left = append(left, a.Standing(ended).Left...)
 	if open && index {
-		left = append(left, "the index change is unfinished: galeratop ddl --resume continues it, and --undo takes it back")
+		left = append(left, "the index change is unfinished: galeratop ddl --resume continues it, and --undo reverts it")
 	} else if open {
 		left = append(left, "the rolling restart is unfinished: galeratop rolling continues it, or undoes it with --abort")
 	}

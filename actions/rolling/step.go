@@ -72,8 +72,8 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		a.askToBegin(out, s, &o, m)
 	case m.Attempt != nil:
 		out.Kind, out.Means = steps.Ask, "Unless something has changed, "+service.RetryRisk+". Why: "+m.Attempt.String()
-		out.Will = []string{m.Attempt.Cure(), "to continue is to say that this is mended: " + m.Node + " is started again"}
-		out.Question = a.question("continue once it is mended, or end it as it is", a.confirmWord(s), Abort)
+		out.Will = []string{m.Attempt.Cure(), "continuing confirms that this is fixed: " + m.Node + " is started again"}
+		out.Question = a.question("continue once it is fixed, or abort at this point", a.confirmWord(s), Abort)
 		out.Question.Attempt = m.Attempt.ID
 	case !a.leads:
 		out.Kind, out.Means = steps.Ask, "It was started at "+a.proc.At.Local().Format(time.DateTime)+", and is not being run from here."
@@ -82,7 +82,7 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 		} else if a.ran {
 			out.Means = ""
 		}
-		out.Question = a.question("continue, or end it as it is", a.confirmWord(s), Abort)
+		out.Question = a.question("continue, or abort at this point", a.confirmWord(s), Abort)
 	case m.Kind == Act:
 		out.Kind, out.Plan, out.Agreed = steps.Act, m.Plan, true
 		out.Order = &steps.Order{Node: out.Node, Action: m.Plan.Action}
@@ -104,8 +104,8 @@ func (a *Assistant) showRefusal(out *steps.Move, m Move) {
 	case !a.begun:
 		out.Means = cmp.Or(out.Means, "Nothing was changed.")
 	default:
-		out.Means = strings.TrimSpace(out.Means + " It cannot go on. After abort, what is left can be undone.")
-		out.Question = a.question("end it as it is", Abort)
+		out.Means = strings.TrimSpace(out.Means + " It cannot continue. After abort, what is left can be undone.")
+		out.Question = a.question("abort at this point", Abort)
 	}
 }
 
@@ -119,7 +119,7 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 		out.Title = "Restart " + phrase.And(m.Left) + ", one after the other"
 		out.Will = append(describeOrder(s, o), linkEffects(s)...)
 		if a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
-			out.Will = append(out.Will, "the progress is noted in "+notes.File+" on the hosts, so a colleague can take over")
+			out.Will = append(out.Will, "progress is recorded in "+notes.File+" on the hosts, so a colleague can take over")
 		}
 	}
 	out.Will = append(out.Will, "first: "+m.Why)
@@ -206,7 +206,7 @@ func describeOrder(s *model.Snapshot, o *Order) []string {
 	return append(describeDrain(s, o), does,
 		"the next one follows once it is Synced, and "+phrase.Span(o.Settle)+" later: it could be picked as a donor right away",
 		"each one waits until all others are Synced with nothing to apply, keep quorum without it, and can be its donor for an IST",
-		"if a step fails, the restart stops until you tell it to go on")
+		"if a step fails, the restart pauses until you resume it")
 }
 
 // linkEffects describes the effects on asynchronous replication. They are shown up front, because the individual steps

@@ -23,7 +23,7 @@ var anewRow = &hostRow{
 		withChecks(bootstrapTask, "", append(slices.Clone(bootstrapTask.checks), stateAbsent)),
 	},
 	effects: bootstrapEffects, unknowns: bootstrapUnknowns,
-	verify: "samples are watched until it is Primary and Synced, with another state UUID",
+	verify: "status is polled until it is Primary and Synced, with another state UUID",
 	undo:   "it cannot be undone: the cluster keeps the new history",
 }
 
@@ -57,5 +57,5 @@ func (c *hostCase) afterReturn(name string) string {
 		hold = "boot its host with the kernel option systemd.mask=" + s.Unit + ".service"
 	}
 	return fmt.Sprintf("if %[1]s starts again, an SST overwrites its rows; to save them, %[3]s. "+
-		"Before that host gets power, make sure that it reaches %[2]s: alone, it may make itself Primary again", name, c.node.Name, hold)
+		"Before that host is powered on, make sure that it reaches %[2]s: alone, it may make itself Primary again", name, c.node.Name, hold)
 }

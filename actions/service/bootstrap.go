@@ -38,7 +38,7 @@ var bootstrapRows = []*hostRow{
 	anewRow,
 }
 
-const bootstrapVerify = "samples are watched until it is Primary and Synced, with its old history and position"
+const bootstrapVerify = "status is polled until it is Primary and Synced, with its old history and position"
 
 var bootstrapUnknowns = []string{"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain"}
 
@@ -225,7 +225,7 @@ func positionsShared(c *hostCase) actions.Check {
 		case !p.Exact():
 			return actions.Unproven(text, "the position of "+n.Name+" is "+p.String()+": recover it first").RefusedAs("position-unknown")
 		case p.UUID != at.UUID:
-			return actions.Require(false, text, fmt.Sprintf("%s is at %s, %s at %s: the histories differ; a person has to choose", c.node.Name, at, n.Name, p)).RefusedAs("other-history")
+			return actions.Require(false, text, fmt.Sprintf("%s is at %s, %s at %s: the histories differ; a manual choice is needed", c.node.Name, at, n.Name, p)).RefusedAs("other-history")
 		default:
 			words = append(words, fmt.Sprintf("%s is at %d", n.Name, p.Seqno))
 		}

@@ -101,7 +101,7 @@ func (c *hostCase) addMember(f *preflight.Facts, n *model.Node) {
 		return
 	}
 	d := preflight.Donor{Node: n, Transfer: theirs.Around.Transfer, Authorities: theirs.Around.Authorities}
-	d.Accounts.Unknown, d.Disk.Unknown = "not asked over SQL", "its host was not read"
+	d.Accounts.Unknown, d.Disk.Unknown = "not queried over SQL", "its host was not read"
 	if r != nil && r.State != nil {
 		d.Disk = r.State.Disk
 	}

@@ -48,29 +48,29 @@ var fileRows = []*hostRow{
 		undo:   "remove the copy by hand; galeratop never does",
 	},
 	{
-		replaces: true, id: ForceSST, name: "Force an SST", title: "Let {node} come back by SST",
+		replaces: true, id: ForceSST, name: "Force an SST", title: "Let {node} rejoin by SST",
 		about: "moves grastate.dat aside and starts the server, so that a donor replaces all its data", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks,
 		tasks: []task{savingLostWrites(moveStateTask), removeCacheTask, startBlank}, effects: sstEffects,
-		verify: "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
+		verify: "grastate.dat is gone; then status is polled until the node is Synced in the Primary Component",
 		undo:   "before the server is started: rename grastate.dat back by hand",
 	},
 	{
-		replaces: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy", title: "Copy the data of {node} and let it come back by SST",
+		replaces: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy", title: "Copy the data of {node} and let it rejoin by SST",
 		about: "copies the data, moves grastate.dat aside and starts the server", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: copyChecks,
 		tasks:   []task{savingLostWrites(copyTask), moveStateTask, removeCacheTask, startBlank},
 		effects: func(c *hostCase) []string { return append(copyEffects(c), sstEffects(c)...) },
-		verify:  "the copy is compared with the original; then samples are watched until the node is Synced in the Primary Component",
+		verify:  "the copy is compared with the original; then status is polled until the node is Synced in the Primary Component",
 		undo:    "stop the server and put the copy back by hand",
 	},
 	{
-		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files", title: "Let {node} come back by SST, without the files that keep it from starting",
+		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files", title: "Let {node} rejoin by SST, without the files that keep it from starting",
 		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: []hostCheck{recreatesEngineFiles},
 		tasks:   []task{savingLostWrites(moveStateTask), removeCacheTask, removeEngineTask, startBlank},
 		effects: removeEngineEffects,
-		verify:  "grastate.dat is gone; then samples are watched until the node is Synced in the Primary Component",
+		verify:  "grastate.dat is gone; then status is polled until the node is Synced in the Primary Component",
 	},
 	{
 		id: ClearLeftovers, name: "Clear leftovers", title: "Remove failed state transfer leftovers on {node}",
@@ -79,7 +79,7 @@ var fileRows = []*hostRow{
 		tasks: []task{changeTask(clearLeftovers, isClear, "")},
 		effects: func(c *hostCase) []string {
 			if slices.Contains(c.state().Leftovers.Value, "sst_in_progress") {
-				return []string{"its data is still that of an unfinished SST: the next start must bring a full copy"}
+				return []string{"its data is still that of an unfinished SST: the next start requires a full copy"}
 			}
 			return []string{"its data is not touched"}
 		},
@@ -154,7 +154,7 @@ var removeCacheTask = func() task {
 }()
 
 var removeEngineTask = func() task {
-	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() }, engineFilesRemoved, "the server cannot start with them, and the SST brings new ones")
+	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() }, engineFilesRemoved, "the server cannot start with them, and the SST provides new ones")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
@@ -167,7 +167,7 @@ func engineFilesRemoved(c *hostCase) (actions.Stage, string) {
 }
 
 func removeEngineEffects(c *hostCase) []string {
-	return append([]string{"what is left of its data becomes unreadable for good: this cannot be undone"}, sstEffects(c)...)
+	return append([]string{"what is left of its data becomes permanently unreadable: this cannot be undone"}, sstEffects(c)...)
 }
 
 func cacheRemoval(c *hostCase) host.Change {

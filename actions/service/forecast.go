@@ -51,7 +51,7 @@ func whyBlank(r *actions.Reading) string {
 func (c *hostCase) forecast() galera.JoinForecast {
 	j := joinerOf(c.node, c.reading())
 	if c.subject.row.replaces {
-		j.Blank = "its grastate.dat is set aside"
+		j.Blank = "its grastate.dat is renamed"
 	}
 	return galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot))
 }

@@ -26,14 +26,14 @@ func TestOperationsOnTheHostsOfARealCluster(t *testing.T) {
 		run  func(*testing.T, *cluster.Cluster)
 	}{
 		{"every host has the server of its own node only", ownServers},
-		{"a crashed node is recovered and comes back by IST", crashedStarts},
-		{"a server that hangs is killed and comes back by IST", killsTheHung},
+		{"a crashed node is recovered and rejoins by IST", crashedStarts},
+		{"a server that hangs is killed and rejoins by IST", killsTheHung},
 		{"a node is stopped and started through its service", stopsAndStarts},
-		{"a node that was voted out comes back by SST, its data kept", votedOut},
+		{"a node that was voted out rejoins by SST, its data kept", votedOut},
 		{"what a dead transfer left is cleared", staleLeftovers},
 		{"what somebody else did meanwhile stops an operation", foreignChanges},
 		{"nobody gets a second donor, nor loses the quorum", lastOnes},
-		{"a node that wrote apart comes back by SST only", wroteApart},
+		{"a node that wrote apart rejoins by SST only", wroteApart},
 	} {
 		if !t.Run(part.name, func(t *testing.T) { part.run(t, c) }) {
 			t.FailNow()
@@ -98,7 +98,7 @@ func crashedStarts(t *testing.T, c *cluster.Cluster) {
 	o.Readings = append(o.Readings, run.Readings()...)
 	p = Plan(console.Latest(), console.Options.Session, o)
 	predicts(console, p, "IST from ")
-	if result, _ := console.RunPlan(p); result.Stage != actions.Done || !strings.Contains(result.Text, "it came back by IST") || c.Node(3).Transfer() != "IST" {
+	if result, _ := console.RunPlan(p); result.Stage != actions.Done || !strings.Contains(result.Text, "it rejoined by IST") || c.Node(3).Transfer() != "IST" {
 		t.Fatalf("%+v, the log says %q", result, c.Node(3).Transfer())
 	}
 }
@@ -110,7 +110,7 @@ func killsTheHung(t *testing.T, c *cluster.Cluster) {
 	console.Until("db2 is silent", func(s *model.Snapshot) bool { return !s.Node(console.NodeID("db2")).Up() })
 	mustRun(console, "db2", Kill, "is gone")
 	mustRun(console, "db2", RecoverPosition, "it is at")
-	mustRun(console, "db2", Start, "it came back by IST")
+	mustRun(console, "db2", Start, "it rejoined by IST")
 }
 
 func stopsAndStarts(t *testing.T, c *cluster.Cluster) {
@@ -118,8 +118,8 @@ func stopsAndStarts(t *testing.T, c *cluster.Cluster) {
 	predicts(console, mustRun(console, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO hosts.t VALUES (4, 4)"))
 	awaitDown(console, "db2")
-	predicts(console, mustRun(console, "db2", Start, "Synced; it came back by IST"), "IST from ")
-	predicts(console, mustRun(console, "db1", Restart, "Synced"), "when it comes back: IST")
+	predicts(console, mustRun(console, "db2", Start, "Synced; it rejoined by IST"), "IST from ")
+	predicts(console, mustRun(console, "db1", Restart, "Synced"), "when it rejoins: IST")
 }
 
 func votedOut(t *testing.T, c *cluster.Cluster) {

@@ -184,7 +184,7 @@ const shortestStop = time.Minute
 
 // comesBackByIST requires that a short stop does not cost an SST.
 func comesBackByIST(c *hostCase) actions.Check {
-	const text = "it comes back by IST after a short stop"
+	const text = "it rejoins by IST after a short stop"
 	if c.Primary() == nil {
 		return actions.Require(true, text, "does not matter: it is outside the Primary Component")
 	}
@@ -204,7 +204,7 @@ func leaveEffects(c *hostCase) []string {
 	out := []string{fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", nodes.Connections(c.node))}
 	f := c.forecast()
 	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
-		out = append(out, "the rest stays Primary: "+nodes.Forecast(q.Without(c.node.ID), c.node), "when it comes back: "+f.Describe(c.Snapshot))
+		out = append(out, "the rest stays Primary: "+nodes.Forecast(q.Without(c.node.ID), c.node), "when it rejoins: "+f.Describe(c.Snapshot))
 	}
 	if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
 		out = append(out, lost)

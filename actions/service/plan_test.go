@@ -34,7 +34,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			m.provider("26.4.23", 2, 3)
 			m.state(1).Library.Value = galera.Library{Major: 4, Minor: 23}
 		}, actions.LevelNode, "systemctl start mariadb", "IST from "},
-		{Restart, func(*machines) {}, actions.LevelNode, "systemctl restart mariadb", "when it comes back: IST"},
+		{Restart, func(*machines) {}, actions.LevelNode, "systemctl restart mariadb", "when it rejoins: IST"},
 		{Kill, func(m *machines) { m.longSilent(1) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "its process ends at once"},
 		// A member hung in shutdown still votes, so both can be killed in turn.
 		{Kill, func(m *machines) { m.longSilent(1); m.longSilent(2) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "its process ends at once"},

@@ -8,16 +8,17 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-// Mended is typed to say that what made the last start fail has been dealt with. Only another start can show it.
+// Mended is the former spelling of the answer "fixed", and is still accepted.
 const Mended = "mended"
 
-// CodeStartFailed refuses a start until Mended is typed.
+// CodeStartFailed refuses a start until "fixed" is typed.
 const CodeStartFailed = "start-failed"
 
 // RetryRisk is what happens if the cause of a failed start is still there.
@@ -107,7 +108,7 @@ func (c *hostCase) primarySince(at time.Time) bool {
 
 // addLastStart keeps a failed start from being repeated as if nothing had happened.
 func (c *hostCase) addLastStart(p *actions.Plan) {
-	const text = "what made its last start fail is mended"
+	const text = "the cause of its last failed start is fixed"
 	a := c.lastAttempt()
 	if a == nil {
 		return
@@ -115,9 +116,9 @@ func (c *hostCase) addLastStart(p *actions.Plan) {
 	check := actions.Require(true, "what made its last start fail does not affect this one", a.String())
 	if !c.cures(a) {
 		check = actions.Unproven(text, a.String()).RefusedAs(CodeStartFailed)
-		p.Unknowns = append(slices.Clip(p.Unknowns), "whether its last failure is mended. "+a.Cure())
+		p.Unknowns = append(slices.Clip(p.Unknowns), "whether its last failure is fixed. "+a.Cure())
 		if first := c.subject.initial; first != nil && first.State != nil && first.LogMark() == c.reading().LogMark() {
-			check.Waivers = []actions.Waiver{{Words: Mended, Risk: RetryRisk + ". " + a.Cure()}}
+			check.Waivers = []actions.Waiver{{Words: typed.Fixed, Risk: RetryRisk + ". " + a.Cure()}}
 		} else {
 			check.Verdict, check.Code, check.Evidence = actions.Failed, actions.CodeChangedByOther, "it has failed again since: "+a.String()
 		}

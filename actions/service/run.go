@@ -149,7 +149,7 @@ func (w *hostWork) runTask(ctx context.Context, t *task) error {
 
 // outcome classifies a task's result. A command that may have started is verified, never retried.
 func (w *hostWork) outcome(err error) actions.Outcome {
-	out := actions.Outcome{Stage: actions.Verifying, Text: "the command has ended", Ran: w.ran}
+	out := actions.Outcome{Stage: actions.Verifying, Text: "the command has finished", Ran: w.ran}
 	e, known := errors.AsType[*host.Error](err)
 	switch {
 	case err == nil:

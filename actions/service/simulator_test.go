@@ -20,7 +20,7 @@ func TestServicesOfASimulatedClusterAreStoppedAndStarted(t *testing.T) {
 		c.Options.Hosts = actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
 		predicts(c, mustRun(c, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
 		awaitDown(c, "db2")
-		predicts(c, mustRun(c, "db2", Start, "Synced; it came back by IST"), "IST from ")
+		predicts(c, mustRun(c, "db2", Start, "Synced; it rejoined by IST"), "IST from ")
 		if err := sim.Do(demo.Action{Do: demo.Crash, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}

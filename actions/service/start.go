@@ -29,7 +29,7 @@ var serviceRows = []*hostRow{
 		does: effect.Joins, checks: []hostCheck{serverStopped, noTransferRuns, noLeftovers},
 		dangerous: needsSST, tasks: []task{startTask}, effects: joinEffects,
 		unknowns: []string{"how long the start takes: it depends on crash recovery and on how much it must receive"},
-		verify:   "samples are watched until it is Synced in the Primary Component",
+		verify:   "status is polled until it is Synced in the Primary Component",
 		undo:     "stop it",
 	},
 	{
@@ -59,7 +59,7 @@ var serviceRows = []*hostRow{
 		unknowns: []string{
 			"how long the shutdown and the start take: a big rollback or many dirty pages slow them down",
 		},
-		verify: "samples are watched until it runs as a new process and is Synced in the Primary Component",
+		verify: "status is polled until it runs as a new process and is Synced in the Primary Component",
 	},
 	{
 		id: Upgrade, name: "Upgrade", title: "Upgrade the stopped server of {node}",
@@ -88,7 +88,7 @@ func isUpgraded(c *hostCase) (actions.Stage, string) {
 	case why != "":
 		return actions.Wrong, why + "; check the host before doing anything else"
 	case r.InstalledErr != nil:
-		return actions.Wrong, "the command has ended, but the installed version cannot be read: " + r.InstalledErr.Error()
+		return actions.Wrong, "the command has finished, but the installed version cannot be read: " + r.InstalledErr.Error()
 	case r.Installed.MissingPackage != "":
 		return actions.Wrong, incomplete(&r.Installed)
 	}

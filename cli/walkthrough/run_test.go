@@ -60,7 +60,7 @@ func TestAWaitIsPrintedOnceThenAsProgressLines(t *testing.T) {
 			})
 			time.Sleep(time.Second)
 		}
-		w.Show(&steps.Move{Situation: "well", Name: "All is well", Kind: steps.Done, Title: "The cluster is whole"})
+		w.Show(&steps.Move{Situation: "well", Name: "All is well", Kind: steps.Done, Title: "The cluster is complete"})
 		text := out.String()
 		if strings.Count(text, "SITUATION") != 2 || strings.Count(text, "Waiting for db3") != 3 || !strings.Contains(text, "20 % done") {
 			t.Error(text)

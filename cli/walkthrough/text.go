@@ -77,7 +77,7 @@ func (p *page) next(m *steps.Move) {
 	case m.Kind == steps.Act:
 		p.part("  instead", m.Instead.Title+": i shows that plan")
 	default:
-		p.part("  instead", m.Instead.Title+": type i if nothing moves")
+		p.part("  instead", m.Instead.Title+": type i if it is stalled")
 	}
 }
 

@@ -73,7 +73,7 @@ var noStatements = []string{"Com_stmt_prepare", "Com_stmt_execute", "Com_stmt_cl
 
 // wideStatus takes the place of Status on some ticks, and adds the counters. That costs the server half of what a statement of
 // their own would; commands that were never used are left out. It needs no second connection, which a server that
-// turns clients away would refuse.
+// rejects clients would refuse.
 var wideStatus = &Statement{
 	Name:     "status with counters",
 	Prepared: true,

@@ -10,7 +10,7 @@ import (
 
 // Disks reads the file systems that hold a server's files. It needs MariaDB's disks plugin.
 var Disks = &Statement{
-	Name: "disks", Subject: model.SubjectDisks, Grant: "FILE", Absent: "the plugin disks is not installed",
+	Name: "disks", Subject: model.SubjectDisks, Grant: "FILE", Absent: "the disks plugin is not installed",
 	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 5 * time.Second, When: load.ShowsFullDisk},
 	Start:   startDisks, Parts: []*Statement{fileSystems}, Done: keepUsedDisks,
 }

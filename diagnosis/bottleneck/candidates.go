@@ -120,7 +120,7 @@ func (c *comparison) flow() *model.FlowNode {
 func (c *comparison) undecided() rule.Bottleneck {
 	name := c.own.Name
 	b := rule.Bottleneck{
-		Cause: model.CauseUndecided, Says: "its figures do not tell why",
+		Cause: model.CauseUndecided, Says: "its metrics do not show why",
 		Why:      "Its buffer pool, redo log, statements, CPU and disk were compared with its peers, and none of them explains it.",
 		Do:       []string{"Profile the server on " + name + " while it is slow, for instance with perf top."},
 		Evidence: append(c.evidence(overview...), c.commitEvidence()),

@@ -220,7 +220,7 @@ func seqnoAdvances(points []galera.QueuePoint) bool {
 }
 
 // istImpossible finds nodes that are away and have missed more than any gcache
-// holds: they come back by SST only.
+// holds: they rejoin by SST only.
 func istImpossible(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Nodes {

@@ -182,7 +182,7 @@ var replicationFaults = []replicationFault{
 	},
 	{
 		retryable: true, codes: []int64{1593, 13117}, what: "a replication thread failed",
-		why: "Only the text of this error tells why.",
+		why: "Only the text of this error shows why.",
 		do:  []string{"Read the full error, and the error log of {replica}.", stepStart},
 	},
 	{

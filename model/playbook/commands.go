@@ -17,7 +17,7 @@ const (
 	Restart                // have a server stopped and started
 	Hold                   // have a server stopped, and kept so
 	Release                // end that
-	Rebuild                // have a node come back by SST
+	Rebuild                // have a node rejoin by SST
 	Force                  // have a node bootstrapped
 	Unforce                // take back what Force has left behind
 	Suspend                // have it leave the servers alone

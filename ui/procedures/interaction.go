@@ -117,7 +117,7 @@ func forPositions(q *steps.Question) interaction {
 	}
 	return interaction{
 		prompt: "Type " + strings.Join(q.Answers, " or ") + " and Enter to run this:", takesText: true,
-		hints: hint("Enter", "run; if empty: look again"),
+		hints: hint("Enter", "run; if empty: refresh"),
 		keys: onKey("enter", func(w *Walkthrough, s *console.Console) tea.Cmd {
 			text := strings.TrimSpace(string(w.typed.Text))
 			if w.typed.Text = nil; text == "" {
@@ -134,7 +134,7 @@ func forPositions(q *steps.Question) interaction {
 
 // forReadOnly replaces a question that a read-only console may not answer.
 func forReadOnly() interaction {
-	return byEnter("Refused: read-only mode: no decisions or changes from here. Enter looks again", "look again", (*Walkthrough).recheck)
+	return byEnter("Refused: read-only mode: no decisions or changes from here. Enter looks again", "check again", (*Walkthrough).recheck)
 }
 
 func forTypedAnswer(q *steps.Question) interaction {
@@ -149,7 +149,7 @@ func forTypedAnswer(q *steps.Question) interaction {
 	}
 	return interaction{
 		prompt: prompt, takesText: true,
-		hints: hint("Enter", "answer; if empty: look again"), keys: onKey("enter", (*Walkthrough).answer),
+		hints: hint("Enter", "submit; if empty: refresh"), keys: onKey("enter", (*Walkthrough).answer),
 	}
 }
 
@@ -200,11 +200,11 @@ func forRefusal(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	case m.Question != nil:
 		return forTypedAnswer(m.Question)
 	case len(m.ByHand) > 0:
-		t := byEnter("Nothing is run from here. y copies the marked command; Enter looks again", "look again", (*Walkthrough).recheck)
+		t := byEnter("Nothing is run from here. y copies the marked command; Enter looks again", "check again", (*Walkthrough).recheck)
 		t.addCopyKeys(m)
 		return t
 	}
-	return byEnter("Nothing can be done from here now. Enter looks again", "look again", (*Walkthrough).recheck)
+	return byEnter("Nothing can be done from here now. Enter looks again", "check again", (*Walkthrough).recheck)
 }
 
 func (w *Walkthrough) accept(*console.Console) tea.Cmd {

@@ -149,7 +149,7 @@ func LastNode(text, evidence, name string, next judge.Handover) actions.Check {
 // LosingSide is a person's word that a node's side of a split brain is not the one to keep.
 func LosingSide(name string) actions.Waiver {
 	return actions.Waiver{
-		Risk: "what was written only on the side of " + name + " is lost when it comes back by SST, " +
+		Risk: "what was written only on the side of " + name + " is lost when it rejoins by SST, " +
 			"and lost for good if that is the side to keep",
 		Words: name + " is on the losing side",
 	}

@@ -63,7 +63,7 @@ func (o *Options) readDonor(ctx context.Context, d *preflight.Donor) {
 
 // askDonor adds what a snapshot does not hold.
 func (o *Options) askDonor(ctx context.Context, d *preflight.Donor, method string) {
-	d.Accounts.Unknown = "not asked over SQL"
+	d.Accounts.Unknown = "not queried over SQL"
 	wantAccounts := method == "mariabackup" && d.Transfer.Known()
 	if o.Driver == nil || !wantAccounts && d.Disk.Known() {
 		return

@@ -11,7 +11,7 @@ var causes = []Cause{
 	// The host. These come first, because they also make the data look damaged.
 	{
 		ID: CauseSpace, Side: JoinerDonor, Lasting: true, Meaning: "its disk is full",
-		Cure: "Make room on the disk of the data directory, the logs or tmpdir: df -h and df -i show which. An SST needs room for all the " +
+		Cure: "Free up disk space on the data directory, the logs or tmpdir: df -h and df -i show which. An SST needs room for all the " +
 			"data.",
 		Traces: slices.Concat(
 			anywhere("No space left", "isk is full", "Disk full", "Disk quota exceeded", "not enough free space"),
@@ -428,7 +428,7 @@ var causes = []Cause{
 	},
 	{
 		ID: "evicted", Lasting: true, Meaning: "the cluster evicted it",
-		Cure:   "Mend its network, remove gvwstate.dat from its data directory, and start it again.",
+		Cure:   "Fix its network, remove gvwstate.dat from its data directory, and start it again.",
 		Traces: anywhere("evicted out of the cluster", "evicted permanently from cluster"),
 	},
 	{
@@ -595,7 +595,7 @@ var causes = []Cause{
 	},
 	{
 		ID: "gcache-size", Rank: Likely, Meaning: "it could not allocate a file of its gcache",
-		Cure:   "Make room on the disk of galera.cache, or lower gcache.size: df -h shows what is free. The line's errno may be wrong.",
+		Cure:   "Free up disk space on galera.cache, or lower gcache.size: df -h shows what is free. The line's errno may be wrong.",
 		Traces: inErrors("File preallocation failed"),
 	},
 	{

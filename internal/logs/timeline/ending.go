@@ -27,7 +27,7 @@ func (l *lineage) ending(partings []Conclusion) []Conclusion {
 	}
 	switch {
 	case l.cut:
-		c.Text = "The logs go on after this period, so nothing is said about whom to bootstrap."
+		c.Text = "The logs continue after this period, so no bootstrap node is recommended."
 	case len(l.Running) > 0:
 		c.Nodes, c.Level = l.Running, model.LevelOK
 		c.Text = fmt.Sprintf("%s %s in a Primary Component now: bootstrap nothing.", phrase.And(c.Nodes), phrase.Agree(len(c.Nodes), "is", "are"))
@@ -40,7 +40,7 @@ func (l *lineage) ending(partings []Conclusion) []Conclusion {
 			c.Advice = "Bootstrap nothing while a node is Primary. If all are down, " + compareFirst
 		}
 	case l.tooShort():
-		c.Text = "An excerpt does not show who left last. That takes the logs of all nodes, to their ends."
+		c.Text = "An excerpt does not show who left last. That requires the logs of all nodes, up to the end."
 	default:
 		l.tellLast(&c, last, slices.ContainsFunc(partings, l.lasts))
 	}
@@ -103,10 +103,10 @@ func (l *lineage) tellLast(c *Conclusion, last *group, parted bool) {
 	case parted:
 		c.Advice = "There is more than one history, so the last need not be the one to keep. Save the data of all nodes, then choose."
 	case last.Size > len(c.Nodes):
-		c.Text += " Not all of its members' logs show that: the others may have gone on."
+		c.Text += " Not all of its members' logs show that: the others may have continued."
 		c.Advice = "If all nodes are down, " + compareFirst
 	case last.Size > 1:
-		c.Text += " Its members left together, and the logs do not prove which has the most."
+		c.Text += " Its members left together, and the logs do not prove which is most advanced."
 		c.Advice = "If none is Primary now, " + compareFirst
 	case doubt != "":
 		c.Text += " But " + doubt + "."
@@ -128,11 +128,11 @@ func (l *lineage) doubtAbout(s *stay) string {
 			since := n == s.node && i > s.index
 			switch {
 			case n != s.node && e.givesOwnPositionIn(s) && e.Position.Seqno > s.end:
-				return fmt.Sprintf("%s has been at seqno %d, which is further", n.name, e.Position.Seqno)
+				return fmt.Sprintf("%s has been at seqno %d, which is higher", n.name, e.Position.Seqno)
 			case since && (e.Kind == errorlog.Outvoted || e.Kind == errorlog.Behind || e.Kind == errorlog.ReceivedSST):
 				return n.name + " has since left as inconsistent, or found a group that was ahead of it"
 			case e.Kind == errorlog.Shifted && e.State == "PRIMARY" && e.Position.Seqno > s.end:
-				return fmt.Sprintf("%s has seen a group at seqno %d, which is further", n.name, e.Position.Seqno)
+				return fmt.Sprintf("%s has seen a group at seqno %d, which is higher", n.name, e.Position.Seqno)
 			}
 		}
 	}
@@ -218,10 +218,10 @@ func (s *study) gaps() (out []Conclusion) {
 		}
 	}
 	if len(unnamed) > 0 {
-		add("Named after their files, since the logs give no name of their own: %s. NAME=FILE says whose a file is.", strings.Join(unnamed, ", "))
+		add("Named after their files, since the logs give no name of their own: %s. NAME=FILE sets a file's node.", strings.Join(unnamed, ", "))
 	}
 	if len(zoneless) > 0 && len(zoneless) < len(s.nodes) {
-		add("The times of %s have no zone, and are taken for %s. --zone gives another.", phrase.Some(zoneless),
+		add("The times of %s have no zone, and are read as %s. --zone overrides this.", phrase.Some(zoneless),
 			zoneName(cmp.Or(s.named(zoneless[0]), s.nodes[0]).files[0].source.Zone, s.nodes[0].last()))
 	}
 	return out

@@ -87,7 +87,7 @@ func (s *study) reasonOf(n *node, run []*event, found *errorlog.Reason, byName m
 	case found.Cause != nil:
 		r.text = found.Cause.Meaning
 	case found.Found():
-		r.text = "an error that galeratop does not know"
+		r.text = "an error unknown to galeratop"
 	default:
 		r.text = "the log does not say why"
 	}

@@ -119,7 +119,7 @@ func SetZones(sources []Source, arguments []string) (all *time.Location, err err
 		case cut < 0:
 			all = zone
 		case !used:
-			return nil, fmt.Errorf("%s: %s is none of the files", argument, path)
+			return nil, fmt.Errorf("%s: %s matches none of the files", argument, path)
 		}
 	}
 	return all, nil

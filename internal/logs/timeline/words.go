@@ -95,11 +95,11 @@ func signalIn(text string) string {
 
 var fixedWords = map[errorlog.Kind]Words{
 	errorlog.Ready:     {model.LevelOK, "ready for clients"},
-	errorlog.Suspected: {model.LevelWarning, "lost touch with a member"},
+	errorlog.Suspected: {model.LevelWarning, "lost contact with a member"},
 	errorlog.Outvoted:  {model.LevelCritical, "left as inconsistent with the group"},
 	errorlog.Reversed:  {model.LevelCritical, "aborted: it is ahead of the group"},
 	errorlog.Conflict:  {model.LevelCritical, "left: two Primary Components met"},
-	errorlog.Stopping:  {model.LevelNotice, "told to shut down"},
+	errorlog.Stopping:  {model.LevelNotice, "shutdown requested"},
 	errorlog.Aborted:   {model.LevelCritical, "gave up"},
 }
 

@@ -13,7 +13,7 @@ func (s *server) backupHistory(ctx context.Context) Check {
 	table := source.Table(&s.Server)
 	p := privilege{
 		id: "backup-history", names: "SELECT", on: table, probe: "SELECT 1 FROM " + table + " LIMIT 0",
-		without: "the age of the last backup, unless backup_dir, backup_stamp or an operator tells it",
+		without: "the age of the last backup, unless backup_dir, backup_stamp or an operator reports it",
 	}
 	switch has, err := s.has(ctx, &p); {
 	case has, ask.IsServerError(err, source.NoSuchTable, source.NoSuchSchema):

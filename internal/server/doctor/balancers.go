@@ -35,5 +35,5 @@ func balancerChecks(b *model.Balancer) []Check {
 	if b.ReadOnly != "" {
 		return []Check{read, {ID: "balancer-act", Status: Optional, Text: b.ReadOnly, Without: []string{"taking a node out there"}}}
 	}
-	return []Check{read, {ID: "balancer-act", Status: OK, Text: "nothing is known to forbid changes; none was tried"}}
+	return []Check{read, {ID: "balancer-act", Status: OK, Text: "no known restriction on changes; none was tried"}}
 }

@@ -117,7 +117,7 @@ func (d *Doctor) server(ctx context.Context, n *model.Node) []Check {
 }
 
 func noLogin(f *model.Failure) Check {
-	c := Check{ID: "login", Status: Unknown, Text: "login: no answer yet", Without: []string{"everything that this server tells"}}
+	c := Check{ID: "login", Status: Unknown, Text: "login: no answer yet", Without: []string{"all data from this server"}}
 	if f == nil {
 		return c
 	}

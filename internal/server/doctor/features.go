@@ -62,7 +62,7 @@ func (d *Doctor) encryption(ctx context.Context, s *server, address string) Chec
 		c.Fix.Advice = "connect with --ssl-mode=VERIFY_IDENTITY --ssl-ca=FILE"
 	case !d.Verifying:
 		c.Status, c.Text = Optional, "a verified certificate; the connection is encrypted with "+version
-		c.Without = []string{"proof that it is this server that answers"}
+		c.Without = []string{"verification of the server's identity"}
 		c.Fix.Advice = "connect with --ssl-mode=VERIFY_IDENTITY --ssl-ca=FILE"
 	default:
 		c.Text = version + " with a verified certificate"
@@ -82,7 +82,7 @@ func (s *server) features(ctx context.Context) []Check {
 		Fix:     Fix{SQL: []string{"SET GLOBAL userstat = ON;"}, Options: []string{"userstat = ON"}},
 	}
 	disks := Check{
-		ID: "disks", Status: Optional, Text: "the plugin disks", Without: []string{"which disk is full"},
+		ID: "disks", Status: Optional, Text: "the disks plugin", Without: []string{"which disk is full"},
 		Fix: Fix{SQL: []string{"INSTALL SONAME 'disks';"}},
 	}
 	// What needs no restart comes first.
@@ -122,7 +122,7 @@ func (s *server) expect(ctx context.Context, gap Check, sql string, reads ...str
 	}
 	switch err := s.read(ctx, reads); {
 	case ask.IsServerError(err, ask.Denied...):
-		gap.Fix = Fix{Advice: "it is on, but the account may not read it: grant the privileges to watch"}
+		gap.Fix = Fix{Advice: "it is on, but the account may not read it: grant the monitoring privileges"}
 		return gap
 	case err != nil:
 		return unknown(gap.ID, gap.Text, err)
@@ -136,7 +136,7 @@ func (s *server) performanceSchema() Check {
 		return c
 	}
 	c.Status, c.Fix.Options = Missing, []string{"performance_schema = ON"}
-	c.Fix.Advice = "it takes a restart: one node at a time"
+	c.Fix.Advice = "it requires a restart: one node at a time"
 	c.Without = []string{
 		"errors that leave no other trace: a failed or denied read, an unsupported statement, one answered with ROLLBACK",
 		"which statement fails",

@@ -100,7 +100,7 @@ func toWatch(s *model.Server) []privilege {
 			id: "read-performance-schema", purpose: watching, names: "SELECT", on: "performance_schema.*",
 			probe: "SELECT 1 FROM performance_schema.events_statements_summary_by_digest, performance_schema.threads, " +
 				"performance_schema.setup_instruments, performance_schema.host_cache LIMIT 0",
-			without: "all that performance_schema tells: top statements, failing statements, refused hosts",
+			without: "all performance_schema data: top statements, failing statements, refused hosts",
 			reads:   []string{"digests", "failed statements", "failed digests", "refused hosts", "refused logins", "row waits"},
 		},
 		{

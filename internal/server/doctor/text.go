@@ -15,7 +15,7 @@ import (
 type purpose string
 
 const (
-	watching  purpose = "To watch (needed)"
+	watching  purpose = "To monitor (required)"
 	killing   purpose = "To kill queries of other accounts"
 	operating purpose = "To operate (settings, desync, bootstrap, shutdown, replication)"
 	reporting purpose = "To report and verify (can read all tables, create events and triggers)"
@@ -29,12 +29,12 @@ func WriteText(w io.Writer, nodes, balancers []Node, width int) error {
 	for _, b := range balancers {
 		p.nodes([]Node{b})
 	}
-	verdict := "All that watching needs is there."
+	verdict := "All monitoring requirements are met."
 	switch all := slices.Concat(nodes, balancers); {
 	case Count(all, Unknown) > 0:
 		verdict = `Not everything could be checked: see "unknown" above.`
 	case Count(all, Missing) > 0:
-		verdict = "Watching needs more: see above."
+		verdict = "Monitoring needs more: see above."
 	}
 	p.prose("", verdict+" Nothing was changed.")
 	p.prose("", "--format json lists every check, and what each missing grant is for.")
@@ -145,7 +145,7 @@ func (p *printer) gaps(nodes []Node, status Status) {
 		if len(without) > 2 && len(c.Fix.Options) > 0 { // where no fix is known, each reason is a clue
 			without = []string{without[0], fmt.Sprintf("%s; and %d more", without[1], len(without)-2)}
 		}
-		name := "  lacking"
+		name := "  affects"
 		for _, one := range without {
 			p.prose(label(name), one)
 			name = ""

@@ -36,7 +36,7 @@ func TestServeFindingsCardsAndPlansNeverContradictEachOther(t *testing.T) {
 			x.choose(r, sides)
 			x.settle(r)
 		}
-		for _, s := range x.servers { // the others restart, and come back by IST with their own rows
+		for _, s := range x.servers { // the others restart, and rejoin by IST with their own rows
 			s.running, s.frozen, s.seqno = slices.Contains(x.kept, s.name), false, 1e6
 		}
 		x.form(true, x.names()...)

@@ -74,7 +74,7 @@ func TestOnRealNodesTheHeavySideIsKeptAfterTheOthersHaveRejoined(t *testing.T) {
 	must(t, light[0].Start(t.Context()))
 	must(t, light[1].Start(t.Context()))
 	if way := light[0].Transfer(); way != "IST" {
-		t.Fatalf("db2 came back by %s, so no rows differ", way)
+		t.Fatalf("db2 rejoined by %s, so no rows differ", way)
 	}
 	holds(t, "the nodes", "db1", 3*time.Second, serve.passing)
 	serve.kill()

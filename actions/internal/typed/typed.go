@@ -1,0 +1,15 @@
+// Package typed reads the answers that users type.
+package typed
+
+import "strings"
+
+// Fixed confirms that the cause of a failed start has been dealt with. Only another start can prove it.
+const Fixed = "fixed"
+
+// Answer returns an answer in its current spelling. Runbooks and scripts may use that of an earlier release.
+func Answer(text string) string {
+	if text = strings.TrimSpace(text); text == "mended" {
+		return Fixed
+	}
+	return text
+}
