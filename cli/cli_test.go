@@ -3,12 +3,10 @@ package cli
 import (
 	"bytes"
 	"context"
-	"flag"
 	"fmt"
 	"log"
 	"net"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -16,36 +14,18 @@ import (
 	"testing/synctest"
 
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
-// TestMain lets tests run the test binary as galeratop.
 func TestMain(m *testing.M) {
-	if os.Getenv("GALERATOP_TEST_RUN") != "" {
-		os.Exit(Main())
-	}
 	if order := os.Getenv(drillOrderVariable); order != "" {
 		if err := runDrillOrder(order); err != nil {
 			log.Fatal(err)
 		}
 		return
 	}
-	// Do not pick up state left by the simulated clusters of earlier runs.
-	state, err := os.MkdirTemp("", "galeratop-state-")
-	if err != nil {
-		panic(err)
-	}
-	_ = os.Setenv("XDG_STATE_HOME", state)
-	// The signal goroutine never exits, so start it outside any synctest bubble.
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGHUP)
-	signal.Stop(signals)
-	flag.Parse()
-	if os.Getenv("GALERATOP_LAB") == "" { // real servers need the CPU
-		_ = flag.Set("test.parallel", "8")
-	}
-	code := m.Run()
-	_ = os.RemoveAll(state)
-	os.Exit(code)
+	program.Main(m, Main)
 }
 
 // outcome is what a run printed and how it ended.
@@ -76,8 +56,8 @@ func commandAt(t *testing.T, home string, dial func(context.Context, string, str
 	t.Setenv("XDG_CONFIG_HOME", filepath.Join(home, ".config"))
 	t.Setenv("XDG_STATE_HOME", filepath.Join(home, ".state"))
 	var out, err bytes.Buffer
-	a := &app{streams: streams{strings.NewReader(""), &out, &err}, dial: dial}
-	code := a.run(t.Context(), args)
+	a := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &err, Dial: dial})
+	code := a.Run(t.Context(), args)
 	return outcome{out.String(), err.String(), code}
 }
 

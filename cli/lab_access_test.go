@@ -21,7 +21,9 @@ import (
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -34,7 +36,7 @@ func TestGettingIntoARealCluster(t *testing.T) {
 	t.Run("TLS is required", func(t *testing.T) {
 		mustExec(t, c.Node(1), "SET GLOBAL require_secure_transport = ON")
 		got := commandWithDialer(t, nil, "check", "--no-defaults", "--skip-ssl", "-umon", "--password=mon", c.Node(1).Address)
-		if got.code != exitUnknown || !strings.Contains(got.err, "require_secure_transport") {
+		if got.code != program.ExitUnknown || !strings.Contains(got.err, "require_secure_transport") {
 			t.Errorf("%+v", got)
 		}
 	})
@@ -72,7 +74,7 @@ func (h hostTable) watch(t *testing.T, f config.Flags) (*collector.Collector, *m
 	must(t, err)
 	target.Dial = h.dial
 	col := collector.New(collector.Options{Seeds: target.Seeds, Driver: target.Driver, Resolve: h.resolve})
-	s, stop, err := start(t.Context(), col, target, true)
+	s, stop, err := inprocess.Start(t.Context(), col, target, true)
 	must(t, err)
 	t.Cleanup(stop)
 	return col, col.Settle(t.Context(), s)

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -84,13 +85,13 @@ func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	a := &app{streams: streams{err: t.Output()}}
-	defer a.close()
+	a := inprocess.New(inprocess.Setup{Err: t.Output()})
+	defer a.Close()
 	flags := config.Flags{Args: c.Addresses()[:1], Via: "bastion", NoDefaults: true, User: "mon", Password: "mon"}
-	target, err := a.target(ctx, flags)
+	target, err := a.Target(ctx, flags)
 	must(t, err)
-	col := collectorOf(target, hostsOf(target))
-	_, stop, err := start(ctx, col, target, true)
+	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
+	_, stop, err := inprocess.Start(ctx, col, target, true)
 	must(t, err)
 	defer stop()
 	await := func(want string) (last *model.Snapshot) {
@@ -135,7 +136,7 @@ func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 	port := b.listen(t)
 	t.Run("commands for hosts share the login", func(t *testing.T) {
 		before := len(b.logins())
-		way := host.Transport{Prefix: []string{"ssh", "-p", port, "{host}"}, Proxy: wayOf(target).Proxy}
+		way := host.Transport{Prefix: []string{"ssh", "-p", port, "{host}"}, Proxy: inprocess.HostsOf(target).Transport.Proxy}
 		run := func() error {
 			_, err := way.Run(ctx, "127.0.0.1", host.Command{Argv: []string{"true"}})
 			return err

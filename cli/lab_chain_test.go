@@ -13,6 +13,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -106,11 +107,11 @@ func (l *chainLab) checkCold(t *testing.T, user string, code int, ok chainState)
 	if (got.code != code && !lostMember) || !l.holds(&s, ok) {
 		t.Errorf("cold, as %s: exit code %d: %s", user, got.code, describeChain(&s))
 	}
-	t.Log(s.Headline.Text + " |" + perfData(&s))
+	t.Log(s.Headline.Text + " |" + inprocess.PerfData(&s))
 }
 
 func describeChain(s *model.Snapshot) string {
-	lines := []string{s.Headline.Text + " |" + perfData(s)}
+	lines := []string{s.Headline.Text + " |" + inprocess.PerfData(s)}
 	for i := range s.Findings {
 		lines = append(lines, s.Findings[i].Rule+": "+s.Findings[i].Title)
 	}
@@ -129,12 +130,12 @@ func chainCurrent(s *model.Snapshot, l *model.Source) bool {
 func chainHeld(hold model.Hold) chainState {
 	return func(s *model.Snapshot, l *model.Source) bool {
 		found := slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "source-stalled" })
-		return found && l.Hold() == hold && l.Age() != model.N(0) && !strings.Contains(perfData(s), "replica_lag=0s")
+		return found && l.Hold() == hold && l.Age() != model.N(0) && !strings.Contains(inprocess.PerfData(s), "replica_lag=0s")
 	}
 }
 
 func chainDelayed(s *model.Snapshot, l *model.Source) bool {
-	return l.Delayed() == 3600 && l.Age().V > 0 && l.Lag() == model.N(0) && strings.Contains(perfData(s), "replica_delay=3600s")
+	return l.Delayed() == 3600 && l.Age().V > 0 && l.Lag() == model.N(0) && strings.Contains(inprocess.PerfData(s), "replica_delay=3600s")
 }
 
 func TestTheLastReplicaOfAChainIsAsOldAsItsData(t *testing.T) {

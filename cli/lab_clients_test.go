@@ -14,7 +14,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -72,7 +74,7 @@ func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
 		t.Helper()
 		_, err := tool.ExecContext(t.Context(), "BACKUP STAGE "+stage)
 		must(t, err)
-		if code, f := checkFor(t, c, "backup"); code != exitOK || f == nil || f.Grade != model.GradeShown || f.About != two.Address {
+		if code, f := checkFor(t, c, "backup"); code != program.ExitOK || f == nil || f.Grade != model.GradeShown || f.About != two.Address {
 			t.Fatalf("%s: exit code %d, %+v", stage, code, f)
 		}
 	}
@@ -91,7 +93,7 @@ func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
 		t.Errorf("a writer waits: exit code %d", code)
 	}
 	end()
-	if code, f := checkFor(t, c, "backup"); code != exitOK || f != nil {
+	if code, f := checkFor(t, c, "backup"); code != program.ExitOK || f != nil {
 		t.Errorf("afterwards: exit code %d, %+v", code, f)
 	}
 }
@@ -114,7 +116,7 @@ func TestTheRealBackupToolNeverEndsTheOK(t *testing.T) {
 			must(t, err)
 			now = status["wsrep_local_state_comment"]
 		}
-		if code, f := checkFor(t, c, "backup"); code != exitOK || f == nil || f.Grade != model.GradePossible {
+		if code, f := checkFor(t, c, "backup"); code != program.ExitOK || f == nil || f.Grade != model.GradePossible {
 			t.Errorf("%s: exit code %d, %+v", state, code, f)
 		}
 	}
@@ -129,7 +131,7 @@ func TestReadsBesideARealWriterAreCalledStale(t *testing.T) {
 		t.Errorf("without a reader: %+v", f)
 	}
 	keepRunning(t, c.Node(2), 100*time.Millisecond, "USE shop", "SELECT v FROM t")
-	if code, f := checkFor(t, c, "stale-reads"); code != exitOK || f == nil || !slices.Equal(f.Nodes, c.Addresses()[1:]) {
+	if code, f := checkFor(t, c, "stale-reads"); code != program.ExitOK || f == nil || !slices.Equal(f.Nodes, c.Addresses()[1:]) {
 		t.Errorf("exit code %d, %+v", code, f)
 	}
 	if got := runAs(t, "least", c.Addresses(), "report", "--format", "json"); !strings.Contains(got.out, `"stale-reads"`) {
@@ -160,20 +162,20 @@ func TestCheckAllSeesARealSourceHangAndAKnownClusterDown(t *testing.T) {
 		t.Helper()
 		path := file(t, "config.toml", fmt.Sprintf("[clusters.lab]\nseeds = [%q]\nuser = 'least'\npassword = %q\n", address, password))
 		var out bytes.Buffer
-		a := &app{streams: streams{strings.NewReader(""), &out, &out}}
-		code := a.run(t.Context(), []string{"check", "--all", "--no-defaults", "--config", path})
+		a := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &out})
+		code := a.Run(t.Context(), []string{"check", "--all", "--no-defaults", "--config", path})
 		if t.Log(out.String()); code != want {
 			t.Errorf("%s: exit code %d", what, code)
 		}
 	}
 	seed := c.Node(1).Address
-	expect("all is well", seed, "...", exitOK)
-	expect("a mistyped password", seed, "..", exitUnknown)
+	expect("all is well", seed, "...", program.ExitOK)
+	expect("a mistyped password", seed, "..", program.ExitUnknown)
 	must(t, source.Hang())
 	expect("the source hangs", seed, "...", 1)
 	for _, n := range append(c.Nodes(), source) {
 		n.Crash()
 	}
 	expect("all are down", seed, "...", 2)
-	expect("an address never seen", source.Address, "...", exitUnknown)
+	expect("an address never seen", source.Address, "...", program.ExitUnknown)
 }

@@ -12,7 +12,9 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestInPodmanTheOfficialEntrypointIsRecoveredAndRolled(t *testing.T) {
@@ -27,7 +29,7 @@ func composed(t *testing.T, maker containers.Maker) {
 	t.Helper()
 	l := inContainers(t, containers.StartComposed(t, maker))
 	got := command(t, "rolling", "--config", l.config, "--dry-run", "shop")
-	if got.code != exitRefused || strings.Contains(got.out, "kubectl") {
+	if got.code != program.ExitRefused || strings.Contains(got.out, "kubectl") {
 		t.Errorf("the founder would bootstrap at its next start: %+v", got)
 	}
 
@@ -73,8 +75,8 @@ func (l *containerLab) rollUnderLoad() {
 	l.exec(0, "DELETE FROM acks.writes")
 	stop := l.load()
 	operator := &person{words: []string{"shop"}, again: 3}
-	l.lead(operator, func(ctx context.Context, a *app, t *config.Target, audit *actions.Audit) error {
-		return a.rollTarget(ctx, t, hostsOf(t), rollingOptions{drain: time.Second, settle: time.Second}, audit)
+	l.lead(operator, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
+		return a.Roll(ctx, t, inprocess.HostsOf(t), inprocess.Rolling{Drain: time.Second, Settle: time.Second}, audit)
 	})
 	l.hasAll(stop())
 }

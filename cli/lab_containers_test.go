@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/containers"
 	"github.com/galeratop/galeratop/model"
 )
@@ -123,15 +124,15 @@ func (l *containerLab) hasAll(acknowledged []string) {
 	l.t.Logf("%d acknowledged writes", len(acknowledged))
 }
 
-func (l *containerLab) target(a *app) *config.Target {
+func (l *containerLab) target(a *inprocess.App) *config.Target {
 	l.t.Helper()
-	target, err := a.target(l.t.Context(), config.Flags{ConfigFile: l.config, Args: []string{"shop"}, NoDefaults: true})
+	target, err := a.Target(l.t.Context(), config.Flags{ConfigFile: l.config, Args: []string{"shop"}, NoDefaults: true})
 	must(l.t, err)
 	return target
 }
 
 // lead runs a procedure with p at the terminal.
-func (l *containerLab) lead(p *person, procedure func(context.Context, *app, *config.Target, *actions.Audit) error) {
+func (l *containerLab) lead(p *person, procedure func(context.Context, *inprocess.App, *config.Target, *actions.Audit) error) {
 	l.t.Helper()
 	in, types := io.Pipe()
 	p.t, p.answers = l.t, make(chan string, 100)
@@ -142,7 +143,7 @@ func (l *containerLab) lead(p *person, procedure func(context.Context, *app, *co
 	}()
 	ctx, cancel := context.WithTimeout(l.t.Context(), 5*time.Minute)
 	defer cancel()
-	a := &app{streams: streams{in: in, out: p, err: io.Discard}}
+	a := inprocess.New(inprocess.Setup{In: in, Out: p, Err: io.Discard})
 	err := procedure(ctx, a, l.target(a), &actions.Audit{Path: filepath.Join(l.t.TempDir(), "audit.jsonl")})
 	_ = in.Close()
 	close(p.answers)
@@ -154,13 +155,13 @@ func (l *containerLab) lead(p *person, procedure func(context.Context, *app, *co
 
 func (l *containerLab) recover(p *person) {
 	l.t.Helper()
-	l.lead(p, func(ctx context.Context, a *app, t *config.Target, audit *actions.Audit) error {
-		return a.recoverTarget(ctx, t, hostsOf(t), recoverOptions{}, audit)
+	l.lead(p, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
+		return a.Recover(ctx, t, inprocess.HostsOf(t), inprocess.Recover{}, audit)
 	})
 }
 
 func (l *containerLab) inspect(name string) *actions.Reading {
-	hosts := hostsOf(l.target(&app{}))
+	hosts := inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{})))
 	return hosts.Inspect(l.t.Context(), &model.Node{Address: name + ":3306"}, time.Now)
 }
 
@@ -214,8 +215,8 @@ func TestInPodmanNodesAreRestartedInTurnUnderLoad(t *testing.T) {
 	l.AwaitWhole()
 	before, stop := l.Nodes[2].IP, l.load()
 	p := &person{words: []string{"shop"}, again: 3}
-	l.lead(p, func(ctx context.Context, a *app, t *config.Target, audit *actions.Audit) error {
-		return a.rollTarget(ctx, t, hostsOf(t), rollingOptions{drain: time.Second, settle: time.Second}, audit)
+	l.lead(p, func(ctx context.Context, a *inprocess.App, t *config.Target, audit *actions.Audit) error {
+		return a.Roll(ctx, t, inprocess.HostsOf(t), inprocess.Rolling{Drain: time.Second, Settle: time.Second}, audit)
 	})
 	acknowledged := stop()
 	l.Follow(l.Nodes[2])
@@ -302,7 +303,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	l := startContainers(t)
 	refused := func(what string) {
 		t.Helper()
-		hosts := hostsOf(l.target(&app{}))
+		hosts := inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{})))
 		change := (&host.Data{Dir: "/var/lib/mysql"}).MarkSafe()
 		err := change.Apply(t.Context(), hosts.Transport, "db3", host.Facts{Flavour: model.FlavourMariaDB}, nil)
 		if e, ok := err.(*host.Error); !ok || !strings.HasPrefix(e.Code, "server-") { //nolint:errorlint // it is not wrapped
@@ -312,7 +313,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	l.Run("pause", "db3")
 	refused("paused")
 	r := l.inspect("db3")
-	_, err := r.Service.Do(t.Context(), wayOf(l.target(&app{})), "db3", host.Kill, host.Facts{}, nil)
+	_, err := r.Service.Do(t.Context(), inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{}))).Transport, "db3", host.Kill, host.Facts{}, nil)
 	if after := l.inspect("db3").State.Server; err != nil || !r.State.Server.Value.Frozen || !after.Known() || after.Value.Running {
 		t.Errorf("paused: %+v; killed: %v, %+v", r.State.Server, err, after)
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -190,7 +191,7 @@ type bench struct {
 func newBench(t *testing.T, c *cluster.Cluster, joiners int) *bench {
 	t.Helper()
 	b := &bench{donor: c.Node(1), donorData: filepath.Join(c.Dir, "donor")}
-	b.target = labTarget(t, &app{}, c, "")
+	b.target = labTarget(t, inprocess.New(inprocess.Setup{}), c, "")
 	member, err := c.Add(t.Context())
 	must(t, err)
 	// A joiner gets an IST only if the donor's gcache begins well before its position.
@@ -320,7 +321,7 @@ func (b *bench) predict(ctx context.Context, s *editedStart, n *cluster.Node) er
 	args := []string{"preflight", "--defaults-file", n.DefaultsFile, "--format", "json", "-u", "mon", "--password=mon", b.donor.Address}
 	for tries := 1; ; tries++ {
 		var out, errs bytes.Buffer
-		run(ctx, args, streams{strings.NewReader(""), &out, &errs})
+		inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(ctx, args)
 		s.verdict = preflight.Verdict{}
 		if err := json.Unmarshal(out.Bytes(), &s.verdict); err != nil {
 			return fmt.Errorf("%s: %w: %s%s", s.name(), err, out.String(), errs.String())
@@ -340,7 +341,7 @@ func (s *editedStart) lostAServer() bool {
 func (b *bench) planStart(ctx context.Context, s *editedStart, n *cluster.Node) error {
 	target := *b.target
 	target.Expected = []string{b.donor.Address, n.Address}
-	snapshot, why := memberPoller(&target)(ctx, target.Expected)
+	snapshot, why := inprocess.MemberPoller(&target)(ctx, target.Expected)
 	if snapshot == nil {
 		return errors.New(why)
 	}

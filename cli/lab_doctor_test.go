@@ -13,7 +13,9 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/server/doctor"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 )
@@ -95,9 +97,9 @@ func consoleReadsAll(t *testing.T, addresses []string) {
 	flags := config.Flags{Args: addresses, NoDefaults: true, User: "galeratop", Password: "...", PasswordSet: true}
 	target, err := config.Resolve(ctx, flags, config.OSEnv())
 	must(t, err)
-	col := collectorOf(target, hostsOf(target))
+	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
 	col.Demand(model.SubjectLocks | model.SubjectDigests | model.SubjectTransactions | model.SubjectMembers)
-	_, stop, err := start(ctx, col, target, true)
+	_, stop, err := inprocess.Start(ctx, col, target, true)
 	must(t, err)
 	defer stop()
 	for ctx.Err() == nil {
@@ -164,7 +166,7 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 			t.Errorf("check: %+v", got)
 		}
 		consoleReadsAll(t, all)
-		if r, code := reportAs(t, "galeratop"); code != exitUnknown || r.Checked.Unread() == nil || r.Checked.Unread().Grant == "" {
+		if r, code := reportAs(t, "galeratop"); code != program.ExitUnknown || r.Checked.Unread() == nil || r.Checked.Unread().Grant == "" {
 			t.Errorf("a report without tables ends with %d: %+v", code, r.Checked)
 		}
 	})
@@ -175,11 +177,11 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		for _, user := range []string{"galeratop", "by_role"} {
 			r, code := reportAs(t, user)
 			lacks := slices.ContainsFunc(r.Checked.Gaps, func(g report.Gap) bool { return g.Grant != "" })
-			if code == exitUnknown || r.Checked.Tables != 1 || lacks {
+			if code == program.ExitUnknown || r.Checked.Tables != 1 || lacks {
 				t.Errorf("%s: the report ends with %d: %+v", user, code, r.Checked)
 			}
 		}
-		if _, code := reportAs(t, "galeratop", "--schema", "shpo"); code != exitUnknown {
+		if _, code := reportAs(t, "galeratop", "--schema", "shpo"); code != program.ExitUnknown {
 			t.Errorf("a report on a schema that does not exist ends with %d", code)
 		}
 		if got := runAs(t, "galeratop", all, "verify", "--fast"); got.code != 0 {

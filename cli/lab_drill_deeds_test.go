@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -170,8 +171,8 @@ func (r *round) reloads() {
 
 // console starts one that has seen nothing yet.
 func (r *round) console() (c *actiontest.Console, stop func()) {
-	a := &app{streams: streams{out: io.Discard, err: io.Discard}}
-	w, stop, err := a.startWalkthrough(r.Context(), labTarget(r.T, a, r.cluster, r.front.toml()), labHosts(r.cluster), drillAudit(), true, 0)
+	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
+	w, stop, err := a.Walkthrough(r.Context(), labTarget(r.T, a, r.cluster, r.front.toml()), labHosts(r.cluster), drillAudit(), true, 0)
 	must(r.T, err)
 	return &actiontest.Console{T: r.T, Runner: w.Runner}, stop
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 )
 
 // A procedure of the drill runs in a process of its own, so that it can be killed. Its commands on hosts are run by the drill,
@@ -46,17 +47,17 @@ func runDrillOrder(text string) error {
 	if err := json.Unmarshal([]byte(text), &o); err != nil {
 		return err
 	}
-	ctx, a := context.Background(), &app{streams: streams{in: os.Stdin, out: os.Stdout, err: os.Stderr}}
-	target, err := a.target(ctx, config.Flags{ConfigFile: o.Config, Args: []string{"shop"}, NoDefaults: true})
+	ctx, a := context.Background(), inprocess.New(inprocess.Setup{In: os.Stdin, Out: os.Stdout, Err: os.Stderr})
+	target, err := a.Target(ctx, config.Flags{ConfigFile: o.Config, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
 		return err
 	}
 	hosts := labHosts(nil)
 	hosts.Transport.Through, hosts.DefaultsFile = o.callHost, func(address string) string { return o.DefaultsFiles[address] }
 	if o.Procedure == "recover" {
-		return a.recoverTarget(ctx, target, hosts, recoverOptions{}, drillAudit())
+		return a.Recover(ctx, target, hosts, inprocess.Recover{}, drillAudit())
 	}
-	return a.rollTarget(ctx, target, hosts, rollingOptions{drain: 5 * time.Second, settle: 3 * time.Second}, drillAudit())
+	return a.Roll(ctx, target, hosts, inprocess.Rolling{Drain: 5 * time.Second, Settle: 3 * time.Second}, drillAudit())
 }
 
 func (o *drillOrder) callHost(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 // No operator runs here: the test writes its status, and a real API server takes the commands.
@@ -32,7 +33,7 @@ func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat
 		got := command(t, append([]string{"recover", "--json"}, target...)...)
 		t.Log(got.out)
 		var m walkthrough.MoveJSON
-		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitRefused || m.Situation != "election" {
+		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != program.ExitRefused || m.Situation != "election" {
 			t.Fatalf("%v, %+v", err, got)
 		}
 		for _, c := range m.ByHand {

@@ -5,7 +5,6 @@ package cli
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -15,7 +14,9 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 // guided is someone at a cluster under Pacemaker who types what galeratop prints.
@@ -49,7 +50,7 @@ func (g *guided) until(host, line string) {
 
 func (g *guided) next(code int, situation string) *walkthrough.MoveJSON {
 	g.Helper()
-	out, got := g.recover(recoverOptions{dry: true, json: true})
+	out, got := g.recover(inprocess.Recover{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
 	if err := json.Unmarshal([]byte(out), &m); err != nil || got != code || m.Situation != situation {
 		g.Fatalf("want %s with exit code %d: %v, %d, %s", situation, code, err, got, out)
@@ -58,26 +59,26 @@ func (g *guided) next(code int, situation string) *walkthrough.MoveJSON {
 }
 
 // recover starts cold, but keeps the choices of earlier runs.
-func (g *guided) recover(o recoverOptions, answers ...string) (printed string, code int) {
+func (g *guided) recover(o inprocess.Recover, answers ...string) (printed string, code int) {
 	g.Helper()
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
 	out := &typist{answers: answers, input: hands}
-	a := &app{streams: streams{in: in, out: out, err: io.Discard}}
+	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
 	ctx, cancel := context.WithTimeout(g.Context(), 2*time.Minute)
 	defer cancel()
-	target, audit, err := a.procedureTarget(ctx, config.Flags{ConfigFile: g.config, Args: []string{"shop"}, NoDefaults: true})
+	target, audit, err := a.ProcedureTarget(ctx, config.Flags{ConfigFile: g.config, Args: []string{"shop"}, NoDefaults: true})
 	if err == nil {
-		err = a.recoverTarget(ctx, target, hostsOf(target), o, audit)
+		err = a.Recover(ctx, target, inprocess.HostsOf(target), o, audit)
 	}
 	g.Log(out)
-	if e, ok := errors.AsType[*exitError](err); ok {
-		return out.String(), e.code
+	if code, ok := inprocess.ExitCode(err); ok {
+		return out.String(), code
 	}
 	if err != nil {
 		g.Fatal(err)
 	}
-	return out.String(), exitOK
+	return out.String(), program.ExitOK
 }
 
 // obey runs the commands of a step that are not optional.
@@ -145,7 +146,7 @@ func (g *guided) electionHeldUp() *walkthrough.MoveJSON {
 	files := func() string { return g.on("db1", dataFiles) + g.on("db2", dataFiles) + g.on("db3", dataFiles) }
 	before := files()
 
-	m := g.next(exitRefused, "election")
+	m := g.next(program.ExitRefused, "election")
 	right := slices.IndexFunc(g.Hosts, func(h *pacemaker.Host) bool { return h.Address == m.Node })
 	if m.Kind != steps.Refused || right < 0 || right == 2 || files() != before {
 		g.Fatalf("%+v\nthe files were\n%s\nand are\n%s", m, before, files())
@@ -156,7 +157,7 @@ func (g *guided) electionHeldUp() *walkthrough.MoveJSON {
 	}
 
 	// It may ask how db3 comes back. The command needs systemd, which the lab lacks.
-	if out, code := g.recover(recoverOptions{}, "ist", "q"); code != exitRefused || !strings.Contains(out, "systemctl start pacemaker") {
+	if out, code := g.recover(inprocess.Recover{}, "ist", "q"); code != program.ExitRefused || !strings.Contains(out, "systemctl start pacemaker") {
 		g.Fatalf("exit code %d:\n%s", code, out)
 	}
 	g.on("db3", "setsid -f pacemakerd >/dev/null 2>&1")
@@ -192,7 +193,7 @@ func (g *guided) splitBrain(election *walkthrough.MoveJSON) {
 			g.on(c.Node, c.Line)
 		}
 	}
-	reminder := g.next(exitOK, "well")
+	reminder := g.next(program.ExitOK, "well")
 	if len(reminder.ByHand) == 0 {
 		g.Fatalf("no reminder of the suspension: %+v", reminder)
 	}
@@ -204,17 +205,17 @@ func (g *guided) splitBrain(election *walkthrough.MoveJSON) {
 	g.on("db1", "crm_resource --cleanup && crm_resource --wait")
 	g.obey(reminder)
 
-	out, code := g.recover(recoverOptions{}, "db1", "q")
-	if code != exitRefused {
+	out, code := g.recover(inprocess.Recover{}, "db1", "q")
+	if code != program.ExitRefused {
 		g.Fatalf("exit code %d:\n%s", code, out)
 	}
 	g.obeyText(out)
 
 	// db3 was the last of its side, so it is marked safe; and it has the highest seqno.
 	g.crashTheFirstTwo()
-	g.obey(g.next(exitRefused, "election"))
+	g.obey(g.next(program.ExitRefused, "election"))
 	g.until("db1", isSynced)
 	g.until("db2", isSynced)
-	g.obey(g.next(exitRefused, "apart"))
+	g.obey(g.next(program.ExitRefused, "apart"))
 	g.allHaveThreeRows()
 }

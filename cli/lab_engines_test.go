@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 	"github.com/galeratop/galeratop/verify"
@@ -103,7 +104,7 @@ func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
 		}
 		keepInserting(t, one, "replayed.myisam")
 		keepInserting(t, one, "replayed.aria")
-		tables, findings := countedBy(t, c, "mon", "replayed", exitUnknown) // nothing was proven equal
+		tables, findings := countedBy(t, c, "mon", "replayed", program.ExitUnknown) // nothing was proven equal
 		for _, name := range []string{"replayed.myisam", "replayed.aria"} {
 			if table := tables[name]; table.Verdict != verify.NotCompared || len(table.Counts) != 3 || findings[name].Level != model.LevelWarning {
 				t.Errorf("%+v\n%+v", table, findings[name])

@@ -14,22 +14,23 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
 )
 
 // alterLab runs `galeratop ddl --run` and its relatives. more is added to config.toml.
-func alterLab(t *testing.T, c *cluster.Cluster, audit *actions.Audit, more string, o runOptions, out *typist) error {
+func alterLab(t *testing.T, c *cluster.Cluster, audit *actions.Audit, more string, o inprocess.Alter, out *typist) error {
 	t.Helper()
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
 	out.input, out.interrupt = hands, cancel
-	a := &app{streams: streams{in: in, out: out, err: io.Discard}}
-	o.drain, o.judging.MaxStall = 2*time.Second, time.Second
-	err := a.alterTarget(ctx, labTarget(t, a, c, more), o, audit)
+	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
+	o.Drain, o.MaxStall = 2*time.Second, time.Second
+	err := a.Alter(ctx, labTarget(t, a, c, more), o, audit)
 	t.Logf("%v\n%s", err, out)
 	return err
 }
@@ -73,7 +74,7 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 		return pause, load.results()
 	}
 	pause, results := during("node by node", func() {
-		o := runOptions{statement: "CREATE INDEX by_k ON sbtest.sbtest1 (k)"}
+		o := inprocess.Alter{Statement: "CREATE INDEX by_k ON sbtest.sbtest1 (k)"}
 		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), f.toml(), o, &typist{answers: []string{"shop", "q"}}))
 	})
 	if pause > time.Second || len(results) != 1 {
@@ -98,7 +99,7 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 	out := &typist{answers: []string{"shop"}}
 	ended := make(chan error, 1)
 	go func() {
-		ended <- alterLab(t, c, actiontest.TempAudit(t), f.toml(), runOptions{statement: "CREATE INDEX by_a ON shop.t (a)"}, out)
+		ended <- alterLab(t, c, actiontest.TempAudit(t), f.toml(), inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.t (a)"}, out)
 	}()
 	await := func(what string, ok func() bool) {
 		t.Helper()
@@ -138,8 +139,8 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 		"CREATE TABLE shop.t (id INT PRIMARY KEY, a INT, user INT, CONSTRAINT owner FOREIGN KEY (user) REFERENCES shop.users (id))",
 		"CREATE TABLE shop.T LIKE shop.users", "INSERT INTO shop.t SELECT seq, seq, NULL FROM shop.seq_1_to_1000")
 	checksums(t, c, "shop.t")
-	add := runOptions{statement: "ALTER TABLE shop.t ADD INDEX (a)"}
-	run := func(o runOptions, answers ...string) error {
+	add := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD INDEX (a)"}
+	run := func(o inprocess.Alter, answers ...string) error {
 		return alterLab(t, c, audit, "", o, &typist{answers: append(answers, "q", "q")})
 	}
 	expect := func(text, nodes string, unfinished bool) {
@@ -176,13 +177,13 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	mustExec(t, c.Node(1), mayAlter)
 
 	for _, only := range []string{"ADD UNIQUE (a)", "DROP INDEX owner", "MODIFY a BIGINT", "ADD b INT; DROP TABLE shop.t"} {
-		if err := run(runOptions{statement: "ALTER TABLE shop.t " + only}); err == nil || errors.Is(err, walkthrough.ErrLeft) {
+		if err := run(inprocess.Alter{Statement: "ALTER TABLE shop.t " + only}); err == nil || errors.Is(err, walkthrough.ErrLeft) {
 			t.Errorf("%s is not refused: %v", only, err)
 		}
 	}
 
 	leaveHalfWay()
-	actiontest.Must(t, run(runOptions{undo: true}, "shop"))
+	actiontest.Must(t, run(inprocess.Alter{Undo: true}, "shop"))
 	allSynced(t, c)
 	expect("KEY `a`", "", false)
 
@@ -193,11 +194,11 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	expect("KEY `a_2`", "", false)
 
 	t.Log("an index may take the place of a foreign key's own")
-	actiontest.Must(t, run(runOptions{statement: "CREATE INDEX wider ON shop.t (user, a)"}, "shop"))
+	actiontest.Must(t, run(inprocess.Alter{Statement: "CREATE INDEX wider ON shop.t (user, a)"}, "shop"))
 	expect("KEY `wider`", "db1 db2 db3", false)
 
 	t.Log("an instant change waits for no lock")
-	instant := runOptions{statement: "ALTER TABLE shop.t ADD note TEXT"}
+	instant := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD note TEXT"}
 	holder, err := c.Node(3).DB().Conn(t.Context())
 	actiontest.Must(t, err)
 	_, err = holder.ExecContext(t.Context(), "FLUSH TABLES WITH READ LOCK")

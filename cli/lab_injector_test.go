@@ -20,8 +20,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -355,10 +356,10 @@ func (truth incident) judge(s *model.Snapshot, sum *score) (wrongs []string) {
 			wrongs = append(wrongs, "false cause "+claim+": "+f.Title)
 		}
 	}
-	code := verdictOf(s, &config.Target{}).code
+	code := inprocess.CheckCode(s)
 	wrongs = append(wrongs, truth.judgeLevel(s, code)...)
 	sum.rounds++
-	if truth.met >= metTrouble && code == exitOK {
+	if truth.met >= metTrouble && code == program.ExitOK {
 		sum.green++
 	}
 	if truth.met < metTrouble || len(truth.faults) == 0 || len(s.Findings) == 0 {
@@ -392,7 +393,7 @@ func (truth incident) judgeLevel(s *model.Snapshot, code int) (wrongs []string) 
 		return nil
 	}
 	for what, is := range map[string]bool{
-		"a level without a finding": code != exitOK && len(s.Findings) == 0,
+		"a level without a finding": code != program.ExitOK && len(s.Findings) == 0,
 		"too mild":                  (truth.met == metNoWrites && code != 2) || (truth.met == metTrouble && code != 1 && code != 2),
 		// A member that is missing is a warning of its own.
 		"bystanders end the OK": len(truth.faults) == 0 && truth.met == metNothing && code > map[bool]int{true: 1}[down],

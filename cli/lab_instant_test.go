@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
 
@@ -23,7 +24,7 @@ func TestAnInstantChangeDoesNotRelyOnTheDefaultsOfItsSession(t *testing.T) {
 		{"c", "SET GLOBAL init_connect = 'CALL shop.alone()'", "", "wsrep_on"},
 	} {
 		mustExec(t, c.Node(2), step.onWriter)
-		o := runOptions{statement: "ALTER TABLE shop.t ADD " + step.column + " INT"}
+		o := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD " + step.column + " INT"}
 		err := alterLab(t, c, actiontest.TempAudit(t), "", o, &typist{answers: []string{"shop", "q"}})
 		if got := nodesWith(t, c, "shop.t", "`"+step.column+"`"); got != step.want {
 			t.Errorf("after %s, the column is on %q, want %q", step.onWriter, got, step.want)

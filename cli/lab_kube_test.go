@@ -15,7 +15,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/kube"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -37,15 +39,15 @@ func startKube(t *testing.T, shape *kube.Shape) *kubeTest {
 
 func (k *kubeTest) watch() {
 	k.t.Helper()
-	a := &app{streams: streams{err: io.Discard}}
-	target, err := a.target(k.t.Context(), config.Flags{Kube: kube.Target})
+	a := inprocess.New(inprocess.Setup{Err: io.Discard})
+	target, err := a.Target(k.t.Context(), config.Flags{Kube: kube.Target})
 	must(k.t, err)
-	col := collectorOf(target, hostsOf(target))
-	_, stop, err := start(k.t.Context(), col, target, true)
+	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
+	_, stop, err := inprocess.Start(k.t.Context(), col, target, true)
 	must(k.t, err)
 	k.snapshots, k.stop = col.Snapshots(), func() {
 		stop()
-		a.cleanups[0]()
+		a.Close()
 	}
 	k.t.Cleanup(k.stop)
 }
@@ -183,7 +185,7 @@ func TestInKubernetesWithBitnamisChart(t *testing.T) {
 		{[]string{"--kube", kube.Target, "--context", kube.ExpiredContext}, "login"},
 	} {
 		got := command(t, append([]string{"check"}, wrong.args...)...)
-		if got.code != exitUnknown || strings.Count(got.err, "\n") != 1 || !strings.Contains(got.err, wrong.says) {
+		if got.code != program.ExitUnknown || strings.Count(got.err, "\n") != 1 || !strings.Contains(got.err, wrong.says) {
 			t.Errorf("%v: %+v", wrong.args, got)
 		}
 	}
@@ -304,8 +306,8 @@ func (k *kubeTest) rightsAreMissing() {
 		says    []string
 		code    int
 	}{
-		{[]string{"pods/portforward"}, nil, []string{"create pods/portforward"}, exitUnknown},
-		{[]string{"secrets"}, nil, []string{"get secrets"}, exitUnknown},
+		{[]string{"pods/portforward"}, nil, []string{"create pods/portforward"}, program.ExitUnknown},
+		{[]string{"secrets"}, nil, []string{"get secrets"}, program.ExitUnknown},
 		{[]string{"secrets"}, []string{"--defaults-file", file(k.t, "my.cnf", "[client]\nuser=mon\npassword=mon\n")}, nil, 0},
 		{
 			[]string{"pods/exec", "pods/log", "statefulsets", "perconaxtradbclusters"},

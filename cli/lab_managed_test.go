@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/server/doctor"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/pacemaker"
 	"github.com/galeratop/galeratop/model"
 )
@@ -26,8 +27,8 @@ func coldManagers(t *testing.T, file, name string) (managers []*model.Manager) {
 	defer cancel()
 	target, err := config.Resolve(ctx, config.Flags{Args: []string{name}, ConfigFile: file, NoDefaults: true}, config.OSEnv())
 	must(t, err)
-	col := collectorOf(target, hostsOf(target))
-	first, stop, err := start(ctx, col, target, true)
+	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
+	first, stop, err := inprocess.Start(ctx, col, target, true)
 	must(t, err)
 	defer stop()
 	for _, n := range col.Discover(ctx, first).Nodes {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -38,7 +39,7 @@ func namesakesAreChecked(t *testing.T, c *cluster.Cluster) {
 	for _, user := range []string{"mon", "lab"} {
 		var out, errs bytes.Buffer
 		args := []string{"check", "--format", "json", "--no-defaults", "-u", user, "--password=" + user}
-		code := run(t.Context(), append(args, c.Addresses()...), streams{strings.NewReader(""), &out, &errs})
+		code := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(t.Context(), append(args, c.Addresses()...))
 		if code != 0 || !strings.Contains(out.String(), `"name-shared"`) {
 			t.Errorf("as %s: exit code %d: %s%s", user, code, &out, &errs)
 		}
@@ -78,7 +79,7 @@ func namesakesAreSplit(t *testing.T, c *cluster.Cluster) {
 	mustExec(t, two, "INSERT INTO split.t VALUES (2)")
 	must(t, c.Heal(t.Context()))
 	p := &person{side: strings.TrimSuffix(two.Address, ":3306"), copy: "no", again: 30}
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	allSynced(t, c)

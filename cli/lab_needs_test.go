@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/certtest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
@@ -96,7 +97,7 @@ func needsTrust(n *needsTest) {
 func (n *needsTest) found(rule string) bool {
 	var out, errs bytes.Buffer
 	args := []string{"check", "--format", "json", "-u", "mon", "--password=mon", n.c.Node(1).Address}
-	run(n.Context(), args, streams{strings.NewReader(""), &out, &errs})
+	inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(n.Context(), args)
 	return strings.Contains(out.String(), `"`+rule+`"`)
 }
 

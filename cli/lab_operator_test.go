@@ -17,6 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -207,7 +208,7 @@ func (r *podRound) obey() bool {
 		r.Fatalf("recover: %v: %+v", err, got)
 	}
 	r.note("recover %d, %s: %s: %s", got.code, m.Situation, m.Name, m.Title)
-	if got.code == exitAsk && strings.Contains(got.out, " is dead") {
+	if got.code == program.ExitAsk && strings.Contains(got.out, " is dead") {
 		r.Errorf("WRONG: it asks to declare a pod lost: %s", got.out)
 	}
 	if m.Question != nil && m.Situation == "nameless" {
@@ -220,7 +221,7 @@ func (r *podRound) obey() bool {
 			r.run(c.Line)
 		}
 	}
-	return got.code == exitOK
+	return got.code == program.ExitOK
 }
 
 func (r *podRound) play() {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
@@ -50,7 +51,7 @@ func (t *preflightTest) verdictNow(flags ...string) *preflight.Verdict {
 	must(t.T, t.n.WriteConfig())
 	args := append([]string{"preflight", "--defaults-file", t.n.DefaultsFile, "--format", "json", "-u", "mon", "--password=mon"}, flags...)
 	var out, errs bytes.Buffer
-	code := run(t.Context(), args, streams{strings.NewReader(""), &out, &errs})
+	code := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(t.Context(), args)
 	var v preflight.Verdict
 	if err := json.Unmarshal(out.Bytes(), &v); err != nil {
 		t.Fatalf("%v: %d %s%s", err, code, out.String(), errs.String())

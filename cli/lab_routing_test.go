@@ -24,6 +24,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -342,12 +343,12 @@ func (l *frontLab) expect(rule string, level model.Level, facts ...string) *mode
 	}
 	l.Logf("%.0f s, exit %d: %s %v", time.Since(began).Seconds(), got.code, s.Headline.Text, all)
 	if rule == "" {
-		if got.code != exitOK || s.Headline.Level != model.LevelOK {
+		if got.code != program.ExitOK || s.Headline.Level != model.LevelOK {
 			l.Errorf("a false alarm: %+v", s.Findings)
 		}
 		return s
 	}
-	if len(all) == 0 || all[0] != rule || (level != model.LevelOK && (s.Headline.Level != level || got.code != exitCodeOf[level])) {
+	if len(all) == 0 || all[0] != rule || (level != model.LevelOK && (s.Headline.Level != level || got.code != checkCodes[level])) {
 		l.Errorf("not %v %s: %+v", level, rule, s.Findings)
 	}
 	rest := s.Headline.Text
@@ -367,3 +368,5 @@ func (l *frontLab) expectAlso(s *model.Snapshot, rule string) {
 		l.Errorf("no %s: %+v", rule, s.Findings)
 	}
 }
+
+var checkCodes = map[model.Level]int{model.LevelWarning: program.ExitWarning, model.LevelCritical: program.ExitCritical}

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
 	"github.com/galeratop/galeratop/internal/writeset"
@@ -139,7 +140,7 @@ func (s *split) play(byRestart bool) {
 	lostRows := s.rows(lost, "side = 'lost'")
 	must(s.T, s.c.Heal(s.Context()))
 	p := &person{side: "db1", copy: "no", again: 30}
-	err := p.recovers(s.T, s.c, recoverOptions{})
+	err := p.recovers(s.T, s.c, inprocess.Recover{})
 	path := regexp.MustCompile(`/\S+\.gtw`).FindString(p.text())
 	if err != nil || path == "" || !strings.Contains(p.text(), "s.kinds") {
 		s.Fatalf("%v\n%s", err, p.text())

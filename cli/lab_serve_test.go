@@ -11,9 +11,12 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/serving/serve"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 // startServedFront starts two HAProxy as docs/balancers.md has them, each with a serve of its own.
@@ -29,16 +32,18 @@ func startServedFront(t *testing.T, c *cluster.Cluster) *front {
 	f := &front{}
 	for _, name := range []string{"lb1", "lb2"} {
 		path := file(t, "config.toml", fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", name, c.Node(1).Address))
-		o := serveOptions{listen: daemon.FreeAddress(t)}
+		listen := daemon.FreeAddress(t)
+		flags := config.Flags{ConfigFile: path, Args: []string{name}, NoDefaults: true}
+		var o serve.Options
 		o.ReadOnly = true
-		a := &app{streams: streams{out: io.Discard, err: io.Discard}}
+		a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
 		serving.Go(func() {
-			if err := a.runServe(ctx, config.Flags{ConfigFile: path, Args: []string{name}, NoDefaults: true}, o); err != nil {
+			if err := a.Serve(ctx, flags, listen, o); err != nil {
 				t.Error(err)
 			}
 		})
 		bind := daemon.FreeAddress(t)
-		_, port, _ := net.SplitHostPort(o.listen)
+		_, port, _ := net.SplitHostPort(listen)
 		here := strings.NewReplacer("127.0.0.1:3306", bind, "127.0.0.1:3307", daemon.FreeAddress(t), "9567", port,
 			"10.0.0.11:3306", c.Node(1).Address, "10.0.0.12:3306", c.Node(2).Address, "10.0.0.13:3306", c.Node(3).Address)
 		f.binds, f.proxies = append(f.binds, bind), append(f.proxies, haproxy.Start(t, name, here.Replace(sections)))
@@ -56,7 +61,7 @@ func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
 		t.Helper()
 		got := command(t, "check", "--config", path, "shop")
 		t.Log(got.out)
-		if got.code != exitOK {
+		if got.code != program.ExitOK {
 			t.Error("a false alarm")
 		}
 	}

@@ -30,7 +30,7 @@ func obeyDoctor(t *testing.T, lab *systemd.Lab) {
 	var gaps []doctor.Check
 	for range 6 {
 		text, _ := lab.Run(t.Context(), "galeratop doctor --format json shop")
-		var result examined
+		var result struct{ Nodes []doctor.Node }
 		must(t, json.Unmarshal([]byte(text), &result))
 		byProgram := false
 		gaps = nil

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/systemd"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
 	"github.com/galeratop/galeratop/model"
@@ -353,7 +354,7 @@ func TestUnderSystemdTheEmergencyPageWorksAsPrinted(t *testing.T) {
 		if strings.HasPrefix(line, "--ssh") {
 			b.types(term, "Synced", "q")
 		}
-		if code := term.waitExit(); code != exitOK {
+		if code := term.waitExit(); code != program.ExitOK {
 			t.Errorf("%s: exit code %d:\n%s", line, code, term.text())
 		}
 	}

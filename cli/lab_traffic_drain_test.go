@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
@@ -48,8 +49,8 @@ func readyAgent(t *testing.T) string {
 // actOnLab runs an action on db1 as a console that has just started would.
 func actOnLab(t *testing.T, c *cluster.Cluster, f *front, id string) actions.Result {
 	t.Helper()
-	a := &app{streams: streams{out: io.Discard, err: io.Discard}}
-	w, stop, err := a.startWalkthrough(t.Context(), labTarget(t, a, c, f.toml()), actions.Hosts{}, actiontest.TempAudit(t), false, 0)
+	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
+	w, stop, err := a.Walkthrough(t.Context(), labTarget(t, a, c, f.toml()), actions.Hosts{}, actiontest.TempAudit(t), false, 0)
 	actiontest.Must(t, err)
 	defer stop()
 	console := &actiontest.Console{T: t, Runner: w.Runner}
@@ -109,7 +110,7 @@ func TestBehindHAProxyTheLosingSideLosesItsClientsFirst(t *testing.T) {
 	}
 	dead := "[[clusters.shop.balancers]]\nname = \"lb3\"\nkind = \"haproxy\"\naddress = \"" + closedPort(t) + "\"\n"
 	p := &person{side: "db2", copy: "no", again: 30, words: []string{"go on without lb3"}, more: f.toml() + dead}
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	allSynced(t, c)

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
@@ -178,11 +179,11 @@ func rollLab(t *testing.T, c *cluster.Cluster, more string) {
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
 	out := &typist{answers: []string{"shop", "q"}, input: hands}
-	a := &app{streams: streams{in: in, out: out, err: io.Discard}}
+	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
 	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
 	defer cancel()
-	o := rollingOptions{drain: 5 * time.Second, settle: 3 * time.Second}
-	if err := a.rollTarget(ctx, labTarget(t, a, c, more), labHosts(c), o, actiontest.TempAudit(t)); err != nil {
+	o := inprocess.Rolling{Drain: 5 * time.Second, Settle: 3 * time.Second}
+	if err := a.Roll(ctx, labTarget(t, a, c, more), labHosts(c), o, actiontest.TempAudit(t)); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -10,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
@@ -28,12 +28,12 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 		}
 	}
 	dry := &person{}
-	err := dry.recovers(t, c, recoverOptions{dry: true})
-	if e, ok := errors.AsType[*exitError](err); !ok || e.code == 0 || !strings.Contains(dry.text(), "Whose history do you keep?") {
+	err := dry.recovers(t, c, inprocess.Recover{Dry: true})
+	if code, ok := inprocess.ExitCode(err); !ok || code == 0 || !strings.Contains(dry.text(), "Whose history do you keep?") {
 		t.Errorf("%v\n%s", err, dry.text())
 	}
 	p := &person{side: one.Name, copy: "no", again: 30}
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	allSynced(t, c)
@@ -95,7 +95,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 			}
 		}
 	}()
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	select {

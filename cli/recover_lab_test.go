@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -20,7 +19,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 // acknowledged is a set of clients that record every commit a server acknowledged.
@@ -232,7 +233,7 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 		}
 		begin := time.Now()
 		p := &person{again: 30}
-		if err := p.recovers(t, c, recoverOptions{}); err != nil {
+		if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 			t.Fatalf("round %d (%s, %v): %v\n%s", round, story, at, err, p.text())
 		}
 		if warned := strings.Contains(strings.Join(strings.Fields(p.text()), " "), "may be lost"); warned != (flush != "1") {
@@ -293,7 +294,7 @@ func TestASplitBrainIsHealedBySST(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &person{side: "db2", copy: "yes", again: 30}
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	allSynced(t, c)
@@ -327,16 +328,16 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	}
 	// A dry run reads, runs nothing, and says so by its exit code.
 	dry := &person{}
-	err := dry.recovers(t, c, recoverOptions{dry: true, json: true})
+	err := dry.recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
 	if json.Unmarshal([]byte(dry.text()), &m) != nil || m.Situation != "no-primary" || m.Question == nil || m.Question.Need != steps.NeedPosition {
 		t.Errorf("%v\n%s", err, dry.text())
 	}
-	if e, ok := errors.AsType[*exitError](err); !ok || e.code != exitAsk {
+	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitAsk {
 		t.Errorf("the dry run ended with %v", err)
 	}
 	p := &person{again: 30}
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	allSynced(t, c)
@@ -363,13 +364,13 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &person{copy: "no", again: 30}
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	allSynced(t, c)
 	checksums(t, c, "votes.t")
 	whole := &person{}
-	if err := whole.recovers(t, c, recoverOptions{dry: true}); err != nil || !strings.Contains(whole.text(), "DONE         The cluster is complete: db1, db2 and db3") {
+	if err := whole.recovers(t, c, inprocess.Recover{Dry: true}); err != nil || !strings.Contains(whole.text(), "DONE         The cluster is complete: db1, db2 and db3") {
 		t.Errorf("%v\n%s", err, whole.text())
 	}
 	if got := three.Transfer(); got != "SST" {
@@ -395,7 +396,7 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	mustExec(t, three, "INSERT INTO founded.t VALUES (2)")
 	mustExec(t, one, "INSERT INTO founded.t VALUES (3)")
 	p := &person{side: "db1", copy: "no", again: 30}
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	allSynced(t, c)
@@ -417,8 +418,8 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	dry := &person{}
-	err = dry.recovers(t, c, recoverOptions{dry: true})
-	if e, ok := errors.AsType[*exitError](err); !ok || e.code != exitWatch || !strings.Contains(dry.text(), "Stop the arbitrator on the host of") ||
+	err = dry.recovers(t, c, inprocess.Recover{Dry: true})
+	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitWatch || !strings.Contains(dry.text(), "Stop the arbitrator on the host of") ||
 		!strings.Contains(dry.text(), "systemctl stop garb") {
 		t.Errorf("%v\n%s", err, dry.text())
 	}
@@ -426,7 +427,7 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &person{words: []string{allStopped}, again: 30}
-	if err := p.recovers(t, c, recoverOptions{}); err != nil {
+	if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.text())
 	}
 	allSynced(t, c)
@@ -443,7 +444,7 @@ func TestANodeWhoseGaleraWasSwitchedOffIsNotStarted(t *testing.T) {
 	c.Node(2).SetOption("wsrep_on", "OFF")
 	must(t, c.Node(2).WriteConfig())
 	dry := &person{}
-	err := dry.recovers(t, c, recoverOptions{dry: true, json: true})
+	err := dry.recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
 	if err == nil || json.Unmarshal([]byte(dry.text()), &m) != nil || m.Situation != "held-up" ||
 		!strings.Contains(dry.text(), "wsrep_on") {

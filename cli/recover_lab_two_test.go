@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
@@ -64,7 +65,7 @@ func TestTwoRecoveriesAtOnceStartEachServerOnce(t *testing.T) {
 	var both sync.WaitGroup
 	for _, p := range people {
 		both.Go(func() {
-			if err := p.recovers(t, c, recoverOptions{}); err != nil {
+			if err := p.recovers(t, c, inprocess.Recover{}); err != nil {
 				t.Errorf("%v\n%s", err, p.text())
 			}
 		})

@@ -15,6 +15,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
 )
@@ -95,18 +96,18 @@ func (p *person) text() string {
 }
 
 // recovers runs the recover command on a lab cluster, with p at the terminal.
-func (p *person) recovers(t *testing.T, c *cluster.Cluster, o recoverOptions) error {
+func (p *person) recovers(t *testing.T, c *cluster.Cluster, o inprocess.Recover) error {
 	t.Helper()
 	err := p.recoversOnce(t, c, o)
 	// While a server of another test starts on this host, nothing proves that ours are stopped. Only a dry run cannot wait.
-	for limit := time.Now().Add(time.Minute); o.dry && time.Now().Before(limit) && strings.Contains(p.text(), "/cwd"); {
+	for limit := time.Now().Add(time.Minute); o.Dry && time.Now().Before(limit) && strings.Contains(p.text(), "/cwd"); {
 		p.seen.Reset()
 		err = p.recoversOnce(t, c, o)
 	}
 	return err
 }
 
-func (p *person) recoversOnce(t *testing.T, c *cluster.Cluster, o recoverOptions) error {
+func (p *person) recoversOnce(t *testing.T, c *cluster.Cluster, o inprocess.Recover) error {
 	t.Helper()
 	p.t, p.answers = t, make(chan string, 100)
 	in, types := io.Pipe()
@@ -122,9 +123,9 @@ func (p *person) recoversOnce(t *testing.T, c *cluster.Cluster, o recoverOptions
 	}()
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	a := &app{streams: streams{in: in, out: p, err: io.Discard}}
+	a := inprocess.New(inprocess.Setup{In: in, Out: p, Err: io.Discard})
 	audit := &actions.Audit{Path: filepath.Join(cmp.Or(p.state, c.Dir), "state", "audit.jsonl")}
-	err := a.recoverTarget(ctx, labTarget(t, a, c, p.more), *cmp.Or(p.hosts, new(labHosts(c))), o, audit)
+	err := a.Recover(ctx, labTarget(t, a, c, p.more), *cmp.Or(p.hosts, new(labHosts(c))), o, audit)
 	_ = in.Close()
 	_ = types.Close()
 	close(p.answers)
@@ -133,10 +134,10 @@ func (p *person) recoversOnce(t *testing.T, c *cluster.Cluster, o recoverOptions
 }
 
 // labTarget is a configured cluster, as in a configuration file.
-func labTarget(t *testing.T, a *app, c *cluster.Cluster, more string) *config.Target {
+func labTarget(t *testing.T, a *inprocess.App, c *cluster.Cluster, more string) *config.Target {
 	t.Helper()
 	path := labConfig(t, c, more)
-	target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
+	target, err := a.Target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
 		t.Fatal(err)
 	}

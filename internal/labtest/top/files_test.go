@@ -126,7 +126,7 @@ func BenchmarkMemoryForAGigabyte(b *testing.B) {
 		return traffic(i)
 	})
 	for b.Loop() {
-		c := program.Command(b, b.TempDir(), "top", file)
+		c := program.Process(b, b.TempDir(), "top", file)
 		program.Must(b, c.Run())
 		b.ReportMetric(float64(c.ProcessState.SysUsage().(*syscall.Rusage).Maxrss)/1024, "peak-MB")
 	}

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
@@ -24,7 +25,7 @@ import (
 
 var rounds = flag.Int("rounds", 4, "how many workloads are drawn; their seeds count up from GALERATOP_SEED")
 
-func TestMain(m *testing.M) { program.Main(m) }
+func TestMain(m *testing.M) { program.Main(m, cli.Main) }
 
 const tenants, clients, columns = 300, 4, 60
 

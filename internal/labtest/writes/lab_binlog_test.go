@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
@@ -25,7 +26,7 @@ import (
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
 
-func TestMain(m *testing.M) { program.Main(m) }
+func TestMain(m *testing.M) { program.Main(m, cli.Main) }
 
 func logging(tb testing.TB, nodes int, gcache string) *cluster.Cluster {
 	c := cluster.Start(tb, nodes, cluster.WithOption("log_bin", "bin"), cluster.WithOption("log_slave_updates", "ON"),
@@ -136,7 +137,7 @@ func BenchmarkAGigabyteAgainstMariaDBBinlog(b *testing.B) {
 	program.Must(b, mariadbBinlog(b, n).Run())
 	peer := time.Since(begin)
 	for b.Loop() {
-		c := program.Command(b, b.TempDir(), "writes", n.DataDir+"/galera.cache")
+		c := program.Process(b, b.TempDir(), "writes", n.DataDir+"/galera.cache")
 		if out, err := c.Output(); err != nil || !bytes.Contains(out, []byte(" 2250000 ")) {
 			b.Fatalf("%v: %s", err, out)
 		}

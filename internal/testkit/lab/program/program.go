@@ -3,23 +3,40 @@ package program
 
 import (
 	"encoding/json"
+	"flag"
 	"os"
 	"os/exec"
+	"os/signal"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
-
-	"github.com/galeratop/galeratop/cli"
 )
 
 const asProgram = "GALERATOP_TEST_RUN"
 
-// Main is the TestMain of a package that uses Run. It lets the test binary stand in for galeratop.
-func Main(m *testing.M) {
+// Main is the TestMain of a package that runs galeratop. With cli.Main, the test binary stands in for the program.
+func Main(m *testing.M, main func() int) {
 	if os.Getenv(asProgram) != "" {
-		os.Exit(cli.Main())
+		os.Exit(main())
 	}
-	os.Exit(m.Run())
+	// Do not pick up state left by the clusters of earlier runs.
+	state, err := os.MkdirTemp("", "galeratop-state-")
+	if err != nil {
+		panic(err)
+	}
+	_ = os.Setenv("XDG_STATE_HOME", state)
+	// The signal goroutine never exits, so start it outside any synctest bubble.
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGHUP)
+	signal.Stop(signals)
+	flag.Parse()
+	if os.Getenv("GALERATOP_LAB") == "" { // real servers need the CPU
+		_ = flag.Set("test.parallel", "8")
+	}
+	code := m.Run()
+	_ = os.RemoveAll(state)
+	os.Exit(code)
 }
 
 // Outcome is what a run printed and how it ended.
@@ -28,8 +45,8 @@ type Outcome struct {
 	Code     int
 }
 
-// Command returns the process for a command line, with nothing but home to remember things in.
-func Command(tb testing.TB, home string, args ...string) *exec.Cmd {
+// Process returns the process for a command line, with nothing but home to remember things in.
+func Process(tb testing.TB, home string, args ...string) *exec.Cmd {
 	tb.Helper()
 	c := exec.CommandContext(tb.Context(), os.Args[0], args...) //nolint:gosec // the test itself
 	c.Env = []string{asProgram + "=1", "HOME=" + home, "PATH=" + os.Getenv("PATH")}
@@ -40,7 +57,7 @@ func Command(tb testing.TB, home string, args ...string) *exec.Cmd {
 func Run(tb testing.TB, args ...string) Outcome {
 	tb.Helper()
 	var out, said strings.Builder
-	c := Command(tb, tb.TempDir(), args...)
+	c := Process(tb, tb.TempDir(), args...)
 	c.Stdout, c.Stderr = &out, &said
 	if err := c.Run(); c.ProcessState == nil {
 		tb.Fatal(err)
