@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
@@ -13,14 +15,14 @@ func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
 		sim := clusterWithClient(t)
 		dir := t.TempDir()
 		recording, archive := filepath.Join(dir, "shop.gtr"), filepath.Join(dir, "shop.tar.gz")
-		if got := commandWithDialer(t, sim.Dial, "record", "-o", recording, "--for", "2s", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.code != 0 {
+		if got := program.CommandWithDialer(t, sim.Dial, "record", "-o", recording, "--for", "2s", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.Code != 0 {
 			t.Fatalf("%+v", got)
 		}
-		got := commandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid")
-		if info, err := os.Stat(archive); got.code != 0 || !strings.Contains(got.out, archive) || err != nil || info.Mode().Perm() != 0o600 {
+		got := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid")
+		if info, err := os.Stat(archive); got.Code != 0 || !strings.Contains(got.Out, archive) || err != nil || info.Mode().Perm() != 0o600 {
 			t.Errorf("%+v, %v", got, err)
 		}
-		if again := commandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid"); again.code != exitFailed || !strings.Contains(again.err, archive) {
+		if again := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid"); again.Code != exitFailed || !strings.Contains(again.Err, archive) {
 			t.Errorf("a second time: %+v", again)
 		}
 	})
@@ -36,8 +38,8 @@ func TestABundleSaysWhatItSkippedOfARecording(t *testing.T) {
 		if err := os.WriteFile(path, text[:len(text)-cut], 0o600); err != nil {
 			t.Fatal(err)
 		}
-		got := commandWithDialer(t, refuse, "bundle", "--recording", path, "-o", path+".tar.gz", "nosuchhost.invalid")
-		if warned := strings.Contains(got.err, path); got.code != 0 || warned != (cut > 0) {
+		got := program.CommandWithDialer(t, refuse, "bundle", "--recording", path, "-o", path+".tar.gz", "nosuchhost.invalid")
+		if warned := strings.Contains(got.Err, path); got.Code != 0 || warned != (cut > 0) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

@@ -10,18 +10,19 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestDetailsFollowAnUnchangedVerdict(t *testing.T) {
-	path := file(t, "config.toml", "[clusters.dead]\nseeds = ['127.0.0.1:1']\n")
+	path := program.File(t, "config.toml", "[clusters.dead]\nseeds = ['127.0.0.1:1']\n")
 	for _, args := range []string{"dead", "--all dead", "--format nagios dead"} {
 		synctest.Test(t, func(t *testing.T) {
 			check := append([]string{"check", "--no-defaults", "--config", path}, strings.Fields(args)...)
-			plain := commandWithDialer(t, refuse, check...)
-			long := commandWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
-			details, same := strings.CutPrefix(long.out, plain.out)
-			if !same || long.code != plain.code || !strings.Contains(details, "[nobody-answers]") || !strings.Contains(details, "do 1:") {
+			plain := program.CommandWithDialer(t, refuse, check...)
+			long := program.CommandWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
+			details, same := strings.CutPrefix(long.Out, plain.Out)
+			if !same || long.Code != plain.Code || !strings.Contains(details, "[nobody-answers]") || !strings.Contains(details, "do 1:") {
 				t.Errorf("%s: %+v, then %+v", args, plain, long)
 			}
 		})
@@ -49,7 +50,7 @@ func TestOnlyASourceThatHangsEndsTheOK(t *testing.T) {
 		s := &model.Snapshot{Findings: []model.Finding{
 			{Rule: "source-unreached", About: sim.Addresses()[0], Level: model.LevelNotice, Kind: model.KindStanding},
 		}}
-		flags := config.Flags{ConfigFile: file(t, "config.toml", ""), NoDefaults: true, Args: sim.Addresses()}
+		flags := config.Flags{ConfigFile: program.File(t, "config.toml", ""), NoDefaults: true, Args: sim.Addresses()}
 		for name, a := range map[string]*app{"hangs": {dial: mute}, "denies": {dial: sim.Dial}, "refuses": {dial: refuse}} {
 			target, err := a.target(t.Context(), flags)
 			if err != nil {

@@ -1,12 +1,9 @@
 package cli
 
 import (
-	"bytes"
 	"context"
 	"fmt"
-	"log"
 	"net"
-	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -14,52 +11,12 @@ import (
 	"testing/synctest"
 
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
-func TestMain(m *testing.M) {
-	if order := os.Getenv(drillOrderVariable); order != "" {
-		if err := runDrillOrder(order); err != nil {
-			log.Fatal(err)
-		}
-		return
-	}
-	program.Main(m, Main)
-}
+func TestMain(m *testing.M) { program.Main(m, Main) }
 
-// outcome is what a run printed and how it ended.
-type outcome struct {
-	out, err string
-	code     int
-}
-
-// command runs a command line without a terminal, in a temporary home directory.
-func command(t *testing.T, args ...string) outcome {
-	t.Helper()
-	return commandWithDialer(t, nil, args...)
-}
-
-// commandWithDialer is command with dial in place of the network.
-func commandWithDialer(t *testing.T, dial func(context.Context, string, string) (net.Conn, error), args ...string) outcome {
-	t.Helper()
-	return commandAt(t, t.TempDir(), dial, args...)
-}
-
-// commandAt is commandWithDialer in a home directory that may have files.
-func commandAt(t *testing.T, home string, dial func(context.Context, string, string) (net.Conn, error), args ...string) outcome {
-	t.Helper()
-	for _, name := range []string{"MYSQL_HOST", "MYSQL_PWD", "MYSQL_TCP_PORT", "MYSQL_UNIX_PORT", "MYSQL_TEST_LOGIN_FILE"} {
-		t.Setenv(name, "")
-	}
-	t.Setenv("HOME", home)
-	t.Setenv("XDG_CONFIG_HOME", filepath.Join(home, ".config"))
-	t.Setenv("XDG_STATE_HOME", filepath.Join(home, ".state"))
-	var out, err bytes.Buffer
-	a := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &err, Dial: dial})
-	code := a.Run(t.Context(), args)
-	return outcome{out.String(), err.String(), code}
-}
+var must = program.Must
 
 // simulate starts a simulated cluster without sockets, so that it can run in a synctest bubble.
 func simulate(t *testing.T, o demo.Options) *demo.Cluster {
@@ -78,29 +35,9 @@ func refuse(_ context.Context, network, _ string) (net.Conn, error) {
 	return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
 }
 
-func file(t *testing.T, name, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
-}
-
-// closedPort is an address on which nothing listens.
-func closedPort(t *testing.T) string {
-	t.Helper()
-	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
-}
-
 func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
-	toml := file(t, "config.toml", "refresh = \"1s\"\n[clusters.shop]\nsedes = [\"a\"]\n")
-	cnf := file(t, "my.cnf", "[client]\nuser=lab\n[galeratop\n")
+	toml := program.File(t, "config.toml", "refresh = \"1s\"\n[clusters.shop]\nsedes = [\"a\"]\n")
+	cnf := program.File(t, "my.cnf", "[client]\nuser=lab\n[galeratop\n")
 	for name, c := range map[string]struct {
 		args []string
 		code int
@@ -126,13 +63,13 @@ func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 		"check, wrong format":  {[]string{"check", "--format", "xml", "h"}, 3, []string{"xml", "nagios"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := command(t, c.args...)
-			if got.code != c.code || strings.Count(got.err, "\n") != 1 || !strings.HasPrefix(got.err, "galeratop: ") || got.out != "" {
-				t.Errorf("exit %d, stdout %q, stderr %q", got.code, got.out, got.err)
+			got := program.Command(t, c.args...)
+			if got.Code != c.code || strings.Count(got.Err, "\n") != 1 || !strings.HasPrefix(got.Err, "galeratop: ") || got.Out != "" {
+				t.Errorf("exit %d, stdout %q, stderr %q", got.Code, got.Out, got.Err)
 			}
 			for _, word := range c.says {
-				if !strings.Contains(got.err, word) {
-					t.Errorf("%q does not name %s", got.err, word)
+				if !strings.Contains(got.Err, word) {
+					t.Errorf("%q does not name %s", got.Err, word)
 				}
 			}
 		})
@@ -140,9 +77,9 @@ func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 }
 
 func TestCheckCallsAClusterThatDoesNotAnswerUnknown(t *testing.T) {
-	address := closedPort(t)
-	got := command(t, "check", address)
-	if got.code != 3 || !strings.HasPrefix(got.out, address+": unknown: ") || !strings.Contains(got.out, "connection refused") {
+	address := program.ClosedPort(t)
+	got := program.Command(t, "check", address)
+	if got.Code != 3 || !strings.HasPrefix(got.Out, address+": unknown: ") || !strings.Contains(got.Out, "connection refused") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -159,45 +96,45 @@ func TestCheckIsNotOKWhileAMemberHangs(t *testing.T) {
 			}
 			return sim.Dial(ctx, network, address)
 		}
-		path := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nnodes = [%q]\nuser = %q\npassword = %q\n",
+		path := program.File(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nnodes = [%q]\nuser = %q\npassword = %q\n",
 			sim.Addresses()[0], hung, sim.User(), sim.Password()))
-		if got := commandWithDialer(t, dial, "check", "--config", path, "shop"); got.code != 1 || !strings.Contains(got.out, hung) {
+		if got := program.CommandWithDialer(t, dial, "check", "--config", path, "shop"); got.Code != 1 || !strings.Contains(got.Out, hung) {
 			t.Errorf("%+v", got)
 		}
 	})
 }
 
 func TestHelpUsesTheMysqlClientsFlagNames(t *testing.T) {
-	got := command(t, "--help")
-	got.out += command(t, "help", "connection").out
+	got := program.Command(t, "--help")
+	got.Out += program.Command(t, "help", "connection").Out
 	for _, word := range []string{"-h", "--host", "-P", "-u", "-p", "--defaults-file", "--login-path", "--ssl-mode", "demo", "config"} {
-		if !strings.Contains(got.out, word) {
+		if !strings.Contains(got.Out, word) {
 			t.Errorf("help lacks %s", word)
 		}
 	}
-	if got.code != 0 || got.err != "" {
-		t.Errorf("exit %d, %q", got.code, got.err)
+	if got.Code != 0 || got.Err != "" {
+		t.Errorf("exit %d, %q", got.Code, got.Err)
 	}
 }
 
 func TestManPageAndCompletionsAreThere(t *testing.T) {
-	if got := command(t, "completion", "bash"); got.code != 0 || !strings.Contains(got.out, "galeratop") {
-		t.Errorf("%.200q, exit %d", got.out, got.code)
+	if got := program.Command(t, "completion", "bash"); got.Code != 0 || !strings.Contains(got.Out, "galeratop") {
+		t.Errorf("%.200q, exit %d", got.Out, got.Code)
 	}
 }
 
 func TestTheConfigurationIsWrittenFoundAndValidated(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "sub", "config.toml")
-	if got := command(t, "config", "init", "--config", path); got.code != 0 || !strings.Contains(got.out, path) {
+	if got := program.Command(t, "config", "init", "--config", path); got.Code != 0 || !strings.Contains(got.Out, path) {
 		t.Fatalf("init: %+v", got)
 	}
-	if got := command(t, "config", "check", "--config", path); got.code != 0 || !strings.Contains(got.out, ": ok") {
+	if got := program.Command(t, "config", "check", "--config", path); got.Code != 0 || !strings.Contains(got.Out, ": ok") {
 		t.Errorf("check: %+v", got)
 	}
-	if got := command(t, "config", "path", "--config", path); got.out != path+"\n" {
+	if got := program.Command(t, "config", "path", "--config", path); got.Out != path+"\n" {
 		t.Errorf("path: %+v", got)
 	}
-	if got := command(t, "config", "init", "--config", path); got.code != 2 || !strings.Contains(got.err, path) {
+	if got := program.Command(t, "config", "init", "--config", path); got.Code != 2 || !strings.Contains(got.Err, path) {
 		t.Errorf("a second init: %+v", got)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestDDLWithoutAJudgementIsUnknown(t *testing.T) {
@@ -16,11 +17,11 @@ func TestDDLWithoutAJudgementIsUnknown(t *testing.T) {
 		"USER@HOST":    {"--account", ""},
 		"one file":     {"--file", "a", "--file", "b"},
 		"no statement": {"--file", "-"},
-		"UTF-16":       {"--file", file(t, "m.sql", "\xff\xfeA\x00")},
+		"UTF-16":       {"--file", program.File(t, "m.sql", "\xff\xfeA\x00")},
 		"refused":      {"-e", "DROP TABLE a.b"},
 	} {
-		got := commandWithDialer(t, refuse, append([]string{"ddl", "127.0.0.1"}, args...)...)
-		if got.code != exitUnknown || !strings.Contains(got.err, cause) {
+		got := program.CommandWithDialer(t, refuse, append([]string{"ddl", "127.0.0.1"}, args...)...)
+		if got.Code != exitUnknown || !strings.Contains(got.Err, cause) {
 			t.Errorf("%v: %+v", args, got)
 		}
 	}
@@ -32,8 +33,8 @@ func TestDDLEndsWithItsVerdictAndShowsNoSecret(t *testing.T) {
 	for sql, code := range map[string]int{
 		"USE shop": 0, "SET wsrep_on = OFF; CREATE USER a IDENTIFIED BY 'hunter2'": 2, "CRATE USER a IDENTIFIED BY 'hunter2'": 3,
 	} {
-		got := commandWithDialer(t, sim.Dial, append([]string{"ddl", "--format", "json", "-e", sql}, login...)...)
-		if got.code != code || !strings.Contains(got.out, `"line":1`) || strings.Contains(got.out, "hunter2") {
+		got := program.CommandWithDialer(t, sim.Dial, append([]string{"ddl", "--format", "json", "-e", sql}, login...)...)
+		if got.Code != code || !strings.Contains(got.Out, `"line":1`) || strings.Contains(got.Out, "hunter2") {
 			t.Errorf("%s: %+v", sql, got)
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,8 +25,8 @@ func mixedFleet(t *testing.T, sim *demo.Cluster) string {
 	section := func(name, seed, rest string) string {
 		return fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = %q\n%s\n", name, seed, sim.User(), rest)
 	}
-	seed, asks := sim.Addresses()[0], file(t, "asks.cnf", "[client]\npassword\n")
-	return file(t, "config.toml", section("asks", seed, fmt.Sprintf("defaults_file = %q", asks))+
+	seed, asks := sim.Addresses()[0], program.File(t, "asks.cnf", "[client]\npassword\n")
+	return program.File(t, "config.toml", section("asks", seed, fmt.Sprintf("defaults_file = %q", asks))+
 		section("broken", seed, `password = "not closed`)+section("calm", seed, fmt.Sprintf("password = %q", sim.Password()))+
 		section("dead", "127.0.0.1:1", "")+section("typo", seed, "pasword = 1")+section("wrong", seed, `password = "x"`))
 }
@@ -34,11 +35,11 @@ func TestAClusterThatFailsCostsOnlyItsOwnRow(t *testing.T) {
 	for _, name := range []string{"check", "report"} {
 		synctest.Test(t, func(t *testing.T) {
 			sim := simulate(t, demo.Options{Threads: 2})
-			got := commandWithDialer(t, sim.Dial, name, "--all", "--format", "json", "--config", mixedFleet(t, sim))
+			got := program.CommandWithDialer(t, sim.Dial, name, "--all", "--format", "json", "--config", mixedFleet(t, sim))
 			var page struct {
 				Clusters []struct{ Cluster, Level string }
 			}
-			if err := json.Unmarshal([]byte(got.out), &page); err != nil || len(page.Clusters) != 6 {
+			if err := json.Unmarshal([]byte(got.Out), &page); err != nil || len(page.Clusters) != 6 {
 				t.Fatalf("%s: %v, %+v", name, err, got)
 			}
 			for _, c := range page.Clusters {
@@ -46,8 +47,8 @@ func TestAClusterThatFailsCostsOnlyItsOwnRow(t *testing.T) {
 					t.Errorf("%s: %+v", name, c)
 				}
 			}
-			if got.code < 2 || statusNames[got.code] != page.Clusters[0].Level {
-				t.Errorf("%s: exit code %d for %+v", name, got.code, page)
+			if got.Code < 2 || statusNames[got.Code] != page.Clusters[0].Level {
+				t.Errorf("%s: exit code %d for %+v", name, got.Code, page)
 			}
 		})
 	}
@@ -59,8 +60,8 @@ func TestCheckAllHasALineForEachCluster(t *testing.T) {
 		for args, want := range map[string][2]int{
 			"calm": {0, 1}, "calm typo": {3, 2}, "--format nagios calm typo": {3, 3}, "-psecret": {3, 0}, "nowhere": {3, 0}, "--watch": {3, 0},
 		} {
-			got := commandWithDialer(t, sim.Dial, slices.Concat([]string{"check", "--all", "--config", mixedFleet(t, sim)}, strings.Fields(args))...)
-			if [2]int{got.code, strings.Count(got.out, "\n")} != want {
+			got := program.CommandWithDialer(t, sim.Dial, slices.Concat([]string{"check", "--all", "--config", mixedFleet(t, sim)}, strings.Fields(args))...)
+			if [2]int{got.Code, strings.Count(got.Out, "\n")} != want {
 				t.Errorf("%s: %+v", args, got)
 			}
 		}
@@ -69,7 +70,7 @@ func TestCheckAllHasALineForEachCluster(t *testing.T) {
 
 func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
 	t.Setenv("MYSQL_PWD", "of one of them")
-	path := file(t, "config.toml", "[clusters.a]\nseeds = ['127.0.0.1:1']\n[clusters.b]\nseeds = ['127.0.0.1:2']\n")
+	path := program.File(t, "config.toml", "[clusters.a]\nseeds = ['127.0.0.1:1']\n[clusters.b]\nseeds = ['127.0.0.1:2']\n")
 	f := config.Flags{ConfigFile: path, NoDefaults: true, Args: []string{"a"}}
 	all, err := (&app{dial: refuse}).fleetOf(t.Context(), &pflag.FlagSet{}, f)
 	actiontest.Must(t, err)
@@ -94,7 +95,7 @@ func TestTwoEntriesMayLeadToOneCluster(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 2})
 		text := fmt.Sprintf(section, "shop", sim.Addresses()[0], sim.User(), sim.Password()) +
 			fmt.Sprintf(section, "reports", sim.Addresses()[2], sim.User(), sim.Password())
-		if got := commandWithDialer(t, sim.Dial, "check", "--all", "--config", file(t, "config.toml", text)); got.code != 0 {
+		if got := program.CommandWithDialer(t, sim.Dial, "check", "--all", "--config", program.File(t, "config.toml", text)); got.Code != 0 {
 			t.Errorf("%+v", got)
 		}
 	})
@@ -107,8 +108,8 @@ func TestAMistakeInOneSectionBlocksOnlyItsCluster(t *testing.T) {
 			code  int
 			names string
 		}{"calm": {0, "config.toml:8"}, "typo": {3, "pasword"}, "unlisted": {3, "config.toml:8"}} {
-			got := commandWithDialer(t, sim.Dial, "check", "--config", mixedFleet(t, sim), name)
-			if got.code != want.code || !strings.Contains(got.err, want.names) {
+			got := program.CommandWithDialer(t, sim.Dial, "check", "--config", mixedFleet(t, sim), name)
+			if got.Code != want.code || !strings.Contains(got.Err, want.names) {
 				t.Errorf("%s: %+v", name, got)
 			}
 		}

@@ -10,11 +10,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/galeratop/galeratop/internal/terminal/manual"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 	for _, c := range commandsFrom((&app{}).root()) {
-		help := command(t, strings.Fields(c.CommandPath() + " --help")[1:]...).out
+		help := program.Command(t, strings.Fields(c.CommandPath() + " --help")[1:]...).Out
 		for line := range strings.SplitSeq(help, "\n") {
 			if len([]rune(line)) > 80 {
 				t.Errorf("%s: too long: %s", c.Name(), line)
@@ -22,7 +23,7 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 		}
 		own, _, connecting := strings.Cut(help, "-h, --host")
 		if connecting {
-			help += command(t, "help", "connection").out
+			help += program.Command(t, "help", "connection").Out
 		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			_, connects := f.Annotations[connectionKey]
@@ -35,7 +36,7 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 }
 
 func TestEachCommandHasOneLineInTheHelpAndAPageThatShowsIt(t *testing.T) {
-	help := command(t, "--help").out
+	help := program.Command(t, "--help").Out
 	for _, c := range (&app{}).root().Commands() {
 		if c.Hidden {
 			continue
@@ -58,26 +59,26 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 	}
 	for topic, want := range map[string]string{
 		"emergency": "E", "recover.md": "R", "docs/recover.md": "R", "docs/recover.md#quorum": "R", "keys": "K", "reference/keys": "K",
-		"recover": command(t, "recover", "--help").out, "config init": command(t, "config", "init", "--help").out,
+		"recover": program.Command(t, "recover", "--help").Out, "config init": program.Command(t, "config", "init", "--help").Out,
 	} {
-		if got := command(t, strings.Fields("help "+topic)...); got != (outcome{out: want}) {
+		if got := program.Command(t, strings.Fields("help "+topic)...); got != (program.Outcome{Out: want}) {
 			t.Errorf("help %s: %+v", topic, got)
 		}
 	}
 	for line, want := range map[string]string{
 		"help": "galeratop help emergency", "help recover": "galeratop help recover.md", "__complete help em": "emergency",
 	} {
-		if got := command(t, strings.Fields(line)...); !strings.Contains(got.out, want) {
+		if got := program.Command(t, strings.Fields(line)...); !strings.Contains(got.Out, want) {
 			t.Errorf("%s does not name %s: %+v", line, want, got)
 		}
 	}
-	if got := command(t, "help", "nosuch"); got.code != exitUsage || !strings.Contains(got.err, "emergency, recover.md, reference/keys") {
+	if got := program.Command(t, "help", "nosuch"); got.Code != exitUsage || !strings.Contains(got.Err, "emergency, recover.md, reference/keys") {
 		t.Errorf("an unknown topic: %+v", got)
 	}
 }
 
 func TestManPageHasItsSectionsAndSpellsFlagsAsTyped(t *testing.T) {
-	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(command(t, "man").out)
+	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(program.Command(t, "man").Out)
 	for _, want := range []string{
 		".SH KEYS", ".SH FILES", ".SH EXAMPLES", ".SH EXIT STATUS",
 		".B -h, --host", ".B --client-defaults-file", ".SS galeratop config init",

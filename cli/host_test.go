@@ -3,10 +3,12 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestConfigCheckShowsWhatWouldBeRunForEachNode(t *testing.T) {
-	toml := file(t, "config.toml", `[clusters.shop]
+	toml := program.File(t, "config.toml", `[clusters.shop]
 seeds = ["db1.shop", "10.0.0.12:3307"]
 host_names = { "10.0.0.12" = "galera-1" }
 host_command = ["ssh", "{host}", "sudo", "-n"]
@@ -16,8 +18,8 @@ stop = "service db 'now or never'"
 [clusters.plain]
 seeds = ["a"]
 `)
-	got := command(t, "config", "check", "--config", toml)
-	if got.code != 0 {
+	got := program.Command(t, "config", "check", "--config", toml)
+	if got.Code != 0 {
 		t.Fatalf("%+v", got)
 	}
 	for _, line := range []string{
@@ -28,11 +30,11 @@ seeds = ["a"]
 		"shop:   restart   on galera-1: ssh galera-1 sudo -n service db ",
 		"shop:   restart   on galera-1: docker start galera-1\n",
 	} {
-		if !strings.Contains(got.out, line) {
-			t.Errorf("%s\nlacks %s", got.out, line)
+		if !strings.Contains(got.Out, line) {
+			t.Errorf("%s\nlacks %s", got.Out, line)
 		}
 	}
-	if strings.Contains(got.out, "plain:   ") {
-		t.Errorf("commands for a cluster without a way: %s", got.out)
+	if strings.Contains(got.Out, "plain:   ") {
+		t.Errorf("commands for a cluster without a way: %s", got.Out)
 	}
 }

@@ -12,17 +12,18 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestASpaceAfterDashPNeitherShowsNorDialsThePassword(t *testing.T) {
-	toml := file(t, "config.toml", "[clusters.shop]\nseeds = ['127.0.0.1:1']\n")
+	toml := program.File(t, "config.toml", "[clusters.shop]\nseeds = ['127.0.0.1:1']\n")
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 		t.Errorf("%s is dialled", address)
 		return refuse(ctx, network, address)
 	}
 	for _, line := range []string{"-p hunter2 db1", "--password hunter2! db1", "-p hunter2 shop", "shop -p hunter2", "-h db1 -p hunter2"} {
-		got := commandWithDialer(t, dial, append([]string{"record", "--config", toml}, strings.Fields(line)...)...)
-		if got.code != exitUsage || strings.Contains(got.out+got.err, "hunter2") || !strings.Contains(got.err, "space") {
+		got := program.CommandWithDialer(t, dial, append([]string{"record", "--config", toml}, strings.Fields(line)...)...)
+		if got.Code != exitUsage || strings.Contains(got.Out+got.Err, "hunter2") || !strings.Contains(got.Err, "space") {
 			t.Errorf("%s: %+v", line, got)
 		}
 	}
@@ -34,7 +35,7 @@ func TestAPasswordInAnAddressIsTakenOutOfTheProcessList(t *testing.T) {
 		if args := takeArgs(argv); args[1] != arg || strings.Contains(argv[2], "hunter2") {
 			t.Errorf("read %q, left %q", args, argv)
 		}
-		if got := command(t, "accept", "--", arg); got.code != exitUsage || strings.Contains(got.err, "hunter2") {
+		if got := program.Command(t, "accept", "--", arg); got.Code != exitUsage || strings.Contains(got.Err, "hunter2") {
 			t.Errorf("%+v", got)
 		}
 	}
@@ -60,7 +61,7 @@ func TestTheMariadbClientsTLSFlags(t *testing.T) {
 }
 
 func TestAMistypedCommandIsSuggestedUnlessItIsAHost(t *testing.T) {
-	toml := file(t, "config.toml", "[clusters.reports]\nseeds = ['127.0.0.1:1']\n")
+	toml := program.File(t, "config.toml", "[clusters.reports]\nseeds = ['127.0.0.1:1']\n")
 	lookup := func(_ context.Context, host string) ([]string, error) {
 		switch host {
 		case "demo1":

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 	"github.com/galeratop/galeratop/model"
 )
@@ -25,14 +26,14 @@ func TestCheckSeesWhereProxySQLAndMaxScaleSendWrites(t *testing.T) {
 		scale.Connect(name, 5)
 	}
 	const balancer = "[[clusters.shop.balancers]]\nkind = %q\naddress = %q\nuser = %q\npassword = %q\n"
-	config := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\n", at[0])+
+	config := program.File(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\n", at[0])+
 		fmt.Sprintf(balancer, "proxysql", proxy.Listen(t), standin.RemoteAdmin, standin.Password)+
 		fmt.Sprintf(balancer, "maxscale", scale.Listen(t), standin.Basic, standin.Password))
 
 	args := []string{"check", "--config", config, "--format", "json", "-u", sim.User(), "--password=" + sim.Password(), "shop"}
-	got := commandWithDialer(t, sim.Dial, args...)
+	got := program.CommandWithDialer(t, sim.Dial, args...)
 	var s model.Snapshot
-	if err := json.Unmarshal([]byte(got.out), &s); err != nil || len(s.Balancers) != 2 || strings.Contains(got.out+got.err, standin.Password) {
+	if err := json.Unmarshal([]byte(got.Out), &s); err != nil || len(s.Balancers) != 2 || strings.Contains(got.Out+got.Err, standin.Password) {
 		t.Fatalf("%v: %+v", err, got)
 	}
 	for _, b := range s.Balancers {
@@ -42,7 +43,7 @@ func TestCheckSeesWhereProxySQLAndMaxScaleSendWrites(t *testing.T) {
 		}
 	}
 	faults := slices.DeleteFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "stale-reads" || f.Rule == "backup" })
-	if got.code != 0 || len(faults) > 0 {
-		t.Errorf("spare writers and Slaves are no fault: exit %d, %+v", got.code, faults)
+	if got.Code != 0 || len(faults) > 0 {
+		t.Errorf("spare writers and Slaves are no fault: exit %d, %+v", got.Code, faults)
 	}
 }

@@ -5,14 +5,16 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestNagiosGetsOneLineOnStdoutForEveryError(t *testing.T) {
-	nowhere := closedPort(t)
+	nowhere := program.ClosedPort(t)
 	for name, args := range map[string][]string{
-		"bad option file":    {"--format", "nagios", "--defaults-file", file(t, "my.cnf", "[client\n")},
+		"bad option file":    {"--format", "nagios", "--defaults-file", program.File(t, "my.cnf", "[client\n")},
 		"absent option file": {"--format", "nagios", "--defaults-file", t.TempDir() + "/a|b\nc"},
-		"bad configuration":  {"--format", "nagios", "--config", file(t, "config.toml", "=")},
+		"bad configuration":  {"--format", "nagios", "--config", program.File(t, "config.toml", "=")},
 		"bad flag after":     {"--format", "nagios", "--bogus"},
 		"bad flag before":    {"--bogus", "--format", "nagios"},
 		"bad value before":   {"--timeout", "soon", "--format=nagios"},

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -82,8 +83,8 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 		args        []string
 		first, last string
 	}{
-		{[]string{"slack", file(t, "url", web.URL+"\r\n")}, "critical: $(id) &lt;!channel&gt;", "resolved"},
-		{[]string{"pagerduty", file(t, "key", "k\n"), web.URL}, `shop", "event_action": "trigger"`, `shop", "event_action": "resolve"`},
+		{[]string{"slack", program.File(t, "url", web.URL+"\r\n")}, "critical: $(id) &lt;!channel&gt;", "resolved"},
+		{[]string{"pagerduty", program.File(t, "key", "k\n"), web.URL}, `shop", "event_action": "trigger"`, `shop", "event_action": "resolve"`},
 		{[]string{"mail", "a@localhost", "b@localhost", receiveMail(t, messages)}, "critical: " + hostileHeadline, "resolved"},
 	} {
 		a := &app{streams: streams{err: t.Output()}}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 // literal marks a client's statement.
@@ -27,9 +28,9 @@ func TestPrivacyHidesLiteralsAndClientsInAllOutput(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := clusterWithClient(t)
 		at := []string{"-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}
-		open := commandWithDialer(t, sim.Dial, append([]string{"record", "--for", "4s"}, at...)...)
+		open := program.CommandWithDialer(t, sim.Dial, append([]string{"record", "--for", "4s"}, at...)...)
 		for _, text := range []string{literal, `"user":"shop_app"`, `"host":"10.4.`} {
-			if !strings.Contains(open.out, text) {
+			if !strings.Contains(open.Out, text) {
 				t.Fatalf("without privacy %s is not recorded either: nothing is tested", text)
 			}
 		}
@@ -40,12 +41,12 @@ func TestPrivacyHidesLiteralsAndClientsInAllOutput(t *testing.T) {
 			{"check", "--privacy", "--format", "json"},
 		} {
 			begin := time.Now()
-			got := commandWithDialer(t, sim.Dial, append(args, at...)...)
-			if got.out == "" || got.code == exitUnknown {
-				t.Errorf("%v printed %q, %q, exit %d after %v", args, got.out, got.err, got.code, time.Since(begin))
+			got := program.CommandWithDialer(t, sim.Dial, append(args, at...)...)
+			if got.Out == "" || got.Code == exitUnknown {
+				t.Errorf("%v printed %q, %q, exit %d after %v", args, got.Out, got.Err, got.Code, time.Since(begin))
 			}
 			for _, mark := range []string{literal, "shop_app", `"host":"10.4.`} {
-				if strings.Contains(got.out+got.err, mark) {
+				if strings.Contains(got.Out+got.Err, mark) {
 					t.Errorf("%v prints %s", args, mark)
 				}
 			}

@@ -5,11 +5,13 @@ package cli
 import (
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestThePromptTellsAPasswordFromAHost(t *testing.T) {
-	toml := file(t, "config.toml", "[clusters.shop]\nseeds = ['127.0.0.1:1']\n")
-	address := closedPort(t)
+	toml := program.File(t, "config.toml", "[clusters.shop]\nseeds = ['127.0.0.1:1']\n")
+	address := program.ClosedPort(t)
 	for _, c := range []struct {
 		line, typed string
 		connects    bool
@@ -21,13 +23,13 @@ func TestThePromptTellsAPasswordFromAHost(t *testing.T) {
 		{"-P 1 -p localhost " + address, "hunter2", true},
 		{"-p shop", "shop", true},
 	} {
-		term := inTerminal(t, append([]string{"check", "--no-defaults", "--config", toml}, strings.Fields(c.line)...)...)
-		term.shows("Enter password")
-		if _, err := term.screen.WriteString(c.typed + "\n"); err != nil {
+		term := program.InTerminal(t, append([]string{"check", "--no-defaults", "--config", toml}, strings.Fields(c.line)...)...)
+		term.Shows("Enter password")
+		if _, err := term.Screen.WriteString(c.typed + "\n"); err != nil {
 			t.Fatal(err)
 		}
-		term.waitExit()
-		if got := term.text(); strings.Contains(got, "hunter2") || strings.Contains(got, "refused") != c.connects {
+		term.WaitExit()
+		if got := term.Text(); strings.Contains(got, "hunter2") || strings.Contains(got, "refused") != c.connects {
 			t.Errorf("%s: %q", c.line, got)
 		}
 	}

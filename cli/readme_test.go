@@ -4,7 +4,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -12,28 +11,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
-
-var (
-	// printedCode matches shell blocks, indented lines and inline code.
-	printedCode = regexp.MustCompile("(?m)^```sh\n[^`]*```|^    .*|`[^`\n]+`")
-	// printedCommand matches a call of galeratop in such code, up to its comment.
-	printedCommand = regexp.MustCompile("(?m)^[ `]*(?:galeratop|go run \\.) ([^#`\n]+)")
-)
-
-// printedCommands returns the arguments of each call of galeratop on the pages.
-func printedCommands(t *testing.T, pages ...string) (lines []string) {
-	t.Helper()
-	for _, page := range pages {
-		text, err := os.ReadFile(page)
-		must(t, err)
-		code := strings.Join(printedCode.FindAllString(string(text), -1), "\n")
-		for _, m := range printedCommand.FindAllStringSubmatch(code, -1) {
-			lines = append(lines, strings.TrimSpace(m[1]))
-		}
-	}
-	return lines
-}
 
 // printedRun is a command of the manual, the cluster that it meets, and what has to come of it.
 type printedRun struct {
@@ -60,11 +39,11 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		{line: "logs --ssh db1", shows: "foo=secret"},
 		{line: "verify --ssh db1", shows: "are equal", code: 1}, // one table is MyISAM
 	}
-	program := sync.OnceValues(func() (string, error) {
+	binary := sync.OnceValues(func() (string, error) {
 		path := filepath.Join(t.TempDir(), "galeratop")
 		return path, exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", path, "..").Run()
 	})
-	printed := printedCommands(t, "../README.md", "../docs/emergency.md")
+	printed := program.PrintedCommands(t, "../README.md", "../docs/emergency.md")
 	for _, line := range printed {
 		if !slices.ContainsFunc(runs, func(r printedRun) bool { return r.line == line }) {
 			t.Errorf("nothing here runs: galeratop %s", line)
@@ -76,7 +55,7 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		}
 		t.Run(strings.TrimSpace(r.line+" "+r.scenario), func(t *testing.T) {
 			if strings.HasPrefix(r.line, "help ") {
-				path, err := program()
+				path, err := binary()
 				must(t, err)
 				r.tryHelp(t, path)
 			} else {
@@ -87,10 +66,10 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 }
 
 // tryHelp runs the real program, since only package main holds the manual.
-func (r printedRun) tryHelp(t *testing.T, program string) {
+func (r printedRun) tryHelp(t *testing.T, binary string) {
 	t.Helper()
 	args := strings.Fields(strings.ReplaceAll(r.line, "PAGE", "hosts"))
-	if out, err := exec.CommandContext(t.Context(), program, args...).CombinedOutput(); err != nil || !strings.Contains(string(out), r.shows) {
+	if out, err := exec.CommandContext(t.Context(), binary, args...).CombinedOutput(); err != nil || !strings.Contains(string(out), r.shows) {
 		t.Errorf("want %q, got %v:\n%s", r.shows, err, out)
 	}
 }
@@ -104,8 +83,8 @@ func (r printedRun) try(t *testing.T) {
 	sim.Advance(25 * time.Second) // into the incident
 
 	here := strings.NewReplacer("db1,db2,db3", strings.Join(sim.Addresses(), ","), "db1.shop", sim.Addresses()[0], "galeratop", sim.User(),
-		"db1.err", file(t, "db1.err", failedStart), "db3.err", file(t, "db3.err", failedStart),
-		"slow.log", file(t, "slow.log", "# Query_time: 2  Lock_time: 0\nSET timestamp=1700000000;\nSELECT * FROM orders;\n"))
+		"db1.err", program.File(t, "db1.err", failedStart), "db3.err", program.File(t, "db3.err", failedStart),
+		"slow.log", program.File(t, "slow.log", "# Query_time: 2  Lock_time: 0\nSET timestamp=1700000000;\nSELECT * FROM orders;\n"))
 	// The simulator has no ssh. TestUnderSystemdTheEmergencyPageWorksAsPrinted has.
 	withoutSSH := strings.NewReplacer("logs --ssh db1", "logs db1.err db3.err",
 		"top --ssh --since 02:50 --until 03:10 db1", "top slow.log", "--ssh db1", "db1,db2,db3")
@@ -117,17 +96,17 @@ func (r printedRun) try(t *testing.T) {
 	if !asks {
 		must(t, os.WriteFile(home+"/.my.cnf", []byte("[client]\nuser="+sim.User()+"\npassword="+sim.Password()+"\n"), 0o600))
 	}
-	x := inTerminalWith(t, []string{"HOME=" + home, "XDG_CONFIG_HOME=" + home, "XDG_STATE_HOME=" + home}, args...)
+	x := program.InTerminalWith(t, []string{"HOME=" + home, "XDG_CONFIG_HOME=" + home, "XDG_STATE_HOME=" + home}, args...)
 	if asks {
-		x.shows("Enter password: ")
-		_, _ = x.screen.WriteString(sim.Password() + "\n")
+		x.Shows("Enter password: ")
+		_, _ = x.Screen.WriteString(sim.Password() + "\n")
 	}
-	x.shows(r.shows)
-	x.wait("to end", func() bool {
-		_, _ = x.screen.WriteString(r.quit) // again and again: what is typed ahead of a question does not count
-		return len(x.done) > 0
+	x.Shows(r.shows)
+	x.Wait("to end", func() bool {
+		_, _ = x.Screen.WriteString(r.quit) // again and again: what is typed ahead of a question does not count
+		return len(x.Done) > 0
 	})
-	if code := x.waitExit(); code != r.code {
-		t.Errorf("exit code %d, want %d:\n%s", code, r.code, x.text())
+	if code := x.WaitExit(); code != r.code {
+		t.Errorf("exit code %d, want %d:\n%s", code, r.code, x.Text())
 	}
 }

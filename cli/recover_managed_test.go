@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -38,7 +39,7 @@ func TestRecoverAndRollingOnlyGuideBesideEachManager(t *testing.T) {
 			a := &app{streams: streams{in: strings.NewReader(""), out: &out, err: io.Discard}, dial: sim.Dial}
 			seeds := `"` + strings.Join(sim.Addresses(), `", "`) + `"`
 			text := fmt.Sprintf("[clusters.shop]\nseeds = [%s]\nuser = %q\npassword = %q\n", seeds, sim.User(), sim.Password())
-			path := file(t, "config.toml", text)
+			path := program.File(t, "config.toml", text)
 			target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
 			if err != nil {
 				t.Fatal(err)

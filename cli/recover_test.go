@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestRecoverNeedsATerminalOrADryRun(t *testing.T) {
@@ -16,13 +17,13 @@ func TestRecoverNeedsATerminalOrADryRun(t *testing.T) {
 		code int
 		says string
 	}{
-		"no terminal":           {[]string{"recover", closedPort(t)}, 2, "needs a terminal; --dry-run prints the next step without one"},
+		"no terminal":           {[]string{"recover", program.ClosedPort(t)}, 2, "needs a terminal; --dry-run prints the next step without one"},
 		"JSON of a walkthrough": {[]string{"recover", "--json", "h"}, 2, "--json requires --dry-run"},
 		"no yes in advance":     {[]string{"recover", "--yes", "h"}, 2, "--yes"},
 		"an unknown host":       {[]string{"recover", "--dry-run", "nosuchhost.invalid"}, 3, "nosuchhost.invalid"},
 		"an unknown cluster":    {[]string{"recover", "--dry-run", "nosuch.invalid", "other.invalid"}, 3, "unknown host"},
 	} {
-		if got := command(t, c.args...); got.code != c.code || !strings.Contains(got.err, c.says) || got.out != "" {
+		if got := program.Command(t, c.args...); got.Code != c.code || !strings.Contains(got.Err, c.says) || got.Out != "" {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -31,26 +32,26 @@ func TestRecoverNeedsATerminalOrADryRun(t *testing.T) {
 func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, b := "127.0.0.1:43306", "127.0.0.1:43307"
-		path := file(t, "config.toml", "[clusters.shop]\nseeds = [\""+a+"\", \""+b+"\"]\n")
-		got := commandWithDialer(t, refuse, "recover", "--dry-run", "--config", path, "shop")
-		if got.code != exitAsk || got.err != "" {
+		path := program.File(t, "config.toml", "[clusters.shop]\nseeds = [\""+a+"\", \""+b+"\"]\n")
+		got := program.CommandWithDialer(t, refuse, "recover", "--dry-run", "--config", path, "shop")
+		if got.Code != exitAsk || got.Err != "" {
 			t.Fatalf("%+v", got)
 		}
 		for _, word := range []string{
 			a, b, "pgrep", "all members are stopped", "--ssh", "LOST",
 		} {
-			if !strings.Contains(strings.Join(strings.Fields(got.out), " "), word) {
-				t.Errorf("it does not say %q:\n%s", word, got.out)
+			if !strings.Contains(strings.Join(strings.Fields(got.Out), " "), word) {
+				t.Errorf("it does not say %q:\n%s", word, got.Out)
 			}
 		}
-		for line := range strings.Lines(got.out) {
+		for line := range strings.Lines(got.Out) {
 			if len(strings.TrimRight(line, "\n")) > 100 {
 				t.Errorf("a line of %d columns: %s", len(line), line)
 			}
 		}
-		got = commandWithDialer(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
+		got = program.CommandWithDialer(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
 		var m walkthrough.MoveJSON
-		if err := json.Unmarshal([]byte(got.out), &m); err != nil || got.code != exitAsk || m.Version != 1 ||
+		if err := json.Unmarshal([]byte(got.Out), &m); err != nil || got.Code != exitAsk || m.Version != 1 ||
 			m.Situation != "full-crash" ||
 			m.Kind != steps.Ask || len(m.ByHand) != 2 || len(m.Found) != 2 {
 			t.Errorf("%v %+v", err, got)

@@ -9,11 +9,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestReferenceOfCommandsAndFlags(t *testing.T) {
 	root := (&app{}).root()
-	docpage.Keep(t, "../docs/reference/flags.md", "commands and flags", commandReference(root, flagRows(root)), *update)
+	docpage.Keep(t, "../docs/reference/flags.md", "commands and flags", commandReference(root, flagRows(root)), *program.Update)
 }
 
 // commandReference describes a command and those below it. Flags that it shares with the console are only named.

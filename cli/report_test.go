@@ -6,10 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestCheckWritableLeavesNoTrace(t *testing.T) {
-	old, fresh := file(t, "old.json", "{}"), filepath.Join(t.TempDir(), "new.json")
+	old, fresh := program.File(t, "old.json", "{}"), filepath.Join(t.TempDir(), "new.json")
 	if err := errors.Join(checkWritable(old), checkWritable(fresh)); err != nil {
 		t.Fatal(err)
 	}
@@ -23,8 +25,8 @@ func TestCheckWritableLeavesNoTrace(t *testing.T) {
 
 func TestAMistypedFlagIsNotACriticalVerdict(t *testing.T) {
 	for _, name := range []string{"check", "report", "verify"} {
-		if got := command(t, name, "--fromat"); got.code != exitUnknown {
-			t.Errorf("%s exits with %d", name, got.code)
+		if got := program.Command(t, name, "--fromat"); got.Code != exitUnknown {
+			t.Errorf("%s exits with %d", name, got.Code)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -9,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -21,6 +19,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
@@ -29,63 +28,30 @@ func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
 		code int
 		says string
 	}{
-		"no terminal":       {[]string{"rolling", closedPort(t)}, 2, "needs a terminal; --dry-run prints the first step without one"},
+		"no terminal":       {[]string{"rolling", program.ClosedPort(t)}, 2, "needs a terminal; --dry-run prints the first step without one"},
 		"no yes in advance": {[]string{"rolling", "--yes", "h"}, 2, "--yes"},
 		"an unknown host":   {[]string{"rolling", "--dry-run", "nosuchhost.invalid"}, 3, "nosuchhost.invalid"},
 	} {
-		if got := command(t, c.args...); got.code != c.code || !strings.Contains(got.err, c.says) || got.out != "" {
+		if got := program.Command(t, c.args...); got.Code != c.code || !strings.Contains(got.Err, c.says) || got.Out != "" {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
 }
 
-// typist answers each prompt with the next of its lines, and keeps what is printed.
-type typist struct {
-	mutex   sync.Mutex
-	text    bytes.Buffer
-	answers []string
-	input   io.Writer
-	// interruptAt lists the texts at which Ctrl-C is pressed, in order.
-	interruptAt []string
-	interrupt   func()
-	// meanwhile, if set, is called first at each of those texts, and returns the signal that is sent instead. nil is none.
-	meanwhile func() os.Signal
-}
-
-func (s *typist) Write(p []byte) (int, error) {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	if len(s.interruptAt) > 0 && strings.Contains(string(p), s.interruptAt[0]) {
-		s.interruptAt = s.interruptAt[1:]
-		s.interrupt()
-	} else if strings.HasSuffix(string(p), ": ") && len(s.answers) > 0 {
-		next := s.answers[0]
-		s.answers = s.answers[1:]
-		go func() { _, _ = io.WriteString(s.input, next+"\n") }()
-	}
-	return s.text.Write(p)
-}
-
-func (s *typist) String() string {
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	return s.text.String()
-}
-
 // runRollingRestart runs the rolling command on a simulated cluster and types the answers.
 func runRollingRestart(t *testing.T, sim *demo.Cluster, audit *actions.Audit, o rollingOptions, answers ...string) (string, error) {
 	t.Helper()
-	return rollWith(t, sim, demoHosts(sim), audit, o, &typist{answers: answers})
+	return rollWith(t, sim, demoHosts(sim), audit, o, &program.Typist{Answers: answers})
 }
 
 func rollWith(
-	t *testing.T, sim *demo.Cluster, hosts actions.Hosts, audit *actions.Audit, o rollingOptions, out *typist,
+	t *testing.T, sim *demo.Cluster, hosts actions.Hosts, audit *actions.Audit, o rollingOptions, out *program.Typist,
 ) (string, error) {
 	t.Helper()
-	path := file(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = %q\npassword = %q\n", sim.Addresses()[0], sim.User(), sim.Password()))
+	path := program.File(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = %q\npassword = %q\n", sim.Addresses()[0], sim.User(), sim.Password()))
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
-	out.input = hands
+	out.Input = hands
 	a := &app{streams: streams{in: in, out: out, err: io.Discard}, dial: sim.Dial}
 	target, err := a.target(t.Context(), config.Flags{ConfigFile: path, Args: []string{"shop"}, NoDefaults: true})
 	if err != nil {
@@ -96,12 +62,12 @@ func rollWith(
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	if out.interruptAt != nil {
+	if out.InterruptAt != nil {
 		a.signals = make(chan os.Signal, 2)
-		out.interrupt = func() {
+		out.Interrupt = func() {
 			sent := os.Interrupt
-			if out.meanwhile != nil {
-				sent = out.meanwhile()
+			if out.Meanwhile != nil {
+				sent = out.Meanwhile()
 			}
 			if sent != nil {
 				cancel()
@@ -185,7 +151,7 @@ func TestWithoutHostsARollingRestartIsRefusedBeforeItDrains(t *testing.T) {
 		audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 		for _, dry := range []bool{true, false} {
 			o := rollingOptions{drain: time.Second, dry: dry}
-			text, err := rollWith(t, sim, actions.Hosts{}, audit, o, &typist{answers: []string{"shop", "q"}})
+			text, err := rollWith(t, sim, actions.Hosts{}, audit, o, &program.Typist{Answers: []string{"shop", "q"}})
 			exit, ok := errors.AsType[*exitError](err)
 			if !ok || exit.code != exitRefused || !strings.Contains(text, "host_command") || journalOf(t, audit) != "" {
 				t.Errorf("dry: %t: %v\n%s", dry, err, text)
@@ -224,7 +190,7 @@ func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
 				sim := simulate(t, demo.Options{Threads: 4, Seed: 4, Speed: 5})
 				audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 				o := rollingOptions{drain: 5 * time.Second, settle: time.Second}
-				text, err := rollWith(t, sim, demoHosts(sim), audit, o, &typist{answers: c.answers, interruptAt: c.interruptAt})
+				text, err := rollWith(t, sim, demoHosts(sim), audit, o, &program.Typist{Answers: c.answers, InterruptAt: c.interruptAt})
 				_, end, _ := strings.Cut(text[strings.LastIndex(text, "q leaves:"):], "LEFT")
 				if !errors.Is(err, walkthrough.ErrLeft) || journalOf(t, audit) != c.ran {
 					t.Fatalf("%v after %s\n%s", err, journalOf(t, audit), text)
@@ -260,9 +226,9 @@ func TestARollingRestartReturnsItsNodeWhenClientsHaveNoOther(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				fronts := group.Balancing{Balancers: c.balancers, OneWriter: true, Pooled: true}
 				sim, audit := simulate(t, demo.Options{Threads: 4, Seed: 2, Balancing: fronts}), actiontest.TempAudit(t)
-				hands := &typist{answers: []string{"shop"}, interruptAt: c.at}
-				hands.meanwhile = func() os.Signal {
-					if len(hands.interruptAt) > 0 {
+				hands := &program.Typist{Answers: []string{"shop"}, InterruptAt: c.at}
+				hands.Meanwhile = func() os.Signal {
+					if len(hands.InterruptAt) > 0 {
 						return os.Interrupt
 					}
 					h, err := audit.History("shop")

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -17,10 +16,9 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
-
-var update = flag.Bool("update", false, "write the schema of snapshots anew")
 
 const schemaPath = "../docs/snapshot.schema.json"
 
@@ -125,7 +123,7 @@ func TestTheSchemaMatchesRealSnapshots(t *testing.T) {
 			t.Fatal(err)
 		}
 		want = append(want, '\n')
-		if *update {
+		if *program.Update {
 			if err := os.WriteFile(schemaPath, want, 0o600); err != nil {
 				t.Fatal(err)
 			}
@@ -143,9 +141,9 @@ func TestTheSchemaMatchesRealSnapshots(t *testing.T) {
 			t.Fatal(err)
 		}
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
-		got := commandWithDialer(t, sim.Dial, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
 		var snapshot map[string]any
-		if err := json.Unmarshal([]byte(got.out), &snapshot); err != nil {
+		if err := json.Unmarshal([]byte(got.Out), &snapshot); err != nil {
 			t.Fatal(err)
 		}
 		if err := schema.Validate(snapshot); err != nil {

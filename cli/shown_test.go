@@ -1,11 +1,8 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 	"net"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,10 +10,8 @@ import (
 
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
-
-// shellWord matches a word, or what is between single quotes.
-var shellWord = regexp.MustCompile(`'[^']*'|\S+`)
 
 // The steps of an example are times to wait, and "hosts" for host access. Of several commands, the last one's output is shown.
 func TestReferenceOfOutputs(t *testing.T) {
@@ -25,7 +20,7 @@ func TestReferenceOfOutputs(t *testing.T) {
 	time.Local, net.DefaultResolver = time.UTC, &net.Resolver{PreferGo: true, Dial: refuse} // the demo's names are made up
 	// The first lookup makes a channel for all later ones, which must not belong to a bubble.
 	_, _ = net.DefaultResolver.LookupHost(t.Context(), "first.invalid")
-	docpage.KeepShown(t, "output", *update, docpage.Simulated(func(t *testing.T, e docpage.Example) string {
+	docpage.KeepShown(t, "output", *program.Update, docpage.Simulated(func(t *testing.T, e docpage.Example) string {
 		t.Helper()
 		sim := simulate(t, demo.Options{Scenario: e.Scenario, Seed: 1})
 		simulatedHosts = sim.RunOnHost
@@ -46,24 +41,6 @@ func TestReferenceOfOutputs(t *testing.T) {
 				time.Sleep(wait)
 			}
 		}
-		return shown(t, config, sim.Dial, e.Commands)
+		return program.Shown(t, config, sim.Dial, e.Commands)
 	}))
-}
-
-// shown runs command lines in a new home directory, and returns what the last one has printed.
-func shown(t *testing.T, config string, dial func(context.Context, string, string) (net.Conn, error), lines []string) string {
-	t.Helper()
-	home := t.TempDir()
-	t.Chdir(home)
-	must(t, os.MkdirAll(".config/galeratop", 0o700))
-	must(t, os.WriteFile(".config/galeratop/config.toml", []byte(config), 0o600))
-	var got outcome
-	for _, line := range lines {
-		args := shellWord.FindAllString(strings.Replace(line, "db1,db2,db3", "shop-prod", 1), -1)[1:]
-		for i := range args {
-			args[i] = strings.Trim(args[i], "'")
-		}
-		got = commandAt(t, home, dial, args...)
-	}
-	return strings.ReplaceAll(got.out+got.err, home, "~")
 }

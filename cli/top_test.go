@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/ranking"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
 func TestTopRanksAClusterAndItsRecording(t *testing.T) {
@@ -17,15 +18,15 @@ func TestTopRanksAClusterAndItsRecording(t *testing.T) {
 		sim, path := simulate(t, demo.Options{Scenario: "bad-deployment"}), filepath.Join(t.TempDir(), "a.gtr")
 		time.Sleep(30 * time.Second)
 		on := []string{"--no-defaults", "-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}
-		commandWithDialer(t, sim.Dial, append([]string{"record", "--for=20s", "-o", path}, on...)...)
+		program.CommandWithDialer(t, sim.Dial, append([]string{"record", "--for=20s", "-o", path}, on...)...)
 		for _, args := range [][]string{append(on, "--for=5s"), {"--since=10s", path}} {
-			got := commandWithDialer(t, sim.Dial, append([]string{"top", "--format=json"}, args...)...)
+			got := program.CommandWithDialer(t, sim.Dial, append([]string{"top", "--format=json"}, args...)...)
 			var r ranking.Ranking
-			if err := json.Unmarshal([]byte(got.out), &r); err != nil || r.Distinct == 0 {
+			if err := json.Unmarshal([]byte(got.Out), &r); err != nil || r.Distinct == 0 {
 				t.Fatalf("%v: %+v", err, got)
 			}
 			if !strings.Contains(r.Statements[0].Example, "cart_items") || r.To.Sub(r.From) > 16*time.Second {
-				t.Error(got.out)
+				t.Error(got.Out)
 			}
 		}
 	})
@@ -33,7 +34,7 @@ func TestTopRanksAClusterAndItsRecording(t *testing.T) {
 
 func TestAClusterWithTheNameOfALaterCommandStillOpens(t *testing.T) {
 	for _, name := range laterCommands {
-		path := file(t, "config.toml", "[clusters."+name+"]\nseeds = ['127.0.0.1:1']\n")
+		path := program.File(t, "config.toml", "[clusters."+name+"]\nseeds = ['127.0.0.1:1']\n")
 		for line, opens := range map[string]bool{name: true, "--ascii " + name: true, name + " " + name: false} {
 			root, args := new(app).root(), append(strings.Fields(line), "--config", path)
 			yieldToCluster(root, args)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
 	"github.com/galeratop/galeratop/verify/summary"
@@ -77,18 +78,18 @@ func TestTheResultOfAComparisonBeginsWithTheAnswer(t *testing.T) {
 func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		got := commandWithDialer(t, sim.Dial, append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses()...)...)
+		got := program.CommandWithDialer(t, sim.Dial, append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses()...)...)
 		var r verify.Result
-		if err := json.Unmarshal([]byte(got.out), &r); err != nil {
-			t.Fatal(err, got.err)
+		if err := json.Unmarshal([]byte(got.Out), &r); err != nil {
+			t.Fatal(err, got.Err)
 		}
 		for i := range r.Tables {
 			if want := r.Tables[i].Name != "inventory.deliveries"; want != (r.Tables[i].Verdict == verify.Equal) { // MyISAM
 				t.Errorf("%+v", r.Tables[i])
 			}
 		}
-		if got.code != 1 || len(r.Tables) < 10 || r.Rows < 1_000_000 || len(comparedServers(r.Servers)) != 3 {
-			t.Errorf("exit code %d, %d tables, %d rows, %+v", got.code, len(r.Tables), r.Rows, r.Servers)
+		if got.Code != 1 || len(r.Tables) < 10 || r.Rows < 1_000_000 || len(comparedServers(r.Servers)) != 3 {
+			t.Errorf("exit code %d, %d tables, %d rows, %+v", got.Code, len(r.Tables), r.Rows, r.Servers)
 		}
 	})
 }

@@ -20,6 +20,7 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -165,8 +166,8 @@ func TestWatchPrintsANewVerdictWhenANodeCrashes(t *testing.T) {
 func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		got := commandWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
-		text, data, found := strings.Cut(strings.TrimSuffix(got.out, "\n"), "|")
+		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		text, data, found := strings.Cut(strings.TrimSuffix(got.Out, "\n"), "|")
 		if !found || strings.Contains(data, "|") || !strings.HasPrefix(text, "GALERA OK - ") {
 			t.Fatalf("%+v", got)
 		}
@@ -198,7 +199,7 @@ func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		// A verdict takes three samples, half a second apart.
-		if got := commandWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.code != exitUnknown {
+		if got := program.CommandWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.Code != exitUnknown {
 			t.Errorf("%+v", got)
 		}
 	})

@@ -1,0 +1,2 @@
+// Package balancers tests actions behind HAProxy, ProxySQL and MaxScale, on real servers.
+package balancers

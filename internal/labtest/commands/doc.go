@@ -1,0 +1,2 @@
+// Package commands tests logins, doctor, check and verify, on real servers.
+package commands

@@ -1,0 +1,152 @@
+//go:build linux
+
+package commands
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/server/doctor"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/report"
+)
+
+// documentedGrants returns the statements of the block in docs/start.md that starts with a comment, as written.
+func documentedGrants(t *testing.T, comment string) (statements []string) {
+	t.Helper()
+	page, err := os.ReadFile("../../../docs/start.md")
+	must(t, err)
+	_, rest, found := strings.Cut(string(page), "```sql\n-- "+comment)
+	if !found {
+		t.Fatalf("the page has no block for %s", comment)
+	}
+	block, _, _ := strings.Cut(rest, "```")
+	for line := range strings.Lines(block) {
+		if statement, _, ok := strings.Cut(line, ";"); ok {
+			statements = append(statements, statement)
+		}
+	}
+	return statements
+}
+
+// consoleReadsAll asks for what the console's panes show, and fails if the page's account is refused any of it.
+func consoleReadsAll(t *testing.T, addresses []string) {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	flags := config.Flags{Args: addresses, NoDefaults: true, User: "galeratop", Password: "...", PasswordSet: true}
+	target, err := config.Resolve(ctx, flags, config.OSEnv())
+	must(t, err)
+	col := inprocess.CollectorOf(target, inprocess.HostsOf(target))
+	col.Demand(model.SubjectLocks | model.SubjectDigests | model.SubjectTransactions | model.SubjectMembers)
+	_, stop, err := inprocess.Start(ctx, col, target, true)
+	must(t, err)
+	defer stop()
+	for ctx.Err() == nil {
+		s := <-col.Snapshots()
+		if s == nil || !s.Nodes[0].Up() {
+			continue
+		}
+		if slow := s.Nodes[0].Sample.Slow; slow.Locks != nil && slow.Digests != nil && slow.Transactions != nil && slow.Members != nil {
+			text, err := json.Marshal(slow)
+			must(t, err)
+			if strings.Contains(string(text), `"grant":`) || !slow.Locks.Metadata || len(slow.Members.Rows) != len(addresses) {
+				t.Errorf("the console lacks something: %s", text)
+			}
+			return
+		}
+	}
+	t.Fatal("the panes were never read")
+}
+
+func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
+	c := cluster.Start(t, 2, cluster.WithNodeOption("db1", "performance_schema", "ON"))
+	one, two, all := c.Node(1), c.Node(2), c.Addresses()
+	scene.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)", "INSERT INTO shop.t VALUES (1)")
+	reportAs := func(t *testing.T, user string, flags ...string) (*report.Report, int) {
+		t.Helper()
+		got := scene.RunAs(t, user, all, append([]string{"report", "--format", "json"}, flags...)...)
+		r, err := report.Read(strings.NewReader(got.Out))
+		must(t, err)
+		return r, got.Code
+	}
+
+	t.Run("doctor's statements close the gaps, and its option the last one", func(t *testing.T) {
+		after := scene.CloseAllGaps(t, c.Nodes(), all)
+		if got := scene.WithStatus(after[0], doctor.Missing); len(got) > 0 {
+			t.Errorf("db1 lacks %v", got)
+		}
+		if got := scene.WithStatus(after[1], doctor.Missing); !slices.Equal(got, []string{"performance-schema"}) {
+			t.Fatalf("db2 lacks %v", got)
+		}
+		gap := after[1].Checks[slices.IndexFunc(after[1].Checks, func(c doctor.Check) bool { return c.Status == doctor.Missing })]
+		key, value, _ := strings.Cut(gap.Fix.Options[0], " = ")
+		two.SetOption(key, value)
+		must(t, two.Stop(t.Context()))
+		must(t, two.Start(t.Context()))
+		scene.Exec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
+	})
+	t.Run("doctor's first block is enough to watch", func(t *testing.T) {
+		scene.Exec(t, one, "CREATE USER pasted IDENTIFIED BY '...'")
+		_, rest, _ := strings.Cut(scene.RunAs(t, "pasted", all, "doctor").Out, "\n-- ")
+		block, _, _ := strings.Cut(rest, "\n\n")
+		scene.Exec(t, one, strings.Split(block, "\n")[1:]...)
+		if nodes, code := scene.Examine(t, "pasted", all); code != 0 {
+			t.Errorf("after %s doctor ends with %d: %+v", block, code, nodes)
+		}
+		scene.Exec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
+	})
+	t.Run("the grants to watch", func(t *testing.T) {
+		scene.Exec(t, one, documentedGrants(t, "MariaDB")...)
+		if nodes, code := scene.Examine(t, "galeratop", all); code != 0 {
+			t.Errorf("doctor ends with %d: %+v", code, nodes)
+		}
+		got := scene.RunAs(t, "galeratop", all, "check", "--format", "json")
+		if got.Code != 0 || strings.Contains(got.Out, `"grant":`) {
+			t.Errorf("check: %+v", got)
+		}
+		consoleReadsAll(t, all)
+		if r, code := reportAs(t, "galeratop"); code != program.ExitUnknown || r.Checked.Unread() == nil || r.Checked.Unread().Grant == "" {
+			t.Errorf("a report without tables ends with %d: %+v", code, r.Checked)
+		}
+	})
+	t.Run("the grants to read tables", func(t *testing.T) {
+		scene.Exec(t, one, documentedGrants(t, "report")...)
+		scene.Exec(t, one, "CREATE ROLE reader", "GRANT PROCESS, SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO reader",
+			"CREATE USER by_role IDENTIFIED BY '...'", "GRANT reader TO by_role", "SET DEFAULT ROLE reader FOR by_role")
+		for _, user := range []string{"galeratop", "by_role"} {
+			r, code := reportAs(t, user)
+			lacks := slices.ContainsFunc(r.Checked.Gaps, func(g report.Gap) bool { return g.Grant != "" })
+			if code == program.ExitUnknown || r.Checked.Tables != 1 || lacks {
+				t.Errorf("%s: the report ends with %d: %+v", user, code, r.Checked)
+			}
+		}
+		if _, code := reportAs(t, "galeratop", "--schema", "shpo"); code != program.ExitUnknown {
+			t.Errorf("a report on a schema that does not exist ends with %d", code)
+		}
+		if got := scene.RunAs(t, "galeratop", all, "verify", "--fast"); got.Code != 0 {
+			t.Errorf("verify: %+v", got)
+		}
+	})
+}
+
+func TestDoctorsStatementsCloseTheGapsOfMySQL(t *testing.T) {
+	servers := cluster.StartMySQL(t, 1)
+	addresses := []string{servers[0].Address}
+	scene.CloseAllGaps(t, servers, addresses)
+	grants := documentedGrants(t, "Percona")
+	scene.Exec(t, servers[0], grants[:len(grants)-1]...) // the last one needs Galera
+	if nodes, code := scene.Examine(t, "galeratop", addresses); code != 0 {
+		t.Errorf("doctor ends with %d: %+v", code, nodes)
+	}
+}

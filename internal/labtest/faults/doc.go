@@ -1,0 +1,2 @@
+// Package faults tests the diagnosis of injected faults and bottlenecks, on real servers.
+package faults

@@ -1,0 +1,2 @@
+// Package managers tests clusters under Pacemaker and in Kubernetes, on real servers.
+package managers

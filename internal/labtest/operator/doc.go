@@ -1,0 +1,2 @@
+// Package operator tests clusters under mariadb-operator, on real servers.
+package operator

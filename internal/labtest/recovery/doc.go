@@ -1,0 +1,2 @@
+// Package recovery tests recover and salvage, on real servers.
+package recovery

@@ -1,0 +1,2 @@
+// Package replication tests sources and replicas, on real servers.
+package replication

@@ -1,0 +1,2 @@
+// Package schema tests schema changes, and the statements that galeratop prints, on real servers.
+package schema

@@ -1,0 +1,216 @@
+package schema
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
+)
+
+// alterLab runs `galeratop ddl --run` and its relatives. more is added to config.toml.
+func alterLab(t *testing.T, c *cluster.Cluster, audit *actions.Audit, more string, o inprocess.Alter, out *program.Typist) error {
+	t.Helper()
+	in, hands := io.Pipe()
+	defer func() { _ = in.Close(); _ = hands.Close() }()
+	ctx, cancel := context.WithTimeout(t.Context(), 8*time.Minute)
+	defer cancel()
+	out.Input, out.Interrupt = hands, cancel
+	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
+	o.Drain, o.MaxStall = 2*time.Second, time.Second
+	err := a.Alter(ctx, scene.Target(t, a, c, more), o, audit)
+	t.Logf("%v\n%s", err, out)
+	return err
+}
+
+// nodesWith returns the names of the nodes whose definition of a table contains a text.
+func nodesWith(t *testing.T, c *cluster.Cluster, table, text string) string {
+	t.Helper()
+	var names []string
+	for _, n := range c.Nodes() {
+		var name, definition string
+		actiontest.Must(t, n.DB().QueryRowContext(t.Context(), "SHOW CREATE TABLE "+table).Scan(&name, &definition))
+		if strings.Contains(definition, text) {
+			names = append(names, n.Name)
+		}
+	}
+	return strings.Join(names, " ")
+}
+
+const mayAlter = "GRANT SELECT, ALTER ON *.* TO ops@'%'"
+
+func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
+	c := scene.PatientCluster(t)
+	scene.PrepareSysbench(t, c)
+	scene.Exec(t, c.Node(1), append([]string{mayAlter}, witness.Schema...)...)
+	for id := 50_001; id < 2_000_000; id += 50_000 {
+		const fill = "INSERT INTO sbtest.sbtest1 SELECT NULL, CRC32(seq) DIV 4, MD5(seq), '' FROM sbtest.seq_%d_to_%d"
+		scene.Exec(t, c.Node(1), fmt.Sprintf(fill, id, id+49_999))
+	}
+	scene.Checksums(t, c, "sbtest.sbtest1")
+	f := scene.StartFront(t, c, nil)
+	during := func(what string, change func()) (pause time.Duration, results map[string]int) {
+		clients, stop := witness.Start(t, f.Binds, f.Binds)
+		defer stop()
+		load := scene.StartTransactions(t, f.Binds...)
+		began := time.Now()
+		change()
+		load.AwaitMore(t)
+		pause, _ = clients.Role(true)[0].Outage(began) // the one that connects anew each time
+		load.Stop()
+		t.Logf("%s: took %v, longest time between two writes %v, transactions %v", what, time.Since(began), pause, load.Results())
+		return pause, load.Results()
+	}
+	pause, results := during("node by node", func() {
+		o := inprocess.Alter{Statement: "CREATE INDEX by_k ON sbtest.sbtest1 (k)"}
+		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), f.TOML(), o, &program.Typist{Answers: []string{"shop", "q"}}))
+	})
+	if pause > time.Second || len(results) != 1 {
+		t.Error("writes have paused or failed")
+	}
+	if has, held := nodesWith(t, c, "sbtest.sbtest1", "by_k"), f.Held(); has != "db1 db2 db3" || held != "" {
+		t.Errorf("the index is on %q; out afterwards: %q", has, held)
+	}
+	scene.AllSynced(t, c)
+	scene.Exec(t, c.Node(1), "DROP INDEX by_k ON sbtest.sbtest1")
+	plain, _ := during("plain ALTER", func() { scene.Exec(t, c.Node(1), "CREATE INDEX by_k ON sbtest.sbtest1 (k)") })
+	if plain <= pause {
+		t.Error("the witness has not noticed a plain ALTER")
+	}
+	scene.Checksums(t, c, "sbtest.sbtest1")
+}
+
+func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
+	c := scene.PatientCluster(t)
+	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.t (id INT PRIMARY KEY, a INT)")
+	f := scene.StartFront(t, c, nil)
+	out := &program.Typist{Answers: []string{"shop"}}
+	ended := make(chan error, 1)
+	go func() {
+		ended <- alterLab(t, c, actiontest.TempAudit(t), f.TOML(), inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.t (a)"}, out)
+	}()
+	await := func(what string, ok func() bool) {
+		t.Helper()
+		for end := time.Now().Add(time.Minute); !ok(); time.Sleep(100 * time.Millisecond) {
+			if time.Now().After(end) {
+				t.Fatalf("not seen: %s\n%s", what, out)
+			}
+		}
+	}
+	await("a drain", func() bool { return f.Held() != "" })
+	others := slices.DeleteFunc(slices.Clone(c.Nodes()), func(n *cluster.Node) bool { return strings.Contains(f.Held(), n.Name) })
+	actiontest.Must(t, others[0].Stop(t.Context()))
+	await("a wait", func() bool { return strings.Contains(out.String(), others[0].Name+" does not answer") })
+	if f.Held() == "" {
+		t.Error("it was returned while clients had another node")
+	}
+	actiontest.Must(t, others[1].Stop(t.Context()))
+	await("the return", func() bool { return f.Held() == "" })
+	await("a client that is served", func() bool {
+		db, err := sql.Open("mysql", "monitor:monitor@tcp("+f.Binds[0]+")/")
+		actiontest.Must(t, err)
+		defer func() { _ = db.Close() }()
+		return db.PingContext(t.Context()) == nil
+	})
+	for _, n := range others {
+		actiontest.Must(t, n.Start(t.Context()))
+	}
+	actiontest.Must(t, <-ended)
+	if has, held := nodesWith(t, c, "shop.t", "by_a"), f.Held(); has != "db1 db2 db3" || held != "" {
+		t.Errorf("the index is on %q; out afterwards: %q", has, held)
+	}
+}
+
+func TestDDLRunOnARealCluster(t *testing.T) {
+	c, audit := scene.PatientCluster(t), actiontest.TempAudit(t)
+	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.users (id INT PRIMARY KEY)", "GRANT SELECT ON *.* TO ops@'%'",
+		"CREATE TABLE shop.t (id INT PRIMARY KEY, a INT, user INT, CONSTRAINT owner FOREIGN KEY (user) REFERENCES shop.users (id))",
+		"CREATE TABLE shop.T LIKE shop.users", "INSERT INTO shop.t SELECT seq, seq, NULL FROM shop.seq_1_to_1000")
+	scene.Checksums(t, c, "shop.t")
+	add := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD INDEX (a)"}
+	run := func(o inprocess.Alter, answers ...string) error {
+		return alterLab(t, c, audit, "", o, &program.Typist{Answers: append(answers, "q", "q")})
+	}
+	expect := func(text, nodes string, unfinished bool) {
+		t.Helper()
+		h, err := audit.History("shop")
+		actiontest.Must(t, err)
+		if got, open := nodesWith(t, c, "shop.t", text), alter.Standing(h, time.Now()); got != nodes || (open != nil) != unfinished {
+			t.Fatalf("%s is on %q, want %q; unfinished: %+v", text, got, nodes, open)
+		}
+	}
+	leaveHalfWay := func() {
+		t.Helper()
+		hands := &program.Typist{Answers: []string{"shop", "q"}, InterruptAt: []string{"definition has the change"}}
+		if err := alterLab(t, c, audit, "", add, hands); !errors.Is(err, walkthrough.ErrLeft) {
+			t.Fatal(err)
+		}
+		if has := nodesWith(t, c, "shop.t", "KEY `a`"); len(strings.Fields(has)) != 1 {
+			t.Fatalf("the index is on %q", has)
+		}
+		expect("KEY `a_2`", "", true)
+	}
+
+	scene.Exec(t, c.Node(1), "GRANT ALTER ON other.* TO ops@'%'")
+	if err := run(add); err == nil || errors.Is(err, walkthrough.ErrLeft) {
+		t.Errorf("not refused without ALTER: %v", err)
+	}
+	t.Log("a change that the server denies gives its node back")
+	scene.Exec(t, c.Node(1), "GRANT ALTER ON shop.T TO ops@'%'") // another table for the server, but maybe the same for us
+	if err := run(add, "shop", "abort"); !errors.Is(err, walkthrough.ErrAborted) {
+		t.Fatal(err)
+	}
+	scene.AllSynced(t, c)
+	expect("KEY `a`", "", false)
+	scene.Exec(t, c.Node(1), mayAlter)
+
+	for _, only := range []string{"ADD UNIQUE (a)", "DROP INDEX owner", "MODIFY a BIGINT", "ADD b INT; DROP TABLE shop.t"} {
+		if err := run(inprocess.Alter{Statement: "ALTER TABLE shop.t " + only}); err == nil || errors.Is(err, walkthrough.ErrLeft) {
+			t.Errorf("%s is not refused: %v", only, err)
+		}
+	}
+
+	leaveHalfWay()
+	actiontest.Must(t, run(inprocess.Alter{Undo: true}, "shop"))
+	scene.AllSynced(t, c)
+	expect("KEY `a`", "", false)
+
+	leaveHalfWay()
+	actiontest.Must(t, run(add, "shop"))
+	scene.AllSynced(t, c)
+	expect("KEY `a`", "db1 db2 db3", false)
+	expect("KEY `a_2`", "", false)
+
+	t.Log("an index may take the place of a foreign key's own")
+	actiontest.Must(t, run(inprocess.Alter{Statement: "CREATE INDEX wider ON shop.t (user, a)"}, "shop"))
+	expect("KEY `wider`", "db1 db2 db3", false)
+
+	t.Log("an instant change waits for no lock")
+	instant := inprocess.Alter{Statement: "ALTER TABLE shop.t ADD note TEXT"}
+	holder, err := c.Node(3).DB().Conn(t.Context())
+	actiontest.Must(t, err)
+	_, err = holder.ExecContext(t.Context(), "FLUSH TABLES WITH READ LOCK")
+	actiontest.Must(t, err)
+	if err := run(instant, "shop"); err == nil {
+		t.Error("it has run beside a global read lock")
+	}
+	_, err = holder.ExecContext(t.Context(), "UNLOCK TABLES")
+	actiontest.Must(t, errors.Join(err, holder.Close()))
+	scene.AllSynced(t, c)
+	actiontest.Must(t, run(instant, "shop"))
+	expect("`note`", "db1 db2 db3", false)
+}

@@ -1,0 +1,23 @@
+package starts
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+)
+
+func TestHealthyStartsLogNoCause(t *testing.T) {
+	c := cluster.Start(t, 3)
+	for i, n := range c.Nodes()[1:] {
+		must(t, n.Stop(t.Context()))
+		must(t, c.Node(1).Exec(t.Context(), "CREATE OR REPLACE DATABASE missed"))
+		if bySST := i > 0; bySST {
+			must(t, n.Wipe(t.Context()))
+		}
+		must(t, n.Start(t.Context()))
+	}
+	for _, n := range c.Nodes() {
+		scene.HasNoTrace(t, n.Name, n.Log())
+	}
+}
