@@ -19,7 +19,13 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - id: list
-        run: echo "names=$(.ci/long --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
+        env:
+          # These need programs that neither Debian nor conda-forge has. They get no job, which would show as passed.
+          NOT_RUN: operator|monitors|images|drill-proxysql|drill-maxscale
+        run: |
+          echo "::warning title=Not run::$NOT_RUN"
+          all=$(.ci/long --list | sed 's/^/long /'; .ci/rounds --list | sed 's/^/rounds 15 /')
+          echo "names=$(grep -vE " ($NOT_RUN)\$" <<<"$all" | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
   long:
     needs: parts
     strategy:
@@ -27,23 +33,17 @@ jobs:
       matrix:
         part: ${{ fromJSON(needs.parts.outputs.names) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 45 # most parts take less than 25
+    timeout-minutes: 60
     container:
       image: debian:12
-      options: --privileged
+      options: --privileged --cgroupns=host
     steps:
-      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends git ca-certificates gcc libc6-dev bzip2
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
       - uses: mamba-org/setup-micromamba@v2
-        if: matrix.part == 'kubernetes' || startsWith(matrix.part, 'mysql-')
+        if: matrix.part == 'long managers' || matrix.part == 'long schema' || contains(matrix.part, 'mysql-')
       - run: git config --global --add safe.directory "$PWD"
-      - run: .ci/long "$PART"
-        env:
-          PART: ${{ matrix.part }}
-          # These need programs that are in no registry.
-          GALERATOP_EXCUSED: >-
-            operator monitors drill-proxysql drill-maxscale
-            TestInPodmanTheOfficialEntrypointIsRecoveredAndRolled TestInPodmanBitnamisEntrypointIsRecoveredAndRolled
+      - run: .ci/${{ matrix.part }}

@@ -18,6 +18,9 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
 )
 
+// The drill puts real nodes behind a real balancer, with clients as witnesses. Each round draws a layout of the balancer, a
+// state of the cluster and something to do from its seed alone, obeys whatever galeratop accepts, and then asks the clients.
+
 const (
 	allowedOutage = 5 * time.Second
 	// warnedOutage is allowed after a warning that clients fail until a health check notices.
@@ -46,7 +49,7 @@ func drill(t *testing.T, layouts []drillLayout) {
 	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithLifetime(time.Hour),
 		cluster.WithProvider("evs.suspect_timeout=PT10S;evs.inactive_timeout=PT20S;evs.install_timeout=PT15S"))
 	scene.Exec(t, c.Node(1), append([]string{"CREATE USER haproxy@'%'"}, witness.Schema...)...)
-	for _, seed := range program.Rounds(t) {
+	for _, seed := range program.Seeds(t, 1) {
 		r := &round{cluster: c, random: rand.New(rand.NewPCG(seed, 43)), outage: allowedOutage} //nolint:gosec // it is to be repeated
 		layout, state, deed := r.draw(layouts)
 		t.Run(fmt.Sprint(seed, " ", layout.name, ", ", state.name, ", ", deed.name), func(t *testing.T) {

@@ -26,10 +26,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-var (
-	injections = flag.Int("injections", 40, "how many rounds the injector plays; their seeds count up from GALERATOP_SEED")
-	onlyFault  = flag.String("fault", "", "the injector draws only faults whose names contain this")
-)
+var onlyFault = flag.String("fault", "", "the injector draws only faults whose names contain this")
 
 // site is three nodes with a volume for each kind of file, and a hook.
 type site struct {
@@ -435,10 +432,9 @@ func TestEveryShownCauseOfThreeKnownStallsIsNamed(t *testing.T) {
 }
 
 func TestEveryShownCauseIsTrueOfWhatWasInjected(t *testing.T) {
-	firstSeed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
 	s := newSite(t)
 	scores := map[string]*score{"host": {}, "SQL": {}}
-	for seed := firstSeed; seed < firstSeed+uint64(*injections); seed++ {
+	for _, seed := range program.Seeds(t, 40) {
 		if !s.whole(t.Context()) {
 			s.close(t)
 			s = newSite(t)

@@ -2,11 +2,9 @@ package operator
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
 	"os/exec"
 	"slices"
 	"strconv"
@@ -21,8 +19,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
-
-var operatorRounds = flag.Int("operator-rounds", 10, "how many rounds are played on mariadb-operator; seeds count up from GALERATOP_SEED")
 
 // podIncident is what a round does.
 type podIncident struct {
@@ -261,10 +257,10 @@ func (r *podRound) play() {
 
 func TestUnderMariaDBOperatorWhoeverObeysHealsTheCluster(t *testing.T) {
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir())
-	firstSeed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
-	tls := firstSeed%2 == 0
+	seeds := program.Seeds(t, 10)
+	tls := seeds[0]%2 == 0
 	site := newOperatorSite(t, tls)
-	for seed := firstSeed; seed < firstSeed+uint64(*operatorRounds); seed++ {
+	for _, seed := range seeds {
 		if !site.healthy() {
 			site.kubectl("delete", "namespace", site.namespace, "--wait=false")
 			site = newOperatorSite(t, tls)

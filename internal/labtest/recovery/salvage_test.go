@@ -3,13 +3,11 @@ package recovery
 import (
 	"bytes"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -23,8 +21,6 @@ import (
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/model"
 )
-
-var splitBrains = flag.Int("splits", 2, "how many split brains are salvaged; their seeds count up from GALERATOP_SEED")
 
 // split is one round. db3 is the side that loses.
 type split struct {
@@ -193,8 +189,7 @@ func (s *split) restore(path string) {
 
 func TestLostWritesAreRestoredOrListed(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithProvider("gcache.size=4M"), cluster.WithLifetime(time.Hour))
-	first, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
-	for seed := first; seed < first+uint64(*splitBrains); seed++ {
+	for _, seed := range program.Seeds(t, 2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			s := &split{T: t, c: c, random: rand.New(rand.NewPCG(seed, 0)), seqnos: map[string]int64{}}
 			s.disjoint, s.overflow = seed%3 == 0, seed%7 == 6

@@ -13,7 +13,6 @@ import (
 	"os/exec"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -29,10 +28,7 @@ import (
 	"github.com/galeratop/galeratop/verify"
 )
 
-var (
-	settingSets = flag.Int("sets", 25, "how many sets of settings are drawn; their seeds count up from GALERATOP_SEED")
-	otherBuild  = flag.String("program", "", "the build that meets the drawn settings (default: this one)")
-)
+var otherBuild = flag.String("program", "", "the build that meets the drawn settings (default: this one)")
 
 // variable is a row of the server's own list.
 type variable struct {
@@ -330,9 +326,8 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 		t.Errorf("an init_connect that fails: %+v", got)
 	}
 	s.set("init_connect = ''")
-	first, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
-	right := 0
-	for seed := first; seed < first+uint64(*settingSets); seed++ {
+	seeds, right := program.Seeds(t, 25), 0
+	for _, seed := range seeds {
 		made, undo := s.change(rand.New(rand.NewPCG(seed, 0)))
 		watching, stop := context.WithCancel(t.Context())
 		watcher := s.command(watching, "stays", "record", "--full")
@@ -354,5 +349,5 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 		// After a hundred runs, doctor's probes would be a finding of the report.
 		scene.Exec(t, s.c.Node(1), "SET wsrep_on = OFF", "TRUNCATE performance_schema.events_statements_summary_by_digest")
 	}
-	t.Logf("MEASURED: %d of %d sets, drawn from %d variables, changed no answer unannounced", right, *settingSets, len(s.all))
+	t.Logf("MEASURED: %d of %d sets, drawn from %d variables, changed no answer unannounced", right, len(seeds), len(s.all))
 }

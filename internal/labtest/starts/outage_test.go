@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 	"github.com/galeratop/galeratop/internal/testkit/lab/service"
 	"github.com/galeratop/galeratop/model"
 )

@@ -25,7 +25,7 @@ import (
 var systemdLanes = flag.Int("lanes", 1, "how many labs with systemd share the rounds")
 
 func TestUnderSystemdWhoeverObeysGetsTheClusterBack(t *testing.T) {
-	product, seeds := systemd.Build(t), program.Rounds(t)
+	product, seeds := systemd.Build(t), program.Seeds(t, 1)
 	next := make(chan uint64, len(seeds))
 	for _, seed := range seeds {
 		next <- seed

@@ -3,7 +3,6 @@ package top_test
 import (
 	"context"
 	"database/sql"
-	"flag"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -22,8 +21,6 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
-
-var rounds = flag.Int("rounds", 4, "how many workloads are drawn; their seeds count up from GALERATOP_SEED")
 
 func TestMain(m *testing.M) { program.Main(m, cli.Main) }
 
@@ -194,7 +191,7 @@ func TestTopAgreesWithTheSlowLog(t *testing.T) {
 		t.Run(performanceSchema, func(t *testing.T) {
 			t.Parallel()
 			n := server(t, performanceSchema)
-			for _, seed := range program.Seeds(*rounds) {
+			for _, seed := range program.Seeds(t, 4) {
 				if int(seed%2) == i && !play(t, n, seed) {
 					missed.Add(1)
 					t.Logf("seed %d: another statement is first", seed)

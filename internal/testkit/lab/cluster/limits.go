@@ -14,7 +14,7 @@ import (
 )
 
 // A Machine gives a node a disk and control groups of its own, so that it can be slowed down alone. It requires root, loop
-// devices and version 1 of cgroups.
+// devices and cgroups.
 //
 // The disk is a loop device on top of another one, in memory. Only the lower one is throttled: the kernel leaves the wait
 // for a throttle out of a device's own statistics, but the upper device sees it as latency, like a real slow disk.
@@ -28,8 +28,22 @@ type Machine struct {
 
 const cgroupRoot = "/sys/fs/cgroup"
 
+// onlyVersion2 reports whether all controllers are in one hierarchy, as on current distributions.
+func onlyVersion2() bool {
+	_, err := os.Stat(cgroupRoot + "/cgroup.controllers")
+	return err == nil
+}
+
+// ioMax returns a line for the file io.max of version 2; 0 is no limit.
+func ioMax(device string, reads, writes int) string {
+	return strings.ReplaceAll(fmt.Sprintf("%s riops=%d wiops=%d", device, reads, writes), "=0", "=max")
+}
+
 // controllers are the hierarchies that a Machine has a group in. The unified one, if there is one, only counts pressure.
 func controllers() []string {
+	if onlyVersion2() {
+		return []string{""}
+	}
 	return slices.DeleteFunc([]string{"cpu", "cpuacct", "blkio", "unified"}, func(name string) bool {
 		_, err := os.Stat(filepath.Join(cgroupRoot, name, "cgroup.procs"))
 		return err != nil
@@ -38,8 +52,12 @@ func controllers() []string {
 
 // MissingForMachines returns an error if nodes cannot be given a Machine here.
 func MissingForMachines() error {
-	if have := controllers(); os.Geteuid() != 0 || !slices.Contains(have, "cpu") || !slices.Contains(have, "blkio") {
-		return errors.New("limits for single nodes need root, and the controllers cpu and blkio of cgroups version 1")
+	controlled := slices.Contains(controllers(), "cpu") && slices.Contains(controllers(), "blkio")
+	if onlyVersion2() { // in a container, this needs the cgroup namespace of the host
+		controlled = os.WriteFile(cgroupRoot+"/cgroup.subtree_control", []byte("+cpu +io"), 0o644) == nil
+	}
+	if os.Geteuid() != 0 || !controlled {
+		return errors.New("limits for single nodes need root, and the cgroup controllers for CPU and I/O")
 	}
 	_, err := os.Stat("/dev/loop-control")
 	return err
@@ -135,11 +153,17 @@ func (m *Machine) Admit(pid int) (err error) {
 // LimitCPU sets how many cores the machine has.
 func (m *Machine) LimitCPU(cores float64) error {
 	const period = 100_000 // microseconds, the kernel's default
+	if onlyVersion2() {
+		return m.write("", "cpu.max", strconv.Itoa(int(cores*period)))
+	}
 	return m.write("cpu", "cpu.cfs_quota_us", strconv.Itoa(int(cores*period)))
 }
 
 // LimitDisk sets how many reads and writes a second the disk takes; 0 is no limit.
 func (m *Machine) LimitDisk(reads, writes int) error {
+	if onlyVersion2() {
+		return m.write("", "io.max", ioMax(m.device, reads, writes))
+	}
 	return errors.Join(
 		m.write("blkio", "blkio.throttle.read_iops_device", m.device+" "+strconv.Itoa(reads)),
 		m.write("blkio", "blkio.throttle.write_iops_device", m.device+" "+strconv.Itoa(writes)))

@@ -84,6 +84,10 @@ func (v *Volume) Limit(writes int) error {
 	if err != nil {
 		return err
 	}
+	if onlyVersion2() {
+		_, group, _ := strings.Cut(strings.TrimSpace(string(groups)), "0::")
+		return os.WriteFile(filepath.Join(cgroupRoot, group, "io.max"), []byte(ioMax(v.device, 0, writes)), 0o644)
+	}
 	_, group, _ := strings.Cut(string(groups), ":blkio:")
 	group, _, _ = strings.Cut(group, "\n")
 	file := filepath.Join(cgroupRoot, "blkio", group, "blkio.throttle.write_iops_device")

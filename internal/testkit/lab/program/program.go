@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -73,15 +72,6 @@ func JSON[T any](tb testing.TB, args ...string) (result T) {
 		tb.Fatalf("%v: %+v", err, got)
 	}
 	return result
-}
-
-// Seeds returns the seeds of some rounds. They count up from GALERATOP_SEED.
-func Seeds(rounds int) (seeds []uint64) {
-	next, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64)
-	for ; len(seeds) < rounds; next++ {
-		seeds = append(seeds, next)
-	}
-	return seeds
 }
 
 // Must ends the test at an error.
