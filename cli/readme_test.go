@@ -35,7 +35,7 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		{line: "recover --ssh db1", scenario: "split-brain", shows: "Split brain", quit: "q\n", code: exitFailed},
 		{line: "--ssh db1", scenario: "ddl-stall", shows: "ALTER", quit: "q"},
 		{line: "top --ssh --since 02:50 --until 03:10 db1", shows: "orders"},
-		{line: "salvage -o lost", shows: "recover", code: exitFailed}, // nothing was saved
+		{line: "salvage -o lost", shows: "recover", code: exitUsage}, // nothing was saved
 		{line: "logs --ssh db1", shows: "foo=secret"},
 		{line: "verify --ssh db1", shows: "are equal", code: 1}, // one table is MyISAM
 	}

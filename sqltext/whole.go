@@ -106,8 +106,8 @@ func nextWord(sql string, i int) (end int, standIn string) {
 }
 
 // columnList matches five or more plain columns in a normal form.
-var columnList = regexp.MustCompile(`(select (?:distinct )?|\()(?:[\w.]+(?: as \w+| \w+)?, ){4,}` +
-	`[\w.]+(?: as \w+| \w+)?(,| from |\))`)
+var columnList = regexp.MustCompile(`(select (?:distinct )?|\()([\w.]+)(?:(?: as \w+| \w+)?, [\w.]+){4,}` +
+	`(?: as \w+| \w+)?(,| from |\))`)
 
 // Brief shortens the column lists of a normal form, so that its table and conditions fit in a line.
 func Brief(form string) string {
@@ -115,7 +115,7 @@ func Brief(form string) string {
 	if len(form) <= short {
 		return form
 	}
-	return columnList.ReplaceAllString(form, "$1...$2")
+	return columnList.ReplaceAllString(form, "$1$2, ...$3")
 }
 
 // looksAtServer matches the normal forms of what galeratop sends to watch a server.

@@ -183,8 +183,8 @@ func checkFigures(t *testing.T, s *ranking.Statement, calls, seconds float64, sp
 func TestTopAgreesWithTheSlowLog(t *testing.T) {
 	var missed atomic.Int64
 	t.Cleanup(func() {
-		if missed.Load() > int64(*rounds/15) {
-			t.Errorf("another statement was first in %d of %d rounds", missed.Load(), *rounds)
+		if missed.Load() > int64(len(program.Seeds(t, 4))/15) {
+			t.Errorf("another statement was first in %d of %d rounds", missed.Load(), len(program.Seeds(t, 4)))
 		}
 	})
 	for i, performanceSchema := range []string{"ON", "OFF"} {
