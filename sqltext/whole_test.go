@@ -16,7 +16,7 @@ func TestFormsAgreeWithNormalise(t *testing.T) {
 		}
 	}
 	long := forms.Of("SELECT " + strings.Repeat("`t`.`column` AS c, ", 200) + "id FROM t WHERE id = 1")
-	if got := Brief(long); got != "select ... from t where id = ?" {
+	if got := Brief(long); got != "select t.column, ... from t where id = ?" {
 		t.Error(got)
 	}
 }

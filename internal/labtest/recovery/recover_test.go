@@ -84,7 +84,7 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 	}
 	c := cluster.Start(t, 3)
 	scene.Exec(t, c.Node(1), "CREATE DATABASE acks", "CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
-	seed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64) // 0 unless .ci/long draws one
+	seed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64) // 0 unless .ci/rounds draws one
 	r := rand.New(rand.NewPCG(seed, 1))                               //nolint:gosec // an order of kills, no secret
 	t.Logf("seed %d", seed)
 	different := 0

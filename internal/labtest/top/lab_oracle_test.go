@@ -182,16 +182,17 @@ func checkFigures(t *testing.T, s *ranking.Statement, calls, seconds float64, sp
 
 func TestTopAgreesWithTheSlowLog(t *testing.T) {
 	var missed atomic.Int64
+	seeds := program.Seeds(t, 4)
 	t.Cleanup(func() {
-		if missed.Load() > int64(len(program.Seeds(t, 4))/15) {
-			t.Errorf("another statement was first in %d of %d rounds", missed.Load(), len(program.Seeds(t, 4)))
+		if missed.Load() > int64(len(seeds)/15) {
+			t.Errorf("another statement was first in %d of %d rounds", missed.Load(), len(seeds))
 		}
 	})
 	for i, performanceSchema := range []string{"ON", "OFF"} {
 		t.Run(performanceSchema, func(t *testing.T) {
 			t.Parallel()
 			n := server(t, performanceSchema)
-			for _, seed := range program.Seeds(t, 4) {
+			for _, seed := range seeds {
 				if int(seed%2) == i && !play(t, n, seed) {
 					missed.Add(1)
 					t.Logf("seed %d: another statement is first", seed)
