@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -69,6 +70,7 @@ func receiveMail(t *testing.T, messages chan<- string) string {
 }
 
 func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
+	short.Skip(t)
 	if exec.Command("python3", "-c", "import smtplib, urllib.request; f''").Run() != nil {
 		t.Skip("the examples need python3")
 	}

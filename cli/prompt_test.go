@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 func TestThePromptTellsAPasswordFromAHost(t *testing.T) {
+	short.Skip(t)
 	toml := program.File(t, "config.toml", "[clusters.shop]\nseeds = ['127.0.0.1:1']\n")
 	address := program.ClosedPort(t)
 	for _, c := range []struct {

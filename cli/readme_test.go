@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // printedRun is a command of the manual, the cluster that it meets, and what has to come of it.
@@ -22,6 +23,7 @@ type printedRun struct {
 }
 
 func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	runs := []printedRun{
 		{line: "help emergency", shows: "cluster is down"},

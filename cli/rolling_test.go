@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
@@ -208,6 +209,7 @@ func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
 }
 
 func TestARollingRestartReturnsItsNodeWhenClientsHaveNoOther(t *testing.T) {
+	short.Skip(t)
 	const drained = "left to disconnect"
 	for name, c := range map[string]struct {
 		at        []string // the others fail at the last, and Ctrl-C is pressed at those before

@@ -9,9 +9,11 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 func TestARefusedLoginIsRareButNotGivenUp(t *testing.T) {
+	short.Skip(t)
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(t.Context(), demo.Options{Threads: 2, Portless: true})
 		must(t, err)

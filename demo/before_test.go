@@ -4,9 +4,12 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 func TestEveryScenarioHasACalmPastThatEndsAtItsStart(t *testing.T) {
+	short.Skip(t)
 	for _, scenario := range Scenarios() {
 		c, err := Start(t.Context(), Options{Scenario: scenario.Name, Portless: true, Speed: Manual, Threads: 2})
 		if err != nil {

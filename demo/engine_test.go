@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/demo/answer"
 	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -337,6 +338,7 @@ func TestFlowControlMakesClientThreadsWait(t *testing.T) {
 }
 
 func TestEveryScenarioBeginsCalmAndRepeats(t *testing.T) {
+	short.Skip(t)
 	for _, s := range Scenarios() {
 		t.Run(s.Name, func(t *testing.T) {
 			l := newLab(t, Options{Seed: 20, Scenario: s.Name})

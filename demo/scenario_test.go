@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/collector/deadlock"
 	"github.com/galeratop/galeratop/demo/answer"
 	"github.com/galeratop/galeratop/demo/group"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -378,6 +379,7 @@ func TestAScenarioGetsTheNodesItNeeds(t *testing.T) {
 }
 
 func TestScenariosLeaveTheClusterHealthyForTheNextRound(t *testing.T) {
+	short.Skip(t)
 	for _, o := range []Options{
 		{Seed: 35},
 		{Seed: 35, Flavour: group.PXC},

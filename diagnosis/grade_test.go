@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/internal/testkit/harm"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -30,6 +31,7 @@ func importing(holder model.Process, more change) change {
 }
 
 func TestAdviceFollowsWhatIsShown(t *testing.T) {
+	short.Skip(t)
 	commits := model.Process{Command: "Query", State: "Freeing items", Query: "INSERT INTO t VALUES (1)"}
 	killed := commits
 	killed.Command = "Killed"

@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"
@@ -282,6 +283,7 @@ func troubled() *world {
 }
 
 func TestHostileTextLeavesEveryScreenInShape(t *testing.T) {
+	short.Skip(t)
 	t.Chdir(t.TempDir()) // some keys save files
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	t.Cleanup(lineWidths.Clear)

@@ -8,6 +8,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/statements"
@@ -39,6 +40,7 @@ func typeKeys(s *shell, keys string) (cmd tea.Cmd) {
 }
 
 func TestEveryKeyWorksOrSaysWhyNot(t *testing.T) {
+	short.Skip(t)
 	keys := []rune{tea.KeyEnter, tea.KeyEscape, tea.KeyTab}
 	for r := ' '; r <= '~'; r++ {
 		keys = append(keys, r)

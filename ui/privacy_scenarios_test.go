@@ -28,6 +28,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/privacy"
@@ -37,6 +38,7 @@ import (
 // TestPrivacyHidesAllSecretsAndNothingElseInEveryScenario plants a marker in every user, client host, statement and
 // server message, and diagnoses the snapshots again.
 func TestPrivacyHidesAllSecretsAndNothingElseInEveryScenario(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	quoting, showing := 0, 0
 	for i, scenario := range demo.Scenarios() {

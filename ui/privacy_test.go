@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/ui/console"
 
 	tea "charm.land/bubbletea/v2"
@@ -181,6 +182,7 @@ var tours = [][]string{
 
 // The findings and events of markedCluster have no marks, like those of an old recording.
 func TestWithPrivacyNoLiteralAndNoClientOfUnmarkedSnapshotsIsOnAnyScreen(t *testing.T) {
+	short.Skip(t)
 	for seed := range uint64(2) {
 		r := newMarkerSource(seed)
 		shown := false

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	lab "github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/ui/console"
@@ -197,6 +198,7 @@ func TestAReplayKnowsTheThreadsOfItsRecorder(t *testing.T) {
 }
 
 func TestAReplayShowsWhatTheLiveConsoleShowed(t *testing.T) {
+	short.Skip(t)
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 8, Seed: actiontest.Seed(t), Scenario: "split-brain"})
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -40,6 +41,7 @@ func played(t *testing.T, options demo.Options, length time.Duration, see func(*
 
 // A critical node need not make a critical cluster, but any trouble that is marked makes at least a warning.
 func TestTheVerdictIsNeverMilderThanTheNodesBelowIt(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	marked := 0
 	for i, scenario := range demo.Scenarios() {

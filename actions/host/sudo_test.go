@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // sudoWorld installs the documented rules in a private mount namespace and asks sudo about each command. Its argument
@@ -73,6 +75,7 @@ func withFullPath(command string) string {
 }
 
 func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
+	short.Skip(t)
 	needed := commandsOfARun(t)
 	t.Parallel() // only now: writing a script while other tests fork can cause ETXTBSY
 	attacks := []string{

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -284,6 +285,7 @@ func TestCommitsThatWereNotOnAnyDiskMayBeLost(t *testing.T) {
 }
 
 func TestTheFirstNodeIsAlwaysTheMostAdvanced(t *testing.T) {
+	short.Skip(t)
 	const worlds = 5_000
 	chosen, asked, refused := 0, 0, 0
 	for seed := range uint64(worlds) {

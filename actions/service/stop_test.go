@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/logs/evidence"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // withHungNode returns a simulated cluster in which db2 hangs. Its hosts run commands through what change makes of the usual way.
@@ -54,6 +55,7 @@ func TestAStartingServerThatIgnoresAStopIsStoppedAllTheSame(t *testing.T) {
 }
 
 func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	for _, writable := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {

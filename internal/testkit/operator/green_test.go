@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,6 +36,7 @@ type moment struct {
 // TestTheVerdictIsNotOKWhileClientsSuffer plays each scenario, with a random mishap on top, and judges its snapshots again
 // without each cause rule that had a say.
 func TestTheVerdictIsNotOKWhileClientsSuffer(t *testing.T) {
+	short.Skip(t)
 	t.Parallel()
 	suffering := 0
 	for i, scenario := range demo.Scenarios() {

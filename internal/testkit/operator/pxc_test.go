@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -88,6 +89,7 @@ func (a rebooting) Do(ctx context.Context, d Operation, node string) {
 }
 
 func TestPXCIsRecoveredRightAfterAPowerFailure(t *testing.T) {
+	short.Skip(t)
 	for _, release := range []model.Release{50744, 80042, 80407} {
 		for _, down := range [][]string{threeNodes, {"db2"}} {
 			synctest.Test(t, func(t *testing.T) {

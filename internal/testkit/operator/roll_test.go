@@ -5,12 +5,15 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 var setbacks = flag.Int("setbacks", 24, "how many rolling restarts are disturbed")
 
 // Despite node failures, a rolling restart restarts every node and never stops one while another is down.
 func TestARollingRestartSurvivesNodeFailures(t *testing.T) {
+	short.Skip(t)
 	for n := range uint64(*setbacks) {
 		b := RandomSetback(*seed + n)
 		if r := disturbedRestart(t, b); len(r.Failures) > 0 {

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 var (
@@ -26,6 +28,7 @@ var regressionSeeds = []uint64{
 
 // Following the recovery gives a healthy cluster, and loses nothing without a warning.
 func TestWhoeverObeysHealsTheCluster(t *testing.T) {
+	short.Skip(t)
 	first := *seed
 	if first == 0 { // only with -rounds
 		first = rand.Uint64() >> 24

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -163,6 +164,7 @@ func TestAnAbortedRestartSaysWhatIsStillOut(t *testing.T) {
 }
 
 func TestTheLosingSideIsOutFromFirstToLast(t *testing.T) {
+	short.Skip(t)
 	for _, dead := range []bool{false, true} {
 		behindBalancers(t, func(t *testing.T, f *fronted) {
 			actiontest.Must(t, f.Cluster.Do(demo.Action{Do: demo.Partition, Nodes: []string{"db1"}}))
