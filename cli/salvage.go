@@ -176,10 +176,11 @@ func salvageReport(dir string, plan *salvage.Plan, private bool) []string {
 	for _, e := range plan.Held {
 		reasons.Add(e.Reason, e)
 	}
-	held := fmt.Sprint("Held back: ", len(plan.Held), ", in ", filepath.Join(dir, "held-back.txt"))
-	for _, reason := range reasons.Keys {
-		held += fmt.Sprintf("; %s: %d", reason, len(reasons.Of[reason]))
+	counts := make([]string, len(reasons.Keys))
+	for i, reason := range reasons.Keys {
+		counts[i] = fmt.Sprintf("; %s: %d", reason, len(reasons.Of[reason]))
 	}
+	held := fmt.Sprint("Held back: ", len(plan.Held), ", in ", filepath.Join(dir, "held-back.txt"), strings.Join(counts, ""))
 	where := "in " + filepath.Join(dir, "restore.sql")
 	if private {
 		where = "but privacy mode writes no SQL"
@@ -188,6 +189,9 @@ func salvageReport(dir string, plan *salvage.Plan, private bool) []string {
 		"Lost, on " + strings.TrimSuffix(plan.Lost.Node+" of "+plan.Cluster, " of ") + ": " + plan.Lost.Line(),
 		"Kept, on " + plan.Kept.Node + ": " + plan.Kept.Line(),
 	}, plan.Lost.Notes, plan.Kept.Notes, []string{fmt.Sprint("Can be restored: ", len(plan.Restored), ", ", where), held})
+	if len(plan.Restored) > 0 && !private {
+		lines = append(lines, "The SQL creates a table galeratop_salvaged, so that it applies nothing twice.")
+	}
 	if reasons.Of[salvage.NoDefinition] != nil {
 		lines = append(lines, "The definitions of some tables are unknown. Run this again with --ssh HOST, "+
 			"or with the cluster and an account that has PROCESS, SELECT and TRIGGER.")

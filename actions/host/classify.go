@@ -94,7 +94,7 @@ func (f *failure) classify(e *Error, code int) {
 
 func (e *Error) addHint(s sign) {
 	if s.hint != "" {
-		e.Text += "; " + s.hint
+		e.Text = strings.TrimSuffix(e.Text, ".") + "; " + s.hint
 	}
 }
 
@@ -153,7 +153,7 @@ func (e *Error) setUnreachable(said string) {
 	e.Kind, e.Begun = Unreachable, !known // without a known connection error, the command may have started
 	_, e.silent = findSign(said, silenceSigns)
 	if reach.hint != "" { // only what is wrong on our side has one
-		e.Code, e.Text = access.CodeLoginRefused, e.Text+"; "+reach.hint
+		e.Code, e.Text = access.CodeLoginRefused, strings.TrimSuffix(e.Text, ".")+"; "+reach.hint
 	} else if e.silent {
 		e.Code = access.CodeSilent
 	}

@@ -52,7 +52,7 @@ func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move 
 	return &steps.Move{
 		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " permanently lost?", Found: w.rows(found), Means: means,
 		Will: []string{
-			"restore access to its host, or start it: its state then shows here, and you need not type anything",
+			"restore access to its host, or start it, and press Enter to check again",
 			"or, if you know that its server is stopped and will stay stopped, type: " + words,
 		},
 		Lost: []string{risk}, GivesUp: []string{n.ID},

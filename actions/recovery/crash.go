@@ -59,7 +59,7 @@ func crashRunning(w *world) *steps.Move {
 	m := &steps.Move{
 		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members),
 		Title: "Waiting for " + n.Name + ": its server runs but is not in the cluster",
-		Means: "It is starting, or waiting for the others: " +
+		Means: n.Name + " is starting, or waiting for the others: " +
 			"after a crash, servers re-form the old cluster by themselves, but only once all its last members are back. " +
 			"Positions cannot be compared while it runs.",
 		Will: []string{"if it finds its cluster, the next step follows from that"},
@@ -75,7 +75,7 @@ func crashRunning(w *world) *steps.Move {
 		}
 	}
 	if len(list) > 1 {
-		out.Will = []string{"then " + names(list[1:]) + " " + phrase.Agree(len(list)-1, "is", "are") + " stopped the same way"}
+		out.Will = []string{names(list[1:]) + " " + phrase.Agree(len(list)-1, "is", "are") + " stopped the same way"}
 	}
 	if n.loops() {
 		m.Means = n.whyLoops() + " " + m.Means
@@ -119,7 +119,7 @@ func crashPositions(w *world) *steps.Move {
 				"writes that only "+n.Name+" has are lost")
 			if n.reading.Broken != "" {
 				m.Title = "Continue without the data of " + n.Name + "?"
-				m.Will[0] = "if its data can be repaired, do that first: its state then shows here, and you need not type anything"
+				m.Will[0] = "if its data can be repaired, do that first, and press Enter to check again"
 				m.Will[1] = "or, if the writes that only it has may be lost, type: " + n.deadWords + "; it rejoins by SST later"
 			}
 			return m

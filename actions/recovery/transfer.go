@@ -181,7 +181,7 @@ func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 	return w.act(steps.Order{Node: joiner.ID, Action: service.Stop}, steps.Move{
 		Code: "idle-donor", Title: "Stop " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
 		Means: donor.Name + " reports being a donor, but no transfer script runs on its host. It has to be restarted, which is possible once no node is joining.",
-		Will:  []string{"then " + donor.Name + " is restarted, and " + joiner.Name + " is started again"}, Lost: []string{"nothing: it serves no clients yet"},
+		Will:  []string{donor.Name + " is restarted, and " + joiner.Name + " is started again"}, Lost: []string{"nothing: it serves no clients yet"},
 	})
 }
 

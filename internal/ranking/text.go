@@ -75,7 +75,7 @@ func (r *Ranking) Markdown(zone *time.Location) string {
 func indented(text string) string { return "    " + strings.ReplaceAll(text, "\n", "\n    ") }
 
 func (r *Ranking) heading(zone *time.Location) []string {
-	text := phrase.Count(r.Distinct, "statement") + " took " + duration(model.R(r.Seconds))
+	text := phrase.Count(r.Distinct, "distinct statement") + " took " + duration(model.R(r.Seconds))
 	if r.Distinct == 0 {
 		text = "No statements"
 	}
@@ -181,9 +181,9 @@ func (s *Statement) change() string {
 }
 
 func (s *Statement) exampleTitle(index int, zone *time.Location) string {
-	text := fmt.Sprintf("Example of %d", index+1)
+	text := fmt.Sprintf("Example of statement %d", index+1)
 	if !s.ExampleAt.IsZero() {
-		text = fmt.Sprintf("Slowest call of %d, at %s", index+1, s.ExampleAt.In(zone).Format(time.DateTime))
+		text = fmt.Sprintf("Slowest call of statement %d, at %s", index+1, s.ExampleAt.In(zone).Format(time.DateTime))
 	}
 	if s.Schema != "" {
 		text += ", in " + s.Schema

@@ -152,13 +152,13 @@ func (s *Summary) Line() string {
 	}
 	var tables []string
 	for _, c := range s.Tables[:min(len(s.Tables), named)] {
-		text := c.Name
+		var counts []string
 		for i, rows := range []int{c.Inserted, c.Deleted, c.Updated} {
 			if rows > 0 {
-				text += fmt.Sprintf([]string{" +%d", " -%d", " %d changed"}[i], rows)
+				counts = append(counts, fmt.Sprintf([]string{"+%d", "%d deleted", "%d changed"}[i], rows))
 			}
 		}
-		tables = append(tables, text)
+		tables = append(tables, strings.TrimSpace(c.Name+" "+strings.Join(counts, " and ")))
 	}
 	if len(s.Tables) > named {
 		tables = append(tables, phrase.Count(len(s.Tables)-named, "more table"))

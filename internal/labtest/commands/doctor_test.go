@@ -21,10 +21,10 @@ import (
 	"github.com/galeratop/galeratop/report"
 )
 
-// documentedGrants returns the statements of the block in docs/start.md that starts with a comment, as written.
-func documentedGrants(t *testing.T, comment string) (statements []string) {
+// documentedGrants returns the statements of the block in a page that starts with a comment, as written.
+func documentedGrants(t *testing.T, path, comment string) (statements []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/start.md")
+	page, err := os.ReadFile("../../../" + path)
 	must(t, err)
 	_, rest, found := strings.Cut(string(page), "```sql\n-- "+comment)
 	if !found {
@@ -106,8 +106,17 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		}
 		scene.Exec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
 	})
+	t.Run("the account of the README", func(t *testing.T) {
+		scene.Exec(t, one, documentedGrants(t, "README.md", "MariaDB")...)
+		scene.Exec(t, one, "ALTER USER galeratop IDENTIFIED BY '...'")
+		if nodes, code := scene.Examine(t, "galeratop", all); code != 0 {
+			t.Errorf("doctor ends with %d: %+v", code, nodes)
+		}
+		scene.Exec(t, one, "DROP USER galeratop", "UNINSTALL SONAME 'metadata_lock_info'")
+	})
+
 	t.Run("the grants to watch", func(t *testing.T) {
-		scene.Exec(t, one, documentedGrants(t, "MariaDB")...)
+		scene.Exec(t, one, documentedGrants(t, "docs/start.md", "MariaDB")...)
 		if nodes, code := scene.Examine(t, "galeratop", all); code != 0 {
 			t.Errorf("doctor ends with %d: %+v", code, nodes)
 		}
@@ -121,7 +130,7 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		}
 	})
 	t.Run("the grants to read tables", func(t *testing.T) {
-		scene.Exec(t, one, documentedGrants(t, "report")...)
+		scene.Exec(t, one, documentedGrants(t, "docs/start.md", "report")...)
 		scene.Exec(t, one, "CREATE ROLE reader", "GRANT PROCESS, SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO reader",
 			"CREATE USER by_role IDENTIFIED BY '...'", "GRANT reader TO by_role", "SET DEFAULT ROLE reader FOR by_role")
 		for _, user := range []string{"galeratop", "by_role"} {
@@ -144,7 +153,7 @@ func TestDoctorsStatementsCloseTheGapsOfMySQL(t *testing.T) {
 	servers := cluster.StartMySQL(t, 1)
 	addresses := []string{servers[0].Address}
 	scene.CloseAllGaps(t, servers, addresses)
-	grants := documentedGrants(t, "Percona")
+	grants := documentedGrants(t, "docs/start.md", "Percona")
 	scene.Exec(t, servers[0], grants[:len(grants)-1]...) // the last one needs Galera
 	if nodes, code := scene.Examine(t, "galeratop", addresses); code != 0 {
 		t.Errorf("doctor ends with %d: %+v", code, nodes)

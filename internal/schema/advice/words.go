@@ -153,7 +153,7 @@ var reasonTexts = map[Code]string{
 
 var outcomeTexts = map[Outcome]string{
 	Same:            "The plan is the same on {nodes}.",
-	NotCompared:     "Not compared with {nodes}. That needs a node that answers, and the explain account.",
+	NotCompared:     "Not compared with {nodes}. That needs them to answer, and the option explain in config.toml.",
 	ExtraIndex:      "The plan differs on {nodes}: it uses the index {index}, which this node lacks.",
 	MissingIndex:    "The plan differs on {nodes}, where the index {index} is missing.",
 	OtherStatistics: "The plan differs on {nodes}, though no index is missing. The cause is unknown.",

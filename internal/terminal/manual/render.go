@@ -26,6 +26,9 @@ func Render(page string, width int) string {
 	var blocks []string
 	for _, m := range block.FindAllStringSubmatch(page, -1) {
 		switch text, code, table := m[0], m[1], m[2]; {
+		case strings.HasPrefix(text, "!["): // a picture
+		case strings.HasPrefix(text, "```console"), strings.HasPrefix(text, "```text"):
+			blocks = append(blocks, renderOutput(code, width))
 		case code != "":
 			blocks = append(blocks, code)
 		case table != "":
@@ -39,6 +42,18 @@ func Render(page string, width int) string {
 		}
 	}
 	return strings.Join(blocks, "\n")
+}
+
+// renderOutput wraps what a command has printed, but not the command.
+func renderOutput(text string, width int) string {
+	var out strings.Builder
+	for line := range strings.Lines(text) {
+		if ansi.StringWidth(line) > width && !strings.HasPrefix(line, "$ ") {
+			line = wrap.Hanging(strings.TrimSuffix(line, strings.TrimLeft(line, " ")), line, width)
+		}
+		out.WriteString(line)
+	}
+	return out.String()
 }
 
 // renderProse fills a paragraph, or each item of a list.

@@ -15,7 +15,7 @@ func TestRenderedPagesFitAndLoseNoWord(t *testing.T) {
 		t.Fatal("there are no pages")
 	}
 	fenced, word := regexp.MustCompile("(?ms)^ *```.*?^ *```$"), regexp.MustCompile(`\pL{4,12}`)
-	unprinted := regexp.MustCompile("\\]\\([^)]*\\)|```\\w*|<a id.*?>|(?m:^\\|.*\n\\|-)")
+	unprinted := regexp.MustCompile("!\\[.*|\\]\\([^)]*\\)|```\\w*|<a id.*?>|(?m:^\\|.*\n\\|-)")
 	for _, name := range Pages() {
 		page, _ := Page(name)
 		for line := range strings.Lines(Render(fenced.ReplaceAllString(page, ""), 80)) {

@@ -34,6 +34,7 @@ type Held struct {
 	Why        string    `json:"why"`
 	Statements []string  `json:"statements"`
 	Rows       []HeldRow `json:"rows"`
+	KeptRows   []HeldRow `json:"kept_rows,omitempty"` // the kept side's last changes to the same keys
 }
 
 // HeldRow has values by the names of their columns, or else by @1, @2 and so on.
@@ -62,6 +63,9 @@ func (p *Plan) List(private bool) *List {
 		}
 		for i := range e.rows {
 			h.Rows = append(h.Rows, e.rows[i].listed(private))
+		}
+		for _, r := range slices.Compact(slices.Clone(e.conflicts)) {
+			h.KeptRows = append(h.KeptRows, r.listed(private))
 		}
 		l.Held = append(l.Held, h)
 	}
@@ -104,6 +108,9 @@ func (l *List) WriteText(out *bufio.Writer) {
 		}
 		for _, r := range h.Rows {
 			line("  " + string(r.Operation) + " " + r.Table + r.values())
+		}
+		for _, r := range h.KeptRows {
+			line("  on " + l.Kept.Node + ": " + string(r.Operation) + " " + r.Table + r.values())
 		}
 	}
 }

@@ -37,7 +37,7 @@ type Plan struct {
 	blind       string // why rows that later transactions may need are unknown
 	tables      map[writeset.Name]*Definition
 	altered     map[writeset.Name]int64 // the seqno of a statement that names the table
-	theirs      map[key]int64           // the kept side's transaction on a key
+	theirs      map[key]keptRow         // the kept side's last change to a key
 	ours        map[key]*Entry          // the last transaction on a key
 	created     map[string][]creation   // by the value of a key's column
 }
@@ -45,18 +45,24 @@ type Plan struct {
 // Entry is one transaction.
 type Entry struct {
 	*writeset.Transaction
-	Reason  Reason
-	Why     string // without values
-	rows    []row
-	needs   []*Entry
-	literal string // its ID in the ledger
-	kept    bool   // it is the kept side's, and has put another row under an old key
+	Reason    Reason
+	Why       string // without values
+	rows      []row
+	conflicts []*row // of the kept side
+	needs     []*Entry
+	literal   string // its ID in the ledger
+	kept      bool   // it is the kept side's, and has put another row under an old key
 }
 
 type row struct {
 	writeset.Row
 	change *writeset.Change
 	table  *Definition // nil unless the row fits it
+}
+
+type keptRow struct {
+	seqno int64
+	row   *row
 }
 
 // key is a value of a unique key. Values that a collation may take for equal are, as far as case and padding go.
@@ -78,7 +84,7 @@ type creation struct {
 func NewPlan(s *Saved, despiteGaps bool) *Plan {
 	p := &Plan{
 		Saved: s, despiteGaps: despiteGaps, tables: map[writeset.Name]*Definition{}, altered: map[writeset.Name]int64{},
-		theirs: map[key]int64{}, ours: map[key]*Entry{}, created: map[string][]creation{},
+		theirs: map[key]keptRow{}, ours: map[key]*Entry{}, created: map[string][]creation{},
 	}
 	for _, d := range s.Tables {
 		p.tables[d.Name] = d
@@ -196,12 +202,12 @@ func (p *Plan) noteKept(e *Entry) {
 	}
 	for i := range e.rows {
 		r := &e.rows[i]
-		usedBefore := func(k key) bool { return p.theirs[k] != 0 }
+		usedBefore := func(k key) bool { return p.theirs[k].row != nil }
 		if r.Before == nil && slices.ContainsFunc(r.keys(r.After), usedBefore) {
 			p.noteCreated(&Entry{Transaction: e.Transaction, kept: true}, r)
 		}
 		for _, k := range slices.Concat(r.keys(r.Before), r.keys(r.After)) {
-			p.theirs[k] = e.Seqno
+			p.theirs[k] = keptRow{e.Seqno, r}
 		}
 	}
 }
@@ -292,9 +298,10 @@ func (e *Entry) need(other *Entry) {
 
 func (p *Plan) checkKeys(e *Entry, r *row) {
 	for _, k := range slices.Concat(r.keys(r.Before), r.keys(r.After)) {
-		if seqno := p.theirs[k]; seqno != 0 {
+		if kept := p.theirs[k]; kept.row != nil {
+			e.conflicts = append(e.conflicts, kept.row)
 			const text = "%s changed the same row of %s, or used the same key, in its seqno %d"
-			e.hold(Conflict, fmt.Sprintf(text, p.Kept.Node, r.table.Name, seqno))
+			e.hold(Conflict, fmt.Sprintf(text, p.Kept.Node, r.table.Name, kept.seqno))
 		}
 		e.need(p.ours[k])
 		p.ours[k] = e

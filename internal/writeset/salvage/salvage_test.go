@@ -46,7 +46,7 @@ func TestAStoredFileOpensWholeOrNotAtAll(t *testing.T) {
 	if got := fates(NewPlan(s, false)); !maps.Equal(got, want) {
 		t.Error(got)
 	}
-	for size := range len(data) {
+	for size := range data {
 		if _, err := Load(bytes.NewReader(data[:size])); err == nil {
 			t.Fatalf("%d of %d bytes pass", size, len(data))
 		}
@@ -95,6 +95,15 @@ func TestAPrivateListHasNoValues(t *testing.T) {
 		text, err := json.Marshal(NewPlan(s, false).List(private))
 		if err != nil || regexp.MustCompile(`Bob|500|user late`).Match(text) == private {
 			t.Errorf("%v: %s", err, text)
+		}
+	}
+}
+
+func TestAConflictIsListedWithTheRowOfTheKeptSide(t *testing.T) {
+	s, _ := stored(t)
+	for _, h := range NewPlan(s, false).List(false).Held {
+		if h.Reason == Conflict && (len(h.KeptRows) == 0 || len(h.KeptRows[0].Before)+len(h.KeptRows[0].After) == 0) {
+			t.Errorf("%+v", h)
 		}
 	}
 }

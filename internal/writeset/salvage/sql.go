@@ -83,7 +83,7 @@ func (p *Plan) WriteSQL(out *bufio.Writer) {
 // id is the same for a transaction, whichever node or file it was read from.
 func (e *Entry) id() string {
 	if e.literal == "" {
-		parts := [][]byte{fmt.Append(nil, e.At.Unix())}
+		parts := append(make([][]byte, 0, 1+len(e.Changes)), fmt.Append(nil, e.At.Unix()))
 		for _, c := range e.Changes {
 			parts = append(parts, c.Data)
 		}
@@ -119,7 +119,7 @@ func (e *Entry) block(ledger string, guards map[use]string) string {
 func (r *row) name() string { return quote.Name(r.table.Schema, r.table.Table) }
 
 func (r *row) where() string {
-	var terms []string
+	terms := make([]string, 0, len(r.table.identity()))
 	for _, i := range r.table.identity() {
 		c := &r.table.Columns[i]
 		terms = append(terms, quote.Name(c.Name)+" = "+c.literal(r.Before[i]))
@@ -129,7 +129,7 @@ func (r *row) where() string {
 
 // unchanged compares bytes, since a collation takes different texts for equal.
 func (r *row) unchanged() string {
-	var terms []string
+	terms := make([]string, 0, len(r.Before))
 	for i, v := range r.Before {
 		c := &r.table.Columns[i]
 		name := quote.Name(c.Name)
