@@ -65,7 +65,7 @@ func run(ctx context.Context, args []string, s streams) int { return (&app{strea
 func (a *app) run(ctx context.Context, args []string) int {
 	root := a.root() //nolint:contextcheck // a command gets its context when it is executed
 	args = splitSSHFlag(expandPasswordFlag(args))
-	yieldToCluster(root, args)
+	yieldToCluster(root, args) //nolint:contextcheck // likewise
 	root.SetArgs(args)
 	root.SetIn(a.in)
 	root.SetOut(a.out)

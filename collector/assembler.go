@@ -141,9 +141,7 @@ func (a *assembler) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			if a.c.varied {
-				ticker.Reset(a.interval*3/4 + rand.N(a.interval/2)) //nolint:gosec // no secret
-			}
+			a.vary(ticker)
 			a.finishTick()
 			a.beginTick()
 		case d := <-a.c.interval:
@@ -376,5 +374,12 @@ func (a *assembler) publish(now time.Time) {
 	}
 	if next > 0 {
 		a.stale.Reset(next)
+	}
+}
+
+// vary keeps the samples from falling into step with a fault that repeats.
+func (a *assembler) vary(ticker *time.Ticker) {
+	if a.c.varied {
+		ticker.Reset(a.interval*3/4 + rand.N(a.interval/2)) //nolint:gosec // no secret
 	}
 }

@@ -29,18 +29,10 @@ func (r *logReader) refresh(s *model.Snapshot, n *model.Node) {
 		l.due, l.routine, l.examined = s.At, true, !n.Listed
 	}
 	l.listed = n.Listed
-	full := l.host != nil && l.host.Full()
 	if l.busy || !l.due.IsZero() {
 		return
 	}
-	since, wanted := n.Since, n.Absent() && !s.IsReplica(n) || full
-	if joiner := r.joinerOf(s, n, l); !wanted && joiner != nil {
-		since, wanted = joiner.Since, true
-	}
-	if !wanted && hasFault(s, n) {
-		since, wanted = time.Time{}, true
-	}
-	if wanted {
+	if since, wanted := r.wantedSince(s, n, l); wanted {
 		pause := min(max(s.At.Sub(since)/refreshShare, minRefresh), maxRefresh)
 		l.due, l.routine = l.readAt.Add(max(pause, l.took*refreshShare)), true
 	}
@@ -129,4 +121,15 @@ func (l *logState) outages(s *model.Snapshot, n *model.Node, hosts map[string]*e
 		all = append(all, l.host.Restart(n.OwnName(), n.Pod, hosts))
 	}
 	return all
+}
+
+// wantedSince reports whether a node's log has to be read again and again, and since when.
+func (r *logReader) wantedSince(s *model.Snapshot, n *model.Node, l *logState) (since time.Time, wanted bool) {
+	if full := l.host != nil && l.host.Full(); full || n.Absent() && !s.IsReplica(n) {
+		return n.Since, true
+	}
+	if joiner := r.joinerOf(s, n, l); joiner != nil {
+		return joiner.Since, true
+	}
+	return time.Time{}, hasFault(s, n)
 }

@@ -267,7 +267,8 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 		out.UsualMean = model.R(u.mean)
 	}
 	// Samples miss nearly all calls of a short statement, so their number says nothing.
-	if onlySampled := m.Samples > 0 && m.Sampled >= m.Total; onlySampled && m.Max < time.Second {
+	onlySampled := m.Samples > 0 && m.Sampled >= m.Total
+	if onlySampled && m.Max < time.Second {
 		out.Rate = model.Real{}
 	}
 	if n.source == FromSamples {
@@ -282,19 +283,10 @@ func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 	if m.Samples > 0 {
 		out.sampledToo(m, sum, load(sum, covered, covered, false))
 	}
-	if !u.counted || (m.Samples > 0 && m.Sampled >= m.Total) {
+	if !u.counted || onlySampled {
 		return out // sampling yields no row counts
 	}
-	out.examined, out.sent = m.Examined, m.Sent
-	for _, rows := range []struct {
-		to *model.Real
-		v  int64
-	}{{&out.Examined, m.Examined}, {&out.Sent, m.Sent}, {&out.Affected, m.Affected}} {
-		*rows.to = model.R(float64(rows.v) / covered.Seconds())
-	}
-	if m.Sent > 0 {
-		out.PerSent = model.R(float64(m.Examined) / float64(m.Sent))
-	}
+	out.setRows(m, covered)
 	return out
 }
 
@@ -475,4 +467,17 @@ func (t *Top) Threads(s *model.Snapshot, key string) []threads.Thread {
 	}
 	slices.SortStableFunc(out, func(a, b threads.Thread) int { return cmp.Compare(b.Time, a.Time) })
 	return out
+}
+
+func (n *Numbers) setRows(m *Measure, covered time.Duration) {
+	n.examined, n.sent = m.Examined, m.Sent
+	for _, rows := range []struct {
+		to *model.Real
+		v  int64
+	}{{&n.Examined, m.Examined}, {&n.Sent, m.Sent}, {&n.Affected, m.Affected}} {
+		*rows.to = model.R(float64(rows.v) / covered.Seconds())
+	}
+	if m.Sent > 0 {
+		n.PerSent = model.R(float64(m.Examined) / float64(m.Sent))
+	}
 }

@@ -414,12 +414,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		a.choices.StartFailed = withEntry(a.choices.StartFailed, m.Order.Node, failedToStart(result))
 	}
 	if replaces {
-		if result.Note != "" {
-			a.remarks = append(a.remarks, result.Note)
-		}
-		if m.Order.Action == service.ForceSSTWithCopy && len(result.Steps) > 0 && result.Steps[0].Stage == actions.Done {
-			a.choices.Copied = withEntry(a.choices.Copied, m.Order.Node, a.now())
-		}
+		a.noteSaved(*m.Order, result)
 	}
 	if result.Stage != actions.Done {
 		a.expire(m.Order.Node)
@@ -489,4 +484,14 @@ func givenUp(s *model.Snapshot) []string {
 		}
 	}
 	return slices.Clip(out)
+}
+
+// noteSaved records what was saved before a node's data was replaced, even if a later step failed.
+func (a *Assistant) noteSaved(o steps.Order, result actions.Result) {
+	if result.Note != "" {
+		a.remarks = append(a.remarks, result.Note)
+	}
+	if o.Action == service.ForceSSTWithCopy && len(result.Steps) > 0 && result.Steps[0].Stage == actions.Done {
+		a.choices.Copied = withEntry(a.choices.Copied, o.Node, a.now())
+	}
 }

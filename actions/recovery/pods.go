@@ -159,7 +159,7 @@ func (w *world) cutShortByManager(n *node, o *model.Outage) bool {
 	if !recovers || cause == nil || !cause.Interrupted {
 		return false
 	}
-	return slices.ContainsFunc(w.Snapshot.Nodes, func(peer *model.Node) bool {
+	return slices.ContainsFunc(w.Nodes, func(peer *model.Node) bool {
 		restarted := peer.Pod != nil && !o.At.IsZero() && peer.Pod.Started.After(o.At)
 		return peer.ID != n.ID && (!peer.Up() || restarted)
 	})

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/demo/group"
-	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/internal/writeset" //nolint:depguard // only the hash, which real files prove
 )
 
 var le = binary.LittleEndian

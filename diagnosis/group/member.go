@@ -142,9 +142,9 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 	if !failsToAnswer(n) || !v.AnyPrimary() {
 		return nil
 	}
-	refused := n.Failure != nil && n.Failure.Kind == model.FailRefused
+	closedMember := n.Listed && n.Failure != nil && n.Failure.Kind == model.FailRefused
 	explained := v.OutageOf(n.ID).Explained()
-	if n.Listed && refused && hasDonor(v, n) && !explained {
+	if closedMember && hasDonor(v, n) && !explained {
 		return nil // the transfer rules report it
 	}
 	f := &model.Finding{Evidence: []model.Evidence{rule.Reported(n, "connection", connectionText(n, v))}}
@@ -158,12 +158,12 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		warnIfDiverged(v, n, f)
 	case answersInPart(n):
 		describePartial(n, f)
-	case n.Listed && refused && donor != "":
+	case closedMember && donor != "":
 		f.Level = model.LevelNotice
 		f.Title = fmt.Sprintf("%s probably receives an SST from %s: it is a member, but its port is closed", n.Name, donor)
 		f.Why = "A joiner does not open its SQL port until the SST is complete."
 		f.Do = []string{"Wait for the transfer. If it makes no progress for a long time, read the error logs of " + n.Name + " and " + donor + "."}
-	case n.Listed && refused:
+	case closedMember:
 		describeClosed(n, f)
 	case n.Listed:
 		describeListed(v, n, f)

@@ -59,9 +59,9 @@ func (p *top) toExplain(r *topRow) (*detail, error) {
 		return nil, errors.New(p.whyNoThread(r))
 	}
 	example, err := p.exampleOf(r)
-	brief := r.All.Mean.Known && r.All.Mean.V < 0.5
+	briefExample := err == nil && r.All.Mean.Known && r.All.Mean.V < 0.5
 	// The thread of a brief statement would soon show another one beside the plan.
-	if now := p.running(r); len(now) > 0 && (!brief || err != nil || now[0].Time >= time.Second) {
+	if now := p.running(r); len(now) > 0 && (!briefExample || now[0].Time >= time.Second) {
 		return &detail{key: now[0].Key(), node: now[0].Node, process: *now[0].Process}, nil
 	}
 	return example, err

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -118,11 +119,12 @@ func (s *split) client(n *cluster.Node, sql string) string {
 
 func (s *split) rows(n *cluster.Node, condition string) string {
 	_, dump := witness.AllColumns()
-	sql := "SELECT id, " + dump + " FROM s.kinds WHERE " + condition + " ORDER BY 1;"
+	var sql strings.Builder
+	sql.WriteString("SELECT id, " + dump + " FROM s.kinds WHERE " + condition + " ORDER BY 1;")
 	for _, table := range []string{"marks", "orders", "items", "stock", "users", "`cart lines`", "log", "paid", "altered"} {
-		sql += "SELECT * FROM s." + table + " WHERE " + condition + " ORDER BY 1;"
+		sql.WriteString("SELECT * FROM s." + table + " WHERE " + condition + " ORDER BY 1;")
 	}
-	return s.client(n, sql)
+	return s.client(n, sql.String())
 }
 
 func (s *split) play(byRestart bool) {
@@ -190,7 +192,7 @@ func (s *split) restore(path string) {
 func TestLostWritesAreRestoredOrListed(t *testing.T) {
 	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithProvider("gcache.size=4M"), cluster.WithLifetime(time.Hour))
 	for _, seed := range program.Seeds(t, 2) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			s := &split{T: t, c: c, random: rand.New(rand.NewPCG(seed, 0)), seqnos: map[string]int64{}}
 			s.disjoint, s.overflow = seed%3 == 0, seed%7 == 6
 			s.play(seed%2 == 0)

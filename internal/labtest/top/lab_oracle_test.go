@@ -86,17 +86,18 @@ func (c client) run(ctx context.Context, t *testing.T, n *cluster.Node) error {
 		return err
 	}
 	defer func() { _ = prepared.Close() }()
+	whole := context.WithoutCancel(ctx) // the slow log must see the last call end
 	for i, begin := 0, time.Now(); ctx.Err() == nil && err == nil; i++ {
 		switch c.kind {
 		case "prepared":
-			_, err = prepared.ExecContext(t.Context(), c.sleep)
+			_, err = prepared.ExecContext(whole, c.sleep)
 		case "prepared once":
-			_, err = db.ExecContext(t.Context(), c.text(), c.sleep)
+			_, err = db.ExecContext(whole, c.text(), c.sleep)
 		case "tenants":
-			_, _ = db.ExecContext(t.Context(), fmt.Sprint("USE tenant", i%tenants))
+			_, _ = db.ExecContext(whole, fmt.Sprint("USE tenant", i%tenants))
 			fallthrough
 		default:
-			_, err = db.ExecContext(t.Context(), strings.Replace(c.text(), "?", fmt.Sprintf("%f", c.sleep), 1))
+			_, err = db.ExecContext(whole, strings.Replace(c.text(), "?", fmt.Sprintf("%f", c.sleep), 1))
 		}
 		time.Sleep(time.Until(begin.Add(time.Duration(i+1) * time.Second / time.Duration(c.rate))))
 	}

@@ -3,7 +3,6 @@ package writes_test
 import (
 	"bytes"
 	"encoding/hex"
-	"fmt"
 	"math"
 	"math/bits"
 	"math/rand/v2"
@@ -56,10 +55,10 @@ func agrees(v writeset.Value, theirs string) bool {
 		return strings.ReplaceAll(own, "-", ":") == strings.ReplaceAll(bare, "-", ":")
 	case v.Class() == writeset.Temporal:
 		at, _ := time.Parse(time.DateTime, own)
-		return theirs == fmt.Sprint(max(at.Unix(), 0))+own[len(time.DateTime):]
+		return theirs == strconv.FormatInt(max(at.Unix(), 0), 10)+own[len(time.DateTime):]
 	case strings.HasPrefix(theirs, "b'"): // a SET is printed byte by byte
 		n, _ := strconv.ParseUint(bare[2:], 2, 64)
-		return own == fmt.Sprint(n) || own == fmt.Sprint(bits.ReverseBytes16(uint16(n)))
+		return own == strconv.FormatUint(n, 10) || own == strconv.Itoa(int(bits.ReverseBytes16(uint16(n))))
 	case strings.Contains(own, "e"):
 		a, _ := strconv.ParseFloat(own, 64)
 		b, _ := strconv.ParseFloat(strings.TrimSpace(theirs), 64)

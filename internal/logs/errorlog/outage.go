@@ -142,15 +142,7 @@ func (u *unitStart) follows(run *Run) bool {
 // whileRunning judges a server that runs. A start that goes well logs errors too, so only a known cause counts.
 func (h *Host) whileRunning(node string, r Reason, events map[string][]Event, now time.Time) (model.OutageState, Reason) {
 	if run := h.LastRun(); run != nil && run.Joined {
-		if r.Cause != nil && r.Cause.Lasting && r.Cause.Side == Own { // it has left the group, and runs on
-			return model.OutageStuck, r
-		}
-		for _, e := range slices.Backward(h.events) {
-			if run.suffers(&e) && e.Cause.Rank != Vague && now.Sub(e.At) < model.TroubleSpan {
-				return model.OutageStuck, Reason{Node: node, Line: e.Line, Cause: e.Cause}
-			}
-		}
-		return model.OutageRunning, Reason{}
+		return h.afterJoining(node, run, r, now)
 	}
 	if r.Cause != nil && (r.Cause.Rank != Vague || r.Node != node) {
 		return model.OutageStuck, r
@@ -177,4 +169,16 @@ func (h *Host) failures() (count int) {
 		}
 	}
 	return count
+}
+
+func (h *Host) afterJoining(node string, run *Run, r Reason, now time.Time) (model.OutageState, Reason) {
+	if r.Cause != nil && r.Cause.Lasting && r.Cause.Side == Own { // it has left the group, and runs on
+		return model.OutageStuck, r
+	}
+	for _, e := range slices.Backward(h.events) {
+		if run.suffers(&e) && e.Cause.Rank != Vague && now.Sub(e.At) < model.TroubleSpan {
+			return model.OutageStuck, Reason{Node: node, Line: e.Line, Cause: e.Cause}
+		}
+	}
+	return model.OutageRunning, Reason{}
 }

@@ -39,6 +39,7 @@ func CommandAt(t *testing.T, home string, dial func(context.Context, string, str
 	return Outcome{out.String(), err.String(), code}
 }
 
+// File writes a temporary file, and returns its path.
 func File(t *testing.T, name, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)

@@ -31,7 +31,8 @@ func PrintedCommands(t *testing.T, pages ...string) (lines []string) {
 	return lines
 }
 
-var Update = flag.Bool("update", false, "write the schema of snapshots anew")
+// Update has the tests rewrite their generated files.
+var Update = flag.Bool("update", false, "rewrite generated files")
 
 // shellWord matches a word, or what is between single quotes.
 var shellWord = regexp.MustCompile(`'[^']*'|\S+`)

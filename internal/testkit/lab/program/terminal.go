@@ -27,6 +27,7 @@ type Terminal struct {
 	Read   chan struct{} // closed when all that was printed has been read
 }
 
+// InTerminal starts a command line on a pseudo-terminal.
 func InTerminal(t *testing.T, args ...string) *Terminal {
 	t.Helper()
 	return InTerminalWith(t, []string{"HOME=" + t.TempDir()}, args...)
@@ -51,6 +52,7 @@ func InTerminalWith(t *testing.T, environment []string, args ...string) *Termina
 	return term
 }
 
+// Follow collects the output of a started process until it ends.
 func (x *Terminal) Follow() {
 	defer close(x.Read)
 	buffer := make([]byte, 4096)
@@ -65,6 +67,7 @@ func (x *Terminal) Follow() {
 	}
 }
 
+// Text returns the output so far.
 func (x *Terminal) Text() string {
 	x.mutex.Lock()
 	defer x.mutex.Unlock()
@@ -77,6 +80,7 @@ func (x *Terminal) Shows(text string) {
 	x.Wait("to print "+text, func() bool { return strings.Contains(x.Text(), text) })
 }
 
+// Wait fails the test unless the condition comes true in time.
 func (x *Terminal) Wait(what string, ok func() bool) {
 	x.T.Helper()
 	for end := time.Now().Add(30 * time.Second); !ok(); time.Sleep(20 * time.Millisecond) {

@@ -16,6 +16,7 @@ func RunAs(t *testing.T, user string, addresses []string, args ...string) progra
 	return program.Command(t, slices.Concat(args, []string{"--no-defaults", "--user=" + user, "--password=..."}, addresses)...)
 }
 
+// Examine runs doctor with an account.
 func Examine(t *testing.T, user string, addresses []string) (nodes []doctor.Node, code int) {
 	t.Helper()
 	got := RunAs(t, user, addresses, "doctor", "--format", "json")
@@ -26,6 +27,7 @@ func Examine(t *testing.T, user string, addresses []string) (nodes []doctor.Node
 	return told.Nodes, got.Code
 }
 
+// WithStatus returns the IDs of a node's checks that have the status.
 func WithStatus(n doctor.Node, status doctor.Status) (ids []string) {
 	for _, c := range n.Checks {
 		if c.Status == status {

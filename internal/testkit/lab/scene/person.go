@@ -81,6 +81,7 @@ func (p *Person) answer(prompt string) string {
 	return "q"
 }
 
+// LastLineAfter returns the rest of the last line that has the given text.
 func LastLineAfter(text, label string) string {
 	i := strings.LastIndex(text, "\n"+label)
 	if i < 0 {
@@ -90,6 +91,7 @@ func LastLineAfter(text, label string) string {
 	return strings.TrimSpace(strings.TrimPrefix(line, label))
 }
 
+// Text returns what the person has read so far.
 func (p *Person) Text() string {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
@@ -146,12 +148,14 @@ func Target(t *testing.T, a *inprocess.App, c *cluster.Cluster, more string) *co
 	return target
 }
 
+// Config returns the configuration of the cluster, which it calls shop.
 func Config(t *testing.T, c *cluster.Cluster, more string) string {
 	t.Helper()
 	quoted := `"` + strings.Join(c.Addresses(), `", "`) + `"`
 	return program.File(t, "config.toml", "[clusters.shop]\nseeds = ["+quoted+"]\nnodes = ["+quoted+"]\nuser = \"ops\"\npassword = \"ops\"\n"+more)
 }
 
+// Hosts returns the access to the cluster's hosts.
 func Hosts(c *cluster.Cluster) actions.Hosts {
 	h := service.Of(c)
 	return actions.Hosts{Transport: h.Way, Custom: h.Own, DefaultsFile: h.DefaultsFile}

@@ -43,6 +43,7 @@ func sysbenchAt(ctx context.Context, address string, args ...string) *exec.Cmd {
 	}, args...)...)
 }
 
+// PrepareSysbench creates the tables for StartTransactions.
 func PrepareSysbench(t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	Exec(t, c.Node(1), "CREATE DATABASE sbtest")
@@ -51,18 +52,19 @@ func PrepareSysbench(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
-// transactions counts how the transactions of sysbench end: "ok", "connect", or the number of an error.
-type transactions struct {
+// Transactions counts how the transactions of sysbench end: "ok", "connect", or the number of an error.
+type Transactions struct {
 	Stop   func()
 	mutex  sync.Mutex
 	counts map[string]int
 }
 
-func StartTransactions(t *testing.T, addresses ...string) *transactions {
+// StartTransactions runs sysbench against each address.
+func StartTransactions(t *testing.T, addresses ...string) *Transactions {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	var all sync.WaitGroup
-	load := &transactions{counts: map[string]int{}, Stop: func() { cancel(); all.Wait() }}
+	load := &Transactions{counts: map[string]int{}, Stop: func() { cancel(); all.Wait() }}
 	t.Cleanup(load.Stop)
 	script := program.File(t, "reconnecting.lua", reconnecting)
 	for i, address := range addresses {
@@ -82,7 +84,7 @@ func StartTransactions(t *testing.T, addresses ...string) *transactions {
 	return load
 }
 
-func (l *transactions) count(out io.Reader) {
+func (l *Transactions) count(out io.Reader) {
 	for lines := bufio.NewScanner(out); lines.Scan(); {
 		if result, ok := strings.CutPrefix(lines.Text(), "result "); ok {
 			l.mutex.Lock()
@@ -92,13 +94,15 @@ func (l *transactions) count(out io.Reader) {
 	}
 }
 
-func (l *transactions) Results() map[string]int {
+// Results returns the counts so far.
+func (l *Transactions) Results() map[string]int {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
 	return maps.Clone(l.counts)
 }
 
-func (l *transactions) AwaitMore(t *testing.T) {
+// AwaitMore waits until further transactions have succeeded.
+func (l *Transactions) AwaitMore(t *testing.T) {
 	t.Helper()
 	enough := l.Results()["ok"] + 100
 	for limit := time.Now().Add(time.Minute); l.Results()["ok"] < enough; time.Sleep(100 * time.Millisecond) {
@@ -131,6 +135,7 @@ func StartFront(t *testing.T, c *cluster.Cluster, extra func(*cluster.Node) stri
 	return f
 }
 
+// TOML returns the configuration of the balancers.
 func (f *Front) TOML() string { return f.Proxies[0].TOML("shop") + f.Proxies[1].TOML("shop") }
 
 // Held returns the servers that an order keeps out: "lb2/db3".

@@ -14,8 +14,8 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 )
 
-// acknowledged is a set of clients that record every commit a server acknowledged.
-type acknowledged struct {
+// Acknowledged is a set of clients that record every commit a server acknowledged.
+type Acknowledged struct {
 	stop  context.CancelFunc
 	group sync.WaitGroup
 	mutex sync.Mutex
@@ -23,10 +23,10 @@ type acknowledged struct {
 }
 
 // WriteTo keeps clients writing to all nodes, two each.
-func WriteTo(t *testing.T, c *cluster.Cluster, round int) *acknowledged {
+func WriteTo(t *testing.T, c *cluster.Cluster, round int) *Acknowledged {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
-	a := &acknowledged{stop: stop, Rows: map[[2]int]string{}}
+	a := &Acknowledged{stop: stop, Rows: map[[2]int]string{}}
 	for i, n := range c.Nodes() {
 		for k := range 2 {
 			client := round*100 + i*10 + k
@@ -37,7 +37,7 @@ func WriteTo(t *testing.T, c *cluster.Cluster, round int) *acknowledged {
 	return a
 }
 
-func (a *acknowledged) write(ctx context.Context, n *cluster.Node, client int) {
+func (a *Acknowledged) write(ctx context.Context, n *cluster.Node, client int) {
 	config := mysql.NewConfig()
 	config.User, config.Passwd, config.Net, config.Addr, config.DBName = "lab", "lab", "tcp", n.Address, "acks"
 	config.Timeout, config.Logger = time.Second, &mysql.NopLogger{} // broken connections are expected
@@ -61,13 +61,14 @@ func (a *acknowledged) write(ctx context.Context, n *cluster.Node, client int) {
 	}
 }
 
-func (a *acknowledged) End() {
+// End stops the writers.
+func (a *Acknowledged) End() {
 	a.stop()
 	a.group.Wait()
 }
 
 // Missing returns the acknowledged writes that a node lacks.
-func (a *acknowledged) Missing(t *testing.T, n *cluster.Node) []string {
+func (a *Acknowledged) Missing(t *testing.T, n *cluster.Node) []string {
 	t.Helper()
 	rows, err := n.DB().QueryContext(t.Context(), "SELECT client, number FROM acks.writes")
 	if err != nil {
@@ -94,6 +95,7 @@ func (a *acknowledged) Missing(t *testing.T, n *cluster.Node) []string {
 	return out
 }
 
+// Exec runs statements that must succeed.
 func Exec(t *testing.T, n *cluster.Node, statements ...string) {
 	t.Helper()
 	if err := n.Exec(t.Context(), statements...); err != nil {
@@ -109,6 +111,7 @@ func Checksums(t *testing.T, c *cluster.Cluster, table string) {
 	}
 }
 
+// AllSynced waits until every node is Synced.
 func AllSynced(t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	for _, n := range c.Nodes() {

@@ -59,7 +59,7 @@ var columnTypes = [][]string{
 
 // AllColumns returns the definitions of a column of every type, and an expression that shows all their bytes.
 func AllColumns() (definitions, dump string) {
-	var columns, shown []string
+	columns, shown := make([]string, 0, len(columnTypes)), make([]string, 0, len(columnTypes))
 	for i, c := range columnTypes {
 		columns = append(columns, fmt.Sprintf("c%d %s", i, c[0]))
 		shown = append(shown, fmt.Sprintf("IFNULL(HEX(BINARY c%d), '-')", i))
