@@ -23,7 +23,8 @@ func TestTheLogTellsWhatWasBegunAndHowItEnded(t *testing.T) {
 		t.Fatalf("without a log: %+v, %v", h, err)
 	}
 	first := beginRun(t, a, "restart")
-	must(t, first.step(0, Outcome{Stage: Verifying, Text: "the command has finished", Output: []string{"hello"}}, time.Second))
+	must(t, first.step(0, Outcome{Stage: Verifying, Text: "the command has finished", Output: []string{"hello"}},
+		time.Second))
 	must(t, first.verified(0, Done, "Synced", time.Second))
 	must(t, first.end(Result{Stage: Done, Text: "Synced"}, time.Second))
 	f, err := os.OpenFile(a.Path, os.O_APPEND|os.O_WRONLY, 0)

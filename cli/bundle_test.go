@@ -15,14 +15,17 @@ func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
 		sim := clusterWithClient(t)
 		dir := t.TempDir()
 		recording, archive := filepath.Join(dir, "shop.gtr"), filepath.Join(dir, "shop.tar.gz")
-		if got := program.CommandWithDialer(t, sim.Dial, "record", "-o", recording, "--for", "2s", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.Code != 0 {
+		if got := program.CommandWithDialer(t, sim.Dial, "record", "-o", recording, "--for", "2s", "-u", sim.User(),
+			"--password="+sim.Password(), sim.Addresses()[0]); got.Code != 0 {
 			t.Fatalf("%+v", got)
 		}
 		got := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid")
-		if info, err := os.Stat(archive); got.Code != 0 || !strings.Contains(got.Out, archive) || err != nil || info.Mode().Perm() != 0o600 {
+		if info, err := os.Stat(archive); got.Code != 0 || !strings.Contains(got.Out, archive) || err != nil ||
+			info.Mode().Perm() != 0o600 {
 			t.Errorf("%+v, %v", got, err)
 		}
-		if again := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid"); again.Code != exitFailed || !strings.Contains(again.Err, archive) {
+		if again := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive,
+			"nosuchhost.invalid"); again.Code != exitFailed || !strings.Contains(again.Err, archive) {
 			t.Errorf("a second time: %+v", again)
 		}
 	})

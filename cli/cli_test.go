@@ -64,7 +64,8 @@ func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := program.Command(t, c.args...)
-			if got.Code != c.code || strings.Count(got.Err, "\n") != 1 || !strings.HasPrefix(got.Err, "galeratop: ") || got.Out != "" {
+			if got.Code != c.code || strings.Count(got.Err, "\n") != 1 || !strings.HasPrefix(got.Err, "galeratop: ") ||
+				got.Out != "" {
 				t.Errorf("exit %d, stdout %q, stderr %q", got.Code, got.Out, got.Err)
 			}
 			for _, word := range c.says {
@@ -79,7 +80,8 @@ func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 func TestCheckCallsAClusterThatDoesNotAnswerUnknown(t *testing.T) {
 	address := program.ClosedPort(t)
 	got := program.Command(t, "check", address)
-	if got.Code != 3 || !strings.HasPrefix(got.Out, address+": unknown: ") || !strings.Contains(got.Out, "connection refused") {
+	if got.Code != 3 || !strings.HasPrefix(got.Out, address+": unknown: ") ||
+		!strings.Contains(got.Out, "connection refused") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -96,9 +98,11 @@ func TestCheckIsNotOKWhileAMemberHangs(t *testing.T) {
 			}
 			return sim.Dial(ctx, network, address)
 		}
-		path := program.File(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nnodes = [%q]\nuser = %q\npassword = %q\n",
-			sim.Addresses()[0], hung, sim.User(), sim.Password()))
-		if got := program.CommandWithDialer(t, dial, "check", "--config", path, "shop"); got.Code != 1 || !strings.Contains(got.Out, hung) {
+		path := program.File(t, "config.toml",
+			fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nnodes = [%q]\nuser = %q\npassword = %q\n",
+				sim.Addresses()[0], hung, sim.User(), sim.Password()))
+		if got := program.CommandWithDialer(t, dial, "check", "--config", path, "shop"); got.Code != 1 ||
+			!strings.Contains(got.Out, hung) {
 			t.Errorf("%+v", got)
 		}
 	})
@@ -128,7 +132,8 @@ func TestTheConfigurationIsWrittenFoundAndValidated(t *testing.T) {
 	if got := program.Command(t, "config", "init", "--config", path); got.Code != 0 || !strings.Contains(got.Out, path) {
 		t.Fatalf("init: %+v", got)
 	}
-	if got := program.Command(t, "config", "check", "--config", path); got.Code != 0 || !strings.Contains(got.Out, ": ok") {
+	if got := program.Command(t, "config", "check", "--config", path); got.Code != 0 ||
+		!strings.Contains(got.Out, ": ok") {
 		t.Errorf("check: %+v", got)
 	}
 	if got := program.Command(t, "config", "path", "--config", path); got.Out != path+"\n" {

@@ -9,7 +9,8 @@ import (
 )
 
 func TestCompletionKnowsClustersScenariosThemesAndFormats(t *testing.T) {
-	toml := program.File(t, "config.toml", "[clusters.shop]\nseeds = [\"a\"]\npassword_command = [\"false\"]\n[clusters.blog]\nseeds = [\"b\"]\n")
+	toml := program.File(t, "config.toml",
+		"[clusters.shop]\nseeds = [\"a\"]\npassword_command = [\"false\"]\n[clusters.blog]\nseeds = [\"b\"]\n")
 	for line, want := range map[string][]string{
 		"--config FILE sh":           {"shop"},
 		"check --config FILE ":       {"blog", "shop"},
@@ -25,7 +26,8 @@ func TestCompletionKnowsClustersScenariosThemesAndFormats(t *testing.T) {
 		"--theme co":                 {"colourblind", "contrast"},
 	} {
 		var got []string
-		for offer := range strings.Lines(program.Command(t, strings.Split("__completeNoDesc "+strings.Replace(line, "FILE", toml, 1), " ")...).Out) {
+		for offer := range strings.Lines(program.Command(t,
+			strings.Split("__completeNoDesc "+strings.Replace(line, "FILE", toml, 1), " ")...).Out) {
 			if !strings.HasPrefix(offer, ":") {
 				got = append(got, strings.TrimSpace(offer))
 			}

@@ -51,7 +51,8 @@ func TestExplainSendsFunctionsOnlyIfAskedAndTakesValues(t *testing.T) {
 			args = append(args, "-e", "SELECT * FROM order_items WHERE product_id = "+c.value, sim.Addresses()[0])
 			got := program.CommandWithDialer(t, sim.Dial, append(args, c.flags...)...)
 			var out explained
-			if err := json.Unmarshal([]byte(got.Out), &out); err != nil || (out.Withheld != nil) != c.withheld || out.Typical != c.typical {
+			if err := json.Unmarshal([]byte(got.Out), &out); err != nil || (out.Withheld != nil) != c.withheld ||
+				out.Typical != c.typical {
 				t.Errorf("%+v: %v: %+v", c, err, got)
 			}
 		}

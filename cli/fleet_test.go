@@ -60,7 +60,8 @@ func TestCheckAllHasALineForEachCluster(t *testing.T) {
 		for args, want := range map[string][2]int{
 			"calm": {0, 1}, "calm typo": {3, 2}, "--format nagios calm typo": {3, 3}, "-psecret": {3, 0}, "nowhere": {3, 0}, "--watch": {3, 0},
 		} {
-			got := program.CommandWithDialer(t, sim.Dial, slices.Concat([]string{"check", "--all", "--config", mixedFleet(t, sim)}, strings.Fields(args))...)
+			got := program.CommandWithDialer(t, sim.Dial,
+				slices.Concat([]string{"check", "--all", "--config", mixedFleet(t, sim)}, strings.Fields(args))...)
 			if [2]int{got.Code, strings.Count(got.Out, "\n")} != want {
 				t.Errorf("%s: %+v", args, got)
 			}
@@ -70,7 +71,8 @@ func TestCheckAllHasALineForEachCluster(t *testing.T) {
 
 func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
 	t.Setenv("MYSQL_PWD", "of one of them")
-	path := program.File(t, "config.toml", "[clusters.a]\nseeds = ['127.0.0.1:1']\n[clusters.b]\nseeds = ['127.0.0.1:2']\n")
+	path := program.File(t, "config.toml",
+		"[clusters.a]\nseeds = ['127.0.0.1:1']\n[clusters.b]\nseeds = ['127.0.0.1:2']\n")
 	f := config.Flags{ConfigFile: path, NoDefaults: true, Args: []string{"a"}}
 	all, err := (&app{dial: refuse}).fleetOf(t.Context(), &pflag.FlagSet{}, f)
 	actiontest.Must(t, err)
@@ -95,7 +97,8 @@ func TestTwoEntriesMayLeadToOneCluster(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 2})
 		text := fmt.Sprintf(section, "shop", sim.Addresses()[0], sim.User(), sim.Password()) +
 			fmt.Sprintf(section, "reports", sim.Addresses()[2], sim.User(), sim.Password())
-		if got := program.CommandWithDialer(t, sim.Dial, "check", "--all", "--config", program.File(t, "config.toml", text)); got.Code != 0 {
+		if got := program.CommandWithDialer(t, sim.Dial, "check", "--all", "--config",
+			program.File(t, "config.toml", text)); got.Code != 0 {
 			t.Errorf("%+v", got)
 		}
 	})

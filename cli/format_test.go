@@ -11,7 +11,8 @@ import (
 )
 
 func TestEveryCommandWithMachineOutputTakesFormatJSON(t *testing.T) {
-	without := strings.Fields("galeratop accept bundle config demo equal fleet forget help man replay rolling salvage serve")
+	without := strings.Fields("galeratop accept bundle config demo equal fleet forget help man replay rolling " +
+		"salvage serve")
 	absent := t.TempDir() + "/absent.toml" // ends a command before it connects
 	for _, c := range commandsFrom((&app{}).root()) {
 		name := c.Name()
@@ -35,7 +36,8 @@ func TestEveryCommandWithMachineOutputTakesFormatJSON(t *testing.T) {
 		for _, flags := range mistakes {
 			got := program.Command(t, append([]string{name, "--config", absent}, strings.Fields(flags)...)...)
 			oneLine := got.Out == "" && strings.Count(got.Err, "\n") == 1
-			if !oneLine || !strings.Contains(got.Err, "--format") || got.Code != program.Command(t, name, "--no-such-flag").Code {
+			if !oneLine || !strings.Contains(got.Err, "--format") || got.Code != program.Command(t, name, "--no-such-flag").
+				Code {
 				t.Errorf("%s %s: %+v", name, flags, got)
 			}
 		}

@@ -59,7 +59,8 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 	}
 	for topic, want := range map[string]string{
 		"emergency": "E", "recover.md": "R", "docs/recover.md": "R", "docs/recover.md#quorum": "R", "keys": "K", "reference/keys": "K",
-		"recover": program.Command(t, "recover", "--help").Out, "config init": program.Command(t, "config", "init", "--help").Out,
+		"recover":     program.Command(t, "recover", "--help").Out,
+		"config init": program.Command(t, "config", "init", "--help").Out,
 	} {
 		if got := program.Command(t, strings.Fields("help "+topic)...); got != (program.Outcome{Out: want}) {
 			t.Errorf("help %s: %+v", topic, got)
@@ -72,7 +73,8 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 			t.Errorf("%s does not name %s: %+v", line, want, got)
 		}
 	}
-	if got := program.Command(t, "help", "nosuch"); got.Code != exitUsage || !strings.Contains(got.Err, "emergency, recover.md, reference/keys") {
+	if got := program.Command(t, "help", "nosuch"); got.Code != exitUsage ||
+		!strings.Contains(got.Err, "emergency, recover.md, reference/keys") {
 		t.Errorf("an unknown topic: %+v", got)
 	}
 }

@@ -32,12 +32,14 @@ func TestLogsReadsAFolderWithoutAskingAServer(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	got := program.CommandWithDialer(t, refuse, "logs", "--format", "json", "--privacy", "--zone", "db2.err=+02:00", "--zone", "UTC", dir)
+	got := program.CommandWithDialer(t, refuse, "logs", "--format", "json", "--privacy", "--zone", "db2.err=+02:00",
+		"--zone", "UTC", dir)
 	a := accountOf(t, got)
 	if len(a.Nodes) != 2 || a.Nodes[0].From.Sub(a.Nodes[1].From) != 2*time.Hour || a.Nodes[1].FailedStarts != 1 {
 		t.Errorf("%+v", a.Nodes)
 	}
-	if strings.Count(got.Err, "\n") != 1 || !strings.Contains(got.Err, "notes.txt") || strings.Contains(got.Out, "secret") {
+	if strings.Count(got.Err, "\n") != 1 || !strings.Contains(got.Err, "notes.txt") ||
+		strings.Contains(got.Out, "secret") {
 		t.Errorf("%+v", got)
 	}
 }

@@ -33,7 +33,8 @@ func TestCheckSeesWhereProxySQLAndMaxScaleSendWrites(t *testing.T) {
 	args := []string{"check", "--config", config, "--format", "json", "-u", sim.User(), "--password=" + sim.Password(), "shop"}
 	got := program.CommandWithDialer(t, sim.Dial, args...)
 	var s model.Snapshot
-	if err := json.Unmarshal([]byte(got.Out), &s); err != nil || len(s.Balancers) != 2 || strings.Contains(got.Out+got.Err, standin.Password) {
+	if err := json.Unmarshal([]byte(got.Out), &s); err != nil || len(s.Balancers) != 2 ||
+		strings.Contains(got.Out+got.Err, standin.Password) {
 		t.Fatalf("%v: %+v", err, got)
 	}
 	for _, b := range s.Balancers {

@@ -25,7 +25,8 @@ func TestThePromptTellsAPasswordFromAHost(t *testing.T) {
 		{"-P 1 -p localhost " + address, "hunter2", true},
 		{"-p shop", "shop", true},
 	} {
-		term := program.InTerminal(t, append([]string{"check", "--no-defaults", "--config", toml}, strings.Fields(c.line)...)...)
+		term := program.InTerminal(t,
+			append([]string{"check", "--no-defaults", "--config", toml}, strings.Fields(c.line)...)...)
 		term.Shows("Enter password")
 		if _, err := term.Screen.WriteString(c.typed + "\n"); err != nil {
 			t.Fatal(err)

@@ -71,7 +71,8 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 func (r printedRun) tryHelp(t *testing.T, binary string) {
 	t.Helper()
 	args := strings.Fields(strings.ReplaceAll(r.line, "PAGE", "hosts"))
-	if out, err := exec.CommandContext(t.Context(), binary, args...).CombinedOutput(); err != nil || !strings.Contains(string(out), r.shows) {
+	if out, err := exec.CommandContext(t.Context(), binary, args...).CombinedOutput(); err != nil ||
+		!strings.Contains(string(out), r.shows) {
 		t.Errorf("want %q, got %v:\n%s", r.shows, err, out)
 	}
 }
@@ -86,7 +87,8 @@ func (r printedRun) try(t *testing.T) {
 
 	here := strings.NewReplacer("db1,db2,db3", strings.Join(sim.Addresses(), ","), "db1.shop", sim.Addresses()[0], "galeratop", sim.User(),
 		"db1.err", program.File(t, "db1.err", failedStart), "db3.err", program.File(t, "db3.err", failedStart),
-		"slow.log", program.File(t, "slow.log", "# Query_time: 2  Lock_time: 0\nSET timestamp=1700000000;\nSELECT * FROM orders;\n"))
+		"slow.log", program.File(t, "slow.log",
+			"# Query_time: 2  Lock_time: 0\nSET timestamp=1700000000;\nSELECT * FROM orders;\n"))
 	// The simulator has no ssh. TestUnderSystemdTheEmergencyPageWorksAsPrinted has.
 	withoutSSH := strings.NewReplacer("logs --ssh db1", "logs db1.err db3.err",
 		"top --ssh --since 02:50 --until 03:10 db1", "top slow.log", "--ssh db1", "db1,db2,db3")

@@ -17,7 +17,11 @@ func TestRecoverNeedsATerminalOrADryRun(t *testing.T) {
 		code int
 		says string
 	}{
-		"no terminal":           {[]string{"recover", program.ClosedPort(t)}, 2, "needs a terminal; --dry-run prints the next step without one"},
+		"no terminal": {
+			[]string{"recover", program.ClosedPort(t)},
+			2,
+			"needs a terminal; --dry-run prints the next step without one",
+		},
 		"JSON of a walkthrough": {[]string{"recover", "--json", "h"}, 2, "--json requires --dry-run"},
 		"no yes in advance":     {[]string{"recover", "--yes", "h"}, 2, "--yes"},
 		"an unknown host":       {[]string{"recover", "--dry-run", "nosuchhost.invalid"}, 3, "nosuchhost.invalid"},

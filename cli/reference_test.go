@@ -14,7 +14,8 @@ import (
 
 func TestReferenceOfCommandsAndFlags(t *testing.T) {
 	root := (&app{}).root()
-	docpage.Keep(t, "../docs/reference/flags.md", "commands and flags", commandReference(root, flagRows(root)), *program.Update)
+	docpage.Keep(t, "../docs/reference/flags.md", "commands and flags", commandReference(root, flagRows(root)),
+		*program.Update)
 }
 
 // commandReference describes a command and those below it. Flags that it shares with the console are only named.

@@ -29,7 +29,11 @@ func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
 		code int
 		says string
 	}{
-		"no terminal":       {[]string{"rolling", program.ClosedPort(t)}, 2, "needs a terminal; --dry-run prints the first step without one"},
+		"no terminal": {
+			[]string{"rolling", program.ClosedPort(t)},
+			2,
+			"needs a terminal; --dry-run prints the first step without one",
+		},
 		"no yes in advance": {[]string{"rolling", "--yes", "h"}, 2, "--yes"},
 		"an unknown host":   {[]string{"rolling", "--dry-run", "nosuchhost.invalid"}, 3, "nosuchhost.invalid"},
 	} {
@@ -49,7 +53,9 @@ func rollWith(
 	t *testing.T, sim *demo.Cluster, hosts actions.Hosts, audit *actions.Audit, o rollingOptions, out *program.Typist,
 ) (string, error) {
 	t.Helper()
-	path := program.File(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = %q\npassword = %q\n", sim.Addresses()[0], sim.User(), sim.Password()))
+	path := program.File(t, "config.toml",
+		fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = %q\npassword = %q\n", sim.Addresses()[0], sim.User(),
+			sim.Password()))
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
 	out.Input = hands
@@ -191,7 +197,8 @@ func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
 				sim := simulate(t, demo.Options{Threads: 4, Seed: 4, Speed: 5})
 				audit := &actions.Audit{Path: filepath.Join(t.TempDir(), "audit.jsonl")}
 				o := rollingOptions{drain: 5 * time.Second, settle: time.Second}
-				text, err := rollWith(t, sim, demoHosts(sim), audit, o, &program.Typist{Answers: c.answers, InterruptAt: c.interruptAt})
+				text, err := rollWith(t, sim, demoHosts(sim), audit, o,
+					&program.Typist{Answers: c.answers, InterruptAt: c.interruptAt})
 				_, end, _ := strings.Cut(text[strings.LastIndex(text, "q leaves:"):], "LEFT")
 				if !errors.Is(err, walkthrough.ErrLeft) || journalOf(t, audit) != c.ran {
 					t.Fatalf("%v after %s\n%s", err, journalOf(t, audit), text)

@@ -138,7 +138,8 @@ func (a *app) defineTables(ctx context.Context, f *config.Flags, saved *salvage.
 		return n.Synced() && (saved.Kept.History == "" || n.Status().ClusterStateUUID == saved.Kept.History)
 	})
 	if i < 0 {
-		return noAnswer("no Synced node has the history of %s, %s: is this the right cluster?", saved.Kept.Node, saved.Kept.History)
+		return noAnswer("no Synced node has the history of %s, %s: is this the right cluster?", saved.Kept.Node,
+			saved.Kept.History)
 	}
 	session, err := ask.Dial(ctx, t.Driver, s.Nodes[i].Address, model.Num{})
 	if err != nil {
@@ -180,7 +181,8 @@ func salvageReport(dir string, plan *salvage.Plan, private bool) []string {
 	for i, reason := range reasons.Keys {
 		counts[i] = fmt.Sprintf("; %s: %d", reason, len(reasons.Of[reason]))
 	}
-	held := fmt.Sprint("Held back: ", len(plan.Held), ", in ", filepath.Join(dir, "held-back.txt"), strings.Join(counts, ""))
+	held := fmt.Sprint("Held back: ", len(plan.Held), ", in ", filepath.Join(dir, "held-back.txt"),
+		strings.Join(counts, ""))
 	where := "in " + filepath.Join(dir, "restore.sql")
 	if private {
 		where = "but privacy mode writes no SQL"

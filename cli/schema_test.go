@@ -141,7 +141,8 @@ func TestTheSchemaMatchesRealSnapshots(t *testing.T) {
 			t.Fatal(err)
 		}
 		sim := simulate(t, demo.Options{Threads: 4, Seed: 1, Scenario: "split-brain"})
-		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "json", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "json", "-u", sim.User(),
+			"--password="+sim.Password(), sim.Addresses()[0])
 		var snapshot map[string]any
 		if err := json.Unmarshal([]byte(got.Out), &snapshot); err != nil {
 			t.Fatal(err)

@@ -38,7 +38,8 @@ func TestASignalEndsTheConsoleAndRestoresTheTerminal(t *testing.T) {
 }
 
 func TestARecoveryIsLeftAndTakenUpAgain(t *testing.T) {
-	path := program.File(t, "config.toml", "[clusters.shop]\nseeds = [\""+program.ClosedPort(t)+"\", \""+program.ClosedPort(t)+"\"]\n")
+	path := program.File(t, "config.toml",
+		"[clusters.shop]\nseeds = [\""+program.ClosedPort(t)+"\", \""+program.ClosedPort(t)+"\"]\n")
 	x := program.InTerminal(t, "recover", "--config", path, "shop")
 	x.Shows("No known node answers")
 	x.Shows("q leaves:")

@@ -166,7 +166,8 @@ func TestWatchPrintsANewVerdictWhenANodeCrashes(t *testing.T) {
 func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0])
+		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(),
+			"--password="+sim.Password(), sim.Addresses()[0])
 		text, data, found := strings.Cut(strings.TrimSuffix(got.Out, "\n"), "|")
 		if !found || strings.Contains(data, "|") || !strings.HasPrefix(text, "GALERA OK - ") {
 			t.Fatalf("%+v", got)
@@ -199,7 +200,8 @@ func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		// A verdict takes three samples, half a second apart.
-		if got := program.CommandWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(), "--password="+sim.Password(), sim.Addresses()[0]); got.Code != exitUnknown {
+		if got := program.CommandWithDialer(t, sim.Dial, "check", "--timeout", "200ms", "-u", sim.User(),
+			"--password="+sim.Password(), sim.Addresses()[0]); got.Code != exitUnknown {
 			t.Errorf("%+v", got)
 		}
 	})

@@ -79,7 +79,8 @@ func TestAnAccountsNameProvesNoBackup(t *testing.T) {
 
 func TestAWaitingFlushIsTheFirstKill(t *testing.T) {
 	s := diagnosed(Rules(), 12, func(i int, a, _, _ *model.Node) {
-		for k, query := range append([]string{"FLUSH TABLES WITH READ LOCK"}, slices.Repeat([]string{"DELETE FROM t"}, 9)...) {
+		for k, query := range append([]string{"FLUSH TABLES WITH READ LOCK"}, slices.Repeat([]string{"DELETE " +
+			"FROM t"}, 9)...) {
 			modeltest.AddThreads(a, model.Process{
 				ID: uint64(40 + k), User: "app", Host: "web1", Command: "Query", Query: query,
 				State: "Waiting for backup lock", Time: time.Duration(30+i-k) * time.Second,

@@ -40,7 +40,10 @@ var (
 
 // proofs lists all advice that can hurt, by rule. None of it may be given for a possible cause.
 var proofs = map[string]needs{
-	"no-writes":               {harm.Kill: culprit, harm.Restart: "waiting for space|" + hung, harm.Remove: "waiting for space"},
+	"no-writes": {
+		harm.Kill: culprit, harm.Restart: "waiting for space|" + hung,
+		harm.Remove: "waiting for space",
+	},
 	"ddl-stall":               {harm.Kill: "runs on|" + culprit, harm.Restart: deadlock},
 	"flow-control":            heldUp,
 	"flow-control-standstill": heldUp,
@@ -122,7 +125,8 @@ func checkHarm(id string, v *rule.View, draft model.Finding) {
 			rows = append(rows, e.Variable)
 		}
 		slices.Sort(rows)
-		harmful.Store(fmt.Sprintf("%s (%s) advises %s with only %q", id, model.GradeOf(f.Rivals), kind, slices.Compact(rows)), true)
+		harmful.Store(fmt.Sprintf("%s (%s) advises %s with only %q", id, model.GradeOf(f.Rivals), kind,
+			slices.Compact(rows)), true)
 	}
 }
 

@@ -28,7 +28,8 @@ func remedyOf(f *model.Finding, steps []step.Step) model.Step {
 	return model.Step{}
 }
 
-// throughManager returns the steps that hold for the manager of a finding's nodes, and withdraws an action that does not.
+// throughManager returns the steps that hold for the manager of a finding's nodes, and withdraws an action that does
+// not.
 func throughManager(f *model.Finding, steps []step.Step, s *model.Snapshot) []step.Step {
 	remedy := remedyOf(f, steps)
 	n := managedNodeOf(s, slices.Concat(remedy.Nodes, []string{f.About}, f.Nodes))
@@ -95,14 +96,16 @@ func withoutPrimary(n *model.Node, s *model.Snapshot) []step.Step {
 	look := "See what it is doing: " + playbook.Line(playbook.Look, n)
 	const compare = "galeratop recover compares the nodes, says whether the right one is taken, and gives the commands to force it."
 	if pod, o := judge.BlockedPod(s); pod != nil {
-		first := "Fix " + pod.Name + " first: " + m.Kind.Name() + " needs every pod to recover the cluster. " + judge.PodCure(pod, o)
+		first := "Fix " + pod.Name + " first: " + m.Kind.Name() + " needs every pod to recover the cluster. " +
+			judge.PodCure(pod, o)
 		return append(withStart(step.Harmless(first), pod, ""), step.Harmless(handsOff, compare)...)
 	}
 	switch m.Activity {
 	case model.ManagerWaiting, model.ManagerRecovering:
 		return step.Harmless("Wait: "+m.Doing+".", handsOff, compare)
 	case model.ManagerSuspended, model.ManagerStopped:
-		return step.Harmless(m.Doing+". Ask who did that. To give control back: "+playbook.Line(playbook.Resume, n), handsOff, compare)
+		return step.Harmless(m.Doing+". Ask who did that. To give control back: "+playbook.Line(playbook.Resume, n),
+			handsOff, compare)
 	case model.ManagerStuck:
 		return step.Harmless(m.Doing+".", handsOff, look, compare)
 	}

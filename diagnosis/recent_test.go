@@ -27,7 +27,8 @@ func TestTroubleThatRepeatsIsAWarningUntilItHasStayedAway(t *testing.T) {
 			s := &model.Snapshot{At: modeltest.HealthyStart, Nodes: modeltest.Healthy(0)}
 			for _, ago := range c.ago {
 				at := s.At.Add(-ago * time.Second)
-				s.Troubles = append(s.Troubles, model.Trouble{Node: s.Nodes[0].ID, Kind: kind, At: at, Meaning: "it ran out of memory"})
+				s.Troubles = append(s.Troubles,
+					model.Trouble{Node: s.Nodes[0].ID, Kind: kind, At: at, Meaning: "it ran out of memory"})
 			}
 			galera.Complete(s)
 			NewDiagnosis().Next(s)

@@ -38,7 +38,10 @@ func (t *Top) addDigests(n *topNode, read *model.Digests) {
 		now, then := measureOf(row), measureOf(&before)
 		u.since.add(&now, 1)
 		u.since.add(&then, -1)
-		n.count[key] = model.Digest{Calls: row.Calls, Total: row.Total, Examined: row.Examined, Sent: row.Sent, Affected: row.Affected}
+		n.count[key] = model.Digest{
+			Calls: row.Calls, Total: row.Total, Examined: row.Examined, Sent: row.Sent,
+			Affected: row.Affected,
+		}
 		if fresh && ok {
 			u.ended(slot, delta)
 		} else if fresh {
@@ -111,7 +114,10 @@ func (u *topUse) learnRow(row *model.Digest) {
 }
 
 func measureOf(d *model.Digest) Measure {
-	return Measure{Total: d.Total, Ended: d.Total, Finished: d.Calls, Calls: d.Calls, Examined: d.Examined, Sent: d.Sent, Affected: d.Affected}
+	return Measure{
+		Total: d.Total, Ended: d.Total, Finished: d.Calls, Calls: d.Calls, Examined: d.Examined,
+		Sent: d.Sent, Affected: d.Affected,
+	}
 }
 
 // difference returns a digest's change between two readings. If it is new or its counters were reset, the result is

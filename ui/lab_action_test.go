@@ -122,7 +122,8 @@ func startsTheKilled(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.Press("a").shows("Actions on db2", "On its host: data").Press("recover position").shows("Shows the plan").Press("Enter")
 	s.shows("Recover the position of db2", "Run this?").Press("y").showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	s.Press("a").shows("Actions on db2").Press("starts the service").shows("confirm by typing db2").Press("Enter")
-	s.shows("Start the server of db2", "IST from").confirm().showsWithin(time.Minute, "Finished", "1 done", "Synced; it rejoined by IST").Press("Esc")
+	s.shows("Start the server of db2", "IST from").confirm().
+		showsWithin(time.Minute, "Finished", "1 done", "Synced; it rejoined by IST").Press("Esc")
 	s.wants(c.Node(2).Transfer(), "IST")
 	checkWhole(t, c, "back.t")
 }
@@ -130,7 +131,8 @@ func startsTheKilled(t *testing.T, c *lab.Cluster, s *labScreen) {
 func forcesSST(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.shows("3 of 3 nodes Synced").Press(":", "force-sst-copy db3", "Enter").shows("Refused", "the server of db3 is stopped").Press("Esc")
 	s.Press(":", "service-stop db3", "Enter").shows("Stop the server of db3").confirm().showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
-	s.Press(":", "force-sst-copy db3", "Enter").shows("Copy the data of db3 and let it rejoin by SST", "ALL data of db3 is replaced", "Type galera_lab")
+	s.Press(":", "force-sst-copy db3", "Enter").
+		shows("Copy the data of db3 and let it rejoin by SST", "ALL data of db3 is replaced", "Type galera_lab")
 	s.Press("db3", "Enter").shows(`"db3" is not "galera_lab`, "nothing was run")
 	s.confirm().showsWithin(time.Minute, "Finished", "4 done", "Synced; it rejoined by SST").Press("Esc")
 	s.wants(c.Node(3).Transfer(), "SST")

@@ -96,7 +96,8 @@ func TestARealLostQuorumIsEndedKeyByKey(t *testing.T) {
 	s := rescueConsole(t, c, 160, 50)
 	c.Node(1).Crash()
 	c.Node(3).Crash()
-	s.showsWithin(time.Minute, "R recovery", "non-Primary").Press("R").shows("No Primary Component: nodes are up but refuse queries")
+	s.showsWithin(time.Minute, "R recovery", "non-Primary").Press("R").
+		shows("No Primary Component: nodes are up but refuse queries")
 	var r rescuer
 	r.recovers(s, 3*time.Minute)
 	checkWhole(t, c, "quorum.t")

@@ -161,7 +161,8 @@ func sideMove() *steps.Move {
 			{Nodes: []string{"db3"}, Names: "db3", History: history, Seqno: model.N(48199), Clients: model.N(31), OwnWrites: "the write-sets 48102 to 48199, 98 transactions and schema changes, since 2026-11-23 11:58:07"},
 		},
 		Means: "Every side takes writes that the others never see. Galera does not merge them again, not even when the network is whole. " +
-			"The sides share a history, so a node of the wrong side that merely restarts may get IST and report Synced with rows that differ: it has to rejoin by SST.",
+			"The sides share a history, so a node of the wrong side that merely restarts may get IST and report " +
+			"Synced with rows that differ: it has to rejoin by SST.",
 		Will: []string{"stop the applications' writes to the side that you do not keep, now, at the load balancer"},
 		Lost: []string{"for this cluster, everything that was written to the other side since they parted"},
 		Question: &steps.Question{
@@ -192,7 +193,8 @@ func actMove() *steps.Move {
 func watchMove() *steps.Move {
 	m := &steps.Move{
 		Situation: "joining", Kind: steps.Watch, Node: "db1", Title: "Waiting for db1, which receives its data from db2 by SST, 41 % done, for 3 min",
-		Found: sideMove().Found, Means: "One node rejoins at a time: a second joiner would take a second donor out of service. An SST of much data takes hours.",
+		Found: sideMove().Found, Means: "One node rejoins at a time: " +
+			"a second joiner would take a second donor out of service. An SST of much data takes hours.",
 	}
 	m.Instead = actMove()
 	m.Instead.Situation, m.Instead.Title, m.Instead.Lost = "joining", "Stop the server of db1", nil
@@ -201,7 +203,10 @@ func watchMove() *steps.Move {
 }
 
 func doneMove() *steps.Move {
-	return &steps.Move{Situation: "well", Kind: steps.Done, Title: "The cluster is complete: db1, db2 and db3 are Synced in one Primary Component", Found: sideMove().Found}
+	return &steps.Move{
+		Situation: "well", Kind: steps.Done,
+		Title: "The cluster is complete: db1, db2 and db3 are Synced in one Primary Component", Found: sideMove().Found,
+	}
 }
 
 func refusedMove() *steps.Move {

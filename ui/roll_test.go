@@ -55,7 +55,10 @@ func rollMove(m steps.Move, done ...steps.Turn) *steps.Move {
 func planned() *steps.Move {
 	return rollMove(steps.Move{
 		Kind: steps.Ask, Node: "db3", Title: "Restart db3, db2 and db1, one after the other",
-		Will:     []string{"stopped and started using its service on its host", "if a step fails, the restart pauses until you resume it", "first: Drain db3"},
+		Will: []string{
+			"stopped and started using its service on its host",
+			"if a step fails, the restart pauses until you resume it", "first: Drain db3",
+		},
 		Question: &steps.Question{Need: steps.NeedGo, Text: "restart all of them in this order", Answers: []string{"shop-prod"}},
 	})
 }
@@ -72,7 +75,10 @@ func drains(node string, done ...steps.Turn) *steps.Move {
 func offered(why string, done ...steps.Turn) *steps.Move {
 	return rollMove(steps.Move{
 		Kind: steps.Ask, Node: "db2", Title: why, Means: "It was started at 2026-11-23 11:40:00, and is not being run from here.",
-		Question: &steps.Question{Need: steps.NeedGo, Text: "continue, or abort at this point", Answers: []string{"shop-prod", "abort"}},
+		Question: &steps.Question{
+			Need: steps.NeedGo, Text: "continue, or abort at this point",
+			Answers: []string{"shop-prod", "abort"},
+		},
 	}, done...)
 }
 

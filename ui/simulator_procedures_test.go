@@ -120,7 +120,8 @@ func TestASimulatedFullCrashIsRecoveredFromTheKeyboard(t *testing.T) {
 		var r rescuer
 		r.recovers(s, 2*time.Minute)
 		s.shows("1  Mark db", "3  Start the server")
-		s.shows("Done: The cluster is complete: db1, db2 and db3 are Synced").Press("Esc").shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
+		s.shows("Done: The cluster is complete: db1, db2 and db3 are Synced").Press("Esc").
+			shows("R returns to the recovery").Press("1").shows("3 of 3 nodes Synced")
 		// One confirmation brings them all back.
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "bootstrap the cluster") || len(r.declared) > 0 {
 			t.Errorf("confirmed %q, declared %q", r.steps, r.declared)
@@ -157,7 +158,8 @@ func TestASimulatedSplitBrainIsHealedBySSTFromTheKeyboard(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		s.shows("SPLIT BRAIN").Press("R").shows("The sides", "db1 and db2", "Which side do you keep?", "it has to rejoin by SST")
+		s.shows("SPLIT BRAIN").Press("R").
+			shows("The sides", "db1 and db2", "Which side do you keep?", "it has to rejoin by SST")
 		r := rescuer{side: "db2", copy: "no"}
 		r.recovers(s, 3*time.Minute)
 		if len(r.steps) != 1 || !strings.Contains(r.steps[0], "SST") {

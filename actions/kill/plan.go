@@ -186,7 +186,8 @@ func (k *killPlanner) prepare(n *model.Node) {
 	})
 	why := n.Name + " is not ready and would refuse KILL with error 1047; this lets the session run it"
 	if n.Status().Ready != model.Off {
-		why = n.Name + " rejects clients (wsrep_reject_queries) and would refuse KILL with error 1047; this lets the session run it"
+		why = n.Name + " rejects clients (wsrep_reject_queries) and would refuse KILL with error 1047; " +
+			"this lets the session run it"
 	}
 	if actions.RejectsQueries(n) {
 		k.plan.Steps = append(k.plan.Steps, actions.Step{

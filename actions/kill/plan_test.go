@@ -257,7 +257,8 @@ func TestAThreadOfADrainedNodeIsKilledWithDirtyReads(t *testing.T) {
 	w.Set(1, "wsrep_reject_queries", "ALL")
 	key := w.Thread(1, model.Process{ID: 7})
 	p := Plan(w.Snapshot, actions.Session{}, []threads.ThreadKey{key}, Connection)
-	if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads || !strings.Contains(p.Steps[0].About, "rejects clients") {
+	if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads ||
+		!strings.Contains(p.Steps[0].About, "rejects clients") {
 		t.Errorf("%s", actiontest.PlanText(p))
 	}
 }

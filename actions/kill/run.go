@@ -139,7 +139,8 @@ func (k *killer) refused(ctx context.Context, code uint16, text string) actions.
 	case errInterrupted:
 		return k.outcome(actions.Wrong, "not killed: somebody killed this console's own statement (error 1317)")
 	case errUnready:
-		return k.outcome(actions.Wrong, fmt.Sprintf("not killed: %s is not ready and refuses KILL (error 1047); refresh, then try again", k.node.Name))
+		return k.outcome(actions.Wrong,
+			fmt.Sprintf("not killed: %s is not ready and refuses KILL (error 1047); refresh, then try again", k.node.Name))
 	}
 	return k.outcome(actions.Wrong, fmt.Sprintf("not killed: error %d: %s", code, text))
 }

@@ -39,7 +39,8 @@ var primaryRows = []*nodeRow{{
 	unknowns: []string{
 		"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain",
 	},
-	verify: "the server's OK proves nothing: status is polled until its wsrep_cluster_status is Primary and it is Synced, for up to 30 s",
+	verify: "the server's OK proves nothing: status is polled until its wsrep_cluster_status is Primary and it " +
+		"is Synced, for up to 30 s",
 	checkEffect: func(c *Case) (actions.Stage, string) {
 		if !c.node.Up() || !c.node.Sample.At.After(c.sentAt) {
 			return actions.Verifying, "not seen since"

@@ -34,10 +34,12 @@ var reconnectRows = []*nodeRow{
 		},
 		unknowns: []string{
 			"whether it joins: the server answers OK even if that fails",
-			"whether it was Primary on its own before this console was watching: then its rows differ, IST leaves them so, and it must rejoin by SST instead",
+			"whether it was Primary on its own before this console was watching: then its rows differ, " +
+				"IST leaves them so, and it must rejoin by SST instead",
 			"on MariaDB, whether it was ever bootstrapped by an empty gcomm:// while running: it remembers that, and would bootstrap again",
 		},
-		verify:      "status is polled until it has a new id in the cluster and is Synced in the Primary Component, for up to 60 s",
+		verify: "status is polled until it has a new id in the cluster and is Synced in the Primary " +
+			"Component, for up to 60 s",
 		checkEffect: verifyRejoined, verifyTimeout: time.Minute, statementTimeout: 40 * time.Second, rereadAll: true,
 	},
 }

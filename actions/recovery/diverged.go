@@ -64,7 +64,8 @@ func (w *world) isAway(n *node) bool {
 // noPosition is the position of a node that does not report one.
 var noPosition = apart.Position{Seqno: -1}
 
-const copyMeans = "IST trusts the seqno and would silently keep the rows that differ, so it has to rejoin by SST, which replaces all its data with a donor's."
+const copyMeans = "IST trusts the seqno and would silently keep the rows that differ, " +
+	"so it has to rejoin by SST, which replaces all its data with a donor's."
 
 // sstCommands returns the lines that copy a node's data directory, and that make it forget its position. Each fails
 // rather than overwrite an earlier copy, or do nothing in a wrong directory.
@@ -91,7 +92,8 @@ func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 	case nonPrimary, outside:
 		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 			Title: "Stop " + n.Name, Found: w.rows([]*node{n}), Means: means,
-			Will: []string{"its clients are disconnected", "then you can keep a copy of its data, and it rejoins by SST"}, Lost: []string{"nothing yet: its data stays where it is"},
+			Will: []string{"its clients are disconnected", "then you can keep a copy of its data, and it rejoins by SST"},
+			Lost: []string{"nothing yet: its data stays where it is"},
 		})
 	case unresponsive:
 		m := &steps.Move{
@@ -142,8 +144,12 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 	}
 	order := steps.Order{Node: n.ID, Action: service.ForceSST}
 	m := steps.Move{
-		Title: "Let " + n.Name + " rejoin by SST", Found: found, Means: means, Lost: []string{w.uniqueWrites(n) + "; no copy is kept"}, GivesUp: []string{n.ID},
-		Will: []string{"its grastate.dat is renamed, so it cannot get IST", "it is started, and a donor sends it all the data"},
+		Title: "Let " + n.Name + " rejoin by SST", Found: found, Means: means,
+		Lost: []string{w.uniqueWrites(n) + "; no copy is kept"}, GivesUp: []string{n.ID},
+		Will: []string{
+			"its grastate.dat is renamed, so it cannot get IST",
+			"it is started, and a donor sends it all the data",
+		},
 	}
 	at, copied := w.Choices.Copied[n.ID]
 	copied = copied && (n.Sample == nil || n.Sample.At.Before(at)) // else it may have written since

@@ -321,7 +321,8 @@ func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 	pauses := manager.Kind == model.ManagerPerconaOperator || (manager.Kind == model.ManagerMariaDBOperator && len(wrong) > 0)
 	switch mustReport := manager.Kind == model.ManagerPacemaker || manager.Kind == model.ManagerPerconaOperator; {
 	case playbook.Commands(playbook.Force, best.Node) == nil:
-		m.Will = []string{"suspend " + b.who() + ", and set start and bootstrap under service in config.toml: this recovery then continues"}
+		m.Will = []string{"suspend " + b.who() +
+			", and set start and bootstrap under service in config.toml: this recovery then continues"}
 		return m
 	case mustReport && !best.reported():
 		m.Will = []string{best.Name + " must report to " + b.who() + " first: no other node may be bootstrapped"}

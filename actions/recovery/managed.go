@@ -88,8 +88,9 @@ func (w *world) handOver(m *steps.Move, n *node, task playbook.Task) *steps.Move
 	who, about := n.Manager.Kind.Name(), []*node{n}
 	out := &steps.Move{
 		Kind: steps.Refused, Code: actions.CodeManaged, Node: n.ID, Sides: m.Sides, Found: slices.Concat(m.Found, w.managerRows(about)),
-		Means: "Nothing is started, stopped or changed beside " + who + ": it would treat that as a failure, or do the same concurrently.",
-		Will:  []string{"this recovery continues once that has taken effect"},
+		Means: "Nothing is started, stopped or changed beside " + who +
+			": it would treat that as a failure, or do the same concurrently.",
+		Will: []string{"this recovery continues once that has taken effect"},
 	}
 	if task == playbook.Hold || task == playbook.Rebuild && n.Manager.Kind != model.ManagerPacemaker {
 		// All at once: one that is left might become the donor of another.

@@ -55,7 +55,10 @@ func TestASingleNode(t *testing.T) {
 		{"and somebody knows where it was", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: IST", nil},
 		{"the rows of one are in doubt", newFixture(3), func(t fixture) { delete(t.Logs, "db2:3306") }, "well done: unverified; db1, db2 and db3 are Synced", []string{"no error log shows where db2 wrote before", "compare them"}},
 		{"how much it will receive is looked up", oneStopped(), func(t fixture) { t.read(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: (db1)", []string{"room for it"}},
-		{"it rejoins by SST", oneStopped(), func(t fixture) { t.read(3, 5) }, "stopped act start db3: SST", []string{"replaces its data"}},
+		{
+			"it rejoins by SST", oneStopped(), func(t fixture) { t.read(3, 5) }, "stopped act start db3: SST",
+			[]string{"replaces its data"},
+		},
 		{"it crashed", oneStopped(), func(t fixture) { t.read(3, -1) }, "stopped ask position: (db3)", []string{"IST or SST"}},
 		{"it crashed and is ahead", oneStopped(), func(t fixture) { t.crashed(3, 1004) }, "contested ask side: left-behind (db1 db2 db3)", []string{"ahead of the group at 1000"}},
 		{"it is of another history", oneStopped(), func(t fixture) { t.crashed(3, 10).Recovered.UUID = foreign }, "contested ask side", []string{"its history is " + foreign}},

@@ -115,7 +115,8 @@ func uncompared(w *world) *conflict {
 	for _, n := range all {
 		c.sides = append(c.sides, []*node{n})
 		if l := w.Logs[n.ID]; l != nil && strings.Trim(l.Started.History, "0-") != "" {
-			c.proof = append(c.proof, row(n.Name, "initial position, from its error log", fmt.Sprintf("%s:%d", l.Started.History, l.Started.Seqno)))
+			c.proof = append(c.proof,
+				row(n.Name, "initial position, from its error log", fmt.Sprintf("%s:%d", l.Started.History, l.Started.Seqno)))
 		}
 	}
 	return c

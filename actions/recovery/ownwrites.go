@@ -79,7 +79,8 @@ func sidesAtStake(e *Evidence, m *steps.Move) []steps.Side {
 		if len(donors) > 0 && (e.Snapshot.GivenUp(id) || e.Snapshot.Divergence(id) != nil) {
 			return []steps.Side{sideOf(w.withIDs([]string{id})), sideOf(w.withIDs([]string{donors[0].ID}))}
 		}
-	case m.Question != nil && m.Question.Need == steps.NeedSide, m.Kind == steps.Act && !m.Agreed && !movesClients(*m.Order):
+	case m.Question != nil && m.Question.Need == steps.NeedSide, m.Kind == steps.Act && !m.Agreed &&
+		!movesClients(*m.Order):
 		return m.Sides
 	}
 	return nil

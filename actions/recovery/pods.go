@@ -35,7 +35,8 @@ func podDown(w *world) *steps.Move {
 				Found: w.rows([]*node{n}), Means: "The cluster runs without it. No known problem prevents it from rejoining.",
 			}
 			if n.Pod.Deleted {
-				wait.Will = []string{"if it stays Terminating, its Kubernetes node may be lost. Power that node off before you force-delete the pod"}
+				wait.Will = []string{"if it stays Terminating, its Kubernetes node may be lost. " +
+					"Power that node off before you force-delete the pod"}
 			}
 			wait.Offer(playbook.Start, n.Node)
 		}
@@ -56,7 +57,8 @@ func (w *world) podFault(n *node) *steps.Move {
 		return nil
 	}
 	m := &steps.Move{
-		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Name: f.Title, Title: "Fix what keeps " + n.Name + " from coming back",
+		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Name: f.Title, Title: "Fix what keeps " + n.Name +
+			" from coming back",
 		Found: f.Evidence, Means: "Kubernetes keeps retrying, but each attempt fails in the same way.",
 		Will: f.Do[:min(len(f.Do), 1)], // the cure
 	}

@@ -121,7 +121,8 @@ func (w *world) startNode(n *node) *steps.Move {
 	}
 	words := forecast.Describe(w.Snapshot)
 	m := steps.Move{
-		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which rejoins by " + string(forecast.Kind), Found: w.rows([]*node{n}),
+		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which rejoins by " + string(forecast.Kind),
+		Found: w.rows([]*node{n}),
 		Means: "It is stopped, and the cluster runs without it.",
 		Will:  []string{n.Name + " starts and joins " + names(w.inState(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
 	}

@@ -127,7 +127,8 @@ func cannotJoin(w *world) *steps.Move {
 		a := actions.AttemptOf(n.Node, o)
 		name, means := n.Name+" cannot join: "+a.Cause(), "Its server runs, but waiting will probably not help: "
 		if o.State == model.OutageRetrying {
-			name, means = n.Name+" is starting again; the last attempt failed: "+a.Cause(), "Unless that was fixed, this one fails too: "
+			name, means = n.Name+" is starting again; the last attempt failed: "+a.Cause(),
+				"Unless that was fixed, this one fails too: "
 		}
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "cannot-join", Node: n.ID, Name: name, Title: name, Means: means + a.String(),

@@ -70,5 +70,8 @@ func Next(e *Evidence) *steps.Move {
 			return m
 		}
 	}
-	return &steps.Move{Situation: steps.Blind, Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state", Title: "The assistant does not recognize this cluster state", Found: w.rows(w.members)}
+	return &steps.Move{
+		Situation: steps.Blind, Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state",
+		Title: "The assistant does not recognize this cluster state", Found: w.rows(w.members),
+	}
 }

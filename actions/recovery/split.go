@@ -13,7 +13,8 @@ import (
 )
 
 const splitMeans = "Each side takes writes that the others never see. Galera never merges them, not even once the network is back. " +
-	"The sides share a history, so a node of the wrong side that is merely restarted may get IST and report Synced with rows that differ: it has to rejoin by SST."
+	"The sides share a history, so a node of the wrong side that is merely restarted may get IST and report " +
+	"Synced with rows that differ: it has to rejoin by SST."
 
 // bootstrappedAlone handles a node that was bootstrapped while its peers were up.
 func bootstrappedAlone(w *world) *steps.Move {
@@ -27,7 +28,8 @@ func bootstrappedAlone(w *world) *steps.Move {
 	}
 	return w.stopLoser(n, steps.Move{
 		Found: f.Evidence, Sides: w.sides(),
-		Means: f.Title + ". The next steps stop that node. It rejoins by SST only, and you can keep a copy of its data first. Before it is started again, its option files are checked for what made it bootstrap.",
+		Means: f.Title + ". The next steps stop that node. It rejoins by SST only, " +
+			"and you can keep a copy of its data first. Before it is started again, its option files are checked for what made it bootstrap.",
 	})
 }
 
@@ -46,7 +48,8 @@ func splitBrain(w *world) *steps.Move {
 	if keep == nil || !w.allGivenUp(keep) {
 		if w.finding("split-brain", "") == nil && w.finding("founded-alone", "") == nil {
 			return &steps.Move{
-				Kind: steps.Watch, Code: "unconfirmed", Title: "Several Primary Components detected: checking again", Found: w.rows(w.members), Sides: w.sides(),
+				Kind: steps.Watch, Code: "unconfirmed", Title: "Several Primary Components detected: checking again",
+				Found: w.rows(w.members), Sides: w.sides(),
 				Means: "While the membership changes, nodes may briefly show two views.",
 			}
 		}

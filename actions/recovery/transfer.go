@@ -180,8 +180,10 @@ func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 	}
 	return w.act(steps.Order{Node: joiner.ID, Action: service.Stop}, steps.Move{
 		Code: "idle-donor", Title: "Stop " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
-		Means: donor.Name + " reports being a donor, but no transfer script runs on its host. It has to be restarted, which is possible once no node is joining.",
-		Will:  []string{donor.Name + " is restarted, and " + joiner.Name + " is started again"}, Lost: []string{"nothing: it serves no clients yet"},
+		Means: donor.Name + " reports being a donor, but no transfer script runs on its host. " +
+			"It has to be restarted, which is possible once no node is joining.",
+		Will: []string{donor.Name + " is restarted, and " + joiner.Name + " is started again"},
+		Lost: []string{"nothing: it serves no clients yet"},
 	})
 }
 
@@ -199,7 +201,8 @@ func (w *world) watchTransfer(t *model.Transfer) *steps.Move {
 	}
 	m := &steps.Move{
 		Kind: steps.Watch, Code: "transfer", Node: t.JoinerID, Title: title + ", for " + phrase.Span(w.At.Sub(t.Since)), Found: w.rows(w.members),
-		Means: "One node rejoins at a time: a second joiner would take a second donor out of service. A large SST takes hours.",
+		Means: "One node rejoins at a time: a second joiner would take a second donor out of service. " +
+			"A large SST takes hours.",
 	}
 	if t.Why != "" {
 		m.Found = append(m.Found, row(t.Joiner, "kind of transfer", t.Why))

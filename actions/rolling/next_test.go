@@ -121,7 +121,8 @@ func (s *fixture) provider(db3, others string) {
 // addRun records a past run of the procedure.
 func (s *fixture) addRun(action, node, stage string, ago time.Duration) {
 	s.History.Runs = append(s.History.Runs, actions.PastRun{
-		Action: action, Part: "p", Title: action + " of " + node, Ended: stage != "", Stage: stage, Text: "it rejoined by IST", Came: actions.ArrivalIST,
+		Action: action, Part: "p", Title: action + " of " + node, Ended: stage != "", Stage: stage,
+		Text: "it rejoined by IST", Came: actions.ArrivalIST,
 		Began: noon.Add(-ago), Last: noon.Add(-ago), Steps: []actions.PastStep{{Node: node}},
 	})
 }

@@ -57,5 +57,6 @@ func (c *hostCase) afterReturn(name string) string {
 		hold = "boot its host with the kernel option systemd.mask=" + s.Unit + ".service"
 	}
 	return fmt.Sprintf("if %[1]s starts again, an SST overwrites its rows; to save them, %[3]s. "+
-		"Before that host is powered on, make sure that it reaches %[2]s: alone, it may make itself Primary again", name, c.node.Name, hold)
+		"Before that host is powered on, make sure that it reaches %[2]s: alone, it may make itself Primary again", name,
+		c.node.Name, hold)
 }

@@ -225,7 +225,9 @@ func positionsShared(c *hostCase) actions.Check {
 		case !p.Exact():
 			return actions.Unproven(text, "the position of "+n.Name+" is "+p.String()+": recover it first").RefusedAs("position-unknown")
 		case p.UUID != at.UUID:
-			return actions.Require(false, text, fmt.Sprintf("%s is at %s, %s at %s: the histories differ; a manual choice is needed", c.node.Name, at, n.Name, p)).RefusedAs("other-history")
+			return actions.Require(false, text,
+				fmt.Sprintf("%s is at %s, %s at %s: the histories differ; a manual choice is needed", c.node.Name, at, n.Name,
+					p)).RefusedAs("other-history")
 		default:
 			words = append(words, fmt.Sprintf("%s is at %d", n.Name, p.Seqno))
 		}

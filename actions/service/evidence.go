@@ -33,7 +33,8 @@ func withEvidenceEffect(effects func(*hostCase) []string) func(*hostCase) []stri
 		if !c.mayHang() {
 			return effects(c)
 		}
-		return append(effects(c), "first, its process list, InnoDB status, thread states and log are saved here, if available within 3 s")
+		return append(effects(c),
+			"first, its process list, InnoDB status, thread states and log are saved here, if available within 3 s")
 	}
 }
 

@@ -56,16 +56,19 @@ var fileRows = []*hostRow{
 		undo:   "before the server is started: rename grastate.dat back by hand",
 	},
 	{
-		replaces: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy", title: "Copy the data of {node} and let it rejoin by SST",
+		replaces: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy",
+		title: "Copy the data of {node} and let it rejoin by SST",
 		about: "copies the data, moves grastate.dat aside and starts the server", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: copyChecks,
 		tasks:   []task{savingLostWrites(copyTask), moveStateTask, removeCacheTask, startBlank},
 		effects: func(c *hostCase) []string { return append(copyEffects(c), sstEffects(c)...) },
-		verify:  "the copy is compared with the original; then status is polled until the node is Synced in the Primary Component",
-		undo:    "stop the server and put the copy back by hand",
+		verify: "the copy is compared with the original; " +
+			"then status is polled until the node is Synced in the Primary Component",
+		undo: "stop the server and put the copy back by hand",
 	},
 	{
-		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files", title: "Let {node} rejoin by SST, without the files that keep it from starting",
+		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files",
+		title: "Let {node} rejoin by SST, without the files that keep it from starting",
 		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: []hostCheck{recreatesEngineFiles},
 		tasks:   []task{savingLostWrites(moveStateTask), removeCacheTask, removeEngineTask, startBlank},
@@ -154,7 +157,8 @@ var removeCacheTask = func() task {
 }()
 
 var removeEngineTask = func() task {
-	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() }, engineFilesRemoved, "the server cannot start with them, and the SST provides new ones")
+	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() },
+		engineFilesRemoved, "the server cannot start with them, and the SST provides new ones")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
@@ -167,7 +171,8 @@ func engineFilesRemoved(c *hostCase) (actions.Stage, string) {
 }
 
 func removeEngineEffects(c *hostCase) []string {
-	return append([]string{"what is left of its data becomes permanently unreadable: this cannot be undone"}, sstEffects(c)...)
+	return append([]string{"what is left of its data becomes permanently unreadable: this cannot be undone"},
+		sstEffects(c)...)
 }
 
 func cacheRemoval(c *hostCase) host.Change {

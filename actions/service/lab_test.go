@@ -98,7 +98,8 @@ func crashedStarts(t *testing.T, c *cluster.Cluster) {
 	o.Readings = append(o.Readings, run.Readings()...)
 	p = Plan(console.Latest(), console.Options.Session, o)
 	predicts(console, p, "IST from ")
-	if result, _ := console.RunPlan(p); result.Stage != actions.Done || !strings.Contains(result.Text, "it rejoined by IST") || c.Node(3).Transfer() != "IST" {
+	if result, _ := console.RunPlan(p); result.Stage != actions.Done ||
+		!strings.Contains(result.Text, "it rejoined by IST") || c.Node(3).Transfer() != "IST" {
 		t.Fatalf("%+v, the log says %q", result, c.Node(3).Transfer())
 	}
 }

@@ -204,7 +204,8 @@ func leaveEffects(c *hostCase) []string {
 	out := []string{fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", nodes.Connections(c.node))}
 	f := c.forecast()
 	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
-		out = append(out, "the rest stays Primary: "+nodes.Forecast(q.Without(c.node.ID), c.node), "when it rejoins: "+f.Describe(c.Snapshot))
+		out = append(out, "the rest stays Primary: "+nodes.Forecast(q.Without(c.node.ID), c.node),
+			"when it rejoins: "+f.Describe(c.Snapshot))
 	}
 	if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
 		out = append(out, lost)

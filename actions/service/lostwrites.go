@@ -26,8 +26,8 @@ func (c *hostCase) hasOwnWrites() bool {
 	return ahead || c.GivenUp(c.node.ID) || c.Divergence(c.node.ID) != nil || c.onLosingSide()
 }
 
-// savingLostWrites returns the first task of a row that replaces a node's data. The server is stopped by then. The right
-// to read a gcache is optional, so only a failure to store what was read stops the task.
+// savingLostWrites returns the first task of a row that replaces a node's data. The server is stopped by then. The
+// right to read a gcache is optional, so only a failure to store what was read stops the task.
 func savingLostWrites(t task) task {
 	run := t.run
 	t.run = func(ctx context.Context, w *hostWork) error {

@@ -62,6 +62,7 @@ func recreatesEngineFiles(c *hostCase) actions.Check {
 	if r.Flavour != model.FlavourPXC || r.Installed.Release != 0 && r.Installed.Release < 80000 {
 		return actions.Require(true, text, "it is "+r.Flavour.Name())
 	}
-	return actions.Require(false, text, "PXC 8 does not recreate these files. Empty its data directory except for *.pem, and start it").
+	return actions.Require(false, text,
+		"PXC 8 does not recreate these files. Empty its data directory except for *.pem, and start it").
 		RefusedAs("needs-empty-directory")
 }

@@ -51,7 +51,8 @@ func readDigest(s *model.Sample, r Row) {
 		ID: r.Text(0, 64), Schema: r.Text(1, 64), Text: MarkCut(r.Text(2, digestText)), Calls: r.Num(3).V,
 		Total: Picoseconds(r.Real(4)), Max: Picoseconds(r.Real(5)),
 		Examined: r.Num(6).V, Sent: r.Num(7).V, Affected: r.Num(8).V,
-		Age: max(r.Duration(9, time.Second), 0), P95: Picoseconds(r.Real(10)), Sample: sqltext.HideSecrets(r.Text(11, digestText)),
+		Age: max(r.Duration(9, time.Second), 0), P95: Picoseconds(r.Real(10)),
+		Sample: sqltext.HideSecrets(r.Text(11, digestText)),
 	})
 	s.Slow.Digests.Partial = len(s.Slow.Digests.Rows) >= digestRows
 }

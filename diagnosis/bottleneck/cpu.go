@@ -99,7 +99,8 @@ func localStatements(c *comparison) *rule.Bottleneck {
 		Why:  "They take the CPU and the buffer pool that its other work needs. More appliers would not get more of either.",
 		Do: []string{
 			step.On(model.EffectKill,
-				"Open Queries for "+name+", and end the heavy statements if they can be repeated, or send them to a replica.", c.own.ID),
+				"Open Queries for "+name+", and end the heavy statements if they can be repeated, or send them to a replica.",
+				c.own.ID),
 			"Have them explained: an index often removes the load.",
 		},
 	}

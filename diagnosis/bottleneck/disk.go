@@ -144,7 +144,8 @@ func smallRedoLog(c *comparison) *rule.Bottleneck {
 	return &rule.Bottleneck{
 		Says: says, Alike: larger < 0, Shared: larger < 0,
 		Why: "When the log is nearly full, changes wait until dirty pages are written out. The busy disk is only the result.",
-		Do:  []string{"Raise " + variable + " on " + c.own.Name + "; before MariaDB 10.9 and MySQL 8.0.30 that needs a restart."},
+		Do: []string{"Raise " + variable + " on " + c.own.Name +
+			"; before MariaDB 10.9 and MySQL 8.0.30 that needs a restart."},
 	}
 }
 

@@ -86,7 +86,10 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		if slices.Contains(outside, kept[0]) { // nobody could give the others the data that is kept
 			rebuild = "Follow galeratop recover: " + sideLabel(v, kept) + " has to be Primary before any node gets a new copy."
 		}
-		f.Do = []string{"Do not start " + sideLabel(v, outside) + " normally, and remove nothing there yet.", choose, save, rebuild}
+		f.Do = []string{
+			"Do not start " + sideLabel(v, outside) + " normally, and remove nothing there yet.", choose,
+			save, rebuild,
+		}
 	case p.Known == model.PartingDeclared && by == model.KeptByChoice: // as during the bootstrap that gives them up
 		f.Title = "The cluster has to start from " + sideLabel(v, kept) + ": " + sideLabel(v, lost) + " may come back only by SST"
 		f.Why = "A person has chosen whose data is kept."

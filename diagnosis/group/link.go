@@ -65,7 +65,8 @@ func findDropping(v *rule.View) []model.Finding {
 		Do: []string{
 			"Check the network link of " + worst.Name + ": cable, switch port, interface errors. Read its error log: a server that keeps restarting looks the same from here.",
 			step.Cure(model.EffectStop,
-				"Until it is fixed, shut "+worst.Name+" down cleanly if the others keep quorum without it; writers then resume at once.", worst.ID),
+				"Until it is fixed, shut "+worst.Name+" down cleanly if the others keep quorum without it; "+
+					"writers then resume at once.", worst.ID),
 		},
 	}}
 }

@@ -114,7 +114,8 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 			"Its port is still open, but it is no longer part of the cluster. The vote may have been wrong, so its data may be worth keeping."
 		f.Do = []string{
 			v.TakeOut(n) + ".",
-			"Read its error log: the lines about the vote name the table and the error. Keep a copy of its data before the SST overwrites it.",
+			"Read its error log: the lines about the vote name the table and the error. " +
+				"Keep a copy of its data before the SST overwrites it.",
 			step.On(model.EffectRebuild,
 				"Stop it, remove grastate.dat and start it so that it rejoins by SST. IST would not fix the difference.", n.ID),
 		}
@@ -250,7 +251,8 @@ func describeGone(v *rule.View, n *model.Node, f *model.Finding, names string) {
 		f.Do = []string{
 			"Look at its host: a frozen process or virtual machine, a disk that does not answer, memory that is swapped out.",
 			step.On(model.EffectRestart,
-				"If it stays like this, save stack traces and its error log, then restart the server normally, never as a bootstrap.", n.ID),
+				"If it stays like this, save stack traces and its error log, then restart the server normally, "+
+					"never as a bootstrap.", n.ID),
 		}
 	}
 	if explainOutage(v, n, f) {

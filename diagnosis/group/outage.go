@@ -144,7 +144,8 @@ func explainOutage(v *rule.View, n *model.Node, f *model.Finding) bool {
 	f.Title, f.Do = outageTitle(n, o), []string{cureOf(v, n, o)}
 	f.Rivals = o.Rivals
 	if o.State != model.OutageEnded && o.State != model.OutageStarting && n.Pod == nil {
-		f.Do = append(f.Do, "Fix that before the next start of "+n.Name+": an unchanged one fails the same way, and may cost a full SST.")
+		f.Do = append(f.Do, "Fix that before the next start of "+n.Name+": an unchanged one fails the same way, "+
+			"and may cost a full SST.")
 	}
 	return true
 }

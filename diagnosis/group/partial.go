@@ -29,7 +29,10 @@ func describePartial(n *model.Node, f *model.Finding) {
 		"server, and clients and health checks may wait too."
 	f.Do = []string{"Check the disks of " + n.Name + " (iostat -x), and the statements in the evidence."}
 	f.Rivals = []model.Rival{
-		{Cause: "InnoDB waits for a slow disk", Check: "the disk is busy, as when the buffer pool is too small for the reads"},
+		{
+			Cause: "InnoDB waits for a slow disk",
+			Check: "the disk is busy, as when the buffer pool is too small for the reads",
+		},
 		{Cause: "a thread hangs while it holds that lock", Check: "the disk is idle, and the statements do not change"},
 	}
 }

@@ -246,7 +246,8 @@ func startAdvice(v *rule.View, n *model.Node) []string {
 		return []string{startByRecovery(v, n)}
 	case judge.KeepsItsFault(n, v.OutageOf(n.ID)):
 		return []string{step.On(model.EffectRestart,
-			"If you change its spec for that, delete the pod afterwards: Kubernetes does not replace a pod that is not ready.", n.ID)}
+			"If you change its spec for that, delete the pod afterwards: "+
+				"Kubernetes does not replace a pod that is not ready.", n.ID)}
 	case !judge.PassesByItself(v.OutageOf(n.ID)):
 		return []string{"Do not force a bootstrap: the cluster is running."}
 	}

@@ -198,7 +198,8 @@ func findSplitBrain(v *rule.View) []model.Finding {
 			"Stop application writes to every other side now, at the load balancer or with wsrep_reject_queries=ALL on its nodes.",
 			"Save what only the losing side has, with a dump or a copy of its data, before you stop it for good.",
 			step.On(model.EffectRebuild,
-				"Stop the nodes of the losing side, make sure that their wsrep_cluster_address points to the side to keep, and remove grastate.dat, gvwstate.dat and galera.cache on each."),
+				"Stop the nodes of the losing side, make sure that their wsrep_cluster_address points to the side to "+
+					"keep, and remove grastate.dat, gvwstate.dat and galera.cache on each."),
 			"Start them one at a time, so that each rejoins BY SST ONLY. Not by IST, not by a plain restart and not by setting wsrep_cluster_address: " +
 				"IST trusts the seqno and skips what differs, and the node reports Synced with the wrong rows.",
 		},
@@ -232,9 +233,11 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 			"Stop application writes to " + n.Name + " now, at the load balancer or with wsrep_reject_queries=ALL.",
 			"Save the writes that only " + n.Name + " has, if clients have used it since it started. If those are the ones to keep, keep its side and give up the other.",
 			step.On(model.EffectRebuild,
-				"Stop "+n.Name+" and find out what bootstrapped it: an empty gcomm:// in an option file, a bootstrap unit, or configuration management.", n.ID),
+				"Stop "+n.Name+" and find out what bootstrapped it: an empty gcomm:// in an option file, "+
+					"a bootstrap unit, or configuration management.", n.ID),
 			step.On(model.EffectRebuild,
-				"Put the addresses of "+others+" into its wsrep_cluster_address, and remove grastate.dat, gvwstate.dat and galera.cache.", n.ID),
+				"Put the addresses of "+others+" into its wsrep_cluster_address, and remove grastate.dat, "+
+					"gvwstate.dat and galera.cache.", n.ID),
 			"Start it normally, not as a bootstrap, so that it rejoins BY SST ONLY: IST could leave its own writes in place and still report Synced.",
 		},
 	}}

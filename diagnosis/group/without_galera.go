@@ -51,7 +51,8 @@ func unreplicated(v *rule.View, n *model.Node) *model.Finding {
 			v.TakeOut(n) + ", or set read_only=ON there.",
 			"Find and save what was written to it since it started.",
 			step.On(model.EffectRebuild,
-				"Stop it, set wsrep_on=ON and wsrep_provider in its option file, remove grastate.dat, and start it so that it rejoins by SST, not IST.", n.ID),
+				"Stop it, set wsrep_on=ON and wsrep_provider in its option file, remove grastate.dat, "+
+					"and start it so that it rejoins by SST, not IST.", n.ID),
 		},
 	}
 	if n.Replicates() == model.Unknown {

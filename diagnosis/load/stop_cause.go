@@ -86,12 +86,14 @@ func diskCause(n *model.Node, threads []*model.Process) *cause {
 		why: "Its threads wait for space, appliers included, and once its receive queue is full, flow control pauses every writer in the group.",
 		do: []string{
 			step.On(model.EffectRemove,
-				"Free some MB on "+n.Name+" outside the server first: old logs, temporary files, or a larger file system. While the disk is full, PURGE BINARY LOGS waits for space too.", n.ID),
+				"Free some MB on "+n.Name+" outside the server first: old logs, temporary files, "+
+					"or a larger file system. While the disk is full, PURGE BINARY LOGS waits for space too.", n.ID),
 			step.On(model.EffectRemove,
 				"Once it runs again, purge old binary logs with PURGE BINARY LOGS on that node.", n.ID),
 			"Then wait: the server retries once a minute and resumes on its own.",
 			step.Cure(model.EffectStop,
-				"If that takes too long, stop "+n.Name+": writes resume as soon as it has left the group. The server itself may end only once there is space.", n.ID),
+				"If that takes too long, stop "+n.Name+": writes resume as soon as it has left the group. "+
+					"The server itself may end only once there is space.", n.ID),
 		},
 	}
 	for _, p := range threads[:min(len(threads), 3)] {

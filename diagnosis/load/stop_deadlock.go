@@ -61,7 +61,8 @@ const waitForEachOther = "wait for each other"
 func restartAdvice(names string, ids ...string) []string {
 	return []string{
 		step.On(model.EffectRestart,
-			"Shut down "+names+". The stop may hang: kill a server once it has left the group, or if the rest keeps quorum.", ids...),
+			"Shut down "+names+". The stop may hang: kill a server once it has left the group, or if the rest keeps quorum.",
+			ids...),
 		"Then bring the stopped nodes back with galeratop recover.",
 	}
 }

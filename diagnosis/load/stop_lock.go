@@ -123,7 +123,8 @@ func holderAdvice(n *model.Node, h *threads.Owner) []string {
 	}
 }
 
-const spareWaiters = "Do not kill what is waiting: a schema change that is killed on one node only leaves it different from the others."
+const spareWaiters = "Do not kill what is waiting: " +
+	"a schema change that is killed on one node only leaves it different from the others."
 
 // unknownHolderAdvice returns the steps to take when the server does not identify the holder.
 func unknownHolderAdvice(n *model.Node) []string {

@@ -202,7 +202,8 @@ func joinerStuck(v *rule.View) []model.Finding {
 				"Read the end of the error log on the host of " + n.Name + ": it names the chosen donor and the last transfer error.",
 				"Check that another node is Synced and that the two can reach each other on ports 4444 and 4568.",
 				step.On(model.EffectRestart,
-					"If no wsrep_sst_ script is running on its host and its data directory is not growing, restart "+n.Name+"; it will request a donor again. "+
+					"If no wsrep_sst_ script is running on its host and its data directory is not growing, "+
+						"restart "+n.Name+"; it will request a donor again. "+
 						"Interrupting a transfer leaves its data unusable and forces a full SST.", n.ID),
 			},
 			Evidence: []model.Evidence{

@@ -26,9 +26,12 @@ type replicationFault struct {
 }
 
 const (
-	stepCompareRow  = "Compare the row on {source} and {replica}. Bring {replica} to what {source} had before this event, then run {start}."
-	stepFindWriter  = "Find out who writes to {replica} besides its source, and set read_only=ON there. More rows may differ."
-	stepAvoidSkip   = "Skip the event only if you know what will differ afterwards: any later change to these rows may stop replication again."
+	stepCompareRow = "Compare the row on {source} and {replica}. " +
+		"Bring {replica} to what {source} had before this event, then run {start}."
+	stepFindWriter = "Find out who writes to {replica} besides its source, and set read_only=ON there. " +
+		"More rows may differ."
+	stepAvoidSkip = "Skip the event only if you know what will differ afterwards: " +
+		"any later change to these rows may stop replication again."
 	stepPromote     = "If {source} is lost, promote the replica that has received the most."
 	stepOtherSource = "If another server still has them, point {replica} at that one by GTID."
 	stepStart       = "Then run {start} on {replica}."

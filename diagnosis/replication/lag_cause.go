@@ -31,7 +31,8 @@ func (l *link) addLagCause(v *rule.View, f *model.Finding) {
 	case at.Owner != nil:
 		why = fmt.Sprintf("thread %d there holds a lock that it needs", at.Owner.ID)
 		do = step.Kill(l.replica.ID, at.Owner.ID,
-			fmt.Sprintf("Have thread %d on {replica} commit or roll back, or kill it: nothing is applied until then.", at.Owner.ID))
+			fmt.Sprintf("Have thread %d on {replica} commit or roll back, or kill it: nothing is applied until then.",
+				at.Owner.ID))
 		f.Action, f.Thread = "kill-connection", at.Owner.ID
 		if at.Owner.Thread != nil {
 			f.Evidence = append(f.Evidence, rule.Reported(l.replica, "holds the lock", rule.DraftThread(at.Owner.Thread)))

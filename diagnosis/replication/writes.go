@@ -46,7 +46,8 @@ func partialLog(v *rule.View) []model.Finding {
 				Why:   "Without log_slave_updates, a server leaves what it receives from others out of its binary log. Its replicas diverge without an error.",
 				Do: []string{
 					step.On(model.EffectRestart,
-						"Set log_slave_updates=ON in the option file of "+n.Name+" and restart it, one node at a time if others lack it too.", n.ID),
+						"Set log_slave_updates=ON in the option file of "+n.Name+" and restart it, "+
+							"one node at a time if others lack it too.", n.ID),
 					step.On(model.EffectRemove,
 						"Then rebuild "+phrase.And(names)+": the missed writes will not arrive later."),
 				},
@@ -103,7 +104,8 @@ func errantWrites(v *rule.View, l *link) *model.Finding {
 			stepFindErrant,
 			"Set read_only=ON on {replica}.",
 			step.On(model.EffectRemove,
-				"Repeat the ones you need on {source}, then rebuild {replica} from a backup: it has them already, so its replication may stop on them.", l.replica.ID),
+				"Repeat the ones you need on {source}, then rebuild {replica} from a backup: it has them already, "+
+					"so its replication may stop on them.", l.replica.ID),
 		}),
 		Evidence: []model.Evidence{rule.Reported(l.replica, "own transactions", own), rule.Reported(l.replica, "applied GTIDs", rule.OrNone(l.DoneGTID))},
 	}

@@ -69,8 +69,11 @@ var blindSpots = map[model.HealthCheck]struct {
 	short, long string
 }{
 	model.CheckNothing: {true, "nothing checks it", "The balancer does not check its servers at all."},
-	model.CheckPort:    {true, "the check sees only the port", "The check only opens the port, which says nothing about Galera's state."},
-	model.CheckLogin:   {true, "the check only logs in", "The check only logs in, and does not ask for Galera's state."},
+	model.CheckPort: {
+		true, "the check sees only the port",
+		"The check only opens the port, which says nothing about Galera's state.",
+	},
+	model.CheckLogin: {true, "the check only logs in", "The check only logs in, and does not ask for Galera's state."},
 	model.CheckScript: {
 		false, "the check passes it",
 		"The check asks a script. clustercheck passes any node that calls itself Synced, whatever its settings, its queue and its peers.",

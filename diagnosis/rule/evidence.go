@@ -72,7 +72,8 @@ func Proves(cause model.Cause, rivals []model.Rival) bool { return cause.Decided
 
 // commitDelays are the settings that make each commit wait, unless they are off.
 var commitDelays = []string{
-	"binlog_commit_wait_count", "binlog_group_commit_sync_delay", "rpl_semi_sync_master_enabled", "rpl_semi_sync_source_enabled",
+	"binlog_commit_wait_count", "binlog_group_commit_sync_delay", "rpl_semi_sync_master_enabled",
+	"rpl_semi_sync_source_enabled",
 }
 
 // CommitDelays returns those that are on.

@@ -46,7 +46,8 @@ func findDeadlocks(v *rule.View) []model.Finding {
 		span = max(span, within)
 		f.Level = max(f.Level, deadlockLevel(v, n, recent))
 		f.Nodes = append(f.Nodes, n.ID)
-		f.Evidence = append(f.Evidence, rule.Reported(n, "deadlocks", fmt.Sprintf("%d in %s", recent.Count, phrase.Span(within))))
+		f.Evidence = append(f.Evidence,
+			rule.Reported(n, "deadlocks", fmt.Sprintf("%d in %s", recent.Count, phrase.Span(within))))
 		if d := commonest(n.Deadlocks(), v.At); d != nil {
 			f.Evidence = append(f.Evidence, deadlockEvidence(n, d)...)
 			if example == nil || d.Streak > example.Streak {

@@ -58,7 +58,8 @@ func findWaits(v *rule.View) []model.Finding {
 	next := "Find out what they wait for before you end anything: " +
 		"the waiting clients are the victims, and new ones would take their place."
 	if main.Holder != 0 && !main.Inferred {
-		next = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.", main.Holder)
+		next = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.",
+			main.Holder)
 	}
 	const look = "Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known."
 	f.Do = append(rule.CancelFlush(mainNode), look, next)

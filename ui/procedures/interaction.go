@@ -134,7 +134,8 @@ func forPositions(q *steps.Question) interaction {
 
 // forReadOnly replaces a question that a read-only console may not answer.
 func forReadOnly() interaction {
-	return byEnter("Refused: read-only mode: no decisions or changes from here. Enter looks again", "check again", (*Walkthrough).recheck)
+	return byEnter("Refused: read-only mode: no decisions or changes from here. Enter looks again", "check again",
+		(*Walkthrough).recheck)
 }
 
 func forTypedAnswer(q *steps.Question) interaction {
@@ -200,7 +201,8 @@ func forRefusal(s *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	case m.Question != nil:
 		return forTypedAnswer(m.Question)
 	case len(m.ByHand) > 0:
-		t := byEnter("Nothing is run from here. y copies the marked command; Enter looks again", "check again", (*Walkthrough).recheck)
+		t := byEnter("Nothing is run from here. y copies the marked command; Enter looks again", "check again",
+			(*Walkthrough).recheck)
 		t.addCopyKeys(m)
 		return t
 	}

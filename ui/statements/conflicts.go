@@ -128,7 +128,8 @@ func (c *conflicts) clues(e *console.Env, width int) (lines []string) {
 		}
 		return nil
 	}
-	lines = append(lines, e.Line(width).To(1).Put(e.St.Dim, "Failed at the same time (the servers do not report which error):").String())
+	lines = append(lines, e.Line(width).To(1).
+		Put(e.St.Dim, "Failed at the same time (the servers do not report which error):").String())
 	for _, r := range c.suspects[:min(len(c.suspects), maxConflictRows)] {
 		l := countedLine(e, width, r.Errors, r.At, r.nodes)
 		if width >= tablesFrom {

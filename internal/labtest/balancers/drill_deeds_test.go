@@ -173,7 +173,8 @@ func (r *round) reloads() {
 // console starts one that has seen nothing yet.
 func (r *round) console() (c *actiontest.Console, stop func()) {
 	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
-	w, stop, err := a.Walkthrough(r.Context(), scene.Target(r.T, a, r.cluster, r.front.toml()), scene.Hosts(r.cluster), drillAudit(), true, 0)
+	w, stop, err := a.Walkthrough(r.Context(), scene.Target(r.T, a, r.cluster, r.front.toml()), scene.Hosts(r.cluster),
+		drillAudit(), true, 0)
 	must(r.T, err)
 	return &actiontest.Console{T: r.T, Runner: w.Runner}, stop
 }

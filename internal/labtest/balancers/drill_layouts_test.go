@@ -93,7 +93,8 @@ func servedHAProxy(r *round) *drillFront {
 	}
 	start := func() func() { return daemon.Start(r, "serve", listens, append(argv, r.cluster.Addresses()...)...) }
 	kill := start()
-	sections := haproxy.Published(r, "../../../docs/balancers.md", writes, reads, address, r.cluster.Addresses())[0] + shortLived
+	sections := haproxy.Published(r, "../../../docs/balancers.md", writes, reads, address, r.cluster.Addresses())[0] +
+		shortLived
 	h := haproxy.Start(r, "lb1", sections)
 	return &drillFront{
 		writes: []string{writes}, reads: []string{reads}, balancers: []*balancer.Settings{h.Settings()},

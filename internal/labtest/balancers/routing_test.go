@@ -348,7 +348,8 @@ func (l *frontLab) expect(rule string, level model.Level, facts ...string) *mode
 		}
 		return s
 	}
-	if len(all) == 0 || all[0] != rule || (level != model.LevelOK && (s.Headline.Level != level || got.Code != checkCodes[level])) {
+	if len(all) == 0 || all[0] != rule ||
+		(level != model.LevelOK && (s.Headline.Level != level || got.Code != checkCodes[level])) {
 		l.Errorf("not %v %s: %+v", level, rule, s.Findings)
 	}
 	rest := s.Headline.Text

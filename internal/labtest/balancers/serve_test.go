@@ -32,7 +32,8 @@ func startServedFront(t *testing.T, c *cluster.Cluster) *scene.Front {
 	t.Cleanup(func() { cancel(); serving.Wait() })
 	f := &scene.Front{}
 	for _, name := range []string{"lb1", "lb2"} {
-		path := program.File(t, "config.toml", fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", name, c.Node(1).Address))
+		path := program.File(t, "config.toml",
+			fmt.Sprintf("[clusters.%s]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", name, c.Node(1).Address))
 		listen := daemon.FreeAddress(t)
 		flags := config.Flags{ConfigFile: path, Args: []string{name}, NoDefaults: true}
 		var o serve.Options
@@ -57,7 +58,8 @@ func TestBehindHAProxyServeAndARollingRestartWorkTogether(t *testing.T) {
 	scene.Exec(t, c.Node(1), "CREATE USER haproxy@'%'")
 	scene.PrepareSysbench(t, c)
 	f := startServedFront(t, c)
-	path := program.File(t, "config.toml", fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", c.Node(1).Address)+f.TOML())
+	path := program.File(t, "config.toml",
+		fmt.Sprintf("[clusters.shop]\nseeds = [%q]\nuser = 'mon'\npassword = 'mon'\n", c.Node(1).Address)+f.TOML())
 	calm := func() {
 		t.Helper()
 		got := program.Command(t, "check", "--config", path, "shop")

@@ -52,7 +52,8 @@ func readyAgent(t *testing.T) string {
 func actOnLab(t *testing.T, c *cluster.Cluster, f *scene.Front, id string) actions.Result {
 	t.Helper()
 	a := inprocess.New(inprocess.Setup{Out: io.Discard, Err: io.Discard})
-	w, stop, err := a.Walkthrough(t.Context(), scene.Target(t, a, c, f.TOML()), actions.Hosts{}, actiontest.TempAudit(t), false, 0)
+	w, stop, err := a.Walkthrough(t.Context(), scene.Target(t, a, c, f.TOML()), actions.Hosts{},
+		actiontest.TempAudit(t), false, 0)
 	actiontest.Must(t, err)
 	defer stop()
 	console := &actiontest.Console{T: t, Runner: w.Runner}
@@ -71,7 +72,8 @@ func TestBehindHAProxyADrainIsVerified(t *testing.T) {
 	t.Run("clients that stay are cut, on the backup too", func(t *testing.T) {
 		f := scene.StartFront(t, c, nil)
 		before := clientThrough(t, f.Binds[0])
-		if got := actOnLab(t, c, f, "drain"); got.Stage != actions.Done || f.Held() != "lb1/db1 lb2/db1" || servedBy(t, before) != "" {
+		if got := actOnLab(t, c, f, "drain"); got.Stage != actions.Done || f.Held() != "lb1/db1 lb2/db1" ||
+			servedBy(t, before) != "" {
 			t.Fatalf("%+v; out: %q", got, f.Held())
 		}
 		meanwhile := clientThrough(t, f.Binds[1])
@@ -110,7 +112,8 @@ func TestBehindHAProxyTheLosingSideLosesItsClientsFirst(t *testing.T) {
 	if got := servedBy(t, clientThrough(t, f.Binds[0])); got != "db1" {
 		t.Fatalf("served by %q", got)
 	}
-	dead := "[[clusters.shop.balancers]]\nname = \"lb3\"\nkind = \"haproxy\"\naddress = \"" + program.ClosedPort(t) + "\"\n"
+	dead := "[[clusters.shop.balancers]]\nname = \"lb3\"\nkind = \"haproxy\"\naddress = \"" + program.ClosedPort(t) +
+		"\"\n"
 	p := &scene.Person{Side: "db2", Copy: "no", Again: 30, Words: []string{"go on without lb3"}, More: f.TOML() + dead}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())

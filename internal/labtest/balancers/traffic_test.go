@@ -26,7 +26,8 @@ func clustercheck(t *testing.T, n *cluster.Node) string {
 	db.SetMaxIdleConns(0)
 	check := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var name, state string
-		if db.QueryRowContext(r.Context(), "SHOW GLOBAL STATUS LIKE 'wsrep_local_state'").Scan(&name, &state) != nil || state != "4" {
+		if db.QueryRowContext(r.Context(), "SHOW GLOBAL STATUS LIKE 'wsrep_local_state'").Scan(&name, &state) != nil ||
+			state != "4" {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	}))
@@ -73,7 +74,8 @@ func TestBehindHAProxyARollingRestartFailsNoTransaction(t *testing.T) {
 		}
 	})
 	t.Run("past balancers that are not configured and ask clustercheck", func(t *testing.T) {
-		roll(t, scene.StartFront(t, c, func(n *cluster.Node) string { return clustercheck(t, n) }, "option httpchk", "timeout check 5s"), "")
+		roll(t, scene.StartFront(t, c, func(n *cluster.Node) string { return clustercheck(t, n) }, "option httpchk",
+			"timeout check 5s"), "")
 	})
 	scene.Checksums(t, c, "sbtest.sbtest1")
 }

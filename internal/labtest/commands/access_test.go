@@ -36,7 +36,8 @@ func TestGettingIntoARealCluster(t *testing.T) {
 	t.Run("certificates name hosts", func(t *testing.T) { certifiedNames(t, c, hosts) })
 	t.Run("TLS is required", func(t *testing.T) {
 		scene.Exec(t, c.Node(1), "SET GLOBAL require_secure_transport = ON")
-		got := program.CommandWithDialer(t, nil, "check", "--no-defaults", "--skip-ssl", "-umon", "--password=mon", c.Node(1).Address)
+		got := program.CommandWithDialer(t, nil, "check", "--no-defaults", "--skip-ssl", "-umon", "--password=mon",
+			c.Node(1).Address)
 		if got.Code != program.ExitUnknown || !strings.Contains(got.Err, "require_secure_transport") {
 			t.Errorf("%+v", got)
 		}

@@ -22,7 +22,8 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 	c := cluster.Start(t, 2, cluster.WithPerformanceSchema(), cluster.WithOption("log_bin", "binlog"),
 		cluster.WithOption("log_slave_updates", "ON"))
 	one, two, dir := c.Node(1), c.Node(2), t.TempDir()
-	scene.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)", "CREATE USER least IDENTIFIED BY '...'")
+	scene.Exec(t, one, "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY)",
+		"CREATE USER least IDENTIFIED BY '...'")
 	catchUp := func() { must(t, c.Equal(t.Context(), "shop.t")) }
 	catchUp()
 	nodes, _ := scene.Examine(t, "least", c.Addresses())
@@ -78,7 +79,8 @@ func TestRealBackupsAreToldWithTheGrantsOfDoctor(t *testing.T) {
 
 	take("partial", true, "--databases=shop")
 	scene.Exec(t, one, grant)
-	scene.Exec(t, two, "CREATE USER weak@localhost", "GRANT PROCESS, BINLOG MONITOR, CREATE, ALTER, INSERT ON *.* TO weak@localhost")
+	scene.Exec(t, two, "CREATE USER weak@localhost",
+		"GRANT PROCESS, BINLOG MONITOR, CREATE, ALTER, INSERT ON *.* TO weak@localhost")
 	take("failed", false, "--user=weak") // it may not take the lock
 	if b := expect(byHistory, "missing").Backups.NotCounted; b == nil || !strings.Contains(b.Flaw, "--databases=shop") {
 		t.Errorf("the partial backup is %+v", b)

@@ -25,7 +25,8 @@ import (
 func clientsLab(t *testing.T, nodes int, options ...cluster.Option) *cluster.Cluster {
 	t.Helper()
 	c := cluster.Start(t, nodes, options...)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY, v INT)", "INSERT INTO shop.t VALUES (1, 0)",
+	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.t (i INT PRIMARY KEY, v INT)",
+		"INSERT INTO shop.t VALUES (1, 0)",
 		"CREATE USER least IDENTIFIED BY '...'", "GRANT PROCESS ON *.* TO least")
 	must(t, c.Equal(t.Context(), "shop.t"))
 	return c
@@ -75,7 +76,8 @@ func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
 		t.Helper()
 		_, err := tool.ExecContext(t.Context(), "BACKUP STAGE "+stage)
 		must(t, err)
-		if code, f := checkFor(t, c, "backup"); code != program.ExitOK || f == nil || f.Grade != model.GradeShown || f.About != two.Address {
+		if code, f := checkFor(t, c, "backup"); code != program.ExitOK || f == nil || f.Grade != model.GradeShown ||
+			f.About != two.Address {
 			t.Fatalf("%s: exit code %d, %+v", stage, code, f)
 		}
 	}
@@ -132,7 +134,8 @@ func TestReadsBesideARealWriterAreCalledStale(t *testing.T) {
 		t.Errorf("without a reader: %+v", f)
 	}
 	keepRunning(t, c.Node(2), 100*time.Millisecond, "USE shop", "SELECT v FROM t")
-	if code, f := checkFor(t, c, "stale-reads"); code != program.ExitOK || f == nil || !slices.Equal(f.Nodes, c.Addresses()[1:]) {
+	if code, f := checkFor(t, c, "stale-reads"); code != program.ExitOK || f == nil ||
+		!slices.Equal(f.Nodes, c.Addresses()[1:]) {
 		t.Errorf("exit code %d, %+v", code, f)
 	}
 	if got := scene.RunAs(t, "least", c.Addresses(), "report", "--format", "json"); !strings.Contains(got.Out, `"stale-reads"`) {
@@ -161,7 +164,8 @@ func TestCheckAllSeesARealSourceHangAndAKnownClusterDown(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	expect := func(what, address, password string, want int) {
 		t.Helper()
-		path := program.File(t, "config.toml", fmt.Sprintf("[clusters.lab]\nseeds = [%q]\nuser = 'least'\npassword = %q\n", address, password))
+		path := program.File(t, "config.toml",
+			fmt.Sprintf("[clusters.lab]\nseeds = [%q]\nuser = 'least'\npassword = %q\n", address, password))
 		var out bytes.Buffer
 		a := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &out})
 		code := a.Run(t.Context(), []string{"check", "--all", "--no-defaults", "--config", path})

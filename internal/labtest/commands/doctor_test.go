@@ -57,7 +57,8 @@ func consoleReadsAll(t *testing.T, addresses []string) {
 		if s == nil || !s.Nodes[0].Up() {
 			continue
 		}
-		if slow := s.Nodes[0].Sample.Slow; slow.Locks != nil && slow.Digests != nil && slow.Transactions != nil && slow.Members != nil {
+		if slow := s.Nodes[0].Sample.Slow; slow.Locks != nil && slow.Digests != nil && slow.Transactions != nil &&
+			slow.Members != nil {
 			text, err := json.Marshal(slow)
 			must(t, err)
 			if strings.Contains(string(text), `"grant":`) || !slow.Locks.Metadata || len(slow.Members.Rows) != len(addresses) {
@@ -89,7 +90,8 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		if got := scene.WithStatus(after[1], doctor.Missing); !slices.Equal(got, []string{"performance-schema"}) {
 			t.Fatalf("db2 lacks %v", got)
 		}
-		gap := after[1].Checks[slices.IndexFunc(after[1].Checks, func(c doctor.Check) bool { return c.Status == doctor.Missing })]
+		gap := after[1].Checks[slices.IndexFunc(after[1].Checks,
+			func(c doctor.Check) bool { return c.Status == doctor.Missing })]
 		key, value, _ := strings.Cut(gap.Fix.Options[0], " = ")
 		two.SetOption(key, value)
 		must(t, two.Stop(t.Context()))
@@ -125,7 +127,8 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 			t.Errorf("check: %+v", got)
 		}
 		consoleReadsAll(t, all)
-		if r, code := reportAs(t, "galeratop"); code != program.ExitUnknown || r.Checked.Unread() == nil || r.Checked.Unread().Grant == "" {
+		if r, code := reportAs(t, "galeratop"); code != program.ExitUnknown || r.Checked.Unread() == nil ||
+			r.Checked.Unread().Grant == "" {
 			t.Errorf("a report without tables ends with %d: %+v", code, r.Checked)
 		}
 	})

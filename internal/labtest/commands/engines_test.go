@@ -45,7 +45,8 @@ func countedBy(t *testing.T, c *cluster.Cluster, user, schema string, code int) 
 		tables[table.Name] = table
 	}
 	var checked report.Report
-	must(t, json.Unmarshal([]byte(program.Command(t, append([]string{"report", "--format", "json", "--schema", schema}, login...)...).Out), &checked))
+	must(t, json.Unmarshal([]byte(program.Command(t,
+		append([]string{"report", "--format", "json", "--schema", schema}, login...)...).Out), &checked))
 	for _, f := range checked.Checked.Findings {
 		if f.Rule == "not-replicated" {
 			findings[f.About] = f
@@ -63,7 +64,8 @@ func TestRowsThatGaleraDoesNotReplicateAreCountedOnEachNode(t *testing.T) {
 		"CREATE TABLE replayed.myisam (a INT) ENGINE=MyISAM", "CREATE TABLE replayed.aria (a INT) ENGINE=Aria")
 	engines := []string{"MyISAM", "Aria", "MEMORY"}
 	for _, e := range engines {
-		scene.Exec(t, one, "CREATE TABLE apart."+e+" (a INT) ENGINE="+e, "INSERT INTO apart."+e+" SELECT seq FROM apart.seq_1_to_137")
+		scene.Exec(t, one, "CREATE TABLE apart."+e+" (a INT) ENGINE="+e,
+			"INSERT INTO apart."+e+" SELECT seq FROM apart.seq_1_to_137")
 	}
 	for _, n := range c.Nodes() {
 		scene.Exec(t, n, "SET STATEMENT wsrep_sync_wait = 15 FOR INSERT INTO apart.alike VALUES (RAND() * 1000)")

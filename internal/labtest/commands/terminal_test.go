@@ -30,7 +30,8 @@ func TestOnARealCluster(t *testing.T) {
 		for _, n := range c.Nodes() {
 			x.Wait("to leave "+n.Name, func() bool {
 				var left int
-				err := n.DB().QueryRowContext(t.Context(), "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'mon'").Scan(&left)
+				err := n.DB().QueryRowContext(t.Context(),
+					"SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'mon'").Scan(&left)
 				return err == nil && left == 0
 			})
 		}
@@ -46,7 +47,8 @@ func TestOnARealCluster(t *testing.T) {
 		}
 	})
 	t.Run("check knows a healthy cluster from one without quorum", func(t *testing.T) {
-		if got := program.Command(t, "check", "-u", "mon", "-pmon", seed); got.Code != 0 || !strings.Contains(got.Out, "3 of 3 nodes Synced") {
+		if got := program.Command(t, "check", "-u", "mon", "-pmon", seed); got.Code != 0 ||
+			!strings.Contains(got.Out, "3 of 3 nodes Synced") {
 			t.Errorf("%+v", got)
 		}
 		c.Node(2).Crash()
@@ -55,7 +57,8 @@ func TestOnARealCluster(t *testing.T) {
 		if err := c.Node(1).WaitStatus(ctx, "wsrep_cluster_status", "non-Primary"); err != nil {
 			t.Fatal(err)
 		}
-		if got := program.Command(t, "check", "--format", "nagios", "-u", "mon", "-pmon", seed); got.Code != 2 || !strings.HasPrefix(got.Out, "GALERA CRITICAL") {
+		if got := program.Command(t, "check", "--format", "nagios", "-u", "mon", "-pmon", seed); got.Code != 2 ||
+			!strings.HasPrefix(got.Out, "GALERA CRITICAL") {
 			t.Errorf("%+v", got)
 		}
 	})
@@ -81,7 +84,8 @@ func TestAServerWithoutGaleraHasAConsoleAndNoRecovery(t *testing.T) {
 	if code := x.WaitExit(); code != program.ExitUnknown || !strings.Contains(x.Text(), "is not a Galera node") {
 		t.Errorf("exit %d: %q", code, x.Text())
 	}
-	if got := program.Command(t, "check", "-u", "mon", "--password=mon", n.Address); got.Code != program.ExitOK || !strings.Contains(got.Out, "runs alone: MariaDB 10.11") {
+	if got := program.Command(t, "check", "-u", "mon", "--password=mon", n.Address); got.Code != program.ExitOK ||
+		!strings.Contains(got.Out, "runs alone: MariaDB 10.11") {
 		t.Errorf("exit %d: %s%s", got.Code, got.Out, got.Err)
 	}
 	x = program.InTerminal(t, "-u", "mon", "-pmon", n.Address)

@@ -21,13 +21,15 @@ func TestAMergedSplitBrainIsExposedUntilItsRowsAreEqual(t *testing.T) {
 	run := func(command string, flags ...string) *program.Terminal {
 		return program.InTerminalWith(t, environment, slices.Concat([]string{command, "-u", "lab"}, flags, c.Addresses())...)
 	}
-	scene.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))", "INSERT INTO split.t VALUES (1, 'both')")
+	scene.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))",
+		"INSERT INTO split.t VALUES (1, 'both')")
 	must(t, three.Isolate(t.Context()))
 	must(t, three.WaitStatus(t.Context(), "wsrep_cluster_status", "non-Primary"))
 	must(t, one.WaitStatus(t.Context(), "wsrep_cluster_size", "2", "wsrep_cluster_status", "Primary"))
 	scene.Exec(t, three, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'")
 	must(t, three.WaitSynced(t.Context()))
-	scene.Exec(t, one, "INSERT INTO split.t VALUES (2, 'left')", "INSERT INTO split.t VALUES (3, 'left')", "INSERT INTO split.t VALUES (4, 'left')")
+	scene.Exec(t, one, "INSERT INTO split.t VALUES (2, 'left')", "INSERT INTO split.t VALUES (3, 'left')",
+		"INSERT INTO split.t VALUES (4, 'left')")
 	scene.Exec(t, three, "INSERT INTO split.t VALUES (2, 'right')")
 	if code := run("check").WaitExit(); code != 2 {
 		t.Errorf("a split brain ends a check with %d", code)

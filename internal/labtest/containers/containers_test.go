@@ -134,7 +134,9 @@ func (l *containerLab) target(a *inprocess.App) *config.Target {
 }
 
 // lead runs a procedure with p at the terminal.
-func (l *containerLab) lead(p *scene.Person, procedure func(context.Context, *inprocess.App, *config.Target, *actions.Audit) error) {
+func (l *containerLab) lead(
+	p *scene.Person, procedure func(context.Context, *inprocess.App, *config.Target, *actions.Audit) error,
+) {
 	l.t.Helper()
 	in, types := io.Pipe()
 	p.T, p.Answers = l.t, make(chan string, 100)
@@ -315,7 +317,8 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 	l.Run("pause", "db3")
 	refused("paused")
 	r := l.inspect("db3")
-	_, err := r.Service.Do(t.Context(), inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{}))).Transport, "db3", host.Kill, host.Facts{}, nil)
+	_, err := r.Service.Do(t.Context(), inprocess.HostsOf(l.target(inprocess.New(inprocess.Setup{}))).Transport, "db3",
+		host.Kill, host.Facts{}, nil)
 	if after := l.inspect("db3").State.Server; err != nil || !r.State.Server.Value.Frozen || !after.Known() || after.Value.Running {
 		t.Errorf("paused: %+v; killed: %v, %+v", r.State.Server, err, after)
 	}

@@ -18,7 +18,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-var savedRounds = flag.String("saved", "", "the folder in which the injector saves its rounds, and from which they are replayed")
+var savedRounds = flag.String("saved", "", "the folder in which the injector saves its rounds, "+
+	"and from which they are replayed")
 
 // savedRound is stored with gob, since JSON leaves out what only the rules read.
 type savedRound struct {
@@ -43,7 +44,8 @@ func (truth incident) save(t *testing.T, seed uint64) {
 	must(t, gob.NewEncoder(&plain).Encode(savedRound{named(truth.faults), named(truth.bystanders), truth.met, truth.seen}))
 	packer, err := zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedBetterCompression))
 	must(t, err)
-	must(t, os.WriteFile(filepath.Join(*savedRounds, fmt.Sprint(seed, ".round")), packer.EncodeAll(plain.Bytes(), nil), 0o600))
+	must(t, os.WriteFile(filepath.Join(*savedRounds, fmt.Sprint(seed, ".round")), packer.EncodeAll(plain.Bytes(), nil),
+		0o600))
 }
 
 func loadRound(t *testing.T, path string) incident {

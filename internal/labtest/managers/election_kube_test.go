@@ -33,7 +33,8 @@ func TestInKubernetesRecoverSeesTheOperatorTakeAWrongPodAndItsCommandsChangeThat
 		got := program.Command(t, append([]string{"recover", "--json"}, target...)...)
 		t.Log(got.Out)
 		var m walkthrough.MoveJSON
-		if err := json.Unmarshal([]byte(got.Out), &m); err != nil || got.Code != program.ExitRefused || m.Situation != "election" {
+		if err := json.Unmarshal([]byte(got.Out), &m); err != nil || got.Code != program.ExitRefused ||
+			m.Situation != "election" {
 			t.Fatalf("%v, %+v", err, got)
 		}
 		for _, c := range m.ByHand {

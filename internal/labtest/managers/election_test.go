@@ -67,7 +67,8 @@ func (g *guided) recover(o inprocess.Recover, answers ...string) (printed string
 	a := inprocess.New(inprocess.Setup{In: in, Out: out, Err: io.Discard})
 	ctx, cancel := context.WithTimeout(g.Context(), 2*time.Minute)
 	defer cancel()
-	target, audit, err := a.ProcedureTarget(ctx, config.Flags{ConfigFile: g.config, Args: []string{"shop"}, NoDefaults: true})
+	target, audit, err := a.ProcedureTarget(ctx,
+		config.Flags{ConfigFile: g.config, Args: []string{"shop"}, NoDefaults: true})
 	if err == nil {
 		err = a.Recover(ctx, target, inprocess.HostsOf(target), o, audit)
 	}
@@ -157,7 +158,8 @@ func (g *guided) electionHeldUp() *walkthrough.MoveJSON {
 	}
 
 	// It may ask how db3 comes back. The command needs systemd, which the lab lacks.
-	if out, code := g.recover(inprocess.Recover{}, "ist", "q"); code != program.ExitRefused || !strings.Contains(out, "systemctl start pacemaker") {
+	if out, code := g.recover(inprocess.Recover{}, "ist", "q"); code != program.ExitRefused ||
+		!strings.Contains(out, "systemctl start pacemaker") {
 		g.Fatalf("exit code %d:\n%s", code, out)
 	}
 	g.on("db3", "setsid -f pacemakerd >/dev/null 2>&1")

@@ -308,7 +308,10 @@ func (k *kubeTest) rightsAreMissing() {
 	}{
 		{[]string{"pods/portforward"}, nil, []string{"create pods/portforward"}, program.ExitUnknown},
 		{[]string{"secrets"}, nil, []string{"get secrets"}, program.ExitUnknown},
-		{[]string{"secrets"}, []string{"--defaults-file", program.File(k.t, "my.cnf", "[client]\nuser=mon\npassword=mon\n")}, nil, 0},
+		{[]string{"secrets"}, []string{
+			"--defaults-file",
+			program.File(k.t, "my.cnf", "[client]\nuser=mon\npassword=mon\n"),
+		}, nil, 0},
 		{
 			[]string{"pods/exec", "pods/log", "statefulsets", "perconaxtradbclusters"},
 			nil,

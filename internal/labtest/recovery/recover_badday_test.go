@@ -18,7 +18,8 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
-	scene.Exec(t, one, "CREATE DATABASE mixed", "CREATE TABLE mixed.t (i INT PRIMARY KEY)", "INSERT INTO mixed.t VALUES (1)")
+	scene.Exec(t, one, "CREATE DATABASE mixed", "CREATE TABLE mixed.t (i INT PRIMARY KEY)",
+		"INSERT INTO mixed.t VALUES (1)")
 	for _, do := range []error{
 		three.Stop(t.Context()), three.Reinstall(t.Context()), three.Bootstrap(t.Context()),
 		three.Exec(t.Context(), "CREATE DATABASE mixed", "CREATE TABLE mixed.t (i INT PRIMARY KEY)", "INSERT INTO mixed.t VALUES (2), (3), (4)", "DELETE FROM mixed.t WHERE i > 2"),
@@ -30,7 +31,8 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 	}
 	dry := &scene.Person{}
 	err := dry.Recovers(t, c, inprocess.Recover{Dry: true})
-	if code, ok := inprocess.ExitCode(err); !ok || code == 0 || !strings.Contains(dry.Text(), "Whose history do you keep?") {
+	if code, ok := inprocess.ExitCode(err); !ok || code == 0 ||
+		!strings.Contains(dry.Text(), "Whose history do you keep?") {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}
 	p := &scene.Person{Side: one.Name, Copy: "no", Again: 30}
@@ -76,7 +78,8 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	three := c.Node(3)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE stuck", "CREATE TABLE stuck.t (i INT PRIMARY KEY)", "INSERT INTO stuck.t VALUES (1)")
+	scene.Exec(t, c.Node(1), "CREATE DATABASE stuck", "CREATE TABLE stuck.t (i INT PRIMARY KEY)",
+		"INSERT INTO stuck.t VALUES (1)")
 	for _, do := range []error{three.Stop(t.Context()), three.Wipe(t.Context()), three.Launch(t.Context())} {
 		if do != nil {
 			t.Fatal(do)

@@ -83,7 +83,8 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 		rounds = 8
 	}
 	c := cluster.Start(t, 3)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE acks", "CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
+	scene.Exec(t, c.Node(1), "CREATE DATABASE acks",
+		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	seed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64) // 0 unless .ci/rounds draws one
 	r := rand.New(rand.NewPCG(seed, 1))                               //nolint:gosec // an order of kills, no secret
 	t.Logf("seed %d", seed)
@@ -145,11 +146,13 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 		scene.AllSynced(t, c)
 		for _, n := range c.Nodes() {
 			if lost := writes.Missing(t, n); len(lost) > 0 {
-				t.Errorf("round %d (%s, %v, from %s): %s lacks %d confirmed writes: %.500s", round, story, at, chosen, n.Name, len(lost), lost)
+				t.Errorf("round %d (%s, %v, from %s): %s lacks %d confirmed writes: %.500s", round, story, at, chosen, n.Name,
+					len(lost), lost)
 			}
 		}
 		scene.Checksums(t, c, "acks.writes")
-		t.Logf("round %d: %s; positions %v; %s first; %d confirmed writes, none lost; whole again after %v, %d confirmed steps",
+		t.Logf("round %d: %s; positions %v; %s first; %d confirmed writes, none lost; whole again after %v, "+
+			"%d confirmed steps",
 			round, story, at, chosen, len(writes.Rows), time.Since(begin).Round(time.Second), len(p.Steps))
 		if t.Failed() {
 			t.FailNow()
@@ -162,7 +165,8 @@ func TestASplitBrainIsHealedBySST(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithPartitions())
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
-	scene.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))", "INSERT INTO split.t VALUES (1, 'both')")
+	scene.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))",
+		"INSERT INTO split.t VALUES (1, 'both')")
 	if err := c.Partition(t.Context(), []*cluster.Node{one, two}, []*cluster.Node{three}); err != nil {
 		t.Fatal(err)
 	}
@@ -191,7 +195,8 @@ func TestASplitBrainIsHealedBySST(t *testing.T) {
 	scene.AllSynced(t, c)
 	scene.Checksums(t, c, "split.t")
 	var rows string
-	if err := three.DB().QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(i, v ORDER BY i) FROM split.t").Scan(&rows); err != nil || rows != "1kept,2kept" {
+	if err := three.DB().QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(i, v ORDER BY i) FROM split.t").
+		Scan(&rows); err != nil || rows != "1kept,2kept" {
 		t.Errorf("%q, %v", rows, err)
 	}
 	if got := three.Transfer(); got != "SST" {
@@ -207,7 +212,8 @@ func TestASplitBrainIsHealedBySST(t *testing.T) {
 func TestALostQuorumIsEndedByHand(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithOption("innodb_flush_log_at_trx_commit", "2"))
-	scene.Exec(t, c.Node(1), "CREATE DATABASE quorum", "CREATE TABLE quorum.t (i INT PRIMARY KEY)", "INSERT INTO quorum.t VALUES (1)")
+	scene.Exec(t, c.Node(1), "CREATE DATABASE quorum", "CREATE TABLE quorum.t (i INT PRIMARY KEY)",
+		"INSERT INTO quorum.t VALUES (1)")
 	for _, n := range c.Nodes() {
 		// A crash during DDL would invalidate the node's position.
 		scene.Exec(t, n, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM quorum.t")
@@ -221,7 +227,8 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	dry := &scene.Person{}
 	err := dry.Recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
-	if json.Unmarshal([]byte(dry.Text()), &m) != nil || m.Situation != "no-primary" || m.Question == nil || m.Question.Need != steps.NeedPosition {
+	if json.Unmarshal([]byte(dry.Text()), &m) != nil || m.Situation != "no-primary" || m.Question == nil ||
+		m.Question.Need != steps.NeedPosition {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}
 	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitAsk {
@@ -248,8 +255,10 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	one, three := c.Node(1), c.Node(3)
-	scene.Exec(t, one, "CREATE DATABASE votes", "CREATE TABLE votes.t (i INT PRIMARY KEY, v INT)", "INSERT INTO votes.t VALUES (1, 1), (2, 2)")
-	scene.Exec(t, three, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM votes.t", "SET SESSION wsrep_on = OFF", "DELETE FROM votes.t WHERE i = 2")
+	scene.Exec(t, one, "CREATE DATABASE votes", "CREATE TABLE votes.t (i INT PRIMARY KEY, v INT)",
+		"INSERT INTO votes.t VALUES (1, 1), (2, 2)")
+	scene.Exec(t, three, "SET SESSION wsrep_sync_wait = 15", "SELECT COUNT(*) FROM votes.t",
+		"SET SESSION wsrep_on = OFF", "DELETE FROM votes.t WHERE i = 2")
 	scene.Exec(t, one, "UPDATE votes.t SET v = 3 WHERE i = 2")
 	if err := three.WaitStatus(t.Context(), "wsrep_local_state", "5"); err != nil {
 		t.Fatal(err)
@@ -261,7 +270,8 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 	scene.AllSynced(t, c)
 	scene.Checksums(t, c, "votes.t")
 	whole := &scene.Person{}
-	if err := whole.Recovers(t, c, inprocess.Recover{Dry: true}); err != nil || !strings.Contains(whole.Text(), "DONE         The cluster is complete: db1, db2 and db3") {
+	if err := whole.Recovers(t, c, inprocess.Recover{Dry: true}); err != nil ||
+		!strings.Contains(whole.Text(), "DONE         The cluster is complete: db1, db2 and db3") {
 		t.Errorf("%v\n%s", err, whole.Text())
 	}
 	if got := three.Transfer(); got != "SST" {
@@ -274,7 +284,8 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3)
 	one, three := c.Node(1), c.Node(3)
-	scene.Exec(t, one, "CREATE DATABASE founded", "CREATE TABLE founded.t (i INT PRIMARY KEY)", "INSERT INTO founded.t VALUES (1)")
+	scene.Exec(t, one, "CREATE DATABASE founded", "CREATE TABLE founded.t (i INT PRIMARY KEY)",
+		"INSERT INTO founded.t VALUES (1)")
 	if err := three.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -310,7 +321,8 @@ func TestAnArbitratorThatIsLeftAloneIsFoundBeforeABootstrap(t *testing.T) {
 	}
 	dry := &scene.Person{}
 	err = dry.Recovers(t, c, inprocess.Recover{Dry: true})
-	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitWatch || !strings.Contains(dry.Text(), "Stop the arbitrator on the host of") ||
+	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitWatch ||
+		!strings.Contains(dry.Text(), "Stop the arbitrator on the host of") ||
 		!strings.Contains(dry.Text(), "systemctl stop garb") {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}

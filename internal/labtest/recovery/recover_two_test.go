@@ -62,7 +62,10 @@ func TestTwoRecoveriesAtOnceStartEachServerOnce(t *testing.T) {
 		n.Crash()
 	}
 	hosts, started := serviceByFiles(t, c)
-	people := []*scene.Person{{Again: 30, Hosts: &hosts, State: t.TempDir()}, {Again: 30, Hosts: &hosts, State: t.TempDir()}}
+	people := []*scene.Person{
+		{Again: 30, Hosts: &hosts, State: t.TempDir()},
+		{Again: 30, Hosts: &hosts, State: t.TempDir()},
+	}
 	var both sync.WaitGroup
 	for _, p := range people {
 		both.Go(func() {

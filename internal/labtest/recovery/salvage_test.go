@@ -190,7 +190,8 @@ func (s *split) restore(path string) {
 }
 
 func TestLostWritesAreRestoredOrListed(t *testing.T) {
-	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithProvider("gcache.size=4M"), cluster.WithLifetime(time.Hour))
+	c := cluster.Start(t, 3, cluster.WithPartitions(), cluster.WithProvider("gcache.size=4M"),
+		cluster.WithLifetime(time.Hour))
 	for _, seed := range program.Seeds(t, 2) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			s := &split{T: t, c: c, random: rand.New(rand.NewPCG(seed, 0)), seqnos: map[string]int64{}}

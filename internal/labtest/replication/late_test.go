@@ -76,7 +76,8 @@ func (b *replicaPair) expectCause(errno string, causes ...string) {
 	b.waitFor(errno, func(link map[string]string) bool { return link[errno] != "0" })
 	for i, seeds := range [][]string{{b.replica.Address}, {b.source.Address, b.replica.Address}} {
 		cause := causes[min(i, len(causes)-1)]
-		if got := program.Command(b.T, append([]string{"check", "-u", "mon", "-pmon"}, seeds...)...); got.Code != 2 || !strings.Contains(got.Out, cause) {
+		if got := program.Command(b.T, append([]string{"check", "-u", "mon", "-pmon"}, seeds...)...); got.Code != 2 ||
+			!strings.Contains(got.Out, cause) {
 			b.Errorf("%v: %d, %s, not %q", seeds, got.Code, got.Out, cause)
 		}
 	}

@@ -23,7 +23,8 @@ func TestCommandsOnAMySQLServer(t *testing.T) {
 	must(t, n.Exec(t.Context(), "CREATE DATABASE shop", "CREATE TABLE shop.bare (a INT)", "INSERT INTO shop.bare VALUES (1)"))
 
 	t.Run("check", func(t *testing.T) {
-		if got := program.Command(t, "check", "-u", "mon", "-pmon", n.Address); got.Code != 0 || !strings.Contains(got.Out, "runs alone: MySQL ") {
+		if got := program.Command(t, "check", "-u", "mon", "-pmon", n.Address); got.Code != 0 ||
+			!strings.Contains(got.Out, "runs alone: MySQL ") {
 			t.Errorf("%+v", got)
 		}
 	})

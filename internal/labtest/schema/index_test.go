@@ -23,7 +23,9 @@ import (
 )
 
 // alterLab runs `galeratop ddl --run` and its relatives. more is added to config.toml.
-func alterLab(t *testing.T, c *cluster.Cluster, audit *actions.Audit, more string, o inprocess.Alter, out *program.Typist) error {
+func alterLab(
+	t *testing.T, c *cluster.Cluster, audit *actions.Audit, more string, o inprocess.Alter, out *program.Typist,
+) error {
 	t.Helper()
 	in, hands := io.Pipe()
 	defer func() { _ = in.Close(); _ = hands.Close() }()
@@ -72,12 +74,14 @@ func TestBehindHAProxyAnIndexIsAddedWithoutAPause(t *testing.T) {
 		load.AwaitMore(t)
 		pause, _ = clients.Role(true)[0].Outage(began) // the one that connects anew each time
 		load.Stop()
-		t.Logf("%s: took %v, longest time between two writes %v, transactions %v", what, time.Since(began), pause, load.Results())
+		t.Logf("%s: took %v, longest time between two writes %v, transactions %v", what, time.Since(began), pause,
+			load.Results())
 		return pause, load.Results()
 	}
 	pause, results := during("node by node", func() {
 		o := inprocess.Alter{Statement: "CREATE INDEX by_k ON sbtest.sbtest1 (k)"}
-		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), f.TOML(), o, &program.Typist{Answers: []string{"shop", "q"}}))
+		actiontest.Must(t, alterLab(t, c, actiontest.TempAudit(t), f.TOML(), o,
+			&program.Typist{Answers: []string{"shop", "q"}}))
 	})
 	if pause > time.Second || len(results) != 1 {
 		t.Error("writes have paused or failed")
@@ -101,7 +105,8 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 	out := &program.Typist{Answers: []string{"shop"}}
 	ended := make(chan error, 1)
 	go func() {
-		ended <- alterLab(t, c, actiontest.TempAudit(t), f.TOML(), inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.t (a)"}, out)
+		ended <- alterLab(t, c, actiontest.TempAudit(t), f.TOML(),
+			inprocess.Alter{Statement: "CREATE INDEX by_a ON shop.t (a)"}, out)
 	}()
 	await := func(what string, ok func() bool) {
 		t.Helper()
@@ -112,7 +117,8 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 		}
 	}
 	await("a drain", func() bool { return f.Held() != "" })
-	others := slices.DeleteFunc(slices.Clone(c.Nodes()), func(n *cluster.Node) bool { return strings.Contains(f.Held(), n.Name) })
+	others := slices.DeleteFunc(slices.Clone(c.Nodes()),
+		func(n *cluster.Node) bool { return strings.Contains(f.Held(), n.Name) })
 	actiontest.Must(t, others[0].Stop(t.Context()))
 	await("a wait", func() bool { return strings.Contains(out.String(), others[0].Name+" does not answer") })
 	if f.Held() == "" {
@@ -137,7 +143,8 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 
 func TestDDLRunOnARealCluster(t *testing.T) {
 	c, audit := scene.PatientCluster(t), actiontest.TempAudit(t)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.users (id INT PRIMARY KEY)", "GRANT SELECT ON *.* TO ops@'%'",
+	scene.Exec(t, c.Node(1), "CREATE DATABASE shop", "CREATE TABLE shop.users (id INT PRIMARY KEY)",
+		"GRANT SELECT ON *.* TO ops@'%'",
 		"CREATE TABLE shop.t (id INT PRIMARY KEY, a INT, user INT, CONSTRAINT owner FOREIGN KEY (user) REFERENCES shop.users (id))",
 		"CREATE TABLE shop.T LIKE shop.users", "INSERT INTO shop.t SELECT seq, seq, NULL FROM shop.seq_1_to_1000")
 	scene.Checksums(t, c, "shop.t")
@@ -179,7 +186,8 @@ func TestDDLRunOnARealCluster(t *testing.T) {
 	scene.Exec(t, c.Node(1), mayAlter)
 
 	for _, only := range []string{"ADD UNIQUE (a)", "DROP INDEX owner", "MODIFY a BIGINT", "ADD b INT; DROP TABLE shop.t"} {
-		if err := run(inprocess.Alter{Statement: "ALTER TABLE shop.t " + only}); err == nil || errors.Is(err, walkthrough.ErrLeft) {
+		if err := run(inprocess.Alter{Statement: "ALTER TABLE shop.t " + only}); err == nil ||
+			errors.Is(err, walkthrough.ErrLeft) {
 			t.Errorf("%s is not refused: %v", only, err)
 		}
 	}

@@ -72,7 +72,8 @@ func advisedBy(t *testing.T, c *cluster.Cluster, rule string) (*cluster.Node, st
 func printedLab(t *testing.T, options ...cluster.Option) *cluster.Cluster {
 	t.Helper()
 	c := cluster.Start(t, 3, append(options, cluster.WithOption("loose_plugin_wsrep_provider", "ON"))...)
-	scene.Exec(t, c.Node(1), "CREATE DATABASE acks", "CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
+	scene.Exec(t, c.Node(1), "CREATE DATABASE acks",
+		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	scene.Checksums(t, c, "acks.writes")
 	return c
 }
@@ -159,11 +160,13 @@ func TestTheStatementsOfFindingsCureARealCluster(t *testing.T) {
 func TestNoStatementOfTheReportGetsTheWriterOfATableVotedOut(t *testing.T) {
 	c := printedLab(t)
 	one := c.Node(1)
-	scene.Exec(t, one, "CREATE TABLE acks.local (id INT PRIMARY KEY, n INT) ENGINE=MyISAM", "INSERT INTO acks.local VALUES (1, 0)",
+	scene.Exec(t, one, "CREATE TABLE acks.local (id INT PRIMARY KEY, n INT) ENGINE=MyISAM",
+		"INSERT INTO acks.local VALUES (1, 0)",
 		"CREATE TABLE acks.unused (id INT PRIMARY KEY) ENGINE=MyISAM")
 	scene.Checksums(t, c, "acks.writes")
 	var checked report.Report
-	got := program.Command(t, append([]string{"report", "--format", "json", "--schema", "acks", "-u", "lab", "-plab"}, c.Addresses()...)...)
+	got := program.Command(t, append([]string{"report", "--format", "json", "--schema", "acks", "-u", "lab", "-plab"},
+		c.Addresses()...)...)
 	must(t, json.Unmarshal([]byte(got.Out), &checked))
 	ran := 0
 	underWrites(t, c, 1, func() {

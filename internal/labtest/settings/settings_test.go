@@ -109,7 +109,8 @@ type siteOfSettings struct {
 func newSiteOfSettings(t *testing.T) *siteOfSettings {
 	c := cluster.Start(t, 2, cluster.WithNodeOption("db1", "performance_schema", "ON"), cluster.WithLifetime(time.Hour))
 	s := &siteOfSettings{T: t, c: c}
-	scene.Exec(t, s.c.Node(1), "SET NAMES utf8mb4", "CREATE USER site IDENTIFIED BY 'site'", "CREATE USER stays IDENTIFIED BY 'site'",
+	scene.Exec(t, s.c.Node(1), "SET NAMES utf8mb4", "CREATE USER site IDENTIFIED BY 'site'",
+		"CREATE USER stays IDENTIFIED BY 'site'",
 		"GRANT PROCESS, SLAVE MONITOR, BINLOG MONITOR, SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO site, stays",
 		"CREATE DATABASE shop CHARACTER SET utf8mb4", "USE shop", "CREATE TABLE `größe` (a int)",
 		"CREATE TABLE old (id int PRIMARY KEY) ENGINE = MyISAM", "CREATE TABLE tickets (id tinyint PRIMARY KEY AUTO_INCREMENT) SELECT 120 AS id",
@@ -322,7 +323,8 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 		}
 	}
 	s.set("init_connect = 'INSERT INTO audit.logins VALUES (1)'")
-	if got := program.Command(t, "check", "-u", "site", "-psite", s.c.Node(1).Address); got.Code != 3 || !strings.Contains(got.Out, "init_connect") {
+	if got := program.Command(t, "check", "-u", "site", "-psite", s.c.Node(1).Address); got.Code != 3 ||
+		!strings.Contains(got.Out, "init_connect") {
 		t.Errorf("an init_connect that fails: %+v", got)
 	}
 	s.set("init_connect = ''")
@@ -349,5 +351,6 @@ func TestASitesSettingsChangeNoAnswer(t *testing.T) {
 		// After a hundred runs, doctor's probes would be a finding of the report.
 		scene.Exec(t, s.c.Node(1), "SET wsrep_on = OFF", "TRUNCATE performance_schema.events_statements_summary_by_digest")
 	}
-	t.Logf("MEASURED: %d of %d sets, drawn from %d variables, changed no answer unannounced", right, len(seeds), len(s.all))
+	t.Logf("MEASURED: %d of %d sets, drawn from %d variables, changed no answer unannounced", right, len(seeds),
+		len(s.all))
 }

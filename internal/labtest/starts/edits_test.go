@@ -148,9 +148,11 @@ func providerEdits(r *rand.Rand) []edit {
 	}
 	for range 5 {
 		texts = append(texts,
-			program.OneOf(r, "gcache.size", "gcache.page_size", "gcache.keep_pages_size", "repl.max_ws_size", "gcs.recv_q_hard_limit")+"="+
+			program.OneOf(r, "gcache.size", "gcache.page_size", "gcache.keep_pages_size", "repl.max_ws_size",
+				"gcs.recv_q_hard_limit")+"="+
 				program.OneOf(r, "32M", "32m", "32MB", "32 M", "0.5G", "33554432", "32Mi", "'32M'", "${size}"),
-			program.OneOf(r, "gmcast.peer_timeout", "gmcast.time_wait", "evs.delayed_keep_period", "pc.linger", "repl.causal_read_timeout")+"="+
+			program.OneOf(r, "gmcast.peer_timeout", "gmcast.time_wait", "evs.delayed_keep_period", "pc.linger",
+				"repl.causal_read_timeout")+"="+
 				program.OneOf(r, "PT5S", "PT5.5S", "5s", "5", "PT5", "pt5s", "P5S", "PT1M"),
 			program.OneOf(r, "cert.log_conflicts", "gcache.recover", "pc.recovery", "pc.checksum", "gcs.sync_donor")+"="+
 				program.OneOf(r, "yes", "ON", "True", "0", "enabled", "y", ""),

@@ -40,7 +40,8 @@ func namesakesAreChecked(t *testing.T, c *cluster.Cluster) {
 	for _, user := range []string{"mon", "lab"} {
 		var out, errs bytes.Buffer
 		args := []string{"check", "--format", "json", "--no-defaults", "-u", user, "--password=" + user}
-		code := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).Run(t.Context(), append(args, c.Addresses()...))
+		code := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &errs}).
+			Run(t.Context(), append(args, c.Addresses()...))
 		if code != 0 || !strings.Contains(out.String(), `"name-shared"`) {
 			t.Errorf("as %s: exit code %d: %s%s", user, code, &out, &errs)
 		}

@@ -48,7 +48,8 @@ func runStages(t *testing.T, stages []stage, options ...cluster.Option) {
 	c := cluster.Start(t, 2, append(options, cluster.WithProvider("pc.wait_prim_timeout=PT3S"))...)
 	lab := outageLab{t, c, c.Node(1), c.Node(2), &joinerLogs{}}
 	lab.donor.SetOption("wsrep_provider_options", "pc.weight=5")
-	scene.Exec(t, lab.donor, "SET GLOBAL wsrep_provider_options='pc.weight=5'", "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY)")
+	scene.Exec(t, lab.donor, "SET GLOBAL wsrep_provider_options='pc.weight=5'", "CREATE DATABASE d",
+		"CREATE TABLE d.t (id INT PRIMARY KEY)")
 	must(t, lab.joiner.Stop(t.Context()))
 	for _, s := range stages {
 		t.Run(s.name, func(t *testing.T) {

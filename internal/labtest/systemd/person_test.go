@@ -143,7 +143,8 @@ func (o *obedient) sit() (stalled bool) {
 	return stalled
 }
 
-// healed reports whether the cluster is complete, and recover does not refuse a step that it wants for a host with power.
+// healed reports whether the cluster is complete, and recover does not refuse a step that it wants for a host with
+// power.
 func (o *obedient) healed() bool {
 	title := o.title()
 	return o.whole() && (!wording.refused.MatchString(title) || !slices.ContainsFunc(o.named(title), (*systemd.Host).On))

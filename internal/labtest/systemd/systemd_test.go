@@ -112,12 +112,16 @@ func drawStory(seed uint64) blackoutStory {
 	s := blackoutStory{
 		guarded: program.OneOf(random, false, true), known: program.OneOf(random, false, true),
 		hasty: program.OneOf(random, false, false, true), keepsCopy: program.OneOf(random, false, true),
-		lastRows: program.OneOf(random, 0, 20, 600), newRows: program.OneOf(random, 0, 800), bootGap: program.OneOf(random, 0, time.Second, 5*time.Second),
+		lastRows: program.OneOf(random, 0, 20, 600), newRows: program.OneOf(random, 0, 800),
+		bootGap: program.OneOf(random, 0, time.Second, 5*time.Second),
 	}
 	going := random.Perm(3)[:program.OneOf(random, 1, 2, 2, 3, 3, 3, 3, 3)]
 	for left := going; len(left) > 0; {
 		// The longest pause lets the others notice a loss.
-		d := departure{hosts: left[:1], orderly: program.OneOf(random, false, true), pause: program.OneOf(random, 0, time.Second, 8*time.Second)}
+		d := departure{
+			hosts: left[:1], orderly: program.OneOf(random, false, true),
+			pause: program.OneOf(random, 0, time.Second, 8*time.Second),
+		}
 		if d.orderly {
 			d.pause = time.Second
 		} else {

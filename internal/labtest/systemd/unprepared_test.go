@@ -35,7 +35,8 @@ const noMemberRuns = "all members are stopped"
 
 func (s *blackoutStory) drawPerson(seed uint64) {
 	random := rand.New(rand.NewPCG(seed, 75)) //nolint:gosec // it is to be repeated
-	s.arrival = program.OneOf(random, withConfiguration, program.OneOf(random, withNameAndSSH, withVirtualIP, withAccount, onANode))
+	s.arrival = program.OneOf(random, withConfiguration,
+		program.OneOf(random, withNameAndSSH, withVirtualIP, withAccount, onANode))
 	s.handOver, s.arbitrator = program.OneOf(random, 0, 0, 1, 2, 3), random.IntN(5) == 0
 	s.byHand = program.OneOf(random, false, true) && (s.arrival == withAccount || s.arrival == onANode)
 	s.disabled = program.OneOf(random, false, true)

@@ -50,7 +50,8 @@ func agrees(v writeset.Value, theirs string) bool {
 	case v.Null:
 		return theirs == "NULL"
 	case v.Class() == writeset.String:
-		return own == escaped.ReplaceAllStringFunc(bare, func(x string) string { b, _ := hex.DecodeString(x[2:]); return string(b) })
+		return own == escaped.ReplaceAllStringFunc(bare,
+			func(x string) string { b, _ := hex.DecodeString(x[2:]); return string(b) })
 	case v.Class() == writeset.Temporal && bare != theirs:
 		return strings.ReplaceAll(own, "-", ":") == strings.ReplaceAll(bare, "-", ":")
 	case v.Class() == writeset.Temporal:
@@ -130,7 +131,8 @@ func TestOnlyCommittedWritesAreCountedAndBinaryLogsFillTheRest(t *testing.T) {
 
 func BenchmarkAGigabyteAgainstMariaDBBinlog(b *testing.B) {
 	n := logging(b, 1, "1100M").Node(1)
-	program.Must(b, n.Exec(b.Context(), "USE s", "INSERT INTO orders SELECT seq, 0, 9.5, NOW(), REPEAT('x', 200) FROM seq_1_to_50",
+	program.Must(b, n.Exec(b.Context(), "USE s",
+		"INSERT INTO orders SELECT seq, 0, 9.5, NOW(), REPEAT('x', 200) FROM seq_1_to_50",
 		"FOR i IN 1..45000 DO UPDATE orders SET n = i; END FOR"))
 	begin := time.Now()
 	program.Must(b, mariadbBinlog(b, n).Run())

@@ -41,7 +41,8 @@ func (r *life) dropOvercome(e *Event) {
 func (p *reader) listens() { p.takesPlain = strings.Contains(p.line.Text, "listening at tcp://") }
 
 // usual reports whether every start of this server leaves the trace. One that speaks TLS and listens without it has
-// socket.dynamic: it tries TLS first, also on itself, and then goes on without. Galera's timers are late while it connects.
+// socket.dynamic: it tries TLS first, also on itself, and then goes on without. Galera's timers are late while it
+// connects.
 func (p *reader) usual(c *Cause) bool {
 	starting := p.run != nil && !p.run.Joined
 	return c != nil && ((c.ID == causeTLSOneSide && p.takesPlain) || (c.ID == causeFrozen && starting))

@@ -11,7 +11,8 @@ var causes = []Cause{
 	// The host. These come first, because they also make the data look damaged.
 	{
 		ID: CauseSpace, Side: JoinerDonor, Lasting: true, Meaning: "its disk is full",
-		Cure: "Free up disk space on the data directory, the logs or tmpdir: df -h and df -i show which. An SST needs room for all the " +
+		Cure: "Free up disk space for the data directory, the logs or tmpdir: df -h and df -i show which. " +
+			"An SST needs room for all the " +
 			"data.",
 		Traces: slices.Concat(
 			anywhere("No space left", "isk is full", "Disk full", "Disk quota exceeded", "not enough free space"),
@@ -580,7 +581,8 @@ var causes = []Cause{
 	},
 	{
 		ID: "no-threads", Rank: Likely, Running: true, Meaning: "it cannot start more threads",
-		Cure:   "Raise TasksMax and LimitNPROC in the unit, or the container's limit of processes, and check the free memory.",
+		Cure: "Raise TasksMax and LimitNPROC in the unit, or the container's limit of processes, " +
+			"and check the free memory.",
 		Traces: anywhere("Can't create thread to handle", "Can't create a new thread"),
 	},
 	{
@@ -595,7 +597,8 @@ var causes = []Cause{
 	},
 	{
 		ID: "gcache-size", Rank: Likely, Meaning: "it could not allocate a file of its gcache",
-		Cure:   "Free up disk space on galera.cache, or lower gcache.size: df -h shows what is free. The line's errno may be wrong.",
+		Cure: "Free up disk space for galera.cache, or lower gcache.size: df -h shows what is free. " +
+			"The line's errno may be wrong.",
 		Traces: inErrors("File preallocation failed"),
 	},
 	{

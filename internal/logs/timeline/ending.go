@@ -218,7 +218,8 @@ func (s *study) gaps() (out []Conclusion) {
 		}
 	}
 	if len(unnamed) > 0 {
-		add("Named after their files, since the logs give no name of their own: %s. NAME=FILE sets a file's node.", strings.Join(unnamed, ", "))
+		add("Named after their files, since the logs give no name of their own: %s. NAME=FILE sets a file's node.",
+			strings.Join(unnamed, ", "))
 	}
 	if len(zoneless) > 0 && len(zoneless) < len(s.nodes) {
 		add("The times of %s have no zone, and are read as %s. --zone overrides this.", phrase.Some(zoneless),

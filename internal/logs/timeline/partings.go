@@ -198,7 +198,8 @@ func (l *lineage) ownWords(explained bool) (out []Conclusion) {
 		}
 		e := n.events[i]
 		c := Conclusion{Level: model.LevelCritical, Nodes: []string{n.name}, At: l.local(e.At), Evidence: []Quote{l.quote(n, e)}}
-		c.Topic, c.Text = TopicParted, fmt.Sprintf("Histories diverged before %s: %s had writes that the group lacked.", l.stamp(e.At), n.name)
+		c.Topic, c.Text = TopicParted,
+			fmt.Sprintf("Histories diverged before %s: %s had writes that the group lacked.", l.stamp(e.At), n.name)
 		if e.Kind == errorlog.Conflict {
 			c.Topic, c.Text = TopicTwoGroups, fmt.Sprintf("There were two Primary Components: %s met the other at %s.", n.name, l.stamp(e.At))
 		}
@@ -228,7 +229,8 @@ func (l *lineage) newHistories() (out []Conclusion) {
 		c := Conclusion{Topic: TopicNewHistory, Level: model.LevelWarning, Nodes: g.nodes(), At: l.local(g.began())}
 		c.Text = fmt.Sprintf("%s %s at %s: state UUID %.8s after %.8s, which had reached seqno %d. Seqnos of the two cannot be compared, "+
 			"and whoever joins gets this data by SST.", g.witness.node.name, how, l.stamp(c.At), g.History, old, reached[old])
-		c.Advice = "Unless that was intended, or these are logs of two clusters, look for an empty gcomm:// or a bootstrap without grastate.dat."
+		c.Advice = "Unless that was intended, or these are logs of two clusters, " +
+			"look for an empty gcomm:// or a bootstrap without grastate.dat."
 		out = append(out, c)
 	}
 	return out
@@ -282,7 +284,8 @@ func (l *lineage) blindSpots(common int, doubts []fork) (why []string) {
 	}
 	if len(doubts) > 0 {
 		f := doubts[0]
-		why = append(why, fmt.Sprintf("%s and %s have seqno %d in different views, so either they did or part of a log is missing",
+		why = append(why, fmt.Sprintf("%s and %s have seqno %d in different views, "+
+			"so either they did or part of a log is missing",
 			f.a.witness.node.name, f.b.witness.node.name, f.seqno))
 	}
 	if slices.ContainsFunc(l.groups, (*group).galera3) {

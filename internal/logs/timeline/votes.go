@@ -45,7 +45,8 @@ func (s *study) addVote(c *Conclusion, n *node, exit, failure *event, vote error
 	if failure != nil && exit.At.Sub(failure.At) < time.Minute {
 		c.Evidence = slices.Insert(c.Evidence, 0, s.quote(n, failure))
 	}
-	c.Text = fmt.Sprintf("%s was voted out %s: a write-set had a different result there than on the others.", n.name, s.when(c))
+	c.Text = fmt.Sprintf("%s was voted out %s: a write-set had a different result there than on the others.", n.name,
+		s.when(c))
 	if vote.Known() {
 		c.Seqno = &vote.Seqno
 	}

@@ -14,7 +14,8 @@ func (d *Doctor) manager(ctx context.Context, n *model.Node) []Check {
 	}
 	check := Check{ID: "manager", Status: OK, Text: "managed by " + m.Describe() + ": " + model.Printable(m.Evidence, 500)}
 	if m.Kind == model.ManagerPacemaker && m.Resource == "" {
-		check.Status, check.Without = Optional, []string{"whether Pacemaker leaves the server alone: it is assumed to manage it"}
+		check.Status, check.Without = Optional,
+			[]string{"whether Pacemaker leaves the server alone: it is assumed to manage it"}
 		check.Fix.Advice = "let host_command run crm_mon, or set manager in config.toml: see docs/managed.md"
 	}
 	return []Check{check}

@@ -108,7 +108,8 @@ func (e *Entry) block(ledger string, guards map[use]string) string {
 	for i := range e.rows {
 		r := &e.rows[i]
 		if r.Before != nil {
-			fmt.Fprintf(&out, "    SELECT COUNT(*) INTO @found FROM %s\n      AND %s FOR UPDATE;\n", r.name()+r.where(), r.unchanged())
+			fmt.Fprintf(&out, "    SELECT COUNT(*) INTO @found FROM %s\n      AND %s FOR UPDATE;\n", r.name()+r.where(),
+				r.unchanged())
 			fmt.Fprintf(&out, check, "@found = 1", quote.Plain("a row has changed or is gone"))
 		}
 		out.WriteString("    " + r.statement() + ";\n")

@@ -19,15 +19,22 @@ func Command(t *testing.T, args ...string) Outcome {
 }
 
 // CommandWithDialer is command with dial in place of the network.
-func CommandWithDialer(t *testing.T, dial func(context.Context, string, string) (net.Conn, error), args ...string) Outcome {
+func CommandWithDialer(
+	t *testing.T, dial func(context.Context, string, string) (net.Conn, error), args ...string,
+) Outcome {
 	t.Helper()
 	return CommandAt(t, t.TempDir(), dial, args...)
 }
 
 // CommandAt is commandWithDialer in a home directory that may have files.
-func CommandAt(t *testing.T, home string, dial func(context.Context, string, string) (net.Conn, error), args ...string) Outcome {
+func CommandAt(
+	t *testing.T, home string, dial func(context.Context, string, string) (net.Conn, error), args ...string,
+) Outcome {
 	t.Helper()
-	for _, name := range []string{"MYSQL_HOST", "MYSQL_PWD", "MYSQL_TCP_PORT", "MYSQL_UNIX_PORT", "MYSQL_TEST_LOGIN_FILE"} {
+	for _, name := range []string{
+		"MYSQL_HOST", "MYSQL_PWD", "MYSQL_TCP_PORT", "MYSQL_UNIX_PORT",
+		"MYSQL_TEST_LOGIN_FILE",
+	} {
 		t.Setenv(name, "")
 	}
 	t.Setenv("HOME", home)

@@ -38,7 +38,9 @@ var Update = flag.Bool("update", false, "rewrite generated files")
 var shellWord = regexp.MustCompile(`'[^']*'|\S+`)
 
 // Shown runs command lines in a new home directory, and returns what the last one has printed.
-func Shown(t *testing.T, config string, dial func(context.Context, string, string) (net.Conn, error), lines []string) string {
+func Shown(
+	t *testing.T, config string, dial func(context.Context, string, string) (net.Conn, error), lines []string,
+) string {
 	t.Helper()
 	home := t.TempDir()
 	t.Chdir(home)

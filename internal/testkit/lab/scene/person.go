@@ -102,7 +102,8 @@ func (p *Person) Text() string {
 func (p *Person) Recovers(t *testing.T, c *cluster.Cluster, o inprocess.Recover) error {
 	t.Helper()
 	err := p.recoversOnce(t, c, o)
-	// While a server of another test starts on this host, nothing proves that ours are stopped. Only a dry run cannot wait.
+	// While a server of another test starts on this host, nothing proves that ours are stopped. Only a dry run cannot
+	// wait.
 	for limit := time.Now().Add(time.Minute); o.Dry && time.Now().Before(limit) && strings.Contains(p.Text(), "/cwd"); {
 		p.seen.Reset()
 		err = p.recoversOnce(t, c, o)
@@ -152,7 +153,8 @@ func Target(t *testing.T, a *inprocess.App, c *cluster.Cluster, more string) *co
 func Config(t *testing.T, c *cluster.Cluster, more string) string {
 	t.Helper()
 	quoted := `"` + strings.Join(c.Addresses(), `", "`) + `"`
-	return program.File(t, "config.toml", "[clusters.shop]\nseeds = ["+quoted+"]\nnodes = ["+quoted+"]\nuser = \"ops\"\npassword = \"ops\"\n"+more)
+	return program.File(t, "config.toml",
+		"[clusters.shop]\nseeds = ["+quoted+"]\nnodes = ["+quoted+"]\nuser = \"ops\"\npassword = \"ops\"\n"+more)
 }
 
 // Hosts returns the access to the cluster's hosts.

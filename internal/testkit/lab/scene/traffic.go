@@ -20,8 +20,8 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
-// reconnecting runs each transaction of oltp_read_write on a connection of its own, and prints how it ended. sysbench 1.0 has
-// no --reconnect, and by itself repeats a transaction that has lost a conflict.
+// reconnecting runs each transaction of oltp_read_write on a connection of its own, and prints how it ended.
+// sysbench 1.0 has no --reconnect, and by itself repeats a transaction that has lost a conflict.
 const reconnecting = `require("oltp_read_write")
 local connect, transaction = thread_init, event
 function thread_init() end
@@ -39,7 +39,8 @@ func sysbenchAt(ctx context.Context, address string, args ...string) *exec.Cmd {
 	host, port, _ := net.SplitHostPort(address)
 	return exec.CommandContext(ctx, "sysbench", append([]string{
 		"--mysql-host=" + host, "--mysql-port=" + port, "--mysql-user=lab", "--mysql-password=lab", "--mysql-db=sbtest",
-		"--table-size=50000", "--rand-type=uniform", "--db-ps-mode=disable", "--mysql-ignore-errors=1", "--create-secondary=off",
+		"--table-size=50000", "--rand-type=uniform", "--db-ps-mode=disable", "--mysql-ignore-errors=1",
+		"--create-secondary=off",
 	}, args...)...)
 }
 
@@ -130,7 +131,8 @@ func StartFront(t *testing.T, c *cluster.Cluster, extra func(*cluster.Node) stri
 	f := &Front{}
 	for _, name := range []string{"lb1", "lb2"} {
 		bind := daemon.FreeAddress(t)
-		f.Binds, f.Proxies = append(f.Binds, bind), append(f.Proxies, haproxy.Start(t, name, haproxy.OneWriter(bind, servers, options...)))
+		f.Binds, f.Proxies = append(f.Binds, bind),
+			append(f.Proxies, haproxy.Start(t, name, haproxy.OneWriter(bind, servers, options...)))
 	}
 	return f
 }
@@ -155,5 +157,6 @@ func (f *Front) Held() string {
 // PatientCluster starts nodes that take no busy machine for a partition.
 func PatientCluster(t *testing.T) *cluster.Cluster {
 	t.Helper()
-	return cluster.Start(t, 3, cluster.WithProvider("evs.suspect_timeout=PT15S;evs.inactive_timeout=PT30S;gcache.size=64M"))
+	return cluster.Start(t, 3,
+		cluster.WithProvider("evs.suspect_timeout=PT15S;evs.inactive_timeout=PT30S;gcache.size=64M"))
 }

@@ -115,7 +115,8 @@ func Checksums(t *testing.T, c *cluster.Cluster, table string) {
 func AllSynced(t *testing.T, c *cluster.Cluster) {
 	t.Helper()
 	for _, n := range c.Nodes() {
-		if err := n.WaitStatus(t.Context(), "wsrep_local_state_comment", "Synced", "wsrep_cluster_status", "Primary", "wsrep_cluster_size", strconv.Itoa(len(c.Nodes()))); err != nil {
+		if err := n.WaitStatus(t.Context(), "wsrep_local_state_comment", "Synced", "wsrep_cluster_status", "Primary",
+			"wsrep_cluster_size", strconv.Itoa(len(c.Nodes()))); err != nil {
 			t.Fatal(err)
 		}
 	}
