@@ -25,7 +25,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-const salvageHelp = `salvage turns the writes that a split brain has lost into files for you to review. It changes no server.
+const salvageHelp = `salvage turns the writes that a split brain has lost into files for you to review.
+It changes no server.
 
 restore.sql has the transactions that still fit. held-back.txt and held-back.json list all others, with the reason.
 Without FILE, it takes what recover has saved last. Name the cluster if the definitions of the tables were not saved:
@@ -165,7 +166,9 @@ func writeSalvage(dir string, plan *salvage.Plan, private bool) error {
 	}
 	list := plan.List(private)
 	write("held-back.txt", list.WriteText)
-	write("held-back.json", func(out *bufio.Writer) { _ = json.NewEncoder(out).Encode(list) }) //nolint:errchkjson // see Flush
+	write("held-back.json", func(out *bufio.Writer) {
+		_ = json.NewEncoder(out).Encode(list) //nolint:errchkjson // see Flush
+	})
 	if !private {
 		write("restore.sql", plan.WriteSQL)
 	}

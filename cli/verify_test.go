@@ -79,8 +79,7 @@ func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		got := program.CommandWithDialer(t, sim.Dial,
-			append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses().
-..)...)
+			append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses()...)...)
 		var r verify.Result
 		if err := json.Unmarshal([]byte(got.Out), &r); err != nil {
 			t.Fatal(err, got.Err)

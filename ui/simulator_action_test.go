@@ -208,7 +208,8 @@ func TestAnSSTIsForcedFromTheKeyboardAndACopyIsKept(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulatedHosts(t, console.Options{})
 		s.inject(sim, demo.Action{Do: demo.Stop, Node: "db3"}).shows("✗ no answer").Press(":", "force-sst-copy db3", "Enter")
-		s.shows("Copy the data of db3 and let it rejoin by SST", "Type shop-prod and Enter").Press("db3", "Enter").shows(`"db3" is not "shop-prod": nothing was run`)
+		s.shows("Copy the data of db3 and let it rejoin by SST", "Type shop-prod and Enter").
+			Press("db3", "Enter").shows(`"db3" is not "shop-prod": nothing was run`)
 		s.confirm().showsWithin(2*time.Minute, "Finished", " done", "it rejoined by SST").Press("Esc").
 			shows("3 of 3 nodes Synced")
 	})

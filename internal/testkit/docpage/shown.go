@@ -2,7 +2,9 @@ package docpage
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -46,7 +48,7 @@ var (
 func KeepShown(t *testing.T, kind string, update bool, run func(*testing.T, Example) string) {
 	t.Helper()
 	block := regexp.MustCompile("(?s)(<!-- " + kind + ": ([^\n]*) -->\n```\\w*\n((?:\\$ [^\n]*\n)*))(.*?)```\n")
-	top, err := filepath.Abs("..") // run may change the directory
+	top, err := checkout() // run may change the directory
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,4 +110,15 @@ func excerpt(t *testing.T, text, ranges string) string {
 		}
 	}
 	return b.String()
+}
+
+// checkout returns the folder that has go.mod.
+func checkout() (string, error) {
+	dir, err := os.Getwd()
+	for ; err == nil && dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, missing := os.Stat(filepath.Join(dir, "go.mod")); missing == nil {
+			return dir, nil
+		}
+	}
+	return "", errors.Join(err, errors.New("the test runs outside the source tree"))
 }

@@ -23,7 +23,8 @@ const (
 const order = `(?i)(^ ?|[.:;,] +|\b(and|or|then|else|otherwise|first|so) +)`
 
 var patterns = map[Kind]*regexp.Regexp{
-	Kill: regexp.MustCompile(order + `(kill\b|end (it|what|them|that|this|its|the (statement|thread|session|connection))\b)|with KILL`),
+	Kill: regexp.MustCompile(order +
+		`(kill\b|end (it|what|them|that|this|its|the (statement|thread|session|connection))\b)|with KILL`),
 	Restart: regexp.MustCompile(order + `((restart|reboot|shut|power (\w+ ){0,2}off)\b|` +
 		`stop (it|db\d|%s|(\w+ ){1,2}(server|node|side|other)s?)\b)`),
 	Rebuild:   regexp.MustCompile(order + `(rebuild|(force|take|let it take) an SST|give (the )?\S+ (an SST|a (new|fresh|full) copy))\b`),
