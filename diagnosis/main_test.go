@@ -47,7 +47,7 @@ func allRan() bool {
 			return false
 		}
 	}
-	return true
+	return !testing.Short()
 }
 
 // findingRecorder keeps, for each rule, the finding whose JSON sorts first, so that the order of tests and nodes does

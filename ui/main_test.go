@@ -80,7 +80,8 @@ func (a *archives) lookup(t *testing.T, name, got string) (want string, known bo
 
 // close writes the files with -update. After a full run, unused screens are removed or reported.
 func (a *archives) close() error {
-	all := flag.Lookup("test.run").Value.String() == "" && flag.Lookup("test.skip").Value.String() == ""
+	all := flag.Lookup("test.run").Value.String() == "" && flag.Lookup("test.skip").Value.String() == "" &&
+		!testing.Short()
 	for _, f := range a.files {
 		var out txtar.Archive
 		for name, text := range f.text {
