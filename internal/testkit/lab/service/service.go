@@ -117,6 +117,7 @@ var kinds = []struct {
 	{"garbd", func(c *cluster.Cluster, _ *cluster.Node) string { return c.Name }},
 	{"wsrep_sst_", nodeDir},
 	{"mariadbd", nodeDir},
+	{"mysqld", nodeDir},
 }
 
 func nodeDir(_ *cluster.Cluster, n *cluster.Node) string { return filepath.Dir(n.DefaultsFile) + "/" }
