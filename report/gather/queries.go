@@ -64,13 +64,13 @@ func (v *Survey) queries(ctx context.Context, out *report.Checked) {
 
 // notePrepared tells if clients use prepared statements, which MariaDB's digests leave out.
 func (v *Survey) notePrepared(ctx context.Context, out *report.Checked) {
-	const ofMonitors = 2 // per second
+	const negligible = 2 // per second
 	for _, s := range v.Servers {
 		status := map[string]int64{}
-		const sql = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_stmt_execute', 'Uptime')"
+		const sql = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_stmt_execute', 'Com_show_status', 'Uptime')"
 		err := s.rows(ctx, sql, func(r ask.Row) { status[r.Text(0, 64)] = r.Num(1).V })
-		calls := status["Com_stmt_execute"]
-		if err == nil && s.info().Flavour == model.FlavourMariaDB && calls > ofMonitors*status["Uptime"] {
+		calls := status["Com_stmt_execute"] - status["Com_show_status"] // each galeratop prepares that statement
+		if err == nil && s.info().Flavour == model.FlavourMariaDB && calls > negligible*status["Uptime"] {
 			out.Gaps = append(out.Gaps, report.Gap{
 				What: "the cost of prepared statements on " + s.Name,
 				Why:  "MariaDB has no digests of their " + phrase.Int(calls) + " calls; galeratop top samples them",
