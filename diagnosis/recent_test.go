@@ -78,3 +78,12 @@ func TestSlowReadsKeepTheNetworkFromBeingBlamed(t *testing.T) {
 		}
 	}
 }
+
+func TestTheDelayOfAnEarlierJoinIsNoStall(t *testing.T) {
+	s := diagnosed(Rules(), 3, func(_ int, _, _, c *model.Node) {
+		c.Sample.Status.EVSReplLatency = "0.000332664/0.0922035/1.00497/0.288643/11" // of a real node that had just joined
+	})
+	if s.Headline.Level != model.LevelOK || s.Pending {
+		t.Errorf("%+v, pending: %t", s.Headline, s.Pending)
+	}
+}

@@ -11,6 +11,10 @@ import (
 // stall is the delay of a message or an answer that clients notice.
 const stall = time.Second
 
+// undatedStall is the same for a delay from before the first sample. A routine join, which was not seen either, can
+// hold a message until Galera sends it again after a second.
+const undatedStall = 1500 * time.Millisecond
+
 // updateTroubles records stalls and late answers. It comes before the nodes' latency is updated.
 func (p *Past) updateTroubles(s *model.Snapshot) {
 	p.troubles = slices.DeleteFunc(p.troubles, func(t model.Trouble) bool { return s.At.Sub(t.At) > model.TroubleSpan })
@@ -28,10 +32,12 @@ func (p *Past) updateTroubles(s *model.Snapshot) {
 		}
 		past := &p.Node(n.ID).Delivery
 		t := model.Trouble{Node: n.ID, Kind: model.TroubleStall, At: s.At, Lasted: now.longestSince(past.Last)}
+		least := stall
 		if !past.seen { // it was at any time in the server's current minute
 			t.At, t.Lasted = s.At.Add(-viewSettles), time.Duration(now.Max*float64(time.Second))
+			least = undatedStall
 		}
-		if t.Lasted >= stall {
+		if t.Lasted >= least {
 			p.troubles = append(p.troubles, t)
 		}
 	}
