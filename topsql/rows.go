@@ -469,15 +469,15 @@ func (t *Top) Threads(s *model.Snapshot, key string) []threads.Thread {
 	return out
 }
 
-func (n *Numbers) setRows(m *Measure, covered time.Duration) {
-	n.examined, n.sent = m.Examined, m.Sent
+func (t *Numbers) setRows(m *Measure, covered time.Duration) {
+	t.examined, t.sent = m.Examined, m.Sent
 	for _, rows := range []struct {
 		to *model.Real
 		v  int64
-	}{{&n.Examined, m.Examined}, {&n.Sent, m.Sent}, {&n.Affected, m.Affected}} {
+	}{{&t.Examined, m.Examined}, {&t.Sent, m.Sent}, {&t.Affected, m.Affected}} {
 		*rows.to = model.R(float64(rows.v) / covered.Seconds())
 	}
 	if m.Sent > 0 {
-		n.PerSent = model.R(float64(m.Examined) / float64(m.Sent))
+		t.PerSent = model.R(float64(m.Examined) / float64(m.Sent))
 	}
 }

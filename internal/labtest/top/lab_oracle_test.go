@@ -75,7 +75,7 @@ func (c client) text() string {
 	return "SELECT " + list + "SLEEP(?) FROM shop.wide AS " + c.tag + " WHERE id = 1" + condition
 }
 
-func (c client) run(ctx context.Context, t *testing.T, n *cluster.Node) error {
+func (c client) run(ctx context.Context, n *cluster.Node) error {
 	db, err := sql.Open("mysql", "lab:lab@tcp("+n.Address+")/shop")
 	if err != nil {
 		return err
@@ -139,7 +139,7 @@ func play(t *testing.T, n *cluster.Node, seed uint64) bool {
 	var running sync.WaitGroup
 	for _, c := range all {
 		running.Go(func() {
-			if err := c.run(ctx, t, n); err != nil {
+			if err := c.run(ctx, n); err != nil {
 				t.Error(err)
 			}
 		})
