@@ -63,6 +63,9 @@ func (p *plan) copiesOfMySQL() {
 		// Some of these are instant; what tells them apart is not known.
 		placed := slices.ContainsFunc(p.columns, func(c columnClause) bool { return c.virtual() && (c.first || c.after != "") })
 		p.raise(placed && p.server.Release >= 80000, copying, "it puts a virtual column before others, which can need a copy")
+		hasHidden := slices.ContainsFunc(p.before.Indexes, functional)
+		p.raise(hasHidden && p.does(addVirtual) && p.does(dropColumn), copying,
+			"it adds a virtual column and drops a column, and the table has a functional index")
 		if p.cost > instant {
 			p.limitsOfVirtual()
 		}
