@@ -19,7 +19,7 @@ func serverStopped(c *hostCase) actions.Check {
 	server := &c.state().Server
 	switch {
 	case c.node.Up() && c.node.Age <= actions.MaxAge(c.Snapshot):
-		return actions.Require(false, text, c.node.Name+" answers at "+c.node.Address).RefusedAs("server-answers")
+		return actions.Require(false, text, c.node.Name+" answers at "+c.node.Address).RefusedAs(codeServerAnswers)
 	case !server.Known():
 		return actions.Unproven(text, server.Unknown).RefusedAs("server-unknown")
 	case server.Value.Running:

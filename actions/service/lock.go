@@ -22,7 +22,7 @@ const CodeLocked = "locked"
 func (c *hostCase) lockedNodes() []*model.Node {
 	all := []*model.Node{c.node}
 	switch id := c.subject.row.id; {
-	case id == Stop, id == Kill:
+	case c.subject.row.endsServer():
 		return nil // a start that hangs must not keep anybody from ending it
 	case TaskOf(id) == playbook.Force:
 		all = slices.SortedFunc(slices.Values(c.Nodes), func(a, b *model.Node) int {

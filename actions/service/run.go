@@ -108,6 +108,10 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if reason := c.changedOnHost(); reason != "" {
 		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: "not run: " + reason}
 	}
+	if row.endsServer() && c.beganToAnswer(ctx, &r.Runner.Options) {
+		text := "not run: " + c.node.Name + " has just finished starting, and may be serving clients"
+		return actions.Outcome{Stage: actions.Stopped, Code: codeServerAnswers, Text: text}
+	}
 	name, _ := c.hosts.Of(c.node)
 	w := &hostWork{hostCase: c, run: r, step: step, host: name, facts: c.facts()}
 	subject.begin(r.Runner.Options.Clock())
@@ -178,7 +182,7 @@ func (c *hostCase) changedOnHost() string {
 	if c.subject.running() || was == nil || was.State == nil || now.State == nil {
 		return ""
 	}
-	ends := c.subject.row.id == Stop || c.subject.row.id == Kill
+	ends := c.subject.row.endsServer()
 	if server := &was.State.Server.Value; ends && (server.Loops || server.Starting) && !c.node.Up() {
 		return "" // each turn of the loop is another process, and the stop is meant for all of them
 	}

@@ -5,7 +5,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -48,4 +51,25 @@ func stop(ctx context.Context, w *hostWork) error {
 	err = runOperation(host.Kill)(ctx, w)
 	w.ran = append(stopped, w.ran...)
 	return err
+}
+
+const codeServerAnswers = "server-answers"
+
+func (row *hostRow) endsServer() bool { return row.id == Stop || row.id == Kill }
+
+// beganToAnswer reports whether a server has opened its port since the snapshot. No guard has counted it as a member,
+// and by now it may be the only one that serves clients.
+func (c *hostCase) beganToAnswer(ctx context.Context, options *actions.Options) bool {
+	const limit = 2 * time.Second
+	if c.node.Failure == nil || c.node.Failure.Kind != model.FailRefused {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	session, err := ask.Dial(ctx, options.Driver, c.node.Address, model.Num{})
+	if err != nil {
+		return false
+	}
+	session.Close()
+	return true
 }

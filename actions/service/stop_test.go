@@ -12,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/demo"
@@ -20,12 +22,19 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
-// withHungNode returns a simulated cluster in which db2 hangs. Its hosts run commands through what change makes of the usual way.
-func withHungNode(t *testing.T, change func(host.Through) host.Through) *actiontest.Console {
+// withHosts returns a simulated cluster whose hosts run commands through what change makes of the usual way.
+func withHosts(t *testing.T, change func(host.Through) host.Through) (*actiontest.Console, *demo.Cluster) {
 	t.Helper()
 	c, sim := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop-prod"})
 	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: change(sim.RunOnHost)}
 	c.Options.Hosts = actions.Hosts{Transport: way, Name: sim.HostOf}
+	return c, sim
+}
+
+// withHungNode returns one in which db2 hangs.
+func withHungNode(t *testing.T, change func(host.Through) host.Through) *actiontest.Console {
+	t.Helper()
+	c, sim := withHosts(t, change)
 	actiontest.Must(t, sim.Do(demo.Action{Do: demo.Hang, Node: "db2"}))
 	time.Sleep(time.Minute)
 	return c
@@ -85,4 +94,25 @@ func TestTheEvidenceOfAHangIsSavedAndNeverHoldsUpTheKill(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAServerThatHasJustBegunToAnswerIsNotStopped(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, sim := withHosts(t, func(usual host.Through) host.Through { return usual })
+		for _, verb := range []demo.Verb{demo.Crash, demo.Wipe, demo.Launch, demo.Stall} {
+			actiontest.Must(t, sim.Do(demo.Action{Do: verb, Node: "db2"}))
+			time.Sleep(7 * time.Second)
+		}
+		p := allowed(c, "db2", Stop)
+		// The run reaches a server there, while the snapshots still have a closed port.
+		c.Options.Driver = func(string) (*mysql.Config, error) { return sim.Driver(sim.Addresses()[0]) }
+		if result, _ := c.RunPlan(p); result.Stage != actions.Stopped || result.Code != codeServerAnswers {
+			t.Fatalf("%+v", result)
+		}
+		c.Options.Driver = sim.Driver
+		if result, _ := c.RunPlan(allowed(c, "db2", Stop)); result.Stage == actions.Stopped {
+			t.Errorf("with its port closed: %+v", result)
+		}
+	})
 }
