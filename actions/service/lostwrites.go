@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -23,18 +24,19 @@ const lostWritesTime = 10 * time.Minute
 func (c *hostCase) hasOwnWrites() bool {
 	head, at := c.mostAdvanced(), c.reading().Position()
 	ahead := head != nil && at.Exact() && at.Seqno > head.Status().LastCommitted.V
-	return ahead || c.GivenUp(c.node.ID) || c.Divergence(c.node.ID) != nil || c.onLosingSide()
+	givenUp := c.GivenUp(c.node.ID) || c.onLosingSide()
+	return ahead || givenUp || c.Divergence(c.node.ID) != nil
 }
 
 // savingLostWrites returns the first task of a row that replaces a node's data. The server is stopped by then. The
-// right to read a gcache is optional, so only a failure to store what was read stops the task.
+// right to read a gcache is optional, so only a broken connection, or a failure to store what was read, stops the task.
 func savingLostWrites(t task) task {
 	run := t.run
 	t.run = func(ctx context.Context, w *hostWork) error {
 		if w.hasOwnWrites() {
 			note, err := w.saveLostWrites(ctx)
 			if err != nil {
-				return fmt.Errorf("its own writes cannot be saved on this machine, so nothing was changed: %w", err)
+				return fmt.Errorf("its own writes could not be saved, so nothing was changed: %w", err)
 			}
 			w.report(note)
 			w.run.Note = w.node.Name + ": " + note
@@ -55,6 +57,10 @@ func (w *hostWork) saveLostWrites(ctx context.Context) (note string, err error) 
 	lost, kept := sides.OnHost(w.hosts, w.node, w.reading()), sides.OnHost(w.hosts, donor, nil)
 	lost.Log, kept.Log = logs[w.node.ID], logs[donor.ID]
 	both := sides.Compare(ctx, 0, lost, kept)
+	if lost.Disconnected != nil {
+		// Not wrapped: it would pass for the error of the task's own command, which may have taken effect.
+		return "", errors.New(lost.Disconnected.Error())
+	}
 	saved := &salvage.Saved{Cluster: w.run.Plan.Cluster, Lost: both[0], Kept: both[1]}
 	if len(saved.Lost.Transactions) == 0 {
 		return "no writes of its own were saved: " + cmp.Or(saved.Lost.Missing(), "its gcache has none"), nil

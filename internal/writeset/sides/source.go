@@ -28,6 +28,8 @@ type Source struct {
 	Name string
 	Last int64      // its last seqno; 0 if unknown
 	Log  *apart.Log // may be nil
+	// Disconnected is set by a reading that has lost the connection to the host. Another one may get more.
+	Disconnected error
 
 	parted          time.Time // a little before the fork, if logs show that
 	history         string
@@ -116,12 +118,14 @@ func within(dir, name string) string {
 // read takes the gcache, and then binary logs for as long as more is wanted. It fails only if nothing could be read.
 func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() bool) (notes []string, err error) {
 	note := func(what string, err error) {
+		s.checkConnection(err)
 		if err != nil {
 			notes = append(notes, model.Printable(what+": "+err.Error()+".", 400))
 		}
 	}
 	caches, err := s.caches(ctx)
 	if err != nil {
+		s.checkConnection(err)
 		return nil, err
 	}
 	for _, file := range caches {
@@ -129,7 +133,7 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 	}
 	if !s.parted.IsZero() && (len(r.Has) != 1 || wantsMore()) {
 		r.DiscardedSince = s.parted
-		_ = s.readFile(ctx, r, caches[0]) // its errors were noted
+		s.checkConnection(s.readFile(ctx, r, caches[0])) // other errors were noted the first time
 	}
 	s.readBinlogs(ctx, r, func() bool { return len(r.Has) == 0 || wantsMore() }, note)
 	if r.Damaged > 0 {
@@ -139,6 +143,12 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 		return nil, errors.New(cmp.Or(strings.Join(notes, " "), s.Name+": no write-sets of Galera 4 were found"))
 	}
 	return notes, nil
+}
+
+func (s *Source) checkConnection(err error) {
+	if e, ok := errors.AsType[*host.Error](err); ok && (e.Kind == host.Unreachable || e.Kind == host.TimeOut) {
+		s.Disconnected = err
+	}
 }
 
 func (s *Source) readBinlogs(ctx context.Context, r *writeset.Reader, wanted func() bool, note func(string, error)) {
@@ -172,7 +182,9 @@ type Filter struct {
 }
 
 func (f *Filter) isLate(t *writeset.Transaction) bool {
-	return (!f.To.IsZero() && t.At.After(f.To)) || (f.Seqnos.Last > 0 && t.Seqno > f.Seqnos.Last)
+	byTime := !f.To.IsZero() && t.At.After(f.To)
+	bySeqno := f.Seqnos.Last > 0 && t.Seqno > f.Seqnos.Last
+	return byTime || bySeqno
 }
 
 // Summarise returns a summary that is not finished yet.

@@ -1,0 +1,48 @@
+package service
+
+import (
+	"context"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+)
+
+func TestABrokenConnectionDoesNotCostTheLostWrites(t *testing.T) {
+	t.Parallel()
+	isCache := func(word string) bool { return strings.Contains(word, "galera.cache") }
+	for _, failure := range []struct {
+		exit int
+		text string
+		want actions.Stage
+	}{
+		{255, "client_loop: send disconnect: Broken pipe", actions.Wrong},
+		{255, "ssh: connect to host db2 port 22: Connection timed out", actions.Wrong},
+		{1, "sudo: a password is required", actions.Done},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c, sim := withHosts(t, func(usual host.Through) host.Through {
+				return func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
+					if slices.Contains(argv, "cat") && slices.ContainsFunc(argv, isCache) {
+						_, err := io.WriteString(stderr, failure.text)
+						return failure.exit, err
+					}
+					return usual(ctx, name, argv, stdout, stderr)
+				}
+			})
+			actiontest.Must(t, sim.Do(demo.Action{Do: demo.Stop, Node: "db2"}))
+			time.Sleep(10 * time.Second)
+			actiontest.Must(t, c.GiveUp([]string{order(c, "db2", ForceSST).Node}))
+			if result, _ := c.RunPlan(allowed(c, "db2", ForceSST)); result.Steps[0].Stage != failure.want {
+				t.Errorf("%s: %+v", failure.text, result)
+			}
+		})
+	}
+}
