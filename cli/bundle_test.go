@@ -20,8 +20,9 @@ func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
 			t.Fatalf("%+v", got)
 		}
 		got := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive, "nosuchhost.invalid")
-		if info, err := os.Stat(archive); got.Code != 0 || !strings.Contains(got.Out, archive) || err != nil ||
-			info.Mode().Perm() != 0o600 {
+		info, err := os.Stat(archive)
+		private := err == nil && info.Mode().Perm() == 0o600
+		if got.Code != 0 || !strings.Contains(got.Out, archive) || !private {
 			t.Errorf("%+v, %v", got, err)
 		}
 		if again := program.CommandWithDialer(t, refuse, "bundle", "--recording", recording, "-o", archive,

@@ -22,8 +22,8 @@ func TestDetailsFollowAnUnchangedVerdict(t *testing.T) {
 			plain := program.CommandWithDialer(t, refuse, check...)
 			long := program.CommandWithDialer(t, refuse, slices.Concat(check, []string{"--details"})...)
 			details, same := strings.CutPrefix(long.Out, plain.Out)
-			if !same || long.Code != plain.Code || !strings.Contains(details, "[nobody-answers]") ||
-				!strings.Contains(details, "do 1:") {
+			explained := strings.Contains(details, "[nobody-answers]") && strings.Contains(details, "do 1:")
+			if !same || long.Code != plain.Code || !explained {
 				t.Errorf("%s: %+v, then %+v", args, plain, long)
 			}
 		})

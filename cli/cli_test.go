@@ -64,8 +64,8 @@ func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := program.Command(t, c.args...)
-			if got.Code != c.code || strings.Count(got.Err, "\n") != 1 || !strings.HasPrefix(got.Err, "galeratop: ") ||
-				got.Out != "" {
+			oneLine := got.Out == "" && strings.Count(got.Err, "\n") == 1
+			if got.Code != c.code || !oneLine || !strings.HasPrefix(got.Err, "galeratop: ") {
 				t.Errorf("exit %d, stdout %q, stderr %q", got.Code, got.Out, got.Err)
 			}
 			for _, word := range c.says {

@@ -217,7 +217,8 @@ func (a *app) printAccount(account *timeline.Account, format string, noColor boo
 		_, err = io.WriteString(a.out, account.Markdown())
 		return err
 	}
-	colour := terminalOf(a.out) != nil && !noColor && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"
+	hasColours := terminalOf(a.out) != nil && os.Getenv("TERM") != "dumb"
+	colour := hasColours && !noColor && os.Getenv("NO_COLOR") == ""
 	_, err = io.WriteString(a.out, account.Text(a.columns(), colour))
 	return err
 }

@@ -61,7 +61,8 @@ func TestAMistakeWithLogsIsOneLine(t *testing.T) {
 		"host_command": {"--config", config, "shop"},
 	} {
 		got := program.CommandWithDialer(t, refuse, append([]string{"logs"}, args...)...)
-		if got.Code != exitUsage || got.Out != "" || strings.Count(got.Err, "\n") != 1 || !strings.Contains(got.Err, names) {
+		oneLine := got.Out == "" && strings.Count(got.Err, "\n") == 1
+		if got.Code != exitUsage || !oneLine || !strings.Contains(got.Err, names) {
 			t.Errorf("%v: %+v", args, got)
 		}
 	}

@@ -86,7 +86,10 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 		first, last string
 	}{
 		{[]string{"slack", program.File(t, "url", web.URL+"\r\n")}, "critical: $(id) &lt;!channel&gt;", "resolved"},
-		{[]string{"pagerduty", program.File(t, "key", "k\n"), web.URL}, `shop", "event_action": "trigger"`, `shop", "event_action": "resolve"`},
+		{
+			[]string{"pagerduty", program.File(t, "key", "k\n"), web.URL},
+			`shop", "event_action": "trigger"`, `shop", "event_action": "resolve"`,
+		},
 		{[]string{"mail", "a@localhost", "b@localhost", receiveMail(t, messages)}, "critical: " + hostileHeadline, "resolved"},
 	} {
 		a := &app{streams: streams{err: t.Output()}}

@@ -55,10 +55,12 @@ func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
 		}
 		got = program.CommandWithDialer(t, refuse, "recover", "--dry-run", "--json", "--config", path, "shop")
 		var m walkthrough.MoveJSON
-		if err := json.Unmarshal([]byte(got.Out), &m); err != nil || got.Code != exitAsk || m.Version != 1 ||
-			m.Situation != "full-crash" ||
-			m.Kind != steps.Ask || len(m.ByHand) != 2 || len(m.Found) != 2 {
-			t.Errorf("%v %+v", err, got)
+		if err := json.Unmarshal([]byte(got.Out), &m); err != nil || got.Code != exitAsk || m.Version != 1 {
+			t.Fatalf("%v %+v", err, got)
+		}
+		namesBoth := len(m.ByHand) == 2 && len(m.Found) == 2
+		if m.Situation != "full-crash" || m.Kind != steps.Ask || !namesBoth {
+			t.Errorf("%+v", got)
 		}
 	})
 }

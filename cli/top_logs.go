@@ -45,7 +45,8 @@ func (a *app) rankFiles(ctx context.Context, paths []string, o *topOptions) (*ra
 	l := slowLogs{options: o, progress: a.newProgress()}
 	defer l.progress.clear()
 	end := time.Now()
-	if rereadable && (o.since.Relative() || o.until.Relative() || o.compare.Relative()) {
+	needsEnd := o.since.Relative() || o.until.Relative() || o.compare.Relative()
+	if rereadable && needsEnd {
 		for _, s := range sources {
 			_ = l.scan(ctx, s, func(*slowlog.Entry) {}) // the second pass reports errors
 		}

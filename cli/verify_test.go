@@ -78,8 +78,8 @@ func TestTheResultOfAComparisonBeginsWithTheAnswer(t *testing.T) {
 func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
-		got := program.CommandWithDialer(t, sim.Dial,
-			append([]string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}, sim.Addresses()...)...)
+		args := []string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}
+		got := program.CommandWithDialer(t, sim.Dial, slices.Concat(args, sim.Addresses())...)
 		var r verify.Result
 		if err := json.Unmarshal([]byte(got.Out), &r); err != nil {
 			t.Fatal(err, got.Err)
@@ -89,7 +89,8 @@ func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
 				t.Errorf("%+v", r.Tables[i])
 			}
 		}
-		if got.Code != 1 || len(r.Tables) < 10 || r.Rows < 1_000_000 || len(comparedServers(r.Servers)) != 3 {
+		allRead := len(r.Tables) >= 10 && r.Rows >= 1_000_000
+		if got.Code != 1 || !allRead || len(comparedServers(r.Servers)) != 3 {
 			t.Errorf("exit code %d, %d tables, %d rows, %+v", got.Code, len(r.Tables), r.Rows, r.Servers)
 		}
 	})

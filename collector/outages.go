@@ -125,7 +125,9 @@ func (l *logState) outages(s *model.Snapshot, n *model.Node, hosts map[string]*e
 
 // wantedSince reports whether a node's log has to be read again and again, and since when.
 func (r *logReader) wantedSince(s *model.Snapshot, n *model.Node, l *logState) (since time.Time, wanted bool) {
-	if full := l.host != nil && l.host.Full(); full || n.Absent() && !s.IsReplica(n) {
+	diskFull := l.host != nil && l.host.Full()
+	absentMember := n.Absent() && !s.IsReplica(n)
+	if diskFull || absentMember {
 		return n.Since, true
 	}
 	if joiner := r.joinerOf(s, n, l); joiner != nil {

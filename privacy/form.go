@@ -12,8 +12,11 @@ var accountName = regexp.MustCompile(`\S*\s*@\s*[^@\s]\S*`)
 // Form masks the account names in a normalised statement.
 func Form(form string) string {
 	words := strings.Fields(form)
-	if len(words) > 2 && (words[0] == "grant" || words[0] == "revoke" || namesAccounts(words[1]) ||
-		namesAccounts(words[2])) {
+	if len(words) <= 2 {
+		return form
+	}
+	changesGrants := words[0] == "grant" || words[0] == "revoke"
+	if changesGrants || namesAccounts(words[1]) || namesAccounts(words[2]) {
 		return words[0] + " " + words[1] + " ?"
 	}
 	return accountName.ReplaceAllString(form, "?")

@@ -102,5 +102,6 @@ func (n *topNode) countedWithin(call time.Duration) (counted time.Duration) {
 // sampledAs reports whether the profile, which reads whole statements, last saw a thread run that one.
 func (t *Top) sampledAs(n *model.Node, p *model.Process, form string) bool {
 	seen, known := t.node(n).running[p.ID]
-	return known && p.Time > profileStale && seen.use.digest.text == form && p.Continues(seen.Process)
+	sameCall := known && p.Time > profileStale && p.Continues(seen.Process)
+	return sameCall && seen.use.digest.text == form
 }

@@ -48,10 +48,10 @@ func TestStatementsInOneCutDigestAreToldApart(t *testing.T) {
 		w.second()
 	}
 	rows := w.top.Rows(false)
-	if len(rows) != 2 || rows[0].Text != forms[0] || rows[0].All.Share.V != 0.75 || !rows[0].Whole {
+	if len(rows) != 2 || rows[0].Text != forms[0] || !rows[0].Whole {
 		t.Fatalf("%+v", rows)
 	}
-	if n := rows[0].All; n.Margin.V == 0 || n.Rate.Known {
+	if n := rows[0].All; n.Share.V != 0.75 || n.Margin.V == 0 || n.Rate.Known {
 		t.Errorf("an estimate passes for a count: %+v", n)
 	}
 }

@@ -203,7 +203,10 @@ func (u *topUse) measure(slot int64, since bool) Measure {
 	if !since {
 		m, covered = u.ring.sum(slot), u.node.cover.sum(slot).Total
 	}
-	countedElsewhere := (since && u.part) || (!since && u.split && !u.node.profiled.IsZero())
+	countedElsewhere := u.split && !u.node.profiled.IsZero()
+	if since {
+		countedElsewhere = u.part
+	}
 	if countedElsewhere || u.lightMonitoring(&m, covered) {
 		return Measure{}
 	}
@@ -460,7 +463,8 @@ func (t *Top) Threads(s *model.Snapshot, key string) []threads.Thread {
 		}
 		for i := range n.Sample.Processes.Rows {
 			p := &n.Sample.Processes.Rows[i]
-			if p.Active() && p.Query != "" && (t.Form(p.Query) == key || t.sampledAs(n, p, key)) {
+			running := p.Active() && p.Query != ""
+			if running && (t.Form(p.Query) == key || t.sampledAs(n, p, key)) {
 				out = append(out, threads.Thread{Node: n, Place: place, Process: p})
 			}
 		}

@@ -72,15 +72,16 @@ func (a *Assistant) readOwnWrites(ctx context.Context) {
 
 // sidesAtStake returns the sides between whose data a person is asked to choose. A step that runs by itself has none.
 func sidesAtStake(e *Evidence, m *steps.Move) []steps.Side {
+	asks := func(need steps.Need) bool { return m.Question != nil && m.Question.Need == need }
+	needsConfirmation := m.Kind == steps.Act && !m.Agreed
 	switch {
-	case m.Question != nil && m.Question.Need == steps.NeedCopy:
+	case asks(steps.NeedCopy):
 		w, id := newWorld(e), m.Question.Nodes[0]
 		donors := judge.Of(e.Snapshot).Donors(id)
 		if len(donors) > 0 && (e.Snapshot.GivenUp(id) || e.Snapshot.Divergence(id) != nil) {
 			return []steps.Side{sideOf(w.withIDs([]string{id})), sideOf(w.withIDs([]string{donors[0].ID}))}
 		}
-	case m.Question != nil && m.Question.Need == steps.NeedSide, m.Kind == steps.Act && !m.Agreed &&
-		!movesClients(*m.Order):
+	case asks(steps.NeedSide), needsConfirmation && !movesClients(*m.Order):
 		return m.Sides
 	}
 	return nil

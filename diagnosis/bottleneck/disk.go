@@ -153,7 +153,8 @@ func smallRedoLog(c *comparison) *rule.Bottleneck {
 func slowDisks(c *comparison) *rule.Bottleneck {
 	each := c.syncMillis()
 	others := c.also(func(o *comparison) bool { return o.syncMillis() > each/2 && !o.diskIdle() })
-	if each == 0 || others == nil || c.diskIdle() || len(rule.CommitDelays(c.own.Node)) > 0 {
+	notTheDisk := c.diskIdle() || len(rule.CommitDelays(c.own.Node)) > 0
+	if each == 0 || others == nil || notTheDisk {
 		return nil
 	}
 	figure, names := "about "+millis(each)+" for each fsync", c.JoinNames(append(rule.IDs(others), c.own.ID))

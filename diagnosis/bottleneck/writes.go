@@ -42,7 +42,8 @@ func surge(c *comparison) *rule.Bottleneck {
 
 // likeTheOthers reports whether nothing hints at a fault of this node's own.
 func (c *comparison) likeTheOthers() bool {
-	return c.kind == ofAppliers && (len(c.alsoLagging()) > 0 || (c.hasCPU() && !c.boundByCommits()))
+	unhindered := c.hasCPU() && !c.boundByCommits()
+	return c.kind == ofAppliers && (len(c.alsoLagging()) > 0 || unhindered)
 }
 
 func (c *comparison) blameWriter(what string) *rule.Bottleneck {

@@ -105,7 +105,8 @@ func likeBackupTool(n *model.Node, p *model.Process) bool {
 	if strings.Contains(strings.ToLower(p.User), "backup") {
 		return underWay
 	}
-	if !underWay || p.Host != "localhost" || p.DB != "" || p.User == n.Sample.Server.User {
+	localTool := p.Host == "localhost" && p.DB == "" && p.User != n.Sample.Server.User
+	if !underWay || !localTool {
 		return false
 	}
 	alike := 0

@@ -69,7 +69,12 @@ type header struct {
 // headerOf reports whether a buffer may begin here.
 func headerOf(b []byte) (h header, plausible bool) {
 	const flags, store, kind, highestSeqno = 20, 22, 23, 1 << 56
-	if len(b) < bufferHeader+setHeader || (b[store] != 1 && b[store] != 2) || le.Uint16(b[flags:]) > 3 {
+	const inRing, inPage, allFlags = 1, 2, 3
+	if len(b) < bufferHeader+setHeader {
+		return h, false
+	}
+	onDisk := b[store] == inRing || b[store] == inPage
+	if !onDisk || le.Uint16(b[flags:]) > allFlags {
 		return h, false
 	}
 	h = header{
@@ -86,7 +91,8 @@ func headerOf(b []byte) (h header, plausible bool) {
 		}
 	}
 	known := h.view || b[kind] == typeWriteSet
-	return h, known && h.size >= bufferHeader && h.seqno >= -1 && h.seqno < highestSeqno
+	validSeqno := h.seqno >= -1 && h.seqno < highestSeqno
+	return h, known && h.size >= bufferHeader && validSeqno
 }
 
 // readBuffers trusts no pointer: the server may be writing, and only a clean stop records where the ring begins.
@@ -124,7 +130,10 @@ func (r *Reader) readBuffers(in *bufio.Reader) error {
 }
 
 // trusted also accepts the empty buffer with which an IST passes on a write-set that failed certification.
-func (h header) trusted(chained bool) bool { return h.proven || (chained && h.skipped && !h.view) }
+func (h header) trusted(chained bool) bool {
+	placeholder := h.skipped && !h.view
+	return h.proven || (chained && placeholder)
+}
 
 func unlessEnd(err error) error {
 	if errors.Is(err, io.EOF) {

@@ -76,8 +76,9 @@ func TestARealBackupIsANoticeUntilClientsWait(t *testing.T) {
 		t.Helper()
 		_, err := tool.ExecContext(t.Context(), "BACKUP STAGE "+stage)
 		must(t, err)
-		if code, f := checkFor(t, c, "backup"); code != program.ExitOK || f == nil || f.Grade != model.GradeShown ||
-			f.About != two.Address {
+		code, f := checkFor(t, c, "backup")
+		shown := f != nil && f.Grade == model.GradeShown && f.About == two.Address
+		if code != program.ExitOK || !shown {
 			t.Fatalf("%s: exit code %d, %+v", stage, code, f)
 		}
 	}
@@ -138,8 +139,9 @@ func TestReadsBesideARealWriterAreCalledStale(t *testing.T) {
 		!slices.Equal(f.Nodes, c.Addresses()[1:]) {
 		t.Errorf("exit code %d, %+v", code, f)
 	}
-	if got := scene.RunAs(t, "least", c.Addresses(), "report", "--format", "json"); !strings.Contains(got.Out, `"stale-reads"`) {
-		t.Errorf("the report: %+v", got)
+	report := scene.RunAs(t, "least", c.Addresses(), "report", "--format", "json")
+	if !strings.Contains(report.Out, `"stale-reads"`) {
+		t.Errorf("the report: %+v", report)
 	}
 }
 

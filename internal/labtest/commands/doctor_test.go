@@ -57,8 +57,9 @@ func consoleReadsAll(t *testing.T, addresses []string) {
 		if s == nil || !s.Nodes[0].Up() {
 			continue
 		}
-		if slow := s.Nodes[0].Sample.Slow; slow.Locks != nil && slow.Digests != nil && slow.Transactions != nil &&
-			slow.Members != nil {
+		slow := s.Nodes[0].Sample.Slow
+		hasLocks := slow.Locks != nil && slow.Transactions != nil
+		if hasLocks && slow.Digests != nil && slow.Members != nil {
 			text, err := json.Marshal(slow)
 			must(t, err)
 			if strings.Contains(string(text), `"grant":`) || !slow.Locks.Metadata || len(slow.Members.Rows) != len(addresses) {

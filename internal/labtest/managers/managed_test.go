@@ -72,7 +72,8 @@ func TestUnderPacemakerAHealthyClusterIsOK(t *testing.T) {
 
 	// By SQL alone, Debian's agent cannot be told from a start script: that is a warning.
 	for name, code := range map[string]int{"hosts": 0, "told": 0, "both": 0, "sql": 1} {
-		if got := run("check --format json " + name); got.Code != code || strings.Contains(got.Out, `"empty-gcomm"`) != (code != 0) {
+		got := run("check --format json " + name)
+		if got.Code != code || strings.Contains(got.Out, `"empty-gcomm"`) != (code != 0) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}

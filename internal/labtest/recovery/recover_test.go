@@ -227,8 +227,8 @@ func TestALostQuorumIsEndedByHand(t *testing.T) {
 	dry := &scene.Person{}
 	err := dry.Recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
-	if json.Unmarshal([]byte(dry.Text()), &m) != nil || m.Situation != "no-primary" || m.Question == nil ||
-		m.Question.Need != steps.NeedPosition {
+	recognised := json.Unmarshal([]byte(dry.Text()), &m) == nil && m.Situation == "no-primary"
+	if !recognised || m.Question == nil || m.Question.Need != steps.NeedPosition {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}
 	if code, ok := inprocess.ExitCode(err); !ok || code != program.ExitAsk {
@@ -349,8 +349,8 @@ func TestANodeWhoseGaleraWasSwitchedOffIsNotStarted(t *testing.T) {
 	dry := &scene.Person{}
 	err := dry.Recovers(t, c, inprocess.Recover{Dry: true, JSON: true})
 	var m walkthrough.MoveJSON
-	if err == nil || json.Unmarshal([]byte(dry.Text()), &m) != nil || m.Situation != "held-up" ||
-		!strings.Contains(dry.Text(), "wsrep_on") {
+	recognised := json.Unmarshal([]byte(dry.Text()), &m) == nil && m.Situation == "held-up"
+	if err == nil || !recognised || !strings.Contains(dry.Text(), "wsrep_on") {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}
 }

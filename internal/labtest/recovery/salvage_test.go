@@ -121,7 +121,8 @@ func (s *split) rows(n *cluster.Node, condition string) string {
 	_, dump := witness.AllColumns()
 	var sql strings.Builder
 	sql.WriteString("SELECT id, " + dump + " FROM s.kinds WHERE " + condition + " ORDER BY 1;")
-	for _, table := range []string{"marks", "orders", "items", "stock", "users", "`cart lines`", "log", "paid", "altered"} {
+	tables := []string{"marks", "orders", "items", "stock", "users", "`cart lines`", "log", "paid", "altered"}
+	for _, table := range tables {
 		sql.WriteString("SELECT * FROM s." + table + " WHERE " + condition + " ORDER BY 1;")
 	}
 	return s.client(n, sql.String())

@@ -132,14 +132,14 @@ func chainCurrent(s *model.Snapshot, l *model.Source) bool {
 func chainHeld(hold model.Hold) chainState {
 	return func(s *model.Snapshot, l *model.Source) bool {
 		found := slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "source-stalled" })
-		return found && l.Hold() == hold && l.Age() != model.N(0) &&
-			!strings.Contains(inprocess.PerfData(s), "replica_lag=0s")
+		seemsCurrent := l.Age() == model.N(0) || strings.Contains(inprocess.PerfData(s), "replica_lag=0s")
+		return found && l.Hold() == hold && !seemsCurrent
 	}
 }
 
 func chainDelayed(s *model.Snapshot, l *model.Source) bool {
-	return l.Delayed() == 3600 && l.Age().V > 0 && l.Lag() == model.N(0) &&
-		strings.Contains(inprocess.PerfData(s), "replica_delay=3600s")
+	onSchedule := l.Age().V > 0 && l.Lag() == model.N(0)
+	return l.Delayed() == 3600 && onSchedule && strings.Contains(inprocess.PerfData(s), "replica_delay=3600s")
 }
 
 func TestTheLastReplicaOfAChainIsAsOldAsItsData(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -53,7 +54,8 @@ func TestASlowLogIsCutToAPeriodAndCompared(t *testing.T) {
 		t.Errorf("what still ran at 03:00: %v", got)
 	}
 	got := top("--compare=03:00")
-	if len(got) != 3 || got[0].Change != ranking.Slower || got[1].Change != ranking.New || got[2].Change != "" {
+	changed := func(s *ranking.Statement, want ranking.Change) bool { return s.Change == want }
+	if !slices.EqualFunc(got, []ranking.Change{ranking.Slower, ranking.New, ""}, changed) {
 		t.Errorf("%v", got)
 	}
 	for _, format := range []string{"text", "md", "json"} {

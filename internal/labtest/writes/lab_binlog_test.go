@@ -65,7 +65,8 @@ func agrees(v writeset.Value, theirs string) bool {
 		b, _ := strconv.ParseFloat(strings.TrimSpace(theirs), 64)
 		return math.Abs(a-b) <= math.Abs(a)/1e5
 	}
-	return own == theirs || own+" ("+v.Text(true)+")" == theirs || (own == "0" && theirs == "1900")
+	yearZero := own == "0" && theirs == "1900"
+	return own == theirs || own+" ("+v.Text(true)+")" == theirs || yearZero
 }
 
 func TestRowsAgreeWithMariaDBBinlog(t *testing.T) {

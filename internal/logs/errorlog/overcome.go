@@ -44,8 +44,12 @@ func (p *reader) listens() { p.takesPlain = strings.Contains(p.line.Text, "liste
 // socket.dynamic: it tries TLS first, also on itself, and then goes on without. Galera's timers are late while it
 // connects.
 func (p *reader) usual(c *Cause) bool {
+	if c == nil {
+		return false
+	}
 	starting := p.run != nil && !p.run.Joined
-	return c != nil && ((c.ID == causeTLSOneSide && p.takesPlain) || (c.ID == causeFrozen && starting))
+	pauseAtStart := c.ID == causeFrozen && starting
+	return pauseAtStart || (c.ID == causeTLSOneSide && p.takesPlain)
 }
 
 func (p *reader) completedSST() {

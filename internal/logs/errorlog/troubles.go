@@ -20,7 +20,8 @@ func (h *Host) Troubles(node string, since time.Time) (all []model.Trouble) {
 	for i, run := range h.runs[:max(len(h.runs)-1, 0)] {
 		// A server that is killed logs nothing, so only the next start is dated.
 		next := h.runs[i+1].Start.At
-		if orderly := run.Told || run.End == EndStopped; run.Joined && !orderly && next.After(since) {
+		orderly := run.Told || run.End == EndStopped
+		if run.Joined && !orderly && next.After(since) {
 			why := Explain(node, run, h.eventsWith(node, nil))
 			add(model.TroubleCrash, next, why.Line.Text, why.Cause)
 		}

@@ -125,7 +125,8 @@ func (s *Side) forkFrom(other *Side) int64 {
 	}
 	// A log that does not reach back far enough dates the fork too late.
 	own, theirs := s.ids[s.fork-1], other.ids[s.fork-1]
-	if differedBefore := own != 0 && theirs != 0 && own != theirs; s.fork > 0 && !differedBefore {
+	differedBefore := own != 0 && theirs != 0 && own != theirs
+	if s.fork > 0 && !differedBefore {
 		return s.fork
 	}
 	return s.afterLastShared(other)
