@@ -31,6 +31,7 @@ type Walkthrough struct {
 	mutex   sync.Mutex // guards out: hosts are read concurrently
 	shown   string     // the last move that was printed
 	shownAt time.Time
+	since   time.Time // when that move was printed whole
 	brief   brief
 }
 
@@ -158,18 +159,24 @@ func (w *Walkthrough) showFolded(m *steps.Move) {
 // progressInterval is how often progress is printed while waiting.
 const progressInterval = 10 * time.Second
 
-// printOnce prints text unless it was just printed. If only numbers change during a wait, it prints line instead, once
-// per progressInterval.
+// printOnce prints text unless it was just printed. During a wait it then prints line instead: once per
+// progressInterval while numbers change, and ever more rarely while nothing does, so that the text stays on the screen.
 func (w *Walkthrough) printOnce(text, line string, waits bool) {
+	same, pause := text == w.shown, progressInterval
+	if same {
+		pause = max(pause, w.shownAt.Sub(w.since))
+	}
 	switch {
-	case text == w.shown || text == "":
+	case text == "", same && !waits:
 		return
 	case !waits || withoutDigits(text) != withoutDigits(w.shown):
 		w.Print(text)
-	case time.Since(w.shownAt) < progressInterval:
+		w.since = time.Now()
+	case time.Since(w.shownAt) < pause:
 		return
 	default:
-		w.Print("  " + time.Now().Format(time.TimeOnly) + " " + model.Printable(line, 300))
+		waited := phrase.Span(time.Since(w.since))
+		w.Print(fmt.Sprintf("  %s %s (%s so far)", time.Now().Format(time.TimeOnly), model.Printable(line, 300), waited))
 	}
 	w.shown, w.shownAt = text, time.Now()
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -64,6 +66,21 @@ func TestAWaitIsPrintedOnceThenAsProgressLines(t *testing.T) {
 		text := out.String()
 		if strings.Count(text, "SITUATION") != 2 || strings.Count(text, "Waiting for db3") != 3 || !strings.Contains(text, "20 % done") {
 			t.Error(text)
+		}
+	})
+}
+
+func TestAWaitWithoutNewsShowsItsTimeEverMoreRarely(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		w := &Walkthrough{out: &out}
+		for range 60 { // seconds
+			w.Show(&steps.Move{Kind: steps.Watch, Title: "Waiting for db3"})
+			time.Sleep(time.Second)
+		}
+		got := regexp.MustCompile(`\d+s\b`).FindAllString(out.String(), -1)
+		if !slices.Equal(got, []string{"10s", "20s", "40s"}) {
+			t.Error(out.String())
 		}
 	})
 }
