@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -41,8 +42,8 @@ func Files(arguments []string, stdin io.Reader) (sources []Source, err error) {
 			if root == Stdin {
 				s.Name, s.Open = "stdin", func() (io.ReadCloser, error) { return io.NopCloser(stdin), nil }
 			}
-			if !seen[path] {
-				seen[path], sources = true, append(sources, s)
+			if file := canonical(path); !seen[file] {
+				seen[file], sources = true, append(sources, s)
 			}
 		}
 	}
@@ -55,6 +56,16 @@ var (
 		`.*\.(ibd|frm|ma[id]|my[id]|cs[vm]|sdi|opt|cache|dat|pem|cnf|pid|index|0\d{5}))$`)
 	archive = regexp.MustCompile(`(?i)\.(tar|tgz|tar\.\w+)$`)
 )
+
+// canonical is the same for all paths that lead to one file.
+func canonical(path string) string {
+	absolute, err := filepath.Abs(path)
+	if err != nil {
+		return path
+	}
+	target, _ := filepath.EvalSymlinks(absolute) // a pipe has none
+	return cmp.Or(target, path)
+}
 
 func open(path string) (io.ReadCloser, error) {
 	if archive.MatchString(path) {
