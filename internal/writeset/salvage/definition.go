@@ -133,6 +133,12 @@ func (d *Definition) read(ctx context.Context, s *ask.Session) (err error) {
 	return err
 }
 
+// damaged reports whether a definition from a file is missing, or has keys that do not fit its columns.
+func (d *Definition) damaged() bool {
+	noColumn := func(i int) bool { return i < 0 || i >= len(d.Columns) }
+	return d == nil || slices.ContainsFunc(slices.Concat(d.Keys...), noColumn)
+}
+
 // identity returns the key that finds a row, or nil.
 func (d *Definition) identity() []int {
 	for _, key := range d.Keys {

@@ -259,7 +259,7 @@ func (p *Plan) checkTable(e *Entry, r *row) {
 	case p.altered[name] != 0 || d == nil:
 		e.hold(Schema, name.String()+" was altered, or its columns differ on the kept side")
 	case !d.Plain:
-		e.hold(Unsupported, name.String()+" is no plain InnoDB table")
+		e.hold(Unsupported, name.String()+" is not a plain InnoDB table")
 	case d.identity() == nil:
 		e.hold(NoKey, name.String()+" has no primary key")
 	case d.lacksValues(r.Before) || d.lacksValues(r.After):

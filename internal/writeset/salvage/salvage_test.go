@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"errors"
 	"io"
 	"maps"
 	"os"
@@ -50,6 +51,26 @@ func TestAStoredFileOpensWholeOrNotAtAll(t *testing.T) {
 		if _, err := Load(bytes.NewReader(data[:size])); err == nil {
 			t.Fatalf("%d of %d bytes pass", size, len(data))
 		}
+	}
+}
+
+func TestAnUnpackedOrWronglyEditedFileIsRefused(t *testing.T) {
+	s, _ := stored(t)
+	plain, err := json.Marshal(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Load(bytes.NewReader(plain)); !errors.Is(err, errUnpacked) {
+		t.Error(err)
+	}
+	s.Tables[0].Keys = [][]int{{len(s.Tables[0].Columns)}}
+	path, err := s.Save(Dir(t.TempDir()), time.Now())
+	if err != nil {
+		t.Fatal(err)
+	}
+	data, _ := os.ReadFile(path)
+	if _, err := Load(bytes.NewReader(data)); err == nil {
+		t.Error("a key of a column that does not exist passes")
 	}
 }
 

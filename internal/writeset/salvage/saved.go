@@ -3,6 +3,8 @@
 package salvage
 
 import (
+	"bufio"
+	"bytes"
 	"cmp"
 	"compress/gzip"
 	"encoding/json"
@@ -69,10 +71,16 @@ func (s *Saved) Save(dir string, now time.Time) (path string, err error) {
 	return file.Name(), nil
 }
 
+var errUnpacked = errors.New("it has been unpacked: name the original, or compress it with gzip again")
+
 // Load reads a file whole, or not at all.
 func Load(file io.Reader) (*Saved, error) {
-	foreign := errors.New("it is no file of lost writes; for copies of galera.cache, use --lost and --kept")
-	plain, err := gzip.NewReader(file)
+	foreign := errors.New("it is not a file of lost writes; for copies of galera.cache, use --lost and --kept")
+	packed := bufio.NewReader(file)
+	if start, _ := packed.Peek(2 * len(format)); bytes.Contains(start, []byte(format)) && start[0] == '{' {
+		return nil, errUnpacked
+	}
+	plain, err := gzip.NewReader(packed)
 	if err != nil {
 		return nil, foreign
 	}
@@ -97,6 +105,9 @@ func Load(file io.Reader) (*Saved, error) {
 }
 
 func (s *Saved) loadTransactions(in *json.Decoder) error {
+	if slices.ContainsFunc(s.Tables, (*Definition).damaged) {
+		return errors.New("the definition of a table is incomplete")
+	}
 	for i, side := range []*sides.Side{s.Lost, s.Kept} {
 		for range s.Counts[i] {
 			t := &writeset.Transaction{}
