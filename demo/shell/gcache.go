@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/demo/group"
-	"github.com/galeratop/galeratop/internal/writeset" //nolint:depguard // only the hash, which real files prove
+	"github.com/galeratop/galeratop/internal/writeset" //nolint:depguard // only encodings, which real files prove
 )
 
 var le = binary.LittleEndian
@@ -21,12 +21,25 @@ func gcacheOf(n *group.Node) string {
 		set := make([]byte, 56)
 		copy(set, "G\x55\x40\x04\x41") // version 5, with data, a whole transaction
 		le.PutUint64(set[16:], n.Rows.BranchAt(seqno))
+		copy(set[24:], writeset.OriginOf(writerOf(n, seqno).UUID))
 		sum := writeset.Checksum(set)
 		set = append(append(set, sum[:8]...), recordSet(sale(seqno, now-(n.Committed-seqno)/perSecond))...)
 		file = append(number(number(number(file, seqno, 8), 0, 8), int64(24+len(set)), 4), 1, 0, 1, 0)
 		file = append(file, set...)
 	}
 	return string(file)
+}
+
+// writerOf lets the nodes that share a write-set take turns, so that all of them name the same one.
+func writerOf(n *group.Node, seqno int64) *group.Node {
+	all := n.Engine.Nodes
+	for i := range int64(len(all)) {
+		other := all[(seqno+i)%int64(len(all))]
+		if other.History == n.History && other.Rows.BranchAt(seqno) == n.Rows.BranchAt(seqno) {
+			return other
+		}
+	}
+	return n
 }
 
 func number(to []byte, n int64, size int) []byte {

@@ -172,6 +172,18 @@ func (s *Summary) period(zone *time.Location) string {
 	return phrase.Count(s.Transactions, "transaction") + ", " + from + " to " + to
 }
 
+// coverage says which seqnos were read. That the oldest are gone is usual, and must not read like damage.
+func (s *Summary) coverage() string {
+	text, gaps := "Seqnos read: "+s.Has.String()+".", s.Lacks
+	if len(gaps) > 0 && gaps[0].Last < s.Has.Span().First {
+		text, gaps = text+" The files do not reach further back.", gaps[1:]
+	}
+	if len(gaps) > 0 {
+		text += " Missing: " + gaps.String() + "."
+	}
+	return text
+}
+
 // Text renders the first of each list.
 func (s *Summary) Text(zone *time.Location, width int) string {
 	const listed, format, figures = 15, "%7v %8v %8v %8v %9v  ", 46
@@ -180,8 +192,7 @@ func (s *Summary) Text(zone *time.Location, width int) string {
 		title = s.period(zone) + s.To.In(zone).Format(" MST.")
 	}
 	var out strings.Builder
-	seqnos := "Seqnos read: " + s.Has.String() + ". Missing: " + s.Lacks.String() + "."
-	for _, line := range append([]string{title, seqnos}, s.Notes...) {
+	for _, line := range append([]string{title, s.coverage()}, s.Notes...) {
 		out.WriteString(wrap.Hanging("", line, width))
 	}
 	for i, list := range [][]*Count{s.Nodes, s.Tables, s.Statements} {
