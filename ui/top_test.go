@@ -181,9 +181,9 @@ func TestTheThreadsOfADigestEndWithIt(t *testing.T) {
 func TestStatementsCountBeforeThePaneIsOpen(t *testing.T) {
 	w := shopping().with(func(tick uint64, n *model.Node) { n.Sample.Processes.Glance = tick < 100 })
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
-		s.Past(92).Tick(3).Press("5").Has("live, over the last 30s", "Only the first 100 characters").Line("  1 ").Has("from orders a")
-		s.Tick(12).Has("8s ago", "100 characters")
-		s.Past(37).Tick(3).Lacks("100 characters").Press("m").Has("48s ago")
+		s.Past(92).Tick(3).Press("5").Has("live, over the last 30s", "are cut at 100").Line("  1 ").Has("from orders a")
+		s.Tick(12).Has("than 8s", "100 characters")
+		s.Past(37).Tick(3).Lacks("100 characters").Press("m").Has("than 48s")
 	})
 }
 

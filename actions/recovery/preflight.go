@@ -40,7 +40,8 @@ func (w *world) refuseStart(n *node, verdict actions.Check) *steps.Move {
 	if verdict.Code == service.CodeWouldBootstrap {
 		m.Title = "Starting " + n.Name + " would bootstrap a second cluster"
 		m.Will = slices.Insert(m.Will, 0,
-			"put the addresses of the others into its wsrep_cluster_address, and remove whatever makes it bootstrap")
+			"put the addresses of the others into its wsrep_cluster_address, and remove whatever makes it bootstrap",
+			"to find the option file, run on its host: grep -Rs 'wsrep.cluster.address' /etc/my.cnf* /etc/mysql")
 	}
 	return m
 }

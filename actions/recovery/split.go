@@ -29,7 +29,9 @@ func bootstrappedAlone(w *world) *steps.Move {
 	return w.stopLoser(n, steps.Move{
 		Found: f.Evidence, Sides: w.sides(),
 		Means: f.Title + ". The next steps stop that node. It rejoins by SST only, " +
-			"and you can keep a copy of its data first. Before it is started again, its option files are checked for what made it bootstrap.",
+			"and you can keep a copy of its data first. " +
+			"Before it is started again, its option files are checked for what made it bootstrap. " +
+			"To keep its data instead, first set wsrep_reject_queries=ALL on the other nodes.",
 	})
 }
 

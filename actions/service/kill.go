@@ -65,7 +65,8 @@ func hangs(c *hostCase) actions.Check {
 	text := c.node.Name + " has not answered for a while"
 	silent := c.silence(c.node)
 	if c.node.Up() {
-		return actions.Require(false, text, c.node.Name+" answers at "+c.node.Address+": stop it instead").RefusedAs(codeServerAnswers)
+		return actions.Require(false, text, c.node.Name+" answers at "+c.node.Address+": stop it instead").
+			RefusedAs(codeServerAnswers)
 	}
 	if judge.Of(c.Snapshot).StillCommits(c.node.ID) {
 		return actions.Require(false, text, "its clients still commit: only new logins fail").RefusedAs("not-hung")

@@ -88,10 +88,10 @@ func (p *top) coverageNotes(nodes []topsql.Node) []styledText {
 	}
 	switch {
 	case glanced > time.Second:
-		text := "Until " + draw.Duration(glanced) + " ago only 100 characters were read: a row may mix statements."
+		text := "Samples older than " + draw.Duration(glanced) + " are cut at 100 characters: a row may mix statements."
 		out = append(out, styledText{text, p.e.St.Dim})
 	case glanced > 0:
-		out = append(out, styledText{"Only the first 100 characters were read: a row may mix statements.", p.e.St.Dim})
+		out = append(out, styledText{"Samples are cut at 100 characters: a row may mix statements.", p.e.St.Dim})
 	}
 	return out
 }

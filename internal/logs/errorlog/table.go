@@ -102,8 +102,8 @@ var generalCauses = []Cause{
 		ID: CauseKilled, Rank: Vague, Meaning: "it was killed, or its host went down",
 		Cure: "Look in the system log to see what ended it.",
 		Rivals: []model.Rival{
-			{Cause: "the kernel killed it for lack of memory", Check: "dmesg or the pod's status says so"},
-			{Cause: "a person or a service manager killed it", Check: "the journal or the pod's events say so"},
+			{Cause: "the kernel killed it for lack of memory", Check: "dmesg says so, or in Kubernetes the pod's status"},
+			{Cause: "a person or a service manager killed it", Check: "the journal or galeratop's audit log says so"},
 			{Cause: "its host went down", Check: "the host has booted since"},
 		},
 		Traces: anywhere("status=9/KILL"),

@@ -37,9 +37,11 @@ var groupCauses = []Cause{
 	},
 	{
 		ID: "certificates", Side: AnyMember, Meaning: "the nodes do not trust each other's certificates",
-		Cure: "Give all nodes certificates of one authority. PXC makes a new one on each node: copy those of one node to the others.",
+		Cure: "Give all nodes certificates of one authority. PXC makes a new one on each node: " +
+			"copy those of one node to the others.",
 		Traces: anywhere(
-			"certificate verify failed", "unknown ca", "alert decrypt error", "certificate signature failure", "alert bad certificate",
+			"certificate verify failed", "unknown ca", "alert decrypt error", "certificate signature failure",
+			"alert bad certificate",
 		),
 	},
 	{
@@ -54,7 +56,8 @@ var groupCauses = []Cause{
 	},
 	{
 		ID: CauseAhead, Meaning: "it has writes that the cluster lacks",
-		Cure: "The wrong node was bootstrapped. Save this data before anything else; then rebuild either this node or the others.",
+		Cure: "The wrong node was bootstrapped. Save this data before anything else; " +
+			"then rebuild either this node or the others.",
 		Traces: slices.Concat(
 			anywhere("Reversing history"),
 			inErrors("is greater than group seqno"),
@@ -62,15 +65,17 @@ var groupCauses = []Cause{
 	},
 	{
 		ID: CauseOutvoted, Lasting: true, Meaning: "it left the cluster because its data differs",
-		Cure:   "Keep a copy of its data if you need the differences, then restart it: it gets an SST.",
-		Traces: anywhere("Inconsistent by consensus", "is inconsistent with group", "Inconsistency detected", "Node consistency compromi"),
+		Cure: "Keep a copy of its data if you need the differences, then restart it: it gets an SST.",
+		Traces: anywhere("Inconsistent by consensus", "is inconsistent with group", "Inconsistency detected",
+			"Node consistency compromi"),
 	},
 	{
 		ID: CauseRows, Rank: Likely, Meaning: "its rows differ from those that a write-set of the cluster expects",
-		Cure: "If the other nodes have no such error, keep a copy of its data and give it an SST with the action force-sst. " +
-			"A plain start may fail on the same row again.",
+		Cure: "If the other nodes have no such error, keep a copy of its data and give it an SST with the action " +
+			"force-sst. A plain start may fail on the same row again.",
 		Traces: traces(Error, byApplier, []string{
-			"HA_ERR_FOUND_DUPP_KEY", "HA_ERR_KEY_NOT_FOUND", "HA_ERR_END_OF_FILE", "HA_ERR_ROW_IS_REFERENCED", "HA_ERR_NO_REFERENCED_ROW",
+			"HA_ERR_FOUND_DUPP_KEY", "HA_ERR_KEY_NOT_FOUND", "HA_ERR_END_OF_FILE", "HA_ERR_ROW_IS_REFERENCED",
+			"HA_ERR_NO_REFERENCED_ROW",
 		}),
 	},
 	{
@@ -107,8 +112,8 @@ var groupCauses = []Cause{
 	},
 	{
 		ID: CauseAlone, Rank: Likely, Meaning: "it found no Primary Component",
-		Cure: "Check wsrep_cluster_address, that port 4567 is open in both directions, and that it uses TLS if the others do. " +
-			"If no Primary Component is left, run galeratop recover.",
+		Cure: "Check wsrep_cluster_address, that port 4567 is open in both directions, " +
+			"and that it uses TLS if the others do. If no Primary Component is left, run galeratop recover.",
 		Traces: slices.Concat(
 			anywhere("failed to reach primary view"),
 			inErrors("gcs connect failed: Connection timed out"),

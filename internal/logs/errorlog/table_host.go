@@ -21,8 +21,8 @@ var hostCauses = []Cause{
 	},
 	{
 		ID: "read-only-disk", Side: JoinerDonor, Meaning: "its file system is read-only",
-		Cure: "Look for disk errors with dmesg and mount it for writing. If the unit has ProtectSystem, add the directory to " +
-			"ReadWritePaths.",
+		Cure: "Look for disk errors with dmesg and mount it for writing. " +
+			"If the unit has ProtectSystem, add the directory to ReadWritePaths.",
 		Traces:  inErrors("Read-only file system"),
 		Running: true,
 	},
@@ -55,10 +55,12 @@ var hostCauses = []Cause{
 	},
 	{
 		ID: "port-denied", Side: JoinerDonor, Meaning: "it is not allowed to listen on a port, or to connect to one",
-		Cure: "Look for a denial by SELinux or AppArmor in the audit log, and allow the port there. Galera uses 4567, 4568 and 4444.",
+		Cure: "Look for a denial by SELinux or AppArmor in the audit log, and allow the port there. " +
+			"Galera uses 4567, 4568 and 4444.",
 		Traces: slices.Concat(
 			beside(
-				"Permission denied", "trying to listen", "Failed to listen", "IST listener", "Bind on TCP/IP port", "bind(", "bind: ",
+				"Permission denied", "trying to listen", "Failed to listen", "IST listener", "Bind on TCP/IP port", "bind(",
+				"bind: ",
 				"connect(", "connect: ", "IST sender, failed",
 			),
 			beside("Permission denied (13)", "failed to connect to"), // rsync
@@ -70,28 +72,31 @@ var hostCauses = []Cause{
 		ID: CauseTimeout, Rank: Likely, Meaning: "systemd ended the start because it took too long",
 		Cure: "Set TimeoutStartSec=infinity in a drop-in for the unit: an SST or a crash recovery can take hours.",
 		Traces: anywhere(
-			"start operation timed out", "Start operation timed out", "start-pre operation timed out", "start-post operation timed out",
+			"start operation timed out", "Start operation timed out", "start-pre operation timed out",
+			"start-post operation timed out",
 			"Start-pre operation timed out", "Start-post operation timed out",
 		),
 	},
 	{
 		ID: causeMasked, Meaning: "its unit is masked",
-		Cure: "If Pacemaker or another program starts the server, leave it so. If not, find out why it was masked, and then run " +
-			"systemctl unmask with the unit's name.",
+		Cure: "If Pacemaker or another program starts the server, leave it so. " +
+			"If not, find out why it was masked, and then run systemctl unmask with the unit's name.",
 	},
 	{
 		ID: CauseStartLimit, Meaning: "systemd has given up: the unit has reached its start limit",
-		Cure: "Read in its log why it ended so often. A start needs systemctl reset-failed with the unit's name first, as in " +
-			"systemctl reset-failed mariadb. galeratop runs that itself if sudoers allows it.",
+		Cure: "Read in its log why it ended so often. A start needs systemctl reset-failed with the unit's name first, " +
+			"as in systemctl reset-failed mariadb. galeratop runs that itself if sudoers allows it.",
 	},
 	{
 		ID: CauseStartPre, Meaning: "a command that its unit runs before the server (ExecStartPre) failed",
-		Cure: "Correct what that command complains of. The server was not started. systemctl cat with the unit's name shows the command.",
+		Cure: "Correct what that command complains of. The server was not started. " +
+			"systemctl cat with the unit's name shows the command.",
 	},
 	{
-		ID: CauseStartPost, Meaning: "a command that its unit runs after the start (ExecStartPost) failed, so systemd stopped it",
-		Cure: "Correct what that command complains of. The server itself did start, but takes no statements until it is Synced. " +
-			"systemctl cat with the unit's name shows the command.",
+		ID:      CauseStartPost,
+		Meaning: "a command that its unit runs after the start (ExecStartPost) failed, so systemd stopped it",
+		Cure: "Correct what that command complains of. The server itself did start, " +
+			"but takes no statements until it is Synced. systemctl cat with the unit's name shows the command.",
 	},
 	{
 		ID: causeAutoRestart, Meaning: "its server ended, and the unit restarts it",
@@ -103,8 +108,9 @@ var hostCauses = []Cause{
 	},
 	{
 		ID: model.CauseProbe, Rank: Likely, Meaning: "it failed a probe, for which Kubernetes ends it",
-		Cure: "kubectl describe pod shows the probe's error. If the server was still starting, raise the startup probe's " +
-			"failureThreshold; if it was busy, the probe's timeoutSeconds. If the probe cannot log in, give it the password that the data has.",
+		Cure: "kubectl describe pod shows the probe's error. If the server was still starting, raise the startup " +
+			"probe's failureThreshold; if it was busy, the probe's timeoutSeconds. " +
+			"If the probe cannot log in, give it the password that the data has.",
 		Traces: anywhere("failed startup probe", "failed liveness probe", "Startup probe failed", "Liveness probe failed"),
 	},
 	{
@@ -113,12 +119,13 @@ var hostCauses = []Cause{
 	},
 	{
 		ID: model.CauseProbeNonPrimary, Meaning: "a probe killed it because it was outside the Primary Component",
-		Cure: "A restart does not bring the quorum back. Check that the pods reach each other on port 4567, and their names resolve. " +
-			"If no Primary Component is left, run galeratop recover.",
+		Cure: "A restart does not bring the quorum back. Check that the pods reach each other on port 4567, " +
+			"and their names resolve. If no Primary Component is left, run galeratop recover.",
 	},
 	{
 		ID: model.CausePodDeleted, Meaning: "its pod was deleted",
-		Cure: "Its StatefulSet makes a new one, unless it waits for another pod or is refused: kubectl describe statefulset says why.",
+		Cure: "Its StatefulSet makes a new one, unless it waits for another pod or is refused: " +
+			"kubectl describe statefulset says why.",
 	},
 	{
 		ID: model.CausePodRefused, Meaning: "Kubernetes cannot make its pod anew",
@@ -126,11 +133,13 @@ var hostCauses = []Cause{
 	},
 	{
 		ID: model.CauseUnschedulable, Meaning: "no Kubernetes node can take its pod",
-		Cure: "kubectl describe pod says what is lacking: memory or CPU, a node that the anti-affinity allows, or its volume.",
+		Cure: "kubectl describe pod says what is lacking: memory or CPU, a node that the anti-affinity allows, " +
+			"or its volume.",
 	},
 	{
 		ID: model.CausePodWaits, Meaning: "Kubernetes has not started its container",
-		Cure: "If that lasts, kubectl describe pod says what it waits for: the image, a volume, a secret or an init container.",
+		Cure: "If that lasts, kubectl describe pod says what it waits for: " +
+			"the image, a volume, a secret or an init container.",
 	},
 	{
 		ID: model.CauseExited, Rank: Vague, Meaning: "its container ended, and no log says why",
@@ -141,12 +150,14 @@ var hostCauses = []Cause{
 		ID: model.CauseEntrypoint, Rank: Likely, Meaning: "its container's entrypoint refuses the settings",
 		Cure: "Correct the environment variable or the option that the line, or the one after it, names.",
 		Traces: inErrors(
-			"environment variable is empty", "password option is not specified", "while attempting to check config", "allowed values for",
+			"environment variable is empty", "password option is not specified", "while attempting to check config",
+			"allowed values for",
 		),
 	},
 	{
 		ID: "full-crash", Lasting: true, Meaning: "it found no Primary Component, and waits to be told to bootstrap",
-		Cure:   "Percona's operator picks a pod once all of them wait, unless autoRecovery is off. galeratop recover says which is right.",
+		Cure: "Percona's operator picks a pod once all of them wait, unless autoRecovery is off. " +
+			"galeratop recover says which is right.",
 		Traces: anywhere("FULL_PXC_CLUSTER_CRASH"),
 	},
 	{

@@ -10,11 +10,12 @@ import (
 var serverCauses = []Cause{
 	{
 		ID: "tls-files", Meaning: "it cannot use its certificate or key",
-		Cure: "Correct the path in the option that the line names. The server must be able to read the file, and the key must fit the " +
-			"certificate.",
+		Cure: "Correct the path in the option that the line names. " +
+			"The server must be able to read the file, and the key must fit the certificate.",
 		Traces: slices.Concat(
 			anywhere("for SSL parameter"),
-			inErrors("Failed to setup SSL", "Unable to get certificate", "Unable to get private key", "Failed to initialize SSL"),
+			inErrors("Failed to setup SSL", "Unable to get certificate", "Unable to get private key",
+				"Failed to initialize SSL"),
 		),
 	},
 	{
@@ -22,7 +23,8 @@ var serverCauses = []Cause{
 		Cure: "Correct that option in the option files.",
 		Traces: slices.Concat(
 			inErrors(
-				"unknown variable", "unknown option", "ambiguous option", "Error while setting value", "Unknown suffix", "Too many arguments",
+				"unknown variable", "unknown option", "ambiguous option", "Error while setting value", "Unknown suffix",
+				"Too many arguments",
 				"requires an argument", "invalid URI", "Invalid backend URI", "Bad value", "Invalid value", "Error parsing option",
 				"More than one value for", "wsrep_cluster_address is", "Unknown collation", "is not a compiled character set",
 			),
@@ -56,8 +58,8 @@ var serverCauses = []Cause{
 	},
 	{
 		ID: CauseOwner, Side: JoinerDonor, Meaning: "it is not allowed to read or write its files",
-		Cure: "Give the files to the server's account with chown -R, or in a pod with fsGroup. If they are its own, look for a denial by " +
-			"SELinux or AppArmor in the audit log.",
+		Cure: "Give the files to the server's account with chown -R, or in a pod with fsGroup. " +
+			"If they are its own, look for a denial by SELinux or AppArmor in the audit log.",
 		Traces: slices.Concat(
 			[]Trace{{Words: "ermission denied", Level: Error, OfFile: true}},
 			inErrors("rrcode: 13", "errno: 13", "must be writable", "does not have the access rights"),
@@ -106,7 +108,8 @@ var serverCauses = []Cause{
 		Rivals: []model.Rival{
 			{Cause: "a damaged page only looks encrypted", Check: "encryption was never configured"},
 		},
-		Traces: inErrors("ncryption key", "encrypted", "ncryption plugin", "annot decrypt", "file_key_management", "keyring fail"),
+		Traces: inErrors("ncryption key", "encrypted", "ncryption plugin", "annot decrypt", "file_key_management",
+			"keyring fail"),
 	},
 	{
 		ID: "tc-log", Rank: Likely, Meaning: "it cannot recover its prepared transactions",
@@ -171,7 +174,8 @@ var serverCauses = []Cause{
 	},
 	{
 		ID: CauseCorrupt, Side: JoinerDonor, Rank: Likely, Meaning: "its data is damaged",
-		Cure: "If another node has the data, rebuild this one by SST. If not, copy the data directory before you try innodb_force_recovery.",
+		Cure: "If another node has the data, rebuild this one by SST. " +
+			"If not, copy the data directory before you try innodb_force_recovery.",
 		Traces: inErrors(
 			"orruption", "is corrupt", "are corrupt", "orrupted page", "orrupted file", "orrupt log",
 			"page consists of zero bytes", "hecksum mismatch in",

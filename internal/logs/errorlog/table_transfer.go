@@ -15,7 +15,8 @@ var transferCauses = []Cause{
 	},
 	{
 		ID: "sst-grants", Side: JoinerDonor, Meaning: "the SST's account lacks a privilege",
-		Cure: "Grant RELOAD, PROCESS, LOCK TABLES and BINLOG MONITOR (or REPLICATION CLIENT) to the account in wsrep_sst_auth.",
+		Cure: "Grant RELOAD, PROCESS, LOCK TABLES and BINLOG MONITOR (or REPLICATION CLIENT) to the account in " +
+			"wsrep_sst_auth.",
 		Traces: slices.Concat(
 			anywhere("missing required privilege", "Insufficient privileges"),
 			beside("failed to execute query", "Access denied"),
@@ -28,8 +29,8 @@ var transferCauses = []Cause{
 	},
 	{
 		ID: "sst-port-taken", Meaning: "its SST port is taken",
-		Cure: "End the socat, rsync or wsrep_sst script that an earlier attempt left behind: ss -ltnp shows it. If there is none, " +
-			"as in a new container, remove wsrep_sst.pid from the data directory.",
+		Cure: "End the socat, rsync or wsrep_sst script that an earlier attempt left behind: ss -ltnp shows it. " +
+			"If there is none, as in a new container, remove wsrep_sst.pid from the data directory.",
 		Traces: slices.Concat(
 			beside("Address already in use", "socat[", "rsync"),
 			beside("port", "has been taken"),
@@ -38,23 +39,24 @@ var transferCauses = []Cause{
 	},
 	{
 		ID: causeEarlierSST, Rank: Likely, Meaning: "it waits for an earlier SST to end",
-		Cure: "End the wsrep_sst script, rsync or stunnel that an earlier attempt left behind: ps shows it. If there is none, " +
-			"as in a new container, remove wsrep_sst.pid from the data directory.",
+		Cure: "End the wsrep_sst script, rsync or stunnel that an earlier attempt left behind: ps shows it. " +
+			"If there is none, as in a new container, remove wsrep_sst.pid from the data directory.",
 		Traces: anywhere("SST is not completed, waiting", "daemon found at startup", "SST script still running"),
 	},
 	{
 		ID: "sst-unreachable", Side: JoinerDonor, Rank: Likely, Meaning: "the joiner's SST port cannot be reached",
-		Cure: "Open port 4444 to the donor in the joiner's firewall, and check wsrep_sst_receive_address and wsrep_node_address. IPv6 needs" +
-			" sockopt=,pf=ip6 in [sst].",
+		Cure: "Open port 4444 to the donor in the joiner's firewall, " +
+			"and check wsrep_sst_receive_address and wsrep_node_address. IPv6 needs sockopt=,pf=ip6 in [sst].",
 		Traces: slices.Concat(
-			beside("socat[", "No route to host", "Connection refused", "Connection timed out", "Network is unreachable", "getaddrinfo"),
+			beside("socat[", "No route to host", "Connection refused", "Connection timed out", "Network is unreachable",
+				"getaddrinfo"),
 			beside("rsync", "failed to connect to", "getaddrinfo"),
 		),
 	},
 	{
 		ID: "ist-unreachable", Side: JoinerDonor, Rank: Likely, Meaning: "the joiner's IST port cannot be reached",
-		Cure: "Open 4568 and 4444 to the donor in the joiner's firewall. Behind NAT, set ist.recv_addr to the outer address and ist.recv_bind " +
-			"to the inner one.",
+		Cure: "Open 4568 and 4444 to the donor in the joiner's firewall. " +
+			"Behind NAT, set ist.recv_addr to the outer address and ist.recv_bind to the inner one.",
 		Traces: anywhere("IST sender, failed to connect"),
 	},
 	{
@@ -95,22 +97,27 @@ var transferCauses = []Cause{
 			{Cause: "another program wrote to the SST port", Check: "the donor had not begun to send"},
 		},
 		Traces: anywhere(
-			"not in gzip format", "wrong chunk magic", "unsupported format", "Unrecognized header", "does not look like a tar archive",
+			"not in gzip format", "wrong chunk magic", "unsupported format", "Unrecognized header",
+			"does not look like a tar archive",
 		),
 	},
 	{
 		ID: "sst-tls", Side: JoinerDonor, Meaning: "TLS fails between joiner and donor",
-		Cure: "Give all nodes the same encrypt and ssl-mode in [sst], and certificates of one authority that name their hosts.",
+		Cure: "Give all nodes the same encrypt and ssl-mode in [sst], " +
+			"and certificates of one authority that name their hosts.",
 		Traces: slices.Concat(
 			beside("socat[", "SSL_connect", "SSL_accept", "SSL_CTX", "certificate"),
-			inErrors("certificate and private key do not match", "(certificate authority) do not match", "no usable SSL", "must be readable"),
+			inErrors("certificate and private key do not match", "(certificate authority) do not match", "no usable SSL",
+				"must be readable"),
 		),
 	},
 	{
 		ID: "redo-overrun", Side: JoinerDonor, Meaning: "writes overran the redo log during the backup",
-		Cure: "Raise innodb_log_file_size (or innodb_redo_log_capacity) on the donor, or take the writes off it during the SST.",
+		Cure: "Raise innodb_log_file_size (or innodb_redo_log_capacity) on the donor, " +
+			"or take the writes off it during the SST.",
 		Traces: anywhere(
-			"Was only able to copy log", "log has wrapped around", "log block numbers mismatch", "could not find redo log file with LSN",
+			"Was only able to copy log", "log has wrapped around", "log block numbers mismatch",
+			"could not find redo log file with LSN",
 		),
 	},
 	{
@@ -123,8 +130,8 @@ var transferCauses = []Cause{
 	},
 	{
 		ID: causeSSTVersion, Side: JoinerDonor, Meaning: "the data or the backup tool is of another server version",
-		Cure: "Use the same version of server and backup tool on joiner and donor. Across versions, MariaDB needs wsrep_sst_method=rsync, " +
-			"and PXC a joiner that is not older than the donor.",
+		Cure: "Use the same version of server and backup tool on joiner and donor. Across versions, " +
+			"MariaDB needs wsrep_sst_method=rsync, and PXC a joiner that is not older than the donor.",
 		Traces: slices.Concat(
 			anywhere(
 				"node with a higher version", "Unsupported server version", "server version is not supported",
@@ -159,12 +166,14 @@ var transferCauses = []Cause{
 	},
 	{
 		ID: "sst-position", Meaning: "the donor's data carries an older position than its own",
-		Cure:   "Its data is of an earlier cluster or a restored backup. Keep a copy, empty the data directory, and start it again.",
+		Cure: "Its data is of an earlier cluster or a restored backup. " +
+			"Keep a copy, empty the data directory, and start it again.",
 		Traces: anywhere("position can't be set in past"),
 	},
 	{
 		ID: "sst-post-processing", Rank: Vague, Meaning: "the server that upgrades the data after the SST did not start",
-		Cure:   "Read mysqld.post.processing.log in the data directory. On a slow host, raise post-processing-timeout in [sst].",
+		Cure: "Read mysqld.post.processing.log in the data directory. " +
+			"On a slow host, raise post-processing-timeout in [sst].",
 		Traces: inErrors("Failed to start the mysql server that", "Failed to shut down the mysql server"),
 	},
 	{
