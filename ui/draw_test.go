@@ -9,6 +9,7 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -60,6 +61,7 @@ func widths(line string) (graphemes, wc int) {
 }
 
 func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
+	short.Skip(t)
 	t.Cleanup(lineWidths.Clear)
 	for _, build := range scenes {
 		s := staticShell(t, build(), console.Options{Production: true, Demo: "partition"}, 22)

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -56,6 +57,7 @@ func oneWriter(balancers int) group.Balancing {
 var notSimulated = []string{"certification-hung", "flow-control-standstill", "zombie"}
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
+	short.Skip(t)
 	text, err := os.ReadFile(filepath.Join("..", "..", "..", "testdata", "findings.json"))
 	if err != nil {
 		t.Fatal(err)
