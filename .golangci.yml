@@ -44,7 +44,7 @@ linters:
     gocyclo:
       min-complexity: 16
     lll: # for new and changed lines only: see .ci/run
-      line-length: 140
+      line-length: 120
     nolintlint:
       require-explanation: true
       require-specific: true
