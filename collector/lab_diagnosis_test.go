@@ -5,6 +5,7 @@ import (
 	"database/sql/driver"
 	"io/fs"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -25,12 +26,12 @@ func finding(s *model.Snapshot, rule string) *model.Finding {
 	return nil
 }
 
-// waitQuiet waits until nothing worse than a notice is left.
-func (w *watcher) waitQuiet(ticks uint64) {
+// waitQuiet waits until nothing worse than a notice is left, but for the findings of some rules.
+func (w *watcher) waitQuiet(ticks uint64, except ...string) {
 	w.t.Helper()
 	w.within(ticks, "no warning left", func(s *model.Snapshot) bool {
 		for _, f := range s.Findings {
-			if f.Level > model.LevelNotice {
+			if f.Level > model.LevelNotice && !slices.Contains(except, f.Rule) {
 				return false
 			}
 		}

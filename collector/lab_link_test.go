@@ -45,7 +45,7 @@ func diagnoseLoss(t *testing.T, c *cluster.Cluster) {
 		t.Errorf("not all are Synced:\n%s", describeNodes(w.last))
 	}
 	must(t, c.Node(3).RestorePackets(ctx))
-	w.waitQuiet(30)
+	w.waitQuiet(30, "commits-stalled") // lost packets can stall commits repeatedly, which stays a warning for a while
 }
 
 func diagnoseFlaps(t *testing.T, c *cluster.Cluster) {

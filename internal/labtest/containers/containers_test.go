@@ -262,10 +262,11 @@ func TestInPodmanNodesAreRecoveredFromAFullCrash(t *testing.T) {
 
 func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
 	l := startContainers(t)
-	for _, n := range l.Nodes[:2] { // until db3 is started again
-		pid := l.Run("inspect", "--format={{.State.Pid}}", "db3")
-		must(t, exec.CommandContext(t.Context(), "nsenter", "-n", "-t", pid, "ip", "route", "add", "blackhole", n.IP).Run())
-	}
+	// Both links at once, until db3 is started again. A cut in the middle of a view change leaves nobody Primary.
+	pid := l.Run("inspect", "--format={{.State.Pid}}", "db3")
+	cut := exec.CommandContext(t.Context(), "nsenter", "-n", "-t", pid, "ip", "-batch", "-")
+	cut.Stdin = strings.NewReader("route add blackhole " + l.Nodes[0].IP + "\nroute add blackhole " + l.Nodes[1].IP + "\n")
+	must(t, cut.Run())
 	l.Await(l.Nodes[0], "wsrep_cluster_size", "2")
 	l.Await(l.Nodes[2], "wsrep_cluster_status", "non-Primary")
 	l.exec(2, "SET GLOBAL wsrep_provider_pc_bootstrap = 1")

@@ -119,6 +119,8 @@ func TestBehindHAProxyADrainedNodeReturnsWhenTheOthersAreGone(t *testing.T) {
 	await("a drain", func() bool { return f.Held() != "" })
 	others := slices.DeleteFunc(slices.Clone(c.Nodes()),
 		func(n *cluster.Node) bool { return strings.Contains(f.Held(), n.Name) })
+	// The spare goes first. HAProxy sends clients to the other until its check fails, which is reason for a return.
+	slices.Reverse(others)
 	actiontest.Must(t, others[0].Stop(t.Context()))
 	await("a wait", func() bool { return strings.Contains(out.String(), others[0].Name+" does not answer") })
 	if f.Held() == "" {
