@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // drainRows send clients away from a node and let them back. Their statements follow the steps at the balancers, or precede
@@ -237,13 +238,13 @@ func (c *rowCase) refusesItsWriters() bool {
 
 func asItIs(n *model.Node) string { return "return " + n.Name + " as it is" }
 
-// Connections describes how many connections a node has open.
+// Connections describes how many connections a node has open, besides those of this process.
 func Connections(n *model.Node) string {
-	open := n.Status().ThreadsConnected
-	if !open.Known {
+	if !n.Status().ThreadsConnected.Known {
 		return "an unknown number"
 	}
-	return phrase.Count(int(open.V), "connection")
+	clients, monitors := threads.Connections(n.Sample)
+	return phrase.Count(int(clients.V+monitors), "connection")
 }
 
 func openTransactions(n *model.Node) string {
@@ -255,7 +256,7 @@ func openTransactions(n *model.Node) string {
 }
 
 func verifyDrained(c *Case) (actions.Stage, string) {
-	open := Connections(c.node) + " open, including galeratop's own"
+	open := Connections(c.node) + " open, besides galeratop's own"
 	switch {
 	case actions.RejectsQueries(c.node):
 		return actions.Done, "it rejects clients; " + open

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
@@ -87,5 +88,15 @@ func TestUndoingAStartSparesThreadsThatAlreadyRan(t *testing.T) {
 	undo := actions.Undo(later.Snapshot, actions.Session{}, p)
 	if undo == nil || undo.Refusal() != "" || undo.Steps[0].Text != "STOP SLAVE 'it''s' SQL_THREAD" {
 		t.Errorf("%+v", undo)
+	}
+}
+
+func TestOurOwnConnectionsAreNoClients(t *testing.T) {
+	t.Parallel()
+	w := actiontest.Group(model.FlavourMariaDB)
+	w.Status(1, "Threads_connected", "7")
+	w.Nodes[0].Sample.Processes.Own = []uint64{11, 12}
+	if got := Connections(w.Nodes[0]); !strings.HasPrefix(got, "5 ") {
+		t.Error(got)
 	}
 }
