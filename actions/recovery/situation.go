@@ -59,7 +59,7 @@ func Next(e *Evidence) *steps.Move {
 		if m := Situations[i].next(w); m != nil {
 			m = w.throughBalancers(Situations[i].ID, w.throughManager(w.withoutVainWait(m)))
 			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
-			m.Then, m.Routine = w.ahead(m), w.routineRows()
+			m.Then, m.Routine = w.ahead(m), append(m.Routine, w.routineRows()...)
 			w.announceNote(m)
 			w.offerSSH(m)
 			if m.Instead != nil {

@@ -16,6 +16,12 @@ const splitMeans = "Each side takes writes that the others never see. Galera nev
 	"The sides share a history, so a node of the wrong side that is merely restarted may get IST and report " +
 	"Synced with rows that differ: it has to rejoin by SST."
 
+// sideVariables are those that the line of a side sums up.
+var sideVariables = []string{
+	"wsrep_cluster_status", "wsrep_incoming_addresses", "wsrep_cluster_state_uuid", "wsrep_cluster_conf_id",
+	"wsrep_last_committed",
+}
+
 // bootstrappedAlone handles a node that was bootstrapped while its peers were up.
 func bootstrappedAlone(w *world) *steps.Move {
 	f := w.finding("founded-alone", "")
@@ -26,8 +32,9 @@ func bootstrappedAlone(w *world) *steps.Move {
 	if n == nil || n.state != inPrimary || w.isKept(n.ID) {
 		return nil
 	}
+	saysMore := func(e model.Evidence) bool { return !slices.Contains(sideVariables, e.Variable) }
 	return w.stopLoser(n, steps.Move{
-		Found: f.Evidence, Sides: w.sides(),
+		Found: f.Evidence, Sides: w.sides(), Routine: slices.DeleteFunc(slices.Clone(f.Evidence), saysMore),
 		Means: f.Title + ". The next steps stop that node. It rejoins by SST only, " +
 			"and you can keep a copy of its data first. " +
 			"Before it is started again, its option files are checked for what made it bootstrap. " +

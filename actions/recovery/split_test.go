@@ -165,3 +165,14 @@ func TestAServerThatHasStoppedSinceItsLastSampleIsNotStoppedAgain(t *testing.T) 
 		t.Error(signature(m))
 	}
 }
+
+func TestTheCauseOfAStrayBootstrapIsNotRoutine(t *testing.T) {
+	cause := model.Evidence{Node: "db3", Variable: "wsrep_cluster_address", Value: "gcomm://"}
+	seqno := model.Evidence{Node: "db3", Variable: "wsrep_last_committed", Value: "1100"}
+	w := strayBootstrap()
+	w.Snapshot.Findings[0].Evidence = []model.Evidence{cause, seqno}
+	m := w.next()
+	if len(m.Found) != 2 || slices.Contains(m.Routine, cause) || !slices.Contains(m.Routine, seqno) {
+		t.Errorf("found %+v, routine %+v", m.Found, m.Routine)
+	}
+}

@@ -50,7 +50,7 @@ type Move struct {
 	Instead *Move
 	// Turns lists the nodes in processing order, if the procedure has one.
 	Turns []Turn
-	// Routine are those of Found that say no more than Turns does.
+	// Routine are those of Found that say no more than Turns or Sides do.
 	Routine []model.Evidence
 	// Then lists the steps that are expected after this one, for display. What is found on the way may change them.
 	Then []string
