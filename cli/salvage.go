@@ -99,16 +99,7 @@ func (a *app) lostWrites(ctx context.Context, f *config.Flags, o *salvageOptions
 	if len(paths) > 1 {
 		a.warn(fmt.Sprintf("reading the newest of %d saved files; name another to read that: %s", len(paths), path))
 	}
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = file.Close() }() // it was only read
-	saved, err := salvage.Load(file)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
-	}
-	return saved, nil
+	return salvage.Open(path)
 }
 
 func compareCopies(ctx context.Context, o *salvageOptions) (*salvage.Saved, error) {

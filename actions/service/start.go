@@ -37,7 +37,8 @@ var serviceRows = []*hostRow{
 		about: "stops it through the service manager, so it stays down", level: actions.LevelNode,
 		does: effect.Stops.And(effect.StaysDown), checks: []hostCheck{serverRuns}, effects: withEvidenceEffect(leaveEffects),
 		tasks: []task{{
-			lines: (*hostCase).stopCommands, run: keepingEvidence(stop), verify: hasStopped, timeout: 2 * time.Minute, cancellable: true,
+			lines: (*hostCase).stopCommands, run: keepingEvidence(keepingPages(stop)), verify: hasStopped,
+			timeout: 2 * time.Minute, cancellable: true,
 		}},
 		unknowns: []string{"how long the shutdown takes: a big rollback or many dirty pages slow it down"},
 		verify:   "its host is checked until no process uses its data, and samples until the others are Primary without it",

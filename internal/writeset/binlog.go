@@ -39,7 +39,7 @@ func (r *Reader) readBinlog(in *bufio.Reader) error {
 		}
 		next := t.Seqno
 		if t.Seqno > 0 && t.Writes() {
-			r.deliver(t)
+			r.Deliver(t)
 			next++
 		}
 		r.buffer, t = r.buffer[:0], r.events.begin(next)

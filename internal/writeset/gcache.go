@@ -170,7 +170,7 @@ func (r *Reader) readBuffer(in *bufio.Reader, h header) error {
 	case !h.skipped && t.At.Before(r.DiscardedSince):
 		return nil
 	}
-	r.deliver(t)
+	r.Deliver(t)
 	return nil
 }
 

@@ -131,7 +131,8 @@ func (r *Reader) Read(file io.Reader) error {
 	return r.readBuffers(in)
 }
 
-func (r *Reader) deliver(t *Transaction) {
+// Deliver passes a transaction to Each, unless its seqno has been read.
+func (r *Reader) Deliver(t *Transaction) {
 	if r.Has.Add(t.Seqno) {
 		r.Each(t)
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"testing"
@@ -126,5 +127,26 @@ func TestAConflictIsListedWithTheRowOfTheKeptSide(t *testing.T) {
 		if h.Reason == Conflict && (len(h.KeptRows) == 0 || len(h.KeptRows[0].Before)+len(h.KeptRows[0].After) == 0) {
 			t.Errorf("%+v", h)
 		}
+	}
+}
+
+func TestPagesAreOnlyFoundAtThePositionOfTheirStop(t *testing.T) {
+	s, _ := stored(t)
+	dir := Dir(t.TempDir())
+	if err := PagesOf(dir, "../db3", "a", 24).Save(s.Lost.Transactions, time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	for pages, count := range map[Pages]int{
+		PagesOf(dir, "../db3", "a", 24): len(want),
+		PagesOf(dir, "../db3", "a", 25): 0,
+		PagesOf(dir, "../db3", "b", 24): 0,
+		PagesOf(dir, "db2", "a", 24):    0,
+	} {
+		if got, err := pages.Load(); err != nil || len(got) != count || filepath.Dir(string(pages)) != dir {
+			t.Errorf("%s: %d transactions, %v", pages, len(got), err)
+		}
+	}
+	if files := Files(dir); files != nil {
+		t.Errorf("salvage would take %q for the newest lost writes", files)
 	}
 }

@@ -71,6 +71,20 @@ func (s *Saved) Save(dir string, now time.Time) (path string, err error) {
 	return file.Name(), nil
 }
 
+// Open is Load for a path.
+func Open(path string) (*Saved, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	saved, err := Load(file)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return saved, nil
+}
+
 var errUnpacked = errors.New("it has been unpacked: name the original, or compress it with gzip again")
 
 // Load reads a file whole, or not at all.

@@ -35,6 +35,9 @@ type Side struct {
 // mostBytes bounds the memory for one side. What does not fit becomes a gap.
 const mostBytes = 512 << 20
 
+// overhead is the memory that a transaction takes besides its data.
+const overhead = 300
+
 // Compare reads all sources at once. fork is the first seqno at which they differ, or 0 to find that out.
 func Compare(ctx context.Context, fork int64, sources ...*Source) []*Side {
 	logged, at := forkInLogs(sources)
@@ -73,7 +76,6 @@ func forkInLogs(sources []*Source) (fork int64, before time.Time) {
 }
 
 func (s *Side) read(ctx context.Context) {
-	const overhead = 300
 	r := &writeset.Reader{Each: func(t *writeset.Transaction) {
 		if t.Seqno < s.fork-1 || s.bytes > mostBytes {
 			return

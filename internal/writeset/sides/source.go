@@ -28,6 +28,8 @@ type Source struct {
 	Name string
 	Last int64      // its last seqno; 0 if unknown
 	Log  *apart.Log // may be nil
+	// Paged is what ReadPages returned before the server was stopped.
+	Paged []*writeset.Transaction
 	// Disconnected is set by a reading that has lost the connection to the host. Another one may get more.
 	Disconnected error
 
@@ -44,6 +46,8 @@ func isBinlog(file string) bool {
 	other := strings.Contains(name, "relay") || strings.HasPrefix(name, "gcache.") || strings.HasPrefix(name, "aria_log")
 	return binlogName.MatchString(name) && !other
 }
+
+func isPage(file string) bool { return strings.HasPrefix(path.Base(file), "gcache.page.") }
 
 // Copies returns a source of local files. A folder stands for its gcache and its binary logs.
 func Copies(paths ...string) (*Source, error) {
@@ -64,7 +68,7 @@ func Copies(paths ...string) (*Source, error) {
 		for _, e := range slices.Backward(entries) {
 			if file := path.Join(name, e.Name()); isBinlog(file) {
 				binlogs = append(binlogs, file)
-			} else if e.Name() == "galera.cache" || strings.HasPrefix(e.Name(), "gcache.page.") {
+			} else if e.Name() == "galera.cache" || isPage(file) {
 				caches = append(caches, file)
 			}
 		}
@@ -131,6 +135,9 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 	for _, file := range caches {
 		note(file, s.readFile(ctx, r, file))
 	}
+	for _, t := range s.Paged {
+		r.Deliver(t)
+	}
 	if !s.parted.IsZero() && (len(r.Has) != 1 || wantsMore()) {
 		r.DiscardedSince = s.parted
 		s.checkConnection(s.readFile(ctx, r, caches[0])) // other errors were noted the first time
@@ -143,6 +150,24 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 		return nil, errors.New(cmp.Or(strings.Join(notes, " "), s.Name+": no write-sets of Galera 4 were found"))
 	}
 	return notes, nil
+}
+
+// ReadPages returns the write-sets that did not fit in the ring. A server deletes their files when it stops.
+func (s *Source) ReadPages(ctx context.Context) (paged []*writeset.Transaction, err error) {
+	bytes := 0
+	r := &writeset.Reader{Each: func(t *writeset.Transaction) {
+		if bytes <= mostBytes {
+			bytes += t.Bytes + overhead
+			paged = append(paged, t.Keep())
+		}
+	}}
+	files, err := s.caches(ctx)
+	for _, file := range files {
+		if isPage(file) {
+			err = cmp.Or(err, s.readFile(ctx, r, file))
+		}
+	}
+	return paged, err
 }
 
 func (s *Source) checkConnection(err error) {
