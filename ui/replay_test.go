@@ -105,7 +105,7 @@ func TestTheConsoleGoesBackToWhatWasRecordedBeforeItsStart(t *testing.T) {
 func collected(t *testing.T, seeds []string, driver func(string) (*mysql.Config, error), span time.Duration) (out []*model.Snapshot) {
 	t.Helper()
 	c := collector.New(collector.Options{Seeds: seeds, Interval: time.Second, Driver: driver, Resolve: demo.NoSuchHost})
-	c.Demand(^model.Subject(0))
+	c.Demand(^model.SubjectProfile) // it is not recorded, and the pane says so in a replay
 	ctx, stop := context.WithTimeout(t.Context(), span)
 	defer stop()
 	ended := make(chan struct{})
