@@ -32,13 +32,16 @@ func bootstrappedAlone(w *world) *steps.Move {
 	if n == nil || n.state != inPrimary || w.isKept(n.ID) {
 		return nil
 	}
+	otherWay := ""
+	if len(w.Balancers) == 0 { // else it is drained by now, and closing the others would leave clients no node
+		otherWay = " To keep its data instead, first set wsrep_reject_queries=ALL on the other nodes."
+	}
 	saysMore := func(e model.Evidence) bool { return !slices.Contains(sideVariables, e.Variable) }
 	return w.stopLoser(n, steps.Move{
 		Found: f.Evidence, Sides: w.sides(), Routine: slices.DeleteFunc(slices.Clone(f.Evidence), saysMore),
 		Means: f.Title + ". The next steps stop that node. It rejoins by SST only, " +
 			"and you can keep a copy of its data first. " +
-			"Before it is started again, its option files are checked for what made it bootstrap. " +
-			"To keep its data instead, first set wsrep_reject_queries=ALL on the other nodes.",
+			"Before it is started again, its option files are checked for what made it bootstrap." + otherWay,
 	})
 }
 

@@ -176,3 +176,14 @@ func TestTheCauseOfAStrayBootstrapIsNotRoutine(t *testing.T) {
 		t.Errorf("found %+v, routine %+v", m.Found, m.Routine)
 	}
 }
+
+func TestBehindABalancerNobodyIsToldToCloseTheKeptSide(t *testing.T) {
+	for count, advised := range []bool{true, false} {
+		w := strayBootstrap()
+		w.Snapshot.Balancers = make([]model.Balancer, count)
+		w.next() // completes the snapshot
+		if m := bootstrappedAlone(newWorld(w.Evidence)); strings.Contains(m.Means, "wsrep_reject_queries") != advised {
+			t.Errorf("with %d balancers: %s", count, m.Means)
+		}
+	}
+}
