@@ -13,7 +13,7 @@ flock 9
 # This runs in the new root.
 prepare() {
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends systemd systemd-sysv dbus openssh-server sudo iproute2 \
-    sudo-rs locales
+    sudo-rs locales puppet-agent python3
   localedef -i de_DE -f UTF-8 de_DE.UTF-8
   apt-get clean
   useradd --create-home --shell /bin/bash galeratop
