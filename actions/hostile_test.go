@@ -33,7 +33,7 @@ var (
 	alters       = regexp.MustCompile(`ALTER TABLE`)
 	// harmless is all else that an action may send. Think of the hostile worlds before you add to it.
 	harmless = regexp.MustCompile(`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
-		`gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
+		`^read its gcache|gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
 )
 
 // plansOf returns the plans of an action for a node, with each input that it takes.
@@ -57,7 +57,10 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 		for _, r := range s.readings {
 			r.Service.Custom = map[host.Operation][]string{host.Upgrade: {"upgrade-it"}}
 		}
-		out = append(out, service.Plan(s.Snapshot, session, actions.HostOrder{ID: id, Node: n.ID, Hosts: hosts, Readings: s.readings}))
+		for _, copied := range []bool{false, true} {
+			order := actions.HostOrder{ID: id, Node: n.ID, Hosts: hosts, Readings: s.readings, Copied: copied}
+			out = append(out, service.Plan(s.Snapshot, session, order))
+		}
 	case id == "set-variable":
 		for name, value := range map[string]string{"read_only": "ON", "wsrep_sst_donor": "db3,", "max_connections": "200"} {
 			out = append(out, variables.Plan(s.Snapshot, session, variables.Order{Name: name, Value: value, Node: n.ID}),

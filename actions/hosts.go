@@ -93,6 +93,11 @@ type Reading struct {
 	Start *preflight.Facts
 	// NoLock is why the data directory cannot be locked; nil if it can.
 	NoLock error
+	// NoHold is why the server cannot be kept from starting; nil if it can.
+	NoHold error
+	// Saved says that the stopped server's own writes need not be read again. Unsaved is what that has missed.
+	Saved   bool
+	Unsaved string
 }
 
 // IncompleteSST reports whether a state transfer to the node never finished, leaving its data unusable.
@@ -187,11 +192,12 @@ const startTTL = 20 * time.Second
 // readStart adds the facts of the next start, which a poll takes from the reading before if nothing has changed.
 func (r *Reading) readStart(ctx context.Context, own startup.Host, before *Reading, now time.Time) {
 	if before != nil && before.Start != nil && now.Sub(before.Start.Around.At) < startTTL && r.sameServer(before) {
-		r.Start, r.NoLock = before.Start, before.NoLock
+		r.Start, r.NoLock, r.NoHold = before.Start, before.NoLock, before.NoHold
 		return
 	}
 	var probe sync.WaitGroup
 	probe.Go(func() { r.NoLock = host.CanLock(ctx, own.Transport, own.Name, own.Facts) })
+	probe.Go(func() { r.NoHold = r.Service.CanHold(ctx, own.Transport, own.Name) })
 	r.Start = own.Read(ctx, r.State)
 	r.Start.Around.At = now
 	probe.Wait()

@@ -28,6 +28,12 @@ type HostOrder struct {
 	// Attempts and Logs are the runner's. They show whether a start would repeat one that failed.
 	Attempts map[string]*Attempt
 	Logs     map[string]*apart.Log
+	// Copied says that the node's data has been copied since it was last written to.
+	Copied bool
+	// Contained says that the node was proven to have nothing that the cluster lacks, before that got a new history.
+	Contained bool
+	// Hold makes a stop keep everybody else from starting the server. That of a node that is given up always does.
+	Hold bool
 }
 
 // OnHost reports whether a plan runs commands on a node's host, not statements.

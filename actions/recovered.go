@@ -6,13 +6,20 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 )
 
-// CarryOver returns r with the position recovery result of an earlier reading, if that is still valid. before may be
-// nil.
+// CarryOver returns r with what an earlier reading has learnt by recovering the position or saving writes, if that is
+// still valid. before may be nil.
 func (r *Reading) CarryOver(before *Reading) *Reading {
-	if before == nil || !before.recoveryTried() || r.recoveryTried() {
+	if before == nil {
 		return r
 	}
 	with := *r // readings are shared
+	lacksSave := (before.Saved || before.Unsaved != "") && !r.Saved && r.Unsaved == ""
+	if lacksSave && !r.State.Server.Value.Running && positionIn(r.State) == positionIn(before.State) {
+		with.Saved, with.Unsaved = before.Saved, before.Unsaved
+	}
+	if !before.recoveryTried() || r.recoveryTried() {
+		return &with
+	}
 	if with.Outdated = ranSince(before, r); with.Outdated == "" {
 		with.Recovered, with.Broken, with.StartFailure = before.Recovered, before.Broken, before.StartFailure
 	}
@@ -37,10 +44,18 @@ func ranSince(before, now *Reading) string {
 	case !a.Log.Known() || !b.Log.Known():
 		return "its error log cannot be read"
 	case positionIn(a) != positionIn(b) || a.Server.Value.Since != b.Server.Value.Since && a.Server.Known() && b.Server.Known(),
-		!slices.Equal(a.Log.Value.Lines, b.Log.Value.Lines):
+		!endsAlike(a.Log.Value.Lines, b.Log.Value.Lines, b.Hold != ""):
 		return "its server has been started since"
 	}
 	return ""
+}
+
+// endsAlike reports whether a log has no new lines. The starts that a hold refuses push its first ones out.
+func endsAlike(before, now []string, held bool) bool {
+	if held && len(now) < len(before) {
+		before = before[len(before)-len(now):]
+	}
+	return slices.Equal(before, now)
 }
 
 // positionIn returns the position in grastate.dat, or zero if there is no file.

@@ -37,6 +37,8 @@ func summary(p *Plan, steps []Progress, stopped string) string {
 	text := strings.Join(parts, ", ") + fmt.Sprintf(" of %d", total)
 	if stopped != "" {
 		text += ": " + stopped
+	} else if p.OnHost() && count[Done] == total { // the others have only prepared it
+		text += ": " + last
 	}
 	return text
 }

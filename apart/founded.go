@@ -78,5 +78,10 @@ func (b *Store) FillFounded(s *model.Snapshot) {
 func (l *Log) saveFormer(by string) {
 	if l.history != "" && l.history != by && l.seqno >= 0 {
 		l.Former, l.FormerSince = Position{l.history, l.seqno}, l.since
+		l.FormerExact = l.loaded.known() && l.loaded.History == l.history
+		// After a crash, the log lacks the last seqnos. Otherwise a higher position is a stale option of the start.
+		if l.FormerExact && (l.loaded.Seqno < l.seqno || !l.reached.left) {
+			l.Former = l.loaded
+		}
 	}
 }

@@ -41,6 +41,16 @@ type Log struct {
 	Former      Position
 	FormerSince time.Time
 	Founded     *View
+	// FormerExact is set if Former is the position of the data. Otherwise an older backup may have been in its place.
+	FormerExact bool
+	// Unreplicated is set if a server has taken clients on this data without Galera.
+	Unreplicated bool
+
+	reached  reach
+	member   bool        // the last server that was started has been in a view
+	loaded   Position    // of the data, at that start
+	damage   *model.Flaw // the last that was logged about this data
+	restored time.Time   // when it last joined with data from a backup
 
 	uuids      map[string]bool // the gcomm UUIDs that the node has had
 	copiedBy   request         // of the last SST
@@ -88,6 +98,7 @@ func LogOf(events []errorlog.Event) *Log {
 
 func (l *Log) apply(e *entry, name string) {
 	l.now = e.at
+	l.trackData(e)
 	switch e.kind {
 	case kindStart:
 		l.hasStartup = true
@@ -116,7 +127,7 @@ func (l *Log) apply(e *entry, name string) {
 		l.enterView(e.view)
 	case kindZeroUUID:
 		l.ZeroUUIDView = e.view
-	default:
+	case kindReversed, kindConflict, kindOutvoted:
 		l.ExitLine, l.Reason = e.text, reasonOf[e.kind]
 	}
 }
@@ -157,7 +168,7 @@ func (l *Log) truncate(at Position) {
 func (l *Log) enterView(v *View) {
 	if v.History != l.history {
 		l.reset(v.History)
-		if v.Own && v.first() == 1 && len(v.Members) == 1 {
+		if v.founds() {
 			l.Founded = v
 		}
 	}

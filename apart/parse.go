@@ -41,6 +41,9 @@ func (v *View) first() int64 {
 	return v.Seqno + 1
 }
 
+// founds reports whether the node starts a history in the view, alone.
+func (v *View) founds() bool { return v.Own && v.first() == 1 && len(v.Members) == 1 }
+
 // kind is the type of a log entry.
 type kind uint8
 
@@ -54,6 +57,11 @@ const (
 	kindReversed             // it aborted because the group is behind it: Reversing history
 	kindConflict             // it left because two Primary Components met
 	kindOutvoted             // the group voted it out
+
+	kindLoaded       // the server was given pos as the position of its data
+	kindStopped      // it has shut down in order
+	kindUnreplicated // it accepts clients without Galera
+	kindDamaged      // it cannot read some of its data
 )
 
 // entry is a logged event that concerns the node's data.
@@ -63,7 +71,7 @@ type entry struct {
 	pos   Position
 	view  *View
 	asked requests // so far; for SST and IST
-	text  string   // the log line; for exits
+	text  string   // the log line; for exits and damage
 }
 
 // Position is a state UUID and a seqno; a negative seqno is unknown.
@@ -82,6 +90,7 @@ type parser struct {
 	recovered *View    // the view recovered from the last SST
 	local     Position // before a state transfer
 	joining   bool     // it waits for one
+	plain     bool     // the server has started, and not loaded Galera so far
 	promised  *View    // Galera 3 logs the view of a joiner before the transfer that takes it there
 	requests  requests
 	uuids     map[string]bool // the gcomm UUIDs that the node has had
@@ -110,6 +119,7 @@ var exits = map[errorlog.Kind]kind{errorlog.Reversed: kindReversed, errorlog.Con
 
 func (p *parser) event(e *errorlog.Event) {
 	at := Position(e.Position)
+	p.stateOfData(e)
 	switch e.Kind {
 	case errorlog.Started:
 		p.started(e.Server)
@@ -137,6 +147,29 @@ func (p *parser) event(e *errorlog.Event) {
 		if k, left := exits[e.Kind]; left {
 			p.add(entry{kind: k, text: e.At.UTC().Format(time.DateTime) + " UTC " + e.Text})
 		}
+	}
+}
+
+// stateOfData adds the entries for Log.trackData.
+func (p *parser) stateOfData(e *errorlog.Event) {
+	switch e.Kind {
+	case errorlog.Started:
+		p.plain = true
+		p.add(entry{kind: kindLoaded, pos: Position{Seqno: -1}})
+	case errorlog.Loaded:
+		p.plain = false
+		p.add(entry{kind: kindLoaded, pos: Position(e.Position)})
+	case errorlog.Positioned, errorlog.Shifted, errorlog.Viewed:
+		p.plain = false
+	case errorlog.Stopped:
+		p.add(entry{kind: kindStopped})
+	case errorlog.Ready:
+		if p.plain {
+			p.add(entry{kind: kindUnreplicated})
+		}
+	}
+	if e.ShowsDamage() {
+		p.add(entry{kind: kindDamaged, text: e.Text})
 	}
 }
 

@@ -34,6 +34,7 @@ type Store struct {
 // record is the file's content.
 type record struct {
 	Partings []parting `json:"partings"`
+	Flaws    []flaw    `json:"flaws,omitempty"`
 }
 
 // parting is the stored form of a model.Parting. It lists every node that was ever involved.
@@ -66,6 +67,16 @@ func Default() *Store {
 	}
 	b, _ := defaultStores.LoadOrStore(path, New(path))
 	return b.(*Store)
+}
+
+// Scratch returns a store that knows the same, but keeps its changes to itself.
+func (b *Store) Scratch() *Store {
+	_ = b.Err() // it reads the file; what cannot be read is not known here either
+	b.mutex.Lock()
+	defer b.mutex.Unlock()
+	scratch := New("")
+	scratch.known = b.known.clone()
+	return scratch
 }
 
 // Fill sets the partings that involve a snapshot's nodes. Call it before the diagnosis. It first looks for changes by
@@ -170,13 +181,17 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 	logs = withDonorSegments(logs)
 	b.note(func(r *record) bool { return r.applyLogs(s, logs) })
 	b.note(func(r *record) bool { return r.adoptNotes(s, logs) })
+	b.note(func(r *record) bool { return r.applyDamage(s, id, l) })
 }
 
 // GiveUp records the user's decision to discard these nodes' writes: they may rejoin by SST only. It replaces any
 // earlier decision. After an error, nothing has changed.
 func (b *Store) GiveUp(s *model.Snapshot, losers []string, now time.Time) error {
 	history := keptHistory(s, losers, b.Logs())
-	return b.decide(func(r *record) bool { return r.giveUp(s, losers, history, now) })
+	return b.decide(func(r *record) bool {
+		settled := r.keepRows(s, losers, now)
+		return r.giveUp(s, losers, history, now) || settled
+	})
 }
 
 // MarkEqual records that the user compared these nodes' rows and found them equal. After an error, nothing has changed.
@@ -187,7 +202,8 @@ func (b *Store) MarkEqual(s *model.Snapshot, ids []string, now time.Time) error 
 				p.Decided = now
 			}
 		}
-		return r.markEqual(s, ids, now)
+		settled := r.markSound(s, ids, now)
+		return r.markEqual(s, ids, now) || settled
 	})
 }
 
@@ -197,7 +213,7 @@ func (b *Store) MarkRebuilt(s *model.Snapshot, id, donor string, now time.Time) 
 }
 
 func (r *record) clone() record {
-	out := record{slices.Clone(r.Partings)}
+	out := record{slices.Clone(r.Partings), slices.Clone(r.Flaws)}
 	for i := range out.Partings {
 		out.Partings[i].Members = slices.Clone(out.Partings[i].Members)
 	}

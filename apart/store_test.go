@@ -402,7 +402,7 @@ func TestAJoinersOwnRowsAreNotThoseThatAnotherOneReceived(t *testing.T) {
 		for _, i := range order {
 			b.AddLog(s, s.Nodes[i].ID, ParseLog(texts[i], time.UTC))
 		}
-		known := record{b.known.Partings}
+		known := record{Partings: b.known.Partings}
 		for i, id := range []string{s.Nodes[0].ID, s.Nodes[1].ID} {
 			for _, other := range s.Nodes[i+1:] {
 				if !slices.ContainsFunc(known.Partings, func(p parting) bool { return p.separates(s, id, other.ID) }) {

@@ -55,7 +55,7 @@ type app struct {
 	signals chan os.Signal                                                       // likewise
 
 	inFleet  bool                 // it serves one cluster of several
-	apart    *apart.Store         // of one cluster of a fleet; nil for that of the process
+	apart    *apart.Store         // of one cluster of a fleet, or of a dry run; nil for that of the process
 	onMember func(address string) // set in a fleet; see collector.Options
 	cleanups []func()             // run when the command has finished
 }

@@ -160,7 +160,8 @@ func collectDemo(
 		readOnly: look.ReadOnly, privacy: look.Privacy, demo: scenario, inspector: inspector, driver: sim.Driver,
 		pastMetrics: func(ctx context.Context) iter.Seq[*model.Snapshot] { return sim.Before(ctx, look.Refresh) },
 		hosts:       hosts, apart: book, balancers: balancers, production: look.Production,
-		health: healthChecks(sim.Driver, &hosts, look.Privacy, c, func(*model.Snapshot) *verify.Store { return new(verify.Store) }),
+		health: healthChecks(sim.Driver, &hosts, look.Privacy, c, book,
+			func(*model.Snapshot) *verify.Store { return new(verify.Store) }),
 	}, stop, nil
 }
 

@@ -10,11 +10,13 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
 const equalHelp = `equal clears the warning that a split brain left different data, once you have compared the rows and they are the same
-on all nodes. It changes nothing on the servers. Who confirmed this, and when, is written to the audit log.
+on all nodes. It also ends the warnings of damaged data, and of rows that verify found to differ. It changes
+nothing on the servers. Who confirmed this, and when, is written to the audit log.
 
 A node that was rebuilt by SST needs no confirmation: its error log shows the SST, or the age of its files does.`
 
@@ -49,7 +51,14 @@ func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.
 	}
 	defer stop()
 	s := w.Runner.Latest()
-	if len(s.Partings) == 0 {
+	ids := divergedNodes(s)
+	for _, n := range s.Nodes {
+		for _, flaw := range n.Flaws {
+			w.Print(model.Printable(fmt.Sprintf("%s, %s: %s", n.Name, flaw.Kind, flaw.Proof), 500))
+			ids = lists.AppendNew(ids, n.ID)
+		}
+	}
+	if len(ids) == 0 {
 		w.Print("No differences are known in the data of this cluster.")
 		return nil
 	}
@@ -58,7 +67,6 @@ func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.
 			w.Print(model.Printable(fmt.Sprintf("%s, %s: %s", e.Node, e.Variable, e.Value), 500))
 		}
 	}
-	ids := divergedNodes(s)
 	names := make([]string, len(ids))
 	for i, id := range ids {
 		names[i] = s.Node(id).Name

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -15,7 +16,10 @@ import (
 
 // healthChecks returns galeratop report and galeratop verify as checks for the Health pane. kept returns the store from
 // which an interrupted comparison resumes.
-func healthChecks(to driver, hosts *actions.Hosts, private bool, col *collector.Collector, kept func(*model.Snapshot) *verify.Store) []*console.HealthCheck {
+func healthChecks(
+	to driver, hosts *actions.Hosts, private bool, col *collector.Collector, store *apart.Store,
+	kept func(*model.Snapshot) *verify.Store,
+) []*console.HealthCheck {
 	return []*console.HealthCheck{
 		{
 			Key: "E", Word: "schemas", Desc: "check schemas, servers and statements, as galeratop report does; again to end it",
@@ -44,6 +48,7 @@ func healthChecks(to driver, hosts *actions.Hosts, private bool, col *collector.
 				if err != nil && r.Rows == 0 && !r.Differs() {
 					return nil, err
 				}
+				_ = recordComparison(store, s, r) // the console says so if the store cannot be written
 				found := summary.Findings(r)
 				if clearsSplitBrain(s, r) {
 					found = append(found, model.Finding{

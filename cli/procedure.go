@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/model"
@@ -42,7 +42,9 @@ func (a *app) procedureTarget(ctx context.Context, f config.Flags) (*config.Targ
 func (a *app) startWalkthrough(
 	ctx context.Context, t *config.Target, hosts actions.Hosts, audit *actions.Audit, settle bool, more model.Subject,
 ) (w *walkthrough.Walkthrough, stop func(), err error) {
-	col := collectorOf(t, hosts)
+	options := collectorOptions(t, hosts)
+	options.Apart = cmp.Or(a.apart, options.Apart)
+	col := collector.New(options)
 	col.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectGrants | more)
 	lasting, end := a.pastInterrupt(ctx)
 	started := context.AfterFunc(ctx, end) // until then there is nothing to undo
@@ -64,7 +66,7 @@ func (a *app) startWalkthrough(
 	session := actions.Session{Cluster: clusterName(t, first), Production: t.Production, ReadOnly: t.ReadOnly}
 	balancers := balancersOf(t)
 	runner := actions.NewRunner(actions.Options{
-		Driver: t.Driver, Session: session, Hosts: hosts, Balancers: balancers, Audit: audit, Apart: apart.Default(),
+		Driver: t.Driver, Session: session, Hosts: hosts, Balancers: balancers, Audit: audit, Apart: options.Apart,
 	})
 	runner.Observe(first)
 	w = walkthrough.New(a.in, a.out, runner)

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
 )
@@ -53,7 +54,8 @@ func (a *app) recover() *cobra.Command {
 	c.Flags().BoolVar(&o.details, "details", false, "show all evidence and each line of progress at every step")
 	jsonFlags(c, &o.json)
 	c.Flag("format").Usage += "; json only with --dry-run"
-	c.Flags().StringSliceVar(&o.keep, "keep", nil, "the rows were compared and differ: keep those of these nodes and rebuild all others by SST")
+	c.Flags().StringSliceVar(&o.keep, "keep", nil,
+		"keep the data of these nodes, as after a restore or a comparison, and rebuild all others by SST")
 	c.Flags().BoolVar(&f.ReadOnly, "read-only", false, "change nothing")
 	return c
 }
@@ -67,8 +69,6 @@ func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) 
 	switch {
 	case o.json && !o.dry:
 		return usage("--format json or --json requires --dry-run")
-	case o.dry && o.keep != nil:
-		return usage("--keep cannot be combined with --dry-run")
 	case !o.dry && !a.onTerminal():
 		return usage("recover asks before every step and needs a terminal; --dry-run prints the next step without one")
 	}
@@ -82,12 +82,21 @@ func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) 
 
 // recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
 func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o recoverOptions, audit *actions.Audit) error {
+	supposes := o.dry && o.keep != nil
+	if supposes {
+		a.apart = apart.Default().Scratch()
+	}
 	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, o.dry || o.keep != nil, 0)
 	if err != nil {
 		return err
 	}
 	defer stop()
 	w.Guide = &recovery.Assistant{Runner: w.Runner, Hosts: &hosts, Session: w.Runner.Options.Session}
+	if supposes {
+		if err := supposeKeep(a.apart, w.Runner.Latest(), o.keep); err != nil {
+			return err
+		}
+	}
 	if o.dry {
 		return a.preview(w.Preview(ctx), o.json)
 	}

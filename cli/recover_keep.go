@@ -4,7 +4,9 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -19,7 +21,7 @@ func confirmKeep(ctx context.Context, w *walkthrough.Walkthrough, names []string
 		return err
 	}
 	w.Print("The rows of " + strings.Join(names, ", ") + " are kept. LOST: everything that only " + strings.Join(called, ", ") + " has. " +
-		"You can keep a copy of each before it is rebuilt by SST; " + backup.Brief(w.Runner.Latest()) + ".")
+		"Each is copied before it is rebuilt by SST; " + backup.Brief(w.Runner.Latest()) + ".")
 	for {
 		if ok, err := w.Confirm(ctx, w.Runner.Options.Session.Cluster); err != nil {
 			return err
@@ -27,6 +29,15 @@ func confirmKeep(ctx context.Context, w *walkthrough.Walkthrough, names []string
 			return w.Runner.GiveUp(losers)
 		}
 	}
+}
+
+// supposeKeep makes the same choice in a store that is not saved, for a dry run.
+func supposeKeep(scratch *apart.Store, s *model.Snapshot, names []string) error {
+	losers, _, err := nodesNotKept(s, names)
+	if err != nil {
+		return err
+	}
+	return scratch.GiveUp(s, losers, time.Now())
 }
 
 // nodesNotKept returns the IDs and names of all members except the named ones.

@@ -80,11 +80,13 @@ func (a *app) liveSetup(t *config.Target, hosts actions.Hosts, c *collector.Coll
 	past, notice := recordedSnapshots(t, now.Add(-backfillSpan), now)
 	inspector := inspect.NewInspector(t.Driver)
 	inspector.ExplainDriver = t.ExplainDriver()
+	store := cmp.Or(a.apart, apart.Default())
+	checkpoints := func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }
 	return consoleSetup{
 		cluster: clusterName(t, first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell,
 		readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production, inspector: inspector, driver: t.Driver,
-		hosts: hosts, balancers: balancersOf(t), apart: cmp.Or(a.apart, apart.Default()),
-		health: healthChecks(t.Driver, &hosts, t.Privacy, c, func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }), commands: customCommands(t),
+		hosts: hosts, balancers: balancersOf(t), apart: store,
+		health: healthChecks(t.Driver, &hosts, t.Privacy, c, store, checkpoints), commands: customCommands(t),
 		past: past, notice: notice, history: t.History,
 	}
 }

@@ -11,8 +11,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/verify"
 	"github.com/galeratop/galeratop/verify/summary"
 )
@@ -144,7 +146,45 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 	if kept.Err != nil {
 		a.warn("the progress cannot be saved: " + kept.Err.Error())
 	}
-	return result, col.Await(ctx), nil
+	s = col.Await(ctx)
+	if err := recordComparison(apart.Default(), s, result); err != nil {
+		a.warn("check and recover will not know of this result: " + err.Error())
+	}
+	return result, s, nil
+}
+
+// recordComparison keeps which members differ, or have been read whole and are equal, for the diagnosis and for recover.
+func recordComparison(store *apart.Store, s *model.Snapshot, r *verify.Result) error {
+	if s == nil || r == nil {
+		return nil
+	}
+	noMajority := len(r.Outliers) == 0 && len(r.UnlikeSource) == 0
+	var compared, unequal, tables []string
+	for _, server := range r.Servers {
+		if server.Excluded != "" || s.Members().Node(server.ID) == nil {
+			continue
+		}
+		compared = append(compared, server.ID)
+		if r.Differs() && (noMajority || slices.Contains(r.Outliers, server.Name)) {
+			unequal = append(unequal, server.ID)
+		}
+	}
+	for i := range r.Tables {
+		if r.Tables[i].Verdict == verify.Different {
+			tables = append(tables, r.Tables[i].Name)
+		}
+	}
+	switch {
+	case len(compared) < 2:
+		return nil
+	case len(unequal) > 0:
+		return store.MarkUnequal(s, unequal, cmp.Or(phrase.Some(tables), "the definitions of tables"), r.Began)
+	case r.Proves(compared) && r.Resumed != nil:
+		return store.MarkSound(s, compared, r.Resumed.Began)
+	case r.Proves(compared):
+		return store.MarkSound(s, compared, r.Began)
+	}
+	return nil
 }
 
 // clearsSplitBrain reports whether the comparison proves that no split brain on record left different data.

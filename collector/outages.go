@@ -35,7 +35,18 @@ func (r *logReader) refresh(s *model.Snapshot, n *model.Node) {
 	if since, wanted := r.wantedSince(s, n, l); wanted {
 		pause := min(max(s.At.Sub(since)/refreshShare, minRefresh), maxRefresh)
 		l.due, l.routine = l.readAt.Add(max(pause, l.took*refreshShare)), true
+	} else if s.At.Sub(l.readAt) >= damageRefresh(s) {
+		l.due, l.routine = s.At, true
 	}
+}
+
+// damageRefresh returns how often the log of a calm member is read. Only there do damaged pages show, and they matter
+// most while another node may need it as its donor.
+func damageRefresh(s *model.Snapshot) time.Duration {
+	if slices.ContainsFunc(s.Members().Nodes, (*model.Node).Absent) {
+		return maxRefresh
+	}
+	return model.TroubleSpan
 }
 
 // hasFault reports whether clients of a running node are in trouble, of which its log may have the cause.
@@ -81,6 +92,7 @@ func (r *logReader) fillOutages(s *model.Snapshot) {
 		if l == nil || l.host == nil {
 			continue
 		}
+		n.Hold = l.host.Hold
 		if hosts[n.OwnName()] == nil || n.Up() { // of two with one name, the member is the donor
 			hosts[n.OwnName()] = l.host
 		}
@@ -127,7 +139,7 @@ func (l *logState) outages(s *model.Snapshot, n *model.Node, hosts map[string]*e
 func (r *logReader) wantedSince(s *model.Snapshot, n *model.Node, l *logState) (since time.Time, wanted bool) {
 	diskFull := l.host != nil && l.host.Full()
 	absentMember := n.Absent() && !s.IsReplica(n)
-	if diskFull || absentMember {
+	if diskFull || absentMember || n.Hold != "" {
 		return n.Since, true
 	}
 	if joiner := r.joinerOf(s, n, l); joiner != nil {

@@ -19,6 +19,7 @@ func (a *assembler) fillPartings(s *model.Snapshot) {
 	s.Looking = s.Looking || (!store.Loaded() && s.At.Sub(a.began) < partingsWait)
 	store.FillKnown(s)
 	store.FillExits(s)
+	store.FillFlaws(s)
 	store.FillFounded(s)
 	a.logs.fillOutages(s)
 	err := store.Trouble()

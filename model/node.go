@@ -101,6 +101,11 @@ type Node struct {
 	// Exit is why the node left the group on its own, from its error log; nil if it did not, has rejoined, or the log
 	// was not read.
 	Exit *Exit `json:"exit,omitempty"`
+	// Flaws are what is known to be wrong with its data. Only their findings are recorded.
+	Flaws []Flaw `json:"-"`
+	// Hold is the file on its host with which galeratop keeps its server from starting; "" if none is known. Only its
+	// finding is recorded.
+	Hold string `json:"-"`
 	// Certificate is what the node presents to the group; nil if it is not in one, uses no TLS, or was not asked yet.
 	Certificate *Certificate `json:"certificate,omitempty"`
 	// Host is what the node's host reports; nil without access to it.

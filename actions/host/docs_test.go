@@ -73,7 +73,7 @@ shift 2
 as=root
 if [ "$1" = -u ]; then as=$2; shift 2; fi
 if [ "$1" = sh ]; then echo "Sorry, user galeratop is not allowed to execute '$1' as $as on db1." >&2; exit 1; fi
-echo "$as $*" >>`+log+`
+printf '%s\n' "$as $*" >>`+log+`
 case "$*" in
 "date +%z") echo +0000;;
 ps*) if [ -e `+log+`.run ]; then echo "7 S mariadbd"; fi; echo "1 Ss init"; echo "40 S garbd";;
@@ -98,11 +98,14 @@ esac`)
 	if err != nil {
 		t.Fatal(err)
 	}
-	service.state = errorlog.Unit{Active: "failed", Result: "signal"}
+	service.state = errorlog.Unit{Name: "mariadb", Active: "failed", Result: "signal"}
+	if err := service.CanHold(t.Context(), way, "db1"); err != nil {
+		t.Error(err)
+	}
 	if _, err := ReadThreads(t.Context(), way, "db1", "7"); err != nil {
 		t.Error(err)
 	}
-	for _, op := range append(slices.Clone(Operations), Kill) {
+	for _, op := range append(slices.Clone(Operations), Kill, Hold, Lift) {
 		if _, err := service.Do(t.Context(), way, "db1", op, facts, nil); err != nil {
 			t.Error(err)
 		}

@@ -32,6 +32,7 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 			return logs.history(kind, source)
 		})
 	})
+	reading.Go(func() { h.Hold = r.hold() })
 	dir := known(DataDir{Path: cleanPath(facts.DataDir)})
 	if dir.Value.Path == "" {
 		dir = r.dataDir(r.options())

@@ -75,6 +75,10 @@ type State struct {
 	OneWay string `json:"one_way,omitempty"`
 	// Notes are what other consoles have left in the data directory.
 	Notes []notes.Note `json:"-"`
+	// Hold is the file with which a console keeps the server from starting; "" if none was seen.
+	Hold string `json:"-"`
+	// Backup says that the data directory was filled from a backup, and that Galera has not run on it since.
+	Backup bool `json:"-"`
 }
 
 // DataDir is the server's data directory.
@@ -129,7 +133,7 @@ func (r *reader) inspect() (*State, error) {
 		func() { s.Disk, s.Data = r.disk(s.DataDir), r.data(s.DataDir) },
 		func() { s.Log = r.log(s.Options, s.DataDir) },
 		func() { s.Unit = r.unit(); s.Bootstraps = r.bootstraps(s.Options, s.Unit, s.DataDir) },
-		func() { s.Library = r.library(s.Options) },
+		func() { s.Library, s.Hold = r.library(s.Options), r.hold() },
 	} {
 		all.Go(part)
 	}

@@ -37,7 +37,17 @@ func (r *reader) files(s *State) {
 	s.Gvwstate = readFile(r, s.DataDir.Value.Path, "gvwstate.dat", names, ParseGvwstate)
 	s.Notes = r.notes(s.DataDir.Value.Path, names)
 	s.Empty = !slices.ContainsFunc(names, func(name string) bool { return slices.Contains(databaseMarks, name) })
+	s.Backup = isBackup(names)
 	s.Leftovers = known(slices.DeleteFunc(slices.Clone(leftovers), func(name string) bool { return !slices.Contains(names, name) }))
+}
+
+// isBackup reports whether a data directory has what the backup tools leave, and nothing that Galera or an SST does.
+func isBackup(names []string) bool {
+	hasAny := func(files ...string) bool {
+		return slices.ContainsFunc(files, func(file string) bool { return slices.Contains(names, file) })
+	}
+	transferred := hasAny("mariabackup.prepare.log", "innobackup.prepare.log") || hasAny(leftovers...)
+	return hasAny("xtrabackup_info", "mariadb_backup_info") && !hasAny(cacheFile) && !transferred
 }
 
 // readFile reads and parses a file; nil if it is not there.
@@ -101,7 +111,9 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 		return unknownErr[Log](err)
 	}
 	for line := range strings.Lines(text) {
-		l.Lines = append(l.Lines, model.Printable(strings.TrimRight(line, "\r\n"), lineLimit))
+		if !isRefusedStart(line) {
+			l.Lines = append(l.Lines, model.Printable(strings.TrimRight(line, "\r\n"), lineLimit))
+		}
 	}
 	return known(l)
 }

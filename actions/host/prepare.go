@@ -138,6 +138,14 @@ func (s *Service) RecoveryCommands(state *State, facts Facts) []Command {
 	if s.needsSystemSchema(Start) {
 		all = append(all, makeSystemSchema(d.Dir, owner))
 	}
+	for _, op := range []Operation{Hold, Lift} {
+		steps, _ := s.Steps(op) // there are none without systemd
+		for _, step := range steps {
+			if !step.AnyUser {
+				all = append(all, step.Command)
+			}
+		}
+	}
 	for _, c := range changes {
 		if len(c.Argv) > 0 {
 			all = append(all, c.command(facts))

@@ -26,6 +26,12 @@ const (
 	Upgrade   Operation = "upgrade"
 )
 
+// Hold keeps everybody from starting the server, until Lift. They cannot be configured.
+const (
+	Hold Operation = "hold"
+	Lift Operation = "lift"
+)
+
 // Operations lists the operations every server supports, in display order.
 var Operations = []Operation{Status, Start, Stop, Restart, Bootstrap}
 
@@ -33,6 +39,7 @@ var Operations = []Operation{Status, Start, Stop, Restart, Bootstrap}
 // which the server extends while it makes progress. A stop flushes dirty pages.
 var timeouts = map[Operation]time.Duration{
 	Start: 6 * time.Hour, Restart: 6 * time.Hour, Bootstrap: 6 * time.Hour, Stop: time.Hour, Upgrade: time.Hour, Kill: time.Minute, Status: DefaultTimeout,
+	Hold: changeTimeout, Lift: changeTimeout,
 }
 
 // Init is a host's init system.
@@ -98,6 +105,9 @@ type Service struct {
 
 // Steps returns the commands of an operation, in order.
 func (s *Service) Steps(op Operation) ([]Step, error) {
+	if op == Hold || op == Lift {
+		return s.holdSteps(op)
+	}
 	if own := s.Custom[op]; len(own) > 0 {
 		return []Step{{Command: op.command(own), Local: slices.ContainsFunc(own, hasHost)}}, nil
 	}

@@ -30,6 +30,7 @@ var guards = map[effect.Guard][]Check{
 	effect.WayBack:          nil,
 	effect.DonorFree:        nil,
 	effect.MayStart:         nil,
+	effect.DataSafe:         nil,
 }
 
 // Guards returns the preconditions that follow from what an action does.

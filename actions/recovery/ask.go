@@ -4,8 +4,10 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -82,8 +84,12 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	m.Plan = w.plan(o)
 	reason := m.Plan.Refusal()
 	if reason == "" {
-		m.Agreed = w.agreed(o) && len(m.GivesUp) == 0
+		maySST := o.Action == service.Start && m.Code != string(galera.ProspectIST) // only an IST is agreed to in advance
+		m.Agreed = w.agreed(o) && len(m.GivesUp) == 0 && !maySST
 		return &m
+	}
+	if m.Plan.RefusalCode() == loss.CodeDonorDamaged && w.hasSoundMember() {
+		return damagedMember(w)
 	}
 	if o.Action == service.Start {
 		m.Title = "Start " + n.Name // how it comes back is open
@@ -118,11 +124,15 @@ func (w *world) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 			about = []string{n.ID}
 		}
 	}
+	condition := "if it is true"
+	if asked.Deliberate {
+		condition = "fix that, and press Enter; or, to accept the loss"
+	}
 	return &steps.Move{
 		GivesUp: about,
 		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: m.Title + " (confirm a risk first)",
 		Found: m.Found, Means: m.Plan.Refusal(),
-		Will:     []string{"if it is true, type: " + asked.Words},
+		Will:     []string{condition + ", type: " + asked.Words},
 		Lost:     []string{asked.Risk},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Dead: asked.Dead, Risk: asked.Risk, Text: "declare it"},
 	}

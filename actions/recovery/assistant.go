@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
@@ -36,7 +37,7 @@ type Assistant struct {
 	listening []string // see Evidence
 	hindrance string   // likewise
 	own       ownWrites
-	remarks   []string // where lost writes were saved
+	remarks   []string // where copies and lost writes are
 }
 
 func (a *Assistant) now() time.Time {
@@ -57,7 +58,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	a.forgetOutages(e.Snapshot)
 	e.listening, e.hindrance, e.ownLines = a.listening, a.hindrance, a.own.lines
 	e.Attempts, e.Choices.Losers = a.Runner.Attempts(), givenUp(e.Snapshot)
-	e.Choices.Copy, e.Choices.Way, e.Choices.Words = maps.Clone(a.choices.Copy), maps.Clone(a.choices.Way), maps.Clone(a.choices.Words)
+	e.Choices.Way, e.Choices.Words = maps.Clone(a.choices.Way), maps.Clone(a.choices.Words)
 	e.Choices.StartFailed, e.Choices.Copied = maps.Clone(a.choices.StartFailed), maps.Clone(a.choices.Copied)
 	e.Choices.Agreed, e.Choices.IgnoredStop, e.Choices.StoppedAt = maps.Clone(a.choices.Agreed), maps.Clone(a.choices.IgnoredStop), maps.Clone(a.choices.StoppedAt)
 	if s := e.Snapshot; s != nil {
@@ -183,6 +184,9 @@ func (a *Assistant) store(readings []*actions.Reading) {
 		a.readings = map[string]*actions.Reading{}
 	}
 	for _, r := range readings {
+		if r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running {
+			a.choices.seenStopped = withEntry(a.choices.seenStopped, r.Node, r.At)
+		}
 		if old := a.readings[r.Node]; old == nil || !r.At.Before(old.At) {
 			a.readings[r.Node] = r.CarryOver(old)
 		} else {
@@ -240,8 +244,8 @@ func (a *Assistant) Invalidate(m *steps.Move) {
 	defer a.mutex.Unlock()
 	a.expire(m.Node)
 	a.hindrance, a.own.read = "", ""
-	if m.Kind == steps.Refused && m.Order != nil && m.Order.Action == service.ForceSSTWithCopy {
-		delete(a.choices.Copy, m.Node) // there may be no room for a copy, now or ever
+	if r := a.readings[m.Node]; r != nil && r.Unsaved != "" {
+		r.Saved, r.Unsaved = false, "" // expire has made this copy; the gcache may be readable now
 	}
 	if m.Kind == steps.Refused && m.Order == nil {
 		delete(a.choices.StartFailed, m.Node) // what kept it from starting may be corrected
@@ -268,7 +272,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if q == nil {
 		return errors.New("there is no question to answer here")
 	}
-	text = expandYesNo(q, typed.Answer(text))
+	text = typed.Answer(text)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if q.Words != "" && text != q.Words || q.Words == "" && !slices.Contains(q.Answers, text) {
@@ -277,8 +281,6 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	switch q.Need {
 	case steps.NeedWords:
 		a.choices.Words = withEntry(a.choices.Words, text, Declaration{At: a.now(), Dead: q.Dead})
-	case steps.NeedCopy:
-		a.choices.Copy = withEntry(a.choices.Copy, q.Nodes[0], text == "yes")
 	case steps.NeedTransfer:
 		a.choices.Way = withEntry(a.choices.Way, q.Nodes[0], text)
 	case steps.NeedMended:
@@ -303,16 +305,6 @@ func (a *Assistant) answerFixed(q *steps.Question, text string) {
 	a.choices.Mended = withEntry(a.choices.Mended, id, q.Attempt)
 }
 
-// expandYesNo expands y and n if yes and no are valid answers.
-func expandYesNo(q *steps.Question, text string) string {
-	for _, word := range []string{"yes", "no"} {
-		if text == word[:1] && slices.Contains(q.Answers, word) {
-			return word
-		}
-	}
-	return text
-}
-
 // withEntry returns a copy of m with one more entry; others may still be reading m.
 func withEntry[K comparable, V any](m map[K]V, key K, value V) map[K]V {
 	out := maps.Clone(m)
@@ -320,6 +312,13 @@ func withEntry[K comparable, V any](m map[K]V, key K, value V) map[K]V {
 		out = map[K]V{}
 	}
 	out[key] = value
+	return out
+}
+
+// withoutEntry is the opposite of withEntry.
+func withoutEntry[K comparable, V any](m map[K]V, key K) map[K]V {
+	out := maps.Clone(m)
+	delete(out, key)
 	return out
 }
 
@@ -344,8 +343,9 @@ func (a *Assistant) choose(name string) error {
 	}
 	a.choices.Keep, a.choices.Tried, a.own.read = keep, nil, ""
 	for _, id := range losers { // as the question says
-		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: service.Stop}, a.now())
-		a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: traffic.DrainKill}, a.now())
+		for _, action := range []string{service.Stop, opHold, traffic.DrainKill} {
+			a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: action}, a.now())
+		}
 	}
 	return nil
 }
@@ -409,13 +409,13 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	if m.Order.Action == opMakePrimary {
 		a.choices.IgnoredBootstrap = result.Stage == actions.NotYet
 	}
-	replaces := slices.Contains([]string{service.ForceSST, service.ForceSSTWithCopy, service.ForceSSTAnew}, m.Order.Action)
-	if replaces || m.Order.Action == service.Start {
+	if replaces(*m.Order) || m.Order.Action == service.Start {
 		a.choices.StartFailed = withEntry(a.choices.StartFailed, m.Order.Node, failedToStart(result))
 	}
-	if replaces {
-		a.noteSaved(*m.Order, result)
+	if slices.Contains(returns, m.Order.Action) {
+		a.choices.seenStopped = withoutEntry(a.choices.seenStopped, m.Order.Node)
 	}
+	a.noteSaved(*m.Order, result)
 	if result.Stage != actions.Done {
 		a.expire(m.Order.Node)
 		return
@@ -424,8 +424,10 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		a.choices.Agreed = withEntry(a.choices.Agreed, o, a.now())
 	}
 	switch {
-	case replaces:
-		delete(a.choices.Copy, m.Order.Node)
+	case replaces(*m.Order):
+		name := m.Plan.Steps[0].Name
+		delete(a.choices.Words, loss.DiscardWords(name))
+		delete(a.choices.Words, loss.UnsavedWords(name))
 		delete(a.choices.Copied, m.Order.Node)
 		a.own.read, a.own.lines = "", nil
 		delete(a.choices.Way, m.Order.Node)
@@ -488,7 +490,7 @@ func givenUp(s *model.Snapshot) []string {
 
 // noteSaved records what was saved before a node's data was replaced, even if a later step failed.
 func (a *Assistant) noteSaved(o steps.Order, result actions.Result) {
-	if result.Note != "" {
+	if result.Note != "" && !movesClients(o) {
 		a.remarks = append(a.remarks, result.Note)
 	}
 	if o.Action == service.ForceSSTWithCopy && len(result.Steps) > 0 && result.Steps[0].Stage == actions.Done {

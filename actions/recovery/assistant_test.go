@@ -73,7 +73,7 @@ func TestASideThatWasGivenUpIsRememberedByTheNextConsole(t *testing.T) {
 	// that was stopped.
 	w := oneStopped()
 	b := newAssistant(t, w, path)
-	expect(t, "remembered", b.Next(), "apart ask copy", "its writes were given up")
+	expect(t, "remembered", b.Next(), "apart act force-sst-copy db3", "its writes were given up")
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("%v %v", info, err)
 	}
@@ -220,29 +220,6 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 	a.Ended(m, actions.Result{Stage: actions.Done}, nil)
 	if a.choices.StartFailed["db3:3306"] {
 		t.Error("it counts for the next time too")
-	}
-}
-
-func TestACopyThatIsRefusedIsAskedForAgain(t *testing.T) {
-	a := newAssistant(t, loserStopped(), "")
-	a.choices.Copy = map[string]bool{"db3:3306": true}
-	m := &steps.Move{Kind: steps.Refused, Node: "db3:3306", Order: &steps.Order{Node: "db3:3306", Action: service.ForceSSTWithCopy}}
-	a.Invalidate(m)
-	if _, decided := a.choices.Copy["db3:3306"]; decided {
-		t.Error("it stays refused for ever")
-	}
-}
-
-func TestYesAndNoCanBeAbbreviated(t *testing.T) {
-	for text, keep := range map[string]bool{"y": true, "yes": true, "n": false, "no": false} {
-		a := newAssistant(t, loserStopped(), "")
-		if err := a.Answer(a.Next(), text); err != nil || a.choices.Copy["db3:3306"] != keep {
-			t.Errorf("%s: %v, %v", text, a.choices.Copy, err)
-		}
-	}
-	a := newAssistant(t, split(), "")
-	if err := a.Answer(a.Next(), "n"); err == nil {
-		t.Error("n names a side")
 	}
 }
 

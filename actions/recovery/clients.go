@@ -113,8 +113,11 @@ func (w *world) tried(o steps.Order) bool {
 	return ok && !w.Choices.StoppedAt[o.Node].After(at) && w.At.Sub(at) <= declarationTTL
 }
 
-// noteTried remembers a node's last step at the balancers.
+// noteTried remembers a node's last step at the balancers, and its hold. The stop of a node that is given up has one.
 func (a *Assistant) noteTried(o steps.Order) {
+	if o.Action == opHold || (o.Action == service.Stop && a.Runner.Latest().GivenUp(o.Node)) {
+		a.choices.Tried = withEntry(a.choices.Tried, steps.Order{Node: o.Node, Action: opHold}, a.now())
+	}
 	if movesClients(o) {
 		a.choices.Tried = withEntry(a.choices.Tried, o, a.now())
 		maps.DeleteFunc(a.choices.Tried, func(other steps.Order, _ time.Time) bool { return other.Node == o.Node && other != o })

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -12,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-const compareFirst = "compare what each side has before you choose: only a running side can still change"
+const compareFirst = "compare the sides first: only one that runs can still change"
 
 // concurrentPrimaries returns the conflict between Primary Components that exist side by side.
 func concurrentPrimaries(w *world) *conflict {
@@ -295,7 +296,7 @@ func contestedGroup(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	if c := leftBehind(w); c != nil {
+	if c := cmp.Or(restoredBackup(w), lostVote(w), leftBehind(w)); c != nil {
 		return w.askSide(c)
 	}
 	return nil

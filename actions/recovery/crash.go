@@ -104,8 +104,12 @@ func (n *node) whyLoops() string {
 }
 
 // waitIsPointless reports whether a server will never find its group: a member that it needs is lost or was stopped for
-// the same reason, or it is ignoring a stop.
+// the same reason, it is ignoring a stop, it was voted out, or Puppet has started it with no group to re-form.
 func (w *world) waitIsPointless(n *node) bool {
+	noSavedView := n.state == unresponsive && n.reading.State.Gvwstate.Value == nil
+	if n.wasOutvoted() || (w.startedByOther(n) && noSavedView) {
+		return true
+	}
 	return n.stopping() && w.Choices.IgnoredStop[n.ID] || w.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || slices.ContainsFunc(w.members, func(o *node) bool { return o.dead })
 }
 

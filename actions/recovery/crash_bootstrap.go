@@ -28,7 +28,7 @@ func (w *world) candidates() []candidate {
 
 // crashHistories requires a single history, and a node that has it.
 func crashHistories(w *world) *steps.Move {
-	if c := onlyLosersLeft(w); c != nil {
+	if c := cmp.Or(restoredBackup(w), onlyLosersLeft(w)); c != nil {
 		return w.askSide(c)
 	}
 	if m := crashWithoutData(w); m != nil {
@@ -62,11 +62,11 @@ func crashSides(w *world) *steps.Move {
 }
 
 // bestCandidate returns the most advanced candidate. Ties go to one marked safe_to_bootstrap, then to one with an
-// intact grastate.dat, then to one that could not join.
+// intact grastate.dat, then to one that is not damaged, then to one that could not join.
 func bestCandidate(all []candidate) candidate {
 	return slices.MinFunc(all, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.Seqno, a.Seqno), bit(b.safe())-bit(a.safe()), bit(a.torn)-bit(b.torn),
-			bit(b.cannotJoin())-bit(a.cannotJoin()), phrase.CompareNatural(a.Name, b.Name))
+			bit(a.isDamaged())-bit(b.isDamaged()), bit(b.cannotJoin())-bit(a.cannotJoin()), phrase.CompareNatural(a.Name, b.Name))
 	})
 }
 
@@ -104,7 +104,7 @@ func (w *world) coverStarts(m *steps.Move, first *node) {
 	}
 	if len(rest) > 0 {
 		m.Will = append(m.Will, names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" started, one at a time, and "+
-			phrase.Agree(len(rest), "gets", "get")+" the missing write-sets from it")
+			phrase.Agree(len(rest), "gets", "get")+" the missing write-sets from it; an SST is confirmed separately")
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
@@ -47,7 +48,8 @@ type Choices struct {
 	// Losers are the IDs of nodes of a side that was given up, as the snapshot has them.
 	// They rejoin by SST only, no matter who is Primary later.
 	Losers []string
-	// Copy says by node ID whether to keep a copy of the data before an SST; absent means undecided.
+	// Copy says by node ID whether to keep a copy of the data before an SST; absent means yes. An operator declines it
+	// through Words.
 	Copy map[string]bool
 	// Copied says by node ID when the data was copied for a pending SST.
 	Copied map[string]time.Time
@@ -68,12 +70,14 @@ type Choices struct {
 	StoppedAt map[string]time.Time
 	// Agreed are the steps that were confirmed together with an earlier one, and when.
 	Agreed map[steps.Order]time.Time
-	// Tried are the steps at load balancers that this console has run, and when, whatever came of them.
+	// Tried are the holds and the steps at load balancers that this console has run, and when, whatever came of them.
 	Tried map[steps.Order]time.Time
 
 	// contained has, by node ID, the positions of nodes whose writes are all in a history that this console has started.
 	// It is nil if the console has started none.
 	contained map[string]host.Position
+	// seenStopped says by node ID when its host last showed no server. A start from this console removes it.
+	seenStopped map[string]time.Time
 }
 
 // Declaration is something that the operator vouched for.
@@ -87,6 +91,11 @@ const declarationTTL = time.Hour
 
 // declared reports whether the words were typed and are still valid.
 func (w *world) declared(words string) bool {
+	for id, keep := range w.Choices.Copy {
+		if n := w.Node(id); !keep && n != nil && words == loss.DiscardWords(n.Name) {
+			return true
+		}
+	}
 	d, ok := w.Choices.Words[words]
 	if !ok || w.At.Sub(d.At) > declarationTTL {
 		return false

@@ -77,6 +77,9 @@ func healthy(w *world) *steps.Move {
 		}
 	}
 	left := slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool { return !n.dead })
+	if m := w.objection(len(left) > 0); m != nil {
+		return m
+	}
 	words, proven := w.equality(members)
 	serving := phrase.Some(eachName(members))
 	m := &steps.Move{Kind: steps.Done, Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component", Found: append(w.rows(w.members), row("", "rows", words))}
@@ -120,6 +123,33 @@ func healthy(w *world) *steps.Move {
 	}
 	m.Means = strings.Join(means, " ")
 	return m
+}
+
+// objection returns the move if the diagnosis does not agree that the recovery is over; else nil. Without the nodes that
+// were declared lost, only the data of the members counts: all else is expected then.
+func (w *world) objection(incomplete bool) *steps.Move {
+	if len(w.members) == 1 && w.Suspected >= model.LevelWarning {
+		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members"}
+	}
+	if f := w.finding("lone-founder", ""); f != nil && !w.declared(allStoppedWords) && !w.Choices.OthersStopped {
+		return w.askOtherMembers(f.Title+".", nil)
+	}
+	for i := range w.Findings {
+		f := &w.Findings[i]
+		serious := (f.Recover && f.Level >= model.LevelWarning) || (f.Kind == model.KindFault && f.Level == model.LevelCritical)
+		n := w.find(f.About)
+		concerned := (len(f.Nodes) == 0 || len(w.withIDs(f.Nodes)) > 0) && f.Cluster == ""
+		if incomplete {
+			concerned = n != nil && !n.dead && n.Flaws != nil
+		}
+		if serious && concerned {
+			return &steps.Move{
+				Kind: steps.Watch, Code: "not-well", Name: "One Primary Component, but galeratop check is not satisfied",
+				Title: f.Title, Means: f.Why, Found: f.Evidence, Will: f.Do,
+			}
+		}
+	}
+	return nil
 }
 
 // onArbitrators returns a command for each host of an arbitrator.

@@ -99,11 +99,19 @@ func (w *world) containedIn(founder string) map[string]host.Position {
 	all, out := w.candidates(), map[string]host.Position{}
 	i := slices.IndexFunc(all, func(c candidate) bool { return c.ID == founder })
 	for _, c := range all {
-		if i >= 0 && c.ID != founder && c.Seqno <= all[i].Seqno && w.sharedLineage([]candidate{c, all[i]}) {
+		if i >= 0 && c.ID != founder && c.Seqno <= all[i].Seqno && w.isEarlierPoint(c, all[i]) {
 			out[c.ID] = c.Position
 		}
 	}
 	return out
+}
+
+// isEarlierPoint reports whether nothing but Galera has made a node's data, from the write-sets of the founder.
+func (w *world) isEarlierPoint(c, founder candidate) bool {
+	if !w.sharedLineage([]candidate{c, founder}) {
+		return false
+	}
+	return w.whyRestored(c.node) == "" && !w.Logs[c.ID].Unreplicated && c.Flaws == nil && founder.Flaws == nil
 }
 
 // isContained reports whether a stopped node needs an SST only because this console has started a new history.
@@ -112,13 +120,11 @@ func (w *world) isContained(n *node) bool {
 	return ok && n.state == isStopped && n.reading.Position() == at
 }
 
-const containedMeans = "The cluster has a new history, which it can only join by a full copy."
-
 // announceNote says so if a move gives nodes up, which is then written to the hosts.
 func (w *world) announceNote(m *steps.Move) {
 	chooses := m.Question != nil && m.Question.Need == steps.NeedSide
 	givesUp := chooses || (m.Kind == steps.Act && len(w.givenUpBy(*m.Order)) > 0)
 	if givesUp && w.hasHostAccess() && w.Hosts.Transport.TakesNotes() {
-		m.Will = append(m.Will, "for your colleagues, "+notes.File+" on the nodes that are kept says who is given up")
+		m.Will = append(m.Will, notes.File+" on the hosts tells colleagues who is given up")
 	}
 }

@@ -58,7 +58,7 @@ func TestASurvivorIsStoppedForANewHistoryOnlyIfItStartsAgain(t *testing.T) {
 func TestANodeWhoseWritesAreInTheNewHistoryIsNotAskedAbout(t *testing.T) {
 	before := allCrashed()
 	contained := newWorld(before.Evidence).containedIn("db2:3306")
-	for seqno, want := range map[int64]string{1003: "apart act force-sst db3", 1004: "apart ask copy"} {
+	for seqno, want := range map[int64]string{1003: "apart act force-sst db3", 1004: "apart act force-sst-copy db3"} {
 		w := oneStopped()
 		w.running(1)
 		w.crashed(3, seqno)

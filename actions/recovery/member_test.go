@@ -51,14 +51,15 @@ func TestASingleNode(t *testing.T) {
 			"stopped ask way: (db3)",
 			[]string{"an SST gives it the rows", "type ist"},
 		},
-		{"and it is rebuilt", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart ask copy: (db3)", nil},
+		{"and it is rebuilt", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart act force-sst-copy db3", nil},
 		{"and somebody knows where it was", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: IST", nil},
 		{"the rows of one are in doubt", newFixture(3), func(t fixture) { delete(t.Logs, "db2:3306") }, "well done: unverified; db1, db2 and db3 are Synced", []string{"no error log shows where db2 wrote before", "compare them"}},
-		{"how much it will receive is looked up", oneStopped(), func(t fixture) { t.read(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: (db1)", []string{"room for it"}},
+		{"how much it will receive is looked up", oneStopped(), func(t fixture) { t.crashed(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: (db1)", []string{"room for it"}},
 		{
-			"it rejoins by SST", oneStopped(), func(t fixture) { t.read(3, 5) }, "stopped act start db3: SST",
-			[]string{"replaces its data"},
+			"it rejoins by SST", oneStopped(), func(t fixture) { t.crashed(3, 5) }, "stopped act start db3: SST",
+			[]string{"nothing:"},
 		},
+		{"only its data proves that", oneStopped(), func(t fixture) { t.read(3, 5) }, "stopped ask position: (db3)", nil},
 		{"it crashed", oneStopped(), func(t fixture) { t.read(3, -1) }, "stopped ask position: (db3)", []string{"IST or SST"}},
 		{"it crashed and is ahead", oneStopped(), func(t fixture) { t.crashed(3, 1004) }, "contested ask side: left-behind (db1 db2 db3)", []string{"ahead of the group at 1000"}},
 		{"it is of another history", oneStopped(), func(t fixture) { t.crashed(3, 10).Recovered.UUID = foreign }, "contested ask side", []string{"its history is " + foreign}},
@@ -91,10 +92,12 @@ func TestASingleNode(t *testing.T) {
 			t.view(1, 2)
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5", "wsrep_local_state_uuid", zero, "wsrep_last_committed", "-1")
 			t.running(3)
+			t.node(3).Exit = &model.Exit{Reason: model.ExitOutvoted, Line: failedToApply}
 		}, "apart act service-stop db3", []string{"left the group as inconsistent", "IST trusts the seqno"}},
 		{"it was voted out and stopped", oneStopped(), func(t fixture) {
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5")
-		}, "apart ask copy: (db3)", []string{"voted out"}},
+			t.node(3).Exit = &model.Exit{Reason: model.ExitOutvoted, Line: failedToApply}
+		}, "apart act force-sst-copy db3", []string{"voted out"}},
 		{"it runs without Galera", newFixture(3), func(t fixture) {
 			t.view(1, 2)
 			t.running(3)
@@ -114,11 +117,11 @@ func TestASingleNode(t *testing.T) {
 		}, "leftovers act clear-leftovers db3", []string{"sst_in_progress"}},
 		{"only what the next transfer removes by itself is left", oneStopped(), func(t fixture) {
 			t.crashed(3, 990).State.Leftovers.Value = []string{".sst"}
-		}, "stopped act start db3: SST", nil},
+		}, "stopped act force-sst-copy db3", nil},
 		{"on half a copy it founded a history of its own", oneStopped(), func(t fixture) {
 			r := t.read(3, -1)
 			r.State.Leftovers.Value, r.State.Grastate.Value.UUID = []string{".sst"}, foreign
-		}, "stopped ask copy", []string{foreign}},
+		}, "stopped act force-sst-copy db3", []string{foreign}},
 		{"the network between the servers is down", newFixture(3), func(t fixture) { t.view(1, 2); t.alone(3) }, "cut-off watch: cut-off (db3)", []string{"network between the servers", "instead cut-off"}},
 		{"its provider has given up", newFixture(3), func(t fixture) {
 			t.view(1, 2)

@@ -106,22 +106,33 @@ func (w *world) askFormerMembers() *steps.Move {
 	if len(others) <= w.Arbitrators || w.declared(allStoppedWords) || hostFirst {
 		return nil
 	}
+	return w.askOtherMembers("Only "+n.Name+" is known, but its error log shows it was in a cluster with "+
+		phrase.Some(others)+".", others)
+}
+
+// askOtherMembers asks for the rest of a cluster of which one node is known. others are their names, if a log has them.
+func (w *world) askOtherMembers(means string, others []string) *steps.Move {
 	const risk = "if one of them runs, there are two clusters, and the writes of one will be lost"
-	words := append(make([]string, 0, len(others)+1), w.overSSH())
+	title, words := "Look at "+phrase.Some(others)+" too", append(make([]string, 0, len(others)+1), w.overSSH())
 	for _, name := range others {
 		words = append(words, access.Host(name))
 	}
-	command := strings.Join(words, " ")
+	if len(others) == 0 {
+		title, words = "Look at the other nodes too", append(words, "HOST HOST")
+	}
 	return &steps.Move{
-		Kind: steps.Ask, Code: "former-members", Title: "Look at " + phrase.Some(others) + " too", Found: w.rows(w.members),
-		Means: "Only " + n.Name + " is known, but its error log shows it was in a cluster with " + phrase.Some(others) + ".",
-		Will:  []string{"name their hosts: " + command, "or, if they are permanently gone, type: " + allStoppedWords},
-		Lost:  []string{risk},
+		Kind: steps.Ask, Code: "former-members", Name: membersUnknown, Title: title, Found: w.rows(w.members), Means: means,
+		Will: []string{
+			"name their hosts: " + strings.Join(words, " "), "or, if they are permanently gone, type: " + allStoppedWords,
+		},
+		Lost: []string{risk},
 		Question: &steps.Question{
 			Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no other member runs",
 		},
 	}
 }
+
+const membersUnknown = "Not all members of the cluster are known"
 
 // awaitUnseen handles members that run, although neither their servers nor their hosts can be asked.
 func (w *world) awaitUnseen(running []*node) *steps.Move {

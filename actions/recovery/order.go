@@ -14,6 +14,7 @@ import (
 // IDs of actions that moves use; package service has those of the other host actions.
 const (
 	opBootstrapAnew = "bootstrap-anew"
+	opHold          = "hold"
 	opMakePrimary   = "make-primary"
 	opReconnect     = "reconnect"
 	opStopSQL       = "stop"
@@ -59,9 +60,10 @@ func (w *world) basePlan(o steps.Order) *actions.Plan {
 }
 
 func (w *world) hostOrder(o steps.Order) actions.HostOrder {
+	n := w.find(o.Node)
 	return actions.HostOrder{
 		ID: o.Action, Node: o.Node, Hosts: w.Hosts, Readings: w.readings(), Losers: w.losers(), Ignored: w.leftOut(),
-		Attempts: w.Attempts, Logs: w.Logs,
+		Attempts: w.Attempts, Logs: w.Logs, Copied: w.isCopied(n), Contained: w.isContained(n), Hold: w.startedByOther(n),
 	}
 }
 

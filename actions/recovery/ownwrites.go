@@ -75,8 +75,8 @@ func sidesAtStake(e *Evidence, m *steps.Move) []steps.Side {
 	asks := func(need steps.Need) bool { return m.Question != nil && m.Question.Need == need }
 	needsConfirmation := m.Kind == steps.Act && !m.Agreed
 	switch {
-	case asks(steps.NeedCopy):
-		w, id := newWorld(e), m.Question.Nodes[0]
+	case m.Kind == steps.Act && replaces(*m.Order):
+		w, id := newWorld(e), m.Node
 		donors := judge.Of(e.Snapshot).Donors(id)
 		if len(donors) > 0 && (e.Snapshot.GivenUp(id) || e.Snapshot.Divergence(id) != nil) {
 			return []steps.Side{sideOf(w.withIDs([]string{id})), sideOf(w.withIDs([]string{donors[0].ID}))}
@@ -102,7 +102,7 @@ func (w *world) compareSides(ctx context.Context, all []steps.Side) map[string]o
 		sources[i] = sides.OnHost(w.Hosts, n.Node, w.Readings[n.ID])
 		sources[i].Log = w.Logs[n.ID]
 	}
-	found := sides.Compare(ctx, 0, sources...)
+	found := sides.Compare(ctx, w.restoredFork(), sources...)
 	return linesOf(all, func(i int) ownLine {
 		switch {
 		case found[i].Unread != "":

@@ -31,7 +31,7 @@ func TestWhatASplitBrainHasLeftBehindIsAPersonsChoice(t *testing.T) {
 		{"the minority is down", oneStopped(), nil, "parted ask side"},
 		{"merged, and db3 is given up", newFixture(3), []string{"db3:3306"}, "parted act service-stop db3"},
 		{"merged, and the larger side is given up", newFixture(3), []string{"db1:3306"}, "parted act service-stop db1"},
-		{"the minority is down and given up", oneStopped(), []string{"db3:3306"}, "apart ask copy"},
+		{"the minority is down and given up", oneStopped(), []string{"db3:3306"}, "apart act force-sst-copy db3"},
 		{"the Primary Component is given up", oneStopped(), []string{"db1:3306"}, "parted act service-stop db1"},
 	} {
 		for i := range c.world.Snapshot.Nodes {

@@ -149,7 +149,7 @@ func (w *world) positionOf(n *node) position {
 		return position{none: "its data belongs to the old history"}
 	case slices.Contains(w.Choices.Losers, n.ID):
 		return position{none: "its writes were given up"}
-	case n.wasOutvoted():
+	case n.wasOutvoted() && !w.isAllThatIsKept(n):
 		return position{none: "it was voted out of the cluster as inconsistent"}
 	}
 	p := position{Position: r.Position(), torn: r.LacksHistory()}
@@ -163,6 +163,8 @@ func (w *world) positionOf(n *node) position {
 	switch {
 	case r.Recovered != nil && r.Recovered.Exact():
 		p.Position = *r.Recovered
+	case r.Recovered != nil && len(w.primaries) == 0 && w.isAllThatIsKept(n): // as with the backup of a replica
+		p.Position = host.Position{UUID: r.Recovered.UUID}
 	case r.Recovered != nil:
 		p.none = "its data belongs to no history"
 	case !p.Exact():

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
@@ -137,22 +138,26 @@ func (w *world) startNode(n *node) *steps.Move {
 			Kind: steps.Watch, Code: "cannot-join-yet", Node: n.ID, Title: "Waiting before " + n.Name + " can be started", Found: m.Found, Means: "Started now, it " + words + ".",
 			Will: []string{"it is started once that is over"},
 		}
-	case galera.ProspectSST:
-		if w.positionOf(n).none == "" && !w.proven(n) {
-			return w.rejoinBySST(n, "no error log proves that the cluster has all its writes")
-		}
-		if ask := w.askDonorSize(); ask != nil {
-			return ask
-		}
-		m.Lost = []string{nothingLost(n)}
-		if l := w.Logs[n.ID]; l != nil && l.ZeroUUIDView != nil {
-			m.Lost = []string{
-				"what was written on " + n.Name + " while it was Primary by itself, in a cluster without a history, at " +
-					l.ZeroUUIDView.At.Local().Format(time.DateTime),
-			}
-			m.GivesUp = []string{n.ID}
-		}
-	case galera.ProspectUnknown:
+	case galera.ProspectSST, galera.ProspectUnknown:
+		return w.startForSST(n, m)
+	}
+	return w.act(steps.Order{Node: n.ID, Action: service.Start}, m)
+}
+
+// startForSST returns the ordinary start m only if it is proven that its SST loses nothing.
+func (w *world) startForSST(n *node, m steps.Move) *steps.Move {
+	switch lost := w.loss(n); {
+	case lost.Kind == loss.Unrecovered && n.reading.StartFailure == nil:
+		return w.askPosition([]*node{n}, "It may need an SST. Only the position of its data can prove that nothing is lost.")
+	case lost.Kind != loss.Nothing:
+		return w.replaceData(n, "It needs an SST, or may need one, which replaces all its data with a donor's.")
+	default:
+		m.Lost = []string{"nothing: " + lost.Why}
+	}
+	if ask := w.askDonorSize(); ask != nil {
+		return ask
+	}
+	if m.Code == string(galera.ProspectUnknown) {
 		m.Title = "Start " + n.Name + "; IST or SST is not known yet"
 	}
 	return w.act(steps.Order{Node: n.ID, Action: service.Start}, m)
@@ -206,11 +211,13 @@ func (w *world) startByHand() *steps.Move {
 		ask.Will = slices.Insert(ask.Will, 0, "galeratop can check this, and start it: "+w.overSSH())
 		return ask
 	}
+	keep, _ := sstCommands(n.Node)
 	return w.byHand("start-by-hand", "Bring "+n.Name+" back by hand: galeratop has no access to its host",
 		"It does not answer. If its server is stopped, start it normally, never as a bootstrap, and only one node at a time.", list, []steps.ManualCommand{
 			{Node: n.Name, Line: "systemctl is-active mariadb", Why: "is it running? Then it hangs, or is receiving an SST: look at its log before you stop it"},
 			logByHand(n),
 			{Node: n.Name, Line: listMembersByHand, Why: "it must list the other nodes; never an empty gcomm://"},
+			{Node: n.Name, Line: keep, Why: copyByHand},
 			{Node: n.Name, Line: "systemctl start mariadb", Why: "rejoins by IST after a short absence, else by SST"},
 		})
 }

@@ -41,12 +41,12 @@ type conflict struct {
 // openConflict returns the conflict that awaits a decision, or nil.
 func (w *world) openConflict() *conflict {
 	looks := []func(*world) *conflict{
-		splitWhenLastSeen, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft, notedHistories,
+		splitWhenLastSeen, restoredBackup, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft, notedHistories,
 	}
 	switch len(w.primaries) {
 	case 0:
 	case 1:
-		looks = []func(*world) *conflict{leftBehind, uncompared}
+		looks = []func(*world) *conflict{restoredBackup, lostVote, leftBehind, uncompared, unequalRows}
 	default:
 		looks = []func(*world) *conflict{concurrentPrimaries}
 	}
@@ -66,8 +66,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	m := &steps.Move{
 		Kind: steps.Ask, Code: c.code, Title: c.title, Found: slices.Concat(c.proof, w.rows(w.members)), Means: c.means,
 		Will: []string{
-			c.advice, "the nodes of the other side are stopped one by one; you can keep a copy of their data; then they get an SST",
-			backup.Brief(w.Snapshot),
+			c.advice, "the other side is stopped, held and copied, and then gets an SST", backup.Brief(w.Snapshot),
 		},
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}
@@ -83,6 +82,9 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	for i, nodes := range c.sides {
 		s := sideOf(nodes)
 		s.OwnWrites = cmp.Or(c.lost, w.ownLines[nodes[0].ID].with(c.own(i, w.logOf(nodes))))
+		if w.whyRestored(nodes[0]) != "" {
+			s.OwnWrites = restoredData(nodes[0])
+		}
 		if c.emptyNodes != nil && len(c.emptyNodes[i]) > 0 {
 			s.OwnWrites += "; that includes what clients wrote to " + names(c.emptyNodes[i])
 		}

@@ -29,11 +29,12 @@ var Situations = []Situation{
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
 	{"reading", "The error logs of the hosts are being read", awaitLogs},
 	{electionID, "No Primary Component, and a manager decides who starts first", election},
+	{"unheld", "Something else could start a node that is given up", unheld},
 	{"nameless", "A cluster without a history: its members' data was not compared", nameless},
 	{"parted", "Data has diverged after a split brain", differentData},
 	{"contested", "The cluster continued without the writes of others", contestedGroup},
 	{"stray-transfer", "A state transfer runs on a stopped server", strayTransfer},
-	{"members-unknown", "Not all members of the cluster are known", unaccounted},
+	{"members-unknown", membersUnknown, unaccounted},
 	{"full-crash", "Full crash: no node is in the cluster", fullCrash},
 	{"no-primary", "No Primary Component: nodes are up but refuse queries", noPrimary},
 	{"outdated", "A node has not noticed yet that the cluster continued", outdated},
@@ -49,6 +50,8 @@ var Situations = []Situation{
 	{"pod-down", "A pod's server is down", podDown},
 	{"hung", "A server is up but not responding", hung},
 	{"silent", "A node does not answer, and its host does not say why", silent},
+	{"damaged", damagedName, damagedMember},
+	{"unequal", "The rows of the members differ", unequal},
 	{"well", "One Primary Component", healthy},
 }
 
@@ -60,6 +63,7 @@ func Next(e *Evidence) *steps.Move {
 			m = w.throughBalancers(Situations[i].ID, w.throughManager(w.withoutVainWait(m)))
 			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
 			m.Then, m.Routine = w.ahead(m), append(m.Routine, w.routineRows()...)
+			m.Found = append(w.foreignStarts(), m.Found...)
 			w.announceNote(m)
 			w.offerSSH(m)
 			if m.Instead != nil {

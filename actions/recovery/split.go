@@ -39,9 +39,7 @@ func bootstrappedAlone(w *world) *steps.Move {
 	saysMore := func(e model.Evidence) bool { return !slices.Contains(sideVariables, e.Variable) }
 	return w.stopLoser(n, steps.Move{
 		Found: f.Evidence, Sides: w.sides(), Routine: slices.DeleteFunc(slices.Clone(f.Evidence), saysMore),
-		Means: f.Title + ". The next steps stop that node. It rejoins by SST only, " +
-			"and you can keep a copy of its data first. " +
-			"Before it is started again, its option files are checked for what made it bootstrap." + otherWay,
+		Means: f.Title + ". It rejoins by SST only, after its data has been copied." + otherWay,
 	})
 }
 
@@ -110,7 +108,7 @@ const noneServes = "NO NODE SERVES CLIENTS from the last stop until the side tha
 // stopLoser stops a node whose side was given up.
 func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	m.Code, m.Title = "given-up", "Stop "+n.Name+", whose side is given up"
-	m.Will = []string{"its clients are disconnected; what they wrote there stays in its data until the SST"}
+	m.Will = []string{"its clients are disconnected, and its writes are saved for galeratop salvage"}
 	m.Lost = []string{"nothing yet: its data stays where it is"}
 	for _, side := range m.Sides {
 		if line := w.ownLines[cmp.Or(side.Nodes...)]; line.counted {
@@ -124,11 +122,13 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 		m.Will = append(m.Will, noneServes)
 	}
 	if !w.hasHostAccess() {
-		hand := w.byHand("stop-by-hand", m.Title, m.Means, nil, []steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "do not start it again until its grastate.dat is removed"}})
+		const why = "nothing may start it again yet: disable Puppet and the like there first"
+		hand := w.byHand("stop-by-hand", m.Title, m.Means, nil,
+			[]steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: why}})
 		hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID
 		return hand
 	}
-	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
+	return w.warnOfNoHold(n, w.act(steps.Order{Node: n.ID, Action: service.Stop}, m))
 }
 
 // sides summarises each Primary Component.

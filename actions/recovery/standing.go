@@ -15,6 +15,8 @@ func (a *Assistant) Standing(context.Context) *steps.Move {
 	for _, n := range a.Runner.Latest().Members().Nodes {
 		switch {
 		case n.Defunct():
+		case n.Hold != "":
+			m.Left = append(m.Left, n.Name+" is held. Only recover starts it, until you remove "+n.Hold)
 		case !n.Up():
 			m.Left = append(m.Left, n.Name+" is stopped, or does not answer")
 		case !n.Synced():

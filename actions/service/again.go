@@ -1,6 +1,7 @@
 package service
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -98,11 +99,20 @@ func survivesRestart(c *hostCase) actions.Check {
 	if why := c.state().OneWay; why != "" && len(c.hosts.Custom[host.Restart]) == 0 {
 		return actions.Require(false, startsAgainText, why).RefusedAs("one-way")
 	}
+	if hold := c.state().Hold; hold != "" {
+		return actions.Require(false, startsAgainText, c.node.Name+" is held by "+hold).RefusedAs("held")
+	}
 	return actions.Require(true, startsAgainText, "the restart does that")
 }
 
 // startCommands returns the commands of a start, after what is done before them.
 func (c *hostCase) startCommands(op host.Operation) ([]string, error) {
 	lines, err := c.commands(op)
+	if r := c.reading(); r.State.Hold != "" && r.NoHold != nil {
+		return nil, fmt.Errorf("remove %s on its host first: galeratop cannot lift that hold: %w", r.State.Hold, r.NoHold)
+	}
+	if c.holdFile() != "" {
+		lines = slices.Insert(lines, 0, "lift the hold")
+	}
 	return append(c.reading().Service.Preparations(op), lines...), err
 }

@@ -17,7 +17,7 @@ import (
 
 var bootstrapTask = task{
 	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Bootstrap) },
-	run:   runOperation(host.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true, starts: true,
+	run:   lifting(host.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true, starts: true,
 	checks: []hostCheck{serverStopped, noTransferRuns},
 }
 
@@ -208,6 +208,9 @@ func dataComplete(c *hostCase) actions.Check {
 func positionsShared(c *hostCase) actions.Check {
 	const text = "all positions are known and belong to one history"
 	at := c.ownPosition()
+	if alone := len(c.compared()) == 0 && len(c.subject.order.Losers) > 0; alone && c.reading().Recovered != nil {
+		return actions.Require(true, text, "does not matter: all other data is given up")
+	}
 	if !at.Exact() {
 		return actions.Unproven(text, "the position of "+c.node.Name+" is "+at.String()+": recover it first").RefusedAs("position-unknown")
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge/effect"
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -51,16 +50,16 @@ var fileRows = []*hostRow{
 		replaces: true, id: ForceSST, name: "Force an SST", title: "Let {node} rejoin by SST",
 		about: "moves grastate.dat aside and starts the server, so that a donor replaces all its data", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks,
-		tasks: []task{savingLostWrites(moveStateTask), removeCacheTask, startBlank}, effects: sstEffects,
+		tasks: []task{securing(moveStateTask), removeCacheTask, startBlank}, effects: sstEffects,
 		verify: "grastate.dat is gone; then status is polled until the node is Synced in the Primary Component",
 		undo:   "before the server is started: rename grastate.dat back by hand",
 	},
 	{
-		replaces: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy",
+		replaces: true, copies: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy",
 		title: "Copy the data of {node} and let it rejoin by SST",
 		about: "copies the data, moves grastate.dat aside and starts the server", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: copyChecks,
-		tasks:   []task{savingLostWrites(copyTask), moveStateTask, removeCacheTask, startBlank},
+		tasks:   []task{securing(copyTask), moveStateTask, removeCacheTask, startBlank},
 		effects: func(c *hostCase) []string { return append(copyEffects(c), sstEffects(c)...) },
 		verify: "the copy is compared with the original; " +
 			"then status is polled until the node is Synced in the Primary Component",
@@ -71,7 +70,7 @@ var fileRows = []*hostRow{
 		title: "Let {node} rejoin by SST, without the files that keep it from starting",
 		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: []hostCheck{recreatesEngineFiles},
-		tasks:   []task{savingLostWrites(moveStateTask), removeCacheTask, removeEngineTask, startBlank},
+		tasks:   []task{securing(moveStateTask), removeCacheTask, removeEngineTask, startBlank},
 		effects: removeEngineEffects,
 		verify:  "grastate.dat is gone; then status is polled until the node is Synced in the Primary Component",
 	},
@@ -115,7 +114,7 @@ func changeTask(of func(*hostCase) host.Change, seen func(*hostCase) (actions.St
 		},
 		run: func(ctx context.Context, w *hostWork) error {
 			change := of(w.hostCase)
-			w.ran = []string{change.Line()}
+			w.ran = append(w.ran, change.Line())
 			return change.Apply(ctx, w.hosts.Transport, w.host, w.facts, w.report)
 		},
 		verify: seen,
@@ -134,6 +133,14 @@ func clearLeftovers(c *hostCase) host.Change {
 
 var copyTask = func() task {
 	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.Copy(c.subject.stamp) }, isCopied, "keeps what an SST would replace")
+	copyData := t.run
+	t.run = func(ctx context.Context, w *hostWork) error {
+		err := copyData(ctx, w)
+		if err == nil {
+			w.note(w.describeCopy())
+		}
+		return err
+	}
 	t.cancellable = true
 	return t
 }()
@@ -280,9 +287,18 @@ func nothingOutside(c *hostCase) actions.Check {
 	return actions.Require(true, text, "no link points outside it")
 }
 
-func copyEffects(c *hostCase) []string {
-	bytes, _, _ := dataSize(c.reading())
-	return []string{fmt.Sprintf("%s are copied to %s, which stays until someone removes it", phrase.Bytes(bytes), c.state().Data.Value.CopyPath(c.subject.stamp))}
+func copyEffects(c *hostCase) []string { return []string{c.describeCopy()} }
+
+// describeCopy says where the copy is, how large it is, and how it is removed.
+func (c *hostCase) describeCopy() string {
+	bytes, measured, _ := dataSize(c.reading())
+	data := &c.state().Data.Value
+	removal := "rm -r"
+	if data.Container != "" {
+		removal = "volume rm"
+	}
+	return fmt.Sprintf("the copy of %s takes %s in %s, until you remove it with %s",
+		c.node.Name, sizeText(bytes, measured), data.CopyPath(c.subject.stamp), removal)
 }
 
 func isCopied(c *hostCase) (actions.Stage, string) {
@@ -320,28 +336,7 @@ func stateMoved(c *hostCase) (actions.Stage, string) {
 // sstEffects describes which data is lost.
 func sstEffects(c *hostCase) []string {
 	out := []string{"ALL data of " + c.node.Name + " is replaced by a copy of a donor's"}
-	head, at := c.mostAdvanced(), c.reading().Position()
-	switch {
-	case c.Divergence(c.node.ID) != nil && c.Divergence(c.node.ID).Known == model.PartingDeclared:
-		out = append(out, "writes that only it has, if there are any, are lost unless a copy is kept")
-	case c.GivenUp(c.node.ID) || c.Divergence(c.node.ID) != nil || c.onLosingSide():
-		out = append(out, "everything written on its side of the split brain is lost, unless a copy is kept")
-	case head == nil:
-	case !at.HasHistory():
-		out = append(out, "its position is unknown: writes that only it has are lost, unless a copy is kept")
-	case at.UUID != head.Status().ClusterStateUUID:
-		out = append(out, "its data belongs to another history, "+at.UUID+": all of it is lost, unless a copy is kept")
-	case !at.Exact():
-		out = append(out, "its position is unknown until recovered: writes that only it has are lost, unless a copy is kept")
-	case at.Seqno > head.Status().LastCommitted.V:
-		out = append(out, fmt.Sprintf("it is ahead by %d write-sets: those are lost, unless a copy is kept", at.Seqno-head.Status().LastCommitted.V))
-	default:
-		out = append(out, "by its position, it has nothing that the cluster lacks; rows that differ at the same position are lost")
-	}
-	if c.hasOwnWrites() {
-		out = append(out, "first, its own writes are saved here for galeratop salvage, as far as its gcache can be read")
-	}
-	out = append(out, backup.Brief(c.Snapshot))
+	out = append(out, c.lossEffect(), backup.Brief(c.Snapshot))
 	out = append(out, traffic.StartEffects(c.Snapshot, c.node.ID, true)...)
 	return append(out, "its donor falls behind or takes no writes meanwhile, depending on the SST method")
 }

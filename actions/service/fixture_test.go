@@ -22,6 +22,7 @@ type machines struct {
 	losers   []string
 	others   *actions.Others
 	declared []string
+	copied   bool
 }
 
 // newMachines is a healthy group whose servers run.
@@ -94,7 +95,9 @@ func allDown() *machines {
 // plan plans an operation on db1.
 func (m *machines) plan(session actions.Session, id string) *actions.Plan {
 	galera.Complete(m.Snapshot)
-	p := Plan(m.Snapshot, session, actions.HostOrder{ID: id, Node: "db1", Hosts: m.hosts, Readings: m.readings, Losers: m.losers, Others: m.others})
+	p := Plan(m.Snapshot, session, actions.HostOrder{
+		ID: id, Node: "db1", Hosts: m.hosts, Readings: m.readings, Losers: m.losers, Others: m.others, Copied: m.copied,
+	})
 	if m.declared != nil {
 		if next, err := actions.Declare(m.Snapshot, session, p, m.declared...); err == nil {
 			return next

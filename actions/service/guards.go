@@ -17,6 +17,7 @@ var hostGuards = map[effect.Guard][]hostCheck{
 	effect.WayBack:        {startsAgain},
 	effect.DonorFree:      {donorFree},
 	effect.MayStart:       {mayStartAsPlanned},
+	effect.DataSafe:       gateChecks,
 	effect.NoOtherPrimary: {bySQL(nodes.NoPrimary), bySQL(nodes.DeadStaySilent), allStopped, noArbitrator, allMembersKnown},
 	effect.MostAdvanced:   {dataComplete, positionsShared, isMostAdvanced},
 }
@@ -32,6 +33,10 @@ func (row *hostRow) checksBefore(task int) []hostCheck {
 	}
 	out := slices.Clone(own)
 	for _, g := range row.does {
+		if g == effect.DataSafe { // nobody is asked to accept a loss for a step that is refused anyway
+			last = slices.Concat(last, checksOf(g))
+			continue
+		}
 		out = append(out, checksOf(g)...)
 	}
 	return append(out, last...)

@@ -32,7 +32,7 @@ func TestEveryStartIsJudgedByPreflight(t *testing.T) {
 			default:
 				down(m)
 			}
-			m.On(2).Server.ClusterName = "shop"
+			m.On(2).Server.ClusterName, m.copied = "shop", true
 			m.state(1).Options.Value.Values[c.option] = c.value
 			p := m.plan(actions.Session{}, id)
 			if p.RefusalCode() != c.code || (id != Stop && p.Waivers() != nil) {

@@ -20,12 +20,12 @@ var killRow = &hostRow{
 	id: Kill, name: "Kill the server", title: "Kill the server of {node}",
 	about: "kills a hung server that ignores a normal stop, like a crash", level: actions.LevelNode,
 	does: effect.Expels.And(effect.StaysDown), checks: []hostCheck{serverRuns, hangs},
-	tasks: []task{{
+	tasks: []task{givingUp(task{
 		lines: func(c *hostCase) ([]string, error) { return c.commands(host.Kill) },
 		run:   keepingEvidence(kill), verify: wasKilled,
-	}},
+	})},
 	effects: withEvidenceEffect(func(c *hostCase) []string {
-		out := []string{"its process ends at once; open transactions are rolled back when it starts"}
+		out := append(holdEffects(c), "its process ends at once; open transactions are rolled back when it starts")
 		if c.node.Listed {
 			out = append(out, "the cluster still counts it as a member: "+
 				"if only the connection from here is broken, it is serving clients, and they are cut off")

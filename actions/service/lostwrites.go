@@ -10,12 +10,14 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -51,7 +53,7 @@ func keepingPages(stop func(context.Context, *hostWork) error) func(context.Cont
 			unsaved = cmp.Or(w.savePages(context.WithoutCancel(ctx), paged), unsaved)
 		}
 		if unsaved != nil {
-			w.run.Note = "the page files of its gcache, if it had any, were not all saved: " + unsaved.Error()
+			w.note("the page files of its gcache, if it had any, were not all saved: " + unsaved.Error())
 		}
 		return err
 	}
@@ -74,55 +76,98 @@ func (w *hostWork) savePages(ctx context.Context, paged []*writeset.Transaction)
 	return w.pagesAt(at).Save(paged, w.run.Runner.Options.Clock())
 }
 
-// savingLostWrites returns the first task of a row that replaces a node's data. The server is stopped by then. The
-// right to read a gcache is optional, so only a broken connection, or a failure to store what was read, stops the task.
-func savingLostWrites(t task) task {
-	run := t.run
-	t.run = func(ctx context.Context, w *hostWork) error {
-		if w.hasOwnWrites() {
-			note, err := w.saveLostWrites(ctx)
-			if err != nil {
-				return fmt.Errorf("its own writes could not be saved, so nothing was changed: %w", err)
-			}
-			w.report(note)
-			w.run.Note = w.node.Name + ": " + note
-		}
-		return run(ctx, w)
-	}
-	return t
+// servesSameSide reports whether another node that is given up is still in the node's Primary Component.
+func (c *hostCase) servesSameSide(n *model.Node) bool {
+	side := c.Primary()
+	return n != c.node && side != nil && slices.Contains(side.Nodes, n.ID) && c.lost(n.ID)
 }
 
-func (w *hostWork) saveLostWrites(ctx context.Context) (note string, err error) {
-	donors := judge.Of(w.Snapshot).Donors(w.node.ID)
-	if len(donors) == 0 {
-		return "its own writes were not saved: no node of the kept side is Synced", nil
+const saveLine = "read its gcache, and save its own writes here"
+
+// saveWrites saves what only a stopped node has, unless that is done. The right to read a gcache is optional, so only a
+// broken connection, or a failure to store what was read, is an error. Whatever is missed goes into the node's reading.
+func (w *hostWork) saveWrites(ctx context.Context) error {
+	r, kind := w.reading(), w.loss().Kind
+	if w.hasOwnWrites() && w.node.Up() { // the sample is from before the stop
+		kind = loss.Writes
+	}
+	needless := kind == loss.Nothing || kind == loss.Restored
+	if saved := r.Saved || w.subject.order.Copied; saved || needless || r.State.Server.Value.Running {
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, lostWritesTime)
 	defer cancel()
-	donor, options, logs := slices.MinFunc(donors, judge.BySeniority), &w.run.Runner.Options, w.run.Runner.Logs()
-	lost, kept := sides.OnHost(w.hosts, w.node, w.reading()), sides.OnHost(w.hosts, donor, nil)
-	lost.Log, kept.Log = logs[w.node.ID], logs[donor.ID]
+	donor := w.keptNode()
+	if donor == nil {
+		return nil
+	}
+	saved, err := w.readSides(ctx, donor)
+	if err != nil {
+		return fmt.Errorf("its own writes could not be saved: %w", err)
+	}
+	after := *r // readings are shared
+	after.Saved = donor.Synced()
+	forkUnknown := len(saved.Lost.Gaps) > 0 && saved.Lost.Gaps[0].First == 0
+	if kind == loss.Writes {
+		after.Unsaved = saved.Lost.Missing()
+	}
+	// Where nothing says that it has writes of its own, all its gcache would pass for lost.
+	if len(saved.Lost.Transactions) > 0 && (kind == loss.Writes || !forkUnknown) {
+		if err := w.store(ctx, saved, donor); err != nil {
+			return fmt.Errorf("its own writes could not be saved: %w", err)
+		}
+	}
+	w.subject.addReadings(&after)
+	return nil
+}
+
+// keptNode returns the node to compare with: a donor, or else the most advanced one that is not given up; nil if none.
+func (w *hostWork) keptNode() *model.Node {
+	if donors := judge.Of(w.Snapshot).Donors(w.node.ID); len(donors) > 0 {
+		return slices.MinFunc(donors, judge.BySeniority)
+	}
+	known := w.Others(func(n *model.Node) bool { return !w.lost(n.ID) && w.subject.Reading(n.ID) != nil })
+	if len(known) == 0 {
+		return nil
+	}
+	return slices.MaxFunc(known, func(a, b *model.Node) int {
+		return cmp.Compare(w.subject.Reading(a.ID).Position().Seqno, w.subject.Reading(b.ID).Position().Seqno)
+	})
+}
+
+func (w *hostWork) readSides(ctx context.Context, other *model.Node) (_ *salvage.Saved, err error) {
+	logs, theirs, stopped := w.run.Runner.Logs(), w.subject.Reading(other.ID), *w.node
+	stopped.Link = model.LinkDown // its last sample may be older than its last write
+	lost, kept := sides.OnHost(w.hosts, &stopped, w.reading()), sides.OnHost(w.hosts, other, theirs)
+	lost.Log, kept.Log = logs[w.node.ID], logs[other.ID]
 	if lost.Paged, err = w.pagesAt(w.reading().Position()).Load(); err != nil {
 		w.report(err.Error()) // their seqnos become a gap
 	}
-	both := sides.Compare(ctx, 0, lost, kept)
+	var fork int64
+	if !other.Up() && loss.WhyRestored(theirs, kept.Log) != "" {
+		fork = theirs.Position().Seqno + 1
+	}
+	both := sides.Compare(ctx, fork, lost, kept)
 	if lost.Disconnected != nil {
-		// Not wrapped: it would pass for the error of the task's own command, which may have taken effect.
-		return "", errors.New(lost.Disconnected.Error())
+		return nil, lost.Disconnected
 	}
-	saved := &salvage.Saved{Cluster: w.run.Plan.Cluster, Lost: both[0], Kept: both[1]}
-	if len(saved.Lost.Transactions) == 0 {
-		return "no writes of its own were saved: " + cmp.Or(saved.Lost.Missing(), "its gcache has none"), nil
+	return &salvage.Saved{Cluster: w.run.Plan.Cluster, Lost: both[0], Kept: both[1]}, nil
+}
+
+func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.Node) error {
+	options := &w.run.Runner.Options
+	if kept.Up() {
+		if session, err := ask.Dial(ctx, options.Driver, kept.Address, kept.Sample.Server.SparePort); err == nil {
+			_ = saved.Define(ctx, session) // salvage says which are missing, and can read them later
+			session.Close()
+		}
 	}
-	if session, err := ask.Dial(ctx, options.Driver, donor.Address, donor.Sample.Server.SparePort); err == nil {
-		_ = saved.Define(ctx, session) // salvage says which are missing, and can read them later
-		session.Close()
-	}
-	var path string
-	err = statefile.WriteAnywhere(w.lostWritesDir(), func(dir string) (err error) {
-		path, err = saved.Save(dir, options.Clock())
+	return statefile.WriteAnywhere(w.lostWritesDir(), func(dir string) error {
+		path, err := saved.Save(dir, options.Clock())
+		if err == nil {
+			w.note("saved " + phrase.Count(len(saved.Lost.Transactions), "lost transaction") + " of " + w.node.Name +
+				". To get them back: galeratop salvage " + path)
+		}
 		return err
 	})
-	return "saved " + phrase.Count(len(saved.Lost.Transactions), "lost transaction") +
-		". To get them back: galeratop salvage " + path, err
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 )
@@ -21,11 +22,11 @@ func TestABrokenConnectionDoesNotCostTheLostWrites(t *testing.T) {
 	for _, failure := range []struct {
 		exit int
 		text string
-		want actions.Stage
+		next string // the refusal of the next plan
 	}{
-		{255, "client_loop: send disconnect: Broken pipe", actions.Wrong},
-		{255, "ssh: connect to host db2 port 22: Connection timed out", actions.Wrong},
-		{1, "sudo: a password is required", actions.Done},
+		{255, "client_loop: send disconnect: Broken pipe", ""},
+		{255, "ssh: connect to host db2 port 22: Connection timed out", ""},
+		{1, "sudo: a password is required", loss.CodeUnsaved},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c, sim := withHosts(t, func(usual host.Through) host.Through {
@@ -39,9 +40,16 @@ func TestABrokenConnectionDoesNotCostTheLostWrites(t *testing.T) {
 			})
 			actiontest.Must(t, sim.Do(demo.Action{Do: demo.Stop, Node: "db2"}))
 			time.Sleep(10 * time.Second)
-			actiontest.Must(t, c.GiveUp([]string{order(c, "db2", ForceSST).Node}))
-			if result, _ := c.RunPlan(allowed(c, "db2", ForceSST)); result.Steps[0].Stage != failure.want {
+			actiontest.Must(t, c.GiveUp([]string{order(c, "db2", ForceSSTWithCopy).Node}))
+			if result, _ := c.RunPlan(allowed(c, "db2", ForceSSTWithCopy)); result.Steps[0].Stage != actions.Wrong {
 				t.Errorf("%s: %+v", failure.text, result)
+			}
+			again, err := c.Order(t.Context(), c.NodeID("db2"), true)
+			actiontest.Must(t, err)
+			again.ID = ForceSSTWithCopy
+			next := Plan(c.Latest(), c.Options.Session, again)
+			if next.RefusalCode() != failure.next {
+				t.Errorf("%s: then %s", failure.text, actiontest.RefusalText(next))
 			}
 		})
 	}

@@ -18,7 +18,7 @@ type managedWay struct {
 // managedWays lacks the operations that only touch files.
 var managedWays = map[string]managedWay{
 	Start: {playbook.Start, host.Start}, Stop: {playbook.Hold, host.Stop}, Kill: {playbook.Restart, host.Kill},
-	Restart: {playbook.Restart, host.Restart}, Upgrade: {task: playbook.Hold},
+	Restart: {playbook.Restart, host.Restart}, Upgrade: {task: playbook.Hold}, holdID: {task: playbook.Hold},
 	ForceSST: {playbook.Rebuild, host.Start}, ForceSSTWithCopy: {playbook.Rebuild, host.Start}, ForceSSTAnew: {playbook.Rebuild, host.Start},
 	Bootstrap: {playbook.Force, host.Bootstrap}, MarkAndBootstrap: {playbook.Force, host.Bootstrap}, MarkSafe: {task: playbook.Force},
 	ClearLeftovers: {task: playbook.Rebuild}, bootstrapAnew: {playbook.Force, host.Bootstrap},

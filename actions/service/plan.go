@@ -23,7 +23,9 @@ func Plan(s *model.Snapshot, session actions.Session, o actions.HostOrder) *acti
 		p.Reject(actions.NewRefusal(actions.CodeUnknownAction, "there is no operation "+o.ID+" on a host"))
 		return p
 	}
-	return planHost(s, session, newSubject(s, row, o), nil, 0)
+	c := newHostCase(s, newSubject(s, row, o), nil)
+	c.announce()
+	return c.plan(session, nil, 0)
 }
 
 func newSubject(s *model.Snapshot, row *hostRow, o actions.HostOrder) *hostSubject {

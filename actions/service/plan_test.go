@@ -43,19 +43,19 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			m.readings[0].Service.Custom = map[host.Operation][]string{host.Upgrade: {"apt-get", "install", "-y", "mariadb-server"}}
 		}, actions.LevelNode, "apt-get install -y mariadb-server", "another version"},
 		{RecoverPosition, func(m *machines) { m.stop(1, -1) }, actions.LevelYes, "galera_recovery; or if that does not exist: mariadbd --user=mysql --wsrep-recover --disable-log-error", "no data is changed"},
-		{CopyData, func(m *machines) { m.stop(1, 990) }, actions.LevelNode, "cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "20 GiB are copied"},
+		{CopyData, func(m *machines) { m.stop(1, 990) }, actions.LevelNode, "cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "takes 20 GiB"},
 		{
 			ForceSST, func(m *machines) { m.stop(1, 1005) }, actions.LevelCluster,
-			"mv -n -T /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "it is ahead by 5 write-sets: those are lost",
+			"mv -n -T /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "loses the writes that only it has",
 		},
 		{
 			ForceSSTWithCopy, func(m *machines) { m.stop(1, 990); m.losers = []string{"db1"} }, actions.LevelCluster,
 			"cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z; mv -n -T /var/lib/mysql/grastate.dat " +
-				"/var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "everything written on its side of the split brain is lost",
+				"/var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "loses the writes that only it has",
 		},
 		{
 			ForceSST, func(m *machines) { m.stop(1, 990); m.state(1).Grastate.Value = nil }, actions.LevelCluster,
-			"rm -f -- /var/lib/mysql/grastate.dat; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "its position is unknown",
+			"rm -f -- /var/lib/mysql/grastate.dat; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "what the cluster loses is unknown",
 		},
 		{
 			ForceSSTAnew, func(m *machines) { m.stop(1, 990); m.state(1).Grastate.Value = nil }, actions.LevelCluster,
@@ -77,6 +77,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		{Bootstrap, func(m *machines) { *m = *allDown() }, actions.LevelCluster, "galera_new_cluster", "db1 becomes Primary alone, at " + groupHistory + ":1007"},
 	} {
 		m := newMachines()
+		m.copied = true
 		c.change(m)
 		p := m.plan(actions.Session{}, c.id)
 		var lines []string
@@ -107,6 +108,7 @@ func TestAReadingIsReadAgainBeforeItIsReliedOn(t *testing.T) {
 func TestAForcedSSTRemovesTheGcacheThatTheOptionFilesName(t *testing.T) {
 	m := newMachines()
 	down(m)
+	m.copied = true
 	written := "--wsrep-provider-options=" + strings.Repeat("pc.weight=1;", 1000) + "gcache.dir=/ssd/galera\n"
 	maps.Copy(m.state(1).Options.Value.Values, host.ParseOptions(written))
 	if p := m.plan(actions.Session{}, ForceSST); p.Refusal() != "" || !strings.HasSuffix(p.Steps[1].Text, " /ssd/galera/galera.cache") {

@@ -65,7 +65,17 @@ var hostRefusals = []struct {
 		m.state(2).Data.Value.Size, m.state(3).Data.Value.Size, m.state(2).Disk.Value.Size = -1, -1, 900<<30
 	}, "donor-size-unknown: db2 840 GiB"},
 	{Start, func(m *machines) { down(m); m.state(1).Failed.Value.Text = "it says why" }, "start-failed: it says why"},
-	{ForceSST, func(m *machines) { down(m); m.state(1).Failed.Value.Text = "it says why" }, "start-failed"},
+	{ForceSSTWithCopy, func(m *machines) { down(m); m.state(1).Failed.Value.Text = "it says why" }, "start-failed"},
+	{ForceSST, down, "no-copy"},
+	{ForceSSTAnew, down, "no-copy"},
+	{ForceSSTWithCopy, func(m *machines) { down(m); m.readings[0].Unsaved = "a gap" }, "writes-unsaved: gap"},
+	{ForceSSTWithCopy, func(m *machines) {
+		down(m)
+		m.Nodes[2].Flaws = []model.Flaw{{Kind: model.FlawDamaged}}
+	}, "donor-damaged: db3"},
+	{Start, func(m *machines) { down(m); m.state(1).Hold = "/hold.conf" }, "held"},
+	{Restart, func(m *machines) { m.state(1).Hold = "/hold.conf" }, "held"},
+	{holdID, func(*machines) {}, "server-answers"},
 	{Bootstrap, func(m *machines) { *m = *allDown(); m.state(1).Failed.Value.Text = "it says why" }, "start-failed"},
 	{Start, func(m *machines) { down(m); m.state(1).Disk.Value.Free = 0 }, "disk-full: /var/lib/mysql"},
 	{ForceSST, func(m *machines) { down(m); m.state(1).Disk.Value.Free, m.state(2).Data.Value.Size = 0, 1<<30 }, "disk-full"},

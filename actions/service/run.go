@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,6 +32,12 @@ func (w *hostWork) report(line string) {
 	line = sqltext.HideSecrets(line)
 	w.subject.keepOutput(line)
 	w.run.Publish(actions.Progress{Step: w.step, Stage: actions.Running, Text: line})
+}
+
+// note reports something that has to be in the result too.
+func (w *hostWork) note(text string) {
+	w.report(text)
+	w.run.Note = strings.TrimPrefix(w.run.Note+"; "+text, "; ")
 }
 
 // Limits on the task output kept for the audit log.
@@ -218,7 +225,7 @@ func runOperation(op host.Operation) func(context.Context, *hostWork) error {
 		if err != nil {
 			return err
 		}
-		w.ran = lines
+		w.ran = append(w.ran, lines...)
 		_, err = w.reading().Service.Do(ctx, w.hosts.Transport, w.host, op, w.facts, w.report)
 		return err
 	}

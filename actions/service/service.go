@@ -35,6 +35,8 @@ type hostRow struct {
 	allHosts   bool
 	concurrent bool // see actions.Action
 	replaces   bool // an SST replaces the node's data
+	copies     bool // the first task keeps a copy of that
+	recovers   bool // the first task recovers the position for a start
 }
 
 // task is one step of a row: one command, or several that belong together.
@@ -92,6 +94,8 @@ type hostSubject struct {
 	order  actions.HostOrder
 	before *model.Node // when the plan was first made
 	stamp  string      // planning time, used in the names of backups
+	// announcedSST is set if the plan has said from the start that its node may get an SST.
+	announcedSST bool
 
 	mutex       sync.Mutex
 	readings    map[string]*actions.Reading // the newest, by node

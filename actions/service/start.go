@@ -18,7 +18,7 @@ import (
 // startTask starts the server and watches it join.
 var startTask = task{
 	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Start) },
-	run:   runOperation(host.Start), verify: joined, timeout: 2 * time.Minute, cancellable: true, starts: true, joins: true,
+	run:   lifting(host.Start), verify: joined, timeout: 2 * time.Minute, cancellable: true, starts: true, joins: true,
 }
 
 // serviceRows start and stop the server.
@@ -26,8 +26,8 @@ var serviceRows = []*hostRow{
 	{
 		id: Start, name: "Start", title: "Start the server of {node}",
 		about: "starts the service on its host and watches it join", level: actions.LevelNode,
-		does: effect.Joins, checks: []hostCheck{serverStopped, noTransferRuns, noLeftovers},
-		dangerous: needsSST, tasks: []task{startTask}, effects: joinEffects,
+		does: effect.Joins, checks: []hostCheck{serverStopped, noTransferRuns, noLeftovers, mayLift},
+		dangerous: announcesSST, tasks: []task{startTask}, effects: joinEffects,
 		unknowns: []string{"how long the start takes: it depends on crash recovery and on how much it must receive"},
 		verify:   "status is polled until it is Synced in the Primary Component",
 		undo:     "stop it",
@@ -35,16 +35,16 @@ var serviceRows = []*hostRow{
 	{
 		id: Stop, name: "Stop through the service", title: "Stop the server of {node} through its service",
 		about: "stops it through the service manager, so it stays down", level: actions.LevelNode,
-		does: effect.Stops.And(effect.StaysDown), checks: []hostCheck{serverRuns}, effects: withEvidenceEffect(leaveEffects),
-		tasks: []task{{
+		does: effect.Stops.And(effect.StaysDown), checks: []hostCheck{serverRuns}, effects: withEvidenceEffect(stopEffects),
+		tasks: []task{givingUp(task{
 			lines: (*hostCase).stopCommands, run: keepingEvidence(keepingPages(stop)), verify: hasStopped,
 			timeout: 2 * time.Minute, cancellable: true,
-		}},
+		})},
 		unknowns: []string{"how long the shutdown takes: a big rollback or many dirty pages slow it down"},
 		verify:   "its host is checked until no process uses its data, and samples until the others are Primary without it",
 		undo:     "start it",
 	},
-	killRow,
+	killRow, holdRow,
 	{
 		id: Restart, name: "Restart", title: "Restart the server of {node}",
 		about: "restarts it through the service manager and watches it come back", level: actions.LevelNode,
@@ -77,6 +77,10 @@ var serviceRows = []*hostRow{
 		verify:   "the installed version is read again",
 	},
 }
+
+func announcesSST(c *hostCase) bool { return c.subject.announcedSST }
+
+func stopEffects(c *hostCase) []string { return append(holdEffects(c), leaveEffects(c)...) }
 
 func incomplete(v *host.Version) string {
 	return fmt.Sprintf("%s %s is installed without the package %s: it can neither bootstrap nor do a state transfer; install that first", v.Flavour.Name(), v.Release, v.MissingPackage)
@@ -168,6 +172,12 @@ func (c *hostCase) expectedArrival() actions.Arrival {
 func joinEffects(c *hostCase) []string {
 	f := c.forecast()
 	out := append([]string{"when it starts: " + f.Describe(c.Snapshot)}, delayEffects(c)...)
+	switch {
+	case c.subject.row.recovers:
+		out[0] = "its position is recovered first; if it then needs an SST, it is not started"
+	case c.mayUndoData():
+		out = append(out, c.lossEffect())
+	}
 	if f.Kind == galera.ProspectSST {
 		out = append(out, "all its data is replaced by a copy of the donor's",
 			"its donor falls behind or takes no writes meanwhile, depending on the SST method")

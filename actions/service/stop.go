@@ -47,10 +47,7 @@ func stop(ctx context.Context, w *hostWork) error {
 	if n := w.run.Runner.Latest().Node(w.node.ID); n == nil || n.Sample != nil && n.Sample.At.After(w.At) {
 		return runOperation(host.Stop)(ctx, w)
 	}
-	stopped := w.ran
-	err = runOperation(host.Kill)(ctx, w)
-	w.ran = append(stopped, w.ran...)
-	return err
+	return runOperation(host.Kill)(ctx, w)
 }
 
 const codeServerAnswers = "server-answers"

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -32,7 +33,10 @@ func (b *brief) render(m *steps.Move) string {
 		return ""
 	}
 	short, p := *m, page{folded: true, brief: true}
-	short.Turns = nil
+	short.Turns, short.Sides = nil, slices.Clone(m.Sides)
+	for i := range short.Sides {
+		short.Sides[i].History, _, _ = strings.Cut(short.Sides[i].History, "-")
+	}
 	if m.Agreed { // all that was said when it was confirmed
 		short.Found, short.Means, short.Will = nil, "", nil
 		return strings.TrimSuffix(p.move(&short), "\n")
@@ -48,7 +52,49 @@ func (b *brief) render(m *steps.Move) string {
 		p.table, b.table = table, table
 	}
 	b.printed = m
-	return strings.TrimSuffix(p.move(&short), "\n")
+	return p.fit(&short)
+}
+
+// screenRows is what a terminal of 24 rows has left for a move, beside the prompt.
+const screenRows = 22
+
+// omissions drop parts of a move, the least important first. What is asked, run and lost always stays.
+var omissions = []func(*page, *steps.Move){
+	func(p *page, _ *steps.Move) { p.noUnknowns = true },
+	func(_ *page, m *steps.Move) { m.Found = m.Found[:min(len(m.Found), 2)] },
+	func(p *page, _ *steps.Move) { p.table = "" },
+	func(p *page, _ *steps.Move) { p.effects = 2 },
+	func(_ *page, m *steps.Move) { m.Means = firstSentence(m.Means) },
+	func(_ *page, m *steps.Move) { m.Found = nil },
+	func(p *page, _ *steps.Move) { p.effects = 1 },
+	func(_ *page, m *steps.Move) { m.Sides = nil },
+	func(_ *page, m *steps.Move) { m.Means = "" },
+}
+
+// fit renders a question so that all of it is on the screen when it is answered.
+func (p *page) fit(m *steps.Move) string {
+	text, cut := p.move(m), ""
+	for i := 0; m.Kind != steps.Watch && i < len(omissions) && rowsOf(text+cut) > screenRows; i++ {
+		omissions[i](p, m)
+		p.text.Reset()
+		text, cut = p.move(m), "  more       type "+detailsWord+" to see it\n"
+	}
+	return strings.TrimSuffix(text+cut, "\n")
+}
+
+// rowsOf counts the rows that a text takes on the screen, without the empty one that it begins with.
+func rowsOf(text string) (rows int) {
+	for line := range strings.SplitSeq(strings.TrimSpace(text), "\n") {
+		rows += max(1, (utf8.RuneCountInString(line)+width-1)/width)
+	}
+	return rows
+}
+
+func firstSentence(text string) string {
+	if first, _, more := strings.Cut(text, ". "); more {
+		return first + "."
+	}
+	return text
 }
 
 // positions renders a line for each node.
@@ -66,7 +112,9 @@ func positions(turns []steps.Turn) string {
 func (p *page) briefPlan(plan *actions.Plan, agreed bool) {
 	listed, _ := checklist.Split(plan.Checks)
 	for _, c := range listed {
-		p.part("  "+verdictMarks[c.Verdict], c.Summary())
+		if c.Verdict != actions.Waived || !p.noUnknowns {
+			p.part("  "+verdictMarks[c.Verdict], c.Summary())
+		}
 	}
 	for _, s := range plan.Steps {
 		p.line(fmt.Sprintf("%-*s %s", labelWidth-1, "  on "+model.Printable(s.Where(), 60), model.Printable(s.Text, 2000)))
@@ -78,5 +126,8 @@ func (p *page) briefPlan(plan *actions.Plan, agreed bool) {
 
 // isNews reports whether an update of a run is worth a line: it has gone wrong, or the run has been silent for a while.
 func isNews(p actions.Progress, silent time.Duration) bool {
+	if p.Stage == actions.Stopped {
+		return false // the result says why
+	}
 	return p.Stage > actions.Done || (p.Stage != actions.Done && silent >= progressInterval)
 }

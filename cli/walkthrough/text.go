@@ -74,6 +74,8 @@ func (p *page) next(m *steps.Move) {
 	}
 	switch {
 	case m.Instead == nil || m.Kind == steps.Done:
+	case m.Kind == steps.Act && m.Instead.Kind == steps.Ask:
+		p.part("  instead", m.Instead.Title+": type i")
 	case m.Kind == steps.Act:
 		p.part("  instead", m.Instead.Title+": i shows that plan")
 	default:
@@ -93,6 +95,9 @@ type page struct {
 	folded bool // checks that passed are only counted
 	brief  bool
 	table  string // follows the situation
+	// What a page that is too long leaves out of a plan.
+	noUnknowns bool // nor the risks that the person has accepted
+	effects    int  // the most that are shown; 0 for all
 }
 
 func (p *page) line(text string) { p.text.WriteString(text + "\n") }
@@ -121,11 +126,13 @@ func (p *page) plan(plan *actions.Plan) {
 }
 
 func (p *page) forecast(plan *actions.Plan) {
-	for _, e := range plan.Effects {
-		p.part("  effect", e)
+	for i, e := range plan.Effects {
+		if p.effects == 0 || i < p.effects {
+			p.part("  effect", e)
+		}
 	}
-	for _, u := range plan.Unknowns {
-		p.part("  unknown", u)
+	for i := 0; i < len(plan.Unknowns) && !p.noUnknowns; i++ {
+		p.part("  unknown", plan.Unknowns[i])
 	}
 }
 

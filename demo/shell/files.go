@@ -319,6 +319,11 @@ func runMkdir(sh *Shell, args []string) (int, Pending) {
 	return 0, nil
 }
 
+// runInstall supports -d with one directory.
+func runInstall(sh *Shell, args []string) (int, Pending) {
+	return runMkdir(sh, append([]string{"-p"}, args[max(len(args)-1, 0):]...))
+}
+
 func runTouch(sh *Shell, args []string) (int, Pending) {
 	_, names := splitOptions(args)
 	for _, name := range names {
@@ -332,6 +337,9 @@ func runTouch(sh *Shell, args []string) (int, Pending) {
 func runTest(sh *Shell, args []string) (int, Pending) {
 	if len(args) == 0 {
 		return exitFailure, nil
+	}
+	if args[0] == "-n" {
+		return 0, nil
 	}
 	name := args[len(args)-1]
 	if name == sh.Node.Engine.Profile.Variable("wsrep_provider").Initial(sh.Node) && !slices.Contains(args, "-d") {
@@ -399,8 +407,12 @@ func kind(f *group.File) string {
 }
 
 // runFind finds nothing: the simulated hosts have no links, and their processes are
-// listed by ps.
+// listed by ps. With -fprintf it writes a file.
 func runFind(sh *Shell, args []string) (int, Pending) {
+	if len(args) == 4 && args[1] == "-fprintf" {
+		sh.Node.Disk.Files[args[2]] = group.File{Text: strings.ReplaceAll(args[3], `\n`, "\n")}
+		return 0, nil
+	}
 	if len(args) > 0 {
 		if _, ok := fileAt(sh.Node, args[0]); !ok {
 			return sh.missing("find:", "'"+args[0]+"'"), nil

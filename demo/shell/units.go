@@ -170,6 +170,9 @@ func execStart(n *group.Node) string {
 func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pending) {
 	n := sh.Node
 	if n.Life == group.LifeStopped {
+		if failsAssertion(n, unit) {
+			return sh.fail(exitFailure, "Assertion failed on job for "+unit+".service."), nil
+		}
 		if unit != bootUnit && refusesAfterBoot(n) {
 			return sh.jobFailed(unit), nil
 		}
@@ -207,6 +210,16 @@ func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pend
 		return 0, wait
 	}
 	return 0, wait
+}
+
+// failsAssertion reports whether a drop-in of the unit asserts that it does not exist itself.
+func failsAssertion(n *group.Node, unit string) bool {
+	for name, f := range n.Disk.Files {
+		if strings.Contains(name, "/"+unit+".service.d/") && strings.Contains(f.Text, "AssertPathExists=!"+name) {
+			return true
+		}
+	}
+	return false
 }
 
 func (sh *Shell) jobFailed(unit string) int {

@@ -143,8 +143,6 @@ func forTypedAnswer(q *steps.Question) interaction {
 	switch {
 	case q.Need == steps.NeedGo:
 		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter to " + q.Text + ":"
-	case q.Need == steps.NeedCopy: // the title asks the question
-		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter:"
 	case q.Words == "":
 		prompt = capital(q.Text) + ": " + strings.Join(q.Answers, " or ") + ", and Enter:"
 	}

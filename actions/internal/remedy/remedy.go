@@ -15,13 +15,17 @@ var all = []struct{ do, codes string }{
 	{"Wait until the nodes are Synced", "not-synced others-not-synced last-synced no-donor joining lagging"},
 	{"Wait until that has ended", "donor being-served locked"},
 	{"Undrain or start another node first", "last-serving last-in-pool"},
-	{"Run galeratop recover", "not-primary no-primary split-brain other-history stopped-has-writes inconsistent no-history"},
+	{"Run galeratop recover", "not-primary no-primary split-brain other-history stopped-has-writes inconsistent " +
+		"no-history held"},
 	{"Stop that server first", "member-running server-running"},
 	{"Run galeratop doctor to see what is missing", "host-unreachable server-unknown data-unknown grastate-unknown " +
 		"leftovers-unknown arbitrator-unknown links-unreadable members-unreadable balancer-unusable"},
 	{"Choose another source", "same-source ring same-cluster cluster-ring source-behind logs-purged no-binlog source-unknown"},
 	{"Stop replication first", "replicating"},
 	{"Make room first", "no-room-for-copy"},
+	{"Keep a copy: stop it, and force an SST with one", "no-copy"},
+	{"Rebuild that node first, or name a sound one in wsrep_sst_donor", "donor-damaged"},
+	{"Choose the start again, to see its new plan", "sst-unannounced"},
 }
 
 // After returns what is wrong, followed by what to do about a refusal with that code.

@@ -31,6 +31,7 @@ const (
 	NoOtherPrimary                // no other member is Primary, or might be
 	MostAdvanced                  // no other member has writes that the node lacks
 	MayStart                      // preflight lets the server start
+	DataSafe                      // no SST replaces data that is nowhere else, or spreads damage
 
 	// Count is the number of guards.
 	Count
@@ -58,7 +59,7 @@ var (
 	// Opens lets clients or replication write to a node.
 	Opens = Effect{NotGivenUp}
 	// Joins starts a server that gets what it lacks from a donor.
-	Joins = Effect{DonorFree, MayStart}
+	Joins = Effect{DonorFree, MayStart, DataSafe}
 	// MakesPrimary makes a node's data that of the cluster.
 	MakesPrimary = Effect{NoOtherPrimary, KeptData, MostAdvanced, MayStart}
 	// ChoosesSource decides where a node's data comes from: a source of replication, or a donor.

@@ -11,6 +11,7 @@ import (
 // Host is what a node's host tells about its server: the error log, and what has been read beside it.
 type Host struct {
 	Notes []notes.Note // that consoles have left there
+	Hold  string       // the file with which a console keeps its server from starting, if it is there
 
 	Log string // the error log's path, or which journal it is
 	// Running and Gone are both false if the process table was not read.

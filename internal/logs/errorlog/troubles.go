@@ -1,6 +1,7 @@
 package errorlog
 
 import (
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -63,3 +64,12 @@ func cutOffs(events []Event) (times []time.Time) {
 	}
 	return times
 }
+
+// ShowsDamage reports whether the server could not read some of its lasting data. A full disk breaks temporary tables.
+func (e *Event) ShowsDamage() bool {
+	return e.Cause != nil && e.Cause.ID == CauseCorrupt && e.Kind != Summary && !strings.Contains(e.Text, "#sql")
+}
+
+// FailedToApply reports whether the line of an Outvoted event says that the node itself could not apply the write-set.
+// Otherwise it may be the only one that could.
+func FailedToApply(line string) bool { return strings.Contains(line, "Inconsistent by consensus") }

@@ -106,6 +106,7 @@ func (h Host) fit(r Rule, dir string) Rule {
 	replace(`/var/log/mysql/error\.log`, h.ErrorLog, "")
 	replace(`/usr/lib(/galera)?/libgalera_smm\.so`, h.Provider, "")
 	replace("mariadb", h.Unit, end)
+	replace("mariadb", strings.TrimSuffix(h.Unit, ".service"), `\.service\.d`)
 	r.Arguments = strings.TrimSuffix(strings.NewReplacer(pairs...).Replace(r.Arguments+end), end)
 	return r
 }

@@ -117,7 +117,7 @@ func (s *Side) keepOwn(others []*Side) {
 // forkFrom returns a seqno below which the side has nothing of its own, or 0 if none is known.
 func (s *Side) forkFrom(other *Side) int64 {
 	if s.History != other.History && s.History != "" && other.History != "" {
-		if log := other.source.Log; log != nil && log.Former.History == s.History && log.Former.Seqno >= 0 {
+		if log := other.source.Log; log != nil && log.Former.History == s.History && log.FormerExact {
 			return log.Former.Seqno + 1
 		}
 		if log := s.source.Log; log != nil && log.Founded != nil && log.Former.History == other.History {

@@ -1,0 +1,118 @@
+// Package loss answers one question: what would an SST cost a node? Plans and the steps that introduce them all ask here.
+package loss
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Kind is what only the node has.
+type Kind uint8
+
+// Only Nothing is proven.
+const (
+	Unknown     Kind = iota
+	Unrecovered      // nothing speaks against the node, but its position has to come from its data
+	Restored         // older data that somebody has put there
+	Writes           // write-sets that the cluster may lack
+	Nothing
+)
+
+// Verdict is a kind with its evidence, as a clause about the node.
+type Verdict struct {
+	Kind Kind
+	Why  string
+}
+
+// Codes of the refusals that protect a node's data.
+const (
+	CodeNoCopy       = "no-copy"
+	CodeUnsaved      = "writes-unsaved"
+	CodeDonorDamaged = "donor-damaged"
+)
+
+// DiscardWords let an SST replace a node's data without a copy.
+func DiscardWords(name string) string { return "discard the data of " + name }
+
+// UnsavedWords let it do so although not all of the node's own writes could be saved.
+func UnsavedWords(name string) string { return "skip the unsaved writes of " + name }
+
+// Of judges the node of an order. r is the reading of its host.
+func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
+	n, log := s.Node(o.Node), o.Logs[o.Node]
+	at := positionOf(n, r)
+	differs := apart.Why(s, n.ID, at)
+	givenUp := slices.Contains(o.Losers, n.ID) || s.Divergence(n.ID) != nil
+	switch restored := WhyRestored(r, log); {
+	case r.State.Empty:
+		return Verdict{Nothing, "there is no database in its data directory"}
+	case o.Contained:
+		return Verdict{Nothing, "the cluster was bootstrapped from a later point of its history"}
+	case r.IncompleteSST():
+		return Verdict{Unknown, "a state transfer to it never finished"}
+	case restored != "":
+		return Verdict{Restored, restored}
+	case n.Flaw(model.FlawUnequal) != nil:
+		return Verdict{Unknown, "galeratop verify has found rows on it that differ"}
+	case givenUp:
+		return Verdict{Writes, "it may have writes that the cluster lacks"}
+	case apart.PositionMismatch(s, n.ID, at) != "":
+		return Verdict{Writes, differs}
+	case differs != "":
+		return Verdict{Unknown, differs}
+	}
+	return prove(s, n, o.Logs, r)
+}
+
+// prove looks for the proof that a node's data is an earlier point of the cluster's history.
+func prove(s *model.Snapshot, n *model.Node, logs map[string]*apart.Log, r *actions.Reading) Verdict {
+	log, at := logs[n.ID], r.Position()
+	shares := func(o *model.Node) bool { return o.Synced() && log.Shares(logs[o.ID], at.Seqno) == apart.Shared }
+	unusable := r.Broken != "" || n.Flaw(model.FlawDamaged) != nil
+	switch {
+	case n.Up() || r.State.Server.Value.Running:
+		return Verdict{Unknown, "its server still runs"}
+	case unusable:
+		return Verdict{Unknown, "its data is damaged"}
+	case slices.ContainsFunc(s.Members().Nodes, func(o *model.Node) bool { return o.Synced() && o.Flaws != nil }):
+		return Verdict{Unknown, "the data of a possible donor is damaged, or differs"}
+	case log == nil:
+		return Verdict{Unknown, "its error log cannot be read"}
+	case log.ZeroUUIDView != nil:
+		return Verdict{Unknown, "it was Primary by itself, in a cluster without a history"}
+	case log.Unreplicated:
+		return Verdict{Unknown, "its server has taken clients without Galera"}
+	case r.Recovered == nil && !at.Exact() && log.Traced():
+		return Verdict{Unrecovered, "its position has not been recovered"}
+	case !at.HasHistory() || !slices.ContainsFunc(s.Nodes, shares):
+		return Verdict{Unknown, "no error log proves that the cluster has all its writes"}
+	case r.Recovered == nil:
+		return Verdict{Unrecovered, "only grastate.dat tells its position"}
+	}
+	return Verdict{Nothing, "its data is at an earlier point of the cluster's history"}
+}
+
+func positionOf(n *model.Node, r *actions.Reading) apart.Position {
+	if n.Up() {
+		return apart.PositionOf(n)
+	}
+	return apart.Position{History: r.Position().UUID, Seqno: r.Position().Seqno}
+}
+
+// WhyRestored returns the evidence that somebody has put older data on a stopped node, or "". log may be nil.
+func WhyRestored(r *actions.Reading, log *apart.Log) string {
+	at, saved := r.Position(), r.State.Grastate.Value
+	noCrash := saved == nil || saved.Exact()
+	switch {
+	case r.State.Server.Value.Running || r.IncompleteSST():
+		return ""
+	case r.State.Backup:
+		return "its data directory was filled from a backup"
+	case log.RolledBack(apart.Position{History: at.UUID, Seqno: at.Seqno}, noCrash):
+		return "its data is older than its error log says, as after a restore"
+	}
+	return ""
+}

@@ -1,0 +1,151 @@
+package service
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Every start that may become an SST passes this gate. There will always be a state that nobody has thought of, so it asks
+// for proof that nothing is lost, and otherwise for a copy.
+
+// gateChecks prove effect.DataSafe.
+var gateChecks = []hostCheck{joinsAsAnnounced, donorSound, dataKept, writesSaved}
+
+func (c *hostCase) loss() loss.Verdict { return loss.Of(c.Snapshot, &c.subject.order, c.reading()) }
+
+// mayGetSST reports whether the start of this plan may replace the node's data.
+func (c *hostCase) mayGetSST() bool {
+	kind := c.forecast().Kind
+	return kind == galera.ProspectSST || kind == galera.ProspectUnknown
+}
+
+// mayUndoData is mayGetSST, or an IST that replays on a backup what it was restored to undo.
+func (c *hostCase) mayUndoData() bool { return c.mayGetSST() || c.loss().Kind == loss.Restored }
+
+// lacksPosition reports whether only a recovered position can tell between IST and SST.
+func (c *hostCase) lacksPosition() bool {
+	r := c.reading()
+	tried := r.Recovered != nil || r.Broken != "" || r.StartFailure != nil
+	crashed := !r.Position().Exact() && whyBlank(r) == "" && r.State.Grastate.Known()
+	return crashed && !tried && c.forecast().Kind == galera.ProspectUnknown && host.RecoverLines(c.facts()) != nil
+}
+
+// announce settles what a new plan promises, and puts before an ordinary start the tasks that the gate asks for.
+func (c *hostCase) announce() {
+	subject, row := c.subject, *c.subject.row
+	if c.node == nil || hostRead(c).Verdict != actions.Met || !slices.Contains(row.does, effect.DataSafe) {
+		return
+	}
+	subject.announcedSST = c.mayGetSST()
+	if row.id != Start {
+		return
+	}
+	start := withChecks(startTask, "", row.checks)
+	switch {
+	case c.lacksPosition():
+		subject.announcedSST, row.recovers, row.tasks = false, true, []task{recoverTask, start}
+	case c.mayUndoData() && c.loss().Kind != loss.Nothing && !subject.order.Copied:
+		row.copies, row.tasks = true, []task{securing(copyTask), start}
+		row.lastChecks = append([]hostCheck{dataKnown}, copyChecks...)
+		row.effects = func(c *hostCase) []string { return slices.Concat(copyEffects(c), joinEffects(c)) }
+	}
+	subject.row = &row
+}
+
+// gatePassed reports whether the first task has dealt with the node's data, or has yet to show its position.
+func (c *hostCase) gatePassed() bool {
+	if row := c.subject.row; row.recovers {
+		return c.task == 0
+	}
+	return c.task > 0
+}
+
+// joinsAsAnnounced keeps the confirmation of an IST from covering an SST.
+func joinsAsAnnounced(c *hostCase) actions.Check {
+	const text = "it gets no SST that this plan has not announced"
+	switch {
+	case c.subject.announcedSST:
+		return actions.Require(true, text, "it may get one")
+	case c.subject.row.recovers && c.task == 0:
+		return actions.Require(true, text, "its position is recovered first, and it is started only for an IST")
+	}
+	found := "it would now get " + new(c.forecast()).Describe(c.Snapshot)
+	return actions.Require(!c.mayGetSST(), text, found).RefusedAs("sst-unannounced")
+}
+
+// donorSound requires that Galera cannot choose a donor with damaged data.
+func donorSound(c *hostCase) actions.Check {
+	const text = "its donor is not known to have damaged data"
+	damaged := c.Others(func(n *model.Node) bool { return n.Synced() && n.Flaw(model.FlawDamaged) != nil })
+	undecided := c.subject.row.recovers && c.task == 0
+	if len(damaged) == 0 || !c.mayGetSST() || undecided {
+		return actions.Require(true, text, "no damage can be copied")
+	}
+	named := strings.FieldsFunc(joinerOf(c.node, c.reading()).Donors, func(r rune) bool { return r == ',' || r == ' ' })
+	donor := c.Node(c.forecast().Donor)
+	if donor != nil && !slices.Contains(damaged, donor) && slices.Contains(named, donor.OwnName()) {
+		return actions.Require(true, text, "wsrep_sst_donor names "+donor.Name)
+	}
+	found := actions.Require(false, text, "the data of "+actions.Names(damaged)+" is damaged, and an SST may copy it to "+
+		c.node.Name).RefusedAs(loss.CodeDonorDamaged)
+	risk := "what " + c.node.Name + " can still read may then be unreadable on every node"
+	found.Waivers = []actions.Waiver{{Words: "copy the damaged data", Risk: risk, Deliberate: true}}
+	return found
+}
+
+// dataKept requires proof that nothing is lost, or a copy.
+func dataKept(c *hostCase) actions.Check {
+	const text = "no data is replaced that is nowhere else"
+	v := c.loss()
+	switch {
+	case c.gatePassed():
+		return actions.Require(true, text, "decided with another step")
+	case !c.mayUndoData():
+		return actions.Require(true, text, "it needs no SST")
+	case v.Kind == loss.Nothing:
+		return actions.Require(true, text, v.Why)
+	case c.subject.row.copies || c.subject.order.Copied:
+		return actions.Require(true, text, "a copy is kept, since "+v.Why)
+	}
+	found := actions.Unproven(text, "no copy of "+c.node.Name+" is kept, and "+v.Why).RefusedAs(loss.CodeNoCopy)
+	risk := "all that only " + c.node.Name + " has is gone for good"
+	found.Waivers = []actions.Waiver{{Words: loss.DiscardWords(c.node.Name), Risk: risk, Deliberate: true}}
+	return found
+}
+
+// writesSaved requires that no attempt to save the node's own writes has missed any.
+func writesSaved(c *hostCase) actions.Check {
+	const text = "no save of its own writes is incomplete"
+	missed := c.reading().Unsaved
+	if missed == "" || !c.mayUndoData() {
+		return actions.Require(true, text, "none that is known")
+	}
+	found := actions.Require(false, text, "not all writes of "+c.node.Name+" were saved: "+missed)
+	risk := "galeratop salvage will lack them, and no copy is kept"
+	if c.subject.row.copies || c.subject.order.Copied {
+		risk = "galeratop salvage will lack them: their rows are then only in the copy of its data"
+	}
+	found.Waivers = []actions.Waiver{{Words: loss.UnsavedWords(c.node.Name), Risk: risk, Deliberate: true}}
+	return found.RefusedAs(loss.CodeUnsaved)
+}
+
+// lossEffect says what the plan's SST costs.
+func (c *hostCase) lossEffect() string {
+	switch v := c.loss(); {
+	case v.Kind == loss.Nothing:
+		return "nothing is lost: " + v.Why
+	case v.Kind == loss.Writes:
+		return "the cluster loses the writes that only it has; they are saved here first, for galeratop salvage"
+	case v.Kind == loss.Restored:
+		return "the cluster loses what was restored there: " + v.Why
+	default:
+		return "what the cluster loses is unknown: " + v.Why
+	}
+}

@@ -1,0 +1,83 @@
+package service
+
+import (
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+)
+
+func TestAnOrdinaryStartDoesFirstWhatTheGateAsksFor(t *testing.T) {
+	for name, c := range map[string]struct {
+		seqno    int64
+		restored bool
+		first    string
+	}{
+		"an IST":             {990, false, "systemctl"},
+		"an SST":             {50, false, "cp"},
+		"a crash":            {-1, false, "galera_recovery"},
+		"an IST on a backup": {990, true, "cp"},
+	} {
+		m := newMachines()
+		m.stop(1, c.seqno)
+		m.state(1).Backup = c.restored
+		if p := m.plan(actions.Session{}, Start); p.Refusal() != "" || !strings.HasPrefix(p.Steps[0].Text, c.first) {
+			t.Errorf("%s: %s, %+v", name, actiontest.RefusalText(p), p.Steps)
+		}
+	}
+}
+
+func TestAPlanForAnISTRunsNoSST(t *testing.T) {
+	m := newMachines()
+	m.stop(1, 990)
+	m.copied = true
+	confirmed := m.plan(actions.Session{}, Start)
+	for _, donor := range []int{2, 3} {
+		m.Status(donor, "wsrep_local_cached_downto", "999")
+	}
+	galera.Complete(m.Snapshot)
+	if code := actions.Replan(m.Snapshot, actions.Session{}, confirmed).RefusalCode(); code != "sst-unannounced" {
+		t.Errorf("refused as %q", code)
+	}
+}
+
+func TestANodeThatIsGivenUpIsHeldFromItsStopUntilItsSST(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, sim := withHosts(t, func(usual host.Through) host.Through { return usual })
+		actiontest.Must(t, sim.Do(demo.Action{Do: demo.Stop, Node: "db3"}))
+		time.Sleep(10 * time.Second)
+		actiontest.Must(t, c.GiveUp([]string{order(c, "db2", Stop).Node, order(c, "db3", Stop).Node}))
+		startsByHand := func(node string) bool {
+			start := []string{"systemctl", "start", "--no-block", "mariadb"}
+			exit, err := sim.RunOnHost(t.Context(), node, start, io.Discard, io.Discard)
+			actiontest.Must(t, err)
+			return exit == 0
+		}
+		for _, step := range []struct{ node, id string }{{"db2", Stop}, {"db3", holdID}} {
+			if result, _ := c.RunPlan(allowed(c, step.node, step.id)); result.Stage != actions.Done || startsByHand(step.node) {
+				t.Fatalf("%s is not held: %+v", step.node, result)
+			}
+		}
+		o, err := c.Order(t.Context(), c.NodeID("db2"), true)
+		actiontest.Must(t, err)
+		o.ID = ForceSSTWithCopy
+		p := Plan(c.Latest(), c.Options.Session, o)
+		for _, w := range p.Waivers() { // no error log tells this console where the sides have parted
+			p, _ = actions.Declare(c.Latest(), c.Options.Session, p, w.Words)
+		}
+		result, _ := c.RunPlan(p)
+		held := func(r *actions.Reading) bool { return r.Node == o.Node && r.State.Hold != "" }
+		if result.Stage != actions.Done || slices.ContainsFunc(order(c, "db2", Stop).Readings, held) {
+			t.Errorf("%+v", result)
+		}
+	})
+}

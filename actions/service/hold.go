@@ -1,0 +1,164 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/internal/judge/effect"
+)
+
+// A stopped node does not stay stopped: Puppet starts it, or a reboot does. If it has data of its own, an SST then
+// destroys that, and an IST mixes it with the cluster's.
+
+const holdID = "hold"
+
+// holdRow does for a node that is stopped already what the stop does for one that is given up.
+var holdRow = &hostRow{
+	id: holdID, name: "Hold", title: "Keep everybody from starting {node}",
+	about: "keeps Puppet or a reboot from starting it, and saves the writes that only it has", level: actions.LevelNode,
+	does: effect.Adjusts, checks: []hostCheck{serverStopped},
+	tasks: []task{{
+		lines: func(c *hostCase) ([]string, error) { return append(c.holdLines(), saveLine), nil },
+		run: func(ctx context.Context, w *hostWork) error {
+			w.hold(ctx)
+			return w.saveWrites(ctx)
+		},
+		verify: isHeld, cancellable: true,
+	}},
+	effects: holdEffects, verify: "its host is read again", undo: "remove that file, or start it from here",
+}
+
+// holds reports whether the plan places a hold, where it can.
+func (c *hostCase) holds() bool {
+	row := c.subject.row
+	if row.endsServer() {
+		return c.subject.order.Hold || c.lost(c.node.ID) || c.Divergence(c.node.ID) != nil
+	}
+	return row.id == holdID || row.replaces || row.copies
+}
+
+// holdFile returns the file that the plan may write or remove, or "". It is the same for all its tasks.
+func (c *hostCase) holdFile() string {
+	first := c.subject.initial
+	if first == nil || (first.State.Hold == "" && (!c.holds() || first.NoHold != nil)) {
+		return ""
+	}
+	return first.Service.HoldFile()
+}
+
+func (c *hostCase) holdLines() []string {
+	if c.holdFile() == "" || c.subject.initial.State.Hold != "" || !c.holds() {
+		return nil
+	}
+	return []string{"write " + c.holdFile()}
+}
+
+func holdEffects(c *hostCase) []string {
+	switch {
+	case !c.holds():
+		return nil
+	case c.holdFile() != "":
+		return []string{"it is held: neither Puppet nor a reboot can start it"}
+	}
+	return []string{fmt.Sprint("NOTHING keeps Puppet or a reboot from starting it: ", c.reading().NoHold)}
+}
+
+// hold never fails: the stop that follows may be what ends a split brain.
+func (w *hostWork) hold(ctx context.Context) {
+	if w.holdLines() == nil || w.state().Hold != "" {
+		return
+	}
+	if err := runOperation(host.Hold)(ctx, w); err != nil {
+		w.note("it is NOT held, so keep Puppet and reboots from starting it yourself: " + err.Error())
+	}
+}
+
+func isHeld(c *hostCase) (actions.Stage, string) {
+	switch why := c.unfinished(); {
+	case why != "":
+		return actions.Wrong, why
+	case c.state().Hold != "":
+		return actions.Done, "it is held"
+	case c.holdFile() == "":
+		return actions.Done, "it cannot be held"
+	}
+	return actions.Wrong, "it is not held"
+}
+
+// givingUp returns a task that ends a server so that its data stays as it is, and its own writes are safe.
+func givingUp(t task) task {
+	lines, end := t.lines, t.run
+	t.lines = func(c *hostCase) ([]string, error) {
+		own, err := lines(c)
+		return append(c.holdLines(), own...), err
+	}
+	t.run = func(ctx context.Context, w *hostWork) error {
+		w.hold(ctx)
+		if err := end(ctx, w); err != nil || !w.hasOwnWrites() {
+			return err
+		}
+		// The last node of a side has all its writes, and must not wait for this.
+		if slices.ContainsFunc(w.Nodes, w.servesSameSide) {
+			return nil
+		}
+		pollHost(ctx, w.run, w.subject)
+		if err := w.saveWrites(ctx); err != nil {
+			w.note(err.Error())
+		}
+		return nil
+	}
+	return t
+}
+
+// securing returns the first task of a plan that replaces a node's data.
+func securing(t task) task {
+	lines, run := t.lines, t.run
+	t.lines = func(c *hostCase) ([]string, error) {
+		own, err := lines(c)
+		return append(c.holdLines(), own...), err
+	}
+	t.run = func(ctx context.Context, w *hostWork) error {
+		w.hold(ctx)
+		w.ran = nil // an error here is not that of the task's own command, which may have taken effect
+		if err := w.saveWrites(ctx); err != nil {
+			return errors.New(err.Error() + "; its data was not touched")
+		}
+		accepted := slices.Contains(w.declared, loss.UnsavedWords(w.node.Name))
+		if writesSaved(w.hostCase).Verdict != actions.Met && !accepted {
+			return errors.New("not all its writes could be saved, so its data was not touched")
+		}
+		return run(ctx, w)
+	}
+	return t
+}
+
+// lifting returns the run of a start, which lifts a hold at the last moment.
+func lifting(op host.Operation) func(context.Context, *hostWork) error {
+	return func(ctx context.Context, w *hostWork) error {
+		if w.state().Hold != "" {
+			if err := runOperation(host.Lift)(ctx, w); err != nil {
+				return err
+			}
+		}
+		return runOperation(op)(ctx, w)
+	}
+}
+
+// mayLift lets an ordinary start lift a hold only if the node has nothing of its own. The console that has placed the hold
+// may know more than this one.
+func mayLift(c *hostCase) actions.Check {
+	const text = "no hold protects its data"
+	v := c.loss()
+	harmless := v.Kind == loss.Nothing || v.Kind == loss.Unrecovered || c.subject.row.copies
+	if c.state().Hold == "" || harmless {
+		return actions.Require(true, text, "none that is needed")
+	}
+	found := actions.Unproven(text, c.node.Name+" is held, and "+v.Why).RefusedAs("held")
+	found.Waivers = []actions.Waiver{{Words: "lift the hold", Risk: "an IST keeps rows that the others do not have"}}
+	return found
+}
