@@ -25,6 +25,25 @@ import (
 var systemdLanes = flag.Int("lanes", 1, "how many labs with systemd share the rounds")
 
 func TestUnderSystemdWhoeverObeysGetsTheClusterBack(t *testing.T) {
+	playRounds(t, func(t *testing.T, product *systemd.Product, seed uint64) {
+		story, traits := drawStory(seed), drawTraits(seed)
+		story.drawPerson(seed)
+		t.Logf("the hosts: %q", traits)
+		lab := startSystemd(t, product, traits...)
+		t.Cleanup(lab.Close)
+		if story.arrival == withConfiguration {
+			obeyDoctor(t, lab)
+		}
+		if story.arbitrator {
+			turnIntoArbitrator(t, lab)
+		}
+		newBlackout(t, lab).play(story)
+	})
+}
+
+// playRounds has each lane play one round after the other.
+func playRounds(t *testing.T, play func(*testing.T, *systemd.Product, uint64)) {
+	t.Helper()
 	product, seeds := systemd.Build(t), program.Seeds(t, 1)
 	next := make(chan uint64, len(seeds))
 	for _, seed := range seeds {
@@ -33,30 +52,13 @@ func TestUnderSystemdWhoeverObeysGetsTheClusterBack(t *testing.T) {
 	close(next)
 	var lanes sync.WaitGroup
 	for range *systemdLanes {
-		lanes.Go(func() { playLane(t, product, next) })
-	}
-	lanes.Wait()
-}
-
-// playLane plays one round after the other, each on new hosts.
-func playLane(t *testing.T, product *systemd.Product, seeds <-chan uint64) {
-	t.Helper()
-	for seed := range seeds {
-		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-			story, traits := drawStory(seed), drawTraits(seed)
-			story.drawPerson(seed)
-			t.Logf("the hosts: %q", traits)
-			lab := startSystemd(t, product, traits...)
-			t.Cleanup(lab.Close)
-			if story.arrival == withConfiguration {
-				obeyDoctor(t, lab)
+		lanes.Go(func() {
+			for seed := range next {
+				t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) { play(t, product, seed) })
 			}
-			if story.arbitrator {
-				turnIntoArbitrator(t, lab)
-			}
-			newBlackout(t, lab).play(story)
 		})
 	}
+	lanes.Wait()
 }
 
 func startSystemd(t *testing.T, product *systemd.Product, traits ...systemd.Trait) *systemd.Lab {
@@ -152,10 +154,17 @@ type blackout struct {
 
 func newBlackout(t *testing.T, lab *systemd.Lab) *blackout {
 	t.Helper()
-	b := &blackout{T: t, lab: lab, began: time.Now()}
+	b := withoutClients(t, lab)
+	b.ledger = openLedger(t, lab, b.servers())
+	return b
+}
+
+// withoutClients returns a round in which nobody writes or compares rows unasked.
+func withoutClients(t *testing.T, lab *systemd.Lab) *blackout {
+	t.Helper()
+	b := &blackout{T: t, ledger: &ledger{hosts: lab.Hosts}, lab: lab, began: time.Now()}
 	before, err := lab.CPU(t.Context())
 	must(t, err)
-	b.ledger = openLedger(t, lab, b.servers())
 	t.Cleanup(func() {
 		ctx := context.WithoutCancel(t.Context())
 		after, _ := lab.CPU(ctx)
