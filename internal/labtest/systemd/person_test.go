@@ -22,6 +22,9 @@ var wording = struct {
 	move, title, running, refused, lost, noLoss, instead           *regexp.Regexp
 	prompt, offer, confirmation, dead                              *regexp.Regexp
 	startLimit, down, confirmStart, finished, plan, lostItsAddress *regexp.Regexp
+
+	step, stepDone, replaces, noWrites, unlessKept, done *regexp.Regexp
+	stops, discard, optionFile, copyPath, liftsHold      *regexp.Regexp
 }{
 	move:    regexp.MustCompile(`(?m)^SITUATION`),
 	title:   regexp.MustCompile(`(?m)^(NEXT STEP|ASKED|WAITING|REFUSED|DONE) .*`),
@@ -42,6 +45,18 @@ var wording = struct {
 	finished:       regexp.MustCompile(`Finished`),
 	plan:           regexp.MustCompile(`(?i)refused|type shop`),
 	lostItsAddress: regexp.MustCompile(`no longer known|cannot be reached`),
+
+	step:       regexp.MustCompile(`^To do this`),
+	stepDone:   regexp.MustCompile(`(?m)^DONE: `),
+	replaces:   regexp.MustCompile(`^NEXT STEP +(Bring|Rebuild|Start|Replace|Rejoin|.*\b[IS]ST\b)`),
+	noWrites:   regexp.MustCompile(`(?i)\bno transactions\b`),
+	unlessKept: regexp.MustCompile(`^unless (.*?) kept`),
+	done:       regexp.MustCompile(`^DONE`),
+	stops:      regexp.MustCompile(`^NEXT STEP (Stop|Give up)`),
+	discard:    regexp.MustCompile(`(?i)discard`),
+	optionFile: regexp.MustCompile(`option file|wsrep_cluster_address|wsrep_sst_donor`),
+	copyPath:   regexp.MustCompile(`/var/lib/mysql\.galeratop-[\w-]+`),
+	liftsHold:  regexp.MustCompile(`rm (-\w* )*\S+/galeratop-hold\.conf( ?(&&|;) (sudo )?systemctl daemon-reload)?`),
 }
 
 const (
