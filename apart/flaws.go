@@ -62,7 +62,7 @@ func (r *record) settleFlaws(s *model.Snapshot, id string, at time.Time, kinds .
 
 // applyDamage takes over what a node's log says about the state of its files.
 func (r *record) applyDamage(s *model.Snapshot, id string, l *Log) bool {
-	changed := r.settleFlaws(s, id, l.restored)
+	changed := r.settleFlaws(s, id, l.Restored)
 	return (l.damage != nil && r.addFlaw(s, id, *l.damage)) || changed
 }
 

@@ -43,14 +43,15 @@ type Log struct {
 	Founded     *View
 	// FormerExact is set if Former is the position of the data. Otherwise an older backup may have been in its place.
 	FormerExact bool
+	// Restored is when the node became a member with data older than it had had; zero if an SST has replaced that since.
+	Restored time.Time
 	// Unreplicated is set if a server has taken clients on this data without Galera.
 	Unreplicated bool
 
-	reached  reach
-	member   bool        // the last server that was started has been in a view
-	loaded   Position    // of the data, at that start
-	damage   *model.Flaw // the last that was logged about this data
-	restored time.Time   // when it last joined with data from a backup
+	reached reach
+	member  bool        // the last server that was started has been in a view
+	loaded  Position    // of the data, at that start
+	damage  *model.Flaw // the last that was logged about this data
 
 	uuids      map[string]bool // the gcomm UUIDs that the node has had
 	copiedBy   request         // of the last SST
@@ -98,7 +99,7 @@ func LogOf(events []errorlog.Event) *Log {
 
 func (l *Log) apply(e *entry, name string) {
 	l.now = e.at
-	l.trackData(e)
+	defer l.trackData(e) // a new history needs to know where the data was before
 	switch e.kind {
 	case kindStart:
 		l.hasStartup = true

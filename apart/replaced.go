@@ -1,6 +1,10 @@
 package apart
 
-import "github.com/galeratop/galeratop/model"
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
 
 // Views and transfers show what Galera has done to a node's data. This is what the log shows of other hands: a backup
 // that was restored, a server that ran without Galera, pages that went bad.
@@ -16,7 +20,7 @@ type reach struct {
 func (l *Log) trackData(e *entry) {
 	switch e.kind {
 	case kindSST:
-		l.reached, l.damage, l.Unreplicated = reach{Position: e.pos}, nil, false
+		l.reached, l.damage, l.Restored, l.Unreplicated = reach{Position: e.pos}, nil, time.Time{}, false
 	case kindView:
 		if e.view.Own {
 			l.enterAsMember(e)
@@ -42,7 +46,7 @@ func (l *Log) trackData(e *entry) {
 
 func (l *Log) enterAsMember(e *entry) {
 	if !l.member && l.RolledBack(l.loaded, false) {
-		l.damage, l.restored = nil, e.at
+		l.damage, l.Restored = nil, e.at
 	}
 	if e.view.founds() {
 		l.Unreplicated = false // all that it has is now the cluster's

@@ -32,6 +32,9 @@ func bootstrappedAlone(w *world) *steps.Move {
 	if n == nil || n.state != inPrimary || w.isKept(n.ID) {
 		return nil
 	}
+	if log := w.Logs[n.ID]; log != nil && !log.Restored.IsZero() {
+		return nil // that may be no accident: a backup was bootstrapped
+	}
 	otherWay := ""
 	if len(w.Balancers) == 0 { // else it is drained by now, and closing the others would leave clients no node
 		otherWay = " To keep its data instead, first set wsrep_reject_queries=ALL on the other nodes."
