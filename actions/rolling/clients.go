@@ -147,11 +147,18 @@ func toldServer(r *actions.PastRun) bool {
 	return r != nil && slices.ContainsFunc(r.Steps, func(s actions.PastStep) bool { return s.Balancer == "" })
 }
 
-// desyncedByDrain reports whether the procedure's own drain explains why a node is not Synced.
+// desyncedByDrain reports whether the procedure's own drain explains why a node is not Synced. A restart ends a drain.
 func (t *progress) desyncedByDrain(n *model.Node) bool {
-	return n == t.node && n.Status().State() == model.StateDonor &&
-		slices.ContainsFunc(t.runsOf(t.member, drain, desync), func(r actions.PastRun) bool { return toldServer(&r) })
+	if n != t.node || n.Status().State() != model.StateDonor {
+		return false
+	}
+	holds := func(r actions.PastRun) bool { return toldServer(&r) && !t.startedAfter(n, r.Last) }
+	return slices.ContainsFunc(t.runsOf(t.member, drain, desync), holds)
 }
+
+// hasJoined reports whether a node is Synced, or would be without the procedure's drain. A node whose turn is repeated
+// is drained after a start, and to wait until it is Synced would never end.
+func (t *progress) hasJoined(n *model.Node) bool { return n.Synced() || t.desyncedByDrain(n) }
 
 // StillOut says which nodes the restart has taken out at load balancers and not returned.
 func (a *Assistant) StillOut() []string {

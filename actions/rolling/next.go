@@ -291,7 +291,8 @@ func (t *progress) bringUp() Move {
 
 // takeDown drains and stops the node, once all others are healthy.
 func (t *progress) takeDown() Move {
-	if started := t.runsOf(t.member, service.Start, service.Upgrade); len(started) > 0 && !t.node.Synced() && !isOutside(t.node) {
+	started := len(t.runsOf(t.member, service.Start, service.Upgrade)) > 0
+	if started && !t.hasJoined(t.node) && !isOutside(t.node) {
 		return t.wait("joining", t.node.Name+" is joining: it is "+t.node.Status().ClusterStatus+", "+t.node.Status().State().String())
 	}
 	if len(t.Snapshot.Partings) > 0 { // preflight would refuse every node, but a recovery can end that
@@ -348,7 +349,7 @@ func (t *progress) whenQuiet(m Move) Move {
 			return t.waitForRecovery(actions.CodeUnreachable, n.Name+" does not answer: all nodes must be in the cluster before one is taken out")
 		case isOutside(n):
 			return t.waitForRecovery("outside", n.Name+" is outside the Primary Component: all nodes must be in the cluster before one is taken out")
-		case !n.Synced() && !t.desyncedByDrain(n):
+		case !t.hasJoined(n):
 			return t.wait("not-synced", n.Name+" is "+n.Status().ClusterStatus+", "+n.Status().State().String())
 		case judge.LagOf(n) > judge.CaughtUp:
 			return t.wait("lagging", fmt.Sprintf("%s has %d write-sets to apply", n.Name, queue.Or(0)))

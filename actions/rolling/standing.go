@@ -47,7 +47,7 @@ func (t *progress) standingOfNode() (text string, undo *Move) {
 		return t.standingDesync()
 	case away && !t.node.Up():
 		return "IS STOPPED and has to be started", new(t.hostAction(service.Start))
-	case away && t.startedAfter(t.node, stop.Began) && !t.node.Synced():
+	case away && t.startedAfter(t.node, stop.Began) && !t.hasJoined(t.node):
 		return "has been started, but is not Synced yet", new(t.wait("joining", t.member.Name+" is joining"))
 	case away && t.mayBeStopping(stop):
 		return "MAY BE STOPPING: the command was sent", new(t.wait("stopping", t.member.Name+" may be stopping"))
