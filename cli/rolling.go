@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,14 +26,38 @@ machine: the hosts keep the progress. --abort ends a rolling restart in progress
 
 --dry-run prints the order, the first step and the commands for the load balancers, and changes nothing.
 
-Exit codes: 0 all nodes were restarted, or --dry-run found nothing against it; 1 left or aborted before the end;
-7 refused, or --dry-run found that a recovery is needed first; 2 and 3 as elsewhere.`
+--wait-stoppable NODE is for plays and scripts that stop a node themselves. It waits until the same checks let that node
+be stopped, changes nothing, and needs no terminal. It is no lock: two callers at once may both get a yes.
+
+Exit codes: 0 all nodes were restarted, --dry-run found nothing against it, or the node may be stopped now; 1 left or
+aborted before the end; 7 refused, --dry-run found that a recovery is needed first, or --timeout has passed; 2 and 3 as
+elsewhere.`
 
 var errNothingToAbort = usage("there is no rolling restart to abort")
 
 type rollingOptions struct {
 	dry, abort, upgrade bool
 	drain, settle       time.Duration
+	stoppable           string // the node to wait for
+	timeout             time.Duration
+}
+
+// validate rejects flags that would be ignored. An empty node, as from an unset variable, must not start a restart.
+func (o *rollingOptions) validate(given func(flag string) bool) error {
+	waits := given("wait-stoppable")
+	switch {
+	case !waits && given("timeout"):
+		return usage("--timeout needs --wait-stoppable")
+	case !waits:
+		return nil
+	case o.stoppable == "":
+		return usage("--wait-stoppable needs the name of a node")
+	case o.timeout <= 0:
+		return usage("--timeout must be more than 0")
+	case slices.ContainsFunc([]string{"dry-run", "abort", "drain"}, given):
+		return usage("--wait-stoppable only waits: it does not go with --dry-run, --abort or --drain")
+	}
+	return nil
 }
 
 func (a *app) rolling() *cobra.Command {
@@ -46,6 +71,9 @@ func (a *app) rolling() *cobra.Command {
 		Args:    cobra.ArbitraryArgs,
 	}
 	c.RunE = a.clusterCommand(&f, func(ctx context.Context) error {
+		if err := o.validate(c.Flags().Changed); err != nil {
+			return err
+		}
 		return a.runRolling(ctx, f, o)
 	})
 	connectFlags(c.Flags(), &f)
@@ -54,11 +82,14 @@ func (a *app) rolling() *cobra.Command {
 	c.Flags().BoolVar(&o.upgrade, "upgrade", false, "run the configured upgrade command while a server is stopped")
 	c.Flags().DurationVar(&o.drain, "drain", rolling.DefaultDrain, "how long clients get to leave a drained node; 0 skips draining")
 	c.Flags().DurationVar(&o.settle, "settle", rolling.DefaultSettle, "how long to wait after a node has rejoined before the next one")
+	c.Flags().StringVar(&o.stoppable, "wait-stoppable", "", "only wait until this `node` may be stopped")
+	c.Flags().DurationVar(&o.timeout, "timeout", defaultStopTimeout, "how long --wait-stoppable waits")
 	return c
 }
 
 func (a *app) runRolling(ctx context.Context, f config.Flags, o rollingOptions) error {
-	if !o.dry && !a.onTerminal() {
+	asks := !o.dry && o.stoppable == ""
+	if asks && !a.onTerminal() {
 		return usage("rolling asks for the cluster's name and needs a terminal; --dry-run prints the first step without one")
 	}
 	t, audit, err := a.procedureTarget(ctx, f)
@@ -70,6 +101,9 @@ func (a *app) runRolling(ctx context.Context, f config.Flags, o rollingOptions) 
 
 // rollTarget guides the operator through a rolling restart.
 func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o rollingOptions, audit *actions.Audit) error {
+	if o.stoppable != "" {
+		return a.awaitStoppable(ctx, t, hosts, o, audit)
+	}
 	if o.dry {
 		audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	}

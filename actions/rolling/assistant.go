@@ -203,8 +203,7 @@ func (a *Assistant) syncProcedure(h *actions.History) {
 
 // draft sorts the nodes once their write rates are known. The order then stays: someone is reading it.
 func (a *Assistant) draft(s *model.Snapshot) error {
-	rated := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Rates.Replicated.Known })
-	if a.proc != nil || a.view == nil || !rated {
+	if a.proc != nil || a.view == nil || !hasRates(s) {
 		return nil
 	}
 	o := a.Requested
@@ -212,6 +211,10 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 	var err error
 	a.proc, err = draftAfter(a.view.History, o, a.now())
 	return err
+}
+
+func hasRates(s *model.Snapshot) bool {
+	return slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Rates.Replicated.Known })
 }
 
 // Next returns the next step for the current state. Completion is written to the journal before it is shown.

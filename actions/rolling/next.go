@@ -33,7 +33,12 @@ const (
 const (
 	codeAborted   = "aborted"
 	codeCompleted = "completed"
+	codeDiverged  = "diverged"
+	codeSettling  = "settling"
+	codeSSTRisk   = "sst-risk"
 )
+
+const whyDiverged = "the data of the members has diverged: a node that is stopped now may not rejoin by IST"
 
 // Move is the next thing to do.
 type Move struct {
@@ -296,8 +301,7 @@ func (t *progress) takeDown() Move {
 		return t.wait("joining", t.node.Name+" is joining: it is "+t.node.Status().ClusterStatus+", "+t.node.Status().State().String())
 	}
 	if len(t.Snapshot.Partings) > 0 { // preflight would refuse every node, but a recovery can end that
-		const why = "the data of the members has diverged: a node that is stopped now may not rejoin by IST"
-		return t.whenQuiet(t.waitForRecovery("diverged", why))
+		return t.whenQuiet(t.waitForRecovery(codeDiverged, whyDiverged))
 	}
 	calm := t.whenQuiet(Move{Kind: Act})
 	// While this node is drained, the cluster is not as the others will find it.
@@ -309,7 +313,7 @@ func (t *progress) takeDown() Move {
 		return calm
 	}
 	if why := t.sstRisk(); why != "" {
-		return t.wait("sst-risk", why)
+		return t.wait(codeSSTRisk, why)
 	}
 	if m := t.takeOut(); m != nil {
 		return *m
@@ -364,7 +368,8 @@ func (t *progress) whenQuiet(m Move) Move {
 			continue
 		}
 		if rest := t.order.Settle - t.Now.Sub(r.Last); rest > 0 && m.Kind != Finished {
-			return t.wait("settling", fmt.Sprintf("%s has just joined and may become the next donor; waiting %s more", r.Steps[0].Node, phrase.Span(rest)))
+			const why = "%s has just joined and may become the next donor; waiting %s more"
+			return t.wait(codeSettling, fmt.Sprintf(why, r.Steps[0].Node, phrase.Span(rest)))
 		}
 		break
 	}

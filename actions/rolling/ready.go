@@ -79,11 +79,7 @@ func (t *progress) unmet(n *model.Node, quiet bool) (out []actions.Check) {
 	if t.order.Drain > 0 {
 		all = append(all, checksOf(t.planTraffic(drain, traffic.Order{Node: n.ID}))...)
 	}
-	if lost := galera.RejoinWarning(t.Snapshot, n.ID); lost != "" && !t.order.Upgrade && t.order.Index == nil {
-		why := lost + ": a restart is not enough, it needs a rolling upgrade"
-		all = append(all, actions.Require(false, "", why).RefusedAs("needs-upgrade"))
-	}
-	for i, c := range all {
+	for i, c := range append(all, t.rejoins(n)...) {
 		lasts := i == 0 || slices.Contains(lastingCodes, c.Code)
 		switch {
 		case c.Verdict == actions.Met, c.Verdict == actions.Waived, slices.Contains(passingCodes, c.Code):
@@ -93,6 +89,16 @@ func (t *progress) unmet(n *model.Node, quiet bool) (out []actions.Check) {
 		}
 	}
 	return out
+}
+
+// rejoins returns the failed check if the node's Galera library would be too old to rejoin after its turn.
+func (t *progress) rejoins(n *model.Node) []actions.Check {
+	lost := galera.RejoinWarning(t.Snapshot, n.ID)
+	if lost == "" || t.order.Upgrade || t.order.Index != nil {
+		return nil
+	}
+	why := lost + ": a restart is not enough, it needs a rolling upgrade"
+	return []actions.Check{actions.Require(false, "", why).RefusedAs("needs-upgrade")}
 }
 
 // balancerLags reports whether a balancer was last read before the last step ended. It may still show a node as drained.

@@ -1,0 +1,73 @@
+package cli
+
+import (
+	"errors"
+	"io"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+)
+
+func TestWaitingForANodeRejectsFlagsThatItWouldIgnore(t *testing.T) {
+	for _, flags := range [][]string{
+		{"--wait-stoppable", "", "--dry-run"},
+		{"--wait-stoppable", "db1", "--abort"},
+		{"--wait-stoppable", "db1", "--timeout", "0"},
+		{"--timeout", "1m", "--dry-run"},
+	} {
+		got := program.Command(t, append([]string{"rolling", program.ClosedPort(t)}, flags...)...)
+		if got.Code != exitUsage {
+			t.Errorf("%q: %+v", flags, got)
+		}
+	}
+}
+
+func TestWaitingForANodeThatNobodyReachesEndsWithANo(t *testing.T) {
+	got := program.Command(t, "rolling", "--wait-stoppable", "db1", "--timeout", "300ms", program.ClosedPort(t))
+	if got.Code != exitRefused || got.Out != "" {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestWaitingForANodeEndsWhenItMayBeStopped(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	synctest.Test(t, func(t *testing.T) {
+		sim, audit := simulate(t, demo.Options{Threads: 4, Seed: 5}), actiontest.TempAudit(t)
+		wait := func(node string, timeout time.Duration) (code int) {
+			o := rollingOptions{stoppable: node, timeout: timeout, settle: time.Second}
+			_, err := rollWith(t, sim, actions.Hosts{}, audit, o, &program.Typist{})
+			if exit, ok := errors.AsType[*exitError](err); ok {
+				return exit.code
+			}
+			must(t, err)
+			return exitOK
+		}
+		onDB3 := func(verb string) {
+			db3, argv := sim.HostOf(sim.Addresses()[2]), []string{"systemctl", verb, "mariadb"}
+			if _, err := sim.RunOnHost(t.Context(), db3, argv, io.Discard, io.Discard); err != nil {
+				t.Error(err)
+			}
+		}
+		if code := wait("db9", time.Minute); code != exitUsage {
+			t.Errorf("a mistyped name: exit code %d", code)
+		}
+		onDB3("stop")
+		if code := wait("db2", 20*time.Second); code != exitRefused {
+			t.Errorf("while db3 is stopped: exit code %d", code)
+		}
+		const later = 15 * time.Second
+		began := time.Now()
+		time.AfterFunc(later, func() { onDB3("start") })
+		if code := wait("db2", 100*time.Second); code != exitOK || time.Since(began) < later {
+			t.Errorf("db3 comes back: exit code %d after %v", code, time.Since(began))
+		}
+		if ran := journalOf(t, audit); ran != "" {
+			t.Errorf("it has run %s", ran)
+		}
+	})
+}
