@@ -30,6 +30,8 @@ type Side struct {
 	fork   int64 // 0 if unknown
 	last   int64
 	bytes  int
+	// founded: it began a history of its own, on data that no write-set shows. That may have been a backup.
+	founded bool
 }
 
 // mostBytes bounds the memory for one side. What does not fit becomes a gap.
@@ -117,10 +119,11 @@ func (s *Side) keepOwn(others []*Side) {
 // forkFrom returns a seqno below which the side has nothing of its own, or 0 if none is known.
 func (s *Side) forkFrom(other *Side) int64 {
 	if s.History != other.History && s.History != "" && other.History != "" {
-		if log := other.source.Log; log != nil && log.Former.History == s.History && log.FormerExact {
+		if log := other.source.Log; foundedOn(log, s.History) && log.FormerExact {
 			return log.Former.Seqno + 1
 		}
-		if log := s.source.Log; log != nil && log.Founded != nil && log.Former.History == other.History {
+		if foundedOn(s.source.Log, other.History) {
+			s.founded = true
 			return 1
 		}
 		return 0
@@ -132,6 +135,11 @@ func (s *Side) forkFrom(other *Side) int64 {
 		return s.fork
 	}
 	return s.afterLastShared(other)
+}
+
+// foundedOn reports whether a node began its history with data of another. What a joiner had before, it has discarded.
+func foundedOn(log *apart.Log, history string) bool {
+	return log != nil && log.Founded != nil && log.Former.History == history
 }
 
 // afterLastShared ends at the first difference: nodes that have rejoined by IST share later write-sets again.
@@ -161,8 +169,14 @@ func (s *Side) Missing() string {
 	return "seqnos " + s.Gaps.String() + " could not be read"
 }
 
-// Line sums the side up.
+// Line sums the side up. That nothing was found is no proof that there is nothing.
 func (s *Side) Line() string {
+	switch nothingFound := len(s.Transactions) == 0; {
+	case nothingFound && s.Missing() != "":
+		return "unknown: none found, but " + s.Missing()
+	case nothingFound && s.founded:
+		return "unknown: no writes since it began its own history, but its data from before that is not compared"
+	}
 	sum := writeset.NewSummary()
 	for _, t := range s.Transactions {
 		sum.Add(t)
