@@ -60,6 +60,18 @@ func (r *record) settleFlaws(s *model.Snapshot, id string, at time.Time, kinds .
 	return changed
 }
 
+// inheritDamage passes on what a donor had at the time of an SST: that copies the files as they are.
+func (r *record) inheritDamage(s *model.Snapshot, id, donor string, at time.Time) bool {
+	for _, f := range r.flawsOf(s, donor) {
+		if f.Kind == model.FlawDamaged && !f.Settled && f.At.Before(at) {
+			after := at.Add(time.Second) // or this very SST would settle it
+			proof := "SST from " + s.Node(donor).Name + ", where: " + f.Proof
+			return r.addFlaw(s, id, model.Flaw{Kind: f.Kind, At: after, Proof: proof})
+		}
+	}
+	return false
+}
+
 // applyDamage takes over what a node's log says about the state of its files.
 func (r *record) applyDamage(s *model.Snapshot, id string, l *Log) bool {
 	changed := r.settleFlaws(s, id, l.Restored)

@@ -32,8 +32,10 @@ func TestDamageOutlastsTheLogUntilTheNodeIsRebuiltOrShownSound(t *testing.T) {
 		damaged bool
 	}{
 		"the log is rotated": {log: member, damaged: true},
-		"it is restarted":    {log: member + badPage + shutdown + loadedAt(10) + view(12, true, 2, "1", "2", "3"), damaged: true},
-		"it gets an SST":     {log: member + badPage + sstLines("3", "1", 20)},
+		"it is restarted": {
+			log: member + badPage + shutdown + loadedAt(10) + view(12, true, 2, "1", "2", "3"), damaged: true,
+		},
+		"it gets an SST": {log: member + badPage + sstLines("3", "1", 20)},
 		"all rows were read": {
 			log:  member + badPage,
 			then: func(b *Store, s *model.Snapshot) error { return b.MarkSound(s, []string{db3}, later) },
@@ -110,6 +112,21 @@ func TestALogShowsAServerThatTookClientsWithoutGalera(t *testing.T) {
 	} {
 		if got := ParseLog(log, time.UTC).Unreplicated; got != want {
 			t.Errorf("%v for\n%s", got, log)
+		}
+	}
+}
+
+func TestAnSSTPassesDamageOn(t *testing.T) {
+	s, at := snapshotOf(0, "db1+db2+db3"), time.Date(2026, 3, 1, 15, 0, 0, 0, time.UTC)
+	for donor, want := range map[string]bool{"db1:3306": true, "db2:3306": false} {
+		b := New("")
+		b.known.addFlaw(s, "db1:3306", model.Flaw{Kind: model.FlawDamaged, At: at.Add(-time.Minute)})
+		for range 2 { // the log shows it at each reading
+			b.known.applySST(s, "db3:3306", donor, at)
+		}
+		b.FillFlaws(s)
+		if got := s.Node("db3:3306").Flaw(model.FlawDamaged) != nil; got != want {
+			t.Errorf("after an SST from %s, damaged: %v", donor, got)
 		}
 	}
 }

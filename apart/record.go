@@ -183,6 +183,7 @@ func (l *Log) hasSSTNear(copied time.Time) bool {
 // applySST moves a node to its donor's side, or to the result of guessSide if the donor is unknown.
 func (r *record) applySST(s *model.Snapshot, id, donor string, at time.Time) bool {
 	changed, began := r.settleFlaws(s, id, at), startTime(s.Node(id))
+	changed = r.inheritDamage(s, id, donor, at) || changed
 	for i := range r.Partings {
 		p := &r.Partings[i]
 		if !at.After(p.Since) {
