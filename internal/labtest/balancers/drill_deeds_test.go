@@ -276,7 +276,7 @@ func (r *round) rolling(disturb func(*drillProcess)) {
 
 func (r *round) recover() {
 	before := r.victim.PID()
-	if !r.launch("recover", &scene.Person{Side: r.others(r.victim)[0].Name, Copy: "no", Again: 10}).wait() {
+	if !r.launch("recover", &scene.Person{Side: r.others(r.victim)[0].Name, Again: 10}).wait() {
 		r.Error("FAILED: the cluster is not recovered")
 		return
 	}

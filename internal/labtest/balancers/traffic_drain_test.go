@@ -114,7 +114,7 @@ func TestBehindHAProxyTheLosingSideLosesItsClientsFirst(t *testing.T) {
 	}
 	dead := "[[clusters.shop.balancers]]\nname = \"lb3\"\nkind = \"haproxy\"\naddress = \"" + program.ClosedPort(t) +
 		"\"\n"
-	p := &scene.Person{Side: "db2", Copy: "no", Again: 30, Words: []string{"go on without lb3"}, More: f.TOML() + dead}
+	p := &scene.Person{Side: "db2", Again: 30, Words: []string{"go on without lb3"}, More: f.TOML() + dead}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}

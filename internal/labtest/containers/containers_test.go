@@ -273,7 +273,7 @@ func TestInPodmanNodesAreRecoveredFromASplitBrain(t *testing.T) {
 	l.Await(l.Nodes[2], "wsrep_local_state_comment", "Synced")
 	l.exec(0, "INSERT INTO acks.writes VALUES (0, 1)")
 	l.exec(2, "INSERT INTO acks.writes VALUES (2, 1)")
-	l.recover(&scene.Person{Side: "db1", Copy: "yes", Again: 3})
+	l.recover(&scene.Person{Side: "db1", Again: 3})
 	l.AwaitWhole()
 	if rows := l.rows(); !slices.Equal(rows, []string{"0/1"}) || !l.gotSST("db3") {
 		t.Errorf("rows %q; SST: %v", rows, l.gotSST("db3"))

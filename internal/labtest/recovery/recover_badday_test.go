@@ -35,7 +35,7 @@ func TestAPersonSaysWhichOfTheMixedHistoriesOfRealServersIsKept(t *testing.T) {
 		!strings.Contains(dry.Text(), "Whose history do you keep?") {
 		t.Errorf("%v\n%s", err, dry.Text())
 	}
-	p := &scene.Person{Side: one.Name, Copy: "no", Again: 30}
+	p := &scene.Person{Side: one.Name, Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
@@ -87,7 +87,7 @@ func TestADonorWhoseJoinerDiedIsFreedAndTheJoinerComesBack(t *testing.T) {
 	}
 	donor, pid := freezeDonorScript(t, c.Node(1), c.Node(2))
 	three.Crash()
-	p := &scene.Person{Copy: "no", Again: 200, Words: []string{"fixed"}}
+	p := &scene.Person{Again: 200, Words: []string{"fixed"}}
 	ended := make(chan struct{})
 	go func() {
 		defer close(ended)

@@ -188,7 +188,7 @@ func TestASplitBrainIsHealedBySST(t *testing.T) {
 	if err := c.Heal(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	p := &scene.Person{Side: "db2", Copy: "yes", Again: 30}
+	p := &scene.Person{Side: "db2", Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
@@ -263,7 +263,7 @@ func TestANodeThatWasVotedOutComesBackBySST(t *testing.T) {
 	if err := three.WaitStatus(t.Context(), "wsrep_local_state", "5"); err != nil {
 		t.Fatal(err)
 	}
-	p := &scene.Person{Copy: "no", Again: 30}
+	p := &scene.Person{Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
@@ -297,7 +297,7 @@ func TestANewcomerThatFoundedAClusterComesBackBySST(t *testing.T) {
 	}
 	scene.Exec(t, three, "INSERT INTO founded.t VALUES (2)")
 	scene.Exec(t, one, "INSERT INTO founded.t VALUES (3)")
-	p := &scene.Person{Side: "db1", Copy: "no", Again: 30}
+	p := &scene.Person{Side: "db1", Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}

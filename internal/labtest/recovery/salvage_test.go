@@ -140,7 +140,7 @@ func (s *split) play(byRestart bool) {
 	}
 	lostRows := s.rows(lost, "side = 'lost'")
 	must(s.T, s.c.Heal(s.Context()))
-	p := &scene.Person{Side: "db1", Copy: "no", Again: 30}
+	p := &scene.Person{Side: "db1", Again: 30}
 	err := p.Recovers(s.T, s.c, inprocess.Recover{})
 	path := regexp.MustCompile(`/\S+\.gtw`).FindString(p.Text())
 	if err != nil || path == "" || !strings.Contains(p.Text(), "s.kinds") {

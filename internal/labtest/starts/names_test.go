@@ -80,7 +80,7 @@ func namesakesAreSplit(t *testing.T, c *cluster.Cluster) {
 	scene.Exec(t, one, "INSERT INTO split.t VALUES (1)")
 	scene.Exec(t, two, "INSERT INTO split.t VALUES (2)")
 	must(t, c.Heal(t.Context()))
-	p := &scene.Person{Side: strings.TrimSuffix(two.Address, ":3306"), Copy: "no", Again: 30}
+	p := &scene.Person{Side: strings.TrimSuffix(two.Address, ":3306"), Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}

@@ -153,13 +153,6 @@ func (p *person) answer(ctx context.Context, c *Console, m *steps.Move) {
 	case steps.NeedPosition:
 		p.typeLine(q.Answers[0])
 		c.Read(ctx, q, nil)
-	case steps.NeedCopy:
-		if p.incident.Traits.Copy {
-			p.reply(ctx, c, m, "yes")
-		} else {
-			p.acceptLoss(c, m.GivesUp)
-			p.reply(ctx, c, m, "no")
-		}
 	case steps.NeedSide:
 		p.chooseSide(ctx, c, m)
 	case steps.NeedTransfer:
@@ -237,6 +230,10 @@ func (p *person) retry(ctx context.Context, c *Console, m *steps.Move) {
 
 // confirm confirms a plan and waits for its result.
 func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
+	if m.Instead != nil && m.Instead.Code == "no-copy" && !p.incident.Traits.Copy {
+		p.declare(ctx, c, m.Instead)
+		return
+	}
 	p.acted = append(p.acted, m.Situation)
 	word := m.Plan.Word
 	if m.Plan.Level < actions.LevelNode {

@@ -106,8 +106,6 @@ func agree(q *steps.Question) string {
 		return q.Words
 	case q.Need == steps.NeedSide:
 		return "db2"
-	case q.Need == steps.NeedCopy:
-		return "no"
 	}
 	return q.Answers[0]
 }

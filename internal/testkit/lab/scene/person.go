@@ -27,7 +27,6 @@ type Person struct {
 	types *io.PipeWriter
 	Words []string // what may be declared
 	Side  string   // to keep
-	Copy  string   // "yes" or "no"
 	Again int      // how often to retry after a refusal
 	More  string   // added to config.toml
 	// Hosts and state replace the lab's hosts and the account's state directory, if set.
@@ -70,8 +69,6 @@ func (p *Person) answer(prompt string) string {
 	case word >= 0:
 		p.Declared = append(p.Declared, p.Words[word])
 		return p.Words[word]
-	case asked == "yes or no" && p.Copy != "":
-		return p.Copy
 	case p.Side != "" && slices.Contains(choices, p.Side):
 		return p.Side
 	case p.Again > 0:
