@@ -33,7 +33,8 @@ var (
 	alters       = regexp.MustCompile(`ALTER TABLE`)
 	// harmless is all else that an action may send. Think of the hostile worlds before you add to it.
 	harmless = regexp.MustCompile(`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
-		`^read its gcache|gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
+		`^read its gcache|` +
+		`gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
 )
 
 // plansOf returns the plans of an action for a node, with each input that it takes.

@@ -29,7 +29,7 @@ func Why(s *model.Snapshot, id string, at Position) string {
 	p := s.Divergence(id)
 	switch {
 	case s.GivenUp(id):
-		return "its writes were given up: it was on the losing side of a split brain, or was declared lost"
+		return "its writes were given up: another node's data is kept, or it was declared lost"
 	case p != nil && p.Known == model.PartingLogged:
 		return "it wrote apart from the others since " + formatTime(p.Since) + ", according to their error logs"
 	case p != nil:

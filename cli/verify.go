@@ -153,13 +153,23 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 	return result, s, nil
 }
 
-// recordComparison keeps which members differ, or have been read whole and are equal, for the diagnosis and for recover.
+func whatDiffers(r *verify.Result) string {
+	var tables []string
+	for i := range r.Tables {
+		if r.Tables[i].Verdict == verify.Different {
+			tables = append(tables, r.Tables[i].Name)
+		}
+	}
+	return cmp.Or(phrase.Some(tables), "the definitions of tables")
+}
+
+// recordComparison stores which members differ, or were read whole and are equal, for the diagnosis and recover.
 func recordComparison(store *apart.Store, s *model.Snapshot, r *verify.Result) error {
 	if s == nil || r == nil {
 		return nil
 	}
 	noMajority := len(r.Outliers) == 0 && len(r.UnlikeSource) == 0
-	var compared, unequal, tables []string
+	var compared, unequal []string
 	for _, server := range r.Servers {
 		if server.Excluded != "" || s.Members().Node(server.ID) == nil {
 			continue
@@ -169,16 +179,11 @@ func recordComparison(store *apart.Store, s *model.Snapshot, r *verify.Result) e
 			unequal = append(unequal, server.ID)
 		}
 	}
-	for i := range r.Tables {
-		if r.Tables[i].Verdict == verify.Different {
-			tables = append(tables, r.Tables[i].Name)
-		}
-	}
 	switch {
 	case len(compared) < 2:
 		return nil
 	case len(unequal) > 0:
-		return store.MarkUnequal(s, unequal, cmp.Or(phrase.Some(tables), "the definitions of tables"), r.Began)
+		return store.MarkUnequal(s, unequal, whatDiffers(r), r.Began)
 	case r.Proves(compared) && r.Resumed != nil:
 		return store.MarkSound(s, compared, r.Resumed.Began)
 	case r.Proves(compared):

@@ -66,6 +66,7 @@ var proofs = map[string]needs{
 	"apart":               {harm.Restart: forked + "|given up", harm.Bootstrap: forked},
 	"evicted":             {harm.Restart: "error log", harm.Remove: "error log"},
 	"silent":              {harm.Restart: "answers", harm.Rebuild: forked, harm.Remove: "killed by|its pod"},
+	"held":                {harm.Remove: "drop-in of its unit"},
 	"flapping":            {harm.Restart: "dropped out of the Primary Component"},
 	"nameless":            {harm.Restart: "wsrep_cluster_state_uuid", harm.Bootstrap: "wsrep_cluster_state_uuid"},
 	"no-primary":          {harm.Bootstrap: "wsrep_last_committed"},

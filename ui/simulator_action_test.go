@@ -198,7 +198,7 @@ func TestACrashedNodeIsStartedFromTheKeyboardAndComesBackByIST(t *testing.T) {
 		s.Press("Down", "Down").inject(sim, demo.Action{Do: demo.Crash, Node: "db2"}).shows("✗ no answer")
 		s.Press("a").shows("Actions on db2", "On its host: service").Press("starts the service").shows("Shows the plan; confirm by typing").Press("Enter")
 		s.shows("Start the server of db2", "systemctl start mariadb", "passed").confirm().
-			shows("Finished", "1 done", "Synced; it rejoined by IST").Press("Esc")
+			shows("Finished", "2 done", "Synced; it rejoined by IST").Press("Esc")
 		s.shows("3 of 3 nodes Synced")
 	})
 }

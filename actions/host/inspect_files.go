@@ -110,12 +110,17 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	case err != nil:
 		return unknownErr[Log](err)
 	}
+	l.Lines = serverLines(text)
+	return known(l)
+}
+
+func serverLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		if !isRefusedStart(line) {
-			l.Lines = append(l.Lines, model.Printable(strings.TrimRight(line, "\r\n"), lineLimit))
+			lines = append(lines, model.Printable(strings.TrimRight(line, "\r\n"), lineLimit))
 		}
 	}
-	return known(l)
+	return lines
 }
 
 // logsToContainer reports whether the output of a container stands in for the error log: no file is set, or it is in no volume.

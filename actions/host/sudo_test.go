@@ -33,7 +33,8 @@ while IFS= read -r line; do
   as=$1 program=$2
   shift 2
   [ -e "$program" ] || { : >"$program"; chmod +x "$program"; }
-  if sudo -l -U galeratop -u "$as" "$program" "$@" >/dev/null 2>&1; then echo "yes $line"; else echo "no $line"; fi
+  if sudo -l -U galeratop -u "$as" "$program" "$@" >/dev/null 2>&1; then answer=yes; else answer=no; fi
+  printf '%s %s\n' $answer "$line"
 done <commands`
 
 // allowed asks a real sudo which of the commands the documented rules let galeratop run.

@@ -84,8 +84,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	m.Plan = w.plan(o)
 	reason := m.Plan.Refusal()
 	if reason == "" {
-		maySST := o.Action == service.Start && m.Code != string(galera.ProspectIST) // only an IST is agreed to in advance
-		m.Agreed = w.agreed(o) && len(m.GivesUp) == 0 && !maySST
+		m.Agreed = w.agreed(o) && isHarmless(&m)
 		return &m
 	}
 	if m.Plan.RefusalCode() == loss.CodeDonorDamaged && w.hasSoundMember() {
@@ -154,4 +153,10 @@ func (w *world) byHand(code, title, means string, found []*node, commands []step
 		Kind: steps.Watch, Code: code, Title: title, Found: w.rows(found), Means: means, ByHand: commands,
 		Will: []string{"galeratop waits for the effect; to have it run the commands itself: " + w.overSSH()},
 	}
+}
+
+// isHarmless reports whether a step may be agreed to in advance: it gives up no data, and a start is one for an IST.
+func isHarmless(m *steps.Move) bool {
+	maySST := m.Order.Action == service.Start && m.Code != string(galera.ProspectIST)
+	return len(m.GivesUp) == 0 && !maySST
 }

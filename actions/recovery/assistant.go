@@ -333,7 +333,7 @@ func expectedAnswers(q *steps.Question) string {
 func (a *Assistant) choose(name string) error {
 	s, choices := a.Runner.Latest(), a.choices
 	choices.Losers = givenUp(s)
-	w := newWorld(&Evidence{Snapshot: s, Readings: a.readings, Choices: choices})
+	w := newWorld(&Evidence{Snapshot: s, Readings: a.readings, Logs: a.Runner.Logs(), Choices: choices})
 	keep, losers := w.resolveChoice(name)
 	if keep == "" {
 		return fmt.Errorf("%s is no longer on any side", model.Printable(name, 80))
@@ -342,6 +342,7 @@ func (a *Assistant) choose(name string) error {
 		return err
 	}
 	a.choices.Keep, a.choices.Tried, a.own.read = keep, nil, ""
+	a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: keep, Action: opHold}, a.now())
 	for _, id := range losers { // as the question says
 		for _, action := range []string{service.Stop, opHold, traffic.DrainKill} {
 			a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: action}, a.now())

@@ -66,7 +66,8 @@ func crashSides(w *world) *steps.Move {
 func bestCandidate(all []candidate) candidate {
 	return slices.MinFunc(all, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(b.Seqno, a.Seqno), bit(b.safe())-bit(a.safe()), bit(a.torn)-bit(b.torn),
-			bit(a.isDamaged())-bit(b.isDamaged()), bit(b.cannotJoin())-bit(a.cannotJoin()), phrase.CompareNatural(a.Name, b.Name))
+			bit(a.isDamaged())-bit(b.isDamaged()), bit(b.cannotJoin())-bit(a.cannotJoin()),
+			phrase.CompareNatural(a.Name, b.Name))
 	})
 }
 

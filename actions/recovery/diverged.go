@@ -34,10 +34,10 @@ func (w *world) divergence(n *node) string {
 	case w.isContained(n):
 		return "it belongs to the old history"
 	case slices.Contains(w.Choices.Losers, n.ID):
-		return "its writes were given up: it was on the losing side of a split brain, or was declared lost"
+		return "its writes were given up: another node's data is kept, or it was declared lost"
 	case n.state == isStopped && n.reading.Broken != "":
 		return "its server cannot read its data"
-	case n.state == isStopped && n.isDamaged() && w.hasSoundMember():
+	case n.state == isStopped && w.canBeRepaired(n):
 		return "its error log says that its data is damaged"
 	case w.isAway(n) && w.Choices.Way[n.ID] == waySST:
 		return "nothing proves that its rows match the cluster's, and you chose to replace them by SST"

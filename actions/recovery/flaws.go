@@ -15,6 +15,8 @@ func (w *world) hasSoundMember() bool {
 	return slices.ContainsFunc(w.inState(inPrimary), func(n *node) bool { return n.Synced() && !n.isDamaged() })
 }
 
+func (w *world) canBeRepaired(n *node) bool { return n.isDamaged() && w.hasSoundMember() }
+
 // damagedMember stops a member whose data is damaged, to rebuild it from one that is sound.
 func damagedMember(w *world) *steps.Move {
 	members := w.inState(inPrimary)
@@ -78,7 +80,7 @@ func (n *node) mayBeRight() bool {
 // lostVote returns the conflict between the Primary Component and such nodes.
 func lostVote(w *world) *conflict {
 	c := &conflict{
-		code: "outvoted", advice: compareFirst,
+		code: "outvoted", name: "A node was voted out, and may be the sound one", advice: compareFirst,
 		means: "The majority wins a vote even if its own data is damaged, or lacks rows.",
 	}
 	var out []*node

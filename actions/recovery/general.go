@@ -107,14 +107,7 @@ func healthy(w *world) *steps.Move {
 		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out.")
 	}
 	for _, n := range left {
-		switch p := w.Divergence(n.ID); {
-		case p == nil:
-			means = append(means, "If "+n.Name+" starts again, check it before it takes clients.")
-		case p.NewHistory:
-			means = append(means, "If "+n.Name+" starts again, it gets a full copy (SST).")
-		default:
-			means = append(means, effect.ReturnWarning(n.Name)+".")
-		}
+		means = append(means, w.ifItReturns(n))
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil && w.Choices.contained == nil {
 		m.Lost = w.lostByNewHistory(f)
@@ -125,8 +118,27 @@ func healthy(w *world) *steps.Move {
 	return m
 }
 
-// objection returns the move if the diagnosis does not agree that the recovery is over; else nil. Without the nodes that
-// were declared lost, only the data of the members counts: all else is expected then.
+// ifItReturns says what becomes of a node that was left out.
+func (w *world) ifItReturns(n *node) string {
+	switch p := w.Divergence(n.ID); {
+	case p == nil:
+		return "If " + n.Name + " starts again, check it before it takes clients."
+	case p.NewHistory:
+		return "If " + n.Name + " starts again, it gets a full copy (SST)."
+	}
+	return effect.ReturnWarning(n.Name) + "."
+}
+
+// isSerious reports whether a finding calls for a recovery, or is a critical fault.
+func isSerious(f *model.Finding) bool {
+	if f.Recover {
+		return f.Level >= model.LevelWarning
+	}
+	return f.Kind == model.KindFault && f.Level == model.LevelCritical
+}
+
+// objection returns the move if the diagnosis does not agree that the recovery is over; else nil. Without the nodes
+// that were declared lost, only the data of the members counts: all else is expected then.
 func (w *world) objection(incomplete bool) *steps.Move {
 	if len(w.members) == 1 && w.Suspected >= model.LevelWarning {
 		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members"}
@@ -136,13 +148,12 @@ func (w *world) objection(incomplete bool) *steps.Move {
 	}
 	for i := range w.Findings {
 		f := &w.Findings[i]
-		serious := (f.Recover && f.Level >= model.LevelWarning) || (f.Kind == model.KindFault && f.Level == model.LevelCritical)
 		n := w.find(f.About)
 		concerned := (len(f.Nodes) == 0 || len(w.withIDs(f.Nodes)) > 0) && f.Cluster == ""
 		if incomplete {
 			concerned = n != nil && !n.dead && n.Flaws != nil
 		}
-		if serious && concerned {
+		if concerned && isSerious(f) {
 			return &steps.Move{
 				Kind: steps.Watch, Code: "not-well", Name: "One Primary Component, but galeratop check is not satisfied",
 				Title: f.Title, Means: f.Why, Found: f.Evidence, Will: f.Do,

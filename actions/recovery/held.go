@@ -6,30 +6,45 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
-// unheld protects the data of a stopped node that is given up, unless its SST is the next step anyway.
+// unheld protects the data of a stopped node that is given up, unless its SST is the next step anyway, and of one that
+// is kept against the running cluster.
 func unheld(w *world) *steps.Move {
 	for _, n := range w.inState(isStopped) {
 		order := steps.Order{Node: n.ID, Action: opHold}
 		_, tried := w.Choices.Tried[order]
 		exposed := n.reading.State.Hold == "" && n.reading.Service.HoldFile() != "" && !n.isEmpty() && !w.isContained(n)
-		if tried || !exposed || !slices.Contains(w.Choices.Losers, n.ID) {
-			continue
-		}
-		if !w.agreed(order) && len(w.primaries) > 0 && w.obstacle(n) == nil {
+		if tried || !exposed || !w.needsHold(n, order) {
 			continue
 		}
 		m := w.act(order, steps.Move{
-			Title: "Keep everybody from starting " + n.Name + ", and save its writes", Found: w.rows([]*node{n}),
-			Means: "Its data is given up. If Puppet or a reboot started it, that data would be overwritten or mixed in.",
+			Title: "Keep everybody from starting " + n.Name, Found: w.rows([]*node{n}),
+			Means: "If Puppet or a reboot started it now, its data would be overwritten, or mixed with the cluster's.",
 		})
 		if m.Kind == steps.Act { // a manager may refuse it
 			return w.warnOfNoHold(n, m)
 		}
 	}
 	return nil
+}
+
+func (w *world) needsHold(n *node, order steps.Order) bool {
+	if !slices.Contains(w.Choices.Losers, n.ID) {
+		return w.wouldJoinLosers(n)
+	}
+	sstIsNext := len(w.primaries) > 0 && w.obstacle(n) == nil
+	return w.agreed(order) || !sstIsNext
+}
+
+// wouldJoinLosers reports whether a start would give a node that is kept the data that is given up.
+func (w *world) wouldJoinLosers(n *node) bool {
+	isKept := func(o *model.Node) bool { return !slices.Contains(w.Choices.Losers, o.ID) }
+	// The snapshot has them even where a rehearsal has taken them out of w.members.
+	running := lookup.Where(w.Nodes, func(o *model.Node) bool { return o.Up() && o.Status().InPrimary() })
+	return isKept(n.Node) && len(running) > 0 && !slices.ContainsFunc(running, isKept)
 }
 
 // warnOfNoHold says first if a node that is given up will not be held. Where sudo refuses, a person has to see that.

@@ -51,10 +51,18 @@ func TestASingleNode(t *testing.T) {
 			"stopped ask way: (db3)",
 			[]string{"an SST gives it the rows", "type ist"},
 		},
-		{"and it is rebuilt", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} }, "apart act force-sst-copy db3", nil},
+		{
+			"and it is rebuilt", oneStopped(),
+			func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "sst"} },
+			"apart act force-sst-copy db3", nil,
+		},
 		{"and somebody knows where it was", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306"); t.Choices.Way = map[string]string{"db3:3306": "ist"} }, "stopped act start db3: IST", nil},
 		{"the rows of one are in doubt", newFixture(3), func(t fixture) { delete(t.Logs, "db2:3306") }, "well done: unverified; db1, db2 and db3 are Synced", []string{"no error log shows where db2 wrote before", "compare them"}},
-		{"how much it will receive is looked up", oneStopped(), func(t fixture) { t.crashed(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: (db1)", []string{"room for it"}},
+		{
+			"how much it will receive is looked up", oneStopped(),
+			func(t fixture) { t.crashed(3, 5); delete(t.Readings, "db1:3306") }, "stopped ask read: (db1)",
+			[]string{"room for it"},
+		},
 		{
 			"it rejoins by SST", oneStopped(), func(t fixture) { t.crashed(3, 5) }, "stopped act start db3: SST",
 			[]string{"nothing:"},

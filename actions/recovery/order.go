@@ -63,7 +63,8 @@ func (w *world) hostOrder(o steps.Order) actions.HostOrder {
 	n := w.find(o.Node)
 	return actions.HostOrder{
 		ID: o.Action, Node: o.Node, Hosts: w.Hosts, Readings: w.readings(), Losers: w.losers(), Ignored: w.leftOut(),
-		Attempts: w.Attempts, Logs: w.Logs, Copied: w.isCopied(n), Contained: w.isContained(n), Hold: w.startedByOther(n),
+		Attempts: w.Attempts, Logs: w.Logs, Copied: w.isCopied(n), Contained: w.isContained(n),
+		Hold: w.startedByOther(n) || w.wouldJoinLosers(n),
 	}
 }
 

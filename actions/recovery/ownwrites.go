@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
@@ -26,7 +27,8 @@ type ownWrites struct {
 
 type ownLine struct {
 	text    string
-	counted bool // else text says why not
+	counted bool   // else text says why not
+	missing string // set if nothing could be read
 }
 
 // with returns the line, or adds it to the estimate from seqnos.
@@ -63,10 +65,23 @@ func (a *Assistant) readOwnWrites(ctx context.Context) {
 		a.mutex.Lock()
 		defer a.mutex.Unlock()
 		a.own.lines, a.own.busy = lines, false
+		a.foreseeUnsaved(newWorld(e), m, lines[m.Node].missing)
 	}()
 	select {
 	case <-done:
 	case <-time.After(ownWritesWait):
+	}
+}
+
+// foreseeUnsaved has the words for an incomplete save asked before an SST is confirmed, and not after its first task
+// has failed. The caller holds the mutex.
+func (a *Assistant) foreseeUnsaved(w *world, m *steps.Move, missing string) {
+	if missing == "" || m.Kind != steps.Act || !replaces(*m.Order) {
+		return
+	}
+	n, r := w.find(m.Node), *a.readings[m.Node] // readings are shared
+	if !r.Saved && !w.isCopied(n) && w.loss(n).Kind == loss.Writes {
+		r.Unsaved, a.readings[m.Node] = missing, &r
 	}
 }
 
@@ -79,7 +94,8 @@ func sidesAtStake(e *Evidence, m *steps.Move) []steps.Side {
 		w, id := newWorld(e), m.Node
 		donors := judge.Of(e.Snapshot).Donors(id)
 		if len(donors) > 0 && (e.Snapshot.GivenUp(id) || e.Snapshot.Divergence(id) != nil) {
-			return []steps.Side{sideOf(w.withIDs([]string{id})), sideOf(w.withIDs([]string{donors[0].ID}))}
+			kept := slices.MinFunc(donors, judge.BySeniority) // as in the save
+			return []steps.Side{sideOf(w.withIDs([]string{id})), sideOf(w.withIDs([]string{kept.ID}))}
 		}
 	case asks(steps.NeedSide), needsConfirmation && !movesClients(*m.Order):
 		return m.Sides
@@ -106,11 +122,11 @@ func (w *world) compareSides(ctx context.Context, all []steps.Side) map[string]o
 	return linesOf(all, func(i int) ownLine {
 		switch {
 		case found[i].Unread != "":
-			return ownLine{text: "its gcache cannot be read, so galeratop cannot save them"}
-		case all[i].Clients.Known:
-			return ownLine{"so far " + found[i].Line(), true}
+			return ownLine{text: "its gcache cannot be read, so galeratop cannot save them", missing: found[i].Missing()}
+		case all[i].Clients.Known && len(found[i].Transactions) > 0:
+			return ownLine{text: "so far " + found[i].Line(), counted: true}
 		}
-		return ownLine{found[i].Line(), true}
+		return ownLine{text: found[i].Line(), counted: true}
 	})
 }
 

@@ -69,7 +69,8 @@ func differentData(w *world) *steps.Move {
 			if n.state == isJoining && p.NewHistory {
 				continue // it can only get an SST
 			}
-			m.Means = n.Name + " was declared lost, and has joined again. Nothing shows that it has the rows of the others."
+			m.Name = "A node that is given up is in the cluster"
+			m.Means = n.Name + " was declared lost, or another node's data is kept. Nothing shows that it has those rows."
 			if w.logsLagBehind(n) {
 				m.Kind, m.Code, m.Node, m.Title = steps.Watch, "reading-logs", n.ID, readLogs
 				return &m

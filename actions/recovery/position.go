@@ -152,6 +152,12 @@ func (w *world) positionOf(n *node) position {
 	case n.wasOutvoted() && !w.isAllThatIsKept(n):
 		return position{none: "it was voted out of the cluster as inconsistent"}
 	}
+	return w.positionOfData(n)
+}
+
+// positionOfData is positionOf for a node whose data counts.
+func (w *world) positionOfData(n *node) position {
+	r := n.reading
 	p := position{Position: r.Position(), torn: r.LacksHistory()}
 	switch {
 	case r.Broken == "":

@@ -23,7 +23,7 @@ func (w *world) whyRestored(n *node) string {
 // restoredBackup returns the conflict between nodes with a backup and those with later writes.
 func restoredBackup(w *world) *conflict {
 	c := &conflict{
-		code: "restored", advice: "to undo the later writes, keep the restored node",
+		code: "restored", name: "A backup was restored", advice: "to undo the later writes, keep the restored node",
 		means: "The newest data is not the right one if the backup was restored to undo a mistake.",
 	}
 	var backups lists.Groups[host.Position, *node]

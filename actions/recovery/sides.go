@@ -22,6 +22,7 @@ import (
 // counts and who is Primary do not.
 type conflict struct {
 	code         string // becomes Move.Code
+	name         string // of the situation, if not that of the row that has found it
 	title, means string
 	proof        []model.Evidence
 	sides        [][]*node
@@ -41,7 +42,8 @@ type conflict struct {
 // openConflict returns the conflict that awaits a decision, or nil.
 func (w *world) openConflict() *conflict {
 	looks := []func(*world) *conflict{
-		splitWhenLastSeen, restoredBackup, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft, notedHistories,
+		splitWhenLastSeen, restoredBackup, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft,
+		notedHistories,
 	}
 	switch len(w.primaries) {
 	case 0:
@@ -64,7 +66,8 @@ func (w *world) openConflict() *conflict {
 // askSide asks which side to keep.
 func (w *world) askSide(c *conflict) *steps.Move {
 	m := &steps.Move{
-		Kind: steps.Ask, Code: c.code, Title: c.title, Found: slices.Concat(c.proof, w.rows(w.members)), Means: c.means,
+		Kind: steps.Ask, Code: c.code, Name: c.name, Title: c.title, Means: c.means,
+		Found: slices.Concat(c.proof, w.rows(w.members)),
 		Will: []string{
 			c.advice, "the other side is stopped, held and copied, and then gets an SST", backup.Brief(w.Snapshot),
 		},

@@ -29,7 +29,7 @@ var Situations = []Situation{
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
 	{"reading", "The error logs of the hosts are being read", awaitLogs},
 	{electionID, "No Primary Component, and a manager decides who starts first", election},
-	{"unheld", "Something else could start a node that is given up", unheld},
+	{"unheld", "Something else could start a node whose data differs", unheld},
 	{"nameless", "A cluster without a history: its members' data was not compared", nameless},
 	{"parted", "Data has diverged after a split brain", differentData},
 	{"contested", "The cluster continued without the writes of others", contestedGroup},

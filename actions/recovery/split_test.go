@@ -68,13 +68,28 @@ func TestASplitBrain(t *testing.T) {
 		{"two clusters that never were one", split(), func(t fixture) { t.Snapshot.Findings = nil; t.addFinding("two-clusters", "") }, "two-clusters refused: two-clusters; two-clusters was found", nil},
 		{"the newcomer is stopped", strayBootstrap(), func(fixture) {}, "founded-alone act service-stop db3: given-up", []string{"founded-alone was found", "SST only"}},
 		{"the newcomer may be kept", strayBootstrap(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
-		{"a copy is the default", loserStopped(), func(fixture) {}, "apart act force-sst-copy db3", []string{"silently keep the rows that differ"}},
-		{"never by IST", loserStopped(), func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": false} }, "apart act force-sst db3", []string{"No copy is kept"}},
+		{
+			"a copy is the default", loserStopped(), func(fixture) {}, "apart act force-sst-copy db3",
+			[]string{"silently keep the rows that differ"},
+		},
+		{
+			"never by IST", loserStopped(), func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": false} },
+			"apart act force-sst db3",
+			[]string{"No copy is kept"},
+		},
 		{"never by IST, and the copy was made before", loserStopped(), func(t fixture) {
 			t.Choices.Copy, t.Choices.Copied = map[string]bool{"db3:3306": true}, map[string]time.Time{"db3:3306": noon.Add(time.Minute)}
 		}, "apart act force-sst db3", []string{"The copy made earlier still has it"}},
-		{"never by IST, with a copy", loserStopped(), func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": true} }, "apart act force-sst-copy db3", []string{"The copy still has it"}},
-		{"another console knows by what was last seen", loserStopped(), func(t fixture) { t.Choices = Choices{} }, "apart act force-sst-copy db3", []string{"it was last seen Primary without any of the present members, db1 and db2"}},
+		{
+			"never by IST, with a copy", loserStopped(),
+			func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": true} }, "apart act force-sst-copy db3",
+			[]string{"The copy still has it"},
+		},
+		{
+			"another console knows by what was last seen", loserStopped(), func(t fixture) { t.Choices = Choices{} },
+			"apart act force-sst-copy db3",
+			[]string{"it was last seen Primary without any of the present members, db1 and db2"},
+		},
 		{"its cached writes go too when it has no position any more", loserStopped(), func(t fixture) {
 			t.Readings["db3:3306"].State.Grastate.Value = nil
 			t.Choices.Copy = map[string]bool{"db3:3306": false}

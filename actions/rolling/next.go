@@ -56,6 +56,7 @@ type Move struct {
 	// Waiver is what the operator may declare instead of waiting, or nil.
 	Waiver *actions.Waiver
 
+	maySST   bool     // the restart was confirmed with ISTs, so this start needs a confirmation of its own
 	standing []string // what stays out of service if it goes no further
 	undo     *Move    // the next move to take that back, or nil
 }
@@ -291,7 +292,19 @@ func (t *progress) bringUp() Move {
 	if m.Kind == Wait {
 		return t.waitForRecovery(m.Code, m.Why)
 	}
+	m.maySST = m.Kind == Act && id == service.Start && t.mayNeedSST()
 	return m
+}
+
+// mayNeedSST reports whether the stopped node may get an SST. Without a position, its start runs only for an IST.
+func (t *progress) mayNeedSST() bool {
+	return slices.ContainsFunc(t.Readings, func(r *actions.Reading) bool {
+		if r.Node != t.node.ID {
+			return false
+		}
+		kind := service.Forecast(t.Snapshot, t.node, r).Kind
+		return kind == galera.ProspectSST || (kind == galera.ProspectUnknown && r.Position().Exact())
+	})
 }
 
 // takeDown drains and stops the node, once all others are healthy.

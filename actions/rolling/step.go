@@ -86,6 +86,10 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 	case m.Kind == Act:
 		out.Kind, out.Plan, out.Agreed = steps.Act, m.Plan, true
 		out.Order = &steps.Order{Node: out.Node, Action: m.Plan.Action}
+		if m.maySST {
+			out.Code, out.Agreed, out.Unattended = codeSSTRisk, false, false
+			out.Means = m.Node + " can no longer be sure of an IST, and the restart was not confirmed for an SST."
+		}
 	default:
 		out.Kind, out.Instead = steps.Watch, a.askWaiver(m)
 	}

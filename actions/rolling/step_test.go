@@ -4,8 +4,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
@@ -67,5 +70,29 @@ func TestReplicasAreNamedBeforeTheRestartBegins(t *testing.T) {
 	m := (&Assistant{Requested: st.order}).toStep(st.Snapshot.Members(), Move{Kind: Wait})
 	if about := slices.DeleteFunc(m.Will, func(line string) bool { return !strings.HasPrefix(line, "reports ") }); len(about) != 2 {
 		t.Errorf("what it loses, and where it could go: %q", about)
+	}
+}
+
+func TestTheRestartCoversNoSST(t *testing.T) {
+	for downto, agreed := range map[string]bool{"1": true, "999999": false} {
+		st := newFixture()
+		st.addRun(service.Stop, "db3", "done", time.Minute)
+		st.stop()
+		st.Readings[2].State.Data.Value = host.Data{
+			Dir: "/var/lib/mysql", Size: 1 << 30, ParentDisk: host.Disk{Free: 9 << 30},
+		}
+		for _, n := range st.Snapshot.Nodes {
+			if n.Up() {
+				n.Sample.Status.Set("wsrep_local_cached_downto", downto)
+			}
+		}
+		p, err := Draft(st.order)
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := &Assistant{Session: st.Session, proc: p, begun: true, leads: true}
+		if m := a.toStep(st.Snapshot, st.next(t)); m.Kind != steps.Act || m.Agreed != agreed || m.Unattended != agreed {
+			t.Errorf("with a gcache from seqno %s: %+v", downto, m)
+		}
 	}
 }

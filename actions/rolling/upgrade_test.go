@@ -39,7 +39,7 @@ func failingUpgrade(t *testing.T) *Assistant {
 		Name: sim.HostOf, Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: run},
 		Custom: map[host.Operation][]string{host.Upgrade: {"patch-db"}},
 	}
-	c.Runner.Options.Hosts = *hosts
+	c.Options.Hosts = *hosts
 	a := &Assistant{Runner: c.Runner, Audit: c.Options.Audit, Hosts: hosts, Session: session}
 	a.Request(Order{Upgrade: true, Drain: time.Second, Settle: time.Second})
 	return a

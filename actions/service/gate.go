@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Every start that may become an SST passes this gate. There will always be a state that nobody has thought of, so it asks
-// for proof that nothing is lost, and otherwise for a copy.
+// Every start that may become an SST passes this gate. There will always be a state that nobody has thought of, so it
+// asks for proof that nothing is lost, and otherwise for a copy.
 
 // gateChecks prove effect.DataSafe.
 var gateChecks = []hostCheck{joinsAsAnnounced, donorSound, dataKept, writesSaved}
@@ -138,12 +138,12 @@ func writesSaved(c *hostCase) actions.Check {
 
 // lossEffect says what the plan's SST costs.
 func (c *hostCase) lossEffect() string {
-	switch v := c.loss(); {
-	case v.Kind == loss.Nothing:
+	switch v := c.loss(); v.Kind {
+	case loss.Nothing:
 		return "nothing is lost: " + v.Why
-	case v.Kind == loss.Writes:
+	case loss.Writes:
 		return "the cluster loses the writes that only it has; they are saved here first, for galeratop salvage"
-	case v.Kind == loss.Restored:
+	case loss.Restored:
 		return "the cluster loses what was restored there: " + v.Why
 	default:
 		return "what the cluster loses is unknown: " + v.Why

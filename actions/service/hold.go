@@ -37,7 +37,7 @@ var holdRow = &hostRow{
 func (c *hostCase) holds() bool {
 	row := c.subject.row
 	if row.endsServer() {
-		return c.subject.order.Hold || c.lost(c.node.ID) || c.Divergence(c.node.ID) != nil
+		return c.subject.order.Hold || c.lost(c.node.ID) || loss.HasDiverged(c.Snapshot, c.node.ID)
 	}
 	return row.id == holdID || row.replaces || row.copies
 }
@@ -149,8 +149,8 @@ func lifting(op host.Operation) func(context.Context, *hostWork) error {
 	}
 }
 
-// mayLift lets an ordinary start lift a hold only if the node has nothing of its own. The console that has placed the hold
-// may know more than this one.
+// mayLift lets an ordinary start lift a hold only if the node has nothing of its own. The console that has placed the
+// hold may know more than this one.
 func mayLift(c *hostCase) actions.Check {
 	const text = "no hold protects its data"
 	v := c.loss()

@@ -31,8 +31,7 @@ const pagesTime = 10 * time.Second
 func (c *hostCase) hasOwnWrites() bool {
 	head, at := c.mostAdvanced(), c.reading().Position()
 	ahead := head != nil && at.Exact() && at.Seqno > head.Status().LastCommitted.V
-	givenUp := c.GivenUp(c.node.ID) || c.onLosingSide()
-	return ahead || givenUp || c.Divergence(c.node.ID) != nil
+	return ahead || c.onLosingSide() || loss.HasDiverged(c.Snapshot, c.node.ID)
 }
 
 // keepingPages returns a stop that saves the write-sets which the server deletes then. Nothing that goes wrong there
@@ -98,7 +97,7 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, lostWritesTime)
 	defer cancel()
 	donor := w.keptNode()
-	if donor == nil {
+	if donor == nil || w.lost(donor.ID) {
 		return nil
 	}
 	saved, err := w.readSides(ctx, donor)

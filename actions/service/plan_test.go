@@ -43,19 +43,28 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			m.readings[0].Service.Custom = map[host.Operation][]string{host.Upgrade: {"apt-get", "install", "-y", "mariadb-server"}}
 		}, actions.LevelNode, "apt-get install -y mariadb-server", "another version"},
 		{RecoverPosition, func(m *machines) { m.stop(1, -1) }, actions.LevelYes, "galera_recovery; or if that does not exist: mariadbd --user=mysql --wsrep-recover --disable-log-error", "no data is changed"},
-		{CopyData, func(m *machines) { m.stop(1, 990) }, actions.LevelNode, "cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "takes 20 GiB"},
+		{
+			CopyData, func(m *machines) { m.stop(1, 990) }, actions.LevelNode,
+			"cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z", "takes 20 GiB",
+		},
 		{
 			ForceSST, func(m *machines) { m.stop(1, 1005) }, actions.LevelCluster,
-			"mv -n -T /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "loses the writes that only it has",
+			"mv -n -T /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; " +
+				"rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb",
+			"loses the writes that only it has",
 		},
 		{
 			ForceSSTWithCopy, func(m *machines) { m.stop(1, 990); m.losers = []string{"db1"} }, actions.LevelCluster,
 			"cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z; mv -n -T /var/lib/mysql/grastate.dat " +
-				"/var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "loses the writes that only it has",
+				"/var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; " +
+				"rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb",
+			"loses the writes that only it has",
 		},
 		{
 			ForceSST, func(m *machines) { m.stop(1, 990); m.state(1).Grastate.Value = nil }, actions.LevelCluster,
-			"rm -f -- /var/lib/mysql/grastate.dat; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb", "what the cluster loses is unknown",
+			"rm -f -- /var/lib/mysql/grastate.dat; " +
+				"rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb",
+			"what the cluster loses is unknown",
 		},
 		{
 			ForceSSTAnew, func(m *machines) { m.stop(1, 990); m.state(1).Grastate.Value = nil }, actions.LevelCluster,

@@ -192,6 +192,11 @@ func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pend
 	if slices.Contains(options, "--no-block") {
 		return 0, nil
 	}
+	return 0, sh.awaitUnit(unit)
+}
+
+func (sh *Shell) awaitUnit(unit string) Pending {
+	n := sh.Node
 	began, process := n.Engine.Now, n.Starts
 	var wait Pending
 	wait = func() (int, Pending) {
@@ -209,7 +214,7 @@ func (sh *Shell) startUnit(unit string, first bool, options []string) (int, Pend
 		}
 		return 0, wait
 	}
-	return 0, wait
+	return wait
 }
 
 // failsAssertion reports whether a drop-in of the unit asserts that it does not exist itself.

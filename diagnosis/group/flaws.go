@@ -3,6 +3,7 @@ package group
 import (
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -69,7 +70,8 @@ func held(_ *rule.View, n *model.Node) *model.Finding {
 		Why:   "A recovery has set it aside, because a start could overwrite its data, or mix it with the cluster's.",
 		Do: []string{
 			"Follow galeratop recover: it lifts the hold when it starts " + n.Name + ".",
-			"To lift it yourself, run on its host: rm " + n.Hold + " && systemctl daemon-reload",
+			step.On(model.EffectRemove,
+				"If you accept that risk, lift it on its host: rm "+n.Hold+" && systemctl daemon-reload", n.ID),
 		},
 		Evidence: []model.Evidence{rule.Reported(n, "drop-in of its unit", n.Hold)},
 	}

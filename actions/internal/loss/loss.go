@@ -1,4 +1,4 @@
-// Package loss answers one question: what would an SST cost a node? Plans and the steps that introduce them all ask here.
+// Package loss judges what an SST would cost a node, for plans and for the steps that introduce them.
 package loss
 
 import (
@@ -45,7 +45,7 @@ func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
 	n, log := s.Node(o.Node), o.Logs[o.Node]
 	at := positionOf(n, r)
 	differs := apart.Why(s, n.ID, at)
-	givenUp := slices.Contains(o.Losers, n.ID) || s.Divergence(n.ID) != nil
+	givenUp := slices.Contains(o.Losers, n.ID) || HasDiverged(s, n.ID)
 	switch restored := WhyRestored(r, log); {
 	case r.State.Empty:
 		return Verdict{Nothing, "there is no database in its data directory"}
@@ -67,15 +67,21 @@ func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
 	return prove(s, n, o.Logs, r)
 }
 
+// HasDiverged reports whether a node is on a side of a divergence that a person has not chosen to keep.
+func HasDiverged(s *model.Snapshot, id string) bool {
+	p := s.Divergence(id)
+	undecided := p != nil && !slices.ContainsFunc(p.Sides, func(side model.PartedSide) bool { return side.GivenUp })
+	return undecided || s.GivenUp(id)
+}
+
 // prove looks for the proof that a node's data is an earlier point of the cluster's history.
 func prove(s *model.Snapshot, n *model.Node, logs map[string]*apart.Log, r *actions.Reading) Verdict {
 	log, at := logs[n.ID], r.Position()
 	shares := func(o *model.Node) bool { return o.Synced() && log.Shares(logs[o.ID], at.Seqno) == apart.Shared }
-	unusable := r.Broken != "" || n.Flaw(model.FlawDamaged) != nil
 	switch {
 	case n.Up() || r.State.Server.Value.Running:
 		return Verdict{Unknown, "its server still runs"}
-	case unusable:
+	case isDamaged(n, r):
 		return Verdict{Unknown, "its data is damaged"}
 	case slices.ContainsFunc(s.Members().Nodes, func(o *model.Node) bool { return o.Synced() && o.Flaws != nil }):
 		return Verdict{Unknown, "the data of a possible donor is damaged, or differs"}
@@ -93,6 +99,10 @@ func prove(s *model.Snapshot, n *model.Node, logs map[string]*apart.Log, r *acti
 		return Verdict{Unrecovered, "only grastate.dat tells its position"}
 	}
 	return Verdict{Nothing, "its data is at an earlier point of the cluster's history"}
+}
+
+func isDamaged(n *model.Node, r *actions.Reading) bool {
+	return r.Broken != "" || n.Flaw(model.FlawDamaged) != nil
 }
 
 func positionOf(n *model.Node, r *actions.Reading) apart.Position {

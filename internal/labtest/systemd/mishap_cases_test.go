@@ -3,7 +3,7 @@
 package systemd
 
 import (
-	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -40,7 +40,7 @@ func (m *mishap) expectSalvaged(first, last int) {
 	text, _ := m.lab.Run(m.Context(), "find ~/lost -type f -exec cat {} +")
 	salvaged := rowsInText(text)
 	for id := first; id <= last; id++ {
-		if !salvaged[fmt.Sprint(id)] {
+		if !salvaged[strconv.Itoa(id)] {
 			m.Fatalf("salvage lacks row %d of %d to %d", id, first, last)
 		}
 	}
@@ -74,7 +74,7 @@ func TestUnderSystemdCheckShowsAHoldAndHowToLiftIt(t *testing.T) {
 	if starts() {
 		t.Fatal("the node that was given up can be started")
 	}
-	said, _ := m.galeratop("check " + systemd.Cluster)
+	said, _ := m.galeratop("check --details " + systemd.Cluster)
 	command := wording.liftsHold.FindString(strings.Join(strings.Fields(said), " "))
 	if command == "" {
 		t.Fatalf("check does not say how to lift the hold:\n%s", said)
@@ -83,13 +83,17 @@ func TestUnderSystemdCheckShowsAHoldAndHowToLiftIt(t *testing.T) {
 	if !starts() {
 		t.Fatalf("the node does not start after %s", command)
 	}
-	if said, _ := m.galeratop("check " + systemd.Cluster); wording.liftsHold.MatchString(said) {
+	if said, _ := m.galeratop("check --details " + systemd.Cluster); wording.liftsHold.MatchString(said) {
 		t.Errorf("check still shows the hold:\n%s", said)
 	}
 }
 
 func TestUnderSystemdARestoreIsNotUndone(t *testing.T) {
 	mishapCase(t, mishapStory{fate: restoredBackup, keepsOdd: true, dropped: true}).playKept()
+}
+
+func TestUnderSystemdAColdCopyCanBeKeptAgainstTheRunningCluster(t *testing.T) {
+	mishapCase(t, mishapStory{fate: restoredFiles, keepsOdd: true, othersRun: true}).playKept()
 }
 
 func TestUnderSystemdWritesAfterARestoredBackupAreSalvaged(t *testing.T) {
@@ -106,6 +110,10 @@ func TestUnderSystemdADamagedNodeIsNoDonor(t *testing.T) {
 
 func TestUnderSystemdASoundNodeThatWasVotedOutCanBeKept(t *testing.T) {
 	mishapCase(t, mishapStory{fate: outvoted, keepsOdd: true}).playKept()
+}
+
+func TestUnderSystemdPuppetDoesNotOverwriteTheNodeThatIsKept(t *testing.T) {
+	mishapCase(t, mishapStory{fate: outvoted, keepsOdd: true, meddler: puppet}).playKept()
 }
 
 func TestUnderSystemdANodeThatIsOnlyBehindLosesNothing(t *testing.T) {

@@ -69,6 +69,10 @@ type mishapStory struct {
 func drawMishap(seed uint64) mishapStory {
 	random := rand.New(rand.NewPCG(seed, 101)) //nolint:gosec // it is to be repeated
 	toss := func() bool { return program.OneOf(random, false, true) }
+	seldom := func() bool {
+		first := toss()
+		return first && toss()
+	}
 	s := mishapStory{
 		fate: program.OneOf(random, restoredBackup, restoredBackup, restoredFiles, restoredFiles, damagedDonor,
 			outvoted, emptyAddress, emptyAddress, madePrimary, program.OneOf(random, leftBehind, stateRemoved)),
@@ -80,9 +84,9 @@ func drawMishap(seed uint64) mishapStory {
 	}
 	switch s.fate {
 	case restoredBackup, restoredFiles:
-		s.keepsOdd, s.othersRun, s.bootstrapped, s.dropped, s.wrapped = toss(), toss(), toss(), toss(), toss() && toss()
+		s.keepsOdd, s.othersRun, s.bootstrapped, s.dropped, s.wrapped = toss(), toss(), toss(), toss(), seldom()
 	case emptyAddress, madePrimary:
-		s.keepsOdd, s.wrapped, s.oddWrapped = s.fate == madePrimary && toss(), toss(), toss() && toss()
+		s.keepsOdd, s.wrapped, s.oddWrapped = s.fate == madePrimary && toss(), toss(), seldom()
 	case outvoted:
 		s.keepsOdd = true // with the other data, no way leads to a readable table
 	}

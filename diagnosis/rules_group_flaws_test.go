@@ -1,0 +1,31 @@
+package diagnosis
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestTheStateOfANodesDataEndsTheOK(t *testing.T) {
+	const badPage = "mariadbd: Index for table 'orders' is corrupt; try to repair it"
+	for rule, change := range map[string]func(*model.Node){
+		"damaged": func(n *model.Node) {
+			n.Flaws = []model.Flaw{{Kind: model.FlawDamaged, At: n.Sample.At, Proof: badPage}}
+		},
+		"unequal": func(n *model.Node) {
+			n.Flaws = []model.Flaw{{Kind: model.FlawUnequal, At: n.Sample.At, Proof: "shop.orders"}}
+		},
+		"held": func(n *model.Node) { n.Hold = "/usr/local/lib/systemd/system/mariadb.service.d/galeratop-hold.conf" },
+	} {
+		var nodes []*model.Node
+		for _, name := range []string{"db1", "db2", "db3"} {
+			nodes = append(nodes, modeltest.Synced(name, "db1", "db2", "db3"))
+		}
+		change(nodes[2])
+		s := diagnoseGroup(2, nodes...)
+		if f := findingOf(s, rule); f == nil || f.About != nodes[2].ID || ids(s) != "warning "+rule {
+			t.Errorf("%s: %s", rule, ids(s))
+		}
+	}
+}
