@@ -83,7 +83,7 @@ func healthy(w *world) *steps.Move {
 	words, proven := w.equality(members)
 	serving := phrase.Some(eachName(members))
 	m := &steps.Move{Kind: steps.Done, Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component", Found: append(w.rows(w.members), row("", "rows", words))}
-	var means []string
+	means := leftHolds(members)
 	if len(behind) > 0 {
 		m.Title = serving + " " + phrase.Agree(len(members), "is", "are") + " in one Primary Component"
 		means = append(means, names(behind)+" "+phrase.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")
@@ -130,7 +130,11 @@ func (w *world) ifItReturns(n *node) string {
 }
 
 // isSerious reports whether a finding calls for a recovery, or is a critical fault.
+// A hold that is left on a member harms only its next start; leftHolds tells of it.
 func isSerious(f *model.Finding) bool {
+	if f.Rule == "held" {
+		return false
+	}
 	if f.Recover {
 		return f.Level >= model.LevelWarning
 	}

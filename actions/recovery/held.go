@@ -73,3 +73,14 @@ func (w *world) foreignStarts() (rows []model.Evidence) {
 	}
 	return rows
 }
+
+// leftHolds warns of members that are still held, since somebody has started them past their unit.
+func leftHolds(members []*node) (warnings []string) {
+	for _, n := range members {
+		if n.Hold != "" {
+			warnings = append(warnings, n.Name+" is still held, and would not start again. "+
+				"Lift that on its host: rm "+n.Hold+" && systemctl daemon-reload.")
+		}
+	}
+	return warnings
+}
