@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
@@ -97,7 +98,7 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, lostWritesTime)
 	defer cancel()
 	donor := w.keptNode()
-	if donor == nil || w.lost(donor.ID) {
+	if donor == nil {
 		return nil
 	}
 	saved, err := w.readSides(ctx, donor)
@@ -122,7 +123,8 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 
 // keptNode returns the node to compare with: a donor, or else the most advanced one that is not given up; nil if none.
 func (w *hostWork) keptNode() *model.Node {
-	if donors := judge.Of(w.Snapshot).Donors(w.node.ID); len(donors) > 0 {
+	donors := lookup.Where(judge.Of(w.Snapshot).Donors(w.node.ID), func(n *model.Node) bool { return !w.lost(n.ID) })
+	if len(donors) > 0 {
 		return slices.MinFunc(donors, judge.BySeniority)
 	}
 	known := w.Others(func(n *model.Node) bool { return !w.lost(n.ID) && w.subject.Reading(n.ID) != nil })
