@@ -163,7 +163,8 @@ func staleLeftovers(t *testing.T, c *cluster.Cluster) {
 	actiontest.Must(t, os.WriteFile(filepath.Join(c.Node(2).DataDir, "sst_in_progress"), nil, 0o600))
 	refuses(console, "db2", Start, "sst-unfinished")
 	mustRun(console, "db2", ClearLeftovers, "all leftovers are gone")
-	mustRun(console, "db2", ForceSST, "")
+	refuses(console, "db2", ForceSST, "no-copy")
+	mustRun(console, "db2", ForceSSTWithCopy, "")
 	if c.Node(2).Transfer() != "SST" {
 		t.Errorf("it got %q", c.Node(2).Transfer())
 	}
@@ -239,7 +240,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 			t.Errorf("%s is given up: %t", n.Name, got)
 		}
 	}
-	predicts(console, mustRun(console, "db3", ForceSST, ""), "everything written on its side of the split brain is lost")
+	predicts(console, mustRun(console, "db3", ForceSSTWithCopy, ""), "loses the writes that only it has")
 	if loser.Transfer() != "SST" {
 		t.Errorf("it got %q", loser.Transfer())
 	}

@@ -127,7 +127,7 @@ func TestBehindHAProxyTheLosingSideLosesItsClientsFirst(t *testing.T) {
 		t.Logf("%s: %s after %v: %s", r.Title, r.Stage, r.Last.Sub(r.Began).Round(time.Millisecond), r.Text)
 		did = append(did, r.Action)
 	}
-	if strings.Join(did, " ") != "drain-kill service-stop force-sst undrain" || f.Held() != "" {
+	if strings.Join(did, " ") != "drain-kill service-stop force-sst-copy undrain" || f.Held() != "" {
 		t.Errorf("ran %v; out: %q\n%s", did, f.Held(), p.Text())
 	}
 }
