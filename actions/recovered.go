@@ -13,7 +13,7 @@ func (r *Reading) CarryOver(before *Reading) *Reading {
 		return r
 	}
 	with := *r // readings are shared
-	lacksSave := (before.Saved || before.Unsaved != "") && !r.Saved && r.Unsaved == ""
+	lacksSave := before.saveTried() && !r.saveTried()
 	if lacksSave && !r.State.Server.Value.Running && positionIn(r.State) == positionIn(before.State) {
 		with.Saved, with.Unsaved = before.Saved, before.Unsaved
 	}
@@ -65,3 +65,5 @@ func positionIn(s *host.State) host.Position {
 	}
 	return s.Grastate.Value.Position
 }
+
+func (r *Reading) saveTried() bool { return r.Saved || r.Unsaved != "" }

@@ -81,7 +81,8 @@ func crashRunning(w *world) *steps.Move {
 		m.Means = n.whyLoops() + " " + m.Means
 	}
 	m.Instead = w.stopOrKill(n, out)
-	if (n.loopsForEver() || w.waitIsPointless(n)) && (m.Instead.Kind == steps.Act || n.reading == nil) {
+	hopeless := n.loopsForEver() || w.waitIsPointless(n)
+	if hopeless && (m.Instead.Kind == steps.Act || n.reading == nil) {
 		return m.Instead
 	}
 	return m

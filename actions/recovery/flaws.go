@@ -110,6 +110,9 @@ func lostVote(w *world) *conflict {
 
 // isAllThatIsKept reports whether a person has given up all data but that of the node, and of those voted out with it.
 func (w *world) isAllThatIsKept(n *node) bool {
-	isKept := func(o *node) bool { return o != n && !o.dead && !o.wasOutvoted() && !o.isEmpty() && !w.GivenUp(o.ID) }
+	isKept := func(o *node) bool {
+		hasData, sameSide := !o.dead && !o.isEmpty(), o == n || o.wasOutvoted()
+		return hasData && !sameSide && !w.GivenUp(o.ID)
+	}
 	return len(w.Choices.Losers) > 0 && !slices.ContainsFunc(w.members, isKept)
 }

@@ -16,7 +16,8 @@ func unheld(w *world) *steps.Move {
 	for _, n := range w.inState(isStopped) {
 		order := steps.Order{Node: n.ID, Action: opHold}
 		_, tried := w.Choices.Tried[order]
-		exposed := n.reading.State.Hold == "" && n.reading.Service.HoldFile() != "" && !n.isEmpty() && !w.isContained(n)
+		holdable := n.reading.State.Hold == "" && n.reading.Service.HoldFile() != ""
+		exposed := holdable && !n.isEmpty() && !w.isContained(n)
 		if tried || !exposed || !w.needsHold(n, order) {
 			continue
 		}
@@ -61,7 +62,8 @@ func (w *world) warnOfNoHold(n *node, m *steps.Move) *steps.Move {
 // startedByOther reports whether a server runs that this console has seen stopped, and has not started.
 func (w *world) startedByOther(n *node) bool {
 	seen, wasStopped := w.Choices.seenStopped[n.ID]
-	return wasStopped && (n.state == unresponsive || (n.Up() && n.Sample.At.After(seen)))
+	answeredSince := n.Up() && n.Sample.At.After(seen)
+	return wasStopped && (n.state == unresponsive || answeredSince)
 }
 
 func (w *world) foreignStarts() (rows []model.Evidence) {

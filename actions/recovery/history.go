@@ -99,7 +99,8 @@ func (w *world) containedIn(founder string) map[string]host.Position {
 	all, out := w.candidates(), map[string]host.Position{}
 	i := slices.IndexFunc(all, func(c candidate) bool { return c.ID == founder })
 	for _, c := range all {
-		if i >= 0 && c.ID != founder && c.Seqno <= all[i].Seqno && w.isEarlierPoint(c, all[i]) {
+		notAhead := i >= 0 && c.Seqno <= all[i].Seqno
+		if notAhead && c.ID != founder && w.isEarlierPoint(c, all[i]) {
 			out[c.ID] = c.Position
 		}
 	}
@@ -111,7 +112,8 @@ func (w *world) isEarlierPoint(c, founder candidate) bool {
 	if !w.sharedLineage([]candidate{c, founder}) {
 		return false
 	}
-	return w.whyRestored(c.node) == "" && !w.Logs[c.ID].Unreplicated && c.Flaws == nil && founder.Flaws == nil
+	bothSound := c.Flaws == nil && founder.Flaws == nil
+	return bothSound && w.whyRestored(c.node) == "" && !w.Logs[c.ID].Unreplicated
 }
 
 // isContained reports whether a stopped node needs an SST only because this console has started a new history.

@@ -65,7 +65,9 @@ func (w *world) orderOf(m *steps.Move) (o steps.Order, refused bool) {
 	ids := []string{m.Node}
 	if q := m.Question; q != nil {
 		ids = q.Nodes
-		o.Action = map[steps.Need]string{steps.NeedPosition: service.RecoverPosition, steps.NeedCopy: service.ForceSST}[q.Need]
+		if q.Need == steps.NeedPosition {
+			o.Action = service.RecoverPosition
+		}
 	} else {
 		o.Action = map[string]string{
 			"bootstrap-by-hand": service.Bootstrap, "start-by-hand": service.Start, "stop-by-hand": service.Stop, "sst-by-hand": service.ForceSST,

@@ -34,7 +34,8 @@ func (c *hostCase) lacksPosition() bool {
 	r := c.reading()
 	tried := r.Recovered != nil || r.Broken != "" || r.StartFailure != nil
 	crashed := !r.Position().Exact() && whyBlank(r) == "" && r.State.Grastate.Known()
-	return crashed && !tried && c.forecast().Kind == galera.ProspectUnknown && host.RecoverLines(c.facts()) != nil
+	unrecovered := crashed && !tried
+	return unrecovered && c.forecast().Kind == galera.ProspectUnknown && host.RecoverLines(c.facts()) != nil
 }
 
 // announce settles what a new plan promises, and puts before an ordinary start the tasks that the gate asks for.

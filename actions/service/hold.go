@@ -45,7 +45,10 @@ func (c *hostCase) holds() bool {
 // holdFile returns the file that the plan may write or remove, or "". It is the same for all its tasks.
 func (c *hostCase) holdFile() string {
 	first := c.subject.initial
-	if first == nil || (first.State.Hold == "" && (!c.holds() || first.NoHold != nil)) {
+	if first == nil {
+		return ""
+	}
+	if places := c.holds() && first.NoHold == nil; !places && first.State.Hold == "" {
 		return ""
 	}
 	return first.Service.HoldFile()

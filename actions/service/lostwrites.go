@@ -79,7 +79,8 @@ func (w *hostWork) savePages(ctx context.Context, paged []*writeset.Transaction)
 // servesSameSide reports whether another node that is given up is still in the node's Primary Component.
 func (c *hostCase) servesSameSide(n *model.Node) bool {
 	side := c.Primary()
-	return n != c.node && side != nil && slices.Contains(side.Nodes, n.ID) && c.lost(n.ID)
+	sameSide := side != nil && slices.Contains(side.Nodes, n.ID)
+	return n != c.node && sameSide && c.lost(n.ID)
 }
 
 const saveLine = "read its gcache, and save its own writes here"
@@ -92,7 +93,8 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 		kind = loss.Writes
 	}
 	needless := kind == loss.Nothing || kind == loss.Restored
-	if saved := r.Saved || w.subject.order.Copied; saved || needless || r.State.Server.Value.Running {
+	saveDone := r.Saved || w.subject.order.Copied
+	if saveDone || needless || r.State.Server.Value.Running {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, lostWritesTime)

@@ -67,7 +67,8 @@ func cutOffs(events []Event) (times []time.Time) {
 
 // ShowsDamage reports whether the server could not read some of its lasting data. A full disk breaks temporary tables.
 func (e *Event) ShowsDamage() bool {
-	return e.Cause != nil && e.Cause.ID == CauseCorrupt && e.Kind != Summary && !strings.Contains(e.Text, "#sql")
+	corrupt := e.Cause != nil && e.Cause.ID == CauseCorrupt
+	return corrupt && e.Kind != Summary && !strings.Contains(e.Text, "#sql")
 }
 
 // FailedToApply reports whether the line of an Outvoted event says that the node itself could not apply the write-set.
