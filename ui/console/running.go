@@ -169,11 +169,13 @@ func (r *Running) Stage() actions.Stage {
 // Summary describes the run in one line.
 func (r *Running) Summary() string {
 	text := r.Plan.Title + ": " + r.Tally()
+	overall := r.Overall.Text
 	if len(r.Steps) == 1 && r.Steps[0].Text != "" {
 		text = r.Plan.Title + ": " + StageWords[r.Steps[0].Stage] + ", " + r.Steps[0].Text
+		overall = strings.TrimPrefix(overall, r.Steps[0].Text+"; ") // a note follows the step's own result
 	}
 	if r.Overall.Text != "" && r.Over && r.Overall.Text != r.First().Text {
-		text += "; " + r.Overall.Text
+		text += "; " + overall
 	}
 	return text
 }

@@ -101,7 +101,7 @@ func lossLabel(m *steps.Move) string {
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
 func losses(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
-		return []string{"writes made only on the side you give up, except for any copies you make"}
+		return []string{"writes made only on the side you give up, except in the copies of its data"}
 	}
 	return m.Lost
 }
