@@ -186,6 +186,7 @@ func (r *Reader) readWriteSet(t *Transaction, set []byte) (intact bool) {
 	}
 	hasKeys, hasData, flags := set[3]&0xf0 != 0, set[3]&0x0c != 0, le.Uint16(set[4:])
 	t.ID, t.Origin, t.Bytes = shortSum(set[16:setHeader-8]), string(set[24:40]), len(set)
+	t.Client = Client{Server: shortSum(set[24:40]), Connection: le.Uint64(set[40:])}
 	t.Fragment = flags&flagTOI == 0 && flags&(flagBegin|flagCommit) != flagBegin|flagCommit
 	rest, intact := set[setHeader:], true
 	if hasKeys {

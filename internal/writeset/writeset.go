@@ -21,6 +21,7 @@ type Transaction struct {
 	ID      uint64    `json:"id,omitempty"` // the same on every node that has it; 0 if unknown
 	At      time.Time `json:"at,omitzero"`
 	Origin  string    `json:"-"` // the member's UUID, in 16 bytes
+	Client  Client    `json:"client,omitzero"`
 	Bytes   int       `json:"bytes,omitempty"`
 	Changes []Change  `json:"changes,omitempty"`
 	// Statements were replicated as text: changes of schemas and accounts.
@@ -28,6 +29,12 @@ type Transaction struct {
 	Fragment   bool              `json:"fragment,omitempty"`  // of streaming replication, which may have been rolled back
 	Undecoded  string            `json:"undecoded,omitempty"` // why some of its changes are missing
 	Members    map[string]string `json:"-"`                   // of a view: names by Origin
+}
+
+// Client is the connection that wrote a transaction. It is zero if the file does not say.
+type Client struct {
+	Server     uint64 `json:"server"` // only tells apart the servers, and the runs of one
+	Connection uint64 `json:"connection"`
 }
 
 // Operation is what is done to rows.
