@@ -20,7 +20,7 @@ func gcacheOf(n *group.Node) string {
 	for seqno := max(n.Committed-kept, n.CachedDownto, 1); seqno <= n.Committed; seqno++ {
 		set := make([]byte, 56)
 		copy(set, "G\x55\x40\x04\x41") // version 5, with data, a whole transaction
-		le.PutUint64(set[16:], n.Rows.BranchAt(seqno))
+		le.PutUint64(set[48:], n.Rows.BranchAt(seqno))
 		copy(set[24:], writeset.OriginOf(writerOf(n, seqno).UUID))
 		sum := writeset.Checksum(set)
 		set = append(append(set, sum[:8]...), recordSet(sale(seqno, now-(n.Committed-seqno)/perSecond))...)

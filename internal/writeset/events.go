@@ -2,9 +2,11 @@ package writeset
 
 import (
 	"bytes"
+	"compress/zlib"
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io"
 	"math"
 	"regexp"
 	"slices"
@@ -15,20 +17,36 @@ const eventHeader = 19
 
 // The types of binary log events.
 const (
-	eventQuery      = 2
-	eventFormat     = 15
-	eventXid        = 16
-	eventTableMap   = 19
-	eventRowsV1     = 23 // and the next two
-	eventRowsQuery  = 29
-	eventRowsV2     = 30 // likewise
-	eventAnnotate   = 160
-	eventGTID       = 162
-	eventEncryption = 164
+	eventQuery         = 2
+	eventStop          = 3
+	eventRotate        = 4
+	eventFormat        = 15
+	eventXid           = 16
+	eventTableMap      = 19
+	eventRowsV1        = 23 // and the next two
+	eventRowsQuery     = 29
+	eventRowsV2        = 30 // likewise
+	eventMySQLGTID     = 33
+	eventAnonymousGTID = 34
+	eventPreviousGTIDs = 35
+	eventPrepare       = 38
+	eventPartialJSON   = 39
+	eventPayload       = 40
+	eventTaggedGTID    = 42
+	eventAnnotate      = 160
+	eventCheckpoint    = 161
+	eventGTID          = 162
+	eventGTIDList      = 163
+	eventEncryption    = 164
+	eventPackedQuery   = 165
+	eventPackedRows    = 166 // and the next two
 )
 
 // withoutRows are the other events that change nothing: positions, variables of a statement, the ends of files.
-var withoutRows = []byte{3, 4, 5, 13, 14, eventFormat, eventXid, 28, 33, 34, 35, 161, eventGTID, 163}
+var withoutRows = []byte{
+	eventStop, eventRotate, 5, 13, 14, eventFormat, eventXid, 28, eventMySQLGTID, eventAnonymousGTID,
+	eventPreviousGTIDs, eventTaggedGTID, eventCheckpoint, eventGTIDList,
+}
 
 var (
 	errShort = errors.New("an event is shorter than it says")
@@ -107,11 +125,14 @@ func checksumSize(format []byte) int { return crc32.Size * int(format[len(format
 func (d *decoder) decode(event []byte) {
 	t, c := &d.transaction, &cursor{rest: event}
 	at, kind := c.number(4), byte(c.number(1)&math.MaxUint8)
-	c.take(eventHeader - 5)
+	server := littleEndian(c.take(4))
+	c.take(eventHeader - 9)
 	var err error
 	switch kind {
-	case eventQuery:
-		d.query(c)
+	case eventGTID:
+		d.setClient(Client{server, threadOfGTID(c.rest)})
+	case eventQuery, eventPackedQuery:
+		err = d.query(c, Issue{Client: Client{Server: server}, Second: at}, kind == eventPackedQuery)
 	case eventRowsQuery:
 		c.take(1)
 		d.statement = string(c.rest)
@@ -120,14 +141,20 @@ func (d *decoder) decode(event []byte) {
 	case eventTableMap:
 		d.tableMap(c)
 	case eventRowsV1, eventRowsV1 + 1, eventRowsV1 + 2:
-		err = d.rows(c, kind-eventRowsV1, false)
+		err = d.rows(c, kind-eventRowsV1, rowFormat{})
 	case eventRowsV2, eventRowsV2 + 1, eventRowsV2 + 2:
-		err = d.rows(c, kind-eventRowsV2, true)
+		err = d.rows(c, kind-eventRowsV2, rowFormat{hasExtra: true})
+	case eventPackedRows, eventPackedRows + 1, eventPackedRows + 2:
+		err = d.rows(c, kind-eventPackedRows, rowFormat{packed: true})
+	case eventPartialJSON:
+		err = errors.New("it has parts of JSON values, as with binlog_row_value_options=PARTIAL_JSON")
+	case eventPayload:
+		err = errors.New("it is compressed as a whole, as with binlog_transaction_compression")
 	default:
 		if slices.Contains(withoutRows, kind) {
 			return
 		}
-		err = fmt.Errorf("events of type %d are not supported, as with log_bin_compress", kind)
+		err = fmt.Errorf("events of type %d are not supported", kind)
 	}
 	if c.failed {
 		err = errShort
@@ -139,14 +166,62 @@ func (d *decoder) decode(event []byte) {
 	}
 }
 
-func (d *decoder) query(c *cursor) {
-	c.take(8) // the thread, the time taken
+// setClient leaves what the header of a write-set has said.
+func (d *decoder) setClient(client Client) {
+	if t := &d.transaction; t.Client == (Client{}) && client.Connection != 0 {
+		t.Client = client
+	}
+}
+
+// threadOfGTID returns 0 before MariaDB 11.5, and for XA and the phases of an ALTER TABLE.
+func threadOfGTID(body []byte) uint64 {
+	const hasCommitID, xa = 0x02, 0xc0
+	const hasEngines, alterPhase, hasThread = 0x01, 0x0e, 0x10
+	c := cursor{rest: body}
+	c.take(12)
+	flags := c.number(1)
+	if flags&hasCommitID != 0 {
+		c.take(8)
+	}
+	extra := c.number(1)
+	c.take(extra & hasEngines)
+	if flags&xa != 0 || extra&(alterPhase|hasThread) != hasThread {
+		return 0
+	}
+	return littleEndian(c.take(4))
+}
+
+// unpack reads the rest of an event that log_bin_compress has packed: the size of the length, the length, and zlib.
+func (d *decoder) unpack(c *cursor) ([]byte, error) {
+	size := bigEndian(c.take(c.number(1) & 7))
+	room := max(largest-d.transaction.Bytes, 0)
+	var plain []byte
+	in, err := zlib.NewReader(bytes.NewReader(c.rest))
+	if err == nil {
+		plain, err = io.ReadAll(io.LimitReader(in, int64(room)))
+	}
+	if err != nil || uint64(len(plain)) != size {
+		return nil, errors.New("a compressed event is damaged or too large")
+	}
+	d.transaction.Bytes += len(plain)
+	return plain, nil
+}
+
+func (d *decoder) query(c *cursor, issue Issue, packed bool) (err error) {
+	issue.Connection = littleEndian(c.take(4))
+	d.setClient(issue.Client)
+	c.take(4) // the time taken
 	schema := c.number(1)
 	c.take(2) // the error
 	c.take(c.number(2) + schema + 1)
-	if !noEffect.Match(c.rest) {
-		d.transaction.Statements = append(d.transaction.Statements, string(c.rest))
+	text := c.rest
+	if packed {
+		text, err = d.unpack(c)
 	}
+	if t := &d.transaction; err == nil && !noEffect.Match(text) {
+		t.Statements, t.Issue = append(t.Statements, string(text)), issue
+	}
+	return err
 }
 
 func (d *decoder) tableMap(c *cursor) {
@@ -168,10 +243,12 @@ func (d *decoder) tableMap(c *cursor) {
 	d.byID[id] = table
 }
 
-func (d *decoder) rows(c *cursor, operation byte, hasExtra bool) error {
+type rowFormat struct{ hasExtra, packed bool }
+
+func (d *decoder) rows(c *cursor, operation byte, format rowFormat) error {
 	table := d.byID[c.number(6)]
 	c.take(2)
-	if hasExtra {
+	if format.hasExtra {
 		c.take(c.number(2) - 2)
 	}
 	if table == nil || c.count() != len(table.Types) {
@@ -179,6 +256,18 @@ func (d *decoder) rows(c *cursor, operation byte, hasExtra bool) error {
 	}
 	change := Change{
 		Table: table, Operation: []Operation{Insert, Update, Delete}[operation], Statement: d.statement, Data: c.rest,
+	}
+	if format.packed {
+		bitmaps := (len(table.Types) + 7) / 8
+		if change.Operation == Update {
+			bitmaps *= 2
+		}
+		start := c.take(bitmaps)
+		rows, err := d.unpack(c)
+		if err != nil {
+			return err
+		}
+		change.Data = slices.Concat(start, rows)
 	}
 	err := change.walk(false, func(Row) { change.Count++ })
 	d.transaction.Changes = append(d.transaction.Changes, change)

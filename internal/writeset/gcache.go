@@ -11,6 +11,7 @@ import (
 	"math"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/twmb/murmur3"
@@ -110,6 +111,9 @@ func (r *Reader) readBuffers(in *bufio.Reader) error {
 			if isHead := chained && highest > 0 && [bufferHeader]byte(start) == [bufferHeader]byte{}; isHead {
 				limit = min(limit, highest)
 			}
+			if plausible {
+				r.joiner.begin(start[bufferHeader:])
+			}
 			zeros += alignment
 			if le.Uint64(start) != 0 {
 				zeros = 0
@@ -169,6 +173,12 @@ func (r *Reader) readBuffer(in *bufio.Reader, h header) error {
 		return nil
 	case !h.skipped && t.At.Before(r.DiscardedSince):
 		return nil
+	}
+	if r.joiner.failed(t, h.skipped) {
+		t.Changes, t.Statements, t.Undecoded = nil, nil, ""
+	}
+	if t.Writes() {
+		r.clock.date(t, time.Duration(le.Uint64(content[16:])&math.MaxInt64))
 	}
 	r.Deliver(t)
 	return nil

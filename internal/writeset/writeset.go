@@ -4,6 +4,7 @@ package writeset
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -29,6 +30,24 @@ type Transaction struct {
 	Fragment   bool              `json:"fragment,omitempty"`  // of streaming replication, which may have been rolled back
 	Undecoded  string            `json:"undecoded,omitempty"` // why some of its changes are missing
 	Members    map[string]string `json:"-"`                   // of a view: names by Origin
+
+	// Ordinal is set if a binary log does not show its seqno. Seqno is then the one below the next that is known, and
+	// Ordinal orders those that share it.
+	Ordinal int64 `json:"ordinal,omitempty"`
+	// Local is set if it was not replicated: written with wsrep_on=0, or to a MEMORY or MyISAM table. It has an Ordinal.
+	Local bool  `json:"local,omitempty"`
+	Issue Issue `json:"-"` // of its Statements
+}
+
+// Issue is who has issued a statement, and when. It is the same in the gcache and the binary log of every node.
+type Issue struct {
+	Client
+	Second int
+}
+
+// Compare orders the transactions of one node.
+func Compare(a, b *Transaction) int {
+	return cmp.Or(cmp.Compare(a.Seqno, b.Seqno), cmp.Compare(a.Ordinal, b.Ordinal))
 }
 
 // Client is the connection that wrote a transaction. It is zero if the file does not say.
@@ -100,32 +119,44 @@ var (
 
 // Reader reads the files of one node.
 type Reader struct {
-	// Each gets each seqno once, in no order. The transaction is valid until it returns.
-	Each    func(*Transaction)
-	Has     Ranges
-	History string // the state UUID, if a gcache was read
-	Damaged int    // write-sets that fail their checksums, or are too large to be read
+	// Each gets each seqno once, in no order, and the transactions that have an Ordinal in place of one. A seqno that
+	// binary logs show to hold nothing else comes without changes. The transaction is valid until Each returns.
+	Each       func(*Transaction)
+	Has        Ranges
+	History    string // the state UUID, if a gcache was read
+	Damaged    int    // write-sets that fail their checksums, or are too large to be read
+	Unnumbered int    // transactions with an Ordinal
+
+	// LogsOthers says that log_slave_updates is on. Otherwise a log has to show that, by another server_id.
+	LogsOthers bool
 
 	// DiscardedSince, if set, takes only the write-sets of after that time that Galera has given up but not overwritten.
 	// It gives up all older ones when it removes a page file, as at a stop. Earlier ones may be of another history.
 	DiscardedSince time.Time
 
-	events decoder
-	buffer []byte
+	events  decoder
+	clock   clock
+	joiner  joiner
+	cached  cached
+	lastLog *binlog
+	buffer  []byte
 }
 
 // largest bounds a write-set that is read, in bytes.
 const largest = 256 << 20
 
 // Read takes a gcache, one of its page files, or a binary log. What came before an error has been delivered.
-func (r *Reader) Read(file io.Reader) error {
+func (r *Reader) Read(file io.Reader) error { return r.ReadNamed("", file) }
+
+// ReadNamed is Read for one of several files. The gcache comes first, and then the binary logs from the newest on.
+func (r *Reader) ReadNamed(name string, file io.Reader) error {
 	in := bufio.NewReaderSize(file, 1<<20)
 	start, err := in.Peek(preambleSize)
 	switch {
 	case err != nil && !errors.Is(err, io.EOF):
 		return err
 	case bytes.HasPrefix(start, []byte(binlogMagic)):
-		return r.readBinlog(in)
+		return r.readBinlog(in, name)
 	case bytes.HasPrefix(start, []byte("\xfdbin")), encrypted.Match(start):
 		return ErrEncrypted
 	}
@@ -138,8 +169,13 @@ func (r *Reader) Read(file io.Reader) error {
 	return r.readBuffers(in)
 }
 
-// Deliver passes a transaction to Each, unless its seqno has been read.
+// Deliver passes a write-set of the gcache to Each, unless its seqno has been read.
 func (r *Reader) Deliver(t *Transaction) {
+	r.cached.add(t)
+	r.deliverOnce(t)
+}
+
+func (r *Reader) deliverOnce(t *Transaction) {
 	if r.Has.Add(t.Seqno) {
 		r.Each(t)
 	}

@@ -77,6 +77,7 @@ func TestRangesAreASet(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	f.Add(cache(f))
 	f.Add([]byte(binlogMagic + "0000\x0f0000\x18\x00\x00\x0000000000000"))
+	f.Add(binlogOf(1, ddl("a"), write(5), memoryWrite(), write(7)))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if r, _ := read(data); r.Has.Span().First < 1 {
 			t.Error(r.Has)
