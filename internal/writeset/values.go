@@ -19,7 +19,8 @@ const (
 	Number   Class = iota // also the position of an ENUM, and the bits of a SET
 	Temporal              // a TIMESTAMP is in UTC
 	String                // Data is in the column's character set
-	Opaque                // compressed, or MySQL's binary JSON
+	Opaque                // compressed, or binary JSON that cannot be decoded
+	JSON                  // MySQL's; Text is in UTF-8
 )
 
 // Class is also known of NULL.
@@ -29,7 +30,12 @@ func (v Value) Class() Class {
 		return Temporal
 	case typeVarchar, typeString, typeBlob, typeGeometry:
 		return String
-	case typePackedBlob, typePackedVarchar, typeJSON:
+	case typeJSON:
+		if _, ok := jsonText(v.Data); ok {
+			return JSON
+		}
+		return Opaque
+	case typePackedBlob, typePackedVarchar:
 		return Opaque
 	}
 	return Number
@@ -40,6 +46,11 @@ func (v Value) Text(unsigned bool) string {
 	switch {
 	case v.Null || v.Absent:
 		return ""
+	case v.kind == typeJSON:
+		if text, ok := jsonText(v.Data); ok {
+			return text
+		}
+		return string(v.Data)
 	case v.Class() == Temporal:
 		return v.temporal()
 	case v.Class() != Number:
