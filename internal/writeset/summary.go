@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -24,6 +25,7 @@ type Summary struct {
 	Tables     []*Count `json:"tables"`
 	Statements []*Count `json:"statements"`
 	Nodes      []*Count `json:"nodes"`
+	Largest    []Large  `json:"largest"` // by rows
 	// Has are the seqnos that could be read, in the period or not. Lacks are the missing ones that may be in it.
 	Has   Ranges   `json:"has"`
 	Lacks Ranges   `json:"lacks"`
@@ -32,7 +34,17 @@ type Summary struct {
 	tables, statements, nodes counts
 	names                     map[string]string
 	forms                     sqltext.Forms
-	undecoded                 int
+	added, undecoded, local   int
+}
+
+// Large is a transaction with many rows. Table and Operation are those of its first change.
+type Large struct {
+	Seqno      int64     `json:"seqno"`
+	Unnumbered bool      `json:"unnumbered,omitempty"` // Seqno only tells where it lies
+	At         time.Time `json:"at"`
+	Rows       int       `json:"rows"`
+	Table      string    `json:"table"`
+	Operation  Operation `json:"operation"`
 }
 
 // Count is the writes to one table, of one statement or from one node.
@@ -43,7 +55,7 @@ type Count struct {
 	Updated      int    `json:"updated"`
 	Deleted      int    `json:"deleted"`
 	Bytes        int    `json:"bytes"` // of the rows
-	last         int64
+	last         int    // the transaction that was counted last
 }
 
 type counts map[string]*Count
@@ -52,7 +64,9 @@ const schemaChanges = "(schemas and accounts)"
 
 // NewSummary returns an empty one.
 func NewSummary() *Summary {
-	return &Summary{Version: 1, tables: counts{}, statements: counts{}, nodes: counts{}, names: map[string]string{}}
+	return &Summary{
+		Version: 1, Largest: []Large{}, tables: counts{}, statements: counts{}, nodes: counts{}, names: map[string]string{},
+	}
 }
 
 func (all counts) of(name string) *Count {
@@ -76,6 +90,11 @@ func (s *Summary) Add(t *Transaction) {
 	if !t.Writes() {
 		return
 	}
+	s.added++
+	s.rank(t)
+	if t.Local {
+		s.local++
+	}
 	if s.From.IsZero() || t.At.Before(s.From) {
 		s.From = t.At
 	}
@@ -84,7 +103,7 @@ func (s *Summary) Add(t *Transaction) {
 	}
 	add := func(table, form string, c *Change) {
 		for _, sum := range []*Count{&s.Count, s.tables.of(table), s.statements.of(form), s.nodes.of(t.Origin)} {
-			sum.add(t.Seqno, c)
+			sum.add(s.added, c)
 		}
 	}
 	text, form := "", "(not recorded)"
@@ -100,13 +119,29 @@ func (s *Summary) Add(t *Transaction) {
 	}
 	if t.Undecoded != "" {
 		s.undecoded++
-		s.add(t.Seqno, &Change{})
+		s.add(s.added, &Change{})
 	}
 }
 
-func (c *Count) add(seqno int64, change *Change) {
-	if c.last != seqno {
-		c.last = seqno
+func (s *Summary) rank(t *Transaction) {
+	const listed = 5
+	large := Large{Seqno: t.Seqno, Unnumbered: t.Ordinal > 0, At: t.At}
+	for i := range t.Changes {
+		large.Rows += t.Changes[i].Count
+	}
+	at, _ := slices.BinarySearchFunc(s.Largest, large, func(a, b Large) int {
+		return cmp.Or(b.Rows-a.Rows, cmp.Compare(a.Seqno, b.Seqno))
+	})
+	if large.Rows == 0 || at == listed {
+		return
+	}
+	large.Table, large.Operation = t.Changes[0].Table.String(), t.Changes[0].Operation
+	s.Largest = slices.Insert(s.Largest[:min(len(s.Largest), listed-1)], at, large)
+}
+
+func (c *Count) add(transaction int, change *Change) {
+	if c.last != transaction {
+		c.last = transaction
 		c.Transactions++
 	}
 	c.Bytes += len(change.Data)
@@ -141,6 +176,9 @@ func (s *Summary) Finish(private bool) {
 	})
 	if s.undecoded > 0 {
 		s.Notes = append(s.Notes, "Some rows of "+phrase.Count(s.undecoded, "transaction")+" could not be decoded.")
+	}
+	if s.local > 0 {
+		s.Notes = append(s.Notes, "Counted, but written on this node only: "+phrase.Count(s.local, "transaction")+".")
 	}
 }
 
@@ -208,5 +246,21 @@ func (s *Summary) Text(zone *time.Location, width int) string {
 			fmt.Fprintf(&out, "%*sand %d more\n", figures, "", len(list)-listed)
 		}
 	}
+	s.writeLargest(&out, zone, width)
 	return out.String()
+}
+
+func (s *Summary) writeLargest(out *strings.Builder, zone *time.Location, width int) {
+	const format = "%14v %9v  %-19v  "
+	if len(s.Largest) > 0 {
+		fmt.Fprintf(out, "\n"+format+"largest transactions\n", "seqno", "rows", "committed")
+	}
+	for _, t := range s.Largest {
+		seqno := strconv.FormatInt(t.Seqno, 10)
+		if t.Unnumbered {
+			seqno = "after " + seqno
+		}
+		label := fmt.Sprintf(format, seqno, t.Rows, t.At.In(zone).Format(time.DateTime))
+		out.WriteString(wrap.Hanging(label, string(t.Operation)+" "+t.Table, width))
+	}
 }
