@@ -27,9 +27,12 @@ type Side struct {
 
 	source *Source
 	ids    map[int64]uint64
-	fork   int64 // 0 if unknown
-	last   int64
-	bytes  int
+	issued map[writeset.Issue]bool // its schema changes, also from before the fork
+	// unkept are the transactions that did not fit in memory, without their content.
+	unkept   []*writeset.Transaction
+	fork     int64 // 0 if unknown
+	lastRead int64
+	bytes    int
 	// founded: it began a history of its own, on data that no write-set shows. That may have been a backup.
 	founded bool
 }
@@ -47,14 +50,16 @@ func Compare(ctx context.Context, fork int64, sources ...*Source) []*Side {
 	all := make([]*Side, len(sources))
 	var reading sync.WaitGroup
 	for i, source := range sources {
-		all[i] = &Side{Node: source.Name, source: source, ids: map[int64]uint64{}, fork: fork}
+		all[i] = &Side{Node: source.Name, source: source, fork: fork}
+		all[i].ids, all[i].issued = map[int64]uint64{}, map[writeset.Issue]bool{}
 		source.parted = at
 		reading.Go(func() { all[i].read(ctx) })
 	}
 	reading.Wait()
 	for i, s := range all {
-		s.keepOwn(slices.Concat(all[:i], all[i+1:]))
+		reading.Go(func() { s.keepOwn(ctx, slices.Concat(all[:i], all[i+1:])) })
 	}
+	reading.Wait()
 	return all
 }
 
@@ -78,40 +83,110 @@ func forkInLogs(sources []*Source) (fork int64, before time.Time) {
 }
 
 func (s *Side) read(ctx context.Context) {
-	r := &writeset.Reader{Each: func(t *writeset.Transaction) {
-		if t.Seqno < s.fork-1 || s.bytes > mostBytes {
-			return
+	r := &writeset.Reader{}
+	r.Each = func(t *writeset.Transaction) {
+		if t.Issue != (writeset.Issue{}) {
+			s.issued[t.Issue] = true
 		}
-		s.ids[t.Seqno] = t.ID
-		s.bytes += t.Bytes + overhead
-		if t.Writes() {
-			s.Transactions = append(s.Transactions, t.Keep())
+		if t.Ordinal == 0 && t.Seqno >= s.fork-1 {
+			s.ids[t.Seqno] = t.ID
 		}
-	}}
-	notes, err := s.source.read(ctx, r, func() bool { return s.fork > 0 && r.Has.Span().First > s.fork })
+		if t.Writes() && mayFollow(t, s.fork-1, r.Has.Span().Last) {
+			s.keep(t)
+		}
+	}
+	notes, err := s.readSource(ctx, r)
 	if err != nil {
 		s.Unread = model.Printable(err.Error(), 400)
 	}
-	s.Notes, s.History, s.last = notes, r.History, max(s.source.Last, r.Has.Span().Last)
-	slices.SortFunc(s.Transactions, func(a, b *writeset.Transaction) int { return cmp.Compare(a.Seqno, b.Seqno) })
+	s.Notes, s.History, s.lastRead = notes, r.History, r.Has.Span().Last
+}
+
+func (s *Side) readSource(ctx context.Context, r *writeset.Reader) (notes []string, err error) {
+	return s.source.read(ctx, r, func() bool { return s.fork > 0 && r.Has.Span().First > s.fork })
+}
+
+// mayFollow reports whether a transaction can have been written since the fork. last is the highest seqno that is known.
+func mayFollow(t *writeset.Transaction, fork, last int64) bool {
+	if t.Local {
+		fork-- // it needs no seqno of its own
+	}
+	return t.Seqno >= fork || (t.Ordinal > 0 && t.Seqno >= last)
+}
+
+func (s *Side) keep(t *writeset.Transaction) {
+	if s.bytes > mostBytes {
+		s.unkept = append(s.unkept, &writeset.Transaction{
+			Seqno: t.Seqno, Ordinal: t.Ordinal, ID: t.ID, Local: t.Local, Issue: t.Issue,
+		})
+		return
+	}
+	s.bytes += t.Bytes + overhead
+	s.Transactions = append(s.Transactions, t.Keep())
+}
+
+// shares reports whether a transaction of another side is also this one's.
+func (s *Side) shares(t *writeset.Transaction) bool {
+	if t.Ordinal > 0 {
+		return !t.Local && s.issued[t.Issue]
+	}
+	return t.ID != 0 && s.ids[t.Seqno] == t.ID
+}
+
+// readUnkept reads the files again if shared transactions, which are gone by now, had taken the room of own ones.
+func (s *Side) readUnkept(ctx context.Context) {
+	s.bytes = 0
+	for _, t := range s.Transactions {
+		s.bytes += t.Bytes + overhead
+	}
+	if len(s.unkept) == 0 || s.bytes > mostBytes {
+		return
+	}
+	slices.SortFunc(s.unkept, writeset.Compare)
+	found := map[*writeset.Transaction]bool{}
+	_, _ = s.readSource(ctx, &writeset.Reader{Each: func(t *writeset.Transaction) { // what it misses stays a gap
+		i, wanted := slices.BinarySearchFunc(s.unkept, t, writeset.Compare)
+		if !wanted || s.bytes > mostBytes {
+			return
+		}
+		if t.Writes() {
+			s.keep(t)
+			found[s.unkept[i]] = true
+		}
+	}})
+	s.unkept = slices.DeleteFunc(s.unkept, func(t *writeset.Transaction) bool { return found[t] })
 }
 
 // keepOwn drops what all others have too, and finds the gaps.
-func (s *Side) keepOwn(others []*Side) {
+func (s *Side) keepOwn(ctx context.Context, others []*Side) {
 	fork := int64(math.MaxInt64)
 	for _, other := range others {
 		fork = min(fork, s.forkFrom(other))
 	}
-	s.Transactions = slices.DeleteFunc(s.Transactions, func(t *writeset.Transaction) bool {
-		lacks := func(other *Side) bool { return t.ID == 0 || other.ids[t.Seqno] != t.ID }
-		return t.Seqno < fork || !slices.ContainsFunc(others, lacks)
-	})
+	shared := func(t *writeset.Transaction) bool {
+		lacks := func(other *Side) bool { return !other.shares(t) }
+		return !mayFollow(t, fork, s.lastRead) || !slices.ContainsFunc(others, lacks)
+	}
+	s.Transactions, s.unkept = slices.DeleteFunc(s.Transactions, shared), slices.DeleteFunc(s.unkept, shared)
+	s.readUnkept(ctx)
+	slices.SortStableFunc(s.Transactions, writeset.Compare)
+	s.findGaps(fork)
+}
+
+func (s *Side) findGaps(fork int64) {
+	unkept := map[int64]bool{}
+	for _, t := range s.unkept {
+		unkept[max(t.Seqno, fork)] = true
+	}
 	var has writeset.Ranges
 	for _, seqno := range slices.Sorted(maps.Keys(s.ids)) {
-		has.Add(seqno)
+		if !unkept[seqno] {
+			has.Add(seqno)
+		}
 	}
+	since := writeset.Range{First: fork, Last: max(s.source.Last, s.lastRead)}
 	// Binary logs have no views.
-	s.Gaps = slices.DeleteFunc(has.Lacking(writeset.Range{First: fork, Last: s.last}), func(gap writeset.Range) bool {
+	s.Gaps = slices.DeleteFunc(has.Lacking(since), func(gap writeset.Range) bool {
 		return gap.First > 0 && s.source.Log.Views(gap.First, gap.Last) == gap.Last-gap.First+1
 	})
 }

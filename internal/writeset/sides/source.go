@@ -35,6 +35,7 @@ type Source struct {
 
 	parted          time.Time // a little before the fork, if logs show that
 	history         string
+	logsOthers      bool
 	caches, binlogs func(context.Context) ([]string, error) // the newest first
 	open            func(ctx context.Context, path string) (io.ReadCloser, error)
 }
@@ -47,18 +48,35 @@ func isBinlog(file string) bool {
 	return binlogName.MatchString(name) && !other
 }
 
+// binlogsAmong returns the newest first. Within a series the numbers decide, since times are the same at a rotation.
+func binlogsAmong(files []string) []string {
+	series := func(file string) string { return strings.TrimSuffix(file, path.Ext(file)) }
+	var logs []string
+	rank := map[string]int{}
+	for _, file := range files {
+		if isBinlog(file) {
+			logs = append(logs, file)
+			rank[series(file)] = cmp.Or(rank[series(file)], len(logs))
+		}
+	}
+	slices.SortFunc(logs, func(a, b string) int {
+		return cmp.Or(rank[series(a)]-rank[series(b)], len(b)-len(a), cmp.Compare(b, a))
+	})
+	return logs
+}
+
 func isPage(file string) bool { return strings.HasPrefix(path.Base(file), "gcache.page.") }
 
 // Copies returns a source of local files. A folder stands for its gcache and its binary logs.
 func Copies(paths ...string) (*Source, error) {
-	var caches, binlogs []string
+	var caches, named, binlogs []string
 	for _, name := range paths {
 		info, err := os.Stat(name)
 		if err != nil {
 			return nil, err
 		}
 		if !info.IsDir() {
-			caches = append(caches, name)
+			named = append(named, name)
 			continue
 		}
 		entries, err := os.ReadDir(name)
@@ -73,6 +91,9 @@ func Copies(paths ...string) (*Source, error) {
 			}
 		}
 	}
+	// Files that were named are all read, but in the order that the reader needs.
+	namedLogs := binlogsAmong(named)
+	caches = slices.Concat(caches, slices.DeleteFunc(named, isBinlog), namedLogs)
 	return &Source{
 		Name:    model.Printable(strings.Join(paths, ", "), 200),
 		caches:  func(context.Context) ([]string, error) { return caches, nil },
@@ -85,7 +106,8 @@ func Copies(paths ...string) (*Source, error) {
 func OnHost(hosts *actions.Hosts, n *model.Node, reading *actions.Reading) *Source {
 	name, facts := hosts.Of(n)
 	files := &host.Files{Transport: hosts.Transport, Host: name, Facts: facts}
-	s := &Source{Name: n.Name}
+	logsOthers := model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates")))
+	s := &Source{Name: n.Name, logsOthers: logsOthers == model.On}
 	dir, options := facts.DataDir, n.Setting("wsrep_provider_options")
 	if n.Up() {
 		s.Last, s.history = n.Status().LastCommitted.V, n.Status().ClusterStateUUID
@@ -102,12 +124,16 @@ func OnHost(hosts *actions.Hosts, n *model.Node, reading *actions.Reading) *Sour
 		return append([]string{within(home, cmp.Or(set["gcache.name"], "galera.cache"))}, pages...), err
 	}
 	s.binlogs = func(ctx context.Context) ([]string, error) {
-		base, logs := host.ReadFileOptions(ctx, hosts.Transport, name, facts).Value.Values["log_bin"]
-		if !logs {
+		base, named := host.ReadFileOptions(ctx, hosts.Transport, name, facts).Value.Values["log_bin"]
+		prefix := within(dir, path.Dir(base)) + "/"
+		if !named && model.ParseFlag(n.Setting("log_bin")) == model.Off {
 			return nil, nil
 		}
-		all, err := files.List(ctx, within(dir, path.Dir(base))+"/")
-		return slices.DeleteFunc(all, func(file string) bool { return !isBinlog(file) }), err
+		if !named {
+			prefix += "binlog." // MySQL 8 logs by default
+		}
+		all, err := files.List(ctx, prefix)
+		return binlogsAmong(all), err
 	}
 	return s
 }
@@ -127,6 +153,7 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 			notes = append(notes, model.Printable(what+": "+err.Error()+".", 400))
 		}
 	}
+	r.LogsOthers = s.logsOthers
 	caches, err := s.caches(ctx)
 	if err != nil {
 		s.checkConnection(err)
@@ -146,7 +173,7 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 	if r.Damaged > 0 {
 		notes = append(notes, "Left out as damaged or too large: "+phrase.Count(r.Damaged, "write-set")+".")
 	}
-	if len(r.Has) == 0 {
+	if len(r.Has) == 0 && r.Unnumbered == 0 {
 		return nil, errors.New(cmp.Or(strings.Join(notes, " "), s.Name+": no write-sets of Galera 4 were found"))
 	}
 	return notes, nil
@@ -194,7 +221,7 @@ func (s *Source) readFile(ctx context.Context, r *writeset.Reader, name string) 
 	}
 	defer func() { _ = file.Close() }() // it was only read
 	defer context.AfterFunc(ctx, func() { _ = file.Close() })()
-	if err := r.Read(file); ctx.Err() == nil {
+	if err := r.ReadNamed(name, file); ctx.Err() == nil {
 		return err
 	}
 	return errors.New("the time ran out before its end")
@@ -204,6 +231,8 @@ func (s *Source) readFile(ctx context.Context, r *writeset.Reader, name string) 
 type Filter struct {
 	From, To time.Time
 	Seqnos   writeset.Range
+	// Each, if set, gets a kept copy of each transaction that is chosen, in no order.
+	Each func(*writeset.Transaction)
 }
 
 func (f *Filter) isLate(t *writeset.Transaction) bool {
@@ -221,6 +250,9 @@ func (s *Source) Summarise(ctx context.Context, f Filter) (*writeset.Summary, er
 			first = max(first, t.Seqno)
 		} else if t.Seqno >= f.Seqnos.First && !f.isLate(t) {
 			sum.Add(t)
+			if f.Each != nil && t.Writes() {
+				f.Each(t.Keep())
+			}
 		}
 	}}
 	hasStart := !f.From.IsZero() || f.Seqnos.First > 0
