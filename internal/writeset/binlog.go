@@ -18,6 +18,7 @@ type group struct {
 	started, committed int64 // Unix times
 	xid                int64 // 0 if it has none
 	foreign            bool  // it was written under another server_id than the log
+	refuted            bool  // the older log shows that its Xid is no seqno
 	hasRows            bool
 }
 

@@ -79,6 +79,7 @@ func (c *collector) logs(t *testing.T, logs ...[]byte) *collector {
 			t.Fatal(err)
 		}
 	}
+	c.Finish()
 	slices.SortStableFunc(c.all, Compare)
 	return c
 }
@@ -91,6 +92,7 @@ func (c *collector) folder(t *testing.T, name string) *collector {
 			t.Fatal(err)
 		}
 	}
+	c.Finish()
 	slices.SortStableFunc(c.all, Compare)
 	return c
 }
@@ -152,6 +154,22 @@ func TestTheGcacheShowsWhichXidsAreSeqnos(t *testing.T) {
 	}
 }
 
+func TestLowQueryIDsAtTheStartOfALogTakeNoSeqnosOfTheOlderOne(t *testing.T) {
+	for want, newer := range map[string][]uint64{
+		"20 21 22 L 40 41":  {21, 40, 41},
+		"20 21 22 L L 40":   {3, 4, 40},
+		"20 21 22 23 40 41": {23, 40, 41},
+	} {
+		for _, end := range [][]byte{rotate("b.1"), event(eventStop, "")} {
+			r := collect()
+			r.LogsOthers = true
+			if got := r.logs(t, binlogOf(1, write(20, 21, 22), end), binlogOf(1, write(newer...))).order(); got != want {
+				t.Errorf("%s, not %s", got, want)
+			}
+		}
+	}
+}
+
 func TestALogLongerThanTheLookAheadIsPlacedAlike(t *testing.T) {
 	var events [][]byte
 	for seqno := range uint64(40) {
@@ -193,6 +211,19 @@ func TestHolesAreGapsUnlessTheLogsAreWhole(t *testing.T) {
 		r.LogsOthers = c.logsOthers
 		if lacks := r.logs(t, c.logs...).Has.Lacking(r.Has.Span()); !slices.Equal(lacks, c.lacks) {
 			t.Errorf("%s: it lacks %s", name, lacks)
+		}
+	}
+}
+
+func TestOriginsThatTakeTurnsShowThatALogHasAllWrites(t *testing.T) {
+	for origins, whole := range map[string]bool{"aba": true, "aab": false, "aaa": false} {
+		r := collect()
+		for i, origin := range origins {
+			rows := []Change{{Table: &Table{}}}
+			r.Deliver(&Transaction{Seqno: int64(5 + i), At: time.Unix(noon, 0), Origin: string(origin), Changes: rows})
+		}
+		if has := r.logs(t, binlogOf(1, write(1, 3, 5, 6, 7))).Has; (len(has) == 1) != whole {
+			t.Errorf("%s: %s", origins, has)
 		}
 	}
 }

@@ -25,10 +25,12 @@ type binlog struct {
 
 	waiting []*group
 	bytes   int
+	checked bool // its start has been looked at by splitStart
 
 	first, last int64 // seqnos
 	// leading and trailing count the schema changes before the first seqno, and after the last.
 	leading, trailing int64
+	lastOfOrigin      int64 // the latest of its seqnos that is the last of some origin in the gcache
 	holes             []Range
 	logsOthers        bool // so that the holes cannot be writes of other nodes
 }
@@ -50,7 +52,63 @@ func (l *binlog) add(g *group) {
 	l.waiting = append(l.waiting, g)
 	l.bytes += g.bytes
 	if l.bytes > lookAhead {
+		l.splitStart()
+	}
+	if l.bytes > lookAhead {
 		l.deliver(len(l.waiting)/2 + 1)
+	}
+}
+
+// splitStart sets aside the first groups if a leap follows their Xids. Only the older log shows whether those are low
+// query ids, which must not take its seqnos. They wait as a log of their own, between the two.
+func (l *binlog) splitStart() {
+	const leap = 4
+	if l.checked {
+		return
+	}
+	l.checked = true
+	chain, cut, widest := l.reader.cached.replicated(l.waiting, 0), 0, int64(leap)
+	for n, i := range chain {
+		if g := l.waiting[i]; g.foreign || l.reader.cached.endsBefore(g.xid) {
+			break
+		}
+		end, next := len(l.waiting), l.following()
+		if n+1 < len(chain) {
+			end, next = chain[n+1], l.waiting[chain[n+1]].xid
+		} else if l.bytes > lookAhead {
+			break // the log goes on
+		}
+		if step := next - l.waiting[i].xid; step > widest {
+			cut, widest = end, step
+		}
+	}
+	if cut == 0 {
+		return
+	}
+	start := &binlog{reader: l.reader, newer: l, name: l.name, next: l.name, ordinal: l.ordinal, checked: true}
+	start.waiting, l.waiting = slices.Clone(l.waiting[:cut]), slices.Delete(l.waiting, 0, cut)
+	for _, g := range start.waiting {
+		l.bytes -= g.bytes
+	}
+	l.ordinal += int64(cut)
+	l.reader.lastLog = start
+}
+
+// resolve delivers what splitStart has set aside. floor is the last seqno of the older log, or 0.
+func (l *binlog) resolve(floor int64) {
+	if len(l.waiting) == 0 {
+		return
+	}
+	for _, g := range l.waiting {
+		g.refuted = g.xid <= floor
+	}
+	l.end()
+}
+
+// Finish delivers the transactions that have waited for an older binary log.
+func (r *Reader) Finish() {
+	if r.lastLog != nil {
+		r.lastLog.resolve(0)
 	}
 }
 
@@ -64,7 +122,7 @@ func (l *binlog) deliver(count int) {
 		g := l.waiting[i]
 		l.deliverUnnumbered(l.waiting[done:i], g.xid)
 		l.reach(g.xid)
-		l.logsOthers = l.logsOthers || g.foreign
+		l.noteWriter(g)
 		l.reader.deliverOnce(l.decode(g, g.xid))
 		done = i + 1
 	}
@@ -73,6 +131,21 @@ func (l *binlog) deliver(count int) {
 		done = count
 	}
 	l.waiting = slices.Delete(l.waiting, 0, done)
+}
+
+// noteWriter looks for proof that the log has the writes of several nodes, which may share a server_id. A node can
+// change its origin, but does not go back to an earlier one.
+func (l *binlog) noteWriter(g *group) {
+	if l.logsOthers || g.foreign {
+		l.logsOthers = true
+		return
+	}
+	for _, span := range l.reader.cached.origins {
+		if span.Last == g.xid {
+			l.logsOthers = span.First < l.lastOfOrigin
+			l.lastOfOrigin = g.xid
+		}
+	}
 }
 
 // following returns the next seqno that other files have after all of this one, or 0.
@@ -134,6 +207,12 @@ func (l *binlog) fill(hole Range) {
 
 // end joins the log to the newer one. After a restart it cannot: an SST may have brought what lies between them.
 func (l *binlog) end() {
+	floor := l.last
+	for _, i := range l.reader.cached.replicated(l.waiting, l.last) {
+		floor = l.waiting[i].xid
+	}
+	l.newer.resolve(floor)
+	l.splitStart()
 	l.deliver(len(l.waiting))
 	if newer := l.newer; l.next != "" && l.next == newer.name {
 		l.trailing += newer.leading

@@ -65,7 +65,8 @@ const schemaChanges = "(schemas and accounts)"
 // NewSummary returns an empty one.
 func NewSummary() *Summary {
 	return &Summary{
-		Version: 1, Largest: []Large{}, tables: counts{}, statements: counts{}, nodes: counts{}, names: map[string]string{},
+		Version: 1, Largest: []Large{},
+		tables: counts{}, statements: counts{}, nodes: counts{}, names: map[string]string{},
 	}
 }
 

@@ -127,7 +127,7 @@ type Reader struct {
 	Damaged    int    // write-sets that fail their checksums, or are too large to be read
 	Unnumbered int    // transactions with an Ordinal
 
-	// LogsOthers says that log_slave_updates is on. Otherwise a log has to show that, by another server_id.
+	// LogsOthers says that log_slave_updates is on. Otherwise a log has to show that, by writes of two nodes.
 	LogsOthers bool
 
 	// DiscardedSince, if set, takes only the write-sets of after that time that Galera has given up but not overwritten.
@@ -146,9 +146,13 @@ type Reader struct {
 const largest = 256 << 20
 
 // Read takes a gcache, one of its page files, or a binary log. What came before an error has been delivered.
-func (r *Reader) Read(file io.Reader) error { return r.ReadNamed("", file) }
+func (r *Reader) Read(file io.Reader) error {
+	defer r.Finish()
+	return r.ReadNamed("", file)
+}
 
 // ReadNamed is Read for one of several files. The gcache comes first, and then the binary logs from the newest on.
+// Finish must follow the last.
 func (r *Reader) ReadNamed(name string, file io.Reader) error {
 	in := bufio.NewReaderSize(file, 1<<20)
 	start, err := in.Peek(preambleSize)

@@ -1,6 +1,7 @@
 package writeset
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"sort"
@@ -14,12 +15,20 @@ import (
 type cached struct {
 	seqnos    Ranges
 	latest    time.Time
-	lastWrite int64 // a seqno
+	lastWrite int64            // a seqno
+	origins   map[string]Range // of their rows
 	issued    map[Issue]bool
 }
 
 func (c *cached) add(t *Transaction) {
+	if c.issued == nil {
+		c.issued, c.origins = map[Issue]bool{}, map[string]Range{}
+	}
 	c.seqnos.Add(t.Seqno)
+	if t.Origin != "" && len(t.Changes) > 0 {
+		span := c.origins[t.Origin]
+		c.origins[t.Origin] = Range{min(cmp.Or(span.First, t.Seqno), t.Seqno), max(span.Last, t.Seqno)}
+	}
 	if t.Writes() {
 		c.lastWrite = max(c.lastWrite, t.Seqno)
 	}
@@ -27,11 +36,12 @@ func (c *cached) add(t *Transaction) {
 		c.latest = t.At
 	}
 	if t.Issue != (Issue{}) {
-		if c.issued == nil {
-			c.issued = map[Issue]bool{}
-		}
 		c.issued[t.Issue] = true
 	}
+}
+
+func (c *cached) endsBefore(seqno int64) bool {
+	return len(c.seqnos) > 0 && c.seqnos.Span().Last < seqno
 }
 
 // refutes reports whether a group began too late for its Xid to be a seqno.
@@ -57,7 +67,7 @@ func (c *cached) replicated(groups []*group, last int64) []int {
 	const muchCloser = 16
 	xids := make([]int64, len(groups))
 	for i, g := range groups {
-		if !c.refutes(g) {
+		if !g.refuted && !c.refutes(g) {
 			xids[i] = g.xid
 		}
 	}

@@ -118,6 +118,10 @@ func TestOnlyCommittedWritesAreCountedAndBinaryLogsFillTheRest(t *testing.T) {
 		})
 	}
 	clients.Wait()
+	for i, node := range []int{1, 2, 1} { // the nodes share a server_id, so the gcache has to show that both are logged
+		program.Must(t, c.Node(node).Exec(t.Context(), "INSERT INTO s.kinds (id) VALUES ("+strconv.Itoa(i+1)+")"))
+	}
+	program.Must(t, c.Equal(t.Context(), "s.kinds"))
 	program.Must(t, c.Equal(t.Context(), "s.orders"))
 	for _, n := range c.Nodes() {
 		var want int
@@ -126,6 +130,10 @@ func TestOnlyCommittedWritesAreCountedAndBinaryLogsFillTheRest(t *testing.T) {
 		all := program.JSON[writeset.Summary](t, "writes", "--from-seqno=1", n.DataDir)
 		if all.Updated != want || ring.Updated >= want || len(ring.Has) != 1 {
 			t.Errorf("%s: %d updates, not %d; the ring has %d, in %s", n.Name, all.Updated, want, ring.Updated, ring.Has)
+		}
+		written := writeset.Range{First: all.Largest[0].Seqno, Last: all.Has.Span().Last}
+		if lacks := all.Has.Lacking(written); lacks != nil {
+			t.Errorf("%s: the failed certifications %s are gaps", n.Name, lacks)
 		}
 	}
 }

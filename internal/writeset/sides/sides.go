@@ -106,7 +106,7 @@ func (s *Side) readSource(ctx context.Context, r *writeset.Reader) (notes []stri
 	return s.source.read(ctx, r, func() bool { return s.fork > 0 && r.Has.Span().First > s.fork })
 }
 
-// mayFollow reports whether a transaction can have been written since the fork. last is the highest seqno that is known.
+// mayFollow reports whether a transaction can have been written since the fork. last is the highest seqno read.
 func mayFollow(t *writeset.Transaction, fork, last int64) bool {
 	if t.Local {
 		fork-- // it needs no seqno of its own

@@ -170,6 +170,7 @@ func (s *Source) read(ctx context.Context, r *writeset.Reader, wantsMore func() 
 		s.checkConnection(s.readFile(ctx, r, caches[0])) // other errors were noted the first time
 	}
 	s.readBinlogs(ctx, r, func() bool { return len(r.Has) == 0 || wantsMore() }, note)
+	r.Finish()
 	if r.Damaged > 0 {
 		notes = append(notes, "Left out as damaged or too large: "+phrase.Count(r.Damaged, "write-set")+".")
 	}
