@@ -2,10 +2,14 @@ package sides
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"testing"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/model"
 )
 
 // mebibytes returns a source whose write-sets are large, and the number of times that it was read.
@@ -89,5 +93,16 @@ func TestBinaryLogsAreOrderedByTheirNumbers(t *testing.T) {
 	got := binlogsAmong([]string{"b.999999", "b.1000000", "b.index", "relay.000003", "old.000005", "old.000006"})
 	if want := []string{"b.1000000", "b.999999", "old.000006", "old.000005"}; !slices.Equal(got, want) {
 		t.Error(got)
+	}
+}
+
+func TestTheDefaultLogsOfMySQLAreFoundOnAHost(t *testing.T) {
+	reading := &actions.Reading{State: &host.State{}}
+	reading.State.DataDir.Value.Path, _ = filepath.Abs("../testdata/mysql")
+	hosts := &actions.Hosts{Transport: host.Transport{Prefix: []string{"env"}}}
+	source := OnHost(hosts, &model.Node{Name: "db1", Address: "127.0.0.1:3306"}, reading)
+	sum, err := source.Summarise(t.Context(), Filter{Seqnos: writeset.Range{First: 1}})
+	if err != nil || sum.Inserted != 5 {
+		t.Errorf("%+v, %v", sum, err)
 	}
 }
