@@ -175,7 +175,7 @@ func demoAudit(dir string) *actions.Audit {
 	earlier, _ := filepath.Glob(filepath.Join(dir, "*demo*.jsonl*"))
 	for _, file := range earlier {
 		if info, err := os.Stat(file); err == nil && time.Since(info.ModTime()) > 24*time.Hour {
-			_ = os.Remove(file)
+			_ = os.RemoveAll(file)
 		}
 	}
 	return &actions.Audit{Path: filepath.Join(dir, "demo-"+rand.Text()[:8]+".jsonl")}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/ask"
@@ -59,8 +60,13 @@ func keepingPages(stop func(context.Context, *hostWork) error) func(context.Cont
 	}
 }
 
+// lostWritesDir keeps the writes of a demo, which has a log of its own, from passing for the newest real ones.
 func (w *hostWork) lostWritesDir() string {
-	return salvage.Dir(filepath.Dir(w.run.Runner.Options.Audit.Path))
+	log := w.run.Runner.Options.Audit.Path
+	if usual, err := actions.AuditPath(); err == nil && filepath.Base(log) != filepath.Base(usual) {
+		return log + ".lost-writes"
+	}
+	return salvage.Dir(filepath.Dir(log))
 }
 
 func (w *hostWork) pagesAt(stop host.Position) salvage.Pages {
