@@ -1,12 +1,14 @@
 package cli
 
 import (
+	"bufio"
 	"context"
 	"io"
 	"time"
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/spf13/cobra"
 )
@@ -14,13 +16,18 @@ import (
 const writesHelp = `writes lists transactions, rows and bytes by node, table and statement. It shows no values.
 
 It reads the write-sets in galera.cache, so it needs neither a binary log nor performance_schema. Name a cluster with
-host access, or copies of galera.cache, its page files, binary logs or a whole data directory.`
+host access, or copies of galera.cache, its page files, binary logs or a whole data directory.
+
+With --rows-of, it prints SQL that loads the rows of one transaction, before and after, into a schema of their own.
+Rows that a foreign key changed by cascade are not among them.`
 
 type writesOptions struct {
 	since, until timeFlag
 	zone         zoneFlag
 	seqnos       writeset.Range
 	node         string
+	rowsOf       int64
+	chosen       []*writeset.Transaction // by rowsOf
 	asJSON       bool
 }
 
@@ -39,7 +46,11 @@ func (a *app) writes() *cobra.Command {
 	c.Flags().Int64Var(&o.seqnos.First, "from-seqno", 0, "start at this seqno")
 	c.Flags().Int64Var(&o.seqnos.Last, "to-seqno", 0, "end at this seqno")
 	c.Flags().StringVar(&o.node, "node", "", "the `name` of the node to read")
+	c.Flags().Int64Var(&o.rowsOf, "rows-of", 0, "print SQL that loads the rows of this `seqno` into a schema of their own")
 	jsonFlags(c, &o.asJSON)
+	for _, other := range []string{"since", "until", "from-seqno", "to-seqno", "json"} {
+		c.MarkFlagsMutuallyExclusive("rows-of", other)
+	}
 	privacyFlag(c.Flags(), &f)
 	connectFlags(c.Flags(), &f)
 	return c
@@ -49,6 +60,9 @@ func (a *app) runWrites(ctx context.Context, f config.Flags, o *writesOptions) e
 	if o.seqnos.Last != 0 && o.seqnos.Last < max(o.seqnos.First, 0) {
 		return usage("--to-seqno %d: it is below --from-seqno", o.seqnos.Last)
 	}
+	if o.rowsOf < 0 {
+		return usage("--rows-of %d: give a seqno, as writes lists them", o.rowsOf)
+	}
 	read := a.writesOfCluster
 	if namesFiles(&f) {
 		read = writesOfFiles
@@ -56,6 +70,9 @@ func (a *app) runWrites(ctx context.Context, f config.Flags, o *writesOptions) e
 	sum, err := read(ctx, &f, o)
 	if err != nil {
 		return err
+	}
+	if o.rowsOf > 0 {
+		return a.printRows(ctx, &f, o, sum)
 	}
 	sum.Finish(f.Privacy)
 	if o.asJSON {
@@ -65,8 +82,44 @@ func (a *app) runWrites(ctx context.Context, f config.Flags, o *writesOptions) e
 	return err
 }
 
+func (a *app) printRows(ctx context.Context, f *config.Flags, o *writesOptions, sum *writeset.Summary) error {
+	switch {
+	case f.Privacy:
+		return usage("--rows-of: it prints values, which privacy mode hides")
+	case len(o.chosen) == 0:
+		return usage("--rows-of %d: no transaction with rows has that seqno; these were read: %s", o.rowsOf, sum.Has)
+	case o.chosen[0].Undecoded != "":
+		a.warn("some of its rows are missing: " + o.chosen[0].Undecoded)
+	}
+	saved := &salvage.Saved{Lost: &sides.Side{Transactions: o.chosen}, Kept: &sides.Side{}}
+	if namesFiles(f) {
+		f.Args = nil
+	}
+	if namesServers(f) {
+		if err := a.defineTables(ctx, f, saved); err != nil {
+			a.warn(err.Error())
+		}
+	}
+	if len(saved.Tables) == 0 {
+		a.warn("the table is not known, so columns are numbered, ENUMs are positions, and large unsigned numbers are " +
+			"negative; name a server with --host")
+	}
+	out, study := bufio.NewWriter(a.out), salvage.NewStudy(saved)
+	study.WriteRows(out)
+	a.warn("this SQL loads into the schema " + study.RowsSchema() + "; rows that a foreign key changed are not in it")
+	return out.Flush()
+}
+
 func (o *writesOptions) filter(end time.Time) (f sides.Filter, err error) {
 	f.Seqnos = o.seqnos
+	if o.rowsOf > 0 {
+		f.Seqnos = writeset.Range{First: o.rowsOf, Last: o.rowsOf}
+		f.Each = func(t *writeset.Transaction) {
+			if len(t.Changes) > 0 || t.Undecoded != "" {
+				o.chosen = append(o.chosen, t)
+			}
+		}
+	}
 	f.From, f.To, err = periodOf(&o.since, &o.until, o.zone.Location, end)
 	return f, err
 }

@@ -159,7 +159,7 @@ func (d *decoder) decode(event []byte) {
 	if c.failed {
 		err = errShort
 	} else {
-		t.At = time.Unix(int64(at), 0)
+		t.At, t.Stated = time.Unix(int64(at), 0), int64(at)
 	}
 	if err != nil {
 		t.Undecoded = err.Error()

@@ -37,6 +37,8 @@ type Transaction struct {
 	// Local is set if it was not replicated: written with wsrep_on=0, or to a MEMORY or MyISAM table. It has an Ordinal.
 	Local bool  `json:"local,omitempty"`
 	Issue Issue `json:"-"` // of its Statements
+	// Stated is the Unix time in its last event. Unlike At, it is the same in every file. Older saves have it as At.
+	Stated int64 `json:"stated,omitempty"`
 }
 
 // Issue is who has issued a statement, and when. It is the same in the gcache and the binary log of every node.

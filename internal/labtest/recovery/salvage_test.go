@@ -111,7 +111,7 @@ func (s *split) client(n *cluster.Node, sql string) string {
 	c := exec.CommandContext(s.Context(), "mariadb", "--no-defaults", "--binary-mode", "-NS", n.Socket, "-ulab", "-plab")
 	c.Stdin = strings.NewReader(sql)
 	out, err := c.CombinedOutput()
-	if err != nil {
+	if refused := bytes.Contains(out, []byte("ERROR 1644 (45000)")); err != nil && !refused {
 		s.Fatalf("%v: %s", err, out)
 	}
 	return string(out)
@@ -140,7 +140,7 @@ func (s *split) play(byRestart bool) {
 	}
 	lostRows := s.rows(lost, "side = 'lost'")
 	must(s.T, s.c.Heal(s.Context()))
-	p := &scene.Person{Side: "db1", Again: 30}
+	p := &scene.Person{Side: "db1", Again: 30, Words: []string{"skip the unsaved writes of db3"}}
 	err := p.Recovers(s.T, s.c, inprocess.Recover{})
 	path := regexp.MustCompile(`/\S+\.gtw`).FindString(p.Text())
 	if err != nil || path == "" || !strings.Contains(p.Text(), "s.kinds") {
@@ -181,9 +181,14 @@ func (s *split) restore(path string) {
 			s.Error(what)
 		}
 	}
+	rows, _ := os.ReadFile(dir + "/lost-rows.sql")
+	s.client(n, string(rows))
+	schema := regexp.MustCompile(`galeratop_lost_\w+`).FindString(got.Out)
 	for mark, seqno := range s.seqnos {
 		inGap := list.Lost.Gaps.Lacking(writeset.Range{First: seqno, Last: seqno}) == nil
-		told := bytes.Contains(listed, []byte(mark)) || strings.Contains("\n"+printed, fmt.Sprintf("\n%d\t", seqno))
+		piece := s.client(n, fmt.Sprint("SELECT _piece FROM ", schema, ".transactions WHERE _seqno = ", seqno))
+		refused := piece != "" && strings.Contains("\n"+printed, "\n"+strings.TrimSpace(piece)+"\t")
+		told := bytes.Contains(listed, []byte(mark)) || refused
 		if !strings.Contains(all, mark) && !told && !inGap {
 			s.Errorf("%s, seqno %d, is lost without a word", mark, seqno)
 		}

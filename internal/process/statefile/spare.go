@@ -55,15 +55,18 @@ func isPrivate(dir string) bool {
 	return ok && int(stat.Uid) == os.Getuid()
 }
 
+// Places returns all in which a file may have been written.
+func Places(path string) []string {
+	foreign := func(spare string) bool { return !isPrivate(filepath.Dir(spare)) }
+	return append([]string{path}, slices.DeleteFunc(spares(path), foreign)...)
+}
+
 // Newest returns the place in which a file was last written.
 func Newest(path string) string {
 	var written time.Time
-	if info, err := os.Stat(path); err == nil {
-		written = info.ModTime()
-	}
-	for _, spare := range spares(path) {
-		if info, err := os.Stat(spare); err == nil && !info.ModTime().Before(written) && isPrivate(filepath.Dir(spare)) {
-			path, written = spare, info.ModTime()
+	for _, place := range Places(path) {
+		if info, err := os.Stat(place); err == nil && !info.ModTime().Before(written) {
+			path, written = place, info.ModTime()
 		}
 	}
 	return path

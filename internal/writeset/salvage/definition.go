@@ -1,29 +1,36 @@
 package salvage
 
 import (
-	"context"
 	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // Definition is what row events do not say of a table.
 type Definition struct {
 	writeset.Name
-	Columns        []Column             `json:"columns"`
+	Columns        []*Column            `json:"columns"`
 	Keys           [][]int              `json:"keys"`  // the unique ones, the primary key first
 	Plain          bool                 `json:"plain"` // InnoDB, without system versioning
+	Sequence       bool                 `json:"sequence,omitempty"`
+	Hidden         int                  `json:"hidden,omitempty"` // columns that only events have, as for a long key
 	Triggers       []writeset.Operation `json:"triggers,omitempty"`
+	ForeignKeys    []ForeignKey         `json:"foreign_keys,omitempty"`
 	DeleteCascades bool                 `json:"delete_cascades,omitempty"` // or sets NULL
 	Fingerprint    string               `json:"fingerprint"`
 
-	classes []writeset.Class
+	compound []compoundReference
+	guessed  bool // from a row, for a table that is unknown or has other columns now
+}
+
+// ForeignKey is a declared reference of a table's rows.
+type ForeignKey struct {
+	Columns []string      `json:"columns"`
+	Parent  writeset.Name `json:"parent"`
+	Targets []string      `json:"targets"`
 }
 
 // Column is one of a table.
@@ -34,109 +41,94 @@ type Column struct {
 	Extra    string `json:"extra,omitempty"`
 	Nullable bool   `json:"nullable,omitempty"`
 	Cascades bool   `json:"cascades,omitempty"` // a change of it changes other rows
+
+	table    *Definition
+	index    int
+	class    writeset.Class
+	integer  bool
+	parent   *Column // what it refers to, by a foreign key or by its name
+	declared bool    // by a foreign key
+	kind     *Column // says what it holds in each row, as meta_key does for meta_value
 }
+
+var (
+	integerType  = regexp.MustCompile(`^(tiny|small|medium|big)?int\b`)
+	numberType   = regexp.MustCompile(`^(decimal|float|double|bit|year|enum|set)\b`)
+	temporalType = regexp.MustCompile(`^(date|time)`)
+)
+
+// guess takes the first column for the key, so that such rows still hold back those to which they are related.
+func guess(name writeset.Name, row []writeset.Value) *Definition {
+	d := &Definition{Name: name, Keys: [][]int{{0}}, guessed: true}
+	for i, v := range row {
+		c := &Column{Name: fmt.Sprint("@", i+1), Type: "longblob", table: d, index: i, class: writeset.String}
+		if v.Class() < writeset.String {
+			c.Type, c.class, c.integer = "varchar(100)", v.Class(), v.Class() == writeset.Number
+		}
+		d.Columns = append(d.Columns, c)
+	}
+	return d
+}
+
+// prepare derives what the file does not store.
+func (d *Definition) prepare() {
+	d.compound = nil
+	for i, c := range d.Columns {
+		c.table, c.index, c.integer = d, i, integerType.MatchString(c.Type)
+		c.parent, c.declared = nil, false
+		switch {
+		case c.integer || numberType.MatchString(c.Type):
+			c.class = writeset.Number
+		case temporalType.MatchString(c.Type):
+			c.class = writeset.Temporal
+		default:
+			c.class = writeset.String
+		}
+	}
+}
+
+func (c *Column) String() string { return c.table.Table + "." + c.Name }
 
 func (c *Column) generated() bool { return strings.Contains(c.Extra, " GENERATED") }
 
-// Undefined returns the tables that the losing side has changed, and whose definitions are not known.
-func (s *Saved) Undefined() (names []writeset.Name) {
-	seen := map[writeset.Name]bool{}
-	for _, d := range s.Tables {
-		seen[d.Name] = true
-	}
-	for _, t := range s.Lost.Transactions {
-		for _, c := range t.Changes {
-			if !seen[c.Table.Name] {
-				seen[c.Table.Name], names = true, append(names, c.Table.Name)
-			}
-		}
-	}
-	return names
+// automatic reports whether the server numbers the rows in this column.
+func (c *Column) automatic() bool { return strings.Contains(c.Extra, "auto_increment") && !c.declared }
+
+// identifies reports whether its value alone stands for a row.
+func (c *Column) identifies() bool {
+	isKey := func(key []int) bool { return len(key) == 1 && key[0] == c.index }
+	return c.automatic() || slices.ContainsFunc(c.table.Keys, isKey)
 }
 
-// Define reads those definitions from a node that has the kept data. One that the account cannot see stays unknown.
-func (s *Saved) Define(ctx context.Context, session *ask.Session) error {
-	for _, name := range s.Undefined() {
-		d := &Definition{Name: name}
-		if err := d.read(ctx, session); err != nil {
-			return fmt.Errorf("the definition of %s: %w", name, err)
-		}
-		if len(d.Columns) > 0 {
-			s.Tables = append(s.Tables, d)
-		}
+func (c *Column) inKey() bool {
+	return slices.ContainsFunc(c.table.Keys, func(key []int) bool { return slices.Contains(key, c.index) })
+}
+
+// column returns nil if there is none of that name.
+func (d *Definition) column(name string) *Column {
+	return d.firstColumn(func(c *Column) bool { return strings.EqualFold(c.Name, name) })
+}
+
+// autoColumn returns nil if the server does not number the rows.
+func (d *Definition) autoColumn() *Column { return d.firstColumn((*Column).automatic) }
+
+func (d *Definition) firstColumn(is func(*Column) bool) *Column {
+	if i := slices.IndexFunc(d.Columns, is); i >= 0 {
+		return d.Columns[i]
 	}
 	return nil
 }
 
-func (d *Definition) from(view string) string {
-	schema, table := "TABLE_SCHEMA", "TABLE_NAME"
-	if view == "TRIGGERS" {
-		schema, table = "EVENT_OBJECT_SCHEMA", "EVENT_OBJECT_TABLE"
-	}
-	return fmt.Sprintf(" FROM information_schema.%s WHERE %s = %s AND %s = %s",
-		view, schema, quote.Literal(d.Schema), table, quote.Literal(d.Table))
-}
-
-// fingerprintSQL changes with the columns.
-func (d *Definition) fingerprintSQL() string {
-	return "SELECT SUM(CRC32(CONCAT_WS(' ', ORDINAL_POSITION, COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME)))\n " +
-		d.from("COLUMNS")
-}
-
-// cascadesSQL asks InnoDB, since information_schema hides the foreign keys of tables that the account may not change.
-func (d *Definition) cascadesSQL() string {
-	return "SELECT REF_COL_NAME, TYPE & 3, TYPE & 12 FROM information_schema.INNODB_SYS_FOREIGN" +
-		" JOIN information_schema.INNODB_SYS_FOREIGN_COLS USING (ID) WHERE BINARY REF_NAME = CONCAT(" +
-		"BINARY CONVERT(" + quote.Literal(d.Schema) + " USING filename), '/', " +
-		"BINARY CONVERT(" + quote.Literal(d.Table) + " USING filename))"
-}
-
-func (d *Definition) read(ctx context.Context, s *ask.Session) (err error) {
-	each := func(sql string, row func(ask.Row)) {
-		if err == nil {
-			err = s.Each(ctx, sql, 0, row)
-		}
-	}
-	place := func(name string) int {
-		return slices.IndexFunc(d.Columns, func(c Column) bool { return strings.EqualFold(c.Name, name) })
-	}
-	const columns = "SELECT COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME, EXTRA, IS_NULLABLE = 'YES'"
-	each(columns+d.from("COLUMNS")+" ORDER BY ORDINAL_POSITION", func(r ask.Row) {
-		d.Columns = append(d.Columns, Column{
-			Name: strings.Clone(r.Raw(0)), Type: r.Text(1, 0), Charset: r.Text(2, 0), Extra: r.Text(3, 0),
-			Nullable: r.Num(4).V == 1,
-		})
-	})
-	const unique = " AND NON_UNIQUE = 0 ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX"
-	var keys lists.Groups[string, int]
-	each("SELECT INDEX_NAME, COLUMN_NAME"+d.from("STATISTICS")+unique, func(r ask.Row) {
-		keys.Add(r.Text(0, 0), place(r.Raw(1)))
-	})
-	for _, name := range keys.Keys {
-		if !slices.Contains(keys.Of[name], -1) {
-			d.Keys = append(d.Keys, keys.Of[name])
-		}
-	}
-	each("SELECT ENGINE = 'InnoDB' AND TABLE_TYPE = 'BASE TABLE'"+d.from("TABLES"), func(r ask.Row) {
-		d.Plain = r.Num(0).V == 1
-	})
-	each("SELECT LOWER(EVENT_MANIPULATION)"+d.from("TRIGGERS"), func(r ask.Row) {
-		d.Triggers = append(d.Triggers, writeset.Operation(r.Text(0, 0)))
-	})
-	each(d.cascadesSQL(), func(r ask.Row) {
-		d.DeleteCascades = d.DeleteCascades || r.Num(1).V != 0
-		if i := place(r.Raw(0)); i >= 0 && r.Num(2).V != 0 {
-			d.Columns[i].Cascades = true
-		}
-	})
-	each(d.fingerprintSQL(), func(r ask.Row) { d.Fingerprint = r.Text(0, 0) })
-	return err
-}
-
 // damaged reports whether a definition from a file is missing, or has keys that do not fit its columns.
 func (d *Definition) damaged() bool {
+	if d == nil || slices.Contains(d.Columns, nil) {
+		return true
+	}
 	noColumn := func(i int) bool { return i < 0 || i >= len(d.Columns) }
-	return d == nil || slices.ContainsFunc(slices.Concat(d.Keys...), noColumn)
+	empty := func(key []int) bool { return len(key) == 0 }
+	uneven := func(k ForeignKey) bool { return len(k.Columns) != len(k.Targets) }
+	badKey := slices.ContainsFunc(slices.Concat(d.Keys...), noColumn) || slices.ContainsFunc(d.Keys, empty)
+	return badKey || slices.ContainsFunc(d.ForeignKeys, uneven)
 }
 
 // identity returns the key that finds a row, or nil.
@@ -149,25 +141,12 @@ func (d *Definition) identity() []int {
 	return nil
 }
 
-var (
-	numberType   = regexp.MustCompile(`^((tiny|small|medium|big)?int|decimal|float|double|bit|year|enum|set)\b`)
-	temporalType = regexp.MustCompile(`^(date|time)`)
-)
-
 // fits reports whether a row can be one of this table.
 func (d *Definition) fits(row []writeset.Value) bool {
-	if d.classes == nil {
-		for _, c := range d.Columns {
-			class := writeset.String
-			if numberType.MatchString(c.Type) {
-				class = writeset.Number
-			} else if temporalType.MatchString(c.Type) {
-				class = writeset.Temporal
-			}
-			d.classes = append(d.classes, class)
-		}
+	if len(row) < len(d.Columns) || len(row) > len(d.Columns)+d.Hidden {
+		return false
 	}
-	return slices.EqualFunc(row, d.classes, func(v writeset.Value, class writeset.Class) bool {
-		return v.Class() == class || v.Class() == writeset.Opaque
+	return slices.EqualFunc(row[:len(d.Columns)], d.Columns, func(v writeset.Value, c *Column) bool {
+		return v.Class() == c.class || v.Class() > writeset.String
 	})
 }

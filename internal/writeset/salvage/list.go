@@ -2,13 +2,14 @@ package salvage
 
 import (
 	"bufio"
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
@@ -24,11 +25,22 @@ type List struct {
 	Kept     *sides.Side `json:"kept"`
 	Restored []int64     `json:"in_sql"` // seqnos
 	Held     []Held      `json:"held_back"`
+	Causes   []Cause     `json:"causes"` // the one that holds most back first
 }
 
-// Held is one of them.
+// Cause is what has first held back some pieces of work, and with them those that need them.
+type Cause struct {
+	Reason       Reason `json:"reason"`
+	Why          string `json:"why"`
+	Pieces       int    `json:"pieces"`
+	Transactions int    `json:"transactions"`
+	Example      int64  `json:"example"` // the seqno of a transaction that has this cause
+}
+
+// Held is one transaction.
 type Held struct {
 	Seqno      int64     `json:"seqno"`
+	Piece      int64     `json:"piece"` // the seqno of its first transaction
 	At         time.Time `json:"at"`
 	Reason     Reason    `json:"reason"`
 	Why        string    `json:"why"`
@@ -48,28 +60,61 @@ type HeldRow struct {
 
 // List leaves out all values if it is private.
 func (p *Plan) List(private bool) *List {
-	l := &List{Version: 1, Lost: p.Lost, Kept: p.Kept, Restored: []int64{}, Held: []Held{}}
-	for _, e := range p.Restored {
-		l.Restored = append(l.Restored, e.Seqno)
-	}
-	for _, e := range p.Held {
-		h := Held{Seqno: e.Seqno, At: e.At.UTC(), Reason: e.Reason, Why: e.Why, Statements: slices.Clone(e.Statements)}
-		for _, c := range e.Changes {
-			h.Statements = append(h.Statements, cmp.Or(c.Statement, "(not recorded)"))
+	l := &List{Version: 1, Lost: p.Lost, Kept: p.Kept, Restored: []int64{}, Held: []Held{}, Causes: p.Causes()}
+	for _, e := range p.lost.entries {
+		c := p.reasonOf(e)
+		if c.reason == "" {
+			l.Restored = append(l.Restored, e.Seqno)
+			continue
 		}
-		h.Statements = slices.Compact(h.Statements)
+		h := Held{
+			Seqno: e.Seqno, Piece: p.pieceOf[e.index].name(), At: e.At.UTC(), Reason: c.reason, Why: c.why,
+			Statements: e.statements(),
+		}
 		for i := 0; private && i < len(h.Statements); i++ {
 			h.Statements[i] = privacy.Form(sqltext.Normalise(h.Statements[i]))
 		}
-		for i := range e.rows {
-			h.Rows = append(h.Rows, e.rows[i].listed(private))
-		}
-		for _, r := range slices.Compact(slices.Clone(e.conflicts)) {
-			h.KeptRows = append(h.KeptRows, r.listed(private))
+		for _, r := range e.rows {
+			h.Rows = append(h.Rows, r.listed(private))
+			if theirs := p.clashes[r]; theirs != nil {
+				h.KeptRows = append(h.KeptRows, theirs.listed(private))
+			}
 		}
 		l.Held = append(l.Held, h)
 	}
 	return l
+}
+
+// Causes groups the pieces that are held back.
+func (p *Plan) Causes() []Cause {
+	var groups lists.Groups[cause, *piece]
+	for _, w := range p.pieces {
+		if w.blamed != nil && w.cause.reason != Skipped {
+			groups.Add(w.cause, w)
+		}
+	}
+	causes := make([]Cause, len(groups.Keys))
+	for i, c := range groups.Keys {
+		causes[i] = Cause{Reason: c.reason, Why: c.why, Pieces: len(groups.Of[c]), Example: groups.Of[c][0].blamed.Seqno}
+		for _, w := range groups.Of[c] {
+			causes[i].Transactions += len(w.entries)
+		}
+	}
+	slices.SortStableFunc(causes, func(a, b Cause) int { return b.Transactions - a.Transactions })
+	return causes
+}
+
+// causeTable has the number of pieces for each of the first causes.
+func causeTable(causes []Cause, most, width int) string {
+	var out strings.Builder
+	for _, c := range causes[:min(len(causes), most)] {
+		text := fmt.Sprintf("%s: %s (as in seqno %d)", c.Reason, c.Why, c.Example)
+		out.WriteString(wrap.Hanging(fmt.Sprintf("%7s  ", phrase.Int(int64(c.Pieces))), model.Printable(text, 0), width))
+	}
+	if len(causes) > most {
+		fmt.Fprintf(&out, "%7s  and %s\n", "", phrase.Count(len(causes)-most, "more cause"))
+	}
+	return out.String()
 }
 
 func (r *row) listed(private bool) HeldRow {
@@ -78,11 +123,7 @@ func (r *row) listed(private bool) HeldRow {
 		return h
 	}
 	h.Before, h.After = map[string]*string{}, map[string]*string{}
-	for i := range r.last() {
-		c := &Column{Name: fmt.Sprint("@", i+1)}
-		if r.table != nil {
-			c = &r.table.Columns[i]
-		}
+	for i, c := range r.table.Columns {
 		h.columns = append(h.columns, c.Name)
 		if r.Before != nil && !r.Before[i].Absent {
 			h.Before[c.Name] = c.shown(r.Before[i])
@@ -97,11 +138,28 @@ func (r *row) listed(private bool) HeldRow {
 // WriteText writes the list for a person. Errors are those of the writer's Flush.
 func (l *List) WriteText(out *bufio.Writer) {
 	line := func(text string) { _, _ = out.WriteString(model.Printable(text, 0) + "\n") }
-	line("Held back: " + phrase.Count(len(l.Held), "transaction") + ". Decide on each by hand.")
+	var held lists.Groups[int64, Held]
+	for _, h := range l.Held {
+		if h.Reason != Skipped {
+			held.Add(h.Piece, h)
+		}
+	}
 	line("Lost, on " + l.Lost.Node + ": " + l.Lost.Line())
 	line("Kept, on " + l.Kept.Node + ": " + l.Kept.Line())
-	for _, h := range l.Held {
+	line("")
+	line("Held back: " + pieces(len(held.Keys)) + ". By first cause:")
+	const listed, width = 12, 120
+	_, _ = out.WriteString(causeTable(l.Causes, listed, width) + "\n")
+	line("Each piece follows. To query the rows instead, load lost-rows.sql.")
+	for _, name := range held.Keys {
 		line("")
+		line(fmt.Sprint("piece ", name, ": ", phrase.Count(len(held.Of[name]), "transaction")))
+		l.writeTransactions(line, held.Of[name])
+	}
+}
+
+func (l *List) writeTransactions(line func(string), held []Held) {
+	for _, h := range held {
 		line(fmt.Sprintf("seqno %d, %s, %s: %s", h.Seqno, h.At.Format(time.DateTime+" MST"), h.Reason, h.Why))
 		for _, text := range h.Statements {
 			line("  statement: " + text)

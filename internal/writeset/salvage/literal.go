@@ -2,6 +2,7 @@ package salvage
 
 import (
 	"fmt"
+	"net/netip"
 	"regexp"
 	"strconv"
 	"strings"
@@ -41,29 +42,54 @@ func (c *Column) literal(v writeset.Value) string {
 		return "NULL"
 	case v.Class() == writeset.Number:
 		return text
-	case v.Class() == writeset.Temporal, c.readable(text) && quote.IsPlain(text):
+	case v.Class() == writeset.Temporal:
+		return quote.Plain(text)
+	default:
+		return c.textLiteral(text)
+	}
+}
+
+func (c *Column) textLiteral(text string) string {
+	switch {
+	case c.readable(text) && quote.IsPlain(text):
 		return quote.Plain(text)
 	case charsetName.MatchString(c.Charset):
 		return fmt.Sprintf("_%s X'%x'", c.Charset, text)
-	default:
-		return fmt.Sprintf("X'%x'", text)
 	}
+	return fmt.Sprintf("X'%x'", text)
 }
 
 // shown returns a value for a person; nil stands for NULL.
 func (c *Column) shown(v writeset.Value) *string {
 	text := c.text(v)
-	members, isEnum := strings.CutPrefix(c.Type, "enum('")
-	names := strings.Split(strings.TrimSuffix(members, "')"), "','")
-	switch position, _ := strconv.Atoi(text); {
+	switch {
 	case v.Null:
 		return nil
-	case isEnum && position > 0 && position <= len(names):
-		text = names[position-1]
+	case strings.HasPrefix(c.Type, "enum('"), strings.HasPrefix(c.Type, "set('"):
+		text = c.members(text)
+	case c.Type == "uuid" && len(text) == fixedWidths[c.Type]:
+		text = fmt.Sprintf("%x-%x-%x-%x-%x", text[:4], text[4:6], text[6:8], text[8:10], text[10:])
+	case fixedWidths[c.Type] > 0:
+		address, _ := netip.AddrFromSlice([]byte(text))
+		text = address.String()
 	case c.Charset == "latin1":
 		text, _ = charmap.Windows1252.NewDecoder().String(text)
-	case v.Class() == writeset.Opaque || fixedWidths[c.Type] > 0 || !utf8.ValidString(text):
+	case v.Class() == writeset.Opaque || !utf8.ValidString(text):
 		text = fmt.Sprintf("0x%x", text)
 	}
 	return &text
+}
+
+// members names the position of an ENUM, or the bits of a SET.
+func (c *Column) members(number string) string {
+	kind, list, _ := strings.Cut(strings.TrimSuffix(c.Type, "')"), "('")
+	n, _ := strconv.ParseUint(number, 10, 64)
+	var chosen []string
+	for i, name := range strings.Split(list, "','") {
+		inEnum, inSet := kind == "enum" && n == uint64(i)+1, kind == "set" && n>>i&1 != 0
+		if inEnum || inSet {
+			chosen = append(chosen, strings.ReplaceAll(name, "''", "'"))
+		}
+	}
+	return strings.Join(chosen, ",")
 }

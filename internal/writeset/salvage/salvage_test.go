@@ -11,9 +11,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
@@ -30,22 +32,33 @@ func stored(t *testing.T) (*Saved, []byte) {
 	return s, data
 }
 
+// planOf takes each transaction for one of another client, a minute after the last. The file does not name them.
+func planOf(s *Saved, despiteGaps bool) *Plan {
+	for i, t := range s.Lost.Transactions {
+		t.Client.Connection, t.At = uint64(i), time.Unix(int64(61*i), 0)
+	}
+	return NewStudy(s).NewPlan(nil, despiteGaps)
+}
+
 func fates(p *Plan) map[int64]Reason {
 	all := map[int64]Reason{}
-	for _, e := range slices.Concat(p.Restored, p.Held) {
-		all[e.Seqno] = e.Reason
+	for _, e := range p.lost.entries {
+		all[e.Seqno] = p.reasonOf(e).reason
 	}
 	return all
 }
 
 var want = map[int64]Reason{
 	14: Conflict, 15: Depends, 16: "", 17: "", 18: Conflict, 19: "",
-	20: Cascade, 21: NoKey, 22: Trigger, 23: Schema, 24: Schema,
+	20: Cascade, 21: "", 22: Trigger, 23: Schema, 24: Schema,
 }
 
 func TestAStoredFileOpensWholeOrNotAtAll(t *testing.T) {
 	s, data := stored(t)
-	if got := fates(NewPlan(s, false)); !maps.Equal(got, want) {
+	if all := NewStudy(s).NewPlan(nil, false); len(all.pieces) != 2 {
+		t.Errorf("without connections, all but the statement are one piece of work: %s", reasons(all))
+	}
+	if got := fates(planOf(s, false)); !maps.Equal(got, want) {
 		t.Error(got)
 	}
 	for size := range data {
@@ -81,7 +94,7 @@ func TestCopiesShowTheirForkAndAreSavedWithoutPasswords(t *testing.T) {
 	kept, _ := sides.Copies("../testdata/kept.cache")
 	both := sides.Compare(t.Context(), 0, lost, kept)
 	s.Lost, s.Kept = both[0], both[1]
-	if got := fates(NewPlan(s, false)); !maps.Equal(got, want) {
+	if got := fates(planOf(s, false)); !maps.Equal(got, want) {
 		t.Error(got)
 	}
 	path, err := s.Save(Dir(t.TempDir()), time.Now())
@@ -99,14 +112,18 @@ func TestCopiesShowTheirForkAndAreSavedWithoutPasswords(t *testing.T) {
 	}
 }
 
-func TestAGapHoldsBackWhatFollowsIt(t *testing.T) {
+func TestAGapHoldsBackWhatFollowsItAndWhatItMayComplete(t *testing.T) {
 	s, _ := stored(t)
-	s.Lost.Gaps = writeset.Ranges{{First: 18, Last: 18}}
-	if got := fates(NewPlan(s, false)); got[17] != "" || got[19] != Gap {
+	s.Lost.Gaps = writeset.Ranges{{First: 20, Last: 20}}
+	if got := fates(planOf(s, false)); got[19] != "" || got[21] != Gap {
+		t.Error(got)
+	}
+	s.Lost.Transactions[5].At = s.Lost.Transactions[6].At
+	if got := fates(NewStudy(s).NewPlan(nil, false)); got[17] != "" || got[19] != Gap {
 		t.Error(got)
 	}
 	s.Kept.Unread = "denied"
-	if len(NewPlan(s, false).Restored) > 0 || !maps.Equal(fates(NewPlan(s, true)), want) {
+	if pieces, _ := planOf(s, false).Restored(); pieces > 0 || !maps.Equal(fates(planOf(s, true)), want) {
 		t.Error("want nothing, and with despiteGaps the usual")
 	}
 }
@@ -114,7 +131,7 @@ func TestAGapHoldsBackWhatFollowsIt(t *testing.T) {
 func TestAPrivateListHasNoValues(t *testing.T) {
 	s, _ := stored(t)
 	for _, private := range []bool{false, true} {
-		text, err := json.Marshal(NewPlan(s, false).List(private))
+		text, err := json.Marshal(planOf(s, false).List(private))
 		if err != nil || regexp.MustCompile(`Bob|500|user late`).Match(text) == private {
 			t.Errorf("%v: %s", err, text)
 		}
@@ -123,7 +140,7 @@ func TestAPrivateListHasNoValues(t *testing.T) {
 
 func TestAConflictIsListedWithTheRowOfTheKeptSide(t *testing.T) {
 	s, _ := stored(t)
-	for _, h := range NewPlan(s, false).List(false).Held {
+	for _, h := range planOf(s, false).List(false).Held {
 		if h.Reason == Conflict && (len(h.KeptRows) == 0 || len(h.KeptRows[0].Before)+len(h.KeptRows[0].After) == 0) {
 			t.Errorf("%+v", h)
 		}
@@ -148,5 +165,28 @@ func TestPagesAreOnlyFoundAtThePositionOfTheirStop(t *testing.T) {
 	}
 	if files := Files(dir); files != nil {
 		t.Errorf("salvage would take %q for the newest lost writes", files)
+	}
+}
+
+func TestTheNewestSaveIsFoundInASparePlaceToo(t *testing.T) {
+	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	roots := statefile.SpareRoots
+	statefile.SpareRoots = []string{t.TempDir()}
+	t.Cleanup(func() { statefile.SpareRoots = roots })
+	s, _ := stored(t)
+	home := Dir(statefile.Dir())
+	var saves []string
+	for day, full := range []bool{false, true, false} {
+		err := statefile.WriteAnywhere(home, func(dir string) error {
+			if full && dir == home {
+				return syscall.ENOSPC
+			}
+			path, err := s.Save(dir, time.Unix(0, 0).AddDate(0, 0, day))
+			saves = append(saves, path)
+			return err
+		})
+		if got := Files(home); err != nil || !slices.Equal(got, saves) {
+			t.Errorf("%q, want %q: %v", got, saves, err)
+		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/process/owned"
+	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
@@ -31,6 +32,9 @@ type Saved struct {
 	Kept    *sides.Side   `json:"kept"`
 	Counts  [2]int        `json:"counts"`
 	Tables  []*Definition `json:"tables"` // on the side that is kept
+	// These are as a server of that side said when it was asked for the tables.
+	ClusterName string `json:"cluster_name,omitempty"`
+	MySQL       bool   `json:"mysql,omitempty"`
 }
 
 const format, version, extension = "galeratop lost writes", 1, ".gtw"
@@ -38,14 +42,17 @@ const format, version, extension = "galeratop lost writes", 1, ".gtw"
 // Dir returns where files are saved, given the state directory. galeratop never removes one.
 func Dir(state string) string { return filepath.Join(state, "lost-writes") }
 
-// Files returns those of a folder, oldest first.
+// Files returns those of a folder and of its spare places, oldest first.
 func Files(dir string) (paths []string) {
-	entries, _ := os.ReadDir(dir) // then there are none
-	for _, e := range entries {
-		if strings.HasSuffix(e.Name(), extension) {
-			paths = append(paths, filepath.Join(dir, e.Name()))
+	for _, place := range statefile.Places(dir) {
+		entries, _ := os.ReadDir(place) // then there are none
+		for _, e := range entries {
+			if strings.HasSuffix(e.Name(), extension) {
+				paths = append(paths, filepath.Join(place, e.Name()))
+			}
 		}
 	}
+	slices.SortFunc(paths, func(a, b string) int { return cmp.Compare(filepath.Base(a), filepath.Base(b)) })
 	return paths
 }
 

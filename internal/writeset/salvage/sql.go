@@ -2,7 +2,11 @@ package salvage
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
+	"maps"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -13,40 +17,71 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// ledgerTable records what has been restored, in the same transaction.
-const ledgerTable = "galeratop_salvaged"
+// These tables record what has been restored, and which ids have changed, in the same transaction.
+const (
+	ledgerTable = "galeratop_salvaged"
+	idsTable    = "galeratop_salvaged_ids"
+)
 
-const preamble = `-- Lost writes: %s of %s. Review this file, and then run it on one node:
+const preamble = `-- Lost writes of %s, for %s: %s.
+-- Review this file, and then run it on one node:
 --     mariadb --binary-mode < restore.sql
--- A transaction changes nothing unless all its rows are as expected. It then prints why it was not restored.
+-- A piece of work changes nothing unless all its rows are as expected. It then prints why it was not restored.
 -- galeratop does not know your business rules: two orders may each fit, and still sell the same last item.
 -- The table %s makes a second run harmless. Drop it when you have deleted this file.
+-- To rehearse on a copy of the data, add --init-command='SET @any_cluster = 1'.
 
 SET NAMES utf8mb4;
 SET SESSION sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00',
-  foreign_key_checks = 1, unique_checks = 1, completion_type = 0;
-CREATE TABLE IF NOT EXISTS %s (id VARBINARY(40) PRIMARY KEY) ENGINE = InnoDB;
-SET @restored = 0, @restored_before = 0, @not_restored = 0;
+  foreign_key_checks = 1, unique_checks = 1, completion_type = 0, autocommit = 1;
+SET @ready = NULL, @step = NULL, @restored = 0, @restored_before = 0;
+DELIMITER //
 
--- Are the columns still the same, and is there no trigger?
+BEGIN NOT ATOMIC
 `
 
+const createTables = `CREATE TABLE IF NOT EXISTS %s (id VARBINARY(40) PRIMARY KEY) ENGINE = InnoDB;
+  CREATE TABLE IF NOT EXISTS %s (salvaged VARBINARY(40), table_name VARCHAR(129) CHARSET utf8mb4,
+    old_id BIGINT UNSIGNED, new_id BIGINT UNSIGNED, PRIMARY KEY (salvaged, table_name, old_id)) ENGINE = InnoDB`
+
+// A piece is one transaction in one or more blocks. Each block runs only if the one before it has reached its end, so
+// that nothing is committed after an error of any kind, whether the client stops or not. Some errors have the state
+// of a warning. The server holds a whole block in memory, many times its size.
 const (
 	blockStart = `BEGIN NOT ATOMIC
-  DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN
-    GET DIAGNOSTICS CONDITION 1 @why = MESSAGE_TEXT; ROLLBACK; SET @not_restored = @not_restored + 1;
-    SELECT %d AS not_restored, @why AS why;
+  DECLARE EXIT HANDLER FOR SQLSTATE '45001' BEGIN ROLLBACK; SET @restored_before = @restored_before + 1; END;
+  DECLARE EXIT HANDLER FOR SQLEXCEPTION, SQLSTATE '01000' BEGIN
+    GET DIAGNOSTICS CONDITION 1 @why = MESSAGE_TEXT; ROLLBACK; SELECT %d AS not_restored, @why AS why;
   END;
-  IF EXISTS (SELECT 1 FROM %s WHERE id = %s) THEN SET @restored_before = @restored_before + 1; ELSE
-    START TRANSACTION;
-    INSERT INTO %[2]s VALUES (%[3]s);
+  IF %s THEN
 `
-	blockEnd = `    COMMIT; SET @restored = @restored + 1;
-  END IF;
-END//
-`
-	check = "    IF (%s) IS NOT TRUE THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = %s; END IF;\n"
+	blockStatements, blockBytes = 200, 512 << 10
 )
+
+const ending = `
+ROLLBACK//
+SELECT @restored AS restored, @restored_before AS restored_before,
+  %[1]d - @restored - @restored_before AS not_restored, %[2]d AS held_back_by_salvage//
+BEGIN NOT ATOMIC
+  %[3]s;
+END//
+DELIMITER ;
+`
+
+const forMySQL = `-- This file would be for MariaDB, and the kept side is MySQL or Percona XtraDB Cluster.
+-- Load lost-rows.sql instead, and copy what you need with your own statements.
+SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Nothing was restored: this needs MariaDB. Use lost-rows.sql.';
+`
+
+// check returns a statement that fails unless the condition holds.
+func check(condition, why string) string {
+	const longest = 500 // of a message
+	if why = model.Printable(why, longest); !quote.IsPlain(why) {
+		why = strings.NewReplacer(`'`, "", `\`, "").Replace(why)
+	}
+	return "IF (" + condition + ") IS NOT TRUE THEN SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = " + quote.Plain(why) +
+		"; END IF"
+}
 
 // use is an operation on a table.
 type use struct {
@@ -54,114 +89,143 @@ type use struct {
 	operation writeset.Operation
 }
 
-// WriteSQL writes the transactions that still fit. Errors are those of the writer's Flush.
+// script is what the pieces of a file share.
+type script struct {
+	*Plan
+	ledger, ids string
+	guards      map[use]string
+	referrers   map[*Column][]*Column
+}
+
+// WriteSQL writes the pieces that still fit. Errors are those of the writer's Flush.
 func (p *Plan) WriteSQL(out *bufio.Writer) {
-	if len(p.Restored) == 0 {
-		_, _ = out.WriteString("-- No transaction can be restored as it is.\n")
+	count, _ := p.Restored()
+	switch {
+	case p.MySQL:
+		_, _ = out.WriteString(forMySQL)
+		return
+	case count == 0 && p.held() == 0:
+		_, _ = out.WriteString("-- There is nothing to restore.\n")
+		return
+	case count == 0:
+		_, _ = out.WriteString("SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'Nothing fits as it is. See held-back.txt.';\n")
 		return
 	}
-	ledger, guards := quote.Name(p.Tables[0].Schema, ledgerTable), map[use]string{}
-	_, _ = fmt.Fprintf(out, preamble,
-		phrase.Count(len(p.Restored), "transaction"), model.Printable(p.Lost.Node, 0), ledgerTable, ledger)
-	for _, e := range p.Restored {
+	home := p.Tables[0].Schema
+	s := &script{Plan: p, ledger: quote.Name(home, ledgerTable), ids: quote.Name(home, idsTable)}
+	s.findReferrers()
+	cluster := model.Printable(strings.TrimSpace("the cluster "+p.ClusterName)+" with the state UUID "+
+		cmp.Or(p.Kept.History, "(unknown)"), 0)
+	_, _ = fmt.Fprintf(out, preamble, model.Printable(p.Lost.Node, 0), cluster, pieces(count), ledgerTable)
+	for _, statement := range slices.Concat([]string{
+		check("@any_cluster OR "+p.isCluster(), "Nothing was changed: this file is for "+cluster),
+		fmt.Sprintf(createTables, s.ledger, s.ids),
+	}, p.raiseSequences(), s.makeGuards(), []string{"SET @ready = TRUE"}) {
+		_, _ = out.WriteString("  " + statement + ";\n")
+	}
+	_, _ = out.WriteString("END//\n")
+	for _, w := range p.pieces {
+		if w.blamed == nil {
+			writeBlocks(out, w, s.statementsOf(w))
+		}
+	}
+	all := fmt.Sprint("@restored + @restored_before = ", count)
+	_, _ = fmt.Fprintf(out, ending, count, p.held(),
+		check(all, "Not all was restored: see above. lost-rows.sql has the rows, by their piece."))
+}
+
+func pieces(count int) string { return phrase.Number(count, "piece of work", "pieces of work") }
+
+func (p *Plan) isCluster() string {
+	const status = "(SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS\n" +
+		"    WHERE VARIABLE_NAME = 'wsrep_cluster_state_uuid') = "
+	if p.Kept.History == "" {
+		return "FALSE"
+	}
+	if p.ClusterName == "" {
+		return status + quote.Literal(p.Kept.History)
+	}
+	return status + quote.Literal(p.Kept.History) + " AND @@wsrep_cluster_name = " + quote.Literal(p.ClusterName)
+}
+
+// raiseSequences moves each past all that the losing side may have drawn. SETVAL never moves one back.
+func (p *Plan) raiseSequences() []string {
+	statements := map[string]string{}
+	for _, e := range p.lost.entries {
 		for _, r := range e.rows {
-			if u := (use{r.table, r.change.Operation}); guards[u] == "" {
-				guards[u] = fmt.Sprint("@same_", len(guards)+1)
-				_, _ = fmt.Fprintf(out, "SET %s = (%s) = %s\n  AND NOT EXISTS (SELECT 1%s AND EVENT_MANIPULATION = %s);\n",
-					guards[u], u.table.fingerprintSQL(), quote.Literal(u.table.Fingerprint), u.table.from("TRIGGERS"),
-					quote.Literal(string(u.operation)))
+			if r.table.Sequence && r.After != nil {
+				statements[r.name()] = "DO SETVAL(" + r.name() + ", " + r.table.Columns[0].literal(r.After[0]) + ", FALSE)"
 			}
 		}
 	}
-	_, _ = out.WriteString("\nDELIMITER //\n")
-	for _, e := range p.Restored {
-		_, _ = out.WriteString(e.block(ledger, guards))
-	}
-	_, _ = out.WriteString("\nDELIMITER ;\nSELECT @restored, @restored_before, @not_restored;\n")
+	return slices.Sorted(maps.Values(statements))
 }
 
-// id is the same for a transaction, whichever node or file it was read from.
-func (e *Entry) id() string {
-	if e.literal == "" {
-		parts := append(make([][]byte, 0, 1+len(e.Changes)), fmt.Append(nil, e.At.Unix()))
-		for _, c := range e.Changes {
-			parts = append(parts, c.Data)
-		}
-		e.literal = fmt.Sprintf("'%d-%.8x'", e.Seqno, writeset.Checksum(parts...))
-	}
-	return e.literal
-}
-
-func (e *Entry) block(ledger string, guards map[use]string) string {
-	var out strings.Builder
-	fmt.Fprintf(&out, "\n-- seqno %d, %s\n", e.Seqno, e.At.UTC().Format(time.DateTime+" MST"))
-	fmt.Fprintf(&out, blockStart, e.Seqno, ledger, e.id())
-	var same []string
-	for _, r := range e.rows {
-		same = lists.AppendNew(same, guards[use{r.table, r.change.Operation}])
-	}
-	fmt.Fprintf(&out, check, strings.Join(same, " AND "), quote.Plain("a table was altered, or has a trigger"))
-	for _, needed := range e.needs {
-		fmt.Fprintf(&out, check, "EXISTS (SELECT 1 FROM "+ledger+" WHERE id = "+needed.id()+")",
-			quote.Plain(fmt.Sprint("it may depend on seqno ", needed.Seqno)))
-	}
-	for i := range e.rows {
-		r := &e.rows[i]
-		if r.Before != nil {
-			fmt.Fprintf(&out, "    SELECT COUNT(*) INTO @found FROM %s\n      AND %s FOR UPDATE;\n", r.name()+r.where(),
-				r.unchanged())
-			fmt.Fprintf(&out, check, "@found = 1", quote.Plain("a row has changed or is gone"))
-		}
-		out.WriteString("    " + r.statement() + ";\n")
-	}
-	return out.String() + blockEnd
-}
-
-func (r *row) name() string { return quote.Name(r.table.Schema, r.table.Table) }
-
-func (r *row) where() string {
-	terms := make([]string, 0, len(r.table.identity()))
-	for _, i := range r.table.identity() {
-		c := &r.table.Columns[i]
-		terms = append(terms, quote.Name(c.Name)+" = "+c.literal(r.Before[i]))
-	}
-	return " WHERE " + strings.Join(terms, " AND ")
-}
-
-// unchanged compares bytes, since a collation takes different texts for equal.
-func (r *row) unchanged() string {
-	terms := make([]string, 0, len(r.Before))
-	for i, v := range r.Before {
-		c := &r.table.Columns[i]
-		name := quote.Name(c.Name)
-		switch {
-		case c.generated():
-			continue
-		case v.Class() == writeset.String:
-			name = "BINARY " + name
-		case strings.HasPrefix(c.Type, "set"):
-			name = "CAST(" + name + " AS UNSIGNED)"
-		}
-		terms = append(terms, name+" <=> "+c.literal(v))
-	}
-	return strings.Join(terms, " AND ")
-}
-
-func (r *row) statement() string {
-	var values []string
-	for i, v := range r.After {
-		c := &r.table.Columns[i]
-		if changesByItself := strings.Contains(c.Extra, "on update"); !c.generated() && (r.sets(i) || changesByItself) {
-			values = append(values, quote.Name(c.Name)+" = "+c.literal(v))
+// makeGuards asks once for each table whether its columns are still the same, and whether it has no trigger.
+func (s *script) makeGuards() (statements []string) {
+	s.guards = map[use]string{}
+	for _, r := range s.active(s.lost) {
+		u, d := use{r.table, r.change.Operation}, r.table
+		if s.guards[u] == "" && s.pieceOf[r.entry.index].blamed == nil {
+			s.guards[u] = fmt.Sprint("@same_", len(s.guards)+1)
+			statements = append(statements, fmt.Sprintf(
+				"SET %s = (SELECT SUM(%s)\n   %s) = %s\n    AND NOT EXISTS (SELECT 1%s AND EVENT_MANIPULATION = %s)",
+				s.guards[u], columnSum, from("COLUMNS", d.Schema, d.Table), quote.Literal(d.Fingerprint),
+				from("TRIGGERS", d.Schema, d.Table), quote.Literal(string(u.operation))))
 		}
 	}
-	switch {
-	case r.After == nil:
-		return "DELETE FROM " + r.name() + r.where()
-	case r.Before == nil:
-		return "INSERT INTO " + r.name() + " SET " + strings.Join(values, ", ")
-	case values == nil:
-		return "DO 0"
+	return statements
+}
+
+// statementsOf returns those of a piece, from the start of its transaction to the commit.
+func (s *script) statementsOf(w *piece) []string {
+	const listed = 100
+	all, ledgerIDs := []string{"ROLLBACK; START TRANSACTION; SET @had = 0"}, make([]string, 0, len(w.entries))
+	var guards []string
+	var rows []*row
+	for _, e := range w.entries {
+		ledgerIDs, rows = append(ledgerIDs, e.ledgerID()), append(rows, e.rows...)
 	}
-	return "UPDATE " + r.name() + " SET " + strings.Join(values, ", ") + r.where()
+	rows = slices.DeleteFunc(rows, s.leavesOut)
+	for some := range slices.Chunk(ledgerIDs, listed) {
+		all = append(all, "SET @had = @had + (SELECT COUNT(*) FROM "+s.ledger+" WHERE id IN ("+strings.Join(some, ", ")+"))")
+	}
+	all = append(all, "IF @had = "+strconv.Itoa(len(ledgerIDs))+" THEN SIGNAL SQLSTATE '45001'; END IF",
+		check("@had = 0", "another file has restored a part of it"))
+	for some := range slices.Chunk(ledgerIDs, listed) {
+		all = append(all, "INSERT INTO "+s.ledger+" VALUES ("+strings.Join(some, "), (")+")")
+	}
+	for _, r := range rows {
+		guards = lists.AppendNew(guards, s.guards[use{r.table, r.change.Operation}])
+	}
+	if len(guards) > 0 {
+		all = append(all, check(strings.Join(guards, " AND "), "a table was altered, or has a trigger"))
+	}
+	for _, needed := range w.needs {
+		all = append(all, check("EXISTS (SELECT 1 FROM "+s.ledger+" WHERE id = "+needed.ledgerID()+")",
+			fmt.Sprint("it needs piece ", s.pieceOf[needed.index].name())))
+	}
+	return slices.Concat(all, s.replay(w, rows), []string{"COMMIT; SET @restored = @restored + 1"})
+}
+
+func writeBlocks(out *bufio.Writer, w *piece, statements []string) {
+	first := w.entries[0]
+	_, _ = fmt.Fprintf(out, "\n-- piece %d: %s, %s\n", w.name(), phrase.Count(len(w.entries), "transaction"),
+		first.At.UTC().Format(time.DateTime+" MST"))
+	for block, condition := 1, "@ready"; len(statements) > 0; block++ {
+		count, bytes := 1, len(statements[0])
+		for count < min(len(statements), blockStatements) && bytes+len(statements[count]) < blockBytes {
+			count, bytes = count+1, bytes+len(statements[count])
+		}
+		_, _ = fmt.Fprintf(out, blockStart, w.name(), condition)
+		for _, statement := range statements[:count] {
+			_, _ = out.WriteString("    " + statement + ";\n")
+		}
+		if statements = statements[count:]; len(statements) > 0 {
+			step := fmt.Sprintf("@step = '%d.%d'", first.index, block)
+			_, _ = out.WriteString("    SET " + step + ";\n")
+			condition = step + " AND @@in_transaction"
+		}
+		_, _ = out.WriteString("  END IF;\nEND//\n")
+	}
 }

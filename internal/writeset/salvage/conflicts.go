@@ -1,0 +1,209 @@
+package salvage
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/writeset"
+)
+
+// parents returns the new rows to which a value may refer. covered says that a rule or a foreign key has named them.
+func (p *Plan) parents(r *row, m *mention) (parents []*id, covered bool) {
+	targets, said := p.rules.targets(r, m)
+	for _, d := range m.ids {
+		believed := !said && p.evidence.belief(m.place, d.column) > unrelated
+		if believed || slices.Contains(targets, d.column) {
+			parents = append(parents, d)
+		}
+	}
+	return parents, said
+}
+
+// findMoves lets an id move only if every place that may have it would be changed too.
+func (p *Plan) findMoves() {
+	p.moves, p.pinned, p.twins = map[*id]bool{}, map[*id]*Column{}, map[string][]*id{}
+	for _, r := range p.active(p.lost) {
+		for i := range r.mentions {
+			p.noteMention(r, &r.mentions[i])
+		}
+	}
+}
+
+func (p *Plan) noteMention(r *row, m *mention) {
+	parents, covered := p.parents(r, m)
+	if rival := p.rival(r, m, parents); covered && rival != nil {
+		parents, covered = append(parents, rival), false
+	}
+	for _, d := range parents {
+		if covered && len(parents) > 1 {
+			p.twins[d.value] = lists.AppendNew(p.twins[d.value], d)
+		}
+		inTime := d.row.order < r.order || d.column == m.column
+		switch {
+		case !p.rules.renumbers(d.column) || p.pinned[d] != nil:
+		case !covered || m.rigid || !inTime:
+			if m.written(r) {
+				p.pinned[d], p.moves[d] = m.column, false
+			}
+		case d.row == r && r.Before == nil:
+			p.moves[d] = true
+		}
+	}
+}
+
+// rival returns a row that the request has just made, if a value that refers to another request's is its id too.
+// The place may refer to one table in most rows, and to another in this one.
+func (p *Plan) rival(r *row, m *mention, parents []*id) *id {
+	inRun := func(d *id) bool { return d.row.entry.run == r.entry.run }
+	settled := m.column.parent != nil || m.column.automatic() || p.rules.has(ignore, r, m.column)
+	if settled || len(parents) == 0 || slices.ContainsFunc(parents, inRun) {
+		return nil
+	}
+	for _, d := range m.ids {
+		if d.column.automatic() && inRun(d) && r.order-d.row.order <= several {
+			return d
+		}
+	}
+	return nil
+}
+
+// moving returns the ids that a value stands for, if it is to change with them. There are several if the rules name
+// its place for several tables.
+func (p *Plan) moving(r *row, m *mention) []*id {
+	parents, covered := p.parents(r, m)
+	if !covered || !slices.ContainsFunc(parents, func(d *id) bool { return p.moves[d] }) {
+		return nil
+	}
+	return parents
+}
+
+// keyMoves reports whether a key has an id that gets a new value if it is taken.
+func (p *Plan) keyMoves(r *row, k key) bool {
+	for i := range r.mentions {
+		m := &r.mentions[i]
+		image := r.After
+		if m.before {
+			image = r.Before
+		}
+		inKey := slices.Contains(r.table.Keys[k.index], m.column.index) && slices.Contains(r.keysOf(image), k)
+		if inKey && p.moving(r, m) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// findMerges leaves out a row that is later altered or deleted, which must not happen to the kept side's.
+func (p *Plan) findMerges() {
+	p.merges = map[*row]bool{}
+	for _, r := range p.active(p.lost) {
+		switch {
+		case !p.lost.hasMade(r):
+		case r.Before != nil && !p.commutes(r):
+			delete(p.merges, p.lost.madeKeys[r.keys[0]])
+		case r.Before == nil && p.mayMerge(r):
+			d := p.lost.idOf(r)
+			p.merges[r] = d == nil || p.moves[d]
+		}
+	}
+}
+
+func (p *Plan) mayMerge(r *row) bool {
+	return slices.ContainsFunc(r.table.Columns, func(c *Column) bool { return p.rules.has(merge, r, c) })
+}
+
+// idOf returns the AUTO_INCREMENT value that an insert has taken, or nil.
+func (s *side) idOf(r *row) *id {
+	if c := r.table.autoColumn(); c != nil && r.After != nil {
+		if d := idIn(s.made[c.text(r.After[c.index])], c); d != nil && d.row == r {
+			return d
+		}
+	}
+	return nil
+}
+
+func (p *Plan) checkConflicts() {
+	changed, touched := map[key]*row{}, map[key]*row{}
+	for _, r := range p.kept.rows {
+		for _, k := range r.keys {
+			touched[k] = r
+			if !p.commutes(r) {
+				changed[k] = r
+			}
+		}
+	}
+	for _, r := range p.active(p.lost) {
+		theirs := touched
+		if p.commutes(r) {
+			theirs = p.kept.removedKeys
+		} else if r.change.Operation == writeset.Update {
+			theirs = changed
+		}
+		for _, k := range r.keys {
+			if theirs[k] != nil && !p.keyMoves(r, k) && !p.merges[r] {
+				p.clashes[r] = theirs[k]
+				p.holdClash(r, k)
+			}
+		}
+		if d, found := p.doubles[r]; found && !p.rules.has(ignore, r, d.column) {
+			p.clashes[r] = d.kept
+			p.hold(r.entry, Conflict, "both sides gave out the same number in "+d.column.String())
+		}
+	}
+}
+
+func (p *Plan) holdClash(r *row, k key) {
+	table := r.table.String()
+	for _, d := range p.lost.made[k.value] {
+		if at := p.pinned[d]; at != nil && d.row == r {
+			p.hold(r.entry, Uncovered, "a row of "+table+" needs a new id, and "+at.String()+" may have the old one")
+		}
+	}
+	for _, c := range r.table.Columns {
+		if r.sets(c.index) && p.counters[r.placeOf(c, r.After)] {
+			p.hold(r.entry, Conflict, "both sides seem to have drawn numbers from the counter "+c.String())
+		}
+	}
+	if p.lost.madeKeys[k] != nil && p.kept.madeKeys[k] != nil {
+		p.hold(r.entry, Conflict, "both sides gave the same key to a new row of "+table)
+	}
+	p.hold(r.entry, Conflict, "both sides changed the same row of "+table)
+}
+
+// checkOrphans finds the rows that one side has removed, and to which the other has made a row refer.
+func (p *Plan) checkOrphans() {
+	for _, r := range p.active(p.lost) {
+		for _, remover := range p.removedParents(r, p.kept) {
+			p.clashes[r] = remover
+			p.hold(r.entry, Orphan, "a row of "+r.table.String()+" may refer to one of "+remover.table.String()+
+				" that the kept side has removed")
+		}
+	}
+	for _, r := range p.active(p.kept) {
+		for _, remover := range p.removedParents(r, p.lost) {
+			p.clashes[remover] = r
+			p.hold(remover.entry, Orphan, "it removes a row of "+remover.table.String()+
+				" to which the kept side may refer in "+r.table.String())
+		}
+	}
+}
+
+// removedParents returns the changes with which the other side has removed rows that this one may refer to.
+func (p *Plan) removedParents(r *row, other *side) (removers []*row) {
+	for i := range r.mentions {
+		m := &r.mentions[i]
+		targets, said := p.rules.targets(r, m)
+		for _, d := range m.gone {
+			believed := !said && p.evidence.mayReferToOld(m.place, d.column)
+			if believed || (d.column != m.column && slices.Contains(targets, d.column)) {
+				removers = append(removers, d.row)
+			}
+		}
+	}
+	for _, k := range r.parentKeys() {
+		if remover := other.removedKeys[k]; remover != nil {
+			removers = append(removers, remover)
+		}
+	}
+	return slices.DeleteFunc(removers, p.leavesOut)
+}

@@ -1,0 +1,217 @@
+package salvage
+
+import (
+	"cmp"
+	"maps"
+	"math/big"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+var plainNumber = regexp.MustCompile(`^-?\d{1,40}(\.\d{1,30})?$`)
+
+// difference returns by how much an update changes a number, also one that is stored as text.
+func (r *row) difference(i int) (text string, ok bool) {
+	c := r.table.Columns[i]
+	if changed := r.Before != nil && r.sets(i); !changed || !c.mayCount() {
+		return "", false
+	}
+	var numbers [2]big.Rat
+	scale := 0
+	for k, text := range []string{c.text(r.Before[i]), c.text(r.After[i])} {
+		if !c.isFloat() && !plainNumber.MatchString(text) {
+			return "", false
+		}
+		if _, ok := numbers[k].SetString(text); !ok {
+			return "", false
+		}
+		places, _ := numbers[k].FloatPrec()
+		scale = max(scale, places)
+	}
+	return numbers[1].Sub(&numbers[1], &numbers[0]).FloatString(scale), true
+}
+
+func (c *Column) isFloat() bool {
+	return strings.HasPrefix(c.Type, "double") || strings.HasPrefix(c.Type, "float")
+}
+
+func (c *Column) mayCount() bool {
+	number := c.integer || c.isFloat() || strings.HasPrefix(c.Type, "decimal")
+	fixed := c.inKey() || c.declared || c.generated()
+	return (number || c.Charset != "") && !fixed
+}
+
+// draw is a change that raises a number.
+type draw struct {
+	place
+	row *row
+}
+
+// usage is the rows in which the numbers of one place appear in another.
+type usage struct {
+	links   map[string]link // by the number
+	telling bool            // one of them is unlikely to be chance
+}
+
+func (u *usage) add(r *row, m mention, d draw) {
+	u.links[m.value] = link{child: r, parent: d.row}
+	asNumber := serial.MatchString(m.label()) || (m.isWhole() && m.column.identifies())
+	inRun := asNumber && d.row.entry.run == r.entry.run
+	n, _ := strconv.Atoi(m.value)
+	u.telling = u.telling || inRun || n >= large
+}
+
+// findCounters finds the places from which the application draws numbers for other rows, as for its invoices: most
+// values that they are raised to, or from, appear soon after in one and the same place.
+func (s *Study) findCounters() {
+	type pair struct{ counter, user place }
+	drawn, raised, usages := map[string]draw{}, map[place]int{}, map[pair]*usage{}
+	for _, r := range s.lost.rows {
+		for i, c := range r.table.Columns {
+			if by, ok := r.difference(i); ok && by[0] != '-' {
+				d := draw{r.placeOf(c, r.After), r}
+				drawn[c.text(r.Before[i])], drawn[c.text(r.After[i])] = d, d
+				raised[d.place]++
+			}
+		}
+		r.eachMention(r.After, func(m mention) {
+			if d, found := drawn[m.value]; found && s.mayBeDrawn(r, m, d) {
+				at := pair{d.place, m.place}
+				usages[at] = cmp.Or(usages[at], &usage{links: map[string]link{}})
+				usages[at].add(r, m, d)
+			}
+		})
+	}
+	s.counters = map[place]bool{}
+	for at, u := range usages {
+		nearlyAll, enough := 5*len(u.links) >= 4*raised[at.counter], u.telling || len(u.links) >= several
+		if nearlyAll && enough {
+			s.counters[at.counter] = true
+			s.draws = slices.AppendSeq(s.draws, maps.Values(u.links))
+		}
+	}
+	slices.SortFunc(s.draws, func(a, b link) int {
+		return cmp.Or(a.child.order-b.child.order, a.parent.order-b.parent.order)
+	})
+}
+
+// mayBeDrawn is false for a value that is better explained: as a count of its own, or as an id that keeps step.
+func (s *Study) mayBeDrawn(r *row, m mention, from draw) bool {
+	_, counts := r.difference(m.column.index)
+	late, isKey := r.entry.At.Sub(from.row.entry.At) > silence, m.column.automatic() || m.column.parent != nil
+	if late || !m.written(r) {
+		return false
+	}
+	if counts || isKey {
+		return false
+	}
+	isID := func(d *id) bool { return d.column.automatic() && s.evidence.belief(m.place, d.column) >= likely }
+	switch {
+	case serial.MatchString(m.label()):
+		return true
+	case from.isQuantity():
+		return false
+	}
+	return m.column.identifies() || (m.pattern == "" && !slices.ContainsFunc(s.lost.made[m.value], isID))
+}
+
+// reserve is the numbers that a side has drawn from one row.
+type reserve struct {
+	draw      // the last
+	low, high int64
+}
+
+// has also takes a number with a prefix, such as a year.
+func (v *reserve) has(digits string) bool {
+	n, err := strconv.ParseInt(digits[max(len(digits)-len(strconv.FormatInt(v.high, 10)), 0):], 10, 64)
+	return err == nil && n >= v.low && n <= v.high
+}
+
+// findReserves is for counters that are known by their names. They may give out blocks, long before those are used.
+func (s *Study) findReserves() {
+	var reserves []*reserve
+	for _, r := range s.lost.rows {
+		r.eachMention(r.After, func(m mention) {
+			reserves = extend(reserves, r, m)
+			c := m.column
+			if isOwnKey := c.identifies() && !c.automatic(); !isOwnKey || !m.written(r) {
+				return
+			}
+			for _, v := range reserves {
+				if c.parent == nil && v.has(m.value) {
+					s.counters[v.place], s.reserved = true, append(s.reserved, link{r, v.row})
+				}
+			}
+		})
+	}
+}
+
+// extend follows a bounded number of counters: a table with more has figures, not sources of numbers.
+func extend(reserves []*reserve, r *row, m mention) []*reserve {
+	const most = 100
+	by, changed := r.difference(m.column.index)
+	if raised := changed && by[0] != '-'; !raised || !m.isNumbering() {
+		return reserves
+	}
+	low, _ := strconv.ParseInt(m.column.text(r.Before[m.column.index]), 10, 64)
+	high, _ := strconv.ParseInt(m.text, 10, 64)
+	i := slices.IndexFunc(reserves, func(v *reserve) bool {
+		return v.place == m.place && slices.Equal(v.row.keys, r.keys)
+	})
+	switch {
+	case i >= 0:
+		reserves[i].row, reserves[i].high = r, high
+	case len(reserves) < most:
+		return append(reserves, &reserve{draw{m.place, r}, low, high})
+	}
+	return reserves
+}
+
+// serialNumber is a value in a place that is named like the number of an invoice.
+type serialNumber struct {
+	place
+	value string
+}
+
+// serials returns the rows that have got such numbers, where no request has two, and no two have the same.
+func (s *side) serials() map[serialNumber]*row {
+	type use struct {
+		place
+		run *run
+	}
+	rows, used, repeats := map[serialNumber]*row{}, map[use]bool{}, map[place]bool{}
+	for _, r := range s.rows {
+		for i, c := range r.table.Columns {
+			isKey := c.automatic() || c.parent != nil
+			if isKey || !r.sets(i) || len(r.After[i].Data) == 0 {
+				continue
+			}
+			if at := r.placeOf(c, r.After); at.isSerial() {
+				n, u := serialNumber{at, c.text(r.After[i])}, use{at, r.entry.run}
+				repeats[at] = repeats[at] || rows[n] != nil || used[u]
+				rows[n], used[u] = r, true
+			}
+		}
+	}
+	maps.DeleteFunc(rows, func(n serialNumber, _ *row) bool { return repeats[n.place] })
+	return rows
+}
+
+// findDoubles finds the numbers that both sides have given out, where no unique key would refuse them.
+func (s *Study) findDoubles() {
+	theirs := s.kept.serials()
+	s.doubles = map[*row]double{}
+	for n, r := range s.lost.serials() {
+		if theirs[n] != nil {
+			s.doubles[r] = double{n.column, theirs[n]}
+		}
+	}
+}
+
+// double is a row of the kept side that has the same number in a column.
+type double struct {
+	column *Column
+	kept   *row
+}

@@ -1,0 +1,196 @@
+package salvage
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/model"
+)
+
+// catalog reads from a server until its first error.
+type catalog struct {
+	session *ask.Session
+	err     error
+}
+
+func (c *catalog) each(ctx context.Context, sql string, row func(ask.Row)) {
+	const mostRows = 1 << 20
+	if c.err == nil {
+		c.err = c.session.Rows(ctx, sql, mostRows, row)
+	}
+}
+
+// Define reads the definitions of tables from a node that has the kept data. One that the account cannot see stays
+// unknown. One that was saved stays if the table has been altered since: the lost rows were written for it.
+func (s *Saved) Define(ctx context.Context, session *ask.Session) error {
+	const batch = 50 // so that no statement runs into its time limit
+	c := &catalog{session: session}
+	s.MySQL = session.Server.Flavour != model.FlavourMariaDB
+	c.each(ctx, "SHOW GLOBAL VARIABLES LIKE 'wsrep_cluster_name'", func(r ask.Row) { s.ClusterName = r.Text(1, 0) })
+	c.each(ctx, "SHOW GLOBAL STATUS LIKE 'wsrep_cluster_state_uuid'", func(r ask.Row) { s.Kept.History = r.Text(1, 0) })
+	wanted, read := s.wantedTables(ctx, c), map[writeset.Name]*Definition{}
+	for _, schema := range wanted.Keys {
+		for tables := range slices.Chunk(wanted.Of[schema], batch) {
+			c.readTables(ctx, schema, tables, read)
+		}
+	}
+	c.readForeignKeys(ctx, s.MySQL, read)
+	if c.err != nil {
+		return fmt.Errorf("the definitions of the tables: %w", c.err)
+	}
+	for i, saved := range s.Tables {
+		if d := read[saved.Name]; d != nil && d.Fingerprint == saved.Fingerprint {
+			s.Tables[i] = d
+		}
+		delete(read, saved.Name)
+	}
+	for _, schema := range wanted.Keys {
+		for _, table := range wanted.Of[schema] {
+			if d := read[writeset.Name{Schema: schema, Table: table}]; d != nil {
+				s.Tables = append(s.Tables, d)
+			}
+		}
+	}
+	return nil
+}
+
+// wantedTables returns by schema those that the losing side has changed, and then those that may be related to them.
+func (s *Saved) wantedTables(ctx context.Context, c *catalog) (wanted lists.Groups[string, string]) {
+	const mostTables = 2000
+	seen := map[writeset.Name]bool{}
+	want := func(name writeset.Name) {
+		if !seen[name] {
+			seen[name] = true
+			wanted.Add(name.Schema, name.Table)
+		}
+	}
+	for _, t := range slices.Concat(s.Lost.Transactions, s.Kept.Transactions) {
+		for _, change := range t.Changes {
+			want(change.Table.Name)
+		}
+	}
+	for _, schema := range wanted.Keys {
+		const tables = "SELECT TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA = "
+		c.each(ctx, tables+quote.Literal(schema)+" AND TABLE_TYPE = 'BASE TABLE'", func(r ask.Row) {
+			if len(seen) < mostTables {
+				want(writeset.Name{Schema: schema, Table: strings.Clone(r.Raw(0))})
+			}
+		})
+	}
+	return wanted
+}
+
+// from chooses tables in a view of information_schema.
+func from(view, schema string, tables ...string) string {
+	schemaColumn, tableColumn := "TABLE_SCHEMA", "TABLE_NAME"
+	if view == "TRIGGERS" {
+		schemaColumn, tableColumn = "EVENT_OBJECT_SCHEMA", "EVENT_OBJECT_TABLE"
+	}
+	literals := make([]string, len(tables))
+	for i, table := range tables {
+		literals[i] = quote.Literal(table)
+	}
+	return fmt.Sprintf(" FROM information_schema.%s WHERE %s = %s AND %s IN (%s)",
+		view, schemaColumn, quote.Literal(schema), tableColumn, strings.Join(literals, ", "))
+}
+
+// columnSum is summed over the columns of a table to make its fingerprint.
+const columnSum = "CRC32(CONCAT_WS(' ', ORDINAL_POSITION, COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME))"
+
+func (c *catalog) readTables(ctx context.Context, schema string, tables []string, all map[writeset.Name]*Definition) {
+	nameOf := func(r ask.Row) writeset.Name { return writeset.Name{Schema: schema, Table: strings.Clone(r.Raw(0))} }
+	sums := map[writeset.Name]int64{}
+	const columns = "SELECT TABLE_NAME, COLUMN_NAME, COLUMN_TYPE, CHARACTER_SET_NAME, EXTRA, IS_NULLABLE = 'YES', "
+	c.each(ctx, columns+columnSum+from("COLUMNS", schema, tables...)+" ORDER BY ORDINAL_POSITION", func(r ask.Row) {
+		name := nameOf(r)
+		if all[name] == nil {
+			all[name] = &Definition{Name: name}
+		}
+		d := all[name]
+		d.Columns = append(d.Columns, &Column{
+			Name: strings.Clone(r.Raw(1)), Type: r.Text(2, 0), Charset: r.Text(3, 0), Extra: r.Text(4, 0),
+			Nullable: r.Num(5).V == 1, index: len(d.Columns),
+		})
+		sums[name] += r.Num(6).V
+		d.Fingerprint = strconv.FormatInt(sums[name], 10)
+	})
+	ofTable := func(sql string, row func(*Definition, ask.Row)) {
+		c.each(ctx, sql, func(r ask.Row) {
+			if d := all[nameOf(r)]; d != nil {
+				row(d, r)
+			}
+		})
+	}
+	const keys = "SELECT TABLE_NAME, COLUMN_NAME, SEQ_IN_INDEX, INDEX_TYPE = 'HASH'"
+	const unique = " AND NON_UNIQUE = 0 ORDER BY BINARY TABLE_NAME, INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX"
+	ofTable(keys+from("STATISTICS", schema, tables...)+unique, (*Definition).addKeyPart)
+	ofTable("SELECT TABLE_NAME, ENGINE, TABLE_TYPE"+from("TABLES", schema, tables...), func(d *Definition, r ask.Row) {
+		d.Plain, d.Sequence = r.Raw(1) == "InnoDB" && r.Raw(2) == "BASE TABLE", r.Raw(2) == "SEQUENCE"
+		d.Keys = slices.DeleteFunc(d.Keys, func(key []int) bool { return slices.Contains(key, expression) })
+	})
+	const triggers = "SELECT EVENT_OBJECT_TABLE, LOWER(EVENT_MANIPULATION)"
+	ofTable(triggers+from("TRIGGERS", schema, tables...), func(d *Definition, r ask.Row) {
+		d.Triggers = append(d.Triggers, writeset.Operation(r.Text(1, 0)))
+	})
+}
+
+// expression stands for a part of a key that is no column.
+const expression = -1
+
+func (d *Definition) addKeyPart(r ask.Row) {
+	if r.Num(2).V == 1 || d.Keys == nil {
+		d.Keys = append(d.Keys, nil)
+		d.Hidden += int(r.Num(3).V)
+	}
+	part := expression
+	if c := d.column(r.Raw(1)); c != nil {
+		part = c.index
+	} else {
+		d.Hidden++
+	}
+	d.Keys[len(d.Keys)-1] = append(d.Keys[len(d.Keys)-1], part)
+}
+
+// foreignKeysSQL asks InnoDB: information_schema hides the foreign keys of tables that the account may not change.
+func foreignKeysSQL(mysql bool) string {
+	view, decoded := "INNODB_SYS_FOREIGN", "CONVERT(CONVERT(BINARY %s USING filename) USING utf8mb4), "
+	if mysql {
+		view, decoded = "INNODB_FOREIGN", "%s, "
+	}
+	var names strings.Builder
+	for _, column := range []string{"FOR_NAME", "REF_NAME"} {
+		for _, part := range []string{"1", "-1"} {
+			fmt.Fprintf(&names, decoded, "SUBSTRING_INDEX("+column+", '/', "+part+")")
+		}
+	}
+	return fmt.Sprintf("SELECT %sID, FOR_COL_NAME, REF_COL_NAME, TYPE & 3, TYPE & 12 FROM information_schema.%s"+
+		" JOIN information_schema.%[2]s_COLS USING (ID) ORDER BY FOR_NAME, ID, POS", &names, view)
+}
+
+func (c *catalog) readForeignKeys(ctx context.Context, mysql bool, all map[writeset.Name]*Definition) {
+	last := ""
+	c.each(ctx, foreignKeysSQL(mysql), func(r ask.Row) {
+		text := func(i int) string { return strings.Clone(r.Raw(i)) }
+		child, parent := writeset.Name{Schema: text(0), Table: text(1)}, writeset.Name{Schema: text(2), Table: text(3)}
+		if d := all[child]; d != nil {
+			if id := child.String() + text(4); id != last {
+				last, d.ForeignKeys = id, append(d.ForeignKeys, ForeignKey{Parent: parent})
+			}
+			k := &d.ForeignKeys[len(d.ForeignKeys)-1]
+			k.Columns, k.Targets = append(k.Columns, text(5)), append(k.Targets, text(6))
+		}
+		if d := all[parent]; d != nil {
+			d.DeleteCascades = d.DeleteCascades || r.Num(7).V != 0
+			if target := d.column(text(6)); target != nil && r.Num(8).V != 0 {
+				target.Cascades = true
+			}
+		}
+	})
+}

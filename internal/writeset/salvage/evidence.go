@@ -1,0 +1,315 @@
+package salvage
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/lists"
+)
+
+// belief is how sure it is that a place refers to a column. Most applications declare no foreign keys, and a price
+// often equals some id, so this is judged from all the values that both sides have written there.
+type belief int
+
+const (
+	unrelated belief = iota
+	possible
+	likely
+	certain // by a foreign key, or by its name
+)
+
+// evidence is what was seen in each place.
+type evidence map[place]*sightings
+
+type sightings struct {
+	targets []*tally
+	values  []string
+	echoes  []*Column // the other columns that had the same number, in each row
+}
+
+// tally compares the values of a place with the new ids of one column.
+type tally struct {
+	column    *Column
+	own       int      // ids that the same run had made
+	other     int      // ids that another run had made
+	early     int      // among the new ids by size, but not yet made: no client could have known them
+	beyond    int      // higher than all
+	below     int      // lower than all: old ids, perhaps
+	latest    []string // own ids that were the column's latest
+	lag       int64    // by how much all were behind the latest
+	ownValues []string
+	values    []string
+	telling   bool // one was too large to be an id by chance, or was no number
+	belief    belief
+}
+
+const (
+	// Numbers of different ids. No more than many are remembered.
+	several, many = 3, 10
+	// large is the id from which a number rarely equals it by chance.
+	large = 1000
+)
+
+func (s *sightings) of(c *Column) *tally {
+	i := slices.IndexFunc(s.targets, func(t *tally) bool { return t.column == c })
+	if i < 0 {
+		i, s.targets = len(s.targets), append(s.targets, &tally{column: c})
+	}
+	return s.targets[i]
+}
+
+// countsUp reports whether the values begin 1, 2, 3, as in texts that somebody has numbered.
+func (s *sightings) countsUp() bool {
+	for n := 1; n <= several+1; n++ {
+		if !slices.Contains(s.values, strconv.Itoa(n)) {
+			return false
+		}
+	}
+	return true
+}
+
+// collect gives each row the mentions that match a row which its own side has made, or the other has removed.
+func (e evidence) collect(own, other *side) {
+	latest := map[*Column]int64{}
+	for _, r := range own.rows {
+		before := true
+		note := func(m mention) {
+			m.before = before
+			for _, d := range own.made[m.value] {
+				isOwn := d.column == m.column || (d.column == m.column.parent && d.row.entry == r.entry)
+				if isOwn || d.row.order < r.order {
+					m.ids = append(m.ids, d)
+				}
+			}
+			if m.written(r) {
+				m.gone = other.removed[m.value]
+				e.count(own, latest, r, m)
+			}
+			if len(m.ids)+len(m.gone) > 0 {
+				r.mentions = append(r.mentions, m)
+			}
+		}
+		r.eachMention(r.Before, note)
+		before = false
+		r.eachMention(r.After, note)
+		if d := own.idOf(r); d != nil {
+			latest[d.column], _ = strconv.ParseInt(d.value, 10, 64)
+		}
+	}
+}
+
+func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) {
+	n, err := strconv.ParseInt(m.value, 10, 64)
+	if m.column.automatic() || (err != nil && m.ids == nil) {
+		return
+	}
+	if e[m.place] == nil {
+		e[m.place] = &sightings{echoes: slices.Clone(r.table.Columns)}
+	}
+	seen := e[m.place]
+	seen.values = remember(seen.values, m.value)
+	seen.echoes = slices.DeleteFunc(seen.echoes, func(c *Column) bool {
+		mayRefer := c.integer && !c.automatic() && c != m.column
+		return !mayRefer || c.text(r.After[c.index]) != m.value
+	})
+	for _, d := range m.ids {
+		t := seen.of(d.column)
+		t.telling = t.telling || err != nil
+		t.hit(m.value, n, latest[d.column], d.row.entry.run == r.entry.run)
+	}
+	for _, given := range own.spans {
+		if n > 0 && idIn(m.ids, given.column) == nil {
+			seen.of(given.column).miss(n, given)
+		}
+	}
+}
+
+func remember(values []string, value string) []string {
+	return lists.AppendNew(values[:min(len(values), many)], value)
+}
+
+func (t *tally) hit(value string, n, latest int64, own bool) {
+	t.values, t.telling, t.lag = remember(t.values, value), t.telling || n >= large, t.lag+max(latest-n, 0)
+	if !own {
+		t.other++
+		return
+	}
+	t.own, t.ownValues = t.own+1, remember(t.ownValues, value)
+	if n == latest {
+		t.latest = remember(t.latest, value)
+	}
+}
+
+func (t *tally) miss(n int64, given *span) {
+	switch {
+	case n < given.first:
+		t.below++
+	case n > given.last:
+		t.beyond++
+	default:
+		t.early++
+	}
+}
+
+func (t *tally) hits() int { return t.own + t.other }
+
+func (e evidence) judge() {
+	for p, seen := range e {
+		seen.judge(p)
+	}
+	echoed := map[*tally]belief{}
+	for p, seen := range e {
+		for _, t := range seen.targets {
+			if b, known := e.echoedBelief(seen, t.column); known && e.parentsOf(p) == nil {
+				echoed[t] = b
+			}
+		}
+	}
+	for t, b := range echoed {
+		t.belief = b
+	}
+}
+
+// judge keeps the best explanation of a place. If it seems to refer to two tables in turn, neither is likely.
+func (s *sightings) judge(p place) {
+	var best *tally
+	for _, t := range s.targets {
+		t.belief = t.judge(p, s.countsUp())
+		isGuess := t.column == p.column.parent && p.isWhole() && !p.column.declared
+		if isGuess && t.early > t.hits() {
+			p.column.parent = nil
+		}
+		candidate := t.belief == likely && t.column.automatic()
+		if candidate && (best == nil || t.outranks(best)) {
+			best = t
+		}
+	}
+	if best == nil {
+		return
+	}
+	mixed := slices.ContainsFunc(s.targets, best.alternatesWith)
+	for _, t := range s.targets {
+		if mixed {
+			t.belief = min(t.belief, possible)
+		} else if best.outranks(t) {
+			t.belief = unrelated
+		}
+	}
+}
+
+func (t *tally) alternatesWith(other *tally) bool {
+	return t.outranks(other) && len(other.latest) >= several && t.lag > 0
+}
+
+// echoedBelief takes a place that always repeats a reference of its row for the same reference.
+func (e evidence) echoedBelief(seen *sightings, target *Column) (b belief, known bool) {
+	for _, c := range seen.echoes {
+		refers := func(t *tally) bool { return e.belief(place{column: c}, t.column) >= likely }
+		if len(seen.values) >= several && slices.ContainsFunc(seen.targets, refers) {
+			return min(e.belief(place{column: c}, target), likely), true
+		}
+	}
+	return unrelated, false
+}
+
+// outranks prefers the column that explains more values, and then the one whose ids were younger: a table that grows
+// faster has all those numbers too.
+func (t *tally) outranks(other *tally) bool {
+	isRival := other.belief == likely && other.column.automatic()
+	return !isRival || cmp.Or(t.hits()-other.hits(), cmp.Compare(other.lag, t.lag)) > 0
+}
+
+// judge needs most for likely, since that proposes to change the values. A text such as "page 7" often equals an id.
+func (t *tally) judge(p place, countsUp bool) belief {
+	follows := len(t.ownValues) >= several && 2*t.own >= t.hits()+t.early
+	mostlyIDs := t.telling && len(t.values) > t.early
+	stands := follows || len(t.latest) >= several || mostlyIDs
+	numbered := countsUp && !p.isWhole() && t.below > 0
+	switch {
+	case t.column == p.column || t.hits() == 0:
+		return unrelated
+	case !stands && (t.early > 0 || numbered):
+		return unrelated
+	case t.early+t.beyond > 0, p.isSerial():
+		return possible
+	case follows && t.own > t.below, t.isSupported(p):
+		return likely
+	}
+	return possible
+}
+
+// isSupported reports whether there is more to a place than that its values could be ids.
+func (t *tally) isSupported(p place) bool {
+	switch onlyOwn := t.other+t.below == 0; {
+	case p.isQuantity():
+		return false
+	case onlyOwn && len(t.values) > 1:
+		return true
+	case p.pattern != "":
+		return p.names(t.column.table) && (t.telling || t.below == 0)
+	case identifier.MatchString(p.label()):
+		return t.telling || len(t.values) > 1
+	}
+	return len(t.values) >= many || (t.telling && len(t.values) >= several)
+}
+
+// seemsChance is for a place that may refer to a column, where nothing but small numbers speaks for that.
+func (e evidence) seemsChance(p place, target *Column) bool {
+	t := e[p].of(target)
+	saysOtherwise := prose.MatchString(p.pattern) && !p.names(target.table)
+	inOtherText := saysOtherwise && !t.telling && len(t.ownValues) < several
+	constant := !p.isWhole() && len(t.values) == 1 && t.other >= many
+	return p.isQuantity() || constant || inOtherText
+}
+
+func (e evidence) belief(p place, target *Column) belief {
+	known := p.column.parent != nil && p.pattern == ""
+	switch {
+	case known && p.column.parent == target:
+		return certain
+	case known || p.column.automatic():
+		return unrelated
+	case e[p] != nil:
+		for _, t := range e[p].targets {
+			if t.column == target {
+				return t.belief
+			}
+		}
+	}
+	return unrelated
+}
+
+// parentsOf returns the columns to which a place likely refers.
+func (e evidence) parentsOf(p place) (parents []*Column) {
+	if p.column.parent != nil && p.isWhole() {
+		return []*Column{p.column.parent}
+	}
+	if seen := e[p]; seen != nil {
+		for _, t := range seen.targets {
+			if t.belief == likely {
+				parents = append(parents, t.column)
+			}
+		}
+	}
+	return parents
+}
+
+// mayReferToOld is for a row of before the split, of which the values that were written say little.
+func (e evidence) mayReferToOld(p place, target *Column) bool {
+	if parents := e.parentsOf(p); parents != nil {
+		return slices.Contains(parents, target)
+	}
+	c := p.column
+	ofSibling := c.table == target.table && !identifier.MatchString(p.label())
+	isOwn := c.automatic() || c == target || ofSibling
+	if isOwn || !p.isWhole() || p.isQuantity() {
+		return false
+	}
+	if seen := e[p]; seen != nil && seen.of(target).early > 0 {
+		return false
+	}
+	isFlag := strings.HasPrefix(c.Type, "tinyint") && c.Type != target.Type
+	return !isFlag && (c.integer == target.integer || c.kind != nil)
+}

@@ -1,0 +1,260 @@
+package salvage
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/writeset"
+)
+
+// What names say. They only shape the proposal, which a person reviews.
+var (
+	disposable = regexp.MustCompile(`(?i)(session|cache|transient|cron)`)
+	statistics = regexp.MustCompile(`(?i)(^|_)stat(istic)?s$`)
+	queue      = regexp.MustCompile(`(?i)(job|queue)s?$`)
+	position   = regexp.MustCompile(`(?i)(^|_)(lft|rgt|left|right|pos|position|sort|order|rank|index|level|status|state)$`)
+	label      = regexp.MustCompile(`(?i)(name|title|slug|tag|label|(^|_)(day|date))$`)
+	stamp      = regexp.MustCompile(`(?i)(touched|updated|modified|changed|last_?(seen|login|active|visit|update))`)
+)
+
+// Proposal is the rules that the data suggests.
+type Proposal struct {
+	*Study
+	Rules       Rules
+	unsure      lists.Groups[place, string] // with the tables whose ids they may have
+	chance      lists.Groups[*Column, selector]
+	growth      map[*Definition]int // in rows, on the losing side
+	referred    map[*Definition]bool
+	despiteGaps bool
+	plan        *Plan // with the rules
+}
+
+// Propose changes nothing: a rule applies only if the person passes it.
+func (s *Study) Propose(despiteGaps bool) *Proposal {
+	p := &Proposal{Study: s, despiteGaps: despiteGaps}
+	p.survey()
+	p.proposeForHotRows()
+	plan := s.NewPlan(p.Rules, true)
+	rows := plan.active(s.lost)
+	for _, r := range rows {
+		for i := range r.mentions {
+			p.proposeForMention(plan, r, &r.mentions[i])
+		}
+	}
+	for _, r := range rows {
+		if d := s.lost.idOf(r); d != nil && !p.Rules.renumbers(d.column) {
+			p.rule(renumber, r.table, d.column)
+		}
+	}
+	p.proposeToIgnore()
+	p.proposeToMerge(rows)
+	slices.SortStableFunc(p.Rules, func(a, b *rule) int {
+		return cmp.Or(cmp.Compare(a.table.Schema, b.table.Schema),
+			slices.Index(actions, a.action)-slices.Index(actions, b.action))
+	})
+	p.plan = s.NewPlan(p.Rules, despiteGaps)
+	return p
+}
+
+func (p *Proposal) survey() {
+	p.growth, p.referred = map[*Definition]int{}, map[*Definition]bool{}
+	for _, r := range p.lost.rows {
+		p.growth[r.table] += min(len(r.After), 1) - min(len(r.Before), 1)
+	}
+	for _, d := range p.Tables {
+		for _, c := range d.Columns {
+			if c.declared && c.parent.table != d {
+				p.referred[c.parent.table] = true
+			}
+		}
+	}
+}
+
+func (p *Proposal) rule(a action, d *Definition, targets ...*Column) *rule {
+	i := slices.IndexFunc(p.Rules, func(r *rule) bool {
+		return r.action == a && r.table == d && slices.Equal(r.targets, targets)
+	})
+	if i < 0 {
+		i, p.Rules = len(p.Rules), append(p.Rules, &rule{action: a, table: d, targets: targets})
+	}
+	return p.Rules[i]
+}
+
+func (p *Proposal) choose(a action, d *Definition, s selector, targets ...*Column) {
+	if !s.table.guessed {
+		r := p.rule(a, d, targets...)
+		r.selectors = lists.AppendNew(r.selectors, s)
+	}
+}
+
+func (at place) selector() selector {
+	s := selector{table: at.column.table, column: at.column, pattern: at.pattern}
+	if at.kind != "" {
+		s.where, s.value = at.column.kind, at.kind
+	}
+	return s
+}
+
+// proposeForHotRows looks at the rows that several requests have changed.
+func (p *Proposal) proposeForHotRows() {
+	writers := map[key][]*run{}
+	for _, r := range slices.Concat(p.lost.rows, p.kept.rows) {
+		for _, k := range r.keys {
+			isNewID := p.lost.madeKeys[k] != nil && r.table.Columns[r.table.Keys[k.index][0]].automatic()
+			if len(writers[k]) < 2 && (r.Before != nil || !isNewID) {
+				writers[k] = lists.AppendNew(writers[k], r.entry.run)
+			}
+		}
+	}
+	for _, r := range slices.Concat(p.lost.rows, p.kept.rows) {
+		if !slices.ContainsFunc(r.keys, func(k key) bool { return len(writers[k]) > 1 }) || p.proposeSkip(r) {
+			continue
+		}
+		for _, c := range r.table.Columns {
+			if r.change.Operation == writeset.Update && r.sets(c.index) && !c.inKey() {
+				p.proposeForColumn(r, r.placeOf(c, r.After))
+			}
+		}
+	}
+}
+
+func (p *Proposal) proposeSkip(r *row) bool {
+	byText := r.table.firstColumn(func(c *Column) bool { return c.identifies() && !c.integer }) != nil
+	isDisposable := byText && disposable.MatchString(r.table.Table)
+	isDrained := queue.MatchString(r.table.Table) && p.growth[r.table] == 0
+	if (isDisposable || isDrained) && !p.referred[r.table] {
+		p.choose(skip, r.table, selector{table: r.table})
+		return true
+	}
+	c := r.table.firstColumn(func(c *Column) bool { return c.kind != nil })
+	if c == nil {
+		return false
+	}
+	name := r.placeOf(c, r.last()).kind
+	at := disposable.FindStringIndex(name)
+	rebuilt := func(k key) bool { return p.lost.removedKeys[k] != nil && p.lost.madeKeys[k] != nil }
+	if isCache := c.kind.identifies() && slices.ContainsFunc(r.keys, rebuilt); at == nil && !isCache {
+		return false
+	}
+	if at != nil && at[1] < len(name) {
+		name = name[:at[1]] + "*"
+	}
+	p.choose(skip, r.table, selector{table: r.table, where: c.kind, value: name})
+	return true
+}
+
+func (p *Proposal) proposeForColumn(r *row, at place) {
+	_, isNumber := r.difference(at.column.index)
+	name := "`?" + regexp.QuoteMeta(at.column.Name) + "`?"
+	counts := func() bool {
+		relative, _ := regexp.MatchString(`(?i)`+name+`\s*=[^,=]*`+name+`\s*[-+]`, r.change.Statement)
+		return amount.MatchString(at.label()) || (relative && !at.isNumbering())
+	}
+	switch {
+	case p.Rules.has(add, r, at.column) || p.counters[at] || p.evidence.parentsOf(at) != nil:
+	case stamp.MatchString(at.label()) || strings.Contains(at.column.Extra, "on update"):
+		p.choose(skip, r.table, at.selector())
+	case isNumber && !position.MatchString(at.label()) && counts():
+		p.choose(add, r.table, at.selector())
+	case statistics.MatchString(r.table.Table):
+		p.choose(skip, r.table, at.selector())
+	}
+}
+
+func (p *Proposal) proposeForMention(plan *Plan, r *row, m *mention) {
+	if m.column.automatic() || !m.written(r) {
+		return
+	}
+	parents, _ := plan.parents(r, m)
+	for _, d := range parents {
+		switch {
+		case !d.column.automatic() || plan.leavesOut(d.row):
+		case p.evidence.belief(m.place, d.column) >= likely && m.rigid:
+		case p.evidence.belief(m.place, d.column) >= likely:
+			targets := slices.DeleteFunc(p.evidence.parentsOf(m.place), func(c *Column) bool {
+				return !c.automatic() || c.table.Schema != d.column.table.Schema
+			})
+			slices.SortFunc(targets, func(a, b *Column) int { return cmp.Compare(a.String(), b.String()) })
+			p.choose(renumber, targets[0].table, m.selector(), targets...)
+		case p.evidence.seemsChance(m.place, d.column):
+			if !slices.Contains(p.chance.Of[m.column], m.selector()) {
+				p.chance.Add(m.column, m.selector())
+			}
+		case !slices.Contains(p.unsure.Of[m.place], d.column.table.Table):
+			p.unsure.Add(m.place, d.column.table.Table)
+		}
+	}
+}
+
+// proposeToMerge looks for a tag or the like that both sides have made. It is not for any equal row: a unique key is
+// often there to refuse the second try of a payment.
+func (p *Proposal) proposeToMerge(rows []*row) {
+	theirs, merged := map[family]bool{}, map[*Definition]bool{}
+	for _, r := range p.kept.rows {
+		if r.Before == nil && r.table.labels() != nil {
+			theirs[p.content(r)] = true
+		}
+	}
+	for _, r := range rows {
+		if r.Before != nil {
+			continue
+		}
+		refers := func(i int) bool { return p.evidence.parentsOf(place{column: r.table.Columns[i]}) != nil }
+		chosen := r.table.labels()
+		if chosen != nil && (!theirs[p.content(r)] || slices.ContainsFunc(chosen, refers)) {
+			chosen = nil
+		}
+		for _, key := range r.table.Keys {
+			if extends := r.table.Columns[key[0]].parent; extends != nil && merged[extends.table] {
+				chosen = key
+			}
+		}
+		for _, i := range chosen {
+			merged[r.table] = true
+			p.choose(merge, r.table, selector{table: r.table, column: r.table.Columns[i]})
+		}
+	}
+}
+
+// content is the same for new rows that could be merged.
+func (p *Proposal) content(r *row) family {
+	var values []string
+	for _, c := range r.table.Columns {
+		mayDiffer := p.Rules.has(add, r, c) || p.Rules.has(skip, r, c)
+		if !c.automatic() && !mayDiffer {
+			values = append(values, string(r.After[c.index].Data))
+		}
+	}
+	return family{r.table, strings.Join(values, "\x00")}
+}
+
+// labels returns the columns by which people name a row of the table, or nil.
+func (d *Definition) labels() []int {
+	for _, key := range d.Keys {
+		if label.MatchString(d.Columns[key[len(key)-1]].Name) {
+			return key
+		}
+	}
+	if slug := d.column("slug"); slug != nil {
+		return []int{slug.index}
+	}
+	return nil
+}
+
+// proposeToIgnore names a whole column, unless that would hide a place that a person must decide on.
+func (p *Proposal) proposeToIgnore() {
+	for _, c := range p.chance.Keys {
+		chosen := []selector{{table: c.table, column: c}}
+		if slices.ContainsFunc(p.unsure.Keys, func(at place) bool { return at.column == c }) {
+			chosen = slices.DeleteFunc(p.chance.Of[c], func(s selector) bool {
+				return slices.ContainsFunc(p.unsure.Keys, func(at place) bool { return at.selector() == s })
+			})
+		}
+		for _, s := range chosen {
+			p.choose(ignore, c.table, s)
+		}
+	}
+}

@@ -1,0 +1,112 @@
+package salvage
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/terminal/wrap"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Result is a folder of files, and what is said about them.
+type Result struct {
+	Dir      string
+	Plan     *Plan
+	Proposal *Proposal // may be nil
+	Private  bool      // then there are only lists, without values
+}
+
+// Write overwrites nothing: a person may have edited an earlier result.
+func (r *Result) Write() error {
+	err := os.MkdirAll(r.Dir, 0o700)
+	write := func(name string, content func(*bufio.Writer)) {
+		var file *os.File
+		if err == nil {
+			file, err = os.OpenFile(r.path(name), os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		}
+		if err == nil {
+			out := bufio.NewWriter(file)
+			content(out)
+			err = errors.Join(out.Flush(), file.Close())
+		}
+	}
+	list := r.Plan.List(r.Private)
+	write("held-back.txt", list.WriteText)
+	write("held-back.json", func(out *bufio.Writer) {
+		_ = json.NewEncoder(out).Encode(list) //nolint:errchkjson // see Flush
+	})
+	if !r.Private {
+		write("lost-rows.sql", r.Plan.WriteRows)
+		write("restore.sql", r.Plan.WriteSQL)
+	}
+	if r.Proposal != nil {
+		write("rules.toml", r.Proposal.Write)
+	}
+	return err
+}
+
+func (r *Result) path(name string) string { return filepath.Join(r.Dir, name) }
+
+// Report fits a screen.
+func (r *Result) Report(width int) string {
+	const listed = 4
+	p, causes := r.Plan, r.Plan.Causes()
+	var out strings.Builder
+	say := func(lines ...string) {
+		for _, line := range lines {
+			out.WriteString(wrap.Hanging("", model.Printable(line, 0), width))
+		}
+	}
+	say("Lost, on "+strings.TrimSuffix(p.Lost.Node+" of "+p.Cluster, " of ")+": "+p.Lost.Line(),
+		"Kept, on "+p.Kept.Node+": "+p.Kept.Line())
+	say(slices.Concat(p.Lost.Notes, p.Kept.Notes)...)
+	out.WriteString("\n")
+	restored, transactions := p.Restored()
+	fits := fmt.Sprintf("Can be restored: %s (%s)", pieces(restored), phrase.Count(transactions, "transaction"))
+	if r.Private {
+		say(fits + ", but privacy mode writes no SQL.")
+	} else {
+		say("All lost rows: "+r.path("lost-rows.sql")+" loads them into the schema "+p.RowsSchema()+".",
+			fits+", in "+r.path("restore.sql")+".")
+	}
+	if skipped, _ := p.count(Skipped); skipped > 0 {
+		say("Skipped by the rules: " + pieces(skipped) + ".")
+	}
+	say("Held back: " + pieces(p.held()) + ", in " + r.path("held-back.txt") + ".")
+	out.WriteString(causeTable(causes, listed, width) + "\n")
+	say(r.advice(causes, transactions)...)
+	return out.String()
+}
+
+func (r *Result) advice(causes []Cause, restored int) (lines []string) {
+	has := func(reason Reason) bool {
+		return slices.ContainsFunc(causes, func(c Cause) bool { return c.Reason == reason })
+	}
+	withRules := 0
+	if r.Proposal != nil {
+		withRules = r.Proposal.plan.settled()
+	}
+	if withRules > r.Plan.settled() {
+		lines = append(lines, fmt.Sprintf("With the proposed rules, %d %% of the transactions are restored or skipped. "+
+			"Review %[2]s, and run this again with --rules %[2]s and a new --output.",
+			100*withRules/len(r.Plan.lost.entries), r.path("rules.toml")))
+	}
+	if len(r.Plan.moves) > 0 && restored > 0 {
+		lines = append(lines, "Rows whose ids are taken get new ones. The table "+idsTable+" will list the old and the new.")
+	}
+	if has(NoDefinition) {
+		lines = append(lines, "The definitions of some tables are unknown. Run this again with --ssh HOST, "+
+			"or with the cluster and an account that has PROCESS, SELECT and TRIGGER.")
+	}
+	if has(Gap) {
+		lines = append(lines, "--despite-gaps writes SQL for more of them, but orders and the like may then be incomplete.")
+	}
+	return append(lines, "Nothing was changed. Review the files: galeratop does not know your business rules.")
+}

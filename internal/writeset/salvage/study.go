@@ -1,0 +1,204 @@
+package salvage
+
+import (
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/writeset"
+)
+
+// Study is what can be known of both sides without any rules.
+type Study struct {
+	*Saved
+	lost, kept *side
+	tables     map[writeset.Name]*Definition
+	altered    map[writeset.Name]bool
+	evidence   evidence
+	counters   map[place]bool // whose values number other rows
+	draws      []link         // from those rows to the change of their counter
+	reserved   []link         // likewise, where they only need it
+	doubles    map[*row]double
+}
+
+// side is the transactions of one side, and the rows that it has made and removed.
+type side struct {
+	entries     []*entry
+	rows        []*row           // without those of sequences
+	made        map[string][]*id // by value
+	removed     map[string][]*id // likewise; only rows of before the split
+	madeKeys    map[key]*row
+	removedKeys map[key]*row
+	spans       []*span
+}
+
+// id is the value of a column that identifies a row.
+type id struct {
+	column *Column
+	value  string
+	row    *row // that has made or removed it
+}
+
+// span is the range of the numbers that a side has given out in one column.
+type span struct {
+	column      *Column
+	first, last int64
+}
+
+// NewStudy decodes both sides, and finds out what refers to what.
+func NewStudy(saved *Saved) *Study {
+	s := &Study{
+		Saved: saved, tables: map[writeset.Name]*Definition{}, altered: map[writeset.Name]bool{}, evidence: evidence{},
+	}
+	for _, d := range saved.Tables {
+		s.tables[d.Name] = d
+	}
+	relate(saved.Tables, s.tables)
+	for _, t := range slices.Concat(saved.Kept.Transactions, saved.Lost.Transactions) {
+		s.noteStatements(t)
+	}
+	s.lost, s.kept = newSide(decode(saved.Lost.Transactions, s.tables)), newSide(decode(saved.Kept.Transactions, s.tables))
+	s.evidence.collect(s.lost, s.kept)
+	s.evidence.collect(s.kept, s.lost)
+	s.evidence.judge()
+	for _, r := range s.lost.rows {
+		r.entry.run.builds = r.entry.run.builds || s.hasParentInRun(r)
+	}
+	s.findCounters()
+	s.findReserves()
+	s.findDoubles()
+	return s
+}
+
+const (
+	indexKind   = `((UNIQUE|FULLTEXT|SPATIAL)\s+)?(INDEX|KEY|UNIQUE|FULLTEXT)\b`
+	indexClause = `\s*((ADD|DROP|RENAME|ALTER)\s+` + indexKind + `|ALGORITHM|LOCK)([^,()]|\(([^()]|\([^()]*\))*\))*`
+)
+
+var (
+	keepsRows = regexp.MustCompile(`(?is)^\s*(/\*[^!M].*?\*/\s*)*(` +
+		`(ANALYZE|OPTIMIZE|FLUSH|GRANT|REVOKE|(CREATE|ALTER|DROP) USER)\b|` +
+		`(CREATE(\s+OR\s+REPLACE)?|DROP)\s+` + indexKind + `|` +
+		`ALTER\s+(ONLINE\s+)?TABLE\s+\S+\s` + indexClause + `(,` + indexClause + `)*$)`)
+	ofSchema = regexp.MustCompile(`(?i)\b(DROP|REPLACE)\s+(DATABASE|SCHEMA)\b`)
+)
+
+// noteStatements takes a table for changed if its name is anywhere in a statement.
+func (s *Study) noteStatements(t *writeset.Transaction) {
+	for _, text := range slices.DeleteFunc(slices.Clone(t.Statements), keepsRows.MatchString) {
+		text = strings.ToLower(text)
+		names := func(name string) bool {
+			word := strings.ToLower(strings.Trim(quote.Name(name), "`"))
+			if !strings.Contains(text, word) {
+				return false
+			}
+			found, err := regexp.MatchString(`(^|\W)`+regexp.QuoteMeta(word)+`(\W|$)`, text)
+			return found || err != nil
+		}
+		for name := range s.tables {
+			if names(name.Table) || (ofSchema.MatchString(text) && names(name.Schema)) {
+				s.altered[name] = true
+			}
+		}
+	}
+}
+
+func newSide(entries []*entry) *side {
+	s := &side{
+		entries: entries, made: map[string][]*id{}, removed: map[string][]*id{},
+		madeKeys: map[key]*row{}, removedKeys: map[key]*row{},
+	}
+	findRuns(entries)
+	for _, e := range entries {
+		for _, r := range e.rows {
+			if !r.table.Sequence {
+				r.order, s.rows = len(s.rows), append(s.rows, r)
+				s.noteKeys(r)
+				s.noteIDs(r)
+			}
+		}
+	}
+	return s
+}
+
+func (s *side) noteKeys(r *row) {
+	before, after := r.keysOf(r.Before), r.keysOf(r.After)
+	for _, k := range r.keys {
+		was, is := slices.Contains(before, k), slices.Contains(after, k)
+		switch {
+		case was == is || s.madeKeys[k] != nil:
+		case is:
+			s.madeKeys[k] = r
+		default:
+			s.removedKeys[k] = r
+		}
+	}
+}
+
+// noteIDs does not take a row for new that is deleted and inserted again.
+func (s *side) noteIDs(r *row) {
+	for i, c := range r.table.Columns {
+		if !c.identifies() {
+			continue
+		}
+		isKnown := func(value string) bool { return idIn(slices.Concat(s.made[value], s.removed[value]), c) != nil }
+		if value, ok := r.valueOf(r.Before, i); ok && r.removes(i) && !isKnown(value) {
+			s.removed[value] = append(s.removed[value], &id{c, value, r})
+		}
+		if value, ok := r.valueOf(r.After, i); ok && r.sets(i) && !isKnown(value) {
+			s.made[value] = append(s.made[value], &id{c, value, r})
+			s.widen(c, value)
+		}
+	}
+}
+
+func idIn(ids []*id, c *Column) *id {
+	if i := slices.IndexFunc(ids, func(d *id) bool { return d.column == c }); i >= 0 {
+		return ids[i]
+	}
+	return nil
+}
+
+func (s *side) widen(c *Column, value string) {
+	n, err := strconv.ParseInt(value, 10, 64)
+	if err != nil {
+		return
+	}
+	if s.spanOf(c) == nil {
+		s.spans = append(s.spans, &span{c, math.MaxInt64, math.MinInt64})
+	}
+	given := s.spanOf(c)
+	given.first, given.last = min(given.first, n), max(given.last, n)
+}
+
+func (s *side) spanOf(c *Column) *span {
+	if i := slices.IndexFunc(s.spans, func(given *span) bool { return given.column == c }); i >= 0 {
+		return s.spans[i]
+	}
+	return nil
+}
+
+// parentKeys returns the keys of several columns to which the change makes the row refer.
+func (r *row) parentKeys() (keys []key) {
+	for _, ref := range r.table.compound {
+		if value, complete := r.valueOf(r.After, ref.columns...); complete && slices.ContainsFunc(ref.columns, r.sets) {
+			keys = append(keys, key{ref.parent, ref.key, value})
+		}
+	}
+	return keys
+}
+
+func (s *Study) hasParentInRun(r *row) bool {
+	for _, m := range r.mentions {
+		for _, d := range m.ids {
+			inRun := d.row != r && d.row.entry.run == r.entry.run && d.column != m.column
+			if inRun && s.evidence.belief(m.place, d.column) >= likely {
+				return true
+			}
+		}
+	}
+	return false
+}
