@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/server/access"
@@ -121,7 +122,7 @@ func accessHint(t *config.Target, n *model.Node) string {
 }
 
 // ownNode returns what this machine's option files say, if an address is that of a Galera node on it.
-func ownNode(ctx context.Context, t *config.Target, address string) (*access.Identity, error) {
+func ownNode(ctx context.Context, t *config.Target, address string) (*member.Identity, error) {
 	here := host.Transport{Prefix: []string{}}
 	id, err := remote.Identify(ctx, here, t.HostOf(address), host.Facts{DefaultsFile: t.ServerDefaults})
 	if err != nil {
@@ -132,7 +133,7 @@ func ownNode(ctx context.Context, t *config.Target, address string) (*access.Ide
 	if byPort := strings.HasSuffix(address, fmt.Sprint(":", id.Own.SQLPort)); id.Galera && (bySocket || byPort) {
 		return id, nil
 	}
-	return &access.Identity{}, nil
+	return &member.Identity{}, nil
 }
 
 // isDirect reports whether the target's addresses mean what they mean on this machine.
@@ -151,17 +152,17 @@ func useOwnHost(ctx context.Context, t *config.Target) {
 }
 
 // identifier returns how the collector asks a node's host who it is, or nil. Anybody may read this machine's options.
-func identifier(t *config.Target, hosts actions.Hosts) func(context.Context, *model.Node) (*access.Identity, error) {
+func identifier(t *config.Target, hosts actions.Hosts) func(context.Context, *model.Node) (*member.Identity, error) {
 	switch {
 	case hosts.Transport.InContainer() || hosts.Transport.Through != nil:
 		return nil
 	case hosts.Known():
-		return func(ctx context.Context, n *model.Node) (*access.Identity, error) {
+		return func(ctx context.Context, n *model.Node) (*member.Identity, error) {
 			name, facts := hosts.Of(n)
 			return remote.Identify(ctx, hosts.Transport, name, facts)
 		}
 	case isDirect(t):
-		return func(ctx context.Context, n *model.Node) (*access.Identity, error) { return ownNode(ctx, t, n.Address) }
+		return func(ctx context.Context, n *model.Node) (*member.Identity, error) { return ownNode(ctx, t, n.Address) }
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -22,7 +22,7 @@ const (
 
 // hostIdentity is what is known of a node apart from its server.
 type hostIdentity struct {
-	told       *access.Identity // by its host; nil until then
+	told       *member.Identity // by its host; nil until then
 	remembered string           // its own address, by the roster
 	listed     bool             // the option files of a host name it
 	asked      time.Time
@@ -79,12 +79,12 @@ func (a *assembler) homeOf(n *node) string {
 	return home
 }
 
-type identifier = func(context.Context, *model.Node) (*access.Identity, error)
+type identifier = func(context.Context, *model.Node) (*member.Identity, error)
 
 // locate returns what a node's host says, or nil, and the address at which the node is to be reached from now on.
-func locate(ctx context.Context, ask identifier, n model.Node, home string, mayFloat bool) (*access.Identity, string) {
+func locate(ctx context.Context, ask identifier, n model.Node, home string, mayFloat bool) (*member.Identity, string) {
 	dialled := n.Address
-	at := func(address string) *access.Identity {
+	at := func(address string) *member.Identity {
 		ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
 		defer cancel()
 		n.Address = address
@@ -101,7 +101,7 @@ func locate(ctx context.Context, ask identifier, n model.Node, home string, mayF
 			return own, home
 		}
 	case told != nil:
-		if slices.ContainsFunc(told.Peers, func(p access.Member) bool { return slices.Contains(p.Addresses(), home) }) {
+		if slices.ContainsFunc(told.Peers, func(p member.Member) bool { return slices.Contains(p.Addresses(), home) }) {
 			return at(home), home // the address has moved to another member
 		}
 		for _, address := range told.Own.Addresses() {
@@ -113,7 +113,7 @@ func locate(ctx context.Context, ask identifier, n model.Node, home string, mayF
 	return told, dialled
 }
 
-func (a *assembler) takeIdentity(n *node, told *access.Identity, address string) {
+func (a *assembler) takeIdentity(n *node, told *member.Identity, address string) {
 	if address != n.address {
 		a.move(n, address)
 		if l := a.logs.nodes[n.id]; l != nil {
@@ -131,7 +131,7 @@ func (a *assembler) takeIdentity(n *node, told *access.Identity, address string)
 	if told == nil || !told.Galera || n.sample != nil {
 		return
 	}
-	isItself := func(p access.Member) bool { return slices.Contains(p.Addresses(), n.address) }
+	isItself := func(p member.Member) bool { return slices.Contains(p.Addresses(), n.address) }
 	if slices.ContainsFunc(told.Peers, isItself) {
 		n.identity.told = nil // its commands end up on another member's host, which a plan refuses
 		return
@@ -159,7 +159,7 @@ func (a *assembler) addListed() {
 	}
 }
 
-func (a *assembler) addListedPeer(p *access.Member, by *node, complete bool) {
+func (a *assembler) addListedPeer(p *member.Member, by *node, complete bool) {
 	addresses, group := p.Addresses(), p.String()
 	at := slices.IndexFunc(a.nodes, func(n *node) bool { return slices.ContainsFunc(addresses, n.hasAddress) })
 	if at < 0 {

@@ -8,20 +8,20 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/model"
 )
 
 // hostsBehind answers for db1 to db3, and for a virtual IP that one of them may hold.
 func hostsBehind(holder string, dead ...string) identifier {
-	return func(_ context.Context, n *model.Node) (*access.Identity, error) {
+	return func(_ context.Context, n *model.Node) (*member.Identity, error) {
 		name := strings.NewReplacer(":3306", "", ".shop", "", "vip", holder).Replace(n.Address)
 		if name == "" || slices.Contains(dead, name) {
 			return nil, errors.New("no route to host")
 		}
-		id := &access.Identity{Key: name, Hostname: name, NodeName: name, Galera: true}
+		id := &member.Identity{Key: name, Hostname: name, NodeName: name, Galera: true}
 		for _, listed := range []string{"db1", "db2", "db3"} {
-			m := access.Member{Peer: model.Peer{Host: listed, Port: 4567}, SQLPort: 3306, Names: []string{listed}}
+			m := member.Member{Peer: model.Peer{Host: listed, Port: 4567}, SQLPort: 3306, Names: []string{listed}}
 			if listed == name {
 				id.Own = m
 			} else {
@@ -69,7 +69,7 @@ func TestARememberedArbitratorIsNoServerUnlessItsHostSaysSo(t *testing.T) {
 		a := idleAssembler(t)
 		a.own.Arbitrators = []string{"db3:4567"}
 		n := a.add("db3:3306")
-		n.lead, n.group, n.identity.told = true, "db3:4567", &access.Identity{Galera: isServer}
+		n.lead, n.group, n.identity.told = true, "db3:4567", &member.Identity{Galera: isServer}
 		n.recordFailure(&model.Failure{Kind: model.FailRefused})
 		a.probeArbitrators(time.Now())
 		if slices.Contains(a.nodes, n) != isServer {

@@ -15,8 +15,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,11 +41,11 @@ func (m machine) words(ctx context.Context, argv ...string) []string {
 }
 
 // Identify asks a host about its node.
-func Identify(ctx context.Context, way host.Transport, name string, facts host.Facts) (*access.Identity, error) {
+func Identify(ctx context.Context, way host.Transport, name string, facts host.Facts) (*member.Identity, error) {
 	m := machine{way.Bundled(), name}
 	version, err := host.Installed(ctx, m.way, name)
 	if failed, ok := errors.AsType[*host.Error](err); ok && failed.Kind == host.Missing && failed.Code == "" {
-		return &access.Identity{Arbitrator: m.hasArbitrator(ctx)}, nil
+		return &member.Identity{Arbitrator: m.hasArbitrator(ctx)}, nil
 	}
 	if err != nil {
 		return nil, err
@@ -65,7 +65,7 @@ func Identify(ctx context.Context, way host.Transport, name string, facts host.F
 		return nil, errors.New(why)
 	}
 	options := files.Value.Values
-	id := &access.Identity{
+	id := &member.Identity{
 		Hostname: hostname, NodeName: cmp.Or(options["wsrep_node_name"], hostname), Flavour: facts.Flavour,
 		Cluster: model.Printable(options["wsrep_cluster_name"], 100),
 		Socket:  options["socket"], Galera: options["wsrep_provider"]+options["wsrep_cluster_address"] != "",
@@ -83,16 +83,16 @@ func (m machine) hasArbitrator(ctx context.Context) bool {
 }
 
 // addMembers divides wsrep_cluster_address into the node itself and its peers.
-func (m machine) addMembers(ctx context.Context, id *access.Identity, options map[string]string, own *host.Network) {
+func (m machine) addMembers(ctx context.Context, id *member.Identity, options map[string]string, own *host.Network) {
 	_, port, _ := net.SplitHostPort(preflight.Listener(options))
 	groupPort := int(model.ParseNum(port).Or(model.GroupPort))
 	sqlPort := int(model.ParseNum(options["port"]).Or(defaultSQLPort))
-	members := func(list string) []access.Member {
+	members := func(list string) []member.Member {
 		peers := slices.DeleteFunc(model.Peers(list, groupPort), func(p model.Peer) bool { return !isName(p.Host) })
-		all := make([]access.Member, min(len(peers), mostPeers))
+		all := make([]member.Member, min(len(peers), mostPeers))
 		var asking sync.WaitGroup
 		for i, p := range peers[:len(all)] {
-			all[i] = access.Member{Peer: p, SQLPort: sqlPort + p.Port - groupPort}
+			all[i] = member.Member{Peer: p, SQLPort: sqlPort + p.Port - groupPort}
 			asking.Go(func() { all[i].Names = m.namesOf(ctx, p.Host) })
 		}
 		asking.Wait()
@@ -118,7 +118,7 @@ func (m machine) addMembers(ctx context.Context, id *access.Identity, options ma
 }
 
 // isOwn reports whether an entry is the node itself. Several nodes on one host differ only in what they announce.
-func isOwn(listed, announced *access.Member, network *host.Network) bool {
+func isOwn(listed, announced *member.Member, network *host.Network) bool {
 	if isLoopback(listed.Host) && announced.Host != "" {
 		return listed.Host == announced.Host
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
@@ -16,7 +17,7 @@ import (
 
 // server is how SQL gets to the server of a host.
 type server struct {
-	*access.Identity
+	*member.Identity
 	account func() (user, password string) // root's on that host; a function, so that it is never printed
 }
 

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/server/access"
 )
 
 // SSH reaches hosts, and the sockets of their servers, with the person's own ssh.
@@ -24,12 +24,12 @@ type SSH struct {
 	facts host.Facts
 
 	mutex   sync.Mutex
-	members map[string]*member // by each of their names
+	members map[string]*placed // by each of their names
 	servers map[string]*server // by the name that ssh is given
 }
 
-// member is a host that a person or a trusted host has named.
-type member struct {
+// placed is a host that a person or a trusted host has named.
+type placed struct {
 	login string // the name that ssh is given
 	names []string
 }
@@ -40,7 +40,7 @@ const peerPatience = 2 * time.Second
 // NewSSH returns the site behind some logins. facts are what the configuration says about its servers.
 func NewSSH(logins *tunnel.Logins, facts host.Facts) *SSH {
 	way := host.Transport{Prefix: []string{"ssh", "{host}", "sudo", "-n"}, Logins: logins}
-	return &SSH{Way: way.Remembering(), facts: facts, members: map[string]*member{}, servers: map[string]*server{}}
+	return &SSH{Way: way.Remembering(), facts: facts, members: map[string]*placed{}, servers: map[string]*server{}}
 }
 
 // Enter logs in to the hosts that a person has named, and to the members that their files list. It returns an address
@@ -76,7 +76,7 @@ func (s *SSH) Enter(ctx context.Context, names []string) (seeds []string, err er
 // preferred if it works too.
 func (s *SSH) placeSeed(ctx context.Context, name string, found *server) string {
 	if found == nil || found.Own.Host == "" {
-		s.add(&member{name, []string{name}})
+		s.add(&placed{name, []string{name}})
 		return net.JoinHostPort(name, strconv.Itoa(defaultSQLPort))
 	}
 	if !found.IsCalled(name) {
@@ -85,22 +85,22 @@ func (s *SSH) placeSeed(ctx context.Context, name string, found *server) string 
 			name = own
 		}
 	}
-	s.add(&member{name, found.Own.Names})
+	s.add(&placed{name, found.Own.Names})
 	return found.Own.Addresses()[0]
 }
 
 // placePeer returns the name by which ssh reaches a member.
-func (s *SSH) placePeer(ctx context.Context, peer *access.Member, sibling string) string {
+func (s *SSH) placePeer(ctx context.Context, peer *member.Member, sibling string) string {
 	m := s.member(peer.Names...)
 	if m == nil {
-		m = &member{login: s.Way.Logins.Choose(ctx, candidates(ctx, peer), sibling)}
+		m = &placed{login: s.Way.Logins.Choose(ctx, candidates(ctx, peer), sibling)}
 	}
-	s.add(&member{m.login, peer.Names})
+	s.add(&placed{m.login, peer.Names})
 	return m.login
 }
 
 // candidates returns the names under which ssh may know a member. The first is one that this machine can connect to.
-func candidates(ctx context.Context, m *access.Member) []string {
+func candidates(ctx context.Context, m *member.Member) []string {
 	ctx, cancel := context.WithTimeout(ctx, time.Second/2)
 	defer cancel()
 	names := slices.Clone(m.Names)
@@ -115,7 +115,7 @@ func candidates(ctx context.Context, m *access.Member) []string {
 	return names
 }
 
-func (s *SSH) add(m *member) {
+func (s *SSH) add(m *placed) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	for _, name := range m.names {
@@ -124,7 +124,7 @@ func (s *SSH) add(m *member) {
 }
 
 // member returns the one that has any of the names, or nil.
-func (s *SSH) member(names ...string) (m *member) {
+func (s *SSH) member(names ...string) (m *placed) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	for _, name := range names {
@@ -138,12 +138,12 @@ func (s *SSH) LoginOf(name string) string {
 	if s == nil {
 		return name
 	}
-	return cmp.Or(s.member(name), &member{login: name}).login
+	return cmp.Or(s.member(name), &placed{login: name}).login
 }
 
 // Resolve looks up a name as the cluster's hosts do, as far as they were asked.
 func (s *SSH) Resolve(ctx context.Context, network, name string) (all []netip.Addr, _ error) {
-	for _, other := range cmp.Or(s.member(name), &member{}).names {
+	for _, other := range cmp.Or(s.member(name), &placed{}).names {
 		if ip, err := netip.ParseAddr(other); err == nil {
 			all = append(all, ip)
 		}

@@ -1,11 +1,16 @@
-// Package access says who is behind an address, and what to do if galeratop cannot get in there.
+// Package access says what to do if galeratop cannot get in at an address.
 package access
 
 import (
 	"net"
 	"regexp"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/around/member"
 )
+
+// Identity is the name under which collector.Options was released.
+type Identity = member.Identity
 
 // UseSSH is the one answer to the lack of host access.
 const UseSSH = "use galeratop --ssh HOST, or set host_command in config.toml"

@@ -1,4 +1,6 @@
-package access
+// Package member knows a member of a cluster: its name, its group and client addresses, and what shows that a host is
+// that member. It reaches no host.
+package member
 
 import (
 	"net"
