@@ -5,10 +5,14 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/around/remote"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -20,8 +24,18 @@ func wayOf(t *config.Target) host.Transport {
 	if t.Site != nil {
 		return t.Site.Way
 	}
-	way := host.Transport{Prefix: t.HostCommand, Containers: t.Containers, Proxy: t.Tunnel.ProxyCommand(), Through: simulatedHosts}
-	return way.Remembering()
+	way := host.Transport{
+		Prefix: t.HostCommand, Containers: t.Containers, Proxy: t.Tunnel.ProxyCommand(), Through: simulatedHosts,
+	}
+	var witnesses []string
+	for _, address := range slices.Concat(t.Seeds, t.Expected) {
+		witnesses = lists.AppendNew(witnesses, t.HostOf(address))
+	}
+	return remote.Checked(way, factsOf(t), slices.Collect(maps.Values(t.HostNames)), witnesses)
+}
+
+func factsOf(t *config.Target) host.Facts {
+	return host.Facts{DefaultsFile: t.ServerDefaults, User: t.ServerUser}
 }
 
 // serviceCommands returns the configured commands that start and stop servers.

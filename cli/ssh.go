@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"slices"
@@ -42,7 +43,7 @@ func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) erro
 	for _, seed := range t.Seeds {
 		names = append(names, t.HostOf(seed))
 	}
-	t.Site = remote.NewSSH(logins, host.Facts{DefaultsFile: t.ServerDefaults, User: t.ServerUser})
+	t.Site = remote.NewSSH(logins, factsOf(t), slices.Collect(maps.Values(t.HostNames)))
 	t.Seeds, err = t.Site.Enter(ctx, names)
 	logins.StopAsking()
 	if ctx.Err() != nil {
@@ -52,8 +53,8 @@ func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) erro
 		return noAnswer("%w; any other member's host will do too", err)
 	}
 	for _, name := range t.Site.Entered() {
-		if login, err := logins.Access(ctx, name); err == nil && login.NoRoot != nil && t.User == "" {
-			a.warn("warning: no shell as root on " + name + ": " + login.NoRoot.Error())
+		if err := remote.NoRoot(ctx, t.Site.Way, name); err != nil && t.User == "" {
+			a.warn("warning: no shell as root on " + name + ": " + err.Error())
 		}
 	}
 	if attended && t.Origin("password") == "" && refusesLogin(ctx, t) {
@@ -159,6 +160,7 @@ func identifier(t *config.Target, hosts actions.Hosts) func(context.Context, *mo
 	case hosts.Known():
 		return func(ctx context.Context, n *model.Node) (*member.Identity, error) {
 			name, facts := hosts.Of(n)
+			t.Site.Suggest(name, n.Name)
 			return remote.Identify(ctx, hosts.Transport, name, facts)
 		}
 	case isDirect(t):

@@ -239,7 +239,7 @@ func (r *resolver) balancerDialer(on string) func(ctx context.Context, network, 
 		}
 		way := host.Transport{Prefix: r.cluster.HostCommand, Proxy: t.Tunnel.ProxyCommand()}
 		if t.Site != nil {
-			way = t.Site.Way
+			way = t.Site.Unchecked()
 		}
 		return way.DialOn(ctx, on, network, address)
 	}

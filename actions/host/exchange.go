@@ -36,6 +36,15 @@ type route struct {
 // routeTo returns nil if commands do not pass through ssh.
 func (w Transport) routeTo(ctx context.Context, name string, c Command) (*route, error) {
 	argv, err := w.Argv(name, c)
+	login := name
+	if err == nil && w.Admit != nil {
+		login, err = w.Admit(ctx, name)
+	}
+	if refused, ok := errors.AsType[*Error](err); ok && w.Admit != nil {
+		own := *refused // of a command that was to show who the host is
+		own.Command, own.Begun, own.MayStillRun = Line(c.Argv), false, false
+		return nil, &own
+	}
 	if err != nil || w.Through != nil || w.shells() == 0 {
 		return nil, err
 	}
@@ -44,7 +53,7 @@ func (w Transport) routeTo(ctx context.Context, name string, c Command) (*route,
 	if w.Logins == nil {
 		return r, nil
 	}
-	r.access, err = w.Logins.Access(ctx, name)
+	r.access, err = w.Logins.Access(ctx, login)
 	if failed, ok := errors.AsType[*tunnel.LoginError](err); ok {
 		e := &Error{Host: name, Command: Line(c.Argv), Text: failed.Text}
 		e.setUnreachable(failed.Text)

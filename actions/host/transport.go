@@ -44,6 +44,9 @@ type Transport struct {
 	Proxy string
 	// Logins, if set, stand in for the ssh and the sudo -n with which the prefix begins.
 	Logins *tunnel.Logins
+	// Admit, if set, is asked before anything runs on a host. It returns the name of the login that leads there, or an
+	// *Error if none has shown to.
+	Admit func(ctx context.Context, name string) (login string, err error)
 
 	pool     *shellPool // if nil, each command logs in separately
 	visit    *visit     // if nil, each command enters the container separately

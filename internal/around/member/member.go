@@ -4,6 +4,7 @@ package member
 
 import (
 	"net"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,14 +15,16 @@ import (
 // Identity is what a host says about its node, whether the server runs or not.
 type Identity struct {
 	// Key is the same for two addresses only if they lead to one data directory.
-	Key      string
-	Hostname string
-	Cluster  string // wsrep_cluster_name; "" if it is not set
-	NodeName string
-	Flavour  model.Flavour
-	Socket   string   // as configured; "" for the server's default
-	Own      Member   // without a host if its options do not say
-	Peers    []Member // the others in its wsrep_cluster_address
+	Key       string
+	Hostname  string
+	Cluster   string // wsrep_cluster_name; "" if it is not set
+	NodeName  string
+	Flavour   model.Flavour
+	Socket    string       // as configured; "" for the server's default
+	Own       Member       // without a host if its options do not say
+	Peers     []Member     // the others in its wsrep_cluster_address
+	Addresses []netip.Addr // of its interfaces
+	Announced []string     // its wsrep_node_address, as it resolves that
 	// Galera says that its server is set up as a node, and Arbitrator that garbd is.
 	Galera, Arbitrator bool
 }
@@ -47,4 +50,32 @@ func (id *Identity) IsCalled(name string) bool {
 	short, _, _ := strings.Cut(id.Hostname, ".")
 	label, _, _ := strings.Cut(name, ".")
 	return strings.EqualFold(label, short) || slices.Contains(id.Own.Names, name)
+}
+
+// Is reports whether the host shows that it is a member, as another host has listed that: it has one of its addresses,
+// or announces one from behind NAT. Names count only where there is no address, since two clusters may share them.
+func (id *Identity) Is(m *Member) bool {
+	resolved := false
+	for _, name := range m.Names {
+		ip, err := netip.ParseAddr(name)
+		if err != nil {
+			continue
+		}
+		has := ip.IsLoopback() || slices.Contains(id.Addresses, ip.Unmap().WithZone(""))
+		if has || slices.Contains(id.Announced, name) {
+			return true
+		}
+		resolved = true
+	}
+	return !resolved && id.IsCalled(m.Host)
+}
+
+// Listing returns the other member that has a name, or nil. id may be nil.
+func (id *Identity) Listing(name string) *Member {
+	for i := 0; id != nil && i < len(id.Peers); i++ {
+		if slices.Contains(id.Peers[i].Names, name) {
+			return &id.Peers[i]
+		}
+	}
+	return nil
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -67,13 +68,47 @@ func Identify(ctx context.Context, way host.Transport, name string, facts host.F
 	options := files.Value.Values
 	id := &member.Identity{
 		Hostname: hostname, NodeName: cmp.Or(options["wsrep_node_name"], hostname), Flavour: facts.Flavour,
-		Cluster: model.Printable(options["wsrep_cluster_name"], 100),
-		Socket:  options["socket"], Galera: options["wsrep_provider"]+options["wsrep_cluster_address"] != "",
+		Addresses: network.Value.Addresses,
+		Cluster:   model.Printable(options["wsrep_cluster_name"], 100),
+		Socket:    options["socket"], Galera: options["wsrep_provider"]+options["wsrep_cluster_address"] != "",
 	}
 	id.Arbitrator = m.hasArbitrator(ctx)
 	m.addMembers(ctx, id, options, &network.Value)
 	id.Key = fmt.Sprint(hostname, network.Value.Addresses, options["datadir"], id.Own.Peer)
 	return id, ctx.Err()
+}
+
+// glance reads the name and the addresses of a host. It fails only if the host cannot be reached.
+func (m machine) glance(ctx context.Context) (*member.Identity, error) {
+	out, err := m.way.Run(ctx, m.name, host.Command{Argv: []string{"uname", "-n"}, OnlyReads: true, AnyUser: true})
+	if host.IsUnreachable(err) || ctx.Err() != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	id := &member.Identity{Addresses: host.ReadNetwork(ctx, m.way, m.name).Value.Addresses}
+	if out != nil {
+		id.Hostname = model.Printable(strings.TrimSpace(string(out.Stdout)), 100)
+	}
+	return id, ctx.Err()
+}
+
+// check returns nil if the host is a member. glanced is asked first; behind NAT, only its option files can tell.
+func (m machine) check(ctx context.Context, glanced *member.Identity, listed *member.Member, facts host.Facts) error {
+	if glanced.Is(listed) {
+		return nil
+	}
+	id, err := Identify(ctx, m.way, m.name, facts)
+	switch {
+	case host.IsUnreachable(err), ctx.Err() != nil:
+		return cmp.Or(ctx.Err(), err)
+	case err == nil && id.Is(listed):
+		return nil
+	}
+	const text = "the name %s leads to the machine %s, which has not shown an address of the member %s; " +
+		"give the member's ssh name under host_names in config.toml"
+	return &host.Error{
+		Host: listed.Host, Kind: host.BadName, Code: access.CodeOtherMachine,
+		Text: fmt.Sprintf(text, m.name, glanced.Hostname, listed.Host),
+	}
 }
 
 // hasArbitrator reports whether garbd runs, or its service is set up.
@@ -100,7 +135,7 @@ func (m machine) addMembers(ctx context.Context, id *member.Identity, options ma
 	}
 	id.Own.SQLPort = sqlPort
 	if announced := members("gcomm://" + options["wsrep_node_address"]); len(announced) == 1 {
-		id.Own = announced[0]
+		id.Own, id.Announced = announced[0], slices.Clone(announced[0].Names)
 	}
 	for _, listed := range members(options["wsrep_cluster_address"]) {
 		if listed.Port != groupPort || !isOwn(&listed, &id.Own, own) {

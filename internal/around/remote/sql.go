@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host"
@@ -38,7 +39,7 @@ func (s *SSH) server(ctx context.Context, name string) (*server, error) {
 		facts.Flavour = id.Flavour
 		id.Socket = host.ReadEffective(ctx, s.Way, name, facts).Value.Values["socket"]
 	}
-	known = &server{id, s.clientAccount(ctx, name, id.Flavour)}
+	known = &server{id, machine{s.Way, name}.clientAccount(ctx, id.Flavour)}
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -48,17 +49,30 @@ func (s *SSH) server(ctx context.Context, name string) (*server, error) {
 	return known, nil
 }
 
+// debianAccount is the file in which Debian's packages keep an account for their own scripts.
+const debianAccount = "/etc/mysql/debian.cnf"
+
 // clientAccount returns the account that the client would take from the option files there, such as /root/.my.cnf.
-func (s *SSH) clientAccount(ctx context.Context, name string, flavour model.Flavour) func() (user, password string) {
-	argv := []string{"my_print_defaults", "--show", "client", "mysql"}
+// If those name none, it is Debian's, provided that this has a password.
+func (m machine) clientAccount(ctx context.Context, flavour model.Flavour) func() (user, password string) {
+	groups := []string{"--show", "client", "mysql"}
 	if flavour == model.FlavourMariaDB {
-		argv = []string{"my_print_defaults", "client", "client-mariadb", "mysql", "mariadb-client"}
+		groups = []string{"client", "client-mariadb", "mysql", "mariadb-client"}
 	}
-	options := map[string]string{"--user": "root"}
-	if out, err := s.Way.Run(ctx, name, host.Command{Argv: argv, OnlyReads: true, AnyUser: true}); err == nil {
-		for line := range strings.SplitSeq(string(out.Stdout), "\n") {
-			option, value, _ := strings.Cut(line, "=")
-			options[option] = value
+	read := func(files ...string) map[string]string {
+		options, argv := map[string]string{"--user": "root"}, slices.Concat([]string{"my_print_defaults"}, files, groups)
+		if out, err := m.way.Run(ctx, m.name, host.Command{Argv: argv, OnlyReads: true, AnyUser: true}); err == nil {
+			for line := range strings.SplitSeq(string(out.Stdout), "\n") {
+				option, value, _ := strings.Cut(line, "=")
+				options[option] = value
+			}
+		}
+		return options
+	}
+	options := read()
+	if options["--password"] == "" && options["--user"] == "root" {
+		if debian := read("--defaults-file=" + debianAccount); debian["--password"] != "" {
+			options = debian
 		}
 	}
 	return func() (string, string) { return options["--user"], options["--password"] }

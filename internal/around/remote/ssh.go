@@ -3,6 +3,7 @@ package remote
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"net"
 	"net/netip"
@@ -20,33 +21,39 @@ import (
 
 // SSH reaches hosts, and the sockets of their servers, with the person's own ssh.
 type SSH struct {
-	Way   host.Transport
+	// Way runs commands only on a host that the person has named, or that has shown that it is the member.
+	Way host.Transport
+
+	open  host.Transport // on any
 	facts host.Facts
+	named []string // by the person
 
 	mutex   sync.Mutex
 	members map[string]*placed // by each of their names
-	servers map[string]*server // by the name that ssh is given
+	servers map[string]*server // by name
+	first   string             // the login of the first host that was read
 }
 
-// placed is a host that a person or a trusted host has named.
-type placed struct {
-	login string // the name that ssh is given
-	names []string
-}
+var sshPrefix = []string{"ssh", "{host}"}
 
 // peerPatience is how long the start waits for the other hosts while they ask nothing.
 const peerPatience = 2 * time.Second
 
-// NewSSH returns the site behind some logins. facts are what the configuration says about its servers.
-func NewSSH(logins *tunnel.Logins, facts host.Facts) *SSH {
-	way := host.Transport{Prefix: []string{"ssh", "{host}", "sudo", "-n"}, Logins: logins}
-	return &SSH{Way: way.Remembering(), facts: facts, members: map[string]*placed{}, servers: map[string]*server{}}
+// NewSSH returns the site behind some logins. facts are what the configuration says about its servers, and named are
+// the ssh names that it gives them.
+func NewSSH(logins *tunnel.Logins, facts host.Facts, named []string) *SSH {
+	s := &SSH{facts: facts, named: named, members: map[string]*placed{}, servers: map[string]*server{}}
+	s.open = host.Transport{Prefix: append(slices.Clip(sshPrefix), "sudo", "-n"), Logins: logins}
+	s.Way = s.open.Remembering() // its shells are its own, so that none is on another machine
+	s.Way.Admit = s.admit
+	return s
 }
 
 // Enter logs in to the hosts that a person has named, and to the members that their files list. It returns an address
 // for each of the former, and fails only if none of them can be read.
 func (s *SSH) Enter(ctx context.Context, names []string) (seeds []string, err error) {
 	began := time.Now()
+	s.named = append(s.named, names...)
 	found, failures := make([]*server, len(names)), make([]error, len(names))
 	var named, all sync.WaitGroup
 	for i, name := range names {
@@ -56,14 +63,15 @@ func (s *SSH) Enter(ctx context.Context, names []string) (seeds []string, err er
 	if !slices.Contains(failures, nil) {
 		return nil, asDialError(names[0], failures[0])
 	}
+	s.first = names[slices.Index(failures, nil)]
 	patience := peerPatience + min(time.Since(began), peerPatience)
 	for i, name := range names {
 		seeds = append(seeds, s.placeSeed(ctx, name, found[i]))
 	}
 	for i, seed := range found {
 		for j := 0; seed != nil && j < len(seed.Peers); j++ {
-			login := s.placePeer(ctx, &seed.Peers[j], names[i])
-			all.Go(func() { _, _ = s.server(ctx, login) }) // a failure shows on its node
+			name := s.place(ctx, &seed.Peers[j], names[i]).name()
+			all.Go(func() { _, _ = s.server(ctx, name) }) // a failure shows on its node
 		}
 	}
 	done := make(chan struct{})
@@ -76,27 +84,35 @@ func (s *SSH) Enter(ctx context.Context, names []string) (seeds []string, err er
 // preferred if it works too.
 func (s *SSH) placeSeed(ctx context.Context, name string, found *server) string {
 	if found == nil || found.Own.Host == "" {
-		s.add(&placed{name, []string{name}})
 		return net.JoinHostPort(name, strconv.Itoa(defaultSQLPort))
 	}
 	if !found.IsCalled(name) {
-		own := s.Way.Logins.Choose(ctx, candidates(ctx, &found.Own), name)
-		if direct, err := s.server(ctx, own); err == nil && direct.Key == found.Key {
+		own := s.choose(ctx, &found.Own, name)
+		if direct, err := Identify(ctx, s.open, own, s.facts); err == nil && direct.Key == found.Key {
 			name = own
 		}
 	}
-	s.add(&placed{name, found.Own.Names})
+	s.add(&placed{Member: found.Own, choice: name, shown: name}, name)
 	return found.Own.Addresses()[0]
 }
 
-// placePeer returns the name by which ssh reaches a member.
-func (s *SSH) placePeer(ctx context.Context, peer *member.Member, sibling string) string {
-	m := s.member(peer.Names...)
+// choose returns the name under which ssh most likely knows a member.
+func (s *SSH) choose(ctx context.Context, m *member.Member, sibling string) string {
+	names := candidates(ctx, m)
+	name := append(s.open.Logins.Known(ctx, names), names...)[0]
+	s.open.Logins.Like(ctx, name, sibling)
+	return name
+}
+
+// place notes a member that sibling has listed.
+func (s *SSH) place(ctx context.Context, listed *member.Member, sibling string) *placed {
+	m := s.member(listed.Names...)
 	if m == nil {
-		m = &placed{login: s.Way.Logins.Choose(ctx, candidates(ctx, peer), sibling)}
+		m = &placed{Member: *listed, sibling: sibling, refuted: map[string]error{}}
+		m.choice = s.choose(ctx, listed, sibling)
 	}
-	s.add(&placed{m.login, peer.Names})
-	return m.login
+	s.add(m, append(slices.Clone(listed.Names), m.choice)...)
+	return m
 }
 
 // candidates returns the names under which ssh may know a member. The first is one that this machine can connect to.
@@ -115,10 +131,10 @@ func candidates(ctx context.Context, m *member.Member) []string {
 	return names
 }
 
-func (s *SSH) add(m *placed) {
+func (s *SSH) add(m *placed, more ...string) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	for _, name := range m.names {
+	for _, name := range slices.Concat(m.Names, more) {
 		s.members[name] = m
 	}
 }
@@ -138,12 +154,15 @@ func (s *SSH) LoginOf(name string) string {
 	if s == nil {
 		return name
 	}
-	return cmp.Or(s.member(name), &placed{login: name}).login
+	if m := s.member(name); m != nil && !slices.Contains(s.named, name) {
+		return m.name()
+	}
+	return name
 }
 
 // Resolve looks up a name as the cluster's hosts do, as far as they were asked.
 func (s *SSH) Resolve(ctx context.Context, network, name string) (all []netip.Addr, _ error) {
-	for _, other := range cmp.Or(s.member(name), &placed{}).names {
+	for _, other := range cmp.Or(s.member(name), &placed{}).Names {
 		if ip, err := netip.ParseAddr(other); err == nil {
 			all = append(all, ip)
 		}
@@ -159,4 +178,24 @@ func (s *SSH) Entered() []string {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	return slices.Sorted(maps.Keys(s.servers))
+}
+
+// Unchecked returns the way to hosts that are no members, such as a balancer's.
+func (s *SSH) Unchecked() host.Transport { return s.open }
+
+// NoRoot returns why a way has no shell as root on a member's host, or nil. Only --ssh can have one.
+func NoRoot(ctx context.Context, way host.Transport, name string) (err error) {
+	if way.Logins == nil {
+		return errors.New("it is not reached by --ssh")
+	}
+	if way.Admit != nil {
+		if name, err = way.Admit(ctx, name); err != nil {
+			return err
+		}
+	}
+	login, err := way.Logins.Access(ctx, name)
+	if err != nil {
+		return err
+	}
+	return login.NoRoot
 }

@@ -7,31 +7,48 @@ import (
 	"strings"
 )
 
-// Choose begins the login to a host that has several names, and returns the one that it goes by: a cluster may list
-// addresses where the person's ssh knows names. If ssh has no settings for any, the host gets those of sibling.
-func (l *Logins) Choose(ctx context.Context, names []string, sibling string) string {
+// Known returns the names that ssh has settings for, and then those whose host key it has: a cluster may list addresses
+// where the person's ssh knows names.
+func (l *Logins) Known(ctx context.Context, names []string) []string {
 	usual := l.settings(ctx, "galeratop.invalid")
-	var keyed []string
+	var configured, keyed []string
 	for _, name := range names {
-		own := l.settings(ctx, name)
-		if own.login != usual.login {
-			return name
-		}
-		if exec.CommandContext(ctx, "ssh-keygen", "-F", name).Run() == nil {
+		if l.settings(ctx, name).login != usual.login {
+			configured = append(configured, name)
+		} else if exec.CommandContext(ctx, "ssh-keygen", "-F", name).Run() == nil {
 			keyed = append(keyed, name)
 		}
 	}
-	name := append(keyed, names...)[0]
-	if theirs := l.settings(ctx, sibling); theirs.login != usual.login && !theirs.pinned {
+	return append(configured, keyed...)
+}
+
+// Like begins the login to a host. If ssh has no settings for it, it gets those of sibling.
+func (l *Logins) Like(ctx context.Context, name, sibling string) {
+	usual, theirs := l.settings(ctx, "galeratop.invalid"), l.settings(ctx, sibling)
+	lends := theirs.login != usual.login && !theirs.pinned
+	if lends && l.settings(ctx, name).login == usual.login {
 		l.begin(name, sibling, "-o", "HostName="+name)
 	}
-	return name
+}
+
+// Through begins a login to a host that only sibling reaches, and returns its name. Keys and passwords stay here, and
+// ssh checks the host's key as ever.
+func (l *Logins) Through(ctx context.Context, name, sibling string) (login string) {
+	destination := sibling
+	if l.settings(ctx, sibling).aliased {
+		destination = name
+	}
+	jump := "ProxyCommand=" + l.begin(sibling, sibling).ProxyCommand()
+	login = name + " through " + sibling
+	l.begin(login, destination, "-o", jump, "-o", "HostName="+name)
+	return login
 }
 
 // hostSettings are what the configuration of ssh says about a name.
 type hostSettings struct {
-	login  string // the lines that decide where ssh logs in, and as whom
-	pinned bool   // they fit no other host
+	login   string // the lines that decide where ssh logs in, and as whom
+	aliased bool   // its host key goes by a name that fits no other host
+	pinned  bool   // they fit no other host
 }
 
 func (l *Logins) settings(ctx context.Context, name string) (s hostSettings) {
@@ -46,6 +63,7 @@ func (l *Logins) settings(ctx context.Context, name string) (s hostSettings) {
 		case "proxycommand", "hostkeyalias":
 			login.WriteString(line)
 			s.pinned = s.pinned || !strings.Contains(value, "%h")
+			s.aliased = s.aliased || key == "hostkeyalias"
 		}
 	}
 	s.login = login.String()

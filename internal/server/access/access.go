@@ -19,6 +19,7 @@ const UseSSH = "use galeratop --ssh HOST, or set host_command in config.toml"
 const (
 	CodeOtherHost    = "other-host"    // commands run on this host only
 	CodeLoginRefused = "login-refused" // the cause is on our side: a key, a host key, or ssh itself
+	CodeOtherMachine = "other-machine" // the name leads to a host that is not the member
 	CodeSilent       = "host-silent"   // nothing answers at the host's address
 )
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/internal/server/sudoers"
 	"github.com/galeratop/galeratop/model"
 )
@@ -191,9 +192,5 @@ func rule(user, program string, c host.Command) (line string, ok bool) {
 
 // isRoot reports whether --ssh has a shell as root on a host, so that no rule is needed.
 func isRoot(ctx context.Context, way host.Transport, name string) bool {
-	if way.Logins == nil {
-		return false
-	}
-	login, err := way.Logins.Access(ctx, name)
-	return err == nil && login.NoRoot == nil
+	return remote.NoRoot(ctx, way, name) == nil
 }
