@@ -21,10 +21,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-const (
-	defaultSQLPort = 3306
-	mostPeers      = 32
-)
+const mostPeers = 32
 
 // machine runs commands on one host.
 type machine struct {
@@ -121,7 +118,7 @@ func (m machine) hasArbitrator(ctx context.Context) bool {
 func (m machine) addMembers(ctx context.Context, id *member.Identity, options map[string]string, own *host.Network) {
 	_, port, _ := net.SplitHostPort(preflight.Listener(options))
 	groupPort := int(model.ParseNum(port).Or(model.GroupPort))
-	sqlPort := int(model.ParseNum(options["port"]).Or(defaultSQLPort))
+	sqlPort := int(model.ParseNum(options["port"]).Or(member.SQLPort))
 	members := func(list string) []member.Member {
 		peers := slices.DeleteFunc(model.Peers(list, groupPort), func(p model.Peer) bool { return !isName(p.Host) })
 		all := make([]member.Member, min(len(peers), mostPeers))

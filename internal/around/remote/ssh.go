@@ -84,7 +84,7 @@ func (s *SSH) Enter(ctx context.Context, names []string) (seeds []string, err er
 // preferred if it works too.
 func (s *SSH) placeSeed(ctx context.Context, name string, found *server) string {
 	if found == nil || found.Own.Host == "" {
-		return net.JoinHostPort(name, strconv.Itoa(defaultSQLPort))
+		return net.JoinHostPort(name, strconv.Itoa(member.SQLPort))
 	}
 	if !found.IsCalled(name) {
 		own := s.choose(ctx, &found.Own, name)
