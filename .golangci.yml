@@ -53,14 +53,16 @@ linters:
       rules:
         phrase:
           list-mode: lax
-          files: ["**/phrase/*.go", "**/gtid/*.go", "**/internal/server/quote/*.go", "!$test"]
+          files: ["**/phrase/*.go", "**/gtid/*.go", "**/internal/hostport/*.go", "**/internal/server/quote/*.go", "!$test"]
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: words know nothing of databases }
         model:
           list-mode: lax
           files: ["**/model/*.go", "!$test"]
+          allow:
+            - github.com/galeratop/galeratop/internal/hostport
           deny:
-            - { pkg: github.com/galeratop/galeratop, desc: model imports none of ours }
+            - { pkg: github.com/galeratop/galeratop, desc: model imports none of ours that knows more than text }
             - { pkg: net$, desc: model does no I/O }
             - { pkg: net/http, desc: model does no I/O }
             - { pkg: os, desc: model does no I/O }
@@ -77,6 +79,7 @@ linters:
           list-mode: lax
           files: ["**/threads/*.go", "**/settings/*.go", "**/sqltext/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/hostport
             - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
@@ -87,6 +90,7 @@ linters:
           list-mode: lax
           files: ["**/galera/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/hostport
             - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/internal/lookup
             - github.com/galeratop/galeratop/gtid

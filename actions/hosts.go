@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
@@ -42,12 +43,9 @@ func (h *Hosts) Known() bool { return h != nil && h.Transport.Known() }
 
 // Of returns a node's host name and the facts its server last reported.
 func (h *Hosts) Of(n *model.Node) (name string, facts host.Facts) {
+	name = hostport.Host(n.Address)
 	if h.Name != nil {
 		name = h.Name(n.Address)
-	} else if bare, _, err := net.SplitHostPort(n.Address); err == nil {
-		name = bare
-	} else {
-		name = n.Address
 	}
 	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
 		name = host.Stranger

@@ -2,12 +2,12 @@ package collector
 
 import (
 	"cmp"
-	"net"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -79,10 +79,7 @@ func withPort(address string) string {
 	if strings.HasPrefix(address, "/") {
 		return address
 	}
-	if _, _, err := net.SplitHostPort(address); err != nil {
-		return net.JoinHostPort(strings.Trim(address, "[]"), "3306")
-	}
-	return address
+	return hostport.Complete(address, "3306")
 }
 
 // discover adds the members that a node's group lists.

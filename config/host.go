@@ -3,13 +3,13 @@ package config
 import (
 	"fmt"
 	"maps"
-	"net"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -38,10 +38,7 @@ func (t *Target) HostOf(address string) string {
 	if filepath.IsAbs(address) {
 		return "localhost"
 	}
-	name, _, err := net.SplitHostPort(address)
-	if err != nil {
-		name = address
-	}
+	name := hostport.Host(address)
 	for _, key := range []string{address, name} {
 		if other := t.HostNames[key]; other != "" {
 			return other

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
@@ -41,9 +42,7 @@ func GroupEndpoints(n *model.Node) []string {
 
 // IsLoopback reports whether host or host:port leads to whichever host uses it.
 func IsLoopback(address string) bool {
-	if name, _, err := net.SplitHostPort(address); err == nil {
-		address = name
-	}
+	address = hostport.Host(address)
 	ip, err := netip.ParseAddr(address)
 	return address == "localhost" || err == nil && ip.IsLoopback()
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/hostport"
 )
 
 // GroupPort is the default port for group communication.
@@ -16,25 +18,18 @@ type Peer struct {
 	Port int
 }
 
-func (p Peer) String() string {
-	host := p.Host
-	if strings.Contains(host, ":") {
-		host = "[" + host + "]"
-	}
-	return host + ":" + strconv.Itoa(p.Port)
-}
+func (p Peer) String() string { return hostport.Complete("["+p.Host+"]", strconv.Itoa(p.Port)) }
 
 // Peers parses a cluster address. Entries without a port get port, the group port of the node it was read from.
 func Peers(address string, port int) []Peer {
-	list, ok := strings.CutPrefix(strings.Trim(strings.TrimSpace(address), `"'`), "gcomm://")
-	if !ok {
+	group := hostport.ParseGroup(address)
+	if !group.HasScheme {
 		return nil
 	}
-	list, _, _ = strings.Cut(list, "?")
 	var out []Peer
-	for part := range strings.SplitSeq(list, ",") {
+	for _, part := range group.Entries {
 		p := Peer{Port: port}
-		if p.Host, part = cutPort(strings.TrimSpace(part)); part != "" {
+		if p.Host, part = hostport.Cut(part); part != "" {
 			if n, err := strconv.ParseUint(part, 10, 16); err == nil && n > 0 {
 				p.Port = int(n)
 			}
@@ -55,7 +50,7 @@ func (n *Node) GroupAddress() Peer {
 	if host == "" {
 		host = n.Setting("wsrep_node_address")
 	}
-	return Peer{hostOf(host), n.GroupPort()}
+	return Peer{hostport.Host(host), n.GroupPort()}
 }
 
 // GroupPort returns the node's group communication port.
@@ -143,33 +138,12 @@ func (n *Node) machineNames() []string {
 		}
 	}
 	for _, a := range n.Addresses() {
-		add(hostOf(a))
+		add(hostport.Host(a))
 	}
 	if n.Sample != nil {
 		add(n.Sample.Server.Hostname)
 	}
-	add(hostOf(n.Setting("wsrep_node_address")))
+	add(hostport.Host(n.Setting("wsrep_node_address")))
 	add(n.GroupAddress().Host)
 	return out
-}
-
-func hostOf(address string) string {
-	host, _ := cutPort(address)
-	return host
-}
-
-// cutPort splits an address into host and port. An IPv6 address has either brackets or no port.
-func cutPort(address string) (host, port string) {
-	if _, rest, scheme := strings.Cut(address, "://"); scheme {
-		address = rest
-	}
-	if rest, ok := strings.CutPrefix(address, "["); ok {
-		host, port, _ = strings.Cut(rest, "]")
-		return host, strings.TrimPrefix(port, ":")
-	}
-	if strings.Count(address, ":") > 1 {
-		return address, ""
-	}
-	host, port, _ = strings.Cut(address, ":")
-	return host, port
 }

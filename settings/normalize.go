@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/hostport"
 )
 
 // Equivalent reports whether two values mean the same to a server: PT5S is 5 s, 64M is 67108864, ON is 1, and lists of
@@ -61,13 +63,9 @@ var verbatim = map[string]bool{
 
 // orderedList sorts a list, keeping the scheme and options of a gcomm address out of the sort.
 func orderedList(value string) string {
-	value, options, _ := strings.Cut(strings.TrimPrefix(strings.ToLower(value), "gcomm://"), "?")
-	items := strings.Split(value, ",")
-	for i := range items {
-		items[i] = strings.TrimSpace(items[i])
-	}
-	slices.Sort(items)
-	return strings.Join(items, ",") + "?" + options
+	group := hostport.ParseGroup(strings.ToLower(value))
+	slices.Sort(group.Entries)
+	return strings.Join(group.Entries, ",") + "?" + group.Options
 }
 
 func number(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) }

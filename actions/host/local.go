@@ -7,6 +7,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/around/member"
 )
 
 // isLocalHost reports whether name is this machine's name or resolves to one of its addresses.
@@ -38,23 +40,4 @@ func firstLabel(name string) string {
 }
 
 // IsLocalAddress reports whether an interface of this host has the address.
-func IsLocalAddress(address string) bool {
-	ip, err := netip.ParseAddr(address)
-	if err != nil {
-		return false
-	}
-	ip = ip.Unmap().WithZone("")
-	if ip.IsLoopback() {
-		return true
-	}
-	interfaces, err := net.InterfaceAddrs()
-	if err != nil {
-		return false
-	}
-	for _, i := range interfaces {
-		if prefix, err := netip.ParsePrefix(i.String()); err == nil && prefix.Addr().Unmap() == ip {
-			return true
-		}
-	}
-	return false
-}
+func IsLocalAddress(address string) bool { return member.IsLocalAddress(address) }

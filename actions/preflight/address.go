@@ -1,10 +1,12 @@
 package preflight
 
 import (
+	"cmp"
 	"net"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/settings"
 )
 
@@ -22,32 +24,15 @@ type GroupAddress struct {
 func ParseGroupAddress(text, port string) GroupAddress {
 	text = strings.TrimSpace(strings.Trim(strings.TrimSpace(text), `"'`))
 	a := GroupAddress{Text: text}
-	list, _, _ := strings.Cut(strings.TrimPrefix(text, scheme), "?")
-	if port == "" {
-		port = groupPort
-	}
-	for member := range strings.SplitSeq(strings.Trim(list, "/"), ",") {
-		if member = strings.TrimSpace(member); member == "" {
-			continue
+	for _, member := range hostport.ParseGroup(text).Entries {
+		if member = strings.TrimLeft(member, "/"); member != "" {
+			a.Members = append(a.Members, hostport.Complete(member, cmp.Or(port, groupPort)))
 		}
-		a.Members = append(a.Members, withPort(member, port))
 	}
 	return a
 }
 
-const scheme = "gcomm://"
-
-// withPort completes host, host:port, an IPv6 address with or without brackets, and
-// tcp://host:port.
-func withPort(member, port string) string {
-	if _, rest, ok := strings.Cut(member, "://"); ok {
-		member = rest
-	}
-	if host, p, err := net.SplitHostPort(member); err == nil {
-		return net.JoinHostPort(host, p)
-	}
-	return net.JoinHostPort(strings.Trim(member, "[]"), port)
-}
+const scheme = hostport.Scheme
 
 // ChecksSafeFlag reports whether the address is exactly gcomm://, the only bootstrap address for which Galera checks
 // safe_to_bootstrap.

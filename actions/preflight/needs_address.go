@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,7 +33,7 @@ func endpointOf(option, value string, fallback endpoint) endpoint {
 	if value == "" || strings.EqualFold(value, "AUTO") {
 		return fallback
 	}
-	name, port, _ := net.SplitHostPort(withPort(value, ""))
+	name, port, _ := net.SplitHostPort(hostport.Complete(value, ""))
 	number, err := strconv.ParseUint(port, 10, 16)
 	if err != nil {
 		return endpoint{option, name, fallback.port}
@@ -71,18 +72,13 @@ func (f *Facts) HostNames() []string {
 	e := f.endpoints()
 	names := append(make([]string, 0, 4+len(f.Peers)), e.group.host, e.ist.host, e.istBound.host, e.sst.host)
 	for _, p := range f.Peers {
-		names = append(names, hostOf(p.Address))
+		names = append(names, hostport.Host(p.Address))
 	}
 	slices.Sort(names)
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
 		_, err := netip.ParseAddr(name)
 		return name == "" || err == nil
 	})
-}
-
-func hostOf(address string) string {
-	name, _, _ := net.SplitHostPort(address)
-	return name
 }
 
 // resolve returns a host's addresses, and whether they are known.
@@ -103,7 +99,7 @@ func (c *analysis) every(name string, is func(netip.Addr) bool) bool {
 // livePeersAre reports whether there are peers that listen, and all their addresses are of a kind.
 func (c *analysis) livePeersAre(is func(netip.Addr) bool) bool {
 	live := c.answered(Listens)
-	return live != nil && !slices.ContainsFunc(live, func(p Peer) bool { return !c.every(hostOf(p.Address), is) })
+	return live != nil && !slices.ContainsFunc(live, func(p Peer) bool { return !c.every(hostport.Host(p.Address), is) })
 }
 
 // foreign reports whether an address is known not to be this host's.

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight/trial"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -129,14 +130,14 @@ func (c *analysis) addressFaults() []trial.Fault {
 			}
 		}
 		if memberForm.MatchString(member) {
-			wellFormed = append(wellFormed, bareHost(withPort(member, groupPort)))
+			wellFormed = append(wellFormed, hostport.Host(hostport.Complete(member, groupPort)))
 		}
 	}
 	var dead []string
 	for _, p := range c.Peers {
 		switch {
 		case p.From != FromAddress:
-		case !slices.Contains(wellFormed, bareHost(p.Address)):
+		case !slices.Contains(wellFormed, hostport.Host(p.Address)):
 			dead = append(dead, p.Address+" is written with a blank, a quote or another stray character")
 		case c.isClientPort(p.Address):
 			dead = append(dead, p.Address+" is a port for clients")
@@ -150,11 +151,6 @@ func (c *analysis) addressFaults() []trial.Fault {
 		return nil
 	}
 	return fault("leads to no member: " + strings.Join(dead, "; "))
-}
-
-func bareHost(address string) string {
-	name, _, _ := net.SplitHostPort(address)
-	return name
 }
 
 // isClientPort reports whether an address has this node's port for SQL, or the usual one.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
@@ -133,7 +134,7 @@ func (c *analysis) provider(name string) string {
 func Listener(values map[string]string) string {
 	options := values["wsrep_provider_options"]
 	if text, ok := model.ProviderOption(options, "gmcast.listen_addr"); ok && text != "" {
-		return withPort(text, groupPort)
+		return hostport.Complete(text, groupPort)
 	}
 	port, _ := model.ProviderOption(options, "base_port")
 	if _, p, err := net.SplitHostPort(values["wsrep_node_address"]); err == nil && port == "" {

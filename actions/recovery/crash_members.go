@@ -3,13 +3,13 @@ package recovery
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -139,7 +139,7 @@ type unknownMember struct{ address, by, in string }
 func (w *world) strangers() []unknownMember {
 	var out []unknownMember
 	add := func(address, by, in string) {
-		bare := bareHost(address)
+		bare := hostport.Host(address)
 		if bare != "" && !slices.ContainsFunc(w.members, func(n *node) bool { return n.hasHost(bare) }) &&
 			!slices.ContainsFunc(out, func(s unknownMember) bool { return s.address == bare }) {
 			out = append(out, unknownMember{bare, by, in})
@@ -156,12 +156,8 @@ func (w *world) strangers() []unknownMember {
 		if n.reading == nil || n.reading.State == nil || !n.reading.State.Options.Known() {
 			continue
 		}
-		list, ok := strings.CutPrefix(strings.Trim(n.reading.State.Options.Value.Values["wsrep_cluster_address"], `"' `), "gcomm://")
-		list, _, _ = strings.Cut(list, "?")
-		for address := range strings.SplitSeq(list, ",") {
-			if ok {
-				add(strings.TrimSpace(address), n.Name, "wsrep_cluster_address")
-			}
+		for _, p := range model.Peers(n.reading.State.Options.Value.Values["wsrep_cluster_address"], model.GroupPort) {
+			add(p.String(), n.Name, "wsrep_cluster_address")
 		}
 	}
 	return out
@@ -212,14 +208,6 @@ func (n *node) hasHost(bare string) bool {
 	if n.SharedName == "" { // or else it may be another member's host name
 		all = append(all, names...)
 	}
-	return slices.ContainsFunc(all, func(a string) bool { return a != "" && strings.EqualFold(bareHost(a), bare) }) ||
+	return slices.ContainsFunc(all, func(a string) bool { return a != "" && strings.EqualFold(hostport.Host(a), bare) }) ||
 		(n.SharedName == "" && n.IsPeer(model.Peer{Host: bare, Port: n.GroupPort()}))
-}
-
-// bareHost strips the port from an address.
-func bareHost(address string) string {
-	if host, _, err := net.SplitHostPort(address); err == nil {
-		return host
-	}
-	return strings.Trim(address, "[]")
 }

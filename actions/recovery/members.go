@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -37,7 +38,7 @@ func (w *world) overSSH() string {
 		}
 	}
 	addresses = slices.DeleteFunc(addresses, path.IsAbs)
-	named := slices.IndexFunc(addresses, func(address string) bool { return net.ParseIP(bareHost(address)) == nil })
+	named := slices.IndexFunc(addresses, func(address string) bool { return net.ParseIP(hostport.Host(address)) == nil })
 	return access.Command("recover", append(addresses, "")[max(named, 0)])
 }
 
@@ -174,7 +175,7 @@ func (a *Assistant) probeGroupPorts(ctx context.Context) {
 			continue
 		}
 		all.Go(func() {
-			place := model.Peer{Host: bareHost(n.Address), Port: n.GroupPort()}
+			place := model.Peer{Host: hostport.Host(n.Address), Port: n.GroupPort()}
 			if conn, err := a.Hosts.Dial(ctx, "tcp", place.String()); err == nil {
 				open[i] = n.ID
 				_ = conn.Close()

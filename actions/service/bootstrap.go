@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -177,9 +178,9 @@ func allMembersKnown(c *hostCase) actions.Check {
 		if v := r.State.Gvwstate.Value; v != nil && len(v.Members) > len(c.Nodes) {
 			return missing(fmt.Sprintf("gvwstate.dat of %s lists %d members, but only %s here", n.Name, len(v.Members), phrase.Number(len(c.Nodes), "node is", "nodes are")))
 		}
-		list := strings.TrimPrefix(r.State.Options.Value.Values["wsrep_cluster_address"], "gcomm://")
-		list, _, _ = strings.Cut(list, "?")
-		if all := strings.FieldsFunc(list, func(r rune) bool { return r == ',' }); len(all) > len(c.Nodes) {
+		listed := hostport.ParseGroup(r.State.Options.Value.Values["wsrep_cluster_address"]).Entries
+		all := slices.DeleteFunc(listed, func(entry string) bool { return entry == "" })
+		if list := strings.Join(all, ","); len(all) > len(c.Nodes) {
 			return missing(fmt.Sprintf("wsrep_cluster_address in the option files of %s names %s, but only %s here: %s", n.Name,
 				phrase.Number(len(all), "address", "addresses"), phrase.Number(len(c.Nodes), "node is", "nodes are"), model.Printable(list, 200)))
 		}

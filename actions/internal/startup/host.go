@@ -41,7 +41,7 @@ func (h Host) Read(ctx context.Context, state *host.State) *preflight.Facts {
 		return f
 	}
 	values := f.Options.Value.Values
-	f.Peers = IdentityOf(values, nil).Listed(ctx, values)
+	f.Peers = Listed(ctx, MemberOf(values, nil), values)
 	ProbeAll(ctx, DialLocal, f.Peers)
 	f.Around.Greetings = Greet(ctx, f.Peers)
 	if f.NotResolved == "" && len(f.Options.Value.Faults) == 0 {

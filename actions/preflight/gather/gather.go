@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -18,6 +19,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/internal/around/member"
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -68,7 +71,7 @@ func Collect(ctx context.Context, o Options) *preflight.Facts {
 	values := f.Options.Value.Values
 	f.Name = cmp.Or(values["wsrep_node_name"], o.Host, "this node")
 	o.dataDir(ctx, f)
-	me := startup.IdentityOf(values, o.Names)
+	me := startup.MemberOf(values, o.Names)
 	o.peers(ctx, f, me)
 	serves := slices.ContainsFunc(f.Peers, func(p preflight.Peer) bool { return p.Answer == preflight.Serves })
 	f.Chosen = o.Guard && !serves && startup.IsChosen(f.State.Server.Value.Holder, time.Now())
@@ -133,8 +136,8 @@ func (o *Options) recover(ctx context.Context, f *preflight.Facts, facts host.Fa
 }
 
 // peers discovers and probes the other members.
-func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *startup.Identity) {
-	_, port, _ := net.SplitHostPort(me.Listener)
+func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *member.Member) {
+	port := strconv.Itoa(me.Port)
 	seeds := o.seeds(ctx, f, me)
 	switch {
 	case o.Query == nil:
@@ -145,7 +148,7 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *startup.Ide
 		f.Snapshot, f.NotQueried = o.Query(ctx, seeds)
 	}
 	for _, n := range nodesOf(f.Snapshot) {
-		if me.IsClientAddress(ctx, n.Address) || isConfigured(n, f, me.SQLPort) {
+		if me.HasClientAddress(ctx, n.Address) || isConfigured(n, f, strconv.Itoa(me.SQLPort)) {
 			f.Self = n.ID
 			continue
 		}
@@ -153,7 +156,7 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *startup.Ide
 	}
 	// A member's group port is not available over SQL.
 	for _, seed := range seeds {
-		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.IsClientAddress(ctx, seed) && !o.isContainerName(seed) {
+		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.HasClientAddress(ctx, seed) && !o.isContainerName(seed) {
 			f.Peers = add(f.Peers, preflight.Peer{Address: net.JoinHostPort(bare, port), From: "its address for clients"})
 		}
 	}
@@ -196,30 +199,23 @@ func (o *Options) isContainerName(address string) bool {
 
 // seeds returns the SQL addresses known before any query, including the node's own if it is running. It also adds the
 // members of wsrep_cluster_address as peers.
-func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *startup.Identity) []string {
+func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *member.Member) []string {
 	values := f.Options.Value.Values
-	f.Peers = me.Listed(ctx, values)
+	f.Peers = startup.Listed(ctx, me, values)
 	var seeds []string
 	for _, p := range f.Peers {
 		bare, _, _ := net.SplitHostPort(p.Address)
-		seeds = append(seeds, net.JoinHostPort(bare, me.SQLPort))
+		seeds = append(seeds, me.ClientAddress(bare))
 	}
 	for _, known := range o.Known {
-		if seed := withPort(known, me.SQLPort); !slices.Contains(seeds, seed) && !me.IsClientAddress(ctx, seed) {
+		if seed := hostport.Complete(known, strconv.Itoa(me.SQLPort)); !slices.Contains(seeds, seed) && !me.HasClientAddress(ctx, seed) {
 			seeds = append(seeds, seed)
 		}
 	}
 	if f.State.Server.Known() && f.State.Server.Value.Running && !o.Transport.InContainer() {
-		seeds = append(seeds, me.ClientAddress(values))
+		seeds = append(seeds, startup.ClientAddress(me, values))
 	}
 	return seeds
-}
-
-func withPort(address, port string) string {
-	if _, _, err := net.SplitHostPort(address); err == nil {
-		return address
-	}
-	return net.JoinHostPort(address, port)
 }
 
 // readStopped reads the positions and the cluster's name on the hosts of members that are down.

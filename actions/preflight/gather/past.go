@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
@@ -16,7 +17,7 @@ import (
 
 // past finds out whether the node was on the wrong side of a split brain, while no member can be asked. Its own
 // grastate.dat says that it left last all the same.
-func (o *Options) past(ctx context.Context, f *preflight.Facts, facts host.Facts, me *startup.Identity) {
+func (o *Options) past(ctx context.Context, f *preflight.Facts, facts host.Facts, me *member.Member) {
 	if slices.ContainsFunc(nodesOf(f.Snapshot), (*model.Node).Up) || f.Chosen {
 		return
 	}
@@ -34,9 +35,9 @@ func (o *Options) past(ctx context.Context, f *preflight.Facts, facts host.Facts
 }
 
 // lostOnRecord asks the state directory, which knows nodes by their addresses.
-func lostOnRecord(ctx context.Context, f *preflight.Facts, me *startup.Identity) bool {
+func lostOnRecord(ctx context.Context, f *preflight.Facts, me *member.Member) bool {
 	values := f.Options.Value.Values
-	self := &model.Node{ID: "self", Name: f.Name, Address: me.ClientAddress(values)}
+	self := &model.Node{ID: "self", Name: f.Name, Address: startup.ClientAddress(me, values)}
 	s := &model.Snapshot{Nodes: []*model.Node{self}}
 	listed := startup.ListedPeers(values, func(string) bool { return false })
 	for _, p := range slices.Concat(listed, f.Peers, []preflight.Peer{{Address: values["wsrep_node_address"]}}) {
@@ -44,9 +45,9 @@ func lostOnRecord(ctx context.Context, f *preflight.Facts, me *startup.Identity)
 		if err != nil {
 			bare = p.Address
 		}
-		switch address := net.JoinHostPort(bare, me.SQLPort); {
+		switch address := me.ClientAddress(bare); {
 		case bare == "" || s.Node(address) != nil:
-		case me.IsClientAddress(ctx, address):
+		case me.HasClientAddress(ctx, address):
 			self.Aliases = append(self.Aliases, address)
 		default:
 			s.Nodes = append(s.Nodes, &model.Node{ID: address, Address: address})

@@ -3,12 +3,14 @@
 package member
 
 import (
+	"context"
 	"net"
 	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -29,18 +31,52 @@ type Identity struct {
 	Galera, Arbitrator bool
 }
 
-// Member is an entry of wsrep_cluster_address, as that host resolves it.
+// SQLPort is the default port for clients.
+const SQLPort = 3306
+
+// Member is a node by its group address, as some host lists and resolves that.
 type Member struct {
 	model.Peer
 	SQLPort int
-	Names   []string // as listed, and then its other names and IP addresses
+	Names   []string // as listed, and then its other names and IP addresses; nil for the node on this machine
+}
+
+// ClientAddress returns where clients would reach the member on a host.
+func (m *Member) ClientAddress(name string) string {
+	return net.JoinHostPort(name, strconv.Itoa(m.SQLPort))
+}
+
+// HasGroupAddress reports whether the other members reach it at an address.
+func (m *Member) HasGroupAddress(ctx context.Context, address string) bool {
+	name, port := hostport.Cut(address)
+	return port == strconv.Itoa(m.Port) && m.listensOn(ctx, name)
+}
+
+// HasClientAddress reports whether clients do.
+func (m *Member) HasClientAddress(ctx context.Context, address string) bool {
+	name, port := hostport.Cut(address)
+	return port == strconv.Itoa(m.SQLPort) && m.listensOn(ctx, name)
+}
+
+func (m *Member) listensOn(ctx context.Context, name string) bool {
+	if name == m.Host || slices.Contains(m.Names, name) {
+		return true
+	}
+	ips, _ := net.DefaultResolver.LookupHost(ctx, name) // then it has none
+	if ip, err := netip.ParseAddr(m.Host); err == nil && !ip.IsUnspecified() {
+		return slices.Contains(ips, m.Host)
+	}
+	if m.Names != nil {
+		return slices.ContainsFunc(ips, func(ip string) bool { return slices.Contains(m.Names, ip) })
+	}
+	return slices.ContainsFunc(ips, IsLocalAddress)
 }
 
 // Addresses returns where clients may reach the member, by each of its names.
 func (m *Member) Addresses() []string {
 	all := make([]string, len(m.Names))
 	for i, name := range m.Names {
-		all[i] = net.JoinHostPort(name, strconv.Itoa(m.SQLPort))
+		all[i] = m.ClientAddress(name)
 	}
 	return all
 }
@@ -78,4 +114,26 @@ func (id *Identity) Listing(name string) *Member {
 		}
 	}
 	return nil
+}
+
+// IsLocalAddress reports whether an interface of this machine has the address.
+func IsLocalAddress(address string) bool {
+	ip, err := netip.ParseAddr(address)
+	if err != nil {
+		return false
+	}
+	ip = ip.Unmap().WithZone("")
+	if ip.IsLoopback() {
+		return true
+	}
+	interfaces, err := net.InterfaceAddrs()
+	if err != nil {
+		return false
+	}
+	for _, i := range interfaces {
+		if prefix, err := netip.ParsePrefix(i.String()); err == nil && prefix.Addr().Unmap() == ip {
+			return true
+		}
+	}
+	return false
 }
