@@ -1,18 +1,15 @@
 package config
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"net"
 	"slices"
-	"sync"
-	"syscall"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/host/container"
+	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -91,7 +88,7 @@ func (r *resolver) containers() error {
 	if len(c.addresses()) == 0 {
 		addresses, err = joinAll(c.Containers, t.port)
 		t.Seeds = addresses
-		t.located = &locator{way: host.Transport{Prefix: t.HostCommand}, nodes: addresses, announced: map[string]string{}}
+		t.located = remote.NewContainers(host.Transport{Prefix: t.HostCommand}, addresses)
 	}
 	if err != nil || len(addresses) != len(c.Containers) {
 		return err // one name for all hosts
@@ -112,71 +109,19 @@ func (r *resolver) containers() error {
 	return nil
 }
 
-// locator finds the servers of containers that are known by name only. Their nodes' addresses are NAME:PORT.
-type locator struct {
-	way   host.Transport
-	nodes []string
-
-	mutex     sync.Mutex
-	announced map[string]string // a container's address in its network -> its node's
-}
-
 // dialer returns how to connect to an address; nil for the network.
 func (t *Target) dialer(address string) func(ctx context.Context, network, address string) (net.Conn, error) {
-	if t.located == nil || !slices.Contains(t.located.nodes, address) {
+	if t.located == nil || !t.located.Has(address) {
 		return t.Dial
 	}
-	return t.located.dial
-}
-
-// dial asks the runtime each time: a container may have a new address at each start, and another its old one.
-func (l *locator) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	name, port, _ := net.SplitHostPort(address)
-	c, err := host.InspectContainer(ctx, l.way, name)
-	if e, ok := errors.AsType[*host.Error](err); ok && e.Kind == host.Unreachable {
-		return nil, &containerError{reason: e.Text}
-	}
-	if err != nil {
-		return nil, &containerError{reason: err.Error(), cause: ctx.Err()}
-	}
-	l.mutex.Lock()
-	maps.DeleteFunc(l.announced, func(_, node string) bool { return node == address })
-	for _, ip := range c.IPs() {
-		l.announced[net.JoinHostPort(ip, port)] = address
-	}
-	l.mutex.Unlock()
-	switch endpoint := c.Endpoint(port); {
-	case c.Status == container.Paused:
-		return nil, &containerError{reason: "its container is paused", cause: context.DeadlineExceeded}
-	case c.Status != container.Running:
-		return nil, &containerError{reason: "its container is " + string(c.Status), cause: syscall.ECONNREFUSED}
-	case endpoint == "":
-		return nil, &containerError{reason: "its container has no address: publish its port " + port}
-	default:
-		return new(net.Dialer).DialContext(ctx, network, endpoint)
-	}
+	return t.located.Dial
 }
 
 // Announced returns the addresses that containers were last seen at, each with that of its node. It is nil if the nodes
 // are not known by the names of containers.
 func (t *Target) Announced() func() map[string]string {
-	l := t.located
-	if l == nil {
+	if t.located == nil {
 		return nil
 	}
-	return func() map[string]string {
-		l.mutex.Lock()
-		defer l.mutex.Unlock()
-		return maps.Clone(l.announced)
-	}
+	return t.located.Announced
 }
-
-// containerError is why a container cannot be connected to. cause is the network's error that means the same, or nil.
-type containerError struct {
-	reason string
-	cause  error
-}
-
-func (e *containerError) Error() string  { return e.reason }
-func (e *containerError) Reason() string { return e.reason }
-func (e *containerError) Unwrap() error  { return cmp.Or[error](e.cause, syscall.EHOSTUNREACH) }

@@ -95,7 +95,7 @@ type Target struct {
 	tls       *tlsSettings
 	origins   map[string]string
 	clusters  []string
-	located   *locator // nil unless the nodes are known by the names of containers
+	located   *remote.Containers // nil unless the nodes are known by the names of containers
 
 	explainUser     string
 	explainPassword secret
