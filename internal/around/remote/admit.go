@@ -98,7 +98,8 @@ func (s *SSH) find(ctx context.Context, m *placed, result *search) {
 		defer close(tried)
 		err = s.try(ctx, m, m.choice)
 	}()
-	s.open.Logins.Await(tried, peerPatience) // an address on a private network is silent
+	// An address on a private network is silent, and a jump may have to ask for a host key before the start is over.
+	s.open.Logins.Await(tried, peerPatience/2)
 	result.login = s.tryOthers(ctx, m)
 	if result.login == "" {
 		<-tried
