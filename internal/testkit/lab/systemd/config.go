@@ -17,7 +17,7 @@ wsrep_on = ON
 wsrep_provider = /usr/lib/galera/libgalera_smm.so
 wsrep_provider_options = gcache.size=8M
 wsrep_cluster_name = shop
-wsrep_cluster_address = gcomm://db1.shop,db2.shop,db3.shop
+wsrep_cluster_address = gcomm://%s
 wsrep_node_address = %s
 binlog_format = row
 default_storage_engine = InnoDB
@@ -61,23 +61,29 @@ func (l *Lab) put(host, path, text string, mode os.FileMode) error {
 
 func (l *Lab) install(context.Context) error {
 	binary, err := os.ReadFile(l.product.binary)
-	names := make([]string, 0, 3+len(l.Hosts))
-	names = append(names, "127.0.0.1 localhost", workstation+" ws", VirtualIP+" vip.shop")
+	members := make([]string, len(l.Hosts))
 	for i, h := range l.Hosts {
-		names = append(names, fmt.Sprintf("%s %s.shop %[2]s", h.Address, h.Name))
-		err = errors.Join(err,
-			l.put(h.Name, "/etc/hostname", h.Name+"\n", 0o644),
-			l.put(h.Name, "/etc/machine-id", fmt.Sprintf("%032x\n", i+1), 0o644),
-			l.put(h.Name, "/etc/mysql/mariadb.conf.d/60-galera.cnf", fmt.Sprintf(galeraOptions, h.Address), 0o644),
-			l.put(h.Name, "/etc/sudoers.d/galeratop", sudoDefaults+l.product.sudoers, 0o440))
+		members[i] = l.Listed(h)
+	}
+	for _, h := range l.Hosts {
+		err = errors.Join(err, l.installHost(h, h.Name, strings.Join(members, ",")))
 	}
 	return errors.Join(err,
 		l.put("all", "/usr/bin/galeratop", string(binary), 0o755),
-		l.put("all", "/etc/hosts", strings.Join(names, "\n")+"\n", 0o644),
+		l.put("all", "/etc/hosts", l.publicNames()+l.privateNames(), 0o644),
 		l.put("all", "/etc/sudo.conf", sudoSettings, 0o644),
 		l.put("all", "/etc/resolv.conf", "", 0o644),
 		l.put("ws", "/root/.ssh/config", l.product.ssh, 0o600),
 		l.put("ws", "/root/.config/galeratop/config.toml", clusterConfig+l.product.hostCommand, 0o600))
+}
+
+func (l *Lab) installHost(h *Host, hostname, members string) error {
+	options := fmt.Sprintf(galeraOptions, members, h.Address)
+	return errors.Join(
+		l.put(h.Name, "/etc/hostname", hostname+"\n", 0o644),
+		l.put(h.Name, "/etc/machine-id", fmt.Sprintf("%032x\n", h.public), 0o644),
+		l.put(h.Name, "/etc/mysql/mariadb.conf.d/60-galera.cnf", options, 0o644),
+		l.put(h.Name, "/etc/sudoers.d/galeratop", sudoDefaults+l.product.sudoers, 0o440))
 }
 
 // equipWorkstation lets it log in to the hosts, which ssh knows by their names only.
@@ -87,7 +93,7 @@ func (l *Lab) equipWorkstation(ctx context.Context) error {
 	}
 	key, err := l.Run(ctx, `cd ~/.ssh; echo "*.shop $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts
 		ssh-keygen -q -t ed25519 -N '' -f id_ed25519; cat id_ed25519.pub`)
-	for _, h := range l.Hosts {
+	for _, h := range l.machines() {
 		err = errors.Join(err, l.put(h.Name, "/home/galeratop/.ssh/authorized_keys", key+"\n", 0o644))
 		for _, file := range []string{"/root/.ssh/id_ed25519", "/root/.ssh/known_hosts"} { // for a person on that host
 			text, unread := l.Run(ctx, "cat "+file)
@@ -108,8 +114,8 @@ func (l *Lab) found(ctx context.Context) error {
 	}
 	start := `galera_new_cluster; mariadb -e "` + accounts + `"`
 	for _, h := range l.Hosts {
-		if _, err := h.Run(ctx, strings.Join(setup, "\n")+"\n"+start); err != nil {
-			return fmt.Errorf("%w\n%s", err, h.Journal(context.WithoutCancel(ctx)))
+		if err := h.setUp(ctx, strings.Join(setup, "\n")+"\n"+start); err != nil {
+			return err
 		}
 		start = "systemctl start mariadb"
 	}

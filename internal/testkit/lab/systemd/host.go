@@ -19,14 +19,24 @@ const bootLimit = 2 * time.Minute
 
 // Host is a machine with a database server.
 type Host struct {
-	Name, Address string
+	Name    string
+	Address string // by which the group knows it
 
-	lab   *Lab
-	pid   atomic.Int64  // of its systemd, as seen from outside; 0 while it is off
-	ended chan struct{} // closed when its last process is gone
+	public string // its address in the workstation's network
+	lab    *Lab
+	pid    atomic.Int64  // of its systemd, as seen from outside; 0 while it is off
+	ended  chan struct{} // closed when its last process is gone
 }
 
 func (h *Host) String() string { return h.Name }
+
+// links returns the hub's ends of its cables.
+func (h *Host) links() []string {
+	if h.Address == h.public {
+		return []string{h.Name}
+	}
+	return []string{h.Name, h.Name + "-private"}
+}
 
 // On reports whether the host has power.
 func (h *Host) On() bool { return h.pid.Load() != 0 }
@@ -38,7 +48,7 @@ func Boot(ctx context.Context, hosts ...*Host) error {
 
 func (h *Host) boot(ctx context.Context) error {
 	var console strings.Builder
-	cmd := h.lab.call(context.WithoutCancel(ctx), "power_on", h.Name, h.Address)
+	cmd := h.lab.call(context.WithoutCancel(ctx), "power_on", h.Name, h.public, h.Address)
 	cmd.Stdout, cmd.Stderr = &console, &console
 	if err := cmd.Start(); err != nil {
 		return err
@@ -85,7 +95,7 @@ func systemdBelow(pid string) int64 {
 func Cut(ctx context.Context, hosts ...*Host) error {
 	unplug := append(make([]string, 0, 1+len(hosts)), "unplug")
 	for _, h := range hosts {
-		unplug = append(unplug, h.Name)
+		unplug = append(unplug, h.links()...)
 	}
 	if _, err := output(hosts[0].lab.call(ctx, unplug...)); err != nil {
 		return err
@@ -121,7 +131,7 @@ func (h *Host) awaitEnd(ctx context.Context) error {
 	case <-h.ended:
 	case <-ctx.Done():
 	}
-	_, err := output(h.lab.call(ctx, "clear_away", h.Name))
+	_, err := output(h.lab.call(ctx, append([]string{"clear_away"}, h.links()...)...))
 	return err
 }
 

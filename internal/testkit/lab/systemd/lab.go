@@ -37,11 +37,13 @@ const (
 //go:embed lab.sh
 var script string
 
-// Lab is three hosts, db1 to db3, and a workstation.
+// Lab is the hosts of a cluster, from db1 on, and a workstation.
 type Lab struct {
-	Hosts []*Host
+	Hosts    []*Host
+	Namesake *Host // see Layout
 
 	product    *Product
+	layout     Layout
 	traits     []Trait
 	name, root string
 	holder     *exec.Cmd
@@ -49,23 +51,25 @@ type Lab struct {
 	hub        string    // its process id
 }
 
-// Start returns a lab whose servers are all in one cluster. It lasts until Close, or the end of this process.
+// Start returns a lab whose three servers are in one cluster. It lasts until Close, or the end of this process.
 func Start(ctx context.Context, p *Product, traits ...Trait) (*Lab, error) {
+	l := &Lab{product: p, layout: Layout{Nodes: 3}, traits: traits}
+	return l.start(ctx, l.install, l.equipWorkstation, l.found)
+}
+
+func (l *Lab) start(ctx context.Context, steps ...func(context.Context) error) (*Lab, error) {
 	releases := cmp.Or(os.Getenv("GALERATOP_LAB_RELEASES"), "/var/cache/galeratop-lab")
-	l := &Lab{product: p, name: "galeratop-lab-" + rand.Text(), root: filepath.Join(releases, "trixie-systemd")}
-	l.traits = traits
+	l.name, l.root = "galeratop-lab-"+rand.Text(), filepath.Join(releases, "trixie-systemd")
 	if _, err := os.Stat(l.root); err != nil {
 		return nil, fmt.Errorf("%w; internal/testkit/lab/systemd/root.sh makes it", err)
 	}
-	for i := 1; i <= 3; i++ {
-		l.Hosts = append(l.Hosts, &Host{Name: fmt.Sprint("db", i), Address: fmt.Sprint(network, 10+i), lab: l})
-	}
+	l.placeHosts()
 	if err := l.hold(); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, startLimit)
 	defer cancel()
-	for _, step := range []func(context.Context) error{l.install, l.equipWorkstation, l.found} {
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			l.Close()
 			return nil, err
@@ -128,8 +132,9 @@ func (l *Lab) Run(ctx context.Context, line string) (string, error) {
 	return output(l.Command(ctx, "sh", "-ec", line))
 }
 
-// Dial connects from the workstation to an IP address and port.
+// Dial connects from the workstation to an IP address and port. For a private address, it takes the host's public one.
 func (l *Lab) Dial(ctx context.Context, protocol, address string) (conn net.Conn, err error) {
+	address = strings.Replace(address, privateNetwork, network, 1)
 	namespace, err := os.Open("/proc/" + l.hub + "/ns/net")
 	if err != nil {
 		return nil, err

@@ -29,6 +29,7 @@ hub() {
   ip link set lo up
   ip link add switch type bridge
   ip link set switch address 02:00:00:00:00:10 up
+  ip link add private up type bridge
   echo "$pid"
   while read -r _; do :; done
 }
@@ -46,12 +47,18 @@ at_workstation() {
   exec chroot /run/lab/ws/root env -i HOME=/root USER=root TERM=xterm LANG=C.UTF-8 PATH=/usr/sbin:/usr/bin "$@"
 }
 
-# power_on HOST ADDRESS: lasts until the host is off. Its network is new each time, so that no connection survives.
+# power_on HOST ADDRESS GROUP_ADDRESS: lasts until the host is off. Its network is new each time, so that no connection
+# survives. If the addresses differ, the second is on the private network.
 power_on() {
   ip netns add "$1"
   ip link add "$1" type veth peer name eth0 address "02:00:00:00:00:${2##*.}" netns "$1"
   ip link set "$1" master switch up
   printf '%s\n' "address add $2/24 dev eth0" "link set eth0 up" "link set lo up" | ip -n "$1" -batch -
+  if [ "$3" != "$2" ]; then
+    ip link add "$1-private" type veth peer name eth1 address "02:00:00:00:01:${3##*.}" netns "$1"
+    ip link set "$1-private" master private up
+    printf '%s\n' "address add $3/24 dev eth1" "link set eth1 up" | ip -n "$1" -batch -
+  fi
   join_group "$1"
   exec unshare --mount bash -c "$BASH_EXECUTION_STRING" lab nspawn "$1"
 }
@@ -62,12 +69,12 @@ nspawn() {
     --network-namespace-path "/run/netns/$1" --resolv-conf=off --timezone=off --link-journal=no --console=read-only
 }
 
-# unplug HOST...
+# unplug LINK...
 unplug() { printf 'link set %s down\n' "$@" | ip -batch -; }
 
-# clear_away HOST: after it has ended.
+# clear_away HOST [LINK]: after it has ended.
 clear_away() {
-  ip link delete "$1"
+  printf 'link delete %s\n' "$@" | ip -batch -
   ip netns delete "$1"
   remove_group "$1"
 }
