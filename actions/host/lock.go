@@ -91,6 +91,7 @@ func CanLock(ctx context.Context, w Transport, name string, facts Facts) error {
 }
 
 // Lock keeps other consoles from a data directory until it is released, or this process or its connection ends.
+// Over ssh, it ends within a minute even if the host is not told, but not before the commands that then run there.
 type Lock struct {
 	Holder  Holder
 	session *Session
@@ -103,6 +104,7 @@ func TakeLock(ctx context.Context, w Transport, name string, facts Facts, dir, w
 		return nil, err
 	}
 	l := &Lock{Holder: newHolder(what), session: &Session{transport: w, name: name, mark: "locked"}}
+	l.session.linger = awaitSteps
 	c := Command{Argv: lockArgv(dir, l.Holder), As: facts.account(), Timeout: lockTimeout}
 	if err := l.session.start(ctx, c); err != nil {
 		return nil, err
@@ -140,6 +142,7 @@ func Lead(ctx context.Context, w Transport, name, dir, what string) (*Lock, erro
 		return nil, err
 	}
 	l := &Lock{Holder: newHolder(what), session: &Session{transport: w.withoutSudo(), name: name, mark: "shown"}}
+	l.session.linger = awaitSteps
 	argv := []string{lockProgram, leaderOption, "/", "env", "-u", dir, "-u", l.Holder.label(), "cat"}
 	if err := l.session.start(ctx, Command{Argv: argv, Timeout: lockTimeout}); err != nil {
 		return nil, err

@@ -28,6 +28,7 @@ type Session struct {
 	frameMark string    // what precedes it is the login's; "" once it has come
 	answered  time.Time // when a command last ended
 	defined   string    // the command that the shell knows as its function
+	linger    string    // as in behindFilter
 	stop      context.CancelFunc
 	ended     chan struct{}
 	failure   error  // why it ended; set before ended is closed
@@ -78,6 +79,13 @@ func (s *Session) start(ctx context.Context, c Command) error {
 	if err != nil {
 		return err
 	}
+	if l.mark != "" { // without a frame, no shell is known to run the filter
+		r, err := s.transport.routeTo(ctx, s.name, c)
+		if err != nil {
+			return err
+		}
+		l = s.transport.frame(r, behindFilter(r.line(c), s.linger), true)
+	}
 	return s.spawn(ctx, l, c)
 }
 
@@ -95,6 +103,7 @@ func (s *Session) skipLogin() error {
 	return nil
 }
 
+// spawn starts the process. If it has a frame, its line must be behind the filter.
 func (s *Session) spawn(ctx context.Context, l launch, shell Command) error {
 	input, in, err := os.Pipe()
 	if err != nil {
@@ -106,13 +115,21 @@ func (s *Session) spawn(ctx context.Context, l launch, shell Command) error {
 	}
 	s.in, s.out, s.lines, s.ended = in, out, bufio.NewReaderSize(out, answerLineLimit), make(chan struct{})
 	s.frameMark = l.mark
-	_, _ = io.WriteString(in, l.input)
 	streams := newCaptures(nil, l.mark)
 	cmd := s.transport.newCmd(l, streams)
 	if !shell.runtime { // a runtime has to pass on the end of the input, and then removes its container
 		tieToParent(cmd.SysProcAttr)
 	}
-	cmd.Stdin, cmd.Stdout, cmd.WaitDelay = input, output, lingering
+	cmd.Stdout, cmd.WaitDelay = output, lingering
+	if l.mark == "" {
+		cmd.Stdin = input
+	} else {
+		filter, err := cmd.StdinPipe()
+		if err != nil {
+			return errors.Join(err, input.Close(), in.Close(), out.Close(), output.Close())
+		}
+		go feedFilter(filter, l.input, input, heartbeatInterval)
+	}
 	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
 	go func() {
 		// The shell has nothing to clean up, so nobody is kept waiting for it.

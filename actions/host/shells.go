@@ -117,7 +117,7 @@ func (h *hostShells) ready(
 	patience, fresh := shellWait, s == nil
 	if fresh {
 		s, patience = &Session{transport: w, name: name, mark: rand.Text()}, loginTimeout
-		if err := s.spawn(ctx, w.frame(r, "exec sh", true), Command{Argv: c.Argv}); err != nil {
+		if err := s.spawn(ctx, w.frame(r, behindFilter("sh", ""), true), Command{Argv: c.Argv}); err != nil {
 			return nil, err
 		}
 	} else if time.Since(s.answered) < lingering {
