@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/internal/server/sudoers"
 )
 
 // Kind is what went wrong with a command.
@@ -159,7 +160,7 @@ var deniedSigns = []sign{
 	{text: "interactive authentication required", hint: "put sudo -n at the end of host_command"},
 	{text: "access denied", ran: true},
 	{text: "must be run from a terminal"},
-	{text: "you must have a tty to run sudo"},
+	{text: sudoers.NoTTY, hint: sudoers.NoTTYCure},
 	{text: "permission denied", ran: true},
 	{text: "operation not permitted", ran: true},
 }

@@ -2,12 +2,15 @@ package tunnel
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/server/sudoers"
 )
 
 // sudoRight is how a login becomes root.
@@ -55,9 +58,12 @@ func (h *hostLogin) addSudo(ctx context.Context, a *Access, name string) error {
 
 func (h *hostLogin) trySudo(ctx context.Context, a *Access, name string) (*sudoRight, error) {
 	const exitRoot, exitRefused = 42, 1
-	code, err := a.try(ctx, `[ "$(id -u)" = 0 ] && exit 42; sudo -n -H sh -c :`, "")
+	code, err := a.try(ctx, `[ "$(id -u)" = 0 ] && exit 42; LC_ALL=C sudo -n -H sh -c :`, "")
 	if code == 0 || code == exitRoot {
 		return &sudoRight{isRoot: code == exitRoot}, nil
+	}
+	if code == exitRefused && strings.Contains(err.Error(), sudoers.NoTTY) { // no password would help
+		return &sudoRight{NoRoot: fmt.Errorf("%w; %s", err, sudoers.NoTTYCure)}, nil
 	}
 	for attempt := 0; attempt < sudoAttempts && code == exitRefused; attempt++ {
 		password, _ := h.prompts.answer(question{h.dir, "Password for sudo on " + name + ": "}, sudoTopic)

@@ -15,6 +15,12 @@ import (
 // Program checks a command against the list, and runs it.
 const Program = "/usr/local/sbin/galeratop-run"
 
+// What sudo says under requiretty, and what to do about it.
+const (
+	NoTTY     = "you must have a tty to run sudo"
+	NoTTYCure = `sudoers has requiretty: add "Defaults:USER !requiretty" for your login with visudo`
+)
+
 var (
 	//go:embed mariadb.sudoers
 	forMariaDB string
