@@ -100,6 +100,7 @@ func Recover(ctx context.Context, w Transport, name string, facts Facts, line fu
 			} else if f := failureIn(text); f.Text != "" {
 				failed.Kind, failed.Text, failed.Cause = StartBlocked, f.Text, f.Cause
 			}
+			blameFullDisk(&reader{ctx: ctx, transport: w, host: name, facts: facts}, failed)
 		}
 		if err != nil {
 			return none, err
@@ -111,6 +112,23 @@ func Recover(ctx context.Context, w Transport, name string, facts Facts, line fu
 		return p, nil
 	}
 	return none, last
+}
+
+// blameFullDisk names a full disk as the cause of a recovery that has failed without one. galera_recovery keeps the
+// server's words in /tmp, so they are lost if that is full.
+func blameFullDisk(r *reader, failed *Error) {
+	unexplained := failed.Kind == Failed || (failed.Kind == StartBlocked && failed.Cause == "")
+	if !unexplained && failed.Cause != CauseSpace {
+		return
+	}
+	for _, dir := range []string{r.dataDir(r.options()).Value.Path, "/tmp"} {
+		text, _ := r.exec(Command{Argv: []string{"df", "-Pk", dir}, OnlyReads: true, AnyUser: dir == "/tmp"})
+		if disk, err := ParseDF(text); err == nil && disk.Full() {
+			failed.Kind, failed.Cause = StartBlocked, CauseSpace
+			failed.Text = "the disk of " + dir + " is full (" + failed.Text + ")"
+			return
+		}
+	}
 }
 
 // refusedToRun reports whether a command was not admitted, as by sudoers that name another one.

@@ -28,3 +28,14 @@ func TestOnlyDataThatAServerHasReadIsCalledBroken(t *testing.T) {
 		}
 	}
 }
+
+func TestAFullDiskExplainsARecoveryThatFailsWithoutACause(t *testing.T) {
+	for free, want := range map[string]Error{"0": {Kind: StartBlocked, Cause: CauseSpace}, "900000": {Kind: Failed}} {
+		way := fakeHost(t, `case "$*" in galera_recovery) echo "WSREP: Failed to recover position: ''" >&2; exit 1;;
+"ps "*) echo 1 S init;; "df -Pk /tmp") echo tmpfs 1000000 1 `+free+` 9% /tmp;; esac`)
+		_, err := Recover(t.Context(), way, "db1", Facts{Flavour: model.FlavourMariaDB}, nil)
+		if e, ok := errors.AsType[*Error](err); !ok || e.Kind != want.Kind || e.Cause != want.Cause {
+			t.Errorf("%s KiB free: %#v", free, err)
+		}
+	}
+}

@@ -231,7 +231,7 @@ func (a *Assistant) recoverPosition(ctx context.Context, n *model.Node, line fun
 	}
 	if old := a.readings[n.ID]; old != nil && result.Stage != actions.Done && old.Broken == "" && old.StartFailure == nil {
 		failed := *old
-		failed.Err = fmt.Errorf("its position cannot be recovered: %s", result.Text)
+		failed.Err = fmt.Errorf("its position cannot be recovered: %w", runError(run, n.ID))
 		a.readings[n.ID] = &failed
 	}
 }

@@ -1,9 +1,11 @@
 package recovery
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
@@ -49,6 +51,35 @@ func (w *world) blockedStart() *steps.Move {
 		m.Question = &steps.Question{Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST}, Text: "replace the data of " + n.Name + " by SST"}
 	}
 	return m
+}
+
+// runError returns why a run on a node has failed: the host's own error if there is one, which has a kind.
+func runError(run *actions.Run, node string) error {
+	for _, r := range run.Readings() {
+		if r.Node == node && r.Err != nil {
+			return r.Err
+		}
+	}
+	return errors.New(run.Result().Text)
+}
+
+// refuseFailedCommand handles a node whose host was reached, and has refused a command or failed in it. It returns nil
+// for any other.
+func (w *world) refuseFailedCommand(n *node, found []*node) *steps.Move {
+	if n.reading == nil {
+		return nil
+	}
+	e, ok := errors.AsType[*host.Error](n.reading.Err)
+	if !ok || (e.Kind != host.Failed && e.Kind != host.Denied) {
+		return nil
+	}
+	m := w.refuse("command-failed", "Fix what fails on the host of "+n.Name,
+		"The host of "+n.Name+" answers, but "+n.hostError()+".", found, "fix the reported error, and press Enter")
+	if !e.Begun {
+		m.Code, m.Title = "no-access", "Give galeratop access to the host of "+n.Name
+	}
+	m.Node = n.ID
+	return orWithout(n, m)
 }
 
 // unusable returns the server's own message on why it cannot use its data, or "".

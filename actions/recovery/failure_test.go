@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/galeratop/galeratop/actions/host"
@@ -57,4 +58,16 @@ func TestANodeWithAnotherClusterNameIsNotStarted(t *testing.T) {
 	r := w.read(3, 900)
 	r.State.Options.Value.Values["wsrep_cluster_name"] = "shpo"
 	expect(t, "misspelled", w.next(), "held-up refused: wrong-cluster-name (db3)", "shpo", "Correct wsrep_cluster_name")
+}
+
+func TestOnlyAHostThatIsNotReachedMayBeLost(t *testing.T) {
+	for kind, want := range map[host.Kind]string{
+		host.Unreachable: "declare-lost", host.Denied: "no-access", host.Failed: "command-failed",
+	} {
+		w := allCrashed()
+		w.read(2, -1).Err = fmt.Errorf("no position: %w", &host.Error{Kind: kind, Begun: kind == host.Failed})
+		if m := w.next(); m.Code != want {
+			t.Errorf("%s: %s", kind, m.Code)
+		}
+	}
 }

@@ -190,6 +190,9 @@ func (a *Assistant) probeGroupPorts(ctx context.Context) {
 
 // askUnreadable asks whether a node is lost, unless its host is there and only does not let galeratop in.
 func (w *world) askUnreadable(n *node, found []*node, means, risk string) *steps.Move {
+	if m := w.refuseFailedCommand(n, found); m != nil {
+		return m
+	}
 	answers := n.reading != nil && n.reading.Err == nil && n.Pod == nil
 	if !answers && n.accessCode() != access.CodeLoginRefused {
 		return w.askDead(n, found, means, risk)

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // fileRows change files of a stopped server, or read its position from them.
@@ -227,7 +228,8 @@ var recoverTask = task{
 		w.ran = host.RecoverLines(w.facts)[:1]
 		p, err := host.Recover(ctx, w.hosts.Transport, w.host, w.facts, w.report)
 		said, is := errors.AsType[*host.Error](err)
-		if err != nil && (!is || said.Kind != host.Broken && said.Kind != host.StartBlocked) {
+		reached := []host.Kind{host.Broken, host.StartBlocked, host.Failed, host.Denied}
+		if err != nil && (!is || !slices.Contains(reached, said.Kind)) {
 			return err
 		}
 		r := w.hosts.Poll(ctx, w.node, w.reading(), w.run.Runner.Options.Clock)
@@ -236,8 +238,12 @@ var recoverTask = task{
 			r.Recovered = &p
 		case said.Kind == host.Broken:
 			r.Broken = said.Text
-		default:
+		case said.Kind == host.StartBlocked:
 			r.StartFailure = &host.Failure{Text: said.Text, Cause: said.Cause}
+		default:
+			shown := *said // the result has only words, and recover decides by the kind
+			shown.Command, shown.Text = sqltext.HideSecrets(said.Command), sqltext.HideSecrets(said.Text)
+			r.Err = cmp.Or[error](r.Err, &shown)
 		}
 		w.subject.addReadings(r)
 		return err
