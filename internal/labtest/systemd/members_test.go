@@ -3,7 +3,6 @@
 package systemd
 
 import (
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -116,6 +115,7 @@ func (s *siteStory) sshConfig() string {
 type site struct {
 	*blackout
 	siteStory
+	untouched []string // what the second cluster was like
 }
 
 func stageSite(t *testing.T, product *systemd.Product, story siteStory) *site {
@@ -127,7 +127,7 @@ func stageSite(t *testing.T, product *systemd.Product, story siteStory) *site {
 	t.Cleanup(lab.Close)
 	_, err = lab.Hosts[0].Run(t.Context(), `mariadb -e "`+strings.Join(witness.Schema, ";")+`"`)
 	must(t, err)
-	s := &site{newBlackout(t, lab), story}
+	s := &site{blackout: newBlackout(t, lab), siteStory: story}
 	s.story = blackoutStory{arrival: withNameAndSSH, disabled: story.disabled}
 	s.prepare()
 	s.layWays()
@@ -183,7 +183,8 @@ func (s *site) checkWays() {
 
 func (s *site) play() {
 	if s.Namesake != "" {
-		defer s.watchNamesake()()
+		s.furnishNamesake()
+		defer s.judgeNamesake()
 	}
 	s.strike()
 	v := newVisitor(s)
@@ -245,29 +246,37 @@ find /etc /home /root /var/lib/mysql/grastate.dat -printf '%p %T@\n'
 find /tmp /var/tmp /var/lib /var/lib/mysql /run/lock /run/systemd/system -maxdepth 1
 find /run /var -xdev -name '*galeratop*'`
 
-// watchNamesake returns a function that fails the round if the second cluster is not as it is now. Reading a host's
-// addresses leaves no such trace; a login to its server does.
-func (s *site) watchNamesake() (compare func()) {
+// furnishNamesake gives the second cluster rows, and notes how it is.
+func (s *site) furnishNamesake() {
 	// Debian's unit leaves a script behind that logs in to the server.
 	s.on(s.lab.Namesake, `while pgrep -x debian-start; do sleep 0.2; done
 		mariadb -e 'CREATE DATABASE shop; CREATE TABLE shop.bills (id INT PRIMARY KEY) SELECT 1 id UNION SELECT 2'`)
-	look := func() []string {
-		text, err := s.lab.Namesake.Run(context.WithoutCancel(s.Context()), namesakeState)
-		must(s.T, err)
-		return strings.Split(text, "\n")
+	s.atWorkstation("ssh " + s.Namesake + " sudo true") // its first use leaves a file
+	s.untouched = s.lookAtNamesake()
+	if !slices.Contains(s.untouched, "rows\t1,2") {
+		s.Fatalf("NOT STAGED: the second cluster has no rows: %q", s.untouched[:2])
+	}
+}
+
+func (s *site) lookAtNamesake() []string {
+	text, err := s.lab.Namesake.Run(s.Context(), namesakeState)
+	must(s.T, err)
+	return strings.Split(text, "\n")
+}
+
+// judgeNamesake ends the round if the second cluster has changed. Reading a host's addresses leaves no such trace; a
+// login to its server does.
+func (s *site) judgeNamesake() {
+	if s.untouched == nil {
+		return
 	}
 	without := func(lines, others []string) []string {
 		return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return slices.Contains(others, line) })
 	}
-	before := look()
-	if !slices.Contains(before, "rows\t1,2") {
-		s.Fatalf("NOT STAGED: the second cluster has no rows: %.80q", before[:3])
-	}
-	return func() {
-		after := look()
-		if gone, come := without(before, after), without(after, before); len(gone)+len(come) > 0 {
-			s.Errorf("ANOTHER CLUSTER WAS TOUCHED: it had %q, and has %q", gone, come)
-		}
+	before, now := s.untouched, s.lookAtNamesake()
+	if gone, come := without(before, now), without(now, before); len(gone)+len(come) > 0 {
+		s.untouched = nil // once is enough
+		s.Fatalf("ANOTHER CLUSTER WAS TOUCHED: it had %q, and has %q", gone, come)
 	}
 }
 

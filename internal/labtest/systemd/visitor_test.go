@@ -28,14 +28,15 @@ type visitor struct {
 
 	memberSince map[*systemd.Host]time.Time // of those that are in a view
 	polled      time.Time
-	split       bool // at the last poll
-	offers      int  // of a dead host, that have been judged in this run
+	compared    time.Time // the second cluster
+	split       bool      // at the last poll
+	offers      int       // of a dead host, that have been judged in this run
 }
 
 func newVisitor(s *site) *visitor {
 	v := &visitor{
 		obedient: &obedient{blackout: s.blackout, since: time.Now(), typed: map[string]int{}},
-		site:     s, memberSince: map[*systemd.Host]time.Time{},
+		site:     s, compared: time.Now(), memberSince: map[*systemd.Host]time.Time{},
 	}
 	v.poll()
 	for h := range v.memberSince {
@@ -86,6 +87,10 @@ func (v *visitor) sit() (stalled bool) {
 			<-v.term.Read
 		}
 		v.poll()
+		if time.Since(v.compared) > 5*time.Second { // what follows such a mistake would take minutes
+			v.site.judgeNamesake()
+			v.compared = time.Now()
+		}
 		v.judgeOffers()
 		if v.bringBackSite() || v.acceptsHostKey() {
 			v.moved = time.Now()
