@@ -64,5 +64,8 @@ func orders(m *steps.Move, n *node, actions ...string) bool {
 
 // needsNoStart reports whether a node is in the group or comes by itself, as non-Primary nodes do once one is made Primary.
 func (w *world) needsNoStart(n *node) bool {
+	if n.live && (n.state == unread || n.state == unreadable) {
+		return true
+	}
 	return n.state == inPrimary || n.state == isJoining || (n.state == nonPrimary && len(w.primaries) == 0)
 }

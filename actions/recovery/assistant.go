@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/internal/typed"
+	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -76,7 +77,12 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 
 // forgetOutages drops the answers about an outage that is over. After steps by hand, no run does that.
 func (a *Assistant) forgetOutages(s *model.Snapshot) {
-	for _, n := range lookup.Where(cmp.Or(s, &model.Snapshot{}).Nodes, (*model.Node).Synced) {
+	all := cmp.Or(s, &model.Snapshot{}).Nodes
+	for _, n := range lookup.Where(all, func(n *model.Node) bool { return n.Listed }) {
+		delete(a.choices.Words, nodes.DeadWords(n.Name))
+		delete(a.choices.Words, nodes.DeadWords(n.Name+" at "+n.Address))
+	}
+	for _, n := range lookup.Where(all, (*model.Node).Synced) {
 		delete(a.choices.Way, n.ID)
 		if said, ok := a.choices.Words[allStoppedWords]; ok && n.Since.After(said.At) {
 			a.choices.OthersStopped = true

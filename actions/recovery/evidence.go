@@ -133,6 +133,7 @@ type node struct {
 	state     nodeState
 	reading   *actions.Reading // fresh; nil: none
 	dead      bool             // does not answer and was declared lost
+	live      bool             // does not answer, but see inLiveView
 	deadWords string           // what to type to declare it lost
 	// ignoredStop is set if it ignored a stop from this console.
 	ignoredStop bool
@@ -173,12 +174,12 @@ func newWorld(e *Evidence) *world {
 		w.Snapshot = &model.Snapshot{}
 	}
 	w.Snapshot = w.Members()
+	w.primaries = lookup.Primaries(w.Snapshot)
 	for _, n := range actions.WithManagers(w.Nodes, w.freshReading) {
 		if w.finding("no-member", n.ID) == nil { // otherwise its data may not be its own
 			w.members = append(w.members, w.classify(n))
 		}
 	}
-	w.primaries = lookup.Primaries(w.Snapshot)
 	return w
 }
 
@@ -206,7 +207,12 @@ func (w *world) classify(n *model.Node) *node {
 	serving := slices.ContainsFunc(w.Nodes, func(o *model.Node) bool {
 		return o.Up() && o.Status().InPrimary() && !slices.Contains(w.Choices.Losers, o.ID)
 	})
-	out.dead = (silent && (!serving || out.state == unreadable || !w.hasHostAccess()) || out.state == isStopped && !serving) && w.declared(out.deadWords)
+	mayBeDead := silent || out.state == isStopped
+	if serving {
+		mayBeDead = out.state == unreadable || (silent && !w.hasHostAccess())
+	}
+	out.live = w.inLiveView(out)
+	out.dead = mayBeDead && !out.live && w.declared(out.deadWords)
 	return out
 }
 

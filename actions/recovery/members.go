@@ -188,13 +188,14 @@ func (a *Assistant) probeGroupPorts(ctx context.Context) {
 	a.listening = open
 }
 
-// askUnreadable asks whether a node is lost, unless its host is there and only does not let galeratop in.
+// askUnreadable asks whether a node is lost, unless galeratop is only not let in, or has reached another machine.
 func (w *world) askUnreadable(n *node, found []*node, means, risk string) *steps.Move {
 	if m := w.refuseFailedCommand(n, found); m != nil {
 		return m
 	}
 	answers := n.reading != nil && n.reading.Err == nil && n.Pod == nil
-	if !answers && n.accessCode() != access.CodeLoginRefused {
+	ourFault := n.accessCode() == access.CodeLoginRefused || n.accessCode() == access.CodeOtherMachine
+	if !answers && !ourFault {
 		return w.askDead(n, found, means, risk)
 	}
 	m := orWithout(n, w.refuse("no-access", "Give galeratop access to the host of "+n.Name, means, found,

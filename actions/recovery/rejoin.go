@@ -278,7 +278,9 @@ func silent(w *world) *steps.Move {
 	if m := w.startByHand(); m != nil {
 		return m
 	}
-	for _, n := range w.inState(unreadable) {
+	list := w.inState(unreadable)
+	slices.SortStableFunc(list, func(a, b *node) int { return bit(a.live) - bit(b.live) }) // a missing node comes first
+	for _, n := range list {
 		return w.askUnreadable(n, []*node{n},
 			"The cluster runs without "+n.Name+". Cannot tell whether its server runs: "+n.hostError()+".",
 			n.Name+" is left out, and the cluster continues without it")

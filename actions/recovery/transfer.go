@@ -317,7 +317,7 @@ func unreadHosts(w *world) *steps.Move {
 		return nil
 	}
 	shows := phrase.Agree(len(list), "Its host shows whether it is", "Their hosts show whether they are")
-	m := w.askRead(list, "The cluster runs without "+names(list)+", or waits. "+shows+" stopped, starting or hung.")
+	m := w.askRead(list, "No answer from "+names(list)+". "+shows+" stopped, starting or hung.")
 	m.Will = append(m.Will, "the hosts of the Synced members are read too: one of them will be the donor")
 	return m
 }

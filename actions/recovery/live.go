@@ -1,0 +1,65 @@
+package recovery
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
+)
+
+// A member of the live view is never dead, whatever its host says and whatever was typed. Plans need no such rule:
+// they take a node for dead only where no Primary Component exists.
+
+// inLiveView reports whether a Primary Component has a node in its current view, or may have it. A node that has never
+// answered may be known by its group address or name only, while the view has its client address.
+func (w *world) inLiveView(n *node) bool {
+	if n.Up() {
+		return false // it speaks for itself
+	}
+	if n.Listed || n.Sample != nil || n.state == isStopped {
+		return n.Listed
+	}
+	var servers int64
+	for _, p := range w.primaries {
+		servers += p.Size.Or(0) - int64(p.Arbitrators)
+	}
+	identified := lookup.Where(w.Nodes, func(o *model.Node) bool {
+		if o.Up() {
+			return o.Status().InPrimary()
+		}
+		return o.Listed && (o.Sample != nil || o.Named)
+	})
+	return servers > int64(len(identified))
+}
+
+// withoutDeadMember replaces a move that offers to declare a member of the live view dead.
+func (w *world) withoutDeadMember(m *steps.Move) *steps.Move {
+	q := m.Question
+	if q == nil {
+		return m
+	}
+	for _, n := range w.members {
+		offered := q.Words == n.deadWords || slices.Contains(q.Answers, n.deadWords)
+		if n.live && offered {
+			return w.askSSHName(n)
+		}
+	}
+	return m
+}
+
+// askSSHName asks for the way to the host of a member.
+func (w *world) askSSHName(n *node) *steps.Move {
+	title := n.Name + " is a member, but its host cannot be read"
+	means := "The Primary Component has it in its view, so it is not lost."
+	if !n.Listed {
+		title = n.Name + " may be a member, but its host cannot be read"
+		means = "The Primary Component has members that cannot be identified from here, and it may be one of them."
+	}
+	m := w.refuse("member-unread", title, means+" Nothing shows that it needs a recovery.", []*node{n},
+		"if ssh knows its host by another name, name that too: "+w.overSSH()+" HOST",
+		`or put it into config.toml: host_names = { "`+n.Address+`" = "HOST" }`,
+		"otherwise fix the reported error, and press Enter")
+	m.Node, m.Name = n.ID, "The cluster is up, but not all members can be read"
+	return m
+}
