@@ -66,3 +66,15 @@ func TestTheFullDiskOfAnIdleMemberIsFound(t *testing.T) {
 		t.Errorf("found %s", ids(s))
 	}
 }
+
+func TestTheFirstAdviceForALockedOutClusterFitsItsError(t *testing.T) {
+	advice := map[string]model.FailureKind{}
+	for _, kind := range []model.FailureKind{model.FailAccess, model.FailFull, model.FailBlocked} {
+		s := diagnoseHosts(model.Snapshot{Nodes: []*model.Node{failing("db1", model.LinkDown, kind, time.Second)}})
+		first := findingOf(s, "nobody-answers").Do[0]
+		if other, same := advice[first]; same {
+			t.Errorf("%q and %q: %s", kind, other, first)
+		}
+		advice[first] = kind
+	}
+}

@@ -48,6 +48,9 @@ func ReadNetwork(ctx context.Context, w Transport, name string) Part[Network] {
 		return unknownErr[Network](err)
 	}
 	sockets, err := r.runPartly("grep", "-hE", "local_address|.0000.0A", "/proc/net/tcp", "/proc/net/tcp6")
+	if kindOf(err) == BadName { // an unknown prefix gets only plain words; sudoers has the form above
+		sockets, err = r.runPartly("grep", "-he", "local_address", "-e", ".0000.0A", "/proc/net/tcp", "/proc/net/tcp6")
+	}
 	if err != nil {
 		return unknownErr[Network](err)
 	}

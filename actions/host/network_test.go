@@ -3,6 +3,8 @@ package host
 import (
 	"fmt"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -40,5 +42,20 @@ esac`
 	}
 	if got := ReadTransfer(t.Context(), fakeHost(t, fmt.Sprintf(host, "cat")), "db1", Facts{}).Value; got.Programs.Known() {
 		t.Error("the programs count as known where the scripts are elsewhere")
+	}
+}
+
+func TestTheNetworkIsReadThroughAPrefixThatTakesOnlyPlainWords(t *testing.T) {
+	way := fakeHost(t, `case $1 in
+cat) printf '0\n     |-- 10.0.0.13\n        /32 host LOCAL\n';;
+grep) echo '   0: 0D00000A:11D8 00000000:0000 0A 00000000:00000000';;
+esac`)
+	script := filepath.Join(t.TempDir(), "onhost")
+	if err := os.Rename(way.Prefix[0], script); err != nil {
+		t.Fatal(err)
+	}
+	way.Prefix[0] = script
+	if got := ReadNetwork(t.Context(), way, "db1"); !got.Known() || len(got.Value.Listening) != 1 {
+		t.Errorf("%+v", got)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/model"
@@ -257,7 +258,10 @@ func findNobody(v *rule.View) []model.Finding {
 	}
 	if len(locked) == len(away) {
 		f.Level, f.Title = model.LevelWarning, "No node lets galeratop log in: the state of the cluster is unknown"
-		f.Do = []string{"Check the user, password and TLS settings that galeratop connects with, and the errors that the servers return."}
+		f.Do = nil
+		for _, n := range v.Nodes {
+			f.Do = lists.AppendNew(f.Do, lockedOut[n.Failure.Kind])
+		}
 	}
 	if slices.ContainsFunc(v.Nodes, forwarded) && !everyNode(v, judge.Stopped) {
 		f.Title = "The forwarded ports are closed: your tunnel has ended, or the servers are down"
