@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -27,7 +29,7 @@ func (a *app) accept() *cobra.Command {
 			"register there under any address. A member that is in no address given to galeratop and in no\n" +
 			"wsrep_cluster_address of a trusted server is shown, but is not sent the account's password until you\n" +
 			"accept it. So is a replica that only its source lists. This applies to this user on this machine.",
-		Example: "galeratop accept 10.0.0.14:3306",
+		Example: "galeratop accept 10.0.0.14:3306\ngaleratop accept db4.shop",
 		Args:    cobra.MinimumNArgs(1),
 	}
 	return a.rosterCommand(c, roster.Clusters.Accept, "is accepted; running consoles connect to it within a minute")
@@ -56,7 +58,7 @@ type rosterEdit func(c roster.Clusters, name, cluster string, now time.Time) ([]
 func (a *app) rosterCommand(c *cobra.Command, edit rosterEdit, outcome string) *cobra.Command {
 	var cluster string
 	c.Flags().StringVar(&cluster, "cluster", "", "wsrep_cluster_name, if several clusters have such a node")
-	c.RunE = a.command(func(_ context.Context, names []string) error {
+	c.RunE = a.command(func(ctx context.Context, names []string) error {
 		file := roster.Default()
 		if len(names) == 0 {
 			return a.listRemembered(file, cluster)
@@ -65,7 +67,7 @@ func (a *app) rosterCommand(c *cobra.Command, edit rosterEdit, outcome string) *
 			return usage("give a node's name or HOST:PORT, not a URL")
 		}
 		for _, name := range names {
-			if err := a.editRoster(file, edit, name, cluster, outcome); err != nil {
+			if err := a.editRoster(ctx, file, edit, name, cluster, outcome); err != nil {
 				return err
 			}
 		}
@@ -74,16 +76,54 @@ func (a *app) rosterCommand(c *cobra.Command, edit rosterEdit, outcome string) *
 	return c
 }
 
-func (a *app) editRoster(file roster.File, edit rosterEdit, name, cluster, outcome string) error {
+// resolveMember returns the address of the remembered node on a host. Of several, it takes the only one that is not
+// accepted. The name is resolved once, here: what is trusted is the address.
+func resolveMember(ctx context.Context, lookup hostLookup, clusters roster.Clusters, name string) (string, error) {
+	host, port, err := net.SplitHostPort(name)
+	if err != nil {
+		host = name
+	}
+	ips, _ := lookup(ctx, host) // a name that does not resolve stands for no node
+	var found []string
+	for i := range clusters {
+		for j := range clusters[i].Nodes {
+			address := clusters[i].Nodes[j].Address
+			ip, own, _ := net.SplitHostPort(address)
+			if slices.Contains(ips, ip) && cmp.Or(port, own) == own {
+				found = lists.AppendNew(found, address)
+			}
+		}
+	}
+	if open := slices.DeleteFunc(slices.Clone(found), clusters.Accepted); len(open) == 1 {
+		return open[0], nil
+	}
+	switch len(found) {
+	case 0:
+		return "", usage("%s: %v; galeratop forget lists the remembered nodes", name, roster.ErrUnknown)
+	case 1:
+		return found[0], nil
+	}
+	return "", sharedName(name, found)
+}
+
+func (a *app) editRoster(ctx context.Context, file roster.File, edit rosterEdit, name, cluster, outcome string) error {
 	var (
+		known  roster.Clusters
 		marked []roster.Node
 		in     []string
 		why    error
 	)
-	_, err := file.Update(func(c *roster.Clusters) bool {
+	update := func(c *roster.Clusters) bool {
+		known = *c
 		marked, in, why = edit(*c, name, cluster, time.Now())
 		return why == nil
-	})
+	}
+	_, err := file.Update(update)
+	if errors.Is(why, roster.ErrUnknown) { // DNS is asked outside the file's lock
+		if name, err = resolveMember(ctx, net.DefaultResolver.LookupHost, known, name); err == nil {
+			_, err = file.Update(update)
+		}
+	}
 	switch {
 	case err != nil:
 		return err

@@ -38,3 +38,21 @@ func TestANodeThatIsDownHasNotMovedToItsNamesake(t *testing.T) {
 		t.Errorf("%+v", c[0].Nodes)
 	}
 }
+
+func TestANameAcceptsOneServerOnly(t *testing.T) {
+	seen := shop(noon, "a", "db1")
+	seen.Nodes = append(seen.Nodes,
+		Node{Name: "db4", Address: "10.0.0.14:3306", Member: noon},
+		Node{Name: "10.0.0.14:3306", Address: "10.0.0.14:3307", Member: noon})
+	var c Clusters
+	c.Merge(seen)
+	if _, _, err := c.Accept("10.0.0.14", "", noon); !errors.Is(err, ErrSharedName) {
+		t.Errorf("two ports: %v", err)
+	}
+	if _, _, err := c.Accept("10.0.0.14:3306", "", noon); err != nil || c.Accepted("10.0.0.14:3307") {
+		t.Errorf("a name that looks like another's address: %v, %+v", err, c)
+	}
+	if _, _, err := c.Accept("10.0.0.14", "", noon); err != nil || !c.Accepted("10.0.0.14:3307") {
+		t.Errorf("the only one that is left: %v", err)
+	}
+}

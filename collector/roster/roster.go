@@ -290,15 +290,16 @@ var (
 // Forget marks a node as gone in the named cluster or, if cluster is "", in the only one that has it. It returns the
 // matching nodes and the names of their clusters.
 func (c Clusters) Forget(node, cluster string, now time.Time) (forgotten []Node, in []string, err error) {
-	return c.mark(node, cluster, func(n *Node) { n.Forgotten = now })
+	return c.mark(node, cluster, false, func(n *Node) { n.Forgotten = now })
 }
 
-// Accept allows a node to be sent the password. It finds the node as Forget does.
+// Accept allows a node to be sent the password. It finds the node as Forget does, but refuses a name that stands for
+// several that are not accepted.
 func (c Clusters) Accept(node, cluster string, now time.Time) (accepted []Node, in []string, err error) {
-	return c.mark(node, cluster, func(n *Node) { n.Accepted, n.Forgotten = now, time.Time{} })
+	return c.mark(node, cluster, true, func(n *Node) { n.Accepted, n.Forgotten = now, time.Time{} })
 }
 
-func (c Clusters) mark(node, cluster string, does func(*Node)) (marked []Node, in []string, err error) {
+func (c Clusters) mark(node, cluster string, one bool, does func(*Node)) (marked []Node, in []string, err error) {
 	var found []*Node
 	for i := range c {
 		before := len(found)
@@ -317,6 +318,12 @@ func (c Clusters) mark(node, cluster string, does func(*Node)) (marked []Node, i
 	case len(in) > 1 && cluster == "":
 		return nil, in, ErrAmbiguous
 	}
+	if i := slices.IndexFunc(found, func(n *Node) bool { return n.Address == node }); one && i >= 0 {
+		found = found[i : i+1] // a member can give itself any name, even another's address
+	}
+	if open := c.unaccepted(found); one && len(open) > 1 {
+		return open, in, ErrSharedName
+	}
 	if namesakes := withName(found, node); len(namesakes) > 1 {
 		return namesakes, in, ErrSharedName
 	}
@@ -325,6 +332,15 @@ func (c Clusters) mark(node, cluster string, does func(*Node)) (marked []Node, i
 		marked = append(marked, *n)
 	}
 	return marked, in, nil
+}
+
+func (c Clusters) unaccepted(nodes []*Node) (out []Node) {
+	for _, n := range nodes {
+		if !c.Accepted(n.Address) {
+			out = append(out, *n)
+		}
+	}
+	return out
 }
 
 func withName(nodes []*Node, name string) (out []Node) {
