@@ -73,6 +73,17 @@ func peers(answers ...Answer) change {
 	}
 }
 
+const stranger = "77777777-0000-11f0-9b1e-8e0d5e3c1a77"
+
+func lists(member string) change {
+	return func(f *Facts) {
+		option("wsrep_cluster_address", "gcomm://"+member)(f)
+		f.Peers = []Peer{{Address: member, From: FromAddress, Answer: Silent}}
+	}
+}
+
+func othersCalled(name string) change { return func(f *Facts) { f.ClusterNames = []string{name} } }
+
 func noPeers(f *Facts) { f.Peers = nil }
 
 func bootstrapping(f *Facts) { f.Bootstrapping = true }
@@ -155,6 +166,26 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"ahead of the group", stopped(group(), grastate(history, 1005, false)), Refused, CodeDown, "forecast: 5 ahead"},
 		{"no donor", stopped(answering(node("db1", model.Primary, model.StateDonor, "db1:3306")), noGrastate), Waits, CodeDown, "forecast: Synced"},
 		{"another name", stopped(group(), option("wsrep_cluster_name", "store")), Refused, CodeDown, "other-name: store db1 shop"},
+		{
+			"another name and history",
+			stopped(group(), option("wsrep_cluster_name", "store"), grastate(stranger, -1, false)),
+			Refused, CodeDown, "other-cluster: store db1 shop",
+		},
+		{
+			"another name and other members",
+			stopped(group(), option("wsrep_cluster_name", "store"), lists("web1:4567")),
+			Refused, CodeDown, "other-cluster: store db1 shop",
+		},
+		{
+			"another name, as the first",
+			stopped(bootstrapping, peers(down, down), at(0, history, 5), othersCalled("store")),
+			SecondCluster, CodeHarm, "other-name: shop store",
+		},
+		{
+			"another name and history, as the first",
+			stopped(bootstrapping, peers(down, down), at(0, stranger, 5), othersCalled("store")),
+			SecondCluster, CodeHarm, "other-cluster: shop store",
+		},
 		{"no Primary Component", stopped(answering(node("db1", model.NonPrimary, model.StateInitialized, "db1:3306"))), Waits, CodeDown, "no-primary: db1"},
 		{
 			"a split cluster", stopped(answering(node("db1", model.Primary, model.StateSynced, "db1:3306"), node("db2", model.Primary, model.StateSynced, "db2:3306"))),

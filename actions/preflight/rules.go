@@ -167,14 +167,60 @@ func otherName(c *analysis) *Verdict {
 		if name == "" || own == "" || name == own {
 			continue
 		}
-		return &Verdict{
+		return c.unlessForeign(&Verdict{
 			Kind: Refused, Reason: reason.OtherName,
 			Text:     fmt.Sprintf("its wsrep_cluster_name is %s, but %s belongs to %s: the members will refuse it", own, n.Name, name),
 			Do:       []string{"Correct wsrep_cluster_name, or wsrep_cluster_address if it leads to the wrong cluster."},
 			Evidence: []model.Evidence{{Node: n.Name, Variable: "wsrep_cluster_name", Value: name}, {Node: c.Name, Variable: "wsrep_cluster_name in the option files", Value: own}},
-		}
+		})
 	}
 	return nil
+}
+
+// unlessForeign withdraws the advice to rename a node if more than its name sets it apart. Renamed, another cluster's
+// server would join, and lose its data to an SST.
+func (c *analysis) unlessForeign(v *Verdict) *Verdict {
+	switch {
+	case c.hasOtherHistory():
+		v.Text += ". Its data has another history too"
+	case c.listsOnlyStrangers():
+		v.Text += ". Its wsrep_cluster_address lists none of them"
+	default:
+		return v
+	}
+	v.Reason, v.Text = reason.OtherCluster, v.Text+", so it may be another cluster's server"
+	v.Do = []string{"Do not rename it. Check that its address and its ssh name lead to the machine that you mean."}
+	return v
+}
+
+// hasOtherHistory reports whether the histories of other members are known, and the node's is none of them.
+func (c *analysis) hasOtherHistory() bool {
+	var theirs []host.Position
+	for _, n := range c.members() {
+		theirs = append(theirs, host.Position{UUID: n.Status().ClusterStateUUID})
+	}
+	for _, p := range c.Peers {
+		if p.Position != nil {
+			theirs = append(theirs, *p.Position)
+		}
+	}
+	own := c.State.Grastate.Value
+	if own == nil || !own.HasHistory() {
+		return false
+	}
+	shared := slices.ContainsFunc(theirs, func(p host.Position) bool { return p.UUID == own.UUID })
+	return !shared && slices.ContainsFunc(theirs, host.Position.HasHistory)
+}
+
+// listsOnlyStrangers reports whether wsrep_cluster_address names members, but none of the other known nodes.
+func (c *analysis) listsOnlyStrangers() bool {
+	if c.Snapshot == nil || c.onlyItself() {
+		return false
+	}
+	listed := model.Peers(c.address.Text, model.GroupPort)
+	return !slices.ContainsFunc(c.Snapshot.Nodes, func(n *model.Node) bool {
+		return n.ID != c.Self && slices.ContainsFunc(listed, n.IsPeer)
+	})
 }
 
 // primaries returns the Primary Components, except one consisting of this node alone.

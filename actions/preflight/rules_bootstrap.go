@@ -117,12 +117,12 @@ func bootstrapsOtherName(c *analysis) *Verdict {
 	if why == "" || own == "" || len(c.ClusterNames) == 0 || slices.Contains(c.ClusterNames, own) {
 		return nil
 	}
-	return &Verdict{
+	return c.unlessForeign(&Verdict{
 		Kind: SecondCluster, Reason: reason.OtherName,
 		Text: "its wsrep_cluster_name is " + own + ", but that of the others is " + c.ClusterNames[0] +
 			": it would start a cluster that they cannot join",
 		Do: []string{"Correct wsrep_cluster_name, so that all members have the same."},
-	}
+	})
 }
 
 // bootstrapUnknown applies if it is unknown whether the start bootstraps.

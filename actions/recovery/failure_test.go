@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/service"
 )
 
 func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
@@ -70,4 +72,23 @@ func TestOnlyAHostThatIsNotReachedMayBeLost(t *testing.T) {
 			t.Errorf("%s: %s", kind, m.Code)
 		}
 	}
+}
+
+func TestAnotherClustersServerIsNotRenamed(t *testing.T) {
+	estrange := func(r *actions.Reading) {
+		r.State.Options.Value.Values["wsrep_cluster_name"], r.State.Grastate.Value.UUID = "crm", foreign
+	}
+	w := oneStopped()
+	estrange(w.read(3, 900))
+	expect(t, "beside a cluster", w.next(), "two-clusters refused: other-cluster (db3)", "crm")
+	world := newWorld(w.Evidence)
+	if c := world.mayStart(world.find("db3:3306"), service.ForceSST); c.Code != "other-cluster" {
+		t.Errorf("a forced SST: %s: %s", c.Code, c.Evidence)
+	}
+
+	w = allCrashed()
+	estrange(w.read(1, 5000))
+	expect(t, "after a crash", w.next(), "two-clusters refused: other-cluster (db1)", "crm")
+	estrange(w.running(1))
+	expect(t, "it is not stopped", w.next(), "two-clusters refused: other-cluster (db1)", "crm")
 }

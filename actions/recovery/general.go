@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/reason"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge/effect"
@@ -56,9 +58,45 @@ func lockedOut(w *world) *steps.Move {
 func twoClusters(w *world) *steps.Move {
 	f := w.finding("two-clusters", "")
 	if f == nil || len(w.primaries) < 2 {
-		return nil
+		return w.refuseForeign()
 	}
 	return &steps.Move{Kind: steps.Refused, Code: "two-clusters", Title: f.Title, Means: f.Why, Found: f.Evidence, Will: f.Do}
+}
+
+// refuseForeign refuses a host that shares neither its cluster name nor its history with any other node. Its server
+// must not be stopped, nor be offered as a side to keep.
+func (w *world) refuseForeign() *steps.Move {
+	told := slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
+		name, at := n.origin()
+		return name == "" || !at.HasHistory()
+	})
+	for _, n := range told {
+		name, at := n.origin()
+		related := func(o *node) bool {
+			theirs, theirsAt := o.origin()
+			return o != n && (theirs == name || theirsAt.UUID == at.UUID)
+		}
+		if n.Up() || len(told) == 1 || slices.ContainsFunc(told, related) {
+			continue
+		}
+		m := w.refuse(reason.OtherCluster, n.Name+" may be another cluster's server",
+			"Its wsrep_cluster_name is "+name+". No other node has that name, or the history of its data.", told,
+			"do not rename it: check that each address and ssh name leads to the machine that you mean")
+		m.Node = n.ID
+		return m
+	}
+	return nil
+}
+
+// origin returns a node's wsrep_cluster_name and history, by its server or else its host; empty if they are unknown.
+func (n *node) origin() (cluster string, at host.Position) {
+	switch {
+	case n.Up():
+		return n.Sample.Server.ClusterName, host.Position{UUID: n.Status().ClusterStateUUID}
+	case n.reading == nil || n.reading.State == nil:
+		return "", at
+	}
+	return n.reading.State.Options.Value.Values["wsrep_cluster_name"], n.reading.Position()
 }
 
 // healthy ends the recovery.

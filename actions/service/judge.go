@@ -43,6 +43,11 @@ func mayStart(before ...change) hostCheck {
 	return func(c *hostCase) actions.Check {
 		f := c.startFacts(before...)
 		v := preflight.Decide(f)
+		if v.Reason == reason.OtherName { // the plan may remove the grastate.dat that shows whose server it is
+			if now := preflight.Decide(c.startFacts()); now.Reason == reason.OtherCluster {
+				v = now
+			}
+		}
 		found := actions.Check{ID: actions.CheckID{Name: mayStartName}, Text: mayStartText}
 		found.Verdict = judgement(v, f.Bootstrapping)
 		if found.Verdict == actions.Met {

@@ -19,6 +19,7 @@ const (
 	MemberListens     = "member-listens"
 	Forecast          = "forecast"
 	OtherName         = "other-name"
+	OtherCluster      = "other-cluster"
 	MemberExpired     = "member-certificate-expired"
 	NoRoom            = "no-room"
 )

@@ -16,7 +16,8 @@ var groupCauses = []Cause{
 	},
 	{
 		ID: "cluster-name", Side: AnyMember, Meaning: "the nodes differ in wsrep_cluster_name",
-		Cure: "Give all nodes the same wsrep_cluster_name.",
+		Cure: "Check that it is not another cluster's server: galeratop preflight on its host tells. " +
+			"Only then give all nodes the same wsrep_cluster_name.",
 		Traces: slices.Concat(
 			anywhere("handshake failed, my group"),
 			beside("handshake with", "failed: 'invalid group'"),
