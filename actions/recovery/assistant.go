@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/internal/typed"
@@ -35,8 +36,9 @@ type Assistant struct {
 	mutex     sync.Mutex
 	readings  map[string]*actions.Reading
 	choices   Choices
-	listening []string // see Evidence
-	hindrance string   // likewise
+	listening []string               // see Evidence
+	hindrance string                 // likewise
+	gaveUp    map[string]*host.State // likewise
 	own       ownWrites
 	remarks   []string // where copies and lost writes are
 }
@@ -57,7 +59,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	}
 	e := &Evidence{Snapshot: a.Runner.Latest(), Session: a.Session, Hosts: a.Hosts, Readings: maps.Clone(a.readings), Logs: a.Runner.Logs(), Choices: a.choices}
 	a.forgetOutages(e.Snapshot)
-	e.listening, e.hindrance, e.ownLines = a.listening, a.hindrance, a.own.lines
+	e.listening, e.hindrance, e.ownLines, e.gaveUp = a.listening, a.hindrance, a.own.lines, a.gaveUp
 	e.Attempts, e.Choices.Losers = a.Runner.Attempts(), givenUp(e.Snapshot)
 	e.Choices.Way, e.Choices.Words = maps.Clone(a.choices.Way), maps.Clone(a.choices.Words)
 	e.Choices.StartFailed, e.Choices.Copied = maps.Clone(a.choices.StartFailed), maps.Clone(a.choices.Copied)
@@ -162,6 +164,11 @@ func (a *Assistant) readHosts(ctx context.Context, nodes []*model.Node) {
 
 func (a *Assistant) keep(ctx context.Context, nodes []*model.Node, fresh []*actions.Reading) {
 	a.readOutputs(ctx, nodes, fresh)
+	var all sync.WaitGroup
+	for i, n := range nodes {
+		all.Go(func() { a.readEarlierLog(ctx, n, fresh[i]) })
+	}
+	all.Wait()
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.store(fresh)

@@ -36,6 +36,8 @@ type Evidence struct {
 	listening []string           // IDs of the nodes whose group port is open, although nothing else of them can be read
 	hindrance string             // why galeratop itself could not recover a position
 	ownLines  map[string]ownLine // by node ID
+	// gaveUp has by node ID the reading at which the earlier log asked for a restart. It holds for no later one.
+	gaveUp map[string]*host.State
 }
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.

@@ -1,9 +1,13 @@
 package recovery
 
 import (
+	"context"
+	"io"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/server/access"
@@ -91,5 +95,29 @@ func TestAQuestionAboutAHostThatCannotBeReadNamesTheCommandThatCan(t *testing.T)
 	f.Hosts, f.Readings = nil, nil
 	if text := moveText(f.next()); strings.Count(text, "recover --ssh db1") != 1 {
 		t.Error(text)
+	}
+}
+
+func TestARequestForARestartCountsHoweverManyLinesFollow(t *testing.T) {
+	const gaveUp = "0 [ERROR] WSREP: Receiving IST failed, node restart required: end of file\n"
+	for since, want := range map[string]string{
+		"": "full-crash act service-stop db2",
+		"0 [Note] Starting MariaDB 11.8 as process 7\n":        "full-crash watch: no-group",
+		"0 [Note] WSREP: Shifting JOINER -> JOINED (TO: 42)\n": "full-crash watch: no-group",
+	} {
+		f := allCrashed()
+		r := f.running(2)
+		r.Flavour = model.FlavourMariaDB
+		r.State.Log.Value.Lines = slices.Repeat([]string{"0 [Note] WSREP: reconnecting to 1a2b"}, 80)
+		a := newAssistant(t, f, "")
+		a.Hosts.Transport.Through = func(_ context.Context, _ string, argv []string, out, _ io.Writer) (int, error) {
+			if !strings.Contains(strings.Join(argv, " "), "journalctl") {
+				return 0, nil
+			}
+			_, err := io.WriteString(out, "+0000\n"+gaveUp+since)
+			return 0, err
+		}
+		a.keep(t.Context(), []*model.Node{f.node(2)}, []*actions.Reading{r})
+		expect(t, since, a.Next(), want)
 	}
 }

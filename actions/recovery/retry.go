@@ -1,12 +1,15 @@
 package recovery
 
 import (
+	"context"
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -149,17 +152,47 @@ var (
 		`(?i)starting .*as process|gcomm: connecting to group|Shifting .* -> (JOINED|SYNCED)`)
 )
 
+// asksForRestart reports whether a server has given up since it last started or joined. known is false if the lines
+// tell of neither.
+func asksForRestart(lines []string) (asks, known bool) {
+	for _, line := range slices.Backward(lines) {
+		if gaveUp := restartNeeded.MatchString(line); gaveUp || newRun.MatchString(line) {
+			return gaveUp, true
+		}
+	}
+	return false, false
+}
+
 // needsRestart reports whether the log of a running server says that it will not join without one.
-func (n *node) needsRestart() bool {
+func (w *world) needsRestart(n *node) bool {
 	if n.reading == nil || n.reading.State == nil {
 		return false
 	}
-	for _, line := range slices.Backward(n.reading.State.Log.Value.Lines) {
-		if gaveUp := restartNeeded.MatchString(line); gaveUp || newRun.MatchString(line) {
-			return gaveUp
-		}
+	asks, _ := asksForRestart(n.reading.State.Log.Value.Lines)
+	return asks || w.gaveUp[n.ID] == n.reading.State
+}
+
+// readEarlierLog looks further back where the end of a log does not tell whether a server has given up: one that has
+// goes on logging.
+func (a *Assistant) readEarlierLog(ctx context.Context, n *model.Node, r *actions.Reading) {
+	serves := n.Up() && n.Status().InPrimary() && !n.Absent()
+	if serves || r.State == nil || !r.State.Server.Value.Running {
+		return
 	}
-	return false
+	if _, known := asksForRestart(r.State.Log.Value.Lines); known {
+		return
+	}
+	name, facts := a.Hosts.Of(n)
+	facts.Flavour = r.Flavour
+	log, err := host.ReadHistory(ctx, a.Hosts.Transport, name, facts)
+	if err != nil {
+		return // the wait still offers the stop
+	}
+	if asks, _ := asksForRestart(strings.Split(log.Text, "\n")); asks {
+		a.mutex.Lock()
+		defer a.mutex.Unlock()
+		a.gaveUp = withEntry(a.gaveUp, n.ID, r.State)
+	}
 }
 
 // withoutVainWait turns the wait for a node that needs a restart into its stop.
@@ -168,7 +201,7 @@ func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
 		return m
 	}
 	n := w.find(m.Node)
-	if n == nil || !n.needsRestart() {
+	if n == nil || !w.needsRestart(n) {
 		return m
 	}
 	return w.stopOrKill(n, steps.Move{
