@@ -108,8 +108,8 @@ var allowsFrames sync.Map
 
 func (r *route) key() string { return strings.Join(r.login, " ") }
 
-// launchOf returns the process for a command.
-func (w Transport) launchOf(ctx context.Context, name string, c Command, stream bool) (launch, error) {
+// launchOf returns the process for a command. s is the session that it is to serve, or nil.
+func (w Transport) launchOf(ctx context.Context, name string, c Command, s *Session) (launch, error) {
 	r, err := w.routeTo(ctx, name, c)
 	if err != nil {
 		return launch{}, err
@@ -118,8 +118,11 @@ func (w Transport) launchOf(ctx context.Context, name string, c Command, stream 
 	if framed && r.access == nil {
 		framed, err = w.tryFrame(ctx, r, name, c)
 	}
-	if framed {
-		return w.frame(r, r.line(c), stream), nil
+	switch {
+	case framed && s != nil:
+		return w.frame(r, behindFilter(r.line(c), s.linger), true), nil
+	case framed:
+		return w.frame(r, r.line(c), false), nil
 	}
 	argv, _ := w.Argv(name, c)
 	return launch{argv: argv}, err

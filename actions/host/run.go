@@ -123,7 +123,7 @@ func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output
 			return &Output{}, err
 		}
 	}
-	l, err := w.launchOf(ctx, name, c, false)
+	l, err := w.launchOf(ctx, name, c, nil)
 	if err != nil {
 		return &Output{}, err
 	}

@@ -75,16 +75,9 @@ func (w Transport) Open(ctx context.Context, name string) (*Session, error) {
 
 // start runs a command that outlasts the context.
 func (s *Session) start(ctx context.Context, c Command) error {
-	l, err := s.transport.launchOf(ctx, s.name, c, true)
+	l, err := s.transport.launchOf(ctx, s.name, c, s)
 	if err != nil {
 		return err
-	}
-	if l.mark != "" { // without a frame, no shell is known to run the filter
-		r, err := s.transport.routeTo(ctx, s.name, c)
-		if err != nil {
-			return err
-		}
-		l = s.transport.frame(r, behindFilter(r.line(c), s.linger), true)
 	}
 	return s.spawn(ctx, l, c)
 }
