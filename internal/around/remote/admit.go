@@ -118,13 +118,11 @@ func (s *SSH) try(ctx context.Context, m *placed, login string) error {
 	if refuted != nil {
 		return refuted
 	}
-	there := machine{s.open, login}
+	there := machine{s.asUser, login}
 	if !isName(login) { // a jump
 		there.name, there.way.Admit = m.Host, func(context.Context, string) (string, error) { return login, nil }
 	}
-	asAnyUser := there
-	asAnyUser.way.Prefix = sshPrefix
-	glanced, err := asAnyUser.glance(ctx)
+	glanced, err := there.glance(ctx)
 	if err == nil {
 		err = there.check(ctx, glanced, &m.Member, s.facts)
 	}

@@ -118,7 +118,7 @@ func TestAHostCommandRunsNothingOnAnotherMachine(t *testing.T) {
 }
 
 func TestOnlyALoginThatLeadsToTheMemberBecomesItsName(t *testing.T) {
-	s := &SSH{open: (&site{leads: map[string]box{"db2": namesake, "second": db2}}).way()}
+	s := &SSH{asUser: (&site{leads: map[string]box{"db2": namesake, "second": db2}}).way()}
 	listed := member.Member{Peer: model.Peer{Host: "db2.shop"}, Names: []string{"db2.shop", db2.ip}}
 	m := &placed{Member: listed, choice: "db2", refuted: map[string]error{}}
 	for _, step := range [][3]string{

@@ -24,9 +24,10 @@ type SSH struct {
 	// Way runs commands only on a host that the person has named, or that has shown that it is the member.
 	Way host.Transport
 
-	open  host.Transport // on any
-	facts host.Facts
-	named []string // by the person
+	open   host.Transport // on any
+	asUser host.Transport // likewise, without sudo
+	facts  host.Facts
+	named  []string // by the person
 
 	mutex   sync.Mutex
 	members map[string]*placed // by each of their names
@@ -44,6 +45,7 @@ const peerPatience = 2 * time.Second
 func NewSSH(logins *tunnel.Logins, facts host.Facts, named []string) *SSH {
 	s := &SSH{facts: facts, named: named, members: map[string]*placed{}, servers: map[string]*server{}}
 	s.open = host.Transport{Prefix: append(slices.Clip(sshPrefix), "sudo", "-n"), Logins: logins}
+	s.asUser = host.Transport{Prefix: sshPrefix, Logins: logins.AsUser()}
 	s.Way = s.open.Remembering() // its shells are its own, so that none is on another machine
 	s.Way.Admit = s.admit
 	return s
@@ -87,9 +89,9 @@ func (s *SSH) placeSeed(ctx context.Context, name string, found *server) string 
 		return net.JoinHostPort(name, strconv.Itoa(member.SQLPort))
 	}
 	if !found.IsCalled(name) {
-		own := s.choose(ctx, &found.Own, name)
-		if direct, err := Identify(ctx, s.open, own, s.facts); err == nil && direct.Key == found.Key {
-			name = own
+		own := &placed{Member: found.Own, choice: s.choose(ctx, &found.Own, name), refuted: map[string]error{}}
+		if s.try(ctx, own, own.choice) == nil {
+			name = own.choice
 		}
 	}
 	s.add(&placed{Member: found.Own, choice: name, shown: name}, name)

@@ -14,6 +14,14 @@ import (
 
 // Logins keeps one login to each host that it is asked for, and renews it when it ends.
 type Logins struct {
+	*sharedLogins
+	asUser bool
+}
+
+// AsUser returns the same logins without sudo, which a host that is not yet known must not get the password of.
+func (l *Logins) AsUser() *Logins { return &Logins{l.sharedLogins, true} }
+
+type sharedLogins struct {
 	dir     string
 	options []string
 	prompts *prompts
@@ -42,7 +50,8 @@ func NewLogins(ctx context.Context, ask Ask, options ...string) (*Logins, error)
 	if err != nil {
 		return nil, err
 	}
-	l := &Logins{dir: dir, options: append(options, "-o", "ConnectTimeout=5"), hosts: map[string]*hostLogin{}}
+	l := &Logins{sharedLogins: &sharedLogins{dir: dir, hosts: map[string]*hostLogin{}}}
+	l.options = append(slices.Clip(options), "-o", "ConnectTimeout=5")
 	l.prompts, err = newPrompts(ctx, dir, ask)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
@@ -140,6 +149,10 @@ func (l *Logins) Access(ctx context.Context, name string) (*Access, error) {
 	shared := []string{"ssh", "-T", "-S", h.socket(), "-o", "ControlMaster=no", "-o", "ClearAllForwardings=yes"}
 	a := &Access{
 		Argv: slices.Concat(shared, h.options, l.prompts.unattended(), destination(h.host)), Env: l.prompts.environment(),
+	}
+	if l.asUser {
+		a.NoRoot = errors.New("sudo was not tried")
+		return a, nil
 	}
 	if err := h.addSudo(ctx, a, name); err != nil {
 		return nil, cmp.Or[error](ctx.Err(), &LoginError{name, err.Error()})
