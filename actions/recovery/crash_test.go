@@ -396,3 +396,13 @@ func TestAReadOnlyConsoleChangesNothing(t *testing.T) {
 	w.Session = actions.Session{Cluster: "shop", ReadOnly: true}
 	expect(t, "read-only", w.next(), "full-crash refused", "read-only")
 }
+
+func TestAHostThatAnswersButShowsNothingCanBeDeclaredLost(t *testing.T) {
+	w := allCrashed()
+	state := w.Readings["db3:3306"].State
+	state.Server.Unknown, state.Arbitrators.Unknown = "denied", "denied"
+	w.declare("db3 is dead")
+	if m := w.next(); m.Kind != steps.Act {
+		t.Errorf("%s: %s", m.Code, m.Means)
+	}
+}

@@ -128,8 +128,11 @@ func noArbitrator(c *hostCase) actions.Check {
 	group := c.clusterName()
 	for _, n := range append(c.living(), c.node) {
 		r := c.subject.Reading(n.ID)
-		if r == nil || r.State == nil || r.Err != nil {
+		if r == nil || r.State == nil {
 			continue // reported by allStopped
+		}
+		if unread := r.Err != nil || !r.State.Server.Known(); unread {
+			continue // likewise; a refusal here would keep it from being declared dead
 		}
 		garbds := &r.State.Arbitrators
 		if !garbds.Known() {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/lists"
 )
@@ -131,7 +130,7 @@ func (s *SSH) try(ctx context.Context, m *placed, login string) error {
 	switch {
 	case err == nil:
 		m.shown = cmp.Or(m.shown, login)
-	case !host.IsUnreachable(err) && glanced.Addresses != nil:
+	case leadsElsewhere(err) && glanced.Addresses != nil:
 		m.refuted[login] = err
 	}
 	return err

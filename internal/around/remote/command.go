@@ -75,7 +75,8 @@ func (c *command) judge(ctx context.Context, name string) (judged bool, err erro
 	if listed := c.listing(ctx, name, others); listed != nil {
 		err = m.check(ctx, glanced, listed, c.facts)
 	}
-	return ctx.Err() == nil && !host.IsUnreachable(err), cmp.Or(ctx.Err(), err)
+	err = cmp.Or(ctx.Err(), err)
+	return err == nil || leadsElsewhere(err), err
 }
 
 // listing returns the member as the first of some hosts lists it, or nil.

@@ -103,9 +103,14 @@ func (m machine) check(ctx context.Context, glanced *member.Identity, listed *me
 	const text = "the name %s leads to the machine %s, which has not shown an address of the member %s; " +
 		"give the member's ssh name under host_names in config.toml"
 	return &host.Error{
-		Host: listed.Host, Kind: host.BadName, Code: access.CodeOtherMachine,
+		Host: listed.Host, Kind: host.Unreachable, Code: access.CodeOtherMachine,
 		Text: fmt.Sprintf(text, m.name, glanced.Hostname, listed.Host),
 	}
+}
+
+func leadsElsewhere(err error) bool {
+	e, ok := errors.AsType[*host.Error](err)
+	return ok && e.Code == access.CodeOtherMachine
 }
 
 // hasArbitrator reports whether garbd runs, or its service is set up.

@@ -88,7 +88,7 @@ func codeOf(err error) string {
 }
 
 var (
-	refused    = codeOf(&host.Error{Kind: host.BadName, Code: access.CodeOtherMachine})
+	refused    = codeOf(&host.Error{Kind: host.Unreachable, Code: access.CodeOtherMachine})
 	notReached = codeOf(&host.Error{Kind: host.Unreachable})
 	passed     = codeOf(nil)
 )
