@@ -21,6 +21,8 @@ import (
 const (
 	greetingTimeout  = 2 * time.Second
 	greetingInterval = 30 * time.Second
+	// arbitratorPatience is how long the host of a remembered arbitrator has to say that it is a server's now.
+	arbitratorPatience = time.Second
 )
 
 // greeting is the result of probing a node's group port.
@@ -63,7 +65,8 @@ func instanceOf(message []byte) string {
 // probeArbitrators checks whether unreachable nodes known only from option files are the group's arbitrators.
 func (a *assembler) probeArbitrators(now time.Time) {
 	for _, n := range slices.Clone(a.nodes) {
-		silent := n.failure != nil && !n.failure.Answered && !n.identity.busy
+		asking := n.identity.busy && now.Sub(n.identity.asked) < arbitratorPatience
+		silent := n.failure != nil && !n.failure.Answered && !asking
 		if n.configOnly() && silent && slices.Contains(a.own.Arbitrators, n.group) {
 			a.takeForArbitrator(n)
 		}

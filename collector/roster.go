@@ -118,6 +118,10 @@ func (a *assembler) saveRoster(now time.Time) {
 	}
 	seen := roster.Cluster{Name: name, Histories: []string{history}, Seen: now, Arbitrators: slices.Clone(a.garbds)}
 	for _, n := range a.nodes {
+		undecided := n.configOnly() && n.identity.told == nil
+		if undecided && slices.Contains(a.own.Arbitrators, n.group) {
+			seen.Arbitrators = append(seen.Arbitrators, n.group)
+		}
 		if !n.belongs(name) {
 			continue
 		}
