@@ -51,7 +51,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 // askDead asks the operator to declare a node lost.
 func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move {
 	words := n.deadWords
-	return &steps.Move{
+	m := &steps.Move{
 		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " permanently lost?", Found: w.rows(found), Means: means,
 		Will: []string{
 			"restore access to its host, or start it, and press Enter to check again",
@@ -60,7 +60,13 @@ func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move 
 		Lost: []string{risk}, GivesUp: []string{n.ID},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: words, Dead: true, Risk: risk, Text: "declare " + n.Name + " lost"},
 	}
+	if w.hasHostAccess() && w.Hosts.Transport.Logins != nil { // galeratop has had to guess the name
+		m.Will = append(m.Will, "if ssh knows its host by another name, put that into config.toml: "+hostNamesLine(n))
+	}
+	return m
 }
+
+func hostNamesLine(n *node) string { return `host_names = { "` + n.Address + `" = "HOST" }` }
 
 func (w *world) refuse(code, title, means string, found []*node, do ...string) *steps.Move {
 	return &steps.Move{Kind: steps.Refused, Code: code, Title: title, Means: means, Found: w.rows(found), Will: do}

@@ -58,7 +58,7 @@ func (w *world) askSSHName(n *node) *steps.Move {
 	}
 	m := w.refuse("member-unread", title, means+" Nothing shows that it needs a recovery.", []*node{n},
 		"if ssh knows its host by another name, name that too: "+w.overSSH()+" HOST",
-		`or put it into config.toml: host_names = { "`+n.Address+`" = "HOST" }`,
+		"or put it into config.toml: "+hostNamesLine(n),
 		"otherwise fix the reported error, and press Enter")
 	m.Node, m.Name = n.ID, "The cluster is up, but not all members can be read"
 	return m
