@@ -116,12 +116,8 @@ func (a *assembler) saveRoster(now time.Time) {
 	if name == "" || history == "" {
 		return
 	}
-	seen := roster.Cluster{Name: name, Histories: []string{history}, Seen: now, Arbitrators: slices.Clone(a.garbds)}
+	seen := roster.Cluster{Name: name, Histories: []string{history}, Seen: now, Arbitrators: a.arbitratorsToSave()}
 	for _, n := range a.nodes {
-		undecided := n.configOnly() && n.identity.told == nil
-		if undecided && slices.Contains(a.own.Arbitrators, n.group) {
-			seen.Arbitrators = append(seen.Arbitrators, n.group)
-		}
 		if !n.belongs(name) {
 			continue
 		}
@@ -143,6 +139,18 @@ func (a *assembler) saveRoster(now time.Time) {
 	}
 	a.rosterWorker.updates <- seen
 	a.rosterDirty, a.rosterSaved = false, now
+}
+
+// arbitratorsToSave keeps a remembered one until its host has said that it is none.
+func (a *assembler) arbitratorsToSave() []string {
+	all := slices.Clone(a.garbds)
+	for _, n := range a.nodes {
+		undecided := n.configOnly() && n.identity.told == nil
+		if undecided && slices.Contains(a.own.Arbitrators, n.group) {
+			all = append(all, n.group)
+		}
+	}
+	return all
 }
 
 // belongs reports whether to save the node with a cluster, as a member or a discovered replica. Members of other

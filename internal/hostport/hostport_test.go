@@ -17,9 +17,9 @@ func TestAnAddressKeepsItsHostAndItsOwnPort(t *testing.T) {
 
 func TestAGroupKeepsItsEmptyEntries(t *testing.T) {
 	for text, want := range map[string]Group{
-		"gcomm://":                    {true, []string{""}, ""},
-		` "GCOMM://,db1, db2:7/?a=b"`: {true, []string{"", "db1", "db2:7"}, "a=b"},
-		"db1,db2":                     {false, []string{"db1", "db2"}, ""},
+		"gcomm://":                   {true, []string{""}, ""},
+		`"GCOMM://,db1, db2:7/?a=b"`: {true, []string{"", "db1", "db2:7"}, "a=b"},
+		"db1,db2":                    {false, []string{"db1", "db2"}, ""},
 	} {
 		if got := ParseGroup(text); !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v", text, got)

@@ -156,7 +156,8 @@ func (o *Options) peers(ctx context.Context, f *preflight.Facts, me *member.Memb
 	}
 	// A member's group port is not available over SQL.
 	for _, seed := range seeds {
-		if bare, _, err := net.SplitHostPort(seed); err == nil && !me.HasClientAddress(ctx, seed) && !o.isContainerName(seed) {
+		bare, _, err := net.SplitHostPort(seed)
+		if err == nil && !me.HasClientAddress(ctx, seed) && !o.isContainerName(seed) {
 			f.Peers = add(f.Peers, preflight.Peer{Address: net.JoinHostPort(bare, port), From: "its address for clients"})
 		}
 	}
@@ -208,7 +209,8 @@ func (o *Options) seeds(ctx context.Context, f *preflight.Facts, me *member.Memb
 		seeds = append(seeds, me.ClientAddress(bare))
 	}
 	for _, known := range o.Known {
-		if seed := hostport.Complete(known, strconv.Itoa(me.SQLPort)); !slices.Contains(seeds, seed) && !me.HasClientAddress(ctx, seed) {
+		seed := hostport.Complete(known, strconv.Itoa(me.SQLPort))
+		if !slices.Contains(seeds, seed) && !me.HasClientAddress(ctx, seed) {
 			seeds = append(seeds, seed)
 		}
 	}
