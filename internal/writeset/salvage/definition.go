@@ -121,7 +121,7 @@ func (d *Definition) firstColumn(is func(*Column) bool) *Column {
 
 // damaged reports whether a definition from a file is missing, or has keys that do not fit its columns.
 func (d *Definition) damaged() bool {
-	if d == nil || slices.Contains(d.Columns, nil) {
+	if d == nil || len(d.Columns) == 0 || slices.Contains(d.Columns, nil) {
 		return true
 	}
 	noColumn := func(i int) bool { return i < 0 || i >= len(d.Columns) }
