@@ -20,6 +20,7 @@ var joinRules = []rule.Rule{{
 	ID: "join-fails", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 2, Recover: true,
 	Source: "a joiner waits for ever when its donor cannot reach it; seen on MariaDB 10.11",
 	Find:   each(joinFails),
+	Covers: []string{"catching-up"},
 	Remedy: model.EffectRestart,
 }}
 

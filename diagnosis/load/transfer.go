@@ -34,7 +34,7 @@ var TransferRules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "joiner-stuck", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 2, Recover: true,
-		Source: "PXC-3159", Find: joinerStuck,
+		Source: "PXC-3159", Find: joinerStuck, Covers: []string{"catching-up"},
 	},
 	{
 		ID: "ist-impossible", Level: model.LevelWarning, Kind: model.KindForecast, Confirm: 3, Clear: 2,
@@ -47,6 +47,11 @@ var TransferRules = rule.Table([]rule.Rule{
 	{
 		ID: "transfer", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 2,
 		Source: "documentation of state transfers", Find: transferring,
+	},
+	{
+		ID: "catching-up", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 3, Clear: 1,
+		Source: "a donor is done long before its joiner; seen on MariaDB 10.11", Find: catchingUp,
+		Covers: []string{"lagging"}, Routes: rule.RoutesHarmClients,
 	},
 })
 

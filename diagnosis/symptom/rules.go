@@ -65,7 +65,7 @@ var Rules = rule.Table([]rule.Rule{
 		Source: "measured on MariaDB 10.11 and 11.8", Find: findFailures,
 		Causes: rule.Causes{
 			Group: slices.Concat(outages, []string{"no-node-writable"}),
-			Local: slices.Concat(closings, []string{"not-serving", "read-only", "conflicts", "zombie"}),
+			Local: slices.Concat(closings, []string{"not-serving", "catching-up", "read-only", "conflicts", "zombie"}),
 		},
 		Label: "statements fail",
 	},

@@ -23,12 +23,6 @@ func closed(n *model.Node) bool {
 
 func serves(n *model.Node) bool { return n.Up() && !n.WithoutGalera() && !closed(n) }
 
-// joins reports whether a node is closed only until its state has arrived, which implies a Primary Component.
-func joins(n *model.Node) bool {
-	state := n.Status().State()
-	return n.Up() && (n.AwaitsState() || n.Status().InPrimary() && (state == model.StateJoining || state == model.StateJoined))
-}
-
 func closedEvidence(nodes []*model.Node) (out []model.Evidence) {
 	for _, n := range nodes {
 		s := n.Status()
@@ -44,7 +38,10 @@ func closedEvidence(nodes []*model.Node) (out []model.Evidence) {
 func findOutage(v *rule.View) []model.Finding {
 	out := v.Select(closed)
 	unknown := v.Select(func(n *model.Node) bool { return !n.Up() && !n.Defunct() })
-	if len(out) == 0 || v.Looking || slices.ContainsFunc(v.Nodes, serves) || len(unknown) > 0 && slices.ContainsFunc(out, joins) {
+	if len(unknown) > 0 && slices.ContainsFunc(out, judge.Joins) {
+		return nil
+	}
+	if len(out) == 0 || v.Looking || slices.ContainsFunc(v.Nodes, serves) {
 		return nil
 	}
 	who := phrase.Some(rule.NodeNames(out)) + phrase.Agree(len(out), " refuses", " refuse") + " all queries"
@@ -64,7 +61,7 @@ func findOutage(v *rule.View) []model.Finding {
 }
 
 func findClosed(v *rule.View) []model.Finding {
-	out := v.Select(func(n *model.Node) bool { return closed(n) && !joins(n) && !v.Drained(n) })
+	out := v.Select(func(n *model.Node) bool { return closed(n) && !judge.Joins(n) && !v.Drained(n) })
 	if len(out) == 0 || v.Looking { // the rest of the cluster decides what this means
 		return nil
 	}

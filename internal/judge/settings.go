@@ -57,6 +57,14 @@ func Refusal(n *model.Node) (why Reason, refuses bool) {
 	return why, refuses
 }
 
+// Joins reports whether a node that answers is on its way to Synced, which implies a Primary Component.
+func Joins(n *model.Node) bool {
+	state := n.Status().State()
+	catchesUp := state == model.StateJoining || state == model.StateJoined
+	inGroup := n.Status().InPrimary() || n.AwaitsState()
+	return n.Up() && inGroup && catchesUp
+}
+
 func stateRefusal(n *model.Node) (why Reason, refuses bool) {
 	switch status := n.Status(); {
 	case !status.InPrimary() && !n.AwaitsState():
