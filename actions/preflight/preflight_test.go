@@ -195,6 +195,10 @@ func TestWhatAStartWouldDo(t *testing.T) {
 		{"a restart of the last that runs", stopped(runs, view("a"), peers(down, down), as(node("db3", model.Primary, model.StateSynced, "db3:3306"))), Fails, CodeDown, "all-down"},
 
 		{"nobody can log in", stopped(), Join, CodeUnknown, "member-listens: db1:4567 db2:4567"},
+		{
+			"nobody can log in, and it runs", stopped(runs, grastate(history, -1, false)),
+			Join, CodeUnknown, "member-listens: running",
+		},
 		{"nobody can log in, a copy is agreed to", stopped(acceptSST), Join, CodeSafe, "member-listens"},
 		{"nobody can log in, no data", stopped(empty), JoinSST, CodeConsent, "member-listens: empty disk unknown"},
 		{"silence", stopped(peers(Silent, Silent)), Unknown, CodeUnknown, "member-unreachable"},

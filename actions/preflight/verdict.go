@@ -277,6 +277,8 @@ func (c *analysis) stateElsewhere() string {
 	return "Galera keeps its grastate.dat in " + dir + ", which was not read"
 }
 
+const runningUnread = "the server is running, and its position could not be read"
+
 // position returns the node's position at startup. blank explains why it has none, missing why it is unknown.
 func (c *analysis) position() (at host.Position, blank, missing string) {
 	none := host.Position{Seqno: -1}
@@ -304,6 +306,9 @@ func (c *analysis) position() (at host.Position, blank, missing string) {
 		// Galera accepts a recovered position only if its UUID matches grastate.dat.
 		return none, "what InnoDB recovered (" + c.Recovered.String() + ") does not match the history in its grastate.dat", ""
 	}
+	if runs, _ := c.running(); runs { // grastate.dat has no seqno until the server stops
+		return g, "", runningUnread
+	}
 	return g, "", cmp.Or(c.NotRecovered, "it crashed, and its position has to be recovered from InnoDB: --recover-position does that")
 }
 
@@ -312,7 +317,7 @@ func (c *analysis) joiner() (j galera.Joiner, missing string) {
 	if n := c.self(); n != nil {
 		j = galera.JoinerOf(n)
 	} else if runs, _ := c.running(); runs {
-		missing = "the server is running, and its position could not be read"
+		missing = runningUnread
 	} else {
 		at, blank, why := c.position()
 		j, missing = galera.Joiner{UUID: at.UUID, Seqno: model.N(at.Seqno), Blank: blank}, why
