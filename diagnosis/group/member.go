@@ -310,6 +310,7 @@ func disconnected(v *rule.View, n *model.Node) *model.Finding {
 		},
 	}
 	explainOutage(v, n, f)
+	explainEviction(v, n, f)
 	return warnIfDiverged(v, n, f)
 }
 

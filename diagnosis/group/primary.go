@@ -114,7 +114,7 @@ func findPartition(v *rule.View) []model.Finding {
 	if len(inside) > readableNames {
 		rest = "the other " + phrase.Count(len(inside), "node")
 	}
-	return []model.Finding{{
+	f := model.Finding{
 		Nodes: cut, Evidence: statusEvidence(v, cut),
 		Title: fmt.Sprintf("PARTITION: %s %s cut off from %s and %s all queries", names, phrase.Agree(len(cut), "is", "are"), rest, phrase.Agree(len(cut), "refuses", "refuse")),
 		Why:   names + " lost the majority: clients there get error 1047 until the partition heals. The Primary Component is now " + rest + ".",
@@ -123,7 +123,11 @@ func findPartition(v *rule.View) []model.Finding {
 			"Restore the network from " + names + " to " + rest + ", ports 4567 and 4568. The nodes then rejoin on their own.",
 			"Do not bootstrap " + names + ": with a Primary Component elsewhere, that causes a split brain.",
 		},
-	}}
+	}
+	if len(cut) == 1 {
+		explainEviction(v, v.Node(cut[0]), &f)
+	}
+	return []model.Finding{f}
 }
 
 func findNoPrimary(v *rule.View) []model.Finding {

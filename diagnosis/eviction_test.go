@@ -1,0 +1,33 @@
+package diagnosis
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestAnEvictionIsNamedBySQLAlone(t *testing.T) {
+	for _, c := range []struct {
+		name, status, instance string
+		named, proven          bool
+	}{
+		{"its ID is listed", model.NonPrimary, "ccc", true, true},
+		{"it has dropped its ID", model.Disconnected, "", true, false},
+		{"it has a new ID", model.NonPrimary, "ddd", false, false},
+	} {
+		a, b := modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")
+		a.Sample.Status.EVSEvictList, b.Sample.Status.EVSEvictList = "bbb,ccc", "bbb,ccc"
+		out := modeltest.NonPrimary("db3", "db3")
+		out.Sample.Status.ClusterStatus, out.Sample.Status.GcommUUID = c.status, c.instance
+		f := &diagnoseGroup(5, a, b, out).Findings[0]
+		named := slices.ContainsFunc(f.Evidence, func(e model.Evidence) bool {
+			return e.Variable == "wsrep_evs_evict_list"
+		})
+		if proven := named && f.Rivals == nil; named != c.named || proven != c.proven {
+			t.Errorf("%s: %+v", c.name, f)
+		}
+		checkTitle(t, "an eviction, and "+c.name, f, "db3")
+	}
+}
