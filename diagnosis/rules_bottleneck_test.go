@@ -428,3 +428,21 @@ func TestNoNodeIsDesyncedForWhatAllShare(t *testing.T) {
 		}
 	}
 }
+
+func TestAnotherNodeThatSyncsItsBinaryLogIsNamed(t *testing.T) {
+	s := diagnosed(Rules(), 12, pausedBy(func(a, b, c *model.Node) {
+		for n, sync := range map[*model.Node]string{a: "0", b: "1", c: "1"} {
+			modeltest.Set(n, "innodb_flush_log_at_trx_commit", "2")
+			modeltest.Set(n, "log_bin", "ON")
+			modeltest.Set(n, "log_slave_updates", "ON")
+			modeltest.Set(n, "sync_binlog", sync)
+		}
+		allOf(slowSyncs, b, c)
+		b.Sample.Status.RecvQueue = model.N(30)
+	}, true))
+	f := &s.Findings[0]
+	if f.Cause != model.CauseDurability {
+		t.Errorf("%+v", f)
+	}
+	checkTitle(t, "two sync their binary logs", f, "db3 db2 sync_binlog db1")
+}

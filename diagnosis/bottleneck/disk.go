@@ -74,9 +74,13 @@ func durability(c *comparison) *rule.Bottleneck {
 		}
 	}
 	peer, name := c.peers[0], c.own.Name
+	syncs := "alone syncs every commit to disk"
+	if others := c.alsoSyncing(); len(others) > 0 {
+		syncs = "syncs every commit to disk like " + c.JoinNames(others)
+	}
 	return &rule.Bottleneck{
-		Says: fmt.Sprintf("alone syncs every commit to disk, %s=%s against %s on %s",
-			variable, c.own.Setting(variable), peer.Setting(variable), peer.Name),
+		Says: fmt.Sprintf("%s, %s=%s against %s on %s",
+			syncs, variable, c.own.Setting(variable), peer.Setting(variable), peer.Name),
 		Why: "Its commits wait for the disk, and those of its peers do not.",
 		Do: []string{
 			"Decide on one value of " + variable + " for all nodes. Without the sync, a power cut of all nodes loses the last commits.",
@@ -84,6 +88,16 @@ func durability(c *comparison) *rule.Bottleneck {
 		},
 		Evidence: []model.Evidence{c.commitEvidence(), rule.Reported(c.own.Node, variable, c.own.Setting(variable))},
 	}
+}
+
+// alsoSyncing returns the IDs of the other members that sync their commits. Those that lag for it are not among the
+// peers, and one that does not log what it applies still syncs its own.
+func (c *comparison) alsoSyncing() []string {
+	return c.NodesWhere(func(n *model.Node) bool {
+		variable, _ := syncsEachCommit(n)
+		syncsOwn := n.Setting("sync_binlog") == "1" && model.ParseFlag(n.Setting("log_bin")) == model.On
+		return n.ID != c.own.ID && (variable != "" || syncsOwn)
+	})
 }
 
 // commitWait finds a group commit that waits for more transactions than the node has, and for long.
