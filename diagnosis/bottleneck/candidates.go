@@ -1,6 +1,7 @@
 package bottleneck
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -31,7 +32,7 @@ var candidates = []candidate{
 	{model.CauseSmallPool, smallPool, []*figure{misses, pendingReads, poolFree, poolSize, diskBusy}},
 	{model.CauseRedo, smallRedoLog, []*figure{checkpoint, redoWritten, diskBusy}},
 	{model.CauseCommitWait, commitWait, []*figure{fsyncs, diskBusy}},
-	{model.CauseNetwork, network, []*figure{answer}},
+	{model.CauseNetwork, slowNetwork, []*figure{answer}},
 	{model.CauseDurability, durability, []*figure{fsyncs, diskLatency, diskBusy}},
 	{model.CauseDisk, slowDisk, []*figure{diskLatency, diskBusy, diskLimit, fsyncs, pendingReads, checkpoint, answer}},
 	{model.CauseAppliers, fewAppliers, []*figure{cpu, diskBusy, fsyncs, answer}},
@@ -55,7 +56,8 @@ func (c *comparison) judge() rule.Bottleneck {
 	for _, candidate := range candidates {
 		b := candidate.test(c)
 		if b != nil && (best == nil || strength(b) > strength(best)) {
-			b.Cause, b.Evidence = candidate.cause, append(b.Evidence, c.evidence(candidate.figures...)...)
+			b.Cause = cmp.Or(b.Cause, candidate.cause)
+			b.Evidence = append(b.Evidence, c.evidence(candidate.figures...)...)
 			best = b
 		}
 	}

@@ -1,13 +1,14 @@
 package bottleneck
 
 import (
+	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// network is only for clients: a write-set in the receive queue has already crossed the network.
-func network(c *comparison) *rule.Bottleneck {
+// slowNetwork is only for clients: a write-set in the receive queue has already crossed the network.
+func slowNetwork(c *comparison) *rule.Bottleneck {
 	const slow, waiting = 0.02, 0.7
 	delay, known := c.Past.Node(c.own.ID).Delivery.Median()
 	if c.kind != ofClients || !known || delay < slow || c.own.inCommit(c.kind) < waiting || !c.hasCPU() {
@@ -18,6 +19,11 @@ func network(c *comparison) *rule.Bottleneck {
 		if !beside.hasCPU() || !beside.hasHost() && beside.value(working) >= pile {
 			return nil
 		}
+	}
+	if !network.Shown(c.View, c.own.Node) {
+		b := c.undecided()
+		b.Rivals = []model.Rival{rule.LacksCPU("a node"), {Cause: "a slow or lossy link", Check: "ping shows that"}}
+		return &b
 	}
 	var rivals []model.Rival
 	if c.Past.Large.Origin("") != nil {

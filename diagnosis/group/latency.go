@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -60,7 +61,8 @@ func Latency(v *rule.View) []model.Finding {
 	if len(f.Nodes) == 1 {
 		where += " on " + v.Names(f.Nodes)[0]
 	}
-	f.Title = where + " waits " + phrase.Millis(worst) + " for the network"
+	f.Title = where + " waits " + phrase.Millis(worst) + " for "
+	nameDelay(v, &f)
 	f.Do = []string{
 		"Compare the nodes to see which path is slow, and check that network: errors, retransmissions, a saturated link.",
 		"If a node is meant to be far away, write at one site only and give each site its own segment (gmcast.segment).",
@@ -69,6 +71,18 @@ func Latency(v *rule.View) []model.Finding {
 		badLink(v, &f)
 	}
 	return []model.Finding{f}
+}
+
+// nameDelay ends the title with what the commits wait for, and sets the cause.
+func nameDelay(v *rule.View, f *model.Finding) {
+	if slices.ContainsFunc(v.NodesOf(f.Nodes), func(n *model.Node) bool { return network.Shown(v, n) }) {
+		f.Title, f.Cause = f.Title+"the network", model.CauseNetwork
+		return
+	}
+	f.Title, f.Cause = f.Title+"the other nodes", model.CauseUndecided
+	f.Rivals = []model.Rival{
+		rule.LacksCPU("a node"), {Cause: "a link is slow or loses packets", Check: "ping shows that"},
+	}
 }
 
 // badLink completes the finding for uneven latency: a link drops packets or one end is overloaded. The link can be
@@ -81,7 +95,11 @@ func badLink(v *rule.View, f *model.Finding) {
 			link = "the link between " + phrase.And(suspects)
 		}
 	}
-	f.Title += ": " + link + " may lose packets or be overloaded"
+	rival := " or be overloaded"
+	if f.Cause != model.CauseNetwork {
+		rival = ", or a node may lack CPU"
+	}
+	f.Title += ": " + link + " may lose packets" + rival
 	f.Why += " Here most messages take many times as long as the fastest, which distance cannot explain."
 	f.Do = []string{"Compare all hosts: the one that differs most has the bad link."}
 	f.Rivals = []model.Rival{

@@ -48,7 +48,7 @@ func slowNetwork(v *rule.View) []model.Finding {
 	}
 	for i := range found {
 		f := &found[i]
-		f.Cause, f.Evidence = model.CauseNetwork, append(f.Evidence, rule.MainWriter(v).Evidence...)
+		f.Evidence = append(f.Evidence, rule.MainWriter(v).Evidence...)
 		if starved := v.Select(func(n *model.Node) bool { return v.Bottleneck(n).DelaysMessages() }); len(starved) > 0 {
 			n, b := starved[0], v.Bottleneck(starved[0])
 			f.Title, f.Cause, f.Do = "Commits wait for "+n.Name+b.Clause(), b.Cause, b.Do
@@ -63,7 +63,7 @@ func slowNetwork(v *rule.View) []model.Finding {
 			f.Rivals = []model.Rival{rule.LacksCPU(name), {Cause: "its network loses packets", Check: "ping shows that"}}
 		} else if busy := v.Select(func(n *model.Node) bool { return mayLackCPU(v, n) }); len(busy) > 0 {
 			names := phrase.Some(rule.NodeNames(busy))
-			f.Cause, f.Title = model.CauseUndecided, f.Title+", or "+names+phrase.Agree(len(busy), " is", " are")+" too busy to answer"
+			f.Cause, f.Title = model.CauseUndecided, f.Title+"; "+names+" may be too busy to answer"
 			f.Do = append([]string{"First rule out the CPU of " + names + ": a busy node delays messages as a bad link does."}, f.Do...)
 		}
 	}
