@@ -191,6 +191,7 @@ func fetchLogs(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, wis
 				errs[i] = errors.New("it is empty, or not where the server's options say")
 			default:
 				found[i] = timeline.Fetched(n.Name, log.Text, log.Zone, log.Truncated)
+				found[i].Counts = log.Counts
 			}
 		})
 	}

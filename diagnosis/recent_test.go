@@ -39,6 +39,27 @@ func TestTroubleThatRepeatsIsAWarningUntilItHasStayedAway(t *testing.T) {
 	}
 }
 
+func TestAnUnusualLineIsANoticeAndOnlyAFloodOrAnErrorIsInTheHeadline(t *testing.T) {
+	const line = "Aborted connection 7 to db: 'shop' user: 'app' host: '192.0.2.7' (Too many connections)"
+	for _, c := range []struct {
+		count   int
+		isError bool
+		want    model.Level
+	}{{4300, false, model.LevelNotice}, {3, false, model.LevelOK}, {1, true, model.LevelNotice}} {
+		s := &model.Snapshot{At: modeltest.HealthyStart, Nodes: modeltest.Healthy(0)}
+		s.Troubles = []model.Trouble{{
+			Node: s.Nodes[0].ID, Kind: model.TroubleUnusual, At: s.At.Add(-5 * time.Second),
+			Line: line, Count: c.count, IsError: c.isError,
+		}}
+		galera.Complete(s)
+		NewDiagnosis().Next(s)
+		f := findingOf(s, "logs-unusual")
+		if f == nil || f.Level != model.LevelNotice || len(f.Marks) == 0 || s.Headline.Level != c.want {
+			t.Errorf("%+v: %+v, %+v", c, s.Headline, f)
+		}
+	}
+}
+
 func TestAColdStartWaitsForASecondStallOnlyAfterAFirst(t *testing.T) {
 	latency := func(stalls float64) string {
 		const messages = 1000

@@ -180,7 +180,22 @@ func (r *Redactor) LogLine(text string) string {
 	case from >= 0:
 		text = text[:from] + "?"
 	}
-	return r.unmarked(text)
+	return r.unmarked(bareClient.ReplaceAllStringFunc(text, r.maskClient))
+}
+
+// bareClient matches an address or an account without quotes: a line may name one that no snapshot has had. It takes
+// in the slashes before a member's address.
+var bareClient = regexp.MustCompile(`[\w.-]+@[\w.%-]+|(?://)?\b\d{1,3}(?:\.\d{1,3}){3}\b|` +
+	`(?://\[)?\b[0-9a-f]{4}(?::[0-9a-f]{0,4}){2,7}`)
+
+func (r *Redactor) maskClient(word string) string {
+	if user, host, isAccount := strings.Cut(word, "@"); isAccount {
+		return r.User(user) + "@" + r.Host(host)
+	}
+	if strings.HasPrefix(word, "//") || r.nodeNames[word] {
+		return word
+	}
+	return r.Host(word)
 }
 
 // Error redacts a server message by masking whatever it quotes, usually accounts. If it is unclear where a quote ends,

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -53,6 +54,7 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 	zone := time.UTC
 	if err == nil {
 		zone = history.Zone
+		h.Tally = errorlog.Count(cmp.Or(history.Counts, history.Text), zone, history.Counts != "")
 		h.AddLog(history.Text, zone)
 	} else {
 		h.Unread = append(h.Unread, "the error log: "+err.Error())

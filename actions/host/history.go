@@ -20,13 +20,28 @@ type History struct {
 	Text      string
 	Zone      *time.Location // for timestamps without a zone
 	Truncated bool           // earlier lines were dropped
+	// Counts has the latest warnings and errors, each with a tab and the number of lines like it. It is empty if Text
+	// is not filtered.
+	Counts string
 }
 
 // historyScript filters a log file or a unit's journal on the host, to transfer only relevant lines. Its input is
 // bounded, since a log may have grown for years. Between two landmarks, only the first three of a kind of line pass, so
 // that a flood of errors does not push the views out. The last lines of a flood show whether it goes on.
+// Before that come the counts: of the end of the log, one row for each kind of warning or error in each minute.
 const historyScript = `date +%z
 [ "$1" = journal ] || { [ ! -e "$2" ] && ls -- "$2"[.-]* >/dev/null 2>&1; } || tail -c 1 -- "$2" >/dev/null || exit 1
+if [ "$1" = journal ]; then journalctl --no-pager -o short-iso -n 5000 -u "$2"
+else tail -c 2000000 -- "$2"; fi 2>/dev/null | LC_ALL=C awk '
+!match($0, /[0-9]:[0-9][0-9]:/) { next }
+{ minute = substr($0, 1, RSTART + 3); $0 = substr($0, 1, 400) }
+!rows { text[++rows] = $0 }
+!/[[](Warning|ERROR)]/ { next }
+{ kind = $0; gsub(/[0-9a-f]+/, "", kind); key = seen[kind]++ ? minute kind : kind }
+!(key in row) { row[key] = ++rows }
+{ text[row[key]] = $0; count[row[key]]++ }
+END { for (i = rows > 300 ? rows - 299 : 1; i <= rows; i++) print text[i] "\t" (count[i] + 0) }' 2>/dev/null
+echo "` + endOfCounts + `"
 if [ "$1" = journal ]; then journalctl --no-pager -o short-iso -n 300000 -u "$2"
 else ls -1tr -- "$2" "$2"[.-]* 2>/dev/null | tail -n 4 | while IFS= read -r f; do
 case $f in *.gz) gzip -dc -- "$f";; *.xz) xz -dc -- "$f";; *.bz2) bzip2 -dc -- "$f";; *.zst) zstd -dcq -- "$f";;
@@ -39,6 +54,8 @@ seen[kind]++ < 3 { flush(); print; next }
 { last[n++ % 5] = $0 }
 END { flush() }'
 else cat; fi | tail -c 900000`
+
+const endOfCounts = "end of counts"
 
 // ReadHistory reads the logs of the node's server.
 func ReadHistory(ctx context.Context, w Transport, name string, facts Facts) (*History, error) {
@@ -119,7 +136,15 @@ func (r *reader) history(kind, source string) (_ *History, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return historyOf(rest, zone)
+	counts, events, counted := strings.Cut("\n"+rest, "\n"+endOfCounts+"\n")
+	if !counted {
+		return historyOf(rest, zone)
+	}
+	h, err := historyOf(events, zone)
+	if err == nil {
+		h.Counts = counts
+	}
+	return h, err
 }
 
 // ReadLog returns up to the last 900,000 bytes of the server's log, unfiltered.
@@ -150,7 +175,7 @@ func historyOf(text, zone string) (*History, error) {
 		return nil, errors.New("the host does not report its time zone")
 	}
 	cut := len(text) >= tailBytes || strings.Count(text, "\n") >= tailLines
-	return &History{text, at.Location(), cut}, nil
+	return &History{Text: text, Zone: at.Location(), Truncated: cut}, nil
 }
 
 // The size of a log tail: bytes for a file, lines for the journal.

@@ -103,3 +103,21 @@ esac`)
 		}
 	}
 }
+
+func TestTheHostCountsTheWarningsThatItFiltersOut(t *testing.T) {
+	const refused = "2026-03-01 12:30:07 9 [Warning] Aborted connection 9 (Too many connections)\n"
+	file := filepath.Join(t.TempDir(), "error.log")
+	log := "2026-03-01 12:00:00 0 [Note] InnoDB: nothing of interest\n" + strings.Repeat(refused, 5000)
+	if err := os.WriteFile(file, []byte(log), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	h, err := ReadHistory(t.Context(), Transport{Prefix: []string{"env"}}, "", Facts{LogError: file})
+	if err != nil {
+		t.Fatal(err)
+	}
+	end := time.Date(2026, 3, 1, 12, 31, 0, 0, time.UTC)
+	got := errorlog.Count(h.Counts, time.UTC, true).Patterns(time.Time{}, end)
+	if len(got) != 1 || got[0].Count != 5000 || !got[0].Unusual || len(h.Text+h.Counts) > 500 {
+		t.Errorf("%+v of %q", got, h.Counts)
+	}
+}

@@ -30,6 +30,10 @@ var Rules = rule.Table([]rule.Rule{
 		Find: pattern{kind: model.TroubleError, repeats: 3, describe: describeErrors}.find,
 	},
 	{
+		ID: "logs-unusual", Level: model.LevelNotice, Kind: model.KindStanding, Source: "the error log",
+		Find: findUnusual,
+	},
+	{
 		ID: "commits-stalled", Level: model.LevelNotice, Kind: model.KindForecast, Source: "wsrep_evs_repl_latency",
 		Label: "stalls", Find: findStalls,
 	},
@@ -120,6 +124,51 @@ func describeCutOffs(f *model.Finding, name string, _ *model.Trouble) {
 func describeErrors(f *model.Finding, name string, last *model.Trouble) {
 	f.Title = name + " logged trouble " + f.Title + ": " + last.Meaning
 	f.Why = "The server runs on, but clients may have waited or failed."
+}
+
+// findUnusual quotes what the logs did not have before. Nothing is known of such a line, so it stays a notice, and only
+// an error or a flood gets into the headline.
+func findUnusual(v *rule.View) (found []model.Finding) {
+	const flood, maxQuotes = 10, 5
+	var byNode lists.Groups[string, model.Trouble]
+	for _, t := range v.Recent(model.TroubleUnusual) {
+		byNode.Add(t.Node, t)
+	}
+	weight := func(t model.Trouble) int {
+		if t.IsError {
+			return t.Count * flood
+		}
+		return t.Count
+	}
+	for _, id := range byNode.Keys {
+		n, all := v.Node(id), byNode.Of[id]
+		slices.SortStableFunc(all, func(a, b model.Trouble) int { return weight(b) - weight(a) })
+		f := model.Finding{
+			About: id, Nodes: []string{id}, Timed: true, Title: n.Name + " " + quoteUnusual(v, &all[0]),
+			Why: "That is new in its error log, or much more frequent than before. It need not be a cause.",
+			Do:  []string{"Run galeratop logs --since 15m: it shows what else happened then, on all nodes."},
+		}
+		if weight(all[0]) >= flood {
+			f.Kind = model.KindForecast
+		}
+		for _, t := range all[:min(len(all), maxQuotes)] {
+			f.Evidence = append(f.Evidence, rule.Reported(n, "error log", quoteUnusual(v, &t)))
+		}
+		found = append(found, f)
+	}
+	return found
+}
+
+func quoteUnusual(v *rule.View, t *model.Trouble) string {
+	what := phrase.Count(t.Count, "unusual warning")
+	if t.IsError {
+		what = phrase.Count(t.Count, "unusual error")
+	}
+	text := fmt.Sprintf("has %s, last %s ago; ", what, phrase.Span(max(v.At.Sub(t.At), time.Second)))
+	if t.Meaning != "" {
+		text += t.Meaning + "; "
+	}
+	return text + model.LogQuote + mark.LogLine(model.Printable(t.Line, 240))
 }
 
 func findStalls(v *rule.View) []model.Finding {

@@ -8,9 +8,13 @@ type Extent struct {
 	Stamped     bool      // it has a line in the form of a server's
 	Zoneless    bool      // such a line had no zone; not noticed if the zone given for them is time.UTC itself
 	Rewound     bool      // a run follows one that began later
+	Tally       *Tally    // of its warnings and errors
 }
 
 func (x *Extent) add(l *Line) {
+	if x.Tally != nil {
+		x.Tally.add(l, 1)
+	}
 	if l.Stamped {
 		x.Stamped, x.Zoneless = true, x.Zoneless || l.At.Location() != time.UTC
 	}

@@ -19,6 +19,7 @@ type Host struct {
 	// Total and Free are the bytes of the data directory's file system; 0 if unknown.
 	Total, Free int64
 	Unread      []string // what could not be read, and why
+	Tally       *Tally   // of the log's warnings and errors; nil if they were not counted. Set it before AddLog
 
 	events []Event // requests and troubles, those of other files included
 	runs   []*Run  // the last few
@@ -46,6 +47,9 @@ const (
 func (h *Host) AddLog(text string, zone *time.Location) {
 	events := Parse(text, zone)
 	h.cutOff = cutOffs(events)
+	if h.Tally != nil {
+		h.Tally.MarkRoutine(slices.Values(events))
+	}
 	for _, e := range events {
 		switch {
 		case e.Kind == Summary:

@@ -49,6 +49,7 @@ func readEach(lines iter.Seq2[Line, error], extents map[string]*Extent, pasted b
 			}
 			all = append(all, p)
 			if extents != nil {
+				p.extent.Tally = new(Tally)
 				extents[p.container] = &p.extent
 			}
 			return p

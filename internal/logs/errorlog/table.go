@@ -42,6 +42,15 @@ var generalCauses = []Cause{
 		Traces: anywhere("Failed to read 'ready <addr>'"),
 	},
 	{
+		ID: "joiner-left", Side: JoinerDonor, Rank: Vague, Meaning: "the joiner may have gone away during the transfer",
+		Cure: "Read the joiner's log of that time: the donor's errors only follow from the broken connection.",
+		Rivals: []model.Rival{
+			{Cause: "a firewall or a proxy reset the connection", Check: "the joiner's server ran on"},
+		},
+		Traces:      beside("Connection reset by peer", "IST sender failed to serve", "] E write("),
+		Interrupted: true,
+	},
+	{
 		ID: "sst-backup", Side: JoinerDonor, Rank: Vague, Meaning: "the backup for the SST failed",
 		Cure:   "Read mariabackup.backup.log or innobackup.backup.log in the donor's data directory.",
 		Traces: inErrors("backup finished with error", "innobackupex finished with error"),

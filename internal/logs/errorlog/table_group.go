@@ -101,6 +101,11 @@ var groupCauses = []Cause{
 		Traces: anywhere("evicted out of the cluster", "evicted permanently from cluster"),
 	},
 	{
+		ID: "no-view", Rank: Likely, Lasting: true, Meaning: "the members could not agree on a view, and it gave up",
+		Cure:   "Look for packet loss, or a member that was frozen then. This node does not rejoin without a restart.",
+		Traces: inErrors("exceeding max_install_timeouts"),
+	},
+	{
 		ID: model.CauseUnresolved, Rank: Vague, Meaning: "the names of other members may not resolve",
 		Cure: "Correct wsrep_cluster_address or the name service. If all nodes are down, galeratop recover brings them back.",
 		Rivals: []model.Rival{

@@ -35,6 +35,26 @@ func (h *Host) Troubles(node string, since time.Time) (all []model.Trouble) {
 			add(model.TroubleError, e.At, e.Text, e.Cause)
 		}
 	}
+	return append(all, h.unusual(since)...)
+}
+
+// unusual returns the lines that are new or much more frequent, except those that are told with their cause.
+func (h *Host) unusual(since time.Time) (all []model.Trouble) {
+	const fewAborts = 10 // a client that dies now and then is no news
+	if h.Tally == nil {
+		return nil
+	}
+	for _, p := range h.Tally.Patterns(since, since.Add(model.TroubleSpan)) {
+		told := p.Cause != nil && p.Cause.Running
+		few := strings.HasPrefix(p.Text, "Aborted connection") && p.Count < fewAborts
+		if !p.Unusual || told || few {
+			continue
+		}
+		all = append(all, model.Trouble{
+			Kind: model.TroubleUnusual, At: p.At, Line: p.Text, Meaning: p.Hint(),
+			Count: p.Count, IsError: p.Level == Error,
+		})
+	}
 	return all
 }
 

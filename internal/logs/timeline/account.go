@@ -21,6 +21,7 @@ type Source struct {
 	ZoneKnown bool           // and not just assumed
 	Truncated bool           // its beginning was not fetched
 	Fetched   bool           // from its host, just now and filtered: Name is the node's, and line numbers mean nothing
+	Counts    string         // of the warnings that the host has filtered out: see errorlog.Count
 	Open      func() (io.ReadCloser, error)
 }
 
@@ -83,6 +84,7 @@ const (
 	TopicNotJoined   Topic = "not-joined"      // the log ends in a start that is in trouble
 	TopicTransfer    Topic = "failed-transfer" // as far as only the donor's log shows it
 	TopicError       Topic = "error"           // the log does not show what came of it
+	TopicWarnings    Topic = "warnings"        // lines of one pattern that are not on the timeline
 	TopicCrash       Topic = "crash"
 	TopicKilled      Topic = "killed"
 	TopicVote        Topic = "vote"
@@ -142,6 +144,7 @@ type study struct {
 	Options
 	nodes  []*node
 	since  time.Time
+	until  time.Time                 // zero without a bound
 	cut    bool                      // events after Until were left out
 	reason map[*errorlog.Run]*reason // of runs that ended badly
 }
@@ -173,7 +176,7 @@ func Read(ctx context.Context, sources []Source, o Options) (*Account, error) {
 	lines := s.lineage()
 	partings := lines.partings()
 	told := slices.Concat(s.failures(), s.failedTransfers(), s.votes())
-	told = append(told, s.looseErrors(told)...)
+	told = slices.Concat(told, s.looseErrors(told), s.warnings(a.Entries))
 	a.Conclusions = slices.Concat(told, partings, lines.ending(partings), lines.clocks(), s.gaps())
 	return a, nil
 }
@@ -188,6 +191,7 @@ func (s *study) limit(files []*file) error {
 	}
 	s.since = s.Since.In(s.Zone, end)
 	until := s.Until.In(s.Zone, end)
+	s.until = until
 	if until.IsZero() {
 		return nil
 	}

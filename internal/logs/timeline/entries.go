@@ -67,7 +67,7 @@ func (s *study) tell(n *node) (out []Entry) {
 				out, entry.At = out[:runFrom], s.local(startOf(e))
 			}
 		case e.foldsByShape():
-			entry.key = shape(w.Text)
+			entry.key = errorlog.Shape(w.Text)
 		case e.Kind == errorlog.Viewed && told:
 			entry.key = w.Level.String() + members(e.View)
 		}

@@ -104,7 +104,7 @@ func bestClue(events []*event) *event {
 // firstError is for when all errors are consequences: the first is nearest to the cause. It may return nil.
 func firstError(events []*event) *event {
 	return firstOf(events, func(e *event) bool {
-		worded := len(shape(e.Text)) > len("FATAL ERROR ") // and not a frame around an error
+		worded := len(errorlog.Shape(e.Text)) > len("FATAL ERROR ") // and not a frame around an error
 		return e.Kind == errorlog.TransferFailed || (e.Kind == errorlog.Trouble && e.Level == errorlog.Error && worded)
 	})
 }

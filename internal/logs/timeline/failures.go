@@ -22,7 +22,7 @@ type reason struct {
 // key is the same for failures that are repeats of each other.
 func (r *reason) key() string {
 	if r.cause == nil && len(r.evidence) > 0 {
-		return string(r.topic) + shape(r.evidence[0].Text)
+		return string(r.topic) + errorlog.Shape(r.evidence[0].Text)
 	}
 	return string(r.topic) + r.text
 }

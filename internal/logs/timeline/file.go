@@ -46,6 +46,8 @@ type file struct {
 	zoneless    bool
 	part        bool // the source has the logs of other nodes too
 
+	tally *errorlog.Tally // nil if another part of the source has it
+
 	dropped  int // the oldest events, for want of room
 	troubles int
 	flood    map[string]*event // since the last event that was no error
@@ -180,6 +182,10 @@ func (r *reading) add(f *file, e *event) {
 // cover notes the period of a file that has been read, which goes beyond its events.
 func (f *file) cover(x *errorlog.Extent, r *reading) {
 	f.server, f.zoneless = f.server || x.Stamped, x.Zoneless
+	f.tally = x.Tally
+	if f.source.Counts != "" && f.container == "" {
+		f.tally = errorlog.Count(f.source.Counts, f.source.Zone, true)
+	}
 	if x.Rewound {
 		f.events = inOrderOfRuns(f.events)
 	}
@@ -238,7 +244,7 @@ func (f *file) floods(e *event) bool {
 	if f.troubles < floodAfter {
 		return false
 	}
-	key := shape(e.Text)
+	key := errorlog.Shape(e.Text)
 	if len(f.flood) > maxShapes {
 		key = "" // all others
 	}
@@ -252,28 +258,6 @@ func (f *file) floods(e *event) bool {
 }
 
 const maxShapes = 50
-
-// shape is a text without its numbers, identifiers and times.
-func shape(text string) string {
-	out, word, digits := make([]byte, 0, len(text)), 0, false
-	for i := range len(text) + 1 {
-		if i < len(text) && isWordByte(text[i]) {
-			out, digits = append(out, text[i]), digits || '0' <= text[i] && text[i] <= '9'
-			continue
-		}
-		if digits || len(out) == word {
-			out = out[:word]
-		} else {
-			out = append(out, ' ')
-		}
-		word, digits = len(out), false
-	}
-	return string(out)
-}
-
-func isWordByte(c byte) bool {
-	return c >= 0x80 || c == '-' || c == '_' || '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z'
-}
 
 // cut drops the events after a moment, and reports whether there were any. The run of that moment has not ended.
 func (f *file) cut(until time.Time) bool {

@@ -44,7 +44,7 @@ func (a *Account) Text(width int, colour bool) string {
 	}
 	switch rows := a.rows(); {
 	case len(rows) == 0:
-		p.line("\nNo events in this period.")
+		p.line("\n" + a.withoutEntries())
 	case column >= minColumn:
 		p.columns(a, rows, column)
 	default:

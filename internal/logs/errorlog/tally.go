@@ -1,0 +1,174 @@
+package errorlog
+
+import (
+	"cmp"
+	"iter"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+const (
+	maxTallyRows = 4000
+	// changeMargin is how near to a start, a stop, a view or a transfer a warning is taken to be part of it.
+	changeMargin = 10 * time.Second
+	// muchMore is how many times its earlier rate makes a pattern unusual.
+	muchMore = 5
+	// leastPast is how much of a log it takes to know a rate, since lines are counted by the minute.
+	leastPast = 2 * time.Minute
+)
+
+// Tally counts the warnings and errors of a log by pattern, whether or not their cause is known. Of a very long log it
+// keeps the end. The zero value is empty.
+type Tally struct {
+	from   time.Time // since when it has counted
+	rows   []*Pattern
+	latest map[string]*Pattern // the row of each pattern that may still grow
+}
+
+// Pattern stands for lines that differ only in their numbers and in what they quote.
+type Pattern struct {
+	Line    // one of them, with the time of the last
+	Count   int
+	Cause   *Cause // nil if it is not known
+	Routine bool   // a healthy server logs it too: all are from probes, or from around a change of the membership
+	Unusual bool   // it is new, or much more frequent than before
+
+	key   string
+	first bool // the row has only the first line of its pattern, and so dates it
+}
+
+// Count reads a log into a Tally. If counted is set, a host has put a tab and the number of like lines after each.
+func Count(text string, zone *time.Location, counted bool) *Tally {
+	t := new(Tally)
+	for _, l := range linesOf(text, zone) {
+		count := 1
+		if tab := strings.LastIndexByte(l.Text, '\t'); counted && tab >= 0 {
+			count, _ = strconv.Atoi(l.Text[tab+1:]) // 0 only dates the beginning
+			l.Text = l.Text[:tab]
+		}
+		t.add(&l, count)
+	}
+	return t
+}
+
+var quoted = regexp.MustCompile("'[^']*'|`[^`]*`|\"[^\"]*\"")
+
+// add keeps one row for a pattern and a minute.
+func (t *Tally) add(l *Line, count int) {
+	t.from = cmp.Or(t.from, l.At)
+	if l.Level < Warning || !l.Stamped || count < 1 {
+		return
+	}
+	probe := isProbe(l.Text)
+	key := Shape(quoted.ReplaceAllString(l.Text[:min(len(l.Text), maxText)], "")) + strconv.FormatBool(probe)
+	row := t.latest[key]
+	sameMinute := row != nil && row.At.Truncate(time.Minute).Equal(l.At.Truncate(time.Minute))
+	if sameMinute && !row.first {
+		row.At, row.Count = l.At, row.Count+count
+		return
+	}
+	if len(t.rows) >= maxTallyRows {
+		t.rows, t.latest = slices.Delete(t.rows, 0, maxTallyRows/4), nil
+		t.from = t.rows[0].At
+	}
+	if t.latest == nil {
+		t.latest = map[string]*Pattern{}
+	}
+	next := &Pattern{Line: cleanLine(*l), Count: count, Cause: Match(*l), Routine: probe, key: key}
+	next.first = row == nil
+	t.rows, t.latest[key] = append(t.rows, next), next
+}
+
+// isProbe reports whether merely connecting leaves the line, as a balancer's check of the port does: the client has
+// left without a login, or its address has no name.
+func isProbe(text string) bool {
+	left := containsAny(text, []string{"without authentication", "communication packets"})
+	nameless := strings.Contains(text, "' could not be resolved")
+	return nameless || (left && strings.Contains(text, "'unauthenticated'"))
+}
+
+// MarkRoutine marks what was logged around the events that every healthy cluster has. It may be called repeatedly.
+func (t *Tally) MarkRoutine(events iter.Seq[Event]) {
+	var changes []time.Time
+	for e := range events {
+		if e.Kind != Trouble && e.Kind != Summary {
+			changes = append(changes, e.At)
+		}
+	}
+	slices.SortFunc(changes, time.Time.Compare)
+	for _, row := range t.rows {
+		i, _ := slices.BinarySearchFunc(changes, row.At.Add(-changeMargin), time.Time.Compare)
+		if i < len(changes) && changes[i].Sub(row.At) <= changeMargin {
+			row.Routine = true
+		}
+	}
+}
+
+// Patterns returns those of a period, the most frequent first. Whether one is unusual is judged by the last
+// model.TroubleSpan of the period. Of a log that is younger than that, the first tenth has to show what is usual.
+func (t *Tally) Patterns(since, until time.Time) []Pattern {
+	past := max(until.Sub(t.from)-model.TroubleSpan, until.Sub(t.from)/10)
+	split := t.from.Add(past)
+	before, after, found := map[string]int{}, map[string]int{}, map[string]Pattern{}
+	for _, row := range t.rows {
+		switch {
+		case row.At.After(until):
+			continue
+		case !row.At.After(split):
+			before[row.key] += row.Count
+		case !row.Routine:
+			after[row.key] += row.Count
+		}
+		if !row.At.Before(since) {
+			sum, seen := found[row.key]
+			p := *row
+			p.Count, p.Routine = p.Count+sum.Count, p.Routine && (sum.Routine || !seen)
+			found[row.key] = p
+		}
+	}
+	all := make([]Pattern, 0, len(found))
+	for key, p := range found {
+		// What has been logged before may come once more at any time, however rare it was.
+		expected := max(float64(before[key])*until.Sub(split).Seconds()/max(past.Seconds(), 1), 1)
+		grown := past >= leastPast && float64(after[key]) > muchMore*expected
+		p.Unusual = grown || (after[key] > 0 && before[key] == 0)
+		all = append(all, p)
+	}
+	slices.SortFunc(all, func(a, b Pattern) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.key, b.key)) })
+	return all
+}
+
+// Hint names the setting behind a line whose words do not, or returns "".
+func (p *Pattern) Hint() string {
+	if strings.Contains(p.Text, "Got timeout reading communication packets") {
+		return "that is how it ends a connection that is idle for longer than wait_timeout"
+	}
+	return ""
+}
+
+// Shape returns a text without its numbers, identifiers and times.
+func Shape(text string) string {
+	out, word, digits := make([]byte, 0, len(text)), 0, false
+	for i := range len(text) + 1 {
+		if i < len(text) && isWordByte(text[i]) {
+			out, digits = append(out, text[i]), digits || '0' <= text[i] && text[i] <= '9'
+			continue
+		}
+		if digits || len(out) == word {
+			out = out[:word]
+		} else {
+			out = append(out, ' ')
+		}
+		word, digits = len(out), false
+	}
+	return string(out)
+}
+
+func isWordByte(c byte) bool {
+	return c >= 0x80 || c == '-' || c == '_' || '0' <= c && c <= '9' || 'a' <= c|0x20 && c|0x20 <= 'z'
+}
