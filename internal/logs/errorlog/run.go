@@ -53,6 +53,8 @@ func (r *life) name(name string) {
 // begin closes the run before, which has vanished if it has not ended.
 func (p *reader) begin() {
 	if r := p.run; r != nil && r.End == Unended {
+		// A log may begin with the position that the unit recovers before a start. No server has run then.
+		r.onlyRecovers = r.onlyRecovers || (!r.Whole && r.last == Line{})
 		r.End = EndVanished
 		r.Joined = r.Joined || r.synced && len(r.Clues) == 0 // a log that someone has cut down to Galera's lines lacks the rest
 	}
