@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/model"
 )
 
 // ReadEvidence is ReadHistory with what else may explain a failed start or transfer. absent says that the node is down
@@ -64,6 +65,9 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 		r.examine(h, server, dir, zone)
 	case h.FailedAsDonor():
 		r.backupLogs(h, dir, zone)
+	}
+	if h.BackFromKill(time.Now().Add(-model.TroubleSpan)) {
+		r.kernelLog(h, zone)
 	}
 	return history, h, err
 }

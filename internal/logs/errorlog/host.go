@@ -164,10 +164,25 @@ func (h *Host) AddJournal(file, text string, zone *time.Location) {
 	h.unit = u
 }
 
-// AddKernelLog takes the kernel's messages, for its kill of this server.
+// BackFromKill reports whether the last run began after a time, and the one before it was ended without a word.
+func (h *Host) BackFromKill(since time.Time) bool {
+	if len(h.runs) < 2 || h.Gone {
+		return false
+	}
+	before := h.runs[len(h.runs)-2]
+	return before.End == EndVanished && before.Joined && h.LastRun().Start.At.After(since)
+}
+
+// AddKernelLog takes the kernel's messages, for its kill of this server, or of the one before if this one runs.
 func (h *Host) AddKernelLog(file, text string, zone *time.Location) {
-	process := "Killed process "
-	if run := h.LastRun(); run != nil && strings.Contains(run.Start.Text, " as process ") {
+	process, run := "Killed process ", h.LastRun()
+	if h.BackFromKill(time.Time{}) {
+		run = h.runs[len(h.runs)-2]
+		if !strings.Contains(run.Start.Text, " as process ") {
+			return // the kernel may have killed another server, at any time since
+		}
+	}
+	if run != nil && strings.Contains(run.Start.Text, " as process ") {
 		process += wordAfter(run.Start.Text, " as process ") + " "
 	}
 	for line := range strings.Lines(text) {
