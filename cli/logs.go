@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
@@ -151,11 +152,29 @@ func (a *app) logsOfCluster(ctx context.Context, f config.Flags, zones []string,
 		redactor.Learn(s)
 		wish.Redact = redactor.LogLine
 	}
+	if path, err := actions.AuditPath(); err == nil {
+		wish.Kills = ownKills(&actions.Audit{Path: path}, clusterName(t, s))
+	}
 	sources := fetchLogs(ctx, hosts, s, wish)
 	if len(sources) == 0 {
 		return nil, noAnswer("%s", strings.Join(wish.Missing, " "))
 	}
 	return sources, nil
+}
+
+// ownKills returns the servers that this user has killed. If the audit log cannot be read, the error logs are told
+// without it.
+func ownKills(audit *actions.Audit, cluster string) (kills []timeline.Kill) {
+	history, err := audit.ReadLog(cluster)
+	if err != nil {
+		return nil
+	}
+	for _, r := range history.Runs {
+		if r.Action == service.Kill && r.Stage == actions.Done.String() && len(r.Steps) > 0 {
+			kills = append(kills, timeline.Kill{Node: r.Steps[0].Node, Done: r.Last})
+		}
+	}
+	return kills
 }
 
 // awaitMembers returns the first snapshot in which each node has failed, or has told where its log is.

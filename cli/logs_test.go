@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
@@ -65,5 +67,21 @@ func TestAMistakeWithLogsIsOneLine(t *testing.T) {
 		if got.Code != exitUsage || !oneLine || !strings.Contains(got.Err, names) {
 			t.Errorf("%v: %+v", args, got)
 		}
+	}
+}
+
+func TestOnlyKillsThatWereDoneAreTakenFromTheAuditLog(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "audit.jsonl")
+	var lines []byte
+	for _, stage := range []string{"done", "stopped"} {
+		head := `{"v":1,"time":"2026-03-12T12:00:00Z","cluster":"shop","action":"` + service.Kill + `","run":"` + stage
+		lines = append(lines, head+`","event":"intent","plan":{"steps":[{"node":"db2"}]}}`+"\n"...)
+		lines = append(lines, head+`","event":"end","result":{"stage":"`+stage+`"}}`+"\n"...)
+	}
+	if err := os.WriteFile(path, lines, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got := ownKills(&actions.Audit{Path: path}, "shop"); len(got) != 1 || got[0].Node != "db2" {
+		t.Errorf("%+v", got)
 	}
 }

@@ -26,6 +26,9 @@ type Cause struct {
 // Grade says whether a trace proves the meaning.
 func (c *Cause) Grade() model.Grade { return model.GradeOf(c.Rivals) }
 
+// IsKill reports whether the cause says only that something ended the server.
+func (c *Cause) IsKill() bool { return c.ID == CauseKilled || c.ID == causeStopCutShort }
+
 // Trace is what a cause leaves in a line.
 type Trace struct {
 	Words  string // at least four bytes
@@ -91,6 +94,7 @@ const (
 	CauseTimeout  = "start-timeout"
 	CauseCrashed  = "crashed"
 	CauseKilled   = "killed"
+	CauseOwnKill  = "own-kill"
 	CauseStopped  = model.CauseStopped
 
 	CauseDonorLeft    = "donor-left"

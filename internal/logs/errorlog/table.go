@@ -118,6 +118,10 @@ var generalCauses = []Cause{
 		Traces: anywhere("status=9/KILL"),
 	},
 	{
+		ID: CauseOwnKill, Rank: Vague, Meaning: "galeratop killed it, as someone had confirmed",
+		Cure: "The audit log says who did that. Look before that time for why the server hung.",
+	},
+	{
 		ID: causeStopCutShort, Rank: Vague, Meaning: "it was told to stop, and was ended before it had finished",
 		Cure: "If systemd or Kubernetes killed it, raise TimeoutStopSec or terminationGracePeriodSeconds.",
 	},

@@ -42,6 +42,7 @@ type Options struct {
 	Redact       func(string) string // see Teller
 	Running      []string            // nodes that are known to be in a Primary Component now
 	Missing      []string            // sentences about logs that could not be had
+	Kills        []Kill              // from the audit log
 }
 
 // Version is that of the JSON form of an Account. Fields are added without a change of it.

@@ -63,6 +63,7 @@ func (s *study) explain() {
 			}
 			if topicOf(e.Run) != "" {
 				found := errorlog.Explain(cmp.Or(n.logged, n.name), e.Run, others)
+				s.ownKill(n, e.Run, n.events[i+1:], &found)
 				s.reason[e.Run] = s.reasonOf(n, n.events[from:i+1], &found, byName)
 			}
 			from = i + 1
