@@ -74,3 +74,17 @@ func TestATallyIsBounded(t *testing.T) {
 		t.Errorf("%d rows", len(tally.rows))
 	}
 }
+
+func TestOnlyATimeoutWhileReadingGetsAHint(t *testing.T) {
+	const aborted = "Aborted connection 7 to db: 'shop' user: 'app' host: '192.0.2.7' "
+	for reason, hinted := range map[string]bool{
+		"(Got timeout reading communication packets)":  true,
+		"(Got timeout writing communication packets)":  false,
+		"(Got an error reading communication packets)": false,
+	} {
+		p := Pattern{Line: Line{Text: aborted + reason}}
+		if got := strings.Contains(p.Hint(), "wait_timeout"); got != hinted {
+			t.Errorf("%s: the hint is %q", reason, p.Hint())
+		}
+	}
+}
