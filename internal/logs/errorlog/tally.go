@@ -89,7 +89,9 @@ func (t *Tally) add(l *Line, count int) {
 func isProbe(text string) bool {
 	left := containsAny(text, []string{"without authentication", "communication packets"})
 	nameless := strings.Contains(text, "' could not be resolved")
-	return nameless || (left && strings.Contains(text, "'unauthenticated'"))
+	// A high log_warnings adds this to each aborted connection, whose own line says more.
+	detail := strings.HasPrefix(text, "Could not read packet: fd:")
+	return nameless || detail || (left && strings.Contains(text, "'unauthenticated'"))
 }
 
 // MarkRoutine marks what was logged around the events that every healthy cluster has. It may be called repeatedly.

@@ -17,6 +17,7 @@ func TestOnlyLinesThatAreNewOrMuchMoreFrequentAreUnusual(t *testing.T) {
 		probe   = "[Warning] Aborted connection %d to db: 'unconnected' user: 'unauthenticated' host: '192.0.2.9' " +
 			"(This connection closed normally without authentication)"
 		unnamed = "[Warning] IP address '192.0.2.%d' could not be resolved"
+		verbose = "[Warning] Could not read packet: fd: %d  state: 1  read_length: 4  errno: 0  vio_errno: 1158"
 		synced  = "[Note] WSREP: Shifting JOINED -> SYNCED (TO: %d)"
 	)
 	type series struct {
@@ -39,6 +40,7 @@ func TestOnlyLinesThatAreNewOrMuchMoreFrequentAreUnusual(t *testing.T) {
 		"one warning":      {3600, []series{{"[Warning] Threadpool has %d threads", 3500, 3501, 1}}, 1},
 		"told by a cause":  {3600, []series{{"[ERROR] %d: Too many open files", 3500, 3510, 1}}, 0},
 		"a new balancer":   {3600, []series{{probe, 3300, 3600, 1}}, 0},
+		"log_warnings=4":   {3600, []series{{probe, 3300, 3600, 1}, {verbose, 3300, 3600, 1}}, 0},
 		"no reverse DNS":   {3600, []series{{unnamed, 3500, 3600, 1}}, 0},
 		"part of a rejoin": {3600, []series{{refused, 3500, 3512, 1}, {synced, 3506, 3507, 1}}, 0},
 	} {
