@@ -20,6 +20,8 @@ const (
 	muchMore = 5
 	// leastPast is how much of a log it takes to know a rate, since lines are counted by the minute.
 	leastPast = 2 * time.Minute
+	// fewAborts is how many aborted connections it takes: a client that dies now and then is no news.
+	fewAborts = 10
 )
 
 // Tally counts the warnings and errors of a log by pattern, whether or not their cause is known. Of a very long log it
@@ -35,7 +37,7 @@ type Pattern struct {
 	Line    // one of them, with the time of the last
 	Count   int
 	Cause   *Cause // nil if it is not known
-	Routine bool   // a healthy server logs it too: all are from probes, or from around a change of the membership
+	Routine bool   // a healthy server logs it too: probes, a few aborts, or part of a change of the membership
 	Unusual bool   // it is new, or much more frequent than before
 
 	key   string
@@ -139,6 +141,9 @@ func (t *Tally) Patterns(since, until time.Time) []Pattern {
 		expected := max(float64(before[key])*until.Sub(split).Seconds()/max(past.Seconds(), 1), 1)
 		grown := past >= leastPast && float64(after[key]) > muchMore*expected
 		p.Unusual = grown || (after[key] > 0 && before[key] == 0)
+		if strings.HasPrefix(p.Text, "Aborted connection") && p.Count < fewAborts {
+			p.Unusual, p.Routine = false, true
+		}
 		all = append(all, p)
 	}
 	slices.SortFunc(all, func(a, b Pattern) int { return cmp.Or(b.Count-a.Count, cmp.Compare(a.key, b.key)) })

@@ -40,14 +40,12 @@ func (h *Host) Troubles(node string, since time.Time) (all []model.Trouble) {
 
 // unusual returns the lines that are new or much more frequent, except those that are told with their cause.
 func (h *Host) unusual(since time.Time) (all []model.Trouble) {
-	const fewAborts = 10 // a client that dies now and then is no news
 	if h.Tally == nil {
 		return nil
 	}
 	for _, p := range h.Tally.Patterns(since, since.Add(model.TroubleSpan)) {
 		told := p.Cause != nil && p.Cause.Running
-		few := strings.HasPrefix(p.Text, "Aborted connection") && p.Count < fewAborts
-		if !p.Unusual || told || few {
+		if !p.Unusual || told {
 			continue
 		}
 		all = append(all, model.Trouble{

@@ -52,3 +52,15 @@ func TestADonorsErrorsPointToTheJoinerThatWentAway(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestOneAbortedConnectionBesideEventsIsNotQuoted(t *testing.T) {
+	l := logOf("db1").start(1).synced()
+	l.at(100).say("Warning", "Aborted connection 9 to db: 'unconnected' user: 'mon' host: 'ws' "+
+		"(Got an error reading communication packets)")
+	if got := conclusionsOf(t, l.String(), Options{}, TopicWarnings); len(got) != 0 {
+		t.Errorf("%+v", got)
+	}
+	if got := conclusionsOf(t, l.String(), Options{All: true}, TopicWarnings); len(got) != 1 {
+		t.Errorf("with All: %+v", got)
+	}
+}
