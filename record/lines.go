@@ -50,8 +50,9 @@ func scanLines(file *os.File) (parts []partRef, cut error) {
 		}
 		s, ok := outlineOf(row)
 		switch {
+		case !ok && cut == nil:
+			cut = fmt.Errorf("line %d is not a whole snapshot", number)
 		case !ok:
-			cut = cmp.Or(cut, fmt.Errorf("line %d is not a whole snapshot", number))
 		case len(parts) > 0 && s.At.Before(parts[len(parts)-1].To):
 			cut = cmp.Or(cut, fmt.Errorf("line %d is older than the one before it", number))
 		default:
@@ -79,6 +80,10 @@ type outline struct {
 }
 
 func outlineOf(row []byte) (s outline, isSnapshot bool) {
+	// top tries each slow log as a recording first, and a decoder is slow to refuse millions of lines.
+	if !bytes.HasPrefix(bytes.TrimSpace(row), []byte("{")) {
+		return s, false
+	}
 	err := json.Unmarshal(row, &s)
 	return s, err == nil && s.Version > 0 && !s.At.IsZero() && s.Nodes != nil
 }
