@@ -126,7 +126,7 @@ func findSlowCommits(v *rule.View) []model.Finding {
 		return nil
 	}
 	f.Title = "Commits on " + names(v, f.Nodes) + " are slow, about " + waitText(q) + " each"
-	f.Why = "Every write waits that long, and keeps its row locks meanwhile."
+	f.Why, f.Cause = "Every write waits that long, and keeps its row locks meanwhile.", model.CauseUndecided
 	explainCommits(v, &f)
 	return []model.Finding{f}
 }
@@ -146,7 +146,8 @@ func explainCommits(v *rule.View, f *model.Finding) {
 		model.Rival{Cause: "the disk is slow to sync", Check: "iostat -x on the host shows about the same wait"},
 		model.Rival{Cause: "the transactions are large", Check: "a change of one row commits at once"})
 	if !n.WithoutGalera() {
-		f.Rivals = append(f.Rivals,
-			model.Rival{Cause: "another node is far away or busy", Check: "wsrep_evs_repl_latency is about as long"})
+		f.Rivals = append(f.Rivals, model.Rival{
+			Cause: "another node is busy, far away or behind a bad link", Check: "wsrep_evs_repl_latency is about as long",
+		})
 	}
 }
