@@ -61,3 +61,18 @@ func TestASlowNodeMayLackCPUOnlyIfItsHostDoesNotShowOtherwise(t *testing.T) {
 		}
 	}
 }
+
+// A node that gets almost no CPU holds the writers back before its queue can grow, so there is no flow control.
+func TestTheCauseIsSoughtOnANodeThatOnlyDelaysMessages(t *testing.T) {
+	s := diagnosed(Rules(), 14, func(i int, db1, db2, db3 *model.Node) {
+		measured(db1, db2, db3)
+		db1.Sample.Status.EVSReplLatency = fmt.Sprint("0.0003/0.08/0.3/0.05/", 100*(i+1))
+		noCPU(db3, 0.98)
+		db3.Host.Cores, db3.Host.Throttled = model.R(0.04), model.R(0.95)
+		db3.Sample.Took = time.Duration(1+90*(i%2)) * time.Millisecond
+	})
+	f := findingOf(s, "latency")
+	if f == nil || f.Cause != model.CauseCores || !slices.Equal(f.Nodes, []string{s.Nodes[2].ID}) {
+		t.Errorf("%+v", f)
+	}
+}

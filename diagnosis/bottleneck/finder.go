@@ -80,7 +80,7 @@ func (f *Finder) admit(v *rule.View) {
 			f.open = append(f.open, &inquiry{node: s.node, kind: s.kind, began: v.At, last: v.At})
 		case q != nil && q.kind == s.kind:
 			q.last = v.At
-		case q != nil && q.kind == ofClients: // lag harms more
+		case q != nil && q.kind >= ofClients && s.kind < q.kind:
 			*q = inquiry{node: s.node, kind: s.kind, began: q.began, last: v.At}
 		}
 	}

@@ -1,21 +1,24 @@
 package bottleneck
 
 import (
+	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
 
-// kind is whose work is slow.
+// kind is whose work is slow. What harms more comes first.
 type kind uint8
 
 const (
 	ofAppliers kind = iota
 	ofReplica
 	ofClients
+	ofMessages // of the group, which every commit waits for
 	kinds
 )
 
@@ -56,7 +59,24 @@ func suspects(v *rule.View, calm *calmPast) (out []suspect) {
 			out = append(out, suspect{n.ID, ofClients})
 		}
 	}
+	for _, n := range v.Nodes {
+		if mayDelayMessages(v, n) {
+			out = append(out, suspect{n.ID, ofMessages})
+		}
+	}
 	return out
+}
+
+// mayDelayMessages finds a node that is so short of CPU that the writers wait before its queue can grow.
+func mayDelayMessages(v *rule.View, n *model.Node) bool {
+	host := n.HostUsage()
+	if !host.CPU.Known || network.HasSpareCPU(host) {
+		return false
+	}
+	return v.Sluggish(n) && slices.ContainsFunc(v.Nodes, func(writer *model.Node) bool {
+		delay, _ := v.Past.Node(writer.ID).Delivery.Median()
+		return delay >= slowSeconds
+	})
 }
 
 func slowAppliers(v *rule.View, paused bool) (out []suspect) {
