@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,7 +36,7 @@ func BlockedChange(s *model.Snapshot, n *model.Node) *model.Process {
 // ordered reports whether the group has received a node's schema change: another node is past it or runs it.
 func ordered(s *model.Snapshot, n *model.Node, change *model.Process) bool {
 	runsIt := func(p model.Process) bool {
-		return p.System() && SameStatement(uncommented(p.Query), uncommented(change.Query))
+		return p.System() && SameStatement(sqlscan.Start(p.Query), sqlscan.Start(change.Query))
 	}
 	return slices.ContainsFunc(s.Nodes, func(o *model.Node) bool {
 		if o == n || !o.Up() || o.Status().ClusterStateUUID != n.Status().ClusterStateUUID {

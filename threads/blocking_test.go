@@ -331,7 +331,7 @@ func TestTheLikelyHolderOfALock(t *testing.T) {
 func TestStatementsAreKnownByTheirBeginning(t *testing.T) {
 	for query, want := range map[string]bool{
 		"ALTER TABLE t": true, "alter table t": true, "  /* x */ /* y */ ALTER TABLE t": true, "ALTERED": false,
-		"/* ALTER TABLE t": false, "SELECT 1": false, "": false, "/*!40000 ALTER TABLE t */": false,
+		"/* ALTER TABLE t": false, "SELECT 1": false, "": false, "/*!40000 ALTER TABLE t */": true,
 	} {
 		if Begins(query, ddlVerbs) != want {
 			t.Errorf("%q", query)

@@ -75,24 +75,12 @@ var definitions = []string{
 // RunsDDL reports whether the thread changes the schema or accounts. Temporary tables are not replicated and do not
 // count.
 func RunsDDL(p *model.Process) bool {
-	query := unwrapVersioned(p.Query)
-	return p.Active() && Begins(query, definitions) && !Begins(query, []string{"CREATE TEMPORARY", "DROP TEMPORARY"})
+	return p.Active() && Begins(p.Query, definitions) && !Begins(p.Query, []string{"CREATE TEMPORARY", "DROP TEMPORARY"})
 }
 
 // Dumps reports whether the thread belongs to a logical backup, which killing it would ruin.
 func Dumps(p *model.Process) bool {
 	return strings.HasPrefix(p.Query, "SELECT /*!40001 SQL_NO_CACHE */")
-}
-
-// unwrapVersioned strips the opening of a versioned comment, as in mysqldump's /*!40000 ALTER TABLE ... */.
-func unwrapVersioned(query string) string {
-	query = strings.TrimLeft(query, " ")
-	for _, mark := range []string{"/*!", "/*M!"} {
-		if rest, ok := strings.CutPrefix(query, mark); ok {
-			return strings.TrimLeft(rest, "0123456789 ")
-		}
-	}
-	return query
 }
 
 // inTOI reports whether the thread's statement runs, or waits to run, in total

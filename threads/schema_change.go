@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -87,13 +88,12 @@ func ChangesSchema(p *model.Process) bool {
 
 // DefinesTables reports whether a statement changes a schema.
 func DefinesTables(query string) bool {
-	query = unwrapVersioned(query)
 	return Begins(query, ddlVerbs) && !Begins(query, []string{"CREATE TEMPORARY", "DROP TEMPORARY"})
 }
 
 func (c *SchemaChange) has(p *model.Process) bool {
 	for _, at := range slices.Concat(c.Runs, c.Blocked, []Place{c.author}) {
-		if at.Thread != nil && SameStatement(uncommented(at.Thread.Query), uncommented(p.Query)) {
+		if at.Thread != nil && SameStatement(sqlscan.Start(at.Thread.Query), sqlscan.Start(p.Query)) {
 			return at.Thread.System() || p.System()
 		}
 	}
@@ -142,7 +142,7 @@ func ddlTable(p *model.Process) string {
 
 // parseDDL splits a schema change into ALTER, TABLE and shop.orders. Parts that it cannot read are empty.
 func parseDDL(p *model.Process) (verb, kind, object string) {
-	query := uncommented(unwrapVersioned(uncommented(p.Query)))
+	query := sqlscan.Start(p.Query)
 	m := changedObject.FindStringSubmatch(query)
 	if m == nil {
 		return "", "", ""
@@ -171,17 +171,4 @@ func qualified(db, first, second string) string {
 		return db + "." + name
 	}
 	return name
-}
-
-// uncommented strips leading comments.
-func uncommented(query string) string {
-	query = strings.TrimSpace(query)
-	for strings.HasPrefix(query, "/*") && !strings.HasPrefix(query, "/*!") && !strings.HasPrefix(query, "/*M!") {
-		_, rest, ok := strings.Cut(query, "*/")
-		if !ok {
-			return ""
-		}
-		query = strings.TrimSpace(rest)
-	}
-	return query
 }

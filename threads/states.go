@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -170,14 +171,7 @@ func RunningDDL(n *model.Node) *model.Process {
 
 // Begins reports whether a statement starts with one of the words, ignoring comments.
 func Begins(query string, words []string) bool {
-	q := strings.TrimSpace(query)
-	for strings.HasPrefix(q, "/*") && !strings.HasPrefix(q, "/*!") {
-		_, rest, ok := strings.Cut(q, "*/")
-		if !ok {
-			return false
-		}
-		q = strings.TrimSpace(rest)
-	}
+	q := sqlscan.Start(query)
 	const caseBit = 0x20 // the first letter rules out nearly all words at little cost
 	return slices.ContainsFunc(words, func(w string) bool {
 		return w == "" || (len(q) >= len(w) && q[0]|caseBit == w[0]|caseBit && strings.EqualFold(q[:len(w)], w))

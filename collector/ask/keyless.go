@@ -43,7 +43,7 @@ func (s *Session) readTables(ctx context.Context, sample *model.Sample) error {
 	var tables []string
 	find := *rowAppliers
 	find.Row = func(_ *model.Sample, r Row) {
-		for _, name := range threads.Tables(&model.Process{DB: r.Text(0, 64), Query: r.Text(1, 1000)}) {
+		for _, name := range threads.Tables(&model.Process{DB: r.Text(0, 64), Query: r.sql(1, 1000)}) {
 			if !slices.Contains(tables, name) && len(tables) < maxKeyless {
 				tables = append(tables, name)
 			}
@@ -83,7 +83,7 @@ func (s *Session) readAppliedKeys(ctx context.Context, sample *model.Sample) err
 	find := *seekingAppliers
 	find.Row = func(_ *model.Sample, r Row) {
 		slow := slices.ContainsFunc(t.Rows, func(t model.Transaction) bool { return t.Thread == thread(r, 0) && mayScan(t) })
-		named := threads.Tables(&model.Process{DB: r.Text(1, 64), Query: r.Text(2, QueryLimit)})
+		named := threads.Tables(&model.Process{DB: r.Text(1, 64), Query: r.sql(2, QueryLimit)})
 		if slow && len(named) > 0 && !slices.Contains(tables, named[0]) && len(tables) < maxKeyless {
 			tables = append(tables, named[0])
 		}

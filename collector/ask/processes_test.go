@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // The server's LEFT() leaves no sign, so a statement that fills the limit must not pass for whole.
@@ -23,6 +24,20 @@ func TestAStatementIsCutWhereItIsRead(t *testing.T) {
 		readProcess(s, row)
 		if got := s.Processes.Rows[0].Cut; got != c.cut {
 			t.Errorf("%d bytes: cut is %t", len(c.query), got)
+		}
+	}
+}
+
+// Migration tools send a file's comments with its statements.
+func TestALineCommentHidesNothingOfAStatement(t *testing.T) {
+	for _, before := range []string{"-- it's V12\n", "#!x */\r\n\n--\n", "/* a */ -- b\n/*!40000 "} {
+		row, s := make(Row, len(processColumns)), &model.Sample{}
+		row[2], row[5] = []byte("app"), []byte("Query")
+		row[8] = []byte(before + "ALTER TABLE shop.orders -- why\n ADD c INT")
+		readProcess(s, row)
+		p := &s.Processes.Rows[0]
+		if !threads.RunsDDL(p) || threads.DescribeDDL(p) != "ALTER TABLE shop.orders" || p.Cut {
+			t.Errorf("%q is read as %+v", before, p)
 		}
 	}
 }

@@ -4,9 +4,11 @@ import (
 	"database/sql/driver"
 	"math"
 	"strconv"
+	"strings"
 	"time"
 	"unsafe"
 
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -38,10 +40,13 @@ func (r Row) Text(i, limit int) string {
 	return model.Printable(string([]byte(r.Raw(i))), limit)
 }
 
+// sql is Text for a statement.
+func (r Row) sql(i, limit int) string { return sqlscan.OneLine(strings.Clone(r.Raw(i)), limit) }
+
 // statement returns the text of a statement without its secrets, and whether that is only its start. The server
 // truncates it at limit without a sign, so a text of just that length counts as cut too. Cut text ends in an ellipsis.
 func (r Row) statement(i, limit int) (text string, cut bool) {
-	text, size := r.Text(i, limit), len(r.Raw(i))
+	text, size := r.sql(i, limit), len(r.Raw(i))
 	if size == limit {
 		text += "…"
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -206,7 +207,7 @@ func parseTransaction(body string) (t transaction, ok bool) {
 	t.Host, t.User = name(host), name(user)
 	// The normal form needs the line breaks, which end comments.
 	sql = sqltext.HideSecrets(strings.TrimSpace(sql))
-	t.Query = strings.Clone(sqltext.HideSecrets(model.Printable(sql, maxQuery)))
+	t.Query = strings.Clone(sqltext.HideSecrets(sqlscan.OneLine(sql, maxQuery)))
 	t.Normal = strings.Clone(model.Printable(sqltext.Normalise(sql), maxQuery))
 	return t, true
 }
