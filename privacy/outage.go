@@ -18,6 +18,16 @@ func (r *Redactor) outages(all []model.Outage) []model.Outage {
 	return out
 }
 
+func (r *Redactor) flaws(all []model.Flaw) []model.Flaw {
+	out := slices.Clone(all)
+	for i := range out {
+		if f := &out[i]; f.Kind == model.FlawDamaged {
+			f.Proof = r.LogLine(f.Proof)
+		}
+	}
+	return out
+}
+
 // searchOwnWords redacts the texts of an unmarked snapshot that quote nobody in a marked one. s.Outages is a copy already.
 func (r *Redactor) searchOwnWords(s *model.Snapshot) {
 	s.Partings, s.FullDisks = slices.Clone(s.Partings), slices.Clone(s.FullDisks)

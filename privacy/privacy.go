@@ -198,7 +198,7 @@ func (r *Redactor) node(n *model.Node, samples map[*model.Sample]*model.Sample) 
 	if n.Exit != nil {
 		out.Exit = &model.Exit{Reason: n.Exit.Reason, Line: r.Error(n.Exit.Line)}
 	}
-	out.Aborts = r.aborts(n.Aborts)
+	out.Aborts, out.Flaws = r.aborts(n.Aborts), r.flaws(n.Flaws)
 	if n.Host != nil {
 		out.Host = new(*n.Host)
 		out.Host.Error = r.Error(n.Host.Error)
