@@ -14,22 +14,61 @@ import (
 // is kept against the running cluster.
 func unheld(w *world) *steps.Move {
 	for _, n := range w.inState(isStopped) {
-		order := steps.Order{Node: n.ID, Action: opHold}
-		_, tried := w.Choices.Tried[order]
-		holdable := n.reading.State.Hold == "" && n.reading.Service.HoldFile() != ""
-		exposed := holdable && !n.isEmpty() && !w.isContained(n)
-		if tried || !exposed || !w.needsHold(n, order) {
+		if !w.canHold(n) || !w.needsHold(n, holdOrder(n)) {
 			continue
 		}
-		m := w.act(order, steps.Move{
-			Title: "Keep everybody from starting " + n.Name, Found: w.rows([]*node{n}),
-			Means: "If Puppet or a reboot started it now, its data would be overwritten, or mixed with the cluster's.",
-		})
-		if m.Kind == steps.Act { // a manager may refuse it
+		if m := w.hold(n); m.Kind == steps.Act { // a manager may refuse it
 			return w.warnOfNoHold(n, m)
 		}
 	}
 	return nil
+}
+
+func holdOrder(n *node) steps.Order { return steps.Order{Node: n.ID, Action: opHold} }
+
+// isExposed reports whether a start by something else could cost the data of a node.
+func (w *world) isExposed(n *node) bool {
+	return n.state == isStopped && n.reading.State.Hold == "" && !n.isEmpty() && !w.isContained(n)
+}
+
+func (w *world) canHold(n *node) bool {
+	_, tried := w.Choices.Tried[holdOrder(n)]
+	return !tried && w.isExposed(n) && n.reading.Service.HoldFile() != ""
+}
+
+func (w *world) hold(n *node) *steps.Move {
+	return w.act(holdOrder(n), steps.Move{
+		Title: "Keep everybody from starting " + n.Name, Found: w.rows([]*node{n}),
+		Means: "If Puppet or a reboot started it now, its data would be overwritten, or mixed with the cluster's.",
+	})
+}
+
+// beforeAChoice protects the stopped nodes among which a person is to choose. That can take an hour, and meanwhile a
+// start would join them to the running cluster. Where no hold is possible, the question says so.
+func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
+	chooses := question.Question != nil && question.Question.Need == steps.NeedSide
+	if !chooses || len(w.primaries) == 0 {
+		return question
+	}
+	var exposed []*node
+	for _, n := range w.withIDs(question.Question.Nodes) {
+		if !w.isExposed(n) {
+			continue
+		}
+		if w.canHold(n) && n.reading.NoHold == nil {
+			if m := w.hold(n); m.Kind == steps.Act {
+				m.Code, m.Name, m.Found, m.Instead = question.Code, question.Name, question.Found, question
+				m.Means = "Its data differs from the running cluster's, and next you choose which to keep. " + m.Means
+				return m
+			}
+		}
+		exposed = append(exposed, n)
+	}
+	if exposed != nil {
+		warning := "until you have chosen, let nothing start " + names(exposed) + ": disable Puppet and the like there"
+		question.Will = slices.Insert(question.Will, 0, warning)
+	}
+	return question
 }
 
 func (w *world) needsHold(n *node, order steps.Order) bool {

@@ -60,7 +60,7 @@ func Next(e *Evidence) *steps.Move {
 	w := newWorld(e)
 	for i := range Situations {
 		if m := Situations[i].next(w); m != nil {
-			m = w.withoutDeadMember(m)
+			m = w.beforeAChoice(w.withoutDeadMember(m))
 			m = w.throughBalancers(Situations[i].ID, w.throughManager(w.withoutVainWait(m)))
 			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
 			m.Then, m.Routine = w.ahead(m), append(m.Routine, w.routineRows()...)

@@ -307,7 +307,7 @@ func (w *Walkthrough) runAlternative(ctx context.Context, m *steps.Move) error {
 		w.showFolded(m)
 		return w.act(ctx, m)
 	case steps.Ask:
-		if m.Question.Need == steps.NeedWords {
+		if m.Question.Need == steps.NeedWords || m.Question.Need == steps.NeedSide {
 			w.showFolded(m) // with the risk
 		}
 		return w.ask(ctx, m)

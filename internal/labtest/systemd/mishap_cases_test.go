@@ -88,6 +88,16 @@ func TestUnderSystemdCheckShowsAHoldAndHowToLiftIt(t *testing.T) {
 	}
 }
 
+func TestUnderSystemdANodeIsHeldWhileThePersonChooses(t *testing.T) {
+	m := mishapCase(t, mishapStory{fate: restoredBackup, keepsOdd: true, othersRun: true})
+	m.newPerson().sit(func(prompt string) bool { return strings.Contains(prompt, " or db") })
+	_, _ = m.oddOne.Run(t.Context(), "systemctl start mariadb") // a condition that is not met is no error
+	if m.oddOne.Unit(t.Context()) == "active" {
+		t.Fatal("a start has overwritten the restored backup while the question was open")
+	}
+	m.playKept()
+}
+
 func TestUnderSystemdARestoreIsNotUndone(t *testing.T) {
 	mishapCase(t, mishapStory{fate: restoredBackup, keepsOdd: true, dropped: true}).playKept()
 }
