@@ -114,6 +114,8 @@ func (f *normaliser) name(t sqlscan.Token) {
 		f.put(text, true)
 	case isNumeral(t), text == "null", text == "true", text == "false":
 		f.literal()
+	case text == "system_user" && t.Kind == sqlscan.Word: // MariaDB's digests have it for the keyword USER
+		f.put("user", true)
 	default:
 		f.put(canonical(spellings, text), t.Kind == sqlscan.Name || !sqlscan.IsKeyword(text))
 	}

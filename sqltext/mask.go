@@ -95,7 +95,7 @@ func (m *masker) name(t sqlscan.Token) {
 	const longest = 64*3 + len("``") // servers allow 64 characters
 	end := m.quotedEnd(t)
 	intact := !t.Open && end == t.End() && len(t.Text) <= longest
-	if m.host || m.accounts.isAccount(t.Text) {
+	if m.host || m.accounts.isAccount(t.Text, m.sql[t.End():]) {
 		intact = false
 	}
 	if intact && !m.cutAt(end) {
@@ -123,7 +123,7 @@ func (m *masker) word(t sqlscan.Token) {
 			m.literal(t.End())
 		}
 		m.put(ellipsis, t.End())
-	case m.accounts.isAccount(t.Text):
+	case m.accounts.isAccount(t.Text, m.sql[t.End():]):
 		m.literal(t.End())
 	default:
 		m.operand(t.Text, t.End())
