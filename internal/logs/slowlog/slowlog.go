@@ -309,13 +309,21 @@ func stampIn(line []byte) time.Time {
 	return time.Time{}
 }
 
+// secondBefore returns the start of a call whose end is known only to the second. A short one began in that second.
+func secondBefore(end time.Time, took time.Duration) time.Time {
+	return end.Add(-took.Round(time.Second))
+}
+
 func (p *parser) flush() {
 	e, buffer := &p.entry, p.entry.Text[:0]
 	// MySQL's Time line is the end in every version, so it comes first.
-	if p.exact || (!p.stamped && !p.clock.IsZero()) {
+	switch {
+	case p.exact:
 		e.Start = p.clock.Add(-e.Took)
-	} else if p.stamped && p.stampsEnd {
-		e.Start = e.Start.Add(-e.Took)
+	case !p.stamped && !p.clock.IsZero():
+		e.Start = secondBefore(p.clock, e.Took)
+	case p.stamped && p.stampsEnd:
+		e.Start = secondBefore(e.Start, e.Took)
 	}
 	e.Text = bytes.TrimRight(bytes.TrimSpace(e.Text), ";")
 	if p.timed && len(e.Text) > 0 {

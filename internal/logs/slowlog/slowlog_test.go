@@ -150,6 +150,14 @@ func TestOlderServersStampTheEnd(t *testing.T) {
 	}
 }
 
+func TestAShortCallBeginsInTheSecondOfItsEnd(t *testing.T) {
+	short := strings.Replace(entryOf(0, "do 1"), "Query_time: 60", "Query_time: 0.0002", 1)
+	got, _ := entries("mysqld, Version: 10.5.23-MariaDB (x). started with:\n" + short)
+	if len(got) != 1 || !strings.HasPrefix(got[0], "03:00:00") {
+		t.Errorf("%q", got)
+	}
+}
+
 func TestTheFileOfTheTableIsALog(t *testing.T) {
 	got, err := entries(`"2026-03-12 03:00:00.754497","a[a] @ b []","00:01:02.500000","00:00:00.000000",1,70,"shop",` +
 		`0,0,1,"select \"a\",\n'\\\\'",14,0` + "\n")
