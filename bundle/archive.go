@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path"
+	"path/filepath"
 	"strings"
 	"time"
 )
@@ -54,4 +55,15 @@ func fileName(name string) string {
 		return '_'
 	}, name)
 	return strings.TrimLeft(clean[:min(len(clean), 100)], ".-")
+}
+
+// folderFor names the folder within an archive. With the same name, it could not be unpacked beside it.
+func folderFor(archive string) string {
+	name := filepath.Base(archive)
+	for _, ending := range []string{".tar.gz", ".tgz"} {
+		if bare, found := strings.CutSuffix(name, ending); found && bare != "" {
+			return bare
+		}
+	}
+	return name + "-files"
 }

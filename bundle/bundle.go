@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -73,7 +72,7 @@ func Write(ctx context.Context, path string, s Source) (*Summary, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = writeArchive(out, strings.TrimSuffix(filepath.Base(path), ".tar.gz"), b.To, b.files, recording)
+	err = writeArchive(out, folderFor(path), b.To, b.files, recording)
 	if err = errors.Join(err, out.Close()); err != nil {
 		return nil, errors.Join(err, os.Remove(path))
 	}

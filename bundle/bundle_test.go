@@ -179,6 +179,14 @@ func TestWriteOverwritesNothingAndCleansUpAfterAFailure(t *testing.T) {
 	}
 }
 
+func TestABundleCanBeUnpackedBesideItself(t *testing.T) {
+	for archive, want := range map[string]string{"x/b.tar.gz": "b", "b.tgz": "b", "b": "b-files"} {
+		if got := folderFor(archive); got != want {
+			t.Errorf("%s has the folder %s", archive, got)
+		}
+	}
+}
+
 func TestAServerNameCannotEscapeTheArchive(t *testing.T) {
 	for name, want := range map[string]string{"db1": "db1", "../../etc/passwd": "_.._etc_passwd", "db 1/ü": "db_1__", "-rf": "rf"} {
 		if got := fileName(name); got != want {
