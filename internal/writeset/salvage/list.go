@@ -150,7 +150,7 @@ func (l *List) WriteText(out *bufio.Writer) {
 	line("Held back: " + pieces(len(held.Keys)) + ". By first cause:")
 	const listed, width = 12, 120
 	_, _ = out.WriteString(causeTable(l.Causes, listed, width) + "\n")
-	line("Each piece follows. To query the rows instead, load lost-rows.sql.")
+	line("Each piece follows. To query the rows instead, load lost-rows.sql (not written with privacy on).")
 	for _, name := range held.Keys {
 		line("")
 		line(fmt.Sprint("piece ", name, ": ", phrase.Count(len(held.Of[name]), "transaction")))
