@@ -41,7 +41,9 @@ func (r Row) Text(i, limit int) string {
 }
 
 // sql is Text for a statement.
-func (r Row) sql(i, limit int) string { return sqlscan.OneLine(strings.Clone(r.Raw(i)), limit) }
+func (r Row) sql(i, limit int) string {
+	return model.Printable(sqlscan.CloseComments(strings.Clone(r.Raw(i)), limit))
+}
 
 // statement returns the text of a statement without its secrets, and whether that is only its start. The server
 // truncates it at limit without a sign, so a text of just that length counts as cut too. Cut text ends in an ellipsis.

@@ -207,7 +207,7 @@ func parseTransaction(body string) (t transaction, ok bool) {
 	t.Host, t.User = name(host), name(user)
 	// The normal form needs the line breaks, which end comments.
 	sql = sqltext.HideSecrets(strings.TrimSpace(sql))
-	t.Query = strings.Clone(sqltext.HideSecrets(sqlscan.OneLine(sql, maxQuery)))
+	t.Query = strings.Clone(sqltext.HideSecrets(model.Printable(sqlscan.CloseComments(sql, maxQuery))))
 	t.Normal = strings.Clone(model.Printable(sqltext.Normalise(sql), maxQuery))
 	return t, true
 }

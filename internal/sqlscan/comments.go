@@ -1,20 +1,16 @@
 package sqlscan
 
-import (
-	"strings"
+import "strings"
 
-	"github.com/galeratop/galeratop/model"
-)
-
-// OneLine is model.Printable for a statement, with a limit above 0. A comment that ends with its line is put between
-// /* and */, or it would swallow the rest.
-func OneLine(sql string, limit int) string {
+// CloseComments prepares a statement for being put on one line and cut at a limit. A comment that ends with its line
+// is put between /* and */, or it would swallow the rest. The limit grows by the bytes that this adds.
+func CloseComments(sql string, limit int) (text string, newLimit int) {
 	mayHaveComment := strings.Contains(sql, "--") || strings.Contains(sql, "#")
 	if !mayHaveComment || !strings.Contains(sql, "\n") {
-		return model.Printable(sql, limit)
+		return sql, limit
 	}
 	var closed strings.Builder
-	added := 0 // bytes that do not count towards the limit
+	added := 0
 	for t := range (Mode{}).Tokens(sql) {
 		text := t.Text
 		if t.Kind == LineComment && t.End() < min(len(sql), limit) {
@@ -27,7 +23,7 @@ func OneLine(sql string, limit int) string {
 			break
 		}
 	}
-	return model.Printable(closed.String(), limit+added)
+	return closed.String(), limit + added
 }
 
 // Start returns a statement from its first word on, also if that is within a comment that servers execute.
