@@ -175,6 +175,24 @@ func lockedChange(i int, a, b, c *model.Node) {
 }
 
 // A console started mid-stall has no history and must take the duration from thread times.
+func TestAChangeOfOneNodeMayBeCancelledWhenItStopsTheOnlyWriters(t *testing.T) {
+	s := diagnosed(Rules(), 15, func(i int, a, b, c *model.Node) {
+		readLock(i, b)
+		waited := halted(i, a, b, c)
+		modeltest.Set(b, "wsrep_desync", "OFF")
+		stuck(b, 3, waited)
+		modeltest.AddThreads(b, model.Process{
+			ID: 7, User: "admin", Host: "adm", Command: "Query", State: "Waiting for table metadata lock",
+			Query: alter, Time: waited,
+		})
+	})
+	f := &s.Findings[0]
+	cancels := func(a model.Step) bool { return a.Effect == model.EffectKill && a.Thread == 7 }
+	if f.Level != model.LevelCritical || !slices.ContainsFunc(f.Steps, cancels) {
+		t.Errorf("%+v", f)
+	}
+}
+
 func TestAConsoleThatStartsInAWriteStopSaysTheSame(t *testing.T) {
 	for name, do := range map[string]change{"a schema change": alters, "a full disk": diskFills, "a large write-set": applies} {
 		watched := diagnosed(ownRules(), 20, do)

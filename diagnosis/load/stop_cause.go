@@ -166,6 +166,10 @@ func lockCause(v *rule.View, n *model.Node, holder *threads.Owner, only *model.P
 	}
 	blameLockHolder(c, n, holder, what)
 	c.do = append(step.CancelFlush(n), c.do...)
+	if ddl := changesAlone(v, n); ddl != nil && isRSU(v, n, ddl) {
+		c.why, c.rivals = runsAlone(n), nil // whoever holds the lock, cancelling ends the stop
+		c.do = append(slices.DeleteFunc(c.do, sparesWaiters), step.Local(step.Kill(n.ID, ddl.ID, cancelAdvice)))
+	}
 	return c
 }
 

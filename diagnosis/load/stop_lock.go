@@ -146,7 +146,7 @@ func unknownHolderAdvice(n *model.Node) []step.Step {
 	}
 	return step.Harmless(
 		"Find out on "+n.Name+" who holds the lock before you kill anything: a backup, "+
-			"FLUSH TABLES WITH READ LOCK or LOCK TABLES, usually in a session that is now idle.",
+			"FLUSH TABLES WITH READ LOCK, LOCK TABLES or an open transaction, usually in a session that is now idle.",
 		"To see the holder next time, enable the metadata_lock_info plugin on MariaDB, or performance_schema's metadata lock instrument elsewhere. Not now: installing the plugin would hang too.",
 		spareWaiters,
 	)

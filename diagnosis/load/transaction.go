@@ -256,8 +256,7 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 	cancel := step.Local(step.Kill(place.ID, blocked.ID, cancelAdvice))
 	alone := isRSU(v, place, blocked)
 	if alone {
-		f.Why = "The schema change runs on " + place.Name + " only (wsrep_OSU_method=RSU). That node is desynced and commits nothing until it is done; the others go on."
-		f.Advice = slices.DeleteFunc(f.Advice, func(s step.Step) bool { return s.Text == spareWaiters })
+		f.Why, f.Advice = runsAlone(place), slices.DeleteFunc(f.Advice, sparesWaiters)
 	}
 	if place.WithoutGalera() {
 		f.Why = "Every later statement on its table waits behind it."
@@ -292,6 +291,13 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 	f.Thread, f.Action = killAction(place, h)
 	return f
 }
+
+func runsAlone(n *model.Node) string {
+	return "The schema change runs on " + n.Name + " only (wsrep_OSU_method=RSU). " +
+		"That node is desynced and commits nothing until it is done; the others go on."
+}
+
+func sparesWaiters(s step.Step) bool { return s.Text == spareWaiters }
 
 const cancelAdvice = "Or cancel the schema change with KILL QUERY: it has changed nothing yet, and the node goes on at once."
 
