@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // addCost records what killing a target rolls back or leaves open.
@@ -56,6 +57,7 @@ func (k *killPlanner) finish() *actions.Plan {
 	default:
 		k.queryEffects()
 	}
+	k.noteBlockers()
 	p.Verify = "each thread is checked until it is gone and rolled back, for up to 10 s"
 	if k.subject.kind == Query {
 		p.Verify = "each thread is checked until its statement has ended, for up to 10 s"
@@ -149,6 +151,21 @@ func (k *killPlanner) queryEffects() {
 		}
 	}
 	k.commonUnknowns()
+}
+
+// noteBlockers says so if the plan kills the victims of a lock, and not its holder.
+func (k *killPlanner) noteBlockers() {
+	for _, n := range k.nodes {
+		chosen := func(id uint64) bool { return k.added[threads.ThreadKey{Node: n.ID, Thread: id}] }
+		for _, w := range threads.Waits(n) {
+			known := w.Blocker != 0 && !w.Guessed
+			if known && chosen(w.Waiter) && !chosen(w.Blocker) {
+				const text = "the lock that is waited for stays: thread %d on %s is ahead, and Locks shows who holds it"
+				k.plan.Effects = append(k.plan.Effects, fmt.Sprintf(text, w.Blocker, n.Name))
+				return
+			}
+		}
+	}
 }
 
 func (k *killPlanner) commonUnknowns() {

@@ -41,6 +41,9 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 
 // replan rebuilds the remaining steps against a newer snapshot.
 func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from int) *actions.Plan {
+	if len(p.Steps) == 0 { // a new plan would have no thread left to give the reason for
+		return new(*p)
+	}
 	subject := p.Subject.(*killSubject)
 	k := newKillPlanner(s, session, subject)
 	for i := from; i < len(p.Steps); i++ {
@@ -49,6 +52,7 @@ func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from in
 			continue
 		}
 		if n := s.Node(subject.targets[at].key.Node); n != nil {
+			k.added[subject.targets[at].key] = true
 			k.add(at, n)
 		} else {
 			k.exclude(at, actions.NewRefusal(actions.CodeNodeGone, actions.ErrNodeGone.Error()))

@@ -21,6 +21,17 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 		not     string
 		refused string
 	}{
+		"a victim's lock stays": {
+			make: func(w actiontest.World) []threads.ThreadKey {
+				w.Thread(1, model.Process{ID: 6, Command: "Sleep"})
+				w.On(1).Slow.Locks = &model.Locks{
+					Reading: model.Reading{At: w.On(1).At},
+					Waits:   []model.LockWait{{Waiter: 7, Blocker: 6, Kind: model.LockRow}},
+				}
+				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7, State: "Updating"})}
+			},
+			want: []string{"thread 6 on db1"},
+		},
 		"one query on MariaDB is named by its query id": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7, QueryID: model.N(99)})}
@@ -260,5 +271,14 @@ func TestAThreadOfADrainedNodeIsKilledWithDirtyReads(t *testing.T) {
 	if len(p.Steps) != 2 || p.Steps[0].Text != actions.DirtyReads ||
 		!strings.Contains(p.Steps[0].About, "rejects clients") {
 		t.Errorf("%s", actiontest.PlanText(p))
+	}
+}
+
+func TestARefusalKeepsItsReasonWhileItIsShown(t *testing.T) {
+	w := actiontest.NewWorld()
+	idle := w.Thread(1, model.Process{ID: 7, Command: "Sleep"})
+	p := Plan(w.Snapshot, actions.Session{}, []threads.ThreadKey{idle}, Query)
+	if code := actions.Replan(w.Later(time.Second).Snapshot, actions.Session{}, p).RefusalCode(); code != "idle" {
+		t.Error(code)
 	}
 }
