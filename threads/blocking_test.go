@@ -348,3 +348,14 @@ func TestOnlyAnOldServersCommitMayBeHeldByFlowControl(t *testing.T) {
 		}
 	}
 }
+
+func TestATransactionAgesBetweenItsReadings(t *testing.T) {
+	read := time.Unix(1000, 0)
+	n := &model.Node{Sample: &model.Sample{At: read.Add(4 * time.Second)}}
+	n.Sample.Slow.Transactions = &model.Transactions{
+		Reading: model.Reading{At: read}, Rows: []model.Transaction{{Thread: 7, Age: 15 * time.Second}},
+	}
+	if age := OpenTransaction(n, 7).Age; age != 19*time.Second {
+		t.Error(age)
+	}
+}

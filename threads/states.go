@@ -128,7 +128,18 @@ func OpenTransaction(n *model.Node, thread uint64) *model.Transaction {
 	if i < 0 {
 		return nil
 	}
-	return &t.Rows[i]
+	return aged(n.Sample, &t.Rows[i])
+}
+
+// aged returns a transaction as old as it is at the time of the process list, which is read more often.
+func aged(on *model.Sample, trx *model.Transaction) *model.Transaction {
+	read := on.Slow.Transactions.At
+	if read.IsZero() || on.At.Sub(read) < time.Second {
+		return trx
+	}
+	now := *trx
+	now.Age += on.At.Sub(read).Truncate(time.Second)
+	return &now
 }
 
 // ddlVerbs begin statements that Galera runs in total order isolation.

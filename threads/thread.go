@@ -45,7 +45,7 @@ func newThreadFacts(n *model.Node) *threadFacts {
 	f := &threadFacts{trx: make(map[uint64]*model.Transaction), wait: make(map[uint64]*model.LockWait), blocks: make(map[uint64]int)}
 	if t := n.Sample.Slow.Transactions; t != nil {
 		for i := range t.Rows {
-			f.trx[t.Rows[i].Thread] = &t.Rows[i]
+			f.trx[t.Rows[i].Thread] = aged(n.Sample, &t.Rows[i])
 		}
 	}
 	waits := Waits(n)
