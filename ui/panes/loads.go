@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/statements"
@@ -89,7 +90,7 @@ func (c *loads) age(tick uint64, keep string) {
 // sample counts the short statements that run now.
 func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
 	short := func(b *statements.BusyRow) bool {
-		return b.Short() && b.Query != "" && !threads.OwnThread(b.Process, b.Node.Sample)
+		return b.Short() && b.Query != "" && !threads.OwnThread(b.Process, b.Node.Sample) && !watches(b)
 	}
 	all := 0
 	for i := range rows {
@@ -149,4 +150,9 @@ func (c *loads) rows() []load {
 		out[i] = *c.list[i]
 	}
 	return out
+}
+
+// watches reports whether a thread looks like another console at work.
+func watches(b *statements.BusyRow) bool {
+	return threads.LikeMonitor(b.Process, b.Node.Sample.Server.User) && sqltext.IsMonitoring(b.Query)
 }
