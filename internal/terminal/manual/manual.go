@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"cmp"
 	"embed"
 	"io/fs"
 	"path"
@@ -25,16 +26,43 @@ func Pages() (names []string) {
 // comment matches the lines that tell the tests what to generate.
 var comment = regexp.MustCompile(`(?m)^<!-- .* -->\n`)
 
-// Page returns the Markdown of a page. The topic is its path, with or without folders, ".md" and an anchor.
+// Page returns the Markdown of a page. The topic is its path, with or without folders and ".md". An anchor chooses
+// a section.
 func Page(topic string) (text string, ok bool) {
 	wanted := nameOf(topic)
 	for _, name := range Pages() {
 		if wanted == name || wanted == path.Base(name) {
 			page, err := fs.ReadFile(Files, "docs/"+name+".md")
-			return comment.ReplaceAllString(string(page), ""), err == nil
+			_, anchor, _ := strings.Cut(topic, "#")
+			return section(comment.ReplaceAllString(string(page), ""), anchor), err == nil
 		}
 	}
 	return "", false
+}
+
+// notInAnchor matches what GitHub drops from a heading to make its anchor.
+var notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
+
+// section returns the part of a page under a heading, or all of it if no heading has that anchor.
+func section(page, anchor string) string {
+	var text strings.Builder
+	depth, inCode := 0, false
+	for line := range strings.Lines(page) {
+		inCode = inCode != strings.HasPrefix(line, "```")
+		marks, title, _ := strings.Cut(line, " ")
+		if isHeading := !inCode && marks != "" && strings.Trim(marks, "#") == ""; isHeading {
+			if len(marks) <= depth {
+				break
+			}
+			if strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(title), ""), " ", "-") == anchor {
+				depth = len(marks)
+			}
+		}
+		if depth > 0 {
+			text.WriteString(line)
+		}
+	}
+	return cmp.Or(text.String(), page)
 }
 
 func nameOf(link string) string {
