@@ -186,7 +186,7 @@ func readReport(name string) (*report.Report, error) {
 	}
 	file, err := os.Open(name)
 	if err != nil {
-		return nil, usage("--since: %v", err)
+		return nil, usage("--since takes the file of an earlier report, made with --format json: %v", err)
 	}
 	defer file.Close() //nolint:errcheck // it was only read
 	r, err := report.Read(file)

@@ -201,7 +201,7 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 			Cell: func(b *BusyRow) (string, draw.Style) {
 				switch {
 				case b.Waiters > 0 && b.Idle():
-					return "blocks " + phrase.Count(b.Waiters, "thread") + ", idle in a transaction", e.St.Crit
+					return "blocks " + phrase.Count(b.Waiters, "thread") + ", " + idleHolder(&b.Thread), e.St.Crit
 				case b.Waiters > 0:
 					return "blocks " + phrase.Count(b.Waiters, "thread") + ": " + e.Query(b.Query), e.St.Crit
 				case b.Idle():

@@ -2,6 +2,7 @@ package statements
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -55,7 +56,8 @@ func (r *lockRow) queueSummary() string {
 	if r.queue[0].Wait.Kind == model.LockUnknown {
 		where = "in the same state"
 	}
-	return fmt.Sprintf("%s, %s to %s (Enter lists them)", where, draw.Duration(least), draw.Duration(most))
+	ages := slices.Compact([]string{draw.Duration(least), draw.Duration(most)})
+	return fmt.Sprintf("%s, %s (Enter lists them)", where, strings.Join(ages, " to "))
 }
 
 // fold collapses the long queues behind a thread. A waiter that blocks others keeps its own row.

@@ -303,7 +303,8 @@ func (p *Locks) Preview(width, height int) []string {
 		facts = append(facts, e.User(r.User), e.Host(r.Host), r.DB, r.Command+" for "+draw.Duration(r.Time))
 	}
 	if r.Trx != nil {
-		facts = append(facts, fmt.Sprintf("transaction open for %s, %d rows changed, %d locked", draw.Duration(r.Trx.Age), r.Trx.Modified, r.Trx.Locked))
+		facts = append(facts, fmt.Sprintf("transaction open for %s, %s changed, %d locked",
+			draw.Duration(r.Trx.Age), phrase.Count(int(r.Trx.Modified), "row"), r.Trx.Locked))
 	}
 	facts = slices.DeleteFunc(facts, func(f string) bool { return f == "" })
 	lines := []string{e.Rule(width, title, "", "", ""), e.Line(width).To(3).Put(e.St.Text, strings.Join(facts, ", ")).String()}

@@ -85,11 +85,19 @@ func threadColumns(e *console.Env) []threadColumn {
 func idleWord(t *threads.Thread) string {
 	switch {
 	case t.Idle() && t.Blocks > 0:
-		return fmt.Sprintf("blocks %d, idle in a transaction", t.Blocks)
+		return fmt.Sprintf("blocks %d, %s", t.Blocks, idleHolder(t))
 	case t.Idle() && t.Trx != nil:
 		return "idle in an open transaction"
 	}
 	return t.Command
+}
+
+// idleHolder describes an idle thread that others wait for. LOCK TABLES needs no transaction.
+func idleHolder(t *threads.Thread) string {
+	if t.Trx == nil {
+		return "idle with a lock"
+	}
+	return "idle in a transaction"
 }
 
 // examined returns the rows a statement has read. MariaDB reports 0 for every SELECT, so 0 means unknown there.
