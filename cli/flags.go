@@ -50,10 +50,13 @@ func connectFlagsWith(all *pflag.FlagSet, f *config.Flags, defaultsFile string) 
 	fs.StringVar(&f.SSLCert, "ssl-cert", "", "client certificate, a PEM file")
 	fs.StringVar(&f.SSLKey, "ssl-key", "", "key of the client certificate, a PEM file")
 	fs.StringVar(&f.ConfigFile, "config", "", "configuration file (default: see galeratop config path)")
-	fs.VisitAll(func(flag *pflag.Flag) { flag.Annotations = map[string][]string{connectionKey: nil} })
+	fs.VisitAll(func(flag *pflag.Flag) { flag.Annotations = ofConnection })
 	all.SortFlags = false
 	all.AddFlagSet(fs)
 }
+
+// ofConnection marks hundreds of flags. They share it, so none of them may be put into a group of cobra's.
+var ofConnection = map[string][]string{connectionKey: nil}
 
 // switchFlags adds a switch as the mariadb client spells it: --NAME, --NAME=0, --skip-NAME, --disable-NAME. The last wins.
 func switchFlags(fs *pflag.FlagSet, name string, on, off *bool, onHelp, offHelp string) {

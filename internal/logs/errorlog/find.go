@@ -9,8 +9,8 @@ import (
 // finder looks for all messages and traces in one pass over a line, by their first four bytes. Looking for each in turn
 // would take several times as long as everything else.
 type finder struct {
-	used    [1 << bucketBits]bool // small enough for the processor's cache, which the buckets are not
-	buckets [1 << bucketBits][]wanted
+	used    [1 << bucketBits]bool // small enough for the processor's cache
+	buckets map[uint32][]wanted   // few are used
 }
 
 const bucketBits = 14
@@ -29,7 +29,7 @@ func bucket(text string) uint32 {
 }
 
 var allWanted = sync.OnceValue(func() *finder {
-	f := new(finder)
+	f := &finder{buckets: map[uint32][]wanted{}}
 	add := func(w wanted) {
 		b := bucket(w.Words)
 		f.used[b], f.buckets[b] = true, append(f.buckets[b], w)
