@@ -51,7 +51,7 @@ func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
 		return question
 	}
 	var exposed []*node
-	for _, n := range w.withIDs(question.Question.Nodes) {
+	for _, n := range w.outsideOfRunningSides(question) {
 		if !w.isExposed(n) {
 			continue
 		}
@@ -69,6 +69,17 @@ func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
 		question.Will = slices.Insert(question.Will, 0, warning)
 	}
 	return question
+}
+
+// outsideOfRunningSides leaves out the nodes that a start would only join to their own side.
+func (w *world) outsideOfRunningSides(question *steps.Move) (out []*node) {
+	for _, side := range question.Sides {
+		nodes := w.withIDs(side.Nodes)
+		if !slices.ContainsFunc(nodes, func(n *node) bool { return n.state == inPrimary }) {
+			out = append(out, nodes...)
+		}
+	}
+	return out
 }
 
 func (w *world) needsHold(n *node, order steps.Order) bool {

@@ -3,6 +3,7 @@ package recovery
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -185,6 +186,14 @@ func TestTheEndNeedsTheDiagnosisToAgree(t *testing.T) {
 	w = newFixture(3)
 	w.flaw(2, model.FlawUnequal)
 	expect(t, "rows differ", w.next(), "unequal ask side: unequal")
+}
+
+func TestAChoiceWarnsOfAStoppedNodeThatCannotBeHeld(t *testing.T) {
+	w := oneStopped()
+	w.restore(3, 800)
+	if m := w.next(); m.Question == nil || !strings.Contains(m.Will[0], "db3") {
+		t.Error(moveText(m))
+	}
 }
 
 func TestAStopThatCannotHoldSaysSoFirst(t *testing.T) {
