@@ -135,7 +135,11 @@ func TestADonorThatTakesWritesIsToldOnARealCluster(t *testing.T) {
 	t.Logf("%s", galera.DescribeCopying(&w.last.Transfers[0].Copying))
 	end()
 	must(t, c.Node(3).WaitSynced(ctx))
-	w.within(20, "no transfer", func(s *model.Snapshot) bool { return len(s.Transfers) == 0 && synced(3)(s) })
+	w.within(20, "no transfer", func(s *model.Snapshot) bool { return len(s.Transfers) == 0 })
+	// After a request that was rejected, Galera sometimes leaves the donor desynced for good.
+	w.within(45, "three nodes, or the stuck donor", func(s *model.Snapshot) bool {
+		return synced(3)(s) || finding(s, "donor-stuck") != nil
+	})
 }
 
 // grepDonorLogs returns the last log lines that contain one of the words.
