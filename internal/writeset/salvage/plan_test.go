@@ -122,6 +122,31 @@ func (s *story) sell(write func(int, ...string), count, first int, connection fu
 	}
 }
 
+// In a new block, ROW_COUNT() says nothing of the last statement of the block before.
+func TestNoBlockBeginsWithTheCheckOfAnother(t *testing.T) {
+	for inserts := range 2 {
+		s, changes := shop(), []string{"+note 9000,a"}[:inserts] // which shifts the cuts by one
+		for i := range blockStatements {
+			changes = append(changes, fmt.Sprintf("=note %[1]d,a>%[1]d,b", 1+i), fmt.Sprintf("-note %d,a", 1000+i))
+		}
+		s.lost(1, changes...)
+		one := s.Lost.Transactions[0]
+		for _, other := range s.Lost.Transactions[1:] {
+			one.Changes = append(one.Changes, other.Changes...)
+		}
+		s.Lost.Transactions = s.Lost.Transactions[:1]
+		blocks := strings.Split(written(s.plan(t, "").WriteSQL), "AND @@in_transaction THEN\n")[1:]
+		if len(blocks) == 0 {
+			t.Fatal("it is all one block")
+		}
+		for _, block := range blocks {
+			if first, _, _ := strings.Cut(block, "\n"); strings.Contains(first, "ROW_COUNT()") {
+				t.Error(first)
+			}
+		}
+	}
+}
+
 func TestAPoolsConnectionIsCutBetweenItsRequests(t *testing.T) {
 	s := shop()
 	s.sell(s.lost, 20, 5001, func(int) int { return 1 })

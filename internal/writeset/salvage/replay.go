@@ -30,8 +30,7 @@ func (s *script) replay(w *piece, rows []*row) []string {
 		case writeset.Update:
 			p.update(r)
 		case writeset.Delete:
-			p.add("DELETE FROM " + r.name() + p.where(r) + p.unchanged(r))
-			p.add(check("ROW_COUNT() = 1", "a row of "+r.table.String()+" has changed or is gone"))
+			p.mustChange(r, "DELETE FROM "+r.name()+p.where(r)+p.unchanged(r))
 		}
 	}
 	p.checkChildren(rows)
@@ -39,6 +38,11 @@ func (s *script) replay(w *piece, rows []*row) []string {
 }
 
 func (p *replay) add(statement string) { p.statements = append(p.statements, statement) }
+
+// mustChange adds a statement and its check as one, since ROW_COUNT() does not outlast a block.
+func (p *replay) mustChange(r *row, statement string) {
+	p.add(statement + ";\n    " + check("ROW_COUNT() = 1", "a row of "+r.table.String()+" has changed or is gone"))
+}
 
 func (p *replay) checkOnce(condition, why string) {
 	if !p.checked[condition] {
@@ -161,8 +165,7 @@ func (p *replay) update(r *row) {
 		p.add(check("EXISTS (SELECT 1 FROM "+r.name()+p.where(r)+")", why+" is gone"))
 		return
 	}
-	p.add(r.leniently(statement + p.unchanged(r)))
-	p.add(check("ROW_COUNT() = 1", why+" has changed or is gone"))
+	p.mustChange(r, r.leniently(statement+p.unchanged(r)))
 }
 
 // leniently allows the empty ENUM value that a server without strict mode stores in place of a wrong one.
