@@ -186,7 +186,15 @@ func (l *outageLab) fails(args ...string) {
 }
 
 func (l *outageLab) ends() {
-	l.until("the end of the joiner", func() bool { return !l.joiner.Running() })
+	// MariaDB 11.8 sometimes hangs after it has left the group over a failed SST, until its unit's timeout ends it.
+	const left = "(left the group) failed"
+	leftBefore, timeout := strings.Count(l.joiner.Log(), left), time.Now().Add(30*time.Second)
+	l.until("the end of the joiner", func() bool {
+		if time.Now().After(timeout) && strings.Count(l.joiner.Log(), left) > leftBefore {
+			l.joiner.Crash()
+		}
+		return !l.joiner.Running()
+	})
 	must(l.T, l.donor.WaitStatus(l.Context(), "wsrep_cluster_size", "1"))
 }
 
