@@ -190,7 +190,7 @@ func TestTheEndNeedsTheDiagnosisToAgree(t *testing.T) {
 
 func TestAChoiceWarnsOfAStoppedNodeThatCannotBeHeld(t *testing.T) {
 	w := oneStopped()
-	w.restore(3, 800)
+	w.restore(3, 5) // far behind
 	if m := w.next(); m.Question == nil || !strings.Contains(m.Will[0], "db3") {
 		t.Error(moveText(m))
 	}
