@@ -28,7 +28,8 @@ func holdOrder(n *node) steps.Order { return steps.Order{Node: n.ID, Action: opH
 
 // isExposed reports whether a start by something else could cost the data of a node.
 func (w *world) isExposed(n *node) bool {
-	return n.state == isStopped && n.reading.State.Hold == "" && !n.isEmpty() && !w.isContained(n)
+	startable := n.state == isStopped && n.reading.State.Hold == ""
+	return startable && !n.isEmpty() && !w.isContained(n)
 }
 
 func (w *world) canHold(n *node) bool {

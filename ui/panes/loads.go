@@ -90,7 +90,7 @@ func (c *loads) age(tick uint64, keep string) {
 // sample counts the short statements that run now.
 func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
 	short := func(b *statements.BusyRow) bool {
-		return b.Short() && b.Query != "" && !threads.OwnThread(b.Process, b.Node.Sample) && !watches(b)
+		return b.Short() && b.Query != "" && !ofAConsole(b)
 	}
 	all := 0
 	for i := range rows {
@@ -152,7 +152,11 @@ func (c *loads) rows() []load {
 	return out
 }
 
-// watches reports whether a thread looks like another console at work.
-func watches(b *statements.BusyRow) bool {
-	return threads.LikeMonitor(b.Process, b.Node.Sample.Server.User) && sqltext.IsMonitoring(b.Query)
+// ofAConsole reports whether a thread is this galeratop's, or looks like another's.
+func ofAConsole(b *statements.BusyRow) bool {
+	on := b.Node.Sample
+	if threads.OwnThread(b.Process, on) {
+		return true
+	}
+	return threads.LikeMonitor(b.Process, on.Server.User) && sqltext.IsMonitoring(b.Query)
 }

@@ -1,0 +1,31 @@
+package panes
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/ui/statements"
+)
+
+func TestOnlyTheStatementsOfConsolesAreLeftOut(t *testing.T) {
+	n := &model.Node{Sample: &model.Sample{Server: model.Server{User: "mon"}}}
+	for _, c := range []struct {
+		user, query string
+		want        bool
+	}{
+		{"mon", "SHOW GLOBAL STATUS", true},
+		{"mon", threads.CausalRead, true},
+		{"mon", "SELECT id FROM shop.orders", false},
+		{"app", "SHOW GLOBAL STATUS", false},
+	} {
+		p := &model.Process{ID: 7, User: c.user, Command: "Query", Query: c.query}
+		if got := ofAConsole(&statements.BusyRow{Thread: threads.Thread{Node: n, Process: p}}); got != c.want {
+			t.Errorf("%s of %s: %t", c.query, c.user, got)
+		}
+	}
+	if !sqltext.IsMonitoring(sqltext.Normalise(threads.CausalRead)) {
+		t.Error("the digest of the causal read counts as the application's")
+	}
+}
