@@ -76,6 +76,9 @@ func (b *Store) FillFounded(s *model.Snapshot) {
 
 // saveFormer saves the current position before data of another history replaces it.
 func (l *Log) saveFormer(by string) {
+	if l.history == "" && l.loaded.known() && l.loaded.History != by { // the log begins with this start
+		l.Former, l.FormerSince, l.FormerExact = l.loaded, l.From, true
+	}
 	if l.history != "" && l.history != by && l.seqno >= 0 {
 		l.Former, l.FormerSince = Position{l.history, l.seqno}, l.since
 		l.FormerExact = l.loaded.known() && l.loaded.History == l.history

@@ -38,7 +38,43 @@ func (r *record) add(s *model.Snapshot, next parting) {
 		}
 		return superseded
 	})
+	r.applyChoice(s, &next)
 	r.Partings = append(r.Partings, next)
+}
+
+// applyChoice marks the sides of a new parting whose nodes were all given up before. So a choice holds whether it is
+// learnt before or after the proof of the split.
+func (r *record) applyChoice(s *model.Snapshot, next *parting) {
+	var losers []string
+	for i := range r.Partings {
+		for _, side := range cmp.Or(r.Partings[i].resolve(s), &model.Parting{}).Sides {
+			if side.GivenUp {
+				losers = append(losers, side.Nodes...)
+			}
+		}
+	}
+	next.markLosers(s, losers)
+}
+
+// markLosers gives up the sides whose data survives on no node, and returns the IDs of their nodes.
+func (p *parting) markLosers(s *model.Snapshot, losers []string) (marked []string) {
+	kept := map[int]bool{}
+	for _, n := range s.Nodes {
+		if m := p.memberFor(s, n.ID); m != nil && !slices.Contains(losers, n.ID) {
+			kept[m.Side] = true
+		}
+	}
+	for _, n := range s.Nodes {
+		m := p.memberFor(s, n.ID)
+		if m == nil {
+			continue
+		}
+		m.GivenUp = !kept[m.Side]
+		if m.GivenUp {
+			marked = append(marked, n.ID)
+		}
+	}
+	return marked
 }
 
 // coveredBy reports whether next separates every pair of nodes that old does, and no side of old was given up.
@@ -252,34 +288,20 @@ func (r *record) markEqual(s *model.Snapshot, ids []string, at time.Time) bool {
 // have writes that the others lack. history stands in for that of a node which was never sampled.
 func (r *record) giveUp(s *model.Snapshot, losers []string, history string, at time.Time) bool {
 	changed := false
-	told := map[string]bool{}
+	var told []string
 	for i := range r.Partings {
 		p := &r.Partings[i]
 		if p.resolve(s) == nil {
 			continue
 		}
 		changed, p.Decided = true, at
-		kept := map[int]bool{} // sides whose data survives on at least one node
-		for _, n := range s.Nodes {
-			if m := p.memberFor(s, n.ID); m != nil && !slices.Contains(losers, n.ID) {
-				kept[m.Side] = true
-			}
-		}
-		for _, n := range s.Nodes {
-			m := p.memberFor(s, n.ID)
-			if m == nil {
-				continue
-			}
-			lost := !kept[m.Side]
-			told[n.ID] = told[n.ID] || lost
-			m.GivenUp = lost
-		}
+		told = append(told, p.markLosers(s, losers)...)
 	}
 	next := parting{Since: at, Decided: at, Known: model.PartingDeclared}
 	names := []string(nil)
 	for _, n := range s.Nodes {
 		switch lost := slices.Contains(losers, n.ID); {
-		case lost && !told[n.ID]:
+		case lost && !slices.Contains(told, n.ID):
 			m := memberOf(n, 1)
 			m.GivenUp = true
 			next.Members, names = append(next.Members, m), append(names, n.Name)

@@ -77,7 +77,7 @@ type State struct {
 	Notes []notes.Note `json:"-"`
 	// Hold is the file with which a console keeps the server from starting; "" if none was seen.
 	Hold string `json:"-"`
-	// Backup says that the data directory was filled from a backup, and that Galera has not run on it since.
+	// Backup says that the data directory was filled from a backup, and has not been in a cluster since.
 	Backup bool `json:"-"`
 }
 

@@ -37,17 +37,26 @@ func (r *reader) files(s *State) {
 	s.Gvwstate = readFile(r, s.DataDir.Value.Path, "gvwstate.dat", names, ParseGvwstate)
 	s.Notes = r.notes(s.DataDir.Value.Path, names)
 	s.Empty = !slices.ContainsFunc(names, func(name string) bool { return slices.Contains(databaseMarks, name) })
-	s.Backup = isBackup(names)
+	s.Backup = isBackup(names, s.Grastate.Value)
 	s.Leftovers = known(slices.DeleteFunc(slices.Clone(leftovers), func(name string) bool { return !slices.Contains(names, name) }))
 }
 
-// isBackup reports whether a data directory has what the backup tools leave, and nothing that Galera or an SST does.
-func isBackup(names []string) bool {
+// isBackup reports whether a data directory has what the backup tools leave, and no sign that it has been in a cluster
+// since. An SST by such a tool leaves the same file for ever. saved is nil if there is no grastate.dat.
+func isBackup(names []string, saved *Grastate) bool {
 	hasAny := func(files ...string) bool {
 		return slices.ContainsFunc(files, func(file string) bool { return slices.Contains(names, file) })
 	}
-	transferred := hasAny("mariabackup.prepare.log", "innobackup.prepare.log") || hasAny(leftovers...)
-	return hasAny("xtrabackup_info", "mariadb_backup_info") && !hasAny(cacheFile) && !transferred
+	setAside := func(name string) bool { return strings.HasPrefix(name, grastateFile+".") }
+	switch {
+	case !hasAny("xtrabackup_info", "mariadb_backup_info"), slices.ContainsFunc(names, setAside):
+		return false
+	case hasAny("mariabackup.prepare.log", "innobackup.prepare.log", "gvwstate.dat"), hasAny(leftovers...):
+		return false
+	case saved == nil: // beside a gcache, somebody has removed it
+		return !hasAny(cacheFile)
+	}
+	return !saved.HasHistory() // a start that fails creates both files
 }
 
 // readFile reads and parses a file; nil if it is not there.

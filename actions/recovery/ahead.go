@@ -19,7 +19,7 @@ func (w *world) ahead(m *steps.Move) []string {
 	if m.Kind == steps.Done || m.Kind == steps.Refused || m.Situation == steps.Blind || m.Situation == electionID {
 		return nil
 	}
-	if m.Question != nil && m.Question.Need == steps.NeedSide {
+	if asksForSide(m) {
 		var sides []string
 		for _, side := range slices.Backward(m.Sides) { // the first is the most likely to be kept
 			sides = append(sides, side.Names)
@@ -27,8 +27,7 @@ func (w *world) ahead(m *steps.Move) []string {
 		return []string{"Stop the side you give up: " + strings.Join(sides, ", or "), "Rebuild that side by SST"}
 	}
 	stops, starts := w.nodesAhead(m)
-	founds := m.Order != nil && (bootstraps(*m.Order) || m.Order.Action == opMakePrimary)
-	if len(w.primaries) > 0 || founds {
+	if len(w.primaries) > 0 || (m.Order != nil && founds(*m.Order)) {
 		return append(stops, starts...)
 	}
 	if len(w.inState(nonPrimary)) > 0 {

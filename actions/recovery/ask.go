@@ -76,6 +76,9 @@ func (w *world) refuse(code, title, means string, found []*node, do ...string) *
 // for a declaration becomes the question for it. A server that ignores a normal stop is killed.
 func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	n := w.find(o.Node)
+	if w.open != nil && slices.Contains(returns, o.Action) {
+		return w.askOpen()
+	}
 	if n.reading == nil && w.hasHostAccess() && !slices.Contains(overSQL, o.Action) {
 		return w.askRead([]*node{n}, m.Means)
 	}
@@ -117,7 +120,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 func (w *world) agreed(o steps.Order) bool {
 	at, agreed := w.Choices.Agreed[o]
 	n := w.find(o.Node)
-	back := n != nil && n.Member.After(at) && !slices.Contains(w.Choices.Losers, o.Node)
+	back := n != nil && n.Member.After(at) && !n.givenUp
 	return agreed && !back && w.At.Sub(at) <= declarationTTL
 }
 

@@ -13,10 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/actions/internal/loss"
-	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/internal/typed"
-	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -35,7 +32,7 @@ type Assistant struct {
 
 	mutex     sync.Mutex
 	readings  map[string]*actions.Reading
-	choices   Choices
+	entries   []entry                // replaced or appended to, never changed
 	listening []string               // see Evidence
 	hindrance string                 // likewise
 	gaveUp    map[string]*host.State // likewise
@@ -57,13 +54,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	if err := a.Runner.DivergenceErr(); err != nil {
 		return nil, err
 	}
-	e := &Evidence{Snapshot: a.Runner.Latest(), Session: a.Session, Hosts: a.Hosts, Readings: maps.Clone(a.readings), Logs: a.Runner.Logs(), Choices: a.choices}
-	a.forgetOutages(e.Snapshot)
-	e.listening, e.hindrance, e.ownLines, e.gaveUp = a.listening, a.hindrance, a.own.lines, a.gaveUp
-	e.Attempts, e.Choices.Losers = a.Runner.Attempts(), givenUp(e.Snapshot)
-	e.Choices.Way, e.Choices.Words = maps.Clone(a.choices.Way), maps.Clone(a.choices.Words)
-	e.Choices.StartFailed, e.Choices.Copied = maps.Clone(a.choices.StartFailed), maps.Clone(a.choices.Copied)
-	e.Choices.Agreed, e.Choices.IgnoredStop, e.Choices.StoppedAt = maps.Clone(a.choices.Agreed), maps.Clone(a.choices.IgnoredStop), maps.Clone(a.choices.StoppedAt)
+	e := a.evidence()
 	if s := e.Snapshot; s != nil {
 		// The same limit as the runner applies to plans.
 		if age := a.now().Sub(s.At); age > max(3*s.Interval, 3*time.Second) {
@@ -77,21 +68,20 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	return e, nil
 }
 
-// forgetOutages drops the answers about an outage that is over. After steps by hand, no run does that.
-func (a *Assistant) forgetOutages(s *model.Snapshot) {
-	all := cmp.Or(s, &model.Snapshot{}).Nodes
-	for _, n := range lookup.Where(all, func(n *model.Node) bool { return n.Listed }) {
-		delete(a.choices.Words, nodes.DeadWords(n.Name))
-		delete(a.choices.Words, nodes.DeadWords(n.Name+" at "+n.Address))
+// evidence is Evidence without what takes a file to be read. The caller holds the mutex.
+func (a *Assistant) evidence() *Evidence {
+	s := a.Runner.Latest()
+	e := &Evidence{
+		Snapshot: s, Session: a.Session, Hosts: a.Hosts, Readings: maps.Clone(a.readings), Logs: a.Runner.Logs(),
+		Attempts: a.Runner.Attempts(), Choices: choicesOf(withObserved(a.entries, s)),
+		listening: a.listening, hindrance: a.hindrance, ownLines: a.own.lines, gaveUp: a.gaveUp,
 	}
-	for _, n := range lookup.Where(all, (*model.Node).Synced) {
-		delete(a.choices.Way, n.ID)
-		if said, ok := a.choices.Words[allStoppedWords]; ok && n.Since.After(said.At) {
-			a.choices.OthersStopped = true
-			delete(a.choices.Words, allStoppedWords)
-		}
-	}
+	e.Choices.Losers = givenUp(s)
+	return e
 }
+
+// remember adds what happens now to the entries. The caller holds the mutex.
+func (a *Assistant) remember(e event) { a.entries = append(a.entries, entry{a.now(), e}) }
 
 // Next returns the next step for the current state.
 func (a *Assistant) Next() *steps.Move {
@@ -126,13 +116,13 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	}
 	switch q.Need {
 	case steps.NeedWords:
-		a.choices.Words = withEntry(a.choices.Words, text, Declaration{At: a.now(), Dead: q.Dead})
+		a.remember(declared{text, q.Dead})
 	case steps.NeedTransfer:
-		a.choices.Way = withEntry(a.choices.Way, q.Nodes[0], text)
+		a.remember(choseWay{q.Nodes[0], text})
 	case steps.NeedMended:
 		a.answerFixed(q, text)
 	case steps.NeedSide:
-		return a.choose(text)
+		return a.choose(m, text)
 	}
 	return nil
 }
@@ -142,30 +132,13 @@ func (a *Assistant) answerFixed(q *steps.Question, text string) {
 	id := q.Nodes[0]
 	switch text {
 	case waySST:
-		a.choices.Way = withEntry(a.choices.Way, id, waySST)
+		a.remember(choseWay{id, waySST})
 	case typed.Fixed:
 	default:
-		a.choices.Words = withEntry(a.choices.Words, text, Declaration{At: a.now(), Dead: true})
+		a.remember(declared{words: text, dead: true})
 		return
 	}
-	a.choices.Mended = withEntry(a.choices.Mended, id, q.Attempt)
-}
-
-// withEntry returns a copy of m with one more entry; others may still be reading m.
-func withEntry[K comparable, V any](m map[K]V, key K, value V) map[K]V {
-	out := maps.Clone(m)
-	if out == nil {
-		out = map[K]V{}
-	}
-	out[key] = value
-	return out
-}
-
-// withoutEntry is the opposite of withEntry.
-func withoutEntry[K comparable, V any](m map[K]V, key K) map[K]V {
-	out := maps.Clone(m)
-	delete(out, key)
-	return out
+	a.remember(fixedStart{id, q.Attempt})
 }
 
 func expectedAnswers(q *steps.Question) string {
@@ -176,24 +149,21 @@ func expectedAnswers(q *steps.Question) string {
 }
 
 // choose keeps a side, and records which nodes were given up.
-func (a *Assistant) choose(name string) error {
-	s, choices := a.Runner.Latest(), a.choices
-	choices.Losers = givenUp(s)
-	w := newWorld(&Evidence{Snapshot: s, Readings: a.readings, Logs: a.Runner.Logs(), Choices: choices})
+func (a *Assistant) choose(asked *steps.Move, name string) error {
+	w := newWorld(a.evidence().asShown())
 	keep, losers := w.resolveChoice(name)
 	if keep == "" {
 		return fmt.Errorf("%s is no longer on any side", model.Printable(name, 80))
 	}
+	if !slices.Equal(w.askSide(w.open).Question.Nodes, asked.Question.Nodes) {
+		return errors.New("the sides have changed since the question was shown; read it again")
+	}
 	if err := a.Runner.GiveUp(losers); err != nil {
 		return err
 	}
-	a.choices.Keep, a.choices.Tried, a.own.read = keep, nil, ""
-	a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: keep, Action: opHold}, a.now())
-	for _, id := range losers { // as the question says
-		for _, action := range []string{service.Stop, opHold, traffic.DrainKill} {
-			a.choices.Agreed = withEntry(a.choices.Agreed, steps.Order{Node: id, Action: action}, a.now())
-		}
-	}
+	kept := w.where(func(n *node) bool { return !slices.Contains(losers, n.ID) })
+	a.remember(choseSide{named: keep, kept: ids(kept), losers: losers})
+	a.own.read = ""
 	return nil
 }
 
@@ -246,55 +216,24 @@ func (a *Assistant) dependencies(m *steps.Move) []*model.Node {
 func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.Reading) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
+	o, before := *m.Order, a.readings[m.Order.Node]
+	wasHeld := before != nil && before.State != nil && before.State.Hold != ""
 	a.store(told)
-	delete(a.choices.Agreed, *m.Order) // valid once: after a failure the operator decides
-	a.noteTried(*m.Order)
-	if m.Order.Action == service.Stop {
-		a.choices.IgnoredStop = withEntry(a.choices.IgnoredStop, m.Order.Node, result.Stage == actions.NotYet)
-		a.choices.StoppedAt = withEntry(a.choices.StoppedAt, m.Order.Node, a.now())
+	ended := stepEnded{Order: o, covers: m.Covers, result: result, givenUp: a.Runner.Latest().GivenUp(o.Node)}
+	ended.ownHold = !wasHeld && !asksForSide(m.Instead)
+	if replaces(o) {
+		ended.name = m.Plan.Steps[0].Name
 	}
-	if m.Order.Action == opMakePrimary {
-		a.choices.IgnoredBootstrap = result.Stage == actions.NotYet
-	}
-	if replaces(*m.Order) || m.Order.Action == service.Start {
-		a.choices.StartFailed = withEntry(a.choices.StartFailed, m.Order.Node, failedToStart(result))
-	}
-	if slices.Contains(returns, m.Order.Action) {
-		a.choices.seenStopped = withoutEntry(a.choices.seenStopped, m.Order.Node)
-	}
-	a.noteSaved(*m.Order, result)
-	if result.Stage != actions.Done {
-		a.expire(m.Order.Node)
-		return
-	}
-	for _, o := range m.Covers {
-		a.choices.Agreed = withEntry(a.choices.Agreed, o, a.now())
+	a.remember(ended)
+	if result.Note != "" && !movesClients(o) {
+		a.remarks = append(a.remarks, result.Note)
 	}
 	switch {
-	case replaces(*m.Order):
-		name := m.Plan.Steps[0].Name
-		delete(a.choices.Words, loss.DiscardWords(name))
-		delete(a.choices.Words, loss.UnsavedWords(name))
-		delete(a.choices.Copied, m.Order.Node)
+	case result.Stage != actions.Done:
+		a.expire(o.Node)
+	case replaces(o):
 		a.own.read, a.own.lines = "", nil
-		delete(a.choices.Way, m.Order.Node)
-	case bootstraps(*m.Order) || m.Order.Action == opMakePrimary:
-		// Declarations about the cluster apply to this crash only.
-		a.choices.IgnoredBootstrap = false
-		a.choices.OthersStopped = a.choices.OthersStopped || !a.choices.Words[allStoppedWords].At.IsZero()
-		maps.DeleteFunc(a.choices.Words, func(_ string, d Declaration) bool { return !d.Dead })
-	case m.Order.Action == service.Start:
-		delete(a.choices.Way, m.Order.Node) // it applied to this outage only
-		delete(a.choices.IgnoredStop, m.Order.Node)
 	}
-}
-
-// failedToStart reports whether only the last step of an SST failed: the start, after the copy
-// and all other preparations were done.
-func failedToStart(r actions.Result) bool {
-	last := len(r.Steps) - 1
-	return last >= 0 && r.Steps[last].Stage == actions.Wrong &&
-		!slices.ContainsFunc(r.Steps[:last], func(p actions.Progress) bool { return p.Stage != actions.Done })
 }
 
 // recordGivenUp persists whose writes a move gives up, before it runs: a node of the losing side that is stopped, or
@@ -308,7 +247,7 @@ func (a *Assistant) recordGivenUp(m *steps.Move) error {
 	lost := w.givenUpBy(*m.Order)
 	if w.startsHistory(*m.Order) {
 		a.mutex.Lock()
-		a.choices.contained = w.containedIn(m.Order.Node)
+		a.remember(startedHistory{w.containedIn(m.Order.Node)})
 		a.mutex.Unlock()
 	}
 	if len(m.Sides) > 1 && m.Order.Action == service.Stop {
@@ -333,14 +272,4 @@ func givenUp(s *model.Snapshot) []string {
 		}
 	}
 	return slices.Clip(out)
-}
-
-// noteSaved records what was saved before a node's data was replaced, even if a later step failed.
-func (a *Assistant) noteSaved(o steps.Order, result actions.Result) {
-	if result.Note != "" && !movesClients(o) {
-		a.remarks = append(a.remarks, result.Note)
-	}
-	if o.Action == service.ForceSSTWithCopy && len(result.Steps) > 0 && result.Steps[0].Stage == actions.Done {
-		a.choices.Copied = withEntry(a.choices.Copied, o.Node, a.now())
-	}
 }

@@ -39,6 +39,9 @@ func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node,
 func (a *Assistant) Refresh(ctx context.Context) {
 	a.probeGroupPorts(ctx)
 	s := a.Runner.Latest()
+	a.mutex.Lock()
+	a.entries = withObserved(a.entries, s)
+	a.mutex.Unlock()
 	if s == nil || !a.Hosts.Known() {
 		return
 	}
@@ -102,8 +105,9 @@ func (a *Assistant) store(readings []*actions.Reading) {
 		a.readings = map[string]*actions.Reading{}
 	}
 	for _, r := range readings {
-		if r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running {
-			a.choices.seenStopped = withEntry(a.choices.seenStopped, r.Node, r.At)
+		_, known := choicesOf(a.entries).seenStopped[r.Node]
+		if stopped := r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running; stopped && !known {
+			a.entries = append(a.entries, entry{r.At, seenStopped{r.Node}})
 		}
 		if old := a.readings[r.Node]; old == nil || !r.At.Before(old.At) {
 			a.readings[r.Node] = r.CarryOver(old)
@@ -169,7 +173,7 @@ func (a *Assistant) Invalidate(m *steps.Move) {
 		r.Saved, r.Unsaved = false, "" // expire has made this copy; the gcache may be readable now
 	}
 	if m.Kind == steps.Refused && m.Order == nil {
-		delete(a.choices.StartFailed, m.Node) // what kept it from starting may be corrected
+		a.remember(lookedAgain{m.Node})
 	}
 	for _, n := range rests {
 		a.expire(n.ID)

@@ -35,7 +35,11 @@ func newAssistant(t *testing.T, w fixture, path string) *Assistant {
 	}
 	runner := actions.NewRunner(actions.Options{Session: w.Session, Hosts: hosts, Clock: clock, Audit: audit, Apart: book})
 	runner.Observe(w.Snapshot)
-	return &Assistant{Runner: runner, Hosts: &hosts, Session: w.Session, Clock: clock, readings: w.Readings, choices: w.Choices}
+	a := &Assistant{Runner: runner, Hosts: &hosts, Session: w.Session, Clock: clock, readings: w.Readings}
+	for words, d := range w.Choices.Words {
+		a.entries = append(a.entries, entry{d.At, declared{words, d.Dead}})
+	}
+	return a
 }
 
 func TestWordsHaveToBeTypedExactly(t *testing.T) {
@@ -187,7 +191,7 @@ func TestConfirmingABootstrapCoversTheOtherStarts(t *testing.T) {
 // An interrupted SST can leave data so broken that the server does not start, not even for a new SST.
 func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T) {
 	a := newAssistant(t, loserStopped(), "")
-	a.choices.Copy = map[string]bool{"db3:3306": false}
+	a.remember(declared{words: "discard the data of db3"})
 	m := a.Next()
 	expect(t, "first", m, "apart act force-sst db3")
 	ended := func(stages ...actions.Stage) actions.Result {
@@ -218,7 +222,7 @@ func TestANodeThatDoesNotEvenStartToReceiveACopyLosesItsBrokenFiles(t *testing.T
 		expect(t, what, m, c.want)
 	}
 	a.Ended(m, actions.Result{Stage: actions.Done}, nil)
-	if a.choices.StartFailed["db3:3306"] {
+	if choicesOf(a.entries).StartFailed["db3:3306"] {
 		t.Error("it counts for the next time too")
 	}
 }
@@ -233,8 +237,8 @@ func TestOnlyADeclaredDeathOutlastsABootstrap(t *testing.T) {
 		t.Fatal(err)
 	}
 	a.Ended(a.Next(), actions.Result{Stage: actions.Done}, nil)
-	if _, kept := a.choices.Words[asked.Question.Words]; !kept || len(a.choices.Words) != 1 {
-		t.Errorf("declarations after the bootstrap: %v", a.choices.Words)
+	if _, kept := choicesOf(a.entries).Words[asked.Question.Words]; !kept || len(choicesOf(a.entries).Words) != 1 {
+		t.Errorf("declarations after the bootstrap: %v", choicesOf(a.entries).Words)
 	}
 }
 

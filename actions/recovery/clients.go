@@ -1,10 +1,8 @@
 package recovery
 
 import (
-	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
@@ -22,8 +20,7 @@ const part = "recovery"
 // and get them back as soon as they can serve. Neither holds the recovery up for good: what is refused or has failed is passed
 // over, and the last step says what is still out.
 func (w *world) throughBalancers(situation string, m *steps.Move) *steps.Move {
-	undecided := m.Question != nil && m.Question.Need == steps.NeedSide
-	if len(w.Balancers) == 0 || undecided || w.Session.ReadOnly || situation == steps.Blind {
+	if len(w.Balancers) == 0 || asksForSide(m) || w.Session.ReadOnly || situation == steps.Blind {
 		return m
 	}
 	// A step that is planned now would pass over that balancer, or leave a node out there.
@@ -84,10 +81,8 @@ func (w *world) keepOut(next *steps.Move) *steps.Move {
 }
 
 func (w *world) giveBack(n *node, next *steps.Move) *steps.Move {
-	kept := w.kept()
-	onKeptSide := len(w.primaries) == 1 || (kept != nil && slices.Contains(kept.Nodes, n.ID))
 	o := steps.Order{Node: n.ID, Action: traffic.Undrain}
-	if n.state != inPrimary || !onKeptSide || slices.Contains(w.losers(), n.ID) || w.tried(o) || len(w.taken(n)) == 0 {
+	if n.state != inPrimary || !w.decision.keeps(n) || w.tried(o) || len(w.taken(n)) == 0 {
 		return nil
 	}
 	m := steps.Move{
@@ -111,17 +106,6 @@ func worthAsking(p *actions.Plan) bool { return p.Refusal() == "" || len(p.Waive
 func (w *world) tried(o steps.Order) bool {
 	at, ok := w.Choices.Tried[o]
 	return ok && !w.Choices.StoppedAt[o.Node].After(at) && w.At.Sub(at) <= declarationTTL
-}
-
-// noteTried remembers a node's last step at the balancers, and its hold. The stop of a node that is given up has one.
-func (a *Assistant) noteTried(o steps.Order) {
-	if o.Action == opHold || (o.Action == service.Stop && a.Runner.Latest().GivenUp(o.Node)) {
-		a.choices.Tried = withEntry(a.choices.Tried, steps.Order{Node: o.Node, Action: opHold}, a.now())
-	}
-	if movesClients(o) {
-		a.choices.Tried = withEntry(a.choices.Tried, o, a.now())
-		maps.DeleteFunc(a.choices.Tried, func(other steps.Order, _ time.Time) bool { return other.Node == o.Node && other != o })
-	}
 }
 
 func (w *world) taken(n *node) []actions.Place { return traffic.Taken(w.History, part, n.Node) }

@@ -18,7 +18,8 @@ func fullCrash(w *world) *steps.Move {
 		return w.crashByHand()
 	}
 	for _, step := range []func(*world) *steps.Move{
-		crashUnread, crashUnreadable, crashRunning, crashArbitrators, crashUnknownMembers, crashSides, crashPositions, crashHistories, crashBootstrap,
+		crashUnread, crashUnreadable, crashRunning, crashArbitrators, crashUnknownMembers, crashSides, crashPositions,
+		(*world).askOpen, crashWithoutData, crashBootstrap,
 	} {
 		if m := step(w); m != nil {
 			return m

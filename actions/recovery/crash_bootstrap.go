@@ -16,30 +16,15 @@ type candidate struct {
 	position
 }
 
+// candidates returns the stopped nodes from which the cluster may be bootstrapped.
 func (w *world) candidates() []candidate {
 	var out []candidate
 	for _, n := range w.inState(isStopped) {
-		if p := w.positionOf(n); p.none == "" && p.unknown == "" && p.Exact() {
+		if p := w.positionOf(n); p.usable() && w.decision.keeps(n) {
 			out = append(out, candidate{n, p})
 		}
 	}
 	return out
-}
-
-// crashHistories requires a single history, and a node that has it.
-func crashHistories(w *world) *steps.Move {
-	if c := cmp.Or(restoredBackup(w), onlyLosersLeft(w)); c != nil {
-		return w.askSide(c)
-	}
-	if m := crashWithoutData(w); m != nil {
-		return m
-	}
-	for _, look := range []func(*world) *conflict{severalHistories, unknownSide, uncompared, splitOnDisk} {
-		if c := look(w); c != nil {
-			return w.askSide(c)
-		}
-	}
-	return nil
 }
 
 func crashWithoutData(w *world) *steps.Move {
@@ -55,8 +40,8 @@ func crashWithoutData(w *world) *steps.Move {
 
 // crashSides asks for a side if the nodes were last seen in a split brain.
 func crashSides(w *world) *steps.Move {
-	if c := splitWhenLastSeen(w); c != nil {
-		return w.askSide(c)
+	if w.open.is(codeLastSeen) {
+		return w.askOpen()
 	}
 	return nil
 }
@@ -99,7 +84,7 @@ func crashBootstrap(w *world) *steps.Move {
 
 // coverStarts makes the confirmation of m also cover starting the other stopped nodes.
 func (w *world) coverStarts(m *steps.Move, first *node) {
-	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n.ID == first.ID || slices.Contains(w.Choices.Losers, n.ID) })
+	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n == first || !w.decision.keeps(n) })
 	for _, n := range rest {
 		m.Covers = append(m.Covers, steps.Order{Node: n.ID, Action: service.Start})
 	}

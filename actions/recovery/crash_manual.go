@@ -3,7 +3,6 @@ package recovery
 import (
 	"cmp"
 	"path"
-	"slices"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -31,10 +30,9 @@ func (w *world) crashByHand() *steps.Move {
 	if !w.declared(allStoppedWords) {
 		return w.askAllStopped()
 	}
-	kept := slices.DeleteFunc(slices.Clone(w.members),
-		func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
-	if m := crashSides(w); m != nil || len(kept) == 0 {
-		return cmp.Or(m, crashWithoutData(w))
+	kept := w.where(w.decision.keeps)
+	if len(kept) == 0 {
+		return cmp.Or(w.askOpen(), crashWithoutData(w))
 	}
 	var list []steps.ManualCommand
 	for _, n := range kept {

@@ -169,7 +169,7 @@ func TestAFullCrash(t *testing.T) {
 			t.setGvwstate(3, 2, 3)
 			clear(t.Logs)
 		}, "full-crash ask side: split-on-disk (db1 db2 db3)", []string{
-			"not in one cluster", "unless db1 is kept", "unless db2 and db3 are kept",
+			"unless db1 is kept", "unless db2 and db3 are kept",
 		}},
 		{"a side that crashed apart was given up", func(t fixture) {
 			t.setGvwstate(1, 1)
@@ -178,7 +178,11 @@ func TestAFullCrash(t *testing.T) {
 			clear(t.Logs)
 			t.Choices.Losers = []string{"db2:3306", "db3:3306"}
 		}, "full-crash act mark-bootstrap db1", nil},
-		{"their logs are gone, and two are marked as the last of a group", func(t fixture) { t.safe(1); t.safe(3); clear(t.Logs) }, "full-crash ask side: split-on-disk (db1 db3)", []string{"unless db1 is kept", "unless db3 is kept"}},
+		{
+			"their logs are gone, and two are marked as the last of a group",
+			func(t fixture) { t.safe(1); t.safe(3); clear(t.Logs) },
+			"full-crash ask side: split-on-disk (db1 db2 db3)", nil,
+		},
 		{"two are marked, and the logs say that they were together", func(t fixture) { t.safe(1); t.safe(3) }, "full-crash act mark-bootstrap db2", nil},
 		{"their last views have other members by the same logs", func(t fixture) { t.setGvwstate(1, 1); t.setGvwstate(2, 2, 3); t.setGvwstate(3, 2, 3) }, "full-crash act mark-bootstrap db2", nil},
 		{"a last view names members that came back since", func(t fixture) {

@@ -1,8 +1,6 @@
 package recovery
 
 import (
-	"slices"
-
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
@@ -19,41 +17,13 @@ func diverged(w *world) *steps.Move {
 		if n.dead || n.state == inPrimary || n.state == isJoining || n.state == rejectsUs || w.obstacle(n) != nil {
 			continue
 		}
-		if why := w.divergence(n); why != "" {
+		if why := w.decision.of(n).givenUp; why != "" {
 			if m := w.rejoinBySST(n, why); m != nil {
 				return m
 			}
 		}
 	}
 	return nil
-}
-
-// divergence returns why a node's data differs from the group's; "" if nothing suggests that.
-func (w *world) divergence(n *node) string {
-	switch {
-	case w.isContained(n):
-		return "it belongs to the old history"
-	case slices.Contains(w.Choices.Losers, n.ID):
-		return "its writes were given up: another node's data is kept, or it was declared lost"
-	case n.state == isStopped && n.reading.Broken != "":
-		return "its server cannot read its data"
-	case n.state == isStopped && w.canBeRepaired(n):
-		return "its error log says that its data is damaged"
-	case w.isAway(n) && w.Choices.Way[n.ID] == waySST:
-		return "nothing proves that its rows match the cluster's, and you chose to replace them by SST"
-	case n.Up() && n.WithoutGalera():
-		if w.finding("unreplicated", n.ID) == nil {
-			return "" // it may be a replica, whose data an SST would replace
-		}
-		return "it runs without Galera, so what was written to it reached no other node"
-	case n.Up():
-		return apart.Why(w.Snapshot, n.ID, apart.PositionOf(n.Node))
-	case n.state == isStopped:
-		if p := w.positionOf(n); p.Exact() && p.none == "" {
-			return apart.Why(w.Snapshot, n.ID, apart.Position{History: p.UUID, Seqno: p.Seqno})
-		}
-	}
-	return apart.Why(w.Snapshot, n.ID, noPosition)
 }
 
 // isAway reports whether a node is stopped or, where its host cannot show that, neither answers nor is a member.

@@ -83,7 +83,7 @@ func (w *world) newBallot() *ballot {
 		s := w.standingOf(n)
 		b.everyone = append(b.everyone, s)
 		switch {
-		case n.dead, slices.Contains(w.Choices.Losers, n.ID), n.state == isStopped && w.positionOf(n).none != "":
+		case n.dead, n.givenUp, n.state == isStopped && w.positionOf(n).none != "":
 		case s.known:
 			b.running = append(b.running, s)
 		default:
@@ -105,23 +105,6 @@ func (n *node) record() model.ManagerRecord {
 }
 
 func (n *node) reported() bool { return n.record().Seqno.Known }
-
-// notedHistories returns the conflict between managed nodes of different histories, also if their files cannot be read.
-func notedHistories(w *world) *conflict {
-	if !slices.ContainsFunc(w.members, (*node).leftToManager) {
-		return nil
-	}
-	var order []string
-	var sides [][]*node
-	for _, s := range w.newBallot().running {
-		if !slices.Contains(order, s.UUID) {
-			order, sides = append(order, s.UUID), append(sides, nil)
-		}
-		i := slices.Index(order, s.UUID)
-		sides[i] = append(sides[i], s.node)
-	}
-	return historyConflict(sides)
-}
 
 // picks returns the nodes among which the manager takes one: it has chosen it, or will by its own rules. It is empty while that
 // depends on something unknown.
@@ -184,7 +167,7 @@ func (w *world) compareForManager() *steps.Move {
 	}
 	b := w.newBallot()
 	var m *steps.Move
-	c := w.openConflict()
+	c := w.open
 	switch {
 	case c != nil:
 		m = b.askHistory(c)

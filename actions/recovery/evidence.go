@@ -78,8 +78,11 @@ type Choices struct {
 	// contained has, by node ID, the positions of nodes whose writes are all in a history that this console has started.
 	// It is nil if the console has started none.
 	contained map[string]host.Position
-	// seenStopped says by node ID when its host last showed no server. A start from this console removes it.
+	// seenStopped says by node ID since when its host has shown no server. A start from this console removes it.
 	seenStopped map[string]time.Time
+	// ownHolds has the IDs of nodes whose holds tell this console nothing new: it has placed them, or the operator has
+	// chosen to keep these nodes.
+	ownHolds map[string]bool
 }
 
 // Declaration is something that the operator vouched for.
@@ -134,6 +137,7 @@ type node struct {
 	*model.Node
 	state     nodeState
 	reading   *actions.Reading // fresh; nil: none
+	givenUp   bool             // a person has chosen other data, or it was started as a cluster of its own by accident
 	dead      bool             // does not answer and was declared lost
 	live      bool             // does not answer, but see inLiveView
 	deadWords string           // what to type to declare it lost
@@ -165,6 +169,9 @@ type world struct {
 	*model.Snapshot
 	members
 	primaries []*model.Component
+	// Exactly one of these is set.
+	decision *decision
+	open     *conflict
 }
 
 // members are all nodes of the cluster.
@@ -182,6 +189,10 @@ func newWorld(e *Evidence) *world {
 			w.members = append(w.members, w.classify(n))
 		}
 	}
+	if n := w.accidentalFounder(); n != nil {
+		n.givenUp = true
+	}
+	w.decision, w.open = decide(w)
 	return w
 }
 
@@ -193,12 +204,25 @@ func (w *world) freshReading(id string) *actions.Reading {
 	return nil
 }
 
+// asShown returns the evidence with the readings that have only expired while a person was thinking about a question.
+func (e *Evidence) asShown() *Evidence {
+	for id, r := range e.Readings {
+		n, oldest := e.Snapshot.Node(id), e.Snapshot.At.Add(-readingTTL)
+		if n != nil && r.At.Before(oldest) && r.At.After(n.Since) {
+			renewed := *r // readings are shared
+			renewed.At, e.Readings[id] = oldest, &renewed
+		}
+	}
+	return e
+}
+
 // classify determines the state of a node.
 func (w *world) classify(n *model.Node) *node {
 	out := &node{Node: n, deadWords: nodes.DeadWords(n.Name), ignoredStop: w.Choices.IgnoredStop[n.ID]}
 	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o.ID != n.ID && o.Name == n.Name }) {
 		out.deadWords = nodes.DeadWords(n.Name + " at " + n.Address)
 	}
+	out.givenUp = slices.Contains(w.Choices.Losers, n.ID)
 	out.reading = withRecord(w.freshReading(n.ID), n.Manager)
 	if out.state = out.unreachableState(); n.Up() {
 		out.state = reachableState(n)
@@ -259,15 +283,14 @@ func awaitsState(s *model.Status) bool {
 	return s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 }
 
+// where returns the nodes of which something is true.
+func (ms members) where(is func(*node) bool) members {
+	return slices.DeleteFunc(slices.Clone(ms), func(n *node) bool { return !is(n) })
+}
+
 // inState returns the nodes in any of the states, except those declared lost.
 func (ms members) inState(places ...nodeState) []*node {
-	var out []*node
-	for _, n := range ms {
-		if !n.dead && slices.Contains(places, n.state) {
-			out = append(out, n)
-		}
-	}
-	return out
+	return ms.where(func(n *node) bool { return !n.dead && slices.Contains(places, n.state) })
 }
 
 func (ms members) find(id string) *node {
@@ -280,19 +303,16 @@ func (ms members) find(id string) *node {
 }
 
 // deadIDs returns the IDs of the nodes declared lost.
-func (ms members) deadIDs() []string {
-	return ids(slices.DeleteFunc(slices.Clone(ms), func(n *node) bool { return !n.dead }))
-}
+func (ms members) deadIDs() []string { return ids(ms.where(func(n *node) bool { return n.dead })) }
 
 // withIDs returns the nodes with these IDs.
 func (ms members) withIDs(list []string) []*node {
-	var out []*node
-	for _, n := range ms {
-		if slices.Contains(list, n.ID) {
-			out = append(out, n)
-		}
-	}
-	return out
+	return ms.where(func(n *node) bool { return slices.Contains(list, n.ID) })
+}
+
+// isEmpty reports whether a node has no data that could be kept.
+func (n *node) isEmpty() bool {
+	return n.state == isStopped && (n.reading.IncompleteSST() || n.reading.State.Empty)
 }
 
 // hasHostAccess reports whether commands can be run on hosts.

@@ -40,35 +40,30 @@ func damagedMember(w *world) *steps.Move {
 
 const damagedName = "The data of a member is damaged"
 
-// unequalRows returns the conflict between members whose rows galeratop verify has found to differ.
-func unequalRows(w *world) *conflict {
+// unequalRows tells members apart whose rows galeratop verify has found to differ.
+func unequalRows(w *world, all members) *conflict {
 	c := &conflict{
-		code: "unequal", title: "Whose rows do you keep? galeratop verify has found that they differ",
+		code: codeUnequal, title: "Whose rows do you keep? galeratop verify has found that they differ",
 		means:  "The nodes have applied the same write-sets, so some rows were changed outside Galera.",
 		advice: "if you have corrected the rows, leave, and run galeratop verify again", lost: "rows that only it has",
 	}
 	var rest []*node
-	for _, n := range w.inState(inPrimary) {
+	for _, n := range all.inState(inPrimary) {
 		if flaw := n.Flaw(model.FlawUnequal); flaw != nil {
 			c.sides, c.proof = append(c.sides, []*node{n}), append(c.proof, row(n.Name, "differs in", flaw.Proof))
 		} else {
 			rest = append(rest, n)
 		}
 	}
-	if len(rest) > 0 {
-		c.sides = append(c.sides, rest)
-	}
-	if len(c.sides) < 2 {
-		return nil
-	}
+	c.sides = append(c.sides, rest)
 	return c
 }
 
 func unequal(w *world) *steps.Move {
-	if c := unequalRows(w); c != nil && len(w.primaries) == 1 {
-		return w.askSide(c)
+	if !w.open.is(codeUnequal) {
+		return nil
 	}
-	return nil
+	return w.askOpen()
 }
 
 // mayBeRight reports whether a node was voted out without having failed itself. It may be the only one that could apply
@@ -77,15 +72,18 @@ func (n *node) mayBeRight() bool {
 	return n.wasOutvoted() && (n.Exit == nil || !errorlog.FailedToApply(n.Exit.Line))
 }
 
-// lostVote returns the conflict between the Primary Component and such nodes.
-func lostVote(w *world) *conflict {
+// lostVote tells the Primary Component from such nodes.
+func lostVote(w *world, all members) *conflict {
+	if len(w.primaries) != 1 {
+		return nil
+	}
 	c := &conflict{
 		code: "outvoted", name: "A node was voted out, and may be the sound one", advice: compareFirst,
 		means: "The majority wins a vote even if its own data is damaged, or lacks rows.",
 	}
 	var out []*node
-	for _, n := range w.inState(isStopped, outside) {
-		if !n.mayBeRight() || n.isEmpty() || slices.Contains(w.Choices.Losers, n.ID) {
+	for _, n := range all.inState(isStopped, outside) {
+		if !n.mayBeRight() {
 			continue
 		}
 		why := "no log shows whether it failed to apply a write-set, or the others did"
@@ -95,9 +93,6 @@ func lostVote(w *world) *conflict {
 		out, c.proof = append(out, n), append(c.proof, row(n.Name, "voted out", why))
 	}
 	group := w.membersOf(w.primaries[0])
-	if len(out) == 0 || !slices.ContainsFunc(group, func(n *node) bool { return !w.GivenUp(n.ID) }) {
-		return nil
-	}
 	for _, n := range group {
 		if n.isDamaged() {
 			c.proof = append(c.proof, row(n.Name, "its data", "DAMAGED, by its error log"))
@@ -112,7 +107,7 @@ func lostVote(w *world) *conflict {
 func (w *world) isAllThatIsKept(n *node) bool {
 	isKept := func(o *node) bool {
 		hasData, sameSide := !o.dead && !o.isEmpty(), o == n || o.wasOutvoted()
-		return hasData && !sameSide && !w.GivenUp(o.ID)
+		return hasData && !sameSide && !o.givenUp
 	}
 	return len(w.Choices.Losers) > 0 && !slices.ContainsFunc(w.members, isKept)
 }

@@ -26,9 +26,11 @@ func unheld(w *world) *steps.Move {
 
 func holdOrder(n *node) steps.Order { return steps.Order{Node: n.ID, Action: opHold} }
 
+func (n *node) isHeld() bool { return n.state == isStopped && n.reading.State.Hold != "" }
+
 // isExposed reports whether a start by something else could cost the data of a node.
 func (w *world) isExposed(n *node) bool {
-	startable := n.state == isStopped && n.reading.State.Hold == ""
+	startable := n.state == isStopped && !n.isHeld()
 	return startable && !n.isEmpty() && !w.isContained(n)
 }
 
@@ -47,8 +49,7 @@ func (w *world) hold(n *node) *steps.Move {
 // beforeAChoice protects the stopped nodes among which a person is to choose. That can take an hour, and meanwhile a
 // start would join them to the running cluster. Where no hold is possible, the question says so.
 func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
-	chooses := question.Question != nil && question.Question.Need == steps.NeedSide
-	if !chooses || len(w.primaries) == 0 {
+	if !asksForSide(question) || len(w.primaries) == 0 {
 		return question
 	}
 	var exposed []*node
@@ -84,7 +85,7 @@ func (w *world) outsideOfRunningSides(question *steps.Move) (out []*node) {
 }
 
 func (w *world) needsHold(n *node, order steps.Order) bool {
-	if !slices.Contains(w.Choices.Losers, n.ID) {
+	if !n.givenUp {
 		return w.wouldJoinLosers(n)
 	}
 	sstIsNext := len(w.primaries) > 0 && w.obstacle(n) == nil

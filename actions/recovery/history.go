@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -109,7 +110,7 @@ func (w *world) containedIn(founder string) map[string]host.Position {
 
 // isEarlierPoint reports whether nothing but Galera has made a node's data, from the write-sets of the founder.
 func (w *world) isEarlierPoint(c, founder candidate) bool {
-	if !w.sharedLineage([]candidate{c, founder}) {
+	if w.lineage(c.node, founder.node) != apart.Shared {
 		return false
 	}
 	bothSound := c.Flaws == nil && founder.Flaws == nil
@@ -124,8 +125,7 @@ func (w *world) isContained(n *node) bool {
 
 // announceNote says so if a move gives nodes up, which is then written to the hosts.
 func (w *world) announceNote(m *steps.Move) {
-	chooses := m.Question != nil && m.Question.Need == steps.NeedSide
-	givesUp := chooses || (m.Kind == steps.Act && len(w.givenUpBy(*m.Order)) > 0)
+	givesUp := asksForSide(m) || (m.Kind == steps.Act && len(w.givenUpBy(*m.Order)) > 0)
 	if givesUp && w.hasHostAccess() && w.Hosts.Transport.TakesNotes() {
 		m.Will = append(m.Will, notes.File+" on the hosts tells colleagues who is given up")
 	}

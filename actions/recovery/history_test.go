@@ -83,7 +83,9 @@ func TestALossIsAnnouncedIfANodeThatRanLongerIsBehind(t *testing.T) {
 		"and no log says who stayed": {func(w fixture) { w.read(1, 900); clear(w.Logs) }, 1},
 		"it had left before": {func(w fixture) {
 			w.read(1, 900)
+			delete(w.Logs, "db1:3306")
 			w.Logs["db2:3306"] = logOf(0, []model.Member{{Name: "db2"}, {Name: "db3"}})
+			w.Logs["db3:3306"] = logOf(1, []model.Member{{Name: "db2"}, {Name: "db3"}})
 		}, 0},
 		"the best one left last": {func(w fixture) { w.read(1, 900); w.read(2, 1000).State.Grastate.Value.SafeToBootstrap = true }, 0},
 		"all crashed":            {func(w fixture) { w.crashed(1, 990); w.crashed(2, 1000); w.crashed(3, 995) }, 0},

@@ -49,7 +49,7 @@ func TestASingleNode(t *testing.T) {
 		{
 			"its logs are gone, so nothing tells whose rows it has", oneStopped(), func(t fixture) { delete(t.Logs, "db3:3306") },
 			"stopped ask way: (db3)",
-			[]string{"an SST gives it the rows", "type ist"},
+			nil,
 		},
 		{
 			"and it is rebuilt", oneStopped(),

@@ -32,6 +32,9 @@ func (w *world) reachesAllHosts() bool {
 func (w *world) overSSH() string {
 	var addresses []string
 	for _, n := range w.members {
+		if login := w.loginOf(n); login != "" {
+			return access.Command("recover", net.JoinHostPort(login, ""))
+		}
 		addresses = slices.Concat(addresses, []string{n.Address}, n.Aliases)
 		for _, p := range n.Peers() {
 			addresses = append(addresses, p.String())
@@ -40,6 +43,27 @@ func (w *world) overSSH() string {
 	addresses = slices.DeleteFunc(addresses, path.IsAbs)
 	named := slices.IndexFunc(addresses, func(address string) bool { return net.ParseIP(hostport.Host(address)) == nil })
 	return access.Command("recover", append(addresses, "")[max(named, 0)])
+}
+
+// loginOf returns the name by which --ssh has reached a node's host, as it was typed; "" if there is none.
+func (w *world) loginOf(n *node) string {
+	if !w.hasHostAccess() || w.Hosts.Transport.Logins == nil || (!n.Up() && n.state != isStopped) {
+		return ""
+	}
+	if login, _ := w.Hosts.Of(n.Node); access.Host(login) == login {
+		return login
+	}
+	return ""
+}
+
+// loginLike returns the likely login for the host of another node: admin@db1.shop leads to admin@db2.shop.
+func loginLike(login, own, other string) string {
+	at := strings.LastIndex(login, "@") + 1
+	label, _, _ := strings.Cut(login[at:], ".")
+	if label != own || strings.Contains(other, ".") {
+		return login[:at] + other
+	}
+	return login[:at] + other + login[at+len(label):]
 }
 
 // offerSSH adds the way out of a refusal or a question that may only come from what cannot be read from here.
@@ -116,7 +140,7 @@ func (w *world) askOtherMembers(means string, others []string) *steps.Move {
 	const risk = "if one of them runs, there are two clusters, and the writes of one will be lost"
 	title, words := "Look at "+phrase.Some(others)+" too", append(make([]string, 0, len(others)+1), w.overSSH())
 	for _, name := range others {
-		words = append(words, access.Host(name))
+		words = append(words, access.Host(loginLike(w.loginOf(w.members[0]), w.members[0].OwnName(), name)))
 	}
 	if len(others) == 0 {
 		title, words = "Look at the other nodes too", append(words, "HOST HOST")

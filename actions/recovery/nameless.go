@@ -20,10 +20,10 @@ const namelessMeans = "All members started without a position and regrouped by t
 func nameless(w *world) *steps.Move {
 	members := w.namelessMembers()
 	switch {
-	case len(members) == 0 || pastSplit(w) != nil || leftBehind(w) != nil:
+	case len(members) > 0 && w.open.is(codeUncompared):
+		return w.askSide(w.open)
+	case len(members) != 1 || w.open != nil:
 		return nil // there may be a better choice
-	case len(members) > 1:
-		return w.askSide(uncompared(w))
 	case members[0].underOperator():
 		return w.refound(members[0])
 	}
@@ -91,24 +91,19 @@ func (w *world) namelessMembers() []*node {
 			members = append(members, n)
 		}
 	}
-	return slices.DeleteFunc(members, func(n *node) bool { return slices.Contains(w.Choices.Losers, n.ID) })
+	return slices.DeleteFunc(members, func(n *node) bool { return n.givenUp })
 }
 
-// uncompared returns the conflict between nodes that are or were in a group without a history.
-func uncompared(w *world) *conflict {
+// uncompared tells nodes apart that are or were in a group without a history.
+func uncompared(w *world, contenders members) *conflict {
 	all := w.namelessMembers()
-	if len(w.primaries) == 0 {
-		for _, c := range w.candidates() {
-			if !c.HasHistory() {
-				all = append(all, c.node)
-			}
+	for _, n := range contenders {
+		if p := w.positionOf(n); len(w.primaries) == 0 && p.usable() && !p.HasHistory() {
+			all = append(all, n)
 		}
 	}
-	if len(all) < 2 {
-		return nil
-	}
 	c := &conflict{
-		code: "uncompared", title: "Whose rows do you keep? They were not compared on " + names(all), means: namelessMeans,
+		code: codeUncompared, title: "Whose rows do you keep? They were not compared on " + names(all), means: namelessMeans,
 		advice: "first run galeratop verify, which shows the rows that differ; if none does, keep any node",
 		lost:   "rows that only it has",
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/nodes"
@@ -28,13 +29,16 @@ func bootstraps(o steps.Order) bool {
 	return o.Action == service.Bootstrap || o.Action == service.MarkAndBootstrap || o.Action == opBootstrapAnew
 }
 
+// founds reports whether an order makes a Primary Component.
+func founds(o steps.Order) bool { return bootstraps(o) || o.Action == opMakePrimary }
+
 // plan builds the plan for an order and applies the declarations made so far.
 func (w *world) plan(o steps.Order) *actions.Plan {
 	p := w.basePlan(o)
 	for {
 		var words []string
 		for _, asked := range p.Waivers() {
-			if w.declared(asked.Words) || asked.Words == typed.Fixed && w.mended(w.find(o.Node)) {
+			if w.accepts(asked.Words, w.find(o.Node)) {
 				words = append(words, asked.Words)
 			}
 		}
@@ -47,6 +51,17 @@ func (w *world) plan(o steps.Order) *actions.Plan {
 		}
 		p = next
 	}
+}
+
+// accepts reports whether the operator has typed some words about a node, or has given an answer that implies them.
+func (w *world) accepts(words string, n *node) bool {
+	switch {
+	case w.declared(words):
+		return true
+	case words == typed.Fixed:
+		return w.mended(n)
+	}
+	return words == loss.LiftWords && w.Choices.ownHolds[n.ID]
 }
 
 func (w *world) basePlan(o steps.Order) *actions.Plan {

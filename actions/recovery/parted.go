@@ -26,41 +26,16 @@ func awaitLogs(w *world) *steps.Move {
 	}
 }
 
-// undecided returns a divergence with no side chosen, or nil. If all its sides were given up for another node's data,
-// there is nothing left to choose.
-func (w *world) undecided() *model.Parting {
-	kept := slices.ContainsFunc(w.members, func(n *node) bool {
-		return !slices.Contains(w.Choices.Losers, n.ID) && (n.state == inPrimary || n.state == isStopped && !n.isEmpty())
-	})
-	for i := range w.Partings {
-		p := &w.Partings[i]
-		left := 0
-		for _, s := range p.Sides {
-			if !s.GivenUp {
-				left++
-			}
-		}
-		if left != 1 && (left > 0 || !kept) && p.Known != model.PartingDeclared {
-			return p
-		}
-	}
-	return nil
-}
-
 // differentData handles the diverged data of a split brain that is over. Nothing is replaced until the operator has
 // chosen a side.
 func differentData(w *world) *steps.Move {
 	if len(w.primaries) > 1 {
 		return nil
 	}
-	if w.undecided() != nil && w.hasHostAccess() && len(w.inState(unread)) > 0 {
-		return w.askRead(w.inState(unread), "A split brain left two versions of the data. The hosts show which nodes still have any.")
+	if w.open.is(codePastSplit) {
+		return w.askOpen()
 	}
-	if c := pastSplit(w); c != nil {
-		return w.askSide(c)
-	}
-	losers := w.withIDs(w.Choices.Losers)
-	for _, n := range losers {
+	for _, n := range w.where(func(n *node) bool { return n.givenUp }) {
 		if n.state != inPrimary && n.state != isJoining {
 			continue
 		}

@@ -75,12 +75,12 @@ func TestBetweenTwoLosersNothingIsChosen(t *testing.T) {
 		{Known: model.PartingLogged, Sides: []model.PartedSide{side(true, "db1:3306"), side(true, "db3:3306")}},
 	}
 	w.Choices.Losers = givenUp(w.Snapshot)
-	if p := newWorld(w.Evidence).undecided(); p != nil {
-		t.Errorf("%+v is to be decided", p.Sides)
+	if c := newWorld(w.Evidence).open; c != nil {
+		t.Errorf("%s is to be decided", c.code)
 	}
 	w.Snapshot.Partings[0].Sides[0].GivenUp = true
 	w.Choices.Losers = givenUp(w.Snapshot)
-	if newWorld(w.Evidence).undecided() == nil {
+	if newWorld(w.Evidence).open == nil {
 		t.Error("all data is given up, and nobody is asked whose is kept after all")
 	}
 }

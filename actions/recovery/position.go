@@ -3,7 +3,6 @@ package recovery
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strconv"
 
 	"github.com/galeratop/galeratop/actions/host"
@@ -57,6 +56,9 @@ func hostRows(n *node) []model.Evidence {
 	var out []model.Evidence
 	if g := s.Grastate; g.Known() && g.Value != nil {
 		out = append(out, row(n.Name, "grastate.dat", fmt.Sprintf("%s, safe_to_bootstrap %d", g.Value.Position, bit(g.Value.SafeToBootstrap))))
+	}
+	if s.Hold != "" {
+		out = append(out, row(n.Name, "held", "by galeratop, with "+s.Hold))
 	}
 	if s.Leftovers.Known() && len(s.Leftovers.Value) > 0 {
 		out = append(out, row(n.Name, "left behind", phrase.And(s.Leftovers.Value)))
@@ -114,6 +116,9 @@ type position struct {
 	torn    bool   // grastate.dat is missing or has no history: somebody removed it, or a schema change was running
 }
 
+// usable reports whether the position is known, and a cluster could go on from it.
+func (p position) usable() bool { return p.none == "" && p.unknown == "" && p.Exact() }
+
 func (p position) text() string {
 	switch {
 	case p.unknown != "":
@@ -147,7 +152,7 @@ func (w *world) positionOf(n *node) position {
 		return position{none: "there is no database in its data directory: it needs an SST"}
 	case w.isContained(n):
 		return position{none: "its data belongs to the old history"}
-	case slices.Contains(w.Choices.Losers, n.ID):
+	case n.givenUp:
 		return position{none: "its writes were given up"}
 	case n.wasOutvoted() && !w.isAllThatIsKept(n):
 		return position{none: "it was voted out of the cluster as inconsistent"}

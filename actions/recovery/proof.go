@@ -4,9 +4,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
 )
 
 // A position does not show which write-sets led up to it, but the error logs do. If the node's log and a member's place
@@ -29,21 +31,37 @@ func (w *world) askWay(n *node) *steps.Move {
 	if w.Choices.Way[n.ID] == wayIST {
 		return nil
 	}
+	advised := waySST
+	means := "Nothing shows whether it was Primary apart from the others. If it was, " +
+		"it reports Synced after an IST, with rows that differ."
+	if w.sawItLeave(n) {
+		advised = wayIST
+		means = "This console saw it in the cluster until it went down, and its port has been closed ever since."
+	}
 	return &steps.Move{
-		Kind: steps.Ask, Node: n.ID, Title: "Does " + n.Name + " have the rows of the cluster?", Found: w.rows([]*node{n}),
-		Means: "By its position it only lacks some write-sets, which an IST would transfer. " +
-			"But no error log shows which cluster its last write-sets came from. " +
-			"If it was Primary in a separate component for a while, an IST silently keeps its rows.",
+		Kind: steps.Ask, Node: n.ID, Found: w.rows([]*node{n}), Means: means,
+		Title: "How should " + n.Name + " rejoin, by SST or by IST? Recommended: " + advised,
 		Will: []string{
-			"an SST gives it the rows of the cluster in any case: type " + waySST,
-			"if you know that it was never Primary in a separate component, type " + wayIST,
+			waySST + ": a full copy replaces its data, after that has been copied. This is slow, and always safe",
+			wayIST + ": it gets only the missing write-sets. This is safe unless it was Primary apart from the others",
 		},
-		Lost: []string{"with SST, everything that only " + n.Name + " has"}, GivesUp: []string{n.ID},
+		Lost: []string{"with SST, writes that only " + n.Name + " has, if there are any"}, GivesUp: []string{n.ID},
 		Question: &steps.Question{
-			Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST, wayIST}, Text: "say how " + n.Name + " comes back",
+			Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST, wayIST}, Text: "type your choice",
 			Risk: "if it wrote apart from the others and rejoins by IST, its rows will differ",
 		},
 	}
+}
+
+// sawItLeave reports whether a node was Synced beside a present member at its last sample, and has refused every
+// connection since. It has then had no clients of its own.
+func (w *world) sawItLeave(n *node) bool {
+	if n.Sample == nil || n.Failure == nil || n.Failure.Kind != model.FailRefused {
+		return false
+	}
+	unwatched := n.Failure.Since.Sub(n.Sample.At)
+	wasWith := func(o *node) bool { return slices.ContainsFunc(n.lastView(), o.HasAddress) }
+	return unwatched <= actions.MaxAge(w.Snapshot) && slices.ContainsFunc(w.inState(inPrimary), wasWith)
 }
 
 // equality describes the evidence that the members hold the same rows, and reports whether it is proof.

@@ -93,13 +93,13 @@ func quorumPositions(w *world) *steps.Move {
 	return nil
 }
 
-// quorumHistories handles waiting nodes whose history differs from that of other nodes.
+// quorumHistories handles waiting nodes whose data differs from that of other nodes.
 func quorumHistories(w *world) *steps.Move {
-	if c := severalHistories(w); c != nil {
-		return w.askSide(c)
+	if w.open != nil {
+		return w.askOpen()
 	}
 	for _, n := range w.inState(nonPrimary) {
-		if slices.Contains(w.Choices.Losers, n.ID) {
+		if !w.decision.keeps(n) {
 			return w.stopLoser(n, steps.Move{
 				Found: w.rows(w.members), Means: "Its writes were given up, and it waits for a cluster that must not come back.",
 			})

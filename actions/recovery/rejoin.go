@@ -27,7 +27,7 @@ func leftovers(w *world) *steps.Move {
 		if w.obstacle(n) != nil {
 			continue
 		}
-		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && w.divergence(n) != "" {
+		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && w.decision.of(n).givenUp != "" {
 			continue // the forced SST removes gvwstate.dat anyway
 		}
 		if len(n.reading.State.Leftovers.Value) == 0 {
@@ -206,8 +206,9 @@ func (w *world) startByHand() *steps.Move {
 		return w.byHand("still-member", "Waiting for "+n.Name+": it is a member, but does not answer",
 			"It may be joining, or have crashed a moment ago.", list, []steps.ManualCommand{logByHand(n)})
 	case ask != nil:
-		ask.Means = "It does not answer, and its host cannot be read. If it took writes alone before it stopped, " +
-			"a plain start silently keeps those rows. If you have just compared its position for a bootstrap, it has none."
+		if w.Choices.OthersStopped {
+			ask.Means += " If you have just compared its position for the bootstrap, " + wayIST + " is safe."
+		}
 		ask.Will = slices.Insert(ask.Will, 0, "galeratop can check this, and start it: "+w.overSSH())
 		return ask
 	}

@@ -59,7 +59,7 @@ func TestDataIsReplacedWithoutACopyOnlyOnProof(t *testing.T) {
 		"the others' logs are gone": {func(w fixture) { delete(w.Logs, "db1:3306"); delete(w.Logs, "db2:3306") }, withCopy},
 		"it ran without Galera":     {func(w fixture) { w.Logs["db3:3306"].Unreplicated = true }, withCopy},
 		"its rows differ":           {func(w fixture) { w.flaw(3, model.FlawUnequal) }, withCopy},
-		"those of a donor do":       {func(w fixture) { w.flaw(1, model.FlawUnequal) }, withCopy},
+		"those of a donor do":       {func(w fixture) { w.flaw(1, model.FlawUnequal) }, "unequal ask side"},
 		"it has no data": {
 			func(w fixture) { delete(w.Logs, "db3:3306"); w.Readings["db3:3306"].State.Empty = true },
 			"stopped act start db3: SST",

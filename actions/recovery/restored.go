@@ -20,30 +20,29 @@ func (w *world) whyRestored(n *node) string {
 	return loss.WhyRestored(n.reading, w.Logs[n.ID])
 }
 
-// restoredBackup returns the conflict between nodes with a backup and those with later writes.
-func restoredBackup(w *world) *conflict {
+// restoredBackup tells nodes with a backup from those with later writes.
+func restoredBackup(w *world, all members) *conflict {
 	c := &conflict{
-		code: "restored", name: "A backup was restored", advice: "to undo the later writes, keep the restored node",
+		code: codeRestored, name: "A backup was restored", advice: "to undo the later writes, keep the restored node",
 		means: "The newest data is not the right one if the backup was restored to undo a mistake.",
 	}
 	var backups lists.Groups[host.Position, *node]
 	var restored, others []*node
-	for _, n := range w.inState(isStopped, inPrimary, isJoining, nonPrimary) {
-		switch why := w.whyRestored(n); {
-		case slices.Contains(w.Choices.Losers, n.ID), n.isEmpty():
-		case why != "":
-			backups.Add(n.reading.Position(), n)
-			restored, c.proof = append(restored, n), append(c.proof, row(n.Name, "its data", why))
-		default:
+	for _, n := range all.inState(isStopped, inPrimary, isJoining, nonPrimary) {
+		why := w.whyRestored(n)
+		if why == "" {
 			others = append(others, n)
+			continue
 		}
+		backups.Add(n.reading.Position(), n)
+		restored, c.proof = append(restored, n), append(c.proof, row(n.Name, "its data", why))
 	}
 	for _, at := range backups.Keys {
 		c.sides = append(c.sides, backups.Of[at])
 	}
 	differs := func(n *node) bool { return !slices.Contains(backups.Keys, n.lastPosition()) }
 	if slices.ContainsFunc(others, differs) {
-		c.sides = append(c.sides, others)
+		c.sides = append(c.sides, w.lineages(others)...)
 	}
 	if len(restored) == 0 || len(c.sides) < 2 {
 		return nil
@@ -57,8 +56,8 @@ func restoredBackup(w *world) *conflict {
 
 // restoredFork returns the first seqno that a restored node lacks, or 0 if there is no such conflict.
 func (w *world) restoredFork() int64 {
-	if c := restoredBackup(w); c != nil {
-		return c.fork.Or(0)
+	if w.open.is(codeRestored) {
+		return w.open.fork.Or(0)
 	}
 	return 0
 }

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"context"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -197,7 +198,9 @@ func (a *Assistant) readEarlierLog(ctx context.Context, n *model.Node, r *action
 	if asks, _ := asksForRestart(strings.Split(log.Text, "\n")); asks {
 		a.mutex.Lock()
 		defer a.mutex.Unlock()
-		a.gaveUp = withEntry(a.gaveUp, n.ID, r.State)
+		gaveUp := map[string]*host.State{} // others may still be reading the old map
+		maps.Copy(gaveUp, a.gaveUp)
+		gaveUp[n.ID], a.gaveUp = r.State, gaveUp
 	}
 }
 

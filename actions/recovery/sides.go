@@ -12,7 +12,6 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -26,9 +25,8 @@ type conflict struct {
 	title, means string
 	proof        []model.Evidence
 	sides        [][]*node
-	// emptyNodes holds each side's nodes that have no data left. They cannot be chosen, but share their side's fate.
-	emptyNodes [][]*node
-	gone       []*node // nodes of sides with no data left at all
+	earlier      []*node // their data is from before some of the sides parted
+	unconfirmed  bool    // the next sample may end it
 	// fork is the first seqno at which the sides differ; since is its time.
 	fork   model.Num
 	since  time.Time
@@ -39,28 +37,33 @@ type conflict struct {
 	lost   string // what a discarded side loses; "" to derive it from seqnos
 }
 
-// openConflict returns the conflict that awaits a decision, or nil.
-func (w *world) openConflict() *conflict {
-	looks := []func(*world) *conflict{
-		splitWhenLastSeen, restoredBackup, severalHistories, unknownSide, uncompared, splitOnDisk, onlyLosersLeft,
-		notedHistories,
+// is reports whether there is a conflict, and it has that code.
+func (c *conflict) is(code string) bool { return c != nil && c.code == code }
+
+func asksForSide(m *steps.Move) bool {
+	return m != nil && m.Question != nil && m.Question.Need == steps.NeedSide
+}
+
+// askOpen asks whose data is kept, once the hosts have been read. It returns nil if that is decided.
+func (w *world) askOpen() *steps.Move {
+	if w.open == nil {
+		return nil
 	}
-	switch len(w.primaries) {
-	case 0:
-	case 1:
-		looks = []func(*world) *conflict{restoredBackup, lostVote, leftBehind, uncompared, unequalRows}
-	default:
-		looks = []func(*world) *conflict{concurrentPrimaries}
+	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
+		return w.askRead(list, "The data of the nodes differs. The hosts show which nodes still have any.")
 	}
-	if len(w.primaries) < 2 {
-		looks = append([]func(*world) *conflict{pastSplit}, looks...)
+	if w.open.unconfirmed {
+		return &steps.Move{Kind: steps.Watch, Code: "unconfirmed", Title: "Comparing the positions once more"}
 	}
-	for _, look := range looks {
-		if c := look(w); c != nil {
-			return c
-		}
+	return w.askSide(w.open)
+}
+
+// contestedGroup asks whose data to keep before any is replaced.
+func contestedGroup(w *world) *steps.Move {
+	if len(w.primaries) != 1 || w.open.is(codeUnequal) {
+		return nil
 	}
-	return nil
+	return w.askOpen()
 }
 
 // askSide asks which side to keep.
@@ -88,21 +91,19 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		if w.whyRestored(nodes[0]) != "" {
 			s.OwnWrites = restoredData(nodes[0])
 		}
-		if c.emptyNodes != nil && len(c.emptyNodes[i]) > 0 {
-			s.OwnWrites += "; that includes what clients wrote to " + names(c.emptyNodes[i])
-		}
 		m.Sides = append(m.Sides, s)
 		if !slices.ContainsFunc(nodes, func(n *node) bool { return n.state == inPrimary }) && len(w.primaries) > 0 {
 			m.Will = append(m.Will, "if you keep "+s.Names+": "+noneServes)
 		}
 		m.Lost = append(m.Lost, "unless "+s.Names+" "+phrase.Agree(len(nodes), "is", "are")+" kept: "+s.OwnWrites)
-		for _, n := range nodes {
-			if _, losers := w.resolveChoice(n.Name); slices.Contains(losers, n.ID) {
-				continue // it was given up earlier, and naming it would keep only its partners
-			}
-			m.Question.Nodes = append(m.Question.Nodes, n.ID)
-			m.Question.Answers = append(m.Question.Answers, n.Name)
-		}
+		m.Question.Nodes = append(m.Question.Nodes, ids(nodes)...)
+		m.Question.Answers = append(m.Question.Answers, eachName(nodes)...)
+	}
+	placed := slices.Concat(slices.Concat(c.sides...), c.earlier)
+	if rest := w.where(func(n *node) bool { return !n.givenUp && !slices.Contains(placed, n) }); len(rest) > 0 {
+		m.GivesUp = ids(rest)
+		m.Lost = append(m.Lost, "in any case, what only "+names(rest)+" "+phrase.Agree(len(rest), "has", "have")+
+			": that data is gone, or cannot be read")
 	}
 	slices.SortStableFunc(m.Sides, func(a, b steps.Side) int { return len(b.Nodes) - len(a.Nodes) })
 	isKept := func(id string) bool { return slices.Contains(c.kept, id) }
@@ -213,39 +214,4 @@ func (n *node) lastPosition() host.Position {
 	}
 	at := apart.PositionOf(n.Node)
 	return host.Position{UUID: at.History, Seqno: at.Seqno}
-}
-
-// resolveChoice returns the ID of the node to keep and those of the losers: all nodes on other sides than the named
-// one. Losers of an earlier split brain stay losers, unless that would leave the kept side without data.
-func (w *world) resolveChoice(name string) (keep string, losers []string) {
-	c := w.openConflict()
-	if c == nil {
-		return "", nil
-	}
-	var kept []string
-	for k, side := range c.sides {
-		if c.emptyNodes != nil {
-			side = slices.Concat(side, c.emptyNodes[k])
-		}
-		if i := slices.IndexFunc(side, func(n *node) bool { return n.Name == name }); i >= 0 {
-			keep, kept = side[i].ID, ids(side)
-			continue
-		}
-		losers = append(losers, ids(side)...)
-	}
-	losers = append(losers, ids(c.gone)...)
-	losers = slices.DeleteFunc(losers, func(id string) bool { return slices.Contains(kept, id) })
-	empty := ids(slices.DeleteFunc(w.withIDs(kept), func(n *node) bool { return !n.isEmpty() }))
-	rest := slices.DeleteFunc(kept, func(id string) bool { return slices.Contains(w.Choices.Losers, id) || slices.Contains(empty, id) })
-	if len(rest) == 0 {
-		// The empty nodes must not keep alive the side that has won earlier.
-		return keep, append(losers, empty...)
-	}
-	for _, id := range w.Choices.Losers {
-		losers = lists.AppendNew(losers, id)
-	}
-	if !slices.Contains(rest, keep) {
-		keep = rest[0]
-	}
-	return keep, losers
 }

@@ -33,6 +33,7 @@ var Situations = []Situation{
 	{"nameless", "A cluster without a history: its members' data was not compared", nameless},
 	{"parted", "Data has diverged after a split brain", differentData},
 	{"contested", "The cluster continued without the writes of others", contestedGroup},
+	{"unequal", "The rows of the members differ", unequal},
 	{"stray-transfer", "A state transfer runs on a stopped server", strayTransfer},
 	{"members-unknown", membersUnknown, unaccounted},
 	{"full-crash", "Full crash: no node is in the cluster", fullCrash},
@@ -51,7 +52,6 @@ var Situations = []Situation{
 	{"hung", "A server is up but not responding", hung},
 	{"silent", "A node does not answer, and its host does not say why", silent},
 	{"damaged", damagedName, damagedMember},
-	{"unequal", "The rows of the members differ", unequal},
 	{"well", "One Primary Component", healthy},
 }
 

@@ -6,9 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -22,19 +20,33 @@ var sideVariables = []string{
 	"wsrep_last_committed",
 }
 
-// bootstrappedAlone handles a node that was bootstrapped while its peers were up.
-func bootstrappedAlone(w *world) *steps.Move {
+// accidentalFounder returns the node that was bootstrapped while its peers were up, unless a person has chosen a side.
+// It is given up without a question: the confirmation of its stop is the choice.
+func (w *world) accidentalFounder() *node {
 	f := w.finding("founded-alone", "")
-	if f == nil || len(w.primaries) < 2 || w.Choices.Keep != "" {
+	if f == nil || len(w.primaries) < 2 {
 		return nil
 	}
 	n := w.find(f.About)
-	if n == nil || n.state != inPrimary || w.isKept(n.ID) {
+	chosen := slices.ContainsFunc(w.members, func(o *node) bool { return o != n && o.givenUp })
+	if n == nil || n.state != inPrimary || chosen {
 		return nil
 	}
-	if log := w.Logs[n.ID]; log != nil && !log.Restored.IsZero() {
-		return nil // that may be no accident: a backup was bootstrapped
+	kept, _ := judge.Of(w.Snapshot).Kept() // a finding may be a moment older
+	restored := w.Logs[n.ID] != nil && !w.Logs[n.ID].Restored.IsZero()
+	if restored || slices.Contains(kept, n.ID) {
+		return nil
 	}
+	return n
+}
+
+// bootstrappedAlone handles such a node.
+func bootstrappedAlone(w *world) *steps.Move {
+	n := w.accidentalFounder()
+	if n == nil {
+		return nil
+	}
+	f := w.finding("founded-alone", n.ID)
 	otherWay := ""
 	if len(w.Balancers) == 0 { // else it is drained by now, and closing the others would leave clients no node
 		otherWay = " To keep its data instead, first set wsrep_reject_queries=ALL on the other nodes."
@@ -46,64 +58,39 @@ func bootstrappedAlone(w *world) *steps.Move {
 	})
 }
 
-// isKept reports whether the judge keeps the node's side of several that are Primary. A finding may be a moment older.
-func (w *world) isKept(id string) bool {
-	kept, _ := judge.Of(w.Snapshot).Kept()
-	return slices.Contains(kept, id)
-}
-
 // splitBrain handles several Primary Components.
 func splitBrain(w *world) *steps.Move {
 	if len(w.primaries) < 2 {
 		return nil
 	}
-	keep := w.kept()
-	if keep == nil || !w.allGivenUp(keep) {
-		if w.finding("split-brain", "") == nil && w.finding("founded-alone", "") == nil {
-			return &steps.Move{
-				Kind: steps.Watch, Code: "unconfirmed", Title: "Several Primary Components detected: checking again",
-				Found: w.rows(w.members), Sides: w.sides(),
-				Means: "While the membership changes, nodes may briefly show two views.",
-			}
-		}
-		c := concurrentPrimaries(w)
-		if at, _ := w.forkOf(c.sides); !at.Known && w.Looking && w.hasHostAccess() {
-			return &steps.Move{
-				Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: w.rows(w.members), Sides: w.sides(),
-				Means: "They show what each side has written by itself, which is what you give up by choosing. This takes a few seconds.",
-			}
-		}
-		return w.askSide(c)
+	if w.open.is(codeConcurrent) {
+		return w.askPrimaries()
 	}
-	for _, n := range w.inState(inPrimary, isJoining) {
-		if other := lookup.ComponentOf(w.Snapshot, n.ID); other != nil && other.Primary && other != keep {
-			return w.stopLoser(n, steps.Move{Found: w.rows(w.members), Sides: w.sides(), Means: splitMeans})
+	for _, p := range w.primaries {
+		side := members(w.membersOf(p))
+		if running := side.inState(inPrimary, isJoining); len(running) > 0 && !side.keptSideServes() {
+			return w.stopLoser(running[0], steps.Move{Found: w.rows(w.members), Sides: w.sides(), Means: splitMeans})
 		}
 	}
 	return nil
 }
 
-// kept returns the Primary Component of the chosen node, which may be unreachable by now.
-func (w *world) kept() *model.Component {
-	for _, p := range w.primaries {
-		if slices.ContainsFunc(w.membersOf(p), func(n *node) bool { return n.ID == w.Choices.Keep }) {
-			return p
-		}
+// askPrimaries asks for one of several Primary Components, once it is certain that they are.
+func (w *world) askPrimaries() *steps.Move {
+	m := &steps.Move{Kind: steps.Watch, Found: w.rows(w.members), Sides: w.sides()}
+	fork, _ := w.forkOf(w.open.sides)
+	switch {
+	case w.finding("split-brain", "") == nil && w.finding("founded-alone", "") == nil:
+		m.Code, m.Title = "unconfirmed", "Several Primary Components detected: checking again"
+		m.Means = "While the membership changes, nodes may briefly show two views."
+	case !fork.Known && w.Looking && w.hasHostAccess():
+		m.Code, m.Title = "reading-logs", readLogs
+		m.Means = "They show what each side has written by itself, which is what you give up by choosing. " +
+			"This takes a few seconds."
+	default:
+		return w.askSide(w.open)
 	}
-	return nil
-}
-
-// allGivenUp reports whether all other sides were given up; a choice from an earlier split brain does not count. The
-// kept component may still contain nodes that diverged earlier.
-func (w *world) allGivenUp(keep *model.Component) bool {
-	for _, p := range w.primaries {
-		for _, id := range p.Nodes {
-			if given := slices.Contains(w.Choices.Losers, id); !given && p != keep || given && id == w.Choices.Keep {
-				return false
-			}
-		}
-	}
-	return true
+	return m
 }
 
 const noneServes = "NO NODE SERVES CLIENTS from the last stop until the side that is kept runs again"
@@ -118,7 +105,10 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 			m.Will = append(m.Will, "written on "+side.Names+" alone: "+line.text)
 		}
 	}
-	if !slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return !slices.Contains(w.losers(), o.ID) }) {
+	if !w.keptSideServes() {
+		if w.open != nil {
+			return w.askOpen()
+		}
 		if refusal := w.keptCannotStart(); refusal != nil {
 			return refusal
 		}
@@ -196,21 +186,6 @@ func (n *node) lastView() []string {
 	return slices.DeleteFunc(append(out, members...), func(m string) bool { return m == "" })
 }
 
-// losers returns the IDs of nodes that were given up by choice, or have diverged from the current Primary Component.
-func (w *world) losers() []string {
-	out := slices.Clone(w.Choices.Losers)
-	if f := w.finding("founded-alone", ""); f != nil && w.Choices.Keep == "" && len(w.primaries) > 1 && !w.isKept(f.About) {
-		out = append(out, f.About)
-	}
-	for _, n := range w.members {
-		outside := len(w.primaries) == 1 && n.state != inPrimary && n.state != isJoining
-		if outside && !slices.Contains(out, n.ID) && apart.Why(w.Snapshot, n.ID, noPosition) != "" {
-			out = append(out, n.ID)
-		}
-	}
-	return out
-}
-
 // givenUpBy returns the nodes whose writes an order may give up: those declared lost, unless they are known not to be
 // ahead of the chosen node. The group will reuse their seqnos for other writes, and an IST would keep their own, so
 // they must rejoin by SST.
@@ -218,7 +193,7 @@ func (w *world) givenUpBy(o steps.Order) []string {
 	switch n := w.find(o.Node); {
 	case w.startsHistory(o): // it no longer shares one with the others
 		return slices.DeleteFunc(ids(w.members), func(id string) bool { return id == o.Node })
-	case bootstraps(o), o.Action == opMakePrimary:
+	case founds(o):
 		return ids(w.lostAhead(n.lastPosition()))
 	}
 	return nil

@@ -164,10 +164,10 @@ func TestASideOfAnotherHistoryIsNotSaidToHaveWrittenNothing(t *testing.T) {
 	}
 }
 
-func TestWhatASideLosesIncludesTheWritesOfItsNodesWithoutData(t *testing.T) {
+func TestAChoiceNamesTheNodesThatAreGivenUpInAnyCase(t *testing.T) {
 	w := newWorld(newFixture(3).Evidence)
-	m := w.askSide(&conflict{sides: [][]*node{w.members[1:2], w.members[2:]}, emptyNodes: [][]*node{nil, w.members[:1]}})
-	if strings.Contains(m.Lost[0], "db1") || !strings.Contains(m.Lost[1], "db1") {
+	m := w.askSide(&conflict{sides: [][]*node{w.members[1:2], w.members[2:]}})
+	if !slices.Equal(m.GivesUp, []string{"db1:3306"}) || !strings.Contains(m.Lost[2], "db1") {
 		t.Errorf("%q", m.Lost)
 	}
 }

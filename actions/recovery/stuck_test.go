@@ -114,7 +114,7 @@ func TestAnEarlierLoserIsKeptIfItAloneHasTheDataOfItsSide(t *testing.T) {
 	w.Readings["db2:3306"].State.Leftovers = host.Part[[]string]{Value: []string{"sst_in_progress"}}
 	w.Choices.Losers = []string{"db1:3306"}
 	keep, losers := newWorld(w.Evidence).resolveChoice("db1")
-	if keep != "db1:3306" || !slices.Equal(losers, []string{"db3:3306", "db2:3306"}) {
+	if keep != "db1:3306" || !slices.Equal(losers, []string{"db2:3306", "db3:3306"}) {
 		t.Errorf("%s is kept, %v are given up", keep, losers)
 	}
 }

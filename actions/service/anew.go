@@ -16,7 +16,7 @@ const bootstrapAnew = "bootstrap-anew"
 var anewRow = &hostRow{
 	id: bootstrapAnew, name: "Bootstrap, new history", title: "Bootstrap the cluster from {node}, with a new history",
 	about: "if a node is lost: no node can then join without a full copy (SST)", level: actions.LevelCluster, allHosts: true,
-	does: effect.MakesPrimary, prepares: []change{withoutState}, checks: anewChecks,
+	does: effect.MakesPrimary, prepares: []change{withoutState}, checks: anewChecks, lastChecks: []hostCheck{mayLift},
 	tasks: []task{
 		withChecks(removeCacheTask, "its saved view and its cached write-sets belong to the old history", anewChecks),
 		withChecks(moveStateTask, "without grastate.dat the server keeps its rows, and starts a new history", anewChecks),

@@ -19,7 +19,7 @@ import (
 var bootstrapTask = task{
 	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Bootstrap) },
 	run:   lifting(host.Bootstrap), verify: bootstrapped, timeout: bootstrapTimeout, cancellable: true, starts: true,
-	checks: []hostCheck{serverStopped, noTransferRuns},
+	checks: []hostCheck{serverStopped, noTransferRuns, mayLift},
 }
 
 var bootstrapRows = []*hostRow{
@@ -32,9 +32,10 @@ var bootstrapRows = []*hostRow{
 	{
 		id: MarkAndBootstrap, name: "Mark safe, and bootstrap", title: "Mark {node} safe to bootstrap, and bootstrap the cluster from it",
 		about: "for the most advanced node if grastate.dat does not mark it safe, as after a crash", level: actions.LevelCluster, allHosts: true,
-		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks, lastChecks: []hostCheck{notMarkedYet},
-		tasks:   []task{markTask, bootstrapTask},
-		effects: bootstrapEffects, unknowns: bootstrapUnknowns, verify: "grastate.dat is read again; then " + bootstrapVerify, undo: "stop it",
+		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks,
+		lastChecks: []hostCheck{notMarkedYet, mayLift},
+		tasks:      []task{markTask, bootstrapTask},
+		effects:    bootstrapEffects, unknowns: bootstrapUnknowns, verify: "grastate.dat is read again; then " + bootstrapVerify, undo: "stop it",
 	},
 	anewRow,
 }

@@ -152,16 +152,18 @@ func lifting(op host.Operation) func(context.Context, *hostWork) error {
 	}
 }
 
-// mayLift lets an ordinary start lift a hold only if the node has nothing of its own. The console that has placed the
-// hold may know more than this one.
+// mayLift lets a start lift a hold only after typed words, or a copy. The console that has placed the hold may know more
+// than this one.
 func mayLift(c *hostCase) actions.Check {
 	const text = "no hold protects its data"
-	v := c.loss()
-	harmless := v.Kind == loss.Nothing || v.Kind == loss.Unrecovered || c.subject.row.copies
-	if c.state().Hold == "" || harmless {
+	if c.state().Hold == "" || c.subject.row.copies {
 		return actions.Require(true, text, "none that is needed")
 	}
-	found := actions.Unproven(text, c.node.Name+" is held, and "+v.Why).RefusedAs("held")
-	found.Waivers = []actions.Waiver{{Words: "lift the hold", Risk: "an IST keeps rows that the others do not have"}}
+	risk := "an IST keeps rows that the others do not have, or undoes a restore"
+	if c.subject.row.does.Elects() {
+		risk = "if it was given up, the cluster goes on with the wrong data"
+	}
+	found := actions.Unproven(text, c.node.Name+" is held: a recovery has set its data aside").RefusedAs("held")
+	found.Waivers = []actions.Waiver{{Words: loss.LiftWords, Risk: risk}}
 	return found
 }

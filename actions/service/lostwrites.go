@@ -115,12 +115,12 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	}
 	after := *r // readings are shared
 	after.Saved = donor.Synced()
-	forkUnknown := len(saved.Lost.Gaps) > 0 && saved.Lost.Gaps[0].First == 0
+	saved.Recall(w.lostWritesDir())
 	if kind == loss.Writes {
 		after.Unsaved = saved.Lost.Missing()
 	}
 	// Where nothing says that it has writes of its own, all its gcache would pass for lost.
-	if len(saved.Lost.Transactions) > 0 && (kind == loss.Writes || !forkUnknown) {
+	if len(saved.Lost.Transactions) > 0 && (kind == loss.Writes || !saved.Lost.ForkUnknown()) {
 		if err := w.store(ctx, saved, donor); err != nil {
 			return fmt.Errorf("its own writes could not be saved: %w", err)
 		}

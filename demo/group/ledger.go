@@ -1,6 +1,7 @@
 package group
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -88,6 +89,19 @@ func (l *ledger) writesIn(e *Engine, rows lineage) []seqnoRange {
 		from = b.to
 	}
 	return out
+}
+
+// Dump returns the writes in a node's tables, or in a copy of them if that is not nil: a line for each range, with its
+// branch and its first and last seqno.
+func (l *ledger) Dump(n *Node, copied *tables) string {
+	if l == nil {
+		return ""
+	}
+	var text strings.Builder
+	for _, s := range l.writesIn(n.Engine, cmp.Or(copied, &n.tables).Rows) {
+		fmt.Fprintln(&text, s.branch, s.from, s.to)
+	}
+	return text.String()
 }
 
 // holders returns the node that confirmed s, and those that had part of it at the last Checkpoint.

@@ -43,6 +43,9 @@ func (l *errorLog) add(level, format string, args ...any) {
 	}
 }
 
+// Rotate drops all lines.
+func (l *errorLog) Rotate() { *l = errorLog{Path: l.Path, engine: l.engine} }
+
 var seqnoInLog = regexp.MustCompile(`\b\d{7,}\b`)
 
 // rewind lowers the seqnos that led up to the last one.

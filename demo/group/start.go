@@ -18,6 +18,7 @@ func (n *Node) loadState() bool {
 		n.giveUp()
 		return false
 	}
+	n.Disk.Files[n.Disk.DataPath("galera.cache")] = File{Size: gcacheBytes}
 	g := n.Disk.ReadGrastate()
 	if !n.Disk.Has(GrastateFile) {
 		n.Log.warn("WSREP: Could not open state file for reading: '%s'", n.Disk.DataPath("/"+GrastateFile))

@@ -60,8 +60,11 @@ func runCat(sh *Shell, args []string) (int, Pending) {
 		case f.Dir:
 			return sh.fail(exitFailure, "cat: "+name+": Is a directory"), nil
 		}
-		if path.Base(name) == "galera.cache" {
+		switch path.Base(name) {
+		case "galera.cache":
 			f.Text = gcacheOf(sh.Node)
+		case group.TablesFile:
+			f.Text = sh.Node.Engine.Ledger.Dump(sh.Node, f.Kept)
 		}
 		sh.print(f.Text)
 	}
@@ -188,6 +191,8 @@ func runRM(sh *Shell, args []string) (int, Pending) {
 			return sh.missing("rm: cannot remove", "'"+name+"'"), nil
 		case f.Dir && !strings.ContainsAny(flags, "rR"):
 			return sh.fail(exitFailure, "rm: cannot remove '"+name+"': Is a directory"), nil
+		case name == sh.Node.Log.Path:
+			sh.Node.Log.Rotate()
 		default:
 			for _, each := range filesUnder(sh.Node, path.Clean(name)) {
 				dropFile(sh.Node, each)

@@ -13,7 +13,11 @@ var le = binary.LittleEndian
 
 // gcacheOf makes up the content of a node's last write-sets, which the simulation only counts.
 func gcacheOf(n *group.Node) string {
-	const kept, perSecond, preamble = 30_000, 400, 1280
+	const perSecond, preamble = 400, 1280
+	kept := int64(30_000)
+	if n.Engine.Ledger != nil { // tests that compare rows write little, and run by the thousand
+		kept = 500
+	}
 	file := make([]byte, preamble)
 	copy(file, "Version: 2\nGID: "+n.History+"\n")
 	now := n.Engine.WallMicro(n.Engine.Clock().UnixMicro()) / 1e6

@@ -71,7 +71,7 @@ func (w *Walkthrough) Place() string {
 		return fmt.Sprintf("step %d", next)
 	case m.Kind == steps.Act: // what is found on a stopped server may add steps or save some
 		return fmt.Sprintf("step %d of about %d", next, all+1)
-	case len(m.Then) > 0:
+	case all > next: // a single step needs no number
 		return fmt.Sprintf("before step %d of about %d", next, all)
 	}
 	return ""

@@ -92,7 +92,13 @@ func (w *Walkthrough) follows() bool { return w.open || w.unattended() || w.keep
 
 // Poll asks the guide for the next step after each snapshot, and when the feed goes stale.
 func (w *Walkthrough) Poll(s *console.Console) tea.Cmd {
-	if !w.follows() || w.polling || w.busy != "" || w.stepRunning() {
+	if w.polling || w.busy != "" || w.stepRunning() {
+		return nil
+	}
+	if !w.follows() {
+		if s.Latest != nil && !slices.ContainsFunc(s.Latest.Findings, Recoverable) {
+			w.done = nil // the incident has ended while the screen was closed
+		}
 		return nil
 	}
 	quiet := s.StaleFor() != ""
@@ -169,6 +175,9 @@ func (w *Walkthrough) applyHold(m *steps.Move) *steps.Move {
 func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
 	before := w.shown()
 	w.unseen = w.unseen || !w.open && w.unattended() && !m.Unattended
+	if w.move != nil && w.move.Kind == steps.Done && m.Kind != steps.Done {
+		w.done = nil // this is another incident
+	}
 	w.move = w.applyHold(m)
 	if m.Turns != nil {
 		w.keepsOut = len(m.Left) > 0
@@ -179,7 +188,7 @@ func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
 		w.shownAt, w.errText, w.marked, w.Top = s.Now(), "", 0, 0
 		w.typed.Text, w.keyNote = nil, ""
 		switch {
-		case !news:
+		case !news, isPassive(w.shown()):
 			w.changed = ""
 		case before != nil && needsDecision(before):
 			w.changed = before.Title
@@ -239,6 +248,12 @@ func needsDecision(m *steps.Move) bool {
 		return !m.Agreed
 	}
 	return m.Question != nil || len(m.ByHand) > 0
+}
+
+// isPassive reports whether a step neither takes an answer nor runs anything, so that no key can be mistaken.
+func isPassive(m *steps.Move) bool {
+	ends := m.Kind == steps.Done && m.Instead == nil
+	return ends || (m.Kind == steps.Watch && !needsDecision(m))
 }
 
 // StepID identifies a step; its texts can change while it stays the same step.

@@ -34,6 +34,9 @@ const (
 	CodeDonorDamaged = "donor-damaged"
 )
 
+// LiftWords let a start lift a hold.
+const LiftWords = "lift the hold"
+
 // DiscardWords let an SST replace a node's data without a copy.
 func DiscardWords(name string) string { return "discard the data of " + name }
 
@@ -116,10 +119,11 @@ func positionOf(n *model.Node, r *actions.Reading) apart.Position {
 func WhyRestored(r *actions.Reading, log *apart.Log) string {
 	at, saved := r.Position(), r.State.Grastate.Value
 	noCrash := saved == nil || saved.Exact()
+	outvoted := saved != nil && log != nil && log.Reason == model.ExitOutvoted // that clears its history too
 	switch {
 	case r.State.Server.Value.Running || r.IncompleteSST():
 		return ""
-	case r.State.Backup:
+	case r.State.Backup && !outvoted:
 		return "its data directory was filled from a backup"
 	case log.RolledBack(apart.Position{History: at.UUID, Seqno: at.Seqno}, noCrash):
 		return "its data is older than its error log says, as after a restore"

@@ -37,4 +37,4 @@ func Host(name string) string {
 	return name
 }
 
-var plainName = regexp.MustCompile(`^\w[\w.:-]*$`)
+var plainName = regexp.MustCompile(`^(\w[\w.-]*@)?\w[\w.:-]*$`)

@@ -37,6 +37,8 @@ type Site struct {
 	Hosts     actions.Hosts
 	Balancers []balancer.Client
 	State     string // state directory
+	// Log replaces Hosts.Log, if it is set.
+	Log func(context.Context, *model.Node) (*apart.Log, error)
 }
 
 // startTimeout bounds the wait for the first snapshot.
@@ -45,10 +47,14 @@ const startTimeout = 10 * time.Second
 // Open starts the program as `galeratop recover` does.
 func Open(ctx context.Context, s *Site) (*Console, error) {
 	book := apart.New(filepath.Join(s.State, "apart.json"))
+	readLog := s.Log
+	if readLog == nil {
+		readLog = s.Hosts.Log
+	}
 	col := collector.New(collector.Options{
 		Cluster: "shop", Seeds: s.Addresses, Expected: s.Addresses, Interval: time.Second, Driver: s.Driver, Resolve: s.Resolve,
-		Roster: roster.File{Path: filepath.Join(s.State, "members.json")}, Apart: book, Log: s.Hosts.Log, Size: s.Hosts.Size,
-		Balancers: s.Balancers,
+		Roster: roster.File{Path: filepath.Join(s.State, "members.json")}, Apart: book,
+		Log: readLog, Size: s.Hosts.Size, Balancers: s.Balancers,
 	})
 	col.Demand(model.SubjectMembers | model.SubjectVariables)
 	ctx, cancel := context.WithCancel(ctx)

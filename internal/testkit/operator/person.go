@@ -16,6 +16,13 @@ import (
 type person struct {
 	testbed  Testbed
 	incident *Incident
+	// These may be nil.
+	chooses func(node string, rivals []string) // is told each choice of whose data is kept
+	vouches func(node string) bool             // whether to answer that a node has no writes of its own
+	leaves  func(*Console) bool                // whether to leave for good
+
+	offered []string // the nodes at the first question of whose data is kept
+	end     string   // the code of the last move
 
 	keys    int
 	answers int
@@ -53,6 +60,7 @@ const (
 const (
 	recovered   = ""
 	interrupted = "left"
+	abandoned   = "left for good"
 )
 
 // recover runs the recovery to its end. It returns where it got stuck, or "" if galeratop reported success.
@@ -78,6 +86,8 @@ func (p *person) runSession(ctx context.Context, c *Console) (stuck string) {
 		m := c.Next()
 		p.track(c, m)
 		switch {
+		case p.leaves != nil && p.leaves(c):
+			return abandoned
 		case ctx.Err() != nil:
 			return "out of time: " + describe(m)
 		case time.Since(p.lastProgress) > stuckAfter:
@@ -89,6 +99,7 @@ func (p *person) runSession(ctx context.Context, c *Console) (stuck string) {
 		}
 		switch m.Kind {
 		case steps.Done:
+			p.end = m.Code
 			return recovered
 		case steps.Ask:
 			p.answer(ctx, c, m)
@@ -156,6 +167,10 @@ func (p *person) answer(ctx context.Context, c *Console, m *steps.Move) {
 	case steps.NeedSide:
 		p.chooseSide(ctx, c, m)
 	case steps.NeedTransfer:
+		if p.vouches != nil && p.vouches(c.name(m.Node)) && len(q.Answers) > 1 {
+			p.reply(ctx, c, m, q.Answers[1])
+			return
+		}
 		p.acceptLoss(c, m.GivesUp)
 		p.reply(ctx, c, m, q.Answers[0]) // the person does not know where the node was
 	case steps.NeedMended:
@@ -189,10 +204,20 @@ func (p *person) chooseSide(ctx context.Context, c *Console, m *steps.Move) {
 	if before(best) == 0 || !offered(p.kept) {
 		p.kept = best.Nodes[slices.IndexFunc(best.Nodes, offered)]
 	}
+	if p.offered == nil {
+		for _, id := range m.Question.Nodes {
+			p.offered = append(p.offered, c.name(id))
+		}
+	}
+	known := len(p.givenUp)
+	p.acceptLoss(c, m.GivesUp)
 	for _, s := range m.Sides {
 		if !slices.Equal(s.Nodes, best.Nodes) {
 			p.acceptLoss(c, s.Nodes)
 		}
+	}
+	if p.chooses != nil {
+		p.chooses(c.name(p.kept), slices.Clone(p.givenUp[known:]))
 	}
 	p.reply(ctx, c, m, m.Question.Answers[slices.Index(m.Question.Nodes, p.kept)])
 }

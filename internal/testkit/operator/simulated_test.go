@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"os"
 	"strings"
 	"testing"
 	"time"
@@ -33,10 +32,6 @@ func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
 
 // simulateWith takes the flavour, the release and the balancers from server.
 func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
-	// galeratop syncs every state file, which is free on tmpfs.
-	if _, err := os.Stat("/dev/shm"); err == nil {
-		t.Setenv("TMPDIR", "/dev/shm")
-	}
 	sim, err := demo.Start(t.Context(), demo.Options{
 		Flavour: server.Flavour, Portless: true, Ledger: true, SST: 4 * time.Second, Threads: 1, Seed: i.Seed, Respawn: i.Traits.Respawn,
 		NodeName: i.Traits.NodeName, Release: server.Release, Balancing: server.Balancing,

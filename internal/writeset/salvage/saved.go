@@ -56,6 +56,30 @@ func Files(dir string) (paths []string) {
 	return paths
 }
 
+// recalled is how many of the newest files Recall reads: one for each node of a large side.
+const recalled = 8
+
+// Recall takes the lost side from an earlier save of the same writes, if that knew where they begin and this one does
+// not. The evidence for that can go, as when the side that is kept starts a new history.
+func (s *Saved) Recall(dir string) {
+	paths, own := Files(dir), s.Lost.Transactions
+	if !s.Lost.ForkUnknown() || len(own) == 0 {
+		return
+	}
+	for _, path := range slices.Backward(paths[max(0, len(paths)-recalled):]) {
+		earlier, err := Open(path)
+		if err != nil || earlier.Lost.ForkUnknown() || len(earlier.Lost.Transactions) == 0 {
+			continue
+		}
+		a, b := own[len(own)-1], earlier.Lost.Transactions[len(earlier.Lost.Transactions)-1]
+		sameNode := earlier.Lost.Node == s.Lost.Node && earlier.Lost.History == s.Lost.History
+		if sameNode && a.Seqno == b.Seqno && a.ID == b.ID {
+			s.Lost = earlier.Lost
+			return
+		}
+	}
+}
+
 // Save writes a new file that only this user can read.
 func (s *Saved) Save(dir string, now time.Time) (path string, err error) {
 	if err := errors.Join(os.MkdirAll(dir, 0o700), owned.Check(dir)); err != nil {

@@ -100,6 +100,9 @@ func (s *Side) read(ctx context.Context) {
 		s.Unread = model.Printable(err.Error(), 400)
 	}
 	s.Notes, s.History, s.lastRead = notes, r.History, r.Has.Span().Last
+	if len(r.Has) == 0 && strings.Trim(s.History, "0-") == "" { // a start that has failed leaves such a gcache
+		s.History = ""
+	}
 }
 
 func (s *Side) readSource(ctx context.Context, r *writeset.Reader) (notes []string, err error) {
@@ -231,6 +234,9 @@ func (s *Side) afterLastShared(other *Side) (fork int64) {
 	return fork
 }
 
+// ForkUnknown reports whether nothing has shown where the side's own writes begin.
+func (s *Side) ForkUnknown() bool { return len(s.Gaps) > 0 && s.Gaps[0].First == 0 }
+
 // Missing describes the gaps, or is empty.
 func (s *Side) Missing() string {
 	switch {
@@ -238,7 +244,7 @@ func (s *Side) Missing() string {
 		return "its write-sets could not be read: " + strings.TrimSuffix(s.Unread, ".")
 	case len(s.Gaps) == 0:
 		return ""
-	case s.Gaps[0].First == 0:
+	case s.ForkUnknown():
 		return "the start of the split is unknown, so some may be missing, or older than it"
 	}
 	return "seqnos " + s.Gaps.String() + " could not be read"
