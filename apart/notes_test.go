@@ -1,11 +1,54 @@
 package apart
 
 import (
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/model"
 )
+
+func TestANoteHoldsWhicheverLogIsReadFirst(t *testing.T) {
+	before := func(own int) string { return view(10, true, own, "1", "2", "3") }
+	logs := map[string]string{
+		"db1:3306": before(0) + view(20, true, 0, "1", "2"), "db2:3306": before(1) + view(20, true, 1, "1", "2"),
+		"db3:3306": before(2) + view(25, true, 0, "3"),
+	}
+	s, alice := snapshotOf(0, "db1+db2 (db3)"), New("")
+	alice.AddLog(s, "db1:3306", ParseLog(logs["db1:3306"], time.UTC))
+	if err := alice.GiveUp(s, []string{"db3:3306"}, noon); err != nil {
+		t.Fatal(err)
+	}
+	alice.Fill(s)
+	note := alice.NoteFor(s, "db1:3306")
+	for _, order := range []string{"123", "132", "213", "231", "312", "321"} {
+		bob, now := New(""), snapshotOf(time.Hour, "db1+db2 (db3)")
+		for _, digit := range order {
+			id := "db" + string(digit) + ":3306"
+			l := ParseLog(logs[id], time.UTC)
+			if digit == '1' {
+				l.Notes = []notes.Note{note}
+			}
+			bob.AddLog(now, id, l)
+		}
+		bob.Fill(now)
+		logged := func(p model.Parting) bool { return p.Known == model.PartingLogged }
+		undecided := func(p model.Parting) bool { return !p.GaveUp("db3:3306") }
+		if !slices.ContainsFunc(now.Partings, logged) || slices.ContainsFunc(now.Partings, undecided) {
+			t.Errorf("in the order %s: %+v", order, now.Partings)
+		}
+	}
+}
+
+func TestALogThatBeginsWithANewHistoryKnowsTheDataBeforeIt(t *testing.T) {
+	const former = "22222222-2222-2222-2222-222222222222"
+	l := ParseLog("2026-03-01 11:00:00 0 [Note] WSREP: Loading provider /usr/lib/galera/libgalera_smm.so "+
+		"initial position: "+former+":13\n"+view(1, true, 0, "1"), time.UTC)
+	if l.Former != (Position{former, 13}) || !l.FormerExact {
+		t.Errorf("%+v", l.Former)
+	}
+}
 
 func TestAColleaguesDecisionHoldsUntilTheNodeHasJoinedAgain(t *testing.T) {
 	before := view(10, true, 0, "1", "2", "3")

@@ -319,3 +319,25 @@ func TestAHostThatHangsIsGivenUpAfterItsFirstCommand(t *testing.T) {
 		}
 	})
 }
+
+func TestABackupIsToldFromWhatAnSSTHasLeft(t *testing.T) {
+	blank, member := &Grastate{Position: Position{noHistory, -1}}, &Grastate{Position: Position{"a", -1}}
+	for name, c := range map[string]struct {
+		files string
+		saved *Grastate
+		want  bool
+	}{
+		"restored":                               {"", nil, true},
+		"restored, and a start has failed":       {"galera.cache grastate.dat", blank, true},
+		"crashed, with its gcache elsewhere":     {"grastate.dat gvwstate.dat", member, false},
+		"stopped, with its gcache elsewhere":     {"grastate.dat", member, false},
+		"crashed during a schema change":         {"grastate.dat gvwstate.dat", blank, false},
+		"somebody has removed grastate.dat":      {"galera.cache", nil, false},
+		"galeratop has prepared it for an SST":   {"grastate.dat.galeratop-20261231T090000Z", nil, false},
+		"an SST has ended just before the crash": {"mariabackup.prepare.log", nil, false},
+	} {
+		if got := isBackup(strings.Fields("ibdata1 mariadb_backup_info "+c.files), c.saved); got != c.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}

@@ -15,6 +15,8 @@ type Situation struct {
 	next func(*world) *steps.Move
 }
 
+const readingID = "reading"
+
 // Situations lists all recognised situations. The first match wins, so cluster-wide ones come before those of a single
 // node.
 var Situations = []Situation{
@@ -27,7 +29,7 @@ var Situations = []Situation{
 	{"rival", "Somebody else is working on the cluster", rival},
 	{"founded-alone", "A node was started as a separate cluster", bootstrappedAlone},
 	{"split-brain", "Split brain: several Primary Components", splitBrain},
-	{"reading", "The error logs of the hosts are being read", awaitLogs},
+	{readingID, "The error logs of the hosts are being read", awaitLogs},
 	{electionID, "No Primary Component, and a manager decides who starts first", election},
 	{"unheld", "Something else could start a node whose data differs", unheld},
 	{"nameless", "A cluster without a history: its members' data was not compared", nameless},
@@ -58,25 +60,50 @@ var Situations = []Situation{
 // Next returns the single next step for the evidence. It never returns nil.
 func Next(e *Evidence) *steps.Move {
 	w := newWorld(e)
-	for i := range Situations {
-		if m := Situations[i].next(w); m != nil {
-			m = w.beforeAChoice(w.withoutDeadMember(m))
-			m = w.throughBalancers(Situations[i].ID, w.throughManager(w.withoutVainWait(m)))
-			m.Situation, m.Name, m.Turns = Situations[i].ID, cmp.Or(m.Name, Situations[i].Name), w.turns(m)
-			m.Then, m.Routine = w.ahead(m), append(m.Routine, w.routineRows()...)
-			m.Found = append(w.foreignStarts(), m.Found...)
-			w.announceNote(m)
-			w.offerSSH(m)
-			if m.Instead != nil {
-				m.Instead.Situation, m.Instead.Name, m.Instead.Turns = m.Situation, m.Name, m.Turns
-				m.Instead.Then = w.ahead(m.Instead)
-				w.announceNote(m.Instead)
-			}
-			return m
+	situation, m := w.firstMove()
+	if m == nil {
+		return &steps.Move{
+			Situation: steps.Blind, Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state",
+			Title: "The assistant does not recognize this cluster state", Found: w.rows(w.members),
 		}
 	}
-	return &steps.Move{
-		Situation: steps.Blind, Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state",
-		Title: "The assistant does not recognize this cluster state", Found: w.rows(w.members),
+	m = w.beforeAChoice(w.withoutDeadMember(m))
+	m = w.throughBalancers(situation.ID, w.throughManager(w.withoutVainWait(m)))
+	m.Situation, m.Name, m.Turns = situation.ID, cmp.Or(m.Name, situation.Name), w.turns(m)
+	m.Then, m.Routine = w.ahead(m), append(m.Routine, w.routineRows()...)
+	m.Found = append(w.foreignStarts(), m.Found...)
+	w.announceNote(m)
+	w.offerSSH(m)
+	if m.Instead != nil {
+		m.Instead.Situation, m.Instead.Name, m.Instead.Turns = m.Situation, m.Name, m.Turns
+		m.Instead.Then = w.ahead(m.Instead)
+		w.announceNote(m.Instead)
 	}
+	return m
+}
+
+// firstMove returns the first situation that applies, and its move; nil if none does.
+func (w *world) firstMove() (*Situation, *steps.Move) {
+	at, m := w.firstMoveFrom(0)
+	if m == nil {
+		return nil, nil
+	}
+	// Each start has the logs read again. The next start need not wait for that, if the logs that were read before the
+	// bootstrap prove it safe and it was confirmed then.
+	if Situations[at].ID == readingID {
+		later, start := w.firstMoveFrom(at + 1)
+		if start != nil && start.Agreed && start.Kind == steps.Act && start.Order.Action == service.Start {
+			at, m = later, start
+		}
+	}
+	return &Situations[at], m
+}
+
+func (w *world) firstMoveFrom(first int) (int, *steps.Move) {
+	for i := first; i < len(Situations); i++ {
+		if m := Situations[i].next(w); m != nil {
+			return i, m
+		}
+	}
+	return 0, nil
 }

@@ -113,6 +113,17 @@ func stageEvent(m machines, e event) {
 	}
 }
 
+// awaitStarts waits for the group to react, and then for as long as a server is starting, up to a limit.
+func awaitStarts(m machines, limit time.Duration) {
+	starts := func(node string) bool {
+		return strings.Contains(m.run(node, "systemctl", "show", "mariadb"), "ActiveState=activating")
+	}
+	end := time.Now().Add(limit)
+	for pause(regroupTime); time.Now().Before(end) && slices.ContainsFunc(threeNodes, starts); {
+		pause(3 * time.Second)
+	}
+}
+
 // nextEvents returns all that can happen in a state.
 func nextEvents(s *state) (all []event) {
 	for i, node := range threeNodes {

@@ -97,13 +97,7 @@ func (s *staged) backUp(node string) {
 }
 
 func (s *staged) settle(limit time.Duration) {
-	starts := func(node string) bool {
-		return strings.Contains(s.run(node, "systemctl", "show", "mariadb"), "activating")
-	}
-	end := time.Now().Add(limit)
-	for pause(regroupTime); time.Now().Before(end) && slices.ContainsFunc(threeNodes, starts); {
-		pause(3 * time.Second)
-	}
+	awaitStarts(s, limit)
 	if s.backup != "" && s.status(s.backup) != nil {
 		s.backup = ""
 	}

@@ -107,7 +107,7 @@ func judgeStates(t *testing.T, states []*state) {
 			if f != "" && !f.isLimit() && !found[f] {
 				t.Errorf("%s: %s, with %s missing, keeping %q\n%s", f, states[i], o.missing, o.wants, o.transcript)
 			} else if *onlyHistory != "" || (f != "" && !found[f]) {
-				t.Logf("%s missing, keeping %q: %s\n%s", o.missing, o.wants, f, o.transcript)
+				t.Logf("%s, with %s missing, keeping %q: %s\n%s", states[i], o.missing, o.wants, f, o.transcript)
 			}
 			found[f] = true
 		}
