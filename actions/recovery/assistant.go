@@ -174,7 +174,11 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		return nil, m
 	}
 	if a.Hosts.Known() && !movesClients(*m.Order) { // a host that hangs must not keep clients on the wrong side
-		a.reread(ctx, a.dependencies(m), 0)
+		var recent time.Duration
+		if m.Agreed && m.Order.Action == service.Start { // the run reads its own host again, under the lock
+			recent = recentReading
+		}
+		a.reread(ctx, a.dependencies(m), recent)
 	}
 	now := a.Next()
 	if instead := now.Instead; instead != nil && instead.ID() == m.ID() {
@@ -196,6 +200,9 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	}
 	return run, nil
 }
+
+// recentReading is the age up to which a reading serves a start that follows straight on an earlier step.
+const recentReading = 15 * time.Second
 
 // stopTimeout is how long an unresponsive server gets to react to a stop. One that is looking for its group ignores it;
 // once that is known, it can be killed.

@@ -88,15 +88,21 @@ func (w *world) firstMove() (*Situation, *steps.Move) {
 	if m == nil {
 		return nil, nil
 	}
-	// Each start has the logs read again. The next start need not wait for that, if the logs that were read before the
-	// bootstrap prove it safe and it was confirmed then.
 	if Situations[at].ID == readingID {
-		later, start := w.firstMoveFrom(at + 1)
-		if start != nil && start.Agreed && start.Kind == steps.Act && start.Order.Action == service.Start {
-			at, m = later, start
+		if later, next := w.firstMoveFrom(at + 1); next != nil && needsNoLogs(next) {
+			at, m = later, next
 		}
 	}
 	return &Situations[at], m
+}
+
+// needsNoLogs reports whether a move may go ahead while logs are being read. Each start has them read again, but those
+// from before the bootstrap have proved the other starts that were confirmed with it.
+func needsNoLogs(m *steps.Move) bool {
+	if m.Kind == steps.Ask {
+		return m.Question.Need == steps.NeedRead
+	}
+	return m.Kind == steps.Act && m.Agreed && m.Order.Action == service.Start
 }
 
 func (w *world) firstMoveFrom(first int) (int, *steps.Move) {

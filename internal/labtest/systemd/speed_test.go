@@ -84,7 +84,6 @@ func confirmAll(b *testing.B, lab *systemd.Lab) {
 			break
 		}
 		unanswered += string(buffer[:n])
-		b.Logf("TRACE %s %.100q", time.Now().Format("05.00"), strings.Join(wording.title.FindAllString(string(buffer[:n]), -1), "|"))
 		if offer := wording.offer.FindStringSubmatch(wording.prompt.FindString(unanswered)); offer != nil {
 			_, _ = screen.WriteString(strings.Fields(offer[1])[0] + "\n")
 			unanswered, questions = "", questions+1
