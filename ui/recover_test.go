@@ -506,7 +506,7 @@ func TestWaitingIsFollowedAndItsAlternativeOffered(t *testing.T) {
 		s.Press("i").Has("Stop the server of db1", "Enter: show the plan").Tick(1).Has("Stop the server of db1")
 		s.Press("Esc").Has("Watching for ").Press("i", "Enter").Has("Type shop-prod")
 		g.set(doneMove())
-		s.Tick(1).Has("The next step has changed", "Done: The cluster is complete")
+		s.Tick(1).Has("Done: The cluster is complete").Lacks("The next step has changed")
 		g.wants(t)
 	})
 }

@@ -15,7 +15,7 @@ var le = binary.LittleEndian
 func gcacheOf(n *group.Node) string {
 	const perSecond, preamble = 400, 1280
 	kept := int64(30_000)
-	if n.Engine.Ledger != nil { // tests that compare rows write little, and run by the thousand
+	if n.Engine.Ledger != nil && n.Engine.LoadFactor == 0 { // such tests write little, and run by the thousand
 		kept = 500
 	}
 	file := make([]byte, preamble)

@@ -190,3 +190,26 @@ func TestTheNewestSaveIsFoundInASparePlaceToo(t *testing.T) {
 		}
 	}
 }
+
+func TestASaveWithoutAForkTakesTheEarlierOneOfTheSameWrites(t *testing.T) {
+	good, _ := stored(t)
+	dir := Dir(t.TempDir())
+	if _, err := good.Save(dir, time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	for name, c := range map[string]struct {
+		change   func(*sides.Side)
+		recalled bool
+	}{
+		"the same writes": {func(*sides.Side) {}, true},
+		"another node":    {func(s *sides.Side) { s.Node = "db9" }, false},
+		"other writes":    {func(s *sides.Side) { s.Transactions = s.Transactions[:2] }, false},
+	} {
+		later, _ := stored(t)
+		later.Lost.Gaps = writeset.Ranges{{First: 0, Last: 1}}
+		c.change(later.Lost)
+		if later.Recall(dir); later.Lost.ForkUnknown() == c.recalled {
+			t.Errorf("%s: the gaps are %v", name, later.Lost.Gaps)
+		}
+	}
+}
