@@ -102,7 +102,9 @@ type Reading struct {
 func (r *Reading) IncompleteSST() bool {
 	// A clean shutdown proves the data was complete, whatever an old transfer left behind.
 	whole := r.State.Grastate.Value != nil && r.State.Grastate.Value.Exact()
-	return slices.ContainsFunc(r.State.Leftovers.Value, func(f string) bool { return f == "sst_in_progress" || f == ".sst" && !whole })
+	return slices.ContainsFunc(r.State.Leftovers.Value, func(f string) bool {
+		return f == "sst_in_progress" || (!whole && (f == ".sst" || f == "sst-xb-tmpdir"))
+	})
 }
 
 // Position returns the recovered position, or else the one in grastate.dat. The seqno is -1 if unknown.

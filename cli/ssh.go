@@ -65,9 +65,10 @@ func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) erro
 	return nil
 }
 
-// refusesLogin reports whether the first server that answers wants another password.
-func refusesLogin(ctx context.Context, t *config.Target) bool {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+// refusesLogin reports whether the first server that answers wants another password. If none answers, it is whether
+// they are likely to want one once they are started: nothing can be asked then.
+func refusesLogin(whole context.Context, t *config.Target) bool {
+	ctx, cancel := context.WithTimeout(whole, 2*time.Second)
 	defer cancel()
 	for _, name := range t.Site.Entered() {
 		s, err := ask.Dial(ctx, t.Driver, name, model.Num{})
@@ -79,7 +80,7 @@ func refusesLogin(ctx context.Context, t *config.Target) bool {
 			return true
 		}
 	}
-	return false
+	return t.Site.MayNeedPassword(whole, t.User)
 }
 
 // askAtTerminal reads one line from the person's terminal, wherever the standard streams lead.

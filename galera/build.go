@@ -102,8 +102,21 @@ func (b Build) protocols() (s protocolLevel, known bool) {
 			s.level++
 		}
 	}
-	s.open = b.Library.Compare(newestLibrary) > 0
+	_, listed := groupProtocols[b.Library]
+	s.open = !listed && b.Library.Compare(oldestRun) > 0
 	return s, s.level > 0
+}
+
+// lacksGroupProtocol reports whether b is known not to speak the GCS protocol that a member says its group uses.
+func (b Build) lacksGroupProtocol(member *model.Node) bool {
+	own, listed := groupProtocols[b.Library]
+	used := member.Status().GroupProtocol
+	return listed && b.Flavour != model.FlavourPXC && used.Known && used.V > own
+}
+
+// olderThan reports whether both use the same fork of the library, and b an older release of it.
+func (b Build) olderThan(o Build) bool {
+	return b.comparableTo(o) && b.Flavour != model.FlavourPXC && b.Library.Compare(o.Library) < 0
 }
 
 // comparableTo reports whether both builds use the same fork of the library.

@@ -38,7 +38,10 @@ func TestBuildsAreComparedAsFarAsSourcesTell(t *testing.T) {
 		{"26.4.19", "26.4.20", true, false}, // the same protocols
 		{"26.4.18", "26.4.19", false, true},
 		{"26.4.21", "26.4.23", true, false},
-		{"26.4.23", "26.4.99", false, false}, // the newer one's protocols are unknown
+		{"26.4.23", "26.4.27", false, true},
+		{"26.4.23", "26.4.25", false, false}, // that one was not run
+		{"26.4.25", "26.4.27", false, false},
+		{"26.4.27", "26.4.99", false, false},
 		{"26.4.99", "26.4.100", false, false},
 		{"26.4.20", "26.4.99", false, true}, // as much as 26.4.21 at least
 		{"25.3.37", "26.4.5", false, true},

@@ -16,7 +16,7 @@ type Compatibility int
 const (
 	NotCompared       Compatibility = iota // too little is known
 	Compatible                             // it supports the group's protocols
-	MaybeIncompatible                      // it is older than all reachable members, but there are others
+	MaybeIncompatible                      // it is older than all reachable members, and more is not known
 	Incompatible                           // it would abort on joining
 )
 
@@ -43,8 +43,12 @@ func CompareBuild(s *model.Snapshot, node string, b Build) Comparison {
 	switch i := slices.IndexFunc(rest, covers); {
 	case i >= 0:
 		return Comparison{Compatible, fmt.Sprintf("%s supports every protocol of %s, with %s", b, rest[i].Name, BuildOf(rest[i]))}
-	case slices.ContainsFunc(rest, func(n *model.Node) bool { return !lacks(n) }):
+	case slices.ContainsFunc(rest, b.lacksGroupProtocol):
+		return Comparison{Incompatible, older + ": the group uses a newer protocol, and a server that lacks it aborts"}
+	case slices.ContainsFunc(rest, func(n *model.Node) bool { return !lacks(n) && !b.olderThan(BuildOf(n)) }):
 		return Comparison{NotCompared, fmt.Sprintf("the protocols of %s cannot be compared with %s", b, buildsOf(rest))}
+	case slices.ContainsFunc(rest, func(n *model.Node) bool { return !lacks(n) }):
+		return Comparison{MaybeIncompatible, older + "; it is not known whether they have the same protocols"}
 	case hidden:
 		return Comparison{MaybeIncompatible, older + "; whether the group uses newer protocols also depends on members that do not answer"}
 	}

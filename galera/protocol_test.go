@@ -35,6 +35,13 @@ func groupRunning(versions ...string) *model.Snapshot {
 	return s
 }
 
+func speaking(protocol int64, s *model.Snapshot) *model.Snapshot {
+	for _, n := range s.Nodes {
+		n.Sample.Status.GroupProtocol = model.N(protocol)
+	}
+	return s
+}
+
 func TestANodeIsComparedWithTheGroupThatIsPrimaryWithoutIt(t *testing.T) {
 	for _, c := range []struct {
 		Group   *model.Snapshot
@@ -47,7 +54,10 @@ func TestANodeIsComparedWithTheGroupThatIsPrimaryWithoutIt(t *testing.T) {
 		{groupRunning("-26.4.20", "26.4.23", "26.4.23"), "26.4.23", Compatible, "Galera 26.4.23 supports every protocol of db2"},
 		{groupRunning("-26.4.20", "26.4.23", "26.4.20"), "26.4.20", Compatible, "every protocol of db3"},
 		{groupRunning("-26.4.20", "26.4.23", "?"), "26.4.20", MaybeIncompatible, "depends on members that do not answer"},
-		{groupRunning("-26.4.20", "26.4.99", "26.4.99"), "26.4.22", NotCompared, "cannot be compared with Galera 26.4.99 on db2 and db3"},
+		{groupRunning("26.4.23", "26.4.27", "26.4.27"), "26.4.23", Incompatible, "26.4.27"},
+		{groupRunning("26.4.27", "26.4.99", "26.4.99"), "26.4.27", MaybeIncompatible, "26.4.99"},
+		{speaking(6, groupRunning("-26.4.23", "26.4.25", "?")), "26.4.23", Incompatible, "26.4.25"},
+		{speaking(5, groupRunning("26.4.23", "26.4.25", "26.4.25")), "26.4.23", MaybeIncompatible, "26.4.25"},
 		{groupRunning("-26.4.20", "26.4.23"), "", NotCompared, "its version is unknown; the others have Galera 26.4.23 on db2"},
 		{groupRunning("-26.4.20", "-26.4.23"), "26.4.20", NotCompared, "no other node is Primary"},
 		{groupRunning("-8.0.36", "8.0.42", "8.0.42"), "8.0.36", Incompatible, "PXC 8.0.36 is older than PXC 8.0.42"},

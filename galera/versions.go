@@ -7,11 +7,15 @@ import "github.com/galeratop/galeratop/model"
 
 // protocolBumps lists the libraries that raised the maximum GCS or replication protocol version. Sources: GCS_PROTO_MAX
 // (gcs_act_proto.hpp) and MAX_PROTO_VER (replicator_smm_params.cpp) in 25.3.27 to 26.4.20; release notes of 26.4.18,
-// 26.4.19 and 26.4.21. Those of 26.4.22 to 26.4.27 mention none.
-var protocolBumps = []Library{{3, 27}, {4, 1}, {4, 3}, {4, 17}, {4, 18}, {4, 19}, {4, 21}}
+// 26.4.19 and 26.4.21.
+var protocolBumps = []Library{{3, 27}, {4, 1}, {4, 3}, {4, 17}, {4, 18}, {4, 19}, {4, 21}, {4, 27}}
 
-// newestLibrary is the last release reviewed; later ones may support newer protocols.
-var newestLibrary = Library{4, 27}
+// groupProtocols has the highest GCS protocol of newer libraries. 26.4.23 and 26.4.27 were run. Release notes have
+// left out a new protocol before, so a library that is not listed may have any.
+var groupProtocols = map[Library]int64{{4, 21}: 5, {4, 22}: 5, {4, 23}: 5, {4, 27}: 6}
+
+// oldestRun is where groupProtocols begins.
+var oldestRun = Library{4, 21}
 
 // pxcProtocol5 maps each PXC series to its first release with GCS protocol 5 (release notes of PXC 8.0.41-32, known
 // issues; 9.7.1, the first of its series, inherits it from 8.4).

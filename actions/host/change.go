@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host/container"
+	"github.com/galeratop/galeratop/model"
 )
 
 // Change is a command that modifies named files of a stopped server, or copies its data.
@@ -31,12 +32,11 @@ type Change struct {
 	cache string
 	// volume is NAME:PATH of the volume that takes the copy of a container's data, if any.
 	volume string
+	// elsewhere lists what a copy takes along from outside the data directory.
+	elsewhere []string
 }
 
-const (
-	changeTimeout = 30 * time.Second
-	copyTimeout   = 12 * time.Hour
-)
+const changeTimeout = 30 * time.Second
 
 const grastateFile = "grastate.dat"
 
@@ -71,6 +71,11 @@ func (d *Data) RemoveEngineFiles() Change {
 	for _, name := range engineFiles {
 		argv = append(argv, path.Join(d.Dir, name))
 	}
+	for _, file := range d.Elsewhere {
+		if slices.Contains(engineFiles, path.Base(file)) {
+			argv = append(argv, file)
+		}
+	}
 	return Change{Argv: argv, dir: d.Dir, limit: changeTimeout}
 }
 
@@ -81,28 +86,13 @@ const (
 	viewFile  = "gvwstate.dat"
 )
 
-// CopyPath returns where Copy puts the data.
-func (d *Data) CopyPath(stamp string) string {
-	if volume := d.copyVolume(stamp); volume != "" {
-		return "the new volume " + volume
-	}
-	return d.Dir + ".galeratop-" + stamp
-}
-
-// Copy copies the data to a sibling directory, preserving owners and modes.
-func (d *Data) Copy(stamp string) Change {
-	to := d.Dir + ".galeratop-" + stamp
-	c := Change{Argv: []string{"cp", "-a", "--reflink=auto", d.Dir, to}, dir: d.Dir, creates: to, limit: copyTimeout, copies: true}
-	if volume := d.copyVolume(stamp); volume != "" {
-		c.Argv, c.volume = slices.Insert(c.Argv, 2, "-T"), volume+":"+to
-	}
-	return c
-}
-
 // Clearable returns the files that keep the next start from joining: state transfer leftovers, except the directory
 // that the next transfer removes itself, and a saved view that would make the node Primary on its own.
 func (s *State) Clearable() []string {
 	out := clearable(s.Leftovers.Value)
+	if s.flavour == model.FlavourPXC { // without this marker, its unit cannot start on what an SST has left
+		out = slices.DeleteFunc(out, func(name string) bool { return name == transferMark })
+	}
 	if s.RestoresPrimary() {
 		out = append(out, viewFile)
 	}
@@ -120,7 +110,10 @@ func (d *Data) Clear(names []string) Change {
 	for _, name := range c.files {
 		c.Argv = append(c.Argv, path.Join(d.Dir, name))
 	}
-	if len(c.Argv) > 0 {
+	switch {
+	case slices.Contains(c.files, pxcTransferDir):
+		c.Argv = append([]string{"rm", "-r", "--"}, c.Argv...)
+	case len(c.Argv) > 0:
 		c.Argv = append([]string{"rm", "--"}, c.Argv...)
 	}
 	return c
@@ -145,7 +138,7 @@ func (c *Change) Apply(ctx context.Context, w Transport, name string, facts Fact
 	}
 	if c.copies {
 		r.stopped, r.volume = stopped, c.volume
-		return c.verifyCopy(r)
+		return c.finishCopy(r)
 	}
 	if c.marks {
 		return c.verifyMark(r)
@@ -214,6 +207,8 @@ func (c *Change) checkSafe(r *reader) error {
 		return r.refuse("server-running", "the server is running, as process "+server.Value.PID)
 	case len(server.Value.Scripts) > 0:
 		return r.refuse("transfer-script", "a state transfer script is running, as process "+server.Value.Scripts[0])
+	case server.Value.Copier != Holder{}:
+		return r.refuse("copy-running", server.Value.Copier.String())
 	}
 	if err := c.checkFiles(r); err != nil {
 		return err
@@ -237,6 +232,9 @@ func (c *Change) checkFiles(r *reader) error {
 	for _, file := range c.files {
 		if !slices.Contains(names, file) {
 			return r.refuse("file-gone", path.Join(c.dir, file)+" is gone")
+		}
+		if file == pxcTransferDir {
+			continue // rm -r follows no link
 		}
 		kind, err := r.run("stat", "-c", "%F", path.Join(c.dir, file))
 		if err != nil {
@@ -270,34 +268,4 @@ func (c *Change) checkTarget(r *reader) error {
 func (r *reader) listDir(dir string) ([]string, error) {
 	text, err := r.run("ls", "-1A", dir)
 	return strings.Split(text, "\n"), err
-}
-
-// verifyCopy checks the copy's owner, mode and size against the original.
-func (c *Change) verifyCopy(r *reader) error {
-	bad := func(code, text string) error {
-		return &Error{Host: r.host, Kind: Failed, Code: code, Command: c.Line(), Begun: true, Text: text + "; do not rely on the copy"}
-	}
-	was, err := r.owner(c.dir)
-	if err != nil {
-		return err
-	}
-	now, err := r.owner(c.creates)
-	if err != nil {
-		return err
-	}
-	if was != now {
-		return bad("copy-owner", fmt.Sprintf("%s belongs to %s, its copy to %s", c.dir, was, now))
-	}
-	whole, err := r.size(c.dir)
-	if err != nil {
-		return bad("size-unknown", "its size cannot be compared: "+err.Error())
-	}
-	got, err := r.size(c.creates)
-	if err != nil {
-		return bad("size-unknown", "its size cannot be compared: "+err.Error())
-	}
-	if got < whole/10*9 {
-		return bad("copy-incomplete", fmt.Sprintf("%s takes %d KiB, its copy %d", c.dir, whole>>10, got>>10))
-	}
-	return nil
 }

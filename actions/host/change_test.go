@@ -24,6 +24,7 @@ type disk struct {
 	dir       string
 	processes string
 	datadir   string // as option files have it; dir if ""
+	options   string // more lines of them
 	ran       []string
 }
 
@@ -70,6 +71,7 @@ func (d *disk) way() Transport {
 			if d.datadir != "" {
 				_, _ = io.WriteString(stdout, "--datadir="+d.datadir+"\n")
 			}
+			_, _ = io.WriteString(stdout, d.options)
 			return 0, nil
 		case "systemctl":
 			return 1, nil
@@ -178,13 +180,13 @@ func TestACopyIsLikeTheOriginal(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := &reader{ctx: t.Context(), transport: d.way(), host: "localhost"}
-	if err := copied.verifyCopy(r); !refusedFor(err, "copy-incomplete") {
+	if err := copied.finishCopy(r); !refusedFor(err, "copy-incomplete") {
 		t.Error(err)
 	}
 	if err := os.Chmod(data.CopyPath("now"), 0o700); err != nil { //nolint:gosec // a directory
 		t.Fatal(err)
 	}
-	if err := copied.verifyCopy(r); !refusedFor(err, "copy-owner") {
+	if err := copied.finishCopy(r); !refusedFor(err, "copy-owner") {
 		t.Error(err)
 	}
 }

@@ -17,14 +17,52 @@ type Data struct {
 	Size int64 `json:"size"`
 	// ParentDisk is the file system of the parent directory, where a copy goes.
 	ParentDisk Disk `json:"beside"`
-	// Outside lists links to data elsewhere, which a copy would miss.
+	// Outside lists links to data elsewhere.
 	Outside []string `json:"outside,omitempty"`
 	// Container is the name of the node's container if the parent directory is in none of its volumes.
 	Container string `json:"container,omitempty"`
+	// Copies are those beside the directory, the oldest first. Some may be incomplete.
+	Copies []string `json:"copies,omitempty"`
+
+	// Elsewhere lists the logs and tables outside the directory, which a copy takes along.
+	Elsewhere     []string `json:"elsewhere,omitempty"`
+	ElsewhereSize int64    `json:"-"`
+	// Missed lists those that it cannot take along.
+	Missed []string `json:"missed,omitempty"`
+
+	// These two are read only while the server is stopped.
+
+	// Reusable is a copy that has all of the data as it is now, or "".
+	Reusable string `json:"-"`
+	// Unreplicated lists the tables with rows whose engine Galera does not replicate.
+	Unreplicated Part[[]string] `json:"-"`
+
+	stopped bool // the server, at the last inspection
 }
 
 // Parent returns the parent directory.
 func (d *Data) Parent() string { return path.Dir(d.Dir) }
+
+// survey adds what the other parts of an inspection are needed for. A poll repeats it only if the server has stopped.
+func (r *reader) survey(s *State) {
+	if !s.Data.Known() || r.fatalErr() != nil {
+		return
+	}
+	d, stopped := &s.Data.Value, s.Server.Known() && !s.Server.Value.Running
+	justStopped := stopped && !d.stopped
+	if d.stopped = stopped; justStopped || r.facts.CachedData == nil {
+		r.addElsewhere(s)
+	}
+	if !justStopped {
+		return
+	}
+	files, err := r.listData(d.Dir)
+	if err != nil {
+		d.Reusable, d.Unreplicated = "", unknownErr[[]string](err)
+		return
+	}
+	d.Reusable, d.Unreplicated = r.reusableCopy(d, files), known(files.unreplicated())
+}
 
 func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	if !dir.Known() {
@@ -38,9 +76,13 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	if why := unsafeDir(d.Dir); why != "" {
 		return unknown[Data](why)
 	}
+	copies := r.copies(d.Dir)
 	if before := r.facts.CachedData; before != nil && before.Dir == d.Dir {
-		return known(*before)
+		d = *before
+		d.Copies = copies
+		return known(d)
 	}
+	d.Copies = copies
 	if d.Owner, err = r.owner(d.Dir); err != nil {
 		return unknownErr[Data](err)
 	}
@@ -102,11 +144,12 @@ func DataSize(ctx context.Context, w Transport, name string, facts Facts) Part[i
 }
 
 // dirForm matches the paths allowed in commands that change files.
-var dirForm = regexp.MustCompile(`^(/[A-Za-z0-9_+@][A-Za-z0-9._+@-]*){2,}$`)
+var dirForm = regexp.MustCompile(`^(/[A-Za-z0-9_+@][A-Za-z0-9._+@-]*)+$`)
 
 // systemDirs are never a data directory, whatever an option says.
 var systemDirs = []string{
-	"/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/lib64", "/media", "/mnt", "/opt", "/proc", "/root", "/run", "/sbin", "/srv", "/sys", "/tmp",
+	"/bin", "/boot", "/dev", "/etc", "/home", "/lib", "/lib64", "/media", "/opt", "/proc", "/root", "/run", "/sbin",
+	"/sys", "/tmp",
 	"/usr", "/usr/bin", "/usr/lib", "/usr/local", "/usr/sbin", "/usr/share", "/var", "/var/cache", "/var/lib", "/var/log", "/var/run", "/var/spool", "/var/tmp",
 }
 

@@ -68,7 +68,8 @@ func covers(rule, command string) bool {
 func commandsOfARun(t *testing.T) []string {
 	t.Helper()
 	log := t.TempDir() + "/commands"
-	way := fakeHost(t, `[ "$1" = sudo ] || exit 1 # as without D-Bus
+	way := fakeHost(t, `case "$*" in ls*galeratop-hold*) echo "$2"; exit;; esac
+[ "$1" = sudo ] || exit 1 # as without D-Bus
 shift 2
 as=root
 if [ "$1" = -u ]; then as=$2; shift 2; fi
@@ -82,10 +83,12 @@ ps*) if [ -e `+log+`.run ]; then echo "7 S mariadbd"; fi; echo "1 Ss init"; echo
 	printf 'grastate.dat\ngvwstate.dat\nibdata1\nsst_in_progress\nwsrep_sst.pid\ngaleratop.notes\n';;
 "stat -c %F"*) echo regular file;;
 stat*) echo mysql:mysql 755;;
+find*-printf*) printf '1:1:%s/ibdata1\n' "$2";;
 du*) printf '2048\t/var/lib/mysql\n';;
 df*) printf 'x\n/dev/sda1 4096 1024 3072 25%% /\n';;
 "mariadbd --version") echo 'mariadbd  Ver 10.11.19-MariaDB for Linux';;
 "systemctl show "*Environment*) printf '`+shownByMariaDB+`';;
+"systemctl show "*DropInPaths*) printf 'LoadState=loaded\nDropInPaths=`+holdFile("mariadb")+`\n';;
 "ls -1 /run") printf 'mariadb-wsrep-new-cluster\nresource-agents\n';;
 crm_mon*--as-xml) if [ -e `+log+`.run ]; then echo '<resources/>'; fi;;
 crm_mon*) exit 64;;
@@ -142,7 +145,13 @@ esac`)
 			t.Errorf("%s: %v", c.Line(), err)
 		}
 	}
-	for _, c := range []Command{new(setSeqno(data.Dir, 7)).command(facts), makeSystemSchema(data.Dir, "mysql")} {
+	data.Elsewhere = []string{"/var/log/mysql/mariadb-bin.000001", "/var/log/mysql/mariadb-bin.index"}
+	copied := data.Copy("20261123T120000Z")
+	for _, c := range append(copied.elsewhereCommands("mysql"),
+		new(setSeqno(data.Dir, 7)).command(facts), makeSystemSchema(data.Dir, "mysql"), linkCommand(data.Dir, "mysql"),
+		readingAs("mysql", "ls", "-1A", "/var/log/mysql"), listCommand("mysql", data.Elsewhere...),
+		listCommand("mysql", copied.creates+elsewhereSuffix), reading("du", "-sk", copied.creates),
+	) {
 		_, _ = way.Run(t.Context(), "db1", c)
 	}
 	if err := os.WriteFile(log+".run", nil, 0o600); err != nil {

@@ -96,6 +96,9 @@ func (e *Error) Error() string {
 		}
 		return fmt.Sprintf("%s on %s did not finish within %s and %s%s", e.Command, where, e.Limit, end, tail)
 	}
+	if e.Exit == 0 { // its result was checked
+		return fmt.Sprintf("%s on %s failed%s", e.Command, where, tail)
+	}
 	return fmt.Sprintf("%s on %s failed with exit code %d%s", e.Command, where, e.Exit, tail)
 }
 

@@ -34,7 +34,11 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 			return logs.history(kind, source)
 		})
 	})
-	reading.Go(func() { h.Hold = r.hold() })
+	reading.Go(func() {
+		if held, gap := r.hold(); gap == "" {
+			h.Hold = held
+		}
+	})
 	dir := known(DataDir{Path: cleanPath(facts.DataDir)})
 	if dir.Value.Path == "" {
 		dir = r.dataDir(r.options())
@@ -79,7 +83,7 @@ func (r *reader) examine(h *errorlog.Host, server Part[Server], dir Part[DataDir
 	} else {
 		h.Unread = append(h.Unread, "its processes: "+server.Unknown)
 	}
-	if unit := r.facts.journalUnit(); unit != "" && !r.transport.InContainer() {
+	if unit := r.journalUnit(); unit != "" && !r.transport.InContainer() {
 		text, err := r.run("journalctl", "--no-pager", "-o", "short-iso", "-n", strconv.Itoa(logLines), "-u", unit)
 		noteUnread(h, "the journal", err)
 		h.AddJournal("journal of "+unit, text, zone)

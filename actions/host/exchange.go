@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/server/access"
 )
 
 // A login may print a banner, a greeting and a farewell, and may speak any language. So a command over ssh runs in a
@@ -38,7 +39,7 @@ func (w Transport) routeTo(ctx context.Context, name string, c Command) (*route,
 	argv, err := w.Argv(name, c)
 	login := name
 	if err == nil && w.Admit != nil {
-		login, err = w.Admit(ctx, name)
+		login, err = w.Admit(access.WithIntent(ctx, !c.OnlyReads), name)
 	}
 	if refused, ok := errors.AsType[*Error](err); ok && w.Admit != nil {
 		own := *refused // of a command that was to show who the host is

@@ -206,7 +206,7 @@ func (r *reader) logSource() (kind, source string, err error) {
 		r.facts.DataDir = dir.Value.Path
 	}
 	if file == "" || file == "stderr" || r.isOutput(file) {
-		if unit := r.facts.journalUnit(); unit != "" {
+		if unit := r.journalUnit(); unit != "" {
 			return "journal", unit, nil
 		}
 		return "", "", errors.New("the server type is not known")
@@ -232,4 +232,11 @@ func (r *reader) isOutput(file string) bool {
 }
 
 // journalUnit returns the unit whose journal has the server's output, or "" if it is unknown.
-func (f *Facts) journalUnit() string { return cmp.Or(f.Unit, defaultUnit(f.Flavour)) }
+// journalctl knows no aliases, so systemd is asked for the name.
+func (r *reader) journalUnit() string {
+	s := Service{Flavour: r.facts.Flavour}
+	if r.facts.Unit == "" && units[s.Flavour] != nil && r.fatalErr() == nil && !r.transport.InContainer() {
+		_ = s.readUnits(r.ctx, r.transport, r.host, "") // then it is the usual one
+	}
+	return cmp.Or(r.facts.Unit, s.unit())
+}

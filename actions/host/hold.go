@@ -1,11 +1,14 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/galeratop/galeratop/model"
 )
 
 // A hold is a drop-in that makes every start of the unit fail, whoever asks for it. It is not a mask, which Puppet and
@@ -22,35 +25,76 @@ func holdFile(unit string) string {
 	return "/usr/local/lib/systemd/system/" + strings.TrimSuffix(unit, ".service") + ".service.d/" + holdName + ".conf"
 }
 
-// HoldFile returns the file of the server's hold, or "" if no unit of systemd is known to start it.
-func (s *Service) HoldFile() string {
-	if s == nil || s.Init != Systemd {
-		return ""
+// holdUnits returns the units that may start a server. own is the configured one, or "". One with a name of its own is
+// for one of several servers on the host.
+func holdUnits(flavour model.Flavour, own string) []string {
+	own, usual := strings.TrimSuffix(own, ".service"), units[flavour]
+	switch {
+	case own != "" && !slices.Contains(usual, own):
+		return []string{own}
+	case usual == nil:
+		return nil
 	}
-	// A hold is looked for under this name, also where the unit is not read.
-	if unit := (&Facts{Flavour: s.Flavour, Unit: StartedUnit(s.Custom)}).journalUnit(); unit != "" && s.state.Name != "" {
-		return holdFile(unit)
-	}
-	return ""
+	return append(slices.Clone(usual), strings.TrimSuffix(bootstrapUnit, ".service"))
 }
 
-// holdSteps returns the commands of Hold or Lift.
-func (s *Service) holdSteps(op Operation) ([]Step, error) {
-	file, reload := s.HoldFile(), step(op, "systemctl", "daemon-reload")
-	switch {
-	case file == "":
-		return nil, &Error{Kind: NoTransport, Text: "no unit of systemd is known to start it"}
-	case op == Lift:
-		return []Step{step(op, "rm", "-f", "--", file), reload}, nil
+// holdFiles returns a file for each of those units that the host has.
+func (s *Service) holdFiles() (files []string) {
+	if s == nil || s.Init != Systemd || s.state.Name == "" {
+		return nil
 	}
-	// The text is an argument, so that sudoers can fix it: whoever may write any drop-in is root. The file asserts its
-	// own absence, so removing it is enough.
-	text := `[Unit]\nDescription=` + holdNotice + `\nAssertPathExists=!` + file + `\n`
-	flush := Step{Command: Command{Argv: []string{"sync", file}, AnyUser: true}, optional: true}
-	return []Step{
-		step(op, "install", "-d", "-m", "755", path.Dir(file)), step(op, "find", "/dev/null", "-fprintf", file, text),
-		reload, flush,
-	}, nil
+	all := holdUnits(s.Flavour, StartedUnit(s.Custom))
+	for _, unit := range all {
+		if len(all) == 1 || unit == s.state.Name || slices.Contains(s.loaded, unit) {
+			files = append(files, holdFile(unit))
+		}
+	}
+	return files
+}
+
+// HoldFile returns the files of the server's hold, with spaces between them, or "" if no unit of systemd is known to
+// start it.
+func (s *Service) HoldFile() string { return strings.Join(s.holdFiles(), " ") }
+
+// holdSteps returns the commands of Hold or Lift.
+func (s *Service) holdSteps(op Operation) (steps []Step, _ error) {
+	files, reload := s.holdFiles(), step(op, "systemctl", "daemon-reload")
+	if files == nil {
+		return nil, &Error{Kind: NoTransport, Text: "no unit of systemd is known to start it"}
+	}
+	if op == Lift {
+		for file := range strings.FieldsSeq(cmp.Or(s.held, s.HoldFile())) {
+			steps = append(steps, step(op, "rm", "-f", "--", file))
+		}
+		return append(steps, reload), nil
+	}
+	for i, file := range files {
+		// The text is an argument, so that sudoers can fix it: whoever may write any drop-in is root. The file asserts
+		// its own absence, so removing it is enough.
+		text := `[Unit]\nDescription=` + holdNotice + `\nAssertPathExists=!` + file + `\n`
+		folder := step(op, "install", "-d", "-m", "755", path.Dir(file))
+		write := step(op, "find", "/dev/null", "-fprintf", file, text)
+		folder.optional, write.optional = i > 0, i > 0 // older rules of sudo allow only the first
+		steps = append(steps, folder, write)
+	}
+	flush := Step{Command: Command{Argv: append([]string{"sync"}, files...), AnyUser: true}, optional: true}
+	return append(steps, reload, flush), nil
+}
+
+// holdCommands returns those of a hold that need a rule in sudoers.
+func (s *Service) holdCommands() (all []Command) {
+	for _, op := range []Operation{Hold, Lift} {
+		steps, _ := s.Steps(op) // there are none without systemd
+		for _, step := range steps {
+			if !step.AnyUser {
+				all = append(all, step.Command)
+			}
+		}
+	}
+	if onlyRootMayAsk := s.state.Sub == ""; onlyRootMayAsk && all != nil {
+		all = append(all, showDropIns(holdUnits(s.Flavour, StartedUnit(s.Custom))))
+	}
+	return all
 }
 
 // CanHold returns why Hold would not work, or nil. Its command changes nothing, and is among the rules of a hold.
@@ -68,19 +112,69 @@ func (s *Service) CanHold(ctx context.Context, w Transport, name string) error {
 	return err
 }
 
-// hold returns the file that holds the server, or "" if none was seen.
-func (r *reader) hold() string {
-	unit := r.facts.journalUnit()
-	if unit == "" || r.transport.InContainer() || r.fatalErr() != nil {
-		return ""
+// hold returns the files that hold the server, or "" if none was seen, and why they may not be enough.
+func (r *reader) hold() (held, gap string) {
+	all := holdUnits(r.facts.Flavour, r.facts.Unit)
+	if all == nil || r.transport.InContainer() || r.fatalErr() != nil {
+		return "", ""
 	}
-	file := holdFile(unit)
-	found, _ := r.transport.Run(r.ctx, r.host, Command{Argv: []string{"ls", file}, OnlyReads: true, AnyUser: true})
-	if found == nil || !slices.Contains(strings.Fields(string(found.Stdout)), file) {
-		return ""
+	files := make([]string, len(all))
+	for i, unit := range all {
+		files[i] = holdFile(unit)
 	}
-	return file
+	list := Command{Argv: append([]string{"ls"}, files...), OnlyReads: true, AnyUser: true}
+	found, _ := r.transport.Run(r.ctx, r.host, list)
+	files = slices.DeleteFunc(files, func(file string) bool {
+		return found == nil || !slices.Contains(strings.Fields(string(found.Stdout)), file)
+	})
+	if len(files) == 0 {
+		return "", ""
+	}
+	return strings.Join(files, " "), r.holdGap(all, files)
 }
+
+func showDropIns(units []string) Command {
+	return reading(append([]string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,DropInPaths"}, units...)...)
+}
+
+// holdGap asks systemd which of some units it would start in spite of these files. It returns "" for none.
+func (r *reader) holdGap(units, files []string) string {
+	out, err := r.transport.withoutSudo().Run(r.ctx, r.host, showDropIns(units))
+	if err != nil { // without D-Bus, only root may ask
+		out, err = r.transport.Run(r.ctx, r.host, showDropIns(units))
+	}
+	if err != nil {
+		return "systemd cannot be asked about the hold: " + err.Error()
+	}
+	gap := "systemd has no unit for the server"
+	for block := range strings.SplitSeq(string(out.Stdout), "\n\n") {
+		is := properties(block)
+		u, dropIns := parseUnit(is), strings.Fields(first(is["DropInPaths"]))
+		shown := slices.ContainsFunc(files, func(file string) bool { return slices.Contains(dropIns, file) })
+		switch {
+		case u.Load == "loaded" && !shown:
+			return "systemd does not show the hold on " + u.Name + ".service"
+		case shown, u.Masked():
+			gap = ""
+		}
+	}
+	return gap
+}
+
+// confirmHold fails unless systemd would refuse to start the server.
+func confirmHold(ctx context.Context, w Transport, name string, facts Facts) error {
+	held, gap := (&reader{ctx: ctx, transport: w, host: name, facts: facts}).hold()
+	if held == "" {
+		gap = "its file cannot be found"
+	}
+	if gap == "" {
+		return nil
+	}
+	return &Error{Host: name, Kind: Failed, Code: "not-held", Command: "the hold", Begun: true, Text: gap}
+}
+
+// Held reports whether nobody can start the server through systemd.
+func (s *State) Held() bool { return s.Hold != "" && s.HoldGap == "" }
 
 // isRefusedStart reports whether a line of the journal tells of a start that a hold has refused. No server has run.
 func isRefusedStart(line string) bool {

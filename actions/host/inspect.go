@@ -75,10 +75,14 @@ type State struct {
 	OneWay string `json:"one_way,omitempty"`
 	// Notes are what other consoles have left in the data directory.
 	Notes []notes.Note `json:"-"`
-	// Hold is the file with which a console keeps the server from starting; "" if none was seen.
+	// Hold names the files with which a console keeps the server from starting; "" if none was seen.
 	Hold string `json:"-"`
+	// HoldGap is why the server may be started in spite of them; "" if systemd has confirmed the hold.
+	HoldGap string `json:"-"`
 	// Backup says that the data directory was filled from a backup, and has not been in a cluster since.
 	Backup bool `json:"-"`
+
+	flavour model.Flavour
 }
 
 // DataDir is the server's data directory.
@@ -123,7 +127,7 @@ func UnknownState(name string, why error) *State {
 
 func (r *reader) inspect() (*State, error) {
 	begin := time.Now()
-	s := &State{Host: r.host, Options: r.options()}
+	s := &State{Host: r.host, Options: r.options(), flavour: r.facts.Flavour}
 	s.DataDir = r.dataDir(s.Options)
 	// Logins dominate, so run in parallel, but stay below sshd's limit of ten concurrent logins.
 	var all sync.WaitGroup
@@ -133,12 +137,13 @@ func (r *reader) inspect() (*State, error) {
 		func() { s.Disk, s.Data = r.disk(s.DataDir), r.data(s.DataDir) },
 		func() { s.Log = r.log(s.Options, s.DataDir) },
 		func() { s.Unit = r.unit(); s.Bootstraps = r.bootstraps(s.Options, s.Unit, s.DataDir) },
-		func() { s.Library, s.Hold = r.library(s.Options), r.hold() },
+		func() { s.Library = r.library(s.Options); s.Hold, s.HoldGap = r.hold() },
 	} {
 		all.Go(part)
 	}
 	all.Wait()
 	r.checkContainer(s)
+	r.survey(s)
 	s.Failed = r.failure(s)
 	s.StartDelay = r.startDelay(s)
 	s.Took = time.Since(begin)

@@ -14,11 +14,19 @@ import (
 )
 
 // leftovers are the files a state transfer creates in the data directory. They are stale once the server has stopped:
-// sst_in_progress makes the next transfer fail, or the start script empty the directory.
-var leftovers = []string{"sst_in_progress", "rsync_sst_complete", "rsync_sst.conf", "rsync_sst.pid", "wsrep_sst.pid", "wsrep_sst_binlog.tar", transferDir}
+// some make the next transfer fail.
+var leftovers = []string{
+	transferMark, "rsync_sst_complete", "rsync_sst.conf", "rsync_sst.pid", "wsrep_sst.pid", "wsrep_sst_binlog.tar",
+	transferDir, pxcTransferDir,
+}
 
-// transferDir is where backup tools receive an SST. The next transfer removes it.
-const transferDir = ".sst"
+const (
+	transferMark = "sst_in_progress"
+	// transferDir is where backup tools receive an SST. The next transfer removes it.
+	transferDir = ".sst"
+	// pxcTransferDir is the same for PXC 8, whose next transfer fails instead.
+	pxcTransferDir = "sst-xb-tmpdir"
+)
 
 // files reads the provider's files. It lists the directory first, to tell missing from unreadable files in any locale.
 func (r *reader) files(s *State) {
@@ -89,7 +97,7 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 	}
 	count := strconv.Itoa(logLines)
 	var argv []string
-	source := "journal of " + r.facts.journalUnit()
+	var source string
 	switch {
 	case file != "" && file != "stderr":
 		if !path.IsAbs(file) {
@@ -102,10 +110,12 @@ func (r *reader) log(options Part[Options], dir Part[DataDir]) Part[Log] {
 			return unknown[Log]("the name of the error log is not a path")
 		}
 		argv = []string{"tail", "-n", count, source}
-	case r.facts.journalUnit() == "":
-		return unknown[Log]("the server type is not known")
 	default:
-		argv = []string{"journalctl", "--no-pager", "-o", "short-iso", "-n", count, "-u", r.facts.journalUnit()}
+		unit := r.journalUnit()
+		if unit == "" {
+			return unknown[Log]("the server type is not known")
+		}
+		source, argv = "journal of "+unit, []string{"journalctl", "--no-pager", "-o", "short-iso", "-n", count, "-u", unit}
 	}
 	l := Log{Source: source, journal: argv[0] == "journalctl"}
 	read := r.asServer

@@ -27,6 +27,8 @@ type Server struct {
 	Starting bool `json:"starting,omitempty"`
 	// Holder is who has locked the data directory; zero if nobody has.
 	Holder Holder `json:"holder,omitzero"`
+	// Copier is a process that copies the data; zero if there is none.
+	Copier Holder `json:"copier,omitzero"`
 	// Leader is who leads a procedure that includes this node; zero if nobody does.
 	Leader Holder `json:"leader,omitzero"`
 }
@@ -60,6 +62,7 @@ type process struct {
 	data      string // the --datadir of a state transfer script, or the directory of a lock
 	holder    Holder // of that lock
 	leads     bool   // that holder only shows itself; see Lead
+	copies    bool   // that holder is a copy of the data, and has no lock
 	frozen    bool
 }
 
@@ -84,18 +87,26 @@ func parseProcesses(text string) (list []process, whole bool) {
 		} else if fields[1] == "?" && fields[2] == "args" {
 			continue // comm has it
 		}
-		if i := slices.Index(fields, "--datadir"); i > 0 && i+1 < len(fields) && strings.HasPrefix(p.name, scriptPrefix) {
-			p.data = cleanPath(fields[i+1])
-		}
-		if p.name == lockProgram {
-			p.data, p.holder = parseLock(fields[3:])
-			p.leads = slices.Contains(fields, leaderOption)
-		}
+		p.readArguments(fields[3:])
 		if !strings.HasPrefix(fields[1], "Z") {
 			list = append(list, p)
 		}
 	}
 	return list, whole
+}
+
+// readArguments finds out which data directory a process works on.
+func (p *process) readArguments(args []string) {
+	switch i := slices.Index(args, "--datadir"); {
+	case i >= 0 && i+1 < len(args) && strings.HasPrefix(p.name, scriptPrefix):
+		p.data = cleanPath(args[i+1])
+	case p.name == lockProgram:
+		p.data, p.holder = parseLock(args)
+		p.leads = slices.Contains(args, leaderOption)
+	default:
+		p.data, p.holder = parseCopy(p.pid, args)
+		p.copies = p.data != ""
+	}
 }
 
 // scriptOf returns the script a shell is running. State transfer scripts re-execute themselves, so their process is
@@ -181,6 +192,8 @@ func (r *reader) classify(list []process, dir Part[DataDir]) (s Server, servers 
 			servers = append(servers, p)
 		case strings.HasPrefix(p.name, scriptPrefix) && r.mayWorkOn(p.data, dir):
 			s.Scripts = append(s.Scripts, p.pid)
+		case p.copies && r.mayWorkOn(p.data, dir):
+			s.Copier = p.holder
 		case p.leads && p.data == dir.Value.Path:
 			s.Leader = p.holder
 		case p.holder != Holder{} && p.data == dir.Value.Path:

@@ -2,8 +2,10 @@ package host
 
 import (
 	"context"
+	"errors"
 
 	"github.com/galeratop/galeratop/actions/host/container"
+	"github.com/galeratop/galeratop/internal/server/access"
 )
 
 // StepResult is an executed command with its output.
@@ -43,6 +45,9 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		at := name
 		if step.Local {
 			at = ""
+			if err := w.admitsChange(ctx, name); err != nil {
+				return done, err
+			}
 		}
 		d.Output, err = way.Run(ctx, at, c)
 		done = append(done, d)
@@ -52,6 +57,10 @@ func (s *Service) Do(ctx context.Context, w Transport, name string, op Operation
 		if err != nil {
 			return done, err
 		}
+	}
+	if op == Hold {
+		facts.Flavour, facts.Unit = s.Flavour, StartedUnit(s.Custom)
+		return done, confirmHold(ctx, w, name, facts)
 	}
 	return done, s.awaitServer(ctx, w, name, op, facts)
 }
@@ -68,4 +77,16 @@ func provenStopped(ctx context.Context, w Transport, name string, facts Facts) (
 		return nil, r.refuse("server-running", "the server is running, as process "+server.Value.PID)
 	}
 	return r.stoppedContainer()
+}
+
+// admitsChange is for a command that names a host without going through the transport.
+func (w Transport) admitsChange(ctx context.Context, name string) error {
+	if w.Admit == nil {
+		return nil
+	}
+	_, err := w.Admit(access.WithIntent(ctx, true), name)
+	if e, ok := errors.AsType[*Error](err); ok && (e.Kind == BadName || e.Code == access.CodeOtherMachine) {
+		return err
+	}
+	return nil // such a command may work while the host cannot be reached
 }

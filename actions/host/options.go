@@ -18,12 +18,12 @@ type Options struct {
 }
 
 // optionNames lists the options to keep; others may contain passwords.
-var optionNames = []string{
+var optionNames = append([]string{
 	"basedir", "bind_address", "datadir", "log_basename", "log_error", "pid_file", "port", "socket", "user",
-	"innodb_data_home_dir", "innodb_flush_log_at_trx_commit", "innodb_log_group_home_dir", "innodb_undo_directory",
+	"innodb_flush_log_at_trx_commit",
 	"wsrep_cluster_address", "wsrep_cluster_name", "wsrep_new_cluster", "wsrep_node_address", "wsrep_node_name",
 	"wsrep_data_home_dir", "wsrep_on", "wsrep_provider", "wsrep_provider_options", "wsrep_sst_donor", "wsrep_sst_method",
-}
+}, placeOptions...)
 
 // optionReaders lists the commands that print the options, by flavour. The first that exists is used.
 var optionReaders = map[model.Flavour][][]string{

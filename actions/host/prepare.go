@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/model"
 )
 
 // Preparations says what Do does to the files of a stopped server before the commands of an operation.
@@ -120,7 +121,7 @@ func (s *Service) RecoveryCommands(state *State, facts Facts) []Command {
 	copied, note := d.Copy(stamp), path.Join(d.Dir, notes.File)
 	changes := []Change{
 		d.MarkSafe(), d.MoveStateAside(stamp), d.RemoveState(), d.RemoveViewAndCache(state.CachePath("")),
-		d.RemoveEngineFiles(), d.Clear(leftovers), copied,
+		d.RemoveEngineFiles(), d.Clear(state.possibleLeftovers()), copied,
 	}
 	all := []Command{
 		reading("ls", "-1A", d.Parent()), reading("stat", "-c", "%F", path.Join(d.Dir, grastateFile)),
@@ -128,6 +129,10 @@ func (s *Service) RecoveryCommands(state *State, facts Facts) []Command {
 		{Argv: lockArgv(state.DataDir.Value.Path, newHolder("start")), As: owner},
 		readingAs(owner, "tail", "-c", notesBytes, note),
 		{Argv: []string{"tee", "-a", note}, As: owner},
+		listCommand("", d.Dir), listCommand("", copied.creates),
+	}
+	if len(d.Elsewhere) > 0 {
+		all = append(append(all, listCommand(owner, copied.creates+elsewhereSuffix)), copied.elsewhereCommands(owner)...)
 	}
 	if ways := recoverArgs(facts); ways != nil {
 		all = append(all, Command{Argv: ways[0]})
@@ -138,18 +143,18 @@ func (s *Service) RecoveryCommands(state *State, facts Facts) []Command {
 	if s.needsSystemSchema(Start) {
 		all = append(all, makeSystemSchema(d.Dir, owner))
 	}
-	for _, op := range []Operation{Hold, Lift} {
-		steps, _ := s.Steps(op) // there are none without systemd
-		for _, step := range steps {
-			if !step.AnyUser {
-				all = append(all, step.Command)
-			}
-		}
-	}
+	all = append(all, s.holdCommands()...)
 	for _, c := range changes {
 		if len(c.Argv) > 0 {
 			all = append(all, c.command(facts))
 		}
 	}
 	return all
+}
+
+// possibleLeftovers returns those that a transfer to this kind of server can leave.
+func (s *State) possibleLeftovers() []string {
+	return slices.DeleteFunc(slices.Clone(leftovers), func(name string) bool {
+		return name == pxcTransferDir && s.flavour != model.FlavourPXC
+	})
 }

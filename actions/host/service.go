@@ -99,8 +99,10 @@ type Service struct {
 	unitActive   bool
 	positionless bool // see Unit
 	state        errorlog.Unit
-	engine       *engine // set if the server is the command of a container
-	paused       bool    // that container
+	loaded       []string // the units that the host has
+	held         string   // see State.Hold
+	engine       *engine  // set if the server is the command of a container
+	paused       bool     // that container
 }
 
 // Steps returns the commands of an operation, in order.

@@ -94,6 +94,8 @@ func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
 		"root cp -a --reflink=auto /var/lib/mysql /etc/cron.d", "root cp -a --reflink=auto /root /var/lib/mysql.galeratop-1",
 		"root rm -- /etc/passwd", "root rm -- /var/lib/mysql/gvwstate.dat /etc/passwd", "root rm -- /var/lib/mysql/ibdata1", "root rm -f -- /var/lib/mysql/grastate.dat /etc/passwd",
 		"root flock -n /var/lib/mysql env -u galeratop+a+b+1 cat", "mysql flock -n /var/lib/mysql env -u galeratop+a id cat",
+		"mysql cp -a --reflink=auto /tmp/link /var/lib/mysql.galeratop-1.elsewhere/var/log/mysql",
+		"mysql cp -a --reflink=auto /var/log/mysql/../../../tmp/link /var/lib/mysql.galeratop-1.elsewhere/var/log/mysql",
 		"mysql flock -s /dev/null id", "root mariadbd --datadir=/var/lib/mysql --help --verbose",
 		"root stat -c %F /var/lib/mysql/../../../etc", "root my_print_defaults --mysqld --defaults-file=/etc/shadow", "root mariadbd --version --init-file=/x",
 	}

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"regexp"
 	"slices"
@@ -66,10 +67,13 @@ func (s *Service) takeUnits(out *Output) (found shownUnits) {
 		case u.Name+".service" == bootstrapUnit:
 			found.bootstrap, s.Bootstrapped = u, s.Flavour == model.FlavourPXC && active
 			s.scriptOnly = s.Flavour == model.FlavourPXC && u.Load == "not-found"
-		case ours && u.Load == "loaded" && s.Unit == "":
+		case ours && u.Load == "loaded" && (s.Unit == "" || (active && !s.unitActive)):
 			found.usual, s.Unit, s.unitActive = u, u.Name, active
 		case ours && u.Masked() && found.masked.Name == "":
 			found.masked = u
+		}
+		if u.Load == "loaded" {
+			s.loaded = append(s.loaded, u.Name)
 		}
 		found.last = u
 		s.Stopping = s.Stopping || u.Active == "deactivating"
@@ -116,7 +120,7 @@ func (r *reader) addUnitState(h *errorlog.Host) {
 	}
 	journal := ""
 	if s.state.Failed() {
-		journal, _ = r.run("journalctl", "--no-pager", "-o", "cat", "-n", "1000", "-u", r.facts.journalUnit())
+		journal, _ = r.run("journalctl", "--no-pager", "-o", "cat", "-n", "1000", "-u", cmp.Or(r.facts.Unit, s.unit()))
 	}
 	h.AddUnit(s.state, journal)
 }
@@ -126,6 +130,7 @@ func (r *reader) addUnitState(h *errorlog.Host) {
 func (s *Service) Complete(state *State) {
 	byUnit := len(s.Custom[Start]) == 0 || StartedUnit(s.Custom) != ""
 	s.positionless = byUnit && state.Unit.Value.positionless && s.Flavour == model.FlavourMariaDB
+	s.held = state.Hold
 	if s.state.Masked() && !state.Bootstraps.Known() {
 		state.Bootstraps.Unknown = s.whyMasked()
 	}

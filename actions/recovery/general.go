@@ -121,7 +121,7 @@ func healthy(w *world) *steps.Move {
 	words, proven := w.equality(members)
 	serving := phrase.Some(eachName(members))
 	m := &steps.Move{Kind: steps.Done, Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component", Found: append(w.rows(w.members), row("", "rows", words))}
-	means := leftHolds(members)
+	means := append(leftHolds(members), w.leftCopies()...)
 	if len(behind) > 0 {
 		m.Title = serving + " " + phrase.Agree(len(members), "is", "are") + " in one Primary Component"
 		means = append(means, names(behind)+" "+phrase.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")

@@ -30,7 +30,7 @@ func (n *node) isHeld() bool { return n.state == isStopped && n.reading.State.Ho
 
 // isExposed reports whether a start by something else could cost the data of a node.
 func (w *world) isExposed(n *node) bool {
-	startable := n.state == isStopped && !n.isHeld()
+	startable := n.state == isStopped && !n.reading.State.Held()
 	return startable && !n.isEmpty() && !w.isContained(n)
 }
 

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/server/access"
@@ -217,7 +219,7 @@ func (w *world) askUnreadable(n *node, found []*node, means, risk string) *steps
 	if m := w.refuseFailedCommand(n, found); m != nil {
 		return m
 	}
-	answers := n.reading != nil && n.reading.Err == nil && n.Pod == nil
+	answers := n.reading != nil && n.Pod == nil && (n.reading.Err == nil || hasContainer(n.reading))
 	ourFault := n.accessCode() == access.CodeLoginRefused || n.accessCode() == access.CodeOtherMachine
 	if !answers && !ourFault {
 		return w.askDead(n, found, means, risk)
@@ -226,6 +228,11 @@ func (w *world) askUnreadable(n *node, found []*node, means, risk string) *steps
 		"fix the reported error, and press Enter; galeratop doctor lists what is missing"))
 	m.Node, m.Lost, m.Question.Risk = n.ID, []string{"without it, " + risk}, risk
 	return m
+}
+
+// hasContainer reports whether a runtime has shown the node's container. In a crash loop, commands in it can still fail.
+func hasContainer(r *actions.Reading) bool {
+	return r.ServiceErr == nil && r.Service != nil && r.Service.Init == host.NoInit
 }
 
 // hindered handles a failure of galeratop's own, which says nothing about any node.

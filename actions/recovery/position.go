@@ -58,7 +58,11 @@ func hostRows(n *node) []model.Evidence {
 		out = append(out, row(n.Name, "grastate.dat", fmt.Sprintf("%s, safe_to_bootstrap %d", g.Value.Position, bit(g.Value.SafeToBootstrap))))
 	}
 	if s.Hold != "" {
-		out = append(out, row(n.Name, "held", "by galeratop, with "+s.Hold))
+		text := "by galeratop, with " + s.Hold
+		if !s.Held() {
+			text = "NOT held, although a recovery has set it aside: " + s.HoldGap
+		}
+		out = append(out, row(n.Name, "held", text))
 	}
 	if s.Leftovers.Known() && len(s.Leftovers.Value) > 0 {
 		out = append(out, row(n.Name, "left behind", phrase.And(s.Leftovers.Value)))

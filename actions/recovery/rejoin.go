@@ -39,7 +39,7 @@ func leftovers(w *world) *steps.Move {
 		}
 		return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
 			Title: "Clean up after a failed state transfer on " + n.Name, Found: w.rows([]*node{n}),
-			Means: "A state transfer to it died. Its leftovers make the next one fail, or make the start script empty the directory.",
+			Means: "A state transfer to it died. Its leftovers make the next one fail.",
 			Will:  []string{"these files are removed: " + phrase.And(left), "then it is started and gets an SST"}, Lost: []string{"nothing: its data was incomplete"},
 		})
 	}

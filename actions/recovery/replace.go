@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
@@ -119,4 +120,17 @@ func (w *world) uniqueWrites(n *node) string {
 		}
 	}
 	return line.with("everything that only " + n.Name + " has")
+}
+
+// leftCopies names the copies on the hosts that were read. They take room until somebody removes them.
+func (w *world) leftCopies() (sentences []string) {
+	for _, n := range w.members {
+		r := w.Readings[n.ID]
+		if r == nil || r.State == nil || len(r.State.Data.Value.Copies) == 0 {
+			continue
+		}
+		sentences = append(sentences, "Earlier data of "+n.Name+" is kept on its host until you remove it: "+
+			strings.Join(r.State.Data.Value.Copies, ", ")+".")
+	}
+	return sentences
 }

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
@@ -45,6 +46,9 @@ func lockedByOther(w *world) *steps.Move {
 			continue
 		}
 		holder := n.reading.State.Server.Value.Holder
+		if holder == (host.Holder{}) {
+			return w.awaitCopy(n)
+		}
 		return &steps.Move{
 			Kind: steps.Watch, Code: service.CodeLocked, Node: n.ID, Found: w.rows(w.members),
 			Title: "Waiting for " + holder.Who + ", who is working on " + n.Name,
@@ -58,6 +62,16 @@ func lockedByOther(w *world) *steps.Move {
 	return nil
 }
 
+// awaitCopy waits for a copy that has outlasted the console which began it.
+func (w *world) awaitCopy(n *node) *steps.Move {
+	return &steps.Move{
+		Kind: steps.Watch, Code: "copy-running", Node: n.ID, Found: w.rows(w.members),
+		Title: "Waiting for the copy of the data of " + n.Name,
+		Means: "On its host, " + n.reading.State.Server.Value.Copier.String() + ". A start would spoil that copy.",
+		Will:  []string{"once it is complete, it is used; to do without it, kill that process"},
+	}
+}
+
 func isLocked(r *actions.Reading) bool {
-	return r.State != nil && r.State.Server.Value.Holder != host.Holder{}
+	return r.State != nil && cmp.Or(r.State.Server.Value.Holder, r.State.Server.Value.Copier) != host.Holder{}
 }

@@ -92,8 +92,8 @@ func TestTheHostOfAStoppedNodeIsPolledCheaply(t *testing.T) {
 			poll()
 		}
 		t.Logf("%d commands in a minute, %d of them scans", commands.Load(), scans.Load())
-		if commands.Load() > 150 || scans.Load() != 2 {
-			t.Error("want at most 150 commands, with one du and one find")
+		if commands.Load() > 150 || scans.Load() != 3 {
+			t.Error("want at most 150 commands, with one du, one search for links and one listing")
 		}
 		run("rm", "-f", "--", poll().DataDir.Value.Path+"/grastate.dat")
 		if g := poll().Grastate; !g.Known() || g.Value != nil {

@@ -59,13 +59,16 @@ func noTransferRuns(c *hostCase) actions.Check {
 func noLeftovers(c *hostCase) actions.Check {
 	const text = "there are no leftovers of a failed state transfer"
 	left := &c.state().Leftovers
-	switch {
-	case !left.Known():
+	if !left.Known() {
 		return actions.Unproven(text, left.Unknown).RefusedAs("leftovers-unknown")
-	case slices.Contains(left.Value, "sst_in_progress"):
-		return actions.Require(false, text, "sst_in_progress is in its data directory: the last SST did not finish, and its data is incomplete; clear that first").RefusedAs("sst-unfinished")
 	}
-	return actions.Require(true, text, "there is no sst_in_progress in its data directory")
+	for _, name := range []string{"sst_in_progress", "sst-xb-tmpdir"} {
+		if slices.Contains(c.state().Clearable(), name) {
+			found := name + " is in its data directory: the last SST did not finish, and its data is incomplete"
+			return actions.Require(false, text, found+"; clear that first").RefusedAs("sst-unfinished")
+		}
+	}
+	return actions.Require(true, text, "nothing in its data directory makes the next one fail")
 }
 
 // donorFree requires a Synced node and no other running transfer.

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"path"
 	"slices"
 	"strings"
 
@@ -44,7 +42,7 @@ var fileRows = []*hostRow{
 		id: CopyData, name: "Keep a copy of the data", title: "Copy the data of {node}",
 		about: "keeps a copy beside the data directory, before an SST replaces the data", level: actions.LevelNode,
 		does: effect.Adjusts, checks: slices.Concat(stoppedChecks, copyChecks), tasks: []task{copyTask}, effects: copyEffects,
-		verify: "owner, mode and size of the copy are compared with the original",
+		verify: "each file of the copy is compared with the original, by size and time",
 		undo:   "remove the copy by hand; galeratop never does",
 	},
 	{
@@ -131,20 +129,6 @@ func markSafe(c *hostCase) host.Change { return c.state().Data.Value.MarkSafe() 
 func clearLeftovers(c *hostCase) host.Change {
 	return c.state().Data.Value.Clear(c.state().Clearable())
 }
-
-var copyTask = func() task {
-	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.Copy(c.subject.stamp) }, isCopied, "keeps what an SST would replace")
-	copyData := t.run
-	t.run = func(ctx context.Context, w *hostWork) error {
-		err := copyData(ctx, w)
-		if err == nil {
-			w.note(w.describeCopy())
-		}
-		return err
-	}
-	t.cancellable = true
-	return t
-}()
 
 var moveStateTask = func() task {
 	t := changeTask(func(c *hostCase) host.Change {
@@ -277,42 +261,6 @@ func dataKnown(c *hostCase) actions.Check {
 		return actions.Unproven(text, data.Unknown).RefusedAs("data-unknown")
 	}
 	return actions.Require(true, text, data.Value.Dir+", "+data.Value.Owner)
-}
-
-func nothingOutside(c *hostCase) actions.Check {
-	const text = "all data is inside the data directory"
-	out := c.state().Data.Value.Outside
-	if len(out) > 0 {
-		return actions.Require(false, text, phrase.Some(out)+" "+phrase.Agree(len(out), "points", "point")+" outside it"+": a copy would miss that; copy it by hand").RefusedAs("data-outside")
-	}
-	for _, name := range []string{"innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"} {
-		if dir := c.state().Options.Value.Values[name]; dir != "" && path.IsAbs(dir) && path.Clean(dir) != c.state().DataDir.Value.Path {
-			return actions.Require(false, text, name+" is "+dir+": a copy would miss that; copy it by hand").RefusedAs("data-outside")
-		}
-	}
-	return actions.Require(true, text, "no link points outside it")
-}
-
-func copyEffects(c *hostCase) []string { return []string{c.describeCopy()} }
-
-// describeCopy says where the copy is, how large it is, and how it is removed.
-func (c *hostCase) describeCopy() string {
-	bytes, measured, _ := dataSize(c.reading())
-	data := &c.state().Data.Value
-	removal := "rm -r"
-	if data.Container != "" {
-		removal = "volume rm"
-	}
-	return fmt.Sprintf("the copy of %s takes %s in %s, until you remove it with %s",
-		c.node.Name, sizeText(bytes, measured), data.CopyPath(c.subject.stamp), removal)
-}
-
-func isCopied(c *hostCase) (actions.Stage, string) {
-	to := c.state().Data.Value.CopyPath(c.subject.stamp)
-	if why := c.unfinished(); why != "" {
-		return actions.Wrong, why + "; a partial copy may be in " + to + ": remove it by hand"
-	}
-	return actions.Done, "copied to " + to
 }
 
 func stateKnown(c *hostCase) actions.Check {

@@ -42,7 +42,7 @@ func (c *hostCase) holds() bool {
 	return row.id == holdID || row.replaces || row.copies
 }
 
-// holdFile returns the file that the plan may write or remove, or "". It is the same for all its tasks.
+// holdFile returns the files that the plan may write or remove, or "". It is the same for all its tasks.
 func (c *hostCase) holdFile() string {
 	first := c.subject.initial
 	if first == nil {
@@ -55,7 +55,7 @@ func (c *hostCase) holdFile() string {
 }
 
 func (c *hostCase) holdLines() []string {
-	if c.holdFile() == "" || c.subject.initial.State.Hold != "" || !c.holds() {
+	if c.holdFile() == "" || c.subject.initial.State.Held() || !c.holds() {
 		return nil
 	}
 	return []string{"write " + c.holdFile()}
@@ -73,7 +73,7 @@ func holdEffects(c *hostCase) []string {
 
 // hold never fails: the stop that follows may be what ends a split brain.
 func (w *hostWork) hold(ctx context.Context) {
-	if w.holdLines() == nil || w.state().Hold != "" {
+	if w.holdLines() == nil || w.state().Held() {
 		return
 	}
 	if err := runOperation(host.Hold)(ctx, w); err != nil {
@@ -85,12 +85,12 @@ func isHeld(c *hostCase) (actions.Stage, string) {
 	switch why := c.unfinished(); {
 	case why != "":
 		return actions.Wrong, why
-	case c.state().Hold != "":
+	case c.state().Held():
 		return actions.Done, "it is held"
 	case c.holdFile() == "":
 		return actions.Done, "it cannot be held"
 	}
-	return actions.Wrong, "it is not held"
+	return actions.Wrong, "Puppet or a reboot can still start it"
 }
 
 // givingUp returns a task that ends a server so that its data stays as it is, and its own writes are safe.

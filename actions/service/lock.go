@@ -38,7 +38,8 @@ func (c *hostCase) lockedNodes() []*model.Node {
 // lockHolder returns the refusal for a lock that somebody else was seen to hold, or nil.
 func (c *hostCase) lockHolder() *actions.Check {
 	for _, n := range c.lockedNodes() {
-		if holder := c.subject.Reading(n.ID).State.Server.Value.Holder; holder != (host.Holder{}) {
+		server := &c.subject.Reading(n.ID).State.Server.Value
+		if holder := cmp.Or(server.Holder, server.Copier); holder != (host.Holder{}) {
 			found := actions.Require(false, "nobody else is working on the data of "+n.Name, "on "+n.Name+", "+holder.String())
 			found.ID.Name = CodeLocked
 			return new(found.RefusedAs(CodeLocked))

@@ -63,6 +63,7 @@ func recreatesEngineFiles(c *hostCase) actions.Check {
 		return actions.Require(true, text, "it is "+r.Flavour.Name())
 	}
 	return actions.Require(false, text,
-		"PXC 8 does not recreate these files. Empty its data directory except for *.pem, and start it").
+		"PXC 8 does not recreate these files. Move everything out of its data directory, and start it. If "+
+			"its certificates (*.pem) were there, put them back after that start has failed, and start it again").
 		RefusedAs("needs-empty-directory")
 }

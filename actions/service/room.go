@@ -41,6 +41,10 @@ func roomForCopy(c *hostCase) actions.Check {
 	if !known || !data.Known() {
 		return actions.Unproven(text, "the size of the data is unknown: "+data.Unknown).RefusedAs("size-unknown")
 	}
+	if data.Value.Reusable != "" {
+		return actions.Require(true, text, data.Value.Reusable+" is used again")
+	}
+	bytes += data.Value.ElsewhereSize
 	free := data.Value.ParentDisk.Free
 	found := fmt.Sprintf("%s free in %s, the data takes %s", phrase.Bytes(free), data.Value.Parent(), sizeText(bytes, measured))
 	return actions.Require(free >= preflight.WithMargin(bytes), text, found).RefusedAs("no-room-for-copy")

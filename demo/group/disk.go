@@ -40,7 +40,6 @@ const (
 	gvwstateFile = "gvwstate.dat"
 	TablesFile   = "ibdata1"
 	SSTMark      = "sst_in_progress"
-	sstDir       = ".sst"
 )
 
 func newDisk(host string) *disk {

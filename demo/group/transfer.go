@@ -37,8 +37,16 @@ func (j *Join) begin() {
 		n.Disk.Files[n.Disk.DataPath(TablesFile)] = f
 	}
 	n.Disk.write(SSTMark, "")
-	n.Disk.Files[n.Disk.DataPath(sstDir)] = File{Dir: true}
+	n.Disk.Files[n.Disk.DataPath(n.sstDir())] = File{Dir: true}
 	n.Disk.WriteGrastate(Grastate{})
+}
+
+// sstDir is where the node receives an SST.
+func (n *Node) sstDir() string {
+	if n.Engine.Profile.PXCSince(80000) {
+		return "sst-xb-tmpdir"
+	}
+	return ".sst"
 }
 
 const progressEvery = 2 * time.Second
@@ -52,7 +60,7 @@ func (j *Join) progress() {
 	j.lastLogged = n.Engine.Now
 	if j.SST {
 		share := min(float64(n.Engine.Now-j.began)/float64(n.Engine.SST), 1)
-		n.Log.note("WSREP_SST: [INFO] Streaming to %s/: %.1f GiB of %d GiB", n.Disk.DataPath(sstDir), share*(DataSize>>30), int64(DataSize>>30))
+		n.Log.note("WSREP_SST: [INFO] Streaming to %s/: %.1f GiB of %d GiB", n.Disk.DataPath(n.sstDir()), share*(DataSize>>30), int64(DataSize>>30))
 		return
 	}
 	done, all := int64(j.At)-j.From, j.To-j.From
@@ -64,7 +72,7 @@ func (j *Join) install() {
 	n := j.node
 	n.Disk.fill()
 	n.Disk.remove(SSTMark)
-	n.Disk.remove(sstDir)
+	n.Disk.remove(n.sstDir())
 	n.blank = false
 	n.Log.note("WSREP_SST: [INFO] Total time on joiner: %d seconds", int((n.Engine.Now-j.began)/time.Second))
 }

@@ -45,6 +45,9 @@ func fixedText(s string) func(*Node) string { return func(*Node) string { return
 
 // Value returns the variable's current value on a node.
 func (v *Variable) Value(n *Node) string {
+	if v.Name == "pxc_maint_mode" && n.View != nil && !n.View.Primary { // log_view takes it for a mix of versions
+		return "MAINTENANCE"
+	}
 	if set, ok := n.variables[v.Name]; ok {
 		return set
 	}

@@ -2,6 +2,7 @@ package shell
 
 import (
 	"fmt"
+	"hash/crc32"
 	"path"
 	"regexp"
 	"slices"
@@ -89,13 +90,14 @@ func runTail(sh *Shell, args []string) (int, Pending) {
 
 func runLS(sh *Shell, args []string) (int, Pending) {
 	options, names := splitOptions(args)
-	flags := strings.Join(options, "")
+	flags, code := strings.Join(options, ""), 0
 	for _, name := range names {
 		f, ok := fileAt(sh.Node, name)
 		switch {
 		case !ok:
 			sh.missing("ls: cannot access", "'"+name+"'")
-			return exitUsage, nil
+			code = exitUsage
+			continue
 		case !f.Dir || strings.Contains(flags, "d"):
 			sh.print(name + "\n")
 			continue
@@ -106,7 +108,7 @@ func runLS(sh *Shell, args []string) (int, Pending) {
 			}
 		}
 	}
-	return 0, nil
+	return code, nil
 }
 
 // entries returns the sorted names in a directory.
@@ -175,7 +177,8 @@ func dropFile(n *group.Node, name string) {
 	if name == n.Disk.DataPath(group.TablesFile) && n.Life == group.LifeStopped {
 		n.DropRows()
 	}
-	if (name == n.Disk.DataPath(group.SSTMark) || name == n.Disk.DataPath(group.TablesFile)) && n.Life == group.LifeStopped {
+	unmarked := name == n.Disk.DataPath(group.SSTMark) && n.Engine.Profile.Flavour != group.PXC
+	if (unmarked || name == n.Disk.DataPath(group.TablesFile)) && n.Life == group.LifeStopped {
 		n.Disk.Broken = false
 	}
 }
@@ -427,7 +430,23 @@ func runFind(sh *Shell, args []string) (int, Pending) {
 			return sh.missing("find:", "'"+args[0]+"'"), nil
 		}
 	}
+	if slices.Contains(args, "-printf") && slices.Contains(args, "-not") {
+		for _, name := range filesUnder(sh.Node, path.Clean(args[0])) {
+			if f := sh.Node.Disk.Files[name]; !f.Dir {
+				sh.print(fmt.Sprintf("%d:%d:%s\n", f.Size, modified(sh.Node, name), name))
+			}
+		}
+	}
 	return 0, nil
+}
+
+// modified stands in for the time of a file: it changes with the content.
+func modified(n *group.Node, name string) uint32 {
+	f := n.Disk.Files[name]
+	if name == n.Disk.DataPath(group.TablesFile) {
+		f.Kept = n.CopyRows()
+	}
+	return crc32.ChecksumIEEE(fmt.Append(nil, f.Text, f.Kept))
 }
 
 func runReadlink(sh *Shell, args []string) (int, Pending) {

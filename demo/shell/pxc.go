@@ -78,3 +78,15 @@ func loadsProvider(n *group.Node, args []string) bool {
 	checks := slices.Contains(args, "--help") || slices.Contains(args, "--validate-config")
 	return n.Engine.Profile.Flavour == group.PXC && checks && !slices.Contains(args, noProvider)
 }
+
+// initialisePXC runs mysql-systemd start-pre, and returns its error. Where an SST has removed the system schema, it
+// makes a new data directory, which it empties first only if it finds the marker of that SST.
+func initialisePXC(n *group.Node) string {
+	switch {
+	case n.Disk.Has(group.SSTMark):
+		n.EmptyData()
+	case n.Disk.Broken:
+		return "--initialize specified but the data directory has files in it. Aborting."
+	}
+	return ""
+}

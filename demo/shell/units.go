@@ -135,6 +135,7 @@ func (sh *Shell) showUnits(units, options []string) int {
 			if n.Engine.Profile.Flavour != group.PXC && !n.Arbitrator {
 				is["EnvironmentFiles"] = "/run/mariadb-wsrep-new-cluster (ignore_errors=yes)"
 			}
+			is["DropInPaths"] = strings.Join(dropIns(n, own), " ")
 			if own != bootUnit && n.Engine.Profile.PXCSince(80000) {
 				is["ExecStartPre"] = "{ path=/usr/bin/mysql-systemd ; argv[]=/usr/bin/mysql-systemd check-grastate ; ignore_errors=no }"
 			}
@@ -142,7 +143,8 @@ func (sh *Shell) showUnits(units, options []string) int {
 			own = strings.TrimSuffix(name, ".service")
 		}
 		is["Id"] = own + ".service"
-		for property := range strings.FieldsSeq("ExecStartPre ExecStart Environment EnvironmentFiles User Id LoadState ActiveState") {
+		const order = "ExecStartPre ExecStart Environment EnvironmentFiles User Id LoadState ActiveState DropInPaths"
+		for property := range strings.FieldsSeq(order) {
 			if value, has := is[property]; has && (wanted == nil || slices.Contains(wanted, property)) {
 				sh.print(property + "=" + value + "\n")
 			}
@@ -217,14 +219,20 @@ func (sh *Shell) awaitUnit(unit string) Pending {
 	return wait
 }
 
-// failsAssertion reports whether a drop-in of the unit asserts that it does not exist itself.
-func failsAssertion(n *group.Node, unit string) bool {
-	for name, f := range n.Disk.Files {
-		if strings.Contains(name, "/"+unit+".service.d/") && strings.Contains(f.Text, "AssertPathExists=!"+name) {
-			return true
+func dropIns(n *group.Node, unit string) (files []string) {
+	for name := range n.Disk.Files {
+		if strings.Contains(name, "/"+unit+".service.d/") {
+			files = append(files, name)
 		}
 	}
-	return false
+	return files
+}
+
+// failsAssertion reports whether a drop-in of the unit asserts that it does not exist itself.
+func failsAssertion(n *group.Node, unit string) bool {
+	return slices.ContainsFunc(dropIns(n, unit), func(name string) bool {
+		return strings.Contains(n.Disk.Files[name].Text, "AssertPathExists=!"+name)
+	})
 }
 
 func (sh *Shell) jobFailed(unit string) int {
@@ -284,6 +292,8 @@ func preStartError(n *group.Node) string {
 	switch {
 	case n.Arbitrator:
 		return ""
+	case n.Engine.Profile.Flavour == group.PXC:
+		return initialisePXC(n)
 	case n.Disk.Has(group.SSTMark):
 		return "wsrep_sst_check: " + n.Disk.DataPath(group.SSTMark) + " is there: a state transfer was interrupted. Remove it once no transfer runs, and start again"
 	}

@@ -63,7 +63,10 @@ var risky = append([]setting{
 		source: "documentation of wsrep_reject_queries",
 	},
 	{
-		rule: "maintenance", names: []string{"pxc_maint_mode"}, level: model.LevelNotice, kind: model.KindExposed, bad: not("DISABLED"),
+		rule: "maintenance", names: []string{"pxc_maint_mode"}, level: model.LevelNotice, kind: model.KindExposed,
+		bad: func(n *model.Node, value string) bool { // PXC sets it by itself in a view that is not Primary
+			return not("DISABLED")(n, value) && n.Status().InPrimary()
+		},
 		label: "maintenance", refuses: true, routes: rule.RoutesAreEvidence,
 		title:  "{node} is in maintenance: pxc_maint_mode is {value}",
 		why:    "The load balancer sends the node no clients, so the others carry its load.",

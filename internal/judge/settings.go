@@ -37,15 +37,18 @@ func ReadOnly(n *model.Node) model.Flag {
 // Rejects reports whether wsrep_reject_queries turns the node's clients away.
 func Rejects(n *model.Node) bool { return differs(n, "wsrep_reject_queries", "NONE") }
 
-// InMaintenance reports whether pxc_maint_mode asks the balancers to send no clients. Those that come are served.
-func InMaintenance(n *model.Node) bool { return differs(n, "pxc_maint_mode", "DISABLED") }
+// InMaintenance reports whether pxc_maint_mode asks the balancers to send no clients. Those that come are served. It
+// means nothing outside a Primary Component, where PXC sets it by itself.
+func InMaintenance(n *model.Node) bool {
+	return differs(n, "pxc_maint_mode", "DISABLED") && n.Status().InPrimary()
+}
 
 // Closed reports whether a setting keeps clients from the node.
 func Closed(n *model.Node) bool { return Rejects(n) || InMaintenance(n) }
 
 // closedByHand leaves out the maintenance that PXC enters by itself when it shuts down.
 func closedByHand(n *model.Node) bool {
-	return Rejects(n) || strings.EqualFold(setting(n, "pxc_maint_mode"), "MAINTENANCE")
+	return Rejects(n) || (InMaintenance(n) && strings.EqualFold(setting(n, "pxc_maint_mode"), "MAINTENANCE"))
 }
 
 // Refusal returns why a Galera node answered every query with an error when it was last seen.

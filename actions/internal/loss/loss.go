@@ -2,11 +2,13 @@
 package loss
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Kind is what only the node has.
@@ -45,6 +47,25 @@ func UnsavedWords(name string) string { return "skip the unsaved writes of " + n
 
 // Of judges the node of an order. r is the reading of its host.
 func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
+	v, data := ofHistory(s, o, r), &r.State.Data
+	if v.Kind != Nothing || r.State.Empty {
+		return v
+	}
+	// A position says nothing about these.
+	switch tables := data.Value.Unreplicated; {
+	case !data.Known() || !tables.Known():
+		return Verdict{Unknown, "its files cannot be listed: " + cmp.Or(data.Unknown, tables.Unknown)}
+	case len(tables.Value) > 0:
+		return Verdict{Unknown, "it has tables that Galera does not replicate: " + phrase.Some(tables.Value)}
+	}
+	if binlog, set := r.State.Options.Value.Values["log_bin"]; set && binlog != "0" {
+		v.Why += "; only its binary logs are deleted"
+	}
+	return v
+}
+
+// ofHistory judges what Galera replicates.
+func ofHistory(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
 	n, log := s.Node(o.Node), o.Logs[o.Node]
 	at := positionOf(n, r)
 	differs := apart.Why(s, n.ID, at)

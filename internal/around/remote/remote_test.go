@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/around/member"
@@ -117,6 +119,32 @@ func TestAHostCommandRunsNothingOnAnotherMachine(t *testing.T) {
 	}
 }
 
+func TestASlowWitnessAllowsReadingButNoChange(t *testing.T) {
+	for delay, want := range map[time.Duration]string{
+		5 * time.Second: refused, time.Hour: codeOf(&host.Error{Kind: host.BadName}),
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &site{leads: map[string]box{"db1.shop": db1, "db2.shop": namesake}}
+			way, slow, answersAt := s.way(), s.way(), time.Now().Add(delay)
+			slow.Through = func(ctx context.Context, name string, argv []string, stdout, stderr io.Writer) (int, error) {
+				for name == "db1.shop" && time.Now().Before(answersAt) {
+					if time.Sleep(100 * time.Millisecond); ctx.Err() != nil {
+						return 0, ctx.Err()
+					}
+				}
+				return way.Through(ctx, name, argv, stdout, stderr)
+			}
+			way.Admit = (&command{open: slow, witnesses: []string{"db1.shop", "db2.shop"}}).admit
+			if _, err := way.Run(t.Context(), "db2.shop", host.Command{Argv: []string{"uname"}, OnlyReads: true}); err != nil {
+				t.Error(err)
+			}
+			if _, err := way.Run(t.Context(), "db2.shop", host.Command{Argv: []string{"stop"}}); codeOf(err) != want {
+				t.Errorf("after %s: %v; stopped %q", delay, err, s.stopped)
+			}
+		})
+	}
+}
+
 func TestOnlyALoginThatLeadsToTheMemberBecomesItsName(t *testing.T) {
 	s := &SSH{asUser: (&site{leads: map[string]box{"db2": namesake, "second": db2}}).way()}
 	listed := member.Member{Peer: model.Peer{Host: "db2.shop"}, Names: []string{"db2.shop", db2.ip}}
@@ -145,6 +173,24 @@ func TestDebiansAccountStandsInOnlyForAnEmptyOne(t *testing.T) {
 		user, password := m.clientAccount(t.Context(), model.FlavourMariaDB)()
 		if !slices.Equal(c.want, []string{user, password}) {
 			t.Errorf("%+v: %s, %s", c.box, user, password)
+		}
+	}
+}
+
+func TestOnlyMariaDBIsExpectedToLetRootInWithoutAPassword(t *testing.T) {
+	for _, c := range []struct {
+		flavour        model.Flavour
+		user, password string
+		asks           bool
+	}{
+		{model.FlavourMariaDB, "", "", false},
+		{model.FlavourPXC, "", "", true},
+		{model.FlavourPXC, "", "in /root/.my.cnf", false},
+		{model.FlavourMySQL, "dba", "that of root", true},
+	} {
+		found := &server{&member.Identity{Flavour: c.flavour}, func() (string, string) { return "root", c.password }}
+		if s := (&SSH{servers: map[string]*server{"db1": found}}); s.MayNeedPassword(t.Context(), c.user) != c.asks {
+			t.Errorf("%+v", c)
 		}
 	}
 }

@@ -78,6 +78,18 @@ func (m machine) clientAccount(ctx context.Context, flavour model.Flavour) func(
 	return func() (string, string) { return options["--user"], options["--password"] }
 }
 
+// MayNeedPassword reports whether a login without a password is likely to fail. Only MariaDB lets root in through the
+// socket by default. user is "" for the account in the option files on the host.
+func (s *SSH) MayNeedPassword(ctx context.Context, user string) bool {
+	for _, name := range s.Entered() {
+		if found, err := s.server(ctx, name); err == nil && found.Flavour != "" {
+			_, password := found.account()
+			return found.Flavour != model.FlavourMariaDB && (user != "" || password == "")
+		}
+	}
+	return false
+}
+
 // Route makes a driver connect through the socket on a host. Without a user, it logs in as root's client would there.
 func (s *SSH) Route(c *mysql.Config, name string) error {
 	c.Net = "unix"

@@ -228,7 +228,7 @@ func (p *trusting) meddle(prompt string) bool {
 		must(p.T, err)
 		must(p.T, systemd.Boot(p.Context(), h))
 		p.within(20*time.Second, func() bool {
-			jobs, err := h.Run(p.Context(), "systemctl list-jobs --no-legend mariadb.service")
+			jobs, err := h.Run(p.Context(), "systemctl list-jobs --no-legend mariadb.service mysql.service")
 			return err == nil && jobs == ""
 		})
 	}

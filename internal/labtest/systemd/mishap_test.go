@@ -60,7 +60,8 @@ type mishapStory struct {
 	oddWrapped   bool // that of a node that wrote alone
 	rotated      bool // the logs of all hosts
 	known        bool // galeratop has seen the cluster before
-	allOfSudo    bool // otherwise the rules of the manual
+	allOfSudo    bool // otherwise the rules of the manual, and what doctor adds for the layout
+	layout       []systemd.Trait
 
 	meddler     meddler
 	rebootAfter time.Duration // since the server was seen down, unless a question comes first; 0 waits for one
@@ -90,6 +91,10 @@ func drawMishap(seed uint64) mishapStory {
 	case outvoted:
 		s.keepsOdd = true // with the other data, no way leads to a readable table
 	}
+	s.layout = slices.DeleteFunc([]systemd.Trait{
+		program.OneOf(random, "", systemd.OtherUnit, systemd.SecondUnit),
+		program.OneOf(random, "", systemd.XFS, systemd.MountedDataDir), program.OneOf(random, "", systemd.LogsElsewhere),
+	}, func(trait systemd.Trait) bool { return trait == "" })
 	return s
 }
 
@@ -119,7 +124,7 @@ const (
 
 func stageMishap(t *testing.T, product *systemd.Product, s mishapStory) *mishap {
 	t.Helper()
-	lab := startSystemd(t, product)
+	lab := startSystemd(t, product, s.layout...)
 	t.Cleanup(lab.Close)
 	m := &mishap{blackout: withoutClients(t, lab), mishapStory: s, oddOne: lab.Hosts[s.odd], lastRow: firstRow}
 	m.others = slices.Delete(slices.Clone(lab.Hosts), s.odd, s.odd+1)
@@ -143,7 +148,7 @@ func stageMishap(t *testing.T, product *systemd.Product, s mishapStory) *mishap 
 func (m *mishap) rotateLogs() {
 	for _, h := range m.hosts {
 		m.on(h, "journalctl --sync; journalctl --rotate; rm -f /var/log/journal/*/*@* /run/log/journal/*/*@*")
-		if left, _ := h.Run(m.Context(), "journalctl -q -u mariadb | grep -m 1 Shifting"); left != "" {
+		if left, _ := h.Run(m.Context(), "journalctl -q -u mariadb -u mysql | grep -m 1 Shifting"); left != "" {
 			m.Fatalf("NOT STAGED: the journal of %s still has %s", h, left)
 		}
 	}
@@ -164,6 +169,12 @@ CREATE TABLE ballast (id INT PRIMARY KEY, b LONGBLOB); INSERT INTO ballast VALUE
 	m.lastRow += orders
 	m.insert(m.oddOne, 10)
 	m.catchUp(m.others...)
+	if len(m.layout) > 0 && !m.allOfSudo {
+		obeyDoctor(m.T, m.lab)
+		if _, err := m.lab.Run(m.Context(), "rm -rf ~/.local/state"); err != nil { // doctor has seen the cluster
+			m.Fatal(err)
+		}
+	}
 	if m.known {
 		m.galeratop("check " + systemd.Cluster)
 	}

@@ -40,7 +40,7 @@ done`
 // readDirectory does so with a server of its own, on a copy of $dir: a start changes the files.
 const readDirectory = `probe=$(mktemp -d); cp -a $dir/. $probe; chown -R mysql: $probe; socket=--socket=$probe/socket
 mariadbd --user=mysql --datadir=$probe $socket --pid-file=$probe/pid --wsrep-on=OFF --wsrep-provider=none \
-  --skip-networking --skip-grant-tables >$probe/log 2>&1 &
+  --skip-log-bin --skip-networking --skip-grant-tables >$probe/log 2>&1 &
 server=$!
 trap 'kill -9 $server || true; wait; rm -rf $probe' EXIT
 for try in $(seq 300); do

@@ -2,6 +2,7 @@
 package access
 
 import (
+	"context"
 	"net"
 	"regexp"
 	"strings"
@@ -38,3 +39,16 @@ func Host(name string) string {
 }
 
 var plainName = regexp.MustCompile(`^(\w[\w.-]*@)?\w[\w.:-]*$`)
+
+type changesKey struct{}
+
+// WithIntent tells whoever admits a command to a host whether it changes something there.
+func WithIntent(ctx context.Context, changes bool) context.Context {
+	return context.WithValue(ctx, changesKey{}, changes)
+}
+
+// Changes reports what WithIntent was told.
+func Changes(ctx context.Context) bool {
+	changes, _ := ctx.Value(changesKey{}).(bool)
+	return changes
+}

@@ -118,6 +118,11 @@ func (s *sudo) fitRules(ctx context.Context, facts host.Facts, r *actions.Readin
 	if h.ErrorLog != "" && !path.IsAbs(h.ErrorLog) {
 		h.ErrorLog = path.Join(dir, h.ErrorLog)
 	}
+	for _, file := range slices.Concat(r.State.Data.Value.Elsewhere, r.State.Data.Value.Missed) {
+		if !strings.HasPrefix(file, r.State.Data.Value.Dir+"/") {
+			h.Elsewhere = append(h.Elsewhere, path.Dir(file))
+		}
+	}
 	s.rules = sudoers.For(h)
 	shown, _ := s.run(ctx, "systemctl", "show", "--property=EnvironmentFiles", "--", cmp.Or(h.Unit, "mariadb"))
 	for _, found := range environmentFile.FindAllStringSubmatch(shown, -1) {

@@ -55,6 +55,7 @@ func (r Rule) Allows(as string, argv []string) bool {
 // Host is where a host differs from the manual. Empty fields do not.
 type Host struct {
 	DataDirs           []string // as configured, and without links
+	Elsewhere          []string // directories with logs or tables
 	ErrorLog, Provider string
 	Unit, User         string
 	MySQL              bool // and not MariaDB
@@ -109,12 +110,29 @@ func (h Host) fit(r Rule, dir string) Rule {
 		replace("/var/lib/mysql", dir, "")
 		replace("/var/lib", path.Dir(dir), end)
 	}
+	if dirs := h.elsewhere(); dirs != "" {
+		pairs = append(pairs, "(/var/log/mysql)", dirs)
+	}
 	replace(`/var/log/mysql/error\.log`, h.ErrorLog, "")
 	replace(`/usr/lib(/galera)?/libgalera_smm\.so`, h.Provider, "")
 	replace("mariadb", h.Unit, end)
 	replace("mariadb", strings.TrimSuffix(h.Unit, ".service"), `\.service\.d`)
 	r.Arguments = strings.TrimSuffix(strings.NewReplacer(pairs...).Replace(r.Arguments+end), end)
 	return r
+}
+
+// elsewhere returns a pattern for those directories, or "". A wider one would let links lead a copy anywhere.
+func (h Host) elsewhere() string {
+	var dirs []string
+	for _, dir := range h.Elsewhere {
+		if plain.MatchString(dir) && path.IsAbs(dir) {
+			dirs = lists.AppendNew(dirs, regexp.QuoteMeta(dir))
+		}
+	}
+	if dirs == nil {
+		return ""
+	}
+	return "(" + strings.Join(dirs, "|") + ")"
 }
 
 // Line returns the one rule of sudoers that lets an account run Program.

@@ -88,6 +88,36 @@ func (a rebooting) Do(ctx context.Context, d Operation, node string) {
 	a.simulated.Do(ctx, d, node)
 }
 
+func TestNobodyIsSaidToWorkOnAPXCNodeThatHasLostQuorum(t *testing.T) {
+	onPXC(t, func(t *testing.T, c *actiontest.Console, sim *demo.Cluster) {
+		happen(t, sim, demo.Action{Do: demo.Partition, Nodes: []string{"db3"}})
+		c.Until("PXC has set pxc_maint_mode", func(s *model.Snapshot) bool {
+			return slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Setting("pxc_maint_mode") == "MAINTENANCE" })
+		})
+		time.Sleep(10 * time.Second)
+		for _, f := range c.Latest().Findings {
+			if f.Rule == "maintenance" {
+				t.Error(f.Title)
+			}
+		}
+	})
+}
+
+func TestPXCIsRecoveredAfterAFailedSST(t *testing.T) {
+	for _, release := range []model.Release{50744, 80407} {
+		synctest.Test(t, func(t *testing.T) {
+			i := Incident{Seed: 1, Faults: []Fault{{Kind: "half", Nodes: []string{"db3"}, Pause: 10 * time.Second}}}
+			a := simulateWith(t, &i, demo.Options{Flavour: model.FlavourPXC, Release: release})
+			r := Play(t.Context(), a, i)
+			_ = a.Close()
+			time.Sleep(time.Hour) // let abandoned steps finish
+			if len(r.Failures) > 0 {
+				t.Errorf("%s: %s\n%s", release, strings.Join(r.Failures, "\n"), r.Transcript)
+			}
+		})
+	}
+}
+
 func TestPXCIsRecoveredRightAfterAPowerFailure(t *testing.T) {
 	short.Skip(t)
 	for _, release := range []model.Release{50744, 80042, 80407} {

@@ -105,6 +105,9 @@ func (l *Lab) equipWorkstation(ctx context.Context) error {
 
 // found boots the hosts for the first time, and makes a cluster of them.
 func (l *Lab) found(ctx context.Context) error {
+	if err := each(l.Hosts, func(h *Host) error { return h.addDisks(ctx) }); err != nil {
+		return err
+	}
 	if err := Boot(ctx, l.Hosts...); err != nil {
 		return err
 	}

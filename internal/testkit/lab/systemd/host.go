@@ -167,7 +167,7 @@ func (h *Host) Unit(ctx context.Context) string {
 
 // Journal returns the last lines about mariadb.service that tell what became of it, for the report of a failure.
 func (h *Host) Journal(ctx context.Context) string {
-	lines, err := h.Run(ctx, `journalctl --no-pager -o short -n 2000 -u mariadb |
+	lines, err := h.Run(ctx, `journalctl --no-pager -o short -n 2000 -u mariadb -u mysql |
 		grep -E 'systemd\[|[Rr]efus|REFUS|UNKNOWN|ERROR|Shifting|Recovered position|[IS]ST complete|New COMPONENT' |
 		tail -n 25 | cut -c 8-240`)
 	if err != nil {

@@ -63,8 +63,19 @@ power_on() {
   exec unshare --mount bash -c "$BASH_EXECUTION_STRING" lab nspawn "$1"
 }
 
+# add_disk HOST DIRECTORY: from its next boot on, that is a file system of XFS.
+add_disk() {
+  mkdir -p "/run/lab/$1/disk"
+  truncate -s 2G "/run/lab/$1/image"
+  mkfs.xfs -q "/run/lab/$1/image"
+  mount -o loop "/run/lab/$1/image" "/run/lab/$1/disk"
+  tar -C "$ROOT$2" --numeric-owner --exclude ./apt --exclude ./dpkg -cf - . | tar -C "/run/lab/$1/disk" --numeric-owner -xf -
+  echo "$2" >"/run/lab/$1/disk.at"
+}
+
 nspawn() {
   mount_root "$1"
+  [ ! -e "/run/lab/$1/disk.at" ] || mount --bind "/run/lab/$1/disk" "/run/lab/$1/root$(cat "/run/lab/$1/disk.at")"
   SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --boot --directory "/run/lab/$1/root" --machine "$1" --register=no --keep-unit \
     --network-namespace-path "/run/netns/$1" --resolv-conf=off --timezone=off --link-journal=no --console=read-only
 }

@@ -2,6 +2,8 @@
 
 package systemd
 
+import "context"
+
 // Trait is a way in which ordinary hosts differ from a stock Debian.
 type Trait string
 
@@ -15,7 +17,25 @@ const (
 	LinkedDataDir  Trait = "the datadir is a link"
 	RedHat         Trait = "Red Hat's unit and paths"
 	BareLogError   Trait = "log_error without a value"
+	OtherUnit      Trait = "the unit is mysql.service"
+	SecondUnit     Trait = "mysqld.service is a unit of its own"
+	XFS            Trait = "XFS"
+	MountedDataDir Trait = "the datadir is a mount point"
+	LogsElsewhere  Trait = "binary logs and gcache elsewhere"
 )
+
+// traitDisks has the directories that a trait puts on a disk of their own. A lab can have one such trait.
+var traitDisks = map[Trait]string{XFS: "/var/lib", MountedDataDir: "/var/lib/mysql"}
+
+func (h *Host) addDisks(ctx context.Context) error {
+	for _, trait := range h.lab.traits {
+		if dir := traitDisks[trait]; dir != "" {
+			_, err := output(h.lab.call(ctx, "add_disk", h.Name, dir))
+			return err
+		}
+	}
+	return nil
+}
 
 // traitScripts run on each host before its server first starts. Red Hat's packaging is staged after its sources.
 var traitScripts = map[Trait]string{
@@ -34,6 +54,19 @@ sudo -V | grep -q 1.9.5`,
 	BuiltInDataDir: `LC_ALL=C sed -i s,/var/lib/mysql,/var/opt/mysql,g /usr/sbin/mariadbd; mv /var/lib/mysql /var/opt`,
 
 	LinkedDataDir: `mkdir /srv/db; mv /var/lib/mysql /srv/db/data; ln -s /srv/db/data /var/lib/mysql`,
+
+	// The alias keeps galera_new_cluster working, and the lab's own commands.
+	OtherUnit: `systemctl -q disable mariadb; cd /usr/lib/systemd/system; rm -f mysql.service mysqld.service
+mv mariadb.service mysql.service; ln -s mysql.service mariadb.service; systemctl daemon-reload
+systemctl -q enable mysql`,
+
+	SecondUnit: `cd /usr/lib/systemd/system; cp --remove-destination mariadb.service mysqld.service
+systemctl daemon-reload`,
+
+	LogsElsewhere: `install -d -o mysql -m 750 /srv/binlog /srv/gcache
+printf '[mariadbd]\nlog_bin = /srv/binlog/bin\n' >/etc/mysql/mariadb.conf.d/80-binlog.cnf
+sed -i 's|^wsrep_provider_options = |&gcache.dir=/srv/gcache;|' /etc/mysql/mariadb.conf.d/60-galera.cnf
+grep -q /srv/gcache /etc/mysql/mariadb.conf.d/60-galera.cnf`,
 
 	BareLogError: `printf '[mariadbd]\nlog_error\n' >/etc/mysql/mariadb.conf.d/80-log.cnf`,
 

@@ -1,0 +1,81 @@
+package service
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+var copyTask = func() task {
+	change := func(c *hostCase) host.Change { return c.state().Data.Value.Copy(c.subject.stamp) }
+	t := changeTask(change, isCopied, "keeps what an SST would replace")
+	lines, copyData := t.lines, t.run
+	t.lines = func(c *hostCase) ([]string, error) {
+		data := &c.state().Data.Value
+		if data.Reusable != "" {
+			return []string{"keep " + data.Reusable + ", which has all its files as they are now"}, nil
+		}
+		own, err := lines(c)
+		if len(data.Elsewhere) > 0 {
+			own = append(own, "copy "+phrase.Some(data.Elsewhere)+" too")
+		}
+		return own, err
+	}
+	t.run = func(ctx context.Context, w *hostWork) error {
+		if w.state().Data.Value.Reusable == "" {
+			if err := copyData(ctx, w); err != nil {
+				return err
+			}
+		}
+		w.note(w.describeCopy())
+		return nil
+	}
+	t.cancellable = true
+	return t
+}()
+
+// nothingOutside requires that a copy has all the data, or that a person has taken care of the rest.
+func nothingOutside(c *hostCase) actions.Check {
+	const text = "the copy has all its data"
+	data := &c.state().Data.Value
+	switch {
+	case len(data.Missed) > 0:
+		missed := phrase.Some(data.Missed)
+		found := actions.Unproven(text, "galeratop cannot copy "+missed+": copy that by hand")
+		found.Waivers = []actions.Waiver{{
+			Words: "the rest of " + c.node.Name + " is copied", Risk: "an SST deletes or replaces " + missed,
+		}}
+		return found.RefusedAs("data-outside")
+	case len(data.Elsewhere) > 0:
+		return actions.Require(true, text, "it includes "+phrase.Some(data.Elsewhere))
+	}
+	return actions.Require(true, text, "no option or link puts any outside the data directory")
+}
+
+func copyEffects(c *hostCase) []string { return []string{c.describeCopy()} }
+
+// describeCopy says where the copy is, how large it is, and how it is removed.
+func (c *hostCase) describeCopy() string {
+	bytes, measured, _ := dataSize(c.reading())
+	data := &c.state().Data.Value
+	place, removal := data.CopyPath(c.subject.stamp), "rm -r"
+	if data.Container != "" {
+		removal = "volume rm"
+	}
+	if len(data.Elsewhere) > 0 {
+		place += " and " + place + ".elsewhere"
+	}
+	return fmt.Sprintf("the copy of %s takes %s in %s, until you remove it with %s",
+		c.node.Name, sizeText(bytes+data.ElsewhereSize, measured), place, removal)
+}
+
+func isCopied(c *hostCase) (actions.Stage, string) {
+	to := c.state().Data.Value.CopyPath(c.subject.stamp)
+	if why := c.unfinished(); why != "" {
+		return actions.Wrong, why + "; a partial copy may be in " + to + ": remove it by hand"
+	}
+	return actions.Done, "copied to " + to
+}
