@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"regexp"
@@ -45,18 +46,19 @@ func (d *Data) Parent() string { return path.Dir(d.Dir) }
 
 // survey adds what the other parts of an inspection are needed for. A poll repeats it only if the server has stopped.
 func (r *reader) survey(s *State) {
-	if !s.Data.Known() || r.fatalErr() != nil {
+	if !s.DataDir.Known() || r.fatalErr() != nil {
 		return
 	}
 	d, stopped := &s.Data.Value, s.Server.Known() && !s.Server.Value.Running
 	justStopped := stopped && !d.stopped
-	if d.stopped = stopped; justStopped || r.facts.CachedData == nil {
+	if d.stopped = stopped; s.Data.Known() && (justStopped || r.facts.CachedData == nil) {
 		r.addElsewhere(s)
 	}
 	if !justStopped {
 		return
 	}
-	files, err := r.listData(d.Dir)
+	// A directory in which nothing may be changed can still be shown to have nothing that an SST would lose.
+	files, err := r.listData(cmp.Or(d.Dir, s.DataDir.Value.Path+"/"))
 	if err != nil {
 		d.Reusable, d.Unreplicated = "", unknownErr[[]string](err)
 		return

@@ -91,8 +91,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	}
 	m.Kind, m.Order, m.Node = steps.Act, &o, o.Node
 	m.Plan = w.plan(o)
-	reason := m.Plan.Refusal()
-	if reason == "" {
+	if m.Plan.Refusal() == "" {
 		m.Agreed = w.agreed(o) && isHarmless(&m)
 		return &m
 	}
@@ -105,6 +104,12 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 	if asked := m.Plan.Waivers(); len(asked) > 0 {
 		return w.askWaiver(asked[0], &m)
 	}
+	return w.refusePlan(m)
+}
+
+// refusePlan returns the refusal of a step's plan, or waits if a transfer that is running may be its cause.
+func (w *world) refusePlan(m steps.Move) *steps.Move {
+	reason := m.Plan.Refusal()
 	m.Kind, m.Means, m.Will, m.Lost, m.GivesUp, m.Covers = steps.Refused, reason, nil, nil, nil, nil
 	m.Code = m.Plan.RefusalCode()
 	members := w.inState(inPrimary)

@@ -65,10 +65,14 @@ func TestChoicesDoNotDependOnTheOrderOfArrival(t *testing.T) {
 	start := steps.Order{Node: "db3:3306", Action: service.Start}
 	var entries []entry
 	for i, e := range []event{
-		declared{words: allStoppedWords}, choseWay{start.Node, waySST}, seenStopped{start.Node},
+		declared{words: allStoppedWords},
+		choseWay{start.Node, waySST},
+		seenStopped{start.Node},
 		choseSide{named: "db1:3306", kept: []string{"db1:3306"}, losers: []string{"db2:3306"}},
-		stepEnded{Order: start, result: actions.Result{Stage: actions.Done}}, choseWay{start.Node, wayIST},
-		seenSynced{"db1:3306", noon.Add(time.Hour)}, declared{words: "db2 is dead", dead: true},
+		stepEnded{Order: start, result: actions.Result{Stage: actions.Done}},
+		choseWay{start.Node, wayIST},
+		seenSynced{"db1:3306", noon.Add(time.Hour)},
+		declared{words: "db2 is dead", dead: true},
 	} {
 		entries = append(entries, entry{noon.Add(time.Duration(i) * time.Second), e})
 	}

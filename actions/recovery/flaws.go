@@ -41,7 +41,7 @@ func damagedMember(w *world) *steps.Move {
 const damagedName = "The data of a member is damaged"
 
 // unequalRows tells members apart whose rows galeratop verify has found to differ.
-func unequalRows(w *world, all members) *conflict {
+func unequalRows(_ *world, all members) *conflict {
 	c := &conflict{
 		code: codeUnequal, title: "Whose rows do you keep? galeratop verify has found that they differ",
 		means:  "The nodes have applied the same write-sets, so some rows were changed outside Galera.",

@@ -230,7 +230,7 @@ func (w *world) askUnreadable(n *node, found []*node, means, risk string) *steps
 	return m
 }
 
-// hasContainer reports whether a runtime has shown the node's container. In a crash loop, commands in it can still fail.
+// hasContainer reports whether a runtime has shown the node's container. In a crash loop, commands in it still fail.
 func hasContainer(r *actions.Reading) bool {
 	return r.ServiceErr == nil && r.Service != nil && r.Service.Init == host.NoInit
 }

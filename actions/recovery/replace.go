@@ -90,7 +90,7 @@ func (w *world) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *steps
 }
 
 // copyRefusals are the codes that refuse only the copy.
-var copyRefusals = []string{"no-room-for-copy", "size-unknown", "data-outside"}
+var copyRefusals = []string{"no-room-for-copy", "size-unknown"}
 
 // describeLoss says what the cluster will not have after the SST.
 func (w *world) describeLoss(n *node, lost loss.Verdict) string {

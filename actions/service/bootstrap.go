@@ -35,7 +35,8 @@ var bootstrapRows = []*hostRow{
 		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks,
 		lastChecks: []hostCheck{notMarkedYet, mayLift},
 		tasks:      []task{markTask, bootstrapTask},
-		effects:    bootstrapEffects, unknowns: bootstrapUnknowns, verify: "grastate.dat is read again; then " + bootstrapVerify, undo: "stop it",
+		effects:    bootstrapEffects, unknowns: bootstrapUnknowns,
+		verify: "grastate.dat is read again; then " + bootstrapVerify, undo: "stop it",
 	},
 	anewRow,
 }

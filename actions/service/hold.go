@@ -152,8 +152,8 @@ func lifting(op host.Operation) func(context.Context, *hostWork) error {
 	}
 }
 
-// mayLift lets a start lift a hold only after typed words, or a copy. The console that has placed the hold may know more
-// than this one.
+// mayLift lets a start lift a hold only after typed words, or a copy. The console that has placed the hold may know
+// more than this one.
 func mayLift(c *hostCase) actions.Check {
 	const text = "no hold protects its data"
 	if c.state().Hold == "" || c.subject.row.copies {

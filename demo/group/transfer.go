@@ -60,7 +60,8 @@ func (j *Join) progress() {
 	j.lastLogged = n.Engine.Now
 	if j.SST {
 		share := min(float64(n.Engine.Now-j.began)/float64(n.Engine.SST), 1)
-		n.Log.note("WSREP_SST: [INFO] Streaming to %s/: %.1f GiB of %d GiB", n.Disk.DataPath(n.sstDir()), share*(DataSize>>30), int64(DataSize>>30))
+		n.Log.note("WSREP_SST: [INFO] Streaming to %s/: %.1f GiB of %d GiB",
+			n.Disk.DataPath(n.sstDir()), share*(DataSize>>30), int64(DataSize>>30))
 		return
 	}
 	done, all := int64(j.At)-j.From, j.To-j.From

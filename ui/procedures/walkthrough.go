@@ -170,6 +170,18 @@ func (w *Walkthrough) applyHold(m *steps.Move) *steps.Move {
 	return &out
 }
 
+// beginStep clears what belonged to the step before, which may be nil.
+func (w *Walkthrough) beginStep(s *console.Console, before *steps.Move, news bool) {
+	w.shownAt, w.errText, w.marked, w.Top = s.Now(), "", 0, 0
+	w.typed.Text, w.keyNote = nil, ""
+	switch {
+	case !news, isPassive(w.shown()):
+		w.changed = ""
+	case before != nil && needsDecision(before):
+		w.changed = before.Title
+	}
+}
+
 // SetMove shows a step. Input typed for the previous one must not be taken
 // as an answer to this one.
 func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
@@ -185,14 +197,7 @@ func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
 	w.instead = w.instead && keepsAlternative(m, before)
 	same := before != nil && StepID(before) == StepID(w.shown())
 	if !same {
-		w.shownAt, w.errText, w.marked, w.Top = s.Now(), "", 0, 0
-		w.typed.Text, w.keyNote = nil, ""
-		switch {
-		case !news, isPassive(w.shown()):
-			w.changed = ""
-		case before != nil && needsDecision(before):
-			w.changed = before.Title
-		}
+		w.beginStep(s, before, news)
 	}
 	d, ok := s.Mode.(*dialogs.DialogMode)
 	if !ok {

@@ -2,7 +2,6 @@
 package loss
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
@@ -47,14 +46,14 @@ func UnsavedWords(name string) string { return "skip the unsaved writes of " + n
 
 // Of judges the node of an order. r is the reading of its host.
 func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
-	v, data := ofHistory(s, o, r), &r.State.Data
+	v := ofHistory(s, o, r)
 	if v.Kind != Nothing || r.State.Empty {
 		return v
 	}
 	// A position says nothing about these.
-	switch tables := data.Value.Unreplicated; {
-	case !data.Known() || !tables.Known():
-		return Verdict{Unknown, "its files cannot be listed: " + cmp.Or(data.Unknown, tables.Unknown)}
+	switch tables := r.State.Data.Value.Unreplicated; {
+	case !tables.Known():
+		return Verdict{Unknown, "its files cannot be listed: " + tables.Unknown}
 	case len(tables.Value) > 0:
 		return Verdict{Unknown, "it has tables that Galera does not replicate: " + phrase.Some(tables.Value)}
 	}

@@ -35,7 +35,8 @@ func TestUnderSystemdACopyOnXFSHasWhatIsKeptElsewhere(t *testing.T) {
 	m := mishapCase(t, mishapStory{fate: emptyAddress, odd: 2, layout: layout, allOfSudo: true})
 	m.on(m.oddOne, `systemctl stop mariadb; install -d -o mysql /srv/redo /srv/fast
 mv /var/lib/mysql/ib_logfile0 /srv/redo
-printf '[mariadbd]\ninnodb_log_group_home_dir = /srv/redo\n' >/etc/mysql/mariadb.conf.d/81.cnf; systemctl start mariadb`)
+printf '[mariadbd]\ninnodb_log_group_home_dir = /srv/redo\n' >/etc/mysql/mariadb.conf.d/81.cnf
+systemctl start mariadb`)
 	m.sql(m.oddOne, "CREATE TABLE fast (id INT PRIMARY KEY) DATA DIRECTORY = '/srv/fast'")
 	if !m.newPerson().recoverAll() {
 		t.Fatal("the recovery did not end")
