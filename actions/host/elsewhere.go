@@ -104,6 +104,10 @@ func (r *reader) addElsewhere(s *State) {
 		d.Missed = append(d.Missed, "what its option files, which cannot be read, put elsewhere")
 		return
 	}
+	if !s.Unit.Known() {
+		d.Missed = append(d.Missed, "what its unit, which cannot be read, puts elsewhere")
+		return
+	}
 	if len(d.Missed) == 0 || s.Unit.Value.Contained { // a helper could not keep them anywhere
 		return
 	}
