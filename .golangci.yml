@@ -61,6 +61,7 @@ linters:
           files: ["**/model/*.go", "!$test"]
           allow:
             - github.com/galeratop/galeratop/internal/hostport
+            - github.com/galeratop/galeratop/internal/server/sockets
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: model imports none of ours that knows more than text }
             - { pkg: net$, desc: model does no I/O }

@@ -37,6 +37,9 @@ func (a *app) procedureTarget(ctx context.Context, f config.Flags) (*config.Targ
 	return t, audit, err
 }
 
+// withLinks has a walkthrough read the hosts every second. Their sockets show whether a node relays for others.
+const withLinks = model.SubjectUsage
+
 // startWalkthrough returns a walkthrough without a guide, fed with snapshots until stop is called. With settle, it
 // first waits for the findings to be confirmed. more is read besides what every action needs.
 func (a *app) startWalkthrough(
@@ -44,6 +47,9 @@ func (a *app) startWalkthrough(
 ) (w *walkthrough.Walkthrough, stop func(), err error) {
 	options := collectorOptions(t, hosts)
 	options.Apart = cmp.Or(a.apart, options.Apart)
+	if more&withLinks != 0 && hosts.Known() {
+		options.Resources = hosts.Resources
+	}
 	col := collector.New(options)
 	col.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectGrants | more)
 	lasting, end := a.pastInterrupt(ctx)

@@ -108,7 +108,7 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 	if o.dry {
 		audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	}
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false, 0)
+	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false, withLinks)
 	if err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ func (a *app) awaitStoppable(
 	audit = &actions.Audit{Path: audit.Path, ReadOnly: true}
 	const unread = "not all members have been read yet"
 	why := unread
-	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false, 0)
+	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, false, withLinks)
 	if err != nil && ctx.Err() != nil {
 		return notStoppable(ctx, o, why)
 	}

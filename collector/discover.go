@@ -243,6 +243,8 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 		n.Listed = isListed(n, s.Nodes)
 	}
 	s.Cluster = cmp.Or(s.Cluster, s.Home, a.nodes.clusterInFiles())
+	a.fillHosts(s)
+	a.logs.fillUnreached(s)
 	galera.Complete(s)
 	a.ssts.update(s)
 	a.fillCertificates(s)
@@ -252,7 +254,6 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.fillBackups(s)
 	a.fillIndexChange(s)
 	a.fillPartings(s)
-	a.fillHosts(s)
 	a.fillAborts(s)
 	a.diagnosis.Next(s)
 	a.paceHosts(s)

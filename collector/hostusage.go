@@ -3,6 +3,7 @@ package collector
 import (
 	"context"
 	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -80,6 +81,7 @@ func (a *assembler) fillHosts(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		if w := a.watchHost(n); w != nil {
 			n.Host = w.current(s.At)
+			s.LinksPending = s.LinksPending || (n.Host == nil && n.Up())
 		}
 	}
 	maps.DeleteFunc(a.hostWatches, func(id string, w *hostWatch) bool {
@@ -94,9 +96,11 @@ func (a *assembler) fillHosts(s *model.Snapshot) {
 // paceHosts follows the screen and the diagnosis, and has one-shot commands wait for the first rates.
 func (a *assembler) paceHosts(s *model.Snapshot) {
 	calm := max(calmHostPace, time.Duration(len(s.Nodes))*hostPacePerNode, s.Interval)
+	linksInDoubt := s.LinksPending || slices.ContainsFunc(s.PeerLinks, func(l model.PeerLink) bool { return l.Bad() })
 	for id, w := range a.hostWatches {
 		pace, age := calm, s.At.Sub(w.began)
 		watched := (model.Subject(a.c.demand.Load())|s.Wanted[id])&(model.SubjectUsage|model.SubjectOSThreads) != 0
+		watched = watched || linksInDoubt
 		if age < hostWarmUp || watched || threads.StandsStill(s.Node(id)) {
 			pace = max(quickHostPace, s.Interval)
 		}

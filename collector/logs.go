@@ -166,3 +166,12 @@ func (a *assembler) handleLog(r logResult) {
 	a.addEarlier(r.id, r.log)
 	a.c.options.Apart.AddLog(a.logs.latest, r.id, r.log)
 }
+
+// fillUnreached adds the members to which a log has shown no connection for longer than a reconnect takes.
+func (r *logReader) fillUnreached(s *model.Snapshot) {
+	for _, n := range s.Nodes {
+		if l := r.nodes[n.ID]; l != nil && l.host != nil && n.Up() {
+			n.Unreached = l.host.Unreached(l.readAt.Add(-logSettle))
+		}
+	}
+}

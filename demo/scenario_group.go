@@ -28,6 +28,14 @@ var groupScenarios = []Scenario{
 		},
 	},
 	{
+		Name: "link-down", About: "two nodes lose their link, and the third relays: it must not be stopped",
+		Every: 90 * second, Nodes: 3, RestartAfter: 20 * second,
+		Steps: []Step{
+			{8 * second, Action{Do: Unlink, Node: "db1", Text: "db3"}, "a firewall rule separates db1 from db3"},
+			{75 * second, Action{Do: Heal}, "the rule is removed"},
+		},
+	},
+	{
 		Name: "quorum-lost", About: "no node sees another: the whole cluster is non-Primary", Every: 95 * second,
 		Nodes: 3, RestartAfter: 20 * second,
 		Steps: []Step{

@@ -23,6 +23,7 @@ const (
 	Hang       Verb = "hang"        // SIGSTOP: ports stay open, nothing answers
 	Resume     Verb = "resume"      // SIGCONT
 	Partition  Verb = "partition"   // cut Nodes off from the others
+	Unlink     Verb = "unlink"      // cut the link between the node and the one that Text names
 	Heal       Verb = "heal"        // all networks work again
 	Slow       Verb = "slow"        // the node's disk works at Value times its normal speed
 	Desync     Verb = "desync"      // wsrep_desync=ON
@@ -128,9 +129,10 @@ var verbs = map[Verb]verb{
 	}},
 	Heal: {anywhere: true, do: func(e *group.Engine, _ *group.Node, _ Action) {
 		for _, n := range e.Nodes {
-			n.Partition, n.Isolated = 0, false
+			n.Partition, n.Isolated, n.Unlinked = 0, false, nil
 		}
 	}},
+	Unlink:     {do: func(e *group.Engine, n *group.Node, a Action) { n.Unlinked = e.Node(a.Text) }},
 	Slow:       {do: func(_ *group.Engine, n *group.Node, a Action) { n.Flow.Speed = a.Value }},
 	Follow:     {when: running, do: func(_ *group.Engine, n *group.Node, a Action) { n.ReplicateFrom(a.Text) }},
 	HaltLink:   {when: running, do: func(e *group.Engine, n *group.Node, _ Action) { n.Link.Halt(true, e.Now) }},

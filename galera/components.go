@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/galera/internal/mesh"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -16,7 +17,9 @@ import (
 // matter. Views that share a member are merged, because nodes are sampled, and install a view, at slightly different
 // times. A joiner that still reports non-Primary is placed with the members that list it. Nodes outside any group
 // (Disconnected, evicted, no wsrep) are omitted.
-func Components(nodes []*model.Node) []model.Component {
+func Components(nodes []*model.Node) []model.Component { return components(nodes, nil) }
+
+func components(nodes []*model.Node, links []model.PeerLink) []model.Component {
 	views, homeless := viewsOf(nodes)
 	views = merge(views)
 	var strays []*reportedView
@@ -27,7 +30,7 @@ func Components(nodes []*model.Node) []model.Component {
 		}
 		strays = append(strays, strayView(n))
 	}
-	views = append(views, merge(strays)...)
+	views = regroup(append(views, merge(strays)...), nodes, links)
 
 	order := make(map[string]int, len(nodes))
 	for i, n := range nodes {
@@ -52,6 +55,7 @@ type reportedView struct {
 	primary bool
 	tokens  []string // member identifiers, usually client addresses
 	nodes   []*model.Node
+	maybe   []*model.Node // see Component.MayInclude
 }
 
 // viewsOf returns the distinct reported views, and the nodes that cannot be placed by their own status: joiners, and
@@ -118,6 +122,7 @@ func merge(views []*reportedView) []*reportedView {
 			if other := holder[seat{v.primary, t}]; other != nil && other != v {
 				v.nodes = append(v.nodes, other.nodes...)
 				v.tokens = append(v.tokens, other.tokens...)
+				v.maybe = append(v.maybe, other.maybe...)
 				for _, o := range other.tokens {
 					holder[seat{v.primary, o}] = v
 				}
@@ -143,14 +148,14 @@ func viewContaining(views []*reportedView, n *model.Node) *reportedView {
 }
 
 // strayView returns the view of a node that no other lists. Without addresses it falls back to the membership table;
-// failing that, all such nodes count as one component, since nothing distinguishes them.
+// failing that, all such Primary nodes count as one component, since nothing distinguishes them.
 func strayView(n *model.Node) *reportedView {
 	v := &reportedView{primary: n.Status().InPrimary(), nodes: []*model.Node{n}}
 	v.tokens, _ = n.Status().Members()
 	if len(v.tokens) == 0 {
 		v.tokens = Instances(n)
 	}
-	if len(v.tokens) == 0 {
+	if len(v.tokens) == 0 && (v.primary || n.Status().GcommUUID == "") {
 		v.tokens = []string{""}
 	}
 	return v
@@ -187,6 +192,11 @@ func (v *reportedView) newest() *model.Node {
 func (v *reportedView) component(nodes []*model.Node) model.Component {
 	s := v.newest().Status()
 	members, _ := s.Members()
+	for _, n := range v.nodes {
+		if own, _ := n.Status().Members(); !v.primary && len(own) == 1 {
+			members = lists.AppendNew(members, own[0]) // it names only itself
+		}
+	}
 	slices.Sort(members)
 	c := model.Component{Primary: v.primary, Members: members, Size: s.ClusterSize, Weight: s.ClusterWeight, ConfID: s.ConfID}
 	for _, n := range v.nodes {
@@ -201,6 +211,9 @@ func (v *reportedView) component(nodes []*model.Node) model.Component {
 	for _, n := range nodes {
 		if !n.Up() && slices.ContainsFunc(members, n.IsMember) {
 			c.Silent = append(c.Silent, n.ID)
+		}
+		if slices.Contains(v.maybe, n) {
+			c.MayInclude = append(c.MayInclude, n.ID)
 		}
 	}
 	c.Arbitrators = v.arbitrators(&c)
@@ -254,25 +267,37 @@ func MostAdvanced(s *model.Snapshot) *model.Node {
 	return head
 }
 
-// Complete makes the names of the snapshot's nodes unique, and derives components, quorum, flow control and transfers from
-// them. The collector calls it once per tick, before publishing.
+// Complete makes the names of the snapshot's nodes unique, and derives components, links, quorum, flow control and
+// transfers from them. The collector calls it once per tick, before publishing.
 func Complete(s *model.Snapshot) {
 	s.Version = model.SnapshotVersion
 	tellApart(s.Nodes)
 	s.Components = Components(s.Nodes)
-	home := s
-	if abroad := s.LinkedClusters(); abroad != nil {
-		home = s.Only(func(n *model.Node) bool { return abroad[n.ID] == "" })
+	s.PeerLinks = mesh.Links(homeOf(s))
+	s.LinksPending = s.LinksPending || mesh.Pending(s)
+	if slices.ContainsFunc(s.Components, func(c model.Component) bool { return c.MayInclude != nil }) {
+		s.Components = components(s.Nodes, s.PeerLinks)
+		s.PeerLinks = mesh.Links(homeOf(s))
 	}
 	s.Arbitrators = 0
 	for i := range s.Components {
-		s.Components[i].Quorum = quorumOf(&s.Components[i], s.Nodes)
+		s.Components[i].Quorum = quorumOf(&s.Components[i], s)
 	}
+	home := homeOf(s)
 	for i := range home.Components {
 		s.Arbitrators += home.Components[i].Arbitrators
 	}
 	s.Flow = flowOf(home)
 	s.Transfers = transfers(home)
+}
+
+// homeOf leaves out the linked clusters.
+func homeOf(s *model.Snapshot) *model.Snapshot {
+	abroad := s.LinkedClusters()
+	if abroad == nil {
+		return s
+	}
+	return s.Only(func(n *model.Node) bool { return abroad[n.ID] == "" })
 }
 
 // HasOldView reports whether other members have a newer view. A node that resumes after a hang still reports its old

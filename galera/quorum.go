@@ -12,11 +12,11 @@ import (
 )
 
 // quorumOf returns nil for a non-Primary component, or if the known weights contradict its total.
-func quorumOf(c *model.Component, nodes []*model.Node) *model.Quorum {
+func quorumOf(c *model.Component, s *model.Snapshot) *model.Quorum {
 	if !c.Primary || c.Size.Or(0) <= 0 {
 		return nil
 	}
-	votes, unread := votesOf(c, nodes)
+	votes, unread := votesOf(c, s.Nodes)
 	assumed, ok := inferWeights(votes, unread, c.Weight)
 	if !ok {
 		return nil
@@ -25,7 +25,19 @@ func quorumOf(c *model.Component, nodes []*model.Node) *model.Quorum {
 	q := model.NewQuorum(votes)
 	q.Assumed = assumed
 	q.Sites = sitesOf(q, c.Segments)
-	return q
+	return q.WithLinksDown(linksDown(q, s.PeerLinks))
+}
+
+// linksDown returns the ends of the links between the voters that carry nothing.
+func linksDown(q *model.Quorum, links []model.PeerLink) (down [][2]string) {
+	for i := range links {
+		l := &links[i]
+		inside := q.Vote(l.Ends[1]) != nil || l.Ends[1] == model.ArbitratorName
+		if l.Down() && inside && q.Vote(l.Ends[0]) != nil {
+			down = append(down, l.Ends)
+		}
+	}
+	return down
 }
 
 // byName sorts votes naturally, arbitrators last.

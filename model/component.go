@@ -13,6 +13,9 @@ type Component struct {
 	// Silent holds the IDs of members that do not answer: hung, unreachable only from here, or receiving an SST behind
 	// a closed port.
 	Silent []string `json:"silent,omitempty"`
+	// MayInclude holds the IDs of nodes of other non-Primary components that may be members of this one. Without
+	// quorum, a node does not name the members that it has regained.
+	MayInclude []string `json:"may_include,omitempty"`
 	// Segments maps node IDs to their gmcast.segment, where reported.
 	Segments map[string]int64 `json:"segments,omitempty"`
 	// Quorum is nil outside a Primary Component and while the weights are unknown.

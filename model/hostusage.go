@@ -1,6 +1,10 @@
 package model
 
-import "time"
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/internal/server/sockets"
+)
 
 // HostUsage is what the kernel of a node's host reports, within the limits of the server's container or unit. Shares
 // are 0..1 and, like rates, cover Span. The first reading has no rates, and one with an Error no figures.
@@ -52,6 +56,8 @@ type HostUsage struct {
 	Waits *[]HostWait `json:"waits,omitempty"`
 	// Threads are the server's busiest. They are read only while CPU or disk are nearly full, or OSThreads are asked for.
 	Threads *[]HostThread `json:"threads,omitempty"`
+	// Sockets are the server's connections to the other members, or nil. Snapshot.PeerLinks has what follows from them.
+	Sockets *sockets.Reading `json:"-"`
 }
 
 // HostThread is what one thread of a server has used.

@@ -106,6 +106,8 @@ type Node struct {
 	// Hold is the file on its host with which galeratop keeps its server from starting; "" if none is known. Only its
 	// finding is recorded.
 	Hold string `json:"-"`
+	// Unreached has the addresses of members to which its error log shows no connection, each with its line.
+	Unreached map[string]string `json:"-"`
 	// Certificate is what the node presents to the group; nil if it is not in one, uses no TLS, or was not asked yet.
 	Certificate *Certificate `json:"certificate,omitempty"`
 	// Host is what the node's host reports; nil without access to it.

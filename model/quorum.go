@@ -19,6 +19,8 @@ type Quorum struct {
 	// EvenSplit is true if the members can split into two halves of equal weight, both of which would lose quorum.
 	EvenSplit bool   `json:"even_split"`
 	Sites     []Site `json:"sites,omitempty"` // by segment, where there are several
+	// LinksDown are the Ends of the links that carry nothing. All predictions but those of Sites allow for them.
+	LinksDown [][2]string `json:"links_down,omitempty"`
 }
 
 // Vote is one member of a Primary Component and what its loss would do.
@@ -154,6 +156,10 @@ func (q *Quorum) AfterLeave(node string, silent ...string) bool {
 			present -= v.Weight
 		}
 	}
+	if q.LinksDown != nil {
+		m := q.mesh()
+		return m.keeps(m.all&^q.members(node)&^q.members(silent...), q.Total, left)
+	}
 	return KeepsQuorum(q.Total, present, left)
 }
 
@@ -162,7 +168,7 @@ func (q *Quorum) Without(nodes ...string) *Quorum {
 	votes := slices.DeleteFunc(slices.Clone(q.Votes), func(v Vote) bool { return v.Node != "" && slices.Contains(nodes, v.Node) })
 	out := NewQuorum(votes)
 	out.Assumed = q.Assumed
-	return out
+	return out.WithLinksDown(q.LinksDown)
 }
 
 // WithWeight returns the quorum with one node's weight changed.
@@ -175,7 +181,7 @@ func (q *Quorum) WithWeight(node string, weight int64) *Quorum {
 	}
 	out := NewQuorum(votes)
 	out.Assumed = q.Assumed
-	return out
+	return out.WithLinksDown(q.LinksDown)
 }
 
 // Vote returns the node's vote, or nil.

@@ -25,6 +25,10 @@ type Snapshot struct {
 	Arbitrators int           `json:"arbitrators"` // garbd members of all components
 	// ArbitratorHosts are the entries of wsrep_cluster_address that are known to be for garbd, running or not.
 	ArbitratorHosts []string `json:"arbitrator_hosts,omitempty"`
+	// PeerLinks has an entry for each pair of members. It is empty if no host tells: all links are unknown then.
+	PeerLinks []PeerLink `json:"peer_links,omitempty"`
+	// LinksPending is true for the second or so that a host needs to show its links, at first and after a view change.
+	LinksPending bool `json:"-"`
 	// Looking is true while member discovery is in progress; a node found later may change the verdict.
 	Looking   bool       `json:"looking,omitempty"`
 	Flow      *Flow      `json:"flow,omitempty"`

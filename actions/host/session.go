@@ -201,6 +201,11 @@ func (s *Session) Link(ctx context.Context, name string) (string, error) {
 	return strings.TrimSpace(target), err
 }
 
+// Sockets returns what ss says about the TCP sockets that match a filter, or "" if there is no ss. It sends nothing.
+func (s *Session) Sockets(ctx context.Context, filter []string) (string, error) {
+	return s.ask(ctx, append([]string{"ss", "-tin"}, filter...), "")
+}
+
 // AskSpace starts df for an absolute path, in the background and for five seconds at most: a file system can hang.
 func (s *Session) AskSpace(ctx context.Context, dir string) error {
 	argv := []string{"df", "-Pk", dir}

@@ -71,7 +71,7 @@ func notGivenUp(c *Case) actions.Check {
 func hasKeptData(c *Case) actions.Check {
 	text, ruling, concerned := c.node.Name+" has the data that is kept", judge.Of(c.Snapshot), []string{c.node.ID}
 	if home := c.component(); home != nil && !home.Primary {
-		concerned = home.Nodes
+		concerned = slices.Concat(home.Nodes, home.MayInclude)
 	}
 	if i := slices.IndexFunc(concerned, ruling.HasDiverged); i >= 0 {
 		return actions.Require(false, text, notKept(c.Node(concerned[i]))).RefusedAs("diverged")

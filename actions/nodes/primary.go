@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,17 +23,13 @@ var primaryRows = []*nodeRow{{
 	statements: []statementSpec{{setting: pcBootstrap, to: "1", isCommand: true}},
 	checks:     []Check{Answers, isCutOff, Stable},
 	effects: func(c *Case) []string {
-		with := "it alone"
-		if home := c.component(); home != nil && len(home.Nodes) > 1 {
-			with = c.JoinNames(home.Nodes)
-		}
 		missing := c.maybeRunning()
 		warnings := make([]string, len(missing))
 		for i, n := range missing {
 			warnings[i] = effect.ReturnWarning(n.Name)
 		}
 		return append([]string{
-			"the component of " + c.node.Name + " (" + with + ") becomes Primary and takes writes again",
+			"the component of " + c.node.Name + " (" + c.company() + ") becomes Primary and takes writes again",
 			"nodes that can reach it later join it, by IST if they are behind",
 		}, warnings...)
 	},
@@ -58,6 +55,22 @@ var primaryRows = []*nodeRow{{
 
 // component returns the node's component, Primary or not.
 func (c *Case) component() *model.Component { return lookup.ComponentOf(c.Snapshot, c.node.ID) }
+
+// company says who is in the node's component, and how many of its members cannot be named.
+func (c *Case) company() string {
+	home := c.component()
+	if home == nil || (len(home.Nodes) == 1 && home.Size.V <= 1) {
+		return "it alone"
+	}
+	names := lookup.MemberNames(c.Snapshot, slices.Concat(home.Nodes, home.Silent)...)
+	if more := int(home.Size.V) - len(names); more > 0 {
+		names = append(names, phrase.Count(more, "more member"))
+	}
+	if home.MayInclude != nil {
+		return phrase.And(names) + ", perhaps " + phrase.Or(lookup.MemberNames(c.Snapshot, home.MayInclude...))
+	}
+	return phrase.And(names)
+}
 
 // isCutOff requires a connected, non-Primary node. On a Primary node pc.bootstrap returns OK and does nothing.
 func isCutOff(c *Case) actions.Check {

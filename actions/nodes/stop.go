@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -63,6 +64,9 @@ func QuorumAfterStop(c *Case) actions.Check {
 	if q == nil || q.Vote(c.node.ID) == nil {
 		return actions.Unproven(text, "the weights of the members are not known, or do not add up").RefusedAs("weights-unknown")
 	}
+	if refused := relaysNothing(c, q, text); refused != nil {
+		return *refused
+	}
 	w := q.Vote(c.node.ID).Weight
 	evidence := fmt.Sprintf("weight %d of %d remains", q.Total-w, q.Total)
 	if 2*w >= q.Total && q.AfterLeave(c.node.ID, p.Silent...) {
@@ -74,7 +78,35 @@ func QuorumAfterStop(c *Case) actions.Check {
 	if len(p.Silent) > 0 {
 		evidence += ", and " + c.JoinNames(p.Silent) + " " + phrase.Agree(len(p.Silent), "does", "do") + " not answer and may be lost"
 	}
+	evidence += linkRemark(c)
 	return actions.Require(q.AfterLeave(c.node.ID, p.Silent...), text, evidence).RefusedAs("quorum-lost")
+}
+
+// relaysNothing returns a refusal if other members may hear each other only through the node, or else nil.
+func relaysNothing(c *Case, q *model.Quorum, text string) *actions.Check {
+	if pairs := q.RelaysFor(c.node.ID); pairs != nil {
+		names := phrase.And(lookup.MemberNames(c.Snapshot, pairs[0][:]...))
+		found := "the link between " + names + " is down: without " + c.node.Name + " they would not hear each other"
+		return new(actions.Require(false, text, found).RefusedAs("relays"))
+	}
+	if c.LinksPending {
+		return new(actions.Unproven(text, "the links between the nodes are being read").RefusedAs("links-pending"))
+	}
+	return nil
+}
+
+// linkRemark says how far the links between the other members are known.
+func linkRemark(c *Case) string {
+	unknown := func(l model.PeerLink) bool { return l.State == model.PeerUnknown && !l.Joins(c.node.ID) }
+	switch {
+	case c.node.Status().ClusterSize.V < 3:
+		return ""
+	case c.PeerLinks == nil:
+		return "; the links between the nodes were not checked"
+	case slices.ContainsFunc(c.PeerLinks, unknown):
+		return "; not all links between the other members could be checked"
+	}
+	return "; the other members reach each other"
 }
 
 // OthersSynced requires that no other member is joining, donating or unreachable.

@@ -372,6 +372,9 @@ func (t *progress) whenQuiet(m Move) Move {
 			return t.wait("lagging", fmt.Sprintf("%s has %d write-sets to apply", n.Name, queue.Or(0)))
 		}
 	}
+	if t.Snapshot.LinksPending {
+		return t.wait("links-pending", "reading the links between the nodes")
+	}
 	for i := range t.Snapshot.Transfers {
 		return t.wait("transfer", t.Snapshot.Transfers[i].Donor+" is serving "+t.Snapshot.Transfers[i].Joiner)
 	}

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"strconv"
 	"time"
 )
 
@@ -101,3 +102,6 @@ func (e *Engine) Halve() {
 		}
 	}
 }
+
+// GroupIP returns the address at which the other members reach the node.
+func (n *Node) GroupIP() string { return "10.20.0." + strconv.Itoa(11+n.Index) }

@@ -3,6 +3,7 @@ package group
 import (
 	"maps"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -30,6 +31,7 @@ type Node struct {
 	Disk            *disk
 	Log             errorLog
 	Machine         Machine
+	Unlinked        *Node   // a peer that it reaches only through a third member
 	Partition       int     // nodes with the same number reach each other
 	Lag             float64 // network delay in seconds
 	Delay           lateness
@@ -161,6 +163,18 @@ func (n *Node) seedCounters() {
 
 // reaches reports whether two processes can talk now.
 func (n *Node) reaches(m *Node) bool {
+	if n.Unlinked != m && m.Unlinked != n {
+		return n.talks(m)
+	}
+	return slices.ContainsFunc(n.Engine.Nodes, func(relay *Node) bool { return n.Linked(relay) && relay.Linked(m) })
+}
+
+// Linked reports whether two members have a connection of their own.
+func (n *Node) Linked(m *Node) bool {
+	return n.View != nil && m.View != nil && n.Unlinked != m && m.Unlinked != n && n.talks(m)
+}
+
+func (n *Node) talks(m *Node) bool {
 	return n.alive() && m.alive() && (n == m || (n.Partition == m.Partition && !n.Isolated && !m.Isolated))
 }
 

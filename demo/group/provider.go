@@ -162,7 +162,7 @@ func (n *Node) providerOptions() string {
 		list = list[:start] + value + list[end:]
 	}
 	put("gcs.fc_limit", strconv.Itoa(int(n.Engine.Profile.fcLimit)))
-	put("base_host", hostOf(n))
+	put("base_host", n.GroupIP())
 	put("base_dir", "/var/lib/mysql-"+n.Name+"/")
 	put("gcache.dir", "/var/lib/mysql-"+n.Name+"/")
 	for name, value := range n.Options {

@@ -228,13 +228,6 @@ func port(n *Node) string {
 	return "3306"
 }
 
-func hostOf(n *Node) string {
-	if i := strings.LastIndexByte(n.Address, ':'); i >= 0 {
-		return n.Address[:i]
-	}
-	return n.Address
-}
-
 // Variables lists all system variables.
 var Variables = []Variable{
 	number("auto_increment_increment", "", "").as(both).from(func(n *Node) string {
@@ -351,7 +344,7 @@ var Variables = []Variable{
 	number("wsrep_min_log_verbosity", PXC, "3").as(GlobalOnly),
 	text("wsrep_mode", "", "").as(GlobalOnly),
 	number("wsrep_mysql_replication_bundle", MariaDB, "0").as(GlobalOnly),
-	text("wsrep_node_address", "", "").from(func(n *Node) string { return "10.20.0." + strconv.Itoa(11+n.Index) }).as(GlobalOnly),
+	text("wsrep_node_address", "", "").from((*Node).GroupIP).as(GlobalOnly),
 	text("wsrep_node_incoming_address", MariaDB, "").from(func(n *Node) string { return n.Address }),
 	text("wsrep_node_incoming_address", PXC, "AUTO"),
 	text("wsrep_node_name", "", "").from((*Node).wsrepName).as(GlobalOnly),

@@ -24,7 +24,7 @@ var hostPrograms = map[string]struct {
 	"cat": {"", runCat}, "tail": {"", runTail}, "ls": {"", runLS}, "df": {"", runDF}, "du": {"", runDU},
 	"rm": {"", runRM}, "cp": {"", runCP}, "mv": {"", runMV}, "sed": {"", runSed}, "mkdir": {"", runMkdir},
 	"touch": {"", runTouch}, "test": {"", runTest}, "stat": {"", runStat}, "find": {"", runFind}, "readlink": {"", runReadlink},
-	"grep": {"", runGrep}, "install": {"", runInstall}, "sh": {"", runShell},
+	"ss": {"", runSS}, "grep": {"", runGrep}, "install": {"", runInstall}, "sh": {"", runShell},
 	"true": {"", func(*Shell, []string) (int, Pending) { return 0, nil }}, "sync": {"", func(*Shell, []string) (int, Pending) { return 0, nil }},
 	"date":     {"", func(sh *Shell, _ []string) (int, Pending) { return sh.print("+0000\n"), nil }},
 	"hostname": {"", func(sh *Shell, _ []string) (int, Pending) { return sh.print(sh.Node.Name + "\n"), nil }},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -227,7 +228,10 @@ func describeListed(v *rule.View, n *model.Node, f *model.Finding) {
 		"If only new connections fail, its old clients still work."
 	const noRestart = "Do not restart it before you know the cause: it may still serve clients."
 	f.Do = []string{noRestart, useRecovery}
-	switch {
+	switch bad := network.Troubled(v); {
+	case bad != nil && (bad.Shared == n.ID || (len(bad.Links) == 1 && bad.Links[0].Joins(n.ID))):
+		f.Title, f.Do = n.Name+" does not answer, but is still a member", []string{noRestart}
+		blameLinks(v, f, bad)
 	case rule.Ruling(v).StillCommits(n.ID):
 		f.Title = n.Name + " does not answer galeratop, but its clients still commit"
 		f.Why = "The server works. New clients may be unable to log in, as galeratop is."

@@ -22,13 +22,13 @@ var primaryRules = []rule.Rule{
 	{
 		ID: "no-primary", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 1, Recover: true,
 		Source: "PXC crash-recovery documentation",
-		Find:   findNoPrimary,
+		Find:   withLinks(findNoPrimary),
 		Fixed:  rule.Outage, Remedy: model.EffectBootstrap,
 	},
 	{
 		ID: "primary-unknown", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 1, Recover: true,
 		Source: "unreachable means unknown, kubeblocks#3144",
-		Find:   findPrimaryUnknown,
+		Find:   withLinks(findPrimaryUnknown),
 		Remedy: model.EffectBootstrap,
 	},
 	{
@@ -45,7 +45,7 @@ var primaryRules = []rule.Rule{
 		// Three rounds: a node that starts is non-Primary for a moment too.
 		ID: "partition", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 2, Recover: true,
 		Source: "the joiner's trap",
-		Find:   findPartition,
+		Find:   withLinks(findPartition),
 		Routes: rule.RoutesHarmClients,
 	},
 	{

@@ -129,7 +129,7 @@ func stopLoses(v *rule.View, c *model.Component) *model.Finding {
 		return nil
 	}
 	for i := range c.Quorum.Votes {
-		if vote := &c.Quorum.Votes[i]; !vote.StopKeeps {
+		if vote := &c.Quorum.Votes[i]; vote.Weight == c.Quorum.Total {
 			weigh := dialect.SetProviderOption(v.Whole.Node(c.Nodes[0]), "pc.weight", 1)
 			return &model.Finding{
 				Title: "Even a clean stop of " + vote.Name + " would stop all writes: it holds all the weight",
@@ -146,6 +146,9 @@ func stopLoses(v *rule.View, c *model.Component) *model.Finding {
 
 func noCrashSurvived(v *rule.View, c *model.Component) *model.Finding {
 	q := c.Quorum
+	if q.LinksDown != nil {
+		q = model.NewQuorum(slices.Clone(q.Votes)) // link-down says what the links add
+	}
 	if q.Crashes > 0 || len(q.Votes) < 2 {
 		return nil
 	}

@@ -5,5 +5,5 @@ import "github.com/galeratop/galeratop/diagnosis/rule"
 // Rules are the membership rules, most serious first.
 var Rules = rule.Table(
 	splitRules, apartRules, foundedRules, noHistoryRules, joinRules, primaryRules, survivorRules, plainRules, memberRules, diskRules,
-	flawRules, podRules, quorumRules, linkRules,
+	flawRules, podRules, peerLinkRules, quorumRules, linkRules,
 )

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/internal/proof"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -32,8 +33,8 @@ type cause struct {
 
 // stopCauses has the order of causes of one grade: reported thread states come before inferences.
 var stopCauses = []func(*rule.View, *stop) *cause{
-	waitsOnHost, fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, silentMember, applierDeadlock, flowControlCause,
-	lockedClients, pausedWriter,
+	waitsOnHost, fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, badLink, silentMember,
+	applierDeadlock, flowControlCause, lockedClients, pausedWriter,
 }
 
 func causesOf(v *rule.View, s *stop) []*cause {
@@ -270,4 +271,17 @@ func flowControlCause(v *rule.View, _ *stop) *cause {
 		return nil
 	}
 	return c
+}
+
+// badLink is a cause because a write-set is ordered only once all members have it.
+func badLink(v *rule.View, _ *stop) *cause {
+	b := network.Troubled(v)
+	if b == nil {
+		return nil
+	}
+	fault, clause := b.Fault(v)
+	return &cause{
+		id: model.CauseNetwork, text: clause, nodes: b.Nodes, why: fault.Why, evidence: b.Evidence,
+		do: []step.Step{{Text: fault.Do}},
+	}
 }

@@ -99,7 +99,9 @@ var (
 
 // The rules that say why clients wait: on all nodes, and on some.
 var (
-	stops   = []string{"no-writes", "ddl-stall", "flow-control", "flow-control-standstill", "flow-control-unseen"}
+	stops = []string{
+		"no-writes", "ddl-stall", "flow-control", "flow-control-standstill", "flow-control-unseen", "link-troubled",
+	}
 	holdups = []string{
 		"idle-transaction", "read-lock", "long-write-set", "disk-full", "certification-hung", "zombie", "semi-sync-stall",
 		"saturated", "clients-pile-up", "host-wait",

@@ -242,5 +242,5 @@ func quorumStays(s *model.Snapshot, n *model.Node, effect model.Effect) bool {
 		return primary.Quorum.AfterCrash(append(silent, n.ID)...)
 	}
 	alone := effect == model.EffectRestart && n.Status().ClusterSize.V == 1
-	return alone || primary.Quorum.AfterLeave(n.ID, silent...)
+	return alone || (primary.Quorum.AfterLeave(n.ID, silent...) && primary.Quorum.RelaysFor(n.ID) == nil)
 }

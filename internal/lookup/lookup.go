@@ -79,3 +79,15 @@ func Where(nodes []*model.Node, match func(*model.Node) bool) (out []*model.Node
 	}
 	return out
 }
+
+// MemberNames returns the names of the ends of links, which may be an arbitrator.
+func MemberNames(s *model.Snapshot, ids ...string) []string {
+	names := make([]string, len(ids))
+	for i, id := range ids {
+		names[i] = "garbd"
+		if n := s.Node(id); n != nil {
+			names[i] = n.Name
+		}
+	}
+	return names
+}

@@ -48,8 +48,9 @@ func NodeKeys(s *console.Console) []console.Action {
 	}
 }
 
-// ActionDemand is the data needed to plan node actions.
-const ActionDemand = model.SubjectVariables | model.SubjectMembers
+// ActionDemand is the data needed to plan node actions. With SubjectUsage the hosts are read every second, and so are
+// the links between them.
+const ActionDemand = model.SubjectVariables | model.SubjectMembers | model.SubjectUsage
 
 // startAction prompts for the action's value or opens its plan. A refused plan opens too: it shows the reason and may
 // become runnable.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/internal/topology"
 )
 
 // Heights, in lines.
@@ -61,6 +62,9 @@ func (o *Overview) simple() bool {
 	}
 	if s.PlainOnly() {
 		return len(s.Nodes) == 1
+	}
+	if topology.BadLinks(s) != nil {
+		return false
 	}
 	whole := len(s.Components) == 1 && s.Components[0].Primary && len(s.Components[0].Nodes) == len(s.Nodes)
 	return whole && len(s.Transfers) == 0 && len(o.e.Outside()) == 0

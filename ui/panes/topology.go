@@ -163,10 +163,12 @@ func (t *topologyPane) Describe() [][2]string { return topology.Meters() }
 func (t *topologyPane) View(width, height int) []string {
 	e := t.e
 	view := topology.View{Selected: t.selected, Faded: func(id string) bool { return !t.matches(id) }}
-	t.drawn = t.picture.Whole(e, width, height, view)
+	links := topology.LinkTable(e, width)
+	t.drawn = t.picture.Whole(e, width, height-min(len(links), height/2), view)
 	lines := t.drawn.Lines()
 	if len(lines) <= height {
 		t.top, t.from, t.to = 0, 0, len(lines)
+		lines = slices.Concat(lines, links)
 		return e.Fit(append(lines, t.detail(width, height-len(lines))...), width, height)
 	}
 	t.from, t.to = 1, height

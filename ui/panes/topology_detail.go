@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/topology"
 )
 
 // nodeCharts are the graphs of the node that is selected in the topology.
@@ -44,6 +45,9 @@ func (t *topologyPane) place(n *model.Node) draw.Section {
 		s.Facts = append(s.Facts, e.Plain("known", downNote(e, n)))
 	} else if !n.WithoutGalera() {
 		s.Facts = append(s.Facts, e.Plain("seqno", draw.Seqno(n.Status().LastCommitted)), e.Plain("segment", draw.Count(n.Status().Segment)))
+	}
+	if n.InGroup() && len(e.Snap.Nodes)+e.Snap.Arbitrators > 1 {
+		s.Facts = append(s.Facts, topology.LinkFact(e, n))
 	}
 	for _, c := range e.Snap.Components {
 		if slices.Contains(c.Nodes, n.ID) || slices.Contains(c.Silent, n.ID) {

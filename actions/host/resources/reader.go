@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/server/sockets"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,6 +29,7 @@ var ErrNoProc = errors.New("the host has no readable /proc, or no grep")
 type shell interface {
 	Grep(ctx context.Context, search host.Search) (string, error)
 	Link(ctx context.Context, name string) (string, error)
+	Sockets(ctx context.Context, filter []string) (string, error)
 	AskSpace(ctx context.Context, dir string) error
 	Space() []string
 	Close()
@@ -51,6 +53,7 @@ type Reader struct {
 	last     files
 	strained bool               // at the last round
 	sleepers map[string]sleeper // by thread
+	packets  sockets.History
 
 	space             space
 	spaceAt, spaceDue time.Time
@@ -109,6 +112,7 @@ func (r *Reader) Read(ctx context.Context, server Server) (*model.HostUsage, err
 			u.Waits = &waits
 		}
 	}
+	u.Sockets = r.readSockets(ctx, server)
 	u.At, u.Took = time.Now(), time.Since(began).Round(time.Millisecond)
 	if u.At.Sub(r.spaceAt) < 3*spaceInterval {
 		u.DiskSize, u.DiskFree = r.space.size, r.space.free

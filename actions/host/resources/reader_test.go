@@ -322,3 +322,5 @@ func FuzzWhatAHostSays(f *testing.F) {
 		}
 	})
 }
+
+func (kernel) Sockets(context.Context, []string) (string, error) { return "", nil }

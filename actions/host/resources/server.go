@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/server/sockets"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -24,7 +25,9 @@ type Server struct {
 	Running     bool      // if not, no process is looked for: it would be another server's
 	StandsStill bool      // so what its threads wait for is read too
 
-	byThread bool // someone looks at what its threads use
+	byThread   bool  // someone looks at what its threads use
+	groupPorts []int // its own and its peers', if its connections are to be read
+	view       sockets.View
 }
 
 // osThreadsExpire is a little more than the time between two readings of a server that answers quickly.
@@ -38,6 +41,9 @@ func ServerOf(n *model.Node, now time.Time) Server {
 		return s
 	}
 	s.Connected = n.Sample.Server.Connected
+	if status := n.Status(); status.Galera() && status.ClusterSize.V <= model.MostLinked {
+		s.groupPorts, s.view = groupPorts(n), sockets.View{ID: status.ConfID.V, Size: status.ClusterSize.V}
+	}
 	if ids := n.Sample.Slow.OSThreads; ids != nil {
 		s.byThread = now.Sub(ids.At) < osThreadsExpire
 	}

@@ -128,6 +128,7 @@ type Run struct {
 	// Clues are its troubles since it was last Synced, in the order of the log: the first trace of each cause, and the
 	// first few other errors. Errors that only follow from an earlier one are left out.
 	Clues []Clue
+	Links []BrokenLink
 
 	heardFailure bool // it has logged that its donor's transfer failed
 }

@@ -40,6 +40,10 @@ var messages = []message{
 	{words: "New COMPONENT: ", read: (*reader).component},
 	{words: "got state msg: ", read: (*reader).stateMessage},
 	{words: "New cluster view: ", read: (*reader).galera3View},
+	{words: "nonlive peers: ", read: (*reader).linkLost},
+	{words: "), attempt 0", read: (*reader).linkLost},
+	{words: " timed out, no messages seen", read: (*reader).linkLost, repeats: true},
+	{words: ") connection established to ", read: (*reader).linkMade},
 	{words: "suspecting node: ", read: (*reader).suspected, repeats: true},
 
 	{words: "impossible to select State Transfer donor", read: func(*reader) {}, repeats: true},

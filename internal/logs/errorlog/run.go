@@ -14,7 +14,9 @@ type life struct {
 	loopback  Line  // in which it offers its donor such an address
 	success   Event // of its last SST
 	ended     time.Time
-	late      []Clue // after its end: the service manager's, or those of a start that fails before its first line
+	members   []Member          // of its last view; nil before the first
+	uuids     map[string]string // the first eight digits of the peers', by address
+	late      []Clue            // after its end: the service manager's, or those of a start that fails before its first line
 
 	loading, library bool // it has logged these two lines about its provider
 	galera           bool

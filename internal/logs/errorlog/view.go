@@ -114,6 +114,7 @@ func (p *reader) tellView(v *View) {
 		p.current().name(v.Members[v.Own].Name)
 	}
 	p.tell(Event{Kind: Viewed, View: v, Position: v.Position})
+	p.run.takeView(v, p.line.At)
 }
 
 // component reads "New COMPONENT: primary = yes, bootstrap = no, my_idx = 2, memb_num = 3".

@@ -89,6 +89,7 @@ const (
 	TopicCrash       Topic = "crash"
 	TopicKilled      Topic = "killed"
 	TopicVote        Topic = "vote"
+	TopicLink        Topic = "link"
 	TopicParted      Topic = "parted"
 	TopicTwoGroups   Topic = "two-primaries" // without proof that the data differs
 	TopicNewHistory  Topic = "new-history"
@@ -178,7 +179,7 @@ func Read(ctx context.Context, sources []Source, o Options) (*Account, error) {
 	partings := lines.partings()
 	told := slices.Concat(s.failures(), s.failedTransfers(), s.votes())
 	told = slices.Concat(told, s.looseErrors(told), s.warnings(a.Entries))
-	a.Conclusions = slices.Concat(told, partings, lines.ending(partings), lines.clocks(), s.gaps())
+	a.Conclusions = slices.Concat(told, s.links(), partings, lines.ending(partings), lines.clocks(), s.gaps())
 	return a, nil
 }
 

@@ -139,9 +139,17 @@ func (d *painter) managed(g *Group) []string {
 func (d *painter) gap(g *Group, height int) Drawing {
 	l := d.Line(gapBefore(g))
 	if g.Cut {
-		l.To(1).Fill(d.St.Crit, d.G.Cut, cutGap-2)
+		l.To(1).Fill(d.St.Crit, d.cut(g), cutGap-2)
 	}
 	return Drawing{Block: draw.Drawn(slices.Repeat([]string{l.String()}, height)...)}
+}
+
+// cut returns the glyph between a group and the one before it.
+func (d *painter) cut(g *Group) string {
+	if g.Unsure {
+		return "?"
+	}
+	return d.G.Cut
 }
 
 // inside draws a group's cards, in a box for each segment if there are several.

@@ -6,8 +6,10 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -58,6 +60,7 @@ func rankOf(l model.Level) Rank {
 type carder struct {
 	e                       *console.Env
 	nodes                   map[string]*model.Node
+	badLinks                []model.PeerLink
 	inComponent, feeds, fed map[string]bool
 	shares                  map[string]model.Real // of the writes of the node's cluster
 	ruling                  func() *judge.Ruling  // only for balancers and split brains
@@ -65,7 +68,7 @@ type carder struct {
 
 func newCarder(e *console.Env, p *Picture) *carder {
 	c := &carder{
-		e: e, nodes: map[string]*model.Node{}, shares: writeShares(e),
+		e: e, nodes: map[string]*model.Node{}, shares: writeShares(e), badLinks: p.BadLinks,
 		inComponent: map[string]bool{}, feeds: map[string]bool{}, fed: map[string]bool{},
 		ruling: sync.OnceValue(func() *judge.Ruling { return judge.Of(e.Snap) }),
 	}
@@ -103,7 +106,7 @@ func (c *carder) card(n *model.Node) Card {
 		card.Rank = max(card.Rank, Warned)
 	}
 	card.Standing = StandingOf(c.e, n)
-	if card.Standing.Out {
+	if card.Standing.Out || slices.ContainsFunc(c.badLinks, func(l model.PeerLink) bool { return l.Joins(n.ID) }) {
 		card.Rank = max(card.Rank, Noticed)
 	}
 	if c.feeds[n.ID] || c.fed[n.ID] || c.shares[n.ID].V > 0.5 {
@@ -180,8 +183,13 @@ func (c *carder) unpolled(of *model.Component) (cards []Card) {
 			hidden--
 		}
 	}
-	if hidden > 0 {
-		add(model.LevelWarning, "?", strconv.Itoa(hidden)+" more", "not seen here")
+	switch more := strconv.Itoa(hidden) + " more"; {
+	case hidden <= 0:
+	case of.MayInclude != nil:
+		perhaps := "perhaps " + phrase.Or(lookup.MemberNames(e.Snap, of.MayInclude...))
+		add(model.LevelWarning, "?", more, "unknown").Notes = []string{perhaps}
+	default:
+		add(model.LevelWarning, "?", more, "not seen here")
 	}
 	return cards
 }

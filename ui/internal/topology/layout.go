@@ -127,7 +127,7 @@ func (d *painter) shelves(g grid) Drawing {
 	var tiers []Drawing
 	for _, group := range d.Groups {
 		if group.Cut {
-			tiers = append(tiers, Drawing{Block: draw.Drawn(d.Line(d.width).Fill(d.St.Crit, d.G.Cut, d.width).String())})
+			tiers = append(tiers, Drawing{Block: draw.Drawn(d.Line(d.width).Fill(d.St.Crit, d.cut(&group), d.width).String())})
 		}
 		if boxes, fits := d.lowest([]Group{group}, g); fits {
 			tiers = append(tiers, boxes)

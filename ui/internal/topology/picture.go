@@ -18,6 +18,7 @@ type Picture struct {
 	Transfers []model.Transfer
 	Links     []Link // the worst first
 	Partings  []model.Parting
+	BadLinks  []model.PeerLink
 }
 
 // Kind is what the nodes of a group have in common.
@@ -40,6 +41,8 @@ type Group struct {
 	Segments  []Segment        // at least one
 	// Cut is true if the group before it is another component of the same cluster.
 	Cut bool
+	// Unsure is true if that one may also be the same component.
+	Unsure bool
 	// Split is true if its cluster has several Primary Components. Then none of them is healthy.
 	Split bool
 	// Kept is true for the one of them whose data is kept.
@@ -72,7 +75,7 @@ func (g *Group) Cards() (cards []Card) {
 // Of returns the picture of the displayed snapshot.
 func Of(e *console.Env) *Picture {
 	s := e.Snap
-	p := &Picture{Transfers: s.Transfers, Links: links(e), Partings: s.Partings}
+	p := &Picture{Transfers: s.Transfers, Links: links(e), Partings: s.Partings, BadLinks: BadLinks(s)}
 	c := newCarder(e, p)
 	var plain, outside []Card
 	plainOnly := s.PlainOnly()
@@ -129,6 +132,7 @@ func (c *carder) components() []Group {
 	for i := range groups {
 		g := &groups[i]
 		g.Cut = i > 0 && groups[i-1].Cluster == g.Cluster
+		g.Unsure = g.Cut && slices.Contains(g.Component.MayInclude, groups[i-1].Component.Nodes[0])
 		g.Split = primaries[g.Cluster] > 1
 		if g.Split && !slices.ContainsFunc(c.e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "two-clusters" }) {
 			kept, _ := c.ruling().Kept()

@@ -77,6 +77,9 @@ func (d *painter) summary(b brevity) (t text) {
 	if len(d.Partings) > 0 {
 		next(text{{d.St.Crit, "different data"}})
 	}
+	if len(d.BadLinks) > 0 {
+		next(text{{d.St.Warn, d.G.Level[model.LevelWarning] + " " + phrase.Count(len(d.BadLinks), "bad link")}})
+	}
 	for i := range d.Transfers {
 		if !b.terse {
 			next(d.transfer(&d.Transfers[i]).label)
@@ -97,7 +100,7 @@ func (d *painter) summary(b brevity) (t text) {
 
 func (d *painter) groupText(g *Group, b brevity) (t text) {
 	if g.Cut {
-		t = t.add(d.St.Crit, d.G.Cut+d.G.Cut+" ")
+		t = t.add(d.St.Crit, d.cut(g)+d.cut(g)+" ")
 	}
 	_, st := d.styles(g)
 	switch {

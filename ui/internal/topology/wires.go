@@ -32,7 +32,9 @@ func (w *wire) ends() (left, right int) {
 	return left, right
 }
 
-func (d *painter) wireCount() int { return len(d.Partings) + len(d.Transfers) + len(d.Links) }
+func (d *painter) wireCount() int {
+	return len(d.Partings) + len(d.BadLinks) + len(d.Transfers) + len(d.Links)
+}
 
 // column returns where a wire can reach a node's card: it must be the lowest of its column. A joiner may have no ID.
 func column(spots []Spot, id, name string) int {
@@ -50,6 +52,9 @@ func (d *painter) wires(spots []Spot, most int) []wire {
 	all := make([]wire, 0, d.wireCount())
 	for i := range d.Partings {
 		all = append(all, d.parting(&d.Partings[i]))
+	}
+	for i := range d.BadLinks {
+		all = append(all, d.peerLink(&d.BadLinks[i], spots))
 	}
 	for i := range d.Transfers {
 		t := &d.Transfers[i]
@@ -86,8 +91,12 @@ func (d *painter) rest(n int) text {
 	links := d.Links[max(len(d.Links)-n, 0):]
 	var parts []string
 	level := model.LevelOK
-	if others := n - len(links); others > len(d.Transfers) {
+	others := n - len(links) - len(d.Transfers)
+	if others > len(d.BadLinks) {
 		parts, level = append(parts, "data that differs"), model.LevelCritical
+	}
+	if bad := min(others, len(d.BadLinks)); bad > 0 {
+		parts, level = append(parts, phrase.Count(bad, "more bad link")), max(level, model.LevelWarning)
 	}
 	if transfers := min(n-len(links), len(d.Transfers)); transfers > 0 {
 		parts = append(parts, phrase.Count(transfers, "more transfer"))

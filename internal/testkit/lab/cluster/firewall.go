@@ -33,6 +33,19 @@ func (n *Node) DropPackets(ctx context.Context, percent int) error {
 		n.cluster.firewall.table, n.ip, strings.Join(n.cluster.others(n.ip), ","), percent-1))
 }
 
+// DropTo drops the node's packets to another node, and not those that come back. It requires root.
+func (n *Node) DropTo(ctx context.Context, to *Node) error {
+	return n.cluster.firewall.run(ctx, fmt.Sprintf("add table inet %[1]s\n"+
+		"add chain inet %[1]s cuts { type filter hook input priority 0; }\n"+
+		"add rule inet %[1]s cuts ip saddr %[2]s ip daddr %[3]s drop comment \"%[2]s>%[3]s\"\n",
+		n.cluster.firewall.table, n.ip, to.ip))
+}
+
+// PassTo undoes DropTo.
+func (n *Node) PassTo(ctx context.Context, to *Node) error {
+	return n.cluster.firewall.heal(ctx, n.ip+">"+to.ip)
+}
+
 // RestorePackets undoes DropPackets.
 func (n *Node) RestorePackets(ctx context.Context) error { return n.cluster.firewall.heal(ctx, n.ip) }
 

@@ -1,0 +1,54 @@
+package resources
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/server/sockets"
+	"github.com/galeratop/galeratop/model"
+)
+
+// readSockets returns the server's connections to the other members, or nil. ss sees only the network of the login, so
+// for a server in a container, and where ss is missing, the server's own /proc/PID/net has to do.
+func (r *Reader) readSockets(ctx context.Context, server Server) *sockets.Reading {
+	if len(server.groupPorts) == 0 || r.err != nil {
+		return nil
+	}
+	var text string
+	text, r.err = r.session.Sockets(ctx, sockets.Filter(server.groupPorts))
+	all, ok := sockets.ParseSS(text)
+	if len(all) == 0 {
+		all, ok = r.socketsInProc(ctx, server.groupPorts)
+	}
+	if !ok {
+		return nil
+	}
+	r.packets.Add(all, time.Now())
+	return &sockets.Reading{View: server.view, Sockets: all}
+}
+
+func (r *Reader) socketsInProc(ctx context.Context, ports []int) ([]sockets.Socket, bool) {
+	dir := "/proc/net/"
+	if r.process.pid != "" {
+		dir = r.process.file("net/")
+	}
+	patterns := make([]string, len(ports))
+	for i, port := range ports {
+		patterns[i] = fmt.Sprintf("[0-9A-F]:%04X ", port)
+	}
+	f := r.search(ctx, host.Search{Pattern: strings.Join(patterns, "|"), Files: []string{dir + "tcp", dir + "tcp6"}})
+	return sockets.ParseProc(slices.Concat(f[dir+"tcp"], f[dir+"tcp6"]))
+}
+
+func groupPorts(n *model.Node) []int {
+	ports := []int{n.GroupPort()}
+	for _, p := range n.Peers() {
+		ports = lists.AppendNew(ports, p.Port)
+	}
+	return ports[:min(len(ports), model.MostLinked)]
+}
