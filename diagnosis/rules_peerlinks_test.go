@@ -26,7 +26,7 @@ func watchSockets(change func(nodes []*model.Node), cut ...[2]int) (s *model.Sna
 
 func TestALinkThatIsDownIsTheOnlyFinding(t *testing.T) {
 	s := watchSockets(func([]*model.Node) {}, [2]int{0, 2})
-	if len(s.Findings) != 1 || s.Findings[0].Rule != "link-down" {
+	if len(s.Findings) != 1 || s.Findings[0].Rule != "peer-link-down" {
 		t.Fatalf("%+v", s.Findings)
 	}
 	if got := s.Findings[0].Nodes; !slices.Equal(got, []string{"db1:3306", "db3:3306"}) {
@@ -41,7 +41,7 @@ func TestTheNodeThatTroubledLinksShareComesFirst(t *testing.T) {
 			toThird.Retries, toThird.Overtaken, toThird.MSS, toThird.Resent, toThird.ResentBytes = 3, 1, 1448, 4, 4*1448
 		}
 	})
-	if f := findingOf(s, "link-troubled"); f == nil || f.Nodes[0] != "db3:3306" || len(f.Evidence) != 2 {
+	if f := findingOf(s, "peer-link-troubled"); f == nil || f.Nodes[0] != "db3:3306" || len(f.Evidence) != 2 {
 		t.Errorf("%+v", s.Findings)
 	}
 }
@@ -54,7 +54,7 @@ func TestAHostWithoutPowerIsNoBadLink(t *testing.T) {
 		nodes[1].Host.Sockets.Sockets[1].State = sockets.Closing
 		nodes[2].Link, nodes[2].Host = model.LinkStale, nil
 	})
-	if findingOf(s, "link-troubled") != nil || findingOf(s, "link-down") != nil {
+	if findingOf(s, "peer-link-troubled") != nil || findingOf(s, "peer-link-down") != nil {
 		t.Errorf("%+v", s.Findings)
 	}
 }

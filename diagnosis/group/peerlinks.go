@@ -16,13 +16,13 @@ import (
 // peerLinkRules need host access.
 var peerLinkRules = []rule.Rule{
 	{
-		ID: "link-troubled", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Gap: 2, Clear: 10,
+		ID: "peer-link-troubled", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Gap: 2, Clear: 10,
 		Source: "tcp(7); measured with Galera 26.4", Find: findTroubledLinks,
 		Covers: []string{"latency", "delayed", "flapping"},
 		Label:  "bad link",
 	},
 	{
-		ID: "link-down", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Gap: 1, Clear: 2,
+		ID: "peer-link-down", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Gap: 1, Clear: 2,
 		Source: "gcomm/src/gmcast.cpp, check_liveness; measured with Galera 26.4", Find: findLinksDown,
 		Covers: []string{"delayed"},
 		Label:  "link down",

@@ -147,7 +147,7 @@ func stopLoses(v *rule.View, c *model.Component) *model.Finding {
 func noCrashSurvived(v *rule.View, c *model.Component) *model.Finding {
 	q := c.Quorum
 	if q.LinksDown != nil {
-		q = model.NewQuorum(slices.Clone(q.Votes)) // link-down says what the links add
+		q = model.NewQuorum(slices.Clone(q.Votes)) // peer-link-down says what the links add
 	}
 	if q.Crashes > 0 || len(q.Votes) < 2 {
 		return nil

@@ -100,7 +100,7 @@ var (
 // The rules that say why clients wait: on all nodes, and on some.
 var (
 	stops = []string{
-		"no-writes", "ddl-stall", "flow-control", "flow-control-standstill", "flow-control-unseen", "link-troubled",
+		"no-writes", "ddl-stall", "flow-control", "flow-control-standstill", "flow-control-unseen", "peer-link-troubled",
 	}
 	holdups = []string{
 		"idle-transaction", "read-lock", "long-write-set", "disk-full", "certification-hung", "zombie", "semi-sync-stall",

@@ -156,7 +156,7 @@ func (l *cutLab) checkLinks(s *model.Snapshot, views map[string]string) {
 			l.Errorf("%s to %s: %+v, want %s", a, b, link, want)
 		}
 	}
-	found := slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "link-down" })
+	found := slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "peer-link-down" })
 	if found != relayed {
 		l.Errorf("link-down: %v, want %v", found, relayed)
 	}
@@ -243,7 +243,7 @@ func TestSoundLinksRaiseNothing(t *testing.T) {
 	for len(changed) == 0 {
 		for _, s := range coldSnapshots(t.Context(), l.c.Addresses(), "mon", thisHost) {
 			for _, f := range s.Findings {
-				if strings.HasPrefix(f.Rule, "link-") {
+				if strings.HasPrefix(f.Rule, "peer-link-") {
 					t.Errorf("during restarts and an SST: %+v", f)
 				}
 			}
