@@ -17,7 +17,7 @@ func Tables(sql string) []Table {
 	if len(sql) > DigestLimit+len(ellipsis) { // it was read in full
 		limit = wholeLimit
 	}
-	text, cut := truncateAt(sql, limit)
+	text, cut := truncateAt(sqlscan.Bare(sql), limit)
 	r := tableReader{words: tableWords(MaskLiterals(text)), levels: []tableLevel{{}}}
 	if cut { // so may its last name be
 		r.words = r.words[:max(0, len(r.words)-1)]
@@ -99,9 +99,9 @@ func (r *tableReader) keyword(level *tableLevel) bool {
 		level.list, level.expect = level.query, level.query
 	case r.is(i, "join", "straight_join"):
 		level.expect = level.list && !r.is(i-1, "for")
-	case r.is(i, "update") && !r.is(i-1, "for", "key", "on"), r.is(i, "table", "tables"):
+	case r.is(i, "update") && !r.is(i-1, "for", "key", "on", "before", "after"), r.is(i, "table", "tables"):
 		level.list, level.expect = !r.is(0, "alter", "create", "load"), true
-	case i == 0 && r.is(i, "insert", "replace", "truncate"):
+	case i == 0 && r.is(i, "insert", "replace", "truncate"), r.namesTarget():
 		level.expect = true
 	case r.is(i, "where", "set", "group", "order", "having", "limit", "values", "update", "with"):
 		if !r.is(i-1, "for") { // as in an index hint
@@ -111,6 +111,22 @@ func (r *tableReader) keyword(level *tableLevel) bool {
 		return r.is(i, "into", "ignore", "low_priority", "high_priority", "delayed", "if", "not", "exists", "lateral")
 	}
 	return true
+}
+
+// namesTarget reports whether the word precedes the table of an index or a trigger, or a table's new name.
+func (r *tableReader) namesTarget() bool {
+	i := r.at
+	switch {
+	case r.is(i, "to", "as"):
+		return r.is(0, "rename") || r.is(i-1, "rename")
+	case r.is(i, "rename"):
+		return r.is(0, "alter") && !r.is(i+1, "column", "index", "key")
+	case !r.is(i, "on") || !r.is(0, "create", "drop") || len(r.found) > 0:
+		return false
+	}
+	return slices.ContainsFunc(r.words[:i], func(w tableWord) bool {
+		return !w.quoted && (strings.EqualFold(w.text, "index") || strings.EqualFold(w.text, "trigger"))
+	})
 }
 
 // table takes the name at the current word, unless it is a function.

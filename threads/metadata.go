@@ -2,12 +2,13 @@ package threads
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // request is a pending metadata lock, on a table or on the whole node.
@@ -183,6 +184,7 @@ func metadataConflict(asked, has string) bool {
 
 // modeOf is the metadata lock that a statement asks for.
 func modeOf(query string) string {
+	query = sqltext.MaskLiterals(sqlscan.Bare(query))
 	switch {
 	case Begins(query, ddlVerbs):
 		return "EXCLUSIVE"
@@ -196,19 +198,17 @@ func modeOf(query string) string {
 	return "SHARED_WRITE"
 }
 
-// tableNames matches a table name after FROM, JOIN and the like.
-var tableNames = regexp.MustCompile("(?i)\\b(?:from|join|update|into|tables?)\\s+(?:(?:if|not|exists|ignore|low_priority|quick)\\s+)*" +
-	"(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
-
 // Tables returns the tables named in a thread's possibly truncated statement, in order, as schema.table.
-func Tables(p *model.Process) []string {
-	var out []string
-	if table := ddlTable(p); table != "" {
-		out = append(out, table)
-	}
-	for _, m := range tableNames.FindAllStringSubmatch(p.Query, 8) {
-		name := qualified(p.DB, m[1], m[2])
-		out = lists.AppendNew(out, name)
+func Tables(p *model.Process) (out []string) {
+	for _, t := range sqltext.Tables(p.Query) {
+		out = lists.AppendNew(out, qualified(cmp.Or(t.Schema, p.DB), t.Name))
 	}
 	return out
+}
+
+func qualified(schema, name string) string {
+	if schema == "" {
+		return name
+	}
+	return schema + "." + name
 }

@@ -2,7 +2,6 @@ package threads
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // SchemaChange is one DDL statement across the cluster: a client thread on its own node, appliers elsewhere.
@@ -113,62 +113,36 @@ func (c *SchemaChange) add(at Place, blocked bool) {
 	}
 }
 
-// changedObject matches the verb, object type and name of a DDL statement.
-var changedObject = regexp.MustCompile("(?is)^(ALTER|CREATE|DROP|TRUNCATE|RENAME|OPTIMIZE|REPAIR|ANALYZE)\\s+" +
-	"(?:(?:OR\\s+REPLACE|ONLINE|OFFLINE|IGNORE|LOCAL|NO_WRITE_TO_BINLOG|UNIQUE|FULLTEXT|SPATIAL|DEFINER\\s*=\\s*\\S+|SQL\\s+SECURITY\\s+\\w+)\\s+)*" +
-	"(TABLES?|INDEX|VIEW|DATABASE|SCHEMA|TRIGGER|PROCEDURE|FUNCTION|EVENT|SEQUENCE|USER|ROLE)?\\s*" +
-	"(?:IF\\s+(?:NOT\\s+)?EXISTS\\s+)?" +
-	"(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
-
-// indexedTable matches the table of CREATE INDEX and DROP INDEX.
-var indexedTable = regexp.MustCompile("(?is)\\sON\\s+(`[^`]+`|[\\w$]+)(?:\\s*\\.\\s*(`[^`]+`|[\\w$]+))?")
+// objectKinds are what schema changes act on.
+var objectKinds = []string{
+	"TABLE", "TABLES", "INDEX", "VIEW", "DATABASE", "SCHEMA", "TRIGGER", "PROCEDURE", "FUNCTION", "EVENT", "SEQUENCE",
+	"USER", "ROLE",
+}
 
 // DescribeDDL shortens a schema change to its verb and object.
 func DescribeDDL(p *model.Process) string {
-	verb, kind, object := parseDDL(p)
-	if verb == "" {
+	words := strings.Fields(sqltext.MaskLiterals(sqlscan.Bare(p.Query)))
+	if len(words) < 2 || !Begins(p.Query, ddlVerbs) {
 		return "a schema change"
 	}
-	return strings.TrimSpace(verb + " " + kind + " " + object)
+	at := slices.IndexFunc(words, func(word string) bool { return slices.Contains(objectKinds, strings.ToUpper(word)) })
+	kind, object := "TABLE", first(Tables(p)) // as in TRUNCATE t
+	if at > 0 {
+		kind = strings.ToUpper(words[at])
+	}
+	switch kind {
+	case "TABLE", "TABLES":
+	case "INDEX":
+		kind = "INDEX ON"
+	case "USER", "ROLE":
+		object = ""
+	case "DATABASE", "SCHEMA":
+		object = first(Tables(&model.Process{Query: asTable(words[at+1:])}))
+	default:
+		object = first(Tables(&model.Process{DB: p.DB, Query: asTable(words[at+1:])}))
+	}
+	return strings.TrimSpace(strings.ToUpper(words[0]) + " " + kind + " " + object)
 }
 
-// ddlTable returns the table of a schema change, also where no TABLE precedes it; "" if there is none.
-func ddlTable(p *model.Process) string {
-	if _, kind, object := parseDDL(p); kind == "TABLE" || kind == "INDEX ON" {
-		return object
-	}
-	return ""
-}
-
-// parseDDL splits a schema change into ALTER, TABLE and shop.orders. Parts that it cannot read are empty.
-func parseDDL(p *model.Process) (verb, kind, object string) {
-	query := sqlscan.Start(p.Query)
-	m := changedObject.FindStringSubmatch(query)
-	if m == nil {
-		return "", "", ""
-	}
-	verb, kind = strings.ToUpper(m[1]), cmp.Or(strings.ToUpper(m[2]), "TABLE") // TRUNCATE t
-	if kind == "DATABASE" || kind == "SCHEMA" {
-		return verb, kind, qualified("", m[3], m[4])
-	}
-	if kind != "INDEX" {
-		return verb, kind, qualified(p.DB, m[3], m[4])
-	}
-	on := indexedTable.FindStringSubmatch(query)
-	if on == nil {
-		return verb, kind, ""
-	}
-	return verb, "INDEX ON", qualified(p.DB, on[1], on[2])
-}
-
-// qualified returns schema.table, defaulting to the thread's schema.
-func qualified(db, first, second string) string {
-	name := strings.Trim(first, "`")
-	switch {
-	case second != "":
-		return name + "." + strings.Trim(second, "`")
-	case db != "":
-		return db + "." + name
-	}
-	return name
-}
+// asTable lets the name of any object be read as that of a table.
+func asTable(words []string) string { return "TABLE " + strings.Join(words, " ") }

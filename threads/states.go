@@ -128,7 +128,7 @@ func OpenTransaction(n *model.Node, thread uint64) *model.Transaction {
 	if i < 0 {
 		return nil
 	}
-	return aged(n.Sample, &t.Rows[i])
+	return noYoungerThan(n.Process(thread), aged(n.Sample, &t.Rows[i]))
 }
 
 // aged returns a transaction as old as it is at the time of the process list, which is read more often.
@@ -140,6 +140,20 @@ func aged(on *model.Sample, trx *model.Transaction) *model.Transaction {
 	now := *trx
 	now.Age += on.At.Sub(read).Truncate(time.Second)
 	return &now
+}
+
+// noYoungerThan makes up for InnoDB's whole seconds. A transaction is at least as old as its thread's idle time, and
+// one that began with a statement is as old as that. Both arguments may be nil.
+func noYoungerThan(p *model.Process, trx *model.Transaction) *model.Transaction {
+	if p == nil || trx == nil || trx.Age >= p.Time {
+		return trx
+	}
+	if !p.Idle() && p.Time-trx.Age > 2*time.Second { // the statement has waited for something else first
+		return trx
+	}
+	older := *trx
+	older.Age = p.Time
+	return &older
 }
 
 // ddlVerbs begin statements that Galera runs in total order isolation.
@@ -182,7 +196,11 @@ func RunningDDL(n *model.Node) *model.Process {
 
 // Begins reports whether a statement starts with one of the words, ignoring comments.
 func Begins(query string, words []string) bool {
+	const longest = 24 // of the words
 	q := sqlscan.Start(query)
+	if strings.Contains(q[:min(len(q), longest)], "/*") {
+		q = sqlscan.Bare(q)
+	}
 	const caseBit = 0x20 // the first letter rules out nearly all words at little cost
 	return slices.ContainsFunc(words, func(w string) bool {
 		return w == "" || (len(q) >= len(w) && q[0]|caseBit == w[0]|caseBit && strings.EqualFold(q[:len(w)], w))

@@ -69,7 +69,7 @@ func newThreadFacts(n *model.Node) *threadFacts {
 func Behind(n *model.Node, thread uint64) int { return newThreadFacts(n).blocks[thread] }
 
 func (f *threadFacts) complete(t *Thread) {
-	t.Trx, t.Wait, t.Blocks = f.trx[t.ID], f.wait[t.ID], f.blocks[t.ID]
+	t.Trx, t.Wait, t.Blocks = noYoungerThan(t.Process, f.trx[t.ID]), f.wait[t.ID], f.blocks[t.ID]
 }
 
 // Changed is how many rows the thread's open transaction changed: what a

@@ -41,3 +41,29 @@ func Start(sql string) string {
 	}
 	return sql
 }
+
+// Bare returns a statement with one space for each run of white space and comments. What servers execute in a comment
+// stays.
+func Bare(sql string) string {
+	var out strings.Builder
+	blank, inside := false, false
+	for at := 0; at < len(sql); {
+		t := Mode{}.At(sql, at)
+		opening, executable := Executable(t)
+		switch {
+		case executable:
+			at, blank, inside = at+opening.Length, true, true
+		case inside && strings.HasPrefix(sql[at:], "*/"):
+			at, blank, inside = at+len("*/"), true, false
+		case t.Blank():
+			at, blank = t.End(), true
+		default:
+			if blank && out.Len() > 0 {
+				out.WriteByte(' ')
+			}
+			out.WriteString(t.Text)
+			at, blank = t.End(), false
+		}
+	}
+	return out.String()
+}

@@ -7,8 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // Study is what can be known of both sides without any rules.
@@ -79,27 +80,29 @@ const (
 )
 
 var (
-	keepsRows = regexp.MustCompile(`(?is)^\s*(/\*[^!M].*?\*/\s*)*(` +
+	keepsRows = regexp.MustCompile(`(?is)^(` +
 		`(ANALYZE|OPTIMIZE|FLUSH|GRANT|REVOKE|(CREATE|ALTER|DROP) USER)\b|` +
 		`(CREATE(\s+OR\s+REPLACE)?|DROP)\s+` + indexKind + `|` +
 		`ALTER\s+(ONLINE\s+)?TABLE\s+\S+\s` + indexClause + `(,` + indexClause + `)*$)`)
-	ofSchema = regexp.MustCompile(`(?i)\b(DROP|REPLACE)\s+(DATABASE|SCHEMA)\b`)
+	ofSchema = regexp.MustCompile(`(?i)\b(DROP|REPLACE) (DATABASE|SCHEMA)\b`)
 )
 
-// noteStatements takes a table for changed if its name is anywhere in a statement.
+// noteStatements takes the tables that a statement names for changed. Its default schema and its sql_mode are not known,
+// so a name stands for that table in any schema, and double quotes may enclose one.
 func (s *Study) noteStatements(t *writeset.Transaction) {
-	for _, text := range slices.DeleteFunc(slices.Clone(t.Statements), keepsRows.MatchString) {
-		text = strings.ToLower(text)
-		names := func(name string) bool {
-			word := strings.ToLower(strings.Trim(quote.Name(name), "`"))
-			if !strings.Contains(text, word) {
-				return false
-			}
-			found, err := regexp.MatchString(`(^|\W)`+regexp.QuoteMeta(word)+`(\W|$)`, text)
-			return found || err != nil
+	for _, text := range t.Statements {
+		if text = sqlscan.Bare(text); keepsRows.MatchString(text) {
+			continue
 		}
+		dropped := ofSchema.MatchString(text)
+		text = ofSchema.ReplaceAllString(text, "DROP TABLE")
+		named := slices.Concat(sqltext.Tables(text), sqltext.Tables(strings.ReplaceAll(text, `"`, "`")))
 		for name := range s.tables {
-			if names(name.Table) || (ofSchema.MatchString(text) && names(name.Schema)) {
+			wanted := name.Table
+			if dropped {
+				wanted = name.Schema
+			}
+			if slices.ContainsFunc(named, func(n sqltext.Table) bool { return strings.EqualFold(n.Name, wanted) }) {
 				s.altered[name] = true
 			}
 		}
