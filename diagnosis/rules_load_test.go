@@ -213,6 +213,15 @@ func TestTransactionsThatHarmAreFound(t *testing.T) {
 			},
 		},
 		{
+			rule: "idle-transaction", name: "a busy batch is not idle", facts: "42 db1 1m10s", level: model.LevelWarning,
+			bad: func(_ int, a, _, _ *model.Node) {
+				opens(a, asleep(70*time.Second), model.Transaction{Age: 5 * time.Minute, Modified: 900}, 0)
+			},
+			near: func(_ int, a, _, _ *model.Node) {
+				opens(a, asleep(0), model.Transaction{Age: 5 * time.Minute, Modified: 900}, 0)
+			},
+		},
+		{
 			rule: "huge-transaction", facts: "42 db1 250000", level: model.LevelWarning,
 			bad: func(_ int, a, _, _ *model.Node) {
 				opens(a, working, model.Transaction{Age: 30 * time.Second, Modified: 250_000}, time.Second)

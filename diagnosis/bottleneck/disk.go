@@ -110,7 +110,7 @@ func commitWait(c *comparison) *rule.Bottleneck {
 	}
 	return &rule.Bottleneck{
 		Says:     fmt.Sprintf("delays each commit by up to %s, %s=%d", millis(float64(micros)/1000), count, wanted),
-		Why:      "A commit waits until that many are ready to be written together, and so many never are.",
+		Why:      "The server delays each commit to write a group of that size, but never has that many at once.",
 		Do:       []string{"Set " + count + " to 0 on " + c.own.Name + ", or lower " + wait + " to a few thousand."},
 		Evidence: []model.Evidence{c.commitEvidence(), rule.Reported(c.own.Node, wait, c.own.Setting(wait))},
 	}

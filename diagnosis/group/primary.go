@@ -135,7 +135,7 @@ func findNoPrimary(v *rule.View) []model.Finding {
 	if len(cut) == 0 || v.Looking || v.AnyPrimary() || len(possibleMembers(v)) > 0 || joining(v) {
 		return nil
 	}
-	who := v.JoinNames(cut) + phrase.Agree(len(cut), " is", " are all")
+	who := v.JoinNames(cut) + phrase.Agree(len(cut), " is", " are")
 	if len(cut) > readableNames {
 		who = "all " + phrase.Count(len(cut), "node") + " are"
 	}

@@ -108,7 +108,8 @@ func idleTransactions(v *rule.View) []model.Finding {
 			if !t.p.Idle() || t.Locked+t.Modified == 0 {
 				return false
 			}
-			return t.Age >= idleAfter || n.Status().RowLockWaits.Or(0) > 0 && t.Age >= idleBlocking && t.p.Time >= idleBlocking
+			othersWait := n.Status().RowLockWaits.Or(0) > 0
+			return t.p.Time >= idleAfter || (othersWait && t.p.Time >= idleBlocking)
 		},
 		func(n *model.Node, t openTrx) model.Finding {
 			does := "has been idle in a transaction for " + phrase.Span(t.p.Time) + ", holding its locks"
@@ -131,7 +132,7 @@ func idleTransactions(v *rule.View) []model.Finding {
 			if w := n.Status().RowLockWaits; w.V > 0 {
 				f.Evidence = []model.Evidence{rule.Reported(n, "Innodb_row_lock_current_waits", w.Text())}
 			}
-			if held == 0 && t.Age < idleAfter { // it is only idle while others wait
+			if held == 0 && t.p.Time < idleAfter { // it is only idle while others wait
 				f.Action, f.Thread = "", 0
 				f.Title += "; others may wait for it"
 				f.Rivals = []model.Rival{
@@ -176,7 +177,9 @@ func hugeTransactions(v *rule.View) []model.Finding {
 func longTransactions(v *rule.View) []model.Finding {
 	return oldestOf(
 		v, func(n *model.Node, t openTrx) bool {
-			return t.Age >= longAfter && !t.p.Idle() && !holdsPurge(v, n, t) && !threads.Dumps(t.p) // history-list and backup name those
+			// history-list and backup name those that hold back the purge, and dumps.
+			works := !t.p.Idle() || t.p.Time < idleBlocking
+			return t.Age >= longAfter && works && !holdsPurge(v, n, t) && !threads.Dumps(t.p)
 		},
 		func(n *model.Node, t openTrx) model.Finding {
 			return model.Finding{
