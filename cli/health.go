@@ -23,6 +23,8 @@ func healthChecks(
 	return []*console.HealthCheck{
 		{
 			Key: "E", Word: "schemas", Desc: "check schemas, servers and statements, as galeratop report does; again to end it",
+			Cost: "This reads the definition and the statistics of every table. With thousands of tables it takes " +
+				"about half a minute, and adds load.",
 			Run: func(ctx context.Context, s *model.Snapshot, progress func(string)) (*console.Health, error) {
 				found, err := survey(ctx, to, hosts, private, s, nil, nil, func(name string, done, all int) { progress(fmt.Sprintf("schema %d of %d: %s", done+1, all, name)) })
 				if err != nil {
@@ -38,6 +40,8 @@ func healthChecks(
 		},
 		{
 			Key: "d", Word: "rows", Desc: "compare the rows of all servers, as galeratop verify does; again to end it",
+			Cost: "This reads every row of every table, on all nodes at once. On large data it takes hours, loads " +
+				"the disks and displaces cached pages. It slows down when a node falls behind.",
 			Run: func(ctx context.Context, s *model.Snapshot, progress func(string)) (*console.Health, error) {
 				kept := kept(s)
 				r, err := verify.Run(ctx, verify.Options{

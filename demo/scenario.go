@@ -28,6 +28,7 @@ type Scenario struct {
 	// ResetConfID counts wsrep_cluster_conf_id from 0, as in a group recently restored from gvwstate.dat.
 	ResetConfID bool
 	Steps       []Step
+	brief       bool // see group.Setup
 	group.Balancing
 }
 
@@ -77,6 +78,7 @@ func (o *Options) simulate(birth time.Time, address func(*group.Node) string) *g
 	if s := findScenario(o.Scenario); s != nil {
 		made.SST = cmp.Or(o.SST, s.SST)
 		made.RestartAfter, made.ResetConfID, made.Config = s.RestartAfter, s.ResetConfID, s.Config
+		made.Brief = s.brief
 		made.Script = (&player{scenario: s}).play
 	}
 	return group.New(made, birth, address)

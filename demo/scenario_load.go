@@ -6,7 +6,7 @@ import "github.com/galeratop/galeratop/demo/group"
 var loadScenarios = []Scenario{
 	{
 		Name: "calm", About: "a healthy shop with its daily ups and downs", Every: 120 * second, RestartAfter: 20 * second,
-		Balancing: group.Balancing{OneWriter: true},
+		Balancing: group.Balancing{OneWriter: true}, brief: true,
 		Steps: []Step{
 			{40 * second, Action{Do: Load, Value: 1.6}, "a newsletter brings visitors"},
 			{80 * second, Action{Do: Load, Value: 1}, "the visitors leave"},

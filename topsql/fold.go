@@ -43,6 +43,7 @@ func (t *Top) scanThreads(n *topNode, s *model.Sample, m model.Moment, waiting m
 	for i := range m.Calls {
 		if c := &m.Calls[i]; c.Active() && c.Query != "" && !fromConsole(&c.Process, s) {
 			t.addThread(n, c, &g)
+			n.noteCall(&c.Process, m.At)
 		}
 	}
 	if g.step > 0 {
@@ -57,6 +58,7 @@ func (n *topNode) finishScan(g *scan) {
 	c := n.cover.at(g.slot)
 	c.Samples += g.sampled
 	if n.source == FromSamples {
+		n.cover.keeps = true
 		c.Total += g.step
 		n.watched += g.step
 	}
@@ -155,7 +157,7 @@ func waiters(s *model.Sample) map[uint64]bool {
 // sample records one sample of the digest.
 func (u *topUse) sample(slot int64, step time.Duration, p *model.Process, again, waits bool) {
 	m := spent(step, p, waits)
-	m.Samples, m.Sampled = 1, step
+	m.Samples, m.Sampled, u.ring.keeps = 1, step, u.node != nil && u.node.source == FromSamples
 	if !again {
 		m.Calls = 1
 	}

@@ -60,6 +60,7 @@ func (n *topNode) dropCoarse(now int64) {
 	n.coarse, n.glanced = false, time.Time{}
 	drop := func(r *topRing) {
 		r.forget(now)
+		r.older = nil
 		for slot := now - topWindow + 1; slot <= slotOf(n.profiled); slot++ {
 			r.cells[slot%topWindow] = Measure{}
 		}

@@ -171,7 +171,7 @@ func (t *Top) Rows(since bool) []Row {
 	}
 	all := 0.0
 	for n, m := range sums {
-		all += load(&m, n.cover.sum(slot).Total, n.span(), since)
+		all += load(&m, n.covered(slot), n.span(), since)
 	}
 	out := make([]Row, 0, len(t.digests)+2)
 	add := func(d *topDigest) {
@@ -191,6 +191,8 @@ func (t *Top) Rows(since bool) []Row {
 	return out
 }
 
+func (n *topNode) covered(slot int64) time.Duration { return n.cover.widened(slot, n.widened).Total }
+
 // sum totals a node's digests.
 func (n *topNode) sum(slot int64, since bool) Measure {
 	var all Measure
@@ -204,7 +206,7 @@ func (n *topNode) sum(slot int64, since bool) Measure {
 func (u *topUse) measure(slot int64, since bool) Measure {
 	m, covered := u.since, u.node.span()
 	if !since {
-		m, covered = u.ring.sum(slot), u.node.cover.sum(slot).Total
+		m, covered = u.ring.widened(slot, u.node.widened), u.node.covered(slot)
 	}
 	countedElsewhere := u.split && !u.node.profiled.IsZero()
 	if since {
@@ -248,7 +250,9 @@ func (t *Top) row(d *topDigest, slot int64, since bool, sums map[*topNode]Measur
 	if d.kind != Statement || r.Unranked {
 		return r, true
 	}
-	t.trend(&r, d, slot)
+	if d.uses[0].node.widened == 0 { // a wider window overlaps the minutes that it would be compared with
+		t.trend(&r, d, slot)
+	}
 	// A statement that sampling could have missed until now is not new.
 	if !onlySampled || t.samplesOf(r.All.Load, d.first.Sub(t.started)) >= minSamples {
 		r.New = min(t.newcomer(d), r.Age)
@@ -264,7 +268,7 @@ func (t *Top) samplesOf(load float64, in time.Duration) float64 {
 // numbers derives a digest's figures from m; sum is the node's total.
 func (u *topUse) numbers(m, sum *Measure, slot int64, since bool) Numbers {
 	n := u.node
-	covered := n.cover.sum(slot).Total
+	covered := n.covered(slot)
 	if since {
 		covered = n.span()
 	}

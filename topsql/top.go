@@ -114,6 +114,9 @@ type topNode struct {
 	spare   map[uint64]runningStatement
 	count   map[topKey]model.Digest
 
+	lastCalls map[uint64]lastCall // by thread
+	widened   int64               // older slots that Rows includes
+
 	period   bool      // as in Top
 	merged   bool      // its digests are sums over schemas
 	profiled time.Time // since when its profile is sampled; zero while it is not
@@ -202,6 +205,8 @@ func (m *Measure) add(o *Measure, sign int64) {
 type topRing struct {
 	slot  int64 // the newest
 	cells [topWindow]Measure
+	keeps bool     // it holds samples, which stay useful after the window
+	older *topRing // those, in slots of olderSlot
 }
 
 // at returns a slot's cell. Slots must not go backwards.
@@ -211,14 +216,11 @@ func (r *topRing) at(slot int64) *Measure {
 }
 
 func (r *topRing) forget(slot int64) {
-	if slot-r.slot >= topWindow {
-		r.cells = [topWindow]Measure{}
-		r.slot = slot
+	for next := r.slot + 1; next <= min(slot, r.slot+topWindow); next++ {
+		r.keep(next-topWindow, &r.cells[next%topWindow])
+		r.cells[next%topWindow] = Measure{}
 	}
-	for r.slot < slot {
-		r.slot++
-		r.cells[r.slot%topWindow] = Measure{}
-	}
+	r.slot = max(r.slot, slot)
 }
 
 func (r *topRing) sum(slot int64) Measure {
@@ -276,7 +278,7 @@ func (t *Top) node(n *model.Node) *topNode {
 	return &topNode{
 		period: t.period,
 		id:     n.ID, name: n.Name, running: make(map[uint64]runningStatement), spare: make(map[uint64]runningStatement),
-		count: make(map[topKey]model.Digest),
+		count: make(map[topKey]model.Digest), lastCalls: make(map[uint64]lastCall),
 	}
 }
 
@@ -301,6 +303,7 @@ func (t *Top) addNode(tn *topNode, n *model.Node) {
 	tn.uuid, tn.uptime = s.Server.UUID, s.Status.Uptime
 	tn.setSource(t.sourceOf(s))
 	t.addCalls(tn, s)
+	tn.forgetCalls(s)
 	if d := s.Slow.Digests; tn.source == FromDigests && d.At.After(tn.read) {
 		t.addDigests(tn, d)
 		tn.read = d.At
@@ -352,6 +355,7 @@ func (n *topNode) restart() {
 	n.based = false
 	clear(n.running)
 	clear(n.count)
+	clear(n.lastCalls)
 	if n.period { // what ran before a crash is wanted most
 		return
 	}

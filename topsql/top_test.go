@@ -649,3 +649,29 @@ func TestAStatementOfManySchemasIsMarkedIfNotAllRowsWereRead(t *testing.T) {
 		t.Errorf("%+v", w.top.Rows(false))
 	}
 }
+
+func TestTheWindowWidensUntilItHasEnoughSamples(t *testing.T) {
+	w := newTopWorld(nil, []string{"db1"})
+	sometimes := func(i int) {
+		if w.stop(); i%5 == 0 {
+			w.run("db1", uint64(i), "SELECT a FROM light")
+			w.threads["db1"][0].Time = -900 * time.Millisecond // it has run for 100 ms at the next tick
+		}
+	}
+	w.seconds(400, sometimes)
+	if !w.row(t, false, "light").Unranked {
+		t.Fatal("six samples give a rank")
+	}
+	window, r := w.top.Widen(), w.row(t, false, "light")
+	if window < 5*time.Minute || r.Unranked {
+		t.Errorf("over %v: unranked %v", window, r.Unranked)
+	}
+	near(t, "load", r.All.Load, 0.2, 0.02)
+	w.stop()
+	for id := range uint64(4) {
+		w.run("db1", 1000+id, "SELECT b FROM heavy")
+	}
+	if w.seconds(20, func(int) {}); w.top.Widen() != Window {
+		t.Errorf("under load the window is %v", w.top.Widen())
+	}
+}

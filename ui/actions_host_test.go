@@ -202,10 +202,10 @@ func TestTheConsoleTellsWhatAStartOfTheChosenNodeWouldDo(t *testing.T) {
 
 func TestPreflightSaysWhatItNeeds(t *testing.T) {
 	watch(t, cluster(3), console.Options{Demo: "calm"}, 120, 30, func(s *screen) {
-		s.Tick(2).Press("2", "p").Row(-1).Has("--ssh HOST")
+		s.Tick(2).Press("2", "p").Notice().Has("--ssh HOST")
 	})
 	watch(t, cluster(3), console.Options{Preflight: secondClusterVerdict}, 120, 30, func(s *screen) {
-		s.Tick(2).Press("p").Row(-1).Has("no node selected")
+		s.Tick(2).Press("p").Notice().Has("no node selected")
 	})
 }
 

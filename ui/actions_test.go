@@ -242,7 +242,7 @@ func TestAReadOnlyConsoleShowsTheActionsAndDoesNone(t *testing.T) {
 			s.Tick(2).Press("j", "j", "a").Line("── Actions on db2").Has(name)
 			s.Line("   Desync").Has(name).Line("   Stop").Has(name)
 			s.Press("Enter").Row(-1).Has("Desync: " + name).Lacks("Confirm")
-			s.Press("Esc", ":", "desync db2", "Enter").Row(-1).Has(name)
+			s.Press("Esc", ":", "desync db2", "Enter").Notice().Has(name)
 		})
 	}
 }

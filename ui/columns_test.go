@@ -116,7 +116,7 @@ func TestARowThatEndedStaysInSightAndIsNotActedOn(t *testing.T) {
 		s.Tick(2).Press("Down", "Down", "Down", "Down")
 		line, text := s.selectedLine()
 		s.Tick(1).Row(line).Has("db1", "report", " ended")
-		s.Press("Enter").Row(-1).Has("no row selected").Press("Down")
+		s.Press("Enter").Notice().Has("no row selected").Press("Down")
 		if at, next := s.selectedLine(); at != line || next == text || !strings.Contains(next, "db2") {
 			t.Errorf("after %q on line %d comes %q on line %d", text, line, next, at)
 		}

@@ -126,7 +126,7 @@ func (fakeFiles) Files(_ context.Context, nodes []*model.Node) []actions.NodeOpt
 
 func TestOptionFilesAreComparedWithWhatRuns(t *testing.T) {
 	watch(t, drifted(3), console.Options{Files: fakeFiles{}}, 120, 40, func(s *screen) {
-		s.Tick(3).Press("7").Tick(1).Press("f").Row(-1).Has("2 nodes", "not read", "db3 cannot be reached")
+		s.Tick(3).Press("7").Tick(1).Press("f").Notice().Has("2 nodes", "not read", "db3 cannot be reached")
 		s.Line("max_connections").Has("file differs", "2000 *")
 		s.Line("sql_mode").Has("NO_ENGINE_SUBSTITUTION *")
 		s.Lacks("datadir", "binlog_format")
@@ -179,7 +179,7 @@ func TestOptionFilesAreMaskedAsWhatRuns(t *testing.T) {
 
 func TestWithoutAWayToTheHostsTheFilesKeySaysWhatToConfigure(t *testing.T) {
 	watch(t, drifted(3), console.Options{Demo: "calm"}, 120, 40, func(s *screen) {
-		s.Tick(3).Press("7").Tick(1).Press("f").Row(-1).Has("--ssh HOST")
+		s.Tick(3).Press("7").Tick(1).Press("f").Notice().Has("--ssh HOST")
 	})
 }
 
@@ -228,12 +228,12 @@ func TestTheLastQuestionRepeatsWhatWasOverridden(t *testing.T) {
 
 func TestAKeyThatCannotChangeASettingSaysWhy(t *testing.T) {
 	watch(t, drifted(3), console.Options{FakeRunner: &fakeRunner{}}, 120, 30, func(s *screen) {
-		s.onSetting("pc.w").Press("c").Row(-1).Has("there is an action for pc.weight that checks its consequences: weight")
+		s.onSetting("pc.w").Press("c").Notice().Has("there is an action for pc.weight that checks its consequences: weight")
 		s.Press("Enter").Row(-1).Has("c C change: there is an action for pc.weight")
 		s.Press("C").Row(-1).Has("C: there is an action for pc.weight")
 	})
 	watch(t, drifted(3), console.Options{FakeRunner: &fakeRunner{}, ReadOnly: true}, 120, 30, func(s *screen) {
-		s.onSetting("max_c").Press("C").Row(-1).Has("C: read-only mode")
+		s.onSetting("max_c").Press("C").Notice().Has("C: read-only mode")
 	})
 }
 

@@ -29,8 +29,8 @@ func TestTheHeaderSaysHowTheConsoleIsSet(t *testing.T) {
 	opt := console.Options{ReadOnly: true, Production: true, Privacy: true, Demo: "partition", Notice: "no database history yet"}
 	watch(t, cluster(3), opt, 160, 30, func(s *screen) {
 		s.Tick(1).Row(0).Has("PRODUCTION", "READ-ONLY", "PRIVACY", "DEMO partition", "every 1s", "12:00:01")
-		s.Row(-1).Has("no database history yet")
-		s.Press("j").Row(-1).Lacks("no database history yet")
+		s.Notice().Has("no database history yet")
+		s.Press("j").Notice().Lacks("no database history yet")
 		s.Lacks("b7c1").Has("token = ?")
 	})
 }
@@ -42,12 +42,12 @@ func TestPaneKeysAndTabGoThroughThePanes(t *testing.T) {
 		s.Press("Tab").Has("── Top queries").Press("Tab").Has("── Locks").Press("Tab").Has("── Configuration").Press("Tab").Has("── Events")
 		s.Press("Tab").Has("── Health").Press("Tab").Has("Running for 1s").Press("Shift-Tab").Has("── Health")
 		s.Press("2").Has("▼ Flow control").Press("1").Has("Running for 1s")
-		s.Press("0").Row(-1).Has("there is no pane 0", "7 Configuration").Has("Running for 1s")
+		s.Press("0").Notice().Has("there is no pane 0", "7 Configuration").Has("Running for 1s")
 		const settings = model.SubjectSettings | model.SubjectVariables
 		const locks = 84 | model.SubjectDeadlocks | model.SubjectConflicts
 		const members, top = model.SubjectMembers, 28 | model.SubjectProfile
 		const nodes = members | model.SubjectVariables | model.SubjectUsage | model.SubjectCausalRead
-		want := []model.Subject{members, nodes, 23, 84, top, locks, settings, 0, members, 0, nodes, members}
+		want := []model.Subject{members, nodes, 23, 84 | model.SubjectProfile, top, locks, settings, 0, members, 0, nodes, members}
 		for _, w := range want {
 			select {
 			case got := <-s.feed.demands:
@@ -63,7 +63,7 @@ func TestPaneKeysAndTabGoThroughThePanes(t *testing.T) {
 
 func TestEnterOnANodeOpensItAndEscComesBack(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(1).Press("Enter").Row(-1).Has("no row selected")
+		s.Tick(1).Press("Enter").Notice().Has("no row selected")
 		s.Press("Down", "Down", "Enter").Has("── db2").Press("Esc").Has("Running for 1s")
 	})
 }
@@ -112,7 +112,7 @@ func TestACursorWhoseRowEndedStandsOnNothing(t *testing.T) {
 		if s.Tick(1); s.Selected() != "" {
 			t.Errorf("the cursor moved to %q, which nobody chose", s.Selected())
 		}
-		s.Press("Enter").Row(-1).Has("no row selected")
+		s.Press("Enter").Notice().Has("no row selected")
 	})
 }
 
@@ -130,9 +130,9 @@ func TestTheFilterWorksWhileItIsTyped(t *testing.T) {
 
 func TestSortingSaysByWhatAndCanBeReversed(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 160, 30, func(s *screen) {
-		s.Tick(1).Press("s").Has("Columns of the running statements").Press("Down", "Enter").Row(-1).Has("running statements sorted by state, smallest first")
-		s.Press("S").Row(-1).Has("running statements sorted by state, largest first")
-		s.Press("Down", "S").Row(-1).Has("nodes sorted by node, largest first")
+		s.Tick(1).Press("s").Has("Columns of the running statements").Press("Down", "Enter").Notice().Has("running statements sorted by state, smallest first")
+		s.Press("S").Notice().Has("running statements sorted by state, largest first")
+		s.Press("Down", "S").Notice().Has("nodes sorted by node, largest first")
 		if _, rows, _ := strings.Cut(strings.Join(s.Text(), "\n"), "seqno"); !strings.HasPrefix(strings.Split(rows, "\n")[1], "db3") {
 			t.Errorf("the nodes are %q", rows)
 		}
@@ -161,8 +161,8 @@ func TestAStalledFeedIsReported(t *testing.T) {
 func TestTheIntervalGoesUpAndDownInSteps(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("+").Row(0).Has("every 2s")
-		s.Press("-", "-").Row(0).Has("every 0.5s").Row(-1).Has("refresh every 0.5s")
-		s.Press("-", "-").Row(-1).Has("0.2s is the limit")
+		s.Press("-", "-").Row(0).Has("every 0.5s").Notice().Has("refresh every 0.5s")
+		s.Press("-", "-").Notice().Has("0.2s is the limit")
 		for _, want := range []time.Duration{2 * time.Second, time.Second, time.Second / 2, time.Second / 5} {
 			if got := <-s.feed.interval; got != want {
 				t.Errorf("interval %v, not %v", got, want)
@@ -196,7 +196,7 @@ func TestNothingInTheHelpIsCutOff(t *testing.T) {
 func TestThePaletteRunsACommandByItsWords(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(1).Press(":", "side by").Has("pane Nodes").Lacks("filter").Press("Enter").Has("▼ Flow control")
-		s.Press(":", "zzz", "Enter").Row(-1).Has("no such command")
+		s.Press(":", "zzz", "Enter").Notice().Has("no such command")
 		s.Press(":", "pause", "Enter").Row(1).Has("PAUSED")
 		s.Press(":", "Esc").Has("▼ Flow control")
 	})
@@ -206,7 +206,7 @@ func TestThemesChangeWithoutARestart(t *testing.T) {
 	watch(t, cluster(3), console.Options{Theme: "auto"}, 80, 24, func(s *screen) {
 		s.Tick(1)
 		before := s.styled()
-		s.Press("T").Row(-1).Has("theme terminal")
+		s.Press("T").Notice().Has("theme terminal")
 		if s.styled() == before {
 			t.Error("nothing changed its colour")
 		}
@@ -371,11 +371,11 @@ func TestAnUnknownMemberIsContactedOnlyAfterAYes(t *testing.T) {
 	})
 	watch(t, w, console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(2).Press("j", "j", "j", "Enter").Has("Connect to 10.0.0.13:3306?", "gets your account's password", "y connects")
-		s.Press("n").Row(-1).Has("nothing was sent to 10.0.0.13:3306")
+		s.Press("n").Notice().Has("nothing was sent to 10.0.0.13:3306")
 		if len(s.feed.accepted) > 0 {
 			t.Errorf("accepted %q", s.feed.accepted)
 		}
-		s.Press("Enter", "y").Row(-1).Has("connecting to 10.0.0.13:3306")
+		s.Press("Enter", "y").Notice().Has("connecting to 10.0.0.13:3306")
 		if len(s.feed.accepted) != 1 {
 			t.Errorf("accepted %q", s.feed.accepted)
 		}

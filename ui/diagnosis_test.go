@@ -45,7 +45,7 @@ func TestPanesOfTheDiagnosisLookAsTheyDid(t *testing.T) {
 
 func TestEnterWithNothingSelectedExplainsTheVerdict(t *testing.T) {
 	watch(t, splitBrain(), console.Options{}, 120, 50, func(s *screen) {
-		s.Tick(10).Press("v").Row(-1).Has("no finding to explain")
+		s.Tick(10).Press("v").Notice().Has("no finding to explain")
 		s.Tick(10).Press("Enter").Has("What it means", "Evidence", "What to do", "1. Decide which side", "1 critical, 1 warning, 1 notice")
 		s.Press("Esc", "Down", "Enter").Lacks("What it means").Has("── db1")
 	})
@@ -219,8 +219,9 @@ func TestHealthShowsFindingsWithTheirSQL(t *testing.T) {
 	}}
 	watch(t, cluster(3), console.Options{Health: []*console.HealthCheck{schemas}}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("9").Has("not checked yet").Lacks("ALTER TABLE")
-		s.Press("E").Has("12 tables", "shop.log has no primary key", "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);")
-		s.Press("y").Row(-1).Has("copy the statement")
+		s.Press("E", "n").Has("not checked yet")
+		s.Press("E", "y").Has("12 tables", "shop.log has no primary key", "ALTER TABLE `shop`.`log` ADD PRIMARY KEY (`id`);")
+		s.Press("y").Notice().Has("copy the statement")
 	})
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("9").Has("── Health").Lacks("not checked yet")
@@ -236,7 +237,7 @@ func TestHealthHidesRowsAndAccountsWithPrivacy(t *testing.T) {
 	}}
 	rows := &console.HealthCheck{Key: "d", Word: "rows", Run: func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) { return found, nil }}
 	watch(t, cluster(3), console.Options{Health: []*console.HealthCheck{rows}}, 120, 30, func(s *screen) {
-		s.Tick(1).Press("9", "d").Has("ada@example.com", "deploy@%")
+		s.Tick(1).Press("9", "d", "y").Has("ada@example.com", "deploy@%")
 		s.Press("P").Has("1 row of shop.customers differs", "needs no password").Lacks("ada@").Lacks("deploy")
 		s.Press("Down").Has("Selected").Lacks("deploy")
 	})

@@ -211,7 +211,7 @@ func TestOnlyYRunsAPlanAndEverythingElseLeavesTheClusterAsItIs(t *testing.T) {
 			key = " "
 		}
 		withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
-			s.Press("!").Has("Run this?", "KILL QUERY ID 7").Press(key).Lacks("Run this?").Row(-1).Has("nothing was done")
+			s.Press("!").Has("Run this?", "KILL QUERY ID 7").Press(key).Lacks("Run this?").Notice().Has("nothing was done")
 			if len(r.plans) > 0 {
 				t.Errorf("%q ran the plan", key)
 			}
@@ -239,7 +239,7 @@ func TestAWordHasToBeTypedExactly(t *testing.T) {
 		}
 	})
 	withPlan(t, console.Options{}, 80, 24, manyPlan, func(s *screen, r *fakeRunner) {
-		s.Press("!", "31 threads", "Esc").Row(-1).Has("nothing was done")
+		s.Press("!", "31 threads", "Esc").Notice().Has("nothing was done")
 		if len(r.plans) > 0 {
 			t.Error("Esc ran the plan")
 		}
@@ -250,7 +250,7 @@ func TestARefusedPlanSaysWhyAndCannotBeRun(t *testing.T) {
 	for _, key := range []string{"y", "Enter"} {
 		withPlan(t, console.Options{}, 80, 24, refusedPlan, func(s *screen, r *fakeRunner) {
 			s.Press("!").Has("REFUSED: db1 does not answer", "? UNKNOWN", "✗ FAILED", "ADMIN ON *.* TO").Lacks("Run this?")
-			s.Press(key).Row(-1).Has("not run: db1 does not answer")
+			s.Press(key).Notice().Has("not run: db1 does not answer")
 			if len(r.plans) > 0 {
 				t.Errorf("%s ran a refused plan", key)
 			}
@@ -303,7 +303,7 @@ func TestNothingIsRunWithoutNewsFromTheCluster(t *testing.T) {
 	withPlan(t, console.Options{}, 80, 24, onePlan, func(s *screen, r *fakeRunner) {
 		s.Press("!")
 		close(s.feed.ch)
-		s.settle().Press("Down").Has("REFUSED: no data from the cluster").Press("y").Row(-1).Has("not run: no data")
+		s.settle().Press("Down").Has("REFUSED: no data from the cluster").Press("y").Notice().Has("not run: no data")
 		if len(r.plans) > 0 {
 			t.Error("ran on what was")
 		}
@@ -327,22 +327,22 @@ func TestARunIsShownStepByStepUntilItsSummaryWasSeen(t *testing.T) {
 		close(news)
 		s.settle().Tick(2).Has("Finished", "1 FAILED, 1 not yet, 29 done", "needs GRANT CONNECTION ADMIN ON *.*", "29 of 31 threads are gone")
 		s.Row(-1).Has("Any key").Golden("run-over-120x30", true)
-		s.Press("y").Has("Running for 1s").Row(-1).Lacks("finished")
+		s.Press("y").Has("Running for 1s").Notice().Lacks("finished")
 		s.Press("J").Has("Finished", "29 of 31 threads are gone").Press("Esc").Has("Running for 1s")
 	})
 }
 
 func TestARunGoesOnInTheBackgroundWithALineInTheFooter(t *testing.T) {
 	withPlan(t, console.Options{}, 160, 24, onePlan, func(s *screen, r *fakeRunner) {
-		s.Press("J").Row(-1).Has("nothing has been run yet")
-		s.Press("!", "y", "Esc").Has("Running for 1s").Row(-1).Has("running: Kill the query of thread 1000 on db1: 1 waiting", "J shows it")
+		s.Press("J").Notice().Has("nothing has been run yet")
+		s.Press("!", "y", "Esc").Has("Running for 1s").Notice().Has("running: Kill the query of thread 1000 on db1: 1 waiting", "J shows it")
 		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Verifying}
-		s.settle().Row(-1).Has("1 verifying")
-		s.Press("J").Has("Running").Press("Esc", "2").Row(-1).Has("running:")
+		s.settle().Notice().Has("1 verifying")
+		s.Press("J").Has("Running").Press("Esc", "2").Notice().Has("running:")
 		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Done, Text: "gone after 0.4 s"}
 		close(r.jobs[0].news)
-		s.settle().Row(-1).Has("finished: Kill the query of thread 1000 on db1: done, gone after 0.4 s")
-		s.Press("1").Row(-1).Lacks("finished")
+		s.settle().Notice().Has("finished: Kill the query of thread 1000 on db1: done, gone after 0.4 s")
+		s.Press("1").Notice().Lacks("finished")
 	})
 }
 

@@ -25,6 +25,9 @@ func (s *shell) lines() []string {
 	}
 	lines := s.header()
 	lines = append(lines, s.body(s.Width, s.Height-len(lines)-1)...)
+	if notice, shown := s.notice(); shown {
+		lines[len(lines)-1] = notice // over the pane's last line, so that no row moves
+	}
 	return append(lines, s.footer())
 }
 

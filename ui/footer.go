@@ -3,6 +3,7 @@ package ui
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/ui/console"
@@ -20,7 +21,29 @@ type button struct {
 // lastKeys end the key bar of every pane.
 var lastKeys = []console.Hint{{Keys: "?", Word: "help"}, {Keys: "q", Word: "quit"}}
 
-// footer renders the mode's prompt, else the last message, else the key bar.
+// messageStays is how long a message is shown above the key bar, unless a key dismisses it first.
+const messageStays = 15 * time.Second
+
+// expireMessage ends a message that has been on a pane for long enough.
+func (s *shell) expireMessage() {
+	switch now := s.Now(); {
+	case s.Message != s.lastMessage || s.Mode != nil:
+		s.lastMessage, s.messageSince = s.Message, now
+	case now.Sub(s.messageSince) > messageStays:
+		s.Message = ""
+	}
+}
+
+// notice returns the line above a pane's key bar: the last message, or the state of what runs in the background.
+func (s *shell) notice() (line string, shown bool) {
+	text, st := s.background()
+	if s.Message != "" {
+		text, st = s.Message, s.St.Notice
+	}
+	return s.Line(s.Width).To(1).Put(st, text).String(), text != "" && s.Mode == nil
+}
+
+// footer renders the mode's prompt, or else the key bar.
 func (s *shell) footer() string {
 	l := s.Line(s.Width)
 	s.buttons = s.buttons[:0]
@@ -31,20 +54,14 @@ func (s *shell) footer() string {
 		s.Mode.Footer(&s.Console, l)
 		return l.String()
 	}
+	if s.Mode != nil {
+		return l.To(1).Put(s.St.Notice, s.Message).String()
+	}
 	room := s.Width - cellsOf(lastKeys...)
-	switch text, st := s.background(); {
-	case s.Message != "":
-		l.To(1).Put(s.St.Notice, s.Message)
-	case text != "":
-		l.To(1).Put(st, text)
-	default:
-		steady, changing := s.footerKeys(room)
-		s.putButtons(l, steady)
-		s.putButtons(l.To(room-cellsOf(changing...)), changing)
-	}
-	if s.Mode == nil && l.At <= room {
-		s.putButtons(l.To(room), lastKeys)
-	}
+	steady, changing := s.footerKeys(room)
+	s.putButtons(l, steady)
+	s.putButtons(l.To(room-cellsOf(changing...)), changing)
+	s.putButtons(l.To(room), lastKeys)
 	return l.String()
 }
 
@@ -86,7 +103,7 @@ func (s *shell) background() (text string, st draw.Style) {
 // footerKeys returns the hints that fit. So that they keep their places, a disabled key is greyed out, and those that
 // come and go grow from the right, and cover others if they must.
 func (s *shell) footerKeys(room int) (steady, changing []console.Hint) {
-	const wideBar = 100
+	const wideBar = 130
 	c := &s.Console
 	changing = dialogs.KillHints(c)
 	if room < wideBar {

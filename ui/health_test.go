@@ -21,7 +21,7 @@ func TestHealthFoldsFindingsOfOneKindAndNumbersTheFirstThings(t *testing.T) {
 	run := func(context.Context, *model.Snapshot, func(string)) (*console.Health, error) { return found, nil }
 	options := console.Options{Health: []*console.HealthCheck{{Key: "E", Word: "schemas", Desc: "check schemas", Run: run}}}
 	watch(t, cluster(3), options, 80, 24, func(s *screen) {
-		s.Press("9", "E").Tick(1).Golden("health-folded-80x24", false).Lacks("shop.t01")
+		s.Press("9", "E", "y").Tick(1).Golden("health-folded-80x24", false).Lacks("shop.t01")
 		s.Press("Enter").Has("shop.t01", "shop.t02").Lacks("shop.t11")
 		s.Press("Down", "Enter").Lacks("shop.t01")
 		s.Press("/", "t", "1", "1", "Enter").Has("shop.t11")

@@ -63,8 +63,8 @@ func TestAClickSelectsTheRowUnderItAndSortsByAHead(t *testing.T) {
 				t.Errorf("pane %s, %q: %q is selected", c[0], c[1], got)
 			}
 		}
-		s.click("user").Row(-1).Has("sorted by user, smallest first")
-		s.click("user").Row(-1).Has("sorted by user, largest first")
+		s.click("user").Notice().Has("sorted by user, smallest first")
+		s.click("user").Notice().Has("sorted by user, largest first")
 	})
 }
 
@@ -84,7 +84,7 @@ func TestThePaletteFindsAbbreviationsAndOffersWhatWasUsedLast(t *testing.T) {
 		s.Tick(1).Press(":", "prvcy", "Enter", "Enter").Row(0).Has("PRIVACY")
 		s.Press(":", "Enter").Row(0).Lacks("PRIVACY")
 		for _, word := range []string{"alert", "oldest"} {
-			s.Press(":", word, "Enter").Row(-1).Has("no such command")
+			s.Press(":", word, "Enter").Notice().Has("no such command")
 		}
 	})
 }
@@ -152,12 +152,12 @@ func TestAPasteIntoAConfirmationSaysWhyItDidNothing(t *testing.T) {
 
 func TestTheWheelLeavesMessagesToBeRead(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(1).Press("+").Row(-1).Has("refresh every 2s")
+		s.Tick(1).Press("+").Notice().Has("refresh every 2s")
 		s.keys.ch <- []byte("\x1b[<65;10;12M")
-		if s.settle().Row(-1).Has("refresh every 2s"); s.Selected() == "" {
+		if s.settle().Notice().Has("refresh every 2s"); s.Selected() == "" {
 			t.Error("the wheel moves nothing")
 		}
-		s.Press("Down").Row(-1).Lacks("refresh every")
+		s.Press("Down").Notice().Lacks("refresh every")
 	})
 }
 
@@ -184,7 +184,7 @@ func itoa(n int) string { return strconv.Itoa(n) }
 func TestADangerousCommandOfTheUserAsksAndIsRefusedReadOnly(t *testing.T) {
 	own := []console.UserCommand{{Key: "ctrl+l", Name: "flush logs", On: "node", Argv: []string{"ssh", "{host}", "flush {node}"}, Dangerous: true}}
 	watch(t, cluster(3), console.Options{Commands: own}, 120, 30, func(s *screen) {
-		s.Tick(1).Press("\x0c").Row(-1).Has("select a node first")
+		s.Tick(1).Press("\x0c").Notice().Has("select a node first")
 		s.Press("Down", "Down", "\x0c").Has("Run flush logs?", "flush db2").Press("Esc").Lacks("Run flush logs?")
 	})
 	watch(t, cluster(3), console.Options{Commands: own, ReadOnly: true}, 120, 30, func(s *screen) {
@@ -207,8 +207,8 @@ func TestADangerousCommandOfTheUserIsNeverAboutThePast(t *testing.T) {
 	own := []console.UserCommand{{Key: "f3", Name: "stop it", On: "thread", Argv: []string{"stop", "{user}", "{thread}", "{query}"}, Dangerous: true}}
 	gone := cluster(3).on("db1", 10, func(n *model.Node) { n.Sample.Processes.Rows = nil })
 	watch(t, gone, console.Options{Commands: own, Privacy: true}, 120, 30, func(s *screen) {
-		s.Tick(5).Press("[", "\x1bOR").Row(-1).Has("the screen shows the past")
+		s.Tick(5).Press("[", "\x1bOR").Notice().Has("the screen shows the past")
 		s.Press("z", "Down", "Down", "Down", "Down", "\x1bOR").Has("Run stop it?", "1000", "created_at > ?").Lacks("2026-01-01").Lacks("report")
-		s.Tick(6).Press("y").Row(-1).Has("not run: thread 1000 on db1 has ended")
+		s.Tick(6).Press("y").Notice().Has("not run: thread 1000 on db1 has ended")
 	})
 }

@@ -129,6 +129,12 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("filter the list", func(c *console.Console) { c.Mode = newFilterMode(c.Pane().Filtered()) }, "/").InFooter("filter"),
 		console.Do("next finding or match; N: previous", plain(func() { s.next(1) }), "n"),
 		console.Do("previous finding or match", plain(func() { s.next(-1) }), "N"),
+		console.Do("privacy", (*console.Console).TogglePrivacy, "P").Detail("hide values, users and hosts").
+			InFooterIfRoom("privacy"),
+	)
+	keys = append(keys, s.rewindKeys()...)
+	keys = append(
+		keys,
 		console.Do("pause", plain(s.togglePause), "z").Detail("freeze the screen").InFooterIfRoom(pause),
 		console.Do("help", func(c *console.Console) { c.Mode = &helpMode{of: s} }, "?").
 			Detail("all keys of this pane"),
@@ -142,7 +148,6 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("graphs", plain(s.nextSpan), "H").Detail("last minutes, 1h, 6h or 24h"),
 		topologyKey(&s.Console),
 		console.Do("big verdict, for a wall display", func(c *console.Console) { c.Mode = &bigMode{s} }, "B"),
-		console.Do("privacy", (*console.Console).TogglePrivacy, "P").Detail("hide values, users and hosts"),
 		console.Do("mouse", s.toggleMouse, "M").Detail("on, or off to select text"),
 		console.Do("next theme", plain(s.nextTheme), "T"),
 		console.Do("next pane", func(c *console.Console) { switchPane(c, (c.Current+1)%len(c.Panes)) }, "tab"),
@@ -150,7 +155,6 @@ func (s *shell) shellKeys() []console.Action {
 		console.Act("redraw the screen", func(*console.Console) tea.Cmd { return tea.ClearScreen }, "ctrl+l"),
 		console.Act("suspend; fg resumes", func(*console.Console) tea.Cmd { return tea.Suspend }, "ctrl+z"),
 	)
-	keys = append(keys, s.rewindKeys()...)
 	for i := range s.Panes {
 		r := registry[i]
 		keys = append(keys, console.Do("pane "+r.name, func(c *console.Console) { switchPane(c, i) }, r.key).Detail(r.about))

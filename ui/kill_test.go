@@ -102,7 +102,7 @@ func TestTheConnectionIsKilledWithWhatThatRollsBack(t *testing.T) {
 	w := steady().on("db1", 0, func(n *model.Node) { n.Sample.Slow.Transactions.Rows[0].Modified = 120_000 })
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 		toQueries(s).Press("X").Has("Kill the connection of thread 1000 on db1", "KILL CONNECTION 1000", "120,000 changed rows").Golden("kill-connection-80x24", false)
-		s.Press("n").Row(-1).Has("nothing was done")
+		s.Press("n").Notice().Has("nothing was done")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
 		}
@@ -133,7 +133,7 @@ func TestDisabledKillKeysSayWhy(t *testing.T) {
 		watch(t, steady(), c.opt, 120, 24, func(s *screen) {
 			toQueries(s.Tick(2))
 			for _, key := range []string{"x", "X", "\x0b", "\x18"} {
-				if s.Press(key).Row(-1).Has(c.why); t.Failed() {
+				if s.Press(key).Notice().Has(c.why); t.Failed() {
 					t.Fatalf("%s: key %q", name, key)
 				}
 			}
@@ -141,8 +141,8 @@ func TestDisabledKillKeysSayWhy(t *testing.T) {
 		})
 	}
 	onKill(t, steady(), console.Options{}, 80, 24, func(s *screen, _ *fakeRunner) {
-		s.Press("X").Row(-1).Has("X: no thread selected")
-		s.Press("\x0b").Row(-1).Has("Ctrl-K: no filter set: this would kill every thread")
+		s.Press("X").Notice().Has("X: no thread selected")
+		s.Press("\x0b").Notice().Has("Ctrl-K: no filter set: this would kill every thread")
 	})
 }
 
@@ -151,7 +151,7 @@ func TestAProtectedThreadCannotBeChosen(t *testing.T) {
 		n.Sample.Processes.Rows[0].State = "applied write set"
 	})
 	onKill(t, w, console.Options{}, 100, 24, func(s *screen, _ *fakeRunner) {
-		toQueries(s).Press("x").Row(-1).Has("killing it breaks replication on this node")
+		toQueries(s).Press("x").Notice().Has("killing it breaks replication on this node")
 	})
 }
 
@@ -159,7 +159,7 @@ func TestAThreadThatEndsUnderTheDialogIsNotKilled(t *testing.T) {
 	w := steady().on("db1", 4, func(n *model.Node) { n.Sample.Processes.Rows = nil })
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 		toQueries(s).Press("x").Has("Run this?").Tick(2).Has("thread 1000 on db1", "it is gone: its", "REFUSED", "Kill the query of thread 1000").Lacks("Run this?")
-		s.Golden("kill-gone-80x24", false).Press("y").Row(-1).Has("not run")
+		s.Golden("kill-gone-80x24", false).Press("y").Notice().Has("not run")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
 		}

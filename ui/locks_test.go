@@ -145,13 +145,16 @@ func TestALocksRootTellsWhatItHoldsUp(t *testing.T) {
 	})
 }
 
-func TestALongQueueForALockIsOneLineUntilSomebodyOpensIt(t *testing.T) {
+func TestALongQueueForALockIsFoldedOnlyAsFarAsItDoesNotFit(t *testing.T) {
 	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
-		s.Press("6").Tick(2).Has("15 threads wait", "11 more").Lacks("615", "623")
-		s.Press("End", "Enter").Has("615", "623").Lacks("11 more")
+		s.Press("6").Tick(2).Has("15 threads wait", "615", "623").Lacks("Enter lists them")
+	})
+	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 18, func(s *screen) {
+		s.Press("6").Tick(2).Has("15 threads wait", "Enter lists them").Lacks("623")
+		s.Press("End", "Enter", "End").Has("623").Lacks("Enter lists them")
 		s.Tick(2).Has("623").Press("Esc")
 	})
-	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
+	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 18, func(s *screen) {
 		s.Press("6").Tick(2).Press("/", "id:623", "Enter").Has("623")
 	})
 }

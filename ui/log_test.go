@@ -172,7 +172,7 @@ func TestWithoutHostAccessTheLogIsOnlyLocated(t *testing.T) {
 	watch(t, w, console.Options{Demo: "calm"}, 80, 24, func(s *screen) {
 		s.Tick(1).Press("L").Has("/var/lib/mysql/db.err").Golden("log-no-host-80x24", false)
 	})
-	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) { s.Tick(1).Press("L").Row(-1).Has("recording") })
+	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) { s.Tick(1).Press("L").Notice().Has("recording") })
 }
 
 func TestEventsBeginWithWhatTheLogsTellAndLeadToTheirLine(t *testing.T) {

@@ -49,7 +49,7 @@ func TestAThreadThatHoldsOthersUpIsListedOnceAndOnItsOwnNode(t *testing.T) {
 func TestBlockersAreListedAndWaitersCounted(t *testing.T) {
 	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Line("  601").Has("blocks 15 threads, idle in a transaction")
-		s.Line("Running for").Has("15 more wait behind")
+		s.Line("Running for").Has("15 blocked by")
 		s.Lacks("  602", "  615").Press("/", "id:615", "Enter").Has("  615")
 	})
 	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
@@ -65,7 +65,7 @@ func TestOfManyThatWaitToBeCertifiedTheLongestIsListed(t *testing.T) {
 		}
 	})
 	watch(t, w, console.Options{NoColor: true}, 160, 50, func(s *screen) {
-		s.Tick(2).Line("Running for").Has("longer: 1", "2 more certifying")
+		s.Tick(2).Line("Running for").Has("longer: 3", "2 certifying")
 		s.Has("   92").Lacks("   91", "   93", " x kill ")
 	})
 }
@@ -78,7 +78,7 @@ func TestClientsHeldByFlowControlAreCountedNotListed(t *testing.T) {
 		}
 	})
 	watch(t, w, console.Options{NoColor: true}, 160, 50, func(s *screen) {
-		s.Tick(2).Line("Running for").Has("longer: 2", "4 held by flow control")
+		s.Tick(2).Line("Running for").Has("longer: 6", "4 held by flow control")
 		s.Has("   93").Lacks("   91", "   92")
 	})
 }
@@ -229,7 +229,10 @@ func TestAVerdictOfOKHasNoAgeAndNobodyIsMissedWhoWasNeverAsked(t *testing.T) {
 	watch(t, w, console.Options{}, 160, 40, func(s *screen) {
 		s.Past(30).Tick(3).Line(" OK ").Has("Synced").Lacks("  for ")
 		for _, pane := range []string{"4", "5", "6"} {
-			s.Press(pane).Tick(2).Lacks("copy")
+			own, _, _ := strings.Cut(strings.Join(s.Press(pane).Tick(2).Text(), "\n"), "By node")
+			if strings.Contains(own, "copy") {
+				t.Errorf("pane %s misses it:\n%s", pane, own)
+			}
 		}
 	})
 }

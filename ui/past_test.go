@@ -51,7 +51,7 @@ func TestATimeOfDayIsTheLastOne(t *testing.T) {
 
 func TestATimeThatIsNotRememberedIsNotTakenForOneThatIs(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(20).Press("@", "5m", "Enter").Row(-1).Has("no history for").Has("the oldest snapshot, at 12:00:01")
+		s.Tick(20).Press("@", "5m", "Enter").Notice().Has("no history for").Has("the oldest snapshot, at 12:00:01")
 		s.Press("@", "0s", "Enter").Lacks("PAST").Tick(1).Row(0).Has("12:00:21")
 	})
 }
@@ -68,7 +68,7 @@ func TestNoProcedureStartsWhileRewound(t *testing.T) {
 	opt := console.Options{Recovery: &fakeGuide{move: doneMove()}, FakeRunner: &fakeRunner{}}
 	watch(t, cluster(3), opt, 120, 30, func(s *screen) {
 		s.Tick(5).Press("[", "1").Row(-1).Has("kill: not in the past").Has("z present")
-		s.Press("R").Row(-1).Has("the screen shows the past")
+		s.Press("R").Notice().Has("the screen shows the past")
 		s.Press("z", "R").Has("── Recovery")
 	})
 }
@@ -77,7 +77,7 @@ func TestAPausedScreenIsNotThePresent(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(5).Press("z").Tick(5).Press("]").Row(0).Has("12:00:06")
 		s.Press("]", "]", "]", "]").Lacks("PAST").Lacks("PAUSED").Row(0).Has("12:00:10")
-		s.Press("]").Row(-1).Has("this is the present")
+		s.Press("]").Notice().Has("this is the present")
 	})
 }
 
@@ -161,7 +161,7 @@ func TestGraphsShowTheDayBeforeTheConsoleWasStarted(t *testing.T) {
 	}}
 	watch(t, cluster(3), opt, 160, 50, func(s *screen) {
 		full := "████████████████████"
-		s.Tick(3).Row(-1).Has("H: graphs of the last 1h, 6h or 24h")
+		s.Tick(3).Notice().Has("H: graphs of the last 1h, 6h or 24h")
 		s.Has("last 3s").Press("H").Has("paused 0%  last 1h", full).Press("H").Has("6h", full).Press("H").Has("24h", full)
 		s.Press("2").Has("up to 24h back", full).Press("3").Has("24h ago", full).Press("H").Lacks(full)
 	})
@@ -183,7 +183,7 @@ func TestHistoryIsRetriedOnDemand(t *testing.T) {
 		return day, nil
 	}}
 	watch(t, cluster(3), opt, 160, 50, func(s *screen) {
-		s.Tick(3).Row(-1).Has("does not answer")
+		s.Tick(3).Notice().Has("does not answer")
 		s.Tick(3).Press("H").Tick(3).Has("████████████████████").Press("H").Tick(3)
 	})
 	if asked != 2 {
@@ -201,8 +201,8 @@ func TestAHistoryErrorIsReportedOnce(t *testing.T) {
 	}}
 	watch(t, cluster(3), opt, 120, 30, func(s *screen) {
 		s.Tick(5).Row(0).Has("12:00:05") // it does not wait
-		s.Tick(10).Row(-1).Has("prometheus.example does not answer")
-		s.Press("Esc").Tick(30).Row(-1).Lacks("prometheus")
+		s.Tick(10).Notice().Has("prometheus.example does not answer")
+		s.Press("Esc").Tick(30).Notice().Lacks("prometheus")
 	})
 }
 
@@ -218,7 +218,7 @@ func TestTheRememberedPastIsBundledWithEachEventOnce(t *testing.T) {
 		return "written: /tmp/x.tar.gz", nil
 	}}
 	watch(t, splitBrain(), opt, 120, 30, func(s *screen) {
-		s.Tick(30).Press("w").Row(-1).Has("/tmp/x.tar.gz")
+		s.Tick(30).Press("w").Notice().Has("/tmp/x.tar.gz")
 	})
 	if taken != 90 || len(events) != 31 {
 		t.Errorf("%d snapshots, %d events", taken, len(events))
@@ -234,5 +234,5 @@ func TestAFailedBundleIsReported(t *testing.T) {
 	opt := console.Options{Bundle: func(context.Context, iter.Seq[*model.Snapshot]) (string, error) {
 		return "", errors.New("permission denied")
 	}}
-	watch(t, cluster(3), opt, 120, 30, func(s *screen) { s.Tick(5).Press("w").Row(-1).Has("permission denied") })
+	watch(t, cluster(3), opt, 120, 30, func(s *screen) { s.Tick(5).Press("w").Notice().Has("permission denied") })
 }

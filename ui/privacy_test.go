@@ -241,6 +241,6 @@ func TestARecordingMadeInPrivateIsShownAsSuch(t *testing.T) {
 	}
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
 		s.Past(27).Tick(3).Has("user-").Lacks("shop_web").Row(0).Has("PRIVACY")
-		s.Press("P").Row(-1).Has("nothing to reveal").Has("user-")
+		s.Press("P").Notice().Has("nothing to reveal").Has("user-")
 	})
 }

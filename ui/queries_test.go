@@ -48,13 +48,16 @@ func queue(nodes int) *world {
 
 func TestTheQueriesPaneShowsWhatRunsAndCountsWhatItHides(t *testing.T) {
 	watch(t, queue(3), console.Options{}, 160, 40, func(s *screen) {
-		s.Tick(2).Press("4").Line("── Queries").Has("18 running on 3 nodes", "9 idle hidden", "27 system hidden")
+		s.Tick(2).Press("4").Line("── Queries").Has("18 running on 3 nodes", "27 system hidden").Has("1103")
 		s.Line("db1     1102").Has("blocks 2, idle in a transaction", "2", "12k")
-		s.Line("db1     1001").Has("1102 row").Line("ALTER TABLE").Has("db2", "1m12s", "copy to tmp table", "41%")
+		s.Line("db1     1001").Has("1102 (row)").Line("ALTER TABLE").Has("db2", "1m12s", "copy to tmp table", "41%")
 		s.Line("db2     1302").Has("held by flow control").Line("db1     1002").Has("certifying").Line("db1     1004").Has("committing")
-		s.Lacks("system user", "1103").Press("i").Row(-1).Has("idle clients shown").Has("1103")
+		s.Lacks("system user").Press("i").Notice().Has("idle clients shown").Has("1103")
 		s.Press("I").Has("system user").Line("── Queries").Has("57 threads").Lacks("hidden")
-		s.Press("I").Press("i").Lacks("system user", "1103")
+		s.Press("I").Press("i").Lacks("system user")
+	})
+	watch(t, queue(3), console.Options{}, 160, 28, func(s *screen) {
+		s.Tick(2).Press("4").Has("idle hidden", "more idle clients").Lacks("1703").Press("i", "End").Lacks("idle hidden")
 	})
 }
 
@@ -69,10 +72,13 @@ func TestThreadsAreFilteredByTerms(t *testing.T) {
 	})
 }
 
-func TestALongQueueBehindAThreadIsHiddenUntilSomebodyLooksForIt(t *testing.T) {
+func TestALongQueueBehindAThreadIsFoldedOnlyAsFarAsItDoesNotFit(t *testing.T) {
 	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
+		s.Tick(2).Press("4").Has("   601 ", "   615 ").Lacks("more are blocked")
+	})
+	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 26, func(s *screen) {
 		s.Tick(2).Press("4").Line("── Queries").Has("30 running", "15 blocked")
-		s.Has("   601 ", "14 more are blocked").Lacks("   615 ").Press("o").Has("   602 ", "   615 ")
+		s.Has("   601 ", "more are blocked").Lacks("   615 ").Press("o").Has("   602 ", "   615 ")
 		s.Press("o").Lacks("   615 ").Press("/", "id:615", "Enter").Has("   615 ", "1 of ")
 	})
 }
@@ -113,11 +119,11 @@ func TestThreadsAreGroupedWithTotalsAndOpened(t *testing.T) {
 	watch(t, queue(3), console.Options{}, 160, 40, func(s *screen) {
 		s.Tick(2).Press("4", "b").Line("── Queries").Has("by user: 3 users")
 		s.Line("report ").Has("3").Line("total").Has("30", "18", "12")
-		s.Press(" ").Row(-1).Has("groups cannot be tagged").Press("Down", "Down", "Enter")
+		s.Press(" ").Notice().Has("groups cannot be tagged").Press("Down", "Down", "Enter")
 		s.Line("── Queries").Has(`Queries of user "report": 3 running`).Lacks("shop_web")
 		s.Press("Esc").Line("── Queries").Has("by user").Press("b", "b", "b").Line("── Queries").Has("by digest")
 		s.Line("select customer_id").Has("8s", "5m15s").Press("b").Line("── Queries").Has("by node: 3 nodes")
-		s.Press("/", "user:web", "Enter").Line("total").Has("15").Press("b").Row(-1).Has("not grouped").Press("Esc").Line("── Queries").Has("18 running")
+		s.Press("/", "user:web", "Enter").Line("total").Has("15").Press("b").Notice().Has("not grouped").Press("Esc").Line("── Queries").Has("18 running")
 	})
 }
 
@@ -195,13 +201,13 @@ func TestColumnsScrollBehindNodeAndNumber(t *testing.T) {
 		for range 20 {
 			s.Press("Right")
 		}
-		s.Row(-1).Has("no more columns to the right").Line("node ").Has("id", "query")
+		s.Notice().Has("no more columns to the right").Line("node ").Has("id", "query")
 		s.Line("db1     1000").Has("SELECT customer_id")
 		s.Press("<", "<", "h").Line("node ").Has("id", "memory")
 		for range 20 {
 			s.Press("Left")
 		}
-		s.Row(-1).Has("already at the first column").Line("node ").Has("user", "time")
+		s.Notice().Has("already at the first column").Line("node ").Has("user", "time")
 	})
 }
 

@@ -476,7 +476,7 @@ func TestHostsAreReadAgainBehindAnOpenPlanWhenTheirReadingsAreTooOld(t *testing.
 
 func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
 	withRecovery(t, wordsMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Press("db3 is d", "Esc").Row(-1).Has("leaving changed nothing; R returns to the recovery")
+		s.Press("db3 is d", "Esc").Notice().Has("leaving changed nothing; R returns to the recovery")
 		s.Tick(1).Press("R").Has("Type db3 is dead").Lacks("Enter:  db3").Press("Esc")
 		g.set(actMove())
 		s.Tick(1).Press("R").Has("Bootstrap the cluster from db2").Lacks("The next step has changed")
@@ -485,12 +485,12 @@ func TestARecoveryIsLeftWithoutHarmAndTakenUpWhereItIs(t *testing.T) {
 	// Work in progress continues.
 	withRecovery(t, readMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
 		g.slow, g.then = 5*time.Second, actMove()
-		s.Press("Enter", "Esc").Row(-1).Has("reading hosts continues; R returns to the recovery")
+		s.Press("Enter", "Esc").Notice().Has("reading hosts continues; R returns to the recovery")
 		s.Press("R").Has("reading hosts, for").Tick(6).Has("Bootstrap the cluster")
 	})
 	withRecovery(t, actMove(), console.Options{}, 80, 24, func(s *screen, g *fakeGuide) {
-		s.Press("Enter", "shop-prod", "Enter", "Esc", "Esc").Row(-1).Has("the running step continues")
-		s.Press("1").Row(-1).Has("running: Bootstrap the cluster from db2", "J shows it")
+		s.Press("Enter", "shop-prod", "Enter", "Esc", "Esc").Notice().Has("the running step continues")
+		s.Press("1").Notice().Has("running: Bootstrap the cluster from db2", "J shows it")
 		close(g.run.news)
 		s.settle().Press("R").Tick(1).Has("Done: The cluster is complete")
 		g.wants(t, "start Bootstrap the cluster from db2", "ended Bootstrap the cluster from db2: done")
@@ -541,7 +541,7 @@ func TestAReadOnlyConsoleShowsTheStepAndDecidesNothing(t *testing.T) {
 
 func TestWithoutAClusterToChangeThereIsNoRecovery(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
-		s.Tick(2).Press("R").Row(-1).Has("R: not connected to a live cluster")
+		s.Tick(2).Press("R").Notice().Has("R: not connected to a live cluster")
 		s.Press("?").helpSays("split brain (not connected to a live cluster)")
 	})
 }

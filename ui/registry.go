@@ -29,7 +29,11 @@ var registry = []entry{
 	{"5", "Top queries", "Top", "the cost of statements by digest, cluster-wide", statements.NewTop},
 	{
 		"6", "Locks", "Locks", "who blocks whom: locks, schema changes, backups",
-		func(e *console.Env) console.Pane { return statements.NewLocks(e) },
+		func(e *console.Env) console.Pane {
+			locks := statements.NewLocks(e)
+			locks.Spare = panes.Spare(e)
+			return locks
+		},
 	},
 	{
 		"7", "Configuration", "Config", "differences between nodes, dangerous settings",

@@ -65,7 +65,7 @@ func TestAReplayGoesToAnyTimeOfItsRecording(t *testing.T) {
 		s.settle().Lacks("END").Row(0).Has("12:10:0")
 		s.Press("@", "Home").settle().Lacks("PAST").Row(0).Has("12:00:0")
 		s.Press("}").settle().Has("db2 left").Row(0).Has("12:20:0") // which has not been played
-		s.Press("}").Row(-1).Has("no later event")
+		s.Press("}").Notice().Has("no later event")
 		s.Press("@", "End")
 		time.Sleep(2 * time.Second)
 		s.settle().Has("END").Row(0).Has("12:30:00")

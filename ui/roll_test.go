@@ -175,12 +175,12 @@ func TestAnOverrideIsWithinReachWhileItRunsUnattended(t *testing.T) {
 func TestARollingRestartContinuesInTheBackground(t *testing.T) {
 	withRolling(t, console.Options{}, drains("db3"), 120, 40, func(s *screen, r *fakeRoller) {
 		s.Press("Esc").Has("continues in the background").Press("2").Tick(1)
-		s.Row(-1).Has("Rolling restart: 0 of 3 done; Drain db3", ":rolling restart")
-		r.ends(s, drains("db2", byIST)).Row(-1).Has("1 of 3 done; Drain db2")
+		s.Notice().Has("Rolling restart: 0 of 3 done; Drain db3", ":rolling restart")
+		r.ends(s, drains("db2", byIST)).Notice().Has("1 of 3 done; Drain db2")
 		openRolling(s).Has("A step is running", "Drain db2").Press("Esc", "2")
 		// The end is announced on other panes too.
-		r.ends(s, restarted()).Tick(5).Row(-1).Has("3 of 3 done; all nodes have been restarted")
-		openRolling(s).Press("Esc", "2").Tick(1).Row(-1).Lacks("restarted")
+		r.ends(s, restarted()).Tick(5).Notice().Has("3 of 3 done; all nodes have been restarted")
+		openRolling(s).Press("Esc", "2").Tick(1).Notice().Lacks("restarted")
 	})
 }
 
@@ -188,7 +188,7 @@ func TestAnUnfinishedRollingRestartIsOfferedAndNeverStartsByItself(t *testing.T)
 	r := &fakeRoller{fakeGuide: fakeGuide{move: offered("Go on? Drain db2")}, open: &actions.Procedure{}}
 	opt := console.Options{Rolling: r, FakeRunner: &fakeRunner{hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}}}}
 	watch(t, writers(), opt, 120, 40, func(s *screen) {
-		s.Tick(3).Row(-1).Has("a rolling restart is unfinished", ":rolling restart")
+		s.Tick(3).Notice().Has("a rolling restart is unfinished", ":rolling restart")
 		openRolling(s).Has("not being run from here", "Type shop-prod or abort and Enter").Tick(5)
 		r.wants(t, "want upgrade false")
 	})
@@ -203,6 +203,6 @@ func TestNothingIsBegunFromAReadOnlyConsole(t *testing.T) {
 
 func TestWithoutAWayToTheHostsARollingRestartSaysWhatToConfigure(t *testing.T) {
 	watch(t, writers(), console.Options{FakeRunner: &fakeRunner{}, Rolling: &fakeRoller{}}, 120, 40, func(s *screen) {
-		s.Tick(3).Press(":", "rolling restart", "Enter").Row(-1).Has("--ssh HOST")
+		s.Tick(3).Press(":", "rolling restart", "Enter").Notice().Has("--ssh HOST")
 	})
 }

@@ -301,6 +301,9 @@ func (s *screen) Row(i int) row {
 	return row{s, lines[i]}
 }
 
+// Notice is the line above the key bar of a pane, which has the messages.
+func (s *screen) Notice() row { return s.Row(-2) }
+
 // Line is the first line that has the text.
 func (s *screen) Line(text string) row {
 	s.t.Helper()

@@ -54,7 +54,9 @@ type shell struct {
 	mouseReleased bool // mouse capture is off
 	lastClick     click
 	buttons       []button // of the key bar, as it was last drawn
-	pasteWarning  string   // shown until the next key
+	lastMessage   string
+	messageSince  time.Time
+	pasteWarning  string // shown until the next key
 	past          record.Memory
 	dayNodes      int                                    // node count at the last loadDay; -1: it failed
 	visited       time.Time                              // the last time rewound to
@@ -190,6 +192,7 @@ func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
 		return s, tea.Quit
 	}
 	cmd, changed := s.handle(msg)
+	s.expireMessage()
 	if m, ok := s.Mode.(console.Fetcher); ok {
 		cmd = tea.Batch(cmd, m.Next(&s.Console))
 	}

@@ -152,10 +152,7 @@ func (s *shell) remedyKeys() []console.Action {
 	if !s.offersRemedy() {
 		return nil
 	}
-	open := func(c *console.Console) {
-		s.explainWorst()
-		dialogs.Remedy(c, &c.Snap.Findings[0])
-	}
+	open := func(c *console.Console) { dialogs.Remedy(c, &c.Snap.Findings[0]) }
 	return []console.Action{console.Do("actions for the verdict", open, "a").Detail("shows the plan and asks first")}
 }
 

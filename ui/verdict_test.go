@@ -97,7 +97,7 @@ func TestAcknowledgingDemotesAFindingAndCanBeUndone(t *testing.T) {
 	acks.File.Path = filepath.Join(t.TempDir(), "acknowledged.json")
 	watch(t, splitBrain(), console.Options{ReadOnly: true, Acks: acks}, 120, 50, func(s *screen) {
 		s.Past(27).Tick(3).Row(1).Has("CRITICAL", "Split brain: db1")
-		s.Press("A").Row(-1).Has("acknowledged for 1h: Split brain")
+		s.Press("A").Notice().Has("acknowledged for 1h: Split brain")
 		s.Row(1).Has("WARNING", "The next restart of db3", "(+1 more, 1 acknowledged)")
 		s.Tick(1).Row(1).Has("The next restart of db3", "1 acknowledged")
 		s.Press("v", "Up", "Up").Has("The next restart of db3").Press("Down", "Down").Has("Two Primary Components exist", "acknowledged until ")
@@ -108,11 +108,11 @@ func TestAcknowledgingDemotesAFindingAndCanBeUndone(t *testing.T) {
 
 func TestWithoutAPlaceToKeepThemNothingIsAcknowledged(t *testing.T) {
 	watch(t, splitBrain(), console.Options{}, 120, 50, func(s *screen) {
-		s.Past(27).Tick(3).Press("A").Row(-1).Has("A: this is a recording")
+		s.Past(27).Tick(3).Press("A").Notice().Has("A: this is a recording")
 	})
 	watch(t, splitBrain(), console.Options{Acks: &actions.Acks{}}, 120, 50, func(s *screen) {
-		s.Tick(10).Press("A").Row(-1).Has("A: no finding to acknowledge")
-		s.Tick(20).Press("A").Row(-1).Has("not acknowledged: no state directory")
+		s.Tick(10).Press("A").Notice().Has("A: no finding to acknowledge")
+		s.Tick(20).Press("A").Notice().Has("not acknowledged: no state directory")
 		s.Row(1).Has("CRITICAL", "Split brain: db1")
 	})
 }

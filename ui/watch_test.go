@@ -148,10 +148,10 @@ func TestAPrivateScreenHidesTheTermsOfARule(t *testing.T) {
 
 func TestNoWatchRuleWithoutAClusterToChange(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
-		s.Tick(1).Press("W").Row(-1).Has("W: not connected to a live cluster")
+		s.Tick(1).Press("W").Notice().Has("W: not connected to a live cluster")
 	})
 	watch(t, cluster(3), console.Options{ReadOnly: true, FakeRunner: &fakeRunner{}}, 80, 24, func(s *screen) {
-		s.Tick(1).Press("W").Row(-1).Has("W: read-only mode")
+		s.Tick(1).Press("W").Notice().Has("W: read-only mode")
 	})
 }
 

@@ -55,7 +55,7 @@ func TestEnterListsExactlyTheThreadsOfAGroup(t *testing.T) {
 				}
 			}
 			s.Press("b", "Enter").Has("7001").Lacks("7002", "7003")
-			s.Press("Esc", "4").Lacks("7002", "of table")
+			s.Press("Esc", "4").Has("7002").Lacks("of table")
 		})
 	}
 }

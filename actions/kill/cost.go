@@ -86,7 +86,7 @@ func (k *killPlanner) title() string {
 		where = k.nodes[0].Name
 	}
 	if len(k.nodes) == 0 {
-		return "Kill no " + words.one
+		return "Nothing to kill"
 	}
 	return fmt.Sprintf("Kill %d %s on %s", k.count, words.many, where)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -83,6 +84,9 @@ func QuestionOf(s *model.Snapshot, session actions.Session, node, id string) *Qu
 	q := &Question{Text: fmt.Sprintf("%s on %s: %s", name, n.Name, row.ask.rangeText())}
 	if now, ok := row.ask.setting.value(n); ok {
 		q.Current, q.Text = now, q.Text+", now "+now
+		if limit := galera.QueueLimit(n); name == queueLimit.option && limit.Known {
+			q.Text += " (in effect " + formatNumber(limit.V) + ")"
+		}
 	}
 	return q
 }

@@ -68,6 +68,7 @@ type Setup struct {
 	ResetConfID    bool              // count views from 0, as in a recently re-formed group
 	Config         map[string]string // extra my.cnf settings for all nodes
 	Earlier        time.Duration     // how long before the usual start the traffic begins
+	Brief          bool              // few statements last long enough to be seen, as on a real server
 	Script         func(*Engine)     // runs before each step
 	Balancing
 }

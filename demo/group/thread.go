@@ -93,7 +93,7 @@ func (t *Thread) begin(stall string) {
 	for tmpl.writes() && t.reads() {
 		tmpl = &Templates[c.Templates[e.rng.IntN(len(c.Templates))]]
 	}
-	if tmpl.writes() && e.Pace == 0 { // nobody writes
+	if t.misses(tmpl, stall) || (tmpl.writes() && e.Pace == 0) { // or nobody writes
 		t.sleep(e.rng.exp(c.pause))
 		return
 	}
@@ -125,6 +125,15 @@ func (t *Thread) begin(stall string) {
 		t.Locked = 1
 		n.Count.RowLockWaits++
 	}
+}
+
+// misses reports whether a statement is over before anybody looks. Otherwise even the shortest one stays in the process
+// list for threadTime.
+func (t *Thread) misses(tmpl *Template, stall string) bool {
+	const mostlySeen = 20 // milliseconds
+	e := t.Node.Engine
+	undisturbed := stall == "" && len(t.Node.Threads.lockers) == 0
+	return e.Brief && undisturbed && e.rng.Float64()*mostlySeen > tmpl.Took
 }
 
 // finish ends a statement: a write may still have to wait for the group. Now and

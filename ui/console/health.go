@@ -18,6 +18,7 @@ type HealthCheck struct {
 	Key  string
 	Word string // label for the footer and the list: "schemas"
 	Desc string
+	Cost string // what it does to the servers, for the question before it starts
 	Run  func(ctx context.Context, s *model.Snapshot, progress func(string)) (*Health, error)
 	Last HealthRun
 }

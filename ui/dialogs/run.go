@@ -144,6 +144,8 @@ func progressStyle(e *console.Env, stage actions.Stage) draw.Style {
 // outcome returns the result or, until then, how it will be verified.
 func (m *RunMode) outcome() string {
 	switch r := m.Run; {
+	case r.Over && len(r.Steps) == 1 && r.Overall.Text == r.Steps[0].Text: // the step has said it
+		return "Finished: " + r.Tally()
 	case r.Over:
 		return cmp.Or(r.Overall.Text, "Finished: "+r.Tally())
 	case r.Cancelled:

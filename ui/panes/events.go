@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
@@ -197,11 +198,41 @@ func (p *events) View(width, height int) []string {
 			text = "No event matches."
 		}
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Dim, text).String())
-		return p.e.Fit(lines, width, height)
+		return p.e.Fit(append(lines, p.past(width, height-len(lines))...), width, height)
 	}
 	full := p.preview(width, height)
-	lines = p.List.Append(lines, p.e.Kit, width, height-1-len(full))
-	return p.e.Fit(append(lines, full...), width, height)
+	room := height - 1 - len(full)
+	past := p.past(width, p.List.Spare(room))
+	lines = p.List.Append(lines, p.e.Kit, width, room-len(past))
+	return p.e.Fit(slices.Concat(lines, full, past), width, height)
+}
+
+// past fills the room that the events leave with what the servers remember without their logs, and with the graphs.
+func (p *events) past(width, height int) []string {
+	e := p.e
+	lines := []string{e.Rule(width, "What the servers remember", "", "", "")}
+	for _, n := range e.Snap.Nodes {
+		if text := remembered(n); text != "" {
+			lines = append(lines, e.Line(width).To(1).Put(e.St.Accent, n.Name+"  ").Put(e.St.Text, text).String())
+		}
+	}
+	if len(lines) == 1 || len(lines) > height || p.List.Filter != nil {
+		return nil
+	}
+	return append(lines, chartLines(e, width, height-len(lines))...)
+}
+
+func remembered(n *model.Node) string {
+	if !n.Up() || !n.Status().Uptime.Known {
+		return ""
+	}
+	ago := func(d time.Duration) string { return phrase.Roughly(d) + " ago" }
+	up, slow := time.Duration(n.Status().Uptime.V)*time.Second, &n.Sample.Slow
+	text := "started " + ago(up)
+	if v := slow.View; v != nil && v.Known {
+		text += "; the members last changed " + ago(v.Age+n.Sample.At.Sub(v.At))
+	}
+	return text
 }
 
 // preview renders the selected event's full text if it may not fit its row.

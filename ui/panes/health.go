@@ -2,7 +2,6 @@ package panes
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -140,7 +139,11 @@ func (p *health) registerAccounts(r *healthRow) {
 func (p *health) Keys() []console.Action {
 	keys := make([]console.Action, 0, 10)
 	for _, c := range p.e.Health {
-		keys = append(keys, console.Act(c.Desc, func(s *console.Console) tea.Cmd { return toggleCheck(s, c) }, c.Key).InFooter("check "+c.Word))
+		word := "check " + c.Word
+		if c.Last.Stop != nil {
+			word = "stop the check"
+		}
+		keys = append(keys, console.Do(c.Desc, func(s *console.Console) { toggleCheck(s, c) }, c.Key).InFooter(word))
 	}
 	if f := p.List.Current(); f != nil && f.SQL != "" { // otherwise y copies the row, as in other panes
 		keys = append(keys, console.Act("copy the statement that fixes the selected finding", p.copy, "y").InFooter("copy SQL"))
@@ -153,55 +156,6 @@ func (p *health) Keys() []console.Action {
 		return p.WhyNoRow()
 	}))
 	return append(keys, console.Moves(p)...)
-}
-
-// checkedMsg is the result of a check.
-type checkedMsg struct {
-	of    *console.HealthCheck
-	found *console.Health
-	err   error
-}
-
-// toggleCheck starts a check in the background, or cancels it if it is running.
-func toggleCheck(s *console.Console, c *console.HealthCheck) tea.Cmd {
-	run := &c.Last
-	if run.Stop != nil {
-		run.Stop()
-		s.Notify("stopping the check: what was read so far is kept")
-		return nil
-	}
-	ctx, stop := context.WithCancel(s.Ctx)
-	run.Stop, run.Failed = stop, ""
-	run.Reads.Store("starting")
-	snap := s.Present()
-	return func() tea.Msg {
-		found, err := c.Run(ctx, snap, func(text string) { run.Reads.Store(text) })
-		return checkedMsg{c, found, err}
-	}
-}
-
-// Apply stores the result and adds an event.
-func (m checkedMsg) Apply(s *console.Console) bool {
-	run := &m.of.Last
-	run.Stop()
-	run.Stop = nil
-	v := model.Event{At: s.Present().At, Kind: model.EventCheck}
-	if m.err != nil {
-		run.Failed = model.Printable(m.err.Error(), 300)
-		v.Level, v.Text = model.LevelWarning, m.of.Word+": the check failed; Health says why"
-	} else {
-		run.Found, run.At = m.found, s.Present().At
-		v.Text = m.of.Word + ": " + m.found.Summary
-		for i := range m.found.Findings {
-			v.Level = max(v.Level, m.found.Findings[i].Level)
-		}
-		if n := len(m.found.Findings); n > 0 {
-			v.Text += "; " + phrase.Count(n, "finding") + " in Health"
-		}
-	}
-	s.Checked = append(s.Checked, v)
-	s.Pane().Refresh()
-	return true
 }
 
 func (p *health) copy(s *console.Console) tea.Cmd {
@@ -257,7 +211,7 @@ func (p *health) checks(width int) []string {
 		switch {
 		case run.Stop != nil:
 			reads, _ := run.Reads.Load().(string)
-			l.Put(p.e.St.Notice, p.e.Redact(reads))
+			l.Put(p.e.St.Notice, p.e.Redact(reads)).Put(p.e.St.Dim, "  ("+c.Key+" stops it)")
 		case run.Failed != "":
 			l.Put(p.e.St.Warn, p.e.RedactError(run.Failed))
 		case run.Found == nil:

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
@@ -20,6 +21,8 @@ type loads struct {
 	weighs uint64 // the tick at which counts and order are due again
 	taken  int    // snapshots sampled
 	rough  bool   // only some of the threads were looked at
+	// counted has the statements of the last two ticks. One that still runs a second later was not short.
+	counted map[threads.ThreadKey]counted
 }
 
 // load is a group of short statements. It is no thread, and has nothing that a kill could use.
@@ -30,6 +33,12 @@ type load struct {
 	share        float64        // of all counts
 	seen         uint64         // tick
 	nodes, users sightings
+}
+
+type counted struct {
+	group   *load
+	tick    uint64
+	threads int
 }
 
 // sightings holds the tick at which each name was last seen.
@@ -55,9 +64,10 @@ func (c *loads) at(e *console.Env, rows []statements.BusyRow, keep string) *load
 		*c = loads{}
 	}
 	c.age(e.Snap.Tick, keep)
+	corrected := c.uncount(rows)
 	c.sample(e, rows)
 	c.taken++
-	due := c.tick >= c.weighs || c.taken <= weighTicks/2 // the first few say little
+	due := corrected || c.tick >= c.weighs || c.taken <= weighTicks/2 // the first few say little
 	if due {
 		c.weighs = c.tick + weighTicks
 	}
@@ -68,7 +78,7 @@ func (c *loads) at(e *console.Env, rows []statements.BusyRow, keep string) *load
 // age forgets old samples, and drops the groups that were not seen for long, except the one to keep.
 func (c *loads) age(tick uint64, keep string) {
 	if c.byForm == nil {
-		c.byForm = make(map[string]*load)
+		c.byForm, c.counted = make(map[string]*load), make(map[threads.ThreadKey]counted)
 	}
 	passed := min(tick-c.tick, stayTicks) // ticks are missed while another pane is open
 	c.tick = tick
@@ -87,10 +97,30 @@ func (c *loads) age(tick uint64, keep string) {
 	})
 }
 
+// uncount takes back the statements that have turned out to be long, and reports whether there were any.
+func (c *loads) uncount(rows []statements.BusyRow) (some bool) {
+	maps.DeleteFunc(c.counted, func(_ threads.ThreadKey, was counted) bool { return c.tick-was.tick > 2 })
+	for i := range rows {
+		was, found := c.counted[rows[i].Key()]
+		if !found || rows[i].Time < time.Second {
+			continue
+		}
+		delete(c.counted, rows[i].Key())
+		g := was.group
+		g.threads[was.tick%stayTicks] -= was.threads
+		some = true
+		if g.threads == [stayTicks]int{} {
+			delete(c.byForm, g.form)
+			c.list = slices.DeleteFunc(c.list, func(o *load) bool { return o == g })
+		}
+	}
+	return some
+}
+
 // sample counts the short statements that run now.
 func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
 	short := func(b *statements.BusyRow) bool {
-		return b.Short() && b.Query != "" && !ofAConsole(b)
+		return b.Short() && b.Wait == nil && b.Query != "" && !ofAConsole(b)
 	}
 	all := 0
 	for i := range rows {
@@ -110,7 +140,7 @@ func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
 		}
 		g := c.group(e.Top.Form(b.Query))
 		g.threads[c.tick%stayTicks] += step
-		g.seen = c.tick
+		g.seen, c.counted[b.Key()] = c.tick, counted{g, c.tick, step}
 		g.nodes[b.Node.Name], g.users[b.User] = c.tick, c.tick
 	}
 }

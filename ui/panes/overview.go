@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
@@ -245,7 +246,13 @@ func addKnown(sum *model.Real, v model.Real) {
 }
 
 func (o *Overview) queryRule(width int) string {
-	title := fmt.Sprintf("Running for 1s or longer: %d", len(o.queries.Rows))
+	long := 0
+	for i := range o.queries.All {
+		if b := &o.queries.All[i]; b.Active() && b.Time >= time.Second {
+			long++
+		}
+	}
+	title := fmt.Sprintf("Running for 1s or longer: %d", long)
 	if o.e.Snap.AllUnreachable() {
 		title = "Running: unknown"
 	}
@@ -275,9 +282,9 @@ func (o *Overview) hidden() string {
 		}
 	}
 	if o.queries.Filter == nil {
-		add(b.Folded, "more wait behind "+phrase.Agree(len(o.queries.Rows), "it", "them"))
+		add(b.Folded, "blocked by "+phrase.Agree(len(o.queries.Rows), "this thread", "these threads"))
 		add(b.Held, "held by flow control")
-		add(b.Certifying, "more certifying")
+		add(b.Certifying, "certifying and not listed")
 		short -= b.Folded + b.Held + b.Certifying
 	}
 	add(b.Unread, "more than the list can hold")

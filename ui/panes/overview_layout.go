@@ -74,11 +74,8 @@ func (o *Overview) simple() bool {
 func (o *Overview) appendNodes(lines []string, width, height int) []string {
 	left := height - len(lines)
 	nodes := min(len(o.nodes.Rows)+1, max(4, left*3/5, min(left-queryLines, maxNodeRows)))
-	if left-nodes >= listLines || nodes <= len(o.nodes.Rows) {
-		o.nodes.Height = nodes - 1
-		lines = append(lines, o.nodeRule(width))
-	}
-	return o.nodes.Append(lines, o.e.Kit, width, nodes)
+	o.nodes.Height = nodes - 1
+	return o.nodes.Append(append(lines, o.nodeRule(width)), o.e.Kit, width, nodes)
 }
 
 // appendLong adds the threads that are listed one by one. They may take all that is left.
@@ -102,12 +99,10 @@ func (o *Overview) appendShort(lines []string, width, height int) []string {
 	if rows == 0 || room < shortLines {
 		return o.groups.Append(lines, o.e.Kit, width, 0)
 	}
-	if room > queryLines {
-		room--
-		o.groups.Height = min(rows, room-1)
-		lines = append(lines, o.e.Rule(width, "Statements under 1s", "most seen first, last 30 samples", o.groups.Window(), o.e.St.Dim))
-	}
-	return o.groups.Append(lines, o.e.Kit, width, min(rows+1, room))
+	o.groups.Height = min(rows, room-2)
+	const order = "most seen first, last 30 samples"
+	lines = append(lines, o.e.Rule(width, "Statements under 1s", order, o.groups.Window(), o.e.St.Dim))
+	return o.groups.Append(lines, o.e.Kit, width, o.groups.Height+1)
 }
 
 // reserve is the number of rows kept for a list. It grows at once, but a few spare rows are given up only after a delay,

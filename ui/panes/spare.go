@@ -14,6 +14,12 @@ type spare struct {
 	of    *model.Snapshot
 }
 
+// Spare returns what fills the room that another package's pane leaves.
+func Spare(e *console.Env) func(width, height int) []string {
+	s := &spare{e: e}
+	return func(width, height int) []string { return s.lines(s.events(), width, height) }
+}
+
 // lines gives the events a third of the room, or all if the rest is too little for figures.
 func (s *spare) lines(events []eventRow, width, height int) []string {
 	const leastEvents, leastFigures = 3, 3 // with their headings

@@ -170,7 +170,8 @@ func NewBusyTable(e *console.Env) *table.Table[BusyRow] {
 
 func textColumn(e *console.Env, title, about string, limit, priority int, of func(*BusyRow) string) table.Column[BusyRow] {
 	return table.Column[BusyRow]{
-		Title: title, About: about, Min: len(title), Max: limit, Priority: priority, Cell: textCell(e, of),
+		Title: title, About: about, Min: len(title), Max: limit, Priority: priority, Sparse: priority > 1,
+		Cell:    textCell(e, of),
 		Compare: func(a, b *BusyRow) int { return strings.Compare(of(a), of(b)) },
 	}
 }
@@ -195,7 +196,12 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 				return cmp.Or(cmp.Compare(a.blockerRank(), b.blockerRank()), cmp.Compare(a.Time/time.Second, b.Time/time.Second))
 			}, Descending: true,
 		},
-		textColumn(e, "state", "what the server is doing", 22, 3, func(b *BusyRow) string { return Stage(e, &b.Thread) }),
+		textColumn(e, "state", "what the server is doing", 22, 3, func(b *BusyRow) string {
+			if b.Idle() {
+				return "idle"
+			}
+			return Stage(e, &b.Thread)
+		}),
 		{
 			Title: "query", About: "start of the statement; Enter shows all details", Min: 30,
 			Cell: func(b *BusyRow) (string, draw.Style) {

@@ -74,7 +74,7 @@ func (c *conflicts) summary() string {
 	if c.rate == 0 {
 		return "none now"
 	}
-	return draw.Rate(model.R(c.rate)) + " transactions a second are rolled back"
+	return "rollbacks: " + draw.Rate(model.R(c.rate)) + "/s"
 }
 
 // view renders the conflicts, the most important lines first.

@@ -17,12 +17,18 @@ import (
 type Locks struct {
 	console.Listing[lockRow]
 	lost
+	// Spare, if set, fills the lines that are left while nobody waits.
+	Spare func(width, height int) []string
+
 	e     *console.Env
 	lens  terms.Lens
 	trees []threads.Tree
 	// Numbers of waiting threads: in total, and matching the filter.
 	waiting, matching int
 	opened            map[table.RowKey]bool // queues the user has expanded
+	room              int                   // rows that the trees may take
+	listed            int                   // waiters of each long queue that fit in it
+	transactions      *table.Table[threads.Thread]
 }
 
 var (
@@ -63,6 +69,7 @@ func NewLocks(e *console.Env) *Locks {
 		// A thread is shown with its whole tree: on its own it explains nothing.
 		Match: func(f *table.Filter, r *lockRow) bool { return p.treeMatches(f, &r.tree.Root) },
 	}
+	p.transactions = newOpenTable(e)
 	p.initLost()
 	return p
 }
@@ -85,22 +92,41 @@ func (p *Locks) Refresh() {
 	p.trees = threads.Forest(p.e.Snap)
 	p.buildRows()
 	p.refreshLost()
+	p.refreshOpen()
 }
 
 // buildRows flattens the trees and counts the waiting threads.
 func (p *Locks) buildRows() {
-	var rows []lockRow
-	p.waiting = 0
+	p.waiting, p.listed = 0, ownLines
 	for i := range p.trees {
-		t := &p.trees[i]
-		p.waiting += t.Holds
-		if t.Root.Wait != nil {
+		if p.waiting += p.trees[i].Holds; p.trees[i].Root.Wait != nil {
 			p.waiting++
 		}
-		rows = p.appendTree(rows, t, &t.Root, nil)
+	}
+	rows := p.flatten()
+	queues := len(slices.DeleteFunc(slices.Clone(rows), func(r lockRow) bool { return r.queue == nil }))
+	if queues > 0 && len(rows) < p.room {
+		p.listed += (p.room - len(rows)) / queues
+		rows = p.flatten()
 	}
 	p.List.Set(rows)
 	p.count()
+}
+
+func (p *Locks) flatten() (rows []lockRow) {
+	for i := range p.trees {
+		rows = p.appendTree(rows, &p.trees[i], &p.trees[i].Root, nil)
+	}
+	return rows
+}
+
+// fitQueues folds long queues only as far as a pane of some height requires.
+func (p *Locks) fitQueues(height int) {
+	const others = 5 // headings, a warning, and the headings of deadlocks and conflicts
+	if room := height - others; room != p.room {
+		p.room = room
+		p.buildRows()
+	}
 }
 
 // count counts the waiting threads that pass the filter.

@@ -142,7 +142,7 @@ func (p *Locks) treesHeight(height int) int {
 		return min(needed, height/3)
 	case height-needed-preview >= least:
 		return max(needed+preview, height/2)
-	case height >= 2*least && (p.totals.recent > 0 || p.conflicts.rate > 0):
+	case len(p.List.Rows) <= p.room, height >= 2*least && (p.totals.recent > 0 || p.conflicts.rate > 0):
 		return height - 2
 	}
 	return height

@@ -11,7 +11,8 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
-// A queue of at least longQueue waiters for one lock lists the first ownLines and collapses the rest into one row.
+// A queue of at least longQueue waiters for one lock lists the first ownLines, or as many as fit, and collapses the
+// rest into one row.
 const (
 	ownLines  = 3
 	longQueue = 6
@@ -74,14 +75,15 @@ func (p *Locks) fold(b *threads.Branch) []waiter {
 	for i := range b.Behind {
 		c := &b.Behind[i]
 		lock := of(c)
-		if len(c.Behind) > 0 || length[lock] < longQueue || p.List.Filter != nil || p.opened[queueKey(b, lock)] {
+		short := length[lock] < max(longQueue, p.listed+2)
+		if asked := p.List.Filter != nil || p.opened[queueKey(b, lock)]; len(c.Behind) > 0 || short || asked {
 			out = append(out, waiter{Branch: c})
 			continue
 		}
 		switch seen[lock]++; {
-		case seen[lock] <= ownLines:
+		case seen[lock] <= p.listed:
 			out = append(out, waiter{Branch: c})
-		case seen[lock] == ownLines+1:
+		case seen[lock] == p.listed+1:
 			line[lock] = len(out)
 			out = append(out, waiter{Branch: c, queue: []threads.Branch{*c}, of: queueKey(b, lock)})
 		default:

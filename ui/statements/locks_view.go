@@ -26,15 +26,15 @@ var lockWords = map[model.LockKind]string{
 // maxIndent is the number of tree levels that are indented.
 const maxIndent = 8
 
-// branches returns the row's tree lines followed by its thread ID.
-func (r *lockRow) branches(g *draw.Glyphs) string {
+// treeLines draws the lines in front of a row of a tree; see lockRow.lasts.
+func treeLines(g *draw.Glyphs, lasts []bool) string {
 	var b strings.Builder
-	for i, last := range r.lasts {
+	for i, last := range lasts {
 		switch {
-		case len(r.lasts)-i > maxIndent:
-		case i == len(r.lasts)-1 && last:
+		case len(lasts)-i > maxIndent:
+		case i == len(lasts)-1 && last:
 			b.WriteString(g.Box[2] + g.Box[4])
-		case i == len(r.lasts)-1:
+		case i == len(lasts)-1:
 			b.WriteString(g.Tee + g.Box[4])
 		case last:
 			b.WriteString("  ")
@@ -42,13 +42,19 @@ func (r *lockRow) branches(g *draw.Glyphs) string {
 			b.WriteString(g.Box[5] + " ")
 		}
 	}
+	return b.String()
+}
+
+// branches returns the row's tree lines followed by its thread ID.
+func (r *lockRow) branches(g *draw.Glyphs) string {
+	lines := treeLines(g, r.lasts)
 	switch {
 	case r.queue != nil:
-		return b.String() + strconv.Itoa(len(r.queue)) + " more"
+		return lines + strconv.Itoa(len(r.queue)) + " more"
 	case r.ID == 0:
-		return b.String() + "?"
+		return lines + "?"
 	}
-	return b.String() + strconv.FormatUint(r.ID, 10)
+	return lines + strconv.FormatUint(r.ID, 10)
 }
 
 // blockSummary says how many threads a root blocks.
@@ -183,7 +189,11 @@ func lockStatement(e *console.Env, r *lockRow) (string, draw.Style) {
 
 // View draws the trees under a line that counts them, or says why there are none. Deadlocks and conflicts follow.
 func (p *Locks) View(width, height int) []string {
-	return p.e.Fit(p.appendLost(p.treesView(width, height), width, height), width, height)
+	lines := p.appendLost(p.treesView(width, height), width, height)
+	if p.Spare != nil && len(p.List.All) == 0 && len(lines) < height {
+		lines = append(lines, p.Spare(width, height-len(lines))...)
+	}
+	return p.e.Fit(lines, width, height)
 }
 
 func (p *Locks) treesView(width, height int) []string {
@@ -192,13 +202,15 @@ func (p *Locks) treesView(width, height int) []string {
 	if len(p.List.All) == 0 {
 		lines = p.List.Append(lines, p.e.Kit, width, 0) // so that no click finds it
 		if height >= 30 || (len(p.deadlocks.List.All) == 0 && p.conflicts.rate == 0) {
-			return append(p.emptyView(lines, limits, width), p.e.Line(width).String())
+			lines = append(p.emptyView(lines, limits, width), p.e.Line(width).String())
+			return p.appendOpen(lines, width, (height-len(lines))/2)
 		}
 		if len(limits) > 0 {
 			lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Warn, strings.Join(limits, "; ")).String())
 		}
 		return lines
 	}
+	p.fitQueues(height)
 	height = p.treesHeight(height)
 	if len(limits) > 0 && height > 8 {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Warn, strings.Join(limits, "; ")).String())

@@ -46,15 +46,17 @@ var (
 // NewQueries returns the Queries pane.
 func NewQueries(e *console.Env) *Queries {
 	q := &Queries{e: e, List: newThreadTable(e)}
+	q.List.Columns = threadColumns(e, q.List.Ancestry, func() bool { return q.ShowIdle })
 	q.lens = terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
-	q.List.Hide, q.List.Default = q.hides, q.List.CurrentOrFirst
+	q.List.Hide, q.List.Default, q.List.Foldable = q.hides, q.first, q.foldRank
 	q.List.Match = func(f *table.Filter, t *threads.Thread) bool { return matchThread(e, f, t, &q.lens) }
 	return q
 }
 
 // Demand returns the data to poll while this is shown.
 func (q *Queries) Demand() model.Subject {
-	const always = model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks
+	// One look a second would hardly ever see what a client with short statements runs.
+	const always = model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | model.SubjectProfile
 	seesServer := func(n *model.Node) bool { return n.HostUsage().Resident.Known }
 	if q.e.Snap != nil && slices.ContainsFunc(q.e.Snap.Nodes, seesServer) {
 		return always | model.SubjectOSThreads
@@ -97,9 +99,59 @@ func (q *Queries) findQueues() {
 	}
 }
 
-// folded reports whether a queued thread is counted rather than listed.
-func (q *Queries) folded(t *threads.Thread) bool {
-	return !q.ShowQueues && q.List.Filter == nil && q.openGroup == nil && q.only == nil && len(q.queued) > 0 && q.queued[t.Key()]
+// whole reports whether the list is of all threads, and not of a filter or a group. Only then is it fitted to the
+// screen: the keys that kill all matches must get what was asked for, no more and no less.
+func (q *Queries) whole() bool {
+	return q.List.Filter == nil && q.Groups == nil && q.openGroup == nil && q.only == nil
+}
+
+// foldRank gives the room to long queues first, and what is left to idle clients.
+func (q *Queries) foldRank(t *threads.Thread) int {
+	switch {
+	case !q.whole():
+	case !q.ShowIdle && harmlessIdle(t):
+		return idleRank(q.e, t)
+	case !q.ShowQueues && q.queued[t.Key()]:
+		return rankQueued
+	}
+	return 0
+}
+
+// The threads that give way on a full screen, the last first.
+const (
+	rankQueued = iota + 1
+	rankIdle
+	rankNeverSeen // it is idle, and has not been seen to run anything
+)
+
+func idleRank(e *console.Env, t *threads.Thread) int {
+	if last, _ := e.Top.LastRun(t.Node, t.ID); last == "" {
+		return rankNeverSeen
+	}
+	return rankIdle
+}
+
+// first returns the row that is selected by default. An idle client is no target for a hasty key.
+func (q *Queries) first() *threads.Thread {
+	if t := q.List.CurrentOrFirst(); t != nil && (q.List.Selected || q.foldRank(t) < rankIdle) {
+		return t
+	}
+	return nil
+}
+
+// toggleTree puts each blocked thread below its blocker, or ends that.
+func (q *Queries) toggleTree(s *console.Console) {
+	q.List.Ordered, q.List.Parent = !q.List.Ordered, nil
+	if q.List.Ordered {
+		q.List.Parent = func(t *threads.Thread) table.RowKey {
+			if t.Wait == nil || t.Wait.Guessed {
+				return table.RowKey{}
+			}
+			return table.RowKey{Node: t.Node.ID, Thread: t.Wait.Blocker}
+		}
+		s.Notify("blocked threads are below their blockers")
+	}
+	q.rearrange()
 }
 
 // threadsUnknown reports whether a node's process list is currently unavailable.
@@ -156,11 +208,15 @@ func (q *Queries) hides(t *threads.Thread) bool {
 	if q.excludes(t) {
 		return true
 	}
-	return (q.hiddenKind(t) || q.folded(t)) && !q.List.Tagged(t) && !q.List.IsSelected(t)
+	return q.hiddenKind(t) && !q.List.Tagged(t) && !q.List.IsSelected(t)
 }
 
 func (q *Queries) hiddenKind(t *threads.Thread) bool {
-	return !q.ShowIdle && harmlessIdle(t) || !q.ShowSystem && isServerThread(t)
+	if isServerThread(t) {
+		return !q.ShowSystem
+	}
+	fills := q.whole() && !threads.OwnThread(t.Process, t.Node.Sample)
+	return harmlessIdle(t) && !q.ShowIdle && !fills
 }
 
 // SelectedThreads returns the tagged threads or, without tags, the one under the cursor. It returns nil while groups
@@ -278,10 +334,13 @@ func (q *Queries) toggle(what *bool, name string) func(*console.Console) {
 	return func(s *console.Console) {
 		*what = !*what
 		q.rearrange()
-		if *what {
-			s.Notify(name + " shown")
-		} else {
+		switch {
+		case *what:
+			s.Notify("all " + name + " shown")
+		case what == &q.ShowSystem || !q.whole():
 			s.Notify(name + " hidden")
+		default:
+			s.Notify(name + " shown as far as they fit")
 		}
 	}
 }
@@ -309,9 +368,12 @@ func (q *Queries) Keys() []console.Action {
 			return ""
 		}),
 		console.Do("group by user, host, database, digest, node or not", q.Group, "b").InFooterIfRoom("group"),
-		console.Do("show or hide idle clients", q.toggle(&q.ShowIdle, "idle clients"), "i").InFooterIfRoom("idle"),
+		console.Do("tree of who blocks whom", q.toggleTree, "f5").InFooterIfRoom("tree"),
+		console.Do("list all idle clients, or only those that fit", q.toggle(&q.ShowIdle, "idle clients"), "i").
+			InFooterIfRoom("idle"),
 		console.Do("show or hide system threads", q.toggle(&q.ShowSystem, "system threads"), "I").InFooterIfRoom("system"),
-		console.Do("show or hide long queues behind one thread", q.toggle(&q.ShowQueues, "queues"), "o").InFooterIfRoom("waiting").Unless(func() string {
+		console.Do("list all of a long queue, or only what fits", q.toggle(&q.ShowQueues, "blocked threads"), "o").
+			InFooterIfRoom("waiting").Unless(func() string {
 			if len(q.queued) == 0 {
 				return "no long queue"
 			}

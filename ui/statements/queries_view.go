@@ -21,7 +21,8 @@ type threadCounts struct {
 	blocked      int // of those, the ones that wait for a lock
 	asleep       int // listed although idle: in a transaction or blocking others
 	idle, system int // hidden
-	queued       int // hidden behind their blocker
+	queued       int // blocked, and without room
+	clients      int // idle, and without room
 	unread       int // running, and beyond the row limit
 	unreadIdle   int // the others beyond it
 	outside      int // tagged, and not in the list
@@ -46,8 +47,6 @@ func countThreads(q *Queries) threadCounts {
 		switch {
 		case !q.hides(t):
 			r.candidates++
-		case q.folded(t):
-			r.queued++
 		case isServerThread(t):
 			r.system++
 		default:
@@ -58,8 +57,15 @@ func countThreads(q *Queries) threadCounts {
 		if q.List.Tagged(t) {
 			r.outside--
 		}
-		if t.Idle() {
+		if t.Idle() && !harmlessIdle(t) {
 			r.asleep++
+		}
+	}
+	for _, t := range q.List.Folded {
+		if t.Idle() {
+			r.idle, r.clients = r.idle+1, r.clients+1
+		} else {
+			r.queued++
 		}
 	}
 	for _, n := range q.e.Snap.Nodes {
@@ -104,9 +110,11 @@ func (q *Queries) View(width, height int) []string {
 	if q.grouped() {
 		lines = q.Groups.Append(lines, q.e.Kit, width, height-len(lines))
 	} else {
-		q.List.Remark = q.remark()
 		shown := q.previewed(height - len(lines))
 		rest := previewHeight(shown != nil, height)
+		q.List.FoldTo(height - len(lines) - rest - 1)
+		q.counts = countThreads(q)
+		q.List.Remark = q.remark()
 		lines = q.List.Append(lines, q.e.Kit, width, height-len(lines)-rest)
 		lines = append(lines, threadPreview(q.e, shown, width, rest)...)
 	}
@@ -118,20 +126,26 @@ func (q *Queries) View(width, height int) []string {
 func (q *Queries) remark() string {
 	switch r := &q.counts; {
 	case r.queued > 0:
-		return fmt.Sprintf("%d more are blocked by the threads above: o lists them.", r.queued)
+		return phrase.Number(r.queued, "more is", "more are") + " blocked by the threads above: o lists all."
+	case r.clients > 0:
+		return phrase.Count(r.clients, "more idle client") + ": i lists all."
 	case len(q.List.Rows) > 0 || q.List.Filter != nil:
 		return ""
 	case r.nodes == 0 || q.warning() != "":
 		return "Statements may be running that could not be read."
 	}
-	return "Nothing was running at this refresh. Top queries (5) shows what ran before."
+	return "No client is running a statement. Top queries (5) shows what ran before."
 }
 
 // previewed returns the selected thread. If the user has not picked it, then only if the list leaves room and it has
 // run long enough to be read.
 func (q *Queries) previewed(height int) *threads.Thread {
 	t := q.List.Current()
-	if t == nil || q.List.Selected || t.Time >= 2*time.Second && q.List.Spare(height) >= height/3 {
+	if t == nil || q.List.Selected {
+		return t
+	}
+	notable := q.counts.running + q.counts.asleep
+	if t.Time >= 2*time.Second && height-notable >= height/3+4 {
 		return t
 	}
 	return nil
@@ -145,7 +159,7 @@ func (q *Queries) head(width int) string {
 		parts = append(parts, fmt.Sprintf("%d blocked", r.blocked))
 	}
 	if r.asleep > 0 && !q.ShowIdle && !q.grouped() {
-		parts = append(parts, fmt.Sprintf("%d in idle transactions", r.asleep))
+		parts = append(parts, fmt.Sprintf("%d idle in a transaction", r.asleep))
 	}
 	if r.idle > 0 {
 		parts = append(parts, fmt.Sprintf("%d idle hidden", r.idle))

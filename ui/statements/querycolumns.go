@@ -18,7 +18,7 @@ type threadColumn = table.Column[threads.Thread]
 
 func newThreadTable(e *console.Env) *table.Table[threads.Thread] {
 	return &table.Table[threads.Thread]{
-		Columns: threadColumns(e),
+		Columns: threadColumns(e, func(*threads.Thread) []bool { return nil }, func() bool { return true }),
 		Prefs:   e.PrefsFor("queries"),
 		Sort:    "time",
 		Key:     func(t *threads.Thread) table.RowKey { return table.RowKey{Node: t.Node.ID, Thread: t.ID} },
@@ -31,7 +31,8 @@ func newThreadTable(e *console.Env) *table.Table[threads.Thread] {
 	}
 }
 
-func threadColumns(e *console.Env) []threadColumn {
+// threadColumns takes the Ancestry of a tree, and whether idle clients are sorted by their time like the others.
+func threadColumns(e *console.Env, ancestry func(*threads.Thread) []bool, sortsIdle func() bool) []threadColumn {
 	return []threadColumn{
 		wordColumn(e, "node", "", 16, 0, func(t *threads.Thread) string { return t.Node.Name }),
 		{
@@ -43,7 +44,7 @@ func threadColumns(e *console.Env) []threadColumn {
 		wordColumn(e, "host", "client host", 21, 9, func(t *threads.Thread) string { return e.Host(t.Host) }),
 		wordColumn(e, "db", "the default database", 16, 8, func(t *threads.Thread) string { return t.DB }),
 		wordColumn(e, "command", "Query, Execute, Sleep, ...", 12, 10, func(t *threads.Thread) string { return t.Command }),
-		timeColumn(e),
+		timeColumn(e, sortsIdle),
 		costColumn(e, "cpu", "share of one core", draw.Percent, func(t model.HostThread) model.Real { return t.CPU }),
 		costColumn(e, "io/s", "bytes read from disk and written", byteRate, model.HostThread.IO),
 		trxColumn(e),
@@ -65,19 +66,29 @@ func threadColumns(e *console.Env) []threadColumn {
 		numberColumn(e, "memory", "memory used by the thread", 13, size, func(t *threads.Thread) model.Num { return t.Memory }),
 		stateColumn(e),
 		{
-			Title: "query", About: "start of the statement; Enter shows the details", Min: 30, Share: 36,
+			Title: "query", About: "start of the statement; for an idle client, the last one that was seen", Min: 30, Share: 36,
 			Cell: func(t *threads.Thread) (string, draw.Style) {
-				switch {
-				case t.Query == "" && t.Blocks > 0:
-					return idleWord(t), e.St.Warn
-				case t.Query == "":
-					return idleWord(t), e.St.Dim
-				}
-				return e.Query(t.Query), e.St.Text
+				text, st := statementCell(e, t)
+				return treeLines(e.G, ancestry(t)) + text, st
 			},
 			Word: func(t *threads.Thread) string { return e.Query(t.Query) },
 		},
 	}
+}
+
+func statementCell(e *console.Env, t *threads.Thread) (string, draw.Style) {
+	if t.Query != "" {
+		return e.Query(t.Query), e.St.Text
+	}
+	text, st := idleWord(t), e.St.Dim
+	if t.Blocks > 0 {
+		st = e.St.Warn
+	}
+	// While the screen is paused or rewound, what is remembered may lie in its future.
+	if last, at := e.Top.LastRun(t.Node, t.ID); t.Idle() && last != "" && e.Behind == 0 {
+		text += "; " + draw.Duration(max(e.Snap.At.Sub(at), 0).Truncate(time.Second)) + " ago: " + e.Query(last)
+	}
+	return text, st
 }
 
 // idleWord is shown in place of a statement. On small screens it is the only
@@ -88,14 +99,19 @@ func idleWord(t *threads.Thread) string {
 		return fmt.Sprintf("blocks %d, %s", t.Blocks, idleHolder(t))
 	case t.Idle() && t.Trx != nil:
 		return "idle in an open transaction"
+	case t.Idle():
+		return "idle"
 	}
 	return t.Command
 }
 
 // idleHolder describes an idle thread that others wait for. LOCK TABLES needs no transaction.
 func idleHolder(t *threads.Thread) string {
-	if t.Trx == nil {
+	switch {
+	case t.Trx == nil:
 		return "idle with a lock"
+	case t.Time < time.Second:
+		return "between two statements of a transaction"
 	}
 	return "idle in a transaction"
 }
@@ -155,7 +171,7 @@ func rankOf(n model.Num) float64 {
 
 func size(n model.Num) string { return draw.Bytes(float64(n.V)) }
 
-func timeColumn(e *console.Env) threadColumn {
+func timeColumn(e *console.Env, sortsIdle func() bool) threadColumn {
 	return threadColumn{
 		Title: "time", About: "time in the current command", Min: 6, Max: 6, Right: true,
 		Cell: func(t *threads.Thread) (string, draw.Style) {
@@ -165,7 +181,12 @@ func timeColumn(e *console.Env) threadColumn {
 			return draw.Duration(t.Time), e.DurationStyle(t.Time)
 		},
 		// Rank by whole seconds, as displayed, so that short statements do not swap places on every tick.
-		Rank: func(t *threads.Thread) float64 { return float64(t.Time / time.Second) }, Descending: true,
+		Rank: func(t *threads.Thread) float64 {
+			if harmlessIdle(t) && !sortsIdle() {
+				return -float64(idleRank(e, t)) // last, and in a steady order
+			}
+			return float64(t.Time / time.Second)
+		}, Descending: true,
 	}
 }
 
@@ -240,7 +261,7 @@ func waitColumn(e *console.Env) threadColumn {
 	}
 	return threadColumn{
 		Title: "blocked by", About: "thread on the same node that it waits for, and the type of lock; ~ is inferred",
-		Min: 10, Max: 19, Priority: 1, Sparse: true,
+		Min: 10, Max: 22, Priority: 1, Sparse: true,
 		Cell: func(t *threads.Thread) (string, draw.Style) {
 			if t.Wait == nil {
 				return "", ""
@@ -256,13 +277,13 @@ func blockedBy(w *model.LockWait) string {
 		return "unknown"
 	}
 	if w.Blocker == 0 {
-		return string(w.Kind)
+		return "? (" + string(w.Kind) + ")"
 	}
 	who := strconv.FormatUint(w.Blocker, 10)
 	if w.Inferred {
 		who = "~" + who
 	}
-	return who + " " + string(w.Kind)
+	return who + " (" + string(w.Kind) + ")"
 }
 
 // stateColumn shows a thread's replication phase, falling back to the server's thread state.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -24,6 +25,7 @@ type top struct {
 	sum        *topsql.Top
 	sinceStart bool // totals since counting began, rather than the last 30 seconds
 	from       []topsql.Node
+	window     time.Duration     // of the live figures
 	ahead      bool              // the display is paused and the numbers are newer
 	names      map[string]string // node names by ID
 	sql        draw.SQLView      // of the preview
@@ -74,6 +76,7 @@ func (p *top) fill() {
 		p.sum = p.e.PastTop()
 	}
 	p.from, p.ahead = p.sum.Sources(), p.e.Behind > 0 && p.e.PastTop == nil
+	p.window = p.sum.Widen()
 	from := p.sum.Rows(p.cumulative())
 	rows := make([]topRow, len(from))
 	for i := range from {
@@ -146,10 +149,14 @@ func (p *top) View(width, height int) []string {
 }
 
 func (p *top) rule(width int) string {
-	detail := "live, over the last " + draw.Interval(topsql.Window) + " (m: since the start)"
+	window := draw.Duration(p.window.Round(10 * time.Second))
+	detail := "live, over the last " + window + " (m: since the start)"
+	if p.window.Round(10*time.Second) > topsql.Window {
+		detail = "over the last " + window + ", to have enough samples"
+	}
 	switch {
 	case p.e.PastTop != nil:
-		detail = "over the " + draw.Interval(topsql.Window) + " before the moment shown"
+		detail = "over the " + window + " before the moment shown"
 	case p.e.Snap.AllUnreachable():
 		detail = "from before the nodes stopped answering"
 	case p.sinceStart:

@@ -96,13 +96,13 @@ func (p *top) columns() []table.Column[topRow] {
 	margin.When = some(func(r *topRow) bool { return r.All.Margin.V > 0 })
 	return []table.Column[topRow]{
 		{
-			Title: "#", About: "rank by total time", Min: 3, Max: 3, Right: true, Priority: 6,
+			Title: "#", About: "rank by total time", Min: 3, Max: 3, Right: true, Priority: 6, Sparse: true,
 			Cell: func(r *topRow) (string, draw.Style) { return r.ranked(strconv.Itoa(r.rank)), p.e.St.Dim },
 		},
 		{
-			Title: "share", About: "of the total statement time in the cluster, waits included; ~ is an estimate",
+			Title: "share", About: "of all statement time, waits included; ~ is an estimate; seen: too few samples",
 			Min: 7, Max: 7, Right: true, Descending: true,
-			Cell:    func(r *topRow) (string, draw.Style) { return r.ranked(p.share(&r.All)), p.shareStyle(r) },
+			Cell:    func(r *topRow) (string, draw.Style) { return p.shareCell(r) },
 			Compare: func(a, b *topRow) int { return cmp.Compare(b.rank, a.rank) },
 		},
 		margin,
@@ -165,10 +165,13 @@ func (p *top) noteRank(r *topRow) int {
 	return 0
 }
 
-// shareStyle highlights a digest that dominates the load.
-func (p *top) shareStyle(r *topRow) draw.Style {
-	if r.All.Share.V >= 0.5 && r.All.Load >= 1 {
-		return p.e.St.Warn
+// shareCell highlights a digest that dominates the load. Too few samples for a share are counted instead.
+func (p *top) shareCell(r *topRow) (string, draw.Style) {
+	switch {
+	case r.Unranked:
+		return "seen " + draw.Short(max(r.All.Calls.V, 1)), p.e.St.Dim
+	case r.All.Share.V >= 0.5 && r.All.Load >= 1:
+		return p.share(&r.All), p.e.St.Warn
 	}
-	return p.e.St.Text
+	return p.share(&r.All), p.e.St.Text
 }

@@ -25,7 +25,7 @@ type Column[T any] struct {
 	// When reports whether the column applies to the current data; nil: always.
 	When     func() bool
 	Priority int // 0 always stays; the highest is dropped first
-	// Sparse marks a column that is often blank or unknown. It is dropped first, unless it has shown a value lately.
+	// Sparse marks a column that is often blank or unknown. It is left out, unless it has shown a value lately.
 	Sparse bool
 	// Cell returns a row's text and style.
 	Cell func(*T) (string, draw.Style)
@@ -51,6 +51,10 @@ type Table[T any] struct {
 	Match func(*Filter, *T) bool
 	// Hide reports whether a row is hidden regardless of the filter.
 	Hide func(*T) bool
+	// Foldable ranks the rows that are listed only while FoldTo leaves room; 0 is a row that always is.
+	Foldable func(*T) int
+	// Parent, if set, makes the list a tree. A row whose parent is not listed is a root.
+	Parent func(*T) RowKey
 	// Note, if it returns text, replaces all but the first Keep cells.
 	Note func(*T) (text string, st draw.Style)
 	Keep int
@@ -80,6 +84,9 @@ type Table[T any] struct {
 
 	All      []T
 	Rows     []*T // All, filtered and sorted
+	Folded   []*T // those that Foldable has taken out of Rows
+	room     int
+	lasts    map[RowKey][]bool // see Ancestry
 	Selected bool
 	cursor   RowKey
 	At, Top  int
@@ -129,6 +136,8 @@ func (t *Table[T]) arrange() {
 		}
 	}
 	t.sort()
+	t.fold()
+	t.nest()
 }
 
 func (t *Table[T]) passes(row *T) bool {

@@ -14,7 +14,7 @@ type shownColumn struct {
 const measuredRows = 200
 
 // sparseStays is for how many updates a Sparse column stays after its last value, so that it does not flicker.
-const sparseStays = 30
+const sparseStays = 10
 
 // Append renders the table in exactly height lines and appends them to above.
 func (t *Table[T]) Append(above []string, k draw.Kit, width, height int) []string {
@@ -138,7 +138,7 @@ func (t *Table[T]) layout(width, gap int) []shownColumn {
 	width -= t.gutter()
 	cols := make([]shownColumn, 0, len(t.Columns))
 	for i := range t.Columns {
-		if !t.hidden(i) && !t.Columns[i].Absent() {
+		if !t.hidden(i) && !t.Columns[i].Absent() && !t.empty(i) {
 			cols = append(cols, shownColumn{i, max(t.Columns[i].Min, t.Widths[i], t.Columns[i].Share*width/100)})
 		}
 	}
@@ -149,9 +149,6 @@ func (t *Table[T]) layout(width, gap int) []shownColumn {
 	}
 	every := len(cols)
 	defer func() { t.Unseen = every - len(cols) }()
-	if total(cols, gap) > width {
-		cols = slices.DeleteFunc(cols, func(c shownColumn) bool { return t.empty(c.index) && !t.pinned(c.index) })
-	}
 	for len(cols) > 1 && total(cols, gap) > width {
 		if last := t.leastImportant(cols); last >= 0 && (!t.Tight || t.minWidth(cols, gap) > width) {
 			cols = append(cols[:last], cols[last+1:]...)
@@ -186,7 +183,7 @@ func (t *Table[T]) window(cols []shownColumn, width, gap int) []shownColumn {
 	t.stretch(cols, width-total(cols, gap))
 	t.Unseen = -len(cols)
 	for i := range t.Columns {
-		if !t.Columns[i].Absent() {
+		if !t.Columns[i].Absent() && !t.empty(i) {
 			t.Unseen++
 		}
 	}
@@ -230,7 +227,10 @@ func (t *Table[T]) measure() {
 	}
 }
 
-func (t *Table[T]) empty(i int) bool { return t.Columns[i].Sparse && t.updates >= t.usedTill[i] }
+// empty reports whether a column has nothing to show, and the user has not asked for it.
+func (t *Table[T]) empty(i int) bool {
+	return t.Columns[i].Sparse && t.updates >= t.usedTill[i] && !t.pinned(i)
+}
 
 func (t *Table[T]) leastImportant(cols []shownColumn) int {
 	drop, worst := -1, 0
