@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
@@ -22,6 +23,7 @@ type Attempt struct {
 	Ended  time.Time    // zero if it was found in the logs
 	Why    model.Outage // without a cause or a line if nothing tells
 	name   string       // the node's own
+	cure   string       // that of Why, as the judge allows it
 	logs   string       // the LogMark that it left
 }
 
@@ -50,11 +52,12 @@ func LastAttempt(s *model.Snapshot, n *model.Node, r *Reading, own *Attempt) *At
 	case f.Text != "":
 		a.Why = model.Outage{Cause: string(f.Cause), Witness: a.name, File: r.State.Log.Value.Source, Line: f.Text}
 		if c := errorlog.CauseByID(a.Why.Cause); c != nil {
-			a.Why.Meaning, a.Why.Cure = c.Meaning, c.Cure
+			a.Why.Meaning, a.Why.Cure, a.Why.Effect, a.Why.Otherwise = c.Meaning, c.Cure, c.Effect, c.Otherwise
 		}
 	case !made:
 		return nil
 	}
+	a.cure = judge.Cure(s, a.sufferer(s, n).ID, a.Why.Effect, a.Why.Cure, a.Why.Otherwise)
 	return a
 }
 
@@ -106,13 +109,22 @@ func (a *Attempt) String() string {
 	return a.Cause() + "; on " + a.Why.Witness + ", " + a.Why.File + " " + model.LogQuote + a.Why.Line
 }
 
+// sufferer returns the node that the cure is about.
+func (a *Attempt) sufferer(s *model.Snapshot, own *model.Node) *model.Node {
+	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.OwnName() == a.Why.Witness })
+	if i < 0 || !a.Elsewhere() {
+		return own
+	}
+	return s.Nodes[i]
+}
+
 // Cure says in sentences what to do before the next start.
 func (a *Attempt) Cure() string {
-	switch {
-	case a.Why.Cure != "" && a.Elsewhere():
-		return "About " + a.Why.Witness + " and " + a.name + ": " + a.Why.Cure
-	case a.Why.Cure != "":
-		return a.Why.Cure
+	switch cure := cmp.Or(a.cure, a.Why.Cure); {
+	case cure != "" && a.Elsewhere():
+		return "About " + a.Why.Witness + " and " + a.name + ": " + cure
+	case cure != "":
+		return cure
 	case a.Why.Line != "":
 		return "Correct what that error names: it is the first, and the rest may only follow from it."
 	}

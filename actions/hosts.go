@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
@@ -36,6 +37,8 @@ type Hosts struct {
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
 	// Dial connects to a group port, to see whether a server runs on a host that cannot be read. It may be nil.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Traces takes the errors that traces have read on the hosts. It may be nil.
+	Traces *clue.Traces
 }
 
 // Known reports whether commands can be run on hosts at all.

@@ -107,11 +107,14 @@ func loweredLines(s *model.Snapshot) string {
 const checkHelp = `check prints the state of the cluster and exits: 0 ok, 1 warning, 2 critical, 3 unknown.
 
 With --watch it keeps running and prints a line when the verdict changes. on_finding in the configuration names a program
-that is then run for each finding that appears or ends.`
+that is then run for each finding that appears or ends.
+
+--trace shows the errors that clients get. It installs MariaDB's plugin sql_errlog for 3 s on the nodes where statements
+fail, or else on all, and removes the plugin and its file. Nothing is replicated. The audit log records it.`
 
 func (a *app) check() *cobra.Command {
 	var f config.Flags
-	var watch, all, details bool
+	var watch, all, details, trace bool
 	var format string
 	var timeout time.Duration
 	c := &cobra.Command{
@@ -128,6 +131,9 @@ func (a *app) check() *cobra.Command {
 		if watch && details {
 			return a.noVerdict(format, usage("--details is for one verdict: leave out --watch"))
 		}
+		if trace && (watch || all) {
+			return a.noVerdict(format, usage("--trace is for one verdict on one cluster: leave out --watch and --all"))
+		}
 		if watch {
 			if err := a.runWatch(ctx, f, format); err != nil {
 				return a.noVerdict(format, err)
@@ -142,7 +148,7 @@ func (a *app) check() *cobra.Command {
 		if all {
 			return a.checkAll(ctx, c.Flags(), f, format, details)
 		}
-		v, err := a.runCheck(ctx, f, format, details)
+		v, err := a.runCheck(ctx, f, format, details, trace)
 		switch {
 		case err != nil:
 			return a.noVerdict(format, cmp.Or(context.Cause(ctx), err))
@@ -157,18 +163,22 @@ func (a *app) check() *cobra.Command {
 	formatFlag(c, &format, "text", "text", "json", "nagios")
 	c.Flags().BoolVar(&all, "all", false, "check all clusters of config.toml, or those named; exit with the worst")
 	c.Flags().BoolVar(&details, "details", false, "add each finding with its evidence and advice, below the verdict")
+	c.Flags().BoolVar(&trace, "trace", false, "log the errors that clients get for 3 s, and quote them; needs --ssh")
 	c.Flags().BoolVar(&watch, "watch", false, "keep running, and print each change of the verdict")
 	c.Flags().DurationVar(&timeout, "timeout", 0, "without --watch: give up after this time, with exit code 3")
 	privacyFlag(c.Flags(), &f)
 	return c
 }
 
-func (a *app) runCheck(ctx context.Context, f config.Flags, format string, details bool) (verdict, error) {
+func (a *app) runCheck(ctx context.Context, f config.Flags, format string, details, trace bool) (verdict, error) {
 	t, err := a.target(ctx, f)
 	if err != nil {
 		return verdict{}, err
 	}
-	s, err := a.settledSnapshot(ctx, t)
+	if trace && t.ReadOnly {
+		return verdict{}, usage("--trace installs a plugin for some seconds, which read-only mode forbids")
+	}
+	s, err := a.settle(ctx, t, trace)
 	if err = cmp.Or(err, ctx.Err()); err != nil { // an interrupted check may have missed a problem
 		return verdict{}, err
 	}
@@ -182,14 +192,23 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string, detai
 
 // settledSnapshot polls a cluster until its findings are confirmed.
 func (a *app) settledSnapshot(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
+	return a.settle(ctx, t, false)
+}
+
+func (a *app) settle(ctx context.Context, t *config.Target, trace bool) (*model.Snapshot, error) {
 	t.Refresh = 500 * time.Millisecond
-	col := a.watcher(t, hostsOf(t))
+	hosts := hostsOf(t)
+	col := a.watcher(t, hosts)
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err
 	}
 	defer stop()
-	s = col.Settle(ctx, s)
+	if s = col.Settle(ctx, s); trace && ctx.Err() == nil {
+		if s, err = a.traceErrors(ctx, t, hosts, col, s); err != nil {
+			return nil, err
+		}
+	}
 	return diagnosis.Acknowledged(s, actions.DefaultAcks().Of(s)), nil
 }
 

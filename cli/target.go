@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/backup/source"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue/look"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -115,6 +116,7 @@ func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collecto
 	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
 	if hosts.Known() {
 		o.Resources, o.FollowLog = hosts.Resources, hosts.LogNews
+		o.FollowUps = &look.Looker{Hosts: hosts, Driver: t.Driver, History: ownHistory}
 	}
 	return collector.New(o)
 }

@@ -77,6 +77,7 @@ type assembler struct {
 	hostWatches  map[string]*hostWatch        // by node
 	abortWatches map[string]*abortWatch       // by node
 	managers     map[string]*managerState     // by node
+	followUps    map[string]*followUp         // by node
 }
 
 func newAssembler(ctx context.Context, c *Collector) *assembler {
@@ -91,6 +92,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		hostWatches:  make(map[string]*hostWatch),
 		abortWatches: make(map[string]*abortWatch),
 		managers:     make(map[string]*managerState),
+		followUps:    make(map[string]*followUp),
 		callbacks:    make(chan func(), 16),
 		rosterWorker: newRosterWorker(c.options.Roster),
 		rosterLoaded: c.options.Roster.Path == "",

@@ -61,6 +61,8 @@ type Options struct {
 	Resources func(ctx context.Context, n *model.Node) (HostReader, error)
 	// FollowLog finds a node's error log, for the statements of its conflicts; nil without host access, or if nobody looks at them.
 	FollowLog func(ctx context.Context, n *model.Node) (LogNews, error)
+	// FollowUps are the checks that follow symptoms; nil without host access.
+	FollowUps looker
 	// Manager returns who manages a node's server, or nil. If it is not set, only the servers' settings tell.
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
 	// NextStart asks a node's host what its next start would do, after each call of Manager; nil without host access.

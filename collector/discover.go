@@ -255,7 +255,9 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.fillIndexChange(s)
 	a.fillPartings(s)
 	a.fillAborts(s)
+	a.fillFound(s)
 	a.diagnosis.Next(s)
+	a.followSymptoms(s)
 	a.paceHosts(s)
 	for _, n := range a.nodes {
 		n.wanted.Store(uint32(s.Wanted[n.id]))

@@ -229,7 +229,7 @@ func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapsh
 			continue
 		}
 		delete(d.seen, key)
-		if x.announced {
+		if x.announced && (!d.rule(key.Rule).LooksBack || x.peak >= model.LevelWarning) {
 			level, word := model.LevelOK, "over after "
 			if d.superseded(x, found, s) {
 				level, word = model.LevelNotice, "superseded after "

@@ -1,6 +1,11 @@
 package model
 
-import "time"
+import (
+	"cmp"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+)
 
 // Counter is one of the servers' counters that tell how their clients fare.
 type Counter int
@@ -60,6 +65,8 @@ type Counts struct {
 	CutEver int64
 	// WroteMyISAM is true if a MyISAM table was written at any time since the server started.
 	WroteMyISAM bool
+	// Unaccepted names a counter behind CountUnaccepted that has grown, if any has.
+	Unaccepted string
 }
 
 // Reads is how many SELECTs a server ran, and what all its statements used meanwhile.
@@ -74,6 +81,7 @@ func (c *Counts) Add(next *Counts) {
 	for i, grown := range next.Of {
 		c.Of[i] += grown
 	}
+	c.Unaccepted = cmp.Or(next.Unaccepted, c.Unaccepted)
 	c.XAStarts += next.XAStarts
 	c.Inserts += next.Inserts
 	c.RowsInserted += next.RowsInserted
@@ -100,6 +108,8 @@ type Tallies struct {
 	Limits map[string]int64
 	// Unreplicated are tables of engines that Galera leaves alone. They are read only while one seems to be written.
 	Unreplicated []UnreplicatedTable
+	// Errors are the last ones in the history of performance_schema, or nil. They are read only while statements fail.
+	Errors *clue.Errors
 }
 
 // TallyKind is what a Tally counts.

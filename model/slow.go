@@ -26,6 +26,8 @@ type Slow struct {
 	Tallies      *Tallies      `json:"-"` // findings carry what matters of them
 	Grants       *Grants       `json:"-"` // only plans need them
 
+	Events *ScheduledEvents `json:"-"` // findings carry what matters of them
+
 	// The summaries are not stored: Top queries samples the threads of the past.
 	ByAccount *Summary `json:"-"`
 	ByHost    *Summary `json:"-"`
@@ -46,6 +48,13 @@ type Reading struct {
 type CausalRead struct {
 	Reading
 	Waited time.Duration `json:"waited_ns"` // without the round trip to the server
+}
+
+// ScheduledEvents are a server's events that repeat.
+type ScheduledEvents struct {
+	Reading
+	// Enabled is by schema.name. It is neither On nor Off for one that is left to another server.
+	Enabled map[string]Flag
 }
 
 // Subject identifies a part of Slow; panes declare the ones they need.
@@ -84,6 +93,7 @@ const (
 	SubjectCausalRead
 	SubjectProfile
 	SubjectOSThreads
+	SubjectEvents
 )
 
 // slowFields maps each subject to its field.
@@ -109,6 +119,7 @@ var slowFields = map[Subject]slowField{
 	SubjectCausalRead:   fieldAt(func(s *Slow) **CausalRead { return &s.CausalRead }),
 	SubjectProfile:      fieldAt(func(s *Slow) **Profile { return &s.Profile }),
 	SubjectOSThreads:    fieldAt(func(s *Slow) **OSThreads { return &s.OSThreads }),
+	SubjectEvents:       fieldAt(func(s *Slow) **ScheduledEvents { return &s.Events }),
 	SubjectUsage:        fieldAt(func(s *Slow) **Usage { return &s.Usage }),
 	SubjectByAccount:    fieldAt(func(s *Slow) **Summary { return &s.ByAccount }),
 	SubjectByHost:       fieldAt(func(s *Slow) **Summary { return &s.ByHost }),

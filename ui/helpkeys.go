@@ -64,7 +64,7 @@ var mostUsed = [][2]string{
 	{"e", "explain the selected query; F then adds the advised index"},
 	{"x", "kill the selected query; you are asked first"},
 	{"/", "filter the list"},
-	{"t", "go back in time; Esc returns to the present"},
+	{"t", "go back in time; z returns to the present"},
 	{"q", "quit"},
 }
 

@@ -206,6 +206,11 @@ func (s *Session) Sockets(ctx context.Context, filter []string) (string, error) 
 	return s.ask(ctx, append([]string{"ss", "-tin"}, filter...), "")
 }
 
+// Script returns what a constant script that only reads prints within three seconds: a file system can hang.
+func (s *Session) Script(ctx context.Context, script string, args ...string) (string, error) {
+	return s.ask(ctx, append([]string{"timeout", "-s", "KILL", "3", "sh", "-c", script, "sh"}, args...), "")
+}
+
 // AskSpace starts df for an absolute path, in the background and for five seconds at most: a file system can hang.
 func (s *Session) AskSpace(ctx context.Context, dir string) error {
 	argv := []string{"df", "-Pk", dir}

@@ -1,6 +1,7 @@
 package nodes
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -41,6 +42,8 @@ type nodeRow struct {
 	undoWith func(*Case) (id, value string)
 	// atBalancers makes it an action that goes through the load balancers, and adds what depends on them to the plan.
 	atBalancers func(*rowCase, *actions.Plan)
+	// run, if set, takes the place of sending the statements, and returns a final outcome.
+	run func(context.Context, *actions.Run, *Case, *actions.Link) actions.Outcome
 	// What to reread just before running, besides this node: all nodes, the members of the last Primary Component, and
 	// the start of the new source's binary log.
 	rereadAll, rereadMembers, rereadLogs bool
@@ -87,7 +90,7 @@ type nodeSection struct {
 // nodeSections lists every action on a node, in menu order.
 var nodeSections = []nodeSection{
 	{"Flow control", desyncRows},
-	{"Clients", drainRows},
+	{"Clients", slices.Concat(drainRows, traceRows)},
 	{"Settings", tuningRows},
 	{"Replication", slices.Concat(replicationRows, threadRows, moveRows, endRows, skipRows)},
 	{"Membership", slices.Concat(reconnectRows, evictRows, stopRows)},

@@ -28,6 +28,9 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if st.Target < 0 {
 		return l.Prepare(ctx, st.Text)
 	}
+	if subject.row.run != nil {
+		return subject.row.run(ctx, r, c.Case, l)
+	}
 	subject.sentAt = r.Runner.Options.Clock()
 	limit := max(subject.row.statementTimeout, actions.ApplyTimeout)
 	defer func() { subject.answeredAt = r.Runner.Options.Clock() }()

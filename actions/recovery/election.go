@@ -293,7 +293,9 @@ func (b *ballot) letGoOn(m *steps.Move) {
 	}
 	if pick := b.picks()[0]; pick.record().Chosen {
 		m.Offer(playbook.Start, pick.Node) // its start may have failed
-		m.Offer(playbook.Unforce, pick.Node)
+		if pick.Pod != nil && pick.Pod.ForcedBootstrap != "" {
+			m.Offer(playbook.Unforce, pick.Node)
+		}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
@@ -38,7 +39,7 @@ func (w *world) blockedStart() *steps.Move {
 	n, cure := list[i], []string{"correct that on its host; its error log or journal says more"}
 	f := n.reading.StartFailure
 	if c := errorlog.CauseByID(string(f.Cause)); c != nil {
-		cure = append([]string{c.Cure}, commandsFor(n, c.ID)...)
+		cure = append([]string{judge.Cure(w.Snapshot, n.ID, c.Effect, c.Cure, c.Otherwise)}, commandsFor(n, c.ID)...)
 	}
 	m := w.refuse("cannot-start", "Fix what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".", []*node{n},
 		append(cure, "once that is done, Enter looks again")...)

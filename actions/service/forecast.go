@@ -2,10 +2,13 @@ package service
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Forecast predicts how a node would join: from the reading of its host if it is stopped, or else from its live position.
@@ -57,3 +60,37 @@ func (c *hostCase) forecast() galera.JoinForecast {
 }
 
 func needsSST(c *hostCase) bool { f := c.forecast(); return f.Kind == galera.ProspectSST }
+
+// lostEvents warns that an SST brings the donor's copy of the scheduled events, in which this node's are disabled.
+func (c *hostCase) lostEvents() []string {
+	if !c.subject.row.replaces {
+		return nil
+	}
+	var own []string
+	for _, n := range c.Nodes {
+		if n.Sample == nil || n.Sample.Slow.Events == nil {
+			continue
+		}
+		for name := range n.Sample.Slow.Events.Enabled {
+			if !c.runsElsewhere(name) {
+				own = lists.AppendNew(own, name)
+			}
+		}
+	}
+	if own == nil {
+		return nil
+	}
+	slices.Sort(own)
+	return []string{"afterwards no node runs the scheduled events " + phrase.Some(own) + ": ALTER EVENT name ENABLE on one"}
+}
+
+// runsElsewhere reports whether an event is enabled on another node, or disabled on purpose.
+func (c *hostCase) runsElsewhere(event string) bool {
+	return slices.ContainsFunc(c.Nodes, func(n *model.Node) bool {
+		if n.Sample == nil || n.Sample.Slow.Events == nil {
+			return false
+		}
+		enabled := n.Sample.Slow.Events.Enabled[event]
+		return enabled == model.Off || enabled == model.On && n.ID != c.node.ID || len(n.Links()) > 0
+	})
+}

@@ -94,7 +94,7 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 	case slices.ContainsFunc(p.Checks, forbidsStart):
 		p.Effects = []string{"none is predicted until preflight lets it start"}
 	case known && row.effects != nil:
-		p.Effects = row.effects(c)
+		p.Effects = append(row.effects(c), c.lostEvents()...)
 	}
 	if known {
 		c.steps(p, old, from)

@@ -26,6 +26,7 @@ var Slow = []*Statement{
 	Deadlocks,
 	Conflicts,
 	Tallies,
+	scheduledEvents,
 	UsageTables,
 	Disks,
 	BinaryLogs,

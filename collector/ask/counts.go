@@ -19,6 +19,7 @@ var counters = map[string]model.Counter{
 	"Aborted_connects_preauth":          model.CountProbes,
 	"Connection_errors_max_connections": model.CountFull,
 	"Connection_errors_internal":        model.CountUnaccepted,
+	"Connection_errors_accept":          model.CountUnaccepted,
 	"Connection_errors_tcpwrap":         model.CountUnaccepted,
 	"Threads_connected":                 model.CountConnected,
 	cutClients:                          model.CountCut,
@@ -236,6 +237,9 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 		}
 		if counted {
 			c.Of[counter] += grown
+		}
+		if counted && counter == model.CountUnaccepted && grown > 0 {
+			c.Unaccepted = name
 		}
 		if strings.HasPrefix(name, commands) && !slices.Contains(noStatements, name) {
 			c.Of[model.CountCommands] += grown

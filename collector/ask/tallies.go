@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/symptom"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,7 +29,7 @@ var Tallies = &Statement{
 // read only while something is suspicious.
 var (
 	tallyParts   = []*Statement{verbErrors, hostErrors, loginErrors, tableWrites}
-	tallyDetails = []*Statement{lockTimeouts, digestErrors, accountErrors, accountLimits}
+	tallyDetails = []*Statement{lockTimeouts, digestErrors, accountErrors, accountLimits, lastErrors}
 )
 
 // maxTallies bounds each part.
@@ -171,6 +172,27 @@ var digestErrors = &Statement{
 	}},
 	Row: func(s *model.Sample, r Row) {
 		addTally(s, model.Tally{Kind: model.TallyDigest, Name: strings.TrimSpace(r.Text(0, 200)), Count: r.Num(1).V, Failed: r.Num(2).V})
+	},
+}
+
+// lastErrors is empty unless the consumer events_statements_history is on, as it is by default on MySQL. The timer
+// counts picoseconds.
+var lastErrors = &Statement{
+	Name: "last errors",
+	Forms: []Form{{
+		PerfS: true, Columns: []string{"MYSQL_ERRNO", "MESSAGE_TEXT", "PROCESSLIST_USER", "PROCESSLIST_HOST", "SQL_TEXT"},
+		SQL: `SELECT MYSQL_ERRNO, MESSAGE_TEXT, PROCESSLIST_USER, PROCESSLIST_HOST, LEFT(SQL_TEXT, 500) AS SQL_TEXT
+ FROM performance_schema.events_statements_history JOIN performance_schema.threads USING (THREAD_ID)
+ WHERE ERRORS <> 0 AND NESTING_EVENT_TYPE <=> NULLIF(NESTING_EVENT_TYPE, 'STATEMENT')
+ AND PROCESSLIST_USER <> SUBSTRING_INDEX(USER(), '@', 1)
+ AND TIMER_END + 1e13 > (SELECT MAX(TIMER_END) FROM performance_schema.events_statements_history) LIMIT %d`,
+	}},
+	Start: func(s *model.Sample) { s.Slow.Tallies.Errors = &clue.Errors{From: "performance_schema"} },
+	Row: func(s *model.Sample, r Row) {
+		s.Slow.Tallies.Errors.Add(clue.Error{
+			Code: int(r.Num(0).V), Message: r.Text(1, 300), User: r.Text(2, 128), Host: r.Text(3, 128),
+			Statement: r.sql(4, 500),
+		})
 	},
 }
 

@@ -23,6 +23,8 @@ var shownVariables = []string{
 	"lower_case_table_names", "replicate_do_db", "replicate_ignore_db", "replicate_rewrite_db", "replicate_do_table",
 	"replicate_ignore_table", "replicate_wild_do_table", "replicate_wild_ignore_table", "innodb_snapshot_isolation",
 	"binlog_commit_wait_usec", "skip_name_resolve",
+	"tmpdir", "innodb_log_group_home_dir", "log_bin_basename", "sql_error_log_rate", "sql_error_log_filename",
+	"event_scheduler",
 }
 
 // Variables reads the settings that the collector needs on each server.

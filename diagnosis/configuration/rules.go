@@ -31,6 +31,10 @@ var Rules = rule.Table(
 		halfChanged,
 		backupRule,
 		{
+			ID: "event-runs-nowhere", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2,
+			Source: "information_schema.EVENTS", Find: findIdleEvents,
+		},
+		{
 			ID: "settings-differ", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 3, Clear: 2,
 			Source: "documentation of the variables", Find: differing,
 		},

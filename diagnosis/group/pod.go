@@ -232,6 +232,11 @@ func closedInPod(s *model.Snapshot, n *model.Node) bool {
 }
 
 // describeClosedPod is for a member whose port is closed while its container runs, so that its server has not crashed.
+// podComesOrGoes reports whether Kubernetes has a reason why a member does not answer, which is no hang.
+func podComesOrGoes(v *rule.View, n *model.Node) bool {
+	return n.Pod != nil && (n.Pod.Deleted || !n.Pod.Started.IsZero() && v.At.Sub(n.Pod.Started) < rule.RestartGrace)
+}
+
 func describeClosedPod(n *model.Node, f *model.Finding) {
 	f.Title, f.Rivals = n.Name+" is a member with its port closed: it is starting, or receives an SST", []model.Rival{rivalJoining}
 	if n.Pod.Deleted {

@@ -96,6 +96,7 @@ func memoryOf(n *model.Node, past *rule.Memory) *model.Finding {
 	left, limit := float64(host.MemoryLeft.V), float64(host.MemoryLimit.V)
 	poolLeft := float64(usage.PoolBytes.V) * usage.PoolFree.V
 	by, lasts, ends := forecast(past, left, poolLeft)
+	ends = ends && (!by.byOthers() || left < limit/2)
 	if !ends && left >= min(leftNotice*limit, bytesNotice) {
 		return nil
 	}
@@ -127,12 +128,14 @@ func memoryOf(n *model.Node, past *rule.Memory) *model.Finding {
 	return f
 }
 
+func (g growth) byOthers() bool { return g.own.Known && g.own.V < g.all/2 }
+
 // describe says whose memory grows. Other programs come and go, so their growth foretells no end.
 func (g growth) describe(f *model.Finding, n *model.Node, lasts time.Duration, amount string) {
 	aMinute := func(rate float64) string { return phrase.Bytes(int64(rate*60)) + " a minute" }
 	f.Evidence = append(f.Evidence, rule.Reported(n, "growth", fmt.Sprintf("%s over %s, %s in the buffer pool",
 		aMinute(g.all), phrase.Span(g.watched), aMinute(min(g.pool, g.all)))))
-	if g.own.Known && g.own.V < g.all/2 {
+	if g.byOthers() {
 		f.Kind, f.Title = model.KindForecast, "Other programs take more and more memory beside "+n.Name+": "+amount+" left"
 		f.Do = []string{"Find them with top on the host of " + n.Name + ". The server's own memory grows by " + aMinute(g.own.V) + "."}
 		return

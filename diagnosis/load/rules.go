@@ -24,8 +24,12 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "ddl-stall", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2,
-		Source: "PXC-3418", Find: ddlStall,
+		Source: "PXC-3418", Find: ddlStall, Covers: []string{"writes-held-up"},
 		Label: "schema change",
+	},
+	{
+		ID: "writes-held-up", Level: model.LevelNotice, Kind: model.KindForecast,
+		Source: "the process list", Find: findHoldups, Label: "writes stall", LooksBack: true,
 	},
 	{
 		ID: "idle-transaction", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 2,

@@ -15,8 +15,11 @@ import (
 var StopRules = rule.Table([]rule.Rule{
 	{
 		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "galera#476; measured here", Find: noWrites,
-		Covers: []string{"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall", "host-wait"},
-		Label:  "stops writes", Fixed: rule.Outage,
+		Covers: []string{
+			"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall", "host-wait",
+			"writes-held-up",
+		},
+		Label: "stops writes", Fixed: rule.Outage,
 	},
 	{
 		ID: "disk-full", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,

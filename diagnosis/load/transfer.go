@@ -238,6 +238,9 @@ func istImpossible(v *rule.View) []model.Finding {
 		if n.Sample == nil || !away || n.Link == model.LinkConnecting || n.Link == model.LinkStale || !last.Known || last.V <= 0 || strings.Trim(st.LocalStateUUID, "0-") == "" {
 			continue
 		}
+		if n.Listed || slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
+			continue // it is back, and its transfer has begun
+		}
 		g := galera.GroupFor(v.Snapshot, n.ID)
 		first, known := g.LowestISTSeqno()
 		if !known || g.Holders(last.V) != nil || !g.AllReported(v.Snapshot, n.ID) || !oneHistory(v, st.LocalStateUUID) {

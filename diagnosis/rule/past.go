@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/holdup"
 	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
@@ -23,6 +24,7 @@ type Past struct {
 	Large       largeWrites
 	Usual       Usual
 	Spells      Spells
+	Holdups     holdup.Memory
 }
 
 // NodePast is what is remembered of one node.

@@ -18,8 +18,10 @@ type Rule struct {
 	// it before it is withdrawn; 0 counts as 1.
 	Confirm, Clear int
 	// Gap is how many snapshots in a row may lack an unconfirmed finding that comes in bursts.
-	Gap     int
-	Recover bool // copied to its findings
+	Gap int
+	// LooksBack is true if its findings tell of the past, so that the end of a notice is no event.
+	LooksBack bool
+	Recover   bool // copied to its findings
 	// Covers lists less specific rules that are suppressed while this one has a finding.
 	Covers []string
 	// Causes makes the rule a symptom: what clients experience, whatever the reason. A finding of one of these rules

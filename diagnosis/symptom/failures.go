@@ -211,17 +211,15 @@ func findFailures(v *rule.View) []model.Finding {
 		}
 	}
 	if len(f.Nodes) == 0 {
-		return findRetries(v)
+		if retries := findRetries(v); retries != nil {
+			return retries
+		}
+		return findTraced(v)
 	}
 	f.Title = "Statements fail on " + names(v, f.Nodes)
 	if rate > 0 {
 		f.Title += ", " + perSecond(rate)
 	}
-	adviseOnFailures(v, &f, habit, reason != "")
-	for _, detail := range []string{reason, mark.Statement(model.Printable(strings.ReplaceAll(statement, "`", ""), 80))} {
-		if detail != "" {
-			f.Title += ": " + detail
-		}
-	}
+	completeFailures(v, &f, habit, reason, statement)
 	return []model.Finding{f}
 }

@@ -1,13 +1,37 @@
 package symptom
 
 import (
+	"strings"
+
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 )
+
+// completeFailures adds the errors where their text is known, and else what the counters suggest.
+func completeFailures(v *rule.View, f *model.Finding, habit bool, reason, statement string) {
+	whole := rule.View{Snapshot: v.Snapshot.Whole()}
+	failing := whole.NodesOf(f.Nodes)
+	if seen := seenErrors(failing); !preparesNoMore(failing[0]) && quoteErrors(f, seen) {
+		if habit && !seen[0].repeats() {
+			asHabit(f)
+		}
+		return
+	}
+	adviseOnFailures(v, f, habit, reason != "")
+	if reason == "" {
+		offerTrace(f, whole.Node(f.Nodes[0]))
+	}
+	for _, detail := range []string{reason, mark.Statement(model.Printable(strings.ReplaceAll(statement, "`", ""), 80))} {
+		if detail != "" {
+			f.Title += ": " + detail
+		}
+	}
+}
 
 func adviseOnFailures(v *rule.View, f *model.Finding, habit, named bool) {
 	f.Why = "The application gets errors, although the servers run. Work that it does not retry is lost."
-	f.Do = []string{"Read the application's log: only there is the text of the error."}
+	f.Do = []string{"Read the application's log: it has the text of the error."}
 	if !habit {
 		f.Do = append(f.Do, "Ask what changed when it began: a release, a grant, a schema change, a failover.")
 		explainFailures(v, f, named)

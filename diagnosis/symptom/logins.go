@@ -52,6 +52,13 @@ var refusals = map[model.Refusal]struct{ words, do string }{
 	model.RefusalLocked:      {"the account is locked", "Ask who locked the account, and why."},
 }
 
+// unaccepted says what the counters of connections that never got to a login stand for.
+var unaccepted = map[string]string{
+	"Connection_errors_internal": "as when the server cannot start a thread or get memory",
+	"Connection_errors_accept":   "as when the server is at its limit of open files",
+	"Connection_errors_tcpwrap":  "as when hosts.deny lists the client",
+}
+
 const limitAdvice = "Check what the account's connections are doing; if all are needed, raise its MAX_USER_CONNECTIONS."
 
 // refusal is what is known of a node's refused logins.
@@ -107,6 +114,10 @@ func refusalOn(v *rule.View, n *model.Node) refusal {
 	host, account := mostFailed(past, model.TallyHost), mostFailed(past, model.TallyAccount)
 	r := refusal{reason: cmp.Or(host.Refusal, mostFailed(past, model.TallyLogins).Refusal)}
 	count := refused(n.Sample, counts)
+	if 2*counts.Of[model.CountUnaccepted] > count {
+		rises := rule.Reported(n, counts.Unaccepted, "rises")
+		return refusal{who: ": " + counts.Unaccepted + " rises, " + unaccepted[counts.Unaccepted], evidence: []model.Evidence{rises}}
+	}
 	if r.reason == model.RefusalUnknown && count > 0 && 2*counts.Of[model.CountDenied] > count {
 		r.reason = model.RefusalPassword
 	}

@@ -14,7 +14,7 @@ var OutageRules = rule.Table([]rule.Rule{{
 	Source: "wsrep_cluster_status, wsrep_ready", Find: findOutage,
 	Causes: rule.Causes{Group: []string{"no-primary", "primary-unknown", "no-node-open"}},
 	Label:  "refuses queries", Fixed: rule.Outage,
-}})
+}}, foundRules)
 
 // Rules rank below all causes of their level.
 var Rules = rule.Table([]rule.Rule{

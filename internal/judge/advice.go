@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -91,6 +92,18 @@ func Advice(s *model.Snapshot, step *model.DraftStep, threads Threads) *Objectio
 		}
 	}
 	return nil
+}
+
+// Cure returns the cure of a cause on a node if it may be advised, and else the objection and what is left of it.
+func Cure(s *model.Snapshot, node string, effect model.Effect, cure, otherwise string) string {
+	if effect == "" {
+		return cure
+	}
+	step := &model.DraftStep{Step: model.Step{Effect: effect, Nodes: []string{node}}}
+	if objection := Advice(s, step, Threads{}); objection != nil {
+		return strings.TrimSpace(objection.String() + " " + otherwise)
+	}
+	return cure
 }
 
 func nameOf(n *model.Node) string {

@@ -146,6 +146,9 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.Leave(s, "nothing was done")
 	case why != "" && m.waiver() != nil && k.String() != "esc":
 		m.typeWaiver(s, k)
+	case why != "" && k.String() == "X" && m.Plan.Action == "kill-query": // the refusal for an idle thread says so
+		s.Mode = m.under
+		killConnection(s)
 	case why != "":
 		m.Leave(s, "not run: "+s.RedactPlan(why))
 	case k.String() == "esc":

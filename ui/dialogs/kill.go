@@ -50,7 +50,7 @@ func KillKeys(s *console.Console) []console.Action {
 		Unless(func() string { return whyNoKill(s) })
 	keys := []console.Action{
 		one,
-		console.Do("kill the connection of the selected thread; asks first", func(s *console.Console) { Kill(s, activeSelector(s).SelectedThreads(), kill.Connection) }, "X").
+		console.Do("kill the connection of the selected thread; asks first", killConnection, "X").
 			Unless(func() string { return whyNoKill(s) }),
 	}
 	if m, ok := s.Pane().(ThreadMatcher); ok && activeSelector(s) == ThreadSelector(m) {
@@ -65,6 +65,13 @@ func KillKeys(s *console.Console) []console.Action {
 		)
 	}
 	return keys
+}
+
+// killConnection proposes to end the selected connection.
+func killConnection(s *console.Console) {
+	if selector := activeSelector(s); selector != nil && whyNoKill(s) == "" {
+		Kill(s, selector.SelectedThreads(), kill.Connection)
+	}
 }
 
 // activeSelector returns the mode or pane that owns the thread selection, or nil.
@@ -84,7 +91,7 @@ func whyNoKill(s *console.Console) string {
 	chosen := activeSelector(s).SelectedThreads()
 	switch len(chosen) {
 	case 0:
-		return cmp.Or(whyNoThread(s), "no thread selected")
+		return cmp.Or(whyNoThread(s), "no thread selected: the arrow keys select one")
 	case 1:
 		return threads.Protected(chosen[0].Process, chosen[0].Node.Sample)
 	}

@@ -172,7 +172,7 @@ func lockStatement(e *console.Env, r *lockRow) (string, draw.Style) {
 	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockTOI:
 		return "a schema change on another node", e.St.Dim
 	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockUnknown:
-		return "not known what they wait for", e.St.Dim
+		return "no known lock; v may say what they wait for", e.St.Dim
 	case r.ID == 0:
 		return "lock holder unknown", e.St.Dim
 	case !r.Known:

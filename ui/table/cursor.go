@@ -14,7 +14,12 @@ type place[T any] struct {
 	last  T    // its last known value
 	gone  bool // it has ended, but is still drawn before the row at At
 	lost  bool // it no longer passes the filter; Default must not put another row under the user's next key
+
+	missed int // updates since it has ended
 }
+
+// mostMissed is for how many updates a row that has ended is drawn. Later it would pass for a part of the next trouble.
+const mostMissed = 10
 
 // follow finds the selected row again. If stay is set, the row keeps its screen line, even when it is gone.
 func (t *Table[T]) follow(stay bool) {
@@ -22,12 +27,13 @@ func (t *Table[T]) follow(stay bool) {
 	at := slices.IndexFunc(t.Rows, func(r *T) bool { return t.Selected && t.Key(r) == t.cursor })
 	switch {
 	case at >= 0:
-		t.At, t.last, t.gone = at, *t.Rows[at], false
+		t.At, t.last, t.gone, t.missed = at, *t.Rows[at], false, 0
 		if t.held, t.blank = stay, 0; stay {
 			t.holdLine(line)
 			return
 		}
-	case t.Selected && stay && !t.contains(t.cursor):
+	case t.Selected && stay && !t.contains(t.cursor) && t.missed < mostMissed:
+		t.missed++
 		t.held, t.gone, t.At = true, true, min(t.At, len(t.Rows))
 		t.scrollToLine(line)
 		return

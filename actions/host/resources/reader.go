@@ -30,6 +30,7 @@ type shell interface {
 	Grep(ctx context.Context, search host.Search) (string, error)
 	Link(ctx context.Context, name string) (string, error)
 	Sockets(ctx context.Context, filter []string) (string, error)
+	Script(ctx context.Context, script string, args ...string) (string, error)
 	AskSpace(ctx context.Context, dir string) error
 	Space() []string
 	Close()

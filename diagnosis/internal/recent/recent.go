@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/cure"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
@@ -19,25 +20,28 @@ import (
 var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "crashed", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "crashes",
-		Find: pattern{kind: model.TroubleCrash, repeats: 3, describe: describeCrashes}.find,
+		Find: pattern{kind: model.TroubleCrash, repeats: 3, describe: describeCrashes}.find, LooksBack: true,
 	},
 	{
 		ID: "was-cut-off", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "flapping",
-		Find: pattern{kind: model.TroubleCutOff, repeats: 3, describe: describeCutOffs}.find,
+		Find: pattern{kind: model.TroubleCutOff, repeats: 3, describe: describeCutOffs}.find, LooksBack: true,
 	},
 	{
 		ID: "logs-errors", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "logs errors",
-		Find: pattern{kind: model.TroubleError, repeats: 3, describe: describeErrors}.find,
+		Find: pattern{kind: model.TroubleError, repeats: 3, describe: describeErrors}.find, LooksBack: true,
 	},
 	{
 		ID: "logs-unusual", Level: model.LevelNotice, Kind: model.KindStanding, Source: "the error log",
-		Find: findUnusual,
+		Find: findUnusual, LooksBack: true,
 	},
 	{
 		ID: "commits-stalled", Level: model.LevelNotice, Kind: model.KindForecast, Source: "wsrep_evs_repl_latency",
-		Label: "stalls", Find: findStalls,
+		Label: "stalls", Find: findStalls, LooksBack: true,
 	},
-	{ID: "restarted", Level: model.LevelNotice, Kind: model.KindStanding, Source: "Uptime", Find: findRestarts},
+	{
+		ID: "restarted", Level: model.LevelNotice, Kind: model.KindStanding, Source: "Uptime",
+		Find: findRestarts, LooksBack: true,
+	},
 })
 
 const (
@@ -126,10 +130,10 @@ func describeErrors(f *model.Finding, name string, last *model.Trouble) {
 	f.Why = "The server runs on, but clients may have waited or failed."
 }
 
-// findUnusual quotes what the logs did not have before. Nothing is known of such a line, so it stays a notice, and only
-// an error or a flood gets into the headline.
+// findUnusual quotes what the logs did not have before. Nothing is known of such a line, so only an error or a flood gets
+// into the headline, and only a flood of errors that goes on is a warning.
 func findUnusual(v *rule.View) (found []model.Finding) {
-	const flood, maxQuotes = 10, 5
+	const flood, errorFlood, maxQuotes = 10, 20, 5
 	var byNode lists.Groups[string, model.Trouble]
 	for _, t := range v.Recent(model.TroubleUnusual) {
 		byNode.Add(t.Node, t)
@@ -150,6 +154,14 @@ func findUnusual(v *rule.View) (found []model.Finding) {
 		}
 		if weight(all[0]) >= flood {
 			f.Kind = model.KindForecast
+		}
+		if all[0].IsError && all[0].Count >= errorFlood && v.At.Sub(all[0].At) < leastQuiet {
+			f.Level, f.Kind = model.LevelWarning, model.KindExposed
+		}
+		for _, t := range slices.Backward(all[:min(len(all), maxQuotes)]) {
+			if advice := cure.In(t.Line, mark.LogLine); advice != nil && t.IsError {
+				f.Do = append(advice, f.Do[len(f.Do)-1])
+			}
 		}
 		for _, t := range all[:min(len(all), maxQuotes)] {
 			f.Evidence = append(f.Evidence, rule.Reported(n, "error log", quoteUnusual(v, &t)))

@@ -29,6 +29,8 @@ type Line struct {
 	// Container is the one that Compose, Swarm or kubectl --prefix names in front of the line.
 	Container string
 	File      string // set if it is from another file than the error log: the backup tool's
+
+	bySST bool // an SST script wrote it
 }
 
 // Lines yields the lines of a log, and at most one error, last. Their text is as the server wrote it: not fit for a

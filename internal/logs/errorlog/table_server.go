@@ -63,7 +63,7 @@ var serverCauses = []Cause{
 		Traces: slices.Concat(
 			[]Trace{{Words: "ermission denied", Level: Error, OfFile: true}},
 			inErrors("rrcode: 13", "errno: 13", "must be writable", "does not have the access rights"),
-			beside("Permission denied", "stream: ", "rsync: ", "mkdir: ", "rm: ", "wsrep_sst_", "Can't "),
+			beside("Permission denied", "stream: ", "rsync: ", "mkdir: ", "wsrep_sst_", "Can't "),
 			beside("Operation not permitted", "Failed to open file", "chown: "),
 			beside("permission denied", "Error writing Galera config"),
 		),
@@ -84,7 +84,8 @@ var serverCauses = []Cause{
 	},
 	{
 		ID: "address", Rank: Likely, Meaning: "it has no address of this host to listen on",
-		Cure: "Correct bind_address, wsrep_node_address or gmcast.listen_addr.",
+		Cure: "Correct bind_address, wsrep_node_address or gmcast.listen_addr. " +
+			"Behind NAT, set ist.recv_bind to an address of this host.",
 		Traces: slices.Concat(
 			anywhere("Cannot assign requested address"),
 			inErrors("Failed to guess base host", "Failed to guess address"),
@@ -168,6 +169,17 @@ var serverCauses = []Cause{
 		Cure: "Free up disk space for galera.cache, or lower gcache.size: df -h shows what is free. " +
 			"The line's errno may be wrong.",
 		Traces: inErrors("File preallocation failed"),
+	},
+	{
+		ID: "not-removed", Side: JoinerDonor, Rank: Vague, Meaning: "its SST script was not allowed to remove a file",
+		Cure:   "If no error came before this one, give that directory to the server's account.",
+		Traces: beside("Permission denied", "rm: "),
+	},
+	{
+		ID: "binlog-index", Meaning: "a binary log that it needs is missing",
+		Cure: "Put that file back, or correct the index beside the binary logs. " +
+			"Delete binary logs only with PURGE BINARY LOGS.",
+		Traces: inErrors("not found in binlog index", "Failed to open log (file"),
 	},
 	{
 		ID: "system-tables", Rank: Likely, Meaning: "its system tables may be missing",

@@ -144,7 +144,7 @@ var transferCauses = []Cause{
 				"node with a higher version", "Unsupported server version", "server version is not supported",
 				"Please upgrade PXB",
 			),
-			inErrors("xtrabackup version is"),
+			inErrors("xtrabackup version is", "innobackupex version is"),
 		),
 	},
 	{

@@ -3,6 +3,7 @@ package errorlog
 import (
 	"cmp"
 	"iter"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -27,7 +28,7 @@ const (
 )
 
 // Tally counts the warnings and errors of a log by pattern, whether or not their cause is known. Of a very long log it
-// keeps the end. The zero value is empty.
+// forgets the oldest of the most frequent patterns. The zero value is empty.
 type Tally struct {
 	from   time.Time // since when it has counted
 	rows   []*Pattern
@@ -42,8 +43,9 @@ type Pattern struct {
 	Routine bool   // a healthy server logs it too: probes, a few aborts, or part of a change of the membership
 	Unusual bool   // it is new, or much more frequent than before
 
-	key   string
-	first bool // the row has only the first line of its pattern, and so dates it
+	key     string
+	dropped int  // lines of later rows that were dropped for room; they still count for what is usual
+	first   bool // the row has only the first line of its pattern, and so dates it
 }
 
 // Count reads a log into a Tally. If counted is set, a host has put a tab and the number of like lines after each.
@@ -78,8 +80,7 @@ func (t *Tally) add(l *Line, count int) {
 		return
 	}
 	if len(t.rows) >= maxTallyRows {
-		t.rows, t.latest = slices.Delete(t.rows, 0, maxTallyRows/4), nil
-		t.from = t.rows[0].At
+		t.makeRoom()
 	}
 	if t.latest == nil {
 		t.latest = map[string]*Pattern{}
@@ -87,6 +88,41 @@ func (t *Tally) add(l *Line, count int) {
 	next := &Pattern{Line: cleanLine(*l), Count: count, Cause: Match(*l), Routine: probe, key: key}
 	next.first = row == nil
 	t.rows, t.latest[key] = append(t.rows, next), next
+}
+
+// makeRoom drops a quarter of the rows: the oldest of the patterns that have the most, so that a line of every minute
+// does not push out what happened once. The first row of a pattern stays, since it tells that the pattern is not new.
+func (t *Tally) makeRoom() {
+	const share = 4
+	left := map[string]int{}
+	for _, row := range t.rows {
+		left[row.key]++
+	}
+	drop := map[string]int{}
+	keys := slices.Sorted(maps.Keys(left))
+	for range maxTallyRows / share {
+		most := slices.MaxFunc(keys, func(a, b string) int { return left[a] - left[b] })
+		if left[most] <= 2 {
+			t.rows, t.latest = slices.Delete(t.rows, 0, maxTallyRows/share), nil
+			t.from = t.rows[0].At
+			return
+		}
+		left[most]--
+		drop[most]++
+	}
+	firsts := map[string]*Pattern{}
+	t.rows = slices.DeleteFunc(t.rows, func(row *Pattern) bool {
+		first := firsts[row.key]
+		if first == nil {
+			firsts[row.key] = row
+		}
+		if first == nil || drop[row.key] == 0 {
+			return false
+		}
+		drop[row.key]--
+		first.dropped += row.Count
+		return true
+	})
 }
 
 // isProbe reports whether merely connecting leaves the line, as a balancer's check of the port does: the client has
@@ -140,7 +176,7 @@ func (t *Tally) Patterns(since, until time.Time) []Pattern {
 		case row.At.After(until):
 			continue
 		case !row.At.After(split):
-			before[row.key] += row.Count
+			before[row.key] += row.Count + row.dropped
 		case !row.Routine:
 			after[row.key] += row.Count
 		}
@@ -176,6 +212,8 @@ func (p *Pattern) Hint() string {
 			", unless gcache.page_size is that large"
 	case strings.Contains(p.Text, "Failed to report last committed") && strings.Contains(p.Text, "timed out"):
 		return "its messages to the group were held up, as in a stall"
+	case strings.Contains(p.Text, "Incorrect definition of table mysql."):
+		return "its system tables are of another version, as when mariadb-upgrade or mysql_upgrade was not run"
 	case strings.Contains(p.Text, noConnection):
 		return "no connection was left under max_connections"
 	case strings.Contains(p.Text, "Got timeout reading communication packets"):

@@ -143,7 +143,7 @@ func (u *unwrapper) unstamped(text string, w *wrapping) Line {
 	}
 	if level, message, ok := cutLevel(rest); ok {
 		tagged := u.pasted && strings.Contains(rest, "] [MY-") // so it had a time once
-		return Line{Stamped: tagged, Level: level, Text: message}
+		return Line{Stamped: tagged, Level: level, Text: message, bySST: byScript}
 	}
 	if level, message, ok := cutBitnami(text); ok {
 		return Line{Level: level, Text: message}

@@ -122,10 +122,17 @@ type Conclusion struct {
 // setCause takes nil for a cause that is not known.
 func (c *Conclusion) setCause(cause *errorlog.Cause) {
 	c.Cause, c.Advice, c.Grade, c.Rivals = "", "", "", nil
-	if cause != nil {
-		c.Cause, c.Advice, c.Grade, c.Rivals = cause.ID, cause.Cure, cause.Grade(), cause.Rivals
+	if cause == nil {
+		return
+	}
+	c.Cause, c.Advice, c.Grade, c.Rivals = cause.ID, cause.Cure, cause.Grade(), cause.Rivals
+	if cause.Effect == model.EffectRebuild || cause.Effect == model.EffectRemove {
+		c.Advice += " " + unjudged
 	}
 }
+
+// unjudged follows a cure that can lose data. The judge needs the cluster as it is now, which logs do not show.
+const unjudged = "Logs cannot show whether another node has the data now: galeratop recover checks that first."
 
 // Quote is a line of a log.
 type Quote struct {

@@ -164,7 +164,7 @@ func (s *study) wordError(n *node, e *event) Conclusion {
 	c := Conclusion{Topic: TopicError, Level: model.LevelWarning, Nodes: []string{n.name}, At: s.local(e.At)}
 	c.setCause(e.Cause)
 	c.Evidence = s.quoteFromFirst(n, n.events, e)
-	meaning := "galeratop does not know its cause"
+	meaning := cmp.Or((&errorlog.Pattern{Line: e.Line}).Hint(), "galeratop does not know its cause")
 	if e.Cause != nil {
 		meaning = e.Cause.Meaning
 	}

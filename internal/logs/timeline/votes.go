@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"time"
 
@@ -55,7 +56,7 @@ func (s *study) addVote(c *Conclusion, n *node, exit, failure *event, vote error
 
 func (s *study) otherVotes(held []*event, lost map[errorlog.Position]bool) []Conclusion {
 	slices.SortStableFunc(held, func(a, b *event) int { return a.At.Compare(b.At) })
-	c := Conclusion{Topic: TopicVote, Level: model.LevelNotice}
+	c, differ := Conclusion{Topic: TopicVote, Level: model.LevelNotice}, s.differentVotes(held, lost)
 	for _, e := range held {
 		if !lost[e.Position] && s.wanted(e.At) {
 			lost[e.Position] = true
@@ -66,7 +67,38 @@ func (s *study) otherVotes(held []*event, lost map[errorlog.Position]bool) []Con
 	if c.Count == 0 {
 		return nil
 	}
+	if differ != nil {
+		c.Level, c.Text = model.LevelWarning, "The members voted on a failed write-set "+s.when(&c)+
+			", and their errors differ. Those in the minority leave the cluster."
+		c.Evidence = differ
+		c.Advice = "Compare the errors. If only their words differ, so do lc_messages or the versions of the nodes."
+		return []Conclusion{c}
+	}
 	c.Text = "The group voted on a failed write-set " + s.when(&c) + ". None of these logs shows its node losing. " +
 		"A statement that fails on all nodes alike causes such a vote, and is harmless."
 	return []Conclusion{c}
+}
+
+// ballot matches a write-set with the hash of the error that a member votes with.
+var ballot = regexp.MustCompile(`initiates vote on [0-9a-f:-]+,[0-9a-f]+`)
+
+// differentVotes returns two votes on one write-set that differ, or nil.
+func (s *study) differentVotes(held []*event, decided map[errorlog.Position]bool) []Quote {
+	first := map[errorlog.Position]*event{}
+	for _, e := range held {
+		if decided[e.Position] || !s.wanted(e.At) || !ballot.MatchString(e.Text) {
+			continue
+		}
+		if first[e.Position] == nil {
+			first[e.Position] = e
+		}
+		if other := first[e.Position]; ballot.FindString(other.Text) != ballot.FindString(e.Text) {
+			return []Quote{s.quote(s.nodeOf(other), other), s.quote(s.nodeOf(e), e)}
+		}
+	}
+	return nil
+}
+
+func (s *study) nodeOf(e *event) *node {
+	return s.nodes[slices.IndexFunc(s.nodes, func(n *node) bool { return slices.Contains(n.events, e) })]
 }

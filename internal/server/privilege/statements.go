@@ -20,6 +20,7 @@ var kinds = []struct {
 	}}},
 	{[]string{"SET SESSION sql_log_bin "}, []Need{SkipBinlog}},
 	{[]string{"SET SESSION wsrep_dirty_reads ", "SET default_master_connection ", "BEGIN", "COMMIT", "END"}, nil},
+	{[]string{"SET SESSION lock_wait_timeout "}, nil},
 
 	{global(
 		"binlog_alter_two_phase ", "binlog_checksum ", "binlog_large_commit_threshold ", "binlog_legacy_event_pos ",

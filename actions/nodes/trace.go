@@ -1,0 +1,139 @@
+package nodes
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
+	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// traceRows show the errors that clients get.
+var traceRows = []*nodeRow{{
+	id: plugin.Action, name: "Trace errors", title: "Trace the errors that clients get on {node}",
+	about: "logs each failed statement for 3 s, with its account", level: actions.LevelYes,
+	flavours: []model.Flavour{model.FlavourMariaDB},
+	statements: []statementSpec{{
+		isCommand: true, script: func(*Case) []string { return slices.Concat(plugin.On, plugin.Off[2:]) },
+	}},
+	checks: []Check{Answers, settingKnown(setting{names: []string{"datadir"}}), notLogging, hasRoom, NotDonor},
+	effects: func(c *Case) []string {
+		return []string{
+			"for 3 s, each statement that fails is written to " + plugin.Path(c.node) + ", with its values",
+			"that file is read on the host and removed; nothing is replicated",
+		}
+	},
+	unknowns: []string{"whether it sees all clients: " + plugin.Blind},
+	verify:   "the plugin must log no more, and its file must be gone",
+	undo:     "it ends by itself",
+	run:      trace,
+}}
+
+func notLogging(c *Case) actions.Check {
+	const text = "nobody else uses sql_errlog there"
+	if plugin.Active(c.node) {
+		found := c.node.Name + " logs SQL errors already, to " + plugin.Path(c.node)
+		return actions.Require(false, text, found).RefusedAs(codeLogging)
+	}
+	return actions.Require(true, text, "it is not active")
+}
+
+// hasRoom keeps the statements from waiting for ever: they write to mysql.plugin.
+func hasRoom(c *Case) actions.Check {
+	const text = "its disk is not known to be full"
+	if slices.ContainsFunc(c.Whole().FullDisks, func(d model.FullDisk) bool { return d.Node == c.node.ID }) {
+		return actions.Require(false, text, "the disk of "+c.node.Name+" is full").RefusedAs(codeNoTraceFile)
+	}
+	return actions.Require(true, text, "")
+}
+
+const codeLogging, codeNoTraceFile = "errors-logged", "no-trace-file"
+
+// trace switches the plugin on, reads its file, and removes both.
+func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) actions.Outcome {
+	hosts := r.Runner.Hosts()
+	file := sqlerrors.Of(hosts, c.node)
+	kept, why := prepareTrace(ctx, hosts, file)
+	if why != "" {
+		text := "not run: " + why + ". " + traceByHand(c.node)
+		return actions.Outcome{Stage: actions.Stopped, Code: codeNoTraceFile, Text: text}
+	}
+	on := l.Script(ctx, actions.StatementTimeout, plugin.On)
+	if installed := len(on.Ran) == len(plugin.On); on.Stage == actions.Wrong && !installed {
+		return on // if the plugin is there, it is somebody else's
+	}
+	var found *clue.Errors
+	out := on
+	if on.Stage != actions.Wrong {
+		var err error
+		if found, err = file.Watch(ctx, r.Stopping()); err != nil {
+			out.Stage, out.Text = actions.Wrong, "its file could not be read: "+model.Printable(err.Error(), 200)
+		}
+	}
+	out.Ran = slices.Concat(on.Ran, plugin.Off)
+	if found != nil {
+		hosts.Traces.Put(c.node.ID, found)
+		out.Stage, out.Text = actions.Done, traced(found)
+	}
+	if why := endTrace(ctx, r, c.node, kept); why != "" {
+		out.Stage, out.Text = actions.Wrong, out.Text+"; the trace could not be ended: "+why
+	}
+	return out
+}
+
+// prepareTrace proves that the file can be removed afterwards, unless it was there before: such a file is kept.
+func prepareTrace(ctx context.Context, hosts *actions.Hosts, file sqlerrors.File) (kept bool, why string) {
+	if !hosts.Known() {
+		return false, "only the host has the file, so add --ssh"
+	}
+	kept, err := file.Exists(ctx)
+	if err == nil && !kept {
+		err = file.Remove(ctx)
+	}
+	if err != nil {
+		return false, model.Printable(err.Error(), 200)
+	}
+	return kept, ""
+}
+
+// endTrace returns what went wrong, or "".
+func endTrace(ctx context.Context, r *actions.Run, n *model.Node, keepFile bool) string {
+	l, err := r.Link(ctx, n)
+	if err != nil {
+		return err.Error()
+	}
+	if off := l.Script(ctx, actions.ApplyTimeout, plugin.Off); off.Stage == actions.Wrong {
+		return off.Text
+	}
+	switch now, err := r.Reread(ctx, n); {
+	case err != nil:
+		return err.Error()
+	case plugin.Active(now):
+		return "the plugin still logs"
+	case keepFile:
+		return ""
+	}
+	if err := sqlerrors.Of(r.Runner.Hosts(), n).Remove(ctx); err != nil {
+		return model.Printable(err.Error(), 200)
+	}
+	return ""
+}
+
+// traced quotes nothing: it goes to the audit log.
+func traced(found *clue.Errors) string {
+	span := phrase.Span(found.Span)
+	if len(found.List) == 0 {
+		return "it saw no error in " + span + "; " + plugin.Blind
+	}
+	return phrase.Count(found.Total(), "error") + " in " + span + "; the finding about them quotes them"
+}
+
+func traceByHand(n *model.Node) string {
+	return "By hand, in one session: " + strings.Join(plugin.On, "; ") + "; and some seconds later: " +
+		strings.Join(plugin.Off[2:], "; ") + ". Then read and remove " + plugin.Path(n)
+}

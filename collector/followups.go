@@ -1,0 +1,77 @@
+package collector
+
+import (
+	"context"
+	"maps"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
+)
+
+// looker is the checks that follow symptoms.
+type looker interface {
+	Due(s *model.Snapshot, n *model.Node) clue.Checks
+	Look(ctx context.Context, s *model.Snapshot, n *model.Node, checks clue.Checks) clue.Found
+	Traced(n *model.Node, now time.Time) *clue.Errors
+}
+
+const (
+	lookInterval = 20 * time.Second // while the symptom lasts
+	lookTimeout  = 10 * time.Second
+)
+
+// followUp is the state of the checks on one node.
+type followUp struct {
+	found clue.Found
+	done  clue.Checks // that found is from
+	began time.Time
+	busy  bool
+}
+
+// fillFound adds what the checks have found to a snapshot.
+func (a *assembler) fillFound(s *model.Snapshot) {
+	maps.DeleteFunc(a.followUps, func(id string, _ *followUp) bool { return s.Node(id) == nil })
+	if a.c.options.FollowUps == nil {
+		return
+	}
+	for _, n := range s.Nodes {
+		if f := a.followUps[n.ID]; f != nil {
+			n.Found = f.found
+		}
+		if traced := a.c.options.FollowUps.Traced(n, s.At); traced != nil {
+			n.Found.Errors = traced
+		}
+	}
+}
+
+// followSymptoms starts the checks that the findings call for, and has one-shot commands wait for their first results.
+func (a *assembler) followSymptoms(s *model.Snapshot) {
+	if a.c.options.FollowUps == nil {
+		return
+	}
+	for _, n := range s.Nodes {
+		due, f := a.c.options.FollowUps.Due(s, n), a.followUps[n.ID]
+		if due == 0 {
+			delete(a.followUps, n.ID)
+			continue
+		}
+		if f == nil {
+			f = &followUp{}
+			a.followUps[n.ID] = f
+		}
+		first := due&^f.done != 0
+		s.Pending = s.Pending || first
+		if f.busy || !first && s.At.Sub(f.began) < lookInterval {
+			continue
+		}
+		f.busy, f.began = true, s.At
+		now := *s // it is still being written
+		a.background(func(ctx context.Context) func() {
+			ctx, cancel := context.WithTimeout(ctx, lookTimeout)
+			defer cancel()
+			found := a.c.options.FollowUps.Look(ctx, &now, n, due)
+			return func() { f.found, f.done, f.busy = found, due, false }
+		})
+	}
+}

@@ -1,0 +1,42 @@
+// Package plugin knows how MariaDB's plugin sql_errlog is switched on and off, and where it writes.
+package plugin
+
+import (
+	"cmp"
+	"path"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// The statements that switch the plugin on and off. Each list is for one session, and changes only that node.
+var (
+	On  = []string{local, brief, "INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 1"}
+	Off = []string{local, brief, "SET GLOBAL sql_error_log_rate = 0", "UNINSTALL SONAME 'sql_errlog'"}
+)
+
+const (
+	local = "SET SESSION wsrep_on = OFF"
+	brief = "SET SESSION lock_wait_timeout = 3" // a backup's lock holds up both
+
+	// Action is the ID of the trace.
+	Action = "trace"
+
+	// Blind is a flaw of the server: a connection that sends a statement while the plugin is being unloaded gets no audit
+	// plugin any more. Measured on MariaDB 10.11.
+	Blind = "a connection that was open at the end of an earlier trace is not logged until it reconnects"
+
+	defaultName = "sql_errors.log"
+)
+
+// Active reports whether a node writes the file.
+func Active(n *model.Node) bool { return model.ParseNum(n.Setting("sql_error_log_rate")).V > 0 }
+
+// Path returns where a node writes the file, or would.
+func Path(n *model.Node) string {
+	name, _ := n.Running("sql_error_log_filename")
+	if path.IsAbs(name) {
+		return name
+	}
+	dir, _ := n.Running("datadir")
+	return path.Join(dir, cmp.Or(name, defaultName))
+}

@@ -1,0 +1,134 @@
+// Package sqlerrors reads the file in which MariaDB's plugin sql_errlog has the errors that clients get.
+package sqlerrors
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"path"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
+	"github.com/galeratop/galeratop/model"
+)
+
+const (
+	// span is how long errors are collected.
+	span      = 3 * time.Second
+	tailBytes = "262144"
+	rotations = 9
+)
+
+// File is the log of one node.
+type File struct {
+	hosts *actions.Hosts
+	node  *model.Node
+}
+
+// Of returns the log of a node.
+func Of(hosts *actions.Hosts, n *model.Node) File { return File{hosts, n} }
+
+func (f File) run(ctx context.Context, onlyReads bool, argv ...string) (string, error) {
+	name, facts := f.hosts.Of(f.node)
+	command := host.Command{Argv: argv, As: cmp.Or(facts.User, "mysql"), OnlyReads: onlyReads}
+	out, err := f.hosts.Transport.Run(ctx, name, command)
+	if err != nil {
+		return "", err
+	}
+	return string(out.Stdout), nil
+}
+
+var errNoData = errors.New("its data directory is not on that host")
+
+// Exists reports whether the data directory has the file, or one that it was rotated to.
+func (f File) Exists(ctx context.Context) (bool, error) {
+	dir, name := path.Split(plugin.Path(f.node))
+	hostName, _ := f.hosts.Of(f.node)
+	list := host.Command{Argv: []string{"ls", "-1A", path.Clean(dir)}, OnlyReads: true}
+	out, err := f.hosts.Transport.Run(ctx, hostName, list)
+	switch {
+	case err != nil:
+		return false, err
+	case len(out.Stdout) == 0:
+		return false, errNoData
+	}
+	return strings.Contains("\n"+string(out.Stdout), "\n"+name), nil
+}
+
+// Remove deletes the file, and those that it was rotated to.
+func (f File) Remove(ctx context.Context) error {
+	file := plugin.Path(f.node)
+	argv := append(make([]string, 0, 4+rotations), "rm", "-f", "--", file)
+	for i := range rotations {
+		argv = append(argv, file+"."+strconv.Itoa(i+1))
+	}
+	_, err := f.run(ctx, false, argv...)
+	return err
+}
+
+// Watch returns the errors of the next few seconds, or of less if stop is closed.
+func (f File) Watch(ctx context.Context, stop <-chan struct{}) (*clue.Errors, error) {
+	tail := func() (string, error) { return f.run(ctx, true, "tail", "-c", tailBytes, plugin.Path(f.node)) }
+	before, err := tail()
+	if err != nil {
+		return nil, err
+	}
+	began := time.Now()
+	select {
+	case <-time.After(span):
+	case <-stop:
+	}
+	text, err := tail()
+	if err != nil {
+		return nil, err
+	}
+	found := Parse(addedTo(before, text))
+	found.At, found.Span = time.Now(), time.Since(began)
+	return found, nil
+}
+
+// addedTo returns what follows the end of an earlier tail. If that is gone, all is new.
+func addedTo(before, now string) string {
+	if added, found := strings.CutPrefix(now, before); found {
+		return added
+	}
+	const enough = 4096
+	if _, added, found := strings.Cut(now, before[max(len(before)-enough, 0):]); found {
+		return added
+	}
+	return now
+}
+
+// entry matches the beginning of an entry, with the thread and database that sql_error_log_with_db_and_thread_info
+// adds. The statement may have more lines.
+var entry = regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\d +\d+:\d\d:\d\d (?:\d+ )?[^\[\n]*\[([^\]\n]*)\] @ (\S*) ` +
+	`\[([^\]\n]*)\] (?:.*? )??(ERROR|WARNING|NOTE) (\d+): `)
+
+// Parse counts the errors in a part of the file. It leaves out the warnings.
+func Parse(text string) *clue.Errors {
+	found := &clue.Errors{From: "SQL error log"}
+	all := entry.FindAllStringSubmatchIndex(text, -1)
+	for i, at := range all {
+		group := func(n int) string { return model.Printable(text[at[2*n]:at[2*n+1]], 128) }
+		end := len(text)
+		if i+1 < len(all) {
+			end = all[i+1][0]
+		}
+		if group(4) != "ERROR" {
+			continue
+		}
+		code, _ := strconv.Atoi(group(5))
+		message, statement, _ := strings.Cut(text[at[1]:end], " : ")
+		found.Add(clue.Error{
+			Code: code, User: group(1), Host: cmp.Or(group(3), group(2)), Message: model.Printable(message, 300),
+			Statement: model.Printable(strings.TrimSuffix(strings.TrimSpace(statement), "(null)"), 500),
+		})
+	}
+	return found
+}
