@@ -72,6 +72,18 @@ func (a *app) runSalvage(ctx context.Context, f config.Flags, o *salvageOptions)
 			return err
 		}
 	}
+	// The work takes no context, so an interrupt leaves it behind.
+	done := make(chan error, 1)
+	go func() { done <- a.writeSalvage(saved, o) }()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return fmt.Errorf("%w; delete the files that it has written, since they may be incomplete", context.Cause(ctx))
+	}
+}
+
+func (a *app) writeSalvage(saved *salvage.Saved, o *salvageOptions) error {
 	study := salvage.NewStudy(saved)
 	rules, err := readRules(study, o.rules)
 	if err != nil {

@@ -246,7 +246,7 @@ func TestWhatClientsExperienceLeadsTheVerdictWithoutAKnownCause(t *testing.T) {
 		if c.level == model.LevelOK {
 			c.level = model.LevelWarning
 		}
-		if f == nil || f != &s.Findings[0] || f.Level != c.level || f.Action != "" {
+		if f == nil || f != &s.Findings[0] || f.Level != c.level || (f.Action != "" && f.Action != "trace") {
 			t.Errorf("%s %q: %+v", c.rule, c.name, s.Findings)
 			continue
 		}

@@ -38,6 +38,14 @@ func (r *Redactor) searchOwnWords(s *model.Snapshot) {
 		}
 		s.Partings[i].Proof = proof
 	}
+	s.PeerLinks = slices.Clone(s.PeerLinks)
+	for i := range s.PeerLinks {
+		evidence := slices.Clone(s.PeerLinks[i].Evidence)
+		for j := range evidence {
+			evidence[j].Value = r.unmarked(evidence[j].Value)
+		}
+		s.PeerLinks[i].Evidence = evidence
+	}
 	for i := range s.Outages {
 		o := &s.Outages[i]
 		o.Difference = r.unmarked(o.Difference)

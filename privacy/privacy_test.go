@@ -25,6 +25,7 @@ var public = []string{
 	"Transaction.State", "Transactions.Keyless", "Digest.ID", "Digest.Schema", "LockWait.Kind", "LockWait.Mode", "Lock.Kind",
 	"Lock.Mode", "Locks.Blind", "Disk.Path", "Disk.Holds",
 	"Finding.Cause", "Finding.Grade", "Rival.", "Unseen.", "Lowering.Reason", "Outage.Probe",
+	"PeerLink.State", "PeerLink.Fault", "PeerLink.Via",
 	"Step.Nodes", "Step.Effect",
 	"Finding.Rule", "Event.Rule", "Finding.Kind", "Finding.About", "Finding.Action", "Finding.Nodes", "Evidence.Node", "Evidence.Variable",
 	"Event.Kind", "Event.Nodes", "PartedSide.Nodes", "Founding.Node", "FormerPosition.", "Finding.SQL", "Finding.Cost", "Parting.Known", "Exit.Reason", "Registered.", "GroupMember.",

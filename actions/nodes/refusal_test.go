@@ -25,6 +25,8 @@ var refusals = []struct {
 	{"desync", "", func(w actiontest.World) { w.On(1).Slow.Variables = nil }, "settings-unread: wsrep_desync db1"},
 	{"desync", "", func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, "nothing-to-do: wsrep_desync db1 ON"},
 	{"desync", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "3") }, "not-synced: db1 Joined"},
+	{"trace", "", func(w actiontest.World) { w.Set(1, "sql_error_log_rate", "1") }, "errors-logged: db1"},
+	{"trace", "", func(w actiontest.World) { w.FullDisks = []model.FullDisk{{Node: "db1"}} }, "no-trace-file: db1"},
 	{"resync", "", func(actiontest.World) {}, "not-desynced: db1 OFF"},
 	{"desync", "", func(w actiontest.World) { w.Status(2, "wsrep_local_state", "2"); w.Silence(3) }, "last-synced"},
 	{"desync", "", func(w actiontest.World) { w.Nodes = w.Nodes[:1]; alone(w) }, "last-synced"},
@@ -323,7 +325,7 @@ func TestMakingANodePrimaryWantsEveryFormerMember(t *testing.T) {
 
 func TestTypedValuesAreChecked(t *testing.T) {
 	w := actiontest.Group(model.FlavourMariaDB)
-	if q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "fc-limit"); q == nil || q.Text != "gcs.fc_limit on db1: a whole number from 1 to 1000000, now 16" || q.Current != "16" {
+	if q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "fc-limit"); q == nil || q.Text != "gcs.fc_limit on db1: a whole number from 1 to 1000000, now 16 (in effect 28)" || q.Current != "16" {
 		t.Errorf("%+v", q)
 	}
 	if q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "desync"); q != nil {

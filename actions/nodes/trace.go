@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/model"
@@ -17,11 +18,11 @@ import (
 var traceRows = []*nodeRow{{
 	id: plugin.Action, name: "Trace errors", title: "Trace the errors that clients get on {node}",
 	about: "logs each failed statement for 3 s, with its account", level: actions.LevelYes,
-	flavours: []model.Flavour{model.FlavourMariaDB},
+	does: effect.Adjusts, flavours: []model.Flavour{model.FlavourMariaDB},
 	statements: []statementSpec{{
 		isCommand: true, script: func(*Case) []string { return slices.Concat(plugin.On, plugin.Off[2:]) },
 	}},
-	checks: []Check{Answers, settingKnown(setting{names: []string{"datadir"}}), notLogging, hasRoom, NotDonor},
+	checks: []Check{Answers, notLogging, hasRoom, NotDonor},
 	effects: func(c *Case) []string {
 		return []string{
 			"for 3 s, each statement that fails is written to " + plugin.Path(c.node) + ", with its values",

@@ -35,6 +35,13 @@ func mayHoldUp(n *model.Node, p *model.Process) bool {
 	return queue.Writes(p) && working && (p.Time >= time.Second || p.Cut && p.Time >= bulky)
 }
 
+// hasLargeWriteSets shows a bulk load whose statements are too short to be caught in the process list.
+func hasLargeWriteSets(n *model.Node) bool {
+	const average = 16 << 10
+	return n.Up() && n.Sample.Counts != nil &&
+		n.Sample.Counts.WriteSetBytes > average*max(n.Sample.Counts.Of[model.CountOrdered], 1)
+}
+
 // noteHoldups adds the snapshot to the memory, and returns when the watch began.
 func noteHoldups(v *rule.View) (began time.Time) {
 	m := &v.Past.Holdups
@@ -65,7 +72,9 @@ func noteHoldups(v *rule.View) (began time.Time) {
 
 func findHoldups(v *rule.View) []model.Finding {
 	began, m := noteHoldups(v), &v.Past.Holdups
-	if len(m.Stalls) < 2 && v.At.Sub(m.Work.At) < holdup.Afterwards && v.At.Sub(began) < longerLook {
+	large := v.Past.Spells.Lately(rule.Spell{What: "large write-sets"}, slices.ContainsFunc(v.Nodes, hasLargeWriteSets))
+	heavy := large || v.At.Sub(m.Work.At) < holdup.Afterwards
+	if len(m.Stalls) < 2 && heavy && v.At.Sub(began) < longerLook {
 		v.Suspect(model.LevelNotice)
 	}
 	if len(m.Stalls) == 0 {

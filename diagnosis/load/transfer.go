@@ -238,7 +238,7 @@ func istImpossible(v *rule.View) []model.Finding {
 		if n.Sample == nil || !away || n.Link == model.LinkConnecting || n.Link == model.LinkStale || !last.Known || last.V <= 0 || strings.Trim(st.LocalStateUUID, "0-") == "" {
 			continue
 		}
-		if n.Listed || slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
+		if slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID }) {
 			continue // it is back, and its transfer has begun
 		}
 		g := galera.GroupFor(v.Snapshot, n.ID)

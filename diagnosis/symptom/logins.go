@@ -3,6 +3,7 @@ package symptom
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -91,6 +92,11 @@ func findRefusedLogins(v *rule.View) []model.Finding {
 	f.Title = "Logins are refused on " + names(v, f.Nodes)
 	if rate > 0 {
 		f.Title += ", " + perSecond(rate)
+	}
+	whole := rule.View{Snapshot: v.Snapshot.Whole()}
+	atLogin := slices.DeleteFunc(seenErrors(whole.NodesOf(f.Nodes)), func(e seenError) bool { return e.Statement != "" })
+	if quoteErrors(&f, atLogin) {
+		return []model.Finding{f}
 	}
 	if words := refusals[main.reason].words; words != "" {
 		f.Title += ": " + words

@@ -97,18 +97,21 @@ func headerOf(b []byte) (h header, plausible bool) {
 }
 
 // readBuffers trusts no pointer: the server may be writing, and only a clean stop records where the ring begins.
-func (r *Reader) readBuffers(in *bufio.Reader) error {
+func (r *Reader) readBuffers(in *bufio.Reader, isRing bool) error {
 	var highest int64
 	// What follows the ring's head is older. A higher seqno there is left from another history.
 	limit, chained := int64(math.MaxInt64), true
 	for zeros := 0; zeros < unusedFrom; {
 		start, err := in.Peek(bufferHeader + setHeader)
 		if err != nil {
+			if headless := limit == math.MaxInt64 && chained && !endsRing(start); isRing && headless && highest > 0 {
+				r.Lacks = max(r.Lacks, highest+1) // a copy that was cut off between two buffers
+			}
 			return unlessEnd(err)
 		}
 		h, plausible := headerOf(start)
 		if !plausible || !h.trusted(chained) {
-			if isHead := chained && highest > 0 && [bufferHeader]byte(start) == [bufferHeader]byte{}; isHead {
+			if isHead := chained && highest > 0 && endsRing(start); isHead {
 				limit = min(limit, highest)
 			}
 			if plausible {
@@ -133,6 +136,11 @@ func (r *Reader) readBuffers(in *bufio.Reader) error {
 	return nil
 }
 
+// endsRing reports whether the rest of a file begins with the empty header that follows the newest buffer.
+func endsRing(rest []byte) bool {
+	return len(rest) >= bufferHeader && [bufferHeader]byte(rest) == [bufferHeader]byte{}
+}
+
 // trusted also accepts the empty buffer with which an IST passes on a write-set that failed certification.
 func (h header) trusted(chained bool) bool {
 	placeholder := h.skipped && !h.view
@@ -152,13 +160,14 @@ func (r *Reader) readBuffer(in *bufio.Reader, h header) error {
 	}
 	if h.seqno <= 0 || h.size > largest {
 		if h.seqno > 0 {
-			r.Damaged++
+			r.Damaged, r.Lacks = r.Damaged+1, max(r.Lacks, h.seqno)
 		}
 		_, err := in.Discard(aligned(h.size))
 		return unlessEnd(err)
 	}
 	r.buffer = r.buffer[:0]
 	if err := r.readMore(in, aligned(h.size)); err != nil {
+		r.Lacks = max(r.Lacks, h.seqno)
 		return err
 	}
 	t, content := r.events.begin(h.seqno), r.buffer[bufferHeader:h.size]
@@ -169,7 +178,7 @@ func (r *Reader) readBuffer(in *bufio.Reader, h header) error {
 			t.Members[OriginOf(string(member[1]))] = model.Printable(string(member[2]), 64)
 		}
 	case !h.skipped && !r.readWriteSet(t, content):
-		r.Damaged++
+		r.Damaged, r.Lacks = r.Damaged+1, max(r.Lacks, h.seqno)
 		return nil
 	case !h.skipped && t.At.Before(r.DiscardedSince):
 		return nil

@@ -127,6 +127,7 @@ type Reader struct {
 	Has        Ranges
 	History    string // the state UUID, if a gcache was read
 	Damaged    int    // write-sets that fail their checksums, or are too large to be read
+	Lacks      int64  // the highest seqno that a gcache has, or would have had next, and that could not be read
 	Unnumbered int    // transactions with an Ordinal
 
 	// LogsOthers says that log_slave_updates is on. Otherwise a log has to show that, by writes of two nodes.
@@ -166,13 +167,14 @@ func (r *Reader) ReadNamed(name string, file io.Reader) error {
 	case bytes.HasPrefix(start, []byte("\xfdbin")), encrypted.Match(start):
 		return ErrEncrypted
 	}
-	if found := preamble.FindSubmatch(start); found != nil {
+	found := preamble.FindSubmatch(start)
+	if found != nil {
 		r.History = string(found[1])
 		_, _ = in.Discard(preambleSize) // a shorter file has no buffers
 	} else if _, isPage := headerOf(start); !isPage {
 		return ErrUnknown
 	}
-	return r.readBuffers(in)
+	return r.readBuffers(in, found != nil)
 }
 
 // Deliver passes a write-set of the gcache to Each, unless its seqno has been read.

@@ -324,3 +324,5 @@ func FuzzWhatAHostSays(f *testing.F) {
 }
 
 func (kernel) Sockets(context.Context, []string) (string, error) { return "", nil }
+
+func (k kernel) Script(context.Context, string, ...string) (string, error) { return "", nil }

@@ -114,6 +114,8 @@ func (r Reason) beats(first Reason) bool {
 	mild := first.Line.Level == Note || first.Line.Level == Warning
 	follows := sameLog && !mild && r.Line.At.Sub(first.Line.At) <= windDown
 	switch {
+	case isCleanup(r.Line.Text) && first.Line.Level == Error:
+		return false // the script cleans up because it has failed
 	case follows && r.rank() != Root && (first.Cause == nil || r.Cause == nil):
 		return false // nothing says that the later error is more than a consequence
 	case first.is(causeDonorFailed) && r.Node != first.Node:

@@ -63,7 +63,7 @@ var serverCauses = []Cause{
 		Traces: slices.Concat(
 			[]Trace{{Words: "ermission denied", Level: Error, OfFile: true}},
 			inErrors("rrcode: 13", "errno: 13", "must be writable", "does not have the access rights"),
-			beside("Permission denied", "stream: ", "rsync: ", "mkdir: ", "wsrep_sst_", "Can't "),
+			beside("Permission denied", "stream: ", "rsync: ", "mkdir: ", "rm: ", "wsrep_sst_", "Can't "),
 			beside("Operation not permitted", "Failed to open file", "chown: "),
 			beside("permission denied", "Error writing Galera config"),
 		),
@@ -171,14 +171,9 @@ var serverCauses = []Cause{
 		Traces: inErrors("File preallocation failed"),
 	},
 	{
-		ID: "not-removed", Side: JoinerDonor, Rank: Vague, Meaning: "its SST script was not allowed to remove a file",
-		Cure:   "If no error came before this one, give that directory to the server's account.",
-		Traces: beside("Permission denied", "rm: "),
-	},
-	{
 		ID: "binlog-index", Meaning: "a binary log that it needs is missing",
 		Cure: "Put that file back, or correct the index beside the binary logs. " +
-			"Delete binary logs only with PURGE BINARY LOGS.",
+			"Only PURGE BINARY LOGS keeps the two in step.",
 		Traces: inErrors("not found in binlog index", "Failed to open log (file"),
 	},
 	{

@@ -2,6 +2,7 @@ package errorlog
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -88,5 +89,21 @@ func TestOnlyATimeoutWhileReadingGetsAHint(t *testing.T) {
 		if got := strings.Contains(p.Hint(), "wait_timeout"); got != hinted {
 			t.Errorf("%s: the hint is %q", reason, p.Hint())
 		}
+	}
+}
+
+func TestALineOfEveryMinuteDoesNotPushOutARareOne(t *testing.T) {
+	began := time.Date(2026, 3, 10, 0, 0, 0, 0, time.UTC)
+	var log strings.Builder
+	log.WriteString(began.Format(time.DateTime) + " 0 [Warning] " + noConnection + "\n")
+	for minute := range 2 * maxTallyRows {
+		log.WriteString(began.Add(time.Duration(minute)*time.Minute).Format(time.DateTime) + " 0 [Warning] probe\n")
+	}
+	tally := Count(log.String(), time.UTC, false)
+	kept := slices.ContainsFunc(tally.Patterns(began, began.Add(time.Hour)), func(p Pattern) bool {
+		return p.Text == noConnection
+	})
+	if !kept || len(tally.rows) > maxTallyRows {
+		t.Errorf("kept: %v, in %d rows", kept, len(tally.rows))
 	}
 }

@@ -49,6 +49,9 @@ var errNoData = errors.New("its data directory is not on that host")
 // Exists reports whether the data directory has the file, or one that it was rotated to.
 func (f File) Exists(ctx context.Context) (bool, error) {
 	dir, name := path.Split(plugin.Path(f.node))
+	if !path.IsAbs(dir) {
+		return false, errors.New("its datadir has not been read")
+	}
 	hostName, _ := f.hosts.Of(f.node)
 	list := host.Command{Argv: []string{"ls", "-1A", path.Clean(dir)}, OnlyReads: true}
 	out, err := f.hosts.Transport.Run(ctx, hostName, list)

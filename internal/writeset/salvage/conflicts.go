@@ -2,12 +2,14 @@ package salvage
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 
-// parents returns the new rows to which a value may refer. covered says that a rule or a foreign key has named them.
+// parents returns the new rows to which a value may refer. covered says that a rule or a foreign key has named them. The
+// others are guesses, which only keep transactions together.
 func (p *Plan) parents(r *row, m *mention) (parents []*id, covered bool) {
 	targets, said := p.rules.targets(r, m)
 	for _, d := range m.ids {
@@ -19,7 +21,40 @@ func (p *Plan) parents(r *row, m *mention) (parents []*id, covered bool) {
 	return parents, said
 }
 
-// findMoves lets an id move only if every place that may have it would be changed too.
+// unexplained returns the new ids that equal a value, where neither a foreign key nor a rule says what the value is.
+// No guess has a say in that, other than to doubt a rule.
+func (p *Plan) unexplained(r *row, m *mention) []*id {
+	if m.column.automatic() || (m.column.declared && m.isWhole()) || p.rules.excuses(r, m) {
+		return nil
+	}
+	targets, _ := p.rules.targets(r, m)
+	others := slices.DeleteFunc(slices.Clone(m.ids), func(d *id) bool {
+		return !d.column.automatic() || slices.Contains(targets, d.column) || p.leavesOut(d.row)
+	})
+	explains := func(c *Column) bool { return idIn(m.ids, c) != nil || p.lost.predates(m.value, c) }
+	if !slices.ContainsFunc(targets, explains) {
+		return others
+	}
+	return slices.DeleteFunc(others, func(d *id) bool { return !p.rivals(r, m, targets, d) })
+}
+
+// predates reports whether a value can be the key of a row from before the split.
+func (s *side) predates(value string, c *Column) bool {
+	n, err := strconv.ParseInt(value, 10, 64)
+	return !c.automatic() || s.spanOf(c) == nil || (err == nil && n < s.spanOf(c).first)
+}
+
+// rivals reports whether the request has just made a row with this id, and none in the tables that the rules name. The
+// place may refer to those in most rows, and to another in this one.
+func (p *Plan) rivals(r *row, m *mention, targets []*Column, d *id) bool {
+	inRun := func(d *id) bool { return d.row.entry.run == r.entry.run }
+	settled := func(c *Column) bool { return idIn(m.ids, c) != nil && inRun(idIn(m.ids, c)) }
+	usuallyOwn := func(c *Column) bool { return 2*p.evidence.tally(m.place, c).own >= p.evidence.written(m.place) }
+	justMade := inRun(d) && d.row.order < r.order && r.order-d.row.order <= several
+	return justMade && !slices.ContainsFunc(targets, settled) && slices.ContainsFunc(targets, usuallyOwn)
+}
+
+// findMoves lets an id move only if every value that equals it is changed with it, or is explained otherwise.
 func (p *Plan) findMoves() {
 	p.moves, p.pinned, p.twins = map[*id]bool{}, map[*id]*Column{}, map[string][]*id{}
 	for _, r := range p.active(p.lost) {
@@ -30,48 +65,41 @@ func (p *Plan) findMoves() {
 }
 
 func (p *Plan) noteMention(r *row, m *mention) {
-	parents, covered := p.parents(r, m)
-	if rival := p.rival(r, m, parents); covered && rival != nil {
-		parents, covered = append(parents, rival), false
+	pin := func(d *id) {
+		if m.written(r) && p.rules.renumbers(d.column) && p.pinned[d] == nil {
+			p.pinned[d], p.moves[d] = m.column, false
+		}
 	}
+	for _, d := range p.unexplained(r, m) {
+		pin(d)
+	}
+	parents := p.numbered(r, m)
 	for _, d := range parents {
-		if covered && len(parents) > 1 {
+		if len(parents) > 1 {
 			p.twins[d.value] = lists.AppendNew(p.twins[d.value], d)
 		}
-		inTime := d.row.order < r.order || d.column == m.column
-		switch {
-		case !p.rules.renumbers(d.column) || p.pinned[d] != nil:
-		case !covered || m.rigid || !inTime:
-			if m.written(r) {
-				p.pinned[d], p.moves[d] = m.column, false
-			}
-		case d.row == r && r.Before == nil:
+		switch inTime := d.row.order < r.order || d.column == m.column; {
+		case m.rigid || !inTime:
+			pin(d)
+		case d.row == r && r.Before == nil && p.rules.renumbers(d.column) && p.pinned[d] == nil:
 			p.moves[d] = true
 		}
 	}
 }
 
-// rival returns a row that the request has just made, if a value that refers to another request's is its id too.
-// The place may refer to one table in most rows, and to another in this one.
-func (p *Plan) rival(r *row, m *mention, parents []*id) *id {
-	inRun := func(d *id) bool { return d.row.entry.run == r.entry.run }
-	settled := m.column.parent != nil || m.column.automatic() || p.rules.has(ignore, r, m.column)
-	if settled || len(parents) == 0 || slices.ContainsFunc(parents, inRun) {
-		return nil
-	}
-	for _, d := range m.ids {
-		if d.column.automatic() && inRun(d) && r.order-d.row.order <= several {
-			return d
-		}
-	}
-	return nil
+// numbered returns the new AUTO_INCREMENT ids for which a foreign key or a rule says that a value stands.
+func (p *Plan) numbered(r *row, m *mention) []*id {
+	targets, _ := p.rules.targets(r, m)
+	return slices.DeleteFunc(slices.Clone(m.ids), func(d *id) bool {
+		return !d.column.automatic() || !slices.Contains(targets, d.column)
+	})
 }
 
 // moving returns the ids that a value stands for, if it is to change with them. There are several if the rules name
 // its place for several tables.
 func (p *Plan) moving(r *row, m *mention) []*id {
-	parents, covered := p.parents(r, m)
-	if !covered || !slices.ContainsFunc(parents, func(d *id) bool { return p.moves[d] }) {
+	parents := p.numbered(r, m)
+	if !slices.ContainsFunc(parents, func(d *id) bool { return p.moves[d] }) {
 		return nil
 	}
 	return parents
@@ -142,32 +170,39 @@ func (p *Plan) checkConflicts() {
 		for _, k := range r.keys {
 			if theirs[k] != nil && !p.keyMoves(r, k) && !p.merges[r] {
 				p.clashes[r] = theirs[k]
-				p.holdClash(r, k)
+				reason, why := p.clashCause(r, k)
+				p.hold(r.entry, reason, why)
 			}
 		}
-		if d, found := p.doubles[r]; found && !p.rules.has(ignore, r, d.column) {
+		if d, found := p.doubles[r]; found && !p.isExplained(r, d.column) {
 			p.clashes[r] = d.kept
 			p.hold(r.entry, Conflict, "both sides gave out the same number in "+d.column.String())
 		}
 	}
 }
 
-func (p *Plan) holdClash(r *row, k key) {
+// isExplained reports whether the rules say that a column has ids, or numbers that do not matter.
+func (p *Plan) isExplained(r *row, c *Column) bool {
+	_, said := p.rules.targets(r, &mention{place: r.placeOf(c, r.After)})
+	return said
+}
+
+func (p *Plan) clashCause(r *row, k key) (Reason, string) {
 	table := r.table.String()
 	for _, d := range p.lost.made[k.value] {
 		if at := p.pinned[d]; at != nil && d.row == r {
-			p.hold(r.entry, Uncovered, "a row of "+table+" needs a new id, and "+at.String()+" may have the old one")
+			return Uncovered, "a row of " + table + " needs a new id, and " + at.String() + " may have the old one"
 		}
 	}
 	for _, c := range r.table.Columns {
 		if r.sets(c.index) && p.counters[r.placeOf(c, r.After)] {
-			p.hold(r.entry, Conflict, "both sides seem to have drawn numbers from the counter "+c.String())
+			return Conflict, "both sides seem to have drawn numbers from the counter " + c.String()
 		}
 	}
 	if p.lost.madeKeys[k] != nil && p.kept.madeKeys[k] != nil {
-		p.hold(r.entry, Conflict, "both sides gave the same key to a new row of "+table)
+		return Conflict, "both sides gave the same key to a new row of " + table
 	}
-	p.hold(r.entry, Conflict, "both sides changed the same row of "+table)
+	return Conflict, "both sides changed the same row of " + table
 }
 
 // checkOrphans finds the rows that one side has removed, and to which the other has made a row refer.

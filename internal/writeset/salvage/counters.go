@@ -175,27 +175,28 @@ type serialNumber struct {
 	value string
 }
 
-// serials returns the rows that have got such numbers, where no request has two, and no two have the same.
+// serials returns the rows that have got such numbers. Zero is a placeholder. A place where most numbers are in
+// several requests counts the lines of an order, or the like.
 func (s *side) serials() map[serialNumber]*row {
-	type use struct {
-		place
-		run *run
-	}
-	rows, used, repeats := map[serialNumber]*row{}, map[use]bool{}, map[place]bool{}
+	rows, shared := map[serialNumber]*row{}, map[serialNumber]bool{}
 	for _, r := range s.rows {
 		for i, c := range r.table.Columns {
-			isKey := c.automatic() || c.parent != nil
-			if isKey || !r.sets(i) || len(r.After[i].Data) == 0 {
+			if c.automatic() || c.declared || !r.sets(i) || strings.Trim(c.text(r.After[i]), "0") == "" {
 				continue
 			}
-			if at := r.placeOf(c, r.After); at.isSerial() {
-				n, u := serialNumber{at, c.text(r.After[i])}, use{at, r.entry.run}
-				repeats[at] = repeats[at] || rows[n] != nil || used[u]
-				rows[n], used[u] = r, true
+			if n := (serialNumber{r.placeOf(c, r.After), c.text(r.After[i])}); n.isSerial() && !r.After[i].Null {
+				rows[n] = cmp.Or(rows[n], r)
+				shared[n] = shared[n] || rows[n].entry.run != r.entry.run
 			}
 		}
 	}
-	maps.DeleteFunc(rows, func(n serialNumber, _ *row) bool { return repeats[n.place] })
+	lead := map[place]int{} // of the numbers that are given once
+	for n := range rows {
+		if lead[n.place]++; shared[n] {
+			lead[n.place] -= 2
+		}
+	}
+	maps.DeleteFunc(rows, func(n serialNumber, _ *row) bool { return lead[n.place] < 0 })
 	return rows
 }
 

@@ -42,6 +42,11 @@ func (s *Saved) Define(ctx context.Context, session *ask.Session) error {
 		}
 	}
 	c.readForeignKeys(ctx, s.MySQL, read)
+	for _, d := range read {
+		if !s.MySQL && c.err == nil {
+			d.readMembers(ctx, session)
+		}
+	}
 	if c.err != nil {
 		return fmt.Errorf("the definitions of the tables: %w", c.err)
 	}
@@ -57,6 +62,9 @@ func (s *Saved) Define(ctx context.Context, session *ask.Session) error {
 				s.Tables = append(s.Tables, d)
 			}
 		}
+	}
+	if len(s.Kept.Transactions) > 0 { // else no rules are needed
+		s.testGuesses(ctx, session)
 	}
 	return nil
 }
@@ -139,6 +147,22 @@ func (c *catalog) readTables(ctx context.Context, schema string, tables []string
 	ofTable(triggers+from("TRIGGERS", schema, tables...), func(d *Definition, r ask.Row) {
 		d.Triggers = append(d.Triggers, writeset.Operation(r.Text(1, 0)))
 	})
+}
+
+// readMembers asks the server for the members of which information_schema shows a question mark: it has no characters
+// of four bytes. If that fails, they stay as they are.
+func (d *Definition) readMembers(ctx context.Context, session *ask.Session) {
+	for _, c := range d.Columns {
+		names := c.memberNames()
+		for i, name := range names {
+			if !strings.Contains(name, "?") {
+				continue
+			}
+			sql := fmt.Sprintf("BEGIN NOT ATOMIC DECLARE v TYPE OF %s.%s DEFAULT %d; SELECT BINARY CONVERT(v USING utf8mb4); END",
+				d.name(), quote.Name(c.Name), c.memberValue(i))
+			_ = session.Rows(ctx, sql, 1, func(r ask.Row) { names[i], c.Members = strings.Clone(r.Raw(0)), names })
+		}
+	}
 }
 
 // expression stands for a part of a key that is no column.

@@ -41,14 +41,17 @@ type Column struct {
 	Extra    string `json:"extra,omitempty"`
 	Nullable bool   `json:"nullable,omitempty"`
 	Cascades bool   `json:"cascades,omitempty"` // a change of it changes other rows
+	// Members are those of an ENUM or a SET, if Type has question marks in place of some characters.
+	Members []string `json:"members,omitempty"`
 
 	table    *Definition
 	index    int
 	class    writeset.Class
 	integer  bool
-	parent   *Column // what it refers to, by a foreign key or by its name
-	declared bool    // by a foreign key
-	kind     *Column // says what it holds in each row, as meta_key does for meta_value
+	parent   *Column   // what it refers to, by a foreign key or by its name
+	declared bool      // by a foreign key
+	named    []*Column // the keys for which its name may stand
+	kind     *Column   // says what it holds in each row, as meta_key does for meta_value
 }
 
 var (
@@ -75,7 +78,7 @@ func (d *Definition) prepare() {
 	d.compound = nil
 	for i, c := range d.Columns {
 		c.table, c.index, c.integer = d, i, integerType.MatchString(c.Type)
-		c.parent, c.declared = nil, false
+		c.parent, c.declared, c.named = nil, false, nil
 		switch {
 		case c.integer || numberType.MatchString(c.Type):
 			c.class = writeset.Number

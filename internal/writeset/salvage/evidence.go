@@ -27,6 +27,8 @@ type sightings struct {
 	targets []*tally
 	values  []string
 	echoes  []*Column // the other columns that had the same number, in each row
+	written int       // values
+	hits    int       // of those, the ones that were a new id of some table
 }
 
 // tally compares the values of a place with the new ids of one column.
@@ -38,6 +40,9 @@ type tally struct {
 	beyond    int      // higher than all
 	below     int      // lower than all: old ids, perhaps
 	latest    []string // own ids that were the column's latest
+	newest    []string // all ids that were
+	newestIn  []int    // and in which of the written values
+	highest   int64    // of the hits
 	lag       int64    // by how much all were behind the latest
 	ownValues []string
 	values    []string
@@ -77,17 +82,20 @@ func (e evidence) collect(own, other *side) {
 		before := true
 		note := func(m mention) {
 			m.before = before
+			var ahead []*id // a request may store a child before its parent
 			for _, d := range own.made[m.value] {
-				isOwn := d.column == m.column || (d.column == m.column.parent && d.row.entry == r.entry)
-				if isOwn || d.row.order < r.order {
+				switch {
+				case d.column == m.column || d.row.order < r.order:
 					m.ids = append(m.ids, d)
+				case d.row.entry.run == r.entry.run && d.row != r, d.column == m.column.parent && d.row == r:
+					ahead = append(ahead, d)
 				}
 			}
 			if m.written(r) {
 				m.gone = other.removed[m.value]
 				e.count(own, latest, r, m)
 			}
-			if len(m.ids)+len(m.gone) > 0 {
+			if m.ids = append(m.ids, ahead...); len(m.ids)+len(m.gone) > 0 {
 				r.mentions = append(r.mentions, m)
 			}
 		}
@@ -109,7 +117,10 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) 
 		e[m.place] = &sightings{echoes: slices.Clone(r.table.Columns)}
 	}
 	seen := e[m.place]
-	seen.values = remember(seen.values, m.value)
+	seen.values, seen.written = remember(seen.values, m.value), seen.written+1
+	if slices.ContainsFunc(m.ids, func(d *id) bool { return d.column.automatic() }) {
+		seen.hits++
+	}
 	seen.echoes = slices.DeleteFunc(seen.echoes, func(c *Column) bool {
 		mayRefer := c.integer && !c.automatic() && c != m.column
 		return !mayRefer || c.text(r.After[c.index]) != m.value
@@ -118,6 +129,9 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) 
 		t := seen.of(d.column)
 		t.telling = t.telling || err != nil
 		t.hit(m.value, n, latest[d.column], d.row.entry.run == r.entry.run)
+		if n == latest[d.column] {
+			t.newest, t.newestIn = remember(t.newest, m.value), append(t.newestIn, seen.written)
+		}
 	}
 	for _, given := range own.spans {
 		if n > 0 && idIn(m.ids, given.column) == nil {
@@ -132,6 +146,7 @@ func remember(values []string, value string) []string {
 
 func (t *tally) hit(value string, n, latest int64, own bool) {
 	t.values, t.telling, t.lag = remember(t.values, value), t.telling || n >= large, t.lag+max(latest-n, 0)
+	t.highest = max(t.highest, n)
 	if !own {
 		t.other++
 		return
@@ -255,14 +270,15 @@ func (t *tally) isSupported(p place) bool {
 	return len(t.values) >= many || (t.telling && len(t.values) >= several)
 }
 
-// seemsChance is for a place that may refer to a column, where nothing but small numbers speaks for that.
-func (e evidence) seemsChance(p place, target *Column) bool {
-	t := e[p].of(target)
-	saysOtherwise := prose.MatchString(p.pattern) && !p.names(target.table)
-	inOtherText := saysOtherwise && !t.telling && len(t.ownValues) < several
-	constant := !p.isWhole() && len(t.values) == 1 && t.other >= many
-	return p.isQuantity() || constant || inOtherText
+// tally returns an empty one if no value of the place was compared with the column.
+func (e evidence) tally(p place, target *Column) *tally {
+	if e[p] == nil {
+		return &tally{column: target}
+	}
+	return e[p].of(target)
 }
+
+func (e evidence) written(p place) int { return cmp.Or(e[p], &sightings{}).written }
 
 func (e evidence) belief(p place, target *Column) belief {
 	known := p.column.parent != nil && p.pattern == ""

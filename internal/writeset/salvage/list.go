@@ -26,6 +26,8 @@ type List struct {
 	Restored []int64     `json:"in_sql"` // seqnos
 	Held     []Held      `json:"held_back"`
 	Causes   []Cause     `json:"causes"` // the one that holds most back first
+
+	reasons map[int64][]cause // by piece
 }
 
 // Cause is what has first held back some pieces of work, and with them those that need them.
@@ -44,6 +46,7 @@ type Held struct {
 	At         time.Time `json:"at"`
 	Reason     Reason    `json:"reason"`
 	Why        string    `json:"why"`
+	Also       []string  `json:"also,omitempty"` // its further reasons
 	Statements []string  `json:"statements"`
 	Rows       []HeldRow `json:"rows"`
 	KeptRows   []HeldRow `json:"kept_rows,omitempty"` // the kept side's last changes to the same keys
@@ -61,6 +64,10 @@ type HeldRow struct {
 // List leaves out all values if it is private.
 func (p *Plan) List(private bool) *List {
 	l := &List{Version: 1, Lost: p.Lost, Kept: p.Kept, Restored: []int64{}, Held: []Held{}, Causes: p.Causes()}
+	l.reasons = map[int64][]cause{}
+	for _, w := range p.pieces {
+		l.reasons[w.name()] = append(l.reasons[w.name()], p.reasonsOf(w)...)
+	}
 	for _, e := range p.lost.entries {
 		c := p.reasonOf(e)
 		if c.reason == "" {
@@ -70,6 +77,9 @@ func (p *Plan) List(private bool) *List {
 		h := Held{
 			Seqno: e.Seqno, Piece: p.pieceOf[e.index].name(), At: e.At.UTC(), Reason: c.reason, Why: c.why,
 			Statements: e.statements(),
+		}
+		for _, also := range p.further[e] {
+			h.Also = append(h.Also, string(also.reason)+": "+also.why)
 		}
 		for i := 0; private && i < len(h.Statements); i++ {
 			h.Statements[i] = privacy.Form(sqltext.Normalise(h.Statements[i]))
@@ -150,31 +160,46 @@ func (l *List) WriteText(out *bufio.Writer) {
 	line("Held back: " + pieces(len(held.Keys)) + ". By first cause:")
 	const listed, width = 12, 120
 	_, _ = out.WriteString(causeTable(l.Causes, listed, width) + "\n")
-	line("Each piece follows. To query the rows instead, load lost-rows.sql (not written with privacy on).")
+	line("Each piece follows. lost-rows.sql has its rows and statements (not written with privacy on).")
 	for _, name := range held.Keys {
+		all := held.Of[name]
 		line("")
-		line(fmt.Sprint("piece ", name, ": ", phrase.Count(len(held.Of[name]), "transaction")))
-		l.writeTransactions(line, held.Of[name])
+		line(fmt.Sprintf("piece %d: %s, %s", name, phrase.Count(len(all), "transaction"),
+			all[0].At.Format(time.DateTime+" MST")))
+		for _, c := range l.reasons[name] {
+			line("  " + string(c.reason) + ": " + c.why)
+		}
+		l.writeRows(line, all)
 	}
 }
 
-func (l *List) writeTransactions(line func(string), held []Held) {
+// writeRows sums up what a piece changes, and shows the first rows of the kept side that are in its way.
+func (l *List) writeRows(line func(string), held []Held) {
+	const mostKept = 3
+	var changes lists.Groups[string, HeldRow]
+	var kept []HeldRow
 	for _, h := range held {
-		line(fmt.Sprintf("seqno %d, %s, %s: %s", h.Seqno, h.At.Format(time.DateTime+" MST"), h.Reason, h.Why))
-		for _, text := range h.Statements {
-			line("  statement: " + text)
-		}
 		for _, r := range h.Rows {
-			line("  " + string(r.Operation) + " " + r.Table + r.values())
+			changes.Add(string(r.Operation)+" "+r.Table, r)
 		}
-		for _, r := range h.KeptRows {
-			line("  on " + l.Kept.Node + ": " + string(r.Operation) + " " + r.Table + r.values())
-		}
+		kept = append(kept, h.KeptRows...)
+	}
+	for _, change := range changes.Keys {
+		line("  " + change + ", " + phrase.Count(len(changes.Of[change]), "row") + changes.Of[change][0].values())
+	}
+	for _, r := range kept[:min(len(kept), mostKept)] {
+		line("  on " + l.Kept.Node + ": " + string(r.Operation) + " " + r.Table + r.values())
+	}
+	if changes.Keys == nil && held[0].Statements != nil {
+		line("  statement: " + model.Printable(held[0].Statements[0], longestLine))
 	}
 }
+
+// longestLine bounds the values of a row. The JSON has all.
+const longestLine = 160
 
 func (r *HeldRow) values() string {
-	const longest = 200 // the JSON has all
+	const longest = 40
 	var out strings.Builder
 	for _, name := range r.columns {
 		var values []string
@@ -187,5 +212,8 @@ func (r *HeldRow) values() string {
 		}
 		out.WriteString("  " + name + "=" + strings.Join(slices.Compact(values), " -> "))
 	}
-	return out.String()
+	if out.Len() == 0 {
+		return ""
+	}
+	return ": " + model.Printable(strings.TrimSpace(out.String()), longestLine)
 }

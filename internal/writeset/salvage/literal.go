@@ -82,14 +82,38 @@ func (c *Column) shown(v writeset.Value) *string {
 
 // members names the position of an ENUM, or the bits of a SET.
 func (c *Column) members(number string) string {
-	kind, list, _ := strings.Cut(strings.TrimSuffix(c.Type, "')"), "('")
 	n, _ := strconv.ParseUint(number, 10, 64)
 	var chosen []string
-	for i, name := range strings.Split(list, "','") {
-		inEnum, inSet := kind == "enum" && n == uint64(i)+1, kind == "set" && n>>i&1 != 0
-		if inEnum || inSet {
-			chosen = append(chosen, strings.ReplaceAll(name, "''", "'"))
+	for i, name := range c.memberNames() {
+		if n == c.memberValue(i) || (c.isSet() && n&c.memberValue(i) != 0) {
+			chosen = append(chosen, name)
 		}
 	}
 	return strings.Join(chosen, ",")
+}
+
+func (c *Column) isSet() bool { return strings.HasPrefix(c.Type, "set(") }
+
+func (c *Column) memberValue(i int) uint64 {
+	if c.isSet() {
+		return 1 << i
+	}
+	return uint64(i) + 1 //nolint:gosec // it is an index
+}
+
+var (
+	member          = regexp.MustCompile(`'(?:[^']|'')*'`)
+	unescapedMember = strings.NewReplacer("''", "'", `\\`, `\`, `\n`, "\n", `\r`, "\r", `\0`, "\x00")
+)
+
+// memberNames returns those of an ENUM or a SET.
+func (c *Column) memberNames() []string {
+	if c.Members != nil {
+		return c.Members
+	}
+	names := member.FindAllString(c.Type, -1)
+	for i, name := range names {
+		names[i] = unescapedMember.Replace(name[1 : len(name)-1])
+	}
+	return names
 }

@@ -133,11 +133,13 @@ func (c *Column) referByName(named map[string][]*Column) {
 		end := c.table.Schema + "." + strings.Join(own[i:], "_")
 		targets := slices.DeleteFunc(slices.Clone(named[end]), func(t *Column) bool {
 			flag := strings.HasPrefix(c.Type, "tinyint") && !strings.HasPrefix(t.Type, "tinyint")
-			return t.class != c.class || t.integer != c.integer || flag
+			ownKey := t.table == c.table && i == 0 // order_article.article_id is not about another such row
+			return t.class != c.class || t.integer != c.integer || flag || (ownKey && t != c)
 		})
 		if len(targets) == 0 {
 			continue
 		}
+		c.named = slices.DeleteFunc(slices.Clone(targets), func(t *Column) bool { return t == c || !t.identifies() })
 		target := slices.MaxFunc(targets, func(a, b *Column) int { return c.closeness(a) - c.closeness(b) })
 		tied := func(t *Column) bool { return t != target && c.closeness(t) == c.closeness(target) }
 		switch {
@@ -156,15 +158,21 @@ func (c *Column) referByName(named map[string][]*Column) {
 	}
 }
 
+// sameName outweighs any likeness of the tables' names.
+const sameName = 1000
+
 func (c *Column) closeness(target *Column) (score int) {
 	own, theirs := words(c.table.Table), words(target.table.Table)
 	for score < min(len(own), len(theirs)-1) && own[score] == theirs[score] {
 		score++
 	}
-	if target.automatic() {
-		return 2*score + 1
+	if score *= 2; target.automatic() {
+		score++
 	}
-	return 2 * score
+	if strings.EqualFold(c.Name, target.Name) {
+		score += sameName
+	}
+	return score
 }
 
 // findKind knows tables of names and values, and pairs such as entity_type and entity_id.

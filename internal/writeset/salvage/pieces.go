@@ -48,6 +48,7 @@ func (p *Plan) makePieces() {
 	}
 	p.linkKeys(g, rows)
 	p.linkParents(g, rows)
+	p.linkUnexplained(g, rows)
 	linkReplacements(g, rows)
 	p.pieceOf = make([]*piece, len(g))
 	for _, entries := range g.components(p.lost.entries) {
@@ -117,6 +118,20 @@ func (p *Plan) linkParents(g graph, rows []*row) {
 		g.need(l.child.entry, l.parent.entry)
 		if !later || !shared {
 			g.need(l.parent.entry, l.child.entry)
+		}
+	}
+}
+
+// linkUnexplained lets a value come back only with the new rows whose id it equals. Without them, it could be the id of
+// a row that the kept side has made.
+func (p *Plan) linkUnexplained(g graph, rows []*row) {
+	for _, r := range rows {
+		for i := range r.mentions {
+			if m := &r.mentions[i]; m.written(r) {
+				for _, d := range p.unexplained(r, m) {
+					g.need(r.entry, d.row.entry)
+				}
+			}
 		}
 	}
 }
@@ -245,6 +260,21 @@ func (p *Plan) reasonOf(e *entry) cause {
 		return cause{Depends, "in the same piece of work, " + w.cause.why}
 	}
 	return cause{Depends, "in a piece of work that it needs, " + w.cause.why}
+}
+
+// reasonsOf returns all causes in a piece, or else that of a piece that it needs.
+func (p *Plan) reasonsOf(w *piece) (all []cause) {
+	for _, e := range w.entries {
+		for _, c := range append([]cause{p.causes[e.index]}, p.further[e]...) {
+			if c.reason != "" {
+				all = lists.AppendNew(all, c)
+			}
+		}
+	}
+	if all == nil {
+		return []cause{p.reasonOf(w.entries[0])}
+	}
+	return all
 }
 
 // Restored counts the pieces and transactions that are in the SQL.

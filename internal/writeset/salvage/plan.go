@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 
@@ -38,8 +39,9 @@ type Plan struct {
 	pieces []*piece // each after those that it needs
 
 	rules   Rules
-	causes  []cause // by the index of an entry, as is pieceOf
+	causes  []cause // the first, by the index of an entry, as is pieceOf
 	pieceOf []*piece
+	further map[*entry][]cause
 	clashes map[*row]*row    // with a row of the kept side
 	moves   map[*id]bool     // the ids that may get a new value
 	twins   map[string][]*id // by value: ids of several tables that one place may stand for
@@ -49,7 +51,10 @@ type Plan struct {
 
 // NewPlan decides. despiteGaps leaves it to the checks in the SQL to find what missing transactions have done.
 func (s *Study) NewPlan(rules Rules, despiteGaps bool) *Plan {
-	p := &Plan{Study: s, rules: rules, causes: make([]cause, len(s.lost.entries)), clashes: map[*row]*row{}}
+	p := &Plan{
+		Study: s, rules: rules, causes: make([]cause, len(s.lost.entries)),
+		clashes: map[*row]*row{}, further: map[*entry][]cause{},
+	}
 	for _, e := range s.lost.entries {
 		p.checkEntry(e)
 	}
@@ -69,10 +74,12 @@ func (s *Study) NewPlan(rules Rules, despiteGaps bool) *Plan {
 	return p
 }
 
-// hold keeps the first cause.
 func (p *Plan) hold(e *entry, reason Reason, why string) {
-	if p.causes[e.index].reason == "" {
-		p.causes[e.index] = cause{reason, why}
+	switch c, first := (cause{reason, why}), &p.causes[e.index]; {
+	case first.reason == "":
+		*first = c
+	case *first != c:
+		p.further[e] = lists.AppendNew(p.further[e], c)
 	}
 }
 
@@ -90,8 +97,8 @@ func (p *Plan) checkEntry(e *entry) {
 		p.hold(e, Unsupported, e.unread.Error())
 	}
 	for _, r := range e.rows {
-		if !p.leavesOut(r) {
-			p.checkTable(r)
+		if c := p.tableCause(r); c.reason != "" && !p.leavesOut(r) {
+			p.hold(e, c.reason, c.why)
 		}
 	}
 }
@@ -99,27 +106,31 @@ func (p *Plan) checkEntry(e *entry) {
 // largestRow keeps a statement within the default max_allowed_packet, in hexadecimal too.
 const largestRow = 7 << 20
 
-func (p *Plan) checkTable(r *row) {
+// tableCause returns what its table has against a change.
+func (s *Study) tableCause(r *row) cause {
 	name, d := r.change.Table.Name, r.table
-	hold := func(reason Reason, why string) { p.hold(r.entry, reason, strings.Replace(why, "%", name.String(), 1)) }
-	switch {
-	case p.tables[name] == nil:
-		hold(NoDefinition, "% does not exist on the kept side, or the account could not see it")
-	case p.altered[name] || d.guessed:
-		hold(Schema, "% was altered, or its columns differ on the kept side")
-	case !d.Plain:
-		hold(Unsupported, "% is not a plain InnoDB table")
-	case d.identity() == nil && r.Before != nil:
-		hold(NoKey, "% has no primary key, so the row cannot be found")
-	case d.lacksValues(r.Before) || d.lacksValues(r.After):
-		hold(Unsupported, "% has a compressed column, or binlog_row_image was not FULL")
-	case r.size() > largestRow:
-		hold(Unsupported, "a row of % is too large for one statement")
-	case slices.Contains(d.Triggers, r.change.Operation):
-		hold(Trigger, "a trigger on % would run a second time")
-	case r.cascades() && !p.lost.hasMade(r):
-		hold(Cascade, "a foreign key to % would also change rows of the kept side")
+	because := func(reason Reason, why string) cause {
+		return cause{reason, strings.Replace(why, "%", name.String(), 1)}
 	}
+	switch {
+	case s.tables[name] == nil:
+		return because(NoDefinition, "% does not exist on the kept side, or the account could not see it")
+	case s.altered[name] || d.guessed:
+		return because(Schema, "% was altered, or its columns differ on the kept side")
+	case !d.Plain:
+		return because(Unsupported, "% is not a plain InnoDB table")
+	case d.identity() == nil && r.Before != nil:
+		return because(NoKey, "% has no primary key, so the row cannot be found")
+	case d.lacksValues(r.Before) || d.lacksValues(r.After):
+		return because(Unsupported, "% has a compressed column, or binlog_row_image was not FULL")
+	case r.size() > largestRow:
+		return because(Unsupported, "a row of % is too large for one statement")
+	case slices.Contains(d.Triggers, r.change.Operation):
+		return because(Trigger, "a trigger on % would run a second time")
+	case r.cascades() && !s.lost.hasMade(r):
+		return because(Cascade, "a foreign key to % would also change rows of the kept side")
+	}
+	return cause{}
 }
 
 func (r *row) size() (bytes int) {

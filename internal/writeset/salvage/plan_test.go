@@ -277,7 +277,7 @@ func TestAColumnThatRefersToTwoTablesIsNotRenumbered(t *testing.T) {
 	}
 	for _, r := range NewStudy(&s.Saved).Propose(false).Rules {
 		if r.selectors != nil {
-			t.Error(r.line())
+			t.Error(r.key())
 		}
 	}
 }

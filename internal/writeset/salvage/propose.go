@@ -20,43 +20,101 @@ var (
 	stamp      = regexp.MustCompile(`(?i)(touched|updated|modified|changed|last_?(seen|login|active|visit|update))`)
 )
 
-// Proposal is the rules that the data suggests.
+// Proposal is the rules that the data suggests, and the entries on which only a person can decide.
 type Proposal struct {
 	*Study
-	Rules       Rules
-	unsure      lists.Groups[place, string] // with the tables whose ids they may have
-	chance      lists.Groups[*Column, selector]
-	growth      map[*Definition]int // in rows, on the losing side
-	referred    map[*Definition]bool
-	despiteGaps bool
-	plan        *Plan // with the rules
+	Rules    Rules
+	open     map[*rule][]selector
+	notes    map[note]string
+	growth   map[*Definition]int // in rows, on the losing side
+	referred map[*Definition]bool
+	plan     *Plan // with the rules
+	hoped    *Plan // and with all open entries that excuse or skip something
+}
+
+// note is the key of what is said beside an entry.
+type note struct {
+	rule *rule
+	selector
 }
 
 // Propose changes nothing: a rule applies only if the person passes it.
 func (s *Study) Propose(despiteGaps bool) *Proposal {
-	p := &Proposal{Study: s, despiteGaps: despiteGaps}
+	p := &Proposal{Study: s, open: map[*rule][]selector{}, notes: map[note]string{}}
 	p.survey()
 	p.proposeForHotRows()
 	plan := s.NewPlan(p.Rules, true)
 	rows := plan.active(s.lost)
-	for _, r := range rows {
-		for i := range r.mentions {
-			p.proposeForMention(plan, r, &r.mentions[i])
-		}
-	}
+	p.proposeReferences(plan, rows)
 	for _, r := range rows {
 		if d := s.lost.idOf(r); d != nil && !p.Rules.renumbers(d.column) {
 			p.rule(renumber, r.table, d.column)
 		}
 	}
-	p.proposeToIgnore()
 	p.proposeToMerge(rows)
+	p.plan = s.NewPlan(p.Rules, despiteGaps)
+	for _, r := range rows {
+		p.askAboutCause(r)
+	}
 	slices.SortStableFunc(p.Rules, func(a, b *rule) int {
 		return cmp.Or(cmp.Compare(a.table.Schema, b.table.Schema),
 			slices.Index(actions, a.action)-slices.Index(actions, b.action))
 	})
-	p.plan = s.NewPlan(p.Rules, despiteGaps)
+	p.hoped = p.plan
+	if all := p.withOpen(); len(all) > len(p.Rules) {
+		p.hoped = s.NewPlan(all, despiteGaps)
+	}
 	return p
+}
+
+func (p *Proposal) withOpen() Rules {
+	all := slices.Clone(p.Rules)
+	for _, r := range p.Rules {
+		if p.open[r] != nil && !r.action.namesPlaces() {
+			all = append(all, &rule{action: r.action, table: r.table, selectors: p.open[r]})
+		}
+	}
+	return all
+}
+
+// ask adds an entry as a comment.
+func (p *Proposal) ask(a action, d *Definition, s selector, why string, targets ...*Column) {
+	const most = 30 // for one table
+	if s.table.guessed {
+		return
+	}
+	if r := p.rule(a, d, targets...); len(p.open[r]) < most && !slices.Contains(r.selectors, s) {
+		p.open[r], p.notes[note{r, s}] = lists.AppendNew(p.open[r], s), why
+	}
+}
+
+// askAboutCause offers a rule against what holds a change back.
+func (p *Proposal) askAboutCause(r *row) {
+	if c := p.tableCause(r); c.reason != "" {
+		p.ask(skip, r.table, selector{table: r.table}, "if its lost rows do not matter: "+c.why)
+	}
+	if d, found := p.doubles[r]; found && !p.plan.isExplained(r, d.column) {
+		p.ask(ignore, r.table, r.placeOf(d.column, r.After).selector(), "if two rows may have the same number here")
+		return
+	}
+	if p.plan.clashes[r] == nil || p.lost.idOf(r) != nil && p.plan.pinned[p.lost.idOf(r)] != nil {
+		return
+	}
+	for _, c := range r.table.Columns {
+		at := r.placeOf(c, r.last())
+		_, isNumber := r.difference(c.index)
+		switch changed := r.Before != nil && r.sets(c.index) && !c.inKey() && p.plan.treatment(r, c) == exactly; {
+		case p.counters[at]:
+		case changed && isNumber && c.parent == nil:
+			p.ask(add, r.table, at.selector(), "if it is a quantity: both sides changed it")
+		case c.kind != nil:
+			wholeRow := at.selector()
+			wholeRow.column = nil
+			p.ask(skip, r.table, wholeRow, "if the kept row may stay")
+		case changed:
+			p.ask(skip, r.table, at.selector(), "if the kept value may stay: both sides changed the row")
+		}
+	}
 }
 
 func (p *Proposal) survey() {
@@ -164,31 +222,6 @@ func (p *Proposal) proposeForColumn(r *row, at place) {
 	}
 }
 
-func (p *Proposal) proposeForMention(plan *Plan, r *row, m *mention) {
-	if m.column.automatic() || !m.written(r) {
-		return
-	}
-	parents, _ := plan.parents(r, m)
-	for _, d := range parents {
-		switch {
-		case !d.column.automatic() || plan.leavesOut(d.row):
-		case p.evidence.belief(m.place, d.column) >= likely && m.rigid:
-		case p.evidence.belief(m.place, d.column) >= likely:
-			targets := slices.DeleteFunc(p.evidence.parentsOf(m.place), func(c *Column) bool {
-				return !c.automatic() || c.table.Schema != d.column.table.Schema
-			})
-			slices.SortFunc(targets, func(a, b *Column) int { return cmp.Compare(a.String(), b.String()) })
-			p.choose(renumber, targets[0].table, m.selector(), targets...)
-		case p.evidence.seemsChance(m.place, d.column):
-			if !slices.Contains(p.chance.Of[m.column], m.selector()) {
-				p.chance.Add(m.column, m.selector())
-			}
-		case !slices.Contains(p.unsure.Of[m.place], d.column.table.Table):
-			p.unsure.Add(m.place, d.column.table.Table)
-		}
-	}
-}
-
 // proposeToMerge looks for a tag or the like that both sides have made. It is not for any equal row: a unique key is
 // often there to refuse the second try of a payment.
 func (p *Proposal) proposeToMerge(rows []*row) {
@@ -242,19 +275,4 @@ func (d *Definition) labels() []int {
 		return []int{slug.index}
 	}
 	return nil
-}
-
-// proposeToIgnore names a whole column, unless that would hide a place that a person must decide on.
-func (p *Proposal) proposeToIgnore() {
-	for _, c := range p.chance.Keys {
-		chosen := []selector{{table: c.table, column: c}}
-		if slices.ContainsFunc(p.unsure.Keys, func(at place) bool { return at.column == c }) {
-			chosen = slices.DeleteFunc(p.chance.Of[c], func(s selector) bool {
-				return slices.ContainsFunc(p.unsure.Keys, func(at place) bool { return at.selector() == s })
-			})
-		}
-		for _, s := range chosen {
-			p.choose(ignore, c.table, s)
-		}
-	}
 }

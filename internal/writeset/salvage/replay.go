@@ -18,6 +18,7 @@ type replay struct {
 	checked    map[string]bool
 	variables  map[*id]string // that hold the new values of ids
 	youngest   map[family]*id
+	named      int // variables so far
 }
 
 func (s *script) replay(w *piece, rows []*row) []string {
@@ -38,6 +39,11 @@ func (s *script) replay(w *piece, rows []*row) []string {
 }
 
 func (p *replay) add(statement string) { p.statements = append(p.statements, statement) }
+
+func (p *replay) newVariable() string {
+	p.named++
+	return fmt.Sprint("@id", p.named)
+}
 
 // mustChange adds a statement and its check as one, since ROW_COUNT() does not outlast a block.
 func (p *replay) mustChange(r *row, statement string) {
@@ -69,7 +75,7 @@ func (p *replay) current(d *id) string {
 		return d.literal()
 	}
 	if p.variables[d] == "" {
-		p.variables[d] = fmt.Sprint("@id", len(p.variables)+1)
+		p.variables[d] = p.newVariable()
 		p.add(fmt.Sprintf("SET %s = COALESCE((SELECT new_id%s), %s)", p.variables[d], p.mapping(d), d.literal()))
 	}
 	return p.variables[d]
@@ -248,7 +254,7 @@ func (p *replay) choose(d *id) (statement string) {
 	if i := slices.IndexFunc(twins, func(twin *id) bool { return p.variables[twin] != "" }); i >= 0 {
 		value = p.variables[twins[i]]
 	}
-	p.variables[d] = fmt.Sprint("@id", len(p.variables)+1)
+	p.variables[d] = p.newVariable()
 	return "SET " + p.variables[d] + " = " + value + ";\n    "
 }
 
@@ -257,7 +263,7 @@ func (p *replay) isTaken(d *id) string {
 	if idIn(p.kept.made[d.value], d.column) != nil {
 		return "TRUE"
 	}
-	return fmt.Sprintf("EXISTS (SELECT 1 FROM %s WHERE %s = %s)", d.row.name(), quote.Name(d.column.Name), d.literal())
+	return d.column.has(d.literal())
 }
 
 // fresh returns an id above all that either side gave out, so that nobody holds it for another row. Once a table is
@@ -278,13 +284,12 @@ func (p *replay) fresh(twins []*id) string {
 	return fmt.Sprintf("IF(%s >= %d, NULL, %[2]d + 1)", highest[0], top)
 }
 
-// checkParents does for undeclared references what the server does for declared ones. It also makes sure that no file
+// checkParents does for the references of the rules what the server does for declared ones. It also makes sure that no file
 // with other rules has renumbered a row to which this one refers by its old id.
 func (p *replay) checkParents(r *row) {
 	for i := range r.mentions {
-		parents, _ := p.parents(r, &r.mentions[i])
-		for _, d := range parents {
-			if d.column.automatic() && !p.moves[d] && p.pieceOf[d.row.entry.index] != p.piece {
+		for _, d := range slices.Concat(p.numbered(r, &r.mentions[i]), p.unexplained(r, &r.mentions[i])) {
+			if !p.moves[d] && p.pieceOf[d.row.entry.index] != p.piece {
 				p.checkOnce("NOT EXISTS (SELECT 1"+p.mapping(d)+")", "a row that it refers to has a new id: use the same rules")
 			}
 		}
@@ -297,20 +302,21 @@ func (p *replay) checkParents(r *row) {
 		}
 		parent := p.undeclaredParent(c)
 		if parent != nil && idIn(slices.Concat(p.lost.made[value], p.lost.removed[value]), parent) == nil {
-			p.checkOnce(fmt.Sprintf("EXISTS (SELECT 1 FROM %s WHERE %s = %s)", parent.table.name(), quote.Name(parent.Name),
-				c.literal(r.After[c.index])), c.String()+" refers to a row of "+parent.table.Table+" that is gone")
+			// A value that the column has already, such as one for "nobody", makes nothing worse.
+			literal := c.literal(r.After[c.index])
+			p.checkOnce(parent.has(literal)+" OR "+c.has(literal),
+				c.String()+" refers to a row of "+parent.table.Table+" that is gone")
 		}
 	}
 }
 
-// undeclaredParent returns what all values of a column refer to, by a rule, by its name or by its data; else nil.
+func (c *Column) has(literal string) string {
+	return fmt.Sprintf("EXISTS (SELECT 1 FROM %s WHERE %s = %s)", c.table.name(), quote.Name(c.Name), literal)
+}
+
+// undeclaredParent returns what all values of a column refer to by a rule, or nil.
 func (s *script) undeclaredParent(c *Column) *Column {
-	targets, said := s.rules.targets(&row{table: c.table}, &mention{place: place{column: c}})
-	if !said {
-		// That some texts are the key of a row says nothing of the others.
-		byText := func(target *Column) bool { return !target.integer && target != c.parent }
-		targets = slices.DeleteFunc(s.evidence.parentsOf(place{column: c}), byText)
-	}
+	targets, _ := s.rules.ofColumn(c)
 	if len(targets) != 1 || c.declared || c.automatic() {
 		return nil
 	}

@@ -81,6 +81,9 @@ func (r *Result) Report(width int) string {
 	}
 	say("Held back: " + pieces(p.held()) + ", in " + r.path("held-back.txt") + ".")
 	out.WriteString(causeTable(causes, listed, width) + "\n")
+	if unmatched := p.unmatched(); unmatched != nil && !r.Private {
+		say("No lost row matches " + phrase.Some(unmatched) + ". Write a value without quotes, and in its exact case.")
+	}
 	say(r.advice(causes, transactions)...)
 	return out.String()
 }
@@ -97,6 +100,10 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 		lines = append(lines, fmt.Sprintf("With the proposed rules, %d %% of the transactions are restored or skipped. "+
 			"Review %[2]s, and run this again with --rules %[2]s and a new --output.",
 			100*withRules/len(r.Plan.lost.entries), r.path("rules.toml")))
+	}
+	if r.Proposal != nil && r.Proposal.hoped.settled() > max(withRules, r.Plan.settled()) {
+		lines = append(lines, fmt.Sprintf("%s has open questions. If you answer them, up to %d %% are restored or skipped.",
+			r.path("rules.toml"), 100*r.Proposal.hoped.settled()/len(r.Plan.lost.entries)))
 	}
 	if len(r.Plan.moves) > 0 && restored > 0 {
 		lines = append(lines, "Rows whose ids are taken get new ones. The table "+idsTable+" will list the old and the new.")

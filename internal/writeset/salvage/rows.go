@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/server/quote"
@@ -24,7 +25,7 @@ const rowsPreamble = `-- The rows of %s, before and after their change, in a sch
 
 SET NAMES utf8mb4;
 SET SESSION sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00';
-CREATE DATABASE IF NOT EXISTS %[2]s CHARACTER SET utf8mb4;
+CREATE DATABASE IF NOT EXISTS %[2]s CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci;
 `
 
 const (
@@ -99,21 +100,33 @@ func excerpt(statements []string) string {
 
 // unusedName numbers a table whose name is too long, or whose rows are from before and after an ALTER.
 func (d *Definition) unusedName(used map[string]bool) string {
-	const longest = 64
-	name := []rune(d.String())
-	if len(name) > longest || used[strings.ToLower(string(name))] {
-		suffix := []rune(fmt.Sprint("~", len(used)))
-		name = append(name[:min(len(name), longest-len(suffix))], suffix...)
+	name := d.String()
+	if !fitsAsName(name) || used[strings.ToLower(name)] {
+		start, suffix := []rune(name), fmt.Sprint("~", len(used))
+		for !fitsAsName(string(start) + suffix) {
+			start = start[:len(start)-1]
+		}
+		name = string(start) + suffix
 	}
-	used[strings.ToLower(string(name))] = true
-	return string(name)
+	used[strings.ToLower(name)] = true
+	return name
+}
+
+var plainInFile = regexp.MustCompile(`\w`)
+
+// fitsAsName also counts the bytes of the table's file name, where other characters than these take five.
+func fitsAsName(name string) bool {
+	const mostCharacters, mostBytes, escaped = 64, 240, 5
+	all, plain := utf8.RuneCountInString(name), len(plainInFile.FindAllString(name, -1))
+	return all <= mostCharacters && plain+escaped*(all-plain) <= mostBytes
 }
 
 var (
 	portable = regexp.MustCompile(`^((tiny|small|medium|big)?int|decimal|float|double|year|date|datetime|time|` +
 		`(var)?(char|binary)|(tiny|medium|long)?(text|blob))(\(\d+(,\d+)?\))?( unsigned)?( |$)`)
-	asText  = regexp.MustCompile(`^(enum|set|uuid|inet|json)`)
-	ownName = regexp.MustCompile(`(?i)^_+(row|image|operation|seqno|at|piece|reason)$`)
+	asText     = regexp.MustCompile(`^(enum|set|uuid|inet|json)`)
+	unicodeSet = regexp.MustCompile(`^(utf|ucs)\w+$`)
+	ownName    = regexp.MustCompile(`(?i)^_+(row|image|operation|seqno|at|piece|reason)$`)
 )
 
 // portableType is one that MariaDB and MySQL both have, without defaults, checks or keys.
@@ -126,6 +139,8 @@ func (c *Column) portableType() string {
 		return "bigint unsigned"
 	case plain == "":
 		return "longblob"
+	case unicodeSet.MatchString(c.Charset): // its default collation differs between a client and an applier
+		return plain + " CHARACTER SET " + c.Charset + " COLLATE " + c.Charset + "_general_ci"
 	case charsetName.MatchString(c.Charset):
 		return plain + " CHARACTER SET " + c.Charset
 	default:

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/edited"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/phrase"
@@ -22,13 +23,17 @@ type action string
 
 const (
 	renumber action = "renumber" // give the table's clashing rows new ids, and change them in these places
+	refer    action = "refer"    // these places have keys of the table, which is not numbered by the server
 	merge    action = "merge"    // a new row is the kept one that has the same values in these columns
 	add      action = "add"      // apply changes of these columns as differences
 	skip     action = "skip"     // restore nothing of these rows or columns
 	ignore   action = "ignore"   // numbers in these columns are no ids
 )
 
-var actions = []action{renumber, merge, add, skip, ignore}
+var actions = []action{renumber, refer, merge, add, skip, ignore}
+
+// namesPlaces reports whether the entries of a rule are places in any table that have ids of its own.
+func (a action) namesPlaces() bool { return a == renumber || a == refer }
 
 // Rules are what a person has said about the application. Without any, nothing is restored other than it was.
 type Rules []*rule
@@ -83,7 +88,7 @@ func (s *Study) ParseRules(text []byte) (rules Rules, err error) {
 
 func (s *Study) parseRule(a action, name writeset.Name, texts []string) (*rule, error) {
 	if !slices.Contains(actions, a) {
-		return nil, errors.New("there is no such rule: use renumber, merge, add, skip or ignore")
+		return nil, errors.New("there is no such rule: use renumber, refer, merge, add, skip or ignore")
 	}
 	r, tables := &rule{action: a}, []string{name.Table}
 	if a == renumber && s.tables[name] == nil {
@@ -98,7 +103,14 @@ func (s *Study) parseRule(a action, name writeset.Name, texts []string) (*rule, 
 		}
 	}
 	if slices.Contains(r.targets, nil) {
-		return nil, errors.New("only an AUTO_INCREMENT column without a foreign key can be renumbered, so remove the rule")
+		return nil, errors.New("only an AUTO_INCREMENT column without a foreign key can be renumbered: " +
+			"use refer, or remove the rule")
+	}
+	if a == refer {
+		if len(r.table.identity()) != 1 {
+			return nil, errors.New("its primary key must have one column")
+		}
+		r.targets = []*Column{r.table.Columns[r.table.identity()[0]]}
 	}
 	for _, text := range texts {
 		chosen, err := s.parseSelector(r, strings.TrimSpace(text))
@@ -130,7 +142,7 @@ func (s *Study) parseSelector(r *rule, text string) (chosen selector, err error)
 		return chosen, errors.New("name a column")
 	}
 	chosen = selector{table: r.table, column: r.table.column(parts[1]), pattern: parts[2], value: parts[4]}
-	if r.action == renumber {
+	if r.action.namesPlaces() {
 		if chosen.column = s.columnNamed(r.table.Schema, parts[1]); chosen.column == nil {
 			return chosen, errors.New("there is no such column: write TABLE.COLUMN")
 		}
@@ -219,8 +231,25 @@ func (rules Rules) has(a action, r *row, c *Column) bool {
 	return false
 }
 
-// targets returns the columns to which a foreign key or the rules say that a value refers; none if it is ignored.
+// targets returns the columns to which a foreign key or the rules say that a value refers; none if it is ignored. A key
+// that is itself a reference is followed.
 func (rules Rules) targets(r *row, m *mention) (targets []*Column, said bool) {
+	targets, said = rules.directTargets(r, m)
+	for i := 0; i < len(targets); i++ {
+		further, _ := rules.ofColumn(targets[i])
+		for _, c := range further {
+			targets = lists.AppendNew(targets, c)
+		}
+	}
+	return targets, said
+}
+
+// ofColumn is directTargets for all values of a column.
+func (rules Rules) ofColumn(c *Column) (targets []*Column, said bool) {
+	return rules.directTargets(&row{table: c.table}, &mention{place: place{column: c}})
+}
+
+func (rules Rules) directTargets(r *row, m *mention) (targets []*Column, said bool) {
 	switch {
 	case m.column.declared && m.pattern == "":
 		return []*Column{m.column.parent}, true
@@ -228,20 +257,52 @@ func (rules Rules) targets(r *row, m *mention) (targets []*Column, said bool) {
 		return []*Column{m.column}, true
 	}
 	for _, rule := range rules {
-		for i := range rule.selectors {
-			switch s := &rule.selectors[i]; {
-			case s.column != m.column:
-			case rule.action == renumber && s.hasMention(r, m):
-				targets, said = append(targets, rule.targets...), true
-			case rule.action == add, rule.action == ignore:
-				inColumn := s.pattern == "" && s.hasRow(r)
-				said = said || inColumn || s.hasMention(r, m)
+		for i := 0; rule.action.namesPlaces() && i < len(rule.selectors); i++ {
+			if rule.selectors[i].hasMention(r, m) {
+				targets = append(targets, rule.targets...)
 			}
 		}
 	}
-	return targets, said
+	return targets, targets != nil || rules.excuses(r, m)
+}
+
+// excuses reports whether a rule says that a value is no id.
+func (rules Rules) excuses(r *row, m *mention) bool {
+	for _, rule := range rules {
+		says := func(s selector) bool {
+			return s.column == m.column && (s.pattern == "" && s.hasRow(r) || s.hasMention(r, m))
+		}
+		if (rule.action == add || rule.action == ignore) && slices.ContainsFunc(rule.selectors, says) {
+			return true
+		}
+	}
+	return false
 }
 
 func (rules Rules) renumbers(c *Column) bool {
-	return slices.ContainsFunc(rules, func(r *rule) bool { return slices.Contains(r.targets, c) })
+	return slices.ContainsFunc(rules, func(r *rule) bool { return r.action == renumber && slices.Contains(r.targets, c) })
+}
+
+// unmatched returns the entries with a condition or a pattern that no lost row meets, as they stand in the file.
+func (p *Plan) unmatched() (texts []string) {
+	var rows lists.Groups[*Definition, *row]
+	for _, r := range p.lost.rows {
+		rows.Add(r.table, r)
+	}
+	for _, rule := range p.rules {
+		for _, s := range rule.selectors {
+			if (s.where != nil || s.pattern != "") && !slices.ContainsFunc(rows.Of[s.table], s.matches) {
+				texts = append(texts, rule.key()+" = "+rule.entry(s))
+			}
+		}
+	}
+	return texts
+}
+
+func (s *selector) matches(r *row) (found bool) {
+	if s.pattern == "" {
+		return s.hasRow(r)
+	}
+	r.eachMention(r.last(), func(m mention) { found = found || s.hasMention(r, &m) })
+	return found
 }

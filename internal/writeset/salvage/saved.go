@@ -35,6 +35,8 @@ type Saved struct {
 	// These are as a server of that side said when it was asked for the tables.
 	ClusterName string `json:"cluster_name,omitempty"`
 	MySQL       bool   `json:"mysql,omitempty"`
+	// Fits are what the kept data says about guessed references, by guessed.name.
+	Fits map[string]Fit `json:"fits,omitempty"`
 }
 
 const format, version, extension = "galeratop lost writes", 1, ".gtw"

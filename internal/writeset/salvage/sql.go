@@ -40,9 +40,11 @@ DELIMITER //
 BEGIN NOT ATOMIC
 `
 
+// createTables names the collation: from MariaDB 11.5 on, an applier has another default than a client.
 const createTables = `CREATE TABLE IF NOT EXISTS %s (id VARBINARY(40) PRIMARY KEY) ENGINE = InnoDB;
-  CREATE TABLE IF NOT EXISTS %s (salvaged VARBINARY(40), table_name VARCHAR(129) CHARSET utf8mb4,
-    old_id BIGINT UNSIGNED, new_id BIGINT UNSIGNED, PRIMARY KEY (salvaged, table_name, old_id)) ENGINE = InnoDB`
+  CREATE TABLE IF NOT EXISTS %s (salvaged VARBINARY(40), table_name VARCHAR(129),
+    old_id BIGINT UNSIGNED, new_id BIGINT UNSIGNED, PRIMARY KEY (salvaged, table_name, old_id))
+    ENGINE = InnoDB CHARSET utf8mb4 COLLATE utf8mb4_general_ci`
 
 // A piece is one transaction in one or more blocks. Each block runs only if the one before it has reached its end, so
 // that nothing is committed after an error of any kind, whether the client stops or not. Some errors have the state

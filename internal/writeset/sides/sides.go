@@ -32,6 +32,7 @@ type Side struct {
 	unkept   []*writeset.Transaction
 	fork     int64 // 0 if unknown
 	lastRead int64
+	lacks    int64 // see writeset.Reader
 	bytes    int
 	// founded: it began a history of its own, on data that no write-set shows. That may have been a backup.
 	founded bool
@@ -100,6 +101,9 @@ func (s *Side) read(ctx context.Context) {
 		s.Unread = model.Printable(err.Error(), 400)
 	}
 	s.Notes, s.History, s.lastRead = notes, r.History, r.Has.Span().Last
+	if s.source.Last <= 0 { // no server or grastate.dat says where it ends
+		s.lacks = r.Lacks
+	}
 	if len(r.Has) == 0 && strings.Trim(s.History, "0-") == "" { // a start that has failed leaves such a gcache
 		s.History = ""
 	}
@@ -187,7 +191,7 @@ func (s *Side) findGaps(fork int64) {
 			has.Add(seqno)
 		}
 	}
-	since := writeset.Range{First: fork, Last: max(s.source.Last, s.lastRead)}
+	since := writeset.Range{First: fork, Last: max(s.source.Last, s.lastRead, s.lacks)}
 	// Binary logs have no views.
 	s.Gaps = slices.DeleteFunc(has.Lacking(since), func(gap writeset.Range) bool {
 		return gap.First > 0 && s.source.Log.Views(gap.First, gap.Last) == gap.Last-gap.First+1

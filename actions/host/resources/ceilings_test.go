@@ -1,0 +1,38 @@
+package resources
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/galeratop/galeratop/internal/clue"
+)
+
+func TestEachFileSystemIsNamedOnce(t *testing.T) {
+	dirs := []clue.Dir{{Path: "/data"}, {Path: "/data/log"}, {Path: "/tmp"}, {Path: "/gone"}, {Path: "/btrfs"}, {Path: "/shut"}}
+	noInodes := fileSystem{size: 1 << 30, free: 1 << 29, inodes: 1000, freeInodes: 2}
+	full := fileSystem{size: 1 << 28, inodes: 9000, freeInodes: 8000}
+	got := exhausted(dirs, []fileSystem{noInodes, noInodes, full, {missing: true}, {size: 1 << 40, free: 1 << 32}, {}})
+	want := []clue.Limit{
+		{Of: clue.Inodes, Used: 998, Most: 1000, In: dirs[0]},
+		{Of: clue.Room, Used: 1 << 28, Most: 1 << 28, In: dirs[2]},
+		{Of: clue.Directory, In: dirs[3]},
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestTheTasksOfAParentCgroupCount(t *testing.T) {
+	r := &Reader{session: kernel{
+		"/proc/7/cgroup":                            "0::/system.slice/mariadb.service\n",
+		"/proc/7/limits":                            "Max processes             4096                 4096      processes\n",
+		"/proc/7/status":                            "Threads:\t40\n",
+		"/cg/system.slice/pids.max":                 "100\n",
+		"/cg/system.slice/pids.current":             "97\n",
+		"/cg/system.slice/mariadb.service/pids.max": "max\n",
+	}, cgroups: []mount{{root: "/", point: "/cg", kind: "cgroup2"}}}
+	r.process.pid = "7"
+	if got := r.processLimits(t.Context()); !slices.Equal(got, []clue.Limit{{Of: clue.Tasks, Used: 97, Most: 100}}) {
+		t.Errorf("%+v", got)
+	}
+}

@@ -1,0 +1,112 @@
+package faults
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+	"github.com/galeratop/galeratop/model"
+)
+
+// checkHosts runs a cold check with access to this host.
+func checkHosts(t *testing.T, c *cluster.Cluster, args ...string) (s model.Snapshot) {
+	t.Helper()
+	config := scene.Config(t, c, "host_command = []\n")
+	got := program.Command(t, append([]string{"check", "--no-defaults", "--config", config, "--format", "json", "shop"}, args...)...)
+	if err := json.Unmarshal([]byte(got.Out), &s); err != nil {
+		t.Fatalf("%v: %+v", err, got)
+	}
+	return s
+}
+
+// wantFinding returns the finding of a rule, with its evidence as one text.
+func wantFinding(t *testing.T, s model.Snapshot, rule string) (f model.Finding, evidence string) {
+	t.Helper()
+	i := slices.IndexFunc(s.Findings, func(f model.Finding) bool { return f.Rule == rule })
+	if i < 0 {
+		t.Fatalf("no finding %s: %s", rule, s.Headline.Text)
+	}
+	for _, e := range s.Findings[i].Evidence {
+		evidence += e.Value + "\n"
+	}
+	return s.Findings[i], evidence
+}
+
+// repeat sends statements over one new connection until the test ends, whatever their errors.
+func repeat(t *testing.T, n *cluster.Node, pause time.Duration, statements ...string) {
+	t.Helper()
+	db, err := sql.Open("mysql", "lab:lab@tcp("+n.Address+")/")
+	program.Must(t, err)
+	db.SetMaxOpenConns(1)
+	ctx, stop := context.WithCancel(context.Background())
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		for ; ctx.Err() == nil; time.Sleep(pause) {
+			for _, statement := range statements {
+				_, _ = db.ExecContext(context.WithoutCancel(ctx), statement)
+			}
+		}
+	}()
+	t.Cleanup(func() { stop(); <-done; _ = db.Close() })
+}
+
+func TestASymptomIsFollowedUp(t *testing.T) {
+	scratch, err := os.MkdirTemp("", "tmpdir")
+	program.Must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(scratch) })
+	program.Must(t, os.Chmod(scratch, 0o777))
+	c := cluster.Start(t, 2, cluster.WithNodeOption("db2", "tmpdir", scratch))
+	first, second := c.Node(1), c.Node(2)
+	scene.Exec(t, first, "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, v INT, body TEXT)",
+		"INSERT INTO d.t SELECT seq, 0, MD5(seq % 20) FROM d.seq_1_to_200")
+	const write = "UPDATE d.t SET v = v + 1 WHERE id = 1"
+
+	t.Run("expected duplicate keys", func(t *testing.T) {
+		repeat(t, first, 200*time.Millisecond, "INSERT INTO d.t VALUES (1, 0, '')", write)
+		time.Sleep(3 * time.Second)
+		s := checkHosts(t, c, "--trace")
+		if _, evidence := wantFinding(t, s, "statements-fail"); !strings.Contains(evidence, "1062") {
+			t.Errorf("the error is not quoted: %s", evidence)
+		}
+	})
+	t.Run("a trace leaves nothing", func(t *testing.T) {
+		repeat(t, first, 100*time.Millisecond, "SELECT * FROM d.missing WHERE pin = 'secret'")
+		before, err := first.Position(t.Context())
+		program.Must(t, err)
+		f, evidence := wantFinding(t, checkHosts(t, c, "--trace", "--privacy"), "statements-fail")
+		if f.Level != model.LevelWarning || !strings.Contains(evidence, "1146") || strings.Contains(evidence, "secret") {
+			t.Errorf("%v: %s", f.Level, evidence)
+		}
+		after, err := first.Position(t.Context())
+		program.Must(t, err)
+		var plugins int
+		program.Must(t, first.DB().QueryRowContext(t.Context(), "SELECT COUNT(*) FROM mysql.plugin").Scan(&plugins))
+		files, _ := filepath.Glob(first.DataDir + "/sql_errors*")
+		if after != before || plugins != 0 || files != nil {
+			t.Errorf("from %v to %v, with %d plugins and the files %v", before, after, plugins, files)
+		}
+	})
+	t.Run("an event runs nowhere", func(t *testing.T) {
+		scene.Exec(t, first, "CREATE EVENT d.tidy ON SCHEDULE EVERY 1 HOUR DO DO 1")
+		scene.Exec(t, second, "SET GLOBAL event_scheduler = ON")
+		wantFinding(t, checkHosts(t, c), "event-runs-nowhere")
+		scene.Exec(t, first, "DROP EVENT d.tidy")
+	})
+	t.Run("tmpdir is gone", func(t *testing.T) {
+		program.Must(t, os.RemoveAll(scratch))
+		repeat(t, second, 100*time.Millisecond, write, "SELECT body, COUNT(*) FROM d.t GROUP BY body")
+		if _, evidence := wantFinding(t, checkHosts(t, c, "--trace"), "limit-reached"); !strings.Contains(evidence, scratch) {
+			t.Error(evidence)
+		}
+	})
+}

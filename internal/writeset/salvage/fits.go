@@ -1,0 +1,120 @@
+package salvage
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/server/quote"
+)
+
+// Fit says how many different values of a place are keys of a table, on the kept side.
+type Fit struct {
+	Values int `json:"values"`
+	Found  int `json:"found"`
+}
+
+// refutes allows for a few rows that were deleted without their children.
+func (f Fit) refutes() bool { return 10*f.Found < 9*f.Values }
+
+func (f Fit) String() string {
+	if f.Values == 0 {
+		return "not tested on the kept data"
+	}
+	return fmt.Sprintf("%d of %d values are there", f.Found, f.Values)
+}
+
+// guessed says that a place may refer to a column.
+type guessed struct {
+	place
+	target *Column
+}
+
+func (g guessed) name() string {
+	return g.selector().text(".") + " > " + g.target.table.String() + "." + g.target.Name
+}
+
+func (s *Study) fit(at place, target *Column) Fit { return s.Fits[guessed{at, target}.name()] }
+
+// The tests are bounded: they may run on a cluster that has just been through an incident.
+const (
+	sampledRows, sampledLost = 2000, 200
+	testTime                 = 20 * time.Second // for all
+)
+
+// testGuesses asks the kept data about each guess that the proposal will need. What is not answered stays untested.
+func (s *Saved) testGuesses(ctx context.Context, session *ask.Session) {
+	ctx, cancel := context.WithTimeout(ctx, testTime)
+	defer cancel()
+	study, fits := NewStudy(s), map[string]Fit{}
+	guesses := study.guesses()
+	for _, g := range guesses.Keys {
+		err := session.Rows(ctx, g.query(guesses.Of[g]), 1, func(r ask.Row) {
+			fits[g.name()] = Fit{int(r.Num(0).V), int(r.Num(1).V)}
+		})
+		if ask.Broken(err) {
+			break
+		}
+	}
+	if s.Fits == nil {
+		s.Fits = fits
+	}
+	maps.Copy(s.Fits, fits)
+}
+
+// guesses returns those between numbers, each with lost values that would have to be old keys.
+func (s *Study) guesses() (all lists.Groups[guessed, string]) {
+	add := func(g guessed, value string) {
+		if g.column.integer && g.target.integer && !g.column.table.guessed && !g.target.table.guessed {
+			all.Add(g, value)
+			all.Of[g] = slices.Compact(all.Of[g][:min(len(all.Of[g]), sampledLost)])
+		}
+	}
+	for _, r := range s.lost.rows {
+		r.eachMention(r.After, func(m mention) {
+			if !m.isWhole() || !m.written(r) || m.column.automatic() || m.column.declared {
+				return
+			}
+			for _, target := range s.candidates(m.place) {
+				if idIn(slices.Concat(s.lost.made[m.value], s.kept.removed[m.value]), target) == nil {
+					add(guessed{m.place, target}, m.value)
+				} else {
+					add(guessed{m.place, target}, "0")
+				}
+			}
+		})
+	}
+	for _, c := range s.referrersOfRemoved() {
+		for _, target := range c.named {
+			add(guessed{place{column: c}, target}, "0")
+		}
+	}
+	return all
+}
+
+// query counts the values of the newest kept rows and of the lost ones, and those of them that are keys.
+func (g guessed) query(lost []string) string {
+	c, kind, order := g.column, "''", ""
+	if c.kind != nil {
+		kind = quote.Name(c.kind.Name)
+	}
+	if key := c.table.identity(); key != nil {
+		order = " ORDER BY " + quote.Name(c.table.Columns[key[0]].Name) + " DESC"
+	}
+	var values strings.Builder
+	fmt.Fprintf(&values, "SELECT DISTINCT v FROM (SELECT %s v, %s k FROM %s%s LIMIT %d) s WHERE v > 0 AND k = %s",
+		quote.Name(c.Name), kind, c.table.name(), order, sampledRows, quote.Literal(g.kind))
+	for _, value := range slices.Compact(slices.Sorted(slices.Values(lost))) {
+		if n, _ := strconv.ParseInt(value, 10, 64); n > 0 {
+			fmt.Fprint(&values, " UNION SELECT ", n)
+		}
+	}
+	return fmt.Sprintf("SELECT COUNT(*), SUM(EXISTS (SELECT 1 FROM %s p WHERE p.%s = d.v)) FROM (%s) d",
+		g.target.table.name(), quote.Name(g.target.Name), &values)
+}
