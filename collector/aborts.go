@@ -19,13 +19,12 @@ const abortsPace = 10 * time.Second
 // abortWatch follows one node's log while the node aborts transactions.
 type abortWatch struct {
 	address string
-	counted int64 // the node's counter at the last tick
-	unread  bool  // it has grown since the last read began
-	busy    bool
-	next    time.Time // no read before
-	failed  int       // reads in a row
-	news    LogNews   // nil until the log is found
+	counted int64   // the node's counter at the last tick
+	unread  bool    // it has grown since the last read began
+	failed  int     // reads in a row
+	news    LogNews // nil until the log is found
 	latest  *model.Aborts
+	errand
 }
 
 // fillAborts adds what the logs have told of brute-force aborts, and starts the reads that are due.
@@ -44,29 +43,27 @@ func (a *assembler) fillAborts(s *model.Snapshot) {
 		}
 		w.unread = w.unread || count.V > w.counted && n.LogsConflicts()
 		w.counted, n.Aborts = count.V, w.latest
-		if w.unread && !w.busy && !s.At.Before(w.next) {
-			a.readAborts(w, *n) // a copy, since the snapshot is still being written
+		if w.unread && w.isDue(s.At) {
+			a.readAborts(w, n, s.At)
 		}
 	}
 	maps.DeleteFunc(a.abortWatches, func(id string, _ *abortWatch) bool { return s.Node(id) == nil })
 }
 
-func (a *assembler) readAborts(w *abortWatch, n model.Node) {
-	w.unread, w.busy = false, true
+func (a *assembler) readAborts(w *abortWatch, n *model.Node, now time.Time) {
+	w.unread = false
 	news, got := w.news, &model.Aborts{Reading: model.Reading{At: time.Now()}}
 	if w.latest != nil {
 		got.Seen = w.latest.Seen
 	}
-	a.background(func(ctx context.Context) func() {
-		ctx, cancel := context.WithTimeout(ctx, absentTimeout)
-		defer cancel()
+	a.send(&w.errand, now, absentTimeout, func(ctx context.Context) func() {
 		var (
 			text string
 			zone *time.Location
 			err  error
 		)
 		if news == nil {
-			news, err = a.c.options.FollowLog(ctx, &n)
+			news, err = a.c.options.FollowLog(ctx, n)
 		}
 		if err == nil {
 			text, zone, err = news(ctx)
@@ -80,7 +77,7 @@ func (a *assembler) readAborts(w *abortWatch, n model.Node) {
 				got.Error = model.Printable(err.Error(), 300)
 			}
 			pause := backoff.Range{First: abortsPace, Last: hostRetries.Last}.Delay(w.failed)
-			w.busy, w.news, w.latest, w.next = false, news, got, time.Now().Add(pause)
+			w.news, w.latest, w.due = news, got, time.Now().Add(pause)
 		}
 	})
 }

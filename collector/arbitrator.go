@@ -65,7 +65,7 @@ func instanceOf(message []byte) string {
 // probeArbitrators checks whether unreachable nodes known only from option files are the group's arbitrators.
 func (a *assembler) probeArbitrators(now time.Time) {
 	for _, n := range slices.Clone(a.nodes) {
-		asking := n.identity.busy && now.Sub(n.identity.asked) < arbitratorPatience
+		asking := n.identity.busy && now.Sub(n.identity.began) < arbitratorPatience
 		silent := n.failure != nil && !n.failure.Answered && !asking
 		if n.configOnly() && silent && slices.Contains(a.own.Arbitrators, n.group) {
 			a.takeForArbitrator(n)

@@ -50,6 +50,7 @@ type assembler struct {
 	followed      time.Time // when followLeads last ran
 	hosts         map[string]lookup
 	callbacks     chan func() // results of background work, to run on this goroutine
+	errands       []work      // that start once the snapshot is complete
 	garbds        []string    // group addresses of arbitrators
 	ignored       []string    // addresses of servers that do not belong here
 	pendingProbes int         // first-time probes of arbitrators and hosts in flight
@@ -71,7 +72,7 @@ type assembler struct {
 
 	pods model.Pods
 	logs logReader
-	ssts sstTracker
+	ssts map[string]*sstState // by joiner
 
 	certificates map[string]*certificateState // by node
 	hostWatches  map[string]*hostWatch        // by node
@@ -109,8 +110,8 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		})
 		return cancel
 	}
-	a.logs = logReader{read: c.options.Log, spawn: a.spawn, results: make(chan logResult, 16), nodes: map[string]*logState{}}
-	a.ssts = sstTracker{size: c.options.Size, spawn: a.spawn, results: make(chan sstResult, 16), current: map[string]*sstState{}}
+	a.logs = logReader{read: c.options.Log, nodes: map[string]*logState{}}
+	a.ssts = map[string]*sstState{}
 	if a.interval <= 0 {
 		a.interval = time.Second
 	}
@@ -160,10 +161,6 @@ func (a *assembler) run(ctx context.Context) {
 			take()
 		case r := <-a.rosterWorker.results:
 			a.handleRoster(r)
-		case r := <-a.logs.results:
-			a.handleLog(r)
-		case r := <-a.ssts.results:
-			a.ssts.handleResult(r)
 		case <-a.settling.C:
 			a.settle()
 		case <-a.stale.C:
@@ -179,16 +176,6 @@ func (a *assembler) settle() {
 	}
 	a.markSettled()
 	a.finishTick()
-}
-
-// background runs slow work, then runs the function that it returns on the assembler's goroutine.
-func (a *assembler) background(work func(context.Context) (take func())) {
-	a.spawn(func(ctx context.Context) {
-		select {
-		case a.callbacks <- work(ctx):
-		case <-ctx.Done():
-		}
-	})
 }
 
 // beginTick polls every node that has no poll in flight.

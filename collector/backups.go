@@ -19,8 +19,7 @@ const (
 // backups is the last answer of Options.Backups.
 type backups struct {
 	known *model.Backups
-	due   time.Time
-	busy  bool
+	errand
 }
 
 // fillBackups adds what is known of backups. A verdict waits for the first answer only if it depends on it.
@@ -30,22 +29,15 @@ func (a *assembler) fillBackups(s *model.Snapshot) {
 		return
 	}
 	early := a.tick < backupPatience && (s.Looking || slices.ContainsFunc(s.Nodes, (*model.Node).Connecting))
-	if !early && !b.busy && !s.At.Before(b.due) {
-		b.busy = true
-		var members []*model.Node
-		for _, n := range s.Members().Nodes {
-			members = append(members, new(*n)) // the snapshot is still being written
-		}
-		a.background(func(ctx context.Context) func() {
-			ctx, cancel := context.WithTimeout(ctx, backupTimeout)
-			defer cancel()
-			found := o.Backups(ctx, members)
+	if !early && b.isDue(s.At) {
+		a.send(&b.errand, s.At, backupTimeout, func(ctx context.Context) func() {
+			found := o.Backups(ctx, s.Members().Nodes)
 			found.MaxAge = o.BackupMaxAge
 			return func() { b.take(&found) }
 		})
 	}
 	s.Backups = b.known
-	s.Looking = s.Looking || (b.busy && b.known == nil && o.BackupMaxAge > 0)
+	s.Looking = s.Looking || (b.awaited() && o.BackupMaxAge > 0)
 }
 
 // take keeps the earlier backup while a source is silent: its age matters most when the cluster is down.
@@ -59,5 +51,5 @@ func (b *backups) take(found *model.Backups) {
 			found.Last = was.Last
 		}
 	}
-	b.known, b.busy, b.due = found, false, time.Now().Add(pause)
+	b.known, b.due = found, time.Now().Add(pause)
 }

@@ -25,8 +25,7 @@ const (
 type certificateState struct {
 	connected time.Time // of the connection on which the server was seen: a restart ends it
 	found     *model.Certificate
-	due       time.Time
-	busy      bool
+	errand
 }
 
 // fillCertificates adds the members' certificates to a snapshot, and starts the looks that are due.
@@ -43,20 +42,17 @@ func (a *assembler) fillCertificates(s *model.Snapshot) {
 		}
 		n.Certificate = c.found
 		s.Looking = s.Looking || c.found == nil
-		if c.busy || s.At.Before(c.due) {
+		if !c.isDue(s.At) {
 			continue
 		}
-		c.busy = true
-		member := *n // the snapshot is still being written
-		a.background(func(ctx context.Context) func() {
-			found := a.c.certificateOf(ctx, &member)
+		a.send(&c.errand, s.At, certificateTimeout, func(ctx context.Context) func() {
+			found := a.c.certificateOf(ctx, n)
 			return func() { c.record(found, time.Now()) }
 		})
 	}
 }
 
 func (c *certificateState) record(found *model.Certificate, now time.Time) {
-	c.busy = false
 	if !found.Unknown || c.found == nil { // a failed look does not make an expired certificate good
 		c.found = found
 	}
@@ -72,8 +68,6 @@ func (c *certificateState) record(found *model.Certificate, now time.Time) {
 
 // certificateOf asks a member's group port from here and, as a firewall often admits only the members, from its host.
 func (c *Collector) certificateOf(ctx context.Context, n *model.Node) *model.Certificate {
-	ctx, cancel := context.WithTimeout(ctx, certificateTimeout)
-	defer cancel()
 	var chain []*x509.Certificate
 	endpoints := galera.GroupEndpoints(n)
 	local := galera.IsLoopback(n.Address) || filepath.IsAbs(n.Address)

@@ -18,22 +18,17 @@ const (
 
 // dataSize is what one member has said of the size of its data.
 type dataSize struct {
-	bytes    model.Num
-	due      time.Time
-	busy     bool
-	answered bool
+	bytes model.Num
+	errand
 }
 
 // fillDataSize adds the size of the data if a probe limits how long an SST may take.
 func (a *assembler) fillDataSize(s *model.Snapshot) {
 	d := &a.dataSize
 	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Synced() && n.Pod != nil && n.Pod.ProbeLimit > 0 })
-	if i >= 0 && !d.busy && !s.At.Before(d.due) {
-		d.busy = true
+	if i >= 0 && d.isDue(s.At) {
 		address, sparePort := s.Nodes[i].Address, s.Nodes[i].Sample.Server.SparePort
-		a.background(func(ctx context.Context) func() {
-			ctx, cancel := context.WithTimeout(ctx, sizeTimeout)
-			defer cancel()
+		a.send(&d.errand, s.At, sizeTimeout, func(ctx context.Context) func() {
 			var bytes model.Num
 			if session, err := ask.Dial(ctx, a.c.options.Driver, address, sparePort); err == nil {
 				bytes, _ = session.DataSize(ctx) // it stays unknown
@@ -42,11 +37,11 @@ func (a *assembler) fillDataSize(s *model.Snapshot) {
 			return func() { d.take(bytes) }
 		})
 	}
-	s.DataSize, s.Looking = d.bytes, s.Looking || (d.busy && !d.answered)
+	s.DataSize, s.Looking = d.bytes, s.Looking || d.awaited()
 }
 
 func (d *dataSize) take(bytes model.Num) {
-	d.busy, d.answered, d.due = false, true, time.Now().Add(sizeRetry)
+	d.due = time.Now().Add(sizeRetry)
 	if bytes.Known {
 		d.bytes, d.due = bytes, time.Now().Add(sizeInterval)
 	}

@@ -246,7 +246,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.fillHosts(s)
 	a.logs.fillUnreached(s)
 	galera.Complete(s)
-	a.ssts.update(s)
+	a.fillSSTs(s)
 	a.fillCertificates(s)
 	a.fillManagers(s)
 	a.fillBalancers(s)
@@ -262,8 +262,9 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	for _, n := range a.nodes {
 		n.wanted.Store(uint32(s.Wanted[n.id]))
 	}
-	a.logs.update(s)
+	a.updateLogs(s)
 	a.c.options.Apart.Observe(s)
+	a.startErrands()
 	return s
 }
 

@@ -25,8 +25,7 @@ const (
 type followUp struct {
 	found clue.Found
 	done  clue.Checks // that found is from
-	began time.Time
-	busy  bool
+	errand
 }
 
 // fillFound adds what the checks have found to a snapshot.
@@ -65,13 +64,9 @@ func (a *assembler) followSymptoms(s *model.Snapshot) {
 		if f.busy || !first && s.At.Sub(f.began) < lookInterval {
 			continue
 		}
-		f.busy, f.began = true, s.At
-		now := *s // it is still being written
-		a.background(func(ctx context.Context) func() {
-			ctx, cancel := context.WithTimeout(ctx, lookTimeout)
-			defer cancel()
-			found := a.c.options.FollowUps.Look(ctx, &now, n, due)
-			return func() { f.found, f.done, f.busy = found, due, false }
+		a.send(&f.errand, s.At, lookTimeout, func(ctx context.Context) func() {
+			found := a.c.options.FollowUps.Look(ctx, s, n, due)
+			return func() { f.found, f.done = found, due }
 		})
 	}
 }

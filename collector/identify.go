@@ -17,6 +17,7 @@ import (
 
 const (
 	identifyTimeout = 10 * time.Second
+	locateTimeout   = 6 * identifyTimeout // for all addresses of a host
 	identifyRetry   = 5 * time.Second
 )
 
@@ -25,8 +26,7 @@ type hostIdentity struct {
 	told       *member.Identity // by its host; nil until then
 	remembered string           // its own address, by the roster
 	listed     bool             // the option files of a host name it
-	asked      time.Time
-	busy       bool
+	errand
 }
 
 // identify asks the host of a node that does not answer, once in each outage.
@@ -35,18 +35,17 @@ func (a *assembler) identify(n *node, now time.Time) {
 	if ask == nil || a.isPinned(n) || !n.needsIdentity(now) {
 		return
 	}
-	first := id.asked.IsZero()
+	first := id.began.IsZero()
 	if first {
 		a.pendingProbes++
 	}
-	id.busy, id.asked = true, now
 	view, home := n.view(now), a.homeOf(n)
 	// One of several seeds is the node's own by the person's word, even on another network.
 	mayFloat := n.seed && !n.expected && len(a.c.options.Seeds) == 1
-	a.background(func(ctx context.Context) func() {
+	defer a.startErrands() // it reads no snapshot
+	a.send(&id.errand, now, locateTimeout, func(ctx context.Context) func() {
 		told, address := locate(ctx, ask, *view, home, mayFloat && !isLocal(view.Address))
 		return func() {
-			id.busy = false
 			if first {
 				a.pendingProbes--
 			}
@@ -65,8 +64,8 @@ func (a *assembler) identify(n *node, now time.Time) {
 func (n *node) needsIdentity(now time.Time) bool {
 	id := &n.identity
 	isReplication := n.origin || n.fedBy != ""
-	known := n.ownAddress() == n.address || (id.told != nil && id.asked.After(n.since))
-	waits := id.busy || now.Sub(id.asked) < identifyRetry
+	known := n.ownAddress() == n.address || (id.told != nil && id.began.After(n.since))
+	waits := id.busy || now.Sub(id.began) < identifyRetry
 	return !isReplication && !known && !waits
 }
 

@@ -19,8 +19,8 @@ const (
 type journalReader struct {
 	change  *model.IndexChange
 	desyncs []model.OwnDesync
-	asked   time.Time
-	errand  statefile.Errand
+	disk    statefile.Errand // a file cannot be given up on by a context
+	errand
 }
 
 func (a *assembler) fillIndexChange(s *model.Snapshot) {
@@ -30,11 +30,11 @@ func (a *assembler) fillIndexChange(s *model.Snapshot) {
 	if j.change != nil || desynced {
 		pause = journalBusy
 	}
-	if o.IndexChange == nil || cluster == "" || s.At.Sub(j.asked) < pause {
+	if o.IndexChange == nil || cluster == "" || !j.isDue(s.At.Add(-pause)) {
 		return
 	}
-	j.asked = s.At
-	a.background(func(context.Context) func() {
+	j.due = s.At
+	a.send(&j.errand, s.At, statefile.Patience, func(context.Context) func() {
 		var change *model.IndexChange
 		var desyncs []model.OwnDesync
 		read := func() {
@@ -43,7 +43,7 @@ func (a *assembler) fillIndexChange(s *model.Snapshot) {
 				desyncs = o.OwnDesyncs(cluster)
 			}
 		}
-		if !j.errand.Try(statefile.Patience, read) {
+		if !j.disk.Try(statefile.Patience, read) {
 			return func() {}
 		}
 		return func() { j.change, j.desyncs = change, desyncs }

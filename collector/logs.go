@@ -13,24 +13,20 @@ import (
 // the log says anything new about its data. outages.go has it read more often while a node is absent.
 type logReader struct {
 	read    func(context.Context, *model.Node) (*apart.Log, error) // nil without host access
-	spawn   spawner
-	results chan logResult
-	nodes   map[string]*logState // by node
+	nodes   map[string]*logState                                   // by node
 	latest  *model.Snapshot
 	since   time.Time // start of the current wait for logs, or zero
 	earlier earlier
 }
 
 type logState struct {
-	membership string    // the node's last membershipKey
-	due        time.Time // next read; zero if none is scheduled
-	busy       bool
-	traced     bool // the last read showed the node's views
-	unreadable bool // the last read failed, so nothing waits for the next
-	routine    bool // the next or present read only refreshes, so nothing waits for it
+	membership string // the node's last membershipKey
+	errand            // its due is zero if no read is scheduled
+	traced     bool   // the last read showed the node's views
+	unreadable bool   // the last read failed, so nothing waits for the next
+	routine    bool   // the next or present read only refreshes, so nothing waits for it
 
-	readAt time.Time // when the last read began
-	took   time.Duration
+	took time.Duration // the last read
 
 	host     *errorlog.Host // nil if it was not reached
 	examined bool           // host was read while the node was absent, and it has been ever since
@@ -68,9 +64,10 @@ func membershipKey(n *model.Node) string {
 	return s.GcommUUID + " " + s.ClusterStatus + " " + s.IncomingAddrs
 }
 
-// update starts the reads that are due. Logs may change the verdict and the advice, so the snapshot is marked
+// updateLogs starts the reads that are due. Logs may change the verdict and the advice, so the snapshot is marked
 // incomplete for up to maxLogWait.
-func (r *logReader) update(s *model.Snapshot) {
+func (a *assembler) updateLogs(s *model.Snapshot) {
+	r := &a.logs
 	for _, n := range s.Nodes {
 		if l := r.nodes[n.ID]; l == nil || !l.traced {
 			s.Untraced = append(s.Untraced, n.ID)
@@ -83,7 +80,7 @@ func (r *logReader) update(s *model.Snapshot) {
 	waiting := false
 	for _, n := range s.Nodes {
 		r.refresh(s, n)
-		waiting = r.readIfDue(s.At, n) || waiting
+		waiting = a.readLogIfDue(s.At, n) || waiting
 	}
 	switch {
 	case !waiting:
@@ -94,23 +91,27 @@ func (r *logReader) update(s *model.Snapshot) {
 	s.Looking = s.Looking || waiting && s.At.Sub(r.since) < maxLogWait
 }
 
-// readIfDue reports whether a read is pending that is worth waiting for.
-func (r *logReader) readIfDue(now time.Time, n *model.Node) (waiting bool) {
+// readLogIfDue reports whether a read is pending that is worth waiting for.
+func (a *assembler) readLogIfDue(now time.Time, n *model.Node) (waiting bool) {
+	r := &a.logs
 	l := r.nodes[n.ID]
 	switch {
 	case l == nil && (n.Link == model.LinkConnecting || n.Up() && n.Sample.Slow.Variables == nil):
 		return true // the variables say where the log is
 	case l == nil:
-		l = &logState{due: now}
+		l = &logState{errand: errand{due: now}}
 		r.nodes[n.ID] = l
 	case l.membership != membershipKey(n) && (l.due.IsZero() || l.unreadable || l.routine):
 		l.due, l.unreadable, l.routine = now.Add(l.settling(n)), false, false
 	}
 	l.membership = membershipKey(n)
 	waiting = !l.unreadable && !l.routine && (l.busy || !l.due.IsZero())
-	if !l.busy && !l.due.IsZero() && !now.Before(l.due) {
-		l.busy, l.due, l.readAt = true, time.Time{}, now
-		r.spawn(func(ctx context.Context) { r.fetch(ctx, n) })
+	if !l.due.IsZero() && l.isDue(now) {
+		l.due = time.Time{}
+		a.send(&l.errand, now, logTimeoutOf(n), func(ctx context.Context) func() {
+			got := r.fetch(ctx, n)
+			return func() { a.handleLog(got) }
+		})
 	}
 	return waiting
 }
@@ -123,14 +124,16 @@ func (l *logState) settling(n *model.Node) time.Duration {
 	return logSettle
 }
 
-func (r *logReader) fetch(ctx context.Context, n *model.Node) {
-	got, timeout := logResult{id: n.ID, absent: n.Absent()}, logTimeout
-	if got.absent || n.Pod != nil { // kubectl logs in anew for each command
-		timeout = absentTimeout
+func logTimeoutOf(n *model.Node) time.Duration {
+	if n.Absent() || n.Pod != nil { // kubectl logs in anew for each command
+		return absentTimeout
 	}
-	reading, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	l, err := r.read(reading, n)
+	return logTimeout
+}
+
+func (r *logReader) fetch(ctx context.Context, n *model.Node) logResult {
+	got := logResult{id: n.ID, absent: n.Absent()}
+	l, err := r.read(ctx, n)
 	if l != nil {
 		got.host, l.Host = l.Host, nil
 	}
@@ -141,16 +144,13 @@ func (r *logReader) fetch(ctx context.Context, n *model.Node) {
 			l.SetPosition(n.Status().ClusterStateUUID, at.V)
 		}
 	}
-	select {
-	case r.results <- got:
-	case <-ctx.Done():
-	}
+	return got
 }
 
 func (a *assembler) handleLog(r logResult) {
 	l := a.logs.nodes[r.id]
-	l.busy, l.traced = false, r.log.Traced()
-	l.took = time.Since(l.readAt)
+	l.traced = r.log.Traced()
+	l.took = time.Since(l.began)
 	l.takeHost(r.host, r.absent)
 	if l.unreadable = r.log == nil; l.unreadable && l.due.IsZero() {
 		l.due = time.Now().Add(logRetry)
@@ -171,7 +171,7 @@ func (a *assembler) handleLog(r logResult) {
 func (r *logReader) fillUnreached(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		if l := r.nodes[n.ID]; l != nil && l.host != nil && n.Up() {
-			n.Unreached = l.host.Unreached(l.readAt.Add(-logSettle))
+			n.Unreached = l.host.Unreached(l.began.Add(-logSettle))
 		}
 	}
 }

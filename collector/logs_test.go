@@ -49,9 +49,8 @@ func TestAPositionFromBeforeAnSSTShowsNoDivergence(t *testing.T) {
 		n := &model.Node{Link: model.LinkDown, Sample: &model.Sample{At: joiner.Copied.Add(sampled)}}
 		n.Sample.Status = model.Status{ClusterStateUUID: history, LastCommitted: model.N(38)}
 		read := func(context.Context, *model.Node) (*apart.Log, error) { return joiner, nil }
-		r := logReader{read: read, results: make(chan logResult, 1)}
-		r.fetch(t.Context(), n)
-		if fork := apart.Compare((<-r.results).log, donor); (fork != nil) != diverged {
+		r := logReader{read: read}
+		if fork := apart.Compare(r.fetch(t.Context(), n).log, donor); (fork != nil) != diverged {
 			t.Errorf("sampled %v after the SST: %+v", sampled, fork)
 		}
 	}

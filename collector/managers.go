@@ -22,10 +22,8 @@ const (
 type managerState struct {
 	found      *model.Manager
 	next       *model.NextStart
-	membership string    // the node's membershipKey when it was last asked about
-	asked      time.Time // zero before the first look
-	busy       bool
-	answered   bool
+	membership string // the node's membershipKey when it was last asked about
+	errand
 }
 
 // fillManagers adds the nodes' managers to a snapshot, and starts the looks that are due.
@@ -42,26 +40,26 @@ func (a *assembler) fillManagers(s *model.Snapshot) {
 			a.managers[n.ID] = m
 		}
 		n.Manager, n.NextStart = m.found, m.next
-		s.Looking = s.Looking || m.busy && !m.answered
-		if !m.due(n, s.At) {
-			continue
+		if m.isStale(n, s.At) {
+			a.askManager(m, n, s.At)
 		}
-		m.busy, m.asked, m.membership = true, s.At, membershipKey(n)
-		s.Looking = s.Looking || !m.answered
-		node := *n // the snapshot is still being written
-		a.background(func(ctx context.Context) func() {
-			ctx, cancel := context.WithTimeout(ctx, managerTimeout)
-			defer cancel()
-			node.Manager, node.NextStart = a.c.options.Manager(ctx, &node), nil
-			if a.c.options.NextStart != nil {
-				node.NextStart = a.c.options.NextStart(ctx, &node)
-			}
-			return func() { m.found, m.next, m.busy, m.answered = node.Manager, node.NextStart, false, true }
-		})
+		s.Looking = s.Looking || m.awaited()
 	}
 }
 
-func (m *managerState) due(n *model.Node, now time.Time) bool {
+func (a *assembler) askManager(m *managerState, n *model.Node, now time.Time) {
+	m.membership = membershipKey(n)
+	a.send(&m.errand, now, managerTimeout, func(ctx context.Context) func() {
+		managed := *n
+		managed.Manager, managed.NextStart = a.c.options.Manager(ctx, n), nil
+		if a.c.options.NextStart != nil {
+			managed.NextStart = a.c.options.NextStart(ctx, &managed)
+		}
+		return func() { m.found, m.next = managed.Manager, managed.NextStart }
+	})
+}
+
+func (m *managerState) isStale(n *model.Node, now time.Time) bool {
 	wait := managerInterval
 	switch {
 	case m.busy || n.Connecting():
@@ -73,5 +71,5 @@ func (m *managerState) due(n *model.Node, now time.Time) bool {
 	case m.found != nil && m.found.Kind.Recovers():
 		wait = recovererInterval
 	}
-	return now.Sub(m.asked) >= wait
+	return now.Sub(m.began) >= wait
 }

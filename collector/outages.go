@@ -34,8 +34,8 @@ func (r *logReader) refresh(s *model.Snapshot, n *model.Node) {
 	}
 	if since, wanted := r.wantedSince(s, n, l); wanted {
 		pause := min(max(s.At.Sub(since)/refreshShare, minRefresh), maxRefresh)
-		l.due, l.routine = l.readAt.Add(max(pause, l.took*refreshShare)), true
-	} else if s.At.Sub(l.readAt) >= l.calmRefresh(s) {
+		l.due, l.routine = l.began.Add(max(pause, l.took*refreshShare)), true
+	} else if s.At.Sub(l.began) >= l.calmRefresh(s) {
 		l.due, l.routine = s.At, true
 	}
 }
@@ -66,7 +66,7 @@ func (r *logReader) joinerOf(s *model.Snapshot, member *model.Node, l *logState)
 		}
 		run := joiner.host.LastRun()
 		concerned := run != nil && !run.Joined && (run.Donor == "" || run.Donor == member.OwnName())
-		if concerned && (joiner.host.Running || l.readAt.Before(joiner.changed)) {
+		if concerned && (joiner.host.Running || l.began.Before(joiner.changed)) {
 			return n
 		}
 	}

@@ -8,29 +8,16 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// sstTracker estimates SST progress, which servers do not report, from the sizes of the data directories.
-type sstTracker struct {
-	size    func(context.Context, *model.Node, model.Flavour) (int64, error) // nil without host access
-	spawn   spawner
-	results chan sstResult
-	current map[string]*sstState // by joiner
-}
-
+// sstState estimates the progress of an SST, which servers do not report, from the sizes of the data directories.
 type sstState struct {
 	donor    string
-	busy     bool
-	due      time.Time
 	readings []sstReading // at most maxSSTReadings, oldest first
+	errand
 }
 
 type sstReading struct {
 	at           time.Time
 	bytes, whole int64
-}
-
-type sstResult struct {
-	joiner, donor string
-	reading       sstReading // zero if a host failed
 }
 
 const (
@@ -39,9 +26,9 @@ const (
 	maxSSTReadings = 12 // the rate covers the last minute
 )
 
-// update adds progress to the snapshot's SSTs and starts the measurements that are due.
-func (all *sstTracker) update(s *model.Snapshot) {
-	if all.size == nil {
+// fillSSTs adds progress to the snapshot's SSTs and starts the measurements that are due.
+func (a *assembler) fillSSTs(s *model.Snapshot) {
+	if a.c.options.Size == nil {
 		return
 	}
 	seen := map[string]bool{}
@@ -52,49 +39,38 @@ func (all *sstTracker) update(s *model.Snapshot) {
 			continue
 		}
 		seen[joiner.ID] = true
-		c := all.current[joiner.ID]
+		c := a.ssts[joiner.ID]
 		if c == nil || c.donor != donor.ID {
 			c = &sstState{donor: donor.ID}
-			all.current[joiner.ID] = c
+			a.ssts[joiner.ID] = c
 		}
 		if told, ok := c.progress(); ok {
 			t.SetCopying(told)
 		}
-		if !c.busy && !s.At.Before(c.due) {
-			c.busy = true
-			all.spawn(func(ctx context.Context) { all.read(ctx, joiner, donor) })
+		if c.isDue(s.At) {
+			a.send(&c.errand, s.At, sstTimeout, func(ctx context.Context) func() {
+				reading, err := a.c.measureSST(ctx, joiner, donor)
+				return func() { c.take(reading, err) }
+			})
 		}
 	}
-	maps.DeleteFunc(all.current, func(id string, _ *sstState) bool { return !seen[id] })
+	maps.DeleteFunc(a.ssts, func(id string, _ *sstState) bool { return !seen[id] })
 }
 
-func (all *sstTracker) read(ctx context.Context, joiner, donor *model.Node) {
-	reading, cancel := context.WithTimeout(ctx, sstTimeout)
-	defer cancel()
-	r := sstResult{joiner: joiner.ID, donor: donor.ID}
-	bytes, err := all.size(reading, joiner, donor.Sample.Server.Flavour)
-	if err == nil {
-		at := time.Now()
-		if whole, err := all.size(reading, donor, donor.Sample.Server.Flavour); err == nil {
-			r.reading = sstReading{at, bytes, whole}
-		}
+func (c *Collector) measureSST(ctx context.Context, joiner, donor *model.Node) (r sstReading, err error) {
+	if r.bytes, err = c.options.Size(ctx, joiner, donor.Sample.Server.Flavour); err != nil {
+		return r, err
 	}
-	select {
-	case all.results <- r:
-	case <-ctx.Done():
-	}
+	r.at = time.Now()
+	r.whole, err = c.options.Size(ctx, donor, donor.Sample.Server.Flavour)
+	return r, err
 }
 
-func (all *sstTracker) handleResult(r sstResult) {
-	c := all.current[r.joiner]
-	if c == nil || c.donor != r.donor {
+func (c *sstState) take(reading sstReading, err error) {
+	if c.due = time.Now().Add(sstInterval); err != nil {
 		return
 	}
-	c.busy, c.due = false, time.Now().Add(sstInterval)
-	if r.reading.at.IsZero() {
-		return
-	}
-	if c.readings = append(c.readings, r.reading); len(c.readings) > maxSSTReadings {
+	if c.readings = append(c.readings, reading); len(c.readings) > maxSSTReadings {
 		c.readings = c.readings[1:]
 	}
 }
