@@ -76,7 +76,7 @@ func completeTopic(help *cobra.Command, args []string, typed string) ([]string, 
 		}
 	}
 	if len(args) == 0 {
-		topics = append(topics, pageTopics(help.Root())...)
+		topics = append(append(topics, commandsTopic), pageTopics(help.Root())...)
 	}
 	return startingWith(typed, topics), cobra.ShellCompDirectiveNoFileComp
 }

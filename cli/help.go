@@ -2,8 +2,11 @@ package cli
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"io"
+	"os"
+	"os/exec"
 	"slices"
 	"strings"
 
@@ -43,10 +46,31 @@ func runHelp(help *cobra.Command, args []string) error {
 		_, all := flagEntries(help.Root())
 		page, ok = "Flags of the console, and of every command that connects:\n"+twoColumns(all, proseWidth(help.OutOrStdout())), true
 	}
+	if topic == commandsTopic {
+		page, ok = groupedCommands(help.Root(), proseWidth(help.OutOrStdout())), true
+	}
 	if !ok {
 		return usage("%s is not a command or a page; the pages are: %s", topic, cmp.Or(pageList(help.Root()), "none in this build"))
 	}
-	_, err := io.WriteString(help.OutOrStdout(), page)
+	return writePaged(help.Context(), help.OutOrStdout(), page)
+}
+
+// writePaged uses the pager for a text that is longer than the terminal. Without one that starts, it prints the text.
+func writePaged(ctx context.Context, out io.Writer, text string) error {
+	pager, set := os.LookupEnv("PAGER")
+	if !set {
+		pager = "less -R"
+	}
+	words, terminal := strings.Fields(pager), terminalOf(out)
+	if terminal != nil && len(words) > 0 {
+		_, height, err := term.GetSize(terminal.Fd())
+		c := exec.CommandContext(context.WithoutCancel(ctx), words[0], words[1:]...) //nolint:gosec // the user's own
+		c.Stdin, c.Stdout, c.Stderr = strings.NewReader(text), out, out
+		if err == nil && height > 0 && strings.Count(text, "\n") >= height && c.Start() == nil {
+			return c.Wait()
+		}
+	}
+	_, err := io.WriteString(out, text)
 	return err
 }
 
@@ -92,7 +116,7 @@ func helpText(c *cobra.Command, width int) string {
 	if c.HasParent() {
 		section("Commands", twoColumns(commandEntries(c), width))
 	} else {
-		b.WriteString(groupedCommands(c, width))
+		b.WriteString(briefCommands(c, width))
 	}
 	section("Flags", twoColumns(own, width))
 	if connection = slices.DeleteFunc(connection, isRare); len(connection) > 0 {
@@ -100,7 +124,7 @@ func helpText(c *cobra.Command, width int) string {
 		section("Connection flags", twoColumns(connection, width)+indented(more))
 	}
 	if !c.HasParent() && len(manual.Pages()) > 0 {
-		section("Manual (galeratop help PAGE)", wrap.Hanging("  ", pageList(c), width))
+		b.WriteString("The manual: galeratop help README lists its pages.\n\n")
 	}
 	return strings.TrimSuffix(b.String(), "\n")
 }

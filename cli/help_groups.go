@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/spf13/cobra"
 )
 
@@ -51,4 +52,27 @@ func groupedCommands(root *cobra.Command, width int) string {
 		b.WriteString(g.title + ":\n" + twoColumns(list, width) + "\n")
 	}
 	return b.String()
+}
+
+// commandsTopic is the topic of the help that has a line for each command.
+const commandsTopic = "commands"
+
+// everyday are the commands that the first help explains.
+var everyday = []string{"demo", "check", "logs", "top", "recover", "doctor"}
+
+// briefCommands explains the everyday commands, and names the others.
+func briefCommands(root *cobra.Command, width int) string {
+	all := commandEntries(root)
+	var first []helpEntry
+	for _, name := range everyday {
+		first = append(first, all[slices.IndexFunc(all, func(e helpEntry) bool { return e.term == name })])
+	}
+	var others []string
+	for _, g := range commandGroups {
+		others = append(others, g.commands...)
+	}
+	others = slices.DeleteFunc(others, func(name string) bool { return slices.Contains(everyday, name) })
+	return "Everyday commands:\n" + twoColumns(first, width) +
+		"\nMore commands (galeratop help " + commandsTopic + " explains them):\n" +
+		wrap.Hanging("  ", strings.Join(others, ", "), width) + "\n"
 }

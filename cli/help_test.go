@@ -36,7 +36,11 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 }
 
 func TestEachCommandHasOneLineInTheHelpAndAPageThatShowsIt(t *testing.T) {
-	help := program.Command(t, "--help").Out
+	const twoScreens = 56
+	first, help := program.Command(t, "--help").Out, program.Command(t, "help", commandsTopic).Out
+	if lines := strings.Count(first, "\n"); lines > twoScreens {
+		t.Errorf("the first help has %d lines", lines)
+	}
 	for _, c := range (&app{}).root().Commands() {
 		if c.Hidden {
 			continue

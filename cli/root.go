@@ -28,8 +28,7 @@ func (a *app) root() *cobra.Command {
 			"Cluster down? Run: galeratop help emergency",
 		Example: "galeratop --ssh db1\n" +
 			"galeratop -u monitor -p db1.shop\n" +
-			"galeratop shop-prod\n" +
-			"galeratop demo",
+			"galeratop shop-prod",
 		Args:          cobra.ArbitraryArgs,
 		Version:       ownVersion(),
 		SilenceUsage:  true,

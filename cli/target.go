@@ -214,7 +214,15 @@ func startupError(s *model.Snapshot, t *config.Target, wait bool) error {
 	if f := s.Nodes[0].Failure; f != nil {
 		text = f.Text
 	}
-	return noAnswer("%s (--wait starts the console anyway)%s", text, accessHint(t, s.Nodes[0]))
+	return noAnswer("%s (--wait starts the console anyway)%s", text, nextTry(t, s.Nodes[0]))
+}
+
+// nextTry is accessHint, or what a first start lacks: on a workstation, the default address has no server.
+func nextTry(t *config.Target, n *model.Node) string {
+	if t.Site == nil && n.Address == "127.0.0.1:3306" {
+		return "; name a node, as in galeratop --ssh db1, or try galeratop demo"
+	}
+	return accessHint(t, n)
 }
 
 // permanentlyFailed returns a node that waiting will not help: any that rejects the account or TLS, or the first if all

@@ -126,3 +126,15 @@ func TestAnEventThatNoNodeRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatPreflightHasFoundIsTheCauseOfAFailedStart(t *testing.T) {
+	s := withFound(func(n *model.Node) {
+		modeltest.Down(n)
+		n.Found.Start = &clue.Start{
+			Text: "another process listens on its state transfer port, 4444", Do: []string{"Find it with ss -ltnp."},
+		}
+	})
+	if len(s.Findings) == 0 || s.Findings[0].Rule != "start-fails" {
+		t.Errorf("%+v", s.Findings)
+	}
+}

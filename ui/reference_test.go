@@ -19,7 +19,7 @@ func TestReferenceOfKeys(t *testing.T) {
 	for i := range s.Panes {
 		s.Show(i)
 		for _, a := range s.actions() {
-			if row := keyRow(&a); row != "" && !slices.Contains(rows[i], row) {
+			if row := keyRow(&a); row != "" && !onlyMoves(&a) && !slices.Contains(rows[i], row) {
 				rows[i] = append(rows[i], row)
 				panesWith[row]++
 			}
@@ -40,7 +40,9 @@ func TestReferenceOfKeys(t *testing.T) {
 	toggleTopology(&s.Console)
 	var own []string
 	for _, a := range slices.Concat(s.Pane().Keys(), dialogs.NodeKeys(&s.Console)) {
-		own = append(own, keyRow(&a))
+		if !onlyMoves(&a) {
+			own = append(own, keyRow(&a))
+		}
 	}
 	text.WriteString("## O Topology\n\n" + docpage.Head("key", "does") + strings.Join(own, "") + "\n")
 	text.WriteString("## Function keys\n\n" + docpage.Head("as in htop", "is"))
@@ -50,6 +52,13 @@ func TestReferenceOfKeys(t *testing.T) {
 		text.WriteString(docpage.Row(docpage.Code(strings.ToUpper(name)), docpage.Code(string(functionKeys[name]))))
 	}
 	docpage.Keep(t, "../docs/reference/keys.md", "keys", text.String(), *update)
+}
+
+// onlyMoves reports whether a key pages or jumps in a list, which the page says once.
+func onlyMoves(a *console.Action) bool {
+	return slices.ContainsFunc(a.Binding.Keys(), func(k string) bool {
+		return slices.Contains([]string{"pgup", "pgdown", "home", "end"}, k)
+	})
 }
 
 // keyRow returns "" for what only the palette offers.

@@ -46,8 +46,8 @@ func findIdleEvents(v *rule.View) []model.Finding {
 	if !slices.ContainsFunc(v.Nodes, schedules) { // that may be meant
 		f.Level, f.Kind = model.LevelNotice, model.KindStanding
 	}
-	f.Why = "An event is enabled only on the node where it was created. An SST to that node ends that, and so does a " +
-		"restart without event_scheduler in its option files."
+	f.Why = "An event is enabled only on the node where it was created. An SST to that node ends that. " +
+		"SET GLOBAL event_scheduler lasts only as long as the server runs."
 	f.Do = []string{"On one node, set event_scheduler = ON, in its option files too, and run ALTER EVENT name ENABLE there."}
 	return []model.Finding{f}
 }

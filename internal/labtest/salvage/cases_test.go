@@ -34,7 +34,8 @@ func TestRestoreNeverLeavesTheKeptDataWorse(t *testing.T) {
 	for _, in := range []incident{
 		counterBehind, counterBehind.variant("rules", withRules), sequenceBehind,
 		deletesWithoutReinsert, halfOrders, wrongParent, wrongParent.variant("rules", withRules),
-		orphans, orphans.variant("later", func(in *incident) { in.kept, in.later = "", in.kept }),
+		orphans, orphans.variant("later", func(in *incident) { in.kept, in.later, in.rules = "", in.kept, true }),
+		creditToMember, invoiceAfterZero, misleadingNames,
 		emptyEnum,
 		emptyEnum.variant("force", func(in *incident) { in.how = forced }),
 		emptyEnum.variant("source", func(in *incident) { in.how = sourced }),

@@ -3,6 +3,7 @@ package salvage
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 func bill(table string) string {
@@ -179,4 +180,51 @@ var changedAfterSalvage = incident{
 	},
 	control: "COUNT(*) = 4 FROM parcel JOIN orders o ON o.id = order_id WHERE state = 'sent'",
 	refuses: true,
+}
+
+func requests(sql, side string, count int) (all []string) {
+	for i := range count {
+		all = append(all, fmt.Sprintf(sql, fmt.Sprint(side, i)))
+	}
+	return all
+}
+
+const signUp = `INSERT INTO member (who) VALUES ('%[1]s'); SET @m = LAST_INSERT_ID(); INSERT INTO profile VALUES (@m);
+	INSERT INTO credit (member_id, who) VALUES (@m, '%[1]s')`
+
+// The key of a profile is the id of its member.
+var creditToMember = incident{
+	name: "credit-to-member",
+	schema: `CREATE TABLE member (member_id INT AUTO_INCREMENT PRIMARY KEY, who TEXT) AUTO_INCREMENT = 7000;
+		CREATE TABLE profile (member_id INT PRIMARY KEY REFERENCES member (member_id));
+		CREATE TABLE credit (id INT AUTO_INCREMENT PRIMARY KEY, member_id INT REFERENCES profile (member_id), who TEXT)`,
+	lost: requests(signUp, "lost", 5), kept: strings.Join(requests(signUp, "kept", 5), ";"), rules: true,
+	facts:   []string{"COUNT(*) = 0 FROM credit c JOIN member m USING (member_id) WHERE c.who <> m.who"},
+	control: "COUNT(*) = 10 FROM credit",
+}
+
+const billLater = `INSERT INTO sale (who) VALUES ('%[1]s'); SELECT MAX(invoice_no) + 1 INTO @n FROM sale;
+	UPDATE sale SET invoice_no = @n WHERE who = '%[1]s'`
+
+// A sale has the number 0 until it is billed. The kept side gives out only the first two numbers.
+var invoiceAfterZero = incident{
+	name:   "invoice-after-zero",
+	schema: "CREATE TABLE sale (id INT AUTO_INCREMENT PRIMARY KEY, who TEXT, invoice_no INT DEFAULT 0) AUTO_INCREMENT = 70",
+	lost:   requests(billLater, "lost", 4), kept: strings.Join(requests(billLater, "kept", 2), ";"), rules: true,
+	facts:   []string{"COUNT(*) = COUNT(DISTINCT invoice_no) FROM sale"},
+	control: "COUNT(*) = 4 FROM sale",
+}
+
+const sellArticle = `INSERT INTO orders (who) VALUES ('%s');
+	INSERT INTO order_article (order_id, article_id, sort_order) VALUES (LAST_INSERT_ID(), 11, 1)`
+
+// article_id could be about order_article, and sort_order about orders.
+var misleadingNames = incident{
+	name: "misleading-names",
+	schema: `CREATE TABLE article (article_id INT AUTO_INCREMENT PRIMARY KEY); INSERT INTO article VALUES (11);
+		CREATE TABLE orders (order_id INT AUTO_INCREMENT PRIMARY KEY, who TEXT) AUTO_INCREMENT = 7000;
+		CREATE TABLE order_article (order_article_id INT AUTO_INCREMENT PRIMARY KEY, order_id INT, article_id INT,
+			sort_order INT) AUTO_INCREMENT = 20000`,
+	lost: requests(sellArticle, "lost", 5), kept: strings.Join(requests(sellArticle, "kept", 5), ";"), rules: true,
+	control: "COUNT(DISTINCT who) = 10 FROM orders JOIN order_article USING (order_id)", clean: true,
 }

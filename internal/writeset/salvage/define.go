@@ -63,7 +63,7 @@ func (s *Saved) Define(ctx context.Context, session *ask.Session) error {
 			}
 		}
 	}
-	if len(s.Kept.Transactions) > 0 { // else no rules are needed
+	if s.Kept.Node != "" { // else the rows are only to be shown
 		s.testGuesses(ctx, session)
 	}
 	return nil

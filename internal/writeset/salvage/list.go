@@ -157,6 +157,10 @@ func (l *List) WriteText(out *bufio.Writer) {
 	line("Lost, on " + l.Lost.Node + ": " + l.Lost.Line())
 	line("Kept, on " + l.Kept.Node + ": " + l.Kept.Line())
 	line("")
+	if held.Keys == nil {
+		line("Nothing is held back.")
+		return
+	}
 	line("Held back: " + pieces(len(held.Keys)) + ". By first cause:")
 	const listed, width = 12, 120
 	_, _ = out.WriteString(causeTable(l.Causes, listed, width) + "\n")

@@ -281,3 +281,43 @@ func TestAColumnThatRefersToTwoTablesIsNotRenumbered(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnexplainedNumberComesBackOnlyWithTheRowWhoseIDItEquals(t *testing.T) {
+	s := newStory("orders id+", "fee id+ amount")
+	s.lost(1, "+orders 3")
+	s.lost(2, "+fee 9001,3")
+	s.kept(1, "+orders 3")
+	for rules, want := range map[string]string{
+		"":                     "conflict depends",
+		"renumber.orders = []": "uncovered depends",
+		"renumber.orders = []\nignore.fee = ['amount']":       "ok ok",
+		"renumber.orders = []\nrenumber.fee = ['fee.amount']": "ok ok",
+	} {
+		if got := reasons(s.plan(t, rules)); got != want {
+			t.Errorf("%q: %s, want %s", rules, got, want)
+		}
+	}
+}
+
+func TestAnEntryThatMatchesNoRowIsNamed(t *testing.T) {
+	s := newStory("outbox id kind$")
+	s.lost(1, "+outbox 1,email")
+	got := s.plan(t, `skip.outbox = ["* where kind='email'", "* where kind=email"]`).unmatched()
+	if len(got) != 1 || !strings.Contains(got[0], "'email'") {
+		t.Errorf("%q", got)
+	}
+}
+
+func TestTheMembersOfAnEnumAreUnescaped(t *testing.T) {
+	c := &Column{Type: `enum('it''s','App\\Post','two\nlines','a'',''b')`}
+	if got := c.memberNames(); !slices.Equal(got, []string{"it's", `App\Post`, "two\nlines", "a','b"}) {
+		t.Errorf("%q", got)
+	}
+}
+
+func TestATableNameFitsItsFile(t *testing.T) {
+	d := &Definition{Name: writeset.Name{Schema: strings.Repeat("顧", 19), Table: strings.Repeat("月", 34)}}
+	if name := d.unusedName(map[string]bool{}); 5*len([]rune(name)) > 250 {
+		t.Error(name)
+	}
+}

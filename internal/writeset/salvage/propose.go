@@ -100,12 +100,15 @@ func (p *Proposal) askAboutCause(r *row) {
 	if p.plan.clashes[r] == nil || p.lost.idOf(r) != nil && p.plan.pinned[p.lost.idOf(r)] != nil {
 		return
 	}
+	if isPlain := r.table.firstColumn(func(c *Column) bool { return c.kind != nil }) == nil; isPlain && r.After == nil {
+		p.ask(skip, r.table, selector{table: r.table}, "if its lost rows do not matter: it clashes where rows are deleted")
+	}
 	for _, c := range r.table.Columns {
 		at := r.placeOf(c, r.last())
 		_, isNumber := r.difference(c.index)
 		switch changed := r.Before != nil && r.sets(c.index) && !c.inKey() && p.plan.treatment(r, c) == exactly; {
 		case p.counters[at]:
-		case changed && isNumber && c.parent == nil:
+		case changed && isNumber && !identifier.MatchString(at.label()) && c.parent == nil:
 			p.ask(add, r.table, at.selector(), "if it is a quantity: both sides changed it")
 		case c.kind != nil:
 			wholeRow := at.selector()

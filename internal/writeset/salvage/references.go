@@ -161,10 +161,8 @@ func (s *Study) isChance(at place) bool {
 			return true
 		case prose.MatchString(at.pattern) && !t.telling && len(t.ownValues) < several, isFlag && !likeID:
 			return false
-		case t.follows():
+		case t.follows(), likeID && at.isWhole():
 			return true
-		case likeID && at.isWhole():
-			return !refuted || !s.staysSmall(t)
 		}
 		return !s.staysSmall(t) && (!refuted || 4*seen.hits > seen.written)
 	})

@@ -101,7 +101,7 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 			"Review %[2]s, and run this again with --rules %[2]s and a new --output.",
 			100*withRules/len(r.Plan.lost.entries), r.path("rules.toml")))
 	}
-	if r.Proposal != nil && r.Proposal.hoped.settled() > max(withRules, r.Plan.settled()) {
+	if r.Proposal != nil && r.Plan.rules == nil && r.Proposal.hoped.settled() > max(withRules, r.Plan.settled()) {
 		lines = append(lines, fmt.Sprintf("%s has open questions. If you answer them, up to %d %% are restored or skipped.",
 			r.path("rules.toml"), 100*r.Proposal.hoped.settled()/len(r.Plan.lost.entries)))
 	}

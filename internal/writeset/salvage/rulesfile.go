@@ -20,6 +20,7 @@ const rulesPreamble = `# Guessed from names and values. Review each line, then p
 #   add       changes are applied as differences, as for a stock
 #   skip      "*": the rows are not restored; a column: it is never compared
 #   ignore    numbers here are no ids. If one is, it will point to a wrong row
+# "COLUMN where OTHER=VALUE" means only those rows; "COLUMN as order {id}", numbers after such words.
 # An entry with # before it is a question: remove the # if it is true. A number that equals a new id holds its work back
 # until renumber, refer or ignore says what it is.
 #

@@ -213,3 +213,21 @@ func TestASaveWithoutAForkTakesTheEarlierOneOfTheSameWrites(t *testing.T) {
 		}
 	}
 }
+
+func TestACopyThatIsCutOffEndsInAGap(t *testing.T) {
+	data, err := os.ReadFile("../testdata/lost.cache")
+	if err != nil {
+		t.Fatal(err)
+	}
+	kept, _ := sides.Copies("../testdata/kept.cache")
+	end, path := len(bytes.TrimRight(data, "\x00")), filepath.Join(t.TempDir(), "galera.cache")
+	for size := end - 8; size > end-2000; size -= 56 {
+		if err := os.WriteFile(path, data[:size], 0o600); err != nil {
+			t.Fatal(err)
+		}
+		lost, _ := sides.Copies(path)
+		if side := sides.Compare(t.Context(), 0, lost, kept)[0]; side.Gaps == nil {
+			t.Errorf("%d of %d bytes pass for all", size, end)
+		}
+	}
+}
