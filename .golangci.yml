@@ -62,6 +62,7 @@ linters:
           allow:
             - github.com/galeratop/galeratop/internal/hostport
             - github.com/galeratop/galeratop/internal/server/sockets
+            - github.com/galeratop/galeratop/internal/clue$
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: model imports none of ours that knows more than text }
             - { pkg: net$, desc: model does no I/O }
@@ -85,6 +86,7 @@ linters:
             - github.com/galeratop/galeratop/internal/sqlscan
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
+            - github.com/galeratop/galeratop/sqltext
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: it looks at the model and nothing else }
             - { pkg: os, desc: the collector reads servers }
@@ -95,6 +97,7 @@ linters:
             - github.com/galeratop/galeratop/internal/hostport
             - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/internal/lookup
+            - github.com/galeratop/galeratop/galera/internal/
             - github.com/galeratop/galeratop/gtid
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
@@ -125,6 +128,8 @@ linters:
             - github.com/galeratop/galeratop/galera
             - github.com/galeratop/galeratop/gtid
             - github.com/galeratop/galeratop/internal/around/backup$
+            - github.com/galeratop/galeratop/internal/clue$
+            - github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin
             - github.com/galeratop/galeratop/internal/server/access
             - github.com/galeratop/galeratop/internal/server/dialect
             - github.com/galeratop/galeratop/internal/judge

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -37,21 +36,21 @@ func (a *app) traceErrors(
 	var quiet []string
 	for i, run := range runs {
 		if result := run.Result(); result.Stage != actions.Done {
-			fmt.Fprintf(a.streams.err, "galeratop: no trace of %s: %s\n", traced[i].Name, result.Text)
+			a.warn("no trace of " + traced[i].Name + ": " + result.Text)
 		} else if hosts.Traces.Of(traced[i].ID, time.Now()).Total() == 0 {
 			quiet = append(quiet, traced[i].Name)
 		}
 	}
 	if len(quiet) > 0 && len(quiet) == len(runs) {
-		fmt.Fprintf(a.streams.err, "galeratop: the trace saw no error on %s; %s\n", phrase.And(quiet), plugin.Blind)
+		a.warn("the trace saw no error on " + phrase.And(quiet) + "; " + plugin.Blind)
 	}
 	ended := time.Now()
 	for next := range col.Snapshots() {
-		if s = next; s.At.After(ended) || ctx.Err() != nil {
+		if s = next; s.At.After(ended) {
 			break
 		}
 	}
-	return col.Settle(ctx, s), nil
+	return col.Settle(ctx, s), ctx.Err()
 }
 
 func nodesToTrace(s *model.Snapshot) []*model.Node {

@@ -63,7 +63,7 @@ var everyday = []string{"demo", "check", "logs", "top", "recover", "doctor"}
 // briefCommands explains the everyday commands, and names the others.
 func briefCommands(root *cobra.Command, width int) string {
 	all := commandEntries(root)
-	var first []helpEntry
+	first := make([]helpEntry, 0, len(everyday))
 	for _, name := range everyday {
 		first = append(first, all[slices.IndexFunc(all, func(e helpEntry) bool { return e.term == name })])
 	}

@@ -27,6 +27,7 @@ func TestALogIsReadForAbortsOnlyWhileItGetsThem(t *testing.T) {
 				sample := &model.Sample{Slow: model.Slow{Variables: &model.Variables{Values: map[string]string{"wsrep_log_conflicts": c.setting}}}}
 				sample.Status.BFAborts = model.N(7 + second*c.growth)
 				a.fillAborts(&model.Snapshot{At: time.Now(), Nodes: []*model.Node{{ID: "db1", Link: model.LinkUp, Sample: sample}}})
+				a.startErrands()
 				if synctest.Wait(); len(a.callbacks) > 0 {
 					(<-a.callbacks)()
 				}

@@ -21,6 +21,7 @@ func TestAManagerIsAwaitedOnceAndThenAskedSeldom(t *testing.T) {
 			for range seconds {
 				s = &model.Snapshot{At: time.Now(), Nodes: []*model.Node{{ID: "db1", Link: link, Sample: &model.Sample{}}}}
 				a.fillManagers(s)
+				a.startErrands()
 				time.Sleep(time.Second)
 				for len(a.callbacks) > 0 {
 					(<-a.callbacks)()

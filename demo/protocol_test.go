@@ -136,6 +136,7 @@ var mayBeEmpty = map[string]bool{
 	"commit times": true, "oldest binary log": true,
 	"newest binary log": true, "heartbeat tables": true, "registered replicas": true,
 	"lock timeouts": true, "failed digests": true, "refused accounts": true, "account limits": true,
+	"last errors": true, "scheduled events": true,
 }
 
 func TestEveryCollectorStatementWorksOnBothFlavours(t *testing.T) {
@@ -564,6 +565,7 @@ func ExampleScenarios() {
 	// crash
 	// hang
 	// partition
+	// link-down
 	// quorum-lost
 	// last-survivor
 	// even-split

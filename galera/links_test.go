@@ -99,13 +99,13 @@ func TestQuorumAllowsForRelays(t *testing.T) {
 		"garbd through a": {meshOf(2, 1, [2]int{1, 2}), 0, "a"},
 	} {
 		Complete(c.s)
-		q, relays := c.s.Components[0].Quorum, ""
+		q, names := c.s.Components[0].Quorum, []string{}
 		for _, n := range c.s.Nodes {
 			if q.RelaysFor(n.ID) != nil {
-				relays += n.Name
+				names = append(names, n.Name)
 			}
 		}
-		if q.Crashes != c.crashes || relays != c.relays {
+		if relays := strings.Join(names, ""); q.Crashes != c.crashes || relays != c.relays {
 			t.Errorf("%s: survives %d crashes and depends on %q, want %d and %q", name, q.Crashes, relays, c.crashes, c.relays)
 		}
 	}

@@ -85,7 +85,8 @@ func (q *Quorum) mesh() mesh {
 }
 
 func (s memberSet) each(yield func(int) bool) {
-	for ; s != 0 && yield(bits.TrailingZeros32(uint32(s))); s &= s - 1 {
+	for s != 0 && yield(bits.TrailingZeros32(uint32(s))) {
+		s &= s - 1
 	}
 }
 

@@ -47,7 +47,9 @@ func TestPaneKeysAndTabGoThroughThePanes(t *testing.T) {
 		const locks = 84 | model.SubjectDeadlocks | model.SubjectConflicts
 		const members, top = model.SubjectMembers, 28 | model.SubjectProfile
 		const nodes = members | model.SubjectVariables | model.SubjectUsage | model.SubjectCausalRead
-		want := []model.Subject{members, nodes, 23, 84 | model.SubjectProfile, top, locks, settings, 0, members, 0, nodes, members}
+		want := []model.Subject{
+			members, nodes, 23, 84 | model.SubjectProfile, top, locks, settings, 0, members, 0, nodes, members,
+		}
 		for _, w := range want {
 			select {
 			case got := <-s.feed.demands:
@@ -130,7 +132,8 @@ func TestTheFilterWorksWhileItIsTyped(t *testing.T) {
 
 func TestSortingSaysByWhatAndCanBeReversed(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 160, 30, func(s *screen) {
-		s.Tick(1).Press("s").Has("Columns of the running statements").Press("Down", "Enter").Notice().Has("running statements sorted by state, smallest first")
+		s.Tick(1).Press("s").Has("Columns of the running statements").Press("Down", "Enter").
+			Notice().Has("running statements sorted by state, smallest first")
 		s.Press("S").Notice().Has("running statements sorted by state, largest first")
 		s.Press("Down", "S").Notice().Has("nodes sorted by node, largest first")
 		if _, rows, _ := strings.Cut(strings.Join(s.Text(), "\n"), "seqno"); !strings.HasPrefix(strings.Split(rows, "\n")[1], "db3") {

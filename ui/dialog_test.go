@@ -335,7 +335,8 @@ func TestARunIsShownStepByStepUntilItsSummaryWasSeen(t *testing.T) {
 func TestARunGoesOnInTheBackgroundWithALineInTheFooter(t *testing.T) {
 	withPlan(t, console.Options{}, 160, 24, onePlan, func(s *screen, r *fakeRunner) {
 		s.Press("J").Notice().Has("nothing has been run yet")
-		s.Press("!", "y", "Esc").Has("Running for 1s").Notice().Has("running: Kill the query of thread 1000 on db1: 1 waiting", "J shows it")
+		s.Press("!", "y", "Esc").Has("Running for 1s").
+			Notice().Has("running: Kill the query of thread 1000 on db1: 1 waiting", "J shows it")
 		r.jobs[0].news <- actions.Progress{Step: 0, Stage: actions.Verifying}
 		s.settle().Notice().Has("1 verifying")
 		s.Press("J").Has("Running").Press("Esc", "2").Notice().Has("running:")

@@ -37,7 +37,8 @@ func TestEventsAreFilteredAndOpenTheirNode(t *testing.T) {
 	watch(t, splitBrain(), console.Options{}, 120, 40, func(s *screen) {
 		s.Past(27).Tick(3).Press("8", "/", "s", "p", "l", "i", "t", "Enter").Has("Split brain", "3 of 30 match").Lacks("conf_id 118")
 		s.Press("Up", "Enter").Has("── db3").Press("Esc").Has("match /split/").Press("Esc", "Esc").Has("conf_id 118")
-		s.Press("/", "!", "d", "b", "3", "Enter").Has("conf_id 118").Lacks("db3 sees").Press("Enter").Notice().Has("no row selected")
+		s.Press("/", "!", "d", "b", "3", "Enter").Has("conf_id 118").Lacks("db3 sees").
+			Press("Enter").Notice().Has("no row selected")
 	})
 }
 

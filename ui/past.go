@@ -43,7 +43,8 @@ func (s *shell) rewindKeys() []console.Action {
 		ahead = nowhere
 	}
 	return []console.Action{
-		console.Do("rewind", plain(func() { s.step(-1) }), "[").Detail("one snapshot back").InFooterIfRoom("rewind").Unless(empty),
+		console.Do("rewind", plain(func() { s.step(-1) }), "[").Detail("one snapshot back").
+			InFooterIfRoom("rewind").Unless(empty),
 		console.Do("one snapshot forward, up to the present", plain(func() { s.step(1) }), "]").Unless(live),
 		console.Act("rewind to the previous event", func(*console.Console) tea.Cmd { return s.toEvent(true) }, "{").Unless(nowhere),
 		console.Act("forward to the next event", func(*console.Console) tea.Cmd { return s.toEvent(false) }, "}").Unless(ahead),

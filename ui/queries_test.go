@@ -123,7 +123,8 @@ func TestThreadsAreGroupedWithTotalsAndOpened(t *testing.T) {
 		s.Line("── Queries").Has(`Queries of user "report": 3 running`).Lacks("shop_web")
 		s.Press("Esc").Line("── Queries").Has("by user").Press("b", "b", "b").Line("── Queries").Has("by digest")
 		s.Line("select customer_id").Has("8s", "5m15s").Press("b").Line("── Queries").Has("by node: 3 nodes")
-		s.Press("/", "user:web", "Enter").Line("total").Has("15").Press("b").Notice().Has("not grouped").Press("Esc").Line("── Queries").Has("18 running")
+		s.Press("/", "user:web", "Enter").Line("total").Has("15").Press("b").Notice().Has("not grouped").
+			Press("Esc").Line("── Queries").Has("18 running")
 	})
 }
 

@@ -325,7 +325,9 @@ func TestMakingANodePrimaryWantsEveryFormerMember(t *testing.T) {
 
 func TestTypedValuesAreChecked(t *testing.T) {
 	w := actiontest.Group(model.FlavourMariaDB)
-	if q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "fc-limit"); q == nil || q.Text != "gcs.fc_limit on db1: a whole number from 1 to 1000000, now 16 (in effect 28)" || q.Current != "16" {
+	const asked = "gcs.fc_limit on db1: a whole number from 1 to 1000000, now 16 (in effect 28)"
+	q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "fc-limit")
+	if q == nil || q.Text != asked || q.Current != "16" {
 		t.Errorf("%+v", q)
 	}
 	if q := QuestionOf(w.Snapshot, actions.Session{}, "db1", "desync"); q != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
@@ -64,6 +65,9 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 		text := "not run: " + why + ". " + traceByHand(c.node)
 		return actions.Outcome{Stage: actions.Stopped, Code: codeNoTraceFile, Text: text}
 	}
+	if why := whyNotOurs(ctx, l); why != "" {
+		return actions.Outcome{Stage: actions.Stopped, Code: codeLogging, Text: "not run: " + why}
+	}
 	on := l.Script(ctx, actions.StatementTimeout, plugin.On)
 	if installed := len(on.Ran) == len(plugin.On); on.Stage == actions.Wrong && !installed {
 		return on // if the plugin is there, it is somebody else's
@@ -85,6 +89,21 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 		out.Stage, out.Text = actions.Wrong, out.Text+"; the trace could not be ended: "+why
 	}
 	return out
+}
+
+// whyNotOurs keeps the trace from uninstalling a plugin that the site has installed and switched off.
+func whyNotOurs(ctx context.Context, l *actions.Link) (why string) {
+	const active = "SELECT 1 FROM information_schema.PLUGINS" +
+		" WHERE PLUGIN_NAME = 'SQL_ERROR_LOG' AND PLUGIN_STATUS <> 'DELETED'"
+	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
+	defer cancel()
+	err := l.Session.Rows(ctx, active, 1, func(ask.Row) {
+		why = "sql_errlog is installed there already. It logs once sql_error_log_rate is 1"
+	})
+	if l.DropIfBroken(err) != nil {
+		return model.Printable(err.Error(), 200)
+	}
+	return why
 }
 
 // prepareTrace proves that the file can be removed afterwards, unless it was there before: such a file is kept.

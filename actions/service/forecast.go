@@ -81,7 +81,8 @@ func (c *hostCase) lostEvents() []string {
 		return nil
 	}
 	slices.Sort(own)
-	return []string{"afterwards no node runs the scheduled events " + phrase.Some(own) + ": ALTER EVENT name ENABLE on one"}
+	const cure = ": ALTER EVENT name ENABLE on one"
+	return []string{"afterwards no node runs the scheduled events " + phrase.Some(own) + cure}
 }
 
 // runsElsewhere reports whether an event is enabled on another node, or disabled on purpose.

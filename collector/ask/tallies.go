@@ -189,6 +189,9 @@ var lastErrors = &Statement{
 	}},
 	Start: func(s *model.Sample) { s.Slow.Tallies.Errors = &clue.Errors{From: "performance_schema"} },
 	Row: func(s *model.Sample, r Row) {
+		if r.Num(0).V == 0 {
+			return
+		}
 		s.Slow.Tallies.Errors.Add(clue.Error{
 			Code: int(r.Num(0).V), Message: r.Text(1, 300), User: r.Text(2, 128), Host: r.Text(3, 128),
 			Statement: r.sql(4, 500),

@@ -188,6 +188,10 @@ const HistorySize = 5
 
 var historyColumns = []column{
 	of("THREAD_ID", func(h historyRow) value { return intValue(perfThread(h.t)) }),
+	constant("MYSQL_ERRNO", intValue(0)),
+	constant("MESSAGE_TEXT", textValue("")),
+	constant("PROCESSLIST_USER", textValue("")),
+	constant("PROCESSLIST_HOST", textValue("")),
 	of("EVENT_ID", func(h historyRow) value { return intValue(h.event) }),
 	of("SQL_TEXT", func(h historyRow) value { return textValue(h.text) }),
 	of("TIMER_WAIT", func(h historyRow) value { return picoseconds(time.Duration(h.tmpl.Took * float64(time.Millisecond))) }),

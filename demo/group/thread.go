@@ -110,9 +110,14 @@ func (t *Thread) begin(stall string) {
 	t.Since = e.Now - time.Duration(e.rng.Float64()*min(took, 0.2)*float64(time.Second))
 	t.until = e.Now + time.Duration(took*float64(time.Second))
 	t.Memory = 150<<10 + int64(min(took, 60)*300_000)
-	if !tmpl.writes() {
-		return
+	if tmpl.writes() {
+		t.beginWrite(stall)
 	}
+}
+
+// beginWrite opens a transaction, and waits where a write would.
+func (t *Thread) beginWrite(stall string) {
+	tmpl, n, e := t.tmpl, t.Node, t.Node.Engine
 	if t.Opened == NoTransaction {
 		t.Opened = e.Now - time.Duration(e.rng.Float64()*0.3*float64(time.Second))
 	}

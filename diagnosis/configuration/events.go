@@ -47,8 +47,10 @@ func findIdleEvents(v *rule.View) []model.Finding {
 		f.Level, f.Kind = model.LevelNotice, model.KindStanding
 	}
 	f.Why = "An event is enabled only on the node where it was created. An SST to that node ends that. " +
-		"SET GLOBAL event_scheduler lasts only as long as the server runs."
-	f.Do = []string{"On one node, set event_scheduler = ON, in its option files too, and run ALTER EVENT name ENABLE there."}
+		"Unless it is in the option files, event_scheduler lasts only as long as the server runs."
+	f.Do = []string{
+		"On one node, set event_scheduler = ON, in its option files too, and run ALTER EVENT name ENABLE there.",
+	}
 	return []model.Finding{f}
 }
 

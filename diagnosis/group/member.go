@@ -172,7 +172,7 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Title = fmt.Sprintf("%s probably receives an SST from %s: it is a member, but its port is closed", n.Name, donor)
 		f.Why = "A joiner does not open its SQL port until the SST is complete."
 		f.Do = []string{"Wait for the transfer. If it makes no progress for a long time, read the error logs of " + n.Name + " and " + donor + "."}
-	case closedMember || n.Listed && podComesOrGoes(v, n):
+	case closedMember, podComesOrGoes(v, n):
 		describeClosed(v, n, f)
 	case n.Listed:
 		describeListed(v, n, f)

@@ -106,7 +106,8 @@ func findHoldups(v *rule.View) []model.Finding {
 		f.Level, f.Kind = model.LevelWarning, model.KindFault
 	}
 	p := &last.Work.Thread
-	f.Title += ", while " + mark.User(p.User) + " ran on " + source.Name + ": " + mark.Statement(model.Printable(p.Query, 60))
+	f.Title += ", while " + mark.User(p.User) + " ran on " + source.Name + ": " +
+		mark.Statement(model.Printable(p.Query, 60))
 	for _, s := range slices.Backward(m.Stalls[max(len(m.Stalls)-3, 0):]) {
 		text := fmt.Sprintf("%s ago, for %.1fs, beside %s",
 			phrase.Span(max(v.At.Sub(s.To), time.Second)), s.To.Sub(s.From).Seconds(), rule.DraftThread(&s.Work.Thread))

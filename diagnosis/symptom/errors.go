@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -75,7 +76,7 @@ func quoteErrors(f *model.Finding, all []seenError) bool {
 
 // findTraced reports what a trace has seen where the counters show nothing. They miss many errors.
 func findTraced(v *rule.View) []model.Finding {
-	all := seenErrors(slices.DeleteFunc(slices.Clone(servers(v)), func(n *model.Node) bool { return n.Found.Errors == nil }))
+	all := seenErrors(lookup.Where(servers(v), func(n *model.Node) bool { return n.Found.Errors != nil }))
 	if len(all) == 0 {
 		return nil
 	}

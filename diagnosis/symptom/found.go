@@ -80,7 +80,7 @@ var resources = map[clue.Resource]struct{ state, unit, why, do string }{
 }
 
 func describeLimits(n *model.Node) (f model.Finding) {
-	var states []string
+	states := make([]string, 0, len(n.Found.Limits))
 	for _, l := range n.Found.Limits {
 		words := resources[l.Of]
 		state, use := words.state, fmt.Sprintf("%d of %d %s", l.Used, l.Most, words.unit)
@@ -99,7 +99,7 @@ func describeLimits(n *model.Node) (f model.Finding) {
 		states, f.Why = append(states, state), strings.TrimSpace(f.Why+" "+words.why)
 		f.Evidence, f.Do = append(f.Evidence, rule.Reported(n, "on its host", use)), append(f.Do, words.do)
 	}
-	if states != nil {
+	if len(states) > 0 {
 		f.Title = n.Name + " " + strings.Join(states, ", and ")
 	}
 	return f
@@ -144,6 +144,9 @@ func describeTraceLeft(n *model.Node) model.Finding {
 		Title:    n.Name + " still logs SQL errors: a trace was interrupted",
 		Why:      "Each statement that fails is written to disk with its values, also after a restart.",
 		Evidence: []model.Evidence{rule.Reported(n, "sql_error_log_rate", n.Setting("sql_error_log_rate"))},
-		Do:       []string{"In one session on " + n.Name + ": " + strings.Join(plugin.Off, "; "), "Remove " + plugin.Path(n) + "*."},
+		Do: []string{
+			"In one session on " + n.Name + ": " + strings.Join(plugin.Off, "; "),
+			"Remove " + plugin.Path(n) + "*.",
+		},
 	}
 }

@@ -122,7 +122,8 @@ func refusalOn(v *rule.View, n *model.Node) refusal {
 	count := refused(n.Sample, counts)
 	if 2*counts.Of[model.CountUnaccepted] > count {
 		rises := rule.Reported(n, counts.Unaccepted, "rises")
-		return refusal{who: ": " + counts.Unaccepted + " rises, " + unaccepted[counts.Unaccepted], evidence: []model.Evidence{rises}}
+		who := ": " + counts.Unaccepted + " rises, " + unaccepted[counts.Unaccepted]
+		return refusal{who: who, evidence: []model.Evidence{rises}}
 	}
 	if r.reason == model.RefusalUnknown && count > 0 && 2*counts.Of[model.CountDenied] > count {
 		r.reason = model.RefusalPassword

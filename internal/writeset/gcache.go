@@ -104,8 +104,8 @@ func (r *Reader) readBuffers(in *bufio.Reader, isRing bool) error {
 	for zeros := 0; zeros < unusedFrom; {
 		start, err := in.Peek(bufferHeader + setHeader)
 		if err != nil {
-			if headless := limit == math.MaxInt64 && chained && !endsRing(start); isRing && headless && highest > 0 {
-				r.Lacks = max(r.Lacks, highest+1) // a copy that was cut off between two buffers
+			if isRing && chained && limit == math.MaxInt64 {
+				r.noteEnd(start, highest)
 			}
 			return unlessEnd(err)
 		}
@@ -134,6 +134,13 @@ func (r *Reader) readBuffers(in *bufio.Reader, isRing bool) error {
 		}
 	}
 	return nil
+}
+
+// noteEnd takes a ring that ends without its head for a copy that was cut off between two buffers.
+func (r *Reader) noteEnd(rest []byte, highest int64) {
+	if highest > 0 && !endsRing(rest) {
+		r.Lacks = max(r.Lacks, highest+1)
+	}
 }
 
 // endsRing reports whether the rest of a file begins with the empty header that follows the newest buffer.

@@ -146,11 +146,8 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.Leave(s, "nothing was done")
 	case why != "" && m.waiver() != nil && k.String() != "esc":
 		m.typeWaiver(s, k)
-	case why != "" && k.String() == "X" && m.Plan.Action == "kill-query": // the refusal for an idle thread says so
-		s.Mode = m.under
-		killConnection(s)
 	case why != "":
-		m.Leave(s, "not run: "+s.RedactPlan(why))
+		m.leaveRefused(s, k, why)
 	case k.String() == "esc":
 		m.Leave(s, "nothing was done")
 	case m.level > actions.LevelYes:
@@ -161,6 +158,16 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.Leave(s, "nothing was done")
 	}
 	return nil
+}
+
+// leaveRefused closes a refused plan. The refusal to kill the query of an idle thread says to press X, so that goes on.
+func (m *DialogMode) leaveRefused(s *console.Console, k tea.KeyPressMsg, why string) {
+	if k.String() != "X" || m.Plan == nil || m.Plan.Action != "kill-query" {
+		m.Leave(s, "not run: "+s.RedactPlan(why))
+		return
+	}
+	s.Mode = m.under
+	killConnection(s)
 }
 
 // isTyping reports whether k edits the confirmation word. Such keys are harmless, so they are accepted at once and a

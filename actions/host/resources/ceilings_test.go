@@ -8,7 +8,9 @@ import (
 )
 
 func TestEachFileSystemIsNamedOnce(t *testing.T) {
-	dirs := []clue.Dir{{Path: "/data"}, {Path: "/data/log"}, {Path: "/tmp"}, {Path: "/gone"}, {Path: "/btrfs"}, {Path: "/shut"}}
+	dirs := []clue.Dir{
+		{Path: "/data"}, {Path: "/data/log"}, {Path: "/tmp"}, {Path: "/gone"}, {Path: "/btrfs"}, {Path: "/shut"},
+	}
 	noInodes := fileSystem{size: 1 << 30, free: 1 << 29, inodes: 1000, freeInodes: 2}
 	full := fileSystem{size: 1 << 28, inodes: 9000, freeInodes: 8000}
 	got := exhausted(dirs, []fileSystem{noInodes, noInodes, full, {missing: true}, {size: 1 << 40, free: 1 << 32}, {}})

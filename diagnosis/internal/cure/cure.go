@@ -4,8 +4,8 @@ package cure
 import "regexp"
 
 // request matches a sentence, or the last clause of one, that tells the reader to do something.
-var request = regexp.MustCompile(`(?:^|[.;,:!] +)((?i:please|try|consider|run|use|increase|restart|you (?:should|must|need to)) ` +
-	`[^;!]+?)(?:[.;!] |[.;!]?$)`)
+var request = regexp.MustCompile(`(?:^|[.;,:!] +)` +
+	`((?i:please|try|consider|run|use|increase|restart|you (?:should|must|need to)) [^;!]+?)(?:[.;!] |[.;!]?$)`)
 
 // In returns the advice of a message as a step, or nil. quote marks it as text of the server.
 func In(message string, quote func(string) string) []string {

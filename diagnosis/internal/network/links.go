@@ -68,7 +68,7 @@ func blame(v *rule.View, wanted func(*model.PeerLink) bool) *Blame {
 
 // Subject names the links: "the link between db1 and db3", or "the links of db3 to db1 and db2".
 func (b *Blame) Subject(v *rule.View) string {
-	var names []string
+	names := make([]string, 0, len(b.Links))
 	for _, l := range b.Links {
 		others := slices.DeleteFunc(l.Ends[:], func(id string) bool { return id == b.Shared })
 		names = append(names, phrase.And(lookup.MemberNames(v.Snapshot, others...)))

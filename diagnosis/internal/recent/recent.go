@@ -130,8 +130,8 @@ func describeErrors(f *model.Finding, name string, last *model.Trouble) {
 	f.Why = "The server runs on, but clients may have waited or failed."
 }
 
-// findUnusual quotes what the logs did not have before. Nothing is known of such a line, so only an error or a flood gets
-// into the headline, and only a flood of errors that goes on is a warning.
+// findUnusual quotes what the logs did not have before. Nothing is known of such a line, so only an error or a flood
+// gets into the headline, and only a flood of errors that goes on is a warning.
 func findUnusual(v *rule.View) (found []model.Finding) {
 	const flood, errorFlood, maxQuotes = 10, 20, 5
 	var byNode lists.Groups[string, model.Trouble]
@@ -160,7 +160,7 @@ func findUnusual(v *rule.View) (found []model.Finding) {
 		}
 		for _, t := range slices.Backward(all[:min(len(all), maxQuotes)]) {
 			if advice := cure.In(t.Line, mark.LogLine); advice != nil && t.IsError {
-				f.Do = append(advice, f.Do[len(f.Do)-1])
+				f.Do = slices.Concat(advice, f.Do[len(f.Do)-1:])
 			}
 		}
 		for _, t := range all[:min(len(all), maxQuotes)] {

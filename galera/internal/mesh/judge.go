@@ -111,7 +111,7 @@ func (l *link) relays(all []*link) (ids []string) {
 	}
 	for _, o := range all {
 		via := o.other(a)
-		together := via.component == a.component && via.component == b.component
+		together := via.component == a.component && a.component == b.component
 		if together && via.id != "" && reaches(a, via) && reaches(via, b) && !slices.Contains(ids, via.id) {
 			ids = append(ids, via.id)
 		}

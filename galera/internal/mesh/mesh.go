@@ -5,6 +5,7 @@
 package mesh
 
 import (
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -82,9 +83,7 @@ func ownersOf(nodes []*model.Node) owners {
 			all.claim(s.Local.Addr(), n)
 		}
 	}
-	for address, n := range announced {
-		all[address] = n
-	}
+	maps.Copy(all, announced)
 	return all
 }
 

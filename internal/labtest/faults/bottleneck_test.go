@@ -168,8 +168,8 @@ func (l *bottleneckLab) awaitTrouble() {
 }
 
 // coldCheck returns the snapshot on which a check that has just started would give its verdict.
-func coldCheck(ctx context.Context, seeds []string, user string, hosts actions.Hosts) *model.Snapshot {
-	all := coldSnapshots(ctx, seeds, user, hosts)
+func coldCheck(ctx context.Context, seeds []string, hosts actions.Hosts) *model.Snapshot {
+	all := coldSnapshots(ctx, seeds, "mon", hosts)
 	return all[len(all)-1]
 }
 
@@ -201,7 +201,7 @@ func coldSnapshots(ctx context.Context, seeds []string, user string, hosts actio
 func (l *bottleneckLab) coldChecks() (withHost, alone *model.Snapshot) {
 	check := func(how string, hosts actions.Hosts) *model.Snapshot {
 		began := time.Now()
-		s := coldCheck(l.Context(), l.c.Addresses()[:1], "mon", hosts)
+		s := coldCheck(l.Context(), l.c.Addresses()[:1], hosts)
 		l.Logf("%s, %.1f s, %s: %s", how, time.Since(began).Seconds(), causeIn(s), s.Headline.Text)
 		return s
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,7 +22,8 @@ import (
 func checkHosts(t *testing.T, c *cluster.Cluster, args ...string) (s model.Snapshot) {
 	t.Helper()
 	config := scene.Config(t, c, "host_command = []\n")
-	got := program.Command(t, append([]string{"check", "--no-defaults", "--config", config, "--format", "json", "shop"}, args...)...)
+	check := []string{"check", "--no-defaults", "--config", config, "--format", "json", "shop"}
+	got := program.Command(t, slices.Concat(check, args)...)
 	if err := json.Unmarshal([]byte(got.Out), &s); err != nil {
 		t.Fatalf("%v: %+v", err, got)
 	}
@@ -35,10 +37,7 @@ func wantFinding(t *testing.T, s model.Snapshot, rule string) (f model.Finding, 
 	if i < 0 {
 		t.Fatalf("no finding %s: %s", rule, s.Headline.Text)
 	}
-	for _, e := range s.Findings[i].Evidence {
-		evidence += e.Value + "\n"
-	}
-	return s.Findings[i], evidence
+	return s.Findings[i], fmt.Sprint(s.Findings[i].Evidence)
 }
 
 // repeat sends statements over one new connection until the test ends, whatever their errors.
@@ -61,7 +60,7 @@ func repeat(t *testing.T, n *cluster.Node, pause time.Duration, statements ...st
 }
 
 func TestASymptomIsFollowedUp(t *testing.T) {
-	scratch, err := os.MkdirTemp("", "tmpdir")
+	scratch, err := os.MkdirTemp("", "tmpdir") //nolint:usetesting // the server's user cannot enter t.TempDir
 	program.Must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(scratch) })
 	program.Must(t, os.Chmod(scratch, 0o777))
@@ -95,6 +94,11 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 		if after != before || plugins != 0 || files != nil {
 			t.Errorf("from %v to %v, with %d plugins and the files %v", before, after, plugins, files)
 		}
+	})
+	t.Run("the site's own plugin stays", func(t *testing.T) {
+		scene.Exec(t, second, "SET wsrep_on = OFF", "INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 0")
+		checkHosts(t, c, "--trace")
+		scene.Exec(t, second, "SET wsrep_on = OFF", "UNINSTALL SONAME 'sql_errlog'") // it fails if that is gone
 	})
 	t.Run("an event runs nowhere", func(t *testing.T) {
 		scene.Exec(t, first, "CREATE EVENT d.tidy ON SCHEDULE EVERY 1 HOUR DO DO 1")

@@ -65,7 +65,7 @@ func (l *cutLab) draw(shape string) {
 	last := len(order) - 1
 	switch shape {
 	case "one link":
-		l.keepOnly(order, func(i, j int) bool { return j > 1 })
+		l.keepOnly(order, func(_, j int) bool { return j > 1 })
 	case "one direction":
 		l.drop(order[0], order[1])
 	case "bridge":
@@ -101,20 +101,21 @@ var (
 // loggedViews returns each node's last view by its own log, and a text that changes with every view.
 func (l *cutLab) loggedViews() (views map[string]string, stamp string) {
 	views = map[string]string{}
+	var counts strings.Builder
 	for _, n := range l.c.Nodes() {
 		all := loggedView.FindAllStringSubmatch(n.Log(), -1)
 		views[n.Name] = strings.Join(loggedMember.FindAllString(all[len(all)-1][1], -1), " ")
-		stamp += strconv.Itoa(len(all)) + " "
+		counts.WriteString(strconv.Itoa(len(all)) + " ")
 	}
-	return views, stamp
+	return views, counts.String()
 }
 
 // steadyChecks returns a check with the hosts and one without, between two equal looks at the logs.
 func (l *cutLab) steadyChecks() (withHosts, alone *model.Snapshot, views map[string]string) {
 	for range 4 {
 		views, before := l.loggedViews()
-		withHosts = coldCheck(l.Context(), l.c.Addresses(), "mon", thisHost)
-		alone = coldCheck(l.Context(), l.c.Addresses(), "mon", actions.Hosts{})
+		withHosts = coldCheck(l.Context(), l.c.Addresses(), thisHost)
+		alone = coldCheck(l.Context(), l.c.Addresses(), actions.Hosts{})
 		if _, after := l.loggedViews(); after == before {
 			return withHosts, alone, views
 		}
@@ -208,7 +209,7 @@ func (l *cutLab) survivesStop(s *model.Snapshot, stopped string) bool {
 
 func TestRandomCutsAreToldAsTheyWereMade(t *testing.T) {
 	for _, seed := range program.Seeds(t, len(shapes)) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			t.Parallel()
 			r := rand.New(rand.NewPCG(seed, 98))
 			l := startCutLab(t, 3+r.IntN(3))
@@ -250,7 +251,7 @@ func TestSoundLinksRaiseNothing(t *testing.T) {
 		}
 	}
 	must(t, <-changed)
-	links := coldCheck(t.Context(), l.c.Addresses(), "mon", thisHost).PeerLinks
+	links := coldCheck(t.Context(), l.c.Addresses(), thisHost).PeerLinks
 	if len(links) != 6 || slices.ContainsFunc(links, func(p model.PeerLink) bool { return p.State != model.PeerDirect }) {
 		t.Errorf("with two segments and garbd: %+v", links)
 	}

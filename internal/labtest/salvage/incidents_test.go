@@ -209,7 +209,7 @@ const billLater = `INSERT INTO sale (who) VALUES ('%[1]s'); SELECT MAX(invoice_n
 // A sale has the number 0 until it is billed. The kept side gives out only the first two numbers.
 var invoiceAfterZero = incident{
 	name:   "invoice-after-zero",
-	schema: "CREATE TABLE sale (id INT AUTO_INCREMENT PRIMARY KEY, who TEXT, invoice_no INT DEFAULT 0) AUTO_INCREMENT = 70",
+	schema: "CREATE TABLE sale (id INT AUTO_INCREMENT PRIMARY KEY, who TEXT, invoice_no INT DEFAULT 0)",
 	lost:   requests(billLater, "lost", 4), kept: strings.Join(requests(billLater, "kept", 2), ";"), rules: true,
 	facts:   []string{"COUNT(*) = COUNT(DISTINCT invoice_no) FROM sale"},
 	control: "COUNT(*) = 4 FROM sale",

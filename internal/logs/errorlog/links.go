@@ -64,10 +64,10 @@ func (p *reader) linkLost() {
 	for _, address := range p.peers() {
 		r := p.run
 		if peer, isMember := r.member(address); isMember && r.brokenTo(address) < 0 {
-			kept := r.Links[max(len(r.Links)+1-mostBrokenLinks, 0):]
+			r.Links = r.Links[max(len(r.Links)+1-mostBrokenLinks, 0):]
 			line := cleanLine(p.line)
 			line.Text, _, _ = strings.Cut(line.Text, ", socket stats")
-			r.Links, r.last = append(kept, BrokenLink{Line: line, Address: address, Peer: peer}), cmp.Or(r.last, line)
+			r.Links, r.last = append(r.Links, BrokenLink{Line: line, Address: address, Peer: peer}), cmp.Or(r.last, line)
 		}
 	}
 }

@@ -16,7 +16,8 @@ type life struct {
 	ended     time.Time
 	members   []Member          // of its last view; nil before the first
 	uuids     map[string]string // the first eight digits of the peers', by address
-	late      []Clue            // after its end: the service manager's, or those of a start that fails before its first line
+	// late are the clues after its end: the service manager's, or those of a start that fails before its first line.
+	late []Clue
 
 	loading, library bool // it has logged these two lines about its provider
 	galera           bool

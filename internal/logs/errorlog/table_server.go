@@ -172,8 +172,7 @@ var serverCauses = []Cause{
 	},
 	{
 		ID: "binlog-index", Meaning: "a binary log that it needs is missing",
-		Cure: "Put that file back, or correct the index beside the binary logs. " +
-			"Only PURGE BINARY LOGS keeps the two in step.",
+		Cure:   "Put that file back, or correct the index beside the binary logs.",
 		Traces: inErrors("not found in binlog index", "Failed to open log (file"),
 	},
 	{

@@ -13,7 +13,7 @@ func TestErrorsAreCountedWhateverTheirStatementsHold(t *testing.T) {
 2026-03-12  9:00:01 app[app] @  [192.0.2.7] WARNING 1292: Truncated : select 'x ERROR 1: y' + 1
 2026-03-12  9:00:02 shop[shop] @ localhost [] ERROR 1054: Unknown column 'a' : select a
 2026-03-12  9:00:02 12 shop[shop] @ localhost [] ` + "`db`" + ` ERROR 1054: Unknown column 'b' : select b,
- c : d
+c : d
 `
 	want := []clue.Error{
 		{Code: 1054, Count: 2, Message: "Unknown column 'b'", User: "shop", Host: "localhost", Statement: "select b, c : d"},

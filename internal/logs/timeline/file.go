@@ -181,7 +181,7 @@ func (r *reading) add(f *file, e *event) {
 
 // cover notes the period of a file that has been read, which goes beyond its events.
 func (f *file) cover(x *errorlog.Extent, r *reading) {
-	f.server, f.zoneless = f.server || x.Stamped || x.BySST, x.Zoneless
+	f.server, f.zoneless = cmp.Or(f.server, x.Stamped, x.BySST), x.Zoneless
 	f.tally = x.Tally
 	if f.source.Counts != "" && f.container == "" {
 		f.tally = errorlog.Count(f.source.Counts, f.source.Zone, true)

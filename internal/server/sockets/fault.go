@@ -64,5 +64,6 @@ func (s *Socket) Lossy() bool {
 	return s.Alive() && s.RecentLost >= fewestLost && s.RecentLost >= lossy*s.RecentSent
 }
 
-// Congested reports whether packets wait on their way. Distance adds to the fastest round trip too, and so does not count.
+// Congested reports whether packets wait on their way. Distance adds to the fastest round trip too, and so does not
+// count.
 func (s *Socket) Congested() bool { return s.Alive() && s.MinRTT > 0 && s.RTT-s.MinRTT >= queueing }

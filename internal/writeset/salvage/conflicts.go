@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 
-// parents returns the new rows to which a value may refer. covered says that a rule or a foreign key has named them. The
-// others are guesses, which only keep transactions together.
+// parents returns the new rows to which a value may refer. covered says that a rule or a foreign key has named them.
+// The others are guesses, which only keep transactions together.
 func (p *Plan) parents(r *row, m *mention) (parents []*id, covered bool) {
 	targets, said := p.rules.targets(r, m)
 	for _, d := range m.ids {

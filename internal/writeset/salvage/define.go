@@ -158,8 +158,8 @@ func (d *Definition) readMembers(ctx context.Context, session *ask.Session) {
 			if !strings.Contains(name, "?") {
 				continue
 			}
-			sql := fmt.Sprintf("BEGIN NOT ATOMIC DECLARE v TYPE OF %s.%s DEFAULT %d; SELECT BINARY CONVERT(v USING utf8mb4); END",
-				d.name(), quote.Name(c.Name), c.memberValue(i))
+			sql := fmt.Sprintf("BEGIN NOT ATOMIC DECLARE v TYPE OF %s.%s DEFAULT %d; "+
+				"SELECT BINARY CONVERT(v USING utf8mb4); END", d.name(), quote.Name(c.Name), c.memberValue(i))
 			_ = session.Rows(ctx, sql, 1, func(r ask.Row) { names[i], c.Members = strings.Clone(r.Raw(0)), names })
 		}
 	}

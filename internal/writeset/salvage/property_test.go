@@ -73,7 +73,8 @@ func (a *drawnApplication) trade(write func(int, ...string), names []string, req
 	}
 }
 
-// pointsRight reports whether a value of a restored row would point at the row that it meant. table is "" for a quantity.
+// pointsRight reports whether a value of a restored row would point at the row that it meant.
+// table is "" for a quantity.
 func (p *Plan) pointsRight(r *row, c *Column, table string) bool {
 	value := c.text(r.After[c.index])
 	var moving []*id
@@ -85,8 +86,10 @@ func (p *Plan) pointsRight(r *row, c *Column, table string) bool {
 	if table == "" {
 		return moving == nil
 	}
-	meant := p.lost.made[value][slices.IndexFunc(p.lost.made[value], func(d *id) bool { return d.column.table.Table == table })]
-	return p.pieceOf[meant.row.entry.index].blamed == nil && (slices.Contains(moving, meant) || moving == nil && !p.moves[meant])
+	made := p.lost.made[value]
+	meant := made[slices.IndexFunc(made, func(d *id) bool { return d.column.table.Table == table })]
+	follows := slices.Contains(moving, meant) || (moving == nil && !p.moves[meant])
+	return follows && p.pieceOf[meant.row.entry.index].blamed == nil
 }
 
 func TestNoRestoredValuePointsAtAnotherRow(t *testing.T) {

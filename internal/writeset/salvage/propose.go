@@ -45,7 +45,7 @@ func (s *Study) Propose(despiteGaps bool) *Proposal {
 	p.proposeForHotRows()
 	plan := s.NewPlan(p.Rules, true)
 	rows := plan.active(s.lost)
-	p.proposeReferences(plan, rows)
+	p.proposeReferences(plan.doubtsOf(rows))
 	for _, r := range rows {
 		if d := s.lost.idOf(r); d != nil && !p.Rules.renumbers(d.column) {
 			p.rule(renumber, r.table, d.column)
@@ -97,9 +97,12 @@ func (p *Proposal) askAboutCause(r *row) {
 		p.ask(ignore, r.table, r.placeOf(d.column, r.After).selector(), "if two rows may have the same number here")
 		return
 	}
-	if p.plan.clashes[r] == nil || p.lost.idOf(r) != nil && p.plan.pinned[p.lost.idOf(r)] != nil {
-		return
+	if p.plan.clashes[r] != nil && p.plan.pinned[p.lost.idOf(r)] == nil {
+		p.askAboutClash(r)
 	}
+}
+
+func (p *Proposal) askAboutClash(r *row) {
 	if isPlain := r.table.firstColumn(func(c *Column) bool { return c.kind != nil }) == nil; isPlain && r.After == nil {
 		p.ask(skip, r.table, selector{table: r.table}, "if its lost rows do not matter: it clashes where rows are deleted")
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// The proposal says of each place whose values equal new ids what they are: ids of one table, or no ids. Where names and
-// data do not agree on that, it asks.
+// The proposal says of each place whose values equal new ids what they are: ids of one table, or no ids. Where names
+// and data do not agree on that, it asks.
 
 // candidates returns the keys for which the name of a place stands, or whose new ids it has had.
 func (s *Study) candidates(at place) (all []*Column) {
@@ -82,15 +82,24 @@ func (s *Study) targetsOf(at place) []*Column {
 			return nil // it has ids of two kinds
 		}
 	}
-	onlyOne := len(best.values) == 1
-	switch {
-	case slices.Contains(targets, named) && onlyOne, named != nil && onlyOne && best.own < s.evidence.written(at):
-		return []*Column{named}
-	case slices.Contains(targets, named):
+	if named != nil {
+		return s.agreeing(at, named, best, targets)
+	}
+	if best.belief == likely && (best.follows() || best.other == 0) {
 		return targets
-	case named != nil && !best.follows() && best.own == 0 && s.evidence.tally(at, named).hits() == 0 && s.staysSmall(best):
+	}
+	return nil
+}
+
+// agreeing compares the table that a name stands for with those that explain the values best. It returns nil if neither
+// gives way.
+func (s *Study) agreeing(at place, named *Column, best *tally, targets []*Column) []*Column {
+	agrees, onlyOne := slices.Contains(targets, named), len(best.values) == 1
+	stray := !best.follows() && best.own == 0 && s.evidence.tally(at, named).hits() == 0
+	switch {
+	case onlyOne && (agrees || best.own < s.evidence.written(at)), stray && s.staysSmall(best):
 		return []*Column{named}
-	case named == nil && best.belief == likely && (best.follows() || best.other == 0):
+	case agrees:
 		return targets
 	}
 	return nil
@@ -168,38 +177,49 @@ func (s *Study) isChance(at place) bool {
 	})
 }
 
-// proposeReferences decides on the places that need a rule, and on those whose name calls for a check of their parents.
-func (p *Proposal) proposeReferences(plan *Plan, rows []*row) {
-	var places lists.Groups[place, place] // by the whole value of their column
-	needed, rigid := map[place]bool{}, map[place]bool{}
-	add := func(at place) {
-		if whole := (place{column: at.column, kind: at.kind}); !slices.Contains(places.Of[whole], at) {
-			places.Add(whole, at)
-		}
+// doubts are the places that the proposal has to decide on.
+type doubts struct {
+	places lists.Groups[place, place] // by the whole value of their column
+	needed map[place]bool             // their values equal new ids
+	rigid  map[place]bool
+}
+
+func (d *doubts) add(at place) {
+	if whole := (place{column: at.column, kind: at.kind}); !slices.Contains(d.places.Of[whole], at) {
+		d.places.Add(whole, at)
 	}
+}
+
+// doubtsOf returns the places that need a rule, and those whose name calls for a check of their parents.
+func (p *Plan) doubtsOf(rows []*row) *doubts {
+	d := &doubts{needed: map[place]bool{}, rigid: map[place]bool{}}
 	for _, r := range rows {
 		for i := range r.mentions {
-			if m := &r.mentions[i]; m.written(r) && len(plan.unexplained(r, m)) > 0 {
-				add(m.place)
-				needed[m.place], rigid[m.place] = true, rigid[m.place] || m.rigid
+			if m := &r.mentions[i]; m.written(r) && len(p.unexplained(r, m)) > 0 {
+				d.add(m.place)
+				d.needed[m.place], d.rigid[m.place] = true, d.rigid[m.place] || m.rigid
 			}
 		}
 		for _, c := range r.table.Columns {
 			if value, _ := r.valueOf(r.After, c.index); c.named != nil && r.sets(c.index) && strings.Trim(value, "0") != "" {
-				add(place{column: c})
+				d.add(place{column: c})
 			}
 		}
 	}
 	for _, c := range p.referrersOfRemoved() {
-		add(place{column: c})
+		d.add(place{column: c})
 	}
-	for _, whole := range places.Keys {
+	return d
+}
+
+func (p *Proposal) proposeReferences(d *doubts) {
+	for _, whole := range d.places.Keys {
 		var chance, open []place
-		for _, at := range places.Of[whole] {
+		for _, at := range d.places.Of[whole] {
 			switch targets := p.targetsOf(at); {
-			case targets != nil && !rigid[at]:
+			case targets != nil && !d.rigid[at]:
 				p.proposeTargets(at, targets)
-			case !needed[at]:
+			case !d.needed[at]:
 			case targets == nil && p.isChance(at):
 				chance = append(chance, at)
 			default:
@@ -217,7 +237,8 @@ func (p *Proposal) proposeTargets(at place, targets []*Column) {
 	if !key.automatic() {
 		a = refer
 	}
-	if at.column.table.guessed || key.table.guessed || (a == refer && !slices.Equal(key.table.identity(), []int{key.index})) {
+	canBeNamed := a == renumber || slices.Equal(key.table.identity(), []int{key.index})
+	if at.column.table.guessed || key.table.guessed || !canBeNamed {
 		return
 	}
 	p.choose(a, key.table, at.selector(), targets...)

@@ -284,8 +284,8 @@ func (p *replay) fresh(twins []*id) string {
 	return fmt.Sprintf("IF(%s >= %d, NULL, %[2]d + 1)", highest[0], top)
 }
 
-// checkParents does for the references of the rules what the server does for declared ones. It also makes sure that no file
-// with other rules has renumbered a row to which this one refers by its old id.
+// checkParents does for the references of the rules what the server does for declared ones. It also makes sure that
+// no file with other rules has renumbered a row to which this one refers by its old id.
 func (p *replay) checkParents(r *row) {
 	for i := range r.mentions {
 		for _, d := range slices.Concat(p.numbered(r, &r.mentions[i]), p.unexplained(r, &r.mentions[i])) {

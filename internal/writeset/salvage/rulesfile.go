@@ -65,7 +65,7 @@ func (p *Proposal) Write(out *bufio.Writer) {
 func (p *Proposal) entries(r *rule) string {
 	const width = 80
 	var lines strings.Builder
-	var short []string
+	short := make([]string, 0, len(r.selectors)+len(p.open[r]))
 	noted := false
 	for i, s := range slices.Concat(r.selectors, p.open[r]) {
 		line := r.entry(s) + ","

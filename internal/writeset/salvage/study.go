@@ -87,8 +87,8 @@ var (
 	ofSchema = regexp.MustCompile(`(?i)\b(DROP|REPLACE) (DATABASE|SCHEMA)\b`)
 )
 
-// noteStatements takes the tables that a statement names for changed. Its default schema and its sql_mode are not known,
-// so a name stands for that table in any schema, and double quotes may enclose one.
+// noteStatements takes the tables that a statement names for changed. Its default schema and its sql_mode are not
+// known, so a name stands for that table in any schema, and double quotes may enclose one.
 func (s *Study) noteStatements(t *writeset.Transaction) {
 	for _, text := range t.Statements {
 		if text = sqlscan.Bare(text); keepsRows.MatchString(text) {
