@@ -34,7 +34,11 @@ func withFound(change func(n *model.Node)) *model.Snapshot {
 
 func TestEachLimitThatIsReachedIsAFindingWithAdvice(t *testing.T) {
 	for of := clue.Tasks; of <= clue.Directory; of++ {
-		s := withFound(func(n *model.Node) { n.Found.Limits = []clue.Limit{{Of: of, Used: 99, Most: 100}} })
+		limit := clue.Limit{Of: of, Used: 99, Most: 100}
+		if of >= clue.Inodes {
+			limit.In = clue.Dir{Variable: "tmpdir", Path: "/srv/tmp"}
+		}
+		s := withFound(func(n *model.Node) { n.Found.Limits = []clue.Limit{limit} })
 		if f := findingOf(s, "limit-reached"); f == nil || f.About != "db2:3306" || f.Why == "" || f.Do[0] == "" {
 			t.Errorf("resource %d: %+v", of, s.Findings)
 		}

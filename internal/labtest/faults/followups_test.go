@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -22,7 +23,7 @@ import (
 func checkHosts(t *testing.T, c *cluster.Cluster, args ...string) (s model.Snapshot) {
 	t.Helper()
 	config := scene.Config(t, c, "host_command = []\n")
-	check := []string{"check", "--no-defaults", "--config", config, "--format", "json", "shop"}
+	check := []string{"check", "--no-defaults", "--config", config, "--format", "json", "-ulab", "-plab", "shop"}
 	got := program.Command(t, slices.Concat(check, args)...)
 	if err := json.Unmarshal([]byte(got.Out), &s); err != nil {
 		t.Fatalf("%v: %+v", err, got)
@@ -80,18 +81,18 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 	})
 	t.Run("a trace leaves nothing", func(t *testing.T) {
 		repeat(t, first, 100*time.Millisecond, "SELECT * FROM d.missing WHERE pin = 'secret'")
-		before, err := first.Position(t.Context())
+		before, err := first.Status(t.Context(), "wsrep_last_committed")
 		program.Must(t, err)
 		f, evidence := wantFinding(t, checkHosts(t, c, "--trace", "--privacy"), "statements-fail")
 		if f.Level != model.LevelWarning || !strings.Contains(evidence, "1146") || strings.Contains(evidence, "secret") {
 			t.Errorf("%v: %s", f.Level, evidence)
 		}
-		after, err := first.Position(t.Context())
+		after, err := first.Status(t.Context(), "wsrep_last_committed")
 		program.Must(t, err)
 		var plugins int
 		program.Must(t, first.DB().QueryRowContext(t.Context(), "SELECT COUNT(*) FROM mysql.plugin").Scan(&plugins))
 		files, _ := filepath.Glob(first.DataDir + "/sql_errors*")
-		if after != before || plugins != 0 || files != nil {
+		if !maps.Equal(after, before) || plugins != 0 || files != nil {
 			t.Errorf("from %v to %v, with %d plugins and the files %v", before, after, plugins, files)
 		}
 	})

@@ -53,8 +53,9 @@ func oneWriter(balancers int) group.Balancing {
 	return group.Balancing{Balancers: balancers, OneWriter: true, Pooled: true}
 }
 
-// notSimulated lists findings about servers that misreport their state, which the simulator cannot do.
-var notSimulated = []string{"certification-hung", "flow-control-standstill", "zombie"}
+// notSimulated lists findings about servers that misreport their state, which the simulator cannot do. It has no
+// plugins either: TestASymptomIsFollowedUp tries the trace on real servers.
+var notSimulated = []string{"certification-hung", "flow-control-standstill", "zombie", "statements-fail"}
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
 	short.Skip(t)
