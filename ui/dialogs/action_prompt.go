@@ -28,7 +28,7 @@ func newActionPrompt(s *console.Console, node, id string) *actionPrompt {
 	return m
 }
 
-func (m *actionPrompt) Demand() model.Subject { return ActionDemand }
+func (m *actionPrompt) Demand() model.Subject { return PlanDemand }
 
 // OnSnapshot refreshes the current value. It keeps the last one if the node is gone.
 func (m *actionPrompt) OnSnapshot(s *console.Console) {

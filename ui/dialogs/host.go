@@ -48,7 +48,7 @@ func (h *hostProposal) Next(s *console.Console) tea.Cmd {
 	return s.HostCache.Read(s, h.node, h.allHosts, h.maxAge())
 }
 
-func (h *hostProposal) Demand() model.Subject { return ActionDemand }
+func (h *hostProposal) Demand() model.Subject { return PlanDemand }
 
 func (h *hostProposal) Pending() string { return h.pending }
 

@@ -47,7 +47,7 @@ func (m *menuMode) Next(s *console.Console) tea.Cmd {
 	return s.HostCache.Read(s, m.node, false, MenuPollInterval)
 }
 
-func (m *menuMode) Demand() model.Subject { return ActionDemand }
+func (m *menuMode) Demand() model.Subject { return PlanDemand }
 
 // OnSnapshot updates the list of actions.
 func (m *menuMode) OnSnapshot(s *console.Console) {

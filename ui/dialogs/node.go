@@ -48,9 +48,11 @@ func NodeKeys(s *console.Console) []console.Action {
 	}
 }
 
-// ActionDemand is the data needed to plan node actions. With SubjectUsage the hosts are read every second, and so are
-// the links between them.
-const ActionDemand = model.SubjectVariables | model.SubjectMembers | model.SubjectUsage
+// ActionDemand is the data of the servers that is needed to plan node actions.
+const ActionDemand = model.SubjectVariables | model.SubjectMembers
+
+// PlanDemand adds the hosts. With SubjectUsage they are read every second, and so are the links between them.
+const PlanDemand = ActionDemand | model.SubjectUsage
 
 // startAction prompts for the action's value or opens its plan. A refused plan opens too: it shows the reason and may
 // become runnable.
@@ -88,13 +90,13 @@ type ChangeProposal struct {
 	initialChecks []actions.Check
 	// changedAt is the snapshot time at which this console last changed the plan's target; zero if never.
 	changedAt   time.Time
-	ExtraDemand model.Subject // in addition to ActionDemand
+	ExtraDemand model.Subject // in addition to PlanDemand
 }
 
 var _ declarer = (*ChangeProposal)(nil)
 
 // Demand returns the data the plan needs.
-func (c *ChangeProposal) Demand() model.Subject { return ActionDemand | c.ExtraDemand }
+func (c *ChangeProposal) Demand() model.Subject { return PlanDemand | c.ExtraDemand }
 
 // Plan rebuilds the plan from a snapshot.
 func (c *ChangeProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {

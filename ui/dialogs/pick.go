@@ -36,7 +36,7 @@ func openPick(s *console.Console) {
 func (m *PickMode) Below() console.Mode { return m.Under }
 
 // Demand returns the data to poll while this is shown.
-func (m *PickMode) Demand() model.Subject { return ActionDemand }
+func (m *PickMode) Demand() model.Subject { return PlanDemand }
 
 // pickRow is a node and the heading it is listed under.
 type pickRow struct {

@@ -37,7 +37,7 @@ func WhyNoRun(s *console.Console) string {
 
 // Demand returns the data needed to verify a run.
 func (m *RunMode) Demand() model.Subject {
-	return model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | ActionDemand
+	return model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | PlanDemand
 }
 
 // Press handles a key press.

@@ -15,7 +15,7 @@ import (
 )
 
 // settingDemand is the data needed to plan changes of settings.
-const settingDemand = dialogs.ActionDemand | model.SubjectSettings
+const settingDemand = dialogs.PlanDemand | model.SubjectSettings
 
 // SettingKeys returns the bindings that change a setting, for the Configuration pane and its detail view.
 func SettingKeys(s *console.Console) []console.Action {

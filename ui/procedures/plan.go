@@ -24,7 +24,7 @@ func (w *Walkthrough) confirm(s *console.Console) tea.Cmd {
 	return nil
 }
 
-func (p *stepProposal) Demand() model.Subject { return dialogs.ActionDemand }
+func (p *stepProposal) Demand() model.Subject { return dialogs.PlanDemand }
 
 func (p *stepProposal) Plan(*model.Snapshot) (*actions.Plan, []string) {
 	m := p.owner.shown()

@@ -71,7 +71,7 @@ func (w *Walkthrough) Demand() model.Subject {
 	if !w.follows() {
 		return 0
 	}
-	return dialogs.ActionDemand | w.demand
+	return dialogs.PlanDemand | w.demand
 }
 
 // shown returns the step on the screen.

@@ -25,8 +25,8 @@ type Server struct {
 	Running     bool      // if not, no process is looked for: it would be another server's
 	StandsStill bool      // so what its threads wait for is read too
 
-	byThread   bool  // someone looks at what its threads use
-	groupPorts []int // its own and its peers', if its connections are to be read
+	byThread   bool   // someone looks at what its threads use
+	groupPorts *[]int // its own and its peers', or nil; a pointer keeps Server comparable
 	view       sockets.View
 }
 
@@ -42,7 +42,7 @@ func ServerOf(n *model.Node, now time.Time) Server {
 	}
 	s.Connected = n.Sample.Server.Connected
 	if status := n.Status(); status.Galera() && status.ClusterSize.V <= model.MostLinked {
-		s.groupPorts, s.view = groupPorts(n), sockets.View{ID: status.ConfID.V, Size: status.ClusterSize.V}
+		s.groupPorts, s.view = new(groupPorts(n)), sockets.View{ID: status.ConfID.V, Size: status.ClusterSize.V}
 	}
 	if ids := n.Sample.Slow.OSThreads; ids != nil {
 		s.byThread = now.Sub(ids.At) < osThreadsExpire

@@ -16,14 +16,14 @@ import (
 // readSockets returns the server's connections to the other members, or nil. ss sees only the network of the login, so
 // for a server in a container, and where ss is missing, the server's own /proc/PID/net has to do.
 func (r *Reader) readSockets(ctx context.Context, server Server) *sockets.Reading {
-	if len(server.groupPorts) == 0 || r.err != nil {
+	if server.groupPorts == nil || r.err != nil {
 		return nil
 	}
 	var text string
-	text, r.err = r.session.Sockets(ctx, sockets.Filter(server.groupPorts))
+	text, r.err = r.session.Sockets(ctx, sockets.Filter(*server.groupPorts))
 	all, ok := sockets.ParseSS(text)
 	if len(all) == 0 {
-		all, ok = r.socketsInProc(ctx, server.groupPorts)
+		all, ok = r.socketsInProc(ctx, *server.groupPorts)
 	}
 	if !ok {
 		return nil
