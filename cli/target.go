@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -217,10 +218,10 @@ func startupError(s *model.Snapshot, t *config.Target, wait bool) error {
 	return noAnswer("%s (--wait starts the console anyway)%s", text, nextTry(t, s.Nodes[0]))
 }
 
-// nextTry is accessHint, or what a first start lacks: on a workstation, the default address has no server.
+// nextTry adds the demo to accessHint for a first start: on a workstation, the default address has no server.
 func nextTry(t *config.Target, n *model.Node) string {
-	if t.Site == nil && n.Address == "127.0.0.1:3306" {
-		return "; name a node, as in galeratop --ssh db1, or try galeratop demo"
+	if t.Site == nil && (n.Address == "127.0.0.1:3306" || filepath.IsAbs(n.Address)) {
+		return accessHint(t, n) + "; to look around first: galeratop demo"
 	}
 	return accessHint(t, n)
 }

@@ -11,8 +11,8 @@ var scheduledEvents = &Statement{
 	Name: "scheduled events", Subject: model.SubjectEvents,
 	Cadence: Cadence{Hidden: time.Minute, Visible: 5 * time.Second, Rows: 500},
 	Forms: []Form{{
-		SQL: `SELECT EVENT_SCHEMA, EVENT_NAME, STATUS FROM information_schema.EVENTS
- WHERE EVENT_TYPE = 'RECURRING' AND (ENDS IS NULL OR ENDS > NOW()) LIMIT %d`,
+		SQL: `SELECT EVENT_SCHEMA, EVENT_NAME, IF(ENDS <= NOW(), 'DISABLED', STATUS) AS STATUS
+ FROM information_schema.EVENTS WHERE EVENT_TYPE = 'RECURRING' LIMIT %d`,
 		Columns: []string{"EVENT_SCHEMA", "EVENT_NAME", "STATUS"},
 	}},
 	Start: func(s *model.Sample) { s.Slow.Events = &model.ScheduledEvents{Enabled: map[string]model.Flag{}} },

@@ -175,21 +175,23 @@ var digestErrors = &Statement{
 	},
 }
 
-// lastErrors is empty unless the consumer events_statements_history is on, as it is by default on MySQL. The timer
-// counts picoseconds.
+// lastErrors is empty unless the consumer events_statements_history is on, as it is by default on MySQL. Only the last
+// ten seconds count, in picoseconds, and neither the steps of a routine nor our own statements.
 var lastErrors = &Statement{
 	Name: "last errors",
 	Forms: []Form{{
-		PerfS: true, Columns: []string{"MYSQL_ERRNO", "MESSAGE_TEXT", "PROCESSLIST_USER", "PROCESSLIST_HOST", "SQL_TEXT"},
-		SQL: `SELECT MYSQL_ERRNO, MESSAGE_TEXT, PROCESSLIST_USER, PROCESSLIST_HOST, LEFT(SQL_TEXT, 500) AS SQL_TEXT
+		PerfS:   true,
+		Columns: []string{"MYSQL_ERRNO", "MESSAGE_TEXT", "PROCESSLIST_USER", "PROCESSLIST_HOST", "SQL_TEXT", "counts"},
+		SQL: `SELECT MYSQL_ERRNO, MESSAGE_TEXT, PROCESSLIST_USER, PROCESSLIST_HOST, LEFT(SQL_TEXT, 500) AS SQL_TEXT,
+ (TIMER_END + 1e13 > newest AND NOT NESTING_EVENT_TYPE <=> 'STATEMENT'
+ AND PROCESSLIST_USER <> SUBSTRING_INDEX(USER(), '@', 1)) AS counts
  FROM performance_schema.events_statements_history JOIN performance_schema.threads USING (THREAD_ID)
- WHERE ERRORS <> 0 AND NESTING_EVENT_TYPE <=> NULLIF(NESTING_EVENT_TYPE, 'STATEMENT')
- AND PROCESSLIST_USER <> SUBSTRING_INDEX(USER(), '@', 1)
- AND TIMER_END + 1e13 > (SELECT MAX(TIMER_END) FROM performance_schema.events_statements_history) LIMIT %d`,
+ JOIN (SELECT MAX(TIMER_END) AS newest FROM performance_schema.events_statements_history) n
+ WHERE ERRORS <> 0 ORDER BY TIMER_END DESC LIMIT %d`,
 	}},
 	Start: func(s *model.Sample) { s.Slow.Tallies.Errors = &clue.Errors{From: "performance_schema"} },
 	Row: func(s *model.Sample, r Row) {
-		if r.Num(0).V == 0 {
+		if r.Num(5).V == 0 {
 			return
 		}
 		s.Slow.Tallies.Errors.Add(clue.Error{

@@ -94,8 +94,6 @@ func init() {
 		"file_summary_by_event_name":                     {columns: fileWaitColumns, rows: oneRow},
 		"memory_summary_global_by_event_name":            {columns: memoryColumns, rows: oneRow},
 
-		"events": {columns: texts("EVENT_SCHEMA", "EVENT_NAME", "STATUS"), rows: noRows},
-
 		"show engine innodb status": {columns: engineColumns, rows: oneRow},
 		"innodb_sys_tables":         {columns: dictionaryColumns, rows: relationRows},
 		"innodb_tables":             {columns: dictionaryColumns, rows: relationRows},
@@ -224,7 +222,10 @@ func catalogTables() map[string]*table {
 			rows:    noRows,
 		},
 		"triggers": {columns: texts("EVENT_OBJECT_SCHEMA", "TRIGGER_NAME", "DEFINER", "BODY"), rows: noRows},
-		"user":     {columns: accountColumns, rows: accountRows},
+		"events": {
+			columns: texts("EVENT_SCHEMA", "EVENT_NAME", "DEFINER", "RUNS", "BODY", "STATUS", "EVENT_TYPE"), rows: noRows,
+		},
+		"user": {columns: accountColumns, rows: accountRows},
 		"user_privileges": {
 			columns: texts("PRIVILEGE_TYPE", "GRANTEE"),
 			rows:    func(*Session) []any { return list("SELECT", "SHOW VIEW", "TRIGGER", "EVENT") },

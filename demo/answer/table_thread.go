@@ -188,6 +188,8 @@ const HistorySize = 5
 
 var historyColumns = []column{
 	of("THREAD_ID", func(h historyRow) value { return intValue(perfThread(h.t)) }),
+	constant("ERRORS", intValue(0)),
+	constant("counts", intValue(0)),
 	constant("MYSQL_ERRNO", intValue(0)),
 	constant("MESSAGE_TEXT", textValue("")),
 	constant("PROCESSLIST_USER", textValue("")),
