@@ -67,6 +67,9 @@ func (t *tally) follows() bool { return len(t.newest) >= several }
 func (s *Study) targetsOf(at place) []*Column {
 	hit := s.hitTallies(at)
 	fitting := slices.DeleteFunc(slices.Clone(hit), func(t *tally) bool { return s.refuted(at, t.column) })
+	if worded := wordedTarget(at, fitting); worded != nil {
+		return []*Column{worded}
+	}
 	named := s.namedTarget(at)
 	if len(fitting) == 0 {
 		if named == nil || slices.ContainsFunc(hit, (*tally).follows) {
@@ -89,6 +92,23 @@ func (s *Study) targetsOf(at place) []*Column {
 		return targets
 	}
 	return nil
+}
+
+// wordedTarget returns the one table that the words before a number name, as in "order 17", if its ids fit and the
+// place keeps up with no other. Otherwise it returns nil.
+func wordedTarget(at place, fitting []*tally) *Column {
+	var worded []*Column
+	for _, t := range fitting {
+		if at.names(t.column.table) {
+			worded = append(worded, t.column)
+		} else if t.follows() {
+			return nil
+		}
+	}
+	if len(worded) != 1 {
+		return nil
+	}
+	return worded[0]
 }
 
 // agreeing compares the table that a name stands for with those that explain the values best. It returns nil if neither
