@@ -224,7 +224,7 @@ func diagnoseHalves(t *testing.T, c *cluster.Cluster) {
 	}
 	w.expect(incident{
 		rule: "no-primary", level: model.LevelCritical, within: 5,
-		title: "NO WRITES ANYWHERE: db1, db2, db3 and db4 are all non-Primary, at the same seqno",
+		title: "NO WRITES ANYWHERE: db1, db2, db3 and db4 are non-Primary, at the same seqno",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db1", "wsrep_incoming_addresses", left[0].Address, "db1", "wsrep_incoming_addresses", left[1].Address,
 			"db4", "wsrep_cluster_status", "non-Primary", "db4", "wsrep_incoming_addresses", right[0].Address, "db4", "wsrep_incoming_addresses", right[1].Address),
 	})

@@ -186,7 +186,7 @@ func diagnoseQuorumLost(t *testing.T, c *cluster.Cluster) {
 	}
 	w.expect(incident{
 		rule: "no-primary", level: model.LevelCritical, within: 5,
-		title: "NO WRITES ANYWHERE: db1, db2 and db3 are all non-Primary, at the same seqno",
+		title: "NO WRITES ANYWHERE: db1, db2 and db3 are non-Primary, at the same seqno",
 		proof: rows("db1", "wsrep_cluster_status", "non-Primary", "db2", "wsrep_cluster_status", "non-Primary", "db3", "wsrep_cluster_status", "non-Primary",
 			"db2", "wsrep_incoming_addresses", c.Node(2).Address, "db3", "wsrep_last_committed", ""),
 	})
