@@ -125,17 +125,21 @@ func accessHint(t *config.Target, n *model.Node) string {
 
 // ownNode returns what this machine's option files say, if an address is that of a Galera node on it.
 func ownNode(ctx context.Context, t *config.Target, address string) (*member.Identity, error) {
-	here := host.Transport{Prefix: []string{}}
-	id, err := remote.Identify(ctx, here, t.HostOf(address), host.Facts{DefaultsFile: t.ServerDefaults})
-	if err != nil {
-		return nil, err
-	}
-	bySocket := strings.TrimPrefix(address, "/var") == strings.TrimPrefix(id.Socket, "/var") ||
-		(id.Socket == "" && slices.Contains(config.OSEnv().Sockets, address))
-	if byPort := strings.HasSuffix(address, fmt.Sprint(":", id.Own.SQLPort)); id.Galera && (bySocket || byPort) {
-		return id, nil
+	id, err := remote.Identify(ctx, thisMachine, t.HostOf(address), host.Facts{DefaultsFile: t.ServerDefaults})
+	if err != nil || isGaleraAt(id, address) {
+		return id, err
 	}
 	return &member.Identity{}, nil
+}
+
+var thisMachine = host.Transport{Prefix: []string{}}
+
+// isGaleraAt reports whether an address has the socket or the port of a Galera node.
+func isGaleraAt(id *member.Identity, address string) bool {
+	bySocket := strings.TrimPrefix(address, "/var") == strings.TrimPrefix(id.Socket, "/var") ||
+		(id.Socket == "" && slices.Contains(config.OSEnv().Sockets, address))
+	byPort := strings.HasSuffix(address, fmt.Sprint(":", id.Own.SQLPort))
+	return id.Galera && (bySocket || byPort)
 }
 
 // isDirect reports whether the target's addresses mean what they mean on this machine.
@@ -148,7 +152,8 @@ func useOwnHost(ctx context.Context, t *config.Target) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	if id, err := ownNode(ctx, t, t.Seeds[0]); err == nil && id.Galera {
+	id, err := remote.Configured(ctx, thisMachine, t.HostOf(t.Seeds[0]), host.Facts{DefaultsFile: t.ServerDefaults})
+	if err == nil && isGaleraAt(id, t.Seeds[0]) {
 		t.HostCommand = []string{}
 	}
 }

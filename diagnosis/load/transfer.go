@@ -294,7 +294,7 @@ func smallWindows(v *rule.View) []model.Finding {
 	if worst.Span < tinyWindow {
 		level = model.LevelWarning
 	}
-	size, _ := donor.Variable("wsrep_provider_options")
+	size, _ := donor.ProviderOption("gcache.size")
 	return []model.Finding{{
 		Level: level, Nodes: []string{n.ID},
 		Title: fmt.Sprintf("A node that stops for more than %s will need a full SST", phrase.Roughly(worst.Span)),
@@ -309,7 +309,7 @@ func smallWindows(v *rule.View) []model.Finding {
 			rule.Reported(n, "write-sets it can miss", model.N(worst.Writesets).Text()),
 			rule.Fact("", "write rate of the group", fmt.Sprintf("%.0f write-sets a second", worst.Rate.V)),
 			rule.Reported(donor, "wsrep_local_cached_downto", donor.Status().CachedDownto.Text()),
-			rule.Reported(donor, "gcache.size", model.ProviderOptions(size)["gcache.size"]),
+			rule.Reported(donor, "gcache.size", size),
 		},
 	}}
 }

@@ -63,16 +63,32 @@ func Identify(ctx context.Context, way host.Transport, name string, facts host.F
 		return nil, errors.New(why)
 	}
 	options := files.Value.Values
-	id := &member.Identity{
-		Hostname: hostname, NodeName: cmp.Or(options["wsrep_node_name"], hostname), Flavour: facts.Flavour,
-		Addresses: network.Value.Addresses,
-		Cluster:   model.Printable(options["wsrep_cluster_name"], 100),
-		Socket:    options["socket"], Galera: options["wsrep_provider"]+options["wsrep_cluster_address"] != "",
-	}
-	id.Arbitrator = m.hasArbitrator(ctx)
+	id := fromOptions(facts.Flavour, options)
+	id.Hostname, id.NodeName = hostname, cmp.Or(options["wsrep_node_name"], hostname)
+	id.Addresses, id.Arbitrator = network.Value.Addresses, m.hasArbitrator(ctx)
 	m.addMembers(ctx, id, options, &network.Value)
 	id.Key = fmt.Sprint(hostname, network.Value.Addresses, options["datadir"], id.Own.Peer)
 	return id, ctx.Err()
+}
+
+// Configured is the part of Identify that the option files alone tell. It is much quicker: it asks no name server, and
+// does not start the server to learn its flavour. MySQL's reader of options refuses the arguments of MariaDB's.
+func Configured(ctx context.Context, way host.Transport, name string, facts host.Facts) (*member.Identity, error) {
+	var files host.Part[host.FileOptions]
+	for _, facts.Flavour = range []model.Flavour{model.FlavourMariaDB, model.FlavourMySQL} {
+		if files = host.ReadFileOptions(ctx, way, name, facts); files.Known() {
+			return fromOptions(facts.Flavour, files.Value.Values), nil
+		}
+	}
+	return nil, errors.New(files.Unknown)
+}
+
+func fromOptions(flavour model.Flavour, options map[string]string) *member.Identity {
+	return &member.Identity{
+		Flavour: flavour, Cluster: model.Printable(options["wsrep_cluster_name"], 100), Socket: options["socket"],
+		Galera: options["wsrep_provider"]+options["wsrep_cluster_address"] != "",
+		Own:    member.Member{SQLPort: int(model.ParseNum(options["port"]).Or(member.SQLPort))},
+	}
 }
 
 // glance reads the name and the addresses of a host. It fails only if the host cannot be reached.
@@ -123,7 +139,7 @@ func (m machine) hasArbitrator(ctx context.Context) bool {
 func (m machine) addMembers(ctx context.Context, id *member.Identity, options map[string]string, own *host.Network) {
 	_, port, _ := net.SplitHostPort(preflight.Listener(options))
 	groupPort := int(model.ParseNum(port).Or(model.GroupPort))
-	sqlPort := int(model.ParseNum(options["port"]).Or(member.SQLPort))
+	sqlPort := id.Own.SQLPort
 	members := func(list string) []member.Member {
 		peers := slices.DeleteFunc(model.Peers(list, groupPort), func(p model.Peer) bool { return !isName(p.Host) })
 		all := make([]member.Member, min(len(peers), mostPeers))
@@ -135,7 +151,6 @@ func (m machine) addMembers(ctx context.Context, id *member.Identity, options ma
 		asking.Wait()
 		return all
 	}
-	id.Own.SQLPort = sqlPort
 	if announced := members("gcomm://" + options["wsrep_node_address"]); len(announced) == 1 {
 		id.Own, id.Announced = announced[0], slices.Clone(announced[0].Names)
 	}

@@ -194,3 +194,22 @@ func TestOnlyMariaDBIsExpectedToLetRootInWithoutAPassword(t *testing.T) {
 		}
 	}
 }
+
+func TestConfiguredReadsOnlyTheOptionFilesOfEitherFlavour(t *testing.T) {
+	for flavour, groups := range map[model.Flavour]string{model.FlavourMariaDB: "--mysqld", model.FlavourMySQL: "mysqld"} {
+		run := func(_ context.Context, _ string, argv []string, stdout, _ io.Writer) (int, error) {
+			if argv[0] != "my_print_defaults" {
+				t.Errorf("%s: it runs %q", flavour, argv)
+			}
+			if !slices.Contains(argv, groups) {
+				return 2, nil
+			}
+			_, err := io.WriteString(stdout, shop+"--port=3307\n")
+			return 0, err
+		}
+		id, err := Configured(t.Context(), host.Transport{Prefix: sshPrefix, Through: run}, "db1", host.Facts{})
+		if err != nil || !id.Galera || id.Own.SQLPort != 3307 || id.Flavour != flavour {
+			t.Errorf("%s: %+v, %v", flavour, id, err)
+		}
+	}
+}

@@ -61,7 +61,8 @@ func console(ctx context.Context, b *bench) error {
 	compared("CPU of the console, of a core", u.cpuPercent, peer.cpuPercent/2, "%")
 	compared("private memory (RssAnon)", u.privateMB, 16, "MB")
 	if peerErr != nil {
-		fmt.Println("innotop does not run, so the CPU has no budget; it needs Perl's DBD::mysql and Term::ReadKey:", peerErr)
+		fmt.Println("innotop does not run, so the CPU has no budget:", peerErr)
+		fmt.Println("it needs Perl's Term::ReadKey, and DBD::MariaDB or DBD::mysql")
 	} else {
 		row("  innotop, one node: bytes a second", peer.bytesPerSecond/1000, 0, "KB")
 		row("  innotop: CPU, of a core", peer.cpuPercent, 0, "%")

@@ -4,13 +4,14 @@ import (
 	"cmp"
 	"maps"
 	"math/big"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
-var plainNumber = regexp.MustCompile(`^-?\d{1,40}(\.\d{1,30})?$`)
+var plainNumber = lazy.Regexp(`^-?\d{1,40}(\.\d{1,30})?$`)
 
 // difference returns by how much an update changes a number, also one that is stored as text.
 func (r *row) difference(i int) (text string, ok bool) {
@@ -21,7 +22,7 @@ func (r *row) difference(i int) (text string, ok bool) {
 	var numbers [2]big.Rat
 	scale := 0
 	for k, text := range []string{c.text(r.Before[i]), c.text(r.After[i])} {
-		if !c.isFloat() && !plainNumber.MatchString(text) {
+		if !c.isFloat() && !plainNumber().MatchString(text) {
 			return "", false
 		}
 		if _, ok := numbers[k].SetString(text); !ok {
@@ -57,7 +58,7 @@ type usage struct {
 
 func (u *usage) add(r *row, m mention, d draw) {
 	u.links[m.value] = link{child: r, parent: d.row}
-	asNumber := serial.MatchString(m.label()) || (m.isWhole() && m.column.identifies())
+	asNumber := serial().MatchString(m.label()) || (m.isWhole() && m.column.identifies())
 	inRun := asNumber && d.row.entry.run == r.entry.run
 	n, _ := strconv.Atoi(m.value)
 	u.telling = u.telling || inRun || n >= large
@@ -109,7 +110,7 @@ func (s *Study) mayBeDrawn(r *row, m mention, from draw) bool {
 	}
 	isID := func(d *id) bool { return d.column.automatic() && s.evidence.belief(m.place, d.column) >= likely }
 	switch {
-	case serial.MatchString(m.label()):
+	case serial().MatchString(m.label()):
 		return true
 	case from.isQuantity():
 		return false

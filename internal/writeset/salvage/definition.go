@@ -2,10 +2,10 @@ package salvage
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 
@@ -55,9 +55,9 @@ type Column struct {
 }
 
 var (
-	integerType  = regexp.MustCompile(`^(tiny|small|medium|big)?int\b`)
-	numberType   = regexp.MustCompile(`^(decimal|float|double|bit|year|enum|set)\b`)
-	temporalType = regexp.MustCompile(`^(date|time)`)
+	integerType  = lazy.Regexp(`^(tiny|small|medium|big)?int\b`)
+	numberType   = lazy.Regexp(`^(decimal|float|double|bit|year|enum|set)\b`)
+	temporalType = lazy.Regexp(`^(date|time)`)
 )
 
 // guess takes the first column for the key, so that such rows still hold back those to which they are related.
@@ -77,12 +77,12 @@ func guess(name writeset.Name, row []writeset.Value) *Definition {
 func (d *Definition) prepare() {
 	d.compound = nil
 	for i, c := range d.Columns {
-		c.table, c.index, c.integer = d, i, integerType.MatchString(c.Type)
+		c.table, c.index, c.integer = d, i, integerType().MatchString(c.Type)
 		c.parent, c.declared, c.named = nil, false, nil
 		switch {
-		case c.integer || numberType.MatchString(c.Type):
+		case c.integer || numberType().MatchString(c.Type):
 			c.class = writeset.Number
-		case temporalType.MatchString(c.Type):
+		case temporalType().MatchString(c.Type):
 			c.class = writeset.Temporal
 		default:
 			c.class = writeset.String

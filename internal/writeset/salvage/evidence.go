@@ -264,7 +264,7 @@ func (t *tally) isSupported(p place) bool {
 		return true
 	case p.pattern != "":
 		return p.names(t.column.table) && (t.telling || t.below == 0)
-	case identifier.MatchString(p.label()):
+	case identifier().MatchString(p.label()):
 		return t.telling || len(t.values) > 1
 	}
 	return len(t.values) >= many || (t.telling && len(t.values) >= several)
@@ -318,7 +318,7 @@ func (e evidence) mayReferToOld(p place, target *Column) bool {
 		return slices.Contains(parents, target)
 	}
 	c := p.column
-	ofSibling := c.table == target.table && !identifier.MatchString(p.label())
+	ofSibling := c.table == target.table && !identifier().MatchString(p.label())
 	isOwn := c.automatic() || c == target || ofSibling
 	if isOwn || !p.isWhole() || p.isQuantity() {
 		return false

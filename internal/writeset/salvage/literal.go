@@ -3,11 +3,11 @@ package salvage
 import (
 	"fmt"
 	"net/netip"
-	"regexp"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
@@ -33,7 +33,7 @@ func (c *Column) readable(text string) bool {
 	return (c.Charset == "ascii" || strings.HasPrefix(c.Charset, "latin")) && model.IsPrintableASCII(text)
 }
 
-var charsetName = regexp.MustCompile(`^\w+$`)
+var charsetName = lazy.Regexp(`^\w+$`)
 
 // literal means the same under any sql_mode, and nothing to a client. Other strings are hexadecimal.
 func (c *Column) literal(v writeset.Value) string {
@@ -53,7 +53,7 @@ func (c *Column) textLiteral(text string) string {
 	switch {
 	case c.readable(text) && quote.IsPlain(text):
 		return quote.Plain(text)
-	case charsetName.MatchString(c.Charset):
+	case charsetName().MatchString(c.Charset):
 		return fmt.Sprintf("_%s X'%x'", c.Charset, text)
 	}
 	return fmt.Sprintf("X'%x'", text)
@@ -102,7 +102,7 @@ func (c *Column) memberValue(i int) uint64 {
 }
 
 var (
-	member          = regexp.MustCompile(`'(?:[^']|'')*'`)
+	member          = lazy.Regexp(`'(?:[^']|'')*'`)
 	unescapedMember = strings.NewReplacer("''", "'", `\\`, `\`, `\n`, "\n", `\r`, "\r", `\0`, "\x00")
 )
 
@@ -111,7 +111,7 @@ func (c *Column) memberNames() []string {
 	if c.Members != nil {
 		return c.Members
 	}
-	names := member.FindAllString(c.Type, -1)
+	names := member().FindAllString(c.Type, -1)
 	for i, name := range names {
 		names[i] = unescapedMember.Replace(name[1 : len(name)-1])
 	}

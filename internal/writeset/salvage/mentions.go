@@ -2,11 +2,11 @@ package salvage
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 
@@ -34,13 +34,13 @@ type mention struct {
 
 var (
 	// digits matches words that have some, and whole dates, times, fractions and lengths of PHP's serialize.
-	digits = regexp.MustCompile(`\d{4}-\d\d-\d\d(T\d\d)?|\d\d:\d\d(:\d\d)?\b|\d+(\.\d+)+|\b[saO]:\d+:|` +
+	digits = lazy.Regexp(`\d{4}-\d\d-\d\d(T\d\d)?|\d\d:\d\d(:\d\d)?\b|\d+(\.\d+)+|\b[saO]:\d+:|` +
 		`[[:alnum:]]*\d[[:alnum:]]*`)
 	// numbered matches those words that are no hashes.
-	numbered   = regexp.MustCompile(`^[[:alpha:]]*(\d{1,19})$`)
-	leading    = regexp.MustCompile(`([\pL_]+[^\pL\d\x{fffd}]{1,5}id|[\pL_]*)[^\pL\d\x{fffd}]{0,3}$`)
-	trailing   = regexp.MustCompile(`^[^\pL\d\x{fffd}]{0,3}\pL{0,16}`)
-	serialized = regexp.MustCompile(`\bs:\d+:"`)
+	numbered   = lazy.Regexp(`^[[:alpha:]]*(\d{1,19})$`)
+	leading    = lazy.Regexp(`([\pL_]+[^\pL\d\x{fffd}]{1,5}id|[\pL_]*)[^\pL\d\x{fffd}]{0,3}$`)
+	trailing   = lazy.Regexp(`^[^\pL\d\x{fffd}]{0,3}\pL{0,16}`)
+	serialized = lazy.Regexp(`\bs:\d+:"`)
 )
 
 // eachMention leaves out fractions, times, ENUMs, generated columns, and numbers within binary data.
@@ -76,9 +76,9 @@ func (c *Column) isText(value string) bool {
 
 func (m mention) eachNumber(each func(mention)) {
 	const context = 32
-	hasLengths := serialized.MatchString(m.text)
-	for _, word := range digits.FindAllStringIndex(m.text, -1) {
-		found := numbered.FindStringSubmatch(m.text[word[0]:word[1]])
+	hasLengths := serialized().MatchString(m.text)
+	for _, word := range digits().FindAllStringIndex(m.text, -1) {
+		found := numbered().FindStringSubmatch(m.text[word[0]:word[1]])
 		if found == nil {
 			continue
 		}
@@ -86,10 +86,10 @@ func (m mention) eachNumber(each func(mention)) {
 		if m.value == m.text {
 			continue
 		}
-		before := leading.FindString(m.text[max(m.start-context, 0):m.start])
+		before := leading().FindString(m.text[max(m.start-context, 0):m.start])
 		m.pattern = before + idMark
 		if before == "" {
-			m.pattern += trailing.FindString(m.text[m.end:])
+			m.pattern += trailing().FindString(m.text[m.end:])
 		}
 		padded, inString := m.value != found[1], hasLengths && before != "i:"
 		m.rigid = padded || inString
@@ -102,15 +102,15 @@ func (m *mention) written(r *row) bool { return !m.before && r.sets(m.column.ind
 
 // What names say of the values in a place.
 var (
-	identifier = regexp.MustCompile(`(?i)(id|ref|parent|owner|author|user|buyer|seller|customer|creator|_by)$`)
-	amount     = regexp.MustCompile(`(?i)(stock|(^|[^c])count($|[^er])|qty|quantity|` +
+	identifier = lazy.Regexp(`(?i)(id|ref|parent|owner|author|user|buyer|seller|customer|creator|_by)$`)
+	amount     = lazy.Regexp(`(?i)(stock|(^|[^c])count($|[^er])|qty|quantity|` +
 		`total|sales|balance|views|hits)`)
-	serial = regexp.MustCompile(`(?i)(^_?|(invoice|receipt|ticket|order|serial|doc|document)_?)` +
+	serial = lazy.Regexp(`(?i)(^_?|(invoice|receipt|ticket|order|serial|doc|document)_?)` +
 		`(no|nr|num|number)$|invoice$`)
 	// prose matches "page 7" and "page-7", but no part of a URL or of JSON.
-	prose     = regexp.MustCompile(`\pL{2}[ _-]?\{id}|\{id}[ _-]\pL{2}`)
-	numbering = regexp.MustCompile(`(?i)(counter|sequence|seq\b|next|last|number|invoice)`)
-	measure   = regexp.MustCompile(`(?i)(price|amount|tax|len|size|status|type|flag|version|weight|level|time|` +
+	prose     = lazy.Regexp(`\pL{2}[ _-]?\{id}|\{id}[ _-]\pL{2}`)
+	numbering = lazy.Regexp(`(?i)(counter|sequence|seq\b|next|last|number|invoice)`)
+	measure   = lazy.Regexp(`(?i)(price|amount|tax|len|size|status|type|flag|version|weight|level|time|` +
 		`seconds|minutes|hours|days|priority|rating|score|percent|position|sort)(_|$)`)
 )
 
@@ -120,16 +120,16 @@ func (p place) label() string { return cmp.Or(p.kind, p.column.Name) }
 func (p place) isWhole() bool { return p.pattern == "" }
 
 // isSerial reports whether the place is named like a number that people are told, as that of an invoice.
-func (p place) isSerial() bool { return p.isWhole() && serial.MatchString(p.label()) }
+func (p place) isSerial() bool { return p.isWhole() && serial().MatchString(p.label()) }
 
 // isNumbering reports whether the place, or its table, is named like a source of numbers.
 func (p place) isNumbering() bool {
-	return numbering.MatchString(p.column.table.Table + " " + p.label())
+	return numbering().MatchString(p.column.table.Table + " " + p.label())
 }
 
 func (p place) isQuantity() bool {
-	named := amount.MatchString(p.label()) || measure.MatchString(p.label())
-	return named && !identifier.MatchString(p.label())
+	named := amount().MatchString(p.label()) || measure().MatchString(p.label())
+	return named && !identifier().MatchString(p.label())
 }
 
 // names reports whether the text before a number has the last word of a table's name, as in "order 17".

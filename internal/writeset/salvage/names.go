@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 
@@ -17,22 +18,23 @@ type compoundReference struct {
 }
 
 var (
-	wordStart    = regexp.MustCompile(`([a-z0-9])([A-Z])`)
-	notInWord    = regexp.MustCompile(`[^a-z0-9]+`)
-	pluralEnd    = regexp.MustCompile(`(ies|y|es|e|s)$`)
-	plural       = regexp.MustCompile(`(?i)[^su]s$`)
-	valueColumn  = regexp.MustCompile(`(?i)(value|(^|_)(val|v))$`)
-	anyReference = regexp.MustCompile(`(?i)(object|entity|target|subject|record|resource|model|ref|related|able)` +
+	wordStart    = lazy.Regexp(`([a-z0-9])([A-Z])`)
+	notInWord    = lazy.Regexp(`[^a-z0-9]+`)
+	pluralEnd    = lazy.Regexp(`(ies|y|es|e|s)$`)
+	plural       = lazy.Regexp(`(?i)[^su]s$`)
+	valueColumn  = lazy.Regexp(`(?i)(value|(^|_)(val|v))$`)
+	anyReference = lazy.Regexp(`(?i)(object|entity|target|subject|record|resource|model|ref|related|able)` +
 		`_?(id|pk)$`)
-	typeColumn = regexp.MustCompile(`(?i)(type|kind|class|model|table|entity)(_?id|_name)?$`)
-	kindColumn = regexp.MustCompile(`(?i)(key|name|field|attribute|property|kind|(^|_)k)$`)
+	typeColumn = lazy.Regexp(`(?i)(type|kind|class|model|table|entity)(_?id|_name)?$`)
+	kindColumn = lazy.Regexp(`(?i)(key|name|field|attribute|property|kind|(^|_)k)$`)
 )
 
 // words splits a name, and reduces singular and plural to one stem.
 func words(name string) []string {
-	parts := strings.Fields(notInWord.ReplaceAllString(strings.ToLower(wordStart.ReplaceAllString(name, "$1 $2")), " "))
+	spaced := strings.ToLower(wordStart().ReplaceAllString(name, "$1 $2"))
+	parts := strings.Fields(notInWord().ReplaceAllString(spaced, " "))
 	for i, part := range parts {
-		parts[i] = pluralEnd.ReplaceAllString(strings.Replace(part, "sses", "s", 1), "")
+		parts[i] = pluralEnd().ReplaceAllString(strings.Replace(part, "sses", "s", 1), "")
 	}
 	return parts
 }
@@ -126,7 +128,7 @@ func (c *Column) aliases() (names []string) {
 // installations in one schema, it takes the one whose name begins most like that of its own table.
 func (c *Column) referByName(named map[string][]*Column) {
 	own := words(c.Name)
-	if isCount := plural.MatchString(c.Name); isCount {
+	if isCount := plural().MatchString(c.Name); isCount {
 		return
 	}
 	for i := range own {
@@ -186,10 +188,10 @@ func (c *Column) findKind() *Column {
 	switch stem, isID := strings.CutSuffix(strings.ToLower(c.Name), "id"); {
 	case isID && c.table.column(stem+"type") != nil && stem != "":
 		return c.table.column(stem + "type")
-	case anyReference.MatchString(c.Name):
-		return named(typeColumn)
-	case valueColumn.MatchString(c.Name):
-		return named(kindColumn)
+	case anyReference().MatchString(c.Name):
+		return named(typeColumn())
+	case valueColumn().MatchString(c.Name):
+		return named(kindColumn())
 	}
 	return nil
 }

@@ -1,10 +1,10 @@
 package salvage
 
 import (
-	"regexp"
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // piece is transactions that are restored together or not at all.
@@ -150,12 +150,12 @@ func (r *row) family() (f family, known bool) {
 	return f, known
 }
 
-var retired = regexp.MustCompile(`(?i)(deleted|removed|archived|active|current|valid_?(to|until))`)
+var retired = lazy.Regexp(`(?i)(deleted|removed|archived|active|current|valid_?(to|until))`)
 
 // retires reports whether an update is a soft delete.
 func (r *row) retires() bool {
 	return r.Before != nil && slices.ContainsFunc(r.table.Columns, func(c *Column) bool {
-		return r.sets(c.index) && retired.MatchString(c.Name)
+		return r.sets(c.index) && retired().MatchString(c.Name)
 	})
 }
 

@@ -7,17 +7,18 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/writeset"
 )
 
 // What names say. They only shape the proposal, which a person reviews.
 var (
-	disposable = regexp.MustCompile(`(?i)(session|cache|transient|cron)`)
-	statistics = regexp.MustCompile(`(?i)(^|_)stat(istic)?s$`)
-	queue      = regexp.MustCompile(`(?i)(job|queue)s?$`)
-	position   = regexp.MustCompile(`(?i)(^|_)(lft|rgt|left|right|pos|position|sort|order|rank|index|level|status|state)$`)
-	label      = regexp.MustCompile(`(?i)(name|title|slug|tag|label|(^|_)(day|date))$`)
-	stamp      = regexp.MustCompile(`(?i)(touched|updated|modified|changed|last_?(seen|login|active|visit|update))`)
+	disposable = lazy.Regexp(`(?i)(session|cache|transient|cron)`)
+	statistics = lazy.Regexp(`(?i)(^|_)stat(istic)?s$`)
+	queue      = lazy.Regexp(`(?i)(job|queue)s?$`)
+	position   = lazy.Regexp(`(?i)(^|_)(lft|rgt|left|right|pos|position|sort|order|rank|index|level|status|state)$`)
+	label      = lazy.Regexp(`(?i)(name|title|slug|tag|label|(^|_)(day|date))$`)
+	stamp      = lazy.Regexp(`(?i)(touched|updated|modified|changed|last_?(seen|login|active|visit|update))`)
 )
 
 // Proposal is the rules that the data suggests, and the entries on which only a person can decide.
@@ -111,7 +112,7 @@ func (p *Proposal) askAboutClash(r *row) {
 		_, isNumber := r.difference(c.index)
 		switch changed := r.Before != nil && r.sets(c.index) && !c.inKey() && p.plan.treatment(r, c) == exactly; {
 		case p.counters[at]:
-		case changed && isNumber && !identifier.MatchString(at.label()) && c.parent == nil:
+		case changed && isNumber && !identifier().MatchString(at.label()) && c.parent == nil:
 			p.ask(add, r.table, at.selector(), "if it is a quantity: both sides changed it")
 		case c.kind != nil:
 			wholeRow := at.selector()
@@ -187,8 +188,8 @@ func (p *Proposal) proposeForHotRows() {
 
 func (p *Proposal) proposeSkip(r *row) bool {
 	byText := r.table.firstColumn(func(c *Column) bool { return c.identifies() && !c.integer }) != nil
-	isDisposable := byText && disposable.MatchString(r.table.Table)
-	isDrained := queue.MatchString(r.table.Table) && p.growth[r.table] == 0
+	isDisposable := byText && disposable().MatchString(r.table.Table)
+	isDrained := queue().MatchString(r.table.Table) && p.growth[r.table] == 0
 	if (isDisposable || isDrained) && !p.referred[r.table] {
 		p.choose(skip, r.table, selector{table: r.table})
 		return true
@@ -198,7 +199,7 @@ func (p *Proposal) proposeSkip(r *row) bool {
 		return false
 	}
 	name := r.placeOf(c, r.last()).kind
-	at := disposable.FindStringIndex(name)
+	at := disposable().FindStringIndex(name)
 	rebuilt := func(k key) bool { return p.lost.removedKeys[k] != nil && p.lost.madeKeys[k] != nil }
 	if isCache := c.kind.identifies() && slices.ContainsFunc(r.keys, rebuilt); at == nil && !isCache {
 		return false
@@ -215,15 +216,15 @@ func (p *Proposal) proposeForColumn(r *row, at place) {
 	name := "`?" + regexp.QuoteMeta(at.column.Name) + "`?"
 	counts := func() bool {
 		relative, _ := regexp.MatchString(`(?i)`+name+`\s*=[^,=]*`+name+`\s*[-+]`, r.change.Statement)
-		return amount.MatchString(at.label()) || (relative && !at.isNumbering())
+		return amount().MatchString(at.label()) || (relative && !at.isNumbering())
 	}
 	switch {
 	case p.Rules.has(add, r, at.column) || p.counters[at] || p.evidence.parentsOf(at) != nil:
-	case stamp.MatchString(at.label()) || strings.Contains(at.column.Extra, "on update"):
+	case stamp().MatchString(at.label()) || strings.Contains(at.column.Extra, "on update"):
 		p.choose(skip, r.table, at.selector())
-	case isNumber && !position.MatchString(at.label()) && counts():
+	case isNumber && !position().MatchString(at.label()) && counts():
 		p.choose(add, r.table, at.selector())
-	case statistics.MatchString(r.table.Table):
+	case statistics().MatchString(r.table.Table):
 		p.choose(skip, r.table, at.selector())
 	}
 }
@@ -273,7 +274,7 @@ func (p *Proposal) content(r *row) family {
 // labels returns the columns by which people name a row of the table, or nil.
 func (d *Definition) labels() []int {
 	for _, key := range d.Keys {
-		if label.MatchString(d.Columns[key[len(key)-1]].Name) {
+		if label().MatchString(d.Columns[key[len(key)-1]].Name) {
 			return key
 		}
 	}

@@ -178,7 +178,7 @@ func (s *Study) staysSmall(t *tally) bool {
 // isChance reports whether the data shows that the values of a place equal new ids by chance.
 func (s *Study) isChance(at place) bool {
 	seen := cmp.Or(s.evidence[at], &sightings{})
-	likeID := identifier.MatchString(at.label()) || (at.isWhole() && at.column.named != nil)
+	likeID := identifier().MatchString(at.label()) || (at.isWhole() && at.column.named != nil)
 	isFlag := at.isWhole() && strings.HasPrefix(at.column.Type, "tinyint")
 	if at.isSerial() {
 		return false // ignore would also allow the same number twice
@@ -188,7 +188,7 @@ func (s *Study) isChance(at place) bool {
 		switch {
 		case at.names(t.column.table):
 			return true
-		case prose.MatchString(at.pattern) && !t.telling && len(t.ownValues) < several, isFlag && !likeID:
+		case prose().MatchString(at.pattern) && !t.telling && len(t.ownValues) < several, isFlag && !likeID:
 			return false
 		case t.follows(), likeID && at.isWhole():
 			return true

@@ -5,13 +5,13 @@ import (
 	"cmp"
 	"fmt"
 	"hash/crc32"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/phrase"
@@ -112,36 +112,36 @@ func (d *Definition) unusedName(used map[string]bool) string {
 	return name
 }
 
-var plainInFile = regexp.MustCompile(`\w`)
+var plainInFile = lazy.Regexp(`\w`)
 
 // fitsAsName also counts the bytes of the table's file name, where other characters than these take five.
 func fitsAsName(name string) bool {
 	const mostCharacters, mostBytes, escaped = 64, 240, 5
-	all, plain := utf8.RuneCountInString(name), len(plainInFile.FindAllString(name, -1))
+	all, plain := utf8.RuneCountInString(name), len(plainInFile().FindAllString(name, -1))
 	return all <= mostCharacters && plain+escaped*(all-plain) <= mostBytes
 }
 
 var (
-	portable = regexp.MustCompile(`^((tiny|small|medium|big)?int|decimal|float|double|year|date|datetime|time|` +
+	portable = lazy.Regexp(`^((tiny|small|medium|big)?int|decimal|float|double|year|date|datetime|time|` +
 		`(var)?(char|binary)|(tiny|medium|long)?(text|blob))(\(\d+(,\d+)?\))?( unsigned)?( |$)`)
-	asText     = regexp.MustCompile(`^(enum|set|uuid|inet|json)`)
-	unicodeSet = regexp.MustCompile(`^(utf|ucs)\w+$`)
-	ownName    = regexp.MustCompile(`(?i)^_+(row|image|operation|seqno|at|piece|reason)$`)
+	asText     = lazy.Regexp(`^(enum|set|uuid|inet|json)`)
+	unicodeSet = lazy.Regexp(`^(utf|ucs)\w+$`)
+	ownName    = lazy.Regexp(`(?i)^_+(row|image|operation|seqno|at|piece|reason)$`)
 )
 
 // portableType is one that MariaDB and MySQL both have, without defaults, checks or keys.
 func (c *Column) portableType() string {
 	full := strings.Replace(c.Type, "timestamp", "datetime", 1)
-	switch plain := strings.TrimSpace(portable.FindString(full)); {
-	case asText.MatchString(full):
+	switch plain := strings.TrimSpace(portable().FindString(full)); {
+	case asText().MatchString(full):
 		return "longtext"
 	case strings.HasPrefix(full, "bit"):
 		return "bigint unsigned"
 	case plain == "":
 		return "longblob"
-	case unicodeSet.MatchString(c.Charset): // its default collation differs between a client and an applier
+	case unicodeSet().MatchString(c.Charset): // its default collation differs between a client and an applier
 		return plain + " CHARACTER SET " + c.Charset + " COLLATE " + c.Charset + "_general_ci"
-	case charsetName.MatchString(c.Charset):
+	case charsetName().MatchString(c.Charset):
 		return plain + " CHARACTER SET " + c.Charset
 	default:
 		return plain
@@ -152,7 +152,7 @@ func definitionOf(columns []*Column) string {
 	parts := []string{rowColumns}
 	for _, c := range columns {
 		name := c.Name
-		if ownName.MatchString(name) {
+		if ownName().MatchString(name) {
 			name = "_" + name
 		}
 		parts = append(parts, quote.Name(name)+" "+c.portableType())
@@ -166,7 +166,7 @@ func portableValues(columns []*Column, image []writeset.Value) string {
 		switch v := image[i]; {
 		case v.Absent || v.Null:
 			out.WriteString(", NULL")
-		case asText.MatchString(c.Type):
+		case asText().MatchString(c.Type):
 			out.WriteString(", " + quote.Literal(*c.shown(v)))
 		default:
 			out.WriteString(", " + c.literal(v))

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/edited"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/pelletier/go-toml/v2"
@@ -55,7 +55,7 @@ type selector struct {
 	value   string // a * at its end stands for any rest
 }
 
-var selectorText = regexp.MustCompile(`^(.+?)(?: as (.+?))?(?: where (.+?) ?= ?(.*))?$`)
+var selectorText = lazy.Regexp(`^(.+?)(?: as (.+?))?(?: where (.+?) ?= ?(.*))?$`)
 
 // ParseRules checks each name against the tables. Its errors name the line or the key.
 func (s *Study) ParseRules(text []byte) (rules Rules, err error) {
@@ -134,7 +134,7 @@ func (s *Study) unknownTable(name writeset.Name) error {
 }
 
 func (s *Study) parseSelector(r *rule, text string) (chosen selector, err error) {
-	parts := selectorText.FindStringSubmatch(text)
+	parts := selectorText().FindStringSubmatch(text)
 	if r.table.column(text) != nil || s.columnNamed(r.table.Schema, text) != nil {
 		parts = []string{text, text, "", "", ""} // its name may have those words
 	}

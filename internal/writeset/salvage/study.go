@@ -2,11 +2,11 @@ package salvage
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/sqltext"
@@ -80,22 +80,22 @@ const (
 )
 
 var (
-	keepsRows = regexp.MustCompile(`(?is)^(` +
+	keepsRows = lazy.Regexp(`(?is)^(` +
 		`(ANALYZE|OPTIMIZE|FLUSH|GRANT|REVOKE|(CREATE|ALTER|DROP) USER)\b|` +
 		`(CREATE(\s+OR\s+REPLACE)?|DROP)\s+` + indexKind + `|` +
 		`ALTER\s+(ONLINE\s+)?TABLE\s+\S+\s` + indexClause + `(,` + indexClause + `)*$)`)
-	ofSchema = regexp.MustCompile(`(?i)\b(DROP|REPLACE) (DATABASE|SCHEMA)\b`)
+	ofSchema = lazy.Regexp(`(?i)\b(DROP|REPLACE) (DATABASE|SCHEMA)\b`)
 )
 
 // noteStatements takes the tables that a statement names for changed. Its default schema and its sql_mode are not
 // known, so a name stands for that table in any schema, and double quotes may enclose one.
 func (s *Study) noteStatements(t *writeset.Transaction) {
 	for _, text := range t.Statements {
-		if text = sqlscan.Bare(text); keepsRows.MatchString(text) {
+		if text = sqlscan.Bare(text); keepsRows().MatchString(text) {
 			continue
 		}
-		dropped := ofSchema.MatchString(text)
-		text = ofSchema.ReplaceAllString(text, "DROP TABLE")
+		dropped := ofSchema().MatchString(text)
+		text = ofSchema().ReplaceAllString(text, "DROP TABLE")
 		named := slices.Concat(sqltext.Tables(text), sqltext.Tables(strings.ReplaceAll(text, `"`, "`")))
 		for name := range s.tables {
 			wanted := name.Table

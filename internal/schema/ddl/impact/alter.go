@@ -2,10 +2,10 @@ package impact
 
 import (
 	"context"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -141,7 +141,7 @@ func (m *migration) estimate(ctx context.Context, r *Result, t *table, c *ddl.Ch
 	}
 }
 
-var lockClause = regexp.MustCompile(`(?i)\block[ =]+(shared|exclusive)\b`)
+var lockClause = lazy.Regexp(`(?i)\block[ =]+(shared|exclusive)\b`)
 
 // locksWriters reports whether a server without Galera may keep writers from the table for the whole change.
 func locksWriters(sql string, before *ddl.Table, c *ddl.Change) bool {
@@ -152,5 +152,5 @@ func locksWriters(sql string, before *ddl.Table, c *ddl.Change) bool {
 	if c.Rebuilds && (c.After.Versioned || slices.ContainsFunc(c.After.Indexes, special) || slices.ContainsFunc(c.After.Columns, computed)) {
 		return true
 	}
-	return c.Algorithm == ddl.Copy || slices.ContainsFunc(c.Builds, special) || lockClause.MatchString(sql)
+	return c.Algorithm == ddl.Copy || slices.ContainsFunc(c.Builds, special) || lockClause().MatchString(sql)
 }

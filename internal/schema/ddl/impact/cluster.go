@@ -166,7 +166,7 @@ func (c *cluster) least(name string) (least int64) {
 
 // global reads a variable that no judgement depends on. One that only sessions have is "".
 func (c *cluster) global(ctx context.Context, name string) string {
-	if word.FindString(name) != name {
+	if word().FindString(name) != name {
 		return ""
 	}
 	found, _ := read(ctx, c.nodes[0], func(ctx context.Context, s *ask.Session, name string) (map[string]string, error) {

@@ -2,9 +2,9 @@ package impact
 
 import (
 	"errors"
-	"regexp"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
@@ -15,7 +15,7 @@ const identifier = "(?-i:[a-zA-Z_[:^ascii:]][\\w$[:^ascii:]]*|`[^`]+`)"
 
 // conditionToken has a group each for an operator, a constant and a column. Strings are those that end at the same place in
 // every sql_mode, and hold no placeholder.
-var conditionToken = regexp.MustCompile(`(?i)^\s*(?:` +
+var conditionToken = lazy.Regexp(`(?i)^\s*(?:` +
 	`(<=>|<>|<<|>>|[<>!]=|[-+*/%=<>(),]|(?:and|or|not|in|is|like|between|case|when|then|else|end)\b|` +
 	`(?:abs|char_length|coalesce|concat|concat_ws|date|floor|if|ifnull|json_valid|left|length|lower|md5|nullif|replace|right|round|` +
 	`sha1|substr|substring|substring_index|trim|upper|year)\()|` +
@@ -30,7 +30,7 @@ func plainCondition(where string) (sql string, columns []string, err error) {
 	var tokens []string
 	depth, afterOperand := 0, false
 	for rest := strings.TrimSpace(where); rest != ""; {
-		m := conditionToken.FindStringSubmatch(rest)
+		m := conditionToken().FindStringSubmatch(rest)
 		if m == nil {
 			return "", nil, errNotPlain
 		}

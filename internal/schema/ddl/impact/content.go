@@ -62,7 +62,7 @@ func defaultOf(c *ddl.Column) term {
 // in returns the value as a column would compare it. It cuts nothing off, so that a check still finds what does not fit.
 func (t term) in(c *ddl.Column) term {
 	switch {
-	case c.Type == "set" || c.Type == "bit" || (c.Type == "enum" && plainNumber.MatchString(t.sql)):
+	case c.Type == "set" || c.Type == "bit" || (c.Type == "enum" && plainNumber().MatchString(t.sql)):
 		t.err = errNoQuery
 	case c.Collation != "":
 		t.sql = converted(t.sql, c.Charset) + " COLLATE " + quote.Name(c.Collation)

@@ -1,9 +1,9 @@
 package impact
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 )
 
@@ -19,9 +19,10 @@ type doubt struct{ number, line int }
 
 var (
 	// explicitVerb begins a statement that changes only what it names.
-	explicitVerb = regexp.MustCompile(`^(select|alter|create|drop|rename|insert|replace|update|delete|load|flush|check|repair|analyze) `)
-	word         = regexp.MustCompile(`[\w$[:^ascii:]]+`)
-	choice       = regexp.MustCompile(`(?s)^(?:\( ?select )?if ?\(.*, ?'((?:[^'\\]|'')*)' ?, ?'((?:[^'\\]|'')*)' ?\) ?\)?$`)
+	explicitVerb = lazy.Regexp(`^(select|alter|create|drop|rename|insert|replace|update|delete|load|flush|` +
+		`check|repair|analyze) `)
+	word         = lazy.Regexp(`[\w$[:^ascii:]]+`)
+	choice       = lazy.Regexp(`(?s)^(?:\( ?select )?if ?\(.*, ?'((?:[^'\\]|'')*)' ?, ?'((?:[^'\\]|'')*)' ?\) ?\)?$`)
 )
 
 // follow knows MySQL's way to a conditional change: SET @s = IF(..., 'ALTER ...', 'SELECT 1'), PREPARE and EXECUTE.
@@ -30,8 +31,8 @@ func (d *doubts) follow(sql string, s *ddl.Statement) {
 	case ddl.Set:
 		for _, setting := range s.Settings {
 			delete(d.texts, setting.Name)
-			m := choice.FindStringSubmatch(strings.ToLower(setting.Value))
-			if m != nil && explicitVerb.MatchString(m[2]) {
+			m := choice().FindStringSubmatch(strings.ToLower(setting.Value))
+			if m != nil && explicitVerb().MatchString(m[2]) {
 				d.texts[setting.Name] = m[1] + " " + m[2]
 			}
 		}
@@ -49,18 +50,18 @@ func (d *doubts) add(r *Result, anything bool) {
 	if name, executes := strings.CutPrefix(sql, "execute "); executes {
 		sql = d.texts[name]
 	}
-	if anything || !explicitVerb.MatchString(sql) {
+	if anything || !explicitVerb().MatchString(sql) {
 		d.all = doubt{d.count, r.Line}
 		return
 	}
-	for _, w := range word.FindAllString(sql, -1) {
+	for _, w := range word().FindAllString(sql, -1) {
 		d.words[w] = doubt{d.count, r.Line}
 	}
 }
 
 // about returns the zero value for a table that is beyond doubt.
 func (d *doubts) about(t *table) doubt {
-	for _, found := range []doubt{d.words[word.FindString(strings.ToLower(t.name.Table))], d.all} {
+	for _, found := range []doubt{d.words[word().FindString(strings.ToLower(t.name.Table))], d.all} {
 		if found.number > t.doubtsBefore {
 			return found
 		}

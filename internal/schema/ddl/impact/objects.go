@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/privilege"
@@ -21,7 +21,7 @@ type program struct {
 
 var (
 	errSequence = errors.New("it is a sequence")
-	rowColumn   = regexp.MustCompile(`(?i)\b(?:new|old)\.(` + identifier + `)`)
+	rowColumn   = lazy.Regexp(`(?i)\b(?:new|old)\.(` + identifier + `)`)
 )
 
 func (m *migration) programsOf(ctx context.Context, schema string) ([]program, error) {
@@ -196,7 +196,7 @@ func (m *migration) program(ctx context.Context, r *Result, s *ddl.Statement, na
 }
 
 func checkRowColumns(r *Result, trigger program) {
-	for _, found := range rowColumn.FindAllStringSubmatch(quoted.ReplaceAllString(trigger.Body, "''"), -1) {
+	for _, found := range rowColumn().FindAllStringSubmatch(quoted().ReplaceAllString(trigger.Body, "''"), -1) {
 		if name := strings.Trim(found[1], "`"); trigger.on != nil && trigger.on.now.Column(name) == nil {
 			r.reject("%s has no column %s", trigger.on.name, name)
 		}

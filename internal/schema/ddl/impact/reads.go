@@ -4,23 +4,23 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
-var beforeTable = regexp.MustCompile(`(?i)\b(from|join)\b`)
+var beforeTable = lazy.Regexp(`(?i)\b(from|join)\b`)
 
 // named returns the tables that a text names.
 func (m *migration) named(ctx context.Context, sql string) (tables []*table) {
 	names := sqltext.Tables(sql)
 	if len(sql) >= sqltext.DigestLimit { // it reads no further
 		masked := sqltext.MaskLiterals(sql)
-		for _, at := range beforeTable.FindAllStringIndex(masked, -1) {
+		for _, at := range beforeTable().FindAllStringIndex(masked, -1) {
 			names = append(names, sqltext.Tables("SELECT 1 FROM "+masked[at[1]:min(len(masked), at[1]+sqltext.DigestLimit)])...)
 		}
 	}

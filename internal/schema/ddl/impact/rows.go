@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
@@ -45,14 +45,14 @@ var riskWords = map[ddl.RiskKind]string{
 	ddl.FailedCheck: "rows break the check",
 }
 
-var alterIgnore = regexp.MustCompile(`(?i)\balter (online )?ignore table\b`)
+var alterIgnore = lazy.Regexp(`(?i)\balter (online )?ignore table\b`)
 
 // checkRows looks for a row on which the change would fail.
 func (m *migration) checkRows(ctx context.Context, r *Result, t *table, c *ddl.Change) {
 	if t.empty() {
 		return
 	}
-	if alterIgnore.MatchString(r.SQL) {
+	if alterIgnore().MatchString(r.SQL) {
 		r.note(NotChecked, Unknown, "ALTER IGNORE deletes the rows that do not fit, and these were not counted")
 	}
 	for _, risk := range c.Risks {

@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/privilege"
@@ -140,7 +140,7 @@ func (s *session) forget() {
 }
 
 // addedModes is how Rails extends sql_mode.
-var addedModes = regexp.MustCompile(`^(concat\(|@@sql_mode|'[\w,]*'|[ ,)])+$`)
+var addedModes = lazy.Regexp(`^(concat\(|@@sql_mode|'[\w,]*'|[ ,)])+$`)
 
 func (m *migration) evaluate(ctx context.Context, setting ddl.Setting) (value string, known bool) {
 	text := strings.ToLower(setting.Value)
@@ -149,12 +149,12 @@ func (m *migration) evaluate(ctx context.Context, setting ddl.Setting) (value st
 		return setting.Value, true
 	case text == "default":
 		return m.usual(ctx, setting.Name), true
-	case setting.Name == "sql_mode" && addedModes.MatchString(text):
+	case setting.Name == "sql_mode" && addedModes().MatchString(text):
 		return strings.NewReplacer("@@sql_mode", m.value("sql_mode"), "concat(", "", ")", "", "'", "", " ", "").Replace(text), true
 	}
 	name, system := strings.CutPrefix(strings.Replace(text, "@@session.", "@@", 1), "@@")
 	value, known = m.set[name]
-	if !known && system && word.FindString(name) == name {
+	if !known && system && word().FindString(name) == name {
 		return m.usual(ctx, name), true
 	}
 	return value, known

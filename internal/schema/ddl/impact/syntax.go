@@ -3,11 +3,11 @@ package impact
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/quote"
@@ -28,11 +28,11 @@ func (n *node) syntax(ctx context.Context, t catalog.Text) error {
 	return err
 }
 
-var bareValue = regexp.MustCompile(`(?i)^(\d+(\.\d+)?|true|false|null)$`)
+var bareValue = lazy.Regexp(`(?i)^(\d+(\.\d+)?|true|false|null)$`)
 
 func (n *node) assignment(ctx context.Context, setting ddl.Setting) error {
 	value := setting.Value
-	if !bareValue.MatchString(value) {
+	if !bareValue().MatchString(value) {
 		value = quote.Literal(value)
 	}
 	_, err := read(ctx, n, func(ctx context.Context, s *ask.Session, name string) (bool, error) {
@@ -46,14 +46,14 @@ func (n *node) builtIn(ctx context.Context, word string) (bool, error) {
 }
 
 // quoted matches a string, which in a statement on accounts may be a password.
-var quoted = regexp.MustCompile(`'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"`)
+var quoted = lazy.Regexp(`'(?:[^'\\]|\\.|'')*'|"(?:[^"\\]|\\.|"")*"`)
 
 // checkSyntax has the server read each word, also those that our grammar passes over, such as a statement that a missing
 // semicolon has joined to this one. It returns false if the server objects.
 func (m *migration) checkSyntax(ctx context.Context, r *Result, s *ddl.Statement) bool {
 	text := catalog.Text{SQL: strings.ToValidUTF8(r.SQL, "?"), Mode: m.value("sql_mode"), Schema: m.Schema}
 	if s.Kind == ddl.Account {
-		text.SQL = quoted.ReplaceAllString(r.SQL, "'x'")
+		text.SQL = quoted().ReplaceAllString(r.SQL, "'x'")
 	}
 	form := sqltext.MaskLiterals(r.SQL) // thousands of INSERTs may differ only in their values
 	if s.Kind == ddl.Empty || m.parsed[form] {

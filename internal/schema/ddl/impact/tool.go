@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -84,16 +84,18 @@ func unfitChange(before *ddl.Table, c *ddl.Change, clauses string) error {
 }
 
 var (
-	dropClause   = regexp.MustCompile(`(?i)\bdrop\b(?: column\b)?(?: if exists\b)? ?(` + identifier + `)`)
-	changeClause = regexp.MustCompile(`(?i)\bchange\b(?: column\b)?(?: if exists\b)? ?(` + identifier + `) ?(` + identifier + `)`)
+	dropClause   = lazy.Regexp(`(?i)\bdrop\b(?: column\b)?(?: if exists\b)? ?(` + identifier + `)`)
+	changeClause = lazy.Regexp(`(?i)\bchange\b(?: column\b)?(?: if exists\b)? ?(` + identifier + `) ?(` + identifier + `)`)
 )
 
 // reusesName reports whether a column's name may stand for another column afterwards. Two definitions do not show that.
 func reusesName(clauses string, after *ddl.Table) bool {
 	clauses = sqltext.MaskLiterals(clauses)
 	column := func(word string) *ddl.Column { return after.Column(strings.Trim(word, "`")) }
-	return slices.ContainsFunc(dropClause.FindAllStringSubmatch(clauses, -1), func(m []string) bool { return column(m[1]) != nil }) ||
-		slices.ContainsFunc(changeClause.FindAllStringSubmatch(clauses, -1), func(m []string) bool { return column(m[1]) != column(m[2]) })
+	dropped := func(m []string) bool { return column(m[1]) != nil }
+	renamed := func(m []string) bool { return column(m[1]) != column(m[2]) }
+	return slices.ContainsFunc(dropClause().FindAllStringSubmatch(clauses, -1), dropped) ||
+		slices.ContainsFunc(changeClause().FindAllStringSubmatch(clauses, -1), renamed)
 }
 
 func unfitColumns(before, after *ddl.Table) error {
@@ -132,12 +134,12 @@ func (m *migration) unfitTable(ctx context.Context, r *Result, t *table) error {
 const qualified = identifier + `(?:\.` + identifier + `)?`
 
 var (
-	alterClauses = regexp.MustCompile(`(?i)^alter (?:online )?table (?:if exists )?` + qualified + ` (.+)$`)
-	createIndex  = regexp.MustCompile(`(?i)^create ((?:\w+ )?index ` + identifier + `) on ` + qualified + ` ?(\(.+\))$`)
+	alterClauses = lazy.Regexp(`(?i)^alter (?:online )?table (?:if exists )?` + qualified + ` (.+)$`)
+	createIndex  = lazy.Regexp(`(?i)^create ((?:\w+ )?index ` + identifier + `) on ` + qualified + ` ?(\(.+\))$`)
 	// The tool reads these clauses itself, and refuses or misreads them.
-	toolMisreads = regexp.MustCompile(`(?i)\b(rename|unique|drop primary key)\b|/\*`)
+	toolMisreads = lazy.Regexp(`(?i)\b(rename|unique|drop primary key)\b|/\*`)
 	// It does not find a table with other characters in its name.
-	toolName = regexp.MustCompile(`^[\w $-]+$`)
+	toolName = lazy.Regexp(`^[\w $-]+$`)
 )
 
 func toolClauses(r *Result) (string, error) {
@@ -145,12 +147,13 @@ func toolClauses(r *Result) (string, error) {
 	switch {
 	case r.Kind == ddl.OptimizeTable:
 		clauses = "ENGINE=InnoDB"
-	case alterClauses.MatchString(r.SQL):
-		clauses = alterClauses.ReplaceAllString(r.SQL, "$1")
-	case createIndex.MatchString(r.SQL):
-		clauses = createIndex.ReplaceAllString(r.SQL, "ADD $1 $2")
+	case alterClauses().MatchString(r.SQL):
+		clauses = alterClauses().ReplaceAllString(r.SQL, "$1")
+	case createIndex().MatchString(r.SQL):
+		clauses = createIndex().ReplaceAllString(r.SQL, "ADD $1 $2")
 	}
-	if clauses == "" || toolMisreads.MatchString(sqltext.MaskLiterals(clauses)) || sqltext.HideSecrets(clauses) != clauses {
+	misread := toolMisreads().MatchString(sqltext.MaskLiterals(clauses))
+	if clauses == "" || misread || sqltext.HideSecrets(clauses) != clauses {
 		return "", errNoCommand
 	}
 	return clauses, nil
@@ -162,7 +165,7 @@ func toolTarget(n *model.Node, name ddl.Name) (string, error) {
 	switch {
 	case n.Pod != nil || n.Elsewhere > 0:
 		return "", fmt.Errorf("it must reach %s, and no address is known that always leads there", n.Name)
-	case !toolName.MatchString(name.Schema+name.Table) || strings.ContainsAny(n.Address, ",;="):
+	case !toolName().MatchString(name.Schema+name.Table) || strings.ContainsAny(n.Address, ",;="):
 		return "", errNoCommand
 	}
 	table := ",D=" + name.Schema + ",t=" + name.Table

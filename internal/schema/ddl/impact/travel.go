@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
 )
@@ -22,7 +23,7 @@ var travelling = []string{
 }
 
 // inert matches the variables that decide only how fast a statement runs, or what is logged or answered about it.
-var inert = regexp.MustCompile(`^(` +
+var inert = lazy.Regexp(`^(` +
 	`(analyze|aria|deadlock|histogram|log|myisam|optimizer|profiling|query|session_track)(_.*)?|` +
 	`.*_(buffer_size|buff_size|alloc_block_size|prealloc_size)|net_.*|(interactive|wait|lock_wait|innodb_lock_wait)_timeout|` +
 	`(tx|transaction)_isolation|wsrep_(sync_wait|causal_reads|dirty_reads|retry_autocommit|trx_fragment_unit)|` +
@@ -83,10 +84,11 @@ func (m *migration) concerned(ctx context.Context, name string, s *ddl.Statement
 }
 
 // foreignModes change how a statement is read, or stay on the first node.
-var foreignModes = regexp.MustCompile(`oracle|mssql|db2|maxdb|postgresql|empty_string_is_null|simultaneous_assignment|no_dir_in_create`)
+var foreignModes = lazy.Regexp(`oracle|mssql|db2|maxdb|postgresql|empty_string_is_null|` +
+	`simultaneous_assignment|no_dir_in_create`)
 
 func vouched(name string) bool {
-	return slices.Contains(travelling, name) || slices.Contains(followed, name) || inert.MatchString(name)
+	return slices.Contains(travelling, name) || slices.Contains(followed, name) || inert().MatchString(name)
 }
 
 // sessions returns each session that may run a definition: the client's on any node, and the appliers.
@@ -145,7 +147,7 @@ const stays = "The other nodes get a setting only from SET STATEMENT name=value 
 
 // checkSettings notes what is not known about the session of a statement.
 func (m *migration) checkSettings(ctx context.Context, r *Result, s *ddl.Statement) {
-	if mode := foreignModes.FindString(m.value("sql_mode")); mode != "" {
+	if mode := foreignModes().FindString(m.value("sql_mode")); mode != "" {
 		r.note(Setting, Unknown, "sql_mode has %s, which is not judged", strings.ToUpper(mode))
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.changedAt)) {

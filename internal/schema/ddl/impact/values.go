@@ -3,14 +3,14 @@ package impact
 import (
 	"context"
 	"errors"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 )
 
-var plainNumber = regexp.MustCompile(`^\([-\d. ]+\)$`)
+var plainNumber = lazy.Regexp(`^\([-\d. ]+\)$`)
 
 // smallTable is the most rows with which writes are followed and tried.
 const smallTable = 50_000

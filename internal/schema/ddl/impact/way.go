@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -42,14 +42,14 @@ func (m *migration) advise(ctx context.Context, r *Result, t *table, c *ddl.Chan
 }
 
 var (
-	shellWord    = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
+	shellWord    = lazy.Regexp(`^[\w@%+=:,./-]+$`)
 	errNoCommand = errors.New("this statement cannot be passed to it safely")
 )
 
 // shellLine quotes a command. It refuses one that could not be shown as it is.
 func shellLine(words []string) (string, error) {
 	for i, w := range words {
-		if !shellWord.MatchString(w) {
+		if !shellWord().MatchString(w) {
 			words[i] = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 		}
 	}

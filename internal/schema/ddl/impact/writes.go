@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/phrase"
@@ -161,7 +161,7 @@ func (t *table) written() {
 	}
 }
 
-var selectWord = regexp.MustCompile(`(?i)\bselect\b`)
+var selectWord = lazy.Regexp(`(?i)\bselect\b`)
 
 func (m *migration) extentOf(ctx context.Context, r *Result, s *ddl.Statement, t *table) extent {
 	switch {
@@ -181,7 +181,8 @@ func (m *migration) extentOf(ctx context.Context, r *Result, s *ddl.Statement, t
 	if s.Source != nil {
 		return m.use(ctx, r, s.Source.Tables[0]).matching(s.Source)
 	}
-	e := extent{rows: int64(len(selectWord.FindAllString(s.Query, -1))), width: rowWidth(t.now.Table), bound: errSeveralTables}
+	selects := selectWord().FindAllString(s.Query, -1)
+	e := extent{rows: int64(len(selects)), width: rowWidth(t.now.Table), bound: errSeveralTables}
 	for _, source := range m.named(ctx, s.Query) {
 		all := m.use(ctx, r, source.name).all()
 		e.rows, e.width = int64(min(float64(e.rows)*float64(max(all.rows, 1)), countless)), max(e.width, all.width)

@@ -1,0 +1,18 @@
+// Package lazy puts off work that would otherwise delay the start of every command.
+package lazy
+
+import (
+	"regexp"
+	"sync"
+	"testing"
+)
+
+// Regexp compiles a pattern when it is first needed. It is for packages with many patterns that the console seldom
+// uses. In tests it compiles at once, so that a wrong pattern is found whether or not a test uses it.
+func Regexp(pattern string) func() *regexp.Regexp {
+	compiled := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(pattern) })
+	if testing.Testing() {
+		compiled()
+	}
+	return compiled
+}
