@@ -67,7 +67,7 @@ func (t *tally) follows() bool { return len(t.newest) >= several }
 func (s *Study) targetsOf(at place) []*Column {
 	hit := s.hitTallies(at)
 	fitting := slices.DeleteFunc(slices.Clone(hit), func(t *tally) bool { return s.refuted(at, t.column) })
-	if worded := wordedTarget(at, fitting); worded != nil {
+	if worded := wordedTarget(at, hit, fitting); worded != nil {
 		return []*Column{worded}
 	}
 	named := s.namedTarget(at)
@@ -95,20 +95,18 @@ func (s *Study) targetsOf(at place) []*Column {
 }
 
 // wordedTarget returns the one table that the words before a number name, as in "order 17", if its ids fit and the
-// place keeps up with no other. Otherwise it returns nil.
-func wordedTarget(at place, fitting []*tally) *Column {
-	var worded []*Column
-	for _, t := range fitting {
-		if at.names(t.column.table) {
-			worded = append(worded, t.column)
-		} else if t.follows() {
-			return nil
-		}
-	}
-	if len(worded) != 1 {
+// place keeps up with no other that fits. Otherwise it returns nil. A second table of that name is a rival even if it
+// does not fit: the place may have the ids of both.
+func wordedTarget(at place, hit, fitting []*tally) *Column {
+	unnamed := func(t *tally) bool { return !at.names(t.column.table) }
+	worded := slices.DeleteFunc(slices.Clone(hit), unnamed)
+	if len(worded) != 1 || !slices.Contains(fitting, worded[0]) {
 		return nil
 	}
-	return worded[0]
+	if slices.ContainsFunc(fitting, func(t *tally) bool { return unnamed(t) && t.follows() }) {
+		return nil
+	}
+	return worded[0].column
 }
 
 // agreeing compares the table that a name stands for with those that explain the values best. It returns nil if neither
