@@ -139,8 +139,14 @@ func directories(n *model.Node) (dirs []clue.Dir) {
 }
 
 func (l *Looker) start(ctx context.Context, s *model.Snapshot, n *model.Node, found *clue.Found) {
-	if v := gather.Node(ctx, &l.Hosts, s, n); v.Code == preflight.CodeDown {
-		found.Start = &clue.Start{Text: v.Text, Do: v.Do}
+	v := gather.Node(ctx, &l.Hosts, s, n)
+	if v.Code != preflight.CodeDown {
+		return
+	}
+	found.Start = &clue.Start{Text: v.Text, Do: v.Do}
+	if v.Harm { // the fault may be all that keeps it from a harmful start
+		const caution = "Do not start it before galeratop preflight agrees: a start that succeeds could do harm."
+		found.Start.Do = slices.Insert(v.Do, 0, caution)
 	}
 }
 
