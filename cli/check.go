@@ -110,7 +110,8 @@ With --watch it keeps running and prints a line when the verdict changes. on_fin
 that is then run for each finding that appears or ends.
 
 --trace shows the errors that clients get. It installs MariaDB's plugin sql_errlog for 3 s on the nodes where statements
-fail, or else on all, and removes the plugin and its file. Nothing is replicated. The audit log records it.`
+fail, or else on all, and removes the plugin and its file. Nothing is replicated. The audit log records it. If a node
+cannot be traced, an ok becomes unknown.`
 
 func (a *app) check() *cobra.Command {
 	var f config.Flags
@@ -178,12 +179,12 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string, detai
 	if trace && t.ReadOnly {
 		return verdict{}, usage("--trace installs a plugin for some seconds, which read-only mode forbids")
 	}
-	s, err := a.settle(ctx, t, trace)
+	s, untraced, err := a.settle(ctx, t, trace)
 	if err = cmp.Or(err, ctx.Err()); err != nil { // an interrupted check may have missed a problem
 		return verdict{}, err
 	}
 	s = redactorFor(t)(s)
-	v := verdictOf(s, t)
+	v := verdictOf(s, t).withoutTrace(untraced)
 	if err := checkFormats[format](a, v, s); err != nil || !details {
 		return v, err
 	}
@@ -192,24 +193,30 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string, detai
 
 // settledSnapshot polls a cluster until its findings are confirmed.
 func (a *app) settledSnapshot(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
-	return a.settle(ctx, t, false)
+	s, _, err := a.settle(ctx, t, false)
+	return s, err
 }
 
-func (a *app) settle(ctx context.Context, t *config.Target, trace bool) (*model.Snapshot, error) {
+func (a *app) settle(
+	ctx context.Context, t *config.Target, trace bool,
+) (s *model.Snapshot, untraced []string, err error) {
 	t.Refresh = 500 * time.Millisecond
 	hosts := hostsOf(t)
 	col := a.watcher(t, hosts)
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	defer stop()
-	if s = col.Settle(ctx, s); trace && ctx.Err() == nil {
-		if s, err = a.traceErrors(ctx, t, hosts, col, s); err != nil {
-			return nil, err
+	s = col.Settle(ctx, s)
+	if trace && ctx.Err() == nil {
+		untraced, err = a.traceErrors(ctx, t, hosts, s)
+		if err != nil {
+			return nil, nil, err
 		}
+		s = settleAnew(ctx, col, s)
 	}
-	return diagnosis.Acknowledged(s, actions.DefaultAcks().Of(s)), nil
+	return diagnosis.Acknowledged(s, actions.DefaultAcks().Of(s)), untraced, nil
 }
 
 // errSilent accompanies an exit code when there is nothing more to print.

@@ -2,13 +2,16 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
@@ -16,10 +19,10 @@ import (
 )
 
 // traceErrors traces the nodes on which statements fail or, as the counters miss many errors, else all that answer. It
-// returns the snapshot that has the results. What keeps a node from being traced goes to the standard error.
+// returns the names of those that it could not trace, and says why on the standard error.
 func (a *app) traceErrors(
-	ctx context.Context, t *config.Target, hosts actions.Hosts, col *collector.Collector, s *model.Snapshot,
-) (*model.Snapshot, error) {
+	ctx context.Context, t *config.Target, hosts actions.Hosts, s *model.Snapshot,
+) (missed []string, err error) {
 	path, err := actions.AuditPath()
 	if err != nil {
 		return nil, err
@@ -28,29 +31,61 @@ func (a *app) traceErrors(
 	audit := &actions.Audit{Path: path, ReadOnly: t.ReadOnly}
 	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit})
 	runner.Observe(s) // a run asks for a fresh one only before its single step
-	var runs []*actions.Run
 	traced := nodesToTrace(s)
-	for _, n := range traced {
-		runs = append(runs, runner.Start(ctx, nodes.Plan(s, session, n.ID, plugin.Action, "")))
+	failures := make([]error, len(traced))
+	var all sync.WaitGroup
+	for i, n := range traced {
+		all.Go(func() { failures[i] = traceNode(ctx, runner, nodes.Plan(s, session, n.ID, plugin.Action, ""), n) })
 	}
+	all.Wait()
 	var quiet []string
-	for i, run := range runs {
-		if result := run.Result(); result.Stage != actions.Done {
-			a.warn("no trace of " + traced[i].Name + ": " + result.Text)
-		} else if hosts.Traces.Of(traced[i].ID, time.Now()).Total() == 0 {
-			quiet = append(quiet, traced[i].Name)
+	for i, n := range traced {
+		if failures[i] != nil {
+			a.warn("no trace of " + n.Name + ": " + failures[i].Error())
+			missed = append(missed, n.Name)
+		} else if hosts.Traces.Of(n.ID, time.Now()).Total() == 0 {
+			quiet = append(quiet, n.Name)
 		}
 	}
-	if len(quiet) > 0 && len(quiet) == len(runs) {
+	if len(quiet) > 0 && len(quiet) == len(traced) {
 		a.warn("the trace saw no error on " + phrase.And(quiet) + "; " + plugin.Blind)
 	}
+	return missed, nil
+}
+
+// traceNode only reads where the site logs the errors already.
+func traceNode(ctx context.Context, runner *actions.Runner, plan *actions.Plan, n *model.Node) error {
+	if hosts := runner.Hosts(); plugin.Active(n) && hosts.Known() {
+		found, err := sqlerrors.Of(hosts, n).Watch(ctx, ctx.Done())
+		if err != nil {
+			return errors.New(model.Printable(err.Error(), 200))
+		}
+		hosts.Traces.Put(n.ID, found)
+		return nil
+	}
+	if result := runner.Start(ctx, plan).Result(); result.Stage != actions.Done {
+		return errors.New(result.Text)
+	}
+	return nil
+}
+
+// settleAnew returns a confirmed snapshot that has what was found until now.
+func settleAnew(ctx context.Context, col *collector.Collector, s *model.Snapshot) *model.Snapshot {
 	ended := time.Now()
 	for next := range col.Snapshots() {
 		if s = next; s.At.After(ended) {
 			break
 		}
 	}
-	return col.Settle(ctx, s), ctx.Err()
+	return col.Settle(ctx, s)
+}
+
+// withoutTrace takes back an ok if the errors of some nodes were asked for, and not seen.
+func (v verdict) withoutTrace(missed []string) verdict {
+	if v.code == exitOK && missed != nil {
+		v.code, v.text = exitUnknown, "the errors on "+phrase.And(missed)+" could not be traced; "+v.text
+	}
+	return v
 }
 
 func nodesToTrace(s *model.Snapshot) []*model.Node {

@@ -19,12 +19,17 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// checkHosts runs a cold check with access to this host.
-func checkHosts(t *testing.T, c *cluster.Cluster, args ...string) (s model.Snapshot) {
+// checkArgs is a cold check with access to this host.
+func checkArgs(t *testing.T, c *cluster.Cluster, args ...string) []string {
 	t.Helper()
 	config := scene.Config(t, c, "host_command = []\n")
 	check := []string{"check", "--no-defaults", "--config", config, "--format", "json", "-ulab", "-plab", "shop"}
-	got := program.Command(t, slices.Concat(check, args)...)
+	return slices.Concat(check, args)
+}
+
+func checkHosts(t *testing.T, c *cluster.Cluster, args ...string) (s model.Snapshot) {
+	t.Helper()
+	got := program.Command(t, checkArgs(t, c, args...)...)
 	if err := json.Unmarshal([]byte(got.Out), &s); err != nil {
 		t.Fatalf("%v: %+v", err, got)
 	}
@@ -89,18 +94,13 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 		}
 		after, err := first.Status(t.Context(), "wsrep_last_committed")
 		program.Must(t, err)
-		var plugins int
-		program.Must(t, first.DB().QueryRowContext(t.Context(), "SELECT COUNT(*) FROM mysql.plugin").Scan(&plugins))
-		files, _ := filepath.Glob(first.DataDir + "/sql_errors*")
-		if !maps.Equal(after, before) || plugins != 0 || files != nil {
-			t.Errorf("from %v to %v, with %d plugins and the files %v", before, after, plugins, files)
+		if !maps.Equal(after, before) {
+			t.Errorf("it is replicated: from %v to %v", before, after)
 		}
+		wantNoTrace(t, first)
 	})
-	t.Run("the site's own plugin stays", func(t *testing.T) {
-		scene.Exec(t, second, "SET wsrep_on = OFF", "INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 0")
-		checkHosts(t, c, "--trace")
-		scene.Exec(t, second, "SET wsrep_on = OFF", "UNINSTALL SONAME 'sql_errlog'") // it fails if that is gone
-	})
+	t.Run("an interrupted trace leaves nothing", func(t *testing.T) { interruptTrace(t, c) })
+	t.Run("the site's own plugin stays", func(t *testing.T) { traceBesideOwnPlugin(t, c) })
 	t.Run("an event runs nowhere", func(t *testing.T) {
 		scene.Exec(t, first, "CREATE EVENT d.tidy ON SCHEDULE EVERY 1 HOUR DO DO 1")
 		scene.Exec(t, second, "SET GLOBAL event_scheduler = ON")
@@ -114,4 +114,48 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 			t.Error(evidence)
 		}
 	})
+}
+
+func wantNoTrace(t *testing.T, n *cluster.Node) {
+	t.Helper()
+	var plugins int
+	program.Must(t, n.DB().QueryRowContext(t.Context(), "SELECT COUNT(*) FROM mysql.plugin").Scan(&plugins))
+	if files, _ := filepath.Glob(n.DataDir + "/sql_errors*"); plugins != 0 || files != nil {
+		t.Errorf("%s has %d plugins and the files %v", n.Name, plugins, files)
+	}
+}
+
+func interruptTrace(t *testing.T, c *cluster.Cluster) {
+	check := program.Process(t, t.TempDir(), checkArgs(t, c, "--trace")...)
+	program.Must(t, check.Start())
+	for begin := time.Now(); ; time.Sleep(50 * time.Millisecond) {
+		if files, _ := filepath.Glob(c.Node(1).DataDir + "/sql_errors*"); files != nil {
+			break
+		}
+		if time.Since(begin) > time.Minute {
+			t.Fatal("the trace does not begin")
+		}
+	}
+	program.Must(t, check.Process.Signal(os.Interrupt))
+	if err := check.Wait(); err == nil {
+		t.Error("it exits with 0")
+	}
+	for _, n := range c.Nodes() {
+		wantNoTrace(t, n)
+	}
+}
+
+func traceBesideOwnPlugin(t *testing.T, c *cluster.Cluster) {
+	n := c.Node(2)
+	scene.Exec(t, n, "SET wsrep_on = OFF", "INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 0")
+	if got := program.Command(t, checkArgs(t, c, "--trace")...); got.Code == 0 {
+		t.Errorf("it is ok, although %s was not traced: %s", n.Name, got.Err)
+	}
+	scene.Exec(t, n, "SET GLOBAL sql_error_log_rate = 1")
+	repeat(t, n, 100*time.Millisecond, "SELECT * FROM d.missing")
+	_, evidence := wantFinding(t, checkHosts(t, c, "--trace"), "statements-fail")
+	if !strings.Contains(evidence, "1146") {
+		t.Errorf("the site's log is not quoted: %s", evidence)
+	}
+	scene.Exec(t, n, "SET wsrep_on = OFF", "UNINSTALL SONAME 'sql_errlog'") // it fails if that is gone
 }
