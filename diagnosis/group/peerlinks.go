@@ -60,7 +60,9 @@ func findLinksDown(v *rule.View) []model.Finding {
 		Why: "Galera passes their messages through a third member, so the status variables look normal. " +
 			"Without such a member the cluster splits, even after a clean stop.",
 	}
-	if relays != nil {
+	if len(relays) > 2 {
+		f.Title += ": other members relay"
+	} else if relays != nil {
 		f.Title += ": " + phrase.Or(lookup.MemberNames(v.Snapshot, relays...)) + " relays"
 	}
 	if c := v.SolePrimary(); c != nil && c.Quorum != nil {

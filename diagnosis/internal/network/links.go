@@ -78,6 +78,8 @@ func (b *Blame) Subject(v *rule.View) string {
 		return "the link between " + names[0]
 	case b.Shared != "":
 		return "the links of " + lookup.MemberNames(v.Snapshot, b.Shared)[0] + " to " + phrase.Some(names)
+	case len(b.Links) == 2:
+		return "the links between " + names[0] + " and between " + names[1]
 	}
 	return phrase.Count(len(b.Links), "link") + " (between " + names[0] + ", and others)"
 }
