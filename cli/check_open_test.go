@@ -15,3 +15,13 @@ func TestAnUnknownVerdictOfAHealthyClusterSaysWhatIsOpen(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 }
+
+func TestAMissedTraceTakesBackOnlyAnOK(t *testing.T) {
+	warning := exitCodeOf[model.LevelWarning]
+	for before, want := range map[int]int{exitOK: exitUnknown, warning: warning} {
+		v := verdict{code: before}
+		if v.withoutTrace(nil) != v || v.withoutTrace([]string{"db1"}).code != want {
+			t.Errorf("from %d: %+v", before, v.withoutTrace([]string{"db1"}))
+		}
+	}
+}

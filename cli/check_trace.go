@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -23,6 +24,14 @@ import (
 func (a *app) traceErrors(
 	ctx context.Context, t *config.Target, hosts actions.Hosts, s *model.Snapshot,
 ) (missed []string, err error) {
+	traced := nodesToTrace(s)
+	if len(traced) > 0 && !hosts.Known() && !slices.ContainsFunc(traced, cannotInstall) {
+		for _, n := range traced {
+			missed = append(missed, n.Name)
+		}
+		a.warn(traceByHand(traced[0], missed))
+		return missed, nil
+	}
 	path, err := actions.AuditPath()
 	if err != nil {
 		return nil, err
@@ -31,7 +40,6 @@ func (a *app) traceErrors(
 	audit := &actions.Audit{Path: path, ReadOnly: t.ReadOnly}
 	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit})
 	runner.Observe(s) // a run asks for a fresh one only before its single step
-	traced := nodesToTrace(s)
 	failures := make([]error, len(traced))
 	var all sync.WaitGroup
 	for i, n := range traced {
@@ -51,6 +59,19 @@ func (a *app) traceErrors(
 		a.warn("the trace saw no error on " + phrase.And(quiet) + "; " + plugin.Blind)
 	}
 	return missed, nil
+}
+
+// cannotInstall reports whether a server lacks the plugin, or has it installed by the site.
+func cannotInstall(n *model.Node) bool {
+	return n.Sample.Server.Flavour != model.FlavourMariaDB || n.Setting("sql_error_log_rate") != ""
+}
+
+// traceByHand has a line for each statement, so that they can be pasted.
+func traceByHand(first *model.Node, names []string) string {
+	lines := func(statements []string) string { return "  " + strings.Join(statements, ";\n  ") + ";\n" }
+	return "a trace reads a file on the host, so add --ssh. Or run this in one session on " + phrase.Or(names) + ":\n" +
+		lines(plugin.On) + "and some seconds later:\n" + lines(plugin.Off) +
+		"Then read and remove the file. On " + first.Name + " it is " + model.Printable(plugin.Path(first), 300)
 }
 
 // traceNode only reads where the site logs the errors already.

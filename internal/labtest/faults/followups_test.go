@@ -100,6 +100,7 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 		wantNoTrace(t, first)
 	})
 	t.Run("an interrupted trace leaves nothing", func(t *testing.T) { interruptTrace(t, c) })
+	t.Run("the printed statements trace by hand", func(t *testing.T) { traceByHand(t, first) })
 	t.Run("the site's own plugin stays", func(t *testing.T) { traceBesideOwnPlugin(t, c) })
 	t.Run("an event runs nowhere", func(t *testing.T) {
 		scene.Exec(t, first, "CREATE EVENT d.tidy ON SCHEDULE EVERY 1 HOUR DO DO 1")
@@ -143,6 +144,22 @@ func interruptTrace(t *testing.T, c *cluster.Cluster) {
 	for _, n := range c.Nodes() {
 		wantNoTrace(t, n)
 	}
+}
+
+func traceByHand(t *testing.T, n *cluster.Node) {
+	got := program.Command(t, "check", "--no-defaults", "--trace", "-ulab", "-plab", n.Address)
+	var printed []string
+	for line := range strings.Lines(got.Err) {
+		if strings.HasPrefix(line, "  ") {
+			printed = append(printed, line)
+		}
+	}
+	if got.Code == 0 || printed == nil {
+		t.Fatalf("%+v", got)
+	}
+	scene.Exec(t, n, printed...)
+	program.Must(t, os.Remove(n.DataDir+"/sql_errors.log"))
+	wantNoTrace(t, n)
 }
 
 func traceBesideOwnPlugin(t *testing.T, c *cluster.Cluster) {
