@@ -144,11 +144,13 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	warnings := c.addManager(p)
 	c.addChecks(p)
 	if old == nil {
-		subject.targets, subject.peers = c.withBalancers(c.targets()), c.peerNames()
+		needed, leftOut := c.targets()
+		subject.targets, subject.leftOut, subject.peers = c.withBalancers(needed), leftOut, c.peerNames()
 		p.Steps = c.steps(subject)
 	} else {
 		p.Steps = old.Steps[min(from, len(old.Steps)):]
 		p.Reject(cmp.Or(c.membershipChanged(subject), c.changed(subject, p.Steps), c.shiftChanged(subject, p.Steps)))
+		p.Reject(c.neededAgain(subject, from))
 	}
 	p.Reject(c.unquotable)
 	permit.Check(p, c.Snapshot, p.Steps)
@@ -184,9 +186,8 @@ func (c *rowCase) addChecks(p *actions.Plan) {
 	}
 }
 
-// targets returns the statements needed, given the current settings.
-func (c *rowCase) targets() []nodeTarget {
-	var out []nodeTarget
+// targets returns the statements needed, and those whose setting has the wanted value already.
+func (c *rowCase) targets() (needed, leftOut []nodeTarget) {
 	for i := range c.row.statements {
 		t := &c.row.statements[i]
 		if !t.applies(c.Case) {
@@ -207,13 +208,14 @@ func (c *rowCase) targets() []nodeTarget {
 			if !t.isCommand && t.sql == "" {
 				target.was, _ = t.setting.value(n)
 				if equal(target.was, target.to) {
+					leftOut = append(leftOut, target)
 					continue
 				}
 			}
-			out = append(out, target)
+			needed = append(needed, target)
 		}
 	}
-	return out
+	return needed, leftOut
 }
 
 // steps returns a step for each target, preceded by any session setup that it needs.
@@ -311,12 +313,35 @@ func (c *Case) changed(subject *nodeSubject, rest []actions.Step) *actions.Refus
 		case t.spec.isCommand || t.spec.sql != "":
 			continue
 		}
-		name := t.spec.setting.name(n)
-		if now, ok := t.spec.setting.value(n); ok && !equal(now, t.was) {
-			return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf("%s on %s is now %s, it was %s when this was chosen: someone else has changed it", name, n.Name, now, t.was))
+		if refusal := t.changedOn(n); refusal != nil {
+			return refusal
 		}
 	}
 	return nil
+}
+
+// neededAgain refuses to begin a plan that has left out a step for a value that is gone. A snapshot's settings may be
+// seconds old.
+func (c *Case) neededAgain(subject *nodeSubject, step int) *actions.Refusal {
+	if step > 0 {
+		return nil
+	}
+	for _, t := range subject.leftOut {
+		if n := c.Node(t.node); n != nil && t.changedOn(n) != nil {
+			return t.changedOn(n)
+		}
+	}
+	return nil
+}
+
+// changedOn returns a refusal if the setting is no longer what it was when the plan was made.
+func (t *nodeTarget) changedOn(n *model.Node) *actions.Refusal {
+	now, ok := t.spec.setting.value(n)
+	if !ok || equal(now, t.was) {
+		return nil
+	}
+	const text = "%s on %s is now %s, it was %s when this was chosen: someone else has changed it"
+	return actions.NewRefusal(actions.CodeChangedByOther, fmt.Sprintf(text, t.spec.setting.name(n), n.Name, now, t.was))
 }
 
 // nothingToDo explains why the plan has no steps.

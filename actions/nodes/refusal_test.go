@@ -266,6 +266,22 @@ func TestASettingThatSomebodyElseChangedStopsThePlan(t *testing.T) {
 	}
 }
 
+func TestAStepThatWasLeftOutAndIsNeededNowStopsThePlan(t *testing.T) {
+	w := actiontest.Group(model.FlavourMariaDB)
+	w.Set(1, "wsrep_desync", "ON") // as it was before a resync
+	p := planned(w, actions.Session{}, "drain-kill", "")
+	if p.Refusal() != "" || len(p.Steps) != 1 {
+		t.Fatal(actiontest.PlanText(p))
+	}
+	next := w.Later(time.Second)
+	next.Set(1, "wsrep_desync", "OFF")
+	galera.Complete(next.Snapshot)
+	got := actions.Replan(next.Snapshot, actions.Session{}, p)
+	if !actiontest.RefusedFor(got, "changed-by-other: wsrep_desync db1 OFF ON") {
+		t.Error(actiontest.PlanText(got))
+	}
+}
+
 func TestAStoppedMemberNeedNotBeDeclaredDeadButItsWritesAreGivenUpByWord(t *testing.T) {
 	for name, c := range map[string]struct {
 		change        func(r *actions.Reading)

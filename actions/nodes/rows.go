@@ -124,6 +124,7 @@ type nodeSubject struct {
 	value string // what was typed
 	// targets holds the settings as they were when the plan was first made. Steps refer to them by index.
 	targets    []nodeTarget
+	leftOut    []nodeTarget       // those that had their value already
 	before     *model.Node        // when the plan was first made
 	peers      string             // the other nodes of its component then
 	sentAt     time.Time          // when the last statement was sent
