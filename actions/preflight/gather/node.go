@@ -16,9 +16,10 @@ import (
 // nothing and takes a few seconds.
 func Node(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, n *model.Node) *preflight.Verdict {
 	if n.Pod != nil { // and its peers cannot be probed from here
-		f := &preflight.Facts{}
-		f.Options.Unknown = "a pod's options are written as it starts"
-		return preflight.Decide(f)
+		return &preflight.Verdict{
+			Kind: preflight.Unknown, Code: preflight.CodeUnknown, Reason: "pod", Harm: true,
+			Text: "its options cannot be read: those of a pod are written as it starts",
+		}
 	}
 	name, facts := hosts.Of(n)
 	bare, _, err := net.SplitHostPort(n.Address)

@@ -105,3 +105,11 @@ func withEmptyAddress(through host.Through) host.Through {
 		return exit, err
 	}
 }
+
+func TestThePreflightOfAPodIsUnknown(t *testing.T) {
+	n := &model.Node{ID: "db-0", Pod: &model.Pod{}}
+	v := Node(t.Context(), &actions.Hosts{}, &model.Snapshot{Nodes: []*model.Node{n}}, n)
+	if v.Kind != preflight.Unknown || v.Code != preflight.CodeUnknown || v.Text == "" {
+		t.Errorf("%+v", v)
+	}
+}
