@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
@@ -54,6 +55,7 @@ func expectValues(t *testing.T, c *cluster.Cluster, name string, want ...string)
 func changeSettings(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
 	readSettings(console)
+	undone := map[string]time.Time{}
 	for _, a := range []struct {
 		name, value, node string
 		words             []string
@@ -73,6 +75,12 @@ func changeSettings(t *testing.T, c *cluster.Cluster) {
 		{"evs.keepalive_period", "PT0.5S", "db1", nil, "evs.keepalive_period is PT0.5S, it was PT1S", [3]string{"PT0.5S", "PT1S", "PT1S"}, [3]string{"PT1S", "PT1S", "PT1S"}},
 		{"pc.ignore_sb", "yes", "", []string{"pc.ignore_sb=yes"}, "3 done of 3", [3]string{"yes", "yes", "yes"}, [3]string{"false", "false", "false"}},
 	} {
+		console.Until("settings from after the last undo", func(s *model.Snapshot) bool {
+			return !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool {
+				slow := &n.Sample.Slow
+				return slow.Settings.At.Before(undone[a.name]) || slow.Variables.At.Before(undone[a.name])
+			})
+		})
 		p := ready(console, a.name, a.value, a.node)
 		if a.words != nil {
 			p = console.Declare(p, a.words...)
@@ -81,6 +89,7 @@ func changeSettings(t *testing.T, c *cluster.Cluster) {
 		expectValues(t, c, a.name, a.then[:]...)
 		mustUndo(console, p)
 		expectValues(t, c, a.name, a.before[:]...)
+		undone[a.name] = time.Now()
 	}
 }
 
