@@ -60,7 +60,7 @@ END`)
 const slowCopy = `cat >/usr/local/bin/cp <<'END'
 #!/bin/sh
 mkdir /root/copying 2>/dev/null || exec /usr/bin/cp "$@"
-sleep 25; /usr/bin/cp "$@"; pgrep -x mariadbd >/root/copying/server; touch /root/copying/ended
+sleep 25; /usr/bin/cp "$@"; pgrep -ax mariadbd >/root/copying/server; touch /root/copying/ended
 END
 chmod +x /usr/local/bin/cp`
 
@@ -79,6 +79,6 @@ func TestUnderSystemdAnInterruptedCopyIsAwaitedAndUsed(t *testing.T) {
 	m.newPerson().sit(func(string) bool { return false })
 	must(t, <-interrupted)
 	m.playKept()
-	m.on(m.oddOne, `test -e /root/copying/ended; test ! -s /root/copying/server
+	m.on(m.oddOne, `test -e /root/copying/ended; cat /root/copying/server; test ! -s /root/copying/server
 [ $(ls -d /var/lib/mysql.galeratop-* | wc -l) = 1 ]`)
 }
