@@ -21,8 +21,8 @@ var (
 	// explicitVerb begins a statement that changes only what it names.
 	explicitVerb = lazy.Regexp(`^(select|alter|create|drop|rename|insert|replace|update|delete|load|flush|` +
 		`check|repair|analyze) `)
-	word         = lazy.Regexp(`[\w$[:^ascii:]]+`)
-	choice       = lazy.Regexp(`(?s)^(?:\( ?select )?if ?\(.*, ?'((?:[^'\\]|'')*)' ?, ?'((?:[^'\\]|'')*)' ?\) ?\)?$`)
+	word   = lazy.Regexp(`[\w$[:^ascii:]]+`)
+	choice = lazy.Regexp(`(?s)^(?:\( ?select )?if ?\(.*, ?'((?:[^'\\]|'')*)' ?, ?'((?:[^'\\]|'')*)' ?\) ?\)?$`)
 )
 
 // follow knows MySQL's way to a conditional change: SET @s = IF(..., 'ALTER ...', 'SELECT 1'), PREPARE and EXECUTE.
