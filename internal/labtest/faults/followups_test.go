@@ -104,7 +104,8 @@ func TestASymptomIsFollowedUp(t *testing.T) {
 	t.Run("the site's own plugin stays", func(t *testing.T) { traceBesideOwnPlugin(t, c) })
 	t.Run("an event runs nowhere", func(t *testing.T) {
 		scene.Exec(t, first, "CREATE EVENT d.tidy ON SCHEDULE EVERY 1 HOUR DO DO 1")
-		scene.Exec(t, second, "SET GLOBAL event_scheduler = ON")
+		const awaitEvent = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT COUNT(*) FROM d.t"
+		scene.Exec(t, second, "SET GLOBAL event_scheduler = ON", awaitEvent)
 		wantFinding(t, checkHosts(t, c), "event-runs-nowhere")
 		scene.Exec(t, first, "DROP EVENT d.tidy")
 	})
@@ -146,6 +147,9 @@ func interruptTrace(t *testing.T, c *cluster.Cluster) {
 	}
 }
 
+// replicateAgain ends statements that have switched replication off: their connection returns to a pool.
+const replicateAgain = "SET wsrep_on = ON"
+
 func traceByHand(t *testing.T, n *cluster.Node) {
 	got := program.Command(t, "check", "--no-defaults", "--trace", "-ulab", "-plab", n.Address)
 	var printed []string
@@ -157,14 +161,15 @@ func traceByHand(t *testing.T, n *cluster.Node) {
 	if got.Code == 0 || printed == nil {
 		t.Fatalf("%+v", got)
 	}
-	scene.Exec(t, n, printed...)
+	scene.Exec(t, n, append(printed, replicateAgain)...)
 	program.Must(t, os.Remove(n.DataDir+"/sql_errors.log"))
 	wantNoTrace(t, n)
 }
 
 func traceBesideOwnPlugin(t *testing.T, c *cluster.Cluster) {
 	n := c.Node(2)
-	scene.Exec(t, n, "SET wsrep_on = OFF", "INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 0")
+	scene.Exec(t, n, "SET wsrep_on = OFF",
+		"INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 0", replicateAgain)
 	if got := program.Command(t, checkArgs(t, c, "--trace")...); got.Code == 0 {
 		t.Errorf("it is ok, although %s was not traced: %s", n.Name, got.Err)
 	}
@@ -174,5 +179,5 @@ func traceBesideOwnPlugin(t *testing.T, c *cluster.Cluster) {
 	if !strings.Contains(evidence, "1146") {
 		t.Errorf("the site's log is not quoted: %s", evidence)
 	}
-	scene.Exec(t, n, "SET wsrep_on = OFF", "UNINSTALL SONAME 'sql_errlog'") // it fails if that is gone
+	scene.Exec(t, n, "SET wsrep_on = OFF", "UNINSTALL SONAME 'sql_errlog'", replicateAgain) // it fails if that is gone
 }
