@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -25,11 +24,14 @@ func (a *app) traceErrors(
 	ctx context.Context, t *config.Target, hosts actions.Hosts, s *model.Snapshot,
 ) (missed []string, err error) {
 	traced := nodesToTrace(s)
-	if len(traced) > 0 && !hosts.Known() && !slices.ContainsFunc(traced, cannotInstall) {
-		for _, n := range traced {
+	if byHand := lookup.Where(traced, canInstall); len(byHand) > 0 && !hosts.Known() {
+		for _, n := range byHand {
 			missed = append(missed, n.Name)
 		}
-		a.warn(traceByHand(traced[0], missed))
+		a.warn("a trace reads a file on the host, so add --ssh. Or " + plugin.ByHand(byHand...))
+		traced = slices.DeleteFunc(traced, canInstall)
+	}
+	if len(traced) == 0 {
 		return missed, nil
 	}
 	path, err := actions.AuditPath()
@@ -61,17 +63,12 @@ func (a *app) traceErrors(
 	return missed, nil
 }
 
-// cannotInstall reports whether a server lacks the plugin, or has it installed by the site.
-func cannotInstall(n *model.Node) bool {
-	return n.Sample.Server.Flavour != model.FlavourMariaDB || n.Setting("sql_error_log_rate") != ""
-}
-
-// traceByHand has a line for each statement, so that they can be pasted.
-func traceByHand(first *model.Node, names []string) string {
-	lines := func(statements []string) string { return "  " + strings.Join(statements, ";\n  ") + ";\n" }
-	return "a trace reads a file on the host, so add --ssh. Or run this in one session on " + phrase.Or(names) + ":\n" +
-		lines(plugin.On) + "and some seconds later:\n" + lines(plugin.Off) +
-		"Then read and remove the file. On " + first.Name + " it is " + model.Printable(plugin.Path(first), 300)
+// canInstall reports whether a server ships the plugin, and is known not to have it installed.
+func canInstall(n *model.Node) bool {
+	if n.Sample.Server.Flavour != model.FlavourMariaDB || n.Sample.Slow.Variables == nil {
+		return false
+	}
+	return n.Setting("sql_error_log_rate") == ""
 }
 
 // traceNode only reads where the site logs the errors already.

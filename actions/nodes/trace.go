@@ -58,15 +58,16 @@ const codeLogging, codeNoTraceFile = "errors-logged", "no-trace-file"
 
 // trace switches the plugin on, reads its file, and removes both.
 func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) actions.Outcome {
+	if why := whyNotOurs(ctx, l); why != "" {
+		return actions.Outcome{Stage: actions.Stopped, Code: codeLogging, Text: "not run: " + why}
+	}
 	hosts := r.Runner.Hosts()
 	file := sqlerrors.Of(hosts, c.node)
 	kept, why := prepareTrace(ctx, hosts, file)
 	if why != "" {
-		text := "not run: " + why + ". " + traceByHand(c.node)
+		inOneLine := strings.NewReplacer("\n  ", " ", "\n", " ").Replace(plugin.ByHand(c.node))
+		text := "not run: " + why + ". Or " + inOneLine
 		return actions.Outcome{Stage: actions.Stopped, Code: codeNoTraceFile, Text: text}
-	}
-	if why := whyNotOurs(ctx, l); why != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: codeLogging, Text: "not run: " + why}
 	}
 	on := l.Script(ctx, actions.StatementTimeout, plugin.On)
 	if installed := len(on.Ran) == len(plugin.On); on.Stage == actions.Wrong && !installed {
@@ -91,7 +92,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 	return out
 }
 
-// whyNotOurs keeps the trace from uninstalling a plugin that the site has installed and switched off.
+// whyNotOurs keeps the trace and its advice from uninstalling a plugin that the site has installed and switched off.
 func whyNotOurs(ctx context.Context, l *actions.Link) (why string) {
 	const active = "SELECT 1 FROM information_schema.PLUGINS" +
 		" WHERE PLUGIN_NAME = 'SQL_ERROR_LOG' AND PLUGIN_STATUS <> 'DELETED'"
@@ -151,9 +152,4 @@ func traced(found *clue.Errors) string {
 		return "it saw no error in " + span + "; " + plugin.Blind
 	}
 	return phrase.Count(found.Total(), "error") + " in " + span + "; the finding about them quotes them"
-}
-
-func traceByHand(n *model.Node) string {
-	return "By hand, in one session: " + strings.Join(plugin.On, "; ") + "; and some seconds later: " +
-		strings.Join(plugin.Off[2:], "; ") + ". Then read and remove " + plugin.Path(n)
 }

@@ -150,8 +150,12 @@ func interruptTrace(t *testing.T, c *cluster.Cluster) {
 // replicateAgain ends statements that have switched replication off: their connection returns to a pool.
 const replicateAgain = "SET wsrep_on = ON"
 
+func traceWithoutHosts(t *testing.T, n *cluster.Node) program.Outcome {
+	return program.Command(t, "check", "--no-defaults", "--trace", "-ulab", "-plab", n.Address)
+}
+
 func traceByHand(t *testing.T, n *cluster.Node) {
-	got := program.Command(t, "check", "--no-defaults", "--trace", "-ulab", "-plab", n.Address)
+	got := traceWithoutHosts(t, n)
 	var printed []string
 	for line := range strings.Lines(got.Err) {
 		if strings.HasPrefix(line, "  ") {
@@ -172,6 +176,11 @@ func traceBesideOwnPlugin(t *testing.T, c *cluster.Cluster) {
 		"INSTALL SONAME 'sql_errlog'", "SET GLOBAL sql_error_log_rate = 0", replicateAgain)
 	if got := program.Command(t, checkArgs(t, c, "--trace")...); got.Code == 0 {
 		t.Errorf("it is ok, although %s was not traced: %s", n.Name, got.Err)
+	}
+	for line := range strings.Lines(traceWithoutHosts(t, n).Err) {
+		if strings.Contains(line, n.Name) && (strings.Contains(line, "UNINSTALL") || strings.HasSuffix(line, ":\n")) {
+			t.Errorf("it advises statements that remove the site's plugin: %s", line)
+		}
 	}
 	scene.Exec(t, n, "SET GLOBAL sql_error_log_rate = 1")
 	repeat(t, n, 100*time.Millisecond, "SELECT * FROM d.missing")

@@ -3,7 +3,8 @@ package counters
 import (
 	"regexp"
 	"strings"
-	"sync"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // Servers do not say what a variable is. testdata/status.txt has all that they list, with the kind that follows from these.
@@ -27,7 +28,7 @@ var (
 )
 
 func anyOf(patterns ...string) func() *regexp.Regexp {
-	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("(?i)" + strings.Join(patterns, "|")) })
+	return lazy.Regexp("(?i)" + strings.Join(patterns, "|"))
 }
 
 // IsLevel reports whether a status variable is known to be no counter: an amount as it is now, a position or a setting.

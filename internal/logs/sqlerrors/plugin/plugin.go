@@ -4,8 +4,10 @@ package plugin
 import (
 	"cmp"
 	"path"
+	"strings"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // The statements that switch the plugin on and off. Each list is for one session, and changes only that node.
@@ -39,4 +41,17 @@ func Path(n *model.Node) string {
 	}
 	dir, _ := n.Running("datadir")
 	return path.Join(dir, cmp.Or(name, defaultName))
+}
+
+// ByHand returns how to trace without access to the hosts, with a line for each statement. It ends by uninstalling the
+// plugin, so it is only for nodes that are known not to have it.
+func ByHand(nodes ...*model.Node) string {
+	var names []string
+	for _, n := range nodes {
+		names = append(names, n.Name)
+	}
+	lines := func(statements []string) string { return "  " + strings.Join(statements, ";\n  ") + ";\n" }
+	return "run this in one session on " + phrase.Or(names) + ":\n" + lines(On) +
+		"and some seconds later:\n" + lines(Off) +
+		"Then read and remove the file. On " + names[0] + " it is " + model.Printable(Path(nodes[0]), 300)
 }
