@@ -14,37 +14,46 @@ import (
 
 func TestReferenceOfKeys(t *testing.T) {
 	s := staticShell(t, settledCluster(), console.Options{}, 3)
-	rows := make([][]string, len(s.Panes))
-	panesWith := map[string]int{}
+	var rows []string
+	panesWith, titles := map[string][]string{}, map[string]string{}
+	note := func(pane, name string, keys []console.Action) {
+		titles[pane] = pane + " " + name
+		for _, a := range keys {
+			row := keyRow(&a)
+			if row == "" || onlyMoves(&a) || slices.Contains(panesWith[row], pane) {
+				continue
+			}
+			if panesWith[row] == nil {
+				rows = append(rows, row)
+			}
+			panesWith[row] = append(panesWith[row], pane)
+		}
+	}
 	for i := range s.Panes {
 		s.Show(i)
-		for _, a := range s.actions() {
-			if row := keyRow(&a); row != "" && !onlyMoves(&a) && !slices.Contains(rows[i], row) {
-				rows[i] = append(rows[i], row)
-				panesWith[row]++
-			}
-		}
-	}
-	section := func(title string, rows []string, shared bool) string {
-		rows = slices.DeleteFunc(slices.Clone(rows), func(row string) bool { return (panesWith[row] == len(s.Panes)) != shared })
-		if len(rows) == 0 {
-			return ""
-		}
-		return "## " + title + "\n\n" + docpage.Head("key", "does") + strings.Join(rows, "") + "\n"
-	}
-	var text strings.Builder
-	text.WriteString(section("In every pane", rows[0], true))
-	for i := range rows {
-		text.WriteString(section(registry[i].key+" "+registry[i].name, rows[i], false))
+		note(registry[i].key, registry[i].name, s.actions())
 	}
 	toggleTopology(&s.Console)
-	var own []string
-	for _, a := range slices.Concat(s.Pane().Keys(), dialogs.NodeKeys(&s.Console)) {
-		if !onlyMoves(&a) {
-			own = append(own, keyRow(&a))
+	note("O", "Topology", slices.Concat(s.Pane().Keys(), dialogs.NodeKeys(&s.Console)))
+
+	var every, several string
+	own := map[string]string{}
+	for _, row := range rows {
+		switch panes := panesWith[row]; {
+		case len(panes) >= len(s.Panes):
+			every += row
+		case len(panes) > 1:
+			several += strings.TrimSuffix(row, "\n") + " " + strings.Join(panes, " ") + " |\n"
+		default:
+			own[panes[0]] += row
 		}
 	}
-	text.WriteString("## O Topology\n\n" + docpage.Head("key", "does") + strings.Join(own, "") + "\n")
+	var text strings.Builder
+	text.WriteString("## In every pane\n\n" + docpage.Head("key", "does") + every + "\n")
+	text.WriteString("## In several panes\n\n" + docpage.Head("key", "does", "panes") + several + "\n")
+	for _, pane := range slices.Sorted(maps.Keys(own)) {
+		text.WriteString("## " + titles[pane] + "\n\n" + docpage.Head("key", "does") + own[pane] + "\n")
+	}
 	text.WriteString("## Function keys\n\n" + docpage.Head("as in htop", "is"))
 	for _, name := range slices.SortedFunc(maps.Keys(functionKeys), func(a, b string) int {
 		return cmp.Or(len(a)-len(b), strings.Compare(a, b))
@@ -54,10 +63,10 @@ func TestReferenceOfKeys(t *testing.T) {
 	docpage.Keep(t, "../docs/reference/keys.md", "keys", text.String(), *update)
 }
 
-// onlyMoves reports whether a key pages or jumps in a list, which the page says once.
+// onlyMoves reports whether a key moves the cursor of a list, which the page says once.
 func onlyMoves(a *console.Action) bool {
 	return slices.ContainsFunc(a.Binding.Keys(), func(k string) bool {
-		return slices.Contains([]string{"pgup", "pgdown", "home", "end"}, k)
+		return slices.Contains([]string{"up", "down", "ctrl+u", "ctrl+d", "pgup", "pgdown", "home", "end"}, k)
 	})
 }
 
