@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -31,6 +32,30 @@ func TestALinkThatIsDownIsTheOnlyFinding(t *testing.T) {
 	}
 	if got := s.Findings[0].Nodes; !slices.Equal(got, []string{"db1:3306", "db3:3306"}) {
 		t.Errorf("about %v", got)
+	}
+}
+
+func TestBothMissingLinksOfARingAreNamed(t *testing.T) {
+	d, names := NewDiagnosis(), []string{"db1", "db2", "db3", "db4"}
+	var s *model.Snapshot
+	for second := range 6 {
+		s = &model.Snapshot{At: modeltest.HealthyStart.Add(time.Duration(second) * time.Second)}
+		for _, name := range names {
+			n := modeltest.Answering(name, model.Primary, model.StateSynced, slices.Clone(names)...)
+			n.Listed, n.Sample.At = true, s.At
+			s.Nodes = append(s.Nodes, n)
+		}
+		modeltest.Connect(s.Nodes, len(names), [2]int{0, 2}, [2]int{1, 3})
+		galera.Complete(s)
+		d.Next(s)
+	}
+	f := findingOf(s, "peer-link-down")
+	if f == nil {
+		t.Fatalf("%+v", s.Findings)
+	}
+	named := regexp.MustCompile(`db\d`).FindAllString(f.Title, -1)
+	if !slices.Equal(named, []string{"db1", "db3", "db2", "db4"}) {
+		t.Errorf("%q names %v", f.Title, named)
 	}
 }
 

@@ -74,7 +74,7 @@ var bottleneckStages = []bottleneckStage{
 		l.set(l.c.Nodes()[2:], "wsrep_slave_threads", 1, labAppliers)
 	}},
 	{"missing index", model.CauseIndex, "UPDATE shop.visits SET v = v + 1 WHERE id = 1 + %d MOD 50000", func(l *bottleneckLab) {
-		l.set(l.c.Nodes(), "wsrep_slave_threads", 1, labAppliers) // several that scan one table block each other for good
+		l.oneApplier() // several that scan one table block each other for good
 		l.Cleanup(l.catchUp)
 		must(l.T, l.db3.Exec(l.Context(), "SET wsrep_on = OFF", "ALTER TABLE shop.visits DROP PRIMARY KEY", "SET wsrep_on = ON"))
 	}},
@@ -279,6 +279,16 @@ func (l *bottleneckLab) set(nodes []*cluster.Node, variable string, value, usual
 		must(l.T, n.Exec(l.Context(), fmt.Sprintf("SET GLOBAL %s = %v", variable, value)))
 		l.Cleanup(func() { must(l.T, n.Exec(context.Background(), fmt.Sprintf("SET GLOBAL %s = %v", variable, usual))) })
 	}
+}
+
+// oneApplier writes until db3 has lost its other appliers: each ends only after one more write-set.
+func (l *bottleneckLab) oneApplier() {
+	const appliers = "wsrep_applier_thread_count"
+	l.set(l.c.Nodes(), "wsrep_slave_threads", 1, labAppliers)
+	must(l.T, l.db3.WaitFor(l.Context(), "one applier", []string{appliers}, func(status map[string]string) bool {
+		must(l.T, l.c.Node(1).Exec(l.Context(), fmt.Sprintf(changeHot, 0)))
+		return status[appliers] == "1"
+	}))
 }
 
 func (l *bottleneckLab) restart(option, value string) {

@@ -36,7 +36,9 @@ func Build(tb testing.TB) *Product {
 		return p
 	}
 	p.binary = filepath.Join(tb.TempDir(), "galeratop")
-	if _, err := output(exec.CommandContext(tb.Context(), "go", "build", "-o", p.binary, checkout)); err != nil {
+	// Each test links it anew, and debug information doubles that time.
+	build := exec.CommandContext(tb.Context(), "go", "build", "-ldflags=-s -w", "-o", p.binary, checkout)
+	if _, err := output(build); err != nil {
 		tb.Fatal(err)
 	}
 	return p
