@@ -15,14 +15,15 @@ import (
 func TestReferenceOfCommandsAndFlags(t *testing.T) {
 	root := (&app{}).root()
 	var connection []flagRow
-	text := "## Connection flags\n\n" + flagsHead
+	var table strings.Builder
 	for _, f := range flagRows(root) {
 		if f.connects {
 			connection = append(connection, f)
-			text += f.row
+			table.WriteString(f.row)
 		}
 	}
-	text = commandReference(root, flagRows(root), connection) + text + "\n"
+	text := commandReference(root, flagRows(root), connection) +
+		"## Connection flags\n\n" + flagsHead + table.String() + "\n"
 	docpage.Keep(t, "../docs/reference/flags.md", "commands and flags", text, *program.Update)
 }
 

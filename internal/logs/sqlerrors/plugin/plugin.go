@@ -46,9 +46,9 @@ func Path(n *model.Node) string {
 // ByHand returns how to trace without access to the hosts, with a line for each statement. It ends by uninstalling the
 // plugin, so it is only for nodes that are known not to have it.
 func ByHand(nodes ...*model.Node) string {
-	var names []string
-	for _, n := range nodes {
-		names = append(names, n.Name)
+	names := make([]string, len(nodes))
+	for i, n := range nodes {
+		names[i] = n.Name
 	}
 	lines := func(statements []string) string { return "  " + strings.Join(statements, ";\n  ") + ";\n" }
 	return "run this in one session on " + phrase.Or(names) + ":\n" + lines(On) +
