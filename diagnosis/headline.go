@@ -17,6 +17,7 @@ import (
 type tally struct {
 	total, up, synced, galera, primaries, replicas, origins int
 	unchecked                                               int // of the replicas, those that were never read
+	awaited                                                 int // of the total: see isAwaited
 	silent                                                  []*model.Node
 	strangers                                               []string // not accepted, so never queried
 	linked                                                  []string // other clusters
@@ -47,9 +48,12 @@ func tallyOf(s *model.Snapshot) tally {
 			continue
 		default:
 			t.total++
+			if isAwaited(s, n) {
+				t.awaited++
+			}
 		}
 		if !n.Up() {
-			t.addUnreachable(n)
+			t.addUnreachable(s, n)
 			continue
 		}
 		if s.IsReplica(n) || s.IsExternalSource(n) {
@@ -67,8 +71,8 @@ func tallyOf(s *model.Snapshot) tally {
 	return t
 }
 
-func (t *tally) addUnreachable(n *model.Node) {
-	if n.RegisteredOnly() { // a finding reports these
+func (t *tally) addUnreachable(s *model.Snapshot, n *model.Node) {
+	if n.RegisteredOnly() || isAwaited(s, n) { // a finding reports the former
 		return
 	}
 	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
@@ -78,10 +82,32 @@ func (t *tally) addUnreachable(n *model.Node) {
 	t.silent = append(t.silent, n)
 }
 
+// firstAnswerWithin allows for a login over a slow link. A hung node is still reported within two seconds.
+const firstAnswerWithin = 1500 * time.Millisecond
+
+// isAwaited reports whether a node was asked for the first time so recently that its silence means nothing yet.
+func isAwaited(s *model.Snapshot, n *model.Node) bool {
+	if n.Sample != nil || n.RegisteredOnly() {
+		return false
+	}
+	return n.Connecting() && s.At.Sub(n.Since) < firstAnswerWithin
+}
+
+// withAwaited adds the nodes whose first answer is on its way. Until it comes, the state is not OK.
+func withAwaited(s *model.Snapshot, h model.Headline) model.Headline {
+	awaited := lookup.Where(s.Nodes, func(n *model.Node) bool { return isAwaited(s, n) })
+	if len(awaited) == 0 {
+		return h
+	}
+	h.Level = max(h.Level, model.LevelNotice)
+	h.Text += "; connecting to " + phrase.Some(lookup.Names(awaited))
+	return h
+}
+
 // headline summarises the nodes' states, regardless of findings.
 func headline(s *model.Snapshot) model.Headline {
 	if s.PlainOnly() {
-		return withoutCluster(s)
+		return withAwaited(s, withoutCluster(s))
 	}
 	t := tallyOf(s)
 	switch {
@@ -96,8 +122,13 @@ func headline(s *model.Snapshot) model.Headline {
 	case t.primaries > 1:
 		return model.Headline{Level: model.LevelCritical, Text: fmt.Sprintf("%d Primary Components at once", t.primaries)}
 	}
+	return withAwaited(s, t.onePrimary(s))
+}
+
+// onePrimary is the headline of a cluster with one Primary Component.
+func (t *tally) onePrimary(s *model.Snapshot) model.Headline {
 	text := t.withAbsent(s, t.describe(s.Arbitrators))
-	if t.synced < t.total {
+	if t.synced+t.awaited < t.total {
 		return model.Headline{Level: model.LevelWarning, Text: text}
 	}
 	if slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().EVSState == "GATHER" }) {
@@ -114,7 +145,7 @@ func (t *tally) withAbsent(s *model.Snapshot, text string) string {
 	switch {
 	case len(t.silent) == 0:
 		return text
-	case t.synced < t.total:
+	case t.synced+t.awaited < t.total:
 		return judge.Absence(s, t.silent) + "; " + text
 	}
 	return text + "; " + judge.Absence(s, t.silent)
@@ -168,7 +199,7 @@ type topology struct {
 func topologyOf(s *model.Snapshot) topology {
 	var c topology
 	for _, n := range s.Nodes {
-		if c.unwatched += s.Unwatched(n); n.RegisteredOnly() {
+		if c.unwatched += s.Unwatched(n); n.RegisteredOnly() || isAwaited(s, n) {
 			continue
 		}
 		if !n.Up() && (n.Sample != nil || !n.Origin) { // a source may be unreachable only from here

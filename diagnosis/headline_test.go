@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
@@ -71,6 +72,32 @@ func TestTheHeadlineSaysInWordsWhatTheNodesSay(t *testing.T) {
 		galera.Complete(s)
 		if h := headline(s); h.Text != c.want || h.Level != c.level {
 			t.Errorf("%s: %v %q, not %v %q", name, h.Level, h.Text, c.level, c.want)
+		}
+	}
+}
+
+func TestAFirstAnswerIsAwaitedBeforeItIsMissed(t *testing.T) {
+	member := func(state model.State) *model.Node { return modeltest.Answering("a", model.Primary, state, "a", "b") }
+	for name, c := range map[string]struct {
+		others []*model.Node
+		waited time.Duration
+		want   model.Level
+	}{
+		"a slow login":         {[]*model.Node{member(model.StateSynced)}, time.Second, model.LevelNotice},
+		"a hung node":          {[]*model.Node{member(model.StateSynced)}, 2 * time.Second, model.LevelWarning},
+		"beside a donor":       {[]*model.Node{member(model.StateDonor)}, 0, model.LevelWarning},
+		"beside a silent node": {[]*model.Node{member(model.StateSynced), modeltest.Silent("c")}, 0, model.LevelWarning},
+		"without Galera":       {[]*model.Node{circular("a", "c")}, time.Second, model.LevelNotice},
+		"hung, without Galera": {[]*model.Node{circular("a", "c")}, 2 * time.Second, model.LevelWarning},
+	} {
+		late := &model.Node{ID: "b", Name: "b", Link: model.LinkConnecting, Since: modeltest.HealthyStart}
+		s := &model.Snapshot{At: late.Since.Add(c.waited), Nodes: append(c.others, late)}
+		galera.Complete(s)
+		if s.Headline = Verdict(s); s.Headline.Level != c.want {
+			t.Errorf("%s: %v %q", name, s.Headline.Level, s.Headline.Text)
+		}
+		if c.want == model.LevelNotice && !Undecided(s) {
+			t.Errorf("%s: monitoring would call it ok", name)
 		}
 	}
 }
