@@ -97,12 +97,18 @@ func renderTable(table string, width int) string {
 	return out.String()
 }
 
-// plain removes the markup. A link to another page is followed by that page's name, which "help" accepts.
+// plain removes the markup. A link to another page is followed by its target, which "help" accepts.
 func plain(text string) string {
 	text = link.ReplaceAllStringFunc(strings.Join(strings.Fields(text), " "), func(whole string) string {
 		m := link.FindStringSubmatch(whole)
 		label, page := m[1], nameOf(strings.TrimPrefix(m[2], "../"))
-		if _, exists := Page(page); !exists || label == path.Base(page) {
+		if _, exists := Page(page); !exists {
+			return label
+		}
+		if _, anchor, found := strings.Cut(m[2], "#"); found {
+			return label + " (help " + page + "#" + anchor + ")"
+		}
+		if label == path.Base(page) {
 			return label
 		}
 		return label + " (help " + page + ".md)"

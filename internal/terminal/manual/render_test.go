@@ -2,6 +2,7 @@ package manual
 
 import (
 	"os"
+	"path"
 	"regexp"
 	"strings"
 	"testing"
@@ -28,6 +29,24 @@ func TestRenderedPagesFitAndLoseNoWord(t *testing.T) {
 		for _, w := range word.FindAllString(unprinted.ReplaceAllString(page, " "), -1) {
 			if !strings.Contains(text, w) {
 				t.Errorf("%s: %q is lost", name, w)
+			}
+		}
+	}
+}
+
+// Two folders have pages of the same name.
+func TestAPrintedLinkLeadsToItsSection(t *testing.T) {
+	Files = os.DirFS("../../..")
+	for _, name := range Pages() {
+		page, _ := Page(name)
+		for _, m := range link.FindAllStringSubmatch(page, -1) {
+			want, inManual := Page(path.Join(path.Dir(name), m[2]))
+			if !inManual {
+				continue
+			}
+			_, topic, _ := strings.Cut(strings.TrimSuffix(plain("[text]("+m[2]+")"), ")"), "(help ")
+			if got, _ := Page(topic); got != want {
+				t.Errorf("%s: help %s does not show %s", name, topic, m[2])
 			}
 		}
 	}
