@@ -26,16 +26,16 @@ func connectFlags(fs *pflag.FlagSet, f *config.Flags) { connectFlagsWith(fs, f, 
 func connectFlagsWith(all *pflag.FlagSet, f *config.Flags, defaultsFile string) {
 	fs := pflag.NewFlagSet(connectionKey, pflag.ContinueOnError)
 	fs.SortFlags = false
-	fs.StringVarP(&f.Host, "host", "h", "", "connect to this host, list or URL; more may follow as arguments")
+	fs.StringVarP(&f.Host, "host", "h", "", "host, list or URL; more may follow as arguments")
 	fs.IntVarP(&f.Port, "port", "P", 0, "port (default 3306)")
 	fs.StringVarP(&f.User, "user", "u", "", "account (default: option files, then the login name)")
 	fs.StringVarP(&f.Password, "password", "p", "", "password; prompts if no value is given")
 	fs.Lookup("password").NoOptDefVal = askPassword
 	fs.StringVarP(&f.Socket, "socket", "S", "", "connect through this Unix socket file")
 	fs.StringVar(&f.Protocol, "protocol", "", "how to connect: TCP or SOCKET")
-	fs.BoolVar(&f.SSH, "ssh", false, "reach hosts and servers with your own ssh and sudo; one [USER@]HOST is enough")
-	fs.StringVar(&f.Via, "via", "", "reach all nodes through this bastion, with your own ssh: [USER@]HOST[:PORT]")
-	fs.StringVar(&f.Kube, "kube", "", "find the servers in Kubernetes: NAMESPACE/NAME of their resource or StatefulSet")
+	fs.BoolVar(&f.SSH, "ssh", false, "use your own ssh and sudo; one [USER@]HOST is enough")
+	fs.StringVar(&f.Via, "via", "", "go through this ssh bastion: [USER@]HOST[:PORT]")
+	fs.StringVar(&f.Kube, "kube", "", "Kubernetes resource or StatefulSet: NAMESPACE/NAME")
 	fs.StringVar(&f.Context, "context", "", "kubectl's context for --kube (default: the current one)")
 	fs.StringVar(&f.DefaultsFile, defaultsFile, "", "read options from this file only")
 	fs.StringVar(&f.DefaultsExtraFile, "defaults-extra-file", "", "read this option file after the global ones")
@@ -91,8 +91,7 @@ func (v switchValue) Type() string { return "bool" }
 // screenFlags adds the console's display flags.
 func screenFlags(fs *pflag.FlagSet, f *config.Flags) {
 	refreshFlag(fs, f)
-	fs.StringVar(&f.Theme, "theme", "",
-		"auto, dark, light, neutral, contrast, colourblind, terminal, basic, or the path of a theme file")
+	fs.StringVar(&f.Theme, "theme", "", "auto, dark, light, colourblind, another theme, or a file")
 	fs.BoolVar(&f.NoColor, "no-color", false, "use no colours (also: NO_COLOR)")
 	fs.BoolVar(&f.ASCII, "ascii", false, "draw with ASCII only")
 	fs.BoolVar(&f.Bell, "bell", false, "ring the bell and notify when the verdict gets worse")

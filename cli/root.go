@@ -23,12 +23,11 @@ func (a *app) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "galeratop [flags] [HOST[:PORT]... | CLUSTER]",
 		Short: "The live console for Galera Cluster",
-		Long: "galeratop shows a whole Galera cluster live: point it at one node and it finds the others.\n" +
-			"It reads the option files of the mysql client, and clusters by name from its own configuration file.\n\n" +
+		Long: "galeratop shows a whole Galera cluster live: name one node, or a cluster of its config.toml.\n" +
+			"It reads the option files of the mysql client.\n\n" +
 			"Cluster down? Run: galeratop help emergency",
 		Example: "galeratop --ssh db1\n" +
-			"galeratop -u monitor -p db1.shop\n" +
-			"galeratop shop-prod",
+			"galeratop -u monitor -p db1.shop",
 		Args:          cobra.ArbitraryArgs,
 		Version:       ownVersion(),
 		SilenceUsage:  true,
