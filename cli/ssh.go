@@ -14,7 +14,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
-	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/around/remote"
@@ -63,24 +62,6 @@ func (a *app) openSSH(ctx context.Context, t *config.Target, attended bool) erro
 		return err
 	}
 	return nil
-}
-
-// refusesLogin reports whether the first server that answers wants another password. If none answers, it is whether
-// they are likely to want one once they are started: nothing can be asked then.
-func refusesLogin(whole context.Context, t *config.Target) bool {
-	ctx, cancel := context.WithTimeout(whole, 2*time.Second)
-	defer cancel()
-	for _, name := range t.Site.Entered() {
-		s, err := ask.Dial(ctx, t.Driver, name, model.Num{})
-		if err == nil {
-			s.Close()
-			return false
-		}
-		if ask.KindOf(err) == model.FailAccess {
-			return true
-		}
-	}
-	return t.Site.MayNeedPassword(whole, t.User)
 }
 
 // askAtTerminal reads one line from the person's terminal, wherever the standard streams lead.
