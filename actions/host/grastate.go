@@ -93,7 +93,7 @@ func (r *grastateReader) set(key, value string) string {
 	switch key {
 	case uuidKey:
 		r.state.UUID = strings.ToLower(value[:min(len(value), len(noHistory))])
-		if !uuidForm.MatchString(r.state.UUID) {
+		if !uuidForm().MatchString(r.state.UUID) {
 			r.state.UUID = noHistory
 		}
 		return r.state.UUID

@@ -7,10 +7,11 @@ import (
 	"fmt"
 	"os"
 	"os/user"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // A lock is flock(1) on the data directory itself, so it leaves no file. Its child copies its input, and so ends with
@@ -37,7 +38,7 @@ func (h Holder) String() string {
 	return h.Who + " runs " + h.What + " since " + h.Since.Local().Format(time.TimeOnly)
 }
 
-var notInName = regexp.MustCompile(`[^A-Za-z0-9_.@-]`)
+var notInName = lazy.Regexp(`[^A-Za-z0-9_.@-]`)
 
 func newHolder(what string) Holder {
 	account := strconv.Itoa(os.Getuid())
@@ -45,7 +46,7 @@ func newHolder(what string) Holder {
 		account = u.Username
 	}
 	machine, _ := os.Hostname()
-	who := notInName.ReplaceAllString(cmp.Or(os.Getenv("SUDO_USER"), account)+"@"+machine, "_")
+	who := notInName().ReplaceAllString(cmp.Or(os.Getenv("SUDO_USER"), account)+"@"+machine, "_")
 	return Holder{Who: who, What: what, Since: time.Now().UTC().Truncate(time.Millisecond)}
 }
 
@@ -57,12 +58,12 @@ func lockArgv(dir string, h Holder) []string {
 	return []string{lockProgram, "-n", dir, "env", "-u", h.label(), "cat"}
 }
 
-var lockForm = regexp.MustCompile(
+var lockForm = lazy.Regexp(
 	` -[nu] (/.*?)(?: env)? -u ` + holderMark + `\+([\w.@-]+)\+([\w-]+)\+([0-9TZ.]+) cat$`)
 
 // parseLock reads the command line of a flock. The holder is zero if it is not that of a lock.
 func parseLock(args []string) (dir string, h Holder) {
-	found := lockForm.FindStringSubmatch(strings.Join(args, " "))
+	found := lockForm().FindStringSubmatch(strings.Join(args, " "))
 	if found == nil {
 		return "", Holder{}
 	}
@@ -127,11 +128,11 @@ func TakeLock(ctx context.Context, w Transport, name string, facts Facts, dir, w
 	return nil, fmt.Errorf("%w: %s is locked", ErrLocked, dir)
 }
 
-var complaint = regexp.MustCompile(`^[a-z/._-]+: `)
+var complaint = lazy.Regexp(`^[a-z/._-]+: `)
 
 // isQuiet reports whether no program has complained. A login may print a farewell after a stream.
 func isQuiet(lastLine string) bool {
-	return !complaint.MatchString(lastLine) || sudoWarns.MatchString(lastLine)
+	return !complaint().MatchString(lastLine) || sudoWarns.MatchString(lastLine)
 }
 
 // Lead shows on a host that this console leads a procedure for the node with a data directory, until it is released. It

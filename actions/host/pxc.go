@@ -28,7 +28,7 @@ func (r *reader) startDelay(s *State) Part[time.Duration] {
 		return unknown[time.Duration]("/proc/uptime does not say when the host was booted")
 	case up >= bootDelay:
 		return Part[time.Duration]{}
-	case !unitForm.MatchString(s.Unit.Value.Name):
+	case !unitForm().MatchString(s.Unit.Value.Name):
 		return unknown[time.Duration](quote(s.Unit.Value.Name) + " is not the name of a unit")
 	}
 	before, err := r.run("systemctl", "show", "--no-pager", "--property=ExecStartPre", s.Unit.Value.Name)

@@ -3,9 +3,10 @@ package host
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // noHistory is the UUID of a node that has no history, or does not know its own.
@@ -29,7 +30,7 @@ func (p Position) Exact() bool { return p.UUID != "" && p.Seqno >= 0 }
 // Blank reports whether the data was never in a group.
 func (p Position) Blank() bool { return !p.HasHistory() && !p.Exact() }
 
-var uuidForm = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
+var uuidForm = lazy.Regexp(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
 // Gvwstate is what gvwstate.dat says: the last Primary view of a node that did
 // not stop gracefully. The node rebuilds it when all its members come back.
@@ -67,18 +68,18 @@ func (g *Gvwstate) Alone() bool { return len(g.Members) == 1 && g.Members[0] == 
 // RestoresPrimary reports whether a normal start makes the node Primary on its own.
 func (s *State) RestoresPrimary() bool { return s.Gvwstate.Value != nil && s.Gvwstate.Value.Alone() }
 
-var recoveredForm = regexp.MustCompile(`(?:Recovered position:?|--wsrep_start_position=)\s*([0-9a-f-]{36}):(-?\d+)`)
+var recoveredForm = lazy.Regexp(`(?:Recovered position:?|--wsrep_start_position=)\s*([0-9a-f-]{36}):(-?\d+)`)
 
 // ParseRecovered finds the position that the server or galera_recovery printed;
 // the last one counts.
 func ParseRecovered(text string) (Position, error) {
-	all := recoveredForm.FindAllStringSubmatch(text, -1)
+	all := recoveredForm().FindAllStringSubmatch(text, -1)
 	if all == nil {
 		return Position{Seqno: -1}, errors.New("the output names no recovered position")
 	}
 	last := all[len(all)-1]
 	seqno, err := strconv.ParseInt(last[2], 10, 64)
-	if err != nil || !uuidForm.MatchString(last[1]) {
+	if err != nil || !uuidForm().MatchString(last[1]) {
 		return Position{Seqno: -1}, fmt.Errorf("the recovered position %s:%s cannot be read", last[1], last[2])
 	}
 	return Position{last[1], seqno}, nil

@@ -135,10 +135,10 @@ func FuzzStateFilesNeverConfuse(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		if g, err := ParseGrastate(text); err == nil && !uuidForm.MatchString(g.UUID) {
+		if g, err := ParseGrastate(text); err == nil && !uuidForm().MatchString(g.UUID) {
 			t.Errorf("%+v", g)
 		}
-		if p, err := ParseRecovered(text); err == nil && !uuidForm.MatchString(p.UUID) {
+		if p, err := ParseRecovered(text); err == nil && !uuidForm().MatchString(p.UUID) {
 			t.Errorf("%+v", p)
 		}
 		if d, err := ParseDF(text); err == nil && (d.Free < 0 || d.Size < 0) {

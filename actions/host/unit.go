@@ -5,10 +5,10 @@ import (
 	"context"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -100,7 +100,7 @@ func unitIn(text string) string {
 func StartedUnit(own map[Operation][]string) string {
 	words := own[Start]
 	at := slices.IndexFunc(words, func(word string) bool { return path.Base(word) == "systemctl" })
-	if at < 0 || len(words) < at+3 || !unitForm.MatchString(words[len(words)-1]) {
+	if at < 0 || len(words) < at+3 || !unitForm().MatchString(words[len(words)-1]) {
 		return ""
 	}
 	return words[len(words)-1]
@@ -131,7 +131,7 @@ func (f Facts) WithUnit(u *Unit) Facts {
 var showUnit = []string{"systemctl", "show", "--no-pager", "--property=Id,LoadState,User,Environment,EnvironmentFiles,ExecStart"}
 
 // unitForm matches unit names that are safe as arguments.
-var unitForm = regexp.MustCompile(`^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$`)
+var unitForm = lazy.Regexp(`^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$`)
 
 // ReadUnit asks a host's service manager what it would start the server with.
 func ReadUnit(ctx context.Context, w Transport, name string, facts Facts) Part[Unit] {
@@ -157,7 +157,7 @@ func (r *reader) hostUnit() Part[Unit] {
 	switch {
 	case names == nil:
 		return unknown[Unit]("the server type is not known")
-	case !unitForm.MatchString(names[0]):
+	case !unitForm().MatchString(names[0]):
 		return unknown[Unit](quote(names[0]) + " is not the name of a unit")
 	}
 	text, err := r.run(append(slices.Clone(showUnit), names...)...)
@@ -237,7 +237,7 @@ func (r *reader) addUnit(u *Unit, is map[string][]string) error {
 		if r.facts.Flavour == model.FlavourPXC && line == pxcInitScript+" start" {
 			continue
 		}
-		at := serverWord.FindStringIndex(line)
+		at := serverWord().FindStringIndex(line)
 		if at == nil {
 			u.Script, _, _ = strings.Cut(line, " ")
 			for _, v := range env {
@@ -245,17 +245,17 @@ func (r *reader) addUnit(u *Unit, is map[string][]string) error {
 			}
 			continue
 		}
-		u.positionless = u.positionless || (u.Name == name && !passesPosition.MatchString(line))
+		u.positionless = u.positionless || (u.Name == name && !passesPosition().MatchString(line))
 		u.Arguments = append(u.Arguments, env.expand(line[at[1]:], "the unit "+name)...)
 	}
 	return nil
 }
 
 // passesPosition matches the ways in which a unit gives the server its recovered position.
-var passesPosition = regexp.MustCompile(`(?i)galera.recovery|start.position|mysqld_recover|d[-_]safe`)
+var passesPosition = lazy.Regexp(`(?i)galera.recovery|start.position|mysqld_recover|d[-_]safe`)
 
 // serverWord matches the server binary or its packaged wrapper in a command line.
-var serverWord = regexp.MustCompile(`(^|[\s/])(mariadbd|mysqld)(-safe|_safe)?(\s|$)`)
+var serverWord = lazy.Regexp(`(^|[\s/])(mariadbd|mysqld)(-safe|_safe)?(\s|$)`)
 
 // variable is one variable of the unit's environment.
 type variable struct {
@@ -281,13 +281,13 @@ func (e *environment) set(v *variable) {
 	*e = append(slices.DeleteFunc(*e, func(old *variable) bool { return old.name == v.name }), v)
 }
 
-var variableForm = regexp.MustCompile(`\$(\w+|\{\w+\})`)
+var variableForm = lazy.Regexp(`\$(\w+|\{\w+\})`)
 
 // expand returns the options of a command line, with variables expanded.
 func (e environment) expand(line, from string) []Argument {
 	var out []Argument
 	for word := range strings.FieldsSeq(line) {
-		name := strings.Trim(variableForm.FindString(word), "${}")
+		name := strings.Trim(variableForm().FindString(word), "${}")
 		if name == "" {
 			literal := variable{value: word, from: from}
 			out = append(out, literal.arguments()...)
@@ -296,7 +296,7 @@ func (e environment) expand(line, from string) []Argument {
 		for _, v := range e {
 			if v.name == name {
 				whole := *v
-				whole.value = variableForm.ReplaceAllLiteralString(word, v.value)
+				whole.value = variableForm().ReplaceAllLiteralString(word, v.value)
 				out = append(out, whole.arguments()...)
 			}
 		}

@@ -25,7 +25,7 @@ func showState(ctx context.Context, w Transport, name string, flavour model.Flav
 		return reading(slices.Concat([]string{"systemctl", "show", "--no-pager", properties, bootstrapUnit}, units[flavour])...)
 	}
 	full := show(fullState)
-	if unitForm.MatchString(own) {
+	if unitForm().MatchString(own) {
 		full.Argv = append(full.Argv, own)
 	}
 	out, err := w.withoutSudo().Run(ctx, name, full)
@@ -45,7 +45,7 @@ func (s *Service) readUnits(ctx context.Context, w Transport, name, own string) 
 	switch {
 	case s.Bootstrapped:
 		s.state = found.bootstrap
-	case unitForm.MatchString(own) && found.last.Sub != "":
+	case unitForm().MatchString(own) && found.last.Sub != "":
 		s.state = found.last
 	case len(s.Custom[Start]) > 0: // no unit is known to run this server
 	case s.Unit != "":

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/configuration"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/hostport"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -106,7 +107,7 @@ func (c *analysis) malformedProviderOptions() []trial.Fault {
 }
 
 // memberForm is a host with its port. Galera trims nothing, and skips what it cannot resolve.
-var memberForm = regexp.MustCompile(`^[\w.:%\[\]-]+$`)
+var memberForm = lazy.Regexp(`^[\w.:%\[\]-]+$`)
 
 // addressFaults finds a wsrep_cluster_address that leads to no member, although some may be alive.
 func (c *analysis) addressFaults() []trial.Fault {
@@ -129,7 +130,7 @@ func (c *analysis) addressFaults() []trial.Fault {
 				return fault("has " + member + ", whose port is no port number")
 			}
 		}
-		if memberForm.MatchString(member) {
+		if memberForm().MatchString(member) {
 			wellFormed = append(wellFormed, hostport.Host(hostport.Complete(member, groupPort)))
 		}
 	}
@@ -165,7 +166,7 @@ var (
 	builtInEngines = []string{"", "innodb", "innobase", "myisam", "aria", "maria", "memory", "heap", "csv", "mrg_myisam", "merge"}
 	usualMethods   = []string{"", "rsync", "rsync_wan", "mariabackup", "mysqldump", "xtrabackup", "xtrabackup-v2", "clone", "ist_only", "skip"}
 	// unlistedOptions are the provider's that a server does not show unless they are set.
-	unlistedOptions = regexp.MustCompile(
+	unlistedOptions = lazy.Regexp(
 		`^(socket\.(ssl|dynamic)|gmcast\.(mcast|isolate|peer_addr)|ist\.recv_|pc\.bootstrap$|evs\.evict$|dbug$)`)
 )
 
@@ -187,7 +188,7 @@ func (c *analysis) ownDoubt() string {
 	options, _ := trial.Parse(c.option("wsrep_provider_options"))
 	for _, o := range options {
 		known := slices.ContainsFunc(told, func(n *model.Node) bool { _, ok := n.ProviderOption(o.Name); return ok })
-		if !known && !unlistedOptions.MatchString(o.Name) {
+		if !known && !unlistedOptions().MatchString(o.Name) {
 			return "no running member knows " + o.Name + " in wsrep_provider_options"
 		}
 	}

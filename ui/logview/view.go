@@ -3,11 +3,11 @@ package logview
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -23,20 +23,20 @@ const (
 var levelTags = map[errorlog.Level]string{errorlog.Warning: "[Warning] ", errorlog.Error: "[ERROR] "}
 
 // ofAView matches the lines of a view that say who its members are, and lines without words.
-var ofAView = regexp.MustCompile(`^[ ={}]*$|^View:$|^ +(?:id: ` + uuid + `:-?\d+|status: (?:non-)?primary|own_index: -?\d+|` +
+var ofAView = lazy.Regexp(`^[ ={}]*$|^View:$|^ +(?:id: ` + uuid + `:-?\d+|status: (?:non-)?primary|own_index: -?\d+|` +
 	`members\(\d+\):|final: (?:yes|no)|protocol_version: -?\d+|\d+: ` + uuid + `, [\w.-]+)$`)
 
 const uuid = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`
 
 // mayBeData reports whether a line continues another, and so may be any part of a row or a statement.
 func (l *line) mayBeData() bool {
-	return !l.Stamped && l.Level == errorlog.Plain && !l.remark && !ofAView.MatchString(l.Text)
+	return !l.Stamped && l.Level == errorlog.Plain && !l.remark && !ofAView().MatchString(l.Text)
 }
 
 // shownText masks a line in privacy mode.
 func shownText(e *console.Env, l *line) string {
 	switch {
-	case !e.Privacy || l.remark || ofAView.MatchString(l.Text):
+	case !e.Privacy || l.remark || ofAView().MatchString(l.Text):
 		return l.Text
 	case l.mayBeData():
 		return "(hidden: it may contain data)"

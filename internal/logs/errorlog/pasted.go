@@ -1,9 +1,10 @@
 package errorlog
 
 import (
-	"regexp"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // What a log goes through on its way into a ticket. None of this is applied to a log that comes from its host: there,
@@ -11,12 +12,12 @@ import (
 
 var (
 	// marksBefore are those of a quote, a list, code or bold type.
-	marksBefore = regexp.MustCompile("^(?:[ \t]*(?:>+ ?|[-*] |`+|\\{\\{|\\{(?:code|noformat|quote)[^}]*}|\\[code]))+")
-	marksAfter  = regexp.MustCompile("(?:```|}}|\\{(?:code|noformat|quote)}|\\[/code])$")
-	bold        = regexp.MustCompile(`(^|\s)\*\*([^*].*?[^*\s])\*\*`)
-	htmlTag     = regexp.MustCompile(`</?(?:a|b|i|p|br|em|li|div|pre|code|font|span|strong|blockquote)(?: [^<>]*)?/?>`)
+	marksBefore = lazy.Regexp("^(?:[ \t]*(?:>+ ?|[-*] |`+|\\{\\{|\\{(?:code|noformat|quote)[^}]*}|\\[code]))+")
+	marksAfter  = lazy.Regexp("(?:```|}}|\\{(?:code|noformat|quote)}|\\[/code])$")
+	bold        = lazy.Regexp(`(^|\s)\*\*([^*].*?[^*\s])\*\*`)
+	htmlTag     = lazy.Regexp(`</?(?:a|b|i|p|br|em|li|div|pre|code|font|span|strong|blockquote)(?: [^<>]*)?/?>`)
 	// grepPrefix is a file, a line number, or both.
-	grepPrefix = regexp.MustCompile(`^(?:([\w./-]*(?:log|\.err|\.txt|/messages)[.\d]*(?:gz)?)[:-])?(\d+[:-])?`)
+	grepPrefix = lazy.Regexp(`^(?:([\w./-]*(?:log|\.err|\.txt|/messages)[.\d]*(?:gz)?)[:-])?(\d+[:-])?`)
 
 	plainType = strings.NewReplacer(
 		"&lt;", "<", "&gt;", ">", "&amp;", "&", "&quot;", `"`, "&apos;", "'", "&#39;", "'", "&#039;", "'",
@@ -32,19 +33,19 @@ func unmark(text string) string {
 	}
 	has := func(c byte) bool { return strings.IndexByte(text, c) >= 0 }
 	if has('<') {
-		text = htmlTag.ReplaceAllString(text, "")
+		text = htmlTag().ReplaceAllString(text, "")
 	}
 	if has('&') || has('\\') || has("‘"[0]) || has("\u00a0"[0]) {
 		text = plainType.Replace(text)
 	}
 	if has('*') && strings.Contains(text, "**") {
-		text = bold.ReplaceAllString(text, "$1$2")
+		text = bold().ReplaceAllString(text, "$1$2")
 	}
 	if bare := strings.TrimSpace(text); bare != "" && !isDigit(bare[0]) && strings.IndexByte(">-*`{[", bare[0]) >= 0 {
-		text = text[len(marksBefore.FindString(text)):]
+		text = text[len(marksBefore().FindString(text)):]
 	}
 	if text != "" && strings.IndexByte("`}]", text[len(text)-1]) >= 0 && text[0] != '{' { // JSON keeps its braces
-		text = marksAfter.ReplaceAllString(text, "")
+		text = marksAfter().ReplaceAllString(text, "")
 		if strings.Count(text, "`")%2 == 1 {
 			text = strings.TrimSuffix(text, "`")
 		}
@@ -53,7 +54,7 @@ func unmark(text string) string {
 }
 
 // runOn matches the start of a server's line that a web page has joined to the one before.
-var runOn = regexp.MustCompile(`^ 20\d\d-\d\d-\d\d[T ] ?[\d:.Z+-]+ \d+ \[(Note|Warning|ERROR|System)] `)
+var runOn = lazy.Regexp(`^ 20\d\d-\d\d-\d\d[T ] ?[\d:.Z+-]+ \d+ \[(Note|Warning|ERROR|System)] `)
 
 // nextLineIn returns where a server's line ends that has another run on to it, or 0.
 func nextLineIn(text string) int {
@@ -67,7 +68,7 @@ func nextLineIn(text string) int {
 		}
 		at += next
 		quoted := strings.IndexByte("]:", text[at-1]) >= 0 // a wrapper or a script passes that line on
-		if !quoted && runOn.MatchString(text[at:]) {
+		if !quoted && runOn().MatchString(text[at:]) {
 			return at
 		}
 	}
@@ -79,7 +80,7 @@ func cutGrep(text string) (rest, file string, ok bool) {
 	if word := firstWord(text); word == "" || (!isDigit(word[0]) && !strings.ContainsAny(word, "./")) {
 		return text, "", false
 	}
-	m := grepPrefix.FindStringSubmatch(text)
+	m := grepPrefix().FindStringSubmatch(text)
 	if m[1] != "" && ByServer(text[len(m[1])+1:]) { // the year is no line number
 		return text[len(m[1])+1:], m[1], true
 	}

@@ -1,9 +1,10 @@
 package slowlog
 
 import (
-	"regexp"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // QueryTime reads that column of mysql.slow_log, such as 00:01:02.5. It is 0 if it is malformed.
@@ -15,14 +16,14 @@ func QueryTime(text string) time.Duration {
 const quoted = `"((?:[^"\\]|\\.)*)"`
 
 var (
-	csvRow = regexp.MustCompile(`^"([\d :.-]{19,26})",` + quoted + `,"([\d:.]+)","[\d:.]+",(\d+),(\d+),` + quoted +
+	csvRow = lazy.Regexp(`^"([\d :.-]{19,26})",` + quoted + `,"([\d:.]+)","[\d:.]+",(\d+),(\d+),` + quoted +
 		`,-?\d+,-?\d+,\d+,` + quoted + `(?:,\d+(?:,(\d+))?)?$`)
 	csvEscapes = strings.NewReplacer(`\n`, "\n", `\r`, "\r", `\"`, `"`, `\\`, `\`)
 )
 
 // readRow reads a line of slow_log.CSV, the file of mysql.slow_log.
 func (p *parser) readRow(line []byte) {
-	row := csvRow.FindStringSubmatch(string(line))
+	row := csvRow().FindStringSubmatch(string(line))
 	if row == nil {
 		return
 	}

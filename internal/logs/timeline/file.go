@@ -7,11 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"regexp"
 	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -227,12 +227,12 @@ func ownName(e *errorlog.Event) string {
 
 func (f *file) isLog() bool {
 	return f.server || slices.ContainsFunc(f.events, func(e *event) bool {
-		return e.Cause != nil || (e.Level == errorlog.Error && serverWords.MatchString(e.Text))
+		return e.Cause != nil || (e.Level == errorlog.Error && serverWords().MatchString(e.Text))
 	})
 }
 
 // serverWords tell a server's error that has lost its time from that of another program.
-var serverWords = regexp.MustCompile(`(?i)wsrep|innodb|mysql|maria|galera|gcomm|\b[SI]ST\b|(slave|replica) SQL`)
+var serverWords = lazy.Regexp(`(?i)wsrep|innodb|mysql|maria|galera|gcomm|\b[SI]ST\b|(slave|replica) SQL`)
 
 // floods counts an error that only repeats one before, once the file has had very many.
 func (f *file) floods(e *event) bool {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -171,17 +172,17 @@ func ownerOfToolLog(f *file, nodes []*node) *node {
 }
 
 // rotation matches the end of a name that rotation, compression or a copy has changed.
-var rotation = regexp.MustCompile(
+var rotation = lazy.Regexp(
 	`(?i)(\.(gz|zst|bz2|txt|log|err|old|bak|\d+)|-old|[-_.]\d{4}-?\d\d-?\d\d[-_T\d]*|[-_.]previous| ?\(\d+\))$`)
 
-var addressName = regexp.MustCompile(`\d+\.\d+\.\d+\.\d+$`)
+var addressName = lazy.Regexp(`\d+\.\d+\.\d+\.\d+$`)
 
 // stem is a path without what tells the files of one log apart.
 func stem(path string) string {
 	for {
-		end := rotation.FindString(filepath.Base(path))
-		fifthNumber := addressName.MatchString(strings.TrimSuffix(path, end))
-		if end == "" || end == filepath.Base(path) || addressName.MatchString(path) && !fifthNumber {
+		end := rotation().FindString(filepath.Base(path))
+		fifthNumber := addressName().MatchString(strings.TrimSuffix(path, end))
+		if end == "" || end == filepath.Base(path) || addressName().MatchString(path) && !fifthNumber {
 			return path
 		}
 		path = strings.TrimSuffix(path, end)

@@ -8,10 +8,11 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // Stdin is the argument that stands for standard input.
@@ -52,9 +53,9 @@ func Files(arguments []string, stdin io.Reader) (sources []Source, err error) {
 
 var (
 	// noLog matches what else a data directory holds. Its tables may be huge, and may have any text in them.
-	noLog = regexp.MustCompile(`(?i)^(\.[^s].*|ib(data|tmp|_).*|#i.*|undo_?\d+|aria_log.*|gcache\.page.*|` +
+	noLog = lazy.Regexp(`(?i)^(\.[^s].*|ib(data|tmp|_).*|#i.*|undo_?\d+|aria_log.*|gcache\.page.*|` +
 		`.*\.(ibd|frm|ma[id]|my[id]|cs[vm]|sdi|opt|cache|dat|pem|cnf|pid|index|0\d{5}))$`)
-	archive = regexp.MustCompile(`(?i)\.(tar|tgz|tar\.\w+)$`)
+	archive = lazy.Regexp(`(?i)\.(tar|tgz|tar\.\w+)$`)
 )
 
 // canonical is the same for all paths that lead to one file.
@@ -68,7 +69,7 @@ func canonical(path string) string {
 }
 
 func open(path string) (io.ReadCloser, error) {
-	if archive.MatchString(path) {
+	if archive().MatchString(path) {
 		return nil, errors.New("it is an archive: unpack it first")
 	}
 	return os.Open(path)
@@ -92,9 +93,9 @@ func pathsIn(root string) (paths []string, err error) {
 			return fmt.Errorf("%s has more than %d files: name the logs", root, maxFiles)
 		case failure != nil:
 			paths = append(paths, path) // reading it says why it is skipped
-		case below != "." && entry.IsDir() && noLog.MatchString(entry.Name()):
+		case below != "." && entry.IsDir() && noLog().MatchString(entry.Name()):
 			return fs.SkipDir
-		case broken == nil && info.Mode().IsRegular() && !noLog.MatchString(entry.Name()):
+		case broken == nil && info.Mode().IsRegular() && !noLog().MatchString(entry.Name()):
 			paths = append(paths, path)
 		}
 		return nil

@@ -5,8 +5,9 @@ import (
 	"embed"
 	"io/fs"
 	"path"
-	"regexp"
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // Files holds the folder docs. It stays empty in another program that calls cli.Main.
@@ -24,7 +25,7 @@ func Pages() (names []string) {
 }
 
 // comment matches the lines that tell the tests what to generate.
-var comment = regexp.MustCompile(`(?m)^<!-- .* -->\n`)
+var comment = lazy.Regexp(`(?m)^<!-- .* -->\n`)
 
 // Page returns the Markdown of a page. The topic is its path, with or without folders and ".md". An anchor chooses
 // a section.
@@ -34,14 +35,14 @@ func Page(topic string) (text string, ok bool) {
 		if wanted == name || wanted == path.Base(name) {
 			page, err := fs.ReadFile(Files, "docs/"+name+".md")
 			_, anchor, _ := strings.Cut(topic, "#")
-			return section(comment.ReplaceAllString(string(page), ""), anchor), err == nil
+			return section(comment().ReplaceAllString(string(page), ""), anchor), err == nil
 		}
 	}
 	return "", false
 }
 
 // notInAnchor matches what GitHub drops from a heading to make its anchor.
-var notInAnchor = regexp.MustCompile(`[^\pL\pN _-]`)
+var notInAnchor = lazy.Regexp(`[^\pL\pN _-]`)
 
 // section returns the part of a page under a heading, or all of it if no heading has that anchor.
 func section(page, anchor string) string {
@@ -54,7 +55,7 @@ func section(page, anchor string) string {
 			if len(marks) <= depth {
 				break
 			}
-			if strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(title), ""), " ", "-") == anchor {
+			if strings.ReplaceAll(notInAnchor().ReplaceAllString(strings.ToLower(title), ""), " ", "-") == anchor {
 				depth = len(marks)
 			}
 		}

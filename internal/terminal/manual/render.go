@@ -2,29 +2,29 @@ package manual
 
 import (
 	"path"
-	"regexp"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/terminal/wrap"
 )
 
 var (
 	// block matches, in this order: fenced code, a table, and a paragraph or list.
-	block    = regexp.MustCompile("(?m)^ *```.*\n((?s:.*?))^ *```$|((?:^\\|.*\n)+)|(?:^(?:`?[^`|\n].*)\n)+")
-	listItem = regexp.MustCompile(`^ *(?:-|\d+\.) `)
-	cell     = regexp.MustCompile(`\|((?:\\\||[^|\n])+)`)
-	link     = regexp.MustCompile(`!?\[([^\]]*)\]\(([^)\s]+)\)`)
+	block    = lazy.Regexp("(?m)^ *```.*\n((?s:.*?))^ *```$|((?:^\\|.*\n)+)|(?:^(?:`?[^`|\n].*)\n)+")
+	listItem = lazy.Regexp(`^ *(?:-|\d+\.) `)
+	cell     = lazy.Regexp(`\|((?:\\\||[^|\n])+)`)
+	link     = lazy.Regexp(`!?\[([^\]]*)\]\(([^)\s]+)\)`)
 	// markup matches code first, since a star in code is no emphasis.
-	markup = regexp.MustCompile("`([^`]+)`|\\\\([[:punct:]])|\\*\\*|\\*(\\w[^*`]*)\\*|<a id=\"[^\"]*\"></a>")
+	markup = lazy.Regexp("`([^`]+)`|\\\\([[:punct:]])|\\*\\*|\\*(\\w[^*`]*)\\*|<a id=\"[^\"]*\"></a>")
 )
 
 // Render returns a page as plain text of a given width. Code keeps its lines, so that it can be copied.
 // It knows only the Markdown that the manual uses.
 func Render(page string, width int) string {
 	var blocks []string
-	for _, m := range block.FindAllStringSubmatch(page, -1) {
+	for _, m := range block().FindAllStringSubmatch(page, -1) {
 		switch text, code, table := m[0], m[1], m[2]; {
 		case strings.HasPrefix(text, "!["): // a picture
 		case strings.HasPrefix(text, "```console"), strings.HasPrefix(text, "```text"):
@@ -61,7 +61,7 @@ func renderProse(text string, width int) string {
 	var items []string
 	for line := range strings.Lines(text) {
 		last := len(items) - 1
-		if last < 0 || listItem.MatchString(line) || strings.HasSuffix(items[last], ":\n") {
+		if last < 0 || listItem().MatchString(line) || strings.HasSuffix(items[last], ":\n") {
 			items = append(items, line)
 		} else {
 			items[last] += line
@@ -69,7 +69,7 @@ func renderProse(text string, width int) string {
 	}
 	var out strings.Builder
 	for _, item := range items {
-		bullet := listItem.FindString(item)
+		bullet := listItem().FindString(item)
 		out.WriteString(wrap.Hanging(bullet, plain(item[len(bullet):]), width))
 	}
 	return out.String()
@@ -79,9 +79,9 @@ func renderProse(text string, width int) string {
 func renderTable(table string, width int) string {
 	var out strings.Builder
 	rows := strings.Split(table, "\n")
-	heads := cell.FindAllStringSubmatch(rows[0], -1)
+	heads := cell().FindAllStringSubmatch(rows[0], -1)
 	for _, row := range rows[2:] {
-		for i, m := range cell.FindAllStringSubmatch(row, len(heads)) {
+		for i, m := range cell().FindAllStringSubmatch(row, len(heads)) {
 			label, text := "    ", plain(strings.ReplaceAll(m[1], `\|`, "|"))
 			if text == "" {
 				continue
@@ -99,8 +99,8 @@ func renderTable(table string, width int) string {
 
 // plain removes the markup. A link to another page is followed by its target, which "help" accepts.
 func plain(text string) string {
-	text = link.ReplaceAllStringFunc(strings.Join(strings.Fields(text), " "), func(whole string) string {
-		m := link.FindStringSubmatch(whole)
+	text = link().ReplaceAllStringFunc(strings.Join(strings.Fields(text), " "), func(whole string) string {
+		m := link().FindStringSubmatch(whole)
 		label, page := m[1], nameOf(strings.TrimPrefix(m[2], "../"))
 		if _, exists := Page(page); !exists {
 			return label
@@ -113,5 +113,5 @@ func plain(text string) string {
 		}
 		return label + " (help " + page + ".md)"
 	})
-	return markup.ReplaceAllString(text, "$1$2$3")
+	return markup().ReplaceAllString(text, "$1$2$3")
 }

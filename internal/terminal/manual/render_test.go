@@ -39,7 +39,7 @@ func TestAPrintedLinkLeadsToItsSection(t *testing.T) {
 	Files = os.DirFS("../../..")
 	for _, name := range Pages() {
 		page, _ := Page(name)
-		for _, m := range link.FindAllStringSubmatch(page, -1) {
+		for _, m := range link().FindAllStringSubmatch(page, -1) {
 			want, inManual := Page(path.Join(path.Dir(name), m[2]))
 			if !inManual {
 				continue
