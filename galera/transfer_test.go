@@ -32,8 +32,8 @@ func TestAWindowIsWriteSetsAndTime(t *testing.T) {
 	if got := Windows(s, model.R(50))[0].Describe(); got != "IST still works after a stop of at least 16 minutes" {
 		t.Errorf("%q", got)
 	}
-	if got := Windows(s, model.R(0))[0].Describe(); !strings.HasPrefix(got, "no writes now: IST works until it has missed ") {
-		t.Errorf("%q", got)
+	if got := Windows(s, model.R(0))[0].Describe(); !strings.Contains(got, "at least 49,609") {
+		t.Errorf("without writes, a gcache that is not full is taken for a limit: %q", got)
 	}
 	if got := Windows(s, model.Real{})[0].Describe(); got != "IST still works after a stop of at least 49,609 write-sets" {
 		t.Errorf("%q", got)

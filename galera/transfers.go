@@ -226,7 +226,7 @@ func (w Window) Describe() string {
 	}
 	switch {
 	case w.Endless:
-		return "no writes now: IST works until it has missed " + phrase.Count(int(w.Writesets), "write-set")
+		return "no writes now: IST covers " + bound + phrase.Count(int(w.Writesets), "write-set")
 	case w.Rate.Known:
 		return "IST still works after a stop of " + bound + phrase.Roughly(w.Span)
 	}
