@@ -11,6 +11,14 @@ import (
 	"github.com/galeratop/galeratop/ui/table"
 )
 
+func TestColumnsOfAnEmptyListDoNotLackRoom(t *testing.T) {
+	idle := cluster(3).with(func(_ uint64, n *model.Node) { n.Sample.Processes.Rows = nil })
+	watch(t, idle, console.Options{}, 80, 24, func(s *screen) {
+		s.Tick(2).Press("s").Has("Columns of the running statements").Lacks("no room")
+		s.Press("user", " ").Line("user").Has("hidden")
+	})
+}
+
 func TestColumnsAreHiddenAndShownInTheMenu(t *testing.T) {
 	watch(t, queue(3), console.Options{}, 100, 30, func(s *screen) {
 		s.Tick(2).Press("4").Line("node ").Has("user").Lacks("memory")

@@ -28,10 +28,18 @@ func (t *Table[T]) Heads() []Head {
 			continue
 		}
 		h := Head{Title: c.Title, About: c.About, Sorts: c.sorts(), Sorted: i == by, Descending: t.descending(c), Fixed: t.fixed(i), Hidden: t.hidden(i)}
-		h.Shown = slices.Contains(t.seen, i)
+		h.Shown = t.shown(i)
 		out = append(out, h)
 	}
 	return out
+}
+
+// shown reports whether a column is on the screen. A list that was never drawn, being empty, has lacked no room yet.
+func (t *Table[T]) shown(i int) bool {
+	if t.drawn.width == 0 {
+		return !t.hidden(i)
+	}
+	return slices.Contains(t.seen, i)
 }
 
 // fixed reports whether a column identifies the row. Users must see those to act safely.
@@ -105,7 +113,7 @@ func (t *Table[T]) Toggle(title string) {
 		if t.prefs().Columns == nil {
 			t.prefs().Columns = make(map[string]bool)
 		}
-		t.prefs().Columns[title] = !slices.Contains(t.seen, i)
+		t.prefs().Columns[title] = !t.shown(i)
 		if t.hidden(i) {
 			t.seen = slices.DeleteFunc(t.seen, func(n int) bool { return n == i })
 		} else {
