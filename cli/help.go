@@ -50,9 +50,18 @@ func runHelp(help *cobra.Command, args []string) error {
 		page, ok = groupedCommands(help.Root(), proseWidth(help.OutOrStdout())), true
 	}
 	if !ok {
-		return usage("%s is not a command or a page; the pages are: %s", topic, cmp.Or(pageList(help.Root()), "none in this build"))
+		return unknownTopic(help.Root(), topic)
 	}
 	return writePaged(help.Context(), help.OutOrStdout(), page)
+}
+
+func unknownTopic(root *cobra.Command, topic string) error {
+	const most = 6
+	hint := "the pages are: " + cmp.Or(pageList(root), "none in this build")
+	if found := manual.Sections(topic); found != nil {
+		hint = "try galeratop help " + strings.Join(found[:min(len(found), most)], ", or ")
+	}
+	return usage("%s is not a command or a page; %s", topic, hint)
 }
 
 // writePaged uses the pager for a text that is longer than the terminal. Without one that starts, it prints the text.

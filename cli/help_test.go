@@ -92,6 +92,20 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 	}
 }
 
+func TestHelpLeadsFromWordsToTheirSection(t *testing.T) {
+	before := manual.Files
+	t.Cleanup(func() { manual.Files = before })
+	const section, topic = "## What is flow control?\n", "recover#what-is-flow-control"
+	manual.Files = fstest.MapFS{"docs/recover.md": {Data: []byte("# Overflow control\n" + section)}}
+	got := program.Command(t, "help", "Flow", "control")
+	if got.Code != exitUsage || !strings.Contains(got.Err, topic) || strings.Contains(got.Err, "overflow") {
+		t.Errorf("by words: %+v", got)
+	}
+	if got := program.Command(t, "help", topic); got.Out != section {
+		t.Errorf("by the topic: %+v", got)
+	}
+}
+
 func TestManPageHasItsSectionsAndSpellsFlagsAsTyped(t *testing.T) {
 	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(program.Command(t, "man").Out)
 	for _, want := range []string{

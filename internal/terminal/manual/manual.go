@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"embed"
 	"io/fs"
+	"iter"
 	"path"
 	"strings"
 
@@ -44,20 +45,60 @@ func Page(topic string) (text string, ok bool) {
 // notInAnchor matches what GitHub drops from a heading to make its anchor.
 var notInAnchor = lazy.Regexp(`[^\pL\pN _-]`)
 
+// heading has the depth 0 for a line that is none.
+type heading struct {
+	depth  int
+	anchor string
+}
+
+// outline yields the lines of a page, each with the heading that it is.
+func outline(page string) iter.Seq2[string, heading] {
+	return func(yield func(string, heading) bool) {
+		inCode := false
+		for line := range strings.Lines(page) {
+			inCode = inCode != strings.HasPrefix(line, "```")
+			var h heading
+			if marks, title, _ := strings.Cut(line, " "); !inCode && strings.Trim(marks, "#") == "" {
+				h = heading{len(marks), anchorOf(title)}
+			}
+			if !yield(line, h) {
+				return
+			}
+		}
+	}
+}
+
+func anchorOf(title string) string {
+	return strings.ReplaceAll(notInAnchor().ReplaceAllString(strings.ToLower(title), ""), " ", "-")
+}
+
+// Sections returns the topics whose headings have some words, such as "slow#one-node-is-slow" for "one node".
+func Sections(words string) (topics []string) {
+	wanted := anchorOf(words)
+	if wanted == "" {
+		return nil
+	}
+	for _, name := range Pages() {
+		page, _ := Page(name)
+		for _, h := range outline(page) {
+			if h.depth > 0 && strings.Contains("-"+h.anchor, "-"+wanted) {
+				topics = append(topics, name+"#"+h.anchor)
+			}
+		}
+	}
+	return topics
+}
+
 // section returns the part of a page under a heading, or all of it if no heading has that anchor.
 func section(page, anchor string) string {
 	var text strings.Builder
-	depth, inCode := 0, false
-	for line := range strings.Lines(page) {
-		inCode = inCode != strings.HasPrefix(line, "```")
-		marks, title, _ := strings.Cut(line, " ")
-		if isHeading := !inCode && marks != "" && strings.Trim(marks, "#") == ""; isHeading {
-			if len(marks) <= depth {
-				break
-			}
-			if strings.ReplaceAll(notInAnchor().ReplaceAllString(strings.ToLower(title), ""), " ", "-") == anchor {
-				depth = len(marks)
-			}
+	depth := 0
+	for line, h := range outline(page) {
+		if h.depth > 0 && h.depth <= depth {
+			break
+		}
+		if h.depth > 0 && h.anchor == anchor {
+			depth = h.depth
 		}
 		if depth > 0 {
 			text.WriteString(line)
