@@ -111,7 +111,7 @@ func (p *printer) working(nodes []Node) {
 
 // blocks writes the statements by purpose, the least first. Nodes of different versions may need different ones.
 func (p *printer) blocks(nodes []Node) {
-	intro := "Paste the blocks that you need once, as an administrator: they replicate."
+	intro := "Still missing. Paste the blocks that you need on one node, as an administrator."
 	for _, heading := range []purpose{watching, killing, operating, reporting, altering} {
 		for _, block := range fold(nodes, func(n Node) [][]string { return [][]string{n.statements(heading)} }) {
 			if len(block.value) == 0 {
@@ -126,11 +126,14 @@ func (p *printer) blocks(nodes []Node) {
 
 func (n Node) statements(heading purpose) (sql []string) {
 	for _, c := range n.Checks {
-		if c.purpose == heading {
-			sql = append(sql, c.Fix.SQL...)
+		if c.purpose != heading {
+			continue
+		}
+		for _, statement := range c.Fix.SQL {
+			sql = lists.AppendNew(sql, statement) // before MariaDB 10.5, several checks need SUPER
 		}
 	}
-	return slices.Compact(sql) // before MariaDB 10.5, neighbours need the same privilege
+	return sql
 }
 
 // gaps writes the checks of a status that are in no block.
