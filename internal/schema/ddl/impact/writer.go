@@ -18,10 +18,11 @@ const watchWriters = 5 * time.Second
 // Why no server can be named for a copy by triggers. On Galera, the copy of a row and its DELETE on another node share
 // no key: both pass certification, and the new table keeps the row. Rows that a replica applies fire no trigger at all.
 var (
-	errNoWriter = errors.New("it must run on the one node that takes the writes, and none was seen to. Ask again while clients write")
-	errWriters  = errors.New("deleted rows can come back, unless all writes go to one node. Move them there, and ask again")
-	errReplica  = errors.New("it loses the writes that arrive by replication")
-	errUnread   = errors.New("it must run on the one node that takes the writes, and not all nodes can be read")
+	errNoWriter = errors.New("it must run on the node that takes the writes, but no writes were seen. " +
+		"Ask again while clients write")
+	errWriters = errors.New("deleted rows can come back, unless all writes go to one node. Move them there, and ask again")
+	errReplica = errors.New("it loses the writes that arrive by replication")
+	errUnread  = errors.New("it must run on the one node that takes the writes, and not all nodes can be read")
 )
 
 // writer returns the one server that takes writes.
