@@ -126,3 +126,15 @@ func TestANodeIsDownOnlyIfItsServerIsKnownNotToRun(t *testing.T) {
 		}
 	}
 }
+
+func TestAForecastLeavesANodeItsState(t *testing.T) {
+	s := staticShell(t, cluster(3), console.Options{}, 3)
+	n := s.Snap.Nodes[2]
+	calm := s.Condition(n)
+	for kind, keeps := range map[model.Kind]bool{model.KindForecast: true, model.KindFault: false} {
+		s.Snap.Findings = []model.Finding{{Rule: "ist-window", Kind: kind, Level: model.LevelWarning, About: n.ID}}
+		if c := s.Condition(n); c.Level != model.LevelWarning || (c.Word == calm.Word) != keeps {
+			t.Errorf("%s: %+v", kind, c)
+		}
+	}
+}

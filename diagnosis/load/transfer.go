@@ -42,7 +42,7 @@ var TransferRules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "ist-window", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 30, Clear: 60,
-		Source: "galera gcs_group.cpp: choice of a donor", Find: smallWindows, Label: "risks an SST",
+		Source: "galera gcs_group.cpp: choice of a donor", Find: smallWindows,
 	},
 	{
 		ID: "transfer", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 2,

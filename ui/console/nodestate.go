@@ -37,7 +37,7 @@ func (e *Env) Condition(n *model.Node) Condition {
 	case n.WithoutGalera():
 		if c, ok := e.plainCondition(n); ok {
 			if f := e.worstFinding(n); f != nil && c.Level == model.LevelOK && f.Level >= model.LevelWarning {
-				return level(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label, "in trouble"))
+				return e.withFinding(f, c.Word)
 			}
 			return c
 		}
@@ -112,7 +112,7 @@ func (e *Env) synced(n *model.Node) Condition {
 		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], rule.ByID("apart").Label)
 	}
 	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning {
-		return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label, "in trouble"))
+		return e.withFinding(f, model.StateSynced.String())
 	}
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "drained" && f.About == n.ID }) {
 		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], rule.ByID("drained").Label)
@@ -121,6 +121,15 @@ func (e *Env) synced(n *model.Node) Condition {
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced, backup")
 	}
 	return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced")
+}
+
+// withFinding returns the condition of a node whose state is good. A forecast is no trouble yet.
+func (e *Env) withFinding(f *model.Finding, state string) Condition {
+	word := "in trouble"
+	if f.Kind == model.KindForecast {
+		word = state
+	}
+	return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label, word))
 }
 
 // refusal returns a label if the node refuses some or all clients, otherwise "".
