@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"bytes"
 	"crypto/rand"
 	"encoding/hex"
 	"encoding/json"
@@ -160,9 +161,27 @@ func (v Verdict) String() string { return verdictNames[v] }
 
 // auditRun writes the lines of one run.
 type auditRun struct {
-	audit *Audit
-	run   *Run
-	id    string
+	audit     *Audit
+	run       *Run
+	id        string
+	unwritten []*AuditLine
+}
+
+// auditBatch is how many independent steps share one wait for the disk, in a run with more than that. Its intent has
+// named them all.
+const auditBatch = 100
+
+func (a *auditRun) add(line *AuditLine) error {
+	if !a.run.action.Independent || len(a.run.Plan.Steps) <= auditBatch {
+		return a.audit.write(line)
+	}
+	a.unwritten = append(a.unwritten, line)
+	lastStep := line.Step != nil && line.Step.Index == len(a.run.Plan.Steps)-1
+	if len(a.unwritten) < auditBatch && !lastStep && line.Result == nil {
+		return nil
+	}
+	defer func() { a.unwritten = nil }()
+	return a.audit.write(a.unwritten...)
 }
 
 // begin logs a run's intent.
@@ -183,19 +202,19 @@ func (a *auditRun) line(event string) *AuditLine {
 func (a *auditRun) step(i int, o Outcome, took time.Duration) error {
 	line := a.line("step")
 	line.Step = &auditStep{i, a.run.Plan.Steps[i].Name, a.run.Plan.Steps[i].Node, o.Ran, o.Output, o.Stage.String(), o.Text, took}
-	return a.audit.write(line)
+	return a.add(line)
 }
 
 func (a *auditRun) verified(i int, stage Stage, text string, took time.Duration) error {
 	line := a.line("verified")
 	line.Step = &auditStep{i, a.run.Plan.Steps[i].Name, a.run.Plan.Steps[i].Node, nil, nil, stage.String(), text, took}
-	return a.audit.write(line)
+	return a.add(line)
 }
 
 func (a *auditRun) end(result Result, took time.Duration) error {
 	line := a.line("end")
 	line.Result = &auditResult{result.Stage.String(), result.Text, took, a.run.Arrival}
-	return a.audit.write(line)
+	return a.add(line)
 }
 
 func auditPlanOf(p *Plan, tick uint64) *auditPlan {
@@ -220,8 +239,8 @@ func auditPlanOf(p *Plan, tick uint64) *auditPlan {
 	return out
 }
 
-// write appends a line in a single write, syncs it and updates the journal.
-func (a *Audit) write(line *AuditLine) error {
+// write appends lines in a single write, syncs them and updates the journal.
+func (a *Audit) write(lines ...*AuditLine) error {
 	if a.ReadOnly {
 		return errors.New(ReadOnly) // entries affect what other consoles do
 	}
@@ -230,24 +249,26 @@ func (a *Audit) write(line *AuditLine) error {
 	if a.console == nil {
 		a.console = thisConsole()
 	}
-	line.Console = a.console
-	text, err := json.Marshal(line)
-	if err != nil {
-		return err
+	var text bytes.Buffer
+	for _, line := range lines {
+		line.Console = a.console
+		if err := json.NewEncoder(&text).Encode(line); err != nil {
+			return err
+		}
 	}
-	if err := statefile.WriteAnywhere(a.Path, func(path string) error { return appendLine(path, text) }); err != nil {
-		return err
+	err := statefile.WriteAnywhere(a.Path, func(path string) error { return appendLines(path, text.Bytes()) })
+	for i := 0; i < len(lines) && err == nil; i++ {
+		err = a.addToJournal(lines[i])
 	}
-	return a.addToJournal(line)
+	return err
 }
 
-func appendLine(path string, text []byte) error {
+func appendLines(path string, text []byte) error {
 	f, err := openLog(path)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	text = append(text, '\n')
 	if endsMidLine(f) {
 		text = append([]byte{'\n'}, text...)
 	}

@@ -2,11 +2,13 @@ package actions
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
@@ -126,7 +128,7 @@ func (l *Link) Transactions(ctx context.Context, ids ...uint64) ([]model.Transac
 
 // DropIfBroken closes the connection unless err is nil or came from the server. It returns err.
 func (l *Link) DropIfBroken(err error) error {
-	if err != nil {
+	if err != nil && !errors.Is(err, cost.ErrRefused) {
 		if _, _, own := ask.ServerError(err); !own {
 			l.Session.Close()
 			l.Session = nil

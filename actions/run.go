@@ -295,8 +295,11 @@ func (r *Run) step(ctx context.Context, i int) string {
 	if r.cancelled() {
 		return r.stopAs("cancelled", "cancelled")
 	}
-	if reason := r.replan(i); reason != "" {
-		return reason
+	// Independent steps check their targets on the server, which is newer than any snapshot.
+	if !r.action.Independent {
+		if reason := r.replan(i); reason != "" {
+			return reason
+		}
 	}
 	if reason := r.dropReason(i); reason != "" {
 		if !r.action.Independent {

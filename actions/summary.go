@@ -5,6 +5,11 @@ import (
 	"strings"
 )
 
+// summarizer is a plan's subject that has its own words for the result of several steps.
+type summarizer interface {
+	Summary(p *Plan, steps []Progress) string
+}
+
 // summary describes which steps were done and which were not.
 func summary(p *Plan, steps []Progress, stopped string) string {
 	var count [Wrong + 1]int
@@ -19,6 +24,9 @@ func summary(p *Plan, steps []Progress, stopped string) string {
 	}
 	if total == 1 {
 		return last
+	}
+	if own, can := p.Subject.(summarizer); can {
+		return strings.TrimSuffix(own.Summary(p, steps)+": "+stopped, ": ")
 	}
 	var parts []string
 	for _, part := range []struct {

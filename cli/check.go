@@ -208,7 +208,7 @@ func (a *app) settle(
 		return nil, nil, err
 	}
 	defer stop()
-	s = col.Settle(ctx, s)
+	s = col.Worst(ctx, s)
 	if trace && ctx.Err() == nil {
 		untraced, err = a.traceErrors(ctx, t, hosts, s)
 		if err != nil {

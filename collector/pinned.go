@@ -1,6 +1,7 @@
 package collector
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -12,8 +13,8 @@ import (
 const maxPinned = 50
 
 // pinnedThreads returns up to most threads that the process list's row limit must not cut, because an idle one among
-// them may be the cause of an incident. In order: blockers, holders of global or row locks, open transactions (oldest
-// first), holders of metadata locks. Threads that have ended since the last reading cost nothing.
+// them may be the cause of an incident. In order: blockers, holders of strong or row locks, the oldest transaction,
+// the largest ones, holders of other metadata locks. Threads that have ended since the last reading cost nothing.
 func pinnedThreads(s *model.Slow, now time.Time, most int) []uint64 {
 	var out []uint64
 	add := func(id uint64) {
@@ -28,19 +29,26 @@ func pinnedThreads(s *model.Slow, now time.Time, most int) []uint64 {
 	for i := range locks.Waits {
 		add(locks.Waits[i].Blocker)
 	}
-	holders := func(metadata bool) {
+	holders := func(ordinary bool) {
 		for i := range locks.Known {
-			if l := &locks.Known[i]; !l.Pending && (l.Kind == model.LockMetadata) == metadata {
+			if l := &locks.Known[i]; !l.Pending && isOrdinary(l) == ordinary {
 				add(l.Thread)
 			}
 		}
 	}
 	holders(false)
-	if s.Transactions != nil {
-		for i := range s.Transactions.Rows {
-			add(s.Transactions.Rows[i].Thread)
+	if s.Transactions != nil && len(s.Transactions.Rows) > 0 {
+		add(s.Transactions.Rows[0].Thread)
+		larger := func(a, b model.Transaction) int { return cmp.Compare(b.Modified+b.Locked, a.Modified+a.Locked) }
+		for _, t := range slices.SortedStableFunc(slices.Values(s.Transactions.Rows), larger) {
+			add(t.Thread)
 		}
 	}
 	holders(true)
 	return out
+}
+
+// isOrdinary reports whether every statement on a table takes such a lock.
+func isOrdinary(l *model.Lock) bool {
+	return l.Mode == "SHARED_READ" || l.Mode == "SHARED_WRITE" || l.Mode == "BACKUP_TRANS_DML"
 }

@@ -17,7 +17,7 @@ func TestBlockersSurviveTheRowLimit(t *testing.T) {
 			Reading: model.Reading{At: now.Add(-2 * time.Second)},
 			Waits:   []model.LockWait{{Waiter: 9, Blocker: 8}, {Waiter: 7}},
 			Known: []model.Lock{
-				{Thread: 6, Kind: model.LockMetadata},
+				{Thread: 6, Kind: model.LockMetadata, Mode: "SHARED_READ"},
 				{Thread: 5, Kind: model.LockRow},
 				{Thread: 9, Kind: model.LockRow, Pending: true},
 				{Thread: 4, Kind: model.LockGlobal},

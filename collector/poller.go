@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
@@ -146,7 +147,8 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 	(*s).Server = sample.Server
 	list, bound := p.processList(sample, want)
 	sample.Processes.Rows = slices.Grow(sample.Processes.Rows, p.lastRows)
-	err := (*s).Ask(ctx, list, sample, bound, want.pinned...)
+	onScreen := model.Subject(p.demand.Load())&(model.SubjectProcesses|model.SubjectProfile) != 0
+	err := (*s).AskThreads(ctx, list, sample, bound, want.pinned, onScreen)
 	if list == ask.Processes && time.Since(sample.At) > slowListTime {
 		p.slowList = time.Now()
 	}
@@ -157,23 +159,29 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 		sample.Processes.Error = model.Printable(err.Error(), 300)
 	}
 	p.lastRows = len(sample.Processes.Rows)
-	sample.Processes.Arrange((*s).Thread)
 	sample.Processes.Own = ask.Own.List(sample.Server.UUID)
 	sample.Processes.Count(bound, want.pinned, &sample.Status)
 	sample.Took = time.Since(begin).Round(100 * time.Microsecond)
 	return sample, nil
 }
 
+// pileUpRows is the row limit in a pile-up. Then every waiter counts, and any idle client may be the cause.
+const pileUpRows = 20_000
+
 // processList returns the cheapest adequate process list statement and its row limit.
 func (p *poller) processList(s *model.Sample, want request) (*ask.Statement, int) {
-	_, can := ask.ShowProcesses.Form(&s.Server)
+	// The limit is for idle clients, and must not cut those that run.
+	rows := max(want.rows, int(s.Status.ThreadsRunning.V)+want.rows/2)
 	connected := s.Status.ThreadsConnected
 	inFull := (model.Subject(p.demand.Load())|want.wanted)&model.SubjectProcesses != 0
-	inFull = inFull && time.Since(p.slowList) > slowListPause
-	if can && !inFull && connected.Known && connected.V <= int64(ask.ShowLimit(want.rows)) {
-		return ask.ShowProcesses, max(want.rows, ask.ShowRows) + len(want.pinned)
+	brief := !inFull && connected.Known && connected.V <= int64(ask.ShowLimit(want.rows))
+	if cost.LoadOf(&s.Status, s.At).PiledUp() {
+		rows, brief = pileUpRows, true
 	}
-	return ask.Processes, want.rows + len(want.pinned)
+	if _, can := ask.ShowProcesses.Form(&s.Server); can && (brief || time.Since(p.slowList) <= slowListPause) {
+		return ask.ShowProcesses, max(rows, ask.ShowRows) + len(want.pinned)
+	}
+	return ask.Processes, rows + len(want.pinned)
 }
 
 func (p *poller) connect(ctx context.Context, spare *ask.SparePort, patience time.Duration) (*ask.Session, error) {

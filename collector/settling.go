@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Settling decides when a one-shot command has seen enough snapshots: detecting a hung server takes some seconds, and
@@ -22,7 +24,16 @@ const SettleLimit = 15 * time.Second
 // and no suspicion is.
 func (s *Settling) Done(now *model.Snapshot) bool {
 	// The next snapshots confirm or clear what is suspected now.
-	return s.foundAll(now) && (!now.Pending || s.complete >= maxSettling)
+	return s.foundAll(now) && (!now.Pending || answered(now) || s.complete >= maxSettling)
+}
+
+// answered reports whether the verdict names the thread at fault, and nothing as bad is suspected.
+func answered(s *model.Snapshot) bool {
+	lead := diagnosis.LeadOf(s.Findings).Finding
+	if lead == nil || lead.Thread == 0 || lead.Rivals != nil {
+		return false
+	}
+	return lead.Level >= model.LevelWarning && s.Suspected < lead.Level
 }
 
 func (s *Settling) foundAll(now *model.Snapshot) bool {
@@ -35,6 +46,36 @@ func (s *Settling) foundAll(now *model.Snapshot) bool {
 // Settle reads snapshots, starting with s, until their findings are confirmed, and returns the last one.
 func (c *Collector) Settle(ctx context.Context, s *model.Snapshot) *model.Snapshot {
 	return c.readUntil(ctx, s, new(Settling).Done)
+}
+
+// Worst is Settle for a verdict. If a fault ends meanwhile, it returns the last snapshot that had it.
+func (c *Collector) Worst(ctx context.Context, s *model.Snapshot) *model.Snapshot {
+	var look Settling
+	var worst *model.Snapshot
+	last := c.readUntil(ctx, s, func(now *model.Snapshot) bool {
+		done := look.Done(now)
+		if look.complete > 0 && faultLevel(now) >= max(faultLevel(worst), model.LevelWarning) {
+			worst = now
+		}
+		return done
+	})
+	if faultLevel(worst) <= last.Headline.Level {
+		return last
+	}
+	over := *worst
+	over.Headline.Text += "; that had passed " + phrase.Span(max(last.At.Sub(worst.At), time.Second)) + " later"
+	return &over
+}
+
+// faultLevel returns the level of the leading finding, if that is a fault. s may be nil.
+func faultLevel(s *model.Snapshot) model.Level {
+	if s == nil {
+		return model.LevelOK
+	}
+	if lead := diagnosis.LeadOf(s.Findings).Finding; lead != nil && lead.Kind == model.KindFault {
+		return min(lead.Level, s.Headline.Level)
+	}
+	return model.LevelOK
 }
 
 // Discover is Settle for a caller that needs all servers, but no verdict.

@@ -223,7 +223,7 @@ func (p *slowPoller) query(ctx context.Context, s **ask.Session, st *ask.Stateme
 	}
 	sample.Server = (*s).Server
 	if of != nil { // they decide which details are worth reading
-		sample.Status, sample.Counts = of.Status, of.Counts
+		sample.At, sample.Status, sample.Counts, sample.Processes = of.At, of.Status, of.Counts, of.Processes
 	}
 	return (*s).AskAll(ctx, st, sample, st.Cadence.Rows)
 }

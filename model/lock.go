@@ -39,6 +39,9 @@ type Locks struct {
 	Metadata bool `json:"metadata"`
 }
 
+// Complete reports whether all the locks that the server shows were read. The list may be nil.
+func (l *Locks) Complete() bool { return l != nil && l.Error == "" && l.Left == 0 }
+
 // Lock is a lock that a thread holds or has requested.
 type Lock struct {
 	Thread  uint64        `json:"thread"`

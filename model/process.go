@@ -23,7 +23,13 @@ type Process struct {
 	Examined Num           `json:"rows_examined"`
 	Sent     Num           `json:"rows_sent"`
 	Memory   Num           `json:"memory_bytes"`
+	// LongQuery has more of a Query that is Cut, once a filter or a lock has needed it. It ends in an ellipsis if it is
+	// cut too. It is not stored.
+	LongQuery string `json:"-"`
 }
+
+// Statement returns as much of the statement as was read.
+func (p *Process) Statement() string { return cmp.Or(p.LongQuery, p.Query) }
 
 // SystemUser is how servers name threads that belong to no client.
 const SystemUser = "system user"
@@ -60,6 +66,9 @@ type Processes struct {
 	Error   string    `json:"error,omitempty"`       // why there is no list
 	Own     []uint64  `json:"own_threads,omitempty"` // the IDs of the connections of the galeratop that read the list
 }
+
+// Complete reports whether a thread that is not among the rows did not exist.
+func (p *Processes) Complete() bool { return p.Left == 0 && !p.OwnOnly && p.Error == "" }
 
 // Count sets the totals of a list limited to bound rows. Omitted rows are estimated from the status counters, which may
 // be a few threads off. A Glance list is read without a limit and truncated here, keeping the threads in first.

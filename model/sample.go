@@ -144,12 +144,15 @@ const ArbitratorName = "garb"
 type Transactions struct {
 	Reading
 	Rows []Transaction `json:"rows"`
-	Left int           `json:"left_out"`
+	Left int           `json:"left_out"` // at least; see Complete
 	// Keyless lists tables without a primary or unique key in which appliers are seeking rows.
 	Keyless []string `json:"keyless,omitempty"`
 	// Viewless lists the threads of Rows below REPEATABLE READ: they keep no read view between their statements.
 	Viewless []uint64 `json:"viewless,omitempty"`
 }
+
+// Complete reports whether a thread that is not among the rows had no transaction. The list may be nil.
+func (t *Transactions) Complete() bool { return t != nil && t.Error == "" && t.Left == 0 }
 
 // Transaction is one open InnoDB transaction.
 type Transaction struct {

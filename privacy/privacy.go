@@ -229,7 +229,7 @@ func (r *Redactor) sample(s *model.Sample) *model.Sample {
 
 func (r *Redactor) process(p *model.Process) {
 	p.User, p.Host = r.User(p.User), r.Host(p.Host)
-	p.Query = r.Query(p.Query)
+	p.Query, p.LongQuery = r.Query(p.Query), ""
 	// States such as "User lock" come from the server, but procedures can set their own.
 	p.State = r.Query(p.State)
 }

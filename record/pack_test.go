@@ -19,8 +19,10 @@ func fill(t *testing.T, v reflect.Value, rng *rand.Rand) {
 		if v.FieldByName("Known").IsValid() && rng.IntN(3) == 0 {
 			return // unknown
 		}
-		for _, field := range v.Fields() {
-			fill(t, field, rng)
+		for about, field := range v.Fields() {
+			if about.Tag.Get("json") != "-" { // what no recording has either
+				fill(t, field, rng)
+			}
 		}
 	case reflect.String:
 		v.SetString([]string{"", "app", "SELECT 'größe…'", "\x00\xff"}[rng.IntN(4)])

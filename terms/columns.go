@@ -71,7 +71,7 @@ var allColumns = []Column{
 	countTerm("blocker", "the thread it waits for", blocker),
 	textTerm("state", "what the thread is doing", func(t *threads.Thread, l *Lens) string { return l.state(t.State) }),
 	textTerm("wsrep", "its stage in replication", func(t *threads.Thread, _ *Lens) string { return t.Phase().String() }),
-	textTerm("query", "the statement", func(t *threads.Thread, l *Lens) string { return l.query(t.Query) }),
+	textTerm("query", "the statement", func(t *threads.Thread, l *Lens) string { return l.query(t.Statement()) }),
 }
 
 func blocks(t *threads.Thread) model.Real {
@@ -93,7 +93,7 @@ func blocker(t *threads.Thread) model.Real {
 
 func locksRead(t *threads.Thread) bool {
 	s := t.Node.Sample
-	return s != nil && s.Slow.Locks != nil && s.Slow.Locks.Error == ""
+	return s != nil && s.Slow.Locks.Complete()
 }
 
 // parseSeconds parses durations such as 5, 0.2, 90s, 1m30s, 2h and 3d04h.

@@ -72,7 +72,7 @@ func (t *Filter) MatchThrough(of *threads.Thread, l *Lens) bool {
 
 // Certain reports whether a match holds however the thread's statement goes on, if only its start was read.
 func (t *Filter) Certain(of *threads.Thread) bool {
-	return t == nil || sqltext.IsWhole(of.Query) ||
+	return t == nil || sqltext.IsWhole(of.Statement()) ||
 		!slices.ContainsFunc(t.terms, func(c term) bool { return c.needsEnd(of) })
 }
 

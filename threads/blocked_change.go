@@ -74,10 +74,10 @@ func ChangeOwner(n *model.Node, change *model.Process) *Owner {
 		if l.Pending || l.Kind != model.LockMetadata || l.Thread == change.ID || !slices.Contains(tables, l.Object) {
 			continue
 		}
-		if p := n.Process(l.Thread); p != nil && !mayHold(n, p, l) {
+		if best != nil && !stronger(l, best) {
 			continue
 		}
-		if best == nil || stronger(l, best) {
+		if p := n.Process(l.Thread); p == nil || mayHold(n, p, l) {
 			best = l
 		}
 	}

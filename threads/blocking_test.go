@@ -319,7 +319,7 @@ func TestTheLikelyHolderOfALock(t *testing.T) {
 			n.Sample.Slow.Transactions = &model.Transactions{Rows: []model.Transaction{{Thread: c.trx}}}
 		}
 		var got uint64
-		if p := likelyHolder(n); p != nil {
+		if p := likelyHolder(n, sortedPointers(n.Sample.Processes.Rows, byID)); p != nil {
 			got = p.ID
 		}
 		if got != c.want {

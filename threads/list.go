@@ -21,7 +21,7 @@ func appendThreads(out []Thread, n *model.Node, place int) []Thread {
 	if !n.Up() {
 		return out
 	}
-	about := newThreadFacts(n)
+	about := factsOf(n).threads()
 	rows := n.Sample.Processes.Rows
 	out = slices.Grow(out, len(rows))
 	for i := range rows {

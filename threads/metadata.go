@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/sqlscan"
@@ -17,6 +18,7 @@ type request struct {
 	kind    model.LockKind
 	objects []string // candidates, as schema.table; empty for a global lock
 	mode    string
+	cut     bool // the statement may name more tables
 }
 
 func (r *request) global() bool { return r.kind == model.LockBackup || r.kind == model.LockGlobal }
@@ -37,18 +39,19 @@ var globalVerbs = []string{"FLUSH ", "BACKUP ", "LOCK INSTANCE"}
 // conflicts with the request, or else an earlier request.
 func (f *waitFinder) metadata() {
 	pending := make(map[uint64]*model.Lock)
-	for i := range f.known {
-		if l := &f.known[i]; l.Pending && l.Kind != model.LockRow {
+	m := metadataFinder{waitFinder: f, guess: sync.OnceValue(func() *model.Process { return likelyHolder(f.n, f.rows) })}
+	var requests []*request
+	for _, l := range f.known {
+		if l.Pending && l.Kind != model.LockRow {
 			pending[l.Thread] = l
 		}
 	}
-	for i := range f.rows {
-		p := &f.rows[i]
+	for _, p := range f.rows {
 		kind := WaitKind(p)
 		if kind == "" || kind == model.LockTOI || f.done[p.ID] {
 			continue
 		}
-		r := request{p: p, kind: kind}
+		r := &request{p: p, kind: kind}
 		if l := pending[p.ID]; l != nil {
 			r.mode = l.Mode
 			if l.Object != "" {
@@ -56,19 +59,32 @@ func (f *waitFinder) metadata() {
 			}
 		}
 		if !r.global() && len(r.objects) == 0 {
-			r.objects, r.mode = Tables(p), cmp.Or(r.mode, modeOf(p.Query))
+			r.objects, r.mode = f.tables.of(p), cmp.Or(r.mode, f.tables.entry(p).mode)
+			r.cut = strings.HasSuffix(p.Statement(), "…")
 		}
-		f.requests = append(f.requests, r)
+		requests = append(requests, r)
 	}
-	slices.SortStableFunc(f.requests, func(a, b request) int { return cmp.Compare(b.p.Time, a.p.Time) })
-	for i := range f.requests {
-		f.add(f.resolve(i))
+	if len(requests) == 0 {
+		return
+	}
+	slices.SortStableFunc(requests, func(a, b *request) int { return cmp.Compare(b.p.Time, a.p.Time) })
+	m.strong = slices.DeleteFunc(slices.Clone(requests), func(r *request) bool { return !r.strong() })
+	m.granted = make(map[model.LockKind][]*model.Lock)
+	for _, r := range requests {
+		f.add(m.resolve(r))
 	}
 }
 
+// metadataFinder has the few locks and requests that can block a request, however many wait.
+type metadataFinder struct {
+	*waitFinder
+	strong  []*request                       // oldest first
+	granted map[model.LockKind][]*model.Lock // for requests of a kind, the likeliest blocker first
+	guess   func() *model.Process
+}
+
 // resolve finds the blocker of one request.
-func (f *waitFinder) resolve(i int) model.LockWait {
-	r := &f.requests[i]
+func (f *metadataFinder) resolve(r *request) model.LockWait {
 	w := model.LockWait{Waiter: r.p.ID, Kind: r.kind, Object: first(r.objects), Mode: r.mode, Age: r.p.Time, Inferred: true}
 	if h := f.holder(r); h != nil {
 		w.Blocker, w.Object, w.Inferred = h.Thread, cmp.Or(h.Object, w.Object), false
@@ -77,12 +93,11 @@ func (f *waitFinder) resolve(i int) model.LockWait {
 	}
 	// No granted lock conflicts, so a pending strong request must be the blocker, even if it seems no older: MySQL
 	// counts in whole seconds.
-	ahead := f.requests
-	if r.strong() {
-		ahead = f.requests[:i]
-	}
-	for k := range ahead {
-		if before := &ahead[k]; before.strong() && before.global() == r.global() && (r.global() || slices.Contains(r.objects, first(before.objects))) {
+	for _, before := range f.strong {
+		if before == r {
+			break
+		}
+		if before.global() == r.global() && (r.global() || slices.Contains(r.objects, first(before.objects))) {
 			w.Blocker = before.p.ID
 			if !r.global() {
 				w.Object = first(before.objects)
@@ -90,13 +105,13 @@ func (f *waitFinder) resolve(i int) model.LockWait {
 			return w
 		}
 	}
+	if sole, found := f.soleBlocker(r, w); found {
+		return sole
+	}
 	if f.locks.Metadata && len(f.locks.Known) > 0 {
 		return w // the holder would be listed
 	}
-	sorted := *f.n
-	sample := *f.n.Sample
-	sample.Processes.Rows, sorted.Sample = f.rows, &sample
-	if p := likelyHolder(&sorted); p != nil && p.ID != r.p.ID {
+	if p := f.guess(); p != nil && p.ID != r.p.ID {
 		w.Blocker, w.Guessed = p.ID, true
 		for verb, kind := range map[string]model.LockKind{"FLUSH ": model.LockGlobal, "BACKUP ": model.LockBackup, "LOCK TABLE": model.LockTable} {
 			if Begins(p.Query, []string{verb}) {
@@ -108,19 +123,52 @@ func (f *waitFinder) resolve(i int) model.LockWait {
 }
 
 // holder returns the oldest conflicting lock, preferring threads that are not waiting themselves.
-func (f *waitFinder) holder(r *request) *model.Lock {
-	var best *model.Lock
-	waits := func(l *model.Lock) bool { p := f.threads[l.Thread]; return p != nil && WaitKind(p) == r.kind }
-	for i := range f.known {
-		l := &f.known[i]
-		if l.Pending || l.Thread == r.p.ID || !r.conflictsWith(l) {
-			continue
-		}
-		if best == nil || cmp.Or(lists.FalseFirst(waits(l), waits(best)), lists.FalseFirst(stronger(best, l), stronger(l, best))) < 0 {
-			best = l
+func (f *metadataFinder) holder(r *request) *model.Lock {
+	for _, l := range f.grantedFor(r.kind) {
+		if l.Thread != r.p.ID && r.conflictsWith(l) {
+			return l
 		}
 	}
-	return best
+	return nil
+}
+
+func (f *metadataFinder) grantedFor(kind model.LockKind) []*model.Lock {
+	if _, known := f.granted[kind]; !known {
+		waits := make(map[uint64]bool, len(f.rows))
+		for _, p := range f.rows {
+			waits[p.ID] = WaitKind(p) == kind
+		}
+		held := slices.DeleteFunc(slices.Clone(f.known), func(l *model.Lock) bool { return l.Pending })
+		f.granted[kind] = strongest(held, func(a, b *model.Lock) int {
+			return cmp.Or(lists.FalseFirst(waits[a.Thread], waits[b.Thread]), byStrength(a, b))
+		})
+	}
+	return f.granted[kind]
+}
+
+// soleBlocker completes the wait of a statement whose tables were not read, if only one thread keeps anybody from any
+// table. That needs a whole list of locks from during the wait.
+func (f *metadataFinder) soleBlocker(r *request, w model.LockWait) (_ model.LockWait, found bool) {
+	listed := f.locks.Metadata && f.locks.Complete() && r.p.Time >= f.since
+	if !r.cut || r.strong() || !listed {
+		return w, false
+	}
+	var blockers []uint64
+	for _, before := range f.strong[:min(len(f.strong), 2)] {
+		blockers, w.Object = append(blockers, before.p.ID), first(before.objects)
+	}
+	for _, l := range f.grantedFor(r.kind) {
+		onTable := l.Kind == model.LockMetadata && !strings.HasPrefix(l.Object, "GET_LOCK(")
+		if onTable && metadataConflict("SHARED_WRITE", l.Mode) { // FOR UPDATE may be cut off too
+			blockers = lists.AppendNew(blockers, l.Thread)
+			w.Object, w.Kind, w.Inferred = l.Object, f.kindOf(r, l), false
+		}
+	}
+	if len(blockers) != 1 {
+		return w, false
+	}
+	w.Blocker = blockers[0]
+	return w, true
 }
 
 func (r *request) conflictsWith(l *model.Lock) bool {
@@ -200,7 +248,7 @@ func modeOf(query string) string {
 
 // Tables returns the tables named in a thread's possibly truncated statement, in order, as schema.table.
 func Tables(p *model.Process) (out []string) {
-	for _, t := range sqltext.Tables(p.Query) {
+	for _, t := range sqltext.Tables(p.Statement()) {
 		out = lists.AppendNew(out, qualified(cmp.Or(t.Schema, p.DB), t.Name))
 	}
 	return out

@@ -22,9 +22,14 @@ func LockOwner(n *model.Node) *Owner {
 		return nil
 	}
 	waits := Waits(n)
+	index, system := factsOf(n).threads().wait, map[uint64]bool{}
+	for i := range n.Sample.Processes.Rows {
+		if p := &n.Sample.Processes.Rows[i]; p.System() {
+			system[p.ID] = true
+		}
+	}
 	rank := func(w *model.LockWait) int {
-		p := n.Process(w.Waiter)
-		if p != nil && p.System() {
+		if system[w.Waiter] {
 			return 0
 		}
 		return 1
@@ -37,7 +42,7 @@ func LockOwner(n *model.Node) *Owner {
 			break // a client may wait for quite another lock
 		}
 		if w.Kind != model.LockRow && w.Kind != model.LockTOI && w.Kind != model.LockUser {
-			if h := rootOf(n, waits, w); h != nil {
+			if h := rootOf(n, index, w); h != nil {
 				return h
 			}
 		}
@@ -52,20 +57,20 @@ func LockOwner(n *model.Node) *Owner {
 }
 
 // rootOf follows a wait to its root blocker. It returns nil if any link is only inferred.
-func rootOf(n *model.Node, waits []model.LockWait, w *model.LockWait) *Owner {
+func rootOf(n *model.Node, waits map[uint64]*model.LockWait, w *model.LockWait) *Owner {
 	for range waits {
 		if w.Inferred || w.Blocker == 0 {
 			return nil
 		}
-		next := slices.IndexFunc(waits, func(o model.LockWait) bool { return o.Waiter == w.Blocker })
-		if next < 0 {
+		next := waits[w.Blocker]
+		if next == nil {
 			p := n.Process(w.Blocker)
 			if p != nil && (p.System() || OwnThread(p, n.Sample)) {
 				return nil
 			}
 			return &Owner{w.Blocker, p, w.Object}
 		}
-		w = &waits[next]
+		w = next
 	}
 	return nil
 }
@@ -110,8 +115,11 @@ func tableOwners(n *model.Node) (owners []Owner) {
 	known := n.Sample.Slow.Locks.Known
 	for i := range known {
 		l := &known[i]
+		if l.Pending || l.Kind != model.LockMetadata || !explicit(l) {
+			continue
+		}
 		p := n.Process(l.Thread)
-		if l.Pending || l.Kind != model.LockMetadata || !explicit(l) || p != nil && (p.System() || DefinesTables(p.Query)) {
+		if p != nil && (p.System() || DefinesTables(p.Query)) {
 			continue
 		}
 		owners = append(owners, Owner{l.Thread, p, l.Object})

@@ -60,7 +60,7 @@ func appliesLink(p *model.Process) bool {
 func ownerFor(n *model.Node, waits []model.LockWait, p *model.Process) *Owner {
 	for i := range waits {
 		if waits[i].Waiter == p.ID {
-			if owner := rootOf(n, waits, &waits[i]); owner != nil {
+			if owner := rootOf(n, factsOf(n).threads().wait, &waits[i]); owner != nil {
 				return owner
 			}
 		}

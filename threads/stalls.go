@@ -81,7 +81,7 @@ func stands(p *model.Process, on *model.Sample) bool {
 func Stalls(n *model.Node, ahead time.Duration) []Stall {
 	for i := range n.Sample.Processes.Rows {
 		if stands(&n.Sample.Processes.Rows[i], n.Sample) {
-			return stalls(n, lockWaits(n), ahead)
+			return stalls(n, factsOf(n).lockWaits(), ahead)
 		}
 	}
 	return nil
@@ -95,13 +95,10 @@ type crowd struct {
 }
 
 func stalls(n *model.Node, waits []model.LockWait, ahead time.Duration) (out []Stall) {
-	byWaiter := make(map[uint64]*model.LockWait, len(waits))
-	for i := range waits {
-		byWaiter[waits[i].Waiter] = &waits[i]
-	}
-	for _, c := range crowds(n, byWaiter) {
+	index := byWaiter(waits)
+	for _, c := range crowds(n, index) {
 		if c.keepStalled(ahead) {
-			c.findHolder(byWaiter)
+			c.findHolder(index)
 			out = append(out, c.Stall)
 		}
 	}
@@ -159,6 +156,10 @@ func (c *crowd) findHolder(waits map[uint64]*model.LockWait) {
 	if w == nil {
 		return
 	}
+	named := func(p *model.Process) bool { return waits[p.ID].Blocker == w.Blocker && !waits[p.ID].Inferred }
+	if i := slices.IndexFunc(c.Clients, named); i >= 0 { // a cut list has only some of a queue
+		w = waits[c.Clients[i].ID]
+	}
 	c.Object = w.Object
 	for range waits { // bounded, since waits may form a cycle
 		c.Holder, c.Inferred = w.Blocker, c.Inferred || w.Inferred
@@ -175,14 +176,18 @@ const userLockState = "User lock"
 // userLocks finds the waits in GET_LOCK. The holder is known if the statement has the name as a literal, or if only one
 // such lock is held.
 func (f *waitFinder) userLocks() {
-	held := slices.DeleteFunc(slices.Clone(f.known), func(l model.Lock) bool { return l.Pending || !strings.HasPrefix(l.Object, "GET_LOCK(") })
-	for i := range f.rows {
-		p := &f.rows[i]
+	var held []*model.Lock
+	for _, l := range f.known {
+		if !l.Pending && strings.HasPrefix(l.Object, "GET_LOCK(") {
+			held = append(held, l)
+		}
+	}
+	for _, p := range f.rows {
 		if p.State != userLockState {
 			continue
 		}
 		w := model.LockWait{Waiter: p.ID, Kind: model.LockUser, Age: p.Time, Inferred: true}
-		named := slices.IndexFunc(held, func(l model.Lock) bool {
+		named := slices.IndexFunc(held, func(l *model.Lock) bool {
 			return strings.Contains(p.Query, strings.TrimSuffix(strings.TrimPrefix(l.Object, "GET_LOCK("), ")"))
 		})
 		if named >= 0 || len(held) == 1 {

@@ -66,13 +66,11 @@ var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
 // likelyHolder guesses which client blocks the others: one that runs a locking statement, else one idle in a
 // transaction, else the last to go idle before the waits began. It returns nil if there are no candidates or too many.
 // A process list does not show locks, so the result is never proof.
-func likelyHolder(n *model.Node) *model.Process {
-	rows := n.Sample.Processes.Rows
-	waited := longestWait(rows)
+func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
+	waited := longestWait(n.Sample.Processes.Rows)
 	var locking, inside, asleep *model.Process
 	asleeps := 0
-	for i := range rows {
-		p := &rows[i]
+	for _, p := range rows {
 		switch {
 		case p.System() || WaitsForLock(p) || OwnThread(p, n.Sample):
 		case p.Active() && Begins(p.Query, lockVerbs):
@@ -123,6 +121,9 @@ func OpenTransaction(n *model.Node, thread uint64) *model.Transaction {
 	t := n.Sample.Slow.Transactions
 	if t == nil {
 		return nil
+	}
+	if len(n.Sample.Processes.Rows) >= manyThreads {
+		return factsOf(n).trx()[thread]
 	}
 	i := slices.IndexFunc(t.Rows, func(t model.Transaction) bool { return t.Thread == thread })
 	if i < 0 {

@@ -41,35 +41,52 @@ type threadFacts struct {
 	blocks map[uint64]int
 }
 
-func newThreadFacts(n *model.Node) *threadFacts {
-	f := &threadFacts{trx: make(map[uint64]*model.Transaction), wait: make(map[uint64]*model.LockWait), blocks: make(map[uint64]int)}
-	if t := n.Sample.Slow.Transactions; t != nil {
-		for i := range t.Rows {
-			f.trx[t.Rows[i].Thread] = aged(n.Sample, &t.Rows[i])
-		}
-	}
-	waits := Waits(n)
-	for i := range waits {
-		w := &waits[i]
-		if f.wait[w.Waiter] == nil {
-			f.wait[w.Waiter] = w
-		}
-	}
-	for waiter := range f.wait {
-		seen := map[uint64]bool{waiter: true}
-		for w := f.wait[waiter]; w != nil && !w.Guessed && !seen[w.Blocker] && w.Blocker != 0; w = f.wait[w.Blocker] {
-			seen[w.Blocker] = true
+func newThreadFacts(trx map[uint64]*model.Transaction, waits []model.LockWait) *threadFacts {
+	f := &threadFacts{trx: trx, wait: byWaiter(waits), blocks: make(map[uint64]int)}
+	countedFor := make(map[uint64]uint64) // the last waiter whose chain passed a thread, which ends a cycle
+	for waiter, w := range f.wait {
+		for ; w != nil && !w.Guessed && w.Blocker != 0; w = f.wait[w.Blocker] {
+			if w.Blocker == waiter || countedFor[w.Blocker] == waiter {
+				break
+			}
+			countedFor[w.Blocker] = waiter
 			f.blocks[w.Blocker]++
 		}
 	}
 	return f
 }
 
+func byWaiter(waits []model.LockWait) map[uint64]*model.LockWait {
+	index := make(map[uint64]*model.LockWait, len(waits))
+	for i := range waits {
+		index[waits[i].Waiter] = &waits[i]
+	}
+	return index
+}
+
+// transactionsOf returns the open transactions by thread, with their ages at the time of the process list.
+func transactionsOf(s *model.Sample) map[uint64]*model.Transaction {
+	list := s.Slow.Transactions
+	if list == nil || len(list.Rows) == 0 {
+		return nil
+	}
+	all := make(map[uint64]*model.Transaction, len(list.Rows))
+	for i := range list.Rows {
+		all[list.Rows[i].Thread] = aged(s, &list.Rows[i])
+	}
+	for i := range s.Processes.Rows {
+		if p := &s.Processes.Rows[i]; all[p.ID] != nil {
+			all[p.ID] = noYoungerThan(p, all[p.ID])
+		}
+	}
+	return all
+}
+
 // Behind counts the threads that one thread blocks, directly or indirectly.
-func Behind(n *model.Node, thread uint64) int { return newThreadFacts(n).blocks[thread] }
+func Behind(n *model.Node, thread uint64) int { return factsOf(n).threads().blocks[thread] }
 
 func (f *threadFacts) complete(t *Thread) {
-	t.Trx, t.Wait, t.Blocks = noYoungerThan(t.Process, f.trx[t.ID]), f.wait[t.ID], f.blocks[t.ID]
+	t.Trx, t.Wait, t.Blocks = f.trx[t.ID], f.wait[t.ID], f.blocks[t.ID]
 }
 
 // Changed is how many rows the thread's open transaction changed: what a
@@ -88,7 +105,7 @@ func (t *Thread) ofTrx(of func(*model.Transaction) int64) model.Num {
 	if t.Trx != nil {
 		return model.N(of(t.Trx))
 	}
-	if s := t.Node.Sample; s != nil && s.Slow.Transactions != nil && s.Slow.Transactions.Error == "" && s.Slow.Transactions.Left == 0 {
+	if s := t.Node.Sample; s != nil && s.Slow.Transactions.Complete() {
 		return model.N(0)
 	}
 	return model.Num{}

@@ -83,7 +83,11 @@ func Waits(n *model.Node) []model.LockWait {
 	if n.Sample == nil {
 		return nil
 	}
-	waits := lockWaits(n)
+	return slices.Clone(factsOf(n).waits())
+}
+
+func withStalls(n *model.Node, forLocks []model.LockWait) []model.LockWait {
+	waits := slices.Clone(forLocks)
 	for _, s := range stalls(n, waits, 0) {
 		for _, p := range s.Clients {
 			// A schema change waits for its appliers, if for anything: see forest.link.
@@ -99,14 +103,15 @@ func Waits(n *model.Node) []model.LockWait {
 }
 
 // lockWaits returns the waits for locks, in no order.
-func lockWaits(n *model.Node) []model.LockWait {
-	f := waitFinder{n: n, locks: freshLocks(n.Sample)}
+func lockWaits(n *model.Node, tables *tableMemory) []model.LockWait {
+	f := waitFinder{n: n, tables: tables, locks: freshLocks(n.Sample)}
 	if !ShowsWaits(n.Sample) && (f.locks == nil || len(f.locks.Waits)+len(f.locks.Known) == 0) {
 		return nil
 	}
 	f.prepare()
 	f.reported()
 	f.records()
+	f.restOfQueues()
 	f.metadata()
 	f.isolation()
 	f.commits()
@@ -117,34 +122,49 @@ func lockWaits(n *model.Node) []model.LockWait {
 
 // waitFinder finds out which thread waits for which on one node.
 type waitFinder struct {
-	n        *model.Node
-	locks    *model.Locks // nil if stale
-	since    time.Duration
-	known    []model.Lock    // sorted by thread
-	rows     []model.Process // by id
-	threads  map[uint64]*model.Process
-	requests []request // pending metadata locks, oldest first
-	done     map[uint64]bool
-	out      []model.LockWait
+	n       *model.Node
+	locks   *model.Locks // nil if stale
+	since   time.Duration
+	known   []*model.Lock    // sorted by thread
+	rows    []*model.Process // by id
+	threads map[uint64]*model.Process
+	tables  *tableMemory
+	done    map[uint64]bool
+	out     []model.LockWait
 }
 
 func (f *waitFinder) prepare() {
 	s := f.n.Sample
-	f.rows = slices.SortedFunc(slices.Values(s.Processes.Rows), func(a, b model.Process) int { return cmp.Compare(a.ID, b.ID) })
+	f.rows = sortedPointers(s.Processes.Rows, byID)
 	f.threads = make(map[uint64]*model.Process, len(f.rows))
-	for i := range f.rows {
-		f.threads[f.rows[i].ID] = &f.rows[i]
+	for _, p := range f.rows {
+		f.threads[p.ID] = p
 	}
+	f.tables.keep(f.threads)
 	f.done = make(map[uint64]bool)
 	if f.locks == nil {
 		f.locks = &model.Locks{Reading: model.Reading{At: s.At}}
 	}
 	f.since = max(s.At.Sub(f.locks.At), 0)
-	f.known = slices.SortedFunc(slices.Values(f.locks.Known), func(a, b model.Lock) int {
-		return cmp.Or(cmp.Compare(a.Thread, b.Thread), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Object, b.Object),
+	f.known = sortedPointers(f.locks.Known, func(a, b *model.Lock) int {
+		if a.Thread != b.Thread {
+			return cmp.Compare(a.Thread, b.Thread)
+		}
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Object, b.Object),
 			cmp.Compare(a.Record, b.Record), cmp.Compare(a.Mode, b.Mode),
 			lists.FalseFirst(a.Pending, b.Pending), cmp.Compare(a.Age, b.Age))
 	})
+}
+
+func byID(a, b *model.Process) int { return cmp.Compare(a.ID, b.ID) }
+
+func sortedPointers[T any](list []T, order func(a, b *T) int) []*T {
+	sorted := make([]*T, len(list))
+	for i := range list {
+		sorted[i] = &list[i]
+	}
+	slices.SortFunc(sorted, order)
+	return sorted
 }
 
 func (f *waitFinder) add(w model.LockWait) {
@@ -164,7 +184,7 @@ func (f *waitFinder) mayStillWait(thread uint64) bool {
 	p := f.threads[thread]
 	switch {
 	case p == nil:
-		return f.n.Sample.Processes.Left > 0 || f.n.Sample.Processes.OwnOnly
+		return !f.n.Sample.Processes.Complete()
 	case p.System():
 		return true
 	}
@@ -185,7 +205,10 @@ func (f *waitFinder) reported() {
 		waiting[waits[i].Waiter] = true
 	}
 	slices.SortFunc(waits, func(a, b model.LockWait) int {
-		return cmp.Or(cmp.Compare(a.Waiter, b.Waiter), lists.FalseFirst(waiting[a.Blocker], waiting[b.Blocker]),
+		if a.Waiter != b.Waiter {
+			return cmp.Compare(a.Waiter, b.Waiter)
+		}
+		return cmp.Or(lists.FalseFirst(waiting[a.Blocker], waiting[b.Blocker]),
 			cmp.Compare(a.Blocker, b.Blocker), cmp.Compare(b.Age, a.Age))
 	})
 	for _, w := range waits {
@@ -196,77 +219,22 @@ func (f *waitFinder) reported() {
 	}
 }
 
-// rowConflicts are the modes of granted row and table locks of InnoDB that a
-// request has to wait for.
-var rowConflicts = map[string]string{
-	"S": " X IX AUTO_INC ", "X": " S X IS IX AUTO_INC ", "IS": " X ", "IX": " S X ", "AUTO_INC": " S X AUTO_INC ",
-}
-
-func rowConflict(asked, has string) bool {
-	asked, _, _ = strings.Cut(asked, ",")
-	has, _, _ = strings.Cut(has, ",")
-	against, known := rowConflicts[asked]
-	return !known || strings.Contains(against, " "+has+" ")
-}
-
-// records pairs row lock requests with their holders. The servers' own list of pairs is quadratic in the queue length,
-// and adds nothing.
-func (f *waitFinder) records() {
-	if !f.rowWaits() {
-		return
-	}
-	byRecord := make(map[[2]string][]*model.Lock)
-	var pending []*model.Lock
-	for i := range f.known {
-		if l := &f.known[i]; l.Kind == model.LockRow {
-			key := [2]string{l.Object, l.Record}
-			byRecord[key] = append(byRecord[key], l)
-			if l.Pending && f.mayStillWait(l.Thread) {
-				pending = append(pending, l)
-			}
-		}
-	}
-	for _, l := range pending {
-		w := model.LockWait{Waiter: l.Thread, Kind: model.LockRow, Object: l.Object, Mode: l.Mode, Age: l.Age + f.since}
-		var best *model.Lock
-		for _, h := range byRecord[[2]string{l.Object, l.Record}] {
-			ahead := !h.Pending || cmp.Or(cmp.Compare(l.Age, h.Age), cmp.Compare(h.Thread, l.Thread)) < 0
-			if h.Thread != l.Thread && ahead && rowConflict(l.Mode, h.Mode) && (best == nil || stronger(h, best)) {
-				best = h
-			}
-		}
-		if best != nil {
-			w.Blocker = best.Thread
-		}
-		f.add(w)
-	}
-}
-
-// stronger ranks blocking locks: granted before pending, exclusive before shared, then by age.
-func stronger(a, b *model.Lock) bool {
-	exclusive := func(l *model.Lock) bool { return strings.HasPrefix(l.Mode, "X") }
-	return cmp.Or(lists.FalseFirst(a.Pending, b.Pending), lists.FalseFirst(exclusive(b), exclusive(a)),
-		cmp.Compare(b.Age, a.Age), cmp.Compare(a.Thread, b.Thread)) < 0
-}
-
 // isolation attributes TOI waits to the running schema change.
 func (f *waitFinder) isolation() {
 	var running *model.Process
-	for i := range f.rows {
-		p := &f.rows[i]
+	for _, p := range f.rows {
 		if Begins(p.Query, ddlVerbs) && WaitKind(p) != model.LockTOI && !p.Idle() {
 			running = Longer(running, p)
 		}
 	}
-	for i := range f.rows {
-		p := &f.rows[i]
+	for _, p := range f.rows {
 		if WaitKind(p) != model.LockTOI {
 			continue
 		}
 		w := model.LockWait{Waiter: p.ID, Kind: model.LockTOI, Age: p.Time, Inferred: true}
 		if running != nil {
 			w.Blocker = running.ID
-			w.Object = first(Tables(running))
+			w.Object = first(f.tables.of(running))
 		} else if holder := f.changeHolder(p); holder != nil {
 			w.Kind, w.Blocker, w.Object = model.LockTable, holder.ID, holder.Object
 		}
@@ -285,16 +253,15 @@ func (f *waitFinder) changeHolder(p *model.Process) *Owner {
 // commits finds commits blocked by a global lock, which show as "Waiting for certification".
 func (f *waitFinder) commits() {
 	var holder *model.Lock
-	for i := range f.known {
-		if l := &f.known[i]; !l.Pending && strings.Contains(commitStoppers, " "+l.Mode+" ") && (holder == nil || stronger(l, holder)) {
+	for _, l := range f.known {
+		if !l.Pending && strings.Contains(commitStoppers, " "+l.Mode+" ") && (holder == nil || stronger(l, holder)) {
 			holder = l
 		}
 	}
 	if holder == nil {
 		return
 	}
-	for i := range f.rows {
-		p := &f.rows[i]
+	for _, p := range f.rows {
 		if p.Active() && (strings.HasPrefix(p.State, "Waiting for certification") || MayCertify(f.n.Sample, p)) {
 			f.add(model.LockWait{Waiter: p.ID, Blocker: holder.Thread, Kind: globalKind(holder.Mode), Age: p.Time, Inferred: true})
 		}
@@ -318,7 +285,7 @@ func (f *waitFinder) transactions() {
 			if p.Time+time.Second < since {
 				continue // it runs another statement by now
 			}
-			f.add(model.LockWait{Waiter: r.Thread, Kind: model.LockRow, Object: first(Tables(p)), Age: p.Time, Inferred: true})
+			f.add(model.LockWait{Waiter: r.Thread, Kind: model.LockRow, Object: first(f.tables.of(p)), Age: p.Time, Inferred: true})
 		}
 	}
 }
@@ -327,7 +294,7 @@ func (f *waitFinder) transactions() {
 // transactions.
 func (f *waitFinder) complete(t *model.Transactions) bool {
 	l := freshLocks(f.n.Sample)
-	return l != nil && l.Left == 0 && !l.At.Before(t.At)
+	return l.Complete() && !l.At.Before(t.At)
 }
 
 func first(list []string) string {

@@ -58,6 +58,7 @@ func (k *killPlanner) finish() *actions.Plan {
 		k.queryEffects()
 	}
 	k.noteBlockers()
+	k.noteSuspects()
 	p.Verify = "each thread is checked until it is gone and rolled back, for up to 10 s"
 	if k.subject.kind == Query {
 		p.Verify = "each thread is checked until its statement has ended, for up to 10 s"
@@ -162,6 +163,23 @@ func (k *killPlanner) noteBlockers() {
 			if known && chosen(w.Waiter) && !chosen(w.Blocker) {
 				const text = "the lock that is waited for stays: thread %d on %s is ahead, and Locks shows who holds it"
 				k.plan.Effects = append(k.plan.Effects, fmt.Sprintf(text, w.Blocker, n.Name))
+				return
+			}
+		}
+	}
+}
+
+// noteSuspects says so if the plan kills a thread that only seems to hold a row.
+func (k *killPlanner) noteSuspects() {
+	for _, n := range k.nodes {
+		locks := n.Sample.Slow.Locks
+		if !threads.Fresh(locks, n.Sample.At) {
+			continue
+		}
+		for _, w := range locks.Waits {
+			if w.Inferred && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Blocker}] {
+				const text = "whether thread %d holds the row: it is the likeliest, but the queue is too long to ask the server"
+				k.plan.Unknowns = append(k.plan.Unknowns, fmt.Sprintf(text, w.Blocker))
 				return
 			}
 		}

@@ -2,6 +2,7 @@ package kill
 
 import (
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -41,6 +42,28 @@ var killWords = map[Kind]struct{ action, one, many string }{
 type killSubject struct {
 	kind    Kind
 	targets []*killTarget
+
+	// Filled in by the run.
+	run      *actions.Run
+	snapshot *model.Snapshot     // at its start. A server that restarts later must not pass for the same
+	readings map[string]*reading // by node
+}
+
+// Summary counts the targets of a run by what became of them.
+func (s *killSubject) Summary(p *actions.Plan, steps []actions.Progress) string {
+	var killed, gone, left int
+	for i, step := range p.Steps {
+		switch {
+		case step.Target < 0:
+		case s.targets[step.Target].gone.Load():
+			gone++
+		case steps[i].Stage == actions.Done:
+			killed++
+		default:
+			left++
+		}
+	}
+	return fmt.Sprintf("%d killed, %d already gone, %d left", killed, gone, left)
 }
 
 // killTarget is a thread as it was when it was selected.
@@ -49,6 +72,9 @@ type killTarget struct {
 	node string // its name
 	seen *model.Process
 	at   time.Time // a moment just before the process list was read
+
+	// gone is set once a plan or the run finds that it has ended by itself.
+	gone atomic.Bool
 
 	// Filled in by the run.
 	killed   model.Process // the row read just before the KILL

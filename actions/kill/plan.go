@@ -68,7 +68,6 @@ type killPlanner struct {
 	subject     *killSubject
 	added       map[threads.ThreadKey]bool
 	byID        map[*model.Node]map[uint64]*model.Process
-	trx         map[*model.Node]map[uint64]*model.Transaction
 	nodes       []*model.Node // those with a target, in order of appearance
 	count       int
 	rollback    int64 // rows to roll back, of all targets
@@ -86,7 +85,6 @@ func newKillPlanner(s *model.Snapshot, session actions.Session, subject *killSub
 	return &killPlanner{
 		snapshot: s, plan: p, subject: subject, added: make(map[threads.ThreadKey]bool),
 		byID: make(map[*model.Node]map[uint64]*model.Process),
-		trx:  make(map[*model.Node]map[uint64]*model.Transaction),
 	}
 }
 
@@ -106,24 +104,16 @@ func (k *killPlanner) rows(n *model.Node) map[uint64]*model.Process {
 
 // transaction returns a thread's open transaction; nil if it has none or that is unknown.
 func (k *killPlanner) transaction(n *model.Node, thread uint64) *model.Transaction {
-	t := n.Sample.Slow.Transactions
-	if t == nil || t.Error != "" {
+	trx := threads.OpenTransaction(n, thread)
+	if trx == nil && !n.Sample.Slow.Transactions.Complete() {
 		k.trxUnknown = true
-		return nil
 	}
-	all := k.trx[n]
-	if all == nil {
-		all = make(map[uint64]*model.Transaction, len(t.Rows))
-		for i := range t.Rows {
-			all[t.Rows[i].Thread] = &t.Rows[i]
-		}
-		k.trx[n] = all
-	}
-	return all[thread]
+	return trx
 }
 
 func (k *killPlanner) exclude(target int, reason *actions.Refusal) {
 	t := k.subject.targets[target]
+	t.gone.Store(slices.Contains([]string{"thread-gone", "other-session", "other-statement", "idle"}, reason.Code))
 	what := t.label()
 	if t.seen != nil {
 		what += " (" + mark.Client(t.seen) + ")"
@@ -138,6 +128,7 @@ func (k *killPlanner) add(target int, n *model.Node) {
 		k.exclude(target, reason)
 		return
 	}
+	t.gone.Store(false)
 	k.prepare(n)
 	k.count++
 	k.addCost(t, n)
@@ -157,7 +148,7 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 	now := k.rows(n)[t.key.Thread]
 	if now == nil {
 		// The list may be truncated, and the row is reread before the KILL anyway.
-		if p := &n.Sample.Processes; t.seen != nil && (p.Left > 0 || p.Error != "") {
+		if t.seen != nil && !n.Sample.Processes.Complete() {
 			return nil
 		}
 		return actions.NewRefusal("thread-gone", "it is gone: its connection has ended")

@@ -1,6 +1,7 @@
 package kill
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -30,11 +31,16 @@ const maxAttempts = 20
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st := &r.Plan.Steps[step]
 	subject := r.Plan.Subject.(*killSubject)
-	n := r.Runner.Latest().Node(st.Node)
+	if subject.run != r {
+		subject.run, subject.snapshot, subject.readings = r, r.Runner.Latest(), map[string]*reading{}
+	}
+	n := subject.snapshot.Node(st.Node)
 	if n == nil || n.Sample == nil {
 		return actions.Outcome{Stage: actions.Stopped, Text: st.Name + " is no longer known"}
 	}
-	l, err := r.Link(ctx, n)
+	read := cmp.Or(subject.readings[n.ID], &reading{})
+	subject.readings[n.ID] = read
+	l, err := read.link(ctx, r, n)
 	if err != nil {
 		return actions.Outcome{Stage: actions.Wrong, Text: "not killed: " + err.Error()}
 	}
@@ -42,6 +48,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 		return l.Prepare(ctx, st.Text)
 	}
 	k := &killer{run: r, link: l, node: n, kind: subject.kind, target: subject.targets[st.Target]}
+	k.reading, k.later = read, r.Plan.Steps[step+1:]
 	return k.kill(ctx)
 }
 
@@ -53,6 +60,9 @@ type killer struct {
 	kind   Kind
 	target *killTarget
 	ran    []string
+
+	reading *reading
+	later   []actions.Step
 }
 
 // kill rereads the thread's row and sends the KILL if it still shows what was selected. Both use one connection, so
@@ -96,15 +106,15 @@ func (k *killer) sent() []string {
 
 // recheck rereads the thread's row. It returns false and the outcome if the thread must not be killed.
 func (k *killer) recheck(ctx context.Context) (actions.Outcome, bool) {
-	found, err := k.link.Threads(ctx, k.target.key.Thread)
+	now, read, err := k.steadyRow(ctx)
 	if err != nil {
 		return k.outcome(actions.Wrong, "not killed: its row could not be read again: "+model.Printable(err.Error(), 300)), false
 	}
-	if len(found) == 0 {
+	if now == nil {
 		return k.gone(), false
 	}
-	now := &found[0]
-	if reason := k.target.mismatch(k.kind, now, k.run.Runner.Options.Clock()); reason != nil {
+	if reason := k.target.mismatch(k.kind, now, read); reason != nil {
+		k.target.gone.Store(k.target.resends == 0)
 		if len(k.ran) > 0 && k.kind == Query {
 			return k.outcome(actions.Done, "its statement ended on its own"), false
 		}
@@ -126,6 +136,7 @@ func (k *killer) gone() actions.Outcome {
 	if server := k.link.Session.Server; !server.CanSeeAll {
 		return k.outcome(actions.Stopped, "not killed: the thread is not visible; the account lacks PROCESS on "+k.node.Name)
 	}
+	k.target.gone.Store(k.target.resends == 0)
 	return k.outcome(actions.Done, "already gone: its connection had ended")
 }
 

@@ -139,7 +139,7 @@ func TestACancelledRunSaysWhatWasNotDone(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
 		run := c.Start(ctx, plan(c, Query, keys...))
-		if got := run.Result(); got.Stage != actions.Stopped || got.Text != "2 not run of 2: cancelled" {
+		if got := run.Result(); got.Stage != actions.Stopped || got.Text != "0 killed, 0 already gone, 2 left: cancelled" {
 			t.Errorf("%+v", got)
 		}
 		if got := c.Log(); len(got) != 2 || got[1].Event != "end" {

@@ -15,7 +15,7 @@ import (
 )
 
 // batchSize limits the number of threads in one query.
-const batchSize = 200
+const batchSize = 5000
 
 // verify polls the killed threads until all kills have taken effect, the timeout expires, or the run is cancelled.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
@@ -118,7 +118,7 @@ func resend(ctx context.Context, r *actions.Run, n *model.Node, step int) {
 	}
 	t.resends++
 	begin := time.Now()
-	k := &killer{run: r, link: l, node: n, kind: subject.kind, target: t}
+	k := &killer{run: r, link: l, node: n, kind: subject.kind, target: t, reading: &reading{}}
 	o := k.kill(ctx)
 	o.Stage, o.Text = actions.Verifying, "the procedure went on; killed again: "+o.Text
 	_ = r.Record(step, o, time.Since(begin))
@@ -132,7 +132,7 @@ func readKilled(ctx context.Context, r *actions.Run, n *model.Node, ids []uint64
 	out := &killedRows{threads: make(map[uint64]*model.Process), trx: make(map[uint64]*model.Transaction)}
 	// Read transactions first: a thread that is gone afterwards has none left.
 	found, err := l.Transactions(ctx, ids...)
-	if l.Session == nil { // connection lost; other errors mean that the account may not read them
+	if l.Session == nil { // connection lost; other errors mean that they may not be read, or not now
 		return nil, err
 	}
 	for i := range found {

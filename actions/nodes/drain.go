@@ -252,7 +252,10 @@ func openTransactions(n *model.Node) string {
 	if t == nil || t.Error != "" {
 		return "an unknown number"
 	}
-	return strconv.Itoa(len(t.Rows) + t.Left)
+	if !t.Complete() {
+		return "at least " + strconv.Itoa(len(t.Rows)+t.Left)
+	}
+	return strconv.Itoa(len(t.Rows))
 }
 
 func verifyDrained(c *Case) (actions.Stage, string) {

@@ -3,6 +3,7 @@ package ask
 import (
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -59,6 +60,8 @@ type Cadence struct {
 const (
 	expensiveFactor      = 20
 	maxExpensiveInterval = time.Minute
+	// pileUpInterval is the least in a pile-up, where a reading may have a megabyte.
+	pileUpInterval = 5 * time.Second
 )
 
 // volatileInterval is a little less than a second, so that no tick is missed.
@@ -90,10 +93,20 @@ func (c *Cadence) Due(visible bool, sample *model.Sample, before LastRead, now t
 		every = min(every, volatileInterval)
 	}
 	if c.Expensive && every > 0 {
-		every = max(every, min(expensiveFactor*before.Took, maxExpensiveInterval))
+		every = max(every, expensiveInterval(sample, before))
 	}
 	return every > 0 && now.Sub(before.At) >= every
 }
+
+func expensiveInterval(sample *model.Sample, before LastRead) time.Duration {
+	least := min(expensiveFactor*before.Took, maxExpensiveInterval)
+	if holds(piledUp, sample) {
+		return max(least, pileUpInterval)
+	}
+	return least
+}
+
+func piledUp(s *model.Sample) bool { return cost.LoadOf(&s.Status, s.At).PiledUp() }
 
 func holds(condition func(*model.Sample) bool, sample *model.Sample) bool {
 	return condition != nil && sample != nil && condition(sample)

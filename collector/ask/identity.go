@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -128,8 +129,8 @@ var access = &Statement{
 	Name:  "access",
 	Grant: "PROCESS",
 	Forms: []Form{{
-		SQL:     "SELECT trx_mysql_thread_id FROM information_schema.INNODB_TRX LIMIT 1",
-		Columns: []string{"trx_mysql_thread_id"},
+		SQL:     privilege.ProcessProbe,
+		Columns: []string{"page_size"},
 	}},
 	Start: func(s *model.Sample) { s.Server.CanSeeAll = true },
 	Row:   func(*model.Sample, Row) {},

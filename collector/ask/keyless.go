@@ -76,7 +76,7 @@ func mayScan(t model.Transaction) bool {
 // readAppliedKeys adds to the transactions the tables without a key that slow appliers are changing.
 func (s *Session) readAppliedKeys(ctx context.Context, sample *model.Sample) error {
 	t := sample.Slow.Transactions
-	if !slices.ContainsFunc(t.Rows, mayScan) {
+	if !slices.ContainsFunc(t.Rows, mayScan) || (piledUp(sample) && !threads.ShowsSeeking(sample)) {
 		return nil
 	}
 	var tables []string

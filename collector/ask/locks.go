@@ -12,8 +12,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// maxLocks bounds each list of locks.
-const maxLocks = 1000
+// maxLocks bounds each list of locks. A client that waits for a row holds two metadata locks meanwhile.
+const maxLocks = 20_000
 
 // Locks reads held and requested locks, which takes several statements.
 var Locks = &Statement{
@@ -22,6 +22,8 @@ var Locks = &Statement{
 	Start:   func(s *model.Sample) { s.Slow.Locks = &model.Locks{} },
 	Parts:   []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks},
 	Done:    markLocksTruncated,
+
+	instead: (*Session).waitsFromEngine,
 }
 
 var rowLockColumns = []string{
@@ -94,8 +96,8 @@ var metadataInfo = &Statement{
 	Start: func(s *model.Sample) { s.Slow.Locks.Metadata = true },
 	Row: func(s *model.Sample, r Row) {
 		addLock(s, model.Lock{
-			Thread: thread(r, 0), Kind: metadataKind(r.Raw(3)), Object: LockedObject(r.Raw(3), tableName(r, 4)),
-			Mode: strings.TrimPrefix(r.Text(1, 32), "MDL_"), Age: max(r.Duration(2, time.Millisecond), 0),
+			Thread: thread(r, 0), Kind: metadataKind(r.Raw(3)), Object: shared(LockedObject(r.Raw(3), tableName(r, 4))),
+			Mode: strings.TrimPrefix(r.Word(1, 32), "MDL_"), Age: max(r.Duration(2, time.Millisecond), 0),
 		})
 	},
 	Refused: func(s *model.Sample, err error) {
@@ -114,7 +116,8 @@ func metadataInfoForm(since model.Release, age, order string) Form {
 	return Form{
 		Flavours: []model.Flavour{model.FlavourMariaDB}, Since: since,
 		SQL: "SELECT THREAD_ID, LOCK_MODE, " + age + `, LOCK_TYPE, TABLE_SCHEMA, TABLE_NAME
- FROM information_schema.METADATA_LOCK_INFO WHERE THREAD_ID <> CONNECTION_ID() ORDER BY ` + order + " LIMIT %d",
+ FROM information_schema.METADATA_LOCK_INFO WHERE THREAD_ID <> CONNECTION_ID()
+ ORDER BY LOCK_MODE IN ('MDL_SHARED_READ', 'MDL_SHARED_WRITE', 'MDL_BACKUP_TRANS_DML'), ` + order + " LIMIT %d",
 		Columns: []string{"THREAD_ID", "LOCK_MODE", "LOCK_TIME_MS", "LOCK_TYPE", "TABLE_SCHEMA", "TABLE_NAME"},
 	}
 }
@@ -227,6 +230,6 @@ func markLocksTruncated(s *model.Sample) {
 		}
 	}
 	if rows >= maxLocks || metadata >= maxLocks {
-		l.Left = 1
+		l.Left = max(l.Left, 1)
 	}
 }

@@ -74,7 +74,7 @@ func (s *Session) Each(ctx context.Context, sql string, columns int, row func(Ro
 // EachNamed is like Each but also returns the column names.
 func (s *Session) EachNamed(ctx context.Context, sql string, columns int, row func(Row)) ([]string, error) {
 	var names []string
-	err := s.Wire.query(ctx, sql, maxRows, func(all []string) error {
+	err := s.query(ctx, sql, maxRows, func(all []string) error {
 		if names = slices.Clone(all); columns > 0 && len(names) != columns {
 			return fmt.Errorf("the answer has %d columns (%v), not %d", len(names), names, columns)
 		}

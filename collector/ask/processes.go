@@ -2,6 +2,7 @@ package ask
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -56,7 +57,7 @@ var Processes = &Statement{
 		},
 	},
 	Start: startProcesses,
-	Row:   readProcess,
+	Row:   func(s *model.Sample, r Row) { readProcess(s, r, QueryLimit) },
 
 	misleads: listsLinkAsClient,
 }
@@ -164,8 +165,15 @@ func processesOf(table string, figures [3]string, order string) string {
  FROM ` + table + processOrder + order + " DESC LIMIT %d"
 }
 
-func readProcess(s *model.Sample, r Row) {
-	query, cut := r.statement(8, QueryLimit)
+// withTextLimit returns a process list statement that reads so many characters of each statement.
+func withTextLimit(list *Statement, limit int) *Statement {
+	st := narrowed(list, "LEFT(INFO, 1024)", "LEFT(INFO, "+strconv.Itoa(limit)+")")
+	st.Row = func(s *model.Sample, r Row) { readProcess(s, r, limit) }
+	return st
+}
+
+func readProcess(s *model.Sample, r Row, textLimit int) {
+	query, cut := r.statement(8, textLimit)
 	addProcess(s, model.Process{
 		ID:       thread(r, 0),
 		QueryID:  r.Num(1),

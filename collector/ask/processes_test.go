@@ -21,7 +21,7 @@ func TestAStatementIsCutWhereItIsRead(t *testing.T) {
 	} {
 		row, s := make(Row, len(processColumns)), &model.Sample{}
 		row[8] = []byte(c.query)
-		readProcess(s, row)
+		Processes.Row(s, row)
 		if got := s.Processes.Rows[0].Cut; got != c.cut {
 			t.Errorf("%d bytes: cut is %t", len(c.query), got)
 		}
@@ -34,7 +34,7 @@ func TestALineCommentHidesNothingOfAStatement(t *testing.T) {
 		row, s := make(Row, len(processColumns)), &model.Sample{}
 		row[2], row[5] = []byte("app"), []byte("Query")
 		row[8] = []byte(before + "ALTER TABLE shop.orders -- why\n ADD c INT")
-		readProcess(s, row)
+		Processes.Row(s, row)
 		p := &s.Processes.Rows[0]
 		if !threads.RunsDDL(p) || threads.DescribeDDL(p) != "ALTER TABLE shop.orders" || p.Cut {
 			t.Errorf("%q is read as %+v", before, p)

@@ -5,8 +5,10 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -24,7 +26,6 @@ const (
 	profileRound = time.Second
 	profileKept  = 10 * time.Second     // snapshots may be that far apart without a loss
 	profileShare = 0.02                 // of one core of the server
-	profileBytes = 256 << 10            // per second
 	gapPerMember = 2 * time.Millisecond // bounds our own work in a large cluster
 	exampleLimit = 16 << 10
 )
@@ -35,6 +36,7 @@ type profiler struct {
 	moments   []model.Moment
 	logins    map[uint64]login
 	next      time.Time
+	budget    cost.Budget
 	gap       time.Duration // the mean
 	roundTrip time.Duration // the shortest, which is no work of the server
 }
@@ -43,6 +45,9 @@ type login struct{ user, host string }
 
 func (s *Session) sampleCalls(ctx context.Context, sample *model.Sample) error {
 	p, end := &s.profiler, time.Now().Add(profileRound)
+	if piledUp(sample) || mayHaveMegabytes(sample) { // the ticks' lists are sampled instead
+		p.next = end
+	}
 	if err := s.timeRoundTrip(ctx); err != nil {
 		return err
 	}
@@ -57,6 +62,10 @@ func (s *Session) sampleCalls(ctx context.Context, sample *model.Sample) error {
 		if !begin.Before(end) {
 			break
 		}
+		if p.budget.Wait(begin) > 0 {
+			p.next = begin.Add(p.budget.Wait(begin))
+			continue
+		}
 		bytes, err := s.readMoment(ctx)
 		if err != nil {
 			return err
@@ -64,10 +73,23 @@ func (s *Session) sampleCalls(ctx context.Context, sample *model.Sample) error {
 		p.pace(time.Since(begin), bytes)
 		gap := max(p.gap, least)
 		p.next = time.Now().Add(gap/2 + rand.N(gap)) //nolint:gosec // it only avoids the rhythm of periodic jobs
+		p.budget.Spend(bytes, time.Now())
 	}
 	p.moments = slices.DeleteFunc(p.moments, func(m model.Moment) bool { return end.Sub(m.At) > profileKept })
 	sample.Slow.Profile.Moments = slices.Clone(p.moments)
 	return nil
+}
+
+// mayHaveMegabytes reports whether several long-running statements are of unknown length. SHOW cannot cut them.
+func mayHaveMegabytes(s *model.Sample) bool {
+	const several = 3
+	unknown := 0
+	for i := range s.Processes.Rows {
+		if p := &s.Processes.Rows[i]; p.Active() && p.Time >= time.Second && strings.HasSuffix(p.Statement(), "…") {
+			unknown++
+		}
+	}
+	return unknown >= several
 }
 
 // timeRoundTrip uses a statement that also keeps the samples out of a slow log that takes everything.
@@ -85,7 +107,7 @@ func (s *Session) timeRoundTrip(ctx context.Context) error {
 func (p *profiler) pace(took time.Duration, bytes int) {
 	const inertia, anyStatement = 16, 250 * time.Microsecond
 	work := max(took-p.roundTrip, 0) + anyStatement
-	needed := max(time.Duration(float64(work)/profileShare), time.Duration(bytes)*time.Second/profileBytes)
+	needed := max(time.Duration(float64(work)/profileShare), time.Duration(bytes)*time.Second/cost.BytesPerSecond)
 	p.gap = cmp.Or(p.gap, needed)
 	p.gap += (needed - p.gap) / inertia
 }

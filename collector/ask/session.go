@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/go-sql-driver/mysql"
 
@@ -31,6 +32,10 @@ type Session struct {
 	conflicts          conflictMemory
 	profiler           profiler
 	manySchemas        bool // the digests are summed over schemas
+
+	load   cost.Load
+	engine engineReading
+	texts  textMemory
 }
 
 // Open connects, identifies the server and sets up the session as internal/server/dial says.
@@ -118,7 +123,7 @@ func (s *Session) Exec(ctx context.Context, sql string) error { return s.Wire.ex
 
 // Rows runs an ad hoc query. Each row is valid only until the next; more than most rows is an error.
 func (s *Session) Rows(ctx context.Context, sql string, most int, row func(Row)) error {
-	return s.Wire.query(ctx, sql, most, func([]string) error { return nil }, row)
+	return s.query(ctx, sql, most, func([]string) error { return nil }, row)
 }
 
 // ErrNoForm means that the server supports no form of a statement.
@@ -173,7 +178,7 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 	if sql != form.SQL && rows > 0 {
 		most = rows
 	}
-	query := s.Wire.query
+	query := s.query
 	if st.Prepared && s.Server.MaxPrepared.Or(manyPrepared) >= manyPrepared {
 		query = s.Wire.queryPrepared
 	}
@@ -222,11 +227,11 @@ func IsServerError(err error, codes ...uint16) bool {
 	return errors.As(err, &e) && slices.Contains(codes, e.Number)
 }
 
-// Broken reports whether err leaves the connection unusable: any error but ErrNoForm that the server did not send,
-// and those with which it closes a connection, as at a shutdown.
+// Broken reports whether err leaves the connection unusable: any error that the server did not send, and those with
+// which it closes a connection, as at a shutdown. A statement that was never sent breaks nothing.
 func Broken(err error) bool {
 	if _, sent := errors.AsType[*mysql.MySQLError](err); sent {
 		return KindOf(err) == model.FailLost
 	}
-	return err != nil && !errors.Is(err, ErrNoForm)
+	return err != nil && !errors.Is(err, ErrNoForm) && !errors.Is(err, cost.ErrRefused)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
@@ -34,6 +35,8 @@ type Statement struct {
 	Done    func(*model.Sample)
 	// misleads reports whether a form's answer is wrong on this server. The session then uses the next form.
 	misleads func(*Form, *model.Sample) bool
+	// instead reads a cheaper source if the statement, or one of its parts, would cost the server too much now.
+	instead func(*Session, context.Context, *model.Sample) error
 }
 
 // Form is a statement's SQL for certain flavours and releases.
@@ -126,16 +129,35 @@ func inList(names []string) string {
 
 // AskAll issues a statement, or all its parts.
 func (s *Session) AskAll(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
-	if len(st.Forms) > 0 {
-		err := s.Ask(ctx, st, sample, rows)
-		if st.Dirty && IsServerError(err, errNotReady) {
-			err = s.askDirty(ctx, st, sample, rows)
-		}
-		if err == nil && st.Then != nil {
-			err = st.Then(s, ctx, sample)
-		}
-		return err
+	if sample.At.After(s.load.At) && sample.Status.ThreadsRunning.Known {
+		s.load = cost.LoadOf(&sample.Status, sample.At)
 	}
+	ask := s.askParts
+	if len(st.Forms) > 0 {
+		ask = s.askWhole
+	}
+	err := ask(ctx, st, sample, rows)
+	if st.instead != nil && errors.Is(err, cost.ErrRefused) {
+		err = st.instead(s, ctx, sample)
+	}
+	if err == nil && st.Then != nil {
+		err = st.Then(s, ctx, sample)
+	}
+	if err == nil && st.Done != nil {
+		st.Done(sample)
+	}
+	return err
+}
+
+func (s *Session) askWhole(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
+	err := s.Ask(ctx, st, sample, rows)
+	if st.Dirty && IsServerError(err, errNotReady) {
+		return s.askDirty(ctx, st, sample, rows)
+	}
+	return err
+}
+
+func (s *Session) askParts(ctx context.Context, st *Statement, sample *model.Sample, rows int) (tooCostly error) {
 	st.Start(sample)
 	for _, part := range st.Parts {
 		if part.Unless != nil && part.Unless(sample) {
@@ -145,21 +167,15 @@ func (s *Session) AskAll(ctx context.Context, st *Statement, sample *model.Sampl
 		case err == nil:
 		case Broken(err):
 			return err
+		case st.instead != nil && errors.Is(err, cost.ErrRefused):
+			tooCostly = err
 		case part.Refused != nil:
 			part.Refused(sample, err)
 		case !errors.Is(err, ErrNoForm):
 			return err
 		}
 	}
-	if st.Then != nil {
-		if err := st.Then(s, ctx, sample); err != nil {
-			return err
-		}
-	}
-	if st.Done != nil {
-		st.Done(sample)
-	}
-	return nil
+	return tooCostly
 }
 
 // errNotReady is ER_UNKNOWN_COM_ERROR: "WSREP has not yet prepared node for

@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -14,13 +15,13 @@ import (
 var Transactions = &Statement{
 	Name: "transactions", Subject: model.SubjectTransactions, Grant: "PROCESS",
 	Cadence: Cadence{
-		Hidden: 15 * time.Second, Visible: 2 * time.Second, Rows: 200,
+		Hidden: 15 * time.Second, Visible: 2 * time.Second, Rows: maxTransactions,
 		Urgent: holdsUp, Prompted: mayHaveGrown, Expensive: true,
 	},
 	Forms: []Form{{
 		SQL: `SELECT trx_mysql_thread_id, trx_state, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age,
  trx_rows_modified, trx_rows_locked, trx_isolation_level FROM information_schema.INNODB_TRX
- WHERE trx_mysql_thread_id <> 0 ORDER BY trx_started LIMIT %d`,
+ WHERE trx_mysql_thread_id <> 0 ORDER BY trx_rows_modified + trx_rows_locked DESC, trx_started LIMIT %d`,
 		Columns: []string{"trx_mysql_thread_id", "trx_state", "age", "trx_rows_modified", "trx_rows_locked", "trx_isolation_level"},
 	}},
 	Start: func(s *model.Sample) { s.Slow.Transactions = &model.Transactions{} },
@@ -35,7 +36,19 @@ var Transactions = &Statement{
 		}
 	},
 	Then: (*Session).readAppliedKeys,
+	Done: func(s *model.Sample) {
+		t := s.Slow.Transactions
+		slices.SortStableFunc(t.Rows, func(a, b model.Transaction) int { return cmp.Compare(b.Age, a.Age) })
+		if len(t.Rows) >= maxTransactions {
+			t.Left = max(t.Left, 1)
+		}
+	},
+
+	instead: (*Session).transactionsFromEngine,
 }
+
+// maxTransactions is high because a row has only some 40 bytes, and the server builds all of them anyway.
+const maxTransactions = 10_000
 
 // holdsUp reports whether a transaction may be what clients or queued write-sets wait for.
 func holdsUp(s *model.Sample) bool {

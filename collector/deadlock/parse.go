@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/innodb"
 	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -235,25 +236,9 @@ func parseClient(words []string) (host, user string) {
 // rows.
 func (t *transaction) parseLock(body string) bool {
 	line, _, _ := strings.Cut(strings.TrimLeft(body, "\n"), "\n")
-	at := strings.LastIndex(line, " trx id ")
-	if at < 0 {
-		return false
-	}
-	id, mode, _ := strings.Cut(line[at+len(" trx id "):], " ")
-	table, onTable := strings.CutPrefix(line[:at], "TABLE LOCK table ")
-	if !onTable {
-		_, index, _ := strings.Cut(line[:at], " index ")
-		index, table, _ = strings.Cut(index, " of table ")
-		t.Index = identifier(index)
-	}
-	table, partition, _ := strings.Cut(table, " /* Partition ")
-	t.Table = identifier(table)
-	t.Partition = identifier(strings.Replace(strings.TrimSuffix(partition, " */"), ", Subpartition ", "/", 1))
-	t.Mode = name(strings.TrimSuffix(strings.TrimPrefix(strings.TrimPrefix(mode, "lock_mode "), "lock mode "), " waiting"))
-	return id == t.id && t.Table != ""
+	l := innodb.ParseLock(line)
+	t.Table, t.Partition, t.Index, t.Mode = l.Table, l.Partition, l.Index, l.Mode
+	return l.Transaction == t.id && t.Table != ""
 }
 
 func name(text string) string { return strings.Clone(model.Printable(text, maxName)) }
-
-// identifier drops the quotes, which follow the sql_mode of the session that found the deadlock.
-func identifier(text string) string { return name(strings.NewReplacer("`", "", `"`, "").Replace(text)) }

@@ -2,11 +2,13 @@ package inspect
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -112,13 +114,17 @@ func (i *Inspector) fullText(ctx context.Context, s *ask.Session, address, start
 		into.Text = known.text
 		return known.raw, nil
 	}
+	if manyAreLong(ctx, s) {
+		into.Text.Cut = true
+		return start, nil
+	}
 	raw := ""
 	err := s.Each(ctx, "SHOW FULL PROCESSLIST", 0, func(r ask.Row) {
 		if r.Num(0).V == int64(min(now.ID, 1<<62)) && len(r) > 7 {
 			raw = strings.Clone(r.Raw(7))
 		}
 	})
-	if err != nil {
+	if err != nil && !errors.Is(err, cost.ErrRefused) {
 		return "", err
 	}
 	// The thread has moved on, or the server did not list it.
@@ -131,4 +137,13 @@ func (i *Inspector) fullText(ctx context.Context, s *ask.Session, address, start
 	i.Long[address] = LongText{thread: now.ID, queryID: now.QueryID, start: start, text: into.Text, raw: raw}
 	i.mu.Unlock()
 	return raw, nil
+}
+
+// manyAreLong reports whether SHOW FULL PROCESSLIST may have many megabytes, which no counter shows.
+func manyAreLong(ctx context.Context, s *ask.Session) bool {
+	const many = 4
+	const list = "SELECT ID FROM information_schema.PROCESSLIST WHERE LENGTH(INFO) >= %d LIMIT %d"
+	found := 0
+	_ = s.Each(ctx, fmt.Sprintf(list, listedText, many), 1, func(ask.Row) { found++ }) // the next statement fails too
+	return found == many
 }

@@ -90,6 +90,7 @@ func init() {
 		"host_cache":                                     {columns: hostColumns, rows: oneRow},
 		"table_lock_waits_summary_by_table":              {columns: tableLockColumns, rows: oneRow},
 		"user_statistics":                                {columns: texts("USER", "DENIED_CONNECTIONS"), rows: noRows},
+		"innodb_cmp":                                     {columns: []column{constant("page_size", intValue(1024))}, rows: oneRow},
 		"innodb_metrics":                                 {columns: namedMetricColumns, rows: metricRows},
 		"file_summary_by_event_name":                     {columns: fileWaitColumns, rows: oneRow},
 		"memory_summary_global_by_event_name":            {columns: memoryColumns, rows: oneRow},

@@ -35,6 +35,18 @@ func mayHoldUp(n *model.Node, p *model.Process) bool {
 	return queue.Writes(p) && working && (p.Time >= time.Second || p.Cut && p.Time >= bulky)
 }
 
+// rowWaiters returns the threads that wait for a row. Their state is that of work.
+func rowWaiters(n *model.Node) map[uint64]bool {
+	if n.Status().RowLockWaits.V == 0 {
+		return nil
+	}
+	waits := map[uint64]bool{}
+	for _, w := range threads.Waits(n) {
+		waits[w.Waiter] = w.Kind == model.LockRow
+	}
+	return waits
+}
+
 // hasLargeWriteSets shows a bulk load whose statements are too short to be caught in the process list.
 func hasLargeWriteSets(n *model.Node) bool {
 	const average = 16 << 10
@@ -54,8 +66,10 @@ func noteHoldups(v *rule.View) (began time.Time) {
 		if connected := n.Sample.Server.Connected; began.IsZero() || connected.Before(began) {
 			began = connected
 		}
+		waiting := rowWaiters(n)
 		for i := range n.Sample.Processes.Rows {
 			switch p := &n.Sample.Processes.Rows[i]; {
+			case waiting[p.ID]:
 			case mayHoldUp(n, p):
 				m.Work = holdup.Work{Node: n.ID, Thread: *p, At: n.Sample.At}
 			case wantsCommit(n, p) && !threads.WaitsForLock(p) && (held.Thread == nil || p.Time > held.Thread.Time):
@@ -70,10 +84,19 @@ func noteHoldups(v *rule.View) (began time.Time) {
 	return began
 }
 
+// sawWork reports whether heavy work ran lately. Until the locks were read, a wait may have passed for it.
+func sawWork(v *rule.View, w *holdup.Work) bool {
+	if v.At.Sub(w.At) >= holdup.Afterwards {
+		return false
+	}
+	n := v.Node(w.Node)
+	return n == nil || !rowWaiters(n)[w.Thread.ID]
+}
+
 func findHoldups(v *rule.View) []model.Finding {
 	began, m := noteHoldups(v), &v.Past.Holdups
 	large := v.Past.Spells.Lately(rule.Spell{What: "large write-sets"}, slices.ContainsFunc(v.Nodes, hasLargeWriteSets))
-	heavy := large || v.At.Sub(m.Work.At) < holdup.Afterwards
+	heavy := large || sawWork(v, &m.Work)
 	if len(m.Stalls) < 2 && heavy && v.At.Sub(began) < longerLook {
 		v.Suspect(model.LevelNotice)
 	}

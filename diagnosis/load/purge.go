@@ -130,7 +130,7 @@ func purgeLags(f *model.Finding, n *model.Node, length int64, past []galera.Queu
 	case grows < 0:
 		f.Title = fmt.Sprintf("%s still has to purge %s", n.Name, versions(length))
 		f.Do = []string{"Purge is catching up; at this rate it needs about " + roughly(seconds(float64(length)/-grows)) + "."}
-	case list == nil || list.Error != "":
+	case !list.Complete():
 		f.Do = []string{"Its transactions cannot be read. Find the oldest on " + n.Name + ", even an idle read-only one."}
 	default:
 		f.Do = []string{

@@ -13,7 +13,7 @@ import (
 // stuckClients returns the client that has been stuck in its commit longest, and whether none but such could hold a lock.
 func stuckClients(n *model.Node) (longest *model.Process, onlySuch bool) {
 	list := &n.Sample.Processes
-	onlySuch = list.Left == 0 && !list.OwnOnly
+	onlySuch = list.Complete()
 	for i := range list.Rows {
 		switch p := &list.Rows[i]; {
 		case p.System(), threads.OwnThread(p, n.Sample), threads.ChangesSchema(p):

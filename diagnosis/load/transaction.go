@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -40,8 +41,9 @@ func clientTransactions(n *model.Node) iter.Seq[openTrx] {
 			return
 		}
 		since := n.Sample.At.Sub(t.At)
+		process := lookup.Processes(n, len(t.Rows))
 		for _, row := range t.Rows {
-			p := n.Process(row.Thread)
+			p := process(row.Thread)
 			if p == nil || p.System() || since > p.Time+time.Second {
 				continue
 			}
@@ -103,10 +105,19 @@ func holdsPurge(v *rule.View, n *model.Node, t openTrx) bool {
 }
 
 func idleTransactions(v *rule.View) []model.Finding {
+	blockers := map[*model.Node]uint64{}
+	for _, n := range v.Nodes {
+		if n.Up() && n.Status().RowLockWaits.V > 0 {
+			blockers[n] = mainBlocker(n)
+		}
+	}
 	return oldestOf(
 		v, func(n *model.Node, t openTrx) bool {
 			if !t.p.Idle() || t.Locked+t.Modified == 0 {
 				return false
+			}
+			if main := blockers[n]; main != 0 { // an older one would be taken for the cause
+				return t.Thread == main && t.p.Time >= idleBlocking
 			}
 			othersWait := n.Status().RowLockWaits.Or(0) > 0
 			return t.p.Time >= idleAfter || (othersWait && t.p.Time >= idleBlocking)
@@ -145,6 +156,21 @@ func idleTransactions(v *rule.View) []model.Finding {
 			}
 			return f
 		})
+}
+
+// mainBlocker returns the thread that holds up the most others and has done so for a while, or 0.
+func mainBlocker(n *model.Node) (id uint64) {
+	all := threads.Of(n)
+	if !slices.ContainsFunc(all, func(t threads.Thread) bool { return t.Wait != nil && t.Wait.Age >= idleBlocking }) {
+		return 0
+	}
+	most := 0
+	for i := range all {
+		if all[i].Blocks > most {
+			id, most = all[i].ID, all[i].Blocks
+		}
+	}
+	return id
 }
 
 // rollbackClause describes what a kill would roll back.

@@ -33,6 +33,9 @@ func findWaits(v *rule.View) []model.Finding {
 			}
 			continue
 		}
+		if n.Sample.Slow.Locks == nil && threads.ShowsWaits(n.Sample) { // the holder is about to be read
+			v.Suspect(model.LevelNotice)
+		}
 		f.Nodes = append(f.Nodes, n.ID)
 		for _, s := range stalls {
 			clients += len(s.Clients)
@@ -56,18 +59,30 @@ func findWaits(v *rule.View) []model.Finding {
 		f.Level = model.LevelCritical
 	}
 	f.Why = "Each of them keeps a request of the application waiting, and a connection in use."
-	next := "Find out what they wait for before you end anything: " +
-		"the waiting clients are the victims, and new ones would take their place."
-	if main.Holder != 0 && !main.Inferred {
-		next = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.",
-			main.Holder)
+	f.Advice = waitAdvice(mainNode, &main)
+	if len(f.Nodes) == 1 && (!main.Inferred || main.Lock == model.LockRow) {
+		f.Thread = main.Holder
 	}
-	const look = "Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known."
-	f.Advice = append(step.CancelFlush(mainNode), step.Harmless(look, next)...)
 	if main.State == loginState {
 		explainLogins(mainNode, &f)
 	}
 	return []model.Finding{f}
+}
+
+func waitAdvice(n *model.Node, main *threads.Stall) []step.Step {
+	next := "Find out what they wait for before you end anything: " +
+		"the waiting clients are the victims, and new ones would take their place."
+	named := main.Holder != 0 && !main.Inferred
+	if named {
+		next = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.",
+			main.Holder)
+	}
+	const look = "Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known."
+	if l := n.Sample.Slow.Locks; main.Lock == model.LockRow && l != nil && l.Left > 0 && !named {
+		next = "The queue is too long for the server to name the holder without stalling. " +
+			"It names it as soon as at most 100 clients wait; Ctrl-K in Queries shortens the queue."
+	}
+	return append(step.CancelFlush(n), step.Harmless(look, next)...)
 }
 
 // stopsWrites reports whether a crowd with writers in it has long stood on a node whose clients commit nothing.
@@ -90,8 +105,12 @@ func waitsFor(s *threads.Stall) string {
 	if s.Object != "" && s.Lock != model.LockUser { // its name is a literal
 		text += " on " + mark.Label(s.Object)
 	}
-	if s.Holder != 0 && !s.Inferred {
+	switch {
+	case s.Holder == 0:
+	case !s.Inferred:
 		text += fmt.Sprintf(" that thread %d holds", s.Holder)
+	case s.Lock == model.LockRow:
+		text += fmt.Sprintf(" that thread %d may hold", s.Holder)
 	}
 	return text
 }

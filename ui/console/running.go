@@ -59,7 +59,7 @@ type Running struct {
 // ProgressMsg reports the progress or the end of a run.
 type ProgressMsg struct {
 	run      *Running
-	progress actions.Progress
+	progress *[]actions.Progress
 	over     bool
 }
 
@@ -75,7 +75,7 @@ func (s *Console) Listen(r *Running) tea.Cmd {
 	return func() tea.Msg {
 		select {
 		case news, ok := <-r.Job.Progress():
-			return ProgressMsg{r, news, !ok}
+			return ProgressMsg{r, r.withWaiting(news), !ok}
 		case <-s.Ctx.Done():
 			return nil
 		}
@@ -85,17 +85,34 @@ func (s *Console) Listen(r *Running) tea.Cmd {
 // HandleProgress records a run's progress and waits for more.
 func (s *Console) HandleProgress(msg ProgressMsg) tea.Cmd {
 	r := msg.run
-	r.update(msg.progress)
-	switch {
-	case msg.over:
+	if msg.over {
 		r.Over, r.Took, r.Until = true, s.Now().Sub(r.Began), s.Present().At
 		return r.OnEnd
-	case msg.progress.Step >= 0 && msg.progress.Step < len(r.Steps):
-		r.Steps[msg.progress.Step] = msg.progress
-	default:
-		r.Overall = msg.progress
+	}
+	for _, news := range *msg.progress {
+		r.update(news)
+		if news.Step >= 0 && news.Step < len(r.Steps) {
+			r.Steps[news.Step] = news
+		} else {
+			r.Overall = news
+		}
 	}
 	return s.Listen(r)
+}
+
+// withWaiting adds the updates that have arrived behind the first, since each message costs a frame.
+func (r *Running) withWaiting(first actions.Progress) *[]actions.Progress {
+	const manySteps, frame = 100, 100 * time.Millisecond
+	if len(r.Plan.Steps) > manySteps {
+		time.Sleep(frame)
+	}
+	all := []actions.Progress{first}
+	for range len(r.Job.Progress()) {
+		if news, ok := <-r.Job.Progress(); ok {
+			all = append(all, news)
+		}
+	}
+	return &all
 }
 
 // update keeps the output of a step; its progress is shown beside the step.

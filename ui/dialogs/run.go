@@ -2,6 +2,7 @@ package dialogs
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	tea "charm.land/bubbletea/v2"
@@ -107,10 +108,16 @@ func (m *RunMode) StepLines(e *console.Env, width int) []string {
 	return m.steps(e, e.PlanPage(width, false)).Lines()
 }
 
+// maxRunSteps keeps a frame cheap while thousands are killed.
+const maxRunSteps = 50
+
 func (m *RunMode) steps(e *console.Env, p *console.Page) *console.Page {
 	const stage = 10
 	node := nodeWidth(m.Run.Plan, p.Width)
-	for _, i := range m.order() {
+	for shown, i := range m.order() {
+		if shown == maxRunSteps {
+			return p.Note(e.St.Dim, fmt.Sprintf("and %d more: the audit log has them all", len(m.Run.Steps)-shown))
+		}
 		step, news := &m.Run.Plan.Steps[i], &m.Run.Steps[i]
 		l := e.Line(p.Width).To(1).Field(e.StageStyle(news.Stage), console.StageWords[news.Stage], stage+1, false)
 		p.Add(l.Field(e.St.Accent, step.Where(), node, false).Fill("", " ", 2).Put(e.St.Text, step.Text).String())

@@ -25,6 +25,7 @@ type threadCounts struct {
 	clients      int // idle, and without room
 	unread       int // running, and beyond the row limit
 	unreadIdle   int // the others beyond it
+	cut          int // long-running, and only the start of their statement is known
 	outside      int // tagged, and not in the list
 	nodes        int // with a process list
 	own, failed  []string
@@ -40,6 +41,9 @@ func countThreads(q *Queries) threadCounts {
 		}
 		if t.Active() {
 			r.running++
+			if t.Time >= time.Second && strings.HasSuffix(t.Statement(), "…") {
+				r.cut++
+			}
 			if t.Wait != nil {
 				r.blocked++
 			}
@@ -232,6 +236,9 @@ func (q *Queries) warning() string {
 	var parts []string
 	if q.counts.unread > 0 {
 		parts = append(parts, fmt.Sprintf("about %d more are running: only the longest are listed", q.counts.unread))
+	}
+	if q.counts.cut > 0 && q.List.Filter != nil {
+		parts = append(parts, "the filter sees only the start of "+phrase.Count(q.counts.cut, "long statement"))
 	}
 	if len(q.counts.own) > 0 {
 		text := "only own threads on " + strings.Join(q.counts.own, ", ")

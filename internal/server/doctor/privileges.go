@@ -72,7 +72,7 @@ func toWatch(s *model.Server) []privilege {
 	}
 	return []privilege{
 		{
-			id: "process", purpose: watching, names: "PROCESS", probe: "SELECT 1 FROM information_schema.INNODB_TRX LIMIT 1",
+			id: "process", purpose: watching, names: "PROCESS", probe: needs.ProcessProbe,
 			without: "other accounts' processes, transactions and locks; the verdict is never OK",
 			reads:   []string{"processes", "transactions", "row locks", "latest deadlock"},
 		},

@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -50,7 +51,7 @@ const (
 func readLocks(ctx context.Context, s *ask.Session, totalOrder bool) (*locks, error) {
 	sample := &model.Sample{Server: s.Server}
 	for _, st := range []*ask.Statement{ask.Transactions, ask.Locks, ask.Processes} {
-		if err := s.AskAll(ctx, st, sample, listedRows); err != nil {
+		if err := s.AskAll(ctx, st, sample, cmp.Or(st.Cadence.Rows, listedRows)); err != nil {
 			return nil, err
 		}
 	}
@@ -134,7 +135,7 @@ func (l *locks) on(tables []ddl.Name) []Note {
 func (l *locks) unseen(hasTables bool) []Note {
 	slow := &l.node.Sample.Slow
 	switch {
-	case slow.Locks.Left > 0:
+	case !slow.Locks.Complete() || !slow.Transactions.Complete():
 		return []Note{note(LocksUnseen, Unknown, "it has too many locks to read them all")}
 	case slow.Locks.Metadata || !hasTables:
 		return nil

@@ -1,0 +1,70 @@
+package ask
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/model"
+)
+
+// abandoned is the set of statements whose answer this process gave up on. That does not end the server's work.
+var abandoned sync.Map
+
+// sentTo identifies a statement by as much as SHOW PROCESSLIST has of it.
+type sentTo struct{ server, start string }
+
+// query sends a query, if its cost allows that now.
+func (s *Session) query(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
+	growth, _ := cost.Of(sql)
+	if growth == cost.Fixed {
+		return s.Wire.query(ctx, sql, most, head, row)
+	}
+	if err := s.admit(ctx, growth); err != nil {
+		return err
+	}
+	key := sentTo{s.Server.UUID, sql[:min(len(sql), showTextLimit)]}
+	if err := s.refuseIfRunning(ctx, key); err != nil {
+		return err
+	}
+	err := s.Wire.query(ctx, sql, most, head, row)
+	if err != nil && ctx.Err() != nil {
+		abandoned.Store(key, true)
+	}
+	return err
+}
+
+func (s *Session) admit(ctx context.Context, growth cost.Growth) error {
+	if !s.load.Decides(growth, time.Now()) {
+		var status model.Status
+		if err := s.Each(ctx, cost.LoadSQL, 2, func(r Row) { status.Set(r.Raw(0), r.Text(1, 32)) }); err != nil {
+			return err
+		}
+		s.load = cost.LoadOf(&status, time.Now())
+	}
+	return s.load.Admit(growth)
+}
+
+// refuseIfRunning keeps a statement that was abandoned from being sent again while the server still works on it.
+func (s *Session) refuseIfRunning(ctx context.Context, key sentTo) error {
+	if _, was := abandoned.Load(key); !was {
+		return nil
+	}
+	running := false
+	err := s.Wire.query(ctx, "SHOW PROCESSLIST", maxRows, func([]string) error { return nil }, func(r Row) {
+		if len(r) > 7 && r.Num(5).V > 0 && strings.HasPrefix(r.Raw(7), key.start) {
+			running = true
+		}
+	})
+	switch {
+	case err != nil:
+		return err
+	case running:
+		return fmt.Errorf("%w: it still works on the last such statement", cost.ErrRefused)
+	}
+	abandoned.Delete(key)
+	return nil
+}

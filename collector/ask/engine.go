@@ -1,0 +1,64 @@
+package ask
+
+import (
+	"context"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/server/innodb"
+	"github.com/galeratop/galeratop/model"
+)
+
+// engineReading lets the transactions and the locks, which are read one after the other, share InnoDB's status.
+type engineReading struct {
+	innodb.Status
+	at time.Time
+}
+
+func (s *Session) readEngine(ctx context.Context) error {
+	if time.Since(s.engine.at) < time.Second {
+		return nil
+	}
+	return s.Each(ctx, "SHOW ENGINE INNODB STATUS", 3, func(r Row) {
+		s.engine = engineReading{innodb.Parse(r.Raw(2)), time.Now()}
+	})
+}
+
+func (s *Session) transactionsFromEngine(ctx context.Context, sample *model.Sample) error {
+	if err := s.readEngine(ctx); err != nil {
+		return err
+	}
+	list, waiting := &model.Transactions{}, 0
+	for i := range s.engine.Transactions {
+		t := &s.engine.Transactions[i]
+		if t.Thread == 0 {
+			continue
+		}
+		list.Rows = append(list.Rows, t.Transaction)
+		if t.Wait != nil {
+			waiting++
+		} else if !t.HasView {
+			list.Viewless = append(list.Viewless, t.Thread)
+		}
+	}
+	list.Left = s.engine.left(sample, waiting)
+	sample.Slow.Transactions = list
+	return nil
+}
+
+func (s *Session) waitsFromEngine(ctx context.Context, sample *model.Sample) error {
+	if err := s.readEngine(ctx); err != nil {
+		return err
+	}
+	locks := sample.Slow.Locks
+	locks.Waits = s.engine.Waits(sample)
+	locks.Left = s.engine.left(sample, len(locks.Waits))
+	return nil
+}
+
+// left returns how many transactions the text lacks at least, by the server's count of those that wait.
+func (e *engineReading) left(sample *model.Sample, waiting int) int {
+	if !e.Partial {
+		return 0
+	}
+	return max(int(sample.Status.RowLockWaits.V)-waiting, 1)
+}

@@ -1,0 +1,2 @@
+// Package pileup tests the whole program on real servers where thousands of clients wait for one lock.
+package pileup

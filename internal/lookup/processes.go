@@ -1,0 +1,17 @@
+package lookup
+
+import "github.com/galeratop/galeratop/model"
+
+// Processes returns n.Process for a caller that will look up so many threads. An index pays off for more than a few.
+func Processes(n *model.Node, lookups int) func(id uint64) *model.Process {
+	const few = 30
+	if lookups <= few {
+		return n.Process
+	}
+	rows := n.Sample.Processes.Rows
+	index := make(map[uint64]*model.Process, len(rows))
+	for i := range rows {
+		index[rows[i].ID] = &rows[i]
+	}
+	return func(id uint64) *model.Process { return index[id] }
+}

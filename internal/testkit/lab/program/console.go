@@ -1,0 +1,85 @@
+//go:build linux
+
+package program
+
+import (
+	"io"
+	"os"
+	"os/exec"
+	"regexp"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/charmbracelet/x/vt"
+	"github.com/creack/pty"
+)
+
+// Console is a program on an emulated screen of 160x50.
+type Console struct {
+	Cmd *exec.Cmd
+	Pty *os.File
+
+	tb     testing.TB
+	mutex  sync.Mutex
+	screen *vt.Emulator
+	ended  chan struct{}
+}
+
+// OnScreen starts a process on a pseudo-terminal. It is killed at the end of the test.
+func OnScreen(tb testing.TB, cmd *exec.Cmd) *Console {
+	tb.Helper()
+	cmd.Env = append(cmd.Environ(), "TERM=xterm-256color", "LANG=C.UTF-8")
+	file, err := pty.StartWithSize(cmd, &pty.Winsize{Cols: 160, Rows: 50})
+	Must(tb, err)
+	c := &Console{Cmd: cmd, Pty: file, tb: tb, screen: vt.NewEmulator(160, 50), ended: make(chan struct{})}
+	go func() { _, _ = io.Copy(io.Discard, c.screen) }() // its answers to queries
+	go func() {
+		defer close(c.ended)
+		_, _ = io.Copy(c, file)
+		_ = cmd.Wait()
+	}()
+	tb.Cleanup(c.Close)
+	return c
+}
+
+func (c *Console) Write(p []byte) (int, error) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.screen.Write(p)
+}
+
+// Text returns what the screen shows.
+func (c *Console) Text() string {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.screen.String()
+}
+
+// Shows waits until the screen matches a pattern.
+func (c *Console) Shows(pattern string) {
+	c.tb.Helper()
+	wanted := regexp.MustCompile(pattern)
+	for end := time.Now().Add(time.Minute); !wanted.MatchString(c.Text()); time.Sleep(30 * time.Millisecond) {
+		if time.Now().After(end) {
+			c.tb.Fatalf("the screen does not show %s:\n%s", pattern, c.Text())
+		}
+	}
+}
+
+// Press types each text after a pause: a dialog ignores a key that comes before it can be read.
+func (c *Console) Press(texts ...string) {
+	c.tb.Helper()
+	for _, text := range texts {
+		time.Sleep(600 * time.Millisecond)
+		_, err := c.Pty.WriteString(text)
+		Must(c.tb, err)
+	}
+}
+
+// Close kills the process, and waits for it.
+func (c *Console) Close() {
+	_ = c.Cmd.Process.Kill()
+	<-c.ended
+	_ = c.Pty.Close()
+}
