@@ -2,6 +2,7 @@ package kill
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -144,6 +145,10 @@ func (k *killPlanner) queryEffects() {
 	case k.mayStayOpen:
 		p.Unknowns = append(p.Unknowns, "whether the statement started a transaction that stays open and keeps its locks; X would end it")
 	}
+	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
+		p.Unknowns = append(p.Unknowns, "whether a statement that waits for a row gets error 1213 instead, as it does "+
+			"under Galera: its transaction is then rolled back, and the application may retry it")
+	}
 	for _, n := range k.nodes {
 		if n.Sample.Server.Flavour != model.FlavourMariaDB {
 			p.Unknowns = append(p.Unknowns, "this server has no query IDs: if the statement ends between the last check and KILL "+
@@ -152,6 +157,13 @@ func (k *killPlanner) queryEffects() {
 		}
 	}
 	k.commonUnknowns()
+}
+
+func (k *killPlanner) killsRowWaiter(n *model.Node) bool {
+	chosen := func(w model.LockWait) bool {
+		return w.Kind == model.LockRow && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Waiter}]
+	}
+	return n.Sample.Server.Flavour == model.FlavourMariaDB && slices.ContainsFunc(threads.Waits(n), chosen)
 }
 
 // noteBlockers says so if the plan kills the victims of a lock, and not its holder.

@@ -54,12 +54,11 @@ func (k *killer) row(ctx context.Context) (*model.Process, time.Time, error) {
 	return r.rows[id], r.at, nil
 }
 
-// steadyRow is row, and looks again at a thread that has begun to wait for total order isolation. Whenever one leaves
-// the queue for a metadata lock, MariaDB shows all the others in that state for an instant.
+// steadyRow is row, and looks again at what MariaDB may misreport for an instant; see steady in package ask.
 func (k *killer) steadyRow(ctx context.Context) (p *model.Process, read time.Time, err error) {
 	for range 5 {
 		p, read, err = k.row(ctx)
-		if p == nil || p.State != threads.Isolated || threads.RunsDDL(p) {
+		if p == nil || threads.RunsDDL(p) || (p.State != threads.Isolated && p.Command != "Busy") {
 			break
 		}
 		time.Sleep(minPollInterval)

@@ -138,6 +138,26 @@ func addProcess(s *model.Sample, p model.Process) {
 	s.Processes.Rows = append(s.Processes.Rows, p)
 }
 
+// steady takes from the last list what MariaDB misreports for an instant. A thread that another reader has locked is
+// Busy, without a statement. And whenever one leaves the queue for a table, the others seem to wait for isolation.
+func steady(rows, last []model.Process) {
+	flickers := map[uint64]*model.Process{}
+	for i := range rows {
+		if p := &rows[i]; p.Command == "Busy" || (p.State == threads.Isolated && p.Active() && !threads.RunsDDL(p)) {
+			flickers[p.ID] = p
+		}
+	}
+	for i := 0; i < len(last) && len(flickers) > 0; i++ {
+		was, p := &last[i], flickers[last[i].ID]
+		if p == nil || p.Time < max(was.Time, time.Second) {
+			continue
+		}
+		if p.Command == "Busy" || threads.WaitsForLock(was) {
+			p.DB, p.Command, p.State, p.Query, p.Cut = was.DB, was.Command, was.State, was.Query, was.Cut
+		}
+	}
+}
+
 func startProcesses(s *model.Sample) {
 	s.Processes = model.Processes{Rows: s.Processes.Rows[:0], OwnOnly: !s.Server.CanSeeAll}
 	if s.Processes.OwnOnly {

@@ -3,6 +3,7 @@ package ask
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -38,6 +39,23 @@ func TestALineCommentHidesNothingOfAStatement(t *testing.T) {
 		p := &s.Processes.Rows[0]
 		if !threads.RunsDDL(p) || threads.DescribeDDL(p) != "ALTER TABLE shop.orders" || p.Cut {
 			t.Errorf("%q is read as %+v", before, p)
+		}
+	}
+}
+
+func TestARowThatFlickersKeepsItsStatement(t *testing.T) {
+	was := model.Process{
+		ID: 7, User: "app", Command: "Query", Time: time.Minute, State: "Waiting for table metadata lock", Query: "SELECT 1",
+	}
+	for _, c := range []struct {
+		command, state string
+		time           time.Duration
+		kept           bool
+	}{{"Busy", "", time.Minute, true}, {"Query", threads.Isolated, time.Minute, true}, {"Busy", "", time.Second, false}} {
+		rows := []model.Process{{ID: 7, User: "app", Command: c.command, State: c.state, Time: c.time}}
+		steady(rows, []model.Process{was})
+		if (rows[0] == was) != c.kept {
+			t.Errorf("%+v: %+v", c, rows[0])
 		}
 	}
 }

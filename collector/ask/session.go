@@ -36,6 +36,8 @@ type Session struct {
 	load   cost.Load
 	engine engineReading
 	texts  textMemory
+
+	lastList []model.Process
 }
 
 // Open connects, identifies the server and sets up the session as internal/server/dial says.

@@ -40,7 +40,9 @@ func (s *Session) AskThreads(
 	if err := s.Ask(ctx, list, sample, rows, first...); err != nil {
 		return err
 	}
+	steady(sample.Processes.Rows, s.lastList)
 	sample.Processes.Arrange(s.Thread)
+	s.lastList = sample.Processes.Rows
 	listed := time.Now()
 	missing := s.texts.fill(sample.Processes.Rows, listed, allTexts)
 	if len(missing) == 0 || listed.Before(s.texts.next) {

@@ -134,11 +134,11 @@ func stage(tb testing.TB, n *cluster.Node, s shape) *pileUp {
 }
 
 func (p *pileUp) wait(c *sql.Conn, statement string) {
-	const interrupted = 1317
+	const interrupted, underGalera = 1317, 1213
 	switch _, err := c.ExecContext(context.Background(), statement); {
 	case err == nil:
 		p.served.Add(1)
-	case ask.IsServerError(err, interrupted):
+	case ask.IsServerError(err, interrupted, underGalera):
 		p.interrupted.Add(1)
 	}
 }
