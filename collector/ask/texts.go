@@ -2,7 +2,7 @@ package ask
 
 import (
 	"context"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/cost"
@@ -88,12 +88,12 @@ func (s *Session) readTexts(ctx context.Context, ids []uint64) error {
 	ids = ids[:min(len(ids), max(firstBatch, growth*len(m.of)), cost.BytesPerSecond/(m.meanSize+perRow))]
 	read, size := model.Sample{Server: s.Server}, 0
 	st := withTextLimit(ThreadsOf(ids), longTextLimit)
+	st.Forms = slices.DeleteFunc(st.Forms, func(f Form) bool { return f.PerfS }) // it has only a kilobyte
 	st.Row = func(_ *model.Sample, r Row) {
 		size += len(r.Raw(8))
 		t := longText{asked: begin}
 		t.text, _ = r.statement(8, longTextLimit)
 		t.start, t.cut = r.statement(8, QueryLimit)
-		t.start = strings.Clone(t.start)
 		m.of[thread(r, 0)] = t
 	}
 	err := s.Ask(ctx, st, &read, len(ids))

@@ -107,7 +107,7 @@ func holdsPurge(v *rule.View, n *model.Node, t openTrx) bool {
 func idleTransactions(v *rule.View) []model.Finding {
 	blockers := map[*model.Node]uint64{}
 	for _, n := range v.Nodes {
-		if n.Up() && n.Status().RowLockWaits.V > 0 {
+		if n.Up() && threads.ShowsWaits(n.Sample) {
 			blockers[n] = mainBlocker(n)
 		}
 	}
@@ -116,8 +116,8 @@ func idleTransactions(v *rule.View) []model.Finding {
 			if !t.p.Idle() || t.Locked+t.Modified == 0 {
 				return false
 			}
-			if main := blockers[n]; main != 0 { // an older one would be taken for the cause
-				return t.Thread == main && t.p.Time >= idleBlocking
+			if main := blockers[n]; main != 0 && main != t.Thread { // it would be taken for the cause
+				return false
 			}
 			othersWait := n.Status().RowLockWaits.Or(0) > 0
 			return t.p.Time >= idleAfter || (othersWait && t.p.Time >= idleBlocking)
