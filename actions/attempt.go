@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -179,7 +179,7 @@ func (r *Runner) explain(ctx context.Context, n *model.Node) *model.Outage {
 		}
 	}
 	found := make([]*errorlog.Host, len(nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, node := range nodes {
 		all.Go(func() {
 			if log, _ := r.Options.Hosts.Log(ctx, node); log != nil { // the rest of the evidence comes with the error

@@ -2,9 +2,9 @@ package actions
 
 import (
 	"context"
-	"sync"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -18,7 +18,7 @@ type NodeOptions struct {
 // Files reads the nodes' option files concurrently and returns them in node order.
 func (h *Hosts) Files(ctx context.Context, nodes []*model.Node) []NodeOptions {
 	out := make([]NodeOptions, len(nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range nodes {
 		all.Go(func() {
 			name, facts := h.Of(n)

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
@@ -18,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -168,7 +168,7 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	}
 	facts.Flavour = cmp.Or(facts.Flavour, r.Installed.Flavour)
 	r.Flavour = facts.Flavour
-	var all sync.WaitGroup
+	var all safe.Group
 	for _, part := range parts {
 		all.Go(part)
 	}
@@ -198,7 +198,7 @@ func (r *Reading) readStart(ctx context.Context, own startup.Host, before *Readi
 		r.Start, r.NoLock, r.NoHold = before.Start, before.NoLock, before.NoHold
 		return
 	}
-	var probe sync.WaitGroup
+	var probe safe.Group
 	probe.Go(func() { r.NoLock = host.CanLock(ctx, own.Transport, own.Name, own.Facts) })
 	probe.Go(func() { r.NoHold = r.Service.CanHold(ctx, own.Transport, own.Name) })
 	r.Start = own.Read(ctx, r.State)
@@ -221,7 +221,7 @@ func (h *Hosts) Changed(ctx context.Context, n *model.Node, since *Reading) bool
 // InspectAll inspects the nodes' hosts concurrently and returns the readings in node order.
 func (h *Hosts) InspectAll(ctx context.Context, nodes []*model.Node, now func() time.Time) []*Reading {
 	out := make([]*Reading, len(nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range nodes {
 		all.Go(func() { out[i] = h.Inspect(ctx, n, now) })
 	}

@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/logs/notes"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,7 +24,7 @@ func (h *Hosts) LeaveNotes(ctx context.Context, nodes []*model.Node, note func(*
 	ctx, cancel := context.WithTimeout(ctx, noteTimeout)
 	defer cancel()
 	failures := make([]error, len(nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range nodes {
 		all.Go(func() {
 			name, facts := h.Of(n)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -181,16 +182,40 @@ func (r *Run) stage(step int) Stage {
 func (r *Run) run(ctx context.Context) {
 	defer close(r.finished)
 	defer r.links.close()
+	var stopped string
+	if err := safe.Try("the action", func() { stopped = r.perform(ctx) }); err != nil {
+		stopped = r.stopAs("internal-error", err.Error())
+		r.fail(stopped)
+	}
+	if ctx.Err() == nil {
+		r.Runner.forget(r) // whoever started it is still there to show its result
+	}
+	r.end(stopped)
+}
+
+// perform returns why the run stopped early, or "".
+func (r *Run) perform(ctx context.Context) (stopped string) {
 	if reason := r.admit(); reason != "" {
 		r.halt(0, reason)
-		r.end(reason)
-		return
+		return reason
 	}
 	r.Publish(Progress{Step: -1, Stage: Running, Text: "running"})
 	ctx = context.WithoutCancel(ctx) // never abandon a statement in flight
-	shared := make(chan error, 1)
-	go func() { shared <- r.Runner.shareDecision(ctx) }() // beside the steps: clients may be waiting
-	stopped := ""
+	var sharing safe.Group
+	var unshared error
+	sharing.Go(func() { unshared = r.Runner.shareDecision(ctx) }) // beside the steps: clients may be waiting
+	stopped = r.runSteps(ctx)
+	sharing.Wait()
+	if unshared != nil {
+		r.Note = strings.TrimPrefix(r.Note+"; "+unshared.Error(), "; ")
+	}
+	return stopped
+}
+
+func (r *Run) runSteps(ctx context.Context) (stopped string) {
+	if r.action.Release != nil {
+		defer r.action.Release(r)
+	}
 	for i := range r.Plan.Steps {
 		if stopped = r.step(ctx, i); stopped != "" {
 			r.halt(i, stopped)
@@ -201,13 +226,20 @@ func (r *Run) run(ctx context.Context) {
 		r.action.Verify(ctx, r, steps)
 		r.settleUnverified()
 	}
-	if r.action.Release != nil {
-		r.action.Release(r)
+	return stopped
+}
+
+// fail ends the steps after a panic. Those that have begun, or else the next, have failed.
+func (r *Run) fail(why string) {
+	failed := false
+	for i := range r.Plan.Steps {
+		switch stage := r.stage(i); {
+		case stage == Running, stage == Verifying, stage == Waiting && !failed:
+			failed = true
+			r.Publish(Progress{Step: i, Stage: Wrong, Text: why})
+		}
 	}
-	if err := <-shared; err != nil {
-		r.Note = strings.TrimPrefix(r.Note+"; "+err.Error(), "; ")
-	}
-	r.end(stopped)
+	r.halt(0, "an earlier step failed")
 }
 
 // admit checks that the run may start and logs its intent. It returns the reason for a refusal, or "".
@@ -237,7 +269,9 @@ func (r *Run) admit() string {
 	if err != nil {
 		return r.stopAs("no-audit", fmt.Sprintf("cannot write the audit log, so nothing is done: %v", err))
 	}
+	r.mutex.Lock()
 	r.audit = audit
+	r.mutex.Unlock()
 	if r.action.Exclusive {
 		return r.stopAs(CodeBusy, o.Audit.busy(r.Plan.Cluster, audit.id))
 	}

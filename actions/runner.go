@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -47,6 +48,7 @@ type Runner struct {
 	// lastOperation holds each node's latest host operation, for its readings.
 	lastOperation map[string]readingSource
 	attempts      map[string]*Attempt // by node ID
+	untold        []*Run              // that run, or whose context had ended before them
 	unshared      atomic.Bool         // a decision is not noted on the hosts yet
 }
 
@@ -123,7 +125,10 @@ func MaxAge(s *model.Snapshot) time.Duration { return max(3*s.Interval, 3*time.S
 // Start runs a plan in the background. Cancelling ctx ends the run after the statement in flight.
 func (r *Runner) Start(ctx context.Context, p *Plan) *Run {
 	run := newRun(ctx, r, p)
-	go run.deliver()
-	go run.run(ctx)
+	r.mutex.Lock()
+	r.untold = append(r.untold, run)
+	r.mutex.Unlock()
+	safe.Go(run.deliver)
+	safe.Go(func() { run.run(ctx) })
 	return run
 }

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -28,7 +28,7 @@ func (b *bundle) readLogs(ctx context.Context) {
 	}
 	nodes := b.last.Nodes
 	logs, errs := make([]*host.History, len(nodes)), make([]error, len(nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range nodes {
 		all.Go(func() { logs[i], errs[i] = b.Hosts.LogTail(ctx, n) })
 	}

@@ -201,20 +201,18 @@ func (a *app) settle(
 	ctx context.Context, t *config.Target, trace bool,
 ) (s *model.Snapshot, untraced []string, err error) {
 	t.Refresh = 500 * time.Millisecond
-	hosts := hostsOf(t)
-	col := a.watcher(t, hosts)
-	s, stop, err := start(ctx, col, t, true)
-	if err != nil {
+	on := a.session(t, hostsOf(t), readsAll)
+	if err := on.start(ctx, true); err != nil {
 		return nil, nil, err
 	}
-	defer stop()
-	s = col.Worst(ctx, s)
+	defer on.stop()
+	s = on.Worst(ctx, on.first)
 	if trace && ctx.Err() == nil {
-		untraced, err = a.traceErrors(ctx, t, hosts, s)
+		untraced, err = a.traceErrors(ctx, on, on.Await(ctx))
 		if err != nil {
 			return nil, nil, err
 		}
-		s = settleAnew(ctx, col, s)
+		s = settleAnew(ctx, on.Collector, s)
 	}
 	return diagnosis.Acknowledged(s, actions.DefaultAcks().Of(s)), untraced, nil
 }

@@ -4,26 +4,23 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
 // traceErrors traces the nodes on which statements fail or, as the counters miss many errors, else all that answer. It
 // returns the names of those that it could not trace, and says why on the standard error.
-func (a *app) traceErrors(
-	ctx context.Context, t *config.Target, hosts actions.Hosts, s *model.Snapshot,
-) (missed []string, err error) {
-	traced := nodesToTrace(s)
+func (a *app) traceErrors(ctx context.Context, on *session, s *model.Snapshot) (missed []string, err error) {
+	hosts, traced := &on.hosts, nodesToTrace(s)
 	if byHand := lookup.Where(traced, canInstall); len(byHand) > 0 && !hosts.Known() {
 		for _, n := range byHand {
 			missed = append(missed, n.Name)
@@ -34,16 +31,16 @@ func (a *app) traceErrors(
 	if len(traced) == 0 {
 		return missed, nil
 	}
-	path, err := actions.AuditPath()
+	audit, err := auditOf(on.target)
 	if err != nil {
 		return nil, err
 	}
-	session := actions.Session{Cluster: clusterName(t, s), Production: t.Production, ReadOnly: t.ReadOnly}
-	audit := &actions.Audit{Path: path, ReadOnly: t.ReadOnly}
-	runner := actions.NewRunner(actions.Options{Driver: t.Driver, Session: session, Hosts: hosts, Audit: audit})
+	runner := on.runner(audit)
+	defer closeBalancers(runner.Options.Balancers)
+	session := runner.Options.Session
 	runner.Observe(s) // a run asks for a fresh one only before its single step
 	failures := make([]error, len(traced))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range traced {
 		all.Go(func() { failures[i] = traceNode(ctx, runner, nodes.Plan(s, session, n.ID, plugin.Action, ""), n) })
 	}

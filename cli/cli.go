@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,12 +11,14 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -37,7 +40,12 @@ func Main() int {
 		return exitOK
 	}
 	args := takeArgs(os.Args)
-	return run(context.Background(), args, streams{os.Stdin, os.Stdout, os.Stderr})
+	std, code := streams{os.Stdin, os.Stdout, os.Stderr}, make(chan int, 1)
+	command := func(ctx context.Context) { code <- run(ctx, args, std) }
+	if err := safe.Supervise(context.Background(), closeLimit+5*time.Second, command); err != nil {
+		return (&app{streams: std, err: err}).printError()
+	}
+	return <-code
 }
 
 // streams are stdin, stdout and stderr; tests replace them.
@@ -74,7 +82,9 @@ func (a *app) run(ctx context.Context, args []string) int {
 	root.SetOut(a.out)
 	root.SetErr(a.streams.err)
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
-	err := root.ExecuteContext(ctx)
+	var err error
+	bug := safe.Try("the command", func() { err = root.ExecuteContext(ctx) })
+	a.err = cmp.Or(bug, a.err)
 	stop()
 	a.close()
 	// Only command line syntax errors arrive here. A command's own error is stored in the app.
@@ -87,6 +97,9 @@ func (a *app) run(ctx context.Context, args []string) int {
 	a.warnOfPartings(apart.Default())
 	if where, diverted := statefile.Diverted(); diverted {
 		a.warn(where)
+	}
+	if bug, is := errors.AsType[*safe.Panic](context.Cause(ctx)); is && errors.Is(a.err, bug) {
+		return bug.ExitCode() // Main prints it
 	}
 	if a.err == nil {
 		return exitOK

@@ -17,11 +17,10 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight/gather"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/rolling"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/bundle"
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/history"
-	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/counters"
 	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/internal/terminal/fleet"
@@ -29,6 +28,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/verify"
 	"github.com/go-sql-driver/mysql"
 )
 
@@ -40,14 +40,27 @@ type consoleSetup struct {
 	driver                                              func(address string) (*mysql.Config, error) // for actions; nil for recordings
 	inspector                                           console.Inspector                           // nil for recordings
 	hosts                                               actions.Hosts
-	balancers                                           []balancer.Client // for actions
-	apart                                               *apart.Store      // known data divergence
+	runner                                              func(*actions.Audit) *actions.Runner
 	past, pastMetrics                                   func(context.Context) iter.Seq[*model.Snapshot]
 	history                                             *history.Server        // may be nil
 	commands                                            []console.UserCommand  // user-defined
 	health                                              []*console.HealthCheck // none for recordings
 	fleet                                               []string
 	visit                                               *fleet.Visit // nil outside a fleet
+}
+
+func (s *session) consoleSetup(
+	explain func(address string) (*mysql.Config, error), checkpoints func(*model.Snapshot) *verify.Store,
+) consoleSetup {
+	t, driver := s.target, s.options.Driver
+	inspector := inspect.NewInspector(driver)
+	inspector.ExplainDriver = explain
+	return consoleSetup{
+		cluster: clusterName(t, s.first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII,
+		bell: t.Bell, readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production,
+		inspector: inspector, driver: driver, hosts: s.hosts, runner: s.runner,
+		health: healthChecks(driver, &s.hosts, t.Privacy, s.Collector, s.options.Apart, checkpoints),
+	}
 }
 
 func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) error {
@@ -74,9 +87,6 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 			return day, nil
 		}
 	}
-	if len(s.balancers) > 0 {
-		opt.TrueClient = inspect.Balancers(s.balancers).TrueClient
-	}
 	opt.Notice = cmp.Or(s.enableActions(&opt), s.notice)
 	s.persistLayouts(&opt)
 	if s.hosts.Known() {
@@ -85,24 +95,28 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 			return gather.Node(ctx, &s.hosts, snap, n)
 		}
 	}
-	return errors.Join(ui.Run(ctx, feed, opt), unfinishedRestart(ctx, opt.Rolling, feed))
+	err := ui.Run(ctx, feed, opt)
+	if err != nil && errors.Is(err, context.Cause(ctx)) { // of two errors, that one would only hide what is left to do
+		return cmp.Or(a.closeConsole(ctx, &opt, feed), err)
+	}
+	return errors.Join(err, a.closeConsole(ctx, &opt, feed))
 }
 
-// unfinishedRestart returns an error that says what is left, if the console was closed in the middle of its own
-// restart.
-func unfinishedRestart(ctx context.Context, r console.Roller, feed console.Feed) error {
-	guide, ok := r.(*rolling.Assistant)
-	if !ok {
+// closeConsole returns an error that says what is left, if the console was closed in the middle of an action or of its
+// own restart.
+func (a *app) closeConsole(ctx context.Context, opt *console.Options, feed console.Feed) error {
+	guide, acts := opt.Rolling.(*rolling.Assistant)
+	if !acts {
 		return nil
 	}
 	closed := make(chan error)
-	go func() { closed <- guide.Close(ctx) }()
+	safe.Go(func() { closed <- a.closeRunner(ctx, opt.Runner, guide.Close) })
 	for snapshots := feed.Snapshots(); ; { // it may have to return a node, and no screen passes them on any more
 		select {
 		case err := <-closed:
 			return err
 		case s, open := <-snapshots:
-			guide.Runner.Observe(s)
+			opt.Runner.Observe(s)
 			if !open {
 				return <-closed
 			}
@@ -158,10 +172,11 @@ func (s *consoleSetup) enableActions(o *console.Options) (notice string) {
 	if err != nil {
 		return "nothing can be changed from here: " + err.Error()
 	}
-	session := actions.Session{Cluster: s.cluster, Production: s.production, ReadOnly: s.readOnly}
-	o.Runner = actions.NewRunner(actions.Options{
-		Driver: s.driver, Session: session, Hosts: s.hosts, Balancers: s.balancers, Audit: audit, Apart: s.apart,
-	})
+	o.Runner = s.runner(audit)
+	session := o.Runner.Options.Session
+	if balancers := o.Runner.Options.Balancers; len(balancers) > 0 {
+		o.TrueClient = inspect.Balancers(balancers).TrueClient
+	}
 	o.Recovery = &recovery.Assistant{Runner: o.Runner, Hosts: &s.hosts, Session: session}
 	o.Rolling = &rolling.Assistant{Runner: o.Runner, Hosts: &s.hosts, Audit: audit, Session: session}
 	o.Bundle = s.bundleWriter(audit)

@@ -12,6 +12,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -25,6 +27,8 @@ func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 		cluster: "shop", production: true, hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
 		driver: func(string) (*mysql.Config, error) { return mysql.NewConfig(), nil },
 	}
+	on := new(app).session(&config.Target{Cluster: "shop", Production: true, Seeds: []string{"db1"}}, s.hosts, readsAll)
+	on.first, s.runner = &model.Snapshot{}, on.runner
 	opened := func(s *consoleSetup) (*recovery.Assistant, *actions.Audit) {
 		t.Helper()
 		var o console.Options

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/schema/ddl/summary"
@@ -95,7 +96,7 @@ func (a *app) alterTarget(ctx context.Context, t *config.Target, o runOptions, a
 	if err != nil {
 		return err
 	}
-	go w.ReadInput()
+	safe.Go(w.ReadInput)
 	_, order := alter.Unfinished(h)
 	switch {
 	case o.statement != "":

@@ -13,9 +13,9 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
 	"github.com/spf13/cobra"
@@ -72,7 +72,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	if d.scenario == fleetScenario {
 		return a.watchDemoFleet(ctx, o, look)
 	}
-	sim, err := demo.Start(ctx, o)
+	sim, err := demo.Start(context.WithoutCancel(ctx), o) // like a real cluster, it outlives a signal
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,8 @@ func (a *app) listScenarios() error {
 
 // demoHosts returns the simulated hosts. They start no real process.
 func demoHosts(sim *demo.Cluster) actions.Hosts {
-	return actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
+	way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
+	return actions.Hosts{Transport: way, Name: sim.HostOf, Traces: new(clue.Traces)}
 }
 
 // displayFlagsOnly overrides the connection flags, so that no real cluster's settings are used.
@@ -140,29 +141,22 @@ func (d *demoFlags) validate() error {
 func collectDemo(
 	ctx context.Context, scenario string, sim *demo.Cluster, look *config.Target,
 ) (c *collector.Collector, setup *consoleSetup, stop func(), err error) {
-	book, hosts, balancers := apart.New(""), demoHosts(sim), sim.Balancers()
 	o := collector.Options{
-		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Resolve: demo.NoSuchHost, Apart: book,
-		Log: hosts.Log, Size: hosts.Size, Resources: hosts.Resources, Balancers: balancers, Cluster: look.Cluster,
+		Seeds: sim.Addresses()[:1], Interval: look.Refresh, Driver: sim.Driver, Resolve: demo.NoSuchHost,
+		Apart: apart.New(""), Balancers: sim.Balancers(), Cluster: look.Cluster,
 	}
 	if sim.InPods() {
 		o.Pods = sim.Pods
 	}
-	c = collector.New(o)
-	first, stop, err := start(ctx, c, look, true)
-	if err != nil {
+	s := newSession(look, demoHosts(sim), o, readsAll)
+	s.balancers = sim.Balancers
+	if err := s.start(ctx, true); err != nil {
 		return nil, nil, nil, err
 	}
-	inspector := inspect.NewInspector(sim.Driver)
-	inspector.ExplainDriver = sim.ExplainDriver
-	return c, &consoleSetup{
-		cluster: first.Cluster, interval: look.Refresh, theme: look.Theme, noColor: look.NoColor, ascii: look.ASCII, bell: look.Bell,
-		readOnly: look.ReadOnly, privacy: look.Privacy, demo: scenario, inspector: inspector, driver: sim.Driver,
-		pastMetrics: func(ctx context.Context) iter.Seq[*model.Snapshot] { return sim.Before(ctx, look.Refresh) },
-		hosts:       hosts, apart: book, balancers: balancers, production: look.Production,
-		health: healthChecks(sim.Driver, &hosts, look.Privacy, c, book,
-			func(*model.Snapshot) *verify.Store { return new(verify.Store) }),
-	}, stop, nil
+	setup = new(s.consoleSetup(sim.ExplainDriver, func(*model.Snapshot) *verify.Store { return new(verify.Store) }))
+	setup.demo = scenario
+	setup.pastMetrics = func(ctx context.Context) iter.Seq[*model.Snapshot] { return sim.Before(ctx, look.Refresh) }
+	return s.Collector, setup, s.stop, nil
 }
 
 func (a *app) serveDemo(ctx context.Context, sim *demo.Cluster) error {

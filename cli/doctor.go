@@ -6,13 +6,13 @@ import (
 	"encoding/json"
 	"io"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/doctor"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -118,7 +118,7 @@ func discover(ctx context.Context, t *config.Target) *model.Snapshot {
 	t.Refresh = 500 * time.Millisecond
 	col := collectorOf(t, hostsOf(t))
 	ctx, cancel := context.WithCancel(ctx)
-	var running sync.WaitGroup
+	var running safe.Workers
 	running.Go(func() { col.Run(ctx) })
 	defer running.Wait()
 	defer cancel()

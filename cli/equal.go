@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -72,7 +73,7 @@ func (a *app) equalTarget(ctx context.Context, t *config.Target, audit *actions.
 		names[i] = s.Node(id).Name
 	}
 	w.Print("If the rows of " + strings.Join(names, ", ") + " are not the same, they stay different, and you will not be warned again.")
-	go w.ReadInput()
+	safe.Go(w.ReadInput)
 	name := w.Runner.Options.Session.Cluster
 	for {
 		line, err := w.Prompt(ctx, "Type "+name+" if all rows were compared and are the same, q to leave:")

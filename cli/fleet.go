@@ -65,18 +65,16 @@ func (c *fleetConfig) connect(ctx context.Context, name string, prompt bool) (*f
 	if err != nil {
 		return nil, err
 	}
-	hosts := hostsOf(t)
-	col := a.watcher(t, hosts)
-	first, stop, err := start(ctx, col, t, true)
-	if err != nil {
+	s := a.session(t, hostsOf(t), readsAll)
+	if err := s.start(ctx, true); err != nil {
 		a.close()
 		return nil, err
 	}
 	return &fleet.Source{
-		Feed: col, Refresh: t.Refresh, Judge: listed(t, actions.DefaultAcks()), Stop: func() { stop(); a.close() },
+		Feed: s.Collector, Refresh: t.Refresh, Judge: listed(t, actions.DefaultAcks()),
+		Stop: func() { s.stop(); a.close() },
 		Console: func(ctx context.Context, v *fleet.Visit) error {
-			setup := a.liveSetup(t, hosts, col, first)
-			defer closeBalancers(setup.balancers)
+			setup := liveSetup(s)
 			setup.fleet, setup.visit = c.names, v
 			return a.console(ctx, v.Feed, setup)
 		},

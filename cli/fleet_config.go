@@ -17,6 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -154,7 +155,7 @@ func (c *fleetConfig) dialer(name string, t *config.Target, members *sync.Map) f
 // each calls do for the clusters, some at a time, and returns their errors in the order of the names.
 func (c *fleetConfig) each(ctx context.Context, atOnce int, do func(i int, a *app, t *config.Target) error) []error {
 	errs, slots := make([]error, len(c.names)), make(chan struct{}, atOnce)
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, name := range c.names {
 		slots <- struct{}{}
 		all.Go(func() {

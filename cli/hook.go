@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -50,7 +51,7 @@ func (a *app) startFindingHook(ctx context.Context, argv []string) *findingHook 
 		},
 	}
 	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx)) // cancelled by stop
-	go c.work(ctx)
+	safe.Go(func() { c.work(ctx) })
 	return c
 }
 

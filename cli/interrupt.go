@@ -5,6 +5,8 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // pastInterrupt returns a context that outlives the first Ctrl-C, so that a procedure can still be undone. A second one
@@ -20,7 +22,7 @@ func (a *app) pastInterrupt(ctx context.Context) (context.Context, context.Cance
 		a.cleanups = append(a.cleanups, func() { signal.Stop(signals) })
 	}
 	lasting, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	go func() {
+	safe.Go(func() {
 		defer cancel()
 		for range 2 {
 			select {
@@ -31,7 +33,7 @@ func (a *app) pastInterrupt(ctx context.Context) (context.Context, context.Cance
 			case <-lasting.Done():
 			}
 		}
-	}()
+	})
 	return lasting, cancel
 }
 

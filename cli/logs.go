@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/logs/timeline"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
@@ -197,7 +197,7 @@ func awaitMembers(ctx context.Context, col *collector.Collector, s *model.Snapsh
 // fetchLogs reads the logs of all nodes at once, and notes in wish which nodes are Primary and which logs are missing.
 func fetchLogs(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, wish *timeline.Options) (sources []timeline.Source) {
 	found, errs := make([]timeline.Source, len(s.Nodes)), make([]error, len(s.Nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range s.Nodes {
 		all.Go(func() {
 			log, err := hosts.LogHistory(ctx, n)

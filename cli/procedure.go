@@ -8,9 +8,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/cli/walkthrough"
-	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -45,43 +45,41 @@ const withLinks = model.SubjectUsage
 func (a *app) startWalkthrough(
 	ctx context.Context, t *config.Target, hosts actions.Hosts, audit *actions.Audit, settle bool, more model.Subject,
 ) (w *walkthrough.Walkthrough, stop func(), err error) {
-	options := collectorOptions(t, hosts)
-	options.Apart = cmp.Or(a.apart, options.Apart)
-	if more&withLinks != 0 && hosts.Known() {
-		options.Resources = hosts.Resources
+	reads := readsLogs
+	if more&withLinks != 0 {
+		reads = readsResources
 	}
-	col := collector.New(options)
-	col.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectGrants | more)
+	s := a.session(t, hosts, reads)
+	s.Demand(model.SubjectMembers | model.SubjectVariables | model.SubjectGrants | more)
 	lasting, end := a.pastInterrupt(ctx)
 	started := context.AfterFunc(ctx, end) // until then there is nothing to undo
 	defer started()
-	polling, polls := pastSignals(ctx)
-	first, stopPolling, err := startMembers(polling, col, t)
-	polls()
-	if err != nil {
+	if err := s.start(ctx, true); err != nil {
 		end()
 		return nil, nil, err
 	}
-	stop = func() { stopPolling(); end() }
-	if settle {
-		if first = col.Settle(ctx, first); ctx.Err() != nil {
-			stop()
-			return nil, nil, ctx.Err()
-		}
+	err = requireGalera(s.first)
+	if err == nil && settle {
+		s.first = s.Settle(ctx, s.first)
+		err = ctx.Err()
 	}
-	session := actions.Session{Cluster: clusterName(t, first), Production: t.Production, ReadOnly: t.ReadOnly}
-	balancers := balancersOf(t)
-	runner := actions.NewRunner(actions.Options{
-		Driver: t.Driver, Session: session, Hosts: hosts, Balancers: balancers, Audit: audit, Apart: options.Apart,
-	})
-	runner.Observe(first)
+	if err != nil {
+		s.stop()
+		end()
+		return nil, nil, err
+	}
+	runner := s.runner(audit)
 	w = walkthrough.New(a.in, a.out, runner)
 	w.Lasting = lasting
 	if t.Privacy {
 		w.HideClients()
 	}
-	go w.Follow(col.Snapshots())
-	return w, func() { stopPolling(); end(); closeBalancers(balancers) }, nil
+	safe.Go(func() { w.Follow(s.Snapshots()) })
+	return w, func() {
+		_ = a.closeRunner(ctx, runner, nil) // the walkthrough has said what is left
+		s.stop()
+		end()
+	}, nil
 }
 
 func closeBalancers(all []balancer.Client) {

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // Exit codes of recover, besides the common ones.
@@ -102,7 +103,7 @@ func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions
 		return a.preview(w.Preview(ctx), o.json)
 	}
 	w.Brief = !o.details
-	go w.ReadInput()
+	safe.Go(w.ReadInput)
 	if o.keep != nil {
 		if err := confirmKeep(ctx, w, o.keep); err != nil {
 			return err

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
 )
@@ -65,7 +66,7 @@ func (a *app) runReplay(ctx context.Context, f config.Flags, since *timeFlag, lo
 	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	go p.Run(ctx)
+	safe.Go(func() { p.Run(ctx) })
 	before := func(context.Context) iter.Seq[*model.Snapshot] { return p.Before(backfillSpan) }
 	return a.console(ctx, p, consoleSetup{
 		interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell, readOnly: true, privacy: t.Privacy, past: before, notice: model.Printable(notice, 200),

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 const rollingHelp = `rolling restarts the servers of a cluster one at a time, the one that takes the writes last. Each is drained, stopped and
@@ -139,6 +140,6 @@ func (a *app) rollTarget(ctx context.Context, t *config.Target, hosts actions.Ho
 			return fmt.Errorf("not aborted: %w (%s)", err, m.Title)
 		}
 	}
-	go w.ReadInput()
+	safe.Go(w.ReadInput)
 	return withRefusedCode(w.Run(ctx))
 }

@@ -1,15 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"context"
 	"net"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
-	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
@@ -58,33 +53,20 @@ func (a *app) live(ctx context.Context, f config.Flags, wait bool) error {
 	if err != nil {
 		return err
 	}
-	hosts := hostsOf(t)
-	c := a.watcher(t, hosts)
-	polling, started := pastSignals(ctx)
-	first, stop, err := start(polling, c, t, wait)
-	started()
-	if err != nil {
+	s := a.session(t, hostsOf(t), readsAll)
+	if err := s.start(ctx, wait); err != nil {
 		return err
 	}
-	defer stop()
-	setup := a.liveSetup(t, hosts, c, first)
-	defer closeBalancers(setup.balancers)
-	return a.console(ctx, c, setup)
+	defer s.stop()
+	return a.console(ctx, s.Collector, liveSetup(s))
 }
 
-// liveSetup configures the console of a real cluster. The caller closes its balancers.
-func (a *app) liveSetup(t *config.Target, hosts actions.Hosts, c *collector.Collector, first *model.Snapshot) consoleSetup {
-	now := time.Now()
-	past, notice := recordedSnapshots(t, now.Add(-backfillSpan), now)
-	inspector := inspect.NewInspector(t.Driver)
-	inspector.ExplainDriver = t.ExplainDriver()
-	store := cmp.Or(a.apart, apart.Default())
+// liveSetup configures the console of a real cluster.
+func liveSetup(s *session) consoleSetup {
+	t, now := s.target, time.Now()
 	checkpoints := func(s *model.Snapshot) *verify.Store { return verify.StoreOf(clusterName(t, s), nil) }
-	return consoleSetup{
-		cluster: clusterName(t, first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell,
-		readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production, inspector: inspector, driver: t.Driver,
-		hosts: hosts, balancers: balancersOf(t), apart: store,
-		health: healthChecks(t.Driver, &hosts, t.Privacy, c, store, checkpoints), commands: customCommands(t),
-		past: past, notice: notice, history: t.History,
-	}
+	setup := s.consoleSetup(t.ExplainDriver(), checkpoints)
+	setup.past, setup.notice = recordedSnapshots(t, now.Add(-backfillSpan), now)
+	setup.commands, setup.history = customCommands(t), t.History
+	return setup
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
@@ -74,7 +75,7 @@ func (a *app) runSalvage(ctx context.Context, f config.Flags, o *salvageOptions)
 	}
 	// The work takes no context, so an interrupt leaves it behind.
 	done := make(chan error, 1)
-	go func() { done <- a.writeSalvage(saved, o) }()
+	safe.Go(func() { done <- a.writeSalvage(saved, o) })
 	select {
 	case err := <-done:
 		return err

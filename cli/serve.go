@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/serving/serve"
 	"github.com/galeratop/galeratop/model"
@@ -77,10 +78,10 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	col.Demand(model.SubjectLiveVariables)
 	// Unlike other commands, it goes on whatever the servers say: a refused password may be put right on their side.
 	done := make(chan struct{})
-	go func() {
+	safe.Go(func() {
 		defer close(done)
 		col.Run(ctx)
-	}()
+	})
 	serve.New(o.Options).Run(ctx, col.Snapshots())
 	<-done
 	return nil

@@ -36,7 +36,7 @@ func namesFiles(f *config.Flags) bool {
 func quietCollector(t *config.Target) *collector.Collector {
 	o := collectorOptions(t, actions.Hosts{})
 	o.Identify = identifier(t, hostsOf(t))
-	return collector.New(o)
+	return newSession(t, actions.Hosts{}, o, readsLogs).Collector
 }
 
 // membersWithHosts finds the nodes and their variables, for a command that fetches files from their hosts.

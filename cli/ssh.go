@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
@@ -81,10 +82,10 @@ func askAtTerminal(ctx context.Context, question string, secret bool) (string, e
 	}
 	_, _ = fmt.Fprint(tty, strings.Join(lines, "\n")+" ")
 	typed := make(chan string, 1)
-	go func() {
+	safe.Go(func() {
 		line, _ := bufio.NewReader(tty).ReadString('\n')
 		typed <- strings.TrimRight(line, "\r\n")
-	}()
+	})
 	select {
 	case line := <-typed:
 		return line, nil

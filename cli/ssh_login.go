@@ -2,11 +2,11 @@ package cli
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -34,7 +34,7 @@ func refusesLogin(ctx context.Context, t *config.Target) bool {
 func firstLogin(
 	ctx context.Context, names []string, login func(context.Context, string) error,
 ) (refused, answered bool) {
-	var attempts sync.WaitGroup
+	var attempts safe.Workers
 	defer attempts.Wait() // they read the password, which may be set next
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()

@@ -4,21 +4,17 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/charmbracelet/x/term"
 
-	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
-	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
-	"github.com/galeratop/galeratop/internal/around/backup/source"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue/look"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -107,47 +103,6 @@ func (a *app) askPassword() (string, error) {
 	return string(password), nil
 }
 
-func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
-	return collector.New(collectorOptions(t, hosts))
-}
-
-// watcher is collectorOf for commands that show or judge the load. It stays logged in to each host.
-func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collector {
-	o := collectorOptions(t, hosts)
-	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
-	if hosts.Known() {
-		o.Resources, o.FollowLog = hosts.Resources, hosts.LogNews
-		o.FollowUps = &look.Looker{Hosts: hosts, Driver: t.Driver, History: ownHistory}
-	}
-	return collector.New(o)
-}
-
-func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
-	backups := source.Sources{
-		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups, Expected: t.BackupMaxAge > 0,
-	}
-	o := collector.Options{
-		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
-		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits, Balancers: balancersOf(t),
-		IndexChange: unfinishedIndex, OwnDesyncs: ownDesyncs, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
-		Tunnel: t.Tunnel, Identify: identifier(t, hosts),
-	}
-	if t.Site != nil {
-		o.Resolve = t.Site.Resolve
-	}
-	if t.Pods != nil {
-		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members
-	}
-	if hosts.Known() {
-		o.Log, o.Size = hosts.Log, hosts.Size
-		o.Presented, o.NextStart = hosts.Presented, hosts.NextStart
-	}
-	if hosts.Known() || hosts.Manager != nil {
-		o.Manager = hosts.ManagerOf
-	}
-	return o
-}
-
 // balancersOf returns new clients for the target's load balancers.
 func balancersOf(t *config.Target) []balancer.Client {
 	clients := make([]balancer.Client, len(t.Balancers))
@@ -162,10 +117,10 @@ func balancersOf(t *config.Target) []balancer.Client {
 func start(ctx context.Context, c *collector.Collector, t *config.Target, wait bool) (first *model.Snapshot, stop func(), err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
-	go func() {
+	safe.Go(func() {
 		defer close(done)
 		c.Run(ctx)
-	}()
+	})
 	stop = func() {
 		cancel()
 		<-done
@@ -180,19 +135,14 @@ func start(ctx context.Context, c *collector.Collector, t *config.Target, wait b
 	return first, stop, nil
 }
 
-// startMembers is like start, but rejects servers without Galera.
-func startMembers(ctx context.Context, c *collector.Collector, t *config.Target) (first *model.Snapshot, stop func(), err error) {
-	first, stop, err = start(ctx, c, t, true)
-	if err != nil || slices.ContainsFunc(first.Nodes, func(n *model.Node) bool { return n.Up() && isGalera(n.Sample) }) {
-		return first, stop, err
+// requireGalera returns an error if servers answer, but none with Galera.
+func requireGalera(s *model.Snapshot) error {
+	up := lookup.Where(s.Nodes, (*model.Node).Up)
+	if len(up) == 0 || slices.ContainsFunc(up, func(n *model.Node) bool { return isGalera(n.Sample) }) {
+		return nil
 	}
-	if i := slices.IndexFunc(first.Nodes, (*model.Node).Up); i >= 0 {
-		stop()
-		n := first.Nodes[i]
-		return nil, nil, noAnswer("%s answers, but is not a Galera node: %s %s runs without a wsrep provider",
-			n.Address, n.Sample.Server.Flavour.Name(), n.Sample.Server.Version)
-	}
-	return first, stop, nil
+	return noAnswer("%s answers, but is not a Galera node: %s %s runs without a wsrep provider",
+		up[0].Address, up[0].Sample.Server.Flavour.Name(), up[0].Sample.Server.Version)
 }
 
 // startupError returns an error if the console is not worth starting. A configured cluster, or several seeds, may be

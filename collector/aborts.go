@@ -56,7 +56,7 @@ func (a *assembler) readAborts(w *abortWatch, n *model.Node, now time.Time) {
 	if w.latest != nil {
 		got.Seen = w.latest.Seen
 	}
-	a.send(&w.errand, now, absentTimeout, func(ctx context.Context) func() {
+	a.send("conflicts", &w.errand, now, absentTimeout, func(ctx context.Context) func() {
 		var (
 			text string
 			zone *time.Location

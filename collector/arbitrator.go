@@ -84,7 +84,8 @@ func (a *assembler) probeArbitrators(now time.Time) {
 		}
 		n.probed = now
 		a.background(func(ctx context.Context) func() {
-			g := a.c.handshake(ctx, place)
+			var g greeting
+			_ = a.failures.try("arbitrators", func() { g = a.c.handshake(ctx, place) })
 			g.node, g.first = n, first
 			return func() { a.handleGreeting(g) }
 		})

@@ -4,11 +4,11 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,7 +32,7 @@ type nodes []*node
 type assembler struct {
 	c             *Collector
 	spawn         spawner
-	pollers       sync.WaitGroup
+	pollers       safe.Workers
 	results       chan result
 	slow          chan slowResult
 	nodes         nodes
@@ -69,6 +69,7 @@ type assembler struct {
 	partingsFailed bool      // an error of the record of diverged data has been reported
 
 	balancers []*balancerWatch
+	failures  readFailures
 
 	pods model.Pods
 	logs logReader

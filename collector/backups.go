@@ -30,7 +30,7 @@ func (a *assembler) fillBackups(s *model.Snapshot) {
 	}
 	early := a.tick < backupPatience && (s.Looking || slices.ContainsFunc(s.Nodes, (*model.Node).Connecting))
 	if !early && b.isDue(s.At) {
-		a.send(&b.errand, s.At, backupTimeout, func(ctx context.Context) func() {
+		a.send("backups", &b.errand, s.At, backupTimeout, func(ctx context.Context) func() {
 			found := o.Backups(ctx, s.Members().Nodes)
 			found.MaxAge = o.BackupMaxAge
 			return func() { b.take(&found) }

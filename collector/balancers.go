@@ -1,6 +1,7 @@
 package collector
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -50,8 +51,10 @@ func (a *assembler) pollBalancers(now time.Time) {
 		a.background(func(ctx context.Context) func() {
 			ctx, cancel := context.WithTimeout(ctx, balancerTimeout)
 			defer cancel()
-			reading, err := w.client.Read(ctx)
-			return func() { w.record(reading, err, time.Now()) }
+			var reading balancer.Reading
+			var err error
+			bug := a.failures.try("load balancers", func() { reading, err = w.client.Read(ctx) })
+			return func() { w.record(reading, cmp.Or(bug, err), time.Now()) }
 		})
 	}
 }

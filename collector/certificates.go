@@ -45,7 +45,7 @@ func (a *assembler) fillCertificates(s *model.Snapshot) {
 		if !c.isDue(s.At) {
 			continue
 		}
-		a.send(&c.errand, s.At, certificateTimeout, func(ctx context.Context) func() {
+		a.send("certificates", &c.errand, s.At, certificateTimeout, func(ctx context.Context) func() {
 			found := a.c.certificateOf(ctx, n)
 			return func() { c.record(found, time.Now()) }
 		})

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
@@ -147,7 +148,7 @@ func (c *Collector) Await(ctx context.Context) *model.Snapshot {
 func (c *Collector) Run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	a := newAssembler(ctx, c)
-	go a.rosterWorker.run(ctx)
+	safe.Go(func() { a.rosterWorker.run(ctx) })
 	a.run(ctx)
 	cancel()
 	a.pollers.Wait()

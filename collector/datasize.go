@@ -28,7 +28,7 @@ func (a *assembler) fillDataSize(s *model.Snapshot) {
 	i := slices.IndexFunc(s.Nodes, func(n *model.Node) bool { return n.Synced() && n.Pod != nil && n.Pod.ProbeLimit > 0 })
 	if i >= 0 && d.isDue(s.At) {
 		address, sparePort := s.Nodes[i].Address, s.Nodes[i].Sample.Server.SparePort
-		a.send(&d.errand, s.At, sizeTimeout, func(ctx context.Context) func() {
+		a.send("the size of the data", &d.errand, s.At, sizeTimeout, func(ctx context.Context) func() {
 			var bytes model.Num
 			if session, err := ask.Dial(ctx, a.c.options.Driver, address, sparePort); err == nil {
 				bytes, _ = session.DataSize(ctx) // it stays unknown

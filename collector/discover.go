@@ -51,7 +51,7 @@ func (a *assembler) startPollers(n *node) {
 	n.pollStarted = time.Time{}
 	n.poller = &poller{
 		address: n.address, config: a.c.options.Driver, demand: &a.c.demand,
-		wake: make(chan request, 1), results: a.results, retryNow: make(chan struct{}, 1),
+		wake: make(chan request, 1), results: a.results, retryNow: make(chan struct{}, 1), failures: &a.failures,
 	}
 	n.slowPoller, n.causalPoller = a.newSlowPoller(n, slowLane), a.newSlowPoller(n, causalLane)
 	n.poller.setLead(n.lead)
@@ -63,7 +63,8 @@ func (a *assembler) startPollers(n *node) {
 
 func (a *assembler) newSlowPoller(n *node, l lane) *slowPoller {
 	return &slowPoller{
-		lane: l, id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand, wanted: &n.wanted,
+		failures: &a.failures,
+		lane:     l, id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand, wanted: &n.wanted,
 		wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject, 1), results: a.slow,
 	}
 }
@@ -257,6 +258,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.fillAborts(s)
 	a.fillFound(s)
 	a.diagnosis.Next(s)
+	s.NotSeen = append(a.failures.unseen(now), s.NotSeen...)
 	a.followSymptoms(s)
 	a.paceHosts(s)
 	for _, n := range a.nodes {

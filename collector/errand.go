@@ -22,12 +22,13 @@ func (e *errand) awaited() bool { return e.busy && !e.answered }
 type work func(context.Context) (take func())
 
 // send has work done as soon as the next snapshot is complete, so that it may read that snapshot and its nodes.
-func (a *assembler) send(e *errand, now time.Time, timeout time.Duration, read work) {
+func (a *assembler) send(what string, e *errand, now time.Time, timeout time.Duration, read work) {
 	e.busy, e.began = true, now
 	a.errands = append(a.errands, func(ctx context.Context) func() {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
 		defer cancel()
-		take := read(ctx)
+		take := func() { e.due = time.Now().Add(retryAfterPanic) }
+		_ = a.failures.try(what, func() { take = read(ctx) })
 		return func() {
 			e.busy, e.answered = false, true
 			take()

@@ -64,7 +64,7 @@ func (a *assembler) followSymptoms(s *model.Snapshot) {
 		if f.busy || !first && s.At.Sub(f.began) < lookInterval {
 			continue
 		}
-		a.send(&f.errand, s.At, lookTimeout, func(ctx context.Context) func() {
+		a.send("the causes of symptoms", &f.errand, s.At, lookTimeout, func(ctx context.Context) func() {
 			found := a.c.options.FollowUps.Look(ctx, s, n, due)
 			return func() { f.found, f.done = found, due }
 		})

@@ -71,7 +71,16 @@ func (a *assembler) watchHost(n *model.Node) *hostWatch {
 	w = &hostWatch{address: n.Address, began: time.Now(), wake: make(chan struct{}, 1)}
 	w.node.Store(&known)
 	w.pace.Store(int64(quickHostPace))
-	w.stop = a.spawn(func(ctx context.Context) { w.run(ctx, a.c.options.Resources) })
+	w.stop = a.spawn(func(ctx context.Context) {
+		for a.failures.try("the hosts' resources", func() { w.run(ctx, a.c.options.Resources) }) != nil {
+			w.latest.Store(nil)
+			select {
+			case <-time.After(retryAfterPanic):
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
 	a.hostWatches[n.ID] = w
 	return w
 }

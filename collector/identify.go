@@ -43,7 +43,7 @@ func (a *assembler) identify(n *node, now time.Time) {
 	// One of several seeds is the node's own by the person's word, even on another network.
 	mayFloat := n.seed && !n.expected && len(a.c.options.Seeds) == 1
 	defer a.startErrands() // it reads no snapshot
-	a.send(&id.errand, now, locateTimeout, func(ctx context.Context) func() {
+	a.send("the identity of hosts", &id.errand, now, locateTimeout, func(ctx context.Context) func() {
 		told, address := locate(ctx, ask, *view, home, mayFloat && !isLocal(view.Address))
 		return func() {
 			if first {

@@ -34,7 +34,7 @@ func (a *assembler) fillIndexChange(s *model.Snapshot) {
 		return
 	}
 	j.due = s.At
-	a.send(&j.errand, s.At, statefile.Patience, func(context.Context) func() {
+	a.send("the journal", &j.errand, s.At, statefile.Patience, func(context.Context) func() {
 		var change *model.IndexChange
 		var desyncs []model.OwnDesync
 		read := func() {

@@ -108,7 +108,7 @@ func (a *assembler) readLogIfDue(now time.Time, n *model.Node) (waiting bool) {
 	waiting = !l.unreadable && !l.routine && (l.busy || !l.due.IsZero())
 	if !l.due.IsZero() && l.isDue(now) {
 		l.due = time.Time{}
-		a.send(&l.errand, now, logTimeoutOf(n), func(ctx context.Context) func() {
+		a.send("error logs", &l.errand, now, logTimeoutOf(n), func(ctx context.Context) func() {
 			got := r.fetch(ctx, n)
 			return func() { a.handleLog(got) }
 		})

@@ -49,7 +49,7 @@ func (a *assembler) fillManagers(s *model.Snapshot) {
 
 func (a *assembler) askManager(m *managerState, n *model.Node, now time.Time) {
 	m.membership = membershipKey(n)
-	a.send(&m.errand, now, managerTimeout, func(ctx context.Context) func() {
+	a.send("service managers", &m.errand, now, managerTimeout, func(ctx context.Context) func() {
 		managed := *n
 		managed.Manager, managed.NextStart = a.c.options.Manager(ctx, n), nil
 		if a.c.options.NextStart != nil {

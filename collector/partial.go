@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -25,10 +26,10 @@ func (p *poller) withPatience(ctx context.Context, server string) (_ context.Con
 	limited, giveUp := context.WithCancelCause(ctx)
 	limit := time.AfterFunc(pollTimeout, func() { giveUp(context.DeadlineExceeded) })
 	ended := make(chan struct{})
-	beside := time.AfterFunc(statusLate, func() {
+	beside := time.AfterFunc(statusLate, safe.Guarded(func() {
 		defer close(ended)
 		p.readBeside(limited, server, limit)
-	})
+	}))
 	return limited, func() {
 		limit.Stop()
 		cancel()

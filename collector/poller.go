@@ -24,8 +24,9 @@ type poller struct {
 	demand  *atomic.Uint32
 	// wake holds at most one request; a node that is slow to answer skips ticks
 	// rather than queueing them.
-	wake    chan request
-	results chan<- result
+	wake     chan request
+	results  chan<- result
+	failures *readFailures
 	// lead makes retries ever less frequent, as the node may be gone for good; retryNow cuts such a wait short.
 	lead     atomic.Bool
 	retryNow chan struct{}
@@ -84,7 +85,10 @@ func (p *poller) run(ctx context.Context) {
 		if time.Now().Before(retry) && !p.sleep(ctx, time.Until(retry)) {
 			return
 		}
-		sample, err := p.poll(ctx, &s, &spare, wait.connectTimeout(), want)
+		var sample *model.Sample
+		var err error
+		bug := p.failures.try("the status", func() { sample, err = p.poll(ctx, &s, &spare, wait.connectTimeout(), want) })
+		err = cmp.Or(bug, err)
 		if ctx.Err() != nil {
 			return
 		}

@@ -3,6 +3,7 @@ package collector
 import (
 	"context"
 	"errors"
+	"maps"
 	"sync/atomic"
 	"time"
 
@@ -50,11 +51,12 @@ type slowPoller struct {
 	demand  *atomic.Uint32 // the subjects on screen
 	wanted  *atomic.Uint32 // those that the rules ask for
 	// wake receives every sample, so an unreachable server is left alone; refresh forces subjects to be reread.
-	wake    chan *model.Sample
-	refresh chan model.Subject
-	results chan<- slowResult
-	failed  map[string]failedTransaction // by link, position and error
-	kept    model.Slow                   // the last readings of the statements that continue them
+	wake     chan *model.Sample
+	refresh  chan model.Subject
+	results  chan<- slowResult
+	failures *readFailures
+	failed   map[string]failedTransaction // by link, position and error
+	kept     model.Slow                   // the last readings of the statements that continue them
 	// refusal is why the server last refused this connection, and refused is when.
 	refusal error
 	refused time.Time
@@ -85,15 +87,7 @@ func (p *slowPoller) run(ctx context.Context) {
 			return
 		case sample = <-p.wake:
 		}
-		select { // a refresh is sent before the sample that caused it
-		case subjects := <-p.refresh:
-			for _, st := range p.statements {
-				if subjects&st.Subject != 0 {
-					delete(read, st.Subject)
-				}
-			}
-		default:
-		}
+		p.takeRefresh(read)
 		if s != nil && time.Since(used) > idleTimeout {
 			s.Close()
 			s = nil
@@ -108,7 +102,12 @@ func (p *slowPoller) run(ctx context.Context) {
 				continue
 			}
 			used = now
-			slow, ok := p.read(ctx, &s, st, &wait, sample)
+			var slow *model.Slow
+			var ok bool
+			if p.failures.try(st.Name, func() { slow, ok = p.read(ctx, &s, st, &wait, sample) }) != nil {
+				s.Close() // it may be in the middle of an answer
+				s, read[st.Subject] = nil, ask.LastRead{At: now.Add(retryAfterPanic)}
+			}
 			if !ok {
 				break
 			}
@@ -117,6 +116,15 @@ func (p *slowPoller) run(ctx context.Context) {
 			read[st.Subject] = ask.LastRead{At: now, Took: time.Since(now), Volatile: volatile}
 			p.repeat(sample, slow.Reading(st.Subject))
 		}
+	}
+}
+
+// takeRefresh makes subjects due. A refresh is sent before the sample that caused it.
+func (p *slowPoller) takeRefresh(read map[model.Subject]ask.LastRead) {
+	select {
+	case subjects := <-p.refresh:
+		maps.DeleteFunc(read, func(s model.Subject, _ ask.LastRead) bool { return subjects&s != 0 })
+	default:
 	}
 }
 

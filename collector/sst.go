@@ -48,7 +48,7 @@ func (a *assembler) fillSSTs(s *model.Snapshot) {
 			t.SetCopying(told)
 		}
 		if c.isDue(s.At) {
-			a.send(&c.errand, s.At, sstTimeout, func(ctx context.Context) func() {
+			a.send("state transfers", &c.errand, s.At, sstTimeout, func(ctx context.Context) func() {
 				reading, err := a.c.measureSST(ctx, joiner, donor)
 				return func() { c.take(reading, err) }
 			})

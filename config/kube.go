@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"strings"
-	"sync"
 
 	"github.com/galeratop/galeratop/internal/around/kube"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -125,7 +125,7 @@ func (t *Target) OpenKube(ctx context.Context) (stop func(), err error) {
 		return nil, err
 	}
 	var (
-		asking     sync.WaitGroup
+		asking     safe.Group
 		forwardErr error
 	)
 	asking.Go(func() { forwardErr = c.Connect(ctx) })

@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/demo/answer"
 	"github.com/galeratop/galeratop/demo/group"
 	"github.com/galeratop/galeratop/demo/protocol"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -60,7 +61,7 @@ type Cluster struct {
 	stepped  chan struct{} // closed with the next step; nil while nobody waits
 	stop     sync.Once
 	closed   bool
-	group    sync.WaitGroup
+	group    safe.Workers
 }
 
 func (o *Options) defaults() error {

@@ -245,11 +245,23 @@ func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapsh
 // superseded reports whether a finding may have ended only because things got worse in its cluster.
 func (d *Diagnosis) superseded(x *trackedFinding, found map[model.FindingID]bool, s *model.Snapshot) bool {
 	for id, o := range d.seen {
-		if found[id] && o.Cluster == x.Cluster && o.Level == model.LevelCritical && o.Kind == model.KindFault && o.Since.After(x.Since) {
+		if found[id] && o.Cluster == x.Cluster && o.Since.After(x.Since) && succeeds(&o.Finding, &x.Finding) {
 			return true
 		}
 	}
 	return slices.ContainsFunc(x.Nodes, func(id string) bool { n := s.Node(id); return n != nil && !n.Up() })
+}
+
+// succeeds reports whether a later finding is critical, or as bad as an earlier one and about all its nodes.
+func succeeds(later, earlier *model.Finding) bool {
+	switch {
+	case later.Level == model.LevelCritical && later.Kind == model.KindFault:
+		return true
+	case later.Level < max(earlier.Level, model.LevelWarning), kindOrder[later.Kind] > kindOrder[model.KindExposed]:
+		return false
+	}
+	spared := func(node string) bool { return !slices.Contains(later.Nodes, node) }
+	return len(earlier.Nodes) > 0 && !slices.ContainsFunc(earlier.Nodes, spared)
 }
 
 func (d *Diagnosis) rule(id string) *rule.Rule { return &d.rules[d.rank(id)] }

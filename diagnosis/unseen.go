@@ -33,6 +33,14 @@ var blindSpots = []struct {
 		model.Unseen{ID: "peer-names", What: "the hosts in wsrep_cluster_address", Why: "this machine's DNS does not answer"},
 		func(n *model.Node) bool { return n.NamesUnchecked },
 	},
+	{
+		model.Unseen{ID: "follow-up", What: "the limits of the host", Why: "it cannot be read, see galeratop doctor"},
+		func(n *model.Node) bool { return n.Found.LimitsUnread },
+	},
+	{
+		model.Unseen{ID: "follow-up", What: "the SQL error log", Why: "it cannot be read, see galeratop doctor"},
+		func(n *model.Node) bool { return n.Found.ErrorsUnread },
+	},
 }
 
 func hasBinaryLog(n *model.Node) bool { return model.ParseFlag(n.Setting("log_bin")) == model.On }

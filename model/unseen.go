@@ -2,7 +2,7 @@ package model
 
 // Unseen is trouble that could be there although the verdict is good.
 type Unseen struct {
-	ID    string   `json:"id"`    // sql-errors, logins, binlog-filters or peer-names
+	ID    string   `json:"id"`    // sql-errors, logins, binlog-filters, peer-names, follow-up or internal-error
 	What  string   `json:"what"`  // a few words
 	Why   string   `json:"why"`   // a clause
 	Nodes []string `json:"nodes"` // IDs

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // monitorIdle is the longest that galeratop leaves a connection unused at its usual intervals.
@@ -26,6 +27,23 @@ func Connections(on *model.Sample) (clients model.Num, monitors int64) {
 
 // LikeMonitor reports whether a thread looks like one of a galeratop that uses the account.
 func LikeMonitor(p *model.Process, account string) bool {
-	reads := p.Idle() || Begins(p.Query, []string{"SHOW ", "SELECT "})
+	reads := p.Idle() || Begins(p.Query, []string{"SHOW ", "SELECT ", "SET SESSION ", "SET NAMES "})
 	return account != "" && p.User == account && p.DB == "" && p.Time <= monitorIdle && reads
+}
+
+// ownStarts begin the statements by which a galeratop with another account is known.
+var ownStarts = []string{"SELECT ID, QUERY_ID, USER, HOST, DB, COMMAND, ", "SELECT ID, NULL AS QUERY_ID, USER, HOST, "}
+
+// OfConsole reports whether a thread is this galeratop's, or looks like another's. Anybody can look so, and therefore
+// a statement that has run for a second never does. Short ones are often cut before they name a table.
+func OfConsole(p *model.Process, on *model.Sample) bool {
+	switch {
+	case OwnThread(p, on):
+		return true
+	case p.Active() && p.Time >= time.Second:
+		return false
+	case p.DB == "" && Begins(p.Query, ownStarts):
+		return true
+	}
+	return LikeMonitor(p, on.Server.User) && (p.Idle() || sqltext.IsMonitoring(p.Query) || len(Tables(p)) == 0)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // runningStatement is a statement as last sampled.
@@ -41,7 +42,7 @@ func (t *Top) scanThreads(n *topNode, s *model.Sample, m model.Moment, waiting m
 		n.glanced = t.now
 	}
 	for i := range m.Calls {
-		if c := &m.Calls[i]; c.Active() && c.Query != "" && !fromConsole(&c.Process, s) {
+		if c := &m.Calls[i]; c.Active() && c.Query != "" && !threads.OfConsole(&c.Process, s) {
 			t.addThread(n, c, &g)
 			n.noteCall(&c.Process, m.At)
 		}

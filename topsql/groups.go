@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // Groups adds up the work of accounts, client hosts, schemas or tables over the last Window. It samples the process
@@ -84,7 +85,7 @@ func (g *Groups) sample(n *groupNode, s *model.Sample) {
 		step.span += span
 		for i := range m.Calls {
 			p := &m.Calls[i].Process
-			if !p.Active() || fromConsole(p, s) { // our own statements keep time with the samples
+			if !p.Active() || threads.OfConsole(p, s) { // our own statements keep time with the samples
 				continue
 			}
 			step.total += span.Seconds()

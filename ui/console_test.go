@@ -5,7 +5,6 @@ import (
 	"errors"
 	"image/color"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -278,19 +277,13 @@ type broken struct{ *panes.Overview }
 
 func (broken) View(int, int) []string { panic("index out of range") }
 
-func TestAPanicInAPaneRestoresTheTerminalAndIsOneLine(t *testing.T) {
+func TestAPaneThatPanicsShowsAnErrorAndTheOthersWork(t *testing.T) {
+	t.Setenv("TMPDIR", t.TempDir())
 	old := registry
 	defer func() { registry = old }()
 	registry = []entry{old[0], {"2", "Broken", "Broken", "a bug", func(e *console.Env) console.Pane { return broken{panes.NewOverview(e)} }}}
 	watch(t, cluster(3), withTerminal(console.Options{}), 80, 24, func(s *screen) {
-		s.Tick(1).Press("2")
-		err := s.Wait()
-		if err == nil || err.Error() != "internal error in pane broken: index out of range" {
-			t.Errorf("got %v", err)
-		}
-		if written := string(s.out.bytes); !strings.Contains(written, "\x1b[?1049l") || !strings.Contains(written, "\x1b[?25h") {
-			t.Error("the terminal was not restored")
-		}
+		s.Tick(1).Press("2").Has("internal error in pane broken").Press("1").Has("Synced")
 	})
 }
 
@@ -331,24 +324,6 @@ func TestATerminalThatHungUpIsNoticed(t *testing.T) {
 		t.Errorf("a failing write: %v, lost %d times", err, lost)
 	}
 	_ = r.Close()
-}
-
-func TestTheStackOfAPanicGoesToAFileOnlyWhenAskedFor(t *testing.T) {
-	dir := t.TempDir()
-	t.Setenv("TMPDIR", dir)
-	t.Setenv("GALERATOP_DEBUG", "")
-	s := &shell{err: errors.New("internal error in pane overview: oops"), stack: []byte("goroutine 1")}
-	if got := s.withStack().Error(); got != "internal error in pane overview: oops" {
-		t.Errorf("got %s", got)
-	}
-	t.Setenv("GALERATOP_DEBUG", "1")
-	if got := s.withStack().Error(); !strings.Contains(got, dir) || strings.Contains(got, "\n") {
-		t.Errorf("got %s", got)
-	}
-	files, err := filepath.Glob(filepath.Join(dir, "galeratop-panic-*.txt"))
-	if err != nil || len(files) != 1 {
-		t.Errorf("got %v, %v", files, err)
-	}
 }
 
 func TestWithoutATerminalTheConsoleSaysWhatElseThereIs(t *testing.T) {

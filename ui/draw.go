@@ -2,6 +2,8 @@ package ui
 
 import (
 	"strings"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // The smallest usable screen.
@@ -31,14 +33,16 @@ func (s *shell) lines() []string {
 	return append(lines, s.footer())
 }
 
-// body renders the pane, or the mode that covers it.
-func (s *shell) body(width, height int) []string {
+// body renders the pane, or the mode that covers it. A dialog that cannot be drawn must not be answered, and is closed.
+func (s *shell) body(width, height int) (lines []string) {
 	if s.Mode != nil {
-		s.Activity = "a dialog"
-		if lines := s.Mode.Body(&s.Console, width, height); lines != nil {
-			return s.Fit(lines, width, height)
+		if err := safe.Try("a dialog", func() { lines = s.Mode.Body(&s.Console, width, height) }); err != nil {
+			s.Mode = nil
+			s.Notify(err.Error())
 		}
 	}
-	s.Activity = "pane " + strings.ToLower(s.Names[s.Current])
-	return s.Fit(s.Pane().View(width, height), width, height)
+	if lines == nil {
+		lines = s.ViewPane(width, height)
+	}
+	return s.Fit(lines, width, height)
 }

@@ -24,7 +24,7 @@ func (s *shell) fleetKeys() (keys []console.Action) {
 func (s *shell) switchTo(cluster string) tea.Cmd {
 	goesOn := func(w *procedures.Walkthrough) bool { return w.BackgroundStatus(&s.Env) != "" }
 	switch {
-	case slices.ContainsFunc(s.Runs, func(r *console.Running) bool { return !r.Over }):
+	case len(s.Unfinished()) > 0:
 		s.Notify("cannot leave this cluster while an action runs; J shows it")
 	case slices.ContainsFunc(s.walkthroughs, goesOn):
 		s.Notify("cannot leave this cluster during a procedure; return to it first")

@@ -22,7 +22,7 @@ func (s *shell) press(k tea.KeyPressMsg) tea.Cmd {
 	}
 	s.Message, s.pasteWarning = "", ""
 	if k.String() == "ctrl+c" {
-		return tea.Quit
+		return s.quit(&s.Console)
 	}
 	if s.Mode == nil {
 		s.DismissRuns()
@@ -35,7 +35,6 @@ func (s *shell) dispatch(k tea.KeyPressMsg) tea.Cmd {
 	if s.Mode != nil {
 		return s.pressMode(k)
 	}
-	s.Activity = "pane " + strings.ToLower(s.Names[s.Current])
 	if cmd, found := s.PressAction(k, s.userKeys()); found {
 		return cmd
 	}
@@ -139,7 +138,7 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("help", func(c *console.Console) { c.Mode = &helpMode{of: s} }, "?").
 			Detail("all keys of this pane"),
 		console.Do("commands by name", func(c *console.Console) { c.Mode = &paletteMode{of: s} }, ":").InFooterIfRoom("commands"),
-		console.Act("quit", func(*console.Console) tea.Cmd { return tea.Quit }, "q"),
+		console.Act("quit", s.quit, "q"),
 		console.Act("back", s.back, "esc").Detail("out of details, a selection, a filter, the past or a pause"),
 		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.WhyNoRun(&s.Console) }),
 		console.Do("watch rule", s.watch.Open, "W").Detail("automatically kill what runs too long; previews first").Unless(s.WhyReadOnly),

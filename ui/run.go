@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/terminal/sequences"
 	"github.com/galeratop/galeratop/ui/console"
 
@@ -77,10 +78,10 @@ func run(ctx context.Context, feed console.Feed, opt console.Options, options ..
 	}
 	p := tea.NewProgram(s, options...)
 	done := make(chan error, 1)
-	go func() {
+	safe.Go(func() {
 		_, err := p.Run()
 		done <- err
-	}()
+	})
 	select {
 	case err = <-done:
 		return errors.Join(outcome(ctx, s, err), s.watch.Close())
@@ -99,7 +100,7 @@ func run(ctx context.Context, feed console.Feed, opt console.Options, options ..
 func outcome(ctx context.Context, s *shell, err error) error {
 	switch {
 	case s.err != nil:
-		return s.withStack()
+		return s.err
 	case ctx.Err() != nil:
 		return contextError(ctx)
 	case errors.Is(err, tea.ErrInterrupted):
@@ -114,22 +115,6 @@ func contextError(ctx context.Context) error {
 		return cause
 	}
 	return nil
-}
-
-// withStack saves the stack of a panic to a file if GALERATOP_DEBUG is set.
-func (s *shell) withStack() error {
-	if os.Getenv("GALERATOP_DEBUG") == "" {
-		return s.err
-	}
-	f, err := os.CreateTemp("", "galeratop-panic-*.txt")
-	if err != nil {
-		return s.err
-	}
-	defer f.Close() //nolint:errcheck // nothing to do about it at this point
-	if _, err := f.Write(s.stack); err != nil {
-		return s.err
-	}
-	return fmt.Errorf("%w (stack in %s)", s.err, f.Name())
 }
 
 // terminal checks that the terminal can show the console, and cancels ctx on a signal or a failed read or write.
@@ -152,7 +137,7 @@ func terminal(ctx context.Context, cancel context.CancelCauseFunc, options *[]te
 	}
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGHUP, syscall.SIGTERM, syscall.SIGINT)
-	go func() {
+	safe.Go(func() {
 		defer signal.Stop(signals)
 		select {
 		case <-ctx.Done():
@@ -163,7 +148,7 @@ func terminal(ctx context.Context, cancel context.CancelCauseFunc, options *[]te
 			}
 			cancel(errStopped)
 		}
-	}()
+	})
 	return restore, nil
 }
 

@@ -3,9 +3,7 @@ package ui
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"os"
-	"runtime/debug"
 	"sync/atomic"
 	"time"
 
@@ -22,6 +20,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
 	"github.com/galeratop/galeratop/actions/rolling"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/model"
@@ -68,13 +67,12 @@ type shell struct {
 
 	content string
 	err     error
-	stack   []byte
 }
 
 // newShell makes the shell; it does not start anything.
 func newShell(ctx context.Context, feed console.Feed, opt console.Options) (*shell, error) {
 	s := &shell{profile: colorprofile.ANSI256, snapshots: feed.Snapshots()}
-	s.Ctx, s.Feed, s.Opt, s.Now, s.Message, s.Interval, s.Activity = ctx, feed, opt, time.Now, opt.Notice, opt.Interval, "the console"
+	s.Ctx, s.Feed, s.Opt, s.Now, s.Message, s.Interval = ctx, feed, opt, time.Now, opt.Notice, opt.Interval
 	s.Explain = s.explainWorst
 	if s.Interval <= 0 {
 		s.Interval = time.Second
@@ -140,7 +138,7 @@ func (s *shell) Init() tea.Cmd {
 	if !s.Opt.ASCII && s.Opt.Output == os.Stdout {
 		cmds = append(cmds, charset.Probe())
 	}
-	return tea.Batch(cmds...)
+	return vital(tea.Batch(cmds...))
 }
 
 // The messages that wait returns.
@@ -180,24 +178,29 @@ func (s *shell) wait() tea.Msg {
 
 // Update handles one message and draws. If anything panics in here, the
 // terminal is restored and Run returns one line about it.
-func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
-	defer func() {
-		if r := recover(); r != nil {
-			s.err = fmt.Errorf("internal error in %s: %v", s.Activity, r)
-			s.stack = debug.Stack()
-			m, cmd = s, tea.Quit
-		}
-	}()
+func (s *shell) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+	if bug, is := msg.(fatalMsg); is {
+		s.err = bug.error
+	}
 	if s.err != nil || s.leaving {
 		return s, tea.Quit
 	}
+	var cmd tea.Cmd
+	s.err = safe.Try("the console", func() { cmd = s.update(msg) })
+	if s.err != nil {
+		return s, tea.Quit
+	}
+	return s, vital(cmd)
+}
+
+func (s *shell) update(msg tea.Msg) tea.Cmd {
 	cmd, changed := s.handle(msg)
 	s.expireMessage()
 	if m, ok := s.Mode.(console.Fetcher); ok {
-		cmd = tea.Batch(cmd, m.Next(&s.Console))
+		cmd = tea.Batch(cmd, dispensable(m.Next(&s.Console)))
 	}
 	if p, ok := s.Pane().(console.Fetcher); ok {
-		cmd = tea.Batch(cmd, p.Next(&s.Console))
+		cmd = tea.Batch(cmd, dispensable(p.Next(&s.Console)))
 	}
 	for _, w := range s.walkthroughs {
 		cmd = tea.Batch(cmd, w.Poll(&s.Console))
@@ -206,8 +209,7 @@ func (s *shell) Update(msg tea.Msg) (m tea.Model, cmd tea.Cmd) {
 	if changed {
 		s.draw()
 	}
-	s.Activity = "the console"
-	return s, cmd
+	return cmd
 }
 
 // handle reports whether the screen has to be redrawn.

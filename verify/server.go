@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -124,7 +124,7 @@ const maxAttempts = 5
 // first other error. do may be retried, so it must reset its results.
 func (r *run) each(ctx context.Context, servers []*server, do func(ctx context.Context, i int, s *server) error) error {
 	errs := make([]error, len(servers))
-	var group sync.WaitGroup
+	var group safe.Group
 	for i, s := range servers {
 		if s.excluded == "" {
 			group.Go(func() { errs[i] = retry(ctx, func() error { return do(ctx, i, s) }) })

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host/container"
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // A stopped container runs no commands. They run in a helper instead: a short-lived container of the same image with the
@@ -228,11 +229,11 @@ func (v *visit) open(ctx context.Context, w Transport, name string) error {
 		return err
 	}
 	v.shell = s
-	v.idle = time.AfterFunc(visitIdle, func() {
+	v.idle = time.AfterFunc(visitIdle, safe.Guarded(func() {
 		v.mutex.Lock()
 		defer v.mutex.Unlock()
 		v.close()
-	})
+	}))
 	return nil
 }
 
@@ -244,11 +245,11 @@ func (v *visit) close() {
 		return
 	}
 	_ = s.in.Close()
-	go func() {
+	safe.Go(func() {
 		select {
 		case <-s.ended:
 		case <-time.After(DefaultTimeout):
 		}
 		s.Close()
-	}()
+	})
 }

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -24,7 +24,7 @@ func ReadEvidence(ctx context.Context, w Transport, name string, facts Facts, ab
 	h := &errorlog.Host{Log: "the container's log"}
 	var history *History
 	var err error
-	var reading sync.WaitGroup
+	var reading safe.Group
 	reading.Go(func() {
 		history, err = logs.readLog(func(kind, source string) (*History, error) {
 			h.Log = source

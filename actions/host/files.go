@@ -6,9 +6,9 @@ import (
 	"io"
 	"path"
 	"strings"
-	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -58,7 +58,7 @@ func (f *Files) Open(ctx context.Context, file string) io.ReadCloser {
 type fileStream struct {
 	*io.PipeReader
 	cancel  context.CancelFunc
-	running sync.WaitGroup
+	running safe.Workers
 }
 
 // Close ends the command.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // History holds lines from a node's error logs. ReadHistory keeps those that tell of events and errors, from the
@@ -88,7 +89,7 @@ func (r *reader) readLog(read func(kind, source string) (*History, error)) (*His
 func (r *reader) serverOutput() *History {
 	var (
 		previous *History
-		reading  sync.WaitGroup
+		reading  safe.Group
 	)
 	runtime, _ := r.transport.container()
 	if slices.ContainsFunc(runtime.Prefix, func(word string) bool { return path.Base(word) == "kubectl" || path.Base(word) == "oc" }) {

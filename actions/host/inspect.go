@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -111,7 +112,7 @@ func Inspect(ctx context.Context, w Transport, name string, facts Facts) (*State
 func Changed(ctx context.Context, w Transport, name string, facts Facts, before *State) bool {
 	r := reader{ctx: ctx, transport: w, host: name, facts: facts}
 	now := *before
-	var both sync.WaitGroup
+	var both safe.Group
 	both.Go(func() { now.Server, now.Arbitrators = r.processes(before.DataDir) })
 	both.Go(func() { r.files(&now) })
 	both.Wait()
@@ -130,7 +131,7 @@ func (r *reader) inspect() (*State, error) {
 	s := &State{Host: r.host, Options: r.options(), flavour: r.facts.Flavour}
 	s.DataDir = r.dataDir(s.Options)
 	// Logins dominate, so run in parallel, but stay below sshd's limit of ten concurrent logins.
-	var all sync.WaitGroup
+	var all safe.Group
 	for _, part := range []func(){
 		func() { s.Server, s.Arbitrators = r.processes(s.DataDir) },
 		func() { r.files(s) },

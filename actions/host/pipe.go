@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"syscall"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // lingering is how long a command's children may keep its output open, as ssh's ControlPersist master does.
@@ -29,7 +31,8 @@ func awaitOutput(ctx context.Context, cmd *exec.Cmd) (killed bool, err error) {
 			return true, err
 		}
 		p := &pipe{read: read, write: write, done: make(chan struct{})}
-		go p.copyTo(*stream)
+		to := *stream
+		safe.Go(func() { p.copyTo(to) })
 		pipes, *stream = append(pipes, p), write
 	}
 	return graceful.await(ctx, cmd)

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host/container"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 )
 
@@ -238,7 +239,7 @@ func (e terminator) await(ctx context.Context, cmd *exec.Cmd) (killed bool, err 
 		return true, err
 	}
 	done := make(chan error, 1)
-	go func() { done <- cmd.Wait() }()
+	safe.Go(func() { done <- cmd.Wait() })
 	select {
 	case err := <-done:
 		return true, err

@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // Session is one shell on a host that answers many questions for the price of one login. It runs as the user who logs in,
@@ -121,10 +123,10 @@ func (s *Session) spawn(ctx context.Context, l launch, shell Command) error {
 		if err != nil {
 			return errors.Join(err, input.Close(), in.Close(), out.Close(), output.Close())
 		}
-		go feedFilter(filter, l.input, input, heartbeatInterval)
+		safe.Go(func() { feedFilter(filter, l.input, input, heartbeatInterval) })
 	}
 	ctx, s.stop = context.WithCancel(context.WithoutCancel(ctx))
-	go func() {
+	safe.Go(func() {
 		// The shell has nothing to clean up, so nobody is kept waiting for it.
 		_, err := terminator{graceful.kill, lingering / 4, lingering / 4}.await(ctx, cmd)
 		s.failure = ErrNoInput
@@ -136,7 +138,7 @@ func (s *Session) spawn(ctx context.Context, l launch, shell Command) error {
 		close(s.ended)
 		_, _ = input.Close(), output.Close()
 		_ = out.SetReadDeadline(time.Now().Add(lingering)) // a child may keep it open
-	}()
+	})
 	return nil
 }
 

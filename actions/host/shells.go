@@ -12,6 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // Bundled returns a transport on which commands that read share ssh logins. Use it for one host and one context only.
@@ -67,7 +69,7 @@ func (h *hostShells) closeIdle() {
 		select {
 		case s := <-h.idle:
 			if s != nil {
-				go s.Close()
+				safe.Go(s.Close)
 			}
 			h.idle <- nil
 		default:

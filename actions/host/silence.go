@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // Remembering returns a transport on which a host that has just failed to answer does not hold up each further reading.
@@ -71,7 +73,8 @@ func (s *suspects) check(ctx context.Context, w Transport, name string, c Comman
 	if h.probe == nil || !h.probe.ended.IsZero() && time.Since(h.probe.ended) > probeShared {
 		h.probe = &probe{done: make(chan struct{})}
 		plain := Transport{Prefix: w.withoutSudo().Prefix, Containers: w.Containers, Proxy: w.Proxy}
-		go s.runProbe(context.WithoutCancel(ctx), plain, name, h, h.probe)
+		probe := h.probe
+		safe.Go(func() { s.runProbe(context.WithoutCancel(ctx), plain, name, h, probe) })
 	}
 	p := h.probe
 	s.mutex.Unlock()

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -67,7 +67,7 @@ func readManagers(ctx context.Context, r *actions.Run, subject *nodeSubject) fun
 	ctx, cancel := context.WithTimeout(ctx, managerTimeout)
 	defer cancel()
 	found := map[string]*actions.Reading{}
-	var all sync.WaitGroup
+	var all safe.Group
 	for _, n := range r.Runner.Latest().Members().Nodes {
 		if subject.row.concerns(n, subject.node) && managedTasks[subject.row.id] != playbook.Look {
 			reading := &actions.Reading{Node: n.ID}

@@ -3,11 +3,11 @@ package nodes
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // execute runs one step. It first rereads everything that the step depends on and checks the plan against that.
@@ -66,7 +66,7 @@ func rereadCase(ctx context.Context, r *actions.Run, subject *nodeSubject) (*row
 	now := *r.Runner.Latest()
 	now.Nodes = actions.WithManagers(now.Nodes, managers)
 	failed := make([]error, len(now.Nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range now.Nodes {
 		switch {
 		case n.Up() && (subject.row.rereadAll || subject.needs(n.ID) || n.ID == subject.node):

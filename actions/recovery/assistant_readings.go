@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -27,7 +27,7 @@ func (a *Assistant) Read(ctx context.Context, q *steps.Question, line func(node,
 		return
 	}
 	a.reread(ctx, nodes, readingTTL/2)
-	var all sync.WaitGroup
+	var all safe.Group
 	for _, n := range nodes {
 		all.Go(func() { a.recoverPosition(ctx, n, line) })
 	}
@@ -72,7 +72,7 @@ func (a *Assistant) readHosts(ctx context.Context, nodes []*model.Node) {
 
 func (a *Assistant) keep(ctx context.Context, nodes []*model.Node, fresh []*actions.Reading) {
 	a.readOutputs(ctx, nodes, fresh)
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range nodes {
 		all.Go(func() { a.readEarlierLog(ctx, n, fresh[i]) })
 	}
@@ -91,7 +91,7 @@ func (a *Assistant) reread(ctx context.Context, nodes []*model.Node, unlessWithi
 		return before[n.ID] == nil || a.now().Sub(before[n.ID].At) >= unlessWithin
 	})
 	fresh := make([]*actions.Reading, len(nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range nodes {
 		all.Go(func() { fresh[i] = a.Hosts.Poll(ctx, n, before[n.ID], a.now) })
 	}

@@ -6,13 +6,13 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/hostport"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -195,7 +195,7 @@ func (a *Assistant) probeGroupPorts(ctx context.Context) {
 	defer cancel()
 	w := newWorld(e)
 	open := make([]string, len(w.members))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range w.members {
 		if unseen := n.state == unreadable || !w.hasHostAccess(); !unseen || n.Up() || w.anyInGroup() {
 			continue

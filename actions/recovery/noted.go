@@ -5,11 +5,11 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -48,7 +48,7 @@ func (n *node) noted() (at host.Position, ok bool) {
 
 // readOutputs adds to fresh readings what the containers of managed servers that do not answer have printed.
 func (a *Assistant) readOutputs(ctx context.Context, nodes []*model.Node, fresh []*actions.Reading) {
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range nodes {
 		if n.Up() || !playbook.OwnsFiles(fresh[i].Manager) || !a.Hosts.Transport.InContainer() {
 			continue

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
 
@@ -59,14 +60,14 @@ func (a *Assistant) readOwnWrites(ctx context.Context) {
 	a.own = ownWrites{read: m.ID(), busy: true, lines: linesOf(all, waiting)}
 	a.mutex.Unlock()
 	done := make(chan struct{})
-	go func() {
+	safe.Go(func() {
 		defer close(done)
 		lines := newWorld(e).compareSides(ctx, all)
 		a.mutex.Lock()
 		defer a.mutex.Unlock()
 		a.own.lines, a.own.busy = lines, false
 		a.foreseeUnsaved(newWorld(e), m, lines[m.Node].missing)
-	}()
+	})
 	select {
 	case <-done:
 	case <-time.After(ownWritesWait):

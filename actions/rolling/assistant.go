@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 )
@@ -139,7 +140,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 // readHosts reads all hosts, reusing the readings that are still valid.
 func (a *Assistant) readHosts(ctx context.Context, s *model.Snapshot, cached []*actions.Reading) []*actions.Reading {
 	out := make([]*actions.Reading, len(s.Nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range s.Nodes {
 		all.Go(func() { out[i] = a.readHost(ctx, n, cached) })
 	}
@@ -355,10 +356,12 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	a.ran = true
 	run := a.Runner.Start(ctx, m.Plan)
 	if a.proc != nil && a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
-		go a.shareRun(ctx, *a.proc)
+		proc := *a.proc
+		safe.Go(func() { a.shareRun(ctx, proc) })
 	}
 	if m.Plan.Action == drain {
-		go a.cancelIfLast(ctx, run, m.Node)
+		node := m.Node
+		safe.Go(func() { a.cancelIfLast(ctx, run, node) })
 	}
 	return run, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -157,7 +158,7 @@ func awaitEnd(ctx context.Context, run *actions.Run) string {
 func (a *Assistant) cancelIfLast(ctx context.Context, run *actions.Run, node string) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	go func() { run.Result(); cancel() }()
+	safe.Go(func() { run.Result(); cancel() })
 	for ctx.Err() == nil {
 		s, updated := a.Runner.Observed()
 		if traffic.Lack(s, node, nil, nil) != "" { // the drain watches the pools itself

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/evidence"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -84,7 +85,7 @@ func (w *hostWork) readEvidence(ctx context.Context) *evidence.Record {
 		r.ProcessesAt, r.Processes = s.At, s.Processes.Rows[:min(len(s.Processes.Rows), evidence.MostProcesses)]
 	}
 	type reader func(context.Context) (keep func(*evidence.Record), err error)
-	var all sync.WaitGroup
+	var all safe.Group
 	var mutex sync.Mutex
 	for what, read := range map[string]reader{
 		"process list": w.readProcesses, "InnoDB status": w.readInnoDB, "thread states": w.readThreads, "log": w.readLog,
@@ -108,11 +109,11 @@ func (w *hostWork) readEvidence(ctx context.Context) *evidence.Record {
 func within[T any](ctx context.Context, read func(context.Context) (T, error)) (none T, _ error) {
 	var value T
 	done := make(chan error, 1)
-	go func() {
+	safe.Go(func() {
 		var err error
 		value, err = read(ctx)
 		done <- err
-	}()
+	})
 	select {
 	case err := <-done:
 		return value, err

@@ -8,11 +8,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -68,7 +68,7 @@ func reinspect(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 	if subject.row.allHosts {
 		nodes = s.Nodes
 	}
-	var reading sync.WaitGroup
+	var reading safe.Group
 	for _, one := range nodes {
 		// The size of its data and the facts of its start bear only on the step of a bootstrap that starts it.
 		startsNow := one == n && subject.row.tasks[step].starts
@@ -142,19 +142,19 @@ func (w *hostWork) runTask(ctx context.Context, t *task) error {
 		return t.run(ctx, w)
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	var reporting sync.WaitGroup
+	var reporting safe.Group
 	defer reporting.Wait()
 	defer cancel()
 	if t.starts {
 		reporting.Go(func() { w.reportStuck(ctx) })
 	}
-	go func() {
+	safe.Go(func() {
 		select {
 		case <-w.run.Stopping():
 			cancel()
 		case <-ctx.Done():
 		}
-	}()
+	})
 	return t.run(ctx, w)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // keeper is a guide that returns a node it has taken out, without a question, when clients have no other.
@@ -28,7 +29,7 @@ func (w *Walkthrough) untilNeeded(ctx context.Context) (context.Context, context
 	if _, ok := w.Guide.(keeper); !ok {
 		return ctx, cancel
 	}
-	go func() {
+	safe.Go(func() {
 		defer cancel()
 		for {
 			_, updated := w.Runner.Observed()
@@ -41,7 +42,7 @@ func (w *Walkthrough) untilNeeded(ctx context.Context) (context.Context, context
 				return
 			}
 		}
-	}()
+	})
 	return ctx, cancel
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/privacy"
@@ -216,10 +217,10 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 		}
 		if err == nil && answer == q.Answers[0] {
 			ended := make(chan actions.Progress)
-			go func() {
+			safe.Go(func() {
 				defer close(ended)
 				w.Guide.Read(ctx, q, w.printNodeLine)
-			}()
+			})
 			w.printProgress(ended, nil)
 		}
 		w.shown = ""

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -43,7 +44,7 @@ func (s *Session) readTables(ctx context.Context, sample *model.Sample) error {
 	var tables []string
 	find := *rowAppliers
 	find.Row = func(_ *model.Sample, r Row) {
-		for _, name := range threads.Tables(&model.Process{DB: r.Text(0, 64), Query: r.sql(1, 1000)}) {
+		for _, name := range threads.Tables(&model.Process{DB: r.Text(0, 64), Query: scrub.Statement(r.Raw(1), 1000)}) {
 			if !slices.Contains(tables, name) && len(tables) < maxKeyless {
 				tables = append(tables, name)
 			}
@@ -83,7 +84,7 @@ func (s *Session) readAppliedKeys(ctx context.Context, sample *model.Sample) err
 	find := *seekingAppliers
 	find.Row = func(_ *model.Sample, r Row) {
 		slow := slices.ContainsFunc(t.Rows, func(t model.Transaction) bool { return t.Thread == thread(r, 0) && mayScan(t) })
-		named := threads.Tables(&model.Process{DB: r.Text(1, 64), Query: r.sql(2, QueryLimit)})
+		named := threads.Tables(&model.Process{DB: r.Text(1, 64), Query: scrub.Statement(r.Raw(2), QueryLimit)})
 		if slow && len(named) > 0 && !slices.Contains(tables, named[0]) && len(tables) < maxKeyless {
 			tables = append(tables, named[0])
 		}

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/go-sql-driver/mysql"
 )
 
@@ -40,12 +41,12 @@ func newRelay(ctx context.Context, server *limitedConn, encryption *tls.Config) 
 	}
 	near, far := net.Pipe()
 	r := &relay{Conn: near, server: server.Conn}
-	go func() {
+	safe.Go(func() {
 		if err := r.run(ctx, far, server, encryption, own); isTLSRejection(err) {
 			r.fault.Store(&err)
 		}
 		_, _ = r.server.Close(), far.Close()
-	}()
+	})
 	return r, nil
 }
 
@@ -92,10 +93,10 @@ func (r *relay) run(ctx context.Context, client net.Conn, server *limitedConn, e
 		server.Conn = encrypted
 		client = tls.Server(client, &tls.Config{Certificates: []tls.Certificate{own}, MinVersion: tls.VersionTLS13})
 	}
-	go func() {
+	safe.Go(func() {
 		_, _ = io.CopyBuffer(server, client, make([]byte, 4<<10)) // small: statements are short and there are many connections
 		_ = r.server.Close()
-	}()
+	})
 	_, err = io.CopyBuffer(client, server, make([]byte, 8<<10))
 	return err
 }

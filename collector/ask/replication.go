@@ -133,7 +133,7 @@ var workers = &Statement{
 			return
 		}
 		applyCommitAges(l, r.Num(5), r.Num(6))
-		applyWorkerError(l, model.ReplicationError{Code: r.Num(2).Or(0), Text: r.Text(3, 1024)}, r.Text(4, 128))
+		applyWorkerError(l, model.ReplicationError{Code: r.Num(2).Or(0), Text: r.message(3)}, r.Text(4, 128))
 		l.Retried = r.Num(8)
 		if len(l.Workers) < maxWorkers {
 			l.Workers = append(l.Workers, model.Worker{
@@ -221,7 +221,7 @@ const commonFilters = 6
 
 func linkOf(r Row) model.Source {
 	fault := func(i int) model.ReplicationError {
-		return model.ReplicationError{Code: r.Num(i).Or(0), Text: r.Text(i+1, 1024)}
+		return model.ReplicationError{Code: r.Num(i).Or(0), Text: r.message(i + 1)}
 	}
 	var filters []string
 	for i := firstFilter; i < len(r); i++ {

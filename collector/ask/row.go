@@ -8,9 +8,8 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/galeratop/galeratop/internal/sqlscan"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
 )
 
 // Row is one result row. Its values are valid only until the next row is read; use Text to keep one.
@@ -35,24 +34,23 @@ func (r Row) Raw(i int) string {
 	return ""
 }
 
-// Text returns a printable copy of the value, truncated to limit bytes (0: no limit).
+// Text returns a printable copy of the value, truncated to limit bytes (0: no limit). It is not for statements
+// and error messages, which go through package scrub.
 func (r Row) Text(i, limit int) string {
 	return model.Printable(string([]byte(r.Raw(i))), limit)
 }
 
-// sql is Text for a statement.
-func (r Row) sql(i, limit int) string {
-	return model.Printable(sqlscan.CloseComments(strings.Clone(r.Raw(i)), limit))
-}
+// message returns an error message without its secrets.
+func (r Row) message(i int) string { return scrub.Message(r.Raw(i), "", 1024) }
 
 // statement returns the text of a statement without its secrets, and whether that is only its start. The server
 // truncates it at limit without a sign, so a text of just that length counts as cut too. Cut text ends in an ellipsis.
 func (r Row) statement(i, limit int) (text string, cut bool) {
-	text, size := r.sql(i, limit), len(r.Raw(i))
-	if size == limit {
+	text, size := scrub.Statement(r.Raw(i), limit), len(r.Raw(i))
+	if size == limit && !strings.HasSuffix(text, "********") {
 		text += "…"
 	}
-	return sqltext.HideSecrets(text), size >= limit
+	return text, size >= limit
 }
 
 // Word is Text for values that recur, such as names and states. Equal ones share their memory.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/symptom"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -194,10 +195,9 @@ var lastErrors = &Statement{
 		if r.Num(5).V == 0 {
 			return
 		}
-		s.Slow.Tallies.Errors.Add(clue.Error{
-			Code: int(r.Num(0).V), Message: r.Text(1, 300), User: r.Text(2, 128), Host: r.Text(3, 128),
-			Statement: r.sql(4, 500),
-		})
+		s.Slow.Tallies.Errors.Add(scrub.Error(clue.Error{
+			Code: int(r.Num(0).V), Message: r.Raw(1), User: r.Raw(2), Host: r.Raw(3), Statement: r.Raw(4),
+		}))
 	},
 }
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/innodb"
-	"github.com/galeratop/galeratop/internal/sqlscan"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -208,7 +208,7 @@ func parseTransaction(body string) (t transaction, ok bool) {
 	t.Host, t.User = name(host), name(user)
 	// The normal form needs the line breaks, which end comments.
 	sql = sqltext.HideSecrets(strings.TrimSpace(sql))
-	t.Query = strings.Clone(sqltext.HideSecrets(model.Printable(sqlscan.CloseComments(sql, maxQuery))))
+	t.Query = scrub.Statement(sql, maxQuery)
 	t.Normal = strings.Clone(model.Printable(sqltext.Normalise(sql), maxQuery))
 	return t, true
 }

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
@@ -156,7 +156,7 @@ func (i *Inspector) tables(ctx context.Context, n *model.Node, p *model.Process)
 func (i *Inspector) peers(ctx context.Context, q advice.Question) []advice.Peer {
 	others := slices.DeleteFunc(slices.Clone(q.Others), func(n *model.Node) bool { return n.ID == q.Node.ID })
 	peers := make([]advice.Peer, min(len(others), mostPeers))
-	var wg sync.WaitGroup
+	var wg safe.Group
 	for k, n := range others[:len(peers)] {
 		peers[k].Node = n.Name
 		if !n.Up() {

@@ -7,6 +7,7 @@ import (
 	"net"
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,10 +29,10 @@ func (all Balancers) TrueClient(ctx context.Context, seenAs string) (client, via
 	}
 	answers := make(chan answer, len(all))
 	for _, b := range all {
-		go func() {
+		safe.Go(func() {
 			client, err := b.ClientOf(ctx, seenAs)
 			answers <- answer{client, b.Settings().Name, err}
-		}()
+		})
 	}
 	for range all {
 		switch a := <-answers; {

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -393,7 +394,7 @@ func (x *Explainer) explainFailure(err error) string {
 	case ask.IsServerError(err, errSyntax) && !x.typed:
 		return "the server cannot parse its text: a prepared statement parameter, or a statement type without a plan"
 	}
-	x.messages = append(x.messages, sqltext.HideSecrets(model.Printable(message(err), 300)))
+	x.messages = append(x.messages, scrub.Message(message(err), x.Text, 300))
 	return "EXPLAIN failed"
 }
 

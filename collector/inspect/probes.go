@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
 )
 
 // Limits of an inspection, besides those in the SQL.
@@ -114,8 +114,8 @@ var HistoryProbe = &ask.Probe{
 	Part: func(i *model.Inspection) *model.Part { return &i.History.Part },
 	Row: func(i *model.Inspection, r ask.Row) {
 		st := model.InspectedStatement{
-			Event: r.Num(0), Text: sqltext.HideSecrets(r.Text(1, perfText)), Took: ask.Picoseconds(r.Real(2)), Affected: r.Num(3), Examined: r.Num(4),
-			Errno: r.Num(5),
+			Event: r.Num(0), Text: scrub.Statement(r.Raw(1), perfText), Took: ask.Picoseconds(r.Real(2)),
+			Affected: r.Num(3), Examined: r.Num(4), Errno: r.Num(5),
 		}
 		if r.Raw(7) == "TRANSACTION" {
 			st.SetTransaction(r.Num(6))

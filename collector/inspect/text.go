@@ -9,7 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/server/cost"
-	"github.com/galeratop/galeratop/internal/sqlscan"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -91,7 +91,7 @@ func ParseProcess(r ask.Row) model.Process {
 	return model.Process{
 		ID: uint64(max(r.Num(0).V, 0)), QueryID: r.Num(1), User: r.Text(2, 128), Host: r.Text(3, 256), DB: r.Text(4, 64),
 		Command: r.Text(5, 32), Time: max(r.Duration(6, time.Millisecond), 0), State: r.Text(7, 128),
-		Query: sqltext.HideSecrets(model.Printable(sqlscan.CloseComments(strings.Clone(r.Raw(8)), ask.QueryLimit))),
+		Query: scrub.Statement(r.Raw(8), ask.QueryLimit),
 		Cut:   len(r.Raw(8)) > ask.QueryLimit,
 	}
 }

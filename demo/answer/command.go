@@ -24,6 +24,7 @@ func compileCommands() {
 		form string
 		do   func(*Session, []string) error
 	}{
+		{`SET GLOBAL sql_error_log_rate = [01]`, func(*Session, []string) error { return nil }},
 		{`SET (?:(GLOBAL|SESSION) )?(\w+ ?= ?.+)`, (*Session).setAll},
 		{`SET (NAMES|SESSION TRANSACTION) .+`, func(*Session, []string) error { return nil }},
 		{`KILL (CONNECTION |QUERY )?(ID )?(\d+)`, (*Session).kill},
@@ -33,6 +34,7 @@ func compileCommands() {
 		{`BEGIN NOT ATOMIC (.+); END`, (*Session).block},
 		{alterForm, (*Session).alter},
 		{`SHUTDOWN`, (*Session).shutdown},
+		{`(UN)?INSTALL SONAME 'sql_errlog'`, (*Session).errorLogPlugin},
 	} {
 		commands = append(commands, command{regexp.MustCompile("^" + c.form + "$"), c.do})
 	}
@@ -226,4 +228,12 @@ func lacksWords(f *group.Profile, sql string) bool {
 		unknown = []string{"SHOW REPLICA", "START REPLICA", "STOP REPLICA", "RESET REPLICA"}
 	}
 	return slices.ContainsFunc(unknown, func(words string) bool { return strings.HasPrefix(sql, words) })
+}
+
+// errorLogPlugin makes the plugin's file. It stays empty: the simulator counts failures, but has no messages for them.
+func (s *Session) errorLogPlugin(words []string) error {
+	if words[0] == "" {
+		s.Node.Disk.Files[s.Node.Disk.DataPath("sql_errors.log")] = group.File{}
+	}
+	return nil
 }

@@ -89,6 +89,7 @@ func init() {
 		"events_errors_summary_global_by_error":          {columns: errorColumns, rows: oneRow},
 		"host_cache":                                     {columns: hostColumns, rows: oneRow},
 		"table_lock_waits_summary_by_table":              {columns: tableLockColumns, rows: oneRow},
+		"plugins":                                        {columns: texts("PLUGIN_NAME", "PLUGIN_STATUS"), rows: noRows},
 		"user_statistics":                                {columns: texts("USER", "DENIED_CONNECTIONS"), rows: noRows},
 		"innodb_cmp":                                     {columns: []column{constant("page_size", intValue(1024))}, rows: oneRow},
 		"innodb_metrics":                                 {columns: namedMetricColumns, rows: metricRows},

@@ -23,6 +23,8 @@ type Found struct {
 	Port      Port
 	Errors    *Errors
 	TraceLeft bool
+
+	LimitsUnread, ErrorsUnread bool // that check was due, and failed
 }
 
 // Resource is what a Limit bounds.

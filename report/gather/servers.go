@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"strings"
-	"sync"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
@@ -51,7 +51,7 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 func (v *Survey) hosts(ctx context.Context) []host.Capacity {
 	const none = "no host access: " + access.UseSSH
 	out := make([]host.Capacity, len(v.Servers))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, s := range v.Servers {
 		if s.Host == nil {
 			out[i].Memory.Unknown, out[i].Disk.Unknown, out[i].SST.Unknown = none, none, none

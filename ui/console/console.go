@@ -8,6 +8,7 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -44,13 +45,27 @@ type Console struct {
 	HostCache HostReadings
 
 	Width, Height int
-	Activity      string // named in the error after a panic
+	Activity      string // the visible pane, as it is named after a panic
+	launched      []*Running
+	paneError     error // a panic in the last Refresh
 }
 
 // Refresh updates the visible pane.
 func (s *Console) Refresh() {
 	s.Activity = "pane " + strings.ToLower(s.Names[s.Current])
-	s.Pane().Refresh()
+	s.paneError = safe.Try(s.Activity, s.Pane().Refresh)
+}
+
+// ViewPane draws the visible pane, or else its panic. It is tried again with each snapshot.
+func (s *Console) ViewPane(width, height int) (lines []string) {
+	err := s.paneError
+	if err == nil {
+		err = safe.Try(s.Activity, func() { lines = s.Pane().View(width, height) })
+	}
+	if err != nil {
+		return s.AppendWrapped(nil, s.St.Crit, "This pane cannot be shown, but the others work: "+err.Error(), width)
+	}
+	return lines
 }
 
 // Pane returns the visible pane.

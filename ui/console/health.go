@@ -68,8 +68,11 @@ func (e *Env) LimitedChecks(width int) []string {
 	p := e.FindingPage(width, false).Heading("Limited checks")
 	for _, u := range e.Snap.NotSeen {
 		affected := func(n *model.Node) bool { return slices.Contains(u.Nodes, n.ID) }
-		on := lookup.Names(lookup.Where(e.Snap.Nodes, affected))
-		p.Bullets(e.St.Text, "galeratop cannot check "+u.What+" on "+phrase.Some(on)+": "+u.Why+".")
+		what := u.What
+		if on := lookup.Names(lookup.Where(e.Snap.Nodes, affected)); len(on) > 0 {
+			what += " on " + phrase.Some(on)
+		}
+		p.Bullets(e.St.Text, "galeratop cannot check "+what+": "+u.Why+".")
 	}
 	return p.Lines()
 }

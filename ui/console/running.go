@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -70,8 +71,16 @@ func (s *Console) Launch(p *actions.Plan) (*Running, tea.Cmd) {
 	return r, s.Listen(r)
 }
 
+// Unfinished returns the runs that have not ended, also those of procedures and watch rules.
+func (s *Console) Unfinished() []*Running {
+	return slices.DeleteFunc(slices.Clone(s.launched), func(r *Running) bool { return r.Over })
+}
+
 // Listen waits for progress of a run.
 func (s *Console) Listen(r *Running) tea.Cmd {
+	if !slices.Contains(s.launched, r) {
+		s.launched = append(s.Unfinished(), r)
+	}
 	return func() tea.Msg {
 		select {
 		case news, ok := <-r.Job.Progress():

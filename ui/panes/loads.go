@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/statements"
@@ -120,7 +119,7 @@ func (c *loads) uncount(rows []statements.BusyRow) (some bool) {
 // sample counts the short statements that run now.
 func (c *loads) sample(e *console.Env, rows []statements.BusyRow) {
 	short := func(b *statements.BusyRow) bool {
-		return b.Short() && b.Wait == nil && b.Query != "" && !ofAConsole(b)
+		return b.Short() && b.Wait == nil && b.Query != "" && !threads.OfConsole(b.Process, b.Node.Sample)
 	}
 	all := 0
 	for i := range rows {
@@ -180,13 +179,4 @@ func (c *loads) rows() []load {
 		out[i] = *c.list[i]
 	}
 	return out
-}
-
-// ofAConsole reports whether a thread is this galeratop's, or looks like another's.
-func ofAConsole(b *statements.BusyRow) bool {
-	on := b.Node.Sample
-	if threads.OwnThread(b.Process, on) {
-		return true
-	}
-	return threads.LikeMonitor(b.Process, on.Server.User) && sqltext.IsMonitoring(b.Query)
 }

@@ -185,8 +185,13 @@ func (q *Queries) tally() {
 	q.Groups.Set(q.grouper.rows)
 }
 
-// isServerThread reports whether t is an applier, replication, dump or similar thread.
-func isServerThread(t *threads.Thread) bool { return !t.Active() && !t.Idle() }
+// isServerThread reports whether t is no client of the application: an applier, replication, a dump or a galeratop.
+func isServerThread(t *threads.Thread) bool { return (!t.Active() && !t.Idle()) || isConsole(t) }
+
+// isConsole never hides a thread that has a transaction or takes part in a wait, however much it looks like ours.
+func isConsole(t *threads.Thread) bool {
+	return t.Trx == nil && t.Wait == nil && t.Blocks == 0 && threads.OfConsole(t.Process, t.Node.Sample)
+}
 
 // A client idle in a transaction for this long has probably forgotten to end it.
 const idleTrxThreshold = 5 * time.Second
@@ -215,8 +220,7 @@ func (q *Queries) hiddenKind(t *threads.Thread) bool {
 	if isServerThread(t) {
 		return !q.ShowSystem
 	}
-	fills := q.whole() && !threads.OwnThread(t.Process, t.Node.Sample)
-	return harmlessIdle(t) && !q.ShowIdle && !fills
+	return harmlessIdle(t) && !q.ShowIdle && !q.whole()
 }
 
 // SelectedThreads returns the tagged threads or, without tags, the one under the cursor. It returns nil while groups

@@ -3,13 +3,16 @@ package statements
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -30,6 +33,8 @@ type threadCounts struct {
 	nodes        int // with a process list
 	own, failed  []string
 	grant        string
+
+	colleagues []string // the hosts of other galeratops
 }
 
 func countThreads(q *Queries) threadCounts {
@@ -39,15 +44,7 @@ func countThreads(q *Queries) threadCounts {
 		if q.excludes(t) {
 			continue
 		}
-		if t.Active() {
-			r.running++
-			if t.Time >= time.Second && strings.HasSuffix(t.Statement(), "…") {
-				r.cut++
-			}
-			if t.Wait != nil {
-				r.blocked++
-			}
-		}
+		r.addThread(q.e, t)
 		switch {
 		case !q.hides(t):
 			r.candidates++
@@ -82,6 +79,21 @@ func countThreads(q *Queries) threadCounts {
 	return r
 }
 
+func (r *threadCounts) addThread(e *console.Env, t *threads.Thread) {
+	switch ours := isConsole(t); {
+	case ours && !threads.OwnThread(t.Process, t.Node.Sample):
+		r.colleagues = lists.AppendNew(r.colleagues, e.Host(model.WithoutPort(t.Host)))
+	case !ours && t.Active():
+		r.running++
+		if t.Time >= time.Second && strings.HasSuffix(t.Statement(), "…") {
+			r.cut++
+		}
+		if t.Wait != nil {
+			r.blocked++
+		}
+	}
+}
+
 func (r *threadCounts) addNode(n *model.Node) {
 	if n.RegisteredOnly() { // discovered but never polled; a finding reports that
 		return
@@ -110,6 +122,10 @@ func (q *Queries) View(width, height int) []string {
 	lines := make([]string, 1, max(height, 0)+2)
 	if warning := q.warning(); warning != "" && height > 4 {
 		lines = append(lines, q.e.Line(width).To(1).Put(q.e.St.Warn, warning).String())
+	}
+	if from := slices.Sorted(slices.Values(q.counts.colleagues)); len(from) > 0 && !q.ShowSystem && height > 4 {
+		text := "Other galeratops, from " + phrase.Some(from) + ": I lists their connections"
+		lines = append(lines, q.e.Line(width).To(1).Put(q.e.St.Dim, text).String())
 	}
 	if q.grouped() {
 		lines = q.Groups.Append(lines, q.e.Kit, width, height-len(lines))
@@ -141,15 +157,16 @@ func (q *Queries) remark() string {
 	return "No client is running a statement. Top queries (5) shows what ran before."
 }
 
-// previewed returns the selected thread. If the user has not picked it, then only if the list leaves room and it has
-// run long enough to be read.
+// previewed returns the selected thread. If the user has not picked it, then only if the list leaves room, or
+// if idle clients can make room for a statement that runs long enough to be read.
 func (q *Queries) previewed(height int) *threads.Thread {
-	t := q.List.Current()
+	t := q.List.CurrentOrFirst()
 	if t == nil || q.List.Selected {
 		return t
 	}
 	notable := q.counts.running + q.counts.asleep
-	if t.Time >= 2*time.Second && height-notable >= height/3+4 {
+	allFit := height-q.counts.candidates >= height/3+4
+	if allFit || (t.Time >= 2*time.Second && !harmlessIdle(t) && height-notable >= height/3+4) {
 		return t
 	}
 	return nil

@@ -41,7 +41,7 @@ func threadColumns(e *console.Env, ancestry func(*threads.Thread) []bool, sortsI
 			Rank: func(t *threads.Thread) float64 { return float64(t.ID) },
 		},
 		wordColumn(e, "user", "", 16, 2, func(t *threads.Thread) string { return e.User(t.User) }),
-		wordColumn(e, "host", "client host", 21, 9, func(t *threads.Thread) string { return e.Host(t.Host) }),
+		wordColumn(e, "host", "client host", 21, 6, func(t *threads.Thread) string { return e.Host(t.Host) }),
 		wordColumn(e, "db", "the default database", 16, 8, func(t *threads.Thread) string { return t.DB }),
 		wordColumn(e, "command", "Query, Execute, Sleep, ...", 12, 10, func(t *threads.Thread) string { return t.Command }),
 		timeColumn(e, sortsIdle),
@@ -59,7 +59,8 @@ func threadColumns(e *console.Env, ancestry func(*threads.Thread) []bool, sortsI
 			},
 			Rank: func(t *threads.Thread) float64 { return float64(t.Blocks) }, Descending: true,
 		},
-		numberColumn(e, "examined", "rows read by the statement; not for SELECT on MariaDB", 6, draw.ShortCount, func(t *threads.Thread) model.Num { return examined(t.Node, t.Process) }),
+		numberColumn(e, "examined", "rows read by the statement; not for SELECT on MariaDB", 9, draw.ShortCount,
+			func(t *threads.Thread) model.Num { return examined(t.Node, t.Process) }),
 		numberColumn(e, "sent", "rows sent to the client", 11, draw.ShortCount, func(t *threads.Thread) model.Num { return t.Sent }),
 		numberColumn(e, "changed", "rows changed by the open transaction: what a rollback has to undo", 5, draw.ShortCount, (*threads.Thread).Changed),
 		numberColumn(e, "locked", "rows locked by the open transaction, estimate", 12, draw.ShortCount, (*threads.Thread).Locked),
@@ -85,8 +86,8 @@ func statementCell(e *console.Env, t *threads.Thread) (string, draw.Style) {
 		st = e.St.Warn
 	}
 	// While the screen is paused or rewound, what is remembered may lie in its future.
-	if last, at := e.Top.LastRun(t.Node, t.ID); t.Idle() && last != "" && e.Behind == 0 {
-		text += "; " + draw.Duration(max(e.Snap.At.Sub(at), 0).Truncate(time.Second)) + " ago: " + e.Query(last)
+	if last, _ := e.Top.LastRun(t.Node, t.ID); t.Idle() && last != "" && e.Behind == 0 {
+		text += "; seen earlier: " + e.Query(last)
 	}
 	return text, st
 }

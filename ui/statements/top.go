@@ -185,12 +185,18 @@ func (p *top) nodeShares(r *topRow) string {
 			break
 		}
 		name := p.names[n.Node]
-		if r.All.Load > 0 && len(p.names) > 1 {
+		if r.divisible() && len(p.names) > 1 {
 			name += " " + draw.Percent(model.R(n.Load/r.All.Load))
 		}
 		parts = append(parts, name)
 	}
 	return strings.Join(parts, " ")
+}
+
+// divisible reports whether a row's time is known well enough to say how much of it each node has.
+func (r *topRow) divisible() bool {
+	const worstMargin = 0.5 // of its share, which takes about 16 samples
+	return r.All.Load > 0 && !r.Unranked && r.All.Margin.V <= worstMargin*r.All.Share.V
 }
 
 // Title returns the digest's text, or a placeholder for the catch-all rows.

@@ -123,7 +123,7 @@ func (p *top) numbers(r *topRow) draw.Section {
 	if n.Mean.Known && !n.AtMost && len(r.Nodes) == 1 && r.Nodes[0].UsualMean.Known {
 		mean += ", normally " + draw.Roughly(draw.Seconds(r.Nodes[0].UsualMean.V))
 	}
-	return draw.Section{Title: "All nodes", Facts: []draw.Fact{
+	facts := []draw.Fact{
 		e.Plain("share of all time", r.ranked(p.share(n))),
 		e.Plain("busy threads", draw.Short(n.Load)+" on average"),
 		e.Plain("time working", draw.Roughly(n.Total)), e.Plain("time waiting", took(n.Waited)),
@@ -131,7 +131,12 @@ func (p *top) numbers(r *topRow) draw.Section {
 		e.Plain("mean", mean), e.Plain("95th percentile", took(n.P95)), e.Plain("longest", took(n.Max)),
 		e.Plain("rows examined", unit(n.Examined, "a second")), e.Plain("rows sent", unit(n.Sent, "a second")),
 		e.Plain("rows changed", unit(n.Affected, "a second")), e.Plain("examined per row sent", unit(n.PerSent, "rows")),
-	}}
+	}
+	if n.Source == topsql.FromSamples {
+		facts = slices.DeleteFunc(facts, func(f draw.Fact) bool { return f.Value == draw.Unknown })
+		facts = append(facts, e.Plain("exact figures", "need performance_schema: see galeratop doctor"))
+	}
+	return draw.Section{Title: "All nodes", Facts: facts}
 }
 
 // About returns the digest's tables, schemas and history.

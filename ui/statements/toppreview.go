@@ -131,7 +131,7 @@ func (p *top) nodeMeters(r *topRow, width, height int) []string {
 	for i := range shown {
 		n := &shown[i]
 		var part model.Real
-		if r.All.Load > 0 {
+		if r.divisible() {
 			part = model.R(n.Load / r.All.Load)
 		}
 		figures := fmt.Sprintf(" %4s %14s %12s", draw.Percent(part), withUnit(p.calls(n), "calls/s"), withUnit(p.mean(n), "mean"))

@@ -6,13 +6,13 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/preflight/trial"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -75,7 +75,7 @@ func (h *Host) ReadAround(ctx context.Context, f *preflight.Facts) {
 	if h.Transport.Local() {
 		dirs = filepath.SplitList(os.Getenv("PATH"))
 	}
-	var all sync.WaitGroup
+	var all safe.Group
 	all.Go(func() { a.Network = host.ReadNetwork(ctx, h.Transport, h.Name) })
 	all.Go(func() { f.Provider = h.exists(ctx, f.Options.Value.Values["wsrep_provider"]) })
 	a.Transfer = host.ReadTransfer(ctx, h.Transport, h.Name, h.Facts, dirs...)

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"net"
 	"net/netip"
-	"sync"
 	"syscall"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/grouptls"
 	"github.com/galeratop/galeratop/model"
 )
@@ -47,10 +47,10 @@ func Probe(ctx context.Context, dial func(context.Context, string) error, addres
 	}
 	replies := make(chan reply, len(ips))
 	for _, ip := range ips {
-		go func() {
+		safe.Go(func() {
 			answer, text := answerOf(dial(ctx, net.JoinHostPort(ip, port)))
 			replies <- reply{answer, text}
-		}()
+		})
 	}
 	worst := reply{answer: preflight.Closed}
 	for range ips {
@@ -86,7 +86,7 @@ func answerOf(err error) (preflight.Answer, string) {
 
 // ProbeAll connects to all peers concurrently, and notes their answers.
 func ProbeAll(ctx context.Context, dial func(context.Context, string) error, peers []preflight.Peer) {
-	var all sync.WaitGroup
+	var all safe.Group
 	for i := range peers {
 		all.Go(func() { peers[i].Answer, peers[i].Text = Probe(ctx, dial, peers[i].Address) })
 	}
@@ -117,7 +117,7 @@ func Greet(ctx context.Context, peers []preflight.Peer) (out []preflight.Greetin
 			out = append(out, preflight.Greeting{Address: p.Address})
 		}
 	}
-	var all sync.WaitGroup
+	var all safe.Group
 	for i := range out {
 		all.Go(func() {
 			chain, err := grouptls.Presented(ctx, out[i].Address)

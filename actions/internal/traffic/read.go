@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,7 +32,7 @@ func Reread(ctx context.Context, r *actions.Runner, known []model.Balancer) []mo
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	out := slices.Clone(known)
-	var all sync.WaitGroup
+	var all safe.Group
 	for i := range out {
 		if b := &out[i]; b.Up() {
 			all.Go(func() {

@@ -3,13 +3,13 @@ package gather
 import (
 	"cmp"
 	"context"
-	"sync"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/startup"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,7 +19,7 @@ func (o *Options) around(ctx context.Context, f *preflight.Facts, own *startup.H
 		return
 	}
 	own.ReadAround(ctx, f)
-	var all sync.WaitGroup
+	var all safe.Group
 	if o.Dial == nil || o.Names != nil { // or else the peers are not reached from this host
 		all.Go(func() { f.Around.Greetings = startup.Greet(ctx, f.Peers) })
 	}
@@ -33,7 +33,7 @@ func (o *Options) donors(ctx context.Context, f *preflight.Facts) (out []preflig
 			out = append(out, preflight.Donor{Node: n})
 		}
 	}
-	var all sync.WaitGroup
+	var all safe.Group
 	for i := range out {
 		all.Go(func() {
 			o.readDonor(ctx, &out[i])

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -21,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/hostport"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -226,7 +226,7 @@ func (o *Options) readStopped(ctx context.Context, f *preflight.Facts, flavour m
 		return
 	}
 	peers, names := f.Peers, make([]string, len(f.Peers))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i := range peers {
 		if peers[i].Answer != preflight.Closed {
 			continue
@@ -267,7 +267,7 @@ func (o *Options) dial() func(context.Context, string) error {
 // otherPorts probes the SQL port of peers whose default group port is closed, since they may use another. Peers that
 // answered over SQL are skipped.
 func (o *Options) otherPorts(ctx context.Context, f *preflight.Facts, seeds []string) {
-	var all sync.WaitGroup
+	var all safe.Group
 	for i := range f.Peers {
 		p := &f.Peers[i]
 		bare, _, _ := net.SplitHostPort(p.Address)

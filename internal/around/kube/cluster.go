@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -71,7 +72,7 @@ func Open(ctx context.Context, kubeContext, namespace, name string) (*Cluster, e
 func newCluster(ctx context.Context, k *kubectl, w *workload) *Cluster {
 	c := &Cluster{workload: w, kubectl: k, forwards: map[string]*forward{}, kills: map[string]*kill{}}
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	var running sync.WaitGroup
+	var running safe.Workers
 	c.spawn = func(work func(context.Context)) { running.Go(func() { work(life) }) }
 	c.stop = func() {
 		cancel()
@@ -101,7 +102,7 @@ func newCluster(ctx context.Context, k *kubectl, w *workload) *Cluster {
 
 // begin reads the pods and what says how many there should be, and keeps following both.
 func (c *Cluster) begin(ctx context.Context) error {
-	var reading sync.WaitGroup
+	var reading safe.Group
 	reading.Go(func() { c.beginOwner(ctx) })
 	reading.Go(func() { c.lookAround(ctx) })
 	err := c.pods.list(ctx)
@@ -227,7 +228,7 @@ func (c *Cluster) update() {
 
 // CheckRights notes the missing rights that would otherwise show only in an incident.
 func (c *Cluster) CheckRights(ctx context.Context) {
-	var asking sync.WaitGroup
+	var asking safe.Group
 	for _, right := range []struct{ verb, subresource, loss string }{
 		{"create", "exec", "files, CPU, memory and disks of the pods cannot be read"},
 		{"get", "log", "the servers' logs cannot be read"},

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // callTimeout bounds one question to the API server, the login plugin included.
@@ -63,7 +65,7 @@ func (k *kubectl) stream(ctx context.Context, read func(io.Reader) error, args .
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	r, w := io.Pipe()
-	var running sync.WaitGroup
+	var running safe.Workers
 	running.Go(func() { _ = w.CloseWithError(k.run(ctx, w, &tail{}, args...)) })
 	err := read(io.LimitReader(r, maxAnswer))
 	cancel()

@@ -5,9 +5,9 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -56,7 +56,7 @@ func itemsAt[T any](ctx context.Context, k *kubectl, path string, query url.Valu
 
 func (c *Cluster) lookAround(ctx context.Context) {
 	var found surroundings
-	var reading sync.WaitGroup
+	var reading safe.Group
 	k := c.kubectl
 	reading.Go(func() {
 		eventsOf := func(selector string) []*event {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // A name in the person's ssh configuration may lead to any machine. So only what shows who a host is runs there, until
@@ -68,7 +69,8 @@ func (s *SSH) admit(ctx context.Context, name string) (login string, err error) 
 	m.mutex.Lock()
 	if m.shown == "" && m.search == nil {
 		m.search = &search{done: make(chan struct{})}
-		go s.find(context.WithoutCancel(ctx), m, m.search)
+		search := m.search
+		safe.Go(func() { s.find(context.WithoutCancel(ctx), m, search) })
 	}
 	login, current := m.shown, m.search
 	m.mutex.Unlock()
@@ -93,10 +95,10 @@ type search struct {
 func (s *SSH) find(ctx context.Context, m *placed, result *search) {
 	var err error
 	tried := make(chan struct{})
-	go func() {
+	safe.Go(func() {
 		defer close(tried)
 		err = s.try(ctx, m, m.choice)
-	}()
+	})
 	// An address on a private network is silent, and a jump may have to ask for a host key before the start is over.
 	s.open.Logins.Await(tried, peerPatience/2)
 	result.login = s.tryOthers(ctx, m)
@@ -140,7 +142,7 @@ func (s *SSH) try(ctx context.Context, m *placed, login string) error {
 func (s *SSH) tryOthers(ctx context.Context, m *placed) string {
 	shown := make(chan struct{})
 	end := sync.OnceFunc(func() { close(shown) })
-	var all sync.WaitGroup
+	var all safe.Group
 	for _, login := range s.otherLogins(ctx, m) {
 		all.Go(func() {
 			if s.try(ctx, m, login) == nil {
@@ -148,7 +150,7 @@ func (s *SSH) tryOthers(ctx context.Context, m *placed) string {
 			}
 		})
 	}
-	go func() { all.Wait(); end() }()
+	safe.Go(func() { all.Wait(); end() })
 	s.open.Logins.Await(shown, peerPatience)
 	m.mutex.Lock()
 	defer m.mutex.Unlock()

@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/around/member"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 )
 
@@ -125,10 +126,10 @@ func (c *command) listing(
 	}
 	answers := make(chan answer, len(hosts))
 	for _, other := range hosts {
-		go func() {
+		safe.Go(func() {
 			id, err := Identify(ctx, c.open, other, c.facts) // its own reading says why not
 			answers <- answer{id.Listing(name), testimonyOf(cmp.Or(ctx.Err(), err))}
-		}()
+		})
 	}
 	var all []testimony
 	for range hosts {

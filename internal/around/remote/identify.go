@@ -11,12 +11,12 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
@@ -54,7 +54,7 @@ func Identify(ctx context.Context, way host.Transport, name string, facts host.F
 	}
 	var network host.Part[host.Network]
 	var hostname string
-	var reading sync.WaitGroup
+	var reading safe.Group
 	reading.Go(func() { network = host.ReadNetwork(ctx, m.way, name) })
 	reading.Go(func() { hostname = model.Printable(strings.Join(m.words(ctx, "uname", "-n"), ""), 100) })
 	files := host.ReadFileOptions(ctx, m.way, name, facts)
@@ -143,7 +143,7 @@ func (m machine) addMembers(ctx context.Context, id *member.Identity, options ma
 	members := func(list string) []member.Member {
 		peers := slices.DeleteFunc(model.Peers(list, groupPort), func(p model.Peer) bool { return !isName(p.Host) })
 		all := make([]member.Member, min(len(peers), mostPeers))
-		var asking sync.WaitGroup
+		var asking safe.Group
 		for i, p := range peers[:len(all)] {
 			all[i] = member.Member{Peer: p, SQLPort: sqlPort + p.Port - groupPort}
 			asking.Go(func() { all[i].Names = m.namesOf(ctx, p.Host) })

@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // SSH reaches hosts, and the sockets of their servers, with the person's own ssh.
@@ -57,7 +58,7 @@ func (s *SSH) Enter(ctx context.Context, names []string) (seeds []string, err er
 	began := time.Now()
 	s.named = append(s.named, names...)
 	found, failures := make([]*server, len(names)), make([]error, len(names))
-	var named, all sync.WaitGroup
+	var named, all safe.Workers
 	for i, name := range names {
 		named.Go(func() { found[i], failures[i] = s.server(ctx, name) })
 	}
@@ -77,7 +78,7 @@ func (s *SSH) Enter(ctx context.Context, names []string) (seeds []string, err er
 		}
 	}
 	done := make(chan struct{})
-	go func() { all.Wait(); close(done) }()
+	safe.Go(func() { all.Wait(); close(done) })
 	s.Way.Logins.Await(done, patience)
 	return seeds, nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -62,7 +63,7 @@ func withDeadlines(channel net.Conn) net.Conn {
 		_ = far.Close()
 		_ = channel.Close()
 	}
-	go pass(far, channel)
-	go pass(channel, far)
+	safe.Go(func() { pass(far, channel) })
+	safe.Go(func() { pass(channel, far) })
 	return near
 }

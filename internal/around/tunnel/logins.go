@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // Logins keeps one login to each host that it is asked for, and renews it when it ends.
@@ -27,7 +29,7 @@ type sharedLogins struct {
 	prompts *prompts
 	ctx     context.Context //nolint:containedctx // a login outlasts the command that first needs it
 	stop    context.CancelFunc
-	running sync.WaitGroup
+	running safe.Workers
 
 	mu    sync.Mutex
 	hosts map[string]*hostLogin

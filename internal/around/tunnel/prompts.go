@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // ssh would ask for a passphrase once for each host, and again after each lost connection. So its questions come here,
@@ -50,7 +52,7 @@ func newPrompts(ctx context.Context, dir string, ask Ask) (*prompts, error) {
 	}
 	p := &prompts{listener: listener, ask: ask, answers: map[string]string{}, given: map[question]string{}}
 	p.attended.Store(ask != nil)
-	go p.serve()
+	safe.Go(p.serve)
 	return p, nil
 }
 

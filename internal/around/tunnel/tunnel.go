@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -67,7 +68,8 @@ func Open(ctx context.Context, host string, ask bool) (*Tunnel, error) {
 		return nil, &Error{host, err}
 	}
 	ctx, t.stop = context.WithCancel(context.WithoutCancel(ctx)) // what was begun is undone after an interrupt
-	go t.keep(ctx, t.login)
+	first := t.login
+	safe.Go(func() { t.keep(ctx, first) })
 	open.to[host] = t
 	return t, nil
 }
@@ -135,10 +137,10 @@ func (l *login) ping(ctx context.Context) {
 	stop := context.AfterFunc(ctx, func() { _ = l.Close() })
 	defer stop()
 	ended := make(chan struct{})
-	go func() {
+	safe.Go(func() {
 		defer close(ended)
 		_ = l.Wait()
-	}()
+	})
 	for {
 		select {
 		case <-ended:

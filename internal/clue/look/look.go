@@ -7,7 +7,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -19,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
@@ -90,7 +90,7 @@ func (l *Looker) Due(s *model.Snapshot, n *model.Node) (due clue.Checks) {
 
 // Look runs checks, all at once.
 func (l *Looker) Look(ctx context.Context, s *model.Snapshot, n *model.Node, checks clue.Checks) (found clue.Found) {
-	var all sync.WaitGroup
+	var all safe.Group
 	for _, f := range followUps {
 		if checks&f.check != 0 {
 			all.Go(func() { f.run(l, ctx, s, n, &found) })
@@ -115,6 +115,7 @@ func (l *Looker) limits(ctx context.Context, _ *model.Snapshot, n *model.Node, f
 	name, _ := l.Hosts.Of(n)
 	reader, err := resources.Open(ctx, l.Hosts.Transport, name)
 	if err != nil {
+		found.LimitsUnread = true
 		return
 	}
 	defer reader.Close()
@@ -182,6 +183,7 @@ func (l *Looker) answers(ctx context.Context, n *model.Node, address string) boo
 
 func (l *Looker) errors(ctx context.Context, _ *model.Snapshot, n *model.Node, found *clue.Found) {
 	found.Errors, _ = sqlerrors.Of(&l.Hosts, n).Watch(ctx, ctx.Done()) // without them, the finding says where to look
+	found.ErrorsUnread = found.Errors == nil
 }
 
 // traceLeft goes by this machine's journal: nothing on the server tells a trace from the site's own use of the plugin.

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"path"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -106,32 +105,4 @@ func addedTo(before, now string) string {
 		return added
 	}
 	return now
-}
-
-// entry matches the beginning of an entry, with the thread and database that sql_error_log_with_db_and_thread_info
-// adds. The statement may have more lines.
-var entry = regexp.MustCompile(`(?m)^\d{4}-\d\d-\d\d +\d+:\d\d:\d\d (?:\d+ )?[^\[\n]*\[([^\]\n]*)\] @ (\S*) ` +
-	`\[([^\]\n]*)\] (?:.*? )??(ERROR|WARNING|NOTE) (\d+): `)
-
-// Parse counts the errors in a part of the file. It leaves out the warnings.
-func Parse(text string) *clue.Errors {
-	found := &clue.Errors{From: "SQL error log"}
-	all := entry.FindAllStringSubmatchIndex(text, -1)
-	for i, at := range all {
-		group := func(n int) string { return model.Printable(text[at[2*n]:at[2*n+1]], 128) }
-		end := len(text)
-		if i+1 < len(all) {
-			end = all[i+1][0]
-		}
-		if group(4) != "ERROR" {
-			continue
-		}
-		code, _ := strconv.Atoi(group(5))
-		message, statement, _ := strings.Cut(text[at[1]:end], " : ")
-		found.Add(clue.Error{
-			Code: code, User: group(1), Host: cmp.Or(group(3), group(2)), Message: model.Printable(message, 300),
-			Statement: model.Printable(strings.TrimSuffix(strings.TrimSpace(statement), "(null)"), 500),
-		})
-	}
-	return found
 }

@@ -3,6 +3,8 @@ package statefile
 import (
 	"sync"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // Patience is how long a reader that has an earlier answer waits for a newer one.
@@ -27,13 +29,13 @@ func (e *Errand) start(job func()) (done <-chan struct{}, started bool) {
 		return e.done, false
 	}
 	e.began, e.done = time.Now(), make(chan struct{})
-	go func() {
+	safe.Go(func() {
 		job()
 		e.mutex.Lock()
 		defer e.mutex.Unlock()
 		close(e.done)
 		e.done = nil
-	}()
+	})
 	return e.done, true
 }
 

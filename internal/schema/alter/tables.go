@@ -5,11 +5,11 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/server/privilege"
@@ -40,7 +40,7 @@ func Read(ctx context.Context, r *actions.Runner, name ddl.Name, earlier Copies)
 	defer cancel()
 	members := slices.DeleteFunc(slices.Clone(r.Latest().Members().Nodes), (*model.Node).Defunct)
 	out := make(Copies, len(members))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range members {
 		out[i].Node = n
 		all.Go(func() { out[i].Err = out[i].read(ctx, r, name, earlier.On(n.ID)) })

@@ -12,6 +12,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -81,12 +82,12 @@ func (r *Reader) query(ctx context.Context, n *model.Node, sql string, row func(
 		s.Close()
 	}
 	unused, release := context.WithTimeout(ctx, closeAfter)
-	context.AfterFunc(unused, func() {
+	context.AfterFunc(unused, safe.Guarded(func() {
 		release()
 		if r.idle.CompareAndDelete(n.Address, kept) {
 			s.Close()
 		}
-	})
+	}))
 	return nil
 }
 

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/go-sql-driver/mysql"
 
@@ -82,7 +82,7 @@ const serverLimit = 20 * time.Second
 // Examine checks the nodes of a snapshot. It logs in only where the collector has, so the password goes nowhere else.
 func (d *Doctor) Examine(ctx context.Context, s *model.Snapshot) []Node {
 	nodes := make([]Node, len(s.Nodes))
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range s.Nodes {
 		all.Go(func() {
 			checks := slices.Concat(d.server(ctx, n), d.host(ctx, n), d.manager(ctx, n))

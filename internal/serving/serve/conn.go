@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 // net/http is of no use here: it cannot put the reason into the status line, answer before a request, or speak the agent's
@@ -75,7 +77,7 @@ func (c *crowd) dropAll() {
 }
 
 // accept serves a port until it is closed.
-func (s *Server) accept(p Port, handlers *sync.WaitGroup) {
+func (s *Server) accept(p Port, handlers *safe.Workers) {
 	for {
 		conn, err := p.Accept()
 		if errors.Is(err, net.ErrClosed) {
@@ -88,13 +90,20 @@ func (s *Server) accept(p Port, handlers *sync.WaitGroup) {
 		leave := s.crowd.enter(conn)
 		handlers.Go(func() {
 			defer leave()
-			if p.Node != "" {
-				send(conn, s.find("/node/"+p.Node).http) // like clustercheck, whatever is asked, if anything
-			} else {
-				send(conn, s.reply(conn))
+			if err := safe.Try("a request", func() { s.handle(p, conn) }); err != nil {
+				s.log.print(err.Error())
+				_ = conn.Close()
 			}
 		})
 	}
+}
+
+func (s *Server) handle(p Port, conn net.Conn) {
+	if p.Node != "" {
+		send(conn, s.find("/node/"+p.Node).http) // like clustercheck, whatever is asked, if anything
+		return
+	}
+	send(conn, s.reply(conn))
 }
 
 // reply reads the first line: an HTTP request, whose headers do not matter, or a bare path from an agent check.

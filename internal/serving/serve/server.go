@@ -4,11 +4,11 @@ import (
 	"context"
 	"io"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -54,7 +54,7 @@ func New(o Options) *Server {
 // balancer, a restart is no news about the nodes.
 func (s *Server) Run(ctx context.Context, snapshots <-chan *model.Snapshot) {
 	ctx, cancel := context.WithCancel(ctx)
-	var listeners, handlers sync.WaitGroup
+	var listeners, handlers safe.Workers
 	defer func() {
 		cancel()
 		Close(s.Ports)
@@ -63,8 +63,8 @@ func (s *Server) Run(ctx context.Context, snapshots <-chan *model.Snapshot) {
 		handlers.Wait()
 		s.awaitFiles()
 	}()
-	go s.log.run(ctx, s.Log)
-	go s.tendFiles(ctx)
+	safe.Go(func() { s.log.run(ctx, s.Log) })
+	safe.Go(func() { s.tendFiles(ctx) })
 	s.checker.writer = s.awaitFiles()
 	latest := firstPicture(ctx, snapshots)
 	if latest == nil {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -53,7 +54,7 @@ type Cluster struct {
 	latest     *model.Snapshot
 	pace       time.Duration
 	open       chan *model.Snapshot // to its console, or nil
-	following  sync.WaitGroup
+	following  safe.Workers
 }
 
 var errConnecting = errors.New("connecting")

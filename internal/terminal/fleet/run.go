@@ -3,8 +3,8 @@ package fleet
 import (
 	"context"
 	"slices"
-	"sync"
 
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 )
@@ -16,7 +16,7 @@ func Run(ctx context.Context, clusters []*Cluster, look console.Options) error {
 	if err != nil {
 		return err
 	}
-	var watching sync.WaitGroup
+	var watching safe.Workers
 	defer watching.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()

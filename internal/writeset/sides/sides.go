@@ -7,10 +7,10 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
 )
@@ -49,7 +49,7 @@ func Compare(ctx context.Context, fork int64, sources ...*Source) []*Side {
 	logged, at := forkInLogs(sources)
 	fork = cmp.Or(fork, logged)
 	all := make([]*Side, len(sources))
-	var reading sync.WaitGroup
+	var reading safe.Group
 	for i, source := range sources {
 		all[i] = &Side{Node: source.Name, source: source, fork: fork}
 		all[i].ids, all[i].issued = map[int64]uint64{}, map[writeset.Issue]bool{}

@@ -15,6 +15,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -32,7 +33,7 @@ type Sources struct {
 // Read asks all sources at once: the history on one member, since it replicates, and the paths on each.
 func (s *Sources) Read(ctx context.Context, members []*model.Node) model.Backups {
 	var (
-		reading sync.WaitGroup
+		reading safe.Group
 		mutex   sync.Mutex
 		all     []model.Backup
 		unread  []string

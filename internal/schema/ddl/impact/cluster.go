@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
@@ -176,7 +176,7 @@ func (c *cluster) global(ctx context.Context, name string) string {
 }
 
 func (c *cluster) each(do func(int, *node)) {
-	var all sync.WaitGroup
+	var all safe.Group
 	for i, n := range c.nodes {
 		all.Go(func() { do(i, n) })
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/charmbracelet/x/vt"
 	"github.com/creack/pty"
+	"golang.org/x/sys/unix"
 )
 
 // Console is a program on an emulated screen of 160x50.
@@ -82,4 +83,16 @@ func (c *Console) Close() {
 	_ = c.Cmd.Process.Kill()
 	<-c.ended
 	_ = c.Pty.Close()
+}
+
+// Exit waits for the end of the process. restored is whether it has left the alternate screen, and echoes again.
+func (c *Console) Exit() (code int, restored bool) {
+	c.tb.Helper()
+	select {
+	case <-c.ended:
+	case <-time.After(time.Minute):
+		c.tb.Fatalf("it does not end:\n%s", c.Text())
+	}
+	modes, err := unix.IoctlGetTermios(int(c.Pty.Fd()), unix.TCGETS)
+	return c.Cmd.ProcessState.ExitCode(), err == nil && modes.Lflag&unix.ECHO != 0 && !c.screen.IsAltScreen()
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/galeratop/galeratop/internal/process/safe"
 )
 
 const asProgram = "GALERATOP_TEST_RUN"
@@ -17,6 +19,7 @@ const asProgram = "GALERATOP_TEST_RUN"
 // Main is the TestMain of a package that runs galeratop. With cli.Main, the test binary stands in for the program.
 func Main(m *testing.M, main func() int) {
 	if os.Getenv(asProgram) != "" {
+		injectPanics()
 		os.Exit(main())
 	}
 	// Do not pick up state left by the clusters of earlier runs.
@@ -79,5 +82,20 @@ func Must(tb testing.TB, err error) {
 	tb.Helper()
 	if err != nil {
 		tb.Fatal(err)
+	}
+}
+
+// PanicFile is a variable that names a file. Work panics for as long as that file has its name; see safe.Try.
+const PanicFile = "GALERATOP_TEST_PANIC_FILE"
+
+func injectPanics() {
+	path := os.Getenv(PanicFile)
+	if path == "" {
+		return
+	}
+	safe.Before = func(what string) {
+		if name, _ := os.ReadFile(path); string(name) == what {
+			panic("injected")
+		}
 	}
 }

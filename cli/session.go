@@ -1,0 +1,131 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/around/backup/source"
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue/look"
+	"github.com/galeratop/galeratop/model"
+)
+
+// session is a command's work on one cluster, real or simulated. It owns the collector, the runner and their shutdown.
+type session struct {
+	*collector.Collector
+	target  *config.Target
+	hosts   actions.Hosts
+	options collector.Options
+	// balancers returns the clients for actions. The collector closes its own.
+	balancers func() []balancer.Client
+
+	first *model.Snapshot // once it has started
+	stop  func()
+}
+
+// hostReads is how much a collector reads on the hosts.
+type hostReads int
+
+const (
+	readsLogs      hostReads = iota // error logs, managers and certificates, now and then
+	readsResources                  // it also stays logged in
+	readsAll                        // it also follows up on symptoms
+)
+
+func newSession(t *config.Target, hosts actions.Hosts, o collector.Options, reads hostReads) *session {
+	if hosts.Known() || hosts.Manager != nil {
+		o.Manager = hosts.ManagerOf
+	}
+	if hosts.Known() {
+		o.Log, o.Size, o.Presented, o.NextStart = hosts.Log, hosts.Size, hosts.Presented, hosts.NextStart
+	}
+	if hosts.Known() && reads >= readsResources {
+		o.Resources = hosts.Resources
+	}
+	if hosts.Known() && reads == readsAll {
+		o.FollowLog, o.FollowUps = hosts.LogNews, &look.Looker{Hosts: hosts, Driver: o.Driver, History: ownHistory}
+	}
+	balancers := func() []balancer.Client { return balancersOf(t) }
+	return &session{Collector: collector.New(o), target: t, hosts: hosts, options: o, balancers: balancers}
+}
+
+func (a *app) session(t *config.Target, hosts actions.Hosts, reads hostReads) *session {
+	o := collectorOptions(t, hosts)
+	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
+	return newSession(t, hosts, o, reads)
+}
+
+// collectorOf is for a command that changes nothing.
+func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
+	return newSession(t, hosts, collectorOptions(t, hosts), readsLogs).Collector
+}
+
+// watcher is collectorOf for commands that show or judge the load.
+func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collector {
+	return a.session(t, hosts, readsAll).Collector
+}
+
+func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
+	backups := source.Sources{
+		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups, Expected: t.BackupMaxAge > 0,
+	}
+	o := collector.Options{
+		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
+		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits, Balancers: balancersOf(t),
+		IndexChange: unfinishedIndex, OwnDesyncs: ownDesyncs, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
+		Tunnel: t.Tunnel, Identify: identifier(t, hosts),
+	}
+	if t.Site != nil {
+		o.Resolve = t.Site.Resolve
+	}
+	if t.Pods != nil {
+		o.Pods, o.Seeds, o.Roster = t.Pods, nil, roster.File{} // Kubernetes remembers the members
+	}
+	return o
+}
+
+// start polls until stop is called. Once it has returned, that outlives any signal: a process that ends may still have
+// to finish a step, or to return a node to its clients.
+func (s *session) start(ctx context.Context, wait bool) (err error) {
+	polling, started := pastSignals(ctx)
+	defer started()
+	s.first, s.stop, err = start(polling, s.Collector, s.target, wait)
+	return err
+}
+
+// runner returns one that has seen the first snapshot. End it with closeRunner.
+func (s *session) runner(audit *actions.Audit) *actions.Runner {
+	t := s.target
+	r := actions.NewRunner(actions.Options{
+		Session: actions.Session{Cluster: clusterName(t, s.first), Production: t.Production, ReadOnly: t.ReadOnly},
+		Driver:  s.options.Driver, Hosts: s.hosts, Balancers: s.balancers(), Audit: audit, Apart: s.options.Apart,
+	})
+	r.Observe(s.first)
+	return r
+}
+
+// closeLimit is how long running actions may delay the exit. It exceeds the timeout of their slowest statement.
+const closeLimit = actions.ApplyTimeout + 5*time.Second
+
+// closeRunner ends the actions that still run, and says what is left of them. last, if set, may run more.
+func (a *app) closeRunner(ctx context.Context, r *actions.Runner, last func(context.Context) error) error {
+	defer closeBalancers(r.Options.Balancers)
+	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeLimit)
+	defer cancel()
+	notice := time.AfterFunc(time.Second, func() { a.warn("waiting up to " + closeLimit.String() + " for a step to end") })
+	left := r.Close(limited)
+	notice.Stop()
+	if last == nil {
+		return left
+	}
+	return errors.Join(left, last(ctx))
+}

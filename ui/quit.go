@@ -1,0 +1,44 @@
+package ui
+
+import (
+	tea "charm.land/bubbletea/v2"
+	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/draw"
+)
+
+// quit asks first while an action runs. A second Ctrl-C answers that.
+func (s *shell) quit(*console.Console) tea.Cmd {
+	if _, asked := s.Mode.(*quitMode); asked || len(s.Unfinished()) == 0 {
+		return tea.Quit
+	}
+	s.Mode = &quitMode{under: s.Mode}
+	return nil
+}
+
+type quitMode struct{ under console.Mode }
+
+func (m *quitMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
+	if k.String() == "y" {
+		return tea.Quit
+	}
+	s.Mode = m.under
+	return nil
+}
+
+func (m *quitMode) Body(s *console.Console, width, height int) []string {
+	p := s.PlanPage(width, false).Rule("Quit", "", "", s.St.Dim)
+	for _, r := range s.Unfinished() {
+		p.Say(s.St.Title, "Still running: "+r.Summary())
+	}
+	text := "If you quit, the step in progress is finished and no other is started. Nothing is undone: galeratop " +
+		"prints what is left to do."
+	if len(s.Unfinished()) == 0 {
+		text = "The action has ended meanwhile."
+	}
+	ask := func(p *console.Page) { p.Banner(s.St.Alert, "Quit now?  y quits, any other key goes back") }
+	return p.Gap().Say(s.St.Text, text).Ask("", s.St.Title, height, ask).Lines()
+}
+
+func (m *quitMode) Footer(s *console.Console, l *draw.Line) {
+	s.KeyHelp(l, console.Key("y", "quit"), console.Key("Esc", "back"))
+}
