@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -54,19 +55,23 @@ func (r *Run) resultWithin(ctx context.Context) Result {
 	return result
 }
 
+// leftOf has a line for each step of a short plan.
 func leftOf(p *Plan, result Result) string {
-	const listed = 3
-	parts, begun := []string{p.Title + " is unfinished: " + result.Text}, false
+	const listed = 6
+	lines := []string{p.Title + " is unfinished:"}
+	if len(p.Steps) > listed {
+		return mark.Plain(lines[0] + " " + result.Text)
+	}
+	states := map[Stage]string{Waiting: "not run", Stopped: "not run", Done: "done", Wrong: "failed"}
 	for i, step := range result.Steps {
-		switch {
-		case step.Stage != Waiting && step.Stage != Stopped:
-			begun = true
-		case len(parts) <= listed:
-			parts = append(parts, "not run on "+p.Steps[i].Where()+": "+p.Steps[i].Text)
-		}
+		state := cmp.Or(states[step.Stage], "sent, not confirmed")
+		lines = append(lines, "  "+state+", on "+p.Steps[i].Where()+": "+p.Steps[i].Text)
 	}
-	if begun && p.Undo != "" {
-		parts = append(parts, "to undo it: "+p.Undo)
+	if result.Note != "" {
+		lines = append(lines, "  "+result.Note)
 	}
-	return mark.Plain(strings.Join(parts, "; "))
+	if p.Undo != "" {
+		lines = append(lines, "  to undo what was sent: "+p.Undo)
+	}
+	return mark.Plain(strings.Join(lines, "\n"))
 }

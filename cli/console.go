@@ -110,7 +110,15 @@ func (a *app) closeConsole(ctx context.Context, opt *console.Options, feed conso
 		return nil
 	}
 	closed := make(chan error)
-	safe.Go(func() { closed <- a.closeRunner(ctx, opt.Runner, guide.Close) })
+	defer closeBalancers(opt.Runner.Options.Balancers)
+	safe.Go(func() {
+		left := a.closeRunner(ctx, opt.Runner)
+		if left != nil {
+			a.warn(model.PrintableLines(left.Error(), 4000))
+			left = errSilent
+		}
+		closed <- cmp.Or(guide.Close(ctx), left)
+	})
 	for snapshots := feed.Snapshots(); ; { // it may have to return a node, and no screen passes them on any more
 		select {
 		case err := <-closed:

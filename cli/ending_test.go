@@ -92,7 +92,7 @@ func TestQuittingDuringAnActionAsksFirst(t *testing.T) {
 	c.confirm("trace db2")
 	c.Shows("Running")
 	c.Press("\x03")
-	c.Shows("y quits")
+	c.Shows("Quit now")
 	c.Press("n")
 	c.Shows(`Finished +1 done`)
 	c.Press("\x03")

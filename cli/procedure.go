@@ -76,7 +76,8 @@ func (a *app) startWalkthrough(
 	}
 	safe.Go(func() { w.Follow(s.Snapshots()) })
 	return w, func() {
-		_ = a.closeRunner(ctx, runner, nil) // the walkthrough has said what is left
+		_ = a.closeRunner(ctx, runner) // the walkthrough has said what is left
+		closeBalancers(runner.Options.Balancers)
 		s.stop()
 		end()
 	}, nil

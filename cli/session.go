@@ -3,7 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -116,16 +115,11 @@ func (s *session) runner(audit *actions.Audit) *actions.Runner {
 // closeLimit is how long running actions may delay the exit. It exceeds the timeout of their slowest statement.
 const closeLimit = actions.ApplyTimeout + 5*time.Second
 
-// closeRunner ends the actions that still run, and says what is left of them. last, if set, may run more.
-func (a *app) closeRunner(ctx context.Context, r *actions.Runner, last func(context.Context) error) error {
-	defer closeBalancers(r.Options.Balancers)
+// closeRunner ends the actions that still run. The error says, in several lines, what is left of them.
+func (a *app) closeRunner(ctx context.Context, r *actions.Runner) error {
 	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeLimit)
 	defer cancel()
 	notice := time.AfterFunc(time.Second, func() { a.warn("waiting up to " + closeLimit.String() + " for a step to end") })
-	left := r.Close(limited)
-	notice.Stop()
-	if last == nil {
-		return left
-	}
-	return errors.Join(left, last(ctx))
+	defer notice.Stop()
+	return r.Close(limited)
 }

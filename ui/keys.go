@@ -54,6 +54,9 @@ func (s *shell) pressMode(k tea.KeyPressMsg) tea.Cmd {
 		}
 	}
 	if m, ok := s.Mode.(*dialogs.RunMode); ok {
+		if k.String() == "q" && !m.Run.Over {
+			return s.quit(&s.Console)
+		}
 		if _, inProcedure := m.Under.(dialogs.Holder); !inProcedure && s.leaveForPane(k) {
 			m.Run.Seen = m.Run.Over
 			return nil

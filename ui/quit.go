@@ -35,7 +35,7 @@ func (m *quitMode) Body(s *console.Console, width, height int) []string {
 	if len(s.Unfinished()) == 0 {
 		text = "The action has ended meanwhile."
 	}
-	ask := func(p *console.Page) { p.Banner(s.St.Alert, "Quit now?  y quits, any other key goes back") }
+	ask := func(p *console.Page) { p.Banner(s.St.Alert, "Quit now?  y or Ctrl-C quits, any other key goes back") }
 	return p.Gap().Say(s.St.Text, text).Ask("", s.St.Title, height, ask).Lines()
 }
 

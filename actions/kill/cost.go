@@ -129,6 +129,10 @@ func (k *killPlanner) queryEffects() {
 	p := k.plan
 	p.Effects = append(p.Effects, phrase.Number(k.count, "statement ends with error 1317, its connection stays",
 		"statements end with error 1317, their connections stay"))
+	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
+		p.Effects = append(p.Effects, "under Galera, one that waits for a row gets error 1213 instead: "+
+			"its transaction is rolled back, and the application may retry it")
+	}
 	if k.rollback > 0 {
 		p.Effects = append(p.Effects, k.rollbackEffect())
 	}
@@ -144,10 +148,6 @@ func (k *killPlanner) queryEffects() {
 		p.Unknowns = append(p.Unknowns, "whether a transaction stays open and keeps its locks: the open transactions could not be read")
 	case k.mayStayOpen:
 		p.Unknowns = append(p.Unknowns, "whether the statement started a transaction that stays open and keeps its locks; X would end it")
-	}
-	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
-		p.Unknowns = append(p.Unknowns, "whether a statement that waits for a row gets error 1213 instead, as it does "+
-			"under Galera: its transaction is then rolled back, and the application may retry it")
 	}
 	for _, n := range k.nodes {
 		if n.Sample.Server.Flavour != model.FlavourMariaDB {

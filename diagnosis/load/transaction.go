@@ -108,7 +108,9 @@ func idleTransactions(v *rule.View) []model.Finding {
 	blockers := map[*model.Node]uint64{}
 	for _, n := range v.Nodes {
 		if n.Up() && threads.ShowsWaits(n.Sample) {
-			blockers[n] = mainBlocker(n)
+			if id, queue := mainBlocker(n); queue {
+				blockers[n] = id
+			}
 		}
 	}
 	return oldestOf(
@@ -116,7 +118,7 @@ func idleTransactions(v *rule.View) []model.Finding {
 			if !t.p.Idle() || t.Locked+t.Modified == 0 {
 				return false
 			}
-			if main := blockers[n]; main != 0 && main != t.Thread { // it would be taken for the cause
+			if main, queue := blockers[n]; queue && main != t.Thread { // it would be taken for the cause
 				return false
 			}
 			othersWait := n.Status().RowLockWaits.Or(0) > 0
@@ -158,19 +160,20 @@ func idleTransactions(v *rule.View) []model.Finding {
 		})
 }
 
-// mainBlocker returns the thread that holds up the most others and has done so for a while, or 0.
-func mainBlocker(n *model.Node) (id uint64) {
-	all := threads.Of(n)
-	if !slices.ContainsFunc(all, func(t threads.Thread) bool { return t.Wait != nil && t.Wait.Age >= idleBlocking }) {
-		return 0
-	}
-	most := 0
+// mainBlocker returns the thread that holds up the most others, or 0 if that is unknown. queue is false unless they
+// have waited for a while, and their blocker is known or they are many.
+func mainBlocker(n *model.Node) (id uint64, queue bool) {
+	const many = 100
+	all, most, waiting := threads.Of(n), 0, 0
 	for i := range all {
 		if all[i].Blocks > most {
 			id, most = all[i].ID, all[i].Blocks
 		}
+		if w := all[i].Wait; w != nil && w.Age >= idleBlocking {
+			waiting++
+		}
 	}
-	return id
+	return id, n.Status().RowLockWaits.V > many || (waiting > 0 && id != 0)
 }
 
 // rollbackClause describes what a kill would roll back.

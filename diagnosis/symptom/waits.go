@@ -54,7 +54,7 @@ func findWaits(v *rule.View) []model.Finding {
 	if len(main.Clients) < clients {
 		f.Title += fmt.Sprintf(", %d of them", len(main.Clients))
 	}
-	f.Title += " " + waitsFor(&main)
+	f.Title += " " + waitsFor(mainNode, &main)
 	if stopsWrites(v, mainNode, &main) {
 		f.Level = model.LevelCritical
 	}
@@ -94,7 +94,7 @@ func stopsWrites(v *rule.View, n *model.Node, s *threads.Stall) bool {
 	return slices.ContainsFunc(s.Clients, queue.Writes) && v.Past.Writes.StalledOn(n.ID) >= time.Second
 }
 
-func waitsFor(s *threads.Stall) string {
+func waitsFor(n *model.Node, s *threads.Stall) string {
 	if s.State == loginState {
 		return "to log in"
 	}
@@ -105,8 +105,10 @@ func waitsFor(s *threads.Stall) string {
 	if s.Object != "" && s.Lock != model.LockUser { // its name is a literal
 		text += " on " + mark.Label(s.Object)
 	}
-	switch {
+	switch held := threads.Behind(n, s.Holder); {
 	case s.Holder == 0:
+	case !s.Inferred && held < len(s.Clients):
+		text += fmt.Sprintf("; thread %d blocks %s of them", s.Holder, phrase.Int(int64(held)))
 	case !s.Inferred:
 		text += fmt.Sprintf(" that thread %d holds", s.Holder)
 	case s.Lock == model.LockRow:
@@ -117,7 +119,7 @@ func waitsFor(s *threads.Stall) string {
 
 func stallEvidence(n *model.Node, s *threads.Stall) []model.Evidence {
 	out := []model.Evidence{
-		rule.Reported(n, "waiting", phrase.Count(len(s.Clients), "client")+" "+waitsFor(s)),
+		rule.Reported(n, "waiting", phrase.Count(len(s.Clients), "client")+" "+waitsFor(n, s)),
 		rule.Reported(n, "longest wait", rule.DraftThread(s.Clients[0])),
 	}
 	holder := n.Process(s.Holder)

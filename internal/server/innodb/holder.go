@@ -99,6 +99,7 @@ const (
 	locksRows
 	readsTable
 	wasThere
+	changedOthers // it has no more locks than changes, and has not changed this row
 )
 
 func (e *evidence) eliminate(head *Wait) model.LockWait {
@@ -113,7 +114,7 @@ func (e *evidence) eliminate(head *Wait) model.LockWait {
 	order := func(a, b suspect) int { return cmp.Or(a.rank-b.rank, cmp.Compare(a.since, b.since)) }
 	slices.SortFunc(all, order)
 	switch {
-	case len(all) == 1 && all[0].rank < wasThere:
+	case len(all) == 1 && (all[0].rank < wasThere || !e.Partial):
 		return model.LockWait{Blocker: all[0].thread, Inferred: e.Partial}
 	case len(all) == 0, len(all) > 1 && order(all[0], all[1]) == 0:
 		return model.LockWait{}
@@ -130,11 +131,13 @@ func (e *evidence) listedSuspects(head *Wait, onTable map[uint64]*model.Lock) (a
 		viaForeignKey := t.Modified > 0 && t.structs > 2
 		tablesKnown := e.sample.Slow.Locks.Metadata && t.Thread != 0 && !viaForeignKey
 		switch {
-		case !t.mayHold(head):
+		case !t.mayHold(head), onTable[t.Thread] == nil && tablesKnown:
+		case head.writer != 0 && t.Locked <= t.Modified:
+			all = append(all, suspect{thread: t.Thread, rank: changedOthers})
 		case forWriting(onTable[t.Thread]):
-			all = append(all, suspect{t.Thread, writesTable, t.Age})
-		case onTable[t.Thread] != nil || !tablesKnown:
-			all = append(all, suspect{t.Thread, locksRows, t.Age})
+			all = append(all, suspect{thread: t.Thread, rank: writesTable})
+		default:
+			all = append(all, suspect{thread: t.Thread, rank: locksRows})
 		}
 	}
 	return all

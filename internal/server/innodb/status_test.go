@@ -59,6 +59,7 @@ func TestTheHolderIsCertainOnlyWithProof(t *testing.T) {
 		inferred, guessed bool
 	}
 	changed, locked := waiter(9, 1, "UPDATE t"), waiter(9, 77, "UPDATE t")
+	writer := strings.Replace(idle(2, 12), "3 row lock", "2 row lock", 1)
 	for name, c := range map[string]struct {
 		text   string
 		sample *model.Sample
@@ -67,8 +68,8 @@ func TestTheHolderIsCertainOnlyWithProof(t *testing.T) {
 		"it changed the row":          {status(truncated, changed, idle(2, 12), idle(1, 60)), sample(), holder{id: 1}},
 		"the other came later":        {status(locked, idle(2, 3), idle(1, 60)), sample(), holder{id: 1}},
 		"the other has another table": {status(locked, idle(2, 12), idle(1, 60)), sample(1), holder{id: 1}},
-		"either may hold it":          {status(locked, idle(2, 12), idle(1, 60)), sample(1, 2), holder{2, true, true}},
-		"neither is likelier":         {status(locked, idle(2, 60), idle(1, 60)), sample(), holder{}},
+		"either may hold it":          {status(locked, idle(2, 12), idle(1, 60)), sample(1, 2), holder{}},
+		"the other locks its changes": {status(locked, writer, idle(1, 60)), sample(), holder{1, true, true}},
 		"it is cut off":               {status(truncated, changed), sample(1, 9), holder{1, true, false}},
 		"and no tables are known":     {status(truncated, changed), sample(), holder{2, true, true}},
 		"a statement forges an entry": {status(waiter(8, 77, idle(2, 12)), locked, idle(2, 3)), sample(9), holder{}},
