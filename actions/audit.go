@@ -172,7 +172,7 @@ type auditRun struct {
 const auditBatch = 100
 
 func (a *auditRun) add(line *AuditLine) error {
-	if !a.run.action.Independent || len(a.run.Plan.Steps) <= auditBatch {
+	if len(a.run.Plan.Steps) <= auditBatch || !a.run.action.Independent {
 		return a.audit.write(line)
 	}
 	a.unwritten = append(a.unwritten, line)

@@ -151,7 +151,7 @@ var attribute = regexp.MustCompile(`[34]8;5;\d+|\d+`)
 // check expects a frame that fills the screen exactly, and has no sequence but the theme's styles.
 func (c *crawler) check() {
 	if c.err != nil {
-		c.t.Fatalf("%s: %v\n%s", c.way, c.err, c.stack)
+		c.t.Fatalf("%s: %v", c.way, c.err)
 	}
 	lines := strings.Split(c.content, "\n")
 	checkSize(c.t, lines, c.Width, c.Height)

@@ -111,7 +111,20 @@ func (a *archives) close() error {
 type goldenRunner struct{ *testing.M }
 
 func (d goldenRunner) Run() int {
+	// The console survives the panic of a pane, so only the report shows that there was one.
+	reports, err := os.MkdirTemp("", "ui")
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		return 1
+	}
+	defer os.RemoveAll(reports)
+	_ = os.Setenv("TMPDIR", reports) // fails only for an invalid name
 	code := d.M.Run()
+	if found, _ := filepath.Glob(filepath.Join(reports, "galeratop-panic-*")); len(found) > 0 {
+		report, _ := os.ReadFile(found[0])
+		fmt.Fprintf(os.Stderr, "%s\n", report)
+		return 1
+	}
 	if code == 0 {
 		if err := goldens.close(); err != nil {
 			fmt.Fprintln(os.Stderr, err)

@@ -197,7 +197,7 @@ func TestWithPrivacyNoLiteralAndNoClientOfUnmarkedSnapshotsIsOnAnyScreen(t *test
 						s.Update(tourKey(k))
 					}
 					if s.err != nil {
-						t.Fatalf("%s: %v\n%s", s.Names[i], s.err, s.stack)
+						t.Fatalf("%s: %v", s.Names[i], s.err)
 					}
 					m := reveals(s.content, r.markers)
 					if !s.Privacy {

@@ -134,7 +134,7 @@ func startTour(t *testing.T, r *markerSource, w *world, opt console.Options, pan
 func (v *privacyTour) checkFrame() {
 	v.t.Helper()
 	if v.s.err != nil {
-		v.t.Fatalf("%v: %v\n%s", v.been, v.s.err, v.s.stack)
+		v.t.Fatalf("%v: %v", v.been, v.s.err)
 	}
 	v.frames.WriteString(ansi.Strip(v.s.content))
 	if m := reveals(v.s.content, v.r.markers); m != "" && v.s.Privacy {

@@ -125,7 +125,7 @@ func (w *world) refusePlan(m steps.Move) *steps.Move {
 func (w *world) agreed(o steps.Order) bool {
 	at, agreed := w.Choices.Agreed[o]
 	n := w.find(o.Node)
-	back := n != nil && n.Member.After(at) && !n.givenUp
+	back := n != nil && n.Member.After(at) && !n.fate.GivenUp
 	return agreed && !back && w.At.Sub(at) <= declarationTTL
 }
 

@@ -82,7 +82,7 @@ func (w *world) keepOut(next *steps.Move) *steps.Move {
 
 func (w *world) giveBack(n *node, next *steps.Move) *steps.Move {
 	o := steps.Order{Node: n.ID, Action: traffic.Undrain}
-	if n.state != inPrimary || !w.decision.keeps(n) || w.tried(o) || len(w.taken(n)) == 0 {
+	if n.state != inPrimary || !n.fate.Kept || w.tried(o) || len(w.taken(n)) == 0 {
 		return nil
 	}
 	m := steps.Move{

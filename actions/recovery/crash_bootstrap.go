@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/phrase"
@@ -20,7 +21,7 @@ type candidate struct {
 func (w *world) candidates() []candidate {
 	var out []candidate
 	for _, n := range w.inState(isStopped) {
-		if p := w.positionOf(n); p.usable() && w.decision.keeps(n) {
+		if p := w.positionOf(n); p.usable() && n.fate.Kept {
 			out = append(out, candidate{n, p})
 		}
 	}
@@ -40,7 +41,7 @@ func crashWithoutData(w *world) *steps.Move {
 
 // crashSides asks for a side if the nodes were last seen in a split brain.
 func crashSides(w *world) *steps.Move {
-	if w.open.is(codeLastSeen) {
+	if w.open.is(decide.CodeLastSeen) {
 		return w.askOpen()
 	}
 	return nil
@@ -84,7 +85,7 @@ func crashBootstrap(w *world) *steps.Move {
 
 // coverStarts makes the confirmation of m also cover starting the other stopped nodes.
 func (w *world) coverStarts(m *steps.Move, first *node) {
-	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n == first || !w.decision.keeps(n) })
+	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n == first || !n.fate.Kept })
 	for _, n := range rest {
 		m.Covers = append(m.Covers, steps.Order{Node: n.ID, Action: service.Start})
 	}

@@ -44,7 +44,7 @@ func (w *world) lostByRollback(best *node, seqno int64) (out []string) {
 		leftEarly = g != nil && g.Exact()
 	}
 	for _, n := range w.inState(isStopped) {
-		if n == best || n.givenUp || (view != nil && !w.isNamedIn(n, view)) {
+		if n == best || n.fate.GivenUp || (view != nil && !w.isNamedIn(n, view)) {
 			continue
 		}
 		p := w.positionOf(n)

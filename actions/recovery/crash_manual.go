@@ -30,7 +30,7 @@ func (w *world) crashByHand() *steps.Move {
 	if !w.declared(allStoppedWords) {
 		return w.askAllStopped()
 	}
-	kept := w.where(w.decision.keeps)
+	kept := w.where((*node).isKept)
 	if len(kept) == 0 {
 		return cmp.Or(w.askOpen(), crashWithoutData(w))
 	}

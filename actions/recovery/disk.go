@@ -56,7 +56,7 @@ func (w *world) refuseOwnDisk(n *node) *steps.Move {
 
 func (w *world) refuseDonorDisk(n *node) *steps.Move {
 	order := steps.Order{Node: n.ID, Action: service.Start}
-	if w.decision.of(n).givenUp != "" {
+	if n.fate.Rebuild != "" {
 		order.Action = service.ForceSST
 	}
 	donor := service.FullDonor(w.Snapshot, w.hostOrder(order))

@@ -17,7 +17,7 @@ func diverged(w *world) *steps.Move {
 		if n.dead || n.state == inPrimary || n.state == isJoining || n.state == rejectsUs || w.obstacle(n) != nil {
 			continue
 		}
-		if why := w.decision.of(n).givenUp; why != "" {
+		if why := n.fate.Rebuild; why != "" {
 			if m := w.rejoinBySST(n, why); m != nil {
 				return m
 			}

@@ -83,7 +83,7 @@ func (w *world) newBallot() *ballot {
 		s := w.standingOf(n)
 		b.everyone = append(b.everyone, s)
 		switch {
-		case n.dead, n.givenUp, n.state == isStopped && w.positionOf(n).none != "":
+		case n.dead, n.fate.GivenUp, n.state == isStopped && w.positionOf(n).none != "":
 		case s.known:
 			b.running = append(b.running, s)
 		default:
@@ -202,7 +202,7 @@ func (b *ballot) refusal(code, title string) *steps.Move {
 func (b *ballot) askHistory(c *conflict) *steps.Move {
 	m := b.askSide(c)
 	m.Means += " " + playbook.Election(b.manager.Manager)
-	m.Will = []string{c.advice, "once you have chosen, the commands that make " + b.who() + " bootstrap that side are shown"}
+	m.Will = []string{c.Advice, "once you have chosen, the commands that make " + b.who() + " bootstrap that side are shown"}
 	if b.manager.Manager.InCharge() && playbook.Elects(b.manager.Manager) {
 		takes := "one by its seqno"
 		if picks := b.picks(); picks != nil {

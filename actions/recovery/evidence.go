@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -137,10 +138,10 @@ type node struct {
 	*model.Node
 	state     nodeState
 	reading   *actions.Reading // fresh; nil: none
-	givenUp   bool             // a person has chosen other data, or it was started as a cluster of its own by accident
-	dead      bool             // does not answer and was declared lost
-	live      bool             // does not answer, but see inLiveView
-	deadWords string           // what to type to declare it lost
+	fate      decide.Fate
+	dead      bool   // does not answer and was declared lost
+	live      bool   // does not answer, but see inLiveView
+	deadWords string // what to type to declare it lost
 	// ignoredStop is set if it ignored a stop from this console.
 	ignoredStop bool
 }
@@ -169,9 +170,7 @@ type world struct {
 	*model.Snapshot
 	members
 	primaries []*model.Component
-	// Exactly one of these is set.
-	decision *decision
-	open     *conflict
+	open      *conflict // nil once every fate is decided
 }
 
 // members are all nodes of the cluster.
@@ -189,10 +188,7 @@ func newWorld(e *Evidence) *world {
 			w.members = append(w.members, w.classify(n))
 		}
 	}
-	if n := w.accidentalFounder(); n != nil {
-		n.givenUp = true
-	}
-	w.decision, w.open = decide(w)
+	setFates(w)
 	return w
 }
 
@@ -222,7 +218,6 @@ func (w *world) classify(n *model.Node) *node {
 	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o.ID != n.ID && o.Name == n.Name }) {
 		out.deadWords = nodes.DeadWords(n.Name + " at " + n.Address)
 	}
-	out.givenUp = slices.Contains(w.Choices.Losers, n.ID)
 	out.reading = withRecord(w.freshReading(n.ID), n.Manager)
 	if out.state = out.unreachableState(); n.Up() {
 		out.state = reachableState(n)

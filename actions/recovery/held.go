@@ -85,7 +85,7 @@ func (w *world) outsideOfRunningSides(question *steps.Move) (out []*node) {
 }
 
 func (w *world) needsHold(n *node, order steps.Order) bool {
-	if !n.givenUp {
+	if !n.fate.GivenUp {
 		return w.wouldJoinLosers(n)
 	}
 	sstIsNext := len(w.primaries) > 0 && w.obstacle(n) == nil

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
@@ -110,7 +111,7 @@ func (w *world) containedIn(founder string) map[string]host.Position {
 
 // isEarlierPoint reports whether nothing but Galera has made a node's data, from the write-sets of the founder.
 func (w *world) isEarlierPoint(c, founder candidate) bool {
-	if w.lineage(c.node, founder.node) != apart.Shared {
+	if decide.Lineage(memberOf(w, c.node), memberOf(w, founder.node)) != apart.Shared {
 		return false
 	}
 	bothSound := c.Flaws == nil && founder.Flaws == nil

@@ -50,7 +50,7 @@ func (w *world) managersTask(m *steps.Move) (n *node, task playbook.Task, ok boo
 		task = playbook.Start
 	case task == playbook.Hold || task == playbook.Restart:
 		task = playbook.Restart
-		if n.givenUp || w.decision.of(n).givenUp != "" {
+		if n.fate.GivenUp || n.fate.Rebuild != "" {
 			task = playbook.Hold
 		}
 	}

@@ -1,26 +1,22 @@
 package recovery
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
 
-const namelessMeans = "All members started without a position and regrouped by their last view, with nothing to compare. " +
-	"Each kept its own rows and says Synced. Such a cluster works, but no node can join it by IST, and rows that differ stay different."
-
 // nameless handles a group without a history. Once the operator has chosen whose rows to keep and the others are
 // stopped, the last member is bootstrapped, which starts a history.
 func nameless(w *world) *steps.Move {
 	members := w.namelessMembers()
 	switch {
-	case len(members) > 0 && w.open.is(codeUncompared):
+	case len(members) > 0 && w.open.is(decide.CodeUncompared):
 		return w.askSide(w.open)
 	case len(members) != 1 || w.open != nil:
 		return nil // there may be a better choice
@@ -30,16 +26,16 @@ func nameless(w *world) *steps.Move {
 	n := members[0]
 	for _, loser := range w.inState(inPrimary) {
 		if loser != n {
-			return w.stopLoser(loser, steps.Move{Found: w.rows(w.members), Means: namelessMeans})
+			return w.stopLoser(loser, steps.Move{Found: w.rows(w.members), Means: decide.NamelessMeans})
 		}
 	}
 	m := steps.Move{
-		Title: "Stop " + n.Name + ", to bootstrap the cluster from it", Found: w.rows(w.members), Means: namelessMeans,
+		Title: "Stop " + n.Name + ", to bootstrap the cluster from it", Found: w.rows(w.members), Means: decide.NamelessMeans,
 		Will: []string{"no node takes writes until the cluster is bootstrapped from " + n.Name + ", which is the next step"},
 		Lost: []string{"nothing: its data stays where it is"},
 	}
 	if r := n.reading; r != nil && r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running {
-		return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: namelessMeans}
+		return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: decide.NamelessMeans}
 	}
 	if !w.hasHostAccess() {
 		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n},
@@ -53,7 +49,7 @@ func nameless(w *world) *steps.Move {
 func (w *world) refound(keep *node) *steps.Move {
 	manager, others := keep.Manager, slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool { return n == keep || !n.underOperator() })
 	m := &steps.Move{
-		Kind: steps.Refused, Code: actions.CodeManaged, Node: keep.ID, Found: w.rows(w.members), Means: namelessMeans,
+		Kind: steps.Refused, Code: actions.CodeManaged, Node: keep.ID, Found: w.rows(w.members), Means: decide.NamelessMeans,
 		Title: "Have " + manager.Kind.Name() + " bootstrap the cluster from " + keep.Name, GivesUp: ids(others),
 		Will: []string{
 			"run each command once, without a pause; no node takes writes for about two minutes",
@@ -91,28 +87,5 @@ func (w *world) namelessMembers() []*node {
 			members = append(members, n)
 		}
 	}
-	return slices.DeleteFunc(members, func(n *node) bool { return n.givenUp })
-}
-
-// uncompared tells nodes apart that are or were in a group without a history.
-func uncompared(w *world, contenders members) *conflict {
-	all := w.namelessMembers()
-	for _, n := range contenders {
-		if p := w.positionOf(n); len(w.primaries) == 0 && p.usable() && !p.HasHistory() {
-			all = append(all, n)
-		}
-	}
-	c := &conflict{
-		code: codeUncompared, title: "Whose rows do you keep? They were not compared on " + names(all), means: namelessMeans,
-		advice: "first run galeratop verify, which shows the rows that differ; if none does, keep any node",
-		lost:   "rows that only it has",
-	}
-	for _, n := range all {
-		c.sides = append(c.sides, []*node{n})
-		if l := w.Logs[n.ID]; l != nil && strings.Trim(l.Started.History, "0-") != "" {
-			c.proof = append(c.proof,
-				row(n.Name, "initial position, from its error log", fmt.Sprintf("%s:%d", l.Started.History, l.Started.Seqno)))
-		}
-	}
-	return c
+	return slices.DeleteFunc(members, w.Choices.against)
 }

@@ -4,16 +4,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/model"
 )
 
 const readLogs = "Reading the nodes' error logs"
-
-const partedMeans = "They were Primary at the same time, and both took writes. Galera cannot tell such data apart: " +
-	"going by seqno, it lets the nodes back into one cluster, " +
-	"or rejects the one that happens to be ahead. Being Primary now, or having more nodes, does not make a side's data the right one."
 
 // awaitLogs waits for the error logs: they may show that data diverged, which decides which nodes come back and how.
 func awaitLogs(w *world) *steps.Move {
@@ -32,14 +29,14 @@ func differentData(w *world) *steps.Move {
 	if len(w.primaries) > 1 {
 		return nil
 	}
-	if w.open.is(codePastSplit) {
+	if w.open.is(decide.CodePastSplit) {
 		return w.askOpen()
 	}
-	for _, n := range w.where(func(n *node) bool { return n.givenUp }) {
+	for _, n := range w.where(func(n *node) bool { return n.fate.GivenUp }) {
 		if n.state != inPrimary && n.state != isJoining {
 			continue
 		}
-		m := steps.Move{Found: w.rows(w.members), Means: partedMeans}
+		m := steps.Move{Found: w.rows(w.members), Means: decide.PartedMeans}
 		if p := w.Divergence(n.ID); p != nil && p.Known == model.PartingDeclared {
 			if n.state == isJoining && p.NewHistory {
 				continue // it can only get an SST

@@ -76,7 +76,7 @@ func TestBetweenTwoLosersNothingIsChosen(t *testing.T) {
 	}
 	w.Choices.Losers = givenUp(w.Snapshot)
 	if c := newWorld(w.Evidence).open; c != nil {
-		t.Errorf("%s is to be decided", c.code)
+		t.Errorf("%s is to be decided", c.Code)
 	}
 	w.Snapshot.Partings[0].Sides[0].GivenUp = true
 	w.Choices.Losers = givenUp(w.Snapshot)

@@ -23,7 +23,7 @@ func podDown(w *world) *steps.Move {
 			continue
 		}
 		// Mending a fault lets the pod join, so first comes what it would lose by that.
-		if w.decision.of(n).givenUp != "" && !n.Pod.Gone && playbook.Applies(n.Manager) {
+		if n.fate.Rebuild != "" && !n.Pod.Gone && playbook.Applies(n.Manager) {
 			return w.handOver(&steps.Move{Found: w.rows([]*node{n})}, n, playbook.Rebuild)
 		}
 		if m := w.podFault(n); m != nil {

@@ -156,7 +156,7 @@ func (w *world) positionOf(n *node) position {
 		return position{none: "there is no database in its data directory: it needs an SST"}
 	case w.isContained(n):
 		return position{none: "its data belongs to the old history"}
-	case n.givenUp:
+	case w.Choices.against(n):
 		return position{none: "its writes were given up"}
 	case n.wasOutvoted() && !w.isAllThatIsKept(n):
 		return position{none: "it was voted out of the cluster as inconsistent"}

@@ -26,7 +26,7 @@ func (w *world) refuseJoin(n *node) *steps.Move {
 		return nil
 	}
 	bySST := w.mayStart(n, service.ForceSST)
-	if !needsMending(bySST) || (w.decision.of(n).givenUp == "" && w.mayStart(n, service.Start).Code != bySST.Code) {
+	if !needsMending(bySST) || (n.fate.Rebuild == "" && w.mayStart(n, service.Start).Code != bySST.Code) {
 		return nil
 	}
 	return w.refuseStart(n, bySST)
@@ -57,7 +57,7 @@ func (w *world) keptCannotStart() *steps.Move {
 	later := *w
 	later.primaries = nil
 	later.members = slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
-		return n.state == inPrimary || n.givenUp
+		return n.state == inPrimary || n.fate.GivenUp
 	})
 	if len(later.members) == 0 || !w.hasHostAccess() || len(later.inState(isJoining, nonPrimary)) > 0 {
 		return nil

@@ -99,7 +99,7 @@ func quorumHistories(w *world) *steps.Move {
 		return w.askOpen()
 	}
 	for _, n := range w.inState(nonPrimary) {
-		if !w.decision.keeps(n) {
+		if !n.fate.Kept {
 			return w.stopLoser(n, steps.Move{
 				Found: w.rows(w.members), Means: "Its writes were given up, and it waits for a cluster that must not come back.",
 			})

@@ -27,7 +27,7 @@ func leftovers(w *world) *steps.Move {
 		if w.obstacle(n) != nil {
 			continue
 		}
-		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && w.decision.of(n).givenUp != "" {
+		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && n.fate.Rebuild != "" {
 			continue // the forced SST removes gvwstate.dat anyway
 		}
 		if len(n.reading.State.Leftovers.Value) == 0 {

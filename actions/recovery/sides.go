@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/around/backup"
@@ -17,28 +18,8 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// conflict is a choice between sides that each have writes of their own. Only the operator can decide it; seqnos, node
-// counts and who is Primary do not.
-type conflict struct {
-	code         string // becomes Move.Code
-	name         string // of the situation, if not that of the row that has found it
-	title, means string
-	proof        []model.Evidence
-	sides        [][]*node
-	earlier      []*node // their data is from before some of the sides parted
-	unconfirmed  bool    // the next sample may end it
-	// fork is the first seqno at which the sides differ; since is its time.
-	fork   model.Num
-	since  time.Time
-	advice string // what to do before choosing
-	// kept has the nodes that the judge keeps until the operator has chosen, if it knows of the conflict.
-	kept   []string
-	keptBy model.KeptBy
-	lost   string // what a discarded side loses; "" to derive it from seqnos
-}
-
 // is reports whether there is a conflict, and it has that code.
-func (c *conflict) is(code string) bool { return c != nil && c.code == code }
+func (c *conflict) is(code string) bool { return c != nil && c.Code == code }
 
 func asksForSide(m *steps.Move) bool {
 	return m != nil && m.Question != nil && m.Question.Need == steps.NeedSide
@@ -52,7 +33,7 @@ func (w *world) askOpen() *steps.Move {
 	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
 		return w.askRead(list, "The data of the nodes differs. The hosts show which nodes still have any.")
 	}
-	if w.open.unconfirmed {
+	if w.open.Unconfirmed {
 		return &steps.Move{Kind: steps.Watch, Code: "unconfirmed", Title: "Comparing the positions once more"}
 	}
 	return w.askSide(w.open)
@@ -60,7 +41,7 @@ func (w *world) askOpen() *steps.Move {
 
 // contestedGroup asks whose data to keep before any is replaced.
 func contestedGroup(w *world) *steps.Move {
-	if len(w.primaries) != 1 || w.open.is(codeUnequal) {
+	if len(w.primaries) != 1 || w.open.is(decide.CodeUnequal) {
 		return nil
 	}
 	return w.askOpen()
@@ -69,10 +50,10 @@ func contestedGroup(w *world) *steps.Move {
 // askSide asks which side to keep.
 func (w *world) askSide(c *conflict) *steps.Move {
 	m := &steps.Move{
-		Kind: steps.Ask, Code: c.code, Name: c.name, Title: c.title, Means: c.means,
-		Found: slices.Concat(c.proof, w.rows(w.members)),
+		Kind: steps.Ask, Code: c.Code, Name: c.Name, Title: c.Title, Means: c.Means,
+		Found: slices.Concat(c.Proof, w.rows(w.members)),
 		Will: []string{
-			c.advice, "the other side is stopped, held and copied, and then gets an SST", backup.Brief(w.Snapshot),
+			c.Advice, "the other side is stopped, held and copied, and then gets an SST", backup.Brief(w.Snapshot),
 		},
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}
@@ -82,12 +63,12 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	if len(w.Balancers) > 0 {
 		m.Will = slices.Insert(m.Will, 1, "once you choose, the configured load balancers disconnect the clients of the other side")
 	}
-	if !c.fork.Known && c.lost == "" {
-		c.fork, c.since = w.forkOf(c.sides)
+	if !c.Fork.Known && c.Lost == "" {
+		c.Fork, c.Since = w.forkOf(c.sides)
 	}
 	for i, nodes := range c.sides {
 		s := sideOf(nodes)
-		s.OwnWrites = cmp.Or(c.lost, w.ownLines[nodes[0].ID].with(c.own(i, w.logOf(nodes))))
+		s.OwnWrites = cmp.Or(c.Lost, w.ownLines[nodes[0].ID].with(c.own(i, w.logOf(nodes))))
 		if w.whyRestored(nodes[0]) != "" {
 			s.OwnWrites = restoredData(nodes[0])
 		}
@@ -100,17 +81,17 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		m.Question.Answers = append(m.Question.Answers, eachName(nodes)...)
 	}
 	placed := slices.Concat(slices.Concat(c.sides...), c.earlier)
-	if rest := w.where(func(n *node) bool { return !n.givenUp && !slices.Contains(placed, n) }); len(rest) > 0 {
+	if rest := w.where(func(n *node) bool { return !n.fate.GivenUp && !slices.Contains(placed, n) }); len(rest) > 0 {
 		m.GivesUp = ids(rest)
 		m.Lost = append(m.Lost, "in any case, what only "+names(rest)+" "+phrase.Agree(len(rest), "has", "have")+
 			": that data is gone, or cannot be read")
 	}
 	slices.SortStableFunc(m.Sides, func(a, b steps.Side) int { return len(b.Nodes) - len(a.Nodes) })
-	isKept := func(id string) bool { return slices.Contains(c.kept, id) }
+	isKept := func(id string) bool { return slices.Contains(c.Kept, id) }
 	if i := slices.IndexFunc(m.Sides, func(s steps.Side) bool { return slices.ContainsFunc(s.Nodes, isKept) }); i >= 0 {
 		kept := m.Sides[i]
 		m.Sides = slices.Insert(slices.Delete(m.Sides, i, i+1), 0, kept)
-		m.Means += " For now the data of " + kept.Names + " is kept: " + judge.Because(c.keptBy) + "."
+		m.Means += " For now the data of " + kept.Names + " is kept: " + judge.Because(c.KeptBy) + "."
 	}
 	return m
 }
@@ -126,10 +107,10 @@ func (c *conflict) own(side int, log *apart.Log) string {
 		}
 	}
 	switch {
-	case !c.fork.Known || !s.Seqno.Known || named(s.History) && !foreign:
-		return writesSince(c.fork, c.since, s.Seqno, log)
+	case !c.Fork.Known || !s.Seqno.Known || named(s.History) && !foreign:
+		return writesSince(c.Fork, c.Since, s.Seqno, log)
 	case shared:
-		return writesSince(c.fork, c.since, s.Seqno, log) + "; possibly more if a side of another history is kept"
+		return writesSince(c.Fork, c.Since, s.Seqno, log) + "; possibly more if a side of another history is kept"
 	}
 	return writesSince(model.Num{}, time.Time{}, s.Seqno, log)
 }

@@ -4,40 +4,16 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
-
-const splitMeans = "Each side takes writes that the others never see. Galera never merges them, not even once the network is back. " +
-	"The sides share a history, so a node of the wrong side that is merely restarted may get IST and report " +
-	"Synced with rows that differ: it has to rejoin by SST."
 
 // sideVariables are those that the line of a side sums up.
 var sideVariables = []string{
 	"wsrep_cluster_status", "wsrep_incoming_addresses", "wsrep_cluster_state_uuid", "wsrep_cluster_conf_id",
 	"wsrep_last_committed",
-}
-
-// accidentalFounder returns the node that was bootstrapped while its peers were up, unless a person has chosen a side.
-// It is given up without a question: the confirmation of its stop is the choice.
-func (w *world) accidentalFounder() *node {
-	f := w.finding("founded-alone", "")
-	if f == nil || len(w.primaries) < 2 {
-		return nil
-	}
-	n := w.find(f.About)
-	chosen := slices.ContainsFunc(w.members, func(o *node) bool { return o != n && o.givenUp })
-	if n == nil || n.state != inPrimary || chosen {
-		return nil
-	}
-	kept, _ := judge.Of(w.Snapshot).Kept() // a finding may be a moment older
-	restored := w.Logs[n.ID] != nil && !w.Logs[n.ID].Restored.IsZero()
-	if restored || slices.Contains(kept, n.ID) {
-		return nil
-	}
-	return n
 }
 
 // bootstrappedAlone handles such a node.
@@ -63,13 +39,13 @@ func splitBrain(w *world) *steps.Move {
 	if len(w.primaries) < 2 {
 		return nil
 	}
-	if w.open.is(codeConcurrent) {
+	if w.open.is(decide.CodeConcurrent) {
 		return w.askPrimaries()
 	}
 	for _, p := range w.primaries {
 		side := members(w.membersOf(p))
 		if running := side.inState(inPrimary, isJoining); len(running) > 0 && !side.keptSideServes() {
-			return w.stopLoser(running[0], steps.Move{Found: w.rows(w.members), Sides: w.sides(), Means: splitMeans})
+			return w.stopLoser(running[0], steps.Move{Found: w.rows(w.members), Sides: w.sides(), Means: decide.SplitMeans})
 		}
 	}
 	return nil

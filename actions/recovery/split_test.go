@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
@@ -156,7 +157,8 @@ func TestASideOfAnotherHistoryIsNotSaidToHaveWrittenNothing(t *testing.T) {
 		town := newFixture(3)
 		town.status(1, "wsrep_cluster_state_uuid", other, "wsrep_local_state_uuid", other, "wsrep_last_committed", "512")
 		w := newWorld(town.Evidence)
-		m := w.askSide(&conflict{sides: [][]*node{w.members[:1], w.members[1:2], w.members[2:]}, fork: model.N(550)})
+		sides := [][]*node{w.members[:1], w.members[1:2], w.members[2:]}
+		m := w.askSide(&conflict{sides: sides, Conflict: &decide.Conflict{Fork: model.N(550)}})
 		unknown := writesSince(model.Num{}, time.Time{}, model.Num{}, nil)
 		if m.Sides[0].OwnWrites != unknown || !strings.Contains(m.Sides[1].OwnWrites, "550") {
 			t.Errorf("%q", m.Lost)

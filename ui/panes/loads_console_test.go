@@ -6,7 +6,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
-	"github.com/galeratop/galeratop/ui/statements"
 )
 
 func TestOnlyTheStatementsOfConsolesAreLeftOut(t *testing.T) {
@@ -21,7 +20,7 @@ func TestOnlyTheStatementsOfConsolesAreLeftOut(t *testing.T) {
 		{"app", "SHOW GLOBAL STATUS", false},
 	} {
 		p := &model.Process{ID: 7, User: c.user, Command: "Query", Query: c.query}
-		if got := ofAConsole(&statements.BusyRow{Thread: threads.Thread{Node: n, Process: p}}); got != c.want {
+		if got := threads.OfConsole(p, n.Sample); got != c.want {
 			t.Errorf("%s of %s: %t", c.query, c.user, got)
 		}
 	}

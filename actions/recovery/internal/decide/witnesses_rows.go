@@ -1,0 +1,109 @@
+package decide
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/model"
+)
+
+// These witnesses speak of rows that were changed outside the order of write-sets.
+
+// restoredBackup tells nodes with a backup from those with later writes.
+func restoredBackup(f *Facts, all Members) *Conflict {
+	c := &Conflict{
+		Code: CodeRestored, Name: "A backup was restored", Advice: "to undo the later writes, keep the restored node",
+		Means: "The newest data is not the right one if the backup was restored to undo a mistake.",
+	}
+	var backups lists.Groups[Position, *Member]
+	var restored, others Members
+	for _, n := range all.in(Stopped, Primary, Joining, NonPrimary) {
+		why := n.Restored
+		if why == "" {
+			others = append(others, n)
+			continue
+		}
+		backups.Add(n.Backup, n)
+		restored, c.Proof = append(restored, n), append(c.Proof, row(n.Name, "its data", why))
+	}
+	for _, at := range backups.Keys {
+		c.Sides = append(c.Sides, backups.Of[at])
+	}
+	differs := func(n *Member) bool { return !slices.Contains(backups.Keys, n.Last) }
+	if slices.ContainsFunc(others, differs) {
+		c.Sides = append(c.Sides, f.lineages(others)...)
+	}
+	if len(restored) == 0 || len(c.Sides) < 2 {
+		return nil
+	}
+	c.Title = "Whose data do you keep? A backup was restored on " + restored.names()
+	if at := restored[0].Backup; at.Seqno >= 0 && len(backups.Keys) == 1 {
+		c.Fork = model.N(at.Seqno + 1)
+	}
+	return c
+}
+
+// lostVote tells the Primary Component from nodes that may have been right.
+func lostVote(f *Facts, all Members) *Conflict {
+	if len(f.Primaries) != 1 {
+		return nil
+	}
+	c := &Conflict{
+		Code: "outvoted", Name: "A node was voted out, and may be the sound one", Advice: compareFirst,
+		Means: "The majority wins a vote even if its own data is damaged, or lacks rows.",
+	}
+	var out Members
+	for _, n := range all.in(Stopped, Outside) {
+		if n.Outvoted != "" {
+			out, c.Proof = append(out, n), append(c.Proof, row(n.Name, "voted out", n.Outvoted))
+		}
+	}
+	group := f.Primaries[0]
+	for _, n := range group {
+		if n.Damaged {
+			c.Proof = append(c.Proof, row(n.Name, "its data", "DAMAGED, by its error log"))
+		}
+	}
+	c.Title = "Whose data do you keep? " + out.names() + " may have applied a write on which the others failed"
+	c.Sides, c.Lost = []Members{group, out}, "its writes since the vote, and rows that only it has"
+	return c
+}
+
+// uncompared tells nodes apart that are or were in a group without a history.
+func uncompared(_ *Facts, contenders Members) *Conflict {
+	all := contenders.where(func(n *Member) bool { return n.Nameless })
+	c := &Conflict{
+		Code: CodeUncompared, Title: "Whose rows do you keep? They were not compared on " + all.names(), Means: NamelessMeans,
+		Advice: "first run galeratop verify, which shows the rows that differ; if none does, keep any node",
+		Lost:   "rows that only it has",
+	}
+	for _, n := range all {
+		c.Sides = append(c.Sides, Members{n})
+		if l := n.Log; l != nil && strings.Trim(l.Started.History, "0-") != "" {
+			c.Proof = append(c.Proof,
+				row(n.Name, "initial position, from its error log", fmt.Sprintf("%s:%d", l.Started.History, l.Started.Seqno)))
+		}
+	}
+	return c
+}
+
+// unequalRows tells members apart whose rows galeratop verify has found to differ.
+func unequalRows(_ *Facts, all Members) *Conflict {
+	c := &Conflict{
+		Code: CodeUnequal, Title: "Whose rows do you keep? galeratop verify has found that they differ",
+		Means:  "The nodes have applied the same write-sets, so some rows were changed outside Galera.",
+		Advice: "if you have corrected the rows, leave, and run galeratop verify again", Lost: "rows that only it has",
+	}
+	var rest Members
+	for _, n := range all.in(Primary) {
+		if flaw := n.Unequal; flaw != nil {
+			c.Sides, c.Proof = append(c.Sides, Members{n}), append(c.Proof, row(n.Name, "differs in", flaw.Proof))
+		} else {
+			rest = append(rest, n)
+		}
+	}
+	c.Sides = append(c.Sides, rest)
+	return c
+}
