@@ -33,6 +33,8 @@ type Hosts struct {
 	DefaultsFile func(address string) string
 	// User is the OS user the servers run as; mysql if empty.
 	User string
+	// CopyDir takes the copies of data directories; if empty, their parents do.
+	CopyDir string
 	// Manager tells who manages a node, where the configuration or Kubernetes knows that. It may be nil, or return nil.
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
 	// Dial connects to a group port, to see whether a server runs on a host that cannot be read. It may be nil.
@@ -53,7 +55,7 @@ func (h *Hosts) Of(n *model.Node) (name string, facts host.Facts) {
 	if n.Failure != nil && n.Failure.Kind == model.FailNotAccepted {
 		name = host.Stranger
 	}
-	facts.User, facts.Unit = h.User, host.StartedUnit(h.Custom)
+	facts.User, facts.Unit, facts.CopyDir = h.User, host.StartedUnit(h.Custom), h.CopyDir
 	if h.DefaultsFile != nil {
 		facts.DefaultsFile = h.DefaultsFile(n.Address)
 	}

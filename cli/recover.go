@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"path"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -57,6 +59,8 @@ func (a *app) recover() *cobra.Command {
 	c.Flag("format").Usage += "; json only with --dry-run"
 	c.Flags().StringSliceVar(&o.keep, "keep", nil,
 		"keep the data of these nodes, as after a restore or a comparison, and rebuild all others by SST")
+	c.Flags().StringVar(&o.copyDir, "copy-dir", "",
+		"`directory` on the hosts for the copy that is kept before an SST (default: beside the data directory)")
 	c.Flags().BoolVar(&f.ReadOnly, "read-only", false, "change nothing")
 	privacyFlag(c.Flags(), &f)
 	return c
@@ -65,12 +69,15 @@ func (a *app) recover() *cobra.Command {
 type recoverOptions struct {
 	dry, json, details bool
 	keep               []string
+	copyDir            string
 }
 
 func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) error {
 	switch {
 	case o.json && !o.dry:
 		return usage("--format json or --json requires --dry-run")
+	case o.copyDir != "" && !path.IsAbs(o.copyDir):
+		return usage("--copy-dir needs an absolute path on the nodes' hosts")
 	case !o.dry && !a.onTerminal():
 		return usage("recover asks before every step and needs a terminal; --dry-run prints the next step without one")
 	}
@@ -84,6 +91,7 @@ func (a *app) runRecover(ctx context.Context, f config.Flags, o recoverOptions) 
 
 // recoverTarget guides the operator through the recovery of a cluster, which may be completely down.
 func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions.Hosts, o recoverOptions, audit *actions.Audit) error {
+	hosts.CopyDir = strings.TrimRight(o.copyDir, "/")
 	supposes := o.dry && o.keep != nil
 	if supposes {
 		a.apart = apart.Default().Scratch()

@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -18,12 +19,16 @@ func Undecided(s *model.Snapshot) bool {
 	return (s.AllUnreachable() && !allRefuse(s)) || (open && s.Headline.Level < model.LevelWarning)
 }
 
-// allRefuse reports whether a cluster that was seen before is down: the host of each member says that nothing listens.
+// allRefuse reports whether the cluster is down: the host of each member shows no server, or says that nothing listens.
 // Silence proves less, since it may be our own network, and an address that never was a member may be mistyped.
 func allRefuse(s *model.Snapshot) bool {
 	known := false
 	for _, n := range s.Members().Nodes {
 		member := !n.Member.IsZero() || n.Pod != nil
+		if judge.Stopped(s, n) {
+			known = true
+			continue
+		}
 		refuses := n.Failure != nil && n.Failure.Kind == model.FailRefused && !n.Failure.Forwarded
 		if !refuses && (member || n.Connecting()) {
 			return false

@@ -337,6 +337,8 @@ func (f *JoinForecast) margin() string {
 	switch {
 	case f.Endless:
 		return "and with no writes now, that stays possible"
+	case f.Rate.Known && !f.Full && f.Span < time.Minute: // only how long the cache has been filling
+		return "and that stays possible until the gcache is full"
 	case f.Rate.Known:
 		return "and that stays possible for " + least + phrase.Roughly(f.Span) + " at the current write rate"
 	}

@@ -309,7 +309,7 @@ func TestQueriesLookAsTheyDid(t *testing.T) {
 func TestTheSelectedThreadIsShownUnderTheList(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 160, 50, func(s *screen) {
 		s.Tick(2).Press("4", "i").Has("── Thread 1000").Press("Home", "Down").Has("── Thread 1300", "── Statement")
-		s.Press("Esc").Has("── Thread 1000").Press("/", "time<1", "Enter").Lacks("── Statement") // gone before it is read
+		s.Press("Esc").Has("── Thread 1000").Press("/", "time<1", "Enter").Has("── Statement")
 	})
 	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
 		s.Tick(2).Press("4", "i", "Home").Lacks("── Statement") // every line is needed for the list

@@ -127,7 +127,7 @@ func clients() *world {
 func TestAnIdleClientShowsItsLastStatementAndIsNoTarget(t *testing.T) {
 	r := &fakeRunner{}
 	watch(t, clients(), console.Options{FakeRunner: r}, 120, 30, func(s *screen) {
-		s.Tick(2).Press("4").Line("SELECT name FROM products").Has("idle", " ago: ")
+		s.Tick(2).Press("4").Line("SELECT name FROM products").Has("idle", "seen earlier: ")
 		s.Press("X", "y").Press("Down", "x", "y").Press("Esc", "Esc", "/", "app", "Enter", "\x18", "y")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())

@@ -225,6 +225,9 @@ func (c *Change) checkFiles(r *reader) error {
 	if err != nil {
 		return err
 	}
+	if c.removesNothing(names) {
+		return nil
+	}
 	// The files to be changed do not count as proof that this is a data directory.
 	if !slices.ContainsFunc(dataMarks, func(mark string) bool { return slices.Contains(names, mark) && !slices.Contains(c.files, mark) }) {
 		return r.refuse("not-data", c.dir+" does not look like a server's data: it has none of "+strings.Join(dataMarks, ", "))
@@ -245,6 +248,20 @@ func (c *Change) checkFiles(r *reader) error {
 		}
 	}
 	return nil
+}
+
+// removesNothing reports whether the change only removes files that are not there, as on a new disk.
+func (c *Change) removesNothing(names []string) bool {
+	command := []string{"rm", "-f", "--"}
+	if len(c.Argv) < len(command) || !slices.Equal(c.Argv[:len(command)], command) {
+		return false
+	}
+	return !slices.ContainsFunc(c.Argv[len(command):], func(file string) bool {
+		if path.Dir(file) != c.dir {
+			return file != c.cache // which checkCache examines
+		}
+		return slices.Contains(names, path.Base(file))
+	})
 }
 
 // These files identify a data directory. A server killed early in an SST has only the provider's.

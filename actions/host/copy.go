@@ -27,12 +27,12 @@ func (d *Data) CopyPath(stamp string) string {
 	if volume := d.copyVolume(stamp); volume != "" {
 		return "the new volume " + volume
 	}
-	return cmp.Or(d.Reusable, d.Dir+copyMark+stamp)
+	return cmp.Or(d.Reusable, d.copyStem()+copyMark+stamp)
 }
 
 // Copy copies the data to a sibling directory, preserving owners and modes.
 func (d *Data) Copy(stamp string) Change {
-	to := d.Dir + copyMark + stamp
+	to := d.copyStem() + copyMark + stamp
 	c := Change{
 		Argv: []string{"cp", "-a", "--reflink=auto", d.Dir, to},
 		dir:  d.Dir, creates: to, limit: copyTimeout, copies: true, elsewhere: d.Elsewhere,
@@ -165,5 +165,8 @@ func parseCopy(pid string, args []string) (dir string, h Holder) {
 		return "", Holder{}
 	}
 	since, _ := time.Parse(stampLayout, found[2])
-	return found[1], Holder{Who: "process " + pid, What: "a copy of the data", Since: since}
+	if dir = found[1]; found[3] == "" && path.IsAbs(args[len(args)-2]) { // the copy may be on another disk
+		dir = args[len(args)-2]
+	}
+	return dir, Holder{Who: "process " + pid, What: "a copy of the data", Since: since}
 }

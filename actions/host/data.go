@@ -16,8 +16,10 @@ type Data struct {
 	Owner string `json:"owner"` // user, group and mode: "mysql:mysql 755"
 	// Size is the disk usage in bytes; -1 if du failed or timed out.
 	Size int64 `json:"size"`
-	// ParentDisk is the file system of the parent directory, where a copy goes.
+	// ParentDisk is the file system of Parent.
 	ParentDisk Disk `json:"beside"`
+	// CopyFault says why Facts.CopyDir cannot take a copy, or is "".
+	CopyFault string `json:"-"`
 	// Outside lists links to data elsewhere.
 	Outside []string `json:"outside,omitempty"`
 	// Container is the name of the node's container if the parent directory is in none of its volumes.
@@ -38,11 +40,35 @@ type Data struct {
 	// Unreplicated lists the tables with rows whose engine Galera does not replicate.
 	Unreplicated Part[[]string] `json:"-"`
 
-	stopped bool // the server, at the last inspection
+	stopped bool   // the server, at the last inspection
+	copyDir string // without symbolic links; "" for the parent directory
 }
 
-// Parent returns the parent directory.
-func (d *Data) Parent() string { return path.Dir(d.Dir) }
+// Parent returns the directory that takes copies: the parent of the data directory, unless another one was named.
+func (d *Data) Parent() string { return cmp.Or(d.copyDir, path.Dir(d.Dir)) }
+
+// copyStem is the path of a copy without its mark and time.
+func (d *Data) copyStem() string { return path.Join(d.Parent(), path.Base(d.Dir)) }
+
+// copyDir resolves Facts.CopyDir, or says why it cannot take copies of the data directory.
+func (r *reader) copyDir(data string) (dir, fault string) {
+	if r.facts.CopyDir == "" {
+		return "", ""
+	}
+	resolved, err := r.run("readlink", "-f", r.facts.CopyDir)
+	if dir = strings.TrimSpace(resolved); err == nil {
+		_, err = r.listDir(dir + "/")
+	}
+	switch {
+	case err != nil:
+		return "", r.facts.CopyDir + " is not a directory that can be read: " + err.Error()
+	case !dirForm.MatchString(r.facts.CopyDir) || !dirForm.MatchString(dir):
+		return "", quote(r.facts.CopyDir) + " is not a plain absolute path"
+	case strings.HasPrefix(dir+"/", data+"/"):
+		return "", dir + " is in the data directory, which an SST empties"
+	}
+	return dir, ""
+}
 
 // survey adds what the other parts of an inspection are needed for. A poll repeats it only if the server has stopped.
 func (r *reader) survey(s *State) {
@@ -78,7 +104,8 @@ func (r *reader) data(dir Part[DataDir]) Part[Data] {
 	if why := unsafeDir(d.Dir); why != "" {
 		return unknown[Data](why)
 	}
-	copies := r.copies(d.Dir)
+	d.copyDir, d.CopyFault = r.copyDir(d.Dir)
+	copies := r.copies(d.copyStem())
 	if before := r.facts.CachedData; before != nil && before.Dir == d.Dir {
 		d = *before
 		d.Copies = copies

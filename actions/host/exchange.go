@@ -99,7 +99,7 @@ func (w Transport) frame(r *route, line string, stream bool) launch {
 		login, l.env = r.access.Argv, r.access.Env
 		shell, l.input = r.access.Shell(script)
 	}
-	shell, _ = w.escape(shell) // Argv has accepted its words
+	shell, _ = w.escape("", shell) // Argv has accepted its words
 	l.argv = slices.Concat(login, shell)
 	return l
 }

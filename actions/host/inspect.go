@@ -27,6 +27,8 @@ type Facts struct {
 	User         string // the OS user the server runs as; mysql if empty
 	Unit         string // the server's service unit; the flavour's defaults if empty
 	GroupSuffix  string // --defaults-group-suffix, for several instances on one host
+	// CopyDir takes the copies of the data directory; if empty, its parent does.
+	CopyDir string
 	// Arguments are other options on the server's command line.
 	Arguments []string
 	// ReadAs is the user to read the option files as; "" for the current one.

@@ -25,6 +25,8 @@ type Server struct {
 	Loops bool `json:"loops,omitempty"`
 	// Starting means that systemd is starting it, and that it is not ready yet. It may not have a process.
 	Starting bool `json:"starting,omitempty"`
+	// Recovering means that the process only recovers the position, as the unit has it do before a start.
+	Recovering bool `json:"recovering,omitempty"`
 	// Holder is who has locked the data directory; zero if nobody has.
 	Holder Holder `json:"holder,omitzero"`
 	// Copier is a process that copies the data; zero if there is none.
@@ -64,6 +66,7 @@ type process struct {
 	leads     bool   // that holder only shows itself; see Lead
 	copies    bool   // that holder is a copy of the data, and has no lock
 	frozen    bool
+	recovers  bool
 }
 
 // parseProcesses parses the process table, skipping zombies. whole is false without PID 1, which means other users'
@@ -100,6 +103,8 @@ func (p *process) readArguments(args []string) {
 	switch i := slices.Index(args, "--datadir"); {
 	case i >= 0 && i+1 < len(args) && strings.HasPrefix(p.name, scriptPrefix):
 		p.data = cleanPath(args[i+1])
+	case slices.Contains(args, "--wsrep_recover"), slices.Contains(args, "--wsrep-recover"):
+		p.recovers = true
 	case p.name == lockProgram:
 		p.data, p.holder = parseLock(args)
 		p.leads = slices.Contains(args, leaderOption)
@@ -262,7 +267,7 @@ func (r *reader) identifyServer(s Server, servers []process, dir Part[DataDir]) 
 		own, err := r.worksIn(p, ours, inode, len(servers) == 1)
 		switch {
 		case own:
-			s.Running, s.PID, s.Frozen = true, p.pid, p.frozen
+			s.Running, s.PID, s.Frozen, s.Recovering = true, p.pid, p.frozen, p.recovers
 			return known(s)
 		case err != nil:
 			doubt = cmp.Or(doubt, "process "+p.pid+" is a server, but which data it uses cannot be read: "+err.Error())

@@ -21,7 +21,8 @@ func (r *reader) library(options Part[Options]) Part[galera.Library] {
 		return unknown[galera.Library]("the library that the server loads is unknown")
 	}
 	search := []string{"grep", "-aoE", "-e", libraryMark, file}
-	if _, why := r.transport.escape(search); why != "" {
+	r.transport.measureWrapper(r.ctx, r.host, search)
+	if _, why := r.transport.escape(r.host, search); why != "" {
 		return unknown[galera.Library](why)
 	}
 	text, err := r.run(search...)

@@ -110,6 +110,7 @@ func (w Transport) runUnlessSilent(ctx context.Context, name string, c Command) 
 }
 
 func (w Transport) runOnce(ctx context.Context, name string, c Command) (*Output, error) {
+	w.measureWrapper(ctx, name, c.Argv)
 	if _, err := w.Argv(name, c); err != nil {
 		return nil, err
 	}

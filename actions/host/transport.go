@@ -52,6 +52,8 @@ type Transport struct {
 	visit    *visit     // if nil, each command enters the container separately
 	suspects *suspects  // if nil, each command finds out for itself that a host is silent
 	exact    bool       // no helper stands in for a stopped container
+
+	tryLayers *int // see measureWrapper
 }
 
 // Through runs a command in-process, for simulators. It receives only commands that the Transport accepts, without the
@@ -123,7 +125,7 @@ func (w Transport) Argv(name string, c Command) ([]string, error) {
 	if w.has(ContainerMark) && w.Containers[name] == "" {
 		return nil, &Error{Host: name, Kind: BadName, Text: "its container is unknown: add it to seeds and containers in config.toml"}
 	}
-	words, why := w.escape(c.Argv)
+	words, why := w.escape(name, c.Argv)
 	if why != "" {
 		return nil, &Error{Host: name, Kind: BadName, Text: why}
 	}
@@ -163,14 +165,17 @@ func fill(word, name string, limit time.Duration) string {
 }
 
 // escape quotes the arguments for the prefix, or returns why they cannot be passed safely.
-func (w Transport) escape(words []string) (out []string, why string) {
+func (w Transport) escape(name string, words []string) (out []string, why string) {
 	for _, word := range words {
 		if strings.ContainsRune(word, 0) {
 			return nil, "an argument contains a NUL"
 		}
 	}
-	program := w.program()
-	if program == unknownProgram {
+	layers, known := w.shells(), w.program() != unknownProgram
+	if !known {
+		layers, known = w.wrapperLayers(name)
+	}
+	if !known {
 		for _, word := range words {
 			if !plainWord(word) {
 				return nil, fmt.Sprintf("%s may pass arguments to a shell, and %s is not safe in one; use ssh, docker or kubectl",
@@ -179,7 +184,7 @@ func (w Transport) escape(words []string) (out []string, why string) {
 		}
 	}
 	out = words
-	for range w.shells() {
+	for range layers {
 		out = quoted(out)
 	}
 	return out, ""

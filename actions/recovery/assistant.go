@@ -30,14 +30,18 @@ type Assistant struct {
 	Session actions.Session
 	Clock   func() time.Time // nil: time.Now
 
-	mutex     sync.Mutex
-	readings  map[string]*actions.Reading
-	entries   []entry                // replaced or appended to, never changed
-	listening []string               // see Evidence
-	hindrance string                 // likewise
-	gaveUp    map[string]*host.State // likewise
-	own       ownWrites
-	remarks   []string // where copies and lost writes are
+	mutex      sync.Mutex
+	readings   map[string]*actions.Reading
+	entries    []entry                      // replaced or appended to, never changed
+	listening  []string                     // see Evidence
+	hindrance  string                       // likewise
+	gaveUp     map[string]*host.State       // likewise
+	progress   map[string]progress          // likewise
+	garbds     map[string][]host.Arbitrator // likewise
+	garbdsRead time.Time
+	failed     failedStep
+	own        ownWrites
+	remarks    []string // where copies and lost writes are
 }
 
 func (a *Assistant) now() time.Time {
@@ -76,7 +80,8 @@ func (a *Assistant) evidence() *Evidence {
 		Attempts: a.Runner.Attempts(), Choices: choicesOf(withObserved(a.entries, s)),
 		listening: a.listening, hindrance: a.hindrance, ownLines: a.own.lines, gaveUp: a.gaveUp,
 	}
-	e.Choices.Losers = givenUp(s)
+	a.progress = withProgress(a.progress, e)
+	e.Choices.Losers, e.progress, e.garbds = givenUp(s), a.progress, a.garbds
 	return e
 }
 
@@ -93,12 +98,12 @@ func (a *Assistant) Next() *steps.Move {
 		}
 	}
 	m := Next(e)
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
 	if m.Kind == steps.Done {
-		a.mutex.Lock()
-		defer a.mutex.Unlock()
 		m.Will = append(m.Will, a.remarks...)
 	}
-	return m
+	return a.failed.apply(m)
 }
 
 // Answer records the answer to the move's question. Declarations must be typed exactly; the error says what is
@@ -179,6 +184,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 			recent = recentReading
 		}
 		a.reread(ctx, a.dependencies(m), recent)
+		a.readArbitrators(ctx, 0)
 	}
 	now := a.Next()
 	if instead := now.Instead; instead != nil && instead.ID() == m.ID() {
@@ -232,6 +238,7 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 		ended.name = m.Plan.Steps[0].Name
 	}
 	a.remember(ended)
+	a.failed = a.failed.after(o, result)
 	if result.Note != "" && !movesClients(o) {
 		a.remarks = append(a.remarks, result.Note)
 	}

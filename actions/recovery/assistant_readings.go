@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -46,6 +47,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 		return
 	}
 	defer a.readOwnWrites(ctx)
+	a.readArbitrators(ctx, strayPollInterval)
 	var due []*model.Node
 	a.mutex.Lock()
 	for _, n := range s.Nodes {
@@ -53,7 +55,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 		if n.Up() || r == nil || n.Since.After(r.At) {
 			continue
 		}
-		age, busy := a.now().Sub(r.At), len(strayScripts(r)) > 0 || isLocked(r)
+		age, busy := a.now().Sub(r.At), len(strayScripts(r)) > 0 || isLocked(r) || (r.State != nil && recovers(r))
 		expiresSoon := age > readingTTL/2 && age < readingTTL
 		if expiresSoon || (age > strayPollInterval && busy) {
 			due = append(due, n)
@@ -63,6 +65,31 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	if len(due) > 0 {
 		a.readHosts(ctx, due)
 	}
+}
+
+// readArbitrators looks for garbd on the arbitrators' hosts while no server answers. One that cannot be read is left
+// to the person, and is tried again only before a step.
+func (a *Assistant) readArbitrators(ctx context.Context, unlessWithin time.Duration) {
+	s := a.Runner.Latest()
+	a.mutex.Lock()
+	before, recent := a.garbds, a.now().Sub(a.garbdsRead) < unlessWithin
+	a.mutex.Unlock()
+	if s == nil || recent || len(s.ArbitratorHosts) == 0 || len(lookup.Primaries(s)) > 0 {
+		return
+	}
+	found := map[string][]host.Arbitrator{}
+	for _, at := range s.ArbitratorHosts {
+		if _, read := before[at]; before != nil && !read && unlessWithin > 0 {
+			continue
+		}
+		name, facts := a.Hosts.Of(&model.Node{Address: at})
+		if state, err := host.Inspect(ctx, a.Hosts.Transport, name, facts); err == nil && state.Arbitrators.Known() {
+			found[at] = state.Arbitrators.Value
+		}
+	}
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.garbds, a.garbdsRead = found, a.now()
 }
 
 // readHosts refreshes host readings. A recovered position stays valid as long as nothing was written on the host.
@@ -168,7 +195,7 @@ func (a *Assistant) Invalidate(m *steps.Move) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	a.expire(m.Node)
-	a.hindrance, a.own.read = "", ""
+	a.hindrance, a.own.read, a.failed.again = "", "", false
 	if r := a.readings[m.Node]; r != nil && r.Unsaved != "" {
 		r.Saved, r.Unsaved = false, "" // expire has made this copy; the gcache may be readable now
 	}

@@ -2,9 +2,11 @@ package recovery
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -57,35 +59,58 @@ func crashRunning(w *world) *steps.Move {
 	}
 	slices.SortStableFunc(list, func(a, b *node) int { return bit(b.loopsForEver()) - bit(a.loopsForEver()) })
 	n := list[0]
+	if i := slices.IndexFunc(list, (*node).recovers); i >= 0 && !n.loops() {
+		return awaitRecovery(w, list[i])
+	}
 	m := &steps.Move{
 		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members),
 		Title: "Waiting for " + n.Name + ": its server runs but is not in the cluster",
-		Means: n.Name + " is starting, or waiting for the others: " +
-			"after a crash, servers re-form the old cluster by themselves, but only once all its last members are back. " +
-			"Positions cannot be compared while it runs.",
-		Will: []string{"if it finds its cluster, the next step follows from that"},
+		Means: "After a crash, the servers re-form their cluster once all its last members run. " +
+			"A server that finds no cluster exits after 30s.",
+		Will: []string{"if nothing changes for " + phrase.Span(stallLimit) + ", stopping it is the next step"},
 	}
-	out := steps.Move{Found: m.Found, Means: "It serves no clients. Once stopped, it can be compared with the others."}
+	out := stopOfAll(list, m.Found)
+	if n.loops() {
+		m.Means = n.whyLoops() + " " + m.Means
+	}
+	vain := ""
+	if !slices.ContainsFunc(list, func(o *node) bool { return o.mayServe(w.OutageOf(o.ID)) }) {
+		vain = whyNoReunion(list)
+	}
+	out.Means = strings.TrimSpace(vain + " " + out.Means)
+	m.Instead = w.stopOrKill(n, out)
+	hopeless := vain != "" || n.loopsForEver() || w.waitIsPointless(n)
+	if hopeless && (m.Instead.Kind == steps.Act || n.reading == nil) {
+		return m.Instead
+	}
+	return m
+}
+
+// stopOfAll describes the stop of the first server, whose confirmation covers the others.
+func stopOfAll(list members, found []model.Evidence) steps.Move {
+	n, rest := list[0], list[1:]
+	out := steps.Move{Found: found, Means: "It serves no clients. Once stopped, it can be compared with the others."}
 	if n.loops() {
 		out.Code, out.Means = "restart-loop", n.whyLoops()+" "+out.Means
 	}
-	for _, o := range list[1:] {
+	for _, o := range rest {
 		out.Covers = append(out.Covers, steps.Order{Node: o.ID, Action: service.Stop})
 		if n.needsKill() { // only a confirmed kill covers further kills
 			out.Covers = append(out.Covers, steps.Order{Node: o.ID, Action: service.Kill})
 		}
 	}
-	if len(list) > 1 {
-		out.Will = []string{names(list[1:]) + " " + phrase.Agree(len(list)-1, "is", "are") + " stopped the same way"}
+	if len(rest) > 0 {
+		out.Will = []string{names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " stopped the same way"}
 	}
-	if n.loops() {
-		m.Means = n.whyLoops() + " " + m.Means
+	return out
+}
+
+func awaitRecovery(w *world, n *node) *steps.Move {
+	m := &steps.Move{
+		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members),
+		Title: "Waiting for the crash recovery of " + n.Name, Means: "With large logs, that takes minutes.",
 	}
-	m.Instead = w.stopOrKill(n, out)
-	hopeless := n.loopsForEver() || w.waitIsPointless(n)
-	if hopeless && (m.Instead.Kind == steps.Act || n.reading == nil) {
-		return m.Instead
-	}
+	m.Instead = w.stopOrKill(n, steps.Move{Found: m.Found, Means: "Its crash recovery then starts over."})
 	return m
 }
 
@@ -120,6 +145,13 @@ func crashPositions(w *world) *steps.Move {
 	var list []*node
 	for _, n := range w.inState(isStopped) {
 		switch p := w.positionOf(n); {
+		case !n.reading.State.Grastate.Known():
+			m := w.refuse("grastate-unknown", "Fix grastate.dat on "+n.Name,
+				"Its position is unknown, and it may be the most advanced node: "+n.reading.State.Grastate.Unknown+".",
+				[]*node{n}, "make the file readable; if its seqno is damaged, set it to -1, so that it is read from InnoDB",
+				"once that is done, Enter looks again")
+			m.Node = n.ID
+			return orWithout(n, m)
 		case p.unknown != "":
 			m := w.askDead(n, []*node{n}, "The position of "+n.Name+" is unknown: "+p.unknown+". It may be the most advanced node.",
 				"writes that only "+n.Name+" has are lost")

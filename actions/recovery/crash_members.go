@@ -7,33 +7,49 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 )
 
+const arbitratorMeans = "An arbitrator left alone stays Primary. A server started next to it aborts with the " +
+	"misleading \"Group requested repl_proto_ver: 127\"."
+
 // crashArbitrators requires every garbd of the cluster to be stopped. One left alone stays Primary, and starting
 // servers abort with a misleading message.
 func crashArbitrators(w *world) *steps.Move {
-	const means = "An arbitrator left alone stays Primary. A server started next to it aborts with the misleading " +
-		"\"Group requested repl_proto_ver: 127\"."
 	for _, n := range w.inState(isStopped) {
 		garbds := n.reading.State.Arbitrators
 		if !garbds.Known() {
-			return w.refuse("arbitrator-unknown", "Whether an arbitrator runs on the host of "+n.Name+" is unknown", means+" "+garbds.Unknown, []*node{n})
+			return w.refuse("arbitrator-unknown", "Whether an arbitrator runs on the host of "+n.Name+" is unknown",
+				arbitratorMeans+" "+garbds.Unknown, []*node{n})
 		}
-		for _, g := range garbds.Value {
-			if g.Group != "" && w.clusterName() != "" && g.Group != w.clusterName() {
-				continue
-			}
-			m := w.byHand("stop-arbitrator", "Stop the arbitrator on the host of "+n.Name, means, []*node{n}, []steps.ManualCommand{
-				{Node: n.Name, Line: "systemctl stop garb", Why: "garbd runs there as process " + g.PID + "; if no unit started it: kill " + g.PID},
-			})
-			m.Found = append(m.Found, row(n.Name, "arbitrator", "garbd, process "+g.PID+", group "+cmp.Or(g.Group, "unknown")))
-			m.Will = []string{"galeratop waits for it to end, but does not stop it, because it cannot tell what started it"}
+		if m := stopArbitrator(w, n.Name, garbds.Value, n); m != nil {
 			return m
 		}
+	}
+	for _, name := range w.ArbitratorHosts {
+		if m := stopArbitrator(w, name, w.garbds[name]); m != nil {
+			return m
+		}
+	}
+	return nil
+}
+
+// stopArbitrator returns the move if one of the garbds on a host is the cluster's, and else nil.
+func stopArbitrator(w *world, name string, garbds []host.Arbitrator, beside ...*node) *steps.Move {
+	for _, g := range garbds {
+		if g.Group != "" && w.clusterName() != "" && g.Group != w.clusterName() {
+			continue
+		}
+		why := "garbd runs there as process " + g.PID + "; if no unit started it: kill " + g.PID
+		m := w.byHand("stop-arbitrator", "Stop the arbitrator on the host of "+name, arbitratorMeans, beside,
+			[]steps.ManualCommand{{Node: name, Line: "systemctl stop garb", Why: why}})
+		m.Found = append(m.Found, row(name, "arbitrator", "garbd, process "+g.PID+", group "+cmp.Or(g.Group, "unknown")))
+		m.Will = []string{"galeratop waits for it to end, but does not stop it, because it cannot tell what started it"}
+		return m
 	}
 	return nil
 }
@@ -110,6 +126,9 @@ func crashUnknownMembers(w *world) *steps.Move {
 		Question: &steps.Question{Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no other member runs"},
 	}
 	m.ByHand = w.onArbitrators("systemctl stop garb", "an arbitrator must be stopped before a bootstrap")
+	for name := range w.garbds { // crashArbitrators has found none there
+		m.ByHand = slices.DeleteFunc(m.ByHand, func(c steps.ManualCommand) bool { return c.Node == name })
+	}
 	if allKnown {
 		m.Means = "No option file that could be read lists the members. Another one may still be running."
 	}

@@ -106,7 +106,11 @@ func TestAFullCrash(t *testing.T) {
 				r.State.Grastate.Value, r.Recovered = nil, &host.Position{UUID: history, Seqno: int64(100 + i)}
 			}
 		}, "full-crash act bootstrap db3", []string{"all others get an SST"}},
-		{"a grastate.dat cannot be read", func(t fixture) { t.Readings["db1:3306"].State.Grastate.Unknown = "permission denied" }, "full-crash ask words db1 is dead", []string{"permission denied"}},
+		{
+			"a grastate.dat cannot be read",
+			func(t fixture) { t.Readings["db1:3306"].State.Grastate.Unknown = "permission denied" },
+			"full-crash refused words db1 is dead: grastate-unknown", []string{"permission denied"},
+		},
 		{"a recovery failed", func(t fixture) {
 			t.Readings["db1:3306"].Err = errors.New("its position cannot be recovered: disk full")
 		}, "full-crash ask words db1 is dead", []string{"disk full"}},

@@ -38,7 +38,9 @@ type Evidence struct {
 	hindrance string             // why galeratop itself could not recover a position
 	ownLines  map[string]ownLine // by node ID
 	// gaveUp has by node ID the reading at which the earlier log asked for a restart. It holds for no later one.
-	gaveUp map[string]*host.State
+	gaveUp   map[string]*host.State
+	progress map[string]progress          // by node ID
+	garbds   map[string][]host.Arbitrator // by the host, for those of ArbitratorHosts that could be read
 }
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.

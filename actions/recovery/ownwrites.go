@@ -91,7 +91,7 @@ func sidesAtStake(e *Evidence, m *steps.Move) []steps.Side {
 	asks := func(need steps.Need) bool { return m.Question != nil && m.Question.Need == need }
 	needsConfirmation := m.Kind == steps.Act && !m.Agreed
 	switch {
-	case m.Kind == steps.Act && replaces(*m.Order):
+	case m.Kind == steps.Act && replaces(*m.Order), m.Question != nil && slices.Contains(copyRefusals, m.Code):
 		w, id := newWorld(e), m.Node
 		donors := judge.Of(e.Snapshot).Donors(id)
 		if len(donors) > 0 && (e.Snapshot.GivenUp(id) || e.Snapshot.Divergence(id) != nil) {

@@ -85,6 +85,8 @@ func (w *world) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *steps
 		next.Instead = decline
 	case next.Kind == steps.Refused && slices.Contains(copyRefusals, next.Code):
 		next.Will, next.Lost, next.GivesUp, next.Question = decline.Will, decline.Lost, decline.GivesUp, decline.Question
+		next.Node = n.ID
+		next.Will = slices.Insert(next.Will, 0, "to copy it to another disk, run galeratop recover --copy-dir DIRECTORY")
 	}
 	return next
 }

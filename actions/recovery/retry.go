@@ -204,17 +204,32 @@ func (a *Assistant) readEarlierLog(ctx context.Context, n *model.Node, r *action
 	}
 }
 
-// withoutVainWait turns the wait for a node that needs a restart into its stop.
-func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
-	if m.Kind != steps.Watch || m.Instead == nil {
+// failedStep is the last step that was run, if it went wrong.
+type failedStep struct {
+	order steps.Order
+	cause string
+	again bool // the try before had the same cause
+}
+
+func (f failedStep) after(o steps.Order, result actions.Result) failedStep {
+	if result.Stage != actions.Wrong || result.Text == "" || slices.Contains(overtaken, result.Code) {
+		return failedStep{}
+	}
+	return failedStep{order: o, cause: result.Text, again: f.order == o && f.cause == result.Text}
+}
+
+// apply keeps a step that has failed from being offered as if nothing had happened. One failure may be chance.
+func (f failedStep) apply(m *steps.Move) *steps.Move {
+	if m.Kind != steps.Act || *m.Order != f.order {
 		return m
 	}
-	n := w.find(m.Node)
-	if n == nil || !w.needsRestart(n) {
+	if !f.again {
+		m.Means = strings.TrimSpace("The last try failed: " + f.cause + ". " + m.Means)
 		return m
 	}
-	return w.stopOrKill(n, steps.Move{
-		Found: m.Found,
-		Means: "Its log says that it needs a restart. It serves no clients.",
-	})
+	return &steps.Move{
+		Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Code: "step-failed", Node: m.Node, Found: m.Found,
+		Title: "This step failed twice: " + m.Title, Means: f.cause,
+		Will: []string{"fix the reported error, and press Enter"},
+	}
 }

@@ -168,7 +168,7 @@ func TestASideOfAnotherHistoryIsNotSaidToHaveWrittenNothing(t *testing.T) {
 
 func TestAChoiceNamesTheNodesThatAreGivenUpInAnyCase(t *testing.T) {
 	w := newWorld(newFixture(3).Evidence)
-	m := w.askSide(&conflict{sides: [][]*node{w.members[1:2], w.members[2:]}})
+	m := w.askSide(&conflict{Conflict: &decide.Conflict{}, sides: [][]*node{w.members[1:2], w.members[2:]}})
 	if !slices.Equal(m.GivesUp, []string{"db1:3306"}) || !strings.Contains(m.Lost[2], "db1") {
 		t.Errorf("%q", m.Lost)
 	}

@@ -116,7 +116,7 @@ func dataKept(c *hostCase) actions.Check {
 		return actions.Require(true, text, "a copy is kept, since "+v.Why)
 	}
 	found := actions.Unproven(text, "no copy of "+c.node.Name+" is kept, and "+v.Why).RefusedAs(loss.CodeNoCopy)
-	risk := "all that only " + c.node.Name + " has is gone for good"
+	risk := "all that only " + c.node.Name + " has is lost, except the writes that are saved from its gcache"
 	found.Waivers = []actions.Waiver{{Words: loss.DiscardWords(c.node.Name), Risk: risk, Deliberate: true}}
 	return found
 }

@@ -41,6 +41,9 @@ func roomForCopy(c *hostCase) actions.Check {
 	if !known || !data.Known() {
 		return actions.Unproven(text, "the size of the data is unknown: "+data.Unknown).RefusedAs("size-unknown")
 	}
+	if fault := data.Value.CopyFault; fault != "" {
+		return actions.Require(false, text, fault).RefusedAs("no-room-for-copy")
+	}
 	if data.Value.Reusable != "" {
 		return actions.Require(true, text, data.Value.Reusable+" is used again")
 	}

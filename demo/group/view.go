@@ -298,6 +298,9 @@ func (e *Engine) unite(v, w *view) {
 	} else {
 		// If neither is Primary, the last Primary Component is restored once all its members are back.
 		next.Primary = !slices.ContainsFunc(v.last, func(x vote) bool { return !x.presentIn(all) })
+		if crashed := !slices.ContainsFunc(all, func(n *Node) bool { return n.Life == LifeRunning }); crashed {
+			next.Primary = next.Primary && e.inReach(all[0]) == len(v.last) // a saved view takes exactly its members
+		}
 	}
 	if next.Primary {
 		next.Conf++
@@ -310,6 +313,16 @@ func (e *Engine) unite(v, w *view) {
 			}
 		}
 	}
+}
+
+// inReach counts the members of all components that a node can merge with, and of its own.
+func (e *Engine) inReach(n *Node) (count int) {
+	for _, v := range e.Views {
+		if v == n.View || n.reaches(v.Members[0]) {
+			count += len(v.Members)
+		}
+	}
+	return count
 }
 
 // Bootstrap forces a non-Primary component to become Primary (pc.bootstrap).

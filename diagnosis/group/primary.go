@@ -198,6 +198,12 @@ func findPrimaryUnknown(v *rule.View) []model.Finding {
 		},
 		Rivals: whySilent(v, v.NodesOf(away)...),
 	}
+	if !slices.ContainsFunc(v.NodesOf(away), func(n *model.Node) bool { return !judge.Stopped(v.Snapshot, n) }) {
+		f.Title = fmt.Sprintf("%s %s all queries; %s %s down", names, phrase.Agree(len(cut), "refuses", "refuse"),
+			gone, phrase.Agree(len(away), "is", "are"))
+		f.Why = "The nodes that answer have lost the majority. The hosts of the others show no server."
+		f.Do, f.Rivals = []string{useRecovery}, nil
+	}
 	addOutages(v, away, &f)
 	return []model.Finding{f}
 }
@@ -276,7 +282,17 @@ func nobodyTitle(v *rule.View) string {
 	case everyNode(v, judge.CalledDown):
 		return who + phrase.Agree(count, " seems to be down (port closed)", " seem to be down (ports closed)")
 	}
+	if waiting := lookup.Where(v.Nodes, func(n *model.Node) bool { return runsUnready(v.OutageOf(n.ID)) }); len(waiting) > 0 {
+		return "No node answers; " + v.JoinNames(rule.IDs(waiting)) + phrase.Agree(len(waiting), " runs, but has", " run, but have") +
+			" not joined a cluster"
+	}
 	return "No node can be reached; " + judge.Absence(v.Snapshot, v.Nodes)
+}
+
+// runsUnready reports whether the host shows a server that has not begun to take clients.
+func runsUnready(o *model.Outage) bool {
+	running := []model.OutageState{model.OutageRunning, model.OutageStuck, model.OutageRetrying, model.OutageStarting}
+	return o != nil && slices.Contains(running, o.State) && !o.Ready && len(o.Unread) == 0
 }
 
 func statusEvidence(v *rule.View, ids []string) []model.Evidence {

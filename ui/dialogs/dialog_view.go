@@ -57,7 +57,11 @@ func (m *DialogMode) frame(s *console.Console, width, height int) (head, questio
 	p := e.PlanPage(width, false).Rule(word, placeOf(m.under), ProductionNote(s), e.St.Crit).Words(e.St.Title, m.Title(e))
 	if a, ok := m.Proposal.(Annotator); ok {
 		for _, text := range a.About(e) {
-			p.Note(e.St.Accent, text)
+			if _, statements := a.(*killProposal); statements {
+				p.Note(e.St.Accent, text)
+			} else {
+				p.Words(e.St.Accent, text) // what is lost must be read in full
+			}
 		}
 	}
 	return p.Lines(), p.Part(width).Ask("", st, height, func(p *console.Page) { m.question(s, p) }).Lines()

@@ -89,6 +89,8 @@ func forEnd(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 		return byEnter("Enter: undo what is left. Esc leaves it as it is", "undo", (*Walkthrough).showAlternative)
 	case m.Aborted:
 		return interaction{prompt: "Aborted before the end. Esc goes back", passive: true}
+	case len(m.Will)+len(m.ByHand)+len(m.Left)+len(m.Lost) > 0:
+		return interaction{prompt: "Finished. See above for what is left for you. Esc goes back", passive: true}
 	}
 	return interaction{prompt: "Nothing left to do. Esc goes back", passive: true}
 }

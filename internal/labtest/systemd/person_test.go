@@ -19,7 +19,7 @@ import (
 
 // wording is all that the tests under systemd know of galeratop's words.
 var wording = struct {
-	move, title, running, refused, lost, noLoss, instead           *regexp.Regexp
+	move, title, running, refused, lost, noLoss                    *regexp.Regexp
 	prompt, offer, confirmation, dead                              *regexp.Regexp
 	startLimit, down, confirmStart, finished, plan, lostItsAddress *regexp.Regexp
 
@@ -32,7 +32,6 @@ var wording = struct {
 	refused: regexp.MustCompile(`^REFUSED`),
 	lost:    regexp.MustCompile(`(?m)^\s*LOST\s+(.*)`),
 	noLoss:  regexp.MustCompile(`(?i)^nothing`),
-	instead: regexp.MustCompile(`(?i)\btype i\b`),
 
 	prompt:       regexp.MustCompile(`(?i)[^\n]*\bq\b[^\n]*: $`),
 	offer:        regexp.MustCompile(`(?i)\btype ([^;]+);`),
@@ -60,7 +59,7 @@ var wording = struct {
 }
 
 const (
-	triesInstead = 30 * time.Second // of a wait in which nothing moves; twice as long each further time
+	triesInstead = 30 * time.Second // of a wait in which nothing moves
 	leavesAfter  = 75 * time.Second // without a step or a question. The second time, it is a dead end
 	givesUpAfter = 6 * time.Minute
 	sameAnswers  = 2 // to the same question
@@ -71,17 +70,16 @@ const (
 // obedient is a person who does what recover offers, and nothing else, and who does not call a host dead that is not.
 type obedient struct {
 	*blackout
-	since    time.Time
-	wasDown  bool
-	typed    map[string]int // by question and answer
-	insteads int
-	kept     string
-	answers  int
-	advised  string // the command with --ssh that was printed, once the person has taken it up
-	obeyed   string // the last commands that were run by hand
-	leaves   bool
-	forgets  bool // the next run is a colleague's
-	wrote    bool // a client has, since recover began
+	since   time.Time
+	wasDown bool
+	typed   map[string]int // by question and answer
+	kept    string
+	answers int
+	advised string // the command with --ssh that was printed, once the person has taken it up
+	obeyed  string // the last commands that were run by hand
+	leaves  bool
+	forgets bool // the next run is a colleague's
+	wrote   bool // a client has, since recover began
 
 	// Of the present run.
 	term     *program.Terminal
@@ -246,10 +244,6 @@ func (o *obedient) react() {
 		}
 	case wording.running.MatchString(move):
 		o.moved = time.Now()
-	case wording.instead.MatchString(move) && time.Since(o.moved) > triesInstead<<o.insteads:
-		o.note("types i at: %s", o.title())
-		o.insteads++
-		say("i")
 	}
 }
 

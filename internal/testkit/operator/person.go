@@ -285,24 +285,10 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 	c.next(ctx)
 }
 
-// watch runs any manual commands and waits. If that takes too long, it tries the alternative.
+// watch runs any manual commands and waits. The person never asks for the alternative: the default must lead on.
 func (p *person) watch(ctx context.Context, c *Console, m *steps.Move) {
 	p.runManualCommands(ctx, m)
-	if m.Instead == nil || time.Since(p.since) < fallbackAfter*time.Duration(p.tries+1) {
-		c.next(ctx)
-		return
-	}
-	p.keys += 2 // i and Enter
-	p.note("instead: " + describe(m.Instead))
-	switch m.Instead.Kind {
-	case steps.Act:
-		p.confirm(ctx, c, m.Instead)
-	case steps.Ask:
-		p.answer(ctx, c, m.Instead)
-	default:
-		p.tries++
-		c.next(ctx)
-	}
+	c.next(ctx)
 }
 
 // runManualCommands runs each command that the move asks for, once.

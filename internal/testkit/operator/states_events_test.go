@@ -25,6 +25,8 @@ const (
 	start     eventKind = "start"     // an IST, an SST, a failed start or a wait, as Galera sees fit
 	stop      eventKind = "stop"      // a clean stop
 	crash     eventKind = "crash"     // of one node, or of all at once
+	boot      eventKind = "boot"      // all hosts boot, and start their servers
+	wipe      eventKind = "wipe"      // the stopped node gets a new, empty disk
 	hold      eventKind = "hold"      // a person keeps the node in recover, and leaves as soon as a node is held
 )
 
@@ -93,6 +95,15 @@ func stageEvent(m machines, e event) {
 	limit := regroupTime
 	switch grastate := m.dataDir(e.node) + "/grastate.dat"; e.kind {
 	case stop:
+	case boot:
+		for _, node := range threeNodes {
+			m.run(node, "systemctl", "start", "--no-block", "mariadb")
+		}
+		limit = giveUpTime
+	case wipe:
+		for name := range strings.FieldsSeq(m.run(e.node, "ls", "-1A", m.dataDir(e.node))) {
+			m.run(e.node, "rm", "-r", m.dataDir(e.node)+"/"+name)
+		}
 	case alone:
 		m.run(e.node, "sed", "-i", "s/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/", grastate)
 		m.run(e.node, "galera_new_cluster")
@@ -139,6 +150,7 @@ func nextEvents(s *state) (all []event) {
 		add(n.server != stopped, stop, crash)
 		add(n.server != stopped && !s.partitioned(), cut)
 		add(n.server == stopped && !n.held, start)
+		add(n.server == stopped && !s.history.has(wipe), wipe)
 		add(!n.held, alone)
 		add(!n.held && !n.cut && s.servesWithout(i), sst)
 		add(!s.history.has(restore), restore)
@@ -148,7 +160,7 @@ func nextEvents(s *state) (all []event) {
 		all = append(all, event{kind: heal})
 	}
 	if slices.ContainsFunc(s.nodes[:], func(n nodeState) bool { return n.server != stopped }) {
-		all = append(all, event{kind: crash})
+		return append(all, event{kind: crash})
 	}
-	return all
+	return append(all, event{kind: boot})
 }

@@ -34,6 +34,8 @@ var knownHistories = []string{
 	"alone db3, hold db1, crash db1, stop db2",
 	"restore db1, stop db2, stop db3, start db1",
 	"sst db1, crash db1",
+	"crash db3, write db1, crash, boot",
+	"alone db3, hold db1, stop db3, wipe db3",
 	"alone db1, crash db2, restore db3",
 	"alone db1, write db2, cut db2, heal",
 }

@@ -1,0 +1,153 @@
+package recovery
+
+import (
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/service"
+	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// stallLimit is longer than Galera's own timeouts: a server without a group gives up after 30 s.
+const stallLimit = 45 * time.Second
+
+// stage is how far a server has come. Any change of it is progress.
+type stage struct {
+	up, running, working bool
+	state                model.State
+	seqno                model.Num
+}
+
+// progress is a node's stage, and since when it has been seen there.
+type progress struct {
+	stage
+	since, seen time.Time
+}
+
+// withProgress returns the progress of each node, by its ID, as of the snapshot.
+func withProgress(before map[string]progress, e *Evidence) map[string]progress {
+	if e.Snapshot == nil {
+		return nil
+	}
+	all, at := map[string]progress{}, e.Snapshot.At
+	for _, n := range e.Snapshot.Nodes {
+		now := stage{up: n.Up(), state: n.Status().State(), seqno: n.Status().LastCommitted}
+		if r := e.Readings[n.ID]; r != nil && r.State != nil && !n.Up() {
+			now.running, now.working = r.State.Server.Value.Running, recovers(r) || transfers(r)
+		}
+		p, known := before[n.ID]
+		if !known || p.stage != now || at.Sub(p.seen) > stallLimit { // nobody has watched meanwhile
+			p = progress{stage: now, since: at}
+		}
+		p.seen = at
+		all[n.ID] = p
+	}
+	return all
+}
+
+var (
+	// recoveryLine is logged while InnoDB or the gcache recovers, and groupLine while a server looks for its group.
+	recoveryLine = regexp.MustCompile(`(?i)InnoDB.*(recover|redo log|batch|rolling back)|GCache.*scan|Recovering GCache`)
+	groupLine    = regexp.MustCompile(`gcomm: connecting to group|primary = no|NON.PRIM|reconnecting to`)
+	primaryLine  = regexp.MustCompile(`primary = yes|ready for connections`)
+	endLine      = regexp.MustCompile(`ready for connections|\[ERROR\]|Recovered position`)
+)
+
+// loggedLast reports whether the log has a line of one kind, and none of the others after it.
+func loggedLast(r *actions.Reading, kind *regexp.Regexp, others ...*regexp.Regexp) bool {
+	for _, line := range slices.Backward(r.State.Log.Value.Lines) {
+		if slices.ContainsFunc(others, func(o *regexp.Regexp) bool { return o.MatchString(line) }) {
+			return false
+		}
+		if kind.MatchString(line) {
+			return true
+		}
+	}
+	return false
+}
+
+// recovers reports whether a server is in its crash recovery, which a stop would make start over.
+func recovers(r *actions.Reading) bool {
+	server := &r.State.Server.Value
+	return server.Running && !server.Frozen && (server.Recovering || loggedLast(r, recoveryLine, groupLine, endLine))
+}
+
+func transfers(r *actions.Reading) bool { return len(r.State.Server.Value.Scripts) > 0 }
+
+func (n *node) recovers() bool { return n.state == unresponsive && recovers(n.reading) }
+
+// mayServe reports whether a server may have clients that only galeratop does not see.
+func (n *node) mayServe(o *model.Outage) bool {
+	if n.state != unresponsive {
+		return n.state == inPrimary
+	}
+	ready := o != nil && o.Ready
+	return !n.reading.State.Server.Value.Frozen && (ready || n.Listed && !transfers(n.reading))
+}
+
+// whyNoReunion returns why servers that wait after a crash cannot restore their cluster, or "" if they may. Galera
+// restores the last Primary view only with exactly its members.
+func whyNoReunion(waiting members) string {
+	var saved members
+	for _, n := range waiting {
+		if n.state != unresponsive || !n.reading.State.Gvwstate.Known() || loggedLast(n.reading, primaryLine, groupLine) {
+			return ""
+		}
+		if n.reading.State.Gvwstate.Value != nil { // a server without it gives up by itself
+			saved = append(saved, n)
+		}
+	}
+	if len(saved) == 0 {
+		return ""
+	}
+	view := saved[0].reading.State.Gvwstate.Value
+	differs := func(n *node) bool { return n.reading.State.Gvwstate.Value.ViewID != view.ViewID }
+	switch {
+	case slices.ContainsFunc(saved, differs):
+		return "The servers wait for each other in vain: they failed at different times (gvwstate.dat differs)."
+	case len(saved) < len(view.Members):
+		return "The cluster re-forms by itself only with all " + phrase.Count(len(view.Members), "member") +
+			" in gvwstate.dat, and only " + names(saved) + phrase.Agree(len(saved), " is", " are") + " waiting."
+	}
+	return ""
+}
+
+// withoutVainWait makes the alternative of a wait the default, once nothing shows that the wait will end.
+func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
+	n := w.find(m.Node)
+	if m.Kind != steps.Watch || m.Instead == nil || n == nil {
+		return m
+	}
+	if w.needsRestart(n) {
+		const means = "Its log says that it needs a restart. It serves no clients."
+		return w.stopOrKill(n, steps.Move{Found: m.Found, Means: means})
+	}
+	p, watched := w.progress[n.ID]
+	stalled := watched && w.At.Sub(p.since) >= stallLimit
+	if !stalled || m.Instead.Kind == steps.Refused || takesItsTime(n, m) {
+		return m
+	}
+	for _, o := range w.members {
+		covered := slices.Contains(m.Instead.Covers, steps.Order{Node: o.ID, Action: service.Stop})
+		if (o == n || covered) && o.mayServe(w.OutageOf(o.ID)) {
+			return m
+		}
+	}
+	m.Instead.Means = n.Name + " has made no progress for over " + phrase.Span(stallLimit) + ". " + m.Instead.Means
+	return m.Instead
+}
+
+// takesItsTime reports whether a wait may be long without visible progress, and a stop would not shorten it.
+func takesItsTime(n *node, m *steps.Move) bool {
+	switch {
+	case n.recovers(), m.Code == "transfer":
+		return true
+	case m.Code == "cut-off": // it rejoins once the network is fixed, and could not start before
+		return n.state == nonPrimary
+	}
+	return n.state == unresponsive && transfers(n.reading) && m.Code != "cannot-join"
+}
