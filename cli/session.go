@@ -51,7 +51,10 @@ func newSession(t *config.Target, hosts actions.Hosts, o collector.Options, read
 		o.Resources = hosts.Resources
 	}
 	if hosts.Known() && reads == readsAll {
-		o.FollowLog, o.FollowUps = hosts.LogNews, &look.Looker{Hosts: hosts, Driver: o.Driver, History: ownHistory}
+		o.FollowLog = hosts.LogNews
+	}
+	if reads == readsAll {
+		o.FollowUps = &look.Looker{Hosts: hosts, Driver: o.Driver, History: ownHistory}
 	}
 	balancers := func() []balancer.Client { return balancersOf(t) }
 	return &session{Collector: collector.New(o), target: t, hosts: hosts, options: o, balancers: balancers}

@@ -62,7 +62,7 @@ type Options struct {
 	Resources func(ctx context.Context, n *model.Node) (HostReader, error)
 	// FollowLog finds a node's error log, for the statements of its conflicts; nil without host access, or if nobody looks at them.
 	FollowLog func(ctx context.Context, n *model.Node) (LogNews, error)
-	// FollowUps are the checks that follow symptoms; nil without host access.
+	// FollowUps are the checks that follow symptoms, and those on a slow timer. It may be nil.
 	FollowUps looker
 	// Manager returns who manages a node's server, or nil. If it is not set, only the servers' settings tell.
 	Manager func(ctx context.Context, n *model.Node) *model.Manager

@@ -13,12 +13,15 @@ import (
 type looker interface {
 	Due(s *model.Snapshot, n *model.Node) clue.Checks
 	Look(ctx context.Context, s *model.Snapshot, n *model.Node, checks clue.Checks) clue.Found
+	Routine(ctx context.Context, s *model.Snapshot, n *model.Node) clue.Routine
 	Traced(n *model.Node, now time.Time) *clue.Errors
 }
 
 const (
-	lookInterval = 20 * time.Second // while the symptom lasts
-	lookTimeout  = 10 * time.Second
+	lookInterval    = 20 * time.Second // while the symptom lasts
+	routineInterval = time.Minute
+	routineWait     = 4 * time.Second // of a one-shot command
+	lookTimeout     = 10 * time.Second
 )
 
 // followUp is the state of the checks on one node.
@@ -26,6 +29,9 @@ type followUp struct {
 	found clue.Found
 	done  clue.Checks // that found is from
 	errand
+
+	routine clue.Routine
+	timer   errand
 }
 
 // fillFound adds what the checks have found to a snapshot.
@@ -37,6 +43,7 @@ func (a *assembler) fillFound(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		if f := a.followUps[n.ID]; f != nil {
 			n.Found = f.found
+			n.Found.Routine = f.routine
 		}
 		if traced := a.c.options.FollowUps.Traced(n, s.At); traced != nil {
 			n.Found.Errors = traced
@@ -51,13 +58,14 @@ func (a *assembler) followSymptoms(s *model.Snapshot) {
 	}
 	for _, n := range s.Nodes {
 		due, f := a.c.options.FollowUps.Due(s, n), a.followUps[n.ID]
-		if due == 0 {
-			delete(a.followUps, n.ID)
-			continue
-		}
 		if f == nil {
 			f = &followUp{}
 			a.followUps[n.ID] = f
+		}
+		a.runRoutine(s, n, f)
+		if due == 0 {
+			f.found, f.done = clue.Found{}, 0
+			continue
 		}
 		first := due&^f.done != 0
 		s.Pending = s.Pending || first
@@ -69,4 +77,18 @@ func (a *assembler) followSymptoms(s *model.Snapshot) {
 			return func() { f.found, f.done = found, due }
 		})
 	}
+}
+
+// runRoutine starts the checks of a node that works, when they are due.
+func (a *assembler) runRoutine(s *model.Snapshot, n *model.Node, f *followUp) {
+	if !n.Up() || n.Sample.Slow.Variables == nil || !n.Synced() && !n.WithoutGalera() {
+		return
+	}
+	if !f.timer.busy && (s.At.Sub(f.timer.began) >= routineInterval || n.Since.After(f.timer.began)) {
+		a.send("the routine checks", &f.timer, s.At, lookTimeout, func(ctx context.Context) func() {
+			found := a.c.options.FollowUps.Routine(ctx, s, n)
+			return func() { f.routine = found }
+		})
+	}
+	s.Pending = s.Pending || !f.timer.answered && s.At.Sub(f.timer.began) < routineWait
 }

@@ -38,6 +38,10 @@ var blindSpots = []struct {
 		func(n *model.Node) bool { return n.Found.LimitsUnread },
 	},
 	{
+		model.Unseen{ID: "follow-up", What: "IDs, time zones and the next start", Why: "one more login failed"},
+		func(n *model.Node) bool { return n.Found.Routine.Slow.Unread },
+	},
+	{
 		model.Unseen{ID: "follow-up", What: "the SQL error log", Why: "it cannot be read, see galeratop doctor"},
 		func(n *model.Node) bool { return n.Found.ErrorsUnread },
 	},

@@ -2,6 +2,8 @@ package host
 
 import (
 	"context"
+	"crypto/sha1"
+	"fmt"
 	"path"
 	"slices"
 	"strings"
@@ -15,6 +17,8 @@ type Transfer struct {
 	Options map[string]string
 	User    string // of wsrep_sst_auth; its password is not kept
 	Keyring bool
+	// HashStart is the first 16 bits of that password's mysql_native_password hash, as in "*6BB4"; "" without one.
+	HashStart string
 	// Programs names the files in the directories where the scripts look for programs.
 	Programs Part[[]string]
 }
@@ -52,8 +56,8 @@ func parseTransfer(text string) Transfer {
 	eachOption(text, func(name, value string) {
 		switch {
 		case name == "wsrep_sst_auth":
-			if user, _, found := strings.Cut(value, ":"); found {
-				t.User = model.Printable(user, lineLimit)
+			if user, password, found := strings.Cut(value, ":"); found {
+				t.User, t.HashStart = model.Printable(user, lineLimit), hashStart(password)
 			}
 		case strings.HasPrefix(name, "keyring_"), name == "early_plugin_load" && strings.Contains(value, "keyring"):
 			t.Keyring = true
@@ -63,6 +67,15 @@ func parseTransfer(text string) Transfer {
 		}
 	})
 	return t
+}
+
+func hashStart(password string) string {
+	if password == "" {
+		return ""
+	}
+	once := sha1.Sum([]byte(password))
+	twice := sha1.Sum(once[:])
+	return fmt.Sprintf("*%X", twice[:2])
 }
 
 // programs lists directories. If the scripts themselves are not among them, the server has a PATH of its own, and the

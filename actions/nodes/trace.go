@@ -62,7 +62,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 		return actions.Outcome{Stage: actions.Stopped, Code: codeLogging, Text: "not run: " + why}
 	}
 	hosts := r.Runner.Hosts()
-	file := sqlerrors.Of(hosts, c.node)
+	file := sqlerrors.Next(ctx, hosts, c.node)
 	kept, why := prepareTrace(ctx, hosts, file)
 	if why != "" {
 		inOneLine := strings.NewReplacer("\n  ", " ", "\n", " ").Replace(plugin.ByHand(c.node))
@@ -86,7 +86,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 		hosts.Traces.Put(c.node.ID, found)
 		out.Stage, out.Text = actions.Done, traced(found)
 	}
-	if why := endTrace(ctx, r, c.node, kept); why != "" {
+	if why := endTrace(ctx, r, c.node, file, kept); why != "" {
 		out.Stage, out.Text = actions.Wrong, out.Text+"; the trace could not be ended: "+why
 	}
 	return out
@@ -94,12 +94,15 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 
 // whyNotOurs keeps the trace and its advice from uninstalling a plugin that the site has installed and switched off.
 func whyNotOurs(ctx context.Context, l *actions.Link) (why string) {
-	const active = "SELECT 1 FROM information_schema.PLUGINS" +
-		" WHERE PLUGIN_NAME = 'SQL_ERROR_LOG' AND PLUGIN_STATUS <> 'DELETED'"
+	const status = "SELECT PLUGIN_STATUS FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'SQL_ERROR_LOG'"
 	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
 	defer cancel()
-	err := l.Session.Rows(ctx, active, 1, func(ask.Row) {
+	err := l.Session.Rows(ctx, status, 1, func(r ask.Row) {
 		why = "sql_errlog is installed there already. It logs once sql_error_log_rate is 1"
+		if r.Raw(0) == "DELETED" {
+			why = "sql_errlog is still unloading after an earlier trace, and logs nothing. That ends when the " +
+				"connections and appliers that used it have ended. Until then, trace another node"
+		}
 	})
 	if l.DropIfBroken(err) != nil {
 		return model.Printable(err.Error(), 200)
@@ -123,7 +126,7 @@ func prepareTrace(ctx context.Context, hosts *actions.Hosts, file sqlerrors.File
 }
 
 // endTrace returns what went wrong, or "".
-func endTrace(ctx context.Context, r *actions.Run, n *model.Node, keepFile bool) string {
+func endTrace(ctx context.Context, r *actions.Run, n *model.Node, file sqlerrors.File, keepFile bool) string {
 	l, err := r.Link(ctx, n)
 	if err != nil {
 		return err.Error()
@@ -139,7 +142,7 @@ func endTrace(ctx context.Context, r *actions.Run, n *model.Node, keepFile bool)
 	case keepFile:
 		return ""
 	}
-	if err := sqlerrors.Of(r.Runner.Hosts(), n).Remove(ctx); err != nil {
+	if err := file.Remove(ctx); err != nil {
 		return model.Printable(err.Error(), 200)
 	}
 	return ""

@@ -134,10 +134,21 @@ func accountLack(d *Donor) lack {
 		l.text, l.do = "wsrep_sst_auth of "+d.Name+" names "+user+", and there is no such account", "Create it, or correct wsrep_sst_auth."
 	case missing != nil:
 		l.text, l.do = what+", "+user+", lacks "+phrase.And(missing), "Grant it "+strings.Join(missing, ", ")+" on *.*."
+	case hasOtherPassword(d, user): // the running server may have been given the right one
+		l.weight, l.text = doubtful, "wsrep_sst_auth in the option files of "+d.Name+" has a wrong password for "+user
+		l.do = "Correct it there, and with SET GLOBAL wsrep_sst_auth."
 	default:
 		l = notChecked("the password in wsrep_sst_auth of "+d.Name, "galeratop does not log in with it")
 	}
 	return l
+}
+
+// hasOtherPassword compares hashes, since a login that fails can lock the account. The OS user needs no password.
+func hasOtherPassword(d *Donor, user string) bool {
+	own := d.Transfer.Value.HashStart
+	return own != "" && user != "mysql" && !slices.ContainsFunc(d.Accounts.Value, func(a ask.Account) bool {
+		return a.User == user && (a.HashStart == "" || a.HashStart == own)
+	})
 }
 
 // automaticAccount is the first release that creates an account for each SST.

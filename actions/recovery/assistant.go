@@ -119,6 +119,7 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if q.Words != "" && text != q.Words || q.Words == "" && !slices.Contains(q.Answers, text) {
 		return fmt.Errorf("%q is not a valid answer here; expected: %s", model.Printable(text, 80), expectedAnswers(q))
 	}
+	a.failed = failedStep{} // the answer changes what the step rests on
 	switch q.Need {
 	case steps.NeedWords:
 		a.remember(declared{text, q.Dead})

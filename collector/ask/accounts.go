@@ -12,16 +12,23 @@ type Account struct {
 	User                           string
 	Reload, Process, BinlogMonitor bool
 	HasRole                        bool // a default role may add to them
+	// HashStart is the first 16 bits of its mysql_native_password hash, as in "*6BB4"; "" with another plugin.
+	HashStart string
 }
 
-// Accounts lists the accounts of a MariaDB server. It needs SELECT on mysql.user, and reads no credentials.
+// Accounts lists the accounts of a MariaDB server. It needs SELECT on mysql.user, and reads too little of a hash
+// to find a password from it.
 func (s *Session) Accounts(ctx context.Context) (all []Account, err error) {
-	const sql = "SELECT User, Reload_priv, Process_priv, Repl_client_priv, Super_priv, default_role FROM mysql.user"
-	err = s.Each(ctx, sql, 6, func(r Row) {
+	const sql = "SELECT User, Reload_priv, Process_priv, Repl_client_priv, Super_priv, default_role, " +
+		"LEFT(authentication_string, 5) FROM mysql.user"
+	err = s.Each(ctx, sql, 7, func(r Row) {
 		has := func(column int) bool { return r.Raw(column) == "Y" }
 		all = append(all, Account{
 			User: r.Text(0, 128), Reload: has(1), Process: has(2), BinlogMonitor: has(3) || has(4), HasRole: r.Raw(5) != "",
 		})
+		if strings.HasPrefix(r.Raw(6), "*") {
+			all[len(all)-1].HashStart = r.Text(6, 8)
+		}
 	})
 	return all, err
 }

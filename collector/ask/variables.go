@@ -24,7 +24,8 @@ var shownVariables = []string{
 	"replicate_ignore_table", "replicate_wild_do_table", "replicate_wild_ignore_table", "innodb_snapshot_isolation",
 	"binlog_commit_wait_usec", "skip_name_resolve",
 	"tmpdir", "innodb_log_group_home_dir", "log_bin_basename", "sql_error_log_rate", "sql_error_log_filename",
-	"event_scheduler",
+	"event_scheduler", "innodb_force_recovery", "collation_server", "innodb_page_size", "innodb_encrypt_tables",
+	"explicit_defaults_for_timestamp", "innodb_default_row_format", "innodb_strict_mode",
 }
 
 // Variables reads the settings that the collector needs on each server.

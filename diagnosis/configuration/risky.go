@@ -75,6 +75,14 @@ var risky = append([]setting{
 		source: "documentation of pxc_maint_mode",
 	},
 	{
+		rule: "forced-recovery", names: []string{"innodb_force_recovery"}, bad: not("0"),
+		level: model.LevelWarning, kind: model.KindExposed, label: "wrong setting",
+		title:  "{node} still runs with innodb_force_recovery = {value}",
+		why:    "InnoDB ignores damaged pages. With higher values it purges nothing, and then refuses writes.",
+		do:     []string{"Take the setting out of the configuration file of {node}. It ends with the next planned restart."},
+		source: "documentation of innodb_force_recovery",
+	},
+	{
 		rule: "autoinc-lock", names: []string{"innodb_autoinc_lock_mode"}, level: model.LevelWarning, kind: model.KindForecast, bad: not("2"),
 		label: "wrong setting",
 		title: "{node} has innodb_autoinc_lock_mode {value} instead of 2: appliers may deadlock",

@@ -25,6 +25,7 @@ var Rules = rule.Table(
 	closedRules,
 	certificateRules,
 	settingRules(),
+	routineRules,
 	[]rule.Rule{
 		durability,
 		sharedNames,

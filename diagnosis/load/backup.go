@@ -42,7 +42,7 @@ func heldByHarmlessBackup(v *rule.View, n *model.Node) bool {
 
 // backupOn returns the backup that runs on a node, or nil. That of a state transfer is none.
 func backupOn(v *rule.View, n *model.Node) *runningBackup {
-	if !n.Up() || servesJoiner(v, n) != nil {
+	if !n.Up() || servesJoiner(v, n) != nil || sendsState(v, n) {
 		return nil
 	}
 	b := &runningBackup{}
@@ -66,6 +66,30 @@ func backupOn(v *rule.View, n *model.Node) *runningBackup {
 	}
 	b.holds, b.held, b.hurts = true, max(b.held, b.lockAge(n, owner)), clientsStall(n)
 	return b
+}
+
+// sendsState reports whether a node has desynced itself and still applies. A lock would keep it from that.
+func sendsState(v *rule.View, n *model.Node) bool {
+	const recent = 3
+	past := v.Past.Node(n.ID)
+	points := past.Queue[max(len(past.Queue)-recent, 0):]
+	if len(points) == 0 || past.Desynced.IsZero() || points[0].At.Before(past.Desynced) {
+		return false
+	}
+	return points[len(points)-1].Applied > points[0].Applied && pausedByLock(v, n)
+}
+
+// sendingFor tells a process that has just started for how long a donor's backup tool has been connected.
+func sendingFor(v *rule.View, n *model.Node) time.Duration {
+	var tool runningBackup
+	if !sendsState(v, n) {
+		return 0
+	}
+	if s := backup.SessionOn(n); s != nil {
+		return s.Age
+	}
+	tool.guess(v, n)
+	return tool.Age
 }
 
 // lockAge tells a process that has just started for how long the backup has held its node.

@@ -28,11 +28,10 @@ func conflicts(v *rule.View) []model.Finding {
 		if !n.Up() || !n.Status().InPrimary() {
 			continue
 		}
-		commits += n.Rates.LocalCommits.V
-		if n.Rates.LostToConflicts() == 0 {
+		failed, committed := v.Past.Node(n.ID).Conflicts.Mean()
+		if lost, commits = lost+failed, commits+committed; failed == 0 {
 			continue
 		}
-		lost += n.Rates.LostToConflicts()
 		f.Nodes = append(f.Nodes, n.ID)
 		f.Evidence = append(f.Evidence, rule.Conflicts(n))
 		countWriters(n, where)
@@ -48,7 +47,7 @@ func conflicts(v *rule.View) []model.Finding {
 		v.Want(n, model.SubjectConflicts)
 		f.Evidence = append(f.Evidence, failingWith(n, v.At)...)
 	}
-	if lost >= warning && part >= 5*share {
+	if lost >= warning && part >= 5*share || lost >= warning/3 && part >= 8*share {
 		f.Level = model.LevelWarning
 	}
 	if len(writers) < 2 {

@@ -155,7 +155,7 @@ func donorStuck(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range galera.Donating(v.Snapshot, false) {
 		past := v.Past.Node(n.ID)
-		lasted := v.At.Sub(past.Desynced)
+		lasted := max(v.At.Sub(past.Desynced), sendingFor(v, n))
 		if past.Desynced.IsZero() || lasted < loneDonor || !desyncedByItself(v, n) || galera.HasUnseenMember(v.Snapshot, n) {
 			continue
 		}

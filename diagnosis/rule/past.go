@@ -48,6 +48,7 @@ type NodePast struct {
 	Waits       queue.Memory        // where its clients stood lately
 	History     []galera.QueuePoint // length of InnoDB's history list
 	Memory      Memory
+	Conflicts   conflictRates
 	sent        float64         // bytes of write-sets per second, smoothed
 	answers     []time.Duration // how long its last samples took
 	inside      bool            // it was in a Primary Component, by its own status or the group's
@@ -97,6 +98,7 @@ func (p *Past) Add(s *model.Snapshot) {
 }
 
 func (p *NodePast) update(n *model.Node, now time.Time) {
+	p.Conflicts.update(n)
 	st, first := n.Status(), p.StateSince.IsZero()
 	if state := st.State(); state != p.State {
 		p.State, p.StateSince = state, now

@@ -1,16 +1,16 @@
 package symptom
 
 import (
-	"fmt"
 	"net"
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/headroom"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/model/mark"
 )
 
 // foundRules say what the checks that follow a symptom have found. They rank above the symptoms.
@@ -48,56 +48,16 @@ func eachFound(describe func(*model.Node) model.Finding) func(*rule.View) []mode
 	}
 }
 
-// resources has the words for each resource.
-var resources = map[clue.Resource]struct{ state, unit, why, do string }{
-	clue.Tasks: {
-		"is at its limit of threads", "tasks of its cgroup", "New clients get error 1135.",
-		"Raise TasksMax of its unit, which works at once: systemctl set-property mariadb TasksMax=infinity. " +
-			"For a container, raise its limit of pids.",
-	},
-	clue.Processes: {
-		"is at its limit of threads", "processes (ulimit -u)", "New clients get error 1135.",
-		"Raise the limit of the running server with prlimit --nproc, and LimitNPROC of its unit.",
-	},
-	clue.Descriptors: {
-		"is at its limit of open files", "descriptors", "It cannot open tables or accept connections.",
-		"Raise the limit of the running server with prlimit --nofile, and LimitNOFILE of its unit.",
-	},
-	clue.AddressSpace: {
-		"is at its limit of memory", "of address space (ulimit -v)", "Statements and logins that need memory fail.",
-		"Raise the limit of the running server with prlimit --as, and LimitAS of its unit.",
-	},
-	clue.Inodes: {
-		"has no inodes left", "inodes", "It cannot create files, whatever room df shows.",
-		"Find the many files with du --inodes. Each schema change that fails leaves a GRA_*.log in the data " +
-			"directory of the other nodes; the server does not need those.",
-	},
-	clue.Room: {"has no room left", "", "What has to write there fails or waits.", "Make room there."},
-	clue.Directory: {
-		"has lost a directory", "", "Statements that need a file there fail.",
-		"Create it again, writable by the server's user, and find what removed it.",
-	},
-}
-
 func describeLimits(n *model.Node) (f model.Finding) {
 	states := make([]string, 0, len(n.Found.Limits))
 	for _, l := range n.Found.Limits {
-		words := resources[l.Of]
-		state, use := words.state, fmt.Sprintf("%d of %d %s", l.Used, l.Most, words.unit)
-		if l.Of == clue.Room || l.Of == clue.AddressSpace {
-			use = strings.TrimSpace(phrase.Bytes(l.Used) + " of " + phrase.Bytes(l.Most) + " " + words.unit)
+		state, use := "is at its limit of "+headroom.What(&l, mark.User), headroom.Left(&l)
+		if l.Of == clue.Directory {
+			state, use = "has lost a directory", l.In.Variable+" "+l.In.Path+" does not exist"
 		}
-		place := l.In.Variable + " " + l.In.Path
-		switch {
-		case l.Of == clue.Directory:
-			state, use = state+": "+place+" does not exist", place+" does not exist"
-		case l.In.Path != "":
-			state += " in its " + place
-		default:
-			state += ": " + use
-		}
-		states, f.Why = append(states, state), strings.TrimSpace(f.Why+" "+words.why)
-		f.Evidence, f.Do = append(f.Evidence, rule.Reported(n, "on its host", use)), append(f.Do, words.do)
+		kind := headroom.Kinds[l.Of]
+		states, f.Why = append(states, state+": "+use), strings.TrimSpace(f.Why+" "+kind.AtLimit)
+		f.Evidence, f.Do = append(f.Evidence, rule.Reported(n, "on its host", use)), append(f.Do, kind.Do)
 	}
 	if len(states) > 0 {
 		f.Title = n.Name + " " + strings.Join(states, ", and ")

@@ -1,5 +1,5 @@
-// Package clue has the results of the read-only checks that follow a symptom. Package look says which follow what, and
-// runs them; the diagnosis puts them into words.
+// Package clue has the results of the read-only checks that follow a symptom or a timer. Package look says when they
+// are due, and runs them; the diagnosis puts them into words.
 package clue
 
 import "time"
@@ -18,7 +18,8 @@ const (
 
 // Found is what the checks have found on one node. A check that did not run, or could not tell, leaves nothing.
 type Found struct {
-	Limits    []Limit // only those that are reached, or nearly
+	Routine   Routine
+	Limits    []Limit // only those of the host that are reached, or nearly
 	Start     *Start
 	Port      Port
 	Errors    *Errors
@@ -27,29 +28,26 @@ type Found struct {
 	LimitsUnread, ErrorsUnread bool // that check was due, and failed
 }
 
-// Resource is what a Limit bounds.
-type Resource uint8
-
-// The resources.
-const (
-	Tasks        Resource = iota // of the server's cgroup
-	Processes                    // of the server's user
-	Descriptors                  // open files and connections
-	AddressSpace                 // in bytes
-	Inodes
-	Room      // in bytes
-	Directory // that does not exist
-)
-
-// Limit is how much of a resource is in use.
-type Limit struct {
-	Of         Resource
-	Used, Most int64
-	In         Dir // for what belongs to a file system
+// Routine is what is checked on a node that works, on a slow timer.
+type Routine struct {
+	Host []Limit
+	Slow Slow
 }
 
-// Dir is a directory of a server, with the variable that names it.
-type Dir struct{ Variable, Path string }
+// Slow is the part of a Routine that costs more, and changes seldom.
+type Slow struct {
+	At         time.Time
+	Limits     []Limit          // that the server tells
+	Accounts   map[string]int64 // their own limits of connections
+	Zone       *Zone
+	Faults     []Start  // of the next start, or of the next SST
+	Unwritable []string // in the data directory
+	// Unread is set if the server was to be asked, and could not be.
+	Unread bool
+}
+
+// Zone is a server's offset from UTC in January and in July.
+type Zone [2]time.Duration
 
 // Start is why a node would not join if it were started now.
 type Start struct {

@@ -2,10 +2,10 @@ package schema
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -88,14 +88,10 @@ func (x *Index) list() string {
 	return strings.Join(parts, ", ")
 }
 
-var maxSigned = map[string]float64{
-	"tinyint": math.MaxInt8, "smallint": math.MaxInt16, "mediumint": 1<<23 - 1, "int": math.MaxInt32, "bigint": math.MaxInt64,
-}
-
 // Fractions of the ID range in use that raise a warning and a critical finding.
 const (
 	manyIDs = 0.75
-	fewLeft = 0.9
+	fewLeft = clue.TightShare
 )
 
 // counter returns the AUTO_INCREMENT column with its next and maximum value, or nil.
@@ -105,12 +101,8 @@ func (t *Table) counter() (c *Column, used, most float64) {
 		return nil, 0, 0
 	}
 	c = &t.Columns[i]
-	most, known := maxSigned[c.kind()]
-	if !known {
+	if most = clue.LargestID(c.Type); most == 0 {
 		return nil, 0, 0
-	}
-	if strings.Contains(strings.ToLower(c.Type), "unsigned") {
-		most = most*2 + 1
 	}
 	return c, float64(uint64(t.NextID.V)), most //nolint:gosec // servers count up to 2^64
 }

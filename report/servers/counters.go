@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
@@ -84,27 +85,32 @@ var limitChecks = []scan{
 			ID: "connections-peak", Name: "Servers that nearly ran out of connections", Level: model.LevelWarning,
 			Why: "At the limit, new clients are rejected, and when a node fails, the others get its clients too.",
 		},
-		Find: limit("Max_used_connections", "max_connections", "connections", "Raise max_connections, or limit the application's connection pool."),
+		Find: limit([]string{"Max_used_connections"}, "max_connections", "connections",
+			"Raise max_connections, or limit the application's connection pool."),
 	},
 	{
 		Kind: check.Kind{
 			ID: "files-peak", Name: "Servers that nearly ran out of open files", Level: model.LevelWarning,
 			Why: "At the limit, no more tables can be opened, and statements fail on this node only: the group may expel it.",
 		},
-		Find: limit("Open_files", "open_files_limit", "open files", "Raise LimitNOFILE in the service unit and open_files_limit, and restart the server."),
+		Find: limit(clue.DescriptorCounters, "open_files_limit", "open files",
+			"Raise LimitNOFILE in the service unit and open_files_limit, and restart the server."),
 	},
 }
 
-// limit compares a counter with the setting that limits it.
-func limit(status, variable, what, do string) func(*Server) []fault {
+// limit compares a sum of counters with the setting that limits it.
+func limit(status []string, variable, what, do string) func(*Server) []fault {
 	return func(s *Server) []fault {
-		used, most := s.status(strings.ToLower(status)), s.variable(variable)
+		used, most := s.status(strings.ToLower(status[0])), s.variable(variable)
+		for _, name := range status[1:] {
+			used.V += s.status(strings.ToLower(name)).V
+		}
 		if !used.Known || !most.Known || most.V <= 0 || float64(used.V) < nearLimit*float64(most.V) {
 			return nil
 		}
 		return []fault{{
 			Object: s.Node, Title: fmt.Sprintf("%s had up to %d of %d %s", s.Node, used.V, most.V, what),
-			Evidence: s.evidence(status, variable), Do: []string{do},
+			Evidence: s.evidence(status[0], variable), Do: []string{do},
 		}}
 	}
 }

@@ -185,6 +185,7 @@ func (p *health) View(width, height int) []string {
 // fill adds what fits whole: the findings after the selected one and the limited checks. The rest is spare.
 func (p *health) fill(lines []string, width, height int) []string {
 	limits := p.e.LimitedChecks(width)
+	lines = append(lines, p.meters(width, height-len(lines))...)
 	for _, f := range p.List.Rows[slices.Index(p.List.Rows, p.List.Current())+1:] {
 		next := p.preview(f, "Next", width, math.MaxInt)
 		if len(lines)+len(next)+len(limits) > height {

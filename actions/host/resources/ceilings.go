@@ -11,21 +11,29 @@ import (
 
 // Reached returns the limits of its host that a server has reached, or nearly. dirs begins with the data directory.
 func (r *Reader) Reached(ctx context.Context, server Server, dirs []clue.Dir) []clue.Limit {
+	return slices.DeleteFunc(r.Limits(ctx, server, dirs), func(l clue.Limit) bool { return !l.Reached() })
+}
+
+// Limits returns what a server uses of each limit of its host. dirs begins with the data directory.
+func (r *Reader) Limits(ctx context.Context, server Server, dirs []clue.Dir) []clue.Limit {
 	r.survey(ctx, server)
 	return append(r.processLimits(ctx), r.directoryLimits(ctx, dirs)...)
 }
 
-// processLimits compares with some slack: threads and connections come and go between two refusals.
-func (r *Reader) processLimits(ctx context.Context) (reached []clue.Limit) {
-	const near = 0.9
+// processLimits returns the tightest limit of each kind.
+func (r *Reader) processLimits(ctx context.Context) (all []clue.Limit) {
 	p := r.process
 	if p.pid == "" {
 		return nil
 	}
 	compare := func(of clue.Resource, used, most model.Num) {
-		again := slices.ContainsFunc(reached, func(l clue.Limit) bool { return l.Of == of })
-		if used.Known && most.V > 0 && float64(used.V) >= near*float64(most.V) && !again {
-			reached = append(reached, clue.Limit{Of: of, Used: used.V, Most: most.V})
+		l, last := clue.Limit{Of: of, Used: used.V, Most: most.V}, len(all)-1
+		switch {
+		case used.V == 0 || most.V == 0:
+		case last < 0 || all[last].Of != of:
+			all = append(all, l)
+		case l.Share() > all[last].Share():
+			all[last] = l
 		}
 	}
 	limits, status := p.file("limits"), p.file("status")
@@ -40,13 +48,15 @@ func (r *Reader) processLimits(ctx context.Context) (reached []clue.Limit) {
 	compare(clue.AddressSpace, own.bytes(status, "VmSize:"), own.number(limits, "Max address space"))
 	open := strings.Fields(r.script(ctx, `ls "$1" | wc -l`, p.file("fd")))
 	compare(clue.Descriptors, numberAt(open, 0), own.number(limits, "Max open files"))
-	return reached
+	return all
 }
 
 // fileSystem is what stat says about a directory.
 type fileSystem struct {
 	missing            bool
+	id                 string // 0 on some kinds
 	size, free         int64
+	reserved           int64 // for root; df counts that as neither used nor free
 	inodes, freeInodes int64
 }
 
@@ -58,7 +68,7 @@ func (r *Reader) directoryLimits(ctx context.Context, dirs []clue.Dir) []clue.Li
 	}
 	for _, root := range []string{r.process.file("root"), ""} {
 		if all := r.fileSystems(ctx, root, dirs); len(all) == len(dirs) && all[0].size > 0 {
-			return exhausted(dirs, all)
+			return r.withLargest(ctx, root, limitsOf(dirs, all))
 		}
 	}
 	return nil
@@ -69,34 +79,38 @@ func (r *Reader) fileSystems(ctx context.Context, root string, dirs []clue.Dir) 
 	for i, d := range dirs {
 		paths[i] = root + d.Path
 	}
-	for line := range strings.Lines(r.script(ctx, `for d; do stat -f -c '%S %b %a %c %d' "$d" 2>&1; done`, paths...)) {
+	const script = `for d; do stat -f -c '%S %b %a %c %d %f %i' "$d" 2>&1; done`
+	for line := range strings.Lines(r.script(ctx, script, paths...)) {
 		words := strings.Fields(line)
 		at := func(i int) int64 { return numberAt(words, i).V }
 		if !numberAt(words, 0).Known {
 			all = append(all, fileSystem{missing: strings.HasSuffix(line, "No such file or directory\n")})
 			continue
 		}
-		all = append(all, fileSystem{size: at(0) * at(1), free: at(0) * at(2), inodes: at(3), freeInodes: at(4)})
+		all = append(all, fileSystem{
+			id: words[len(words)-1], size: at(0) * at(1), free: at(0) * at(2), reserved: at(0) * max(at(5)-at(2), 0),
+			inodes: at(3), freeInodes: at(4),
+		})
 	}
 	return all
 }
 
-// exhausted names each file system once. The room of the data directory is watched at all times, elsewhere.
-func exhausted(dirs []clue.Dir, all []fileSystem) (reached []clue.Limit) {
-	const hundredth, littleRoom, fewInodes = 100, 64 << 20, 1000
+// limitsOf names each file system once.
+func limitsOf(dirs []clue.Dir, all []fileSystem) (limits []clue.Limit) {
 	for i, f := range all {
-		same := func(o fileSystem) bool { return o.size == f.size && o.inodes == f.inodes }
-		switch {
-		case f.missing:
-			reached = append(reached, clue.Limit{Of: clue.Directory, In: dirs[i]})
-		case slices.ContainsFunc(all[:i], same):
-		case f.freeInodes < min(f.inodes/hundredth, fewInodes):
-			reached = append(reached, clue.Limit{Of: clue.Inodes, Used: f.inodes - f.freeInodes, Most: f.inodes, In: dirs[i]})
-		case i > 0 && f.free < min(f.size/hundredth, littleRoom):
-			reached = append(reached, clue.Limit{Of: clue.Room, Used: f.size - f.free, Most: f.size, In: dirs[i]})
+		if f.missing {
+			limits = append(limits, clue.Limit{Of: clue.Directory, In: dirs[i]})
+		}
+		if f.size == 0 || slices.ContainsFunc(all[:i], func(o fileSystem) bool { return o.size == f.size && o.id == f.id }) {
+			continue
+		}
+		usable := f.size - f.reserved
+		limits = append(limits, clue.Limit{Of: clue.Room, Used: usable - f.free, Most: usable, In: dirs[i]})
+		if f.inodes > 0 {
+			limits = append(limits, clue.Limit{Of: clue.Inodes, Used: f.inodes - f.freeInodes, Most: f.inodes, In: dirs[i]})
 		}
 	}
-	return reached
+	return limits
 }
 
 func (r *Reader) script(ctx context.Context, script string, args ...string) (text string) {

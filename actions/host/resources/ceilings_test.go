@@ -13,7 +13,8 @@ func TestEachFileSystemIsNamedOnce(t *testing.T) {
 	}
 	noInodes := fileSystem{size: 1 << 30, free: 1 << 29, inodes: 1000, freeInodes: 2}
 	full := fileSystem{size: 1 << 28, inodes: 9000, freeInodes: 8000}
-	got := exhausted(dirs, []fileSystem{noInodes, noInodes, full, {missing: true}, {size: 1 << 40, free: 1 << 32}, {}})
+	got := limitsOf(dirs, []fileSystem{noInodes, noInodes, full, {missing: true}, {size: 1 << 40, free: 1 << 32}, {}})
+	got = slices.DeleteFunc(got, func(l clue.Limit) bool { return !l.Reached() })
 	want := []clue.Limit{
 		{Of: clue.Inodes, Used: 998, Most: 1000, In: dirs[0]},
 		{Of: clue.Room, Used: 1 << 28, Most: 1 << 28, In: dirs[2]},
@@ -34,7 +35,8 @@ func TestTheTasksOfAParentCgroupCount(t *testing.T) {
 		"/cg/system.slice/mariadb.service/pids.max": "max\n",
 	}, cgroups: []mount{{root: "/", point: "/cg", kind: "cgroup2"}}}
 	r.process.pid = "7"
-	if got := r.processLimits(t.Context()); !slices.Equal(got, []clue.Limit{{Of: clue.Tasks, Used: 97, Most: 100}}) {
+	want := []clue.Limit{{Of: clue.Tasks, Used: 97, Most: 100}, {Of: clue.Processes, Used: 40, Most: 4096}}
+	if got := r.processLimits(t.Context()); !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
 	}
 }

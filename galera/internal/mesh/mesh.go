@@ -58,6 +58,13 @@ func Links(s *model.Snapshot) []model.PeerLink {
 		}
 	}
 	count(ends, links, owners)
+	if len(s.ArbitratorHosts) == 0 && !dialsStranger(ends, owners) {
+		for _, l := range links {
+			if l.ends[1].id == model.ArbitratorName && l.open == model.Off { // it may listen on a port that is not read
+				l.open = model.Unknown
+			}
+		}
+	}
 	var out []model.PeerLink
 	for _, l := range links {
 		if l.ends[0].node != nil && l.ends[1].id != "" {
@@ -65,6 +72,15 @@ func Links(s *model.Snapshot) []model.PeerLink {
 		}
 	}
 	return out
+}
+
+// dialsStranger reports whether a node connects, or tries to, to a group port at an address that is no node's.
+func dialsStranger(ends []*end, owners owners) bool {
+	return slices.ContainsFunc(ends, func(e *end) bool {
+		return slices.ContainsFunc(e.sockets, func(s sockets.Socket) bool {
+			return owners[s.Remote.Addr()] == nil && int(s.Local.Port()) != e.node.GroupPort()
+		})
+	})
 }
 
 // owners maps addresses to nodes. An address of several nodes maps to nil.
@@ -237,13 +253,29 @@ func (e *end) decide(links []*link) bool {
 	}
 	switch {
 	case e.missing <= 0:
-		return settle(undecided, model.On)
+		return settle(slices.DeleteFunc(undecided, func(l *link) bool { return l.doubted(e, links) }), model.On)
 	case len(undecided) <= e.missing:
 		return settle(undecided, model.Off)
 	case len(lacking) <= e.missing:
 		return settle(lacking, model.Off)
 	}
 	return false
+}
+
+// doubted reports whether a connection that one end has to an unknown address may be another program's, and not this
+// link: the other end cannot have it, or both ends are known elsewhere by their addresses.
+func (l *link) doubted(e *end, all []*link) bool {
+	other, undecided := l.other(e), 0
+	var identified [2]bool
+	for _, o := range all {
+		if slices.Contains(o.ends[:], other) && o.open == model.Unknown {
+			undecided++
+		}
+		for i, end := range l.ends {
+			identified[i] = identified[i] || slices.Contains(o.ends[:], end) && o.sockets[0] != nil && o.sockets[1] != nil
+		}
+	}
+	return other.counted && other.missing >= undecided || identified[0] && identified[1]
 }
 
 func settle(links []*link, open model.Flag) bool {

@@ -81,7 +81,7 @@ type Looker struct {
 // Due returns the checks that the findings of a snapshot call for on a node.
 func (l *Looker) Due(s *model.Snapshot, n *model.Node) (due clue.Checks) {
 	for _, f := range followUps {
-		if f.after(s, n) {
+		if l.Hosts.Known() && f.after(s, n) {
 			due |= f.check
 		}
 	}

@@ -10,11 +10,12 @@ import (
 
 // BrokenLink is a time in which a node had no connection to a member of its view.
 type BrokenLink struct {
-	Line              // the first that says so
-	Address string    // of the peer: tcp://10.0.0.3:4567
-	Peer    Member    // as far as the log tells
-	Until   time.Time // zero while it lasts
-	Healed  bool      // it ended with a new connection, and not with the peer's membership
+	Line               // the first that says so
+	Address  string    // of the peer: tcp://10.0.0.3:4567
+	Peer     Member    // as far as the log tells
+	Until    time.Time // zero while it lasts
+	Timeouts int       // of attempts to connect
+	Healed   bool      // it ended with a new connection, and not with the peer's membership
 }
 
 // mostBrokenLinks bounds those of a run; the latest are kept.
@@ -68,6 +69,22 @@ func (p *reader) linkLost() {
 			line := cleanLine(p.line)
 			line.Text, _, _ = strings.Cut(line.Text, ", socket stats")
 			r.Links, r.last = append(r.Links, BrokenLink{Line: line, Address: address, Peer: peer}), cmp.Or(r.last, line)
+		}
+	}
+}
+
+func (p *reader) relayEnded() { p.relayOff = p.line.At }
+
+// timedOut ignores an attempt to connect that began before the link came back.
+func (p *reader) timedOut() {
+	const attempt = 10 * time.Second
+	if strings.Contains(p.line.Text, "peer 00000000") && p.line.At.Sub(p.relayOff).Abs() < attempt && !p.relayOff.IsZero() {
+		return
+	}
+	p.linkLost()
+	for _, address := range p.peers() {
+		if at := p.run.brokenTo(address); at >= 0 {
+			p.run.Links[at].Timeouts++
 		}
 	}
 }

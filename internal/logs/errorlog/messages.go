@@ -42,7 +42,8 @@ var messages = []message{
 	{words: "New cluster view: ", read: (*reader).galera3View},
 	{words: "nonlive peers: ", read: (*reader).linkLost},
 	{words: "), attempt 0", read: (*reader).linkLost},
-	{words: " timed out, no messages seen", read: (*reader).linkLost, repeats: true},
+	{words: " timed out, no messages seen", read: (*reader).timedOut, repeats: true},
+	{words: "relay requesting off", read: (*reader).relayEnded},
 	{words: ") connection established to ", read: (*reader).linkMade},
 	{words: "suspecting node: ", read: (*reader).suspected, repeats: true},
 
@@ -51,6 +52,8 @@ var messages = []message{
 	{words: "State transfer to ", read: (*reader).sent},
 	{words: "IST receiver addr using ", read: (*reader).offersAddress, repeats: true},
 	{words: "Will never receive state", read: (*reader).donorFailed},
+	{words: "Preparing the backup at", read: func(p *reader) { p.preparing = true }},
+	{words: "Moving the backup to", read: func(p *reader) { p.preparing = false }},
 	{words: "Cleanup after exit with status:", read: (*reader).scriptExited},
 	{words: "exit codes: 143", read: signals(CauseSSTEnded)},
 	{words: "Parent mysqld process", read: signals(CauseSSTKilled)},

@@ -19,7 +19,10 @@ func (p *reader) scriptExited() {
 	_, status, _ := strings.Cut(p.line.Text, "status:")
 	if code, _ := numberAt(strings.TrimSpace(status)); code == 3 || code == exitTerminated {
 		p.signalled(CauseSSTEnded)
+	} else if p.preparing && p.cause == nil {
+		p.cause = CauseByID("sst-prepare")
 	}
+	p.preparing = false
 }
 
 func signals(cause string) func(*reader) {

@@ -115,9 +115,11 @@ type reader struct {
 	group gcommView
 	run   *life
 
-	command      Line // in which systemd says that a command of the unit failed
-	unitStopping bool // so that command is not one of the start
-	takesPlain   bool // its group port takes connections without TLS
+	command      Line      // in which systemd says that a command of the unit failed
+	unitStopping bool      // so that command is not one of the start
+	preparing    bool      // the script of an SST is at that stage
+	relayOff     time.Time // when it last reached all members again
+	takesPlain   bool      // its group port takes connections without TLS
 }
 
 func (p *reader) read(l Line) {

@@ -57,7 +57,8 @@ var generalCauses = []Cause{
 	},
 	{
 		ID: "sst-prepare", Rank: Vague, Meaning: "it could not prepare the data of the SST",
-		Cure:   "Read the backup tool's prepare and move logs, in the data directory or in .sst there.",
+		Cure: "Read the backup tool's prepare and move logs, such as mariabackup.prepare.log, " +
+			"in the data directory or in .sst there.",
 		Traces: inErrors("apply finished with error", "Move failed, keeping"),
 	},
 	{

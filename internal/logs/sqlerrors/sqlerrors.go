@@ -28,10 +28,27 @@ const (
 type File struct {
 	hosts *actions.Hosts
 	node  *model.Node
+	path  string
 }
 
 // Of returns the log of a node.
-func Of(hosts *actions.Hosts, n *model.Node) File { return File{hosts, n} }
+func Of(hosts *actions.Hosts, n *model.Node) File { return File{hosts, n, plugin.Path(n)} }
+
+// Next returns the log that the plugin will write once it is installed. Until then, only the option files name it.
+func Next(ctx context.Context, hosts *actions.Hosts, n *model.Node) File {
+	f := Of(hosts, n)
+	if !hosts.Known() {
+		return f
+	}
+	name, facts := hosts.Of(n)
+	switch file := host.ReadFileOptions(ctx, hosts.Transport, name, facts).Value.Values["sql_error_log_filename"]; {
+	case path.IsAbs(file):
+		f.path = file
+	case file != "":
+		f.path = path.Join(path.Dir(f.path), file)
+	}
+	return f
+}
 
 func (f File) run(ctx context.Context, onlyReads bool, argv ...string) (string, error) {
 	name, facts := f.hosts.Of(f.node)
@@ -47,7 +64,7 @@ var errNoData = errors.New("its data directory is not on that host")
 
 // Exists reports whether the data directory has the file, or one that it was rotated to.
 func (f File) Exists(ctx context.Context) (bool, error) {
-	dir, name := path.Split(plugin.Path(f.node))
+	dir, name := path.Split(f.path)
 	if !path.IsAbs(dir) {
 		return false, errors.New("its datadir has not been read")
 	}
@@ -65,7 +82,7 @@ func (f File) Exists(ctx context.Context) (bool, error) {
 
 // Remove deletes the file, and those that it was rotated to.
 func (f File) Remove(ctx context.Context) error {
-	file := plugin.Path(f.node)
+	file := f.path
 	argv := append(make([]string, 0, 4+rotations), "rm", "-f", "--", file)
 	for i := range rotations {
 		argv = append(argv, file+"."+strconv.Itoa(i+1))
@@ -76,7 +93,7 @@ func (f File) Remove(ctx context.Context) error {
 
 // Watch returns the errors of the next few seconds, or of less if stop is closed.
 func (f File) Watch(ctx context.Context, stop <-chan struct{}) (*clue.Errors, error) {
-	tail := func() (string, error) { return f.run(ctx, true, "tail", "-c", tailBytes, plugin.Path(f.node)) }
+	tail := func() (string, error) { return f.run(ctx, true, "tail", "-c", tailBytes, f.path) }
 	before, err := tail()
 	if err != nil {
 		return nil, err

@@ -46,7 +46,11 @@ func (s *study) links() (out []Conclusion) {
 		isOther := func(b linkBreak) bool { return b.pair() != pair }
 		breaks := slices.DeleteFunc(slices.Clone(all), isOther)
 		all = slices.DeleteFunc(all, func(b linkBreak) bool { return !isOther(b) })
-		out = slices.Concat(out, s.relayed(breaks), s.breaking(breaks))
+		found := slices.Concat(s.relayed(breaks), s.breaking(breaks))
+		if len(found) == 0 {
+			found = s.unanswered(breaks[len(breaks)-1])
+		}
+		out = append(out, found...)
 	}
 	if shared := sharedEnd(out); shared != "" {
 		out[len(out)-1].Advice += " All of these links end at " + shared + ", so begin with its host."
@@ -145,6 +149,22 @@ func (s *study) breaking(breaks []linkBreak) []Conclusion {
 	c.Rivals = []model.Rival{
 		{Cause: "the link loses packets, or only large ones", Check: "ping -M do -s 1472 fails between the hosts"},
 		{Cause: "one of the servers stalls", Check: `its log has "last inactive check more than"`},
+	}
+	c.Grade = model.GradeOf(c.Rivals)
+	return []Conclusion{c}
+}
+
+// unanswered is for a log that ends while a peer does not answer, too soon to tell whether it stays a member.
+func (s *study) unanswered(b linkBreak) []Conclusion {
+	if b.Timeouts < manyBreaks || !b.Until.IsZero() {
+		return nil
+	}
+	c := s.aboutLink([]linkBreak{b}, "link-down")
+	c.Text = b.node + " could not reach " + b.peer + " " + s.when(&c) + ": " + phrase.Count(b.Timeouts, "attempt") +
+		" timed out."
+	c.Rivals = []model.Rival{
+		{Cause: "a firewall or the network drops the packets", Check: "other members reach it"},
+		{Cause: "its host is down, or its server hangs", Check: "no member reaches it"},
 	}
 	c.Grade = model.GradeOf(c.Rivals)
 	return []Conclusion{c}

@@ -34,11 +34,15 @@ func Presented(ctx context.Context, address string) ([]*x509.Certificate, error)
 func PresentedThrough(ctx context.Context, via *tunnel.Tunnel, address string) ([]*x509.Certificate, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	began := time.Now()
 	raw, err := via.Dial(ctx, "tcp", address)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = raw.Close() }()
+	if via == nil && greetsFirst(raw, 2*time.Since(began)) {
+		return nil, ErrPlain
+	}
 	conn := &listening{Conn: raw}
 	err = tls.Client(conn, &tls.Config{
 		InsecureSkipVerify: true, // an invalid certificate is what is being looked for, and nothing is sent
@@ -54,6 +58,16 @@ func PresentedThrough(ctx context.Context, via *tunnel.Tunnel, address string) (
 		return nil, ErrPlain
 	}
 	return nil, err
+}
+
+// greetsFirst listens for a member without TLS, which would log our handshake as a warning.
+func greetsFirst(conn net.Conn, travel time.Duration) bool {
+	const reaction = 300 * time.Millisecond
+	_ = conn.SetReadDeadline(time.Now().Add(reaction + travel))
+	defer func() { _ = conn.SetReadDeadline(time.Time{}) }()
+	greeting := make([]byte, 2*greetingLength)
+	n, _ := conn.Read(greeting)
+	return n > 0 && greeting[0] == greetingLength
 }
 
 // greetingLength is the first byte that a member without TLS sends.

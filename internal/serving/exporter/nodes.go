@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue/headroom"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,6 +29,11 @@ func nodeFamilies() []family {
 			name: "node_component", labels: []string{"node"},
 			help:    "The number of the member's component, counted from 1: Primary ones first, then by size.",
 			collect: collectComponents,
+		},
+		{
+			name: "node_limit_used_ratio", labels: []string{"node", "resource", "directory"},
+			help:    "The part of a limit that is in use. Of accounts and of tables, only the tightest counts.",
+			collect: collectLimits,
 		},
 		{
 			name: "node_ist_window_writesets", labels: []string{"node"},
@@ -60,6 +66,18 @@ func collectReachable(v *view, add adder) {
 			role = "source"
 		}
 		add(truth(n.Up()), n.Name, role)
+	}
+}
+
+func collectLimits(v *view, add adder) {
+	for _, n := range v.Nodes {
+		seen := map[[2]string]bool{}
+		for _, l := range headroom.Of(n) {
+			if labels := [2]string{headroom.Kinds[l.Of].ID, l.In.Variable}; l.Most > 0 && !seen[labels] {
+				seen[labels] = true
+				add(model.R(l.Share()), n.Name, labels[0], labels[1])
+			}
+		}
 	}
 }
 

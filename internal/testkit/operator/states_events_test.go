@@ -150,7 +150,7 @@ func nextEvents(s *state) (all []event) {
 		add(n.server != stopped, stop, crash)
 		add(n.server != stopped && !s.partitioned(), cut)
 		add(n.server == stopped && !n.held, start)
-		add(n.server == stopped && !s.history.has(wipe), wipe)
+		add(n.server == stopped && !n.restored && !s.history.has(wipe), wipe)
 		add(!n.held, alone)
 		add(!n.held && !n.cut && s.servesWithout(i), sst)
 		add(!s.history.has(restore), restore)

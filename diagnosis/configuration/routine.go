@@ -1,0 +1,151 @@
+package configuration
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/headroom"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// routineRules warn of what has not hurt yet.
+var routineRules = []rule.Rule{
+	{
+		ID: "running-out", Level: model.LevelWarning, Kind: model.KindExposed, Clear: 5,
+		Source: "proc(5), statfs(2), and the documentation of each limit", Find: findRunningOut, Label: "near a limit",
+	},
+	{
+		ID: "unwritable", Level: model.LevelWarning, Kind: model.KindExposed,
+		Source: "seen on MariaDB 10.11", Find: findUnwritable,
+	},
+	{
+		ID: "restart-fails", Level: model.LevelWarning, Kind: model.KindExposed,
+		Source: "galeratop preflight", Find: findLatentFaults,
+	},
+	{
+		ID: "time-zones-differ", Level: model.LevelWarning, Kind: model.KindExposed,
+		Source: "seen on MariaDB 10.11", Find: findTimeZones,
+	},
+}
+
+func findRunningOut(v *rule.View) (out []model.Finding) {
+	for _, n := range v.Nodes {
+		for _, l := range headroom.Of(n) {
+			if !l.Tight() || toldElsewhere(v, n, &l) {
+				continue
+			}
+			f := runningOut(n, &l)
+			if !slices.ContainsFunc(out, func(o model.Finding) bool { return o.About == f.About }) {
+				out = append(out, f)
+			}
+		}
+	}
+	return out
+}
+
+// toldElsewhere reports whether another rule has a finding about a limit.
+func toldElsewhere(v *rule.View, n *model.Node, l *clue.Limit) bool {
+	full := slices.ContainsFunc(v.Snapshot.Whole().FullDisks, func(d model.FullDisk) bool { return d.Node == n.ID })
+	reached := slices.ContainsFunc(n.Found.Limits, func(o clue.Limit) bool { return o.Of == l.Of && o.In == l.In })
+	// Without failures, a directory may only be hidden from the login.
+	return reached || l.Of == clue.Connections || l.Of == clue.Directory ||
+		full && l.Of == clue.Room && l.In.Variable == "datadir"
+}
+
+func runningOut(n *model.Node, l *clue.Limit) model.Finding {
+	kind, what := headroom.Kinds[l.Of], headroom.What(l, mark.User)
+	f := model.Finding{
+		About: strings.TrimSpace(n.ID + " " + kind.ID + " " + l.In.Variable), Nodes: []string{n.ID},
+		Title: n.Name + " is running out of " + what + ": " + headroom.Left(l),
+		Why:   "At the limit: " + kind.AtLimit, Do: []string{kind.Do},
+		Evidence: []model.Evidence{rule.Reported(n, kind.Name+" in use", phrase.Percent(min(l.Share(), 1)))},
+	}
+	if l.Of == clue.IDs {
+		f.About, f.Title = l.Name, l.Name+" is running out of "+kind.Name+": "+headroom.Left(l)
+	}
+	if left, known := l.TimeLeft(); known && left < time.Hour {
+		f.Level = model.LevelCritical
+	}
+	if l.Largest != "" {
+		f.Evidence = append(f.Evidence, rule.Reported(n, "largest there", l.Largest))
+	}
+	if l.Of == clue.Room && l.In.Variable != "tmpdir" && keepsLogsForEver(n) {
+		f.Do = append(f.Do, "Its binary logs never expire. Set expire_logs_days to what replicas and backups need.")
+	}
+	return f
+}
+
+func keepsLogsForEver(n *model.Node) bool {
+	expiry := n.Setting("expire_logs_days") + n.Setting("binlog_expire_logs_seconds")
+	return model.ParseFlag(n.Setting("log_bin")) == model.On && expiry != "" && strings.Trim(expiry, "0.") == ""
+}
+
+func findUnwritable(v *rule.View) (out []model.Finding) {
+	for _, n := range v.Nodes {
+		files := n.Found.Routine.Slow.Unwritable
+		if len(files) == 0 || !n.Up() {
+			continue
+		}
+		out = append(out, model.Finding{
+			About: n.ID, Nodes: []string{n.ID}, Title: n.Name + " cannot write to " + files[0] + ": it has another owner",
+			Why:      "A change that works on the other nodes fails here, and the node is then voted out.",
+			Do:       []string{"Give it back to the server's user with chown -R."},
+			Evidence: []model.Evidence{rule.Reported(n, "of another user", strings.Join(files, ", "))},
+		})
+	}
+	return out
+}
+
+func findLatentFaults(v *rule.View) (out []model.Finding) {
+	for _, n := range v.Nodes {
+		faults := n.Found.Routine.Slow.Faults
+		if len(faults) == 0 || !n.Up() {
+			continue
+		}
+		f := model.Finding{
+			About: n.ID, Nodes: []string{n.ID}, Title: n.Name + " " + faults[0].Text,
+			Why: "It works now. The fault shows only when a node has to come back, as after a crash.",
+		}
+		for _, fault := range faults {
+			f.Do, f.Evidence = append(f.Do, fault.Do...), append(f.Evidence, rule.Reported(n, "preflight", fault.Text))
+		}
+		out = append(out, f)
+	}
+	return out
+}
+
+func findTimeZones(v *rule.View) []model.Finding {
+	known := v.Select(func(n *model.Node) bool { return n.InGroup() && n.Found.Routine.Slow.Zone != nil })
+	zone := func(n *model.Node) clue.Zone { return *n.Found.Routine.Slow.Zone }
+	if !slices.ContainsFunc(known, func(n *model.Node) bool { return zone(n) != zone(known[0]) }) {
+		return nil
+	}
+	f := model.Finding{
+		Nodes: rule.IDs(known),
+		Why:   "NOW() depends on the node, and a schema change with DEFAULT NOW() leaves different rows on each.",
+		Do:    []string{"Give all nodes the same default_time_zone in their option files, and the same global time_zone."},
+	}
+	var zones lists.Groups[string, *model.Node]
+	for _, n := range known {
+		zones.Add(zoneText(zone(n)), n)
+		f.Evidence = append(f.Evidence, rule.Reported(n, "time zone", zoneText(zone(n))))
+	}
+	f.Title = "The time zone differs: " + describeValues(zones.Of, zones.Keys)
+	return []model.Finding{f}
+}
+
+func zoneText(z clue.Zone) string {
+	text := func(offset time.Duration) string {
+		return time.Time{}.In(time.FixedZone("", int(offset.Seconds()))).Format("-07:00")
+	}
+	if z[0] == z[1] {
+		return "UTC" + text(z[0])
+	}
+	return "UTC" + text(z[0]) + " (July " + text(z[1]) + ")"
+}

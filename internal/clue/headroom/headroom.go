@@ -1,0 +1,138 @@
+// Package headroom is the table of all that a server can run out of: how much it uses of each, what happens at the
+// limit, and what to do before.
+package headroom
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Kind describes a resource.
+type Kind struct {
+	ID          string // a label of the metrics
+	Name        string
+	AtLimit, Do string
+}
+
+// Kinds has each resource.
+var Kinds = map[clue.Resource]Kind{
+	clue.Tasks: {
+		"tasks", "threads (TasksMax)", "New clients get error 1135.",
+		"Raise TasksMax of its unit, which works at once: systemctl set-property mariadb TasksMax=infinity. " +
+			"For a container, raise its limit of pids.",
+	},
+	clue.Processes: {
+		"processes", "threads (ulimit -u)", "New clients get error 1135.",
+		"Raise the limit of the running server with prlimit --nproc, and LimitNPROC of its unit.",
+	},
+	clue.Descriptors: {
+		"descriptors", "open files", "It cannot open tables or accept connections.",
+		"Raise the limit of the running server with prlimit --nofile, and LimitNOFILE of its unit.",
+	},
+	clue.AddressSpace: {
+		"address_space", "memory (ulimit -v)", "Statements and logins that need memory fail.",
+		"Raise the limit of the running server with prlimit --as, and LimitAS of its unit.",
+	},
+	clue.Inodes: {
+		"inodes", "inodes", "It cannot create files, whatever room df shows.",
+		"Find the many files with du --inodes. Each schema change that fails leaves a GRA_*.log in the data " +
+			"directory of the other nodes; the server does not need those.",
+	},
+	clue.Room: {
+		"disk", "disk space", "Writes there fail or wait, and the server may exit.",
+		"Enlarge the volume, or make room there. Leave the files of InnoDB and Galera alone.",
+	},
+	clue.Directory: {
+		"directory", "directory", "Statements that need a file there fail.",
+		"Create it again, writable by the server's user, and find what removed it.",
+	},
+	clue.Connections: {"connections", "connections", "New clients get error 1040.", "Raise max_connections."},
+	clue.AccountConnections: {
+		"account_connections", "connections", "New connections of this account fail.",
+		"Check what the account's connections are doing; if all are needed, raise its MAX_USER_CONNECTIONS.",
+	},
+	clue.Prepared: {
+		"prepared_statements", "prepared statements", "Each PREPARE fails with error 1461.",
+		"Raise max_prepared_stmt_count, and find the client that does not close its statements.",
+	},
+	clue.IDs: {
+		"ids", "AUTO_INCREMENT values", "Every insert into the table fails, on all nodes.",
+		"Enlarge the column, and those that refer to it. galeratop report prints the statement and its cost.",
+	},
+}
+
+// Of returns the known limits of a node that answers, the tightest first.
+func Of(n *model.Node) []clue.Limit {
+	if !n.Up() {
+		return nil
+	}
+	all := slices.Clone(n.Found.Routine.Host)
+	fromHost := len(all)
+	add := func(l clue.Limit) { // the host's own figure is the better one
+		known := slices.ContainsFunc(all[:fromHost], func(o clue.Limit) bool { return o.Of == l.Of })
+		if l.Most > 0 && !known {
+			all = append(all, l)
+		}
+	}
+	for _, l := range slices.Concat(n.Found.Routine.Slow.Limits, accounts(n)) {
+		add(l)
+	}
+	add(clue.Limit{Of: clue.Connections, Used: n.Status().ThreadsConnected.V, Most: setting(n, "max_connections")})
+	slices.SortStableFunc(all, func(a, b clue.Limit) int { return cmp.Compare(b.Share(), a.Share()) })
+	return all
+}
+
+func setting(n *model.Node, name string) int64 { return model.ParseNum(n.Setting(name)).V }
+
+// accounts counts too few if the process list is cut. An account with a handful of connections is meant to use them up.
+func accounts(n *model.Node) (all []clue.Limit) {
+	const handful = 5
+	own, global := n.Found.Routine.Slow.Accounts, setting(n, "max_user_connections")
+	if len(own) == 0 && global <= 0 {
+		return nil
+	}
+	for i := range n.Sample.Processes.Rows {
+		p := &n.Sample.Processes.Rows[i]
+		most := cmp.Or(own[p.User], global)
+		if most <= handful || p.System() {
+			continue
+		}
+		at := slices.IndexFunc(all, func(l clue.Limit) bool { return l.Name == p.User })
+		if at < 0 {
+			at, all = len(all), append(all, clue.Limit{Of: clue.AccountConnections, Name: p.User, Most: most})
+		}
+		all[at].Used++
+	}
+	return all
+}
+
+// What names the resource of a limit. user returns how to show the name of an account.
+func What(l *clue.Limit, user func(string) string) string {
+	name := Kinds[l.Of].Name
+	switch {
+	case l.Of == clue.AccountConnections:
+		return name + " for " + user(l.Name)
+	case l.Name != "":
+		return name + " in " + l.Name
+	case l.In.Path != "":
+		return name + " in " + l.In.Variable + " " + l.In.Path
+	}
+	return name
+}
+
+// Left says how much is left, and for how long.
+func Left(l *clue.Limit) string {
+	amount := phrase.Int
+	if l.Of == clue.Room || l.Of == clue.AddressSpace {
+		amount = phrase.Bytes
+	}
+	text := amount(max(l.Most-l.Used, 0)) + " of " + amount(l.Most) + " left"
+	if left, known := l.TimeLeft(); known {
+		text += ", enough for about " + phrase.Roughly(left)
+	}
+	return text
+}

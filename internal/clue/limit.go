@@ -1,0 +1,148 @@
+package clue
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Resource is what a Limit bounds.
+type Resource uint8
+
+// The resources.
+const (
+	Tasks        Resource = iota // of the server's cgroup
+	Processes                    // of the server's user
+	Descriptors                  // open files and connections
+	AddressSpace                 // in bytes
+	Inodes
+	Room      // in bytes
+	Directory // that does not exist
+	Connections
+	AccountConnections
+	Prepared // statements
+	IDs      // of an AUTO_INCREMENT column
+)
+
+// Limit is how much of a resource is in use.
+type Limit struct {
+	Of         Resource
+	Used, Most int64
+	In         Dir    // for what belongs to a file system
+	Name       string // of the account or table
+	Largest    string // what takes the room, if that is tight
+
+	earlier *[]point // the oldest first; shared, and never changed
+}
+
+// Dir is a directory of a server, with the variable that names it.
+type Dir struct{ Variable, Path string }
+
+type point struct {
+	at   time.Time
+	used int64
+}
+
+const (
+	// TightShare is the use at which any resource is running out.
+	TightShare = 0.9
+	// From growingShare on, growth counts too. Below it, an import or a day's binary logs would raise alarms.
+	growingShare                = 0.7
+	shortestTrend, longestTrend = 15 * time.Minute, time.Hour
+)
+
+// Share returns the part that is in use.
+func (l *Limit) Share() float64 {
+	if l.Most <= 0 {
+		return 1
+	}
+	return float64(l.Used) / float64(l.Most)
+}
+
+// Tight reports whether the resource is running out.
+func (l *Limit) Tight() bool {
+	left, known := l.TimeLeft()
+	return l.Share() >= TightShare || known && left < 24*time.Hour && l.Share() >= growingShare
+}
+
+// Reached reports whether a limit of the host explains failures. It allows some slack: threads and connections come and
+// go between two refusals. The room of the data directory has rules of its own.
+func (l *Limit) Reached() bool {
+	const hundredth, littleRoom, fewInodes = 100, 64 << 20, 1000
+	switch free := l.Most - l.Used; l.Of {
+	case Inodes:
+		return free < min(l.Most/hundredth, fewInodes)
+	case Room:
+		return l.In.Variable != "datadir" && free < min(l.Most/hundredth, littleRoom)
+	default:
+		return l.Share() >= TightShare
+	}
+}
+
+// TimeLeft forecasts from the slower half of the recent past, so that one jump is no trend.
+func (l *Limit) TimeLeft() (left time.Duration, known bool) {
+	if l.earlier == nil || len(*l.earlier) < 3 {
+		return 0, false
+	}
+	all := *l.earlier
+	first, middle, last := all[0], all[len(all)/2], all[len(all)-1]
+	rate := func(a, b point) float64 { return float64(b.used-a.used) / b.at.Sub(a.at).Seconds() }
+	slower := min(rate(first, middle), rate(middle, last))
+	const year = 365 * 24 * time.Hour
+	seconds := float64(max(l.Most-l.Used, 0)) / slower
+	if last.at.Sub(first.at) < shortestTrend || slower <= 0 || seconds > year.Seconds() {
+		return 0, false
+	}
+	return time.Duration(seconds) * time.Second, true
+}
+
+// Follow gives a new reading the past of the one before, for the resources that fill up and do not follow the load.
+func Follow(now, before []Limit, at time.Time) {
+	for i := range now {
+		l := &now[i]
+		if l.Of != Room && l.Of != Inodes && l.Of != IDs {
+			continue
+		}
+		var points []point
+		for _, b := range before {
+			if b.Of == l.Of && b.In == l.In && b.Name == l.Name && b.earlier != nil {
+				points = slices.Clone(*b.earlier)
+			}
+		}
+		points = slices.DeleteFunc(points, func(p point) bool { return at.Sub(p.at) > longestTrend || !p.at.Before(at) })
+		l.earlier = new(append(points, point{at, l.Used}))
+	}
+}
+
+// DescriptorCounters are the status variables that add up to a server's descriptors. Open_files lacks InnoDB's.
+var DescriptorCounters = []string{"Open_files", "Innodb_num_open_files", "Threads_connected"}
+
+var largestSigned = map[string]float64{
+	"tinyint": math.MaxInt8, "smallint": math.MaxInt16, "mediumint": 1<<23 - 1, "int": math.MaxInt32,
+	"bigint": math.MaxInt64,
+}
+
+// LargestID returns the largest value of a column type such as "int(10) unsigned"; 0 if that is no integer.
+func LargestID(columnType string) float64 {
+	columnType = strings.ToLower(columnType)
+	kind, _, _ := strings.Cut(strings.ReplaceAll(columnType, "(", " "), " ")
+	most := largestSigned[kind]
+	if most > 0 && strings.Contains(columnType, "unsigned") {
+		return most*2 + 1
+	}
+	return most
+}
+
+// NearLargestID reports whether a counter may be running out, whatever the type of its column.
+func NearLargestID(next float64) bool {
+	const stride = 16 // by which the next value may lie beyond the last
+	for _, signed := range largestSigned {
+		for _, most := range []float64{signed, signed*2 + 1} {
+			if next >= growingShare*most && next <= most+stride {
+				return true
+			}
+		}
+	}
+	return false
+}
