@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -98,15 +99,20 @@ func (s split) salvage(flags ...string) string {
 	return dir
 }
 
-// plan is salvage, if asked for a second time with the rules that it proposes.
+var aboutIDs = regexp.MustCompile(`(?m)^  # (".*# (if all are ids|unless it))`)
+
+// plan is salvage, if asked for a second time with the rules that it proposes, and a yes to its questions about ids.
 func (s split) plan(withRules bool) string {
 	dir := s.salvage()
 	if !withRules {
 		return dir
 	}
-	if _, err := os.Stat(dir + "/rules.toml"); err != nil {
-		s.Error(err)
-		return dir
+	text, err := os.ReadFile(dir + "/rules.toml")
+	if err == nil {
+		err = os.WriteFile(dir+"/rules.toml", aboutIDs.ReplaceAll(text, []byte("  $1")), 0o600)
+	}
+	if err != nil {
+		s.Fatal(err)
 	}
 	return s.salvage("--rules", dir+"/rules.toml")
 }

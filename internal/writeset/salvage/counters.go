@@ -3,6 +3,7 @@ package salvage
 import (
 	"cmp"
 	"maps"
+	"math"
 	"math/big"
 	"slices"
 	"strconv"
@@ -44,6 +45,15 @@ func (c *Column) mayCount() bool {
 	return (number || c.Charset != "") && !fixed
 }
 
+// hasTime reports whether a change sets a column to about its own Unix time, in seconds or a finer unit.
+func (r *row) hasTime(c *Column) bool {
+	const day = 24 * 60 * 60
+	value, _ := strconv.ParseFloat(c.text(r.After[c.index]), 64)
+	return slices.ContainsFunc([]float64{1, 1e3, 1e6}, func(unit float64) bool {
+		return math.Abs(value/unit-float64(r.entry.At.Unix())) < day
+	})
+}
+
 // draw is a change that raises a number.
 type draw struct {
 	place
@@ -71,7 +81,7 @@ func (s *Study) findCounters() {
 	drawn, raised, usages := map[string]draw{}, map[place]int{}, map[pair]*usage{}
 	for _, r := range s.lost.rows {
 		for i, c := range r.table.Columns {
-			if by, ok := r.difference(i); ok && by[0] != '-' {
+			if by, ok := r.difference(i); ok && by[0] != '-' && !r.hasTime(c) {
 				d := draw{r.placeOf(c, r.After), r}
 				drawn[c.text(r.Before[i])], drawn[c.text(r.After[i])] = d, d
 				raised[d.place]++

@@ -28,7 +28,6 @@ type sightings struct {
 	values  []string
 	echoes  []*Column // the other columns that had the same number, in each row
 	written int       // values
-	hits    int       // of those, the ones that were a new id of some table
 }
 
 // tally compares the values of a place with the new ids of one column.
@@ -40,9 +39,6 @@ type tally struct {
 	beyond    int      // higher than all
 	below     int      // lower than all: old ids, perhaps
 	latest    []string // own ids that were the column's latest
-	newest    []string // all ids that were
-	newestIn  []int    // and in which of the written values
-	highest   int64    // of the hits
 	lag       int64    // by how much all were behind the latest
 	ownValues []string
 	values    []string
@@ -118,9 +114,6 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) 
 	}
 	seen := e[m.place]
 	seen.values, seen.written = remember(seen.values, m.value), seen.written+1
-	if slices.ContainsFunc(m.ids, func(d *id) bool { return d.column.automatic() }) {
-		seen.hits++
-	}
 	seen.echoes = slices.DeleteFunc(seen.echoes, func(c *Column) bool {
 		mayRefer := c.integer && !c.automatic() && c != m.column
 		return !mayRefer || c.text(r.After[c.index]) != m.value
@@ -129,9 +122,6 @@ func (e evidence) count(own *side, latest map[*Column]int64, r *row, m mention) 
 		t := seen.of(d.column)
 		t.telling = t.telling || err != nil
 		t.hit(m.value, n, latest[d.column], d.row.entry.run == r.entry.run)
-		if n == latest[d.column] {
-			t.newest, t.newestIn = remember(t.newest, m.value), append(t.newestIn, seen.written)
-		}
 	}
 	for _, given := range own.spans {
 		if n > 0 && idIn(m.ids, given.column) == nil {
@@ -146,7 +136,6 @@ func remember(values []string, value string) []string {
 
 func (t *tally) hit(value string, n, latest int64, own bool) {
 	t.values, t.telling, t.lag = remember(t.values, value), t.telling || n >= large, t.lag+max(latest-n, 0)
-	t.highest = max(t.highest, n)
 	if !own {
 		t.other++
 		return

@@ -107,8 +107,6 @@ var (
 		`total|sales|balance|views|hits)`)
 	serial = lazy.Regexp(`(?i)(^_?|(invoice|receipt|ticket|order|serial|doc|document)_?)` +
 		`(no|nr|num|number)$|invoice$`)
-	// prose matches "page 7" and "page-7", but no part of a URL or of JSON.
-	prose     = lazy.Regexp(`\pL{2}[ _-]?\{id}|\{id}[ _-]\pL{2}`)
 	numbering = lazy.Regexp(`(?i)(counter|sequence|seq\b|next|last|number|invoice)`)
 	measure   = lazy.Regexp(`(?i)(price|amount|tax|len|size|status|type|flag|version|weight|level|time|` +
 		`seconds|minutes|hours|days|priority|rating|score|percent|position|sort)(_|$)`)

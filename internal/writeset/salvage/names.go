@@ -196,7 +196,15 @@ func (c *Column) findKind() *Column {
 	return nil
 }
 
-// owner returns the column that most likely says what a row belongs to, or nil.
+// owner returns the column that most likely says what a row belongs to, or nil. A flag owns nothing.
 func (d *Definition) owner() *Column {
-	return d.firstColumn(func(c *Column) bool { return c.parent != nil || (c.integer && !c.identifies()) })
+	mayOwn := func(c *Column) bool {
+		return c.parent != nil || c.integer && !c.identifies() && !strings.HasPrefix(c.Type, "tinyint")
+	}
+	for _, i := range d.identity() {
+		if mayOwn(d.Columns[i]) {
+			return d.Columns[i]
+		}
+	}
+	return d.firstColumn(mayOwn)
 }

@@ -46,6 +46,11 @@ func (p *Plan) makePieces() {
 	for _, l := range p.reserved {
 		g.need(l.child.entry, l.parent.entry)
 	}
+	for _, r := range p.lost.rows {
+		if insert := p.passing[r]; insert != nil && !p.rules.has(skip, r, nil) { // as a job needs the request that queued it
+			g.need(r.entry, insert.entry)
+		}
+	}
 	p.linkKeys(g, rows)
 	p.linkParents(g, rows)
 	p.linkUnexplained(g, rows)
@@ -243,7 +248,7 @@ func (p *Plan) addPiece(g graph, entries []*entry) {
 		}
 	}
 	if !hasWork && w.blamed == nil {
-		w.cause, w.blamed = cause{Skipped, "a rule skips all its rows"}, entries[0]
+		w.cause, w.blamed = cause{Skipped, "a rule skips all its rows, or it has no effect"}, entries[0]
 	}
 	p.pieces = append(p.pieces, w)
 }

@@ -87,7 +87,7 @@ func (p *Plan) checkEntry(e *entry) {
 	switch {
 	case e.Local:
 		p.hold(e, Unsupported, "it was not replicated: it has a table that is not InnoDB, or ran with wsrep_on=OFF")
-	case len(e.Statements) > 0:
+	case slices.ContainsFunc(e.Statements, func(text string) bool { return !p.hasNoEffect(text) }):
 		p.hold(e, Schema, "it was replicated as a statement, as changes of schemas and accounts are")
 	case e.Fragment:
 		p.hold(e, Unsupported, "it is a fragment of streaming replication, and may have been rolled back")
@@ -203,7 +203,7 @@ func (p *Plan) commutes(r *row) bool {
 // leavesOut reports whether a change needs no statement. Sequences are set once, for all pieces.
 func (p *Plan) leavesOut(r *row) bool {
 	onlySkipped := p.commutes(r) && !p.changes(r, asDifference) && !p.lost.hasMade(r)
-	return onlySkipped || r.table.Sequence || p.rules.has(skip, r, nil)
+	return onlySkipped || r.table.Sequence || p.passing[r] != nil || p.rules.has(skip, r, nil)
 }
 
 // active returns the rows of a side that need a statement.

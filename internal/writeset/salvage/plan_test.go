@@ -77,6 +77,19 @@ func TestAPieceOfWorkIsRestoredOrHeldWhole(t *testing.T) {
 			s.lost(4, "+invoice 3000")
 			s.kept(1, "=counter a,1000>a,1050")
 		}, `add.counter = ["n"]`, "conflict depends depends depends ok"},
+		"a row that is gone again": {func(s *story) {
+			s.lost(1, "+sessions lock,x", "+note 7001,a", "-sessions lock,x")
+			s.kept(1, "+sessions lock,y")
+		}, "", "ok ok ok"},
+		"a row that is gone again, but whose id is not": {func(s *story) {
+			s.lost(1, "+orders 5001,0,ann", "+line 9001,5001,a", "-orders 5001,0,ann")
+			s.kept(1, "+orders 5001,0,bob")
+		}, "", "conflict depends conflict"},
+		"a Unix time is no counter": {func(s *story) {
+			s.lost(1, "=stock 1,999999990,x>1,1000000001,x")
+			s.lost(2, "+invoice 1000000001")
+			s.kept(1, "=stock 1,999999990,x>1,1000000005,x")
+		}, "", "conflict ok"},
 		"differences": {func(s *story) {
 			s.lost(1, "=stock 1,90,x>1,89,y")
 			s.lost(2, "=stock 2,90,x>2,89,y")
@@ -98,9 +111,9 @@ func TestAPieceOfWorkIsRestoredOrHeldWhole(t *testing.T) {
 			s.lost(2, "+orders 5002,0,amy", `+note 7002,s:1:"a";i:5002;`)
 			s.kept(1, "+orders 5001,0,bob", "+orders 5002,0,ben")
 		}, `renumber.orders = ["note.body as {id}"]`, "uncovered depends ok ok"},
-		"a merged row is never deleted": {func(s *story) {
+		"a merged row is never altered": {func(s *story) {
 			s.lost(1, "+tag 41,red,1")
-			s.lost(2, "+tag 42,blue,1", "-tag 42,blue,1")
+			s.lost(2, "+tag 42,blue,1", "=tag 42,blue,1>42,navy,1")
 			s.kept(1, "+tag 51,red,1", "+tag 52,blue,1")
 		}, "renumber.tag = []\nmerge.tag = ['name']\nadd.tag = ['uses']", "ok conflict conflict"},
 	} {
@@ -165,7 +178,7 @@ func TestAPoolsConnectionIsCutBetweenItsRequests(t *testing.T) {
 	}
 }
 
-func TestTheProposalFollowsIdsAndLeavesOtherNumbersAlone(t *testing.T) {
+func TestTheQuestionsFollowIdsAndLeaveOtherNumbersAlone(t *testing.T) {
 	for _, first := range []int{3, 5001} {
 		s := shop()
 		s.sell(s.lost, 12, first, func(i int) int { return i })
@@ -176,7 +189,7 @@ func TestTheProposalFollowsIdsAndLeavesOtherNumbersAlone(t *testing.T) {
 			}
 		}
 		study := NewStudy(&s.Saved)
-		text := written(study.Propose(false).Write)
+		text := strings.ReplaceAll(written(study.Propose(false).Write), `  # "`, `  "`)
 		rules, err := study.ParseRules([]byte(text))
 		if err != nil {
 			t.Fatal(err)
@@ -229,7 +242,8 @@ func TestOnlyStatementsThatMayChangeRowsHoldATableBack(t *testing.T) {
 		"alter table note add index i (id), drop body":                      "schema",
 		"alter ignore table note add unique (body)":                         "schema",
 		"alter table note add key_name int":                                 "schema",
-		"truncate note":                                                     "schema",
+		"create table if not exists note (id int)":                          "ok",
+		"truncate note": "schema",
 	} {
 		s := shop()
 		s.lost(1, "+note 1,a")

@@ -1,6 +1,7 @@
 package salvage
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -34,7 +35,7 @@ func drawApplication(seed uint64) (*drawnApplication, []string) {
 	a.story = newStory("member member_id+", "orders id+", "ticket id+", "profile member_id",
 		"link id+ "+strings.Join(names, " "))
 	for _, table := range drawnTables {
-		a.first[table] = []int{1, 1, 20, 7000}[a.r.IntN(4)]
+		a.first[table] = []int{1, 1, 20, 300, 2000, 7000}[a.r.IntN(6)]
 	}
 	for _, name := range names {
 		for _, i := range a.r.Perm(len(drawnTables))[:a.r.IntN(3)] {
@@ -62,7 +63,7 @@ func (a *drawnApplication) trade(write func(int, ...string), names []string, req
 			value, table := 1+a.r.IntN(4), ""
 			if targets := a.targets[name]; targets != nil {
 				table = targets[request%len(targets)]
-				value = newest[table]
+				value = max(newest[table]-a.r.IntN(2)*a.r.IntN(9), a.first[table])
 			}
 			values, truth = append(values, strconv.Itoa(value)), append(truth, table)
 		}
@@ -71,6 +72,23 @@ func (a *drawnApplication) trade(write func(int, ...string), names []string, req
 			a.truth[int64(len(a.Lost.Transactions))] = truth
 		}
 	}
+}
+
+// fits answers as kept data would whose tables have all ids from 1 on, and whose links have used each old one.
+func (a *drawnApplication) fits() map[string]Fit {
+	fits := map[string]Fit{}
+	for _, g := range NewStudy(&a.Saved).guesses().Keys {
+		values, targets := 4, a.targets[g.column.Name]
+		if g.column.table.Table == "profile" {
+			targets = []string{"member"}
+		}
+		for _, table := range targets {
+			values = max(values, a.first[table]+many)
+		}
+		keys := cmp.Or(a.first[g.target.table.Table], a.first["member"]) + many
+		fits[g.name()] = Fit{Values: values, Found: min(values, keys)}
+	}
+	return fits
 }
 
 // pointsRight reports whether a value of a restored row would point at the row that it meant.
@@ -99,6 +117,7 @@ func TestNoRestoredValuePointsAtAnotherRow(t *testing.T) {
 		a, names := drawApplication(seed)
 		a.trade(a.lost, names, requests, true)
 		a.trade(a.kept, names, requests/2, false)
+		a.Fits = a.fits()
 		study := NewStudy(&a.Saved)
 		text := written(study.Propose(false).Write)
 		rules, err := study.ParseRules([]byte(text))

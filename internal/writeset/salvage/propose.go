@@ -30,7 +30,6 @@ type Proposal struct {
 	growth   map[*Definition]int // in rows, on the losing side
 	referred map[*Definition]bool
 	plan     *Plan // with the rules
-	hoped    *Plan // and with all open entries that excuse or skip something
 }
 
 // note is the key of what is said beside an entry.
@@ -61,21 +60,14 @@ func (s *Study) Propose(despiteGaps bool) *Proposal {
 		return cmp.Or(cmp.Compare(a.table.Schema, b.table.Schema),
 			slices.Index(actions, a.action)-slices.Index(actions, b.action))
 	})
-	p.hoped = p.plan
-	if all := p.withOpen(); len(all) > len(p.Rules) {
-		p.hoped = s.NewPlan(all, despiteGaps)
-	}
 	return p
 }
 
-func (p *Proposal) withOpen() Rules {
-	all := slices.Clone(p.Rules)
-	for _, r := range p.Rules {
-		if p.open[r] != nil && !r.action.namesPlaces() {
-			all = append(all, &rule{action: r.action, table: r.table, selectors: p.open[r]})
-		}
+func (p *Proposal) questions() (count int) {
+	for _, open := range p.open {
+		count += len(open)
 	}
-	return all
+	return count
 }
 
 // ask adds an entry as a comment.
@@ -109,10 +101,9 @@ func (p *Proposal) askAboutClash(r *row) {
 	}
 	for _, c := range r.table.Columns {
 		at := r.placeOf(c, r.last())
-		_, isNumber := r.difference(c.index)
 		switch changed := r.Before != nil && r.sets(c.index) && !c.inKey() && p.plan.treatment(r, c) == exactly; {
 		case p.counters[at]:
-		case changed && isNumber && !identifier().MatchString(at.label()) && c.parent == nil:
+		case changed && r.mayBeQuantity(at):
 			p.ask(add, r.table, at.selector(), "if it is a quantity: both sides changed it")
 		case c.kind != nil:
 			wholeRow := at.selector()
@@ -122,6 +113,11 @@ func (p *Proposal) askAboutClash(r *row) {
 			p.ask(skip, r.table, at.selector(), "if the kept value may stay: both sides changed the row")
 		}
 	}
+}
+
+func (r *row) mayBeQuantity(at place) bool {
+	_, isNumber := r.difference(at.column.index)
+	return isNumber && !r.hasTime(at.column) && !identifier().MatchString(at.label()) && at.column.parent == nil
 }
 
 func (p *Proposal) survey() {

@@ -7,11 +7,10 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/phrase"
 )
 
-// The proposal says of each place whose values equal new ids what they are: ids of one table, or no ids. Where names
-// and data do not agree on that, it asks.
+// A line of the proposal that rewrites or excuses an id is active only if the kept data proves it, and it explains
+// every value that it covers. All else is a question: people pass the file unread.
 
 // candidates returns the keys for which the name of a place stands, or whose new ids it has had.
 func (s *Study) candidates(at place) (all []*Column) {
@@ -60,75 +59,23 @@ func (s *Study) refuted(at place, target *Column) bool {
 	return s.fit(at, target).refutes() || (target.automatic() && t.early+t.beyond > 0)
 }
 
-// follows reports whether the place keeps up with a table: again and again, it has that table's newest id.
-func (t *tally) follows() bool { return len(t.newest) >= several }
-
-// targetsOf returns what a place refers to, or nil if that is open. There are several if their ids ran in step.
-func (s *Study) targetsOf(at place) []*Column {
+// provenTarget returns the key whose ids a place has, or nil. All kept values must be such keys, and no lost value may
+// equal a new id of another table. Any small number is a key of a large table, so the name must agree too, unless
+// nothing but new ids was written.
+func (s *Study) provenTarget(at place) *Column {
 	hit := s.hitTallies(at)
-	fitting := slices.DeleteFunc(slices.Clone(hit), func(t *tally) bool { return s.refuted(at, t.column) })
-	if worded := wordedTarget(at, hit, fitting); worded != nil {
-		return []*Column{worded}
-	}
-	named := s.namedTarget(at)
-	if len(fitting) == 0 {
-		if named == nil || slices.ContainsFunc(hit, (*tally).follows) {
-			return nil
-		}
-		return []*Column{named}
-	}
-	best, targets := fitting[0], []*Column{}
-	for _, t := range hit {
-		if compareTallies(t, best) == 0 && slices.Contains(fitting, t) {
-			targets = append(targets, t.column)
-		} else if t.follows() && !t.followsOnly(best) {
-			return nil // it has ids of two kinds
-		}
-	}
-	if named != nil {
-		return s.agreeing(at, named, best, targets)
-	}
-	if best.belief == likely && (best.follows() || best.other == 0) {
-		return targets
-	}
-	return nil
-}
-
-// wordedTarget returns the one table that the words before a number name, as in "order 17", if its ids fit and the
-// place keeps up with no other that fits. Otherwise it returns nil. A second table of that name is a rival even if it
-// does not fit: the place may have the ids of both.
-func wordedTarget(at place, hit, fitting []*tally) *Column {
-	unnamed := func(t *tally) bool { return !at.names(t.column.table) }
-	worded := slices.DeleteFunc(slices.Clone(hit), unnamed)
-	if len(worded) != 1 || !slices.Contains(fitting, worded[0]) {
+	if len(hit) != 1 || at.isSerial() {
 		return nil
 	}
-	if slices.ContainsFunc(fitting, func(t *tally) bool { return unnamed(t) && t.follows() }) {
+	t, fit := hit[0], s.fit(at, hit[0].column)
+	if fit.Values < many || fit.Found < fit.Values || s.refuted(at, t.column) {
 		return nil
 	}
-	return worded[0].column
-}
-
-// agreeing compares the table that a name stands for with those that explain the values best. It returns nil if neither
-// gives way.
-func (s *Study) agreeing(at place, named *Column, best *tally, targets []*Column) []*Column {
-	agrees, onlyOne := slices.Contains(targets, named), len(best.values) == 1
-	stray := !best.follows() && best.own == 0 && s.evidence.tally(at, named).hits() == 0
-	switch {
-	case onlyOne && (agrees || best.own < s.evidence.written(at)), stray && s.staysSmall(best):
-		return []*Column{named}
-	case agrees:
-		return targets
+	onlyNewIDs := t.hits() == s.evidence.written(at) && len(t.values) >= several && fit.Values > 2*t.hits()
+	if !onlyNewIDs && s.namedTarget(at) != t.column {
+		return nil
 	}
-	return nil
-}
-
-// followsOnly reports whether a tally has its newest ids only where they are those of another too.
-func (t *tally) followsOnly(other *tally) bool {
-	return !slices.ContainsFunc(t.newestIn, func(written int) bool {
-		_, also := slices.BinarySearch(other.newestIn, written)
-		return !also
-	})
+	return t.column
 }
 
 // namedTarget returns the one key for which the name of a place stands, and which the data does not refute, or nil. A
@@ -147,9 +94,6 @@ func (s *Study) namedTarget(at place) *Column {
 	if len(alike) > 0 {
 		keys = alike
 	}
-	if len(keys) > 1 {
-		keys = slices.DeleteFunc(keys, func(key *Column) bool { return !s.evidence.tally(at, key).follows() })
-	}
 	if len(keys) != 1 {
 		return nil
 	}
@@ -165,34 +109,6 @@ func (s *Study) rootOf(key *Column) *Column {
 		key = key.parent
 	}
 	return key
-}
-
-// staysSmall reports whether a place repeats a few low numbers, while the table has grown far beyond them.
-func (s *Study) staysSmall(t *tally) bool {
-	given := cmp.Or(s.lost.spanOf(t.column), s.kept.spanOf(t.column))
-	return t.hits() >= 2*len(t.values) && !t.telling && t.highest-given.first < (given.last-given.first)/2
-}
-
-// isChance reports whether the data shows that the values of a place equal new ids by chance.
-func (s *Study) isChance(at place) bool {
-	seen := cmp.Or(s.evidence[at], &sightings{})
-	likeID := identifier().MatchString(at.label()) || (at.isWhole() && at.column.named != nil)
-	isFlag := at.isWhole() && strings.HasPrefix(at.column.Type, "tinyint")
-	if at.isSerial() {
-		return false // ignore would also allow the same number twice
-	}
-	return !slices.ContainsFunc(s.hitTallies(at), func(t *tally) bool {
-		refuted := s.refuted(at, t.column)
-		switch {
-		case at.names(t.column.table):
-			return true
-		case prose().MatchString(at.pattern) && !t.telling && len(t.ownValues) < several, isFlag && !likeID:
-			return false
-		case t.follows(), likeID && at.isWhole():
-			return true
-		}
-		return !s.staysSmall(t) && (!refuted || 4*seen.hits > seen.written)
-	})
 }
 
 // doubts are the places that the proposal has to decide on.
@@ -232,35 +148,39 @@ func (p *Plan) doubtsOf(rows []*row) *doubts {
 
 func (p *Proposal) proposeReferences(d *doubts) {
 	for _, whole := range d.places.Keys {
-		var chance, open []place
+		var unlikely []place
 		for _, at := range d.places.Of[whole] {
-			switch targets := p.targetsOf(at); {
-			case targets != nil && !d.rigid[at]:
-				p.proposeTargets(at, targets)
-			case !d.needed[at]:
-			case targets == nil && p.isChance(at):
-				chance = append(chance, at)
-			default:
-				open = append(open, at)
+			switch proven := p.provenTarget(at); {
+			case !d.needed[at]: // then the line only adds the check that the row exists
+				p.proposeTarget(at, p.namedTarget(at))
+			case proven != nil && !d.rigid[at]:
+				p.proposeTarget(at, proven)
+			case !p.askAboutTargets(at):
+				unlikely = append(unlikely, at)
 			}
 		}
-		p.proposeToIgnore(whole, chance, open)
+		if len(unlikely) > several && len(unlikely) == len(d.places.Of[whole]) && !whole.isSerial() {
+			p.ask(ignore, whole.column.table, whole.selector(), "unless its texts have ids")
+			continue
+		}
+		for _, at := range unlikely {
+			p.ask(ignore, at.column.table, at.selector(), "unless it has ids"+p.listCandidates(at))
+		}
 	}
 }
 
-func (p *Proposal) proposeTargets(at place, targets []*Column) {
-	targets = slices.DeleteFunc(targets, func(c *Column) bool { return c.table.Schema != targets[0].table.Schema })
-	slices.SortFunc(targets, func(a, b *Column) int { return cmp.Compare(a.String(), b.String()) })
-	a, key := renumber, targets[0]
+func (p *Proposal) proposeTarget(at place, key *Column) {
+	if key == nil || at.column.table.guessed || key.table.guessed {
+		return
+	}
+	a := renumber
 	if !key.automatic() {
 		a = refer
 	}
-	canBeNamed := a == renumber || slices.Equal(key.table.identity(), []int{key.index})
-	if at.column.table.guessed || key.table.guessed || !canBeNamed {
-		return
+	if a == renumber || slices.Equal(key.table.identity(), []int{key.index}) {
+		p.choose(a, key.table, at.selector(), key)
+		p.notes[note{p.rule(a, key.table, key), at.selector()}] = p.figure(at, key)
 	}
-	p.choose(a, key.table, at.selector(), targets...)
-	p.notes[note{p.rule(a, key.table, targets...), at.selector()}] = p.figure(at, key)
 }
 
 // figure says what speaks for a guess.
@@ -272,47 +192,49 @@ func (s *Study) figure(at place, target *Column) string {
 	return text
 }
 
-// proposeToIgnore names the whole column, unless that would hide a place that a person must decide on.
-func (p *Proposal) proposeToIgnore(whole place, chance, open []place) {
-	d, isReference := whole.column.table, p.targetsOf(whole) != nil
-	mayBeWhole := !isReference && !whole.isSerial()
-	if len(chance) > 0 && open == nil && mayBeWhole {
-		chance = []place{whole}
-	}
-	for _, at := range chance {
-		p.choose(ignore, d, at.selector())
-	}
-	var tables []string
-	for _, at := range open {
-		own := p.askAboutTargets(at)
-		for _, table := range own {
-			tables = lists.AppendNew(tables, table)
-		}
-		if len(open) <= several || !mayBeWhole {
-			p.ask(ignore, d, at.selector(), unlessIDs(own))
-		}
-	}
-	if len(open) > several && mayBeWhole {
-		p.ask(ignore, d, whole.selector(), unlessIDs(tables))
-	}
+// ranked returns the tables whose new ids a place has had, those first that the kept data fits best.
+func (s *Study) ranked(at place) []*tally {
+	all := s.hitTallies(at)
+	slices.SortStableFunc(all, func(a, b *tally) int { return s.compareFits(at, a, b) })
+	return all
 }
 
-func unlessIDs(tables []string) string {
-	if tables == nil {
-		return "unless it has ids"
+func (s *Study) compareFits(at place, a, b *tally) int {
+	share := func(t *tally) float64 {
+		if fit := s.fit(at, t.column); !s.refuted(at, t.column) {
+			return float64(fit.Found+1) / float64(fit.Values+1)
+		}
+		return 0
 	}
-	return "unless it has ids, as of " + phrase.Or(tables[:min(len(tables), several)])
+	return cmp.Or(cmp.Compare(share(b), share(a)), compareTallies(a, b))
 }
 
-// askAboutTargets offers the likeliest tables for a place, and returns the names of all.
-func (p *Proposal) askAboutTargets(at place) (tables []string) {
-	offered := 0
-	for _, t := range p.hitTallies(at) {
-		tables = append(tables, t.column.table.Table)
-		if plausible := t.follows() || !p.refuted(at, t.column); plausible && offered < 2 && !t.column.table.guessed {
-			offered++
-			p.ask(renumber, t.column.table, at.selector(), p.figure(at, t.column), t.column)
+func (s *Study) listCandidates(at place) string {
+	all := s.ranked(at)
+	parts := make([]string, min(len(all), several))
+	for i := range parts {
+		parts[i] = " of " + all[i].column.table.Table + " (" + s.figure(at, all[i].column) + ")"
+	}
+	return strings.Join(parts, ", or")
+}
+
+// askAboutTargets puts the question under the table that fits best, or under all whose ids ran in step. It reports
+// false if the place more likely has no ids.
+func (p *Proposal) askAboutTargets(at place) bool {
+	all := p.ranked(at)
+	var targets []*Column
+	plausible := false
+	for _, t := range all {
+		key := t.column
+		equal := p.compareFits(at, t, all[0]) == 0 && key.table.Schema == all[0].column.table.Schema
+		if equal && !p.refuted(at, key) && !key.table.guessed {
+			targets = append(targets, key)
+			plausible = plausible || t.belief >= likely || p.namedTarget(at) == key || at.names(key.table)
 		}
 	}
-	return tables
+	if plausible {
+		slices.SortFunc(targets, func(a, b *Column) int { return cmp.Compare(a.String(), b.String()) })
+		p.ask(renumber, targets[0].table, at.selector(), "if all are ids"+p.listCandidates(at), targets...)
+	}
+	return plausible
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -77,7 +78,7 @@ func (r *Result) Report(width int) string {
 			fits+", in "+r.path("restore.sql")+".")
 	}
 	if skipped, _ := p.count(Skipped); skipped > 0 {
-		say("Skipped by the rules: " + pieces(skipped) + ".")
+		say("Skipped by the rules, or without effect: " + pieces(skipped) + ".")
 	}
 	say("Held back: " + pieces(p.held()) + ", in " + r.path("held-back.txt") + ".")
 	out.WriteString(causeTable(causes, listed, width) + "\n")
@@ -101,9 +102,12 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 			"Review %[2]s, and run this again with --rules %[2]s and a new --output.",
 			100*withRules/len(r.Plan.lost.entries), r.path("rules.toml")))
 	}
-	if r.Proposal != nil && r.Plan.rules == nil && r.Proposal.hoped.settled() > max(withRules, r.Plan.settled()) {
-		lines = append(lines, fmt.Sprintf("%s has open questions. If you answer them, up to %d %% are restored or skipped.",
-			r.path("rules.toml"), 100*r.Proposal.hoped.settled()/len(r.Plan.lost.entries)))
+	if r.Proposal != nil && r.Proposal.plan.held() > 0 && r.Plan.rules == nil && r.Proposal.questions() > 0 {
+		lines = append(lines, r.path("rules.toml")+" has "+phrase.Count(r.Proposal.questions(), "open question")+
+			". Each answer may bring more back.")
+	}
+	if caches := r.Plan.rules.skippedCaches(); caches != nil && restored > 0 {
+		lines = append(lines, "After the restore, empty the application's cache: "+phrase.Some(caches)+" may have old data.")
 	}
 	if len(r.Plan.moves) > 0 && restored > 0 {
 		lines = append(lines, "Rows whose ids are taken get new ones. The table "+idsTable+" will list the old and the new.")
@@ -116,4 +120,17 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 		lines = append(lines, "--despite-gaps writes SQL for more of them, but orders and the like may then be incomplete.")
 	}
 	return append(lines, "Nothing was changed. Review the files: galeratop does not know your business rules.")
+}
+
+// skippedCaches returns the tables whose skipped changes may have invalidated a cache.
+func (rules Rules) skippedCaches() (tables []string) {
+	for _, r := range rules {
+		for _, s := range r.selectors {
+			name := strings.ToLower(r.table.Table + s.value)
+			if r.action == skip && s.column == nil && (strings.Contains(name, "cache") || strings.Contains(name, "transient")) {
+				tables = lists.AppendNew(tables, r.table.String())
+			}
+		}
+	}
+	return tables
 }

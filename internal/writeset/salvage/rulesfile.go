@@ -10,9 +10,10 @@ import (
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
-const rulesPreamble = `# Guessed from names and values. Review each line, then pass this file to --rules.
+const rulesPreamble = `# Review each line, then pass this file to --rules. merge, add and skip are guessed from names.
 #   renumber  a row whose id is taken gets another, in these places too
 #             ("a+b": their ids ran in step, so their rows get the same new id)
 #   refer     these places have keys of the table, which must still exist
@@ -21,10 +22,10 @@ const rulesPreamble = `# Guessed from names and values. Review each line, then p
 #   skip      "*": the rows are not restored; a column: it is never compared
 #   ignore    numbers here are no ids. If one is, it will point to a wrong row
 # "COLUMN where OTHER=VALUE" means only those rows; "COLUMN as order {id}", numbers after such words.
-# An entry with # before it is a question: remove the # if it is true. A number that equals a new id holds its work back
-# until renumber, refer or ignore says what it is.
+# An entry with # before it is a question: remove the # if it is true, or move it to the rule that is.
+# A number that equals a new id holds its work back until renumber, refer or ignore says what it is.
 #
-# Of %d lost transactions, this file restores %d, and up to %d once its questions are answered.
+# Of %d lost transactions, this file restores %d. It has %s.
 `
 
 // text names the table too if a schema is given, as for a rule of another table in that.
@@ -51,8 +52,7 @@ func (s selector) text(schema string) string {
 // Write writes the file. Errors are those of the writer's Flush.
 func (p *Proposal) Write(out *bufio.Writer) {
 	_, restored := p.plan.Restored()
-	_, hoped := p.hoped.Restored()
-	_, _ = fmt.Fprintf(out, rulesPreamble, len(p.lost.entries), restored, max(hoped, restored))
+	_, _ = fmt.Fprintf(out, rulesPreamble, len(p.lost.entries), restored, phrase.Count(p.questions(), "question"))
 	for i, r := range p.Rules {
 		if i == 0 || p.Rules[i-1].table.Schema != r.table.Schema {
 			_, _ = out.WriteString("\n[" + tomlKey(r.table.Schema) + "]\n")

@@ -23,6 +23,7 @@ type Study struct {
 	draws      []link         // from those rows to the change of their counter
 	reserved   []link         // likewise, where they only need it
 	doubles    map[*row]double
+	passing    map[*row]*row // each change of a row that is gone again, with its INSERT
 }
 
 // side is the transactions of one side, and the rows that it has made and removed.
@@ -71,6 +72,7 @@ func NewStudy(saved *Saved) *Study {
 	s.findCounters()
 	s.findReserves()
 	s.findDoubles()
+	s.findPassing()
 	return s
 }
 
@@ -84,14 +86,69 @@ var (
 		`(ANALYZE|OPTIMIZE|FLUSH|GRANT|REVOKE|(CREATE|ALTER|DROP) USER)\b|` +
 		`(CREATE(\s+OR\s+REPLACE)?|DROP)\s+` + indexKind + `|` +
 		`ALTER\s+(ONLINE\s+)?TABLE\s+\S+\s` + indexClause + `(,` + indexClause + `)*$)`)
-	ofSchema = lazy.Regexp(`(?i)\b(DROP|REPLACE) (DATABASE|SCHEMA)\b`)
+	ifMissing = lazy.Regexp(`(?i)^CREATE\s+TABLE\s+IF\s+NOT\s+EXISTS\s`)
+	selects   = lazy.Regexp(`(?i)\bSELECT\b`)
+	ofSchema  = lazy.Regexp(`(?i)\b(DROP|REPLACE) (DATABASE|SCHEMA)\b`)
 )
+
+// hasNoEffect reports whether a statement creates a table only if that is missing, and the kept side has it.
+func (s *Study) hasNoEffect(text string) bool {
+	if text = sqlscan.Bare(text); !ifMissing().MatchString(text) || selects().MatchString(text) {
+		return false
+	}
+	named := sqltext.Tables(text)
+	return len(named) > 0 && slices.ContainsFunc(s.Tables, func(d *Definition) bool {
+		return d.Table == named[0].Name && (named[0].Schema == "" || named[0].Schema == d.Schema)
+	})
+}
+
+// findPassing finds the rows that the losing side has added and removed again, and that nothing else may refer to.
+func (s *Study) findPassing() {
+	referred, lives := map[key]bool{}, map[key][]*row{}
+	for _, r := range s.lost.rows {
+		for _, k := range r.referredKeys() {
+			referred[k] = true
+		}
+	}
+	s.passing = map[*row]*row{}
+	for _, r := range s.lost.rows {
+		plain := len(r.table.Triggers) == 0 && !r.table.DeleteCascades
+		if !plain || !s.lost.hasMade(r) || slices.ContainsFunc(r.keys, func(k key) bool { return referred[k] }) {
+			continue
+		}
+		k := r.keys[0]
+		life := append(lives[k], r)
+		lives[k] = life
+		if r.After != nil {
+			continue
+		}
+		delete(lives, k)
+		if life[0].Before == nil && !slices.ContainsFunc(life, func(o *row) bool { return !slices.Equal(o.keys, r.keys) }) {
+			for _, change := range life {
+				s.passing[change] = life[0]
+			}
+		}
+	}
+}
+
+// referredKeys returns the keys of all other new rows that a change may refer to.
+func (r *row) referredKeys() []key {
+	keys := r.parentKeys()
+	for _, m := range r.mentions {
+		for _, d := range m.ids {
+			if d.column != m.column && !m.column.automatic() {
+				keys = append(keys, d.row.keys...)
+			}
+		}
+	}
+	return keys
+}
 
 // noteStatements takes the tables that a statement names for changed. Its default schema and its sql_mode are not
 // known, so a name stands for that table in any schema, and double quotes may enclose one.
 func (s *Study) noteStatements(t *writeset.Transaction) {
 	for _, text := range t.Statements {
-		if text = sqlscan.Bare(text); keepsRows().MatchString(text) {
+		if text = sqlscan.Bare(text); keepsRows().MatchString(text) || s.hasNoEffect(text) {
 			continue
 		}
 		dropped := ofSchema().MatchString(text)
