@@ -60,6 +60,9 @@ func unknownTopic(root *cobra.Command, topic string) error {
 	hint := "the pages are: " + cmp.Or(pageList(root), "none in this build")
 	if found := manual.Sections(topic); found != nil {
 		hint = "try galeratop help " + strings.Join(found[:min(len(found), most)], ", or ")
+		if len(found) > most {
+			hint += fmt.Sprintf(" (%d more match; add a word to narrow it down)", len(found)-most)
+		}
 	}
 	return usage("%s is not a command or a page; %s", topic, hint)
 }

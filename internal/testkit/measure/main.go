@@ -144,6 +144,9 @@ func (b *bench) printHead() {
 // row prints one figure beside its budget.
 func row(what string, got, budget float64, unit string) { compared(what, []float64{got}, budget, unit) }
 
+// clearlyWorse is the ratio to the other binary at which .ci/long fails.
+const clearlyWorse = 1.5
+
 // compared prints a figure for each of the binaries. A budget of 0 means that there is none.
 func compared(what string, got []float64, budget float64, unit string) {
 	line := fmt.Sprintf("%-44s %9.2f %-2s", what, got[0], unit)
@@ -152,6 +155,9 @@ func compared(what string, got []float64, budget float64, unit string) {
 	}
 	for _, before := range got[1:] {
 		line = fmt.Sprintf("%-78s %9.2f %-2s", line, before, unit)
+		if got[0] > clearlyWorse*before && got[0] > budget/2 { // far below the budget, the ratio is noise
+			line += " REGRESSION"
+		}
 	}
 	fmt.Println(line)
 }
