@@ -142,3 +142,25 @@ func TestWhatPreflightHasFoundIsTheCauseOfAFailedStart(t *testing.T) {
 		t.Errorf("%+v", s.Findings)
 	}
 }
+
+func TestWhatTheRoutineChecksFindIsAWarning(t *testing.T) {
+	disk := clue.Limit{Of: clue.Room, Used: 99 << 30, Most: 100 << 30, In: clue.Dir{Variable: "datadir", Path: "/srv/db"}}
+	fault := clue.Start{Text: "would fail in an SST: this host has no socat", Do: []string{"Install it."}}
+	for id, change := range map[string]func(*model.Node){
+		"running-out":       func(n *model.Node) { n.Found.Routine.Host = []clue.Limit{disk} },
+		"unwritable":        func(n *model.Node) { n.Found.Routine.Slow.Unwritable = []string{"/srv/db/shop"} },
+		"restart-fails":     func(n *model.Node) { n.Found.Routine.Slow.Faults = []clue.Start{fault} },
+		"time-zones-differ": func(n *model.Node) { n.Found.Routine.Slow.Zone = &clue.Zone{0, time.Hour} },
+		"forced-recovery":   func(n *model.Node) { n.Sample.Slow.Variables.Values["innodb_force_recovery"] = "1" },
+	} {
+		s := watchSeconds(5, func(_ int, nodes []*model.Node) {
+			for _, n := range nodes {
+				n.Found.Routine.Slow.Zone = &clue.Zone{}
+			}
+			change(nodes[1])
+		})[4]
+		if len(s.Findings) != 1 || findingOf(s, id) == nil || s.Headline.Level != model.LevelWarning {
+			t.Errorf("%s: %+v", id, s.Findings)
+		}
+	}
+}

@@ -9,6 +9,12 @@ import (
 // only Options, Provider and Around, with the node itself as the one donor.
 func Latent(f *Facts) (all []clue.Start) {
 	const start, transfer = "would not rejoin after a restart: ", "would fail in an SST: "
+	self := &f.Around.Donors[0]
+	for _, p := range model.Peers(f.Options.Value.Values["wsrep_cluster_address"], model.GroupPort) {
+		if !self.IsPeer(p) || self.Status().ClusterSize.V == 1 {
+			f.Peers = append(f.Peers, Peer{Address: p.String(), From: "wsrep_cluster_address"})
+		}
+	}
 	c := newAnalysis(f)
 	if v := badOptions(c); v != nil {
 		return []clue.Start{{Text: start + v.Text, Do: v.Do}}
@@ -21,7 +27,6 @@ func Latent(f *Facts) (all []clue.Start) {
 			all = append(all, clue.Start{Text: start + v.Text, Do: v.Do})
 		}
 	}
-	self := &f.Around.Donors[0]
 	const forced = "innodb_force_recovery"
 	if model.ParseNum(c.option(forced)).V > 0 && model.ParseNum(self.Setting(forced)).V == 0 {
 		all = append(all, clue.Start{

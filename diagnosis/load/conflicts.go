@@ -47,7 +47,7 @@ func conflicts(v *rule.View) []model.Finding {
 		v.Want(n, model.SubjectConflicts)
 		f.Evidence = append(f.Evidence, failingWith(n, v.At)...)
 	}
-	if lost >= warning && part >= 5*share || lost >= warning/3 && part >= 8*share {
+	if lost >= warning && part >= 5*share {
 		f.Level = model.LevelWarning
 	}
 	if len(writers) < 2 {

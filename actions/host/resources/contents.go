@@ -63,7 +63,8 @@ func largest(du string, used int64) string {
 // Unwritable returns some schemas and data files that belong to another user than the server's, and that it cannot
 // write. Call Limits first.
 func (r *Reader) Unwritable(ctx context.Context) (names []string) {
-	const script = `cd "$1" && find . -maxdepth 2 \( -name lost+found -o -name '.?*' \) -prune -o ` +
+	const script = `cd "$3" || cd "$1" && [ -e grastate.dat ] && ` +
+		`find . -maxdepth 2 \( -name lost+found -o -name '.?*' \) -prune -o ` +
 		`\( -type d -o -name '*.ibd' -o -name 'ib[d_]*[0-9]' -o -name grastate.dat -o -name galera.cache \) ` +
 		`! -user "$2" ! -perm -020 ! -perm -002 -print | ` +
 		`while read -r f; do [ -f "$f" ] || [ "$f" = . ] || [ -e "$f/db.opt" ] && echo "$f"; done | head -n 5`
@@ -72,10 +73,10 @@ func (r *Reader) Unwritable(ctx context.Context) (names []string) {
 	}
 	status := r.process.file("status")
 	uid := r.grep(ctx, "^Uid", status).number(status, "Uid:")
-	if uid.V == 0 || !isPlainPath(r.volume.dir) {
+	if uid.V == 0 || !isPlainPath(r.server.DataDir) {
 		return nil
 	}
-	for line := range strings.Lines(r.script(ctx, script, r.volume.dir, uid.Text())) {
+	for line := range strings.Lines(r.script(ctx, script, r.server.DataDir, uid.Text(), r.process.file("cwd"))) {
 		names = append(names, model.Printable(path.Join(r.server.DataDir, strings.TrimSpace(line)), 200))
 	}
 	return names
