@@ -46,7 +46,7 @@ func (r *Run) resultWithin(ctx context.Context) Result {
 	if r.result.Stage >= Done {
 		return r.result
 	}
-	result := Result{Stage: NotYet, Steps: slices.Clone(r.steps), Text: "galeratop ended while a step ran, which may go on"}
+	result := Result{Stage: NotYet, Steps: slices.Clone(r.steps), Text: "galeratop ended during a step, which may go on"}
 	if r.audit != nil {
 		line := r.audit.line("end")
 		line.Result = &auditResult{Stage: result.Stage.String(), Text: result.Text, Took: line.At.Sub(r.began)}

@@ -21,14 +21,14 @@ type demoConsole struct {
 	home string
 }
 
-func openDemo(t *testing.T, scenario string) *demoConsole {
+func openDemo(t *testing.T) *demoConsole {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("it runs in real time")
 	}
 	t.Parallel()
 	home := t.TempDir()
-	cmd := program.Process(t, home, "demo", "--scenario", scenario)
+	cmd := program.Process(t, home, "demo", "--scenario", "calm")
 	cmd.Env = append(cmd.Env, "TMPDIR="+home, program.PanicFile+"="+home+"/panic")
 	c := &demoConsole{program.OnScreen(t, cmd), t, home}
 	c.Shows(`db3 +. Synced`)
@@ -69,7 +69,7 @@ func TestAnActionGetsItsEndHoweverTheConsoleEnds(t *testing.T) {
 	for _, action := range []string{"drain db2", "trace db2", "restart db2"} {
 		for how, end := range ends {
 			t.Run(action+" "+how, func(t *testing.T) {
-				c := openDemo(t, "calm")
+				c := openDemo(t)
 				c.confirm(action)
 				for limit := time.Now().Add(time.Minute); c.logged("intent") == 0 && time.Now().Before(limit); {
 					time.Sleep(20 * time.Millisecond)
@@ -88,7 +88,7 @@ func TestAnActionGetsItsEndHoweverTheConsoleEnds(t *testing.T) {
 }
 
 func TestQuittingDuringAnActionAsksFirst(t *testing.T) {
-	c := openDemo(t, "calm")
+	c := openDemo(t)
 	c.confirm("trace db2")
 	c.Shows("Running")
 	c.Press("\x03")
@@ -116,7 +116,7 @@ func TestAPanicEndsOnlyItsOwnWork(t *testing.T) {
 		"the action":             func(c *demoConsole) { c.confirm("drain db2") },
 	} {
 		t.Run(what, func(t *testing.T) {
-			c := openDemo(t, "calm")
+			c := openDemo(t)
 			c.inject(what)
 			reach(c)
 			c.Shows("internal error in " + what)
@@ -131,7 +131,7 @@ func TestAPanicEndsOnlyItsOwnWork(t *testing.T) {
 func TestAnyOtherPanicRestoresTheTerminalAndExits3(t *testing.T) {
 	for _, what := range []string{"the console", "the console's background work", "a background task"} {
 		t.Run(what, func(t *testing.T) {
-			c := openDemo(t, "calm")
+			c := openDemo(t)
 			c.inject(what)
 			code, restored := c.Exit()
 			file := regexp.MustCompile(`/\S+\.txt`).FindString(strings.ReplaceAll(c.Text(), "\n", ""))

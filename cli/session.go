@@ -78,11 +78,14 @@ func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collecto
 
 func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	backups := source.Sources{
-		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups, Expected: t.BackupMaxAge > 0,
+		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups,
+		Expected: t.BackupMaxAge > 0,
 	}
 	o := collector.Options{
-		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)), Interval: t.Refresh, Driver: t.Driver,
-		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits, Balancers: balancersOf(t),
+		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)),
+		Interval: t.Refresh, Driver: t.Driver,
+		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits,
+		Balancers:   balancersOf(t),
 		IndexChange: unfinishedIndex, OwnDesyncs: ownDesyncs, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
 		Tunnel: t.Tunnel, Identify: identifier(t, hosts),
 	}

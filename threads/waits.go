@@ -285,7 +285,9 @@ func (f *waitFinder) transactions() {
 			if p.Time+time.Second < since {
 				continue // it runs another statement by now
 			}
-			f.add(model.LockWait{Waiter: r.Thread, Kind: model.LockRow, Object: first(f.tables.of(p)), Age: p.Time, Inferred: true})
+			f.add(model.LockWait{
+				Waiter: r.Thread, Kind: model.LockRow, Object: first(f.tables.of(p)), Age: p.Time, Inferred: true,
+			})
 		}
 	}
 }

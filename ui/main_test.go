@@ -117,7 +117,7 @@ func (d goldenRunner) Run() int {
 		fmt.Fprintln(os.Stderr, err)
 		return 1
 	}
-	defer os.RemoveAll(reports)
+	defer func() { _ = os.RemoveAll(reports) }()
 	_ = os.Setenv("TMPDIR", reports) // fails only for an invalid name
 	code := d.M.Run()
 	if found, _ := filepath.Glob(filepath.Join(reports, "galeratop-panic-*")); len(found) > 0 {

@@ -8,7 +8,7 @@ import (
 // Latent returns what would fail the next start of a member that works now, or its next SST in either role. It needs
 // only Options, Provider and Around, with the node itself as the one donor.
 func Latent(f *Facts) (all []clue.Start) {
-	const start, transfer = "would not rejoin after a restart: ", "would fail in an SST: "
+	const start = "would not rejoin after a restart: "
 	self := &f.Around.Donors[0]
 	for _, p := range model.Peers(f.Options.Value.Values["wsrep_cluster_address"], model.GroupPort) {
 		if !self.IsPeer(p) || self.Status().ClusterSize.V == 1 {
@@ -34,13 +34,17 @@ func Latent(f *Facts) (all []clue.Start) {
 			Do:   []string{"Take that setting out of its option files."},
 		})
 	}
+	return append(all, c.latentInTransfer(self)...)
+}
+
+func (c *analysis) latentInTransfer(self *Donor) (all []clue.Start) {
 	lacks := c.ownTransferLacks()
 	if c.option("wsrep_sst_method") == "mariabackup" {
 		lacks = append(lacks, accountLack(self))
 	}
 	for _, l := range lacks {
 		if l.weight == fatal || l.weight == doubtful && l.reason == "sst-account" {
-			all = append(all, clue.Start{Text: transfer + l.text, Do: []string{l.do}})
+			all = append(all, clue.Start{Text: "would fail in an SST: " + l.text, Do: []string{l.do}})
 		}
 	}
 	return all

@@ -109,7 +109,8 @@ func TestAFullCrash(t *testing.T) {
 		{
 			"a grastate.dat cannot be read",
 			func(t fixture) { t.Readings["db1:3306"].State.Grastate.Unknown = "permission denied" },
-			"full-crash refused words db1 is dead: grastate-unknown", []string{"permission denied"},
+			"full-crash refused words db1 is dead: grastate-unknown",
+			[]string{"permission denied"},
 		},
 		{"a recovery failed", func(t fixture) {
 			t.Readings["db1:3306"].Err = errors.New("its position cannot be recovered: disk full")

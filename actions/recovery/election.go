@@ -202,7 +202,9 @@ func (b *ballot) refusal(code, title string) *steps.Move {
 func (b *ballot) askHistory(c *conflict) *steps.Move {
 	m := b.askSide(c)
 	m.Means += " " + playbook.Election(b.manager.Manager)
-	m.Will = []string{c.Advice, "once you have chosen, the commands that make " + b.who() + " bootstrap that side are shown"}
+	m.Will = []string{
+		c.Advice, "once you have chosen, the commands that make " + b.who() + " bootstrap that side are shown",
+	}
 	if b.manager.Manager.InCharge() && playbook.Elects(b.manager.Manager) {
 		takes := "one by its seqno"
 		if picks := b.picks(); picks != nil {

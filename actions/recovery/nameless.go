@@ -35,7 +35,10 @@ func nameless(w *world) *steps.Move {
 		Lost: []string{"nothing: its data stays where it is"},
 	}
 	if r := n.reading; r != nil && r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running {
-		return &steps.Move{Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down", Found: m.Found, Means: decide.NamelessMeans}
+		return &steps.Move{
+			Kind: steps.Watch, Code: "just-stopped", Node: n.ID, Title: "Waiting until " + n.Name + " is seen to be down",
+			Found: m.Found, Means: decide.NamelessMeans,
+		}
 	}
 	if !w.hasHostAccess() {
 		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n},

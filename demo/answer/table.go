@@ -91,10 +91,12 @@ func init() {
 		"table_lock_waits_summary_by_table":              {columns: tableLockColumns, rows: oneRow},
 		"plugins":                                        {columns: texts("PLUGIN_NAME", "PLUGIN_STATUS"), rows: noRows},
 		"user_statistics":                                {columns: texts("USER", "DENIED_CONNECTIONS"), rows: noRows},
-		"innodb_cmp":                                     {columns: []column{constant("page_size", intValue(1024))}, rows: oneRow},
-		"innodb_metrics":                                 {columns: namedMetricColumns, rows: metricRows},
-		"file_summary_by_event_name":                     {columns: fileWaitColumns, rows: oneRow},
-		"memory_summary_global_by_event_name":            {columns: memoryColumns, rows: oneRow},
+		"innodb_cmp": {
+			columns: []column{constant("page_size", intValue(1024))}, rows: oneRow,
+		},
+		"innodb_metrics":                      {columns: namedMetricColumns, rows: metricRows},
+		"file_summary_by_event_name":          {columns: fileWaitColumns, rows: oneRow},
+		"memory_summary_global_by_event_name": {columns: memoryColumns, rows: oneRow},
 
 		"show engine innodb status": {columns: engineColumns, rows: oneRow},
 		"innodb_sys_tables":         {columns: dictionaryColumns, rows: relationRows},

@@ -282,9 +282,10 @@ func nobodyTitle(v *rule.View) string {
 	case everyNode(v, judge.CalledDown):
 		return who + phrase.Agree(count, " seems to be down (port closed)", " seem to be down (ports closed)")
 	}
-	if waiting := lookup.Where(v.Nodes, func(n *model.Node) bool { return runsUnready(v.OutageOf(n.ID)) }); len(waiting) > 0 {
-		return "No node answers; " + v.JoinNames(rule.IDs(waiting)) + phrase.Agree(len(waiting), " runs, but has", " run, but have") +
-			" not joined a cluster"
+	waiting := lookup.Where(v.Nodes, func(n *model.Node) bool { return runsUnready(v.OutageOf(n.ID)) })
+	if len(waiting) > 0 {
+		return "No node answers; " + v.JoinNames(rule.IDs(waiting)) +
+			phrase.Agree(len(waiting), " runs, but has", " run, but have") + " not joined a cluster"
 	}
 	return "No node can be reached; " + judge.Absence(v.Snapshot, v.Nodes)
 }

@@ -28,8 +28,8 @@ func (c *conflictRates) update(n *model.Node) {
 // Mean returns the transactions a second that were lost to conflicts, and those that were committed.
 func (c *conflictRates) Mean() (lost, commits float64) {
 	for i := range c.lost {
-		lost += c.lost[i] / float64(len(c.lost))
-		commits += c.commits[i] / float64(len(c.lost))
+		lost, commits = lost+c.lost[i], commits+c.commits[i]
 	}
-	return lost, commits
+	count := float64(max(len(c.lost), 1))
+	return lost / count, commits / count
 }

@@ -66,7 +66,8 @@ func (l *Looker) askServer(ctx context.Context, s *model.Snapshot, n *model.Node
 		return
 	}
 	defer session.Close()
-	slow.Zone, slow.Accounts, slow.Limits = readZone(ctx, session, s.At), readAccounts(ctx, session), readLimits(ctx, session)
+	slow.Zone, slow.Accounts = readZone(ctx, session, s.At), readAccounts(ctx, session)
+	slow.Limits = readLimits(ctx, session)
 	if next != nil {
 		slow.Faults = faultsOf(ctx, session, next)
 	}

@@ -53,7 +53,8 @@ func TestCanariesReachNoScreenOutputOrFile(t *testing.T) {
 				}
 			}
 		}
-		recorder := program.OnScreen(t, program.Process(t, home, append([]string{"record", "-o", home + "/r.gtr"}, common...)...))
+		record := append([]string{"record", "-o", home + "/r.gtr"}, common...)
+		recorder := program.OnScreen(t, program.Process(t, home, record...))
 		console := program.OnScreen(t, program.Process(t, home, common...))
 		for _, command := range []string{"check --details", "check --trace --format json", "report", "logs", "writes"} {
 			out, _ := program.Process(t, home, append(strings.Fields(command), common...)...).CombinedOutput()

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -128,7 +129,7 @@ func stage(tb testing.TB, n *cluster.Node, s shape) *pileUp {
 		}
 	}
 	if s.lock != "table" {
-		must(tb, n.WaitStatus(tb.Context(), "Innodb_row_lock_current_waits", fmt.Sprint(s.waiters)))
+		must(tb, n.WaitStatus(tb.Context(), "Innodb_row_lock_current_waits", strconv.Itoa(s.waiters)))
 	}
 	return p
 }
@@ -146,7 +147,8 @@ func (p *pileUp) wait(c *sql.Conn, statement string) {
 // waiting is the server's own count of the application's statements that have run for so many seconds.
 func waiting(tb testing.TB, n *cluster.Node, seconds int) (count int) {
 	tb.Helper()
-	const list = "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'app' AND COMMAND = 'Query' AND TIME >= "
+	const list = "SELECT COUNT(*) FROM information_schema.PROCESSLIST " +
+		"WHERE USER = 'app' AND COMMAND = 'Query' AND TIME >= "
 	must(tb, n.DB().QueryRowContext(tb.Context(), fmt.Sprint(list, seconds)).Scan(&count))
 	return count
 }

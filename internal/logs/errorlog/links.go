@@ -78,7 +78,8 @@ func (p *reader) relayEnded() { p.relayOff = p.line.At }
 // timedOut ignores an attempt to connect that began before the link came back.
 func (p *reader) timedOut() {
 	const attempt = 10 * time.Second
-	if strings.Contains(p.line.Text, "peer 00000000") && p.line.At.Sub(p.relayOff).Abs() < attempt && !p.relayOff.IsZero() {
+	justBack := !p.relayOff.IsZero() && p.line.At.Sub(p.relayOff).Abs() < attempt
+	if justBack && strings.Contains(p.line.Text, "peer 00000000") {
 		return
 	}
 	p.linkLost()

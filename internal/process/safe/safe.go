@@ -99,8 +99,8 @@ func Fail(err error) {
 	}
 }
 
-// Supervise runs the one command of this process. After a panic in any goroutine it cancels the command's context, gives
-// it so long to clean up, and returns the panic.
+// Supervise runs the one command of this process. After a panic in any goroutine it cancels the command's context,
+// gives it so long to clean up, and returns the panic.
 func Supervise(ctx context.Context, limit time.Duration, command func(context.Context)) error {
 	failed, ended := make(chan error, 1), make(chan error, 1)
 	failures.Store(&failed)
@@ -116,7 +116,7 @@ func Supervise(ctx context.Context, limit time.Duration, command func(context.Co
 	case err := <-failed:
 		cancel(err)
 		select {
-		case <-ended:
+		case <-ended: //nolint:errcheck // the first panic is the one to report
 		case <-time.After(limit): // it may wait for the goroutine that has died
 		}
 		return err

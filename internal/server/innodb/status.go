@@ -1,5 +1,5 @@
-// Package innodb reads transactions and their waits from the text of SHOW ENGINE INNODB STATUS. Its cost grows only with
-// the number of transactions, so it stands in for InnoDB's tables while a long queue waits for a row.
+// Package innodb reads transactions and their waits from the text of SHOW ENGINE INNODB STATUS. Its cost grows only
+// with the number of transactions, so it stands in for InnoDB's tables while a long queue waits for a row.
 package innodb
 
 import (
@@ -10,7 +10,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Status is the open transactions of a server. It shares no memory with the text, and has none of its statements or rows.
+// Status is the open transactions of a server. It shares no memory with the text, and has none of its statements or
+// rows.
 type Status struct {
 	Transactions []Transaction
 	// Partial is set if the list proves nothing about those that it lacks. The server cuts the text at 1 MiB, and drops

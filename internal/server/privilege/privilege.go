@@ -62,5 +62,6 @@ func (n Need) MetBy(s *model.Server, has func(name string) bool) bool {
 	return (n.leftSuper > 0 && has(super)) || slices.ContainsFunc(n.also, has)
 }
 
-// ProcessProbe fails without PROCESS. Its table has five rows of counters, and reading it takes none of InnoDB's latches.
+// ProcessProbe fails without PROCESS. Its table has five rows of counters, and reading it takes none of InnoDB's
+// latches.
 const ProcessProbe = "SELECT page_size FROM information_schema.INNODB_CMP LIMIT 1"

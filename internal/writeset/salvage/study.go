@@ -117,8 +117,8 @@ func (s *Study) findPassing() {
 			continue
 		}
 		k := r.keys[0]
-		life := append(lives[k], r)
-		lives[k] = life
+		lives[k] = append(lives[k], r)
+		life := lives[k]
 		if r.After != nil {
 			continue
 		}
