@@ -54,6 +54,10 @@ func TestLinksFollowFromSockets(t *testing.T) {
 	for _, n := range outdated.Nodes {
 		n.Host.Sockets.View.ID--
 	}
+	foreign, beside := meshOf(3, 0, [2]int{0, 2}), meshOf(2, 1, [2]int{0, 2}, [2]int{1, 2})
+	first := foreign.Nodes[0].Host.Sockets
+	first.Sockets = append(first.Sockets, first.Sockets[0])
+	first.Sockets[len(first.Sockets)-1].Remote = netip.MustParseAddrPort("192.0.2.1:4567")
 	logged := meshOf(3, 0)
 	for _, n := range logged.Nodes {
 		n.Host = nil
@@ -69,6 +73,8 @@ func TestLinksFollowFromSockets(t *testing.T) {
 		"garbd relays":      {meshOf(2, 1, [2]int{0, 1}), "[a b] relayed[garbd]"},
 		"beside garbd":      {meshOf(3, 1, [2]int{0, 2}), "[a c] relayed[b garbd]"},
 		"to garbd":          {meshOf(2, 1, [2]int{1, 2}), "[b garbd] relayed[a]"},
+		"a foreign socket":  {foreign, "[a c] relayed[b]"},
+		"garbd on a node":   {beside, "[a garbd] unknown[], [b garbd] unknown[]"},
 		"sound behind NAT":  {behindNAT(meshOf(4, 1)), ""},
 		"one behind NAT":    {behindNAT(meshOf(4, 0, [2]int{1, 3})), "[b d] relayed[a c]"},
 		"two hosts unread":  {unread, "[a b] relayed[c d], [c d] unknown[]"},

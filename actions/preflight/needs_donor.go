@@ -136,7 +136,7 @@ func accountLack(d *Donor) lack {
 		l.text, l.do = what+", "+user+", lacks "+phrase.And(missing), "Grant it "+strings.Join(missing, ", ")+" on *.*."
 	case hasOtherPassword(d, user): // the running server may have been given the right one
 		l.weight, l.text = doubtful, "wsrep_sst_auth in the option files of "+d.Name+" has a wrong password for "+user
-		l.do = "Correct it there, and with SET GLOBAL wsrep_sst_auth."
+		l.do = "Correct it there, and in the running server."
 	default:
 		l = notChecked("the password in wsrep_sst_auth of "+d.Name, "galeratop does not log in with it")
 	}

@@ -58,9 +58,9 @@ func Links(s *model.Snapshot) []model.PeerLink {
 		}
 	}
 	count(ends, links, owners)
-	if len(s.ArbitratorHosts) == 0 && !dialsStranger(ends, owners) {
+	if !hasStranger(ends, owners) {
 		for _, l := range links {
-			if l.ends[1].id == model.ArbitratorName && l.open == model.Off { // it may listen on a port that is not read
+			if l.ends[1].id == model.ArbitratorName && l.open == model.Off { // it shares a node's address
 				l.open = model.Unknown
 			}
 		}
@@ -74,12 +74,10 @@ func Links(s *model.Snapshot) []model.PeerLink {
 	return out
 }
 
-// dialsStranger reports whether a node connects, or tries to, to a group port at an address that is no node's.
-func dialsStranger(ends []*end, owners owners) bool {
+// hasStranger reports whether a node has a socket to an address that is no node's.
+func hasStranger(ends []*end, owners owners) bool {
 	return slices.ContainsFunc(ends, func(e *end) bool {
-		return slices.ContainsFunc(e.sockets, func(s sockets.Socket) bool {
-			return owners[s.Remote.Addr()] == nil && int(s.Local.Port()) != e.node.GroupPort()
-		})
+		return slices.ContainsFunc(e.sockets, func(s sockets.Socket) bool { return owners[s.Remote.Addr()] == nil })
 	})
 }
 

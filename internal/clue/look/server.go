@@ -41,7 +41,10 @@ func readAccounts(ctx context.Context, session *ask.Session) map[string]int64 {
 func readLimits(ctx context.Context, session *ask.Session) []clue.Limit {
 	values := map[string]int64{}
 	read := func(list string, names ...string) {
-		sql := "SHOW GLOBAL " + list + " WHERE Variable_name IN ('" + strings.Join(names, "','") + "')"
+		for i, name := range names {
+			names[i] = quote.Literal(name)
+		}
+		sql := "SHOW GLOBAL " + list + " WHERE Variable_name IN (" + strings.Join(names, ",") + ")"
 		_ = session.Rows(ctx, sql, len(names), func(r ask.Row) { values[r.Text(0, 64)] = r.Num(1).V })
 	}
 	read("STATUS", append([]string{"Prepared_stmt_count"}, clue.DescriptorCounters...)...)

@@ -24,7 +24,7 @@ func must(t *testing.T, err error) {
 
 // offline has read a table big of a million rows, and that there is no a or b. Any further query fails.
 func offline(t *testing.T) *migration {
-	sample := &model.Sample{Slow: model.Slow{Locks: &model.Locks{Metadata: true}}}
+	sample := &model.Sample{Slow: model.Slow{Locks: &model.Locks{Metadata: true}, Transactions: &model.Transactions{}}}
 	m := newMigration(&cluster{galera: true, nodes: []*node{{
 		Node: &model.Node{Name: "db1"}, broken: errors.New("offline"), locks: &locks{node: &model.Node{Sample: sample}},
 		server: ddl.Server{Flavour: model.FlavourMariaDB, Release: 101110, Variables: map[string]string{
