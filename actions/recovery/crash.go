@@ -74,7 +74,7 @@ func crashRunning(w *world) *steps.Move {
 		m.Means = n.whyLoops() + " " + m.Means
 	}
 	vain := ""
-	if !slices.ContainsFunc(list, func(o *node) bool { return o.mayServe(w.OutageOf(o.ID)) }) {
+	if !slices.ContainsFunc(list, func(o *node) bool { return o.mayServe(w) }) {
 		vain = whyNoReunion(list)
 	}
 	out.Means = strings.TrimSpace(vain + " " + out.Means)

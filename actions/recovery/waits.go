@@ -53,6 +53,7 @@ var (
 	// recoveryLine is logged while InnoDB or the gcache recovers, and groupLine while a server looks for its group.
 	recoveryLine = regexp.MustCompile(`(?i)InnoDB.*(recover|redo log|batch|rolling back)|GCache.*scan|Recovering GCache`)
 	groupLine    = regexp.MustCompile(`gcomm: connecting to group|primary = no|NON.PRIM|reconnecting to`)
+	outsideLine  = regexp.MustCompile(`gcomm: connecting to group|primary = no|NON.PRIM`)
 	primaryLine  = regexp.MustCompile(`primary = yes|ready for connections`)
 	endLine      = regexp.MustCompile(`ready for connections|\[ERROR\]|Recovered position`)
 )
@@ -80,13 +81,21 @@ func transfers(r *actions.Reading) bool { return len(r.State.Server.Value.Script
 
 func (n *node) recovers() bool { return n.state == unresponsive && recovers(n.reading) }
 
-// mayServe reports whether a server may have clients that only galeratop does not see.
-func (n *node) mayServe(o *model.Outage) bool {
+// mayServe reports whether a server may have clients that only galeratop does not see, as behind a firewall. While no
+// Primary Component is visible, its host must show that it has none.
+func (n *node) mayServe(w *world) bool {
 	if n.state != unresponsive {
 		return n.state == inPrimary
 	}
-	ready := o != nil && o.Ready
-	return !n.reading.State.Server.Value.Frozen && (ready || n.Listed && !transfers(n.reading))
+	server, o := &n.reading.State.Server.Value, w.OutageOf(n.ID)
+	switch {
+	case server.Frozen:
+		return false
+	case o != nil && o.Ready, n.Listed && !transfers(n.reading):
+		return true
+	}
+	shownOut := server.Starting || server.Loops || n.stopping() || loggedLast(n.reading, outsideLine, primaryLine)
+	return len(w.primaries) == 0 && !shownOut
 }
 
 // whyNoReunion returns why servers that wait after a crash cannot restore their cluster, or "" if they may. Galera
@@ -133,7 +142,7 @@ func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
 	}
 	for _, o := range w.members {
 		covered := slices.Contains(m.Instead.Covers, steps.Order{Node: o.ID, Action: service.Stop})
-		if (o == n || covered) && o.mayServe(w.OutageOf(o.ID)) {
+		if (o == n || covered) && o.mayServe(w) {
 			return m
 		}
 	}

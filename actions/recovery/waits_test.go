@@ -15,7 +15,9 @@ import (
 func allWaiting() fixture {
 	f := allCrashed()
 	for i := 1; i <= 3; i++ {
-		f.running(i).State.Gvwstate.Value = &host.Gvwstate{ViewID: "3 a 3", Members: []string{"a", "b", "c"}}
+		state := f.running(i).State
+		state.Server.Value.Starting = true
+		state.Gvwstate.Value = &host.Gvwstate{ViewID: "3 a 3", Members: []string{"a", "b", "c"}}
 	}
 	return f
 }
@@ -41,6 +43,9 @@ func TestAWaitNeedsEvidenceThatItCanEnd(t *testing.T) {
 		"a member is down": {func(f fixture) { f.crashed(3, 1003) }, stops, stops},
 		"the unit recovers a position": {func(f fixture) {
 			third(f).Gvwstate.Value.ViewID, third(f).Server.Value.Recovering = "3 a 2", true
+		}, waits, waits},
+		"nothing shows that a server is without clients": {func(f fixture) {
+			third(f).Gvwstate.Value.ViewID, third(f).Server.Value.Starting = "3 a 2", false
 		}, waits, waits},
 		"InnoDB recovers": {func(f fixture) {
 			third(f).Log.Value.Lines = []string{"[Note] InnoDB: To recover: 81234 pages"}

@@ -132,6 +132,9 @@ func (sh *Shell) showUnits(units, options []string) int {
 		is := map[string]string{"LoadState": "not-found", "ActiveState": "inactive", "Environment": ""}
 		if known {
 			is = map[string]string{"LoadState": "loaded", "ActiveState": unitState(n, own), "User": "mysql", "Environment": "", "ExecStart": execStart(n)}
+			if is["ActiveState"] == "activating" && n.View != nil && !n.View.Primary { // it waits for the others
+				is["SubState"] = "start"
+			}
 			if n.Engine.Profile.Flavour != group.PXC && !n.Arbitrator {
 				is["EnvironmentFiles"] = "/run/mariadb-wsrep-new-cluster (ignore_errors=yes)"
 			}
@@ -143,7 +146,7 @@ func (sh *Shell) showUnits(units, options []string) int {
 			own = strings.TrimSuffix(name, ".service")
 		}
 		is["Id"] = own + ".service"
-		const order = "ExecStartPre ExecStart Environment EnvironmentFiles User Id LoadState ActiveState DropInPaths"
+		const order = "ExecStartPre ExecStart Environment EnvironmentFiles User Id LoadState ActiveState SubState DropInPaths"
 		for property := range strings.FieldsSeq(order) {
 			if value, has := is[property]; has && (wanted == nil || slices.Contains(wanted, property)) {
 				sh.print(property + "=" + value + "\n")
