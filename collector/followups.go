@@ -13,8 +13,12 @@ import (
 type looker interface {
 	Due(s *model.Snapshot, n *model.Node) clue.Checks
 	Look(ctx context.Context, s *model.Snapshot, n *model.Node, checks clue.Checks) clue.Found
-	Routine(ctx context.Context, s *model.Snapshot, n *model.Node) clue.Routine
 	Traced(n *model.Node, now time.Time) *clue.Errors
+}
+
+// routineLooker is a looker that also checks nodes that work.
+type routineLooker interface {
+	Routine(ctx context.Context, s *model.Snapshot, n *model.Node) clue.Routine
 }
 
 const (
@@ -81,12 +85,13 @@ func (a *assembler) followSymptoms(s *model.Snapshot) {
 
 // runRoutine starts the checks of a node that works, when they are due.
 func (a *assembler) runRoutine(s *model.Snapshot, n *model.Node, f *followUp) {
-	if !n.Up() || n.Sample.Slow.Variables == nil || !n.Synced() && !n.WithoutGalera() {
+	checks, has := a.c.options.FollowUps.(routineLooker)
+	if !has || !n.Up() || n.Sample.Slow.Variables == nil || !n.Synced() && !n.WithoutGalera() {
 		return
 	}
 	if !f.timer.busy && (s.At.Sub(f.timer.began) >= routineInterval || n.Since.After(f.timer.began)) {
 		a.send("the routine checks", &f.timer, s.At, lookTimeout, func(ctx context.Context) func() {
-			found := a.c.options.FollowUps.Routine(ctx, s, n)
+			found := checks.Routine(ctx, s, n)
 			return func() { f.routine = found }
 		})
 	}

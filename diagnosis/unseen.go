@@ -42,6 +42,10 @@ var blindSpots = []struct {
 		func(n *model.Node) bool { return n.Found.Routine.Slow.Unread },
 	},
 	{
+		model.Unseen{ID: "follow-up", What: "the IDs of some tables", Why: "too many to read, see galeratop report"},
+		func(n *model.Node) bool { return n.Found.Routine.Slow.IDsCut },
+	},
+	{
 		model.Unseen{ID: "follow-up", What: "the SQL error log", Why: "it cannot be read, see galeratop doctor"},
 		func(n *model.Node) bool { return n.Found.ErrorsUnread },
 	},

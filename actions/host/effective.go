@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -144,7 +145,7 @@ const valueLimit = 8000
 func faults(text string) []string {
 	var marked, plain, warned []string
 	for line := range strings.Lines(text) {
-		line = model.Printable(strings.TrimSpace(line), lineLimit)
+		line = model.Printable(withoutValue(strings.TrimSpace(line)), lineLimit)
 		_, said, ok := strings.Cut(line, "[ERROR] ")
 		switch {
 		case ok && !strings.HasSuffix(said, "Aborting"):
@@ -161,6 +162,19 @@ func faults(text string) []string {
 		return marked
 	}
 	return append(plain, warned...)
+}
+
+var (
+	unknownSetting = regexp.MustCompile(`(unknown (?:variable|option) '[\w.-]+[= :])(.*)'`)
+	harmlessValue  = regexp.MustCompile(`(?i)^(\d{1,3}|\d+[KMGT]|on|off)$`)
+)
+
+// withoutValue hides the value of an unknown option. Its name is mistyped, and so cannot tell whether that is a secret.
+func withoutValue(line string) string {
+	if found := unknownSetting.FindStringSubmatch(line); found == nil || harmlessValue.MatchString(found[2]) {
+		return line
+	}
+	return unknownSetting.ReplaceAllString(line, "${1}...'")
 }
 
 // lateFaults extracts the errors that end a real start, although --help exits with 0 after them.

@@ -157,3 +157,12 @@ func randomFiles(t *testing.T, random *rand.Rand) string {
 	}
 	return write("my.cnf", "!include "+write("other.cnf"))
 }
+
+func TestARejectedOptionKeepsItsSecret(t *testing.T) {
+	for _, option := range []string{"wsrep_sst_auht=sst:hunter2", "pasword=it's hunter2", "wsrep_sst_auth sst:hunter2"} {
+		got := faults("[ERROR] mariadbd: unknown variable '" + option + "'\n")
+		if len(got) != 1 || strings.Contains(got[0], "hunter2") || !strings.Contains(got[0], option[:7]) {
+			t.Errorf("%q", got)
+		}
+	}
+}

@@ -42,6 +42,7 @@ type Slow struct {
 	Zone       *Zone
 	Faults     []Start  // of the next start, or of the next SST
 	Unwritable []string // in the data directory
+	IDsCut     bool     // not all tables were searched
 	// Unread is set if the server was to be asked, and could not be.
 	Unread bool
 }

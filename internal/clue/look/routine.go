@@ -72,7 +72,8 @@ func (l *Looker) askServer(ctx context.Context, s *model.Snapshot, n *model.Node
 		slow.Faults = faultsOf(ctx, session, next)
 	}
 	if first := slices.IndexFunc(s.Nodes, (*model.Node).Synced); first >= 0 && s.Nodes[first] == n { // all have the same
-		slow.Limits = append(slow.Limits, readIDs(ctx, session)...)
+		ids, cut := readIDs(ctx, session)
+		slow.Limits, slow.IDsCut = append(slow.Limits, ids...), cut
 	}
 	clue.Follow(slow.Limits, n.Found.Routine.Slow.Limits, s.At)
 }

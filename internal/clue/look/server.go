@@ -78,12 +78,14 @@ const (
 // readIDs returns the counters that are far advanced, of tables that were written in the last day. It looks only at
 // tables that the server has open, which those are, so that it neither reads files nor empties the table cache.
 // Where the time runs out, another reading begins with other schemas.
-func readIDs(ctx context.Context, session *ask.Session) (all []clue.Limit) {
+func readIDs(ctx context.Context, session *ask.Session) (all []clue.Limit, cut bool) {
 	if session.Exec(ctx, "SET SESSION lock_wait_timeout = 1 /*!80003 , information_schema_stats_expiry = 0 */") != nil {
-		return nil
+		return nil, ctx.Err() != nil
 	}
 	end, open := time.Now().Add(idsTime), map[string][]string{}
-	_ = session.Rows(ctx, "SHOW OPEN TABLES", mostOpenTables, func(r ask.Row) {
+	listed := 0
+	err := session.Rows(ctx, "SHOW OPEN TABLES", mostOpenTables, func(r ask.Row) {
+		listed++
 		if schema := strings.Clone(r.Raw(0)); !slices.Contains([]string{"mysql", "performance_schema", "sys"}, schema) {
 			open[schema] = append(open[schema], quote.Literal(r.Raw(1)))
 		}
@@ -91,12 +93,12 @@ func readIDs(ctx context.Context, session *ask.Session) (all []clue.Limit) {
 	for schema, tables := range open {
 		for some := range slices.Chunk(tables, tablesAtOnce) {
 			if time.Now().After(end) {
-				return all
+				return all, true
 			}
 			all = append(all, countersOf(ctx, session, schema, some)...)
 		}
 	}
-	return all
+	return all, listed >= mostOpenTables || ask.Broken(err) || ctx.Err() != nil
 }
 
 // countersOf takes quoted names of tables.
