@@ -8,6 +8,7 @@ import (
 	"time"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
@@ -84,7 +85,10 @@ func (s *Console) Listen(r *Running) tea.Cmd {
 	return func() tea.Msg {
 		select {
 		case news, ok := <-r.Job.Progress():
-			return ProgressMsg{r, r.withWaiting(news), !ok}
+			if !ok {
+				return ProgressMsg{run: r, over: true}
+			}
+			return ProgressMsg{run: r, progress: r.withWaiting(news)}
 		case <-s.Ctx.Done():
 			return nil
 		}
@@ -109,19 +113,29 @@ func (s *Console) HandleProgress(msg ProgressMsg) tea.Cmd {
 	return s.Listen(r)
 }
 
-// withWaiting adds the updates that have arrived behind the first, since each message costs a frame.
+// withWaiting adds the updates that arrive behind the first, since each message costs a frame.
 func (r *Running) withWaiting(first actions.Progress) *[]actions.Progress {
-	const manySteps, frame = 100, 100 * time.Millisecond
-	if len(r.Plan.Steps) > manySteps {
-		time.Sleep(frame)
-	}
+	const manySteps, frame = 100, 250 * time.Millisecond
 	all := []actions.Progress{first}
-	for range len(r.Job.Progress()) {
-		if news, ok := <-r.Job.Progress(); ok {
+	if len(r.Plan.Steps) <= manySteps {
+		for range len(r.Job.Progress()) {
+			if news, ok := <-r.Job.Progress(); ok {
+				all = append(all, news)
+			}
+		}
+		return &all
+	}
+	for due := time.After(frame); ; {
+		select {
+		case news, ok := <-r.Job.Progress():
+			if !ok {
+				return &all
+			}
 			all = append(all, news)
+		case <-due:
+			return &all
 		}
 	}
-	return &all
 }
 
 // update keeps the output of a step; its progress is shown beside the step.

@@ -1,0 +1,191 @@
+package load
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
+)
+
+// ddlStall finds schema changes that wait for a lock, and clients that wait for a
+// schema change: in total order isolation nothing commits on any node meanwhile.
+func ddlStall(v *rule.View) []model.Finding { return rule.Once(v, findDDLStalls) }
+
+type ddlStalls []model.Finding
+
+func findDDLStalls(v *rule.View) ddlStalls {
+	var f model.Finding
+	var blocked *model.Process // the waiting schema change
+	var place *model.Node
+	waiting, nodes := 0, 0
+	for _, n := range v.Nodes {
+		if !n.Up() {
+			continue
+		}
+		here, change := ddlWaiters(v, n)
+		if change != nil {
+			blocked, place = change, n
+		}
+		if here > 0 {
+			nodes++
+			waiting += here
+			f.Nodes = append(f.Nodes, n.ID)
+			f.Evidence = append(f.Evidence, rule.Reported(n, "threads running or waiting for a schema change", model.N(int64(here)).Text()))
+		}
+	}
+	if waiting == 0 {
+		return ddlBehind(v)
+	}
+	f.Why = "A schema change runs on all nodes at the same point in the write-set order, and no node commits anything after it until it is done."
+	if blocked == nil {
+		return []model.Finding{ddlRuns(v, f, waiting, nodes)}
+	}
+	return []model.Finding{ddlWaits(v, f, place, blocked)}
+}
+
+// ddlWaiters counts a node's threads that wait in or for a schema change, and returns the change that waits for a lock.
+func ddlWaiters(v *rule.View, n *model.Node) (count int, blocked *model.Process) {
+	running, own := threads.RunningDDL(n), threads.BlockedChange(v.Snapshot, n)
+	for i := range n.Sample.Processes.Rows {
+		p := &n.Sample.Processes.Rows[i]
+		locked := threads.ChangesSchema(p) && (p == own || threads.WaitsForLock(p))
+		behind := threads.WaitsForTOI(p) || (running != nil && wantsCommit(n, p))
+		switch {
+		case locked && (p.User == model.SystemUser || p.Time >= stallAfter):
+			if blocked == nil || (blocked != own && !blocked.System()) { // later ones only queue behind it
+				blocked = p
+			}
+			count++
+		case behind && p.Time >= stallAfter:
+			count++
+		}
+	}
+	return count, blocked
+}
+
+// ddlWaits completes the finding about a schema change that waits for a lock.
+func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.Process) model.Finding {
+	f.Title = "A schema change waits for a lock on " + place.Name
+	f.Evidence = append([]model.Evidence{rule.Reported(place, "the schema change", rule.DraftThread(blocked))}, f.Evidence...)
+	f.Advice = unknownHolderAdvice(place)
+	cancel := step.Local(step.Kill(place.ID, blocked.ID, cancelAdvice))
+	alone := isRSU(v, place, blocked)
+	if alone {
+		f.Why, f.Advice = runsAlone(place), slices.DeleteFunc(f.Advice, sparesWaiters)
+	}
+	if place.WithoutGalera() {
+		f.Why = "Every later statement on its table waits behind it."
+		alone = !blocked.System() // a replica must not skip what its source has done
+	}
+	if alone {
+		f.Evidence = append(f.Evidence, rule.Reported(place, "runs on", "this server only"))
+	}
+	h := threads.ChangeOwner(place, blocked)
+	if h == nil {
+		var c cause
+		blameUnknownHolder(&c, place, "")
+		f.Evidence = append(f.Evidence, c.evidence...)
+		if alone {
+			step.Add(&f, cancel)
+		} else {
+			f.Advice, f.Rivals = c.do, c.rivals
+		}
+		return f
+	}
+	f.Title += fmt.Sprintf(" that thread %d holds", h.ID)
+	f.Evidence = append(f.Evidence, holderEvidence(place, h)...)
+	f.Advice = holderAdvice(place, h)
+	switch {
+	case alone:
+		step.Add(&f, cancel)
+	case !place.WithoutGalera():
+		const spare = "Do not kill the schema change itself: if it completes on one node but not another, they differ."
+		step.Add(&f, step.Step{Text: spare})
+	}
+	f.Nodes = append([]string{place.ID}, without(f.Nodes, []string{place.ID})...)
+	f.Thread, f.Action = killAction(place, h)
+	return f
+}
+
+func runsAlone(n *model.Node) string {
+	return "The schema change runs on " + n.Name + " only (wsrep_OSU_method=RSU). " +
+		"That node is desynced and commits nothing until it is done; the others go on."
+}
+
+func sparesWaiters(s step.Step) bool { return s.Text == spareWaiters }
+
+const cancelAdvice = "Or cancel the schema change with KILL QUERY: it has changed nothing yet, and the node goes on at once."
+
+// isRSU reports whether a client's waiting schema change is certainly outside total order: its node is desynced, but
+// not manually, for a joiner or for a backup.
+func isRSU(v *rule.View, n *model.Node, ddl *model.Process) bool {
+	return changesAlone(v, n) != nil && !ddl.System() && strings.HasPrefix(ddl.State, "Waiting for table metadata lock")
+}
+
+// ddlBehind finds a node that a schema change keeps behind the others, although no client waits for it.
+func ddlBehind(v *rule.View) []model.Finding {
+	head := galera.MostAdvanced(v.Snapshot)
+	for _, n := range v.Nodes {
+		p := threads.RunningDDL(n)
+		if !n.Up() || p == nil || threads.WaitsForLock(p) {
+			continue
+		}
+		st, alone := n.Status(), changesAlone(v, n) != nil
+		behind := st.RecvQueue.V > 0 || head != nil && head.Status().LastCommitted.V > st.LastCommitted.V+1
+		if !behind || n.Rates.Committed.V > 0 || !alone && max(p.Time, stuckFor(v.Past.Node(n.ID).Queue)) < hungAfter {
+			continue
+		}
+		f := model.Finding{
+			Title: fmt.Sprintf("%s applies nothing while it runs %s (queue %s)", n.Name, threads.DescribeDDL(p), st.RecvQueue.Text()),
+			Why:   "A node commits nothing after a schema change until that is done. " + standsStill, Nodes: []string{n.ID},
+			Do: []string{"Let it finish, and send no clients to " + n.Name + " until it has caught up."},
+			Evidence: []model.Evidence{
+				rule.Reported(n, "the schema change", rule.DraftThread(p)),
+				rule.Reported(n, "wsrep_local_state_comment", st.State().String()),
+			},
+		}
+		if alone {
+			f.Why = outsideOrder
+		}
+		return []model.Finding{f}
+	}
+	return nil
+}
+
+const outsideOrder = "It runs outside the total order (wsrep_OSU_method=RSU): its node is desynced until it is done, " +
+	"then has to catch up. The others keep working."
+
+// ddlRuns completes the finding about a schema change that runs rather than waits.
+func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
+	f.Title = fmt.Sprintf("A schema change blocks %s on %s", phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
+	for _, n := range v.Nodes {
+		if !n.Up() {
+			continue
+		}
+		if p := threads.RunningDDL(n); p != nil {
+			f.Title = fmt.Sprintf("The schema change in thread %d on %s blocks %s on %s", p.ID, n.Name, phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
+			if threads.RunsRSU(n) {
+				f.Why = outsideOrder
+			}
+			f.Evidence = append([]model.Evidence{rule.Reported(n, "the schema change", rule.DraftThread(p))}, f.Evidence...)
+			break
+		}
+	}
+	f.Do = []string{
+		"Estimate the wait from the size of the table: the change takes as long as copying it.",
+		"Run the next one with an online schema change tool or node by node, off-peak.",
+	}
+	if v.Node(f.Nodes[0]).WithoutGalera() {
+		f.Why = "Writes to its table wait until it is done."
+		return f
+	}
+	const finish = "Let it finish: killing it may leave the nodes different, or the server may refuse the kill anyway."
+	f.Do = append([]string{finish}, f.Do...)
+	return f
+}
