@@ -2,7 +2,6 @@ package actions
 
 import (
 	"path"
-	"path/filepath"
 	"slices"
 	"sync/atomic"
 
@@ -23,9 +22,7 @@ type Acks struct {
 // DefaultAcks returns the store shared by all consoles of this user.
 func DefaultAcks() *Acks {
 	var a Acks
-	if dir := statefile.Dir(); dir != "" {
-		a.File.Path = filepath.Join(dir, "acknowledged.json")
-	}
+	a.File.Path = statefile.In(statefile.Dir(), statefile.Acks)
 	return &a
 }
 

@@ -37,9 +37,9 @@ type Audit struct {
 func AuditPath() (string, error) {
 	dir := statefile.Dir()
 	if dir == "" {
-		return "", errors.New("no place for the audit log: neither XDG_STATE_HOME nor HOME is set")
+		return "", statefile.ErrNoAudit
 	}
-	return filepath.Join(dir, "audit.jsonl"), nil
+	return filepath.Join(dir, statefile.Audit), nil
 }
 
 // AuditLine is one line of the log.

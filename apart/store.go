@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -61,10 +60,7 @@ var defaultStores sync.Map
 
 // Default returns the current user's store.
 func Default() *Store {
-	path := statefile.Dir()
-	if path != "" {
-		path = filepath.Join(path, "apart.json")
-	}
+	path := statefile.In(statefile.Dir(), statefile.Partings)
 	b, _ := defaultStores.LoadOrStore(path, New(path))
 	return b.(*Store)
 }

@@ -65,7 +65,7 @@ func (a *app) runBundle(ctx context.Context, f config.Flags, o bundleOptions) er
 	if err != nil {
 		return err
 	}
-	audit, err := actions.AuditPath()
+	audit, err := a.state().auditPath()
 	if err != nil {
 		return err
 	}

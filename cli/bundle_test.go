@@ -11,6 +11,7 @@ import (
 )
 
 func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := clusterWithClient(t)
 		dir := t.TempDir()
@@ -33,6 +34,7 @@ func TestARecordingIsBundledWithoutAskingTheServers(t *testing.T) {
 }
 
 func TestABundleSaysWhatItSkippedOfARecording(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile("../testdata/stored/snapshots-v1.jsonl")
 	if err != nil {
 		t.Fatal(err)

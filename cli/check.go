@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
+	"github.com/spf13/cobra"
+
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/model"
-	"github.com/spf13/cobra"
 )
 
 // verdict is what check found, in the terms of monitoring plugins.
@@ -214,7 +214,7 @@ func (a *app) settle(
 		}
 		s = settleAnew(ctx, on.Collector, s)
 	}
-	return diagnosis.Acknowledged(s, actions.DefaultAcks().Of(s)), untraced, nil
+	return diagnosis.Acknowledged(s, a.state().acks().Of(s)), untraced, nil
 }
 
 // errSilent accompanies an exit code when there is nothing more to print.

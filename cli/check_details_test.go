@@ -15,6 +15,7 @@ import (
 )
 
 func TestDetailsFollowAnUnchangedVerdict(t *testing.T) {
+	t.Parallel()
 	path := program.File(t, "config.toml", "[clusters.dead]\nseeds = ['127.0.0.1:1']\n")
 	for _, args := range []string{"dead", "--all dead", "--format nagios dead"} {
 		synctest.Test(t, func(t *testing.T) {

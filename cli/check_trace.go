@@ -31,7 +31,7 @@ func (a *app) traceErrors(ctx context.Context, on *session, s *model.Snapshot) (
 	if len(traced) == 0 {
 		return missed, nil
 	}
-	audit, err := auditOf(on.target)
+	audit, err := a.auditOf(on.target)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -66,9 +67,13 @@ type app struct {
 	settings func() (*config.Target, error)
 
 	inFleet  bool                 // it serves one cluster of several
-	apart    *apart.Store         // of one cluster of a fleet, or of a dry run; nil for that of the process
+	apart    *apart.Store         // of a dry run; nil for that of the state directory
 	onMember func(address string) // set in a fleet; see collector.Options
 	cleanups []func()             // run when the command has finished
+
+	environment *config.Env // nil for that of the process
+	opening     sync.Once
+	opened      stateDir
 }
 
 func run(ctx context.Context, args []string, s streams) int { return (&app{streams: s}).run(ctx, args) }
@@ -76,7 +81,7 @@ func run(ctx context.Context, args []string, s streams) int { return (&app{strea
 func (a *app) run(ctx context.Context, args []string) int {
 	root := a.root() //nolint:contextcheck // a command gets its context when it is executed
 	args = splitSSHFlag(expandPasswordFlag(args))
-	yieldToCluster(root, args) //nolint:contextcheck // likewise
+	a.yieldToCluster(root, args) //nolint:contextcheck // likewise
 	root.SetArgs(args)
 	root.SetIn(a.in)
 	root.SetOut(a.out)
@@ -94,7 +99,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 			a.err = &exitError{exitUsage, err}
 		}
 	}
-	a.warnOfPartings(apart.Default())
+	a.warnOfPartings(a.state().partings)
 	if where, diverted := statefile.Diverted(); diverted {
 		a.warn(where)
 	}
@@ -145,7 +150,7 @@ func (a *app) clusterCommand(f *config.Flags, do func(context.Context) error) fu
 	return func(c *cobra.Command, args []string) error {
 		finishFlags(c.Flags(), f, args)
 		// Not read ahead: an option file may be a pipe, which a target could not read again.
-		a.settings = func() (*config.Target, error) { return config.ResolveGlobal(*f, config.OSEnv()) }
+		a.settings = func() (*config.Target, error) { return config.ResolveGlobal(*f, a.env()) }
 		a.err = do(c.Context())
 		return nil
 	}

@@ -36,6 +36,7 @@ func refuse(_ context.Context, network, _ string) (net.Conn, error) {
 }
 
 func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
+	t.Parallel()
 	toml := program.File(t, "config.toml", "refresh = \"1s\"\n[clusters.shop]\nsedes = [\"a\"]\n")
 	cnf := program.File(t, "my.cnf", "[client]\nuser=lab\n[galeratop\n")
 	for name, c := range map[string]struct {
@@ -78,6 +79,7 @@ func TestAMistakeIsOneLineThatSaysWhatAndWhere(t *testing.T) {
 }
 
 func TestCheckCallsAClusterThatDoesNotAnswerUnknown(t *testing.T) {
+	t.Parallel()
 	address := program.ClosedPort(t)
 	got := program.Command(t, "check", address)
 	if got.Code != 3 || !strings.HasPrefix(got.Out, address+": unknown: ") ||
@@ -88,6 +90,7 @@ func TestCheckCallsAClusterThatDoesNotAnswerUnknown(t *testing.T) {
 
 // A hung server accepts connections but never sends a greeting.
 func TestCheckIsNotOKWhileAMemberHangs(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		const hung = "127.0.0.1:3307"
@@ -109,6 +112,7 @@ func TestCheckIsNotOKWhileAMemberHangs(t *testing.T) {
 }
 
 func TestHelpUsesTheMysqlClientsFlagNames(t *testing.T) {
+	t.Parallel()
 	got := program.Command(t, "--help")
 	got.Out += program.Command(t, "help", "connection").Out
 	for _, word := range []string{"-h", "--host", "-P", "-u", "-p", "--defaults-file", "--login-path", "--ssl-mode", "demo", "config"} {
@@ -122,12 +126,14 @@ func TestHelpUsesTheMysqlClientsFlagNames(t *testing.T) {
 }
 
 func TestManPageAndCompletionsAreThere(t *testing.T) {
+	t.Parallel()
 	if got := program.Command(t, "completion", "bash"); got.Code != 0 || !strings.Contains(got.Out, "galeratop") {
 		t.Errorf("%.200q, exit %d", got.Out, got.Code)
 	}
 }
 
 func TestTheConfigurationIsWrittenFoundAndValidated(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "sub", "config.toml")
 	if got := program.Command(t, "config", "init", "--config", path); got.Code != 0 || !strings.Contains(got.Out, path) {
 		t.Fatalf("init: %+v", got)

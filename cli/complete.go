@@ -13,9 +13,9 @@ import (
 )
 
 // addCompletions teaches the shell the cluster names and flag values of a command and of those below it.
-func addCompletions(c *cobra.Command) {
+func (a *app) addCompletions(c *cobra.Command) {
 	if strings.Contains(c.Use, "CLUSTER") {
-		c.ValidArgsFunction = completeCluster
+		c.ValidArgsFunction = a.completeCluster
 	}
 	for flag, complete := range map[string]cobra.CompletionFunc{
 		"format": completeFormat, "scenario": completeScenario, "theme": completeTheme,
@@ -25,15 +25,15 @@ func addCompletions(c *cobra.Command) {
 		}
 	}
 	for _, below := range c.Commands() {
-		addCompletions(below)
+		a.addCompletions(below)
 	}
 }
 
 // completeCluster offers the configured clusters. It connects to nothing and runs no password_command.
-func completeCluster(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
+func (a *app) completeCluster(c *cobra.Command, args []string, typed string) ([]string, cobra.ShellCompDirective) {
 	file, _ := c.Flags().GetString("config")
 	var names []string
-	if r, err := config.Check(config.OSEnv(), file); err == nil && len(args) == 0 {
+	if r, err := config.Check(a.env(), file); err == nil && len(args) == 0 {
 		for _, cluster := range r.Clusters {
 			names = append(names, cluster.Name)
 		}

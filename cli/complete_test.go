@@ -9,6 +9,7 @@ import (
 )
 
 func TestCompletionKnowsClustersScenariosThemesAndFormats(t *testing.T) {
+	t.Parallel()
 	toml := program.File(t, "config.toml",
 		"[clusters.shop]\nseeds = [\"a\"]\npassword_command = [\"false\"]\n[clusters.blog]\nseeds = [\"b\"]\n")
 	for line, want := range map[string][]string{

@@ -19,7 +19,7 @@ func (a *app) config() *cobra.Command {
 		if file != "" {
 			return file
 		}
-		return config.Path(config.OSEnv())
+		return config.Path(a.env())
 	}
 	c.AddCommand(
 		&cobra.Command{
@@ -48,7 +48,7 @@ func (a *app) config() *cobra.Command {
 }
 
 func (a *app) checkConfig(file string) error {
-	r, err := config.Check(config.OSEnv(), file)
+	r, err := config.Check(a.env(), file)
 	if err != nil {
 		return err
 	}

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/preflight/gather"
@@ -29,11 +31,11 @@ import (
 	"github.com/galeratop/galeratop/ui"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/verify"
-	"github.com/go-sql-driver/mysql"
 )
 
 // consoleSetup configures the console for a live cluster, a demo or a recording.
 type consoleSetup struct {
+	state                                               stateDir
 	cluster, theme, demo, notice                        string
 	interval                                            time.Duration
 	noColor, ascii, bell, readOnly, privacy, production bool
@@ -56,6 +58,7 @@ func (s *session) consoleSetup(
 	inspector := inspect.NewInspector(driver)
 	inspector.ExplainDriver = explain
 	return consoleSetup{
+		state:   s.state,
 		cluster: clusterName(t, s.first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII,
 		bell: t.Bell, readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production,
 		inspector: inspector, driver: driver, hosts: s.hosts, runner: s.runner,
@@ -158,7 +161,7 @@ func (s *consoleSetup) acks() console.Acks {
 	if s.driver == nil {
 		return nil
 	}
-	kept := actions.DefaultAcks()
+	kept := s.state.acks()
 	if s.demo != "" && kept.File.Path != "" {
 		kept.File.Path = filepath.Join(filepath.Dir(kept.File.Path), "demo-acknowledged.json")
 		_ = os.Remove(kept.File.Path) // left over from the previous demo, if any
@@ -172,7 +175,7 @@ func (s *consoleSetup) enableActions(o *console.Options) (notice string) {
 	if s.driver == nil {
 		return ""
 	}
-	path, err := actions.AuditPath()
+	path, err := s.state.auditPath()
 	audit := &actions.Audit{Path: path, ReadOnly: s.readOnly}
 	if err == nil && s.demo != "" {
 		audit = demoAudit(filepath.Dir(path))

@@ -24,6 +24,7 @@ func TestTheConsoleUsesTheRealAuditLogExceptInADemo(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := consoleSetup{
+		state:   new(app).state(),
 		cluster: "shop", production: true, hosts: actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}}},
 		driver: func(string) (*mysql.Config, error) { return mysql.NewConfig(), nil },
 	}

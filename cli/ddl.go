@@ -123,7 +123,7 @@ func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*impact.Report, erro
 	if err != nil {
 		return nil, err
 	}
-	col := collectorOf(t, hostsOf(t))
+	col := a.collectorOf(t, hostsOf(t))
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err

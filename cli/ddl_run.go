@@ -18,7 +18,6 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/schema/ddl/summary"
-	"github.com/galeratop/galeratop/model"
 )
 
 const ddlRunHelp = `
@@ -141,20 +140,4 @@ func runAsItIs(ctx context.Context, w *walkthrough.Walkthrough, o runOptions) er
 	}
 	w.Print("DONE: " + result.Text)
 	return nil
-}
-
-func unfinishedIndex(cluster string) *model.IndexChange {
-	return alter.Standing(ownHistory(cluster), time.Now())
-}
-
-func ownDesyncs(cluster string) []model.OwnDesync { return alter.Desyncs(ownHistory(cluster)) }
-
-// ownHistory reads this user's journal for the diagnosis. A journal that is damaged is reported by any action.
-func ownHistory(cluster string) *actions.History {
-	path, err := actions.AuditPath()
-	if err != nil {
-		return &actions.History{}
-	}
-	h, _ := (&actions.Audit{Path: path}).History(cluster)
-	return h
 }

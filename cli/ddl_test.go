@@ -10,6 +10,7 @@ import (
 )
 
 func TestDDLWithoutAJudgementIsUnknown(t *testing.T) {
+	t.Parallel()
 	for cause, args := range map[string][]string{
 		"either":       nil,
 		"--format":     {"--format", "xml"},
@@ -28,6 +29,7 @@ func TestDDLWithoutAJudgementIsUnknown(t *testing.T) {
 }
 
 func TestDDLEndsWithItsVerdictAndShowsNoSecret(t *testing.T) {
+	t.Parallel()
 	sim := simulate(t, demo.Options{})
 	login := []string{"-u", sim.User(), "--password=" + sim.Password(), sim.Addresses()[0]}
 	for sql, code := range map[string]int{

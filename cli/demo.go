@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/apart"
@@ -18,7 +20,6 @@ import (
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
-	"github.com/spf13/cobra"
 )
 
 type demoFlags struct {
@@ -61,7 +62,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 			return err
 		}
 	}
-	look, err := config.Resolve(ctx, displayFlagsOnly(f), config.OSEnv())
+	look, err := config.Resolve(ctx, displayFlagsOnly(f), a.env())
 	if err != nil {
 		return err
 	}
@@ -80,7 +81,7 @@ func (a *app) runDemo(ctx context.Context, d demoFlags, f config.Flags) error {
 	if d.serve {
 		return a.serveDemo(ctx, sim)
 	}
-	c, setup, stop, err := collectDemo(ctx, d.scenario, sim, look)
+	c, setup, stop, err := a.collectDemo(ctx, d.scenario, sim, look)
 	if err != nil {
 		return err
 	}
@@ -138,7 +139,7 @@ func (d *demoFlags) validate() error {
 	return nil
 }
 
-func collectDemo(
+func (a *app) collectDemo(
 	ctx context.Context, scenario string, sim *demo.Cluster, look *config.Target,
 ) (c *collector.Collector, setup *consoleSetup, stop func(), err error) {
 	o := collector.Options{
@@ -148,7 +149,7 @@ func collectDemo(
 	if sim.InPods() {
 		o.Pods = sim.Pods
 	}
-	s := newSession(look, demoHosts(sim), o, readsAll)
+	s := a.newSession(look, demoHosts(sim), o, readsAll)
 	s.balancers = sim.Balancers
 	if err := s.start(ctx, true); err != nil {
 		return nil, nil, nil, err

@@ -74,7 +74,7 @@ func (a *app) runDoctor(ctx context.Context, f config.Flags, format string) ([]d
 	if err != nil {
 		return nil, err
 	}
-	s := discover(ctx, t)
+	s := a.discover(ctx, t)
 	// A refused login is a result. A host that does not exist is a mistake, which may have a better explanation.
 	if s == nil || !slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return !unresolved(n) }) {
 		if err := startupError(s, t, true); err != nil {
@@ -99,7 +99,7 @@ func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) e
 	if err != nil {
 		return err
 	}
-	all := cmp.Or(discover(ctx, t), &model.Snapshot{}).Nodes
+	all := cmp.Or(a.discover(ctx, t), &model.Snapshot{}).Nodes
 	found := lookup.Where(all, func(n *model.Node) bool { return n.Name == name || t.HostOf(n.Address) == name })
 	if len(found) != 1 {
 		return usage("--sudoers %s: name one of the nodes: %s", name, phrase.Or(lookup.Names(all)))
@@ -114,9 +114,9 @@ func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) e
 }
 
 // discover finds the nodes as the console does. It returns nil if there is no snapshot in time.
-func discover(ctx context.Context, t *config.Target) *model.Snapshot {
+func (a *app) discover(ctx context.Context, t *config.Target) *model.Snapshot {
 	t.Refresh = 500 * time.Millisecond
-	col := collectorOf(t, hostsOf(t))
+	col := a.collectorOf(t, hostsOf(t))
 	ctx, cancel := context.WithCancel(ctx)
 	var running safe.Workers
 	running.Go(func() { col.Run(ctx) })

@@ -11,6 +11,7 @@ import (
 )
 
 func TestExplainPrintsACommandWithoutSecrets(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Password: "hunter2"})
 		explain := func(statement string) program.Outcome {
@@ -35,6 +36,7 @@ func TestExplainPrintsACommandWithoutSecrets(t *testing.T) {
 }
 
 func TestExplainSendsFunctionsOnlyIfAskedAndTakesValues(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Password: "hunter2"})
 		for _, c := range []struct {

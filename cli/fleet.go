@@ -71,7 +71,7 @@ func (c *fleetConfig) connect(ctx context.Context, name string, prompt bool) (*f
 		return nil, err
 	}
 	return &fleet.Source{
-		Feed: s.Collector, Refresh: t.Refresh, Judge: listed(t, actions.DefaultAcks()),
+		Feed: s.Collector, Refresh: t.Refresh, Judge: listed(t, s.state.acks()),
 		Stop: func() { s.stop(); a.close() },
 		Console: func(ctx context.Context, v *fleet.Visit) error {
 			setup := liveSetup(s)

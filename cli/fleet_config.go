@@ -5,9 +5,7 @@ import (
 	"errors"
 	"io"
 	"net"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"sync"
 	"syscall"
@@ -15,10 +13,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -33,7 +29,7 @@ type fleetConfig struct {
 
 // fleetOf returns the clusters that the arguments name, or all.
 func (a *app) fleetOf(ctx context.Context, fs *pflag.FlagSet, f config.Flags) (*fleetConfig, error) {
-	all, err := config.ClusterNames(config.OSEnv(), f.ConfigFile)
+	all, err := config.ClusterNames(a.env(), f.ConfigFile)
 	fs.Visit(func(flag *pflag.Flag) {
 		if _, connects := flag.Annotations[connectionKey]; connects && flag.Name != "config" && flag.Name != "no-defaults" {
 			err = usage("--%s would go to every cluster: set it for each in config.toml", flag.Name)
@@ -52,13 +48,13 @@ func (a *app) fleetOf(ctx context.Context, fs *pflag.FlagSet, f config.Flags) (*
 		if len(f.Args) == 0 || slices.Contains(f.Args, name) {
 			c.names = append(c.names, name)
 		}
-		c.addresses[name] = configuredAddresses(ctx, f, name)
+		c.addresses[name] = a.configuredAddresses(ctx, f, name)
 	}
 	return c, nil
 }
 
-func configuredAddresses(ctx context.Context, f config.Flags, name string) (all []string) {
-	env := config.OSEnv()
+func (a *app) configuredAddresses(ctx context.Context, f config.Flags, name string) (all []string) {
+	env := a.env()
 	env.Run = func(context.Context, []string) ([]byte, error) { return []byte("not asked for"), nil }
 	t, err := config.ResolveAlone(ctx, f, env, name)
 	if err != nil || t.Kube != nil {
@@ -77,12 +73,13 @@ var errNeedsPassword = errors.New("it asks for a password: open it, or set passw
 
 // open resolves a cluster. It shares nothing with the others, as if it had a process of its own. Close the app afterwards.
 func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*app, *config.Target, error) {
-	env := config.OSEnv()
+	env := c.app.env()
+	get := env.Get
 	env.Get = func(variable string) string {
 		if variable == "MYSQL_PWD" { // nothing says which cluster it is for
 			return ""
 		}
-		return os.Getenv(variable)
+		return get(variable)
 	}
 	if !prompt {
 		env.Run = runWithoutTerminal
@@ -101,10 +98,7 @@ func (c *fleetConfig) open(ctx context.Context, name string, prompt bool) (*app,
 		}
 		t.SetPassword(password)
 	}
-	own := &app{streams: streams{in: c.app.in, out: c.app.out, err: io.Discard}, inFleet: true, apart: apart.New("")}
-	if dir := statefile.Dir(); dir != "" {
-		own.apart = apart.New(filepath.Join(dir, "apart.json"))
-	}
+	own := &app{streams: streams{in: c.app.in, out: c.app.out, err: io.Discard}, inFleet: true, environment: &env}
 	var members sync.Map
 	t.Dial = c.dialer(name, t, &members)
 	own.onMember = func(address string) {

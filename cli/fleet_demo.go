@@ -33,7 +33,7 @@ func (a *app) demoSource(ctx context.Context, o demo.Options, t *config.Target, 
 	if err != nil {
 		return nil, err
 	}
-	col, setup, stop, err := collectDemo(ctx, o.Scenario, sim, t)
+	col, setup, stop, err := a.collectDemo(ctx, o.Scenario, sim, t)
 	if err != nil {
 		_ = sim.Close()
 		return nil, err

@@ -32,6 +32,7 @@ func mixedFleet(t *testing.T, sim *demo.Cluster) string {
 }
 
 func TestAClusterThatFailsCostsOnlyItsOwnRow(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"check", "report"} {
 		synctest.Test(t, func(t *testing.T) {
 			sim := simulate(t, demo.Options{Threads: 2})
@@ -55,6 +56,7 @@ func TestAClusterThatFailsCostsOnlyItsOwnRow(t *testing.T) {
 }
 
 func TestCheckAllHasALineForEachCluster(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 2})
 		for args, want := range map[string][2]int{
@@ -92,6 +94,7 @@ func TestNoPasswordGoesToAnotherCluster(t *testing.T) {
 }
 
 func TestTwoEntriesMayLeadToOneCluster(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const section = "[clusters.%s]\nseeds = [%q]\nuser = %q\npassword = %q\n"
 		sim := simulate(t, demo.Options{Threads: 2})
@@ -105,6 +108,7 @@ func TestTwoEntriesMayLeadToOneCluster(t *testing.T) {
 }
 
 func TestAMistakeInOneSectionBlocksOnlyItsCluster(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 2})
 		for name, want := range map[string]struct {

@@ -36,6 +36,7 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 }
 
 func TestHelpFitsTwoScreens(t *testing.T) {
+	t.Parallel()
 	before := manual.Files
 	t.Cleanup(func() { manual.Files = before })
 	manual.Files = os.DirFS("..")
@@ -65,6 +66,7 @@ func TestEachCommandHasOneLineInTheHelpAndAPageThatShowsIt(t *testing.T) {
 }
 
 func TestHelpPrintsPagesOfTheManual(t *testing.T) {
+	t.Parallel()
 	before := manual.Files
 	t.Cleanup(func() { manual.Files = before })
 	manual.Files = fstest.MapFS{
@@ -93,6 +95,7 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 }
 
 func TestHelpLeadsFromWordsToTheirSection(t *testing.T) {
+	t.Parallel()
 	before := manual.Files
 	t.Cleanup(func() { manual.Files = before })
 	const section, topic = "## What is flow control?\n", "recover#what-is-flow-control"
@@ -107,6 +110,7 @@ func TestHelpLeadsFromWordsToTheirSection(t *testing.T) {
 }
 
 func TestManPageHasItsSectionsAndSpellsFlagsAsTyped(t *testing.T) {
+	t.Parallel()
 	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(program.Command(t, "man").Out)
 	for _, want := range []string{
 		".SH KEYS", ".SH FILES", ".SH EXAMPLES", ".SH EXIT STATUS",

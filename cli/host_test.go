@@ -8,6 +8,7 @@ import (
 )
 
 func TestConfigCheckShowsWhatWouldBeRunForEachNode(t *testing.T) {
+	t.Parallel()
 	toml := program.File(t, "config.toml", `[clusters.shop]
 seeds = ["db1.shop", "10.0.0.12:3307"]
 host_names = { "10.0.0.12" = "galera-1" }

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/serving/serve"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
@@ -14,9 +15,13 @@ import (
 func init() {
 	inprocess.New = inProcess
 	inprocess.HostsOf = hostsOf
-	inprocess.CollectorOf = collectorOf
+	inprocess.CollectorOf = func(t *config.Target, h actions.Hosts) *collector.Collector {
+		return new(app).collectorOf(t, h)
+	}
 	inprocess.Start = start
-	inprocess.MemberPoller = memberPoller
+	inprocess.MemberPoller = func(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
+		return new(app).memberPoller(t)
+	}
 	inprocess.PerfData = perfData
 	inprocess.CheckCode = func(s *model.Snapshot) int { return verdictOf(s, &config.Target{}).code }
 	inprocess.ExitCode = func(err error) (int, bool) {
@@ -28,7 +33,7 @@ func init() {
 }
 
 func inProcess(s inprocess.Setup) *inprocess.App {
-	a := &app{streams: streams{s.In, s.Out, s.Err}, dial: s.Dial}
+	a := &app{streams: streams{s.In, s.Out, s.Err}, dial: s.Dial, environment: s.Env}
 	p := &inprocess.App{
 		Run: a.run, Close: a.close, Target: a.target,
 		ProcedureTarget: a.procedureTarget, Walkthrough: a.startWalkthrough,

@@ -16,6 +16,7 @@ import (
 )
 
 func TestASpaceAfterDashPNeitherShowsNorDialsThePassword(t *testing.T) {
+	t.Parallel()
 	toml := program.File(t, "config.toml", "[clusters.shop]\nseeds = ['127.0.0.1:1']\n")
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 		t.Errorf("%s is dialled", address)
@@ -30,6 +31,7 @@ func TestASpaceAfterDashPNeitherShowsNorDialsThePassword(t *testing.T) {
 }
 
 func TestAPasswordInAnAddressIsTakenOutOfTheProcessList(t *testing.T) {
+	t.Parallel()
 	for _, arg := range []string{"mysql://u:hunter2@a", "--host=u:hunter2@tcp(a)/", "jdbc:mariadb://a/?password=hunter2"} {
 		argv := []string{"galeratop", "--", string([]byte(arg))}
 		if args := takeArgs(argv); args[1] != arg || strings.Contains(argv[2], "hunter2") {
@@ -81,7 +83,7 @@ func TestAMistypedCommandIsSuggestedUnlessItIsAHost(t *testing.T) {
 		root.PersistentFlags().BoolP("help", "?", false, "")
 		root.AddCommand((&app{}).root().Commands()...)
 		connectFlags(root.Flags(), &f)
-		suggestCommands(root, &f, lookup)
+		new(app).suggestCommands(root, &f, lookup)
 		root.SetOut(io.Discard)
 		root.SetErr(io.Discard)
 		root.SetArgs(expandPasswordFlag(append([]string{"--config", toml}, strings.Fields(line)...)))

@@ -10,7 +10,7 @@ import (
 
 // persistLayouts loads and saves the user's table layouts per cluster. A demo always starts with the defaults.
 func (s *consoleSetup) persistLayouts(o *console.Options) {
-	dir := statefile.Dir()
+	dir := s.state.path
 	if s.demo != "" || s.cluster == "" || dir == "" {
 		return
 	}

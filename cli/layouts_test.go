@@ -8,8 +8,9 @@ import (
 )
 
 func TestListsAreRememberedForTheirClusterAndNotForADemo(t *testing.T) {
-	t.Setenv("XDG_STATE_HOME", t.TempDir())
+	state := stateDir{path: t.TempDir()}
 	opened := func(s consoleSetup) (o console.Options) {
+		s.state = state
 		s.persistLayouts(&o)
 		return o
 	}

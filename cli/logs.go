@@ -66,7 +66,7 @@ func (a *app) runLogs(ctx context.Context, f config.Flags, o *logsOptions) (err 
 		return usage("--until %s: %w", o.until, err)
 	}
 	find := a.logsOfFiles
-	if f.Kube != "" || f.SSH || namesCluster(&f) {
+	if f.Kube != "" || f.SSH || a.namesCluster(&f) {
 		find = a.logsOfCluster
 	}
 	sources, err := find(ctx, f, o.zones, &wish)
@@ -100,11 +100,11 @@ func (a *app) warnOfSkipped(account *timeline.Account) {
 
 // namesCluster reports whether the only argument is a configured cluster. Nothing else is connected to: a mistyped file
 // name must not be taken for a host.
-func namesCluster(f *config.Flags) bool {
+func (a *app) namesCluster(f *config.Flags) bool {
 	if len(f.Args) != 1 {
 		return false
 	}
-	report, err := config.Check(config.OSEnv(), f.ConfigFile)
+	report, err := config.Check(a.env(), f.ConfigFile)
 	if err != nil { // which resolving the cluster reports, unless this is a file
 		_, path := timeline.SplitArgument(f.Args[0])
 		_, missing := os.Stat(path)
@@ -142,7 +142,7 @@ func (a *app) logsOfCluster(ctx context.Context, f config.Flags, zones []string,
 	if err != nil {
 		return nil, err
 	}
-	hosts, s, err := membersWithHosts(ctx, t, "logs")
+	hosts, s, err := a.membersWithHosts(ctx, t, "logs")
 	if err != nil {
 		return nil, err
 	}
@@ -150,7 +150,7 @@ func (a *app) logsOfCluster(ctx context.Context, f config.Flags, zones []string,
 	redactor := privacy.NewRedactor()
 	redactor.Learn(s)
 	wish.Redact = redactor.LogLine
-	if path, err := actions.AuditPath(); err == nil {
+	if path, err := a.state().auditPath(); err == nil {
 		wish.Kills = ownKills(&actions.Audit{Path: path}, clusterName(t, s))
 	}
 	sources := fetchLogs(ctx, hosts, s, wish)

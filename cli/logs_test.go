@@ -28,6 +28,7 @@ func accountOf(t *testing.T, got program.Outcome) (a timeline.Account) {
 }
 
 func TestLogsReadsAFolderWithoutAskingAServer(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Dir(program.File(t, "db1.err", failedStart))
 	for name, text := range map[string]string{"db2.err": failedStart, "notes.txt": "call me\n", "t.ibd": failedStart} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
@@ -47,6 +48,7 @@ func TestLogsReadsAFolderWithoutAskingAServer(t *testing.T) {
 }
 
 func TestAMistakeWithLogsIsOneLine(t *testing.T) {
+	t.Parallel()
 	log := program.File(t, "db1.err", failedStart)
 	config := program.File(t, "config.toml", "[clusters.shop]\nseeds = [\"127.0.0.1:1\"]\n")
 	for names, args := range map[string][]string{

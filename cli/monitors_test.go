@@ -14,6 +14,7 @@ import (
 )
 
 func TestCheckSeesWhereProxySQLAndMaxScaleSendWrites(t *testing.T) {
+	t.Parallel()
 	sim := simulate(t, demo.Options{Threads: 4, Seed: 1})
 	at := sim.Addresses()
 	proxy := standin.StartProxySQL(t, standin.RemoteAdmin, standin.GaleraTables(at...))

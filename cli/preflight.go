@@ -14,6 +14,8 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/preflight"
 	"github.com/galeratop/galeratop/actions/preflight/gather"
@@ -23,7 +25,6 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/spf13/cobra"
 )
 
 type preflightFlags struct {
@@ -122,7 +123,7 @@ func (a *app) aimPreflight(ctx context.Context, f *preflightFlags, o *gather.Opt
 	case err == nil && t.Kube != nil:
 		return nil, usage("preflight judges the host that it runs on, not the pods of %s: use galeratop check, or galeratop recover", t.Kube)
 	case err == nil && f.connect.SSH && len(f.connect.Args) == 1:
-		return t, overSSH(ctx, o, t)
+		return t, a.overSSH(ctx, o, t)
 	case err != nil && (f.explicit || f.container != ""):
 		return nil, err
 	case err != nil:
@@ -132,7 +133,7 @@ func (a *app) aimPreflight(ctx context.Context, f *preflightFlags, o *gather.Opt
 		if f.explicit && len(f.connect.Args) > 0 {
 			o.Known = slices.DeleteFunc(slices.Concat(t.Seeds, t.Expected), filepath.IsAbs)
 		}
-		o.Query = memberPoller(t)
+		o.Query = a.memberPoller(t)
 		o.Read = hostReader(t)
 		o.Hosts, o.Driver = new(hostsOf(t)), t.Driver
 		o.ByHand = len(t.Service[string(host.Start)]) == 0
@@ -183,9 +184,9 @@ func inContainer(ctx context.Context, o *gather.Options, t *config.Target, name 
 }
 
 // overSSH turns the options to the host that --ssh names.
-func overSSH(ctx context.Context, o *gather.Options, t *config.Target) error {
+func (a *app) overSSH(ctx context.Context, o *gather.Options, t *config.Target) error {
 	o.Transport, o.Host, o.Environ = wayOf(t), t.HostOf(t.Seeds[0]), nil
-	poll, seeds := memberPoller(t), t.Seeds
+	poll, seeds := a.memberPoller(t), t.Seeds
 	o.Query = func(ctx context.Context, _ []string) (*model.Snapshot, string) { return poll(ctx, seeds) }
 	o.Read, o.Hosts, o.Driver = hostReader(t), new(hostsOf(t)), t.Driver
 	id, err := remote.Identify(ctx, o.Transport, o.Host, host.Facts{DefaultsFile: o.DefaultsFile})
@@ -197,10 +198,10 @@ func overSSH(ctx context.Context, o *gather.Options, t *config.Target) error {
 }
 
 // memberPoller returns a function that polls the members with the target's account.
-func memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
+func (a *app) memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
 	return func(ctx context.Context, seeds []string) (*model.Snapshot, string) {
 		t.Seeds, t.Refresh = seeds, 500*time.Millisecond
-		col := collectorOf(t, hostsOf(t))
+		col := a.collectorOf(t, hostsOf(t))
 		col.Demand(model.SubjectVariables | model.SubjectMembers)
 		s, stop, err := start(ctx, col, t, true)
 		if err != nil {

@@ -15,8 +15,8 @@ import (
 )
 
 // auditOf returns the audit log for actions on a target.
-func auditOf(t *config.Target) (*actions.Audit, error) {
-	path, err := actions.AuditPath()
+func (a *app) auditOf(t *config.Target) (*actions.Audit, error) {
+	path, err := a.state().auditPath()
 	if err != nil {
 		return nil, err
 	}
@@ -33,7 +33,7 @@ func (a *app) procedureTarget(ctx context.Context, f config.Flags) (*config.Targ
 		return nil, nil, err
 	}
 	t.Refresh = procedureRefresh
-	audit, err := auditOf(t)
+	audit, err := a.auditOf(t)
 	return t, audit, err
 }
 

@@ -10,7 +10,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/cli/walkthrough"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/process/safe"
@@ -94,7 +93,7 @@ func (a *app) recoverTarget(ctx context.Context, t *config.Target, hosts actions
 	hosts.CopyDir = strings.TrimRight(o.copyDir, "/")
 	supposes := o.dry && o.keep != nil
 	if supposes {
-		a.apart = apart.Default().Scratch()
+		a.apart = a.state().partings.Scratch()
 	}
 	w, stop, err := a.startWalkthrough(ctx, t, hosts, audit, o.dry || o.keep != nil, 0)
 	if err != nil {

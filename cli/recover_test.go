@@ -12,6 +12,7 @@ import (
 )
 
 func TestRecoverNeedsATerminalOrADryRun(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		args []string
 		code int
@@ -34,6 +35,7 @@ func TestRecoverNeedsATerminalOrADryRun(t *testing.T) {
 }
 
 func TestADryRunOfAClusterThatIsDownSaysWhatToDoByHand(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		a, b := "127.0.0.1:43306", "127.0.0.1:43307"
 		path := program.File(t, "config.toml", "[clusters.shop]\nseeds = [\""+a+"\", \""+b+"\"]\n")

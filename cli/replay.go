@@ -69,6 +69,7 @@ func (a *app) runReplay(ctx context.Context, f config.Flags, since *timeFlag, lo
 	safe.Go(func() { p.Run(ctx) })
 	before := func(context.Context) iter.Seq[*model.Snapshot] { return p.Before(backfillSpan) }
 	return a.console(ctx, p, consoleSetup{
+		state:    a.state(),
 		interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII, bell: t.Bell, readOnly: true, privacy: t.Privacy, past: before, notice: model.Printable(notice, 200),
 	})
 }

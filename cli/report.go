@@ -161,7 +161,7 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 	inspector := inspect.NewInspector(t.Driver)
 	inspector.ExplainDriver = t.ExplainDriver()
 	gather.Plans(ctx, inspector, s, found.Queries)
-	r := report.Of(redactorFor(t)(diagnosis.Acknowledged(s, actions.DefaultAcks().Of(s))))
+	r := report.Of(redactorFor(t)(diagnosis.Acknowledged(s, a.state().acks().Of(s))))
 	r.Cluster, r.Checked, r.Took = name, *found, time.Since(began)
 	r.Limit(t.Limits)
 	return r, nil

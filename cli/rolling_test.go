@@ -24,6 +24,7 @@ import (
 )
 
 func TestRollingAsksForTheNameAtATerminal(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		args []string
 		code int

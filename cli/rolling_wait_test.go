@@ -14,6 +14,7 @@ import (
 )
 
 func TestWaitingForANodeRejectsFlagsThatItWouldIgnore(t *testing.T) {
+	t.Parallel()
 	for _, flags := range [][]string{
 		{"--wait-stoppable", "", "--dry-run"},
 		{"--wait-stoppable", "db1", "--abort"},
@@ -28,6 +29,7 @@ func TestWaitingForANodeRejectsFlagsThatItWouldIgnore(t *testing.T) {
 }
 
 func TestWaitingForANodeThatNobodyReachesEndsWithANo(t *testing.T) {
+	t.Parallel()
 	got := program.Command(t, "rolling", "--wait-stoppable", "db1", "--timeout", "300ms", program.ClosedPort(t))
 	if got.Code != exitRefused || got.Out != "" {
 		t.Errorf("%+v", got)

@@ -5,10 +5,11 @@ import (
 	"net"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/verify"
-	"github.com/spf13/cobra"
 )
 
 // root runs the live console and is the parent of all other commands.
@@ -40,8 +41,8 @@ func (a *app) root() *cobra.Command {
 	root.AddCommand(a.doctor(), a.logs(), a.serve(), a.man(), a.ddl(), a.explain(), a.fleet())
 	root.AddCommand(a.top(), a.writes(), a.salvage())
 	addHelp(root)
-	addCompletions(root)
-	suggestCommands(root, &f, net.DefaultResolver.LookupHost)
+	a.addCompletions(root)
+	a.suggestCommands(root, &f, net.DefaultResolver.LookupHost)
 	return root
 }
 

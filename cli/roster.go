@@ -59,7 +59,7 @@ func (a *app) rosterCommand(c *cobra.Command, edit rosterEdit, outcome string) *
 	var cluster string
 	c.Flags().StringVar(&cluster, "cluster", "", "wsrep_cluster_name, if several clusters have such a node")
 	c.RunE = a.command(func(ctx context.Context, names []string) error {
-		file := roster.Default()
+		file := a.state().roster()
 		if len(names) == 0 {
 			return a.listRemembered(file, cluster)
 		}

@@ -10,14 +10,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
-	"github.com/spf13/cobra"
 )
 
 const salvageHelp = `salvage turns the writes that a split brain has lost into files for you to review.
@@ -124,9 +124,9 @@ func (a *app) lostWrites(ctx context.Context, f *config.Flags, o *salvageOptions
 	if o.lost != nil {
 		return compareCopies(ctx, o)
 	}
-	dir := salvage.Dir(statefile.Dir())
+	dir := salvage.Dir(a.state().path)
 	paths := salvage.Files(dir)
-	if len(f.Args) > 0 && namesFiles(&config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
+	if len(f.Args) > 0 && a.namesFiles(&config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
 		paths, f.Args = f.Args[:1], f.Args[1:]
 	}
 	if len(paths) == 0 {
@@ -157,7 +157,7 @@ func (a *app) defineTables(ctx context.Context, f *config.Flags, saved *salvage.
 	if err != nil {
 		return err
 	}
-	s, stop, err := start(ctx, quietCollector(t), t, false)
+	s, stop, err := start(ctx, a.quietCollector(t), t, false)
 	if err != nil {
 		return err
 	}

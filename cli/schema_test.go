@@ -119,6 +119,7 @@ func (c comments) describe(s *jsonschema.Schema, t reflect.Type) {
 }
 
 func TestTheSchemaMatchesRealSnapshots(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		want, err := json.MarshalIndent(snapshotSchema(t), "", " ")
 		if err != nil {

@@ -10,11 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/internal/serving/serve"
 	"github.com/galeratop/galeratop/model"
 )
@@ -72,9 +70,9 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	if err != nil {
 		return usage("%v", err)
 	}
-	o.Log, o.Memory.Path, o.Apart = a.out, writerFile(t), apart.Default()
+	o.Log, o.Memory.Path, o.Apart = a.out, a.writerFile(t), a.state().partings
 	t.Refresh = min(t.Refresh, slowestServeRefresh)
-	col := collectorOf(t, hostsOf(t))
+	col := a.collectorOf(t, hostsOf(t))
 	col.Demand(model.SubjectLiveVariables)
 	// Unlike other commands, it goes on whatever the servers say: a refused password may be put right on their side.
 	done := make(chan struct{})
@@ -88,8 +86,8 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 }
 
 // writerFile returns where the cluster's writer is remembered, or "".
-func writerFile(t *config.Target) string {
-	dir := statefile.Dir()
+func (a *app) writerFile(t *config.Target) string {
+	dir := a.state().path
 	if dir == "" {
 		return ""
 	}

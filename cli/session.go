@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/config"
@@ -18,12 +17,14 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// session is a command's work on one cluster, real or simulated. It owns the collector, the runner and their shutdown.
+// session is a command's work on one cluster, real or simulated. It owns the collector, the runner, the state
+// directory and the shutdown.
 type session struct {
 	*collector.Collector
 	target  *config.Target
 	hosts   actions.Hosts
 	options collector.Options
+	state   stateDir
 	// balancers returns the clients for actions. The collector closes its own.
 	balancers func() []balancer.Client
 
@@ -40,7 +41,7 @@ const (
 	readsAll                        // it also follows up on symptoms
 )
 
-func newSession(t *config.Target, hosts actions.Hosts, o collector.Options, reads hostReads) *session {
+func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Options, reads hostReads) *session {
 	if hosts.Known() || hosts.Manager != nil {
 		o.Manager = hosts.ManagerOf
 	}
@@ -54,21 +55,23 @@ func newSession(t *config.Target, hosts actions.Hosts, o collector.Options, read
 		o.FollowLog = hosts.LogNews
 	}
 	if reads == readsAll {
-		o.FollowUps = &look.Looker{Hosts: hosts, Driver: o.Driver, History: ownHistory}
+		o.FollowUps = &look.Looker{Hosts: hosts, Driver: o.Driver, History: a.state().history}
 	}
 	balancers := func() []balancer.Client { return balancersOf(t) }
-	return &session{Collector: collector.New(o), target: t, hosts: hosts, options: o, balancers: balancers}
+	return &session{
+		Collector: collector.New(o), target: t, hosts: hosts, options: o, state: a.state(), balancers: balancers,
+	}
 }
 
 func (a *app) session(t *config.Target, hosts actions.Hosts, reads hostReads) *session {
-	o := collectorOptions(t, hosts)
+	o := a.collectorOptions(t, hosts)
 	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
-	return newSession(t, hosts, o, reads)
+	return a.newSession(t, hosts, o, reads)
 }
 
 // collectorOf is for a command that changes nothing.
-func collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
-	return newSession(t, hosts, collectorOptions(t, hosts), readsLogs).Collector
+func (a *app) collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
+	return a.newSession(t, hosts, a.collectorOptions(t, hosts), readsLogs).Collector
 }
 
 // watcher is collectorOf for commands that show or judge the load.
@@ -76,7 +79,7 @@ func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collecto
 	return a.session(t, hosts, readsAll).Collector
 }
 
-func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
+func (a *app) collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	backups := source.Sources{
 		Driver: t.Driver, Hosts: hosts, Dir: t.BackupDir, Stamp: t.BackupStamp, Operator: t.OperatorBackups,
 		Expected: t.BackupMaxAge > 0,
@@ -84,9 +87,10 @@ func collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {
 	o := collector.Options{
 		Cluster: t.Cluster, Seeds: t.Seeds, Expected: t.Expected, Named: slices.Sorted(maps.Keys(t.AddressMap)),
 		Interval: t.Refresh, Driver: t.Driver,
-		Roster: roster.Default(), Apart: apart.Default(), Announced: t.Announced(), Limits: t.Limits,
+		Roster: a.state().roster(), Apart: a.state().partings, Announced: t.Announced(), Limits: t.Limits,
 		Balancers:   balancersOf(t),
-		IndexChange: unfinishedIndex, OwnDesyncs: ownDesyncs, Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
+		IndexChange: a.state().unfinishedIndex, OwnDesyncs: a.state().desyncs,
+		Backups: backups.Read, BackupMaxAge: t.BackupMaxAge,
 		Tunnel: t.Tunnel, Identify: identifier(t, hosts),
 	}
 	if t.Site != nil {

@@ -19,8 +19,8 @@ import (
 var fileName = regexp.MustCompile(`/|^-$|\.(log|txt|gtr|gtw|jsonl?|gz|bz2|zst|xz|cache)([.-]\d+)?$`)
 
 // namesFiles reports whether the arguments are files, rather than hosts or a cluster.
-func namesFiles(f *config.Flags) bool {
-	if f.Kube != "" || f.SSH || namesCluster(f) {
+func (a *app) namesFiles(f *config.Flags) bool {
+	if f.Kube != "" || f.SSH || a.namesCluster(f) {
 		return false
 	}
 	return slices.ContainsFunc(f.Args, func(argument string) bool {
@@ -33,25 +33,25 @@ func namesFiles(f *config.Flags) bool {
 }
 
 // quietCollector returns a collector that reads no logs.
-func quietCollector(t *config.Target) *collector.Collector {
-	o := collectorOptions(t, actions.Hosts{})
+func (a *app) quietCollector(t *config.Target) *collector.Collector {
+	o := a.collectorOptions(t, actions.Hosts{})
 	o.Identify = identifier(t, hostsOf(t))
-	return newSession(t, actions.Hosts{}, o, readsLogs).Collector
+	return a.newSession(t, actions.Hosts{}, o, readsLogs).Collector
 }
 
 // membersWithHosts finds the nodes and their variables, for a command that fetches files from their hosts.
-func membersWithHosts(ctx context.Context, t *config.Target, files string) (*actions.Hosts, *model.Snapshot, error) {
+func (a *app) membersWithHosts(ctx context.Context, t *config.Target, files string) (*actions.Hosts, *model.Snapshot, error) {
 	hosts := hostsOf(t)
 	if !hosts.Known() {
 		const text = "%s has no host_command, so its %s cannot be fetched: add --ssh, or name copies of them"
 		return nil, nil, usage(text, cmp.Or(t.Cluster, "the cluster"), files)
 	}
-	s, err := findMembers(ctx, t)
+	s, err := a.findMembers(ctx, t)
 	return &hosts, s, err
 }
 
-func findMembers(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
-	col := quietCollector(t)
+func (a *app) findMembers(ctx context.Context, t *config.Target) (*model.Snapshot, error) {
+	col := a.quietCollector(t)
 	col.Demand(model.SubjectVariables)
 	first, stop, err := start(ctx, col, t, true)
 	if err != nil {

@@ -20,7 +20,7 @@ import (
 
 // target resolves the flags, prints warnings, and prompts for the password if needed.
 func (a *app) target(ctx context.Context, f config.Flags) (*config.Target, error) {
-	t, err := config.Resolve(ctx, f, config.OSEnv())
+	t, err := config.Resolve(ctx, f, a.env())
 	if err != nil {
 		return nil, err
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/ranking"
@@ -14,7 +16,6 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/record"
 	"github.com/galeratop/galeratop/topsql"
-	"github.com/spf13/cobra"
 )
 
 const topHelp = `top ranks statements by their total time, as the Top queries pane does.
@@ -79,7 +80,7 @@ func (a *app) runTop(ctx context.Context, f config.Flags, o *topOptions) error {
 // rank chooses the source.
 func (a *app) rank(ctx context.Context, f *config.Flags, o *topOptions) (*ranking.Ranking, error) {
 	past := o.slowLog || cmp.Or(o.since.text, o.until.text, o.compare.text) != ""
-	files := namesFiles(f)
+	files := a.namesFiles(f)
 	switch {
 	case o.period != 0 && (past || files):
 		return nil, usage("--for watches a cluster from now on; for the past, use --since and --until")
@@ -99,7 +100,7 @@ func (a *app) rank(ctx context.Context, f *config.Flags, o *topOptions) (*rankin
 }
 
 func (a *app) rankNow(ctx context.Context, t *config.Target, period time.Duration) (*ranking.Ranking, error) {
-	col := quietCollector(t)
+	col := a.quietCollector(t)
 	col.Demand(ranking.Demand)
 	col.SetInterval(time.Second)
 	_, stop, err := start(ctx, col, t, false)

@@ -68,7 +68,7 @@ func (a *app) rankFiles(ctx context.Context, paths []string, o *topOptions) (*ra
 func (a *app) rankLogsOnHosts(
 	ctx context.Context, f *config.Flags, t *config.Target, o *topOptions,
 ) (*ranking.Ranking, error) {
-	s, err := findMembers(ctx, t)
+	s, err := a.findMembers(ctx, t)
 	if err != nil {
 		return nil, err
 	}

@@ -14,6 +14,7 @@ import (
 )
 
 func TestTopRanksAClusterAndItsRecording(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim, path := simulate(t, demo.Options{Scenario: "bad-deployment"}), filepath.Join(t.TempDir(), "a.gtr")
 		time.Sleep(30 * time.Second)
@@ -37,7 +38,7 @@ func TestAClusterWithTheNameOfALaterCommandStillOpens(t *testing.T) {
 		path := program.File(t, "config.toml", "[clusters."+name+"]\nseeds = ['127.0.0.1:1']\n")
 		for line, opens := range map[string]bool{name: true, "--ascii " + name: true, name + " " + name: false} {
 			root, args := new(app).root(), append(strings.Fields(line), "--config", path)
-			yieldToCluster(root, args)
+			new(app).yieldToCluster(root, args)
 			if c, _, _ := root.Find(args); (c == root) != opens {
 				t.Errorf("%s runs %s", line, c.Name())
 			}

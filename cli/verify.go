@@ -87,7 +87,7 @@ func (a *app) runVerify(ctx context.Context, f config.Flags, o verifyOptions) (i
 		return verifyCode(result), err
 	}
 	t.Refresh = procedureRefresh
-	audit, err := auditOf(t)
+	audit, err := a.auditOf(t)
 	if err != nil {
 		return 0, err
 	}
@@ -112,7 +112,7 @@ func verifyCode(r *verify.Result) int {
 // compare runs the comparison alongside a collector. It also returns the latest snapshot.
 func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*verify.Result, *model.Snapshot, error) {
 	hosts := hostsOf(t)
-	col := collectorOf(t, hosts)
+	col := a.collectorOf(t, hosts)
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, nil, err
@@ -147,7 +147,7 @@ func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*
 		a.warn("the progress cannot be saved: " + kept.Err.Error())
 	}
 	s = col.Await(ctx)
-	if err := recordComparison(apart.Default(), s, result); err != nil {
+	if err := recordComparison(a.state().partings, s, result); err != nil {
 		a.warn("check and recover will not know of this result: " + err.Error())
 	}
 	return result, s, nil

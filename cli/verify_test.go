@@ -76,6 +76,7 @@ func TestTheResultOfAComparisonBeginsWithTheAnswer(t *testing.T) {
 }
 
 func TestTheRowsOfTheDemoCanBeCompared(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		args := []string{"verify", "--fast", "--json", "-u", sim.User(), "--password=" + sim.Password()}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
@@ -49,7 +48,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 	defer stop()
 	hook := a.startFindingHook(ctx, t.OnFinding)
 	defer hook.stop()
-	shown, acks := redactorFor(t), actions.DefaultAcks()
+	shown, acks := redactorFor(t), a.state().acks()
 	var w debouncer
 	for {
 		select {

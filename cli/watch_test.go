@@ -164,6 +164,7 @@ func TestWatchPrintsANewVerdictWhenANodeCrashes(t *testing.T) {
 }
 
 func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		got := program.CommandWithDialer(t, sim.Dial, "check", "--format", "nagios", "-u", sim.User(),
@@ -197,6 +198,7 @@ func TestPerformanceDataIsWhatAPluginPrints(t *testing.T) {
 var performanceForm = regexp.MustCompile(`^[a-z_]+=-?[0-9.]+(s|us|ms|%|B|KB|MB|TB|c)?(;[0-9.]*){0,4}$`)
 
 func TestACheckThatRunsOutOfTimeIsUnknown(t *testing.T) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		sim := simulate(t, demo.Options{Threads: 1, Seed: 1})
 		// A verdict takes three samples, half a second apart.

@@ -6,11 +6,12 @@ import (
 	"io"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
-	"github.com/spf13/cobra"
 )
 
 const writesHelp = `writes lists transactions, rows and bytes by node, table and statement. It shows no values.
@@ -64,7 +65,7 @@ func (a *app) runWrites(ctx context.Context, f config.Flags, o *writesOptions) e
 		return usage("--rows-of %d: give a seqno, as writes lists them", o.rowsOf)
 	}
 	read := a.writesOfCluster
-	if namesFiles(&f) {
+	if a.namesFiles(&f) {
 		read = writesOfFiles
 	}
 	sum, err := read(ctx, &f, o)
@@ -90,7 +91,7 @@ func (a *app) printRows(ctx context.Context, f *config.Flags, o *writesOptions, 
 		a.warn("some of its rows are missing: " + o.chosen[0].Undecoded)
 	}
 	saved := &salvage.Saved{Lost: &sides.Side{Transactions: o.chosen}, Kept: &sides.Side{}}
-	if namesFiles(f) {
+	if a.namesFiles(f) {
 		f.Args = nil
 	}
 	if namesServers(f) {
@@ -154,7 +155,7 @@ func (a *app) writesOfCluster(ctx context.Context, f *config.Flags, o *writesOpt
 	if err != nil {
 		return nil, err
 	}
-	hosts, s, err := membersWithHosts(ctx, t, "gcache files")
+	hosts, s, err := a.membersWithHosts(ctx, t, "gcache files")
 	if err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package verify
 
 import (
 	"maps"
-	"path/filepath"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/process/statefile"
@@ -18,9 +17,7 @@ type Store struct {
 // StoreOf returns the store for a cluster and the requested table patterns.
 func StoreOf(cluster string, tables []string) *Store {
 	s := &Store{name: strings.Join(append([]string{cluster}, tables...), " ")}
-	if dir := statefile.Dir(); dir != "" {
-		s.file.Path = filepath.Join(dir, "comparisons.json")
-	}
+	s.file.Path = statefile.In(statefile.Dir(), "comparisons.json")
 	return s
 }
 

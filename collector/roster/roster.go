@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"net"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -17,11 +16,7 @@ type File = statefile.File[Clusters]
 
 // Default returns the current user's file, or the zero value if there is no state directory.
 func Default() File {
-	dir := statefile.Dir()
-	if dir == "" {
-		return File{}
-	}
-	return File{Path: filepath.Join(dir, "members.json")}
+	return File{Path: statefile.In(statefile.Dir(), statefile.Members)}
 }
 
 // Plain is the cluster name used for a replication topology without Galera.

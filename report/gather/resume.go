@@ -1,7 +1,6 @@
 package gather
 
 import (
-	"path/filepath"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/process/statefile"
@@ -16,9 +15,7 @@ type Unfinished struct {
 }
 
 func unfinishedFile() (f statefile.File[Unfinished]) {
-	if dir := statefile.Dir(); dir != "" {
-		f.Path = filepath.Join(dir, "report.json")
-	}
+	f.Path = statefile.In(statefile.Dir(), "report.json")
 	return f
 }
 

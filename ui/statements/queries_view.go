@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
@@ -34,7 +33,7 @@ type threadCounts struct {
 	own, failed  []string
 	grant        string
 
-	colleagues []string // the hosts of other galeratops
+	colleagues []string // the host of each connection of other galeratops
 }
 
 func countThreads(q *Queries) threadCounts {
@@ -82,7 +81,7 @@ func countThreads(q *Queries) threadCounts {
 func (r *threadCounts) addThread(e *console.Env, t *threads.Thread) {
 	switch ours := isConsole(t); {
 	case ours && !threads.OwnThread(t.Process, t.Node.Sample):
-		r.colleagues = lists.AppendNew(r.colleagues, e.Host(model.WithoutPort(t.Host)))
+		r.colleagues = append(r.colleagues, e.Host(model.WithoutPort(t.Host)))
 	case !ours && t.Active():
 		r.running++
 		if t.Time >= time.Second && strings.HasSuffix(t.Statement(), "…") {
@@ -124,7 +123,8 @@ func (q *Queries) View(width, height int) []string {
 		lines = append(lines, q.e.Line(width).To(1).Put(q.e.St.Warn, warning).String())
 	}
 	if from := slices.Sorted(slices.Values(q.counts.colleagues)); len(from) > 0 && !q.ShowSystem && height > 4 {
-		text := "Other galeratops, from " + phrase.Some(from) + ": I lists their connections"
+		text := phrase.Count(len(from), "connection") + " of other galeratops, from " +
+			phrase.Some(slices.Compact(from)) + ": I lists them"
 		lines = append(lines, q.e.Line(width).To(1).Put(q.e.St.Dim, text).String())
 	}
 	if q.grouped() {

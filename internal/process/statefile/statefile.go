@@ -12,18 +12,38 @@ import (
 	"github.com/galeratop/galeratop/internal/process/owned"
 )
 
-// Dir returns the state directory, under $XDG_STATE_HOME or ~/.local/state, or "" if neither is known.
+// Dir returns the state directory of this process, or "" if it has none.
 func Dir() string {
-	state := os.Getenv("XDG_STATE_HOME")
-	if !filepath.IsAbs(state) {
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return ""
-		}
-		state = filepath.Join(home, ".local", "state")
-	}
-	return filepath.Join(state, "galeratop")
+	home, _ := os.UserHomeDir()
+	return DirOf(os.Getenv("XDG_STATE_HOME"), home)
 }
+
+// DirOf returns the state directory, under $XDG_STATE_HOME or ~/.local/state, or "" if neither is known.
+func DirOf(stateHome, home string) string {
+	if filepath.IsAbs(stateHome) {
+		return filepath.Join(stateHome, "galeratop")
+	}
+	return In(home, ".local/state/galeratop")
+}
+
+// In returns the path of a file in a directory, or "" if there is no directory.
+func In(dir, name string) string {
+	if dir == "" {
+		return ""
+	}
+	return filepath.Join(dir, name)
+}
+
+// The files that several packages open.
+const (
+	Acks     = "acknowledged.json"
+	Audit    = "audit.jsonl"
+	Members  = "members.json"
+	Partings = "apart.json"
+)
+
+// ErrNoAudit means that there is no state directory for the audit log.
+var ErrNoAudit = errors.New("no place for the audit log: neither XDG_STATE_HOME nor HOME is set")
 
 // File stores a T as JSON. The zero value reads as empty and cannot be updated.
 type File[T any] struct{ Path string }

@@ -22,6 +22,8 @@ type Setup struct {
 	In       io.Reader
 	Out, Err io.Writer
 	Dial     func(ctx context.Context, network, address string) (net.Conn, error) // nil for the network
+
+	Env *config.Env // nil for that of the process
 }
 
 // Recover has the flags of recover.

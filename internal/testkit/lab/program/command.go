@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 )
 
@@ -23,10 +24,18 @@ func CommandWithDialer(
 	t *testing.T, dial func(context.Context, string, string) (net.Conn, error), args ...string,
 ) Outcome {
 	t.Helper()
-	return CommandAt(t, t.TempDir(), dial, args...)
+	return command(t, inprocess.Setup{Dial: dial, Env: NewEnv(t)}, args)
 }
 
-// CommandAt is commandWithDialer in a home directory that may have files.
+// NewEnv returns an environment without variables, with an empty home directory.
+func NewEnv(t *testing.T) *config.Env {
+	env := config.OSEnv()
+	env.Home, env.Get = t.TempDir(), func(string) string { return "" }
+	return &env
+}
+
+// CommandAt is CommandWithDialer in a home directory that may have files. It is also that of the programs which the
+// command runs, so the test cannot be parallel.
 func CommandAt(
 	t *testing.T, home string, dial func(context.Context, string, string) (net.Conn, error), args ...string,
 ) Outcome {
@@ -40,9 +49,13 @@ func CommandAt(
 	t.Setenv("HOME", home)
 	t.Setenv("XDG_CONFIG_HOME", filepath.Join(home, ".config"))
 	t.Setenv("XDG_STATE_HOME", filepath.Join(home, ".state"))
+	return command(t, inprocess.Setup{Dial: dial}, args)
+}
+
+func command(t *testing.T, s inprocess.Setup, args []string) Outcome {
 	var out, err bytes.Buffer
-	a := inprocess.New(inprocess.Setup{In: strings.NewReader(""), Out: &out, Err: &err, Dial: dial})
-	code := a.Run(t.Context(), args)
+	s.In, s.Out, s.Err = strings.NewReader(""), &out, &err
+	code := inprocess.New(s).Run(t.Context(), args)
 	return Outcome{out.String(), err.String(), code}
 }
 
