@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
@@ -21,6 +22,7 @@ type Result struct {
 	Text  string     // what was and was not done
 	Steps []Progress // the last update of each step
 	Note  string     // the run's, which Text has too
+	Left  left.List  // the run's
 }
 
 // Run is a plan being executed.
@@ -34,7 +36,8 @@ type Run struct {
 	restTick uint64 // tick of the snapshot that rest was built from
 	rest     *Plan  // the remaining steps, replanned
 	Arrival  Arrival
-	Note     string // ends the result's text: the state that the steps have left, however far they got
+	Note     string    // ends the result's text: the state that the steps have left, however far they got
+	Left     left.List // what of that a person still has to see to
 
 	out      chan Progress
 	cancel   chan struct{}
@@ -428,7 +431,7 @@ func (r *Run) end(stopped string) {
 	r.mutex.Lock()
 	steps := slices.Clone(r.steps)
 	r.mutex.Unlock()
-	result := Result{Code: r.stopCode, Stage: Done, Steps: steps, Note: r.Note}
+	result := Result{Code: r.stopCode, Stage: Done, Steps: steps, Note: r.Note, Left: r.Left}
 	for i, s := range steps {
 		if r.Plan.Steps[i].Target >= 0 || s.Stage == Wrong {
 			result.Stage = max(result.Stage, s.Stage)

@@ -143,3 +143,20 @@ func TestADataDirectoryMayBeDirectlyBelowTheRoot(t *testing.T) {
 		}
 	}
 }
+
+func TestACopyGoesToTheDirectoryThatIsNamed(t *testing.T) {
+	d := newListedDisk(t)
+	spare, inside := filepath.Dir(d.put("../spare/other", "o")), filepath.Dir(d.put("app/t.ibd", "t"))
+	for dir, fit := range map[string]bool{spare: true, inside: false, spare + "/missing": false} {
+		facts := d.facts()
+		facts.CopyDir = dir
+		state, err := Inspect(t.Context(), d.way(), "localhost", facts)
+		if err != nil {
+			t.Fatal(err)
+		}
+		data := state.Data.Value
+		if (data.CopyFault == "") != fit || (fit && filepath.Dir(data.CopyPath(aStamp)) != dir) {
+			t.Errorf("%s: %+v", dir, data)
+		}
+	}
+}

@@ -5,13 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"os/user"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/process/owned"
 )
 
 // A lock is flock(1) on the data directory itself, so it leaves no file. Its child copies its input, and so ends with
@@ -38,16 +36,8 @@ func (h Holder) String() string {
 	return h.Who + " runs " + h.What + " since " + h.Since.Local().Format(time.TimeOnly)
 }
 
-var notInName = lazy.Regexp(`[^A-Za-z0-9_.@-]`)
-
 func newHolder(what string) Holder {
-	account := strconv.Itoa(os.Getuid())
-	if u, err := user.Current(); err == nil {
-		account = u.Username
-	}
-	machine, _ := os.Hostname()
-	who := notInName().ReplaceAllString(cmp.Or(os.Getenv("SUDO_USER"), account)+"@"+machine, "_")
-	return Holder{Who: who, What: what, Since: time.Now().UTC().Truncate(time.Millisecond)}
+	return Holder{Who: owned.Who(), What: what, Since: time.Now().UTC().Truncate(time.Millisecond)}
 }
 
 func (h Holder) label() string {

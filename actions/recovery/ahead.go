@@ -8,6 +8,12 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 )
 
+// outlook shows where a recovery stands, and what is likely to follow.
+type outlook struct {
+	members
+	primaries int
+}
+
 // returns lists the actions after which a node is in the group.
 var returns = []string{
 	service.Start, service.ForceSST, service.ForceSSTWithCopy, service.ForceSSTAnew, service.Bootstrap, service.MarkAndBootstrap,
@@ -15,7 +21,7 @@ var returns = []string{
 }
 
 // ahead forecasts the steps after m. It decides nothing: each step is derived anew when its time comes.
-func (w *world) ahead(m *steps.Move) []string {
+func (v *outlook) ahead(m *steps.Move) []string {
 	if m.Kind == steps.Done || m.Kind == steps.Refused || m.Situation == steps.Blind || m.Situation == electionID {
 		return nil
 	}
@@ -26,11 +32,11 @@ func (w *world) ahead(m *steps.Move) []string {
 		}
 		return []string{"Stop the side you give up: " + strings.Join(sides, ", or "), "Rebuild that side by SST"}
 	}
-	stops, starts := w.nodesAhead(m)
-	if len(w.primaries) > 0 || (m.Order != nil && founds(*m.Order)) {
+	stops, starts := v.nodesAhead(m)
+	if v.primaries > 0 || (m.Order != nil && founds(*m.Order)) {
 		return append(stops, starts...)
 	}
-	if len(w.inState(nonPrimary)) > 0 {
+	if len(v.inState(nonPrimary)) > 0 {
 		return slices.Concat(stops, []string{"Make the most advanced nodes Primary"}, starts)
 	}
 	// Which node comes first is not known yet.
@@ -39,16 +45,16 @@ func (w *world) ahead(m *steps.Move) []string {
 }
 
 // nodesAhead forecasts the stops and the starts of single nodes after m.
-func (w *world) nodesAhead(m *steps.Move) (stops, starts []string) {
-	losers := w.losers()
-	for _, n := range w.members {
-		givenUp := n.state == inPrimary && len(w.primaries) > 1 && slices.Contains(losers, n.ID)
+func (v *outlook) nodesAhead(m *steps.Move) (stops, starts []string) {
+	losers := v.losers()
+	for _, n := range v.members {
+		givenUp := n.state == inPrimary && v.primaries > 1 && slices.Contains(losers, n.ID)
 		stopsNow := orders(m, n, service.Stop, service.Kill, opStopSQL)
 		stopsLater := (givenUp && !stopsNow) || slices.Contains(m.Covers, steps.Order{Node: n.ID, Action: service.Stop})
 		if stopsLater {
 			stops = append(stops, "Stop "+n.Name)
 		}
-		out := stopsNow || stopsLater || !w.needsNoStart(n)
+		out := stopsNow || stopsLater || !v.needsNoStart(n)
 		if out && !n.dead && !orders(m, n, returns...) {
 			starts = append(starts, "Bring "+n.Name+" back")
 		}
@@ -62,9 +68,9 @@ func orders(m *steps.Move, n *node, actions ...string) bool {
 }
 
 // needsNoStart reports whether a node is in the group or comes by itself, as non-Primary nodes do once one is made Primary.
-func (w *world) needsNoStart(n *node) bool {
+func (v *outlook) needsNoStart(n *node) bool {
 	if n.live && (n.state == unread || n.state == unreadable) {
 		return true
 	}
-	return n.state == inPrimary || n.state == isJoining || (n.state == nonPrimary && len(w.primaries) == 0)
+	return n.state == inPrimary || n.state == isJoining || (n.state == nonPrimary && v.primaries == 0)
 }

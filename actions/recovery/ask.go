@@ -11,12 +11,29 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
+// planner turns what a family of situations wants into a guarded step. The families do not see the evidence or the
+// answers behind it.
+type planner interface {
+	act(steps.Order, steps.Move) *steps.Move
+	stopOrKill(*node, steps.Move) *steps.Move
+	plan(steps.Order) *actions.Plan
+	hostOrder(steps.Order) actions.HostOrder
+	mayStart(n *node, action string) actions.Check
+	mayBootstrapLater(n *node, action string) actions.Check
+
+	askOpen() *steps.Move
+	askPosition(nodes []*node, means string) *steps.Move
+	askMended(steps.Order) *steps.Move
+	agreed(steps.Order) bool
+	declared(words string) bool
+}
+
 // askRead asks to read hosts.
-func (w *world) askRead(nodes []*node, means string) *steps.Move {
+func askRead(nodes []*node, means string) *steps.Move {
 	return &steps.Move{
-		Kind: steps.Ask, Title: "Read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes), Found: w.rows(nodes), Means: means,
+		Kind: steps.Ask, Title: "Read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes), Found: rowsOf(nodes), Means: means,
 		Agreed:   true,
-		Will:     []string{"read-only: looks at what the servers left on disk, at their processes and at their option files"},
+		Will:     []string{"files and processes are read; nothing is changed"},
 		Question: &steps.Question{Need: steps.NeedRead, Nodes: ids(nodes), Text: "read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes)},
 	}
 }
@@ -29,17 +46,16 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	}
 	title := "Recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
 	if w.Session.ReadOnly {
-		return w.refuse(actions.CodeReadOnly, title, "this console is read-only: it cannot run a server, not even briefly", nodes)
+		return refuse(actions.CodeReadOnly, title, "this console is read-only: it cannot run a server, not even briefly", nodes)
 	}
 	word := "y"
 	if w.Session.Production {
 		word = w.Session.Cluster
 	}
 	return &steps.Move{
-		Kind: steps.Ask, Title: title, Found: w.rows(nodes), Means: means,
+		Kind: steps.Ask, Title: title, Found: rowsOf(nodes), Means: means,
 		Will: []string{
-			"each server runs briefly in a mode that recovers InnoDB, prints its position and exits; it joins no cluster and takes no clients",
-			"on a large server this takes as long as crash recovery at startup",
+			"each server runs its crash recovery and exits; it joins no cluster and takes no clients",
 		},
 		Question: &steps.Question{
 			Need: steps.NeedPosition, Nodes: ids(nodes), Answers: []string{word},
@@ -49,10 +65,13 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 }
 
 // askDead asks the operator to declare a node lost.
-func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move {
+func (a *reach) askDead(n *node, found []*node, means, risk string) *steps.Move {
+	if n.live {
+		return a.askSSHName(n)
+	}
 	words := n.deadWords
 	m := &steps.Move{
-		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " permanently lost?", Found: w.rows(found), Means: means,
+		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " permanently lost?", Found: rowsOf(found), Means: means,
 		Will: []string{
 			"restore access to its host, or start it, and press Enter to check again",
 			"or, if you know that its server is stopped and will stay stopped, type: " + words,
@@ -60,7 +79,7 @@ func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move 
 		Lost: []string{risk}, GivesUp: []string{n.ID},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: words, Dead: true, Risk: risk, Text: "declare " + n.Name + " lost"},
 	}
-	if w.hasHostAccess() && w.Hosts.Transport.Logins != nil { // galeratop has had to guess the name
+	if a.hosts.Known() && a.hosts.Transport.Logins != nil { // galeratop has had to guess the name
 		m.Will = append(m.Will, "if ssh knows its host by another name, put that into config.toml: "+hostNamesLine(n))
 	}
 	return m
@@ -68,8 +87,8 @@ func (w *world) askDead(n *node, found []*node, means, risk string) *steps.Move 
 
 func hostNamesLine(n *node) string { return `host_names = { "` + n.Address + `" = "HOST" }` }
 
-func (w *world) refuse(code, title, means string, found []*node, do ...string) *steps.Move {
-	return &steps.Move{Kind: steps.Refused, Code: code, Title: title, Means: means, Found: w.rows(found), Will: do}
+func refuse(code, title, means string, found []*node, do ...string) *steps.Move {
+	return &steps.Move{Kind: steps.Refused, Code: code, Title: title, Means: means, Found: rowsOf(found), Will: do}
 }
 
 // act turns an order into a plan. A refused plan becomes a refusal; one that waits
@@ -80,7 +99,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 		return w.askOpen()
 	}
 	if n.reading == nil && w.hasHostAccess() && !slices.Contains(overSQL, o.Action) {
-		return w.askRead([]*node{n}, m.Means)
+		return askRead([]*node{n}, m.Means)
 	}
 	if o.Action == service.Stop && !n.Up() && n.needsKill() {
 		o.Action = service.Kill
@@ -108,11 +127,11 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 }
 
 // refusePlan returns the refusal of a step's plan, or waits if a transfer that is running may be its cause.
-func (w *world) refusePlan(m steps.Move) *steps.Move {
+func (ms members) refusePlan(m steps.Move) *steps.Move {
 	reason := m.Plan.Refusal()
 	m.Kind, m.Means, m.Will, m.Lost, m.GivesUp, m.Covers = steps.Refused, reason, nil, nil, nil, nil
 	m.Code = m.Plan.RefusalCode()
-	members := w.inState(inPrimary)
+	members := ms.inState(inPrimary)
 	if i := slices.IndexFunc(members, (*node).donates); i >= 0 && m.Plan.Refused == "" {
 		m.Kind, m.Title, m.Node, m.Order, m.Plan = steps.Watch, "Waiting for "+members[i].Name+" to be Synced: it is a donor", members[i].ID, nil, nil
 		m.Code, m.Means = "donor-busy", "Not yet: "+reason+". Once the transfer is over, that may change."
@@ -130,9 +149,9 @@ func (w *world) agreed(o steps.Order) bool {
 }
 
 // askWaiver asks for the declaration that a plan waits for.
-func (w *world) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
+func (ms members) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 	var about []string // the node that is declared lost
-	for _, n := range w.members {
+	for _, n := range ms {
 		if n.deadWords == asked.Words {
 			about = []string{n.ID}
 		}
@@ -162,10 +181,10 @@ func (w *world) stopOrKill(n *node, m steps.Move) *steps.Move {
 }
 
 // byHand shows commands for the operator to run and waits for their effect.
-func (w *world) byHand(code, title, means string, found []*node, commands []steps.ManualCommand) *steps.Move {
+func (a *reach) byHand(code, title, means string, found []*node, commands []steps.ManualCommand) *steps.Move {
 	return &steps.Move{
-		Kind: steps.Watch, Code: code, Title: title, Found: w.rows(found), Means: means, ByHand: commands,
-		Will: []string{"galeratop waits for the effect; to have it run the commands itself: " + w.overSSH()},
+		Kind: steps.Watch, Code: code, Title: title, Found: rowsOf(found), Means: means, ByHand: commands,
+		Will: []string{"galeratop waits for the effect; to have it run the commands itself: " + a.overSSH()},
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -41,7 +42,8 @@ type Assistant struct {
 	garbdsRead time.Time
 	failed     failedStep
 	own        ownWrites
-	remarks    []string // where copies and lost writes are
+	left       left.List
+	stopEnds   time.Time // when the last stop of an unresponsive server counts as ignored
 }
 
 func (a *Assistant) now() time.Time {
@@ -78,7 +80,7 @@ func (a *Assistant) evidence() *Evidence {
 	e := &Evidence{
 		Snapshot: s, Session: a.Session, Hosts: a.Hosts, Readings: maps.Clone(a.readings), Logs: a.Runner.Logs(),
 		Attempts: a.Runner.Attempts(), Choices: choicesOf(withObserved(a.entries, s)),
-		listening: a.listening, hindrance: a.hindrance, ownLines: a.own.lines, gaveUp: a.gaveUp,
+		listening: a.listening, hindrance: a.hindrance, ownLines: a.own.lines, gaveUp: a.gaveUp, left: a.left,
 	}
 	a.progress = withProgress(a.progress, e)
 	e.Choices.Losers, e.progress, e.garbds = givenUp(s), a.progress, a.garbds
@@ -100,9 +102,6 @@ func (a *Assistant) Next() *steps.Move {
 	m := Next(e)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if m.Kind == steps.Done {
-		m.Will = append(m.Will, a.remarks...)
-	}
 	return a.failed.apply(m)
 }
 
@@ -203,6 +202,9 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	}
 	run := a.Runner.Start(ctx, plan)
 	if n := a.Runner.Latest().Node(m.Order.Node); m.Order.Action == service.Stop && n != nil && !n.Up() {
+		a.mutex.Lock()
+		a.stopEnds = a.now().Add(stopTimeout)
+		a.mutex.Unlock()
 		time.AfterFunc(stopTimeout, run.Cancel)
 	}
 	return run, nil
@@ -234,15 +236,16 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	wasHeld := before != nil && before.State != nil && before.State.Hold != ""
 	a.store(told)
 	ended := stepEnded{Order: o, covers: m.Covers, result: result, givenUp: a.Runner.Latest().GivenUp(o.Node)}
+	if result.Stage != actions.Done && a.now().Before(a.stopEnds) {
+		ended.covers = nil // the person has cancelled it
+	}
 	ended.ownHold = !wasHeld && !asksForSide(m.Instead)
 	if replaces(o) {
 		ended.name = m.Plan.Steps[0].Name
 	}
 	a.remember(ended)
 	a.failed = a.failed.after(o, result)
-	if result.Note != "" && !movesClients(o) {
-		a.remarks = append(a.remarks, result.Note)
-	}
+	a.left = a.left.With(result.Left...)
 	switch {
 	case result.Stage != actions.Done:
 		a.expire(o.Node)

@@ -83,7 +83,11 @@ func (a *Assistant) readArbitrators(ctx context.Context, unlessWithin time.Durat
 			continue
 		}
 		name, facts := a.Hosts.Of(&model.Node{Address: at})
-		if state, err := host.Inspect(ctx, a.Hosts.Transport, name, facts); err == nil && state.Arbitrators.Known() {
+		state, err := host.Inspect(ctx, a.Hosts.Transport, name, facts)
+		if err != nil || !state.Arbitrators.Known() {
+			continue
+		}
+		if len(state.Arbitrators.Value) > 0 || !state.Server.Value.Running { // a server may have taken its place
 			found[at] = state.Arbitrators.Value
 		}
 	}

@@ -3,6 +3,7 @@ package recovery
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
@@ -13,36 +14,51 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
+// balancing has the steps at the load balancers.
+type balancing struct {
+	members
+	planner
+	snapshot  *model.Snapshot
+	session   actions.Session
+	journal   *actions.History
+	triedAt   map[steps.Order]time.Time
+	stoppedAt map[string]time.Time
+}
+
+func newBalancing(w *world) *balancing {
+	return &balancing{w.members, w, w.Snapshot, w.Session, w.History, w.Choices.Tried, w.Choices.StoppedAt}
+}
+
 // part marks the drains of recoveries in the journal, so that a later one returns what an earlier one took out.
 const part = "recovery"
 
 // throughBalancers puts the steps at the load balancers ahead of m: nodes that are given up lose their clients first of all,
 // and get them back as soon as they can serve. Neither holds the recovery up for good: what is refused or has failed is passed
 // over, and the last step says what is still out.
-func (w *world) throughBalancers(situation string, m *steps.Move) *steps.Move {
-	if len(w.Balancers) == 0 || asksForSide(m) || w.Session.ReadOnly || situation == steps.Blind {
+func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Move {
+	if len(l.snapshot.Balancers) == 0 || asksForSide(m) || l.session.ReadOnly || situation == steps.Blind {
 		return m
 	}
 	// A step that is planned now would pass over that balancer, or leave a node out there.
-	if slices.ContainsFunc(w.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
+	if slices.ContainsFunc(l.snapshot.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
 		return &steps.Move{Kind: steps.Watch, Code: "connecting", Title: "Waiting for a first reply from the load balancers"}
 	}
-	for _, n := range w.members { // first, since a side that was given up may have been kept after all
-		if back := w.giveBack(n, m); back != nil {
+	for _, n := range l.members { // first, since a side that was given up may have been kept after all
+		if back := l.giveBack(n, m); back != nil {
 			return back
 		}
 	}
 	if slices.Contains([]string{"founded-alone", "split-brain", "parted", "contested", "apart"}, situation) && m.Code != "unconfirmed" {
-		for _, n := range w.withIDs(w.losers()) {
-			if out := w.takeOut(n, m); out != nil {
+		for _, n := range l.withIDs(l.losers()) {
+			if out := l.takeOut(n, m); out != nil {
 				return out
 			}
 		}
 	}
-	if out := w.keepOut(m); out != nil {
+	if out := l.keepOut(m); out != nil {
 		return out
 	}
-	if out := traffic.StillOut(w.Snapshot, w.History, part); m.Kind == steps.Done && len(out) > 0 {
+	if out := traffic.StillOut(l.snapshot, l.journal, part); m.Kind == steps.Done && len(out) > 0 {
 		m.Means = strings.TrimSpace(strings.Join(out, "; ") + ". " + m.Means)
 	}
 	return m
@@ -51,12 +67,12 @@ func (w *world) throughBalancers(situation string, m *steps.Move) *steps.Move {
 // StillOut says which nodes a recovery has taken out at load balancers and not returned.
 func (a *Assistant) StillOut() []string { return traffic.StillOutNow(a.Runner, part) }
 
-func (w *world) takeOut(n *node, next *steps.Move) *steps.Move {
+func (l *balancing) takeOut(n *node, next *steps.Move) *steps.Move {
 	o := steps.Order{Node: n.ID, Action: traffic.DrainKill}
-	if w.tried(o) || !worthAsking(w.plan(o)) {
+	if l.tried(o) || !worthAsking(l.plan(o)) {
 		return nil
 	}
-	return w.act(o, steps.Move{
+	return l.act(o, steps.Move{
 		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found, Sides: next.Sides,
 		Means: "Its side is given up: whatever clients write there will be lost, and what they read is not the cluster's.",
 		Will:  []string{"its clients are disconnected at once, and go to the other nodes", "it is returned once it is Synced and has caught up"},
@@ -64,62 +80,62 @@ func (w *world) takeOut(n *node, next *steps.Move) *steps.Move {
 }
 
 // keepOut takes a node out before it is started, if its return would make two writers. Only an undrain ends those.
-func (w *world) keepOut(next *steps.Move) *steps.Move {
+func (l *balancing) keepOut(next *steps.Move) *steps.Move {
 	if next.Kind != steps.Act || next.Order.Action != service.Start || next.Agreed {
 		return nil
 	}
-	n := w.find(next.Order.Node)
-	back, o := traffic.FailsBack(w.Snapshot, n.ID), steps.Order{Node: n.ID, Action: traffic.DrainKill}
-	if len(back) == 0 || w.tried(o) || w.plan(o).Refusal() != "" {
+	n := l.find(next.Order.Node)
+	back, o := traffic.FailsBack(l.snapshot, n.ID), steps.Order{Node: n.ID, Action: traffic.DrainKill}
+	if len(back) == 0 || l.tried(o) || l.plan(o).Refusal() != "" {
 		return nil
 	}
-	return w.act(o, steps.Move{
+	return l.act(o, steps.Move{
 		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found,
 		Means: "Its start can move the writes of " + phrase.And(back) + " to another node, while some clients stay behind. Its return ends that.",
 		Will:  []string{"it is started next, and returned once it is Synced and has caught up"},
 	})
 }
 
-func (w *world) giveBack(n *node, next *steps.Move) *steps.Move {
+func (l *balancing) giveBack(n *node, next *steps.Move) *steps.Move {
 	o := steps.Order{Node: n.ID, Action: traffic.Undrain}
-	if n.state != inPrimary || !n.fate.Kept || w.tried(o) || len(w.taken(n)) == 0 {
+	if n.state != inPrimary || !n.fate.Kept || l.tried(o) || len(l.taken(n)) == 0 {
 		return nil
 	}
 	m := steps.Move{
-		Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to catch up", Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to catch up", Found: rowsOf(l.members),
 		Means: "The recovery took it out at the load balancers.",
 	}
-	switch p := w.plan(o); {
+	switch p := l.plan(o); {
 	case next.Kind == steps.Done && p.RefusalCode() == traffic.CodeLagging:
 		return &m
 	case !worthAsking(p):
 		return nil
 	}
 	m.Code, m.Title, m.Will = "", "Return "+n.Name+" to the load balancers", []string{"it gets clients again where the recovery took it out"}
-	return w.act(o, m)
+	return l.act(o, m)
 }
 
 // worthAsking reports whether a plan may run, now or after a declaration.
 func worthAsking(p *actions.Plan) bool { return p.Refusal() == "" || len(p.Waivers()) > 0 }
 
 // tried reports whether this console has run an order since it last stopped the node's server.
-func (w *world) tried(o steps.Order) bool {
-	at, ok := w.Choices.Tried[o]
-	return ok && !w.Choices.StoppedAt[o.Node].After(at) && w.At.Sub(at) <= declarationTTL
+func (l *balancing) tried(o steps.Order) bool {
+	at, ok := l.triedAt[o]
+	return ok && !l.stoppedAt[o.Node].After(at) && l.snapshot.At.Sub(at) <= declarationTTL
 }
 
-func (w *world) taken(n *node) []actions.Place { return traffic.Taken(w.History, part, n.Node) }
+func (l *balancing) taken(n *node) []actions.Place { return traffic.Taken(l.journal, part, n.Node) }
 
 // movesClients reports whether an order is for the load balancers.
 func movesClients(o steps.Order) bool {
 	return o.Action == traffic.DrainKill || o.Action == traffic.Undrain
 }
 
-func (w *world) planTraffic(o steps.Order) *actions.Plan {
-	order := traffic.Order{Node: o.Node, GivenUp: slices.Contains(w.losers(), o.Node)}
+func (l *balancing) planTraffic(o steps.Order) *actions.Plan {
+	order := traffic.Order{Node: o.Node, GivenUp: slices.Contains(l.losers(), o.Node)}
 	if o.Action == traffic.Undrain {
-		order = traffic.Order{Node: o.Node, Limited: true, Places: w.taken(w.find(o.Node))}
+		order = traffic.Order{Node: o.Node, Limited: true, Places: l.taken(l.find(o.Node))}
 	}
 	order.Part = part
-	return nodes.PlanTraffic(w.Snapshot, w.Session, o.Action, order)
+	return nodes.PlanTraffic(l.snapshot, l.session, o.Action, order)
 }

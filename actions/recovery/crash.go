@@ -4,8 +4,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -16,54 +18,76 @@ func fullCrash(w *world) *steps.Move {
 	if w.anyInGroup() {
 		return nil
 	}
-	if !w.reachesAllHosts() {
-		return w.crashByHand()
+	cr := newCrash(w)
+	if !cr.reachesAllHosts() {
+		return cr.byHand()
 	}
-	for _, step := range []func(*world) *steps.Move{
-		crashUnread, crashUnreadable, crashRunning, crashArbitrators, crashUnknownMembers, crashSides, crashPositions,
-		(*world).askOpen, crashWithoutData, crashBootstrap,
-	} {
-		if m := step(w); m != nil {
+	return firstOf(cr.readHosts, cr.requireHosts, cr.stopServers, cr.stopArbitrators, cr.requireMembers,
+		cr.chooseSide, cr.findPositions, cr.askOpen, cr.requireData, cr.bootstrap)
+}
+
+// crash has the steps from a cluster without a group to its bootstrap.
+type crash struct {
+	members
+	planner
+	reach           *reach
+	open            *conflict
+	loggedView      *apart.View // the newest in any error log, or nil
+	arbitratorHosts []string
+	garbds          map[string][]host.Arbitrator
+}
+
+func newCrash(w *world) *crash {
+	return &crash{
+		members: w.members, planner: w, reach: w.reach, open: w.open, loggedView: apart.LatestView(w.Logs),
+		arbitratorHosts: w.ArbitratorHosts, garbds: w.garbds,
+	}
+}
+
+// firstOf returns the first step that is open, or nil.
+func firstOf(all ...func() *steps.Move) *steps.Move {
+	for _, step := range all {
+		if m := step(); m != nil {
 			return m
 		}
 	}
 	return nil
 }
 
-const crashMeans = "No node is in the cluster. The one with every committed write must start first, so all of them have to be checked: " +
+const crashMeans = "The node with the newest writes must start first, so all are checked: " +
 	"unreachable means unknown, never dead."
 
-func crashUnread(w *world) *steps.Move {
-	if list := w.inState(unread); len(list) > 0 {
-		return w.askRead(list, crashMeans)
+func (cr *crash) readHosts() *steps.Move {
+	if list := cr.inState(unread); len(list) > 0 {
+		return askRead(list, crashMeans)
 	}
 	return nil
 }
 
-func crashUnreadable(w *world) *steps.Move {
-	list := w.inState(unreadable)
+func (cr *crash) requireHosts() *steps.Move {
+	list := cr.inState(unreadable)
 	if len(list) == 0 {
 		return nil
 	}
 	n := list[0]
-	return w.askUnreadable(n, list, "Cannot tell whether the server of "+n.Name+" runs: "+n.hostError()+". "+
+	return cr.reach.askUnreadable(n, list, "Cannot tell whether the server of "+n.Name+" runs: "+n.hostError()+". "+
 		crashMeans,
 		"writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters")
 }
 
-// crashRunning handles servers that run without being in a group.
-func crashRunning(w *world) *steps.Move {
-	list := w.inState(unresponsive, outside)
+// stopServers handles servers that run without being in a group.
+func (cr *crash) stopServers() *steps.Move {
+	list := cr.inState(unresponsive, outside)
 	if len(list) == 0 {
 		return nil
 	}
 	slices.SortStableFunc(list, func(a, b *node) int { return bit(b.loopsForEver()) - bit(a.loopsForEver()) })
 	n := list[0]
 	if i := slices.IndexFunc(list, (*node).recovers); i >= 0 && !n.loops() {
-		return awaitRecovery(w, list[i])
+		return cr.awaitRecovery(list[i])
 	}
 	m := &steps.Move{
-		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: rowsOf(cr.members),
 		Title: "Waiting for " + n.Name + ": its server runs but is not in the cluster",
 		Means: "After a crash, the servers re-form their cluster once all its last members run. " +
 			"A server that finds no cluster exits after 30s.",
@@ -74,16 +98,26 @@ func crashRunning(w *world) *steps.Move {
 		m.Means = n.whyLoops() + " " + m.Means
 	}
 	vain := ""
-	if !slices.ContainsFunc(list, func(o *node) bool { return o.mayServe(w) }) {
+	if !slices.ContainsFunc(list, func(o *node) bool { return o.mayServe(false) }) {
 		vain = whyNoReunion(list)
+		coverKill(&out, n)
 	}
 	out.Means = strings.TrimSpace(vain + " " + out.Means)
-	m.Instead = w.stopOrKill(n, out)
-	hopeless := vain != "" || n.loopsForEver() || w.waitIsPointless(n)
+	m.Instead = cr.stopOrKill(n, out)
+	hopeless := vain != "" || n.loopsForEver() || cr.waitIsPointless(n)
 	if hopeless && (m.Instead.Kind == steps.Act || n.reading == nil) {
 		return m.Instead
 	}
 	return m
+}
+
+// coverKill lets the stop of a server without clients confirm its kill too: one that waits for its group ignores a stop.
+func coverKill(stop *steps.Move, n *node) {
+	if n.state != unresponsive || n.needsKill() {
+		return
+	}
+	stop.Covers = append(stop.Covers, steps.Order{Node: n.ID, Action: service.Kill})
+	stop.Will = append(stop.Will, "if it ignores that for "+phrase.Span(stopTimeout)+", the waiting servers are killed")
 }
 
 // stopOfAll describes the stop of the first server, whose confirmation covers the others.
@@ -105,12 +139,12 @@ func stopOfAll(list members, found []model.Evidence) steps.Move {
 	return out
 }
 
-func awaitRecovery(w *world, n *node) *steps.Move {
+func (cr *crash) awaitRecovery(n *node) *steps.Move {
 	m := &steps.Move{
-		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "no-group", Node: n.ID, Found: rowsOf(cr.members),
 		Title: "Waiting for the crash recovery of " + n.Name, Means: "With large logs, that takes minutes.",
 	}
-	m.Instead = w.stopOrKill(n, steps.Move{Found: m.Found, Means: "Its crash recovery then starts over."})
+	m.Instead = cr.stopOrKill(n, steps.Move{Found: m.Found, Means: "Its crash recovery then starts over."})
 	return m
 }
 
@@ -132,28 +166,28 @@ func (n *node) whyLoops() string {
 
 // waitIsPointless reports whether a server will never find its group: a member that it needs is lost or was stopped for
 // the same reason, it is ignoring a stop, it was voted out, or Puppet has started it with no group to re-form.
-func (w *world) waitIsPointless(n *node) bool {
+func (cr *crash) waitIsPointless(n *node) bool {
 	noSavedView := n.state == unresponsive && n.reading.State.Gvwstate.Value == nil
-	if n.wasOutvoted() || (w.startedByOther(n) && noSavedView) {
+	if n.wasOutvoted() || (n.startedByOther && noSavedView) {
 		return true
 	}
-	return n.stopping() && w.Choices.IgnoredStop[n.ID] || w.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || slices.ContainsFunc(w.members, func(o *node) bool { return o.dead })
+	return n.stopping() && n.ignoredStop || cr.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || slices.ContainsFunc(cr.members, func(o *node) bool { return o.dead })
 }
 
-// crashPositions requires the position of every stopped node.
-func crashPositions(w *world) *steps.Move {
+// findPositions requires the position of every stopped node.
+func (cr *crash) findPositions() *steps.Move {
 	var list []*node
-	for _, n := range w.inState(isStopped) {
-		switch p := w.positionOf(n); {
+	for _, n := range cr.inState(isStopped) {
+		switch p := n.position; {
 		case !n.reading.State.Grastate.Known():
-			m := w.refuse("grastate-unknown", "Fix grastate.dat on "+n.Name,
+			m := refuse("grastate-unknown", "Fix grastate.dat on "+n.Name,
 				"Its position is unknown, and it may be the most advanced node: "+n.reading.State.Grastate.Unknown+".",
 				[]*node{n}, "make the file readable; if its seqno is damaged, set it to -1, so that it is read from InnoDB",
 				"once that is done, Enter looks again")
 			m.Node = n.ID
 			return orWithout(n, m)
 		case p.unknown != "":
-			m := w.askDead(n, []*node{n}, "The position of "+n.Name+" is unknown: "+p.unknown+". It may be the most advanced node.",
+			m := cr.reach.askDead(n, []*node{n}, "The position of "+n.Name+" is unknown: "+p.unknown+". It may be the most advanced node.",
 				"writes that only "+n.Name+" has are lost")
 			if n.reading.Broken != "" {
 				m.Title = "Continue without the data of " + n.Name + "?"
@@ -162,14 +196,14 @@ func crashPositions(w *world) *steps.Move {
 			}
 			return m
 		case p.recover && p.none == "":
-			if verdict := w.mayStart(n, service.MarkAndBootstrap); verdict.Code == "galera-off" {
-				return orWithout(n, w.refuseStart(n, verdict)) // such a server prints no position
+			if verdict := cr.mayStart(n, service.MarkAndBootstrap); verdict.Code == "galera-off" {
+				return orWithout(n, refuseStart(n, verdict)) // such a server prints no position
 			}
 			list = append(list, n)
 		}
 	}
 	if len(list) > 0 {
-		return w.askPosition(list, "A crashed server leaves no position in grastate.dat, but InnoDB has it.")
+		return cr.askPosition(list, "A crashed server leaves no position in grastate.dat, but InnoDB has it.")
 	}
 	return nil
 }

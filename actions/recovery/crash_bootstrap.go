@@ -18,31 +18,31 @@ type candidate struct {
 }
 
 // candidates returns the stopped nodes from which the cluster may be bootstrapped.
-func (w *world) candidates() []candidate {
+func (ms members) candidates() []candidate {
 	var out []candidate
-	for _, n := range w.inState(isStopped) {
-		if p := w.positionOf(n); p.usable() && n.fate.Kept {
+	for _, n := range ms.inState(isStopped) {
+		if p := n.position; p.usable() && n.fate.Kept {
 			out = append(out, candidate{n, p})
 		}
 	}
 	return out
 }
 
-func crashWithoutData(w *world) *steps.Move {
-	if len(w.candidates()) == 0 {
-		return w.refuse("no-position", "No node has a position, so none can start first",
+func (cr *crash) requireData() *steps.Move {
+	if len(cr.candidates()) == 0 {
+		return refuse("no-position", "No node has a position, so none can start first",
 			"Without a history there is nothing to continue from. "+
-				"A newly bootstrapped node has whatever data it has, and all others get a copy of that.", w.members,
+				"A newly bootstrapped node has whatever data it has, and all others get a copy of that.", cr.members,
 			"find out why on the hosts: emptied data directories, or a state transfer that died",
 			"restore a backup on one node if no data is left")
 	}
 	return nil
 }
 
-// crashSides asks for a side if the nodes were last seen in a split brain.
-func crashSides(w *world) *steps.Move {
-	if w.open.is(decide.CodeLastSeen) {
-		return w.askOpen()
+// chooseSide asks for a side if the nodes were last seen in a split brain.
+func (cr *crash) chooseSide() *steps.Move {
+	if cr.open.is(decide.CodeLastSeen) {
+		return cr.askOpen()
 	}
 	return nil
 }
@@ -64,34 +64,34 @@ func (c *candidate) safe() bool {
 	return c.reading.SafeToBootstrap()
 }
 
-// crashBootstrap bootstraps from the most advanced node.
-func crashBootstrap(w *world) *steps.Move {
-	all := w.candidates()
-	best, refusal := w.firstToStart(all, w.mayStart)
+// bootstrap bootstraps from the most advanced node.
+func (cr *crash) bootstrap() *steps.Move {
+	all := cr.candidates()
+	best, refusal := firstToStart(all, cr.mayStart)
 	if refusal != nil {
 		return refusal
 	}
-	m := steps.Move{Found: w.rows(w.members), Lost: w.lostBy(best), GivesUp: w.deadIDs()}
+	m := steps.Move{Found: rowsOf(cr.members), Lost: cr.lostBy(best), GivesUp: cr.deadIDs()}
 	m.Means = whyFirst(best, all)
 	order := steps.Order{Node: best.ID, Action: service.Bootstrap}
 	if !best.safe() {
 		order.Action = service.MarkAndBootstrap
-		m.Will = append(m.Will, "safe_to_bootstrap in its grastate.dat is set to 1; otherwise the server refuses to bootstrap")
+		m.Will = append(m.Will, "safe_to_bootstrap in its grastate.dat is set to 1")
 	}
 	m.Title = "Bootstrap the cluster from " + best.Name
-	w.coverStarts(&m, best.node)
-	return w.withNewHistory(best, w.act(order, m))
+	cr.coverStarts(&m, best.node)
+	return cr.withNewHistory(best, cr.act(order, m))
 }
 
 // coverStarts makes the confirmation of m also cover starting the other stopped nodes.
-func (w *world) coverStarts(m *steps.Move, first *node) {
-	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n == first || !n.fate.Kept })
+func (ms members) coverStarts(m *steps.Move, first *node) {
+	rest := slices.DeleteFunc(ms.inState(isStopped), func(n *node) bool { return n == first || !n.fate.Kept })
 	for _, n := range rest {
 		m.Covers = append(m.Covers, steps.Order{Node: n.ID, Action: service.Start})
 	}
 	if len(rest) > 0 {
-		m.Will = append(m.Will, names(rest)+" "+phrase.Agree(len(rest), "is", "are")+" started, one at a time, and "+
-			phrase.Agree(len(rest), "gets", "get")+" the missing write-sets from it; an SST is confirmed separately")
+		m.Will = append(m.Will, names(rest)+" "+phrase.Agree(len(rest), "is", "are")+
+			" started, one at a time; an SST is confirmed separately")
 	}
 }
 

@@ -12,9 +12,9 @@ import (
 const flushVariable = "innodb_flush_log_at_trx_commit"
 
 // lostBy describes what a bootstrap from the node gives up.
-func (w *world) lostBy(best candidate) []string {
-	out := append(w.lostByDeclared(best.Seqno), w.lostByRollback(best.node, best.Seqno)...)
-	if text := w.lostByCrash(best); text != "" {
+func (ms members) lostBy(best candidate) []string {
+	out := append(ms.lostByDeclared(best.Seqno), ms.lostByRollback(best.node, best.Seqno)...)
+	if text := ms.lostByCrash(best); text != "" {
 		out = append(out, text)
 	}
 	return out
@@ -33,8 +33,8 @@ func (ms members) lostByDeclared(seqno int64) (out []string) {
 
 // lostByRollback names the nodes that may have gone on without the most advanced one, and no longer have what they wrote:
 // their disks were restored, replaced or emptied. The highest seqno is then not the newest that there was.
-func (w *world) lostByRollback(best *node, seqno int64) (out []string) {
-	view := apart.LatestView(map[string]*apart.Log{best.ID: w.Logs[best.ID]})
+func (ms members) lostByRollback(best *node, seqno int64) (out []string) {
+	view := apart.LatestView(map[string]*apart.Log{best.ID: best.log})
 	leftEarly := false // it stopped in order, and others stayed
 	if best.state == isStopped {
 		g := best.reading.State.Grastate.Value
@@ -43,11 +43,11 @@ func (w *world) lostByRollback(best *node, seqno int64) (out []string) {
 		}
 		leftEarly = g != nil && g.Exact()
 	}
-	for _, n := range w.inState(isStopped) {
-		if n == best || n.fate.GivenUp || (view != nil && !w.isNamedIn(n, view)) {
+	for _, n := range ms.inState(isStopped) {
+		if n == best || n.fate.GivenUp || (view != nil && !isNamedIn(n, view)) {
 			continue
 		}
-		p := w.positionOf(n)
+		p := n.position
 		behind := p.none != "" || p.Seqno < seqno
 		if (leftEarly && behind) || p.isBefore(view) || n.reading.State.Empty {
 			out = append(out, fmt.Sprintf("whatever %s committed beyond seqno %d, an unknown amount: it may have run longer than %s, "+
@@ -62,8 +62,8 @@ func (p position) isBefore(v *apart.View) bool {
 }
 
 // isNamedIn reports whether a node may have been a member of a view. Its own log may be as old as its data.
-func (w *world) isNamedIn(n *node, v *apart.View) bool {
-	l := w.Logs[n.ID]
+func isNamedIn(n *node, v *apart.View) bool {
+	l := n.log
 	named := func(name string) bool { return n.hasHost(name) || (l != nil && l.Name == name) }
 	return len(v.Names) == 0 || slices.ContainsFunc(v.Names, named)
 }

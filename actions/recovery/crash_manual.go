@@ -24,15 +24,15 @@ func dataDirOf(n *model.Node) string {
 	return dataDirByHand
 }
 
-// crashByHand returns manual instructions for when there is no host access. The person stands in for each guard of a
+// byHand returns manual instructions for when there is no host access. The person stands in for each guard of a
 // bootstrap, and sees that command only after the first.
-func (w *world) crashByHand() *steps.Move {
-	if !w.declared(allStoppedWords) {
-		return w.askAllStopped()
+func (cr *crash) byHand() *steps.Move {
+	if !cr.declared(allStoppedWords) {
+		return cr.askAllStopped()
 	}
-	kept := w.where((*node).isKept)
+	kept := cr.where((*node).isKept)
 	if len(kept) == 0 {
-		return cmp.Or(w.askOpen(), crashWithoutData(w))
+		return cmp.Or(cr.askOpen(), cr.requireData())
 	}
 	var list []steps.ManualCommand
 	for _, n := range kept {
@@ -51,32 +51,32 @@ func (w *world) crashByHand() *steps.Move {
 			Node: first, Line: "galera_new_cluster",
 			Why: "PXC: systemctl start mysql@bootstrap. On this node only, and only once",
 		})
-	m := w.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts", crashMeans, w.members, list)
+	m := cr.reach.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts", crashMeans, cr.members, list)
 	m.Lost = []string{
 		"every write beyond the seqno of the node that you bootstrap: check all nodes first",
 		effect.ReturnWarning("a node that you cannot check"),
 	}
-	if text := lostIfCrashed(w.members); text != "" {
+	if text := lostIfCrashed(cr.members); text != "" {
 		m.Lost = append(m.Lost, "if they crashed, "+text)
 	}
 	return m
 }
 
 // askAllStopped has the person establish the list of members, and account for each.
-func (w *world) askAllStopped() *steps.Move {
+func (cr *crash) askAllStopped() *steps.Move {
 	const risk = "if a member still runs, there will be two clusters; if one is left out, its newest writes are lost"
-	every := phrase.And(append(eachName(w.members), w.ArbitratorHosts...))
+	every := phrase.And(append(eachName(cr.members), cr.arbitratorHosts...))
 	return &steps.Move{
 		Kind: steps.Ask, Code: "all-stopped", Name: "No known node answers",
 		Title: "Are these all members, and is each stopped?",
-		Found: w.rows(w.members), Means: "A closed port does not prove that a server is stopped.", Lost: []string{risk},
+		Found: rowsOf(cr.members), Means: "A closed port does not prove that a server is stopped.", Lost: []string{risk},
 		Will: []string{
-			"galeratop can check this, and do the rest: " + w.overSSH(),
+			"galeratop can check this, and do the rest: " + cr.reach.overSSH(),
 			"or check it by hand, and then type: " + allStoppedWords,
 		},
 		ByHand: []steps.ManualCommand{
 			{
-				Node: names(w.members), Line: listMembersByHand,
+				Node: names(cr.members), Line: listMembersByHand,
 				Why: "if it lists another server, run recover again and name that too",
 			},
 			{Node: every, Line: "pgrep -ax 'mariadbd|mysqld|garbd'", Why: "must print nothing: even a lone garbd stays Primary"},

@@ -9,7 +9,6 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
-	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/model"
 )
@@ -17,21 +16,21 @@ import (
 const arbitratorMeans = "An arbitrator left alone stays Primary. A server started next to it aborts with the " +
 	"misleading \"Group requested repl_proto_ver: 127\"."
 
-// crashArbitrators requires every garbd of the cluster to be stopped. One left alone stays Primary, and starting
+// stopArbitrators requires every garbd of the cluster to be stopped. One left alone stays Primary, and starting
 // servers abort with a misleading message.
-func crashArbitrators(w *world) *steps.Move {
-	for _, n := range w.inState(isStopped) {
+func (cr *crash) stopArbitrators() *steps.Move {
+	for _, n := range cr.inState(isStopped) {
 		garbds := n.reading.State.Arbitrators
 		if !garbds.Known() {
-			return w.refuse("arbitrator-unknown", "Whether an arbitrator runs on the host of "+n.Name+" is unknown",
+			return refuse("arbitrator-unknown", "Whether an arbitrator runs on the host of "+n.Name+" is unknown",
 				arbitratorMeans+" "+garbds.Unknown, []*node{n})
 		}
-		if m := stopArbitrator(w, n.Name, garbds.Value, n); m != nil {
+		if m := cr.stopArbitrator(n.Name, garbds.Value, n); m != nil {
 			return m
 		}
 	}
-	for _, name := range w.ArbitratorHosts {
-		if m := stopArbitrator(w, name, w.garbds[name]); m != nil {
+	for _, name := range cr.arbitratorHosts {
+		if m := cr.stopArbitrator(name, cr.garbds[name]); m != nil {
 			return m
 		}
 	}
@@ -39,13 +38,13 @@ func crashArbitrators(w *world) *steps.Move {
 }
 
 // stopArbitrator returns the move if one of the garbds on a host is the cluster's, and else nil.
-func stopArbitrator(w *world, name string, garbds []host.Arbitrator, beside ...*node) *steps.Move {
+func (cr *crash) stopArbitrator(name string, garbds []host.Arbitrator, beside ...*node) *steps.Move {
 	for _, g := range garbds {
-		if g.Group != "" && w.clusterName() != "" && g.Group != w.clusterName() {
+		if g.Group != "" && cr.clusterName() != "" && g.Group != cr.clusterName() {
 			continue
 		}
 		why := "garbd runs there as process " + g.PID + "; if no unit started it: kill " + g.PID
-		m := w.byHand("stop-arbitrator", "Stop the arbitrator on the host of "+name, arbitratorMeans, beside,
+		m := cr.reach.byHand("stop-arbitrator", "Stop the arbitrator on the host of "+name, arbitratorMeans, beside,
 			[]steps.ManualCommand{{Node: name, Line: "systemctl stop garb", Why: why}})
 		m.Found = append(m.Found, row(name, "arbitrator", "garbd, process "+g.PID+", group "+cmp.Or(g.Group, "unknown")))
 		m.Will = []string{"galeratop waits for it to end, but does not stop it, because it cannot tell what started it"}
@@ -78,10 +77,10 @@ func (ms members) arbitratorsSeen() int {
 	return max(0, int(newest.Status().ClusterSize.Or(0))-len(members))
 }
 
-// withLargerView returns a stopped node whose last view had more members than there are known nodes, or nil.
-func (ms members) withLargerView() *node {
+// withLargerView returns a stopped node whose last view had more members than there are known ones, or nil.
+func (ms members) withLargerView(arbitrators int) *node {
 	for _, n := range ms.inState(isStopped) {
-		if g := n.reading.State.Gvwstate; g.Known() && g.Value != nil && len(g.Value.Members) > len(ms) {
+		if g := n.reading.State.Gvwstate; g.Known() && g.Value != nil && len(g.Value.Members) > len(ms)+arbitrators {
 			return n
 		}
 	}
@@ -106,16 +105,18 @@ func (ms members) clusterName() string {
 // allStoppedWords declares that all members that cannot be checked are stopped.
 const allStoppedWords = "all members are stopped"
 
-// crashUnknownMembers requires that every member named in an option file or last view is known, arbitrators included.
-func crashUnknownMembers(w *world) *steps.Move {
-	strangers, arbitrators, crowded := w.strangers(), max(w.arbitratorsSeen(), len(w.ArbitratorHosts)), w.withLargerView()
-	allKnown := len(strangers) == 0 && arbitrators == 0 && crowded == nil
-	if (allKnown && w.hasMemberList()) || w.declared(allStoppedWords) {
+// requireMembers requires that every member named in an option file or last view is known, arbitrators included.
+func (cr *crash) requireMembers() *steps.Move {
+	stopped := cr.stoppedArbitrators()
+	strangers, crowded := cr.strangers(stopped), cr.withLargerView(len(stopped))
+	arbitrators := max(cr.arbitratorsSeen(), len(cr.arbitratorHosts))
+	allKnown := len(strangers) == 0 && arbitrators == len(stopped) && crowded == nil
+	if (allKnown && cr.hasMemberList()) || cr.declared(allStoppedWords) {
 		return nil
 	}
 	risk := "if one still runs, there will be two clusters, or the first server does not start; if one has more writes, they are lost"
 	m := &steps.Move{
-		Kind: steps.Ask, Title: "Are there members that cannot be checked from here?", Found: w.rows(w.members), Lost: []string{risk},
+		Kind: steps.Ask, Title: "Are there members that cannot be checked from here?", Found: rowsOf(cr.members), Lost: []string{risk},
 		Means: "The cluster had a member that is not listed above. It may be the most advanced one, or still be running; " +
 			"an arbitrator left alone stays Primary.",
 		Will: []string{
@@ -125,8 +126,8 @@ func crashUnknownMembers(w *world) *steps.Move {
 		},
 		Question: &steps.Question{Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no other member runs"},
 	}
-	m.ByHand = w.onArbitrators("systemctl stop garb", "an arbitrator must be stopped before a bootstrap")
-	for name := range w.garbds { // crashArbitrators has found none there
+	m.ByHand = onArbitrators(cr.arbitratorHosts, "systemctl stop garb", "an arbitrator must be stopped before a bootstrap")
+	for name := range cr.garbds { // stopArbitrators has found none there
 		m.ByHand = slices.DeleteFunc(m.ByHand, func(c steps.ManualCommand) bool { return c.Node == name })
 	}
 	if allKnown {
@@ -136,7 +137,7 @@ func crashUnknownMembers(w *world) *steps.Move {
 		m.Found = append(m.Found, row(s.by, s.in, s.address))
 	}
 	if crowded != nil {
-		m.Found = append(m.Found, row(crowded.Name, "gvwstate.dat", fmt.Sprintf("%d members in its last view, but only %d nodes are known", len(crowded.reading.State.Gvwstate.Value.Members), len(w.members))))
+		m.Found = append(m.Found, row(crowded.Name, "gvwstate.dat", fmt.Sprintf("%d members in its last view, but only %d nodes are known", len(crowded.reading.State.Gvwstate.Value.Members), len(cr.members))))
 	}
 	if arbitrators > 0 {
 		m.Found = append(m.Found, row("", "arbitrators in the last Primary Component", strconv.Itoa(arbitrators)))
@@ -145,8 +146,8 @@ func crashUnknownMembers(w *world) *steps.Move {
 }
 
 // hasMemberList reports whether anything but the command line has told who the members are.
-func (w *world) hasMemberList() bool {
-	return slices.ContainsFunc(w.members, func(n *node) bool {
+func (ms members) hasMemberList() bool {
+	return slices.ContainsFunc(ms, func(n *node) bool {
 		read := n.reading != nil && n.reading.State != nil
 		return n.Belongs() || (read && model.Peers(n.reading.State.Options.Value.Values["wsrep_cluster_address"], 0) != nil)
 	})
@@ -155,19 +156,32 @@ func (w *world) hasMemberList() bool {
 // unknownMember is a member that is listed somewhere but matches no known node.
 type unknownMember struct{ address, by, in string }
 
-func (w *world) strangers() []unknownMember {
+// stoppedArbitrators returns the arbitrators' hosts that show no garbd.
+func (cr *crash) stoppedArbitrators() (hosts []string) {
+	for _, name := range cr.arbitratorHosts {
+		if running, read := cr.garbds[name]; read && len(running) == 0 {
+			hosts = append(hosts, name)
+		}
+	}
+	return hosts
+}
+
+func (cr *crash) strangers(arbitrators []string) []unknownMember {
 	var out []unknownMember
 	add := func(address, by, in string) {
 		bare := hostport.Host(address)
-		if bare != "" && !slices.ContainsFunc(w.members, func(n *node) bool { return n.hasHost(bare) }) &&
+		if bare == "" || slices.Contains(arbitrators, bare) {
+			return
+		}
+		if !slices.ContainsFunc(cr.members, func(n *node) bool { return n.hasHost(bare) }) &&
 			!slices.ContainsFunc(out, func(s unknownMember) bool { return s.address == bare }) {
 			out = append(out, unknownMember{bare, by, in})
 		}
 	}
-	for _, name := range w.unknownInLogs() {
+	for _, name := range cr.unknownInLogs(len(arbitrators)) {
 		out = append(out, unknownMember{name, "", "a member of the last Primary Component, by the error logs"})
 	}
-	for _, n := range w.members {
+	for _, n := range cr.members {
 		members, _ := n.Status().Members()
 		for _, m := range members {
 			add(m, n.Name, "wsrep_incoming_addresses")
@@ -184,14 +198,19 @@ func (w *world) strangers() []unknownMember {
 
 // unknownInLogs returns the members of the newest logged view that match no node, such as an arbitrator. Each node
 // whose log was not read may account for one of them. A node whose name is not unique must show that it was in the view.
-func (w *world) unknownInLogs() []string {
-	v := apart.LatestView(w.Logs)
+func (cr *crash) unknownInLogs(arbitrators int) []string {
+	v := cr.loggedView
 	if v == nil {
 		return nil
 	}
 	names, unnamed := slices.Clone(v.Names), 0
-	for _, n := range w.members {
-		l := w.Logs[n.ID]
+	for range arbitrators {
+		if i := slices.Index(names, model.ArbitratorName); i >= 0 {
+			names = slices.Delete(names, i, i+1)
+		}
+	}
+	for _, n := range cr.members {
+		l := n.log
 		if l == nil {
 			unnamed++
 		}

@@ -34,9 +34,6 @@ func setFates(w *world) {
 	}
 }
 
-// against reports whether a person has kept other data than the node's.
-func (c *Choices) against(n *node) bool { return slices.Contains(c.Losers, n.ID) }
-
 // resolveChoice is decide's Keep, for a question that may have ended.
 func (w *world) resolveChoice(name string) (keep string, losers []string) {
 	if w.open == nil {

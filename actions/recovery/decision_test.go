@@ -98,7 +98,7 @@ func TestAnISTIsRecommendedOnlyForANodeThatWasWatched(t *testing.T) {
 		f := oneStopped()
 		c.change(f.node(3))
 		f.next()
-		if w := newWorld(f.Evidence); w.sawItLeave(w.members[2]) != c.want {
+		if w := newWorld(f.Evidence); newRejoin(w).sawItLeave(w.members[2]) != c.want {
 			t.Error(name)
 		}
 	}

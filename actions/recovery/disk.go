@@ -9,17 +9,17 @@ import (
 )
 
 // fullDisk describes a node's disk if it is full, and otherwise returns "".
-func (w *world) fullDisk(n *node) string {
-	if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= donorReadingTTL {
+func (n *node) fullDisk() string {
+	if r := n.recent; r != nil {
 		return service.FullDisk(r)
 	}
 	return ""
 }
 
 // diskRows returns the full disks of the members that could be a donor.
-func (w *world) diskRows() (out []model.Evidence) {
-	for _, n := range w.inState(inPrimary) {
-		if full := w.fullDisk(n); full != "" {
+func (ms members) diskRows() (out []model.Evidence) {
+	for _, n := range ms.inState(inPrimary) {
+		if full := n.fullDisk(); full != "" {
 			out = append(out, row(n.Name, "disk", "full: "+full))
 		}
 	}
@@ -27,24 +27,24 @@ func (w *world) diskRows() (out []model.Evidence) {
 }
 
 // refuseFullDisk refuses to go on with a stopped node while its disk or its donor's is full. It returns nil otherwise.
-func (w *world) refuseFullDisk(n *node) *steps.Move {
-	m := w.refuseOwnDisk(n)
+func (j *rejoin) refuseFullDisk(n *node) *steps.Move {
+	m := refuseOwnDisk(n)
 	if m == nil {
-		m = w.refuseDonorDisk(n)
+		m = j.refuseDonorDisk(n)
 	}
 	if m != nil {
-		m.Node, m.Found, m.Will = n.ID, append(w.diskRows(), m.Found...), append(m.Will, "once that is done, Enter looks again")
+		m.Node, m.Found, m.Will = n.ID, append(j.diskRows(), m.Found...), append(m.Will, "once that is done, Enter looks again")
 	}
 	return m
 }
 
-func (w *world) refuseOwnDisk(n *node) *steps.Move {
-	full := w.fullDisk(n)
+func refuseOwnDisk(n *node) *steps.Move {
+	full := n.fullDisk()
 	if full == "" {
 		return nil
 	}
 	dir := n.reading.State.DataDir.Value.Path
-	m := w.refuse("disk-full", "Free up disk space on "+n.Name,
+	m := refuse("disk-full", "Free up disk space on "+n.Name,
 		"The disk of "+n.Name+" is full: "+full+". Its server can neither start nor receive the missing write-sets.", []*node{n},
 		"enlarge that disk, or remove non-database files; df -h "+dir+" shows it")
 	if slices.Contains(n.reading.State.Leftovers.Value, ".sst") {
@@ -54,17 +54,17 @@ func (w *world) refuseOwnDisk(n *node) *steps.Move {
 	return m
 }
 
-func (w *world) refuseDonorDisk(n *node) *steps.Move {
+func (j *rejoin) refuseDonorDisk(n *node) *steps.Move {
 	order := steps.Order{Node: n.ID, Action: service.Start}
 	if n.fate.Rebuild != "" {
 		order.Action = service.ForceSST
 	}
-	donor := service.FullDonor(w.Snapshot, w.hostOrder(order))
+	donor := service.FullDonor(j.snapshot, j.hostOrder(order))
 	if donor == nil {
 		return nil
 	}
-	m := w.refuse("donor-disk-full", "Free up disk space on "+donor.Name+", which may be the donor of "+n.Name,
-		"The disk of "+donor.Name+" is full: "+service.FullDisk(w.Readings[donor.ID])+". A donor writes to it during a transfer, so "+
+	m := refuse("donor-disk-full", "Free up disk space on "+donor.Name+", which may be the donor of "+n.Name,
+		"The disk of "+donor.Name+" is full: "+service.FullDisk(j.find(donor.ID).latest)+". A donor writes to it during a transfer, so "+
 			n.Name+" could not join. The next writes of clients may stop "+donor.Name+" too.", []*node{n},
 		"enlarge that disk, purge binary logs there, or remove non-database files",
 		"or name another member in wsrep_sst_donor, in the option files of "+n.Name)
@@ -78,7 +78,7 @@ func heldUp(w *world) *steps.Move {
 		return nil
 	}
 	for _, n := range w.inState(isStopped) {
-		if m := w.obstacle(n); m != nil {
+		if m := newRejoin(w).obstacle(n); m != nil {
 			return m
 		}
 	}
@@ -86,22 +86,22 @@ func heldUp(w *world) *steps.Move {
 }
 
 // obstacle returns what has to be mended before anything else is done or asked about a stopped node; nil if nothing.
-func (w *world) obstacle(n *node) *steps.Move {
+func (j *rejoin) obstacle(n *node) *steps.Move {
 	if n.state != isStopped {
 		return nil
 	}
-	if m := w.refuseFullDisk(n); m != nil {
+	if m := j.refuseFullDisk(n); m != nil {
 		return m
 	}
 	if n.reading.StartFailure != nil {
 		return nil // its server has just said more than the logs do
 	}
-	if m := w.refuseJoin(n); m != nil {
+	if m := j.refuseJoin(n); m != nil {
 		return m
 	}
-	if a := w.lastAttempt(n); a == nil || a.Interrupted() {
+	if a := n.attempt; a == nil || a.Interrupted() {
 		return nil // there is no cause to lead with
 	}
 	// Which start it will be is not known yet, so ask only about what not even the most thorough one cures.
-	return w.askMended(steps.Order{Node: n.ID, Action: service.ForceSSTAnew})
+	return j.askMended(steps.Order{Node: n.ID, Action: service.ForceSSTAnew})
 }

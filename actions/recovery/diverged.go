@@ -14,11 +14,11 @@ func diverged(w *world) *steps.Move {
 		return nil
 	}
 	for _, n := range w.members {
-		if n.dead || n.state == inPrimary || n.state == isJoining || n.state == rejectsUs || w.obstacle(n) != nil {
+		if n.dead || n.state == inPrimary || n.state == isJoining || n.state == rejectsUs || newRejoin(w).obstacle(n) != nil {
 			continue
 		}
 		if why := n.fate.Rebuild; why != "" {
-			if m := w.rejoinBySST(n, why); m != nil {
+			if m := newRejoin(w).rejoinBySST(n, why); m != nil {
 				return m
 			}
 		}
@@ -27,9 +27,9 @@ func diverged(w *world) *steps.Move {
 }
 
 // isAway reports whether a node is stopped or, where its host cannot show that, neither answers nor is a member.
-func (w *world) isAway(n *node) bool {
+func (n *node) isAway() bool {
 	unseen := !n.Up() && !n.Listed
-	return n.state == isStopped || (unseen && !w.reachesHost(n))
+	return n.state == isStopped || (unseen && !n.reachable)
 }
 
 // noPosition is the position of a node that does not report one.
@@ -50,11 +50,11 @@ const copyByHand = "keeps a copy beside its data directory, since an SST may rep
 	"Go on only if that has worked; rm -r removes it later"
 
 // rejoinBySST stops a node, and forces an SST.
-func (w *world) rejoinBySST(n *node, why string) *steps.Move {
+func (j *rejoin) rejoinBySST(n *node, why string) *steps.Move {
 	means := n.Name + ": " + why + ". " + copyMeans
-	if !w.reachesHost(n) {
+	if !n.reachable {
 		keep, forget := sstCommands(n.Node)
-		return w.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.ManualCommand{
+		return j.reach.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.ManualCommand{
 			{Node: n.Name, Line: "systemctl stop mariadb", Why: "on a bootstrapped PXC node: systemctl stop mysql@bootstrap"},
 			{Node: n.Name, Line: keep, Why: copyByHand},
 			{Node: n.Name, Line: listMembersByHand, Why: "it must list the other nodes; never an empty gcomm://"},
@@ -64,20 +64,20 @@ func (w *world) rejoinBySST(n *node, why string) *steps.Move {
 	}
 	switch n.state {
 	case nonPrimary, outside:
-		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-			Title: "Stop " + n.Name, Found: w.rows([]*node{n}), Means: means,
+		return j.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
+			Title: "Stop " + n.Name, Found: rowsOf([]*node{n}), Means: means,
 			Will: []string{"its clients are disconnected", "then its data is copied, and it rejoins by SST"},
 			Lost: []string{"nothing yet: its data stays where it is"},
 		})
 	case unresponsive:
 		m := &steps.Move{
-			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows([]*node{n}),
+			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: rowsOf([]*node{n}),
 			Means: "It may be receiving its SST, which keeps its port closed, or be hung. " + means,
 		}
-		m.Instead = w.stopOrKill(n, steps.Move{Found: m.Found, Means: means})
+		m.Instead = j.stopOrKill(n, steps.Move{Found: m.Found, Means: means})
 		return m
 	case isStopped:
-		return w.replaceData(n, means)
+		return j.replaceData(n, means)
 	}
 	return nil
 }

@@ -31,12 +31,12 @@ func election(w *world) *steps.Move {
 	}
 	if i := slices.IndexFunc(w.members, func(n *node) bool { return n.Manager != nil && n.Manager.Paused }); i >= 0 {
 		return &steps.Move{
-			Kind: steps.Refused, Code: codePaused, Title: "The cluster is paused: its servers were stopped on purpose", Found: w.rows(w.members),
+			Kind: steps.Refused, Code: codePaused, Title: "The cluster is paused: its servers were stopped on purpose", Found: rowsOf(w.members),
 			Means: "spec.pause is true, so " + w.members[i].Manager.Kind.Name() + " starts none of them. That needs no recovery.",
 			Will:  []string{"ask who has paused it; to start it again, set spec.pause to false"},
 		}
 	}
-	return w.compareForManager()
+	return newManagers(w).compareForManager()
 }
 
 // leftToManager reports whether not even the node's position may be recovered, nor its server made Primary.
@@ -51,7 +51,7 @@ type standing struct {
 	known bool
 }
 
-func (w *world) standingOf(n *node) standing {
+func (n *node) standingOf() standing {
 	s := standing{node: n}
 	switch {
 	case n.state == nonPrimary && n.Status().RecvQueue.Or(0) == 0 && strings.Trim(n.Status().ClusterStateUUID, "0-") != "":
@@ -67,23 +67,23 @@ func (w *world) standingOf(n *node) standing {
 
 // ballot is an election as it stands.
 type ballot struct {
-	*world
+	*managers
 	manager  *node      // one whose manager speaks for all
 	running  []standing // those whose data may be kept, the most advanced first
 	unknown  []*node    // may be ahead of these
 	everyone []standing
 }
 
-func (w *world) newBallot() *ballot {
-	b := &ballot{world: w}
-	for _, n := range w.members {
+func (g *managers) newBallot() *ballot {
+	b := &ballot{managers: g}
+	for _, n := range g.members {
 		if playbook.Applies(n.Manager) && (b.manager == nil || b.manager.Manager.Member == "") {
 			b.manager = n
 		}
-		s := w.standingOf(n)
+		s := n.standingOf()
 		b.everyone = append(b.everyone, s)
 		switch {
-		case n.dead, n.fate.GivenUp, n.state == isStopped && w.positionOf(n).none != "":
+		case n.dead, n.fate.GivenUp, n.state == isStopped && n.position.none != "":
 		case s.known:
 			b.running = append(b.running, s)
 		default:
@@ -161,13 +161,13 @@ func (b *ballot) wrongPicks() []*node {
 }
 
 // compareForManager says which node is right, what the manager is about to do, and how it is told otherwise.
-func (w *world) compareForManager() *steps.Move {
-	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
-		return w.askRead(list, crashMeans)
+func (g *managers) compareForManager() *steps.Move {
+	if list := g.inState(unread); len(list) > 0 && g.reach.hosts.Known() {
+		return askRead(list, crashMeans)
 	}
-	b := w.newBallot()
+	b := g.newBallot()
 	var m *steps.Move
-	c := w.open
+	c := g.open
 	switch {
 	case c != nil:
 		m = b.askHistory(c)
@@ -180,7 +180,7 @@ func (w *world) compareForManager() *steps.Move {
 	if mend := b.mendFirst(); mend != nil && c == nil && m.Code != codeWrong {
 		mend.Name, m = m.Name, mend
 	}
-	m.Found = append(m.Found, w.managerRows(w.members)...)
+	m.Found = append(m.Found, g.managerRows(g.members)...)
 	m.Offer(playbook.Look, b.manager.Node)
 	if doing := b.manager.Manager.Activity; doing != "" && doing != model.ManagerStuck && m.Code != codeWrong && m.Question == nil {
 		return m // it is known what it does, and there is no reason to interfere
@@ -195,7 +195,7 @@ func (w *world) compareForManager() *steps.Move {
 func (b *ballot) who() string { return b.manager.Manager.Kind.Name() }
 
 func (b *ballot) refusal(code, title string) *steps.Move {
-	return &steps.Move{Kind: steps.Refused, Code: code, Title: title, Found: b.rows(b.members), Means: playbook.Election(b.manager.Manager)}
+	return &steps.Move{Kind: steps.Refused, Code: code, Title: title, Found: rowsOf(b.members), Means: playbook.Election(b.manager.Manager)}
 }
 
 // askHistory asks whose data is kept, and has the manager suspended first: it would answer that by seqno.
@@ -247,7 +247,7 @@ func (b *ballot) undecided() *steps.Move {
 	lost := slices.IndexFunc(b.unknown, func(n *node) bool { return n.state == unread || n.state == unreadable || n.state == isStopped })
 	if lost >= 0 && len(b.running) > 0 {
 		n := b.unknown[lost]
-		m.Question = b.askDead(n, nil, "", "writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters").Question
+		m.Question = b.reach.askDead(n, nil, "", "writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters").Question
 		m.Question.Answers = []string{n.deadWords}
 		m.Will = append(m.Will, "or, if you know that "+n.Name+" is permanently stopped, and its writes may be lost, type: "+n.deadWords)
 	}
@@ -319,7 +319,7 @@ func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 		m.Tell(playbook.Start, best.Node)
 		return m
 	case manager.Kind == model.ManagerPacemaker:
-		if ask := crashUnknownMembers(b.world); ask != nil {
+		if ask := b.requireMembers(); ask != nil {
 			return ask
 		}
 		// A banned node takes its attributes with it. Without all of them, the agent elects nobody else.

@@ -8,13 +8,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,6 +40,7 @@ type Evidence struct {
 	gaveUp   map[string]*host.State
 	progress map[string]progress          // by node ID
 	garbds   map[string][]host.Arbitrator // by the host, for those of ArbitratorHosts that could be read
+	left     left.List                    // by the steps so far
 }
 
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.
@@ -120,57 +120,12 @@ func (w *world) declared(words string) bool {
 // readingTTL is how long decisions may rely on a host reading. A plan rereads the host before it acts.
 const readingTTL = time.Minute
 
-// nodeState classifies a node by what is known about it.
-type nodeState int
-
-const (
-	inPrimary    nodeState = iota // answers, member of a Primary Component
-	isJoining                     // answers, is joining one
-	nonPrimary                    // answers, connected to a group that is not Primary
-	outside                       // answers, connected to no group, or voted out
-	rejectsUs                     // runs, but rejects this console
-	unread                        // does not answer; no recent host reading
-	unreadable                    // does not answer; its host does not show whether it runs
-	unresponsive                  // does not answer; its process runs
-	isStopped                     // does not answer; proven stopped
-)
-
-// node is a node with what is known of its host.
-type node struct {
-	*model.Node
-	state     nodeState
-	reading   *actions.Reading // fresh; nil: none
-	fate      decide.Fate
-	dead      bool   // does not answer and was declared lost
-	live      bool   // does not answer, but see inLiveView
-	deadWords string // what to type to declare it lost
-	// ignoredStop is set if it ignored a stop from this console.
-	ignoredStop bool
-}
-
-// stopping reports whether a running node was told to stop, according to systemd or else to this console's own
-// attempts.
-func (n *node) stopping() bool {
-	if n.state != unresponsive || n.reading.Service == nil {
-		return false
-	}
-	return n.reading.Service.Stopping || n.ignoredStop && n.reading.Service.Init != host.Systemd
-}
-
-// needsKill reports whether a running node ignores a normal stop: it was already told to, or is frozen. systemd resumes
-// a frozen server to stop it; other service managers would wait forever.
-func (n *node) needsKill() bool {
-	if n.loopsForEver() { // it ends by itself while the runtime waits, and is started again
-		return true
-	}
-	return n.stopping() || n.state == unresponsive && n.reading.Service != nil && n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen
-}
-
 // world is the evidence, prepared for the situations.
 type world struct {
 	*Evidence
 	*model.Snapshot
 	members
+	reach     *reach
 	primaries []*model.Component
 	open      *conflict // nil once every fate is decided
 }
@@ -190,6 +145,8 @@ func newWorld(e *Evidence) *world {
 			w.members = append(w.members, w.classify(n))
 		}
 	}
+	w.reach = &reach{w.members, e.Hosts}
+	w.setPositions()
 	setFates(w)
 	return w
 }
@@ -212,72 +169,6 @@ func (e *Evidence) asShown() *Evidence {
 		}
 	}
 	return e
-}
-
-// classify determines the state of a node.
-func (w *world) classify(n *model.Node) *node {
-	out := &node{Node: n, deadWords: nodes.DeadWords(n.Name), ignoredStop: w.Choices.IgnoredStop[n.ID]}
-	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o.ID != n.ID && o.Name == n.Name }) {
-		out.deadWords = nodes.DeadWords(n.Name + " at " + n.Address)
-	}
-	out.reading = withRecord(w.freshReading(n.ID), n.Manager)
-	if out.state = out.unreachableState(); n.Up() {
-		out.state = reachableState(n)
-	}
-	// A node seen running is not dead, whatever was typed before. And once there is a
-	// Primary Component that is kept, a node seen stopped may come back.
-	silent := out.state == unread || out.state == unreadable
-	serving := slices.ContainsFunc(w.Nodes, func(o *model.Node) bool {
-		return o.Up() && o.Status().InPrimary() && !slices.Contains(w.Choices.Losers, o.ID)
-	})
-	mayBeDead := silent || out.state == isStopped
-	if serving {
-		mayBeDead = out.state == unreadable || (silent && !w.hasHostAccess())
-	}
-	out.live = w.inLiveView(out)
-	out.dead = mayBeDead && !out.live && w.declared(out.deadWords)
-	return out
-}
-
-// reachableState returns the state of a node that answers.
-func reachableState(n *model.Node) nodeState {
-	s := n.Status()
-	switch {
-	case s.InPrimary():
-		return inPrimary
-	case awaitsState(s):
-		return isJoining
-	case s.Connected != model.Off && s.Galera() && s.ClusterStatus != model.Disconnected && s.State() != model.StateInconsistent:
-		return nonPrimary
-	}
-	return outside
-}
-
-// unreachableState returns the state of a node that does not answer, from its host reading.
-func (n *node) unreachableState() nodeState {
-	switch {
-	case n.Failure != nil && rejections[n.Failure.Kind]:
-		return rejectsUs
-	case n.reading == nil:
-		return unread
-	case n.reading.Err != nil || n.reading.State == nil || !n.reading.State.Server.Known():
-		return unreadable
-	case n.reading.State.Server.Value.Running:
-		return unresponsive
-	}
-	return isStopped
-}
-
-// rejections are the failures that mean a server runs but rejects this console.
-var rejections = map[model.FailureKind]bool{
-	model.FailAccess: true, model.FailTLS: true, model.FailFull: true, model.FailQuota: true, model.FailBlocked: true, model.FailNotReady: true,
-	model.FailNotAccepted: true, model.FailOtherCluster: true,
-}
-
-// awaitsState reports whether a node is non-Primary only because its state transfer is pending. Unlike a node that lost
-// quorum, it has a view ID.
-func awaitsState(s *model.Status) bool {
-	return s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 }
 
 // where returns the nodes of which something is true.
@@ -315,11 +206,6 @@ func (n *node) isEmpty() bool {
 // hasHostAccess reports whether commands can be run on hosts.
 func (e *Evidence) hasHostAccess() bool { return e.Hosts.Known() }
 
-// reachesHost reports whether commands can be run on a node's host, as far as that has been tried.
-func (w *world) reachesHost(n *node) bool {
-	return w.hasHostAccess() && n.accessCode() != access.CodeOtherHost
-}
-
 // accessCode returns the code of the error that has kept its host from being read, or "".
 func (n *node) accessCode() string {
 	if n.reading == nil {
@@ -332,9 +218,11 @@ func (n *node) accessCode() string {
 }
 
 // finding returns a finding of the rule, about the given node if any; nil if there is none.
-func (w *world) finding(rule, about string) *model.Finding {
-	for i := range w.Findings {
-		if f := &w.Findings[i]; f.Rule == rule && (about == "" || f.About == about) {
+func (w *world) finding(rule, about string) *model.Finding { return findingIn(w.Snapshot, rule, about) }
+
+func findingIn(s *model.Snapshot, rule, about string) *model.Finding {
+	for i := range s.Findings {
+		if f := &s.Findings[i]; f.Rule == rule && (about == "" || f.About == about) {
 			return f
 		}
 	}

@@ -49,13 +49,13 @@ var decideStates = map[nodeState]decide.State{
 }
 
 func memberOf(w *world, n *node) *decide.Member {
-	p := w.positionOf(n)
+	p := n.position
 	m := &decide.Member{
-		ID: n.ID, Name: n.Name, State: decideStates[n.state], Log: w.Logs[n.ID],
-		ChosenAgainst: w.Choices.against(n), Dead: n.dead, Held: n.isHeld() && !w.Choices.ownHolds[n.ID],
-		Empty: n.isEmpty(), Contained: w.isContained(n), Unusable: p.none != "", Usable: p.usable(),
+		ID: n.ID, Name: n.Name, State: decideStates[n.state], Log: n.log,
+		ChosenAgainst: n.chosenAgainst, Dead: n.dead, Held: n.isHeld() && !w.Choices.ownHolds[n.ID],
+		Empty: n.isEmpty(), Contained: n.contained, Unusable: p.none != "", Usable: p.usable(),
 		History: n.history(p), Last: decide.Position(n.lastPosition()), LastView: n.lastMembers(), LeftLast: n.leftLast(),
-		Restored: w.whyRestored(n), Outvoted: n.whyMayBeRight(), Unequal: n.Flaw(model.FlawUnequal),
+		Restored: n.whyRestored(), Outvoted: n.whyMayBeRight(), Unequal: n.Flaw(model.FlawUnequal),
 		Damaged: n.isDamaged(), Unfit: whyUnfit(w, n),
 	}
 	m.Nameless = slices.Contains(w.namelessMembers(), n) || (len(w.primaries) == 0 && p.usable() && !p.HasHistory())
@@ -101,7 +101,7 @@ func whyAhead(w *world, n *node) string {
 	case n.reading.State.RestoresPrimary():
 		return "its gvwstate.dat shows it alone in its last view, while the cluster was elsewhere"
 	}
-	p := w.positionOf(n)
+	p := n.position
 	if p.none != "" || !p.Exact() {
 		return ""
 	}
@@ -118,7 +118,7 @@ func sampledSince(w *world, n *node) bool {
 	if n.state != isStopped {
 		return true
 	}
-	stopped := cmp.Or(w.Choices.seenStopped[n.ID], n.reading.At)
+	stopped := cmp.Or(n.seenStopped, n.reading.At)
 	return slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return o.Sample.At.After(stopped) })
 }
 
@@ -150,13 +150,13 @@ func (n *node) leftLast() bool {
 
 // whyUnfit returns why a node's data cannot be used, whatever it is compared with; "" if it can.
 func whyUnfit(w *world, n *node) string {
-	wanted := func(o *node) bool { return !w.Choices.against(o) }
+	wanted := func(o *node) bool { return !o.chosenAgainst }
 	switch {
 	case n.state == isStopped && n.reading.Broken != "":
 		return "its server cannot read its data"
 	case n.state == isStopped && w.canBeRepaired(n):
 		return "its error log says that its data is damaged"
-	case w.isAway(n) && w.Choices.Way[n.ID] == waySST && slices.ContainsFunc(w.inState(inPrimary), wanted):
+	case n.isAway() && n.way == waySST && slices.ContainsFunc(w.inState(inPrimary), wanted):
 		return "nothing proves that its rows match the cluster's, and you chose to replace them by SST"
 	case n.Up() && n.WithoutGalera() && w.finding("unreplicated", n.ID) != nil:
 		return "it runs without Galera, so what was written to it reached no other node"
@@ -167,7 +167,7 @@ func whyUnfit(w *world, n *node) string {
 // whyApart returns why the data of a node outside the cluster differs from the cluster's; "" if nothing suggests that.
 func whyApart(w *world, n *node) string {
 	at := noPosition
-	switch p := w.positionOf(n); {
+	switch p := n.position; {
 	case n.Up() && n.WithoutGalera():
 		return "" // it may be a replica, whose data an SST would replace
 	case n.Up():

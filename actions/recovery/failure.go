@@ -41,7 +41,7 @@ func (w *world) blockedStart() *steps.Move {
 	if c := errorlog.CauseByID(string(f.Cause)); c != nil {
 		cure = append([]string{judge.Cure(w.Snapshot, n.ID, c.Effect, c.Cure, c.Otherwise)}, commandsFor(n, c.ID)...)
 	}
-	m := w.refuse("cannot-start", "Fix what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".", []*node{n},
+	m := refuse("cannot-start", "Fix what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".", []*node{n},
 		append(cure, "once that is done, Enter looks again")...)
 	m.Node = n.ID
 	switch {
@@ -66,7 +66,7 @@ func runError(run *actions.Run, node string) error {
 
 // refuseFailedCommand handles a node whose host was reached, and has refused a command or failed in it. It returns nil
 // for any other.
-func (w *world) refuseFailedCommand(n *node, found []*node) *steps.Move {
+func refuseFailedCommand(n *node, found []*node) *steps.Move {
 	if n.reading == nil {
 		return nil
 	}
@@ -74,7 +74,7 @@ func (w *world) refuseFailedCommand(n *node, found []*node) *steps.Move {
 	if !ok || (e.Kind != host.Failed && e.Kind != host.Denied) {
 		return nil
 	}
-	m := w.refuse("command-failed", "Fix what fails on the host of "+n.Name,
+	m := refuse("command-failed", "Fix what fails on the host of "+n.Name,
 		"The host of "+n.Name+" answers, but "+n.hostError()+".", found, "fix the reported error, and press Enter")
 	if !e.Begun {
 		m.Code, m.Title = "no-access", "Give galeratop access to the host of "+n.Name

@@ -12,11 +12,11 @@ import (
 
 func (n *node) isDamaged() bool { return n.Flaw(model.FlawDamaged) != nil }
 
-func (w *world) hasSoundMember() bool {
-	return slices.ContainsFunc(w.inState(inPrimary), func(n *node) bool { return n.Synced() && !n.isDamaged() })
+func (ms members) hasSoundMember() bool {
+	return slices.ContainsFunc(ms.inState(inPrimary), func(n *node) bool { return n.Synced() && !n.isDamaged() })
 }
 
-func (w *world) canBeRepaired(n *node) bool { return n.isDamaged() && w.hasSoundMember() }
+func (ms members) canBeRepaired(n *node) bool { return n.isDamaged() && ms.hasSoundMember() }
 
 // damagedMember stops a member whose data is damaged, to rebuild it from one that is sound.
 func damagedMember(w *world) *steps.Move {
@@ -27,8 +27,8 @@ func damagedMember(w *world) *steps.Move {
 	}
 	n := members[i]
 	const why = "its error log says that its data is damaged"
-	if !w.reachesHost(n) {
-		return w.rejoinBySST(n, why)
+	if !n.reachable {
+		return newRejoin(w).rejoinBySST(n, why)
 	}
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 		Code: "damaged", Name: damagedName, Title: "Stop " + n.Name + ", to rebuild it from a sound node",
@@ -66,7 +66,7 @@ func (n *node) whyMayBeRight() string {
 func (w *world) isAllThatIsKept(n *node) bool {
 	isKept := func(o *node) bool {
 		hasData, sameSide := !o.dead && !o.isEmpty(), o == n || o.wasOutvoted()
-		return hasData && !sameSide && !w.Choices.against(o)
+		return hasData && !sameSide && !o.chosenAgainst
 	}
 	return len(w.Choices.Losers) > 0 && !slices.ContainsFunc(w.members, isKept)
 }

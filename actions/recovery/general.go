@@ -41,17 +41,17 @@ func lockedOut(w *world) *steps.Move {
 	}
 	if i := slices.IndexFunc(shut, func(n *node) bool { return n.Failure.Kind == model.FailNotAccepted }); i >= 0 {
 		n := shut[i]
-		return w.refuse(
+		return refuse(
 			"unaccepted", n.Name+" is not accepted, so it was not queried",
 			"Only the cluster lists it, or did. It may be Primary; nothing is done until that is known.", shut,
 			"if it is yours, accept it: galeratop accept "+n.Address+"; recovery continues within a minute",
 			"if it is not, find out who joined the cluster, then forget it: galeratop forget "+n.Address)
 	}
-	return w.refuse(
+	return refuse(
 		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
 		"A server is running there but refuses the login. It may be Primary; nothing is done until that is known.", shut,
 		"fix the account, certificate or limit that the error names; recovery then continues by itself",
-		w.loginAdvice())
+		w.reach.loginAdvice())
 }
 
 // twoClusters handles nodes that never were one cluster.
@@ -65,8 +65,8 @@ func twoClusters(w *world) *steps.Move {
 
 // refuseForeign refuses a host that shares neither its cluster name nor its history with any other node. Its server
 // must not be stopped, nor be offered as a side to keep.
-func (w *world) refuseForeign() *steps.Move {
-	told := slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
+func (ms members) refuseForeign() *steps.Move {
+	told := slices.DeleteFunc(slices.Clone(ms), func(n *node) bool {
 		name, at := n.origin()
 		return name == "" || !at.HasHistory()
 	})
@@ -79,7 +79,7 @@ func (w *world) refuseForeign() *steps.Move {
 		if n.Up() || len(told) == 1 || slices.ContainsFunc(told, related) {
 			continue
 		}
-		m := w.refuse(reason.OtherCluster, n.Name+" may be another cluster's server",
+		m := refuse(reason.OtherCluster, n.Name+" may be another cluster's server",
 			"Its wsrep_cluster_name is "+name+". No other node has that name, or the history of its data.", told,
 			"do not rename it: check that each address and ssh name leads to the machine that you mean")
 		m.Node = n.ID
@@ -109,7 +109,7 @@ func healthy(w *world) *steps.Move {
 	if i := slices.IndexFunc(behind, (*node).donates); i >= 0 {
 		n := behind[i]
 		return &steps.Move{
-			Kind: steps.Watch, Code: "donor-without-joiner", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: w.rows(w.members),
+			Kind: steps.Watch, Code: "donor-without-joiner", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: rowsOf(w.members),
 			Means: "Its joiner is gone, or is not a known node. " +
 				"Until its transfer script notices, it applies none of the cluster's writes, or falls behind.",
 		}
@@ -120,17 +120,18 @@ func healthy(w *world) *steps.Move {
 	}
 	words, proven := w.equality(members)
 	serving := phrase.Some(eachName(members))
-	m := &steps.Move{Kind: steps.Done, Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component", Found: append(w.rows(w.members), row("", "rows", words))}
-	means := append(leftHolds(members), w.leftCopies()...)
+	m := &steps.Move{Kind: steps.Done, Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component", Found: append(rowsOf(w.members), row("", "rows", words))}
+	m.Will = append(leftHolds(members), w.leftToDo(w.left)...)
+	var means []string
 	if len(behind) > 0 {
 		m.Title = serving + " " + phrase.Agree(len(members), "is", "are") + " in one Primary Component"
 		means = append(means, names(behind)+" "+phrase.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")
 	}
 	if len(w.ArbitratorHosts) > w.Arbitrators {
-		means = append(means, "The arbitrator is missing: start it now.")
-		m.ByHand = w.onArbitrators("systemctl start garb", "without it, the next crash may stop all writes")
+		m.Will = slices.Insert(m.Will, 0, "the arbitrator is missing: start it now")
+		m.ByHand = onArbitrators(w.ArbitratorHosts, "systemctl start garb", "without it, the next crash may stop all writes")
 	} else if w.Choices.OthersStopped {
-		means = append(means, "If an arbitrator was stopped for this, start it again on its host: systemctl start garb.")
+		m.Will = append(m.Will, "if you have stopped an arbitrator, start it on its host: systemctl start garb")
 	}
 	switch {
 	case len(left) == 0 && len(m.ByHand) > 0:
@@ -145,7 +146,7 @@ func healthy(w *world) *steps.Move {
 		means = append(means, names(left)+" "+phrase.Agree(len(left), "was", "were")+" declared lost and left out.")
 	}
 	for _, n := range left {
-		means = append(means, w.ifItReturns(n))
+		means = append(means, n.ifItReturns())
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil && w.Choices.contained == nil {
 		m.Lost = w.lostByNewHistory(f)
@@ -157,8 +158,8 @@ func healthy(w *world) *steps.Move {
 }
 
 // ifItReturns says what becomes of a node that was left out.
-func (w *world) ifItReturns(n *node) string {
-	switch p := w.Divergence(n.ID); {
+func (n *node) ifItReturns() string {
+	switch p := n.parting; {
 	case p == nil:
 		return "If " + n.Name + " starts again, check it before it takes clients."
 	case p.NewHistory:
@@ -186,7 +187,7 @@ func (w *world) objection(incomplete bool) *steps.Move {
 		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members"}
 	}
 	if f := w.finding("lone-founder", ""); f != nil && !w.declared(allStoppedWords) && !w.Choices.OthersStopped {
-		return w.askOtherMembers(f.Title+".", nil)
+		return w.reach.askOtherMembers(f.Title+".", nil)
 	}
 	for i := range w.Findings {
 		f := &w.Findings[i]
@@ -206,8 +207,8 @@ func (w *world) objection(incomplete bool) *steps.Move {
 }
 
 // onArbitrators returns a command for each host of an arbitrator.
-func (w *world) onArbitrators(line, why string) (all []steps.ManualCommand) {
-	for _, name := range w.ArbitratorHosts {
+func onArbitrators(hosts []string, line, why string) (all []steps.ManualCommand) {
+	for _, name := range hosts {
 		all = append(all, steps.ManualCommand{Node: name, Line: line, Why: why})
 	}
 	return all

@@ -14,11 +14,11 @@ import (
 // is kept against the running cluster.
 func unheld(w *world) *steps.Move {
 	for _, n := range w.inState(isStopped) {
-		if !w.canHold(n) || !w.needsHold(n, holdOrder(n)) {
+		if !n.canHold() || !w.needsHold(n, holdOrder(n)) {
 			continue
 		}
 		if m := w.hold(n); m.Kind == steps.Act { // a manager may refuse it
-			return w.warnOfNoHold(n, m)
+			return warnOfNoHold(n, m)
 		}
 	}
 	return nil
@@ -29,19 +29,18 @@ func holdOrder(n *node) steps.Order { return steps.Order{Node: n.ID, Action: opH
 func (n *node) isHeld() bool { return n.state == isStopped && n.reading.State.Hold != "" }
 
 // isExposed reports whether a start by something else could cost the data of a node.
-func (w *world) isExposed(n *node) bool {
+func (n *node) isExposed() bool {
 	startable := n.state == isStopped && !n.reading.State.Held()
-	return startable && !n.isEmpty() && !w.isContained(n)
+	return startable && !n.isEmpty() && !n.contained
 }
 
-func (w *world) canHold(n *node) bool {
-	_, tried := w.Choices.Tried[holdOrder(n)]
-	return !tried && w.isExposed(n) && n.reading.Service.HoldFile() != ""
+func (n *node) canHold() bool {
+	return !n.holdTried && n.isExposed() && n.reading.Service.HoldFile() != ""
 }
 
 func (w *world) hold(n *node) *steps.Move {
 	return w.act(holdOrder(n), steps.Move{
-		Title: "Keep everybody from starting " + n.Name, Found: w.rows([]*node{n}),
+		Title: "Keep everybody from starting " + n.Name, Found: rowsOf([]*node{n}),
 		Means: "If Puppet or a reboot started it now, its data would be overwritten, or mixed with the cluster's.",
 	})
 }
@@ -54,10 +53,10 @@ func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
 	}
 	var exposed []*node
 	for _, n := range w.outsideOfRunningSides(question) {
-		if !w.isExposed(n) {
+		if !n.isExposed() {
 			continue
 		}
-		if w.canHold(n) && n.reading.NoHold == nil {
+		if n.canHold() && n.reading.NoHold == nil {
 			if m := w.hold(n); m.Kind == steps.Act {
 				m.Code, m.Name, m.Found, m.Instead = question.Code, question.Name, question.Found, question
 				m.Means = "Its data differs from the running cluster's, and next you choose which to keep. " + m.Means
@@ -74,9 +73,9 @@ func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
 }
 
 // outsideOfRunningSides leaves out the nodes that a start would only join to their own side.
-func (w *world) outsideOfRunningSides(question *steps.Move) (out []*node) {
+func (ms members) outsideOfRunningSides(question *steps.Move) (out []*node) {
 	for _, side := range question.Sides {
-		nodes := w.withIDs(side.Nodes)
+		nodes := ms.withIDs(side.Nodes)
 		if !slices.ContainsFunc(nodes, func(n *node) bool { return n.state == inPrimary }) {
 			out = append(out, nodes...)
 		}
@@ -88,7 +87,7 @@ func (w *world) needsHold(n *node, order steps.Order) bool {
 	if !n.fate.GivenUp {
 		return w.wouldJoinLosers(n)
 	}
-	sstIsNext := len(w.primaries) > 0 && w.obstacle(n) == nil
+	sstIsNext := len(w.primaries) > 0 && newRejoin(w).obstacle(n) == nil
 	return w.agreed(order) || !sstIsNext
 }
 
@@ -101,7 +100,7 @@ func (w *world) wouldJoinLosers(n *node) bool {
 }
 
 // warnOfNoHold says first if a node that is given up will not be held. Where sudo refuses, a person has to see that.
-func (w *world) warnOfNoHold(n *node, m *steps.Move) *steps.Move {
+func warnOfNoHold(n *node, m *steps.Move) *steps.Move {
 	if m.Kind != steps.Act || n.reading == nil || n.reading.NoHold == nil {
 		return m
 	}
@@ -111,18 +110,11 @@ func (w *world) warnOfNoHold(n *node, m *steps.Move) *steps.Move {
 	return m
 }
 
-// startedByOther reports whether a server runs that this console has seen stopped, and has not started.
-func (w *world) startedByOther(n *node) bool {
-	seen, wasStopped := w.Choices.seenStopped[n.ID]
-	answeredSince := n.Up() && n.Sample.At.After(seen)
-	return wasStopped && (n.state == unresponsive || answeredSince)
-}
-
-func (w *world) foreignStarts() (rows []model.Evidence) {
-	for _, n := range w.members {
-		if w.startedByOther(n) {
+func (ms members) foreignStarts() (rows []model.Evidence) {
+	for _, n := range ms {
+		if n.startedByOther {
 			rows = append(rows, row(n.Name, "started", "by something else, such as Puppet, a reboot or a colleague, after "+
-				w.Choices.seenStopped[n.ID].Local().Format(time.TimeOnly)))
+				n.seenStopped.Local().Format(time.TimeOnly)))
 		}
 	}
 	return rows

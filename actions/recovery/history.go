@@ -18,18 +18,18 @@ import (
 // it then joins by IST with its own rows. So the cluster gets a new history, at the price of an SST for every other node.
 
 // lostAhead returns the nodes that were declared lost, and are not known to be at or behind a position.
-func (w *world) lostAhead(at host.Position) []*node {
-	return slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
-		p := w.positionOf(n)
+func (ms members) lostAhead(at host.Position) []*node {
+	return slices.DeleteFunc(slices.Clone(ms), func(n *node) bool {
+		p := n.position
 		return !n.dead || (p.Exact() && p.UUID == at.UUID && p.Seqno <= at.Seqno)
 	})
 }
 
 // withNewHistory returns the bootstrap that keeps lost nodes out. plain keeps the history: it stays on offer, and is
 // returned where no new history can be started.
-func (w *world) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
-	lost := slices.DeleteFunc(w.lostAhead(best.Position), func(n *node) bool {
-		p := w.positionOf(n)
+func (cr *crash) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
+	lost := slices.DeleteFunc(cr.lostAhead(best.Position), func(n *node) bool {
+		p := n.position
 		return p.Exact() && p.UUID != best.UUID // it gets an SST in any case
 	})
 	if len(lost) == 0 || best.torn || plain.Kind != steps.Act {
@@ -40,13 +40,13 @@ func (w *world) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
 		Means: fmt.Sprintf("%s is at seqno %d, the highest that could be read. %s", best.Name, best.Seqno, whyNewHistory(lost)),
 		Lost:  plain.Lost, GivesUp: plain.GivesUp,
 	}
-	rest := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n == best.node })
+	rest := slices.DeleteFunc(cr.inState(isStopped), func(n *node) bool { return n == best.node })
 	if len(rest) > 0 {
 		m.Will = append(m.Will, "the price: "+names(rest)+" "+phrase.Agree(len(rest), "needs", "need")+" an SST too, which may block "+
 			"writes on "+best.Name+". That is a separate step")
 	}
 	m.Will = append(m.Will, best.Name+" keeps all its rows, and takes writes. Seqnos start again from 0")
-	anew := w.act(steps.Order{Node: best.ID, Action: opBootstrapAnew}, m)
+	anew := cr.act(steps.Order{Node: best.ID, Action: opBootstrapAnew}, m)
 	if anew.Kind != steps.Act {
 		plain.Will = append(plain.Will, "no new history can be started, which would keep "+names(lost)+" out: "+anew.Means)
 		return plain
@@ -80,7 +80,7 @@ func (w *world) stopForNewHistory(n *node, makePrimary *steps.Move) *steps.Move 
 		return makePrimary
 	}
 	if n.reading == nil {
-		return w.askRead([]*node{n}, whyNewHistory(lost))
+		return askRead([]*node{n}, whyNewHistory(lost))
 	}
 	stop := w.stopWaiting(n, "new-history", "to bootstrap the cluster with a new history", "the most advanced one",
 		whyNewHistory(lost)+" It requires a restart.")
@@ -115,13 +115,7 @@ func (w *world) isEarlierPoint(c, founder candidate) bool {
 		return false
 	}
 	bothSound := c.Flaws == nil && founder.Flaws == nil
-	return bothSound && w.whyRestored(c.node) == "" && !w.Logs[c.ID].Unreplicated
-}
-
-// isContained reports whether a stopped node needs an SST only because this console has started a new history.
-func (w *world) isContained(n *node) bool {
-	at, ok := w.Choices.contained[n.ID]
-	return ok && n.state == isStopped && n.reading.Position() == at
+	return bothSound && c.node.whyRestored() == "" && !c.log.Unreplicated
 }
 
 // announceNote says so if a move gives nodes up, which is then written to the hosts.

@@ -1,8 +1,6 @@
 package recovery
 
 import (
-	"slices"
-
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
@@ -33,31 +31,16 @@ func (w *world) inLiveView(n *node) bool {
 	return servers > int64(len(identified))
 }
 
-// withoutDeadMember replaces a move that offers to declare a member of the live view dead.
-func (w *world) withoutDeadMember(m *steps.Move) *steps.Move {
-	q := m.Question
-	if q == nil {
-		return m
-	}
-	for _, n := range w.members {
-		offered := q.Words == n.deadWords || slices.Contains(q.Answers, n.deadWords)
-		if n.live && offered {
-			return w.askSSHName(n)
-		}
-	}
-	return m
-}
-
 // askSSHName asks for the way to the host of a member.
-func (w *world) askSSHName(n *node) *steps.Move {
+func (a *reach) askSSHName(n *node) *steps.Move {
 	title := n.Name + " is a member, but its host cannot be read"
 	means := "The Primary Component has it in its view, so it is not lost."
 	if !n.Listed {
 		title = n.Name + " may be a member, but its host cannot be read"
 		means = "The Primary Component has members that cannot be identified from here, and it may be one of them."
 	}
-	m := w.refuse("member-unread", title, means+" Nothing shows that it needs a recovery.", []*node{n},
-		"if ssh knows its host by another name, name that too: "+w.overSSH()+" HOST",
+	m := refuse("member-unread", title, means+" Nothing shows that it needs a recovery.", []*node{n},
+		"if ssh knows its host by another name, name that too: "+a.overSSH()+" HOST",
 		"or put it into config.toml: "+hostNamesLine(n),
 		"otherwise fix the reported error, and press Enter")
 	m.Node, m.Name = n.ID, "The cluster is up, but not all members can be read"

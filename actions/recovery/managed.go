@@ -13,34 +13,50 @@ import (
 	"github.com/galeratop/galeratop/model/playbook"
 )
 
+// managers hands steps over to Pacemaker or an operator. It has no planner, and so cannot act beside them.
+type managers struct {
+	members
+	reach      *reach
+	snapshot   *model.Snapshot
+	open       *conflict
+	anyPrimary bool
+
+	askSide        func(*conflict) *steps.Move
+	requireMembers func() *steps.Move
+}
+
+func newManagers(w *world) *managers {
+	return &managers{w.members, w.reach, w.Snapshot, w.open, len(w.primaries) > 0, w.askSide, newCrash(w).requireMembers}
+}
+
 // throughManager turns a step that only a node's manager may take into that manager's commands. The situations know nothing
 // of managers: they say what is due, and this says who does it.
-func (w *world) throughManager(m *steps.Move) *steps.Move {
+func (g *managers) throughManager(m *steps.Move) *steps.Move {
 	if m.Kind == steps.Done {
-		w.remind(m)
+		g.remind(m)
 		return m
 	}
 	if m.Instead != nil {
-		if n, task, ok := w.managersTask(m.Instead); ok {
-			m.Instead, m.Found = nil, append(m.Found, w.managerRows([]*node{n})...)
+		if n, task, ok := g.managersTask(m.Instead); ok {
+			m.Instead, m.Found = nil, append(m.Found, g.managerRows([]*node{n})...)
 			m.Offer(playbook.Look, n.Node)
 			m.Offer(task, n.Node)
 		}
 	}
-	n, task, ok := w.managersTask(m)
+	n, task, ok := g.managersTask(m)
 	switch {
 	case !ok:
 		return m
-	case len(w.primaries) == 0:
-		return w.compareForManager()
+	case !g.anyPrimary:
+		return g.compareForManager()
 	}
-	return w.handOver(m, n, task)
+	return g.handOver(m, n, task)
 }
 
 // managersTask returns what a step comes to, and for which node, if it has to be left to the manager.
-func (w *world) managersTask(m *steps.Move) (n *node, task playbook.Task, ok bool) {
-	order, ok := w.orderOf(m)
-	if n = w.find(order.Node); !ok || n == nil {
+func (g *managers) managersTask(m *steps.Move) (n *node, task playbook.Task, ok bool) {
+	order, ok := g.orderOf(m)
+	if n = g.find(order.Node); !ok || n == nil {
 		return nil, 0, false
 	}
 	switch task = service.TaskOf(order.Action); {
@@ -58,7 +74,7 @@ func (w *world) managersTask(m *steps.Move) (n *node, task playbook.Task, ok boo
 }
 
 // orderOf returns the order that a step has, prepares or describes, if a manager refuses it.
-func (w *world) orderOf(m *steps.Move) (o steps.Order, refused bool) {
+func (g *managers) orderOf(m *steps.Move) (o steps.Order, refused bool) {
 	if m.Plan != nil {
 		return *m.Order, m.Plan.RefusalCode() == actions.CodeManaged
 	}
@@ -75,28 +91,28 @@ func (w *world) orderOf(m *steps.Move) (o steps.Order, refused bool) {
 	}
 	if m.Node == "" && len(m.ByHand) > 0 {
 		// The first command says whose server it is. A bootstrap concerns the managers of all.
-		at := slices.IndexFunc(w.members, func(n *node) bool { return n.Name == m.ByHand[0].Node })
-		ids = []string{w.members[max(at, 0)].ID}
+		at := slices.IndexFunc(g.members, func(n *node) bool { return n.Name == m.ByHand[0].Node })
+		ids = []string{g.members[max(at, 0)].ID}
 	}
 	for i := 0; i < len(ids) && o.Action != "" && !refused; i++ {
-		c, ok := service.ManagerCheck(o.Action, ids[i], modelNodes(w.members), w.Hosts)
+		c, ok := service.ManagerCheck(o.Action, ids[i], modelNodes(g.members), g.reach.hosts)
 		o.Node, refused = ids[i], ok && c.Verdict != actions.Met
 	}
 	return o, refused
 }
 
 // handOver refuses a step in a cluster that has a Primary Component, and gives the manager's commands for it.
-func (w *world) handOver(m *steps.Move, n *node, task playbook.Task) *steps.Move {
+func (g *managers) handOver(m *steps.Move, n *node, task playbook.Task) *steps.Move {
 	who, about := n.Manager.Kind.Name(), []*node{n}
 	out := &steps.Move{
-		Kind: steps.Refused, Code: actions.CodeManaged, Node: n.ID, Sides: m.Sides, Found: slices.Concat(m.Found, w.managerRows(about)),
+		Kind: steps.Refused, Code: actions.CodeManaged, Node: n.ID, Sides: m.Sides, Found: slices.Concat(m.Found, g.managerRows(about)),
 		Means: "Nothing is started, stopped or changed beside " + who +
 			": it would treat that as a failure, or do the same concurrently.",
 		Will: []string{"this recovery continues once that has taken effect"},
 	}
 	if task == playbook.Hold || task == playbook.Rebuild && n.Manager.Kind != model.ManagerPacemaker {
 		// All at once: one that is left might become the donor of another.
-		about = slices.DeleteFunc(w.withIDs(append(w.losers(), n.ID)), func(o *node) bool { return !playbook.Applies(o.Manager) })
+		about = slices.DeleteFunc(g.withIDs(append(g.losers(), n.ID)), func(o *node) bool { return !playbook.Applies(o.Manager) })
 	}
 	if playbook.Commands(task, n.Node) == nil {
 		task = playbook.Rebuild // a pod cannot be kept stopped
@@ -119,7 +135,7 @@ func (w *world) handOver(m *steps.Move, n *node, task playbook.Task) *steps.Move
 	default:
 		out.Title, out.GivesUp, out.Means = "Have "+who+" bring "+names(about)+" back by SST", ids(about), copyMeans+" "+out.Means
 		for _, o := range about {
-			out.Lost = append(out.Lost, w.uniqueWrites(o))
+			out.Lost = append(out.Lost, o.uniqueWrites(g.snapshot.Partings))
 		}
 		out.Tell(task, modelNodes(about)...)
 		fillDataDir(out, n)
@@ -139,12 +155,12 @@ func fillDataDir(m *steps.Move, n *node) {
 }
 
 // remind adds to the last step that a suspended manager should get control back, and that a forced bootstrap must be undone.
-func (w *world) remind(m *steps.Move) {
-	if i := slices.IndexFunc(w.members, func(n *node) bool { return playbook.Applies(n.Manager) && idle(n.Manager) }); i >= 0 {
-		m.Title += "; " + w.members[i].Manager.Kind.Name() + " does nothing until you give control back"
-		m.Tell(playbook.Resume, w.members[i].Node)
+func (g *managers) remind(m *steps.Move) {
+	if i := slices.IndexFunc(g.members, func(n *node) bool { return playbook.Applies(n.Manager) && idle(n.Manager) }); i >= 0 {
+		m.Title += "; " + g.members[i].Manager.Kind.Name() + " does nothing until you give control back"
+		m.Tell(playbook.Resume, g.members[i].Node)
 	}
-	for _, n := range w.members {
+	for _, n := range g.members {
 		if n.Pod != nil && n.Pod.ForcedBootstrap != "" {
 			m.Title += "; " + n.Pod.ForcedBootstrap + " is still set"
 			m.Tell(playbook.Unforce, n.Node)
@@ -153,7 +169,7 @@ func (w *world) remind(m *steps.Move) {
 }
 
 // managerRows returns what the nodes' managers say of them.
-func (w *world) managerRows(nodes []*node) (out []model.Evidence) {
+func (g *managers) managerRows(nodes []*node) (out []model.Evidence) {
 	for _, n := range nodes {
 		if !playbook.Applies(n.Manager) {
 			continue
@@ -164,7 +180,7 @@ func (w *world) managerRows(nodes []*node) (out []model.Evidence) {
 			text = "its position is " + at.String()
 		case r.Seqno.Known:
 			text = "has recorded seqno " + strconv.FormatInt(r.Seqno.V, 10)
-		case n.Manager.Member != "" && len(w.primaries) == 0 && playbook.Elects(n.Manager):
+		case n.Manager.Member != "" && !g.anyPrimary && playbook.Elects(n.Manager):
 			text = "has recorded no position"
 		}
 		if r.Safe {

@@ -18,6 +18,12 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
+// reach has the questions and the advice for hosts that cannot be read, or be acted on.
+type reach struct {
+	members
+	hosts *actions.Hosts
+}
+
 // One closed port says nothing about the other members. Before a bootstrap is planned or printed, it must be known who
 // they are, and that none of them runs.
 
@@ -25,16 +31,16 @@ func (w *world) anyInGroup() bool {
 	return len(w.primaries) > 0 || len(w.inState(inPrimary, isJoining, nonPrimary)) > 0
 }
 
-func (w *world) reachesAllHosts() bool {
-	return !slices.ContainsFunc(w.members, func(n *node) bool { return !w.reachesHost(n) })
+func (ms members) reachesAllHosts() bool {
+	return !slices.ContainsFunc(ms, func(n *node) bool { return !n.reachable })
 }
 
 // overSSH returns the command that gives this recovery access to all hosts and servers. ssh is most likely to know a
 // name.
-func (w *world) overSSH() string {
+func (a *reach) overSSH() string {
 	var addresses []string
-	for _, n := range w.members {
-		if login := w.loginOf(n); login != "" {
+	for _, n := range a.members {
+		if login := a.loginOf(n); login != "" {
 			return access.Command("recover", net.JoinHostPort(login, ""))
 		}
 		addresses = slices.Concat(addresses, []string{n.Address}, n.Aliases)
@@ -48,11 +54,11 @@ func (w *world) overSSH() string {
 }
 
 // loginOf returns the name by which --ssh has reached a node's host, as it was typed; "" if there is none.
-func (w *world) loginOf(n *node) string {
-	if !w.hasHostAccess() || w.Hosts.Transport.Logins == nil || (!n.Up() && n.state != isStopped) {
+func (a *reach) loginOf(n *node) string {
+	if !a.hosts.Known() || a.hosts.Transport.Logins == nil || (!n.Up() && n.state != isStopped) {
 		return ""
 	}
-	if login, _ := w.Hosts.Of(n.Node); access.Host(login) == login {
+	if login, _ := a.hosts.Of(n.Node); access.Host(login) == login {
 		return login
 	}
 	return ""
@@ -69,32 +75,32 @@ func loginLike(login, own, other string) string {
 }
 
 // offerSSH adds the way out of a refusal or a question that may only come from what cannot be read from here.
-func (w *world) offerSSH(m *steps.Move) {
+func (a *reach) offerSSH(m *steps.Move) {
 	unseen := func(n *node) bool {
-		needsLogin := n.Failure != nil && n.Failure.Kind == model.FailAccess && w.sshGivesLogin()
-		closed := needsLogin || !w.reachesHost(n)
+		needsLogin := n.Failure != nil && n.Failure.Kind == model.FailAccess && a.sshGivesLogin()
+		closed := needsLogin || !n.reachable
 		return closed && !n.Up() && n.Pod == nil
 	}
 	stops := m.Kind == steps.Refused || m.Kind == steps.Ask
-	if !stops || !slices.ContainsFunc(w.members, unseen) {
+	if !stops || !slices.ContainsFunc(a.members, unseen) {
 		return
 	}
-	command := w.overSSH()
+	command := a.overSSH()
 	if !slices.ContainsFunc(m.Will, func(line string) bool { return strings.Contains(line, command) }) {
 		m.Will = append(slices.Clip(m.Will), "to let galeratop read all hosts: "+command)
 	}
 }
 
-func (w *world) sshGivesLogin() bool {
-	return !w.hasHostAccess() || (w.Hosts.Transport.Logins == nil && !w.Hosts.Transport.InContainer())
+func (a *reach) sshGivesLogin() bool {
+	return !a.hosts.Known() || (a.hosts.Transport.Logins == nil && !a.hosts.Transport.InContainer())
 }
 
 // loginAdvice is for a server that refuses the login.
-func (w *world) loginAdvice() string {
-	if !w.sshGivesLogin() {
+func (a *reach) loginAdvice() string {
+	if !a.sshGivesLogin() {
 		return "to give a password or another account, run recover again with -p or -u"
 	}
-	return "with ssh and sudo, no account is needed: " + w.overSSH()
+	return "with ssh and sudo, no account is needed: " + a.overSSH()
 }
 
 // unaccounted keeps a part of the cluster from being taken for a full crash.
@@ -109,15 +115,15 @@ func unaccounted(w *world) *steps.Move {
 		return n.state != unreadable && (n.state != unread || w.hasHostAccess())
 	})
 	if len(running) > 0 {
-		return w.awaitUnseen(running)
+		return w.reach.awaitUnseen(running)
 	}
 	n := w.members[0]
-	if unseen := !w.reachesHost(n) || n.state == unreadable; len(w.members) > 1 || n.Belongs() || !unseen {
+	if unseen := !n.reachable || n.state == unreadable; len(w.members) > 1 || n.Belongs() || !unseen {
 		return nil
 	}
-	return w.refuse("members-unknown", "Only "+n.Name+" is known, and it does not answer",
+	return refuse("members-unknown", "Only "+n.Name+" is known, and it does not answer",
 		"The other members may be running. A bootstrap would then make a second cluster.", w.members,
-		"let galeratop read the hosts, from any member: "+w.overSSH(),
+		"let galeratop read the hosts, from any member: "+w.reach.overSSH(),
 		"or name all members: galeratop recover HOST HOST HOST")
 }
 
@@ -128,27 +134,27 @@ func (w *world) askFormerMembers() *steps.Move {
 		return nil
 	}
 	n := w.members[0]
-	others := w.Logs[n.ID].Company()
-	hostFirst := (n.state == unread && w.hasHostAccess()) || crashArbitrators(w) != nil
+	others := n.log.Company()
+	hostFirst := (n.state == unread && w.hasHostAccess()) || newCrash(w).stopArbitrators() != nil
 	if len(others) <= w.Arbitrators || w.declared(allStoppedWords) || hostFirst {
 		return nil
 	}
-	return w.askOtherMembers("Only "+n.Name+" is known, but its error log shows it was in a cluster with "+
+	return w.reach.askOtherMembers("Only "+n.Name+" is known, but its error log shows it was in a cluster with "+
 		phrase.Some(others)+".", others)
 }
 
 // askOtherMembers asks for the rest of a cluster of which one node is known. others are their names, if a log has them.
-func (w *world) askOtherMembers(means string, others []string) *steps.Move {
+func (a *reach) askOtherMembers(means string, others []string) *steps.Move {
 	const risk = "if one of them runs, there are two clusters, and the writes of one will be lost"
-	title, words := "Look at "+phrase.Some(others)+" too", append(make([]string, 0, len(others)+1), w.overSSH())
+	title, words := "Look at "+phrase.Some(others)+" too", append(make([]string, 0, len(others)+1), a.overSSH())
 	for _, name := range others {
-		words = append(words, access.Host(loginLike(w.loginOf(w.members[0]), w.members[0].OwnName(), name)))
+		words = append(words, access.Host(loginLike(a.loginOf(a.members[0]), a.members[0].OwnName(), name)))
 	}
 	if len(others) == 0 {
 		title, words = "Look at the other nodes too", append(words, "HOST HOST")
 	}
 	return &steps.Move{
-		Kind: steps.Ask, Code: "former-members", Name: membersUnknown, Title: title, Found: w.rows(w.members), Means: means,
+		Kind: steps.Ask, Code: "former-members", Name: membersUnknown, Title: title, Found: rowsOf(a.members), Means: means,
 		Will: []string{
 			"name their hosts: " + strings.Join(words, " "), "or, if they are permanently gone, type: " + allStoppedWords,
 		},
@@ -162,7 +168,7 @@ func (w *world) askOtherMembers(means string, others []string) *steps.Move {
 const membersUnknown = "Not all members of the cluster are known"
 
 // awaitUnseen handles members that run, although neither their servers nor their hosts can be asked.
-func (w *world) awaitUnseen(running []*node) *steps.Move {
+func (a *reach) awaitUnseen(running []*node) *steps.Move {
 	asks, stops := make([]steps.ManualCommand, 0, 2*len(running)), make([]steps.ManualCommand, 0, len(running))
 	for _, n := range running {
 		asks = append(asks, steps.ManualCommand{
@@ -174,9 +180,9 @@ func (w *world) awaitUnseen(running []*node) *steps.Move {
 				"For an arbitrator: systemctl stop garb",
 		})
 	}
-	m := w.byHand("member-running", "Waiting for "+names(running)+": the group port is open, but SQL is not",
+	m := a.byHand("member-running", "Waiting for "+names(running)+": the group port is open, but SQL is not",
 		"A server or an arbitrator runs there. It may be starting, or be Primary for clients that can reach it.",
-		w.members, append(asks, stops...))
+		a.members, append(asks, stops...))
 	m.Name = "Members are running, but cannot be queried"
 	return m
 }
@@ -215,16 +221,19 @@ func (a *Assistant) probeGroupPorts(ctx context.Context) {
 }
 
 // askUnreadable asks whether a node is lost, unless galeratop is only not let in, or has reached another machine.
-func (w *world) askUnreadable(n *node, found []*node, means, risk string) *steps.Move {
-	if m := w.refuseFailedCommand(n, found); m != nil {
+func (a *reach) askUnreadable(n *node, found []*node, means, risk string) *steps.Move {
+	if n.live {
+		return a.askSSHName(n)
+	}
+	if m := refuseFailedCommand(n, found); m != nil {
 		return m
 	}
 	answers := n.reading != nil && n.Pod == nil && (n.reading.Err == nil || hasContainer(n.reading))
 	ourFault := n.accessCode() == access.CodeLoginRefused || n.accessCode() == access.CodeOtherMachine
 	if !answers && !ourFault {
-		return w.askDead(n, found, means, risk)
+		return a.askDead(n, found, means, risk)
 	}
-	m := orWithout(n, w.refuse("no-access", "Give galeratop access to the host of "+n.Name, means, found,
+	m := orWithout(n, refuse("no-access", "Give galeratop access to the host of "+n.Name, means, found,
 		"fix the reported error, and press Enter; galeratop doctor lists what is missing"))
 	m.Node, m.Lost, m.Question.Risk = n.ID, []string{"without it, " + risk}, risk
 	return m
@@ -240,5 +249,5 @@ func hindered(w *world) *steps.Move {
 	if w.hindrance == "" {
 		return nil
 	}
-	return w.refuse("own-failure", "The positions were not recovered", w.hindrance, nil, "fix that, and press Enter")
+	return refuse("own-failure", "The positions were not recovered", w.hindrance, nil, "fix that, and press Enter")
 }

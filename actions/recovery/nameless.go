@@ -26,11 +26,11 @@ func nameless(w *world) *steps.Move {
 	n := members[0]
 	for _, loser := range w.inState(inPrimary) {
 		if loser != n {
-			return w.stopLoser(loser, steps.Move{Found: w.rows(w.members), Means: decide.NamelessMeans})
+			return w.stopLoser(loser, steps.Move{Found: rowsOf(w.members), Means: decide.NamelessMeans})
 		}
 	}
 	m := steps.Move{
-		Title: "Stop " + n.Name + ", to bootstrap the cluster from it", Found: w.rows(w.members), Means: decide.NamelessMeans,
+		Title: "Stop " + n.Name + ", to bootstrap the cluster from it", Found: rowsOf(w.members), Means: decide.NamelessMeans,
 		Will: []string{"no node takes writes until the cluster is bootstrapped from " + n.Name + ", which is the next step"},
 		Lost: []string{"nothing: its data stays where it is"},
 	}
@@ -41,7 +41,7 @@ func nameless(w *world) *steps.Move {
 		}
 	}
 	if !w.hasHostAccess() {
-		return w.byHand("stop-by-hand", m.Title, m.Means, []*node{n},
+		return w.reach.byHand("stop-by-hand", m.Title, m.Means, []*node{n},
 			[]steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: "the bootstrap is the next step"}})
 	}
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
@@ -49,10 +49,10 @@ func nameless(w *world) *steps.Move {
 
 // refound has mariadb-operator bootstrap the pod that is kept. It does so only once no pod is ready, and servers that stop
 // in order do not regroup by themselves. The kept one stops last, so that it has all that the group has written.
-func (w *world) refound(keep *node) *steps.Move {
-	manager, others := keep.Manager, slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool { return n == keep || !n.underOperator() })
+func (ms members) refound(keep *node) *steps.Move {
+	manager, others := keep.Manager, slices.DeleteFunc(slices.Clone(ms), func(n *node) bool { return n == keep || !n.underOperator() })
 	m := &steps.Move{
-		Kind: steps.Refused, Code: actions.CodeManaged, Node: keep.ID, Found: w.rows(w.members), Means: decide.NamelessMeans,
+		Kind: steps.Refused, Code: actions.CodeManaged, Node: keep.ID, Found: rowsOf(ms), Means: decide.NamelessMeans,
 		Title: "Have " + manager.Kind.Name() + " bootstrap the cluster from " + keep.Name, GivesUp: ids(others),
 		Will: []string{
 			"run each command once, without a pause; no node takes writes for about two minutes",
@@ -90,5 +90,5 @@ func (w *world) namelessMembers() []*node {
 			members = append(members, n)
 		}
 	}
-	return slices.DeleteFunc(members, w.Choices.against)
+	return slices.DeleteFunc(members, func(n *node) bool { return n.chosenAgainst })
 }

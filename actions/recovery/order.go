@@ -59,14 +59,14 @@ func (w *world) accepts(words string, n *node) bool {
 	case w.declared(words):
 		return true
 	case words == typed.Fixed:
-		return w.mended(n)
+		return n.fixed
 	}
 	return words == loss.LiftWords && w.Choices.ownHolds[n.ID]
 }
 
 func (w *world) basePlan(o steps.Order) *actions.Plan {
 	if movesClients(o) {
-		return w.planTraffic(o)
+		return newBalancing(w).planTraffic(o)
 	}
 	if slices.Contains(overSQL, o.Action) {
 		return nodes.Plan(w.Snapshot, w.Session, o.Node, o.Action, "", w.readings()...)
@@ -78,16 +78,16 @@ func (w *world) hostOrder(o steps.Order) actions.HostOrder {
 	n := w.find(o.Node)
 	return actions.HostOrder{
 		ID: o.Action, Node: o.Node, Hosts: w.Hosts, Readings: w.readings(), Losers: w.losers(), Ignored: w.leftOut(),
-		Attempts: w.Attempts, Logs: w.Logs, Copied: w.isCopied(n), Contained: w.isContained(n),
-		Hold: w.startedByOther(n) || w.wouldJoinLosers(n),
+		Attempts: w.Attempts, Logs: w.Logs, Copied: n.copied, Contained: n.contained,
+		Hold: n.startedByOther || w.wouldJoinLosers(n),
 	}
 }
 
 // readings returns the host readings that are still usable.
-func (w *world) readings() []*actions.Reading {
+func (ms members) readings() []*actions.Reading {
 	var out []*actions.Reading
-	for _, n := range w.members {
-		if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= donorReadingTTL {
+	for _, n := range ms {
+		if r := n.recent; r != nil {
 			out = append(out, r)
 		}
 	}
@@ -95,10 +95,10 @@ func (w *world) readings() []*actions.Reading {
 }
 
 // leftOut returns the IDs of the nodes whose positions are not compared.
-func (w *world) leftOut() []string {
+func (ms members) leftOut() []string {
 	var out []string
-	for _, n := range w.members {
-		if p := w.positionOf(n); n.dead || n.state == isStopped && p.none != "" {
+	for _, n := range ms {
+		if p := n.position; n.dead || n.state == isStopped && p.none != "" {
 			out = append(out, n.ID)
 		}
 	}

@@ -81,7 +81,7 @@ func (a *Assistant) foreseeUnsaved(w *world, m *steps.Move, missing string) {
 		return
 	}
 	n, r := w.find(m.Node), *a.readings[m.Node] // readings are shared
-	if !r.Saved && !w.isCopied(n) && w.loss(n).Kind == loss.Writes {
+	if !r.Saved && !n.copied && newRejoin(w).loss(n).Kind == loss.Writes {
 		r.Unsaved, a.readings[m.Node] = missing, &r
 	}
 }
@@ -116,8 +116,8 @@ func (w *world) compareSides(ctx context.Context, all []steps.Side) map[string]o
 		n := slices.MaxFunc(nodes, func(a, b *node) int {
 			return cmp.Compare(a.lastPosition().Seqno, b.lastPosition().Seqno)
 		})
-		sources[i] = sides.OnHost(w.Hosts, n.Node, w.Readings[n.ID])
-		sources[i].Log = w.Logs[n.ID]
+		sources[i] = sides.OnHost(w.Hosts, n.Node, n.latest)
+		sources[i].Log = n.log
 	}
 	found := sides.Compare(ctx, w.restoredFork(), sources...)
 	return linesOf(all, func(i int) ownLine {

@@ -18,7 +18,7 @@ func awaitLogs(w *world) *steps.Move {
 		return nil
 	}
 	return &steps.Move{
-		Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: rowsOf(w.members),
 		Means: "Only the logs can show whether there was a split brain. Reading them takes a few seconds.",
 	}
 }
@@ -36,8 +36,8 @@ func differentData(w *world) *steps.Move {
 		if n.state != inPrimary && n.state != isJoining {
 			continue
 		}
-		m := steps.Move{Found: w.rows(w.members), Means: decide.PartedMeans}
-		if p := w.Divergence(n.ID); p != nil && p.Known == model.PartingDeclared {
+		m := steps.Move{Found: rowsOf(w.members), Means: decide.PartedMeans}
+		if p := n.parting; p != nil && p.Known == model.PartingDeclared {
 			if n.state == isJoining && p.NewHistory {
 				continue // it can only get an SST
 			}
@@ -59,7 +59,7 @@ func (w *world) logsLagBehind(n *node) bool {
 	const patience = 15 * time.Second
 	newest := apart.LatestView(w.Logs)
 	stale := func(o *node) bool {
-		own := apart.LatestView(map[string]*apart.Log{o.ID: w.Logs[o.ID]})
+		own := apart.LatestView(map[string]*apart.Log{o.ID: o.log})
 		return own == nil || own.Seqno != newest.Seqno || int64(len(own.Members)) != o.Status().ClusterSize.Or(0)
 	}
 	return w.hasHostAccess() && w.At.Sub(n.Since) < patience && slices.ContainsFunc(w.inState(inPrimary, isJoining), stale)

@@ -24,15 +24,15 @@ func podDown(w *world) *steps.Move {
 		}
 		// Mending a fault lets the pod join, so first comes what it would lose by that.
 		if n.fate.Rebuild != "" && !n.Pod.Gone && playbook.Applies(n.Manager) {
-			return w.handOver(&steps.Move{Found: w.rows([]*node{n})}, n, playbook.Rebuild)
+			return newManagers(w).handOver(&steps.Move{Found: rowsOf([]*node{n})}, n, playbook.Rebuild)
 		}
-		if m := w.podFault(n); m != nil {
+		if m := newManagers(w).podFault(n); m != nil {
 			return m
 		}
 		if wait == nil && (n.Pod.Started.IsZero() || n.Pod.Deleted || n.reading == nil || w.At.Sub(n.Pod.Started) < readingTTL) {
 			wait = &steps.Move{
 				Kind: steps.Watch, Code: "pod-starts", Node: n.ID, Title: "Waiting for Kubernetes to start " + n.Name,
-				Found: w.rows([]*node{n}), Means: "The cluster runs without it. No known problem prevents it from rejoining.",
+				Found: rowsOf([]*node{n}), Means: "The cluster runs without it. No known problem prevents it from rejoining.",
 			}
 			if n.Pod.Deleted {
 				wait.Will = []string{"if it stays Terminating, its Kubernetes node may be lost. " +
@@ -45,15 +45,15 @@ func podDown(w *world) *steps.Move {
 }
 
 // podFault returns what check says of a pod that does not come back by itself, or nil.
-func (w *world) podFault(n *node) *steps.Move {
-	f, o := w.finding("silent", n.ID), w.OutageOf(n.ID)
+func (g *managers) podFault(n *node) *steps.Move {
+	f, o := findingIn(g.snapshot, "silent", n.ID), n.outage
 	if n.Pod == nil || f == nil || !o.Explained() || judge.PassesByItself(o) {
 		return nil
 	}
 	if o.Rivals != nil && !n.Pod.Started.IsZero() { // this start may disprove it
 		return nil
 	}
-	if w.cutShortByManager(n, o) {
+	if g.cutShortByManager(n, o) {
 		return nil
 	}
 	m := &steps.Move{
@@ -63,12 +63,12 @@ func (w *world) podFault(n *node) *steps.Move {
 		Will: f.Do[:min(len(f.Do), 1)], // the cure
 	}
 	if o.Cause == model.CauseNotLast {
-		m.Lost = []string{"if " + n.Name + " is ahead of the cluster, which cannot be read: " + w.uniqueWrites(n)}
+		m.Lost = []string{"if " + n.Name + " is ahead of the cluster, which cannot be read: " + n.uniqueWrites(g.snapshot.Partings)}
 		m.Tell(playbook.Rejoin, n.Node)
 	}
 	addStart(m, n.Node, o)
 	if a := actions.AttemptOf(n.Node, o); mayBeItsData(a) && !n.Pod.Gone {
-		m.Lost = []string{"only if you delete its volume: " + w.uniqueWrites(n)}
+		m.Lost = []string{"only if you delete its volume: " + n.uniqueWrites(g.snapshot.Partings)}
 		m.Offer(playbook.Rebuild, n.Node)
 	}
 	return m
@@ -76,13 +76,13 @@ func (w *world) podFault(n *node) *steps.Move {
 
 // mendFirst returns the cure for a pod without which the operator's recovery does not go on, or nil.
 func (b *ballot) mendFirst() *steps.Move {
-	n, o := judge.BlockedPod(b.Snapshot)
+	n, o := judge.BlockedPod(b.snapshot)
 	if n == nil {
 		return b.orderAgain()
 	}
 	m := &steps.Move{
 		Kind: steps.Refused, Code: "pod-fails", Node: n.ID, Title: "Fix " + n.Name + " first: " + o.Meaning,
-		Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)), Will: []string{judge.PodCure(n, o)},
+		Found: append(rowsOf(b.members), row(n.Name, o.File, o.Line)), Will: []string{judge.PodCure(n, o)},
 		Means: b.who() + " needs every pod to recover the cluster, so waiting does not help.",
 	}
 	addStart(m, n, o)
@@ -107,13 +107,13 @@ func (b *ballot) orderAgain() *steps.Move {
 		return nil // that one had joined, and may be ahead
 	}
 	for _, n := range b.members {
-		o := b.OutageOf(n.ID)
+		o := b.snapshot.OutageOf(n.ID)
 		if !n.underOperator() || !n.Manager.Recovering || idle(n.Manager) || !o.Explained() || o.Cause != model.CauseNotLast {
 			continue
 		}
 		m := &steps.Move{
 			Kind: steps.Refused, Code: "bootstrap-spent", Node: n.ID, Title: "Have " + b.who() + " bootstrap " + n.Name + " once more",
-			Found: append(b.rows(b.members), row(n.Name, o.File, o.Line)),
+			Found: append(rowsOf(b.members), row(n.Name, o.File, o.Line)),
 			Means: "The server that it has bootstrapped has ended, and refuses to start first again. " + b.who() +
 				" allows that again only after a timeout, by default of five minutes.",
 			Will: []string{
@@ -155,13 +155,13 @@ func (b *ballot) leadWithActivity(m *steps.Move) {
 
 // cutShortByManager reports whether a failure may only follow from a manager that stops pods, also donors: it has no
 // root cause, and another pod is away or has been restarted since.
-func (w *world) cutShortByManager(n *node, o *model.Outage) bool {
+func (g *managers) cutShortByManager(n *node, o *model.Outage) bool {
 	cause := errorlog.CauseByID(o.Cause)
 	recovers := n.Manager != nil && n.Manager.Activity == model.ManagerRecovering
 	if !recovers || cause == nil || !cause.Interrupted {
 		return false
 	}
-	return slices.ContainsFunc(w.Nodes, func(peer *model.Node) bool {
+	return slices.ContainsFunc(g.snapshot.Nodes, func(peer *model.Node) bool {
 		restarted := peer.Pod != nil && !o.At.IsZero() && peer.Pod.Started.After(o.At)
 		return peer.ID != n.ID && (!peer.Up() || restarted)
 	})

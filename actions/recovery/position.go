@@ -10,23 +10,23 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// rows returns the state of each node as evidence.
-func (w *world) rows(nodes []*node) []model.Evidence {
+// rowsOf returns the state of each node as evidence.
+func rowsOf(nodes []*node) []model.Evidence {
 	out := make([]model.Evidence, 0, len(nodes))
 	for _, n := range nodes {
-		out = append(out, w.rowsOf(n)...)
+		out = append(out, n.rows()...)
 	}
 	return out
 }
 
-func (w *world) rowsOf(n *node) []model.Evidence {
+func (n *node) rows() []model.Evidence {
 	s := n.Status()
 	switch n.state {
 	case inPrimary, isJoining, nonPrimary, outside:
 		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoText(s.LastCommitted)))}
 	case isStopped:
-		out := append([]model.Evidence{row(n.Name, "host", "the server is down, position "+w.positionOf(n).text())}, hostRows(n)...)
-		if a := w.lastAttempt(n); a != nil {
+		out := append([]model.Evidence{row(n.Name, "host", "the server is down, position "+n.position.text())}, hostRows(n)...)
+		if a := n.attempt; a != nil {
 			out = append(out, attemptRows(n, a)...)
 		}
 		return out
@@ -139,6 +139,12 @@ func (n *node) wasOutvoted() bool {
 	return (n.Sample != nil && n.Status().State() == model.StateInconsistent) || (n.Exit != nil && n.Exit.Reason == model.ExitOutvoted)
 }
 
+func (w *world) setPositions() {
+	for _, n := range w.members {
+		n.position = w.positionOf(n)
+	}
+}
+
 func (w *world) positionOf(n *node) position {
 	r := n.reading
 	if n.state != isStopped {
@@ -154,9 +160,9 @@ func (w *world) positionOf(n *node) position {
 		return position{none: "a state transfer to it never finished, so its data is incomplete"}
 	case r.State.Empty:
 		return position{none: "there is no database in its data directory: it needs an SST"}
-	case w.isContained(n):
+	case n.contained:
 		return position{none: "its data belongs to the old history"}
-	case w.Choices.against(n):
+	case n.chosenAgainst:
 		return position{none: "its writes were given up"}
 	case n.wasOutvoted() && !w.isAllThatIsKept(n):
 		return position{none: "it was voted out of the cluster as inconsistent"}

@@ -21,19 +21,19 @@ func needsMending(c actions.Check) bool {
 }
 
 // refuseJoin refuses a stopped node that preflight lets join neither with its data nor by SST; nil otherwise.
-func (w *world) refuseJoin(n *node) *steps.Move {
-	if !w.hasHostAccess() {
+func (j *rejoin) refuseJoin(n *node) *steps.Move {
+	if !j.reach.hosts.Known() {
 		return nil
 	}
-	bySST := w.mayStart(n, service.ForceSST)
-	if !needsMending(bySST) || (n.fate.Rebuild == "" && w.mayStart(n, service.Start).Code != bySST.Code) {
+	bySST := j.mayStart(n, service.ForceSST)
+	if !needsMending(bySST) || (n.fate.Rebuild == "" && j.mayStart(n, service.Start).Code != bySST.Code) {
 		return nil
 	}
-	return w.refuseStart(n, bySST)
+	return refuseStart(n, bySST)
 }
 
-func (w *world) refuseStart(n *node, verdict actions.Check) *steps.Move {
-	m := w.refuse(verdict.Code, "Fix this before "+n.Name+" is started", n.Name+": "+verdict.Evidence+".",
+func refuseStart(n *node, verdict actions.Check) *steps.Move {
+	m := refuse(verdict.Code, "Fix this before "+n.Name+" is started", n.Name+": "+verdict.Evidence+".",
 		[]*node{n}, "fix that on its host, and make sure that configuration management does not undo it",
 		"once that is done, Enter looks again")
 	m.Node = n.ID
@@ -55,34 +55,35 @@ func (w *world) mayBootstrapLater(n *node, action string) actions.Check {
 // steps of a full crash on that side now, up to the bootstrap, and returns the first that is open; nil if none is.
 func (w *world) keptCannotStart() *steps.Move {
 	later := *w
-	later.primaries = nil
-	later.members = slices.DeleteFunc(slices.Clone(w.members), func(n *node) bool {
-		return n.state == inPrimary || n.fate.GivenUp
-	})
+	later.primaries, later.members = nil, nil
+	for _, n := range w.members {
+		if n.state != inPrimary && !n.fate.GivenUp {
+			later.members = append(later.members, new(*n))
+		}
+	}
+	later.setPositions()
 	if len(later.members) == 0 || !w.hasHostAccess() || len(later.inState(isJoining, nonPrimary)) > 0 {
 		return nil
 	}
 	if c, ok := service.ManagerCheck(service.Bootstrap, later.members[0].ID, modelNodes(w.members), w.Hosts); ok && c.Verdict != actions.Met {
 		return nil // the stops are handed over to the manager too
 	}
-	for _, step := range []func(*world) *steps.Move{
-		crashUnread, crashUnreadable, crashRunning, crashArbitrators,
-		func(*world) *steps.Move { return crashUnknownMembers(w) }, // those that are given up are known
-		crashPositions, crashWithoutData, crashCannotStart,
-	} {
-		if m := step(&later); m != nil {
-			m.Means += " The servers that are given up keep running until the side that is kept can take over."
-			if m.Kind == steps.Refused {
-				m.Will = append(m.Will, "or keep the running side instead: galeratop recover --keep NODE")
-			}
-			return m
-		}
+	cr := newCrash(&later)
+	m := firstOf(cr.readHosts, cr.requireHosts, cr.stopServers, cr.stopArbitrators,
+		newCrash(w).requireMembers, // those that are given up are known
+		cr.findPositions, cr.requireData, cr.requireStart)
+	if m == nil {
+		return nil
 	}
-	return nil
+	m.Means += " The servers that are given up keep running until the side that is kept can take over."
+	if m.Kind == steps.Refused {
+		m.Will = append(m.Will, "or keep the running side instead: galeratop recover --keep NODE")
+	}
+	return m
 }
 
-func crashCannotStart(w *world) *steps.Move {
-	_, refusal := w.firstToStart(w.candidates(), w.mayBootstrapLater)
+func (cr *crash) requireStart() *steps.Move {
+	_, refusal := firstToStart(cr.candidates(), cr.mayBootstrapLater)
 	return refusal
 }
 
@@ -100,14 +101,14 @@ func orWithout(n *node, m *steps.Move) *steps.Move {
 
 // firstToStart returns the candidate to bootstrap from: the best, or its equal if preflight refuses the best. If it
 // refuses them all, the move says why.
-func (w *world) firstToStart(all []candidate, mayStart func(*node, string) actions.Check) (candidate, *steps.Move) {
+func firstToStart(all []candidate, mayStart func(*node, string) actions.Check) (candidate, *steps.Move) {
 	best := bestCandidate(all)
 	able := slices.DeleteFunc(slices.Clone(all), func(c candidate) bool {
 		equal := c.Seqno == best.Seqno && c.safe() == best.safe()
 		return !equal || needsMending(mayStart(c.node, service.MarkAndBootstrap))
 	})
 	if len(able) == 0 {
-		return best, orWithout(best.node, w.refuseStart(best.node, mayStart(best.node, service.MarkAndBootstrap)))
+		return best, orWithout(best.node, refuseStart(best.node, mayStart(best.node, service.MarkAndBootstrap)))
 	}
 	return bestCandidate(able), nil
 }

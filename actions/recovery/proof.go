@@ -21,25 +21,25 @@ const (
 )
 
 // proven reports whether a stopped node's rows are known to match the group's, up to its position.
-func (w *world) proven(n *node) bool {
-	at := w.positionOf(n)
-	return slices.ContainsFunc(w.inState(inPrimary), func(o *node) bool { return w.Logs[n.ID].Shares(w.Logs[o.ID], at.Seqno) == apart.Shared })
+func (ms members) proven(n *node) bool {
+	at := n.position
+	return slices.ContainsFunc(ms.inState(inPrimary), func(o *node) bool { return n.log.Shares(o.log, at.Seqno) == apart.Shared })
 }
 
 // askWay asks for SST or IST when nothing shows whether a node diverged. It returns nil once IST was chosen.
-func (w *world) askWay(n *node) *steps.Move {
-	if w.Choices.Way[n.ID] == wayIST {
+func (j *rejoin) askWay(n *node) *steps.Move {
+	if n.way == wayIST {
 		return nil
 	}
 	advised := waySST
 	means := "Nothing shows whether it was Primary apart from the others. If it was, " +
 		"it reports Synced after an IST, with rows that differ."
-	if w.sawItLeave(n) {
+	if j.sawItLeave(n) {
 		advised = wayIST
 		means = "This console saw it in the cluster until it went down, and its port has been closed ever since."
 	}
 	return &steps.Move{
-		Kind: steps.Ask, Node: n.ID, Found: w.rows([]*node{n}), Means: means,
+		Kind: steps.Ask, Node: n.ID, Found: rowsOf([]*node{n}), Means: means,
 		Title: "How should " + n.Name + " rejoin, by SST or by IST? Recommended: " + advised,
 		Will: []string{
 			waySST + ": a full copy replaces its data, after that has been copied. This is slow, and always safe",
@@ -55,13 +55,13 @@ func (w *world) askWay(n *node) *steps.Move {
 
 // sawItLeave reports whether a node was Synced beside a present member at its last sample, and has refused every
 // connection since. It has then had no clients of its own.
-func (w *world) sawItLeave(n *node) bool {
+func (j *rejoin) sawItLeave(n *node) bool {
 	if n.Sample == nil || n.Failure == nil || n.Failure.Kind != model.FailRefused {
 		return false
 	}
 	unwatched := n.Failure.Since.Sub(n.Sample.At)
 	wasWith := func(o *node) bool { return slices.ContainsFunc(n.lastView(), o.HasAddress) }
-	return unwatched <= actions.MaxAge(w.Snapshot) && slices.ContainsFunc(w.inState(inPrimary), wasWith)
+	return unwatched <= actions.MaxAge(j.snapshot) && slices.ContainsFunc(j.inState(inPrimary), wasWith)
 }
 
 // equality describes the evidence that the members hold the same rows, and reports whether it is proof.

@@ -21,7 +21,7 @@ func noPrimary(w *world) *steps.Move {
 		return nil
 	}
 	if w.Looking {
-		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members", Found: w.rows(w.members), Means: quorumMeans}
+		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members", Found: rowsOf(w.members), Means: quorumMeans}
 	}
 	for _, step := range []func(*world) *steps.Move{quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank, quorumAhead, quorumIgnoredBootstrap, quorumMake} {
 		if m := step(w); m != nil {
@@ -35,7 +35,7 @@ func noPrimary(w *world) *steps.Move {
 // state transfer applies nothing. Once it is stopped, its position is on disk.
 func quorumSettles(w *world) *steps.Move {
 	for _, n := range w.inState(nonPrimary) {
-		s, m := n.Status(), &steps.Move{Kind: steps.Watch, Node: n.ID, Found: w.rows(w.members)}
+		s, m := n.Status(), &steps.Move{Kind: steps.Watch, Node: n.ID, Found: rowsOf(w.members)}
 		switch {
 		case s.EVSState != "" && !strings.EqualFold(s.EVSState, "OPERATIONAL"):
 			m.Code, m.Title, m.Means = "unstable", "Waiting for the membership to settle", quorumMeans
@@ -57,7 +57,7 @@ func quorumSettles(w *world) *steps.Move {
 // quorumUnread reads the hosts of unreachable nodes, which may be Primary or have more writes.
 func quorumUnread(w *world) *steps.Move {
 	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
-		return w.askRead(list, "Whether "+names(list)+" "+phrase.Agree(len(list), "is", "are")+" stopped, or Primary somewhere else, can only be seen on the "+phrase.Agree(len(list), "host", "hosts")+". "+quorumMeans)
+		return askRead(list, "Whether "+names(list)+" "+phrase.Agree(len(list), "is", "are")+" stopped, or Primary somewhere else, can only be seen on the "+phrase.Agree(len(list), "host", "hosts")+". "+quorumMeans)
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func quorumRuns(w *world) *steps.Move {
 	}
 	n := list[0]
 	m := &steps.Move{
-		Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: rowsOf(w.members),
 		Means: "It may be starting, or be Primary for clients that can reach it. " + quorumMeans,
 		Will:  []string{"fix the connection to it, and its state will show here"},
 	}
@@ -83,7 +83,7 @@ func quorumRuns(w *world) *steps.Move {
 func quorumPositions(w *world) *steps.Move {
 	var list []*node
 	for _, n := range w.inState(isStopped) {
-		if p := w.positionOf(n); p.recover && p.none == "" && p.unknown == "" {
+		if p := n.position; p.recover && p.none == "" && p.unknown == "" {
 			list = append(list, n)
 		}
 	}
@@ -101,7 +101,7 @@ func quorumHistories(w *world) *steps.Move {
 	for _, n := range w.inState(nonPrimary) {
 		if !n.fate.Kept {
 			return w.stopLoser(n, steps.Move{
-				Found: w.rows(w.members), Means: "Its writes were given up, and it waits for a cluster that must not come back.",
+				Found: rowsOf(w.members), Means: "Its writes were given up, and it waits for a cluster that must not come back.",
 			})
 		}
 	}
@@ -123,7 +123,7 @@ func quorumBlank(w *world) *steps.Move {
 // stopWaiting stops a server that is waiting for its group, so that the cluster can be bootstrapped.
 func (w *world) stopWaiting(n *node, code, purpose, from, means string) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
-		Code: code, Title: "Stop " + n.Name + ", " + purpose, Found: w.rows(w.members), Means: means,
+		Code: code, Title: "Stop " + n.Name + ", " + purpose, Found: rowsOf(w.members), Means: means,
 		Will: []string{"once no server is left waiting for its cluster, the cluster is bootstrapped from " + from + ", and the others join it"},
 		Lost: []string{"nothing: its data stays where it is"},
 	})
@@ -160,8 +160,8 @@ func quorumIgnoredBootstrap(w *world) *steps.Move {
 }
 
 // coverStops makes the confirmation of m also cover stopping the other non-Primary nodes.
-func (w *world) coverStops(m *steps.Move, first *node) {
-	for _, o := range w.inState(nonPrimary) {
+func (ms members) coverStops(m *steps.Move, first *node) {
+	for _, o := range ms.inState(nonPrimary) {
 		if o != first && m.Kind == steps.Act {
 			m.Covers = append(m.Covers, steps.Order{Node: o.ID, Action: service.Stop})
 			m.Will = append(m.Will, o.Name+" is stopped the same way")
@@ -186,7 +186,7 @@ func (ms members) mostAdvanced() *node {
 func quorumMake(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil {
-		m := &steps.Move{Kind: steps.Watch, Code: "primary-hidden", Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: w.rows(w.members), Means: quorumMeans}
+		m := &steps.Move{Kind: steps.Watch, Code: "primary-hidden", Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: rowsOf(w.members), Means: quorumMeans}
 		if list := w.inState(isJoining); len(list) > 0 {
 			m.Node = list[0].ID
 			m.Instead = w.stopOrKill(list[0], steps.Move{Found: m.Found, Means: "Its donor is gone, and it cannot get another. Once stopped, it can be compared with the others."})
@@ -197,11 +197,11 @@ func quorumMake(w *world) *steps.Move {
 		return m
 	}
 	if n.Sample.Slow.Members == nil && ask.HasMemberTable(&n.Sample.Server) {
-		return &steps.Move{Kind: steps.Watch, Code: "members-unread", Node: n.ID, Title: "Waiting for the member table of " + n.Name, Found: w.rows(w.members), Means: "It shows who was in the last Primary Component, arbitrators included."}
+		return &steps.Move{Kind: steps.Watch, Code: "members-unread", Node: n.ID, Title: "Waiting for the member table of " + n.Name, Found: rowsOf(w.members), Means: "It shows who was in the last Primary Component, arbitrators included."}
 	}
 	m := steps.Move{
 		GivesUp: w.deadIDs(),
-		Title:   "Make the component of " + n.Name + " the Primary one", Found: w.rows(w.members), Means: quorumMeans,
+		Title:   "Make the component of " + n.Name + " the Primary one", Found: rowsOf(w.members), Means: quorumMeans,
 		Will: []string{"pc.bootstrap is set on " + n.Name + ", and on no other node", "nodes that can reach it join it, by IST if they are behind"},
 	}
 	for _, other := range w.members {

@@ -17,6 +17,19 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
+// rejoin has the steps that bring one node back into a running cluster.
+type rejoin struct {
+	members
+	planner
+	reach         *reach
+	snapshot      *model.Snapshot
+	othersStopped bool // see Choices
+}
+
+func newRejoin(w *world) *rejoin {
+	return &rejoin{w.members, w, w.reach, w.Snapshot, w.Choices.OthersStopped}
+}
+
 // leftovers handles the files that a dead state transfer left behind.
 func leftovers(w *world) *steps.Move {
 	if len(w.primaries) != 1 || !w.hasHostAccess() {
@@ -24,7 +37,7 @@ func leftovers(w *world) *steps.Move {
 	}
 	for _, n := range w.inState(isStopped) {
 		left := n.reading.State.Clearable()
-		if w.obstacle(n) != nil {
+		if newRejoin(w).obstacle(n) != nil {
 			continue
 		}
 		if len(left) == 0 || len(n.reading.State.Leftovers.Value) == 0 && n.fate.Rebuild != "" {
@@ -32,13 +45,13 @@ func leftovers(w *world) *steps.Move {
 		}
 		if len(n.reading.State.Leftovers.Value) == 0 {
 			return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
-				Title: "Remove gvwstate.dat of " + n.Name, Found: w.rows([]*node{n}),
+				Title: "Remove gvwstate.dat of " + n.Name, Found: rowsOf([]*node{n}),
 				Means: "It was alone in its last view. When started, it would make itself Primary again, apart from the others.",
 				Will:  []string{"gvwstate.dat is removed; then it is started and joins the others"}, Lost: []string{"nothing: its data is not touched"},
 			})
 		}
 		return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
-			Title: "Clean up after a failed state transfer on " + n.Name, Found: w.rows([]*node{n}),
+			Title: "Clean up after a failed state transfer on " + n.Name, Found: rowsOf([]*node{n}),
 			Means: "A state transfer to it died. Its leftovers make the next one fail.",
 			Will:  []string{"these files are removed: " + phrase.And(left), "then it is started and gets an SST"}, Lost: []string{"nothing: its data was incomplete"},
 		})
@@ -53,32 +66,32 @@ func cutOff(w *world) *steps.Move {
 	}
 	if list := w.inState(nonPrimary, outside); len(list) > 0 {
 		n := list[0]
-		m := &steps.Move{Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: w.rows(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
+		m := &steps.Move{Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: rowsOf(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
 		m.Means = "It runs but is not connected to the cluster: it is starting, has left, or was rejected. Its error log says why."
 		if n.state == nonPrimary {
 			m.Means = "It runs but does not see the others: the network between the servers is down, or its certificate does not match theirs. Once they can connect, it rejoins by itself."
 		}
-		m.Instead = w.rejoin(n, steps.Move{Found: m.Found, Means: m.Means})
+		m.Instead = newRejoin(w).reconnect(n, steps.Move{Found: m.Found, Means: m.Means})
 		return m
 	}
 	return nil
 }
 
-// rejoin has a server that runs look for the group anew. Only for one that is non-Primary is a reconnect known to be safe.
-func (w *world) rejoin(n *node, m steps.Move) *steps.Move {
+// reconnect has a server that runs look for the group anew. Only for one that is non-Primary is a reconnect known to be safe.
+func (j *rejoin) reconnect(n *node, m steps.Move) *steps.Move {
 	if n.state == nonPrimary {
 		m.Title = "Reconnect " + n.Name + " to the cluster"
-		return w.act(steps.Order{Node: n.ID, Action: opReconnect}, m)
+		return j.act(steps.Order{Node: n.ID, Action: opReconnect}, m)
 	}
 	m.Will = []string{"it is started again next: that keeps its position, while a reconnect can make it abort"}
 	switch {
-	case !w.hasHostAccess():
+	case !j.reach.hosts.Known():
 		m.Title = "Stop " + n.Name
-		return w.act(steps.Order{Node: n.ID, Action: opStopSQL}, m)
+		return j.act(steps.Order{Node: n.ID, Action: opStopSQL}, m)
 	case n.reading == nil:
-		return w.askRead([]*node{n}, m.Means)
+		return askRead([]*node{n}, m.Means)
 	}
-	return w.stopOrKill(n, m)
+	return j.stopOrKill(n, m)
 }
 
 // stopped starts stopped nodes, one at a time.
@@ -87,10 +100,10 @@ func stopped(w *world) *steps.Move {
 		return nil
 	}
 	// A node that cannot start must not block the others.
-	list := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n.reading.StartFailure != nil || w.obstacle(n) != nil })
+	list := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n.reading.StartFailure != nil || newRejoin(w).obstacle(n) != nil })
 	var crashed []*node
 	for _, n := range list {
-		p := w.positionOf(n)
+		p := n.position
 		if p.none == "" && p.unknown == "" && (p.recover || n.mayBeBroken()) {
 			crashed = append(crashed, n)
 		}
@@ -104,7 +117,7 @@ func stopped(w *world) *steps.Move {
 		hasDonor := func(n *node) bool {
 			return service.Forecast(w.Snapshot, n.Node, n.reading).Donor != ""
 		}
-		return w.startNode(list[max(slices.IndexFunc(list, hasDonor), 0)])
+		return newRejoin(w).startNode(list[max(slices.IndexFunc(list, hasDonor), 0)])
 	}
 	if heldUp(w) != nil {
 		return nil // a situation of its own
@@ -112,23 +125,23 @@ func stopped(w *world) *steps.Move {
 	return w.blockedStart()
 }
 
-func (w *world) startNode(n *node) *steps.Move {
-	if why := w.whyClaimIsApart(n); why != "" {
-		return w.rejoinBySST(n, why)
+func (j *rejoin) startNode(n *node) *steps.Move {
+	if why := j.whyClaimIsApart(n); why != "" {
+		return j.rejoinBySST(n, why)
 	}
-	forecast := service.Forecast(w.Snapshot, n.Node, n.reading)
-	if why := w.positionOf(n).none; why != "" && forecast.Kind == galera.ProspectIST {
-		return w.rejoinBySST(n, why) // a plain start would keep data that must not be kept
+	forecast := service.Forecast(j.snapshot, n.Node, n.reading)
+	if why := n.position.none; why != "" && forecast.Kind == galera.ProspectIST {
+		return j.rejoinBySST(n, why) // a plain start would keep data that must not be kept
 	}
-	words := forecast.Describe(w.Snapshot)
+	words := forecast.Describe(j.snapshot)
 	m := steps.Move{
 		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which rejoins by " + string(forecast.Kind),
-		Found: w.rows([]*node{n}),
+		Found: rowsOf([]*node{n}),
 		Means: "It is stopped, and the cluster runs without it.",
-		Will:  []string{n.Name + " starts and joins " + names(w.inState(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
+		Will:  []string{n.Name + " starts and joins " + names(j.inState(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
 	}
-	if forecast.Kind == galera.ProspectIST && !w.proven(n) {
-		if ask := w.askWay(n); ask != nil {
+	if forecast.Kind == galera.ProspectIST && !j.proven(n) {
+		if ask := j.askWay(n); ask != nil {
 			return ask
 		}
 	}
@@ -139,48 +152,48 @@ func (w *world) startNode(n *node) *steps.Move {
 			Will: []string{"it is started once that is over"},
 		}
 	case galera.ProspectSST, galera.ProspectUnknown:
-		return w.startForSST(n, m)
+		return j.startForSST(n, m)
 	}
-	return w.act(steps.Order{Node: n.ID, Action: service.Start}, m)
+	return j.act(steps.Order{Node: n.ID, Action: service.Start}, m)
 }
 
 // startForSST returns the ordinary start m only if it is proven that its SST loses nothing.
-func (w *world) startForSST(n *node, m steps.Move) *steps.Move {
-	switch lost := w.loss(n); {
+func (j *rejoin) startForSST(n *node, m steps.Move) *steps.Move {
+	switch lost := j.loss(n); {
 	case lost.Kind == loss.Unrecovered && n.reading.StartFailure == nil:
-		return w.askPosition([]*node{n}, "It may need an SST. Only the position of its data can prove that nothing is lost.")
+		return j.askPosition([]*node{n}, "It may need an SST. Only the position of its data can prove that nothing is lost.")
 	case lost.Kind != loss.Nothing:
-		return w.replaceData(n, "It needs an SST, or may need one, which replaces all its data with a donor's.")
+		return j.replaceData(n, "It needs an SST, or may need one, which replaces all its data with a donor's.")
 	default:
 		m.Lost = []string{"nothing: " + lost.Why}
 	}
-	if ask := w.askDonorSize(); ask != nil {
+	if ask := j.askDonorSize(); ask != nil {
 		return ask
 	}
 	if m.Code == string(galera.ProspectUnknown) {
 		m.Title = "Start " + n.Name + "; IST or SST is not known yet"
 	}
-	return w.act(steps.Order{Node: n.ID, Action: service.Start}, m)
+	return j.act(steps.Order{Node: n.ID, Action: service.Start}, m)
 }
 
 // whyClaimIsApart says why the position in the grastate.dat of a node without a usable one is not of the group's history,
 // or returns "". The file may claim a position that the data does not have, and a plain start would trust it.
-func (w *world) whyClaimIsApart(n *node) string {
-	if w.positionOf(n).none == "" || n.reading.LacksHistory() {
+func (j *rejoin) whyClaimIsApart(n *node) string {
+	if n.position.none == "" || n.reading.LacksHistory() {
 		return ""
 	}
 	at := n.reading.Position()
-	return apart.Why(w.Snapshot, n.ID, apart.Position{History: at.UUID, Seqno: at.Seqno})
+	return apart.Why(j.snapshot, n.ID, apart.Position{History: at.UUID, Seqno: at.Seqno})
 }
 
 // donorReadingTTL is how long the measured size of a donor's data stays valid.
 const donorReadingTTL = 15 * time.Minute
 
 // askDonorSize asks to measure how much data an SST copies; nil if that is known.
-func (w *world) askDonorSize() *steps.Move {
+func (j *rejoin) askDonorSize() *steps.Move {
 	var first *node
-	for _, n := range w.inState(inPrimary) {
-		if r := w.Readings[n.ID]; r != nil && w.At.Sub(r.At) <= donorReadingTTL {
+	for _, n := range j.inState(inPrimary) {
+		if n.recent != nil {
 			return nil
 		}
 		if first == nil && n.Synced() {
@@ -190,30 +203,30 @@ func (w *world) askDonorSize() *steps.Move {
 	if first == nil {
 		return nil
 	}
-	return w.askRead([]*node{first}, "An SST copies all of a donor's data. The donor's host shows how much that is, and so whether there is room for it.")
+	return askRead([]*node{first}, "An SST copies all of a donor's data. The donor's host shows how much that is, and so whether there is room for it.")
 }
 
 // startByHand handles unreachable nodes when there is no host access.
-func (w *world) startByHand() *steps.Move {
-	list := slices.DeleteFunc(w.inState(unread, unreadable), w.reachesHost)
+func (j *rejoin) startByHand() *steps.Move {
+	list := slices.DeleteFunc(j.inState(unread, unreadable), func(n *node) bool { return n.reachable })
 	if len(list) == 0 {
 		return nil
 	}
 	n := list[0]
-	switch ask := w.askWay(n); {
+	switch ask := j.askWay(n); {
 	case playbook.Applies(n.Manager): // its own commands replace these
 	case n.Listed:
-		return w.byHand("still-member", "Waiting for "+n.Name+": it is a member, but does not answer",
+		return j.reach.byHand("still-member", "Waiting for "+n.Name+": it is a member, but does not answer",
 			"It may be joining, or have crashed a moment ago.", list, []steps.ManualCommand{logByHand(n)})
 	case ask != nil:
-		if w.Choices.OthersStopped {
+		if j.othersStopped {
 			ask.Means += " If you have just compared its position for the bootstrap, " + wayIST + " is safe."
 		}
-		ask.Will = slices.Insert(ask.Will, 0, "galeratop can check this, and start it: "+w.overSSH())
+		ask.Will = slices.Insert(ask.Will, 0, "galeratop can check this, and start it: "+j.reach.overSSH())
 		return ask
 	}
 	keep, _ := sstCommands(n.Node)
-	return w.byHand("start-by-hand", "Bring "+n.Name+" back by hand: galeratop has no access to its host",
+	return j.reach.byHand("start-by-hand", "Bring "+n.Name+" back by hand: galeratop has no access to its host",
 		"It does not answer. If its server is stopped, start it normally, never as a bootstrap, and only one node at a time.", list, []steps.ManualCommand{
 			{Node: n.Name, Line: "systemctl is-active mariadb", Why: "is it running? Then it hangs, or is receiving an SST: look at its log before you stop it"},
 			logByHand(n),
@@ -237,7 +250,7 @@ func hung(w *world) *steps.Move {
 	if list := w.inState(unresponsive); len(list) > 0 && len(w.primaries) == 1 {
 		n := list[0]
 		m := &steps.Move{
-			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: w.rows([]*node{n}),
+			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: rowsOf([]*node{n}),
 			Means: "A joiner keeps its port closed until its SST is done. It may also be hung.",
 		}
 		server := n.reading.State.Server.Value
@@ -276,19 +289,19 @@ func silent(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	if m := w.startByHand(); m != nil {
+	if m := newRejoin(w).startByHand(); m != nil {
 		return m
 	}
 	list := w.inState(unreadable)
 	slices.SortStableFunc(list, func(a, b *node) int { return bit(a.live) - bit(b.live) }) // a missing node comes first
 	for _, n := range list {
-		return w.askUnreadable(n, []*node{n},
+		return w.reach.askUnreadable(n, []*node{n},
 			"The cluster runs without "+n.Name+". Cannot tell whether its server runs: "+n.hostError()+".",
 			n.Name+" is left out, and the cluster continues without it")
 	}
 	for _, n := range w.inState(rejectsUs) {
-		return w.refuse("rejected", n.Name+" runs, state unknown", "Its server refuses the login. The cluster keeps running.",
-			[]*node{n}, "fix the reported error", w.loginAdvice())
+		return refuse("rejected", n.Name+" runs, state unknown", "Its server refuses the login. The cluster keeps running.",
+			[]*node{n}, "fix the reported error", w.reach.loginAdvice())
 	}
 	return nil
 }

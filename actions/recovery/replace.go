@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -17,44 +18,38 @@ func replaces(o steps.Order) bool {
 }
 
 // loss returns what an SST would cost a node whose host has been read.
-func (w *world) loss(n *node) loss.Verdict {
-	return loss.Of(w.Snapshot, new(w.hostOrder(steps.Order{Node: n.ID})), n.reading)
-}
-
-// isCopied reports whether this console has copied the node's data since it last answered.
-func (w *world) isCopied(n *node) bool {
-	at, copied := w.Choices.Copied[n.ID]
-	return copied && (n.Sample == nil || n.Sample.At.Before(at))
+func (j *rejoin) loss(n *node) loss.Verdict {
+	return loss.Of(j.snapshot, new(j.hostOrder(steps.Order{Node: n.ID})), n.reading)
 }
 
 // replaceData returns the next step towards an SST for a stopped node.
-func (w *world) replaceData(n *node, means string) *steps.Move {
-	if m := w.refuseJoin(n); m != nil {
+func (j *rejoin) replaceData(n *node, means string) *steps.Move {
+	if m := j.refuseJoin(n); m != nil {
 		return m
 	}
-	if ask := w.askDonorSize(); ask != nil {
+	if ask := j.askDonorSize(); ask != nil {
 		return ask
 	}
 	broken := n.unusable() != ""
-	if w.Choices.StartFailed[n.ID] && !broken && n.reading.Recovered == nil {
-		return w.askPosition([]*node{n}, "Its server did not start, not even to receive an SST. "+
+	if n.startFailed && !broken && n.reading.Recovered == nil {
+		return j.askPosition([]*node{n}, "Its server did not start, not even to receive an SST. "+
 			"If it cannot read what is left of its data, that must be removed first; "+
 			"if something else is wrong, it will say so now.")
 	}
 	order := steps.Order{Node: n.ID, Action: service.ForceSST}
 	m := steps.Move{
-		Title: "Let " + n.Name + " rejoin by SST", Found: w.rows([]*node{n}), Means: means, GivesUp: []string{n.ID},
+		Title: "Let " + n.Name + " rejoin by SST", Found: rowsOf([]*node{n}), Means: means, GivesUp: []string{n.ID},
 	}
-	lost := w.loss(n)
+	lost := j.loss(n)
 	switch {
 	case lost.Kind == loss.Nothing:
 		m.Lost, m.GivesUp = []string{"nothing: " + lost.Why}, nil
-	case w.isCopied(n):
-		m.Lost = []string{w.describeLoss(n, lost) + ". The copy made earlier still has it"}
-	case w.declared(loss.DiscardWords(n.Name)):
-		m.Lost = []string{w.describeLoss(n, lost) + ". No copy is kept"}
+	case n.copied:
+		m.Lost = []string{j.describeLoss(n, lost) + ". The copy made earlier still has it"}
+	case j.declared(loss.DiscardWords(n.Name)):
+		m.Lost = []string{j.describeLoss(n, lost) + ". No copy is kept"}
 	default:
-		return w.replaceWithCopy(n, m, lost)
+		return j.replaceWithCopy(n, m, lost)
 	}
 	if broken {
 		order.Action = service.ForceSSTAnew
@@ -63,15 +58,15 @@ func (w *world) replaceData(n *node, means string) *steps.Move {
 			"not even to receive an SST. " + means
 		m.Will = []string{"the system files of InnoDB and Aria are removed; what is left of its data is then unreadable"}
 	}
-	return w.act(order, m)
+	return j.act(order, m)
 }
 
 // replaceWithCopy is the default wherever nothing is proven. Doing without the copy takes typed words.
-func (w *world) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *steps.Move {
-	words, risk := loss.DiscardWords(n.Name), w.describeLoss(n, lost)
+func (j *rejoin) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *steps.Move {
+	words, risk := loss.DiscardWords(n.Name), j.describeLoss(n, lost)
 	decline := &steps.Move{
 		Kind: steps.Ask, Code: loss.CodeNoCopy, Node: n.ID, Title: "Keep no copy of " + n.Name, Found: m.Found,
-		Will: []string{"if its data is of no value, type: " + words, backup.Brief(w.Snapshot)},
+		Will: []string{"if its data is of no value, type: " + words, backup.Brief(j.snapshot)},
 		Lost: []string{"without a copy, " + risk}, GivesUp: m.GivesUp,
 		Question: &steps.Question{
 			Need: steps.NeedWords, Words: words, Answers: []string{words}, Risk: risk, Text: "do without a copy",
@@ -79,7 +74,7 @@ func (w *world) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *steps
 	}
 	m.Title = "Keep a copy of the data of " + n.Name + ", and let it rejoin by SST"
 	m.Lost = []string{risk + ". The copy still has it"}
-	next := w.act(steps.Order{Node: n.ID, Action: service.ForceSSTWithCopy}, m)
+	next := j.act(steps.Order{Node: n.ID, Action: service.ForceSSTWithCopy}, m)
 	switch {
 	case next.Kind == steps.Act && next.Node == n.ID:
 		next.Instead = decline
@@ -95,44 +90,49 @@ func (w *world) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *steps
 var copyRefusals = []string{"no-room-for-copy", "size-unknown"}
 
 // describeLoss says what the cluster will not have after the SST.
-func (w *world) describeLoss(n *node, lost loss.Verdict) string {
+func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
 	switch lost.Kind {
 	case loss.Restored:
 		return restoredData(n)
 	case loss.Writes:
-		return w.uniqueWrites(n)
+		return n.uniqueWrites(j.snapshot.Partings)
 	default:
 		return "unknown, since " + lost.Why
 	}
 }
 
 // uniqueWrites describes the data that no other node has, with figures if known.
-func (w *world) uniqueWrites(n *node) string {
-	line, parting := w.ownLines[n.ID], w.Divergence(n.ID)
+func (n *node) uniqueWrites(partings []model.Parting) string {
+	line, parting := n.ownLine, n.parting
 	if line.counted && parting != nil && parting.Known == model.PartingDeclared {
 		return "rows that differ on " + n.Name + ", and its own writes: " + line.text
 	}
 	if line.counted {
 		return "writes only " + n.Name + " has: " + line.text
 	}
-	for i := range w.Partings {
-		p := &w.Partings[i]
+	for i := range partings {
+		p := &partings[i]
 		if last := n.lastPosition().Seqno; p.Fork.Known && p.Side(n.ID) >= 0 && last >= p.Fork.V {
-			return "writes only " + n.Name + " has: " + line.with(writesSince(p.Fork, p.Since, model.N(last), w.Logs[n.ID]))
+			return "writes only " + n.Name + " has: " + line.with(writesSince(p.Fork, p.Since, model.N(last), n.log))
 		}
 	}
 	return line.with("everything that only " + n.Name + " has")
 }
 
-// leftCopies names the copies on the hosts that were read. They take room until somebody removes them.
-func (w *world) leftCopies() (sentences []string) {
-	for _, n := range w.members {
-		r := w.Readings[n.ID]
-		if r == nil || r.State == nil || len(r.State.Data.Value.Copies) == 0 {
+// leftToDo lists what this recovery has left, and the copies of earlier ones, which take room until they are removed.
+func (ms members) leftToDo(own left.List) (all []string) {
+	for _, item := range own {
+		all = append(all, item.Text)
+	}
+	for _, n := range ms {
+		if n.latest == nil || n.latest.State == nil {
 			continue
 		}
-		sentences = append(sentences, "Earlier data of "+n.Name+" is kept on its host until you remove it: "+
-			strings.Join(r.State.Data.Value.Copies, ", ")+".")
+		for _, place := range n.latest.State.Data.Value.Copies {
+			if !own.Has(n.ID + strings.TrimSuffix(place, ".elsewhere")) {
+				all = append(all, "earlier data of "+n.Name+" stays in "+place+" until you remove it")
+			}
+		}
 	}
-	return sentences
+	return all
 }

@@ -10,11 +10,11 @@ import (
 // The newest data is not always the wanted data: a backup is restored in order to undo later writes.
 
 // whyRestored returns the evidence that somebody has put older data on a node, once its position is known; else "".
-func (w *world) whyRestored(n *node) string {
+func (n *node) whyRestored() string {
 	if n.state != isStopped || (n.reading.Recovered == nil && !n.reading.Position().Exact()) {
 		return ""
 	}
-	return loss.WhyRestored(n.reading, w.Logs[n.ID])
+	return loss.WhyRestored(n.reading, n.log)
 }
 
 // restoredFork returns the first seqno that a restored node lacks, or 0 if there is no such conflict.

@@ -20,17 +20,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// lastAttempt returns a stopped node's last start if it failed, or nil.
-func (w *world) lastAttempt(n *node) *actions.Attempt {
-	return actions.LastAttempt(w.Snapshot, n.Node, n.reading, w.Attempts[n.ID])
-}
-
-// mended reports whether the operator has said so about the node's last failed start.
-func (w *world) mended(n *node) bool {
-	a := w.lastAttempt(n)
-	return a != nil && w.Choices.Mended[n.ID] == a.ID
-}
-
 // askMended asks for the cause of a failed start to be mended before an order repeats it; nil if there is no need.
 func (w *world) askMended(o steps.Order) *steps.Move {
 	n := w.find(o.Node)
@@ -48,7 +37,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 	}
 	m := &steps.Move{
 		Kind: steps.Ask, Code: service.CodeStartFailed, Node: n.ID, Name: failed + ": " + a.Cause(), Question: q,
-		Title: "Fix this first: " + failed + ": " + a.Cause(), Found: append(w.rows([]*node{n}), w.diskRows()...),
+		Title: "Fix this first: " + failed + ": " + a.Cause(), Found: append(rowsOf([]*node{n}), w.diskRows()...),
 		Means: failed + ": " + a.Cause() + ". Unless something has changed, " + service.RetryRisk + ".",
 		Will:  append(cureOf(n, a), "once that is done, or if it has resolved itself, type "+typed.Fixed),
 	}
@@ -60,7 +49,7 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 		q.Answers = append(q.Answers, n.deadWords)
 		m.Will = append(m.Will, "or, if it cannot be fixed and the writes that only it has may be lost, type: "+n.deadWords)
 		m.Lost, m.GivesUp = []string{"without it, writes that only " + n.Name + " has are lost"}, []string{n.ID}
-	case mayBeItsData(a) && w.Choices.Way[n.ID] != waySST:
+	case mayBeItsData(a) && n.way != waySST:
 		q.Answers = append(q.Answers, waySST)
 		m.Will = append(m.Will, "or, if its data may be the cause, let an SST replace it: type "+waySST)
 	}
@@ -114,7 +103,7 @@ func cannotJoin(w *world) *steps.Move {
 		return nil
 	}
 	for _, n := range w.members {
-		if m := w.podFault(n); m != nil && !n.Pod.Started.IsZero() {
+		if m := newManagers(w).podFault(n); m != nil && !n.Pod.Started.IsZero() {
 			return m
 		}
 	}
@@ -125,7 +114,7 @@ func cannotJoin(w *world) *steps.Move {
 		if n.Pod != nil && !n.Up() {
 			continue
 		}
-		o := w.OutageOf(n.ID)
+		o := n.outage
 		if !o.Explained() || o.State != model.OutageStuck && o.State != model.OutageRetrying || w.finding("joiner-stuck", n.ID) != nil {
 			continue
 		}
@@ -142,7 +131,7 @@ func cannotJoin(w *world) *steps.Move {
 		}
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "cannot-join", Node: n.ID, Name: name, Title: name, Means: means + a.String(),
-			Found: append(w.rows([]*node{n}), w.diskRows()...), Will: []string{a.Cure()},
+			Found: append(rowsOf([]*node{n}), w.diskRows()...), Will: []string{a.Cure()},
 		}
 		m.Instead = w.stopOrKill(n, steps.Move{
 			Found: m.Found, Means: cost + " Once the cause is fixed, it is started again.", Will: m.Will,
@@ -168,15 +157,6 @@ func asksForRestart(lines []string) (asks, known bool) {
 		}
 	}
 	return false, false
-}
-
-// needsRestart reports whether the log of a running server says that it will not join without one.
-func (w *world) needsRestart(n *node) bool {
-	if n.reading == nil || n.reading.State == nil {
-		return false
-	}
-	asks, _ := asksForRestart(n.reading.State.Log.Value.Lines)
-	return asks || w.gaveUp[n.ID] == n.reading.State
 }
 
 // readEarlierLog looks further back where the end of a log does not tell whether a server has given up: one that has

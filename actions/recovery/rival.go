@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/owned"
 )
 
 // soleOperatorWords declares that nobody else is recovering the cluster.
@@ -27,7 +28,7 @@ func rival(w *world) *steps.Move {
 		}
 		const risk = "if someone else continues too, each of you stops the other's servers, and what clients write meanwhile is lost on one side or the other"
 		return &steps.Move{
-			Kind: steps.Ask, Node: n.ID, Title: "Who else is working on this cluster?", Found: w.rows(w.members), Lost: []string{risk},
+			Kind: steps.Ask, Node: n.ID, Title: "Who else is working on this cluster?", Found: rowsOf(w.members), Lost: []string{risk},
 			Means: "Its side was given up here, and " + n.Name + " was stopped. Someone has started it again, and it is Primary and takes writes. They may have chosen the other side.",
 			Will: []string{
 				"find out who it is, and agree on whose data is kept and who leads; the other person leaves with q",
@@ -49,8 +50,8 @@ func lockedByOther(w *world) *steps.Move {
 		if holder == (host.Holder{}) {
 			return w.awaitCopy(n)
 		}
-		return &steps.Move{
-			Kind: steps.Watch, Code: service.CodeLocked, Node: n.ID, Found: w.rows(w.members),
+		m := &steps.Move{
+			Kind: steps.Watch, Code: service.CodeLocked, Node: n.ID, Found: rowsOf(w.members),
 			Title: "Waiting for " + holder.Who + ", who is working on " + n.Name,
 			Means: "On the host of " + n.Name + ", " + holder.String() + ". Only one person may work on this data.",
 			Will: []string{
@@ -58,14 +59,20 @@ func lockedByOther(w *world) *steps.Move {
 				"once that has ended, the next step is shown",
 			},
 		}
+		if holder.Who == owned.Who() {
+			m.Name = "Another console of your account is working on a node"
+			m.Title = "Waiting for the step that your account (" + holder.Who + ") began on " + n.Name
+			m.Will[0] = "if that console is gone, its lock ends within a minute after its command; if not, leave one with q"
+		}
+		return m
 	}
 	return nil
 }
 
 // awaitCopy waits for a copy that has outlasted the console which began it.
-func (w *world) awaitCopy(n *node) *steps.Move {
+func (ms members) awaitCopy(n *node) *steps.Move {
 	return &steps.Move{
-		Kind: steps.Watch, Code: "copy-running", Node: n.ID, Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "copy-running", Node: n.ID, Found: rowsOf(ms),
 		Title: "Waiting for the copy of the data of " + n.Name,
 		Means: "On its host, " + n.reading.State.Server.Value.Copier.String() + ". A start would spoil that copy.",
 		Will:  []string{"once it is complete, it is used; to do without it, kill that process"},

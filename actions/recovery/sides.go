@@ -31,7 +31,7 @@ func (w *world) askOpen() *steps.Move {
 		return nil
 	}
 	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
-		return w.askRead(list, "The data of the nodes differs. The hosts show which nodes still have any.")
+		return askRead(list, "The data of the nodes differs. The hosts show which nodes still have any.")
 	}
 	if w.open.Unconfirmed {
 		return &steps.Move{Kind: steps.Watch, Code: "unconfirmed", Title: "Comparing the positions once more"}
@@ -51,7 +51,7 @@ func contestedGroup(w *world) *steps.Move {
 func (w *world) askSide(c *conflict) *steps.Move {
 	m := &steps.Move{
 		Kind: steps.Ask, Code: c.Code, Name: c.Name, Title: c.Title, Means: c.Means,
-		Found: slices.Concat(c.Proof, w.rows(w.members)),
+		Found: slices.Concat(c.Proof, rowsOf(w.members)),
 		Will: []string{
 			c.Advice, "the other side is stopped, held and copied, and then gets an SST", backup.Brief(w.Snapshot),
 		},
@@ -69,7 +69,7 @@ func (w *world) askSide(c *conflict) *steps.Move {
 	for i, nodes := range c.sides {
 		s := sideOf(nodes)
 		s.OwnWrites = cmp.Or(c.Lost, w.ownLines[nodes[0].ID].with(c.own(i, w.logOf(nodes))))
-		if w.whyRestored(nodes[0]) != "" {
+		if nodes[0].whyRestored() != "" {
 			s.OwnWrites = restoredData(nodes[0])
 		}
 		m.Sides = append(m.Sides, s)

@@ -64,19 +64,20 @@ func Next(e *Evidence) *steps.Move {
 	if m == nil {
 		return &steps.Move{
 			Situation: steps.Blind, Name: Situations[0].Name, Kind: steps.Refused, Code: "unknown-state",
-			Title: "The assistant does not recognize this cluster state", Found: w.rows(w.members),
+			Title: "The assistant does not recognize this cluster state", Found: rowsOf(w.members),
 		}
 	}
-	m = w.beforeAChoice(w.withoutDeadMember(m))
-	m = w.throughBalancers(situation.ID, w.throughManager(w.withoutVainWait(m)))
-	m.Situation, m.Name, m.Turns = situation.ID, cmp.Or(m.Name, situation.Name), w.turns(m)
-	m.Then, m.Routine = w.ahead(m), append(m.Routine, w.routineRows()...)
+	m = w.beforeAChoice(m)
+	m = newBalancing(w).throughBalancers(situation.ID, newManagers(w).throughManager(w.withoutVainWait(m)))
+	view := outlook{w.members, len(w.primaries)}
+	m.Situation, m.Name, m.Turns = situation.ID, cmp.Or(m.Name, situation.Name), view.turns(m)
+	m.Then, m.Routine = view.ahead(m), append(m.Routine, w.routineRows()...)
 	m.Found = append(w.foreignStarts(), m.Found...)
 	w.announceNote(m)
-	w.offerSSH(m)
+	w.reach.offerSSH(m)
 	if m.Instead != nil {
 		m.Instead.Situation, m.Instead.Name, m.Instead.Turns = m.Situation, m.Name, m.Turns
-		m.Instead.Then = w.ahead(m.Instead)
+		m.Instead.Then = view.ahead(m.Instead)
 		w.announceNote(m.Instead)
 	}
 	return m

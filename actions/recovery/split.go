@@ -45,7 +45,7 @@ func splitBrain(w *world) *steps.Move {
 	for _, p := range w.primaries {
 		side := members(w.membersOf(p))
 		if running := side.inState(inPrimary, isJoining); len(running) > 0 && !side.keptSideServes() {
-			return w.stopLoser(running[0], steps.Move{Found: w.rows(w.members), Sides: w.sides(), Means: decide.SplitMeans})
+			return w.stopLoser(running[0], steps.Move{Found: rowsOf(w.members), Sides: w.sides(), Means: decide.SplitMeans})
 		}
 	}
 	return nil
@@ -53,7 +53,7 @@ func splitBrain(w *world) *steps.Move {
 
 // askPrimaries asks for one of several Primary Components, once it is certain that they are.
 func (w *world) askPrimaries() *steps.Move {
-	m := &steps.Move{Kind: steps.Watch, Found: w.rows(w.members), Sides: w.sides()}
+	m := &steps.Move{Kind: steps.Watch, Found: rowsOf(w.members), Sides: w.sides()}
 	fork, _ := w.forkOf(w.open.sides)
 	switch {
 	case w.finding("split-brain", "") == nil && w.finding("founded-alone", "") == nil:
@@ -92,12 +92,12 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	}
 	if !w.hasHostAccess() {
 		const why = "nothing may start it again yet: disable Puppet and the like there first"
-		hand := w.byHand("stop-by-hand", m.Title, m.Means, nil,
+		hand := w.reach.byHand("stop-by-hand", m.Title, m.Means, nil,
 			[]steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: why}})
 		hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID
 		return hand
 	}
-	return w.warnOfNoHold(n, w.act(steps.Order{Node: n.ID, Action: service.Stop}, m))
+	return warnOfNoHold(n, w.act(steps.Order{Node: n.ID, Action: service.Stop}, m))
 }
 
 // sides summarises each Primary Component.
@@ -177,5 +177,5 @@ func (w *world) givenUpBy(o steps.Order) []string {
 
 // startsHistory reports whether an order gives the cluster a new state UUID.
 func (w *world) startsHistory(o steps.Order) bool {
-	return o.Action == opBootstrapAnew || (bootstraps(o) && w.positionOf(w.find(o.Node)).torn)
+	return o.Action == opBootstrapAnew || (bootstraps(o) && w.find(o.Node).position.torn)
 }

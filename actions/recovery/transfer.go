@@ -15,6 +15,17 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
+// transfer has the steps for a state transfer that is running.
+type transfer struct {
+	members
+	planner
+	reach    *reach
+	snapshot *model.Snapshot
+	logs     map[string]*apart.Log
+}
+
+func newTransfer(w *world) *transfer { return &transfer{w.members, w, w.reach, w.Snapshot, w.Logs} }
+
 // outdated handles members that answer again after a hang or a partition but still report the old view. Until they
 // notice, they claim to be Synced.
 func outdated(w *world) *steps.Move {
@@ -23,12 +34,12 @@ func outdated(w *world) *steps.Move {
 	}
 	for _, n := range w.inState(inPrimary) {
 		if galera.HasOldView(w.Snapshot, n.Node) {
-			if m := w.lockedDonor(n); m != nil {
+			if m := newTransfer(w).lockedDonor(n); m != nil {
 				return m
 			}
 			m := &steps.Move{
 				Kind: steps.Watch, Code: "old-view", Node: n.ID,
-				Title: "Waiting for " + n.Name + " to notice that the cluster continued without it", Found: w.rows(w.members),
+				Title: "Waiting for " + n.Name + " to notice that the cluster continued without it", Found: rowsOf(w.members),
 				Means: "Its view of the cluster is older than that of the others. It was hung or cut off, and rejoins by itself within seconds.",
 			}
 			if n.Status().State() == model.StateDonor {
@@ -44,38 +55,38 @@ func outdated(w *world) *steps.Move {
 
 // lockedDonor handles a donor whose joiner left while the transfer held its read lock: it cannot process the new view
 // until its script ends. It returns nil unless that script runs and the current view has no possible joiner.
-func (w *world) lockedDonor(n *node) *steps.Move {
-	group := w.inState(inPrimary)
-	if n.Status().State() != model.StateDonor || !w.hasHostAccess() || slices.ContainsFunc(group, func(o *node) bool {
+func (x *transfer) lockedDonor(n *node) *steps.Move {
+	group := x.inState(inPrimary)
+	if n.Status().State() != model.StateDonor || !x.reach.hosts.Known() || slices.ContainsFunc(group, func(o *node) bool {
 		return o != n && !seesNoJoiner(o, n, len(group))
 	}) {
 		return nil
 	}
-	return w.endScript(n, "No node is joining, but a donor that holds its read lock notices that only when its transfer script ends.")
+	return x.endScript(n, "No node is joining, but a donor that holds its read lock notices that only when its transfer script ends.")
 }
 
 // heldDonor handles a donor that still serves a joiner that has left, while the next one waits. That looks like an IST,
 // but an IST needs its script only for a moment.
-func (w *world) heldDonor(t *model.Transfer) *steps.Move {
-	donor, joiner, overdue := w.find(t.DonorID), w.find(t.JoinerID), t.Since.Add(sstStartTimeout)
-	if donor == nil || joiner == nil || t.Kind != model.IST || w.At.Before(overdue) || !w.hasHostAccess() {
+func (x *transfer) heldDonor(t *model.Transfer) *steps.Move {
+	donor, joiner, overdue := x.find(t.DonorID), x.find(t.JoinerID), t.Since.Add(sstStartTimeout)
+	if donor == nil || joiner == nil || t.Kind != model.IST || x.snapshot.At.Before(overdue) || !x.reach.hosts.Known() {
 		return nil
 	}
 	method, known := joiner.Running("wsrep_sst_method")
-	if !known || method == "mysqldump" || galera.HasUnseenMember(w.Snapshot, donor.Node) { // the script may be in use
+	if !known || method == "mysqldump" || galera.HasUnseenMember(x.snapshot, donor.Node) { // the script may be in use
 		return nil
 	}
-	if r := w.Readings[donor.ID]; r != nil && r.At.After(overdue) && killScripts(donor, r) == nil {
+	if r := donor.latest; r != nil && r.At.After(overdue) && killScripts(donor, r) == nil {
 		return nil
 	}
-	return w.endScript(donor, joiner.Name+" needs no full copy, but it waits if "+donor.Name+" still serves a joiner that has left.")
+	return x.endScript(donor, joiner.Name+" needs no full copy, but it waits if "+donor.Name+" still serves a joiner that has left.")
 }
 
 // endScript asks for the end of the transfer scripts on a donor's host. It returns nil if there are none.
-func (w *world) endScript(n *node, means string) *steps.Move {
-	r := w.Readings[n.ID]
-	if r == nil || w.At.Sub(r.At) > readingTTL {
-		return w.askRead([]*node{n}, means+" Its host shows whether one still runs.")
+func (x *transfer) endScript(n *node, means string) *steps.Move {
+	r := n.latest
+	if r == nil || x.snapshot.At.Sub(r.At) > readingTTL {
+		return askRead([]*node{n}, means+" Its host shows whether one still runs.")
 	}
 	kills := killScripts(n, r)
 	if kills == nil {
@@ -83,7 +94,7 @@ func (w *world) endScript(n *node, means string) *steps.Move {
 	}
 	return &steps.Move{
 		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: n.Name + " is a donor whose joiner has left",
-		Found: w.rows(w.members), ByHand: kills,
+		Found: rowsOf(x.members), ByHand: kills,
 		Means: means + " A backup started by garbd looks the same, and killing the script aborts it: check that none is running.",
 	}
 }
@@ -134,10 +145,10 @@ func joining(w *world) *steps.Move {
 		if t.Joiner == "" {
 			continue
 		}
-		if m := cmp.Or(w.idleDonor(t), w.heldDonor(t)); m != nil {
+		if m := cmp.Or(newTransfer(w).idleDonor(t), newTransfer(w).heldDonor(t)); m != nil {
 			return m
 		}
-		return w.watchTransfer(t)
+		return newTransfer(w).watchTransfer(t)
 	}
 	for _, n := range w.inState(inPrimary, isJoining) {
 		if state := n.Status().State(); n.state == isJoining || state == model.StateJoined || state == model.StateJoining {
@@ -146,7 +157,7 @@ func joining(w *world) *steps.Move {
 				means = "It is requesting the missing write-sets."
 			}
 			return &steps.Move{
-				Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queueSuffix(n), Found: w.rows(w.members), Means: means,
+				Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queueSuffix(n), Found: rowsOf(w.members), Means: means,
 			}
 		}
 	}
@@ -165,21 +176,21 @@ const sstStartTimeout = 30 * time.Second
 
 // idleDonor detects a donor that sends nothing to its joiner: its previous joiner died silently, and it stays a donor
 // forever. It is restarted once no joiner is waiting.
-func (w *world) idleDonor(t *model.Transfer) *steps.Move {
-	donor, joiner := w.find(t.DonorID), w.find(t.JoinerID)
-	if donor == nil || joiner == nil || t.Kind != model.SST || w.At.Sub(t.Since) < sstStartTimeout || !w.hasHostAccess() {
+func (x *transfer) idleDonor(t *model.Transfer) *steps.Move {
+	donor, joiner := x.find(t.DonorID), x.find(t.JoinerID)
+	if donor == nil || joiner == nil || t.Kind != model.SST || x.snapshot.At.Sub(t.Since) < sstStartTimeout || !x.reach.hosts.Known() {
 		return nil
 	}
-	r := w.Readings[donor.ID]
+	r := donor.latest
 	if r == nil || r.At.Before(t.Since.Add(sstStartTimeout)) {
-		return w.askRead([]*node{donor}, "Whether "+donor.Name+" sends anything to "+joiner.Name+" can only be seen on its host.")
+		return askRead([]*node{donor}, "Whether "+donor.Name+" sends anything to "+joiner.Name+" can only be seen on its host.")
 	}
 	if r.Err != nil || r.State == nil || !r.State.Server.Known() || len(r.State.Server.Value.Scripts) > 0 ||
 		!donor.Up() || donor.Status().State() != model.StateDonor || !donor.Sample.At.After(r.At) { // it may have ended just then
 		return nil
 	}
-	return w.act(steps.Order{Node: joiner.ID, Action: service.Stop}, steps.Move{
-		Code: "idle-donor", Title: "Stop " + joiner.Name + ", stuck waiting for " + donor.Name, Found: w.rows([]*node{joiner, donor}),
+	return x.act(steps.Order{Node: joiner.ID, Action: service.Stop}, steps.Move{
+		Code: "idle-donor", Title: "Stop " + joiner.Name + ", stuck waiting for " + donor.Name, Found: rowsOf([]*node{joiner, donor}),
 		Means: donor.Name + " reports being a donor, but no transfer script runs on its host. " +
 			"It has to be restarted, which is possible once no node is joining.",
 		Will: []string{donor.Name + " is restarted, and " + joiner.Name + " is started again"},
@@ -188,7 +199,7 @@ func (w *world) idleDonor(t *model.Transfer) *steps.Move {
 }
 
 // watchTransfer shows a state transfer in progress.
-func (w *world) watchTransfer(t *model.Transfer) *steps.Move {
+func (x *transfer) watchTransfer(t *model.Transfer) *steps.Move {
 	title := "Waiting for " + t.Joiner + ", which receives its data"
 	if t.Donor != "" {
 		title += " from " + t.Donor
@@ -200,30 +211,30 @@ func (w *world) watchTransfer(t *model.Transfer) *steps.Move {
 		title += fmt.Sprintf(", %.0f%% done", t.Progress.V)
 	}
 	m := &steps.Move{
-		Kind: steps.Watch, Code: "transfer", Node: t.JoinerID, Title: title + ", for " + phrase.Span(w.At.Sub(t.Since)), Found: w.rows(w.members),
+		Kind: steps.Watch, Code: "transfer", Node: t.JoinerID, Title: title + ", for " + phrase.Span(x.snapshot.At.Sub(t.Since)), Found: rowsOf(x.members),
 		Means: "One node rejoins at a time: a second joiner would take a second donor out of service. " +
 			"A large SST takes hours.",
 	}
 	if t.Why != "" {
 		m.Found = append(m.Found, row(t.Joiner, "kind of transfer", t.Why))
 	}
-	w.warnOverwrite(t, m)
+	x.warnOverwrite(t, m)
 	return m
 }
 
 // warnOverwrite adds what a joiner loses if its group was bootstrapped without it, and offers to stop it while its data
 // is not yet replaced.
-func (w *world) warnOverwrite(t *model.Transfer, m *steps.Move) {
-	f := apart.Founded(w.Snapshot, w.Logs)
+func (x *transfer) warnOverwrite(t *model.Transfer, m *steps.Move) {
+	f := apart.Founded(x.snapshot, x.logs)
 	if f == nil {
 		return
 	}
-	m.Lost = w.lostByNewHistory(f)
-	joiner := w.find(t.JoinerID)
+	m.Lost = x.lostByNewHistory(f)
+	joiner := x.find(t.JoinerID)
 	if joiner == nil || !slices.ContainsFunc(f.Without, func(x model.FormerPosition) bool { return x.Node == joiner.ID && !x.Replaced }) || joiner.state != unresponsive {
 		return
 	}
-	m.Instead = w.stopOrKill(joiner, steps.Move{
+	m.Instead = x.stopOrKill(joiner, steps.Move{
 		Found: m.Found, Means: "Its data belongs to the previous history. What the SST has not overwritten yet can be saved only if its server stops now.",
 		Will: []string{"what is left of its data stays where it is"},
 	})
@@ -264,9 +275,9 @@ func stuckDonor(w *world) *steps.Move {
 		m.ByHand = []steps.ManualCommand{{Node: n.Name, Line: "pgrep -af wsrep_sst_", Why: "a script without a joiner: kill the script, not the server"}}
 		return m
 	}
-	r := w.Readings[n.ID]
+	r := n.latest
 	if r == nil || w.At.Sub(r.At) > readingTTL {
-		return w.askRead([]*node{n}, f.Why+" Its host shows whether its transfer script still runs.")
+		return askRead([]*node{n}, f.Why+" Its host shows whether its transfer script still runs.")
 	}
 	if m.ByHand = killScripts(n, r); m.ByHand == nil {
 		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
@@ -299,7 +310,7 @@ func strayTransfer(w *world) *steps.Move {
 			continue
 		}
 		m := &steps.Move{
-			Kind: steps.Watch, Code: "stray-script", Node: n.ID, Title: "Waiting for the state transfer script of " + n.Name + " to end", Found: w.rows([]*node{n}),
+			Kind: steps.Watch, Code: "stray-script", Node: n.ID, Title: "Waiting for the state transfer script of " + n.Name + " to end", Found: rowsOf([]*node{n}),
 			Means: "Its server is stopped, but a script still reads or writes its data. If the other end of the transfer is gone, it never ends: kill it.",
 		}
 		for _, pid := range scripts {
@@ -317,7 +328,7 @@ func unreadHosts(w *world) *steps.Move {
 		return nil
 	}
 	shows := phrase.Agree(len(list), "Its host shows whether it is", "Their hosts show whether they are")
-	m := w.askRead(list, "No answer from "+names(list)+". "+shows+" stopped, starting or hung.")
+	m := askRead(list, "No answer from "+names(list)+". "+shows+" stopped, starting or hung.")
 	m.Will = append(m.Will, "the hosts of the Synced members are read too: one of them will be the donor")
 	return m
 }

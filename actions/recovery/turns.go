@@ -12,18 +12,18 @@ import (
 )
 
 // turns lists the nodes with their positions: which are in the group, which is next, and which follow.
-func (w *world) turns(m *steps.Move) []steps.Turn {
-	if len(w.members) < 2 || len(w.primaries) > 1 {
+func (v *outlook) turns(m *steps.Move) []steps.Turn {
+	if len(v.members) < 2 || v.primaries > 1 {
 		return nil // nodes are compared by sides, or not yet
 	}
-	all := slices.Clone(w.members)
-	if len(w.primaries) == 0 { // positions are fixed now, and decide the order
-		slices.SortStableFunc(all, func(a, b *node) int { return cmp.Compare(w.seqnoOf(b), w.seqnoOf(a)) })
+	all := slices.Clone(v.members)
+	if v.primaries == 0 { // positions are fixed now, and decide the order
+		slices.SortStableFunc(all, func(a, b *node) int { return cmp.Compare(b.seqno(), a.seqno()) })
 	}
-	several, known := len(w.histories()) > 1, false
+	several, known := len(v.histories()) > 1, false
 	out := make([]steps.Turn, len(all))
 	for i, n := range all {
-		out[i] = steps.Turn{Name: n.Name, Address: n.Address, Position: w.shortPosition(n, several)}
+		out[i] = steps.Turn{Name: n.Name, Address: n.Address, Position: shortPosition(n, several)}
 		out[i].Status = n.status()
 		known = known || out[i].Position != unknownPosition
 		switch {
@@ -43,9 +43,9 @@ func (w *world) turns(m *steps.Move) []steps.Turn {
 	return out
 }
 
-// seqnoOf returns -1 if the seqno is unknown.
-func (w *world) seqnoOf(n *node) int64 {
-	if p := w.positionOf(n); p.unknown == "" && p.none == "" && !p.recover {
+// seqno returns -1 if the seqno is unknown.
+func (n *node) seqno() int64 {
+	if p := n.position; p.unknown == "" && p.none == "" && !p.recover {
 		return p.Seqno
 	}
 	if n.Up() {
@@ -54,18 +54,18 @@ func (w *world) seqnoOf(n *node) int64 {
 	return -1
 }
 
-// historyOf returns the state UUID of a node's data; "" if unknown.
-func (w *world) historyOf(n *node) string {
+// stateUUID returns the state UUID of a node's data; "" if unknown.
+func (n *node) stateUUID() string {
 	if n.Up() {
 		return n.Status().LocalStateUUID
 	}
-	return w.positionOf(n).UUID
+	return n.position.UUID
 }
 
-func (w *world) histories() []string {
+func (ms members) histories() []string {
 	var out []string
-	for _, n := range w.members {
-		if id := w.historyOf(n); id != "" && !slices.Contains(out, id) {
+	for _, n := range ms {
+		if id := n.stateUUID(); id != "" && !slices.Contains(out, id) {
 			out = append(out, id)
 		}
 	}
@@ -75,13 +75,13 @@ func (w *world) histories() []string {
 const unknownPosition = "?"
 
 // shortPosition formats a node's seqno, prefixed with the start of its UUID if there are several histories.
-func (w *world) shortPosition(n *node, several bool) string {
-	at := w.seqnoOf(n)
+func shortPosition(n *node, several bool) string {
+	at := n.seqno()
 	if at < 0 {
 		return unknownPosition
 	}
 	text := strconv.FormatInt(at, 10)
-	if history, _, _ := strings.Cut(w.historyOf(n), "-"); several && history != "" {
+	if history, _, _ := strings.Cut(n.stateUUID(), "-"); several && history != "" {
 		text = history + ":" + text
 	}
 	return text
@@ -101,14 +101,14 @@ func (n *node) status() string {
 }
 
 // routineRows returns the evidence that a table of states and positions makes unnecessary.
-func (w *world) routineRows() (rows []model.Evidence) {
-	for _, n := range w.members {
-		p := w.positionOf(n)
+func (ms members) routineRows() (rows []model.Evidence) {
+	for _, n := range ms {
+		p := n.position
 		switch {
 		case n.Up():
-			rows = append(rows, w.rowsOf(n)...)
+			rows = append(rows, n.rows()...)
 		case p.unknown == "" && p.none == "" && !p.torn:
-			rows = append(rows, w.rowsOf(n)[:2]...) // its position, and its grastate.dat
+			rows = append(rows, n.rows()[:2]...) // its position, and its grastate.dat
 		}
 	}
 	return rows

@@ -83,11 +83,11 @@ func (n *node) recovers() bool { return n.state == unresponsive && recovers(n.re
 
 // mayServe reports whether a server may have clients that only galeratop does not see, as behind a firewall. While no
 // Primary Component is visible, its host must show that it has none.
-func (n *node) mayServe(w *world) bool {
+func (n *node) mayServe(anyPrimary bool) bool {
 	if n.state != unresponsive {
 		return n.state == inPrimary
 	}
-	server, o := &n.reading.State.Server.Value, w.OutageOf(n.ID)
+	server, o := &n.reading.State.Server.Value, n.outage
 	switch {
 	case server.Frozen:
 		return false
@@ -95,7 +95,7 @@ func (n *node) mayServe(w *world) bool {
 		return true
 	}
 	shownOut := server.Starting || server.Loops || n.stopping() || loggedLast(n.reading, outsideLine, primaryLine)
-	return len(w.primaries) == 0 && !shownOut
+	return !anyPrimary && !shownOut
 }
 
 // whyNoReunion returns why servers that wait after a crash cannot restore their cluster, or "" if they may. Galera
@@ -131,7 +131,7 @@ func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
 	if m.Kind != steps.Watch || m.Instead == nil || n == nil {
 		return m
 	}
-	if w.needsRestart(n) {
+	if n.needsRestart {
 		const means = "Its log says that it needs a restart. It serves no clients."
 		return w.stopOrKill(n, steps.Move{Found: m.Found, Means: means})
 	}
@@ -142,7 +142,7 @@ func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
 	}
 	for _, o := range w.members {
 		covered := slices.Contains(m.Instead.Covers, steps.Order{Node: o.ID, Action: service.Stop})
-		if (o == n || covered) && o.mayServe(w) {
+		if (o == n || covered) && o.mayServe(len(w.primaries) > 0) {
 			return m
 		}
 	}

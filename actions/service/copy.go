@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -30,7 +31,8 @@ var copyTask = func() task {
 				return err
 			}
 		}
-		w.note(w.describeCopy())
+		place := w.state().Data.Value.CopyPath(w.subject.stamp)
+		w.leave(left.Item{Parts: []string{w.node.ID + place}, Text: w.describeCopy()})
 		return nil
 	}
 	t.cancellable = true

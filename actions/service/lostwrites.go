@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -63,7 +63,7 @@ func keepingPages(stop func(context.Context, *hostWork) error) func(context.Cont
 // lostWritesDir keeps the writes of a demo, which has a log of its own, from passing for the newest real ones.
 func (w *hostWork) lostWritesDir() string {
 	log := w.run.Runner.Options.Audit.Path
-	if usual, err := actions.AuditPath(); err == nil && filepath.Base(log) != filepath.Base(usual) {
+	if filepath.Base(log) != statefile.Audit {
 		return log + ".lost-writes"
 	}
 	return salvage.Dir(filepath.Dir(log))
@@ -174,9 +174,20 @@ func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.
 	return statefile.WriteAnywhere(w.lostWritesDir(), func(dir string) error {
 		path, err := saved.Save(dir, options.Clock())
 		if err == nil {
-			w.note("saved " + phrase.Count(len(saved.Lost.Transactions), "lost transaction") + " of " + w.node.Name +
-				". To get them back: galeratop salvage " + path)
+			w.leave(toSalvage(saved, path))
 		}
 		return err
 	})
+}
+
+// toSalvage names each write, since the file of another node of that side may have them all.
+func toSalvage(saved *salvage.Saved, path string) left.Item {
+	all := saved.Lost.Transactions
+	var item left.Item
+	for _, t := range all {
+		item.Parts = append(item.Parts, fmt.Sprint(saved.Lost.History, t.Seqno, t.ID))
+	}
+	item.Text = "saved " + phrase.Count(len(all), "lost transaction") + " of " + saved.Lost.Node +
+		". To get them back: galeratop salvage " + path
+	return item
 }

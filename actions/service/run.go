@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -38,6 +39,12 @@ func (w *hostWork) report(line string) {
 func (w *hostWork) note(text string) {
 	w.report(text)
 	w.run.Note = strings.TrimPrefix(w.run.Note+"; "+text, "; ")
+}
+
+// leave is note for something that still matters at the end of a recovery.
+func (w *hostWork) leave(item left.Item) {
+	w.note(item.Text)
+	w.run.Left = w.run.Left.With(item)
 }
 
 // Limits on the task output kept for the audit log.

@@ -100,6 +100,9 @@ func isUpgraded(c *hostCase) (actions.Stage, string) {
 	return actions.Done, "installed: " + r.Installed.Text
 }
 
+// startShows is how long a start may go on without a trace on its host, after its command has been lost.
+const startShows = 20 * time.Second
+
 // joined verifies that a started server is Synced.
 func joined(c *hostCase) (actions.Stage, string) {
 	if c.node.Up() && c.node.Sample.At.After(c.startedAt) {
@@ -117,6 +120,9 @@ func joined(c *hostCase) (actions.Stage, string) {
 	gone := server.Known() && !server.Value.Running && r.At.After(c.startedAt)
 	if why := c.failed(); gone && (why != "" || c.failedAnew()) {
 		return actions.Wrong, "its server is not running: " + cmp.Or(why, r.State.Failed.Value.Text)
+	}
+	if why := c.unfinished(); gone && why != "" && r.At.Sub(c.startedAt) > startShows {
+		return actions.Wrong, "its server is not running, and its start was cut off: " + why
 	}
 	return actions.Verifying, cmp.Or(whyStuck(c.Snapshot, c.node.ID), c.joinProgress())
 }

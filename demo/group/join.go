@@ -55,7 +55,8 @@ func (n *Node) connect() {
 	v := e.Views[i]
 	if v.onlyArbitrators() && !n.Arbitrator {
 		e.Narrate(n.Name + ": aborts (Group requested repl_proto_ver: 127): its only peer is an arbitrator")
-		n.Log.Errorf("WSREP: Group requested repl_proto_ver: 127, while max supported: 11. Upgrade the node before joining this group. Need to abort.")
+		n.Log.Errorf("WSREP: Group requested repl_proto_ver: 127, max supported by this node: 11. " +
+			"Upgrade the node before joining this group. Need to abort.")
 		n.Failed = true
 		n.Quit(true)
 		return

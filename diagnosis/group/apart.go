@@ -1,8 +1,10 @@
 package group
 
 import (
+	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -71,6 +73,10 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		"Then stop "+losers+", move grastate.dat, gvwstate.dat and galera.cache away there, and start one node "+
 			"at a time, for an SST from the side that is kept. A normal start gives it IST, which keeps its rows.")
 	switch {
+	case serving > 1 && endsSST(v, p, lost):
+		f.Title = "Checking that an SST has replaced the data of " + sideLabel(v, lost)
+		f.Why = "That data was given up. If it is still there, the rows of the members differ."
+		f.Do = []string{"Keep clients away from " + sideLabel(v, lost) + " until this finding ends."}
 	case serving > 1:
 		f.Title = "DIFFERENT DATA: " + strings.Join(sides, " and ") + " diverged, but are one cluster again"
 		f.Why = "Galera compared only their seqnos, let them rejoin and reports Synced. Rows written on each side " +
@@ -115,6 +121,25 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		f.Why += " It was declared lost, or abandoned, when it may have had writes that the others lack."
 	}
 	return f
+}
+
+// endsSST reports whether those of some nodes that are members have only just come back, perhaps with new files. The
+// record of the parting learns of an SST a few samples later.
+func endsSST(v *rule.View, p *model.Parting, ids []string) bool {
+	const recordedWithin = 5 * time.Second
+	for _, n := range v.NodesOf(ids) {
+		if !n.Up() || !n.Status().InPrimary() {
+			continue
+		}
+		arriving := n.Status().State() == model.StateJoined || v.At.Sub(n.Since) < recordedWithin
+		if !v.GivenUp(n.ID) || !arriving {
+			return false
+		}
+		if files := n.Sample.Slow.Files; files != nil && files.Age.Or(math.MaxInt64) > int64(v.At.Sub(p.Since).Seconds()) {
+			return false
+		}
+	}
+	return true
 }
 
 func whatKeepsApart(lost []*model.Node) string {

@@ -90,7 +90,7 @@ func forEnd(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 	case m.Aborted:
 		return interaction{prompt: "Aborted before the end. Esc goes back", passive: true}
 	case len(m.Will)+len(m.ByHand)+len(m.Left)+len(m.Lost) > 0:
-		return interaction{prompt: "Finished. See above for what is left for you. Esc goes back", passive: true}
+		return interaction{prompt: "Finished. What is left for you is listed below. Esc goes back", passive: true}
 	}
 	return interaction{prompt: "Nothing left to do. Esc goes back", passive: true}
 }
@@ -164,7 +164,7 @@ func forAction(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
 }
 
 func forWatch(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
-	t := interaction{prompt: "Watching for " + draw.Duration(s.Now().Sub(w.shownAt)) + ". The next step follows automatically", passive: true}
+	t := interaction{prompt: "Watching for " + draw.Duration(s.Now().Sub(w.shownAt)), passive: true}
 	t.keys = map[string]func(*Walkthrough, *console.Console) tea.Cmd{}
 	if len(m.ByHand) > 0 {
 		c := m.ByHand[w.marked%len(m.ByHand)]

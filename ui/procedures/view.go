@@ -74,8 +74,15 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 		w.byHand(e, p, m.ByHand)
 	}
 	sides(e, p, m.Sides)
+	heading, found := "What will happen", m.Found
+	if m.Kind == steps.Done {
+		heading = "Left for you"
+	}
+	if !p.Wide() && len(m.Turns) > 0 {
+		found = slices.DeleteFunc(slices.Clone(found), func(f model.Evidence) bool { return slices.Contains(m.Routine, f) })
+	}
 	p.Columns(func(words *console.Page) {
-		words.Put(e.FindingPage(words.Width, words.Spaced).Meaning(m.Means).Block()).List("What will happen", e.St.Text, m.Will...)
+		words.Put(e.FindingPage(words.Width, words.Spaced).Meaning(m.Means).Block()).List(heading, e.St.Text, m.Will...)
 		if !p.Wide() {
 			w.byHand(e, p, m.ByHand)
 		}
@@ -83,7 +90,7 @@ func (w *Walkthrough) reasons(s *console.Console, p *console.Page, m *steps.Move
 		if !byTurns(m) && len(m.Turns) > 0 {
 			facts.Heading("Nodes").Add(turnTable(s, m.Turns, facts.Width)...)
 		}
-		facts.Put(e.FindingPage(facts.Width, facts.Spaced).Evidence(m.Found).Block())
+		facts.Put(e.FindingPage(facts.Width, facts.Spaced).Evidence(found).Block())
 	})
 	if p.Wide() && !commandsFirst {
 		w.byHand(e, p, m.ByHand) // commands get the full width

@@ -238,6 +238,9 @@ func (o *obedient) react() {
 		o.note("types %q at: %s", answer, o.title())
 		o.agree(move, answer)
 		say(answer)
+		if wording.step.MatchString(prompt) {
+			o.cutDuringStep()
+		}
 	case prompt != "":
 		if time.Since(o.looked) > 8*time.Second {
 			say("") // looks again

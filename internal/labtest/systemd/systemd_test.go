@@ -28,6 +28,7 @@ func TestUnderSystemdWhoeverObeysGetsTheClusterBack(t *testing.T) {
 	playRounds(t, func(t *testing.T, product *systemd.Product, seed uint64) {
 		story, traits := drawStory(seed), drawTraits(seed)
 		story.drawPerson(seed)
+		story.drawSetback(seed)
 		t.Logf("the hosts: %q", traits)
 		lab := startSystemd(t, product, traits...)
 		t.Cleanup(lab.Close)
@@ -107,6 +108,9 @@ type blackoutStory struct {
 	disabled   bool // the servers do not start with their hosts
 	handOver   int  // after so many answers a colleague takes over; 0 for never
 	arbitrator bool // db3 runs garbd
+
+	newDisk bool // the host that boots last has lost its data
+	cutAt   int  // the confirmed step during which all hosts lose power again, from 1; 0 for none
 }
 
 func drawStory(seed uint64) blackoutStory {
@@ -140,6 +144,16 @@ func drawStory(seed uint64) blackoutStory {
 		s.back[s.bootOrder[0]] = backAtOnce // or there is nothing to recover
 	}
 	return s
+}
+
+// drawSetback has its own numbers, so that the stories of known seeds keep their other events.
+func (s *blackoutStory) drawSetback(seed uint64) {
+	random := rand.New(rand.NewPCG(seed, 110))
+	if s.byHand {
+		return
+	}
+	s.cutAt = program.OneOf(random, 0, 0, 0, 1, 2)
+	s.newDisk = random.IntN(3) == 0 && !s.arbitrator
 }
 
 // blackout is a round, or a fixed case.
@@ -283,7 +297,24 @@ func (b *blackout) boot(when comeback) {
 		}
 		must(b.T, systemd.Boot(b.Context(), h))
 		b.note("%s has booted (%s)", h, when)
+		if order := b.story.bootOrder; b.story.newDisk && h == b.lab.Hosts[order[len(order)-1]] {
+			b.on(h, "systemctl stop --no-block mariadb; systemctl kill -s KILL mariadb || true; sleep 1; "+
+				"find /var/lib/mysql/ -mindepth 1 -delete")
+			b.note("its disk is empty")
+		}
 	}
+}
+
+// cutDuringStep counts a confirmed step, and takes the power if its turn has come.
+func (b *blackout) cutDuringStep() {
+	if b.story.cutAt--; b.story.cutAt != 0 {
+		return
+	}
+	time.Sleep(4 * time.Second)
+	hosts := b.powered()
+	must(b.T, systemd.Cut(b.Context(), hosts...))
+	must(b.T, systemd.Boot(b.Context(), hosts...))
+	b.note("the power of %v has failed during that step, and is back", hosts)
 }
 
 // recover has the person make the cluster whole, as far as it has power, and judges the result.

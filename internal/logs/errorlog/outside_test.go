@@ -47,6 +47,9 @@ func TestWhatCameFirstEndedATransfer(t *testing.T) {
 		"it heard the failure": {
 			at("11:00:05", failed), at("11:00:05", refused, failed), "sst-unreachable", 0,
 		},
+		"right after its prepare": {
+			at("11:00:18", "[INFO] Preparing the backup at /srv/db/.sst", signal+"2", dies), "", "sst-prepare", 0,
+		},
 		"a root cause": {at("11:00:18", signal, dies), at("11:00:18", full, failed), CauseSpace, 0},
 	} {
 		h, donor := &Host{Gone: true}, &Host{}

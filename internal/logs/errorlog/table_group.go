@@ -51,6 +51,11 @@ var groupCauses = []Cause{
 		Traces: anywhere("handshake with remote endpoint", "no shared cipher"),
 	},
 	{
+		ID: "lone-arbitrator", Meaning: "it met an arbitrator that was left alone as a Primary Component",
+		Cure:   "Stop garbd on its host (systemctl stop garb), and start it again after the servers. No upgrade is needed.",
+		Traces: anywhere("Group requested repl_proto_ver: 127"),
+	},
+	{
 		ID: "provider-version", Meaning: "its Galera library is too old for the cluster",
 		Cure:   "Upgrade the server and the Galera library to the versions of the other nodes.",
 		Traces: anywhere("max supported by this node", "unrecognized gmcast protocol version"),

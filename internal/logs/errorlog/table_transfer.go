@@ -6,8 +6,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-const raiseStartTimeout = "If no person ended it, raise the start timeout of what manages it, " +
-	"so that a whole SST fits: " +
+const raiseStartTimeout = "If a person ended it, or its host went down, start it again. " +
+	"Otherwise raise the start timeout of what manages it, so that a whole SST fits: " +
 	"TimeoutStartSec in systemd, the start timeout in Pacemaker, or the startup probe in Kubernetes. " +
 	"The donor's errors after that time only follow from it."
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 )
 
 // person follows the advice literally. Beyond the moves, they only know which hosts are destroyed.
@@ -20,6 +21,8 @@ type person struct {
 	chooses func(node string, rivals []string) // is told each choice of whose data is kept
 	vouches func(node string) bool             // whether to answer that a node has no writes of its own
 	leaves  func(*Console) bool                // whether to leave for good
+	started func()                             // is called as each step begins to run
+	checks  func()                             // makes it true that no unknown member runs
 
 	offered []string // the nodes at the first question of whose data is kept
 	end     string   // the code of the last move
@@ -56,6 +59,9 @@ const (
 	retryPause    = 5 * time.Second // between retries of something that needs a manual fix
 )
 
+// mostSteps ends a recovery that goes round in circles.
+const mostSteps = 40
+
 // The ways in which a recovery ends.
 const (
 	recovered   = ""
@@ -90,7 +96,7 @@ func (p *person) runSession(ctx context.Context, c *Console) (stuck string) {
 			return abandoned
 		case ctx.Err() != nil:
 			return "out of time: " + describe(m)
-		case time.Since(p.lastProgress) > stuckAfter:
+		case time.Since(p.lastProgress) > stuckAfter, len(p.acted) > mostSteps:
 			return "no progress: " + describe(m)
 		case p.incident.Traits.QuitAfter > 0 && p.answers >= p.incident.Traits.QuitAfter && !p.left:
 			p.left = true
@@ -174,6 +180,9 @@ func (p *person) answer(ctx context.Context, c *Console, m *steps.Move) {
 		p.acceptLoss(c, m.GivesUp)
 		p.reply(ctx, c, m, q.Answers[0]) // the person does not know where the node was
 	case steps.NeedMended:
+		if p.checks != nil && slices.Contains(m.Will, errorlog.CauseByID("lone-arbitrator").Cure) {
+			p.checks()
+		}
 		sleep(ctx, retryPause)
 		p.reply(ctx, c, m, q.Answers[0]) // the faults of an incident are over by now
 	case steps.NeedWords:
@@ -238,6 +247,9 @@ func (p *person) declare(ctx context.Context, c *Console, m *steps.Move) {
 		return
 	}
 	if len(q.Nodes) == 0 {
+		if p.checks != nil {
+			p.checks()
+		}
 		p.acceptLoss(c, m.GivesUp)
 		p.reply(ctx, c, m, q.Words)
 		return
@@ -272,6 +284,9 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 	if instead != nil {
 		p.note("nothing is done: " + describe(instead))
 		return
+	}
+	if p.started != nil {
+		p.started()
 	}
 	for range run.Progress() { // drain
 	}

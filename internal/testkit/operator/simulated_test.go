@@ -34,7 +34,7 @@ func simulateAs(t *testing.T, i *Incident, flavour model.Flavour) *simulated {
 func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 	sim, err := demo.Start(t.Context(), demo.Options{
 		Flavour: server.Flavour, Portless: true, Ledger: true, SST: 4 * time.Second, Threads: 1, Seed: i.Seed, Respawn: i.Traits.Respawn,
-		NodeName: i.Traits.NodeName, Release: server.Release, Balancing: server.Balancing,
+		NodeName: i.Traits.NodeName, Release: server.Release, Balancing: server.Balancing, Arbitrator: server.Arbitrator,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -27,6 +27,7 @@ const (
 	crash     eventKind = "crash"     // of one node, or of all at once
 	boot      eventKind = "boot"      // all hosts boot, and start their servers
 	wipe      eventKind = "wipe"      // the stopped node gets a new, empty disk
+	garbd     eventKind = "garbd"     // the cluster has an arbitrator too; only as the first event
 	hold      eventKind = "hold"      // a person keeps the node in recover, and leaves as soon as a node is held
 )
 
@@ -155,6 +156,9 @@ func nextEvents(s *state) (all []event) {
 		add(!n.held && !n.cut && s.servesWithout(i), sst)
 		add(!s.history.has(restore), restore)
 		add(!s.history.has(hold) && !s.partitioned() && s.contested(), hold)
+	}
+	if len(s.history) == 0 {
+		all = append(all, event{kind: garbd})
 	}
 	if s.partitioned() {
 		all = append(all, event{kind: heal})

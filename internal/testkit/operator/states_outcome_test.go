@@ -11,6 +11,7 @@ type answers struct {
 	missing evidence
 	wants   string // the node that the person names, if asked; "" for the first that is offered
 	vouches bool   // the person answers ist where that is true, and else sst
+	cutAt   int    // the step during which the power fails, from 1; 0 for none
 }
 
 // outcome is how a recovery has ended.
@@ -25,6 +26,7 @@ type outcome struct {
 	couldVouch bool
 	givenUp    []string // the nodes of which a loss was announced
 	stuck      bool
+	steps      int
 	proven     bool // it has said that all rows are equal
 
 	rows   []rowSet // of each node
@@ -50,7 +52,13 @@ func recoverOnce(t *testing.T, before *state, a answers) *outcome {
 			now.choice, o.choices = choice{node, rivals}, append(o.choices, now)
 			now.node(node).restored = now.node(node).restored && now.node(node).rows.equal(o.before.node(node).rows)
 		}
+		p.started = s.cutPowerAt(a.cutAt)
 		stuck := p.recover(s.t.Context())
+		o.steps = len(p.acted)
+		if before.history.has(garbd) { // only servers are judged
+			s.stopArbitrator()
+			pause(regroupTime)
+		}
 		o.stuck = stuck != recovered || s.Unhealthy(threeNodes) != ""
 		o.transcript, o.offered, o.givenUp, o.proven = p.transcript(), p.offered, p.givenUp, p.end == "whole"
 		o.asked = p.hasChosen()

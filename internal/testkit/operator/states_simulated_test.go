@@ -35,7 +35,7 @@ type staged struct {
 // afterHistory stages a history, and hands the cluster to a function.
 func afterHistory(t *testing.T, h history, use func(*staged)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &staged{simulated: simulateWith(t, &Incident{Seed: 1}, demo.Options{}), t: t}
+		s := &staged{simulated: simulateWith(t, &Incident{Seed: 1}, demo.Options{Arbitrator: h.has(garbd)}), t: t}
 		s.notes = map[string][]notes.Note{}
 		s.site.Log = s.readLog
 		s.act(demo.Action{Do: demo.Load, Value: 0})
@@ -121,6 +121,7 @@ func (s *staged) do(e event) {
 		s.backup, s.notes[e.node] = e.node, nil
 		s.run(e.node, "rm", "-r", s.dataDir(e.node))
 		s.run(e.node, "cp", "-a", backupFolder, s.dataDir(e.node))
+	case garbd: // it has been there from the start
 	case hold:
 		s.holdOthers(e.node)
 	default:
@@ -163,11 +164,27 @@ func (s *staged) holdOthers(node string) {
 }
 
 func (s *staged) newPerson(keeps string) *person {
-	p := &person{testbed: s, incident: &Incident{Traits: Traits{Copy: true}}}
+	p := &person{testbed: s, incident: &Incident{Traits: Traits{Copy: true}}, checks: s.stopArbitrator}
 	if keeps != "" {
 		p.kept = s.Addresses()[slices.Index(threeNodes, keeps)]
 	}
 	return p
+}
+
+func (s *staged) stopArbitrator() { s.run(model.ArbitratorName, "systemctl", "stop", "garb") }
+
+// cutPowerAt returns a function that counts steps, and during one of them makes all hosts fail and boot.
+func (s *staged) cutPowerAt(step int) func() {
+	return func() {
+		if step--; step != 0 {
+			return
+		}
+		pause(3 * time.Second)
+		s.do(event{kind: crash})
+		for _, node := range threeNodes {
+			s.run(node, "systemctl", "start", "--no-block", "mariadb")
+		}
+	}
 }
 
 func (s *staged) rows(node string) rowSet {

@@ -106,6 +106,7 @@ func (s *state) node(name string) *nodeState { return &s.nodes[slices.Index(thre
 // describe returns the state with its nodes in some order. Of UUIDs, seqnos and rows it has only how they compare.
 func (s *state) describe(order [3]int) string {
 	var text strings.Builder
+	fmt.Fprintln(&text, s.history.has(garbd))
 	for k, i := range order {
 		n := &s.nodes[i]
 		fmt.Fprintln(&text, n.shape, n.cut, n.restored, slices.Contains(s.rivals, threeNodes[i]))

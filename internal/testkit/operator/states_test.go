@@ -3,6 +3,7 @@ package operator
 import (
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"maps"
 	"slices"
 	"strings"
@@ -34,6 +35,7 @@ var knownHistories = []string{
 	"alone db3, hold db1, crash db1, stop db2",
 	"restore db1, stop db2, stop db3, start db1",
 	"sst db1, crash db1",
+	"garbd, stop db3, stop db2, stop db1",
 	"crash db3, write db1, crash, boot",
 	"alone db3, hold db1, stop db3, wipe db3",
 	"alone db1, crash db2, restore db3",
@@ -107,7 +109,8 @@ func judgeStates(t *testing.T, states []*state) {
 		for _, o := range outcomes {
 			f := o.fault(outcomes)
 			if f != "" && !f.isLimit() && !found[f] {
-				t.Errorf("%s: %s, with %s missing, keeping %q\n%s", f, states[i], o.missing, o.wants, o.transcript)
+				t.Errorf("%s: %s, with %s missing, keeping %q, power cut in step %d\n%s",
+					f, states[i], o.missing, o.wants, o.cutAt, o.transcript)
 			} else if *onlyHistory != "" || (f != "" && !found[f]) {
 				t.Logf("%s, with %s missing, keeping %q: %s\n%s", states[i], o.missing, o.wants, f, o.transcript)
 			}
@@ -125,7 +128,7 @@ func judgeStates(t *testing.T, states []*state) {
 	t.Logf("%d states, %d recoveries%s", len(states), recoveries, strings.Join(kinds, ""))
 }
 
-// recoverInEveryWay crosses a state with the evidence that may be missing, and with each answer.
+// recoverInEveryWay crosses a state with the evidence that may be missing, with each answer, and with a power cut.
 func recoverInEveryWay(t *testing.T, s *state) (all []*outcome) {
 	for missing := range memory << 1 {
 		// Only an earlier recovery leaves notes and a memory.
@@ -149,6 +152,11 @@ func recoverInEveryWay(t *testing.T, s *state) (all []*outcome) {
 			}
 		}
 		all = append(all, ways...)
+	}
+	// The history picks the step, so that the states together cover all kinds of steps.
+	if steps := all[0].steps; steps > 0 {
+		cutAt := 1 + int(crc32.ChecksumIEEE([]byte(s.String())))%steps
+		all = append(all, recoverOnce(t, s, answers{wants: s.named, cutAt: cutAt}))
 	}
 	return all
 }

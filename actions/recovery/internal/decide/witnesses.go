@@ -9,7 +9,7 @@ import (
 )
 
 // witnesses each return the sides that one kind of evidence tells apart, or nil; the most telling come first. They get
-// the members whose data may still be kept. Those that they leave out are placed by
+// the members whose data may still be kept. Those that they leave out are placed by cover.
 var witnesses = []func(*Facts, Members) *Conflict{
 	concurrentPrimaries, pastSplit, splitWhenLastSeen, restoredBackup, lostVote, leftBehind, severalHistories,
 	uncompared, unequalRows, heldApart, unknownSide, splitOnDisk,

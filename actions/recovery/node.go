@@ -1,0 +1,183 @@
+package recovery
+
+import (
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
+	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/model"
+)
+
+// nodeState classifies a node by what is known about it.
+type nodeState int
+
+const (
+	inPrimary    nodeState = iota // answers, member of a Primary Component
+	isJoining                     // answers, is joining one
+	nonPrimary                    // answers, connected to a group that is not Primary
+	outside                       // answers, connected to no group, or voted out
+	rejectsUs                     // runs, but rejects this console
+	unread                        // does not answer; no recent host reading
+	unreadable                    // does not answer; its host does not show whether it runs
+	unresponsive                  // does not answer; its process runs
+	isStopped                     // does not answer; proven stopped
+)
+
+// node is a node with what is known of its host.
+type node struct {
+	*model.Node
+	state     nodeState
+	reading   *actions.Reading // fresh; nil: none
+	fate      decide.Fate
+	dead      bool   // does not answer and was declared lost
+	live      bool   // does not answer, but see inLiveView
+	deadWords string // what to type to declare it lost
+	// ignoredStop is set if it ignored a stop from this console.
+	ignoredStop bool
+
+	position    position
+	log         *apart.Log       // nil if it was not read
+	outage      *model.Outage    // nil if it has none
+	attempt     *actions.Attempt // the last start of a stopped node, if it failed
+	parting     *model.Parting   // the split brain that it took part in, or nil
+	latest      *actions.Reading // of whatever age; nil if its host was never read
+	recent      *actions.Reading // new enough for its disk and the size of its data; nil: none
+	ownLine     ownLine
+	way         string    // waySST or wayIST, if a person has chosen one
+	seenStopped time.Time // since when its host has shown no server to this console
+
+	reachable      bool // commands can be run on its host, as far as that has been tried
+	chosenAgainst  bool // a person has kept other data. An input of the decision: steps go by the fate
+	contained      bool // it needs an SST only because this console has started a new history
+	copied         bool // this console has copied its data since it last answered
+	startedByOther bool // it runs, although this console has seen it stopped and has not started it
+	startFailed    bool // its last start from this console has
+	fixed          bool // a person says that the cause of its attempt is gone
+	holdTried      bool
+	needsRestart   bool // its log says that it will not join without one
+}
+
+// stopping reports whether a running node was told to stop, according to systemd or else to this console's own
+// attempts.
+func (n *node) stopping() bool {
+	if n.state != unresponsive || n.reading.Service == nil {
+		return false
+	}
+	return n.reading.Service.Stopping || n.ignoredStop && n.reading.Service.Init != host.Systemd
+}
+
+// needsKill reports whether a running node ignores a normal stop: it was already told to, or is frozen. systemd resumes
+// a frozen server to stop it; other service managers would wait forever.
+func (n *node) needsKill() bool {
+	if n.loopsForEver() { // it ends by itself while the runtime waits, and is started again
+		return true
+	}
+	return n.stopping() || n.state == unresponsive && n.reading.Service != nil && n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen
+}
+
+// classify determines the state of a node.
+func (w *world) classify(n *model.Node) *node {
+	out := &node{Node: n, deadWords: nodes.DeadWords(n.Name), ignoredStop: w.Choices.IgnoredStop[n.ID]}
+	if slices.ContainsFunc(w.Nodes, func(o *model.Node) bool { return o.ID != n.ID && o.Name == n.Name }) {
+		out.deadWords = nodes.DeadWords(n.Name + " at " + n.Address)
+	}
+	out.reading = withRecord(w.freshReading(n.ID), n.Manager)
+	if out.state = out.unreachableState(); n.Up() {
+		out.state = reachableState(n)
+	}
+	// A node seen running is not dead, whatever was typed before. And once there is a
+	// Primary Component that is kept, a node seen stopped may come back.
+	silent := out.state == unread || out.state == unreadable
+	serving := slices.ContainsFunc(w.Nodes, func(o *model.Node) bool {
+		return o.Up() && o.Status().InPrimary() && !slices.Contains(w.Choices.Losers, o.ID)
+	})
+	mayBeDead := silent || out.state == isStopped
+	if serving {
+		mayBeDead = out.state == unreadable || (silent && !w.hasHostAccess())
+	}
+	out.live = w.inLiveView(out)
+	out.dead = mayBeDead && !out.live && w.declared(out.deadWords)
+	out.addEvidence(w.Evidence, w.Snapshot)
+	out.addChoices(&w.Choices)
+	return out
+}
+
+func (n *node) addEvidence(e *Evidence, s *model.Snapshot) {
+	n.log, n.outage, n.ownLine = e.Logs[n.ID], s.OutageOf(n.ID), e.ownLines[n.ID]
+	n.reachable = e.hasHostAccess() && n.accessCode() != access.CodeOtherHost
+	n.parting, n.latest = s.Divergence(n.ID), e.Readings[n.ID]
+	if n.latest != nil && s.At.Sub(n.latest.At) <= donorReadingTTL {
+		n.recent = n.latest
+	}
+	if n.reading == nil || n.reading.State == nil {
+		return
+	}
+	n.attempt = actions.LastAttempt(s, n.Node, n.reading, e.Attempts[n.ID])
+	if n.state != isStopped {
+		asks, _ := asksForRestart(n.reading.State.Log.Value.Lines)
+		n.needsRestart = asks || e.gaveUp[n.ID] == n.reading.State
+	}
+}
+
+func (n *node) addChoices(c *Choices) {
+	n.chosenAgainst = slices.Contains(c.Losers, n.ID)
+	n.way, n.startFailed = c.Way[n.ID], c.StartFailed[n.ID]
+	n.fixed = n.attempt != nil && c.Mended[n.ID] == n.attempt.ID
+	_, n.holdTried = c.Tried[holdOrder(n)]
+	if at, ok := c.contained[n.ID]; ok {
+		n.contained = n.state == isStopped && n.reading.Position() == at
+	}
+	if at, ok := c.Copied[n.ID]; ok {
+		n.copied = n.Sample == nil || n.Sample.At.Before(at)
+	}
+	if at, ok := c.seenStopped[n.ID]; ok {
+		answeredSince := n.Up() && n.Sample.At.After(at)
+		n.seenStopped, n.startedByOther = at, n.state == unresponsive || answeredSince
+	}
+}
+
+// reachableState returns the state of a node that answers.
+func reachableState(n *model.Node) nodeState {
+	s := n.Status()
+	switch {
+	case s.InPrimary():
+		return inPrimary
+	case awaitsState(s):
+		return isJoining
+	case s.Connected != model.Off && s.Galera() && s.ClusterStatus != model.Disconnected && s.State() != model.StateInconsistent:
+		return nonPrimary
+	}
+	return outside
+}
+
+// unreachableState returns the state of a node that does not answer, from its host reading.
+func (n *node) unreachableState() nodeState {
+	switch {
+	case n.Failure != nil && rejections[n.Failure.Kind]:
+		return rejectsUs
+	case n.reading == nil:
+		return unread
+	case n.reading.Err != nil || n.reading.State == nil || !n.reading.State.Server.Known():
+		return unreadable
+	case n.reading.State.Server.Value.Running:
+		return unresponsive
+	}
+	return isStopped
+}
+
+// rejections are the failures that mean a server runs but rejects this console.
+var rejections = map[model.FailureKind]bool{
+	model.FailAccess: true, model.FailTLS: true, model.FailFull: true, model.FailQuota: true, model.FailBlocked: true, model.FailNotReady: true,
+	model.FailNotAccepted: true, model.FailOtherCluster: true,
+}
+
+// awaitsState reports whether a node is non-Primary only because its state transfer is pending. Unlike a node that lost
+// quorum, it has a view ID.
+func awaitsState(s *model.Status) bool {
+	return s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
+}
