@@ -205,7 +205,7 @@ func (s *Session) Link(ctx context.Context, name string) (string, error) {
 
 // Sockets returns what ss says about the TCP sockets that match a filter, or "" if there is no ss. It sends nothing.
 func (s *Session) Sockets(ctx context.Context, filter []string) (string, error) {
-	return s.ask(ctx, append([]string{"ss", "-tin"}, filter...), "")
+	return s.ask(ctx, append([]string{"ss", "-tinea"}, filter...), "")
 }
 
 // Script returns what a constant script that only reads prints within three seconds: a file system can hang.

@@ -21,7 +21,7 @@ func (r *Reader) readSockets(ctx context.Context, server Server) *sockets.Readin
 	}
 	var text string
 	text, r.err = r.session.Sockets(ctx, sockets.Filter(*server.groupPorts))
-	all, ok := sockets.ParseSS(text)
+	all, ok := sockets.ParseSS(text, (*server.groupPorts)[0])
 	if len(all) == 0 {
 		all, ok = r.socketsInProc(ctx, *server.groupPorts)
 	}
@@ -42,9 +42,10 @@ func (r *Reader) socketsInProc(ctx context.Context, ports []int) ([]sockets.Sock
 		patterns[i] = fmt.Sprintf("[0-9A-F]:%04X ", port)
 	}
 	f := r.search(ctx, host.Search{Pattern: strings.Join(patterns, "|"), Files: []string{dir + "tcp", dir + "tcp6"}})
-	return sockets.ParseProc(slices.Concat(f[dir+"tcp"], f[dir+"tcp6"]))
+	return sockets.ParseProc(slices.Concat(f[dir+"tcp"], f[dir+"tcp6"]), ports[0])
 }
 
+// groupPorts begins with the node's own.
 func groupPorts(n *model.Node) []int {
 	ports := []int{n.GroupPort()}
 	for _, p := range n.Peers() {

@@ -1,11 +1,15 @@
 package faults
 
 import (
+	"context"
 	"database/sql"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
 	"strconv"
+	"syscall"
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -15,27 +19,18 @@ import (
 
 // Each case stages its fault for as long as its subtest runs, and no client fails.
 func TestTheWarningComesBeforeTheHarm(t *testing.T) {
-	c := cluster.Start(t, 2)
+	c := startOnSmallDisks(t)
 	n := c.Node(1)
 	scene.Exec(t, n, "CREATE DATABASE d", "CREATE USER app WITH MAX_USER_CONNECTIONS 20")
-	config := scene.Config(t, c, "host_command = []\nservice.defaults_file = '"+n.DefaultsFile+"'\n")
-	warned := func(t *testing.T) (rules []string) {
-		for _, f := range checkHosts(t, c, "--config", config).Findings {
-			if slices.Contains([]string{"running-out", "restart-fails", "unwritable", "time-zones-differ"}, f.Rule) {
-				t.Log(f.Title)
-				rules = append(rules, f.Rule)
-			}
-		}
-		return slices.Compact(rules)
-	}
 	for _, fault := range latentFaults {
 		t.Run(fault.name, func(t *testing.T) {
 			cure := fault.stage(t, n)
-			if got := warned(t); !slices.Equal(got, []string{fault.rule}) {
+			if got := warnings(t, c); !slices.Equal(got, []string{fault.rule}) {
 				t.Errorf("with the fault: %q", got)
 			}
+			scene.Exec(t, n, "CREATE OR REPLACE TABLE d.witness (id INT PRIMARY KEY)", "INSERT INTO d.witness VALUES (1)")
 			cure()
-			if got := warned(t); got != nil {
+			if got := warnings(t, c); got != nil {
 				t.Errorf("after the cure: %q", got)
 			}
 		})
@@ -63,16 +58,20 @@ var latentFaults = []struct {
 		pid := strconv.Itoa(n.PID())
 		open, err := os.ReadDir("/proc/" + pid + "/fd")
 		program.Must(t, err)
-		limit := func(most int) {
-			argv := []string{"prlimit", "-p", pid, "-n" + strconv.Itoa(most) + ":"}
-			if os.Geteuid() == 0 { // in a container, root may lack CAP_SYS_RESOURCE
-				argv = append([]string{"runuser", "-u", "mysql", "--"}, argv...)
-			}
-			program.Must(t, exec.CommandContext(t.Context(), argv[0], argv[1:]...).Run())
-		}
-		limit(len(open) + 12)
+		limitFiles(t, n, len(open)+12)
+		return func() { limitFiles(t, n, 1000) }
+	}},
+	{"threads", "running-out", func(t *testing.T, n *cluster.Node) func() {
+		holdConnections(t, n, 100, "DO 1")
+		threads, err := os.ReadDir("/proc/" + strconv.Itoa(n.PID()) + "/task")
+		program.Must(t, err)
+		limit := limitTasks(t, n)
+		limit(len(threads) + 10)
 		return func() { limit(1000) }
 	}},
+	{"the data disk", "running-out", byShrinking("datadir", "size")},
+	{"its inodes", "running-out", byShrinking("datadir", "nr_inodes")},
+	{"tmpdir", "running-out", byShrinking("tmpdir", "size")},
 	{"time zones", "time-zones-differ", bySQL("SET GLOBAL time_zone = SYSTEM", "SET GLOBAL time_zone = '+04:17'")},
 	{"a typing error", "restart-fails", byOptions("innodb_bufer_pool_size = 1G")},
 	{"no SST account", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = gone:x")},
@@ -86,6 +85,79 @@ var latentFaults = []struct {
 			program.Must(t, exec.CommandContext(t.Context(), "chown", "--reference", n.DataDir, n.DataDir+"/d").Run())
 		}
 	}},
+}
+
+// startOnSmallDisks gives the first node file systems of its own, where that is allowed.
+func startOnSmallDisks(t *testing.T) *cluster.Cluster {
+	if os.Geteuid() != 0 {
+		return cluster.Start(t, 2)
+	}
+	scratch, err := os.MkdirTemp("", "tmpdir") //nolint:usetesting // the server's user cannot enter t.TempDir
+	program.Must(t, err)
+	program.Must(t, exec.CommandContext(t.Context(), "mount", "-t", "tmpfs", "tmpfs", scratch).Run())
+	t.Cleanup(func() {
+		_ = exec.CommandContext(context.WithoutCancel(t.Context()), "umount", "--lazy", scratch).Run()
+		_ = os.Remove(scratch)
+	})
+	program.Must(t, os.WriteFile(scratch+"/dump.sql", make([]byte, 50<<20), 0o600))
+	c := cluster.Start(t, 2, cluster.WithNodeOption("db1", "tmpdir", scratch))
+	n := c.Node(1)
+	program.Must(t, n.Stop(t.Context()))
+	unmount, err := n.UseSmallDisk(t.Context(), 1000)
+	program.Must(t, err)
+	t.Cleanup(func() { _ = unmount() })
+	program.Must(t, n.Start(t.Context()))
+	return c
+}
+
+// byShrinking leaves 5 % of a file system's bytes or inodes. The cure enlarges it.
+func byShrinking(variable, option string) latentFault {
+	return func(t *testing.T, n *cluster.Node) func() {
+		if os.Geteuid() != 0 {
+			t.Skip("it needs root")
+		}
+		var dir string
+		var disk syscall.Statfs_t
+		program.Must(t, n.DB().QueryRowContext(t.Context(), "SELECT @@"+variable).Scan(&dir))
+		program.Must(t, syscall.Statfs(dir, &disk))
+		used := float64(disk.Files - disk.Ffree)
+		if option == "size" {
+			used = float64(disk.Blocks-disk.Bfree) * float64(disk.Bsize)
+		}
+		resize := func(share float64) {
+			to := fmt.Sprintf("remount,%s=%.0f", option, used/share)
+			program.Must(t, exec.CommandContext(t.Context(), "mount", "-o", to, dir).Run())
+		}
+		resize(0.95)
+		return func() { resize(0.1) }
+	}
+}
+
+// limitTasks moves a server into a cgroup of its own. ulimit -u would count the servers of other tests too.
+func limitTasks(t *testing.T, n *cluster.Node) (to func(int)) {
+	root := "/sys/fs/cgroup"
+	if _, err := os.Stat(root + "/pids"); err == nil {
+		root += "/pids"
+	}
+	write := func(file string, value int) error { return os.WriteFile(file, []byte(strconv.Itoa(value)), 0o600) }
+	group := root + "/galeratop-" + strconv.Itoa(n.PID())
+	t.Cleanup(func() {
+		_ = write(root+"/cgroup.procs", n.PID())
+		_ = os.Remove(group)
+	})
+	err := errors.Join(os.Mkdir(group, 0o755), write(group+"/pids.max", 1000), write(group+"/cgroup.procs", n.PID()))
+	if err != nil {
+		t.Skip("it needs root, and the cgroup controller for pids")
+	}
+	return func(most int) { program.Must(t, write(group+"/pids.max", most)) }
+}
+
+func limitFiles(t *testing.T, n *cluster.Node, most int) {
+	argv := []string{"prlimit", "-p", strconv.Itoa(n.PID()), "--nofile=" + strconv.Itoa(most) + ":"}
+	if os.Geteuid() == 0 { // in a container, root may lack CAP_SYS_RESOURCE
+		argv = append([]string{"runuser", "-u", "mysql", "--"}, argv...)
+	}
+	program.Must(t, exec.CommandContext(t.Context(), argv[0], argv[1:]...).Run())
 }
 
 func bySQL(cure string, fault ...string) latentFault {
@@ -115,4 +187,35 @@ func holdConnections(t *testing.T, n *cluster.Node, count int, statement string)
 		_, err = conn.ExecContext(t.Context(), statement)
 		program.Must(t, err)
 	}
+}
+
+func TestAnSSTAndRestartsRaiseNoWarningOfWhatIsToCome(t *testing.T) {
+	c := cluster.Start(t, 3)
+	for _, n := range c.Nodes() {
+		program.Must(t, n.Stop(t.Context()))
+		if n == c.Node(3) {
+			program.Must(t, os.Remove(n.DataDir+"/grastate.dat"))
+		}
+		started := make(chan error, 1)
+		go func() { started <- n.Start(t.Context()) }()
+		for done := false; !done; {
+			done = len(started) > 0
+			if got := warnings(t, c); got != nil {
+				t.Errorf("while %s comes back: %q", n.Name, got)
+			}
+		}
+		program.Must(t, <-started)
+	}
+}
+
+// warnings returns the rules that warn before a harm.
+func warnings(t *testing.T, c *cluster.Cluster) (rules []string) {
+	config := scene.Config(t, c, "host_command = []\nservice.defaults_file = '"+c.Node(1).DefaultsFile+"'\n")
+	for _, f := range checkHosts(t, c, "--config", config).Findings {
+		if slices.Contains([]string{"running-out", "restart-fails", "unwritable", "time-zones-differ"}, f.Rule) {
+			t.Log(f.Title)
+			rules = append(rules, f.Rule)
+		}
+	}
+	return slices.Compact(rules)
 }

@@ -13,6 +13,11 @@ func (l *log) loses(peer byte) *log {
 	return l.say("Note", ownEnd+line, peer, peer)
 }
 
+func (l *log) triesInVain() *log {
+	const line = "connection to peer 00000000-0000 with addr tcp://10.0.0.3:4567 timed out, no messages seen in PT3S"
+	return l.say("Note", ownEnd+line)
+}
+
 func (l *log) regains(peer byte) *log {
 	return l.say("Note", ownEnd+"connection established to %08x-8000 tcp://10.0.0.%c:4567", peer, peer)
 }
@@ -34,6 +39,13 @@ func TestBrokenLinksAreToldFromCrashes(t *testing.T) {
 		}, []string{"link-breaks [db1 db3]"}},
 		"a crash": {func(db1, _ *log) {
 			db1.at(10).loses('3').at(40).view(11, "db1", "db2").at(200).loses('3').at(300).regains('3')
+		}, nil},
+		"the log ends with attempts": {func(db1, _ *log) {
+			db1.at(9).regains('3').at(10).triesInVain().at(14).triesInVain().at(18).triesInVain()
+		}, []string{"link-down [db1 db3]"}},
+		"an attempt times out after the link is back": {func(db1, _ *log) {
+			db1.at(10).loses('3').at(12).regains('3').say("Note", ownEnd+"turning message relay requesting off")
+			db1.at(14).triesInVain().at(200).synced()
 		}, nil},
 		"one hiccup": {func(db1, _ *log) { db1.at(10).loses('3').at(12).regains('3').at(200).synced() }, nil},
 	} {

@@ -24,11 +24,12 @@ type View struct{ ID, Size int64 }
 // State is a TCP state, as far as it matters here.
 type State uint8
 
-// The states. Listening sockets and those in TIME-WAIT are left out.
+// The states. Sockets in TIME-WAIT are left out.
 const (
 	Closing State = iota
 	Established
 	Connecting
+	listening
 )
 
 // Socket is one end of a connection.
@@ -37,6 +38,9 @@ type Socket struct {
 	Local, Remote netip.AddrPort
 	Queue         int64 // bytes that the peer has not acknowledged
 	Retries       int64 // how often in a row the oldest of them were sent again
+
+	uid        int64 // of its process
+	hasProcess bool  // not so before it is accepted, and after it is closed
 
 	// Only ss has the rest.
 	RTT, MinRTT     time.Duration
@@ -62,12 +66,13 @@ func Filter(ports []int) (args []string) {
 }
 
 var ssStates = map[string]State{
-	"ESTAB": Established, "SYN-SENT": Connecting,
+	"ESTAB": Established, "SYN-SENT": Connecting, "LISTEN": listening,
 	"FIN-WAIT-1": Closing, "FIN-WAIT-2": Closing, "LAST-ACK": Closing, "CLOSE-WAIT": Closing, "CLOSING": Closing,
 }
 
-// ParseSS reads the output of ss -tin. ok is false without its heading: ss is missing then, or has failed.
-func ParseSS(text string) (all []Socket, ok bool) {
+// ParseSS reads the output of ss -tinea, for the server on a port. ok is false without its heading: ss is missing
+// then, or has failed.
+func ParseSS(text string, port int) (all []Socket, ok bool) {
 	const columns = 5
 	var current *Socket
 	for line := range strings.Lines(text) {
@@ -85,7 +90,22 @@ func ParseSS(text string) (all []Socket, ok bool) {
 			current.addFigures(words)
 		}
 	}
-	return all, ok
+	return ofServer(all, port), ok
+}
+
+// ofServer returns the connections of the account that listens on a port, and so not those of a garbd beside it. Only
+// root could see their processes.
+func ofServer(all []Socket, port int) []Socket {
+	servers := map[int64]bool{}
+	for _, s := range all {
+		if s.State == listening && int(s.Local.Port()) == port {
+			servers[s.uid] = true
+		}
+	}
+	return slices.DeleteFunc(all, func(s Socket) bool {
+		foreign := s.hasProcess && len(servers) > 0 && !servers[s.uid]
+		return s.State == listening || foreign
+	})
 }
 
 func (s *Socket) addFigures(words []string) {
@@ -93,6 +113,10 @@ func (s *Socket) addFigures(words []string) {
 		name, value, _ := strings.Cut(word, ":")
 		first, second, _ := strings.Cut(value, "/")
 		switch name {
+		case "uid":
+			s.uid = integer(first)
+		case "ino":
+			s.hasProcess = first != "0"
 		case "rtt":
 			s.RTT = milliseconds(first)
 		case "minrtt":
@@ -141,26 +165,29 @@ func endpoint(text string) netip.AddrPort {
 	return netip.AddrPortFrom(address.Unmap(), uint16(port))
 }
 
-var procStates = map[string]State{"01": Established, "02": Connecting, "04": Closing, "09": Closing}
+var procStates = map[string]State{"01": Established, "02": Connecting, "04": Closing, "09": Closing, "0A": listening}
 
 // ParseProc reads lines of /proc/net/tcp and tcp6. ok is false without a listening socket among them.
-func ParseProc(lines []string) (all []Socket, ok bool) {
-	const columns, listening = 7, "0A"
+func ParseProc(lines []string, port int) (all []Socket, ok bool) {
+	const columns, uid, inode = 7, 7, 9
 	for _, line := range lines {
 		words := strings.Fields(line)
 		if len(words) < columns {
 			continue
 		}
-		ok = ok || words[3] == listening
+		ok = ok || procStates[words[3]] == listening
 		if state, known := procStates[words[3]]; known && len(all) < most {
 			queue, _, _ := strings.Cut(words[4], ":")
 			s := Socket{State: state, Local: hexEndpoint(words[1]), Remote: hexEndpoint(words[2])}
 			s.Queue, _ = strconv.ParseInt(queue, 16, 48)
 			s.Retries, _ = strconv.ParseInt(words[6], 16, 48)
+			if len(words) > inode {
+				s.uid, s.hasProcess = integer(words[uid]), words[inode] != "0"
+			}
 			all = append(all, s)
 		}
 	}
-	return all, ok
+	return ofServer(all, port), ok
 }
 
 // hexEndpoint reads an address that a little-endian kernel has printed in words of 32 bits.

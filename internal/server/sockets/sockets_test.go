@@ -36,7 +36,7 @@ func TestRealSocketsAreJudged(t *testing.T) {
 		{remote: "10.0.0.5:49688", alive: true}, // the peer does not read
 		{remote: "10.0.0.6:49688", alive: true, congested: true},
 	}
-	all, ok := ParseSS(seen)
+	all, ok := ParseSS(seen, 4567)
 	if !ok || len(all) != len(want) {
 		t.Fatalf("%v, %+v", ok, all)
 	}
@@ -72,10 +72,10 @@ func TestProcNeedsTheListeningSocket(t *testing.T) {
 		"6: 0000000000000000FFFF00000300000A:11D7 0000000000000000FFFF00000200000A:C218 02 0:0 01:0 00000000",
 		"0: 00000000:11D7 00000000:0000 0A 00000000:00000000 00:00000000 00000000   102",
 	}
-	if _, ok := ParseProc(lines[:2]); ok {
+	if _, ok := ParseProc(lines[:2], 4567); ok {
 		t.Error("another network's sockets pass for the server's")
 	}
-	all, ok := ParseProc(lines)
+	all, ok := ParseProc(lines, 4567)
 	first := Socket{
 		State: Established, Queue: 777, Retries: 6,
 		Local: netip.MustParseAddrPort("10.0.0.3:49688"), Remote: netip.MustParseAddrPort("10.0.0.1:4567"),
@@ -88,8 +88,8 @@ func TestProcNeedsTheListeningSocket(t *testing.T) {
 func FuzzParsers(f *testing.F) {
 	f.Add(seen)
 	f.Fuzz(func(t *testing.T, text string) {
-		fromSS, _ := ParseSS(text)
-		fromProc, _ := ParseProc([]string{text})
+		fromSS, _ := ParseSS(text, 4567)
+		fromProc, _ := ParseProc([]string{text}, 4567)
 		if len(fromSS) > most || len(fromProc) > 1 {
 			t.Errorf("%d and %d sockets", len(fromSS), len(fromProc))
 		}
