@@ -195,7 +195,7 @@ func (p *Plan) clashCause(r *row, k key) (Reason, string) {
 		}
 	}
 	for _, c := range r.table.Columns {
-		if r.sets(c.index) && p.counters[r.placeOf(c, r.After)] {
+		if r.sets(c.index) && p.isCounter(r, c) {
 			return Conflict, "both sides seem to have drawn numbers from the counter " + c.String()
 		}
 	}
@@ -230,6 +230,9 @@ func (p *Plan) removedParents(r *row, other *side) (removers []*row) {
 		targets, said := p.rules.targets(r, m)
 		for _, d := range m.gone {
 			believed := !said && p.evidence.mayReferToOld(m.place, d.column)
+			if believed && !p.leavesOut(d.row) {
+				p.guesses = append(p.guesses, assumption{ignore, m.selector(), notReference, nil})
+			}
 			if believed || (d.column != m.column && slices.Contains(targets, d.column)) {
 				removers = append(removers, d.row)
 			}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
 // piece is transactions that are restored together or not at all.
@@ -37,15 +36,8 @@ func (g graph) join(a, b *entry) {
 
 func (p *Plan) makePieces() {
 	g, rows := make(graph, len(p.lost.entries)), p.active(p.lost)
-	for _, e := range p.lost.entries {
-		g.join(e, e.run.entries[0])
-	}
-	for _, l := range p.draws {
-		g.join(l.child.entry, l.parent.entry)
-	}
-	for _, l := range p.reserved {
-		g.need(l.child.entry, l.parent.entry)
-	}
+	p.linkRuns(g)
+	p.linkCounters(g)
 	for _, r := range p.lost.rows {
 		if insert := p.passing[r]; insert != nil && !p.rules.has(skip, r, nil) { // as a job needs the request that queued it
 			g.need(r.entry, insert.entry)
@@ -54,7 +46,7 @@ func (p *Plan) makePieces() {
 	p.linkKeys(g, rows)
 	p.linkParents(g, rows)
 	p.linkUnexplained(g, rows)
-	linkReplacements(g, rows)
+	p.linkReplacements(g, rows)
 	p.pieceOf = make([]*piece, len(g))
 	for _, entries := range g.components(p.lost.entries) {
 		p.addPiece(g, entries)
@@ -136,57 +128,6 @@ func (p *Plan) linkUnexplained(g graph, rows []*row) {
 				for _, d := range p.unexplained(r, m) {
 					g.need(r.entry, d.row.entry)
 				}
-			}
-		}
-	}
-}
-
-// family is the rows of a table that have the same owner.
-type family struct {
-	table *Definition
-	owner string
-}
-
-func (r *row) family() (f family, known bool) {
-	f.table = r.table
-	if c := r.table.owner(); c != nil {
-		f.owner, known = r.valueOf(r.last(), c.index)
-	}
-	return f, known
-}
-
-var retired = lazy.Regexp(`(?i)(deleted|removed|archived|active|current|valid_?(to|until))`)
-
-// retires reports whether an update is a soft delete.
-func (r *row) retires() bool {
-	return r.Before != nil && slices.ContainsFunc(r.table.Columns, func(c *Column) bool {
-		return r.sets(c.index) && retired().MatchString(c.Name)
-	})
-}
-
-// linkReplacements joins a DELETE with the INSERTs that take its place, on whichever connection of a pool they came.
-func linkReplacements(g graph, rows []*row) {
-	families, keys := map[family]*entry{}, map[key]*entry{}
-	for _, r := range rows {
-		replaces := func(deleter *entry) {
-			if deleter != nil && r.entry.At.Sub(deleter.At) <= silence {
-				g.join(r.entry, deleter)
-			}
-		}
-		f, known := r.family()
-		switch {
-		case r.After == nil || r.retires():
-			replaces(families[f])
-			if known {
-				families[f] = r.entry
-			}
-			for _, k := range r.keys {
-				keys[k] = r.entry
-			}
-		case r.Before == nil:
-			replaces(families[f])
-			for _, k := range r.keys {
-				replaces(keys[k])
 			}
 		}
 	}

@@ -47,6 +47,7 @@ type Plan struct {
 	twins   map[string][]*id // by value: ids of several tables that one place may stand for
 	merges  map[*row]bool    // the new rows that may turn out to be kept ones
 	pinned  map[*id]*Column  // those that a rule would let move, but for a value in this column
+	guesses []assumption
 }
 
 // NewPlan decides. despiteGaps leaves it to the checks in the SQL to find what missing transactions have done.
@@ -179,7 +180,7 @@ func (p *Plan) treatment(r *row, c *Column) treatment {
 	switch {
 	case p.rules.has(skip, r, c):
 		return loosely
-	case !p.rules.has(add, r, c) || p.counters[r.placeOf(c, r.last())]:
+	case !p.rules.has(add, r, c) || p.isCounter(r, c):
 		return exactly
 	}
 	if _, isNumber := r.difference(c.index); isNumber || !r.sets(c.index) {

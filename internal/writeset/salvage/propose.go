@@ -56,6 +56,7 @@ func (s *Study) Propose(despiteGaps bool) *Proposal {
 	for _, r := range rows {
 		p.askAboutCause(r)
 	}
+	p.askAboutGuesses()
 	slices.SortStableFunc(p.Rules, func(a, b *rule) int {
 		return cmp.Or(cmp.Compare(a.table.Schema, b.table.Schema),
 			slices.Index(actions, a.action)-slices.Index(actions, b.action))
@@ -103,6 +104,7 @@ func (p *Proposal) askAboutClash(r *row) {
 		at := r.placeOf(c, r.last())
 		switch changed := r.Before != nil && r.sets(c.index) && !c.inKey() && p.plan.treatment(r, c) == exactly; {
 		case p.counters[at]:
+			p.ask(separate, r.table, at.selector(), notCounter)
 		case changed && r.mayBeQuantity(at):
 			p.ask(add, r.table, at.selector(), "if it is a quantity: both sides changed it")
 		case c.kind != nil:

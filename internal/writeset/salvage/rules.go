@@ -10,12 +10,13 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/pelletier/go-toml/v2"
+
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/edited"
 	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/phrase"
-	"github.com/pelletier/go-toml/v2"
 )
 
 // action is what a rule does. The values are the keys of the file.
@@ -28,9 +29,10 @@ const (
 	add      action = "add"      // apply changes of these columns as differences
 	skip     action = "skip"     // restore nothing of these rows or columns
 	ignore   action = "ignore"   // numbers in these columns are no ids
+	separate action = "separate" // no guess ties these rows to others, or takes these columns for owners or counters
 )
 
-var actions = []action{renumber, refer, merge, add, skip, ignore}
+var actions = []action{renumber, refer, merge, add, skip, ignore, separate}
 
 // namesPlaces reports whether the entries of a rule are places in any table that have ids of its own.
 func (a action) namesPlaces() bool { return a == renumber || a == refer }
@@ -88,7 +90,7 @@ func (s *Study) ParseRules(text []byte) (rules Rules, err error) {
 
 func (s *Study) parseRule(a action, name writeset.Name, texts []string) (*rule, error) {
 	if !slices.Contains(actions, a) {
-		return nil, errors.New("there is no such rule: use renumber, refer, merge, add, skip or ignore")
+		return nil, errors.New("there is no such rule: use renumber, refer, merge, add, skip, ignore or separate")
 	}
 	r, tables := &rule{action: a}, []string{name.Table}
 	if a == renumber && s.tables[name] == nil {
@@ -149,7 +151,7 @@ func (s *Study) parseSelector(r *rule, text string) (chosen selector, err error)
 		chosen.table = chosen.column.table
 	}
 	chosen.where = chosen.table.column(parts[3])
-	wholeRow := parts[1] == "*" && r.action == skip
+	wholeRow := parts[1] == "*" && (r.action == skip || r.action == separate)
 	switch {
 	case chosen.column == nil && !wholeRow, chosen.where == nil && parts[3] != "":
 		return chosen, errors.New(chosen.table.Table + " has no such column")

@@ -21,6 +21,7 @@ const rulesPreamble = `# Review each line, then pass this file to --rules. merge
 #   add       changes are applied as differences, as for a stock
 #   skip      "*": the rows are not restored; a column: it is never compared
 #   ignore    numbers here are no ids. If one is, it will point to a wrong row
+#   separate  "*": the rows are no part of other work; a column: it is no owner and no counter
 # "COLUMN where OTHER=VALUE" means only those rows; "COLUMN as order {id}", numbers after such words.
 # An entry with # before it is a question: remove the # if it is true, or move it to the rule that is.
 # A number that equals a new id holds its work back until renumber, refer or ignore says what it is.

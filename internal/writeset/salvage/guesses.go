@@ -1,0 +1,146 @@
+package salvage
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/internal/process/lazy"
+)
+
+// assumption is a guess that can hold work back, with the entry of a rule that overrides it.
+type assumption struct {
+	action action
+	selector
+	unless string
+	ties   *entry // to other work; nil if the guess is a cause by itself
+}
+
+const (
+	notCounter   = "if no numbers are drawn from it: it is taken for a counter"
+	notOwner     = "if a new row does not replace a deleted one with the same value here"
+	notReference = "if it is no id: it equals that of a row which the other side removed"
+	notRequest   = "if the other writes of the same connection are of use without these rows"
+	notReplaced  = "if a row may be deleted without the new one that has its key"
+)
+
+// askAboutGuesses shows those that hold back a transaction against which nothing else speaks.
+func (p *Proposal) askAboutGuesses() {
+	asked := map[selector]bool{}
+	for n := range p.notes {
+		asked[n.selector] = asked[n.selector] || n.rule.action.namesPlaces()
+	}
+	for _, g := range p.plan.guesses {
+		if g.action == ignore && asked[g.selector] {
+			continue
+		}
+		if g.ties == nil || p.plan.reasonOf(g.ties).reason == Depends {
+			p.ask(g.action, g.table, g.selector, g.unless)
+		}
+	}
+}
+
+// linkRuns joins what a connection did in one go.
+func (p *Plan) linkRuns(g graph) {
+	isPart := func(r *row) bool { return !p.rules.has(separate, r, nil) }
+	last := map[*run]*entry{}
+	for _, e := range p.lost.entries {
+		if len(e.rows) > 0 && !slices.ContainsFunc(e.rows, isPart) {
+			continue
+		}
+		if before := last[e.run]; before != nil {
+			g.join(e, before)
+			p.noteRequest(e, before)
+			p.noteRequest(before, e)
+		}
+		last[e.run] = e
+	}
+}
+
+func (p *Plan) noteRequest(held, other *entry) {
+	if p.causes[held.index].reason == "" {
+		return
+	}
+	for _, r := range held.rows {
+		p.guesses = append(p.guesses, assumption{separate, selector{table: r.table}, notRequest, other})
+	}
+}
+
+func (p *Plan) isCounter(r *row, c *Column) bool {
+	return p.counters[r.placeOf(c, r.last())] && !p.rules.has(separate, r, c)
+}
+
+// linkCounters keeps a number with the change that has drawn it.
+func (p *Plan) linkCounters(g graph) {
+	draws := func(l link) bool {
+		r := l.parent
+		c := r.table.firstColumn(func(c *Column) bool { return r.sets(c.index) && p.isCounter(r, c) })
+		if c != nil {
+			p.guesses = append(p.guesses, assumption{separate, r.placeOf(c, r.After).selector(), notCounter, r.entry})
+		}
+		return c != nil
+	}
+	for _, l := range p.draws {
+		if draws(l) {
+			g.join(l.child.entry, l.parent.entry)
+		}
+	}
+	for _, l := range p.reserved {
+		if draws(l) {
+			g.need(l.child.entry, l.parent.entry)
+		}
+	}
+}
+
+// family is the rows of a table that have the same owner.
+type family struct {
+	table *Definition
+	owner string
+}
+
+func (r *row) family() (f family, known bool) {
+	f.table = r.table
+	if c := r.table.owner(); c != nil {
+		f.owner, known = r.valueOf(r.last(), c.index)
+	}
+	return f, known
+}
+
+var retired = lazy.Regexp(`(?i)(deleted|removed|archived|active|current|valid_?(to|until))`)
+
+// retires reports whether an update is a soft delete.
+func (r *row) retires() bool {
+	return r.Before != nil && slices.ContainsFunc(r.table.Columns, func(c *Column) bool {
+		return r.sets(c.index) && retired().MatchString(c.Name)
+	})
+}
+
+// linkReplacements joins a DELETE with the INSERTs that take its place, on whichever connection of a pool they came.
+func (p *Plan) linkReplacements(g graph, rows []*row) {
+	families, keys := map[family]*entry{}, map[key]*entry{}
+	for _, r := range rows {
+		replaces := func(deleter *entry, by *Column, unless string) {
+			overridden := p.rules.has(separate, r, nil) || p.rules.has(separate, r, by)
+			if deleter == nil || deleter == r.entry || r.entry.At.Sub(deleter.At) > silence || overridden {
+				return
+			}
+			g.join(r.entry, deleter)
+			at := selector{table: r.table, column: by}
+			p.guesses = append(p.guesses, assumption{separate, at, unless, r.entry}, assumption{separate, at, unless, deleter})
+		}
+		f, known := r.family()
+		switch {
+		case r.After == nil || r.retires():
+			replaces(families[f], r.table.owner(), notOwner)
+			if known {
+				families[f] = r.entry
+			}
+			for _, k := range r.keys {
+				keys[k] = r.entry
+			}
+		case r.Before == nil:
+			replaces(families[f], r.table.owner(), notOwner)
+			for _, k := range r.keys {
+				replaces(keys[k], nil, notReplaced)
+			}
+		}
+	}
+}

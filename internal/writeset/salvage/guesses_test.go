@@ -1,0 +1,55 @@
+package salvage
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestEachGuessIsAskedAboutAndItsLineOverridesIt(t *testing.T) {
+	for line, c := range map[string]struct {
+		tell          func(*story)
+		before, after string
+	}{
+		`separate.stock = ["*"]`: {func(s *story) {
+			s.lost(1, "+note 7001,a", "=stock 1,5,x>1,5,y", "+note 7002,b")
+			s.kept(1, "=stock 1,5,x>1,5,z", "-stock 1,5,z", "+stock 2,0,z")
+			s.lost(1, "+stock 2,0,y")
+		}, "depends conflict depends conflict", "ok conflict ok conflict"},
+		`separate.line = ["head"]`: {func(s *story) {
+			s.lost(1, "-line 500,71,lamp")
+			s.lost(2, "+line 9001,71,desk")
+			s.kept(1, "=line 500,71,lamp>500,71,rug")
+		}, "conflict depends", "conflict ok"},
+		`separate.counter = ["n"]`: {func(s *story) {
+			s.lost(1, "=counter a,7000>a,7001")
+			s.lost(2, "+invoice 7001")
+			s.kept(1, "=counter a,7000>a,7005")
+		}, "conflict depends", "conflict ok"},
+		`ignore.orders = ["buyer"]`: {func(s *story) {
+			s.lost(1, "+orders 5001,3002,ann")
+			s.kept(1, "-customer 3002,b")
+		}, "orphan", "ok"},
+	} {
+		s := shop()
+		c.tell(s)
+		if before, after := reasons(s.plan(t, "")), reasons(s.plan(t, line)); before != c.before || after != c.after {
+			t.Errorf("%s: %s, and with it %s", line, before, after)
+		}
+		p, asked := NewStudy(&s.Saved).Propose(false), false
+		for r, open := range p.open {
+			asked = asked || slices.ContainsFunc(open, func(s selector) bool { return r.key()+" = ["+r.entry(s)+"]" == line })
+		}
+		if !asked {
+			t.Errorf("%s is no question:\n%s", line, written(p.Write))
+		}
+	}
+}
+
+func TestSeparateNeverPartsARowFromTheOneItRefersTo(t *testing.T) {
+	s := shop()
+	s.lost(1, "+orders 5001,0,ann", "+line 9001,5001,a")
+	s.kept(1, "+orders 5001,0,bob")
+	if got := reasons(s.plan(t, "separate.orders = ['*']\nseparate.line = ['*', 'head']")); got != "conflict depends" {
+		t.Error(got)
+	}
+}
