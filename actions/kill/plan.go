@@ -1,6 +1,7 @@
 package kill
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,7 +18,7 @@ import (
 func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey, kind Kind) *actions.Plan {
 	subject := &killSubject{kind: kind}
 	k := newKillPlanner(s, session, subject)
-	for _, key := range chosen {
+	for _, key := range inKillOrder(chosen) {
 		if k.added[key] {
 			continue
 		}
@@ -37,6 +38,18 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 		k.add(len(subject.targets)-1, n)
 	}
 	return k.finish()
+}
+
+// inKillOrder puts the newest connections of a crowd first. They tend to be at the end of a queue, so nobody moves
+// up when they leave it, which saves the server work.
+func inKillOrder(chosen []threads.ThreadKey) []threads.ThreadKey {
+	const crowd = 100
+	if len(chosen) <= crowd {
+		return chosen
+	}
+	return slices.SortedFunc(slices.Values(chosen), func(a, b threads.ThreadKey) int {
+		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(b.Thread, a.Thread))
+	})
 }
 
 // replan rebuilds the remaining steps against a newer snapshot.

@@ -2,6 +2,7 @@ package ask
 
 import (
 	"context"
+	"math/rand/v2"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/innodb"
@@ -17,6 +18,12 @@ type engineReading struct {
 func (s *Session) readEngine(ctx context.Context) error {
 	if time.Since(s.engine.at) < time.Second {
 		return nil
+	}
+	// Row locks wait while InnoDB prints. Consoles notice a pile-up in the same second, and their waits would add up.
+	const spread = 200 * time.Millisecond
+	select {
+	case <-time.After(rand.N(spread)): //nolint:gosec // it keeps no secret
+	case <-ctx.Done():
 	}
 	return s.Each(ctx, "SHOW ENGINE INNODB STATUS", 3, func(r Row) {
 		s.engine = engineReading{innodb.Parse(r.Raw(2)), time.Now()}
