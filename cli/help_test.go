@@ -36,7 +36,6 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 }
 
 func TestHelpFitsTwoScreens(t *testing.T) {
-	t.Parallel()
 	before := manual.Files
 	t.Cleanup(func() { manual.Files = before })
 	manual.Files = os.DirFS("..")
@@ -66,7 +65,6 @@ func TestEachCommandHasOneLineInTheHelpAndAPageThatShowsIt(t *testing.T) {
 }
 
 func TestHelpPrintsPagesOfTheManual(t *testing.T) {
-	t.Parallel()
 	before := manual.Files
 	t.Cleanup(func() { manual.Files = before })
 	manual.Files = fstest.MapFS{
@@ -95,7 +93,6 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 }
 
 func TestHelpLeadsFromWordsToTheirSection(t *testing.T) {
-	t.Parallel()
 	before := manual.Files
 	t.Cleanup(func() { manual.Files = before })
 	const section, topic = "## What is flow control?\n", "recover#what-is-flow-control"

@@ -34,7 +34,7 @@ func LikeMonitor(p *model.Process, account string) bool {
 // ownStarts begin the statements by which a galeratop with another account is known.
 var ownStarts = []string{
 	"SELECT ID, QUERY_ID, USER, HOST, DB, COMMAND, ", "SELECT ID, NULL AS QUERY_ID, USER, HOST, ",
-	"SHOW GLOBAL STATUS WHERE Variable_name IN ('wsrep_cluster_status',", CausalRead,
+	"SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_backup',", CausalRead,
 }
 
 // OfConsole reports whether a thread is this galeratop's, or looks like another's. Anybody can look so, and therefore

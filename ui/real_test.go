@@ -10,10 +10,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 )
 
@@ -158,5 +160,22 @@ func TestAMessageLeavesTheKeyBarAndGoesByItself(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(1).Press("+").Notice().Has("refresh every").Row(-1).Has("/ filter", "P privacy", "[ rewind")
 		s.Tick(17).Lacks("refresh every")
+	})
+}
+
+func TestAColleagueWithAnotherAccountStaysFolded(t *testing.T) {
+	feed := cluster(1).with(func(tick uint64, n *model.Node) {
+		rows := []model.Process{
+			{ID: 7, User: "dba2", Host: "10.0.0.5:1", Command: "Sleep"},
+			{ID: 8, User: "dba2", Host: "10.0.0.5:2", Command: "Sleep"},
+			{ID: 9, User: "dba2", Host: "10.0.0.5:3", Command: "Query", Query: "SELECT SLEEP(90)", Time: 9 * time.Second},
+		}
+		if tick <= 2 {
+			rows[0].Command, rows[0].Query = "Query", threads.CausalRead
+		}
+		n.Sample.Server.User, n.Sample.Processes.Rows = "dba1", rows
+	})
+	watch(t, feed, console.Options{}, 120, 30, func(s *screen) {
+		s.Tick(1).Press("4").Tick(4).Has("2 connections of other galeratops", "SLEEP(90)")
 	})
 }

@@ -31,6 +31,7 @@ type Queries struct {
 	ShowQueues           bool
 	queued               map[threads.ThreadKey]bool // threads in a long queue behind another
 	counts               threadCounts
+	colleagues           map[login]bool // from which a galeratop with another account has been seen
 }
 
 var (
@@ -45,7 +46,7 @@ var (
 
 // NewQueries returns the Queries pane.
 func NewQueries(e *console.Env) *Queries {
-	q := &Queries{e: e, List: newThreadTable(e)}
+	q := &Queries{e: e, List: newThreadTable(e), colleagues: map[login]bool{}}
 	q.List.Columns = threadColumns(e, q.List.Ancestry, func() bool { return q.ShowIdle })
 	q.lens = terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
 	q.List.Hide, q.List.Default, q.List.Foldable = q.hides, q.first, q.foldRank
@@ -75,6 +76,7 @@ func (q *Queries) Refresh() {
 		clear(q.List.All[n:old]) // it would keep an old snapshot alive
 	}
 	q.findQueues()
+	q.findColleagues()
 	q.List.Prune(q.threadsUnknown)
 	q.List.Set(q.List.All)
 	q.tally()
@@ -176,21 +178,13 @@ func (q *Queries) tally() {
 	by := &Groupings[q.by]
 	for i := range q.List.All {
 		t := &q.List.All[i]
-		if isServerThread(t) && !q.ShowSystem || by.wide && t.Query == "" || !matchThread(q.e, q.List.Filter, t, &q.lens) {
+		if q.isServerThread(t) && !q.ShowSystem || by.wide && t.Query == "" || !matchThread(q.e, q.List.Filter, t, &q.lens) {
 			continue
 		}
 		q.grouper.add(q.groupOf(t), t)
 	}
 	q.Groups.Foot = &q.grouper.all
 	q.Groups.Set(q.grouper.rows)
-}
-
-// isServerThread reports whether t is no client of the application: an applier, replication, a dump or a galeratop.
-func isServerThread(t *threads.Thread) bool { return (!t.Active() && !t.Idle()) || isConsole(t) }
-
-// isConsole never hides a thread that has a transaction or takes part in a wait, however much it looks like ours.
-func isConsole(t *threads.Thread) bool {
-	return t.Trx == nil && t.Wait == nil && t.Blocks == 0 && threads.OfConsole(t.Process, t.Node.Sample)
 }
 
 // A client idle in a transaction for this long has probably forgotten to end it.
@@ -217,7 +211,7 @@ func (q *Queries) hides(t *threads.Thread) bool {
 }
 
 func (q *Queries) hiddenKind(t *threads.Thread) bool {
-	if isServerThread(t) {
+	if q.isServerThread(t) {
 		return !q.ShowSystem
 	}
 	return harmlessIdle(t) && !q.ShowIdle && !q.whole()

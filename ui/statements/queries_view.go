@@ -43,11 +43,11 @@ func countThreads(q *Queries) threadCounts {
 		if q.excludes(t) {
 			continue
 		}
-		r.addThread(q.e, t)
+		r.addThread(q.e, t, q.isConsole(t))
 		switch {
 		case !q.hides(t):
 			r.candidates++
-		case isServerThread(t):
+		case q.isServerThread(t):
 			r.system++
 		default:
 			r.idle++
@@ -78,8 +78,8 @@ func countThreads(q *Queries) threadCounts {
 	return r
 }
 
-func (r *threadCounts) addThread(e *console.Env, t *threads.Thread) {
-	switch ours := isConsole(t); {
+func (r *threadCounts) addThread(e *console.Env, t *threads.Thread, ours bool) {
+	switch {
 	case ours && !threads.OwnThread(t.Process, t.Node.Sample):
 		r.colleagues = append(r.colleagues, e.Host(model.WithoutPort(t.Host)))
 	case !ours && t.Active():
