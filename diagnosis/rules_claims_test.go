@@ -57,6 +57,7 @@ func TestNoRebuildIsAdvisedAtTheEndOfAnSST(t *testing.T) {
 		lost.Since, lost.Sample.Slow.Files = modeltest.Noon.Add(-c.answers), &model.Files{Age: model.N(c.filesAge)}
 		sides := []model.PartedSide{{Nodes: []string{kept.ID}}, {Nodes: []string{lost.ID}, GivenUp: true}}
 		parting := model.Parting{Since: modeltest.Noon.Add(-time.Hour), Sides: sides}
+		parting.Proof = []model.Evidence{{Node: "db2", Variable: "error log", Value: "Primary alone"}}
 		f := findingOf(diagnoseParted(1, parting, kept, lost), "apart")
 		if f == nil || f.Level != model.LevelCritical || (len(f.Do) > 1) != c.rebuild {
 			t.Errorf("%s: %+v", name, f)

@@ -2,8 +2,12 @@ package ui
 
 import (
 	tea "charm.land/bubbletea/v2"
+
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/procedures"
 )
 
 // quit asks first while an action runs. A second Ctrl-C answers that.
@@ -22,6 +26,11 @@ func (m *quitMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		return tea.Quit
 	}
 	s.Mode = m.under
+	if run, ok := m.under.(*dialogs.RunMode); ok && run.Run.Over && run.Run.Stage() == actions.Done {
+		if w, ok := run.Under.(*procedures.Walkthrough); ok { // it goes on only while it is on screen
+			run.Run.Seen, s.Mode = true, w
+		}
+	}
 	return nil
 }
 

@@ -109,9 +109,6 @@ func (e stepEnded) apply(c *Choices, at time.Time) {
 	switch {
 	case e.Action == service.Stop:
 		c.IgnoredStop[e.Node], c.StoppedAt[e.Node] = ignored, at
-		if ignored && slices.Contains(e.covers, e.ownKill()) {
-			c.Agreed[e.ownKill()] = at
-		}
 	case e.Action == opMakePrimary:
 		c.IgnoredBootstrap = ignored
 	case replaces(e.Order), e.Action == service.Start:
@@ -130,8 +127,6 @@ func (e stepEnded) apply(c *Choices, at time.Time) {
 	}
 }
 
-func (e stepEnded) ownKill() steps.Order { return steps.Order{Node: e.Node, Action: service.Kill} }
-
 // noteTried remembers a node's last step at the balancers, and its hold. The stop of a node that is given up has one.
 func (e stepEnded) noteTried(c *Choices, at time.Time) {
 	if e.Action == opHold || (e.Action == service.Stop && e.givenUp) {
@@ -148,7 +143,6 @@ func (e stepEnded) noteDone(c *Choices, at time.Time) {
 	for _, o := range e.covers {
 		c.Agreed[o] = at
 	}
-	delete(c.Agreed, e.ownKill())
 	switch {
 	case replaces(e.Order):
 		delete(c.Words, loss.DiscardWords(e.name))

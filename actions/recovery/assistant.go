@@ -43,7 +43,6 @@ type Assistant struct {
 	failed     failedStep
 	own        ownWrites
 	left       left.List
-	stopEnds   time.Time // when the last stop of an unresponsive server counts as ignored
 }
 
 func (a *Assistant) now() time.Time {
@@ -202,9 +201,6 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 	}
 	run := a.Runner.Start(ctx, plan)
 	if n := a.Runner.Latest().Node(m.Order.Node); m.Order.Action == service.Stop && n != nil && !n.Up() {
-		a.mutex.Lock()
-		a.stopEnds = a.now().Add(stopTimeout)
-		a.mutex.Unlock()
 		time.AfterFunc(stopTimeout, run.Cancel)
 	}
 	return run, nil
@@ -236,9 +232,6 @@ func (a *Assistant) Ended(m *steps.Move, result actions.Result, told []*actions.
 	wasHeld := before != nil && before.State != nil && before.State.Hold != ""
 	a.store(told)
 	ended := stepEnded{Order: o, covers: m.Covers, result: result, givenUp: a.Runner.Latest().GivenUp(o.Node)}
-	if result.Stage != actions.Done && a.now().Before(a.stopEnds) {
-		ended.covers = nil // the person has cancelled it
-	}
 	ended.ownHold = !wasHeld && !asksForSide(m.Instead)
 	if replaces(o) {
 		ended.name = m.Plan.Steps[0].Name

@@ -100,7 +100,6 @@ func (cr *crash) stopServers() *steps.Move {
 	vain := ""
 	if !slices.ContainsFunc(list, func(o *node) bool { return o.mayServe(false) }) {
 		vain = whyNoReunion(list)
-		coverKill(&out, n)
 	}
 	out.Means = strings.TrimSpace(vain + " " + out.Means)
 	m.Instead = cr.stopOrKill(n, out)
@@ -109,15 +108,6 @@ func (cr *crash) stopServers() *steps.Move {
 		return m.Instead
 	}
 	return m
-}
-
-// coverKill lets the stop of a server without clients confirm its kill too: one that waits for its group ignores a stop.
-func coverKill(stop *steps.Move, n *node) {
-	if n.state != unresponsive || n.needsKill() {
-		return
-	}
-	stop.Covers = append(stop.Covers, steps.Order{Node: n.ID, Action: service.Kill})
-	stop.Will = append(stop.Will, "if it ignores that for "+phrase.Span(stopTimeout)+", the waiting servers are killed")
 }
 
 // stopOfAll describes the stop of the first server, whose confirmation covers the others.

@@ -148,8 +148,7 @@ func (cr *crash) requireMembers() *steps.Move {
 // hasMemberList reports whether anything but the command line has told who the members are.
 func (ms members) hasMemberList() bool {
 	return slices.ContainsFunc(ms, func(n *node) bool {
-		read := n.reading != nil && n.reading.State != nil
-		return n.Belongs() || (read && model.Peers(n.reading.State.Options.Value.Values["wsrep_cluster_address"], 0) != nil)
+		return n.Belongs() || n.peersInFiles() != nil
 	})
 }
 
@@ -186,10 +185,7 @@ func (cr *crash) strangers(arbitrators []string) []unknownMember {
 		for _, m := range members {
 			add(m, n.Name, "wsrep_incoming_addresses")
 		}
-		if n.reading == nil || n.reading.State == nil || !n.reading.State.Options.Known() {
-			continue
-		}
-		for _, p := range model.Peers(n.reading.State.Options.Value.Values["wsrep_cluster_address"], model.GroupPort) {
+		for _, p := range n.peersInFiles() {
 			add(p.String(), n.Name, "wsrep_cluster_address")
 		}
 	}

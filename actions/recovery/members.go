@@ -44,13 +44,33 @@ func (a *reach) overSSH() string {
 			return access.Command("recover", net.JoinHostPort(login, ""))
 		}
 		addresses = slices.Concat(addresses, []string{n.Address}, n.Aliases)
-		for _, p := range n.Peers() {
+		for _, p := range slices.Concat(n.Peers(), n.peersInFiles()) {
 			addresses = append(addresses, p.String())
 		}
 	}
 	addresses = slices.DeleteFunc(addresses, path.IsAbs)
+	if awake := slices.DeleteFunc(slices.Clone(addresses), a.mayBeOff); len(awake) > 0 {
+		addresses = awake
+	}
 	named := slices.IndexFunc(addresses, func(address string) bool { return net.ParseIP(hostport.Host(address)) == nil })
 	return access.Command("recover", append(addresses, "")[max(named, 0)])
+}
+
+// mayBeOff reports whether an address is that of a host from which nothing comes back, not even a refusal.
+func (a *reach) mayBeOff(address string) bool {
+	return slices.ContainsFunc(a.members, func(n *node) bool {
+		refuses := n.Failure != nil && n.Failure.Kind == model.FailRefused
+		unseen := n.state == unread || n.state == unreadable
+		return unseen && !refuses && n.hasHost(hostport.Host(address))
+	})
+}
+
+// peersInFiles returns the members that the option files list, if they were read.
+func (n *node) peersInFiles() []model.Peer {
+	if n.reading == nil || n.reading.State == nil {
+		return nil
+	}
+	return model.Peers(n.reading.State.Options.Value.Values["wsrep_cluster_address"], model.GroupPort)
 }
 
 // loginOf returns the name by which --ssh has reached a node's host, as it was typed; "" if there is none.

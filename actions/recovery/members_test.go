@@ -121,3 +121,13 @@ func TestARequestForARestartCountsHoweverManyLinesFollow(t *testing.T) {
 		expect(t, since, a.Next(), want)
 	}
 }
+
+func TestSSHIsAdvisedToAHostThatHasPower(t *testing.T) {
+	f := allCrashed()
+	f.Hosts, f.Readings = nil, nil
+	f.node(1).Failure = &model.Failure{Kind: model.FailTimeout}
+	f.node(2).Failure = &model.Failure{Kind: model.FailRefused}
+	if command := newWorld(f.Evidence).reach.overSSH(); !strings.HasSuffix(command, "--ssh db2") {
+		t.Error(command)
+	}
+}

@@ -95,7 +95,7 @@ func sidesAtStake(e *Evidence, m *steps.Move) []steps.Side {
 		w, id := newWorld(e), m.Node
 		donors := judge.Of(e.Snapshot).Donors(id)
 		if len(donors) > 0 && (e.Snapshot.GivenUp(id) || e.Snapshot.Divergence(id) != nil) {
-			kept := slices.MinFunc(donors, judge.BySeniority) // as in the save
+			kept := sides.Counterpart(donors, e.Logs, w.find(id).lastPosition().UUID) // as in the save
 			return []steps.Side{sideOf(w.withIDs([]string{id})), sideOf(w.withIDs([]string{kept.ID}))}
 		}
 	case asks(steps.NeedSide), needsConfirmation && !movesClients(*m.Order):

@@ -19,7 +19,7 @@ func awaitLogs(w *world) *steps.Move {
 	}
 	return &steps.Move{
 		Kind: steps.Watch, Code: "reading-logs", Title: readLogs, Found: rowsOf(w.members),
-		Means: "Only the logs can show whether there was a split brain. Reading them takes a few seconds.",
+		Means: "The logs show whether the nodes have the same writes. Reading them takes a few seconds.",
 	}
 }
 

@@ -77,22 +77,6 @@ func TestNoBootstrapIsOfferedBesideARunningArbitrator(t *testing.T) {
 	expect(t, "its host cannot be read", f.next(), "full-crash ask words "+allStoppedWords)
 }
 
-func TestOnlyAnIgnoredStopOfAServerWithoutClientsConfirmsItsKill(t *testing.T) {
-	kill := steps.Order{Node: "db1:3306", Action: service.Kill}
-	for _, shownOut := range []bool{true, false} {
-		f := allWaiting()
-		f.Readings["db3:3306"].State.Server.Value.Starting = shownOut
-		stop := f.next().Instead
-		for _, stage := range []actions.Stage{actions.NotYet, actions.Done, actions.Wrong, actions.Stopped} {
-			ended := stepEnded{Order: *stop.Order, covers: stop.Covers, result: actions.Result{Stage: stage}}
-			_, agreed := choicesOf([]entry{{noon, ended}}).Agreed[kill]
-			if agreed != (shownOut && stage == actions.NotYet) {
-				t.Errorf("without clients %t, the stop is %s: agreed is %t", shownOut, stage, agreed)
-			}
-		}
-	}
-}
-
 func TestAStepIsNotOfferedAThirdTimeWithTheSameError(t *testing.T) {
 	f, order := allCrashed(), steps.Order{Node: "db2:3306", Action: service.MarkAndBootstrap}
 	wrong := actions.Result{Stage: actions.Wrong, Text: "read-only file system"}

@@ -133,7 +133,7 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 func (w *hostWork) keptNode() *model.Node {
 	donors := lookup.Where(judge.Of(w.Snapshot).Donors(w.node.ID), func(n *model.Node) bool { return !w.lost(n.ID) })
 	if len(donors) > 0 {
-		return slices.MinFunc(donors, judge.BySeniority)
+		return sides.Counterpart(donors, w.run.Runner.Logs(), w.reading().Position().UUID)
 	}
 	known := w.Others(func(n *model.Node) bool { return !w.lost(n.ID) && w.subject.Reading(n.ID) != nil })
 	if len(known) == 0 {
@@ -149,6 +149,9 @@ func (w *hostWork) readSides(ctx context.Context, other *model.Node) (_ *salvage
 	stopped.Link = model.LinkDown // its last sample may be older than its last write
 	lost, kept := sides.OnHost(w.hosts, &stopped, w.reading()), sides.OnHost(w.hosts, other, theirs)
 	lost.Log, kept.Log = logs[w.node.ID], logs[other.ID]
+	if log, _ := w.hosts.Log(ctx, other); log != nil && log.Founded != nil {
+		kept.Log = log // the collector's may be from before the bootstrap, or not have arrived
+	}
 	if lost.Paged, err = w.pagesAt(w.reading().Position()).Load(); err != nil {
 		w.report(err.Error()) // their seqnos become a gap
 	}

@@ -108,7 +108,8 @@ func lossLabel(m *steps.Move) string {
 // losses returns what a step loses. For a choice between sides, the details are in the table of sides.
 func losses(m *steps.Move) []string {
 	if m.Question != nil && m.Question.Need == steps.NeedSide {
-		return []string{"writes made only on the side you give up, except in the copies of its data"}
+		return []string{"writes made only on the side you give up, except in the copies of its data. " +
+			"Your answer also confirms its stop"}
 	}
 	return m.Lost
 }

@@ -299,7 +299,7 @@ func (b *blackout) boot(when comeback) {
 		b.note("%s has booted (%s)", h, when)
 		if order := b.story.bootOrder; b.story.newDisk && h == b.lab.Hosts[order[len(order)-1]] {
 			b.on(h, "systemctl stop --no-block mariadb; systemctl kill -s KILL mariadb || true; sleep 1; "+
-				"find /var/lib/mysql/ -mindepth 1 -delete")
+				`dir=$(mariadbd --help --verbose | sed -n 's/^datadir  *//p'); find "${dir:?}/" -mindepth 1 -delete`)
 			b.note("its disk is empty")
 		}
 	}

@@ -52,7 +52,7 @@ var groupCauses = []Cause{
 	},
 	{
 		ID: "lone-arbitrator", Meaning: "it met an arbitrator that was left alone as a Primary Component",
-		Cure:   "Stop garbd on its host (systemctl stop garb), and start it again after the servers. No upgrade is needed.",
+		Cure:   "Stop garbd on its host, and start it again after the servers. No upgrade is needed.",
 		Traces: anywhere("Group requested repl_proto_ver: 127"),
 	},
 	{

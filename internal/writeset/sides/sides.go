@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
@@ -222,6 +223,15 @@ func (s *Side) forkFrom(other *Side) int64 {
 // foundedOn reports whether a node began its history with data of another. What a joiner had before, it has discarded.
 func foundedOn(log *apart.Log, history string) bool {
 	return log != nil && log.Founded != nil && log.Former.History == history
+}
+
+// Counterpart returns the member with which to compare the writes of a node. If the cluster has a new history, only
+// the log of its founder says where that left the node's.
+func Counterpart(donors []*model.Node, logs map[string]*apart.Log, history string) *model.Node {
+	if i := slices.IndexFunc(donors, func(n *model.Node) bool { return foundedOn(logs[n.ID], history) }); i >= 0 {
+		return donors[i]
+	}
+	return slices.MinFunc(donors, judge.BySeniority)
 }
 
 // afterLastShared ends at the first difference: nodes that have rejoined by IST share later write-sets again.

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/internal/writeset"
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestASideIsCalledEmptyOnlyIfAllOfItWasRead(t *testing.T) {
@@ -32,5 +34,15 @@ func TestOnlyTheFounderOfAHistoryShowsWhereItBegan(t *testing.T) {
 	log.Founded = &apart.View{}
 	if fork := lost.forkFrom(kept); fork != 47 {
 		t.Errorf("fork %d", fork)
+	}
+}
+
+func TestTheFounderOfANewHistoryIsTheCounterpart(t *testing.T) {
+	donors := []*model.Node{modeltest.Synced("db1"), modeltest.Synced("db2")}
+	for _, founder := range donors {
+		logs := map[string]*apart.Log{founder.ID: {Founded: &apart.View{}, Former: apart.Position{History: "old"}}}
+		if got := Counterpart(donors, logs, "old"); got != founder {
+			t.Errorf("%s, and not %s", got.Name, founder.Name)
+		}
 	}
 }
