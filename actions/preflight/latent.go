@@ -1,8 +1,14 @@
 package preflight
 
 import (
+	"maps"
+	"slices"
+
+	"github.com/galeratop/galeratop/actions/preflight/trial"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Latent returns what would fail the next start of a member that works now, or its next SST in either role. It needs
@@ -27,6 +33,9 @@ func Latent(f *Facts) (all []clue.Start) {
 			all = append(all, clue.Start{Text: start + v.Text, Do: v.Do})
 		}
 	}
+	for _, f := range slices.Concat(c.malformedProviderOptions(), c.misspelledOptions(self), c.missingScript()) {
+		all = append(all, clue.Start{Text: start + f.Text, Do: []string{f.Cure}})
+	}
 	const forced = "innodb_force_recovery"
 	if model.ParseNum(c.option(forced)).V > 0 && model.ParseNum(self.Setting(forced)).V == 0 {
 		all = append(all, clue.Start{
@@ -48,4 +57,35 @@ func (c *analysis) latentInTransfer(self *Donor) (all []clue.Start) {
 		}
 	}
 	return all
+}
+
+// listedOptions are the groups of which a running provider shows all options, also those that are not set.
+var listedOptions = lazy.Regexp(`^(cert|gcache|gcs|repl)\.`)
+
+// misspelledOptions asks the running provider for the names, since no server may be started to try them.
+func (c *analysis) misspelledOptions(self *Donor) (faults []trial.Fault) {
+	known := slices.Sorted(maps.Keys(model.ProviderOptions(self.Setting("wsrep_provider_options"))))
+	options, _ := trial.Parse(c.option("wsrep_provider_options"))
+	for _, o := range options {
+		if meant := phrase.Nearest(o.Name, known); meant != o.Name && listedOptions().MatchString(meant) {
+			faults = append(faults, trial.Fault{
+				Text: "its Galera library has no option " + model.Printable(o.Name, 60),
+				Cure: "Correct wsrep_provider_options: did you mean " + meant + "?",
+			})
+		}
+	}
+	return faults
+}
+
+// missingScript is for the methods that ownTransferLacks does not know.
+func (c *analysis) missingScript() []trial.Fault {
+	method, own := c.option("wsrep_sst_method"), &c.Around.Transfer
+	if scripted(method) || slices.Contains([]string{"", "skip", "mysqldump", "ist_only"}, method) {
+		return nil
+	}
+	if !own.Known() || !own.Value.Programs.Known() || slices.Contains(own.Value.Programs.Value, "wsrep_sst_"+method) {
+		return nil
+	}
+	text := "there is no script wsrep_sst_" + model.Printable(method, 60)
+	return []trial.Fault{{Text: text, Cure: "Correct wsrep_sst_method, or install that script."}}
 }

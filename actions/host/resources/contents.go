@@ -66,18 +66,32 @@ func (r *Reader) Unwritable(ctx context.Context) (names []string) {
 	const script = `cd "$3" || cd "$1" && [ -e grastate.dat ] && ` +
 		`find . -maxdepth 2 \( -name lost+found -o -name '.?*' \) -prune -o ` +
 		`\( -type d -o -name '*.ibd' -o -name 'ib[d_]*[0-9]' -o -name grastate.dat -o -name galera.cache \) ` +
-		`! -user "$2" ! -perm -020 ! -perm -002 -print | ` +
-		`while read -r f; do [ -f "$f" ] || [ "$f" = . ] || [ -e "$f/db.opt" ] && echo "$f"; done | head -n 5`
+		`! -user "$2" ! \( -group "$4" -perm -020 \) ! -perm -002 -print | ` +
+		`while read -r f; do ls -ldn "$f" | { read -r mode _ _ group _; case $mode in *+) false;; ` + // + is an ACL
+		`?????w*) ! grep ^Groups "$5" | grep -qw "$group";; esac; } || continue; ` +
+		`[ -f "$f" ] || [ "$f" = . ] || [ -e "$f/db.opt" ] && echo "$f"; done | head -n 5`
 	if r.process.pid == "" {
 		return nil
 	}
 	status := r.process.file("status")
-	uid := r.grep(ctx, "^Uid", status).number(status, "Uid:")
+	ids := r.grep(ctx, "^[UG]id", status)
+	uid, gid := ids.number(status, "Uid:"), ids.number(status, "Gid:")
 	if uid.V == 0 || !isPlainPath(r.server.DataDir) {
 		return nil
 	}
-	for line := range strings.Lines(r.script(ctx, script, r.server.DataDir, uid.Text(), r.process.file("cwd"))) {
+	found := r.script(ctx, script, r.server.DataDir, uid.Text(), r.process.file("cwd"), gid.Text(), status)
+	for line := range strings.Lines(found) {
 		names = append(names, model.Printable(path.Join(r.server.DataDir, strings.TrimSpace(line)), 200))
 	}
 	return names
+}
+
+// Lacks reports whether the server's host is known not to have a file. Call Limits first.
+func (r *Reader) Lacks(ctx context.Context, file string) bool {
+	if r.process.pid == "" || !isPlainPath(file) {
+		return false
+	}
+	// The server may have a root of its own, and a directory that the login cannot enter proves nothing.
+	const script = `[ -e "$2$1" ] || ls -dL "$1" 2>&1 >/dev/null`
+	return strings.Contains(r.script(ctx, script, file, r.process.file("root")), "No such file")
 }

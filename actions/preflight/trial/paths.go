@@ -13,73 +13,29 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/server/optionpaths"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// use is what the server does with a path.
-type use int
-
-const (
-	readsFile use = iota
-	writesIn
-	createsFile
-)
-
-// serverPaths are the server's options that end a start if their path cannot be used.
-var serverPaths = []struct {
-	option string
-	use    use
-}{
-	{"tmpdir", writesIn},
-	{"innodb_data_home_dir", writesIn},
-	{"innodb_log_group_home_dir", writesIn},
-	{"wsrep_data_home_dir", writesIn},
-	{"socket", createsFile},
-	{"pid_file", createsFile},
-	{"log_bin", createsFile},
-	{"log_bin_index", createsFile},
-	{"init_file", readsFile},
-	{"ssl_ca", readsFile},
-	{"ssl_cert", readsFile},
-	{"ssl_key", readsFile},
-}
-
-// providerPaths are the same for the provider.
-var providerPaths = map[string]use{
-	"base_dir": writesIn, "gcache.dir": writesIn, "gcache.name": createsFile,
-	"socket.ssl_ca": readsFile, "socket.ssl_cert": readsFile, "socket.ssl_key": readsFile, "socket.ssl_password_file": readsFile,
-}
-
 func (t *trial) paths(ctx context.Context) {
 	t.dataFiles(ctx)
-	tls, _ := model.ParseBool(t.values["ssl"])
-	if _, mariadb := t.values["wsrep_on"]; !mariadb {
-		// MySQL makes missing certificates, or goes on without TLS.
-		tls = false
-		if t.values["ssl_cert"] != "" {
-			t.Unchecked = append(t.Unchecked, "the files of ssl_ca, ssl_cert and ssl_key: only MariaDB is known to exit without them")
-		}
+	if _, mariadb := t.values["wsrep_on"]; !mariadb && t.values["ssl_cert"] != "" {
+		const text = "the files of ssl_ca, ssl_cert and ssl_key: only MariaDB is known to exit without them"
+		t.Unchecked = append(t.Unchecked, text)
 	}
-	for _, p := range serverPaths {
-		value := t.values[p.option]
-		switch {
-		case strings.HasPrefix(p.option, "ssl_") && !tls:
-			continue
-		case p.option == "tmpdir":
-			value, _, _ = strings.Cut(value, ":") // the start uses the first
-		}
-		t.path(ctx, p.option, value, p.use)
+	for _, p := range optionpaths.OfServer(t.values) {
+		t.path(ctx, p.Option, p.Value, p.Use)
 	}
 	text := t.values["wsrep_provider_options"]
 	options, _ := Parse(text)
 	for _, o := range Final(options) {
-		how, isPath := providerPaths[o.Name]
+		how, isPath := optionpaths.OfProvider[o.Name]
 		switch {
 		case !isPath:
-		case how == readsFile && switchedOff(text, "socket.ssl"):
+		case how == optionpaths.ReadsFile && switchedOff(text, "socket.ssl"):
 			t.unusedKey(ctx, o)
-		case how != readsFile || !t.ProviderTried: // otherwise the library has read the certificates itself
+		case how != optionpaths.ReadsFile || !t.ProviderTried: // or the library has read the certificates
 			t.path(ctx, o.Name, o.Value, how)
 		}
 	}
@@ -89,7 +45,7 @@ func (t *trial) paths(ctx context.Context) {
 func (t *trial) unusedKey(ctx context.Context, o Option) {
 	before := len(t.Faults)
 	if o.Name == "socket.ssl_key" {
-		t.path(ctx, o.Name, o.Value, readsFile)
+		t.path(ctx, o.Name, o.Value, optionpaths.ReadsFile)
 	}
 	if len(t.Faults) > before {
 		t.Faults[before].OnlyJoining = true
@@ -128,19 +84,14 @@ func switchedOff(providerOptions, name string) bool {
 	return known && !on
 }
 
-func (t *trial) path(ctx context.Context, option, value string, how use) {
-	path, need := t.absolute(value), write
+func (t *trial) path(ctx context.Context, option, value string, how optionpaths.Use) {
+	path, need := how.Needs(t.absolute(value)), write
 	switch {
-	case path == "", how == createsFile && strings.HasPrefix(value, "@"): // an abstract socket
+	case path == "", how == optionpaths.CreatesFile && strings.HasPrefix(value, "@"): // an abstract socket
 		return
-	case how == readsFile:
+	case how == optionpaths.ReadsFile:
 		need = read
-	case how == createsFile:
-		path = filepath.Dir(path)
-	}
-	// Service units make their directories there at each start.
-	volatile := strings.HasPrefix(path, "/run/") || strings.HasPrefix(path, "/var/run/")
-	if need == write && (volatile || path == t.dataDir) {
+	case path == t.dataDir:
 		return
 	}
 	if why := t.account.obstacle(ctx, path, need); why != "" {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/optionpaths"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -155,13 +156,13 @@ func (t *trial) confine(options []Option) []Option {
 	out := make([]Option, 0, 2+len(options))
 	out = append(out, Option{"gcache.size", "1M"}, Option{"gmcast.listen_addr", onLoopback("tcp://")})
 	for _, o := range options {
-		how, isPath := providerPaths[o.Name]
+		how, isPath := optionpaths.OfProvider[o.Name]
 		switch {
 		case slices.Contains(outward, o.Name), o.Name == "gcache.size" && validSize.MatchString(o.Value):
 			continue
 		case o.Name == "gmcast.listen_addr":
 			o.Value = onLoopback(o.Value)
-		case isPath && how == readsFile:
+		case isPath && how == optionpaths.ReadsFile:
 			o.Value = t.absolute(o.Value)
 		}
 		out = append(out, o)

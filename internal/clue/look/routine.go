@@ -2,6 +2,7 @@ package look
 
 import (
 	"context"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/internal/server/optionpaths"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,21 +30,50 @@ func (l *Looker) Routine(ctx context.Context, s *model.Snapshot, n *model.Node) 
 	before := n.Found.Routine
 	now, slow := clue.Routine{Slow: before.Slow}, slowIsDue(s, n)
 	var all safe.Group
+	var next *preflight.Facts
 	if slow {
 		now.Slow = clue.Slow{At: s.At}
-		all.Go(func() { l.askServer(ctx, s, n, &now.Slow) })
+		all.Go(func() {
+			next = l.readNextStart(ctx, s, n) // first, so that the connection is short
+			l.askServer(ctx, s, n, next, &now.Slow)
+		})
 	}
 	name, _ := l.Hosts.Of(n)
-	if reader, err := resources.Open(ctx, l.Hosts.Transport, name); err == nil { // or else a blind spot says so
-		defer reader.Close()
-		now.Host = reader.Limits(ctx, resources.ServerOf(n, s.At), directories(n))
-		clue.Follow(now.Host, before.Host, s.At)
-		if slow {
-			now.Slow.Unwritable = reader.Unwritable(ctx)
-		}
+	reader, err := resources.Open(ctx, l.Hosts.Transport, name)
+	if err != nil { // a blind spot says so
+		all.Wait()
+		return now
+	}
+	defer reader.Close()
+	now.Host = reader.Limits(ctx, resources.ServerOf(n, s.At), directories(n))
+	clue.Follow(now.Host, before.Host, s.At)
+	if slow {
+		now.Slow.Unwritable = reader.Unwritable(ctx)
 	}
 	all.Wait()
+	if next != nil {
+		now.Slow.Faults = append(now.Slow.Faults, missingPaths(ctx, reader, next.Options.Value.Values)...)
+	}
 	return now
+}
+
+func missingPaths(ctx context.Context, reader *resources.Reader, values map[string]string) (faults []clue.Start) {
+	all, provider := optionpaths.OfServer(values), model.ProviderOptions(values["wsrep_provider_options"])
+	tls, set := model.ParseBool(provider["socket.ssl"])
+	for _, name := range slices.Sorted(maps.Keys(optionpaths.OfProvider)) {
+		if use := optionpaths.OfProvider[name]; use != optionpaths.ReadsFile || tls || !set {
+			all = append(all, optionpaths.Path{Option: name, Value: provider[name], Use: use})
+		}
+	}
+	for _, p := range all {
+		if file := p.Use.Needs(p.Value); file != "" && !host.IsNoDataDir(p.Value) && reader.Lacks(ctx, file) {
+			faults = append(faults, clue.Start{
+				Text: "would not rejoin after a restart: " + p.Option + " needs " + file + ", which does not exist",
+				Do:   []string{"Create it, or correct " + p.Option + " in the option files."},
+			})
+		}
+	}
+	return faults
 }
 
 // slowIsDue spares a server that has no connection or time to give.
@@ -58,8 +89,9 @@ func slowIsDue(s *model.Snapshot, n *model.Node) bool {
 		})
 }
 
-func (l *Looker) askServer(ctx context.Context, s *model.Snapshot, n *model.Node, slow *clue.Slow) {
-	next := l.readNextStart(ctx, s, n) // first, so that the connection is short
+func (l *Looker) askServer(
+	ctx context.Context, s *model.Snapshot, n *model.Node, next *preflight.Facts, slow *clue.Slow,
+) {
 	session, err := ask.Dial(ctx, l.Driver, n.Address, model.Num{})
 	if err != nil {
 		slow.Unread = true

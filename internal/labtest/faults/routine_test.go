@@ -21,14 +21,15 @@ import (
 func TestTheWarningComesBeforeTheHarm(t *testing.T) {
 	c := startOnSmallDisks(t)
 	n := c.Node(1)
-	scene.Exec(t, n, "CREATE DATABASE d", "CREATE USER app WITH MAX_USER_CONNECTIONS 20")
+	scene.Exec(t, n, "CREATE DATABASE d", "CREATE USER app WITH MAX_USER_CONNECTIONS 20",
+		"CREATE TABLE d.witness (id SERIAL PRIMARY KEY)")
 	for _, fault := range latentFaults {
 		t.Run(fault.name, func(t *testing.T) {
 			cure := fault.stage(t, n)
 			if got := warnings(t, c); !slices.Equal(got, []string{fault.rule}) {
 				t.Errorf("with the fault: %q", got)
 			}
-			scene.Exec(t, n, "CREATE OR REPLACE TABLE d.witness (id INT PRIMARY KEY)", "INSERT INTO d.witness VALUES (1)")
+			scene.Exec(t, n, "INSERT INTO d.witness VALUES (NULL)")
 			cure()
 			if got := warnings(t, c); got != nil {
 				t.Errorf("after the cure: %q", got)
@@ -74,17 +75,26 @@ var latentFaults = []struct {
 	{"tmpdir", "running-out", byShrinking("tmpdir", "size")},
 	{"time zones", "time-zones-differ", bySQL("SET GLOBAL time_zone = SYSTEM", "SET GLOBAL time_zone = '+04:17'")},
 	{"a typing error", "restart-fails", byOptions("innodb_bufer_pool_size = 1G")},
+	{"one in an option of Galera", "restart-fails", byOptions("wsrep_provider_options = gcache.sise=64M")},
+	{"one in the SST method", "restart-fails", byOptions("wsrep_sst_method = rsnyc")},
+	{"a missing directory", "restart-fails", byOptions("log_bin = /srv/gone/bin")},
+	{"a missing certificate", "restart-fails", byOptions("ssl_cert = /srv/gone.pem")},
 	{"no SST account", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = gone:x")},
 	{"an old SST password", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = lab:old")},
-	{"a schema of root's", "unwritable", func(t *testing.T, n *cluster.Node) func() {
+	{"a schema of root's", "unwritable", byOwner("/d")},
+	{"a table of root's", "unwritable", byOwner("/d/witness.ibd")},
+}
+
+func byOwner(file string) latentFault {
+	return func(t *testing.T, n *cluster.Node) func() {
 		if os.Geteuid() != 0 {
 			t.Skip("it needs root")
 		}
-		program.Must(t, os.Chown(n.DataDir+"/d", 0, -1))
+		program.Must(t, os.Chown(n.DataDir+file, 0, 0))
 		return func() {
-			program.Must(t, exec.CommandContext(t.Context(), "chown", "--reference", n.DataDir, n.DataDir+"/d").Run())
+			program.Must(t, exec.CommandContext(t.Context(), "chown", "--reference", n.DataDir, n.DataDir+file).Run())
 		}
-	}},
+	}
 }
 
 // startOnSmallDisks gives the first node file systems of its own, where that is allowed.

@@ -1,0 +1,80 @@
+// Package optionpaths knows the files and directories that a server's options name, and without which it does not start.
+package optionpaths
+
+import (
+	"path"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Use is what the server does with a path.
+type Use int
+
+// The uses.
+const (
+	ReadsFile Use = iota
+	WritesIn
+	CreatesFile
+)
+
+// serverPaths are the server's options that end a start if their path cannot be used.
+var serverPaths = []struct {
+	option string
+	use    Use
+}{
+	{"tmpdir", WritesIn},
+	{"innodb_data_home_dir", WritesIn},
+	{"innodb_log_group_home_dir", WritesIn},
+	{"wsrep_data_home_dir", WritesIn},
+	{"socket", CreatesFile},
+	{"pid_file", CreatesFile},
+	{"log_bin", CreatesFile},
+	{"log_bin_index", CreatesFile},
+	{"init_file", ReadsFile},
+	{"ssl_ca", ReadsFile},
+	{"ssl_cert", ReadsFile},
+	{"ssl_key", ReadsFile},
+}
+
+// OfProvider are the same for the provider.
+var OfProvider = map[string]Use{
+	"base_dir": WritesIn, "gcache.dir": WritesIn, "gcache.name": CreatesFile,
+	"socket.ssl_ca": ReadsFile, "socket.ssl_cert": ReadsFile, "socket.ssl_key": ReadsFile,
+	"socket.ssl_password_file": ReadsFile,
+}
+
+// Path is the value of one such option.
+type Path struct {
+	Option, Value string
+	Use           Use
+}
+
+// OfServer returns those among the server's own options.
+func OfServer(values map[string]string) (all []Path) {
+	tls, _ := model.ParseBool(values["ssl"])
+	_, mariadb := values["wsrep_on"] // MySQL makes missing certificates, or goes on without TLS
+	for _, p := range serverPaths {
+		value := values[p.option]
+		if p.option == "tmpdir" {
+			value, _, _ = strings.Cut(value, ":") // the start uses the first
+		}
+		if !strings.HasPrefix(p.option, "ssl_") || (tls && mariadb) {
+			all = append(all, Path{p.option, value, p.use})
+		}
+	}
+	return all
+}
+
+// Needs returns what must exist before a start, for an absolute path; "" if nothing must.
+func (u Use) Needs(file string) string {
+	if u == CreatesFile {
+		file = path.Dir(file)
+	}
+	// Service units make their directories there at each start.
+	volatile := strings.HasPrefix(file, "/run/") || strings.HasPrefix(file, "/var/run/")
+	if !path.IsAbs(file) || (volatile && u != ReadsFile) {
+		return ""
+	}
+	return file
+}
