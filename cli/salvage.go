@@ -95,7 +95,7 @@ func (a *app) writeSalvage(saved *salvage.Saved, o *salvageOptions) error {
 		Plan: study.NewPlan(rules, o.despiteGaps), Private: a.private(),
 	}
 	if !result.Private && !saved.MySQL {
-		result.Proposal = study.Propose(o.despiteGaps)
+		result.Proposal = study.Propose(o.despiteGaps, rules...)
 	}
 	if err := result.Write(); err != nil {
 		return usage("%w; name a new folder with --output", err)

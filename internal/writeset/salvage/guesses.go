@@ -18,7 +18,7 @@ const (
 	notCounter   = "if no numbers are drawn from it: it is taken for a counter"
 	notOwner     = "if a new row does not replace a deleted one with the same value here"
 	notReference = "if it is no id: it equals that of a row which the other side removed"
-	notRequest   = "if the other writes of the same connection are of use without these rows"
+	notRequest   = "if the rest of their request, and the rows they refer to, are of use without them"
 	notReplaced  = "if a row may be deleted without the new one that has its key"
 )
 

@@ -25,6 +25,13 @@ func TestEachGuessIsAskedAboutAndItsLineOverridesIt(t *testing.T) {
 			s.lost(2, "+invoice 7001")
 			s.kept(1, "=counter a,7000>a,7005")
 		}, "conflict depends", "conflict ok"},
+		`separate.line = ["*"]`: {func(s *story) {
+			s.lost(1, "+orders 5001,0,ann")
+			s.lost(2, "+line 9001,5001,a")
+			s.lost(3, "+line 9002,5001,b")
+			s.kept(1, "+line 9002,6,b")
+			s.Tables[1].Columns[0].Extra = "" // so that no new id can help
+		}, "depends depends conflict", "ok ok conflict"},
 		`ignore.orders = ["buyer"]`: {func(s *story) {
 			s.lost(1, "+orders 5001,3002,ann")
 			s.kept(1, "-customer 3002,b")
@@ -38,6 +45,10 @@ func TestEachGuessIsAskedAboutAndItsLineOverridesIt(t *testing.T) {
 		p, asked := NewStudy(&s.Saved).Propose(false), false
 		for r, open := range p.open {
 			asked = asked || slices.ContainsFunc(open, func(s selector) bool { return r.key()+" = ["+r.entry(s)+"]" == line })
+		}
+		given := s.plan(t, line)
+		if again := given.Propose(false, given.rules...); reasons(again.plan) != c.after {
+			t.Errorf("%s is not kept:\n%s", line, written(again.Write))
 		}
 		if !asked {
 			t.Errorf("%s is no question:\n%s", line, written(p.Write))

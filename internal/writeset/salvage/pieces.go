@@ -113,8 +113,12 @@ func (p *Plan) linkParents(g graph, rows []*row) {
 		later := l.child.entry.run.isRequestAfter(l.parent.entry.run)
 		shared := len(builders[l.parent]) >= several || p.hasParentInRun(l.child) || p.commutes(l.child)
 		g.need(l.child.entry, l.parent.entry)
-		if !later || !shared {
-			g.need(l.parent.entry, l.child.entry)
+		if (later && shared) || p.rules.has(separate, l.child, nil) {
+			continue
+		}
+		g.need(l.parent.entry, l.child.entry)
+		if l.parent.entry.run != l.child.entry.run {
+			p.guesses = append(p.guesses, assumption{separate, selector{table: l.child.table}, notRequest, l.parent.entry})
 		}
 	}
 }

@@ -30,6 +30,7 @@ type Proposal struct {
 	growth   map[*Definition]int // in rows, on the losing side
 	referred map[*Definition]bool
 	plan     *Plan // with the rules
+	answered bool  // those are the person's
 }
 
 // note is the key of what is said beside an entry.
@@ -38,9 +39,13 @@ type note struct {
 	selector
 }
 
-// Propose changes nothing: a rule applies only if the person passes it.
-func (s *Study) Propose(despiteGaps bool) *Proposal {
+// Propose changes nothing: a rule applies only if the person passes it. Rules that the person has given are
+// kept, and only questions are added to them.
+func (s *Study) Propose(despiteGaps bool, given ...*rule) *Proposal {
 	p := &Proposal{Study: s, open: map[*rule][]selector{}, notes: map[note]string{}}
+	for _, r := range given {
+		p.rule(r.action, r.table, r.targets...).selectors, p.answered = slices.Clone(r.selectors), true
+	}
 	p.survey()
 	p.proposeForHotRows()
 	plan := s.NewPlan(p.Rules, true)
@@ -138,7 +143,7 @@ func (p *Proposal) survey() {
 
 func (p *Proposal) rule(a action, d *Definition, targets ...*Column) *rule {
 	i := slices.IndexFunc(p.Rules, func(r *rule) bool {
-		return r.action == a && r.table == d && slices.Equal(r.targets, targets)
+		return r.action == a && (r.table == d || targets != nil) && slices.Equal(r.targets, targets)
 	})
 	if i < 0 {
 		i, p.Rules = len(p.Rules), append(p.Rules, &rule{action: a, table: d, targets: targets})
@@ -147,7 +152,9 @@ func (p *Proposal) rule(a action, d *Definition, targets ...*Column) *rule {
 }
 
 func (p *Proposal) choose(a action, d *Definition, s selector, targets ...*Column) {
-	if !s.table.guessed {
+	if p.answered {
+		p.ask(a, d, s, "your file does not have this", targets...)
+	} else if !s.table.guessed {
 		r := p.rule(a, d, targets...)
 		r.selectors = lists.AppendNew(r.selectors, s)
 	}

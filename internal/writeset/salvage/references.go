@@ -206,7 +206,13 @@ func (s *Study) compareFits(at place, a, b *tally) int {
 		}
 		return 0
 	}
-	return cmp.Or(cmp.Compare(share(b), share(a)), compareTallies(a, b))
+	named := func(t *tally) int {
+		if s.namedTarget(at) == t.column || strings.EqualFold(at.kind, t.column.table.Table) {
+			return 1
+		}
+		return 0
+	}
+	return cmp.Or(cmp.Compare(share(b), share(a)), named(b)-named(a), compareTallies(a, b))
 }
 
 func (s *Study) listCandidates(at place) string {

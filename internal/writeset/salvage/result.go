@@ -102,7 +102,7 @@ func (r *Result) advice(causes []Cause, restored int) (lines []string) {
 			"Review %[2]s, and run this again with --rules %[2]s and a new --output.",
 			100*withRules/len(r.Plan.lost.entries), r.path("rules.toml")))
 	}
-	if r.Proposal != nil && r.Proposal.plan.held() > 0 && r.Plan.rules == nil && r.Proposal.questions() > 0 {
+	if r.Proposal != nil && r.Proposal.plan.held() > 0 && r.Proposal.questions() > 0 {
 		lines = append(lines, r.path("rules.toml")+" has "+phrase.Count(r.Proposal.questions(), "open question")+
 			". Each answer may bring more back.")
 	}
