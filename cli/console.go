@@ -209,11 +209,8 @@ func demoAudit(dir string) *actions.Audit {
 
 // needTerminal returns an error unless the terminal can show the console.
 func (a *app) needTerminal() error {
-	if !a.onTerminal() {
-		return usage("the console needs a terminal; without one use galeratop check, or galeratop record")
-	}
-	if os.Getenv("TERM") == "dumb" {
-		return usage("TERM=dumb cannot show the console; use galeratop check, or galeratop record")
+	if err := charset.Unfit(a.onTerminal()); err != nil {
+		return usage("%w", err)
 	}
 	return nil
 }

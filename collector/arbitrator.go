@@ -35,8 +35,6 @@ type greeting struct {
 
 // handshake connects to a group port and only reads, which leaves no trace on the member.
 func (c *Collector) handshake(ctx context.Context, place string) (g greeting) {
-	ctx, cancel := context.WithTimeout(ctx, greetingTimeout)
-	defer cancel()
 	conn, err := c.options.Tunnel.Dial(ctx, "tcp", place)
 	if err != nil {
 		g.refused = errors.Is(err, syscall.ECONNREFUSED)
@@ -83,12 +81,12 @@ func (a *assembler) probeArbitrators(now time.Time) {
 			a.pendingProbes++
 		}
 		n.probed = now
-		a.background(func(ctx context.Context) func() {
-			var g greeting
-			_ = a.failures.try("arbitrators", func() { g = a.c.handshake(ctx, place) })
-			g.node, g.first = n, first
-			return func() { a.handleGreeting(g) }
-		})
+		var g greeting
+		a.background("arbitrators", greetingTimeout, func(ctx context.Context) { g = a.c.handshake(ctx, place) },
+			func(error) {
+				g.node, g.first = n, first
+				a.handleGreeting(g)
+			})
 	}
 }
 

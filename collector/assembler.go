@@ -50,7 +50,7 @@ type assembler struct {
 	followed      time.Time // when followLeads last ran
 	hosts         map[string]lookup
 	callbacks     chan func() // results of background work, to run on this goroutine
-	errands       []work      // that start once the snapshot is complete
+	errands       []func()    // that start once the snapshot is complete
 	garbds        []string    // group addresses of arbitrators
 	ignored       []string    // addresses of servers that do not belong here
 	pendingProbes int         // first-time probes of arbitrators and hosts in flight

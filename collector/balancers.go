@@ -48,14 +48,10 @@ func (a *assembler) pollBalancers(now time.Time) {
 			continue
 		}
 		w.polling = now
-		a.background(func(ctx context.Context) func() {
-			ctx, cancel := context.WithTimeout(ctx, balancerTimeout)
-			defer cancel()
-			var reading balancer.Reading
-			var err error
-			bug := a.failures.try("load balancers", func() { reading, err = w.client.Read(ctx) })
-			return func() { w.record(reading, cmp.Or(bug, err), time.Now()) }
-		})
+		var reading balancer.Reading
+		var err error
+		a.background("load balancers", balancerTimeout, func(ctx context.Context) { reading, err = w.client.Read(ctx) },
+			func(bug error) { w.record(reading, cmp.Or(bug, err), time.Now()) })
 	}
 }
 

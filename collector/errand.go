@@ -24,30 +24,30 @@ type work func(context.Context) (take func())
 // send has work done as soon as the next snapshot is complete, so that it may read that snapshot and its nodes.
 func (a *assembler) send(what string, e *errand, now time.Time, timeout time.Duration, read work) {
 	e.busy, e.began = true, now
-	a.errands = append(a.errands, func(ctx context.Context) func() {
-		ctx, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
+	a.errands = append(a.errands, func() {
 		take := func() { e.due = time.Now().Add(retryAfterPanic) }
-		_ = a.failures.try(what, func() { take = read(ctx) })
-		return func() {
+		a.background(what, timeout, func(ctx context.Context) { take = read(ctx) }, func(error) {
 			e.busy, e.answered = false, true
 			take()
-		}
+		})
 	})
 }
 
 func (a *assembler) startErrands() {
-	for _, read := range a.errands {
-		a.background(read)
+	for _, start := range a.errands {
+		start()
 	}
 	a.errands = nil
 }
 
-// background runs slow work at once.
-func (a *assembler) background(read work) {
+// background starts a read at once. take then runs on the assembler's goroutine, with the read's panic, if any.
+func (a *assembler) background(what string, timeout time.Duration, read func(context.Context), take func(bug error)) {
 	a.spawn(func(ctx context.Context) {
+		limited, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		bug := a.failures.try(what, func() { read(limited) })
 		select {
-		case a.callbacks <- read(ctx):
+		case a.callbacks <- func() { take(bug) }:
 		case <-ctx.Done():
 		}
 	})

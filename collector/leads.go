@@ -289,18 +289,17 @@ func (a *assembler) resolve(host string) (addresses []string, known bool) {
 }
 
 func (a *assembler) startLookup(host string) {
-	a.background(func(ctx context.Context) func() {
-		ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
-		defer cancel()
+	found := lookup{unanswered: true}
+	a.background("host names", lookupTimeout, func(ctx context.Context) {
 		ips, err := a.c.options.Resolve(ctx, "ip", host)
-		found := make([]string, len(ips))
-		for i, ip := range ips {
-			found[i] = ip.Unmap().String()
+		for _, ip := range ips {
+			found.addresses = append(found.addresses, ip.Unmap().String())
 		}
-		return func() {
-			a.hosts[host] = lookup{addresses: found, at: time.Now(), unanswered: ask.LookupFailed(err)}
-			a.followLeads(time.Now())
-		}
+		found.unanswered = ask.LookupFailed(err)
+	}, func(error) {
+		found.at = time.Now()
+		a.hosts[host] = found
+		a.followLeads(found.at)
 	})
 }
 

@@ -3,7 +3,6 @@ package ui
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/signal"
 	"runtime"
@@ -11,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/internal/terminal/sequences"
 	"github.com/galeratop/galeratop/ui/console"
 
@@ -119,11 +119,8 @@ func contextError(ctx context.Context) error {
 
 // terminal checks that the terminal can show the console, and cancels ctx on a signal or a failed read or write.
 func terminal(ctx context.Context, cancel context.CancelCauseFunc, options *[]tea.ProgramOption) (restore func(), err error) {
-	if !term.IsTerminal(os.Stdout.Fd()) {
-		return nil, errors.New("the console needs a terminal; without one use galeratop check or galeratop record")
-	}
-	if t := os.Getenv("TERM"); t == "dumb" || t == "" {
-		return nil, fmt.Errorf("TERM=%s cannot show the console; galeratop check gives a verdict in one line", t)
+	if err := charset.Unfit(term.IsTerminal(os.Stdout.Fd())); err != nil {
+		return nil, err
 	}
 	lost := func() { cancel(ErrTerminalLost) }
 	*options = append(*options, tea.WithOutput(&tty{os.Stdout, lost}))

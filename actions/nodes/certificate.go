@@ -17,6 +17,8 @@ func CertificatesLast(c *Case) actions.Check {
 }
 
 // CertificatesValid requires that no member's certificate keeps a node from joining now.
+//
+// Deprecated: The plans check that themselves.
 func CertificatesValid(c *Case) actions.Check { return certificatesValid(c, c.At, "has expired") }
 
 func certificatesValid(c *Case, at time.Time, ended string) actions.Check {

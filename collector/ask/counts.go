@@ -151,6 +151,8 @@ type countsMemory struct {
 
 // AskStatus reads the status, and the counters if they are due. The sample gets the newest counts either way. It gets
 // the usage along with the counters.
+//
+// Deprecated: Use AskStatusWith.
 func (s *Session) AskStatus(ctx context.Context, sample *model.Sample) error {
 	return s.AskStatusWith(ctx, sample, 0)
 }

@@ -13,6 +13,8 @@ import (
 const HugeRows = 100_000
 
 // DescribeThread returns a one-line summary of a thread, ending with its statement.
+//
+// Deprecated: Use DraftThread.
 func DescribeThread(p *model.Process) string { return mark.Plain(DraftThread(p)) }
 
 // DraftThread is DescribeThread for a finding; see package mark.

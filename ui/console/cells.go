@@ -49,6 +49,8 @@ func (e *Env) Plain(name, value string) draw.Fact {
 }
 
 // Quantity makes a fact from a number, coloured above its thresholds.
+//
+// Deprecated: Use Number.
 func (e *Env) Quantity(name, text string, v model.Real, warn, crit float64) draw.Fact {
 	value, st := e.Number(text, v, warn, crit)
 	if v.Known && st == e.St.Dim {

@@ -97,6 +97,8 @@ func (e *Env) LongHistory(node string, m metrics.Metric, columns int) ([]model.R
 func (e *Env) SpanLabel() string { return strconv.Itoa(int(e.Span/time.Hour)) + "h" }
 
 // LongBars sums LongHistory over all nodes, or takes the maximum if most is set.
+//
+// Deprecated: Use LongHistory.
 func (e *Env) LongBars(m metrics.Metric, columns int, most bool) (out []model.Real) {
 	for _, n := range e.Snap.Nodes {
 		points, _ := e.LongHistory(n.ID, m, columns)
@@ -111,6 +113,8 @@ func (e *Env) LongBars(m metrics.Metric, columns int, most bool) (out []model.Re
 }
 
 // TicksPerColumn returns how many whole ticks a column needs for Bars to cover the span of a Plot.
+//
+// Deprecated: No pane draws such bars.
 func (e *Env) TicksPerColumn(columns int) int {
 	return max(1, (e.plotTicks()+columns-1)/max(1, columns))
 }

@@ -31,6 +31,8 @@ func (p *Page) sentence(st draw.Style, text string, width int) draw.Block {
 }
 
 // Beside puts two blocks of lines side by side; the left one is as wide as given.
+//
+// Deprecated: Use Page.Columns.
 func Beside(e *Env, a, b []string, left, width int) []string {
 	first := e.Place(left, max(1, len(a)), draw.Drawn(a...))
 	return e.Fit(e.Place(width, 0, e.Row(draw.ColumnGap, first, draw.Drawn(b...))).Lines(), width, max(len(a), len(b)))
@@ -52,6 +54,8 @@ func (e *Env) Evidence(f *model.Finding, width int, spaced bool) []string {
 }
 
 // BulletSection renders a titled bullet list, or nothing if texts is empty.
+//
+// Deprecated: Use Page.List.
 func (e *Env) BulletSection(title string, texts []string, width int, spaced bool) []string {
 	return e.PlanPage(width, spaced).List(title, e.St.Text, texts...).Lines()
 }

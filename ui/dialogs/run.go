@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	tea "charm.land/bubbletea/v2"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/variables"
 	"github.com/galeratop/galeratop/model"
@@ -104,6 +105,8 @@ func (m *RunMode) output(e *console.Env, p *console.Page, height int) {
 }
 
 // StepLines renders each step with its progress.
+//
+// Deprecated: Use Progress.
 func (m *RunMode) StepLines(e *console.Env, width int) []string {
 	return m.steps(e, e.PlanPage(width, false)).Lines()
 }

@@ -151,6 +151,8 @@ func (k Kit) Place(width, height int, b Block) Block {
 }
 
 // Centre is like Place, but a smaller block stands in the middle.
+//
+// Deprecated: Use Place.
 func (k Kit) Centre(width, height int, b Block) Block {
 	return k.place(layoutCentre, lipgloss.Center, width, height, b)
 }

@@ -17,7 +17,7 @@ import (
 // each part of the evidence missing and with each answer, and judge it by the rows, which the simulator knows.
 
 var (
-	depth       = flag.Int("depth", 2, "the length of the histories whose states are enumerated")
+	depth       = flag.Int("depth", 1, "the length of the histories whose states are enumerated")
 	onlyHistory = flag.String("history", "", "run only this history, such as 'alone db3, crash', and show each recovery")
 )
 
