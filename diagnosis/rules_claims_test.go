@@ -53,11 +53,11 @@ func TestNoRebuildIsAdvisedAtTheEndOfAnSST(t *testing.T) {
 		"new files": {time.Second, 30, false}, "old files": {time.Second, 90_000, true},
 		"it stays on record": {time.Minute, 90, true},
 	} {
-		kept, lost := modeltest.Synced("db1", "db1", "db2"), modeltest.Synced("db2", "db1", "db2")
+		kept, lost := modeltest.Synced("db1", "db1", "db9"), modeltest.Synced("db9", "db1", "db9")
 		lost.Since, lost.Sample.Slow.Files = modeltest.Noon.Add(-c.answers), &model.Files{Age: model.N(c.filesAge)}
 		sides := []model.PartedSide{{Nodes: []string{kept.ID}}, {Nodes: []string{lost.ID}, GivenUp: true}}
 		parting := model.Parting{Since: modeltest.Noon.Add(-time.Hour), Sides: sides}
-		parting.Proof = []model.Evidence{{Node: "db2", Variable: "error log", Value: "Primary alone"}}
+		parting.Proof = []model.Evidence{{Node: "db9", Variable: "error log", Value: "Primary alone"}}
 		f := findingOf(diagnoseParted(1, parting, kept, lost), "apart")
 		if f == nil || f.Level != model.LevelCritical || (len(f.Do) > 1) != c.rebuild {
 			t.Errorf("%s: %+v", name, f)
