@@ -40,7 +40,9 @@ func (a *app) quietCollector(t *config.Target) *collector.Collector {
 }
 
 // membersWithHosts finds the nodes and their variables, for a command that fetches files from their hosts.
-func (a *app) membersWithHosts(ctx context.Context, t *config.Target, files string) (*actions.Hosts, *model.Snapshot, error) {
+func (a *app) membersWithHosts(
+	ctx context.Context, t *config.Target, files string,
+) (*actions.Hosts, *model.Snapshot, error) {
 	hosts := hostsOf(t)
 	if !hosts.Known() {
 		const text = "%s has no host_command, so its %s cannot be fetched: add --ssh, or name copies of them"

@@ -31,7 +31,8 @@ type planner interface {
 // askRead asks to read hosts.
 func askRead(nodes []*node, means string) *steps.Move {
 	return &steps.Move{
-		Kind: steps.Ask, Title: "Read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes), Found: rowsOf(nodes), Means: means,
+		Kind: steps.Ask, Title: "Read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes),
+		Found: rowsOf(nodes), Means: means,
 		Agreed:   true,
 		Will:     []string{"files and processes are read; nothing is changed"},
 		Question: &steps.Question{Need: steps.NeedRead, Nodes: ids(nodes), Text: "read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes)},
@@ -46,7 +47,8 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	}
 	title := "Recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
 	if w.Session.ReadOnly {
-		return refuse(actions.CodeReadOnly, title, "this console is read-only: it cannot run a server, not even briefly", nodes)
+		return refuse(actions.CodeReadOnly, title, "this console is read-only: it cannot run a server, not even briefly",
+			nodes)
 	}
 	word := "y"
 	if w.Session.Production {
@@ -71,7 +73,8 @@ func (a *reach) askDead(n *node, found []*node, means, risk string) *steps.Move 
 	}
 	words := n.deadWords
 	m := &steps.Move{
-		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " permanently lost?", Found: rowsOf(found), Means: means,
+		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " permanently lost?",
+		Found: rowsOf(found), Means: means,
 		Will: []string{
 			"restore access to its host, or start it, and press Enter to check again",
 			"or, if you know that its server is stopped and will stay stopped, type: " + words,

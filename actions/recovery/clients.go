@@ -102,7 +102,8 @@ func (l *balancing) giveBack(n *node, next *steps.Move) *steps.Move {
 		return nil
 	}
 	m := steps.Move{
-		Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to catch up", Found: rowsOf(l.members),
+		Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to catch up",
+		Found: rowsOf(l.members),
 		Means: "The recovery took it out at the load balancers.",
 	}
 	switch p := l.plan(o); {

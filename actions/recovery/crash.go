@@ -161,7 +161,10 @@ func (cr *crash) waitIsPointless(n *node) bool {
 	if n.wasOutvoted() || (n.startedByOther && noSavedView) {
 		return true
 	}
-	return n.stopping() && n.ignoredStop || cr.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || slices.ContainsFunc(cr.members, func(o *node) bool { return o.dead })
+	if n.stopping() && n.ignoredStop {
+		return true
+	}
+	return cr.agreed(steps.Order{Node: n.ID, Action: service.Stop}) || len(cr.deadIDs()) > 0
 }
 
 // findPositions requires the position of every stopped node.
@@ -177,7 +180,8 @@ func (cr *crash) findPositions() *steps.Move {
 			m.Node = n.ID
 			return orWithout(n, m)
 		case p.unknown != "":
-			m := cr.reach.askDead(n, []*node{n}, "The position of "+n.Name+" is unknown: "+p.unknown+". It may be the most advanced node.",
+			m := cr.reach.askDead(n, []*node{n},
+				"The position of "+n.Name+" is unknown: "+p.unknown+". It may be the most advanced node.",
 				"writes that only "+n.Name+" has are lost")
 			if n.reading.Broken != "" {
 				m.Title = "Continue without the data of " + n.Name + "?"

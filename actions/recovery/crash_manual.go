@@ -51,7 +51,8 @@ func (cr *crash) byHand() *steps.Move {
 			Node: first, Line: "galera_new_cluster",
 			Why: "PXC: systemctl start mysql@bootstrap. On this node only, and only once",
 		})
-	m := cr.reach.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts", crashMeans, cr.members, list)
+	m := cr.reach.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts",
+		crashMeans, cr.members, list)
 	m.Lost = []string{
 		"every write beyond the seqno of the node that you bootstrap: check all nodes first",
 		effect.ReturnWarning("a node that you cannot check"),

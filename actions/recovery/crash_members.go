@@ -116,7 +116,8 @@ func (cr *crash) requireMembers() *steps.Move {
 	}
 	risk := "if one still runs, there will be two clusters, or the first server does not start; if one has more writes, they are lost"
 	m := &steps.Move{
-		Kind: steps.Ask, Title: "Are there members that cannot be checked from here?", Found: rowsOf(cr.members), Lost: []string{risk},
+		Kind: steps.Ask, Title: "Are there members that cannot be checked from here?", Found: rowsOf(cr.members),
+		Lost: []string{risk},
 		Means: "The cluster had a member that is not listed above. It may be the most advanced one, or still be running; " +
 			"an arbitrator left alone stays Primary.",
 		Will: []string{
@@ -137,7 +138,9 @@ func (cr *crash) requireMembers() *steps.Move {
 		m.Found = append(m.Found, row(s.by, s.in, s.address))
 	}
 	if crowded != nil {
-		m.Found = append(m.Found, row(crowded.Name, "gvwstate.dat", fmt.Sprintf("%d members in its last view, but only %d nodes are known", len(crowded.reading.State.Gvwstate.Value.Members), len(cr.members))))
+		had := len(crowded.reading.State.Gvwstate.Value.Members)
+		text := fmt.Sprintf("%d members in its last view, but only %d nodes are known", had, len(cr.members))
+		m.Found = append(m.Found, row(crowded.Name, "gvwstate.dat", text))
 	}
 	if arbitrators > 0 {
 		m.Found = append(m.Found, row("", "arbitrators in the last Primary Component", strconv.Itoa(arbitrators)))

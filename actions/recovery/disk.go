@@ -33,7 +33,8 @@ func (j *rejoin) refuseFullDisk(n *node) *steps.Move {
 		m = j.refuseDonorDisk(n)
 	}
 	if m != nil {
-		m.Node, m.Found, m.Will = n.ID, append(j.diskRows(), m.Found...), append(m.Will, "once that is done, Enter looks again")
+		m.Node, m.Found = n.ID, append(j.diskRows(), m.Found...)
+		m.Will = append(m.Will, "once that is done, Enter looks again")
 	}
 	return m
 }
@@ -64,7 +65,8 @@ func (j *rejoin) refuseDonorDisk(n *node) *steps.Move {
 		return nil
 	}
 	m := refuse("donor-disk-full", "Free up disk space on "+donor.Name+", which may be the donor of "+n.Name,
-		"The disk of "+donor.Name+" is full: "+service.FullDisk(j.find(donor.ID).latest)+". A donor writes to it during a transfer, so "+
+		"The disk of "+donor.Name+" is full: "+service.FullDisk(j.find(donor.ID).latest)+
+			". A donor writes to it during a transfer, so "+
 			n.Name+" could not join. The next writes of clients may stop "+donor.Name+" too.", []*node{n},
 		"enlarge that disk, purge binary logs there, or remove non-database files",
 		"or name another member in wsrep_sst_donor, in the option files of "+n.Name)

@@ -54,13 +54,14 @@ func (j *rejoin) rejoinBySST(n *node, why string) *steps.Move {
 	means := n.Name + ": " + why + ". " + copyMeans
 	if !n.reachable {
 		keep, forget := sstCommands(n.Node)
-		return j.reach.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n}, []steps.ManualCommand{
-			{Node: n.Name, Line: "systemctl stop mariadb", Why: "on a bootstrapped PXC node: systemctl stop mysql@bootstrap"},
-			{Node: n.Name, Line: keep, Why: copyByHand},
-			{Node: n.Name, Line: listMembersByHand, Why: "it must list the other nodes; never an empty gcomm://"},
-			{Node: n.Name, Line: forget, Why: "forces an SST instead of IST, and keeps it from passing on its own write-sets"},
-			{Node: n.Name, Line: "systemctl start mariadb", Why: ""},
-		})
+		return j.reach.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n},
+			[]steps.ManualCommand{
+				{Node: n.Name, Line: "systemctl stop mariadb", Why: "on a bootstrapped PXC node: systemctl stop mysql@bootstrap"},
+				{Node: n.Name, Line: keep, Why: copyByHand},
+				{Node: n.Name, Line: listMembersByHand, Why: "it must list the other nodes; never an empty gcomm://"},
+				{Node: n.Name, Line: forget, Why: "forces an SST instead of IST, and keeps it from passing on its own write-sets"},
+				{Node: n.Name, Line: "systemctl start mariadb", Why: ""},
+			})
 	}
 	switch n.state {
 	case nonPrimary, outside:
@@ -71,7 +72,8 @@ func (j *rejoin) rejoinBySST(n *node, why string) *steps.Move {
 		})
 	case unresponsive:
 		m := &steps.Move{
-			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: rowsOf([]*node{n}),
+			Kind: steps.Watch, Code: "unresponsive", Node: n.ID,
+			Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: rowsOf([]*node{n}),
 			Means: "It may be receiving its SST, which keeps its port closed, or be hung. " + means,
 		}
 		m.Instead = j.stopOrKill(n, steps.Move{Found: m.Found, Means: means})

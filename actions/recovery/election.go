@@ -31,7 +31,8 @@ func election(w *world) *steps.Move {
 	}
 	if i := slices.IndexFunc(w.members, func(n *node) bool { return n.Manager != nil && n.Manager.Paused }); i >= 0 {
 		return &steps.Move{
-			Kind: steps.Refused, Code: codePaused, Title: "The cluster is paused: its servers were stopped on purpose", Found: rowsOf(w.members),
+			Kind: steps.Refused, Code: codePaused, Title: "The cluster is paused: its servers were stopped on purpose",
+			Found: rowsOf(w.members),
 			Means: "spec.pause is true, so " + w.members[i].Manager.Kind.Name() + " starts none of them. That needs no recovery.",
 			Will:  []string{"ask who has paused it; to start it again, set spec.pause to false"},
 		}
@@ -195,7 +196,9 @@ func (g *managers) compareForManager() *steps.Move {
 func (b *ballot) who() string { return b.manager.Manager.Kind.Name() }
 
 func (b *ballot) refusal(code, title string) *steps.Move {
-	return &steps.Move{Kind: steps.Refused, Code: code, Title: title, Found: rowsOf(b.members), Means: playbook.Election(b.manager.Manager)}
+	return &steps.Move{
+		Kind: steps.Refused, Code: code, Title: title, Found: rowsOf(b.members), Means: playbook.Election(b.manager.Manager),
+	}
 }
 
 // askHistory asks whose data is kept, and has the manager suspended first: it would answer that by seqno.
@@ -245,9 +248,10 @@ func (b *ballot) undecided() *steps.Move {
 		}
 	}
 	lost := slices.IndexFunc(b.unknown, func(n *node) bool { return n.state == unread || n.state == unreadable || n.state == isStopped })
-	if lost >= 0 && len(b.running) > 0 {
+	if lost >= 0 && len(b.running) > 0 && !b.unknown[lost].live {
 		n := b.unknown[lost]
-		m.Question = b.reach.askDead(n, nil, "", "writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters").Question
+		m.Question = b.reach.askDead(n, nil, "",
+			"writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters").Question
 		m.Question.Answers = []string{n.deadWords}
 		m.Will = append(m.Will, "or, if you know that "+n.Name+" is permanently stopped, and its writes may be lost, type: "+n.deadWords)
 	}

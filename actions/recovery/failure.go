@@ -41,7 +41,8 @@ func (w *world) blockedStart() *steps.Move {
 	if c := errorlog.CauseByID(string(f.Cause)); c != nil {
 		cure = append([]string{judge.Cure(w.Snapshot, n.ID, c.Effect, c.Cure, c.Otherwise)}, commandsFor(n, c.ID)...)
 	}
-	m := refuse("cannot-start", "Fix what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".", []*node{n},
+	m := refuse("cannot-start", "Fix what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".",
+		[]*node{n},
 		append(cure, "once that is done, Enter looks again")...)
 	m.Node = n.ID
 	switch {

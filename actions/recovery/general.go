@@ -109,7 +109,8 @@ func healthy(w *world) *steps.Move {
 	if i := slices.IndexFunc(behind, (*node).donates); i >= 0 {
 		n := behind[i]
 		return &steps.Move{
-			Kind: steps.Watch, Code: "donor-without-joiner", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: rowsOf(w.members),
+			Kind: steps.Watch, Code: "donor-without-joiner", Node: n.ID,
+			Title: "Waiting for " + n.Name + " to be Synced: it is a donor without a joiner", Found: rowsOf(w.members),
 			Means: "Its joiner is gone, or is not a known node. " +
 				"Until its transfer script notices, it applies none of the cluster's writes, or falls behind.",
 		}
@@ -120,7 +121,10 @@ func healthy(w *world) *steps.Move {
 	}
 	words, proven := w.equality(members)
 	serving := phrase.Some(eachName(members))
-	m := &steps.Move{Kind: steps.Done, Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component", Found: append(rowsOf(w.members), row("", "rows", words))}
+	m := &steps.Move{
+		Kind: steps.Done, Found: append(rowsOf(w.members), row("", "rows", words)),
+		Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component",
+	}
 	m.Will = append(leftHolds(members), w.leftToDo(w.left)...)
 	var means []string
 	if len(behind) > 0 {

@@ -105,14 +105,17 @@ func (g *managers) orderOf(m *steps.Move) (o steps.Order, refused bool) {
 func (g *managers) handOver(m *steps.Move, n *node, task playbook.Task) *steps.Move {
 	who, about := n.Manager.Kind.Name(), []*node{n}
 	out := &steps.Move{
-		Kind: steps.Refused, Code: actions.CodeManaged, Node: n.ID, Sides: m.Sides, Found: slices.Concat(m.Found, g.managerRows(about)),
+		Kind: steps.Refused, Code: actions.CodeManaged, Node: n.ID, Sides: m.Sides,
+		Found: slices.Concat(m.Found, g.managerRows(about)),
 		Means: "Nothing is started, stopped or changed beside " + who +
 			": it would treat that as a failure, or do the same concurrently.",
 		Will: []string{"this recovery continues once that has taken effect"},
 	}
 	if task == playbook.Hold || task == playbook.Rebuild && n.Manager.Kind != model.ManagerPacemaker {
 		// All at once: one that is left might become the donor of another.
-		about = slices.DeleteFunc(g.withIDs(append(g.losers(), n.ID)), func(o *node) bool { return !playbook.Applies(o.Manager) })
+		about = slices.DeleteFunc(g.withIDs(append(g.losers(), n.ID)), func(o *node) bool {
+			return !playbook.Applies(o.Manager)
+		})
 	}
 	if playbook.Commands(task, n.Node) == nil {
 		task = playbook.Rebuild // a pod cannot be kept stopped
@@ -156,7 +159,8 @@ func fillDataDir(m *steps.Move, n *node) {
 
 // remind adds to the last step that a suspended manager should get control back, and that a forced bootstrap must be undone.
 func (g *managers) remind(m *steps.Move) {
-	if i := slices.IndexFunc(g.members, func(n *node) bool { return playbook.Applies(n.Manager) && idle(n.Manager) }); i >= 0 {
+	rests := func(n *node) bool { return playbook.Applies(n.Manager) && idle(n.Manager) }
+	if i := slices.IndexFunc(g.members, rests); i >= 0 {
 		m.Title += "; " + g.members[i].Manager.Kind.Name() + " does nothing until you give control back"
 		m.Tell(playbook.Resume, g.members[i].Node)
 	}

@@ -50,7 +50,9 @@ func nameless(w *world) *steps.Move {
 // refound has mariadb-operator bootstrap the pod that is kept. It does so only once no pod is ready, and servers that stop
 // in order do not regroup by themselves. The kept one stops last, so that it has all that the group has written.
 func (ms members) refound(keep *node) *steps.Move {
-	manager, others := keep.Manager, slices.DeleteFunc(slices.Clone(ms), func(n *node) bool { return n == keep || !n.underOperator() })
+	manager, others := keep.Manager, slices.DeleteFunc(slices.Clone(ms), func(n *node) bool {
+		return n == keep || !n.underOperator()
+	})
 	m := &steps.Move{
 		Kind: steps.Refused, Code: actions.CodeManaged, Node: keep.ID, Found: rowsOf(ms), Means: decide.NamelessMeans,
 		Title: "Have " + manager.Kind.Name() + " bootstrap the cluster from " + keep.Name, GivesUp: ids(others),

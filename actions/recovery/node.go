@@ -77,7 +77,10 @@ func (n *node) needsKill() bool {
 	if n.loopsForEver() { // it ends by itself while the runtime waits, and is started again
 		return true
 	}
-	return n.stopping() || n.state == unresponsive && n.reading.Service != nil && n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen
+	if n.state != unresponsive || n.reading.Service == nil {
+		return false
+	}
+	return n.stopping() || (n.reading.Service.Init != host.Systemd && n.reading.State.Server.Value.Frozen)
 }
 
 // classify determines the state of a node.
@@ -149,7 +152,8 @@ func reachableState(n *model.Node) nodeState {
 		return inPrimary
 	case awaitsState(s):
 		return isJoining
-	case s.Connected != model.Off && s.Galera() && s.ClusterStatus != model.Disconnected && s.State() != model.StateInconsistent:
+	case s.Connected != model.Off && s.Galera() && s.ClusterStatus != model.Disconnected &&
+		s.State() != model.StateInconsistent:
 		return nonPrimary
 	}
 	return outside
@@ -172,7 +176,8 @@ func (n *node) unreachableState() nodeState {
 
 // rejections are the failures that mean a server runs but rejects this console.
 var rejections = map[model.FailureKind]bool{
-	model.FailAccess: true, model.FailTLS: true, model.FailFull: true, model.FailQuota: true, model.FailBlocked: true, model.FailNotReady: true,
+	model.FailAccess: true, model.FailTLS: true, model.FailFull: true, model.FailQuota: true, model.FailBlocked: true,
+	model.FailNotReady:    true,
 	model.FailNotAccepted: true, model.FailOtherCluster: true,
 }
 

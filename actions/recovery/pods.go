@@ -63,7 +63,9 @@ func (g *managers) podFault(n *node) *steps.Move {
 		Will: f.Do[:min(len(f.Do), 1)], // the cure
 	}
 	if o.Cause == model.CauseNotLast {
-		m.Lost = []string{"if " + n.Name + " is ahead of the cluster, which cannot be read: " + n.uniqueWrites(g.snapshot.Partings)}
+		m.Lost = []string{
+			"if " + n.Name + " is ahead of the cluster, which cannot be read: " + n.uniqueWrites(g.snapshot.Partings),
+		}
 		m.Tell(playbook.Rejoin, n.Node)
 	}
 	addStart(m, n.Node, o)

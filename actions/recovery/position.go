@@ -25,7 +25,8 @@ func (n *node) rows() []model.Evidence {
 	case inPrimary, isJoining, nonPrimary, outside:
 		return []model.Evidence{row(n.Name, "says", fmt.Sprintf("%s, %s, seqno %s", cmp.Or(s.ClusterStatus, "unknown"), s.State(), seqnoText(s.LastCommitted)))}
 	case isStopped:
-		out := append([]model.Evidence{row(n.Name, "host", "the server is down, position "+n.position.text())}, hostRows(n)...)
+		out := append([]model.Evidence{row(n.Name, "host", "the server is down, position "+n.position.text())},
+			hostRows(n)...)
 		if a := n.attempt; a != nil {
 			out = append(out, attemptRows(n, a)...)
 		}

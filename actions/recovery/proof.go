@@ -23,7 +23,9 @@ const (
 // proven reports whether a stopped node's rows are known to match the group's, up to its position.
 func (ms members) proven(n *node) bool {
 	at := n.position
-	return slices.ContainsFunc(ms.inState(inPrimary), func(o *node) bool { return n.log.Shares(o.log, at.Seqno) == apart.Shared })
+	return slices.ContainsFunc(ms.inState(inPrimary), func(o *node) bool {
+		return n.log.Shares(o.log, at.Seqno) == apart.Shared
+	})
 }
 
 // askWay asks for SST or IST when nothing shows whether a node diverged. It returns nil once IST was chosen.

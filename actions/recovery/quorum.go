@@ -21,7 +21,10 @@ func noPrimary(w *world) *steps.Move {
 		return nil
 	}
 	if w.Looking {
-		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members", Found: rowsOf(w.members), Means: quorumMeans}
+		return &steps.Move{
+			Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members", Found: rowsOf(w.members),
+			Means: quorumMeans,
+		}
 	}
 	for _, step := range []func(*world) *steps.Move{quorumSettles, quorumUnread, quorumRuns, quorumPositions, quorumHistories, quorumBlank, quorumAhead, quorumIgnoredBootstrap, quorumMake} {
 		if m := step(w); m != nil {
@@ -57,7 +60,9 @@ func quorumSettles(w *world) *steps.Move {
 // quorumUnread reads the hosts of unreachable nodes, which may be Primary or have more writes.
 func quorumUnread(w *world) *steps.Move {
 	if list := w.inState(unread); len(list) > 0 && w.hasHostAccess() {
-		return askRead(list, "Whether "+names(list)+" "+phrase.Agree(len(list), "is", "are")+" stopped, or Primary somewhere else, can only be seen on the "+phrase.Agree(len(list), "host", "hosts")+". "+quorumMeans)
+		return askRead(list, "Whether "+names(list)+" "+phrase.Agree(len(list), "is", "are")+
+			" stopped, or Primary somewhere else, can only be seen on the "+phrase.Agree(len(list), "host", "hosts")+". "+
+			quorumMeans)
 	}
 	return nil
 }
@@ -70,7 +75,8 @@ func quorumRuns(w *world) *steps.Move {
 	}
 	n := list[0]
 	m := &steps.Move{
-		Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: rowsOf(w.members),
+		Kind: steps.Watch, Code: "unresponsive", Node: n.ID,
+		Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: rowsOf(w.members),
 		Means: "It may be starting, or be Primary for clients that can reach it. " + quorumMeans,
 		Will:  []string{"fix the connection to it, and its state will show here"},
 	}
@@ -186,7 +192,11 @@ func (ms members) mostAdvanced() *node {
 func quorumMake(w *world) *steps.Move {
 	n := w.mostAdvanced()
 	if n == nil {
-		m := &steps.Move{Kind: steps.Watch, Code: "primary-hidden", Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: rowsOf(w.members), Means: quorumMeans}
+		m := &steps.Move{
+			Kind: steps.Watch, Code: "primary-hidden",
+			Title: "Waiting: nodes are joining a Primary Component that is not visible here", Found: rowsOf(w.members),
+			Means: quorumMeans,
+		}
 		if list := w.inState(isJoining); len(list) > 0 {
 			m.Node = list[0].ID
 			m.Instead = w.stopOrKill(list[0], steps.Move{Found: m.Found, Means: "Its donor is gone, and it cannot get another. Once stopped, it can be compared with the others."})
@@ -197,7 +207,10 @@ func quorumMake(w *world) *steps.Move {
 		return m
 	}
 	if n.Sample.Slow.Members == nil && ask.HasMemberTable(&n.Sample.Server) {
-		return &steps.Move{Kind: steps.Watch, Code: "members-unread", Node: n.ID, Title: "Waiting for the member table of " + n.Name, Found: rowsOf(w.members), Means: "It shows who was in the last Primary Component, arbitrators included."}
+		return &steps.Move{
+			Kind: steps.Watch, Code: "members-unread", Node: n.ID, Title: "Waiting for the member table of " + n.Name,
+			Found: rowsOf(w.members), Means: "It shows who was in the last Primary Component, arbitrators included.",
+		}
 	}
 	m := steps.Move{
 		GivesUp: w.deadIDs(),

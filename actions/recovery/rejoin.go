@@ -66,7 +66,10 @@ func cutOff(w *world) *steps.Move {
 	}
 	if list := w.inState(nonPrimary, outside); len(list) > 0 {
 		n := list[0]
-		m := &steps.Move{Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: rowsOf(w.members), Title: "Waiting for " + n.Name + " to find the Primary Component"}
+		m := &steps.Move{
+			Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: rowsOf(w.members),
+			Title: "Waiting for " + n.Name + " to find the Primary Component",
+		}
 		m.Means = "It runs but is not connected to the cluster: it is starting, has left, or was rejected. Its error log says why."
 		if n.state == nonPrimary {
 			m.Means = "It runs but does not see the others: the network between the servers is down, or its certificate does not match theirs. Once they can connect, it rejoins by itself."
@@ -77,7 +80,8 @@ func cutOff(w *world) *steps.Move {
 	return nil
 }
 
-// reconnect has a server that runs look for the group anew. Only for one that is non-Primary is a reconnect known to be safe.
+// reconnect has a server that runs look for the group anew. Only for one that is non-Primary is a reconnect known to
+// be safe.
 func (j *rejoin) reconnect(n *node, m steps.Move) *steps.Move {
 	if n.state == nonPrimary {
 		m.Title = "Reconnect " + n.Name + " to the cluster"
@@ -100,7 +104,9 @@ func stopped(w *world) *steps.Move {
 		return nil
 	}
 	// A node that cannot start must not block the others.
-	list := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool { return n.reading.StartFailure != nil || newRejoin(w).obstacle(n) != nil })
+	list := slices.DeleteFunc(w.inState(isStopped), func(n *node) bool {
+		return n.reading.StartFailure != nil || newRejoin(w).obstacle(n) != nil
+	})
 	var crashed []*node
 	for _, n := range list {
 		p := n.position
@@ -138,7 +144,10 @@ func (j *rejoin) startNode(n *node) *steps.Move {
 		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which rejoins by " + string(forecast.Kind),
 		Found: rowsOf([]*node{n}),
 		Means: "It is stopped, and the cluster runs without it.",
-		Will:  []string{n.Name + " starts and joins " + names(j.inState(inPrimary)) + ": " + words, "the next node follows once it is Synced"},
+		Will: []string{
+			n.Name + " starts and joins " + names(j.inState(inPrimary)) + ": " + words,
+			"the next node follows once it is Synced",
+		},
 	}
 	if forecast.Kind == galera.ProspectIST && !j.proven(n) {
 		if ask := j.askWay(n); ask != nil {
@@ -203,7 +212,8 @@ func (j *rejoin) askDonorSize() *steps.Move {
 	if first == nil {
 		return nil
 	}
-	return askRead([]*node{first}, "An SST copies all of a donor's data. The donor's host shows how much that is, and so whether there is room for it.")
+	return askRead([]*node{first},
+		"An SST copies all of a donor's data. The donor's host shows how much that is, and so whether there is room for it.")
 }
 
 // startByHand handles unreachable nodes when there is no host access.
@@ -250,7 +260,8 @@ func hung(w *world) *steps.Move {
 	if list := w.inState(unresponsive); len(list) > 0 && len(w.primaries) == 1 {
 		n := list[0]
 		m := &steps.Move{
-			Kind: steps.Watch, Code: "unresponsive", Node: n.ID, Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: rowsOf([]*node{n}),
+			Kind: steps.Watch, Code: "unresponsive", Node: n.ID,
+			Title: "Waiting for " + n.Name + ": its server runs but does not answer yet", Found: rowsOf([]*node{n}),
 			Means: "A joiner keeps its port closed until its SST is done. It may also be hung.",
 		}
 		server := n.reading.State.Server.Value

@@ -28,7 +28,9 @@ func rival(w *world) *steps.Move {
 		}
 		const risk = "if someone else continues too, each of you stops the other's servers, and what clients write meanwhile is lost on one side or the other"
 		return &steps.Move{
-			Kind: steps.Ask, Node: n.ID, Title: "Who else is working on this cluster?", Found: rowsOf(w.members), Lost: []string{risk},
+			Kind: steps.Ask, Node: n.ID, Title: "Who else is working on this cluster?", Found: rowsOf(w.members), Lost: []string{
+				risk,
+			},
 			Means: "Its side was given up here, and " + n.Name + " was stopped. Someone has started it again, and it is Primary and takes writes. They may have chosen the other side.",
 			Will: []string{
 				"find out who it is, and agree on whose data is kept and who leads; the other person leaves with q",

@@ -62,7 +62,8 @@ func (x *transfer) lockedDonor(n *node) *steps.Move {
 	}) {
 		return nil
 	}
-	return x.endScript(n, "No node is joining, but a donor that holds its read lock notices that only when its transfer script ends.")
+	return x.endScript(n, "No node is joining, but a donor that holds its read lock notices that only when its "+
+		"transfer script ends.")
 }
 
 // heldDonor handles a donor that still serves a joiner that has left, while the next one waits. That looks like an IST,
@@ -79,7 +80,8 @@ func (x *transfer) heldDonor(t *model.Transfer) *steps.Move {
 	if r := donor.latest; r != nil && r.At.After(overdue) && killScripts(donor, r) == nil {
 		return nil
 	}
-	return x.endScript(donor, joiner.Name+" needs no full copy, but it waits if "+donor.Name+" still serves a joiner that has left.")
+	return x.endScript(donor, joiner.Name+" needs no full copy, but it waits if "+donor.Name+
+		" still serves a joiner that has left.")
 }
 
 // endScript asks for the end of the transfer scripts on a donor's host. It returns nil if there are none.
@@ -157,7 +159,9 @@ func joining(w *world) *steps.Move {
 				means = "It is requesting the missing write-sets."
 			}
 			return &steps.Move{
-				Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queueSuffix(n), Found: rowsOf(w.members), Means: means,
+				Kind: steps.Watch, Code: "catching-up", Node: n.ID,
+				Title: "Waiting for " + n.Name + " to be Synced: " + state.String() + queueSuffix(n), Found: rowsOf(w.members),
+				Means: means,
 			}
 		}
 	}
@@ -178,19 +182,22 @@ const sstStartTimeout = 30 * time.Second
 // forever. It is restarted once no joiner is waiting.
 func (x *transfer) idleDonor(t *model.Transfer) *steps.Move {
 	donor, joiner := x.find(t.DonorID), x.find(t.JoinerID)
-	if donor == nil || joiner == nil || t.Kind != model.SST || x.snapshot.At.Sub(t.Since) < sstStartTimeout || !x.reach.hosts.Known() {
+	if donor == nil || joiner == nil || t.Kind != model.SST || x.snapshot.At.Sub(t.Since) < sstStartTimeout ||
+		!x.reach.hosts.Known() {
 		return nil
 	}
 	r := donor.latest
 	if r == nil || r.At.Before(t.Since.Add(sstStartTimeout)) {
-		return askRead([]*node{donor}, "Whether "+donor.Name+" sends anything to "+joiner.Name+" can only be seen on its host.")
+		return askRead([]*node{donor},
+			"Whether "+donor.Name+" sends anything to "+joiner.Name+" can only be seen on its host.")
 	}
 	if r.Err != nil || r.State == nil || !r.State.Server.Known() || len(r.State.Server.Value.Scripts) > 0 ||
 		!donor.Up() || donor.Status().State() != model.StateDonor || !donor.Sample.At.After(r.At) { // it may have ended just then
 		return nil
 	}
 	return x.act(steps.Order{Node: joiner.ID, Action: service.Stop}, steps.Move{
-		Code: "idle-donor", Title: "Stop " + joiner.Name + ", stuck waiting for " + donor.Name, Found: rowsOf([]*node{joiner, donor}),
+		Code: "idle-donor", Title: "Stop " + joiner.Name + ", stuck waiting for " + donor.Name,
+		Found: rowsOf([]*node{joiner, donor}),
 		Means: donor.Name + " reports being a donor, but no transfer script runs on its host. " +
 			"It has to be restarted, which is possible once no node is joining.",
 		Will: []string{donor.Name + " is restarted, and " + joiner.Name + " is started again"},
@@ -211,7 +218,8 @@ func (x *transfer) watchTransfer(t *model.Transfer) *steps.Move {
 		title += fmt.Sprintf(", %.0f%% done", t.Progress.V)
 	}
 	m := &steps.Move{
-		Kind: steps.Watch, Code: "transfer", Node: t.JoinerID, Title: title + ", for " + phrase.Span(x.snapshot.At.Sub(t.Since)), Found: rowsOf(x.members),
+		Kind: steps.Watch, Code: "transfer", Node: t.JoinerID,
+		Title: title + ", for " + phrase.Span(x.snapshot.At.Sub(t.Since)), Found: rowsOf(x.members),
 		Means: "One node rejoins at a time: a second joiner would take a second donor out of service. " +
 			"A large SST takes hours.",
 	}
@@ -310,7 +318,8 @@ func strayTransfer(w *world) *steps.Move {
 			continue
 		}
 		m := &steps.Move{
-			Kind: steps.Watch, Code: "stray-script", Node: n.ID, Title: "Waiting for the state transfer script of " + n.Name + " to end", Found: rowsOf([]*node{n}),
+			Kind: steps.Watch, Code: "stray-script", Node: n.ID,
+			Title: "Waiting for the state transfer script of " + n.Name + " to end", Found: rowsOf([]*node{n}),
 			Means: "Its server is stopped, but a script still reads or writes its data. If the other end of the transfer is gone, it never ends: kill it.",
 		}
 		for _, pid := range scripts {

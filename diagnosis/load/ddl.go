@@ -36,13 +36,15 @@ func findDDLStalls(v *rule.View) ddlStalls {
 			nodes++
 			waiting += here
 			f.Nodes = append(f.Nodes, n.ID)
-			f.Evidence = append(f.Evidence, rule.Reported(n, "threads running or waiting for a schema change", model.N(int64(here)).Text()))
+			f.Evidence = append(f.Evidence,
+				rule.Reported(n, "threads running or waiting for a schema change", model.N(int64(here)).Text()))
 		}
 	}
 	if waiting == 0 {
 		return ddlBehind(v)
 	}
-	f.Why = "A schema change runs on all nodes at the same point in the write-set order, and no node commits anything after it until it is done."
+	f.Why = "A schema change runs on all nodes at the same point in the write-set order, and no node commits " +
+		"anything after it until it is done."
 	if blocked == nil {
 		return []model.Finding{ddlRuns(v, f, waiting, nodes)}
 	}
@@ -72,7 +74,8 @@ func ddlWaiters(v *rule.View, n *model.Node) (count int, blocked *model.Process)
 // ddlWaits completes the finding about a schema change that waits for a lock.
 func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.Process) model.Finding {
 	f.Title = "A schema change waits for a lock on " + place.Name
-	f.Evidence = append([]model.Evidence{rule.Reported(place, "the schema change", rule.DraftThread(blocked))}, f.Evidence...)
+	f.Evidence = append([]model.Evidence{rule.Reported(place, "the schema change", rule.DraftThread(blocked))},
+		f.Evidence...)
 	f.Advice = unknownHolderAdvice(place)
 	cancel := step.Local(step.Kill(place.ID, blocked.ID, cancelAdvice))
 	alone := isRSU(v, place, blocked)
@@ -120,7 +123,8 @@ func runsAlone(n *model.Node) string {
 
 func sparesWaiters(s step.Step) bool { return s.Text == spareWaiters }
 
-const cancelAdvice = "Or cancel the schema change with KILL QUERY: it has changed nothing yet, and the node goes on at once."
+const cancelAdvice = "Or cancel the schema change with KILL QUERY: it has changed nothing yet, and the node " +
+	"goes on at once."
 
 // isRSU reports whether a client's waiting schema change is certainly outside total order: its node is desynced, but
 // not manually, for a joiner or for a backup.
@@ -142,8 +146,9 @@ func ddlBehind(v *rule.View) []model.Finding {
 			continue
 		}
 		f := model.Finding{
-			Title: fmt.Sprintf("%s applies nothing while it runs %s (queue %s)", n.Name, threads.DescribeDDL(p), st.RecvQueue.Text()),
-			Why:   "A node commits nothing after a schema change until that is done. " + standsStill, Nodes: []string{n.ID},
+			Title: fmt.Sprintf("%s applies nothing while it runs %s (queue %s)", n.Name, threads.DescribeDDL(p),
+				st.RecvQueue.Text()),
+			Why: "A node commits nothing after a schema change until that is done. " + standsStill, Nodes: []string{n.ID},
 			Do: []string{"Let it finish, and send no clients to " + n.Name + " until it has caught up."},
 			Evidence: []model.Evidence{
 				rule.Reported(n, "the schema change", rule.DraftThread(p)),
@@ -169,7 +174,8 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 			continue
 		}
 		if p := threads.RunningDDL(n); p != nil {
-			f.Title = fmt.Sprintf("The schema change in thread %d on %s blocks %s on %s", p.ID, n.Name, phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
+			f.Title = fmt.Sprintf("The schema change in thread %d on %s blocks %s on %s", p.ID, n.Name,
+				phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
 			if threads.RunsRSU(n) {
 				f.Why = outsideOrder
 			}

@@ -68,8 +68,10 @@ func certificationHung(v *rule.View) []model.Finding {
 		}
 		out = append(out, unlessDisk(n, model.Finding{
 			About: n.ID, Nodes: []string{n.ID}, Action: rule.Drain(n),
-			Title: fmt.Sprintf("%s hangs: %s wait for certification and its seqno is stuck", n.Name, phrase.Count(waiting, "writer")),
-			Why:   "The node neither certifies nor applies, though it reports Synced. It will not recover on its own, and its clients wait without an error.",
+			Title: fmt.Sprintf("%s hangs: %s wait for certification and its seqno is stuck", n.Name,
+				phrase.Count(waiting, "writer")),
+			Why: "The node neither certifies nor applies, though it reports Synced. It will not recover on its own, " +
+				"and its clients wait without an error.",
 			Advice: []step.Step{
 				{Text: v.TakeOut(n) + ", so that no more clients hang."},
 				{Text: "If you can, take a stack dump of the server process first: " +
@@ -78,7 +80,8 @@ func certificationHung(v *rule.View) []model.Finding {
 					"Restart only this node, and only while the others keep quorum without it.", n.ID),
 			},
 			Evidence: []model.Evidence{
-				rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text()+" for "+phrase.Span(stuckFor(v.Past.Node(n.ID).Queue))),
+				rule.Reported(n, "wsrep_last_committed",
+					n.Status().LastCommitted.Text()+" for "+phrase.Span(stuckFor(v.Past.Node(n.ID).Queue))),
 				rule.Reported(n, "longest wait", rule.DraftThread(longest)),
 			},
 		}))
@@ -105,17 +108,20 @@ func zombies(v *rule.View) []model.Finding {
 	for _, n := range v.Nodes {
 		st := n.Status()
 		past := v.Past.Node(n.ID).Queue
-		if !n.Synced() || n == head || !sameGroup(v, head, n) || !undisturbed(v, n) || explained(v, n) || st.RecvQueue.Or(1) > 0 || !st.LastCommitted.Known {
+		if !n.Synced() || n == head || !sameGroup(v, head, n) || !undisturbed(v, n) || explained(v, n) ||
+			st.RecvQueue.Or(1) > 0 || !st.LastCommitted.Known {
 			continue
 		}
 		missed := head.Status().LastCommitted.V - st.LastCommitted.V
-		if missed < behind || stuckFor(past) < hungAfter || !seqnoAdvances(v.Past.Node(head.ID).Queue) || head.Status().LastCommitted.V-past[len(past)-1].Applied < behind {
+		if missed < behind || stuckFor(past) < hungAfter || !seqnoAdvances(v.Past.Node(head.ID).Queue) ||
+			head.Status().LastCommitted.V-past[len(past)-1].Applied < behind {
 			continue
 		}
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID, head.ID}, Action: rule.Drain(n),
-			Title: fmt.Sprintf("%s says Synced but has applied nothing for %s: it lacks %d write-sets", n.Name, phrase.Span(stuckFor(past)), missed),
-			Why:   "Its readers see stale data and its writers fail, while load balancers consider it healthy.",
+			Title: fmt.Sprintf("%s says Synced but has applied nothing for %s: it lacks %d write-sets", n.Name,
+				phrase.Span(stuckFor(past)), missed),
+			Why: "Its readers see stale data and its writers fail, while load balancers consider it healthy.",
 			Advice: []step.Step{
 				{Text: v.TakeOut(n) + "."},
 				step.On(model.EffectRestart,
