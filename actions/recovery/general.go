@@ -187,7 +187,7 @@ func isSerious(f *model.Finding) bool {
 // objection returns the move if the diagnosis does not agree that the recovery is over; else nil. Without the nodes
 // that were declared lost, only the data of the members counts: all else is expected then.
 func (w *world) objection(incomplete bool) *steps.Move {
-	if len(w.members) == 1 && w.Suspected >= model.LevelWarning {
+	if w.Looking || (len(w.members) == 1 && w.Suspected >= model.LevelWarning) {
 		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members"}
 	}
 	if f := w.finding("lone-founder", ""); f != nil && !w.declared(allStoppedWords) && !w.Choices.OthersStopped {

@@ -115,7 +115,7 @@ func (w *world) isEarlierPoint(c, founder candidate) bool {
 		return false
 	}
 	bothSound := c.Flaws == nil && founder.Flaws == nil
-	return bothSound && c.node.whyRestored() == "" && !c.log.Unreplicated
+	return bothSound && c.whyRestored() == "" && !c.log.Unreplicated
 }
 
 // announceNote says so if a move gives nodes up, which is then written to the hosts.

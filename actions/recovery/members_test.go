@@ -131,3 +131,9 @@ func TestSSHIsAdvisedToAHostThatHasPower(t *testing.T) {
 		t.Error(command)
 	}
 }
+
+func TestNoRecoveryEndsWhileMembersAreBeingLookedFor(t *testing.T) {
+	f := newFixture(1)
+	f.Hosts, f.Snapshot.Looking = nil, true
+	expect(t, "without host access", f.next(), "well watch: discovering")
+}

@@ -74,9 +74,7 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 			"at a time, for an SST from the side that is kept. A normal start gives it IST, which keeps its rows.")
 	switch {
 	case serving > 1 && endsSST(v, p, lost):
-		f.Title = "Checking that an SST has replaced the data of " + sideLabel(v, lost)
-		f.Why = "That data was given up. If it is still there, the rows of the members differ."
-		f.Do = []string{"Keep clients away from " + sideLabel(v, lost) + " until this finding ends."}
+		awaitRecord(&f, sideLabel(v, lost))
 	case serving > 1:
 		f.Title = "DIFFERENT DATA: " + strings.Join(sides, " and ") + " diverged, but are one cluster again"
 		f.Why = "Galera compared only their seqnos, let them rejoin and reports Synced. Rows written on each side " +
@@ -121,6 +119,12 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		f.Why += " It was declared lost, or abandoned, when it may have had writes that the others lack."
 	}
 	return f
+}
+
+func awaitRecord(f *model.Finding, rebuilt string) {
+	f.Title = "Checking that an SST has replaced the data of " + rebuilt
+	f.Why = "That data was given up. If it is still there, the rows of the members differ."
+	f.Do = []string{"Keep clients away from " + rebuilt + " until this finding ends."}
 }
 
 // endsSST reports whether those of some nodes that are members have only just come back, perhaps with new files. The

@@ -1,4 +1,4 @@
-// Package optionpaths knows the files and directories that a server's options name, and without which it does not start.
+// Package optionpaths knows the files and directories in a server's options without which it does not start.
 package optionpaths
 
 import (

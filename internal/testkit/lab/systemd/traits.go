@@ -75,7 +75,8 @@ mv /usr/sbin/mariadbd /usr/libexec; ln -s /usr/libexec/mariadbd /usr/sbin
 printf '%s\n' [client-server] socket=/var/lib/mysql/mysql.sock [mariadbd] datadir=/var/lib/mysql \
   log-error=/var/log/mariadb/mariadb.log wsrep_provider=/usr/lib64/galera/libgalera_smm.so \
   >/etc/mysql/mariadb.conf.d/90.cnf
-printf '%s\n' '#!/bin/sh' 'test -d /var/lib/mysql/mysql' >/usr/libexec/mariadb-prepare-db-dir
+printf '%s\n' '#!/bin/sh' '[ "$(ls /var/lib/mysql)" ] || mariadb-install-db --rpm --skip-test-db >/dev/null' \
+  'test -d /var/lib/mysql/mysql' >/usr/libexec/mariadb-prepare-db-dir
 chmod +x /usr/libexec/mariadb-prepare-db-dir; mkdir -p /etc/systemd/system/mariadb.service.d
 printf '%s\n' [Service] ExecStart= ExecStartPost= 'ExecStartPre=/usr/libexec/mariadb-prepare-db-dir %n' \
   Restart=on-abort 'ExecStart=/usr/libexec/mariadbd --basedir=/usr $MYSQLD_OPTS $_WSREP_NEW_CLUSTER' \
