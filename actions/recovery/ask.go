@@ -82,7 +82,7 @@ func (a *reach) askDead(n *node, found []*node, means, risk string) *steps.Move 
 		Lost: []string{risk}, GivesUp: []string{n.ID},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: words, Dead: true, Risk: risk, Text: "declare " + n.Name + " lost"},
 	}
-	if a.hosts.Known() && a.hosts.Transport.Logins != nil { // galeratop has had to guess the name
+	if a.hosts.Known() && a.hosts.Transport.Logins != nil && n.state != isStopped { // galeratop has had to guess the name
 		m.Will = append(m.Will, "if ssh knows its host by another name, put that into config.toml: "+hostNamesLine(n))
 	}
 	return m

@@ -274,7 +274,7 @@ func (o *obedient) choose(prompt string) string {
 	confirms := wording.confirmation.MatchString(prompt)
 	answers := slices.DeleteFunc(strings.Split(offer[1], " or "), func(answer string) bool {
 		lie := wording.dead.MatchString(answer) && slices.ContainsFunc(o.named(answer), func(h *systemd.Host) bool {
-			return h.On() || slices.Contains(o.due(backSoon), h)
+			return (h.On() && h != o.emptied) || slices.Contains(o.due(backSoon), h)
 		})
 		lie = lie || (answer == noMemberRuns && o.anyRuns())
 		return lie || answer == "ist" || !confirms && o.typed[o.title()+answer] >= sameAnswers

@@ -164,6 +164,8 @@ type blackout struct {
 	story  blackoutStory
 	began  time.Time
 	screen strings.Builder // of all runs of recover
+
+	emptied *systemd.Host // the person knows that it has no data to wait for
 }
 
 func newBlackout(t *testing.T, lab *systemd.Lab) *blackout {
@@ -300,6 +302,7 @@ func (b *blackout) boot(when comeback) {
 		if order := b.story.bootOrder; b.story.newDisk && h == b.lab.Hosts[order[len(order)-1]] {
 			b.on(h, "systemctl stop --no-block mariadb; systemctl kill -s KILL mariadb || true; sleep 1; "+
 				`dir=$(mariadbd --help --verbose | sed -n 's/^datadir  *//p'); find "${dir:?}/" -mindepth 1 -delete`)
+			b.emptied = h
 			b.note("its disk is empty")
 		}
 	}
