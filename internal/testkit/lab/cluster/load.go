@@ -80,6 +80,11 @@ func (c *Cluster) Load(ctx context.Context, o LoadOptions) (*Load, error) {
 	if err := member.Exec(ctx, fill...); err != nil {
 		return nil, err
 	}
+	for _, n := range o.Nodes { // its clients would fail until it has applied that
+		briefly, stop := context.WithTimeout(ctx, 3*time.Second)
+		_ = n.Exec(briefly, "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT 1 FROM mysql.db LIMIT 1") // it may be down
+		stop()
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	l := &Load{options: o, cancel: cancel}
 	for i := range o.Threads {
