@@ -102,9 +102,7 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 			rebuild,
 		})
 	case p.Known == model.PartingDeclared && by == model.KeptByChoice: // as during the bootstrap that gives them up
-		f.Title = "The cluster has to start from " + sideLabel(v, kept) + ": " + sideLabel(v, lost) + " may come back only by SST"
-		f.Why = "A person has chosen whose data is kept."
-		f.Do = []string{"Follow galeratop recover, or let its bootstrap finish.", "Do not start " + sideLabel(v, lost) + " by hand."}
+		awaitBootstrap(&f, sideLabel(v, kept), sideLabel(v, lost))
 	default:
 		f.Title = strings.Join(sides, " and ") + " diverged: only one side's writes can be kept"
 		f.Why = "They share one history and continued from the same seqno, so their positions cannot be compared: the highest seqno is not the newest data."
@@ -119,6 +117,12 @@ func divergenceFinding(v *rule.View, p *model.Parting) model.Finding {
 		f.Why += " It was declared lost, or abandoned, when it may have had writes that the others lack."
 	}
 	return f
+}
+
+func awaitBootstrap(f *model.Finding, kept, lost string) {
+	f.Title = "The cluster has to start from " + kept + ": " + lost + " may come back only by SST"
+	f.Why = "A person has chosen whose data is kept."
+	f.Do = []string{"Follow galeratop recover, or let its bootstrap finish.", "Do not start " + lost + " by hand."}
 }
 
 func awaitRecord(f *model.Finding, rebuilt string) {
