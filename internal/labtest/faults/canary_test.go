@@ -29,11 +29,14 @@ func plantCanaries(t *testing.T) *cluster.Cluster {
 		cluster.WithOption("performance_schema_consumer_events_statements_history", "ON"),
 		cluster.WithNodeOption("db2", "plugin_load_add", "sql_errlog"))
 	scene.Exec(t, c.Node(1), "CREATE DATABASE d", "CREATE TABLE d.t (id INT PRIMARY KEY, day DATE, password TEXT)",
-		"INSERT INTO d.t (id) VALUES (1)", "CREATE USER u IDENTIFIED BY '"+password+"'")
+		"INSERT INTO d.t (id) VALUES (1)", "CREATE USER u IDENTIFIED BY '"+password+"'",
+		"CREATE TABLE d.guarded (name CHAR(99) PRIMARY KEY)", `CREATE TRIGGER d.refuse BEFORE INSERT ON d.guarded
+		FOR EACH ROW BEGIN SET @why = NEW.name; SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 1452, MESSAGE_TEXT = @why; END`)
 	for _, n := range c.Nodes() {
 		repeat(t, n, 100*time.Millisecond, "ALTER USER u IDENTIFIED BY BY '"+password+"'",
 			"INSERT INTO d.t (id, day) VALUES (2, 'a : "+value+"')", "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = '"+value+"'",
 			"UPDATE d.gone SET password = '"+password+"'")
+		repeat(t, n, 50*time.Millisecond, "INSERT INTO d.guarded VALUES ('Please run "+value+" : select "+value+"')")
 		repeat(t, n, 3*time.Second, "ALTER USER nobody IDENTIFIED BY '"+password+"'")
 		repeat(t, n, 0, "SELECT SLEEP(4), '"+value+"' FROM d.t WHERE id = 1 OR password = '"+password+"' FOR UPDATE")
 	}
@@ -74,8 +77,10 @@ func TestCanariesReachNoScreenOutputOrFile(t *testing.T) {
 			search(path, unpacked(t, path))
 			return err
 		}))
-		if !strings.Contains(all, "error 1064") || !strings.Contains(all, "error 1644") {
-			t.Errorf("%s: the errors were not seen", flag)
+		for _, seen := range []string{"error 1064", "error 1644", "error 1452"} {
+			if !strings.Contains(all, seen) {
+				t.Errorf("%s: %s was not seen", flag, seen)
+			}
 		}
 	}
 }

@@ -32,17 +32,22 @@ func Parse(text string) *clue.Errors {
 		fields := head.FindStringSubmatch(text)
 		code, _ := strconv.Atoi(fields[5])
 		end := endOfEntry(text, len(fields[0]), code)
-		message, statement := split(text[len(fields[0]):end], code)
+		body := text[len(fields[0]):end]
+		message, statement := split(body)
 		// A message and its statement quote the same value, so a head that the first has forged comes again.
 		forged := strings.Count(strings.ReplaceAll(text[:end], "\n"+fields[0], ""), fields[0]) > 1
 		text = text[end:]
 		if fields[4] != "ERROR" || code == errNoRow || forged {
 			continue
 		}
-		found.Add(scrub.Error(clue.Error{
+		e := scrub.Error(clue.Error{
 			Code: code, User: fields[1], Host: cmp.Or(fields[3], fields[2]), Message: message,
 			Statement: strings.TrimSuffix(strings.TrimSpace(statement), "(null)"),
-		}))
+		})
+		if strings.Count(body, separator) > 1 && !scrub.Known(message) {
+			e.Statement = "" // it may begin inside the text of a SIGNAL
+		}
+		found.Add(e)
 	}
 	return found
 }
@@ -60,7 +65,7 @@ func endOfEntry(text string, body, code int) int {
 		if at := head.FindStringIndex(next); at == nil || at[0] > 0 || !strings.Contains(text[body:end], separator) {
 			continue
 		}
-		if _, statement := split(text[body:end], code); code == errSyntax || !endsInValue(statement) {
+		if _, statement := split(text[body:end]); code == errSyntax || !endsInValue(statement) {
 			return end
 		}
 	}
@@ -77,12 +82,12 @@ func endsInValue(sql string) bool {
 
 // split parts the message from the statement. If the separator may be inside a value of the message, the rest is
 // dropped: privacy would take it for SQL, and show it.
-func split(body string, code int) (message, statement string) {
+func split(body string) (message, statement string) {
 	parts := strings.Split(body, separator)
 	if len(parts) == 2 {
 		return parts[0], parts[1]
 	}
-	for i := 1; i < len(parts) && !scrub.Signalled(code); i++ {
+	for i := 1; i < len(parts); i++ {
 		message, statement = strings.Join(parts[:i], separator), strings.Join(parts[i:], separator)
 		if verb.MatchString(statement) && !endsInValue(strings.ReplaceAll(message, "n't ", "")) {
 			return message, statement

@@ -14,12 +14,15 @@ func TestErrorsAreCountedWhateverTheirStatementsHold(t *testing.T) {
 2026-03-12  9:00:01 [app] @  [192.0.2.7] ERROR 1045: Access denied : (null)
 2026-03-12  9:00:01 app[app] @  [192.0.2.7] WARNING 1292: Truncated : select 'x ERROR 1: y' + 1
 2026-03-12  9:00:02 shop[shop] @ localhost [] ERROR 1054: Unknown column 'a' : select a
-2026-03-12  9:00:02 12 shop[shop] @ localhost [] ` + "`db`" + ` ERROR 1054: Unknown column 'b' : select b,
+2026-03-12  9:00:02 12 shop[shop] @ localhost [] ` + "`db`" + ` ERROR 1054: Unknown column 'b' in 'x' : select b,
 c : d
 `
 	want := []clue.Error{
-		{Code: 1054, Count: 2, Message: "Unknown column 'b'", User: "shop", Host: "localhost", Statement: "select b, c : d"},
-		{Code: 1045, Count: 1, Message: "Access denied", User: "app", Host: "192.0.2.7"},
+		{
+			Code: 1054, Count: 2, Message: "Unknown column 'b' in 'x'", User: "shop", Host: "localhost",
+			Statement: "select b, c : d",
+		},
+		{Code: 1045, Count: 1, Message: `"Access denied"`, User: "app", Host: "192.0.2.7"},
 	}
 	if got := Parse(log).List; !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
@@ -69,6 +72,10 @@ func TestNeitherSecretsNorUnderPrivacyValuesAreShown(t *testing.T) {
 		"1062: Duplicate entry 'a : select value' for key 'k' : insert into t set k = 'a : select value'",
 		"1644: the value is wrong : call p()",
 		"1644: it is : select value : call p()",
+		"1062: it is : select value : call p()",
+		"1062: Duplicate entry value for key 'k' : insert into t set k = 1",
+		"1146: Table 'a' value 'b' doesn't exist : call p()",
+		`1146: a "b" value : call p()`,
 	} {
 		e := Parse(byApp + entry + "\n").List[0]
 		if strings.Contains(e.Message+e.Statement, "hush") {

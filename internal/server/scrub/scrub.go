@@ -52,28 +52,15 @@ func isPartOf(secret, quoted string) bool {
 	return len(quoted) > 1 && strings.Contains(secret, quoted)
 }
 
-// Error returns an error that a client got. The text of a SIGNAL is all the client's, so it is put in quotes, like
-// any other value in a message.
+// Error returns an error that a client got. A message that is not Known may be all the client's. It is put in quotes
+// like any other value, so that privacy hides it and no advice is taken from it.
 func Error(raw clue.Error) clue.Error {
 	e := clue.Error{
 		Code: raw.Code, Message: Message(raw.Message, raw.Statement, 300), Statement: Statement(raw.Statement, 500),
 		User: strings.Clone(model.Printable(raw.User, 128)), Host: strings.Clone(model.Printable(raw.Host, 128)),
 	}
-	if Signalled(e.Code) || strings.Contains(strings.ToUpper(raw.Statement), "MESSAGE_TEXT") {
+	if !Known(e.Message) {
 		e.Message = `"` + strings.ReplaceAll(e.Message, `"`, "'") + `"`
 	}
 	return e
-}
-
-// Signalled reports whether an error number is SIGNAL's own, or one that servers do not send to clients.
-func Signalled(code int) bool {
-	const firstOwn, unhandledWarning, unhandledException, lastOwn = 1004, 1642, 1644, 4999
-	const lastOfEngines = 200
-	switch {
-	case code <= lastOfEngines:
-		return false
-	case code < firstOwn, code > lastOwn:
-		return true
-	}
-	return code >= unhandledWarning && code <= unhandledException
 }
