@@ -2,6 +2,7 @@ package salvage
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -62,5 +63,17 @@ func TestSeparateNeverPartsARowFromTheOneItRefersTo(t *testing.T) {
 	s.kept(1, "+orders 5001,0,bob")
 	if got := reasons(s.plan(t, "separate.orders = ['*']\nseparate.line = ['*', 'head']")); got != "conflict depends" {
 		t.Error(got)
+	}
+}
+
+func TestARenumberingThatWasDeletedComesBackOnlyAsAComment(t *testing.T) {
+	s := shop()
+	s.lost(1, "+orders 5001,0,ann", "+line 9001,5001,a")
+	s.kept(1, "+orders 5001,0,bob")
+	given := s.plan(t, `ignore.orders = ["buyer"]`)
+	again := given.Propose(false, given.rules...)
+	text := written(again.Write)
+	if reasons(again.plan) != reasons(given) || !strings.Contains(text, "\n# renumber.orders") {
+		t.Errorf("%s:\n%s", reasons(again.plan), text)
 	}
 }

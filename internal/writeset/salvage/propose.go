@@ -30,7 +30,7 @@ type Proposal struct {
 	growth   map[*Definition]int // in rows, on the losing side
 	referred map[*Definition]bool
 	plan     *Plan // with the rules
-	answered bool  // those are the person's
+	given    Rules // those of them that are the person's
 }
 
 // note is the key of what is said beside an entry.
@@ -44,8 +44,9 @@ type note struct {
 func (s *Study) Propose(despiteGaps bool, given ...*rule) *Proposal {
 	p := &Proposal{Study: s, open: map[*rule][]selector{}, notes: map[note]string{}}
 	for _, r := range given {
-		p.rule(r.action, r.table, r.targets...).selectors, p.answered = slices.Clone(r.selectors), true
+		p.rule(r.action, r.table, r.targets...).selectors = slices.Clone(r.selectors)
 	}
+	p.given = slices.Clone(p.Rules)
 	p.survey()
 	p.proposeForHotRows()
 	plan := s.NewPlan(p.Rules, true)
@@ -57,7 +58,7 @@ func (s *Study) Propose(despiteGaps bool, given ...*rule) *Proposal {
 		}
 	}
 	p.proposeToMerge(rows)
-	p.plan = s.NewPlan(p.Rules, despiteGaps)
+	p.plan = s.NewPlan(slices.DeleteFunc(slices.Clone(p.Rules), p.isLeftOut), despiteGaps)
 	for _, r := range rows {
 		p.askAboutCause(r)
 	}
@@ -67,6 +68,11 @@ func (s *Study) Propose(despiteGaps bool, given ...*rule) *Proposal {
 			slices.Index(actions, a.action)-slices.Index(actions, b.action))
 	})
 	return p
+}
+
+// isLeftOut reports whether the person's file lacks a rule that would act even without entries.
+func (p *Proposal) isLeftOut(r *rule) bool {
+	return r.action == renumber && len(p.given) > 0 && !slices.Contains(p.given, r)
 }
 
 func (p *Proposal) questions() (count int) {
@@ -152,7 +158,7 @@ func (p *Proposal) rule(a action, d *Definition, targets ...*Column) *rule {
 }
 
 func (p *Proposal) choose(a action, d *Definition, s selector, targets ...*Column) {
-	if p.answered {
+	if len(p.given) > 0 {
 		p.ask(a, d, s, "your file does not have this", targets...)
 	} else if !s.table.guessed {
 		r := p.rule(a, d, targets...)

@@ -58,7 +58,11 @@ func (p *Proposal) Write(out *bufio.Writer) {
 		if i == 0 || p.Rules[i-1].table.Schema != r.table.Schema {
 			_, _ = out.WriteString("\n[" + tomlKey(r.table.Schema) + "]\n")
 		}
-		_, _ = out.WriteString(r.key() + " = [" + p.entries(r) + "]\n")
+		text := r.key() + " = [" + p.entries(r) + "]"
+		if p.isLeftOut(r) {
+			text = "# " + strings.ReplaceAll(text, "\n", "\n# ")
+		}
+		_, _ = out.WriteString(text + "\n")
 	}
 }
 
