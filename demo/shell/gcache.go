@@ -13,16 +13,17 @@ var le = binary.LittleEndian
 
 // gcacheOf makes up the content of a node's last write-sets, which the simulation only counts.
 func gcacheOf(n *group.Node) string {
-	const perSecond, preamble = 400, 1280
+	const perSecond, preamble, usualSize = 400, 1280, 300
 	kept := int64(30_000)
 	if n.Engine.Ledger != nil && n.Engine.LoadFactor == 0 { // such tests write little, and run by the thousand
 		kept = 500
 	}
-	file := make([]byte, preamble)
+	first := max(n.Committed-kept, n.CachedDownto, 1)
+	file := make([]byte, preamble, preamble+max(n.Committed-first, 0)*usualSize)
 	copy(file, "Version: 2\nGID: "+n.History+"\n")
 	now := n.Engine.WallMicro(n.Engine.Clock().UnixMicro()) / 1e6
-	for seqno := max(n.Committed-kept, n.CachedDownto, 1); seqno <= n.Committed; seqno++ {
-		set := make([]byte, 56)
+	for seqno := first; seqno <= n.Committed; seqno++ {
+		set := make([]byte, 56, usualSize)
 		copy(set, "G\x55\x40\x04\x41") // version 5, with data, a whole transaction
 		le.PutUint64(set[48:], n.Rows.BranchAt(seqno))
 		copy(set[24:], writeset.OriginOf(writerOf(n, seqno).UUID))
@@ -58,8 +59,9 @@ func recordSet(records []byte) []byte {
 }
 
 // sale returns the events of an order, or now and then of a change of the stock.
-func sale(seqno, at int64) (events []byte) {
+func sale(seqno, at int64) []byte {
 	const annotate, tableMap, insert, update, tableID = 160, 19, 23, 24, "\x01\x00\x00\x00\x00\x00\x00\x00"
+	events := make([]byte, 0, 256)
 	event := func(kind byte, body string) {
 		events = number(number(append(number(events, at, 4), kind), 1, 4), int64(19+len(body)), 4)
 		events = append(number(events, 0, 6), body...)
