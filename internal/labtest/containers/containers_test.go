@@ -336,7 +336,7 @@ func TestInPodmanOnlyAContainerAtRestHasAStoppedServer(t *testing.T) {
 func TestInPodmanPreflightReadsTheCommandOfAContainer(t *testing.T) {
 	l := startContainers(t)
 	binary := filepath.Join(t.TempDir(), "galeratop")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", binary, "../../..")
+	build := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", binary, "../../..")
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)

@@ -230,7 +230,7 @@ func TestSoundLinksRaiseNothing(t *testing.T) {
 	l := startCutLab(t, 3, cluster.WithNodeOption("db3", "wsrep_provider_options", "gmcast.segment=1"))
 	_, err := l.c.Garbd(t.Context())
 	must(t, err)
-	_, err = l.c.Load(t.Context(), cluster.LoadOptions{})
+	_, err = l.c.Load(t.Context(), cluster.LoadOptions{Pause: 10 * time.Millisecond})
 	must(t, err)
 	changed := make(chan error, 1)
 	go func() {

@@ -90,7 +90,7 @@ func startMonitoring(t *testing.T, config string) *monitoring {
 		return filepath.Join(home, name)
 	}
 	binary := filepath.Join(home, "galeratop")
-	run(t, nil, "go", "build", "-o", binary, "../../..")
+	run(t, nil, "go", "build", "-ldflags=-s -w", "-o", binary, "../../..")
 	m.stopServe = background(t, home, binary, "serve", "--config", file("config.toml", config), "--listen", m.serve, "shop")
 	settings := file("prometheus.yml", fmt.Sprintf(prometheusConfig, file("alerts.yml", read(t, alertsFile)), m.serve))
 	background(t, home, "prometheus", "--config.file", settings, "--storage.tsdb.path", filepath.Join(home, "data"),
