@@ -118,6 +118,7 @@ func (d goldenRunner) Run() int {
 		return 1
 	}
 	defer func() { _ = os.RemoveAll(reports) }()
+	_ = os.Chmod(reports, 0o711)     // real servers run as another user, and say so if this fails
 	_ = os.Setenv("TMPDIR", reports) // fails only for an invalid name
 	code := d.M.Run()
 	if found, _ := filepath.Glob(filepath.Join(reports, "galeratop-panic-*")); len(found) > 0 {
