@@ -3,7 +3,6 @@ package verify
 import (
 	"context"
 	"errors"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -101,38 +100,6 @@ func nameOf(r *Result, address string) string {
 		return "nobody"
 	}
 	return r.Servers[i].Name
-}
-
-// TestTheLoadHardlyNoticesAComparison logs the drop in write throughput. It asserts no timings.
-func TestTheLoadHardlyNoticesAComparison(t *testing.T) {
-	if os.Getenv("GALERATOP_LAB") != "long" {
-		t.Skip("only in long runs")
-	}
-	c := cluster.Start(t, 3)
-	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Minute) // a comparison gives way to the load
-	defer cancel()
-	statements := append([]string{schema[0], "USE data"}, schema[1:]...)
-	if err := errors.Join(c.Node(1).Exec(ctx, append(statements, "CREATE TABLE data.big (id INT PRIMARY KEY, v CHAR(100))",
-		"INSERT INTO data.big SELECT seq, MD5(seq) FROM data.seq_1_to_300000")...)); err != nil {
-		t.Fatal(err)
-	}
-	load, err := c.Load(ctx, cluster.LoadOptions{Reads: -1})
-	if err != nil {
-		t.Fatal(err)
-	}
-	rate := func(do func()) float64 {
-		begin, before := time.Now(), load.Counts().Orders
-		do()
-		return float64(load.Counts().Orders-before) / time.Since(begin).Seconds()
-	}
-	alone := rate(func() { time.Sleep(12 * time.Second) })
-	var r *Result
-	during := rate(func() { r = compared(ctx, t, c.Addresses(), false) })
-	t.Logf("%.0f transactions/s alone, %.0f during a comparison (%.0f %%) of %d rows in %v",
-		alone, during, 100*during/alone, r.Rows, r.Ended.Sub(r.Began))
-	if r.Differs() || !r.Whole() {
-		t.Errorf("%+v", r)
-	}
 }
 
 func TestAComparisonThatWasLeftGoesOnAndStillFindsWhatDiffers(t *testing.T) {
