@@ -56,6 +56,7 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 			t.Errorf("no page has: galeratop %s", r.line)
 		}
 		t.Run(strings.TrimSpace(r.line+" "+r.scenario), func(t *testing.T) {
+			t.Parallel()
 			if strings.HasPrefix(r.line, "help ") {
 				path, err := binary()
 				must(t, err)

@@ -10,7 +10,7 @@ import (
 
 func TestEveryScenarioHasACalmPastThatEndsAtItsStart(t *testing.T) {
 	short.Skip(t)
-	for _, scenario := range Scenarios() {
+	for _, scenario := range short.Sample(Scenarios()) {
 		c, err := Start(t.Context(), Options{Scenario: scenario.Name, Portless: true, Speed: Manual, Threads: 2})
 		if err != nil {
 			t.Fatal(err)

@@ -339,7 +339,7 @@ func TestFlowControlMakesClientThreadsWait(t *testing.T) {
 
 func TestEveryScenarioBeginsCalmAndRepeats(t *testing.T) {
 	short.Skip(t)
-	for _, s := range Scenarios() {
+	for _, s := range short.Sample(Scenarios()) {
 		t.Run(s.Name, func(t *testing.T) {
 			l := newLab(t, Options{Seed: 20, Scenario: s.Name})
 			l.after(5 * time.Second)

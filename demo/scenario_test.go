@@ -386,7 +386,7 @@ func TestScenariosLeaveTheClusterHealthyForTheNextRound(t *testing.T) {
 		{Seed: 36, Nodes: 6},
 		{Seed: 37, Nodes: 5, Arbitrator: true},
 	} {
-		for _, s := range Scenarios() {
+		for _, s := range short.Sample(Scenarios()) {
 			if s.Every == 0 {
 				continue // does not heal by itself
 			}

@@ -51,7 +51,7 @@ func TestEveryKeyWorksOrSaysWhyNot(t *testing.T) {
 	for _, r := range registry {
 		places = append(places, r.key)
 	}
-	for _, place := range places {
+	for _, place := range short.Sample(places) {
 		for _, key := range keys {
 			s := keyShell(t)
 			typeKeys(s, place)

@@ -77,6 +77,7 @@ func onDemo(t *testing.T, scenario string, width, height int, output io.Writer) 
 // The steps of a screen in the manual are times to wait, and keys. A plus stands for a space.
 func TestReferenceOfScreens(t *testing.T) {
 	short.Skip(t)
+	t.Parallel()
 	docpage.KeepShown(t, "screen", *update, docpage.Simulated(func(t *testing.T, e docpage.Example) string {
 		t.Helper()
 		s := onDemo(t, e.Scenario, 80, 24, io.Discard)

@@ -41,7 +41,7 @@ func TestPrivacyHidesAllSecretsAndNothingElseInEveryScenario(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
 	quoting, showing := 0, 0
-	for i, scenario := range demo.Scenarios() {
+	for i, scenario := range short.Sample(demo.Scenarios()) {
 		seed := uint64(i)
 		t.Run(scenario.Name, func(t *testing.T) {
 			p := &planted{markerSource: newMarkerSource(seed), all: playScenario(t, scenario.Name, seed), as: map[string]string{}}

@@ -44,7 +44,7 @@ func TestTheVerdictIsNeverMilderThanTheNodesBelowIt(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
 	marked := 0
-	for i, scenario := range demo.Scenarios() {
+	for i, scenario := range short.Sample(demo.Scenarios()) {
 		length := 20 * time.Second
 		for _, step := range scenario.Steps {
 			length = max(length, step.At+20*time.Second)
@@ -61,7 +61,7 @@ func TestTheVerdictIsNeverMilderThanTheNodesBelowIt(t *testing.T) {
 			}
 		})
 	}
-	if marked < 1000 {
+	if marked < short.Count(1000) {
 		t.Errorf("only %d marks of trouble", marked)
 	}
 }

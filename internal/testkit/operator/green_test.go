@@ -39,7 +39,7 @@ func TestTheVerdictIsNotOKWhileClientsSuffer(t *testing.T) {
 	short.Skip(t)
 	t.Parallel()
 	suffering := 0
-	for i, scenario := range demo.Scenarios() {
+	for i, scenario := range short.Sample(demo.Scenarios()) {
 		random := rand.New(rand.NewPCG(*seed, uint64(i)))
 		options := demo.Options{Scenario: scenario.Name, Seed: random.Uint64(), Portless: true, Threads: 20}
 		options.Flavour = []model.Flavour{group.MariaDB, group.PXC}[random.IntN(2)]
@@ -61,7 +61,7 @@ func TestTheVerdictIsNotOKWhileClientsSuffer(t *testing.T) {
 			}
 		}
 	}
-	if suffering < 1000 {
+	if suffering < short.Count(1000) {
 		t.Errorf("only %d snapshots with suffering clients", suffering)
 	}
 }

@@ -26,9 +26,6 @@ var regressionSeeds = []uint64{
 	70002304, 70002332, 50171, 10049, 10055, 10062, 10095, 10102, 10106, 10120, 10206, 20003, 20067, 20129, 20167, 20381, 20399, 700584, 950257, 960548, 2213203420, 2214403653, 2214404080, 2217101388, 2222009183, 2223001158, 2323005651, 2422004953, 2422006914,
 }
 
-// quickSeeds of those are played without -rounds. CI plays all.
-const quickSeeds = 5
-
 // Following the recovery gives a healthy cluster, and loses nothing without a warning.
 func TestWhoeverObeysHealsTheCluster(t *testing.T) {
 	short.Skip(t)
@@ -36,10 +33,7 @@ func TestWhoeverObeysHealsTheCluster(t *testing.T) {
 	if first == 0 { // only with -rounds
 		first = rand.Uint64() >> 24
 	}
-	seeds := slices.Clone(regressionSeeds)
-	if *rounds == 0 {
-		seeds = seeds[:quickSeeds]
-	}
+	seeds := slices.Clone(regressionSeeds[:short.Count(len(regressionSeeds))])
 	for n := range uint64(*rounds) {
 		seeds = append(seeds, first+n)
 	}

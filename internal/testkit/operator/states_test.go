@@ -45,7 +45,7 @@ var knownHistories = []string{
 func TestStatesThatOnceWentWrongAreRecovered(t *testing.T) {
 	short.Skip(t)
 	var all []history
-	for _, text := range knownHistories {
+	for _, text := range short.Sample(knownHistories) {
 		all = append(all, parseHistory(text))
 	}
 	judgeStates(t, statesOf(t, all))
