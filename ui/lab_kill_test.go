@@ -65,7 +65,8 @@ func (x *labClient) gone() {
 // killRoot finds a root blocker in the Locks pane and kills its connection from the keyboard.
 func (s *labScreen) killRoot(x *labClient, node string, holds int) {
 	s.t.Helper()
-	s.Press("6", "/", fmt.Sprintf("id=%d", x.id), "Enter").shows(fmt.Sprintf("blocks %d", holds)).Press("Home", "X")
+	s.Press("6", "/", fmt.Sprintf("id=%d", x.id), "Enter")
+	s.shows(fmt.Sprintf("blocks %d, oldest", holds)).Press("Home", "X") // a verdict may say "blocks" too
 	s.shows(fmt.Sprintf("Kill the connection of thread %d on %s", x.id, node), "Run this?").Press("y").shows("Finished", "1 done")
 	s.Press("Esc", "Esc", "Esc")
 }

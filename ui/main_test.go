@@ -118,8 +118,8 @@ func (d goldenRunner) Run() int {
 		return 1
 	}
 	defer func() { _ = os.RemoveAll(reports) }()
-	_ = os.Chmod(reports, 0o711)     // real servers run as another user, and say so if this fails
-	_ = os.Setenv("TMPDIR", reports) // fails only for an invalid name
+	_ = os.Chmod(reports, os.ModeSticky|0o777) // like /tmp: real servers run as another user
+	_ = os.Setenv("TMPDIR", reports)           // fails only for an invalid name
 	code := d.M.Run()
 	if found, _ := filepath.Glob(filepath.Join(reports, "galeratop-panic-*")); len(found) > 0 {
 		report, _ := os.ReadFile(found[0])
