@@ -88,7 +88,7 @@ func TestRowsOfAwkwardTablesAreNamedAndConfirmedTogether(t *testing.T) {
 	defer cancel()
 	plantAwkwardTables(ctx, t, c)
 	rechecks := 0
-	r := compared(ctx, t, c.Addresses(), true, func(o *Options) {
+	r := compared(ctx, t, c.Addresses(), false, func(o *Options) {
 		t.Run("others are load and it is none itself", func(t *testing.T) { checkGauge(ctx, t, c, o) })
 		if _, err := c.Load(ctx, cluster.LoadOptions{Threads: 2, Reads: -1, Items: 5, Pause: 50 * time.Millisecond}); err != nil {
 			t.Fatal(err)
