@@ -133,7 +133,6 @@ func TestAnyOtherPanicRestoresTheTerminalAndExits3(t *testing.T) {
 		t.Run(what, func(t *testing.T) {
 			c := openDemo(t)
 			c.inject(what)
-			_, _ = c.Pty.WriteString(":recover\r") // a calm console seldom starts a task; it may have ended by now
 			code, restored := c.Exit()
 			file := regexp.MustCompile(`/\S+\.txt`).FindString(strings.ReplaceAll(c.Text(), "\n", ""))
 			if stack, _ := os.ReadFile(file); code != 3 || !restored || !strings.Contains(string(stack), "goroutine ") {
