@@ -16,7 +16,7 @@ const (
 	// settleWait is how long a tick waits for slow nodes before publishing without them, so that the others keep their
 	// cadence.
 	settleWait = 250 * time.Millisecond
-	// A node is stale once its sample is staleAge old and a poll has been pending for staleWait. At 1 Hz staleAge
+	// A node is stale once its status is staleAge old and a poll has been pending for staleWait. At 1 Hz staleAge
 	// decides, which flags the node within 2 s; at longer intervals staleWait does.
 	staleAge  = 1700 * time.Millisecond
 	staleWait = 650 * time.Millisecond
@@ -356,14 +356,14 @@ func (ns nodes) anyUp() bool {
 func (a *assembler) publish(now time.Time) {
 	a.c.publish(a.snapshot(now))
 	a.stale.Stop()
-	var next time.Duration
+	var next time.Time
 	for _, n := range a.nodes {
-		if d := n.untilStale(now); d > 0 && (next == 0 || d < next) {
-			next = d
+		if at, ok := n.staleAt(); ok && (next.IsZero() || at.Before(next)) {
+			next = at
 		}
 	}
-	if next > 0 {
-		a.stale.Reset(next)
+	if !next.IsZero() {
+		a.stale.Reset(max(next.Sub(now), time.Millisecond))
 	}
 }
 

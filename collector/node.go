@@ -145,29 +145,21 @@ func (n *node) setLink(l model.Link, at time.Time) {
 	}
 }
 
-// untilStale returns the time until a pending poll makes the node stale, or 0 if there is none or the node is not up.
-func (n *node) untilStale(now time.Time) time.Duration {
-	if n.link != model.LinkUp || n.sample == nil {
-		return 0
+// staleAt returns when a pending poll makes the node stale. It is not ok if there is none or the node is not up.
+func (n *node) staleAt() (at time.Time, ok bool) {
+	if n.link != model.LinkUp || n.sample == nil || n.pollStarted.IsZero() {
+		return time.Time{}, false
 	}
-	at := n.sample.At.Add(staleAge)
-	if n.pollStarted.IsZero() {
-		return 0
+	at = cmp.Or(n.poller.answered.Load(), &n.sample.At).Add(staleAge)
+	if waited := n.pollStarted.Add(staleWait); waited.After(at) {
+		return waited, true
 	}
-	if w := n.pollStarted.Add(staleWait); w.After(at) {
-		at = w
-	}
-	return max(at.Sub(now), time.Millisecond)
-}
-
-func (n *node) isStale(now time.Time) bool {
-	return n.link == model.LinkUp && n.sample != nil && !n.pollStarted.IsZero() &&
-		now.Sub(n.sample.At) >= staleAge && now.Sub(n.pollStarted) >= staleWait
+	return at, true
 }
 
 // view returns the node's snapshot form, first marking it stale if due.
 func (n *node) view(now time.Time) *model.Node {
-	if n.isStale(now) {
+	if at, ok := n.staleAt(); ok && !now.Before(at) {
 		n.setLink(model.LinkStale, n.sample.At)
 	}
 	v := &model.Node{

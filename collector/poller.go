@@ -30,6 +30,8 @@ type poller struct {
 	// lead makes retries ever less frequent, as the node may be gone for good; retryNow cuts such a wait short.
 	lead     atomic.Bool
 	retryNow chan struct{}
+	// answered is when the status last arrived. In a pile-up, the rest of its sample can follow a second later.
+	answered atomic.Pointer[time.Time]
 	// lastRows is the length of the previous process list, to allocate the next one at once.
 	lastRows int
 	// slowList is when the full process list last took longer than slowListTime.
@@ -147,6 +149,7 @@ func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	sample.At, sample.OwnQuestions = time.Now(), (*s).Sent()
+	p.answered.Store(new(sample.At))
 	ask.CompleteIdentity(sample)
 	(*s).Server = sample.Server
 	list, bound := p.processList(sample, want)
