@@ -112,27 +112,28 @@ func (a *app) closeConsole(ctx context.Context, opt *console.Options, feed conso
 	if !acts {
 		return nil
 	}
-	closed := make(chan error)
 	defer closeBalancers(opt.Runner.Options.Balancers)
-	safe.Go(func() {
-		left := a.closeRunner(ctx, opt.Runner)
-		if left != nil {
-			a.warn(model.PrintableLines(left.Error(), 4000))
-			left = errSilent
-		}
-		closed <- cmp.Or(guide.Close(ctx), left)
-	})
-	for snapshots := feed.Snapshots(); ; { // it may have to return a node, and no screen passes them on any more
-		select {
-		case err := <-closed:
-			return err
-		case s, open := <-snapshots:
-			opt.Runner.Observe(s)
-			if !open {
-				return <-closed
+	closed := make(chan struct{})
+	defer close(closed)
+	safe.Go(func() { // it may have to return a node, and no screen passes the snapshots on any more
+		for {
+			select {
+			case <-closed:
+				return
+			case s, open := <-feed.Snapshots():
+				if !open {
+					return
+				}
+				opt.Runner.Observe(s)
 			}
 		}
+	})
+	left := a.closeRunner(ctx, opt.Runner)
+	if left != nil {
+		a.warn(model.PrintableLines(left.Error(), 4000))
+		left = errSilent
 	}
+	return cmp.Or(guide.Close(ctx), left)
 }
 
 // bundleWriter returns a function that writes the console's snapshots to a bundle in the working directory.
