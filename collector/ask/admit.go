@@ -54,7 +54,7 @@ func (s *Session) refuseIfRunning(ctx context.Context, key sentTo) error {
 		return nil
 	}
 	running := false
-	err := s.Wire.query(ctx, "SHOW PROCESSLIST", maxRows, func([]string) error { return nil }, func(r Row) {
+	err := s.Wire.query(ctx, showList, maxRows, func([]string) error { return nil }, func(r Row) {
 		if len(r) > 7 && r.Num(5).V > 0 && strings.HasPrefix(r.Raw(7), key.start) {
 			running = true
 		}

@@ -83,18 +83,20 @@ const (
 // clusters have low row limits and so favour fewer bytes.
 func ShowLimit(rows int) int { return max(ShowRows, rows*5/2) }
 
+const showList = "SHOW PROCESSLIST"
+
+// MySQL lacks the last, and old_mode can drop it.
+var shownColumns = []string{"Id", "User", "Host", "db", "Command", "Time", "State", "Info", "Progress"}
+
 // ShowProcesses is the process list used while threads are not on screen. It takes a tenth of the server time of
 // information_schema, which writes an on-disk temporary table each time because statements may be long.
 var ShowProcesses = &Statement{
 	Name:  "glance",
 	Grant: "PROCESS",
-	Forms: []Form{{
-		Flavours: []model.Flavour{model.FlavourMariaDB},
-		SQL:      "SHOW PROCESSLIST",
-		Columns:  []string{"Id", "User", "Host", "db", "Command", "Time", "State", "Info", "Progress"},
-		ByName:   true,
-		Needed:   8, // old_mode can drop the last
-	}},
+	Forms: []Form{
+		{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: showList, Columns: shownColumns, ByName: true, Needed: 8},
+		{Until: 80000, SQL: showList, Columns: shownColumns, ByName: true, Needed: 8}, // 8.0 keeps that table in memory
+	},
 	Start: func(s *model.Sample) {
 		startProcesses(s)
 		s.Processes.Glance = true
