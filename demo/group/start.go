@@ -70,6 +70,9 @@ func (n *Node) giveUp() {
 // bootstrapAlone makes a starting server a Primary Component of one. Without a saved UUID it starts a new history,
 // whatever its tables hold, and so becomes a different cluster.
 func (n *Node) bootstrapAlone() {
+	if !n.Disk.Has(TablesFile) { // as on hosts that initialize an empty directory
+		n.Disk.fill()
+	}
 	if n.blank {
 		n.History, n.Committed, n.CachedDownto, n.Rows = n.Engine.rng.uuid(), 0, 1, n.Engine.rebase(n.Rows)
 		n.blank = false

@@ -132,7 +132,7 @@ func (sh *Shell) showUnits(units, options []string) int {
 		is := map[string]string{"LoadState": "not-found", "ActiveState": "inactive", "Environment": ""}
 		if known {
 			is = map[string]string{"LoadState": "loaded", "ActiveState": unitState(n, own), "User": "mysql", "Environment": "", "ExecStart": execStart(n)}
-			if waitsForOthers(n, own) {
+			if is["ActiveState"] == "activating" {
 				is["SubState"] = "start"
 			}
 			if n.Engine.Profile.Flavour != group.PXC && !n.Arbitrator {
@@ -154,10 +154,6 @@ func (sh *Shell) showUnits(units, options []string) int {
 		}
 	}
 	return 0
-}
-
-func waitsForOthers(n *group.Node, unit string) bool {
-	return unitState(n, unit) == "activating" && n.View != nil && !n.View.Primary
 }
 
 // execStart returns the unit's ExecStart as systemctl shows it.

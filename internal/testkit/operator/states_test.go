@@ -40,6 +40,8 @@ var knownHistories = []string{
 	"alone db3, hold db1, stop db3, wipe db3",
 	"alone db1, crash db2, restore db3",
 	"alone db1, write db2, cut db2, heal",
+	"alone db1, crash db2, sst db1",
+	"crash, wipe db1, alone db1",
 }
 
 func TestStatesThatOnceWentWrongAreRecovered(t *testing.T) {
