@@ -169,7 +169,7 @@ func (h *Host) Unit(ctx context.Context) string {
 func (h *Host) Journal(ctx context.Context) string {
 	lines, err := h.Run(ctx, `journalctl --no-pager -o short -n 2000 -u mariadb -u mysql |
 		grep -E 'systemd\[|[Rr]efus|REFUS|UNKNOWN|ERROR|Shifting|Recovered position|[IS]ST complete|New COMPONENT' |
-		tail -n 25 | cut -c 8-240`)
+		tail -n 25 | cut -c 8-240; systemctl status --no-pager -n 0 mariadb | cut -c -160`)
 	if err != nil {
 		return err.Error()
 	}
