@@ -15,6 +15,7 @@ import (
 
 func TestAHangingStateDirectoryStopsNothing(t *testing.T) {
 	short.Skip(t)
+	t.Parallel()
 	c, err := demo.Start(t.Context(), demo.Options{Threads: 1, Portless: true})
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })

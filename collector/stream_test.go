@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -166,7 +167,7 @@ func TestRecordedDailyLifeRaisesNoFalseAlarm(t *testing.T) {
 		for _, name := range names {
 			t.Run(version+"/"+name, func(t *testing.T) {
 				t.Parallel()
-				staysCalm(t, readStream(t, version+"/"+name), 200/len(names))
+				staysCalm(t, readStream(t, version+"/"+name), short.Count(200/len(names)))
 			})
 		}
 	}
