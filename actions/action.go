@@ -3,6 +3,7 @@ package actions
 import (
 	"context"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -47,10 +48,5 @@ var actionTable []*Action
 func Register(all ...*Action) { actionTable = append(actionTable, all...) }
 
 func actionOf(id string) *Action {
-	for _, a := range actionTable {
-		if a.ID == id {
-			return a
-		}
-	}
-	return nil
+	return lists.Find(actionTable, func(a *Action) bool { return a.ID == id })
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -79,7 +80,7 @@ func (r *Runner) recordDivergence(p *Plan, stage Stage) error {
 	case rebuilt:
 		return r.apart.MarkRebuilt(s, id, "", r.Options.Clock())
 	case !s.GivenUp(id):
-		return r.apart.GiveUp(s, append(givenUp(s), id), r.Options.Clock())
+		return r.apart.GiveUp(s, append(lookup.GivenUp(s), id), r.Options.Clock())
 	}
 	return nil
 }
@@ -97,17 +98,6 @@ func (r *Runner) noteDivergence(p *Plan, result *Result) {
 	}
 	result.Code, result.Stage = cmp.Or(result.Code, CodeNotRecorded), max(result.Stage, NotYet)
 	result.Text += "; it is not recorded " + what + ": " + model.Printable(err.Error(), 300)
-}
-
-// givenUp returns the IDs of all given-up nodes.
-func givenUp(s *model.Snapshot) []string {
-	var out []string
-	for _, n := range s.Nodes {
-		if s.GivenUp(n.ID) {
-			out = append(out, n.ID)
-		}
-	}
-	return slices.Clip(out)
 }
 
 // DeclareEqual records that the user compared these nodes' rows and found them identical. It takes effect only if the
@@ -130,7 +120,7 @@ func (r *Runner) DeclareEqual(ids []string) error {
 	if err := r.Options.Audit.write(line); err != nil {
 		return fmt.Errorf("the audit log cannot be written: %w", err)
 	}
-	r.unshared.Store(len(givenUp(s)) > 0)
+	r.unshared.Store(len(lookup.GivenUp(s)) > 0)
 	if err := r.apart.MarkEqual(s, ids, now); err != nil {
 		return err
 	}

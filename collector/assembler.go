@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
@@ -316,12 +317,7 @@ func (a *assembler) handleSlowResult(r slowResult) {
 }
 
 func (ns nodes) byPoller(p *poller) *node {
-	for _, n := range ns {
-		if n.poller == p {
-			return n
-		}
-	}
-	return nil
+	return lists.Find(ns, func(n *node) bool { return n.poller == p })
 }
 
 // markSettled releases Await once every node has answered or failed.

@@ -60,12 +60,7 @@ func timeoutContext(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = cluster.Must
 
 func watchFirst(t *testing.T, c *cluster.Cluster, user string) *watcher {
 	t.Helper()

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -431,12 +432,7 @@ func (t *Top) use(d *topDigest, n *topNode) *topUse {
 }
 
 func (d *topDigest) on(n *topNode) *topUse {
-	for _, u := range d.uses {
-		if u.node == n {
-			return u
-		}
-	}
-	return nil
+	return lists.Find(d.uses, func(u *topUse) bool { return u.node == n })
 }
 
 // work adds to the slot of the trend.

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -109,12 +110,7 @@ func allNodeRows() []*nodeRow {
 }
 
 func rowOf(id string) *nodeRow {
-	for _, r := range nodeRows {
-		if r.id == id {
-			return r
-		}
-	}
-	return nil
+	return lists.Find(nodeRows, func(r *nodeRow) bool { return r.id == id })
 }
 
 // nodeSubject is the Subject of a plan for a node.

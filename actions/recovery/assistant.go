@@ -82,7 +82,7 @@ func (a *Assistant) evidence() *Evidence {
 		listening: a.listening, hindrance: a.hindrance, ownLines: a.own.lines, gaveUp: a.gaveUp, left: a.left,
 	}
 	a.progress = withProgress(a.progress, e)
-	e.Choices.Losers, e.progress, e.garbds = givenUp(s), a.progress, a.garbds
+	e.Choices.Losers, e.progress, e.garbds = lookup.GivenUp(s), a.progress, a.garbds
 	return e
 }
 
@@ -272,15 +272,4 @@ func (a *Assistant) recordGivenUp(m *steps.Move) error {
 		return nil
 	}
 	return a.Runner.GiveUp(losers)
-}
-
-// givenUp returns the IDs of all nodes whose writes were given up.
-func givenUp(s *model.Snapshot) []string {
-	var out []string
-	for i := 0; s != nil && i < len(s.Nodes); i++ {
-		if id := s.Nodes[i].ID; s.GivenUp(id) {
-			out = append(out, id)
-		}
-	}
-	return slices.Clip(out)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
@@ -182,12 +183,7 @@ func (ms members) inState(places ...nodeState) []*node {
 }
 
 func (ms members) find(id string) *node {
-	for _, n := range ms {
-		if n.ID == id {
-			return n
-		}
-	}
-	return nil
+	return lists.Find(ms, func(n *node) bool { return n.ID == id })
 }
 
 // deadIDs returns the IDs of the nodes declared lost.

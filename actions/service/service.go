@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -60,12 +61,7 @@ type task struct {
 var hostRows = slices.Concat(serviceRows, fileRows, bootstrapRows)
 
 func hostRowOf(id string) *hostRow {
-	for _, r := range hostRows {
-		if r.id == id {
-			return r
-		}
-	}
-	return nil
+	return lists.Find(hostRows, func(r *hostRow) bool { return r.id == id })
 }
 
 // The operations on hosts.

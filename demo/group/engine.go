@@ -6,6 +6,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -175,12 +176,7 @@ func (e *Engine) Step() {
 
 // Node returns the named node, or nil.
 func (e *Engine) Node(name string) *Node {
-	for _, n := range e.Nodes {
-		if n.Name == name {
-			return n
-		}
-	}
-	return nil
+	return lists.Find(e.Nodes, func(n *Node) bool { return n.Name == name })
 }
 
 // Narrate adds a line to the narration; only the latest lines are kept.

@@ -4,6 +4,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -172,10 +173,5 @@ func (n *Node) rejecting() bool {
 
 // PausedBy returns a member that is pausing the component, or nil.
 func (v *view) PausedBy() *Node {
-	for _, n := range v.Members {
-		if n.Flow.Requested {
-			return n
-		}
-	}
-	return nil
+	return lists.Find(v.Members, func(n *Node) bool { return n.Flow.Requested })
 }

@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/lists"
 )
 
 // Kinds of locked objects.
@@ -27,12 +29,7 @@ func (t *Thread) RowHolder() (holder *Thread, schema, table string) {
 
 // withRole returns the first client with this role, or nil.
 func (l *threadList) withRole(role string) *Thread {
-	for _, t := range l.Clients {
-		if t.Role == role {
-			return t
-		}
-	}
-	return nil
+	return lists.Find(l.Clients, func(t *Thread) bool { return t.Role == role })
 }
 
 // RowLocks returns the contended row locks, both granted and waiting.

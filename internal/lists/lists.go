@@ -1,4 +1,4 @@
-// Package lists builds and sorts lists so that their order is the same in every run.
+// Package lists searches lists, and builds and sorts them so that their order is the same in every run.
 package lists
 
 import "slices"
@@ -9,6 +9,14 @@ func AppendNew[T comparable](list []T, value T) []T {
 		return list
 	}
 	return append(list, value)
+}
+
+// Find returns the first element that matches, or nil.
+func Find[T any](list []*T, match func(*T) bool) *T {
+	if i := slices.IndexFunc(list, match); i >= 0 {
+		return list[i]
+	}
+	return nil
 }
 
 // Groups collects values under their keys. The zero value is ready to use.

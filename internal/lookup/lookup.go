@@ -91,3 +91,11 @@ func MemberNames(s *model.Snapshot, ids ...string) []string {
 	}
 	return names
 }
+
+// GivenUp returns the IDs of the nodes whose writes were given up. s may be nil.
+func GivenUp(s *model.Snapshot) []string {
+	if s == nil {
+		return nil
+	}
+	return slices.Clip(IDs(Where(s.Nodes, func(n *model.Node) bool { return s.GivenUp(n.ID) })))
+}

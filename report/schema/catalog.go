@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -150,10 +151,5 @@ const primary = "PRIMARY"
 // primaryKey returns the explicit primary key, or nil. COLUMN_KEY is no help: it also says PRI for a unique NOT NULL
 // index.
 func (t *Table) primaryKey() *Index {
-	for _, x := range t.Indexes {
-		if x.Name == primary {
-			return x
-		}
-	}
-	return nil
+	return lists.Find(t.Indexes, func(x *Index) bool { return x.Name == primary })
 }

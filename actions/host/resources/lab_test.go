@@ -24,12 +24,7 @@ import (
 
 const memoryLimit = 900 << 20
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = cluster.Must
 
 func write(dir, file, text string) error {
 	return os.WriteFile(filepath.Join(dir, file), []byte(text), 0o600)

@@ -24,12 +24,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 )
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = cluster.Must
 
 func run(t *testing.T, input []byte, argv ...string) {
 	t.Helper()

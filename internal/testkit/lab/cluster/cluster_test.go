@@ -21,12 +21,7 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var must = Must
 
 // TestLifecycle runs every operation on one cluster; a cluster per subtest would cost minutes.
 func TestLifecycle(t *testing.T) {

@@ -50,3 +50,11 @@ func requireLab(tb testing.TB) {
 		tb.Fatalf("lab: %v, and GALERATOP_LAB is set", err)
 	}
 }
+
+// Must ends the test at an error.
+func Must(tb testing.TB, err error) {
+	tb.Helper()
+	if err != nil {
+		tb.Fatal(err)
+	}
+}
