@@ -11,6 +11,7 @@ import (
 func silentHost(t *testing.T, slow bool) (way Transport, back func(), sent func() string) {
 	t.Helper()
 	dir := t.TempDir()
+	t.Cleanup(func() { must(t, os.Rename(dir, dir+".ended")) }) // a login in the background would refill it
 	script := `echo "$*" >>` + dir + `/sent
 silent() { echo "ssh: connect to host db1 port 22: Connection timed out" >&2; exit 255; }
 [ -e ` + dir + `/back ] || silent
@@ -18,11 +19,7 @@ silent() { echo "ssh: connect to host db1 port 22: Connection timed out" >&2; ex
 	if slow {
 		script += `case "$*" in *ConnectTimeout*) silent;; esac`
 	}
-	back = func() {
-		if err := os.WriteFile(dir+"/back", nil, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	back = func() { must(t, os.WriteFile(dir+"/back", nil, 0o600)) }
 	return fakeSSH(t, script).Remembering(), back, func() string {
 		text, _ := os.ReadFile(dir + "/sent")
 		return string(text)
