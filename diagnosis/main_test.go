@@ -17,6 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 
@@ -28,8 +29,19 @@ var update = cmdline.Bool("update", false, "rewrite the golden files of findings
 // examples is the golden file with one full finding per rule. The UI tests render it.
 var examples = filepath.Join("..", "testdata", "findings.json")
 
+// optional is set in the rounds that a plain go test leaves out. The examples must not depend on them.
+var optional bool
+
+func randomRounds(yield func(int) bool) {
+	for round := 0; round < short.Count(200) && yield(round); round++ {
+		optional = round+1 >= 25
+	}
+	optional = false
+}
+
 // TestMain records what the rules find. After a full run, every rule must have fired and the golden files must match.
 func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // little outlives a snapshot
 	recorder := recordFindings()
 	code := m.Run()
 	if code == 0 && allRan() {
@@ -97,7 +109,7 @@ func (l *findingRecorder) add(r *rule.Rule, f model.Finding) {
 	}
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	if old, ok := l.found[r.ID]; !ok || string(text) < old {
+	if old, ok := l.found[r.ID]; !optional && (!ok || string(text) < old) {
 		l.found[r.ID] = string(text)
 	}
 }

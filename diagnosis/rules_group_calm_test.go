@@ -223,7 +223,7 @@ func (h *healthy) isTrue(f *model.Finding) bool {
 func TestRoutineOperationRaisesNoFalseAlarm(t *testing.T) {
 	short.Skip(t)
 	raised := map[string]int{}
-	for round := range 200 {
+	for round := range randomRounds {
 		h := newHealthy(rand.New(rand.NewPCG(uint64(round), 77)))
 		d := newDiagnosis(group.Rules)
 		for range 150 {
@@ -245,7 +245,7 @@ func TestRoutineOperationRaisesNoFalseAlarm(t *testing.T) {
 // come through the same skew, and within seconds.
 func TestASplitIsFoundDuringRoutineOperation(t *testing.T) {
 	short.Skip(t)
-	for round := range 200 {
+	for round := range randomRounds {
 		h := newHealthy(rand.New(rand.NewPCG(uint64(round), 78)))
 		h.garbd = false
 		d := newDiagnosis(group.Rules)

@@ -73,6 +73,7 @@ func restless() *world {
 }
 
 func TestASelectedRowStaysOnItsLineWhateverTheOthersDo(t *testing.T) {
+	t.Parallel()
 	for _, keys := range [][]string{
 		{"1", "Down", "Down", "Down", "Down", "Down", "Down", "Down", "Down"},
 		{"1", "Down", "Down", "Down", "s", "query", "Enter"},

@@ -16,6 +16,7 @@ import (
 )
 
 func TestPanesOfTheDiagnosisLookAsTheyDid(t *testing.T) {
+	t.Parallel()
 	looks := map[string]console.Options{"colour": {}, "ascii": {NoColor: true, ASCII: true}}
 	for look, opt := range looks {
 		for _, size := range sizes {
@@ -172,6 +173,7 @@ func TestTwoPrimaryComponentsLookWrong(t *testing.T) {
 
 // The sample findings, one per rule, are written by the tests of the rules.
 func TestEveryFindingIsExplainedOnOneScreen(t *testing.T) {
+	t.Parallel()
 	text, err := os.ReadFile(filepath.Join("..", "testdata", "findings.json"))
 	if err != nil {
 		t.Fatal(err)

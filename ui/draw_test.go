@@ -61,6 +61,7 @@ func widths(line string) (graphemes, wc int) {
 }
 
 func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
+	t.Parallel()
 	short.Skip(t)
 	t.Cleanup(lineWidths.Clear)
 	for _, build := range scenes {

@@ -268,6 +268,7 @@ var scenes = map[string]func() *world{
 var sizes = [][2]int{{160, 50}, {120, 30}, {80, 24}}
 
 func TestScreensLookAsTheyDid(t *testing.T) {
+	t.Parallel()
 	looks := map[string]console.Options{"colour": {}, "plain": {NoColor: true}, "ascii": {NoColor: true, ASCII: true}}
 	for scene, build := range scenes {
 		for look, opt := range looks {

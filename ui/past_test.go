@@ -93,6 +93,7 @@ func TestThePastOfALargeClusterIsSteppedThroughWhole(t *testing.T) {
 }
 
 func TestGraphsReachAsFarBackAsTheConsoleRemembers(t *testing.T) {
+	t.Parallel()
 	short.Skip(t)
 	watch(t, bare(), console.Options{}, 120, 70, func(s *screen) {
 		s.Tick(200).Press("2", "z").Past(1800).Lacks("nothing yet").Row(0).Has("12:03:20")

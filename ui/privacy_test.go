@@ -182,6 +182,7 @@ var tours = [][]string{
 
 // The findings and events of markedCluster have no marks, like those of an old recording.
 func TestWithPrivacyNoLiteralAndNoClientOfUnmarkedSnapshotsIsOnAnyScreen(t *testing.T) {
+	t.Parallel()
 	short.Skip(t)
 	for seed := range uint64(2) {
 		r := newMarkerSource(seed)

@@ -230,6 +230,7 @@ func TestPrivacyHoldsInTheQueriesPaneGroupedFilteredAndScrolled(t *testing.T) {
 }
 
 func TestPrivacyHoldsInTheTopQueriesAndTheirDetail(t *testing.T) {
+	t.Parallel()
 	for _, build := range []func() *world{threeNodes, func() *world { return shopping("db1") }} {
 		privately(t, build, "Top queries", func(v *privacyTour) {
 			v.tick(8)
@@ -242,6 +243,7 @@ func TestPrivacyHoldsInTheTopQueriesAndTheirDetail(t *testing.T) {
 }
 
 func TestPrivacyHoldsInTheLocksPane(t *testing.T) {
+	t.Parallel()
 	for _, build := range lockScenes {
 		privately(t, build, "Locks", func(v *privacyTour) {
 			v.Press("Down", "Down", "Down", "Enter", "PgDn", "PgDn", "Esc", "r", "s", "/", "node:db1", "Enter", "Esc", "Esc")

@@ -251,6 +251,7 @@ func TestIncompleteProcessListsAreReported(t *testing.T) {
 }
 
 func TestHostileStatementsStayOneCleanLine(t *testing.T) {
+	t.Parallel()
 	short.Skip(t)
 	hostile := []string{
 		"SELECT '\x1b[2J\x1b]0;owned\a' \x00\x00", strings.Repeat("SELECT 1, ", 400_000), "SELECT '\xff\xfe\xc3('", "a\r\nb\tc\u2028d",
@@ -285,6 +286,7 @@ func TestHostileStatementsStayOneCleanLine(t *testing.T) {
 }
 
 func TestQueriesLookAsTheyDid(t *testing.T) {
+	t.Parallel()
 	views := map[string][]string{
 		"all": nil, "grouped": {"b"}, "digests": {"b", "b", "b", "b"}, "filtered": {"/", "user:web blocks>0", "Enter"},
 		"tagged": {"j", " ", " ", " "}, "scrolled": {"Right", "Right", "Right", "Right", "i"},

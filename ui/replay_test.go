@@ -22,6 +22,7 @@ import (
 )
 
 func TestAReplayGoesToAnyTimeOfItsRecording(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "shop.gtr")
 	w, err := record.Append(path)
 	if err != nil {
@@ -198,6 +199,7 @@ func TestAReplayKnowsTheThreadsOfItsRecorder(t *testing.T) {
 }
 
 func TestAReplayShowsWhatTheLiveConsoleShowed(t *testing.T) {
+	t.Parallel()
 	short.Skip(t)
 	synctest.Test(t, func(t *testing.T) {
 		sim, err := demo.Start(context.Background(), demo.Options{Portless: true, Threads: 8, Seed: actiontest.Seed(t), Scenario: "split-brain"})

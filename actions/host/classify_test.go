@@ -26,6 +26,7 @@ func TestARefusalOfSudoIsNeverAFact(t *testing.T) {
 
 func TestABannerDoesNotHideThatSomebodyHoldsTheLock(t *testing.T) {
 	way, _ := loopbackSSH(t, noisy, "false") // as flock does
+	t.Parallel()
 	if _, err := TakeLock(t.Context(), way, "db1", Facts{}, "/data", "start"); !errors.Is(err, ErrLocked) {
 		t.Error(err)
 	}

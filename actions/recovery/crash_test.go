@@ -295,7 +295,7 @@ func TestCommitsThatWereNotOnAnyDiskMayBeLost(t *testing.T) {
 
 func TestTheFirstNodeIsAlwaysTheMostAdvanced(t *testing.T) {
 	short.Skip(t)
-	const worlds = 5_000
+	worlds := short.Count(5_000)
 	chosen, asked, refused := 0, 0, 0
 	for seed := range uint64(worlds) {
 		r := rand.New(rand.NewPCG(seed, 7)) //nolint:gosec // worlds to try, no secrets

@@ -15,8 +15,8 @@ var le = binary.LittleEndian
 func gcacheOf(n *group.Node) string {
 	const perSecond, preamble, usualSize = 400, 1280, 300
 	kept := int64(30_000)
-	if n.Engine.Ledger != nil && n.Engine.LoadFactor == 0 { // such tests write little, and run by the thousand
-		kept = 500
+	if n.Engine.Ledger != nil { // such tests write little, and run by the thousand: five minutes will do
+		kept = min(kept, 500+int64(n.Engine.LoadFactor*perSecond*300))
 	}
 	first := max(n.Committed-kept, n.CachedDownto, 1)
 	file := make([]byte, preamble, preamble+max(n.Committed-first, 0)*usualSize)

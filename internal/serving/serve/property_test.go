@@ -1,17 +1,19 @@
 package serve
 
 import (
+	"cmp"
 	"flag"
 	"math/rand/v2"
 	"slices"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
 var (
 	firstSeed = flag.Uint64("seed", 1, "of the first random history")
-	histories = flag.Uint64("rounds", 40, "random histories")
+	histories = flag.Uint64("rounds", 0, "random histories, if not the usual number")
 )
 
 func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
@@ -57,7 +59,7 @@ func (w *world) primaries() int {
 
 func eachHistory(t *testing.T, run func(r *rand.Rand, w *world, fail func(string, *watcher))) {
 	t.Helper()
-	for seed := *firstSeed; seed < *firstSeed+*histories; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*histories, uint64(short.Count(40))); seed++ {
 		r := rand.New(rand.NewPCG(seed, 0))
 		run(r, newWorld(1+r.IntN(5)), func(what string, v *watcher) { t.Fatalf("-seed %d -rounds 1: %s: %v%s", seed, what, v.broken, v) })
 	}

@@ -37,12 +37,7 @@ func LabConsole(t *testing.T, c *cluster.Cluster, user string, session actions.S
 }
 
 // Must fails the test on an error.
-func Must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
+var Must = cluster.Must
 
 // LabClient opens an application connection to a real node.
 func LabClient(t *testing.T, n *cluster.Node, params string) *sql.Conn {

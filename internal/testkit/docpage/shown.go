@@ -12,6 +12,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // Example is an output that a page shows. The line before its code block says how it is made:
@@ -54,7 +56,11 @@ func KeepShown(t *testing.T, kind string, update bool, run func(*testing.T, Exam
 	}
 	pages, _ := filepath.Glob(filepath.Join(top, "docs", "*.md")) // fails only for a malformed pattern
 	for _, path := range append(pages, filepath.Join(top, "README.md")) {
-		for _, m := range block.FindAllStringSubmatch(read(t, path), -1) {
+		shown := block.FindAllStringSubmatch(read(t, path), -1)
+		if !update && kind == "screen" { // a page's later screens replay its story from the start
+			shown = shown[:short.Count(len(shown))]
+		}
+		for _, m := range shown {
 			head, commands, old := m[1], m[3], m[4]
 			recipe, ranges, _ := strings.Cut(m[2], "; lines ")
 			t.Run(filepath.Base(path)+" "+recipe, func(t *testing.T) {

@@ -132,7 +132,11 @@ func judgeStates(t *testing.T, states []*state) {
 
 // recoverInEveryWay crosses a state with the evidence that may be missing, with each answer, and with a power cut.
 func recoverInEveryWay(t *testing.T, s *state) (all []*outcome) {
-	for missing := range memory << 1 {
+	sets := int(memory << 1)
+	if *depth == 1 && *onlyHistory == "" {
+		sets = short.Count(sets)
+	}
+	for missing := range evidence(sets) {
 		// Only an earlier recovery leaves notes and a memory.
 		if s.named == "" && missing&(hostNotes|memory) != 0 {
 			continue

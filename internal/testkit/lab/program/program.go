@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime/debug"
 	"strings"
 	"syscall"
 	"testing"
@@ -35,6 +36,7 @@ func Main(m *testing.M, main func() int) {
 	flag.Parse()
 	if os.Getenv("GALERATOP_LAB") == "" { // real servers need the CPU
 		_ = flag.Set("test.parallel", "8")
+		debug.SetGCPercent(400) // simulations keep little of what they allocate
 	}
 	code := m.Run()
 	_ = os.RemoveAll(state)
