@@ -253,6 +253,7 @@ linters:
           list-mode: lax
           files: ["**/demo/group/*.go", "**/demo/protocol/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/demo/protocol
             - github.com/galeratop/galeratop/model
           deny:
