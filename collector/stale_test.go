@@ -28,7 +28,7 @@ func (c slowLists) Write(p []byte) (int, error) {
 }
 
 func TestANodeIsStaleOnlyWhileItIsSilent(t *testing.T) {
-	for takes, want := range map[time.Duration]bool{1500 * time.Millisecond: false, 3 * time.Second: true} {
+	for takes, want := range map[time.Duration]bool{1500 * time.Millisecond: false, 2 * time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {
 			driver, address := simulated(t, model.FlavourMariaDB)
 			slow := func(address string) (*mysql.Config, error) {
