@@ -54,9 +54,9 @@ func diagnoseSchemaChange(t *testing.T, c *cluster.Cluster) {
 
 func diagnoseIdleTransaction(t *testing.T, c *cluster.Cluster) {
 	ctx := timeoutContext(t, time.Minute)
-	w := watchAll(t, c)
-	w.shows("three nodes", synced(3))
 	must(t, c.Node(1).Exec(ctx, "CREATE DATABASE IF NOT EXISTS locks", "CREATE OR REPLACE TABLE locks.r (a INT PRIMARY KEY, b INT)", "INSERT INTO locks.r VALUES (1, 1)"))
+	w := watchAll(t, c) // only now, or its first reading can catch the same thread in CREATE TABLE
+	w.shows("three nodes", synced(3))
 	letGo := holdLock(ctx, t, c.Node(1), "BEGIN", "UPDATE locks.r SET b = 2 WHERE a = 1")
 	waited := make(chan error, 1)
 	go func() { waited <- c.Node(1).Exec(ctx, "UPDATE locks.r SET b = 3 WHERE a = 1") }()
