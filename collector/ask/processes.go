@@ -95,7 +95,7 @@ var ShowProcesses = &Statement{
 	Grant: "PROCESS",
 	Forms: []Form{
 		{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: showList, Columns: shownColumns, ByName: true, Needed: 8},
-		{Until: 80000, SQL: showList, Columns: shownColumns, ByName: true, Needed: 8}, // 8.0 keeps that table in memory
+		{Until: 80000, SQL: showList, Columns: shownColumns, ByName: true, Needed: 8}, // MySQL 5.7
 	},
 	Start: func(s *model.Sample) {
 		startProcesses(s)
