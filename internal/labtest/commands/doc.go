@@ -1,2 +1,2 @@
-// Package commands tests logins, doctor, check and verify, on real servers.
+// Package commands tests logins and single commands on real servers, also on replicas and with unusual settings.
 package commands

@@ -1,2 +1,2 @@
-// Package faults tests the diagnosis of injected faults and bottlenecks, on real servers.
+// Package faults tests the diagnosis of injected faults, bottlenecks and pile-ups, on real servers.
 package faults

@@ -1,2 +1,2 @@
-// Package managers tests clusters under Pacemaker and in Kubernetes, on real servers.
+// Package managers tests clusters under Pacemaker and in Kubernetes, also under mariadb-operator, on real servers.
 package managers

@@ -23,8 +23,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// split is one round. db3 is the side that loses.
-type split struct {
+// splitBrain is one round. db3 is the side that loses.
+type splitBrain struct {
 	*testing.T
 	c        *cluster.Cluster
 	random   *rand.Rand
@@ -33,7 +33,7 @@ type split struct {
 	seqnos   map[string]int64 // of its confirmed transactions, by their marks
 }
 
-func (s *split) create() {
+func (s *splitBrain) create() {
 	columns, _ := witness.AllColumns()
 	scene.Exec(s.T, s.c.Node(1), "DROP DATABASE IF EXISTS s", "CREATE DATABASE s", "USE s",
 		"CREATE TABLE marks (mark VARCHAR(30) PRIMARY KEY, side TEXT)",
@@ -49,13 +49,13 @@ func (s *split) create() {
 	s.fill(s.c.Node(1), 8*s.random.IntN(10))
 }
 
-func (s *split) fill(n *cluster.Node, rows int) {
+func (s *splitBrain) fill(n *cluster.Node, rows int) {
 	for range rows {
 		scene.Exec(s.T, n, "INSERT INTO s.filler (b) VALUES (REPEAT('x', 100000))")
 	}
 }
 
-func (s *split) part(byRestart bool) {
+func (s *splitBrain) part(byRestart bool) {
 	ctx, n := s.Context(), s.c.Node(3)
 	scene.Exec(s.T, n, "SET wsrep_sync_wait = 1", "SELECT * FROM s.log", "SET wsrep_sync_wait = 0")
 	if byRestart {
@@ -72,7 +72,7 @@ func (s *split) part(byRestart bool) {
 }
 
 // write has each transaction leave a mark, and its side in each row.
-func (s *split) write(n *cluster.Node, side string, firstID, count int) {
+func (s *splitBrain) write(n *cluster.Node, side string, firstID, count int) {
 	for i := range count {
 		own, shared := firstID+s.random.IntN(8), 1+s.random.IntN(20)
 		statements := []string{
@@ -107,7 +107,7 @@ func (s *split) write(n *cluster.Node, side string, firstID, count int) {
 }
 
 // client runs SQL as the manual says.
-func (s *split) client(n *cluster.Node, sql string) string {
+func (s *splitBrain) client(n *cluster.Node, sql string) string {
 	c := exec.CommandContext(s.Context(), "mariadb", "--no-defaults", "--binary-mode", "-NS", n.Socket, "-ulab", "-plab")
 	c.Stdin = strings.NewReader(sql)
 	out, err := c.CombinedOutput()
@@ -117,7 +117,7 @@ func (s *split) client(n *cluster.Node, sql string) string {
 	return string(out)
 }
 
-func (s *split) rows(n *cluster.Node, condition string) string {
+func (s *splitBrain) rows(n *cluster.Node, condition string) string {
 	_, dump := witness.AllColumns()
 	var sql strings.Builder
 	sql.WriteString("SELECT id, " + dump + " FROM s.kinds WHERE " + condition + " ORDER BY 1;")
@@ -128,7 +128,7 @@ func (s *split) rows(n *cluster.Node, condition string) string {
 	return s.client(n, sql.String())
 }
 
-func (s *split) play(byRestart bool) {
+func (s *splitBrain) play(byRestart bool) {
 	kept, lost := s.c.Node(1), s.c.Node(3)
 	s.create()
 	s.part(byRestart)
@@ -153,7 +153,7 @@ func (s *split) play(byRestart bool) {
 	}
 }
 
-func (s *split) restore(path string) {
+func (s *splitBrain) restore(path string) {
 	n, dir := s.c.Node(1), s.TempDir()
 	got := program.Command(s.T, "salvage", "--no-defaults", "-ulab", "-plab", "-o", dir, path, n.Address)
 	sql, err := os.ReadFile(dir + "/restore.sql")
@@ -200,7 +200,7 @@ func TestLostWritesAreRestoredOrListed(t *testing.T) {
 		cluster.WithLifetime(time.Hour))
 	for _, seed := range program.Seeds(t, 2) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
-			s := &split{T: t, c: c, random: rand.New(rand.NewPCG(seed, 0)), seqnos: map[string]int64{}}
+			s := &splitBrain{T: t, c: c, random: rand.New(rand.NewPCG(seed, 0)), seqnos: map[string]int64{}}
 			s.disjoint, s.overflow = seed%3 == 0, seed%7 == 6
 			s.play(seed%2 == 0)
 		})

@@ -1,4 +1,4 @@
-package top_test
+package commands
 
 import (
 	"context"
@@ -16,13 +16,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/internal/ranking"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
-
-func TestMain(m *testing.M) { program.Main(m, cli.Main) }
 
 const tenants, clients, columns = 300, 4, 60
 

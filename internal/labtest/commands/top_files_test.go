@@ -1,4 +1,4 @@
-package top_test
+package commands
 
 import (
 	"bufio"

@@ -1,6 +1,6 @@
 //go:build linux
 
-package settings
+package commands
 
 import (
 	"context"

@@ -1,6 +1,6 @@
 //go:build linux
 
-package pileup
+package faults
 
 import (
 	"context"
@@ -15,15 +15,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
-
-var must = program.Must
-
-func TestMain(m *testing.M) { program.Main(m, cli.Main) }
 
 var roomy = []cluster.Option{
 	cluster.WithOption("max_connections", "6000"), cluster.WithOption("innodb_lock_wait_timeout", "900"),

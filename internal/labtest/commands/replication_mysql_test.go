@@ -1,4 +1,4 @@
-package replication
+package commands
 
 import (
 	"encoding/json"

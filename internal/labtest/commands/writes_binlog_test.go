@@ -1,4 +1,4 @@
-package writes_test
+package commands
 
 import (
 	"bytes"
@@ -17,15 +17,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/cli"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/lab/witness"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 )
-
-func TestMain(m *testing.M) { program.Main(m, cli.Main) }
 
 func logging(tb testing.TB, nodes int, gcache string) *cluster.Cluster {
 	c := cluster.Start(tb, nodes, cluster.WithOption("log_bin", "bin"), cluster.WithOption("log_slave_updates", "ON"),

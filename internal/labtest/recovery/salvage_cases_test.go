@@ -1,4 +1,4 @@
-package salvage
+package recovery
 
 import (
 	"net"

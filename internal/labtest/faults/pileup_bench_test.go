@@ -1,6 +1,6 @@
 //go:build linux
 
-package pileup
+package faults
 
 import (
 	"fmt"

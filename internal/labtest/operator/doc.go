@@ -1,2 +1,0 @@
-// Package operator tests clusters under mariadb-operator, on real servers.
-package operator

@@ -1,2 +1,0 @@
-// Package replication tests sources and replicas, on real servers.
-package replication

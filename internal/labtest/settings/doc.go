@@ -1,2 +1,0 @@
-// Package settings tests galeratop under unusual server settings, on real servers.
-package settings
