@@ -74,7 +74,7 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 	if exec.Command("python3", "-c", "import smtplib, urllib.request; f''").Run() != nil {
 		t.Skip("the examples need python3")
 	}
-	t.Setenv("no_proxy", "*")
+	t.Parallel()
 	messages := make(chan string, 100)
 	web := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -93,7 +93,8 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 		{[]string{"mail", "a@localhost", "b@localhost", receiveMail(t, messages)}, "critical: " + hostileHeadline, "resolved"},
 	} {
 		a := &app{streams: streams{err: t.Output()}}
-		hook := a.startFindingHook(t.Context(), append([]string{"python3", "../packaging/monitoring/notify.py"}, c.args...))
+		script := []string{"env", "no_proxy=*", "python3", "../packaging/monitoring/notify.py"}
+		hook := a.startFindingHook(t.Context(), append(script, c.args...))
 		hook.grace = time.Minute
 		hook.compare(findingsAt(2, 3), "shop")
 		hook.compare(findingsAt(), "shop")

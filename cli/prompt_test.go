@@ -12,6 +12,7 @@ import (
 
 func TestThePromptTellsAPasswordFromAHost(t *testing.T) {
 	short.Skip(t)
+	t.Parallel()
 	toml := program.File(t, "config.toml", "[clusters.shop]\nseeds = ['127.0.0.1:1']\n")
 	address := program.ClosedPort(t)
 	for _, c := range []struct {

@@ -236,7 +236,7 @@ func splitIsFound(t *testing.T, s stream) {
 		t.Fatalf("cut at %d, split at %d of %d", cut, split, len(s))
 	}
 	worst := 0
-	for round := range 100 {
+	for round := range short.Count(100) {
 		k := newSkewed(s, rand.New(rand.NewPCG(uint64(round), 32)))
 		found := -1
 		for i := 0; i < len(s) && found < 0; i++ {

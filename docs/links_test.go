@@ -51,7 +51,7 @@ func anchors(t *testing.T, page string) (ids []string) {
 }
 
 func TestLinksLeadSomewhereAndEveryPictureIsShown(t *testing.T) {
-	linked := map[string]bool{}
+	linked, ids := map[string]bool{}, map[string][]string{}
 	for _, page := range slices.Concat(glob(t, "../docs/*.md"), glob(t, "../docs/*/*.md"), glob(t, "../*.md")) {
 		for _, m := range link.FindAllStringSubmatch(prose(t, page), -1) {
 			if strings.Contains(m[1], "://") {
@@ -65,7 +65,10 @@ func TestLinksLeadSomewhereAndEveryPictureIsShown(t *testing.T) {
 			linked[target] = true
 			if _, err := os.Stat(target); err != nil {
 				t.Errorf("%s links to %s: %v", page, m[1], err)
-			} else if id != "" && !slices.Contains(anchors(t, target), id) {
+			} else if id != "" && ids[target] == nil {
+				ids[target] = anchors(t, target)
+			}
+			if id != "" && !slices.Contains(ids[target], id) {
 				t.Errorf("%s links to %s, but there is no such heading", page, m[1])
 			}
 		}

@@ -2,6 +2,8 @@ package ui
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -9,6 +11,7 @@ import (
 
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
+
 	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -64,8 +67,8 @@ func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
 	t.Parallel()
 	short.Skip(t)
 	t.Cleanup(lineWidths.Clear)
-	for _, build := range scenes {
-		s := staticShell(t, build(), console.Options{Production: true, Demo: "partition"}, 22)
+	for _, name := range short.Sample(slices.Sorted(maps.Keys(scenes))) {
+		s := staticShell(t, scenes[name](), console.Options{Production: true, Demo: "partition"}, 22)
 		overlays := []console.Mode{&helpMode{of: s}, &paletteMode{of: s}, newFilterMode(nil), newExplain(s, &splitFindings()[0], time.Time{})}
 		for pane := range registry {
 			s.Show(pane)

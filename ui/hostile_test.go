@@ -297,6 +297,7 @@ func TestHostileTextLeavesEveryScreenInShape(t *testing.T) {
 		"troubled": {troubled(), []*steps.Move{actMove(), handMove()}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				p, g := spoiler{salt: name}, &fakeGuide{move: doneMove(), then: doneMove(), prints: hostile}
 				c := newCrawler(t, scene.world, p, g)

@@ -50,7 +50,7 @@ func TestOnlyGalerasGreetingProvesThatThereIsNoTLS(t *testing.T) {
 	for greeting, plain := range map[string]bool{"\x24\x00\x00\x02\x03\x83\x33\x42\x00\x01": true, "SSH-2.0-OpenSSH\r\n": false} {
 		_, err := Presented(t.Context(), serve(t, func(conn net.Conn) {
 			_, _ = io.WriteString(conn, greeting)
-			_, _ = io.Copy(io.Discard, conn)
+			_, _ = conn.Read(make([]byte, 1<<14)) // it hangs up on a hello
 		}))
 		if err == nil || errors.Is(err, ErrPlain) != plain {
 			t.Errorf("%q: %v", greeting, err)

@@ -26,7 +26,7 @@ func Pages() (names []string) {
 }
 
 // comment matches the lines that tell the tests what to generate.
-var comment = lazy.Regexp(`(?m)^<!-- .* -->\n`)
+var comment = lazy.Regexp(`<!-- .* -->\n`)
 
 // Page returns the Markdown of a page. The topic is its path, with or without folders and ".md". An anchor chooses
 // a section.

@@ -39,9 +39,12 @@ var harmless = regexp.MustCompile(`(?i)\b(do not|never) [^.:;]*|\w+ nothing|remo
 // In returns the kinds of harm that these texts tell somebody to do, sorted.
 func In(texts ...string) []Kind {
 	var kinds []Kind
+	var orders []string
+	for _, text := range texts {
+		orders = append(orders, harmless.ReplaceAllString(text, "-"))
+	}
 	for kind, pattern := range patterns {
-		orders := func(text string) bool { return pattern.MatchString(harmless.ReplaceAllString(text, "-")) }
-		if slices.ContainsFunc(texts, orders) {
+		if slices.ContainsFunc(orders, pattern.MatchString) {
 			kinds = append(kinds, kind)
 		}
 	}
