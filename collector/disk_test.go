@@ -8,14 +8,14 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/demo"
-	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/internal/testkit/statefiletest"
 	"github.com/galeratop/galeratop/model"
 )
 
 func TestAHangingStateDirectoryStopsNothing(t *testing.T) {
-	short.Skip(t)
-	t.Parallel()
+	usual := partingsWait
+	partingsWait = 500 * time.Millisecond
+	t.Cleanup(func() { partingsWait = usual })
 	c, err := demo.Start(t.Context(), demo.Options{Threads: 1, Portless: true})
 	must(t, err)
 	t.Cleanup(func() { _ = c.Close() })

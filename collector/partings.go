@@ -6,12 +6,11 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-const (
-	// partingsWait is how long after the start a verdict waits for the record of diverged data.
-	partingsWait = 6 * time.Second
-	// partingsFlushTimeout bounds the wait at exit for a split brain to be stored.
-	partingsFlushTimeout = 3 * time.Second
-)
+// partingsWait is how long after the start a verdict waits for the record of diverged data. A test shortens it.
+var partingsWait = 6 * time.Second
+
+// partingsFlushTimeout bounds the wait at exit for a split brain to be stored.
+const partingsFlushTimeout = 3 * time.Second
 
 // fillPartings adds what is known of diverged data, without waiting for the disk.
 func (a *assembler) fillPartings(s *model.Snapshot) {

@@ -9,6 +9,7 @@ import (
 
 // A container's server is in its host's process table, with paths that mean something else there.
 func TestAServerIsOursOnlyOnProof(t *testing.T) {
+	shorten(t, &retryPause, 0)
 	const ours, theirs = "8:100", "8:200"
 	for name, c := range map[string]struct {
 		cwd, inode, mounts string // of the process; "" if unreadable

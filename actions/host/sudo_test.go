@@ -107,7 +107,8 @@ func TestNobodyGetsOutOfTheDocumentedSudoRules(t *testing.T) {
 	for _, c := range slices.Concat(needed, attacks) {
 		all = append(all, withFullPath(c))
 	}
-	answers := allowed(t, all)
+	slices.Sort(all)
+	answers := allowed(t, slices.Compact(all))
 	for _, c := range needed {
 		if !answers[withFullPath(c)] {
 			t.Errorf("refused, and needed: %s", c)

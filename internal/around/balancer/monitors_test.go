@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
@@ -41,10 +42,11 @@ var proxySQLCases = map[string]func(*testing.T, startProxySQL){
 func TestTheStandInOfProxySQL(t *testing.T) {
 	for name, run := range proxySQLCases {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			run(t, func(tables map[string][]standin.Row) (anyProxySQL, balancer.Client) {
-				p := standin.StartProxySQL(t, standin.RemoteAdmin, tables)
-				return p, clientOf(t, p.Settings())
+			synctest.Test(t, func(t *testing.T) {
+				run(t, func(tables map[string][]standin.Row) (anyProxySQL, balancer.Client) {
+					p := standin.StartProxySQL(t, standin.RemoteAdmin, tables)
+					return p, clientOf(t, p.Settings())
+				})
 			})
 		})
 	}

@@ -1,2 +1,2 @@
-// Package managers tests clusters under Pacemaker and in Kubernetes, also under mariadb-operator, on real servers.
+// Package managers tests nodes that podman, Docker, Pacemaker or Kubernetes runs, on real servers.
 package managers

@@ -91,6 +91,9 @@ func Sections(words string) (topics []string) {
 
 // section returns the part of a page under a heading, or all of it if no heading has that anchor.
 func section(page, anchor string) string {
+	if anchor == "" {
+		return page
+	}
 	var text strings.Builder
 	depth := 0
 	for line, h := range outline(page) {

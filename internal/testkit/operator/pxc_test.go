@@ -120,7 +120,7 @@ func TestPXCIsRecoveredAfterAFailedSST(t *testing.T) {
 
 func TestPXCIsRecoveredRightAfterAPowerFailure(t *testing.T) {
 	short.Skip(t)
-	for _, release := range []model.Release{50744, 80042, 80407} {
+	for _, release := range short.Sample([]model.Release{80042, 50744, 80407}) {
 		for _, down := range [][]string{threeNodes, {"db2"}} {
 			synctest.Test(t, func(t *testing.T) {
 				i := Incident{Seed: 1, Faults: []Fault{{Kind: "kill", Nodes: down, Gap: 900 * time.Millisecond, Pause: 10 * time.Second}}}
