@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 )
 
 // settledCluster is a cluster whose nodes report every setting that actions change.
@@ -430,4 +431,17 @@ func TestTheActionOfAFindingIsGreyInReadOnlyModeAndGoneWhenItIsOver(t *testing.T
 	withActions(t, withFinding(desynced(0), f, 5), console.Options{}, 120, 40, func(s *screen, _ *fakeRunner) {
 		s.Press("v").Has("shows the plan").Tick(4).Has("OVER").Lacks("shows the plan").Press("a").Lacks("Confirm")
 	})
+}
+
+func TestChecksArePairedWhateverTheirWording(t *testing.T) {
+	var before, now actions.Plan
+	before.Add(actions.Require(true, "db2 answers", ""))
+	before.Add(actions.Require(true, "2 nodes remain", ""))
+	now.Add(actions.Check{ID: actions.CheckID{Name: "optional"}, Verdict: actions.Failed})
+	now.Add(actions.Require(true, "db2 answers", ""))
+	now.Add(actions.Require(false, "1 node remains", ""))
+	got := dialogs.ChangedChecks(before.Checks, now.Checks)
+	if len(got) != 1 || got[0] != "no longer true: 1 node remains" {
+		t.Error(got)
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"hash/crc32"
+	"maps"
 	"reflect"
 	"regexp"
 	"slices"
@@ -287,7 +288,7 @@ func TestHostileTextLeavesEveryScreenInShape(t *testing.T) {
 	t.Chdir(t.TempDir()) // some keys save files
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	t.Cleanup(lineWidths.Clear)
-	for name, scene := range map[string]struct {
+	scenes := map[string]struct {
 		world *world
 		moves []*steps.Move
 	}{
@@ -295,7 +296,9 @@ func TestHostileTextLeavesEveryScreenInShape(t *testing.T) {
 		"stall":    {stall(), []*steps.Move{readMove(), positionMove()}},
 		"joining":  {joining(), []*steps.Move{watchMove(), refusedMove()}},
 		"troubled": {troubled(), []*steps.Move{actMove(), handMove()}},
-	} {
+	}
+	for _, name := range short.Sample(slices.Sorted(maps.Keys(scenes))) {
+		scene := scenes[name]
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
