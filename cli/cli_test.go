@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -11,10 +12,14 @@ import (
 	"testing/synctest"
 
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/terminal/manual"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
-func TestMain(m *testing.M) { program.Main(m, Main) }
+func TestMain(m *testing.M) {
+	manual.Files = os.DirFS("..") // .ci/package checks that the binary has them
+	program.Main(m, Main)
+}
 
 var must = program.Must
 

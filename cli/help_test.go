@@ -36,9 +36,6 @@ func TestHelpFits80ColumnsAndLeadsWithOwnFlags(t *testing.T) {
 }
 
 func TestHelpFitsTwoScreens(t *testing.T) {
-	before := manual.Files
-	t.Cleanup(func() { manual.Files = before })
-	manual.Files = os.DirFS("..")
 	if lines := strings.Count(program.Command(t, "--help").Out, "\n"); lines > 2*24 {
 		t.Errorf("it has %d lines", lines)
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 )
 
 // literal marks a client's statement.
@@ -93,7 +94,7 @@ func TestPrivacyFromTheFileHoldsForEveryCommandSourceAndFormat(t *testing.T) {
 		if (privacyCases[c.Name()] == nil) == (notInPrivacyCases[c.Name()] == "") {
 			t.Errorf("%s needs either cases or a reason", c.Name())
 		}
-		for _, source := range privacyCases[c.Name()] {
+		for _, source := range short.Sample(privacyCases[c.Name()]) {
 			synctest.Test(t, func(t *testing.T) { checkPrivacy(t, c, source) })
 		}
 	}

@@ -2,11 +2,8 @@ package cli
 
 import (
 	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -41,10 +38,6 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		{line: "logs --ssh db1", shows: "foo=secret"},
 		{line: "verify --ssh db1", shows: "are equal", code: 1}, // one table is MyISAM
 	}
-	binary := sync.OnceValues(func() (string, error) {
-		path := filepath.Join(t.TempDir(), "galeratop")
-		return path, exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", path, "..").Run()
-	})
 	printed := program.PrintedCommands(t, "../README.md", "../docs/emergency.md")
 	for _, line := range printed {
 		if !slices.ContainsFunc(runs, func(r printedRun) bool { return r.line == line }) {
@@ -58,9 +51,7 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 		t.Run(strings.TrimSpace(r.line+" "+r.scenario), func(t *testing.T) {
 			t.Parallel()
 			if strings.HasPrefix(r.line, "help ") {
-				path, err := binary()
-				must(t, err)
-				r.tryHelp(t, path)
+				r.tryHelp(t)
 			} else {
 				r.try(t)
 			}
@@ -68,13 +59,11 @@ func TestTheCommandsOfTheReadmeAndTheEmergencyPageWork(t *testing.T) {
 	}
 }
 
-// tryHelp runs the real program, since only package main holds the manual.
-func (r printedRun) tryHelp(t *testing.T, binary string) {
+func (r printedRun) tryHelp(t *testing.T) {
 	t.Helper()
 	args := strings.Fields(strings.ReplaceAll(r.line, "PAGE", "hosts"))
-	if out, err := exec.CommandContext(t.Context(), binary, args...).CombinedOutput(); err != nil ||
-		!strings.Contains(string(out), r.shows) {
-		t.Errorf("want %q, got %v:\n%s", r.shows, err, out)
+	if got := program.Command(t, args...); got.Code != exitOK || !strings.Contains(got.Out, r.shows) {
+		t.Errorf("want %q, got %+v", r.shows, got)
 	}
 }
 

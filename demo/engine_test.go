@@ -366,7 +366,7 @@ func TestEveryScenarioBeginsCalmAndRepeats(t *testing.T) {
 }
 
 func TestCountersNeverFallInAnyScenario(t *testing.T) {
-	for _, s := range Scenarios() {
+	for _, s := range short.Sample(Scenarios()) {
 		l := newLab(t, Options{Seed: 21, Scenario: s.Name})
 		before := make(map[string]group.Counters)
 		started := make(map[string]time.Duration)

@@ -57,6 +57,7 @@ func withActions(t *testing.T, w *world, opt console.Options, width, height int,
 var actionSizes = [][2]int{{160, 50}, {80, 24}}
 
 func TestScreensOfActionsLookAsTheyDid(t *testing.T) {
+	t.Parallel()
 	for name, c := range map[string]struct {
 		world func() *world
 		opt   console.Options

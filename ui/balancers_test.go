@@ -91,6 +91,7 @@ func TestTheDemosBalancerLeavesTheHeadlineToTheScenario(t *testing.T) {
 }
 
 func TestTwoWritersAreNamedAndEndedFromTheFirstScreen(t *testing.T) {
+	t.Parallel()
 	shoot(t, "", "two-writers", 80, 24, func(s *filmed) {
 		s.showsWithin(time.Minute, "Two writers", "old clients ▶ db2").Press("v", "a")
 		s.shows("Type db2").Press("db2", "Enter").showsWithin(time.Minute, "Finished").Press("Esc", "Esc")

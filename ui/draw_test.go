@@ -88,6 +88,7 @@ func TestNoSizeOfScreenBreaksAnything(t *testing.T) {
 }
 
 func TestPanesSurviveSizesThatTheShellWouldNotGive(t *testing.T) {
+	t.Parallel()
 	for _, scene := range scenes {
 		s := staticShell(t, scene(), console.Options{}, 22)
 		for _, p := range s.Panes {

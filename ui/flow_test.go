@@ -11,6 +11,7 @@ import (
 
 // A pause that began a known time ago must begin at the place that the axis gives to that time.
 func TestTheTimeAxisOfFlowControlIsTrueToItsGraph(t *testing.T) {
+	t.Parallel()
 	const pausedFor = 10
 	for _, ticks := range []int{22, 100, 400} {
 		w := bare().with(func(tick uint64, n *model.Node) {

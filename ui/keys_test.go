@@ -42,6 +42,7 @@ func typeKeys(s *shell, keys string) (cmd tea.Cmd) {
 }
 
 func TestEveryKeyWorksOrSaysWhyNot(t *testing.T) {
+	t.Parallel()
 	short.Skip(t)
 	keys := []rune{tea.KeyEnter, tea.KeyEscape, tea.KeyTab}
 	for r := ' '; r <= '~'; r++ {

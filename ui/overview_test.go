@@ -156,6 +156,7 @@ func TestAFlatGraphTakesNoRoomAndStaysOpenOnceItHasRisen(t *testing.T) {
 }
 
 func TestTheDemoFillsTheScreenAtOnceAndStaysCalm(t *testing.T) {
+	t.Parallel()
 	const width, height = 160, 50
 	var s *shell
 	var before []string
@@ -300,6 +301,7 @@ func (s *screen) uncoloured(really bool) {
 
 // A screen that stays open must not flicker, so that real changes stand out.
 func TestInACalmMinuteNineOfTenCellsOfTheOverviewStay(t *testing.T) {
+	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 30}, {160, 50}} {
 		watch(t, cluster(3), console.Options{}, size[0], size[1], func(s *screen) {
 			before := s.Past(27).Tick(3).Text()

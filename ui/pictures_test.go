@@ -141,6 +141,7 @@ func cellAt(s *labScreen, x, y int) film.Cell {
 }
 
 func TestPicturesTellHowAnIncidentEnds(t *testing.T) {
+	t.Parallel()
 	shoot(t, "demo", "runaway", 112, 30, func(s *filmed) {
 		const blink, look, read = 700 * time.Millisecond, 2500 * time.Millisecond, 5 * time.Second
 		s.sees("3 of 3 nodes Synced").keep(2*time.Second, "A cluster, from the address of one node")

@@ -9,6 +9,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
+
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/model"
@@ -284,6 +285,7 @@ func TestACopiedStatementIsAsPrivateAsTheScreen(t *testing.T) {
 }
 
 func TestPrivacyHoldsInTheDialogsAndRunsOfKills(t *testing.T) {
+	t.Parallel()
 	privately(t, threeNodes, "Queries", func(v *privacyTour) {
 		v.Press("Home", "x", "Tab", "PgDn", "y", "PgDn", "Down", "Esc", "J", "Esc")
 		v.Press("Down", "X", "PgDn", "PgDn", "Esc", "Down", "X", "PgDn", "Esc")
@@ -306,6 +308,7 @@ func TestPrivacyHoldsForReusedThreadIDs(t *testing.T) {
 }
 
 func TestPrivacyHoldsInTheScreensOfAWatchRule(t *testing.T) {
+	t.Parallel()
 	privately(t, threeNodes, "Overview", func(v *privacyTour) {
 		v.Press("W", "Esc")
 		r, err := kill.ParseRule("kill query after 1 s where !user:" + v.r.marker())

@@ -262,6 +262,7 @@ func TestHostileStatementsStayOneCleanLine(t *testing.T) {
 		for i := range n.Sample.Processes.Rows {
 			p := &n.Sample.Processes.Rows[i]
 			p.Query, p.State, p.User, p.DB, p.Host = hostile[i%len(hostile)], hostile[(i+1)%len(hostile)], hostile[(i+2)%len(hostile)], hostile[(i+3)%len(hostile)], hostile[(i+4)%len(hostile)]
+			p.State = p.State[:min(len(p.State), 4096)] // still far more than the collector passes on
 		}
 	})
 	s := staticShell(t, w, console.Options{}, 2)

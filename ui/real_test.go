@@ -96,6 +96,7 @@ func dashesOnly(rows []string) int {
 }
 
 func TestPanesOfARealClusterUseTheirRoom(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"calm", "pile-up", "table-lock", "partition"} {
 		s := realShell(t, name)
 		for pane := range s.Panes {

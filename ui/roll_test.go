@@ -102,6 +102,7 @@ func withRolling(t *testing.T, opt console.Options, m *steps.Move, width, height
 func openRolling(s *screen) *screen { return s.Press(":", "rolling restart", "Enter").Tick(3) }
 
 func TestScreensOfARollingRestartLookAsTheyDid(t *testing.T) {
+	t.Parallel()
 	waits := rollMove(steps.Move{Kind: steps.Watch, Node: "db2", Unattended: true, Title: "db2 is drained; its clients have 7s left to disconnect"}, byIST)
 	for name, c := range map[string]struct {
 		move *steps.Move

@@ -35,6 +35,7 @@ func TestTheFirstScreenNamesTheNodeThatStallsTheWriters(t *testing.T) {
 }
 
 func TestARunawayReportIsChosenAndEndedOnTheFirstScreen(t *testing.T) {
+	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {160, 50}} {
 		task(t, "runaway", size[0], size[1], func(s *labScreen, _ *demo.Cluster) {
 			s.showsWithin(time.Minute, "report", " 30s").Press("/", "c.email, COUNT", "Enter", "End")
@@ -54,6 +55,7 @@ func TestASplitBrainIsUnderstoodWithOneKeyFromTheFirstScreen(t *testing.T) {
 }
 
 func TestNoScreenIsReassuringAboutWhatGotWorseOrIsUnknown(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ scenario, once, pane, then string }{
 		{"split-brain", "SPLIT BRAIN", "2", "by SST only"},
 		{"split-brain", "SPLIT BRAIN", "8", "superseded after"},

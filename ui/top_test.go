@@ -52,6 +52,7 @@ func shopping(perf ...string) *world {
 }
 
 func TestTheTopPaneSaysWhereItsNumbersComeFrom(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		name  string
 		world func() *world

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -109,11 +110,9 @@ func TestTheServerReadsItsFilesAsItsPrinterDoes(t *testing.T) {
 		}
 		t.Skip(missing)
 	}
-	if testing.Short() {
-		t.Skip("it starts programs")
-	}
+	short.Skip(t)
 	random := rand.New(rand.NewPCG(3, 4))
-	for range 12 {
+	for range short.Count(12) {
 		facts := Facts{Flavour: model.FlavourMariaDB, DefaultsFile: randomFiles(t, random)}
 		effective := ReadEffective(t.Context(), local, "", facts)
 		if !effective.Known() || effective.Value.Faults != nil {
