@@ -31,7 +31,7 @@ func (s *Session) query(ctx context.Context, sql string, most int, head func([]s
 		return err
 	}
 	err := s.Wire.query(ctx, sql, most, head, row)
-	if err != nil && ctx.Err() != nil && sql != showList { // to look for that one is to send it
+	if err != nil && ctx.Err() != nil && sql != showList { // checking for that one would only send it twice
 		abandoned.Store(key, true)
 	}
 	return err
