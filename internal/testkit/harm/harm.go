@@ -39,7 +39,7 @@ var harmless = regexp.MustCompile(`(?i)\b(do not|never) [^.:;]*|\w+ nothing|remo
 // In returns the kinds of harm that these texts tell somebody to do, sorted.
 func In(texts ...string) []Kind {
 	var kinds []Kind
-	var orders []string
+	orders := make([]string, 0, len(texts))
 	for _, text := range texts {
 		orders = append(orders, harmless.ReplaceAllString(text, "-"))
 	}
