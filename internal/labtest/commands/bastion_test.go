@@ -20,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/terminal/inprocess"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
 )
@@ -157,7 +158,7 @@ func TestAllNodesAreReachedThroughABastion(t *testing.T) {
 
 // listen starts an sshd that stands for a node's host, and returns its port on the loopback.
 func (b *bastion) listen(t *testing.T) string {
-	address := program.ClosedPort(t)
+	address := daemon.FreeAddress(t)
 	sshd := exec.CommandContext(t.Context(), "/usr/sbin/sshd", "-D", "-f", b.dir+"/sshd_config",
 		"-o", "ListenAddress="+address, "-o", "PidFile="+b.dir+"/listens", "-o", fmt.Sprint("SetEnv=HOME=", b.dir))
 	must(t, sshd.Start())

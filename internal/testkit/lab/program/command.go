@@ -69,13 +69,14 @@ func File(t *testing.T, name, text string) string {
 	return path
 }
 
-// ClosedPort is an address on which nothing listens.
+// ClosedPort is an address on which nothing listens. A connection holds the port, or another test might be given it.
 func ClosedPort(t *testing.T) string {
 	t.Helper()
 	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }()
-	return l.Addr().String()
+	Must(t, err)
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)}}
+	holder, err := dialer.DialContext(t.Context(), "tcp", l.Addr().String())
+	Must(t, err)
+	t.Cleanup(func() { _, _ = holder.Close(), l.Close() })
+	return holder.LocalAddr().String()
 }
