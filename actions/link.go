@@ -2,13 +2,12 @@ package actions
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
@@ -32,6 +31,8 @@ type Link struct {
 const (
 	dialTimeout      = 5 * time.Second
 	StatementTimeout = 5 * time.Second
+	// overloadTimeout is for what has to work on a slow or full server, where it may also wait for a connection.
+	overloadTimeout = 20 * time.Second
 )
 
 // connect returns a connected link. The server must be the one that was sampled and must not have restarted since,
@@ -41,7 +42,7 @@ func (l *links) connect(ctx context.Context, n *model.Node) (*Link, error) {
 	if out.Session != nil {
 		return out, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, dialTimeout)
+	ctx, cancel := context.WithTimeout(ctx, out.patience())
 	defer cancel()
 	session, err := ask.Dial(ctx, l.driver, n.Address, n.Sample.Server.SparePort)
 	if err != nil {
@@ -91,9 +92,19 @@ func checkSameServer(ctx context.Context, s *ask.Session, n *model.Node) error {
 	return nil
 }
 
+// patience returns the timeout of a login or a statement.
+func (l *Link) patience() time.Duration {
+	s := l.node.Sample
+	slow := s.Processes.Age > 0 || s.Took >= StatementTimeout/20 || l.node.Link == model.LinkStale
+	if slow || judge.IsFull(l.node) {
+		return overloadTimeout
+	}
+	return StatementTimeout
+}
+
 // Exec runs one statement. A broken connection is dropped, and the next step reconnects.
 func (l *Link) Exec(ctx context.Context, sql string) error {
-	return l.execWithin(ctx, StatementTimeout, sql)
+	return l.execWithin(ctx, l.patience(), sql)
 }
 
 func (l *Link) execWithin(ctx context.Context, limit time.Duration, sql string) error {
@@ -104,7 +115,7 @@ func (l *Link) execWithin(ctx context.Context, limit time.Duration, sql string) 
 
 // sample reads status and variables.
 func (l *Link) sample(ctx context.Context) (*model.Sample, error) {
-	ctx, cancel := context.WithTimeout(ctx, StatementTimeout)
+	ctx, cancel := context.WithTimeout(ctx, l.patience())
 	defer cancel()
 	sample, err := l.Session.Sample(ctx)
 	return sample, l.DropIfBroken(err)
@@ -112,7 +123,7 @@ func (l *Link) sample(ctx context.Context) (*model.Sample, error) {
 
 // Threads reads rows of the process list.
 func (l *Link) Threads(ctx context.Context, ids ...uint64) ([]model.Process, error) {
-	ctx, cancel := context.WithTimeout(ctx, StatementTimeout)
+	ctx, cancel := context.WithTimeout(ctx, l.patience())
 	defer cancel()
 	rows, err := l.Session.Threads(ctx, ids)
 	return rows, l.DropIfBroken(err)
@@ -120,19 +131,17 @@ func (l *Link) Threads(ctx context.Context, ids ...uint64) ([]model.Process, err
 
 // Transactions reads open transactions.
 func (l *Link) Transactions(ctx context.Context, ids ...uint64) ([]model.Transaction, error) {
-	ctx, cancel := context.WithTimeout(ctx, StatementTimeout)
+	ctx, cancel := context.WithTimeout(ctx, l.patience())
 	defer cancel()
 	rows, err := l.Session.Transactions(ctx, ids)
 	return rows, l.DropIfBroken(err)
 }
 
-// DropIfBroken closes the connection unless err is nil or came from the server. It returns err.
+// DropIfBroken closes the connection if err has left it unusable. It returns err.
 func (l *Link) DropIfBroken(err error) error {
-	if err != nil && !errors.Is(err, cost.ErrRefused) {
-		if _, _, own := ask.ServerError(err); !own {
-			l.Session.Close()
-			l.Session = nil
-		}
+	if ask.Broken(err) {
+		l.Session.Close()
+		l.Session = nil
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -204,6 +205,7 @@ func (r *Run) perform(ctx context.Context) (stopped string) {
 	}
 	r.Publish(Progress{Step: -1, Stage: Running, Text: "running"})
 	ctx = context.WithoutCancel(ctx) // never abandon a statement in flight
+	ctx = pool.Urgent(ctx, true)
 	var sharing safe.Group
 	var unshared error
 	sharing.Go(func() { unshared = r.Runner.shareDecision(ctx) }) // beside the steps: clients may be waiting

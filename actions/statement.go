@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
@@ -24,7 +25,7 @@ const (
 
 // DirtyReads lets a session act on a node outside a Primary Component; it needs
 // no privilege.
-const DirtyReads = "SET SESSION wsrep_dirty_reads = ON"
+const DirtyReads = dial.DirtyReads
 
 // RejectsQueries reports whether a node rejects client statements, including KILL and SHUTDOWN.
 func RejectsQueries(n *model.Node) bool {

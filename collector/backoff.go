@@ -19,7 +19,7 @@ var retryDelays = map[model.FailureKind]backoff.Range{
 	model.FailLookup:  {First: time.Second, Last: 15 * time.Second},
 	model.FailAccess:  {First: 10 * time.Second, Last: time.Minute},
 	model.FailTLS:     {First: 10 * time.Second, Last: time.Minute},
-	model.FailFull:    {First: time.Second, Last: 10 * time.Second},
+	model.FailFull:    {First: time.Second, Last: 5 * time.Second},
 	model.FailQuota:   {First: time.Second, Last: 10 * time.Second},
 	model.FailBlocked: {First: 10 * time.Second, Last: 60 * time.Second},
 

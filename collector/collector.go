@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -99,12 +100,27 @@ func New(options Options) *Collector {
 	if options.Resolve == nil {
 		options.Resolve = net.DefaultResolver.LookupNetIP
 	}
+	options.Driver = pooled(options.Driver)
 	return &Collector{
 		options:  options,
 		out:      make(chan *model.Snapshot, 1),
 		interval: make(chan time.Duration, 1),
 		accepted: make(chan string, 8),
 		settled:  make(chan struct{}),
+	}
+}
+
+// pooled gives the connections of a driver an owner, if they have none.
+func pooled(driver func(string) (*mysql.Config, error)) func(string) (*mysql.Config, error) {
+	var pools pool.Set
+	return func(address string) (*mysql.Config, error) {
+		cfg, err := driver(address)
+		if err != nil {
+			return nil, err
+		}
+		cfg = cfg.Clone()
+		pools.Attach(cfg, address)
+		return cfg, nil
 	}
 }
 

@@ -63,8 +63,8 @@ func (a *assembler) startPollers(n *node) {
 
 func (a *assembler) newSlowPoller(n *node, l lane) *slowPoller {
 	return &slowPoller{
-		failures: &a.failures,
-		lane:     l, id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand, wanted: &n.wanted,
+		failures: &a.failures, full: &n.poller.full,
+		lane: l, id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand, wanted: &n.wanted,
 		wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject, 1), results: a.slow,
 	}
 }

@@ -75,8 +75,9 @@ func (n *node) requestPoll(now time.Time, rows int) {
 	if n.poller == nil || !n.pollStarted.IsZero() {
 		return
 	}
+	want := request{rows: rows, pinned: pinnedThreads(&n.slow, now, rows/4), wanted: model.Subject(n.wanted.Load())}
 	select {
-	case n.poller.wake <- request{rows, pinnedThreads(&n.slow, now, rows/4), model.Subject(n.wanted.Load())}:
+	case n.poller.wake <- want:
 		n.pollStarted = now
 	default:
 	}
@@ -152,9 +153,9 @@ func (n *node) staleAt() (at time.Time, ok bool) {
 	}
 	at = cmp.Or(n.poller.answered.Load(), &n.sample.At).Add(staleAge)
 	if waited := n.pollStarted.Add(staleWait); waited.After(at) {
-		return waited, true
+		at = waited
 	}
-	return at, true
+	return at.Add(n.poller.extraTime()), true
 }
 
 // view returns the node's snapshot form, first marking it stale if due.

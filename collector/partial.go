@@ -24,9 +24,9 @@ const (
 func (p *poller) withPatience(ctx context.Context, server string) (_ context.Context, done func()) {
 	ctx, cancel := context.WithTimeout(ctx, statusPatience)
 	limited, giveUp := context.WithCancelCause(ctx)
-	limit := time.AfterFunc(pollTimeout, func() { giveUp(context.DeadlineExceeded) })
+	limit := time.AfterFunc(pollTimeout+p.extraTime(), func() { giveUp(context.DeadlineExceeded) })
 	ended := make(chan struct{})
-	beside := time.AfterFunc(statusLate, safe.Guarded(func() {
+	beside := time.AfterFunc(statusLate+p.extraTime(), safe.Guarded(func() {
 		defer close(ended)
 		p.readBeside(limited, server, limit)
 	}))
@@ -41,7 +41,7 @@ func (p *poller) withPatience(ctx context.Context, server string) (_ context.Con
 
 // readBeside reports the threads of a server, and extends the limit, for as long as it is seen to work on our status.
 func (p *poller) readBeside(ctx context.Context, server string, limit *time.Timer) {
-	s, err := p.connect(ctx, new(ask.SparePort), pollTimeout)
+	s, err := ask.Dial(ctx, p.config, p.address, model.Num{})
 	if err != nil {
 		return
 	}

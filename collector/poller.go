@@ -4,17 +4,16 @@ import (
 	"cmp"
 	"context"
 	"crypto/x509"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
 
-// pollTimeout bounds one poll of a connected server, both round trips together.
+// pollTimeout bounds the status of a connected server, besides the poller's leeway.
 const pollTimeout = 5 * time.Second
 
 // poller samples one server, one poll at a time. The assembler owns all other state of the node.
@@ -32,15 +31,14 @@ type poller struct {
 	retryNow chan struct{}
 	// answered is when the status last arrived. In a pile-up, the rest of its sample can follow a second later.
 	answered atomic.Pointer[time.Time]
-	// lastRows is the length of the previous process list, to allocate the next one at once.
-	lastRows int
-	// slowList is when the full process list last took longer than slowListTime.
-	slowList time.Time
-}
+	// leeway is how much longer than usual, in nanoseconds, the status may take before the node counts as silent.
+	leeway atomic.Int64
+	// full is set while the server has no room for another connection.
+	full atomic.Bool
 
-// The full process list can wait for a busy disk, and the node would then seem to hang. The cheap one
-// stands in for a while.
-const slowListTime, slowListPause = time.Second, time.Minute
+	pool   *pool.Pool
+	lister lister
+}
 
 func (p *poller) setLead(lead bool) {
 	if was := p.lead.Swap(lead); was && !lead {
@@ -56,6 +54,8 @@ type request struct {
 	rows   int
 	pinned []uint64
 	wanted model.Subject // by the rules
+
+	onScreen model.Subject
 }
 
 // result is the outcome of one poll.
@@ -78,6 +78,7 @@ func (p *poller) run(ctx context.Context) {
 		spare ask.SparePort
 	)
 	defer func() { s.Close() }()
+	defer p.lister.close()
 	for {
 		select {
 		case <-ctx.Done():
@@ -99,6 +100,7 @@ func (p *poller) run(ctx context.Context) {
 			wait.reset()
 			r.accountChanges = s.AccountChanges()
 		} else {
+			p.lister.close()
 			s.Close()
 			s = nil
 			r.failure = ask.Failure(p.address, err, time.Now())
@@ -134,68 +136,65 @@ func (p *poller) sleep(ctx context.Context, d time.Duration) bool {
 // poll takes one sample, connecting first if need be.
 func (p *poller) poll(ctx context.Context, s **ask.Session, spare *ask.SparePort, patience time.Duration, want request) (*model.Sample, error) {
 	if *s == nil {
-		connected, err := p.connect(ctx, spare, patience)
+		connected, err := p.connect(ctx, spare, patience+p.extraTime())
 		if err != nil {
 			return nil, err
 		}
 		*s = connected
 	}
-	ctx, done := p.withPatience(ctx, (*s).Server.UUID)
-	defer done()
-	sample := &model.Sample{Server: (*s).Server}
-	begin := time.Now()
-	needed := model.Subject(p.demand.Load()) | want.wanted
-	if err := (*s).AskStatusWith(ctx, sample, needed); err != nil {
-		return nil, cmp.Or(context.Cause(ctx), err)
-	}
-	sample.At, sample.OwnQuestions = time.Now(), (*s).Sent()
-	p.answered.Store(new(sample.At))
-	ask.CompleteIdentity(sample)
-	(*s).Server = sample.Server
-	list, bound := p.processList(sample, want)
-	sample.Processes.Rows = slices.Grow(sample.Processes.Rows, p.lastRows)
-	onScreen := model.Subject(p.demand.Load())&(model.SubjectProcesses|model.SubjectProfile) != 0
-	err := (*s).AskThreads(ctx, list, sample, bound, want.pinned, onScreen)
-	if list == ask.Processes && time.Since(sample.At) > slowListTime {
-		p.slowList = time.Now()
-	}
+	want.onScreen = model.Subject(p.demand.Load())
+	sample, err := p.readStatus(ctx, *s, want.onScreen|want.wanted)
 	if err != nil {
-		if ask.Broken(err) {
-			return nil, cmp.Or(context.Cause(ctx), err)
-		}
-		sample.Processes.Error = model.Printable(err.Error(), 300)
+		return nil, err
 	}
-	p.lastRows = len(sample.Processes.Rows)
-	sample.Processes.Own = ask.Own.List(sample.Server.UUID)
-	sample.Processes.Count(bound, want.pinned, &sample.Status)
-	sample.Took = time.Since(begin).Round(100 * time.Microsecond)
+	p.lister.fill(ctx, sample, want)
+	sample.Took = sample.Took.Round(100 * time.Microsecond)
 	return sample, nil
 }
 
-// pileUpRows is the row limit in a pile-up. Then every waiter counts, and any idle client may be the cause.
-const pileUpRows = 20_000
-
-// processList returns the cheapest adequate process list statement and its row limit.
-func (p *poller) processList(s *model.Sample, want request) (*ask.Statement, int) {
-	// The limit is for idle clients, and must not cut those that run.
-	rows := max(want.rows, int(s.Status.ThreadsRunning.V)+want.rows/2)
-	connected := s.Status.ThreadsConnected
-	inFull := (model.Subject(p.demand.Load())|want.wanted)&model.SubjectProcesses != 0
-	brief := !inFull && connected.Known && connected.V <= int64(ask.ShowLimit(want.rows))
-	if cost.LoadOf(&s.Status, s.At).PiledUp() {
-		rows, brief = pileUpRows, true
+func (p *poller) readStatus(ctx context.Context, s *ask.Session, needed model.Subject) (*model.Sample, error) {
+	ctx, done := p.withPatience(ctx, s.Server.UUID)
+	defer done()
+	sample := &model.Sample{Server: s.Server}
+	if err := s.AskStatusWith(ctx, sample, needed); err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
 	}
-	if _, can := ask.ShowProcesses.Form(&s.Server); can && (brief || time.Since(p.slowList) <= slowListPause) {
-		return ask.ShowProcesses, max(rows, ask.ShowRows) + len(want.pinned)
-	}
-	return ask.Processes, rows + len(want.pinned)
+	sample.OwnQuestions = s.Sent()
+	p.answered.Store(new(sample.At))
+	p.full.Store(p.pool.Full())
+	p.leeway.Store(int64(leewayAfter(sample, p.full.Load(), p.extraTime())))
+	ask.CompleteIdentity(sample)
+	s.Server = sample.Server
+	return sample, nil
 }
 
-func (p *poller) connect(ctx context.Context, spare *ask.SparePort, patience time.Duration) (*ask.Session, error) {
+func (p *poller) extraTime() time.Duration { return time.Duration(p.leeway.Load()) }
+
+// leewayAfter returns the extra time for the next status. A calm server gets none, so that a hang shows
+// at once. On a full one, the status waits for its turn on a shared connection.
+func leewayAfter(s *model.Sample, full bool, before time.Duration) time.Duration {
+	const most, usual, whileBusy, busy = 10 * time.Second, 50 * time.Millisecond, 3 * time.Second, 32
+	if full {
+		return most
+	}
+	leeway := max(before*3/4, 6*(s.Took-usual)) // a second connection takes that many round trips
+	if s.Status.ThreadsRunning.V >= busy {
+		leeway = max(leeway, whileBusy)
+	}
+	return min(leeway, most)
+}
+
+// connect opens the session of the status. That of the process list shares its connection while both are quick.
+func (p *poller) connect(
+	ctx context.Context, spare *ask.SparePort, patience time.Duration,
+) (*ask.Session, error) {
 	cfg, err := p.config(spare.Address(p.address))
 	if err != nil {
 		return nil, err
 	}
+	pool.ForSampling(cfg)
+	p.pool, p.lister.failures = pool.Of(cfg), p.failures
+	p.lister.open = func(ctx context.Context) (*ask.Session, error) { return ask.Open(ctx, cfg) }
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	s, err := ask.Open(ctx, cfg)

@@ -1,7 +1,6 @@
 package collector
 
 import (
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -15,9 +14,8 @@ func TestTheCheapProcessListStandsInForOneThatWasSlow(t *testing.T) {
 	for ago, want := range map[time.Duration]*ask.Statement{
 		time.Second: ask.ShowProcesses, 2 * slowListPause: ask.Processes,
 	} {
-		p := &poller{slowList: time.Now().Add(-ago)}
-		p.demand = new(atomic.Uint32)
-		if got, _ := p.processList(s, request{wanted: model.SubjectProcesses, rows: 10}); got != want {
+		p := &lister{slowList: time.Now().Add(-ago)}
+		if got, _ := p.statement(s, request{wanted: model.SubjectProcesses, rows: 10}); got != want {
 			t.Errorf("%s after a slow list: %s", ago, got.Name)
 		}
 	}

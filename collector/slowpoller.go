@@ -29,16 +29,20 @@ type lane struct {
 	// refusedFor is how long a refused login stands for all subjects. A login for each would itself look like clients
 	// that cannot get in.
 	refusedFor time.Duration
+	optional   bool // it needs a connection to itself, so it pauses on a full server
 	continuous bool // one reading follows the other, without waiting for a tick
 }
 
 // A causal read hangs on a node that is paused, just when its locks must be read.
 var (
-	slowLane      = lane{statements: ask.Slow, timeout: slowTimeout, refusedFor: 4 * time.Second}
-	causalLane    = lane{statements: []*ask.Statement{ask.CausalRead}, timeout: causalTimeout, refusedFor: time.Minute}
+	slowLane   = lane{statements: ask.Slow, timeout: slowTimeout, refusedFor: 4 * time.Second}
+	causalLane = lane{
+		statements: []*ask.Statement{ask.CausalRead}, timeout: causalTimeout, refusedFor: time.Minute, optional: true,
+	}
 	osThreadsLane = lane{statements: []*ask.Statement{ask.OSThreads}, timeout: slowTimeout, refusedFor: time.Minute}
 	profileLane   = lane{
 		statements: []*ask.Statement{ask.Profile}, timeout: slowTimeout, refusedFor: time.Minute, continuous: true,
+		optional: true,
 	}
 )
 
@@ -50,6 +54,7 @@ type slowPoller struct {
 	config  func(address string) (*mysql.Config, error)
 	demand  *atomic.Uint32 // the subjects on screen
 	wanted  *atomic.Uint32 // those that the rules ask for
+	full    *atomic.Bool   // see poller
 	// wake receives every sample, so an unreachable server is left alone; refresh forces subjects to be reread.
 	wake     chan *model.Sample
 	refresh  chan model.Subject
@@ -88,7 +93,8 @@ func (p *slowPoller) run(ctx context.Context) {
 		case sample = <-p.wake:
 		}
 		p.takeRefresh(read)
-		if s != nil && time.Since(used) > idleTimeout {
+		paused := p.optional && p.full.Load()
+		if paused || time.Since(used) > idleTimeout {
 			s.Close()
 			s = nil
 		}
@@ -98,7 +104,7 @@ func (p *slowPoller) run(ctx context.Context) {
 		}
 		for _, st := range p.statements {
 			now := time.Now()
-			if !st.Cadence.Due(needed&st.Subject != 0, sample, read[st.Subject], now) {
+			if paused || !st.Cadence.Due(needed&st.Subject != 0, sample, read[st.Subject], now) {
 				continue
 			}
 			used = now

@@ -38,6 +38,7 @@ func (t *Target) Driver(addr string) (*mysql.Config, error) {
 		err = t.Site.Route(c, t.HostOf(asked.join(t.port)))
 	}
 	t.encrypt(c, asked)
+	t.pools.Attach(c, asked.join(t.port))
 	return c, err
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -95,6 +96,7 @@ type Target struct {
 	tls       *tlsSettings
 	origins   map[string]string
 	clusters  []string
+	pools     *pool.Set
 	located   *remote.Containers // nil unless the nodes are known by the names of containers
 
 	explainUser     string
@@ -198,6 +200,7 @@ func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error
 		return nil, err
 	}
 	r := &resolver{flags: f, env: env, doc: d, cluster: &clusterConfig{}, name: name, target: &Target{Cluster: name}}
+	r.target.pools = new(pool.Set)
 	if name != "" {
 		r.cluster = d.config.Clusters[name]
 	} else {

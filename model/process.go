@@ -65,6 +65,8 @@ type Processes struct {
 	Grant   string    `json:"grant,omitempty"`       // the privilege needed to see all threads
 	Error   string    `json:"error,omitempty"`       // why there is no list
 	Own     []uint64  `json:"own_threads,omitempty"` // the IDs of the connections of the galeratop that read the list
+	// Age is 0 unless the list is late. It was then asked for so long before the sample's status arrived.
+	Age time.Duration `json:"age_ns,omitempty"`
 }
 
 // Complete reports whether a thread that is not among the rows did not exist.

@@ -21,7 +21,7 @@ type sentTo struct{ server, start string }
 func (s *Session) query(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
 	growth, _ := cost.Of(sql)
 	if growth == cost.Fixed {
-		return s.Wire.query(ctx, sql, most, head, row)
+		return s.send(ctx, sql, most, head, row)
 	}
 	if err := s.admit(ctx, growth); err != nil {
 		return err
@@ -30,7 +30,7 @@ func (s *Session) query(ctx context.Context, sql string, most int, head func([]s
 	if err := s.refuseIfRunning(ctx, key); err != nil {
 		return err
 	}
-	err := s.Wire.query(ctx, sql, most, head, row)
+	err := s.send(ctx, sql, most, head, row)
 	if err != nil && ctx.Err() != nil && sql != showList { // checking for that one would only send it twice
 		abandoned.Store(key, true)
 	}
@@ -54,7 +54,7 @@ func (s *Session) refuseIfRunning(ctx context.Context, key sentTo) error {
 		return nil
 	}
 	running := false
-	err := s.Wire.query(ctx, showList, maxRows, func([]string) error { return nil }, func(r Row) {
+	err := s.send(ctx, showList, maxRows, func([]string) error { return nil }, func(r Row) {
 		if len(r) > 7 && r.Num(5).V > 0 && strings.HasPrefix(r.Raw(7), key.start) {
 			running = true
 		}

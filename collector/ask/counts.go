@@ -159,6 +159,14 @@ func (s *Session) AskStatus(ctx context.Context, sample *model.Sample) error {
 
 // AskStatusWith is AskStatus, and reads the usage in any case if that is among the subjects.
 func (s *Session) AskStatusWith(ctx context.Context, sample *model.Sample, subjects model.Subject) error {
+	if err := s.askStatus(ctx, sample, subjects); err != nil {
+		return err
+	}
+	sample.At, sample.Took = time.Now(), s.took
+	return s.noteConnections(ctx, &sample.Status)
+}
+
+func (s *Session) askStatus(ctx context.Context, sample *model.Sample, subjects model.Subject) error {
 	m := &s.counts
 	if now := time.Now(); m.last != nil && now.After(m.eager) && now.Sub(m.last.At) < countsInterval {
 		sample.Counts = m.last

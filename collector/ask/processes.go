@@ -242,7 +242,6 @@ func (o *OwnThreads) Remove(server string, thread uint64) {
 	}
 	if o.Of[server] = kept; len(kept) == 0 {
 		delete(o.Of, server)
-		delete(o.sent, server)
 	}
 }
 

@@ -13,10 +13,12 @@ import (
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 )
 
-// Session is a connection that is set up as internal/server/dial says. It is not safe for concurrent use.
+// Session runs statements on a connection that is set up as internal/server/dial says. On a full server, that may be
+// another one for each statement; see internal/server/pool. It is not safe for concurrent use.
 type Session struct {
 	Wire   *wire
 	Server model.Server
@@ -38,24 +40,24 @@ type Session struct {
 	texts  textMemory
 
 	lastList []model.Process
+
+	pooled     *pool.Session // nil if Wire is its own
+	last       *connection
+	took       time.Duration // by the last statement, without the wait for a connection
+	ended      bool
+	dirtyReads bool
+	grantsRead bool
 }
 
 // Open connects, identifies the server and sets up the session as internal/server/dial says.
 func Open(ctx context.Context, cfg *mysql.Config) (*Session, error) {
-	heard := &pluginLogger{next: cfg.Logger}
-	cfg = cfg.Clone()
-	cfg.Logger = heard
-	w, err := connect(ctx, cfg)
-	if err != nil {
-		w.close()
-		return nil, heard.annotate(markPlain(cfg, err))
-	}
-	s := &Session{Wire: w}
-	if err := s.prepare(ctx); err != nil {
+	s := &Session{}
+	s.pooled = pool.NewSession(cfg, dialer{cfg.Clone(), s})
+	if err := s.use(ctx, func(*wire) error { return nil }); err != nil {
 		s.Close()
-		return nil, markLoggedIn(err)
+		return nil, err
 	}
-	s.Server.User = cfg.User
+	s.Server = s.last.Server
 	return s, nil
 }
 
@@ -79,7 +81,9 @@ func (s *Session) prepare(ctx context.Context) error {
 	}
 	s.Thread = sample.Processes.Rows[0].ID
 	Own.Add(s.Server.UUID, s.Thread)
-	s.Wire.sent = Own.counter(s.Server.UUID)
+	sent := Own.counter(s.Server.UUID)
+	sent.Add(s.Wire.sent.Load())
+	s.Wire.sent = sent
 	switch err := s.Ask(ctx, access, &sample, 0); {
 	case err == nil:
 		s.Server.CanSeeAll = true
@@ -119,9 +123,6 @@ func digest(marks string) string {
 	sum := sha256.Sum256([]byte(marks))
 	return hex.EncodeToString(sum[:8])
 }
-
-// Exec runs a statement that returns no rows.
-func (s *Session) Exec(ctx context.Context, sql string) error { return s.Wire.exec(ctx, sql) }
 
 // Rows runs an ad hoc query. Each row is valid only until the next; more than most rows is an error.
 func (s *Session) Rows(ctx context.Context, sql string, most int, row func(Row)) error {
@@ -182,7 +183,7 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 	}
 	query := s.query
 	if st.Prepared && s.Server.MaxPrepared.Or(manyPrepared) >= manyPrepared {
-		query = s.Wire.queryPrepared
+		query = s.sendPrepared
 	}
 	return query(ctx, sql, most, func(columns []string) (err error) {
 		if places, err = form.columnIndexes(columns); err != nil {
@@ -211,7 +212,12 @@ func (s *Session) Sent() int64 { return s.Wire.sent.Load() }
 
 // Close closes the session without waiting for a hung server.
 func (s *Session) Close() {
-	if s != nil && s.Wire != nil {
+	switch {
+	case s == nil:
+	case s.pooled != nil:
+		s.ended = true
+		s.pooled.Close()
+	case s.Wire != nil:
 		s.Wire.close()
 		Own.Remove(s.Server.UUID, s.Thread)
 	}
@@ -232,6 +238,9 @@ func IsServerError(err error, codes ...uint16) bool {
 // Broken reports whether err leaves the connection unusable: any error that the server did not send, and those with
 // which it closes a connection, as at a shutdown. A statement that was never sent breaks nothing.
 func Broken(err error) bool {
+	if _, is := errors.AsType[noConnectionError](err); is {
+		return true
+	}
 	if _, sent := errors.AsType[*mysql.MySQLError](err); sent {
 		return KindOf(err) == model.FailLost
 	}

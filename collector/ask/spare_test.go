@@ -3,6 +3,7 @@ package ask
 import (
 	"context"
 	"net"
+	"slices"
 	"syscall"
 	"testing"
 
@@ -24,7 +25,8 @@ func TestAFullServerWhoseAdminPortIsClosedIsFull(t *testing.T) {
 		}
 		return cfg, nil
 	}
-	if _, err := Dial(t.Context(), driver, "db1:3306", model.N(33062)); KindOf(err) != model.FailFull || len(tried) != 2 {
+	_, err := Dial(t.Context(), driver, "db1:3306", model.N(33062))
+	if KindOf(err) != model.FailFull || !slices.Equal(slices.Compact(tried), []string{"db1:3306", "db1:33062"}) {
 		t.Errorf("%v, after %v", err, tried)
 	}
 }

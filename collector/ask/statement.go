@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
@@ -184,12 +185,12 @@ const errNotReady = 1047
 
 // askDirty runs one statement with wsrep_dirty_reads on.
 func (s *Session) askDirty(ctx context.Context, st *Statement, sample *model.Sample, rows int) error {
-	if err := s.Exec(ctx, "SET SESSION wsrep_dirty_reads = ON"); err != nil {
+	if err := s.Exec(ctx, dial.DirtyReads); err != nil {
 		return err
 	}
 	asked := s.Ask(ctx, st, sample, rows)
 	if Broken(asked) {
 		return asked
 	}
-	return errors.Join(asked, s.Exec(ctx, "SET SESSION wsrep_dirty_reads = OFF"))
+	return errors.Join(asked, s.Exec(ctx, dial.NoDirtyReads))
 }

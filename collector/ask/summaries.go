@@ -10,7 +10,8 @@ import (
 // maxSummary bounds the rows of each part of a summary.
 const maxSummary = 500
 
-// The summaries are read only while Top queries is grouped their way.
+// The summaries are read only while Top queries is grouped their way. That by account also completes a process list
+// that is cut.
 var (
 	ByAccount = summary("account", model.SubjectByAccount, statementsBy("account", "USER"),
 		clientStatistics("USER", "USER_STATISTICS"), clientsBy("account", "USER"))
@@ -28,6 +29,9 @@ func summary(by string, subject model.Subject, perfSchema, userstat Form, client
 		Cadence: Cadence{Visible: 2800 * time.Millisecond, Rows: maxSummary, Expensive: true},
 		Start:   func(s *model.Sample) { *s.Slow.Summary(subject) = &model.Summary{} },
 		Parts:   []*Statement{workPart(by, subject, model.SummaryPerfSchema, perfSchema), workPart(by, subject, model.SummaryUserstat, userstat)},
+	}
+	if subject == model.SubjectByAccount {
+		st.Cadence.Hidden, st.Cadence.When = 20*time.Second, func(s *model.Sample) bool { return s.Processes.Left > 0 }
 	}
 	if clients != nil {
 		st.Parts = append(st.Parts, clientsPart(by, subject, clients))

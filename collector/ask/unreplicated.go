@@ -51,7 +51,7 @@ func (s *Session) listUnreplicated(ctx context.Context, sample *model.Sample) er
 	const relistAfter, most = symptom.StrayRemembered / 2, 20
 	m, out := &s.tallies, sample.Slow.Tallies
 	wroteEarlier := out.Span == 0 && sample.Counts != nil && sample.Counts.WroteMyISAM && sample.Status.Galera()
-	tooSoon := time.Since(m.listed) < relistAfter || time.Since(m.refused[otherEngines]) < askAgainAfter
+	tooSoon := s.full() || time.Since(m.listed) < relistAfter || time.Since(m.refused[otherEngines]) < askAgainAfter
 	if tooSoon || !wroteEarlier && !symptom.KeepsWrites(sample) {
 		out.Unreplicated = m.tables
 		return nil
@@ -81,5 +81,6 @@ func (s *Session) askBriefly(ctx context.Context, st *Statement, sample *model.S
 	if err := s.Exec(ctx, dial.TimeLimit(&s.Server, dial.ServerTimeout)); err != nil {
 		return err
 	}
+	s.pooled.SetPrivate(false) // the connection is as it was
 	return asked
 }

@@ -40,7 +40,7 @@ var Variables = &Statement{
 	Row: func(s *model.Sample, r Row) {
 		s.Slow.Variables.Values[strings.ToLower(r.Word(0, 64))] = shared(redact(r.Raw(0), model.Printable(r.Raw(1), 8192)))
 	},
-	Then: (*Session).readSemiSync,
+	Then: (*Session).afterVariables,
 }
 
 var semiSync = &Statement{
@@ -50,6 +50,14 @@ var semiSync = &Statement{
 		Columns: []string{"Variable_name", "Value"},
 	}},
 	Row: func(s *model.Sample, r Row) { s.Slow.Variables.SemiSync = model.ParseFlag(r.Raw(1)) },
+}
+
+// afterVariables also tells the pool of a change to max_connections.
+func (s *Session) afterVariables(ctx context.Context, sample *model.Sample) error {
+	if limit := model.ParseNum(sample.Slow.Variables.Values["max_connections"]); limit.Known && s.pooled != nil {
+		s.pooled.SetLimit(limit.V)
+	}
+	return s.readSemiSync(ctx, sample)
 }
 
 // readSemiSync checks whether semi-synchronous replication, if enabled, is still active.

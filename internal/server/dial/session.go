@@ -12,6 +12,12 @@ import (
 // NoSyncWait comes before the server is identified: on a stalled node even SHOW would hang for 30 s.
 const NoSyncWait = "SET SESSION wsrep_sync_wait = 0"
 
+// DirtyReads lets a session work on a node that is not ready, and NoDirtyReads undoes that.
+const (
+	DirtyReads   = "SET SESSION wsrep_dirty_reads = ON"
+	NoDirtyReads = "SET SESSION wsrep_dirty_reads = OFF"
+)
+
 // ServerTimeout bounds every statement on the server side, in case this client disappears.
 const ServerTimeout = 10 * time.Second
 
