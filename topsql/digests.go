@@ -27,6 +27,7 @@ func (t *Top) addDigests(n *topNode, read *model.Digests) {
 	}
 	overflows := slices.ContainsFunc(read.Rows, func(d model.Digest) bool { return d.ID == "" })
 	n.oldest, n.based, n.merged, n.partial = 0, true, read.Merged, overflows || (read.Partial && !read.Merged)
+	n.overflow = nil
 	for i := range read.Rows {
 		row := &read.Rows[i]
 		n.oldest = max(n.oldest, row.Age)
@@ -85,7 +86,7 @@ func (n *topNode) resetWindow(now time.Time) {
 
 func (t *Top) rowDigest(n *topNode, row *model.Digest) *topDigest {
 	if row.ID == "" {
-		t.left.seen = t.now
+		t.left.seen, n.overflow = t.now, t.use(t.left, n)
 		return t.left
 	}
 	form := sqltext.Normalise(row.Text)
@@ -105,7 +106,7 @@ func (t *Top) rowDigest(n *topNode, row *model.Digest) *topDigest {
 
 // learnRow copies the fields that are not counters.
 func (u *topUse) learnRow(row *model.Digest) {
-	u.counted, u.part = true, false
+	u.id, u.counted, u.part = row.ID, true, false
 	u.age, u.max, u.p95 = row.Age, max(u.max, row.Max), row.P95
 	if d := u.digest; row.Sample != "" && !d.whole && d.kind == Statement {
 		d.example, d.sampled, d.database = row.Sample, u.node.id, row.Schema

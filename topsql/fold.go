@@ -73,8 +73,20 @@ func (n *topNode) finishScan(g *scan) {
 // samples reports whether sampling is the only source for a statement. MariaDB's digests omit prepared statements;
 // MySQL's include them.
 func (n *topNode) samples(u *topUse, p *model.Process) bool {
-	uncounted := u.part || (!n.whole && p.Command == "Execute")
+	uncounted := u.part || (!n.whole && p.Command == "Execute") || n.hasNoRoomFor(u, p)
 	return n.source == FromSamples || (n.source == FromDigests && uncounted)
+}
+
+// hasNoRoomFor reports whether a full digest table lacks the row of a statement. It has one for each schema.
+func (n *topNode) hasNoRoomFor(u *topUse, p *model.Process) bool {
+	if n.overflow == nil {
+		return false
+	}
+	if u.id == "" {
+		return true
+	}
+	_, has := n.count[n.keyOf(&model.Digest{ID: u.id, Schema: p.DB})]
+	return !has
 }
 
 func (t *Top) addThread(n *topNode, c *model.Call, g *scan) {
@@ -88,6 +100,9 @@ func (t *Top) addThread(n *topNode, c *model.Call, g *scan) {
 	waits := g.waiting[p.ID] || strings.HasPrefix(p.State, "Waiting for")
 	if n.samples(now.use, p) && g.step > 0 {
 		g.sampled++
+		if n.hasNoRoomFor(now.use, p) { // the server's row for all such statements will count it again
+			n.overflow.owed, n.overflow.ran = n.overflow.owed+g.step, g.slot
+		}
 	}
 	if !again {
 		before.Process = nil

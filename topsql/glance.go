@@ -1,6 +1,7 @@
 package topsql
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/sqltext"
@@ -43,16 +44,13 @@ func (r *runningStatement) moveTo(to *topUse, slot int64) {
 
 // mergeTruncated adds the statements that ended while only their start was known to the full statement with that start.
 func (t *Top) mergeTruncated() {
-	slot, gone := t.slot(), make(map[*topDigest]bool)
+	gone := make(map[*topDigest]bool)
 	for _, d := range t.digests {
 		if d.full || d.seen.Equal(t.now) {
 			continue
 		}
 		if full := t.onlyOneLike(d.example); full != nil {
-			for _, u := range d.uses {
-				t.use(full, u.node).merge(u, slot, 1)
-			}
-			full.merge(d, slot, 1)
+			t.absorb(full, d)
 			gone[d] = true
 		}
 	}
@@ -76,4 +74,38 @@ func (t *Top) onlyOneLike(truncated string) (found *topDigest) {
 		found = d
 	}
 	return found
+}
+
+// mergeStarts makes one row of a very long statement, which the lists of a storm cut at different lengths.
+func (t *Top) mergeStarts() {
+	var whole []*topDigest
+	for text, d := range t.digests {
+		if !sqltext.IsCut(text) {
+			whole = append(whole, d)
+		}
+	}
+	isLong := func(d *topDigest) bool { return len(d.text) >= sqltext.DigestLimit/2 }
+	if !slices.ContainsFunc(whole, isLong) {
+		return
+	}
+	gone := make(map[*topDigest]bool)
+	for text, d := range t.digests {
+		start, cut := strings.CutSuffix(text, sqltext.CutMark)
+		if !cut || len(start) < minPrefix || slices.ContainsFunc(d.uses, func(u *topUse) bool { return u.counted }) {
+			continue
+		}
+		alike := slices.DeleteFunc(slices.Clone(whole), func(o *topDigest) bool { return !strings.HasPrefix(o.text, start) })
+		if len(alike) == 1 && isLong(alike[0]) {
+			t.absorb(alike[0], d)
+			t.cut[text], gone[d] = alike[0], true
+		}
+	}
+	t.remove(gone)
+}
+
+func (t *Top) absorb(full, part *topDigest) {
+	for _, u := range part.uses {
+		t.use(full, u.node).merge(u, t.slot(), 1)
+	}
+	full.merge(part, t.slot(), 1)
 }

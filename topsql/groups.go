@@ -76,7 +76,7 @@ func (g *Groups) sample(n *groupNode, s *model.Sample) {
 		n.sampled, n.last = nil, time.Time{}
 	}
 	n.profiled = profiled
-	for _, m := range momentsAfter(s, n.last) {
+	for _, m := range momentsAfter(s, n.last, nil) {
 		span := m.At.Sub(n.last)
 		n.last = m.At
 		if span > maxGap || s.Processes.Error != "" {

@@ -22,7 +22,7 @@ func profileOf(s *model.Sample) *model.Profile {
 }
 
 // momentsAfter returns the lists of running statements that a sample has for the time after last.
-func momentsAfter(s *model.Sample, last time.Time) []model.Moment {
+func momentsAfter(s *model.Sample, last time.Time, forms *sqltext.Forms) []model.Moment {
 	if p := profileOf(s); p != nil {
 		return p.Moments[sort.Search(len(p.Moments), func(i int) bool { return p.Moments[i].At.After(last) }):]
 	}
@@ -32,10 +32,19 @@ func momentsAfter(s *model.Sample, last time.Time) []model.Moment {
 	tick := model.Moment{At: s.At}
 	for i := range s.Processes.Rows {
 		if p := &s.Processes.Rows[i]; p.Active() {
-			tick.Calls = append(tick.Calls, model.Call{Process: *p, Whole: !p.Cut && sqltext.IsWhole(p.Query)})
+			tick.Calls = append(tick.Calls, callOf(p, forms))
 		}
 	}
 	return []model.Moment{tick}
+}
+
+// callOf gives a long statement the form that a profile would, if all of it was read. forms may be nil.
+func callOf(p *model.Process, forms *sqltext.Forms) model.Call {
+	c := model.Call{Process: *p, Whole: !p.Cut && sqltext.IsWhole(p.Query)}
+	if forms != nil && p.LongQuery != "" && !strings.HasSuffix(p.LongQuery, "…") {
+		c.Form, c.Query, c.Cut, c.Whole = forms.Of(p.LongQuery), p.LongQuery, false, true
+	}
+	return c
 }
 
 // addCalls samples the statements that have run since the last snapshot.
@@ -49,7 +58,7 @@ func (t *Top) addCalls(n *topNode, s *model.Sample) {
 		n.dropCoarse(t.slot())
 	}
 	waiting := waiters(s)
-	for _, m := range momentsAfter(s, n.last) {
+	for _, m := range momentsAfter(s, n.last, &t.forms) {
 		t.scanThreads(n, s, m, waiting)
 		n.last = m.At
 	}

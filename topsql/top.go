@@ -60,6 +60,7 @@ type Top struct {
 	swept    time.Time
 	glance   bool // the process list that was read last has truncated statements
 	grown    bool // there are new digests since mergeTruncated
+	forms    sqltext.Forms
 	nodes    []*topNode
 	digests  map[string]*topDigest
 	cut      map[string]*topDigest // truncated forms, matched by prefix
@@ -118,6 +119,7 @@ type topNode struct {
 	lastCalls map[uint64]lastCall // by thread
 	widened   int64               // older slots that Rows includes
 
+	overflow *topUse   // the row for statements without one of their own; nil while the table has room
 	period   bool      // as in Top
 	merged   bool      // its digests are sums over schemas
 	profiled time.Time // since when its profile is sampled; zero while it is not
@@ -162,9 +164,10 @@ type topUse struct {
 	mean, m2 float64
 	outlier  bool
 
-	counted bool // the server has a digest of it
-	split   bool // that digest is cut, and its statements are sampled instead
-	part    bool // it is one of those
+	id      string // of the server's digest
+	counted bool   // the server has a digest of it
+	split   bool   // that digest is cut, and its statements are sampled instead
+	part    bool   // it is one of those
 }
 
 // Measure is a digest's activity over an interval.
@@ -260,6 +263,9 @@ func (t *Top) Add(s *model.Snapshot) {
 	}
 	t.dropMissing(nodes)
 	t.nodes = nodes
+	if t.grown {
+		t.mergeStarts()
+	}
 	if t.grown && !t.glance {
 		t.grown = false
 		t.mergeTruncated()

@@ -675,3 +675,35 @@ func TestTheWindowWidensUntilItHasEnoughSamples(t *testing.T) {
 		t.Errorf("under load the window is %v", w.top.Widen())
 	}
 }
+
+func TestWhatAFullDigestTableLacksIsSampledAndCountedOnce(t *testing.T) {
+	w := newTopWorld([]string{"db1"}, nil)
+	for range 30 {
+		w.stop()
+		w.run("db1", 1, "SELECT v FROM invoices")
+		w.call("db1", "", 5, 200*time.Millisecond)
+		w.second()
+	}
+	if first := w.top.Rows(false)[0]; first.Text != "select v from invoices" || first.All.Share.V < 0.9 {
+		t.Errorf("%q has %v", first.Text, first.All.Share)
+	}
+}
+
+func TestALongStatementIsOneRowHoweverItsCopiesAreCut(t *testing.T) {
+	whole := "SELECT " + strings.Repeat("o.email AS o_email, ", 200) + "o.id FROM orders o WHERE email = 'a'"
+	w := newTopWorld(nil, []string{"db1"})
+	for second := range 10 {
+		w.stop()
+		for i, length := range []int{100, 1024, 1024} {
+			w.run("db1", uint64(i+1), whole[:length]+"…")
+			w.threads["db1"][i].Cut = true
+		}
+		if second == 5 {
+			w.threads["db1"][2].LongQuery = whole
+		}
+		w.second()
+	}
+	if rows := w.top.Rows(false); len(rows) != 1 || sqltext.IsCut(rows[0].Text) {
+		t.Errorf("%d rows", len(rows))
+	}
+}
