@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
@@ -12,10 +13,12 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -30,7 +33,7 @@ var (
 	joins        = regexp.MustCompile(`systemctl (start|restart)`)
 	forgets      = regexp.MustCompile(`mv .*grastate\.dat`)
 	choosesFrom  = regexp.MustCompile(`(?:MASTER_HOST|wsrep_sst_donor) = '(\w+)`)
-	alters       = regexp.MustCompile(`ALTER TABLE`)
+	alters       = regexp.MustCompile(`ALTER (TABLE|USER)`)
 	// harmless is all else that an action may send. Think of the hostile worlds before you add to it.
 	harmless = regexp.MustCompile(`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
 		`^read its gcache|` +
@@ -70,6 +73,8 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 	case id == "kill-query", id == "kill-connection":
 		kind := map[string]kill.Kind{"kill-query": kill.Query, "kill-connection": kill.Connection}[id]
 		out = append(out, kill.Plan(s.Snapshot, session, []threads.ThreadKey{{Node: n.ID, Thread: 7}}, kind))
+	case slices.Contains([]string{clue.StopStatement, clue.CloseIdle, clue.LimitAccount, clue.LiftLimit}, id):
+		out = append(out, sweepPlan(s, id, n))
 	case id == alter.Index:
 		out = append(out, indexTurn(t, s, n).Plan(s.Snapshot, session, nil))
 	case id == alter.Instant:
@@ -80,6 +85,20 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 		t.Fatalf("%s is of a new kind: say here how it is planned", id)
 	}
 	return out
+}
+
+func sweepPlan(s *site, id string, n *model.Node) *actions.Plan {
+	survey := &sweep.Survey{
+		Selector: sweep.Selector{Form: "select ?", Idle: id == clue.CloseIdle, User: "web", Nodes: []string{n.ID}},
+		Accounts: []sweep.Account{{Host: "%"}},
+	}
+	switch id {
+	case clue.LimitAccount:
+		return survey.PlanLimit(s.Snapshot, actions.Session{}, 1)
+	case clue.LiftLimit:
+		return sweep.PlanLift(s.Snapshot, actions.Session{}, n.ID, []clue.AccountLimit{{User: "web", Host: "%", Limit: 1}})
+	}
+	return survey.Plan(s.Snapshot, actions.Session{}, time.Minute)
 }
 
 func indexTurn(t *testing.T, s *site, n *model.Node) alter.Turn {

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	_ "github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
 )
@@ -22,7 +23,12 @@ func TestReferenceOfActions(t *testing.T) {
 	// Actions that are in no menu have no name in the code.
 	names := map[string]string{
 		"kill-query": "Kill query (`x`)", "kill-connection": "Kill connection (`X`)", "set-variable": "Change a setting (`c`, `C`)",
-		alter.Index: "Add or drop an index on one node (`F`, `ddl --run`)", alter.Instant: "Instant schema change (`ddl --run`)",
+		clue.StopStatement: "Kill all copies of a statement (`x` in Top queries)",
+		clue.CloseIdle:     "Close the idle connections of an account (`a` on its finding)",
+		clue.LimitAccount:  "Limit the connections of an account (`l` after either)",
+		clue.LiftLimit:     "Lift that limit (`a` on its finding)",
+		alter.Index:        "Add or drop an index on one node (`F`, `ddl --run`)",
+		alter.Instant:      "Instant schema change (`ddl --run`)",
 	}
 	onHost := map[string]string{}
 	for _, a := range service.Actions() {

@@ -55,7 +55,7 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 		o.FollowLog = hosts.LogNews
 	}
 	if reads == readsAll {
-		o.FollowUps = &look.Looker{Hosts: hosts, Driver: o.Driver, History: a.state().history}
+		o.FollowUps = &look.Looker{Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path}
 	}
 	balancers := func() []balancer.Client { return balancersOf(t) }
 	return &session{

@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/charmbracelet/x/term"
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
@@ -127,7 +129,7 @@ func start(ctx context.Context, c *collector.Collector, t *config.Target, wait b
 	}
 	waiting, enough := context.WithTimeout(ctx, startTimeout)
 	defer enough()
-	first = c.Await(waiting)
+	first = awaitRoom(ctx, c, c.Await(waiting))
 	if err := startupError(first, t, wait); err != nil {
 		stop()
 		return nil, nil, err
@@ -216,4 +218,19 @@ func clusterHint(t *config.Target, n *model.Node) string {
 func isGalera(s *model.Sample) bool {
 	provider := s.Server.Provider
 	return s.Status.State() != model.StateUnknown || (provider != "" && provider != "none")
+}
+
+// awaitRoom waits for the reserved connection of a full server, which somebody else may have for a moment.
+func awaitRoom(ctx context.Context, c *collector.Collector, s *model.Snapshot) *model.Snapshot {
+	limit := time.After(2 * startTimeout)
+	for s != nil && s.AllUnreachable() && slices.ContainsFunc(s.Nodes, judge.IsFull) {
+		select {
+		case s = <-c.Snapshots():
+		case <-limit:
+			return s
+		case <-ctx.Done():
+			return s
+		}
+	}
+	return s
 }

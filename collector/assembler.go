@@ -42,6 +42,7 @@ type assembler struct {
 	dataSize      dataSize
 	backups       backups
 	journal       journalReader
+	limits        ownLimits
 	interval      time.Duration
 	tick          uint64
 	settling      *time.Timer

@@ -21,6 +21,30 @@ type routineLooker interface {
 	Routine(ctx context.Context, s *model.Snapshot, n *model.Node) clue.Routine
 }
 
+// limitLooker is a looker that knows the accounts that galeratop has limited.
+type limitLooker interface {
+	Limited(ctx context.Context, s *model.Snapshot) []clue.AccountLimit
+}
+
+// ownLimits is what it has last said.
+type ownLimits struct {
+	all []clue.AccountLimit
+	errand
+}
+
+func (a *assembler) readOwnLimits(s *model.Snapshot) {
+	const interval = 5 * time.Second
+	from, knows := a.c.options.FollowUps.(limitLooker)
+	if !knows || !a.limits.isDue(s.At) || s.AllUnreachable() {
+		return
+	}
+	a.limits.due = s.At.Add(interval)
+	a.send("the limited accounts", &a.limits.errand, s.At, lookTimeout, func(ctx context.Context) func() {
+		all := from.Limited(ctx, s)
+		return func() { a.limits.all = all }
+	})
+}
+
 const (
 	lookInterval    = 20 * time.Second // while the symptom lasts
 	routineInterval = time.Minute
@@ -49,6 +73,7 @@ func (a *assembler) fillFound(s *model.Snapshot) {
 			n.Found = f.found
 			n.Found.Routine = f.routine
 		}
+		n.Found.Limited = a.limits.all
 		if traced := a.c.options.FollowUps.Traced(n, s.At); traced != nil {
 			n.Found.Errors = traced
 		}
@@ -60,6 +85,7 @@ func (a *assembler) followSymptoms(s *model.Snapshot) {
 	if a.c.options.FollowUps == nil {
 		return
 	}
+	a.readOwnLimits(s)
 	for _, n := range s.Nodes {
 		due, f := a.c.options.FollowUps.Due(s, n), a.followUps[n.ID]
 		if f == nil {

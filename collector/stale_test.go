@@ -28,8 +28,8 @@ func (c slowLists) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-func TestANodeIsStaleOnlyWhileItIsSilent(t *testing.T) {
-	for takes, want := range map[time.Duration]bool{1500 * time.Millisecond: false, 3 * time.Second: true} {
+func TestALateProcessListStaysWithItsAgeAndTheNodeAnswers(t *testing.T) {
+	for _, takes := range []time.Duration{1500 * time.Millisecond, 3 * time.Second, 8 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			driver, address := simulated(t, model.FlavourMariaDB)
 			hangsUntil := time.Now().Add(pollTimeout + time.Second)
@@ -46,12 +46,23 @@ func TestANodeIsStaleOnlyWhileItIsSilent(t *testing.T) {
 			ctx, stop := context.WithTimeout(t.Context(), 30*time.Second)
 			defer stop()
 			go c.Run(ctx)
-			seen := map[model.Link]bool{}
+			listed := false
 			for s := range c.Snapshots() {
-				seen[s.Nodes[0].Link] = true
+				n := s.Nodes[0]
+				if n.Connecting() {
+					continue
+				}
+				if !n.Up() || n.Age > 2*time.Second {
+					t.Fatalf("with lists of %v, the node is %s, and its status %v old", takes, n.Link, n.Age)
+				}
+				list := n.Sample.Processes
+				if list.Age == 0 || (listed && len(list.Rows) == 0) || s.Headline.Level == model.LevelOK {
+					t.Errorf("with lists of %v: %d rows of age %v: %v", takes, len(list.Rows), list.Age, s.Headline)
+				}
+				listed = len(list.Rows) > 0
 			}
-			if !seen[model.LinkUp] || seen[model.LinkStale] != want {
-				t.Errorf("with lists of %v: %v", takes, seen)
+			if !listed {
+				t.Errorf("no list of %v has arrived", takes)
 			}
 		})
 	}

@@ -60,6 +60,9 @@ func (d *Diagnosis) withSymptoms(cause *trackedFinding) model.Finding {
 	f := cause.Finding
 	for _, x := range symptoms {
 		f.Level = max(f.Level, x.Level)
+		if cause.Thread == 0 && cause.Blame.Clients == 0 { // a thread has its own count of those behind it
+			f.Blame.Clients = max(f.Blame.Clients, x.Blame.Clients)
+		}
 		if kindOrder[x.Kind] < kindOrder[f.Kind] {
 			f.Kind = x.Kind
 		}

@@ -281,6 +281,7 @@ func (d *Diagnosis) confirmed(s *model.Snapshot) []model.Finding {
 			cmp.Compare(a.Cluster, b.Cluster), // home cluster first, then a stable order
 			a.Since.Compare(b.Since), cmp.Compare(a.About, b.About))
 	})
+	d.orderByHarm(out)
 	return out
 }
 
@@ -322,7 +323,7 @@ func Verdict(s *model.Snapshot) model.Headline {
 	lead := LeadOf(s.Findings)
 	if lead.Finding == nil {
 		// An unconfirmed problem is at most a warning.
-		h := heardState(s)
+		h := withLateLists(s, heardState(s))
 		h.Level = min(h.Level, model.LevelWarning)
 		if len(s.Findings) > 0 {
 			h.Text += " (+" + countByLevel(s.Findings) + ")"

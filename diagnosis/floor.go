@@ -2,9 +2,13 @@ package diagnosis
 
 import (
 	"slices"
+	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // atLeastTheState raises a mild verdict while a member is out of service. The finding about that takes some snapshots
@@ -56,4 +60,20 @@ func (l Lead) Milder(than model.Headline) bool {
 		level--
 	}
 	return than.Level > level && than.Suffix == ""
+}
+
+// withLateLists ends an OK while the clients of a node are known only from an old process list, or from none.
+func withLateLists(s *model.Snapshot, h model.Headline) model.Headline {
+	const old = 1500 * time.Millisecond
+	late := lookup.Where(s.Nodes, func(n *model.Node) bool {
+		if !n.Up() || n.Sample.Processes.Age == 0 {
+			return false
+		}
+		return n.Sample.Processes.Age >= old || n.Sample.Processes.Error != ""
+	})
+	if len(late) > 0 {
+		h.Level = max(h.Level, model.LevelNotice)
+		h.Text += "; the process list is late on " + phrase.Some(rule.NodeNames(late))
+	}
+	return h
 }

@@ -80,7 +80,7 @@ func TestAdviceFollowsWhatIsShown(t *testing.T) {
 		"appliers for minutes":     {"no-writes", deadlocks, shown, restart, false},
 		"inconsistent":             {"evicted", outvoted, possible, nil, false},
 		"voted out":                {"evicted", together(outvoted, logged), shown, []harm.Kind{harm.Remove, harm.Restart}, false},
-		"full of idle clients":     {"turns-away", full, shown, []harm.Kind{harm.Kill}, false},
+		"full of idle clients":     {"turns-away", full, shown, []harm.Kind{harm.Kill}, true},
 		"no greeting":              {"silent", noGreeting, possible, nil, false},
 		"the server grows":         {"memory-limit", resident(1), shown, []harm.Kind{harm.Restart}, false},
 		"other programs grow":      {"memory-limit", resident(0), shown, nil, false},

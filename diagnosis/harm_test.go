@@ -58,6 +58,10 @@ var proofs = map[string]needs{
 	"idle-transaction":        {harm.Kill: "transaction"},
 	"history-list":            {harm.Kill: "transaction"},
 	"memory-limit":            {harm.Restart: "growth of the server"},
+	"connections":             {harm.Kill: "connections"},
+	"saturated":               {harm.Kill: "heaviest statement"},
+	"statement-changed":       {harm.Kill: "heaviest statement"},
+	"long-statement":          {harm.Kill: "copies"},
 	"turns-away":              {harm.Restart: "wsrep_ready", harm.Kill: "connections"},
 
 	"split-brain":         twoSides,

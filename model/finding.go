@@ -1,6 +1,10 @@
 package model
 
-import "time"
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+)
 
 // Finding is a current or potential problem, with its evidence.
 type Finding struct {
@@ -29,6 +33,8 @@ type Finding struct {
 	// is the thread to kill there. A rule offers an action only for a node in its evidence.
 	Action string `json:"action,omitempty"`
 	Thread uint64 `json:"thread,omitempty"`
+	// Blame orders the findings of a level, and aims an action at a statement or an account. It is not recorded.
+	Blame clue.Blame `json:"-"`
 	// Recover is true if the guided recovery can resolve it.
 	Recover bool      `json:"recover,omitempty"`
 	Nodes   []string  `json:"nodes,omitempty"` // IDs of the nodes concerned

@@ -51,6 +51,7 @@ func (r *Redactor) Mask(text string, marks []model.Mark) (string, []model.Mark) 
 func (r *Redactor) Finding(f *model.Finding) model.Finding {
 	out := *f
 	out.Evidence, out.Do, out.Marks = slices.Clone(f.Evidence), slices.Clone(f.Do), nil
+	out.Blame.Form, out.Blame.User = "", ""
 	texts := out.Texts()
 	if !mark.Fit(f.Marks, texts...) {
 		for _, text := range texts {

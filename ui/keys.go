@@ -48,6 +48,11 @@ func (s *shell) dispatch(k tea.KeyPressMsg) tea.Cmd {
 
 // pressMode passes a key to the mode. Kill keys work in any mode that selects threads.
 func (s *shell) pressMode(k tea.KeyPressMsg) tea.Cmd {
+	if end := s.watch.EndKey(&s.Console); end.Reason() == "" {
+		if cmd, found := s.PressAction(k, []console.Action{end}); found {
+			return cmd
+		}
+	}
 	if _, ok := s.Mode.(dialogs.ThreadSelector); ok {
 		if cmd, found := s.PressAction(mapFunctionKey(k), dialogs.KillKeys(&s.Console)); found {
 			return cmd
@@ -145,6 +150,7 @@ func (s *shell) shellKeys() []console.Action {
 		console.Act("back", s.back, "esc").Detail("out of details, a selection, a filter, the past or a pause"),
 		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.WhyNoRun(&s.Console) }),
 		console.Do("watch rule", s.watch.Open, "W").Detail("automatically kill what runs too long; previews first").Unless(s.WhyReadOnly),
+		s.watch.EndKey(&s.Console),
 		console.Do("refresh more often", func(c *console.Console) { changeInterval(c, -1) }, "-"),
 		console.Do("refresh less often", func(c *console.Console) { changeInterval(c, 1) }, "+", "="),
 		console.Do("graphs", plain(s.nextSpan), "H").Detail("last minutes, 1h, 6h or 24h"),

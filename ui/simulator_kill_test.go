@@ -171,3 +171,35 @@ func TestAReadOnlyConsoleRefusesEveryKeyThatKillsOnTheSimulator(t *testing.T) {
 		}
 	})
 }
+
+func TestAStatementIsKilledUntilOneKeyEndsIt(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, sim := onSimulator(t, console.Options{})
+		first, second := sleeper(t, sim, 1, 611), sleeper(t, sim, 1, 622)
+		time.Sleep(3 * time.Second)
+		s.Press("5", "/", "sleep", "Enter").shows("x kill statement").Press("x").shows("2 copies", "[once]")
+		s.Press("Right").shows("[for 5 minutes]").confirm().shows("2 killed")
+		killed(t, "the first copy", first)
+		killed(t, "the second copy", second)
+		elsewhere := sleeper(t, sim, 2, 633)
+		s.Press("1").shows("WATCH")
+		killed(t, "a later copy", sleeper(t, sim, 1, 644))
+		s.Press("\x05", "J").shows("Finished")
+		afterwards := sleeper(t, sim, 1, 655)
+		time.Sleep(3 * time.Second)
+		spared(t, "a copy after the end", afterwards)
+		spared(t, "a copy on another node", elsewhere)
+	})
+}
+
+func TestTheWordForAPlanThatHasEmptiedDoesNotActAsKeys(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		s, sim := onSimulator(t, console.Options{})
+		sleeper(t, sim, 1, 8)
+		sleeper(t, sim, 1, 8)
+		s.lists("query:sleep.8", 2).Press("\x0b").shows("Type db2").shows("REFUSED")
+		s.Press("db2").shows("REFUSED").Press("Enter").shows("match query:sleep.8")
+	})
+}

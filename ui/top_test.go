@@ -98,7 +98,7 @@ func TestPreparedStatementsAreSampledWhereDigestsLeaveThemOut(t *testing.T) {
 	}
 	for _, size := range [][2]int{{160, 50}, {80, 24}} {
 		watch(t, shopping("db1", "db2", "db3").with(change), console.Options{}, size[0], size[1], func(s *screen) {
-			s.Past(92).Tick(3).Press("5").Tick(3).Has("Prepared statements", "Counted by performance_schema").
+			s.Past(92).Tick(3).Press("5").Tick(3).Has("prepared statements", "Counted by performance_schema").
 				Line("select a.* from orders").Has("~")
 			s.Golden(fmt.Sprintf("top-prepared-%dx%d", size[0], size[1]), false)
 			if size[0] > 100 {

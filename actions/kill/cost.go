@@ -51,11 +51,15 @@ func (k *killPlanner) finish() *actions.Plan {
 	case k.count == 0:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the chosen query has already ended"))
 	}
+	if k.committing > 0 {
+		p.Effects = append(p.Effects, phrase.Number(k.committing, "writer is", "writers are")+
+			" already committing, and will NOT be stopped: the commit stands")
+	}
 	switch {
 	case k.count == 0:
 	case k.subject.kind == Connection:
 		k.connectionEffects()
-	default:
+	case k.count > k.committing:
 		k.queryEffects()
 	}
 	k.noteBlockers()
@@ -127,8 +131,8 @@ func (k *killPlanner) connectionEffects() {
 
 func (k *killPlanner) queryEffects() {
 	p := k.plan
-	p.Effects = append(p.Effects, phrase.Number(k.count, "statement ends with error 1317, its connection stays",
-		"statements end with error 1317, their connections stay"))
+	p.Effects = append(p.Effects, phrase.Number(k.count-k.committing,
+		"statement ends with error 1317, its connection stays", "statements end with error 1317, their connections stay"))
 	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
 		p.Effects = append(p.Effects, "under Galera, one that waits for a row gets error 1213 instead: "+
 			"its transaction is rolled back, and the application may retry it")

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
 )

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -32,7 +33,7 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 		}
 		target.node = n.Name
 		if n.Sample != nil {
-			target.at = n.Sample.At
+			target.at = listedAt(n)
 		}
 		target.seen = k.rows(n)[key.Thread]
 		k.add(len(subject.targets)-1, n)
@@ -83,6 +84,7 @@ type killPlanner struct {
 	byID        map[*model.Node]map[uint64]*model.Process
 	nodes       []*model.Node // those with a target, in order of appearance
 	count       int
+	committing  int   // of those, that no KILL stops
 	rollback    int64 // rows to roll back, of all targets
 	longest     time.Duration
 	open        []string // transactions that stay open
@@ -144,7 +146,11 @@ func (k *killPlanner) add(target int, n *model.Node) {
 	t.gone.Store(false)
 	k.prepare(n)
 	k.count++
-	k.addCost(t, n)
+	if commit.Begun(cmp.Or(k.rows(n)[t.key.Thread], t.seen)) {
+		k.committing++
+	} else {
+		k.addCost(t, n)
+	}
 	k.plan.Steps = append(k.plan.Steps, actions.Step{
 		Node: n.ID, Name: n.Name, Text: killStatement(k.subject.kind, n, t.seen), About: describeThread(t.seen), Target: target,
 	})
@@ -152,11 +158,9 @@ func (k *killPlanner) add(target int, n *model.Node) {
 
 // refusal returns why a target cannot be killed, or nil.
 func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
-	if !n.Up() {
+	// An old sample refuses nothing: the row is read again before the KILL.
+	if n.Sample == nil || n.Link == model.LinkDown {
 		return actions.NewRefusal(actions.CodeUnreachable, n.Name+" does not answer; unreachable does not mean down")
-	}
-	if n.Age > actions.MaxAge(k.snapshot) {
-		return actions.NewRefusal(actions.CodeStale, fmt.Sprintf("the last sample of %s is %s old", n.Name, phrase.Span(n.Age)))
 	}
 	now := k.rows(n)[t.key.Thread]
 	if now == nil {
@@ -176,11 +180,14 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 		return actions.NewRefusal("idle", "it is idle, with no query to kill: X ends the connection")
 	}
 	// The thread was selected from this very sample.
-	if n.Sample.At.Equal(t.at) {
+	if listedAt(n).Sub(t.at) <= time.Millisecond {
 		return nil
 	}
-	return t.mismatch(k.subject.kind, now, n.Sample.At)
+	return t.mismatch(k.subject.kind, now, listedAt(n))
 }
+
+// listedAt returns a moment just before a node's process list was read.
+func listedAt(n *model.Node) time.Time { return n.Sample.At.Add(-n.Sample.Processes.Age) }
 
 // prepare adds what a node needs before the first kill on it.
 func (k *killPlanner) prepare(n *model.Node) {
@@ -189,8 +196,9 @@ func (k *killPlanner) prepare(n *model.Node) {
 	}
 	k.nodes = append(k.nodes, n)
 	k.plan.Checks = append(k.plan.Checks, actions.Check{
-		Text: n.Name + " answers", Verdict: actions.Met,
-		Evidence: fmt.Sprintf("its threads were read %s before this view", n.Age.Round(10*time.Millisecond)),
+		Text: n.Name + " is connected", Verdict: actions.Met,
+		Evidence: fmt.Sprintf("its threads were read %s before this view",
+			(n.Age + n.Sample.Processes.Age).Round(10*time.Millisecond)),
 	})
 	why := n.Name + " is not ready and would refuse KILL with error 1047; this lets the session run it"
 	if n.Status().Ready != model.Off {

@@ -135,17 +135,24 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 		},
 		"a node that does not answer is left out": {
 			make: func(w actiontest.World) []threads.ThreadKey {
-				w.Nodes[1].Link = model.LinkStale
+				w.Nodes[1].Link = model.LinkDown
 				return []threads.ThreadKey{w.Thread(2, model.Process{ID: 7})}
 			},
 			refused: "unreachable: db2",
 		},
-		"an old reading of a node is left out": {
+		"an old reading refuses nothing": {
 			make: func(w actiontest.World) []threads.ThreadKey {
-				w.Nodes[1].Age = 4 * time.Second
+				w.Nodes[1].Link, w.Nodes[1].Age = model.LinkStale, 4*time.Second
 				return []threads.ThreadKey{w.Thread(2, model.Process{ID: 7})}
 			},
-			refused: "stale: db2 4s",
+			want: []string{"db2: KILL QUERY"},
+		},
+		"a writer that commits is not promised an error": {
+			make: func(w actiontest.World) []threads.ThreadKey {
+				committing := model.Process{ID: 7, State: "Waiting for certification"}
+				return []threads.ThreadKey{w.Thread(2, committing), w.Thread(2, model.Process{ID: 8})}
+			},
+			want: []string{"1 writer is already committing", "1 statement ends with error 1317"},
 		},
 		"a thread that is gone": {
 			make:    func(actiontest.World) []threads.ThreadKey { return []threads.ThreadKey{{Node: "db1", Thread: 77}} },
@@ -216,7 +223,10 @@ func TestAChangedWorldTakesThreadsOutOfAPlan(t *testing.T) {
 		"it is being killed":                 {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.Command = "Killed" }, reason: "being-killed"},
 		"the list is cut and lacks it":       {kind: Connection, change: func(w actiontest.World, p *model.Process) { w.On(1).Processes.Left, p.ID = 3, 1000 }},
 		"the list is complete and lacks it":  {kind: Connection, change: func(_ actiontest.World, p *model.Process) { p.ID = 1000 }, reason: "thread-gone"},
-		"the node stops answering":           {kind: Connection, change: func(w actiontest.World, _ *model.Process) { w.Nodes[0].Link = model.LinkStale }, reason: "unreachable"},
+		"the node stops answering": {
+			kind: Connection, reason: "unreachable",
+			change: func(w actiontest.World, _ *model.Process) { w.Nodes[0].Link = model.LinkDown },
+		},
 	} {
 		w := actiontest.NewWorld()
 		key := w.Thread(1, model.Process{ID: 7, QueryID: c.query})

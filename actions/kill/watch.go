@@ -3,11 +3,12 @@ package kill
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/permit"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -100,6 +101,9 @@ func (w *Watch) Observe(s *model.Snapshot) []threads.Thread {
 func (w *Watch) record(s *model.Snapshot, due []threads.Thread) []threads.Thread {
 	for len(w.recentKills) > 0 && s.At.Sub(w.recentKills[0]) >= time.Minute {
 		w.recentKills = w.recentKills[1:]
+	}
+	if w.Armed && len(w.recentKills)+len(due) > MaxPerMinute { // in a storm, the oldest end before a KILL arrives
+		slices.SortStableFunc(due, func(a, b threads.Thread) int { return cmp.Compare(a.Time, b.Time) })
 	}
 	for i := range due {
 		if w.Armed && len(w.recentKills) == MaxPerMinute {

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"

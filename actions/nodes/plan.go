@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 )
 

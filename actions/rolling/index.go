@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 )
 

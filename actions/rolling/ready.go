@@ -5,12 +5,12 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/actions/internal/remedy"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -32,6 +33,7 @@ func findPiles(v *rule.View) (out []model.Finding) {
 		running := n.Status().ThreadsRunning
 		out = append(out, model.Finding{
 			About: n.ID, Nodes: []string{n.ID}, Cause: b.Cause, Advice: step.Join(b.Do, b.Advice), Rivals: b.Rivals,
+			Blame: clue.Blame{Clients: int(running.V)},
 			Title: "Clients pile up on " + n.Name + b.Clause(),
 			Why:   "Their statements are slow, and each keeps a connection in use. " + b.Why,
 			Evidence: append([]model.Evidence{

@@ -5,16 +5,19 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // findRejectedClients finds otherwise healthy members that reject new clients. wsrep_reject_queries has its own rule.
 func findRejectedClients(v *rule.View) []model.Finding {
 	var out []model.Finding
 	for _, n := range v.Nodes {
-		f := atMaxConnections(n)
+		f := atMaxConnections(v, n)
 		if f == nil {
 			f = overQuota(n)
 		}
@@ -30,7 +33,7 @@ func findRejectedClients(v *rule.View) []model.Finding {
 }
 
 // atMaxConnections finds a node with all connections in use, by its status or by our own connection error.
-func atMaxConnections(n *model.Node) *model.Finding {
+func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
 	if !rule.Full(n) {
 		return nil
 	}
@@ -51,22 +54,41 @@ func atMaxConnections(n *model.Node) *model.Finding {
 	limit, open := rule.MaxConnections(n), n.Status().ThreadsConnected
 	f.Title += fmt.Sprintf(" (%d of %d)", open.V, limit)
 	f.Evidence = []model.Evidence{rule.Reported(n, "Threads_connected", open.Text()), rule.Reported(n, "max_connections", phrase.Int(limit))}
+	// Where clients wait or work, the finding about that has the cause. So only idle connections count here.
+	f.Blame.Clients = max(blameAccount(v, n, f), 1)
+	return f
+}
+
+// blameAccount names the account with the most connections, once all are counted, and offers what frees them. It
+// returns how many idle ones that would close.
+func blameAccount(v *rule.View, n *model.Node, f *model.Finding) (idle int) {
 	pools := rule.Pools(n)
 	for _, pool := range pools[:min(len(pools), 3)] {
 		f.Evidence = append(f.Evidence, pool.Draft(n))
 	}
-	if len(pools) > 0 && 2*pools[0].Idle > pools[0].Connections {
+	_, whole := lookup.ByAccount(n)
+	if n.Sample.Processes.Left > 0 {
+		v.Want(n, model.SubjectByAccount)
+		if !whole {
+			v.Suspect(model.LevelNotice)
+		}
+	}
+	if !whole || len(pools) == 0 {
+		return 0
+	}
+	top := pools[0]
+	f.Title += fmt.Sprintf(", %d by %s", top.Connections, mark.User(top.User))
+	if 2*top.Idle > top.Connections {
+		f.Action, f.Blame.User = clue.CloseIdle, top.User
 		step.Add(f, step.On(model.EffectKill,
-			"To make room now, kill idle connections of "+mark.User(pools[0].User)+" that have no transaction.", n.ID))
+			"To make room now, kill idle connections of "+mark.User(top.User)+" that have no transaction.", n.ID))
+		return int(top.Idle)
 	}
-	switch list := &n.Sample.Processes; {
-	case len(pools) == 0 || list.OwnOnly:
-	case list.Left > 0:
-		f.Title += ", many by " + mark.User(pools[0].User)
-	default:
-		f.Title += fmt.Sprintf(", %d by %s", pools[0].Connections, mark.User(pools[0].User))
+	ownWork := func(p *model.Process) bool { return p.User == top.User && (computes(n, p) || threads.Rests(p.State)) }
+	if form, copies := commonest(n, ownWork, 0); 3*int64(len(copies)) > top.Connections {
+		offerStop(f, n, form)
 	}
-	return f
+	return 0
 }
 
 // overQuota finds accounts at their connection limit.

@@ -53,6 +53,7 @@ var Rules = rule.Table([]rule.Rule{
 		Causes: rule.Causes{Local: []string{"statement-changed"}}, Source: "measured on MariaDB 10.11", Find: saturated,
 		Label: "saturated",
 	},
+	runawayRule,
 	{
 		ID: "conflicts", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Gap: 2, Clear: 10,
 		Source: "galera#391; mysql-wsrep#140", Find: conflicts,
@@ -65,9 +66,10 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "connections", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 3, Clear: 5,
-		Source: "max_connections, Threads_connected", Find: perNode(connections),
+		Source: "max_connections, Threads_connected", Find: findNearlyFull,
 		Label: "connections",
 	},
+	limitedRule,
 	{
 		ID: "send-queue", Level: model.LevelNotice, Kind: model.KindFault, Confirm: 5, Clear: 5,
 		Source: "documentation of wsrep_local_send_queue", Find: sendQueues,
@@ -135,6 +137,16 @@ const (
 	sendNotice, sendWarning     = 10, 100    // write-sets in the send queue
 	answerNotice, answerWarning = time.Second, 3 * time.Second
 )
+
+func findNearlyFull(v *rule.View) []model.Finding {
+	return perNode(func(n *model.Node) *model.Finding {
+		f := connections(n)
+		if f != nil {
+			blameAccount(v, n, f)
+		}
+		return f
+	})(v)
+}
 
 func connections(n *model.Node) *model.Finding {
 	limit, open := model.N(rule.MaxConnections(n)), n.Status().ThreadsConnected

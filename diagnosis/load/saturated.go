@@ -3,10 +3,11 @@ package load
 import (
 	"fmt"
 	"math"
-	"strconv"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -74,24 +75,15 @@ func saturationOf(v *rule.View, n *model.Node) (s saturation, proven bool) {
 	return s, s.computes(n.Usage())
 }
 
-// coresBySQL returns how many cores the server found when it started, or 0. It sizes its thread pool by them, even if
-// it uses none; a quota can only make them fewer.
+// coresBySQL asks for the settings that tell a node's cores, and returns 0 until they do.
 func coresBySQL(v *rule.View, n *model.Node) float64 {
-	settings := n.Sample.Slow.Settings
-	if settings == nil {
+	if n.Sample.Slow.Settings == nil {
 		v.Want(n, model.SubjectSettings)
 		if looks, _ := v.Past.Node(n.ID).Work.Crowded(leastCrowd); looks <= crowdedLooks {
 			v.Suspect(model.LevelNotice)
 		}
-		return 0
 	}
-	size := settings.Rows["thread_pool_size"]
-	computed := size.Origin == model.OriginAuto || size.Origin == model.OriginCompiled && n.Sample.Server.Flavour == model.FlavourPXC
-	cores, err := strconv.ParseUint(size.Value, 10, 16)
-	if !computed || err != nil {
-		return 0
-	}
-	return float64(cores)
+	return lookup.CoresBySQL(n)
 }
 
 // computes reports whether the clients work through rows that are in memory.
@@ -101,11 +93,13 @@ func (s *saturation) computes(u *model.Usage) bool {
 	return u.PoolMisses.Known && !reading && !flushing && u.RowsRead.V >= rowsPerCore*s.cores
 }
 
-func (s *saturation) coresText() string {
-	if s.cores == math.Trunc(s.cores) {
-		return phrase.Count(int(s.cores), "core")
+func (s *saturation) coresText() string { return coresText(s.cores) }
+
+func coresText(count float64) string {
+	if count == math.Trunc(count) {
+		return phrase.Count(int(count), "core")
 	}
-	return fmt.Sprintf("%.1f cores", s.cores)
+	return fmt.Sprintf("%.1f cores", count)
 }
 
 func (s *saturation) evidence() []model.Evidence {
@@ -141,7 +135,7 @@ func (s *saturation) finding(v *rule.View) model.Finding {
 	const worthNaming = 0.3
 	n := s.node
 	f := model.Finding{
-		About: n.ID, Nodes: []string{n.ID}, Evidence: s.evidence(),
+		About: n.ID, Nodes: []string{n.ID}, Evidence: s.evidence(), Blame: clue.Blame{Clients: int(s.working)},
 		Title: fmt.Sprintf("%s is saturated: %.0f clients work on %s", n.Name, s.working, s.coresText()),
 		Why: "Every statement on it waits for a core, and so do its appliers: if they fall behind, flow control pauses " +
 			"the writes of all nodes.",
@@ -159,7 +153,8 @@ func (s *saturation) finding(v *rule.View) model.Finding {
 	}
 	f.Title += fmt.Sprintf(", %s of the time on %s", phrase.Percent(top.Share), top.Draft(titleStatement))
 	f.Do = append(f.Do, explainAdvice,
-		"Until it is fixed, have the application run it less often or with fewer workers. Killed statements are usually sent again.")
+		"Until it is fixed, have the application run it less often or with fewer workers.")
+	offerStop(&f, n, top.Form)
 	return f
 }
 

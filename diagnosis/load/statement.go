@@ -232,6 +232,7 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 	}
 	if len(full) > 0 {
 		does = "saturates " + nodeList(v, full)
+		offerStop(&f, n, top.Form)
 	}
 	if len(full) == len(f.Nodes) {
 		does = "saturates " + phrase.Agree(len(full), "it", "them")

@@ -42,7 +42,7 @@ func clientTransactions(n *model.Node) iter.Seq[openTrx] {
 		process := lookup.Processes(n, len(t.Rows))
 		for _, row := range t.Rows {
 			p := process(row.Thread)
-			if p == nil || p.System() || since > p.Time+time.Second {
+			if p == nil || p.System() || since > p.Time+n.Sample.Processes.Age+time.Second {
 				continue
 			}
 			row.Age += max(0, since)
@@ -140,9 +140,7 @@ func idleTransactions(v *rule.View) []model.Finding {
 						fmt.Sprintf("If nobody answers, kill connection %d%s.", t.p.ID, rollbackClause(t.Modified))),
 				},
 			}
-			if w := n.Status().RowLockWaits; w.V > 0 {
-				f.Evidence = []model.Evidence{rule.Reported(n, "Innodb_row_lock_current_waits", w.Text())}
-			}
+			countVictims(&f, n, held)
 			if held == 0 && t.p.Time < idleAfter { // it is only idle while others wait
 				f.Action, f.Thread = "", 0
 				f.Title += "; others may wait for it"
@@ -156,6 +154,18 @@ func idleTransactions(v *rule.View) []model.Finding {
 			}
 			return f
 		})
+}
+
+// countVictims ranks an idle transaction by the clients behind it. One that nobody waits for is only a risk.
+func countVictims(f *model.Finding, n *model.Node, held int) {
+	f.Blame.Clients = held
+	switch waits := n.Status().RowLockWaits; {
+	case waits.V > 0:
+		f.Blame.Clients = max(held, 1)
+		f.Evidence = []model.Evidence{rule.Reported(n, "Innodb_row_lock_current_waits", waits.Text())}
+	case held == 0:
+		f.Kind = model.KindExposed
+	}
 }
 
 // mainBlocker returns the thread that holds up the most others, or 0 if that is unknown. queue is false unless they

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
-	"github.com/galeratop/galeratop/threads"
 )
 
 // MaxConnections returns a reachable node's max_connections, or 0 if it is unknown.
@@ -17,7 +17,7 @@ func MaxConnections(n *model.Node) int64 { return judge.MaxConnections(n) }
 // Full reports whether all of a node's connections are in use, by its status or by our own connection error.
 func Full(n *model.Node) bool { return judge.IsFull(n) }
 
-// Pool is the connections of one account, as far as they are in the process list.
+// Pool is the connections of one account.
 type Pool struct {
 	User              string
 	Connections, Idle int64
@@ -25,22 +25,10 @@ type Pool struct {
 
 // Pools returns a reachable node's client connections by account, the largest first.
 func Pools(n *model.Node) []Pool {
-	var out []Pool
-	places := make(map[string]int)
-	for i := range n.Sample.Processes.Rows {
-		p := &n.Sample.Processes.Rows[i]
-		if p.System() || threads.OwnThread(p, n.Sample) {
-			continue
-		}
-		at, known := places[p.User]
-		if !known {
-			at, out = len(out), append(out, Pool{User: p.User})
-			places[p.User] = at
-		}
-		out[at].Connections++
-		if p.Idle() {
-			out[at].Idle++
-		}
+	var out []Pool //nolint:prealloc // nil if there are none
+	counts, _ := lookup.ByAccount(n)
+	for user, c := range counts {
+		out = append(out, Pool{User: user, Connections: c.Connections, Idle: c.Connections - c.Running})
 	}
 	slices.SortFunc(out, func(a, b Pool) int {
 		return cmp.Or(cmp.Compare(b.Connections, a.Connections), cmp.Compare(a.User, b.User))
@@ -58,8 +46,8 @@ func (p Pool) Evidence(n *model.Node) model.Evidence {
 // Draft is Evidence for a finding; see package mark.
 func (p Pool) Draft(n *model.Node) model.Evidence {
 	text := fmt.Sprintf("%s has %d, %d of them idle", mark.User(p.User), p.Connections, p.Idle)
-	if list := &n.Sample.Processes; list.Left > 0 {
-		text += fmt.Sprintf(", among the %d threads that were read", len(list.Rows))
+	if _, whole := lookup.ByAccount(n); !whole {
+		text += fmt.Sprintf(", among the %d threads that were read", len(n.Sample.Processes.Rows))
 	}
 	return Reported(n, "connections", text)
 }

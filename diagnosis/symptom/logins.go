@@ -7,6 +7,8 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -67,6 +69,7 @@ type refusal struct {
 	reason   model.Refusal
 	who      string // follows the reason
 	evidence []model.Evidence
+	intended bool // galeratop has set that limit, which account-limited reports
 }
 
 func findRefusedLogins(v *rule.View) []model.Finding {
@@ -79,6 +82,9 @@ func findRefusedLogins(v *rule.View) []model.Finding {
 			continue
 		}
 		r := refusalOn(v, n)
+		if r.intended {
+			continue
+		}
 		if len(f.Nodes) == 0 || found.rate() > most {
 			main, most = r, found.rate()
 		}
@@ -130,6 +136,9 @@ func refusalOn(v *rule.View, n *model.Node) refusal {
 	}
 	if r.reason == model.RefusalUnknown || r.reason == model.RefusalLimit {
 		r.findLimit(n)
+		if n.Sample.Processes.Left > 0 {
+			v.Want(n, model.SubjectByAccount)
+		}
 	}
 	if account.Failed > 0 {
 		r.who = ", account " + mark.User(account.Name)
@@ -153,10 +162,13 @@ func (r *refusal) findLimit(n *model.Node) {
 		if limit := limits[pool.User]; limit > 0 && pool.Connections >= limit {
 			r.reason, r.who = model.RefusalLimit, fmt.Sprintf(", %s with %d of %d", mark.User(pool.User), pool.Connections, limit)
 			r.evidence = append(r.evidence, pool.Draft(n))
-			return
+			r.intended = slices.ContainsFunc(n.Found.Limited, func(l clue.AccountLimit) bool { return l.User == pool.User })
+			if !r.intended {
+				return
+			}
 		}
 	}
-	if len(pools) == 0 || limits != nil {
+	if _, whole := lookup.ByAccount(n); !whole || len(pools) == 0 || limits != nil {
 		return
 	}
 	r.evidence = append(r.evidence, pools[0].Draft(n), rule.Reported(n, "limits of accounts", "not readable in mysql.user"))

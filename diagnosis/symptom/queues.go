@@ -107,8 +107,11 @@ func findQueues(v *rule.View) []model.Finding {
 		return nil
 	}
 	f.Title = fmt.Sprintf("%.0f clients on %s %s, about %s each", q.Clients, names(v, f.Nodes), queuesFor(q), waitText(q))
+	f.Blame.Clients = int(q.Clients)
 	f.Why = "Requests take that much longer, and more clients only make the queue longer."
-	f.Do = []string{"Open Top queries: it shows which statements these are. A KILL does not help, since others take their place."}
+	f.Do = []string{
+		"Open Top queries: it shows which statements these are. One KILL does not help, since others take their place.",
+	}
 	switch q.Kind {
 	case queue.RowLock:
 		f.Do = append(f.Do, "Commit soon after a change to a row that many need, or spread a counter over several rows.",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -101,14 +102,20 @@ func findNoneFit(v *rule.View) []model.Finding {
 	return []model.Finding{f}
 }
 
+// listOverdue is the age from which a late process list no longer tells how the clients are.
+const listOverdue = 20 * time.Second
+
 // unseen returns why the symptoms of a node that answers cannot be judged, or "".
 func unseen(n *model.Node) string {
 	if !n.Up() {
 		return ""
 	}
-	if list := &n.Sample.Processes; list.OwnOnly {
+	switch list := &n.Sample.Processes; {
+	case list.OwnOnly:
 		return "the account lacks " + list.Grant
-	} else if list.Error != "" {
+	case list.Age >= listOverdue:
+		return "no process list for " + phrase.Span(list.Age)
+	case list.Error != "" && list.Age == 0:
 		return mark.Message(list.Error)
 	}
 	if settings := n.Sample.Slow.Variables; settings != nil {
@@ -122,6 +129,8 @@ func findUnseen(v *rule.View) []model.Finding {
 	for _, n := range servers(v) {
 		if why := unseen(n); why != "" {
 			f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, rule.Reported(n, "not readable", why))
+		} else if n.Up() && n.Sample.Processes.Error != "" { // its first list is on the way
+			v.Suspect(model.LevelWarning)
 		}
 	}
 	if len(f.Nodes) == 0 {
@@ -129,6 +138,8 @@ func findUnseen(v *rule.View) []model.Finding {
 	}
 	f.Title = "Not known whether clients are served on " + names(v, f.Nodes) + ": " + f.Evidence[0].Value
 	f.Why = "Without the threads and the settings of a node, its clients could wait or be refused unnoticed."
-	f.Do = []string{"Give galeratop's account the PROCESS privilege, and allow it two connections to each node."}
+	f.Do = []string{
+		"Give galeratop's account the PROCESS privilege. If it has that, check the CPU and the disk of the host.",
+	}
 	return []model.Finding{f}
 }

@@ -24,6 +24,7 @@ type Found struct {
 	Port      Port
 	Errors    *Errors
 	TraceLeft bool
+	Limited   []AccountLimit // of its cluster
 
 	LimitsUnread, ErrorsUnread bool // that check was due, and failed
 }

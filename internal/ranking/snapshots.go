@@ -100,7 +100,7 @@ func (s *Snapshots) notes() (notes []string) {
 		case n.Source == topsql.FromSamples:
 			text = "estimated (~) from the process list: " + n.Why
 		case n.Samples > 0:
-			text += "; prepared and very long statements are estimated (~)"
+			text += "; what its digests lack is estimated (~)"
 		}
 		if n.Grant != "" {
 			text += "; the account needs " + n.Grant

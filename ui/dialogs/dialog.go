@@ -27,6 +27,11 @@ type hostReader interface {
 	Next(*console.Console) tea.Cmd
 }
 
+// chooser is a proposal with variants.
+type chooser interface {
+	choices() (labels []string, chosen *int)
+}
+
 // Annotator is a proposal that adds lines below the title of its plan.
 type Annotator interface{ About(*console.Env) []string }
 
@@ -53,14 +58,15 @@ type DialogMode struct {
 	changes      []string
 	InitialSteps int // number of steps when the dialog opened
 	// The confirmation level never drops while the dialog is open, or a y in a half-typed word would confirm.
-	level    actions.Level
-	word     string
-	typed    console.Input
-	mistyped string // what was typed instead of the word
-	listAll  bool   // every check and statement is listed
-	cramped  bool   // the screen has no room for the title, the question and a line of the plan
-	staleFor string // how long the feed has been silent
-	pending  string // what the plan is waiting for; empty once it is ready
+	level     actions.Level
+	word      string
+	typed     console.Input
+	mistyped  string // what was typed instead of the word
+	listAll   bool   // every check and statement is listed
+	askedWord bool   // it has asked for the word, which may still be typed after the plan is refused
+	cramped   bool   // the screen has no room for the title, the question and a line of the plan
+	staleFor  string // how long the feed has been silent
+	pending   string // what the plan is waiting for; empty once it is ready
 }
 
 var (
@@ -96,6 +102,9 @@ func (m *DialogMode) OnSnapshot(s *console.Console) {
 	if m.waiver() != nil && m.level < actions.LevelNode {
 		m.level, m.word = actions.LevelNode, m.Plan.Word
 	}
+	if m.pending == "" && m.level > actions.LevelYes && m.refusal() == "" {
+		m.askedWord = true
+	}
 }
 
 // Demand returns the data to poll while this is shown.
@@ -129,12 +138,7 @@ func (m *DialogMode) refusal() string {
 // Press handles a key press.
 func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	m.staleFor = s.StaleFor()
-	switch k.String() {
-	case "up", "down", "pgup", "pgdown", "home", "end":
-		m.Scroller.Press(s, k)
-		return nil
-	case "tab":
-		m.listAll = !m.listAll
+	if m.navigate(s, k) {
 		return nil
 	}
 	if k.String() != "esc" && m.TooSoon(s) && !m.isTyping(k) {
@@ -160,8 +164,38 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
+// navigate handles the keys that answer nothing.
+func (m *DialogMode) navigate(s *console.Console, k tea.KeyPressMsg) bool {
+	switch k.String() {
+	case "up", "down", "pgup", "pgdown", "home", "end":
+		m.Scroller.Press(s, k)
+	case "tab":
+		m.listAll = !m.listAll
+	case "left":
+		return m.choose(s, -1)
+	case "right":
+		return m.choose(s, 1)
+	default:
+		return false
+	}
+	return true
+}
+
+func (m *DialogMode) choose(s *console.Console, by int) bool {
+	c, offers := m.Proposal.(chooser)
+	if offers {
+		labels, chosen := c.choices()
+		*chosen = max(min(*chosen+by, len(labels)-1), 0)
+		m.OnSnapshot(s)
+	}
+	return offers
+}
+
 // leaveRefused closes a refused plan. The refusal to kill the query of an idle thread says to press X, so that goes on.
 func (m *DialogMode) leaveRefused(s *console.Console, k tea.KeyPressMsg, why string) {
+	if m.askedWord && k.String() != "esc" && k.String() != "enter" { // the rest of the word would act as keys
+		return
+	}
 	if k.String() != "X" || m.Plan == nil || m.Plan.Action != "kill-query" {
 		m.Leave(s, "not run: "+s.RedactPlan(why))
 		return

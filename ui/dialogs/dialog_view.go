@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/terminal/checklist"
@@ -78,9 +79,13 @@ func (m *DialogMode) Title(e *console.Env) string {
 // Text renders the whole plan, in two columns on a wide screen. The checks come first, so that Tab opens them in view.
 func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
 	p := e.PlanPage(width, spaced)
+	_, sweeps := m.Proposal.(*sweepProposal)
 	switch {
+	case sweeps && m.pending != "":
 	case p.Wide():
 		p.Columns(func(p *console.Page) { m.notes(e, m.effects(e, m.checks(e, p))) }, func(p *console.Page) { m.steps(e, p) })
+	case sweeps:
+		m.notes(e, m.checks(e, m.steps(e, m.effects(e, p))))
 	case m.refusal() == "" && len(m.Plan.Places) > 0: // the commands of a balancer alone fill a small screen
 		m.notes(e, m.steps(e, m.effects(e, m.checks(e, p))))
 	default:
@@ -124,7 +129,15 @@ func nodeWidth(plan *actions.Plan, width int) (cells int) {
 	return min(cells, width/4)
 }
 
-// steps adds the steps and the exclusions. A statement is our own, so privacy mode shows it verbatim.
+// stepText returns a statement of our own, which privacy mode shows verbatim unless it names an account.
+func stepText(e *console.Env, step *actions.Step) string {
+	if strings.HasPrefix(step.Text, "ALTER USER ") {
+		return e.Query(step.Text)
+	}
+	return step.Text
+}
+
+// steps adds the steps and the exclusions.
 func (m *DialogMode) steps(e *console.Env, p *console.Page) *console.Page {
 	note, st := phrase.Count(len(m.Plan.Steps), stepNoun(m.Plan)), e.St.Dim
 	if len(m.Plan.Steps) != m.InitialSteps {
@@ -137,7 +150,7 @@ func (m *DialogMode) steps(e *console.Env, p *console.Page) *console.Page {
 	node := nodeWidth(m.Plan, p.Width)
 	m.list(e, p, len(m.Plan.Steps), m.stepLimit(p.Spaced), func(i int) {
 		step := &m.Plan.Steps[i]
-		p.Verbatim(e.Line(node+3).To(1).Field(e.St.Accent, step.Where(), node, false), e.St.Text, step.Text)
+		p.Verbatim(e.Line(node+3).To(1).Field(e.St.Accent, step.Where(), node, false), e.St.Text, stepText(e, step))
 		if step.About != "" { // one line is enough to recognise a statement
 			p.Add(e.Line(p.Width).To(node+5).Put(e.St.Dim, e.RedactPlan(step.About)).String())
 		}
@@ -208,6 +221,7 @@ func (m *DialogMode) question(s *console.Console, p *console.Page) {
 		p.Note(s.St.Warn, s.G.Level[2]+" "+s.RedactPlan(change))
 	}
 	m.remindOfOverrides(&s.Env, p)
+	m.addChoices(&s.Env, p)
 	if s.Paused {
 		p.Note(s.St.Notice, "the display is paused; this uses the newest snapshot")
 	}
@@ -219,6 +233,23 @@ func (m *DialogMode) question(s *console.Console, p *console.Page) {
 	default:
 		m.askWord(&s.Env, p, m.word, "run this", "run")
 	}
+}
+
+func (m *DialogMode) addChoices(e *console.Env, p *console.Page) {
+	c, offers := m.Proposal.(chooser)
+	if !offers || len(m.Plan.Steps) == 0 {
+		return
+	}
+	labels, chosen := c.choices()
+	l := e.Line(p.Width).To(1)
+	for i, label := range labels {
+		if i == *chosen {
+			l.Put(e.St.Key, "["+label+"] ")
+		} else {
+			l.Put(e.St.Text, " "+label+"  ")
+		}
+	}
+	p.Add(l.Put(e.St.Dim, " Left, Right choose").String())
 }
 
 // askWord adds the prompt for a word, after the word that was typed instead.

@@ -1,10 +1,14 @@
 package dialogs
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -19,10 +23,16 @@ var killActions = map[string]struct {
 	"kill-connection": {kill.Connection, "kill the connection of"},
 }
 
+// overloadActions names the remedies that aim at a statement or an account.
+var overloadActions = map[string]string{
+	clue.StopStatement: "kill the statement", clue.CloseIdle: "close the idle connections",
+	clue.LiftLimit: "lift the limit",
+}
+
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
 func RemedyNode(s *console.Console, f *model.Finding) *model.Node {
 	_, kills := killActions[f.Action]
-	if nodes.NameOf(f.Action) == "" && (!kills || f.Thread == 0) {
+	if nodes.NameOf(f.Action)+overloadActions[f.Action] == "" && (!kills || f.Thread == 0) {
 		return nil
 	}
 	if n := s.Present().Node(f.About); n != nil {
@@ -43,7 +53,7 @@ func RemedyName(s *console.Console, f *model.Finding) string {
 	if kill, ok := killActions[f.Action]; ok {
 		return fmt.Sprintf("%s thread %d on %s", kill.name, f.Thread, n.Name)
 	}
-	return f.Action + " " + n.Name
+	return cmp.Or(overloadActions[f.Action], f.Action+" "+n.Name)
 }
 
 // Remedy asks whether to run the action of a finding.
@@ -58,6 +68,11 @@ func Remedy(s *console.Console, f *model.Finding) {
 		s.Notify(RemedyName(s, f) + ": " + why)
 	case kills:
 		killThread(s, n, f.Thread, kill.kind)
+	case f.Action == clue.LiftLimit:
+		liftLimit(s, n, f.Blame.User)
+	case overloadActions[f.Action] != "":
+		hint := sweep.Selector{Form: f.Blame.Form, User: f.Blame.User, Idle: f.Action == clue.CloseIdle, Nodes: f.Nodes}
+		proposeSweep(s, &sweepProposal{hint: hint})
 	default:
 		startActionByID(s, n.ID, f.Action)
 	}
@@ -72,4 +87,14 @@ func killThread(s *console.Console, n *model.Node, id uint64, kind kill.Kind) {
 		}
 	}
 	s.Notify(fmt.Sprintf("thread %d on %s has already ended", id, n.Name))
+}
+
+func liftLimit(s *console.Console, n *model.Node, user string) {
+	limits := slices.DeleteFunc(slices.Clone(n.Found.Limited), func(l clue.AccountLimit) bool { return l.User != user })
+	if len(limits) == 0 {
+		s.Notify("the limit has been lifted already")
+		return
+	}
+	plan := sweep.PlanLift(s.Present(), s.Session(), n.ID, limits)
+	Propose(s, &ChangeProposal{Node: n.ID, Session: s.Session(), First: plan})
 }

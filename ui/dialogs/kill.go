@@ -48,6 +48,10 @@ func KillKeys(s *console.Console) []console.Action {
 	}
 	one := console.Do("kill the query of the selected thread; asks first", func(s *console.Console) { Kill(s, activeSelector(s).SelectedThreads(), kill.Query) }, "x").
 		Unless(func() string { return whyNoKill(s) })
+	if hint, is := selectedStatement(s); is {
+		stop := func(s *console.Console) { proposeSweep(s, &sweepProposal{hint: hint}) }
+		one = console.Do("kill all copies of the selected statement; asks first", stop, "x").Unless(s.WhyReadOnly)
+	}
 	keys := []console.Action{
 		one,
 		console.Do("kill the connection of the selected thread; asks first", killConnection, "X").
@@ -114,6 +118,10 @@ func KillHints(s *console.Console) []console.Hint {
 		return dead("not in the past")
 	case s.WhyReadOnly() != "":
 		return dead("no cluster")
+	}
+	if _, is := selectedStatement(s); is {
+		connections := console.Hint{Keys: "X", Word: "kill connections", Disabled: whyNoKill(s) != ""}
+		return []console.Hint{{Keys: "x", Word: "kill statement"}, connections}
 	}
 	selected := activeSelector(s).SelectedThreads()
 	chosen := len(selected)
@@ -252,7 +260,7 @@ func rowsByKey(s *model.Snapshot, chosen []threads.Thread) map[threads.ThreadKey
 	}
 	rows := make(map[threads.ThreadKey]*model.Process, len(chosen))
 	for _, n := range s.Nodes {
-		if !n.Up() {
+		if n.Sample == nil {
 			continue
 		}
 		for i := range n.Sample.Processes.Rows {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -49,6 +50,9 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.Scroller.Press(s, k)
 		return nil
 	}
+	if cmd, found := s.PressAction(k, sweepKeys(m.Run)); found {
+		return cmd
+	}
 	switch {
 	case m.Run.Over && k.String() == "u" && whyNoUndo(s, m.Run) == "":
 		m.Run.Seen = true
@@ -86,6 +90,7 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	end := head.Part(width).Gap().Say(st, m.outcome())
 	room := max(1, height-head.Height()-end.Height())
 	p := m.steps(e, head.Part(width)).Add(PersistLines(e, m.persistLines(s), width)...)
+	addSweep(e, p, r)
 	m.output(e, p, room)
 	return slices.Concat(head.Lines(), m.Window(p.Lines(), room), end.Lines())
 }
@@ -122,10 +127,11 @@ func (m *RunMode) steps(e *console.Env, p *console.Page) *console.Page {
 			return p.Note(e.St.Dim, fmt.Sprintf("and %d more: the audit log has them all", len(m.Run.Steps)-shown))
 		}
 		step, news := &m.Run.Plan.Steps[i], &m.Run.Steps[i]
+		text := stepText(e, step)
 		l := e.Line(p.Width).To(1).Field(e.StageStyle(news.Stage), console.StageWords[news.Stage], stage+1, false)
-		p.Add(l.Field(e.St.Accent, step.Where(), node, false).Fill("", " ", 2).Put(e.St.Text, step.Text).String())
+		p.Add(l.Field(e.St.Accent, step.Where(), node, false).Fill("", " ", 2).Put(e.St.Text, text).String())
 		if news.Text != "" {
-			p.Item(e.Line(stage+4), progressStyle(e, news.Stage), news.Text)
+			p.Item(e.Line(stage+4), progressStyle(e, m.Run.Plan, news.Stage), news.Text)
 		}
 	}
 	return p
@@ -143,10 +149,15 @@ func (m *RunMode) order() []int {
 	return order
 }
 
-// progressStyle highlights a progress message only if the step went wrong.
-func progressStyle(e *console.Env, stage actions.Stage) draw.Style {
-	if stage > actions.Done {
+// progressStyle highlights a progress message if the step went wrong, or if it says whether kills have helped.
+func progressStyle(e *console.Env, p *actions.Plan, stage actions.Stage) draw.Style {
+	switch status, _ := sweep.StatusOf(p); {
+	case stage > actions.Done:
 		return e.StageStyle(stage)
+	case status.Effect == sweep.Helped:
+		return e.St.Ok
+	case status.Effect > sweep.TooEarly:
+		return e.St.Warn
 	}
 	return e.St.Dim
 }

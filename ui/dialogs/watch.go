@@ -90,16 +90,42 @@ func (w *WatchState) record(k RuleKill) {
 // WatchDemand is the data that a rule's terms can refer to.
 const WatchDemand = model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks
 
-// Watcher holds the console's watch rule, if there is one.
+// Watcher shows and ends all that kills without asking: the console's watch rule, if there is one, and its sweeps.
 type Watcher struct{ Rule *WatchState }
 
 // Open shows the watch rule, or asks for one.
 func (o *Watcher) Open(s *console.Console) {
+	if running := sweeps(s); o.Rule == nil && len(running) > 0 {
+		s.Mode = &RunMode{Run: running[len(running)-1]}
+		return
+	}
 	if o.Rule == nil {
 		s.Mode = NewWatchPrompt(o, kill.ExampleRule)
 		return
 	}
 	s.Mode = &WatchMode{Watcher: o}
+}
+
+// EndKey returns the key that ends all automatic kills.
+func (o *Watcher) EndKey(s *console.Console) console.Action {
+	armed := func() bool { return o.Rule != nil && o.Rule.Armed }
+	end := func(s *console.Console) tea.Cmd {
+		s.Notify("automatic kills have ended")
+		for _, r := range sweeps(s) {
+			r.Cancelled = true
+			r.Job.Cancel()
+		}
+		if armed() {
+			return o.Rule.disarm("by hand")
+		}
+		return nil
+	}
+	return console.Act("end all automatic kills", end, "ctrl+e").Unless(func() string {
+		if !armed() && len(sweeps(s)) == 0 {
+			return "nothing is being killed"
+		}
+		return ""
+	})
 }
 
 // holdReason returns why an armed rule is suspended, or "".
@@ -237,11 +263,14 @@ func ruleText(e *console.Env, r *kill.Rule) string {
 	return r.Text
 }
 
-// Bar renders the header line for the watch rule, or nil if there is no rule.
-func (o *Watcher) Bar(s *console.Console) []string {
+// Bar renders a header line for each sweep, and for the watch rule.
+func (o *Watcher) Bar(s *console.Console) (lines []string) {
+	for _, r := range sweeps(s) {
+		lines = append(lines, sweepBar(s, r))
+	}
 	w := o.Rule
 	if w == nil {
-		return nil
+		return lines
 	}
 	st, word, count := s.St.Bar, "preview", fmt.Sprintf("would kill %d", w.Total)
 	switch {
@@ -255,11 +284,15 @@ func (o *Watcher) Bar(s *console.Console) []string {
 	case len(w.Kills) > 0:
 		word, count = "disarmed", fmt.Sprintf("%d killed", w.killed())
 	}
-	text, right := ruleText(&s.Env, w.Rule), ", "+count
+	return append(lines, watchBar(s, st, word, ruleText(&s.Env, w.Rule), count))
+}
+
+func watchBar(s *console.Console, st draw.Style, word, text, count string) string {
+	right := ", " + count
 	l := s.Line(s.Width).Put(st, " WATCH "+word+": ")
 	if hint := "  W shows "; l.Left() >= draw.Cells(text+right+hint) {
 		right += hint
 	}
 	l.Clip(st, text, max(0, l.Left()-draw.Cells(right)))
-	return []string{l.Put(st, right).Done(st)}
+	return l.Put(st, right).Done(st)
 }

@@ -8,8 +8,10 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -49,10 +51,23 @@ func (m *WatchMode) commands() []console.Action {
 			}
 			return ""
 		}),
+		console.Do("kill all copies", w.proposeLastHit, "x").Unless(func() string {
+			if w.DisarmReason == "" || w.Rule.Kind != kill.Query {
+				return "only after a rule for queries has disarmed itself"
+			}
+			return ""
+		}),
 		console.Do("edit", func(s *console.Console) { s.Mode = NewWatchPrompt(m.Watcher, w.Rule.Text) }, "e").Unless(armed),
 		console.Do("restart preview", func(*console.Console) { m.Watcher.Rule = &WatchState{Watch: kill.NewWatch(w.Rule)} }, "r").Unless(armed),
 		console.Do("drop the rule", func(s *console.Console) { m.Watcher.Rule, s.Mode = nil, nil }, "D").Unless(armed),
 	}
+}
+
+// proposeLastHit leads from a rule that a storm has overrun to a sweep, which has no cap.
+func (w *WatchState) proposeLastHit(s *console.Console) {
+	t := &w.Hits[len(w.Hits)-1].Thread
+	hint := sweep.Selector{Form: sqltext.Normalise(t.Query), Nodes: []string{t.Node.ID}, User: t.User}
+	proposeSweep(s, &sweepProposal{hint: hint, choice: keepKilling})
 }
 
 // Press handles a key press.
@@ -89,6 +104,9 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 	}
 	head := e.PlanPage(width, false).Rule(title, "", note, st).Verbatim(e.Line(1), e.St.Accent, ruleText(e, w.Rule))
 	head.Note(e.St.Text, m.status(w))
+	if w.DisarmReason != "" && w.Rule.Kind == kill.Query {
+		head.Words(e.St.Warn, "Too many match for a rule. x kills all copies of the last statement, and asks first.")
+	}
 	if w.Spared > 0 {
 		head.Words(e.St.Warn, "Left running: "+phrase.Count(w.Spared, "statement")+" too long to check against this rule.")
 	}

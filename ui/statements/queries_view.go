@@ -18,6 +18,8 @@ import (
 
 // threadCounts holds the figures for the heading: what is hidden and what could not be read.
 type threadCounts struct {
+	late []string // a remark for each node whose list is late
+
 	candidates   int // rows of the list without a filter
 	running      int // clients with a statement, listed or not, working or waiting
 	blocked      int // of those, the ones that wait for a lock
@@ -105,6 +107,9 @@ func (r *threadCounts) addNode(n *model.Node) {
 	if p.Error != "" {
 		r.failed = append(r.failed, n.Name+": "+p.Error)
 		return
+	}
+	if p.Age > 0 {
+		r.late = append(r.late, "the list of "+n.Name+" is "+draw.Duration(p.Age.Round(time.Second))+" old")
 	}
 	r.nodes++
 	unread := unreadRunning(n.Sample)
@@ -250,7 +255,7 @@ const digestTitleWidth = 44
 
 // warning says which threads cannot be seen and why.
 func (q *Queries) warning() string {
-	var parts []string
+	parts := slices.Clone(q.counts.late)
 	if q.counts.unread > 0 {
 		parts = append(parts, fmt.Sprintf("about %d more are running: only the longest are listed", q.counts.unread))
 	}

@@ -45,7 +45,7 @@ func (p *top) sources() []styledText {
 			"; statements over 5s count while still running.", p.e.St.Text})
 	}
 	if prepared > 0 {
-		const text = "Prepared statements and very long ones are estimated (~) from the process list."
+		const text = "What its digests lack, such as prepared statements, is estimated (~)."
 		out = append(out, styledText{text, p.e.St.Text})
 	}
 	for _, why := range sampled.Keys {

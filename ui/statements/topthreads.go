@@ -8,6 +8,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
@@ -112,3 +113,31 @@ func (m *topDetail) SelectedThreads() []threads.Thread { return m.p.killable(&m.
 
 // WhyNoThread says why there are none.
 func (m *topDetail) WhyNoThread() string { return m.p.whyNoThread(&m.row) }
+
+// hintOf returns what a sweep needs to find a row's statement. A single copy that has run for long is better killed
+// as the thread that it is.
+func (p *top) hintOf(r *topRow) (hint sweep.Selector, ok bool) {
+	const long = 10 * time.Second
+	if r == nil || r.Kind != topsql.Statement {
+		return hint, false
+	}
+	if now := p.killable(r); len(now) == 1 && now[0].Time >= long {
+		return hint, false
+	}
+	hint.Form = r.Text
+	for i := range r.Nodes {
+		hint.Nodes = append(hint.Nodes, r.Nodes[i].Node)
+	}
+	return hint, true
+}
+
+// SelectedStatement returns the statement under the cursor.
+func (p *topPane) SelectedStatement() (sweep.Selector, bool) {
+	if v, ok := p.topView.(*top); ok {
+		return v.hintOf(v.List.Current())
+	}
+	return sweep.Selector{}, false
+}
+
+// SelectedStatement returns the statement that is shown.
+func (m *topDetail) SelectedStatement() (sweep.Selector, bool) { return m.p.hintOf(&m.row) }

@@ -4,9 +4,11 @@ package headroom
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -88,24 +90,19 @@ func Of(n *model.Node) []clue.Limit {
 
 func setting(n *model.Node, name string) int64 { return model.ParseNum(n.Setting(name)).V }
 
-// accounts counts too few if the process list is cut. An account with a handful of connections is meant to use them up.
+// accounts leaves out those with a handful of connections: they are meant to use them up.
 func accounts(n *model.Node) (all []clue.Limit) {
 	const handful = 5
 	own, global := n.Found.Routine.Slow.Accounts, setting(n, "max_user_connections")
 	if len(own) == 0 && global <= 0 {
 		return nil
 	}
-	for i := range n.Sample.Processes.Rows {
-		p := &n.Sample.Processes.Rows[i]
-		most := cmp.Or(own[p.User], global)
-		if most <= handful || p.System() {
-			continue
+	counts, _ := lookup.ByAccount(n)
+	for _, user := range slices.Sorted(maps.Keys(counts)) {
+		intended := slices.ContainsFunc(n.Found.Limited, func(l clue.AccountLimit) bool { return l.User == user })
+		if most := cmp.Or(own[user], global); most > handful && !intended {
+			all = append(all, clue.Limit{Of: clue.AccountConnections, Name: user, Used: counts[user].Connections, Most: most})
 		}
-		at := slices.IndexFunc(all, func(l clue.Limit) bool { return l.Name == p.User })
-		if at < 0 {
-			at, all = len(all), append(all, clue.Limit{Of: clue.AccountConnections, Name: p.User, Most: most})
-		}
-		all[at].Used++
 	}
 	return all
 }

@@ -2,6 +2,7 @@
 package look
 
 import (
+	"cmp"
 	"context"
 	"net"
 	"path"
@@ -15,10 +16,14 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight/gather"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/server/pool"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
@@ -73,9 +78,35 @@ func logsItsFailures(s *model.Snapshot, n *model.Node) bool {
 
 // Looker runs the checks on the hosts of one cluster.
 type Looker struct {
-	Hosts   actions.Hosts
-	Driver  func(address string) (*mysql.Config, error)
-	History func(cluster string) *actions.History
+	Hosts    actions.Hosts
+	Driver   func(address string) (*mysql.Config, error)
+	History  func(cluster string) *actions.History
+	StateDir string
+
+	disk statefile.Errand // a file cannot be given up on by a context
+}
+
+// Limited returns the limits of accounts that were set from this machine, and still stand.
+func (l *Looker) Limited(ctx context.Context, s *model.Snapshot) []clue.AccountLimit {
+	n := cmp.Or(lists.Find(s.Members().Nodes, (*model.Node).Synced), lists.Find(s.Nodes, (*model.Node).Up))
+	var stored []clue.AccountLimit
+	var err error
+	if !l.disk.Try(statefile.Patience, func() { stored, err = sweep.StoredLimits(l.StateDir, s.Cluster) }) || err != nil {
+		return n.Found.Limited
+	}
+	if len(stored) == 0 {
+		return nil
+	}
+	session, err := ask.Dial(ctx, l.Driver, n.Address, model.Num{})
+	if err != nil {
+		return stored
+	}
+	defer session.Close()
+	standing, prune := sweep.Standing(ctx, session, stored)
+	if prune != nil {
+		l.disk.Start(func() { sweep.Prune(l.StateDir, s.Cluster, prune) })
+	}
+	return standing
 }
 
 // Due returns the checks that the findings of a snapshot call for on a node.
@@ -171,6 +202,7 @@ func (l *Looker) answers(ctx context.Context, n *model.Node, address string) boo
 		return false
 	}
 	name, _ := l.Hosts.Of(n)
+	pool.Detach(cfg)
 	cfg.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return l.Hosts.Transport.DialOn(ctx, name, "tcp", address)
 	}

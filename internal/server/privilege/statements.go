@@ -12,6 +12,7 @@ var kinds = []struct {
 	needs  []Need
 }{
 	{[]string{"KILL "}, []Need{Kill}},
+	{[]string{"ALTER USER "}, []Need{{mariaDB: "CREATE USER", mySQL: "CREATE USER"}}},
 	{[]string{"SHUTDOWN"}, []Need{Shutdown}},
 	{[]string{"START ", "STOP ", "CHANGE "}, []Need{Replication}},
 	{[]string{"RESET "}, []Need{{mariaDB: "RELOAD", mySQL: "RELOAD"}}},

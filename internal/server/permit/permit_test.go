@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/permit"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 )
 

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/internal/permit"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"

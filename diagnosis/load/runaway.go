@@ -1,0 +1,110 @@
+package load
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
+)
+
+var runawayRule = rule.Rule{
+	ID: "long-statement", Level: model.LevelNotice, Kind: model.KindForecast, Confirm: 2, Clear: 2,
+	Causes: rule.Causes{Local: []string{"statement-changed", "saturated"}}, Source: "the process list",
+	Find: findRunaways, Label: "long statement",
+}
+
+const runawayAfter = time.Minute
+
+func findRunaways(v *rule.View) []model.Finding {
+	return perNode(func(n *model.Node) *model.Finding {
+		form, copies := commonest(n, func(p *model.Process) bool { return computes(n, p) }, runawayAfter)
+		if len(copies) == 0 {
+			return nil
+		}
+		return runaway(v, n, form, copies)
+	})(v)
+}
+
+// computes leaves out waits, and the work that other rules report.
+func computes(n *model.Node, p *model.Process) bool {
+	if !threads.Works(p.State) || threads.Dumps(p) || threads.RunsDDL(p) {
+		return false
+	}
+	return !mayWaitForRow(n, p)
+}
+
+func mayWaitForRow(n *model.Node, p *model.Process) bool {
+	if n.Status().RowLockWaits.V == 0 || !queue.MayLockRows(p) {
+		return false
+	}
+	trx := threads.OpenTransaction(n, p.ID)
+	return trx == nil || trx.State != "RUNNING"
+}
+
+// commonest returns the statement with the most copies, of which one has run for so long. The oldest comes first.
+func commonest(
+	n *model.Node, counts func(*model.Process) bool, age time.Duration,
+) (form string, copies []*model.Process) {
+	var byForm lists.Groups[string, *model.Process]
+	for i := range n.Sample.Processes.Rows {
+		p := &n.Sample.Processes.Rows[i]
+		if !p.Active() || (p.Time < age && len(byForm.Keys) == 0) { // the list begins with the oldest statements
+			break
+		}
+		if p.Query != "" && p.Command != "Killed" && counts(p) {
+			byForm.Add(sqltext.Normalise(p.Query), p)
+		}
+	}
+	for _, key := range byForm.Keys {
+		if all := byForm.Of[key]; all[0].Time >= age && len(all) > len(copies) {
+			form, copies = key, all
+		}
+	}
+	return form, copies
+}
+
+func runaway(v *rule.View, n *model.Node, form string, copies []*model.Process) *model.Finding {
+	oldest, statement := copies[0], mark.Statement(model.Printable(form, titleStatement))
+	f := &model.Finding{
+		Timed: true, Since: v.At.Add(-oldest.Time),
+		Title: fmt.Sprintf("A statement of %s has run on %s for %s: %s",
+			mark.User(oldest.User), n.Name, phrase.Span(oldest.Time), statement),
+		Why:      "Each copy keeps one core or the disk busy until it ends, even if its client has given up.",
+		Do:       []string{"Unless it is meant to take so long, explain it in Queries: it may lack an index."},
+		Evidence: []model.Evidence{rule.Reported(n, "longest statement", rule.DraftThread(oldest))},
+	}
+	if len(copies) == 1 {
+		return f
+	}
+	f.Evidence = append(f.Evidence, rule.Reported(n, "copies", phrase.Int(int64(len(copies)))))
+	has := lookup.Cores(n)
+	if has == 0 && n.Sample.Slow.Settings == nil {
+		v.Want(n, model.SubjectSettings)
+		v.Suspect(model.LevelWarning)
+	}
+	if has > 0 && float64(len(copies)) >= has {
+		f.Level, f.Kind, f.Do = model.LevelWarning, model.KindFault, []string{explainAdvice}
+		f.Title = fmt.Sprintf("%d copies of a statement fill the %s of %s, for up to %s: %s",
+			len(copies), coresText(has), n.Name, phrase.Span(oldest.Time), statement)
+		f.Blame.Clients = len(copies)
+		offerStop(f, n, form)
+	}
+	return f
+}
+
+// offerStop puts the kill of a statement first in a finding's advice.
+func offerStop(f *model.Finding, n *model.Node, form string) {
+	const text = "To relieve the node now, kill the statement. If it comes back, keep killing it, or limit its account."
+	f.Action, f.Blame.Form = clue.StopStatement, form
+	step.Set(f, append([]step.Step{step.On(model.EffectKill, text, n.ID)}, step.Of(f)...))
+}

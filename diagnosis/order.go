@@ -1,0 +1,32 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// orderByHarm lets the sorted findings of a level trade places, so that the one with the most clients comes first.
+// Those whose clients are not counted keep their place: a split brain hurts everybody, although nobody waits.
+func (d *Diagnosis) orderByHarm(all []model.Finding) {
+	var places []int
+	var counted []model.Finding
+	for i := range all {
+		if f := &all[i]; f.Blame.Clients > 0 && d.rule(f.Rule).Fixed == "" {
+			places, counted = append(places, i), append(counted, *f)
+		}
+	}
+	harm := func(f *model.Finding) int {
+		if len(d.judged) > 0 && f.ID() == d.judged[0].ID() { // the verdict must not flip between two that are alike
+			return f.Blame.Clients * 9 / 8
+		}
+		return f.Blame.Clients
+	}
+	slices.SortStableFunc(counted, func(a, b model.Finding) int {
+		return cmp.Or(headlineRank(&a)-headlineRank(&b), cmp.Compare(b.Level, a.Level), harm(&b)-harm(&a))
+	})
+	for i, place := range places {
+		all[place] = counted[i]
+	}
+}

@@ -1,0 +1,106 @@
+package diagnosis
+
+import (
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
+)
+
+func runningFor(age time.Duration, copies int, state string) change {
+	return func(_ int, _, b, _ *model.Node) {
+		runs(b, copies, state, scanText)
+		for i := range b.Sample.Processes.Rows {
+			b.Sample.Processes.Rows[i].Time = age
+		}
+	}
+}
+
+func TestALongStatementWarnsOnlyIfItsCopiesFillTheCores(t *testing.T) {
+	const id, long = "long-statement", 70 * time.Second
+	five := runningFor(long, 5, "Sending data")
+	for name, c := range map[string]struct {
+		do     change
+		level  model.Level
+		action string
+	}{
+		"by its host":  {together(five, hostWith(2, 1)), model.LevelWarning, clue.StopStatement},
+		"by SQL":       {together(five, serverWith("2", model.OriginAuto, 5e6, 0)), model.LevelWarning, clue.StopStatement},
+		"a large host": {together(five, hostWith(32, 0.2)), model.LevelNotice, ""},
+		"one report":   {together(runningFor(long, 1, "Sending data"), hostWith(1, 1)), model.LevelNotice, ""},
+	} {
+		if f := findingOf(diagnosed(Rules(), 5, c.do), id); f == nil || f.Level != c.level || f.Action != c.action {
+			t.Errorf("%s: %+v", name, f)
+		}
+	}
+	wantNone(t, id, 12, map[string]change{
+		"young":  runningFor(20*time.Second, 1, "Sending data"),
+		"asleep": runningFor(long, 5, "User sleep"),
+	})
+}
+
+func TestALeakIsBlamedOnlyOnceAllConnectionsAreCounted(t *testing.T) {
+	cut := func(_ int, a, _, _ *model.Node) {
+		a.Sample.Slow.Variables.Values["max_connections"], a.Sample.Status.ThreadsConnected = "1000", model.N(1000)
+		modeltest.AddThreads(a, model.Process{ID: 900, User: "shop", Host: "web1", Command: "Sleep"})
+		a.Sample.Processes.Left = 999
+	}
+	counted := func(leaked int64) change {
+		return together(cut, func(_ int, a, _, _ *model.Node) {
+			a.Sample.Slow.ByAccount = &model.Summary{
+				Reading: model.Reading{At: a.Sample.At},
+				Clients: map[model.Who]model.Clients{{Name: "shop"}: {Connections: 150}, {Name: "leak"}: {Connections: leaked}},
+			}
+		})
+	}
+	for name, c := range map[string]struct {
+		do   change
+		user string
+	}{"not counted": {cut, ""}, "counted before the leak": {counted(20), ""}, "counted": {counted(840), "leak"}} {
+		f := findingOf(diagnosed(Rules(), 5, c.do), "turns-away")
+		if f == nil || f.Blame.User != c.user || (f.Action == clue.CloseIdle) != (c.user != "") {
+			t.Errorf("%s: %+v", name, f)
+		}
+	}
+}
+
+// idlesBefore adds an idle transaction with some clients behind it.
+func idlesBefore(n *model.Node, waiters int) {
+	now := model.Reading{At: n.Sample.At}
+	modeltest.AddThreads(n, model.Process{ID: 900, User: "app", Host: "web1", Command: "Sleep", Time: 2 * time.Minute})
+	n.Sample.Slow.Transactions = &model.Transactions{Reading: now, Rows: []model.Transaction{{Thread: 900, Locked: 1}}}
+	n.Sample.Slow.Locks, n.Sample.Status.RowLockWaits = &model.Locks{Reading: now}, model.N(int64(waiters))
+	for i := range uint64(waiters) {
+		modeltest.AddThreads(n, model.Process{
+			ID: 1000 + i, User: "app", Host: "web1", Command: "Query", State: "Updating", Query: "UPDATE t SET v = 1",
+			Time: 8 * time.Second,
+		})
+		wait := model.LockWait{Waiter: 1000 + i, Blocker: 900, Kind: model.LockRow, Age: 8 * time.Second}
+		n.Sample.Slow.Locks.Waits = append(n.Sample.Slow.Locks.Waits, wait)
+	}
+}
+
+func TestTheFindingThatHurtsMostClientsLeads(t *testing.T) {
+	for _, behindTheOlder := range []int{0, 5} {
+		s := diagnosed(Rules(), 12, func(second int, a, _, c *model.Node) {
+			idlesBefore(a, behindTheOlder)
+			if second > 5 {
+				idlesBefore(c, 60)
+			}
+		})
+		if f := s.Findings[0]; f.Rule != "idle-transaction" || f.About != s.Nodes[2].ID {
+			t.Errorf("with %d behind the older: %s", behindTheOlder, s.Headline.Text)
+		}
+	}
+}
+
+func TestALimitedAccountIsNotForgotten(t *testing.T) {
+	s := diagnosed(Rules(), 3, func(_ int, a, _, _ *model.Node) {
+		a.Found.Limited = []clue.AccountLimit{{User: "web", Host: "%", Limit: 2}}
+	})
+	if f := findingOf(s, "account-limited"); f == nil || f.Action != clue.LiftLimit || f.Blame.User != "web" {
+		t.Errorf("%+v", f)
+	}
+}

@@ -1,0 +1,32 @@
+package clue
+
+import "time"
+
+// The actions that relieve an overloaded server.
+const (
+	StopStatement = "stop-statement"
+	CloseIdle     = "close-idle"
+	LimitAccount  = "limit-account"
+	LiftLimit     = "lift-limit"
+)
+
+// Blame is whom a finding hurts, and what its action aims at.
+type Blame struct {
+	Clients int    // that wait or are kept out; 0 if they were not counted
+	Form    string // of the statement, which may be cut
+	User    string
+}
+
+// AccountLimit is a limit of connections that galeratop has set. Its JSON form is stored.
+type AccountLimit struct {
+	User   string    `json:"user"`
+	Host   string    `json:"host"`
+	Limit  int64     `json:"limit"`
+	Before int64     `json:"before"` // 0: none
+	Since  time.Time `json:"since"`
+}
+
+// SameAccount reports whether two limits are of one account.
+func (l AccountLimit) SameAccount(other AccountLimit) bool {
+	return l.User == other.User && l.Host == other.Host
+}

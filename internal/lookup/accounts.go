@@ -1,0 +1,47 @@
+package lookup
+
+import (
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// ByAccount counts the connections of a node's clients. If its process list is cut, they are the server's own count.
+// whole is false while that is missing or outdated: the counts are then too low, and not in proportion.
+func ByAccount(n *model.Node) (counts map[string]model.Clients, whole bool) {
+	list := &n.Sample.Processes
+	if counts, current := countedByServer(n); current {
+		return counts, true
+	}
+	counts = map[string]model.Clients{}
+	for i := range list.Rows {
+		p := &list.Rows[i]
+		if p.System() || slices.Contains(list.Own, p.ID) {
+			continue
+		}
+		c := counts[p.User]
+		c.Connections++
+		if !p.Idle() {
+			c.Running++
+		}
+		counts[p.User] = c
+	}
+	return counts, list.Complete()
+}
+
+func countedByServer(n *model.Node) (counts map[string]model.Clients, current bool) {
+	const lasts, drift = 30 * time.Second, 10 // the total may be off by a tenth
+	summary := n.Sample.Slow.ByAccount
+	if n.Sample.Processes.Left == 0 || summary == nil || n.Sample.At.Sub(summary.At) > lasts {
+		return nil, false
+	}
+	counts = map[string]model.Clients{}
+	connected := n.Status().ThreadsConnected.V
+	missing := connected
+	for who, c := range summary.Clients {
+		counts[who.Name] = c
+		missing -= c.Connections
+	}
+	return counts, summary.ClientsCut || max(missing, -missing) <= connected/drift
+}

@@ -1,0 +1,31 @@
+package lookup
+
+import (
+	"strconv"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Cores returns the cores of a node that has answered, by its host or else by SQL; 0 if neither tells.
+func Cores(n *model.Node) float64 {
+	if host := n.HostUsage(); host.Cores.Known {
+		return host.Cores.V
+	}
+	return CoresBySQL(n)
+}
+
+// CoresBySQL returns how many cores the server found when it started, or 0. It sizes its thread pool by them, even if it
+// uses none; a quota can only make them fewer. It needs model.SubjectSettings.
+func CoresBySQL(n *model.Node) float64 {
+	settings := n.Sample.Slow.Settings
+	if settings == nil {
+		return 0
+	}
+	size := settings.Rows["thread_pool_size"]
+	byPXC := size.Origin == model.OriginCompiled && n.Sample.Server.Flavour == model.FlavourPXC
+	count, err := strconv.ParseUint(size.Value, 10, 16)
+	if err != nil || (size.Origin != model.OriginAuto && !byPXC) {
+		return 0
+	}
+	return float64(count)
+}

@@ -1,0 +1,137 @@
+//go:build linux
+
+package sweep
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/permit"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
+)
+
+func scan(rows int) string {
+	return fmt.Sprint("SELECT SUM(CRC32(seq)) FROM app.seq_1_to_1000000000 WHERE seq < ", rows)
+}
+
+func startShop(t *testing.T) (*cluster.Cluster, *sql.DB) {
+	t.Helper()
+	c := cluster.Start(t, 2)
+	cluster.Must(t, c.Node(1).Exec(t.Context(), "CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)",
+		"INSERT INTO app.t VALUES (1)", "GRANT ALL ON app.* TO web IDENTIFIED BY 'web' WITH MAX_USER_CONNECTIONS 90",
+		"GRANT PROCESS, SELECT, CONNECTION ADMIN ON *.* TO dba IDENTIFIED BY 'dba'"))
+	cluster.Must(t, c.Node(2).Exec(t.Context(), "CREATE DATABASE barrier")) // the accounts have then arrived there
+	cfg, err := actiontest.LabUser("web")(c.Node(1).Address)
+	cluster.Must(t, err)
+	return c, actiontest.OpenDB(t, cfg)
+}
+
+func clients(t *testing.T, count int, request func()) {
+	var all sync.WaitGroup
+	t.Cleanup(all.Wait)
+	for range count {
+		all.Go(func() {
+			for ; t.Context().Err() == nil; time.Sleep(10 * time.Millisecond) {
+				request()
+			}
+		})
+	}
+}
+
+func look(t *testing.T, c *actiontest.Console) *Survey {
+	t.Helper()
+	seen := c.Thread("the storm", func(t *threads.Thread) bool { return strings.HasPrefix(t.Query, "SELECT SUM") })
+	hint := Selector{Form: sqltext.Normalise(scan(1)), User: "web", Nodes: []string{seen.Node.ID}}
+	return Look(t.Context(), c.Runner, hint)
+}
+
+func TestASweepOnARealCluster(t *testing.T) {
+	c, web := startShop(t)
+	web.SetMaxIdleConns(50)
+	console := actiontest.LabConsole(t, c, "dba", actions.Session{})
+	large, err := web.BeginTx(t.Context(), nil)
+	cluster.Must(t, err)
+	_, err = large.ExecContext(t.Context(), "INSERT INTO app.t SELECT seq FROM app.seq_2_to_50000")
+	cluster.Must(t, err)
+	clients(t, 40, func() { // each copy is about to end, and another statement to follow on its connection
+		_, _ = web.ExecContext(t.Context(), scan(50_000))
+		_, err := web.ExecContext(t.Context(), "SELECT MAX(CRC32(seq)) FROM app.seq_1_to_10000")
+		if err != nil && t.Context().Err() == nil {
+			t.Errorf("another statement was hit: %v", err)
+		}
+	})
+	p := look(t, console).Plan(console.Latest(), actions.Session{}, time.Minute)
+	run := console.Start(t.Context(), p)
+	time.Sleep(10 * time.Second)
+	_, err = large.ExecContext(t.Context(), scan(5_000_000))
+	cluster.Must(t, errors.Join(err, large.Rollback()))
+	result := run.Result()
+	if status, _ := StatusOf(p); result.Code != CodePriceGrown || status.Killed < 100 {
+		t.Errorf("%+v", result)
+	}
+	t.Log(result.Text)
+}
+
+func TestALimitOnARealCluster(t *testing.T) {
+	c, web := startShop(t)
+	n, session := c.Node(1), actions.Session{}
+	wantLimit := func(want int) {
+		t.Helper()
+		const sql = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT max_user_connections FROM mysql.user WHERE User = 'web'"
+		if got := actiontest.Scalar(t, n, sql); got != strconv.Itoa(want) {
+			t.Fatalf("the limit is %s, want %d", got, want)
+		}
+	}
+	clients(t, 20, func() { _, _ = web.ExecContext(t.Context(), scan(1e9)) })
+
+	dba := actiontest.LabConsole(t, c, "dba", session)
+	s := dba.Until("the grants", func(s *model.Snapshot) bool {
+		return look(t, dba).PlanLimit(s, session, 2).RefusalCode() == permit.Code
+	})
+	printed := ByHand(s, look(t, dba).PlanLimit(s, session, 2))
+	cluster.Must(t, n.Exec(t.Context(), printed[:2]...))
+	wantLimit(2)
+	cluster.Must(t, n.Exec(t.Context(), strings.TrimPrefix(printed[2], "-- to undo: ")))
+	wantLimit(90)
+
+	admin := actiontest.LabConsole(t, c, "lab", session)
+	colleagues := look(t, admin)
+	for _, limit := range []int64{8, 2} {
+		p := look(t, admin).PlanLimit(admin.Latest(), session, limit)
+		result, _ := admin.RunPlan(p)
+		if status, _ := StatusOf(p); result.Stage != actions.Done || status.Effect != Helped {
+			t.Fatalf("%+v", result)
+		}
+	}
+	s = admin.Latest()
+	if result, _ := admin.RunPlan(colleagues.PlanLimit(s, session, 4)); result.Code != actions.CodeChangedByOther {
+		t.Errorf("%+v", result)
+	}
+	wantLimit(2)
+
+	dir := filepath.Dir(admin.Options.Audit.Path)
+	stored, err := StoredLimits(dir, s.Cluster)
+	cluster.Must(t, err)
+	server, err := ask.Dial(t.Context(), admin.Options.Driver, n.Address, model.Num{})
+	cluster.Must(t, err)
+	defer server.Close()
+	standing, _ := Standing(t.Context(), server, stored)
+	admin.RunPlan(PlanLift(s, session, s.Nodes[0].ID, standing))
+	wantLimit(90)
+	if left, err := StoredLimits(dir, s.Cluster); err != nil || len(left) > 0 {
+		t.Errorf("%v, %v", left, err)
+	}
+}

@@ -1,0 +1,234 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/nodes"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/server/permit"
+	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Why a limit is refused.
+const (
+	codeOwnAccount = "own-account"
+	codeNoAccount  = "account-unknown"
+)
+
+// Limits returns the limits to choose from. The first leaves half of the cores, or most connections, to others.
+func (v *Survey) Limits() []int64 {
+	if v.Idle {
+		each := int64(max(v.connections/max(len(v.Nodes), 1)/8, 1))
+		return []int64{each, 2 * each, 4 * each}
+	}
+	half := int64(max(v.cores/2, 1))
+	return []int64{half, 4 * half, 16 * half}
+}
+
+// changes returns the accounts whose limit is not that low already.
+func (v *Survey) changes(limit int64) (all []clue.AccountLimit) {
+	for _, a := range v.Accounts {
+		if a.Limit == 0 || a.Limit > limit {
+			all = append(all, clue.AccountLimit{User: v.User, Host: a.Host, Limit: limit, Before: a.Limit})
+		}
+	}
+	return all
+}
+
+// PlanLimit returns the plan to limit the account, and to close its connections above the limit.
+func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int64) *actions.Plan {
+	p := v.newPlan(s, session, &job{Survey: v, limit: limit})
+	p.Action, p.Word = clue.LimitAccount, cmp.Or(p.Cluster, p.Word)
+	p.Title = "Limit " + mark.User(v.User) + " to " + phrase.Count(int(limit), "connection") + " on each node"
+	p.Reject(v.whyNoLimit(s))
+	changes := v.changes(limit)
+	addAlters(p, s, v.Nodes, changes, func(l clue.AccountLimit) int64 { return l.Limit })
+	v.checkKills(s, p, p.Steps...)
+	closing := v.step(s, "KILL CONNECTION for those above the limit that are idle without a transaction")
+	if !v.Idle {
+		closing.Text += ", or run statement " + v.digest()
+	}
+	closing.Target = len(p.Steps)
+	p.Steps = append(p.Steps, closing)
+	p.Effects = []string{
+		"its further logins fail with error 1226 on ALL nodes, whatever they would run",
+		fmt.Sprintf("it has %s on %s now", phrase.Count(v.connections, "connection"), v.nodeNames(s)),
+		v.rollback(),
+	}
+	p.Unknowns = append(p.Unknowns, idleUnknown)
+	if len(changes) > 0 {
+		p.Undo = "The limit outlives this console and a restart. Until it is lifted, galeratop on this machine shows a " +
+			"warning, and a lifts it. By hand: " + mark.Statement(strings.Join(lifts(changes), " "))
+	}
+	p.Split(&p.Refused)
+	return p
+}
+
+func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
+	ours := func(n *model.Node) bool { return n.Sample.Server.User == v.User }
+	odd := func(a Account) bool { return !quote.IsPlain(v.User + a.Host) }
+	switch {
+	case v.User == "root" || slices.ContainsFunc(v.nodes(s), ours):
+		return actions.NewRefusal(codeOwnAccount, "a limit on this account would lock out the administrator")
+	case len(v.Accounts) == 0:
+		return actions.NewRefusal(codeNoAccount, "the account cannot be read in mysql.user; that needs SELECT")
+	case slices.ContainsFunc(v.Accounts, odd):
+		return actions.NewRefusal(codeNoAccount, "the name of the account cannot be quoted safely")
+	}
+	return nil
+}
+
+// ByHand returns the statements for an administrator, if a limit is refused only for lack of a privilege.
+func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
+	j, is := p.Subject.(*job)
+	if !is || j.limit == 0 || !slices.Contains([]string{permit.Code, codeNoAccount}, p.RefusalCode()) {
+		return nil
+	}
+	changes := j.changes(j.limit)
+	if len(j.Accounts) == 0 {
+		lines = []string{"-- first look up its host and its present limit in mysql.user"}
+		changes = []clue.AccountLimit{{User: j.User, Host: "%", Limit: j.limit}}
+	}
+	for _, l := range changes {
+		lines = append(lines, alterUser(l, l.Limit)+";")
+	}
+	if on := j.nodes(s); len(on) > 0 && on[0].Sample.Server.Flavour == model.FlavourMariaDB {
+		const kill = "KILL USER %s; -- on %s; it rolls back its transactions"
+		lines = append(lines, fmt.Sprintf(kill, quote.Plain(j.User), j.nodeNames(s)))
+	}
+	for _, sql := range lifts(changes) {
+		lines = append(lines, "-- to undo: "+sql)
+	}
+	return lines
+}
+
+func lifts(limits []clue.AccountLimit) (all []string) {
+	for _, l := range limits {
+		all = append(all, alterUser(l, l.Before)+";")
+	}
+	return all
+}
+
+// addAlters adds a step for each account, with the guards of a schema change: ALTER USER runs in total order too.
+func addAlters(
+	p *actions.Plan, s *model.Snapshot, busy []string, all []clue.AccountLimit, to func(clue.AccountLimit) int64,
+) {
+	if len(all) == 0 || len(busy) == 0 {
+		return
+	}
+	n := nodeForAccounts(s, busy)
+	if n == nil {
+		const text = "an account is changed only through a Synced node of the same cluster, and never on a replica"
+		p.Reject(actions.NewRefusal(actions.CodeUnreachable, text))
+		return
+	}
+	if !n.WithoutGalera() {
+		c := nodes.CaseOf(s.Members(), n, nil)
+		for _, check := range nodes.Guards(effect.ChangesSchema) {
+			p.Add(check(c))
+		}
+	}
+	blocked := func(f model.Finding) bool { return f.Rule == "no-writes" || f.Rule == "ddl-stall" }
+	if slices.ContainsFunc(s.Findings, blocked) {
+		p.Reject(actions.NewRefusal(actions.CodeBusy, "writes are blocked, and ALTER USER would wait behind them"))
+	}
+	for i, l := range all {
+		p.Steps = append(p.Steps, actions.Step{Node: n.ID, Name: n.Name, Text: alterUser(l, to(l)), Target: i})
+	}
+}
+
+// nodeForAccounts returns where a change reaches all busy nodes, or nil. It prefers a node that is not one of them.
+func nodeForAccounts(s *model.Snapshot, busy []string) *model.Node {
+	if n := s.Node(busy[0]); n != nil && n.WithoutGalera() {
+		if len(busy) > 1 || len(n.Links()) > 0 || s.Home != "" {
+			return nil
+		}
+		return n
+	}
+	members := s.Members()
+	if slices.ContainsFunc(busy, func(id string) bool { return members.Node(id) == nil }) {
+		return nil
+	}
+	synced := lookup.Where(members.Nodes, (*model.Node).Synced)
+	ruling := judge.Of(s)
+	calm := lookup.Where(synced, func(n *model.Node) bool {
+		return !slices.Contains(busy, n.ID) && ruling.Reason(n.ID, model.PoolWrites) == judge.Synced
+	})
+	return cmp.Or(append(calm, synced...)...)
+}
+
+func replanLimit(s *model.Snapshot, session actions.Session, p *actions.Plan, from int) *actions.Plan {
+	if from == len(p.Steps)-1 { // only the kills are left
+		return new(*p)
+	}
+	j := p.Subject.(*job)
+	return j.PlanLimit(s, session, j.limit)
+}
+
+func executeLimit(ctx context.Context, r *actions.Run, step int) actions.Outcome {
+	j := r.Plan.Subject.(*job)
+	changes := j.changes(j.limit)
+	if step == len(changes) {
+		return execute(ctx, r, step)
+	}
+	l := changes[step]
+	if err := remember(r, l); err != nil {
+		return notRun(fmt.Errorf("the way back cannot be stored: %w", err))
+	}
+	return change(ctx, r, step, l, l.Before, l.Limit)
+}
+
+func undoLimit(s *model.Snapshot, session actions.Session, p *actions.Plan) *actions.Plan {
+	j := p.Subject.(*job)
+	if changes := j.changes(j.limit); len(changes) > 0 {
+		return PlanLift(s, session, p.Steps[0].Node, changes)
+	}
+	return nil
+}
+
+// lift is the subject of a plan that gives accounts their earlier limits.
+type lift struct {
+	node   string
+	limits []clue.AccountLimit
+}
+
+// PlanLift returns the plan to undo the limits of one user, which a node has.
+func PlanLift(s *model.Snapshot, session actions.Session, node string, limits []clue.AccountLimit) *actions.Plan {
+	p := blankPlan(s, session)
+	p.Action, p.Subject = clue.LiftLimit, &lift{node, limits}
+	p.Title = "Lift the connection limit of " + mark.User(limits[0].User)
+	addAlters(p, s, []string{node}, limits, func(l clue.AccountLimit) int64 { return l.Before })
+	permit.Check(p, s, p.Steps)
+	p.Effects = []string{"its clients can log in again; unless their fault is fixed, the overload comes back"}
+	p.Verify, p.Undo = "mysql.user is read again", "Limit the account again."
+	p.Split()
+	return p
+}
+
+func replanLift(s *model.Snapshot, session actions.Session, p *actions.Plan, _ int) *actions.Plan {
+	l := p.Subject.(*lift)
+	return PlanLift(s, session, l.node, l.limits)
+}
+
+func executeLift(ctx context.Context, r *actions.Run, step int) actions.Outcome {
+	l := r.Plan.Subject.(*lift).limits[step]
+	out := change(ctx, r, step, l, l.Limit, l.Before)
+	if out.Stage != actions.Done {
+		return out
+	}
+	if err := forget(r, l); err != nil {
+		r.Note = "its record could not be removed: " + model.Printable(err.Error(), 200)
+	}
+	return out
+}
