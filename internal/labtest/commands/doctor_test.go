@@ -5,7 +5,6 @@ package commands
 import (
 	"context"
 	"encoding/json"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -20,24 +19,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
 )
-
-// documentedGrants returns the statements of the block in a page that starts with a comment, as written.
-func documentedGrants(t *testing.T, path, comment string) (statements []string) {
-	t.Helper()
-	page, err := os.ReadFile("../../../" + path)
-	must(t, err)
-	_, rest, found := strings.Cut(string(page), "```sql\n-- "+comment)
-	if !found {
-		t.Fatalf("the page has no block for %s", comment)
-	}
-	block, _, _ := strings.Cut(rest, "```")
-	for line := range strings.Lines(block) {
-		if statement, _, ok := strings.Cut(line, ";"); ok {
-			statements = append(statements, statement)
-		}
-	}
-	return statements
-}
 
 // consoleReadsAll asks for what the console's panes show, and fails if the page's account is refused any of it.
 func consoleReadsAll(t *testing.T, addresses []string) {
@@ -110,7 +91,7 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		scene.Exec(t, one, "UNINSTALL SONAME 'metadata_lock_info'")
 	})
 	t.Run("the account of the README", func(t *testing.T) {
-		scene.Exec(t, one, documentedGrants(t, "README.md", "MariaDB")...)
+		scene.Exec(t, one, program.DocumentedGrants(t, "../../../README.md", "MariaDB")...)
 		scene.Exec(t, one, "ALTER USER galeratop IDENTIFIED BY '...'")
 		if nodes, code := scene.Examine(t, "galeratop", all); code != 0 {
 			t.Errorf("doctor ends with %d: %+v", code, nodes)
@@ -119,7 +100,7 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 	})
 
 	t.Run("the grants to watch", func(t *testing.T) {
-		scene.Exec(t, one, documentedGrants(t, "docs/start.md", "MariaDB")...)
+		scene.Exec(t, one, program.DocumentedGrants(t, "../../../docs/start.md", "MariaDB")...)
 		if nodes, code := scene.Examine(t, "galeratop", all); code != 0 {
 			t.Errorf("doctor ends with %d: %+v", code, nodes)
 		}
@@ -134,7 +115,7 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 		}
 	})
 	t.Run("the grants to read tables", func(t *testing.T) {
-		scene.Exec(t, one, documentedGrants(t, "docs/start.md", "report")...)
+		scene.Exec(t, one, program.DocumentedGrants(t, "../../../docs/start.md", "report")...)
 		scene.Exec(t, one, "CREATE ROLE reader", "GRANT PROCESS, SELECT, SHOW VIEW, EVENT, TRIGGER ON *.* TO reader",
 			"CREATE USER by_role IDENTIFIED BY '...'", "GRANT reader TO by_role", "SET DEFAULT ROLE reader FOR by_role")
 		for _, user := range []string{"galeratop", "by_role"} {
@@ -157,7 +138,7 @@ func TestDoctorsStatementsCloseTheGapsOfMySQL(t *testing.T) {
 	servers := cluster.StartMySQL(t, 1)
 	addresses := []string{servers[0].Address}
 	scene.CloseAllGaps(t, servers, addresses)
-	grants := documentedGrants(t, "docs/start.md", "Percona")
+	grants := program.DocumentedGrants(t, "../../../docs/start.md", "Percona")
 	scene.Exec(t, servers[0], grants[:len(grants)-1]...) // the last one needs Galera
 	if nodes, code := scene.Examine(t, "galeratop", addresses); code != 0 {
 		t.Errorf("doctor ends with %d: %+v", code, nodes)

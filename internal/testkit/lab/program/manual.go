@@ -56,3 +56,21 @@ func Shown(
 	}
 	return strings.ReplaceAll(got.Out+got.Err, home, "~")
 }
+
+// DocumentedGrants returns the statements of the block in a page that starts with a comment, as written.
+func DocumentedGrants(tb testing.TB, path, comment string) (statements []string) {
+	tb.Helper()
+	page, err := os.ReadFile(path)
+	Must(tb, err)
+	_, rest, found := strings.Cut(string(page), "```sql\n-- "+comment)
+	if !found {
+		tb.Fatalf("the page has no block for %s", comment)
+	}
+	block, _, _ := strings.Cut(rest, "```")
+	for line := range strings.Lines(block) {
+		if statement, _, ok := strings.Cut(line, ";"); ok {
+			statements = append(statements, statement)
+		}
+	}
+	return statements
+}
