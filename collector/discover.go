@@ -63,7 +63,7 @@ func (a *assembler) startPollers(n *node) {
 
 func (a *assembler) newSlowPoller(n *node, l lane) *slowPoller {
 	return &slowPoller{
-		failures: &a.failures, full: &n.poller.full,
+		failures: &a.failures, delay: &n.poller.delay,
 		lane: l, id: n.id, address: n.address, config: a.c.options.Driver, demand: &a.c.demand, wanted: &n.wanted,
 		wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject, 1), results: a.slow,
 	}

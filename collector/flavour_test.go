@@ -52,8 +52,9 @@ func TestTheMembershipTableIsReadOnEveryFlavour(t *testing.T) {
 		driver, address := simulated(t, flavour)
 		results := make(chan slowResult)
 		p := &slowPoller{
-			lane: slowLane,
-			id:   "db1", address: address, config: driver, demand: new(atomic.Uint32), wanted: new(atomic.Uint32),
+			delay: new(atomic.Int64),
+			lane:  slowLane,
+			id:    "db1", address: address, config: driver, demand: new(atomic.Uint32), wanted: new(atomic.Uint32),
 			wake: make(chan *model.Sample, 1), refresh: make(chan model.Subject), results: results,
 		}
 		p.demand.Store(uint32(model.SubjectMembers))

@@ -15,7 +15,7 @@ import (
 const (
 	// listWait is how long a status waits for its process list. After that, the sample has the previous list.
 	listWait    = 700 * time.Millisecond
-	listTimeout = 30 * time.Second
+	listTimeout = time.Minute
 	// The full process list can wait for a busy disk. The cheap one then stands in for a while.
 	slowListTime, slowListPause = time.Second, time.Minute
 	// pileUpRows is the row limit in a pile-up. Then every waiter counts, and any idle client may be the cause.

@@ -33,8 +33,8 @@ type poller struct {
 	answered atomic.Pointer[time.Time]
 	// leeway is how much longer than usual, in nanoseconds, the status may take before the node counts as silent.
 	leeway atomic.Int64
-	// full is set while the server has no room for another connection.
-	full atomic.Bool
+	// delay is that of the pool, in nanoseconds; 0 unless the server is full.
+	delay atomic.Int64
 
 	pool   *pool.Pool
 	lister lister
@@ -161,22 +161,20 @@ func (p *poller) readStatus(ctx context.Context, s *ask.Session, needed model.Su
 	}
 	sample.OwnQuestions = s.Sent()
 	p.answered.Store(new(sample.At))
-	p.full.Store(p.pool.Full())
-	p.leeway.Store(int64(leewayAfter(sample, p.full.Load(), p.extraTime())))
+	p.delay.Store(int64(p.pool.Delay()))
+	p.leeway.Store(int64(leewayAfter(sample, time.Duration(p.leeway.Load()))))
 	ask.CompleteIdentity(sample)
 	s.Server = sample.Server
 	return sample, nil
 }
 
-func (p *poller) extraTime() time.Duration { return time.Duration(p.leeway.Load()) }
+func (p *poller) extraTime() time.Duration {
+	return time.Duration(max(p.leeway.Load(), p.delay.Load()))
+}
 
-// leewayAfter returns the extra time for the next status. A calm server gets none, so that a hang shows
-// at once. On a full one, the status waits for its turn on a shared connection.
-func leewayAfter(s *model.Sample, full bool, before time.Duration) time.Duration {
+// leewayAfter returns the extra time for the next status. A calm server gets none, so that a hang shows at once.
+func leewayAfter(s *model.Sample, before time.Duration) time.Duration {
 	const most, usual, whileBusy, busy = 10 * time.Second, 50 * time.Millisecond, 3 * time.Second, 32
-	if full {
-		return most
-	}
 	leeway := max(before*3/4, 6*(s.Took-usual)) // a second connection takes that many round trips
 	if s.Status.ThreadsRunning.V >= busy {
 		leeway = max(leeway, whileBusy)

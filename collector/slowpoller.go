@@ -54,7 +54,7 @@ type slowPoller struct {
 	config  func(address string) (*mysql.Config, error)
 	demand  *atomic.Uint32 // the subjects on screen
 	wanted  *atomic.Uint32 // those that the rules ask for
-	full    *atomic.Bool   // see poller
+	delay   *atomic.Int64  // see poller
 	// wake receives every sample, so an unreachable server is left alone; refresh forces subjects to be reread.
 	wake     chan *model.Sample
 	refresh  chan model.Subject
@@ -93,7 +93,7 @@ func (p *slowPoller) run(ctx context.Context) {
 		case sample = <-p.wake:
 		}
 		p.takeRefresh(read)
-		paused := p.optional && p.full.Load()
+		paused := p.optional && p.delay.Load() > 0
 		if paused || time.Since(used) > idleTimeout {
 			s.Close()
 			s = nil
@@ -150,7 +150,7 @@ func (p *slowPoller) repeat(sample *model.Sample, last *model.Reading) {
 func (p *slowPoller) read(
 	ctx context.Context, s **ask.Session, st *ask.Statement, wait *retries, of *model.Sample,
 ) (slow *model.Slow, ok bool) {
-	ctx, cancel := context.WithTimeout(ctx, p.timeout)
+	ctx, cancel := context.WithTimeout(ctx, p.timeout+time.Duration(p.delay.Load()))
 	defer cancel()
 	r := slowResult{id: p.id, subject: st.Subject}
 	r.sample.Slow.CopySubject(st.Subject, &p.kept)

@@ -48,7 +48,10 @@ func findWaits(v *rule.View) []model.Finding {
 	if clients == 0 {
 		return nil
 	}
-	f.Since, f.Timed, f.Blame.Clients = v.At.Add(-main.Longest), true, clients
+	f.Since, f.Timed = v.At.Add(-main.Longest), true
+	if main.Lock != "" || !threads.Works(main.State) { // else they may be the load, and not its victims
+		f.Blame.Clients = clients
+	}
 	f.Title = fmt.Sprintf("%s on %s %s waited %s", phrase.Count(clients, "client"), names(v, f.Nodes),
 		phrase.Agree(clients, "has", "have"), phrase.Span(main.Longest))
 	if len(main.Clients) < clients {

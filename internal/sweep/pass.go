@@ -57,8 +57,10 @@ type pass struct {
 	unfinished bool
 }
 
+func (w *sweeper) kills() bool { return w.job.lasts > 0 || w.job.limit > 0 || !w.sweptOnce }
+
 // pass reads the node, and kills what matches unless it is only to count.
-func (w *sweeper) pass(ctx context.Context, r *actions.Run, kills bool) (pass, error) {
+func (w *sweeper) pass(ctx context.Context, r *actions.Run) (pass, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	l, err := r.Link(ctx, w.node)
@@ -71,7 +73,7 @@ func (w *sweeper) pass(ctx context.Context, r *actions.Run, kills bool) (pass, e
 		return pass{}, l.DropIfBroken(err)
 	}
 	out, victims, due := w.choose(read)
-	if !kills {
+	if !w.kills() {
 		return out, nil
 	}
 	if due.exceeds(w.job.price) {

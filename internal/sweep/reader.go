@@ -13,7 +13,7 @@ import (
 )
 
 // patience bounds one pass over a node, which may be slow, far away and full.
-const patience = 30 * time.Second
+const patience = time.Minute
 
 // thread is a row of the process list. Its Query has only the start of the statement.
 type thread struct {

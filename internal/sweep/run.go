@@ -108,29 +108,31 @@ func (j *job) sweep(ctx context.Context, r *actions.Run, n *model.Node) {
 		if now := r.Runner.Latest().Node(n.ID); now != nil && now.Sample != nil {
 			w.node = now
 		}
-		kills := j.lasts > 0 || j.limit > 0 || !w.sweptOnce
-		// Later passes must leave the reserved connection to others in between.
-		p, err := w.pass(pool.Urgent(ctx, first), r, kills)
+		// A run of minutes must leave the reserved connection to others in between.
+		p, err := w.pass(pool.Urgent(ctx, first || j.lasts == 0), r)
 		j.note(n.ID, p, err)
 		if len(p.sent) > 0 || first {
 			lastKill, first = time.Now(), false
 		}
-		quiet := err == nil && p.ending == 0 && time.Since(lastKill) > judgedOver
+		quiet := err == nil && p.ending == 0 && time.Since(lastKill) >= judgedOver
 		if j.isOver(time.Since(began), quiet, r.Runner.Options.VerifyTimeout) {
 			return
 		}
 		select {
-		case <-time.After(w.pause(kills && err == nil)):
+		case <-time.After(w.pause(err)):
 		case <-r.Stopping():
 			return
 		}
 	}
 }
 
-func (w *sweeper) pause(kills bool) time.Duration {
-	least := closeInterval
-	if kills && !w.job.closes() {
-		least = passInterval
+func (w *sweeper) pause(failed error) time.Duration {
+	least := passInterval
+	switch {
+	case !w.kills():
+		least = judgedOver
+	case failed != nil, w.job.closes():
+		least = closeInterval
 	}
 	return max(least, w.budget.Wait(time.Now()))
 }

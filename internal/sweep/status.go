@@ -20,9 +20,9 @@ type Effect int
 const (
 	Helped Effect = iota + 1
 	TooEarly
-	Ending    // killed threads still roll back
-	StillFull // the node has no connection for other clients
+	Ending // killed threads still roll back
 	CameBack
+	StillFull // the node has no connection for other clients
 	Failed
 	AsksAgain // the price has grown
 )
@@ -139,10 +139,10 @@ func (j *job) effectOn(n *model.Node, h *history) (Effect, string) {
 	}
 	figures += fmt.Sprintf(" on %s, against %d before.", n.Name, h.first.copies)
 	switch {
+	case judge.IsFull(n):
+		return StillFull, "It has not helped enough: all connections are still in use, and " + figures
 	case now > j.bearable(h.first.copies):
 		return CameBack, "It has not helped: " + figures
-	case judge.IsFull(n):
-		return StillFull, "It has not helped enough: all connections of " + n.Name + " are still in use."
 	case ending > 0 && j.lasts == 0:
 		return Ending, phrase.Number(ending, "thread is", "threads are") + " still rolling back on " + n.Name + "."
 	}

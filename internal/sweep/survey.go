@@ -13,7 +13,6 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
@@ -48,7 +47,7 @@ type visit struct {
 // Look reads the nodes of a hint, and completes it to the selector that covers the most threads. The hint's Form may
 // be cut or empty, and its User empty.
 func Look(ctx context.Context, r *actions.Runner, hint Selector) *Survey {
-	ctx, cancel := context.WithTimeout(pool.Urgent(ctx, true), patience)
+	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	var visits []*visit
 	var all safe.Group

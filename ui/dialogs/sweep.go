@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -76,13 +77,14 @@ func (p *sweepProposal) Pending() string {
 }
 
 func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
-	const again = 3 * time.Second
+	const again = 5 * time.Second
 	due := p.survey == nil || (p.refused && s.Now().Sub(p.looked) >= again)
 	if p.looking || !due {
 		return nil
 	}
 	p.looking = true
-	ctx, runner, hint := s.Ctx, s.Opt.Runner, p.hint
+	// While it is refused, an administrator needs the reserved connection more than we do.
+	ctx, runner, hint := pool.Urgent(s.Ctx, p.survey == nil), s.Opt.Runner, p.hint
 	return func() tea.Msg { return surveyReply{p, sweep.Look(ctx, runner, hint)} }
 }
 
@@ -96,6 +98,9 @@ func (r surveyReply) Apply(s *console.Console) bool {
 	p.looking, p.looked = false, s.Now()
 	m, open := s.Mode.(*DialogMode)
 	if !open || m.Proposal != proposal(p) || (p.survey != nil && !p.refused) {
+		return false
+	}
+	if p.survey != nil && len(r.survey.Nodes) == 0 { // the statements stay, although the administrator keeps us out
 		return false
 	}
 	p.survey = r.survey
@@ -171,7 +176,7 @@ func (p *sweepProposal) About(e *console.Env) (lines []string) {
 		lines = append(lines, "and "+phrase.Count(len(others)-othersShown, "more statement"))
 	}
 	if len(p.byHand) > 0 {
-		lines = append(lines, "An administrator can set the limit with:")
+		lines = append(lines, "An administrator can set the limit, on any node:")
 	}
 	for _, sql := range p.byHand {
 		if e.Privacy {

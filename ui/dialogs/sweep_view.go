@@ -37,6 +37,9 @@ func sweepKeys(r *console.Running) (keys []console.Action) {
 	case effect == sweep.CameBack && !keeps && !status.Idle:
 		offer("a", "keep killing it", sweepProposal{choice: keepKilling})
 		offer("l", limit, sweepProposal{limits: true})
+	case effect == sweep.StillFull && !keeps: // a killed statement frees no connection
+		offer("a", limit, sweepProposal{limits: true})
+		offer("x", "keep killing", sweepProposal{choice: keepKilling})
 	case effect == sweep.CameBack, effect == sweep.StillFull:
 		offer("a", limit, sweepProposal{limits: true})
 	default:

@@ -60,14 +60,16 @@ func playOverload(t *testing.T, o overload) {
 	rate := app.innocent("app", ordinary)
 	calm := rate(3 * time.Second)
 	o.begin(app)
+	time.Sleep(5 * time.Second)
+	withoutUs := knock(t, n) // clients that are being refused keep root out too
 	time.Sleep(8 * time.Second)
 	share := rate(2*time.Second) / calm
-	harmed, began := share, time.Now()
+	harmed, rootBefore, began := share, withoutUs(), time.Now()
 	if o.colleague {
 		shopConsole(t, shop, false)
 	}
 	rootGotIn := knock(t, n)
-	p := &person{tb: t, console: shopConsole(t, shop, o.distant), node: n}
+	p := &person{tb: t, console: shopConsole(t, shop, o.distant), node: shop.Node(2)}
 	p.cure(func() bool {
 		share = rate(2*time.Second) / calm
 		newcomer := app.open("app")
@@ -76,12 +78,12 @@ func playOverload(t *testing.T, o overload) {
 	for _, conn := range innocent {
 		run(t, conn, "COMMIT")
 	}
-	in, tries := rootGotIn()
-	if 2*in < tries {
-		t.Errorf("root got in %d of %d times", in, tries)
+	root := rootGotIn()
+	if root == 0 || root < rootBefore/2 {
+		t.Error("root was kept out")
 	}
-	t.Logf("MEASURED %d keys, %.0f s; the bystander from %.0f to %.0f %%; root %d of %d; %q",
-		p.keys, time.Since(began).Seconds(), 100*harmed, 100*share, in, tries, p.did)
+	t.Logf("MEASURED %d keys, %.0f s; the bystander from %.0f to %.0f %%; root's logins from %.0f to %.0f %%; %q",
+		p.keys, time.Since(began).Seconds(), 100*harmed, 100*share, 100*rootBefore, 100*root, p.did)
 }
 
 func (o overload) begin(app *clients) {
@@ -111,13 +113,13 @@ func (o overload) begin(app *clients) {
 	}
 }
 
-// knock logs in as root about every second. The result ends that.
-func knock(t *testing.T, n *cluster.Node) (stop func() (in, tries int)) {
+// knock logs in as root again and again. The result ends that, and returns the share that got in.
+func knock(t *testing.T, n *cluster.Node) (stop func() float64) {
 	ctx, cancel := context.WithCancel(t.Context())
-	var in, tries int
+	var in, tries float64
 	var knocking sync.WaitGroup
 	knocking.Go(func() {
-		for ; ctx.Err() == nil; time.Sleep(rand.N(2 * time.Second)) {
+		for ; ctx.Err() == nil; time.Sleep(rand.N(time.Second)) {
 			tries++
 			if n.DB().PingContext(context.WithoutCancel(ctx)) == nil {
 				in++
@@ -125,10 +127,10 @@ func knock(t *testing.T, n *cluster.Node) (stop func() (in, tries int)) {
 		}
 	})
 	t.Cleanup(knocking.Wait)
-	return func() (int, int) {
+	return func() float64 {
 		cancel()
 		knocking.Wait()
-		return in, tries
+		return in / tries
 	}
 }
 

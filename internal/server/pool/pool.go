@@ -94,6 +94,20 @@ func (p *Pool) Full() bool {
 	return p.full()
 }
 
+// Delay returns how long a statement may have to wait for a connection, even if the server answers well.
+func (p *Pool) Delay() time.Duration {
+	const forATurn, forTheReserved = 10 * time.Second, 45 * time.Second
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	switch {
+	case !p.full():
+		return 0
+	case p.admin && !slices.ContainsFunc(p.slots, func(s *slot) bool { return s.regular }):
+		return forTheReserved
+	}
+	return forATurn
+}
+
 func (p *Pool) full() bool {
 	atLimit := p.limit > 0 && p.others+int64(len(p.slots)) >= p.limit
 	return atLimit || time.Since(p.refused) < refusalLasts
@@ -138,7 +152,7 @@ func (p *Pool) releaseSoon(s *slot) {
 
 // release closes the reserved connection, and leaves it to others for longer than we have had it.
 func (p *Pool) release(s *slot) {
-	const factor, longest = 4, 3 * time.Second
+	const factor, longest = 4, 12 * time.Second
 	s.disconnect()
 	p.restUntil = time.Now().Add(min(factor*time.Since(s.dialled), longest))
 }

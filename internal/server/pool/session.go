@@ -79,7 +79,7 @@ func (p *Pool) noteRefusal() time.Duration {
 	defer p.mutex.Unlock()
 	p.refused = time.Now()
 	if p.admin {
-		return 5 * time.Second
+		return 15 * time.Second
 	}
 	return time.Second
 }
