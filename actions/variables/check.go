@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -46,7 +47,8 @@ func (c *settingCase) every(text string, find func(*model.Node) actions.Check) a
 func (c *settingCase) answering() actions.Check {
 	return c.every(phrase.Agree(len(c.nodes), "the node answers", "all nodes answer"), func(n *model.Node) actions.Check {
 		found := nodes.Answers(nodes.CaseOf(c.Snapshot, n, nil))
-		if found.Verdict == actions.Met {
+		// A full node is sampled seldom, and a higher limit may be its cure. The run reads the value again.
+		if found.Verdict == actions.Met || (c.subject.name == "max_connections" && n.Up() && judge.IsFull(n)) {
 			return actions.Check{Verdict: actions.Met}
 		}
 		return found

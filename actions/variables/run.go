@@ -18,7 +18,7 @@ func (t *settingSubject) query(ctx context.Context, r *actions.Run, n *model.Nod
 		return "", err
 	}
 	server := serverName(n, t.name)
-	ctx, cancel := context.WithTimeout(ctx, actions.StatementTimeout)
+	ctx, cancel := context.WithTimeout(ctx, actions.ApplyTimeout) // on a full node, it waits for a connection
 	defer cancel()
 	all, err := l.Session.Globals(ctx, server)
 	if err = l.DropIfBroken(err); err != nil {

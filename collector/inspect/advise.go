@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -126,6 +127,7 @@ func withoutServerText(err error) error {
 // the explain account is tried next.
 func (i *Inspector) readData(ctx context.Context, n *model.Node, read func(context.Context, *ask.Session) error) error {
 	var failed error
+	ctx = pool.Urgent(ctx, true)
 	err := i.Session(ctx, n.Address, &n.Sample.Server, func(ctx context.Context, s *ask.Session) error {
 		failed = read(ctx, s)
 		return nil

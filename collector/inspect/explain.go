@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/server/dial"
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
@@ -65,7 +66,7 @@ func (i *Inspector) explain(ctx context.Context, address string, server *model.S
 	pastedStart := strings.HasSuffix(p.Query, "…") // text that was copied from a screen has lost its field
 	x := &Explainer{planOptions: o, Out: out, db: p.DB, Text: p.Query, cut: p.Cut || pastedStart}
 	begin := time.Now()
-	err := i.Session(ctx, address, server, func(ctx context.Context, s *ask.Session) error {
+	err := i.Session(pool.Urgent(ctx, true), address, server, func(ctx context.Context, s *ask.Session) error {
 		x.s = s
 		if o.typed {
 			return i.explainText(ctx, x, address, false)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
@@ -42,7 +43,11 @@ func NewInspector(driver func(address string) (*mysql.Config, error)) *Inspector
 
 // Session waits for the node's slot, connects, checks that the expected server answered, and calls use.
 func (i *Inspector) Session(ctx context.Context, address string, server *model.Server, use func(context.Context, *ask.Session) error) error {
-	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	cfg, err := i.Driver(address)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout+pool.Of(cfg).Delay())
 	defer cancel()
 	slot := i.slot(address)
 	select {
@@ -50,10 +55,6 @@ func (i *Inspector) Session(ctx context.Context, address string, server *model.S
 		defer func() { <-slot }()
 	case <-ctx.Done():
 		return errors.New(address + ": the previous request timed out")
-	}
-	cfg, err := i.Driver(address)
-	if err != nil {
-		return err
 	}
 	s, err := ask.Open(ctx, cfg)
 	if err != nil {

@@ -135,3 +135,19 @@ func TestALimitOnARealCluster(t *testing.T) {
 		t.Errorf("%v, %v", left, err)
 	}
 }
+
+func TestTheDefinerOfARealProcedureIsNotLimited(t *testing.T) {
+	c, web := startShop(t)
+	console := actiontest.LabConsole(t, c, "lab", actions.Session{})
+	for user, host := range map[string]string{"anywhere": "%", "here": "localhost"} {
+		account := user + "@'" + host + "'"
+		cluster.Must(t, c.Node(1).Exec(t.Context(), "GRANT ALL ON app.* TO "+account+" IDENTIFIED BY 'x'",
+			"CREATE DEFINER = "+account+" PROCEDURE app."+user+"() SELECT SLEEP(60)"))
+		clients(t, 2, func() { _, _ = web.ExecContext(t.Context(), "CALL app."+user) })
+		seen := console.Thread("the procedure", func(t *threads.Thread) bool { return t.User == user })
+		v := Look(t.Context(), console.Runner, Selector{User: user, Nodes: []string{seen.Node.ID}})
+		if p := v.PlanLimit(console.Latest(), actions.Session{}, 1); p.RefusalCode() != codeDefiner {
+			t.Errorf("%s: refused with %q", account, p.Refusal())
+		}
+	}
+}

@@ -23,6 +23,7 @@ import (
 // Why a limit is refused.
 const (
 	codeOwnAccount = "own-account"
+	codeDefiner    = "only-definer"
 	codeNoAccount  = "account-unknown"
 )
 
@@ -79,6 +80,9 @@ func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
 	ours := func(n *model.Node) bool { return n.Sample.Server.User == v.User }
 	odd := func(a Account) bool { return !quote.IsPlain(v.User + a.Host) }
 	switch {
+	case v.InRoutine:
+		return actions.NewRefusal(codeDefiner, "this account may only be the definer of a routine that runs the statement, "+
+			"and the server does not show who calls it. Keep killing the statement instead")
 	case v.User == "root" || slices.ContainsFunc(v.nodes(s), ours):
 		return actions.NewRefusal(codeOwnAccount, "a limit on this account would lock out the administrator")
 	case len(v.Accounts) == 0:

@@ -86,6 +86,9 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 		p.Effects = append(p.Effects, "one that waits for a row may get error 1213 instead, and lose its transaction; "+
 			"the lock stays, and Locks shows who holds it")
 	}
+	if v.InRoutine {
+		p.Effects = append(p.Effects, "it may run in a routine that this account has defined: all callers are hit")
+	}
 	lacksIDs := func(n *model.Node) bool { return n.Sample.Server.Flavour != model.FlavourMariaDB }
 	if slices.ContainsFunc(v.nodes(s), lacksIDs) {
 		p.Unknowns = append(p.Unknowns, "this server has no query IDs: if a copy ends between the last check and its "+

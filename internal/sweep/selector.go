@@ -21,6 +21,8 @@ type Selector struct {
 	Idle  bool   // connections that are idle and have no transaction
 	User  string
 	Nodes []string // IDs
+	// InRoutine is true once User was seen to be perhaps only the definer of what others call.
+	InRoutine bool
 }
 
 // leastIdle spares the connections that a pool is using.

@@ -137,11 +137,18 @@ func (j *job) effectOn(n *model.Node, h *history) (Effect, string) {
 	if j.Idle {
 		figures = phrase.Number(now, "connection is", "connections are") + " idle"
 	}
-	figures += fmt.Sprintf(" on %s, against %d before.", n.Name, h.first.copies)
+	before := max(h.first.copies, j.copies/len(j.Nodes))
+	figures += " on " + n.Name
+	if before > now {
+		figures += fmt.Sprintf(", against %d before", before)
+	}
+	figures += "."
 	switch {
 	case judge.IsFull(n):
 		return StillFull, "It has not helped enough: all connections are still in use, and " + figures
-	case now > j.bearable(h.first.copies):
+	case now > j.bearable(before) && now <= before/2:
+		return CameBack, "It has helped only in part: " + figures
+	case now > j.bearable(before):
 		return CameBack, "It has not helped: " + figures
 	case ending > 0 && j.lasts == 0:
 		return Ending, phrase.Number(ending, "thread is", "threads are") + " still rolling back on " + n.Name + "."

@@ -41,6 +41,7 @@ type visit struct {
 	reading  *reading
 	cores    int
 	accounts []Account
+	definers []string
 	err      error
 }
 
@@ -80,13 +81,23 @@ func (v *visit) read(ctx context.Context, r *actions.Runner, hint *Selector) err
 		}
 	}
 	v.cores = int(lookup.Cores(v.node))
-	if hint.User == "" {
-		return nil
+	if hint.User != "" {
+		if v.accounts, err = readAccounts(ctx, s, hint.User); ask.Broken(err) { // without them, a limit is refused
+			return err
+		}
 	}
-	if v.accounts, err = readAccounts(ctx, s, hint.User); ask.Broken(err) { // without them, a limit is refused
+	const sql = "SELECT DISTINCT DEFINER FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER'"
+	if err := s.Each(ctx, sql, 1, func(r ask.Row) { v.definers = append(v.definers, r.Text(0, 400)) }); ask.Broken(err) {
 		return err
 	}
 	return nil
+}
+
+// showsDefiner reports whether a row may name the definer of a routine or trigger in place of the client. It then has
+// the host of that account, which is often a pattern.
+func (v *visit) showsDefiner(t *thread) bool {
+	host := model.WithoutPort(t.Host)
+	return strings.ContainsAny(host, "%/") || slices.Contains(v.definers, t.User+"@"+host)
 }
 
 // suggests reports whether a hint may mean a thread.
@@ -121,7 +132,9 @@ func surveyOf(hint Selector, visits []*visit) *Survey {
 	for _, one := range read {
 		before := v.copies
 		for i := range one.reading.threads {
-			v.count(one.reading, &one.reading.threads[i], others)
+			t := &one.reading.threads[i]
+			v.count(one.reading, t, others)
+			v.InRoutine = v.InRoutine || (v.runs(t) && one.showsDefiner(t))
 		}
 		if v.copies > before || hint.User != "" {
 			v.Nodes, v.cores = append(v.Nodes, one.node.ID), min(cmp.Or(v.cores, one.cores), one.cores)

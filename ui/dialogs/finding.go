@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -66,6 +67,8 @@ func Remedy(s *console.Console, f *model.Finding) {
 		s.Notify("galeratop has no action for this")
 	case why != "":
 		s.Notify(RemedyName(s, f) + ": " + why)
+	case f.Action == plugin.Action && len(sweeps(s)) > 0: // the statements that fail are those that we kill
+		s.Mode = &RunMode{Run: sweeps(s)[0], Under: s.Mode}
 	case kills:
 		killThread(s, n, f.Thread, kill.kind)
 	case f.Action == clue.LiftLimit:

@@ -195,17 +195,24 @@ func statementLines(e *console.Env, form string) []string {
 	return []string{formText(e, form, threeLines)}
 }
 
+// formText shortens a statement in the middle: those of an ORM begin alike, and differ at the end.
 func formText(e *console.Env, form string, length int) string {
 	if e.Privacy {
 		form = e.Query(privacy.Form(form))
 	}
-	return model.Printable(sqltext.Brief(form), length)
+	text := []rune(sqltext.Brief(form))
+	if len(text) <= length {
+		return string(text)
+	}
+	return string(text[:length/4]) + " ... " + string(text[len(text)-length*3/4:])
 }
 
-// Run replaces an earlier run for the same threads.
+// Run replaces an earlier run for the same threads, unless it kills only once.
 func (p *sweepProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
 	for _, r := range sweeps(s) {
-		if old, _ := sweep.StatusOf(r.Plan); old.User == p.survey.User && old.Form == p.survey.Form {
+		old, _ := sweep.StatusOf(r.Plan)
+		same := old.User == p.survey.User && old.Form == p.survey.Form
+		if same && (p.limits || sweepTimes[p.choice] > 0) {
 			r.Job.Cancel()
 			r.Seen = true
 		}

@@ -47,7 +47,7 @@ func (p *person) act() (rests bool) {
 	case nextStep.MatchString(screen):
 		p.press(screen, "a")
 	case has("── Running  "):
-		return has("It has helped")
+		return has("It has helped:")
 	case has("── Refused"), has("── Finished"), has("── Actions"): // the last, if the verdict has just changed
 		p.press(screen, "\x1b")
 	case offersAction.MatchString(screen) && !has("galeratop has limited"): // that says to fix the fault first
