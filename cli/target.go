@@ -163,12 +163,15 @@ func startupError(s *model.Snapshot, t *config.Target, wait bool) error {
 	if named := t.Cluster != "" || len(t.Seeds) > 1; wait || named || wayOf(t).Known() {
 		return nil
 	}
-	text := strings.Join(t.Seeds, ", ") + fmt.Sprintf(": no answer within %v", startTimeout)
-	if f := s.Nodes[0].Failure; f != nil {
-		text = f.Text
+	n := s.Nodes[0]
+	if isBusy(n) || n.Failure == nil {
+		return nil
 	}
-	return noAnswer("%s (--wait starts the console anyway)%s", text, nextTry(t, s.Nodes[0]))
+	return noAnswer("%s (--wait starts the console anyway)%s", n.Failure.Text, nextTry(t, n))
 }
+
+// isBusy reports whether a server that has no sample yet is there. Without one, the attempt would have failed by now.
+func isBusy(n *model.Node) bool { return n.Connecting() || judge.IsFull(n) }
 
 // nextTry adds the demo to accessHint for a first start: on a workstation, the default address has no server.
 func nextTry(t *config.Target, n *model.Node) string {
@@ -223,7 +226,7 @@ func isGalera(s *model.Sample) bool {
 // awaitRoom waits for the reserved connection of a full server, which somebody else may have for a moment.
 func awaitRoom(ctx context.Context, c *collector.Collector, s *model.Snapshot) *model.Snapshot {
 	limit := time.After(2 * startTimeout)
-	for s != nil && s.AllUnreachable() && slices.ContainsFunc(s.Nodes, judge.IsFull) {
+	for s != nil && s.AllUnreachable() && slices.ContainsFunc(s.Nodes, isBusy) {
 		select {
 		case s = <-c.Snapshots():
 		case <-limit:

@@ -23,18 +23,9 @@ func findWaits(v *rule.View) []model.Finding {
 	var mainNode *model.Node
 	clients := 0
 	for _, n := range servers(v) {
-		if !n.Up() {
-			continue
-		}
-		stalls := threads.Stalls(n, 0)
+		stalls := stallsOf(v, n)
 		if len(stalls) == 0 {
-			if len(threads.Stalls(n, lookAhead)) > 0 {
-				v.Suspect(model.LevelWarning)
-			}
 			continue
-		}
-		if n.Sample.Slow.Locks == nil && threads.ShowsWaits(n.Sample) { // the holder is about to be read
-			v.Suspect(model.LevelNotice)
 		}
 		f.Nodes = append(f.Nodes, n.ID)
 		for _, s := range stalls {
@@ -70,6 +61,24 @@ func findWaits(v *rule.View) []model.Finding {
 		explainLogins(mainNode, &f)
 	}
 	return []model.Finding{f}
+}
+
+// stallsOf also has a one-shot check wait for a stall that is about to count, or whose holder is about to be read.
+func stallsOf(v *rule.View, n *model.Node) []threads.Stall {
+	if !n.Up() {
+		return nil
+	}
+	stalls := threads.Stalls(n, 0)
+	if len(stalls) == 0 {
+		if len(threads.Stalls(n, lookAhead)) > 0 {
+			v.Suspect(model.LevelWarning)
+		}
+		return nil
+	}
+	if n.Sample.Slow.Locks == nil && threads.ShowsWaits(n.Sample) {
+		v.Suspect(model.LevelNotice)
+	}
+	return stalls
 }
 
 func waitAdvice(n *model.Node, main *threads.Stall) []step.Step {
