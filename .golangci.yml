@@ -74,6 +74,7 @@ linters:
           files: ["**/internal/lists/*.go", "**/internal/lookup/*.go", "!$test"]
           allow:
             - github.com/galeratop/galeratop/model
+            - github.com/galeratop/galeratop/phrase
           deny:
             - { pkg: github.com/galeratop/galeratop, desc: the lowest layers import it }
             - { pkg: os, desc: it does no I/O }

@@ -117,7 +117,7 @@ const watchFor = 10 * time.Second
 func (a *app) bundleFromCluster(ctx context.Context, t *config.Target, o *bundleOptions, s *bundle.Source) (end func(), err error) {
 	now := time.Now()
 	from := o.since.In(time.Local, now)
-	col := a.watcher(t, hostsOf(t))
+	col := a.session(t, hostsOf(t), readsAll).Collector
 	col.Demand(model.SubjectVariables | model.SubjectSettings | model.SubjectProcesses | model.SubjectTransactions | model.SubjectLocks | model.SubjectReplication)
 	first, stop, err := start(ctx, col, t, true)
 	if err != nil {

@@ -71,12 +71,17 @@ func verdictOf(s *model.Snapshot, t *config.Target) verdict {
 	return v
 }
 
-// withCaveat adds to an OK what it could not see.
+// withCaveat adds to an OK what it could not see, in a few words. The details have the rest.
 func (v verdict) withCaveat(s *model.Snapshot) string {
-	if caveats := diagnosis.Caveats(s); v.code == exitOK && caveats != nil {
-		return v.text + "; " + caveats[0]
+	const longest = 70
+	caveats := diagnosis.Caveats(s)
+	if v.code != exitOK || caveats == nil {
+		return v.text
 	}
-	return v.text
+	for len(caveats) > 1 && len(caveats[0]) > longest {
+		caveats = caveats[1:]
+	}
+	return v.text + "; " + caveats[0]
 }
 
 var checkFormats = map[string]func(*app, verdict, *model.Snapshot) error{
@@ -188,7 +193,7 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string, detai
 	if err := checkFormats[format](a, v, s); err != nil || !details {
 		return v, err
 	}
-	return v, writeDetails(a.out, format, "", s.Findings)
+	return v, writeDetails(a.out, format, "", s)
 }
 
 // settledSnapshot polls a cluster until its findings are confirmed.

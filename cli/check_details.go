@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/terminal/wrap"
 	"github.com/galeratop/galeratop/model"
 )
@@ -12,8 +13,8 @@ import (
 // detailsWidth lets a chat show the text without breaking its lines again.
 const detailsWidth = 100
 
-// writeDetails writes findings with their evidence and advice, each title after the prefix. JSON has them already.
-func writeDetails(out io.Writer, format, prefix string, findings []model.Finding) error {
+// writeDetails writes the gaps, and the findings with evidence and advice, each after the prefix. JSON has them.
+func writeDetails(out io.Writer, format, prefix string, s *model.Snapshot) error {
 	if format == "json" {
 		return nil
 	}
@@ -21,8 +22,11 @@ func writeDetails(out io.Writer, format, prefix string, findings []model.Finding
 	line := func(label, text string) {
 		b.WriteString(wrap.Hanging(label, model.Printable(text, 2000), detailsWidth))
 	}
-	for i := range findings {
-		f := &findings[i]
+	for _, gap := range lookup.GapsByReason(s) {
+		line(prefix+"not seen: ", gap.What+" ("+gap.Why+")")
+	}
+	for i := range s.Findings {
+		f := &s.Findings[i]
 		if f.Silenced() {
 			continue
 		}

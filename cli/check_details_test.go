@@ -34,10 +34,11 @@ func TestDetailsFollowAnUnchangedVerdict(t *testing.T) {
 func TestDetailsBreakNoFormat(t *testing.T) {
 	findings := []model.Finding{{Rule: "silent", Title: "a|b\x1b[2J", Evidence: []model.Evidence{{Variable: "c", Value: "d|e"}}}}
 	var nagios, json strings.Builder
-	if err := writeDetails(&nagios, "nagios", "", findings); err != nil || strings.ContainsAny(nagios.String(), "|\x1b") {
+	s := &model.Snapshot{Findings: findings}
+	if err := writeDetails(&nagios, "nagios", "", s); err != nil || strings.ContainsAny(nagios.String(), "|\x1b") {
 		t.Errorf("%v, %q", err, &nagios)
 	}
-	if err := writeDetails(&json, "json", "", findings); err != nil || json.Len() > 0 {
+	if err := writeDetails(&json, "json", "", s); err != nil || json.Len() > 0 {
 		t.Errorf("%v, %q", err, &json)
 	}
 }

@@ -123,7 +123,7 @@ func (a *app) judgeDDL(ctx context.Context, o *ddlOptions) (*impact.Report, erro
 	if err != nil {
 		return nil, err
 	}
-	col := a.collectorOf(t, hostsOf(t))
+	col := a.session(t, hostsOf(t), readsLogs).Collector
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err

@@ -116,7 +116,7 @@ func (a *app) printInstaller(ctx context.Context, f config.Flags, name string) e
 // discover finds the nodes as the console does. It returns nil if there is no snapshot in time.
 func (a *app) discover(ctx context.Context, t *config.Target) *model.Snapshot {
 	t.Refresh = 500 * time.Millisecond
-	col := a.collectorOf(t, hostsOf(t))
+	col := a.session(t, hostsOf(t), readsAll).Collector
 	ctx, cancel := context.WithCancel(ctx)
 	var running safe.Workers
 	running.Go(func() { col.Run(ctx) })

@@ -88,7 +88,7 @@ func (a *app) advise(ctx context.Context, f config.Flags, q advice.Question, val
 		return nil, err
 	}
 	t.Refresh = 200 * time.Millisecond // discovery takes a few ticks
-	col := a.watcher(t, hostsOf(t))
+	col := a.session(t, hostsOf(t), readsAll).Collector
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err

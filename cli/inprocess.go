@@ -16,7 +16,7 @@ func init() {
 	inprocess.New = inProcess
 	inprocess.HostsOf = hostsOf
 	inprocess.CollectorOf = func(t *config.Target, h actions.Hosts) *collector.Collector {
-		return new(app).collectorOf(t, h)
+		return new(app).session(t, h, readsLogs).Collector
 	}
 	inprocess.Start = start
 	inprocess.MemberPoller = func(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {

@@ -201,7 +201,7 @@ func (a *app) overSSH(ctx context.Context, o *gather.Options, t *config.Target) 
 func (a *app) memberPoller(t *config.Target) func(context.Context, []string) (*model.Snapshot, string) {
 	return func(ctx context.Context, seeds []string) (*model.Snapshot, string) {
 		t.Seeds, t.Refresh = seeds, 500*time.Millisecond
-		col := a.collectorOf(t, hostsOf(t))
+		col := a.session(t, hostsOf(t), readsLogs).Collector
 		col.Demand(model.SubjectVariables | model.SubjectMembers)
 		s, stop, err := start(ctx, col, t, true)
 		if err != nil {

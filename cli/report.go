@@ -127,7 +127,7 @@ func (a *app) runReport(ctx context.Context, f config.Flags, o reportOptions, sc
 func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOptions, schemas []string) (*report.Report, error) {
 	t.Refresh = 500 * time.Millisecond
 	hosts := hostsOf(t)
-	col := a.watcher(t, hosts)
+	col := a.session(t, hosts, readsAll).Collector
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, err

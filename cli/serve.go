@@ -72,7 +72,7 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	}
 	o.Log, o.Memory.Path, o.Apart = a.out, a.writerFile(t), a.state().partings
 	t.Refresh = min(t.Refresh, slowestServeRefresh)
-	col := a.collectorOf(t, hostsOf(t))
+	col := a.session(t, hostsOf(t), readsAll).Collector
 	col.Demand(model.SubjectLiveVariables)
 	// Unlike other commands, it goes on whatever the servers say: a refused password may be put right on their side.
 	done := make(chan struct{})

@@ -13,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/backup/source"
 	"github.com/galeratop/galeratop/internal/around/balancer"
-	"github.com/galeratop/galeratop/internal/clue/look"
+	"github.com/galeratop/galeratop/internal/source/checks"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -36,9 +36,9 @@ type session struct {
 type hostReads int
 
 const (
-	readsLogs      hostReads = iota // error logs, managers and certificates, now and then
-	readsResources                  // it also stays logged in
-	readsAll                        // it also follows up on symptoms
+	readsLogs      hostReads = iota // for a command that only needs the members: error logs, managers and certificates
+	readsResources                  // for a procedure that needs the links too
+	readsAll                        // for every command that gives a verdict
 )
 
 func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Options, reads hostReads) *session {
@@ -55,7 +55,8 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 		o.FollowLog = hosts.LogNews
 	}
 	if reads == readsAll {
-		o.FollowUps = &look.Looker{Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path}
+		site := &checks.Site{Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path}
+		o.Sources = site.Sources()
 	}
 	balancers := func() []balancer.Client { return balancersOf(t) }
 	return &session{
@@ -67,16 +68,6 @@ func (a *app) session(t *config.Target, hosts actions.Hosts, reads hostReads) *s
 	o := a.collectorOptions(t, hosts)
 	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
 	return a.newSession(t, hosts, o, reads)
-}
-
-// collectorOf is for a command that changes nothing.
-func (a *app) collectorOf(t *config.Target, hosts actions.Hosts) *collector.Collector {
-	return a.newSession(t, hosts, a.collectorOptions(t, hosts), readsLogs).Collector
-}
-
-// watcher is collectorOf for commands that show or judge the load.
-func (a *app) watcher(t *config.Target, hosts actions.Hosts) *collector.Collector {
-	return a.session(t, hosts, readsAll).Collector
 }
 
 func (a *app) collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {

@@ -112,7 +112,7 @@ func verifyCode(r *verify.Result) int {
 // compare runs the comparison alongside a collector. It also returns the latest snapshot.
 func (a *app) compare(ctx context.Context, t *config.Target, o verifyOptions) (*verify.Result, *model.Snapshot, error) {
 	hosts := hostsOf(t)
-	col := a.collectorOf(t, hosts)
+	col := a.session(t, hosts, readsLogs).Collector
 	s, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return nil, nil, err

@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -40,7 +42,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 	if err != nil {
 		return err
 	}
-	col := a.watcher(t, hostsOf(t))
+	col := a.session(t, hostsOf(t), readsAll).Collector
 	_, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return err
@@ -61,7 +63,10 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 			s = shown(diagnosis.Acknowledged(s, acks.Of(s)))
 			v := verdictOf(s, t)
 			if w.changed(s, v) {
-				change := &verdictChange{s.At, v.cluster, statusNames[v.code], v.withCaveat(s), v.about.Rule, v.about.About}
+				change := &verdictChange{s.At, v.cluster, statusNames[v.code], v.text, v.about.Rule, v.about.About}
+				if w.gaps != "" { // in full, since there are no details
+					change.Text += "; " + diagnosis.Caveats(s)[0]
+				}
 				if err := write(a, change); err != nil {
 					return err
 				}
@@ -76,14 +81,20 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 // debouncer suppresses verdicts that come and go within seconds.
 type debouncer struct {
 	printed *verdict
+	gaps    string              // what that verdict has not seen, if it is OK
 	pending *collector.Settling // confirms a different verdict; nil while the printed one holds
 	since   time.Time
 }
 
 // changed reports whether v differs from the last printed verdict and is as well confirmed as that of a single check.
-// Changes to its text alone are ignored.
+// Changes to its text alone are ignored, but not those to what an OK has not seen.
 func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
-	if w.printed != nil && w.printed.code == v.code && w.printed.about == v.about {
+	gaps := ""
+	if v.code == exitOK && diagnosis.Caveats(s) != nil {
+		gaps = strings.Join(lookup.Gaps(s), ", ")
+	}
+	same := w.printed != nil && w.printed.code == v.code && w.printed.about == v.about
+	if same && w.gaps == gaps {
 		w.pending = nil
 		return false
 	}
@@ -93,6 +104,6 @@ func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
 	if !w.pending.Done(s) && s.At.Sub(w.since) < collector.SettleLimit {
 		return false
 	}
-	w.printed, w.pending = &v, nil
+	w.printed, w.gaps, w.pending = &v, gaps, nil
 	return true
 }

@@ -26,8 +26,9 @@ func TestALogIsReadForAbortsOnlyWhileItGetsThem(t *testing.T) {
 			for second := range int64(100) {
 				sample := &model.Sample{Slow: model.Slow{Variables: &model.Variables{Values: map[string]string{"wsrep_log_conflicts": c.setting}}}}
 				sample.Status.BFAborts = model.N(7 + second*c.growth)
-				a.fillAborts(&model.Snapshot{At: time.Now(), Nodes: []*model.Node{{ID: "db1", Link: model.LinkUp, Sample: sample}}})
-				a.startErrands()
+				n := &model.Node{ID: "db1", Link: model.LinkUp, Sample: sample}
+				a.sources.Fill(&model.Snapshot{At: time.Now(), Nodes: []*model.Node{n}})
+				a.sources.Start()
 				if synctest.Wait(); len(a.callbacks) > 0 {
 					(<-a.callbacks)()
 				}

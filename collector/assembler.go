@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -39,10 +40,7 @@ type assembler struct {
 	nodes         nodes
 	known         map[string]*node // room for the index that discover makes
 	diagnosis     *diagnosis.Diagnosis
-	dataSize      dataSize
-	backups       backups
-	journal       journalReader
-	limits        ownLimits
+	sources       *source.Scheduler
 	interval      time.Duration
 	tick          uint64
 	settling      *time.Timer
@@ -52,7 +50,6 @@ type assembler struct {
 	followed      time.Time // when followLeads last ran
 	hosts         map[string]lookup
 	callbacks     chan func() // results of background work, to run on this goroutine
-	errands       []func()    // that start once the snapshot is complete
 	garbds        []string    // group addresses of arbitrators
 	ignored       []string    // addresses of servers that do not belong here
 	pendingProbes int         // first-time probes of arbitrators and hosts in flight
@@ -73,15 +70,9 @@ type assembler struct {
 	balancers []*balancerWatch
 	failures  readFailures
 
-	pods model.Pods
-	logs logReader
-	ssts map[string]*sstState // by joiner
-
-	certificates map[string]*certificateState // by node
-	hostWatches  map[string]*hostWatch        // by node
-	abortWatches map[string]*abortWatch       // by node
-	managers     map[string]*managerState     // by node
-	followUps    map[string]*followUp         // by node
+	pods  model.Pods
+	logs  logReader
+	usage hostWatches
 }
 
 func newAssembler(ctx context.Context, c *Collector) *assembler {
@@ -92,11 +83,6 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		slow:         make(chan slowResult, 16),
 		known:        make(map[string]*node),
 		hosts:        make(map[string]lookup),
-		certificates: make(map[string]*certificateState),
-		hostWatches:  make(map[string]*hostWatch),
-		abortWatches: make(map[string]*abortWatch),
-		managers:     make(map[string]*managerState),
-		followUps:    make(map[string]*followUp),
 		callbacks:    make(chan func(), 16),
 		rosterWorker: newRosterWorker(c.options.Roster),
 		rosterLoaded: c.options.Roster.Path == "",
@@ -114,7 +100,8 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		return cancel
 	}
 	a.logs = logReader{read: c.options.Log, nodes: map[string]*logState{}}
-	a.ssts = map[string]*sstState{}
+	a.usage = hostWatches{open: c.options.Resources, spawn: a.spawn, failures: &a.failures, nodes: map[string]*hostWatch{}}
+	a.sources = source.NewScheduler(a.allSources(), a.background)
 	if a.interval <= 0 {
 		a.interval = time.Second
 	}
@@ -299,7 +286,7 @@ func (a *assembler) handleSlowResult(r slowResult) {
 			news = news || r.subject&model.SubjectVariables != 0 && a.leadsDue(n, time.Now())
 			switch r.subject {
 			case model.SubjectVariables:
-				a.watchHost(n.view(time.Now())) // without waiting for the next tick
+				a.usage.watch(n.view(time.Now())) // without waiting for the next tick
 			case model.SubjectMembers:
 				a.discoverFormer(n)
 			case model.SubjectReplication:

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/internal/server/pool"
+	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -63,7 +64,11 @@ type Options struct {
 	Resources func(ctx context.Context, n *model.Node) (HostReader, error)
 	// FollowLog finds a node's error log, for the statements of its conflicts; nil without host access, or if nobody looks at them.
 	FollowLog func(ctx context.Context, n *model.Node) (LogNews, error)
-	// FollowUps are the checks that follow symptoms, and those on a slow timer. It may be nil.
+	// Sources are read beside those that the other options stand for.
+	Sources []source.Source
+	// FollowUps could be set only by galeratop itself.
+	//
+	// Deprecated: it has no effect. Those checks are among the Sources.
 	FollowUps looker
 	// Manager returns who manages a node's server, or nil. If it is not set, only the servers' settings tell.
 	Manager func(ctx context.Context, n *model.Node) *model.Manager
@@ -162,7 +167,7 @@ func (c *Collector) Await(ctx context.Context) *model.Snapshot {
 // Run collects until the context ends. When it returns, every connection is
 // closed and every goroutine has ended, except one that a state file holds up.
 func (c *Collector) Run(ctx context.Context) {
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(access.ForMonitoring(ctx))
 	a := newAssembler(ctx, c)
 	safe.Go(func() { a.rosterWorker.run(ctx) })
 	a.run(ctx)

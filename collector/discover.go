@@ -244,29 +244,22 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 		n.Listed = isListed(n, s.Nodes)
 	}
 	s.Cluster = cmp.Or(s.Cluster, s.Home, a.nodes.clusterInFiles())
-	a.fillHosts(s)
+	a.usage.fill(s)
 	a.logs.fillUnreached(s)
 	galera.Complete(s)
-	a.fillSSTs(s)
-	a.fillCertificates(s)
-	a.fillManagers(s)
 	a.fillBalancers(s)
-	a.fillDataSize(s)
-	a.fillBackups(s)
-	a.fillIndexChange(s)
+	a.sources.Fill(s)
 	a.fillPartings(s)
-	a.fillAborts(s)
-	a.fillFound(s)
 	a.diagnosis.Next(s)
-	s.NotSeen = append(a.failures.unseen(now), s.NotSeen...)
-	a.followSymptoms(s)
-	a.paceHosts(s)
+	a.usage.pace(s, model.Subject(a.c.demand.Load()))
 	for _, n := range a.nodes {
 		n.wanted.Store(uint32(s.Wanted[n.id]))
 	}
-	a.updateLogs(s)
+	a.logs.update(s)
+	a.sources.Finish(s)
+	s.NotSeen = append(a.failures.unseen(now), s.NotSeen...)
 	a.c.options.Apart.Observe(s)
-	a.startErrands()
+	a.sources.Start()
 	return s
 }
 

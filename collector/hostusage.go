@@ -2,12 +2,14 @@ package collector
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -35,6 +37,27 @@ const (
 // hostRetries are far apart: failed logins fill logs, and get an address banned.
 var hostRetries = backoff.Range{First: 5 * time.Second, Last: 10 * time.Minute}
 
+// hostUsageSource has no Read: a host is read through a login that stays open, at a pace that no tick sets.
+var hostUsageSource = &source.Of[struct{}]{
+	ID: "host-usage", What: "the load of the host", Applies: source.Answers,
+	State: func(j source.Job) error {
+		switch usage := j.Node.Host; {
+		case usage == nil:
+			return source.ErrPending
+		case usage.Error != "":
+			return errors.New(usage.Error)
+		}
+		return nil
+	},
+}
+
+type hostWatches struct {
+	open     func(context.Context, *model.Node) (HostReader, error) // nil without host access
+	spawn    spawner
+	failures *readFailures
+	nodes    map[string]*hostWatch
+}
+
 // hostWatch reads one host on a goroutine of its own, so that a host that hangs delays nothing.
 type hostWatch struct {
 	address string
@@ -48,17 +71,17 @@ type hostWatch struct {
 	latest atomic.Pointer[model.HostUsage]
 }
 
-// watchHost starts to read a node's host once its server has answered and named its data directory, or hangs.
+// watch starts to read a node's host once its server has answered and named its data directory, or hangs.
 // It passes on what is known.
-func (a *assembler) watchHost(n *model.Node) *hostWatch {
-	w := a.hostWatches[n.ID]
+func (h *hostWatches) watch(n *model.Node) *hostWatch {
+	w := h.nodes[n.ID]
 	if w != nil && w.address != n.Address {
 		w.stop()
-		delete(a.hostWatches, n.ID)
+		delete(h.nodes, n.ID)
 		w = nil
 	}
 	introduced := n.Up() && n.Sample.Slow.Variables != nil
-	if a.c.options.Resources == nil || (w == nil && !introduced && !n.Hangs()) {
+	if h.open == nil || (w == nil && !introduced && !n.Hangs()) {
 		return nil
 	}
 	known := *n // the snapshot is still being written
@@ -71,8 +94,8 @@ func (a *assembler) watchHost(n *model.Node) *hostWatch {
 	w = &hostWatch{address: n.Address, began: time.Now(), wake: make(chan struct{}, 1)}
 	w.node.Store(&known)
 	w.pace.Store(int64(quickHostPace))
-	w.stop = a.spawn(func(ctx context.Context) {
-		for a.failures.try("the hosts' resources", func() { w.run(ctx, a.c.options.Resources) }) != nil {
+	w.stop = h.spawn(func(ctx context.Context) {
+		for h.failures.try("the hosts' resources", func() { w.run(ctx, h.open) }) != nil {
 			w.latest.Store(nil)
 			select {
 			case <-time.After(retryAfterPanic):
@@ -81,19 +104,19 @@ func (a *assembler) watchHost(n *model.Node) *hostWatch {
 			}
 		}
 	})
-	a.hostWatches[n.ID] = w
+	h.nodes[n.ID] = w
 	return w
 }
 
-// fillHosts adds what the hosts last reported to a snapshot.
-func (a *assembler) fillHosts(s *model.Snapshot) {
+// fill adds what the hosts last reported to a snapshot.
+func (h *hostWatches) fill(s *model.Snapshot) {
 	for _, n := range s.Nodes {
-		if w := a.watchHost(n); w != nil {
+		if w := h.watch(n); w != nil {
 			n.Host = w.current(s.At)
 			s.LinksPending = s.LinksPending || (n.Host == nil && n.Up())
 		}
 	}
-	maps.DeleteFunc(a.hostWatches, func(id string, w *hostWatch) bool {
+	maps.DeleteFunc(h.nodes, func(id string, w *hostWatch) bool {
 		gone := s.Node(id) == nil
 		if gone {
 			w.stop()
@@ -102,13 +125,13 @@ func (a *assembler) fillHosts(s *model.Snapshot) {
 	})
 }
 
-// paceHosts follows the screen and the diagnosis, and has one-shot commands wait for the first rates.
-func (a *assembler) paceHosts(s *model.Snapshot) {
+// pace follows the screen and the diagnosis, and has one-shot commands wait for the first rates.
+func (h *hostWatches) pace(s *model.Snapshot, onScreen model.Subject) {
 	calm := max(calmHostPace, time.Duration(len(s.Nodes))*hostPacePerNode, s.Interval)
 	linksInDoubt := s.LinksPending || slices.ContainsFunc(s.PeerLinks, func(l model.PeerLink) bool { return l.Bad() })
-	for id, w := range a.hostWatches {
+	for id, w := range h.nodes {
 		pace, age := calm, s.At.Sub(w.began)
-		watched := (model.Subject(a.c.demand.Load())|s.Wanted[id])&(model.SubjectUsage|model.SubjectOSThreads) != 0
+		watched := (onScreen|s.Wanted[id])&(model.SubjectUsage|model.SubjectOSThreads) != 0
 		watched = watched || linksInDoubt
 		if age < hostWarmUp || watched || threads.StandsStill(s.Node(id)) {
 			pace = max(quickHostPace, s.Interval)

@@ -63,8 +63,8 @@ func (b *hostBench) pass(seconds int) (s *model.Snapshot, reads int64) {
 	for range seconds {
 		n := &model.Node{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{Slow: model.Slow{Variables: &model.Variables{}}}}
 		s = &model.Snapshot{At: time.Now(), Interval: time.Second, Nodes: []*model.Node{n}, Wanted: map[string]model.Subject{n.ID: b.wanted}}
-		b.fillHosts(s)
-		b.paceHosts(s)
+		b.usage.fill(s)
+		b.usage.pace(s, model.Subject(b.c.demand.Load()))
 		time.Sleep(time.Second)
 		synctest.Wait()
 	}

@@ -26,7 +26,8 @@ type hostIdentity struct {
 	told       *member.Identity // by its host; nil until then
 	remembered string           // its own address, by the roster
 	listed     bool             // the option files of a host name it
-	errand
+	busy       bool
+	began      time.Time // when its host was last asked
 }
 
 // identify asks the host of a node that does not answer, once in each outage.
@@ -42,22 +43,25 @@ func (a *assembler) identify(n *node, now time.Time) {
 	view, home := n.view(now), a.homeOf(n)
 	// One of several seeds is the node's own by the person's word, even on another network.
 	mayFloat := n.seed && !n.expected && len(a.c.options.Seeds) == 1
-	defer a.startErrands() // it reads no snapshot
-	a.send("the identity of hosts", &id.errand, now, locateTimeout, func(ctx context.Context) func() {
-		told, address := locate(ctx, ask, *view, home, mayFloat && !isLocal(view.Address))
-		return func() {
-			if first {
-				a.pendingProbes--
-			}
-			if slices.Contains(a.nodes, n) && n.link != model.LinkUp {
-				a.takeIdentity(n, told, address)
-				a.probeArbitrators(time.Now())
-			}
-			if !slices.ContainsFunc(a.nodes, func(o *node) bool { return o.identity.busy && o.configured() }) {
-				a.addListed()
-			}
-			a.markSettled()
+	var told *member.Identity
+	var address string
+	read := func(ctx context.Context) {
+		told, address = locate(ctx, ask, *view, home, mayFloat && !isLocal(view.Address))
+	}
+	id.busy, id.began = true, now
+	a.background("the identity of hosts", locateTimeout, read, func(bug error) {
+		id.busy = false
+		if first {
+			a.pendingProbes--
 		}
+		if absent := slices.Contains(a.nodes, n) && n.link != model.LinkUp; absent && bug == nil {
+			a.takeIdentity(n, told, address)
+			a.probeArbitrators(time.Now())
+		}
+		if !slices.ContainsFunc(a.nodes, func(o *node) bool { return o.identity.busy && o.configured() }) {
+			a.addListed()
+		}
+		a.markSettled()
 	})
 }
 

@@ -82,7 +82,7 @@ func TestASlowHostDoesNotMakeAServerOfARememberedArbitrator(t *testing.T) {
 	a, asked := idleAssembler(t), time.Now()
 	a.own.Arbitrators = []string{"db3:4567"}
 	n := a.add("db3:3306")
-	n.lead, n.group, n.identity = true, "db3:4567", hostIdentity{errand: errand{busy: true, began: asked}}
+	n.lead, n.group, n.identity = true, "db3:4567", hostIdentity{busy: true, began: asked}
 	n.recordFailure(&model.Failure{Kind: model.FailRefused})
 	for _, waited := range []time.Duration{0, arbitratorPatience} {
 		if a.probeArbitrators(asked.Add(waited)); slices.Contains(a.nodes, n) != (waited == 0) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -20,11 +21,13 @@ type logReader struct {
 }
 
 type logState struct {
-	membership string // the node's last membershipKey
-	errand            // its due is zero if no read is scheduled
-	traced     bool   // the last read showed the node's views
-	unreadable bool   // the last read failed, so nothing waits for the next
-	routine    bool   // the next or present read only refreshes, so nothing waits for it
+	membership string    // the node's last source.MembershipKey
+	due        time.Time // zero if no read is scheduled
+	began      time.Time // of the last read
+	busy       bool
+	traced     bool // the last read showed the node's views
+	unreadable bool // the last read failed, so nothing waits for the next
+	routine    bool // the next or present read only refreshes, so nothing waits for it
 
 	took time.Duration // the last read
 
@@ -52,22 +55,9 @@ const (
 	maxLogWait = 12 * time.Second
 )
 
-// membershipKey changes whenever a node's log is worth rereading.
-func membershipKey(n *model.Node) string {
-	s := n.Status()
-	switch {
-	case !n.Up() && n.Pod != nil && n.Pod.LastEnd != nil: // each end of a container leaves last words
-		return "silent since " + n.Pod.LastEnd.At.String()
-	case !n.Up():
-		return "silent"
-	}
-	return s.GcommUUID + " " + s.ClusterStatus + " " + s.IncomingAddrs
-}
-
-// updateLogs starts the reads that are due. Logs may change the verdict and the advice, so the snapshot is marked
+// update schedules the reads. Logs may change the verdict and the advice, so the snapshot is marked
 // incomplete for up to maxLogWait.
-func (a *assembler) updateLogs(s *model.Snapshot) {
-	r := &a.logs
+func (r *logReader) update(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		if l := r.nodes[n.ID]; l == nil || !l.traced {
 			s.Untraced = append(s.Untraced, n.ID)
@@ -80,7 +70,7 @@ func (a *assembler) updateLogs(s *model.Snapshot) {
 	waiting := false
 	for _, n := range s.Nodes {
 		r.refresh(s, n)
-		waiting = a.readLogIfDue(s.At, n) || waiting
+		waiting = r.schedule(s.At, n) || waiting
 	}
 	switch {
 	case !waiting:
@@ -91,29 +81,44 @@ func (a *assembler) updateLogs(s *model.Snapshot) {
 	s.Looking = s.Looking || waiting && s.At.Sub(r.since) < maxLogWait
 }
 
-// readLogIfDue reports whether a read is pending that is worth waiting for.
-func (a *assembler) readLogIfDue(now time.Time, n *model.Node) (waiting bool) {
-	r := &a.logs
+// schedule reports whether a read is pending that is worth waiting for.
+func (r *logReader) schedule(now time.Time, n *model.Node) (waiting bool) {
 	l := r.nodes[n.ID]
 	switch {
 	case l == nil && (n.Link == model.LinkConnecting || n.Up() && n.Sample.Slow.Variables == nil):
 		return true // the variables say where the log is
 	case l == nil:
-		l = &logState{errand: errand{due: now}}
+		l = &logState{due: now}
 		r.nodes[n.ID] = l
-	case l.membership != membershipKey(n) && (l.due.IsZero() || l.unreadable || l.routine):
+	case l.membership != source.MembershipKey(n) && (l.due.IsZero() || l.unreadable || l.routine):
 		l.due, l.unreadable, l.routine = now.Add(l.settling(n)), false, false
 	}
-	l.membership = membershipKey(n)
-	waiting = !l.unreadable && !l.routine && (l.busy || !l.due.IsZero())
-	if !l.due.IsZero() && l.isDue(now) {
-		l.due = time.Time{}
-		a.send("error logs", &l.errand, now, logTimeoutOf(n), func(ctx context.Context) func() {
-			got := r.fetch(ctx, n)
-			return func() { a.handleLog(got) }
-		})
+	l.membership = source.MembershipKey(n)
+	return !l.unreadable && !l.routine && (l.busy || !l.due.IsZero())
+}
+
+// source reads the logs when update has scheduled that, which is after the diagnosis.
+func (r *logReader) source(take func(logResult)) source.Source {
+	return &source.Of[*logResult]{
+		ID: "error-log", What: "the error log", Timeout: absentTimeout,
+		Symptom: func(j source.Job) bool { return r.nodes[j.Node.ID] != nil },
+		Due: func(j source.Job, _ **logResult) bool {
+			l := r.nodes[j.Node.ID]
+			if l.due.IsZero() || j.At.Before(l.due) {
+				return false
+			}
+			l.due, l.began, l.busy = time.Time{}, j.At, true
+			return true
+		},
+		Read: func(ctx context.Context, j source.Job, got **logResult) error {
+			*got = &logResult{id: j.Node.ID, absent: j.Node.Absent()}
+			return r.fetch(ctx, j.Node, *got)
+		},
+		Took: func(_ source.Job, got *logResult) {
+			take(*got)
+			got.log = nil // it may be large
+		},
 	}
-	return waiting
 }
 
 // settling returns how long a node's server may still be logging a change. A start that has ended is logged.
@@ -131,8 +136,9 @@ func logTimeoutOf(n *model.Node) time.Duration {
 	return logTimeout
 }
 
-func (r *logReader) fetch(ctx context.Context, n *model.Node) logResult {
-	got := logResult{id: n.ID, absent: n.Absent()}
+func (r *logReader) fetch(ctx context.Context, n *model.Node, got *logResult) error {
+	ctx, cancel := context.WithTimeout(ctx, logTimeoutOf(n))
+	defer cancel()
 	l, err := r.read(ctx, n)
 	if l != nil {
 		got.host, l.Host = l.Host, nil
@@ -144,12 +150,12 @@ func (r *logReader) fetch(ctx context.Context, n *model.Node) logResult {
 			l.SetPosition(n.Status().ClusterStateUUID, at.V)
 		}
 	}
-	return got
+	return err
 }
 
 func (a *assembler) handleLog(r logResult) {
 	l := a.logs.nodes[r.id]
-	l.traced = r.log.Traced()
+	l.busy, l.traced = false, r.log.Traced()
 	l.took = time.Since(l.began)
 	l.takeHost(r.host, r.absent)
 	if l.unreadable = r.log == nil; l.unreadable && l.due.IsZero() {

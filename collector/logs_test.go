@@ -50,7 +50,11 @@ func TestAPositionFromBeforeAnSSTShowsNoDivergence(t *testing.T) {
 		n.Sample.Status = model.Status{ClusterStateUUID: history, LastCommitted: model.N(38)}
 		read := func(context.Context, *model.Node) (*apart.Log, error) { return joiner, nil }
 		r := logReader{read: read}
-		if fork := apart.Compare(r.fetch(t.Context(), n).log, donor); (fork != nil) != diverged {
+		var got logResult
+		if err := r.fetch(t.Context(), n, &got); err != nil {
+			t.Fatal(err)
+		}
+		if fork := apart.Compare(got.log, donor); (fork != nil) != diverged {
 			t.Errorf("sampled %v after the SST: %+v", sampled, fork)
 		}
 	}

@@ -20,8 +20,8 @@ func TestAManagerIsAwaitedOnceAndThenAskedSeldom(t *testing.T) {
 		pass := func(seconds int, link model.Link) (s *model.Snapshot) {
 			for range seconds {
 				s = &model.Snapshot{At: time.Now(), Nodes: []*model.Node{{ID: "db1", Link: link, Sample: &model.Sample{}}}}
-				a.fillManagers(s)
-				a.startErrands()
+				a.sources.Fill(s)
+				a.sources.Start()
 				time.Sleep(time.Second)
 				for len(a.callbacks) > 0 {
 					(<-a.callbacks)()

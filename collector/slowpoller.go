@@ -115,6 +115,7 @@ func (p *slowPoller) run(ctx context.Context) {
 				s, read[st.Subject] = nil, ask.LastRead{At: now.Add(retryAfterPanic)}
 			}
 			if !ok {
+				p.giveWay(read, st, now)
 				break
 			}
 			unread := s == nil // it is due again as soon as there is a connection
@@ -122,6 +123,13 @@ func (p *slowPoller) run(ctx context.Context) {
 			read[st.Subject] = ask.LastRead{At: now, Took: time.Since(now), Volatile: volatile}
 			p.repeat(sample, slow.Reading(st.Subject))
 		}
+	}
+}
+
+// giveWay lets the other statements go first after one has timed out. They would otherwise never be read.
+func (p *slowPoller) giveWay(read map[model.Subject]ask.LastRead, st *ask.Statement, began time.Time) {
+	if time.Since(began) >= p.timeout && len(p.statements) > 1 {
+		read[st.Subject] = ask.LastRead{At: time.Now(), Volatile: true}
 	}
 }
 

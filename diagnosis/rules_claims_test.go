@@ -1,7 +1,6 @@
 package diagnosis
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -31,15 +30,6 @@ func TestAnOutageThatTheHostsProveIsNotUnknown(t *testing.T) {
 		}
 		if Undecided(s) != undecided {
 			t.Errorf("%s: undecided is %t", state, !undecided)
-		}
-	}
-}
-
-func TestACutSearchForIDsIsABlindSpot(t *testing.T) {
-	for _, cut := range []bool{true, false} {
-		s := withFound(func(n *model.Node) { n.Found.Routine.Slow.IDsCut = cut })
-		if slices.ContainsFunc(s.NotSeen, func(u model.Unseen) bool { return u.ID == "follow-up" }) != cut {
-			t.Errorf("cut %t: %+v", cut, s.NotSeen)
 		}
 	}
 }

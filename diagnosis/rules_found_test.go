@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -33,14 +34,16 @@ func withFound(change func(n *model.Node)) *model.Snapshot {
 }
 
 func TestEachLimitThatIsReachedIsAFindingWithAdvice(t *testing.T) {
-	for of := clue.Tasks; of <= clue.Directory; of++ {
+	inDirectory := []clue.Resource{clue.Inodes, clue.Room, clue.Directory}
+	ofProcess := []clue.Resource{clue.Tasks, clue.Processes, clue.Descriptors, clue.AddressSpace}
+	for _, of := range slices.Concat(ofProcess, inDirectory) {
 		limit := clue.Limit{Of: of, Used: 99, Most: 100}
-		if of >= clue.Inodes {
+		if slices.Contains(inDirectory, of) {
 			limit.In = clue.Dir{Variable: "tmpdir", Path: "/srv/tmp"}
 		}
 		s := withFound(func(n *model.Node) { n.Found.Limits = []clue.Limit{limit} })
 		if f := findingOf(s, "limit-reached"); f == nil || f.About != "db2:3306" || f.Why == "" || f.Do[0] == "" {
-			t.Errorf("resource %d: %+v", of, s.Findings)
+			t.Errorf("resource %s: %+v", of, s.Findings)
 		}
 	}
 }
@@ -147,15 +150,15 @@ func TestWhatTheRoutineChecksFindIsAWarning(t *testing.T) {
 	disk := clue.Limit{Of: clue.Room, Used: 99 << 30, Most: 100 << 30, In: clue.Dir{Variable: "datadir", Path: "/srv/db"}}
 	fault := clue.Start{Text: "would fail in an SST: this host has no socat", Do: []string{"Install it."}}
 	for id, change := range map[string]func(*model.Node){
-		"running-out":       func(n *model.Node) { n.Found.Routine.Host = []clue.Limit{disk} },
-		"unwritable":        func(n *model.Node) { n.Found.Routine.Slow.Unwritable = []string{"/srv/db/shop"} },
-		"restart-fails":     func(n *model.Node) { n.Found.Routine.Slow.Faults = []clue.Start{fault} },
-		"time-zones-differ": func(n *model.Node) { n.Found.Routine.Slow.Zone = &clue.Zone{0, time.Hour} },
+		"running-out":       func(n *model.Node) { n.Found.HostLimits = []clue.Limit{disk} },
+		"unwritable":        func(n *model.Node) { n.Found.Unwritable = []string{"/srv/db/shop"} },
+		"restart-fails":     func(n *model.Node) { n.Found.StartFaults = []clue.Start{fault} },
+		"time-zones-differ": func(n *model.Node) { n.Found.Zone = &clue.Zone{0, time.Hour} },
 		"forced-recovery":   func(n *model.Node) { n.Sample.Slow.Variables.Values["innodb_force_recovery"] = "1" },
 	} {
 		s := watchSeconds(5, func(_ int, nodes []*model.Node) {
 			for _, n := range nodes {
-				n.Found.Routine.Slow.Zone = &clue.Zone{}
+				n.Found.Zone = &clue.Zone{}
 			}
 			change(nodes[1])
 		})[4]

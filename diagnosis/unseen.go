@@ -1,10 +1,12 @@
 package diagnosis
 
 import (
-	"slices"
+	"fmt"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // blindSpots are what a server may not tell. Those that leave no verdict at all are findings instead.
@@ -32,22 +34,6 @@ var blindSpots = []struct {
 	{
 		model.Unseen{ID: "peer-names", What: "the hosts in wsrep_cluster_address", Why: "this machine's DNS does not answer"},
 		func(n *model.Node) bool { return n.NamesUnchecked },
-	},
-	{
-		model.Unseen{ID: "follow-up", What: "the limits of the host", Why: "it cannot be read, see galeratop doctor"},
-		func(n *model.Node) bool { return n.Found.LimitsUnread },
-	},
-	{
-		model.Unseen{ID: "follow-up", What: "IDs, time zones and the next start", Why: "one more login failed"},
-		func(n *model.Node) bool { return n.Found.Routine.Slow.Unread },
-	},
-	{
-		model.Unseen{ID: "follow-up", What: "the IDs of some tables", Why: "too many to read, see galeratop report"},
-		func(n *model.Node) bool { return n.Found.Routine.Slow.IDsCut },
-	},
-	{
-		model.Unseen{ID: "follow-up", What: "the SQL error log", Why: "it cannot be read, see galeratop doctor"},
-		func(n *model.Node) bool { return n.Found.ErrorsUnread },
 	},
 }
 
@@ -77,10 +63,11 @@ func Caveats(s *model.Snapshot) []string {
 	if len(s.NotSeen) == 0 || s.Headline.Level >= model.LevelWarning {
 		return nil
 	}
-	var long, short []string
-	for _, u := range s.NotSeen {
-		long, short = append(long, u.What+" ("+u.Why+")"), append(short, u.What)
-	}
 	const start = "not seen: "
-	return []string{start + strings.Join(long, ", "), start + strings.Join(slices.Compact(short), ", "), start + short[0]}
+	names, first := lookup.Gaps(s), s.NotSeen[0]
+	if len(names) == 1 {
+		return []string{start + first.What + " (" + first.Why + ")", start + first.What, start + first.What}
+	}
+	counted := fmt.Sprintf("%s%s and %d more", start, first.What, len(names)-1)
+	return []string{start + strings.Join(names, ", "), start + phrase.Some(names), counted}
 }

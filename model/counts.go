@@ -102,6 +102,8 @@ type Tallies struct {
 	Rows []Tally       // those that grew
 	// Denied is true if the account may not read which statements fail.
 	Denied bool
+	// TablesUnread is true if performance_schema knows which tables are written, and that has not been read.
+	TablesUnread bool
 	// Eager is true while they are read on every tick: after connecting, and after anything suspicious.
 	Eager bool
 	// Limits are the accounts that have a connection limit of their own. They are read only while logins fail.

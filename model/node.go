@@ -114,8 +114,8 @@ type Node struct {
 	Certificate *Certificate `json:"certificate,omitempty"`
 	// Host is what the node's host reports; nil without access to it.
 	Host *HostUsage `json:"host,omitempty"`
-	// Found is what the checks that follow a symptom have found. Findings carry what matters of it.
-	Found clue.Found `json:"-"`
+	// Found is what the checks beside the samples have found, and how far each source has been read.
+	Found clue.Found `json:"found,omitzero"`
 	// Aborts is what its error log tells of brute-force aborts; nil if that was never read for them.
 	Aborts *Aborts `json:"aborts,omitempty"`
 	// Manager is who starts and stops its server; nil if that is unknown.

@@ -6,4 +6,6 @@ type Unseen struct {
 	What  string   `json:"what"`  // a few words
 	Why   string   `json:"why"`   // a clause
 	Nodes []string `json:"nodes"` // IDs
+	// Source is the ID of the source that was not read, for follow-up.
+	Source string `json:"source,omitempty"`
 }

@@ -55,7 +55,10 @@ func (r *Redactor) Snapshot(s *model.Snapshot) *model.Snapshot {
 	r.samples = samples
 	out.Troubles = nil
 	out.Outages, out.Balancers = r.outages(s.Outages), r.balancers(s.Balancers)
-	out.Backups = r.backups(s.Backups)
+	out.Backups, out.NotSeen = r.backups(s.Backups), slices.Clone(s.NotSeen)
+	for i := range out.NotSeen {
+		out.NotSeen[i].Why = r.Error(out.NotSeen[i].Why)
+	}
 	if !s.Marked {
 		r.searchOwnWords(&out)
 	}
@@ -192,9 +195,21 @@ func (r *Redactor) balancers(all []model.Balancer) []model.Balancer {
 	return all
 }
 
+func (r *Redactor) maskFound(own *model.Node) {
+	f := &own.Found
+	f.Readings, f.AccountLimits = slices.Clone(f.Readings), slices.Clone(f.AccountLimits)
+	for i := range f.Readings {
+		f.Readings[i].Why = r.Error(f.Readings[i].Why)
+	}
+	for i := range f.AccountLimits {
+		f.AccountLimits[i].User = r.User(f.AccountLimits[i].User)
+	}
+}
+
 func (r *Redactor) node(n *model.Node, samples map[*model.Sample]*model.Sample) *model.Node {
 	out := *n
 	out.Failure = r.failure(n.Failure)
+	r.maskFound(&out)
 	if n.Exit != nil {
 		out.Exit = &model.Exit{Reason: n.Exit.Reason, Line: r.Error(n.Exit.Line)}
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -107,7 +108,7 @@ func putCaveat(s *console.Console, l *draw.Line) {
 	if diagnosis.Caveats(s.Snap) == nil {
 		return
 	}
-	count := phrase.Count(len(s.Snap.NotSeen), "check") + " limited"
+	count := phrase.Count(len(lookup.Gaps(s.Snap)), "check") + " limited"
 	for _, caveat := range []string{count + ": v says why", count + " (v)"} {
 		if spare := l.Left() - draw.Cells(caveat) - 1; spare >= 2 {
 			l.Fill("", " ", spare).Put(s.St.Dim, caveat)

@@ -85,7 +85,7 @@ func (w Transport) Run(ctx context.Context, name string, c Command) (*Output, er
 	if c.stopped != nil {
 		return w.engine(name).runInHelper(ctx, c.stopped, c)
 	}
-	out, err := w.runUnlessSilent(ctx, name, c)
+	out, err := w.runSparingly(ctx, name, c)
 	if e := w.engine(name); e != nil && !w.exact {
 		if ended := e.endedUnder(ctx, c, err); ended != nil {
 			return e.runInHelper(ctx, ended, c)

@@ -13,13 +13,12 @@ import (
 // A tool such as pt-heartbeat keeps writing the time to a heartbeat table on the source, so a replica's copy shows how
 // old its data is.
 
-// beatTables finds heartbeat tables by name and column. With an exact name, the server opens only that table in each
-// schema.
+// beatTables finds heartbeat tables among the open ones. A search of information_schema would visit each schema, and
+// have the server log an error for a directory such as lost+found.
 var beatTables = &Statement{
 	Name: "heartbeat tables",
 	Forms: []Form{{
-		SQL:     "SELECT TABLE_SCHEMA FROM information_schema.COLUMNS WHERE TABLE_NAME = 'heartbeat' AND COLUMN_NAME = 'ts'",
-		Columns: []string{"TABLE_SCHEMA"},
+		SQL: "SHOW OPEN TABLES LIKE 'heartbeat'", ByName: true, Columns: []string{"Database"},
 	}},
 }
 

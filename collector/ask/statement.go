@@ -109,7 +109,7 @@ var MySQLFamily = []model.Flavour{model.FlavourPXC, model.FlavourMySQL, model.Fl
 func Statements() []*Statement {
 	all := []*Statement{identity, self, access, Status, wideStatus, Processes, ShowProcesses, beatTables, otherEngines}
 	all = slices.Concat(all, tallyParts, tallyDetails, usageParts, OSThreads.Parts)
-	all = append(all, usageStatus, calmStatus)
+	all = append(all, tableWrites, usageStatus, calmStatus)
 	for _, st := range Slow {
 		if len(st.Forms) > 0 {
 			all = append(all, st)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/symptom"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 )
@@ -29,7 +30,7 @@ var Tallies = &Statement{
 // The parts are optional: a server that lacks one, or denies it, is not asked for it again for a while. The details are
 // read only while something is suspicious.
 var (
-	tallyParts   = []*Statement{verbErrors, hostErrors, loginErrors, tableWrites}
+	tallyParts   = []*Statement{verbErrors, hostErrors, loginErrors}
 	tallyDetails = []*Statement{lockTimeouts, digestErrors, accountErrors, accountLimits, lastErrors}
 )
 
@@ -55,6 +56,7 @@ type tallyMemory struct {
 	totals  tallyTotals
 	refused map[*Statement]time.Time
 	listed  time.Time
+	walks   cost.Walks
 	tables  []model.UnreplicatedTable
 }
 
@@ -79,7 +81,7 @@ func (s *Session) readTallies(ctx context.Context, sample *model.Sample) error {
 			return err
 		}
 	}
-	return s.listUnreplicated(ctx, sample)
+	return s.readUnreplicated(ctx, before, sample)
 }
 
 // askGrowth reads parts, and keeps of their rows what has grown.

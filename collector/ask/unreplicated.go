@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/symptom"
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/model"
 )
@@ -45,12 +46,44 @@ var otherEngines = &Statement{
 	},
 }
 
+// readUnreplicated visits all tables only while writes seem to stay on the node, or as often as that is cheap.
+func (s *Session) readUnreplicated(ctx context.Context, before tallyTotals, sample *model.Sample) error {
+	m, counted := &s.tallies, s.Server.PerfSchema == model.On
+	defer func() { sample.Slow.Tallies.TablesUnread = counted && m.totals[tableWrites] == nil }()
+	admitted := symptom.KeepsWrites(sample)
+	if !admitted && (counted || wroteMyISAM(sample)) {
+		counts := map[string]int64{}
+		err := s.Each(ctx, cost.TableCountsSQL, 2, func(r Row) { counts[r.Text(0, 64)] = r.Num(1).V })
+		if err != nil {
+			return err
+		}
+		admitted = m.walks.Admit(counts["Opened_table_definitions"], counts["Open_tables"], m.at)
+	}
+	if !admitted {
+		m.totals[tableWrites] = before[tableWrites]
+		sample.Slow.Tallies.Unreplicated = m.tables
+		return nil
+	}
+	if err := s.askGrowth(ctx, []*Statement{tableWrites}, before, sample); err != nil {
+		return err
+	}
+	return s.listUnreplicated(ctx, sample)
+}
+
+// wroteMyISAM reports, at the first reading of a connection, whether a member has ever written to MyISAM.
+func wroteMyISAM(s *model.Sample) bool {
+	if s.Slow.Tallies.Span > 0 || s.Counts == nil {
+		return false
+	}
+	return s.Counts.WroteMyISAM && s.Status.Galera()
+}
+
 // listUnreplicated adds the tables of other engines while writes seem to stay on the node. It also lists them once
 // after connecting if MyISAM was ever written, for writes that have just ended.
 func (s *Session) listUnreplicated(ctx context.Context, sample *model.Sample) error {
 	const relistAfter, most = symptom.StrayRemembered / 2, 20
 	m, out := &s.tallies, sample.Slow.Tallies
-	wroteEarlier := out.Span == 0 && sample.Counts != nil && sample.Counts.WroteMyISAM && sample.Status.Galera()
+	wroteEarlier := wroteMyISAM(sample)
 	tooSoon := s.full() || time.Since(m.listed) < relistAfter || time.Since(m.refused[otherEngines]) < askAgainAfter
 	if tooSoon || !wroteEarlier && !symptom.KeepsWrites(sample) {
 		out.Unreplicated = m.tables

@@ -53,7 +53,9 @@ func parse(f *group.Profile, sql string) *listing {
 	list, from := clause(strings.TrimPrefix(rest, "SELECT "), "FROM")
 	if strings.HasPrefix(rest, "SHOW ") {
 		from, list = clause(strings.Replace(rest, " GLOBAL ", " ", 1), "LIKE")
-		if list != "" {
+		if list != "" && from == "SHOW OPEN TABLES" {
+			where = "Table LIKE " + list
+		} else if list != "" {
 			where = "Variable_name LIKE " + list
 		}
 		list = ""

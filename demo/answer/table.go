@@ -124,7 +124,8 @@ func init() {
 				"APPLYING_TRANSACTION_RETRIES_COUNT", "COUNT_TRANSACTIONS_RETRIES", "PROCESSLIST_STATE", "COUNT_STAR", "spent"), rows: noRows,
 		},
 
-		"show grants": {columns: texts("Grants"), rows: grantRows},
+		"show open tables": {columns: openTableColumns, rows: relationRows, fixed: true},
+		"show grants":      {columns: texts("Grants"), rows: grantRows},
 		"show warnings": {
 			columns: append([]column{constant("Level", textValue("Note")), constant("Code", intValue(1003))}, texts("Message")...),
 			rows:    func(s *Session) []any { return list(s.note) },
@@ -149,6 +150,7 @@ var dualColumns = []column{
 	{"UNIX_TIMESTAMP()", func(s *Session, _ any) value {
 		return intValue(s.Node.Engine.WallMicro(s.Node.Engine.Clock().UnixMicro()) / 1e6)
 	}},
+	constant("january", intValue(0)), constant("july", intValue(0)), // minutes from UTC
 	{"CLOCK", func(s *Session, _ any) value { return unix(s.Node, s.Node.Engine.Clock()) }},
 }
 
@@ -180,6 +182,7 @@ type fileSystem struct {
 var diskColumns = []column{
 	of("Path", func(d fileSystem) value { return textValue(d.path) }),
 	of("Total", func(d fileSystem) value { return intValue(d.total) }),
+	of("Used", func(d fileSystem) value { return intValue(d.total - d.free) }),
 	of("Available", func(d fileSystem) value { return intValue(d.free) }),
 }
 

@@ -47,6 +47,13 @@ var relationColumns = []column{
 	}},
 }
 
+var openTableColumns = []column{
+	of("Database", func(r *relation) value { return textValue(r.schema) }),
+	of("Table", func(r *relation) value { return textValue(r.name) }),
+	constant("In_use", intValue(0)),
+	constant("Name_locked", intValue(0)),
+}
+
 var fieldColumns = []column{
 	of("TABLE_SCHEMA", func(f field) value { return textValue(f.of.schema) }),
 	of("TABLE_NAME", func(f field) value { return textValue(f.of.name) }),

@@ -474,3 +474,18 @@ func runOwner(sh *Shell, args []string) (int, Pending) {
 	}
 	return 0, nil
 }
+
+// runScript answers the scripts that look for the limits of a host.
+func runScript(sh *Shell, args []string) (int, Pending) {
+	const block, inodes = 4096, 32 << 20
+	at := slices.Index(args, "-c") + 1
+	switch script := args[at]; {
+	case strings.Contains(script, "stat -f"):
+		free := max(group.DiskSize-sh.Node.DiskUsed(), 0) / block
+		line := fmt.Sprintln(block, group.DiskSize/block, free, inodes, inodes-len(sh.Node.Disk.Files), free, 1)
+		return sh.print(strings.Repeat(line, len(args[at+2:]))), nil
+	case strings.Contains(script, "! -user"): // all files are the server's
+		return sh.print("/\n"), nil
+	}
+	return sh.fail(exitUsage, "sh: script not simulated"), nil
+}

@@ -108,7 +108,8 @@ func processFile(n *group.Node, name string) string {
 			n.PID(), program, m.MajorFaults, 0.8*m.ServerBusy*ticks, 0.2*m.ServerBusy*ticks, sinceBoot(n, n.Started).Seconds()*ticks)
 	case "status":
 		resident, swapped := n.Resident()
-		return fmt.Sprintf("VmRSS:\t%d kB\nVmSwap:\t%d kB\nCpus_allowed_list:\t0-%d\n", resident>>10, swapped>>10, group.Cores-1)
+		return fmt.Sprintf("Uid:\t104\nGid:\t109\nVmRSS:\t%d kB\nVmSwap:\t%d kB\nCpus_allowed_list:\t0-%d\n",
+			resident>>10, swapped>>10, group.Cores-1)
 	}
 	return ""
 }

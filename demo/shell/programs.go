@@ -28,6 +28,7 @@ var hostPrograms = map[string]struct {
 	"true": {"", func(*Shell, []string) (int, Pending) { return 0, nil }}, "sync": {"", func(*Shell, []string) (int, Pending) { return 0, nil }},
 	"date":     {"", func(sh *Shell, _ []string) (int, Pending) { return sh.print("+0000\n"), nil }},
 	"hostname": {"", func(sh *Shell, _ []string) (int, Pending) { return sh.print(sh.Node.Name + "\n"), nil }},
+	"timeout":  {"", runScript},
 	"dmesg":    {"", func(*Shell, []string) (int, Pending) { return 0, nil }},
 	"chown":    {"", runOwner}, "chmod": {"", runOwner},
 }

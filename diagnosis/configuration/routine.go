@@ -19,23 +19,27 @@ var routineRules = []rule.Rule{
 	{
 		ID: "running-out", Level: model.LevelWarning, Kind: model.KindExposed, Clear: 5,
 		Source: "proc(5), statfs(2), and the documentation of each limit", Find: findRunningOut, Label: "near a limit",
+		Reads: []string{"host-limits", "disk-space", "server-limits", "account-limits", "ids"},
 	},
 	{
 		ID: "unwritable", Level: model.LevelWarning, Kind: model.KindExposed,
 		Source: "seen on MariaDB 10.11", Find: findUnwritable,
+		Reads: []string{"file-owners"},
 	},
 	{
 		ID: "restart-fails", Level: model.LevelWarning, Kind: model.KindExposed,
 		Source: "galeratop preflight", Find: findLatentFaults,
+		Reads: []string{"next-start"},
 	},
 	{
 		ID: "time-zones-differ", Level: model.LevelWarning, Kind: model.KindExposed,
 		Source: "seen on MariaDB 10.11", Find: findTimeZones,
+		Reads: []string{"time-zone"},
 	},
 }
 
 func findRunningOut(v *rule.View) (out []model.Finding) {
-	for _, n := range v.Nodes {
+	for _, n := range v.Servers() {
 		for _, l := range headroom.Of(n) {
 			if !l.Tight() || toldElsewhere(v, n, &l) {
 				continue
@@ -61,7 +65,7 @@ func toldElsewhere(v *rule.View, n *model.Node, l *clue.Limit) bool {
 func runningOut(n *model.Node, l *clue.Limit) model.Finding {
 	kind, what := headroom.Kinds[l.Of], headroom.What(l, mark.User)
 	f := model.Finding{
-		About: strings.TrimSpace(n.ID + " " + kind.ID + " " + l.In.Variable), Nodes: []string{n.ID},
+		About: strings.TrimSpace(n.ID + " " + string(l.Of) + " " + l.In.Variable), Nodes: []string{n.ID},
 		Title: n.Name + " is running out of " + what + ": " + headroom.Left(l),
 		Why:   "At the limit: " + kind.AtLimit, Do: []string{kind.Do},
 		Evidence: []model.Evidence{rule.Reported(n, kind.Name+" in use", phrase.Percent(min(l.Share(), 1)))},
@@ -88,7 +92,7 @@ func keepsLogsForEver(n *model.Node) bool {
 
 func findUnwritable(v *rule.View) (out []model.Finding) {
 	for _, n := range v.Nodes {
-		files := n.Found.Routine.Slow.Unwritable
+		files := n.Found.Unwritable
 		if len(files) == 0 || !n.Up() {
 			continue
 		}
@@ -104,7 +108,7 @@ func findUnwritable(v *rule.View) (out []model.Finding) {
 
 func findLatentFaults(v *rule.View) (out []model.Finding) {
 	for _, n := range v.Nodes {
-		faults := n.Found.Routine.Slow.Faults
+		faults := n.Found.StartFaults
 		if len(faults) == 0 || !n.Up() {
 			continue
 		}
@@ -121,8 +125,8 @@ func findLatentFaults(v *rule.View) (out []model.Finding) {
 }
 
 func findTimeZones(v *rule.View) []model.Finding {
-	known := v.Select(func(n *model.Node) bool { return n.InGroup() && n.Found.Routine.Slow.Zone != nil })
-	zone := func(n *model.Node) clue.Zone { return *n.Found.Routine.Slow.Zone }
+	known := v.Select(func(n *model.Node) bool { return n.InGroup() && n.Found.Zone != nil })
+	zone := func(n *model.Node) clue.Zone { return *n.Found.Zone }
 	if !slices.ContainsFunc(known, func(n *model.Node) bool { return zone(n) != zone(known[0]) }) {
 		return nil
 	}

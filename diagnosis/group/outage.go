@@ -18,6 +18,7 @@ import (
 // joinRules come before the rules that see only that a node has not joined yet.
 var joinRules = []rule.Rule{{
 	ID: "join-fails", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 2, Recover: true,
+	Reads:  []string{"error-log"},
 	Source: "a joiner waits for ever when its donor cannot reach it; seen on MariaDB 10.11",
 	Find:   each(joinFails),
 	Covers: []string{"catching-up"},

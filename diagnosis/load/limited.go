@@ -12,6 +12,7 @@ import (
 
 var limitedRule = rule.Rule{
 	ID: "account-limited", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 1,
+	Reads:  []string{"own-limits"},
 	Source: "galeratop's state directory, and mysql.user", Find: findLimitedAccounts, Label: "user limited",
 }
 

@@ -29,7 +29,9 @@ type Rule struct {
 	Causes Causes
 	// Source is where the rule comes from: documentation, source code, an incident.
 	Source string
-	Find   func(*View) []model.Finding
+	// Reads has the IDs of the sources that it needs beside the samples. They are read more often while it has a finding.
+	Reads []string
+	Find  func(*View) []model.Finding
 
 	Label   string // for the row of a node that has the finding
 	Refuses bool   // that node refuses some or all clients

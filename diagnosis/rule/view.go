@@ -58,6 +58,15 @@ func (v *View) Want(n *model.Node, subjects model.Subject) {
 	v.Wanted[n.ID] |= subjects
 }
 
+// Servers returns the members, and in the home cluster also the sources and replicas: they have clients too.
+func (v *View) Servers() []*model.Node {
+	if v.LinkedCluster != "" {
+		return v.Nodes
+	}
+	linked := v.Whole.LinkedClusters()
+	return slices.DeleteFunc(slices.Clone(v.Whole.Nodes), func(n *model.Node) bool { return linked[n.ID] != "" })
+}
+
 // Names maps node IDs to names.
 func (v *View) Names(ids []string) []string { return lookup.NamesOf(v.Snapshot, ids) }
 

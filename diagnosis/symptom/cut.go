@@ -19,7 +19,7 @@ func findCutConnections(v *rule.View) []model.Finding {
 	var f model.Finding
 	var rate float64
 	grown := false
-	for _, n := range servers(v) {
+	for _, n := range v.Servers() {
 		isHabit := func(trends) bool { return !hasGrown(n.Sample, total(v, n), cutCount) }
 		found := cutConnections.provenOrHabit(v, n, isHabit)
 		if len(found) == 0 {

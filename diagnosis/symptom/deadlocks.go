@@ -30,7 +30,7 @@ func findDeadlocks(v *rule.View) []model.Finding {
 	var count int64
 	var span time.Duration
 	var example *model.Deadlock
-	for _, n := range servers(v) {
+	for _, n := range v.Servers() {
 		recent := n.Deadlocks().Recent(v.At)
 		if recent.Count == 0 || !n.Up() {
 			continue

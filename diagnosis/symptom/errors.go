@@ -76,7 +76,7 @@ func quoteErrors(f *model.Finding, all []seenError) bool {
 
 // findTraced reports what a trace has seen where the counters show nothing. They miss many errors.
 func findTraced(v *rule.View) []model.Finding {
-	all := seenErrors(lookup.Where(servers(v), func(n *model.Node) bool { return n.Found.Errors != nil }))
+	all := seenErrors(lookup.Where(v.Servers(), func(n *model.Node) bool { return n.Found.Errors != nil }))
 	if len(all) == 0 {
 		return nil
 	}

@@ -183,7 +183,7 @@ func findFailures(v *rule.View) []model.Finding {
 	var rate, most float64
 	var reason, statement string
 	habit := true
-	for _, n := range servers(v) {
+	for _, n := range v.Servers() {
 		found := failures.provenOrHabit(v, n, func(failed trends) bool { return failsByHabit(v, n, failed) })
 		full := preparesNoMore(n)
 		if !full && (len(found) == 0 || failsByDeadlocks(v, n, found)) {

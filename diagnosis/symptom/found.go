@@ -18,27 +18,31 @@ var foundRules = []rule.Rule{
 	{
 		ID: "limit-reached", Level: model.LevelWarning, Kind: model.KindFault, Clear: 3,
 		Source: "proc(5), cgroups(7), statfs(2)", Find: eachFound(describeLimits), Label: "at a limit",
+		Reads: []string{"reached-limits"},
 	},
 	{
 		ID: "start-fails", Level: model.LevelWarning, Kind: model.KindFault,
 		Source: "galeratop preflight", Find: eachFound(describeStart), Label: "cannot join",
+		Reads:  []string{"failed-start"},
 		Covers: []string{"join-fails"},
 	},
 	{
 		ID: "port-blocked", Level: model.LevelWarning, Kind: model.KindFault,
 		Source: "a login from the node's own host", Find: eachFound(describePort), Label: "port blocked",
+		Reads:  []string{"port"},
 		Covers: []string{"silent"},
 	},
 	{
 		ID: "trace-left", Level: model.LevelWarning, Kind: model.KindStanding,
 		Source: "the audit log", Find: eachFound(describeTraceLeft),
+		Reads: []string{"trace-left"},
 	},
 }
 
 // eachFound makes a rule of a function that returns a finding without a title for a node that has none.
 func eachFound(describe func(*model.Node) model.Finding) func(*rule.View) []model.Finding {
 	return func(v *rule.View) (found []model.Finding) {
-		for _, n := range servers(v) {
+		for _, n := range v.Servers() {
 			if f := describe(n); f.Title != "" {
 				f.About, f.Nodes = n.ID, []string{n.ID}
 				found = append(found, f)

@@ -76,7 +76,7 @@ func findRefusedLogins(v *rule.View) []model.Finding {
 	var f model.Finding
 	var rate, most float64
 	var main refusal
-	for _, n := range servers(v) {
+	for _, n := range v.Servers() {
 		found := refusedLogins.proven(v, n)
 		if len(found) == 0 && !rule.Full(n) {
 			continue

@@ -44,7 +44,7 @@ func commitLevel(q *queue.Queue) model.Level {
 
 // worstQueue collects the queues that have a level in a finding, and returns the worst of them, or nil.
 func worstQueue(v *rule.View, levelOf func(*queue.Queue) model.Level) (f model.Finding, worst *queue.Queue) {
-	for _, n := range servers(v) {
+	for _, n := range v.Servers() {
 		for _, q := range lastingQueues(v, n, levelOf) {
 			if level := levelOf(&q); level > f.Level || (level == f.Level && q.Clients > worst.Clients) {
 				f.Level, worst = level, &q

@@ -62,6 +62,7 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "statements-fail", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
+		Reads:  []string{"sql-error-log"},
 		Source: "measured on MariaDB 10.11 and 11.8", Find: findFailures,
 		Causes: rule.Causes{
 			Group: slices.Concat(outages, []string{"no-node-writable"}),
@@ -115,15 +116,6 @@ func Suspicious(s *model.Sample) bool {
 	fails := failures.showIn(s) && (!settled || knownFailures.showIn(s) || habitualFailures(s, s.Counts) == 0)
 	cuts := cutConnections.showIn(s) && (!settled || hasGrown(s, s.Counts, cutCount))
 	return refusedLogins.showIn(s) || KeepsWrites(s) || fails || cuts
-}
-
-// servers returns the members, and in the home cluster also the sources and replicas: they have clients too.
-func servers(v *rule.View) []*model.Node {
-	if v.LinkedCluster != "" {
-		return v.Nodes
-	}
-	linked := v.Whole.LinkedClusters()
-	return slices.DeleteFunc(slices.Clone(v.Whole.Nodes), func(n *model.Node) bool { return linked[n.ID] != "" })
 }
 
 // Watched is how long the counters must have been watched before their silence means anything.

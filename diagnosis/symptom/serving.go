@@ -126,7 +126,7 @@ func unseen(n *model.Node) string {
 
 func findUnseen(v *rule.View) []model.Finding {
 	var f model.Finding
-	for _, n := range servers(v) {
+	for _, n := range v.Servers() {
 		if why := unseen(n); why != "" {
 			f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, rule.Reported(n, "not readable", why))
 		} else if n.Up() && n.Sample.Processes.Error != "" { // its first list is on the way

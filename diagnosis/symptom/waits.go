@@ -22,7 +22,7 @@ func findWaits(v *rule.View) []model.Finding {
 	var main threads.Stall
 	var mainNode *model.Node
 	clients := 0
-	for _, n := range servers(v) {
+	for _, n := range v.Servers() {
 		stalls := stallsOf(v, n)
 		if len(stalls) == 0 {
 			continue

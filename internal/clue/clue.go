@@ -1,51 +1,39 @@
-// Package clue has the results of the read-only checks that follow a symptom or a timer. Package look says when they
-// are due, and runs them; the diagnosis puts them into words.
+// Package clue has what the checks of internal/source find. The diagnosis puts it into words.
 package clue
 
 import "time"
 
-// Checks is a set of checks.
+// Checks is part of the released type of collector.Options.FollowUps.
 type Checks uint8
 
-// The checks.
-const (
-	CheckLimits Checks = 1 << iota // what the server uses of each limit of its host
-	CheckStart                     // what a start would do
-	CheckPort                      // whether the server answers on its own host
-	CheckErrors                    // the site's own log of SQL errors
-	CheckTrace                     // whether that log is what a trace has left
-)
-
-// Found is what the checks have found on one node. A check that did not run, or could not tell, leaves nothing.
+// Found is what the checks have found on one node. Readings say which of them could not tell. Of the fields that are
+// not recorded, findings carry what matters.
 type Found struct {
-	Routine   Routine
-	Limits    []Limit // only those of the host that are reached, or nearly
-	Start     *Start
-	Port      Port
-	Errors    *Errors
-	TraceLeft bool
-	Limited   []AccountLimit // of its cluster
+	Readings []Reading `json:"readings,omitempty"`
 
-	LimitsUnread, ErrorsUnread bool // that check was due, and failed
+	HostLimits    []Limit     `json:"host_limits,omitempty"`
+	Disks         []Limit     `json:"disks,omitempty"` // by SQL
+	ServerLimits  []Limit     `json:"server_limits,omitempty"`
+	IDs           []Limit     `json:"ids,omitempty"`
+	AccountLimits []UserLimit `json:"account_limits,omitempty"`
+
+	Zone        *Zone          `json:"-"`
+	StartFaults []Start        `json:"-"` // of the next start, or of the next SST
+	Unwritable  []string       `json:"-"` // in the data directory
+	Limited     []AccountLimit `json:"-"` // by galeratop, in its cluster
+
+	// These follow a symptom.
+	Limits    []Limit `json:"-"` // those of the host that are reached, or nearly
+	Start     *Start  `json:"-"`
+	Port      Port    `json:"-"`
+	Errors    *Errors `json:"-"`
+	TraceLeft bool    `json:"-"`
 }
 
-// Routine is what is checked on a node that works, on a slow timer.
-type Routine struct {
-	Host []Limit
-	Slow Slow
-}
-
-// Slow is the part of a Routine that costs more, and changes seldom.
-type Slow struct {
-	At         time.Time
-	Limits     []Limit          // that the server tells
-	Accounts   map[string]int64 // their own limits of connections
-	Zone       *Zone
-	Faults     []Start  // of the next start, or of the next SST
-	Unwritable []string // in the data directory
-	IDsCut     bool     // not all tables were searched
-	// Unread is set if the server was to be asked, and could not be.
-	Unread bool
+// UserLimit is the MAX_USER_CONNECTIONS of an account.
+type UserLimit struct {
+	User string `json:"user"`
+	Most int64  `json:"limit"`
 }
 
 // Zone is a server's offset from UTC in January and in July.

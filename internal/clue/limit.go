@@ -7,37 +7,42 @@ import (
 	"time"
 )
 
-// Resource is what a Limit bounds.
-type Resource uint8
+// Resource is what a Limit bounds. Its values are in recordings and metrics.
+type Resource string
 
 // The resources.
 const (
-	Tasks        Resource = iota // of the server's cgroup
-	Processes                    // of the server's user
-	Descriptors                  // open files and connections
-	AddressSpace                 // in bytes
-	Inodes
-	Room      // in bytes
-	Directory // that does not exist
-	Connections
-	AccountConnections
-	Prepared // statements
-	IDs      // of an AUTO_INCREMENT column
+	Tasks              Resource = "tasks"         // of the server's cgroup
+	Processes          Resource = "processes"     // of the server's user
+	Descriptors        Resource = "descriptors"   // open files and connections
+	AddressSpace       Resource = "address_space" // in bytes
+	Inodes             Resource = "inodes"
+	Room               Resource = "disk"      // in bytes
+	Directory          Resource = "directory" // that does not exist
+	Connections        Resource = "connections"
+	AccountConnections Resource = "account_connections"
+	Prepared           Resource = "prepared_statements"
+	IDs                Resource = "ids" // of an AUTO_INCREMENT column
 )
 
 // Limit is how much of a resource is in use.
 type Limit struct {
-	Of         Resource
-	Used, Most int64
-	In         Dir    // for what belongs to a file system
-	Name       string // of the account or table
-	Largest    string // what takes the room, if that is tight
+	Of      Resource      `json:"resource"`
+	Used    int64         `json:"used"`
+	Most    int64         `json:"limit"`
+	In      Dir           `json:"directory,omitzero"` // for what belongs to a file system
+	Name    string        `json:"name,omitempty"`     // of the account or table
+	Largest string        `json:"-"`                  // what takes the room, if that is tight
+	Lasts   time.Duration `json:"lasts_ns,omitempty"` // at the recent growth; 0 if unknown
 
 	earlier *[]point // the oldest first; shared, and never changed
 }
 
 // Dir is a directory of a server, with the variable that names it.
-type Dir struct{ Variable, Path string }
+type Dir struct {
+	Variable string `json:"variable"`
+	Path     string `json:"path"`
+}
 
 type point struct {
 	at   time.Time
@@ -80,21 +85,24 @@ func (l *Limit) Reached() bool {
 	}
 }
 
-// TimeLeft forecasts from the slower half of the recent past, so that one jump is no trend.
-func (l *Limit) TimeLeft() (left time.Duration, known bool) {
-	if l.earlier == nil || len(*l.earlier) < 3 {
-		return 0, false
-	}
+// TimeLeft returns how long the rest will last.
+func (l *Limit) TimeLeft() (left time.Duration, known bool) { return l.Lasts, l.Lasts > 0 }
+
+// forecast goes by the slower half of the recent past, so that one jump is no trend.
+func (l *Limit) forecast() time.Duration {
 	all := *l.earlier
+	if len(all) < 3 {
+		return 0
+	}
 	first, middle, last := all[0], all[len(all)/2], all[len(all)-1]
 	rate := func(a, b point) float64 { return float64(b.used-a.used) / b.at.Sub(a.at).Seconds() }
 	slower := min(rate(first, middle), rate(middle, last))
 	const year = 365 * 24 * time.Hour
 	seconds := float64(max(l.Most-l.Used, 0)) / slower
 	if last.at.Sub(first.at) < shortestTrend || slower <= 0 || seconds > year.Seconds() {
-		return 0, false
+		return 0
 	}
-	return time.Duration(seconds) * time.Second, true
+	return max(time.Duration(seconds), 1) * time.Second
 }
 
 // Follow gives a new reading the past of the one before, for the resources that fill up and do not follow the load.
@@ -112,6 +120,7 @@ func Follow(now, before []Limit, at time.Time) {
 		}
 		points = slices.DeleteFunc(points, func(p point) bool { return at.Sub(p.at) > longestTrend || !p.at.Before(at) })
 		l.earlier = new(append(points, point{at, l.Used}))
+		l.Lasts = l.forecast()
 	}
 }
 

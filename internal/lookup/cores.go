@@ -14,7 +14,8 @@ func Cores(n *model.Node) float64 {
 	return CoresBySQL(n)
 }
 
-// CoresBySQL returns how many cores the server found when it started, or 0. It sizes its thread pool by them, even if it
+// CoresBySQL returns how many cores the server found when it started, or 0. It sizes its thread pool by
+// them, even if it
 // uses none; a quota can only make them fewer. It needs model.SubjectSettings.
 func CoresBySQL(n *model.Node) float64 {
 	settings := n.Sample.Slow.Settings

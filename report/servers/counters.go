@@ -75,9 +75,6 @@ func (s *Server) evidence(status, variable string) []model.Evidence {
 	return []model.Evidence{check.Fact(s.Node, status, s.Status[strings.ToLower(status)]), check.Fact(s.Node, variable, s.Variables[variable])}
 }
 
-// nearLimit is the fraction of a limit that raises a finding.
-const nearLimit = 0.85
-
 // limitChecks cover limits at which clients get errors.
 var limitChecks = []scan{
 	{
@@ -105,7 +102,7 @@ func limit(status []string, variable, what, do string) func(*Server) []fault {
 		for _, name := range status[1:] {
 			used.V += s.status(strings.ToLower(name)).V
 		}
-		if !used.Known || !most.Known || most.V <= 0 || float64(used.V) < nearLimit*float64(most.V) {
+		if !used.Known || !most.Known || most.V <= 0 || float64(used.V) < clue.TightShare*float64(most.V) {
 			return nil
 		}
 		return []fault{{

@@ -2,13 +2,11 @@ package console
 
 import (
 	"context"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
@@ -66,13 +64,8 @@ func (e *Env) LimitedChecks(width int) []string {
 		return nil
 	}
 	p := e.FindingPage(width, false).Heading("Limited checks")
-	for _, u := range e.Snap.NotSeen {
-		affected := func(n *model.Node) bool { return slices.Contains(u.Nodes, n.ID) }
-		what := u.What
-		if on := lookup.Names(lookup.Where(e.Snap.Nodes, affected)); len(on) > 0 {
-			what += " on " + phrase.Some(on)
-		}
-		p.Bullets(e.St.Text, "galeratop cannot check "+what+": "+u.Why+".")
+	for _, u := range lookup.GapsByReason(e.Snap) {
+		p.Bullets(e.St.Text, "galeratop cannot check "+u.What+": "+u.Why+".")
 	}
 	return p.Lines()
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/clue/headroom"
 )
 
-// meters draws what the nodes can run out of, the tightest first. A recording has none.
+// meters draws what the nodes can run out of, the tightest first.
 func (p *health) meters(width, height int) []string {
 	const most, meterWidth = 9, 10
 	type row struct {
@@ -20,7 +20,7 @@ func (p *health) meters(width, height int) []string {
 	nameWidth := 0
 	for _, n := range p.e.Snap.Nodes {
 		for _, l := range headroom.Of(n) {
-			if l.Most > 0 && !n.Found.Routine.Slow.At.IsZero() {
+			if l.Most > 0 && len(n.Found.ServerLimits)+len(n.Found.HostLimits) > 0 {
 				rows, nameWidth = append(rows, row{l, n.Name}), max(nameWidth, min(len(n.Name), width/4))
 			}
 		}

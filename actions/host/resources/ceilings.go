@@ -16,7 +16,7 @@ func (r *Reader) Reached(ctx context.Context, server Server, dirs []clue.Dir) []
 
 // Limits returns what a server uses of each limit of its host. dirs begins with the data directory.
 func (r *Reader) Limits(ctx context.Context, server Server, dirs []clue.Dir) []clue.Limit {
-	r.survey(ctx, server)
+	r.Find(ctx, server)
 	return append(r.processLimits(ctx), r.directoryLimits(ctx, dirs)...)
 }
 

@@ -26,9 +26,13 @@ var fileKinds = []struct {
 	{regexp.MustCompile(`^undo_?\d+$`), "undo logs"},
 }
 
+// sumNumbered adds up the files that differ only in a number, such as binary logs, before the list is cut.
+const sumNumbered = `awk -F '\t' '{ sub(/\.[0-9][0-9][0-9][0-9][0-9][0-9]+$/, ".000000", $2); kib[$2] += $1 } ` +
+	`END { for (file in kib) printf "%.0f\t%s\n", kib[file], file }'`
+
 // withLargest says what takes the room where that is tight, as far as the login may read it.
 func (r *Reader) withLargest(ctx context.Context, root string, limits []clue.Limit) []clue.Limit {
-	const script = `timeout 2 du -skx "$1".galeratop-* "$1"/* | sort -rn | head -n 500`
+	const script = `timeout 2 du -skx "$1".galeratop-* "$1"/* | ` + sumNumbered + ` | sort -rn | head -n 500`
 	for i := range limits {
 		if l := &limits[i]; l.Of == clue.Room && l.Tight() {
 			l.Largest = largest(r.script(ctx, script, root+l.In.Path), l.Used)
@@ -61,32 +65,39 @@ func largest(du string, used int64) string {
 }
 
 // Unwritable returns some schemas and data files that belong to another user than the server's, and that it cannot
-// write. Call Limits first.
+// write. Call Find or Limits first.
 func (r *Reader) Unwritable(ctx context.Context) (names []string) {
-	const script = `cd "$3" || cd "$1" && [ -e grastate.dat ] && ` +
+	names, _ = r.ListUnwritable(ctx)
+	return names
+}
+
+// ListUnwritable is Unwritable, and reports whether the data directory could be searched to its end.
+func (r *Reader) ListUnwritable(ctx context.Context) (names []string, searched bool) {
+	const script = `cd "$3" || cd "$1" && [ -r . ] && [ -d mysql ] && ` +
 		`find . -maxdepth 2 \( -name lost+found -o -name '.?*' \) -prune -o ` +
 		`\( -type d -o -name '*.ibd' -o -name 'ib[d_]*[0-9]' -o -name grastate.dat -o -name galera.cache \) ` +
 		`! -user "$2" ! \( -group "$4" -perm -020 \) ! -perm -002 -print | ` +
 		`while read -r f; do ls -ldn "$f" | { read -r mode _ _ group _; case $mode in *+) false;; ` + // + is an ACL
 		`?????w*) ! grep ^Groups "$5" | grep -qw "$group";; esac; } || continue; ` +
-		`[ -f "$f" ] || [ "$f" = . ] || [ -e "$f/db.opt" ] && echo "$f"; done | head -n 5`
+		`[ -f "$f" ] || [ "$f" = . ] || [ -e "$f/db.opt" ] && echo "$f"; done | head -n 5 && echo /`
 	if r.process.pid == "" {
-		return nil
+		return nil, false
 	}
 	status := r.process.file("status")
 	ids := r.grep(ctx, "^[UG]id", status)
 	uid, gid := ids.number(status, "Uid:"), ids.number(status, "Gid:")
 	if uid.V == 0 || !isPlainPath(r.server.DataDir) {
-		return nil
+		return nil, uid == model.N(0) // root may write all
 	}
 	found := r.script(ctx, script, r.server.DataDir, uid.Text(), r.process.file("cwd"), gid.Text(), status)
+	found, searched = strings.CutSuffix(found, "/\n")
 	for line := range strings.Lines(found) {
 		names = append(names, model.Printable(path.Join(r.server.DataDir, strings.TrimSpace(line)), 200))
 	}
-	return names
+	return names, searched
 }
 
-// Lacks reports whether the server's host is known not to have a file. Call Limits first.
+// Lacks reports whether the server's host is known not to have a file. Call Find or Limits first.
 func (r *Reader) Lacks(ctx context.Context, file string) bool {
 	if r.process.pid == "" || !isPlainPath(file) {
 		return false

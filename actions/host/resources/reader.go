@@ -121,6 +121,17 @@ func (r *Reader) Read(ctx context.Context, server Server) (*model.HostUsage, err
 	return u, nil
 }
 
+// Find looks for the server's process, unless that is known, and reports whether it has been found.
+func (r *Reader) Find(ctx context.Context, server Server) bool {
+	if r.mustSurvey(server, time.Now()) {
+		r.survey(ctx, server)
+	}
+	return r.process.pid != ""
+}
+
+// Err returns the error that has ended the login, if any.
+func (r *Reader) Err() error { return r.err }
+
 // Gaps returns why figures were missing at the last Read.
 func (r *Reader) Gaps() (gaps []Gap) {
 	if r.gap != 0 {

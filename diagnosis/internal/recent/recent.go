@@ -20,7 +20,8 @@ import (
 var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "crashed", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "crashes",
-		Find: pattern{kind: model.TroubleCrash, repeats: 3, describe: describeCrashes}.find, LooksBack: true,
+		Reads: []string{"error-log"},
+		Find:  pattern{kind: model.TroubleCrash, repeats: 3, describe: describeCrashes}.find, LooksBack: true,
 	},
 	{
 		ID: "was-cut-off", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "flapping",
@@ -28,11 +29,13 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "logs-errors", Level: model.LevelNotice, Kind: model.KindForecast, Source: "the error log", Label: "logs errors",
-		Find: pattern{kind: model.TroubleError, repeats: 3, describe: describeErrors}.find, LooksBack: true,
+		Reads: []string{"error-log"},
+		Find:  pattern{kind: model.TroubleError, repeats: 3, describe: describeErrors}.find, LooksBack: true,
 	},
 	{
 		ID: "logs-unusual", Level: model.LevelNotice, Kind: model.KindStanding, Source: "the error log",
-		Find: findUnusual, LooksBack: true,
+		Reads: []string{"error-log"},
+		Find:  findUnusual, LooksBack: true,
 	},
 	{
 		ID: "commits-stalled", Level: model.LevelNotice, Kind: model.KindForecast, Source: "wsrep_evs_repl_latency",

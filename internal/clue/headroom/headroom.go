@@ -15,7 +15,6 @@ import (
 
 // Kind describes a resource.
 type Kind struct {
-	ID          string // a label of the metrics
 	Name        string
 	AtLimit, Do string
 }
@@ -23,46 +22,46 @@ type Kind struct {
 // Kinds has each resource.
 var Kinds = map[clue.Resource]Kind{
 	clue.Tasks: {
-		"tasks", "threads (TasksMax)", "New clients get error 1135.",
+		"threads (TasksMax)", "New clients get error 1135.",
 		"Raise TasksMax of its unit, which works at once: systemctl set-property mariadb TasksMax=infinity. " +
 			"For a container, raise its limit of pids.",
 	},
 	clue.Processes: {
-		"processes", "threads (ulimit -u)", "New clients get error 1135.",
+		"threads (ulimit -u)", "New clients get error 1135.",
 		"Raise the limit of the running server with prlimit --nproc, and LimitNPROC of its unit.",
 	},
 	clue.Descriptors: {
-		"descriptors", "open files", "It cannot open tables or accept connections.",
+		"open files", "It cannot open tables or accept connections.",
 		"Raise the limit of the running server with prlimit --nofile, and LimitNOFILE of its unit.",
 	},
 	clue.AddressSpace: {
-		"address_space", "memory (ulimit -v)", "Statements and logins that need memory fail.",
+		"memory (ulimit -v)", "Statements and logins that need memory fail.",
 		"Raise the limit of the running server with prlimit --as, and LimitAS of its unit.",
 	},
 	clue.Inodes: {
-		"inodes", "inodes", "It cannot create files, whatever room df shows.",
+		"inodes", "It cannot create files, whatever room df shows.",
 		"Find the many files with du --inodes. Each schema change that fails leaves a GRA_*.log in the data " +
 			"directory of the other nodes; the server does not need those.",
 	},
 	clue.Room: {
-		"disk", "disk space", "Writes there fail or wait, and the server may exit.",
+		"disk space", "Writes there fail or wait, and the server may exit.",
 		"Enlarge the volume, or make room there. Leave the files of InnoDB and Galera alone.",
 	},
 	clue.Directory: {
-		"directory", "directory", "Statements that need a file there fail.",
+		"directory", "Statements that need a file there fail.",
 		"Create it again, writable by the server's user, and find what removed it.",
 	},
-	clue.Connections: {"connections", "connections", "New clients get error 1040.", "Raise max_connections."},
+	clue.Connections: {"connections", "New clients get error 1040.", "Raise max_connections."},
 	clue.AccountConnections: {
-		"account_connections", "connections", "New connections of this account fail.",
+		"connections", "New connections of this account fail.",
 		"Check what the account's connections are doing; if all are needed, raise its MAX_USER_CONNECTIONS.",
 	},
 	clue.Prepared: {
-		"prepared_statements", "prepared statements", "Each PREPARE fails with error 1461.",
+		"prepared statements", "Each PREPARE fails with error 1461.",
 		"Raise max_prepared_stmt_count, and find the client that does not close its statements.",
 	},
 	clue.IDs: {
-		"ids", "AUTO_INCREMENT values", "Every insert into the table fails, on all nodes.",
+		"AUTO_INCREMENT values", "Every insert into the table fails, on all nodes.",
 		"Enlarge the column, and those that refer to it. galeratop report prints the statement and its cost.",
 	},
 }
@@ -72,7 +71,7 @@ func Of(n *model.Node) []clue.Limit {
 	if !n.Up() {
 		return nil
 	}
-	all := slices.Clone(n.Found.Routine.Host)
+	all := slices.Clone(n.Found.HostLimits)
 	fromHost := len(all)
 	add := func(l clue.Limit) { // the host's own figure is the better one
 		known := slices.ContainsFunc(all[:fromHost], func(o clue.Limit) bool { return o.Of == l.Of })
@@ -80,7 +79,7 @@ func Of(n *model.Node) []clue.Limit {
 			all = append(all, l)
 		}
 	}
-	for _, l := range slices.Concat(n.Found.Routine.Slow.Limits, accounts(n)) {
+	for _, l := range slices.Concat(n.Found.Disks, n.Found.ServerLimits, n.Found.IDs, accounts(n)) {
 		add(l)
 	}
 	add(clue.Limit{Of: clue.Connections, Used: n.Status().ThreadsConnected.V, Most: setting(n, "max_connections")})
@@ -93,7 +92,10 @@ func setting(n *model.Node, name string) int64 { return model.ParseNum(n.Setting
 // accounts leaves out those with a handful of connections: they are meant to use them up.
 func accounts(n *model.Node) (all []clue.Limit) {
 	const handful = 5
-	own, global := n.Found.Routine.Slow.Accounts, setting(n, "max_user_connections")
+	own, global := map[string]int64{}, setting(n, "max_user_connections")
+	for _, l := range n.Found.AccountLimits { // the process list does not tell the accounts of one name apart
+		own[l.User] += l.Most
+	}
 	if len(own) == 0 && global <= 0 {
 		return nil
 	}

@@ -145,7 +145,7 @@ var misleading = []string{
 	"check sector file", "closed the table properly", "is marked as crashed", "logger not in path", "pv not found", "'pv' not found",
 	"Incorrect definition of table mysql.", "Native table 'performance_schema'", "mysql_upgrade", "mariadb-upgrade", "Slave I/O", "Slave SQL",
 	"Replica I/O", "Replica SQL", "Event Scheduler", "Aborted connection", "io_uring", "ib_buffer_pool", "mbind", "test file",
-	"permissive=1",
+	"permissive=1", "table or database name 'lost+found",
 	"action fragment: -12", // Galera says "Cannot allocate memory" whatever has kept the gcache from making a page
 }
 

@@ -6,6 +6,7 @@ import (
 	"net"
 	"regexp"
 	"strings"
+	"sync"
 
 	"github.com/galeratop/galeratop/internal/around/member"
 )
@@ -51,4 +52,17 @@ func WithIntent(ctx context.Context, changes bool) context.Context {
 func Changes(ctx context.Context) bool {
 	changes, _ := ctx.Value(changesKey{}).(bool)
 	return changes
+}
+
+type answersKey struct{}
+
+// ForMonitoring marks the reads of a collector. No action rests on them alone, so they may share recent answers.
+func ForMonitoring(ctx context.Context) context.Context {
+	return context.WithValue(ctx, answersKey{}, new(sync.Map))
+}
+
+// AnswersOf returns where those answers are kept, or nil outside of monitoring.
+func AnswersOf(ctx context.Context) *sync.Map {
+	answers, _ := ctx.Value(answersKey{}).(*sync.Map)
+	return answers
 }

@@ -129,3 +129,27 @@ func (b *Budget) Spend(bytes int, now time.Time) {
 
 // Wait returns how long the next reading has to wait.
 func (b *Budget) Wait(now time.Time) time.Duration { return max(b.paidUntil.Sub(now), 0) }
+
+// Walks keeps the statements that visit all tables, and that no symptom calls for, within a share of a server's time.
+type Walks struct{ paidUntil time.Time }
+
+// TableCountsSQL reads what Walks.Admit needs. performance_schema remembers a table that has left the server's cache.
+const TableCountsSQL = "SHOW GLOBAL STATUS WHERE Variable_name IN ('Open_tables','Opened_table_definitions')"
+
+// Admit reports whether such a statement may be sent now. For each known table, it searches all open ones.
+func (w *Walks) Admit(known, open int64, now time.Time) bool {
+	const (
+		perTable, perPair = 5 * time.Microsecond, 25 * time.Nanosecond
+		free              = 10 * time.Millisecond
+		share             = 1000
+	)
+	price := time.Duration(known) * (perTable + time.Duration(open)*perPair)
+	if w.paidUntil.IsZero() {
+		w.paidUntil = now
+	}
+	if price > free && now.Sub(w.paidUntil)/share < price {
+		return false
+	}
+	w.paidUntil = now
+	return true
+}

@@ -85,7 +85,7 @@ func (d *Doctor) Examine(ctx context.Context, s *model.Snapshot) []Node {
 	var all safe.Group
 	for i, n := range s.Nodes {
 		all.Go(func() {
-			checks := slices.Concat(d.server(ctx, n), d.host(ctx, n), d.manager(ctx, n))
+			checks := slices.Concat(d.server(ctx, s, n), d.host(ctx, n), d.manager(ctx, n))
 			nodes[i] = Node{Name: model.Printable(n.Name, 256), Address: model.Printable(n.Address, 256), Checks: checks}
 		})
 	}
@@ -93,7 +93,7 @@ func (d *Doctor) Examine(ctx context.Context, s *model.Snapshot) []Node {
 	return nodes
 }
 
-func (d *Doctor) server(ctx context.Context, n *model.Node) []Check {
+func (d *Doctor) server(ctx context.Context, snapshot *model.Snapshot, n *model.Node) []Check {
 	if !n.Up() {
 		return []Check{noLogin(n.Failure)}
 	}
@@ -114,7 +114,8 @@ func (d *Doctor) server(ctx context.Context, n *model.Node) []Check {
 	}
 	s.account = quoteAccount(user)
 	login := Check{ID: "login", Status: OK, Text: "login as " + s.account + " to " + s.Server.Version}
-	return slices.Concat([]Check{login, d.encryption(ctx, s, n.Address)}, s.features(ctx), s.privileges(ctx), []Check{s.backupHistory(ctx)})
+	first, privileges := []Check{login, d.encryption(ctx, s, n.Address)}, s.withDenied(s.privileges(ctx), snapshot, n)
+	return slices.Concat(first, s.features(ctx), privileges, []Check{s.backupHistory(ctx)})
 }
 
 func noLogin(f *model.Failure) Check {

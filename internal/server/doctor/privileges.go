@@ -180,3 +180,22 @@ func (s *server) has(ctx context.Context, p *privilege) (bool, error) {
 	lacks := slices.ContainsFunc(strings.Split(p.names, ", "), func(name string) bool { return !s.global.Has(name) })
 	return !lacks, nil
 }
+
+// withDenied adds the sources that the collector was denied to the check of their grant, or to a new one.
+func (s *server) withDenied(checks []Check, snapshot *model.Snapshot, n *model.Node) []Check {
+	for _, r := range n.Found.Readings {
+		gap := slices.IndexFunc(snapshot.NotSeen, func(u model.Unseen) bool { return u.Source == r.Source })
+		if r.Grant == "" || gap < 0 {
+			continue
+		}
+		names, on, _ := strings.Cut(r.Grant, " ON ")
+		p := privilege{id: r.Source, names: names, on: on, without: "the check of " + snapshot.NotSeen[gap].What}
+		switch i := slices.IndexFunc(checks, func(c Check) bool { return c.Text == p.String() || c.ID == p.id }); {
+		case i < 0:
+			checks = append(checks, p.gap(s.account))
+		case checks[i].Status == Optional:
+			checks[i].Without = append(checks[i].Without, p.without)
+		}
+	}
+	return checks
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/headroom"
 	"github.com/galeratop/galeratop/model"
 )
@@ -34,6 +35,11 @@ func nodeFamilies() []family {
 			name: "node_limit_used_ratio", labels: []string{"node", "resource", "directory"},
 			help:    "The part of a limit that is in use. Of accounts and of tables, only the tightest counts.",
 			collect: collectLimits,
+		},
+		{
+			name: "node_source_complete", labels: []string{"node", "source"},
+			help:    "1 if a source of the checks was read in full, 0 if it is cut, pending, denied or has failed.",
+			collect: collectSources,
 		},
 		{
 			name: "node_ist_window_writesets", labels: []string{"node"},
@@ -73,10 +79,18 @@ func collectLimits(v *view, add adder) {
 	for _, n := range v.Nodes {
 		seen := map[[2]string]bool{}
 		for _, l := range headroom.Of(n) {
-			if labels := [2]string{headroom.Kinds[l.Of].ID, l.In.Variable}; l.Most > 0 && !seen[labels] {
+			if labels := [2]string{string(l.Of), l.In.Variable}; l.Most > 0 && !seen[labels] {
 				seen[labels] = true
 				add(model.R(l.Share()), n.Name, labels[0], labels[1])
 			}
+		}
+	}
+}
+
+func collectSources(v *view, add adder) {
+	for _, n := range v.Nodes {
+		for _, r := range n.Found.Readings {
+			add(truth(r.State == clue.Complete), n.Name, r.Source)
 		}
 	}
 }

@@ -54,8 +54,10 @@ func oneWriter(balancers int) group.Balancing {
 }
 
 // notSimulated lists findings about servers that misreport their state, which the simulator cannot do. It has no
-// plugins either: TestASymptomIsFollowedUp tries the trace on real servers.
-var notSimulated = []string{"certification-hung", "flow-control-standstill", "zombie", "statements-fail"}
+// plugins or accounts either: TestASymptomIsFollowedUp and the tests of internal/sweep try those on real servers.
+var notSimulated = []string{
+	"certification-hung", "flow-control-standstill", "zombie", "statements-fail", "account-limited",
+}
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
 	short.Skip(t)

@@ -1,4 +1,4 @@
-package collector
+package source
 
 import (
 	"testing"

@@ -1,13 +1,14 @@
-package collector
+package source
 
 import (
 	"context"
 	"crypto/x509"
-	"maps"
+	"errors"
 	"path/filepath"
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/server/grouptls"
 	"github.com/galeratop/galeratop/model"
 )
@@ -23,32 +24,30 @@ const (
 
 // certificateState is what is known of one run of a server.
 type certificateState struct {
-	connected time.Time // of the connection on which the server was seen: a restart ends it
-	found     *model.Certificate
-	errand
+	found *model.Certificate
+	due   time.Time
 }
 
-// fillCertificates adds the members' certificates to a snapshot, and starts the looks that are due.
-func (a *assembler) fillCertificates(s *model.Snapshot) {
-	maps.DeleteFunc(a.certificates, func(id string, _ *certificateState) bool { return s.Node(id) == nil })
-	for _, n := range s.Nodes {
-		if !n.InGroup() || !galera.UsesTLS(n) {
-			continue
-		}
-		c := a.certificates[n.ID]
-		if c == nil || !c.connected.Equal(n.Sample.Server.Connected) {
-			c = &certificateState{connected: n.Sample.Server.Connected}
-			a.certificates[n.ID] = c
-		}
-		n.Certificate = c.found
-		s.Looking = s.Looking || c.found == nil
-		if !c.isDue(s.At) {
-			continue
-		}
-		a.send("certificates", &c.errand, s.At, certificateTimeout, func(ctx context.Context) func() {
-			found := a.c.certificateOf(ctx, n)
-			return func() { c.record(found, time.Now()) }
-		})
+// Presenter returns the certificates on a node's group port, asked from its host.
+type Presenter = func(ctx context.Context, n *model.Node, endpoint string) ([]*x509.Certificate, error)
+
+// Certificates reads what the members present to each other. Both arguments may be nil.
+func Certificates(through *tunnel.Tunnel, onHost Presenter) Source {
+	return &Of[certificateState]{
+		ID: "certificates", What: "the group's certificates", Timeout: certificateTimeout, Decides: true,
+		Applies: func(j Job) bool { return j.Node.InGroup() && galera.UsesTLS(j.Node) },
+		Key:     func(j Job) string { return j.Node.Sample.Server.Connected.String() }, // a restart ends the connection
+		Due:     func(j Job, c *certificateState) bool { return !j.At.Before(c.due) },
+		Read: func(ctx context.Context, j Job, c *certificateState) error {
+			c.due = j.At.Add(certificateRetry) // in case of a panic
+			found := certificateOf(ctx, through, onHost, j.Node)
+			c.record(found, time.Now())
+			if found.Unknown {
+				return errors.New("the group port cannot be reached")
+			}
+			return nil
+		},
+		Put: func(j Job, c certificateState) { j.Node.Certificate = c.found },
 	}
 }
 
@@ -67,17 +66,17 @@ func (c *certificateState) record(found *model.Certificate, now time.Time) {
 }
 
 // certificateOf asks a member's group port from here and, as a firewall often admits only the members, from its host.
-func (c *Collector) certificateOf(ctx context.Context, n *model.Node) *model.Certificate {
+func certificateOf(ctx context.Context, through *tunnel.Tunnel, onHost Presenter, n *model.Node) *model.Certificate {
 	var chain []*x509.Certificate
 	endpoints := galera.GroupEndpoints(n)
 	local := galera.IsLoopback(n.Address) || filepath.IsAbs(n.Address)
 	for _, endpoint := range endpoints {
 		if chain == nil && n.Pod == nil && (local || !galera.IsLoopback(endpoint)) {
-			chain, _ = grouptls.PresentedThrough(ctx, c.options.Tunnel, endpoint)
+			chain, _ = grouptls.PresentedThrough(ctx, through, endpoint)
 		}
 	}
-	if chain == nil && endpoints != nil && c.options.Presented != nil {
-		chain, _ = c.options.Presented(ctx, n, endpoints[0])
+	if chain == nil && endpoints != nil && onHost != nil {
+		chain, _ = onHost(ctx, n, endpoints[0])
 	}
 	if chain == nil {
 		return &model.Certificate{Unknown: true}

@@ -1,0 +1,61 @@
+// Package checks has the sources that look for faults which have not hurt yet, and for the causes of symptoms.
+package checks
+
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host/resources"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/source"
+	"github.com/go-sql-driver/mysql"
+)
+
+// Site is how the checks reach one cluster.
+type Site struct {
+	Hosts    actions.Hosts
+	Driver   func(address string) (*mysql.Config, error)
+	History  func(cluster string) *actions.History
+	StateDir string
+
+	sessions logins[*ask.Session]
+	readers  logins[*resources.Reader]
+}
+
+// Sources is the table. A verdict names the first that is missing, so the most important come first.
+func (c *Site) Sources() []source.Source {
+	return []source.Source{
+		c.diskSpace(),
+		c.hostLimits(),
+		c.ids(),
+		c.nextStart(),
+		c.errorLog(),
+		c.serverLimits(),
+		c.accountLimits(),
+		c.fileOwners(),
+		c.timeZone(),
+		c.ownLimits(),
+
+		c.reachedLimits(),
+		c.failedStart(),
+		c.port(),
+		c.sqlErrors(),
+		c.traceLeft(),
+	}
+}
+
+const (
+	often, seldom = time.Minute, 10 * time.Minute
+	timeout       = 10 * time.Second
+	// hostTimeout allows for a dozen commands that each need a slow login.
+	hostTimeout = 40 * time.Second
+)
+
+// errorLog stands for the collector's own source where that is missing.
+func (c *Site) errorLog() source.Source {
+	return &source.Of[struct{}]{
+		ID: "error-log", What: "the error log",
+		Applies: func(source.Job) bool { return !c.Hosts.Known() },
+		State:   func(source.Job) error { return source.ErrNoHost },
+	}
+}

@@ -1,0 +1,33 @@
+package checks
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/source"
+)
+
+func TestRulesAndSourcesNeedEachOther(t *testing.T) {
+	read := map[string]bool{}
+	for _, s := range new(Site).Sources() {
+		id, _ := s.Describe()
+		read[id] = false
+	}
+	for _, s := range source.Statements() { // some are only for panes or plans
+		id, _ := s.Describe()
+		read[id] = true
+	}
+	for _, r := range diagnosis.Rules() {
+		for _, id := range r.Reads {
+			if _, supplied := read[id]; !supplied {
+				t.Errorf("%s reads %s, which is no source", r.ID, id)
+			}
+			read[id] = true
+		}
+	}
+	for id, used := range read {
+		if !used {
+			t.Errorf("no rule has %s in its Reads", id)
+		}
+	}
+}

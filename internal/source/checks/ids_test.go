@@ -1,0 +1,43 @@
+package checks
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/process/statefile"
+)
+
+func TestEachProcessGoesOnWithTheScanOfTheLast(t *testing.T) {
+	open := make([]table, 5*leastTables)
+	for i := range open {
+		open[i] = table{fmt.Sprintf("site%04d", i), "orders"}
+	}
+	file := statefile.File[map[string]idScan]{Path: filepath.Join(t.TempDir(), "ids.json")}
+	seen, now := map[table]bool{}, time.Now()
+	for run := range 5 {
+		var scan idScan
+		synctest.Test(t, func(t *testing.T) {
+			store := scanStore{file: file}
+			if store.load("shop", &scan) != (run > 0) || len(scan.Near) != min(run, 1) {
+				t.Fatalf("run %d finds %+v", run, scan)
+			}
+			next := scan.next(open, now)
+			for _, one := range next {
+				seen[one] = true
+			}
+			scan.keep(map[table]clue.Limit{open[7]: {Of: clue.IDs, Used: 99, Most: 100}}, nil, now)
+			scan.advance(next, len(open), now)
+			store.save("shop", scan)
+		})
+		if scan.LastPass.IsZero() == (len(seen) == len(open)) {
+			t.Errorf("run %d has seen %d tables: %+v", run, len(seen), scan)
+		}
+	}
+	if len(seen) != len(open) {
+		t.Errorf("%d tables were seen", len(seen))
+	}
+}

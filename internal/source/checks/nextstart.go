@@ -1,0 +1,153 @@
+package checks
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/host/resources"
+	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/internal/server/optionpaths"
+	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/model"
+)
+
+// nextStart looks for what would fail a member's next start or SST. A container's options are not in its files.
+func (c *Site) nextStart() source.Source {
+	return &source.Of[[]clue.Start]{
+		ID: "next-start", What: "the next start or SST", Every: seldom, Timeout: hostTimeout, Wait: source.UsualWait,
+		Applies: func(j source.Job) bool {
+			inContainer := j.Node.Pod != nil || c.Hosts.Transport.InContainer()
+			return j.Node.InGroup() && !inContainer
+		},
+		Read: c.readNextStart,
+		Put:  func(j source.Job, known []clue.Start) { j.Node.Found.StartFaults = known },
+	}
+}
+
+func (c *Site) readNextStart(ctx context.Context, j source.Job, known *[]clue.Start) error {
+	if !c.Hosts.Known() {
+		return source.ErrNoHost
+	}
+	if isBusy(j) {
+		return cost.ErrRefused
+	}
+	f, err := c.startFacts(ctx, j)
+	if err != nil {
+		return err
+	}
+	if err := c.dropPluginOptions(ctx, j, &f.Options.Value); err != nil {
+		return err
+	}
+	accountErr := c.addAccounts(ctx, j, f)
+	*known = preflight.Latent(f)
+	pathsErr := c.onHost(ctx, j.Node, func(reader *resources.Reader) error {
+		if !reader.Find(ctx, resources.ServerOf(j.Node, j.At)) {
+			return errNoProcess
+		}
+		*known = append(*known, missingPaths(ctx, reader, f.Options.Value.Values)...)
+		return nil
+	})
+	if !f.Around.Transfer.Known() {
+		return errors.New(f.Around.Transfer.Unknown)
+	}
+	return cmp.Or(accountErr, pathsErr)
+}
+
+func (c *Site) startFacts(ctx context.Context, j source.Job) (*preflight.Facts, error) {
+	n, way := j.Node, c.Hosts.Transport.Bundled()
+	name, facts := c.Hosts.Of(n)
+	if unit := host.ReadUnit(ctx, way, name, facts); unit.Known() {
+		facts = facts.WithUnit(&unit.Value)
+	}
+	f := &preflight.Facts{Name: n.Name, Self: n.ID, Snapshot: j.Snapshot, State: &host.State{}}
+	f.Options = host.ReadEffective(ctx, way, name, facts)
+	if !f.Options.Known() {
+		return nil, errors.New(f.Options.Unknown)
+	}
+	values := f.Options.Value.Values
+	if values["wsrep_cluster_address"] == "" && f.Options.Value.Faults == nil {
+		return nil, source.Denied("the server runs with other option files: set defaults_file for its service", "")
+	}
+	f.Provider = host.Exists(ctx, way, name, values["wsrep_provider"])
+	transfer := host.ReadTransfer(ctx, way, name, facts)
+	f.Around = &preflight.Around{
+		Build: galera.Build{Flavour: facts.Flavour, Release: n.Sample.Server.Release}, Transfer: transfer,
+		Donors: []preflight.Donor{{Node: n, Transfer: transfer}},
+	}
+	return f, nil
+}
+
+var unknownOption = regexp.MustCompile(`unknown (?:variable|option) '(?:--)?([\w-]+)`)
+
+// dropPluginOptions asks the running server about unknown options. The check of the files loads no plugin that was
+// installed by SQL, but a real start does.
+func (c *Site) dropPluginOptions(ctx context.Context, j source.Job, options *host.Effective) error {
+	if !slices.ContainsFunc(options.Faults, unknownOption.MatchString) {
+		return nil
+	}
+	return c.onServer(ctx, j, func(session *ask.Session) (err error) {
+		options.Faults = slices.DeleteFunc(options.Faults, func(fault string) (known bool) {
+			if found := unknownOption.FindStringSubmatch(fault); found != nil && err == nil {
+				known, err = knowsOption(ctx, session, strings.ReplaceAll(found[1], "-", "_"))
+			}
+			return known
+		})
+		return err
+	})
+}
+
+func knowsOption(ctx context.Context, session *ask.Session, name string) (known bool, err error) {
+	sql := "SHOW GLOBAL VARIABLES WHERE Variable_name = " + quote.Literal(name)
+	if err := session.Rows(ctx, sql, 1, func(ask.Row) { known = true }); err != nil || known {
+		return known, err
+	}
+	return hasPlugin(ctx, session, name)
+}
+
+func (c *Site) addAccounts(ctx context.Context, j source.Job, f *preflight.Facts) error {
+	accounts := &f.Around.Donors[0].Accounts
+	accounts.Unknown = "not read"
+	if f.Around.Transfer.Value.User == "" || f.Options.Value.Values["wsrep_sst_method"] != "mariabackup" {
+		return nil
+	}
+	return c.onServer(ctx, j, func(session *ask.Session) error {
+		all, err := session.Accounts(ctx)
+		if ask.IsServerError(err, ask.Denied...) {
+			return source.Denied("checking the SST account needs "+readsAccounts, readsAccounts)
+		}
+		if err == nil {
+			accounts.Value, accounts.Unknown = all, ""
+		}
+		return err
+	})
+}
+
+func missingPaths(ctx context.Context, reader *resources.Reader, values map[string]string) (faults []clue.Start) {
+	all, provider := optionpaths.OfServer(values), model.ProviderOptions(values["wsrep_provider_options"])
+	tls, set := model.ParseBool(provider["socket.ssl"])
+	for _, name := range slices.Sorted(maps.Keys(optionpaths.OfProvider)) {
+		if use := optionpaths.OfProvider[name]; use != optionpaths.ReadsFile || tls || !set {
+			all = append(all, optionpaths.Path{Option: name, Value: provider[name], Use: use})
+		}
+	}
+	for _, p := range all {
+		if file := p.Use.Needs(p.Value); file != "" && !host.IsNoDataDir(p.Value) && reader.Lacks(ctx, file) {
+			faults = append(faults, clue.Start{
+				Text: "would not rejoin after a restart: " + p.Option + " needs " + file + ", which does not exist",
+				Do:   []string{"Create it, or correct " + p.Option + " in the option files."},
+			})
+		}
+	}
+	return faults
+}

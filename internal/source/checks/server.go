@@ -1,0 +1,108 @@
+package checks
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/model"
+)
+
+// bySQL completes a source that asks each server. What was known stays if that fails.
+func bySQL[T any](
+	c *Site, s *source.Of[T], read func(context.Context, *ask.Session, source.Job) (T, error),
+) source.Source {
+	s.Timeout, s.Wait = timeout, source.UsualWait
+	s.Read = func(ctx context.Context, j source.Job, known *T) error {
+		return c.onServer(ctx, j, func(session *ask.Session) error {
+			now, err := read(ctx, session, j)
+			if err == nil {
+				*known = now
+			}
+			return err
+		})
+	}
+	return s
+}
+
+func (c *Site) timeZone() source.Source {
+	return bySQL(c, &source.Of[*clue.Zone]{
+		ID: "time-zone", What: "the time zone", Every: seldom,
+		Applies: func(j source.Job) bool { return j.Node.InGroup() },
+		Put:     func(j source.Job, zone *clue.Zone) { j.Node.Found.Zone = zone },
+	}, readZone)
+}
+
+// readZone asks for fixed dates: two nodes may be read on either side of a change to summer time.
+func readZone(ctx context.Context, session *ask.Session, j source.Job) (zone *clue.Zone, err error) {
+	offset := func(month int) string {
+		day := fmt.Sprintf("'%d-%02d-15'", j.At.Year(), month)
+		return "TIMESTAMPDIFF(MINUTE, " + day + ", CONVERT_TZ(" + day + ", '+00:00', @@GLOBAL.time_zone))"
+	}
+	err = session.Rows(ctx, "SELECT "+offset(1)+" AS january, "+offset(7)+" AS july", 1, func(r ask.Row) {
+		if r.Num(0).Known && r.Num(1).Known {
+			zone = &clue.Zone{time.Duration(r.Num(0).V) * time.Minute, time.Duration(r.Num(1).V) * time.Minute}
+		}
+	})
+	return zone, err
+}
+
+const readsAccounts = "SELECT ON mysql.user"
+
+func (c *Site) accountLimits() source.Source {
+	return bySQL(c, &source.Of[[]clue.UserLimit]{
+		ID: "account-limits", What: "the limits of accounts", Applies: source.Answers, Grant: readsAccounts, Every: seldom,
+		Put: func(j source.Job, known []clue.UserLimit) { j.Node.Found.AccountLimits = known },
+	}, readAccounts)
+}
+
+func readAccounts(ctx context.Context, session *ask.Session, _ source.Job) (all []clue.UserLimit, err error) {
+	const sql, most = "SELECT User, max_user_connections FROM mysql.user WHERE max_user_connections <> 0", 10000
+	err = session.Rows(ctx, sql, most, func(r ask.Row) {
+		if limit := r.Num(1).V; limit > 0 {
+			all = append(all, clue.UserLimit{User: r.Text(0, 128), Most: limit})
+		}
+	})
+	return all, err
+}
+
+func (c *Site) serverLimits() source.Source {
+	return bySQL(c, &source.Of[[]clue.Limit]{
+		ID: "server-limits", What: "the server's limits", Applies: source.Answers, Every: seldom,
+		Put: func(j source.Job, known []clue.Limit) { j.Node.Found.ServerLimits = known },
+	}, readServerLimits)
+}
+
+func readServerLimits(ctx context.Context, session *ask.Session, j source.Job) ([]clue.Limit, error) {
+	const statements = "Prepared_stmt_count"
+	files := clue.Limit{Of: clue.Descriptors, Most: model.ParseNum(j.Node.Setting("open_files_limit")).V}
+	prepared := clue.Limit{Of: clue.Prepared, Most: model.ParseNum(j.Node.Setting("max_prepared_stmt_count")).V}
+	names := append([]string{statements}, clue.DescriptorCounters...)
+	err := session.Rows(ctx, "SHOW GLOBAL STATUS WHERE Variable_name IN "+list(names), len(names), func(r ask.Row) {
+		if r.Raw(0) == statements {
+			prepared.Used = r.Num(1).V
+		} else {
+			files.Used += r.Num(1).V
+		}
+	})
+	return []clue.Limit{files, prepared}, err
+}
+
+func list(texts []string) string {
+	quoted := make([]string, len(texts))
+	for i, text := range texts {
+		quoted[i] = quote.Literal(text)
+	}
+	return "(" + strings.Join(quoted, ",") + ")"
+}
+
+func hasPlugin(ctx context.Context, session *ask.Session, name string) (has bool, err error) {
+	sql := "SELECT PLUGIN_NAME FROM information_schema.PLUGINS WHERE PLUGIN_NAME = " + quote.Literal(name)
+	err = session.Rows(ctx, sql, 1, func(ask.Row) { has = true })
+	return has, err
+}

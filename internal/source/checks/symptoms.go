@@ -1,0 +1,180 @@
+package checks
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host/resources"
+	"github.com/galeratop/galeratop/actions/preflight"
+	"github.com/galeratop/galeratop/actions/preflight/gather"
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
+	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
+	"github.com/galeratop/galeratop/internal/server/pool"
+	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/model"
+)
+
+// following completes a source that is read on a host while a symptom lasts.
+func following[T any](c *Site, symptom func(*model.Snapshot, *model.Node) bool, s *source.Of[T]) source.Source {
+	s.Symptom = func(j source.Job) bool { return c.Hosts.Known() && symptom(j.Snapshot, j.Node) }
+	s.Every, s.Timeout, s.Wait = 20*time.Second, timeout, 2*timeout
+	return s
+}
+
+// failures are the rules that say that something is refused or fails. What fails on one member may use up another's
+// resources, so the limits of all are checked.
+var failures = []string{
+	"statements-fail", "logins-refused", "connections-cut", "turns-away", "clients-unseen", "limit-reached",
+	"logs-errors", "logs-unusual", "crashed",
+}
+
+func somethingFails(s *model.Snapshot, n *model.Node) bool {
+	refuses := n.Failure != nil && n.Listed
+	return refuses || failsToJoin(s, n) || slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+		return f.Kind != model.KindStanding && slices.Contains(failures, f.Rule)
+	})
+}
+
+// failsToJoin reports whether a node's last start has failed, and its log does not give the root cause.
+func failsToJoin(s *model.Snapshot, n *model.Node) bool {
+	o := s.OutageOf(n.ID)
+	failed := []model.OutageState{model.OutageFailed, model.OutageRetrying, model.OutageStuck}
+	if o == nil || !slices.Contains(failed, o.State) {
+		return false
+	}
+	cause := errorlog.CauseByID(o.Cause)
+	return cause == nil || cause.Rank != errorlog.Root || o.Rivals != nil
+}
+
+func silentButRuns(_ *model.Snapshot, n *model.Node) bool {
+	return n.Listed && n.Link == model.LinkDown && n.Absent() && n.Pod == nil
+}
+
+func logsItsFailures(s *model.Snapshot, n *model.Node) bool {
+	return plugin.Active(n) && slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+		return f.Rule == "statements-fail" && slices.Contains(f.Nodes, n.ID)
+	})
+}
+
+func (c *Site) reachedLimits() source.Source {
+	return following(c, somethingFails, &source.Of[[]clue.Limit]{
+		ID: "reached-limits", // hostLimits names the gap
+		Read: func(ctx context.Context, j source.Job, reached *[]clue.Limit) error {
+			n := j.Node
+			server, dirs := resources.ServerOf(n, time.Now()), directories(n)
+			if server.DataDir == "" { // it has never let us in
+				state := c.Hosts.Inspect(ctx, n, time.Now).State
+				server.DataDir, server.Running = state.DataDir.Value.Path, state.Server.Value.Running
+				dirs = []clue.Dir{{Variable: "datadir", Path: server.DataDir}}
+			}
+			server.Running = server.Running || n.Listed
+			return c.onHost(ctx, n, func(reader *resources.Reader) error {
+				*reached = reader.Reached(ctx, server, dirs)
+				return nil
+			})
+		},
+		Put: func(j source.Job, reached []clue.Limit) { j.Node.Found.Limits = reached },
+	})
+}
+
+func (c *Site) failedStart() source.Source {
+	return following(c, failsToJoin, &source.Of[*clue.Start]{
+		ID: "failed-start",
+		Read: func(ctx context.Context, j source.Job, fault **clue.Start) error {
+			*fault = c.startFault(ctx, j)
+			return nil
+		},
+		Put: func(j source.Job, fault *clue.Start) { j.Node.Found.Start = fault },
+	})
+}
+
+func (c *Site) startFault(ctx context.Context, j source.Job) *clue.Start {
+	v := gather.Node(ctx, &c.Hosts, j.Snapshot, j.Node)
+	if v.Code != preflight.CodeDown {
+		return nil
+	}
+	if v.Harm { // the fault may be all that keeps it from a harmful start
+		const caution = "Do not start it before galeratop preflight agrees: a start that succeeds could do harm."
+		v.Do = slices.Insert(v.Do, 0, caution)
+	}
+	return &clue.Start{Text: v.Text, Do: v.Do}
+}
+
+func (c *Site) port() source.Source {
+	return following(c, silentButRuns, &source.Of[clue.Port]{
+		ID: "port",
+		Read: func(ctx context.Context, j source.Job, open *clue.Port) error {
+			switch _, port, err := net.SplitHostPort(j.Node.Address); {
+			case err != nil:
+				return source.ErrNotApplicable
+			case c.answers(ctx, j.Node, j.Node.Address):
+				*open = clue.PortOwn
+			case c.answers(ctx, j.Node, net.JoinHostPort("127.0.0.1", port)):
+				*open = clue.PortLoopback
+			default:
+				*open = clue.PortUnknown
+			}
+			return nil
+		},
+		Put: func(j source.Job, open clue.Port) { j.Node.Found.Port = open },
+	})
+}
+
+// answers logs in from a node's own host. To open the port and leave would count towards max_connect_errors.
+func (c *Site) answers(ctx context.Context, n *model.Node, address string) bool {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	cfg, err := c.Driver(n.Address)
+	if err != nil {
+		return false
+	}
+	name, _ := c.Hosts.Of(n)
+	pool.Detach(cfg)
+	cfg.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return c.Hosts.Transport.DialOn(ctx, name, "tcp", address)
+	}
+	session, err := ask.Open(ctx, cfg)
+	if err == nil {
+		session.Close()
+	}
+	return err == nil || ask.KindOf(err) == model.FailAccess
+}
+
+// sqlErrors reads the site's own log of SQL errors. A recent trace takes its place.
+func (c *Site) sqlErrors() source.Source {
+	return following(c, logsItsFailures, &source.Of[*clue.Errors]{
+		ID: "sql-error-log", What: "the SQL error log",
+		Read: func(ctx context.Context, j source.Job, logged **clue.Errors) (err error) {
+			*logged, err = sqlerrors.Of(&c.Hosts, j.Node).Watch(ctx, ctx.Done())
+			return err
+		},
+		Put: func(j source.Job, logged *clue.Errors) {
+			j.Node.Found.Errors = cmp.Or(c.Hosts.Traces.Of(j.Node.ID, j.At), logged)
+		},
+	})
+}
+
+// traceLeft goes by this machine's journal: nothing on the server tells a trace from the site's own use of the plugin.
+func (c *Site) traceLeft() source.Source {
+	const longest = 15 * time.Second // between two entries of a trace that goes on
+	return following(c, func(_ *model.Snapshot, n *model.Node) bool { return plugin.Active(n) }, &source.Of[bool]{
+		ID: "trace-left",
+		Read: func(_ context.Context, j source.Job, left *bool) error {
+			for _, r := range c.History(j.Cluster).Runs {
+				traced := r.Action == plugin.Action && r.Stage != actions.Stopped.String()
+				if traced && len(r.Steps) > 0 && r.Steps[0].RanOn(j.Node.Name, j.Node.Address) {
+					*left = r.Stage != actions.Done.String() && j.At.Sub(r.Last) > longest
+				}
+			}
+			return nil
+		},
+		Put: func(j source.Job, left bool) { j.Node.Found.TraceLeft = left },
+	})
+}
