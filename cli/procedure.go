@@ -45,7 +45,7 @@ const withLinks = model.SubjectUsage
 func (a *app) startWalkthrough(
 	ctx context.Context, t *config.Target, hosts actions.Hosts, audit *actions.Audit, settle bool, more model.Subject,
 ) (w *walkthrough.Walkthrough, stop func(), err error) {
-	reads := readsLogs
+	reads := readsWork
 	if more&withLinks != 0 {
 		reads = readsResources
 	}

@@ -37,6 +37,7 @@ type hostReads int
 
 const (
 	readsLogs      hostReads = iota // for a command that only needs the members: error logs, managers and certificates
+	readsWork                       // for a procedure: also the progress of long steps
 	readsResources                  // for a procedure that needs the links too
 	readsAll                        // for every command that gives a verdict
 )
@@ -54,9 +55,12 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 	if hosts.Known() && reads == readsAll {
 		o.FollowLog = hosts.LogNews
 	}
-	if reads == readsAll {
-		site := &checks.Site{Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path}
+	site := &checks.Site{Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path}
+	switch {
+	case reads == readsAll:
 		o.Sources = site.Sources()
+	case reads >= readsWork:
+		o.Sources = site.Work()
 	}
 	balancers := func() []balancer.Client { return balancersOf(t) }
 	return &session{

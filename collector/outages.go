@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 )
@@ -94,6 +95,7 @@ func (r *logReader) fillOutages(s *model.Snapshot) {
 			continue
 		}
 		n.Hold = l.host.Hold
+		l.explainWork(n)
 		if hosts[n.OwnName()] == nil || n.Up() { // of two with one name, the member is the donor
 			hosts[n.OwnName()] = l.host
 		}
@@ -111,6 +113,26 @@ func (r *logReader) fillOutages(s *model.Snapshot) {
 			s.Outages = append(s.Outages, o)
 		}
 	}
+}
+
+// explainWork adds what the log of an absent node says about its server.
+func (l *logState) explainWork(n *model.Node) {
+	run := l.host.LastRun()
+	if !l.examined || run == nil {
+		return
+	}
+	n.Found.StoppedCleanly = l.host.StoppedCleanly()
+	if !n.Found.Work.In(clue.Working) || run.End != errorlog.Unended {
+		return
+	}
+	work := *n.Found.Work
+	switch {
+	case run.Told:
+		work.Phase = clue.Flushing
+	case !run.Joined:
+		work.Phase = clue.Recovering
+	}
+	n.Found.Work = &work
 }
 
 // restartShown is how long the restart of a container is reported. The events of a pod last as long.

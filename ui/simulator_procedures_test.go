@@ -59,6 +59,7 @@ var prompts = []struct {
 	{regexp.MustCompile(`Enter: (read now|show the plan|continue with this)`), func(*rescuer, []string) []string { return []string{"Enter"} }},
 	{regexp.MustCompile(`y runs it, Esc leaves`), func(*rescuer, []string) []string { return []string{"y"} }},
 	{regexp.MustCompile(`Type the name of a node of the side to keep`), func(r *rescuer, _ []string) []string { return []string{r.side, "Enter"} }},
+	{regexp.MustCompile(`Type now and Enter`), func(*rescuer, []string) []string { return []string{"now", "Enter"} }},
 	{regexp.MustCompile(`Say how db\d comes back`), func(*rescuer, []string) []string { return []string{"sst", "Enter"} }},
 	{regexp.MustCompile(`Type yes or no and Enter`), func(r *rescuer, _ []string) []string { return []string{r.copy, "Enter"} }},
 	{regexp.MustCompile(`Type (.+ is dead) and Enter:`), func(r *rescuer, m []string) []string {

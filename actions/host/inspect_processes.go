@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -67,6 +68,7 @@ type process struct {
 	copies    bool   // that holder is a copy of the data, and has no lock
 	frozen    bool
 	recovers  bool
+	phase     clue.Phase // of a program that receives or prepares an SST
 }
 
 // parseProcesses parses the process table, skipping zombies. whole is false without PID 1, which means other users'
@@ -100,6 +102,7 @@ func parseProcesses(text string) (list []process, whole bool) {
 
 // readArguments finds out which data directory a process works on.
 func (p *process) readArguments(args []string) {
+	p.phase = transferPhase(p.name, args)
 	switch i := slices.Index(args, "--datadir"); {
 	case i >= 0 && i+1 < len(args) && strings.HasPrefix(p.name, scriptPrefix):
 		p.data = cleanPath(args[i+1])

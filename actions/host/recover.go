@@ -11,7 +11,7 @@ import (
 )
 
 // recoverTimeout allows for InnoDB replaying its whole log.
-const recoverTimeout = time.Hour
+const recoverTimeout = 12 * time.Hour
 
 // recovery is a command that prints the position that InnoDB knows.
 type recovery struct {

@@ -116,6 +116,7 @@ func (e stepEnded) apply(c *Choices, at time.Time) {
 	}
 	if slices.Contains(returns, e.Action) {
 		delete(c.seenStopped, e.Node)
+		delete(c.Words, nowWord)
 	}
 	// The copy counts even if a later task has failed.
 	if done := e.result.Steps; e.Action == service.ForceSSTWithCopy && len(done) > 0 && done[0].Stage == actions.Done {

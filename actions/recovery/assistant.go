@@ -37,7 +37,7 @@ type Assistant struct {
 	listening  []string                     // see Evidence
 	hindrance  string                       // likewise
 	gaveUp     map[string]*host.State       // likewise
-	progress   map[string]progress          // likewise
+	progress   map[string]stageSince        // likewise
 	garbds     map[string][]host.Arbitrator // likewise
 	garbdsRead time.Time
 	failed     failedStep

@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,8 +23,12 @@ func fullCrash(w *world) *steps.Move {
 	if !cr.reachesAllHosts() {
 		return cr.byHand()
 	}
-	return firstOf(cr.readHosts, cr.requireHosts, cr.stopServers, cr.stopArbitrators, cr.requireMembers,
+	m := firstOf(cr.readHosts, cr.requireHosts, cr.stopServers, cr.stopArbitrators, cr.requireMembers,
 		cr.chooseSide, cr.findPositions, cr.askOpen, cr.requireData, cr.bootstrap)
+	if !slices.ContainsFunc(w.members, func(n *node) bool { return !n.Found.StoppedCleanly }) {
+		m.Name = cmp.Or(m.Name, "All nodes were shut down")
+	}
+	return m
 }
 
 // crash has the steps from a cluster without a group to its bootstrap.

@@ -75,7 +75,8 @@ func (ms members) lostByCrash(best candidate) string {
 	if g := best.reading.State.Grastate.Value; g != nil && g.Exact() && g.SafeToBootstrap {
 		return ""
 	}
-	return lostIfCrashed(slices.DeleteFunc(ms.inState(isStopped), func(n *node) bool { return n.reading.Recovered == nil }))
+	flushed := func(n *node) bool { return n.reading.Recovered == nil || n.Found.StoppedCleanly }
+	return lostIfCrashed(slices.DeleteFunc(ms.inState(isStopped), flushed))
 }
 
 // lostIfCrashed returns that warning for the given nodes; "" if all flushed every commit.

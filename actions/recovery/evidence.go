@@ -39,7 +39,7 @@ type Evidence struct {
 	ownLines  map[string]ownLine // by node ID
 	// gaveUp has by node ID the reading at which the earlier log asked for a restart. It holds for no later one.
 	gaveUp   map[string]*host.State
-	progress map[string]progress          // by node ID
+	progress map[string]stageSince        // by node ID
 	garbds   map[string][]host.Arbitrator // by the host, for those of ArbitratorHosts that could be read
 	left     left.List                    // by the steps so far
 }

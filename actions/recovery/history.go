@@ -11,7 +11,6 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/logs/notes"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // A node that is declared lost may be ahead, and its host may start it at any time. If the cluster has kept its history,
@@ -42,8 +41,7 @@ func (cr *crash) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
 	}
 	rest := slices.DeleteFunc(cr.inState(isStopped), func(n *node) bool { return n == best.node })
 	if len(rest) > 0 {
-		m.Will = append(m.Will, "the price: "+names(rest)+" "+phrase.Agree(len(rest), "needs", "need")+" an SST too, which may block "+
-			"writes on "+best.Name+". That is a separate step")
+		m.Will = append(m.Will, priceOfSST(best.node, rest))
 	}
 	m.Will = append(m.Will, best.Name+" keeps all its rows, and takes writes. Seqnos start again from 0")
 	anew := cr.act(steps.Order{Node: best.ID, Action: opBootstrapAnew}, m)
@@ -89,6 +87,8 @@ func (w *world) stopForNewHistory(n *node, makePrimary *steps.Move) *steps.Move 
 	}
 	w.coverStops(stop, n)
 	if !stop.Agreed {
+		stop.Will = slices.Insert(stop.Will, 0, "the price: no writes until "+n.Name+" has restarted, and then its buffer "+
+			"pool is cold. The other way takes seconds, at the risk above")
 		makePrimary.Title = "Make " + n.Name + " Primary at once: faster, but " + mustStayAway(lost)
 		makePrimary.Means = riskOfOldHistory(lost) + " " + makePrimary.Means
 		stop.Instead = makePrimary

@@ -144,12 +144,12 @@ func TestASingleNode(t *testing.T) {
 		{"and was told to stop by somebody", oneStopped(), func(t fixture) {
 			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.Systemd, Stopping: true}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
-		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
+		}, "hung watch: shutting-down (db3)", []string{"has not exited", "instead hung act service-kill db3"}},
 		{"and ignores a stop, without systemd", oneStopped(), func(t fixture) {
 			t.running(3).Service = &host.Service{Flavour: model.FlavourMariaDB, Init: host.NoInit, Custom: ownCommands}
 			t.node(3).Sample.At = noon.Add(-time.Minute)
 			t.Choices.IgnoredStop = map[string]bool{"db3:3306": true}
-		}, "hung watch: unresponsive (db3)", []string{"told to stop but has not exited", "instead hung act service-kill db3"}},
+		}, "hung watch: shutting-down (db3)", []string{"has not exited", "instead hung act service-kill db3"}},
 		{"it is frozen, and systemd would continue it", oneStopped(), func(t fixture) {
 			t.running(3).State.Server.Value.Frozen = true
 			t.node(3).Sample.At = noon.Add(-time.Minute)

@@ -68,7 +68,8 @@ func Next(e *Evidence) *steps.Move {
 		}
 	}
 	m = w.beforeAChoice(m)
-	m = newBalancing(w).throughBalancers(situation.ID, newManagers(w).throughManager(w.withoutVainWait(m)))
+	m = w.unlessWritesStop(w.atWork(w.withoutHastyKill(w.withoutVainWait(m))))
+	m = newBalancing(w).throughBalancers(situation.ID, newManagers(w).throughManager(m))
 	view := outlook{w.members, len(w.primaries)}
 	m.Situation, m.Name, m.Turns = situation.ID, cmp.Or(m.Name, situation.Name), view.turns(m)
 	m.Then, m.Routine = view.ahead(m), append(m.Routine, w.routineRows()...)

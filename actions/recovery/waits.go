@@ -8,12 +8,12 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// stallLimit is longer than Galera's own timeouts: a server without a group gives up after 30 s.
-const stallLimit = 45 * time.Second
+const stallLimit = clue.StallLimit
 
 // stage is how far a server has come. Any change of it is progress.
 type stage struct {
@@ -22,18 +22,18 @@ type stage struct {
 	seqno                model.Num
 }
 
-// progress is a node's stage, and since when it has been seen there.
-type progress struct {
+// stageSince is a node's stage, and since when it has been seen there.
+type stageSince struct {
 	stage
 	since, seen time.Time
 }
 
 // withProgress returns the progress of each node, by its ID, as of the snapshot.
-func withProgress(before map[string]progress, e *Evidence) map[string]progress {
+func withProgress(before map[string]stageSince, e *Evidence) map[string]stageSince {
 	if e.Snapshot == nil {
 		return nil
 	}
-	all, at := map[string]progress{}, e.Snapshot.At
+	all, at := map[string]stageSince{}, e.Snapshot.At
 	for _, n := range e.Snapshot.Nodes {
 		now := stage{up: n.Up(), state: n.Status().State(), seqno: n.Status().LastCommitted}
 		if r := e.Readings[n.ID]; r != nil && r.State != nil && !n.Up() {
@@ -41,7 +41,7 @@ func withProgress(before map[string]progress, e *Evidence) map[string]progress {
 		}
 		p, known := before[n.ID]
 		if !known || p.stage != now || at.Sub(p.seen) > stallLimit { // nobody has watched meanwhile
-			p = progress{stage: now, since: at}
+			p = stageSince{stage: now, since: at}
 		}
 		p.seen = at
 		all[n.ID] = p
@@ -153,10 +153,16 @@ func (w *world) withoutVainWait(m *steps.Move) *steps.Move {
 // takesItsTime reports whether a wait may be long without visible progress, and a stop would not shorten it.
 func takesItsTime(n *node, m *steps.Move) bool {
 	switch {
-	case n.recovers(), m.Code == "transfer":
+	case n.recovers(), m.Code == "transfer", n.mayWork():
 		return true
 	case m.Code == "cut-off": // it rejoins once the network is fixed, and could not start before
 		return n.state == nonPrimary
 	}
 	return n.state == unresponsive && transfers(n.reading) && m.Code != "cannot-join"
+}
+
+// mayWork reports whether the node's counter has moved within the limit of a stall.
+func (n *node) mayWork() bool {
+	work := n.Found.Work
+	return work != nil && work.Rate > 0 && !work.Stalled()
 }

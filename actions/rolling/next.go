@@ -1,6 +1,7 @@
 package rolling
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -35,6 +36,7 @@ const (
 	codeCompleted = "completed"
 	codeDiverged  = "diverged"
 	codeSettling  = "settling"
+	codeStalled   = "clients-stalled"
 	codeSSTRisk   = "sst-risk"
 )
 
@@ -201,7 +203,11 @@ func (t *progress) move() Move {
 		return *m
 	}
 	if len(t.left) == 0 {
-		return t.whenQuiet(Move{Kind: Finished, Code: codeCompleted, Why: "all nodes have been restarted"})
+		why := "all nodes have been restarted"
+		if stall := t.stallSince(t.procedure.At); stall != "" {
+			why += ", but clients have stalled: " + stall
+		}
+		return t.whenQuiet(Move{Kind: Finished, Code: codeCompleted, Why: why})
 	}
 	if t.Session.ReadOnly {
 		return Move{Kind: Refused, Code: "plan-refused", Node: t.left[0], Why: actions.ReadOnly}
@@ -325,29 +331,13 @@ func (t *progress) takeDown() Move {
 	if calm.Kind != Act {
 		return calm
 	}
-	if why := t.sstRisk(); why != "" {
-		return t.wait(codeSSTRisk, why)
+	if m := cmp.Or(t.pauseAfterStall(), t.gate()); m != nil {
+		return *m
 	}
 	if m := t.takeOut(); m != nil {
 		return *m
 	}
 	return t.hostAction(service.Stop)
-}
-
-// minDowntime is the shortest time for which a restarted node is away.
-const minDowntime = time.Minute
-
-// sstRisk returns why the node would not get IST after a short stop; "" if it would.
-func (t *progress) sstRisk() string {
-	f := galera.ForecastJoin(t.Snapshot, galera.JoinerOf(t.node), galera.GroupRate(t.Snapshot))
-	words := f.Describe(t.Snapshot)
-	switch {
-	case f.Kind != galera.ProspectIST:
-		return t.member.Name + " would not rejoin by IST: " + words
-	case f.Rate.Known && !f.Endless && f.Full && f.Span < minDowntime:
-		return t.member.Name + " might not rejoin by IST in time: " + words
-	}
-	return ""
 }
 
 // isOutside reports whether a reachable node is neither in a Primary Component nor joining one.

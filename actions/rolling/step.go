@@ -210,7 +210,7 @@ func describeOrder(s *model.Snapshot, o *Order) []string {
 	return append(describeDrain(s, o), does,
 		"the next one follows once it is Synced, and "+phrase.Span(o.Settle)+" later: it could be picked as a donor right away",
 		"each one waits until all others are Synced with nothing to apply, keep quorum without it, and can be its donor for an IST",
-		"if a step fails, the restart pauses until you resume it")
+		"it waits for buffer pools to be loaded; if a step fails or clients stall, the restart pauses until you resume it")
 }
 
 // linkEffects describes the effects on asynchronous replication. They are shown up front, because the individual steps

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
@@ -94,8 +95,11 @@ func (t *progress) nodeRefusal(members []*model.Node) *actions.Refusal {
 			return actions.NewRefusal(found.Code, found.Evidence)
 		}
 	}
-	if why := t.sstRisk(); why != "" {
-		return actions.NewRefusal(codeSSTRisk, why)
+	if m := t.gate(); m != nil {
+		return actions.NewRefusal(m.Code, m.Why)
+	}
+	if stall := t.stallSince(t.Now.Add(-time.Minute)); stall != "" {
+		return actions.NewRefusal(codeStalled, "clients have stalled: "+stall)
 	}
 	for _, n := range members { // no journal has the starts that others make
 		if n != t.node && t.startedAfter(n, t.Now.Add(-t.order.Settle)) {

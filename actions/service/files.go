@@ -292,7 +292,7 @@ func sstEffects(c *hostCase) []string {
 	out := []string{"ALL data of " + c.node.Name + " is replaced by a copy of a donor's"}
 	out = append(out, c.lossEffect(), backup.Brief(c.Snapshot))
 	out = append(out, traffic.StartEffects(c.Snapshot, c.node.ID, true)...)
-	return append(out, "its donor falls behind or takes no writes meanwhile, depending on the SST method")
+	return append(out, c.donorEffect())
 }
 
 func hasLeftovers(c *hostCase) actions.Check {

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -202,6 +203,9 @@ func leaveEffects(c *hostCase) []string {
 		return []string{"its server does not answer: open transactions are rolled back"}
 	}
 	out := []string{fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", nodes.Connections(c.node))}
+	if dirty := progress.Dirty(c.node); dirty > 0 {
+		out = append(out, "before it exits, it writes about "+phrase.Bytes(dirty)+" of dirty pages")
+	}
 	f := c.forecast()
 	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
 		out = append(out, "the rest stays Primary: "+nodes.Forecast(q.Without(c.node.ID), c.node),

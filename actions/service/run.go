@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -244,7 +245,7 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 	for _, i := range steps {
 		t := &subject.row.tasks[i]
 		deadline := time.NewTimer(cmp.Or(t.timeout, r.Runner.Options.VerifyTimeout))
-		watchTask(ctx, r, subject, i, deadline.C)
+		watchTask(ctx, r, subject, i, deadline)
 		deadline.Stop()
 	}
 }
@@ -252,7 +253,7 @@ func verify(ctx context.Context, r *actions.Run, steps []int) {
 // pollInterval is how often the host is polled during verification.
 const pollInterval = 2 * time.Second
 
-func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step int, deadline <-chan time.Time) {
+func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step int, deadline *time.Timer) {
 	t := &subject.row.tasks[step]
 	var looked time.Time
 	if subject.row.id == RecoverPosition { // its task has read the host
@@ -289,7 +290,11 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		case <-r.Stopping():
 			r.Settle(step, actions.NotYet, "cancelled, but it may continue on the host; last seen: "+text)
 			return
-		case <-deadline:
+		case <-deadline.C:
+			if work := c.node.Found.Work; work.Moves() && !work.In(clue.Working) {
+				deadline.Reset(clue.StallLimit)
+				continue
+			}
 			r.Publish(actions.Progress{Step: step, Stage: stage, Text: c.recordFailure(ctx, r, step, text)})
 			return
 		}

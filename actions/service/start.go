@@ -11,8 +11,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // startTask starts the server and watches it join.
@@ -185,9 +187,29 @@ func joinEffects(c *hostCase) []string {
 		out = append(out, c.lossEffect())
 	}
 	if f.Kind == galera.ProspectSST {
-		out = append(out, "all its data is replaced by a copy of the donor's",
-			"its donor falls behind or takes no writes meanwhile, depending on the SST method")
+		out = append(out, "all its data is replaced by a copy of the donor's", c.donorEffect())
 	}
 	atBalancers := traffic.StartEffects(c.Snapshot, c.node.ID, f.Kind == galera.ProspectSST)
 	return slices.Concat(out, atBalancers, nodes.LinkRestartWarnings(c.Case))
+}
+
+// donorEffect says what an SST costs the clients.
+func (c *hostCase) donorEffect() string {
+	size := "the files"
+	for _, donor := range c.Others((*model.Node).Synced) {
+		if bytes, _, known := dataSize(c.subject.Reading(donor.ID)); known {
+			size = "up to " + phrase.Bytes(bytes)
+		}
+	}
+	method := progress.Method(c.node, c.reading().Flavour, c.state().Options.Value.Values)
+	copied := " while " + size + " are copied by " + model.Printable(method, 40)
+	switch {
+	case method == "":
+		return "its SST method is unknown; with rsync, its donor takes no writes meanwhile"
+	case !progress.LocksDonor(method):
+		return "writes go on" + copied
+	case len(progress.Writers(c.Snapshot)) > 1:
+		return "its donor takes no writes" + copied
+	}
+	return "all writes stop" + copied
 }

@@ -35,6 +35,7 @@ type Walkthrough struct {
 	shownAt time.Time
 	since   time.Time // when that move was printed whole
 	brief   brief
+	status  statusLine
 
 	redactor *privacy.Redactor // nil without privacy
 	masking  sync.Mutex        // guards it; with mutex, a blocked terminal would hold up snapshots
@@ -71,6 +72,7 @@ var (
 func (w *Walkthrough) Print(text string) {
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
+	w.endStatus()
 	_, _ = fmt.Fprintln(w.out, text)
 }
 
@@ -88,6 +90,7 @@ func (w *Walkthrough) printNodeLine(node, text string) {
 func (w *Walkthrough) Prompt(ctx context.Context, text string) (string, error) {
 	w.input.promptedAt = time.Now()
 	w.mutex.Lock()
+	w.endStatus()
 	_, _ = fmt.Fprint(w.out, text+" ")
 	w.mutex.Unlock()
 	waiting, stop := w.untilNeeded(ctx)
@@ -184,7 +187,7 @@ func (w *Walkthrough) printOnce(text, line string, waits bool) {
 	case !waits || withoutDigits(text) != withoutDigits(w.shown):
 		w.Print(text)
 		w.since = time.Now()
-	case time.Since(w.shownAt) < pause:
+	case w.showProgress(""), time.Since(w.shownAt) < pause:
 		return
 	default:
 		waited := phrase.Span(time.Since(w.since))
@@ -339,12 +342,12 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 		w.Print("Nothing was done: the next step has changed since this one was shown.")
 		return nil
 	}
-	printed := time.Now()
+	printed, last := time.Now(), actions.Progress{}
 	ended := w.printProgress(run.Progress(), func(p actions.Progress) {
-		if w.Brief && !isNews(p, time.Since(printed)) {
+		if p == last || (w.Brief && !isNews(p, time.Since(printed))) {
 			return
 		}
-		printed = time.Now()
+		printed, last = time.Now(), p
 		where := m.Plan.Steps[p.Step].Where()
 		w.Print(fmt.Sprintf("  %s %s: %s: %s", time.Now().Format(time.TimeOnly), where, p.Stage, w.Mask(p.Text)))
 	})
@@ -386,7 +389,7 @@ func (w *Walkthrough) confirmation(ctx context.Context, word string, hasAlternat
 // logGrace is how long a cancelled run gets to end its command and log that, when nobody wants to wait.
 const logGrace = time.Second
 
-// printProgress passes a run's updates to tell, and prints a reminder while there are none. It reports whether the run
+// printProgress passes a run's updates to tell, and shows how far a long one has come. It reports whether the run
 // has ended: a second Ctrl-C does not wait for that.
 func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(actions.Progress)) bool {
 	var over <-chan struct{}
@@ -394,6 +397,8 @@ func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(acti
 	if w.Lasting != nil {
 		over = w.Lasting.Done()
 	}
+	redraw := time.NewTicker(time.Second)
+	defer redraw.Stop()
 	for began := time.Now(); ; {
 		select {
 		case p, open := <-news:
@@ -407,8 +412,10 @@ func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(acti
 			over, grace = nil, time.After(logGrace)
 		case <-grace:
 			return false
-		case <-time.After(progressInterval):
-			w.Print("  " + time.Now().Format(time.TimeOnly) + " still running, for " + phrase.Span(time.Since(began)) + "; Ctrl-C leaves, but what was started on a host continues")
+		case <-redraw.C:
+			if took := time.Since(began); took >= progressInterval {
+				w.showProgress("still running, for " + phrase.Span(took) + "; Ctrl-C leaves, but the step goes on")
+			}
 		}
 	}
 }

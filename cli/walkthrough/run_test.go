@@ -118,12 +118,12 @@ func TestALongCommandPrintsStillRunning(t *testing.T) {
 		var out strings.Builder
 		w, news := &Walkthrough{out: &out}, make(chan actions.Progress)
 		go func() {
-			time.Sleep(25 * time.Second)
+			time.Sleep(100 * time.Second)
 			news <- actions.Progress{Text: "stopped"}
 			close(news)
 		}()
 		w.printProgress(news, func(p actions.Progress) { w.Print(p.Text) })
-		if text := out.String(); strings.Count(text, "still running") != 2 || !strings.Contains(text, "for 20s") || !strings.HasSuffix(text, "stopped\n") {
+		if text := out.String(); strings.Count(text, "still running") != 2 || !strings.HasSuffix(text, "stopped\n") {
 			t.Error(text)
 		}
 	})

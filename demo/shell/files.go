@@ -43,6 +43,8 @@ func procFile(n *group.Node, name string) (group.File, bool) {
 	switch {
 	case fields[3] == "cwd" && !n.Arbitrator:
 		return group.File{Text: n.Disk.Data}, true
+	case fields[3] == "io": // a simulated server that does not answer does no work
+		return group.File{Text: "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\n"}, true
 	case fields[3] == "cmdline" && n.Arbitrator:
 		return group.File{Text: "/usr/bin/garbd\x00--address\x00" + group.ClusterAddress(n) + "\x00--group\x00" + group.ClusterName + "\x00--name\x00" + n.Name + "\x00"}, true
 	case fields[3] == "cmdline":

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/access"
@@ -161,6 +162,8 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 	names := primaryNames(v)
 	donor := likelyDonor(v, n)
 	switch {
+	case progress.Explains(n):
+		describeWork(n, f)
 	case n.Listed && explained:
 		f.Why = "The group still counts it as a member, but it serves no clients."
 		explainOutage(v, n, f)
@@ -181,6 +184,14 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 	}
 	f.Evidence = append(f.Evidence, model.Evidence{Node: names, Variable: "wsrep_incoming_addresses", Value: listing(n)})
 	return f
+}
+
+// describeWork completes the finding for a node whose host shows why it does not answer.
+func describeWork(n *model.Node, f *model.Finding) {
+	f.Title, f.Rivals = progress.Sentence(n), nil
+	f.Why = "It makes progress. On a large server, this step takes many minutes."
+	f.Do = []string{"Let it finish. galeratop recover shows its progress."}
+	f.Evidence = append(f.Evidence, rule.Reported(n, "progress", strings.Join(progress.Figures(n.Found.Work), ", ")))
 }
 
 // signsOfService returns what shows that a server out of our reach has not crashed, and is not starting.

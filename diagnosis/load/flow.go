@@ -30,6 +30,7 @@ const (
 var FlowRules = rule.Table([]rule.Rule{
 	{
 		ID: "flow-control-standstill", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 3, Clear: 3,
+		Stalls: true,
 		Covers: []string{"flow-control"},
 		Source: "galera#510",
 		Find: func(v *rule.View) []model.Finding {
@@ -44,10 +45,12 @@ var FlowRules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "flow-control-unseen", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 5, Clear: 3,
+		Stalls: true,
 		Source: "galera#164; PXC-4453", Find: findUnattributedPause,
 	},
 	{
 		ID: "flow-control", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 3,
+		Stalls: true,
 		Source: "galera#510",
 		Find:   func(v *rule.View) []model.Finding { return flowControl(v, pauseLevel) },
 		Label:  "applies slowly",

@@ -123,7 +123,7 @@ func heldLock(v *rule.View, s *stop) *cause {
 			continue
 		}
 		if t := servesJoiner(v, n); t != nil && threads.HeldGlobally(n) {
-			return lockedDonor(t, n)
+			return lockedDonor(v, t, n)
 		}
 		if held {
 			return lockCause(v, n, threads.LockOwner(n), nil)
@@ -175,12 +175,12 @@ func lockCause(v *rule.View, n *model.Node, holder *threads.Owner, only *model.P
 }
 
 // lockedDonor blames the lock that an SST takes on its donor.
-func lockedDonor(t *model.Transfer, n *model.Node) *cause {
+func lockedDonor(v *rule.View, t *model.Transfer, n *model.Node) *cause {
 	return &cause{
 		id: model.CauseLock, text: n.Name + " blocks writes while it sends " + t.Joiner + " its data", nodes: []string{n.ID},
-		why: "Its state transfer method locks the donor until all files are copied. Clients that write to other nodes are not affected.",
+		why: "Its state transfer method locks the donor until all files are copied.",
 		do: step.Harmless(
-			"Send writes to another node until the transfer is complete.",
+			whileLocked(v, t, "Send writes to another node until the transfer is complete."),
 			"Use mariabackup or xtrabackup for the next transfer: they lock the donor only briefly.",
 		),
 		evidence: []model.Evidence{rule.Reported(n, "wsrep_local_state_comment", n.Status().StateComment)},

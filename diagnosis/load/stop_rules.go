@@ -15,6 +15,7 @@ import (
 var StopRules = rule.Table([]rule.Rule{
 	{
 		ID: "no-writes", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2, Source: "galera#476; measured here", Find: noWrites,
+		Stalls: true,
 		Covers: []string{
 			"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall", "host-wait",
 			"writes-held-up",
@@ -23,11 +24,13 @@ var StopRules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "disk-full", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 2,
+		Stalls: true,
 		Source: "mysys/errors.c: EE_DISK_FULL", Find: diskFull,
 		Label: "disk full",
 	},
 	{
 		ID: "host-wait", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 1, Clear: 3, Source: "proc(5)", Find: hostWaits,
+		Stalls: true,
 		Covers: []string{"lagging", "long-write-set", "certification-hung", "zombie", "slow-answer", "clients-pile-up"},
 		Label:  "hangs",
 	},

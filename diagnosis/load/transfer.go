@@ -116,9 +116,9 @@ func escalateBlockedDonor(v *rule.View, t *model.Transfer, f *model.Finding) {
 	f.Level, f.Kind = model.LevelWarning, model.KindFault
 	f.Title = fmt.Sprintf("%s takes no writes while it sends %s a full copy (SST): %s", t.Donor, t.Joiner, phrase.Count(clients, "client")+" "+phrase.Agree(clients, "waits", "wait"))
 	f.Why = "An rsync SST locks the donor until it is done: its clients' writes wait, it applies nothing from the group, and its readers see stale data. " +
-		"The other nodes keep working."
+		"Other Synced nodes keep working."
 	f.Do = []string{
-		"Send the clients of " + t.Donor + " to the other Synced nodes until the copy is done.",
+		whileLocked(v, t, "Send the clients of "+t.Donor+" to the other Synced nodes until the copy is done."),
 		"Do not kill the waiting threads or the transfer, and do not restart either side: the copy would start over.",
 		"If the data directory of " + t.Joiner + " stops growing, nothing is copied: check port 4444 between the two " +
 			"and the joiner's error log. Then run galeratop recover.",
@@ -127,6 +127,14 @@ func escalateBlockedDonor(v *rule.View, t *model.Transfer, f *model.Finding) {
 	f.Evidence = append(f.Evidence,
 		rule.Fact(t.Donor, "clients waiting for the backup lock", fmt.Sprintf("%d, longest %s", clients, phrase.Span(longest))),
 		rule.Fact(t.Donor, "wsrep_sst_method", cmp.Or(method, "not known")))
+}
+
+// whileLocked returns the advice to use another node only if there is one.
+func whileLocked(v *rule.View, t *model.Transfer, elsewhere string) string {
+	if slices.ContainsFunc(v.Nodes, (*model.Node).Synced) {
+		return elsewhere
+	}
+	return "No other node takes writes. They resume when the copy ends: " + galera.DescribeCopying(&t.Copying) + "."
 }
 
 func transferTitle(t model.Transfer) string {

@@ -35,6 +35,7 @@ type Rule struct {
 
 	Label   string // for the row of a node that has the finding
 	Refuses bool   // that node refuses some or all clients
+	Stalls  bool   // the clients' writes wait for the cluster
 	Fixed   Stake  // if set, it can be neither lowered nor silenced
 	Routes  Routes // what the balancers add to its findings
 	// Remedy is what its advice comes to, where that is left to recover or to a cause in a log, and so is no step.

@@ -10,6 +10,9 @@ type Checks uint8
 // not recorded, findings carry what matters.
 type Found struct {
 	Readings []Reading `json:"readings,omitempty"`
+	Work     *Work     `json:"work,omitempty"`
+	// StoppedCleanly is set if its error log shows that its last run as a member ended with a normal shutdown.
+	StoppedCleanly bool `json:"-"`
 
 	HostLimits    []Limit     `json:"host_limits,omitempty"`
 	Disks         []Limit     `json:"disks,omitempty"` // by SQL

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,7 +29,7 @@ const (
 func Transfers(size func(context.Context, *model.Node, model.Flavour) (int64, error)) Source {
 	return &Of[sstState]{
 		ID: "transfers", Every: sstInterval, Timeout: sstTimeout,
-		Symptom: func(j Job) bool { return sstInto(j) != nil },
+		Symptom: func(j Job) bool { return sstInto(j) != nil && !isCounted(j.Node.Found.Work) },
 		Key: func(j Job) string {
 			if t := sstInto(j); t != nil {
 				return t.DonorID
@@ -51,12 +52,24 @@ func Transfers(size func(context.Context, *model.Node, model.Flavour) (int64, er
 			return nil
 		},
 		Put: func(j Job, c sstState) {
-			if told, ok := c.progress(); ok {
-				sstInto(j).SetCopying(told)
+			t, work := sstInto(j), j.Node.Found.Work
+			told, grows := c.progress()
+			switch {
+			case t != nil && isCounted(work):
+				t.SetCopying(model.Copying{Bytes: model.N(work.Done), Whole: model.N(work.Total), Pace: model.R(work.Rate)})
+			case grows:
+				t.SetCopying(told)
+				j.Node.Found.Work = &clue.Work{
+					Phase: clue.Receiving, Done: told.Bytes.V, Total: told.Whole.V, Rate: told.Pace.V,
+					LocksDonor: work != nil && work.LocksDonor, BySize: true,
+				}
 			}
 		},
 	}
 }
+
+// isCounted reports whether the programs that receive an SST tell its progress. Sizes miss overwritten files.
+func isCounted(w *clue.Work) bool { return w.In(clue.Receiving) && !w.Unread && !w.BySize }
 
 // sstInto returns the SST that the job's node receives from a known donor, or nil.
 func sstInto(j Job) *model.Transfer {

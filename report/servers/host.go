@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report/check"
@@ -31,6 +32,13 @@ var hostChecks = []scan{
 			Why: "An SST sends all data over the network, password hashes included. Encrypting the group traffic does not cover it.",
 		},
 		Find: sstInClear,
+	},
+	{
+		Kind: check.Kind{
+			ID: "sst-locks-donor", Name: "State transfers that stop writes", Level: model.LevelNotice, ClusterOnly: true,
+			Why: "The donor takes no writes until the copy is complete. After an outage, it may be the only node that runs.",
+		},
+		Find: sstLocksDonor,
 	},
 	{
 		Kind: check.Kind{
@@ -104,5 +112,19 @@ func sstInClear(s *Server) []fault {
 			"Under [sst], set ssl-ca, ssl-cert, ssl-key and ssl-mode=VERIFY_CA (xtrabackup: encrypt=4); rsync also needs stunnel.",
 			"Change all nodes before the next SST: it fails if donor and joiner disagree.",
 		},
+	}}
+}
+
+// sstLocksDonor spares a server whose copy takes seconds. Its buffer pool stands for its size.
+func sstLocksDonor(s *Server) []fault {
+	const large = 1 << 30
+	method := s.Variables["wsrep_sst_method"]
+	if !progress.LocksDonor(method) || s.variable("innodb_buffer_pool_size").V < large {
+		return nil
+	}
+	return []fault{{
+		Object: s.Node, Title: "An SST to " + s.Node + " stops all writes on its donor",
+		Evidence: []model.Evidence{check.Fact(s.Node, "wsrep_sst_method", method)},
+		Do:       []string{"To avoid that, " + progress.PrepareBackup + "."},
 	}}
 }

@@ -9,6 +9,8 @@ import (
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -28,6 +30,9 @@ func (c Condition) String() string { return c.Symbol + " " + c.Word }
 // Condition returns a node's state. Reachability takes precedence, then group membership, then the wsrep state.
 func (e *Env) Condition(n *model.Node) Condition {
 	level := e.conditionOf
+	if progress.Explains(n) && !n.Found.Work.In(clue.Receiving) { // a transfer has its own word
+		return level(model.LevelWarning, e.G.Connecting, string(n.Found.Work.Phase))
+	}
 	if n.Link != model.LinkUp {
 		return e.unreachable(n)
 	}
@@ -116,6 +121,9 @@ func (e *Env) synced(n *model.Node) Condition {
 	}
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "drained" && f.About == n.ID }) {
 		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], rule.ByID("drained").Label)
+	}
+	if n.Found.Work.In(clue.Warming) {
+		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced, warming")
 	}
 	if backup.Running(n) {
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced, backup")

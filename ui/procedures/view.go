@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -199,6 +200,7 @@ func (w *Walkthrough) question(s *console.Console, p *console.Page, limit int) (
 		brief(kindStyle(e, m), kindName(m)+m.Title)
 		lostIsCut = len(losses(m)) > 0 && brief(e.St.Warn, lossLabel(m)+strings.Join(losses(m), "; "))
 	}
+	brief(e.St.Accent, progress.Line(s.Latest, p.Width-2))
 	brief(e.St.Crit, w.errText)
 	brief(e.St.Notice, w.keyNote)
 	switch {

@@ -210,3 +210,16 @@ func (h *Host) afterJoining(node string, run *Run, r Reason, now time.Time) (mod
 	}
 	return model.OutageRunning, Reason{}
 }
+
+// StoppedCleanly reports whether the last run that joined was shut down normally, whatever starts have failed since.
+func (h *Host) StoppedCleanly() bool {
+	for _, run := range slices.Backward(h.runs) {
+		if run.Joined {
+			return run.End == EndStopped
+		}
+		if run.End == Unended || run.End == EndVanished { // a power cut may have taken the rest of its log
+			return false
+		}
+	}
+	return false
+}

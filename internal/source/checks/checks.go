@@ -24,7 +24,7 @@ type Site struct {
 
 // Sources is the table. A verdict names the first that is missing, so the most important come first.
 func (c *Site) Sources() []source.Source {
-	return []source.Source{
+	return append([]source.Source{
 		c.diskSpace(),
 		c.hostLimits(),
 		c.ids(),
@@ -41,7 +41,7 @@ func (c *Site) Sources() []source.Source {
 		c.port(),
 		c.sqlErrors(),
 		c.traceLeft(),
-	}
+	}, c.Work()...)
 }
 
 const (

@@ -13,7 +13,7 @@ func TestRulesAndSourcesNeedEachOther(t *testing.T) {
 		id, _ := s.Describe()
 		read[id] = false
 	}
-	for _, s := range source.Statements() { // some are only for panes or plans
+	for _, s := range append(source.Statements(), new(Site).Work()...) { // some are only for panes or plans
 		id, _ := s.Describe()
 		read[id] = true
 	}

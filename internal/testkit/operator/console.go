@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/collector/roster"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/source/checks"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -55,6 +56,7 @@ func Open(ctx context.Context, s *Site) (*Console, error) {
 		Cluster: "shop", Seeds: s.Addresses, Expected: s.Addresses, Interval: time.Second, Driver: s.Driver, Resolve: s.Resolve,
 		Roster: roster.File{Path: filepath.Join(s.State, "members.json")}, Apart: book,
 		Log: readLog, Size: s.Hosts.Size, Balancers: s.Balancers,
+		Sources: (&checks.Site{Hosts: s.Hosts, Driver: s.Driver}).Work(),
 	})
 	col.Demand(model.SubjectMembers | model.SubjectVariables)
 	ctx, cancel := context.WithCancel(ctx)

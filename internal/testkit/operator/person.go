@@ -22,18 +22,20 @@ type person struct {
 	vouches func(node string) bool             // whether to answer that a node has no writes of its own
 	leaves  func(*Console) bool                // whether to leave for good
 	started func()                             // is called as each step begins to run
+	waits   func()                             // is called each second while a step runs
 	checks  func()                             // makes it true that no unknown member runs
 
 	offered []string // the nodes at the first question of whose data is kept
 	end     string   // the code of the last move
 
-	keys    int
-	answers int
-	kept    string   // ID of the node whose data is kept, once that was asked
-	givenUp []string // nodes whose writes the person agreed to lose
-	log     []string
-	acted   []string // situations in which a plan was offered
-	began   time.Time
+	stopsWrites bool // the person has agreed to that for the next step
+	keys        int
+	answers     int
+	kept        string   // ID of the node whose data is kept, once that was asked
+	givenUp     []string // nodes whose writes the person agreed to lose
+	log         []string
+	acted       []string // situations in which a plan was offered
+	began       time.Time
 
 	current      stage     // the current stage
 	since        time.Time // when it was reached
@@ -247,6 +249,7 @@ func (p *person) declare(ctx context.Context, c *Console, m *steps.Move) {
 		return
 	}
 	if len(q.Nodes) == 0 {
+		p.stopsWrites = m.Code == "stops-writes"
 		if p.checks != nil {
 			p.checks()
 		}
@@ -288,8 +291,8 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 	if p.started != nil {
 		p.started()
 	}
-	for range run.Progress() { // drain
-	}
+	p.await(run)
+	p.stopsWrites = false
 	result := run.Result()
 	p.note(result.Stage.String() + ": " + result.Text)
 	p.lastProgress = time.Now()
@@ -298,6 +301,18 @@ func (p *person) confirm(ctx context.Context, c *Console, m *steps.Move) {
 	}
 	c.Ended(m, result, run.Readings())
 	c.next(ctx)
+}
+
+func (p *person) await(run steps.Run) {
+	for updates, open := run.Progress(), true; open; {
+		select {
+		case _, open = <-updates:
+		case <-time.After(time.Second):
+			if p.waits != nil {
+				p.waits()
+			}
+		}
+	}
 }
 
 // watch runs any manual commands and waits. The person never asks for the alternative: the default must lead on.

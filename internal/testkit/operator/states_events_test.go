@@ -28,6 +28,8 @@ const (
 	boot      eventKind = "boot"      // all hosts boot, and start their servers
 	wipe      eventKind = "wipe"      // the stopped node gets a new, empty disk
 	garbd     eventKind = "garbd"     // the cluster has an arbitrator too; only as the first event
+	rsync     eventKind = "rsync"     // all nodes have that SST method; only as the first event
+	flush     eventKind = "flush"     // a clean stop that takes minutes; only as the last event
 	hold      eventKind = "hold"      // a person keeps the node in recover, and leaves as soon as a node is held
 )
 
@@ -90,7 +92,7 @@ func stageHistory(m machines, h history) {
 }
 
 func stageEvent(m machines, e event) {
-	if slices.Contains([]eventKind{stop, alone, restore, sst}, e.kind) {
+	if slices.Contains([]eventKind{stop, flush, alone, restore, sst}, e.kind) {
 		m.run(e.node, "systemctl", "stop", "mariadb")
 	}
 	limit := regroupTime
@@ -138,6 +140,9 @@ func awaitStarts(m machines, limit time.Duration) {
 
 // nextEvents returns all that can happen in a state.
 func nextEvents(s *state) (all []event) {
+	if s.history.has(flush) {
+		return nil
+	}
 	for i, node := range threeNodes {
 		n, add := &s.nodes[i], func(possible bool, kinds ...eventKind) {
 			for _, kind := range kinds {
@@ -148,7 +153,7 @@ func nextEvents(s *state) (all []event) {
 		}
 		add(n.server == primary, writes)
 		add(n.server == nonPrimary, bootstrap)
-		add(n.server != stopped, stop, crash)
+		add(n.server != stopped, stop, crash, flush)
 		add(n.server != stopped && !s.partitioned(), cut)
 		add(n.server == stopped && !n.held, start)
 		add(n.server == stopped && !n.restored && !s.history.has(wipe), wipe)
@@ -158,7 +163,7 @@ func nextEvents(s *state) (all []event) {
 		add(!s.history.has(hold) && !s.partitioned() && s.contested(), hold)
 	}
 	if len(s.history) == 0 {
-		all = append(all, event{kind: garbd})
+		all = append(all, event{kind: garbd}, event{kind: rsync})
 	}
 	if s.partitioned() {
 		all = append(all, event{kind: heal})

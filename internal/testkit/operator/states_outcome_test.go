@@ -26,6 +26,7 @@ type outcome struct {
 	couldVouch bool
 	givenUp    []string // the nodes of which a loss was announced
 	stuck      bool
+	harm       fault // done on the way
 	steps      int
 	proven     bool // it has said that all rows are equal
 
@@ -53,7 +54,15 @@ func recoverOnce(t *testing.T, before *state, a answers) *outcome {
 			now.node(node).restored = now.node(node).restored && now.node(node).rows.equal(o.before.node(node).rows)
 		}
 		p.started = s.cutPowerAt(a.cutAt)
+		p.waits = func() {
+			if !p.stopsWrites && s.locksOnlyWriter() {
+				o.harm = writesStopped
+			}
+		}
 		stuck := p.recover(s.t.Context())
+		if s.slow.killedAtWork {
+			o.harm = killedAtWork
+		}
 		o.steps = len(p.acted)
 		if before.history.has(garbd) { // only servers are judged
 			s.stopArbitrator()
@@ -82,6 +91,8 @@ type fault string
 
 const (
 	deadEnd        fault = "dead end"
+	killedAtWork   fault = "a server is killed while it flushes"
+	writesStopped  fault = "all writes stop again without a question"
 	rowsDiffer     fault = "done, and the rows differ"
 	namedNotKept   fault = "the data of the node that was named is not kept"
 	choiceUndone   fault = "an earlier choice is undone without a question"
@@ -103,6 +114,8 @@ func (o *outcome) fault(all []*outcome) fault {
 	final := o.rows[0]
 	equal := final.equal(o.rows[1]) && final.equal(o.rows[2])
 	switch {
+	case o.harm != "":
+		return o.harm
 	case o.stuck:
 		return deadEnd
 	case !equal && o.missing&logs != 0 && !o.proven && o.before.merged():

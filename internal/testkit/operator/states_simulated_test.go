@@ -23,6 +23,7 @@ import (
 
 // staged is a simulated cluster on which a history is played. Clients write only when the history says so.
 type staged struct {
+	slow slowSteps
 	*simulated
 	t      *testing.T
 	cut    string
@@ -38,6 +39,7 @@ func afterHistory(t *testing.T, h history, use func(*staged)) {
 		s := &staged{simulated: simulateWith(t, &Incident{Seed: 1}, demo.Options{Arbitrator: h.has(garbd)}), t: t}
 		s.notes = map[string][]notes.Note{}
 		s.site.Log = s.readLog
+		s.site.Hosts.Transport.Through = s.slow.around(s.site.Hosts.Transport.Through, s.dataDir)
 		s.act(demo.Action{Do: demo.Load, Value: 0})
 		stageHistory(s, h)
 		use(s)
@@ -122,6 +124,8 @@ func (s *staged) do(e event) {
 		s.run(e.node, "rm", "-r", s.dataDir(e.node))
 		s.run(e.node, "cp", "-a", backupFolder, s.dataDir(e.node))
 	case garbd: // it has been there from the start
+	case rsync, flush:
+		s.slow.stage(e)
 	case hold:
 		s.holdOthers(e.node)
 	default:

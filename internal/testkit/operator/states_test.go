@@ -42,6 +42,8 @@ var knownHistories = []string{
 	"alone db1, write db2, cut db2, heal",
 	"alone db1, crash db2, sst db1",
 	"crash, wipe db1, alone db1",
+	"flush db3",
+	"rsync, stop db3, stop db2, wipe db2, wipe db3",
 }
 
 func TestStatesThatOnceWentWrongAreRecovered(t *testing.T) {
@@ -76,7 +78,7 @@ func statesOf(t *testing.T, histories []history) []*state {
 // enumerate returns each distinct state that some events lead to, with its shortest history.
 func enumerate(t *testing.T, events int) []*state {
 	all := statesOf(t, []history{nil})
-	seen, newest := map[string]bool{all[0].key(): true}, all
+	seen, newest := map[string]bool{fmt.Sprint(all[0].key(), false, false): true}, all
 	for length := range events + 1 {
 		var longer []history
 		for _, s := range newest {
@@ -87,7 +89,7 @@ func enumerate(t *testing.T, events int) []*state {
 			}
 		}
 		newest = slices.DeleteFunc(statesOf(t, longer), func(s *state) bool {
-			key := s.key()
+			key := fmt.Sprint(s.key(), s.history.has(rsync), s.history.has(flush))
 			old := seen[key]
 			seen[key] = true
 			return old || (s.history.has(hold) && s.named == "")

@@ -66,6 +66,8 @@ func (p *Person) answer(prompt string) string {
 	choices := strings.Split(asked, " or ")
 	word := slices.IndexFunc(p.Words, func(w string) bool { return slices.Contains(choices, w) })
 	switch {
+	case asked == "now": // the lab's SST locks its donor for seconds
+		return asked
 	case word >= 0:
 		p.Declared = append(p.Declared, p.Words[word])
 		return p.Words[word]

@@ -1,0 +1,178 @@
+// Package progress puts the long steps of nodes into words, and says what they cost the clients.
+package progress
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+var doing = map[clue.Phase]string{
+	clue.Working:    "is reading or writing its files",
+	clue.Flushing:   "is shutting down, and writes its buffer pool to disk",
+	clue.Recovering: "is starting, and recovers its data",
+	clue.Copying:    "has its data copied",
+	clue.Receiving:  "receives a full copy (SST)",
+	clue.Preparing:  "prepares the copy that it has received",
+	clue.CatchingUp: "applies what was written meanwhile",
+	clue.Warming:    "is loading its buffer pool",
+}
+
+// Sentence says what a node with a Work does.
+func Sentence(n *model.Node) string { return n.Name + " " + doing[n.Found.Work.Phase] }
+
+// Figures returns the amount, the time left and the rate, as far as they are known.
+func Figures(w *clue.Work) []string {
+	amount := phrase.Bytes
+	if w.Phase == clue.CatchingUp {
+		amount = phrase.Int
+	}
+	if w.Unread {
+		return []string{"progress unknown"}
+	}
+	all := []string{amount(w.Done)}
+	if w.Total > w.Done {
+		all[0] += " of " + amount(w.Total)
+	}
+	if !w.Moves() {
+		return append(all, "still for "+phrase.Span(w.Still))
+	}
+	if w.Total > w.Done {
+		left := min(float64(w.Total-w.Done)/w.Rate, model.Century.Seconds())
+		all = append(all, phrase.Span(time.Duration(left+1)*time.Second)+" left")
+	}
+	return append(all, amount(int64(w.Rate))+"/s")
+}
+
+// Line shows the longest step of a cluster in so many columns; "" if there is none. s may be nil.
+func Line(s *model.Snapshot, width int) string {
+	n := busiest(s)
+	if n == nil {
+		return ""
+	}
+	w, writes := n.Found.Work, "; NO WRITES"
+	if len(Writers(s)) > 0 {
+		writes = "; writes ok"
+	}
+	for figures := Figures(w); ; figures = figures[:len(figures)-1] {
+		text := []rune(n.Name + " " + string(w.Phase) + bar(w) + " " + strings.Join(figures, ", "))
+		if room := max(width-len(writes), 0); len(text) <= room || len(figures) == 1 {
+			return string(text[:min(len(text), room)]) + writes
+		}
+	}
+}
+
+func busiest(s *model.Snapshot) *model.Node {
+	if s == nil {
+		return nil
+	}
+	for _, phase := range []clue.Phase{
+		clue.Receiving, clue.Copying, clue.Preparing, clue.Flushing, clue.Recovering, clue.CatchingUp, clue.Warming,
+	} {
+		for _, n := range s.Nodes {
+			waitsForGroup := phase == clue.Recovering && !n.Found.Work.Moves()
+			if n.Found.Work.In(phase) && !waitsForGroup {
+				return n
+			}
+		}
+	}
+	return nil
+}
+
+func bar(w *clue.Work) string {
+	const cells = 8
+	if w.Unread || w.Total <= w.Done {
+		return ""
+	}
+	full := int(cells * max(w.Done, 0) / w.Total)
+	return " [" + strings.Repeat("#", full) + strings.Repeat("-", cells-full) + "]"
+}
+
+// LocksDonor reports whether an SST method stops all writes on the donor until the copy is complete.
+func LocksDonor(method string) bool {
+	return strings.HasPrefix(method, "rsync") || method == "mysqldump"
+}
+
+// PrepareBackup says how to get a method that does not.
+const PrepareBackup = "install mariadb-backup and socat on all nodes, and set wsrep_sst_method = mariabackup in " +
+	"their option files; before MariaDB 11.6, also create an account for it and set wsrep_sst_auth"
+
+// Writers returns the members on which clients can write now.
+func Writers(s *model.Snapshot) []*model.Node {
+	ruling := judge.Of(s)
+	return lookup.Where(s.Members().Nodes, func(n *model.Node) bool {
+		stalled := slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+			return StallsClients(f.Rule) && f.Level == model.LevelCritical
+		})
+		if !n.Up() || stalled {
+			return false
+		}
+		return n.Status().InPrimary() && ruling.Passes(n.ID, model.PoolWrites) && !isLocked(s, n)
+	})
+}
+
+// isLocked goes by the joiner's method, which decides. Without its host, the donor's own is the best guess.
+func isLocked(s *model.Snapshot, donor *model.Node) bool {
+	for _, t := range s.Transfers {
+		if t.DonorID != donor.ID || t.Kind == model.IST {
+			continue
+		}
+		if joiner := s.Node(t.JoinerID); joiner != nil && joiner.Found.Work.In(clue.Receiving) {
+			return joiner.Found.Work.LocksDonor
+		}
+		return t.Joiner != "" && LocksDonor(donor.Setting("wsrep_sst_method"))
+	}
+	return false
+}
+
+// StallsClients reports whether the findings of a rule mean that writes wait for the cluster.
+func StallsClients(id string) bool { return rule.ByID(id).Stalls }
+
+// Dirty returns how many bytes a node has to write at its shutdown; 0 if that is unknown.
+func Dirty(n *model.Node) int64 {
+	if n.Sample == nil || n.Sample.Slow.Usage == nil {
+		return 0
+	}
+	return int64(n.Sample.Slow.Usage.PoolDirty.V * float64(model.ParseNum(n.Setting("innodb_buffer_pool_size")).V))
+}
+
+// Explains reports whether a node's work is why it does not answer.
+func Explains(n *model.Node) bool {
+	return !n.Up() && n.Found.Work.Moves() && !n.Found.Work.In(clue.Working)
+}
+
+// Method returns the SST method of a node's next start. options is nil if its files were not read.
+func Method(n *model.Node, flavour model.Flavour, options map[string]string) string {
+	const name = "wsrep_sst_method"
+	if options == nil {
+		return n.Setting(name)
+	}
+	if flavour == model.FlavourPXC {
+		return cmp.Or(options[name], "xtrabackup-v2")
+	}
+	return cmp.Or(options[name], "rsync")
+}
+
+// WarmingSource is the ID of the source that says whether a buffer pool is being loaded.
+const WarmingSource = "warming"
+
+// WhyCold says why a node is not known to be warm; "" if it is.
+func WhyCold(n *model.Node) string {
+	if n.Found.Work.In(clue.Warming) {
+		return Sentence(n)
+	}
+	for _, r := range n.Found.Readings {
+		if r.Source == WarmingSource && r.State != clue.Complete {
+			return "it is unknown whether " + n.Name + " has loaded its buffer pool: " + r.Why
+		}
+	}
+	return ""
+}
