@@ -123,6 +123,8 @@ func (c *Site) readWork(ctx context.Context, j source.Job, m *hostMeter) error {
 func (m *hostMeter) count(a *clue.Activity, io clue.IO, onlyCalls bool) {
 	count := io.Read + io.Written
 	switch {
+	case a.Phase == clue.Receiving && !a.LocksDonor: // mbstream writes only whole chunks of 10 MB
+		count = io.Read
 	case onlyCalls:
 		count = io.Called
 	case a.Phase == clue.Copying:
