@@ -138,7 +138,7 @@ func (a *assembler) duplicate(n *node, s *model.Sample) bool {
 		return false
 	}
 	moved := n.sample != nil && n.sample.Server.UUID != s.Server.UUID
-	if moved {
+	if moved && !isReplacement(n.sample, s) {
 		n.elsewhere++
 	}
 	i := slices.IndexFunc(a.nodes, func(o *node) bool {
@@ -163,6 +163,14 @@ func (a *assembler) duplicate(n *node, s *model.Sample) bool {
 		return true
 	}
 	return false
+}
+
+// isReplacement reports whether a server has taken the place of another, as on a new VM or with a moved data directory.
+// Behind a balancer, both would have been running.
+func isReplacement(before, now *model.Sample) bool {
+	up := now.Status.Uptime
+	startedSince := up.Known && time.Duration(up.V)*time.Second < now.At.Sub(before.At)
+	return startedSince && before.Server.Incoming == now.Server.Incoming
 }
 
 // configured reports whether a person has named the node's address.

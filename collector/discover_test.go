@@ -2,6 +2,7 @@ package collector
 
 import (
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -19,6 +20,16 @@ func TestSeveralServersOfOneHostHaveNamesOfTheirOwn(t *testing.T) {
 	for i, want := range []string{"10.0.0.1", "10.0.0.1:3307", "db2", "twin", "twin"} {
 		if nodes[i].Name != want {
 			t.Errorf("%s is called %s", nodes[i].Address, nodes[i].Name)
+		}
+	}
+}
+
+func TestAServerThatHasStartedSinceIsNoSignOfABalancer(t *testing.T) {
+	before := &model.Sample{At: time.Unix(1000, 0)}
+	for uptime, want := range map[int64]bool{20: true, 5000: false} {
+		now := &model.Sample{At: time.Unix(1060, 0), Status: model.Status{Uptime: model.N(uptime)}}
+		if isReplacement(before, now) != want {
+			t.Errorf("up for %d s", uptime)
 		}
 	}
 }

@@ -127,7 +127,7 @@ var symptomCases = []symptomCase{
 func TestSymptomsOnARealCluster(t *testing.T) {
 	t.Parallel()
 	c := cluster.Start(t, 3, cluster.WithNodeOption("db2", "performance_schema", "ON"),
-		cluster.WithNodeOption("db3", "log_bin", "binlog"), cluster.WithNodeOption("db3", "log_slave_updates", "ON"))
+		cluster.WithNodeOption("db3", "log_bin", "binlog"))
 	must(t, c.Node(1).Exec(timeoutContext(t, time.Minute), "CREATE DATABASE app", "CREATE USER least@'%' IDENTIFIED BY 'least'",
 		"GRANT PROCESS, SLAVE MONITOR, BINLOG MONITOR ON *.* TO least@'%'", "GRANT SELECT ON mysql.wsrep_cluster_members TO least@'%'",
 		"GRANT SELECT ON mysql.gtid_slave_pos TO least@'%'", "GRANT SELECT ON performance_schema.* TO least@'%'",

@@ -233,6 +233,10 @@ const maxRelayLogAttempts = 3
 var errOtherServer = errors.New("a different server answers at this address")
 
 func (p *slowPoller) query(ctx context.Context, s **ask.Session, st *ask.Statement, sample, of *model.Sample) error {
+	if *s != nil && of != nil && (*s).Server.UUID != of.Server.UUID { // it may be of a server that has been replaced
+		(*s).Close()
+		*s = nil
+	}
 	if *s == nil {
 		opened, err := p.connect(ctx)
 		if err != nil {

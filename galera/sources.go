@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -199,6 +200,7 @@ func BinlogProblem(n *model.Node) string {
 	case model.ParseFlag(n.Setting("log_bin")) != model.On:
 		return "log_bin is not ON on " + n.Name
 	case n.WithoutGalera() && len(n.Links()) == 0: // it has only its own writes to log
+	case len(n.Links()) == 0 && lookup.LogsApplied(n) == model.On:
 	case model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates"))) == model.Off:
 		return "log_slave_updates is OFF on " + n.Name
 	}

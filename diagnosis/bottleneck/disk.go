@@ -1,12 +1,12 @@
 package bottleneck
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -30,7 +30,7 @@ func (c *comparison) diskFull() bool {
 func syncsEachCommit(n *model.Node) (variable string, known bool) {
 	const redo, binlog = "innodb_flush_log_at_trx_commit", "sync_binlog"
 	flush := n.Setting(redo)
-	logsAll := model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates"))) == model.On
+	logsAll := lookup.LogsApplied(n) == model.On
 	switch {
 	case flush == "1" || flush == "3":
 		return redo, true

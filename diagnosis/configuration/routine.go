@@ -1,6 +1,7 @@
 package configuration
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -72,6 +73,9 @@ func runningOut(n *model.Node, l *clue.Limit) model.Finding {
 	}
 	if l.Of == clue.IDs {
 		f.About, f.Title = l.Name, l.Name+" is running out of "+kind.Name+": "+headroom.Left(l)
+	}
+	if isList := l.Of == clue.IDs && l.Most <= math.MaxUint8; isList && !l.Grew() { // such as that of all countries
+		f.Level, f.Kind = model.LevelNotice, model.KindStanding
 	}
 	if left, known := l.TimeLeft(); known && left < time.Hour {
 		f.Level = model.LevelCritical

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -74,7 +75,7 @@ func dependents(s *model.Snapshot, n *model.Node) (names []string) {
 			from := s.SourceOf(&l)
 			return l.Running() && from != nil && s.LinkFrom(from, r) == nil && writableUpstream(s, from, n, r)
 		}
-		if n.InGroup() || slices.ContainsFunc(n.Links(), relayed) {
+		if (n.InGroup() && lookup.LogsApplied(n) == model.Off) || slices.ContainsFunc(n.Links(), relayed) {
 			names = append(names, r.Name)
 		}
 	}

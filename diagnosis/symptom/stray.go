@@ -21,12 +21,9 @@ var (
 )
 
 // countLoggedOnly uses that whatever a session or an engine keeps from Galera still goes into the binary log.
-func countLoggedOnly(s *model.Sample, c *model.Counts) (bad, all int64) {
-	replicated := c.Of[model.CountOrdered]
-	if model.ParseFlag(variable(s, "log_slave_updates")) == model.Off {
-		replicated = c.Of[model.CountSent]
-	}
-	return c.Of[model.CountLogged] - replicated, c.Of[model.CountLogged]
+// MariaDB's appliers log what they apply, even without log_slave_updates.
+func countLoggedOnly(_ *model.Sample, c *model.Counts) (bad, all int64) {
+	return c.Of[model.CountLogged] - c.Of[model.CountOrdered], c.Of[model.CountLogged]
 }
 
 func countMyISAM(s *model.Sample, c *model.Counts) (bad, all int64) {

@@ -53,8 +53,9 @@ const (
 	// TightShare is the use at which any resource is running out.
 	TightShare = 0.9
 	// From growingShare on, growth counts too. Below it, an import or a day's binary logs would raise alarms.
-	growingShare                = 0.7
-	shortestTrend, longestTrend = 15 * time.Minute, time.Hour
+	growingShare = 0.7
+	// Far from the limit, a trend has to outlast a backup.
+	shortestTrend, lastingTrend, longestTrend = 15 * time.Minute, 2 * time.Hour, 3 * time.Hour
 )
 
 // Share returns the part that is in use.
@@ -94,16 +95,27 @@ func (l *Limit) forecast() time.Duration {
 	if len(all) < 3 {
 		return 0
 	}
+	if l.Share() >= TightShare { // near the limit, only the present growth matters
+		recent := func(p point) bool { return all[len(all)-1].at.Sub(p.at) <= 2*shortestTrend }
+		all = all[min(slices.IndexFunc(all, recent), len(all)-3):]
+	}
 	first, middle, last := all[0], all[len(all)/2], all[len(all)-1]
 	rate := func(a, b point) float64 { return float64(b.used-a.used) / b.at.Sub(a.at).Seconds() }
 	slower := min(rate(first, middle), rate(middle, last))
 	const year = 365 * 24 * time.Hour
 	seconds := float64(max(l.Most-l.Used, 0)) / slower
-	if last.at.Sub(first.at) < shortestTrend || slower <= 0 || seconds > year.Seconds() {
+	needed := lastingTrend
+	if l.Share() >= TightShare {
+		needed = shortestTrend
+	}
+	if last.at.Sub(first.at) < needed || slower <= 0 || seconds > year.Seconds() {
 		return 0
 	}
 	return max(time.Duration(seconds), 1) * time.Second
 }
+
+// Grew reports whether the use has been seen to grow.
+func (l *Limit) Grew() bool { return l.earlier != nil && (*l.earlier)[0].used < l.Used }
 
 // Follow gives a new reading the past of the one before, for the resources that fill up and do not follow the load.
 func Follow(now, before []Limit, at time.Time) {

@@ -1,7 +1,10 @@
 package resources
 
 import (
+	"fmt"
+	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/clue"
@@ -38,5 +41,31 @@ func TestTheTasksOfAParentCgroupCount(t *testing.T) {
 	want := []clue.Limit{{Of: clue.Tasks, Used: 97, Most: 100}, {Of: clue.Processes, Used: 40, Most: 4096}}
 	if got := r.processLimits(t.Context()); !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
+	}
+}
+
+func TestAModeForbidsOnlyWhatTheKernelWould(t *testing.T) {
+	for line, want := range map[string]bool{
+		"-rw------- 1 0 0": true, "-rw------- 1 104 0": false, "-rw-r----- 1 0 110": false, "-rw-r-----. 1 0 4": true,
+		"-rw-r-----+ 1 0 0": false, "drwx--x--- 2 0 110": false, "drwx------ 2 0 0": true, "drwxrwxrwt 2 0 0": false,
+	} {
+		if forbids(strings.Fields(line), "104", []string{"109", "110"}) != want {
+			t.Error(line)
+		}
+	}
+}
+
+func TestNumberedFilesAreSummedBeforeTheListIsCut(t *testing.T) {
+	if _, err := exec.LookPath("awk"); err != nil {
+		t.Skip(err)
+	}
+	var du strings.Builder
+	for i := range 3800 {
+		fmt.Fprintf(&du, "80\t/my data/bin.%06d\n", i)
+	}
+	sum := exec.CommandContext(t.Context(), "sh", "-c", sumNumbered)
+	sum.Stdin = strings.NewReader(du.String())
+	if out, err := sum.Output(); err != nil || string(out) != "304000\t/my data/bin.000000\n" {
+		t.Errorf("%q, %v", out, err)
 	}
 }

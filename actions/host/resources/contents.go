@@ -106,3 +106,42 @@ func (r *Reader) Lacks(ctx context.Context, file string) bool {
 	const script = `[ -e "$2$1" ] || ls -dL "$1" 2>&1 >/dev/null`
 	return strings.Contains(r.script(ctx, script, file, r.process.file("root")), "No such file")
 }
+
+// Forbids reports whether the mode of a file, or of a directory above it, keeps the server's user from reading it. Call
+// Find or Limits first.
+func (r *Reader) Forbids(ctx context.Context, file string) bool {
+	if r.process.pid == "" || !isPlainPath(file) {
+		return false
+	}
+	status := r.process.file("status")
+	ids := r.grep(ctx, "^([UG]id|Groups)", status)
+	uid, groups := ids.number(status, "Uid:"), slices.Concat(ids.words(status, "Gid:"), ids.words(status, "Groups:"))
+	const script = `f=$(readlink -m "$1"); while [ -n "$f" ]; do ls -ldn "$f"; f=${f%/*}; done`
+	for line := range strings.Lines(r.script(ctx, script, file)) {
+		if uid.V != 0 && forbids(strings.Fields(line), uid.Text(), groups) {
+			return true
+		}
+	}
+	return false
+}
+
+// forbids takes a line of ls -ln. An access control list may allow more than the mode shows.
+func forbids(words []string, uid string, groups []string) bool {
+	if len(words) < 4 || len(words[0]) < len("-rwxrwxrwx") {
+		return false
+	}
+	mode, owner, group := words[0], words[2], words[3]
+	own := mode[7:10]
+	switch {
+	case strings.HasSuffix(mode, "+"):
+		return false
+	case owner == uid:
+		own = mode[1:4]
+	case slices.Contains(groups, group):
+		own = mode[4:7]
+	}
+	if mode[0] == 'd' {
+		return !strings.ContainsAny(own, "xst")
+	}
+	return own[0] != 'r'
+}

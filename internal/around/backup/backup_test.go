@@ -14,7 +14,9 @@ func TestOnlyTheLogsOfTheBackupsNodeCount(t *testing.T) {
 		n.Sample.Slow.BinaryLogs = &model.BinaryLogs{Oldest: "log.000005", Newest: "log.000009"}
 	}
 	modeltest.Set(nodes[1], "log_bin", "OFF")
+	modeltest.Set(nodes[0], "log_slave_updates", "OFF") // MariaDB logs all the same
 	modeltest.Set(nodes[2], "log_slave_updates", "OFF")
+	nodes[2].Sample.Server.Flavour = model.FlavourPXC
 	for last, want := range map[model.Backup]Reach{
 		{Node: nodes[0].ID, BinaryLog: "log.000005"}: Reaches,
 		{Node: nodes[0].ID, BinaryLog: "log.000004"}: LogsPurged,

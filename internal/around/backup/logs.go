@@ -1,11 +1,11 @@
 package backup
 
 import (
-	"cmp"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -53,7 +53,7 @@ func reachOn(n *model.Node, file string) Reach {
 		return ReachUnknown
 	}
 	logs := n.Sample.Slow.BinaryLogs
-	logsOthers := model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates")))
+	logsOthers := lookup.LogsApplied(n)
 	series := func(name string) string { return strings.TrimSuffix(name, path.Ext(name)) }
 	switch {
 	case model.ParseFlag(n.Setting("log_bin")) == model.Off:

@@ -79,6 +79,7 @@ var latentFaults = []struct {
 	{"one in the SST method", "restart-fails", byOptions("wsrep_sst_method = rsnyc")},
 	{"a missing directory", "restart-fails", byOptions("log_bin = /srv/gone/bin")},
 	{"a missing certificate", "restart-fails", byOptions("ssl_cert = /srv/gone.pem")},
+	{"a file of root's", "restart-fails", byOptions("init_file = /proc/1/environ")},
 	{"no SST account", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = gone:x")},
 	{"an old SST password", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = lab:old")},
 	{"a schema of root's", "unwritable", byOwner("/d")},

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -65,7 +66,11 @@ func (b *blackout) useMethod(method string) {
 
 // throttle slows only the port of the SST. rsync sends the redo log too.
 func (b *blackout) throttle(method string) {
-	megabytes := map[string]float64{"rsync": 180, "mariabackup": 80}[method]
+	sent := map[string]string{"rsync": "ib_logfile0"}[method] + " */ ibdata1 undo*"
+	size, err := b.lab.Hosts[0].Run(b.Context(), "cd /var/lib/mysql; du -scm --apparent-size "+sent+" | tail -n 1")
+	must(b.T, err)
+	megabytes, err := strconv.ParseFloat(strings.Fields(size)[0], 64)
+	must(b.T, err)
 	for _, h := range b.powered() {
 		b.on(h, fmt.Sprintf(`for d in $(ip -br link | cut -d' ' -f1 | cut -d@ -f1); do
 			tc qdisc add dev $d root handle 1: htb; tc class add dev $d parent 1: classid 1:2 htb rate %.0fkbit

@@ -23,7 +23,7 @@ var transferCauses = []Cause{
 		Cure: "Grant RELOAD, PROCESS, LOCK TABLES and BINLOG MONITOR (or REPLICATION CLIENT) to the account in " +
 			"wsrep_sst_auth.",
 		Traces: slices.Concat(
-			anywhere("missing required privilege", "Insufficient privileges"),
+			anywhere("Error: missing required privilege", "Insufficient privileges"), // a sound SST may warn of one
 			beside("failed to execute query", "Access denied"),
 		),
 	},

@@ -141,11 +141,24 @@ func missingPaths(ctx context.Context, reader *resources.Reader, values map[stri
 			all = append(all, optionpaths.Path{Option: name, Value: provider[name], Use: use})
 		}
 	}
+	const keys = "file_key_management_filename"
+	encryptsLog, _ := model.ParseBool(values["innodb_encrypt_log"])
+	if encryptsLog || cmp.Or(values["innodb_encrypt_tables"], "OFF") != "OFF" {
+		all = append(all, optionpaths.Path{Option: keys, Value: values[keys], Use: optionpaths.ReadsFile})
+	}
 	for _, p := range all {
-		if file := p.Use.Needs(p.Value); file != "" && !host.IsNoDataDir(p.Value) && reader.Lacks(ctx, file) {
+		file := p.Use.Needs(p.Value)
+		needs := "would not rejoin after a restart: " + p.Option + " needs " + file
+		switch {
+		case file == "" || host.IsNoDataDir(p.Value):
+		case reader.Lacks(ctx, file):
 			faults = append(faults, clue.Start{
-				Text: "would not rejoin after a restart: " + p.Option + " needs " + file + ", which does not exist",
+				Text: needs + ", which does not exist",
 				Do:   []string{"Create it, or correct " + p.Option + " in the option files."},
+			})
+		case p.Use == optionpaths.ReadsFile && reader.Forbids(ctx, file):
+			faults = append(faults, clue.Start{
+				Text: needs + ", which the server's user cannot read", Do: []string{"Correct its owner or its mode."},
 			})
 		}
 	}

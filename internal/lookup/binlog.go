@@ -1,0 +1,16 @@
+package lookup
+
+import (
+	"cmp"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// LogsApplied says whether a member's binary log, if it has one, gets the writes of the other members. On MariaDB it
+// does whatever log_slave_updates is, which there only concerns asynchronous links (MDEV-24327).
+func LogsApplied(n *model.Node) model.Flag {
+	if n.Sample != nil && n.Sample.Server.Flavour == model.FlavourMariaDB {
+		return model.On
+	}
+	return model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates")))
+}
