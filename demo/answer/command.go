@@ -25,7 +25,7 @@ func compileCommands() {
 		do   func(*Session, []string) error
 	}{
 		{`SET GLOBAL sql_error_log_rate = [01]`, func(*Session, []string) error { return nil }},
-		{`SET SESSION lock_wait_timeout = 1 /\*!.+`, func(*Session, []string) error { return nil }},
+		{`SET SESSION information_schema_stats_expiry = 0`, func(*Session, []string) error { return nil }},
 		{`SET (?:(GLOBAL|SESSION) )?(\w+ ?= ?.+)`, (*Session).setAll},
 		{`SET (NAMES|SESSION TRANSACTION) .+`, func(*Session, []string) error { return nil }},
 		{`KILL (CONNECTION |QUERY )?(ID )?(\d+)`, (*Session).kill},

@@ -78,8 +78,17 @@ func stateOf(st *ask.Statement, j Job) error {
 		return Lacks(r.Grant)
 	case r.Error != "":
 		return errors.New(r.Error)
+	case st.Subject == model.SubjectEvents && hidesEvents(j.Node):
+		return Lacks("EVENT")
 	case st.Cadence.When == nil && j.At.Sub(r.At) > st.Cadence.Hidden+j.Interval+late:
 		return ErrPending
 	}
 	return nil
+}
+
+// hidesEvents reports whether a server runs events that it may leave out of its list, without an error.
+func hidesEvents(n *model.Node) bool {
+	grants := n.Sample.Slow.Grants
+	runs := model.ParseFlag(n.Setting("event_scheduler")) == model.On
+	return runs && grants != nil && !ask.Privileges(grants.Global).Has("EVENT")
 }

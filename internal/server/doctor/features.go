@@ -84,8 +84,9 @@ func (s *server) features(ctx context.Context) []Check {
 		Fix:     Fix{SQL: []string{"SET GLOBAL userstat = ON;"}, Options: []string{"userstat = ON"}},
 	}
 	disks := Check{
-		ID: "disks", Status: Optional, Text: "the disks plugin", Without: []string{"which disk is full"},
-		Fix: Fix{SQL: []string{"INSTALL SONAME 'disks';"}},
+		ID: "disks", Status: Optional, Text: "the disks plugin",
+		Without: []string{"which disk is full; without host access, the warning before that"},
+		Fix:     Fix{SQL: []string{"INSTALL SONAME 'disks';"}},
 	}
 	// What needs no restart comes first.
 	return []Check{

@@ -190,9 +190,16 @@ func (s *server) withDenied(checks []Check, snapshot *model.Snapshot, n *model.N
 		}
 		names, on, _ := strings.Cut(r.Grant, " ON ")
 		p := privilege{id: r.Source, names: names, on: on, without: "the check of " + snapshot.NotSeen[gap].What}
-		switch i := slices.IndexFunc(checks, func(c Check) bool { return c.Text == p.String() || c.ID == p.id }); {
+		grants := func(c Check) bool {
+			listed, level, _ := strings.Cut(c.Text, " ON ")
+			return c.ID == p.id || (level == cmp.Or(on, "*.*") && slices.Contains(strings.Split(listed, ", "), names))
+		}
+		switch i := slices.IndexFunc(checks, grants); {
 		case i < 0:
 			checks = append(checks, p.gap(s.account))
+		case checks[i].purpose == reporting: // its block does not say that check needs it too
+			fix := Fix{Advice: "grant it as shown for report and verify"}
+			checks = append(checks, Check{ID: p.id, Status: Optional, Text: p.String(), Without: []string{p.without}, Fix: fix})
 		case checks[i].Status == Optional:
 			checks[i].Without = append(checks[i].Without, p.without)
 		}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"sort"
 	"strings"
@@ -41,14 +42,14 @@ func (t table) compare(other table) int {
 
 // idScan is how far the search for advanced counters has come. It is stored if one reading does not reach all tables.
 type idScan struct {
-	At       time.Time `json:"at"`
-	After    table     `json:"after"`     // the last one that was looked at
-	Seen     int       `json:"seen"`      // in this pass
-	Pass     time.Time `json:"pass"`      // when this one began
-	LastPass time.Time `json:"last_pass"` // when the last whole one began
-	Near     []table   `json:"near"`      // their limit; each reading looks at these again
+	At    time.Time `json:"at"`
+	After table     `json:"after"` // the last one that was looked at
+	Near  []table   `json:"near"`  // their limit; each reading looks at these again
 
-	limits []clue.Limit
+	// A reading is complete only by what this process has seen itself.
+	seen           int       // in this pass
+	pass, lastPass time.Time // when this one began, and the last whole one
+	limits         []clue.Limit
 }
 
 // ids finds AUTO_INCREMENT counters that are far advanced. All members and replicas have the same.
@@ -59,10 +60,11 @@ func (c *Site) ids() source.Source {
 		Applies: func(j source.Job) bool { return j.Node == idsNode(j.Snapshot) },
 		Every:   seldom, Timeout: timeout, Wait: source.UsualWait,
 		Read: func(ctx context.Context, j source.Job, scan *idScan) error {
-			key := cmp.Or(j.Node.Status().ClusterStateUUID, j.Node.Address)
+			// Another account may see other tables.
+			key := j.Node.Sample.Server.User + "@" + cmp.Or(j.Node.Status().ClusterStateUUID, j.Node.Address)
 			stored := store.load(key, scan)
 			err := c.onServer(ctx, j, func(session *ask.Session) error { return scan.read(ctx, session, j.At) })
-			if stored || scan.LastPass.Before(scan.At) {
+			if stored || scan.lastPass.Before(scan.At) {
 				store.save(key, *scan)
 			}
 			return err
@@ -78,9 +80,10 @@ func idsNode(s *model.Snapshot) *model.Node {
 // read looks only at tables that the server has open, as those that are written are. So it neither reads files nor
 // empties the table cache.
 func (scan *idScan) read(ctx context.Context, session *ask.Session, now time.Time) error {
-	const settings = "SET SESSION lock_wait_timeout = 1 /*!80003 , information_schema_stats_expiry = 0 */"
-	if err := session.Exec(ctx, settings); err != nil {
-		return err
+	if session.Server.Flavour != model.FlavourMariaDB && session.Server.Release >= 80003 {
+		if err := session.Exec(ctx, "SET SESSION information_schema_stats_expiry = 0"); err != nil {
+			return err
+		}
 	}
 	global := ask.Privileges{}
 	if err := session.Each(ctx, "SHOW GRANTS", 1, global.AddGrant); err != nil {
@@ -99,7 +102,7 @@ func (scan *idScan) read(ctx context.Context, session *ask.Session, now time.Tim
 	scan.keep(found, first[min(count, len(scan.Near)):len(scan.Near)], now)
 	scan.advance(next[:max(count-len(first), 0)], len(open), now)
 	switch {
-	case now.Sub(scan.LastPass) > passLasts:
+	case now.Sub(scan.lastPass) > passLasts:
 		return source.Cut("the tables are many, and are read in turns; galeratop report reads all")
 	case !global.Has("SELECT"):
 		return source.Denied("only tables on which the account has SELECT are checked", "SELECT ON *.*")
@@ -118,16 +121,16 @@ func (scan *idScan) next(open []table, now time.Time) []table {
 }
 
 func (scan *idScan) advance(seen []table, all int, now time.Time) {
-	if scan.Seen == 0 || len(seen) == all {
-		scan.Pass = now
+	if scan.seen == 0 || len(seen) == all {
+		scan.pass = now
 	}
 	if len(seen) > 0 {
 		scan.After = seen[len(seen)-1]
 	}
 	scan.At = now
-	scan.Seen += len(seen)
-	if scan.Seen >= all {
-		scan.LastPass, scan.Seen = scan.Pass, 0
+	scan.seen += len(seen)
+	if scan.seen >= all {
+		scan.lastPass, scan.seen = scan.pass, 0
 	}
 }
 
@@ -218,8 +221,7 @@ func (s *scanStore) load(key string, into *idScan) (stored bool) {
 		return false
 	}
 	scan, stored := all[key]
-	if scan.At.After(into.At) {
-		scan.limits = into.limits
+	if into.At.IsZero() {
 		*into = scan
 	}
 	return stored
@@ -227,6 +229,9 @@ func (s *scanStore) load(key string, into *idScan) (stored bool) {
 
 func (s *scanStore) save(key string, scan idScan) {
 	s.disk.Try(statefile.Patience, func() {
+		if _, damaged := s.file.Read(); damaged != nil {
+			_ = os.Remove(s.file.Path) // it holds nothing that cannot be read again
+		}
 		_, _ = s.file.Update(func(all *map[string]idScan) bool {
 			if *all == nil {
 				*all = map[string]idScan{}

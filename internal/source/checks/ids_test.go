@@ -33,8 +33,8 @@ func TestEachProcessGoesOnWithTheScanOfTheLast(t *testing.T) {
 			scan.advance(next, len(open), now)
 			store.save("shop", scan)
 		})
-		if scan.LastPass.IsZero() == (len(seen) == len(open)) {
-			t.Errorf("run %d has seen %d tables: %+v", run, len(seen), scan)
+		if !scan.lastPass.IsZero() {
+			t.Errorf("run %d counts as complete: %+v", run, scan)
 		}
 	}
 	if len(seen) != len(open) {
