@@ -131,6 +131,7 @@ linters:
             - github.com/galeratop/galeratop/internal/around/backup$
             - github.com/galeratop/galeratop/internal/clue$
             - github.com/galeratop/galeratop/internal/clue/headroom
+            - github.com/galeratop/galeratop/internal/clue/progress
             - github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin
             - github.com/galeratop/galeratop/internal/server/access
             - github.com/galeratop/galeratop/internal/server/dialect
