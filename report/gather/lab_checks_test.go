@@ -71,6 +71,10 @@ func TestWhatIsWrongWithRealServersIsFoundOnceItIsSo(t *testing.T) {
 		run(t, one, "UPDATE mysql.innodb_table_stats SET n_rows = 1e6, clustered_index_size = 6e7, sum_of_other_index_sizes = 12e7 WHERE table_name = 'huge'")
 		actiontest.Must(t, errors.Join(one.Stop(t.Context()), one.Start(t.Context()), one.WaitSynced(t.Context())))
 	})
+	step("sst-locks-donor", func() {
+		two.SetOption("innodb_buffer_pool_size", "1G")
+		actiontest.Must(t, errors.Join(two.Stop(t.Context()), two.Start(t.Context()), two.WaitSynced(t.Context())))
+	})
 	step("filter-in-file", func() {
 		options, err := os.ReadFile(two.DefaultsFile)
 		actiontest.Must(t, err)

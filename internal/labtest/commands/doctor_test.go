@@ -5,6 +5,7 @@ package commands
 import (
 	"context"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -105,7 +106,9 @@ func TestTheGrantsOfDoctorAndOfThePageSuffice(t *testing.T) {
 			t.Errorf("doctor ends with %d: %+v", code, nodes)
 		}
 		got := scene.RunAs(t, "galeratop", all, "check", "--format", "json")
-		if got.Code != 0 || strings.Contains(got.Out, `"grant":`) {
+		lacking := slices.Sorted(slices.Values(regexp.MustCompile(`"grant":"[^"]*"`).FindAllString(got.Out, -1)))
+		wide := []string{`"grant":"FILE"`, `"grant":"SELECT ON *.*"`, `"grant":"SELECT ON mysql.user"`} // as the page says
+		if got.Code != 0 || !slices.Equal(slices.Compact(lacking), wide) {
 			t.Errorf("check: %+v", got)
 		}
 		consoleReadsAll(t, all)
