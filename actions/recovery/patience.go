@@ -108,7 +108,7 @@ func (n *node) sstMethod() string {
 func (n *node) dataSize() string {
 	if n.latest != nil && n.latest.State != nil {
 		if size := n.latest.State.Data.Value.Size; size > 0 {
-			return "up to " + phrase.Bytes(size)
+			return "about " + phrase.Bytes(size)
 		}
 	}
 	return "all files"

@@ -14,7 +14,6 @@ import (
 	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // startTask starts the server and watches it join.
@@ -197,8 +196,8 @@ func joinEffects(c *hostCase) []string {
 func (c *hostCase) donorEffect() string {
 	size := "the files"
 	for _, donor := range c.Others((*model.Node).Synced) {
-		if bytes, _, known := dataSize(c.subject.Reading(donor.ID)); known {
-			size = "up to " + phrase.Bytes(bytes)
+		if bytes, measured, known := dataSize(c.subject.Reading(donor.ID)); known {
+			size = sizeText(bytes, measured)
 		}
 	}
 	method := progress.Method(c.node, c.reading().Flavour, c.state().Options.Value.Values)

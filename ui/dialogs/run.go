@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/variables"
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -86,7 +87,11 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	if place := placeOf(m.Under); place != "" && !r.Over {
 		took = place + ", " + took
 	}
-	head := e.PlanPage(width, false).Rule(word, r.Tally(), took, e.St.Dim).Say(e.St.Title, r.Plan.Title).Gap()
+	head := e.PlanPage(width, false).Rule(word, r.Tally(), took, e.St.Dim).Say(e.St.Title, r.Plan.Title)
+	if line := progress.Line(s.Latest, width-2); line != "" && !r.Over {
+		head.Say(e.St.Accent, line)
+	}
+	head.Gap()
 	end := head.Part(width).Gap().Say(st, m.outcome())
 	room := max(1, height-head.Height()-end.Height())
 	p := m.steps(e, head.Part(width)).Add(PersistLines(e, m.persistLines(s), width)...)
