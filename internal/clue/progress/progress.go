@@ -126,7 +126,9 @@ func isLocked(s *model.Snapshot, donor *model.Node) bool {
 			continue
 		}
 		if joiner := s.Node(t.JoinerID); joiner != nil && joiner.Found.Work.In(clue.Receiving) {
-			return joiner.Found.Work.LocksDonor
+			if work := joiner.Found.Work; work.LocksDonor || !work.BySize { // sizes do not tell the method
+				return work.LocksDonor
+			}
 		}
 		return t.Joiner != "" && LocksDonor(donor.Setting("wsrep_sst_method"))
 	}

@@ -73,8 +73,10 @@ func (c *Site) ids() source.Source {
 	}
 }
 
+// idsNode prefers the home cluster, since a linked one may have other tables.
 func idsNode(s *model.Snapshot) *model.Node {
-	return cmp.Or(lists.Find(s.Nodes, (*model.Node).Synced), lists.Find(s.Nodes, (*model.Node).Up))
+	atHome := func(n *model.Node) bool { return n.Synced() && n.Sample.Server.ClusterName == s.Home }
+	return cmp.Or(lists.Find(s.Nodes, atHome), lists.Find(s.Nodes, (*model.Node).Up))
 }
 
 // read looks only at tables that the server has open, as those that are written are. So it neither reads files nor

@@ -9,6 +9,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestEachProcessGoesOnWithTheScanOfTheLast(t *testing.T) {
@@ -39,5 +41,13 @@ func TestEachProcessGoesOnWithTheScanOfTheLast(t *testing.T) {
 	}
 	if len(seen) != len(open) {
 		t.Errorf("%d tables were seen", len(seen))
+	}
+}
+
+func TestIDsAreReadInTheHomeCluster(t *testing.T) {
+	s := &model.Snapshot{Home: "shop", Nodes: modeltest.Healthy(0)}
+	s.Nodes[0].Sample.Server.ClusterName, s.Nodes[1].Sample.Server.ClusterName = "linked", "shop"
+	if n := idsNode(s); n != s.Nodes[1] {
+		t.Error(n.ID)
 	}
 }

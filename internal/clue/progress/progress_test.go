@@ -1,0 +1,21 @@
+package progress
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestSizesAloneDoNotShowThatADonorTakesWrites(t *testing.T) {
+	s := &model.Snapshot{Nodes: modeltest.Healthy(0)}
+	donor, joiner := modeltest.With(s.Nodes[0], "wsrep_sst_method", "rsync"), s.Nodes[1]
+	s.Transfers = []model.Transfer{{DonorID: donor.ID, JoinerID: joiner.ID, Joiner: joiner.Name, Kind: model.SST}}
+	for _, bySize := range []bool{true, false} {
+		joiner.Found.Work = &clue.Work{Phase: clue.Receiving, BySize: bySize}
+		if isLocked(s, donor) != bySize {
+			t.Errorf("by size: %t", bySize)
+		}
+	}
+}
