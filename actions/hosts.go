@@ -98,6 +98,8 @@ type Reading struct {
 	NoLock error
 	// NoHold is why the server cannot be kept from starting; nil if it can.
 	NoHold error
+	// CanSetMethod says that one start can be given another SST method.
+	CanSetMethod bool
 	// Saved says that the stopped server's own writes need not be read again. Unsaved is what that has missed.
 	Saved   bool
 	Unsaved string
@@ -198,11 +200,13 @@ const startTTL = 20 * time.Second
 func (r *Reading) readStart(ctx context.Context, own startup.Host, before *Reading, now time.Time) {
 	if before != nil && before.Start != nil && now.Sub(before.Start.Around.At) < startTTL && r.sameServer(before) {
 		r.Start, r.NoLock, r.NoHold = before.Start, before.NoLock, before.NoHold
+		r.CanSetMethod = before.CanSetMethod && len(r.State.Unit.Value.Arguments) == 0
 		return
 	}
 	var probe safe.Group
 	probe.Go(func() { r.NoLock = host.CanLock(ctx, own.Transport, own.Name, own.Facts) })
 	probe.Go(func() { r.NoHold = r.Service.CanHold(ctx, own.Transport, own.Name) })
+	probe.Go(func() { r.CanSetMethod = own.CanSetMethod(ctx, r.State, r.Service) })
 	r.Start = own.Read(ctx, r.State)
 	r.Start.Around.At = now
 	probe.Wait()

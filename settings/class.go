@@ -90,7 +90,7 @@ var Equal = []struct {
 }{
 	{"wsrep_max_ws_size", model.LevelWarning, "A write-set that one node accepts and another refuses can get the other expelled from the cluster."},
 	{"wsrep_max_ws_rows", model.LevelWarning, "A write-set that one node accepts and another refuses can get the other expelled from the cluster."},
-	{"wsrep_sst_method", model.LevelWarning, "Donor and joiner must use the same method, or an SST fails just when it is needed."},
+	{"wsrep_sst_method", model.LevelNotice, "The joiner's method is used, so each donor needs the programs of all."},
 	{"wsrep_osu_method", model.LevelNotice, "A schema change goes to all nodes or stays on one, depending on where it runs."},
 	{"wsrep_ignore_apply_errors", model.LevelNotice, "An error that one node ignores makes another leave the cluster as inconsistent."},
 	{"wsrep_certification_rules", model.LevelNotice, "Nodes with different certification rules reach different verdicts on the same write-set."},

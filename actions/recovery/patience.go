@@ -1,13 +1,12 @@
 package recovery
 
 import (
+	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/progress"
-	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -26,7 +25,10 @@ func (w *world) withoutHastyKill(m *steps.Move) *steps.Move {
 	if !n.stopping() || n.loops() {
 		return m
 	}
-	if n.Found.Work.Stalled() || n.reading.State.Server.Value.Frozen {
+	// A stall from before the stop does not count: the stop may have set the server to work.
+	p := w.progress[n.ID]
+	stalled := n.Found.Work.Stalled() && p.stopping && w.At.Sub(p.since) >= stallLimit
+	if stalled || n.reading.State.Server.Value.Frozen {
 		return m
 	}
 	kill.Title, kill.Agreed = "Kill the server of "+n.Name+" during its shutdown", false
@@ -70,14 +72,15 @@ func (w *world) unlessWritesStop(m *steps.Move) *steps.Move {
 	if !maySST && !replaces(*m.Order) {
 		return m
 	}
-	n, writers := w.find(m.Node), progress.Writers(w.Snapshot)
-	if len(writers) == 0 { // a finding about the outage may not have ended yet
-		writers = lookup.Where(w.Snapshot.Members().Nodes, (*model.Node).Synced)
-	}
-	if len(writers) != 1 || !progress.LocksDonor(n.sstMethod()) {
+	n, writer := w.find(m.Node), sst.OnlyWriter(w.Snapshot)
+	if writer == nil || !progress.LocksDonor(n.sstMethod()) {
 		return m
 	}
-	donor, needs := w.find(writers[0].ID), " needs"
+	if sst.ByBackup(w.Snapshot, w.hostOrder(*m.Order), service.MayStart) {
+		m.Will = append(m.Will, "writes go on: this SST uses "+sst.Method+", since "+n.sstMethod()+" would lock "+writer.Name)
+		return m
+	}
+	donor, needs := w.find(writer.ID), " needs"
 	if m.Code == string(galera.ProspectUnknown) {
 		needs = " may need"
 	}
@@ -119,7 +122,8 @@ func priceOfSST(founder *node, rest members) string {
 	text := "the price: " + names(rest) + " " + phrase.Agree(len(rest), "needs", "need") + " an SST, in which " +
 		founder.dataSize() + " are copied. "
 	if method := rest[0].sstMethod(); progress.LocksDonor(method) {
-		return text + "With " + method + ", all writes stop meanwhile, so you are asked when"
+		return text + "With " + method + ", all writes stop meanwhile, so you are asked when, unless " + sst.Method +
+			" can be used"
 	}
 	return text + "Writes go on meanwhile. That is a separate step"
 }

@@ -95,6 +95,10 @@ func TestAJoinerThatIgnoresItsStopIsKilled(t *testing.T) {
 		expect(t, name, Next(w.Evidence), "joining watch: shutting-down (db3)")
 	}
 	w.node(3).Found.Work = &clue.Work{Still: clue.StallLimit}
+	w.watch(time.Second)
+	expect(t, "stalled before the stop", Next(w.Evidence), "joining watch: shutting-down (db3)")
+	w.progress = nil
+	w.watch(clue.StallLimit)
 	expect(t, "told to stop", Next(w.Evidence), "joining act service-kill db3")
 }
 

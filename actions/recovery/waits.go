@@ -18,6 +18,7 @@ const stallLimit = clue.StallLimit
 // stage is how far a server has come. Any change of it is progress.
 type stage struct {
 	up, running, working bool
+	stopping             bool
 	state                model.State
 	seqno                model.Num
 }
@@ -38,6 +39,7 @@ func withProgress(before map[string]stageSince, e *Evidence) map[string]stageSin
 		now := stage{up: n.Up(), state: n.Status().State(), seqno: n.Status().LastCommitted}
 		if r := e.Readings[n.ID]; r != nil && r.State != nil && !n.Up() {
 			now.running, now.working = r.State.Server.Value.Running, recovers(r) || transfers(r)
+			now.stopping = e.Choices.IgnoredStop[n.ID] || (r.Service != nil && r.Service.Stopping)
 		}
 		p, known := before[n.ID]
 		if !known || p.stage != now || at.Sub(p.seen) > stallLimit { // nobody has watched meanwhile

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
@@ -45,6 +46,7 @@ func (c *hostCase) announce() {
 		return
 	}
 	subject.announcedSST = c.mayGetSST()
+	subject.byBackup = subject.announcedSST && sst.ByBackup(c.Snapshot, subject.order, MayStart)
 	if row.id != Start {
 		return
 	}

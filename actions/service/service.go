@@ -92,6 +92,7 @@ type hostSubject struct {
 	stamp  string      // planning time, used in the names of backups
 	// announcedSST is set if the plan has said from the start that its node may get an SST.
 	announcedSST bool
+	byBackup     bool // that SST uses sst.Method, and not the configured one
 
 	mutex       sync.Mutex
 	readings    map[string]*actions.Reading // the newest, by node

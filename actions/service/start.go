@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
@@ -18,8 +19,8 @@ import (
 
 // startTask starts the server and watches it join.
 var startTask = task{
-	lines: func(c *hostCase) ([]string, error) { return c.startCommands(host.Start) },
-	run:   lifting(host.Start), verify: joined, timeout: 2 * time.Minute, cancellable: true, starts: true, joins: true,
+	lines: (*hostCase).joinCommands,
+	run:   join, verify: joined, timeout: 2 * time.Minute, cancellable: true, starts: true, joins: true,
 }
 
 // serviceRows start and stop the server.
@@ -203,6 +204,9 @@ func (c *hostCase) donorEffect() string {
 	method := progress.Method(c.node, c.reading().Flavour, c.state().Options.Value.Values)
 	copied := " while " + size + " are copied by " + model.Printable(method, 40)
 	switch {
+	case c.subject.byBackup:
+		return "writes go on while " + size + " are copied: this start uses " + sst.Method + ", since " +
+			model.Printable(method, 40) + " would lock the only node that takes writes"
 	case method == "":
 		return "its SST method is unknown; with rsync, its donor takes no writes meanwhile"
 	case !progress.LocksDonor(method):

@@ -34,6 +34,14 @@ func TestUnderSystemdASlowSSTStopsNoWritesUnasked(t *testing.T) {
 		t.Cleanup(lab.Close)
 		b := newBlackout(t, lab)
 		b.useMethod(method)
+		if hasBackup := program.OneOf(random, true, false); !hasBackup && method == "rsync" {
+			for _, h := range lab.Hosts {
+				b.on(h, "rm -f /usr/bin/mariadb-backup /usr/bin/mariabackup; sync -f /usr/bin")
+			}
+		} else if powerCut {
+			b.note("%s is configured, and mariabackup is expected", method)
+			method = "mariabackup"
+		}
 		if powerCut {
 			must(t, systemd.Cut(t.Context(), lab.Hosts...))
 			must(t, systemd.Boot(t.Context(), lab.Hosts[:2]...))
@@ -45,6 +53,9 @@ func TestUnderSystemdASlowSSTStopsNoWritesUnasked(t *testing.T) {
 		r := b.recoverSlowly()
 		if locks := powerCut && method == "rsync"; r.asked.IsZero() == locks {
 			t.Errorf("the SST locks the only writer: %t, and the question came at %v", locks, r.asked)
+		}
+		for _, h := range b.powered() {
+			b.on(h, "! systemctl show-environment | grep MYSQLD_OPTS")
 		}
 		stop := b.longestStop(r.began, cmp.Or(r.asked, time.Now()))
 		if stop > *sstTime/2 || r.halfway.IsZero() {

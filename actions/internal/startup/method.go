@@ -1,0 +1,23 @@
+package startup
+
+import (
+	"context"
+
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/model"
+)
+
+// CanSetMethod reports whether a stopped server can be given an SST method through MYSQLD_OPTS, and sudo allows that.
+func (h *Host) CanSetMethod(ctx context.Context, state *host.State, service *host.Service) bool {
+	if h.Facts.Flavour != model.FlavourMariaDB || state.Server.Value.Running {
+		return false
+	}
+	if service == nil || service.Init != host.Systemd || len(service.Custom[host.Start]) > 0 {
+		return false
+	}
+	if unit := &state.Unit.Value; unit.Name == "" || unit.Script != "" || len(unit.Arguments) > 0 {
+		return false
+	}
+	_, err := h.Transport.Run(ctx, h.Name, host.Command{Argv: []string{"test", "-n", "galeratop-sst"}, OnlyReads: true})
+	return err == nil
+}
