@@ -39,6 +39,9 @@ func writeDetails(out io.Writer, format, prefix string, s *model.Snapshot) error
 		for step, do := range f.Do {
 			line(fmt.Sprintf("  do %d: ", step+1), do)
 		}
+		if lines := lookup.AcceptLines(s.Cluster, f); lines != nil {
+			b.WriteString("  if this is intended, add to config.toml:\n    " + strings.Join(lines, "\n    ") + "\n")
+		}
 	}
 	text := b.String()
 	if format == "nagios" {

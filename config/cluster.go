@@ -25,7 +25,7 @@ func (d *document) checkCluster(name string, c *clusterConfig) error {
 	if err := cmp.Or(
 		checkPassword(where("password_command"), c.Password, c.PasswordCommand), d.checkKube(name, c), d.checkRuntime(name, c),
 		d.checkExplain(name, &c.Explain), d.checkHost(name, c), d.checkManager(name, c), d.checkRules(name, c.Rules),
-		d.checkBalancers(name, c), d.checkBackups(name, c),
+		d.checkAccepted(name, c), d.checkHeadroom(name, c), d.checkBalancers(name, c), d.checkBackups(name, c),
 	); err != nil {
 		return err
 	}

@@ -1,12 +1,17 @@
 package config
 
 import (
+	"cmp"
+	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/headroom"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
@@ -42,6 +47,52 @@ func (d *document) checkRules(cluster string, rules map[string]ruleLimit) error 
 	return nil
 }
 
+func (d *document) checkAccepted(cluster string, c *clusterConfig) error {
+	for _, id := range slices.Sorted(maps.Keys(c.Accept)) {
+		for _, subject := range slices.Sorted(maps.Keys(c.Accept[id])) {
+			err := c.Accept[id][subject].check(id)
+			if subjectKey(subject) == "" {
+				err = &Error{What: "the subject is empty", Hint: "name a table, an account, a path or a node"}
+			}
+			if err != nil {
+				err.Where = d.where("clusters", cluster, "accept", id, subject)
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func subjectKey(subject string) string {
+	subject = strings.TrimSpace(subject)
+	if path.IsAbs(subject) {
+		return path.Clean(subject)
+	}
+	return subject
+}
+
+func (d *document) checkHeadroom(cluster string, c *clusterConfig) error {
+	var known []string
+	for _, resource := range slices.Sorted(maps.Keys(headroom.Kinds)) {
+		if resource != clue.Directory {
+			known = append(known, string(resource))
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Headroom)) {
+		where, least := d.where("clusters", cluster, "headroom", name), 10
+		if !slices.Contains(known, name) {
+			return &Error{Where: where, What: "there is no such resource", Hint: keyHint(strings.ToLower(name), known)}
+		}
+		if name == string(clue.IDs) { // lower counters are not read
+			least = 70
+		}
+		if percent := c.Headroom[name]; percent < least || percent > 100 {
+			return &Error{Where: where, What: fmt.Sprintf("must be the percentage in use, from %d to 100", least)}
+		}
+	}
+	return nil
+}
+
 func (r ruleLimit) check(id string) *Error {
 	if why := diagnosis.WhyFixed(id); why != "" {
 		hint := "remove it here, and acknowledge the finding while you work on it"
@@ -71,13 +122,32 @@ func (r ruleLimit) check(id string) *Error {
 
 // limits returns the cluster's rules, which have been checked; nil if it has none.
 func (c *clusterConfig) limits() model.Limits {
-	if len(c.Rules) == 0 {
+	if len(c.Rules)+len(c.Accept)+len(c.Headroom) == 0 {
 		return nil
 	}
+	limits := limitsOf(c.Rules)
+	ofRule := func(id string) model.Limit { return cmp.Or(limits[id], model.Limit{Level: model.LevelCritical}) }
+	for id, subjects := range c.Accept {
+		limit := ofRule(id)
+		limit.For = new(limitsOf(subjects))
+		limits[id] = limit
+	}
+	if len(c.Headroom) > 0 {
+		limit, shares := ofRule(headroom.Rule), clue.Shares{}
+		for name, percent := range c.Headroom {
+			shares[clue.Resource(name)] = float64(percent) / 100
+		}
+		limit.Shares = &shares
+		limits[headroom.Rule] = limit
+	}
+	return limits
+}
+
+func limitsOf(entries map[string]ruleLimit) model.Limits {
 	limits := model.Limits{}
-	for id, r := range c.Rules {
+	for key, r := range entries {
 		level, _ := r.level()
-		limits[id] = model.Limit{Level: level, Reason: r.reason()}
+		limits[subjectKey(key)] = model.Limit{Level: level, Reason: r.reason()}
 	}
 	return limits
 }

@@ -1,9 +1,13 @@
 package config
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -40,6 +44,45 @@ func TestABadRuleIsRefusedWithItsLine(t *testing.T) {
 	} {
 		_, err := parseDocument("config.toml", []byte(rulesHead+entry))
 		if err == nil || !strings.HasPrefix(err.Error(), "config.toml:4: ") || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v", entry, err)
+		}
+	}
+}
+
+func TestThePrintedLinesAcceptOnlyTheirSubject(t *testing.T) {
+	about := func(subject, node string) model.Finding {
+		return model.Finding{Rule: "running-out", Level: model.LevelWarning, Blame: clue.Blame{Subject: subject, Node: node}}
+	}
+	accepted := []model.Finding{about("shop.country", ""), about(`/srv/a "b"`, "db1"), about("", "db2")}
+	text := rulesHead + "[clusters.shop.headroom]\ndisk = 80\n"
+	for _, f := range accepted {
+		text += strings.Join(lookup.AcceptLines("shop", &f), "\n") + "\n"
+	}
+	d, err := parseDocument("config.toml", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	accepted = append(accepted, model.Finding{Rule: "ids-run-out", About: "shop.country", Level: model.LevelCritical})
+	all := slices.Concat(accepted, []model.Finding{about("shop.orders", ""), about("/var/lib/mysql", "db1")})
+	limits := d.config.Clusters["shop"].limits()
+	limits.ApplyAll(all)
+	for i, f := range all {
+		equal(t, fmt.Sprint(f.Blame), f.Silenced(), i < len(accepted))
+	}
+	equal(t, "share", (*limits["running-out"].Shares)[clue.Room], 0.8)
+}
+
+func TestABadSubjectOrShareIsRefusedWithItsLine(t *testing.T) {
+	for entry, want := range map[string]string{
+		`accept.split-brain.db1 = { level = "notice", reason = "x" }`:          "split brain",
+		`accept.runing-out.db1 = { level = "notice", reason = "x" }`:           "running-out",
+		`accept.running-out."" = { level = "notice", reason = "x" }`:           "empty",
+		`accept.running-out.db1 = { level = "notice" }`:                        "reason",
+		`accept.running-out.shop.country = { level = "notice", reason = "x" }`: "quotes",
+		`headroom.disks = 80`: "mean disk", `headroom.disk = 0.8`: "number", `headroom.ids = 50`: "70",
+	} {
+		_, err := parseDocument("config.toml", []byte("[clusters.shop]\nseeds = ['db1']\n"+entry))
+		if err == nil || !strings.HasPrefix(err.Error(), "config.toml:3: ") || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", entry, err)
 		}
 	}

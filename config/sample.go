@@ -123,6 +123,15 @@ var sampleFile = strings.Replace(movedPages.Replace(Sample), serviceHeading, lat
 #[clusters.shop-prod.rules]
 #durability = { level = "silenced", reason = "the nodes are in three data centres" }
 
+# The same for one table, account, path or node. check --details prints these lines.
+#[clusters.shop-prod.accept.running-out."shop.country"]
+#level = "silenced"
+#reason = "the list is complete"
+
+# The percentage in use from which a resource is running out.
+#[clusters.shop-prod.headroom]
+#disk = 80
+
 # The load balancers in front of it, a table for each: haproxy, proxysql or maxscale. See docs/balancers.md.
 #[[clusters.shop-prod.balancers]]
 #kind = "haproxy"

@@ -71,8 +71,10 @@ type clusterConfig struct {
 	BackupMaxAge    *string           `toml:"backup_max_age"`
 	Explain         explainAccount    `toml:"explain"`
 
-	Rules     map[string]ruleLimit `toml:"rules"`
-	Balancers []balancerConfig     `toml:"balancers"`
+	Rules     map[string]ruleLimit            `toml:"rules"`
+	Accept    map[string]map[string]ruleLimit `toml:"accept"`   // by rule and subject
+	Headroom  map[string]int                  `toml:"headroom"` // percent, by resource
+	Balancers []balancerConfig                `toml:"balancers"`
 }
 
 // explainAccount is the account used to EXPLAIN statement texts; see explain.go.
@@ -261,10 +263,11 @@ func unknownKey(path string, row int, key []string) error {
 	for i, part := range key {
 		next, valid := schemaStep(t, part)
 		if next == nil {
-			return &Error{
-				Where: at(path, row), What: "unknown key " + strings.Join(key[:i+1], "."),
-				Hint: keyHint(strings.ToLower(part), valid),
+			hint := keyHint(strings.ToLower(part), valid)
+			if i > 2 && key[2] == "accept" {
+				hint += `; a subject with a dot needs quotes, as in "shop.country"`
 			}
+			return &Error{Where: at(path, row), What: "unknown key " + strings.Join(key[:i+1], "."), Hint: hint}
 		}
 		t = next
 	}

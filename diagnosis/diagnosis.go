@@ -104,6 +104,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 
 // judge adds the findings of the rules, and the headline.
 func (d *Diagnosis) judge(s *model.Snapshot) {
+	d.setShares(s)
 	d.memory.Note(s)
 	d.past.Add(s)
 	d.outlook.next()
@@ -163,6 +164,7 @@ func (d *Diagnosis) runRule(r *rule.Rule, v *rule.View, found map[model.FindingI
 		}
 		recent.Inform(v, &f)
 		routing.Inform(v, &f)
+		f.Blame.Node = onlyNode(r, v, &f)
 		d.limits.Apply(&f)
 		found[f.ID()] = true
 		d.track(r, f, v.At)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue/headroom"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -12,6 +13,27 @@ import (
 func (d *Diagnosis) Limited(limits model.Limits) *Diagnosis {
 	d.limits = limits
 	return d
+}
+
+// setShares puts the site's own shares on the nodes, where the rules and the meters find them.
+func (d *Diagnosis) setShares(s *model.Snapshot) {
+	if shares := d.limits[headroom.Rule].Shares; shares != nil {
+		for _, n := range s.Nodes {
+			n.Found.Shares = *shares
+		}
+	}
+}
+
+// onlyNode returns the name of the node for which a finding can be accepted, or "".
+func onlyNode(r *rule.Rule, v *rule.View, f *model.Finding) string {
+	aboutTable := f.Blame.Subject != "" && f.Blame.Subject == f.About // its node has only read it
+	if r.Fixed != "" || len(f.Nodes) != 1 || aboutTable {
+		return ""
+	}
+	if n := cmp.Or(v.Node(f.Nodes[0]), v.Whole.Node(f.Nodes[0])); n != nil {
+		return n.Name
+	}
+	return ""
 }
 
 // WhyFixed says why a rule can be neither lowered nor silenced, or returns "".

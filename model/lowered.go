@@ -1,5 +1,9 @@
 package model
 
+import (
+	"github.com/galeratop/galeratop/internal/clue"
+)
+
 // Limits are the rules that config.toml lowers or silences for a cluster, by ID.
 type Limits map[string]Limit
 
@@ -7,6 +11,8 @@ type Limits map[string]Limit
 type Limit struct {
 	Level  Level
 	Reason string
+	For    *Limits      // further ones, each for one table, account, path or node; may be nil
+	Shares *clue.Shares // for the rule running-out; may be nil
 }
 
 // Lowering says that a finding has a lower level than its rule gave it.
@@ -17,22 +23,41 @@ type Lowering struct {
 
 // Allow reports whether a finding may have a level. Those of linked clusters have no limit: the reason was given for this one.
 func (l Limits) Allow(f *Finding, level Level) bool {
-	limit, limited := l[f.Rule]
+	limit, limited := l.of(f)
 	return !limited || f.Cluster != "" || level <= limit.Level
+}
+
+// of returns the lowest limit that applies to a finding.
+func (l Limits) of(f *Finding) (lowest Limit, limited bool) {
+	lowest, limited = l[f.Rule]
+	if lowest.For == nil {
+		return lowest, limited
+	}
+	bySubject := *lowest.For
+	for _, subject := range []string{f.Blame.Node, f.About, f.Blame.Subject} {
+		if own, found := bySubject[subject]; found && own.Level <= lowest.Level {
+			lowest = own
+		}
+	}
+	return lowest, true
 }
 
 // Apply lowers a finding to the limit of its rule. It never raises one.
 func (l Limits) Apply(f *Finding) {
 	if !l.Allow(f, f.Level) {
-		f.Lowered = &Lowering{From: f.OwnLevel(), Reason: l[f.Rule].Reason}
-		f.Level = l[f.Rule].Level
+		limit, _ := l.of(f)
+		f.Lowered = &Lowering{From: f.OwnLevel(), Reason: limit.Reason}
+		f.Level = limit.Level
 	}
 }
 
 // ApplyAll lowers findings in place.
 func (l Limits) ApplyAll(findings []Finding) {
+	// The report has its own check of IDs, for which a table need not be accepted again.
+	tables := Limits{"ids-run-out": {Level: LevelCritical, For: l["running-out"].For}}
 	for i := range findings {
 		l.Apply(&findings[i])
+		tables.Apply(&findings[i])
 	}
 }
 

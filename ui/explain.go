@@ -16,6 +16,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -313,10 +314,26 @@ func (m *explainMode) text(width int, spaced bool) []string {
 		p.Note(e.St.Dim, "  took over from: "+e.Redact(m.replaced))
 	}
 	if spaced && !p.Wide() {
-		return m.remedy(p.Meaning(f.Why).Evidence(f.Evidence)).Lines()
+		return m.accept(m.remedy(p.Meaning(f.Why).Evidence(f.Evidence))).Lines()
 	}
 	// On a small screen the evidence must not push what to do off the screen.
-	return p.Columns(func(p *console.Page) { m.remedy(p.Meaning(f.Why)) }, func(p *console.Page) { p.Evidence(f.Evidence) }).Lines()
+	return p.Columns(
+		func(p *console.Page) { m.remedy(p.Meaning(f.Why)) }, func(p *console.Page) { m.accept(p.Evidence(f.Evidence)) },
+	).Lines()
+}
+
+// accept adds the lines that silence the finding for its subject, which privacy may have to hide.
+func (m *explainMode) accept(p *console.Page) *console.Page {
+	e := &m.of.Env
+	lines := lookup.AcceptLines(m.of.Opt.Cluster, &m.chosen)
+	if lines == nil || e.Privacy {
+		return p
+	}
+	p.Heading("If this is intended, add to config.toml")
+	for _, line := range lines {
+		p.Verbatim(e.Line(3).To(3), e.St.Dim, line)
+	}
+	return p
 }
 
 // remedy adds the "What to do" steps and the keys that perform them.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/internal/server/sudoers"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -153,6 +154,7 @@ esac`)
 		listCommand("mysql", copied.creates+elsewhereSuffix), reading("du", "-sk", copied.creates),
 		readingAs("mysql", "tail", "-c", "262144", data.Dir+"/sql_errors.log"), // these two are of package sqlerrors
 		readingAs("mysql", "rm", "-f", "--", data.Dir+"/sql_errors.log", data.Dir+"/sql_errors.log.1"),
+		reading(sudoers.TryMethod...), reading(sudoers.SetMethod...), reading(sudoers.UnsetMethod...), // of package service
 	) {
 		_, _ = way.Run(t.Context(), "db1", c)
 	}

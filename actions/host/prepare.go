@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/internal/server/sudoers"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -144,6 +145,9 @@ func (s *Service) RecoveryCommands(state *State, facts Facts) []Command {
 		all = append(all, makeSystemSchema(d.Dir, owner))
 	}
 	all = append(all, s.holdCommands()...)
+	if s.Init == Systemd && s.Flavour == model.FlavourMariaDB {
+		all = append(all, reading(sudoers.TryMethod...), Command{Argv: sudoers.SetMethod}, Command{Argv: sudoers.UnsetMethod})
+	}
 	for _, c := range changes {
 		if len(c.Argv) > 0 {
 			all = append(all, c.command(facts))

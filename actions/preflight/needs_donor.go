@@ -132,6 +132,8 @@ func accountLack(d *Donor) lack {
 	switch {
 	case !exists:
 		l.text, l.do = "wsrep_sst_auth of "+d.Name+" names "+user+", and there is no such account", "Create it, or correct wsrep_sst_auth."
+	case slices.ContainsFunc(d.Accounts.Value, func(a ask.Account) bool { return a.User == user && a.Locked == model.On }):
+		l.text, l.do = what+", "+user+", is locked", "Unlock it, or correct wsrep_sst_auth."
 	case missing != nil:
 		l.text, l.do = what+", "+user+", lacks "+phrase.And(missing), "Grant it "+strings.Join(missing, ", ")+" on *.*."
 	case hasOtherPassword(d, user): // the running server may have been given the right one

@@ -1,6 +1,7 @@
 package ask
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -14,6 +15,8 @@ type Account struct {
 	HasRole                        bool // a default role may add to them
 	// HashStart is the first 16 bits of its mysql_native_password hash, as in "*6BB4"; "" with another plugin.
 	HashStart string
+	// Locked says whether a login of this user over the socket is locked. Reading that needs mysql.global_priv.
+	Locked model.Flag
 }
 
 // Accounts lists the accounts of a MariaDB server. It needs SELECT on mysql.user, and reads too little of a hash
@@ -30,7 +33,26 @@ func (s *Session) Accounts(ctx context.Context) (all []Account, err error) {
 			all[len(all)-1].HashStart = r.Text(6, 8)
 		}
 	})
-	return all, err
+	if err != nil {
+		return nil, err
+	}
+	if err := s.markLocked(ctx, all); Broken(err) {
+		return nil, err
+	}
+	return all, nil
+}
+
+func (s *Session) markLocked(ctx context.Context, all []Account) error {
+	const sql = "SELECT User, JSON_EXTRACT(Priv, '$.account_locked') FROM mysql.global_priv " +
+		"WHERE 'localhost' LIKE Host ORDER BY LENGTH(Host)" // the most specific one comes last
+	locked := map[string]model.Flag{}
+	if err := s.Each(ctx, sql, 2, func(r Row) { locked[r.Text(0, 128)] = model.ParseFlag(r.Raw(1)) }); err != nil {
+		return err
+	}
+	for i := range all {
+		all[i].Locked = cmp.Or(locked[all[i].User], model.Off)
+	}
+	return nil
 }
 
 // DataDisk returns the file system of the data directory, or nil if the server does not tell.

@@ -72,6 +72,10 @@ const (
 	writeSets    = "bytes of write-sets" // our own sum of two variables
 )
 
+// schemaCommands fail by design in mariadb-upgrade, which Debian runs after an SST, and in migrations that can be
+// repeated. Their rollbacks are no lost transactions.
+var schemaCommands = []string{"Com_alter_table", "Com_check", "Com_repair"}
+
 // noStatements are the commands that a prepared statement adds to its own, without being counted in Questions.
 var noStatements = []string{"Com_stmt_prepare", "Com_stmt_execute", "Com_stmt_close", "Com_stmt_reset"}
 
@@ -239,6 +243,7 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 	growth := func(name string) int64 { return max(totals[name]-before[name], 0) }
 	c.XAStarts, c.Inserts, c.RowsInserted = growth(xaStarts), growth("Com_insert"), growth("Handler_write")
 	c.WriteSetBytes = growth(writeSets)
+	var schemaChanges int64
 	for name, total := range totals {
 		grown := total - before[name]
 		counter, counted := counters[name]
@@ -255,6 +260,10 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 			c.Of[model.CountCommands] += grown
 			m.unusual = m.unusual || (grown > 1 && !counted && !slices.Contains(usualCommands, name))
 		}
+		if slices.Contains(schemaCommands, name) {
+			schemaChanges += grown
+		}
 	}
+	c.Of[model.CountRollbacks] = max(c.Of[model.CountRollbacks]-schemaChanges, 0)
 	return c
 }

@@ -13,14 +13,15 @@ import (
 const systemSchemas = "('mysql','sys','performance_schema','information_schema')"
 
 // tableWrites counts the write locks on tables, which only engines other than InnoDB take. Unlike information_schema,
-// it needs no privilege on the tables and opens none.
+// it needs no privilege on the tables and opens none. A read of seq_1_to_N takes one too, but no external one.
 var tableWrites = &Statement{
 	Name: "written tables",
 	Forms: []Form{{
 		PerfS: true, Columns: []string{"OBJECT_SCHEMA", "OBJECT_NAME", "writes"},
 		SQL: `SELECT OBJECT_SCHEMA, OBJECT_NAME, COUNT_WRITE - COUNT_WRITE_EXTERNAL AS writes
  FROM performance_schema.table_lock_waits_summary_by_table
- WHERE OBJECT_SCHEMA NOT IN ` + systemSchemas + " AND COUNT_WRITE <> COUNT_WRITE_EXTERNAL LIMIT %d",
+ WHERE OBJECT_SCHEMA NOT IN ` + systemSchemas + `
+ AND COUNT_WRITE <> COUNT_WRITE_EXTERNAL AND COUNT_WRITE_EXTERNAL <> 0 LIMIT %d`,
 	}},
 	Row: func(s *model.Sample, r Row) {
 		addTally(s, model.Tally{Kind: model.TallyTable, Name: tableName(r, 0), Count: r.Num(2).V})

@@ -125,7 +125,8 @@ var risky = append([]setting{
 		source: "documentation of pxc_strict_mode",
 	},
 	{
-		rule: "sst-password", names: []string{"wsrep_sst_auth"}, level: model.LevelNotice, kind: model.KindForecast, bad: ownSSTPassword,
+		rule: "sst-password", names: []string{"wsrep_sst_auth"}, level: model.LevelNotice, kind: model.KindForecast,
+		judge:  findSSTPasswords,
 		title:  "{node} stores the state transfer password in clear text: wsrep_sst_auth is set",
 		why:    "Anyone who can read the configuration file gets an account that can copy all data.",
 		do:     []string{"Make sure that only the server's user can read the file on {node}.", "Where the SST method allows it, let the account log in over the local socket without a password. Remove the setting once a transfer has worked without it."},

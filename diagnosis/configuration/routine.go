@@ -1,8 +1,11 @@
 package configuration
 
 import (
+	"cmp"
 	"math"
+	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -18,7 +21,7 @@ import (
 // routineRules warn of what has not hurt yet.
 var routineRules = []rule.Rule{
 	{
-		ID: "running-out", Level: model.LevelWarning, Kind: model.KindExposed, Clear: 5,
+		ID: headroom.Rule, Level: model.LevelWarning, Kind: model.KindExposed, Clear: 5,
 		Source: "proc(5), statfs(2), and the documentation of each limit", Find: findRunningOut, Label: "near a limit",
 		Reads: []string{"host-limits", "disk-space", "server-limits", "account-limits", "ids"},
 	},
@@ -41,11 +44,19 @@ var routineRules = []rule.Rule{
 
 func findRunningOut(v *rule.View) (out []model.Finding) {
 	for _, n := range v.Servers() {
-		for _, l := range headroom.Of(n) {
+		limits, accounts := headroom.Of(n), 0
+		slices.SortStableFunc(limits, func(a, b clue.Limit) int { return cmp.Compare(a.Name, b.Name) })
+		for _, l := range limits {
 			if !l.Tight() || toldElsewhere(v, n, &l) {
 				continue
 			}
 			f := runningOut(n, &l)
+			if l.Of == clue.AccountConnections { // About is public, and so has no account's name
+				accounts++
+				if accounts > 1 {
+					f.About += " " + strconv.Itoa(accounts)
+				}
+			}
 			if !slices.ContainsFunc(out, func(o model.Finding) bool { return o.About == f.About }) {
 				out = append(out, f)
 			}
@@ -70,6 +81,10 @@ func runningOut(n *model.Node, l *clue.Limit) model.Finding {
 		Title: n.Name + " is running out of " + what + ": " + headroom.Left(l),
 		Why:   "At the limit: " + kind.AtLimit, Do: []string{kind.Do},
 		Evidence: []model.Evidence{rule.Reported(n, kind.Name+" in use", phrase.Percent(min(l.Share(), 1)))},
+	}
+	f.Blame.Subject = l.Name
+	if l.In.Path != "" {
+		f.Blame.Subject = path.Clean(l.In.Path)
 	}
 	if l.Of == clue.IDs {
 		f.About, f.Title = l.Name, l.Name+" is running out of "+kind.Name+": "+headroom.Left(l)

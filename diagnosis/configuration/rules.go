@@ -321,3 +321,21 @@ func describeReleases(v *rule.View, servers map[string][]*model.Node, builds []s
 	names := rule.NodeNames(releases[oldest])
 	return phrase.Some(names) + phrase.Agree(len(names), " is", " are") + " still on " + oldest
 }
+
+// findSSTPasswords needs the option files to be sure: a server masks "mysql:", which has no password, like any value.
+func findSSTPasswords(s *setting, v *rule.View) (out []model.Finding) {
+	for _, n := range v.Nodes {
+		value, has := n.Setting(s.names[0]), n.Found.SSTPassword
+		if !n.Up() || !ownSSTPassword(n, value) {
+			continue
+		}
+		f := s.finding(n, s.names[0], value)
+		if has == nil {
+			f.Kind, f.Title = model.KindStanding, n.Name+" has wsrep_sst_auth set; whether with a password is unknown"
+		}
+		if has == nil || *has {
+			out = append(out, f)
+		}
+	}
+	return out
+}

@@ -1,11 +1,13 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -150,11 +152,12 @@ func findNearlyFull(v *rule.View) []model.Finding {
 
 func connections(n *model.Node) *model.Finding {
 	limit, open := model.N(rule.MaxConnections(n)), n.Status().ThreadsConnected
-	if limit.V <= 0 || !open.Known || float64(open.V) < fullNotice*float64(limit.V) {
+	own := n.Found.Shares[clue.Connections]
+	if limit.V <= 0 || !open.Known || float64(open.V) < cmp.Or(own, fullNotice)*float64(limit.V) {
 		return nil
 	}
 	level := model.LevelNotice
-	if float64(open.V) >= fullWarning*float64(limit.V) {
+	if float64(open.V) >= cmp.Or(own, fullWarning)*float64(limit.V) {
 		level = model.LevelWarning
 	}
 	return &model.Finding{

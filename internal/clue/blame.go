@@ -15,6 +15,9 @@ type Blame struct {
 	Clients int    // that wait or are kept out; 0 if they were not counted
 	Form    string // of the statement, which may be cut
 	User    string
+	// Subject is the one table, account or path that the finding is about, and Node the name of its one node.
+	// config.toml can accept it for either.
+	Subject, Node string
 }
 
 // AccountLimit is a limit of connections that galeratop has set. Its JSON form is stored.

@@ -20,6 +20,8 @@ type Found struct {
 	IDs           []Limit     `json:"ids,omitempty"`
 	AccountLimits []UserLimit `json:"account_limits,omitempty"`
 
+	Shares      Shares         `json:"-"`
+	SSTPassword *bool          `json:"-"` // whether its option files have one; nil if they were not read
 	Zone        *Zone          `json:"-"`
 	StartFaults []Start        `json:"-"` // of the next start, or of the next SST
 	Unwritable  []string       `json:"-"` // in the data directory
@@ -37,6 +39,8 @@ type Found struct {
 type UserLimit struct {
 	User string `json:"user"`
 	Most int64  `json:"limit"`
+	// Used is set for accounts that share a name, which the samples cannot tell apart.
+	Used *int64 `json:"used,omitempty"`
 }
 
 // Zone is a server's offset from UTC in January and in July.

@@ -1,6 +1,7 @@
 package clue
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -34,9 +35,13 @@ type Limit struct {
 	Name    string        `json:"name,omitempty"`     // of the account or table
 	Largest string        `json:"-"`                  // what takes the room, if that is tight
 	Lasts   time.Duration `json:"lasts_ns,omitempty"` // at the recent growth; 0 if unknown
+	WarnsAt float64       `json:"-"`                  // the site's own share, or 0
 
 	earlier *[]point // the oldest first; shared, and never changed
 }
+
+// Shares has the use, from 0 to 1, at which a site wants a warning for some resources.
+type Shares map[Resource]float64
 
 // Dir is a directory of a server, with the variable that names it.
 type Dir struct {
@@ -69,7 +74,8 @@ func (l *Limit) Share() float64 {
 // Tight reports whether the resource is running out.
 func (l *Limit) Tight() bool {
 	left, known := l.TimeLeft()
-	return l.Share() >= TightShare || known && left < 24*time.Hour && l.Share() >= growingShare
+	soon := known && left < 24*time.Hour && l.Share() >= growingShare
+	return soon || l.Share() >= cmp.Or(l.WarnsAt, TightShare)
 }
 
 // Reached reports whether a limit of the host explains failures. It allows some slack: threads and connections come and

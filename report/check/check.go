@@ -54,6 +54,7 @@ func Run[T any](checks []Check[T], of T, cluster bool, within string) []model.Fi
 				Rule: c.ID, About: within + f.Object, Level: cmp.Or(f.Level, c.Level), Kind: model.KindStanding,
 				Title: f.Title, Evidence: f.Evidence, Why: c.Why, Do: f.Do, SQL: f.SQL, Cost: f.Cost,
 			})
+			found.Blame.Subject = found.About
 			out = append(out, marked(found, f.Accounts))
 		}
 	}

@@ -28,6 +28,8 @@ type Server struct {
 	byThread   bool   // someone looks at what its threads use
 	groupPorts *[]int // its own and its peers', or nil; a pointer keeps Server comparable
 	view       sockets.View
+	sqlPort    int64
+	arbitrated bool // its view has a member without an address
 }
 
 // osThreadsExpire is a little more than the time between two readings of a server that answers quickly.
@@ -43,6 +45,8 @@ func ServerOf(n *model.Node, now time.Time) Server {
 	s.Connected = n.Sample.Server.Connected
 	if status := n.Status(); status.Galera() && status.ClusterSize.V <= model.MostLinked {
 		s.groupPorts, s.view = new(groupPorts(n)), sockets.View{ID: status.ConfID.V, Size: status.ClusterSize.V}
+		addresses, _ := status.Members()
+		s.sqlPort, s.arbitrated = n.Sample.Server.Port.V, int64(len(addresses)) < s.view.Size
 	}
 	if ids := n.Sample.Slow.OSThreads; ids != nil {
 		s.byThread = now.Sub(ids.At) < osThreadsExpire

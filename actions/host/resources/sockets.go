@@ -29,7 +29,23 @@ func (r *Reader) readSockets(ctx context.Context, server Server) *sockets.Readin
 		return nil
 	}
 	r.packets.Add(all, time.Now())
-	return &sockets.Reading{View: server.view, Sockets: all}
+	reading := &sockets.Reading{View: server.view, Sockets: all}
+	alive := slices.DeleteFunc(slices.Clone(all), func(s sockets.Socket) bool { return !s.Alive() })
+	if server.arbitrated && int64(len(alive)) < server.view.Size-1 && r.err == nil {
+		reading.Outgoing = r.readOutgoing(ctx, server)
+	}
+	return reading
+}
+
+// readOutgoing leaves out clients, and replication from a source. The end that connects has the higher port.
+func (r *Reader) readOutgoing(ctx context.Context, server Server) []sockets.Socket {
+	var text string
+	filter := fmt.Sprintf("sport ne :%d and dport ne :%[1]d and dport ne :3306", server.sqlPort)
+	text, r.err = r.session.Sockets(ctx, strings.Fields(filter))
+	all, _ := sockets.ParseSS(text, (*server.groupPorts)[0])
+	return slices.DeleteFunc(all, func(s sockets.Socket) bool {
+		return !s.Alive() || s.Local.Port() < s.Remote.Port() || slices.Contains(*server.groupPorts, int(s.Remote.Port()))
+	})
 }
 
 func (r *Reader) socketsInProc(ctx context.Context, ports []int) ([]sockets.Socket, bool) {

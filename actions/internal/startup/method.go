@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/internal/server/sudoers"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -18,6 +19,6 @@ func (h *Host) CanSetMethod(ctx context.Context, state *host.State, service *hos
 	if unit := &state.Unit.Value; unit.Name == "" || unit.Script != "" || len(unit.Arguments) > 0 {
 		return false
 	}
-	_, err := h.Transport.Run(ctx, h.Name, host.Command{Argv: []string{"test", "-n", "galeratop-sst"}, OnlyReads: true})
+	_, err := h.Transport.Run(ctx, h.Name, host.Command{Argv: sudoers.TryMethod, OnlyReads: true})
 	return err == nil
 }

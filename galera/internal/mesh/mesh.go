@@ -51,6 +51,7 @@ func Links(s *model.Snapshot) []model.PeerLink {
 	if len(ends) > model.MostLinked {
 		return nil
 	}
+	addOutgoing(ends, owners)
 	var links []*link
 	for i, a := range ends {
 		for _, b := range ends[i+1:] {
@@ -72,6 +73,23 @@ func Links(s *model.Snapshot) []model.PeerLink {
 		}
 	}
 	return out
+}
+
+// addOutgoing takes a connection to another port for a link if its address has one to a node's group port, as an
+// arbitrator's has.
+func addOutgoing(ends []*end, owners owners) {
+	for _, e := range ends {
+		if !e.counted {
+			continue
+		}
+		for _, s := range e.node.HostUsage().Sockets.Outgoing {
+			same := func(o sockets.Socket) bool { return o.Alive() && o.Remote.Addr() == s.Remote.Addr() }
+			linked := func(o *end) bool { return slices.ContainsFunc(o.sockets, same) }
+			if owners[s.Remote.Addr()] == nil && !linked(e) && slices.ContainsFunc(ends, linked) {
+				e.sockets = append(e.sockets, s)
+			}
+		}
+	}
 }
 
 // hasStranger reports whether a node has a socket to an address that is no node's.

@@ -13,6 +13,9 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
+// Rule is the ID of the rule that warns of them.
+const Rule = "running-out"
+
 // Kind describes a resource.
 type Kind struct {
 	Name        string
@@ -83,6 +86,9 @@ func Of(n *model.Node) []clue.Limit {
 		add(l)
 	}
 	add(clue.Limit{Of: clue.Connections, Used: n.Status().ThreadsConnected.V, Most: setting(n, "max_connections")})
+	for i := range all {
+		all[i].WarnsAt = n.Found.Shares[all[i].Of]
+	}
 	slices.SortStableFunc(all, func(a, b clue.Limit) int { return cmp.Compare(b.Share(), a.Share()) })
 	return all
 }
@@ -92,18 +98,33 @@ func setting(n *model.Node, name string) int64 { return model.ParseNum(n.Setting
 // accounts leaves out those with a handful of connections: they are meant to use them up.
 func accounts(n *model.Node) (all []clue.Limit) {
 	const handful = 5
-	own, global := map[string]int64{}, setting(n, "max_user_connections")
-	for _, l := range n.Found.AccountLimits { // the process list does not tell the accounts of one name apart
-		own[l.User] += l.Most
+	own, global := map[string][]clue.UserLimit{}, setting(n, "max_user_connections")
+	for _, l := range n.Found.AccountLimits {
+		own[l.User] = append(own[l.User], l)
 	}
 	if len(own) == 0 && global <= 0 {
 		return nil
 	}
 	counts, _ := lookup.ByAccount(n)
 	for _, user := range slices.Sorted(maps.Keys(counts)) {
-		intended := slices.ContainsFunc(n.Found.Limited, func(l clue.AccountLimit) bool { return l.User == user })
-		if most := cmp.Or(own[user], global); most > handful && !intended {
-			all = append(all, clue.Limit{Of: clue.AccountConnections, Name: user, Used: counts[user].Connections, Most: most})
+		if slices.ContainsFunc(n.Found.Limited, func(l clue.AccountLimit) bool { return l.User == user }) {
+			continue // it is meant to be full
+		}
+		if own[user] == nil {
+			own[user] = []clue.UserLimit{{Most: global}}
+		}
+		var fullest clue.Limit
+		for _, a := range own[user] {
+			l := clue.Limit{Of: clue.AccountConnections, Name: user, Used: counts[user].Connections, Most: a.Most}
+			if a.Used != nil {
+				l.Used = min(l.Used, *a.Used)
+			}
+			if l.Most > handful && (fullest.Most == 0 || l.Share() > fullest.Share()) {
+				fullest = l
+			}
+		}
+		if fullest.Most > 0 {
+			all = append(all, fullest)
 		}
 	}
 	return all

@@ -50,6 +50,11 @@ var latentFaults = []struct {
 		holdConnections(t, n, 19, "DO 1")
 		return bySQL("ALTER USER app WITH MAX_USER_CONNECTIONS 500")(t, n)
 	}},
+	{"one of two accounts with its name", "running-out", func(t *testing.T, n *cluster.Node) func() {
+		scene.Exec(t, n, "CREATE USER app@'127.%' WITH MAX_USER_CONNECTIONS 20")
+		holdConnections(t, n, 19, "DO 1")
+		return bySQL("DROP USER app@'127.%'")(t, n)
+	}},
 	{"prepared statements", "running-out", func(t *testing.T, n *cluster.Node) func() {
 		holdConnections(t, n, 10, "PREPARE p FROM 'DO 1'")
 		return bySQL("SET GLOBAL max_prepared_stmt_count = 1000", "SET GLOBAL max_prepared_stmt_count = 11")(t, n)
@@ -82,6 +87,13 @@ var latentFaults = []struct {
 	{"a file of root's", "restart-fails", byOptions("init_file = /proc/1/environ")},
 	{"no SST account", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = gone:x")},
 	{"an old SST password", "restart-fails", byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = lab:old")},
+	{"a locked SST account", "restart-fails", func(t *testing.T, n *cluster.Node) func() {
+		scene.Exec(t, n, "GRANT ALL ON *.* TO sst@localhost IDENTIFIED BY 'x'", "ALTER USER sst@localhost ACCOUNT LOCK")
+		t.Cleanup(byOptions("wsrep_sst_method = mariabackup\nwsrep_sst_auth = sst:x")(t, n))
+		return bySQL("ALTER USER sst@localhost ACCOUNT UNLOCK")(t, n)
+	}},
+	{"a missing file of keys", "restart-fails", byOptions(
+		"plugin_load_add = file_key_management\nfile_key_management_filename = /srv/gone.keys")},
 	{"a schema of root's", "unwritable", byOwner("/d")},
 	{"a table of root's", "unwritable", byOwner("/d/witness.ibd")},
 }

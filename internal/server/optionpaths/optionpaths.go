@@ -66,6 +66,16 @@ func OfServer(values map[string]string) (all []Path) {
 	return all
 }
 
+// OfKeys returns the files of encryption at rest. Without them, the start fails or encrypted tables cannot be opened.
+func OfKeys(values map[string]string) []Path {
+	const keys, password = "file_key_management_filename", "file_key_management_filekey" //nolint:gosec // names
+	all := []Path{{keys, values[keys], ReadsFile}}
+	if file, found := strings.CutPrefix(values[password], "FILE:"); found {
+		all = append(all, Path{password, file, ReadsFile})
+	}
+	return all
+}
+
 // Needs returns what must exist before a start, for an absolute path; "" if nothing must.
 func (u Use) Needs(file string) string {
 	if u == CreatesFile {

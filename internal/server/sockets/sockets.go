@@ -16,6 +16,9 @@ type Reading struct {
 	// View identifies the membership that the server had reported before. Under another one, the reading is out of date.
 	View    View
 	Sockets []Socket
+	// Outgoing are those that the server has opened to other ports. They are read only while one to an arbitrator,
+	// whose port no server tells, may be missing from Sockets.
+	Outgoing []Socket
 }
 
 // View is wsrep_cluster_conf_id and wsrep_cluster_size.

@@ -22,20 +22,28 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
+// startReading is what a member's files say of its next start.
+type startReading struct {
+	faults      []clue.Start
+	sstPassword *bool
+}
+
 // nextStart looks for what would fail a member's next start or SST. A container's options are not in its files.
 func (c *Site) nextStart() source.Source {
-	return &source.Of[[]clue.Start]{
+	return &source.Of[startReading]{
 		ID: "next-start", What: "the next start or SST", Every: seldom, Timeout: hostTimeout, Wait: source.UsualWait,
 		Applies: func(j source.Job) bool {
 			inContainer := j.Node.Pod != nil || c.Hosts.Transport.InContainer()
 			return j.Node.InGroup() && !inContainer
 		},
 		Read: c.readNextStart,
-		Put:  func(j source.Job, known []clue.Start) { j.Node.Found.StartFaults = known },
+		Put: func(j source.Job, known startReading) {
+			j.Node.Found.StartFaults, j.Node.Found.SSTPassword = known.faults, known.sstPassword
+		},
 	}
 }
 
-func (c *Site) readNextStart(ctx context.Context, j source.Job, known *[]clue.Start) error {
+func (c *Site) readNextStart(ctx context.Context, j source.Job, known *startReading) error {
 	if !c.Hosts.Known() {
 		return source.ErrNoHost
 	}
@@ -50,17 +58,18 @@ func (c *Site) readNextStart(ctx context.Context, j source.Job, known *[]clue.St
 		return err
 	}
 	accountErr := c.addAccounts(ctx, j, f)
-	*known = preflight.Latent(f)
+	known.faults = preflight.Latent(f)
 	pathsErr := c.onHost(ctx, j.Node, func(reader *resources.Reader) error {
 		if !reader.Find(ctx, resources.ServerOf(j.Node, j.At)) {
 			return errNoProcess
 		}
-		*known = append(*known, missingPaths(ctx, reader, f.Options.Value.Values)...)
+		known.faults = append(known.faults, missingPaths(ctx, reader, f.Options.Value.Values)...)
 		return nil
 	})
 	if !f.Around.Transfer.Known() {
 		return errors.New(f.Around.Transfer.Unknown)
 	}
+	known.sstPassword = new(f.Around.Transfer.Value.HashStart != "")
 	return cmp.Or(accountErr, pathsErr)
 }
 
@@ -129,22 +138,22 @@ func (c *Site) addAccounts(ctx context.Context, j source.Job, f *preflight.Facts
 		if err == nil {
 			accounts.Value, accounts.Unknown = all, ""
 		}
+		if len(all) > 0 && all[0].Locked == model.Unknown {
+			const grant = "SELECT ON mysql.global_priv"
+			return source.Denied("whether the SST account is locked needs "+grant, grant)
+		}
 		return err
 	})
 }
 
 func missingPaths(ctx context.Context, reader *resources.Reader, values map[string]string) (faults []clue.Start) {
-	all, provider := optionpaths.OfServer(values), model.ProviderOptions(values["wsrep_provider_options"])
+	all := append(optionpaths.OfServer(values), optionpaths.OfKeys(values)...)
+	provider := model.ProviderOptions(values["wsrep_provider_options"])
 	tls, set := model.ParseBool(provider["socket.ssl"])
 	for _, name := range slices.Sorted(maps.Keys(optionpaths.OfProvider)) {
 		if use := optionpaths.OfProvider[name]; use != optionpaths.ReadsFile || tls || !set {
 			all = append(all, optionpaths.Path{Option: name, Value: provider[name], Use: use})
 		}
-	}
-	const keys = "file_key_management_filename"
-	encryptsLog, _ := model.ParseBool(values["innodb_encrypt_log"])
-	if encryptsLog || cmp.Or(values["innodb_encrypt_tables"], "OFF") != "OFF" {
-		all = append(all, optionpaths.Path{Option: keys, Value: values[keys], Use: optionpaths.ReadsFile})
 	}
 	for _, p := range all {
 		file := p.Use.Needs(p.Value)

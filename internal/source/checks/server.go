@@ -52,25 +52,6 @@ func readZone(ctx context.Context, session *ask.Session, j source.Job) (zone *cl
 	return zone, err
 }
 
-const readsAccounts = "SELECT ON mysql.user"
-
-func (c *Site) accountLimits() source.Source {
-	return bySQL(c, &source.Of[[]clue.UserLimit]{
-		ID: "account-limits", What: "the limits of accounts", Applies: source.Answers, Grant: readsAccounts, Every: seldom,
-		Put: func(j source.Job, known []clue.UserLimit) { j.Node.Found.AccountLimits = known },
-	}, readAccounts)
-}
-
-func readAccounts(ctx context.Context, session *ask.Session, _ source.Job) (all []clue.UserLimit, err error) {
-	const sql, most = "SELECT User, max_user_connections FROM mysql.user WHERE max_user_connections <> 0", 10000
-	err = session.Rows(ctx, sql, most, func(r ask.Row) {
-		if limit := r.Num(1).V; limit > 0 {
-			all = append(all, clue.UserLimit{User: r.Text(0, 128), Most: limit})
-		}
-	})
-	return all, err
-}
-
 func (c *Site) serverLimits() source.Source {
 	return bySQL(c, &source.Of[[]clue.Limit]{
 		ID: "server-limits", What: "the server's limits", Applies: source.Answers, Every: seldom,
