@@ -54,7 +54,11 @@ var anyFailures = measures{
 	lostTransactions("INSERTs that wrote no row", emptyInserts),
 	{what: "errors in most statements of a kind", share: brokenShare, tallies: brokenVerbs},
 	{what: "errors", share: failingShare, rate: monitorErrors, tallies: func(t *model.Tallies) (bad, all int64) {
-		bad, all = sum(t, model.TallyVerb)
+		for _, row := range t.Rows {
+			if ofApplications(row) {
+				bad, all = bad+row.Failed, all+row.Count
+			}
+		}
 		return bad, withoutMonitors(all, t.Span)
 	}},
 }
@@ -166,12 +170,17 @@ func rolledBack(s *model.Sample, c *model.Counts) int64 {
 	return max(count, 0)
 }
 
+// ofApplications leaves out ALTER TABLE, which fails by design in mariadb-upgrade and in repeatable migrations.
+func ofApplications(row model.Tally) bool {
+	return row.Kind == model.TallyVerb && row.Name != "alter_table"
+}
+
 // brokenVerbs sums the kinds of statements that mostly fail: a thousand reads must not hide them. It leaves out what
 // monitors send, since they try what they may not do.
 func brokenVerbs(t *model.Tallies) (bad, all int64) {
 	for _, row := range t.Rows {
 		monitoring := row.Name == "select" || row.Name == "set_option" || strings.HasPrefix(row.Name, "show_")
-		if row.Kind == model.TallyVerb && !monitoring && float64(row.Failed) >= brokenShare*float64(row.Count) {
+		if ofApplications(row) && !monitoring && float64(row.Failed) >= brokenShare*float64(row.Count) {
 			bad, all = bad+row.Failed, all+row.Count
 		}
 	}
