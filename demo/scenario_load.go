@@ -6,7 +6,7 @@ import "github.com/galeratop/galeratop/demo/group"
 var loadScenarios = []Scenario{
 	{
 		Name: "calm", About: "a healthy shop with its daily ups and downs", Every: 120 * second, RestartAfter: 20 * second,
-		Balancing: group.Balancing{OneWriter: true}, brief: true,
+		Balancing: group.Balancing{OneWriter: true}, brief: true, Config: map[string]string{"log_bin": "ON"},
 		Steps: []Step{
 			{40 * second, Action{Do: Load, Value: 1.6}, "a newsletter brings visitors"},
 			{80 * second, Action{Do: Load, Value: 1}, "the visitors leave"},
@@ -28,6 +28,14 @@ var loadScenarios = []Scenario{
 			{6 * second, Action{Do: Runaway, Node: "db1"}, "db1: somebody starts a report"},
 			{9 * second, Action{Do: LockRows, Node: "db1"}, "db1: an admin leaves a transaction open over lunch"},
 			{75 * second, Action{Do: Calm, Node: "db1"}, "db1: the admin comes back, the report is killed"},
+		},
+	},
+	{
+		Name: "storm", About: "150 copies of one statement overload a node, and return when killed", Every: 120 * second,
+		RestartAfter: 20 * second,
+		Steps: []Step{
+			{8 * second, Action{Do: DropIndex, Node: "db1", Value: 150}, "db1: a release has every page scan the carts"},
+			{105 * second, Action{Do: Calm, Node: "db1"}, "db1: the release is rolled back"},
 		},
 	},
 	{

@@ -131,7 +131,8 @@ func TestSettingsThatDifferAreFound(t *testing.T) {
 	checkRules(t, []ruleCase{
 		{rule: "settings-differ", name: "number", facts: "wsrep_max_ws_size db1 db3 2147483647 db2 1048576", level: model.LevelWarning, bad: sets("wsrep_max_ws_size", "1048576"), near: sets("wsrep_max_ws_size", "")},
 		{
-			rule: "settings-differ", name: "word", facts: "wsrep_sst_method db1 db3 rsync db2 mariabackup", level: model.LevelWarning, bad: sets("wsrep_sst_method", "mariabackup"),
+			rule: "settings-differ", name: "word", facts: "wsrep_sst_method db1 db3 rsync db2 mariabackup",
+			level: model.LevelNotice, bad: sets("wsrep_sst_method", "mariabackup"),
 			near: func(_ int, _, b, _ *model.Node) { b.Sample.Slow.Variables = nil },
 		},
 		{

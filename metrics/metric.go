@@ -1,6 +1,12 @@
 package metrics
 
-import "github.com/galeratop/galeratop/model"
+import (
+	"math"
+
+	"github.com/galeratop/galeratop/model"
+
+	"github.com/galeratop/galeratop/internal/clue/activity"
+)
 
 // Metric identifies a per-node time series.
 type Metric uint8
@@ -28,6 +34,10 @@ const (
 	Checkpoint    // share of the redo log
 	HistoryLength // transactions that are not purged
 	ServerMemory  // bytes, by the server's own count
+
+	Active      // sessions of clients that run a statement
+	LockWaits   // those of them that wait for a lock
+	GaleraWaits // those that wait for flow control, certification or a schema change
 	numMetrics
 )
 
@@ -77,6 +87,17 @@ var metricOf = [numMetrics]func(*model.Node) model.Real{
 		return float(n.Usage().History)
 	},
 	ServerMemory: func(n *model.Node) model.Real { return float(n.Usage().Memory) },
+
+	Active:      sessions(activity.Load.Total),
+	LockWaits:   sessions(func(l activity.Load) float64 { return l[activity.Locks] }),
+	GaleraWaits: sessions(func(l activity.Load) float64 { return l[activity.Galera] }),
+}
+
+func sessions(part func(activity.Load) float64) func(*model.Node) model.Real {
+	return func(n *model.Node) model.Real {
+		load, known := activity.Of(n)
+		return model.Real{V: math.Round(part(load)), Known: known}
+	}
 }
 
 // Of returns the metric's value on a node now.

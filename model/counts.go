@@ -28,7 +28,7 @@ const (
 	CountAskedCommits   // COMMIT statements
 	CountAskedRollbacks // ROLLBACK statements
 	CountRollbacks      // of statements and transactions, once for each engine involved
-	CountTemporaries    // CREATE TEMPORARY TABLE (MariaDB)
+	CountTemporaries    // CREATE TEMPORARY TABLE (MariaDB), and ALTER, CHECK and REPAIR TABLE
 	CountDeadlocks      // MariaDB
 	CountCertFailures
 	CountAborts  // brute-force aborts

@@ -9,12 +9,13 @@ type LockKind string
 const (
 	LockRow      LockKind = "row"
 	LockMetadata LockKind = "metadata"
-	LockTable    LockKind = "table"     // LOCK TABLES
-	LockGlobal   LockKind = "read lock" // FLUSH TABLES WITH READ LOCK
-	LockBackup   LockKind = "backup"    // BACKUP STAGE, LOCK INSTANCE FOR BACKUP
-	LockTOI      LockKind = "TOI"       // a statement in total order isolation
-	LockUser     LockKind = "user"      // GET_LOCK
-	LockUnknown  LockKind = "state"     // no lock is known; the wait's Object is the thread's state
+	LockTable    LockKind = "table"        // LOCK TABLES
+	LockGlobal   LockKind = "read lock"    // FLUSH TABLES WITH READ LOCK
+	LockBackup   LockKind = "backup"       // BACKUP STAGE, LOCK INSTANCE FOR BACKUP
+	LockTOI      LockKind = "TOI"          // a statement in total order isolation
+	LockUser     LockKind = "user"         // GET_LOCK
+	LockFlow     LockKind = "flow control" // only in the trees of package threads
+	LockUnknown  LockKind = "state"        // no lock is known; the wait's Object is the thread's state
 )
 
 var lockWords = map[LockKind]string{

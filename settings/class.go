@@ -90,7 +90,11 @@ var Equal = []struct {
 }{
 	{"wsrep_max_ws_size", model.LevelWarning, "A write-set that one node accepts and another refuses can get the other expelled from the cluster."},
 	{"wsrep_max_ws_rows", model.LevelWarning, "A write-set that one node accepts and another refuses can get the other expelled from the cluster."},
-	{"wsrep_sst_method", model.LevelNotice, "The joiner's method is used, so each donor needs the programs of all."},
+	{
+		"wsrep_sst_method", model.LevelNotice,
+		"The joiner's method is used, so each donor needs the programs of all. " +
+			"If recover has chosen mariabackup for one start, the next restart ends this.",
+	},
 	{"wsrep_osu_method", model.LevelNotice, "A schema change goes to all nodes or stays on one, depending on where it runs."},
 	{"wsrep_ignore_apply_errors", model.LevelNotice, "An error that one node ignores makes another leave the cluster as inconsistent."},
 	{"wsrep_certification_rules", model.LevelNotice, "Nodes with different certification rules reach different verdicts on the same write-set."},

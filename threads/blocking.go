@@ -40,7 +40,7 @@ func (b *Branch) Guessed() bool {
 // Protected reports whether the root is a system thread, which must not be killed.
 func (t *Tree) Protected() bool { return t.Root.Known && t.Root.System() }
 
-// Forest returns a snapshot's lock waits as trees, biggest first. Every waiting thread appears exactly once.
+// Forest returns a snapshot's waits for locks and for Galera as trees, biggest first. Every waiting thread appears once.
 func Forest(s *model.Snapshot) []Tree {
 	f := forest{behind: make(map[ThreadKey][]ThreadKey), waits: make(map[ThreadKey]*model.LockWait), places: make(map[string]int)}
 	for place, n := range s.Nodes {
@@ -49,7 +49,7 @@ func Forest(s *model.Snapshot) []Tree {
 			f.collect(n)
 		}
 	}
-	if len(f.waits) == 0 {
+	if paused := s.Flow != nil && s.Flow.Paused.V > 0; len(f.waits) == 0 && !paused {
 		return nil
 	}
 	f.threads = make(map[ThreadKey]*Thread)
@@ -58,6 +58,7 @@ func Forest(s *model.Snapshot) []Tree {
 	}
 	f.nodes = s.Nodes
 	f.link()
+	f.linkGroupWaits(s)
 	trees := f.build()
 	slices.SortFunc(trees, func(a, b Tree) int {
 		return cmp.Or(cmp.Compare(b.Holds, a.Holds), cmp.Compare(b.Oldest, a.Oldest), f.order(a.Root.Key(), b.Root.Key()))
@@ -205,6 +206,9 @@ func (f *forest) branch(k ThreadKey) Branch {
 func (f *forest) unlisted(k ThreadKey) Thread {
 	place := f.places[k.Node]
 	n := f.nodes[place]
+	if k.Thread == flowRoot {
+		k.Thread = 0
+	}
 	t := Thread{Node: n, Place: place, Process: &model.Process{ID: k.Thread}}
 	if k.Thread != 0 {
 		t.Trx = OpenTransaction(n, k.Thread)

@@ -102,6 +102,7 @@ func ReadIO(ctx context.Context, w Transport, name string, pids []string) (sum c
 		sum.Read += max(read, fetched)
 		sum.Written += max(written, stored)
 		sum.Called += written
+		sum.Stored += stored
 	}
 	return sum, nil
 }

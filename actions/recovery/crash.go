@@ -202,7 +202,7 @@ func (cr *crash) findPositions() *steps.Move {
 		}
 	}
 	if len(list) > 0 {
-		return cr.askPosition(list, "A crashed server leaves no position in grastate.dat, but InnoDB has it.")
+		return cr.askPosition(list, "A crash or a failed start leaves no position in grastate.dat, but InnoDB has it.")
 	}
 	return nil
 }

@@ -84,6 +84,10 @@ func (w *world) unlessWritesStop(m *steps.Move) *steps.Move {
 	if m.Code == string(galera.ProspectUnknown) {
 		needs = " may need"
 	}
+	prepare := progress.PrepareBackup
+	if a := w.Attempts[n.ID]; a != nil && a.Action == sst.Method {
+		prepare = "find out why " + sst.Method + " has just failed: galeratop logs"
+	}
 	price := "all writes stop while " + donor.dataSize() + " are copied"
 	return &steps.Move{
 		Kind: steps.Ask, Code: "stops-writes", Node: n.ID, Title: "Bring " + n.Name + " back now, or later?",
@@ -92,7 +96,7 @@ func (w *world) unlessWritesStop(m *steps.Move) *steps.Move {
 		Lost: []string{price},
 		Will: []string{
 			"later: leave, and run the recovery again at a quiet time. Until then, " + donor.Name + " has the only copy",
-			"to keep the writes going, first " + progress.PrepareBackup,
+			"to keep the writes going, first " + prepare,
 		},
 		Question: &steps.Question{
 			Need: steps.NeedWords, Words: nowWord, Answers: []string{nowWord}, Risk: price, Text: "stop all writes",

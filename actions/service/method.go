@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
+	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/internal/server/sudoers"
 )
 
@@ -50,9 +51,13 @@ func joinByBackup(ctx context.Context, w *hostWork) error {
 		err := w.setEnvironment(ctx, sudoers.UnsetMethod)
 		return errors.Join(errors.New("its unit does not pass MYSQLD_OPTS on"), err)
 	}
-	// After a failure the option stays: systemd may start the server again, which must not lock the donor either.
+	// The option stays for as long as systemd may start the server again, which must not lock the donor either.
 	err := lifting(host.Start)(ctx, w)
-	if err != nil || w.setEnvironment(ctx, sudoers.UnsetMethod) != nil {
+	over := err == nil
+	if failure, ok := errors.AsType[*host.Error](err); ok && failure.Kind == host.Failed {
+		over = runOperation(host.Stop)(ctx, w) == nil
+	}
+	if !over || w.setEnvironment(ctx, sudoers.UnsetMethod) != nil {
 		text := "once " + w.node.Name + " has joined, run on its host: " + host.Line(sudoers.UnsetMethod)
 		w.leave(left.Item{Parts: []string{w.node.ID, sudoers.MethodOption}, Text: text})
 	}
@@ -63,4 +68,12 @@ func (w *hostWork) setEnvironment(ctx context.Context, argv []string) error {
 	w.ran = append(w.ran, host.Line(argv))
 	_, err := w.hosts.Transport.Run(ctx, w.host, host.Command{Argv: argv})
 	return err
+}
+
+// attemptName is the Action of this plan's start, should it fail.
+func (c *hostCase) attemptName() string {
+	if c.subject.byBackup {
+		return sst.Method
+	}
+	return c.subject.row.id
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
@@ -70,6 +71,8 @@ func (c *hostCase) lastAttempt() *actions.Attempt {
 func (c *hostCase) cures(a *actions.Attempt) bool {
 	row, cause := c.subject.row, a.Why.Cause
 	switch {
+	case a.Action == sst.Method:
+		return true // the configured method has not been tried
 	case a.Action == row.id:
 		return false // it has just been tried, with every precondition met
 	case slices.Contains(curedByAnyStart, cause), a.Interrupted() && a.Why.Donor == "":
@@ -133,7 +136,7 @@ func (c *hostCase) recordFailure(ctx context.Context, r *actions.Run, step int, 
 	if !c.subject.row.tasks[step].starts || !server.Known() || server.Value.Running {
 		return text
 	}
-	a := r.Runner.RecordAttempt(ctx, c.node, c.subject.row.id, c.reading(), sqltext.HideSecrets(c.unfinished()))
+	a := r.Runner.RecordAttempt(ctx, c.node, c.attemptName(), c.reading(), sqltext.HideSecrets(c.unfinished()))
 	if !a.Why.Explained() {
 		return text
 	}

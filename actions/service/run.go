@@ -133,7 +133,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	r.Runner.TrackReadings(subject.order.Node, subject)
 	out := w.outcome(w.runTask(ctx, &row.tasks[step]))
 	if out.Stage == actions.Wrong && row.tasks[step].starts && row.id != Restart {
-		r.Runner.RecordRefusal(c.node, row.id, c.reading(), out.Text)
+		r.Runner.RecordRefusal(c.node, c.attemptName(), c.reading(), out.Text)
 	}
 	return out
 }

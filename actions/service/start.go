@@ -206,7 +206,7 @@ func (c *hostCase) donorEffect() string {
 	switch {
 	case c.subject.byBackup:
 		return "writes go on while " + size + " are copied: this start uses " + sst.Method + ", since " +
-			model.Printable(method, 40) + " would lock the only node that takes writes"
+			model.Printable(method, 40) + " would lock the only node that takes writes. If it fails, the unit is stopped"
 	case method == "":
 		return "its SST method is unknown; with rsync, its donor takes no writes meanwhile"
 	case !progress.LocksDonor(method):

@@ -265,5 +265,6 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 		}
 	}
 	c.Of[model.CountRollbacks] = max(c.Of[model.CountRollbacks]-schemaChanges, 0)
+	c.Of[model.CountTemporaries] += schemaChanges // these too write rows that make no write-set
 	return c
 }

@@ -138,7 +138,7 @@ func init() {
 var logStatusColumns = append(texts("File"), constant("Binlog_Do_DB", textValue("")), constant("Binlog_Ignore_DB", textValue("")))
 
 func logStatusRows(s *Session) []any {
-	if s.Node.Engine.Profile.Flavour == group.MariaDB { // log_bin is OFF
+	if s.Node.Engine.Profile.Variable("log_bin").Value(s.Node) != "ON" {
 		return nil
 	}
 	return list("binlog.000001")

@@ -33,7 +33,12 @@ var relationColumns = []column{
 	constant("CREATE_OPTIONS", textValue("")),
 	constant("ROW_FORMAT", textValue("Dynamic")),
 	constant("WRITTEN", null),
-	constant("idle", null),
+	of("idle", func(r *relation) value {
+		if r.engine != "InnoDB" {
+			return null
+		}
+		return intValue(0)
+	}),
 	constant("CREATE_TIME", textValue("2026-02-03 09:41:07")),
 	{"AGE", func(s *Session, row any) value {
 		n := s.Node

@@ -58,4 +58,6 @@ type IO struct {
 	Read, Written int64
 	// Called is what they have written by system calls, and so not through a mapped file such as the gcache.
 	Called int64
+	// Stored is what they have written to devices; 0 on ZFS and NFS.
+	Stored int64
 }

@@ -80,15 +80,16 @@ func (e *Env) inGroup(n *model.Node) Condition {
 func (e *Env) desynced(n *model.Node) Condition {
 	state := n.Status().State()
 	level, symbol := e.conditionOf, e.G.State[state]
+	name := strings.TrimPrefix(state.String(), "Donor/") + ", "
 	switch f := e.worstFinding(n); {
 	case f != nil && f.Rule == "read-lock" && backup.Running(n):
-		return level(f.Level, symbol, "backup")
+		return level(f.Level, symbol, name+"backup")
 	case f != nil && f.Level >= model.LevelWarning && rule.ByID(f.Rule).Label != "":
-		return level(f.Level, symbol, rule.ByID(f.Rule).Label)
+		return level(f.Level, symbol, name+rule.ByID(f.Rule).Label)
 	case state != model.StateDonor:
 		return level(model.LevelWarning, symbol, state.String())
 	case backup.Running(n):
-		return level(e.plannedLevel(n), symbol, "backup")
+		return level(e.plannedLevel(n), symbol, name+"backup")
 	}
 	return level(e.plannedLevel(n), symbol, state.String())
 }
@@ -108,7 +109,7 @@ func (e *Env) synced(n *model.Node) Condition {
 		return e.conditionOf(model.LevelCritical, e.G.Down, "not ready")
 	}
 	if word := e.refusal(n); word != "" {
-		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], word)
+		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], "Synced, "+word)
 	}
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "split-brain" && slices.Contains(f.Nodes, n.ID) }) {
 		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], "split brain")
@@ -120,7 +121,7 @@ func (e *Env) synced(n *model.Node) Condition {
 		return e.withFinding(f, model.StateSynced.String())
 	}
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "drained" && f.About == n.ID }) {
-		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], rule.ByID("drained").Label)
+		return e.conditionOf(model.LevelNotice, e.G.State[model.StateSynced], "Synced, "+rule.ByID("drained").Label)
 	}
 	if n.Found.Work.In(clue.Warming) {
 		return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced, warming")
@@ -131,13 +132,12 @@ func (e *Env) synced(n *model.Node) Condition {
 	return e.conditionOf(model.LevelOK, e.G.State[model.StateSynced], "Synced")
 }
 
-// withFinding returns the condition of a node whose state is good. A forecast is no trouble yet.
+// withFinding returns the condition of a node whose state is good, with its trouble after that state.
 func (e *Env) withFinding(f *model.Finding, state string) Condition {
-	word := "in trouble"
-	if f.Kind == model.KindForecast {
-		word = state
+	if label := cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label); label != "" {
+		state += ", " + label
 	}
-	return e.conditionOf(f.Level, e.G.Level[f.Level], cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label, word))
+	return e.conditionOf(f.Level, e.G.Level[f.Level], state)
 }
 
 // refusal returns a label if the node refuses some or all clients, otherwise "".

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/terminal/checklist"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -82,6 +83,8 @@ func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
 	_, sweeps := m.Proposal.(*sweepProposal)
 	switch {
 	case sweeps && m.pending != "":
+	case m.kills() && !m.listAll:
+		m.brief(e, p)
 	case p.Wide():
 		p.Columns(func(p *console.Page) { m.notes(e, m.effects(e, m.checks(e, p))) }, func(p *console.Page) { m.steps(e, p) })
 	case sweeps:
@@ -92,6 +95,49 @@ func (m *DialogMode) Text(e *console.Env, width int, spaced bool) []string {
 		m.notes(e, m.effects(e, m.steps(e, m.checks(e, p))))
 	}
 	return p.Lines()
+}
+
+// kills reports whether the plan is a kill, of which the cost is shown, and the rest only after Tab.
+func (m *DialogMode) kills() bool {
+	if p, sweeps := m.Proposal.(*sweepProposal); sweeps {
+		return !p.limits
+	}
+	_, kills := m.Proposal.(*killProposal)
+	return kills
+}
+
+func (m *DialogMode) brief(e *console.Env, p *console.Page) {
+	if open, _ := checklist.Split(m.Plan.Checks); len(open) > 0 {
+		m.checks(e, p)
+	}
+	if len(m.Plan.Steps) > 0 {
+		p.Bullets(e.St.Text, m.Plan.Effects...)
+		for _, unknown := range m.Plan.Unknowns {
+			p.Bullets(e.St.Dim, "unknown: "+unknown)
+		}
+	}
+	for _, reason := range byReason(m.Plan.Excluded) {
+		if reason != m.Plan.Refused && !slices.Contains(m.changes, reason) {
+			p.Bullets(e.St.Warn, "left out, "+reason)
+		}
+	}
+	p.Note(e.St.Dim, "Tab shows the checks and the statements.")
+}
+
+// byReason says each reason for an exclusion once.
+func byReason(all []actions.Exclusion) (lines []string) {
+	var groups lists.Groups[string, string]
+	for _, x := range all {
+		groups.Add(x.Reason, x.What)
+	}
+	for _, reason := range groups.Keys {
+		who := groups.Of[reason][0]
+		if count := len(groups.Of[reason]); count > 1 {
+			who = phrase.Count(count, "thread")
+		}
+		lines = append(lines, who+": "+reason)
+	}
+	return lines
 }
 
 // checks adds the checks with their evidence, the worst first. Those that passed are only counted until Tab is pressed.
@@ -275,5 +321,5 @@ func (m *DialogMode) Footer(s *console.Console, l *draw.Line) {
 	}
 	s.KeyHelp(l, console.KeyIf(ready && refused && m.waiver() != nil, "Enter", "declare it"),
 		console.KeyIf(asks && m.level <= actions.LevelYes, "y", "run"), console.KeyIf(asks && m.level > actions.LevelYes, "Enter", "run"),
-		console.Key("Esc", esc), console.KeyIf(folded || len(passed) > 0, "Tab", tab), m.ScrollKey())
+		console.Key("Esc", esc), console.KeyIf(folded || len(passed) > 0 || m.kills(), "Tab", tab), m.ScrollKey())
 }

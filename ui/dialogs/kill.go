@@ -8,9 +8,13 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/internal/copies"
 )
 
 // ThreadSelector is a pane or a mode in which threads can be selected: the row under the
@@ -195,23 +199,31 @@ func Kill(s *console.Console, chosen []threads.Thread, kind kill.Kind) {
 		s.Notify("already finished: nothing to kill")
 		return
 	}
-	k := &killProposal{session: s.Session()}
-	if len(keys) <= maxStatementsShown {
-		k.shown = slices.Clone(chosen)
-	}
+	k := &killProposal{session: s.Session(), shown: byStatement(chosen)}
 	k.first = kill.Plan(s.Snap, k.session, keys, kind)
 	Propose(s, k)
 }
 
-// The dialog shows the statements if at most this many threads are selected.
-const maxStatementsShown = 2
+// byStatement groups threads by their user and statement, the largest group first.
+func byStatement(chosen []threads.Thread) [][]threads.Thread {
+	var groups lists.Groups[[2]string, threads.Thread]
+	for _, t := range chosen {
+		groups.Add([2]string{t.User, sqltext.Normalise(t.Query)}, t)
+	}
+	all := make([][]threads.Thread, len(groups.Keys))
+	for i, key := range groups.Keys {
+		all[i] = groups.Of[key]
+	}
+	slices.SortStableFunc(all, func(a, b []threads.Thread) int { return len(b) - len(a) })
+	return all
+}
 
 // killProposal is a kill awaiting confirmation. The selection is fixed: no thread is added later, and a thread's next
 // statement is not the one the user meant to kill.
 type killProposal struct {
 	first   *actions.Plan // built from the snapshot of the selection
 	session actions.Session
-	shown   []threads.Thread
+	shown   [][]threads.Thread
 }
 
 var _ Annotator = (*killProposal)(nil)
@@ -228,28 +240,33 @@ func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	if len(p.Steps) == 0 {
 		p.Title = k.first.Title
 	}
-	var changes []string
+	var changes []actions.Exclusion
 	for i, x := range p.Excluded {
 		if i == 0 && p.Refused != "" && p.RefusalCode() == x.Code {
 			continue // the refusal names it
 		}
 		before := func(y actions.Exclusion) bool { return y.Target == x.Target }
 		if !slices.ContainsFunc(k.first.Excluded, before) {
-			changes = append(changes, x.What+": "+x.Reason)
+			changes = append(changes, x)
 		}
 	}
-	return p, changes
+	return p, byReason(changes)
 }
 
-// About returns the statements of the selected threads, if there are only a few.
-func (k *killProposal) About(e *console.Env) []string {
-	var out []string
-	for i := range k.shown {
-		if t := &k.shown[i]; t.Query != "" {
-			out = append(out, e.Query(t.Query))
+// About returns the most frequent statements of the selected threads, and whose they are.
+func (k *killProposal) About(e *console.Env) (lines []string) {
+	const most = 3
+	for _, same := range k.shown[:min(len(k.shown), most)] {
+		text := e.User(same[0].User) + ": " + cmp.Or(e.Query(same[0].Query), "idle")
+		if len(same) > 1 {
+			text = copies.Times(e, len(same)) + " " + text
 		}
+		lines = append(lines, text)
 	}
-	return out
+	if rest := len(k.shown) - most; rest > 0 {
+		lines = append(lines, "and "+phrase.Count(rest, "other statement"))
+	}
+	return lines
 }
 
 // rowsByKey looks up the selected threads in the process lists of s.

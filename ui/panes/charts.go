@@ -17,29 +17,26 @@ type chart struct {
 	useMax      bool    // plot the maximum over nodes instead of the sum
 	top         float64 // fixed top of the scale; 0 scales to the peak
 	minTop      float64 // lower bound when scaling to the peak
-	flatBelow   float64 // while no node reaches this, the Overview shows only the value
 	format      func(model.Real) string
 	galeraOnly  bool
 	replicaOnly bool // shown only for replication without a cluster
 }
 
-// charts are those of the Overview, the most important first.
+// charts are those beside the load in the Overview, the most important first.
 var charts = []chart{
-	{name: "writes/s", metric: metrics.Replicated, minTop: 10, flatBelow: 0.1, format: draw.Rate, galeraOnly: true},
-	{name: "paused", metric: metrics.Paused, useMax: true, top: 1, flatBelow: 0.01, format: draw.Percent, galeraOnly: true},
-	{name: "behind", metric: metrics.ReplicaLag, useMax: true, minTop: 10, flatBelow: 2, format: formatSeconds, replicaOnly: true},
-	{name: "running", metric: metrics.Running, minTop: 10, format: draw.Rate},
+	{name: "writes/s", metric: metrics.Replicated, minTop: 10, format: draw.Rate, galeraOnly: true},
+	{name: "paused", metric: metrics.Paused, useMax: true, top: 1, format: draw.Percent, galeraOnly: true},
+	{name: "behind", metric: metrics.ReplicaLag, useMax: true, minTop: 10, format: formatSeconds, replicaOnly: true},
 	{name: "queries/s", metric: metrics.Questions, minTop: 100, format: draw.Rate},
-	{name: "conflicts/s", metric: metrics.Conflicts, minTop: 1, flatBelow: 1.5, format: draw.Rate, galeraOnly: true},
-	{name: "receive queue", metric: metrics.RecvQueue, useMax: true, minTop: 10, flatBelow: 4, format: draw.Rate, galeraOnly: true},
+	{name: "conflicts/s", metric: metrics.Conflicts, minTop: 1, format: draw.Rate, galeraOnly: true},
+	{name: "receive queue", metric: metrics.RecvQueue, useMax: true, minTop: 10, format: draw.Rate, galeraOnly: true},
 }
 
 const (
-	chartWidth   = 36
-	chartGap     = 2
-	minChart     = 3 // rows of bars
-	maxChart     = 7
-	twoTiersFrom = 10 // lines
+	chartWidth = 36
+	chartGap   = 2
+	minChart   = 3 // rows of bars
+	maxChart   = 7
 )
 
 // chartsFor returns the charts that apply to the servers.
@@ -56,44 +53,31 @@ func chartsFor(e *console.Env) []*chart {
 	return list
 }
 
-// chartLines renders the cluster's charts in at most height lines. The flat ones share one line.
+// chartLines renders the load, the charts that fit beside it, and the values of the others, in at most height lines.
+// Only the size of the screen decides which, so that nothing moves in an incident.
 func chartLines(e *console.Env, width, height int) []string {
-	var drawn []*chart
-	var flat []string
-	for _, c := range chartsFor(e) {
-		if c.flat(e) {
-			flat = append(flat, c.title(e, e.Snap.Nodes))
-		} else {
-			drawn = append(drawn, c)
+	const loadWidth, leastWidth, usualWidth = 54, 24, 34
+	if height <= minChart {
+		return nil
+	}
+	list, rows := chartsFor(e), min(max(height-2, minChart+1), height-1, maxChart)
+	room := width - loadWidth - chartGap
+	beside := min(max(room+usualWidth-leastWidth, 0)/usualWidth, len(list))
+	room = max(min(room+chartGap, beside*max(usualWidth, width/(beside+2))), 0)
+	lines := loadLines(e, width-room, rows)
+	if beside > 0 {
+		for i, part := range chartRow(e, list[:beside], e.Snap.Nodes, room-chartGap, rows) {
+			lines[i] += e.Line(chartGap).String() + part
 		}
 	}
-	if len(flat) == 0 || height <= minChart+1 {
-		return chartTiers(e, drawn, width, height)
+	var values []string
+	for _, c := range list[beside:] {
+		values = append(values, c.title(e, e.Snap.Nodes))
 	}
-	l := e.Line(width).To(1).Put(e.St.Dim, "near zero: ").Put(e.St.Text, strings.Join(flat, " "+e.G.Dot+" "))
-	return append(chartTiers(e, drawn, width, height-1), l.String())
-}
-
-// flat reports whether the whole graph is next to 0. One peak keeps it open until that has scrolled out, so the layout seldom moves.
-func (c *chart) flat(e *console.Env) bool {
-	return c.flatBelow > 0 && draw.Peak(e.Plot(e.Snap.Nodes, c.metric, chartWidth, true), 0) < c.flatBelow
-}
-
-// chartTiers renders as many charts as fit, in one tier or two. The room of a tier that is not needed is left to the threads.
-func chartTiers(e *console.Env, list []*chart, width, height int) (lines []string) {
-	across, tiers := max(1, min(len(list), (width+chartGap)/(chartWidth+chartGap))), 1
-	if height >= twoTiersFrom && across < len(list) {
-		tiers, across = 2, min(across, (len(list)+1)/2)
+	if values == nil || len(lines) == height {
+		return lines
 	}
-	for ; tiers > 0; tiers-- {
-		rows := min((height-len(lines))/tiers-1, maxChart)
-		if rows < minChart {
-			break
-		}
-		tier := list[:min(across, len(list))]
-		lines, list = append(lines, chartRow(e, tier, e.Snap.Nodes, width, rows)...), list[len(tier):]
-	}
-	return lines
+	return append(lines, e.Line(width).To(1).Put(e.St.Text, strings.Join(values, " "+e.G.Dot+" ")).String())
 }
 
 // chartRow renders charts of some nodes side by side, in equal widths, each rows high plus a title.
@@ -126,19 +110,15 @@ func (c *chart) lines(e *console.Env, of []*model.Node, width, rows int) []strin
 		top = closeTop(draw.Peak(points, c.minTop))
 	}
 	lines := make([]string, 0, rows+1)
-	lines = append(lines, e.Rule(width, c.title(e, of), "last "+e.PlotSpanLabel(), "", ""))
+	span := e.PlotSpanLabel()
+	if width >= chartWidth-scaleWidth {
+		span = "last " + span
+	}
+	lines = append(lines, e.Rule(width, c.title(e, of), span, "", ""))
 	for row := range rows {
 		l := e.Line(width)
 		block := draw.Graph(e.G, points, top, row, rows)
-		for i := 0; i < len(points); {
-			st := c.style(e, points[i])
-			l.Begin(st)
-			for ; i < len(points) && c.style(e, points[i]) == st; i++ {
-				l.Buf = append(l.Buf, block(i)...)
-				l.At++
-			}
-			l.End(st)
-		}
+		putCells(l, len(points), func(i int) (string, draw.Style) { return block(i), c.style(e, points[i]) })
 		l.Put(e.St.Border, e.G.Box[5])
 		switch row {
 		case 0:
@@ -149,6 +129,22 @@ func (c *chart) lines(e *console.Env, of []*model.Node, width, rows int) []strin
 		lines = append(lines, l.String())
 	}
 	return lines
+}
+
+// putCells appends glyphs of one cell each, and changes the style only where it differs.
+func putCells(l *draw.Line, cells int, look func(int) (string, draw.Style)) {
+	var current draw.Style
+	for i := range cells {
+		glyph, st := look(i)
+		if st != current {
+			l.End(current)
+			l.Begin(st)
+			current = st
+		}
+		l.Buf = append(l.Buf, glyph...)
+		l.At++
+	}
+	l.End(current)
 }
 
 // closeTop returns a round top for a scale of which the peak takes at least two thirds, unless the numbers are small.

@@ -207,7 +207,7 @@ func (p *events) View(width, height int) []string {
 	return p.e.Fit(slices.Concat(lines, full, past), width, height)
 }
 
-// past fills the room that the events leave with what the servers remember without their logs, and with the graphs.
+// past fills the room that the events leave with what the servers remember without their logs.
 func (p *events) past(width, height int) []string {
 	e := p.e
 	lines := []string{e.Rule(width, "What the servers remember", "", "", "")}
@@ -219,7 +219,7 @@ func (p *events) past(width, height int) []string {
 	if len(lines) == 1 || len(lines) > height || p.List.Filter != nil {
 		return nil
 	}
-	return append(lines, chartLines(e, width, height-len(lines))...)
+	return lines
 }
 
 func remembered(n *model.Node) string {

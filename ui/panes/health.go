@@ -25,7 +25,6 @@ type health struct {
 	console.Listing[healthRow]
 	e        *console.Env
 	unfolded map[healthKind]bool
-	spare    spare
 }
 
 var (
@@ -48,7 +47,7 @@ type healthRow struct {
 
 // NewHealth returns the Health pane.
 func NewHealth(e *console.Env) console.Pane {
-	p := &health{e: e, unfolded: map[healthKind]bool{}, spare: spare{e: e}}
+	p := &health{e: e, unfolded: map[healthKind]bool{}}
 	p.Of, p.List = "findings", &table.Table[healthRow]{
 		Prefs: e.PrefsFor("health"),
 		Key: func(r *healthRow) table.RowKey {
@@ -182,7 +181,7 @@ func (p *health) View(width, height int) []string {
 	return p.fill(append(lines, full...), width, height)
 }
 
-// fill adds what fits whole: the findings after the selected one and the limited checks. The rest is spare.
+// fill adds what fits whole: the findings after the selected one and the limited checks.
 func (p *health) fill(lines []string, width, height int) []string {
 	limits := p.e.LimitedChecks(width)
 	lines = append(lines, p.meters(width, height-len(lines))...)
@@ -196,7 +195,7 @@ func (p *health) fill(lines []string, width, height int) []string {
 	if len(lines)+len(limits) <= height {
 		lines = append(lines, limits...)
 	}
-	return p.e.Fit(append(lines, p.spare.lines(p.spare.events(), width, height-len(lines))...), width, height)
+	return p.e.Fit(lines, width, height)
 }
 
 func (p *health) rule(width int) string {
@@ -225,36 +224,34 @@ func (p *health) checks(width int) []string {
 	return lines
 }
 
+// aboutWidth is the most that the list takes from a title, for its other columns and remarks.
+const aboutWidth = 40
+
 // preview renders a finding with its advice and evidence.
 func (p *health) preview(f *healthRow, title string, width, height int) []string {
 	if f == nil || height < 4 {
 		return nil
 	}
 	e := p.e
-	lines := []string{e.Rule(width, title, report.NameOf(f.Rule), "", "")}
-	put := func(st draw.Style, text string) {
-		for _, part := range console.Prose(text, width-3) {
-			lines = append(lines, e.Line(width).To(3).Put(st, part).String())
-		}
+	page := e.FindingPage(width, false).Add(e.Rule(width, title, report.NameOf(f.Rule), "", ""))
+	if cut := draw.Cells(f.Title) > width-aboutWidth; cut || f != p.List.Current() {
+		page.Say(e.St.Title, f.Title)
 	}
-	put(e.St.Text, e.Redact(f.Title)+". "+e.Redact(f.Why))
-	if f.Lowered != nil {
-		put(e.St.Notice, f.WhyLowered())
-	}
-	for _, do := range f.Do {
-		put(e.St.Accent, e.G.Dot+" "+e.Redact(do))
+	page.Say(e.St.Dim, f.Why).Words(e.St.Notice, f.WhyLowered())
+	for i, do := range f.Do {
+		page.Item(e.Mark(e.St.Key, strconv.Itoa(i+1)+"."), e.St.Text, do)
 	}
 	if f.SQL != "" {
-		put(e.St.Key, f.SQL)
-		put(e.St.Dim, f.Cost)
+		page.Verbatim(e.Line(4), e.St.Key, f.SQL).Words(e.St.Dim, f.Cost)
 	}
 	if f.values && e.Privacy && len(f.Evidence) > 0 {
-		put(e.St.Dim, "Privacy hides the rows.")
+		page.Note(e.St.Dim, "Privacy hides the rows.")
 		f = &healthRow{}
 	}
 	for _, v := range f.Evidence {
-		put(e.St.Dim, strings.TrimSpace(v.Node+" "+v.Variable)+": "+e.Redact(v.Value))
+		page.Words(e.St.Dim, strings.TrimSpace(v.Node+" "+v.Variable)+": "+e.Redact(v.Value))
 	}
+	lines := page.Lines()
 	if more := len(lines) - height + 1; more > 1 {
 		lines = append(lines[:height-1], e.Line(width).To(3).Put(e.St.Notice, fmt.Sprintf("%d more lines need a larger screen", more)).String())
 	}

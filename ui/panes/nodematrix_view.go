@@ -71,28 +71,15 @@ func (m *nodeMatrix) view(width, height int) []string {
 	return append(m.p.e.Fit(out, width, height-1), m.foot())
 }
 
-// briefFacts are the labels of the facts that add most to the Overview's table, the most important first.
-var briefFacts = []string{
-	"CPU", "memory used", "disk busy", "disk free", "cores busy", "row lock waits", "slow queries/s", "rows read/s",
-	"rows changed/s", "pool misses/s", "history list", "open transactions", "disk tmp tables/s", "fsyncs/s",
-	"pending I/O", "redo log used", "pool dirty", "server memory", "uptime", "version",
-}
-
-// brief renders as many facts as fit, without sections: those that differ, then briefFacts, then the others.
+// brief renders the facts in which a node stands out, as far as they fit.
 func (m *nodeMatrix) brief(width, height int) []string {
-	rank := func(l *matrixLine) int {
-		if m.p.outliers.facts[l.fact] > 0 {
-			return -1
-		}
-		if i := slices.Index(briefFacts, l.fact.label); i >= 0 {
-			return i
-		}
-		return len(briefFacts)
+	rows := slices.DeleteFunc(slices.Clone(m.rows.Rows), func(l *matrixLine) bool { return m.p.outliers.facts[l.fact] == 0 })
+	if len(rows) == 0 {
+		return nil
 	}
-	rows := slices.SortedStableFunc(slices.Values(m.rows.Rows), func(a, b *matrixLine) int { return rank(a) - rank(b) })
 	m.place(width)
 	e, at := m.p.e, &m.layout
-	head := e.Line(width).Fill(e.St.Border, e.G.Rule, 2).Put(e.St.Title, " By node ")
+	head := e.Line(width).Fill(e.St.Border, e.G.Rule, 2).Put(e.St.Title, " Stands out ")
 	if all := len(m.p.List.Rows); at.count < all {
 		head.Put(e.St.Dim, fmt.Sprintf(" %d of %d ", at.count, all))
 	}
@@ -292,7 +279,7 @@ func (m *nodeMatrix) row(line matrixLine, selected bool) string {
 			l.Put(st, differsMark(e))
 		}
 		l.To(at.column(i)+2).Clip(st, text, at.each-3)
-		if graphs != nil && text != "" {
+		if graphs != nil && text != "" && draw.Peak(graphs[i], 0) > 0 {
 			st := sparkStyle(in, f.graph.metric, marked(n))
 			l.To(at.column(i)+graphedValueWidth).Spark(st, graphs[i], len(graphs[i]), top)
 		}

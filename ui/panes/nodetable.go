@@ -132,6 +132,9 @@ func sparkColumn(e *console.Env, title, about string, priority int, m metrics.Me
 		Title: title, About: about, Min: 12, Max: 20, Priority: priority,
 		Draw: func(l *draw.Line, n *nodeRow, width int) {
 			points := e.Plot([]*model.Node{n.Node}, m, width, m == metrics.Paused)
+			if draw.Peak(points, 0) == 0 {
+				points = nil
+			}
 			st := subjectStyle(e, m)
 			if !n.Up() {
 				st = e.St.Dim
@@ -149,7 +152,7 @@ func nodeColumns(e *console.Env) []table.Column[nodeRow] {
 			Compare: nodeOrder,
 		},
 		{
-			Title: "state", About: "whether it answers, then wsrep_local_state", Min: 8, Max: 16,
+			Title: "state", About: "whether it answers, then wsrep_local_state", Min: 8, Max: 26,
 			Cell:    func(n *nodeRow) (string, draw.Style) { return n.cond.String(), n.cond.St },
 			Compare: func(a, b *nodeRow) int { return cmp.Compare(a.cond.Level, b.cond.Level) }, Descending: true,
 		},

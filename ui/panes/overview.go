@@ -10,10 +10,11 @@ import (
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/copies"
 	"github.com/galeratop/galeratop/ui/statements"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -25,6 +26,7 @@ type Overview struct {
 	queries *table.Table[statements.BusyRow]
 	groups  *table.Table[load]
 	busy    statements.Busy
+	copies  *copies.Folder[statements.BusyRow]
 	loads   loads
 	rough   bool // the counts of the groups are estimates
 	spare   spare
@@ -50,9 +52,11 @@ func NewOverview(e *console.Env) *Overview {
 	o := &Overview{e: e, spare: spare{e: e}, nodes: newNodeTable(e), queries: statements.NewBusyTable(e)}
 	o.groups = newShortTable(e, func() bool { return o.rough })
 	o.groups.Hide = func(*load) bool { return o.queries.Filter != nil } // a filter lists threads one by one
+	thread := func(b *statements.BusyRow) *threads.Thread { return &b.Thread }
+	o.copies = copies.Attach(e, o.queries, thread, statements.DigestText)
 	// Other rows are only counted, unless selected or filtered for.
 	o.queries.Hide = func(b *statements.BusyRow) bool {
-		return !b.Notable() && o.queries.Filter == nil && !o.queries.IsSelected(b)
+		return o.copies.Hides(b) || (!o.lists(b) && !o.queries.IsSelected(b))
 	}
 	return o
 }
@@ -76,7 +80,9 @@ func (o *Overview) Refresh() {
 	groups := o.loads.at(o.e, o.busy.Rows, selected)
 	o.rough = groups.rough
 	o.groups.Set(groups.rows())
-	o.queries.Set(appendIdleHolders(o.e.Snap, o.busy.Rows))
+	rows := appendIdleHolders(o.e.Snap, o.busy.Rows)
+	o.foldCopies(rows)
+	o.queries.Set(rows)
 }
 
 // Keys returns the pane's key bindings.
@@ -93,6 +99,9 @@ func (o *Overview) Keys() []console.Action {
 
 // open opens the selected row, or explains the headline if there is none.
 func (o *Overview) open(s *console.Console) {
+	if o.copies.Unfold() {
+		return
+	}
 	if n := o.nodes.Current(); n != nil {
 		s.OpenNode(n.ID)
 	} else if q := o.queries.Current(); q != nil {
@@ -115,6 +124,7 @@ func (o *Overview) Columns() (of string, list console.ColumnList) {
 // SetFilter filters the queries.
 func (o *Overview) SetFilter(f *table.Filter) (shown, all int) {
 	o.queries.Filter = f
+	o.foldCopies(o.queries.All)
 	o.queries.Arrange()
 	o.groups.Arrange()
 	return len(o.queries.Rows), len(o.queries.All)
@@ -154,9 +164,12 @@ func (o *Overview) enter(p part, last bool) {
 	}
 }
 
-// Back clears the selection.
+// Back clears the selection, and folds what was unfolded.
 func (o *Overview) Back() bool {
 	nodes, queries, groups := o.nodes.Leave(), o.queries.Leave(), o.groups.Leave()
+	o.copies.Refold()
+	o.foldCopies(o.queries.All)
+	o.queries.Arrange()
 	return nodes || queries || groups
 }
 
@@ -274,7 +287,12 @@ func (o *Overview) queryRule(width int) string {
 
 // hidden counts the threads that the list leaves out.
 func (o *Overview) hidden() string {
-	b, short := &o.busy, len(o.queries.All)-len(o.queries.Rows)
+	b, short := &o.busy, 0
+	for i := range o.queries.All {
+		if o.queries.All[i].Short() && o.queries.Filter == nil {
+			short++
+		}
+	}
 	var parts []string
 	add := func(n int, what string) {
 		if n > 0 {
@@ -282,10 +300,9 @@ func (o *Overview) hidden() string {
 		}
 	}
 	if o.queries.Filter == nil {
-		add(b.Folded, "blocked by "+phrase.Agree(len(o.queries.Rows), "this thread", "these threads"))
+		add(b.Folded, "blocked")
 		add(b.Held, "held by flow control")
-		add(b.Certifying, "certifying and not listed")
-		short -= b.Folded + b.Held + b.Certifying
+		add(b.Certifying, "more certifying")
 	}
 	add(b.Unread, "more than the list can hold")
 	add(short, "under 1s")

@@ -11,7 +11,7 @@ import (
 // Heights, in lines.
 const (
 	cardsFrom    = 26 // of the pane, in a terminal of 30 lines: the topology has room for its cards
-	cardLines    = 6
+	cardLines    = 7
 	routeLines   = 3 // above the cards: writes, reads and one kind of trouble
 	summaryLines = 2 // the most for the balancers' routes on a low screen
 	queryLines   = 5 // the least for the lists of statements: headings and three rows
@@ -27,9 +27,6 @@ func (o *Overview) View(width, height int) []string {
 	nodes := min(len(o.nodes.Rows), manyNodes) + 2
 	long := o.longRoom.rows(len(o.queries.Rows), o.e.Snap.At, o.queries.Selected || o.groups.Selected)
 	lists := max(listLines, height/3)
-	if long > lists && lists > listLines { // on a small screen the charts would be gone
-		lists = height / 2
-	}
 	if anySample(o.e.Snap) {
 		room := min(height-len(lines)-nodes-lists, max(height/4, minChart+3))
 		lines = append(lines, chartLines(o.e, width, room)...)

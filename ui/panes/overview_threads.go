@@ -2,7 +2,9 @@ package panes
 
 import (
 	"slices"
+	"time"
 
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/statements"
@@ -14,7 +16,32 @@ func (o *Overview) SelectedThreads() []threads.Thread {
 	if b == nil {
 		return nil
 	}
+	if g := o.copies.Of(b); g != nil {
+		return g.Threads
+	}
 	return []threads.Thread{b.Thread}
+}
+
+// SelectedStatement returns the statement of the folded row under the cursor.
+func (o *Overview) SelectedStatement() (sweep.Selector, bool) { return o.copies.Selected().Statement() }
+
+// foldCopies spares the work for nodes on which no statement has run for a second.
+func (o *Overview) foldCopies(rows []statements.BusyRow) {
+	slow := map[*model.Node]bool{}
+	for i := range rows {
+		if rows[i].Time >= time.Second && o.queries.Filter == nil {
+			slow[rows[i].Node] = true
+		}
+	}
+	o.copies.Fold(rows, func(b *statements.BusyRow) bool { return slow[b.Node] })
+}
+
+// lists reports whether a row is listed. Threads that only wait are counted, unless they make up a group.
+func (o *Overview) lists(b *statements.BusyRow) bool {
+	if b.Notable() || o.queries.Filter != nil {
+		return true
+	}
+	return b.Time >= time.Second && (o.copies.Of(b) != nil || o.copies.Unfolded())
 }
 
 // Longest returns nothing: a statement is not to be killed just because it has run longest. A thread that the verdict

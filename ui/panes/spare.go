@@ -7,20 +7,20 @@ import (
 	"github.com/galeratop/galeratop/ui/console"
 )
 
-// spare fills the room that a pane leaves with the latest events and the nodes' figures.
+// spare fills the room that the Overview leaves with the latest events, and the figures in which a node stands out.
 type spare struct {
 	e     *console.Env
 	nodes *nodes // nil until there is room
 	of    *model.Snapshot
 }
 
-// Spare returns what fills the room that another package's pane leaves.
+// Spare returns the latest events, for the room that another package's pane leaves.
 func Spare(e *console.Env) func(width, height int) []string {
 	s := &spare{e: e}
-	return func(width, height int) []string { return s.lines(s.events(), width, height) }
+	return func(width, height int) []string { return s.eventLines(s.events(), width, height) }
 }
 
-// lines gives the events a third of the room, or all if the rest is too little for figures.
+// lines gives the figures at most half of the room.
 func (s *spare) lines(events []eventRow, width, height int) []string {
 	const leastEvents, leastFigures = 3, 3 // with their headings
 	if height < leastEvents+leastFigures || !anySample(s.e.Snap) {
@@ -33,8 +33,8 @@ func (s *spare) lines(events []eventRow, width, height int) []string {
 		s.of = s.e.Snap
 		s.nodes.Refresh()
 	}
-	lines := s.eventLines(events, width, max(leastEvents, height/3))
-	return append(lines, s.nodes.matrix.brief(width, height-len(lines))...)
+	figures := s.nodes.matrix.brief(width, height/2)
+	return append(s.eventLines(events, width, height-len(figures)), figures...)
 }
 
 func anySample(s *model.Snapshot) bool {

@@ -1,24 +1,11 @@
 package panes
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/statements"
 )
-
-func TestEveryBriefFactExists(t *testing.T) {
-	var all []nodeFact
-	for _, s := range factSections() {
-		all = append(all, s.facts...)
-	}
-	for _, label := range briefFacts {
-		if !slices.ContainsFunc(all, func(f nodeFact) bool { return f.label == label }) {
-			t.Errorf("no fact is called %q", label)
-		}
-	}
-}
 
 func TestIdleThreadsBeyondTheLimitAreNotCountedTwice(t *testing.T) {
 	rows := []model.Process{

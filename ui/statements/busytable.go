@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
@@ -69,7 +70,29 @@ func NewBusy(s *model.Snapshot) Busy {
 		}
 		b.add(n, place)
 	}
+	held := heldInCluster(s)
+	for i := range b.Rows {
+		if r := &b.Rows[i]; held[r.Key()] > 0 {
+			r.Waiters, r.Blocks = held[r.Key()], held[r.Key()]
+		}
+	}
+	b.Rows = slices.DeleteFunc(b.Rows, func(r BusyRow) bool { return r.Idle() && r.Waiters == 0 })
 	return b
+}
+
+// heldInCluster returns how many threads of all nodes each root in Locks holds up, while clients wait for Galera.
+func heldInCluster(s *model.Snapshot) map[threads.ThreadKey]int {
+	stalls := func(n *model.Node) bool { return n.Up() && metrics.GaleraWaits.Of(n).V > 0 && threads.StandsStill(n) }
+	if !slices.ContainsFunc(s.Nodes, stalls) {
+		return nil
+	}
+	held := map[threads.ThreadKey]int{}
+	for _, tree := range threads.Forest(s) {
+		if !tree.Root.Guessed() && tree.Oldest >= time.Second {
+			held[tree.Root.Key()] = tree.Holds
+		}
+	}
+	return held
 }
 
 // unreadRunning estimates how many of the threads beyond the row limit run a statement. The list has those first, so
@@ -105,7 +128,6 @@ func (b *Busy) add(n *model.Node, place int) {
 	b.foldCommits(b.Rows[from:])
 	if waiting != nil {
 		b.Folded += fold(b.Rows[from:], threads.Queues(waiting))
-		b.Rows = slices.DeleteFunc(b.Rows, func(r BusyRow) bool { return r.Idle() && r.Waiters == 0 })
 	}
 }
 
@@ -183,7 +205,7 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 		textColumn(e, "host", "client address", 21, 6, func(b *BusyRow) string { return e.Host(b.Host) }),
 		textColumn(e, "db", "", 16, 4, func(b *BusyRow) string { return b.DB }),
 		{
-			Title: "thread", About: "the connection ID on its node", Min: 6, Max: 10, Right: true, Priority: 7,
+			Title: "thread", About: "the connection ID on its node", Min: 6, Max: 10, Right: true,
 			Cell:    func(b *BusyRow) (string, draw.Style) { return strconv.FormatUint(b.ID, 10), e.St.Dim },
 			Compare: func(a, b *BusyRow) int { return cmp.Compare(a.ID, b.ID) },
 		},
@@ -203,7 +225,7 @@ func busyColumns(e *console.Env) []table.Column[BusyRow] {
 			return Stage(e, &b.Thread)
 		}),
 		{
-			Title: "query", About: "start of the statement; Enter shows all details", Min: 30,
+			Title: "query", About: "start of the statement; Enter shows all details", Min: 30, Share: 45,
 			Cell: func(b *BusyRow) (string, draw.Style) {
 				switch {
 				case b.Waiters > 0 && b.Idle():

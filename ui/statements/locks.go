@@ -208,8 +208,8 @@ func (p *Locks) open(s *console.Console) {
 }
 
 func (p *Locks) toRoot() {
-	root := &p.List.Current().tree.Root
-	p.List.Find(table.RowKey{Node: root.Node.ID, Thread: root.ID})
+	root := lockRow{Branch: &p.List.Current().tree.Root}
+	p.List.Find(root.key())
 }
 
 // SetFilter applies f and returns the matching and total counts.

@@ -41,6 +41,9 @@ func (r *lockRow) key() table.RowKey {
 	if r.queue != nil {
 		return r.of
 	}
+	if r.pauses() {
+		return queueKey(r.Branch, lockID{kind: model.LockFlow})
+	}
 	return table.RowKey{Node: r.Node.ID, Thread: r.ID}
 }
 
@@ -54,7 +57,7 @@ func (r *lockRow) queueSummary() string {
 		least, most = min(least, r.queue[i].Wait.Age), max(most, r.queue[i].Wait.Age)
 	}
 	where := "on the same lock"
-	if r.queue[0].Wait.Kind == model.LockUnknown {
+	if kind := r.queue[0].Wait.Kind; kind == model.LockUnknown || kind == model.LockFlow {
 		where = "in the same state"
 	}
 	ages := slices.Compact([]string{draw.Duration(least), draw.Duration(most)})

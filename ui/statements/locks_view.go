@@ -51,10 +51,17 @@ func (r *lockRow) branches(g *draw.Glyphs) string {
 	switch {
 	case r.queue != nil:
 		return lines + strconv.Itoa(len(r.queue)) + " more"
+	case r.pauses():
+		return "appliers"
 	case r.ID == 0:
 		return lines + "?"
 	}
 	return lines + strconv.FormatUint(r.ID, 10)
+}
+
+// pauses reports whether the row stands for a node that pauses the cluster.
+func (r *lockRow) pauses() bool {
+	return r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockFlow
 }
 
 // blockSummary says how many threads a root blocks.
@@ -93,7 +100,7 @@ func lockColumns(e *console.Env) []table.Column[lockRow] {
 	return []table.Column[lockRow]{
 		byTree(word("node", "", 16, 0, func(r *lockRow) string { return r.Node.Name }), false, func(t *threads.Tree) int { return t.Root.Place }),
 		{
-			Title: "thread", About: "a root blocks everything below it, directly or indirectly", Min: 8, Max: 22,
+			Title: "thread", About: "a root blocks everything below it, directly or indirectly", Min: 10, Max: 22,
 			Cell: func(r *lockRow) (string, draw.Style) {
 				if r.root() {
 					return r.branches(e.G), e.St.Crit
@@ -105,7 +112,7 @@ func lockColumns(e *console.Env) []table.Column[lockRow] {
 		word("host", "client host", 21, 7, func(r *lockRow) string { return e.Host(r.Host) }),
 		byTree(table.Column[lockRow]{
 			Title: "waiting for", About: "type and object of the lock; ~ is inferred, not reported by the server; for a root: how many it blocks",
-			Min: 26, Max: 44,
+			Min: 22, Max: 44,
 			Cell: func(r *lockRow) (string, draw.Style) {
 				switch {
 				case r.root():
@@ -142,7 +149,7 @@ func lockColumns(e *console.Env) []table.Column[lockRow] {
 		},
 		word("state", "thread state from the server", 31, 6, func(r *lockRow) string { return cmp.Or(e.State(r.State), r.Command) }),
 		{
-			Title: "query", About: "start of the statement; Enter shows the details", Min: 12, Priority: 1,
+			Title: "query", About: "start of the statement; Enter shows the details", Min: 32,
 			Cell: func(r *lockRow) (string, draw.Style) { return lockStatement(e, r) },
 		},
 	}
@@ -169,6 +176,8 @@ func lockTrxColumn(e *console.Env) table.Column[lockRow] {
 // lockStatement returns a thread's statement, or why there is none.
 func lockStatement(e *console.Env, r *lockRow) (string, draw.Style) {
 	switch {
+	case r.pauses():
+		return "too slow; Flow control says why", e.St.Warn
 	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockTOI:
 		return "a schema change on another node", e.St.Dim
 	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockUnknown:
@@ -243,7 +252,7 @@ func (p *Locks) head(width int) string {
 func (p *Locks) emptyView(lines, limits []string, width int) []string {
 	e := p.e
 	up := slices.ContainsFunc(e.Snap.Nodes, (*model.Node).Up)
-	text := "No thread is waiting for a row, metadata, table, backup or global lock, or for a schema change."
+	text := "No thread is waiting for a row, metadata, table, backup or global lock, for a schema change, or for flow control."
 	if !up {
 		text = "No node answers, so locks are unknown."
 	}
@@ -302,7 +311,10 @@ func (p *Locks) blindSpots() []string {
 func (p *Locks) Preview(width, height int) []string {
 	r := p.List.Current()
 	crowded := !p.List.Selected && p.List.Spare(height) < height/3
-	if r == nil || r.queue != nil || height < 14 || crowded {
+	if r == nil || r.queue != nil || r.pauses() {
+		return nil
+	}
+	if height < 14 || crowded {
 		return nil
 	}
 	e := p.e

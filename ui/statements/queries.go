@@ -4,11 +4,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
+	"github.com/galeratop/galeratop/ui/internal/copies"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -20,6 +22,7 @@ type Queries struct {
 	Groups  *table.Table[group] // nil: not grouped
 	by      int                 // index into Groupings
 	grouper grouper
+	copies  *copies.Folder[threads.Thread]
 	// openGroup is the key of the group whose threads are listed; nil lists all.
 	openGroup *string
 	// only limits the list to a group of Top queries, with its idle clients; nil lists all.
@@ -49,7 +52,9 @@ func NewQueries(e *console.Env) *Queries {
 	q := &Queries{e: e, List: newThreadTable(e), colleagues: map[login]bool{}}
 	q.List.Columns = threadColumns(e, q.List.Ancestry, func() bool { return q.ShowIdle })
 	q.lens = terms.Lens{User: e.User, Host: e.Host, State: e.State, Query: e.Query}
-	q.List.Hide, q.List.Default, q.List.Foldable = q.hides, q.first, q.foldRank
+	q.copies = copies.Attach(e, q.List, func(t *threads.Thread) *threads.Thread { return t }, DigestText)
+	q.List.Hide = func(t *threads.Thread) bool { return q.copies.Hides(t) || q.hides(t) }
+	q.List.Default, q.List.Foldable = q.first, q.foldRank
 	q.List.Match = func(f *table.Filter, t *threads.Thread) bool { return matchThread(e, f, t, &q.lens) }
 	return q
 }
@@ -75,11 +80,28 @@ func (q *Queries) Refresh() {
 	if n := len(q.List.All); n < old && old <= cap(q.List.All) {
 		clear(q.List.All[n:old]) // it would keep an old snapshot alive
 	}
+	held := heldInCluster(q.e.Snap)
+	for i := range q.List.All {
+		t := &q.List.All[i]
+		t.Blocks = max(t.Blocks, held[t.Key()])
+	}
 	q.findQueues()
 	q.findColleagues()
+	q.foldCopies()
 	q.List.Prune(q.threadsUnknown)
 	q.List.Set(q.List.All)
 	q.tally()
+}
+
+func (q *Queries) foldCopies() {
+	folds := q.whole() && !q.ShowQueues && !q.List.Ordered
+	q.copies.Fold(q.List.All, func(t *threads.Thread) bool { return folds && !q.isServerThread(t) })
+}
+
+// SelectedStatement returns the statement of the folded row under the cursor.
+func (q *Queries) SelectedStatement() (sweep.Selector, bool) {
+	hint, ok := q.copies.Selected().Statement()
+	return hint, ok && len(q.List.Tags) == 0
 }
 
 // findQueues marks the threads in long queues, which would crowd out everything else. The first of each stays listed,
@@ -110,10 +132,10 @@ func (q *Queries) whole() bool {
 // foldRank gives the room to long queues first, and what is left to idle clients.
 func (q *Queries) foldRank(t *threads.Thread) int {
 	switch {
-	case !q.whole():
+	case !q.whole(), q.copies.Of(t) != nil:
 	case !q.ShowIdle && harmlessIdle(t):
 		return idleRank(q.e, t)
-	case !q.ShowQueues && q.queued[t.Key()]:
+	case !q.ShowQueues && !q.copies.Unfolded() && q.queued[t.Key()]:
 		return rankQueued
 	}
 	return 0
@@ -164,6 +186,7 @@ func (q *Queries) threadsUnknown(id string) bool {
 
 // rearrange reapplies the filter, grouping and sort order.
 func (q *Queries) rearrange() {
+	q.foldCopies()
 	q.List.Arrange()
 	q.tally()
 }
@@ -229,6 +252,9 @@ func (q *Queries) SelectedThreads() []threads.Thread {
 			out = append(out, *t)
 		}
 	}
+	if g := q.copies.Selected(); len(out) == 0 && g != nil {
+		return g.Threads
+	}
 	if t := q.List.Current(); len(out) == 0 && t != nil {
 		out = append(out, *t)
 	}
@@ -276,6 +302,9 @@ func (q *Queries) grouped() bool { return q.Groups != nil && q.openGroup == nil 
 
 // enter opens a thread, or the threads of a group.
 func (q *Queries) enter(s *console.Console) {
+	if q.copies.Unfold() {
+		return
+	}
 	if !q.grouped() {
 		openThread(s, *q.List.Current())
 		return
@@ -289,6 +318,10 @@ func (q *Queries) enter(s *console.Console) {
 // Back goes up one level within the pane and reports whether there was one.
 func (q *Queries) Back() bool {
 	switch {
+	case q.copies.Unfolded():
+		q.copies.Refold()
+		q.List.Unselect()
+		q.rearrange()
 	case q.rows().Leave():
 	case q.saved != nil && q.List.Filter != nil:
 		q.List.Filter = nil
@@ -384,6 +417,7 @@ func (q *Queries) Keys() []console.Action {
 
 // Tag marks the selected thread, or removes its mark.
 func (q *Queries) Tag(*console.Console) {
+	q.copies.Unfold()
 	q.List.Tag()
 	q.List.Move(1)
 }

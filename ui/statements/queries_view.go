@@ -21,6 +21,7 @@ type threadCounts struct {
 	late []string // a remark for each node whose list is late
 
 	candidates   int // rows of the list without a filter
+	copies       int // of those, the ones that another row stands for
 	running      int // clients with a statement, listed or not, working or waiting
 	blocked      int // of those, the ones that wait for a lock
 	asleep       int // listed although idle: in a transaction or blocking others
@@ -46,6 +47,9 @@ func countThreads(q *Queries) threadCounts {
 			continue
 		}
 		r.addThread(q.e, t, q.isConsole(t))
+		if q.copies.Hides(t) {
+			r.copies++
+		}
 		switch {
 		case !q.hides(t):
 			r.candidates++
@@ -169,8 +173,8 @@ func (q *Queries) previewed(height int) *threads.Thread {
 	if t == nil || q.List.Selected {
 		return t
 	}
-	notable := q.counts.running + q.counts.asleep
-	allFit := height-q.counts.candidates >= height/3+4
+	notable := q.counts.running + q.counts.asleep - q.counts.copies
+	allFit := height-q.counts.candidates+q.counts.copies >= height/3+4
 	if allFit || (t.Time >= 2*time.Second && !harmlessIdle(t) && height-notable >= height/3+4) {
 		return t
 	}

@@ -67,7 +67,7 @@ func threadColumns(e *console.Env, ancestry func(*threads.Thread) []bool, sortsI
 		numberColumn(e, "memory", "memory used by the thread", 13, size, func(t *threads.Thread) model.Num { return t.Memory }),
 		stateColumn(e),
 		{
-			Title: "query", About: "start of the statement; for an idle client, the last one that was seen", Min: 30, Share: 36,
+			Title: "query", About: "start of the statement; for an idle client, the last one that was seen", Min: 32, Share: 36,
 			Cell: func(t *threads.Thread) (string, draw.Style) {
 				text, st := statementCell(e, t)
 				return treeLines(e.G, ancestry(t)) + text, st
@@ -266,6 +266,9 @@ func waitColumn(e *console.Env) threadColumn {
 		Cell: func(t *threads.Thread) (string, draw.Style) {
 			if t.Wait == nil {
 				return "", ""
+			}
+			if t.Wait.Blocker == 0 && t.WaitsForGroup() {
+				return "Galera", e.St.Warn
 			}
 			return blockedBy(t.Wait), e.St.Warn
 		},

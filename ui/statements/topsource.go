@@ -50,7 +50,7 @@ func (p *top) sources() []styledText {
 	}
 	for _, why := range sampled.Keys {
 		where := nodeList(sampled.Of[why], len(nodes))
-		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
+		out = append(out, styledText{fmt.Sprintf("Sampled (~) on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
 	}
 	if len(sampled.Keys) > 0 {
 		out = append(out, styledText{p.samplingNote(), p.e.St.Dim})

@@ -34,9 +34,12 @@ func TestUnderSystemdASlowSSTStopsNoWritesUnasked(t *testing.T) {
 		t.Cleanup(lab.Close)
 		b := newBlackout(t, lab)
 		b.useMethod(method)
-		if hasBackup := program.OneOf(random, true, false); !hasBackup && method == "rsync" {
+		damage := program.OneOf(random, "", "rm /usr/bin/mariadb-backup /usr/bin/mariabackup",
+			"ln -sf /bin/false /usr/bin/mariadb-backup")
+		if damage != "" && method == "rsync" {
+			b.note("%s", damage)
 			for _, h := range lab.Hosts {
-				b.on(h, "rm -f /usr/bin/mariadb-backup /usr/bin/mariabackup; sync -f /usr/bin")
+				b.on(h, damage+"; sync -f /usr/bin")
 			}
 		} else if powerCut {
 			b.note("%s is configured, and mariabackup is expected", method)

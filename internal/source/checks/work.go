@@ -127,8 +127,8 @@ func (m *hostMeter) count(a *clue.Activity, io clue.IO, onlyCalls bool) {
 		count = io.Read
 	case onlyCalls:
 		count = io.Called
-	case a.Phase == clue.Copying:
-		count = io.Written
+	case a.Phase == clue.Copying: // on overlayfs, each call of cp counts twice
+		count = cmp.Or(io.Stored, io.Called)
 	}
 	if len(m.points) == 0 {
 		m.base = count

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/bands"
 )
 
 // title names a group. A higher detail, up to console.DetailLevels, is shorter.
@@ -311,7 +312,11 @@ func (d *painter) meter(l *draw.Line, m *Meter, width int, room meterCells) {
 		bar, value = d.St.GraphWarn, d.St.Warn
 	}
 	l.Field(d.St.Dim, m.Label, room.label, false)
-	if cells := end - l.At - 1 - max(room.value, draw.Cells(m.Value)); m.Share.Known && cells > 0 {
+	switch cells := end - l.At - 1 - max(room.value, draw.Cells(m.Value)); {
+	case !m.Share.Known || cells <= 0:
+	case m.Load.Total() >= 1:
+		bands.Meter(d.Kit, l, m.Load, m.Load.Total()/m.Share.V, cells)
+	default:
 		l.Meter(bar, d.St.Border, m.Share.V, cells)
 	}
 	l.Field(value, m.Value, end-l.At, true)

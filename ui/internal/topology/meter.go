@@ -2,10 +2,12 @@ package topology
 
 import (
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/bands"
 )
 
 // Meter is a bar on a card.
@@ -14,16 +16,17 @@ type Meter struct {
 	Share model.Real // 0..1; unknown if the value or its limit is
 	Value string
 	Level model.Level
-	Adds  bool       // the shares of folded cards add up; otherwise the highest counts
-	Style draw.Style // of its subject
-	Brief bool       // its label and value have at most four characters
+	Adds  bool          // the shares of folded cards add up; otherwise the highest counts
+	Style draw.Style    // of its subject
+	Brief bool          // its label and value have at most four characters
+	Load  activity.Load // if it has any, the bar is stacked
 }
 
 // gauge is how a meter is read from a node.
 type gauge struct {
 	label, about string
 	galeraOnly   bool
-	adds         bool
+	adds, stacks bool
 	warn, crit   float64 // shares; 0: never
 	read         func(c *carder, n *model.Node) (share model.Real, value string)
 	// has is set for the gauges of resources, which only some nodes have.
@@ -32,6 +35,14 @@ type gauge struct {
 
 // gauges are the meters of a card, from the top. A short card puts the last ones beside the first, or drops them.
 var gauges = []gauge{
+	{
+		label: "active", about: "sessions that work, or wait for locks or for Galera, as in the Overview's graph", stacks: true,
+		read: func(_ *carder, n *model.Node) (model.Real, string) {
+			all := metrics.Active.Of(n)
+			top := max(all.V, n.HostUsage().Cores.V, bands.LeastTop)
+			return model.Real{V: all.V / top, Known: all.Known}, draw.Rate(all)
+		},
+	},
 	{
 		label: "writes", about: "its share of the cluster's write-sets in the last ten samples", galeraOnly: true, adds: true,
 		read: func(c *carder, n *model.Node) (model.Real, string) {
@@ -62,11 +73,11 @@ var gauges = []gauge{
 		has: hostKnown, read: percentOf(metrics.MemoryUsed.Of),
 	},
 	{
-		label: "disk", about: "the time in which the data directory's device is busy", warn: 0.95,
+		label: "I/O", about: "the time in which the data directory's device is busy", warn: 0.95,
 		has: func(n *model.Node) bool { return n.HostUsage().Device != "" }, read: percentOf(metrics.DiskBusy.Of),
 	},
 	{
-		label: "I/O", about: "without the host's figures: requests to the buffer pool that had to read a page",
+		label: "miss", about: "without the host's figures: requests to the buffer pool that had to read a page",
 		has:  func(n *model.Node) bool { return !hostKnown(n) && n.Usage().PoolBytes.Known },
 		read: percentOf(func(n *model.Node) model.Real { return n.Usage().MissShare() }),
 	},
@@ -97,7 +108,7 @@ func percentOf(share func(*model.Node) model.Real) func(*carder, *model.Node) (m
 }
 
 // usualDepth is the number of meters that every member has.
-const usualDepth = 3
+const usualDepth = 4
 
 // Meters returns the label and the meaning of each meter.
 func Meters() [][2]string {
@@ -127,6 +138,9 @@ func (c *carder) meters(n *model.Node) []Meter {
 		m := Meter{Label: g.label, Adds: g.adds, Brief: g.has != nil}
 		m.Style = g.style(c.e.St)
 		m.Share, m.Value = g.read(c, n)
+		if g.stacks {
+			m.Load, _ = activity.Of(n)
+		}
 		switch {
 		case g.crit > 0 && m.Share.V >= g.crit:
 			m.Level = model.LevelCritical

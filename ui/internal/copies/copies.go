@@ -1,0 +1,181 @@
+// Package copies folds the threads of a list that do the same into one row.
+package copies
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/galeratop/galeratop/internal/sweep"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/table"
+)
+
+// Least is how many threads are worth folding.
+const Least = 4
+
+// likeness is what the threads of a group share.
+type likeness struct {
+	node, user, form string
+	blocker          uint64
+}
+
+// Group is the threads of one row. The oldest is the first, and stands for all.
+type Group struct {
+	likeness
+	Threads []threads.Thread
+}
+
+// Statement selects the group's statement, whose copies may come and go faster than they can be listed. It is false
+// for a queue, whose blocker may run that statement too. g may be nil.
+func (g *Group) Statement() (sweep.Selector, bool) {
+	if g == nil || g.blocker != 0 {
+		return sweep.Selector{}, false
+	}
+	return sweep.Selector{Form: g.form, User: g.user, Nodes: []string{g.node}}, true
+}
+
+// Times returns a count as in "×300".
+func Times(e *console.Env, count int) string {
+	if e.G == draw.ASCII {
+		return "x" + strconv.Itoa(count)
+	}
+	return "×" + strconv.Itoa(count)
+}
+
+// Folder folds the rows of one table.
+type Folder[T any] struct {
+	e      *console.Env
+	list   *table.Table[T]
+	thread func(*T) *threads.Thread
+	groups map[threads.ThreadKey]*Group
+	opened map[likeness]bool
+	forms  map[string]string // of the last list's statements
+}
+
+// Attach has a table draw and select a group as one row. Its Hide has to ask Hides.
+func Attach[T any](
+	e *console.Env, list *table.Table[T], thread func(*T) *threads.Thread, text func(*console.Env, string) string,
+) *Folder[T] {
+	f := &Folder[T]{e: e, list: list, thread: thread, opened: map[likeness]bool{}}
+	own := list.Key
+	list.Key = func(row *T) table.RowKey {
+		if g := f.Of(row); g != nil {
+			return table.RowKey{Node: g.node + "\x00" + g.user + "\x00" + g.form, Thread: g.blocker}
+		}
+		return own(row)
+	}
+	f.replace(func(g *Group) (string, draw.Style) { return Times(e, len(g.Threads)), e.St.Accent }, "id", "thread")
+	f.replace(func(g *Group) (string, draw.Style) { return text(e, g.form), e.St.Text }, "query")
+	f.replace(f.hosts, "host")
+	return f
+}
+
+func (f *Folder[T]) replace(cell func(*Group) (string, draw.Style), titles ...string) {
+	at := slices.IndexFunc(f.list.Columns, func(c table.Column[T]) bool { return slices.Contains(titles, c.Title) })
+	single := f.list.Columns[at].Cell
+	f.list.Columns[at].Cell = func(row *T) (string, draw.Style) {
+		if g := f.Of(row); g != nil {
+			return cell(g)
+		}
+		return single(row)
+	}
+}
+
+func (f *Folder[T]) hosts(g *Group) (string, draw.Style) {
+	first := model.WithoutPort(g.Threads[0].Host)
+	if slices.ContainsFunc(g.Threads, func(t threads.Thread) bool { return model.WithoutPort(t.Host) != first }) {
+		return "several", f.e.St.Dim
+	}
+	return f.e.Host(first), f.e.St.Text
+}
+
+// Fold groups those of the table's next rows that may be folded. A thread keeps its own row while it is selected, so
+// that a key meant for one never acts on many.
+func (f *Folder[T]) Fold(rows []T, may func(*T) bool) {
+	f.groups = nil
+	all, forms := map[likeness]*Group{}, map[string]string{}
+	for i := range rows {
+		t := f.thread(&rows[i])
+		if !t.Active() || t.Query == "" || !may(&rows[i]) || f.standsOut(&rows[i]) {
+			continue
+		}
+		like := likeness{node: t.Node.ID, user: t.User, form: cmp.Or(forms[t.Query], f.forms[t.Query])}
+		if like.form == "" {
+			like.form = f.e.Top.Form(t.Query)
+		}
+		forms[t.Query] = like.form
+		if t.Wait != nil {
+			like.blocker = t.Wait.Blocker
+		}
+		if all[like] == nil {
+			all[like] = &Group{likeness: like}
+		}
+		all[like].Threads = append(all[like].Threads, *t)
+	}
+	f.forms, f.groups = forms, map[threads.ThreadKey]*Group{}
+	maps.DeleteFunc(f.opened, func(like likeness, _ bool) bool { return all[like] == nil })
+	for like, g := range all {
+		if len(g.Threads) < Least || f.opened[like] {
+			continue
+		}
+		slices.SortStableFunc(g.Threads, func(a, b threads.Thread) int { return cmp.Compare(b.Time, a.Time) })
+		for i := range g.Threads {
+			f.groups[g.Threads[i].Key()] = g
+		}
+	}
+}
+
+func (f *Folder[T]) standsOut(row *T) bool {
+	t := f.thread(row)
+	for i := range f.e.Snap.Findings {
+		if found := &f.e.Snap.Findings[i]; found.Thread == t.ID && slices.Contains(found.Nodes, t.Node.ID) {
+			return true
+		}
+	}
+	return t.Blocks > 0 || f.list.IsSelected(row) || f.list.Tagged(row)
+}
+
+// Of returns the group that a row stands for, or nil. row may be nil.
+func (f *Folder[T]) Of(row *T) *Group {
+	if row == nil {
+		return nil
+	}
+	if t := f.thread(row); f.groups[t.Key()] != nil && !f.Hides(row) {
+		return f.groups[t.Key()]
+	}
+	return nil
+}
+
+// Hides reports whether another row stands for this one.
+func (f *Folder[T]) Hides(row *T) bool {
+	t := f.thread(row)
+	g := f.groups[t.Key()]
+	return g != nil && g.Threads[0].ID != t.ID
+}
+
+// Selected returns the group under the cursor, or nil.
+func (f *Folder[T]) Selected() *Group { return f.Of(f.list.Current()) }
+
+// Unfold lists the threads of the selected group and selects the oldest. It reports whether there is such a group.
+func (f *Folder[T]) Unfold() bool {
+	g := f.Selected()
+	if g == nil {
+		return false
+	}
+	f.opened[g.likeness] = true
+	maps.DeleteFunc(f.groups, func(_ threads.ThreadKey, of *Group) bool { return of == g })
+	f.list.Arrange()
+	f.list.Find(table.RowKey(g.Threads[0].Key()))
+	return true
+}
+
+// Unfolded reports whether the person has unfolded a group.
+func (f *Folder[T]) Unfolded() bool { return len(f.opened) > 0 }
+
+// Refold has the next Fold close those again.
+func (f *Folder[T]) Refold() { clear(f.opened) }
