@@ -24,9 +24,9 @@ func addHelp(root *cobra.Command) {
 		_, _ = io.WriteString(c.OutOrStdout(), helpText(c, proseWidth(c.OutOrStdout())))
 	})
 	root.SetHelpCommand(&cobra.Command{
-		Use:               "help [COMMAND | PAGE]",
+		Use:               "help [COMMAND | PAGE | WORDS]",
 		Short:             "Print the help of a command, or a page of the manual",
-		Example:           "galeratop help emergency\ngaleratop help recover.md | less",
+		Example:           "galeratop help emergency\ngaleratop help 1040\ngaleratop help recover.md | less",
 		RunE:              runHelp,
 		ValidArgsFunction: completeTopic,
 	})
@@ -39,6 +39,10 @@ func runHelp(help *cobra.Command, args []string) error {
 	}
 	topic := strings.Join(args, " ")
 	page, ok := manual.Page(topic)
+	if !ok {
+		page = manual.Entry(strings.TrimPrefix(strings.ToLower(topic), "error "))
+		ok = page != ""
+	}
 	if out := help.OutOrStdout(); terminalOf(out) != nil {
 		page = manual.Render(page, proseWidth(out))
 	}

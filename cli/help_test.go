@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/terminal/manual"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
@@ -100,6 +101,22 @@ func TestHelpLeadsFromWordsToTheirSection(t *testing.T) {
 	}
 	if got := program.Command(t, "help", topic); got.Out != section {
 		t.Errorf("by the topic: %+v", got)
+	}
+}
+
+func TestHelpKnowsEveryRuleAndTheUsualErrors(t *testing.T) {
+	topics := []string{"1040", "ERROR 1047", "1205", "1213", "disk full", "too many connections"}
+	for _, r := range diagnosis.Rules() {
+		topics = append(topics, r.ID)
+	}
+	for _, topic := range topics {
+		got := program.Command(t, append([]string{"help"}, strings.Fields(topic)...)...)
+		if !strings.Contains(got.Out, "More: galeratop help ") {
+			t.Errorf("%s: %.200s%s", topic, got.Out, got.Err)
+		}
+	}
+	if got := program.Command(t, "help", "requiretty"); !strings.Contains(got.Err, "reference/host-commands#") {
+		t.Errorf("a word of the text: %+v", got)
 	}
 }
 

@@ -72,23 +72,6 @@ func anchorOf(title string) string {
 	return strings.ReplaceAll(notInAnchor().ReplaceAllString(strings.ToLower(title), ""), " ", "-")
 }
 
-// Sections returns the topics whose headings have some words, such as "slow#one-node-is-slow" for "one node".
-func Sections(words string) (topics []string) {
-	wanted := anchorOf(words)
-	if wanted == "" {
-		return nil
-	}
-	for _, name := range Pages() {
-		page, _ := Page(name)
-		for _, h := range outline(page) {
-			if h.depth > 0 && strings.Contains("-"+h.anchor, "-"+wanted) {
-				topics = append(topics, name+"#"+h.anchor)
-			}
-		}
-	}
-	return topics
-}
-
 // section returns the part of a page under a heading, or all of it if no heading has that anchor.
 func section(page, anchor string) string {
 	if anchor == "" {
