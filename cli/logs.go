@@ -194,6 +194,9 @@ func awaitMembers(ctx context.Context, col *collector.Collector, s *model.Snapsh
 	return s
 }
 
+var errNoEvents = errors.New("its end has no event of the cluster. Only the last 64 MB of a file, or 300,000 lines " +
+	"of the journal, are read; to go further back, copy it here and run galeratop logs FILE")
+
 // fetchLogs reads the logs of all nodes at once, and notes in wish which nodes are Primary and which logs are missing.
 func fetchLogs(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, wish *timeline.Options) (sources []timeline.Source) {
 	found, errs := make([]timeline.Source, len(s.Nodes)), make([]error, len(s.Nodes))
@@ -204,6 +207,8 @@ func fetchLogs(ctx context.Context, hosts *actions.Hosts, s *model.Snapshot, wis
 			switch {
 			case err != nil:
 				errs[i] = err
+			case strings.TrimSpace(log.Text) == "" && log.Counts != "":
+				errs[i] = errNoEvents
 			case strings.TrimSpace(log.Text) == "":
 				errs[i] = errors.New("it is empty, or not where the server's options say")
 			default:

@@ -2,6 +2,7 @@ package gather
 
 import (
 	"context"
+	"net"
 	"slices"
 	"strings"
 	"testing"
@@ -74,5 +75,36 @@ func TestTheDemoAnswersEverythingAndHasFaultsToShow(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("%s: found %s\nnot %s", flavour, strings.Join(got, ", "), strings.Join(want, ", "))
 		}
+	}
+}
+
+func TestAnotherNodeTakesOverWhenTheFirstIsLost(t *testing.T) {
+	c, err := demo.Start(t.Context(), demo.Options{Nodes: 3, Scenario: "calm"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close() })
+	v, schemas := Survey{Cluster: true}, 0
+	t.Cleanup(v.Close)
+	for _, address := range c.Addresses() {
+		v.Servers = append(v.Servers, &Server{Name: address, Dial: func(ctx context.Context) (*ask.Session, error) {
+			return ask.Dial(ctx, c.Driver, address, model.Num{})
+		}})
+	}
+	first := v.Servers[0]
+	v.Progress = func(_ string, done, all int) {
+		schemas = all
+		if done == 1 {
+			first.Close()
+			first.Dial = func(context.Context) (*ask.Session, error) { return nil, net.ErrClosed }
+		}
+	}
+	found, err := v.Run(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	gaps := slices.DeleteFunc(found.Gaps, func(g report.Gap) bool { return g.Why != net.ErrClosed.Error() })
+	if found.Schemas != schemas || len(gaps) != 1 {
+		t.Errorf("%d of %d schemas, with the gaps %+v", found.Schemas, schemas, gaps)
 	}
 }

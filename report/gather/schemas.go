@@ -81,8 +81,8 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 		}
 		one := v.Done[name]
 		if one == nil {
-			one = &report.Checked{}
-			if v.schema(ctx, name, one); ctx.Err() == nil && one.Schemas == 1 {
+			one = v.fromAnyServer(ctx, name, out)
+			if ctx.Err() == nil && one.Schemas == 1 {
 				v.Done[name] = one
 			}
 		}
@@ -93,6 +93,30 @@ func (v *Survey) Run(ctx context.Context) (*report.Checked, error) {
 		out.Gaps = slices.Insert(out.Gaps, 0, hiddenTables(v.Wanted == nil || out.Tables == 0))
 	}
 	return out, nil
+}
+
+// fromAnyServer reads a schema, and once more after each server that is lost meanwhile. Such a loss is a gap of all.
+func (v *Survey) fromAnyServer(ctx context.Context, name string, all *report.Checked) *report.Checked {
+	for {
+		one := &report.Checked{}
+		v.schema(ctx, name, one)
+		var err error
+		at := slices.IndexFunc(v.Servers, func(s *Server) bool {
+			if s.session == nil && len(v.Servers) > 1 {
+				err = s.rows(ctx, "SELECT UNIX_TIMESTAMP()", func(ask.Row) {})
+			}
+			return err != nil
+		})
+		if at < 0 || ctx.Err() != nil {
+			return one
+		}
+		lost := v.Servers[at]
+		what := "the copies on " + lost.Name + " of schema " + model.Printable(name, 64) + " and all after it"
+		all.Gaps = append(all.Gaps, gap(what, err, "", schema.Differs))
+		// It stays a reader, since its use of the indexes has been counted.
+		v.Servers, v.Others = slices.Concat(v.Servers[:at], v.Servers[at+1:]), append(v.Others, lost)
+		v.common.Node = v.Servers[0].Name
+	}
 }
 
 // hiddenTables is the gap of an account without SELECT on everything; asked is whether it hides tables that were asked for.
