@@ -193,7 +193,7 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string, detai
 	if err := checkFormats[format](a, v, s); err != nil || !details {
 		return v, err
 	}
-	return v, writeDetails(a.out, format, "", s)
+	return v, writeDetails(a.out, format, "", t.Cluster, s)
 }
 
 // settledSnapshot polls a cluster until its findings are confirmed.

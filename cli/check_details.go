@@ -14,7 +14,8 @@ import (
 const detailsWidth = 100
 
 // writeDetails writes the gaps, and the findings with evidence and advice, each after the prefix. JSON has them.
-func writeDetails(out io.Writer, format, prefix string, s *model.Snapshot) error {
+// section is the name of the cluster in config.toml, or "".
+func writeDetails(out io.Writer, format, prefix, section string, s *model.Snapshot) error {
 	if format == "json" {
 		return nil
 	}
@@ -39,7 +40,7 @@ func writeDetails(out io.Writer, format, prefix string, s *model.Snapshot) error
 		for step, do := range f.Do {
 			line(fmt.Sprintf("  do %d: ", step+1), do)
 		}
-		if lines := lookup.AcceptLines(s.Cluster, f); lines != nil {
+		if lines := lookup.AcceptLines(section, f); lines != nil {
 			b.WriteString("  if this is intended, add to config.toml:\n    " + strings.Join(lines, "\n    ") + "\n")
 		}
 	}

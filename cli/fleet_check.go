@@ -56,7 +56,7 @@ func (a *app) checkAll(ctx context.Context, fs *pflag.FlagSet, f config.Flags, f
 		if !details || r.Snapshot == nil {
 			continue
 		}
-		if err := writeDetails(a.out, format, r.Name+": ", r.Snapshot); err != nil {
+		if err := writeDetails(a.out, format, r.Name+": ", r.Name, r.Snapshot); err != nil {
 			return &exitError{exitUnknown, err}
 		}
 	}

@@ -20,7 +20,8 @@ import (
 )
 
 const verifyHelp = `verify compares the rows of all tables on all servers of a cluster, and on its replicas, while they are in use. It only
-reads and takes no locks. It uses one core of each server, slows down when they show strain, and pauses while one of
+reads, and locks no rows, but a schema change waits for its running query.
+It uses one core of each server, slows down when they show strain, and pauses while one of
 them is behind. With --gentle it also yields to any load, and then takes up to 50 times as long.
 
 The account needs SELECT on the tables. Ctrl-C ends it and prints what was compared so far. The same command continues from

@@ -360,3 +360,25 @@ func TestATransactionAgesBetweenItsReadings(t *testing.T) {
 		t.Error(age)
 	}
 }
+
+func TestCommitsWaitBehindWhatHoldsUpTheGroup(t *testing.T) {
+	const alter = "ALTER TABLE big ADD h INT"
+	commit := lockRuns(7, 40, "Waiting for certification", "INSERT INTO log VALUES ()")
+	pausedBy := func(holder uint64) *model.Flow {
+		sender := model.FlowNode{ID: "db2", Brake: model.BrakeAsks, Holder: holder}
+		return &model.Flow{Paused: model.R(1), Nodes: []model.FlowNode{sender, {ID: "db1"}}}
+	}
+	paused := []*model.Node{busyNode("db1", nil, commit), busyNode("db2", nil, lockSleeps(30, 10))}
+	for root, s := range map[uint64]*model.Snapshot{
+		20: {Nodes: []*model.Node{
+			busyNode("db1", nil, commit, lockApplies(2, 10, "copy to tmp table", alter)),
+			busyNode("db2", nil, lockRuns(20, 10, "copy to tmp table", alter)),
+		}},
+		30: {Nodes: paused, Flow: pausedBy(30)},
+		0:  {Nodes: paused, Flow: pausedBy(0)},
+	} {
+		if trees := Forest(s); len(trees) != 1 || trees[0].Holds != 1 || trees[0].Root.Key() != (ThreadKey{"db2", root}) {
+			t.Errorf("want thread %d on db2 as the root of %+v", root, trees)
+		}
+	}
+}

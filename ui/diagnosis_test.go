@@ -146,7 +146,7 @@ func TestTheTopologyShowsSilentMembersAndTransfers(t *testing.T) {
 	watch(t, joining(), console.Options{}, 160, 40, func(s *screen) {
 		s.Past(27).Tick(3).Has("◆ db3 ── SST ──▶ ◔ db4  for 28s  the gap", "◆ db6 ── IST ──▶ ◔ db9  41%", "segment 1")
 		s.Line("db8   ").Has("down", "for 30s")
-		s.Line("db4   ").Has("Joining SST").Line("db9   ").Has("Joining IST").Line("db3   ").Has("Donor SST")
+		s.Line("db4   ").Has("Joining SST").Line("db9   ").Has("Joining IST").Line("db3   ◆").Has("Donor SST")
 	})
 	watch(t, incident(), console.Options{}, 160, 40, func(s *screen) {
 		s.Past(27).Tick(3).Line("│").Has("? db4 stale 13s").Has("✗ db5 down for 27s")

@@ -127,7 +127,7 @@ func TestColumnsStayAlignedBesideWideCharacters(t *testing.T) {
 		n.Sample.Processes.Rows[1].User = "e\u0301tienne"
 	})
 	s := staticShell(t, w, console.Options{}, 1)
-	s.Width, s.Height = 120, 30
+	s.Width, s.Height = 160, 30
 	at := -1
 	for _, l := range s.lines() {
 		plain := ansi.Strip(l)

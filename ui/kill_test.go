@@ -59,7 +59,8 @@ func TestTheConfirmDelayIsOnByDefault(t *testing.T) {
 
 func TestTheChosenQueryIsKilledAfterAYes(t *testing.T) {
 	onKill(t, steady(), console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
-		toQueries(s).Press("x").Has("Confirm", "Kill the query of thread 1000 on db1", "KILL QUERY ID 7", "SELECT customer_id, SUM(total)", "Run this?").Golden("kill-query-80x24", true)
+		toQueries(s).Press("x").Has("Confirm", "Kill the query of thread 1000 on db1", "SELECT customer_id, SUM(total)")
+		s.Has("Run this?").Golden("kill-query-80x24", true).Press("Tab").Has("KILL QUERY ID 7")
 		s.Press("y").Has("Running")
 		if got := r.ran(); !slices.Equal(got, []string{"db1: KILL QUERY ID 7"}) {
 			t.Errorf("ran %q", got)
@@ -101,7 +102,8 @@ func TestAGroupOfShortStatementsIsNotKilledButOpened(t *testing.T) {
 func TestTheConnectionIsKilledWithWhatThatRollsBack(t *testing.T) {
 	w := steady().on("db1", 0, func(n *model.Node) { n.Sample.Slow.Transactions.Rows[0].Modified = 120_000 })
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
-		toQueries(s).Press("X").Has("Kill the connection of thread 1000 on db1", "KILL CONNECTION 1000", "120,000 changed rows").Golden("kill-connection-80x24", false)
+		toQueries(s).Press("X").Has("Kill the connection of thread 1000 on db1", "120,000 changed rows")
+		s.Golden("kill-connection-80x24", false).Press("Tab").Has("KILL CONNECTION 1000")
 		s.Press("n").Notice().Has("nothing was done")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
@@ -172,8 +174,8 @@ func TestAnotherStatementOfTheSameThreadIsNotWhatWasChosen(t *testing.T) {
 		p.QueryID, p.Time, p.Query = model.N(99), time.Second, "UPDATE accounts SET balance = 0"
 	})
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
-		toQueries(s).Press("x").Tick(2).Has("REFUSED", "its statement has ended").Lacks("KILL QUERY ID 99")
-		s.Press("Esc", "Esc").Tick(1).Press("End", "X").Has("KILL CONNECTION 1000").Press("y")
+		toQueries(s).Press("x", "Tab").Tick(2).Has("REFUSED", "its statement has ended").Lacks("KILL QUERY ID 99")
+		s.Press("Esc", "Esc").Tick(1).Press("End", "X", "Tab").Has("KILL CONNECTION 1000").Press("y")
 		if got := r.ran(); !slices.Equal(got, []string{"db1: KILL CONNECTION 1000"}) {
 			t.Errorf("ran %q", got)
 		}
@@ -209,7 +211,8 @@ func TestOnAFrozenFrameWhatIsChosenIsWhatIsShown(t *testing.T) {
 		p.QueryID, p.Time, p.Query = model.N(99), time.Second, "UPDATE accounts SET balance = 0"
 	})
 	onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
-		toQueries(s).Press("z").Tick(3).Press("x").Has("REFUSED", "its statement has ended").Lacks("ID 99").Press("y")
+		toQueries(s).Press("z").Tick(3).Press("x", "Tab").Has("REFUSED", "its statement has ended")
+		s.Lacks("ID 99").Press("y")
 		if len(r.plans) > 0 {
 			t.Errorf("ran %v", r.ran())
 		}
@@ -218,7 +221,8 @@ func TestOnAFrozenFrameWhatIsChosenIsWhatIsShown(t *testing.T) {
 
 func TestAPrivateScreenHasNoLiteralInTheDialogOfAKill(t *testing.T) {
 	onKill(t, steady(), console.Options{Privacy: true}, 80, 24, func(s *screen, _ *fakeRunner) {
-		toQueries(s).Press("x").Has("KILL QUERY ID 7", "created_at > ?").Lacks("2026-01-01").Golden("kill-privacy-80x24", false)
+		toQueries(s).Press("x", "Tab").Has("KILL QUERY ID 7", "created_at > ?").Lacks("2026-01-01")
+		s.Golden("kill-privacy-80x24", false)
 	})
 }
 
@@ -268,4 +272,23 @@ func TestABlankColumnOfBlockersLeavesItsRoomToTheQuery(t *testing.T) {
 		s.Tick(2).Press("4").Line("query").Lacks("blocked by").Line("report").Has("SELECT customer_id, SUM(total) FROM")
 	})
 	watch(t, lockChain(), console.Options{}, 80, 24, func(s *screen) { s.Tick(2).Press("4").Line("query").Has("blocked by") })
+}
+
+func TestCopiesAreOneRowOnWhichAKillActs(t *testing.T) {
+	w := cluster(1).with(func(_ uint64, n *model.Node) {
+		n.Sample.Processes.Rows = []model.Process{client(80, 2, "Sending data", "SELECT * FROM other")}
+		for id := range uint64(5) {
+			query := fmt.Sprint("SELECT * FROM t WHERE v = ", id)
+			n.Sample.Processes.Rows = append(n.Sample.Processes.Rows, client(91+id, 9, "Sending data", query))
+		}
+	})
+	for _, keys := range [][]string{{"1", "Down", "Down"}, {"4", "Home"}} {
+		onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
+			s.Tick(2).Press(keys...).Has("×5").Lacks(" 92 ").Press("Enter").Tick(1).Has(" 92 ").Lacks("×5")
+			s.Press("Esc").Press(keys[1:]...).Tick(1).Press("X").Has("×5", "FROM t").Press("db1", "Enter")
+			if got := r.ran(); len(got) != 5 || slices.Contains(got, "db1: KILL CONNECTION 80") {
+				t.Errorf("ran %q", got)
+			}
+		})
+	}
 }

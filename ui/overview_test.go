@@ -49,7 +49,7 @@ func TestAThreadThatHoldsOthersUpIsListedOnceAndOnItsOwnNode(t *testing.T) {
 func TestBlockersAreListedAndWaitersCounted(t *testing.T) {
 	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Line("  601").Has("blocks 15 threads, idle in a transaction")
-		s.Line("Running for").Has("15 blocked by")
+		s.Line("Running for").Has("15 blocked")
 		s.Lacks("  602", "  615").Press("/", "id:615", "Enter").Has("  615")
 	})
 	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
@@ -65,7 +65,7 @@ func TestOfManyThatWaitToBeCertifiedTheLongestIsListed(t *testing.T) {
 		}
 	})
 	watch(t, w, console.Options{NoColor: true}, 160, 50, func(s *screen) {
-		s.Tick(2).Line("Running for").Has("longer: 3", "2 certifying")
+		s.Tick(2).Line("Running for").Has("longer: 3", "2 more certifying")
 		s.Has("   92").Lacks("   91", "   93", " x kill ")
 	})
 }
@@ -137,7 +137,7 @@ func TestNoShortStatementsAreListedWhileNoNodeAnswers(t *testing.T) {
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) { s.Tick(2).Has("from early").Tick(3).Lacks("from early") })
 }
 
-func TestAFlatGraphTakesNoRoomAndStaysOpenOnceItHasRisen(t *testing.T) {
+func TestTheGraphsKeepTheirRoomInAnIncident(t *testing.T) {
 	w := cluster(3).with(func(tick uint64, n *model.Node) {
 		n.Rates.Paused, n.Rates.CertFailures, n.Rates.BFAborts, n.Sample.Status.RecvQueue = model.R(0), model.R(0), model.R(0), model.N(0)
 		if tick >= 10 && tick%7 == 3 {
@@ -150,7 +150,7 @@ func TestAFlatGraphTakesNoRoomAndStaysOpenOnceItHasRisen(t *testing.T) {
 		s.addSnapshot(w.Next())
 		places = append(places, slices.IndexFunc(s.drawnLines(""), func(l string) bool { return strings.Contains(l, "Running for") }))
 	}
-	if places = slices.Compact(places); len(places) != 2 || places[1] <= places[0] {
+	if places = slices.Compact(places); len(places) != 1 || places[0] < 0 {
 		t.Errorf("the threads began in the lines %v", places)
 	}
 }
@@ -173,7 +173,8 @@ func TestTheDemoFillsTheScreenAtOnceAndStaysCalm(t *testing.T) {
 		}
 		now := s.drawnLines("")
 		used := slices.DeleteFunc(slices.Clone(now), func(line string) bool { return strings.TrimSpace(line) == "" })
-		if writes := s.Plot(snap.Nodes, metrics.Replicated, 40, false); len(used) < 38 || writes[0].V == 0 || s.PlotSpan() != 5*time.Minute {
+		writes := s.Plot(snap.Nodes, metrics.Replicated, 40, false)
+		if len(used) < 32 || writes[0].V == 0 || s.PlotSpan() != 5*time.Minute {
 			t.Fatalf("after %v, %d lines are used:\n%s", sim.Now(), len(used), strings.Join(now, "\n"))
 		}
 		for y := range before {
@@ -348,7 +349,7 @@ func TestARowSaysThatItsNodeTurnsClientsAway(t *testing.T) {
 			s.Findings = []model.Finding{{Rule: rule, About: s.Nodes[1].ID, Nodes: []string{s.Nodes[1].ID}, Level: model.LevelWarning, Title: "db2 does"}}
 		}
 		for _, size := range [][2]int{{80, 24}, {160, 50}} {
-			watch(t, w, console.Options{}, size[0], size[1], func(s *screen) { s.Tick(5).Has("▲ " + word) })
+			watch(t, w, console.Options{}, size[0], size[1], func(s *screen) { s.Tick(5).Has("▲ Synced, " + word) })
 		}
 	}
 }
@@ -366,5 +367,5 @@ func TestReplicasThatWereNeverAskedTakeNoRoomFromMembers(t *testing.T) {
 }
 
 func TestAReplicaWithWritesOfItsOwnIsMarkedInItsRow(t *testing.T) {
-	shoot(t, "", "errant-write", 80, 24, func(s *filmed) { s.showsWithin(time.Minute, "▲ errant writes") })
+	shoot(t, "", "errant-write", 80, 24, func(s *filmed) { s.showsWithin(time.Minute, "▲ replica, errant writes") })
 }

@@ -72,13 +72,13 @@ func TestThreadsAreFilteredByTerms(t *testing.T) {
 	})
 }
 
-func TestALongQueueBehindAThreadIsFoldedOnlyAsFarAsItDoesNotFit(t *testing.T) {
+func TestALongQueueBehindAThreadIsOneRow(t *testing.T) {
 	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
-		s.Tick(2).Press("4").Has("   601 ", "   615 ").Lacks("more are blocked")
+		s.Tick(2).Press("4").Has("   601 ", "×").Lacks("   615 ")
 	})
 	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 26, func(s *screen) {
 		s.Tick(2).Press("4").Line("── Queries").Has("30 running", "15 blocked")
-		s.Has("   601 ", "more are blocked").Lacks("   615 ").Press("o").Has("   602 ", "   615 ")
+		s.Has("   601 ", "×").Lacks("   615 ").Press("o").Has("   602 ", "   615 ")
 		s.Press("o").Lacks("   615 ").Press("/", "id:615", "Enter").Has("   615 ", "1 of ")
 	})
 }

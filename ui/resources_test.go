@@ -1,7 +1,6 @@
 package ui
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/model"
@@ -24,7 +23,7 @@ func withHost(n *model.Node) {
 func TestResourcesThatAreNotReportedAreLeftOut(t *testing.T) {
 	w := cluster(3).with(withUsage).on("db2", 4, func(n *model.Node) { n.Sample.Slow.Usage.RedoWaits = model.R(30) })
 	watch(t, w, console.Options{}, 160, 80, func(s *screen) {
-		s.Tick(1).Has("I/O ", "redo ").Lacks("cpu ")
+		s.Tick(1).Has("miss ", "redo ").Lacks("cpu ")
 		s.Press("2").Has("pool misses/s", "redo log used", "galeratop doctor").Lacks("disk busy", "cores busy", "redo log waits/s")
 		s.Tick(8).marks("redo log waits/s", "db2")
 	})
@@ -39,7 +38,7 @@ func TestAStrainedHostStandsOut(t *testing.T) {
 		s.Press("2").Tick(4).marks("disk busy", "db3").marks("disk latency", "db3").marks("CPU").Lacks("galeratop doctor")
 		s.Tick(6).Has("not readable").Press("Home", "Enter").Has("no route to host")
 	})
-	watch(t, w, console.Options{}, 90, 40, func(s *screen) { s.Tick(1).Has("disk 99%").Lacks("cpu ") })
+	watch(t, w, console.Options{}, 90, 40, func(s *screen) { s.Tick(1).Has("I/O 99%").Lacks("cpu ") })
 }
 
 func TestASmallOverviewHasTheLoadOfEachNode(t *testing.T) {
@@ -49,18 +48,9 @@ func TestASmallOverviewHasTheLoadOfEachNode(t *testing.T) {
 	})
 }
 
-func TestSpareRoomIsFilledWithFiguresAndWhatDiffersComesFirst(t *testing.T) {
+func TestOnlyTheOverviewHasTheFiguresThatStandOut(t *testing.T) {
 	w := cluster(3).with(withUsage).on("db2", 0, func(n *model.Node) { n.Sample.Slow.Usage.RedoWaits = model.R(30) })
-	for _, height := range []int{50, 60} {
-		for _, pane := range []string{"1", "9"} {
-			watch(t, w, console.Options{}, 160, height, func(s *screen) {
-				lines := s.Press(pane).Tick(9).Has("pool misses/s").Text()
-				screen := strings.Join(lines, "\n")
-				above, _, _ := strings.Cut(screen, "row lock waits")
-				if !strings.Contains(above, "redo log waits/s") || strings.TrimSpace(lines[height-2]) == "" {
-					t.Errorf("pane %s:\n%s", pane, screen)
-				}
-			})
-		}
-	}
+	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
+		s.Tick(9).Has("redo log waits/s").Lacks("pool misses/s").Press("9").Lacks("redo log waits/s")
+	})
 }

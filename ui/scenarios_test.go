@@ -29,7 +29,7 @@ func task(t *testing.T, scenario string, width, height int, do func(*labScreen, 
 func TestTheFirstScreenNamesTheNodeThatStallsTheWriters(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {160, 50}} {
 		task(t, "flow-control", size[0], size[1], func(s *labScreen, _ *demo.Cluster) {
-			s.showsWithin(time.Minute, "Writes are ", ": db3 has a slow disk", "▲ slow disk")
+			s.showsWithin(time.Minute, "Writes are ", ": db3 has a slow disk", "▲ Synced, slow disk")
 		})
 	}
 }

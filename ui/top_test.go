@@ -183,9 +183,10 @@ func TestTheThreadsOfADigestEndWithIt(t *testing.T) {
 func TestStatementsCountBeforeThePaneIsOpen(t *testing.T) {
 	w := shopping().with(func(tick uint64, n *model.Node) { n.Sample.Processes.Glance = tick < 100 })
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
-		s.Past(92).Tick(3).Press("5").Has("live, over the last 30s", "are cut at 100").Line("  1 ").Has("from orders a")
+		s.Past(92).Tick(3).Press("5").Has("live, over the last 30s").Line("  1 ").Has("from orders a")
+		s.Lacks("are cut at 100").Press("Enter").Has("are cut at 100")
 		s.Tick(12).Has("than 8s", "100 characters")
-		s.Past(37).Tick(3).Lacks("100 characters").Press("m").Has("than 48s")
+		s.Past(37).Tick(3).Lacks("100 characters").Press("Esc", "m", "Enter").Has("than 48s")
 	})
 }
 
@@ -204,8 +205,9 @@ func TestDigestCountsShowThePeriodTheyCover(t *testing.T) {
 	watch(t, w, console.Options{}, 160, 50, func(s *screen) {
 		s.Tick(19).Press("5").Has("Reading performance_schema on all 3 nodes").Lacks("No data")
 		s.Press("e").Has("too early")
-		s.Tick(7).Has("Counts only cover the last 6s: digests are only read while this pane is open")
-		s.Press("1").Past(61).Tick(3).Press("5").Has("since the start;").Tick(7).Has("Counts only cover the last")
+		s.Tick(7).Press("Enter").Has("Counts only cover the last 6s")
+		s.Press("1").Past(61).Tick(3).Press("5").Has("since the start;").Tick(7).Press("Enter")
+		s.Has("Counts only cover the last")
 		s.Past(37).Tick(3).Lacks("Counts only cover")
 	})
 }

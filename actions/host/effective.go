@@ -27,6 +27,7 @@ var effectiveNames = []string{
 	"wsrep_provider", "wsrep_provider_options", "wsrep_sst_donor", "wsrep_sst_method",
 	// The server looks at these only when it really starts.
 	"basedir", "default_storage_engine", "default_time_zone", "default_tmp_storage_engine",
+	"file_key_management_filename", "file_key_management_filekey",
 	"init_file", "innodb_force_recovery", "innodb_data_home_dir", "innodb_log_group_home_dir", "log_bin", "log_bin_index",
 	"pid_file", "socket", "ssl", "ssl_ca", "ssl_cert", "ssl_key", "tmpdir", "pxc_encrypt_cluster_traffic",
 }
@@ -130,6 +131,9 @@ func parseEffective(text string) map[string][]string {
 			if name = strings.ReplaceAll(name, "-", "_"); slices.Contains(effectiveNames, name) {
 				if value = strings.TrimSpace(value); value == "(No default value)" {
 					value = ""
+				}
+				if name == "file_key_management_filekey" && !strings.HasPrefix(value, "FILE:") {
+					continue // it is the password itself
 				}
 				values[name] = append(values[name], model.Printable(value, valueLimit))
 			}

@@ -9,17 +9,20 @@ import (
 )
 
 // AcceptLines returns the lines for config.toml that silence a finding for its subject alone, or nil if none can.
-// cluster is its name there, or "".
+// cluster is its name there, or "" if it has no section.
 func AcceptLines(cluster string, f *model.Finding) []string {
 	subject := cmp.Or(f.Blame.Subject, f.Blame.Node)
-	if subject == "" || f.Lowered != nil || f.Cluster != "" {
+	if cluster == "" || subject == "" {
+		return nil
+	}
+	if f.Lowered != nil || f.Cluster != "" {
 		return nil
 	}
 	if f.Kind == model.KindFault && f.Level == model.LevelCritical { // an outage is no time to offer that
 		return nil
 	}
 	return []string{
-		"[clusters." + tomlKey(cmp.Or(cluster, "NAME")) + ".accept." + f.Rule + "." + tomlKey(subject) + "]",
+		"[clusters." + tomlKey(cluster) + ".accept." + f.Rule + "." + tomlKey(subject) + "]",
 		`level = "silenced"`, `reason = "intended"`,
 	}
 }

@@ -134,8 +134,9 @@ func (e *Env) synced(n *model.Node) Condition {
 
 // withFinding returns the condition of a node whose state is good, with its trouble after that state.
 func (e *Env) withFinding(f *model.Finding, state string) Condition {
-	if label := cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label); label != "" {
-		state += ", " + label
+	label := cmp.Or(f.Cause.Label(), rule.ByID(f.Rule).Label)
+	if label != "" || f.Kind != model.KindForecast { // a forecast is no trouble yet
+		state += ", " + cmp.Or(label, "in trouble")
 	}
 	return e.conditionOf(f.Level, e.G.Level[f.Level], state)
 }

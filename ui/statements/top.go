@@ -127,9 +127,7 @@ func (p *top) View(width, height int) []string {
 	}
 	lines := []string{p.rule(width)}
 	for _, s := range p.sources() {
-		if len(lines) == 1 || s.st == p.e.St.Warn { // the details have the other notes
-			lines = p.e.AppendWrapped(lines, s.st, s.text, width)
-		}
+		lines = p.e.AppendWrapped(lines, s.st, s.text, width)
 	}
 	if most := max(2, height/3); len(lines) > most {
 		lines = append(lines[:most-1], p.e.Line(width).To(1).Put(p.e.St.Dim, p.e.G.Ellipsis+" more in the details (Enter)").String())

@@ -93,7 +93,7 @@ func (m *topDetail) Body(s *console.Console, width, height int) []string {
 	lines = append(lines, p.threads(r, width)...)
 	lines = append(lines, p.example(r, width)...)
 	lines = append(lines, e.Rule(width, "Source", "", "", ""))
-	for _, s := range p.sources() {
+	for _, s := range append(p.sources(), p.caveats()...) {
 		lines = e.AppendWrapped(lines, s.st, s.text, width)
 	}
 	return m.Window(lines, height)

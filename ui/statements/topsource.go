@@ -50,16 +50,21 @@ func (p *top) sources() []styledText {
 	}
 	for _, why := range sampled.Keys {
 		where := nodeList(sampled.Of[why], len(nodes))
-		out = append(out, styledText{fmt.Sprintf("Sampled (~) on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
+		out = append(out, styledText{fmt.Sprintf("Sampled on %s: %s.", where, p.e.RedactError(why)), p.e.St.Text})
 	}
-	if len(sampled.Keys) > 0 {
-		out = append(out, styledText{p.samplingNote(), p.e.St.Dim})
-	}
-	out = append(out, p.coverageNotes(nodes)...)
 	for _, n := range nothing {
 		out = append(out, styledText{"No data from " + n + ".", p.e.St.Warn})
 	}
 	return append(out, p.gapNotes(nodes)...)
+}
+
+// caveats are only in the details.
+func (p *top) caveats() []styledText {
+	all := p.coverageNotes(p.from)
+	if slices.ContainsFunc(p.from, func(n topsql.Node) bool { return n.Source == topsql.FromSamples }) {
+		all = slices.Insert(all, 0, styledText{p.samplingNote(), p.e.St.Dim})
+	}
+	return all
 }
 
 func (p *top) samplingNote() string {

@@ -91,7 +91,7 @@ func TestTheCulpritIsKilledByKeys(t *testing.T) {
 	c := console(t, n)
 	c.Shows(fmt.Sprintf(`hread %d\b.*a actions`, p.holderID))
 	c.Press("a")
-	c.Shows(fmt.Sprintf(`KILL CONNECTION %d\b`, p.holderID))
+	c.Shows(fmt.Sprintf(`connection of thread %d\b`, p.holderID))
 	c.Press("y")
 	c.Shows("Finished")
 	p.waiters.Wait()

@@ -60,7 +60,7 @@ func TestTheHistoryIsNamedOnlyWhereItDiffers(t *testing.T) {
 }
 
 func TestSharesOfWritesAreOfTheOwnCluster(t *testing.T) {
-	if m := cardOf(t, Of(envOf(scenes["two clusters"]())), "west1").Meters[0]; m.Share != model.R(0.5) {
+	if m := cardOf(t, Of(envOf(scenes["two clusters"]())), "west1").Meters[1]; m.Share != model.R(0.5) {
 		t.Errorf("%+v", m)
 	}
 }
