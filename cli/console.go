@@ -35,6 +35,7 @@ import (
 
 // consoleSetup configures the console for a live cluster, a demo or a recording.
 type consoleSetup struct {
+	section                                             string // the name of the cluster in config.toml, or ""
 	state                                               stateDir
 	cluster, theme, demo, notice                        string
 	interval                                            time.Duration
@@ -59,6 +60,7 @@ func (s *session) consoleSetup(
 	inspector.ExplainDriver = explain
 	return consoleSetup{
 		state:   s.state,
+		section: t.Cluster,
 		cluster: clusterName(t, s.first), interval: t.Refresh, theme: t.Theme, noColor: t.NoColor, ascii: t.ASCII,
 		bell: t.Bell, readOnly: t.ReadOnly, privacy: t.Privacy, production: t.Production,
 		inspector: inspector, driver: driver, hosts: s.hosts, runner: s.runner,
@@ -69,6 +71,7 @@ func (s *session) consoleSetup(
 func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) error {
 	opt := console.Options{
 		Acks:    s.acks(),
+		Section: s.section,
 		Cluster: s.cluster, Interval: s.interval, Theme: s.theme, NoColor: s.noColor, ASCII: s.ascii, Bell: s.bell,
 		ReadOnly: s.readOnly, Privacy: s.privacy, Production: s.production, Demo: s.demo, Inspector: s.inspector, Health: s.health, Past: s.past, Bundle: s.bundleWriter(nil), Commands: s.commands, HostOf: s.hosts.Name,
 		Input: a.in, Output: a.out, PastMetrics: s.pastMetrics,

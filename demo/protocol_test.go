@@ -556,6 +556,7 @@ func ExampleScenarios() {
 	// calm
 	// flow-control
 	// runaway
+	// storm
 	// idle-transaction
 	// conflict-storm
 	// connections

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -29,11 +30,17 @@ type groupCause struct {
 
 // linkGroupWaits puts the clients that wait for Galera behind the schema change or the node that holds them up.
 func (f *forest) linkGroupWaits(s *model.Snapshot) {
-	changes, causes := SchemaChanges(s), map[string]*groupCause{}
-	for id, place := range f.places {
-		causes[id] = cmp.Or(changeOn(changes, s.Nodes[place]), pauseOf(s, changes, s.Nodes[place]))
+	keys, causes := sortedKeys(f, f.threads), map[string]*groupCause{}
+	var changes []*Thread
+	for _, k := range keys {
+		if ChangesSchema(f.threads[k].Process) {
+			changes = append(changes, f.threads[k])
+		}
 	}
-	for _, k := range sortedKeys(f, f.threads) {
+	for id, place := range f.places {
+		causes[id] = cmp.Or(changeOn(s, changes, s.Nodes[place]), pauseOf(s, changes, s.Nodes[place]))
+	}
+	for _, k := range keys {
 		t, cause := f.threads[k], causes[k.Node]
 		if cause == nil || !t.Active() || !t.WaitsForGroup() {
 			continue
@@ -65,25 +72,32 @@ func (f *forest) leadsTo(from, to ThreadKey) bool {
 
 // changeOn returns the schema change that keeps a node from committing: its thread there if that waits for a lock,
 // and otherwise the client that has sent it.
-func changeOn(changes []SchemaChange, n *model.Node) *groupCause {
-	running := RunningDDL(n)
-	for i := range changes {
-		c := &changes[i]
-		var at Place
-		if blocked := slices.IndexFunc(c.Blocked, func(p Place) bool { return p.Node == n }); blocked >= 0 {
-			at = c.Blocked[blocked]
-		} else if here := (Place{n, running}); slices.Contains(c.Runs, here) {
-			at = cmp.Or(c.author, here)
-		}
-		if at.Thread != nil {
-			return &groupCause{ThreadKey{at.Node.ID, at.Thread.ID}, model.LockTOI, first(Tables(at.Thread))}
+func changeOn(s *model.Snapshot, changes []*Thread, n *model.Node) *groupCause {
+	if changes == nil {
+		return nil
+	}
+	var oldest *Thread
+	runs, blocked := RunningDDL(n) != nil, BlockedChange(s, n)
+	for _, t := range changes {
+		hasTurn := t.Process == blocked || WaitsForLock(t.Process) || (runs && !WaitsForTOI(t.Process))
+		if t.Node == n && hasTurn && (oldest == nil || t.Time > oldest.Time) {
+			oldest = t
 		}
 	}
-	return nil
+	if oldest == nil {
+		return nil
+	}
+	sent := func(t *Thread) bool {
+		return t.Active() && !WaitsForTOI(t.Process) && SameStatement(t.Query, oldest.Query)
+	}
+	if oldest.System() && !WaitsForLock(oldest.Process) {
+		oldest = cmp.Or(lists.Find(changes, sent), oldest)
+	}
+	return &groupCause{oldest.Key(), model.LockTOI, first(Tables(oldest.Process))}
 }
 
 // pauseOf returns who pauses a node's writers, as the verdict names it, or nil.
-func pauseOf(s *model.Snapshot, changes []SchemaChange, n *model.Node) *groupCause {
+func pauseOf(s *model.Snapshot, changes []*Thread, n *model.Node) *groupCause {
 	if s.Flow == nil || !slices.ContainsFunc(s.Flow.Nodes, func(f model.FlowNode) bool { return f.ID == n.ID }) {
 		return nil
 	}
@@ -92,7 +106,7 @@ func pauseOf(s *model.Snapshot, changes []SchemaChange, n *model.Node) *groupCau
 	if sender.Brake == "" || culprit == nil || !culprit.Up() {
 		return nil
 	}
-	if change := changeOn(changes, culprit); change != nil {
+	if change := changeOn(s, changes, culprit); change != nil {
 		return change
 	}
 	thread := cmp.Or(sender.Holder, flowRoot)

@@ -325,7 +325,7 @@ func (m *explainMode) text(width int, spaced bool) []string {
 // accept adds the lines that silence the finding for its subject, which privacy may have to hide.
 func (m *explainMode) accept(p *console.Page) *console.Page {
 	e := &m.of.Env
-	lines := lookup.AcceptLines(m.of.Opt.Cluster, &m.chosen)
+	lines := lookup.AcceptLines(m.of.Opt.Section, &m.chosen)
 	if lines == nil || e.Privacy {
 		return p
 	}

@@ -283,7 +283,8 @@ func TestCopiesAreOneRowOnWhichAKillActs(t *testing.T) {
 		}
 	})
 	for _, keys := range [][]string{{"1", "Down", "Down"}, {"4", "Home"}} {
-		onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
+		r := &fakeRunner{}
+		watch(t, w, console.Options{FakeRunner: r}, 80, 24, func(s *screen) {
 			s.Tick(2).Press(keys...).Has("×5").Lacks(" 92 ").Press("Enter").Tick(1).Has(" 92 ").Lacks("×5")
 			s.Press("Esc").Press(keys[1:]...).Tick(1).Press("X").Has("×5", "FROM t").Press("db1", "Enter")
 			if got := r.ran(); len(got) != 5 || slices.Contains(got, "db1: KILL CONNECTION 80") {

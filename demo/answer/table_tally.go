@@ -41,7 +41,7 @@ func localWrites(c *group.Counters) int64 { return c.Local }
 
 var tableLockColumns = []column{
 	constant("OBJECT_SCHEMA", textValue("inventory")), constant("OBJECT_NAME", textValue(group.LocalTable)),
-	counted("COUNT_WRITE_EXTERNAL", localWrites),
+	constant("COUNT_WRITE_EXTERNAL", intValue(1)),
 	counted("COUNT_WRITE", localWrites), counted("writes", localWrites),
 }
 

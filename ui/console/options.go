@@ -22,6 +22,7 @@ import (
 // Options configures the console.
 type Options struct {
 	Cluster    string        // shown until a snapshot names the cluster
+	Section    string        // its name in config.toml, or ""
 	Interval   time.Duration // the feed's initial interval
 	Theme      string        // a built-in name, a path, or "auto": by the terminal's background
 	NoColor    bool
