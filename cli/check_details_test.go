@@ -35,10 +35,10 @@ func TestDetailsBreakNoFormat(t *testing.T) {
 	findings := []model.Finding{{Rule: "silent", Title: "a|b\x1b[2J", Evidence: []model.Evidence{{Variable: "c", Value: "d|e"}}}}
 	var nagios, json strings.Builder
 	s := &model.Snapshot{Findings: findings}
-	if err := writeDetails(&nagios, "nagios", "", s); err != nil || strings.ContainsAny(nagios.String(), "|\x1b") {
+	if err := writeDetails(&nagios, "nagios", "", "", s); err != nil || strings.ContainsAny(nagios.String(), "|\x1b") {
 		t.Errorf("%v, %q", err, &nagios)
 	}
-	if err := writeDetails(&json, "json", "", s); err != nil || json.Len() > 0 {
+	if err := writeDetails(&json, "json", "", "", s); err != nil || json.Len() > 0 {
 		t.Errorf("%v, %q", err, &json)
 	}
 }
