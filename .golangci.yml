@@ -163,8 +163,9 @@ linters:
             - { pkg: github.com/galeratop/galeratop/diagnosis, desc: rules are written in it }
         views:
           list-mode: lax
-          files: ["**/metrics/*.go", "**/topsql/*.go", "**/terms/*.go", "**/privacy/*.go", "!$test"]
+          files: ["**/metrics/*.go", "**/topsql/*.go", "**/terms/*.go", "**/privacy/*.go", "**/clue/activity/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/clue/activity
             - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase

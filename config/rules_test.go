@@ -54,11 +54,11 @@ func TestThePrintedLinesAcceptOnlyTheirSubject(t *testing.T) {
 		return model.Finding{Rule: "running-out", Level: model.LevelWarning, Blame: clue.Blame{Subject: subject, Node: node}}
 	}
 	accepted := []model.Finding{about("shop.country", ""), about(`/srv/a "b"`, "db1"), about("", "db2")}
-	text := rulesHead + "[clusters.shop.headroom]\ndisk = 80\n"
+	lines := []string{rulesHead, "[clusters.shop.headroom]", "disk = 80"}
 	for _, f := range accepted {
-		text += strings.Join(lookup.AcceptLines("shop", &f), "\n") + "\n"
+		lines = append(lines, lookup.AcceptLines("shop", &f)...)
 	}
-	d, err := parseDocument("config.toml", []byte(text))
+	d, err := parseDocument("config.toml", []byte(strings.Join(lines, "\n")))
 	if err != nil {
 		t.Fatal(err)
 	}

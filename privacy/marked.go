@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -52,7 +51,8 @@ func (r *Redactor) Mask(text string, marks []model.Mark) (string, []model.Mark) 
 func (r *Redactor) Finding(f *model.Finding) model.Finding {
 	out := *f
 	out.Evidence, out.Do, out.Marks = slices.Clone(f.Evidence), slices.Clone(f.Do), nil
-	out.Blame = clue.Blame{Clients: out.Blame.Clients}
+	out.Blame.Form, out.Blame.User = "", ""
+	out.Blame.Subject, out.Blame.Node = "", "" // or the whole node would be offered in place of one account
 	texts := out.Texts()
 	if !mark.Fit(f.Marks, texts...) {
 		for _, text := range texts {

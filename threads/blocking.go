@@ -40,7 +40,7 @@ func (b *Branch) Guessed() bool {
 // Protected reports whether the root is a system thread, which must not be killed.
 func (t *Tree) Protected() bool { return t.Root.Known && t.Root.System() }
 
-// Forest returns a snapshot's waits for locks and for Galera as trees, biggest first. Every waiting thread appears once.
+// Forest returns a snapshot's waits for locks and for Galera as trees, biggest first. Every waiter appears once.
 func Forest(s *model.Snapshot) []Tree {
 	f := forest{behind: make(map[ThreadKey][]ThreadKey), waits: make(map[ThreadKey]*model.LockWait), places: make(map[string]int)}
 	for place, n := range s.Nodes {

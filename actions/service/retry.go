@@ -71,11 +71,10 @@ func (c *hostCase) lastAttempt() *actions.Attempt {
 func (c *hostCase) cures(a *actions.Attempt) bool {
 	row, cause := c.subject.row, a.Why.Cause
 	switch {
-	case a.Action == sst.Method:
-		return true // the configured method has not been tried
 	case a.Action == row.id:
 		return false // it has just been tried, with every precondition met
-	case slices.Contains(curedByAnyStart, cause), a.Interrupted() && a.Why.Donor == "":
+	case a.Action == sst.Method, // the configured method has not been tried
+		slices.Contains(curedByAnyStart, cause), a.Interrupted() && a.Why.Donor == "":
 		return true
 	case isRefusedByOurGuard(a), lacksSystemSchema(a):
 		return true // the plan asks the same judge, or prepares the directory

@@ -41,7 +41,7 @@ func loadLines(e *console.Env, width, rows int) []string {
 		c.loads = append(c.loads, activity.Load{max(total.V-locks[i].V-galera[i].V, 0), locks[i].V, galera[i].V})
 	}
 	c.top = closeTop(draw.Peak(c.totals, max(c.cores, bands.LeastTop)))
-	lines := []string{c.title(width)}
+	lines := append(make([]string, 0, rows+1), c.title(width))
 	for row := range rows {
 		lines = append(lines, c.line(row, width))
 	}
@@ -69,7 +69,8 @@ func (c *loadChart) title(width int) string {
 	}
 	now := func(m metrics.Metric) model.Real { return (&chart{metric: m}).now(e, e.Snap.Nodes) }
 	all, locks, galera := now(metrics.Active), now(metrics.LockWaits).V, now(metrics.GaleraWaits).V
-	l := e.Line(width).Fill(e.St.Border, e.G.Rule, 2).Put(e.St.Title, " active ").Field(e.St.Title, draw.Rate(all), 5, false)
+	l := e.Line(width).Fill(e.St.Border, e.G.Rule, 2).Put(e.St.Title, " active ")
+	l.Field(e.St.Title, draw.Rate(all), 5, false)
 	for kind, count := range (activity.Load{max(all.V-locks-galera, 0), locks, galera}) {
 		if !all.Known || (activity.Kind(kind) == activity.Galera && e.Snap.PlainOnly()) {
 			break

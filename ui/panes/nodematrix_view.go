@@ -73,7 +73,8 @@ func (m *nodeMatrix) view(width, height int) []string {
 
 // brief renders the facts in which a node stands out, as far as they fit.
 func (m *nodeMatrix) brief(width, height int) []string {
-	rows := slices.DeleteFunc(slices.Clone(m.rows.Rows), func(l *matrixLine) bool { return m.p.outliers.facts[l.fact] == 0 })
+	usual := func(l *matrixLine) bool { return m.p.outliers.facts[l.fact] == 0 }
+	rows := slices.DeleteFunc(slices.Clone(m.rows.Rows), usual)
 	if len(rows) == 0 {
 		return nil
 	}

@@ -252,7 +252,8 @@ func (p *Locks) head(width int) string {
 func (p *Locks) emptyView(lines, limits []string, width int) []string {
 	e := p.e
 	up := slices.ContainsFunc(e.Snap.Nodes, (*model.Node).Up)
-	text := "No thread is waiting for a row, metadata, table, backup or global lock, for a schema change, or for flow control."
+	text := "No thread is waiting for a row, metadata, table, backup or global lock, " +
+		"for a schema change, or for flow control."
 	if !up {
 		text = "No node answers, so locks are unknown."
 	}

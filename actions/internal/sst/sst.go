@@ -72,7 +72,7 @@ func canDonate(n *model.Node) bool {
 	return read && account == "" && model.ParseFlag(n.Setting("wsrep_sst_donor_rejects_queries")) != model.On
 }
 
-// isPlain reports whether a host's programs were read, and it encrypts no SST: each method has its own options for that.
+// isPlain reports whether a host's programs were read, and it encrypts no SST: the methods differ in that.
 func isPlain(r *actions.Reading) bool {
 	if r == nil || r.Start == nil || r.Start.Options.Value.Values == nil {
 		return false

@@ -28,8 +28,8 @@ func Blind(n *model.Node) bool {
 	return n.Up() && (n.Sample.Processes.OwnOnly || n.Sample.Processes.Error != "")
 }
 
-// Of counts the sessions in the process list. If that is cut or late, the server's counters give the total, and the list
-// only the proportions.
+// Of counts the sessions in the process list. If that is cut or late, the server's counters give the total, and the
+// list only the proportions.
 func Of(n *model.Node) (load Load, known bool) {
 	if n.Sample == nil || !n.Status().ThreadsRunning.Known {
 		return load, false

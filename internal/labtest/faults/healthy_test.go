@@ -2,10 +2,10 @@ package faults
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -78,7 +78,7 @@ func drawSettings(t *testing.T, seed uint64) (options []cluster.Option) {
 
 func TestAHealthyClusterRaisesNoAlarm(t *testing.T) {
 	for _, seed := range program.Seeds(t, 1) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 			c := cluster.Start(t, 3, drawSettings(t, seed)...)
 			scene.Exec(t, c.Node(1), program.DocumentedGrants(t, "../../../README.md", "MariaDB")...)
 			_, err := c.Load(t.Context(), cluster.LoadOptions{Nodes: c.Nodes()[:1], Items: 5000, Pause: 100 * time.Millisecond})
@@ -120,7 +120,8 @@ func expectNoAlarm(t *testing.T, when string, check []string) {
 func awaitOK(t *testing.T, watcher *program.Console) {
 	for range 90 {
 		text := watcher.Text()
-		if strings.LastIndex(text, " ok: ") > max(strings.LastIndex(text, "warning: "), strings.LastIndex(text, "critical: ")) {
+		alarm := max(strings.LastIndex(text, "warning: "), strings.LastIndex(text, "critical: "))
+		if strings.LastIndex(text, " ok: ") > alarm {
 			return
 		}
 		time.Sleep(time.Second)

@@ -36,7 +36,7 @@ type gauge struct {
 // gauges are the meters of a card, from the top. A short card puts the last ones beside the first, or drops them.
 var gauges = []gauge{
 	{
-		label: "active", about: "sessions that work, or wait for locks or for Galera, as in the Overview's graph", stacks: true,
+		label: "active", about: "sessions that work, or wait for locks or for Galera, as in the load graph", stacks: true,
 		read: func(_ *carder, n *model.Node) (model.Real, string) {
 			all := metrics.Active.Of(n)
 			top := max(all.V, n.HostUsage().Cores.V, bands.LeastTop)
