@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/terminal/manual"
 	"github.com/galeratop/galeratop/internal/terminal/wrap"
 )
@@ -32,6 +33,8 @@ func addHelp(root *cobra.Command) {
 	})
 }
 
+var errorNumber = lazy.Regexp(`\b\d{4}\b`)
+
 func runHelp(help *cobra.Command, args []string) error {
 	if c, rest, err := help.Root().Find(args); err == nil && (c.HasParent() || len(rest) == 0) {
 		c.InitDefaultVersionFlag()
@@ -40,7 +43,7 @@ func runHelp(help *cobra.Command, args []string) error {
 	topic := strings.Join(args, " ")
 	page, ok := manual.Page(topic)
 	if !ok {
-		page = manual.Entry(strings.TrimPrefix(strings.ToLower(topic), "error "))
+		page = manual.Entry(cmp.Or(errorNumber().FindString(topic), topic))
 		ok = page != ""
 	}
 	if out := help.OutOrStdout(); terminalOf(out) != nil {

@@ -34,8 +34,9 @@ var loadScenarios = []Scenario{
 		Name: "storm", About: "150 copies of one statement overload a node, and return when killed", Every: 120 * second,
 		RestartAfter: 20 * second,
 		Steps: []Step{
+			{7 * second, Action{Do: DropIndex, Node: "!"}, "a migration drops the index of cart_items"},
 			{8 * second, Action{Do: DropIndex, Node: "db1", Value: 150}, "db1: a release has every page scan the carts"},
-			{105 * second, Action{Do: Calm, Node: "db1"}, "db1: the release is rolled back"},
+			{105 * second, Action{Do: Calm, Node: "!"}, "the release is rolled back"},
 		},
 	},
 	{

@@ -35,6 +35,7 @@ func LikeMonitor(p *model.Process, account string) bool {
 var ownStarts = []string{
 	"SELECT ID, QUERY_ID, USER, HOST, DB, COMMAND, ", "SELECT ID, NULL AS QUERY_ID, USER, HOST, ",
 	"SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_backup',", CausalRead,
+	"SHOW GLOBAL STATUS WHERE Variable_name IN ('Aborted_clients','Aborted_connects','Aborted_connects_p",
 }
 
 // OfConsole reports whether a thread is this galeratop's, or looks like another's. Anybody can look so, and therefore

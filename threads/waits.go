@@ -89,6 +89,9 @@ func Waits(n *model.Node) []model.LockWait {
 func withStalls(n *model.Node, forLocks []model.LockWait) []model.LockWait {
 	waits := slices.Clone(forLocks)
 	for _, s := range stalls(n, waits, 0) {
+		if Works(s.State) && n.Status().RowLockWaits == model.N(0) {
+			continue // they are slow, and nobody blocks them
+		}
 		for _, p := range s.Clients {
 			// A schema change waits for its appliers, if for anything: see forest.link.
 			if s.Lock == "" && !RunsDDL(p) {

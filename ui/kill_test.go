@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/statements"
 )
 
 // steady is a cluster in which every node runs one report.
@@ -286,10 +287,30 @@ func TestCopiesAreOneRowOnWhichAKillActs(t *testing.T) {
 		r := &fakeRunner{}
 		watch(t, w, console.Options{FakeRunner: r}, 80, 24, func(s *screen) {
 			s.Tick(2).Press(keys...).Has("×5").Lacks(" 92 ").Press("Enter").Tick(1).Has(" 92 ").Lacks("×5")
-			s.Press("Esc").Press(keys[1:]...).Tick(1).Press("X").Has("×5", "FROM t").Press("db1", "Enter")
+			s.Press("Esc").Press(keys[1:]...).Tick(1).Press("X").Has("×5", "from t").Press("db1", "Enter")
 			if got := r.ran(); len(got) != 5 || slices.Contains(got, "db1: KILL CONNECTION 80") {
 				t.Errorf("ran %q", got)
 			}
 		})
+	}
+}
+
+func TestAFoldedRowStandsForNoThreadOfAnotherRow(t *testing.T) {
+	w := cluster(1).with(func(_ uint64, n *model.Node) {
+		n.Sample.Processes.Rows = nil
+		for id := range uint64(6) {
+			n.Sample.Processes.Rows = append(n.Sample.Processes.Rows, client(91+id, 9, "Updating", "DELETE FROM t"))
+		}
+		n.Sample.Slow.Transactions.Rows = []model.Transaction{{Thread: 96, State: "RUNNING", Modified: 20_000}}
+	})
+	s := staticShell(t, w, console.Options{}, 2)
+	q := statements.NewQueries(&s.Env)
+	q.Refresh()
+	if _, sweeps := q.SelectedStatement(); sweeps || len(q.SelectedThreads()) != 5 {
+		t.Errorf("all copies are killed: %t; %d threads are selected", sweeps, len(q.SelectedThreads()))
+	}
+	q.Tag(nil)
+	if len(q.List.Tags) != 5 {
+		t.Errorf("tagged: %v", q.List.Tags)
 	}
 }

@@ -50,7 +50,8 @@ func TestBlockersAreListedAndWaitersCounted(t *testing.T) {
 	watch(t, listedPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Line("  601").Has("blocks 15 threads, idle in a transaction")
 		s.Line("Running for").Has("15 blocked")
-		s.Lacks("  602", "  615").Press("/", "id:615", "Enter").Has("  615")
+		s.Line("  602").Has("blocks 14")
+		s.Lacks("  615").Press("/", "id:615", "Enter").Has("  615")
 	})
 	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Tick(2).Line("  602").Has("blocks 14 threads") // who blocks the ALTER is only a guess

@@ -25,7 +25,11 @@ func (k *killPlanner) addCost(t *killTarget, n *model.Node) {
 		return
 	}
 	// A transaction older than the statement was started by an earlier one. Ages are in whole seconds.
-	if trx.Age > t.seen.Time+time.Second {
+	runs := t.seen.Time
+	if now := n.Process(t.key.Thread); now != nil { // both grow while the dialog is open
+		runs = max(runs, now.Time)
+	}
+	if trx.Age > runs+time.Second {
 		k.open = append(k.open, fmt.Sprintf("%s: open for %s, %s changed, %s locked",
 			t.label(), span(trx.Age), phrase.Count(int(trx.Modified), "row"), phrase.Count(int(trx.Locked), "row")))
 		return

@@ -255,11 +255,12 @@ func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 
 // About returns the most frequent statements of the selected threads, and whose they are.
 func (k *killProposal) About(e *console.Env) (lines []string) {
-	const most = 3
+	const most, oneLine = 3, 56
 	for _, same := range k.shown[:min(len(k.shown), most)] {
 		text := e.User(same[0].User) + ": " + cmp.Or(e.Query(same[0].Query), "idle")
 		if len(same) > 1 {
-			text = copies.Times(e, len(same)) + " " + text
+			form := formText(e, sqltext.Normalise(same[0].Query), oneLine)
+			text = copies.Times(e, len(same)) + " " + e.User(same[0].User) + ": " + cmp.Or(form, "idle")
 		}
 		lines = append(lines, text)
 	}

@@ -166,7 +166,7 @@ func fold(rows []BusyRow, queues map[threads.ThreadKey]threads.ThreadKey) (folde
 	for i := range rows {
 		r := &rows[i]
 		if by, waits := queues[r.Key()]; waits && at[by] != nil && r.Time >= time.Second && !r.Folded {
-			r.Folded = true
+			r.Folded, r.Waiters = true, r.Blocks
 			at[by].Waiters++
 			folded++
 		}

@@ -415,9 +415,16 @@ func (q *Queries) Keys() []console.Action {
 	}, console.Moves(q))
 }
 
-// Tag marks the selected thread, or removes its mark.
+// Tag marks the selected thread or all of a folded row, or removes its mark.
 func (q *Queries) Tag(*console.Console) {
-	q.copies.Unfold()
+	if g := q.copies.Selected(); q.copies.Unfold() {
+		for i := range g.Threads {
+			if q.List.Find(table.RowKey(g.Threads[i].Key())) {
+				q.List.Tag()
+			}
+		}
+		return
+	}
 	q.List.Tag()
 	q.List.Move(1)
 }

@@ -78,6 +78,9 @@ func threadColumns(e *console.Env, ancestry func(*threads.Thread) []bool, sortsI
 }
 
 func statementCell(e *console.Env, t *threads.Thread) (string, draw.Style) {
+	if t.Query != "" && t.Blocks > 0 {
+		return fmt.Sprintf("blocks %d: %s", t.Blocks, e.Query(t.Query)), e.St.Warn
+	}
 	if t.Query != "" {
 		return e.Query(t.Query), e.St.Text
 	}

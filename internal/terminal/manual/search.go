@@ -73,7 +73,7 @@ func Entry(name string) string {
 	var out strings.Builder
 	names := func(key string) bool { return strings.EqualFold(strings.Trim(key, " `"), name) }
 	for _, p := range parts() {
-		if !strings.Contains(strings.ToLower(p.text), strings.ToLower(name)) {
+		if strings.HasPrefix(p.page, "dev/") || !strings.Contains(strings.ToLower(p.text), strings.ToLower(name)) {
 			continue
 		}
 		for _, m := range block().FindAllStringSubmatch(p.text, -1) {

@@ -28,12 +28,13 @@ type likeness struct {
 type Group struct {
 	likeness
 	Threads []threads.Thread
+	whole   bool // no other row has this statement, of this user and node
 }
 
 // Statement selects the group's statement, whose copies may come and go faster than they can be listed. It is false
-// for a queue, whose blocker may run that statement too. g may be nil.
+// for a queue, and if that would hit a thread of another row. g may be nil.
 func (g *Group) Statement() (sweep.Selector, bool) {
-	if g == nil || g.blocker != 0 {
+	if g == nil || g.blocker != 0 || !g.whole {
 		return sweep.Selector{}, false
 	}
 	return sweep.Selector{Form: g.form, User: g.user, Nodes: []string{g.node}}, true
@@ -98,10 +99,10 @@ func (f *Folder[T]) hosts(g *Group) (string, draw.Style) {
 // that a key meant for one never acts on many.
 func (f *Folder[T]) Fold(rows []T, may func(*T) bool) {
 	f.groups = nil
-	all, forms := map[likeness]*Group{}, map[string]string{}
+	all, forms, running := map[likeness]*Group{}, map[string]string{}, map[likeness]int{}
 	for i := range rows {
 		t := f.thread(&rows[i])
-		if !t.Active() || t.Query == "" || !may(&rows[i]) || f.standsOut(&rows[i]) {
+		if !t.Active() || t.Query == "" || !may(&rows[i]) {
 			continue
 		}
 		like := likeness{node: t.Node.ID, user: t.User, form: cmp.Or(forms[t.Query], f.forms[t.Query])}
@@ -109,6 +110,10 @@ func (f *Folder[T]) Fold(rows []T, may func(*T) bool) {
 			like.form = f.e.Top.Form(t.Query)
 		}
 		forms[t.Query] = like.form
+		running[like]++
+		if f.standsOut(&rows[i]) {
+			continue
+		}
 		if t.Wait != nil {
 			like.blocker = t.Wait.Blocker
 		}
@@ -123,6 +128,7 @@ func (f *Folder[T]) Fold(rows []T, may func(*T) bool) {
 		if len(g.Threads) < Least || f.opened[like] {
 			continue
 		}
+		g.whole = running[like] == len(g.Threads)
 		slices.SortStableFunc(g.Threads, func(a, b threads.Thread) int { return cmp.Compare(b.Time, a.Time) })
 		for i := range g.Threads {
 			f.groups[g.Threads[i].Key()] = g
@@ -137,7 +143,11 @@ func (f *Folder[T]) standsOut(row *T) bool {
 			return true
 		}
 	}
-	return t.Blocks > 0 || f.list.IsSelected(row) || f.list.Tagged(row)
+	const large = 1000 // changed rows
+	if t.Blocks > 0 || t.Changed().V >= large {
+		return true
+	}
+	return f.list.IsSelected(row) || f.list.Tagged(row)
 }
 
 // Of returns the group that a row stands for, or nil. row may be nil.
