@@ -255,7 +255,7 @@ func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 
 // About returns the most frequent statements of the selected threads, and whose they are.
 func (k *killProposal) About(e *console.Env) (lines []string) {
-	const most, oneLine = 3, 56
+	const most, oneLine = 3, 140
 	for _, same := range k.shown[:min(len(k.shown), most)] {
 		text := e.User(same[0].User) + ": " + cmp.Or(e.Query(same[0].Query), "idle")
 		if len(same) > 1 {

@@ -73,6 +73,9 @@ func drawSettings(t *testing.T, seed uint64) (options []cluster.Option) {
 		}
 	}
 	t.Log(drawn)
+	if slices.Contains(drawn, "wsrep_gtid_mode=ON") { // 11.8 does not start without it
+		options = append(options, cluster.WithOption("log_slave_updates", "ON"))
+	}
 	return options
 }
 
@@ -110,7 +113,8 @@ func upgradeCheck(ctx context.Context, n *cluster.Node) error {
 func expectNoAlarm(t *testing.T, when string, check []string) {
 	for _, f := range program.JSON[model.Snapshot](t, check...).Findings {
 		t.Logf("%s: %s %s: %s", when, f.LevelName(), f.Rule, f.Title)
-		if f.Level >= model.LevelWarning || f.Rule == "sst-password" {
+		claimsPassword := f.Rule == "sst-password" && f.Kind == model.KindForecast // standing if its host was late
+		if f.Level >= model.LevelWarning || claimsPassword {
 			t.Errorf("FALSE ALARM %s: %s %v", when, f.Rule, f.Evidence)
 		}
 	}
