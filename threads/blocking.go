@@ -85,6 +85,9 @@ func (f *forest) collect(n *model.Node) {
 }
 
 func (f *forest) order(a, b ThreadKey) int {
+	if a.Node == b.Node { // as for nearly all pairs of a long queue
+		return cmp.Compare(a.Thread, b.Thread)
+	}
 	return cmp.Or(cmp.Compare(f.places[a.Node], f.places[b.Node]), cmp.Compare(a.Thread, b.Thread))
 }
 

@@ -224,8 +224,14 @@ func (p *health) checks(width int) []string {
 	return lines
 }
 
-// aboutWidth is the most that the list takes from a title, for its other columns and remarks.
-const aboutWidth = 40
+// titleWidth returns the room that the other columns of the list leave to a title, at least.
+func (p *health) titleWidth(width int) int {
+	const narrow, others, withChecks = 100, 10, 18
+	if width <= narrow && !p.checked() {
+		return width - others
+	}
+	return width - withChecks
+}
 
 // preview renders a finding with its advice and evidence.
 func (p *health) preview(f *healthRow, title string, width, height int) []string {
@@ -234,7 +240,7 @@ func (p *health) preview(f *healthRow, title string, width, height int) []string
 	}
 	e := p.e
 	page := e.FindingPage(width, false).Add(e.Rule(width, title, report.NameOf(f.Rule), "", ""))
-	if cut := draw.Cells(f.Title) > width-aboutWidth; cut || f != p.List.Current() {
+	if cut := draw.Cells(p.title(f)) > p.titleWidth(width); cut || f != p.List.Current() {
 		page.Say(e.St.Title, f.Title)
 	}
 	page.Say(e.St.Dim, f.Why).Words(e.St.Notice, f.WhyLowered())

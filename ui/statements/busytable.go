@@ -83,7 +83,7 @@ func NewBusy(s *model.Snapshot) Busy {
 // heldInCluster returns how many threads of all nodes each root in Locks holds up, while clients wait for Galera.
 func heldInCluster(s *model.Snapshot) map[threads.ThreadKey]int {
 	stalls := func(n *model.Node) bool { return n.Up() && metrics.GaleraWaits.Of(n).V > 0 && threads.StandsStill(n) }
-	if !slices.ContainsFunc(s.Nodes, stalls) {
+	if !slices.ContainsFunc(s.Nodes, stalls) || !mayNameThread(s) {
 		return nil
 	}
 	held := map[threads.ThreadKey]int{}
@@ -93,6 +93,14 @@ func heldInCluster(s *model.Snapshot) map[threads.ThreadKey]int {
 		}
 	}
 	return held
+}
+
+// mayNameThread spares building the trees if only a node can be their root.
+func mayNameThread(s *model.Snapshot) bool {
+	if s.Flow != nil && len(s.Flow.Nodes) > 0 && s.Flow.Nodes[0].Holder != 0 {
+		return true
+	}
+	return len(threads.SchemaChanges(s)) > 0
 }
 
 // unreadRunning estimates how many of the threads beyond the row limit run a statement. The list has those first, so
