@@ -40,8 +40,10 @@ func pinnedThreads(s *model.Slow, now time.Time, most int) []uint64 {
 	if s.Transactions != nil && len(s.Transactions.Rows) > 0 {
 		add(s.Transactions.Rows[0].Thread)
 		larger := func(a, b model.Transaction) int { return cmp.Compare(b.Modified+b.Locked, a.Modified+a.Locked) }
-		for _, t := range slices.SortedStableFunc(slices.Values(s.Transactions.Rows), larger) {
-			add(t.Thread)
+		bySize := slices.Clone(s.Transactions.Rows)
+		slices.SortStableFunc(bySize, larger)
+		for i := range bySize {
+			add(bySize[i].Thread)
 		}
 	}
 	holders(true)

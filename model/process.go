@@ -130,12 +130,28 @@ func (p *Processes) Arrange(without uint64) {
 		}
 		return 1
 	}
-	order := func(a, b *Process) int { return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Time, a.Time)) }
-	for i := 1; i < len(p.Rows); i++ { // most lists arrive in order, and sorting copies two rows for each comparison
-		if order(&p.Rows[i-1], &p.Rows[i]) > 0 {
-			slices.SortStableFunc(p.Rows, func(a, b Process) int { return order(&a, &b) })
-			return
+	// Rows are large, so their places are sorted, and each row then moves once.
+	from := make([]int, len(p.Rows))
+	for i := range from {
+		from[i] = i
+	}
+	slices.SortFunc(from, func(i, j int) int {
+		a, b := &p.Rows[i], &p.Rows[j]
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.Time, a.Time), cmp.Compare(i, j))
+	})
+	permute(p.Rows, from)
+}
+
+// permute moves rows[from[i]] to rows[i], one cycle at a time. It overwrites from.
+func permute(rows []Process, from []int) {
+	for start := range from {
+		at := start
+		for from[at] != start {
+			next := from[at]
+			rows[at], rows[next] = rows[next], rows[at]
+			from[at], at = at, next
 		}
+		from[at] = at
 	}
 }
 

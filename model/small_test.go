@@ -1,6 +1,7 @@
 package model
 
 import (
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -149,6 +150,22 @@ func TestProcessesAreArrangedAsTheServerWould(t *testing.T) {
 	}
 	if !slices.Equal(ids, []uint64{4, 3, 2, 6, 1}) {
 		t.Errorf("arranged as %v", ids)
+	}
+}
+
+func TestArrangingKeepsEveryRowAndTheOrderOfEquals(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 1))
+	for length := range 60 {
+		var p Processes
+		for id := range length {
+			age := time.Duration(random.IntN(9))
+			p.Rows = append(p.Rows, Process{ID: uint64(id + 1), User: "app", Host: "h", Command: "Query", Time: age})
+		}
+		want := slices.Clone(p.Rows)
+		slices.SortStableFunc(want, func(a, b Process) int { return int(b.Time - a.Time) })
+		if p.Arrange(0); !slices.Equal(p.Rows, want) {
+			t.Fatalf("%d rows are arranged as %v", length, p.Rows)
+		}
 	}
 }
 

@@ -2,11 +2,11 @@ package threads
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -29,7 +29,6 @@ type Branch struct {
 	Deadlock bool
 	Behind   []Branch // biggest blocker first
 	Holds    int
-	oldest   time.Duration
 }
 
 // Guessed reports whether it is only a guess that the thread blocks anybody.
@@ -42,85 +41,104 @@ func (t *Tree) Protected() bool { return t.Root.Known && t.Root.System() }
 
 // Forest returns a snapshot's waits for locks and for Galera as trees, biggest first. Every waiter appears once.
 func Forest(s *model.Snapshot) []Tree {
-	f := forest{behind: make(map[ThreadKey][]ThreadKey), waits: make(map[ThreadKey]*model.LockWait), places: make(map[string]int)}
-	for place, n := range s.Nodes {
-		if n.Up() {
-			f.places[n.ID] = place
-			f.collect(n)
-		}
-	}
-	if paused := s.Flow != nil && s.Flow.Paused.V > 0; len(f.waits) == 0 && !paused {
+	waits := func(n *model.Node) bool { return n.Up() && len(factsOf(n).waits()) > 0 }
+	if paused := s.Flow != nil && s.Flow.Paused.V > 0; !paused && !slices.ContainsFunc(s.Nodes, waits) {
 		return nil
 	}
-	f.threads = make(map[ThreadKey]*Thread)
-	for _, t := range Threads(s) {
-		f.threads[t.Key()] = &t
-	}
-	f.nodes = s.Nodes
-	f.link()
-	f.linkGroupWaits(s)
-	trees := f.build()
-	slices.SortFunc(trees, func(a, b Tree) int {
-		return cmp.Or(cmp.Compare(b.Holds, a.Holds), cmp.Compare(b.Oldest, a.Oldest), f.order(a.Root.Key(), b.Root.Key()))
+	f := newForest(s)
+	f.linkRemoteChanges()
+	f.linkGroupWaits()
+	roots := f.roots()
+	slices.SortFunc(roots, func(a, b *vertex) int {
+		return cmp.Or(cmp.Compare(b.Holds, a.Holds), cmp.Compare(b.oldest, a.oldest), order(a, b))
 	})
+	var trees []Tree
+	for _, root := range roots {
+		trees = append(trees, Tree{Root: root.branch(), Holds: root.Holds, Oldest: root.oldest})
+	}
 	return trees
 }
 
-// forest turns the waits of all nodes into trees.
+// forest turns the waits of all nodes into trees. It is built on each tick of an incident, so it sorts only siblings.
 type forest struct {
-	nodes   []*model.Node
-	places  map[string]int
-	threads map[ThreadKey]*Thread
-	waits   map[ThreadKey]*model.LockWait // by waiter
-	parent  map[ThreadKey]ThreadKey
-	behind  map[ThreadKey][]ThreadKey
-	remote  map[ThreadKey]bool
-	placed  map[ThreadKey]bool
+	snapshot *model.Snapshot
+	all      []*vertex
+	byID     map[*model.Node]map[uint64]*vertex
+	changes  []*vertex // the threads whose statement is a schema change, by node and ID
 }
 
-func (f *forest) collect(n *model.Node) {
-	for _, w := range Waits(n) {
-		f.waits[ThreadKey{n.ID, w.Waiter}] = &w
-	}
+// vertex is a Branch while the trees are built.
+type vertex struct {
+	Branch
+	blocker *vertex // nil if Wait is
+	waiters []*vertex
+	oldest  time.Duration // the longest wait below it
+	placed  bool
 }
 
-func (f *forest) order(a, b ThreadKey) int {
-	if a.Node == b.Node { // as for nearly all pairs of a long queue
-		return cmp.Compare(a.Thread, b.Thread)
-	}
-	return cmp.Or(cmp.Compare(f.places[a.Node], f.places[b.Node]), cmp.Compare(a.Thread, b.Thread))
-}
-
-// sortedKeys returns a map's keys, ordered by node and thread.
-func sortedKeys[V any](f *forest, m map[ThreadKey]V) []ThreadKey {
-	return slices.SortedFunc(maps.Keys(m), f.order)
-}
-
-// link finds each waiter's blocker. Schema changes link nodes: a client's DDL is blocked wherever an applier waits to
-// run it.
-func (f *forest) link() {
-	f.parent, f.remote = make(map[ThreadKey]ThreadKey), make(map[ThreadKey]bool)
-	for _, k := range sortedKeys(f, f.waits) {
-		f.parent[k] = ThreadKey{k.Node, f.waits[k].Blocker}
-	}
-	var stuck []*Thread // appliers whose schema change waits
-	for _, k := range sortedKeys(f, f.waits) {
-		if t := f.threads[k]; t != nil && t.System() && Begins(t.Query, ddlVerbs) {
-			stuck = append(stuck, t)
+func newForest(s *model.Snapshot) *forest {
+	f := &forest{snapshot: s, byID: make(map[*model.Node]map[uint64]*vertex)}
+	for place, n := range s.Nodes {
+		if n.Up() {
+			f.addNode(n, place)
 		}
 	}
-	slices.SortStableFunc(stuck, func(a, b *Thread) int { return cmp.Compare(b.Time, a.Time) })
-	for _, k := range sortedKeys(f, f.threads) {
-		t := f.threads[k]
-		if f.waits[k] != nil || !t.Active() || !Begins(t.Query, ddlVerbs) {
+	slices.SortFunc(f.changes, order)
+	return f
+}
+
+func (f *forest) addNode(n *model.Node, place int) {
+	facts, rows := factsOf(n), n.Sample.Processes.Rows
+	listed, byID := make([]vertex, len(rows)), make(map[uint64]*vertex, len(rows))
+	f.byID[n], f.all = byID, slices.Grow(f.all, len(rows))
+	for i := range rows {
+		v := &listed[i]
+		v.Thread, v.Known = Thread{Node: n, Place: place, Process: &rows[i]}, true
+		facts.threads().complete(&v.Thread)
+		byID[v.ID], f.all = v, append(f.all, v)
+		if Begins(v.Query, ddlVerbs) {
+			f.changes = append(f.changes, v)
+		}
+	}
+	waits := facts.waits()
+	for i := range waits {
+		waiter := f.thread(n, waits[i].Waiter)
+		waiter.Wait, waiter.blocker = &waits[i], f.thread(n, waits[i].Blocker)
+	}
+}
+
+// thread returns a thread of a node. One that is not in the process list is added, with only its ID.
+func (f *forest) thread(n *model.Node, id uint64) *vertex {
+	if v := f.byID[n][id]; v != nil {
+		return v
+	}
+	v := &vertex{}
+	v.Thread = Thread{Node: n, Place: slices.Index(f.snapshot.Nodes, n), Process: &model.Process{}}
+	if id != 0 && id != flowRoot {
+		v.ID, v.Trx = id, OpenTransaction(n, id)
+	}
+	f.byID[n][id], f.all = v, append(f.all, v)
+	return v
+}
+
+func order(a, b *vertex) int { return cmp.Or(cmp.Compare(a.Place, b.Place), cmp.Compare(a.ID, b.ID)) }
+
+// linkRemoteChanges links the nodes: a client's schema change is blocked wherever an applier waits to run it.
+func (f *forest) linkRemoteChanges() {
+	stuck := slices.DeleteFunc(slices.Clone(f.changes), func(v *vertex) bool { return v.Wait == nil || !v.System() })
+	slices.SortStableFunc(stuck, func(a, b *vertex) int { return cmp.Compare(b.Time, a.Time) })
+	for _, v := range f.changes {
+		if v.Wait != nil || !v.Active() {
 			continue
 		}
-		for _, applier := range stuck {
-			if applier.Node.ID != k.Node && SameStatement(applier.Query, t.Query) {
-				f.parent[k], f.remote[k] = applier.Key(), true
-				f.waits[k] = &model.LockWait{Waiter: k.Thread, Blocker: applier.ID, Kind: model.LockTOI, Object: first(Tables(t.Process)), Age: t.Time, Inferred: true}
-				break
-			}
+		applier := lists.Find(stuck, func(a *vertex) bool { return a.Node != v.Node && SameStatement(a.Query, v.Query) })
+		if applier == nil {
+			continue
+		}
+		v.blocker, v.Remote = applier, true
+		v.Wait = &model.LockWait{
+			Waiter: v.ID, Blocker: applier.ID, Kind: model.LockTOI, Object: first(Tables(v.Process)),
+			Age: v.Time, Inferred: true,
 		}
 	}
 }
@@ -131,90 +149,66 @@ func SameStatement(a, b string) bool {
 	return a != "" && b != "" && (strings.HasPrefix(a, b) || strings.HasPrefix(b, a))
 }
 
-// build makes the trees: first from blockers that do not wait, then from the remaining cycles.
-func (f *forest) build() []Tree {
-	f.placed = make(map[ThreadKey]bool)
-	roots := make(map[ThreadKey]bool)
-	waiters := sortedKeys(f, f.waits)
-	for _, k := range waiters {
-		p := f.parent[k]
-		f.behind[p] = append(f.behind[p], k)
-		if f.waits[p] == nil {
-			roots[p] = true
+// roots places all waiters: first below the blockers that do not wait, then in the remaining cycles.
+func (f *forest) roots() (roots []*vertex) {
+	for _, v := range f.all {
+		if v.blocker != nil {
+			v.blocker.waiters = append(v.blocker.waiters, v)
 		}
 	}
-	var trees []Tree
-	for _, k := range sortedKeys(f, roots) {
-		trees = append(trees, f.tree(k))
-	}
-	slices.SortStableFunc(waiters, func(a, b ThreadKey) int { return cmp.Compare(f.waits[b].Age, f.waits[a].Age) })
-	for _, k := range waiters {
-		if !f.placed[k] {
-			t := f.tree(f.cycle(k))
-			t.Root.Deadlock = true
-			trees = append(trees, t)
+	for _, v := range f.all {
+		if v.blocker == nil && v.waiters != nil {
+			v.place()
+			roots = append(roots, v)
 		}
 	}
-	return trees
+	for _, v := range f.all {
+		if v.blocker != nil && !v.placed {
+			root := v.cycle()
+			root.Deadlock = true
+			root.place()
+			roots = append(roots, root)
+		}
+	}
+	return roots
 }
 
-// cycle returns the longest waiter of the cycle that k is in or behind, since it would be the first to continue.
-func (f *forest) cycle(k ThreadKey) ThreadKey {
-	seen := make(map[ThreadKey]bool)
-	for !seen[k] {
-		seen[k] = true
-		k = f.parent[k]
+// cycle returns the longest waiter of the cycle that v is in or behind, since it would be the first to continue.
+func (v *vertex) cycle() *vertex {
+	seen := make(map[*vertex]bool)
+	for !seen[v] {
+		seen[v] = true
+		v = v.blocker
 	}
-	best := k
-	for at := f.parent[k]; at != k; at = f.parent[at] {
-		if cmp.Or(cmp.Compare(f.waits[best].Age, f.waits[at].Age), f.order(at, best)) < 0 {
+	best := v
+	for at := v.blocker; at != v; at = at.blocker {
+		if cmp.Or(cmp.Compare(best.Wait.Age, at.Wait.Age), order(at, best)) < 0 {
 			best = at
 		}
 	}
 	return best
 }
 
-func (f *forest) tree(root ThreadKey) Tree {
-	b := f.branch(root)
-	return Tree{Root: b, Holds: b.Holds, Oldest: b.oldest}
-}
-
-// branch returns a thread with all its waiters. Skipping threads already placed breaks cycles.
-func (f *forest) branch(k ThreadKey) Branch {
-	f.placed[k] = true
-	b := Branch{Remote: f.remote[k]}
-	if t := f.threads[k]; t != nil {
-		b.Thread, b.Known = *t, true
-	} else {
-		b.Thread = f.unlisted(k)
+// place counts and sorts the threads below v. Leaving out a thread that has its place already breaks a cycle.
+func (v *vertex) place() {
+	v.placed = true
+	v.waiters = slices.DeleteFunc(v.waiters, func(w *vertex) bool { return w.placed })
+	for _, w := range v.waiters {
+		w.place()
+		v.Holds += 1 + w.Holds
+		v.oldest = max(v.oldest, w.Wait.Age, w.oldest)
 	}
-	b.Wait = f.waits[k]
-	for _, next := range f.behind[k] {
-		if f.placed[next] {
-			continue
-		}
-		child := f.branch(next)
-		b.Holds += 1 + child.Holds
-		b.oldest = max(b.oldest, child.Wait.Age, child.oldest)
-		b.Behind = append(b.Behind, child)
-	}
-	b.Blocks = b.Holds
-	slices.SortStableFunc(b.Behind, func(x, y Branch) int {
-		return cmp.Or(cmp.Compare(y.Holds, x.Holds), cmp.Compare(y.Wait.Age, x.Wait.Age), f.order(x.Key(), y.Key()))
+	slices.SortFunc(v.waiters, func(a, b *vertex) int {
+		return cmp.Or(cmp.Compare(b.Holds, a.Holds), cmp.Compare(b.Wait.Age, a.Wait.Age), order(a, b))
 	})
-	return b
 }
 
-// unlisted is a thread known only by its ID.
-func (f *forest) unlisted(k ThreadKey) Thread {
-	place := f.places[k.Node]
-	n := f.nodes[place]
-	if k.Thread == flowRoot {
-		k.Thread = 0
+// branch returns a placed thread with all its waiters.
+func (v *vertex) branch() Branch {
+	b := v.Branch
+	b.Blocks, b.Behind = b.Holds, slices.Grow(b.Behind, len(v.waiters))
+	for _, w := range v.waiters {
+		b.Behind = append(b.Behind, w.branch())
 	}
-	t := Thread{Node: n, Place: place, Process: &model.Process{ID: k.Thread}}
-	if k.Thread != 0 {
-		t.Trx = OpenTransaction(n, k.Thread)
-	}
-	return t
+	return b
 }

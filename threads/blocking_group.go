@@ -23,90 +23,92 @@ func (t *Thread) WaitsForGroup() bool {
 
 // groupCause is what the commits of a node wait for.
 type groupCause struct {
-	ThreadKey
+	thread *vertex
 	kind   model.LockKind
 	object string
 }
 
 // linkGroupWaits puts the clients that wait for Galera behind the schema change or the node that holds them up.
-func (f *forest) linkGroupWaits(s *model.Snapshot) {
-	keys, causes := sortedKeys(f, f.threads), map[string]*groupCause{}
-	var changes []*Thread
-	for _, k := range keys {
-		if ChangesSchema(f.threads[k].Process) {
-			changes = append(changes, f.threads[k])
+func (f *forest) linkGroupWaits() {
+	pause, causes := f.pause(), map[*model.Node]*groupCause{}
+	for n := range f.byID {
+		causes[n] = f.changeOn(n)
+		takesPart := func(in model.FlowNode) bool { return in.ID == n.ID }
+		if causes[n] == nil && pause != nil && slices.ContainsFunc(f.snapshot.Flow.Nodes, takesPart) {
+			causes[n] = pause
 		}
 	}
-	for id, place := range f.places {
-		causes[id] = cmp.Or(changeOn(s, changes, s.Nodes[place]), pauseOf(s, changes, s.Nodes[place]))
-	}
-	for _, k := range keys {
-		t, cause := f.threads[k], causes[k.Node]
-		if cause == nil || !t.Active() || !t.WaitsForGroup() {
+	waits := make([]model.LockWait, len(f.all))
+	for i, v := range f.all {
+		cause := causes[v.Node]
+		if cause == nil || !v.Active() || !v.WaitsForGroup() {
 			continue
 		}
-		if f.hasBlocker(k) || f.leadsTo(cause.ThreadKey, k) {
+		if v.hasBlocker() || f.leadsTo(cause.thread, v) {
 			continue
 		}
-		f.parent[k] = cause.ThreadKey
-		f.waits[k] = &model.LockWait{Waiter: k.Thread, Kind: cause.kind, Object: cause.object, Age: t.Time, Inferred: true}
+		waits[i] = model.LockWait{Waiter: v.ID, Kind: cause.kind, Object: cause.object, Age: v.Time, Inferred: true}
+		v.Wait, v.blocker = &waits[i], cause.thread
 	}
 }
 
 // hasBlocker reports whether more is known of a thread's wait than that an applier runs a schema change.
-func (f *forest) hasBlocker(k ThreadKey) bool {
-	w := f.waits[k]
-	if w == nil || w.Blocker == 0 {
+func (v *vertex) hasBlocker() bool {
+	if v.Wait == nil || v.Wait.Blocker == 0 {
 		return false
 	}
-	return w.Kind != model.LockTOI || f.waits[f.parent[k]] != nil
+	return v.Wait.Kind != model.LockTOI || v.blocker.Wait != nil
 }
 
 // leadsTo reports whether a thread is another, or waits for it. An inferred wait must not make up a deadlock.
-func (f *forest) leadsTo(from, to ThreadKey) bool {
-	for steps := len(f.waits); steps > 0 && from != to && f.waits[from] != nil; steps-- {
-		from = f.parent[from]
+func (f *forest) leadsTo(from, to *vertex) bool {
+	for steps := len(f.all); steps > 0 && from != to && from.blocker != nil; steps-- {
+		from = from.blocker
 	}
 	return from == to
 }
 
 // changeOn returns the schema change that keeps a node from committing: its thread there if that waits for a lock,
 // and otherwise the client that has sent it.
-func changeOn(s *model.Snapshot, changes []*Thread, n *model.Node) *groupCause {
-	if changes == nil {
+func (f *forest) changeOn(n *model.Node) *groupCause {
+	if f.changes == nil {
 		return nil
 	}
-	var oldest *Thread
-	runs, blocked := RunningDDL(n) != nil, BlockedChange(s, n)
-	for _, t := range changes {
-		hasTurn := t.Process == blocked || WaitsForLock(t.Process) || (runs && !WaitsForTOI(t.Process))
-		if t.Node == n && hasTurn && (oldest == nil || t.Time > oldest.Time) {
-			oldest = t
+	var oldest *vertex
+	runs, blocked := RunningDDL(n) != nil, BlockedChange(f.snapshot, n)
+	for _, v := range f.changes {
+		if v.Node != n || !ChangesSchema(v.Process) {
+			continue
+		}
+		hasTurn := v.Process == blocked || WaitsForLock(v.Process) || (runs && !WaitsForTOI(v.Process))
+		if hasTurn && (oldest == nil || v.Time > oldest.Time) {
+			oldest = v
 		}
 	}
 	if oldest == nil {
 		return nil
 	}
-	sent := func(t *Thread) bool {
-		return t.Active() && !WaitsForTOI(t.Process) && SameStatement(t.Query, oldest.Query)
+	sent := func(v *vertex) bool {
+		return v.Active() && !WaitsForTOI(v.Process) && SameStatement(v.Query, oldest.Query)
 	}
 	if oldest.System() && !WaitsForLock(oldest.Process) {
-		oldest = cmp.Or(lists.Find(changes, sent), oldest)
+		oldest = cmp.Or(lists.Find(f.changes, sent), oldest)
 	}
-	return &groupCause{oldest.Key(), model.LockTOI, first(Tables(oldest.Process))}
+	return &groupCause{oldest, model.LockTOI, first(Tables(oldest.Process))}
 }
 
-// pauseOf returns who pauses a node's writers, as the verdict names it, or nil.
-func pauseOf(s *model.Snapshot, changes []*Thread, n *model.Node) *groupCause {
-	if s.Flow == nil || !slices.ContainsFunc(s.Flow.Nodes, func(f model.FlowNode) bool { return f.ID == n.ID }) {
+// pause returns who pauses the writers, as the verdict names it, or nil.
+func (f *forest) pause() *groupCause {
+	flow := f.snapshot.Flow
+	if flow == nil || len(flow.Nodes) == 0 {
 		return nil
 	}
-	sender := &s.Flow.Nodes[0]
-	culprit := s.Node(sender.ID)
+	sender := &flow.Nodes[0]
+	culprit := f.snapshot.Node(sender.ID)
 	if sender.Brake == "" || culprit == nil || !culprit.Up() {
 		return nil
 	}
-	if change := changeOn(s, changes, culprit); change != nil {
+	if change := f.changeOn(culprit); change != nil {
 		return change
 	}
 	thread := cmp.Or(sender.Holder, flowRoot)
@@ -114,5 +116,5 @@ func pauseOf(s *model.Snapshot, changes []*Thread, n *model.Node) *groupCause {
 	if at := slices.IndexFunc(culprit.Sample.Processes.Rows, locked); at >= 0 && sender.Holder == 0 {
 		thread = culprit.Sample.Processes.Rows[at].ID
 	}
-	return &groupCause{ThreadKey: ThreadKey{sender.ID, thread}, kind: model.LockFlow}
+	return &groupCause{thread: f.thread(culprit, thread), kind: model.LockFlow}
 }

@@ -57,10 +57,12 @@ func patienceFor(p *model.Process) patience {
 	}
 	phase := PhaseOf(p.State, false)
 	switch {
-	case Rests(p.State) || Dumps(p):
+	case Dumps(p):
 		return nil
 	case phase >= PhaseReplicating && phase <= PhaseCommitting: // a large commit takes its time
 		return whileUnclear
+	case Rests(p.State):
+		return nil
 	case phrase.ContainsFold(p.State, "waiting"):
 		return whileWaiting
 	case has(workStates) || RunsDDL(p):
@@ -91,7 +93,12 @@ func Stalls(n *model.Node, ahead time.Duration) []Stall {
 type crowd struct {
 	Stall
 	patience patience
-	waited   map[*model.Process]time.Duration
+	members  []member
+}
+
+type member struct {
+	*model.Process
+	waited time.Duration
 }
 
 func stalls(n *model.Node, waits []model.LockWait, ahead time.Duration) (out []Stall) {
@@ -120,9 +127,9 @@ func crowds(n *model.Node, waits map[uint64]*model.LockWait) (out []*crowd) {
 			return c.Lock == place.Lock && c.State == place.State && slices.Equal(c.patience, place.patience)
 		})
 		if at < 0 {
-			at, out = len(out), append(out, &crowd{Stall: place.Stall, patience: place.patience, waited: map[*model.Process]time.Duration{}})
+			at, out = len(out), append(out, &crowd{Stall: place.Stall, patience: place.patience})
 		}
-		out[at].Clients, out[at].waited[p] = append(out[at].Clients, p), waited
+		out[at].members = append(out[at].members, member{p, waited})
 	}
 	return out
 }
@@ -141,10 +148,13 @@ func placeOf(p *model.Process, w *model.LockWait) (place crowd, waited time.Dura
 
 // keepStalled sorts the clients, and reports whether enough of them have waited long enough.
 func (c *crowd) keepStalled(ahead time.Duration) bool {
-	slices.SortStableFunc(c.Clients, func(a, b *model.Process) int { return cmp.Compare(c.waited[b], c.waited[a]) })
-	c.Longest = c.waited[c.Clients[0]]
+	slices.SortStableFunc(c.members, func(a, b member) int { return cmp.Compare(b.waited, a.waited) })
+	c.Clients, c.Longest = make([]*model.Process, len(c.members)), c.members[0].waited
+	for i, m := range c.members {
+		c.Clients[i] = m.Process
+	}
 	for _, limit := range c.patience {
-		if len(c.Clients) >= limit.clients && c.waited[c.Clients[limit.clients-1]]+ahead >= limit.wait {
+		if len(c.Clients) >= limit.clients && c.members[limit.clients-1].waited+ahead >= limit.wait {
 			return true
 		}
 	}

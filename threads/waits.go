@@ -16,7 +16,12 @@ func ShowsWaits(s *model.Sample) bool {
 	if s.Status.RowLockWaits.V > 0 || s.Status.State() == model.StateDonor {
 		return true
 	}
-	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return WaitKind(&p) != "" || p.State == userLockState })
+	for i := range s.Processes.Rows { // slices.ContainsFunc would copy every row
+		if p := &s.Processes.Rows[i]; WaitKind(p) != "" || p.State == userLockState {
+			return true
+		}
+	}
+	return false
 }
 
 // waitStates maps state prefixes to the kind of lock being waited for.
@@ -92,9 +97,13 @@ func withStalls(n *model.Node, forLocks []model.LockWait) []model.LockWait {
 		if Works(s.State) && n.Status().RowLockWaits == model.N(0) {
 			continue // they are slow, and nobody blocks them
 		}
+		if s.Lock != "" {
+			continue // they are among the waits for locks
+		}
+		waits = slices.Grow(waits, len(s.Clients))
 		for _, p := range s.Clients {
-			// A schema change waits for its appliers, if for anything: see forest.link.
-			if s.Lock == "" && !RunsDDL(p) {
+			// A schema change waits for its appliers, if for anything: see linkRemoteChanges.
+			if !RunsDDL(p) {
 				waits = append(waits, model.LockWait{Waiter: p.ID, Kind: model.LockUnknown, Object: s.State, Age: p.Time, Inferred: true})
 			}
 		}
@@ -265,7 +274,7 @@ func (f *waitFinder) commits() {
 		return
 	}
 	for _, p := range f.rows {
-		if p.Active() && (strings.HasPrefix(p.State, "Waiting for certification") || MayCertify(f.n.Sample, p)) {
+		if p.Active() && (strings.HasPrefix(p.State, certifyState) || MayCertify(f.n.Sample, p)) {
 			f.add(model.LockWait{Waiter: p.ID, Blocker: holder.Thread, Kind: globalKind(holder.Mode), Age: p.Time, Inferred: true})
 		}
 	}

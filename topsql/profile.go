@@ -29,13 +29,23 @@ func momentsAfter(s *model.Sample, last time.Time, forms *sqltext.Forms) []model
 	if !s.At.After(last) {
 		return nil
 	}
-	tick := model.Moment{At: s.At}
+	tick := model.Moment{At: s.At, Calls: make([]model.Call, 0, activeThreads(s))}
 	for i := range s.Processes.Rows {
 		if p := &s.Processes.Rows[i]; p.Active() {
 			tick.Calls = append(tick.Calls, callOf(p, forms))
 		}
 	}
 	return []model.Moment{tick}
+}
+
+// activeThreads sizes a list of calls. In a pile-up, growing that list would make a fifth of all garbage.
+func activeThreads(s *model.Sample) (count int) {
+	for i := range s.Processes.Rows {
+		if s.Processes.Rows[i].Active() {
+			count++
+		}
+	}
+	return count
 }
 
 // callOf gives a long statement the form that a profile would, if all of it was read. forms may be nil.

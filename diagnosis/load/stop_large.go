@@ -19,10 +19,16 @@ func applying(n *model.Node) threads.Place {
 	if n.Sample == nil || n.Sample.Slow.Transactions == nil {
 		return threads.Place{}
 	}
+	appliers := map[uint64]*model.Process{}
+	for i := range n.Sample.Processes.Rows {
+		if p := &n.Sample.Processes.Rows[i]; p.User == model.SystemUser {
+			appliers[p.ID] = p
+		}
+	}
 	best, rows := threads.Place{}, int64(0)
 	for _, t := range n.Sample.Slow.Transactions.Rows {
-		p := n.Process(t.Thread)
-		if p == nil || p.User != model.SystemUser || t.Modified <= rows || threads.WaitsForLock(p) || waitsForSpace(p) {
+		p := appliers[t.Thread]
+		if p == nil || t.Modified <= rows || threads.WaitsForLock(p) || waitsForSpace(p) {
 			continue
 		}
 		phase := threads.PhaseOf(p.State, true)
@@ -37,7 +43,10 @@ func applying(n *model.Node) threads.Place {
 func committing(n *model.Node) threads.Place {
 	best, rows := threads.Place{}, int64(rule.ManyRows)
 	for t := range clientTransactions(n) {
-		if phase := threads.PhaseOf(t.p.State, false); t.Modified >= rows && phase >= threads.PhaseFlow && phase <= threads.PhaseCommitting {
+		if t.Modified < rows {
+			continue
+		}
+		if phase := threads.PhaseOf(t.p.State, false); phase >= threads.PhaseFlow && phase <= threads.PhaseCommitting {
 			best, rows = threads.Place{Node: n, Thread: t.p}, t.Modified
 		}
 	}

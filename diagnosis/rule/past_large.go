@@ -32,8 +32,11 @@ func (l *largeWrites) update(s *model.Snapshot) {
 			continue
 		}
 		for _, t := range n.Sample.Slow.Transactions.Rows {
+			if t.Modified < ManyRows || strings.HasPrefix(t.State, "ROLLING") {
+				continue
+			}
 			p := n.Process(t.Thread)
-			if t.Modified < ManyRows || p == nil || p.System() || strings.HasPrefix(t.State, "ROLLING") {
+			if p == nil || p.System() {
 				continue
 			}
 			if n.Sample.At.Sub(n.Sample.Slow.Transactions.At) > p.Time+time.Second {

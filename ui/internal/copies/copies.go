@@ -53,7 +53,7 @@ type Folder[T any] struct {
 	e      *console.Env
 	list   *table.Table[T]
 	thread func(*T) *threads.Thread
-	groups map[threads.ThreadKey]*Group
+	groups map[*model.Process]*Group
 	opened map[likeness]bool
 	forms  map[string]string // of the last list's statements
 }
@@ -62,7 +62,8 @@ type Folder[T any] struct {
 func Attach[T any](
 	e *console.Env, list *table.Table[T], thread func(*T) *threads.Thread, text func(*console.Env, string) string,
 ) *Folder[T] {
-	f := &Folder[T]{e: e, list: list, thread: thread, opened: map[likeness]bool{}}
+	f := &Folder[T]{e: e, list: list, thread: thread}
+	f.opened, f.groups = map[likeness]bool{}, map[*model.Process]*Group{}
 	own := list.Key
 	list.Key = func(row *T) table.RowKey {
 		if g := f.Of(row); g != nil {
@@ -98,8 +99,9 @@ func (f *Folder[T]) hosts(g *Group) (string, draw.Style) {
 // Fold groups those of the table's next rows that may be folded. A thread keeps its own row while it is selected, so
 // that a key meant for one never acts on many.
 func (f *Folder[T]) Fold(rows []T, may func(*T) bool) {
-	f.groups = nil
-	all, forms, running := map[likeness]*Group{}, map[string]string{}, map[likeness]int{}
+	clear(f.groups)
+	all, running := map[likeness][]*threads.Thread{}, map[likeness]int{}
+	forms := make(map[string]string, len(f.forms))
 	for i := range rows {
 		t := f.thread(&rows[i])
 		if !t.Active() || t.Query == "" || !may(&rows[i]) {
@@ -117,21 +119,18 @@ func (f *Folder[T]) Fold(rows []T, may func(*T) bool) {
 		if t.Wait != nil {
 			like.blocker = t.Wait.Blocker
 		}
-		if all[like] == nil {
-			all[like] = &Group{likeness: like}
-		}
-		all[like].Threads = append(all[like].Threads, *t)
+		all[like] = append(all[like], t)
 	}
-	f.forms, f.groups = forms, map[threads.ThreadKey]*Group{}
+	f.forms = forms
 	maps.DeleteFunc(f.opened, func(like likeness, _ bool) bool { return all[like] == nil })
-	for like, g := range all {
-		if len(g.Threads) < Least || f.opened[like] {
+	for like, list := range all {
+		if len(list) < Least || f.opened[like] {
 			continue
 		}
-		g.whole = running[like] == len(g.Threads)
-		slices.SortStableFunc(g.Threads, func(a, b threads.Thread) int { return cmp.Compare(b.Time, a.Time) })
-		for i := range g.Threads {
-			f.groups[g.Threads[i].Key()] = g
+		g := &Group{likeness: like, Threads: make([]threads.Thread, len(list)), whole: running[like] == len(list)}
+		slices.SortStableFunc(list, func(a, b *threads.Thread) int { return cmp.Compare(b.Time, a.Time) })
+		for i, t := range list {
+			g.Threads[i], f.groups[t.Process] = *t, g
 		}
 	}
 }
@@ -155,16 +154,16 @@ func (f *Folder[T]) Of(row *T) *Group {
 	if row == nil {
 		return nil
 	}
-	if t := f.thread(row); f.groups[t.Key()] != nil && !f.Hides(row) {
-		return f.groups[t.Key()]
+	if f.Hides(row) {
+		return nil
 	}
-	return nil
+	return f.groups[f.thread(row).Process]
 }
 
 // Hides reports whether another row stands for this one.
 func (f *Folder[T]) Hides(row *T) bool {
 	t := f.thread(row)
-	g := f.groups[t.Key()]
+	g := f.groups[t.Process]
 	return g != nil && g.Threads[0].ID != t.ID
 }
 
@@ -178,7 +177,7 @@ func (f *Folder[T]) Unfold() bool {
 		return false
 	}
 	f.opened[g.likeness] = true
-	maps.DeleteFunc(f.groups, func(_ threads.ThreadKey, of *Group) bool { return of == g })
+	maps.DeleteFunc(f.groups, func(_ *model.Process, of *Group) bool { return of == g })
 	f.list.Arrange()
 	f.list.Find(table.RowKey(g.Threads[0].Key()))
 	return true
