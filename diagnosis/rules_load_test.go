@@ -82,9 +82,16 @@ func TestLoadThatHarmsIsFound(t *testing.T) {
 			},
 		},
 		{
-			rule: "ddl-stall", name: "running", facts: "2 db1 4 2", level: model.LevelWarning,
+			// It names the client, as Locks does, and not the applier of the first node.
+			rule: "ddl-stall", name: "running", facts: "7 db2 4 2", level: model.LevelWarning,
 			bad: func(_ int, a, b, _ *model.Node) {
-				modeltest.AddThreads(a, model.Process{ID: 2, User: "app", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT", Time: 5 * time.Second})
+				change := model.Process{
+					ID: 7, User: "app", Command: "Query", State: "altering table", Query: "ALTER TABLE t ADD b INT",
+					Time: 5 * time.Second,
+				}
+				modeltest.AddThreads(b, change)
+				change.ID, change.User, change.Command = 2, model.SystemUser, "Sleep"
+				modeltest.AddThreads(a, change)
 				waits(a, 2, "Waiting for TOI DDL", 4*time.Second)
 				waits(b, 2, "Waiting to execute in isolation", 4*time.Second)
 			},

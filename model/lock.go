@@ -14,7 +14,7 @@ const (
 	LockBackup   LockKind = "backup"       // BACKUP STAGE, LOCK INSTANCE FOR BACKUP
 	LockTOI      LockKind = "TOI"          // a statement in total order isolation
 	LockUser     LockKind = "user"         // GET_LOCK
-	LockFlow     LockKind = "flow control" // only in the trees of package threads
+	LockFlow     LockKind = "flow control" // inferred from the whole cluster, and never in a sample
 	LockUnknown  LockKind = "state"        // no lock is known; the wait's Object is the thread's state
 )
 

@@ -1,6 +1,7 @@
 package threads
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/galeratop/galeratop/model"
@@ -92,6 +93,9 @@ var phases = []struct {
 // commits must match exactly: the words also occur in other states.
 var commits = []string{commitState, "commit", "Committing"}
 
+// certifyState is where a client of MariaDB waits for the group.
+const certifyState = "Waiting for certification"
+
 // commitState is where a client of MariaDB before 10.7 waits for the group too: it has no states for that.
 const commitState = "Commit"
 
@@ -103,7 +107,7 @@ func MayCertify(on *model.Sample, p *model.Process) bool {
 
 // Phase interprets the thread's state. No server reports flow control reliably: paused clients show "Waiting for
 // certification" on MariaDB, and that they are replicating on PXC. On a node that is or was recently paused, these
-// states count as flow control.
+// states count as flow control, unless Wait has another cause: a schema change or a lock fills the queues too.
 func (t *Thread) Phase() Phase {
 	if appliesIsolated(t.Process) {
 		return PhaseLocked
@@ -112,12 +116,28 @@ func (t *Thread) Phase() Phase {
 	if p == PhaseCertifying && IsApplier(t.Process) { // it commits, or waits for its turn to; flow control never holds it
 		return PhaseCommitting
 	}
-	const much = 0.1
-	waits := p == PhaseCertifying || p == PhaseReplicating || MayCertify(t.Node.Sample, t.Process)
-	if waits && (t.Node.Status().FCActive == model.On || t.Node.Rates.Paused.V >= much) {
-		return PhaseFlow
+	if p == PhaseCertifying || p == PhaseReplicating || MayCertify(t.Node.Sample, t.Process) {
+		return cmp.Or(t.heldBy(), p)
 	}
 	return p
+}
+
+// heldBy returns what holds up a client's commit, or PhaseNone if no phase names that.
+func (t *Thread) heldBy() Phase {
+	const much = 0.1
+	if t.Wait == nil || t.Wait.Kind == model.LockUnknown {
+		if t.Node.Status().FCActive == model.On || t.Node.Rates.Paused.V >= much {
+			return PhaseFlow
+		}
+		return PhaseNone
+	}
+	switch t.Wait.Kind {
+	case model.LockFlow:
+		return PhaseFlow
+	case model.LockTOI:
+		return PhaseTOI
+	}
+	return PhaseNone
 }
 
 // Certifies reports whether a thread's commit waits for the provider: for flow control, its verdict or its turn.
@@ -128,8 +148,11 @@ const longestState = 64
 
 // PhaseOf reads the phase from what a process list says.
 func PhaseOf(state string, system bool) Phase {
-	if state == "" {
+	switch state {
+	case "":
 		return PhaseNone
+	case certifyState: // in a stall, thousands of threads have it, and each is asked about a dozen times a tick
+		return PhaseCertifying
 	}
 	state = state[:min(len(state), longestState)]
 	if slices.Contains(commits, state) {

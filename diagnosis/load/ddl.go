@@ -169,19 +169,17 @@ const outsideOrder = "It runs outside the total order (wsrep_OSU_method=RSU): it
 // ddlRuns completes the finding about a schema change that runs rather than waits.
 func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 	f.Title = fmt.Sprintf("A schema change blocks %s on %s", phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
-	for _, n := range v.Nodes {
-		if !n.Up() {
-			continue
+	if change := runningRoot(v); change != nil {
+		if change.Holds > 0 {
+			waiting, nodes = change.Holds, len(nodesBehind(change, map[*model.Node]bool{}))
 		}
-		if p := threads.RunningDDL(n); p != nil {
-			f.Title = fmt.Sprintf("The schema change in thread %d on %s blocks %s on %s", p.ID, n.Name,
-				phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
-			if threads.RunsRSU(n) {
-				f.Why = outsideOrder
-			}
-			f.Evidence = append([]model.Evidence{rule.Reported(n, "the schema change", rule.DraftThread(p))}, f.Evidence...)
-			break
+		f.Title = fmt.Sprintf("The schema change in thread %d on %s blocks %s on %s", change.ID, change.Node.Name,
+			phrase.Count(waiting, "thread"), phrase.Count(nodes, "node"))
+		if threads.RunsRSU(change.Node) {
+			f.Why = outsideOrder
 		}
+		f.Evidence = slices.Insert(f.Evidence, 0,
+			rule.Reported(change.Node, "the schema change", rule.DraftThread(change.Process)))
 	}
 	f.Do = []string{
 		"Estimate the wait from the size of the table: the change takes as long as copying it.",
@@ -194,4 +192,28 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 	const finish = "Let it finish: killing it may leave the nodes different, or the server may refuse the kill anyway."
 	f.Do = append([]string{finish}, f.Do...)
 	return f
+}
+
+// runningRoot returns the running schema change as the trees of Locks have it: its client, rather than the first
+// applier that runs it. If it is no root there, it has no waiters.
+func runningRoot(v *rule.View) *threads.Branch {
+	for _, tree := range threads.Forest(v.Snapshot) {
+		if root := tree.Root; root.Known && root.Process == threads.RunningDDL(root.Node) {
+			return &root
+		}
+	}
+	for _, n := range v.Nodes {
+		if p := threads.RunningDDL(n); p != nil && n.Up() {
+			return &threads.Branch{Thread: threads.Thread{Node: n, Process: p}}
+		}
+	}
+	return nil
+}
+
+func nodesBehind(b *threads.Branch, found map[*model.Node]bool) map[*model.Node]bool {
+	for i := range b.Behind {
+		found[b.Behind[i].Node] = true
+		nodesBehind(&b.Behind[i], found)
+	}
+	return found
 }

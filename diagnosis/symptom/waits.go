@@ -21,7 +21,7 @@ func findWaits(v *rule.View) []model.Finding {
 	var f model.Finding
 	var main threads.Stall
 	var mainNode *model.Node
-	clients := 0
+	clients, inState := 0, map[string]int{}
 	for _, n := range v.Servers() {
 		stalls := stallsOf(v, n)
 		if len(stalls) == 0 {
@@ -30,6 +30,7 @@ func findWaits(v *rule.View) []model.Finding {
 		f.Nodes = append(f.Nodes, n.ID)
 		for _, s := range stalls {
 			clients += len(s.Clients)
+			inState[s.State] += len(s.Clients)
 			f.Evidence = append(f.Evidence, stallEvidence(n, &s)...)
 			if len(s.Clients) > len(main.Clients) {
 				main, mainNode = s, n
@@ -45,8 +46,12 @@ func findWaits(v *rule.View) []model.Finding {
 	}
 	f.Title = fmt.Sprintf("%s on %s %s waited %s", phrase.Count(clients, "client"), names(v, f.Nodes),
 		phrase.Agree(clients, "has", "have"), phrase.Span(main.Longest))
-	if len(main.Clients) < clients {
-		f.Title += fmt.Sprintf(", %d of them", len(main.Clients))
+	alike := len(main.Clients)
+	if main.Lock == "" { // a lock is on one node, but a state can be the same on all
+		alike = inState[main.State]
+	}
+	if alike < clients {
+		f.Title += fmt.Sprintf(", %d of them", alike)
 	}
 	f.Title += " " + waitsFor(mainNode, &main)
 	if stopsWrites(v, mainNode, &main) {

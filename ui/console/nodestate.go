@@ -112,10 +112,10 @@ func (e *Env) synced(n *model.Node) Condition {
 		return e.conditionOf(model.LevelWarning, e.G.Level[model.LevelWarning], "Synced, "+word)
 	}
 	if slices.ContainsFunc(e.Snap.Findings, func(f model.Finding) bool { return f.Rule == "split-brain" && slices.Contains(f.Nodes, n.ID) }) {
-		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], "split brain")
+		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], "Synced, split brain")
 	}
 	if len(e.Snap.Partings) > 0 && judge.Of(e.Snap).HasDiverged(n.ID) {
-		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], rule.ByID("apart").Label)
+		return e.conditionOf(model.LevelCritical, e.G.Level[model.LevelCritical], "Synced, "+rule.ByID("apart").Label)
 	}
 	if f := e.worstFinding(n); f != nil && f.Level >= model.LevelWarning {
 		return e.withFinding(f, model.StateSynced.String())

@@ -2,12 +2,11 @@ package statements
 
 import (
 	"cmp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/metrics"
+	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/terms"
@@ -54,6 +53,7 @@ func NewBusy(s *model.Snapshot) Busy {
 		}
 	}
 	b := Busy{Rows: make([]BusyRow, 0, listed)} // growing it would make four times the garbage
+	waits := activity.WaitsOf(s)
 	for place, n := range s.Nodes {
 		if !n.Up() {
 			continue
@@ -68,39 +68,9 @@ func NewBusy(s *model.Snapshot) Busy {
 			b.Own = append(b.Own, n.Name)
 			b.Grant = cmp.Or(b.Grant, p.Grant)
 		}
-		b.add(n, place)
+		b.add(n, place, waits)
 	}
-	held := heldInCluster(s)
-	for i := range b.Rows {
-		if r := &b.Rows[i]; held[r.Key()] > 0 {
-			r.Waiters, r.Blocks = held[r.Key()], held[r.Key()]
-		}
-	}
-	b.Rows = slices.DeleteFunc(b.Rows, func(r BusyRow) bool { return r.Idle() && r.Waiters == 0 })
 	return b
-}
-
-// heldInCluster returns how many threads of all nodes each root in Locks holds up, while clients wait for Galera.
-func heldInCluster(s *model.Snapshot) map[threads.ThreadKey]int {
-	stalls := func(n *model.Node) bool { return n.Up() && metrics.GaleraWaits.Of(n).V > 0 && threads.StandsStill(n) }
-	if !slices.ContainsFunc(s.Nodes, stalls) || !mayNameThread(s) {
-		return nil
-	}
-	held := map[threads.ThreadKey]int{}
-	for _, tree := range threads.Forest(s) {
-		if !tree.Root.Guessed() && tree.Oldest >= time.Second {
-			held[tree.Root.Key()] = tree.Holds
-		}
-	}
-	return held
-}
-
-// mayNameThread spares building the trees if only a node can be their root.
-func mayNameThread(s *model.Snapshot) bool {
-	if s.Flow != nil && len(s.Flow.Nodes) > 0 && s.Flow.Nodes[0].Holder != 0 {
-		return true
-	}
-	return len(threads.SchemaChanges(s)) > 0
 }
 
 // unreadRunning estimates how many of the threads beyond the row limit run a statement. The list has those first, so
@@ -114,7 +84,7 @@ func unreadRunning(s *model.Sample) int {
 }
 
 // add adds a node's threads. Lock waits are resolved only if the sample shows any.
-func (b *Busy) add(n *model.Node, place int) {
+func (b *Busy) add(n *model.Node, place int, waits activity.Waits) {
 	var waiting []threads.Thread
 	if threads.ShowsWaits(n.Sample) {
 		waiting = threads.Of(n)
@@ -126,6 +96,7 @@ func (b *Busy) add(n *model.Node, place int) {
 			t = waiting[i]
 		}
 		t.Node, t.Place = n, place
+		waits.Complete(&t)
 		switch {
 		case t.Active() || t.Idle() && t.Blocks > 0:
 			b.Rows = append(b.Rows, BusyRow{Thread: t})
@@ -136,6 +107,11 @@ func (b *Busy) add(n *model.Node, place int) {
 	b.foldCommits(b.Rows[from:])
 	if waiting != nil {
 		b.Folded += fold(b.Rows[from:], threads.Queues(waiting))
+	}
+	for i := from; i < len(b.Rows); i++ {
+		if r := &b.Rows[i]; waits[r.Process] != nil {
+			r.Waiters = r.Blocks
+		}
 	}
 }
 
@@ -152,6 +128,11 @@ func (b *Busy) foldCommits(rows []BusyRow) {
 		case threads.PhaseFlow:
 			r.Folded = true
 			b.Held++
+		case threads.PhaseTOI:
+			if r.Wait != nil {
+				r.Folded = true
+				b.Folded++
+			}
 		case threads.PhaseCertifying, threads.PhaseReplicating:
 			if r.Folded = true; longest == nil || r.Time > longest.Time {
 				longest = r

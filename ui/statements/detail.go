@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/ui/internal/clipboard"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -94,6 +95,7 @@ func (d *detail) follow(e *console.Env) {
 			d.gone = "the thread has ended; its ID now belongs to another connection"
 			return
 		}
+		activity.WaitsOf(e.Snap).Complete(t)
 		d.gone, d.process, d.trx, d.wait, d.blocks = "", *t.Process, t.Trx, t.Wait, t.Blocks
 		d.recordStatement(t.Process, n.Sample.At)
 		return

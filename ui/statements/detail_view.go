@@ -101,6 +101,9 @@ func (d *detail) openTrx(e *console.Env) draw.Fact {
 }
 
 func (d *detail) blocker(e *console.Env, w *model.LockWait) string {
+	if word := groupWaitWords[w.Kind]; w.Blocker == 0 && word != "" {
+		return word + ", for " + draw.Duration(w.Age) + "; Locks shows what is known of the cause"
+	}
 	text := string(w.Kind) + " lock"
 	if w.Object != "" {
 		text += " on " + e.Object(w.Object)

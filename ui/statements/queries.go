@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/terms"
@@ -80,10 +81,9 @@ func (q *Queries) Refresh() {
 	if n := len(q.List.All); n < old && old <= cap(q.List.All) {
 		clear(q.List.All[n:old]) // it would keep an old snapshot alive
 	}
-	held := heldInCluster(q.e.Snap)
+	waits := activity.WaitsOf(q.e.Snap)
 	for i := range q.List.All {
-		t := &q.List.All[i]
-		t.Blocks = max(t.Blocks, held[t.Key()])
+		waits.Complete(&q.List.All[i])
 	}
 	q.findQueues()
 	q.findColleagues()

@@ -270,7 +270,7 @@ func waitColumn(e *console.Env) threadColumn {
 			if t.Wait == nil {
 				return "", ""
 			}
-			if t.Wait.Blocker == 0 && t.WaitsForGroup() {
+			if t.Wait.Kind == model.LockUnknown && t.WaitsForGroup() {
 				return "Galera", e.St.Warn
 			}
 			return blockedBy(t.Wait), e.St.Warn
@@ -279,12 +279,14 @@ func waitColumn(e *console.Env) threadColumn {
 	}
 }
 
+// groupWaitWords name the waits for which the node need not have a blocker.
+var groupWaitWords = map[model.LockKind]string{
+	model.LockFlow: "flow control", model.LockTOI: "schema change", model.LockUnknown: "unknown",
+}
+
 func blockedBy(w *model.LockWait) string {
-	if w.Blocker == 0 && w.Kind == model.LockUnknown {
-		return "unknown"
-	}
 	if w.Blocker == 0 {
-		return "? (" + string(w.Kind) + ")"
+		return cmp.Or(groupWaitWords[w.Kind], "? ("+string(w.Kind)+")")
 	}
 	who := strconv.FormatUint(w.Blocker, 10)
 	if w.Inferred {
