@@ -111,10 +111,25 @@ func (f *forest) pause() *groupCause {
 	if change := f.changeOn(culprit); change != nil {
 		return change
 	}
-	thread := cmp.Or(sender.Holder, flowRoot)
-	locked := func(p model.Process) bool { return p.System() && WaitsForLock(&p) }
-	if at := slices.IndexFunc(culprit.Sample.Processes.Rows, locked); at >= 0 && sender.Holder == 0 {
-		thread = culprit.Sample.Processes.Rows[at].ID
+	return &groupCause{thread: f.brakeOn(culprit, sender.Holder), kind: model.LockFlow}
+}
+
+// brakeOn returns the thread that keeps a node from applying: the holder of a lock, if that is known, or else an applier
+// that waits for one. An applier has no default schema, so its own wait often lacks the holder, and gets it here.
+func (f *forest) brakeOn(n *model.Node, holder uint64) *vertex {
+	brake := f.thread(n, cmp.Or(holder, flowRoot))
+	for _, v := range f.all {
+		if v.Node != n || !v.System() || !WaitsForLock(v.Process) {
+			continue
+		}
+		if holder == 0 {
+			return v
+		}
+		if v.Wait != nil && v.Wait.Blocker == 0 && !f.leadsTo(brake, v) {
+			wait := *v.Wait
+			wait.Blocker, wait.Inferred = holder, true
+			v.Wait, v.blocker = &wait, brake
+		}
 	}
-	return &groupCause{thread: f.thread(culprit, thread), kind: model.LockFlow}
+	return brake
 }

@@ -382,3 +382,19 @@ func TestCommitsWaitBehindWhatHoldsUpTheGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestAnApplierWaitsBehindTheHolderThatTheVerdictNames(t *testing.T) {
+	s := &model.Snapshot{
+		Nodes: []*model.Node{
+			busyNode("db1", nil, lockRuns(7, 9, "Waiting for certification", "INSERT INTO t VALUES ()")),
+			busyNode("db2", &model.Locks{Metadata: true, Known: []model.Lock{tableLock(33, "shop.t", "SHARED_READ", 10)}},
+				lockSleeps(33, 10), lockApplies(2, 9, Isolated, "INSERT INTO t VALUES ()")),
+		},
+		Flow: &model.Flow{Paused: model.R(1), Nodes: []model.FlowNode{
+			{ID: "db2", Brake: model.BrakeAsks, Holder: 33}, {ID: "db1"},
+		}},
+	}
+	if trees := Forest(s); len(trees) != 1 || trees[0].Holds != 2 || trees[0].Root.ID != 33 {
+		t.Error(drawnForest(trees))
+	}
+}
