@@ -116,6 +116,24 @@ func TestHeavyWorkIsWatchedUntilItHasStalledTheWritersTwice(t *testing.T) {
 	}
 }
 
+func TestASchemaChangeThatQueuesBehindAStallIsNotBlamedForIt(t *testing.T) {
+	all := watchSeconds(6, func(second int, nodes []*model.Node) {
+		waits := func(n *model.Node, state, query string, since int) {
+			n.Sample.Processes.Rows = append(n.Sample.Processes.Rows, model.Process{
+				ID: 90, User: "app", Host: "web", Command: "Query", State: state, Query: query,
+				Time: time.Duration(since+second) * time.Second,
+			})
+		}
+		if second < 3 {
+			waits(nodes[0], "Waiting for certification", "UPDATE t SET v = 1", 27)
+			waits(nodes[1], "Waiting to execute in isolation", "ALTER TABLE t ADD w INT", 0)
+		}
+	})
+	if f := findingOf(all[len(all)-1], "writes-held-up"); f != nil {
+		t.Errorf("%+v", f)
+	}
+}
+
 func TestAnEventThatNoNodeRuns(t *testing.T) {
 	var elsewhere model.Flag
 	for own, want := range map[model.Flag]bool{elsewhere: true, model.On: false, model.Off: false} {

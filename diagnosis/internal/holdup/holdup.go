@@ -47,7 +47,9 @@ func (m *Memory) Waited(node string, from, to time.Time) {
 		m.Stalls[last].To = to
 		return
 	}
-	if to.Sub(m.Work.At) < Afterwards {
+	// Work that began well into the stall is another of its victims.
+	began := m.Work.At.Add(-m.Work.Thread.Time)
+	if to.Sub(m.Work.At) < Afterwards && began.Sub(from) < Afterwards {
 		m.Stalls = append(m.Stalls, Stall{node, from, to, m.Work})
 	}
 }
