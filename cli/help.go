@@ -36,14 +36,16 @@ func addHelp(root *cobra.Command) {
 var errorNumber = lazy.Regexp(`\b\d{4}\b`)
 
 func runHelp(help *cobra.Command, args []string) error {
-	if c, rest, err := help.Root().Find(args); err == nil && (c.HasParent() || len(rest) == 0) {
+	topic := strings.Join(args, " ")
+	c, rest, err := help.Root().Find(args)
+	isCommand := err == nil && (c.HasParent() || len(rest) == 0)
+	if isCommand && (len(rest) == 0 || manual.Symptom(topic) == "") { // "writes hang" is not about the command writes
 		c.InitDefaultVersionFlag()
 		return c.Help()
 	}
-	topic := strings.Join(args, " ")
 	page, ok := manual.Page(topic)
 	if !ok {
-		page = manual.Entry(cmp.Or(errorNumber().FindString(topic), topic))
+		page = cmp.Or(manual.Entry(cmp.Or(errorNumber().FindString(topic), topic)), manual.Symptom(topic))
 		ok = page != ""
 	}
 	if out := help.OutOrStdout(); terminalOf(out) != nil {

@@ -120,6 +120,23 @@ func TestHelpKnowsEveryRuleAndTheUsualErrors(t *testing.T) {
 	}
 }
 
+func TestHelpLeadsFromADescriptionToItsSymptom(t *testing.T) {
+	for description, section := range map[string]string{
+		"writes hang":                     "writes-stand-still",
+		"alter table stuck":               "writes-stand-still",
+		"Waiting for table metadata lock": "see-who-blocks-whom",
+		"the disk of db1 is full":         "list-all-findings",
+	} {
+		got := program.Command(t, append([]string{"help"}, strings.Fields(description)...)...)
+		if got.Code != 0 || !strings.Contains(got.Out, "#"+section) {
+			t.Errorf("%s: %.200s%s", description, got.Out, got.Err)
+		}
+	}
+	if got, want := program.Command(t, "help", "writes", "db1"), program.Command(t, "help", "writes"); got.Out != want.Out {
+		t.Errorf("a command with an argument: %.200s", got.Out)
+	}
+}
+
 func TestManPageHasItsSectionsAndSpellsFlagsAsTyped(t *testing.T) {
 	t.Parallel()
 	page := strings.NewReplacer(`\-`, "-", `\&`, "").Replace(program.Command(t, "man").Out)

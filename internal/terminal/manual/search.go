@@ -47,12 +47,15 @@ func wordsOf(text string) string {
 	return " " + strings.Join(strings.FieldsFunc(strings.ToLower(text), between), " ")
 }
 
+func hasWords(text, words string) bool {
+	text = wordsOf(text)
+	lacks := func(word string) bool { return !strings.Contains(text, " "+word) }
+	return !slices.ContainsFunc(strings.Fields(wordsOf(words)), lacks)
+}
+
 // score is highest for a heading, then for the words in their order, and then for a line that has them all.
 func (p part) score(wanted string) int {
-	hasAll := func(text string) bool {
-		text = wordsOf(text)
-		return !slices.ContainsFunc(strings.Fields(wanted), func(w string) bool { return !strings.Contains(text, " "+w) })
-	}
+	hasAll := func(text string) bool { return hasWords(text, wanted) }
 	switch {
 	case hasAll(p.anchor):
 		return 3
@@ -76,19 +79,37 @@ func Entry(name string) string {
 		if strings.HasPrefix(p.page, "dev/") || !strings.Contains(strings.ToLower(p.text), strings.ToLower(name)) {
 			continue
 		}
-		for _, m := range block().FindAllStringSubmatch(p.text, -1) {
-			rows := strings.SplitAfter(m[2], "\n")
-			for _, row := range rows[min(2, len(rows)):] {
-				first := cell().FindStringSubmatch(row)
-				if first != nil && slices.ContainsFunc(strings.Split(first[1], ","), names) {
-					out.WriteString(rows[0] + rows[1] + row + "\n")
-				}
-			}
-		}
+		out.WriteString(p.rows(names))
 	}
 	topics := Sections(name)
 	if out.Len() == 0 || topics == nil {
 		return ""
 	}
 	return out.String() + "More: galeratop help " + strings.Join(topics[:min(len(topics), most)], ", or ") + "\n"
+}
+
+// Symptom returns the rows of the table of symptoms that a description mentions, as "my writes hang" does "hang". It
+// returns "" if there is none.
+func Symptom(description string) string {
+	for _, p := range parts() {
+		if p.anchor == "look-up-a-symptom" {
+			return p.rows(func(key string) bool { return hasWords(description, key) })
+		}
+	}
+	return ""
+}
+
+// rows returns the rows of tables whose first cell lists a key that matches, each below its table's header.
+func (p part) rows(matches func(key string) bool) string {
+	var out strings.Builder
+	for _, m := range block().FindAllStringSubmatch(p.text, -1) {
+		rows := strings.SplitAfter(m[2], "\n")
+		for _, row := range rows[min(2, len(rows)):] {
+			first := cell().FindStringSubmatch(row)
+			if first != nil && slices.ContainsFunc(strings.Split(first[1], ","), matches) {
+				out.WriteString(rows[0] + rows[1] + row + "\n")
+			}
+		}
+	}
+	return out.String()
 }
