@@ -47,3 +47,26 @@ func TestACausalReadIsMeasuredOnDemandAndHangsAlone(t *testing.T) {
 		return last.At.After(released) && last.Error == "" && last.Waited < time.Second
 	})
 }
+
+func TestACausalReadDoesNotKeepAnEvictedServerFromStopping(t *testing.T) {
+	c := cluster.Start(t, 3)
+	ctx := timeoutContext(t, 2*time.Minute)
+	for _, n := range c.Nodes() { // or the frozen node would notice by itself that it is alone
+		must(t, n.Exec(ctx, "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT90S;evs.suspect_timeout=PT80S'"))
+	}
+	w := watchAll(t, c)
+	w.shows("three nodes", synced(3))
+	w.Demand(model.SubjectCausalRead)
+	w.within(6, "a measurement", func(s *model.Snapshot) bool { return named(s, "db2").Sample.Slow.CausalRead != nil })
+	evict := "SET GLOBAL wsrep_provider_options='evs.evict=" + named(w.last, "db2").Status().GcommUUID + "'"
+
+	must(t, c.Node(2).Hang())
+	w.within(15, "a long silence", func(s *model.Snapshot) bool { return named(s, "db2").Age > 5*time.Second })
+	must(t, c.Node(1).Exec(ctx, evict))
+	w.within(30, "two members", func(s *model.Snapshot) bool { return named(s, "db1").Status().ClusterSize.V == 2 })
+	must(t, c.Node(2).Resume())
+	w.within(30, "it has left", func(s *model.Snapshot) bool {
+		return named(s, "db2").Up() && named(s, "db2").Status().ClusterStatus == model.Disconnected
+	})
+	must(t, c.Node(2).Stop(timeoutContext(t, 30*time.Second)))
+}

@@ -48,6 +48,7 @@ type node struct {
 	since       time.Time // of link
 	failure     *model.Failure
 	pollStarted time.Time // zero if no poll is in flight
+	resumed     time.Time // when it last answered again after a silence
 	sample      *model.Sample
 	rates       model.Rates
 	lastWrite   time.Time
@@ -111,6 +112,9 @@ func (n *node) recordSample(s *model.Sample) (moved bool) {
 		n.sample.Status.GcommUUID != s.Status.GcommUUID || n.sample.Status.ClusterStatus != s.Status.ClusterStatus ||
 		n.sample.Status.ClusterSize != s.Status.ClusterSize || n.sample.Status.DesyncCount != s.Status.DesyncCount ||
 		n.sample.Status.LocalState.Known != s.Status.LocalState.Known // wsrep_on was set
+	if n.link == model.LinkStale {
+		n.resumed = s.At
+	}
 	n.sample, n.failure = s, nil
 	n.recordUsage(s.Slow.Usage, nil)
 	n.setLink(model.LinkUp, s.At)
@@ -121,6 +125,9 @@ func (n *node) recordSample(s *model.Sample) (moved bool) {
 		}
 	}
 	for _, p := range []*slowPoller{n.slowPoller, n.causalPoller, n.profilePoller, n.osThreadsPoller} {
+		if p == n.causalPoller && s.At.Sub(n.resumed) < causalPause {
+			continue
+		}
 		select {
 		case p.wake <- s:
 		default:

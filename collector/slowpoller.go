@@ -22,6 +22,10 @@ const (
 // we gave up sooner would stay there, and look like a client that hangs.
 const causalTimeout = 35 * time.Second
 
+// causalPause follows a node's silence. For some seconds it then reports Synced even if it was evicted, and a causal
+// read at that time would keep it from shutting down.
+const causalPause = 30 * time.Second
+
 // lane is the statements that share a connection.
 type lane struct {
 	statements []*ask.Statement

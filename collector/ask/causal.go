@@ -2,6 +2,7 @@ package ask
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -20,10 +21,19 @@ var CausalRead = &Statement{
 	Then:  (*Session).timeCausalRead,
 }
 
+// causalStatusAge is how long a node counts as Synced. One that was frozen for longer may have been evicted meanwhile.
+// A causal read that is in flight when it learns that never ends, and neither does the server's shutdown.
+const causalStatusAge = 3 * time.Second
+
+var errStatusTooOld = errors.New("the node has stalled, and may no longer be a member")
+
 func (s *Session) timeCausalRead(ctx context.Context, sample *model.Sample) error {
 	begin := time.Now()
 	if err := s.Exec(ctx, "SET SESSION wsrep_sync_wait = 1"); err != nil {
 		return err
+	}
+	if !sample.At.IsZero() && time.Since(sample.At) > causalStatusAge {
+		return errStatusTooOld
 	}
 	roundTrip := time.Since(begin)
 	err := s.Rows(ctx, threads.CausalRead, 1, func(Row) {})
