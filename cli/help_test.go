@@ -132,7 +132,8 @@ func TestHelpLeadsFromADescriptionToItsSymptom(t *testing.T) {
 			t.Errorf("%s: %.200s%s", description, got.Out, got.Err)
 		}
 	}
-	if got, want := program.Command(t, "help", "writes", "db1"), program.Command(t, "help", "writes"); got.Out != want.Out {
+	want := program.Command(t, "help", "writes")
+	if got := program.Command(t, "help", "writes", "db1"); got.Out != want.Out {
 		t.Errorf("a command with an argument: %.200s", got.Out)
 	}
 }

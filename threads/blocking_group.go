@@ -114,8 +114,8 @@ func (f *forest) pause() *groupCause {
 	return &groupCause{thread: f.brakeOn(culprit, sender.Holder), kind: model.LockFlow}
 }
 
-// brakeOn returns the thread that keeps a node from applying: the holder of a lock, if that is known, or else an applier
-// that waits for one. An applier has no default schema, so its own wait often lacks the holder, and gets it here.
+// brakeOn returns the thread that keeps a node from applying: the holder of a lock, if that is known, or else an
+// applier that waits for one. An applier has no default schema, so its own wait often lacks the holder until here.
 func (f *forest) brakeOn(n *model.Node, holder uint64) *vertex {
 	brake := f.thread(n, cmp.Or(holder, flowRoot))
 	for _, v := range f.all {
