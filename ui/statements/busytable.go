@@ -2,6 +2,7 @@ package statements
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -70,6 +71,7 @@ func NewBusy(s *model.Snapshot) Busy {
 		}
 		b.add(n, place, waits)
 	}
+	b.Rows = slices.DeleteFunc(b.Rows, func(r BusyRow) bool { return r.Idle() && r.Waiters == 0 })
 	return b
 }
 

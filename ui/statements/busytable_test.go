@@ -78,6 +78,21 @@ func TestOverviewGraphAndTreeAgreeOnWhatCommitsWaitFor(t *testing.T) {
 	}
 }
 
+func TestAnIdleClientIsListedOnlyOnceAnotherHasWaitedASecondForIt(t *testing.T) {
+	for waited, want := range map[time.Duration]bool{0: false, 2 * time.Second: true} {
+		s := pausedCluster(0, []model.Process{
+			{ID: 1, User: "app", Host: "h:1", Command: "Query", State: "Updating", Query: "UPDATE t", Time: waited},
+			{ID: 2, User: "app", Host: "h:2", Command: "Sleep", Time: 3 * time.Second},
+		}, nil)
+		sample := s.Nodes[0].Sample
+		sample.Status.RowLockWaits = model.N(1)
+		sample.Slow.Locks = &model.Locks{Waits: []model.LockWait{{Waiter: 1, Blocker: 2, Kind: model.LockRow}}}
+		if rows := NewBusy(s).Rows; (len(rows) == 2) != want {
+			t.Errorf("after %v: %+v", waited, rows)
+		}
+	}
+}
+
 // BenchmarkBusyUnderFlowControl is the part of a tick in which Overview builds the trees.
 func BenchmarkBusyUnderFlowControl(b *testing.B) {
 	s := pausedCluster(1500, nil, nil)
