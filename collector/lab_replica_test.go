@@ -69,7 +69,8 @@ func TestTroubleOfAPlainReplicaIsNamed(t *testing.T) {
 	watch(t, options).within(8, "a write of its own, to who comes late", found("errant-writes"))
 
 	must(t, replica.Exec(ctx, "STOP SLAVE"))
-	must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (2, 1)", "FLUSH BINARY LOGS", "INSERT INTO moved.t VALUES (3, 1)", "FLUSH BINARY LOGS"))
+	// This write gets the same number as the replica's own.
+	must(t, source.Exec(ctx, "INSERT INTO moved.t VALUES (2, 1)", "FLUSH BINARY LOGS"))
 	// The server keeps a log as long as somebody reads it, or a crash would need it.
 	for oldest := "binlog.000001"; oldest == "binlog.000001"; time.Sleep(100 * time.Millisecond) {
 		var size int

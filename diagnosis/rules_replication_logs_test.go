@@ -27,6 +27,17 @@ func cutOff(late model.Num, by model.LagMeasure, gtid bool) model.Source {
 	return l
 }
 
+func TestAReplicasOwnWriteHidesNoPurgedWriteOfTheSameNumber(t *testing.T) {
+	for purged, want := range map[string]bool{"0-1-71": true, "0-1-70": false, "0-1-70,0-2-71": false} {
+		replica := plain("db2", cutOff(model.Num{}, "", true))
+		replica.Sample.Slow.Replication.Position = "0-2-71"
+		s := diagnoseLinks(3, keeping("000009", purged), replica)
+		if found := findingOf(s, "logs-purged") != nil; found != want {
+			t.Errorf("with %s purged: %s", purged, ids(s))
+		}
+	}
+}
+
 func TestALinkThatWillNotFindItsBinaryLogsIsNamedInTime(t *testing.T) {
 	receiving := cutOff(model.N(80000), model.ByHeartbeat, true)
 	receiving.Receives = model.On
