@@ -124,6 +124,11 @@ func (n *node) recordSample(s *model.Sample) (moved bool) {
 		default:
 		}
 	}
+	n.wakeSlowPollers(s)
+	return viewed
+}
+
+func (n *node) wakeSlowPollers(s *model.Sample) {
 	for _, p := range []*slowPoller{n.slowPoller, n.causalPoller, n.profilePoller, n.osThreadsPoller} {
 		if p == n.causalPoller && s.At.Sub(n.resumed) < causalPause {
 			continue
@@ -133,7 +138,6 @@ func (n *node) recordSample(s *model.Sample) (moved bool) {
 		default:
 		}
 	}
-	return viewed
 }
 
 // usageParts are the newest readings that a node's usage is made of.
