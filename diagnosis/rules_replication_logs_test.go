@@ -31,6 +31,7 @@ func TestAReplicasOwnWriteHidesNoPurgedWriteOfTheSameNumber(t *testing.T) {
 	for purged, want := range map[string]bool{"0-1-71": true, "0-1-70": false, "0-1-70,0-2-71": false} {
 		replica := plain("db2", cutOff(model.Num{}, "", true))
 		replica.Sample.Slow.Replication.Position = "0-2-71"
+		replica.Sample.Slow.Replication.Sources[0].DoneGTID = "0-2-71"
 		s := diagnoseLinks(3, keeping("000009", purged), replica)
 		if found := findingOf(s, "logs-purged") != nil; found != want {
 			t.Errorf("with %s purged: %s", purged, ids(s))

@@ -22,7 +22,7 @@ func (l *link) resumePoint(v *rule.View) (file, position string, logs *model.Bin
 	if logs == nil || logs.Error != "" || logs.Oldest == "" {
 		return "", "", nil
 	}
-	has := l.DoneGTID + "," + l.knownToSource(logs)
+	has := l.knownToSource(logs)
 	if l.GTID && l.Idle() && l.replica.Sample.Server.Flavour == model.FlavourMariaDB {
 		return l.Executed.File, has, logs // MariaDB discards the relay logs on start
 	}
@@ -32,15 +32,19 @@ func (l *link) resumePoint(v *rule.View) (file, position string, logs *model.Bin
 // knownToSource returns the replica's position, as far as it stands for writes of the source's logs. In a ring, its own
 // writes come back. Elsewhere, a write of its own only has the same number as one that it still needs.
 func (l *link) knownToSource(logs *model.BinaryLogs) string {
-	position, purged := l.replica.Sample.Slow.Replication.Position, gtid.Parse(logs.Purged)
+	position, purged := l.DoneGTID+","+l.replica.Sample.Slow.Replication.Position, gtid.Parse(logs.Purged)
 	if len(purged) == 0 || !l.replica.WithoutGalera() {
 		return position
 	}
 	own := model.ParseNum(l.replica.Setting("server_id"))
-	return slices.DeleteFunc(gtid.Parse(position), func(id gtid.ID) bool {
+	known := slices.DeleteFunc(gtid.Parse(position), func(id gtid.ID) bool {
 		sameWriter := func(gone gtid.ID) bool { return gone.Domain == id.Domain && gone.Server == id.Server }
 		return own == model.N(int64(id.Server)) && !slices.ContainsFunc(purged, sameWriter)
-	}).String()
+	})
+	if len(known) < len(gtid.Parse(position)) { // its own write has replaced the source's last one in both positions
+		return known.String() + "," + l.GotGTID
+	}
+	return position
 }
 
 // logsPurged reports whether the source no longer has what the link needs next.
