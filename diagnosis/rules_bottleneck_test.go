@@ -286,6 +286,24 @@ func TestACauseOutlastsAGapInItsEvidenceButNotAnotherCause(t *testing.T) {
 	}
 }
 
+// A node that waits for checkpoints applies nothing for a second or two, again and again.
+func TestANodeThatAppliesInBurstsGetsAVerdictAtEverySecond(t *testing.T) {
+	bursts := func(i int, a, b, c *model.Node) {
+		pausedBy(func(_, _, c *model.Node) {
+			c.Sample.Status.LastCommitted = model.N(100_000 + 100*int64(i-i%3))
+			if i%3 != 0 {
+				c.Rates.Committed = model.R(0)
+			}
+		}, false)(i, a, b, c)
+	}
+	for seconds := 13; seconds < 16; seconds++ {
+		s := diagnosed(Rules(), seconds, bursts)
+		if got := s.Findings[0].Cause; got != model.CauseUndecided || s.Pending {
+			t.Errorf("after %d s: %q, pending %v; want %q", seconds, got, s.Pending, model.CauseUndecided)
+		}
+	}
+}
+
 func TestFiguresAreWantedOnlyOnASuspicion(t *testing.T) {
 	if s := diagnosed(Rules(), 5, func(_ int, a, b, c *model.Node) { measured(a, b, c) }); s.Wanted != nil || s.Pending {
 		t.Errorf("calm: wanted %v, pending %v", s.Wanted, s.Pending)

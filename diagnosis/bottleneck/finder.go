@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -171,8 +172,15 @@ func explainFlow(v *rule.View) {
 			}
 		case b.Cause == model.CauseAppliers:
 			f.Reason, f.Cause, f.Because = model.BecauseAppliers, b.Cause, b.Says
-		case b.Cause.Decided() || f.Reason == model.BecauseSlow || f.Reason == model.BecauseAppliers:
+		case b.Cause.Decided(), f.Reason == model.BecauseSlow, f.Reason == model.BecauseAppliers,
+			b.Cause == model.CauseUndecided && betweenBursts(f):
 			f.Reason, f.Cause, f.Because = model.BecauseSlow, b.Cause, b.Says
 		}
 	}
+}
+
+// betweenBursts reports whether a node has applied nothing for only a moment. One that waits for checkpoints does that
+// again and again, so after a full comparison it is no reason to wait for more evidence.
+func betweenBursts(f *model.FlowNode) bool {
+	return f.Reason == model.BecauseUnknown && f.Trend.Frozen < galera.HugeAfter
 }
