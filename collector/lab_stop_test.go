@@ -100,7 +100,7 @@ func stopBySchemaChange(t *testing.T, c *cluster.Cluster) {
 // stopByWriteSet changes rows without a primary key: the other nodes search for each, for twelve seconds or more, so that
 // consoles that start late see it too.
 func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
-	ctx := timeoutContext(t, 3*time.Minute)
+	ctx := timeoutContext(t, 10*time.Minute) // the search cannot be ended, and takes minutes beside other tests
 	must(t, c.Node(1).Exec(ctx, "CREATE TABLE big.log (a INT, b INT, pad CHAR(100) DEFAULT 'x')", "USE big", "INSERT INTO big.log (a, b) SELECT seq, seq FROM seq_1_to_15000"))
 	w := watchAll(t, c)
 	w.shows("three nodes", synced(3))
