@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/galeratop/galeratop/internal/process/lazy"
+	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/terminal/manual"
 	"github.com/galeratop/galeratop/internal/terminal/wrap"
 )
@@ -33,8 +33,6 @@ func addHelp(root *cobra.Command) {
 	})
 }
 
-var errorNumber = lazy.Regexp(`\b\d{4}\b`)
-
 func runHelp(help *cobra.Command, args []string) error {
 	topic := strings.Join(args, " ")
 	c, rest, err := help.Root().Find(args)
@@ -43,37 +41,50 @@ func runHelp(help *cobra.Command, args []string) error {
 		c.InitDefaultVersionFlag()
 		return c.Help()
 	}
-	page, ok := manual.Page(topic)
-	if !ok {
-		page = cmp.Or(manual.Entry(cmp.Or(errorNumber().FindString(topic), topic)), manual.Symptom(topic))
-		ok = page != ""
-	}
-	if out := help.OutOrStdout(); terminalOf(out) != nil {
+	out := help.OutOrStdout()
+	page, isPage := manual.Page(topic)
+	switch {
+	case topic == connectionKey:
+		_, all := flagEntries(help.Root())
+		page = "Flags of the console, and of every command that connects:\n" + twoColumns(all, proseWidth(out))
+	case topic == commandsTopic:
+		page = groupedCommands(help.Root(), proseWidth(out))
+	case !isPage:
+		return lookUp(help, topic)
+	case terminalOf(out) != nil:
 		page = manual.Render(page, proseWidth(out))
 	}
-	if topic == connectionKey {
-		_, all := flagEntries(help.Root())
-		page, ok = "Flags of the console, and of every command that connects:\n"+twoColumns(all, proseWidth(help.OutOrStdout())), true
-	}
-	if topic == commandsTopic {
-		page, ok = groupedCommands(help.Root(), proseWidth(help.OutOrStdout())), true
-	}
-	if !ok {
-		return unknownTopic(help.Root(), topic)
-	}
-	return writePaged(help.Context(), help.OutOrStdout(), page)
+	return writePaged(help.Context(), out, page)
 }
 
-func unknownTopic(root *cobra.Command, topic string) error {
-	const most = 6
-	hint := "the pages are: " + cmp.Or(pageList(root), "none in this build")
-	if found := manual.Sections(topic); found != nil {
-		hint = "try galeratop help " + strings.Join(found[:min(len(found), most)], ", or ")
-		if len(found) > most {
-			hint += fmt.Sprintf(" (%d more match; add a word to narrow it down)", len(found)-most)
-		}
+// lookUp answers words that name no page: a symptom, a line of an error log, an id, or anything else.
+func lookUp(help *cobra.Command, words string) error {
+	rows := manual.Symptom(words)
+	if cause := errorlog.Match(errorlog.Line{Text: words, Level: errorlog.Error}); cause != nil {
+		rows += manual.Entries(cause.ID, "reference/causes") +
+			"One line can mislead. galeratop logs reads the whole error log.\n\n"
 	}
-	return usage("%s is not a command or a page; %s", topic, hint)
+	rows += manual.Entries(words, "")
+	topics, verbatim := manual.Search(words)
+	if rows != "" {
+		out := help.OutOrStdout()
+		return writePaged(help.Context(), out, manual.Render(rows, proseWidth(out))+topicList("\nMore:", verbatim))
+	}
+	if topics == nil {
+		return usage("the manual has nothing on %q; try other words, galeratop help emergency, or a page: %s",
+			words, cmp.Or(pageList(help.Root()), "none in this build"))
+	}
+	// Scripts tell by the exit code whether a command or a page exists.
+	_, _ = io.WriteString(help.ErrOrStderr(), topicList("No page has that name. These sections fit best:", topics))
+	return usage("")
+}
+
+func topicList(title string, topics []string) string {
+	const most, command = 6, "\n  galeratop help "
+	if topics == nil {
+		return ""
+	}
+	return title + command + strings.Join(topics[:min(len(topics), most)], command) + "\n"
 }
 
 // writePaged uses the pager for a text that is longer than the terminal. Without one that starts, it prints the text.

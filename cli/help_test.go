@@ -70,8 +70,9 @@ func TestHelpPrintsPagesOfTheManual(t *testing.T) {
 	}
 	for topic, want := range map[string]string{
 		"emergency": "E", "recover.md": "R", "docs/recover.md": "R", "docs/recover.md#quorum": "R", "keys": "K", "reference/keys": "K",
-		"recover":     program.Command(t, "recover", "--help").Out,
-		"config init": program.Command(t, "config", "init", "--help").Out,
+		"../recover.md": "R",
+		"recover":       program.Command(t, "recover", "--help").Out,
+		"config init":   program.Command(t, "config", "init", "--help").Out,
 	} {
 		if got := program.Command(t, strings.Fields("help "+topic)...); got != (program.Outcome{Out: want}) {
 			t.Errorf("help %s: %+v", topic, got)
@@ -104,37 +105,56 @@ func TestHelpLeadsFromWordsToTheirSection(t *testing.T) {
 	}
 }
 
-func TestHelpKnowsEveryRuleAndTheUsualErrors(t *testing.T) {
-	topics := []string{"1040", "ERROR 1047", "1205", "1213", "disk full", "too many connections"}
+func helpOn(t *testing.T, words string) program.Outcome {
+	t.Helper()
+	return program.Command(t, append([]string{"help"}, strings.Fields(words)...)...)
+}
+
+func TestHelpKnowsEveryRule(t *testing.T) {
 	for _, r := range diagnosis.Rules() {
-		topics = append(topics, r.ID)
-	}
-	for _, topic := range topics {
-		got := program.Command(t, append([]string{"help"}, strings.Fields(topic)...)...)
-		if !strings.Contains(got.Out, "More: galeratop help ") {
-			t.Errorf("%s: %.200s%s", topic, got.Out, got.Err)
+		if got := helpOn(t, r.ID); got.Code != 0 || !strings.Contains(got.Out, "reference/findings#") {
+			t.Errorf("%s: %.200s%s", r.ID, got.Out, got.Err)
 		}
-	}
-	if got := program.Command(t, "help", "requiretty"); !strings.Contains(got.Err, "reference/host-commands#") {
-		t.Errorf("a word of the text: %+v", got)
 	}
 }
 
-func TestHelpLeadsFromADescriptionToItsSymptom(t *testing.T) {
-	for description, section := range map[string]string{
-		"writes hang":                     "writes-stand-still",
-		"alter table stuck":               "writes-stand-still",
-		"Waiting for table metadata lock": "see-who-blocks-whom",
-		"the disk of db1 is full":         "list-all-findings",
+func TestHelpLeadsFromASymptomToItsAnswer(t *testing.T) {
+	for symptom, answer := range map[string]string{
+		"1040":                            "#stop-a-storm",
+		"too many connections":            "#stop-a-storm",
+		"ERROR 1047 (08S01)":              "#the-nodes-are-non-primary",
+		"1205":                            "#see-who-blocks-whom",
+		"1213":                            "#deadlocks-and-conflicts",
+		"writes hang":                     "#writes-stand-still",
+		"alter table stuck":               "#writes-stand-still",
+		"Waiting for table metadata lock": "#see-who-blocks-whom",
+		"the disk of db1 is full":         "#list-all-findings",
+		"node won't join":                 "#a-node-is-down-or-does-not-join",
+		"all nodes are down":              "#the-cluster-is-down",
+		"[ERROR] WSREP: It may not be safe to bootstrap the cluster from this node":  "- not-last\n",
+		"failed to open gcomm backend connection: 110: failed to reach primary view": "- alone\n",
 	} {
-		got := program.Command(t, append([]string{"help"}, strings.Fields(description)...)...)
-		if got.Code != 0 || !strings.Contains(got.Out, "#"+section) {
-			t.Errorf("%s: %.200s%s", description, got.Out, got.Err)
+		if got := helpOn(t, symptom); got.Code != 0 || !strings.Contains(got.Out, answer) {
+			t.Errorf("%s: %.200s%s", symptom, got.Out, got.Err)
 		}
 	}
-	want := program.Command(t, "help", "writes")
-	if got := program.Command(t, "help", "writes", "db1"); got.Out != want.Out {
+	if got := helpOn(t, "writes db1"); got.Out != helpOn(t, "writes").Out {
 		t.Errorf("a command with an argument: %.200s", got.Out)
+	}
+}
+
+func TestHelpPutsTheBestSectionFirst(t *testing.T) {
+	for words, want := range map[string]string{
+		"requiretty":                    "hosts#if-a-host-cannot-be-reached",
+		"how do I kill a query":         "console#find-explain-and-kill-a-query",
+		"add an index without downtime": "change#add-an-index-without-stopping-writes",
+		"restoring backups on db7":      "recover#restore-the-cluster-from-a-backup",
+		"gcache.size":                   "change#how-large-must-the-gcache-be",
+	} {
+		got := helpOn(t, words)
+		if _, list, _ := strings.Cut(got.Err, "galeratop help "); !strings.HasPrefix(list, want+"\n") {
+			t.Errorf("%s: %+v, want %s first", words, got, want)
+		}
 	}
 }
 

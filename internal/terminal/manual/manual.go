@@ -95,5 +95,6 @@ func section(page, anchor string) string {
 
 func nameOf(link string) string {
 	file, _, _ := strings.Cut(link, "#")
-	return strings.TrimSuffix(strings.TrimPrefix(file, "docs/"), ".md")
+	file = strings.TrimPrefix(strings.TrimPrefix(file, "../"), "docs/")
+	return strings.TrimSuffix(file, ".md")
 }

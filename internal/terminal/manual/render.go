@@ -101,7 +101,7 @@ func renderTable(table string, width int) string {
 func plain(text string) string {
 	text = link().ReplaceAllStringFunc(strings.Join(strings.Fields(text), " "), func(whole string) string {
 		m := link().FindStringSubmatch(whole)
-		label, page := m[1], nameOf(strings.TrimPrefix(m[2], "../"))
+		label, page := m[1], nameOf(m[2])
 		if _, exists := Page(page); !exists {
 			return label
 		}

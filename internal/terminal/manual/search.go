@@ -1,6 +1,8 @@
 package manual
 
 import (
+	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,8 +13,12 @@ type part struct{ page, anchor, text string }
 
 func (p part) topic() string { return p.page + "#" + p.anchor }
 
+// parts returns those that are written for users.
 func parts() (all []part) {
 	for _, name := range Pages() {
+		if strings.HasPrefix(name, "dev/") {
+			continue
+		}
 		page, _ := Page(name)
 		for line, h := range outline(page) {
 			if h.depth > 0 {
@@ -25,91 +31,106 @@ func parts() (all []part) {
 	return all
 }
 
-// Sections returns the topics that have some words, the best first, such as "slow#one-node-is-slow" for "one node".
-func Sections(words string) (topics []string) {
-	wanted := wordsOf(words)
-	if strings.TrimSpace(wanted) == "" {
-		return nil
-	}
-	scores := map[string]int{}
+// Search returns the topics that fit some words, the best first, such as "slow#one-node-is-slow" for "slow node".
+// People paste whole messages, so a section need not have every word. Rare words count most. verbatim are those of the
+// topics that have all the words in their order.
+func Search(words string) (topics, verbatim []string) {
+	phrase := termsOf(words)
+	var all []candidate
 	for _, p := range parts() {
-		if score := p.score(wanted); score > 0 {
-			topics, scores[p.topic()] = append(topics, p.topic()), score
-		}
-	}
-	slices.SortStableFunc(topics, func(a, b string) int { return scores[b] - scores[a] })
-	return topics
-}
-
-// wordsOf puts one space before each word, so that a search finds only their beginnings.
-func wordsOf(text string) string {
-	between := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	return " " + strings.Join(strings.FieldsFunc(strings.ToLower(text), between), " ")
-}
-
-func hasWords(text, words string) bool {
-	text = wordsOf(text)
-	lacks := func(word string) bool { return !strings.Contains(text, " "+word) }
-	return !slices.ContainsFunc(strings.Fields(wordsOf(words)), lacks)
-}
-
-// score is highest for a heading, then for the words in their order, and then for a line that has them all.
-func (p part) score(wanted string) int {
-	hasAll := func(text string) bool { return hasWords(text, wanted) }
-	switch {
-	case hasAll(p.anchor):
-		return 3
-	case strings.HasPrefix(p.page, "dev/"), !strings.Contains(strings.ToLower(p.text), strings.Fields(wanted)[0]):
-		return 0
-	case strings.Contains(wordsOf(p.text), wanted):
-		return 2
-	case slices.ContainsFunc(strings.Split(p.text, "\n"), hasAll):
-		return 1
-	}
-	return 0
-}
-
-// Entry returns the rows of all tables whose first cell names something, such as a rule or an error, and where to read
-// on. It returns "" if there is none.
-func Entry(name string) string {
-	const most = 4
-	var out strings.Builder
-	names := func(key string) bool { return strings.EqualFold(strings.Trim(key, " `"), name) }
-	for _, p := range parts() {
-		if strings.HasPrefix(p.page, "dev/") || !strings.Contains(strings.ToLower(p.text), strings.ToLower(name)) {
+		if p.page == index {
 			continue
 		}
-		out.WriteString(p.rows(names))
+		c := candidate{part: p, heading: termsOf(p.anchor), body: termsOf(p.text)}
+		c.verbatim = c.has(phrase)
+		all = append(all, c)
 	}
-	topics := Sections(name)
-	if out.Len() == 0 || topics == nil {
-		return ""
+	var whole float64
+	for _, term := range slices.Compact(slices.Sorted(strings.FieldsSeq(phrase))) {
+		whole += weigh(all, " "+term+" ")
 	}
-	return out.String() + "More: galeratop help " + strings.Join(topics[:min(len(topics), most)], ", or ") + "\n"
-}
-
-// Symptom returns the rows of the table of symptoms that a description mentions, as "my writes hang" does "hang". It
-// returns "" if there is none.
-func Symptom(description string) string {
-	for _, p := range parts() {
-		if p.anchor == "look-up-a-symptom" {
-			return p.rows(func(key string) bool { return hasWords(description, key) })
+	all = slices.DeleteFunc(all, func(c candidate) bool { return c.covered <= whole/2 })
+	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.rank(), a.rank()) })
+	for _, c := range all {
+		topics = append(topics, c.topic())
+		if c.verbatim {
+			verbatim = append(verbatim, c.topic())
 		}
 	}
-	return ""
+	return topics, verbatim
 }
 
-// rows returns the rows of tables whose first cell lists a key that matches, each below its table's header.
-func (p part) rows(matches func(key string) bool) string {
-	var out strings.Builder
-	for _, m := range block().FindAllStringSubmatch(p.text, -1) {
-		rows := strings.SplitAfter(m[2], "\n")
-		for _, row := range rows[min(2, len(rows)):] {
-			first := cell().FindStringSubmatch(row)
-			if first != nil && slices.ContainsFunc(strings.Split(first[1], ","), matches) {
-				out.WriteString(rows[0] + rows[1] + row + "\n")
-			}
+// candidate is a part during a search.
+type candidate struct {
+	part
+	heading, body string  // as terms
+	covered       float64 // the weight of the wanted terms that it has
+	score         float64
+	verbatim      bool
+}
+
+func (c *candidate) has(terms string) bool {
+	return strings.Contains(c.heading, terms) || strings.Contains(c.body, terms)
+}
+
+// weigh scores one term much as Okapi BM25 does, and returns its weight. That is 0 if the manual never uses it.
+func weigh(all []candidate, term string) float64 {
+	const usualLength = 800 // of a body, in bytes
+	var having []*candidate
+	for i := range all {
+		if all[i].has(term) {
+			having = append(having, &all[i])
 		}
 	}
-	return out.String()
+	if having == nil {
+		return 0
+	}
+	weight := math.Log(1 + float64(len(all))/float64(len(having)))
+	for _, c := range having {
+		times := float64(strings.Count(c.body, term))
+		c.covered += weight
+		c.score += weight * times / (times + 0.5 + float64(len(c.body))/usualLength)
+		if strings.Contains(c.heading, term) {
+			c.score += weight
+		}
+	}
+	return weight
+}
+
+// rank prefers the words in their order, and a guide to the reference.
+func (c *candidate) rank() float64 {
+	rank := c.score
+	if c.verbatim {
+		rank *= 2
+	}
+	if !strings.HasPrefix(c.page, "reference/") {
+		rank *= 1.5
+	}
+	return rank
+}
+
+// fillers say nothing of a subject, although the manual uses some of them rarely.
+const fillers = " a an and are at be can do does how i in is it me my of on or our s t the to we what when why with "
+
+// termsOf returns the stems of a text's words, each between spaces.
+func termsOf(text string) string {
+	between := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
+	var terms strings.Builder
+	for word := range strings.FieldsFuncSeq(strings.ToLower(text), between) {
+		if !strings.Contains(fillers, " "+word+" ") {
+			terms.WriteString(" " + stem(word))
+		}
+	}
+	return terms.String() + " "
+}
+
+// stem makes "writes", "write" and "writing" the same.
+func stem(word string) string {
+	const shortest = 3
+	for _, ending := range []string{"s", "ing", "ed", "ly", "e"} {
+		if len(word) >= shortest+len(ending) {
+			word = strings.TrimSuffix(word, ending)
+		}
+	}
+	return word
 }
