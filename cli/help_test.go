@@ -130,6 +130,7 @@ func TestHelpLeadsFromASymptomToItsAnswer(t *testing.T) {
 		"Waiting for table metadata lock": "#see-who-blocks-whom",
 		"the disk of db1 is full":         "#list-all-findings",
 		"node won't join":                 "#a-node-is-down-or-does-not-join",
+		"two nodes have different data":   "#compare-the-rows",
 		"all nodes are down":              "#the-cluster-is-down",
 		"[ERROR] WSREP: It may not be safe to bootstrap the cluster from this node":  "- not-last\n",
 		"failed to open gcomm backend connection: 110: failed to reach primary view": "- alone\n",
@@ -155,6 +156,10 @@ func TestHelpPutsTheBestSectionFirst(t *testing.T) {
 		if _, list, _ := strings.Cut(got.Err, "galeratop help "); !strings.HasPrefix(list, want+"\n") {
 			t.Errorf("%s: %+v, want %s first", words, got, want)
 		}
+	}
+	got := helpOn(t, "how do I add a column to a big table without downtime")
+	if !strings.Contains(got.Err, "change#check-a-schema-change-with-ddl") {
+		t.Errorf("a question of which no section has most words: %+v", got)
 	}
 }
 

@@ -45,13 +45,14 @@ func Search(words string) (topics, verbatim []string) {
 		c.verbatim = c.has(phrase)
 		all = append(all, c)
 	}
-	var whole float64
 	for _, term := range slices.Compact(slices.Sorted(strings.FieldsSeq(phrase))) {
-		whole += weigh(all, " "+term+" ")
+		weigh(all, " "+term+" ")
 	}
-	all = slices.DeleteFunc(all, func(c candidate) bool { return c.covered <= whole/2 })
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.rank(), a.rank()) })
 	for _, c := range all {
+		if c.rank() <= all[0].rank()/3 {
+			break
+		}
 		topics = append(topics, c.topic())
 		if c.verbatim {
 			verbatim = append(verbatim, c.topic())
@@ -63,8 +64,7 @@ func Search(words string) (topics, verbatim []string) {
 // candidate is a part during a search.
 type candidate struct {
 	part
-	heading, body string  // as terms
-	covered       float64 // the weight of the wanted terms that it has
+	heading, body string // as terms
 	score         float64
 	verbatim      bool
 }
@@ -73,8 +73,8 @@ func (c *candidate) has(terms string) bool {
 	return strings.Contains(c.heading, terms) || strings.Contains(c.body, terms)
 }
 
-// weigh scores one term much as Okapi BM25 does, and returns its weight. That is 0 if the manual never uses it.
-func weigh(all []candidate, term string) float64 {
+// weigh scores one term much as Okapi BM25 does.
+func weigh(all []candidate, term string) {
 	const usualLength = 800 // of a body, in bytes
 	var having []*candidate
 	for i := range all {
@@ -82,19 +82,14 @@ func weigh(all []candidate, term string) float64 {
 			having = append(having, &all[i])
 		}
 	}
-	if having == nil {
-		return 0
-	}
 	weight := math.Log(1 + float64(len(all))/float64(len(having)))
 	for _, c := range having {
 		times := float64(strings.Count(c.body, term))
-		c.covered += weight
 		c.score += weight * times / (times + 0.5 + float64(len(c.body))/usualLength)
 		if strings.Contains(c.heading, term) {
 			c.score += weight
 		}
 	}
-	return weight
 }
 
 // rank prefers the words in their order, and a guide to the reference.
