@@ -254,6 +254,9 @@ func (c *Cluster) shut() {
 		c.closed = true
 		for _, h := range c.hosts {
 			h.close(false)
+			if h.claim != nil {
+				_ = h.claim.Close()
+			}
 		}
 		for conn := range c.sockets {
 			_ = conn.Close()

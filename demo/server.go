@@ -15,6 +15,7 @@ type host struct {
 	c        *Cluster
 	node     *group.Node
 	port     int // 0 until the first time it listened
+	claim    *net.UDPConn
 	listener net.Listener
 	wires    map[*wire]bool
 	gate     *gate
@@ -25,11 +26,29 @@ type host struct {
 // client that dials it cannot connect to itself.
 const firstPort, ports = 20_000, 12_000
 
-func listenOn(port int) (*net.TCPListener, error) {
-	if port == 0 {
-		port = firstPort + rand.IntN(ports)
+// claimPort makes a port the node's own, and listens on it. The node holds the same port of UDP even while it is down,
+// or a node of another simulator might take its address and answer in its place.
+func (h *host) claimPort(port int) error {
+	claim, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
+	if err != nil {
+		return err
 	}
-	return net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
+	if err := h.listenOn(port); err != nil {
+		_ = claim.Close()
+		return err
+	}
+	h.claim = claim
+	return nil
+}
+
+func (h *host) listenOn(port int) error {
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
+	if err != nil {
+		return err
+	}
+	h.listener, h.port = l, port
+	h.c.group.Go(func() { h.accept(l) })
+	return nil
 }
 
 // listen opens the node's port, on its old address if it has one.
@@ -41,16 +60,16 @@ func (h *host) listen() error {
 		}
 		return nil
 	}
-	l, err := listenOn(h.port)
-	for try := 0; err != nil && h.port == 0 && try < 100; try++ {
-		l, err = listenOn(0)
+	if h.port != 0 {
+		return h.listenOn(h.port)
 	}
-	if err != nil {
-		return err
+	var err error
+	for range 100 {
+		if err = h.claimPort(firstPort + rand.IntN(ports)); err == nil {
+			break
+		}
 	}
-	h.listener, h.port = l, l.Addr().(*net.TCPAddr).Port
-	h.c.group.Go(func() { h.accept(l) })
-	return nil
+	return err
 }
 
 func (h *host) accept(l net.Listener) {
