@@ -180,6 +180,9 @@ func (a *assembler) rosterEntry(n *node, now time.Time) (e roster.Node, known bo
 	view := n.view(now)
 	e = roster.Node{Address: n.address, Member: n.member, Name: n.name, Group: n.group, Replica: n.fed}
 	known = true
+	if n.lead && n.sample == nil && !n.member.IsZero() {
+		e.Name = "" // it is only remembered, and a member with that name may be the same server at a new address
+	}
 	if n.sample != nil {
 		var accepted bool
 		e.Address, accepted, known = a.rememberedAddress(n)
