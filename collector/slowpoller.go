@@ -122,12 +122,21 @@ func (p *slowPoller) run(ctx context.Context) {
 				p.giveWay(read, st, now)
 				break
 			}
-			unread := s == nil // it is due again as soon as there is a connection
-			volatile := unread || (st.Cadence.Volatile != nil && st.Cadence.Volatile(slow))
-			read[st.Subject] = ask.LastRead{At: now, Took: time.Since(now), Volatile: volatile}
+			read[st.Subject] = lastRead(st, slow, now, s != nil)
 			p.repeat(sample, slow.Reading(st.Subject))
 		}
 	}
+}
+
+// lastRead describes a reading that has just ended.
+func lastRead(st *ask.Statement, slow *model.Slow, began time.Time, connected bool) ask.LastRead {
+	last := ask.LastRead{At: began, Took: time.Since(began)}
+	// Without a connection, it is due again as soon as there is one.
+	last.Volatile = !connected || (st.Cadence.Volatile != nil && st.Cadence.Volatile(slow))
+	if connected && st == ask.Tallies && slow.Tallies.Span == 0 {
+		last.Took = 0 // the first reading tells nothing by itself, so its cost must not put off the second
+	}
+	return last
 }
 
 // giveWay lets the other statements go first after one has timed out. They would otherwise never be read.

@@ -78,6 +78,8 @@ func stateOf(st *ask.Statement, j Job) error {
 		return Lacks(r.Grant)
 	case r.Error != "":
 		return errors.New(r.Error)
+	case st == ask.Tallies && j.Node.Sample.Slow.Tallies.Span == 0: // only a second reading shows what grows
+		return ErrPending
 	case st.Subject == model.SubjectEvents && hidesEvents(j.Node):
 		return Lacks("EVENT")
 	case st.Cadence.When == nil && j.At.Sub(r.At) > st.Cadence.Hidden+j.Interval+late:
