@@ -76,3 +76,19 @@ func TestTheCauseIsSoughtOnANodeThatOnlyDelaysMessages(t *testing.T) {
 		t.Errorf("%+v", f)
 	}
 }
+
+func TestCommitsThatWaitForTheGroupAreNoSignOfASlowDisk(t *testing.T) {
+	s := diagnosed(Rules(), 14, func(i int, db1, db2, db3 *model.Node) {
+		measured(db1, db2, db3)
+		runOn(db3, 20, inCommit, "COMMIT")
+		db3.Sample.Status.EVSReplLatency = fmt.Sprint("0.0003/0.1/0.9/0.1/", 50*(i+1))
+		db1.Host, db2.Host, db3.Host = nil, nil, nil
+		db2.Sample.Took = 90 * time.Millisecond // so the network cannot be shown to be the cause
+	})
+	if f := findingOf(s, "clients-pile-up"); f != nil && f.Cause == model.CauseDisk {
+		t.Errorf("%+v", f)
+	}
+	if findingOf(s, "latency") == nil {
+		t.Errorf("the wait for the group is not reported: %+v", s.Findings)
+	}
+}

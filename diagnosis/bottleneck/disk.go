@@ -48,6 +48,10 @@ func (c *comparison) syncMillis() float64 {
 		return 0
 	}
 	each := 1000 * c.own.inCommit(c.kind) / c.value(fsyncs)
+	// A client is also in commit while it waits for the group, and no fsync need be under way then.
+	if delivery, _ := c.Past.Node(c.own.ID).Delivery.Median(); c.kind == ofClients && 1000*delivery >= each {
+		return 0
+	}
 	// Waits for the CPU go into the estimate. They also delay our statements, which must be quick beside it.
 	onPeers, _ := c.onPeers(answer)
 	if delay := 1000 * (c.value(answer) - onPeers.V); each < slowSync || !c.hasHost() && each < clearly*delay {
