@@ -5,16 +5,20 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
 
 // Column is a thread attribute that a filter can refer to.
 type Column struct {
 	Name, About string
-	// Exactly one of text and value is set. For numeric columns, expects describes a valid operand and parse parses it.
+	// Exactly one of text, derived and value is set. derived returns the texts that follow from a statement, of which one
+	// must match. For numeric columns, expects describes a valid operand and parse parses it.
+	derived func(form string) []string
 	text    func(*threads.Thread, *Lens) string
 	value   func(*threads.Thread) model.Real
 	expects string
@@ -72,6 +76,31 @@ var allColumns = []Column{
 	textTerm("state", "what the thread is doing", func(t *threads.Thread, l *Lens) string { return l.state(t.State) }),
 	textTerm("wsrep", "its stage in replication", func(t *threads.Thread, _ *Lens) string { return t.Phase().String() }),
 	textTerm("query", "the statement", func(t *threads.Thread, l *Lens) string { return l.query(t.Statement()) }),
+	{
+		Name: "shape", About: "the statement without its values",
+		derived: func(form string) []string { return []string{form} },
+	},
+	{Name: "table", About: "any table of the statement", derived: tablesOf},
+}
+
+// forms is shared, since the copies of a storm are matched twenty times a second.
+var forms = sync.Pool{New: func() any { return new(sqltext.Forms) }}
+
+func formOf(statement string) string {
+	known, _ := forms.Get().(*sqltext.Forms)
+	defer forms.Put(known)
+	return model.Printable(known.Of(statement), 0)
+}
+
+// tablesOf returns each name alone, and with its schema if the statement has that.
+func tablesOf(form string) (names []string) {
+	for _, t := range sqltext.Tables(form) {
+		names = append(names, t.Name)
+		if t.Schema != "" {
+			names = append(names, t.Schema+"."+t.Name)
+		}
+	}
+	return names
 }
 
 func blocks(t *threads.Thread) model.Real {

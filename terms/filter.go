@@ -85,6 +85,8 @@ var (
 // needsEnd reports whether the rest of a statement could undo the condition's match.
 func (c *term) needsEnd(of *threads.Thread) bool {
 	switch {
+	case c.column != nil && c.column.derived != nil:
+		return true
 	case c.column != nil && c.column.Name != "query":
 		return false
 	case c.re == nil:
@@ -105,10 +107,10 @@ func (c *term) match(t *threads.Thread, l *Lens) bool {
 	case c.column.value != nil:
 		v := c.column.value(t)
 		return v.Known && comparisons[c.op](v.V, c.value) != c.invert
-	case c.re != nil:
-		return c.matchText(c.column.text(t, l)) != c.invert
+	case c.column.derived != nil:
+		return slices.ContainsFunc(c.column.derived(formOf(l.query(t.Statement()))), c.matchText) != c.invert
 	}
-	return (c.column.text(t, l) == c.text) != c.invert
+	return c.matchText(c.column.text(t, l)) != c.invert
 }
 
 var scratch = sync.Pool{New: func() any { b := make([]byte, 0, 2048); return &b }}
@@ -129,6 +131,9 @@ func (c *term) matchAnyColumn(t *threads.Thread, l *Lens) bool {
 
 // matchText searches text. Most filters are plain words, for which a regular expression is twenty times slower.
 func (c *term) matchText(text string) bool {
+	if c.re == nil {
+		return text == c.text
+	}
 	if c.plain != "" {
 		return phrase.ContainsFold(text, c.plain)
 	}
