@@ -14,6 +14,7 @@ const (
 type Blame struct {
 	Clients int    // that wait or are kept out; 0 if they were not counted
 	Form    string // of the statement, which may be cut
+	Table   string // set if many statements on this table are to blame, and not one
 	User    string
 	// Subject is the one table, account or path that the finding is about, and Node the name of its one node.
 	// config.toml can accept it for either.
@@ -32,4 +33,14 @@ type AccountLimit struct {
 // SameAccount reports whether two limits are of one account.
 func (l AccountLimit) SameAccount(other AccountLimit) bool {
 	return l.User == other.User && l.Host == other.Host
+}
+
+// LeastIdle tells a connection that may be leaked from one that a pool is using.
+const LeastIdle = 5 * time.Second
+
+// Origin is the true client of a connection that comes through a balancer.
+type Origin struct {
+	Host string
+	// Command ends all sessions of that host, if it is run on the host of the Balancer.
+	Balancer, Command string
 }

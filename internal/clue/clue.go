@@ -33,6 +33,8 @@ type Found struct {
 	Port      Port    `json:"-"`
 	Errors    *Errors `json:"-"`
 	TraceLeft bool    `json:"-"`
+	// Origins are by the host and port that the server sees.
+	Origins map[string]Origin `json:"-"`
 }
 
 // UserLimit is the MAX_USER_CONNECTIONS of an account.

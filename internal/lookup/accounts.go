@@ -45,3 +45,13 @@ func countedByServer(n *model.Node) (counts map[string]model.Clients, current bo
 	}
 	return counts, summary.ClientsCut || max(missing, -missing) <= connected/drift
 }
+
+// RefusedLogins returns how many logins a server has refused, as far as its counters tell.
+func RefusedLogins(s *model.Sample, c *model.Counts) int64 {
+	const tellsProbes = 100405 // the first MariaDB that counts port checks apart from failed logins
+	count := c.Of[model.CountFull]
+	if s.Server.Flavour == model.FlavourMariaDB && s.Server.Release >= tellsProbes {
+		count = max(count, c.Of[model.CountFailedLogins]-c.Of[model.CountProbes])
+	}
+	return count + c.Of[model.CountUnaccepted]
+}

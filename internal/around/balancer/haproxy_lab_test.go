@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os/exec"
 	"slices"
 	"testing"
 	"time"
@@ -194,5 +195,32 @@ func TestARealHAProxyThatMayOnlyBeRead(t *testing.T) {
 	}
 	if _, err := balancer.New(viaPage(h.Settings(), stats, "wrong")).Read(t.Context()); !denied(err) {
 		t.Errorf("with a wrong password: %v", err)
+	}
+}
+
+func TestARealHAProxyEndsTheSessionsOfOneHostAsPrinted(t *testing.T) {
+	front := daemon.FreeAddress(t)
+	h := haproxy.Start(t, "lb1", haproxy.OneWriter(front, greeters(t, 1)))
+	all := []balancer.Client{balancer.New(h.Settings())}
+	_, healthy, _ := visit(t, front)
+	var leaked, server string
+	for range 3 {
+		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP("127.0.0.14")}}
+		conn, err := dialer.DialContext(t.Context(), "tcp", front)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = conn.Close() })
+		_, _ = fmt.Fscanln(conn, &leaked, &server)
+	}
+	origins, err := balancer.Origins(t.Context(), all)
+	if err != nil || origins[leaked].Host != "127.0.0.14" {
+		t.Fatalf("want the true host of %s: %v, %v", leaked, origins, err)
+	}
+	if out, err := exec.CommandContext(t.Context(), "sh", "-c", origins[leaked].Command).CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	if origins, err = balancer.Origins(t.Context(), all); len(origins) != 1 || origins[healthy].Host == "" {
+		t.Errorf("want only the other host's session left: %v, %v", origins, err)
 	}
 }

@@ -86,15 +86,6 @@ func (r *runtimeSocket) Apply(ctx context.Context, change Change, backends []mod
 	return err
 }
 
-// ClientOf needs level operator; below that it finds nothing.
-func (r *runtimeSocket) ClientOf(ctx context.Context, seenAs string) (string, error) {
-	answers, err := r.once(ctx, "show sess all")
-	if err != nil {
-		return "", err
-	}
-	return clientIn(answers[0], seenAs), nil
-}
-
 // once sends commands on a connection of their own, which reaches the newest process after a reload.
 func (r *runtimeSocket) once(ctx context.Context, commands ...string) ([]string, error) {
 	s, err := r.open(ctx)
@@ -197,24 +188,6 @@ func (s *session) answer() (string, error) {
 			return text.String(), err
 		}
 	}
-}
-
-// clientIn finds, in a dump of sessions, the client of the one whose connection to its server comes from seenAs.
-func clientIn(dump, seenAs string) string {
-	var client string
-	var found []string
-	for line := range strings.Lines(dump) {
-		switch {
-		case strings.HasPrefix(line, "0x"):
-			client = valueIn(line, " source=")
-		case strings.HasPrefix(line, "  backend=") && valueIn(line, " addr=") == seenAs && seenAs != "":
-			found = append(found, client)
-		}
-	}
-	if len(found) != 1 { // one port may lead to several servers
-		return ""
-	}
-	return model.Printable(found[0], maxName)
 }
 
 // valueIn returns what follows a key in a line, up to the next blank or comma.

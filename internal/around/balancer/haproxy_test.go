@@ -136,3 +136,5 @@ func TestALastResortThatNobodyUsesHasNoActiveServer(t *testing.T) {
 		}
 	}
 }
+
+func clientIn(dump, seenAs string) string { return sessionsIn(dump)[seenAs].client }

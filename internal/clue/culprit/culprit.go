@@ -1,0 +1,41 @@
+// Package culprit groups the threads of an overload. A finding and its kill both ask here, and so mean the same threads.
+package culprit
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// These match the normal form of a SELECT, and of one that locks its rows.
+var (
+	Selects = regexp.MustCompile(`^[( ]*(select|with) `)
+	Locks   = regexp.MustCompile(` for (update|share)\b| in share mode\b`)
+)
+
+// Table returns the first table of a SELECT that locks no rows. It is empty for any other normal form.
+func Table(form string) string {
+	if !Selects.MatchString(form) || Locks.MatchString(form) {
+		return ""
+	}
+	if tables := sqltext.Tables(form); len(tables) > 0 {
+		return tables[0].Name
+	}
+	return ""
+}
+
+// IsSpread reports whether the commonest statement has so few of the copies on its table that killing it alone would
+// not help.
+func IsSpread(commonest, onTable int) bool { return onTable-commonest > max(onTable/3, 2) }
+
+// LeakingHost returns the host with over twice the idle connections of any other. It is empty if none stands out.
+func LeakingHost(idle map[string]int) string {
+	hosts := slices.SortedFunc(maps.Keys(idle), func(a, b string) int { return idle[b] - idle[a] })
+	if len(hosts) > 1 && idle[hosts[0]] <= 2*idle[hosts[1]] {
+		return ""
+	}
+	return cmp.Or(hosts...)
+}
