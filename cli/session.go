@@ -55,7 +55,9 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 	if hosts.Known() && reads == readsAll {
 		o.FollowLog = hosts.LogNews
 	}
-	site := &checks.Site{Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path}
+	site := &checks.Site{
+		Hosts: hosts, Driver: o.Driver, History: a.state().history, StateDir: a.state().path, Balancers: o.Balancers,
+	}
 	switch {
 	case reads == readsAll:
 		o.Sources = site.Sources()

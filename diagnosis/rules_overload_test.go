@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -44,7 +45,7 @@ func TestALongStatementWarnsOnlyIfItsCopiesFillTheCores(t *testing.T) {
 func TestALeakIsBlamedOnlyOnceAllConnectionsAreCounted(t *testing.T) {
 	cut := func(_ int, a, _, _ *model.Node) {
 		a.Sample.Slow.Variables.Values["max_connections"], a.Sample.Status.ThreadsConnected = "1000", model.N(1000)
-		modeltest.AddThreads(a, model.Process{ID: 900, User: "shop", Host: "web1", Command: "Sleep"})
+		modeltest.AddThreads(a, model.Process{ID: 900, User: "shop", Host: "web1", Command: "Sleep", Time: time.Minute})
 		a.Sample.Processes.Left = 999
 	}
 	counted := func(leaked int64) change {
@@ -102,5 +103,59 @@ func TestALimitedAccountIsNotForgotten(t *testing.T) {
 	})
 	if f := findingOf(s, "account-limited"); f == nil || f.Action != clue.LiftLimit || f.Blame.User != "web" {
 		t.Errorf("%+v", f)
+	}
+}
+
+// queuesForARow has 40 clients wait for a row. Each second, so many of them pass or give up.
+func queuesForARow(passing int, holderIdle time.Duration) change {
+	return func(second int, a, _, _ *model.Node) {
+		idlesBefore(a, 40)
+		a.Process(900).Time, a.Rates.Questions = holderIdle, model.R(20)
+		for i := range a.Sample.Slow.Locks.Waits {
+			wait := &a.Sample.Slow.Locks.Waits[i]
+			p := a.Process(wait.Waiter)
+			p.ID += uint64(1000 + second*passing)
+			wait.Waiter = p.ID
+		}
+	}
+}
+
+func TestOnlyAQueueThatPassesItsRowOnHasItsWaitersKilled(t *testing.T) {
+	for name, c := range map[string]struct {
+		do     change
+		action string
+		thread uint64
+	}{
+		"a hot row":           {queuesForARow(6, 0), clue.StopStatement, 0},
+		"the queue stands":    {queuesForARow(0, 0), "", 900},
+		"its clients give up": {queuesForARow(6, time.Minute), "kill-connection", 900},
+	} {
+		if f := diagnosed(Rules(), 12, c.do).Findings[0]; f.Action != c.action || f.Thread != c.thread {
+			t.Errorf("%s: %q for thread %d, want %q for %d: %s", name, f.Action, f.Thread, c.action, c.thread, f.Title)
+		}
+	}
+}
+
+func TestKillsAreOfferedForCostlyStatementsInAnyShape(t *testing.T) {
+	crowd := func(shapes int, scanned float64) change {
+		return together(runningFor(time.Second/4, 60, "Sending data"), serverWith("2", model.OriginAuto, 5e6, 0),
+			func(_ int, _, b, _ *model.Node) {
+				b.Sample.Slow.Usage.RowsScanned = model.R(scanned)
+				for i := range b.Sample.Processes.Rows {
+					b.Sample.Processes.Rows[i].Query = fmt.Sprintf("SELECT * FROM products WHERE c%d = 1", i%shapes)
+				}
+			})
+	}
+	for name, c := range map[string]struct {
+		do            change
+		action, table string
+	}{
+		"one scan": {crowd(1, 5e6), clue.StopStatement, ""}, "many scans": {crowd(50, 5e6), clue.StopStatement, "products"},
+		"served by index": {crowd(1, 0), "", ""},
+	} {
+		f := findingOf(diagnosed(Rules(), 8, c.do), "saturated")
+		if f == nil || f.Action != c.action || f.Blame.Table != c.table {
+			t.Errorf("%s: want %q on %q: %+v", name, c.action, c.table, f)
+		}
 	}
 }

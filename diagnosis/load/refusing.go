@@ -1,15 +1,20 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
+	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -79,16 +84,74 @@ func blameAccount(v *rule.View, n *model.Node, f *model.Finding) (idle int) {
 	top := pools[0]
 	f.Title += fmt.Sprintf(", %d by %s", top.Connections, mark.User(top.User))
 	if 2*top.Idle > top.Connections {
-		f.Action, f.Blame.User = clue.CloseIdle, top.User
-		step.Add(f, step.On(model.EffectKill,
-			"To make room now, kill idle connections of "+mark.User(top.User)+" that have no transaction.", n.ID))
-		return int(top.Idle)
+		return blameIdle(n, f, top)
 	}
-	ownWork := func(p *model.Process) bool { return p.User == top.User && (computes(n, p) || threads.Rests(p.State)) }
-	if form, copies := commonest(n, ownWork, 0); 3*int64(len(copies)) > top.Connections {
-		offerStop(f, n, form)
-	}
+	blameStatement(v, n, f, top)
 	return 0
+}
+
+const peakAdvice = "The connections are in use, as at a peak of traffic. Raise max_connections as far as memory allows, " +
+	"spread the clients over more nodes, or let them queue in the balancer."
+
+// blameIdle offers to close connections that lie unused, and returns how many are idle.
+func blameIdle(n *model.Node, f *model.Finding, pool rule.Pool) int {
+	unused, inUse, origins := map[string]int{}, 0, map[string]clue.Origin{}
+	for _, p := range n.Sample.Processes.Rows {
+		origin := n.Found.Origins[p.Host]
+		switch {
+		case p.User != pool.User || !p.Idle():
+		case p.Time < clue.LeastIdle:
+			inUse++
+		default:
+			unused[cmp.Or(origin.Host, model.WithoutPort(p.Host))]++
+			origins[origin.Host] = origin
+		}
+	}
+	if (inUse > 0 && len(unused) == 0) || 10*int64(inUse) > 9*pool.Idle {
+		relief.Decline(f, peakAdvice)
+		return 0
+	}
+	f.Action, f.Blame.User = clue.CloseIdle, pool.User
+	step.Add(f, step.On(model.EffectKill,
+		"To make room now, kill idle connections of "+mark.User(pool.User)+" that have no transaction.", n.ID))
+	host := culprit.LeakingHost(unused)
+	if host == "" || unused[host] < n.Sample.Processes.Left { // the rest of a cut list may be another host's
+		return int(pool.Idle)
+	}
+	f.Title += ", most of the idle ones from " + mark.Host(host)
+	if origin := origins[host]; origin.Command != "" {
+		f.Evidence = append(f.Evidence, rule.Fact("", "ends its sessions on "+origin.Balancer, mark.Message(origin.Command)))
+	}
+	return int(pool.Idle)
+}
+
+// blameStatement offers to kill a statement that is slow, and holds many of an account's connections. Clients that wait
+// for something else have a finding of their own.
+func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Pool) {
+	const slow = 2 * time.Second
+	many := func(copies int) bool { return 3*int64(copies) > pool.Connections }
+	if q := relief.HotRow(v, n); q != nil && many(int(q.Clients)) {
+		relief.Offer(f, n, sqltext.Normalise(q.Example.Query))
+		return
+	}
+	v.Want(n, model.SubjectUsage|model.SubjectProcesses)
+	atWork := func(p *model.Process) bool { return p.User == pool.User && (computes(n, p) || threads.Rests(p.State)) }
+	form, copies := commonest(n, atWork, 0)
+	if table, all, _ := commonestTable(n); len(all) > len(copies) {
+		f.Blame.Table, copies = table, all
+	}
+	working, waiting := v.Past.Node(n.ID).Work.Threads()
+	switch {
+	case !many(len(copies)) && waiting > working:
+	case !many(len(copies)):
+		relief.Decline(f, peakAdvice)
+	case threads.Rests(copies[0].State) && copies[0].Time < slow:
+		relief.Decline(f, peakAdvice)
+	case relief.IsCostly(n, copies[0].Time, working):
+		relief.Offer(f, n, form)
+	default:
+		relief.Decline(f, peakAdvice)
+	}
 }
 
 // overQuota finds accounts at their connection limit.

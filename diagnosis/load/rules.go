@@ -64,6 +64,7 @@ var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "turns-away", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Covers: []string{"connections"},
 		Source: "ER_CON_COUNT_ERROR, ER_TOO_MANY_USER_CONNECTIONS, wsrep_ready", Find: findRejectedClients,
+		Reads: []string{"true-clients"},
 		Label: "refusing", Refuses: true, Routes: rule.RoutesAreEvidence,
 	},
 	{

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/queue"
-	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
@@ -97,14 +97,34 @@ func runaway(v *rule.View, n *model.Node, form string, copies []*model.Process) 
 		f.Title = fmt.Sprintf("%d copies of a statement fill the %s of %s, for up to %s: %s",
 			len(copies), coresText(has), n.Name, phrase.Span(oldest.Time), statement)
 		f.Blame.Clients = len(copies)
-		offerStop(f, n, form)
+		relief.Offer(f, n, form)
 	}
 	return f
 }
 
-// offerStop puts the kill of a statement first in a finding's advice.
-func offerStop(f *model.Finding, n *model.Node, form string) {
-	const text = "To relieve the node now, kill the statement. If it comes back, keep killing it, or limit its account."
-	f.Action, f.Blame.Form = clue.StopStatement, form
-	step.Set(f, append([]step.Step{step.On(model.EffectKill, text, n.ID)}, step.Of(f)...))
+// commonestTable returns the table that most of a node's working clients read, if they do so with many statements.
+func commonestTable(n *model.Node) (table string, copies []*model.Process, shapes int) {
+	var byTable lists.Groups[string, *model.Process]
+	var forms sqltext.Forms
+	counts := map[string]int{}
+	for i := range n.Sample.Processes.Rows {
+		if p := &n.Sample.Processes.Rows[i]; p.Active() && computes(n, p) {
+			byTable.Add(culprit.Table(forms.Of(p.Statement())), p)
+		}
+	}
+	for _, name := range byTable.Keys {
+		if name != "" && len(byTable.Of[name]) > len(copies) {
+			table, copies = name, byTable.Of[name]
+		}
+	}
+	most := 0
+	for _, p := range copies {
+		form := forms.Of(p.Statement())
+		counts[form]++
+		most = max(most, counts[form])
+	}
+	if !culprit.IsSpread(most, len(copies)) {
+		return "", nil, 0
+	}
+	return table, copies, len(counts)
 }

@@ -5,10 +5,12 @@ import (
 	"math"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -63,7 +65,7 @@ func saturationOf(v *rule.View, n *model.Node) (s saturation, proven bool) {
 		return s, false
 	}
 	s.working = working
-	v.Want(n, model.SubjectUsage)
+	v.Want(n, model.SubjectUsage|model.SubjectProcesses) // the cheap list counts whole seconds
 	if looks < crowdedLooks {
 		v.Suspect(model.LevelWarning)
 		return s, false
@@ -147,15 +149,29 @@ func (s *saturation) finding(v *rule.View) model.Finding {
 	if seen {
 		f.Evidence = append(f.Evidence, top.Evidence(n)...)
 	}
-	if !seen || top.Share < worthNaming {
-		f.Do = append(f.Do, "No one statement stands out: see Top queries for what adds up, spread the clients over more nodes, or add cores.")
+	culprit := fmt.Sprintf(", %s of the time on %s", phrase.Percent(top.Share), top.Draft(titleStatement))
+	if table, copies, shapes := commonestTable(n); float64(len(copies)) >= max(worthNaming, top.Share)*s.working {
+		culprit = fmt.Sprintf(", %d different SELECTs from %s", shapes, mark.Label(table))
+		f.Blame.Table, top.Longest = table, copies[0].Time
+	} else if !seen || top.Share < worthNaming {
+		relief.Decline(&f, "No one statement stands out: see Top queries for what adds up. "+capacityAdvice)
 		return f
 	}
-	f.Title += fmt.Sprintf(", %s of the time on %s", phrase.Percent(top.Share), top.Draft(titleStatement))
+	if !relief.IsCostly(n, top.Longest, s.working) {
+		relief.Decline(&f, ordinaryAdvice)
+		return f
+	}
+	f.Title += culprit
 	f.Do = append(f.Do, explainAdvice,
 		"Until it is fixed, have the application run it less often or with fewer workers.")
-	offerStop(&f, n, top.Form)
+	relief.Offer(&f, n, top.Form)
 	return f
 }
+
+const (
+	capacityAdvice = "Spread the reads over more nodes, run fewer workers, or add cores."
+	ordinaryAdvice = "The statements are cheap, and only their number is high, as at a peak or while a cache fills again. " +
+		capacityAdvice
+)
 
 const explainAdvice = "Explain the statement in Top queries: if it reads far more rows than it returns, it lacks an index."

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
@@ -42,7 +43,7 @@ func changedStatement(v *rule.View) []model.Finding {
 	busy := busiest(v)
 	for _, n := range busy[:min(len(busy), nodesCompared)] {
 		top, ok := dominant(v, n)
-		if !ok {
+		if !ok || onlyFrequent(v, n, &top) {
 			continue
 		}
 		found := shiftByDigests(v, n, &top)
@@ -54,6 +55,13 @@ func changedStatement(v *rule.View) []model.Finding {
 		}
 	}
 	return nil
+}
+
+// onlyFrequent reports whether a cheap statement saturates a node by the number of its calls, which saturated reports.
+func onlyFrequent(v *rule.View, n *model.Node, top *rule.StatementLoad) bool {
+	return slices.ContainsFunc(rule.Once(v, findSaturations), func(s saturation) bool {
+		return s.node == n && !relief.IsCostly(n, top.Longest, s.working)
+	})
 }
 
 // busiest returns the nodes on which a statement can dominate, the busiest first.
@@ -232,7 +240,7 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 	}
 	if len(full) > 0 {
 		does = "saturates " + nodeList(v, full)
-		offerStop(&f, n, top.Form)
+		relief.Offer(&f, n, top.Form)
 	}
 	if len(full) == len(f.Nodes) {
 		does = "saturates " + phrase.Agree(len(full), "it", "them")

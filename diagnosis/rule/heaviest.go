@@ -121,21 +121,51 @@ func (w *Work) statements() (all []sighted) {
 		for i := range g.some {
 			r := &g.some[i]
 			form := r.normal()
-			at := slices.IndexFunc(all, func(s sighted) bool { return SameForm(s.Form, form) })
+			at := slices.IndexFunc(all, func(s sighted) bool { return s.Form == form })
 			if at < 0 {
 				at, all = len(all), append(all, sighted{StatementLoad: StatementLoad{Form: form}})
 			}
 			s := &all[at]
-			if sqltext.IsCut(s.Form) && (!sqltext.IsCut(form) || len(form) > len(s.Form)) {
-				s.Form = form
-			}
 			s.times++
 			s.User, s.Schema, s.Longest = r.user, r.schema, max(s.Longest, r.took)
 			s.Threads += float64(g.Working) / float64(len(g.some)*len(w.Glimpses))
-			s.Share = min(s.Threads/working, 1)
 		}
 	}
+	all = shareOutCut(all)
+	for i := range all {
+		all[i].Share = min(all[i].Threads/working, 1)
+	}
 	return all
+}
+
+// shareOutCut divides what was seen only in part among the statements that begin so, in proportion. Those of an ORM all
+// begin alike.
+func shareOutCut(all []sighted) []sighted {
+	for i := range all {
+		cut := &all[i]
+		if !sqltext.IsCut(cut.Form) {
+			continue
+		}
+		var longer []*sighted
+		var sum float64
+		for j := range all {
+			other := &all[j]
+			goesOn := !sqltext.IsCut(other.Form) || len(other.Form) > len(cut.Form)
+			if goesOn && other.times > 0 && SameForm(cut.Form, other.Form) {
+				longer, sum = append(longer, other), sum+other.Threads
+			}
+		}
+		for _, other := range longer {
+			part := other.Threads / sum
+			other.Threads += part * cut.Threads
+			other.times += int(part * float64(cut.times))
+			other.Longest = max(other.Longest, cut.Longest)
+		}
+		if longer != nil {
+			cut.times = 0
+		}
+	}
+	return slices.DeleteFunc(all, func(s sighted) bool { return s.times == 0 })
 }
 
 func (d *Digests) heaviest() (StatementLoad, bool) {

@@ -24,16 +24,7 @@ var refusedLogins = measures{
 	}},
 }
 
-// tellsProbes is the first MariaDB that counts port checks apart from failed logins.
-const tellsProbes model.Release = 100405
-
-func refused(s *model.Sample, c *model.Counts) int64 {
-	count := c.Of[model.CountFull]
-	if mariaDB(s) && s.Server.Release >= tellsProbes {
-		count = max(count, c.Of[model.CountFailedLogins]-c.Of[model.CountProbes])
-	}
-	return count + c.Of[model.CountUnaccepted]
-}
+func refused(s *model.Sample, c *model.Counts) int64 { return lookup.RefusedLogins(s, c) }
 
 // refusals has the words for each reason, and what to look at.
 var refusals = map[model.Refusal]struct{ words, do string }{

@@ -7,9 +7,11 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/internal/queue"
+	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // Limits for queues. A few clients in one place are what any busy server has.
@@ -33,6 +35,11 @@ func queueLevel(q *queue.Queue) model.Level {
 		return model.LevelNotice
 	}
 	return model.LevelOK
+}
+
+// isReported reports whether clients-queue warns of a queue.
+func isReported(q *queue.Queue) bool {
+	return q.Seen >= queueLists && queueLevel(q) == model.LevelWarning
 }
 
 func commitLevel(q *queue.Queue) model.Level {
@@ -116,11 +123,25 @@ func findQueues(v *rule.View) []model.Finding {
 	case queue.RowLock:
 		f.Do = append(f.Do, "Commit soon after a change to a row that many need, or spread a counter over several rows.",
 			"Explain the statement: without an index it locks more rows than it changes.")
+		offerForHotRow(v, &f)
 	case queue.Commit:
 		explainCommits(v, &f)
 	default:
 	}
 	return []model.Finding{f}
+}
+
+// offerForHotRow offers to kill the waiters. That costs the row no throughput, and frees their connections.
+func offerForHotRow(v *rule.View, f *model.Finding) {
+	for _, id := range f.Nodes {
+		n := v.Snapshot.Whole().Node(id)
+		if q := relief.HotRow(v, n); q != nil && isReported(q) {
+			form := sqltext.Normalise(q.Example.Query)
+			f.Title += ", in turn: " + mark.Statement(model.Printable(form, 80))
+			relief.Offer(f, n, form)
+			return
+		}
+	}
 }
 
 func findSlowCommits(v *rule.View) []model.Finding {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/queue"
+	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
@@ -74,6 +75,11 @@ func stallsOf(v *rule.View, n *model.Node) []threads.Stall {
 		return nil
 	}
 	stalls := threads.Stalls(n, 0)
+	if q := relief.HotRow(v, n); q != nil && isReported(q) { // its holder is gone before anybody has read the name
+		return slices.DeleteFunc(stalls, func(s threads.Stall) bool {
+			return s.Lock == model.LockRow || (s.Lock == "" && s.State == q.Example.State)
+		})
+	}
 	if len(stalls) == 0 {
 		if len(threads.Stalls(n, lookAhead)) > 0 {
 			v.Suspect(model.LevelWarning)

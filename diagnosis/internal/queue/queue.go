@@ -37,6 +37,8 @@ type Queue struct {
 	Wait    time.Duration // of one statement, roughly; at most the age of the oldest
 	Seen    int           // in how many lists
 	Example model.Process // from the newest list
+	// Moves is true if its first client has nearly always passed by the next list.
+	Moves bool
 }
 
 // Memory has the queues in a node's last process lists.
@@ -57,6 +59,8 @@ type group struct {
 	clients int
 	median  model.Process
 	longest time.Duration
+	first   uint64 // the thread that has waited longest
+	moved   bool   // the first of the list before has passed
 }
 
 const (
@@ -83,10 +87,31 @@ func (m *Memory) Add(n *model.Node) {
 	}
 	for place, clients := range m.byPlace(s) {
 		if place.Kind != Commit || next.commits > 0 { // commits that stand still are no queue
-			next.groups = append(next.groups, group{place, len(clients), *clients[len(clients)/2], clients[0].Time})
+			next.groups = append(next.groups, group{
+				place, len(clients), *clients[len(clients)/2], clients[0].Time, clients[0].ID, m.hasMoved(place, clients),
+			})
 		}
 	}
 	m.at, m.lists = s.At, append(m.lists, next)
+}
+
+// hasMoved reports whether the first client of a place in the last list has passed. If the list shows no change, it may
+// be the same one again, and the last answer stands.
+func (m *Memory) hasMoved(place Place, clients []*model.Process) bool {
+	if len(m.lists) == 0 {
+		return false
+	}
+	for _, old := range m.lists[len(m.lists)-1].groups {
+		stays := func(p *model.Process) bool { return p.ID == old.first && p.Time >= max(old.longest, 1) }
+		switch {
+		case old.Place != place:
+		case old.first == clients[0].ID && old.longest == clients[0].Time:
+			return old.moved
+		default:
+			return !slices.ContainsFunc(clients, stays)
+		}
+	}
+	return false
 }
 
 // byPlace keeps the order of the list, which has the longest statements first.
@@ -167,6 +192,7 @@ func (m *Memory) Queues() (out []Queue) {
 func (m *Memory) sum(place Place) Queue {
 	q := Queue{Place: place}
 	var passed float64
+	var moves int
 	var ages, longest time.Duration
 	for _, l := range m.lists {
 		if place.Kind == Commit {
@@ -177,6 +203,9 @@ func (m *Memory) sum(place Place) Queue {
 		for i := range l.groups {
 			if g := &l.groups[i]; g.Place == place {
 				q.Seen++
+				if g.moved {
+					moves++
+				}
 				q.Clients += float64(g.clients)
 				ages += g.median.Time
 				longest = max(longest, cmp.Or(g.longest, time.Second)) // in whole seconds, 0 is anything below one
@@ -187,7 +216,7 @@ func (m *Memory) sum(place Place) Queue {
 	if place.Kind != Commit { // there the age includes the statement's work
 		q.Wait = max(q.Wait, 2*ages/time.Duration(q.Seen))
 	}
-	q.Wait = min(q.Wait, longest)
+	q.Wait, q.Moves = min(q.Wait, longest), moves >= 2 && 3*moves >= 2*q.Seen
 	q.Clients /= float64(len(m.lists))
 	return q
 }

@@ -7,16 +7,18 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host/resources"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/go-sql-driver/mysql"
 )
 
 // Site is how the checks reach one cluster.
 type Site struct {
-	Hosts    actions.Hosts
-	Driver   func(address string) (*mysql.Config, error)
-	History  func(cluster string) *actions.History
-	StateDir string
+	Hosts     actions.Hosts
+	Driver    func(address string) (*mysql.Config, error)
+	History   func(cluster string) *actions.History
+	StateDir  string
+	Balancers []balancer.Client
 
 	sessions logins[*ask.Session]
 	readers  logins[*resources.Reader]
@@ -41,6 +43,7 @@ func (c *Site) Sources() []source.Source {
 		c.port(),
 		c.sqlErrors(),
 		c.traceLeft(),
+		c.origins(),
 	}, c.Work()...)
 }
 

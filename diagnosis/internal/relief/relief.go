@@ -1,0 +1,74 @@
+// Package relief decides whether kills would help the other clients of an overloaded node, and says so in a finding.
+package relief
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/internal/queue"
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
+)
+
+// Offer puts the kill of a statement first in a finding's advice.
+func Offer(f *model.Finding, n *model.Node, form string) {
+	const text = "To relieve the node now, kill the statement, and keep killing it if it comes back."
+	f.Action, f.Blame.Form = clue.StopStatement, form
+	step.Set(f, append([]step.Step{step.On(model.EffectKill, text, n.ID)}, step.Of(f)...))
+}
+
+// Decline says in the title that kills would only make requests fail, and puts what helps first in the advice.
+func Decline(f *model.Finding, helps string) {
+	f.Title += "; no kill will help"
+	step.Set(f, append(step.Harmless(helps), step.Of(f)...))
+}
+
+// IsCostly reports whether the statements that keep a node's cores busy are at fault, and not just their number: they
+// scan tables, or one would be slow even with a core of its own. longest is the time that one was seen to run.
+// Without the counters of rows, nothing proves them cheap.
+func IsCostly(n *model.Node, longest time.Duration, working float64) bool {
+	const slow, leastScanned = 200 * time.Millisecond, 20_000 // rows a second; monitors scan fewer
+	if u := n.Usage(); !u.RowsScanned.Known || u.RowsScanned.V >= max(u.RowsRead.V/2, leastScanned) {
+		return true
+	}
+	share := min(cmp.Or(lookup.Cores(n), 1)/working, 1)
+	return longest.Seconds()*share >= slow.Seconds()
+}
+
+// HotRow returns a node's queue for rows if it moves, and else nil. Each client then holds the row for a moment, and
+// none of them is to blame.
+func HotRow(v *rule.View, n *model.Node) *queue.Queue {
+	if n.Status().RowLockWaits.V == 0 {
+		return nil
+	}
+	for _, q := range v.Past.Node(n.ID).Waits.Queues() {
+		if q.Kind == queue.RowLock && q.Moves && !hasLastingHolder(n) {
+			return &q
+		}
+	}
+	return nil
+}
+
+// hasLastingHolder is true where a queue moves only because its clients give up. In one that passes the row on, the
+// holder has just been the longest waiter.
+func hasLastingHolder(n *model.Node) bool {
+	const moment = 2 * time.Second
+	all := threads.Of(n)
+	var longest time.Duration
+	for _, t := range all {
+		if t.Wait != nil {
+			longest = max(longest, t.Time)
+		}
+	}
+	return slices.ContainsFunc(all, func(t threads.Thread) bool {
+		if t.Blocks == 0 || t.Wait != nil || t.Trx == nil {
+			return false
+		}
+		return (t.Idle() && t.Time >= moment) || t.Trx.Age > 2*(longest+moment)
+	})
+}

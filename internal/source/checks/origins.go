@@ -1,0 +1,31 @@
+package checks
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/model"
+)
+
+// origins asks the balancers whose the connections are, while idle ones fill a node.
+func (c *Site) origins() source.Source {
+	leaks := func(f model.Finding) bool { return f.Action == clue.CloseIdle }
+	return &source.Of[map[string]clue.Origin]{
+		ID: "true-clients", ForCluster: true, Every: 10 * time.Second, Timeout: timeout, Wait: source.UsualWait,
+		Applies: func(source.Job) bool { return len(c.Balancers) > 0 },
+		Symptom: func(j source.Job) bool { return slices.ContainsFunc(j.Findings, leaks) },
+		Read: func(ctx context.Context, _ source.Job, known *map[string]clue.Origin) (err error) {
+			*known, err = balancer.Origins(ctx, c.Balancers)
+			return err
+		},
+		Put: func(j source.Job, known map[string]clue.Origin) {
+			for _, n := range j.Nodes {
+				n.Found.Origins = known
+			}
+		},
+	}
+}
