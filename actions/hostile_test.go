@@ -98,7 +98,7 @@ func sweepPlan(s *site, id string, n *model.Node) *actions.Plan {
 	case clue.LiftLimit:
 		return sweep.PlanLift(s.Snapshot, actions.Session{}, n.ID, []clue.AccountLimit{{User: "web", Host: "%", Limit: 1}})
 	}
-	return survey.Plan(s.Snapshot, actions.Session{}, time.Minute)
+	return survey.Plan(s.Snapshot, actions.Session{}, sweep.Order{Lasts: time.Minute})
 }
 
 func indexTurn(t *testing.T, s *site, n *model.Node) alter.Turn {

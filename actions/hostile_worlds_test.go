@@ -99,7 +99,12 @@ func (s *site) complete() {
 
 // states give each action something to do. A hostile world is laid over each of them.
 var states = map[string]func(*site){
-	"all is well":    func(*site) {},
+	"all is well": func(*site) {},
+	"no member is a replica": func(s *site) {
+		for _, n := range s.Nodes[:3] {
+			n.Sample.Slow.Replication.Sources = nil
+		}
+	},
 	"db2 is stopped": func(s *site) { s.stop(2) },
 	"db3 is stopped": func(s *site) { s.stop(3) },
 	"db3 was copied to in vain": func(s *site) {

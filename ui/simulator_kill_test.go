@@ -127,7 +127,8 @@ func TestAllThatMatchAFilterAreKilledByKeyboardOnTheSimulator(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
 		clients := map[string]<-chan error{"on the first node": sleeper(t, sim, 0, 611), "on the second": sleeper(t, sim, 1, 612), "on the third": sleeper(t, sim, 2, 613)}
 		other := sleeper(t, sim, 2, 622)
-		s.lists("query:sleep.61", 3).shows("Ctrl-K Ctrl-X kill all 3").Press("\x0b").shows("Kill 3 queries on 3 nodes").confirm().shows("Finished", "3 done")
+		s.lists("query:sleep.61", 3).shows("Ctrl-K Ctrl-X kill all 3").Press("\x0b")
+		s.shows("3 copies", "[once]").confirm().shows("Finished", "3 killed")
 		for what, ended := range clients {
 			killed(t, what, ended)
 		}
@@ -182,14 +183,13 @@ func TestAStatementIsKilledUntilOneKeyEndsIt(t *testing.T) {
 		s.Press("Right").shows("[for 5 minutes]").confirm().shows("2 killed")
 		killed(t, "the first copy", first)
 		killed(t, "the second copy", second)
-		elsewhere := sleeper(t, sim, 2, 633)
+		killed(t, "a copy on another node", sleeper(t, sim, 2, 633))
 		s.Press("1").shows("WATCH")
 		killed(t, "a later copy", sleeper(t, sim, 1, 644))
 		s.Press("\x05", "J").shows("Finished")
 		afterwards := sleeper(t, sim, 1, 655)
 		time.Sleep(3 * time.Second)
 		spared(t, "a copy after the end", afterwards)
-		spared(t, "a copy on another node", elsewhere)
 	})
 }
 
@@ -199,7 +199,7 @@ func TestTheWordForAPlanThatHasEmptiedDoesNotActAsKeys(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
 		sleeper(t, sim, 1, 8)
 		sleeper(t, sim, 1, 8)
-		s.lists("query:sleep.8", 2).Press("\x0b").shows("Type db2").shows("REFUSED")
+		s.lists("query:sleep.8", 2).Press("Home", " ", " ", "x").shows("Type db2").shows("REFUSED")
 		s.Press("db2").shows("REFUSED").Press("Enter").shows("match query:sleep.8")
 	})
 }

@@ -142,7 +142,9 @@ func (k *killPlanner) queryEffects() {
 			"its transaction is rolled back, and the application may retry it")
 	}
 	if k.rollback > 0 {
-		p.Effects = append(p.Effects, k.rollbackEffect())
+		p.Effects = append(p.Effects, "of "+phrase.Count(int(k.rollback), "changed row")+", only those of this statement "+
+			"are rolled back, in at most "+span(k.longest)+". In a transaction or a routine, the client can still commit "+
+			"the earlier ones; X rolls back all")
 	}
 	if n := len(k.open); n > 0 {
 		text := "its transaction stays open and keeps its locks; X ends it"

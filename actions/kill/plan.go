@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/server/commit"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -55,6 +56,9 @@ func inKillOrder(chosen []threads.ThreadKey) []threads.ThreadKey {
 
 // replan rebuilds the remaining steps against a newer snapshot.
 func replan(s *model.Snapshot, session actions.Session, p *actions.Plan, from int) *actions.Plan {
+	if sweep.Owns(p) { // its selector is resolved on the server
+		return new(*p)
+	}
 	if len(p.Steps) == 0 { // a new plan would have no thread left to give the reason for
 		return new(*p)
 	}

@@ -22,7 +22,8 @@ type Rule struct {
 	After  time.Duration
 	Text   string // as typed, in one line
 	terms  *terms.Filter
-	prefix string // Text up to the terms
+	whole  *terms.Filter // the terms and the duration
+	prefix string        // Text up to the terms
 }
 
 // The bounds of a rule's duration.
@@ -60,7 +61,8 @@ func ParseRule(text string) (*Rule, error) {
 	}
 	r.prefix = strings.Join(strings.Fields(p.text[:p.at]), " ")
 	r.Text = r.prefix + " " + typed
-	return r, nil
+	r.whole, err = terms.Parse("time>=" + r.After.String() + " " + typed)
+	return r, err
 }
 
 // Redacted returns the rule without its terms, which may name people.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/threads"
@@ -29,6 +30,9 @@ const maxAttempts = 20
 
 // execute runs one step of a kill.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
+	if sweep.Owns(r.Plan) { // a watch rule's kills keep these IDs in the audit log
+		return sweep.Execute(ctx, r, step)
+	}
 	st := &r.Plan.Steps[step]
 	subject := r.Plan.Subject.(*killSubject)
 	if subject.run != r {

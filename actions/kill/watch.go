@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/server/permit"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -174,6 +175,11 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 		Unknowns: []string{"what the rule will match from now on: the preview shows only the past"},
 		Verify:   "the top line of the screen shows that it is armed and counts its kills",
 		Undo:     "W, then d disarms it; so does closing this console. Its kills cannot be undone.",
+	}
+	p.Subject = sweep.Selector{Filter: w.Rule.whole, Closes: w.Rule.Kind == Connection}
+	if w.Rule.Kind == Query {
+		p.Effects = append(p.Effects, "A match that has written up to 10,000 rows, or runs in a routine, loses its "+
+			"connection, so that it is rolled back. A larger transaction stays open.")
 	}
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL " + strings.ToUpper(killWords[w.Rule.Kind].one) + " for each thread that matches the rule"}}
 	var foreign []actions.Step // the kills of the preview stand for those to come

@@ -4,8 +4,10 @@ import (
 	"context"
 	"database/sql/driver"
 	"fmt"
+	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/server/privilege"
@@ -155,7 +157,14 @@ func (s *Session) noteConnections(ctx context.Context, status *model.Status) err
 }
 
 func (s *Session) send(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
+	s.countSelect(sql)
 	return s.use(ctx, func(w *wire) error { return w.query(ctx, sql, most, head, row) })
+}
+
+func (s *Session) countSelect(sql string) {
+	if strings.Contains(sql, "SELECT ") {
+		cost.OwnSelects(s.Server.UUID).Add(1)
+	}
 }
 
 // sendPrepared prepares nothing on a full server, where a connection may last for one statement.
@@ -165,6 +174,7 @@ func (s *Session) sendPrepared(
 	if s.full() {
 		return s.send(ctx, sql, most, head, row)
 	}
+	s.countSelect(sql)
 	return s.use(ctx, func(w *wire) error { return w.queryPrepared(ctx, sql, most, head, row) })
 }
 

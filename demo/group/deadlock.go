@@ -21,7 +21,7 @@ var deadlockPairs = [][2]deadlockSide{
 	},
 }
 
-// InnoDBStatus returns the text of SHOW ENGINE INNODB STATUS, as far as it is about deadlocks.
+// InnoDBStatus returns the text of SHOW ENGINE INNODB STATUS, as far as it is about deadlocks and changed rows.
 func (n *Node) InnoDBStatus() string {
 	e := n.Engine
 	clock := func(at time.Duration) string {
@@ -41,7 +41,16 @@ func (n *Node) InnoDBStatus() string {
 		}
 		b.WriteString("*** WE ROLL BACK TRANSACTION (1)\n")
 	}
-	return b.String() + "------------\nTRANSACTIONS\n------------\n"
+	b.WriteString("------------\nTRANSACTIONS\n------------\nLIST OF TRANSACTIONS FOR EACH SESSION:\n")
+	for _, t := range n.Threads.Clients {
+		if t.Opened == NoTransaction {
+			continue
+		}
+		fmt.Fprintf(&b, "---TRANSACTION %d, ACTIVE %.0f sec\n", t.ID, (e.Now - t.Opened).Seconds())
+		fmt.Fprintf(&b, "2 lock struct(s), heap size 1128, %d row lock(s), undo log entries %d\n", t.Locked, t.Modified)
+		fmt.Fprintf(&b, "MySQL thread id %d, OS thread handle 139897219, query id %d\n", t.ID, t.Query)
+	}
+	return b.String() + "--------\nFILE I/O\n--------\n"
 }
 
 func (s deadlockSide) write(b *strings.Builder, number int, serial int64, mariaDB bool) {

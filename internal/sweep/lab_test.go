@@ -6,7 +6,9 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -15,6 +17,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -73,13 +76,13 @@ func TestASweepOnARealCluster(t *testing.T) {
 			t.Errorf("another statement was hit: %v", err)
 		}
 	})
-	p := look(t, console).Plan(console.Latest(), actions.Session{}, time.Minute)
+	p := look(t, console).Plan(console.Latest(), actions.Session{}, Order{Lasts: 20 * time.Second})
 	run := console.Start(t.Context(), p)
 	time.Sleep(10 * time.Second)
 	_, err = large.ExecContext(t.Context(), scan(5_000_000))
 	cluster.Must(t, errors.Join(err, large.Rollback()))
 	result := run.Result()
-	if status, _ := StatusOf(p); result.Code != CodePriceGrown || status.Killed < 100 {
+	if status, _ := StatusOf(p); result.Stage != actions.Done || status.Spared != 1 || status.Killed < 100 {
 		t.Errorf("%+v", result)
 	}
 	t.Log(result.Text)
@@ -112,8 +115,8 @@ func TestALimitOnARealCluster(t *testing.T) {
 	for _, limit := range []int64{8, 2} {
 		p := look(t, admin).PlanLimit(admin.Latest(), session, limit)
 		result, _ := admin.RunPlan(p)
-		if status, _ := StatusOf(p); result.Stage != actions.Done || status.Effect != Helped {
-			t.Fatalf("%+v", result)
+		if status, _ := StatusOf(p); result.Stage != actions.Done || status.Effect == Helped {
+			t.Fatalf("want it done, and not green while logins are refused: %+v", result)
 		}
 	}
 	s = admin.Latest()
@@ -123,16 +126,53 @@ func TestALimitOnARealCluster(t *testing.T) {
 	wantLimit(2)
 
 	dir := filepath.Dir(admin.Options.Audit.Path)
-	stored, err := StoredLimits(dir, s.Cluster)
+	admin.RunPlan(PlanLift(s, session, s.Nodes[0].ID, standingOn(t, admin, dir)))
+	wantLimit(90)
+	if left, err := ReadLimits(dir, s, true); err != nil || left != nil {
+		t.Errorf("want no record left: %v, %v", left, err)
+	}
+
+	cluster.Must(t, c.Node(2).Exec(t.Context(), "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = 1"))
+	late := actiontest.LabConsole(t, c, "lab", session)
+	replicates := func(n *model.Node) bool { return n.Replicates() == model.On }
+	s = late.Until("the link", func(s *model.Snapshot) bool { return slices.ContainsFunc(s.Nodes, replicates) })
+	if p := look(t, late).PlanLimit(s, session, 2); p.RefusalCode() != codeReplicates || ByHand(s, p) != nil {
+		t.Errorf("want no ALTER USER for a cluster that replicates: %q", p.Refusal())
+	}
+}
+
+func standingOn(t *testing.T, c *actiontest.Console, dir string) []clue.AccountLimit {
+	t.Helper()
+	stored, err := ReadLimits(dir, c.Latest(), true)
 	cluster.Must(t, err)
-	server, err := ask.Dial(t.Context(), admin.Options.Driver, n.Address, model.Num{})
+	if stored == nil {
+		return nil
+	}
+	server, err := ask.Dial(t.Context(), c.Options.Driver, c.Latest().Nodes[0].Address, model.Num{})
 	cluster.Must(t, err)
 	defer server.Close()
-	standing, _ := Standing(t.Context(), server, stored)
-	admin.RunPlan(PlanLift(s, session, s.Nodes[0].ID, standing))
-	wantLimit(90)
-	if left, err := StoredLimits(dir, s.Cluster); err != nil || len(left) > 0 {
-		t.Errorf("%v, %v", left, err)
+	standing, err := stored.Standing(t.Context(), server)
+	cluster.Must(t, err)
+	stored.Save()
+	return standing
+}
+
+func TestAStoredLimitFindsItsRealCluster(t *testing.T) {
+	limited, namesake, dir := cluster.Start(t, 1), cluster.Start(t, 1), t.TempDir()
+	cluster.Must(t, os.CopyFS(dir, os.DirFS("../../testdata/stored/limits")))
+	cluster.Must(t, limited.Node(1).Exec(t.Context(), "CREATE USER app WITH MAX_USER_CONNECTIONS 1"))
+	here := actiontest.LabConsole(t, limited, "lab", actions.Session{})
+	there := actiontest.LabConsole(t, namesake, "lab", actions.Session{})
+	for _, when := range []string{"as it was stored", "once it is migrated"} {
+		if got := standingOn(t, there, dir); got != nil {
+			t.Errorf("%s, another cluster has %v, want none", when, got)
+		}
+		if got := standingOn(t, here, dir); len(got) != 1 || got[0].Since.IsZero() {
+			t.Errorf("%s, its cluster has %v, want the limit of app", when, got)
+		}
+	}
+	if filed, err := ReadLimits(dir, here.Latest(), false); filed == nil {
+		t.Errorf("want the record to name its servers now: %v", err)
 	}
 }
 

@@ -25,6 +25,7 @@ const (
 	codeOwnAccount = "own-account"
 	codeDefiner    = "only-definer"
 	codeNoAccount  = "account-unknown"
+	codeReplicates = "cluster-replicates"
 )
 
 // Limits returns the limits to choose from. The first leaves half of the cores, or most connections, to others.
@@ -52,6 +53,9 @@ func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int
 	p := v.newPlan(s, session, &job{Survey: v, limit: limit})
 	p.Action, p.Word = clue.LimitAccount, cmp.Or(p.Cluster, p.Word)
 	p.Title = "Limit " + mark.User(v.User) + " to " + phrase.Count(int(limit), "connection") + " on each node"
+	if own := checkOwnHistory(s); own.Verdict != actions.Met {
+		p.Reject(actions.NewRefusal(codeReplicates, own.Evidence+". Kill the statement instead"))
+	}
 	p.Reject(v.whyNoLimit(s))
 	changes := v.changes(limit)
 	addAlters(p, s, v.Nodes, changes, func(l clue.AccountLimit) int64 { return l.Limit })
@@ -67,6 +71,7 @@ func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int
 		fmt.Sprintf("it has %s on %s now", phrase.Count(v.connections, "connection"), v.nodeNames(s)),
 		v.rollback(),
 	}
+	addReach(p, s)
 	p.Unknowns = append(p.Unknowns, idleUnknown)
 	if len(changes) > 0 {
 		p.Undo = "The limit outlives this console and a restart. Until it is lifted, galeratop on this machine shows a " +
@@ -76,11 +81,35 @@ func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int
 	return p
 }
 
+// checkOwnHistory requires that no member replicates from elsewhere. ALTER USER would take a GTID beside those of
+// the source, and with gtid_strict_mode the source's next transaction then fails.
+func checkOwnHistory(s *model.Snapshot) actions.Check {
+	const text, harm = "the cluster replicates from no other server", ", and ALTER USER here can stop that replication"
+	for _, n := range s.Members().Nodes {
+		switch {
+		case n.WithoutGalera(): // see nodeForAccounts
+		case n.Replicates() == model.On:
+			return actions.Require(false, text, n.Name+" replicates from another server"+harm)
+		case n.Replicates() == model.Unknown && n.Up():
+			return actions.Unproven(text, "the replication status of "+n.Name+" is not read: it may be a replica"+harm)
+		}
+	}
+	return actions.Require(true, text, "")
+}
+
+// addReach says where ALTER USER goes beyond the cluster. A replica need not be known to us, or be connected now.
+func addReach(p *actions.Plan, s *model.Snapshot) {
+	mayLog := func(n *model.Node) bool { return n.Up() && model.ParseFlag(n.Setting("log_bin")) != model.Off }
+	if slices.ContainsFunc(s.Members().Nodes, mayLog) {
+		p.Effects = append(p.Effects, "through the binary log, it also changes this account on all replicas and other sites")
+	}
+}
+
 func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
 	ours := func(n *model.Node) bool { return n.Sample.Server.User == v.User }
 	odd := func(a Account) bool { return !quote.IsPlain(v.User + a.Host) }
 	switch {
-	case v.InRoutine:
+	case v.routine:
 		return actions.NewRefusal(codeDefiner, "this account may only be the definer of a routine that runs the statement, "+
 			"and the server does not show who calls it. Keep killing the statement instead")
 	case v.User == "root" || slices.ContainsFunc(v.nodes(s), ours):
@@ -109,7 +138,7 @@ func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
 	}
 	if on := j.nodes(s); len(on) > 0 && on[0].Sample.Server.Flavour == model.FlavourMariaDB {
 		const kill = "KILL USER %s; -- on %s; it rolls back its transactions"
-		lines = append(lines, fmt.Sprintf(kill, quote.Plain(j.User), j.nodeNames(s)))
+		lines = append(lines, fmt.Sprintf(kill, quote.Plain(j.User), actions.Names(j.busy(s))))
 	}
 	for _, sql := range lifts(changes) {
 		lines = append(lines, "-- to undo: "+sql)
@@ -183,8 +212,11 @@ func replanLimit(s *model.Snapshot, session actions.Session, p *actions.Plan, fr
 func executeLimit(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	j := r.Plan.Subject.(*job)
 	changes := j.changes(j.limit)
+	if step == 0 {
+		j.measureBefore(ctx, r.Runner)
+	}
 	if step == len(changes) {
-		return execute(ctx, r, step)
+		return Execute(ctx, r, step)
 	}
 	l := changes[step]
 	if err := remember(r, l); err != nil {
@@ -209,20 +241,30 @@ type lift struct {
 
 // PlanLift returns the plan to undo the limits of one user, which a node has.
 func PlanLift(s *model.Snapshot, session actions.Session, node string, limits []clue.AccountLimit) *actions.Plan {
-	p := blankPlan(s, session)
-	p.Action, p.Subject = clue.LiftLimit, &lift{node, limits}
-	p.Title = "Lift the connection limit of " + mark.User(limits[0].User)
-	addAlters(p, s, []string{node}, limits, func(l clue.AccountLimit) int64 { return l.Before })
+	return (&lift{node, limits}).plan(s, session, nil)
+}
+
+func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []string) *actions.Plan {
+	p := blankPlan(s, session, l.node)
+	p.Action, p.Subject, p.Declared = clue.LiftLimit, l, declared
+	p.Title = "Lift the connection limit of " + mark.User(l.limits[0].User)
+	own := checkOwnHistory(s).RefusedAs(codeReplicates)
+	own.Waivers = []actions.Waiver{{
+		Words: "replication may stop", Deliberate: true,
+		Risk: "With gtid_strict_mode it stops with error 1950. It is safer to run this ALTER USER on the source.",
+	}}
+	p.Add(own)
+	addAlters(p, s, []string{l.node}, l.limits, func(l clue.AccountLimit) int64 { return l.Before })
 	permit.Check(p, s, p.Steps)
 	p.Effects = []string{"its clients can log in again; unless their fault is fixed, the overload comes back"}
+	addReach(p, s)
 	p.Verify, p.Undo = "mysql.user is read again", "Limit the account again."
 	p.Split()
 	return p
 }
 
 func replanLift(s *model.Snapshot, session actions.Session, p *actions.Plan, _ int) *actions.Plan {
-	l := p.Subject.(*lift)
-	return PlanLift(s, session, l.node, l.limits)
+	return p.Subject.(*lift).plan(s, session, p.Declared)
 }
 
 func executeLift(ctx context.Context, r *actions.Run, step int) actions.Outcome {

@@ -3,196 +3,220 @@ package sweep
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/server/cost"
-	"github.com/galeratop/galeratop/internal/server/quote"
-	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/internal/server/pool"
+	"github.com/galeratop/galeratop/threads"
 )
-
-// Errors that KILL can return.
-const (
-	errNoThread, errNoQuery = 1094, 1957
-)
-
-// priceError stops a run before it kills.
-type priceError struct{ price }
-
-func (e priceError) Error() string {
-	if e.unknown {
-		return "it is no longer known how many rows would be rolled back"
-	}
-	return phrase.Count(int(e.rows), "changed row") + " would be rolled back, more than was confirmed"
-}
 
 // sweeper kills on one node.
 type sweeper struct {
-	job     *job
-	node    *model.Node
-	session *ask.Session
-	reader  reader
-	budget  cost.Budget
+	reader
+	job    *job
+	budget cost.Budget
+	// counted is when the counters were last read, and matched when a statement last matched.
+	counted, matched time.Time
+	full             bool
 
 	// sweptOnce is set by a whole pass, or by several that have sent as many KILLs as the largest would have.
 	sweptOnce  bool
 	sent, most int
+	// left has the threads that were spared for their rollback, and hit the victims of a single kill.
+	left, hit map[uint64]bool
 }
 
 // pass is the result of one look at a node.
 type pass struct {
-	at     time.Time
-	gap    time.Duration // since the pass before
-	copies int           // before any kill
-	ending int           // of those, that were killed before
-	killed int
-	sent   []string
+	at       time.Time
+	counters *counters // nil if they were not due
+	// copies are the threads that the selector covers, before any kill. others are the rest with a statement.
+	copies, others []*thread
+	ending         int // threads that a single kill has hit, and that are still there
+	killed, spared int
+	sent           []string
 	// unfinished is true if victims were left for the next pass.
 	unfinished bool
 }
 
-func (w *sweeper) kills() bool { return w.job.lasts > 0 || w.job.limit > 0 || !w.sweptOnce }
-
-// pass reads the node, and kills what matches unless it is only to count.
-func (w *sweeper) pass(ctx context.Context, r *actions.Run) (pass, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	l, err := r.Link(ctx, w.node)
-	if err != nil {
-		return pass{}, err
-	}
-	w.session = l.Session
-	read, err := w.read(ctx)
-	if err != nil {
-		return pass{}, l.DropIfBroken(err)
-	}
-	out, victims, due := w.choose(read)
-	if !w.kills() {
-		return out, nil
-	}
-	if due.exceeds(w.job.price) {
-		w.job.halt(priceError{due})
-		return out, nil
-	}
-	err = w.kill(ctx, victims, &out)
-	w.sent, w.most = w.sent+len(out.sent), max(w.most, len(victims))
-	w.sweptOnce = err == nil && (!out.unfinished || w.sent >= w.most)
-	return out, l.DropIfBroken(err)
-}
-
-func (w *sweeper) read(ctx context.Context) (*reading, error) {
-	if actions.RejectsQueries(w.node) {
-		if err := w.session.Exec(ctx, actions.DirtyReads); err != nil {
-			return nil, err
+// sweep makes passes over one node until the job is done.
+func (j *job) sweep(ctx context.Context, r *actions.Runner, node string) {
+	w := &sweeper{job: j, left: map[uint64]bool{}, hit: map[uint64]bool{}}
+	w.reader = reader{options: &r.Options, typed: j.Filter != nil, withIdle: j.Idle || j.limit > 0}
+	defer w.close()
+	for !j.stopped.Load() {
+		var p pass
+		var err error
+		w.node = r.Latest().Node(node)
+		if reachable(w.node) {
+			// A run of minutes must leave the reserved connection to others in between.
+			p, err = w.pass(pool.Urgent(ctx, j.Lasts == 0 || !w.sweptOnce))
+		}
+		if ask.Broken(err) {
+			w.close()
+		}
+		j.note(node, &p, nodeState{err: err, ending: p.ending, pending: !w.sweptOnce || (j.limit == 0 && len(p.sent) > 0)})
+		for due := time.Now().Add(w.pause(&p)); time.Now().Before(due) && !j.stopped.Load(); {
+			time.Sleep(passInterval)
 		}
 	}
-	where := "USER = " + quote.Literal(w.job.User)
-	if !w.job.closes() {
-		where += " AND COMMAND <> 'Sleep'"
-	}
-	return w.reader.read(ctx, w.session, w.node, where)
 }
 
-func (w *sweeper) choose(read *reading) (out pass, victims []*thread, due price) {
+func (w *sweeper) pause(last *pass) time.Duration {
+	least := passInterval
+	switch {
+	case last.unfinished:
+		return 0
+	case last.at.IsZero(), time.Since(w.matched) > leastMeasured:
+		least = calmInterval
+	case !w.kills() && w.full: // each pass may take the administrator's connection
+		least = 2 * calmInterval
+	case !w.kills():
+		least = 2 * passInterval
+	}
+	return max(least, min(w.budget.Wait(time.Now()), measuredOver))
+}
+
+func (w *sweeper) kills() bool {
+	repeats := w.job.Lasts > 0 || (w.job.limit > 0 && !w.ordersKills())
+	return w.job.runs && (repeats || !w.sweptOnce)
+}
+
+func (w *sweeper) ordersKills() bool { return reachable(w.node) && ordersKills(w.node) }
+
+var errOrderedKills = errors.New("its release runs each KILL in total order")
+
+// pass reads the node, and kills what matches unless it is only to count.
+func (w *sweeper) pass(ctx context.Context) (out pass, err error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	if w.job.Lasts > 0 && w.ordersKills() {
+		return out, errOrderedKills
+	}
+	if err := w.connect(ctx); err != nil {
+		return out, err
+	}
+	if w.job.Origin.Host != "" {
+		if err := w.readOrigins(ctx); err != nil && len(w.origins) == 0 {
+			return out, err
+		}
+	}
+	if time.Since(w.counted) >= calmInterval && !w.job.byRule {
+		if out.counters, err = w.readCounters(ctx); err != nil {
+			return out, err
+		}
+		w.counted, w.full = time.Now(), out.counters.full
+	}
+	read, err := w.read(ctx, w.job.only)
+	if err != nil {
+		return out, err
+	}
+	w.sort(read, &out)
+	if w.kills() && !w.job.stopped.Load() {
+		err = w.killMatches(ctx, read, &out)
+	}
+	return out, err
+}
+
+func (w *sweeper) sort(read *reading, out *pass) {
+	const rowBytes = 50
 	out.at = time.Now()
 	for i := range read.threads {
 		t := &read.threads[i]
-		if w.job.covers(t) {
-			out.copies++
-			if t.Command == "Killed" {
-				out.ending++
-			}
+		covered := w.job.covers(t)
+		if covered {
+			out.copies = append(out.copies, t)
+		} else if t.Active() {
+			out.others = append(out.others, t)
 		}
-		if !w.job.hits(read, t) {
-			w.budget.Spend(t.bytes, out.at) // it will be read again
-			continue
+		if covered && t.Active() {
+			w.matched = out.at
 		}
-		victims = append(victims, t)
-		due.add(read, t)
+		if t.Command == "Killed" && w.hit[t.ID] {
+			out.ending++
+		}
+		if !covered || !w.kills() || w.left[t.ID] { // it may be read again
+			w.budget.Spend(rowBytes+len(t.LongQuery), out.at)
+		}
 	}
-	// The oldest first, so that a pass that is cut short is continued by the next.
-	slices.SortStableFunc(victims, func(a, b *thread) int { return cmp.Compare(b.Time, a.Time) })
-	if w.job.limit > 0 {
-		surplus := max(len(read.threads)-int(w.job.limit), 0)
-		victims = victims[:min(len(victims), surplus)]
-	}
-	return out, victims, due
 }
 
-func (w *sweeper) kill(ctx context.Context, victims []*thread, out *pass) error {
-	const atOnce = 1000
-	out.unfinished, victims = len(victims) > atOnce, victims[:min(len(victims), atOnce)]
-	if len(victims) > 0 && w.session.Server.Flavour == model.FlavourMariaDB {
-		if err := w.killAtOnce(ctx, victims, out); err == nil || ask.Broken(err) {
+func (w *sweeper) killMatches(ctx context.Context, read *reading, out *pass) error {
+	if len(out.copies) > 0 && !w.job.Idle {
+		const share = 4 // InnoDB's status may take so many times the bytes that statements may
+		bytes, err := w.readWritten(ctx, read)
+		if err != nil {
 			return err
 		}
+		w.budget.Spend(bytes/share, out.at)
 	}
-	var refusal error // of one thread, which must not protect the others
-	for _, t := range victims {
-		err := w.killOne(ctx, t, out)
-		if ask.Broken(err) {
-			return err
-		}
-		refusal = cmp.Or(refusal, err)
+	victims := w.choose(read, out)
+	w.most = max(w.most, len(victims))
+	// InnoDB cuts a long list of transactions. Once those that it shows are gone, it shows the next.
+	unknown := func(t *thread) bool { return t.Active() && !t.written.Known }
+	if known := slices.DeleteFunc(slices.Clone(victims), unknown); len(known) > 0 {
+		victims, out.unfinished = known, len(known) < len(victims)
 	}
-	return refusal
-}
-
-// killAtOnce needs one round trip: one for each KILL would not keep up with a storm on a distant or starved server.
-// A single KILL can take seconds, and the list is then outdated. So the server skips what is left after half a second.
-func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) error {
-	var sql strings.Builder
-	fmt.Fprintf(&sql, "BEGIN NOT ATOMIC DECLARE sent, gone INT DEFAULT 0; "+
-		"DECLARE due DATETIME(6) DEFAULT SYSDATE(6) + INTERVAL 0.5 SECOND; "+
-		"DECLARE CONTINUE HANDLER FOR %d, %d SET gone = gone + 1; ", errNoThread, errNoQuery)
-	kills := make([]string, len(victims))
-	for i, t := range victims {
-		kills[i] = w.statement(t)
-		fmt.Fprintf(&sql, "IF SYSDATE(6) < due THEN %s; SET sent = %d; END IF; ", kills[i], i+1)
-	}
-	sql.WriteString("SELECT sent, gone; END")
-	out.sent = kills // unless the answer says otherwise
-	return w.session.Each(ctx, sql.String(), 2, func(r ask.Row) {
-		sent := min(max(int(r.Num(0).V), 0), len(kills))
-		out.sent, out.killed = kills[:sent], sent-int(r.Num(1).V)
-		out.unfinished = out.unfinished || sent < len(kills)
-	})
-}
-
-// killOne reads the thread again, unless the KILL names a query ID, which stands for one statement for ever.
-func (w *sweeper) killOne(ctx context.Context, t *thread, out *pass) error {
-	if w.job.stopped.Load() {
-		return nil
-	}
-	if w.job.closes() || !t.QueryID.Known {
-		now, err := w.reader.read(ctx, w.session, w.node, fmt.Sprint("ID = ", t.ID))
-		if err != nil || len(now.threads) == 0 || !w.job.hits(now, &now.threads[0]) {
-			return err
+	if w.job.Lasts == 0 {
+		for _, t := range victims {
+			w.hit[t.ID] = true
 		}
 	}
-	out.sent = lists.AppendNew(out.sent, w.statement(t))
-	err := w.session.Exec(ctx, w.statement(t))
-	switch {
-	case err == nil:
-		out.killed++
-	case ask.IsServerError(err, errNoThread, errNoQuery):
-		return nil
-	}
+	err := w.kill(ctx, victims, out)
+	w.sent += len(out.sent)
+	w.sweptOnce = w.sweptOnce || (err == nil && (!out.unfinished || w.sent >= w.most))
 	return err
 }
 
-func (w *sweeper) statement(t *thread) string {
-	switch {
-	case w.job.closes():
-		return fmt.Sprint("KILL CONNECTION ", t.ID)
-	case t.QueryID.Known:
-		return fmt.Sprint("KILL QUERY ID ", t.QueryID.V)
+func (w *sweeper) choose(read *reading, out *pass) (victims []*thread) {
+	left := map[uint64]bool{}
+	for _, t := range out.copies {
+		switch w.job.spares(read, t) {
+		case none:
+			victims = append(victims, t)
+		case tooLarge, unlisted:
+			left[t.ID] = true
+			if !w.left[t.ID] {
+				out.spared++
+			}
+		}
 	}
-	return fmt.Sprint("KILL QUERY ", t.ID)
+	w.left = left
+	// The oldest first, so that a pass that is cut short is continued by the next.
+	slices.SortStableFunc(victims, func(a, b *thread) int { return cmp.Compare(b.Time, a.Time) })
+	switch {
+	case w.job.limit > 0:
+		return w.job.aboveLimit(read, victims)
+	case w.job.Throttles && len(victims) > 0:
+		return victims[1:]
+	}
+	return victims
+}
+
+// aboveLimit returns the connections to close. A limit does not touch those that are open, so it also takes idle ones,
+// which would send the statement next.
+func (j *job) aboveLimit(read *reading, victims []*thread) []*thread {
+	surplus := -int(j.limit)
+	for i := range read.threads {
+		t := &read.threads[i]
+		if t.User == j.User {
+			surplus++
+		}
+		if t.Idle() && j.hits(read, t) && !slices.Contains(victims, t) {
+			victims = append(victims, t)
+		}
+	}
+	return victims[:min(len(victims), max(surplus, 0))]
+}
+
+// hits reports whether a thread may be killed.
+func (j *job) hits(r *reading, t *thread) bool {
+	if j.limit > 0 && t.User == j.User && t.Idle() {
+		return threads.Protected(t.Process, t.Node.Sample) == "" && r.sparesIdle(t, 0) == none
+	}
+	return j.covers(t) && j.spares(r, t) == none
 }

@@ -5,64 +5,109 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
-	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 )
 
-// CodePriceGrown stops a run that would roll back much more than was confirmed.
-const CodePriceGrown = "price-grown"
+// codeOrderedKills refuses repeated kills on a release that replicates each.
+const codeOrderedKills = "kill-in-total-order"
 
 func init() {
 	// No snapshot changes a selector: it is resolved on the servers.
 	same := func(_ *model.Snapshot, _ actions.Session, p *actions.Plan, _ int) *actions.Plan { return new(*p) }
 	actions.Register(
-		&actions.Action{ID: clue.StopStatement, Independent: true, Replan: same, Execute: execute},
-		&actions.Action{ID: clue.CloseIdle, Independent: true, Replan: same, Execute: execute},
+		&actions.Action{ID: clue.StopStatement, Independent: true, Replan: same, Execute: Execute},
+		&actions.Action{ID: clue.CloseIdle, Independent: true, Replan: same, Execute: Execute},
 		&actions.Action{ID: clue.LimitAccount, Replan: replanLimit, Execute: executeLimit, Undo: undoLimit},
 		&actions.Action{ID: clue.LiftLimit, Replan: replanLift, Execute: executeLift},
 	)
 }
 
-// Plan returns the plan to kill what the selector covers, for some time; 0 is once.
-func (v *Survey) Plan(s *model.Snapshot, session actions.Session, lasts time.Duration) *actions.Plan {
-	p := v.newPlan(s, session, &job{Survey: v, lasts: lasts})
-	whose := mark.User(v.User) + " on " + v.nodeNames(s)
+// Plan returns the plan to kill what the selector covers.
+func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *actions.Plan {
+	p := v.newPlan(s, session, &job{Survey: v, Order: order})
+	p.Action, p.Title = clue.StopStatement, v.title()+" on "+v.nodeNames(s)
 	if v.Idle {
-		p.Action, p.Title = clue.CloseIdle, "Close the idle connections of "+whose
+		p.Action = clue.CloseIdle
 		p.Steps = []actions.Step{v.step(s, "KILL CONNECTION for each that is idle for 5 s and has no transaction")}
-		p.Effects = []string{fmt.Sprintf("%d of its %d connections are closed; a client that uses one again gets an error",
-			v.victims, v.connections)}
-		p.Unknowns = append(p.Unknowns, idleUnknown)
+		v.addIdleEffects(p)
 	} else {
-		p.Action, p.Title = clue.StopStatement, "Kill this statement of "+whose
-		p.Steps = []actions.Step{v.step(s, "KILL QUERY for each copy of statement "+v.digest())}
+		p.Steps = []actions.Step{v.step(s, "KILL for each copy of statement "+v.digest())}
 		v.addKillEffects(s, p)
 	}
 	for why, count := range v.spared {
-		if count > 0 {
+		if count > 0 && reason(why) != ending {
 			p.Effects = append(p.Effects, fmt.Sprintf("%d left alone: %s", count, reasonTexts[why]))
 		}
 	}
-	if lasts > 0 {
-		const text = "new ones are killed for %.0f minutes, or until you press Ctrl-E or quit"
-		p.Effects = append(p.Effects, fmt.Sprintf(text, lasts.Minutes()))
-	}
-	if v.victims == 0 && lasts == 0 && !v.Idle {
-		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, v.whyNoVictim()))
-	}
+	v.addOrder(s, p, order)
 	v.checkKills(s, p)
-	if v.User == "" {
+	if len(v.Nodes) == 0 {
 		p.Title, p.Steps = "Kill this statement", nil
 	}
 	p.Split(&p.Refused)
 	return p
+}
+
+func (v *Survey) title() string {
+	switch {
+	case v.Filter != nil:
+		return "Kill the statements that match this filter"
+	case v.Idle && v.Host != "":
+		return "Close the idle connections of " + mark.User(v.User) + " from " + mark.Host(v.Host)
+	case v.Idle:
+		return "Close the idle connections of " + mark.User(v.User)
+	case v.Table != "":
+		return "Kill the slow SELECTs of " + mark.User(v.User) + " from " + mark.Label(v.Table)
+	}
+	return "Kill this statement of " + mark.User(v.User)
+}
+
+// MayRepeat reports whether the nodes can take a stream of kills.
+func (v *Survey) MayRepeat(s *model.Snapshot) bool {
+	return !slices.ContainsFunc(v.nodes(s), ordersKills)
+}
+
+func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
+	const ordered = "this release of MariaDB runs each KILL in total order (MDEV-29293), which pauses all commits"
+	if order.Throttles {
+		p.Effects = append(p.Effects, "the oldest copy on each node runs on, so some of its clients are served")
+	}
+	switch {
+	case order.Lasts > 0 && !v.MayRepeat(s):
+		p.Reject(actions.NewRefusal(codeOrderedKills, ordered+". Kill once, and fix the statement or the application"))
+	case order.Lasts > 0:
+		const text = "new ones are killed for %.0f minutes, or until you press Ctrl-E or quit"
+		p.Effects = append(p.Effects, fmt.Sprintf(text, order.Lasts.Minutes()))
+	case v.victims == 0 && !v.Idle:
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, v.whyNoVictim()))
+	case !v.MayRepeat(s):
+		p.Effects = append(p.Effects, ordered+" for a moment")
+	}
+}
+
+func (v *Survey) addIdleEffects(p *actions.Plan) {
+	const text = "%d of the account's %d connections are closed; a client that uses one again gets an error"
+	p.Effects = []string{fmt.Sprintf(text, v.victims, v.connections)}
+	p.Unknowns = append(p.Unknowns, idleUnknown)
+	if v.originsErr != nil {
+		why := mark.Message(model.Printable(v.originsErr.Error(), 200))
+		p.Unknowns = append(p.Unknowns, "which hosts are behind a balancer: "+why)
+	}
+}
+
+// Adopt has Execute run the plan to kill a thread that a watch rule has found. The thread is killed only if it still
+// matches the rule.
+func Adopt(p *actions.Plan, rule Selector, found threads.ThreadKey) {
+	rule.Nodes = []string{found.Node}
+	p.Subject = &job{Survey: &Survey{Selector: rule, terms: rule.Filter, byRule: true}, only: found.Thread}
+	p.Steps = p.Steps[len(p.Steps)-1:] // the sweeper prepares its session itself
 }
 
 const idleUnknown = "whether an idle connection has a temporary table, GET_LOCK or LOCK TABLES, " +
@@ -78,16 +123,23 @@ func (v *Survey) whyNoVictim() string {
 }
 
 func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
+	running := phrase.Number(v.victims, "copy runs", "copies run") + " now, on " + actions.Names(v.busy(s))
 	p.Effects = []string{
-		phrase.Number(v.victims, "copy runs", "copies run") + " now; each gets error 1317, and its connection stays",
+		running + "; each gets error 1317",
+		"one that has written, or runs in a routine, loses its connection instead",
 		v.rollback(),
 	}
-	if slices.ContainsFunc(v.nodes(s), func(n *model.Node) bool { return n.Status().RowLockWaits.V > 0 }) {
-		p.Effects = append(p.Effects, "one that waits for a row may get error 1213 instead, and lose its transaction; "+
-			"the lock stays, and Locks shows who holds it")
+	if v.closed > 0 {
+		p.Effects[0] = running
+		p.Effects[1] = phrase.Number(v.closed, "has written or runs in a routine: its connection is",
+			"have written or run in a routine: their connections are") + " ended; any other gets error 1317"
+		p.Unknowns = append(p.Unknowns, "whether a connection begins its next transaction just before it is ended")
 	}
-	if v.InRoutine {
-		p.Effects = append(p.Effects, "it may run in a routine that this account has defined: all callers are hit")
+	if slices.ContainsFunc(v.nodes(s), func(n *model.Node) bool { return n.Status().RowLockWaits.V > 0 }) {
+		p.Effects = append(p.Effects, "one that waits for a row may get error 1213, and lose its transaction")
+	}
+	if v.routine {
+		p.Effects = append(p.Effects, "all callers of the routine are hit; what it has already committed stays")
 	}
 	lacksIDs := func(n *model.Node) bool { return n.Sample.Server.Flavour != model.FlavourMariaDB }
 	if slices.ContainsFunc(v.nodes(s), lacksIDs) {
@@ -97,19 +149,20 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 }
 
 func (v *Survey) rollback() string {
+	spared := "; a transaction of over " + phrase.Int(v.mostRows()) + " rows is spared"
 	switch {
 	case v.price.unknown:
-		return "an unknown number of rows is rolled back: not all transactions could be read"
+		return "InnoDB does not list all transactions: a copy that stays unlisted loses its connection, " +
+			"and an unknown number of rows is rolled back"
 	case v.price.rows == 0:
-		return "no change is rolled back; you are asked again before a large rollback"
+		return "none has changed a row" + spared
 	}
-	return "up to " + phrase.Number(int(v.price.rows), "changed row is", "changed rows are") +
-		" rolled back; you are asked again if that grows"
+	return phrase.Number(int(v.price.rows), "changed row is", "changed rows are") + " rolled back" + spared
 }
 
 func (v *Survey) newPlan(s *model.Snapshot, session actions.Session, j *job) *actions.Plan {
-	p := blankPlan(s, session)
-	p.Subject, p.Verify = j, "the threads are counted again, and the result says whether it has helped"
+	p := blankPlan(s, session, cmp.Or(v.Nodes...))
+	p.Subject, p.Verify = j, "the service of the other clients is compared with that before"
 	if nodes := v.nodes(s); p.Level == actions.LevelNode && len(nodes) == 1 {
 		p.Word = actions.ConfirmName(s, nodes[0])
 	}
@@ -126,9 +179,12 @@ func (v *Survey) newPlan(s *model.Snapshot, session actions.Session, j *job) *ac
 	return p
 }
 
-func blankPlan(s *model.Snapshot, session actions.Session) *actions.Plan {
+func blankPlan(s *model.Snapshot, session actions.Session, node string) *actions.Plan {
 	name := cmp.Or(session.Cluster, s.Cluster)
 	p := &actions.Plan{Cluster: name, Word: name, Level: session.Raise(actions.LevelNode), Tick: s.Tick, Session: session}
+	if n := s.Node(node); name == "" && n != nil { // a server without Galera has no cluster name
+		p.Word = actions.ConfirmName(s, n)
+	}
 	if session.ReadOnly {
 		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	}
@@ -142,16 +198,18 @@ func (v *Survey) step(s *model.Snapshot, text string) actions.Step {
 
 // checkKills adds what the account needs for the threads of another one.
 func (v *Survey) checkKills(s *model.Snapshot, p *actions.Plan, more ...actions.Step) {
-	for _, n := range v.nodes(s) {
-		if n.Sample.Server.User != v.User {
+	for _, n := range v.busy(s) {
+		if v.foreign || (v.Filter == nil && n.Sample.Server.User != v.User) {
 			more = append(more, actions.Step{Node: n.ID, Text: "KILL QUERY"})
 		}
 	}
 	permit.Check(p, s, more)
 }
 
-func (s *Selector) nodes(in *model.Snapshot) []*model.Node {
-	return lookup.Where(in.Nodes, func(n *model.Node) bool { return n.Sample != nil && slices.Contains(s.Nodes, n.ID) })
+func (s *Selector) nodeNames(in *model.Snapshot) string {
+	nodes := s.nodes(in)
+	if len(nodes) > 1 && slices.Equal(nodes, in.Members().Nodes) {
+		return "all nodes"
+	}
+	return actions.Names(nodes)
 }
-
-func (s *Selector) nodeNames(in *model.Snapshot) string { return actions.Names(s.nodes(in)) }

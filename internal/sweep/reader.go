@@ -1,68 +1,109 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/server/innodb"
 	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // patience bounds one pass over a node, which may be slow, far away and full.
 const patience = time.Minute
 
-// thread is a row of the process list. Its Query has only the start of the statement.
+// thread is a row of the process list. Unless the selector has a typed filter, its LongQuery still has its secrets.
 type thread struct {
-	model.Process
-	form  string // "" if the statement was not read to its end
-	bytes int
-}
-
-// transactions are those of one node.
-type transactions struct {
-	asked    time.Time
-	changed  map[uint64]int64 // rows, by thread
-	complete bool
+	threads.Thread
+	form   string      // "" if the statement was not read to its end
+	origin clue.Origin // set for an idle connection that comes through a balancer
+	// written is the rows that its transaction has changed. movedOn is true if it ran another statement by then.
+	written model.Num
+	movedOn bool
 }
 
 // reading is what a node's threads do.
 type reading struct {
-	threads []thread
-	transactions
+	threads           []thread
 	sinceTransactions time.Duration
-	sample            model.Sample // the collector's, with our connections of now
 }
 
 // reader reads one node again and again.
 type reader struct {
-	forms sqltext.Forms
-	last  transactions
+	options *actions.Options
+	node    *model.Node
+	session *ask.Session
+	// typed is true for a filter that a person has typed, and withIdle if idle connections matter.
+	typed, withIdle bool
+
+	forms        sqltext.Forms
+	transactions *model.Transactions
+	origins      map[string]clue.Origin
+	// The transactions and the origins were last asked for at these times.
+	transactionsAt, originsAt time.Time
 }
 
-var errOwnThreadsOnly = errors.New("the account lacks PROCESS")
+var (
+	errOwnThreadsOnly = errors.New("the account lacks PROCESS")
+	errOtherServer    = errors.New("the server that answers is not the one on screen: is its address a load balancer's?")
+)
 
-// read returns the threads that meet a condition.
-func (r *reader) read(ctx context.Context, s *ask.Session, n *model.Node, where string) (*reading, error) {
-	const innoDBCache = 100 * time.Millisecond // its list of transactions may be that old
-	if !s.Server.CanSeeAll {
-		return nil, errOwnThreadsOnly
+func (r *reader) connect(ctx context.Context) (err error) {
+	server := &r.node.Sample.Server
+	if r.session == nil {
+		if r.session, err = ask.Dial(ctx, r.options.Driver, r.node.Address, server.SparePort); err != nil {
+			return err
+		}
 	}
-	if err := r.readTransactions(ctx, s); err != nil {
+	switch {
+	case r.session.Server.UUID != server.UUID:
+		return errOtherServer
+	case !r.session.Server.CanSeeAll:
+		return errOwnThreadsOnly
+	case actions.RejectsQueries(r.node):
+		return r.session.Exec(ctx, actions.DirtyReads)
+	}
+	return nil
+}
+
+func (r *reader) close() {
+	r.session.Close()
+	r.session, r.transactionsAt = nil, time.Time{}
+}
+
+// read returns the clients' threads, or only the one with an ID that is not 0.
+func (r *reader) read(ctx context.Context, only uint64) (*reading, error) {
+	const innoDBCache = 100 * time.Millisecond // its list of transactions may be that old
+	if err := r.readTransactions(ctx); err != nil {
 		return nil, err
 	}
-	out, limit := &reading{transactions: r.last, sample: *n.Sample}, textLimit(n)
 	queryID, milliseconds := "NULL AS QUERY_ID", "TIME * 1000 AS TIME_MS"
-	if s.Server.Flavour == model.FlavourMariaDB {
+	if r.session.Server.Flavour == model.FlavourMariaDB {
 		queryID, milliseconds = "QUERY_ID", "TIME_MS"
 	}
+	where := "USER <> 'system user'"
+	if only != 0 {
+		where = fmt.Sprint("ID = ", only)
+	} else if !r.withIdle {
+		where += " AND COMMAND <> 'Sleep'"
+	}
+	out, limit := &reading{}, textLimit(r.node)
 	sql := fmt.Sprintf("SELECT ID, %s, USER, HOST, DB, COMMAND, %s, STATE, LEFT(INFO, %d) AS INFO"+
 		" FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() AND %s", queryID, milliseconds, limit, where)
-	err := s.Each(ctx, sql, 9, func(row ask.Row) { out.threads = append(out.threads, r.threadOf(row, limit)) })
-	out.sample.Processes.Own, out.sinceTransactions = s.Own(), time.Since(r.last.asked)+innoDBCache
+	err := r.session.Each(ctx, sql, 9, func(row ask.Row) { out.threads = append(out.threads, r.threadOf(row, limit)) })
+	out.sinceTransactions = time.Since(r.transactionsAt) + innoDBCache
+	r.addFacts(out)
 	return out, err
 }
 
@@ -72,13 +113,16 @@ func textLimit(n *model.Node) int {
 	return min(max(all/max(int(n.Status().ThreadsRunning.V), 1), least), most)
 }
 
-func (r *reader) threadOf(row ask.Row, limit int) thread {
+func (r *reader) threadOf(row ask.Row, limit int) (t thread) {
 	text := row.Raw(8)
-	t := thread{bytes: len(text), Process: model.Process{
+	t.Process = &model.Process{
 		ID: uint64(row.Num(0).V), QueryID: row.Num(1), User: row.Word(2, 128), Host: row.Text(3, 256),
 		DB: row.Word(4, 64), Command: row.Word(5, 32), Time: row.Duration(6, time.Millisecond), State: row.Word(7, 128),
-		Query: scrub.Statement(text, ask.QueryLimit),
-	}}
+		Query: scrub.Statement(text, ask.QueryLimit), LongQuery: strings.Clone(text),
+	}
+	if r.typed { // the filter must see what the person saw
+		t.LongQuery = scrub.Statement(text, limit-1)
+	}
 	if text == "" || len(text) >= limit {
 		return t
 	}
@@ -88,23 +132,86 @@ func (r *reader) threadOf(row ask.Row, limit int) thread {
 	return t
 }
 
-// readTransactions does so once a second at most: InnoDB takes its lock on all locks for that.
-func (r *reader) readTransactions(ctx context.Context, s *ask.Session) error {
-	asked := time.Now()
-	if asked.Sub(r.last.asked) < time.Second {
+// addFacts adds what a filter can ask beyond the row. Waits and the statement's progress come from the collector.
+func (r *reader) addFacts(read *reading) {
+	node, sample := *r.node, *r.node.Sample
+	node.Sample, sample.Processes.Own, sample.Slow.Transactions = &sample, r.session.Own(), r.transactions
+	open, shown := map[uint64]*model.Transaction{}, map[uint64]threads.Thread{}
+	if r.transactions != nil {
+		for i, trx := range r.transactions.Rows {
+			open[trx.Thread] = &r.transactions.Rows[i]
+		}
+	}
+	if r.typed {
+		for _, t := range threads.Of(r.node) {
+			shown[t.ID] = t
+		}
+	}
+	for i := range read.threads {
+		t := &read.threads[i]
+		t.Node, t.Trx, t.origin, t.Blocks = &node, open[t.ID], r.origins[t.Host], shown[t.ID].Blocks
+		t.Host = cmp.Or(t.origin.Host, t.Host)
+		if old, was := shown[t.ID]; was && t.Continues(old.Process) {
+			t.Wait, t.Examined, t.Sent, t.Memory, t.Progress = old.Wait, old.Examined, old.Sent, old.Memory, old.Progress
+		}
+	}
+	read.threads = slices.DeleteFunc(read.threads, func(t thread) bool {
+		monitors := t.Idle() || t.form == "" || sqltext.IsMonitoring(t.form)
+		return threads.OwnThread(t.Process, &sample) || (monitors && threads.OfConsole(t.Process, &sample))
+	})
+}
+
+// readTransactions does so once a second at most: InnoDB renews that list only after nobody has read it for 100 ms.
+func (r *reader) readTransactions(ctx context.Context) error {
+	asked, needed := time.Now(), r.typed || r.withIdle
+	if !needed || asked.Sub(r.transactionsAt) < time.Second {
 		return nil
 	}
-	sample := model.Sample{Server: s.Server}
-	err := s.AskAll(ctx, ask.Transactions, &sample, ask.Transactions.Cadence.Rows)
+	sample := model.Sample{Server: r.session.Server}
+	err := r.session.AskAll(ctx, ask.Transactions, &sample, ask.Transactions.Cadence.Rows)
 	if ask.Broken(err) {
 		return err
 	}
-	r.last = transactions{asked: asked, changed: map[uint64]int64{}}
-	if list := sample.Slow.Transactions; err == nil {
-		r.last.complete = list.Complete()
-		for _, t := range list.Rows {
-			r.last.changed[t.Thread] = t.Modified
-		}
+	r.transactions, r.transactionsAt = nil, asked
+	if err == nil {
+		r.transactions = sample.Slow.Transactions
 	}
 	return nil
+}
+
+// readWritten finds out what the transactions of a reading have changed, and returns the bytes that this took. Only
+// InnoDB's status is new enough for a statement that began a moment ago.
+func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err error) {
+	status := innodb.Status{Partial: true}
+	err = r.session.Each(ctx, "SHOW ENGINE INNODB STATUS", 3, func(row ask.Row) {
+		status, bytes = innodb.Parse(row.Raw(2)), len(row.Raw(2))
+	})
+	if ask.Broken(err) {
+		return bytes, err
+	}
+	open := make(map[uint64]innodb.Transaction, len(status.Transactions))
+	for _, trx := range status.Transactions {
+		open[trx.Thread] = trx
+	}
+	for i := range read.threads {
+		t := &read.threads[i]
+		trx, listed := open[t.ID]
+		t.written = model.Num{V: trx.Modified, Known: listed || !status.Partial}
+		t.movedOn = t.QueryID.Known && trx.QueryID > t.QueryID.V
+	}
+	return bytes, nil
+}
+
+// readOrigins asks the balancers for the true clients. The answer is renewed before a new connection, which may have
+// the port of an old one, can count as idle.
+func (r *reader) readOrigins(ctx context.Context) (err error) {
+	const lasts = clue.LeastIdle / 2
+	if time.Since(r.originsAt) < lasts {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, lasts)
+	defer cancel()
+	r.originsAt = time.Now()
+	r.origins, err = balancer.Origins(ctx, r.options.Balancers)
+	return err
 }

@@ -3,152 +3,159 @@ package sweep
 import (
 	"context"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 )
 
 const (
 	// passInterval is short, since a statement does its harm until it is killed: with a second, most of the harm stays.
-	passInterval  = 50 * time.Millisecond
-	closeInterval = 500 * time.Millisecond
-	// judgedOver is how long the threads are counted before it is said whether the kills have helped.
-	judgedOver    = 3 * time.Second
+	passInterval = 50 * time.Millisecond
+	// calmInterval is for a node on which nothing has matched lately, and for idle connections.
+	calmInterval  = 500 * time.Millisecond
+	tickInterval  = 250 * time.Millisecond
 	auditInterval = 10 * time.Second
 	killsAudited  = 1000 // in one interval; the rest are only counted
 )
 
+// Order says how long and how hard to kill. Its zero value kills all copies once.
+type Order struct {
+	Lasts time.Duration
+	// Throttles lets the oldest copy on each node run, so that some of its clients are still served.
+	Throttles bool
+}
+
 // job is the subject of a plan, and the state of its run.
 type job struct {
 	*Survey
-	lasts time.Duration // 0: once
-	limit int64         // 0: the account is not limited
+	Order
+	limit int64  // 0: the account is not limited
+	only  uint64 // the one thread that a watch rule has found; 0 for all
+	runs  bool   // false for the job that only observes
 
 	stopped atomic.Bool
 
-	mutex  sync.Mutex
-	status Status
-	byNode map[string]*history
-	sent   []string // since the last line of the audit log
-	halted error
+	// The survey's mutex guards these.
+	status          Status
+	began, lastKill time.Time
+	byNode          map[string]nodeState
+	sent            []string // since the last line of the audit log
+	halted          error
 }
 
-// closes reports whether connections are killed, and not only statements.
-func (j *job) closes() bool { return j.Idle || j.limit > 0 }
-
-// hits reports whether a thread is to be killed. A limit does not touch open connections, so it also takes those that
-// would send the statement next.
-func (j *job) hits(r *reading, t *thread) bool {
-	if j.limit > 0 && t.User == j.User && t.Idle() {
-		return r.spares(t, 0) == none
-	}
-	return j.covers(t) && r.spares(t, leastIdle) == none
+// Owns reports whether a plan is run by Execute.
+func Owns(p *actions.Plan) bool {
+	_, is := p.Subject.(*job)
+	return is
 }
 
-// execute sweeps all nodes at the same time.
-func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
+// Execute is the one executor of all kills by a selector. It sweeps all nodes at the same time.
+func Execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	j, began := r.Plan.Subject.(*job), time.Now()
-	nodes := j.nodes(r.Runner.Latest())
-	j.begin(nodes, began)
-	var all safe.Group
-	defer all.Wait()
-	defer j.stopped.Store(true)
-	var running atomic.Int32
-	for _, n := range nodes {
-		running.Add(1)
-		all.Go(func() {
-			defer running.Add(-1)
-			j.sweep(ctx, r, n)
-		})
-	}
-	stopping, audited := r.Stopping(), began
-	for running.Load() > 0 {
+	audited := began
+	j.measureBefore(ctx, r.Runner)
+	j.begin()
+	j.sweepAll(ctx, r.Runner, func() bool {
 		select {
-		case <-stopping:
-			j.stopped.Store(true)
-			stopping = nil
-		case <-time.After(closeInterval):
+		case <-r.Stopping():
+			return false
+		default:
 		}
 		now := actions.Outcome{Stage: actions.Running, Text: j.judge(r.Runner.Latest()).text}
 		r.Publish(actions.Progress{Step: step, Stage: now.Stage, Text: now.Text})
 		if time.Since(audited) >= auditInterval {
 			now.Ran, audited = j.takeSent(), time.Now()
 			if err := r.Record(step, now, time.Since(began)); err != nil {
-				j.halt(fmt.Errorf("the audit log can no longer be written: %w", err))
+				j.halted = fmt.Errorf("the audit log can no longer be written: %w", err)
+			}
+		}
+		return j.halted == nil && !j.isOver(r.Runner.Latest(), r.Runner.Options.VerifyTimeout)
+	})
+	return j.outcome(r.Runner.Latest())
+}
+
+// sweepAll keeps a sweeper on each node, also on one that joins later, while goOn says so.
+func (j *job) sweepAll(ctx context.Context, r *actions.Runner, goOn func() bool) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var all safe.Group
+	defer func() {
+		j.stopped.Store(true)
+		hung := time.AfterFunc(actions.StatementTimeout, safe.Guarded(cancel))
+		all.Wait()
+		hung.Stop()
+	}()
+	for started := map[string]bool{}; ctx.Err() == nil && goOn(); time.Sleep(tickInterval) {
+		for _, n := range j.scope(r.Latest()) {
+			if !started[n.ID] {
+				started[n.ID] = true
+				all.Go(func() { j.sweep(ctx, r, n.ID) })
 			}
 		}
 	}
-	return j.outcome(r.Runner.Latest())
+}
+
+func (j *job) scope(s *model.Snapshot) []*model.Node {
+	if j.only != 0 { // thread IDs are unique only on one node
+		return j.busy(s)
+	}
+	return j.nodes(s)
+}
+
+// reachable is also true for a node that is only late or full, as an overloaded one is.
+func reachable(n *model.Node) bool {
+	const hung = 30 * time.Second
+	if n == nil || n.Sample == nil {
+		return false
+	}
+	late := n.Link == model.LinkStale && n.Age < hung
+	return n.Up() || late || judge.IsFull(n)
+}
+
+func (j *job) begin() {
+	j.mutex.Lock()
+	defer j.mutex.Unlock()
+	j.runs, j.byNode = true, map[string]nodeState{}
+	j.began, j.lastKill = time.Now(), time.Now()
+	if j.Lasts > 0 {
+		j.status.Until = time.Now().Add(j.Lasts)
+	}
+}
+
+func (j *job) isOver(s *model.Snapshot, timeout time.Duration) bool {
+	j.mutex.Lock()
+	defer j.mutex.Unlock()
+	switch all := j.sumNodes(s); {
+	case j.Lasts > 0:
+		return time.Now().After(j.status.Until)
+	case all.pending && all.err == nil:
+		return time.Since(j.began) >= patience
+	case time.Since(j.began) >= 2*timeout:
+		return true
+	default:
+		return all.ending == 0 && all.err == nil && j.status.Effect != TooEarly
+	}
 }
 
 func (j *job) outcome(s *model.Snapshot) actions.Outcome {
 	status := j.judge(s)
 	out := actions.Outcome{Stage: actions.Done, Text: status.text, Ran: j.takeSent()}
-	switch status.Effect {
-	case AsksAgain:
-		out.Stage, out.Code = actions.Stopped, CodePriceGrown
-	case Failed:
+	if status.Before.Known && status.Now.Known {
+		out.Output = []string{"before: " + status.Before.String(), "now: " + status.Now.String()}
+	}
+	switch all := j.sumNodes(s); {
+	case status.Effect == Failed:
 		out.Stage = actions.Wrong
-	case Ending:
+	case j.byRule && status.Killed == 0:
+		out.Stage, out.Text = actions.Stopped, "it has ended, or no longer matches the rule"
+	case j.Lasts == 0 && (all.ending > 0 || all.pending):
 		out.Stage = actions.NotYet
 	}
 	return out
-}
-
-// sweep makes passes over one node until the job is done.
-func (j *job) sweep(ctx context.Context, r *actions.Run, n *model.Node) {
-	w, began := &sweeper{job: j, node: n}, time.Now()
-	lastKill, first := began, true
-	for !j.stopped.Load() {
-		if now := r.Runner.Latest().Node(n.ID); now != nil && now.Sample != nil {
-			w.node = now
-		}
-		// A run of minutes must leave the reserved connection to others in between.
-		p, err := w.pass(pool.Urgent(ctx, first || j.lasts == 0), r)
-		j.note(n.ID, p, err)
-		if len(p.sent) > 0 || first {
-			lastKill, first = time.Now(), false
-		}
-		quiet := err == nil && p.ending == 0 && time.Since(lastKill) >= judgedOver
-		if j.isOver(time.Since(began), quiet, r.Runner.Options.VerifyTimeout) {
-			return
-		}
-		select {
-		case <-time.After(w.pause(err)):
-		case <-r.Stopping():
-			return
-		}
-	}
-}
-
-func (w *sweeper) pause(failed error) time.Duration {
-	least := passInterval
-	switch {
-	case !w.kills():
-		least = judgedOver
-	case failed != nil, w.job.closes():
-		least = closeInterval
-	}
-	return max(least, w.budget.Wait(time.Now()))
-}
-
-func (j *job) isOver(elapsed time.Duration, quiet bool, timeout time.Duration) bool {
-	if j.lasts > 0 {
-		return elapsed >= j.lasts
-	}
-	return quiet || elapsed >= 2*timeout
-}
-
-func (j *job) halt(why error) {
-	j.stopped.Store(true)
-	j.mutex.Lock()
-	defer j.mutex.Unlock()
-	j.halted = why
 }
 
 func (j *job) takeSent() (sent []string) {

@@ -1,113 +1,102 @@
-// Package sweep relieves an overloaded server. A person confirms a selector, and not a list of threads: each pass reads
-// the process list anew, and kills what matches then. Where that does not help, it limits the account's connections.
+// Package sweep kills by a selector, and judges that by the clients that are served. A person confirms an expression of
+// the filter language, and not a list of threads: each pass reads the process list anew, and kills what matches then.
+// It can also limit the connections of an account.
 //
-// Look makes a Survey, which has the plans. StatusOf tells how a run of one goes.
+// Look makes a Survey, which has the plans. StatusOf tells how a run of one goes, and which step is next.
 package sweep
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/server/commit"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/terms"
 )
 
-// Selector says which threads may be killed.
+// Selector says which threads may be killed. Unless a person has typed a Filter, one is built from the other fields.
 type Selector struct {
-	Form  string // the normal form of a whole statement; unused if Idle
-	Idle  bool   // connections that are idle and have no transaction
+	Filter *terms.Filter
+	// Closes ends the connection of whatever the Filter matches, also an idle one with a transaction.
+	Closes bool
+
 	User  string
-	Nodes []string // IDs
-	// InRoutine is true once User was seen to be perhaps only the definer of what others call.
-	InRoutine bool
+	Form  string // the normal form of a whole statement
+	Table string // if set, all slow SELECTs on this table take the place of Form
+	Idle  bool   // connections that are idle and have no transaction take the place of Form
+	Host  string // the client host of the idle connections; "" for all
+
+	// Nodes are the IDs of those on which the load was seen. One member stands for its whole cluster.
+	Nodes []string
+	// Together lets Look set Table, if the load is spread over several statements.
+	Together bool
 }
 
-// leastIdle spares the connections that a pool is using.
-const leastIdle = 5 * time.Second
+// leastSlow spares the lookups by key among the SELECTs on a table.
+const leastSlow = 20 * time.Millisecond
 
-// runs reports whether a thread runs the selector's statement.
-func (s *Selector) runs(t *thread) bool {
-	return !s.Idle && t.User == s.User && t.Active() && t.form != "" && t.form == s.Form
-}
-
-// covers reports whether a thread is part of the load, whether it can be killed or not.
-func (s *Selector) covers(t *thread) bool {
-	return s.runs(t) || (s.Idle && t.User == s.User && t.Idle())
-}
-
-// digest stands for the statement in the audit log, which has no text of clients.
-func (s *Selector) digest() string { return fmt.Sprintf("%.6x", sha256.Sum256([]byte(s.Form))) }
-
-// reason is why a thread is left alone.
-type reason int
-
-const (
-	none reason = iota
-	protected
-	ending
-	committing
-	inTransaction
-	inUse
-	tooLong
-	otherAccount
-	reasons
-)
-
-var reasonTexts = [reasons]string{
-	protected:     "protected, such as a schema change",
-	ending:        "already being killed",
-	committing:    "already committing, which no KILL stops",
-	inTransaction: "may have a transaction or a lock",
-	inUse:         "used in the last 5 s",
-	tooLong:       "too long to be compared",
-	otherAccount:  "the same statement of another account",
-}
-
-// spares returns why a thread must not be killed.
-func (r *reading) spares(t *thread, idleFor time.Duration) reason {
+// expression returns the selector in the filter language.
+func (s *Selector) expression() string {
+	user := "user=" + quoted(s.User)
 	switch {
-	case threads.Protected(&t.Process, &r.sample) != "":
-		return protected
-	case t.Command == "Killed":
-		return ending
-	case commit.Begun(&t.Process):
-		return committing
-	case !t.Idle():
-		return none
-	case t.Time < max(idleFor, r.sinceTransactions): // it may have begun one since they were read
-		return inUse
-	case r.mayHoldLocks(t.ID):
-		return inTransaction
+	case s.Filter != nil:
+		return s.Filter.String()
+	case s.Idle && s.Host != "":
+		return user + " command=Sleep host:" + quoted("^"+regexp.QuoteMeta(s.Host)+`(:\d+)?$`)
+	case s.Idle:
+		return user + " command=Sleep"
+	case s.Table != "":
+		reads := " shape:" + quoted(culprit.Selects.String()) + " !shape:" + quoted(culprit.Locks.String())
+		return user + " table=" + quoted(s.Table) + reads
 	}
-	return none
+	return user + " shape=" + quoted(s.Form)
 }
 
-func (r *reading) mayHoldLocks(id uint64) bool {
-	if _, open := r.changed[id]; open || !r.complete {
+func quoted(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
+
+// Same reports whether two selectors match the same threads.
+func (s *Selector) Same(other *Selector) bool { return s.expression() == other.expression() }
+
+// Includes reports whether the selector covers what a hint means.
+func (s *Selector) Includes(hint *Selector) bool {
+	switch {
+	case s.Idle != hint.Idle, s.User != cmp.Or(hint.User, s.User):
+		return false
+	case s.Idle:
 		return true
+	case s.Table != "":
+		return s.Table == cmp.Or(hint.Table, culprit.Table(hint.Form))
 	}
-	locks := r.sample.Slow.Locks
-	holds := func(l model.Lock) bool { return l.Thread == id }
-	return threads.Fresh(locks, r.sample.At) && slices.ContainsFunc(locks.Known, holds)
+	return hint.Table == "" && rule.SameForm(s.Form, hint.Form)
 }
 
-// price is what kills would roll back.
-type price struct {
-	rows    int64
-	unknown bool
+// digest stands for the selector in the audit log, which has no text of clients.
+func (s *Selector) digest() string {
+	text := s.expression()
+	if s.Filter == nil && s.Table == "" {
+		text = s.Form
+	}
+	return fmt.Sprintf("%.6x", sha256.Sum256([]byte(text)))
 }
 
-func (p *price) add(r *reading, t *thread) {
-	rows, listed := r.changed[t.ID]
-	p.rows += rows
-	p.unknown = p.unknown || (!listed && !r.complete)
+// nodes returns where the selector applies now. A storm follows its balancer to any member.
+func (s *Selector) nodes(in *model.Snapshot) []*model.Node {
+	members := in.Members()
+	isMember := func(n *model.Node) bool { return !n.WithoutGalera() && members.Node(n.ID) != nil }
+	wholeCluster := slices.ContainsFunc(s.busy(in), isMember)
+	return lookup.Where(in.Nodes, func(n *model.Node) bool {
+		return n.Sample != nil && (slices.Contains(s.Nodes, n.ID) || (wholeCluster && isMember(n)))
+	})
 }
 
-// exceeds reports whether a price is so far above the confirmed one that the person has to be asked again.
-func (p price) exceeds(confirmed price) bool {
-	const trifle = 10_000 // rows; they are rolled back in a fraction of a second
-	return p.rows > 2*confirmed.rows+trifle || (p.unknown && !confirmed.unknown)
+// busy returns the nodes on which the load was seen.
+func (s *Selector) busy(in *model.Snapshot) []*model.Node {
+	return lookup.Where(in.Nodes, func(n *model.Node) bool { return n.Sample != nil && slices.Contains(s.Nodes, n.ID) })
 }

@@ -1,169 +1,249 @@
 package sweep
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"math"
-	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Effect is what the kills have achieved. Of several nodes, the last in this order counts.
-type Effect int
+// Step is something that can follow a run.
+type Step int
 
-// The effects.
+// The steps.
 const (
-	Helped Effect = iota + 1
-	TooEarly
-	Ending // killed threads still roll back
-	CameBack
-	StillFull // the node has no connection for other clients
-	Failed
-	AsksAgain // the price has grown
+	NoStep Step = iota
+	KeepKilling
+	Throttle
+	Limit
+	Explain // leads to the statement's index
+	Undo    // ends the kills, or lifts the limit
 )
 
 // Status is how a run goes.
 type Status struct {
-	Selector
-	Effect Effect
-	Killed int
-	Until  time.Time // zero unless it keeps killing
-	Limits bool      // it limits the account
+	*Survey
+	Order
+	Effect      Effect
+	Before, Now Service
+	Next        Step // the one that the effect calls for
+	Killed      int
+	Spared      int       // for the size of their rollback
+	Until       time.Time // zero unless it keeps killing
+	Limits      bool      // it limits the account
 
 	text string
 }
 
 // StatusOf is false for the plan of another kind of action.
 func StatusOf(p *actions.Plan) (Status, bool) {
-	if p == nil {
+	if p == nil || !Owns(p) {
 		return Status{}, false
 	}
-	j, is := p.Subject.(*job)
-	if !is {
-		return Status{}, false
-	}
+	j := p.Subject.(*job)
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	status := j.status
-	status.Selector, status.Limits = j.Selector, j.limit > 0
+	status.Survey, status.Order, status.Limits = j.Survey, j.Order, j.limit > 0
 	return status, true
 }
 
-// history is the passes over one node.
-type history struct {
-	first  pass
-	last   time.Time
-	recent []pass
-	err    error // of the last
+// nodeState is how the last pass over a node went.
+type nodeState struct {
+	err     error
+	ending  int
+	pending bool // kills are still to be sent, or their effect to be read
 }
 
-// meanCopies weighs each pass by the time before it: on a full server, passes come in bursts, and the storm in between.
-func (h *history) meanCopies() int {
-	var sum, all float64
-	for _, p := range h.recent {
-		sum, all = sum+float64(p.copies-p.ending)*p.gap.Seconds(), all+p.gap.Seconds()
-	}
-	return int(math.Round(sum / all))
-}
-
-func (j *job) begin(nodes []*model.Node, now time.Time) {
+func (j *job) note(node string, p *pass, state nodeState) {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
-	j.byNode = map[string]*history{}
-	for _, n := range nodes {
-		j.byNode[n.ID] = &history{}
+	if p.at.After(j.meterOf(node).sum.at) && j.runs == j.confirmed { // an observer's last pass may end late
+		j.meterOf(node).add(p)
+		for _, t := range p.others {
+			j.noteOther(t)
+		}
 	}
-	if j.lasts > 0 {
-		j.status.Until = now.Add(j.lasts)
-	}
-}
-
-func (j *job) note(node string, p pass, err error) {
-	j.mutex.Lock()
-	defer j.mutex.Unlock()
-	j.status.Killed += p.killed
-	j.sent = append(j.sent, p.sent[:min(len(p.sent), killsAudited-len(j.sent))]...)
-	h := j.byNode[node]
-	h.err, p.sent = err, nil
-	if p.at.IsZero() {
+	if !j.runs {
 		return
 	}
-	p.gap, h.last = p.at.Sub(h.last), p.at
-	switch {
-	case h.first.at.IsZero():
-		h.first = p
-	case j.lasts == 0: // only the end counts
-		h.recent = []pass{p}
-	default:
-		h.recent = append(slices.DeleteFunc(h.recent, func(old pass) bool { return p.at.Sub(old.at) > judgedOver }), p)
+	j.byNode[node] = state
+	j.status.Killed += p.killed
+	j.status.Spared += p.spared
+	j.sent = append(j.sent, p.sent[:min(len(p.sent), killsAudited-len(j.sent))]...)
+	if len(p.sent) > 0 {
+		j.lastKill = time.Now()
 	}
 }
+
+// sumNodes leaves out the nodes that are down: their clients have moved on.
+func (j *job) sumNodes(s *model.Snapshot) (all nodeState) {
+	nodes := lookup.Where(j.scope(s), reachable)
+	if len(nodes) == 0 {
+		all.err = errors.New("no node answers")
+	}
+	for _, n := range nodes {
+		state, read := j.byNode[n.ID]
+		all.ending += state.ending
+		all.pending = all.pending || state.pending || !read
+		if state.err != nil {
+			all.err = fmt.Errorf("%s: %w", n.Name, state.err)
+		}
+	}
+	return all
+}
+
+const (
+	// settles is left out of the measure: the clients that had queued get through at once.
+	settles = time.Second
+	// judgedAfter is how long it takes to say that a step has not helped, or that a single kill has.
+	judgedAfter = 7 * time.Second
+	goneAfter   = time.Minute
+)
 
 // judge brings the status up to date.
 func (j *job) judge(s *model.Snapshot) Status {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
-	var worst Effect
-	var why string
-	for _, n := range j.nodes(s) {
-		if effect, text := j.effectOn(n, j.byNode[n.ID]); effect > worst {
-			worst, why = effect, text
-		}
+	status, all := &j.status, j.sumNodes(s)
+	status.Before, status.Now = j.before, j.serviceSince(s, j.began.Add(settles))
+	status.Effect = j.effect()
+	why := j.describeEffect()
+	if err := cmp.Or(j.halted, all.err); err != nil {
+		status.Effect, why = Failed, "It fails: "+model.Printable(err.Error(), 300)
 	}
-	if j.halted != nil {
-		worst, why = Failed, "Stopped: "+model.Printable(j.halted.Error(), 300)+"."
+	status.text = phrase.Int(int64(status.Killed)) + " killed"
+	if status.Spared > 0 {
+		status.text += ", " + phrase.Int(int64(status.Spared)) + " spared for a large or unknown rollback"
 	}
-	if _, grown := errors.AsType[priceError](j.halted); grown {
-		worst = AsksAgain
+	if all.ending > 0 {
+		status.text += ", " + phrase.Int(int64(all.ending)) + " still rolling back"
 	}
-	j.status.Effect, j.status.text = worst, phrase.Int(int64(j.status.Killed))+" killed. "+why
-	return j.status
+	status.text, status.Next = strings.TrimSpace(status.text+". "+why), j.next(s)
+	return *status
 }
 
-func (j *job) effectOn(n *model.Node, h *history) (Effect, string) {
-	if h.err != nil {
-		return Failed, "It fails on " + n.Name + ": " + model.Printable(h.err.Error(), 300)
-	}
-	if h.last.Sub(h.first.at) < judgedOver {
-		return TooEarly, "It is too early to say whether that has helped."
-	}
-	now, ending := h.meanCopies(), h.recent[len(h.recent)-1].ending
-	figures := phrase.Number(now, "copy runs", "copies run")
-	if j.Idle {
-		figures = phrase.Number(now, "connection is", "connections are") + " idle"
-	}
-	before := max(h.first.copies, j.copies/len(j.Nodes))
-	figures += " on " + n.Name
-	if before > now {
-		figures += fmt.Sprintf(", against %d before", before)
-	}
-	figures += "."
+func (j *job) effect() Effect {
+	effect := effectOf(&j.status.Before, &j.status.Now)
 	switch {
-	case judge.IsFull(n):
-		return StillFull, "It has not helped enough: all connections are still in use, and " + figures
-	case now > j.bearable(before) && now <= before/2:
-		return CameBack, "It has helped only in part: " + figures
-	case now > j.bearable(before):
-		return CameBack, "It has not helped: " + figures
-	case ending > 0 && j.lasts == 0:
-		return Ending, phrase.Number(ending, "thread is", "threads are") + " still rolling back on " + n.Name + "."
+	case !j.before.Known:
+		return Unmeasured
+	case j.Lasts > 0 && time.Since(j.lastKill) >= goneAfter && j.status.Now.copies < 1:
+		return Gone
+	case j.Lasts > 0 && effect == Helped:
+		return Helped
+	case time.Since(j.began) < judgedAfter:
+		return TooEarly
+	case effect == Helped && j.cameBack():
+		return Partly
+	case effect == Helped && j.limit > 0: // MySQL does not count the logins that a limit refuses
+		return Partly
 	}
-	return Helped, "It has helped: " + figures
+	return effect
 }
 
-// bearable returns how many copies may be left if the kills are to count as a help.
-func (j *job) bearable(before int) int {
-	const leastCores = 2
+// cameBack reports whether new copies crowd a node after a single kill.
+func (j *job) cameBack() bool {
+	running := 0
+	for _, m := range j.meters {
+		running += len(m.running)
+	}
+	return j.Lasts == 0 && j.limit == 0 && float64(running) > max(j.before.copies/4, 1)
+}
+
+func (j *job) describeEffect() string {
+	switch j.status.Effect {
+	case TooEarly:
+		return "It is too early to say whether that helps."
+	case Helped:
+		return "It has helped: the other clients are served better."
+	case Gone:
+		return "Nothing has matched for a minute."
+	case Partly:
+		return "The other clients are served better, but " + cmp.Or(j.remaining(), "the account is limited") + "."
+	case Unchanged:
+		return "It has not helped: " + cmp.Or(j.remaining(), "the other clients are served as before") + "."
+	case Worse:
+		return "It has made things WORSE for the other clients."
+	}
+	if j.byRule {
+		return ""
+	}
+	return "Whether that helps could not be measured."
+}
+
+// remaining says what is left of the overload, if anything.
+func (j *job) remaining() string {
+	switch now := &j.status.Now; {
+	case j.cameBack():
+		return "the statement has come back"
+	case j.retries():
+		return "its clients send the statement again at once"
+	case now.full:
+		return "all connections of a node are still in use"
+	case now.refuses():
+		return "logins are refused"
+	}
+	return ""
+}
+
+func (j *job) retries() bool { return j.Lasts > 0 && !comparison{&j.before, &j.status.Now}.relieved() }
+
+// next returns the step to propose. One that has helped is followed by none.
+func (j *job) next(s *model.Snapshot) Step {
+	effect, now := j.status.Effect, &j.status.Now
 	switch {
+	case effect == TooEarly, effect == Helped, effect == Failed:
+		return NoStep
+	case j.limit > 0 && effect == Partly && len(j.other.own) == 0:
+		return NoStep
 	case j.limit > 0:
-		return int(j.limit) * len(j.Accounts)
-	case j.Idle:
-		return before / 2
+		return Undo
+	case j.Lasts > 0:
+		return j.nextWhileKilling(j.mayLimit(s))
+	case !j.MayRepeat(s) && j.cameBack():
+		return Explain
+	case j.cameBack(), j.Idle && now.refuses():
+		return KeepKilling
 	}
-	return min(before/2, max(j.cores, leastCores))
+	return NoStep
+}
+
+func (j *job) nextWhileKilling(mayLimit bool) Step {
+	effect, now := j.status.Effect, &j.status.Now
+	switch {
+	case effect == Unmeasured:
+		return NoStep
+	case effect == Gone:
+		return Undo
+	case mayLimit && effect != Worse && (j.retries() || now.full):
+		return Limit
+	case effect != Worse && j.retries() && j.Example.Process != nil:
+		return Explain
+	case effect == Partly:
+		return NoStep
+	}
+	return Undo
+}
+
+// Shown returns the stage whose colour a step of any plan gets. Kills that were sent are green only if they helped.
+func Shown(p *actions.Plan, stage actions.Stage) actions.Stage {
+	if status, is := StatusOf(p); is && stage == actions.Done && status.Effect != Helped {
+		return actions.NotYet
+	}
+	return stage
+}
+
+// mayLimit reports whether a limit would hit only the load.
+func (j *job) mayLimit(s *model.Snapshot) bool {
+	if j.Filter != nil || j.routine {
+		return false
+	}
+	return j.other.dedicated(&j.status.Now) && checkOwnHistory(s).Verdict == actions.Met
 }

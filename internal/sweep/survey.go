@@ -11,38 +11,61 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
+	"github.com/galeratop/galeratop/terms"
 	"github.com/galeratop/galeratop/threads"
 )
 
 // Survey is a selector with what it covered a moment ago.
 type Survey struct {
 	Selector
-	// Others are the account's other statements that were seen, the commonest first.
-	Others []string
+	// Shapes are the statements that it covered, the commonest first.
+	Shapes []string
+	// Related is a table whose slow SELECTs mostly have another shape than Form, or "".
+	Related string
+	// Example is one copy with its values. Its Process is nil if there was none.
+	Example threads.Thread
+	// Origin is set if the idle connections of Host come through a balancer.
+	Origin clue.Origin
+	// Recurs is true if the copies are young, so that new ones would take their place.
+	Recurs bool
 	// Accounts have the name of the user. They are read only if the hint has one.
 	Accounts []Account
 
-	copies      int // that the selector covers
-	victims     int // of those, that can be killed
+	terms    *terms.Filter
+	byRule   bool
+	definers []string
+	// unread says why nodes were not read, and originsErr why a balancer was not.
+	unread     []error
+	originsErr error
+
+	victims     int // the threads that can be killed
+	closed      int // of those, that lose their connection
 	spared      [reasons]int
 	connections int // of the account
 	price       price
-	cores       int // the fewest of any node; 0 if unknown
-	unread      []error
+	routine     bool // User may only be the definer of what others call
+	writes      bool // most copies lead to a commit
+	foreign     bool // a victim has another account than ours
+	cores       int  // the fewest of any node; 0 if unknown
+
+	observer
 }
 
 // visit is what one node has told.
 type visit struct {
-	node     *model.Node
+	reader
 	reading  *reading
-	cores    int
 	accounts []Account
 	definers []string
-	err      error
+	// err is why the node was not read, and originsErr why a balancer was not.
+	err, originsErr error
 }
 
 // Look reads the nodes of a hint, and completes it to the selector that covers the most threads. The hint's Form may
@@ -52,64 +75,66 @@ func Look(ctx context.Context, r *actions.Runner, hint Selector) *Survey {
 	defer cancel()
 	var visits []*visit
 	var all safe.Group
-	for _, n := range r.Latest().Nodes {
-		if n.Sample != nil && slices.Contains(hint.Nodes, n.ID) {
-			v := &visit{node: n}
+	for _, n := range hint.nodes(r.Latest()) {
+		if reachable(n) {
+			v := &visit{reader: reader{options: &r.Options, node: n, typed: hint.Filter != nil, withIdle: true}}
 			visits = append(visits, v)
-			all.Go(func() { v.err = v.read(ctx, r, &hint) })
+			all.Go(func() { v.err = v.look(ctx, &hint) })
 		}
 	}
 	all.Wait()
 	return surveyOf(hint, visits)
 }
 
-func (v *visit) read(ctx context.Context, r *actions.Runner, hint *Selector) error {
-	const looksFor = time.Second // a short statement is not in every list
-	s, err := ask.Dial(ctx, r.Options.Driver, v.node.Address, v.node.Sample.Server.SparePort)
-	if err != nil {
+func (v *visit) look(ctx context.Context, hint *Selector) (err error) {
+	defer v.close()
+	if err := v.connect(ctx); err != nil {
 		return err
 	}
-	defer s.Close()
-	var from reader
+	if hint.Idle {
+		v.originsErr = v.readOrigins(ctx)
+	}
+	const looksFor = time.Second // a short statement is not in every list
+	busy := slices.Contains(hint.Nodes, v.node.ID)
 	for end := time.Now().Add(looksFor); ; time.Sleep(passInterval) {
-		if v.reading, err = from.read(ctx, s, v.node, "USER <> 'system user'"); err != nil {
+		if v.reading, err = v.read(ctx, 0); err != nil {
 			return err
 		}
 		fits := func(t thread) bool { return hint.suggests(&t) }
-		if slices.ContainsFunc(v.reading.threads, fits) || time.Now().After(end) {
+		if !busy || slices.ContainsFunc(v.reading.threads, fits) || time.Now().After(end) {
 			break
 		}
 	}
-	v.cores = int(lookup.Cores(v.node))
+	if _, err := v.readWritten(ctx, v.reading); err != nil {
+		return err
+	}
 	if hint.User != "" {
-		if v.accounts, err = readAccounts(ctx, s, hint.User); ask.Broken(err) { // without them, a limit is refused
+		if v.accounts, err = readAccounts(ctx, v.session, hint.User); ask.Broken(err) { // without them, a limit is refused
 			return err
 		}
 	}
 	const sql = "SELECT DISTINCT DEFINER FROM information_schema.ROUTINES WHERE SECURITY_TYPE = 'DEFINER'"
-	if err := s.Each(ctx, sql, 1, func(r ask.Row) { v.definers = append(v.definers, r.Text(0, 400)) }); ask.Broken(err) {
+	err = v.session.Each(ctx, sql, 1, func(r ask.Row) { v.definers = append(v.definers, r.Text(0, 400)) })
+	if ask.Broken(err) {
 		return err
 	}
 	return nil
-}
-
-// showsDefiner reports whether a row may name the definer of a routine or trigger in place of the client. It then has
-// the host of that account, which is often a pattern.
-func (v *visit) showsDefiner(t *thread) bool {
-	host := model.WithoutPort(t.Host)
-	return strings.ContainsAny(host, "%/") || slices.Contains(v.definers, t.User+"@"+host)
 }
 
 // suggests reports whether a hint may mean a thread.
 func (s *Selector) suggests(t *thread) bool {
 	start, cut := strings.CutSuffix(s.Form, sqltext.CutMark)
 	switch {
+	case s.Filter != nil:
+		return t.Active() && s.Filter.Match(&t.Thread)
 	case s.User != "" && t.User != s.User:
 		return false
 	case s.Idle:
-		return t.Idle()
+		return t.Idle() && t.Time >= clue.LeastIdle
 	case t.form == "" || !t.Active():
 		return false
+	case s.Table != "":
+		return culprit.Table(t.form) == s.Table
 	case cut || start == "":
 		return strings.HasPrefix(t.form, start)
 	}
@@ -118,76 +143,138 @@ func (s *Selector) suggests(t *thread) bool {
 
 func surveyOf(hint Selector, visits []*visit) *Survey {
 	v := &Survey{Selector: hint}
-	var read []*visit
+	var all []*thread
 	for _, one := range visits {
 		if one.err != nil {
 			v.unread = append(v.unread, fmt.Errorf("%s: %w", one.node.Name, one.err))
 			continue
 		}
-		read = append(read, one)
-	}
-	v.complete(read)
-	others := map[string]int{}
-	v.Nodes = nil
-	for _, one := range read {
-		before := v.copies
 		for i := range one.reading.threads {
-			t := &one.reading.threads[i]
-			v.count(one.reading, t, others)
-			v.InRoutine = v.InRoutine || (v.runs(t) && one.showsDefiner(t))
+			all = append(all, &one.reading.threads[i])
 		}
-		if v.copies > before || hint.User != "" {
-			v.Nodes, v.cores = append(v.Nodes, one.node.ID), min(cmp.Or(v.cores, one.cores), one.cores)
-		}
+		v.definers, v.originsErr = append(v.definers, one.definers...), cmp.Or(v.originsErr, one.originsErr)
 		if one.accounts != nil {
 			v.Accounts = one.accounts
 		}
 	}
-	v.Others = slices.SortedFunc(maps.Keys(others), func(a, b string) int {
-		return cmp.Or(others[b]-others[a], cmp.Compare(a, b))
-	})
+	if v.Filter == nil {
+		v.complete(all)
+	}
+	var err error
+	if v.terms, err = terms.Parse(v.expression()); err != nil {
+		v.unread = append(v.unread, err)
+	}
+	v.describe(slices.DeleteFunc(all, func(t *thread) bool { return !v.covers(t) }))
+	v.Nodes = nil
+	for _, one := range visits {
+		if one.err == nil {
+			v.countOn(one, hint.User != "" && slices.Contains(hint.Nodes, one.node.ID))
+		}
+	}
 	return v
 }
 
-// complete chooses the account and the whole statement.
-func (v *Survey) complete(visits []*visit) {
+// complete chooses the account, and the whole statement, the table or the client host.
+func (v *Survey) complete(all []*thread) {
 	type choice struct{ user, form string }
 	counts, best := map[choice]int{}, choice{v.User, v.Form}
-	for _, one := range visits {
-		for i := range one.reading.threads {
-			t := &one.reading.threads[i]
-			if !v.suggests(t) || threads.OfConsole(&t.Process, &one.reading.sample) {
-				continue
-			}
-			c := choice{t.User, t.form}
-			counts[c]++
-			if counts[c] > counts[best] {
-				best = c
-			}
+	hosts, origins := map[string]int{}, map[string]clue.Origin{}
+	for _, t := range all {
+		if !v.suggests(t) {
+			continue
 		}
+		c, host := choice{t.User, t.form}, model.WithoutPort(t.Host)
+		counts[c]++
+		if counts[c] > counts[best] {
+			best = c
+		}
+		hosts[host]++
+		origins[host] = t.origin
 	}
 	v.User, v.Form = best.user, best.form
+	if v.Idle {
+		v.Host = cmp.Or(v.Host, culprit.LeakingHost(hosts))
+		v.Origin = origins[v.Host]
+		return
+	}
+	table, onTable := culprit.Table(v.Form), 0
+	for _, t := range all {
+		if t.User == v.User && t.Time >= leastSlow && culprit.Table(t.form) == table {
+			onTable++
+		}
+	}
+	if culprit.IsSpread(counts[best], onTable) {
+		v.Related = table
+	}
+	if v.Together {
+		v.Table, v.Together = cmp.Or(v.Table, v.Related), false
+	}
 }
 
-func (v *Survey) count(r *reading, t *thread, others map[string]int) {
-	if t.User == v.User {
-		v.connections++
+// describe notes what the copies are like.
+func (v *Survey) describe(copies []*thread) {
+	const young = 30 * time.Second
+	if len(copies) == 0 || v.Idle {
+		return
 	}
-	switch {
-	case v.covers(t):
-		v.copies++
-		if why := r.spares(t, leastIdle); why != none {
-			v.spared[why]++
-			return
+	shapes := map[string]int{}
+	for _, t := range copies {
+		shapes[cmp.Or(t.form, sqltext.Normalise(t.Query))]++
+		v.routine = v.routine || v.inRoutine(t)
+		v.price.unknown = v.price.unknown || !t.written.Known
+	}
+	slices.SortFunc(copies, func(a, b *thread) int {
+		return cmp.Or(cmp.Compare(a.written.V, b.written.V), cmp.Compare(a.Time, b.Time))
+	})
+	median := copies[(len(copies)-1)/2]
+	v.Shapes, v.Recurs, v.price.usual = commonestFirst(shapes), median.Time < young, median.written.V
+	v.writes = median.written.V > 0 || !culprit.Selects.MatchString(median.form)
+	if median.form != "" {
+		v.Example = median.Bare()
+		v.Example.Query, v.Example.LongQuery = scrub.Statement(median.LongQuery, textLimit(median.Node)), ""
+	}
+}
+
+func commonestFirst(counts map[string]int) []string {
+	return slices.SortedFunc(maps.Keys(counts), func(a, b string) int {
+		return cmp.Or(counts[b]-counts[a], cmp.Compare(a, b))
+	})
+}
+
+// countOn counts the threads of a node. busy keeps the node although no copy runs there at this moment.
+func (v *Survey) countOn(one *visit, busy bool) {
+	for i := range one.reading.threads {
+		t := &one.reading.threads[i]
+		if t.User == v.User {
+			v.connections++
 		}
-		v.victims++
-		v.price.add(r, t)
-	case t.bytes == 0:
-	case t.form == "":
-		v.spared[tooLong]++
-	case t.User == v.User:
-		others[t.form]++
-	case t.form == v.Form:
-		v.spared[otherAccount]++
+		switch {
+		case v.covers(t):
+			busy = true
+			v.countCopy(one.reading, t)
+		case t.Query == "" || v.Filter != nil:
+		case t.form == "":
+			v.spared[tooLong]++
+		case t.User != v.User && t.form == v.Form:
+			v.spared[otherAccount]++
+		default:
+			v.noteOther(t)
+		}
+	}
+	if cores := int(lookup.Cores(one.node)); busy {
+		v.Nodes, v.cores = append(v.Nodes, one.node.ID), min(cmp.Or(v.cores, cores), cores)
+	}
+}
+
+func (v *Survey) countCopy(r *reading, t *thread) {
+	if why := v.spares(r, t); why != none {
+		v.spared[why]++
+		return
+	}
+	v.victims++
+	v.price.rows += t.written.V
+	v.foreign = v.foreign || t.User != t.Node.Sample.Server.User
+	if t.written.Known && v.needsClosing(t) {
+		v.closed++
 	}
 }

@@ -175,6 +175,11 @@ func (m *DialogMode) navigate(s *console.Console, k tea.KeyPressMsg) bool {
 		return m.choose(s, -1)
 	case "right":
 		return m.choose(s, 1)
+	case "*":
+		if p, sweeps := m.Proposal.(*sweepProposal); !sweeps || !p.toggleTable() {
+			return false
+		}
+		m.OnSnapshot(s)
 	default:
 		return false
 	}

@@ -74,11 +74,25 @@ func Remedy(s *console.Console, f *model.Finding) {
 	case f.Action == clue.LiftLimit:
 		liftLimit(s, n, f.Blame.User)
 	case overloadActions[f.Action] != "":
-		hint := sweep.Selector{Form: f.Blame.Form, User: f.Blame.User, Idle: f.Action == clue.CloseIdle, Nodes: f.Nodes}
-		proposeSweep(s, &sweepProposal{hint: hint})
+		relieve(s, f)
 	default:
 		startActionByID(s, n.ID, f.Action)
 	}
+}
+
+// relieve proposes the kills of a finding. If they run already, it shows how they go and what can follow.
+func relieve(s *console.Console, f *model.Finding) {
+	hint := sweep.Selector{
+		Form: f.Blame.Form, Table: f.Blame.Table, User: f.Blame.User, Idle: f.Action == clue.CloseIdle,
+		Nodes: f.Nodes, Together: true,
+	}
+	for _, r := range sweeps(s) {
+		if status, _ := sweep.StatusOf(r.Plan); status.Includes(&hint) {
+			s.Mode = &RunMode{Run: r, Under: s.Mode}
+			return
+		}
+	}
+	proposeSweep(s, &sweepProposal{hint: hint, cures: true})
 }
 
 // killThread proposes to kill a thread, if it still exists.

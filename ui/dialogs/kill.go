@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
@@ -65,7 +66,7 @@ func KillKeys(s *console.Console) []console.Action {
 		keys = append(
 			keys,
 			console.Do("kill the queries of all threads matching the filter; asks first",
-				func(s *console.Console) { Kill(s, certain(m), kill.Query) }, "ctrl+k").
+				func(s *console.Console) { killMatching(s, m) }, "ctrl+k").
 				Unless(func() string { return whyNoBulkKill(s, m) }),
 			console.Do("kill the connections of all threads matching the filter; asks first",
 				func(s *console.Console) { Kill(s, certain(m), kill.Connection) }, "ctrl+x").
@@ -73,6 +74,26 @@ func KillKeys(s *console.Console) []console.Action {
 		)
 	}
 	return keys
+}
+
+// killMatching proposes the filter as a selector. Where that would mean more than the list shows, as in an open group
+// or with the aliases of privacy mode, it proposes the listed threads.
+func killMatching(s *console.Console, m ThreadMatcher) {
+	listed, filter := certain(m), m.Filtered().Terms
+	rows := rowsByKey(s.Snap, listed)
+	unlisted := func(t threads.Thread) bool {
+		killable := t.Active() && !threads.OfConsole(t.Process, t.Node.Sample) && filter.Certain(&t)
+		return killable && rows[t.Key()] == nil && filter.Match(&t)
+	}
+	if s.Opt.Runner == nil || s.Privacy || slices.ContainsFunc(threads.Threads(s.Snap), unlisted) {
+		Kill(s, listed, kill.Query)
+		return
+	}
+	hint := sweep.Selector{Filter: filter}
+	for _, t := range listed {
+		hint.Nodes = lists.AppendNew(hint.Nodes, t.Node.ID)
+	}
+	proposeSweep(s, &sweepProposal{hint: hint})
 }
 
 // killConnection proposes to end the selected connection.

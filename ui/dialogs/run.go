@@ -21,6 +21,7 @@ type RunMode struct {
 	console.Scroller
 	Run   *console.Running
 	Under console.Mode // the mode to return to
+	onA   sweep.Step   // what the key a has stood for
 }
 
 // Holder is a mode that stops starting steps automatically when the user leaves one of its runs.
@@ -51,14 +52,13 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.Scroller.Press(s, k)
 		return nil
 	}
-	if cmd, found := s.PressAction(k, sweepKeys(m.Run)); found {
+	keys, _ := m.sweepKeys()
+	if cmd, found := s.PressAction(k, keys); found {
 		return cmd
 	}
 	switch {
 	case m.Run.Over && k.String() == "u" && whyNoUndo(s, m.Run) == "":
-		m.Run.Seen = true
-		s.Mode = m.Under
-		undo(s, m.Run)
+		m.undo(s)
 	case k.String() == "y" && len(m.persistLines(s)) > 0:
 		return CopyPersistLines(s, m.persistLines(s))
 	case m.Run.Over:
@@ -70,10 +70,23 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 			w.Hold()
 		}
 	case k.String() == "c" && !m.Run.Cancelled:
-		m.Run.Cancelled = true
-		m.Run.Job.Cancel()
+		m.cancel()
 	}
 	return nil
+}
+
+func (m *RunMode) cancel() {
+	m.Run.Cancelled = true
+	m.Run.Job.Cancel()
+}
+
+func (m *RunMode) undo(s *console.Console) {
+	if why := whyNoUndo(s, m.Run); why != "" {
+		s.Notify(why)
+		return
+	}
+	m.Run.Seen, s.Mode = true, m.Under
+	undo(s, m.Run)
 }
 
 // Body renders the screen in place of the pane.
@@ -82,7 +95,7 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	word, st := "Running", e.St.Notice
 	took := draw.Duration(s.Now().Sub(r.Began))
 	if r.Over {
-		word, st, took = "Finished", e.StageStyle(r.Stage()), draw.Duration(r.Took)
+		word, st, took = "Finished", e.StageStyle(sweep.Shown(r.Plan, r.Stage())), draw.Duration(r.Took)
 	}
 	if place := placeOf(m.Under); place != "" && !r.Over {
 		took = place + ", " + took
@@ -95,7 +108,7 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	end := head.Part(width).Gap().Say(st, m.outcome())
 	room := max(1, height-head.Height()-end.Height())
 	p := m.steps(e, head.Part(width)).Add(PersistLines(e, m.persistLines(s), width)...)
-	addSweep(e, p, r)
+	m.addSweep(e, p)
 	m.output(e, p, room)
 	return slices.Concat(head.Lines(), m.Window(p.Lines(), room), end.Lines())
 }
@@ -133,7 +146,8 @@ func (m *RunMode) steps(e *console.Env, p *console.Page) *console.Page {
 		}
 		step, news := &m.Run.Plan.Steps[i], &m.Run.Steps[i]
 		text := stepText(e, step)
-		l := e.Line(p.Width).To(1).Field(e.StageStyle(news.Stage), console.StageWords[news.Stage], stage+1, false)
+		st := e.StageStyle(sweep.Shown(m.Run.Plan, news.Stage))
+		l := e.Line(p.Width).To(1).Field(st, console.StageWords[news.Stage], stage+1, false)
 		p.Add(l.Field(e.St.Accent, step.Where(), node, false).Fill("", " ", 2).Put(e.St.Text, text).String())
 		if news.Text != "" {
 			p.Item(e.Line(stage+4), progressStyle(e, m.Run.Plan, news.Stage), news.Text)
@@ -161,6 +175,8 @@ func progressStyle(e *console.Env, p *actions.Plan, stage actions.Stage) draw.St
 		return e.StageStyle(stage)
 	case status.Effect == sweep.Helped:
 		return e.St.Ok
+	case status.Effect >= sweep.Worse:
+		return e.St.Crit
 	case status.Effect > sweep.TooEarly:
 		return e.St.Warn
 	}

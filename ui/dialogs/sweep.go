@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
@@ -31,11 +32,13 @@ func selectedStatement(s *console.Console) (sweep.Selector, bool) {
 	return sweep.Selector{}, false
 }
 
-// sweepTimes are the choices of how long to kill.
-var sweepTimes = []time.Duration{0, 5 * time.Minute, 30 * time.Minute}
+// sweepOrders are the choices of how to kill.
+var sweepOrders = []sweep.Order{
+	{}, {Lasts: 5 * time.Minute}, {Lasts: 30 * time.Minute}, {Lasts: 5 * time.Minute, Throttles: true},
+}
 
-// keepKilling is the choice that follows a kill that has not helped.
-const keepKilling = 1
+// The places of two of them.
+const keepKilling, throttle = 1, 3
 
 // sweepProposal is a selector awaiting confirmation, or the limit of its account. It stands still while it is read:
 // the servers are asked again only while it is refused.
@@ -43,6 +46,8 @@ type sweepProposal struct {
 	hint   sweep.Selector
 	limits bool
 	choice int
+	// cures is true for the step of a verdict, which presets repeated kills if the statement recurs.
+	cures bool
 
 	session actions.Session
 	survey  *sweep.Survey
@@ -50,6 +55,7 @@ type sweepProposal struct {
 	looked  time.Time
 	refused bool
 	byHand  []string
+	earlier []string // the account's other statements, as far as they were seen before this dialog
 }
 
 var (
@@ -79,6 +85,13 @@ func (p *sweepProposal) Pending() string {
 func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
 	const again = 5 * time.Second
 	due := p.survey == nil || (p.refused && s.Now().Sub(p.looked) >= again)
+	if survey := p.survey; !due && !p.refused && survey.KeepObserving() {
+		ctx, runner := s.Ctx, s.Opt.Runner
+		return func() tea.Msg {
+			survey.Observe(ctx, runner)
+			return nil
+		}
+	}
 	if p.looking || !due {
 		return nil
 	}
@@ -103,16 +116,20 @@ func (r surveyReply) Apply(s *console.Console) bool {
 	if p.survey != nil && len(r.survey.Nodes) == 0 { // the statements stay, although the administrator keeps us out
 		return false
 	}
-	p.survey = r.survey
+	if p.cures && r.survey.Recurs && r.survey.MayRepeat(s.Present()) {
+		p.choice = keepKilling
+	}
+	p.survey, p.cures = r.survey, false
 	if p.limits {
-		addEarlierStatements(s, p.survey)
+		p.addEarlierStatements(s)
 	}
 	m.OnSnapshot(s)
 	return true
 }
 
 // addEarlierStatements adds what the account's connections were last seen to run, on all nodes: a limit holds on all.
-func addEarlierStatements(s *console.Console, v *sweep.Survey) {
+func (p *sweepProposal) addEarlierStatements(s *console.Console) {
+	v := p.survey
 	for _, t := range threads.Threads(s.Present()) {
 		query, _ := s.Top.LastRun(t.Node, t.ID)
 		if t.User != v.User || query == "" {
@@ -120,8 +137,8 @@ func addEarlierStatements(s *console.Console, v *sweep.Survey) {
 		}
 		form := sqltext.Normalise(query)
 		same := func(known string) bool { return rule.SameForm(known, form) }
-		if !same(v.Form) && !slices.ContainsFunc(v.Others, same) {
-			v.Others = append(v.Others, form)
+		if !same(v.Form) && !slices.ContainsFunc(p.earlier, same) {
+			p.earlier = append(p.earlier, form)
 		}
 	}
 }
@@ -134,7 +151,7 @@ func (p *sweepProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	case p.limits:
 		plan = p.survey.PlanLimit(now, p.session, p.survey.Limits()[p.choice])
 	default:
-		plan = p.survey.Plan(now, p.session, sweepTimes[p.choice])
+		plan = p.survey.Plan(now, p.session, sweepOrders[p.choice])
 	}
 	p.refused, p.byHand = plan.Refusal() != "", sweep.ByHand(now, plan)
 	return plan, nil
@@ -148,9 +165,9 @@ func (p *sweepProposal) choices() (labels []string, chosen *int) {
 			labels = append(labels, phrase.Count(int(limit), "connection"))
 		}
 	default:
-		labels = append(labels, "once")
-		for _, d := range sweepTimes[1:] {
-			labels = append(labels, "for "+phrase.Count(int(d.Minutes()), "minute"))
+		labels = []string{"once", "for 5 minutes", "for 30 minutes", "all but one"}
+		if p.hint.Idle {
+			labels = labels[:throttle]
 		}
 	}
 	return labels, &p.choice
@@ -158,20 +175,24 @@ func (p *sweepProposal) choices() (labels []string, chosen *int) {
 
 // About has the statements, which a plan must not have: it goes to the audit log.
 func (p *sweepProposal) About(e *console.Env) (lines []string) {
-	const othersShown, oneLine = 2, 60
+	const othersShown, oneLine = 2, 44
 	switch {
 	case p.survey == nil:
 		return nil
 	case !p.limits:
-		return statementLines(e, p.survey.Form)
+		return p.aboutKills(e)
 	}
-	others := p.survey.Others
+	others := p.survey.Others()
+	for _, form := range p.earlier {
+		others = lists.AppendNew(others, form)
+	}
 	for _, form := range others[:min(len(others), othersShown)] {
-		lines = append(lines, "It also runs: "+formText(e, form, oneLine))
+		lines = append(lines, "This would ALSO be shut out: "+formText(e, form, oneLine))
 	}
 	switch {
 	case len(others) == 0:
-		lines = append(lines, "No other statement of it was seen, but short ones are easily missed.")
+		lines = append(lines, "No other statement of it was seen, but short ones are easily missed. "+
+			"If the whole application uses this account, the limit shuts it out.")
 	case len(others) > othersShown:
 		lines = append(lines, "and "+phrase.Count(len(others)-othersShown, "more statement"))
 	}
@@ -187,12 +208,55 @@ func (p *sweepProposal) About(e *console.Env) (lines []string) {
 	return lines
 }
 
-func statementLines(e *console.Env, form string) []string {
-	const threeLines = 220
-	if form == "" {
-		return nil
+func (p *sweepProposal) aboutKills(e *console.Env) []string {
+	lines := selectorLines(e, p.survey)
+	switch {
+	case p.survey.Table != "":
+		return append(lines, "Press * to kill only the commonest.")
+	case p.survey.Related != "":
+		return append(lines, "Most slow SELECTs on its table have other shapes: * takes them all.")
 	}
-	return []string{formText(e, form, threeLines)}
+	return lines
+}
+
+// toggleTable goes from one statement to all on its table, or back. It reports whether there is such a choice.
+func (p *sweepProposal) toggleTable() bool {
+	if p.limits || p.looking || p.survey == nil {
+		return false
+	}
+	hint := p.survey.Selector
+	switch {
+	case hint.Table != "":
+		hint.Table = ""
+	case p.survey.Related != "":
+		hint.Table = p.survey.Related
+	default:
+		return false
+	}
+	p.hint, p.survey = hint, nil
+	return true
+}
+
+// selectorLines says what a survey covers.
+func selectorLines(e *console.Env, v *sweep.Survey) (lines []string) {
+	const shown, oneLine, threeLines = 2, 72, 220
+	switch {
+	case v.Idle && v.Origin.Command != "" && !e.Privacy:
+		return []string{"To end ALL sessions of that host, busy ones too, run on " + v.Origin.Balancer + ":", v.Origin.Command}
+	case v.Idle:
+		return nil
+	case v.Filter == nil && v.Table == "":
+		return []string{formText(e, v.Form, threeLines)}
+	case v.Filter != nil && !e.Privacy:
+		lines = []string{"Filter: " + v.Filter.String()}
+	}
+	for _, form := range v.Shapes[:min(len(v.Shapes), shown)] {
+		lines = append(lines, formText(e, form, oneLine))
+	}
+	if rest := len(v.Shapes) - shown; rest > 0 {
+		lines = append(lines, "and "+phrase.Count(rest, "other statement"))
+	}
+	return lines
 }
 
 // formText shortens a statement in the middle: those of an ORM begin alike, and differ at the end.
@@ -207,12 +271,20 @@ func formText(e *console.Env, form string, length int) string {
 	return string(text[:length/4]) + " ... " + string(text[len(text)-length*3/4:])
 }
 
-// Run replaces an earlier run for the same threads, unless it kills only once.
+// Run replaces an earlier run for the same threads, unless it kills only once. Kills that help go on beside a limit,
+// so that lifting it brings back the service of now.
 func (p *sweepProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
 	for _, r := range sweeps(s) {
 		old, _ := sweep.StatusOf(r.Plan)
-		same := old.User == p.survey.User && old.Form == p.survey.Form
-		if same && (p.limits || sweepTimes[p.choice] > 0) {
+		if !old.Same(&p.survey.Selector) {
+			continue
+		}
+		before, ends := old.Before, sweepOrders[p.choice].Lasts > 0
+		if p.limits {
+			before, ends = old.Now, old.Next != sweep.NoStep
+		}
+		p.survey.CompareWith(before)
+		if ends {
 			r.Job.Cancel()
 			r.Seen = true
 		}

@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
@@ -20,6 +21,7 @@ type WatchState struct {
 	Attempts int              // kills attempted since arming
 	verified int              // successful kills whose runs have been released
 	log      console.WatchLog // nil unless armed
+	selector sweep.Selector   // of the plan that has armed it
 }
 
 const killsKept = 200
@@ -165,6 +167,7 @@ func (o *Watcher) Enforce(s *console.Console, snap *model.Snapshot) tea.Cmd {
 			if w.log != nil {
 				p.By = w.log.Name()
 			}
+			sweep.Adopt(p, w.selector, due[i].Key())
 			r, cmd := s.Launch(p)
 			k.run = r
 			cmds = append(cmds, cmd)
@@ -200,6 +203,7 @@ func (a *armProposal) Title(e *console.Env) string {
 // Run writes the audit log first. If that fails, the rule is not armed.
 func (a *armProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd {
 	w, log := a.watch, s.Runner.Watch(p, a.watch.Watch)
+	w.selector, _ = p.Subject.(sweep.Selector)
 	s.Notify("arming the watch rule")
 	return func() tea.Msg { return WatchMsg{w, log, log.Armed()} }
 }
@@ -266,7 +270,7 @@ func ruleText(e *console.Env, r *kill.Rule) string {
 // Bar renders a header line for each sweep, and for the watch rule.
 func (o *Watcher) Bar(s *console.Console) (lines []string) {
 	for _, r := range sweeps(s) {
-		lines = append(lines, sweepBar(s, r))
+		lines = append(lines, sweepBar(s, r)...)
 	}
 	w := o.Rule
 	if w == nil {

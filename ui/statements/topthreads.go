@@ -141,3 +141,10 @@ func (p *topPane) SelectedStatement() (sweep.Selector, bool) {
 
 // SelectedStatement returns the statement that is shown.
 func (m *topDetail) SelectedStatement() (sweep.Selector, bool) { return m.p.hintOf(&m.row) }
+
+// ExplainExample opens the plan of a call that has ended, with the advice for it.
+func (p *topPane) ExplainExample(s *console.Console, n *model.Node, call model.Process) tea.Cmd {
+	d := &detail{example: true, gone: "this call has ended", node: n, process: call, under: s.Mode}
+	s.Mode = d
+	return d.explain(s)
+}

@@ -10,6 +10,7 @@ import (
 	"net"
 	"os/exec"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,23 +18,25 @@ import (
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/go-sql-driver/mysql"
 )
 
 // startShop returns a cluster with the package's own limits and timeouts, and with the README's account.
-func startShop(tb testing.TB) *cluster.Cluster {
+func startShop(tb testing.TB, more ...cluster.Option) *cluster.Cluster {
 	tb.Helper()
-	c := cluster.Start(tb, 3, cluster.WithOption("innodb_buffer_pool_size", "128M"),
+	c := cluster.Start(tb, 3, append(more, cluster.WithOption("innodb_buffer_pool_size", "128M"),
 		cluster.WithOption("innodb_flush_log_at_trx_commit", "1"),
-		cluster.WithProvider("evs.suspect_timeout=PT5S;evs.inactive_timeout=PT15S"))
+		cluster.WithProvider("evs.suspect_timeout=PT5S;evs.inactive_timeout=PT15S"))...)
 	n := prepare(tb, c.Node(1))
 	must(tb, n.Exec(tb.Context(), program.DocumentedGrants(tb, "../../../README.md", "MariaDB")...))
 	must(tb, n.Exec(tb.Context(), "GRANT ALL ON app.* TO web IDENTIFIED BY 'web'",
 		"CREATE TABLE app.orders (id INT PRIMARY KEY, email VARCHAR(64))",
-		"INSERT INTO app.orders SELECT seq, MD5(seq) FROM app.seq_1_to_100000"))
+		"INSERT INTO app.orders SELECT seq, MD5(seq) FROM app.seq_1_to_100000",
+		"CREATE TABLE app.carts (id SERIAL PRIMARY KEY, paid INT NOT NULL DEFAULT 0)",
+		"CREATE DEFINER = web PROCEDURE app.reserve() BEGIN START TRANSACTION; "+openCart+"; "+fmt.Sprintf(scan, 0)+"; "+
+			payCart+"; COMMIT; END"))
 	n.DB().SetMaxIdleConns(0) // root logs in anew each time
 	return c
 }
@@ -46,26 +49,39 @@ var (
 		"WHERE (SELECT COUNT(*) FROM orders b WHERE UPPER(b.email) = UPPER(a.email)) > %d"
 )
 
-// clients are the application of one node. They end with their test.
+// A cart that is committed and not paid is half a transaction.
+const (
+	openCart = "INSERT INTO carts () VALUES ()"
+	payCart  = "UPDATE carts SET paid = 1 WHERE id = LAST_INSERT_ID()"
+)
+
+// clients are the application. They end with their test.
 type clients struct {
-	tb   testing.TB
-	node *cluster.Node
-	all  sync.WaitGroup
+	tb      testing.TB
+	address string
+	pooled  bool // else each request logs in
+	all     sync.WaitGroup
 }
 
-func newClients(tb testing.TB, n *cluster.Node) *clients {
-	c := &clients{tb: tb, node: n}
+func newClients(tb testing.TB, address string, pooled bool) *clients {
+	c := &clients{tb: tb, address: address, pooled: pooled}
 	tb.Cleanup(c.all.Wait)
 	return c
 }
 
-func (c *clients) open(user string) *sql.DB {
+func (c *clients) open(user string) *sql.DB { return c.openFrom(user, "127.0.0.1") }
+
+func (c *clients) openFrom(user, host string) *sql.DB {
 	cfg := mysql.NewConfig()
-	cfg.User, cfg.Passwd, cfg.Net, cfg.Addr, cfg.DBName = user, user, "tcp", c.node.Address, "app"
+	cfg.User, cfg.Passwd, cfg.Net, cfg.Addr, cfg.DBName = user, user, "tcp", c.address, "app"
+	cfg.DialFunc = (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(host)}}).DialContext
 	cfg.Logger = &mysql.NopLogger{}
 	connector, err := mysql.NewConnector(cfg)
 	must(c.tb, err)
 	db := sql.OpenDB(connector)
+	if !c.pooled {
+		db.SetMaxIdleConns(0)
+	}
 	c.tb.Cleanup(func() { _ = db.Close() })
 	return db
 }
@@ -77,26 +93,52 @@ func (c *clients) pause(mean time.Duration) {
 	}
 }
 
-// repeat starts clients of web that keep their connections, and send a statement again after a pause. A refused login
-// is repeated after about a second.
-func (c *clients) repeat(count int, statement string, pause time.Duration) {
+// repeat starts clients that send a request again after a pause. A refused login is repeated after about a second. The
+// result measures how many requests are served in a second.
+func (c *clients) repeat(user string, count int, pause time.Duration, request ...string) func(time.Duration) float64 {
+	var served atomic.Int64
 	for i := range count {
-		db, ctx := c.open("web"), c.tb.Context()
+		db, ctx := c.open(user), c.tb.Context()
 		c.all.Go(func() {
-			for ctx.Err() == nil {
-				if _, err := db.ExecContext(ctx, fmt.Sprintf(statement, i)); ask.IsServerError(err, 1040, 1226) {
+			for ; ctx.Err() == nil; c.pause(pause) {
+				switch connected, err := send(ctx, db, i, request); {
+				case !connected:
 					c.pause(time.Second)
-				} else {
-					c.pause(pause)
+				case err == nil:
+					served.Add(1)
 				}
 			}
 		})
 	}
+	return func(over time.Duration) float64 {
+		before := served.Load()
+		time.Sleep(over)
+		return float64(served.Load()-before) / over.Seconds()
+	}
 }
+
+// send gives up a request at its first error. As careless applications do, it sends no ROLLBACK.
+func send(ctx context.Context, db *sql.DB, client int, request []string) (connected bool, err error) {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return false, err
+	}
+	defer func() { _ = conn.Close() }()
+	for _, statement := range request {
+		if thinks, err := time.ParseDuration(statement); err == nil {
+			time.Sleep(thinks)
+		} else if _, err := conn.ExecContext(ctx, strings.ReplaceAll(statement, "%d", strconv.Itoa(client))); err != nil {
+			return true, err
+		}
+	}
+	return true, nil
+}
+
+const leakingHost = "127.0.0.44"
 
 // leak opens connections of web at once, and then one after each pause.
 func (c *clients) leak(count int, pause time.Duration) {
-	db, ctx := c.open("web"), c.tb.Context()
+	db, ctx := c.openFrom("web", leakingHost), c.tb.Context()
 	c.all.Go(func() {
 		for i := 0; ctx.Err() == nil; i++ {
 			if conn, err := db.Conn(ctx); err == nil {
@@ -116,31 +158,6 @@ func (c *clients) session(user string, statements ...string) *sql.Conn {
 	c.tb.Cleanup(func() { _ = conn.Close() })
 	run(c.tb, conn, statements...)
 	return conn
-}
-
-// innocent repeats a statement that must never be killed. The result measures how many end in a second.
-func (c *clients) innocent(user, statement string) (rate func(over time.Duration) float64) {
-	const lockTimeout = 1205
-	conn, ctx := c.session(user), c.tb.Context()
-	var done atomic.Int64
-	c.all.Go(func() {
-		for {
-			switch _, err := conn.ExecContext(ctx, statement); {
-			case ctx.Err() != nil:
-				return
-			case err == nil:
-				done.Add(1)
-			case !ask.IsServerError(err, lockTimeout):
-				c.tb.Errorf("an innocent session of %s was hit: %s: %v", user, statement, err)
-				return
-			}
-		}
-	})
-	return func(over time.Duration) float64 {
-		before := done.Load()
-		time.Sleep(over)
-		return float64(done.Load()-before) / over.Seconds()
-	}
 }
 
 // starve has other programs take two thirds of the processors.

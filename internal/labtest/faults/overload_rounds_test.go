@@ -5,91 +5,188 @@ package faults
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"runtime"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
+	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
-// overload is an incident, and the conditions in which it has to be cured.
+// overload is an incident, and the shop in which it has to be cured.
 type overload struct {
 	incident                          string
 	retries, long                     bool // at once; the statement
 	full, starved, distant, colleague bool
+	oneAccount, pooled, balanced      bool
+	replication                       string // the cluster has a "replica", a "source", or neither
 }
 
-// ordinary needs both a processor and the row that a lock incident holds.
-const ordinary = "SELECT SUM(LENGTH(email)), (SELECT v FROM stock WHERE id = 1 LOCK IN SHARE MODE) " +
-	"FROM orders WHERE id < 5000"
+// checkout needs a processor, a commit, and the row that a lock incident holds.
+var checkout = []string{
+	"BEGIN", openCart, "SELECT email FROM orders WHERE id = 7", "SELECT BENCHMARK(5000, MD5(v)) FROM other",
+	"SELECT v FROM stock WHERE id = 1 LOCK IN SHARE MODE", payCart, "COMMIT",
+}
 
 func TestAnOverloadIsCuredByKeys(t *testing.T) {
 	for _, seed := range program.Seeds(t, 1) {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			r := rand.New(rand.NewPCG(seed, 1))
-			oneIn := func(n int) bool { return r.IntN(n) == 0 }
-			playOverload(t, overload{
-				incident: program.OneOf(r, "lock", "storm", "storm", "runaway", "leak"), retries: oneIn(2), long: oneIn(2),
-				full: oneIn(2), starved: oneIn(3), distant: oneIn(3), colleague: oneIn(3),
-			})
-		})
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playOverload(t, drawOverload(seed)) })
+	}
+}
+
+func drawOverload(seed uint64) overload {
+	r := rand.New(rand.NewPCG(seed, 1))
+	oneIn := func(n int) bool { return r.IntN(n) == 0 }
+	o := overload{
+		incident: program.OneOf(r, "lock", "storm", "storm", "shapes", "transactions", "procedure", "runaway", "leak",
+			"sale", "cache flush", "peak"),
+		retries: oneIn(3), long: oneIn(2), full: oneIn(3), starved: oneIn(5), distant: oneIn(5), colleague: oneIn(3),
+		oneAccount: !oneIn(3), pooled: oneIn(2), balanced: oneIn(2), replication: program.OneOf(r, "", "replica", "source"),
+	}
+	if slices.Contains([]string{"leak", "sale", "peak"}, o.incident) { // these harm only by keeping new clients out
+		o.full, o.pooled = true, false
+	}
+	return o
+}
+
+func TestAStormIsCuredWhereverHAProxySendsIt(t *testing.T) {
+	playOverload(t, overload{incident: "transactions", oneAccount: true, balanced: true, replication: "replica"})
+}
+
+// shop is a cluster with its application.
+type shop struct {
+	*cluster.Cluster
+	app      *clients
+	balancer *haproxy.HAProxy // nil if clients connect to the first node
+	witness  func() float64
+}
+
+func (o overload) openShop(tb testing.TB) *shop {
+	s := &shop{Cluster: startShop(tb, cluster.WithOption("log_bin", "binlog"))}
+	address, buyer := s.Node(1).Address, "app"
+	if o.balanced {
+		address = daemon.FreeAddress(tb)
+		s.balancer = haproxy.Start(tb, "lb1", haproxy.OneWriter(address, s.Addresses()))
+	}
+	if o.oneAccount {
+		buyer = "web"
+	}
+	s.app = newClients(tb, address, o.pooled)
+	if o.starved {
+		s.app.starve()
+	}
+	const over = 4 * time.Second
+	rate := s.app.repeat(buyer, 2, 20*time.Millisecond, checkout...)
+	calm := rate(over)
+	s.witness = func() float64 { return rate(over) / calm }
+	return s
+}
+
+// replicate links the cluster with another server. The result checks that a new row still arrives.
+func (o overload) replicate(t *testing.T, s *shop) (check func()) {
+	if o.replication == "" {
+		return func() {}
+	}
+	other, err := s.Plain(t.Context())
+	must(t, err)
+	source, replica := s.Node(3), other
+	if o.replication == "source" {
+		source, replica = other, s.Node(3)
+	}
+	must(t, replica.Exec(t.Context(), "SET GLOBAL replicate_wild_ignore_table = 'app.%'"))
+	must(t, replica.Follow(t.Context(), source))
+	return func() {
+		must(t, source.Exec(t.Context(), "CREATE DATABASE arrives"))
+		for end := time.Now().Add(time.Minute); replica.Exec(t.Context(), "USE arrives") != nil; time.Sleep(time.Second) {
+			if time.Now().After(end) {
+				t.Fatal("replication has stopped")
+			}
+		}
 	}
 }
 
 func playOverload(t *testing.T, o overload) {
 	t.Logf("%+v", o)
-	shop := startShop(t)
-	n := shop.Node(1)
-	app := newClients(t, n)
-	if o.starved {
-		app.starve()
-	}
-	// An old pool, and two sessions of the guilty account that do something else.
-	innocent := []*sql.Conn{app.session("web", "BEGIN", "SELECT * FROM other")}
+	s := o.openShop(t)
+	stillReplicates := o.replicate(t, s)
+	// An open transaction of the guilty account, and a healthy pool.
+	innocent := []*sql.Conn{s.app.session("web", "BEGIN", "SELECT * FROM other")}
 	for range 20 {
-		innocent = append(innocent, app.session("app"))
+		innocent = append(innocent, s.app.session(map[bool]string{true: "web", false: "app"}[o.oneAccount]))
 	}
-	app.innocent("web", "SELECT SLEEP(600) FROM other")
-	rate := app.innocent("app", ordinary)
-	calm := rate(3 * time.Second)
-	o.begin(app)
-	time.Sleep(5 * time.Second)
-	withoutUs := knock(t, n) // clients that are being refused keep root out too
-	time.Sleep(8 * time.Second)
-	share := rate(2*time.Second) / calm
-	harmed, rootBefore, began := share, withoutUs(), time.Now()
+	o.begin(s.app)
+	time.Sleep(3 * time.Second)
+	withoutUs := knock(t, s.Node(1)) // clients that are being refused keep root out too
+	time.Sleep(4 * time.Second)
+	harmed, rootBefore, began := s.witness(), withoutUs(), time.Now()
 	if o.colleague {
-		shopConsole(t, shop, false)
+		s.console(t, false)
 	}
-	rootGotIn := knock(t, n)
-	p := &person{tb: t, console: shopConsole(t, shop, o.distant), node: shop.Node(2)}
-	p.cure(func() bool {
-		share = rate(2*time.Second) / calm
-		newcomer := app.open("app")
-		return errors.Join(newcomer.PingContext(t.Context()), newcomer.Close()) == nil && share >= 0.5
-	})
+	rootGotIn := knock(t, s.Node(1))
+	p := &person{tb: t, console: s.console(t, o.distant), node: s.Node(2), witness: s.witness}
+	p.console.Shows("WARNING|CRITICAL")
+	end := p.cure()
+	took, share, root := time.Since(began), s.witness(), rootGotIn()
+	o.judgeEnd(p, end, harmed, share)
 	for _, conn := range innocent {
 		run(t, conn, "COMMIT")
 	}
-	root := rootGotIn()
-	if root == 0 || root < rootBefore/2 {
-		t.Error("root was kept out")
+	if root < rootBefore/2 {
+		t.Errorf("root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
 	}
-	t.Logf("MEASURED %d keys, %.0f s; the bystander from %.0f to %.0f %%; root's logins from %.0f to %.0f %%; %q",
-		p.keys, time.Since(began).Seconds(), 100*harmed, 100*share, 100*rootBefore, 100*root, p.did)
+	if o.balanced && strings.Contains(p.console.Text(), ", helps") {
+		s.failOver(t, share)
+	}
+	stillReplicates()
+	if half := actiontest.Scalar(t, s.Node(3), "SELECT COUNT(*) FROM app.carts WHERE paid = 0"); half != "0" {
+		t.Errorf("%s half transactions were committed", half)
+	}
+	t.Logf("MEASURED %d keys, %.0f s; the checkout from %.0f to %.0f %%; %q, and then %s",
+		p.keys, took.Seconds(), 100*harmed, 100*share, p.did, end)
+}
+
+// judgeEnd wants a cure wherever kills can bring one.
+func (o overload) judgeEnd(p *person, end string, harmed, share float64) {
+	leaveAlone := o.incident == "cache flush" || o.incident == "peak"
+	switch {
+	case leaveAlone && (len(p.did) > 0 || end != declined):
+		p.tb.Errorf("want no step, and a verdict that says so; got %q, and then %s", p.did, end)
+	case leaveAlone:
+	case o.replication == "source" && strings.Contains(fmt.Sprint(p.did), "Limit "):
+		p.tb.Errorf("an account was changed on a cluster that replicates: %q", p.did)
+	case len(p.did) == 0:
+		p.tb.Errorf("no step was offered: %s", end)
+	case o.incident == "leak" && !strings.Contains(p.did[0], leakingHost):
+		p.tb.Errorf("the leaking host is not named: %s", p.did[0])
+	case o.retries, o.distant, o.starved: // kills come too late here, and the screen only has to say so
+	case share < 0.5:
+		p.tb.Errorf("the checkout went from %.2f only to %.2f, and then %s", harmed, share, end)
+	}
+}
+
+// failOver sends all clients to the second node, where the kills must keep the checkout alive without another key.
+func (s *shop) failOver(t *testing.T, before float64) {
+	s.balancer.Do("set server galera/db1 state maint; shutdown sessions server galera/db1")
+	time.Sleep(10 * time.Second)
+	after := s.witness()
+	t.Logf("after the failover, the checkout has %.2f", after)
+	if after < before/2 {
+		t.Errorf("want at least half of %.2f", before)
+	}
 }
 
 func (o overload) begin(app *clients) {
 	count, pause, statement := 90, 5*time.Second, scan
 	if o.full {
-		count = 160
+		count = 190
 	}
 	if o.retries {
 		pause = 0
@@ -100,16 +197,26 @@ func (o overload) begin(app *clients) {
 	switch o.incident {
 	case "lock":
 		app.session("web", "BEGIN", "UPDATE stock SET v = v + 1 WHERE id = 1")
-		app.repeat(count, "UPDATE stock SET v = %d WHERE id = 1", 5*time.Second)
+		app.repeat("web", count, 5*time.Second, "UPDATE stock SET v = %d WHERE id = 1")
 	case "storm":
-		app.repeat(count, statement, pause)
+		app.repeat("web", count, pause, statement)
+	case "shapes":
+		app.repeat("web", count, pause, statement+" AND id > (SELECT 0 AS filter%d)")
+	case "transactions":
+		app.repeat("web", count, pause, "BEGIN", openCart, statement, payCart, "COMMIT")
+	case "procedure":
+		app.repeat("web", count, pause, "CALL reserve()")
 	case "runaway":
-		app.repeat(2*runtime.NumCPU()+1, endless, pause*1000)
-		if o.full {
-			app.leak(count, time.Hour)
-		}
-	case "leak": // it harms only by filling the server
-		app.leak(160, max(pause, 20*time.Millisecond))
+		app.repeat("web", 4*runtime.NumCPU()+1, pause*1000, endless)
+	case "leak":
+		app.leak(count, max(pause, 100*time.Millisecond))
+	case "sale":
+		app.repeat("web", count, time.Second, "BEGIN", "UPDATE other SET v = v + 1 WHERE id = 2", "150ms", "COMMIT")
+	case "cache flush":
+		app.repeat("web", 60, 0, "SELECT MAX(MD5(email)) FROM orders WHERE id BETWEEN %d AND 8000",
+			"SELECT email FROM orders WHERE id = %d")
+	case "peak":
+		app.repeat("web", count, 0, "SELECT SLEEP(0.5), email FROM orders WHERE id = 1 + %d", "200ms")
 	}
 }
 
@@ -134,46 +241,43 @@ func knock(t *testing.T, n *cluster.Node) (stop func() float64) {
 	}
 }
 
-// shopConsole starts cold, with the README's account and the address of the first node.
-func shopConsole(tb testing.TB, c *cluster.Cluster, far bool) *program.Console {
+// console starts cold, with the README's account and the address of the first node.
+func (s *shop) console(tb testing.TB, far bool) *program.Console {
 	tb.Helper()
-	home, args := tb.TempDir(), []string{c.Node(1).Address}
+	home, text := tb.TempDir(), fmt.Appendf(nil, "[clusters.shop]\nseeds = [%q]\n", s.Node(1).Address)
 	if far {
-		text := fmt.Appendf(nil, "[clusters.shop]\nseeds = [%q]\n[clusters.shop.address_map]\n", c.Node(1).Address)
-		for _, address := range c.Addresses() {
+		text = append(text, "[clusters.shop.address_map]\n"...)
+		for _, address := range s.Addresses() {
 			text = fmt.Appendf(text, "%q = %q\n", address, distant(tb, address))
 		}
-		args = []string{"--config", filepath.Join(home, "config.toml"), "shop"}
-		must(tb, os.WriteFile(args[1], text, 0o600))
 	}
-	args = append(args, "--no-defaults", "-ugaleratop", "-pchoose a password")
-	return program.OnScreen(tb, program.Process(tb, home, args...))
+	if s.balancer != nil {
+		text = append(text, s.balancer.TOML("shop")...)
+	}
+	return program.OnScreen(tb, program.Process(tb, home, "--config", daemon.Write(tb, home, "config.toml", string(text)),
+		"shop", "--no-defaults", "-ugaleratop", "-pchoose a password"))
 }
 
 // BenchmarkStorm measures a bystander's throughput as a share of its calm one. It needs pt-kill, and -benchtime 1x.
 func BenchmarkStorm(b *testing.B) {
-	const settles, over = 10 * time.Second, 15 * time.Second
+	const settles = 10 * time.Second
 	for name, pause := range map[string]time.Duration{"pausing": 5 * time.Second, "retrying": 0} {
 		b.Run(name, func(b *testing.B) {
-			shop := startShop(b)
-			n := shop.Node(1)
-			app := newClients(b, n)
-			rate := app.innocent("app", ordinary)
-			time.Sleep(settles)
-			calm := rate(over)
+			s := overload{pooled: true}.openShop(b)
+			n := s.Node(1)
 			report := func(unit string) {
 				time.Sleep(settles)
-				b.ReportMetric(rate(over)/calm, unit)
+				b.ReportMetric((s.witness()+s.witness()+s.witness())/3, unit)
 			}
-			app.repeat(100, scan, pause)
+			s.app.repeat("web", 100, pause, scan)
 			report("storm/calm")
 			ptKill := program.OnScreen(b, peer(b, n, "pt-kill", "--no-version-check", "--match-info", "SHA2",
 				"--victims", "all", "--kill-query", "--interval", "1"))
 			report("pt-kill/calm")
 			ptKill.Close()
 			time.Sleep(settles)
-			p := &person{tb: b, console: shopConsole(b, shop, false), node: n}
-			p.cure(func() bool { return true })
+			p := &person{tb: b, console: s.console(b, false), node: n, witness: s.witness}
+			p.cure()
 			report("galeratop/calm")
 			b.Logf("%q", p.did)
 		})

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -60,7 +61,7 @@ func play(t *testing.T, n *cluster.Node, s shape, consoles int) {
 		filter = "query:stock"
 	}
 	took := killAll(first, filter, s.waiters)
-	first.Shows(fmt.Sprintf(`\b%d killed, 0 already gone, 0 left`, s.waiters))
+	first.Shows(fmt.Sprintf(`\b%s killed\.`, phrase.Int(int64(s.waiters))))
 	p.waiters.Wait()
 	if got := p.interrupted.Load(); got != int64(s.waiters) {
 		t.Errorf("%d of %d clients were interrupted", got, s.waiters)

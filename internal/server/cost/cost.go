@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -152,4 +154,12 @@ func (w *Walks) Admit(known, open int64, now time.Time) bool {
 	}
 	w.paidUntil = now
 	return true
+}
+
+var ownSelects sync.Map
+
+// OwnSelects counts what this process has added to Com_select of the server with a fingerprint.
+func OwnSelects(server string) *atomic.Int64 {
+	count, _ := ownSelects.LoadOrStore(server, new(atomic.Int64))
+	return count.(*atomic.Int64) //nolint:forcetypeassert // nothing else is stored
 }

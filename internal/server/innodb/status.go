@@ -23,6 +23,7 @@ type Status struct {
 type Transaction struct {
 	model.Transaction
 	HasView bool
+	QueryID int64 // of the thread's last statement
 	Wait    *Wait // nil if it waits for no lock
 
 	id      uint64 // 0 until it writes
@@ -85,6 +86,7 @@ func parseEntry(entry string) (t Transaction, open bool) {
 	t.Age = time.Duration(numberBefore(first, " sec")) * time.Second
 	t.structs, t.Locked = numberBefore(counts, " lock struct(s)"), numberBefore(counts, " row lock(s)")
 	t.Modified = leadingNumber(after(counts, "undo log entries "))
+	t.QueryID = leadingNumber(after(client, " query id "))
 	t.HasView = strings.Contains(client, "\nTrx read view will not see")
 	t.State = "RUNNING"
 	for _, state := range []string{lockWait, "ROLLING BACK", "COMMITTING"} {

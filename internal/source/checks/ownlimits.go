@@ -3,6 +3,7 @@ package checks
 import (
 	"cmp"
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
@@ -17,33 +18,41 @@ import (
 // ownLimits reads the limits of accounts that were set from this machine, and still stand.
 func (c *Site) ownLimits() source.Source {
 	var disk statefile.Errand // a file cannot be given up on by a context
+	// A record that does not name its servers may be another cluster's for ever, and so is looked up only once.
+	var noneStood atomic.Bool
 	return &source.Of[[]clue.AccountLimit]{
 		ID: "own-limits", What: "the accounts that galeratop has limited", ForCluster: true,
 		Applies: func(j source.Job) bool { return !j.AllUnreachable() }, Every: 5 * time.Second, Timeout: timeout,
 		Read: func(ctx context.Context, j source.Job, known *[]clue.AccountLimit) error {
-			var stored []clue.AccountLimit
+			var stored *sweep.StoredLimits
 			var err error
-			if !disk.Try(statefile.Patience, func() { stored, err = sweep.StoredLimits(c.StateDir, j.Cluster) }) {
+			unfiled := !noneStood.Load()
+			if !disk.Try(statefile.Patience, func() { stored, err = sweep.ReadLimits(c.StateDir, j.Snapshot, unfiled) }) {
 				return source.ErrStateHangs
 			}
 			if err != nil {
 				return err
 			}
-			*known = stored
-			if len(stored) == 0 {
+			if stored == nil {
+				*known = nil
 				return source.ErrNotApplicable
 			}
-			n := cmp.Or(lists.Find(j.Members().Nodes, (*model.Node).Synced), lists.Find(j.Nodes, (*model.Node).Up))
+			members := j.Members().Nodes
+			isSource := func(n *model.Node) bool { return n.Up() && len(n.Links()) == 0 }
+			n := cmp.Or(lists.Find(members, (*model.Node).Synced), lists.Find(members, isSource),
+				lists.Find(j.Nodes, (*model.Node).Up))
 			session, err := ask.Dial(ctx, c.Driver, n.Address, model.Num{})
 			if err != nil {
 				return err
 			}
 			defer session.Close()
-			standing, prune := sweep.Standing(ctx, session, stored)
-			if prune != nil {
-				disk.Start(func() { sweep.Prune(c.StateDir, j.Cluster, prune) })
+			standing, err := stored.Standing(ctx, session)
+			if err != nil {
+				return err
 			}
+			disk.Try(statefile.Patience, stored.Save)
 			*known = standing
+			noneStood.Store(standing == nil)
 			return nil
 		},
 		Put: func(j source.Job, known []clue.AccountLimit) {

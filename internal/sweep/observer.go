@@ -1,0 +1,101 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"sync"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/model"
+)
+
+// observer is what the passes of a survey have seen: first while the person reads the plan, and then during its run.
+type observer struct {
+	mutex  sync.Mutex // also guards the state of the survey's jobs
+	meters map[string]*meter
+	other  otherWork
+	before Service
+	// wanted is when the plan was last on screen. confirmed is true from the start of its run.
+	wanted               time.Time
+	observing, confirmed bool
+}
+
+// KeepObserving says that the plan is still on screen. If it returns true, the caller has to run Observe.
+func (v *Survey) KeepObserving() bool {
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	starts := !v.observing
+	v.wanted, v.observing = time.Now(), true
+	return starts
+}
+
+// Observe measures the service before the step, until the plan is confirmed or has left the screen. It changes nothing.
+func (v *Survey) Observe(ctx context.Context, r *actions.Runner) {
+	j := &job{Survey: v}
+	j.sweepAll(ctx, r, func() bool {
+		v.mutex.Lock()
+		defer v.mutex.Unlock()
+		v.observing = !v.confirmed && time.Since(v.wanted) < actions.MaxAge(r.Latest())
+		return v.observing
+	})
+}
+
+// CompareWith sets the service that the run is judged against, in place of what Observe finds. The kills of a run that
+// still goes on would distort that.
+func (v *Survey) CompareWith(before Service) {
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	v.before = before
+}
+
+// Others returns the account's other statements that were seen, the commonest first.
+func (v *Survey) Others() []string {
+	v.mutex.Lock()
+	defer v.mutex.Unlock()
+	return commonestFirst(v.other.own)
+}
+
+func (v *Survey) noteOther(t *thread) {
+	if v.other.own == nil {
+		v.other.own = map[string]int{}
+	}
+	v.other.add(t, v.User, v.writes)
+}
+
+func (v *Survey) meterOf(node string) *meter {
+	if v.meters == nil {
+		v.meters = map[string]*meter{}
+	}
+	v.meters[node] = cmp.Or(v.meters[node], &meter{})
+	return v.meters[node]
+}
+
+// serviceSince sums the nodes. It is known only if all that answer were measured.
+func (v *Survey) serviceSince(s *model.Snapshot, since time.Time) (all Service) {
+	for _, n := range v.nodes(s) {
+		if reachable(n) && !v.meterOf(n.ID).addTo(&all, since, v.writes) {
+			return Service{}
+		}
+	}
+	all.Known = all.seconds > 0
+	return all
+}
+
+// measureBefore ends the measure of the service before a step. If the person has confirmed sooner than that takes, the
+// step waits a moment, except for a single kill by a filter.
+func (j *job) measureBefore(ctx context.Context, r *actions.Runner) {
+	due, atOnce := time.Now().Add(2*leastMeasured), j.Filter != nil && j.Lasts == 0
+	(&job{Survey: j.Survey}).sweepAll(ctx, r, func() bool {
+		j.mutex.Lock()
+		defer j.mutex.Unlock()
+		if !j.confirmed && !j.before.Known {
+			j.before = j.serviceSince(r.Latest(), time.Time{})
+		}
+		j.wanted = time.Time{} // this takes over from Observe
+		if j.before.Known || atOnce || time.Now().After(due) {
+			j.confirmed = true
+		}
+		return !j.confirmed
+	})
+}
