@@ -82,7 +82,9 @@ func (s *site) stop(members ...int) {
 
 func (s *site) eachLink(change func(*model.Source)) {
 	for _, n := range s.Nodes[:4] {
-		change(&n.Sample.Slow.Replication.Sources[0])
+		for i := range n.Links() {
+			change(&n.Links()[i])
+		}
 	}
 }
 

@@ -59,6 +59,7 @@ var proofs = map[string]needs{
 	"history-list":            {harm.Kill: "transaction"},
 	"memory-limit":            {harm.Restart: "growth of the server"},
 	"connections":             {harm.Kill: "connections"},
+	"clients-queue":           {harm.Kill: "the queue moves"},
 	"saturated":               {harm.Kill: "heaviest statement"},
 	"statement-changed":       {harm.Kill: "heaviest statement"},
 	"long-statement":          {harm.Kill: "copies"},

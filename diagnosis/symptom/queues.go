@@ -138,6 +138,7 @@ func offerForHotRow(v *rule.View, f *model.Finding) {
 		if q := relief.HotRow(v, n); q != nil && isReported(q) {
 			form := sqltext.Normalise(q.Example.Query)
 			f.Title += ", in turn: " + mark.Statement(model.Printable(form, 80))
+			f.Evidence = append(f.Evidence, rule.Reported(n, "the queue moves", "each holder passes the row on at once"))
 			relief.Offer(f, n, form)
 			return
 		}
