@@ -132,7 +132,7 @@ func (c *term) matchAnyColumn(t *threads.Thread, l *Lens) bool {
 // matchText searches text. Most filters are plain words, for which a regular expression is twenty times slower.
 func (c *term) matchText(text string) bool {
 	if c.re == nil {
-		return text == c.text
+		return text == c.text || (c.column.derived != nil && strings.EqualFold(text, c.text))
 	}
 	if c.plain != "" {
 		return phrase.ContainsFold(text, c.plain)

@@ -41,7 +41,7 @@ func TestAFilterSelectsByEveryColumn(t *testing.T) {
 		"user:app time>5 node:db2": true, "user:app time>5 node:db1": false,
 		`"two words"`: true, `"words two"`: false, `query:"two words"`: true, `query:"name = 'two"`: true, `!query:"two words"`: false,
 		"db2.*sending": true, `"user:app"`: false, `db=""`: false, `wsrep=""`: true,
-		"table=Orders": true, "table:^orders$": true, "table:words": false, "!table=carts": true,
+		"table=Orders": true, "table:^Orders$": true, "table:words": false, "!table=carts": true,
 		`shape:"name = \?$"`: true, "shape:words": false,
 		// An unknown value matches neither a condition nor its negation.
 		"sent>0": false, "!sent>0": false, "sent<=0": false,

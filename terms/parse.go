@@ -132,7 +132,11 @@ func (r *parser) compile(t *term, at int, quoted bool) error {
 }
 
 func (r *parser) expression(t *term, at int) error {
-	re, err := Expression(t.text)
+	pattern := t.text
+	if t.column != nil && t.column.derived != nil { // a shape has lost the case of its statement
+		pattern = "(?i)" + pattern
+	}
+	re, err := Expression(pattern)
 	if err == nil {
 		t.re = re
 		if plainWord(t.text) {
