@@ -130,6 +130,7 @@ linters:
             - github.com/galeratop/galeratop/gtid
             - github.com/galeratop/galeratop/internal/around/backup$
             - github.com/galeratop/galeratop/internal/clue$
+            - github.com/galeratop/galeratop/internal/clue/culprit
             - github.com/galeratop/galeratop/internal/clue/headroom
             - github.com/galeratop/galeratop/internal/clue/progress
             - github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin

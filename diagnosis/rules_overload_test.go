@@ -56,10 +56,14 @@ func TestALeakIsBlamedOnlyOnceAllConnectionsAreCounted(t *testing.T) {
 			}
 		})
 	}
+	atWork := func(_ int, a, _, _ *model.Node) { a.Sample.Status.ThreadsRunning = model.N(900) }
 	for name, c := range map[string]struct {
 		do   change
 		user string
-	}{"not counted": {cut, ""}, "counted before the leak": {counted(20), ""}, "counted": {counted(840), "leak"}} {
+	}{
+		"not counted": {cut, ""}, "counted before the leak": {counted(20), ""}, "counted": {counted(840), "leak"},
+		"at work since they were counted": {together(counted(840), atWork), ""},
+	} {
 		f := findingOf(diagnosed(Rules(), 5, c.do), "turns-away")
 		if f == nil || f.Blame.User != c.user || (f.Action == clue.CloseIdle) != (c.user != "") {
 			t.Errorf("%s: %+v", name, f)

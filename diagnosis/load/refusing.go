@@ -3,6 +3,7 @@ package load
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
@@ -83,15 +84,23 @@ func blameAccount(v *rule.View, n *model.Node, f *model.Finding) (idle int) {
 	}
 	top := pools[0]
 	f.Title += fmt.Sprintf(", %d by %s", top.Connections, mark.User(top.User))
-	if 2*top.Idle > top.Connections {
+	if isMostlyIdle(v, n, top) {
 		return blameIdle(n, f, top)
 	}
 	blameStatement(v, n, f, top)
 	return 0
 }
 
-const peakAdvice = "The connections are in use, as at a peak of traffic. Raise max_connections as far as memory allows, " +
-	"spread the clients over more nodes, or let them queue in the balancer."
+// isMostlyIdle reports whether idle connections are what keeps clients out. The count by account can be half a minute
+// old, so the status has to agree. On a saturated node, each connection that is freed only adds to the crowd.
+func isMostlyIdle(v *rule.View, n *model.Node, pool rule.Pool) bool {
+	idle := min(pool.Idle, n.Status().ThreadsConnected.V-n.Status().ThreadsRunning.V)
+	isSaturated := slices.ContainsFunc(rule.Once(v, findSaturations), func(s saturation) bool { return s.node == n })
+	return 2*idle > pool.Connections && !isSaturated
+}
+
+const peakAdvice = "The connections are in use, as at a peak of traffic. Raise max_connections as far as " +
+	"memory allows, spread the clients over more nodes, or let them queue in the balancer."
 
 // blameIdle offers to close connections that lie unused, and returns how many are idle.
 func blameIdle(n *model.Node, f *model.Finding, pool rule.Pool) int {

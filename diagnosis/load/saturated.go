@@ -170,8 +170,8 @@ func (s *saturation) finding(v *rule.View) model.Finding {
 
 const (
 	capacityAdvice = "Spread the reads over more nodes, run fewer workers, or add cores."
-	ordinaryAdvice = "The statements are cheap, and only their number is high, as at a peak or while a cache fills again. " +
-		capacityAdvice
+	ordinaryAdvice = "The statements are cheap, and only their number is high, as at a peak or while a cache " +
+		"fills again. " + capacityAdvice
 )
 
 const explainAdvice = "Explain the statement in Top queries: if it reads far more rows than it returns, it lacks an index."

@@ -90,7 +90,7 @@ func (c comparison) gains() bool {
 	if c.exceeds(now.Commits, before.Commits, riseFactor) {
 		return true
 	}
-	if c.exceeds(now.Reads-before.completed, before.Reads, riseFactor) {
+	if !now.refuses() && c.exceeds(now.Reads-before.completed, before.Reads, riseFactor) {
 		return true
 	}
 	if c.exceeds(before.Refused, now.Refused, leapFactor) || (before.full && !now.refuses()) {

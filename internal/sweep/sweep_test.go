@@ -26,13 +26,13 @@ var ormStart = "SELECT " + strings.Repeat("o.email AS o_email, ", 200) + "o.id F
 
 var server = &model.Node{ID: "db1", Sample: &model.Sample{Slow: model.Slow{Transactions: &model.Transactions{}}}}
 
-func listed(user, command, state, text string) thread {
-	t := new(reader).threadOf(ask.Row{"7", "70", user, "web1:1", "app", command, "9000", state, text}, 8000)
+func listed(user, command, text string) thread {
+	t := new(reader).threadOf(ask.Row{"7", "70", user, "web1:1", "app", command, "9000", "", text}, 8000)
 	t.Node, t.written = server, model.N(0)
 	return t
 }
 
-func runs(rest string) thread { return listed("web", "Query", "", ormStart+rest) }
+func runs(rest string) thread { return listed("web", "Query", ormStart+rest) }
 
 func with(t thread, change func(*thread)) thread {
 	t.Process = new(*t.Process)
@@ -46,7 +46,7 @@ func surveyed(hint Selector, all ...thread) *Survey {
 
 func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 	const spared, query, connection = "", "KILL QUERY ID 70", "KILL CONNECTION 7"
-	chosen, sleeper := runs("email = 'a'"), listed("web", "Sleep", "", "")
+	chosen, sleeper := runs("email = 'a'"), listed("web", "Sleep", "")
 	statement := surveyed(Selector{Form: chosen.form}, chosen)
 	kill, limit := &job{Survey: statement}, &job{Survey: statement, limit: 1}
 	idle := &job{Survey: surveyed(Selector{User: "web", Idle: true}, sleeper)}
@@ -71,16 +71,18 @@ func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 		"another shape":          {table, runs("name LIKE 'a'"), query},
 		"a quick lookup":         {table, with(runs("id = 1"), func(t *thread) { t.Time = time.Millisecond }), spared},
 		"a locking read":         {table, runs("id = 1 FOR UPDATE"), spared},
-		"a write to the table":   {table, listed("web", "Query", "", "UPDATE orders SET v = 1"), spared},
-		"another table":          {table, listed("web", "Query", "", "SELECT 'orders' FROM orders2"), spared},
+		"a write to the table":   {table, listed("web", "Query", "UPDATE orders SET v = 1"), spared},
+		"another table":          {table, listed("web", "Query", "SELECT 'orders' FROM orders2"), spared},
 		"idle":                   {idle, sleeper, connection},
 		"idle on another host":   {idle, with(sleeper, func(t *thread) { t.Host = "web12:1" }), spared},
 		"idle in a transaction":  {idle, with(sleeper, func(t *thread) { t.Trx = &model.Transaction{} }), spared},
-		"unknown transactions":   {idle, with(sleeper, func(t *thread) { t.Node = &model.Node{Sample: &model.Sample{}} }), ""},
-		"outdated transactions":  {idle, with(sleeper, func(t *thread) { t.Time = 6 * time.Second }), spared},
-		"not idle":               {idle, chosen, spared},
-		"idle above a limit":     {limit, sleeper, connection},
-		"at other work":          {limit, runs("id = 1"), spared},
+		"unknown transactions": {
+			idle, with(sleeper, func(t *thread) { t.Node = &model.Node{Sample: &model.Sample{}} }), "",
+		},
+		"outdated transactions": {idle, with(sleeper, func(t *thread) { t.Time = 6 * time.Second }), spared},
+		"not idle":              {idle, chosen, spared},
+		"idle above a limit":    {limit, sleeper, connection},
+		"at other work":         {limit, runs("id = 1"), spared},
 	} {
 		got := spared
 		if c.job.hits(&reading{sinceTransactions: 7 * time.Second}, &c.thread) {
@@ -110,7 +112,8 @@ func TestShapesThatShareATableAreOfferedTogether(t *testing.T) {
 		all[i] = runs(fmt.Sprintf("c%d = 1", i))
 	}
 	for together, want := range map[bool]int{true: 70, false: 1} {
-		if v := surveyed(Selector{Form: all[0].form, Together: together}, all...); v.victims != want || v.Related != "orders" {
+		v := surveyed(Selector{Form: all[0].form, Together: together}, all...)
+		if v.victims != want || v.Related != "orders" {
 			t.Errorf("%d victims on %q, want %d on orders", v.victims, v.Related, want)
 		}
 	}
@@ -142,7 +145,7 @@ func TestTheEffectFollowsFromTheService(t *testing.T) {
 }
 
 func TestTheLimitIsProposedOnlyForAnAccountOfItsOwn(t *testing.T) {
-	storm, buys := runs("email = 'a'"), listed("till", "Query", "", "INSERT INTO carts VALUES ()")
+	storm, buys := runs("email = 'a'"), listed("till", "Query", "INSERT INTO carts VALUES ()")
 	for name, c := range map[string]struct {
 		effect Effect
 		beside []thread
@@ -151,7 +154,7 @@ func TestTheLimitIsProposedOnlyForAnAccountOfItsOwn(t *testing.T) {
 		"another account buys":    {Unchanged, []thread{buys}, Limit},
 		"the same account does":   {Unchanged, []thread{buys, runs("id = 1")}, Explain},
 		"nobody was seen to":      {Unchanged, nil, Explain},
-		"another one only reads":  {Unchanged, []thread{listed("report", "Query", "", "SELECT 1 FROM carts")}, Explain},
+		"another one only reads":  {Unchanged, []thread{listed("report", "Query", "SELECT 1 FROM carts")}, Explain},
 		"the kills have helped":   {Helped, []thread{buys}, NoStep},
 		"they have made it worse": {Worse, []thread{buys}, Undo},
 	} {

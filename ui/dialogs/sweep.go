@@ -242,7 +242,8 @@ func selectorLines(e *console.Env, v *sweep.Survey) (lines []string) {
 	const shown, oneLine, threeLines = 2, 72, 220
 	switch {
 	case v.Idle && v.Origin.Command != "" && !e.Privacy:
-		return []string{"To end ALL sessions of that host, busy ones too, run on " + v.Origin.Balancer + ":", v.Origin.Command}
+		const lead = "To end ALL sessions of that host, busy ones too, run on "
+		return []string{lead + v.Origin.Balancer + ":", v.Origin.Command}
 	case v.Idle:
 		return nil
 	case v.Filter == nil && v.Table == "":

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -168,13 +169,13 @@ func sweepBar(s *console.Console, r *console.Running) []string {
 	}
 	left := draw.Duration(max(status.Until.Sub(s.Now()), 0).Round(time.Second))
 	count := fmt.Sprintf("%d killed%s  Ctrl-E ends ", status.Killed, effectWords[status.Effect])
-	arrow, figures := "→", ""
+	arrow, figures := "→", &strings.Builder{}
 	if s.G == draw.ASCII {
 		arrow = ">"
 	}
 	for _, f := range figuresOf(&status) {
-		figures += " " + f.short + " " + sweep.Rate(f.before) + arrow + sweep.Rate(f.now) + " "
+		figures.WriteString(" " + f.short + " " + sweep.Rate(f.before) + arrow + sweep.Rate(f.now) + " ")
 	}
-	service := s.Line(s.Width).Put(s.St.Text, cmp.Or(figures, " the clients' service is not measured yet"))
+	service := s.Line(s.Width).Put(s.St.Text, cmp.Or(figures.String(), " the clients' service is not measured yet"))
 	return []string{watchBar(s, s.St.Alert, left+" left", what, count), service.String()}
 }

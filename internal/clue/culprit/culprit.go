@@ -1,4 +1,4 @@
-// Package culprit groups the threads of an overload. A finding and its kill both ask here, and so mean the same threads.
+// Package culprit groups the threads of an overload. A finding and its kill both ask here, and so mean the same ones.
 package culprit
 
 import (

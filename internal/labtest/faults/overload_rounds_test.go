@@ -135,6 +135,10 @@ func playOverload(t *testing.T, o overload) {
 	p.console.Shows("WARNING|CRITICAL")
 	end := p.cure()
 	took, share, root := time.Since(began), s.witness(), rootGotIn()
+	if rootBefore == 0 && strings.Contains(p.console.Text(), "No node lets galeratop log in") {
+		p.console.Shows("extra_port")
+		t.Skip("nobody can log in to the only node that is known, not even root")
+	}
 	o.judgeEnd(p, end, harmed, share)
 	for _, conn := range innocent {
 		run(t, conn, "COMMIT")
