@@ -35,7 +35,7 @@ func startShop(t *testing.T) (*cluster.Cluster, *sql.DB) {
 	c := cluster.Start(t, 2)
 	cluster.Must(t, c.Node(1).Exec(t.Context(), "CREATE DATABASE app", "CREATE TABLE app.t (id INT PRIMARY KEY)",
 		"INSERT INTO app.t VALUES (1)", "GRANT ALL ON app.* TO web IDENTIFIED BY 'web' WITH MAX_USER_CONNECTIONS 90",
-		"GRANT PROCESS, SELECT, CONNECTION ADMIN ON *.* TO dba IDENTIFIED BY 'dba'"))
+		"GRANT PROCESS, SLAVE MONITOR, SELECT, CONNECTION ADMIN ON *.* TO dba IDENTIFIED BY 'dba'"))
 	cluster.Must(t, c.Node(2).Exec(t.Context(), "CREATE DATABASE barrier")) // the accounts have then arrived there
 	cfg, err := actiontest.LabUser("web")(c.Node(1).Address)
 	cluster.Must(t, err)

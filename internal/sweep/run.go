@@ -42,6 +42,7 @@ type job struct {
 	// The survey's mutex guards these.
 	status          Status
 	began, lastKill time.Time
+	inVain          bool // the kills were once judged not to help
 	byNode          map[string]nodeState
 	sent            []string // since the last line of the audit log
 	halted          error

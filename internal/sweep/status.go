@@ -114,6 +114,7 @@ func (j *job) judge(s *model.Snapshot) Status {
 	status, all := &j.status, j.sumNodes(s)
 	status.Before, status.Now = j.before, j.serviceSince(s, j.began.Add(settles))
 	status.Effect = j.effect()
+	j.inVain = j.inVain || status.Effect == Unchanged
 	why := j.describeEffect()
 	if err := cmp.Or(j.halted, all.err); err != nil {
 		status.Effect, why = Failed, "It fails: "+model.Printable(err.Error(), 300)
@@ -136,6 +137,8 @@ func (j *job) effect() Effect {
 		return Unmeasured
 	case j.Lasts > 0 && time.Since(j.lastKill) >= goneAfter && j.status.Now.copies < 1:
 		return Gone
+	case (effect == Helped || effect == Partly) && j.endedByItself():
+		return Gone
 	case j.Lasts > 0 && effect == Helped:
 		return Helped
 	case time.Since(j.began) < judgedAfter:
@@ -146,6 +149,14 @@ func (j *job) effect() Effect {
 		return Partly
 	}
 	return effect
+}
+
+// endedByItself reports whether a better service is not our doing: nothing was killed, or the kills have not helped for
+// as long as there was something to kill.
+func (j *job) endedByItself() bool {
+	const quiet = 2 * time.Second
+	unneeded := j.status.Killed == 0 || j.inVain
+	return j.limit == 0 && unneeded && time.Since(j.lastKill) >= quiet
 }
 
 // cameBack reports whether new copies crowd a node after a single kill.
@@ -164,7 +175,7 @@ func (j *job) describeEffect() string {
 	case Helped:
 		return "It has helped: the other clients are served better."
 	case Gone:
-		return "Nothing has matched for a minute."
+		return "Nothing matches any more."
 	case Partly:
 		return "The other clients are served better, but " + cmp.Or(j.remaining(), "the account is limited") + "."
 	case Unchanged:

@@ -167,6 +167,25 @@ func TestTheLimitIsProposedOnlyForAnAccountOfItsOwn(t *testing.T) {
 	}
 }
 
+func TestAnOverloadThatEndsByItselfIsNotClaimed(t *testing.T) {
+	for name, c := range map[string]struct {
+		killed int
+		inVain bool
+		want   Effect
+	}{
+		"the kills have ended it": {90, false, Helped}, "nothing was killed": {0, false, Gone},
+		"they had not helped": {5000, true, Gone},
+	} {
+		j := &job{Survey: surveyed(Selector{}, runs("id = 1")), Order: Order{Lasts: time.Minute}}
+		j.inVain, j.lastKill = c.inVain, time.Now().Add(-10*time.Second)
+		j.before = Service{Known: true, Commits: 20, copies: 80, seconds: 5}
+		j.status = Status{Killed: c.killed, Before: j.before, Now: Service{Known: true, Commits: 110, seconds: 5}}
+		if got := j.effect(); got != c.want {
+			t.Errorf("%s: effect %d, want %d", name, got, c.want)
+		}
+	}
+}
+
 func TestNoStreamOfKillsGoesToAReleaseThatOrdersThem(t *testing.T) {
 	for version, want := range map[string]bool{
 		"10.4.21": false, "10.5.21": true, "10.5.22": false, "10.6.12": true, "10.11.4": true, "10.11.5": false,

@@ -3,7 +3,6 @@ package dialogs
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -97,8 +96,10 @@ func (m *RunMode) sweepKeys() (keys []console.Action, proposes bool) {
 		keys = append(keys, next)
 		delete(steps, status.Next)
 	}
-	for _, step := range slices.Sorted(maps.Keys(steps)) {
-		keys = append(keys, steps[step])
+	for _, step := range []sweep.Step{sweep.Undo, sweep.KeepKilling, sweep.Throttle, sweep.Limit, sweep.Explain} {
+		if action, offered := steps[step]; offered { // a low screen has room only for the first
+			keys = append(keys, action)
+		}
 	}
 	return keys, proposes
 }
@@ -134,9 +135,13 @@ func (m *RunMode) addSweep(e *console.Env, p *console.Page) {
 		l := e.Line(p.Width).To(1).Field(e.St.Dim, label, name, false)
 		p.Add(l.Field(st, before, number, true).Field(st, now, number, true).String())
 	}
+	later := "now"
+	if m.Run.Over { // it is not measured any more
+		later = "at end"
+	}
 	for i, f := range figuresOf(&status) {
 		if i == 0 {
-			row(e.St.Dim, "on all nodes", "before", "now")
+			row(e.St.Dim, "on all nodes", "before", later)
 		}
 		row(e.St.Text, f.name, sweep.Rate(f.before), sweep.Rate(f.now))
 	}
