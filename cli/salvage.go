@@ -14,10 +14,12 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/config"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 const salvageHelp = `salvage turns the writes that a split brain has lost into files for you to review.
@@ -28,8 +30,9 @@ pieces of work that still fit, each whole or not at all. held-back.txt and held-
 reason. rules.toml proposes how to get more back, as with new ids for rows whose ids are taken: review it, and run
 salvage again with --rules.
 
-Without FILE, it takes what recover has saved last. Name the cluster if the definitions of the tables were not saved:
-the account then needs PROCESS, and SELECT and TRIGGER on those tables.`
+It reads all files that recover has saved of one split: that of FILE, or else the last. Name further files if a
+colleague has saved them. Name the cluster if the definitions of the tables were not saved: the account then needs
+PROCESS, and SELECT and TRIGGER on those tables.`
 
 type salvageOptions struct {
 	output      string
@@ -43,7 +46,7 @@ func (a *app) salvage() *cobra.Command {
 	var f config.Flags
 	var o salvageOptions
 	c := &cobra.Command{
-		Use:   "salvage [flags] [FILE] [CLUSTER]",
+		Use:   "salvage [flags] [FILE...] [CLUSTER]",
 		Short: "Get back the writes that a split brain has lost",
 		Long:  salvageHelp,
 		Example: "galeratop salvage -o lost\ngaleratop salvage --rules lost/rules.toml -o lost2\n" +
@@ -119,24 +122,32 @@ func readRules(study *salvage.Study, path string) (salvage.Rules, error) {
 	return study.ParseRules(text)
 }
 
-// lostWrites takes the file, if there is one, from the arguments.
+// lostWrites takes the files, if there are any, from the arguments.
 func (a *app) lostWrites(ctx context.Context, f *config.Flags, o *salvageOptions) (*salvage.Saved, error) {
 	if o.lost != nil {
 		return compareCopies(ctx, o)
 	}
 	dir := salvage.Dir(a.state().path)
-	paths := salvage.Files(dir)
-	if len(f.Args) > 0 && a.namesFiles(&config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
-		paths, f.Args = f.Args[:1], f.Args[1:]
+	var named []string
+	for len(f.Args) > 0 && a.namesFiles(&config.Flags{Args: f.Args[:1], ConfigFile: f.ConfigFile}) {
+		named, f.Args = append(named, f.Args[0]), f.Args[1:]
+	}
+	paths := slices.Clone(named)
+	for _, path := range slices.Backward(salvage.Files(dir)) {
+		paths = lists.AppendNew(paths, path)
 	}
 	if len(paths) == 0 {
 		return nil, errors.New("recover has saved no lost writes in " + dir + ": name the file, or use --lost and --kept")
 	}
-	path := paths[len(paths)-1]
-	if len(paths) > 1 {
-		a.warn(fmt.Sprintf("reading the newest of %d saved files; name another to read that: %s", len(paths), path))
+	saved, unrelated, err := salvage.Gather(paths[0], paths[1:])
+	switch {
+	case len(unrelated) == 0:
+	case slices.Contains(named, unrelated[0]):
+		return nil, errors.New(unrelated[0] + " has another side or split than " + paths[0] + ": salvage each by itself")
+	case named == nil:
+		a.warn("reading the newest split; for another side or split, name its file: " + phrase.Some(unrelated))
 	}
-	return salvage.Open(path)
+	return saved, err
 }
 
 func compareCopies(ctx context.Context, o *salvageOptions) (*salvage.Saved, error) {

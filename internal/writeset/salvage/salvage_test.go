@@ -202,7 +202,8 @@ func TestASaveWithoutAForkTakesTheEarlierOneOfTheSameWrites(t *testing.T) {
 		recalled bool
 	}{
 		"the same writes": {func(*sides.Side) {}, true},
-		"another node":    {func(s *sides.Side) { s.Node = "db9" }, false},
+		"another node":    {func(s *sides.Side) { s.Node = "db9" }, true},
+		"another side":    {func(s *sides.Side) { s.Node, s.Transactions[0].ID = "db9", 1 }, false},
 		"other writes":    {func(s *sides.Side) { s.Transactions = s.Transactions[:2] }, false},
 	} {
 		later, _ := stored(t)

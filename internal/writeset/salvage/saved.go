@@ -35,6 +35,8 @@ type Saved struct {
 	// These are as a server of that side said when it was asked for the tables.
 	ClusterName string `json:"cluster_name,omitempty"`
 	MySQL       bool   `json:"mysql,omitempty"`
+	// Stayed are the nodes that were still on the lost side when its node left, and so may have later writes.
+	Stayed []string `json:"stayed,omitempty"`
 	// Fits are what the kept data says about guessed references, by guessed.name.
 	Fits map[string]Fit `json:"fits,omitempty"`
 }
@@ -62,7 +64,8 @@ func Files(dir string) (paths []string) {
 const recalled = 8
 
 // Recall takes the lost side from an earlier save of the same writes, if that knew where they begin and this one does
-// not. The evidence for that can go, as when the side that is kept starts a new history.
+// not. The evidence for that can go, as when the side that is kept starts a new history. And a node that has joined
+// its side by SST never had it.
 func (s *Saved) Recall(dir string) {
 	paths, own := Files(dir), s.Lost.Transactions
 	if !s.Lost.ForkUnknown() || len(own) == 0 {
@@ -77,6 +80,11 @@ func (s *Saved) Recall(dir string) {
 		sameNode := earlier.Lost.Node == s.Lost.Node && earlier.Lost.History == s.Lost.History
 		if sameNode && a.Seqno == b.Seqno && a.ID == b.ID {
 			s.Lost = earlier.Lost
+			return
+		}
+		if node := s.Lost.Node; node != earlier.Lost.Node && earlier.Lost.SameWrites(s.Lost) {
+			s.Lost = sides.Merge(earlier.Lost, s.Lost)
+			s.Lost.Node = node
 			return
 		}
 	}
