@@ -113,7 +113,7 @@ func TestANodeKeepsItsConfiguredNameWhicheverAddressAnswersFirst(t *testing.T) {
 	const db1, db2, name = "10.0.0.1:3306", "10.0.0.2:3306", "db2.shop:3306"
 	for _, order := range [][]string{{name}, {db2, name}} {
 		a := idleAssembler(t, db1, name)
-		a.hosts["db2.shop"] = lookup{at: time.Now()} // only its answer can tell which member it is
+		a.hosts["db2.shop"] = nameLookup{at: time.Now()} // only its answer can tell which member it is
 		a.handleResult(result{poller: a.nodes[1].poller, failure: &model.Failure{Kind: model.FailRefused}})
 		answer(a, db1, "db1", db1, db1+","+db2)
 		for _, address := range order {
@@ -135,7 +135,7 @@ func TestASeedThatIsDownIsNotListedAgainByItsIPAddress(t *testing.T) {
 		"another host":       {[]string{"10.0.0.3"}, []string{db1, listed, db2}},
 	} {
 		a := idleAssembler(t, db1, db2)
-		a.hosts["db2.shop"] = lookup{addresses: c.resolves, at: time.Now()}
+		a.hosts["db2.shop"] = nameLookup{addresses: c.resolves, at: time.Now()}
 		answer(a, db1, "db1", db1, db1+","+listed)
 		a.admit(time.Now().Add(announceWait))
 		if got := addressesOf(a, false); !slices.Equal(got, c.want) {

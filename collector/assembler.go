@@ -48,7 +48,7 @@ type assembler struct {
 	waiting       bool      // this tick's snapshot is not published yet
 	discovering   bool      // member discovery is incomplete
 	followed      time.Time // when followLeads last ran
-	hosts         map[string]lookup
+	hosts         map[string]nameLookup
 	callbacks     chan func() // results of background work, to run on this goroutine
 	garbds        []string    // group addresses of arbitrators
 	ignored       []string    // addresses of servers that do not belong here
@@ -82,7 +82,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		results:      make(chan result, 16),
 		slow:         make(chan slowResult, 16),
 		known:        make(map[string]*node),
-		hosts:        make(map[string]lookup),
+		hosts:        make(map[string]nameLookup),
 		callbacks:    make(chan func(), 16),
 		rosterWorker: newRosterWorker(c.options.Roster),
 		rosterLoaded: c.options.Roster.Path == "",

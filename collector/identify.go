@@ -28,6 +28,11 @@ type hostIdentity struct {
 	listed     bool             // the option files of a host name it
 	busy       bool
 	began      time.Time // when its host was last asked
+
+	// These are for the members that its option files name while its server runs.
+	peers     []member.Member
+	peersBusy bool
+	peersAt   time.Time
 }
 
 // identify asks the host of a node that does not answer, once in each outage.

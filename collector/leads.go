@@ -260,8 +260,8 @@ func (n *node) addAlias(address string) {
 	}
 }
 
-// lookup is a cached DNS result; at is zero while the first query is in flight.
-type lookup struct {
+// nameLookup is a cached DNS result; at is zero while the first query is in flight.
+type nameLookup struct {
 	addresses []string
 	at        time.Time
 	// unanswered is true if the name server has not said that there is no such host either.
@@ -289,7 +289,7 @@ func (a *assembler) resolve(host string) (addresses []string, known bool) {
 }
 
 func (a *assembler) startLookup(host string) {
-	found := lookup{unanswered: true}
+	found := nameLookup{unanswered: true}
 	a.background("host names", lookupTimeout, func(ctx context.Context) {
 		ips, err := a.c.options.Resolve(ctx, "ip", host)
 		for _, ip := range ips {

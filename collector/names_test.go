@@ -34,7 +34,7 @@ func TestANodeIsDialledByTheNameInItsCertificateOnlyIfThatIsItsOwn(t *testing.T)
 			a.nodes = []*node{answering("10.0.0.1:3306", 3306, nil)}
 			a.nodes[0].sample.Server.Peers = "gcomm://10.0.0.1,db2.shop"
 		}
-		a.hosts[c.certified] = lookup{addresses: c.resolves, at: time.Now()}
+		a.hosts[c.certified] = nameLookup{addresses: c.resolves, at: time.Now()}
 		n := a.add(ip)
 		certificate := &x509.Certificate{DNSNames: []string{c.certified}}
 		a.handleResult(result{poller: n.poller, failure: &model.Failure{Kind: model.FailTLS}, misnamed: certificate})
@@ -48,7 +48,7 @@ func TestNamesThatCannotBeLookedUpAreNoNodesWhileMembersAccountForThem(t *testin
 	for members, want := range map[int]int{3: 3, 2: 5} {
 		a := idleAssembler(t)
 		for _, host := range []string{"db1.shop", "db2.shop", "db3.shop"} {
-			a.hosts[host] = lookup{at: time.Now(), unanswered: true}
+			a.hosts[host] = nameLookup{at: time.Now(), unanswered: true}
 		}
 		for _, address := range []string{"10.0.0.1:3306", "10.0.0.2:3306", "10.0.0.3:3306"}[:members] {
 			n := answering(address, 3306, map[string]string{"wsrep_cluster_address": "gcomm://db1.shop,db2.shop,db3.shop"})

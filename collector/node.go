@@ -15,6 +15,8 @@ import (
 
 // node is the assembler's state for one server.
 type node struct {
+	segment *int64 // by the roster; nil if it has none
+
 	id         string
 	address    string     // dialled
 	name       string     // from other sources; used until it answers
@@ -181,6 +183,7 @@ func (n *node) view(now time.Time) *model.Node {
 		Member: n.member, Origin: n.origin, FedBy: n.fedBy,
 		Pod: n.pod, LastWrite: n.lastWrite, NamesUnchecked: n.namesUnchecked,
 	}
+	v.Found.Segment = n.segment
 	if n.name != "" {
 		v.Name = n.name
 	}

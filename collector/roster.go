@@ -3,10 +3,13 @@ package collector
 import (
 	"cmp"
 	"context"
+	"net"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -21,10 +24,12 @@ const (
 
 // rosterWorker does all roster I/O on its own goroutine, so that nothing else waits for the disk.
 type rosterWorker struct {
-	file    roster.File
-	updates chan roster.Cluster
-	results chan rosterResult
-	done    chan struct{}
+	file     roster.File
+	updates  chan roster.Cluster
+	results  chan rosterResult
+	done     chan struct{}
+	reload   chan struct{}
+	reloaded time.Time // when that was last asked for; only the assembler uses it
 }
 
 type rosterResult struct {
@@ -33,7 +38,18 @@ type rosterResult struct {
 }
 
 func newRosterWorker(file roster.File) *rosterWorker {
-	return &rosterWorker{file, make(chan roster.Cluster, 1), make(chan rosterResult, 1), make(chan struct{})}
+	return &rosterWorker{
+		file: file, updates: make(chan roster.Cluster, 1), results: make(chan rosterResult, 1),
+		done: make(chan struct{}), reload: make(chan struct{}, 1),
+	}
+}
+
+// reloadSoon has the file read again, at most every two seconds.
+func (m *rosterWorker) reloadSoon(now time.Time) {
+	if now.Sub(m.reloaded) >= 2*time.Second && len(m.reload) == 0 {
+		m.reloaded = now
+		m.reload <- struct{}{}
+	}
 }
 
 // run loads the file and saves updates until the context ends.
@@ -52,6 +68,7 @@ func (m *rosterWorker) run(ctx context.Context) {
 		}
 		select {
 		case <-ticker.C:
+		case <-m.reload:
 		case seen := <-m.updates:
 			m.write(&seen)
 		case <-ctx.Done():
@@ -190,6 +207,9 @@ func (a *assembler) rosterEntry(n *node, now time.Time) (e roster.Node, known bo
 			e.Accepted = now
 		}
 		e.Name = view.Name
+		if segment := lookup.Segment(view); segment.Known {
+			e.Segment = &segment.V
+		}
 		if place := view.GroupAddress(); place.Host != "" {
 			e.Group = place.String()
 		}
@@ -326,6 +346,7 @@ func (n *node) restore(r *roster.Node) {
 	}
 	if n.sample == nil {
 		n.name, n.group, n.nameShared = cmp.Or(n.name, r.Name), cmp.Or(n.group, r.Group), r.NameShared
+		n.segment = r.Segment
 	}
 }
 
@@ -349,7 +370,19 @@ func (ns nodes) moved(name string, namesakes bool) bool {
 	})
 }
 
-// isGone reports whether the user declared the node with this client or group address gone.
+// isGone reports whether the user declared the node with this client or group address gone. Running servers may still
+// list it by a host name, which leads to its address or, once that is removed too, begins with its name.
 func (a *assembler) isGone(address, group string) bool {
-	return slices.ContainsFunc(a.gone, func(r *roster.Node) bool { return r.Has(address) || group != "" && r.Group == group })
+	host, port, _ := net.SplitHostPort(group)
+	resolved := a.hosts[host].addresses
+	return slices.ContainsFunc(a.gone, func(r *roster.Node) bool {
+		leadsThere := func(ip string) bool { return net.JoinHostPort(ip, port) == r.Group }
+		switch {
+		case r.Has(address), group != "" && r.Group == group:
+			return true
+		case len(resolved) > 0:
+			return slices.ContainsFunc(resolved, leadsThere)
+		}
+		return r.Name != "" && !r.NameShared && strings.HasPrefix(host+".", r.Name+".")
+	})
 }

@@ -1,6 +1,8 @@
 package collector
 
 import (
+	"cmp"
+	"context"
 	"net"
 	"net/netip"
 	"slices"
@@ -8,6 +10,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/roster"
+	"github.com/galeratop/galeratop/internal/around/member"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -40,6 +43,9 @@ func (a *assembler) admit(now time.Time) {
 	if len(untrusted) > 0 && a.nodes.awaitNamed(now) {
 		a.discovering = true
 		return
+	}
+	if len(untrusted) > 0 {
+		a.rosterWorker.reloadSoon(now) // a person may be accepting it in another shell
 	}
 	for _, n := range untrusted {
 		named, resolved := a.silentAt(n)
@@ -138,6 +144,37 @@ func (a *assembler) trusts(n *node) (is, known bool) {
 				return true, true
 			}
 		}
+	}
+	if !known {
+		return false, false
+	}
+	return a.inOptionFiles(n)
+}
+
+// inOptionFiles reports whether the host of a trusted server names a member. A server that has not been restarted since
+// the member was added does not, although its option files do.
+func (a *assembler) inOptionFiles(n *node) (is, known bool) {
+	names := func(p member.Member) bool { return slices.Contains(p.Addresses(), n.address) }
+	known = true
+	for _, by := range a.nodes {
+		id, ask := &by.identity, a.c.options.Identify
+		if ask == nil || by.untrusted {
+			continue
+		}
+		whileDown := cmp.Or(id.told, &member.Identity{}).Peers
+		if slices.ContainsFunc(slices.Concat(id.peers, whileDown), names) {
+			return true, true
+		}
+		if by.link == model.LinkUp && !id.peersBusy && id.peersAt.Before(n.since) && n.failure == nil {
+			view, told := by.view(time.Now()), (*member.Identity)(nil)
+			id.peersBusy, id.peersAt = true, time.Now()
+			read := func(ctx context.Context) { told, _ = ask(ctx, view) } // without an answer, it stays untrusted
+			a.background("the members in option files", identifyTimeout, read, func(error) {
+				id.peersBusy, id.peers = false, cmp.Or(told, &member.Identity{}).Peers
+				a.admit(time.Now())
+			})
+		}
+		known = known && !id.peersBusy
 	}
 	return false, known
 }

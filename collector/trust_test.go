@@ -44,8 +44,8 @@ func TestOnlyTheServerOfATrustedHostIsTrusted(t *testing.T) {
 	} {
 		a := newAssembler(t.Context(), New(Options{Driver: nil}))
 		a.rosterLoaded = true
-		a.hosts["db2.example.org"] = lookup{addresses: []string{"10.0.0.3"}, at: time.Now()}
-		a.hosts["db3.example.org"] = lookup{addresses: []string{"10.0.0.2"}, at: time.Now()}
+		a.hosts["db2.example.org"] = nameLookup{addresses: []string{"10.0.0.3"}, at: time.Now()}
+		a.hosts["db3.example.org"] = nameLookup{addresses: []string{"10.0.0.2"}, at: time.Now()}
 		a.nodes = []*node{answering("10.0.0.1:3306", 3306, map[string]string{"wsrep_cluster_address": "gcomm://10.0.0.1,10.0.0.2,db2.example.org"})}
 		if is, known := a.trusts(&node{id: address, address: address, untrusted: true}); is != trusted || !known {
 			t.Errorf("%s: %v, %v", address, is, known)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/galera/internal/mesh"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -201,15 +202,11 @@ func (v *reportedView) component(nodes []*model.Node) model.Component {
 	c := model.Component{Primary: v.primary, Members: members, Size: s.ClusterSize, Weight: s.ClusterWeight, ConfID: s.ConfID}
 	for _, n := range v.nodes {
 		c.Nodes = append(c.Nodes, n.ID)
-		if g := n.Status().Segment; g.Known && g.V >= 0 {
-			if c.Segments == nil {
-				c.Segments = make(map[string]int64)
-			}
-			c.Segments[n.ID] = g.V
-		}
+		addSegment(&c, n)
 	}
 	for _, n := range nodes {
 		if !n.Up() && slices.ContainsFunc(members, n.IsMember) {
+			addSegment(&c, n)
 			c.Silent = append(c.Silent, n.ID)
 		}
 		if slices.Contains(v.maybe, n) {
@@ -307,4 +304,15 @@ func HasOldView(s *model.Snapshot, n *model.Node) bool {
 	return view.Known && slices.ContainsFunc(s.Nodes, func(o *model.Node) bool {
 		return o.Up() && o.Status().InPrimary() && o.Status().ConfID.V > view.V
 	})
+}
+
+func addSegment(c *model.Component, n *model.Node) {
+	segment := lookup.Segment(n)
+	if !segment.Known {
+		return
+	}
+	if c.Segments == nil {
+		c.Segments = make(map[string]int64)
+	}
+	c.Segments[n.ID] = segment.V
 }

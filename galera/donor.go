@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -172,6 +173,6 @@ func (j *Joiner) donors() []string {
 
 // far reports whether the member is known to be in another segment.
 func (j *Joiner) far(n *model.Node) bool {
-	segment := n.Status().Segment
+	segment := lookup.Segment(n)
 	return j.Segment.Known && segment.Known && segment != j.Segment
 }

@@ -30,7 +30,7 @@ type Joiner struct {
 // available.
 func JoinerOf(n *model.Node) Joiner {
 	st := n.Status()
-	j := Joiner{Node: n.ID, UUID: st.LocalStateUUID, Seqno: model.Seqno(st.LastCommitted), Segment: st.Segment}
+	j := Joiner{Node: n.ID, UUID: st.LocalStateUUID, Seqno: model.Seqno(st.LastCommitted), Segment: lookup.Segment(n)}
 	if st.InPrimary() {
 		j.UUID = cmp.Or(j.UUID, st.ClusterStateUUID)
 	}

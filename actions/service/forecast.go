@@ -25,6 +25,8 @@ func joinerOf(n *model.Node, r *actions.Reading) galera.Joiner {
 		j.Method = cmp.Or(options["wsrep_sst_method"], j.Method)
 		if state.Options.Known() {
 			j.Donors = options["wsrep_sst_donor"]
+			segment, _ := model.ProviderOption(options["wsrep_provider_options"], "gmcast.segment")
+			j.Segment = model.N(model.ParseNum(cmp.Or(segment, options["wsrep_provider_gmcast_segment"])).V)
 		}
 	}
 	return j

@@ -49,6 +49,8 @@ type Node struct {
 	Group   string `json:"group,omitempty"` // host:port for group communication
 	// NameShared is set if several members had this name at once, so that it identifies none.
 	NameShared bool `json:"namesakes,omitempty"`
+	// Segment is its gmcast.segment when it last answered; nil if that is unknown.
+	Segment *int64 `json:"segment,omitempty"`
 	// Aliases are other client addresses that reached it.
 	Aliases []string `json:"aliases,omitempty"`
 	// Member is when the node was last seen in a Primary Component; zero if it only appears in a server's options.
@@ -207,6 +209,7 @@ func (c *Cluster) mergeNode(seen *Node) {
 		return
 	}
 	n.Name, n.Group = cmp.Or(seen.Name, n.Name), cmp.Or(seen.Group, n.Group)
+	n.Segment = cmp.Or(seen.Segment, n.Segment)
 	n.Member, n.Accepted, n.Replica = later(n.Member, seen.Member), later(n.Accepted, seen.Accepted), later(n.Replica, seen.Replica)
 	for _, a := range seen.Aliases {
 		if !n.Has(a) && len(n.Aliases) < keptAliases {
@@ -233,9 +236,20 @@ func (c Clusters) NeedsUpdate(seen *Cluster) bool {
 		if seen.Seen.Sub(n.Member) < departedPrecision {
 			exact = memberPrecision
 		}
-		return k == nil || n.Name != "" && n.Name != k.Name || n.Group != "" && n.Group != k.Group || k.Accepted.IsZero() && !n.Accepted.IsZero() ||
+		return k == nil || k.lacks(&n) || k.Accepted.IsZero() && !n.Accepted.IsZero() ||
 			n.Member.Sub(k.Member) > exact || n.Replica.Sub(k.Replica) > memberPrecision || k.Forgotten.After(k.Member) && n.Member.After(k.Forgotten)
 	})
+}
+
+// lacks reports whether a node was seen with another name, group address or segment, or a new alias that fits.
+func (n *Node) lacks(seen *Node) bool {
+	if cmp.Or(seen.Name, n.Name) != n.Name || cmp.Or(seen.Group, n.Group) != n.Group {
+		return true
+	}
+	if seen.Segment != nil && (n.Segment == nil || *n.Segment != *seen.Segment) {
+		return true
+	}
+	return len(n.Aliases) < keptAliases && slices.ContainsFunc(seen.Aliases, func(a string) bool { return !n.Has(a) })
 }
 
 func (c *Cluster) addresses() []string {

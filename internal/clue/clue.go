@@ -11,6 +11,8 @@ type Checks uint8
 type Found struct {
 	Readings []Reading `json:"readings,omitempty"`
 	Work     *Work     `json:"work,omitempty"`
+	// Segment is the gmcast.segment that is remembered of a node which has not answered yet, or nil.
+	Segment *int64 `json:"-"`
 	// StoppedCleanly is set if its error log shows that its last run as a member ended with a normal shutdown.
 	StoppedCleanly bool `json:"-"`
 

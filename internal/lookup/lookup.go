@@ -99,3 +99,14 @@ func GivenUp(s *model.Snapshot) []string {
 	}
 	return slices.Clip(IDs(Where(s.Nodes, func(n *model.Node) bool { return s.GivenUp(n.ID) })))
 }
+
+// Segment returns a node's gmcast.segment, also while it is stopped or silent.
+func Segment(n *model.Node) model.Num {
+	if own := n.Status().Segment; own.Known && own.V >= 0 {
+		return own
+	}
+	if n.Found.Segment != nil {
+		return model.N(*n.Found.Segment)
+	}
+	return model.Num{}
+}

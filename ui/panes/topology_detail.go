@@ -3,6 +3,7 @@ package panes
 import (
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -44,7 +45,8 @@ func (t *topologyPane) place(n *model.Node) draw.Section {
 	if !n.Up() {
 		s.Facts = append(s.Facts, e.Plain("known", downNote(e, n)))
 	} else if !n.WithoutGalera() {
-		s.Facts = append(s.Facts, e.Plain("seqno", draw.Seqno(n.Status().LastCommitted)), e.Plain("segment", draw.Count(n.Status().Segment)))
+		s.Facts = append(s.Facts, e.Plain("seqno", draw.Seqno(n.Status().LastCommitted)),
+			e.Plain("segment", draw.Count(lookup.Segment(n))))
 	}
 	if n.InGroup() && len(e.Snap.Nodes)+e.Snap.Arbitrators > 1 {
 		s.Facts = append(s.Facts, topology.LinkFact(e, n))

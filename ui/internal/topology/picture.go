@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -215,16 +216,22 @@ func (c *carder) segments(of *model.Component) []Segment {
 	cards := map[int64][]Card{}
 	for _, id := range slices.Concat(of.Nodes, of.Silent) {
 		if n := c.nodes[id]; n != nil {
-			number := n.Status().Segment.Or(0)
+			number := lookup.Segment(n).Or(UnknownSegment)
 			cards[number] = append(cards[number], c.card(n))
 		}
+	}
+	unknown := cards[UnknownSegment]
+	delete(cards, UnknownSegment)
+	if len(cards) <= 1 && unknown != nil { // a single site is not labelled
+		only := cmp.Or(slices.Collect(maps.Keys(cards))...)
+		cards[only], unknown = append(cards[only], unknown...), nil
 	}
 	segments := make([]Segment, 0, len(cards)+1)
 	for _, number := range slices.Sorted(maps.Keys(cards)) {
 		slices.SortStableFunc(cards[number], byName)
 		segments = append(segments, Segment{number, cards[number]})
 	}
-	rest := c.unpolled(of)
+	rest := slices.Concat(unknown, c.unpolled(of))
 	if len(segments) == 1 {
 		segments[0].Cards = append(segments[0].Cards, rest...)
 	} else if len(rest) > 0 || len(segments) == 0 {
