@@ -133,6 +133,7 @@ linters:
             - github.com/galeratop/galeratop/internal/clue/culprit
             - github.com/galeratop/galeratop/internal/clue/headroom
             - github.com/galeratop/galeratop/internal/clue/progress
+            - github.com/galeratop/galeratop/internal/logs/errorlog/repair
             - github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin
             - github.com/galeratop/galeratop/internal/server/access
             - github.com/galeratop/galeratop/internal/server/dialect

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -27,7 +28,7 @@ func (r *record) flawsOf(s *model.Snapshot, id string) (all []*flaw) {
 	return all
 }
 
-// addFlaw records a flaw, unless a later one of its kind is known.
+// addFlaw records a flaw, unless a later or a worse one of its kind is known.
 func (r *record) addFlaw(s *model.Snapshot, id string, seen model.Flaw) (changed bool) {
 	n := s.Node(id)
 	if n == nil {
@@ -39,7 +40,8 @@ func (r *record) addFlaw(s *model.Snapshot, id string, seen model.Flaw) (changed
 		if old.Kind != seen.Kind {
 			continue
 		}
-		if !seen.At.After(old.At) {
+		worse := !old.Settled && repair.For(old.Proof) == "" && repair.For(seen.Proof) != ""
+		if worse || !seen.At.After(old.At) {
 			return false
 		}
 		*old = next
@@ -75,7 +77,10 @@ func (r *record) inheritDamage(s *model.Snapshot, id, donor string, at time.Time
 // applyDamage takes over what a node's log says about the state of its files.
 func (r *record) applyDamage(s *model.Snapshot, id string, l *Log) bool {
 	changed := r.settleFlaws(s, id, l.Restored)
-	return (l.damage != nil && r.addFlaw(s, id, *l.damage)) || changed
+	for _, f := range []*model.Flaw{l.damage, l.repairable} {
+		changed = (f != nil && r.addFlaw(s, id, *f)) || changed
+	}
+	return changed
 }
 
 // FillFlaws sets the flaws of the nodes of an unpublished snapshot.
@@ -123,4 +128,12 @@ func (r *record) keepRows(s *model.Snapshot, losers []string, at time.Time) (cha
 		}
 	}
 	return changed
+}
+
+func (l *Log) noteDamage(f *model.Flaw) {
+	if repair.For(f.Proof) != "" {
+		l.repairable = f
+	} else {
+		l.damage = f
+	}
 }

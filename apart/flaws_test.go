@@ -130,3 +130,13 @@ func TestAnSSTPassesDamageOn(t *testing.T) {
 		}
 	}
 }
+
+func TestABareTableNameIsRepairableOnlyAfterItsIndexFile(t *testing.T) {
+	for table, repairable := range map[string]bool{"orders": true, "carts": false} {
+		file := "2026-03-01 13:00:00 9 [ERROR] mariadbd: Index for table './shop/" + table + ".MYI' is corrupt\n"
+		l := ParseLog(view(10, true, 2, "1", "2", "3")+file+badPage, time.UTC)
+		if l.repairable == nil || (l.damage == nil) != repairable {
+			t.Errorf("after %s: %+v, %+v", table, l.repairable, l.damage)
+		}
+	}
+}

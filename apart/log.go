@@ -49,9 +49,13 @@ type Log struct {
 	Unreplicated bool
 
 	reached reach
-	member  bool        // the last server that was started has been in a view
-	loaded  Position    // of the data, at that start
-	damage  *model.Flaw // the last that was logged about this data
+	member  bool     // the last server that was started has been in a view
+	loaded  Position // of the data, at that start
+	// These are the last that were logged about this data: one that needs a rebuild, and one that does not.
+	damage, repairable *model.Flaw
+	// servedIn is the last view whose end was logged, and servedUntil the time of that.
+	servedIn    *View
+	servedUntil time.Time
 
 	uuids      map[string]bool // the gcomm UUIDs that the node has had
 	copiedBy   request         // of the last SST
@@ -99,6 +103,9 @@ func LogOf(events []errorlog.Event) *Log {
 
 func (l *Log) apply(e *entry, name string) {
 	l.now = e.at
+	if l.inView && slices.Contains([]kind{kindLeft, kindView, kindConflict}, e.kind) {
+		l.servedIn, l.servedUntil = l.lastView(), e.at
+	}
 	defer l.trackData(e) // a new history needs to know where the data was before
 	switch e.kind {
 	case kindStart:

@@ -17,6 +17,8 @@ type member struct {
 	History string `json:"history,omitempty"`
 	Side    int    `json:"side"`
 	GivenUp bool   `json:"given_up,omitempty"`
+	// Presumed is set if it did not answer when it was given up.
+	Presumed bool `json:"presumed,omitempty"`
 	// Kept is set on the members of the side that is kept, once that has been concluded.
 	Kept model.KeptBy `json:"kept,omitempty"`
 	// Settled, if set, is the reason why the node no longer takes part in the parting.

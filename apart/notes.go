@@ -27,6 +27,11 @@ func (b *Store) NoteFor(s *model.Snapshot, holder string) notes.Note {
 	}
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
+	for i, id := range losers {
+		if b.known.isPresumed(s, id) {
+			g.Presumed = append(g.Presumed, i)
+		}
+	}
 	return notes.Note{At: b.known.lastDecision(s), GivenUp: g}
 }
 
@@ -58,8 +63,13 @@ func (r *record) adoptNotes(s *model.Snapshot, logs []nodeLog) bool {
 	if newest.GivenUp == nil || !speakForNow(s, logs, holders) {
 		return false
 	}
-	var losers []string
-	for _, names := range newest.GivenUp.Nodes {
+	losers, presumed := stillAway(s, newest.GivenUp, holders)
+	return losers != nil && r.giveUp(s, losers, presumed, newest.GivenUp.History, newest.At)
+}
+
+// stillAway returns the nodes of a note that no holder has seen return, and those of them that were presumed dead.
+func stillAway(s *model.Snapshot, note *notes.GivenUp, holders map[*Log]*notes.GivenUp) (losers, presumed []string) {
+	for i, names := range note.Nodes {
 		found := lookup.Where(s.Nodes, func(n *model.Node) bool { return isCalled(n, names) })
 		away := len(found) == 1
 		for l, g := range holders {
@@ -68,8 +78,11 @@ func (r *record) adoptNotes(s *model.Snapshot, logs []nodeLog) bool {
 		if away {
 			losers = append(losers, found[0].ID)
 		}
+		if away && slices.Contains(note.Presumed, i) {
+			presumed = append(presumed, found[0].ID)
+		}
 	}
-	return losers != nil && r.giveUp(s, losers, newest.GivenUp.History, newest.At)
+	return losers, presumed
 }
 
 // speakForNow reports whether the holders of a note would have seen a node return: one is in the cluster, or was to

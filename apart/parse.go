@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
 )
 
 // View is the membership of a Primary Component, as logged. With Galera 4 it is an event in the total order and has its
@@ -84,6 +86,8 @@ func (p Position) known() bool { return errorlog.Position(p).Known() }
 
 // parser picks from the events of a log those that concern the node's data.
 type parser struct {
+	badIndexes []string // the lines that have named an index file
+
 	at      time.Time
 	entries []entry
 
@@ -168,9 +172,21 @@ func (p *parser) stateOfData(e *errorlog.Event) {
 			p.add(entry{kind: kindUnreplicated})
 		}
 	}
-	if e.ShowsDamage() {
-		p.add(entry{kind: kindDamaged, text: e.Text})
+	p.damage(e)
+}
+
+func (p *parser) damage(e *errorlog.Event) {
+	if repair.For(e.Text) != "" {
+		p.badIndexes = lists.AppendNew(p.badIndexes, e.Text)
 	}
+	if !e.ShowsDamage() {
+		return
+	}
+	proof := e.Text
+	if i := slices.IndexFunc(p.badIndexes, func(line string) bool { return repair.Echoes(proof, line) }); i >= 0 {
+		proof = p.badIndexes[i]
+	}
+	p.add(entry{kind: kindDamaged, text: proof})
 }
 
 func (p *parser) started(s *errorlog.Server) {

@@ -286,7 +286,8 @@ func (r *record) markEqual(s *model.Snapshot, ids []string, at time.Time) bool {
 
 // giveUp marks the losing side of every parting, and creates a parting if none was observed: a node declared lost may
 // have writes that the others lack. history stands in for that of a node which was never sampled.
-func (r *record) giveUp(s *model.Snapshot, losers []string, history string, at time.Time) bool {
+// The nodes in silent did not answer at the time.
+func (r *record) giveUp(s *model.Snapshot, losers, silent []string, history string, at time.Time) bool {
 	changed := false
 	var told []string
 	for i := range r.Partings {
@@ -303,7 +304,7 @@ func (r *record) giveUp(s *model.Snapshot, losers []string, history string, at t
 		switch lost := slices.Contains(losers, n.ID); {
 		case lost && !slices.Contains(told, n.ID):
 			m := memberOf(n, 1)
-			m.GivenUp = true
+			m.GivenUp, m.Presumed = true, slices.Contains(silent, n.ID)
 			next.Members, names = append(next.Members, m), append(names, n.Name)
 		case !lost:
 			next.Members = append(next.Members, memberOf(n, 0))

@@ -20,7 +20,8 @@ type reach struct {
 func (l *Log) trackData(e *entry) {
 	switch e.kind {
 	case kindSST:
-		l.reached, l.damage, l.Restored, l.Unreplicated = reach{Position: e.pos}, nil, time.Time{}, false
+		l.reached, l.Restored, l.Unreplicated = reach{Position: e.pos}, time.Time{}, false
+		l.damage, l.repairable = nil, nil
 	case kindView:
 		if e.view.Own {
 			l.enterAsMember(e)
@@ -39,14 +40,14 @@ func (l *Log) trackData(e *entry) {
 		l.Unreplicated = true
 	case kindDamaged:
 		if l.member || !l.hasStartup { // what keeps a server from starting is the cause of a failed start
-			l.damage = &model.Flaw{Kind: model.FlawDamaged, At: e.at, Proof: e.text}
+			l.noteDamage(&model.Flaw{Kind: model.FlawDamaged, At: e.at, Proof: e.text})
 		}
 	}
 }
 
 func (l *Log) enterAsMember(e *entry) {
 	if !l.member && l.RolledBack(l.loaded, false) {
-		l.damage, l.Restored = nil, e.at
+		l.damage, l.repairable, l.Restored = nil, nil, e.at
 	}
 	if e.view.founds() {
 		l.Unreplicated = false // all that it has is now the cluster's

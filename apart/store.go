@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/statefile"
 	"github.com/galeratop/galeratop/model"
 )
@@ -88,9 +89,14 @@ func (b *Store) Fill(s *model.Snapshot) {
 func (b *Store) FillKnown(s *model.Snapshot) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
+	known := b.known
+	if known.presumes() { // the very snapshot that shows a node alive must not call it given up
+		known = known.clone()
+		known.endPresumptions(s, b.logs)
+	}
 	s.Partings = nil
-	for i := range b.known.Partings {
-		if p := b.known.Partings[i].resolve(s); p != nil {
+	for i := range known.Partings {
+		if p := known.Partings[i].resolve(s); p != nil {
 			s.Partings = append(s.Partings, *p)
 		}
 	}
@@ -145,6 +151,7 @@ func (b *Store) Observe(s *model.Snapshot) {
 	b.lastPrimary.update(s)
 	logs, lastPrimary := maps.Clone(b.logs), maps.Clone(b.lastPrimary)
 	b.note(func(r *record) bool { return r.detectSSTs(s, logs) })
+	b.note(func(r *record) bool { return r.presumes() && r.endPresumptions(s, logs) })
 	b.note(func(r *record) bool { return r.addOutsiders(s, lastPrimary) })
 	split := func(f model.Finding) bool {
 		return f.Cluster == "" && (f.Rule == "split-brain" || f.Rule == "founded-alone")
@@ -183,10 +190,13 @@ func (b *Store) AddLog(s *model.Snapshot, id string, l *Log) {
 // GiveUp records the user's decision to discard these nodes' writes: they may rejoin by SST only. It replaces any
 // earlier decision. After an error, nothing has changed.
 func (b *Store) GiveUp(s *model.Snapshot, losers []string, now time.Time) error {
-	history := keptHistory(s, losers, b.Logs())
+	logs := b.Logs()
+	history := keptHistory(s, losers, logs)
+	silent := lookup.IDs(lookup.Where(s.Nodes, func(n *model.Node) bool { return !n.Up() }))
 	return b.decide(func(r *record) bool {
+		r.endPresumptions(s, logs) // this choice is made in view of what refutes them
 		settled := r.keepRows(s, losers, now)
-		return r.giveUp(s, losers, history, now) || settled
+		return r.giveUp(s, losers, silent, history, now) || settled
 	})
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 )
@@ -32,6 +33,17 @@ func damaged(_ *rule.View, n *model.Node) *model.Finding {
 		return nil
 	}
 	line := flaw.At.Local().Format(time.DateTime) + " " + model.LogQuote + mark.LogLine(flaw.Proof)
+	if sql := repair.For(flaw.Proof); sql != "" {
+		return &model.Finding{
+			Title: "An index on " + n.Name + " is damaged: repair its table",
+			Why:   "Queries that use it fail there. An SST is not needed, and would replace rows that only this node has.",
+			Do: []string{
+				"Run on " + n.Name + ": " + mark.Statement(sql),
+				"Then confirm the repair in galeratop recover, which ends this warning.",
+			},
+			Evidence: []model.Evidence{rule.Reported(n, "error log", line)},
+		}
+	}
 	return &model.Finding{
 		Title: "The data of " + n.Name + " is damaged: its server cannot read some of it",
 		Why: "Queries that touch those pages fail there. As a donor it passes the damage on, " +
