@@ -93,7 +93,8 @@ var Equal = []struct {
 	{
 		"wsrep_sst_method", model.LevelNotice,
 		"The joiner's method is used, so each donor needs the programs of all. " +
-			"If recover has chosen mariabackup for one start, the next restart ends this.",
+			"If recover has chosen mariabackup for one start, the next restart ends this, unless galeratop was cut off " +
+			"during that start. Then first run systemctl unset-environment MYSQLD_OPTS on that host.",
 	},
 	{"wsrep_osu_method", model.LevelNotice, "A schema change goes to all nodes or stays on one, depending on where it runs."},
 	{"wsrep_ignore_apply_errors", model.LevelNotice, "An error that one node ignores makes another leave the cluster as inconsistent."},

@@ -51,6 +51,7 @@ type declared struct {
 
 func (e declared) apply(c *Choices, at time.Time) {
 	c.Words[e.words] = Declaration{At: at, Dead: e.dead}
+	c.declaredDead = c.declaredDead || e.dead
 }
 
 // choseWay says how a node comes back.

@@ -66,6 +66,8 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	}
 }
 
+const codeDeclareLost = "declare-lost"
+
 // askDead asks the operator to declare a node lost.
 func (a *reach) askDead(n *node, found []*node, means, risk string) *steps.Move {
 	if n.live {
@@ -73,7 +75,7 @@ func (a *reach) askDead(n *node, found []*node, means, risk string) *steps.Move 
 	}
 	words := n.deadWords
 	m := &steps.Move{
-		Kind: steps.Ask, Node: n.ID, Code: "declare-lost", Title: "Is " + n.Name + " permanently lost?",
+		Kind: steps.Ask, Node: n.ID, Code: codeDeclareLost, Title: "Is " + n.Name + " permanently lost?",
 		Found: rowsOf(found), Means: means,
 		Will: []string{
 			"restore access to its host, or start it, and press Enter to check again",
@@ -124,7 +126,7 @@ func (w *world) act(o steps.Order, m steps.Move) *steps.Move {
 		m.Title = "Start " + n.Name // how it comes back is open
 	}
 	if asked := m.Plan.Waivers(); len(asked) > 0 {
-		return w.askWaiver(asked[0], &m)
+		return w.declareTogether(w.askWaiver(asked[0], &m), deadPhrases(asked))
 	}
 	return w.refusePlan(m)
 }
@@ -148,6 +150,9 @@ func (w *world) agreed(o steps.Order) bool {
 	at, agreed := w.Choices.Agreed[o]
 	n := w.find(o.Node)
 	back := n != nil && n.Member.After(at) && !n.fate.GivenUp
+	if back && o.Action == service.Stop && n.state == nonPrimary { // it lists itself as a member all along
+		back = false
+	}
 	return agreed && !back && w.At.Sub(at) <= declarationTTL
 }
 

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -19,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/terminal/checklist"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -114,19 +114,34 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	text = typed.Answer(text)
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if q.Words != "" && text != q.Words || q.Words == "" && !slices.Contains(q.Answers, text) {
-		return fmt.Errorf("%q is not a valid answer here; expected: %s", model.Printable(text, 80), expectedAnswers(q))
+	if (q.Words == "" || text != q.Words) && !slices.Contains(q.Answers, text) {
+		expected := checklist.Answers(q.Words, q.Answers)
+		return fmt.Errorf("%q is not a valid answer here; expected: %s", model.Printable(text, 80), expected)
 	}
 	a.failed = failedStep{} // the answer changes what the step rests on
 	switch q.Need {
 	case steps.NeedWords:
-		a.remember(declared{text, q.Dead})
+		return a.declare(m, text)
 	case steps.NeedTransfer:
 		a.remember(choseWay{q.Nodes[0], text})
 	case steps.NeedMended:
 		a.answerFixed(q, text)
 	case steps.NeedSide:
 		return a.choose(m, text)
+	}
+	return nil
+}
+
+func (a *Assistant) declare(m *steps.Move, text string) error {
+	q, phrases := m.Question, []string{text}
+	switch {
+	case m.Code == codeRepair && text == repairedWords:
+		return a.markRepaired(m.Node)
+	case q.Dead && len(q.Answers) > 1 && text == q.Answers[0] && q.Words != "":
+		phrases = q.Answers[1:] // see declareTogether
+	}
+	for _, words := range phrases {
+		a.remember(declared{words, q.Dead})
 	}
 	return nil
 }
@@ -143,13 +158,6 @@ func (a *Assistant) answerFixed(q *steps.Question, text string) {
 		return
 	}
 	a.remember(fixedStart{id, q.Attempt})
-}
-
-func expectedAnswers(q *steps.Question) string {
-	if q.Words != "" {
-		return q.Words
-	}
-	return strings.Join(q.Answers, ", ")
 }
 
 // choose keeps a side, and records which nodes were given up.

@@ -67,14 +67,15 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	}
 }
 
-// readArbitrators looks for garbd on the arbitrators' hosts while no server answers. One that cannot be read is left
-// to the person, and is tried again only before a step.
+// readArbitrators looks for garbd on the arbitrators' hosts where it may be Primary alone. One that cannot be read is
+// left to the person, and is tried again only before a step.
 func (a *Assistant) readArbitrators(ctx context.Context, unlessWithin time.Duration) {
 	s := a.Runner.Latest()
 	a.mutex.Lock()
 	before, recent := a.garbds, a.now().Sub(a.garbdsRead) < unlessWithin
+	matters := s != nil && len(s.ArbitratorHosts) > 0 && a.mayHaveStrayArbitrator(s)
 	a.mutex.Unlock()
-	if s == nil || recent || len(s.ArbitratorHosts) == 0 || len(lookup.Primaries(s)) > 0 {
+	if recent || !matters {
 		return
 	}
 	found := map[string][]host.Arbitrator{}
@@ -219,4 +220,11 @@ func (a *Assistant) expire(id string) {
 		expired.At, expired.StartFailure = time.Time{}, nil // somebody may have corrected it
 		a.readings[id] = &expired
 	}
+}
+
+// mayHaveStrayArbitrator is true without a Primary Component, and once a side that was given up can be reached.
+func (a *Assistant) mayHaveStrayArbitrator(s *model.Snapshot) bool {
+	reached := func(id string) bool { return a.readings[id] != nil && a.readings[id].Err == nil }
+	missing := len(s.ArbitratorHosts) > s.Arbitrators
+	return len(lookup.Primaries(s)) == 0 || (missing && slices.ContainsFunc(lookup.GivenUp(s), reached))
 }

@@ -110,7 +110,7 @@ func (cr *crash) requireMembers() *steps.Move {
 	stopped := cr.stoppedArbitrators()
 	strangers, crowded := cr.strangers(stopped), cr.withLargerView(len(stopped))
 	arbitrators := max(cr.arbitratorsSeen(), len(cr.arbitratorHosts))
-	allKnown := len(strangers) == 0 && arbitrators == len(stopped) && crowded == nil
+	allKnown := len(strangers) == 0 && arbitrators <= len(stopped) && crowded == nil
 	if (allKnown && cr.hasMemberList()) || cr.declared(allStoppedWords) {
 		return nil
 	}
@@ -158,8 +158,11 @@ func (ms members) hasMemberList() bool {
 // unknownMember is a member that is listed somewhere but matches no known node.
 type unknownMember struct{ address, by, in string }
 
-// stoppedArbitrators returns the arbitrators' hosts that show no garbd.
+// stoppedArbitrators returns the arbitrators' hosts that show no garbd, or that a person has declared dead.
 func (cr *crash) stoppedArbitrators() (hosts []string) {
+	if cr.declared(arbitratorDead) && len(cr.arbitratorHosts) <= 1 { // stopArbitrators has found none that runs
+		return []string{cmp.Or(cr.arbitratorHosts...)}
+	}
 	for _, name := range cr.arbitratorHosts {
 		if running, read := cr.garbds[name]; read && len(running) == 0 {
 			hosts = append(hosts, name)

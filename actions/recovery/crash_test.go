@@ -160,7 +160,11 @@ func TestAFullCrash(t *testing.T) {
 			t.Readings["db1:3306"].State.Options.Value.Values["wsrep_cluster_address"] = "gcomm://db1,10.0.0.9"
 			t.declare("all members are stopped")
 		}, "full-crash act mark-bootstrap db2", nil},
-		{"a member is not accepted", func(t fixture) { t.node(3).Failure.Kind = model.FailNotAccepted }, "locked-out refused: unaccepted; db3", []string{"galeratop accept db3:3306"}},
+		{
+			"a member is not accepted", func(t fixture) { t.node(3).Failure.Kind = model.FailNotAccepted },
+			"locked-out refused words db3 is dead: unaccepted; db3",
+			[]string{"galeratop accept db3:3306"},
+		},
 		{"a server does not let us in", func(t fixture) { t.node(3).Failure.Kind = model.FailAccess }, "locked-out refused: rejected; db3", []string{"It may be Primary"}},
 		{"a server that runs is not declared dead", func(t fixture) { t.running(3); t.declare("db3 is dead") }, "full-crash watch: no-group (db3)", nil},
 		{"they were in a split brain", func(t fixture) { t.splitViews() }, "full-crash ask side: split-last-seen (db1 db2 db3)", []string{"cannot be compared", "unless db1 is kept", "unless db2 and db3 are kept"}},

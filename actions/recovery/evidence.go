@@ -87,6 +87,8 @@ type Choices struct {
 	// ownHolds has the IDs of nodes whose holds tell this console nothing new: it has placed them, or the operator has
 	// chosen to keep these nodes.
 	ownHolds map[string]bool
+	// declaredDead is true if any member was, even if that declaration has ended.
+	declaredDead bool
 }
 
 // Declaration is something that the operator vouched for.
@@ -145,6 +147,10 @@ func newWorld(e *Evidence) *world {
 		if w.finding("no-member", n.ID) == nil { // otherwise its data may not be its own
 			w.members = append(w.members, w.classify(n))
 		}
+	}
+	for _, n := range w.members {
+		onlyDeclared := n.parting != nil && n.parting.Known == model.PartingDeclared
+		n.contained = n.contained || (onlyDeclared && w.precedesFounder(n))
 	}
 	w.reach = &reach{w.members, e.Hosts}
 	w.setPositions()

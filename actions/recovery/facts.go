@@ -154,7 +154,7 @@ func whyUnfit(w *world, n *node) string {
 	switch {
 	case n.state == isStopped && n.reading.Broken != "":
 		return "its server cannot read its data"
-	case n.state == isStopped && w.canBeRepaired(n):
+	case n.state == isStopped && w.needsRebuild(n):
 		return "its error log says that its data is damaged"
 	case n.isAway() && n.way == waySST && slices.ContainsFunc(w.inState(inPrimary), wanted):
 		return "nothing proves that its rows match the cluster's, and you chose to replace them by SST"

@@ -1,12 +1,14 @@
 package recovery
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/logs/errorlog/repair"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -16,11 +18,58 @@ func (ms members) hasSoundMember() bool {
 	return slices.ContainsFunc(ms.inState(inPrimary), func(n *node) bool { return n.Synced() && !n.isDamaged() })
 }
 
-func (ms members) canBeRepaired(n *node) bool { return n.isDamaged() && ms.hasSoundMember() }
+// needsRebuild reports whether a node's damage is cured by an SST, and by nothing less.
+func (w *world) needsRebuild(n *node) bool {
+	return n.isDamaged() && w.hasSoundMember() && w.repairFor(n) == ""
+}
 
-// damagedMember stops a member whose data is damaged, to rebuild it from one that is sound.
+const codeRepair, repairedWords = "repair", "repaired"
+
+func rebuildWords(n *node) string { return "rebuild " + n.Name }
+
+// repairFor returns the statement that repairs a node's damage in place. It is empty if the node has another flaw too,
+// or a person prefers an SST.
+func (w *world) repairFor(n *node) string {
+	if !n.isDamaged() || len(n.Flaws) > 1 || w.declared(rebuildWords(n)) {
+		return ""
+	}
+	return repair.For(n.Flaw(model.FlawDamaged).Proof)
+}
+
+func askRepair(n *node, statement string) *steps.Move {
+	return &steps.Move{
+		Kind: steps.Ask, Code: codeRepair, Name: damagedName, Node: n.ID, Title: "Repair a table on " + n.Name,
+		Found: []model.Evidence{row(n.Name, "error log", model.LogQuote+n.Flaw(model.FlawDamaged).Proof)},
+		Means: "Only an index is damaged, and the server can build it again from the rows. That needs no SST.",
+		Will: []string{
+			"run on " + n.Name + ", where the table is locked meanwhile: " + statement,
+			"if it ends with OK, and the error log names no other table, type: " + repairedWords,
+			"if it fails, an SST is left; type: " + rebuildWords(n),
+		},
+		Lost: []string{"with an SST: the rows of its MyISAM and Aria tables, which the other nodes may lack"},
+		Question: &steps.Question{
+			Need: steps.NeedWords, Answers: []string{repairedWords, rebuildWords(n)}, Text: "say how the repair went",
+		},
+	}
+}
+
+// markRepaired ends a node's flaw. If the table is still damaged, the next line of its error log raises it again.
+func (a *Assistant) markRepaired(id string) error {
+	options := &a.Runner.Options
+	if options.Session.ReadOnly || options.Apart == nil {
+		return errors.New("this console stores nothing")
+	}
+	return options.Apart.MarkSound(a.Runner.Latest(), []string{id}, options.Clock())
+}
+
+// damagedMember has a damaged table repaired, or else stops its member to rebuild it from one that is sound.
 func damagedMember(w *world) *steps.Move {
 	members := w.inState(inPrimary)
+	for _, n := range members {
+		if statement := w.repairFor(n); statement != "" {
+			return askRepair(n, statement)
+		}
+	}
 	i := slices.IndexFunc(members, (*node).isDamaged)
 	if i < 0 || len(w.primaries) != 1 || !w.hasSoundMember() {
 		return nil
@@ -35,7 +84,7 @@ func damagedMember(w *world) *steps.Move {
 		Found: []model.Evidence{row(n.Name, "error log", model.LogQuote+n.Flaw(model.FlawDamaged).Proof)},
 		Means: n.Name + ": " + why + ". As a donor, it would pass that on.",
 		Will:  []string{"if it has been repaired, leave, and run galeratop verify"},
-		Lost:  []string{"nothing yet: its data stays where it is"},
+		Lost:  []string{"nothing yet. After the SST, rows of tables that are not InnoDB are only in the copy of its data"},
 	})
 }
 

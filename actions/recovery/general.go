@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -39,13 +40,15 @@ func lockedOut(w *world) *steps.Move {
 	if len(shut) == 0 || len(w.primaries) > 0 {
 		return nil
 	}
-	if i := slices.IndexFunc(shut, func(n *node) bool { return n.Failure.Kind == model.FailNotAccepted }); i >= 0 {
-		n := shut[i]
-		return refuse(
+	if n := lists.Find(shut, (*node).isUnaccepted); n != nil {
+		m := orWithout(n, refuse(
 			"unaccepted", n.Name+" is not accepted, so it was not queried",
-			"Only the cluster lists it, or did. It may be Primary; nothing is done until that is known.", shut,
-			"if it is yours, accept it: galeratop accept "+n.Address+"; recovery continues within a minute",
-			"if it is not, find out who joined the cluster, then forget it: galeratop forget "+n.Address)
+			"Only the cluster lists it, or did. It may be off, or be Primary.", shut,
+			"if it is yours, accept it in another shell, and press Enter: galeratop accept "+n.Address,
+			"if it is not, find out who joined the cluster, then forget it: galeratop forget "+n.Address))
+		m.Name = membersUnknown
+		m.Will[len(m.Will)-1] = "or, if you know that its server is stopped and will stay stopped, type: " + n.deadWords
+		return m
 	}
 	return refuse(
 		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
@@ -151,6 +154,10 @@ func healthy(w *world) *steps.Move {
 	}
 	for _, n := range left {
 		means = append(means, n.ifItReturns())
+		if n.chosenAgainst {
+			m.Will = lists.AppendNew(m.Will, "to keep the rows that only a lost node has, block port 4567 to it before it "+
+				"returns. Then run recover, which says when to open the port again")
+		}
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil && w.Choices.contained == nil {
 		m.Lost = w.lostByNewHistory(f)
@@ -167,7 +174,7 @@ func (n *node) ifItReturns() string {
 	case p == nil:
 		return "If " + n.Name + " starts again, check it before it takes clients."
 	case p.NewHistory:
-		return "If " + n.Name + " starts again, it gets a full copy (SST)."
+		return "If " + n.Name + " starts again, an SST overwrites its data."
 	}
 	return effect.ReturnWarning(n.Name) + "."
 }

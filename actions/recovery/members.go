@@ -248,9 +248,7 @@ func (a *reach) askUnreadable(n *node, found []*node, means, risk string) *steps
 	if m := refuseFailedCommand(n, found); m != nil {
 		return m
 	}
-	answers := n.reading != nil && n.Pod == nil && (n.reading.Err == nil || hasContainer(n.reading))
-	ourFault := n.accessCode() == access.CodeLoginRefused || n.accessCode() == access.CodeOtherMachine
-	if !answers && !ourFault {
+	if n.hostIsSilent() {
 		return a.askDead(n, found, means, risk)
 	}
 	m := orWithout(n, refuse("no-access", "Give galeratop access to the host of "+n.Name, means, found,

@@ -53,7 +53,7 @@ type node struct {
 
 	reachable      bool // commands can be run on its host, as far as that has been tried
 	chosenAgainst  bool // a person has kept other data. An input of the decision: steps go by the fate
-	contained      bool // it needs an SST only because this console has started a new history
+	contained      bool // it needs an SST only because a recovery has started a new history
 	copied         bool // this console has copied its data since it last answered
 	startedByOther bool // it runs, although this console has seen it stopped and has not started it
 	startFailed    bool // its last start from this console has
@@ -93,21 +93,40 @@ func (w *world) classify(n *model.Node) *node {
 	if out.state = out.unreachableState(); n.Up() {
 		out.state = reachableState(n)
 	}
-	// A node seen running is not dead, whatever was typed before. And once there is a
-	// Primary Component that is kept, a node seen stopped may come back.
-	silent := out.state == unread || out.state == unreadable
-	serving := slices.ContainsFunc(w.Nodes, func(o *model.Node) bool {
-		return o.Up() && o.Status().InPrimary() && !slices.Contains(w.Choices.Losers, o.ID)
-	})
-	mayBeDead := silent || out.state == isStopped
-	if serving {
-		mayBeDead = out.state == unreadable || (silent && !w.hasHostAccess())
-	}
 	out.live = w.inLiveView(out)
-	out.dead = mayBeDead && !out.live && w.declared(out.deadWords)
+	out.dead = !out.live && w.isDead(out)
 	out.addEvidence(w.Evidence, w.Snapshot)
 	out.addChoices(&w.Choices)
 	return out
+}
+
+// isDead reports whether a declaration holds. A node seen running is not dead, whatever was typed before. Once there is
+// a Primary Component that is kept, a node seen stopped may come back, and one that a new history has left behind
+// needs no new declaration.
+func (w *world) isDead(n *node) bool {
+	givenUp := func(id string) bool { return slices.Contains(w.Choices.Losers, id) }
+	serves := func(o *model.Node) bool { return o.Up() && o.Status().InPrimary() && !givenUp(o.ID) }
+	switch {
+	case n.isUnaccepted():
+		return w.declared(n.deadWords)
+	case !slices.ContainsFunc(w.Nodes, serves):
+		return slices.Contains([]nodeState{unread, unreadable, isStopped}, n.state) && w.declared(n.deadWords)
+	case n.state == unreadable:
+		leftBehind := func(p model.Parting) bool { return p.NewHistory && p.GaveUp(n.ID) }
+		return w.declared(n.deadWords) || (slices.ContainsFunc(w.Partings, leftBehind) && n.hostIsSilent())
+	}
+	return n.state == unread && !w.hasHostAccess() && w.declared(n.deadWords)
+}
+
+func (n *node) isUnaccepted() bool {
+	return n.state == rejectsUs && n.Failure.Kind == model.FailNotAccepted
+}
+
+// hostIsSilent is false if the host answers, and galeratop is only not let in or has reached another machine.
+func (n *node) hostIsSilent() bool {
+	answers := n.reading != nil && n.Pod == nil && (n.reading.Err == nil || hasContainer(n.reading))
+	ourFault := n.accessCode() == access.CodeLoginRefused || n.accessCode() == access.CodeOtherMachine
+	return !answers && !ourFault && refuseFailedCommand(n, nil) == nil
 }
 
 func (n *node) addEvidence(e *Evidence, s *model.Snapshot) {

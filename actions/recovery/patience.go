@@ -53,7 +53,7 @@ func (w *world) atWork(m *steps.Move) *steps.Move {
 	if m.Kind != steps.Watch || m.Code != "unresponsive" {
 		return m
 	}
-	if progress.Explains(n.Node) {
+	if progress.Explains(n.Node) && !n.awaitsGroup() {
 		m.Name, m.Title = "A server is busy", "Waiting: "+progress.Sentence(n.Node)
 		m.Means, m.Will = "It makes progress, and answers when that is done.", nil
 	}

@@ -80,9 +80,15 @@ func quorumRuns(w *world) *steps.Move {
 		Means: "It may be starting, or be Primary for clients that can reach it. " + quorumMeans,
 		Will:  []string{"fix the connection to it, and its state will show here"},
 	}
-	m.Instead = w.stopOrKill(n, steps.Move{
-		Found: m.Found, Means: "Once it is stopped, it cannot be Primary, and its position can be read.",
-	})
+	stop := steps.Move{Found: m.Found, Means: "Once it is stopped, it cannot be Primary, and its position can be read."}
+	if waiting := w.where((*node).awaitsGroup); len(waiting) == len(list) {
+		stop = stopOfAll(waiting, m.Found)
+		m.Means, m.Will = "It has started, and waits for a Primary Component. "+quorumMeans, nil
+	}
+	m.Instead = w.stopOrKill(n, stop)
+	if m.Instead.Agreed {
+		return m.Instead
+	}
 	return m
 }
 

@@ -91,13 +91,13 @@ var copyRefusals = []string{"no-room-for-copy", "size-unknown"}
 
 // describeLoss says what the cluster will not have after the SST.
 func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
-	switch lost.Kind {
+	switch tables := loss.OwnTables(n.reading); lost.Kind {
 	case loss.Restored:
-		return restoredData(n)
+		return restoredData(n) + tables
 	case loss.Writes:
-		return n.uniqueWrites(j.snapshot.Partings)
+		return n.uniqueWrites(j.snapshot.Partings) + tables
 	default:
-		return "unknown, since " + lost.Why
+		return "unknown, since " + lost.Why + tables
 	}
 }
 

@@ -67,7 +67,10 @@ func Next(e *Evidence) *steps.Move {
 			Title: "The assistant does not recognize this cluster state", Found: rowsOf(w.members),
 		}
 	}
-	m = w.beforeAChoice(m)
+	if m.Code == codeDeclareLost {
+		m = w.declareTogether(m, w.silentMembers())
+	}
+	m = w.beforeRejoin(w.beforeAChoice(m))
 	m = w.unlessWritesStop(w.atWork(w.withoutHastyKill(w.withoutVainWait(m))))
 	m = newBalancing(w).throughBalancers(situation.ID, newManagers(w).throughManager(m))
 	view := outlook{w.members, len(w.primaries)}

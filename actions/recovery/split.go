@@ -94,6 +94,7 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 		const why = "nothing may start it again yet: disable Puppet and the like there first"
 		hand := w.reach.byHand("stop-by-hand", m.Title, m.Means, nil,
 			[]steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: why}})
+		hand.Will = append(hand.Will, "stop all nodes of that side at once: each write that one still confirms is lost")
 		hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID
 		return hand
 	}

@@ -166,5 +166,14 @@ func takesItsTime(n *node, m *steps.Move) bool {
 // mayWork reports whether the node's counter has moved within the limit of a stall.
 func (n *node) mayWork() bool {
 	work := n.Found.Work
-	return work != nil && work.Rate > 0 && !work.Stalled()
+	return work != nil && work.Rate > 0 && !work.Stalled() && !n.awaitsGroup()
+}
+
+// awaitsGroup reports whether a server that has started only waits for a Primary Component. Its counter then moves with
+// the messages of the others that wait.
+func (n *node) awaitsGroup() bool {
+	if n.state != unresponsive || n.stopping() || transfers(n.reading) || !n.reading.State.Server.Value.Starting {
+		return false
+	}
+	return !n.recovers() && loggedLast(n.reading, groupLine, primaryLine, recoveryLine)
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -32,7 +33,7 @@ var copyTask = func() task {
 			}
 		}
 		place := w.state().Data.Value.CopyPath(w.subject.stamp)
-		w.leave(left.Item{Parts: []string{w.node.ID + place}, Text: w.describeCopy()})
+		w.leave(left.Item{Parts: []string{w.node.ID + place}, Text: w.describeCopy() + loss.OwnTables(w.reading())})
 		return nil
 	}
 	t.cancellable = true

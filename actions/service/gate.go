@@ -118,7 +118,8 @@ func dataKept(c *hostCase) actions.Check {
 		return actions.Require(true, text, "a copy is kept, since "+v.Why)
 	}
 	found := actions.Unproven(text, "no copy of "+c.node.Name+" is kept, and "+v.Why).RefusedAs(loss.CodeNoCopy)
-	risk := "all that only " + c.node.Name + " has is lost, except the writes that are saved from its gcache"
+	risk := "all that only " + c.node.Name + " has is lost, except the writes that are saved from its gcache" +
+		loss.OwnTables(c.reading())
 	found.Waivers = []actions.Waiver{{Words: loss.DiscardWords(c.node.Name), Risk: risk, Deliberate: true}}
 	return found
 }
@@ -141,14 +142,14 @@ func writesSaved(c *hostCase) actions.Check {
 
 // lossEffect says what the plan's SST costs.
 func (c *hostCase) lossEffect() string {
-	switch v := c.loss(); v.Kind {
+	switch v, tables := c.loss(), loss.OwnTables(c.reading()); v.Kind {
 	case loss.Nothing:
 		return "nothing is lost: " + v.Why
 	case loss.Writes:
-		return "the cluster loses the writes that only it has; they are saved here first, for galeratop salvage"
+		return "the cluster loses the writes that only it has; they are saved here first, for galeratop salvage" + tables
 	case loss.Restored:
-		return "the cluster loses what was restored there: " + v.Why
+		return "the cluster loses what was restored there: " + v.Why + tables
 	default:
-		return "what the cluster loses is unknown: " + v.Why
+		return "what the cluster loses is unknown: " + v.Why + tables
 	}
 }

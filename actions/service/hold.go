@@ -98,9 +98,10 @@ func givingUp(t task) task {
 	lines, end := t.lines, t.run
 	t.lines = func(c *hostCase) ([]string, error) {
 		own, err := lines(c)
-		return append(c.holdLines(), own...), err
+		return slices.Concat(c.closeLines(), c.holdLines(), own), err
 	}
 	t.run = func(ctx context.Context, w *hostWork) error {
+		w.closeSide(ctx)
 		w.hold(ctx)
 		if err := end(ctx, w); err != nil || !w.hasOwnWrites() {
 			return err

@@ -116,7 +116,10 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	after := *r // readings are shared
 	after.Saved = donor.Synced()
 	saved.Recall(w.lostWritesDir())
-	if kind == loss.Writes {
+	switch {
+	case w.awaitsFork(saved):
+		after.Saved = false
+	case kind == loss.Writes:
 		after.Unsaved = saved.Lost.Missing()
 	}
 	// Where nothing says that it has writes of its own, all its gcache would pass for lost.
@@ -127,6 +130,13 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	}
 	w.subject.addReadings(&after)
 	return nil
+}
+
+// awaitsFork reports whether a save at the stop is to be repeated before the SST. By then, another node of the side may
+// have shown where their writes begin.
+func (w *hostWork) awaitsFork(saved *salvage.Saved) bool {
+	others := w.Others(func(n *model.Node) bool { return w.lost(n.ID) })
+	return w.run.Plan.Action == Stop && len(others) > 0 && saved.Lost.ForkUnknown() && saved.Lost.Unread == ""
 }
 
 // keptNode returns the node to compare with: a donor, or else the most advanced one that is not given up; nil if none.
@@ -168,6 +178,7 @@ func (w *hostWork) readSides(ctx context.Context, other *model.Node) (_ *salvage
 
 func (w *hostWork) store(ctx context.Context, saved *salvage.Saved, kept *model.Node) error {
 	options := &w.run.Runner.Options
+	saved.Stayed = w.stayedBehind(ctx, kept)
 	if kept.Up() {
 		if session, err := ask.Dial(ctx, options.Driver, kept.Address, kept.Sample.Server.SparePort); err == nil {
 			_ = saved.Define(ctx, session) // salvage says which are missing, and can read them later

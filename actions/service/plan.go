@@ -197,6 +197,9 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 	if r.Service == nil {
 		return nil, r.ServiceErr
 	}
+	if host.IsUnreachable(r.ServiceErr) && len(r.Service.Custom) == 0 { // and not a host without an init system
+		return nil, r.ServiceErr
+	}
 	steps, err := r.Service.Steps(op)
 	if err != nil {
 		return nil, err

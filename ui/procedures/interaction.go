@@ -147,6 +147,8 @@ func forTypedAnswer(q *steps.Question) interaction {
 		prompt = "Type " + strings.Join(q.Answers, " or ") + " and Enter to " + q.Text + ":"
 	case q.Words == "":
 		prompt = capital(q.Text) + ": " + strings.Join(q.Answers, " or ") + ", and Enter:"
+	case q.Dead && len(q.Answers) > 0: // the one that stands for all
+		prompt = "Type " + q.Answers[0] + " and Enter:"
 	}
 	return interaction{
 		prompt: prompt, takesText: true,

@@ -55,7 +55,7 @@ func Of(s *model.Snapshot, o *actions.HostOrder, r *actions.Reading) Verdict {
 	case !tables.Known():
 		return Verdict{Unknown, "its files cannot be listed: " + tables.Unknown}
 	case len(tables.Value) > 0:
-		return Verdict{Unknown, "it has tables that Galera does not replicate: " + phrase.Some(tables.Value)}
+		return Verdict{Unknown, "it has tables that Galera does not replicate"}
 	}
 	if binlog, set := r.State.Options.Value.Values["log_bin"]; set && binlog != "0" {
 		v.Why += "; only its binary logs are deleted"
@@ -149,4 +149,13 @@ func WhyRestored(r *actions.Reading, log *apart.Log) string {
 		return "its data is older than its error log says, as after a restore"
 	}
 	return ""
+}
+
+// OwnTables returns a clause that names the tables whose rows no SST brings back. It is empty if the node has none.
+func OwnTables(r *actions.Reading) string {
+	tables := r.State.Data.Value.Unreplicated.Value
+	if len(tables) == 0 {
+		return ""
+	}
+	return "; it may be the only one with the rows of " + phrase.Some(tables)
 }

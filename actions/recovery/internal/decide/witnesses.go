@@ -219,7 +219,7 @@ const (
 		"going by seqno, it lets the nodes back into one cluster, or rejects the one that happens to be " +
 		"ahead. Being Primary now, or having more nodes, does not make a side's data the right one."
 	SplitMeans = "Each side takes writes that the others never see. Galera never merges them, not even once the " +
-		"network is back. The sides share a history, so a node of the wrong side that is merely " +
+		"network is back. If the sides share a history, a node of the wrong side that is merely " +
 		"restarted may get IST and report Synced with rows that differ: it has to rejoin by SST."
 )
 

@@ -1,0 +1,73 @@
+package service
+
+import (
+	"context"
+	"slices"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/model"
+)
+
+// closeSQL also refuses the COMMIT of a transaction that is open. The stop of the server ends the setting.
+const closeSQL = "SET GLOBAL wsrep_reject_queries = ALL"
+
+// openLosers returns the nodes of a side that is given up and still takes writes, unless this node is its last. If they
+// were stopped one by one, the others would go on confirming rows that are lost.
+func (c *hostCase) openLosers() []*model.Node {
+	if !c.onLosingSide() || !slices.ContainsFunc(c.Nodes, c.servesSameSide) {
+		return nil
+	}
+	return lookup.Where(c.Nodes, func(n *model.Node) bool {
+		return (n == c.node || c.servesSameSide(n)) && n.Up() && !actions.RejectsQueries(n)
+	})
+}
+
+func (c *hostCase) closeLines() []string {
+	if open := c.openLosers(); open != nil {
+		return []string{"on " + actions.Names(open) + ": " + closeSQL}
+	}
+	return nil
+}
+
+// closeSide only notes a failure, because the stop that follows may be what ends a split brain.
+func (w *hostWork) closeSide(ctx context.Context) {
+	open := w.openLosers()
+	failures := make([]error, len(open))
+	var all safe.Group
+	for i, n := range open {
+		all.Go(func() {
+			link, err := w.run.Link(ctx, n)
+			if err == nil {
+				err = link.Exec(ctx, closeSQL)
+			}
+			failures[i] = err
+		})
+	}
+	all.Wait()
+	w.ran = append(w.ran, w.closeLines()...)
+	for i, err := range failures {
+		if err != nil {
+			w.note(open[i].Name + " takes writes until it is stopped: " + model.Printable(err.Error(), 200))
+		}
+	}
+}
+
+// stayedBehind returns the nodes that may have written on after the stopped node had left their side.
+func (w *hostWork) stayedBehind(ctx context.Context, kept *model.Node) (names []string) {
+	log, _ := w.hosts.Log(ctx, w.node) // the collector's may be from before the stop
+	last := apart.LatestView(map[string]*apart.Log{w.node.ID: log})
+	for _, n := range w.Others(func(n *model.Node) bool { return n != kept }) {
+		together := w.lost(n.ID)
+		if last != nil {
+			ownSide := !slices.Contains(last.Names, kept.OwnName())
+			together = slices.Contains(last.Names, n.OwnName()) && (ownSide || together)
+		}
+		if together {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
