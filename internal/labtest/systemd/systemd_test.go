@@ -166,6 +166,7 @@ type blackout struct {
 	screen strings.Builder // of all runs of recover
 
 	emptied *systemd.Host // the person knows that it has no data to wait for
+	splits  bool          // the person makes a split brain, so the rows are compared only at the end
 }
 
 func newBlackout(t *testing.T, lab *systemd.Lab) *blackout {
@@ -211,7 +212,7 @@ func (b *blackout) within(limit time.Duration, so func() bool) bool {
 	b.Helper()
 	for end := time.Now().Add(limit); ; time.Sleep(250 * time.Millisecond) {
 		done := so()
-		if difference := b.difference(); difference != "" {
+		if difference := b.difference(); difference != "" && !b.splits {
 			b.Fatalf("DIFFERENT ROWS: %s", difference)
 		}
 		if done || time.Now().After(end) {

@@ -49,11 +49,12 @@ func (s *blackoutStory) drawPerson(seed uint64) {
 	}
 }
 
-// turnIntoArbitrator has db3 run garbd in place of its server.
+// turnIntoArbitrator has the last host run garbd in place of its server.
 func turnIntoArbitrator(t *testing.T, lab *systemd.Lab) {
 	t.Helper()
 	const options = "/etc/mysql/mariadb.conf.d/*.cnf"
-	_, err := lab.Hosts[2].Run(t.Context(), `systemctl -q disable --now mariadb; sed -i /^wsrep/d `+options+`
+	last := lab.Hosts[len(lab.Hosts)-1]
+	_, err := last.Run(t.Context(), `systemctl -q disable --now mariadb; sed -i /^wsrep/d `+options+`
 printf 'GALERA_NODES="db1.shop:4567 db2.shop:4567"\nGALERA_GROUP=shop\n' >/etc/default/garb
 systemctl -q enable --now garb; sleep 3`)
 	must(t, err)

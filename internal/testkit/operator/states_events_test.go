@@ -30,7 +30,10 @@ const (
 	garbd     eventKind = "garbd"     // the cluster has an arbitrator too; only as the first event
 	rsync     eventKind = "rsync"     // all nodes have that SST method; only as the first event
 	flush     eventKind = "flush"     // a clean stop that takes minutes; only as the last event
-	hold      eventKind = "hold"      // a person keeps the node in recover, and leaves as soon as a node is held
+	// declared makes the node serve after a person has declared the others dead. They were only cut off, and have served
+	// all along.
+	declared eventKind = "declared"
+	hold     eventKind = "hold" // a person keeps the node in recover, and leaves as soon as a node is held
 )
 
 func (e event) String() string { return strings.TrimSpace(string(e.kind) + " " + e.node) }
@@ -160,6 +163,7 @@ func nextEvents(s *state) (all []event) {
 		add(!n.held, alone)
 		add(!n.held && !n.cut && s.servesWithout(i), sst)
 		add(!s.history.has(restore), restore)
+		add(len(s.history) == 0, declared)
 		add(!s.history.has(hold) && !s.partitioned() && s.contested(), hold)
 	}
 	if len(s.history) == 0 {

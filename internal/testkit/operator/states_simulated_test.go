@@ -126,6 +126,8 @@ func (s *staged) do(e event) {
 	case garbd: // it has been there from the start
 	case rsync, flush:
 		s.slow.stage(e)
+	case declared:
+		s.declareOthersDead(e.node)
 	case hold:
 		s.holdOthers(e.node)
 	default:
@@ -165,6 +167,34 @@ func (s *staged) holdOthers(node string) {
 		return true
 	}
 	p.recover(s.t.Context())
+}
+
+// declareOthersDead has a person recover a node whose peers seem dead. Then they answer again, behind the cut link.
+func (s *staged) declareOthersDead(node string) {
+	others := slices.DeleteFunc(slices.Clone(threeNodes), func(n string) bool { return n == node })
+	toOthers := func(verb demo.Verb) {
+		for _, other := range others {
+			s.act(demo.Action{Do: verb, Node: other})
+		}
+		s.act(demo.Action{Do: demo.Heal})
+		s.do(event{cut, node})
+	}
+	toOthers(demo.Lose)
+	pause(regroupTime)
+	p := s.newPerson("")
+	p.incident.Faults = []Fault{{Kind: string(Destroy), Nodes: others}}
+	p.leaves = func(c *Console) bool {
+		now := c.Runner.Latest()
+		i := slices.IndexFunc(now.Nodes, (*model.Node).Synced)
+		if i >= 0 {
+			s.notes[node] = append(s.notes[node], c.Runner.Options.Apart.NoteFor(now, now.Nodes[i].ID))
+		}
+		return i >= 0
+	}
+	p.recover(s.t.Context())
+	toOthers(demo.Regain)
+	s.write(node)
+	s.write(others[0])
 }
 
 func (s *staged) newPerson(keeps string) *person {

@@ -98,7 +98,7 @@ func (s *state) servesWithout(i int) bool {
 
 // contested reports whether recover may ask whose data is kept.
 func (s *state) contested() bool {
-	return s.history.has(alone) || s.history.has(bootstrap) || s.history.has(restore)
+	return slices.ContainsFunc([]eventKind{alone, bootstrap, restore, declared}, s.history.has)
 }
 
 func (s *state) node(name string) *nodeState { return &s.nodes[slices.Index(threeNodes, name)] }

@@ -33,6 +33,7 @@ func TestEverySmallStateIsRecovered(t *testing.T) {
 // knownHistories have each led to the loss of data, or to a dead end.
 var knownHistories = []string{
 	"alone db3, hold db1, crash db1, stop db2",
+	"declared db3, stop db1, stop db2, heal",
 	"restore db1, stop db2, stop db3, start db1",
 	"sst db1, crash db1",
 	"garbd, stop db3, stop db2, stop db1",

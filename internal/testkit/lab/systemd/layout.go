@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Listing is what wsrep_cluster_address has for each member.
@@ -33,6 +34,8 @@ const (
 type Layout struct {
 	Nodes   int
 	Listing Listing
+	// Segments has the gmcast.segment of each node, or is nil.
+	Segments []int
 	// Namesake, such as db2, is the host name and node name of the only node of a second cluster, also called shop.
 	Namesake string
 }
@@ -117,6 +120,10 @@ func (l *Lab) foundFromCopies(ctx context.Context) error {
 			return err
 		}
 		line := addAdmin + "systemctl -q enable mariadb"
+		if i := slices.Index(l.Hosts, h); l.layout.Segments != nil && i >= 0 {
+			const edit = `; sed -i -E 's/^(wsrep_provider_options *= *"?)/\1gmcast.segment=%d;/' /etc/mysql/mariadb.conf.d/*`
+			line += fmt.Sprintf(edit, l.layout.Segments[i])
+		}
 		if !slices.Contains(joiners, h) {
 			line += `; galera_new_cluster; mariadb -e "` + accounts + `"`
 		}
@@ -129,6 +136,7 @@ func (l *Lab) foundFromCopies(ctx context.Context) error {
 	if err := first.setUp(ctx, pack+"; galera_new_cluster"); err != nil {
 		return err
 	}
+	var joining sync.Mutex // of many that join at once, one can miss the end of its IST
 	return each(joiners, func(h *Host) error {
 		unpack := h.Command(ctx, `cd /var/lib/mysql; tar -xf -; sed -i /^safe_to_bootstrap/s/1/0/ grastate.dat`)
 		archive, err := os.Open(fmt.Sprintf("/proc/%d/root/tmp/copy", first.pid.Load()))
@@ -140,6 +148,8 @@ func (l *Lab) foundFromCopies(ctx context.Context) error {
 		if _, err := output(unpack); err != nil {
 			return err
 		}
+		joining.Lock()
+		defer joining.Unlock()
 		return h.setUp(ctx, "systemctl start mariadb")
 	})
 }
