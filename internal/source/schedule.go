@@ -45,7 +45,16 @@ type entry[T any] struct {
 	failures       int
 }
 
-func (o *Of[T]) schedule() schedule { return &scheduleOf[T]{o, map[string]*entry[T]{}} }
+func (o *Of[T]) schedule() schedule {
+	switch {
+	case o.Read == nil:
+	case o.Timeout <= 0:
+		panic("the source " + o.ID + " has no Timeout, so each read would fail")
+	case o.Every <= 0 && o.Due == nil:
+		panic("the source " + o.ID + " has neither Every nor Due, so it would be read on each tick")
+	}
+	return &scheduleOf[T]{o, map[string]*entry[T]{}}
+}
 
 func (o *scheduleOf[T]) forget(node string) { delete(o.entries, node) }
 

@@ -23,7 +23,8 @@ type Scheduler struct {
 	scratch  []clue.Reading
 }
 
-// NewScheduler returns a scheduler. Gaps are reported in the order of the sources.
+// NewScheduler returns a scheduler. Gaps are reported in the order of the sources. It panics if a source that is read
+// lacks its Timeout or its interval, which any test then shows.
 func NewScheduler(sources []Source, background Background) *Scheduler {
 	c := &Scheduler{sources: sources, background: background, readings: map[string][]clue.Reading{}}
 	for _, source := range sources {

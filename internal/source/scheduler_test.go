@@ -51,7 +51,8 @@ func (b *bench) pass(seconds int) (s *model.Snapshot) {
 // counter counts its reads, and shows that count as the size of the data.
 func counter(id string, err error) *Of[int64] {
 	return &Of[int64]{
-		ID: id, What: id, Grant: "FILE", Every: 10 * time.Minute, Wait: UsualWait,
+		Timeout: time.Second,
+		ID:      id, What: id, Grant: "FILE", Every: 10 * time.Minute, Wait: UsualWait,
 		Read: func(_ context.Context, _ Job, reads *int64) error { *reads++; return err },
 		Put:  func(j Job, reads int64) { j.DataSize = model.N(reads) },
 	}
@@ -109,5 +110,20 @@ func TestWhatFollowsASymptomEndsWithIt(t *testing.T) {
 		if s := b.pass(3); int(s.DataSize.V) != findings || len(s.NotSeen) != findings {
 			t.Errorf("with %d findings: %+v", findings, s)
 		}
+	}
+}
+
+func TestASourceWithoutItsTimesIsRejected(t *testing.T) {
+	endless, restless := counter("endless", nil), counter("restless", nil)
+	endless.Timeout, restless.Every = 0, 0
+	for _, faulty := range []*Of[int64]{endless, restless} {
+		t.Run(faulty.ID, func(t *testing.T) {
+			defer func() {
+				if recover() == nil {
+					t.Error("it was accepted")
+				}
+			}()
+			NewScheduler([]Source{faulty}, nil)
+		})
 	}
 }
