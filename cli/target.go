@@ -164,7 +164,7 @@ func startupError(s *model.Snapshot, t *config.Target, wait bool) error {
 		return nil
 	}
 	n := s.Nodes[0]
-	if isBusy(n) || n.Failure == nil {
+	if isBusy(n) || n.Failure == nil || n.Failure.Mute { // an open port is no typo: a saturated server answers late
 		return nil
 	}
 	return noAnswer("%s (--wait starts the console anyway)%s", n.Failure.Text, nextTry(t, n))
