@@ -99,6 +99,7 @@ linters:
             - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/internal/lookup
             - github.com/galeratop/galeratop/galera/internal/
+            - github.com/galeratop/galeratop/internal/stall
             - github.com/galeratop/galeratop/gtid
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
@@ -138,6 +139,7 @@ linters:
             - github.com/galeratop/galeratop/internal/server/access
             - github.com/galeratop/galeratop/internal/server/dialect
             - github.com/galeratop/galeratop/internal/judge
+            - github.com/galeratop/galeratop/internal/stall
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
             - github.com/galeratop/galeratop/settings

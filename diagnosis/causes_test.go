@@ -87,14 +87,14 @@ func TestASchemaChangeThatWaitsOnItsOwnNodeIsBlamedOnTheLock(t *testing.T) {
 	for rule, around := range situations {
 		for _, state := range []string{"Waiting for table metadata lock", threads.Isolated} {
 			for _, query := range []string{alter, "TRUNCATE orders", "CREATE INDEX k ON orders (v)", "DROP TABLE shop.orders"} {
-				for holder, action := range map[uint64]string{0: "", 42: "kill-connection"} {
+				for holder, grade := range map[uint64]model.Grade{0: model.GradePossible, 42: model.GradeShown} {
 					s := diagnosed(ownRules(), 15, func(i int, a, b, c *model.Node) {
 						around(i, a, b, c)
 						ownChange(b, state, query, holder != 0)
 					})
 					f := findingOf(s, rule)
-					if f == nil || f.Thread != holder || f.Action != action || f.Nodes[0] != "db2:3306" ||
-						s.Flow.Nodes[0].Reason != model.BecauseLock {
+					if f == nil || f.Thread != 42 || f.Action != "kill-connection" || f.Nodes[0] != "db2:3306" ||
+						f.Grade != grade || s.Flow.Nodes[0].Holder != holder || s.Flow.Nodes[0].Reason != model.BecauseLock {
 						t.Errorf("%s, %s, %s, holder %d: %+v", rule, state, query, holder, s.Findings)
 					}
 				}

@@ -284,6 +284,7 @@ func (d *Diagnosis) confirmed(s *model.Snapshot) []model.Finding {
 			a.Since.Compare(b.Since), cmp.Compare(a.About, b.About))
 	})
 	d.orderByHarm(out)
+	d.keepLead(out)
 	return out
 }
 

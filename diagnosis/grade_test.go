@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // importing is db1 as MariaDB 10.11 showed it: thread 42 holds LOCK TABLES, and a CREATE DATABASE waits for it.
@@ -21,7 +22,7 @@ func importing(holder model.Process, more change) change {
 		}
 		stuck(b, 1, t)
 		a.Rates.Committed = model.R(0)
-		holder.ID, holder.User, holder.Host, holder.Time = 42, "app", "web1", t
+		holder.ID, holder.User, holder.Host, holder.Time = 42, "app", "web1", t-time.Millisecond
 		modeltest.AddThreads(a, holder, model.Process{
 			ID: 43, User: "app", Host: "web1", Command: "Query", Time: t,
 			State: "Waiting for schema metadata lock", Query: "CREATE DATABASE IF NOT EXISTS shop",
@@ -33,6 +34,7 @@ func importing(holder model.Process, more change) change {
 func TestAdviceFollowsWhatIsShown(t *testing.T) {
 	short.Skip(t)
 	commits := model.Process{Command: "Query", State: "Freeing items", Query: "INSERT INTO t VALUES (1)"}
+	drops := model.Process{Command: "Query", State: threads.Isolated, Query: "DROP TABLE t"}
 	killed := commits
 	killed.Command = "Killed"
 	listed := func(_ int, a, _, _ *model.Node) { holdLock(a, "SHARED_NO_READ_WRITE", "shop.t") }
@@ -72,11 +74,14 @@ func TestAdviceFollowsWhatIsShown(t *testing.T) {
 		"an idle holder":           {"no-writes", importing(model.Process{Command: "Sleep"}, listed), shown, []harm.Kind{harm.Kill}, true},
 		"only marked as killed":    {"no-writes", importing(model.Process{Command: "Killed"}, listed), shown, []harm.Kind{harm.Kill}, true},
 		"a holder that rolls back": {"no-writes", importing(model.Process{Command: "Killed", State: "Rollback"}, listed), shown, nil, false},
-		"a holder in its commit":   {"no-writes", importing(commits, together(listed, pool)), shown, restart, false},
+		"a holder in its commit":   {"no-writes", importing(commits, together(listed, pool)), shown, restart, true},
 		"its disk is unknown":      {"no-writes", importing(commits, together(listed, diskUnknown)), shown, nil, false},
-		"killed in its commit":     {"no-writes", importing(killed, listed), shown, restart, false},
-		"nobody else can hold it":  {"no-writes", importing(commits, together()), shown, restart, false},
-		"another may hold it":      {"no-writes", importing(commits, pool), possible, nil, false},
+		"killed in its commit":     {"no-writes", importing(killed, listed), shown, restart, true},
+		"nobody else can hold it":  {"no-writes", importing(commits, together()), shown, restart, true},
+		"another may hold it":      {"no-writes", importing(commits, pool), possible, []harm.Kind{harm.Kill}, true},
+		"a holder in its next DDL": {"no-writes", importing(drops, together(listed, pool)), shown, restart, true},
+		"it is the only one":       {"no-writes", importing(drops, together()), shown, restart, true},
+		"it is the likeliest":      {"no-writes", importing(drops, pool), possible, nil, false},
 		"appliers for minutes":     {"no-writes", deadlocks, shown, restart, false},
 		"inconsistent":             {"evicted", outvoted, possible, nil, false},
 		"voted out":                {"evicted", together(outvoted, logged), shown, []harm.Kind{harm.Remove, harm.Restart}, false},

@@ -34,16 +34,13 @@ const (
 )
 
 var (
-	heldUp   = needs{harm.Kill: culprit, harm.Restart: hung}
+	heldUp   = needs{harm.Kill: culprit, harm.Restart: "waiting for space|" + hung, harm.Remove: "waiting for space"}
 	twoSides = needs{harm.Restart: "wsrep_incoming_addresses", harm.Remove: "wsrep_incoming_addresses"}
 )
 
-// proofs lists all advice that can hurt, by rule. None of it may be given for a possible cause.
+// proofs lists all advice that can hurt, by rule. For a possible cause, only the likeliest holder may be killed.
 var proofs = map[string]needs{
-	"no-writes": {
-		harm.Kill: culprit, harm.Restart: "waiting for space|" + hung,
-		harm.Remove: "waiting for space",
-	},
+	"no-writes":               heldUp,
 	"ddl-stall":               {harm.Kill: "runs on|" + culprit, harm.Restart: deadlock},
 	"flow-control":            heldUp,
 	"flow-control-standstill": heldUp,
@@ -72,6 +69,7 @@ var proofs = map[string]needs{
 	"evicted":             {harm.Restart: "error log", harm.Remove: "error log"},
 	"silent":              {harm.Restart: "answers", harm.Rebuild: forked, harm.Remove: "killed by|its pod"},
 	"held":                {harm.Remove: "drop-in of its unit"},
+	"unsteady-member":     {harm.Restart: "dropped out of the Primary Component"},
 	"flapping":            {harm.Restart: "dropped out of the Primary Component"},
 	"nameless":            {harm.Restart: "wsrep_cluster_state_uuid", harm.Bootstrap: "wsrep_cluster_state_uuid"},
 	"no-primary":          {harm.Bootstrap: "wsrep_last_committed"},
@@ -103,6 +101,9 @@ func unproven(id string, f *model.Finding) []harm.Kind {
 	return slices.DeleteFunc(kinds, func(kind harm.Kind) bool {
 		needed := regexp.MustCompile("^(" + proofs[id][kind] + ")$")
 		proves := func(e model.Evidence) bool { return needed.MatchString(e.Variable) }
+		if kind == harm.Kill && f.Thread != 0 && len(f.Rivals) > 0 { // the one guess that is offered, as such
+			return slices.ContainsFunc(f.Evidence, func(e model.Evidence) bool { return e.Variable == "may hold the lock" })
+		}
 		return len(f.Rivals) == 0 && slices.ContainsFunc(f.Evidence, proves)
 	})
 }

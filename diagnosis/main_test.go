@@ -22,6 +22,8 @@ import (
 	"github.com/galeratop/galeratop/model/mark"
 
 	cmdline "flag"
+
+	"github.com/galeratop/galeratop/internal/testkit/agree"
 )
 
 var update = cmdline.Bool("update", false, "rewrite the golden files of findings and titles")
@@ -81,6 +83,9 @@ func recordFindings() *findingRecorder {
 					l.add(r, mark.Finding(graded(f, step.Allowed(&f))))
 					checkHarm(r.ID, v, f)
 					checkMarks(r.ID, v, f)
+					if err := agree.Check(v.Snapshot, r.ID, &f); err != nil {
+						harmful.Store(err.Error(), true)
+					}
 				}
 				return out
 			}

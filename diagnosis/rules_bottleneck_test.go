@@ -474,7 +474,8 @@ func TestAHugeWriteSetIsNotBlamedOnTheResourcesThatItStrains(t *testing.T) {
 			fullRedo(c)
 			c.Sample.Status.LastCommitted, c.Usage().RowsChanged = model.N(100_000), model.R(rows)
 		}, true))
-		if f := s.Flow.Nodes[0]; f.Reason != want || f.Cause.Decided() != (rows == 0) {
+		f := s.Flow.Nodes[0]
+		if f.Reason != want || (f.Cause == model.CauseLarge) != (rows > 0) || !f.Cause.Decided() {
 			t.Errorf("%.0f rows a second: %q, %q", rows, f.Reason, f.Cause)
 		}
 	}

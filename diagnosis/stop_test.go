@@ -87,7 +87,7 @@ func applies(i int, a, b, c *model.Node) {
 	for _, n := range []*model.Node{b, c} {
 		stuck(n, 3, t)
 		applier(n, "Write_rows_log_event::write_row()", query, 0)
-		n.Sample.Status.RecvQueue = model.N(30)
+		n.Sample.Status.RecvQueue, n.Rates.Committed = model.N(30), model.R(0)
 		n.Sample.Slow.Transactions = &model.Transactions{Reading: model.Reading{At: n.Sample.At}, Rows: []model.Transaction{{Thread: 4, Modified: 70_000 * int64(i-4)}}}
 	}
 }
@@ -121,7 +121,10 @@ func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 				holdLock(a, "SHARED_READ_ONLY", "shop.orders")
 			}, action: "kill-connection", thread: 42, nodes: []string{"db1:3306"},
 		},
-		{name: "a lock of nobody knows whom", facts: "9s db1 ALTER TABLE shop.orders", do: lockedChange, nodes: []string{"db1:3306"}},
+		{
+			name: "a lock whose holder is guessed", facts: "9s 43 db1 ALTER TABLE shop.orders", do: lockedChange,
+			action: "kill-connection", thread: 43, nodes: []string{"db1:3306"},
+		},
 		{
 			name: "a full disk beside a schema change that waits for its turn", facts: "9s db3",
 			do: func(i int, a, b, c *model.Node) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/threads"
 )
 
 var brakeRank = map[model.Brake]int{model.BrakeAsks: 0, model.BrakeAsked: 1, model.BrakeQueue: 2, "": 3}
@@ -77,68 +77,12 @@ func classifyFlow(s *model.Snapshot, f *model.FlowNode, paused model.Real) {
 		f.Reason, f.Holder, f.Runs = "", 0, 0
 		return
 	}
-	f.Reason, f.Holder, f.Runs = reasonOf(s, n, f)
+	stall.Explain(f, n, stall.Look{Snapshot: s, Node: n, Frozen: f.Trend.Frozen}.Stalls())
 }
 
-// reasonOf returns the best-supported reason for a node's lag.
-func reasonOf(s *model.Snapshot, n *model.Node, f *model.FlowNode) (reason model.Reason, holder, runs uint64) {
-	busy := threads.Busiest(n)
-	if busy != nil {
-		runs = busy.ID
-	}
-	blocked := threads.BlockedChange(s, n)
-	_, scanning := threads.KeylessTable(n)
-	switch {
-	case threads.Held(n):
-		return model.BecauseLock, threadOf(threads.LockOwner(n)), runs
-	case blocked != nil:
-		return model.BecauseLock, threadOf(threads.ChangeOwner(n, blocked)), blocked.ID
-	case threads.RunningDDL(n) != nil:
-		return model.BecauseDDL, 0, threads.RunningDDL(n).ID
-	case scanning != nil:
-		return model.BecauseKeyless, 0, scanning.ID
-	case n.Status().State() == model.StateJoined:
-		return model.BecauseJoined, 0, runs
-	case evidenceDue(n, f):
-		return model.BecauseUnknown, 0, runs
-	case f.Trend.Frozen >= HugeAfter && f.Queue.V > 0 && threads.AppliesLarge(n, f.Trend.Frozen):
-		return model.BecauseHuge, 0, runs
-	case f.Trend.Frozen >= HugeAfter && f.Queue.V > 0:
-		return model.BecauseStuck, 0, runs
-	case f.Appliers.Known && f.Appliers.V == 1 && f.Parallel.V >= worthParallel:
-		return model.BecauseAppliers, 0, runs
-	}
-	return model.BecauseSlow, 0, runs
-}
-
-func threadOf(h *threads.Owner) uint64 {
-	if h == nil {
-		return 0
-	}
-	return h.ID
-}
-
-// evidenceDue reports whether it is too early to say why a node lags. Only one that was seen to apply can be called
-// slow, and an applier that seeks rows may lack a key, which the next reading of transactions tells.
-func evidenceDue(n *model.Node, f *model.FlowNode) bool {
-	stands := f.Queue.V > 0 && n.Rates.Committed.V == 0
-	if stands && f.Trend.Frozen < HugeAfter {
-		return true
-	}
-	if !threads.ShowsSeeking(n.Sample) {
-		return false
-	}
-	t := n.Sample.Slow.Transactions
-	return t == nil || stands && n.Sample.At.Sub(t.At) >= f.Trend.Frozen
-}
-
-const (
-	// HugeAfter is how long the applied seqno must be stuck, with write-sets queued and no visible lock, before a huge
-	// write-set is the likely reason.
-	HugeAfter = 3 * time.Second
-	// worthParallel is the wsrep_cert_deps_distance from which more appliers help.
-	worthParallel = 4
-)
+// HugeAfter is how long the applied seqno must be stuck, with write-sets queued and no visible lock, before a huge
+// write-set is the likely reason.
+const HugeAfter = stall.StuckAfter
 
 // QueueLimit returns the receive queue length at which a node requests a pause; unknown until its variables are read.
 // PXC reports it. Elsewhere it is gcs.fc_limit times the square root of the cluster size, garbd included (observed: 28

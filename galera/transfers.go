@@ -96,16 +96,6 @@ func Donating(s *model.Snapshot, joiners bool) []*model.Node {
 	return out
 }
 
-// DesyncedByHand reports whether wsrep_desync is ON; known is false until the
-// node's variables were read.
-func DesyncedByHand(n *model.Node) (manual, known bool) {
-	v, ok := n.Variable("wsrep_desync")
-	if !ok {
-		return false, false
-	}
-	return model.ParseBool(v)
-}
-
 // Joining returns the members in state Joining and, while a donor is active, listed members that are unreachable.
 func Joining(s *model.Snapshot) []JoiningMember {
 	var out []JoiningMember
@@ -346,3 +336,6 @@ func Waiting(n *model.Node, is func(*model.Process) bool) (clients int, longest 
 	}
 	return clients, longest
 }
+
+// DesyncedByHand reports whether wsrep_desync is ON; known is false until the node's variables were read.
+func DesyncedByHand(n *model.Node) (manual, known bool) { return lookup.DesyncedByHand(n) }

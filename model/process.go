@@ -46,8 +46,11 @@ func (p *Process) GroupModule() bool {
 	return p.Command == "Connect" && strings.HasPrefix(p.State, "Group Replication Module")
 }
 
-// Idle reports whether a client thread is waiting for its client.
-func (p *Process) Idle() bool { return p.Command == "Sleep" && !p.System() }
+// Idle reports whether a client thread is waiting for its client. One whose transaction Galera has rolled back
+// meanwhile shows as Killed, until the client sends a statement.
+func (p *Process) Idle() bool {
+	return (p.Command == "Sleep" || (p.Command == "Killed" && p.State == "" && p.Query == "")) && !p.System()
+}
 
 // Active reports whether the thread is running a client's statement.
 func (p *Process) Active() bool {

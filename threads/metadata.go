@@ -40,6 +40,7 @@ var globalVerbs = []string{"FLUSH ", "BACKUP ", "LOCK INSTANCE"}
 func (f *waitFinder) metadata() {
 	pending := make(map[uint64]*model.Lock)
 	m := metadataFinder{waitFinder: f, guess: sync.OnceValue(func() *model.Process { return likelyHolder(f.n, f.rows) })}
+	m.sole = sync.OnceValue(m.soleCandidate)
 	var requests []*request
 	for _, l := range f.known {
 		if l.Pending && l.Kind != model.LockRow {
@@ -81,6 +82,7 @@ type metadataFinder struct {
 	strong  []*request                       // oldest first
 	granted map[model.LockKind][]*model.Lock // for requests of a kind, the likeliest blocker first
 	guess   func() *model.Process
+	sole    func() *model.Process
 }
 
 // resolve finds the blocker of one request.
@@ -111,15 +113,7 @@ func (f *metadataFinder) resolve(r *request) model.LockWait {
 	if f.locks.Metadata && len(f.locks.Known) > 0 {
 		return w // the holder would be listed
 	}
-	if p := f.guess(); p != nil && p.ID != r.p.ID {
-		w.Blocker, w.Guessed = p.ID, true
-		for verb, kind := range map[string]model.LockKind{"FLUSH ": model.LockGlobal, "BACKUP ": model.LockBackup, "LOCK TABLE": model.LockTable} {
-			if Begins(p.Query, []string{verb}) {
-				w.Kind = kind
-			}
-		}
-	}
-	return w
+	return f.unlisted(r, w)
 }
 
 // holder returns the oldest conflicting lock, preferring threads that are not waiting themselves.

@@ -8,7 +8,7 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// Owner is a lock holder confirmed by the server's lock list.
+// Owner is a lock holder confirmed by the server's lock list, or by exclusion.
 type Owner struct {
 	ID     uint64
 	Thread *model.Process // nil if it is not in the process list
@@ -16,7 +16,7 @@ type Owner struct {
 }
 
 // LockOwner returns the client that blocks a node's appliers, or else its clients. It is nil unless the server's lock
-// list names it.
+// list names it, or no other client can be it.
 func LockOwner(n *model.Node) *Owner {
 	if n.Sample == nil || freshLocks(n.Sample) == nil {
 		return nil
@@ -119,12 +119,19 @@ func tableOwners(n *model.Node) (owners []Owner) {
 			continue
 		}
 		p := n.Process(l.Thread)
-		if p != nil && (p.System() || DefinesTables(p.Query)) {
+		if p != nil && (p.System() || changesNow(n, p)) {
 			continue
 		}
 		owners = append(owners, Owner{l.Thread, p, l.Object})
 	}
 	return owners
+}
+
+// changesNow is false for a schema change that waits behind another: its locks are from an earlier LOCK TABLES.
+func changesNow(n *model.Node, p *model.Process) bool {
+	ahead := func(o model.Process) bool { return ChangesSchema(&o) && (o.System() || o.Time > p.Time) }
+	queued := WaitsForTOI(p) && slices.ContainsFunc(n.Sample.Processes.Rows, ahead)
+	return DefinesTables(p.Query) && !queued
 }
 
 // applierWaitsFor takes a table without a schema for that of any: an applier does not show its client's current one.

@@ -60,54 +60,6 @@ func HeldGlobally(n *model.Node) bool {
 	return n.Sample != nil && slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return inState(&p, globalStates) })
 }
 
-// lockVerbs begin statements that take locks which appliers cannot break.
-var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
-
-// likelyHolder guesses which client blocks the others: one that runs a locking statement, else one idle in a
-// transaction, else the last to go idle before the waits began. It returns nil if there are no candidates or too many.
-// A process list does not show locks, so the result is never proof.
-func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
-	waited := longestWait(n.Sample.Processes.Rows)
-	var locking, inside, asleep *model.Process
-	asleeps := 0
-	for _, p := range rows {
-		switch {
-		case p.System() || WaitsForLock(p) || OwnThread(p, n.Sample):
-		case p.Active() && Begins(p.Query, lockVerbs):
-			locking = Longer(locking, p)
-		case !p.Idle() || p.Time+time.Second < waited:
-		case OpenTransaction(n, p.ID) != nil:
-			inside = Longer(inside, p)
-		default:
-			if asleeps++; asleep == nil || p.Time < asleep.Time {
-				asleep = p
-			}
-		}
-	}
-	switch {
-	case locking != nil:
-		return locking
-	case inside != nil:
-		return inside
-	case asleeps > fewSleepers:
-		return nil
-	}
-	return asleep
-}
-
-// fewSleepers is the most idle clients among which to pick a suspect.
-const fewSleepers = 3
-
-func longestWait(rows []model.Process) time.Duration {
-	var waited time.Duration
-	for i := range rows {
-		if WaitsForLock(&rows[i]) && rows[i].Query != "" {
-			waited = max(waited, rows[i].Time)
-		}
-	}
-	return waited
-}
-
 // Longer returns the longer-running thread; a may be nil.
 func Longer(a, b *model.Process) *model.Process {
 	if a == nil || b.Time > a.Time {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/proof"
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -102,15 +103,10 @@ func (c *comparison) oneWriteSet() bool {
 
 // flow returns the node's part in flow control, or nil if that is not the question.
 func (c *comparison) flow() *model.FlowNode {
-	if c.kind != ofAppliers || c.Flow == nil {
+	if c.kind != ofAppliers {
 		return nil
 	}
-	for i := range c.Flow.Nodes {
-		if c.Flow.Nodes[i].ID == c.own.ID {
-			return &c.Flow.Nodes[i]
-		}
-	}
-	return nil
+	return stalls.Flow(c.View, c.own.Node)
 }
 
 // undecided says what would decide.

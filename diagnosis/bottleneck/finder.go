@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/model"
@@ -41,8 +42,9 @@ type inquiry struct {
 	news        int       // snapshots until the first verdict is in all findings
 }
 
-// Next sets the bottlenecks of a view and of its flow control, and asks for what they need.
+// Next sets the causes in a view's flow control, and its bottlenecks, and asks for what they need.
 func (f *Finder) Next(v *rule.View) {
+	stalls.Explain(v)
 	f.admit(v)
 	f.calm.update(v, f.inquiryOf)
 	if len(f.open) == 0 {
@@ -161,15 +163,15 @@ func explainFlow(v *rule.View) {
 	for i := range v.Flow.Nodes {
 		f := &v.Flow.Nodes[i]
 		b := v.Bottlenecks[f.ID]
-		if b == nil || b.Clients || !inferred(f.Reason) {
+		if b == nil || b.Clients || !isOpen(v, f) {
 			continue
 		}
 		switch {
 		case f.Reason == model.BecauseKeyless && b.Cause != model.CauseIndex:
-			f.Cause = model.CauseKeyless
 			if b.Cause == model.CauseKeyless {
 				f.Because = b.Says
 			}
+		case f.Because != "" && !rule.Proves(b.Cause, b.Rivals): // one guess is as good as another
 		case b.Cause == model.CauseAppliers:
 			f.Reason, f.Cause, f.Because = model.BecauseAppliers, b.Cause, b.Says
 		case b.Cause.Decided(), f.Reason == model.BecauseSlow, f.Reason == model.BecauseAppliers,

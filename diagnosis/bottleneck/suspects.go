@@ -5,8 +5,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -83,16 +85,16 @@ func slowAppliers(v *rule.View, paused bool) (out []suspect) {
 	for i := range v.Flow.Nodes {
 		f := &v.Flow.Nodes[i]
 		behind := (paused && f.Brake != "") || f.Queue.V >= longQueue
-		if behind && inferred(f.Reason) && v.Node(f.ID).Synced() {
+		if behind && isOpen(v, f) && v.Node(f.ID).Synced() {
 			out = append(out, suspect{f.ID, ofAppliers})
 		}
 	}
 	return out
 }
 
-// inferred is false where the threads already show what holds a node back.
-func inferred(r model.Reason) bool {
-	return r != model.BecauseLock && r != model.BecauseDDL && r != model.BecauseJoined
+// isOpen is false where the threads or the host already show what holds a node back.
+func isOpen(v *rule.View, f *model.FlowNode) bool {
+	return f.Reason != model.BecauseJoined && !slices.ContainsFunc(stalls.On(v, f.ID), (*stall.Stall).IsFinal)
 }
 
 // lags reports whether a node has more than half of the queue at which it pauses the group.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/internal/queue"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -84,7 +84,7 @@ func lookAt(n *model.Node) look {
 		if commits(p) {
 			a.committing++
 		}
-		if whose != ofClients || commits(p) || queue.Writes(p) {
+		if whose != ofClients || commits(p) || stall.Writes(p) {
 			a.writing++
 		}
 		if a.seeksIn == "" && whose != ofClients && seeks(p) {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -67,7 +68,7 @@ func Latency(v *rule.View) []model.Finding {
 		"Compare the nodes to see which path is slow, and check that network: errors, retransmissions, a saturated link.",
 		"If a node is meant to be far away, write at one site only and give each site its own segment (gmcast.segment).",
 	}
-	if bad {
+	if !blameCrowd(v, &f) && bad {
 		badLink(v, &f)
 	}
 	return []model.Finding{f}
@@ -145,4 +146,16 @@ func inCommit(n *model.Node) (waits, writes int) {
 // allAnswer reports whether every listed member is reachable.
 func allAnswer(v *rule.View) bool {
 	return !slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return n.Listed && !n.Up() })
+}
+
+// blameCrowd prefers a storm to a guess about the network, from its first process list on. It reports whether it did.
+func blameCrowd(v *rule.View, f *model.Finding) bool {
+	for _, n := range v.Nodes {
+		if looks, _ := v.Past.Node(n.ID).Work.Crowded(stall.Crowd); looks > 0 && n.Up() && f.Rivals != nil {
+			f.Title += ", while many clients work on " + n.Name
+			f.Rivals[0], f.Do = rule.LacksCPU(n.Name), []string{"Look in Top queries at what loads " + n.Name + "."}
+			return true
+		}
+	}
+	return false
 }

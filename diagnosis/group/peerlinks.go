@@ -18,7 +18,7 @@ var peerLinkRules = []rule.Rule{
 	{
 		ID: "peer-link-troubled", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Gap: 2, Clear: 10,
 		Source: "tcp(7); measured with Galera 26.4", Find: findTroubledLinks,
-		Covers: []string{"latency", "delayed", "flapping"},
+		Covers: []string{"latency", "delayed", "flapping", "unsteady-member"},
 		Label:  "bad link",
 	},
 	{

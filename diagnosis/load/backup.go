@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/around/backup"
@@ -42,7 +43,7 @@ func heldByHarmlessBackup(v *rule.View, n *model.Node) bool {
 
 // backupOn returns the backup that runs on a node, or nil. That of a state transfer is none.
 func backupOn(v *rule.View, n *model.Node) *runningBackup {
-	if !n.Up() || servesJoiner(v, n) != nil || sendsState(v, n) {
+	if !n.Up() || stalls.Look(v, n).Transfer() != nil || sendsState(v, n) {
 		return nil
 	}
 	b := &runningBackup{}
@@ -54,7 +55,7 @@ func backupOn(v *rule.View, n *model.Node) *runningBackup {
 	var owner *threads.Owner
 	switch {
 	case pausedByLock(v, n):
-		owner, b.held = readLockOwner(v, n), v.At.Sub(v.Past.Node(n.ID).Desynced)
+		owner, b.held = stalls.Look(v, n).ReadLockOwner(), v.At.Sub(v.Past.Node(n.ID).Desynced)
 	case b.Lock == "" && !b.guessed && tableLocked(v, n):
 		owner, b.held = threads.LockOwner(n), stuckFor(v.Past.Node(n.ID).Queue)
 	default:
@@ -156,7 +157,10 @@ func pausedByLock(v *rule.View, n *model.Node) bool {
 	if manual, _ := galera.DesyncedByHand(n); manual {
 		count--
 	}
-	return count > 0 && !threads.RunsRSU(n) && (readLockOwner(v, n) != nil || !galera.HasUnseenMember(v.Snapshot, n))
+	if count <= 0 || threads.RunsRSU(n) {
+		return false
+	}
+	return stalls.Look(v, n).ReadLockOwner() != nil || !galera.HasUnseenMember(v.Snapshot, n)
 }
 
 // clientsStall reports whether a client has waited for a lock or for its commit for more than a moment.
@@ -193,6 +197,9 @@ func findBackups(v *rule.View) []model.Finding {
 	for _, n := range v.Select((*model.Node).Up) {
 		b, spell := backupOn(v, n), rule.Spell{What: "backup", About: n.ID}
 		lookForBackupLock(v, n, b)
+		if b != nil && b.holds && pauses(v, n, HeavyPauses) {
+			continue // it must not be left to finish, and the finding about the pause names it
+		}
 		if b != nil {
 			began := slices.MinFunc([]time.Time{v.Past.Spells.Note(spell), v.At.Add(-max(b.Age, b.held))}, time.Time.Compare)
 			out = append(out, b.finding(n, began, v.At.Sub(began)))

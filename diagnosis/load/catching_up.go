@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
@@ -32,7 +33,7 @@ func catchingUp(v *rule.View) (out []model.Finding) {
 			},
 		}
 		describeBacklog(v, n, &f)
-		describeApplied(n, &f)
+		describeApplied(v, n, &f)
 		out = append(out, f)
 	}
 	return out
@@ -79,8 +80,9 @@ func commitRate(v *rule.View, n *model.Node, since time.Time) model.Real {
 }
 
 // describeApplied names the table that an applier is changing.
-func describeApplied(n *model.Node, f *model.Finding) {
-	if c := keylessOn([]*model.Node{n}); c != nil {
+func describeApplied(v *rule.View, n *model.Node, f *model.Finding) {
+	if own := stalls.On(v, n.ID); own != nil && own[0].Cause == model.CauseKeyless {
+		c := describe(v, own[0])
 		f.Title, f.Why, f.Cause = f.Title+"; "+c.text, f.Why+" "+c.why, c.id
 		f.Evidence = append(f.Evidence, c.evidence...)
 		step.Add(f, c.do...)

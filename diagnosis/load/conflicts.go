@@ -21,7 +21,7 @@ func conflicts(v *rule.View) []model.Finding {
 		notice, warning = 1.0, 10.0 // lost transactions per second
 		share           = 0.02      // of all local transactions
 	)
-	var lost, commits float64
+	var lost, commits, clients float64 // a schema change aborts at most one transaction of each client
 	f := model.Finding{Level: model.LevelNotice, Cause: model.CauseWriters}
 	where := make(map[string]int)
 	for _, n := range v.Nodes {
@@ -35,6 +35,7 @@ func conflicts(v *rule.View) []model.Finding {
 		f.Nodes = append(f.Nodes, n.ID)
 		f.Evidence = append(f.Evidence, rule.Conflicts(n))
 		countWriters(n, where)
+		clients += float64(n.Status().ThreadsConnected.V)
 	}
 	writers := v.Select(func(n *model.Node) bool { // one that writes little commits nothing in most ticks
 		return v.Past.Spells.Lately(rule.Spell{What: "replicates rows", About: n.ID}, n.Up() && commitsOrFails(n))
@@ -50,8 +51,8 @@ func conflicts(v *rule.View) []model.Finding {
 	if lost >= warning && part >= 5*share {
 		f.Level = model.LevelWarning
 	}
-	if len(writers) < 2 {
-		return []model.Finding{withOneWriter(v, f, lost, part)}
+	if changes := schemaChanges(v); len(writers) < 2 || changes*clients >= lost {
+		return []model.Finding{withSchemaChanges(v, f, losses{lost, part, changes}, len(writers))}
 	}
 	f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail because nodes write the same rows",
 		nodeList(v, f.Nodes), lost, phrase.Percent(part))
@@ -74,27 +75,50 @@ func commitsOrFails(n *model.Node) bool {
 	return n.Rates.LocalCommits.V > 0 || n.Rates.LostToConflicts() > 0
 }
 
-// withOneWriter completes the finding if no second node was seen to write rows. What else aborts a transaction is a
-// statement in total order, which a node replicates without a commit.
-func withOneWriter(v *rule.View, f model.Finding, lost, part float64) model.Finding {
-	changes, unread := 0.0, false
+// schemaChanges returns how many statements a second have lately run in total order. A node replicates those without a
+// commit. So it does with commits that are under way, and with those that lose a conflict, which blur the count.
+func schemaChanges(v *rule.View) (rate float64) {
+	const blur = 0.01
+	for _, n := range v.Nodes {
+		var all model.Counts
+		for _, c := range v.Past.Node(n.ID).Counted.Counts {
+			all.Add(c)
+		}
+		sent := all.Of[model.CountSent]
+		extra := float64(sent - all.Of[model.CountCommits] - all.Of[model.CountCertFailures])
+		if all.Span > 0 && extra >= max(2, blur*float64(sent)) {
+			rate += extra / all.Span.Seconds()
+		}
+	}
+	return rate
+}
+
+type losses struct{ lost, part, changes float64 }
+
+// withSchemaChanges completes the finding if no second node writes rows, or schema changes can account for the losses.
+func withSchemaChanges(v *rule.View, f model.Finding, l losses, writers int) model.Finding {
+	lost, part, changes, unread := l.lost, l.part, 0.0, false
 	for _, n := range v.Nodes {
 		changes += max(n.Rates.Replicated.V-n.Rates.LocalCommits.V-n.Rates.CertFailures.V, 0)
 		unread = unread || (n.Listed && !n.Rates.LocalCommits.Known)
 	}
+	changes = cmp.Or(l.changes, changes)
 	f.Cause = model.CauseSchemaChange
 	f.Title = fmt.Sprintf("Schema changes abort %.0f transactions a second (%s) on %s", lost, phrase.Percent(part), nodeList(v, f.Nodes))
-	f.Why = "Each TRUNCATE, CREATE, ALTER or DROP rolls back the open transactions that use its table, even with IF NOT EXISTS. " +
-		"Their clients get a deadlock error. Applications that do not retry lose data."
+	f.Why = "Each TRUNCATE, RENAME, CREATE, ALTER or DROP rolls back the open transactions that use its table, " +
+		"even with IF NOT EXISTS. Their clients get a deadlock error. Applications that do not retry lose data."
 	f.Do = []string{"Find the code that changes the schema while it serves requests. Use DELETE for TRUNCATE, and create tables only once."}
-	seen := fmt.Sprintf("%.1f a second; only one node commits rows", changes)
+	seen := fmt.Sprintf("%.1f a second; rows are committed on %s", changes, phrase.Count(writers, "node"))
 	f.Evidence = append(f.Evidence, rule.Fact("", "write-sets without a commit", seen))
-	if unread || changes == 0 {
+	if unread || changes == 0 || writers > 1 {
 		f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail",
 			nodeList(v, f.Nodes), lost, phrase.Percent(part))
+		if changes > 0 {
+			f.Title += fmt.Sprintf(", perhaps because of %.1f schema changes a second", changes)
+		}
 		f.Cause, f.Rivals = model.CauseUndecided, []model.Rival{
-			{Cause: "schema changes abort them", Check: "Com_truncate, Com_create_table or Com_alter_table grow"},
-			{Cause: "another node writes the same rows", Check: "its wsrep_local_commits grows"},
+			{Cause: "schema changes abort them", Check: "Com_truncate, Com_rename_table or Com_alter_table grow"},
+			{Cause: "another node writes the same rows", Check: "the failures end when only one node takes writes"},
 		}
 	}
 	return f

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -15,11 +17,7 @@ import (
 
 // ddlStall finds schema changes that wait for a lock, and clients that wait for a
 // schema change: in total order isolation nothing commits on any node meanwhile.
-func ddlStall(v *rule.View) []model.Finding { return rule.Once(v, findDDLStalls) }
-
-type ddlStalls []model.Finding
-
-func findDDLStalls(v *rule.View) ddlStalls {
+func ddlStall(v *rule.View) []model.Finding {
 	var f model.Finding
 	var blocked *model.Process // the waiting schema change
 	var place *model.Node
@@ -71,48 +69,39 @@ func ddlWaiters(v *rule.View, n *model.Node) (count int, blocked *model.Process)
 	return count, blocked
 }
 
+func waitsForChange(v *rule.View, n *model.Node) bool {
+	waiters, _ := ddlWaiters(v, n)
+	return waiters > 0
+}
+
 // ddlWaits completes the finding about a schema change that waits for a lock.
 func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.Process) model.Finding {
+	lock := stall.LockOn(place, threads.ChangeOwner(place, blocked), blocked)
+	c, alone := blameHolder(place, &lock, ""), isRSU(v, place, blocked)
 	f.Title = "A schema change waits for a lock on " + place.Name
-	f.Evidence = append([]model.Evidence{rule.Reported(place, "the schema change", rule.DraftThread(blocked))},
-		f.Evidence...)
-	f.Advice = unknownHolderAdvice(place)
-	cancel := step.Local(step.Kill(place.ID, blocked.ID, cancelAdvice))
-	alone := isRSU(v, place, blocked)
-	if alone {
-		f.Why, f.Advice = runsAlone(place), slices.DeleteFunc(f.Advice, sparesWaiters)
-	}
-	if place.WithoutGalera() {
+	f.Evidence = slices.Insert(f.Evidence, 0, rule.Reported(place, "the schema change", rule.DraftThread(blocked)))
+	switch {
+	case place.WithoutGalera():
 		f.Why = "Every later statement on its table waits behind it."
 		alone = !blocked.System() // a replica must not skip what its source has done
+	case alone:
+		f.Why = runsAlone(place)
+	case lock.Holder != nil:
+		const spare = "Do not kill the schema change itself: if it completes on one node but not another, they differ."
+		c.do = append(c.do, step.Step{Text: spare})
 	}
 	if alone {
 		f.Evidence = append(f.Evidence, rule.Reported(place, "runs on", "this server only"))
+		c.offerCancel(place, blocked)
 	}
-	h := threads.ChangeOwner(place, blocked)
-	if h == nil {
-		var c cause
-		blameUnknownHolder(&c, place, "")
-		f.Evidence = append(f.Evidence, c.evidence...)
-		if alone {
-			step.Add(&f, cancel)
-		} else {
-			f.Advice, f.Rivals = c.do, c.rivals
-		}
-		return f
+	if lock.Holder != nil {
+		f.Title += fmt.Sprintf(" that thread %d holds", lock.Holder.ID)
 	}
-	f.Title += fmt.Sprintf(" that thread %d holds", h.ID)
-	f.Evidence = append(f.Evidence, holderEvidence(place, h)...)
-	f.Advice = holderAdvice(place, h)
-	switch {
-	case alone:
-		step.Add(&f, cancel)
-	case !place.WithoutGalera():
-		const spare = "Do not kill the schema change itself: if it completes on one node but not another, they differ."
-		step.Add(&f, step.Step{Text: spare})
+	if lock.Deadlocked {
+		f.Title += "; no kill will help"
 	}
-	f.Nodes = append([]string{place.ID}, without(f.Nodes, []string{place.ID})...)
-	f.Thread, f.Action = killAction(place, h)
+	f.Nodes, f.Evidence = slices.Concat(c.nodes, without(f.Nodes, c.nodes)), append(f.Evidence, c.evidence...)
+	f.Advice, f.Rivals, f.Thread, f.Action = c.do, c.rivals, c.thread, c.action
 	return f
 }
 
@@ -129,22 +118,17 @@ const cancelAdvice = "Or cancel the schema change with KILL QUERY: it has change
 // isRSU reports whether a client's waiting schema change is certainly outside total order: its node is desynced, but
 // not manually, for a joiner or for a backup.
 func isRSU(v *rule.View, n *model.Node, ddl *model.Process) bool {
-	return changesAlone(v, n) != nil && !ddl.System() && strings.HasPrefix(ddl.State, "Waiting for table metadata lock")
+	waits := !ddl.System() && strings.HasPrefix(ddl.State, "Waiting for table metadata lock")
+	return waits && stalls.Look(v, n).ChangesAlone() != nil
 }
 
 // ddlBehind finds a node that a schema change keeps behind the others, although no client waits for it.
 func ddlBehind(v *rule.View) []model.Finding {
-	head := galera.MostAdvanced(v.Snapshot)
-	for _, n := range v.Nodes {
-		p := threads.RunningDDL(n)
-		if !n.Up() || p == nil || threads.WaitsForLock(p) {
+	for _, s := range stalls.By(v, model.CauseSchemaChange) {
+		if !fallsBehind(v, s) {
 			continue
 		}
-		st, alone := n.Status(), changesAlone(v, n) != nil
-		behind := st.RecvQueue.V > 0 || head != nil && head.Status().LastCommitted.V > st.LastCommitted.V+1
-		if !behind || n.Rates.Committed.V > 0 || !alone && max(p.Time, stuckFor(v.Past.Node(n.ID).Queue)) < hungAfter {
-			continue
-		}
+		n, st, p := s.Node, s.Node.Status(), s.Threads[0]
 		f := model.Finding{
 			Title: fmt.Sprintf("%s applies nothing while it runs %s (queue %s)", n.Name, threads.DescribeDDL(p),
 				st.RecvQueue.Text()),
@@ -155,12 +139,20 @@ func ddlBehind(v *rule.View) []model.Finding {
 				rule.Reported(n, "wsrep_local_state_comment", st.State().String()),
 			},
 		}
-		if alone {
+		if stalls.Look(v, n).ChangesAlone() != nil {
 			f.Why = outsideOrder
 		}
 		return []model.Finding{f}
 	}
 	return nil
+}
+
+// fallsBehind reports whether a running schema change has kept its node behind the others for a while.
+func fallsBehind(v *rule.View, s *stall.Stall) bool {
+	n, st, head := s.Node, s.Node.Status(), galera.MostAdvanced(v.Snapshot)
+	behind := st.RecvQueue.V > 0 || (head != nil && head.Status().LastCommitted.V > st.LastCommitted.V+1)
+	lasts := max(s.Threads[0].Time, stuckFor(v.Past.Node(n.ID).Queue)) >= hungAfter
+	return behind && n.Rates.Committed.V == 0 && (lasts || stalls.Look(v, n).ChangesAlone() != nil)
 }
 
 const outsideOrder = "It runs outside the total order (wsrep_OSU_method=RSU): its node is desynced until it is done, " +

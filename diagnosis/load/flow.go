@@ -1,15 +1,16 @@
 package load
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -85,48 +86,34 @@ func pauseLevel(share float64) model.Level {
 // flowControl finds flow control caused by a known node; level maps the paused share to a severity.
 func flowControl(v *rule.View, level func(share float64) model.Level) []model.Finding {
 	f := v.Flow
-	if f == nil || !f.Paused.Known || level(f.Paused.V) == model.LevelOK {
+	if f == nil || !f.Paused.Known || level(f.Paused.V) == model.LevelOK || len(f.Brakes()) == 0 {
 		return nil
 	}
-	brakes := f.Brakes()
-	if len(brakes) == 0 {
-		return nil
-	}
-	b := &brakes[0]
-	n := v.Node(b.ID)
-	advice := adviceOn(v, b, n)
-	out := model.Finding{
-		Level: level(f.Paused.V), Cause: causeOf(b),
-		Title:  pausedTitle(f.Paused.V) + ": " + draftReason(v, b, n),
-		Why:    "Flow control pauses every writer in the cluster until " + n.Name + " has caught up. " + advice.why,
-		Advice: advice.do(b, n), Nodes: []string{n.ID}, Action: cmp.Or(advice.frees, advice.helps),
-		Evidence: append([]model.Evidence{rule.Fact("", "paused share, from wsrep_flow_control_paused_ns", phrase.Percent(f.Paused.V))}, flowEvidence(b, n)...),
-	}
-	out.Evidence, out.Rivals = append(out.Evidence, advice.evidence...), advice.rivals
-	if b.Reason == model.BecauseLock && b.Holder == 0 && out.Rivals == nil {
-		out.Rivals = holderRivals(n)
-	}
-	if c := hostWait(n); c != nil && (c.rivals == nil || !rule.Proves(out.Cause, out.Rivals)) {
-		out.Title, out.Cause, out.Rivals = pausedTitle(f.Paused.V)+": "+c.text, c.id, c.rivals
-		out.Why, out.Advice, out.Action, out.Evidence = c.why, c.do, "", append(c.evidence, out.Evidence...)
-	}
-	if b.Reason == model.BecauseLock && b.Holder != 0 {
-		out.Thread, out.Action = killAction(n, &threads.Owner{ID: b.Holder, Thread: n.Process(b.Holder)})
-	}
-	out.Evidence = append(out.Evidence, rule.MainWriter(v).Evidence...)
-	for i := range brakes[1:] {
-		other := v.Node(brakes[i+1].ID)
-		out.Nodes = append(out.Nodes, other.ID)
-		out.Evidence = append(out.Evidence, rule.Reported(other, "also pauses", string(brakes[i+1].Brake)))
-	}
+	c := pauseCause(v)
+	out := c.finding(pausedTitle(f.Paused.V) + ": " + c.text)
+	out.Level = level(f.Paused.V)
 	return []model.Finding{out}
 }
 
-func causeOf(f *model.FlowNode) model.Cause {
-	return cmp.Or(f.Cause, map[model.Reason]model.Cause{
-		model.BecauseLock: model.CauseLock, model.BecauseDDL: model.CauseSchemaChange,
-		model.BecauseKeyless: model.CauseKeyless, model.BecauseHuge: model.CauseLarge,
-	}[f.Reason])
+// pauseCause describes the node that pauses the writers most.
+func pauseCause(v *rule.View) *cause {
+	brakes := v.Flow.Brakes()
+	b, n := &brakes[0], v.Node(brakes[0].ID)
+	c := lagCause(v, b, n)
+	c.why = "Flow control pauses every writer in the cluster until " + n.Name + " has caught up. " + c.why
+	c.nodes = []string{n.ID}
+	c.evidence = slices.Concat(pausedEvidence(v), flowEvidence(b, n), c.evidence, rule.MainWriter(v).Evidence)
+	for i := range brakes[1:] {
+		other := v.Node(brakes[i+1].ID)
+		c.nodes = append(c.nodes, other.ID)
+		c.evidence = append(c.evidence, rule.Reported(other, "also pauses", string(brakes[i+1].Brake)))
+	}
+	return c
+}
+
+func pausedEvidence(v *rule.View) []model.Evidence {
+	const name = "paused share, from wsrep_flow_control_paused_ns"
+	return []model.Evidence{rule.Fact("", name, phrase.Percent(v.Flow.Paused.V))}
 }
 
 func pausedTitle(share float64) string {
@@ -136,7 +123,7 @@ func pausedTitle(share float64) string {
 // Reason describes why the node lags.
 func Reason(f *model.FlowNode, n *model.Node) string {
 	queue := "queue " + f.Queue.Text()
-	if f.Cause.Decided() && f.Reason != model.BecauseKeyless {
+	if f.Cause.Decided() && f.Because != "" && f.Reason != model.BecauseKeyless {
 		return fmt.Sprintf("%s %s (%s)", n.Name, f.Because, queue)
 	}
 	switch f.Reason {
@@ -212,138 +199,76 @@ func flowEvidence(f *model.FlowNode, n *model.Node) []model.Evidence {
 	if f.Reason == model.BecauseHuge && n.Rates.ReceivedBps.Known {
 		add("received", formatByteRate(n.Rates.ReceivedBps))
 	}
-	if f.Holder != 0 {
-		out = append(out, holderEvidence(n, &threads.Owner{ID: f.Holder, Thread: n.Process(f.Holder)})...)
-	}
 	if p := n.Process(f.Runs); p != nil && f.Runs != f.Holder {
 		add("runs", rule.DraftThread(p))
 	}
 	return out
 }
 
-// advice holds the explanation and steps for one model.Reason.
-type advice struct {
-	why string
-	do  func(*model.FlowNode, *model.Node) []step.Step
-	// frees is the action that unblocks the writers, helps one that speeds the node up; empty if it needs investigation
-	// first.
-	frees, helps string
+// lagCause words why a node lags: by its stall, its bottleneck, or else its rates.
+func lagCause(v *rule.View, f *model.FlowNode, n *model.Node) *cause {
+	c := &cause{id: f.Cause, text: draftReason(v, f, n)}
+	switch own := stalls.On(v, n.ID); {
+	case own != nil && own[0].Cause == f.Cause && f.Reason != model.BecauseSlow:
+		return stalledCause(v, f, own[0])
+	case f.Reason == model.BecauseStuck:
+		c.why = "No lock, schema change or large write-set was found there."
+		c.do, c.rivals = standingAdvice(n), standingRivals(n)
+	case f.Cause != "":
+		c.addBottleneck(v.Bottleneck(n), f, n)
+	case f.Reason == model.BecauseJoined:
+		c.why = "It has just received its data and is now applying what was written in the meantime."
+		c.do = catchUpAdvice(f, n)
+	case f.Reason == model.BecauseUnknown:
+		c.why = "Its threads and transactions are being read."
+		c.do = step.Harmless("Change nothing yet: a few more seconds show what " + n.Name + " is busy with.")
+	default:
+		c.why = "It is being compared with the other nodes."
+		c.do = step.Harmless("Change no setting yet: a few more seconds show what slows " + n.Name + " down.")
+		c.offerDesync(n)
+	}
+	return c
 }
 
-// reasoned is the advice for one node, with the figures that it rests on.
-type reasoned struct {
-	advice
-	evidence []model.Evidence
-	rivals   []model.Rival
+func stalledCause(v *rule.View, f *model.FlowNode, s *stall.Stall) *cause {
+	c := describe(v, s)
+	if f.Reason != model.BecauseStuck && s.Lock.Likely == nil {
+		c.text = Reason(f, s.Node) // with the queue
+	}
+	if s.Cause == model.CauseSchemaChange || s.Cause == model.CauseLarge {
+		c.offerDesync(s.Node)
+	}
+	return c
 }
 
-// adviceOn follows a node's bottleneck where one was looked for, and else its reason.
-func adviceOn(v *rule.View, f *model.FlowNode, n *model.Node) reasoned {
-	b := v.Bottleneck(n)
-	if f.Reason == model.BecauseStuck {
-		return reasoned{advice: adviceFor[f.Reason], rivals: standingRivals(n)}
-	}
-	if f.Cause == "" || f.Reason == model.BecauseKeyless {
-		return reasoned{advice: adviceFor[f.Reason]}
-	}
-	out := reasoned{advice{why: b.Why, helps: b.Action}, b.Evidence, b.Rivals}
-	do := step.Join(b.Do, b.Advice)
+func (c *cause) addBottleneck(b *rule.Bottleneck, f *model.FlowNode, n *model.Node) {
+	c.why, c.do, c.action, c.evidence, c.rivals = b.Why, step.Join(b.Do, b.Advice), b.Action, b.Evidence, b.Rivals
 	if f.Runs != 0 && b.Cause == model.CauseUndecided {
 		const check = "Check thread %d, whose statement has run longest there: it may be what loads the node."
-		do = append(do, step.Step{Text: fmt.Sprintf(check, f.Runs)})
+		c.do = append(c.do, step.Step{Text: fmt.Sprintf(check, f.Runs)})
 	}
 	ofAll := b.Shared || b.Cause == model.CauseKeyless // the next node would pause the writers instead
 	if b.Action == "" && !ofAll {
-		out.frees, do = "desync", append(do, desyncAdvice(n))
+		c.offerDesync(n)
 	}
-	out.do = func(*model.FlowNode, *model.Node) []step.Step { return do }
-	return out
 }
 
-func desyncAdvice(n *model.Node) step.Step {
-	return step.On(model.EffectDesync,
-		"If the writers cannot wait, desync "+n.Name+
-			" so that it can lag without slowing the others, and resync it once its queue is short.", n.ID)
+func (c *cause) offerDesync(n *model.Node) {
+	text := "If the writers cannot wait, desync " + n.Name +
+		" so that it can lag without slowing the others, and resync it once its queue is short."
+	c.action, c.do = string(model.EffectDesync), append(c.do, step.On(model.EffectDesync, text, n.ID))
 }
 
-var adviceFor = map[model.Reason]advice{
-	model.BecauseLock: {"Appliers cannot abort the holder of a global read lock, a backup lock or LOCK TABLES, so this ends only when the lock is released.", lockAdvice, "", ""},
-	model.BecauseDDL: {
-		why: "A schema change keeps its place in the write-set order, " +
-			"so everything after it waits until it is done.",
-		do: func(_ *model.FlowNode, n *model.Node) []step.Step {
-			return []step.Step{
-				{Text: "Let the schema change finish: " +
-					"killing it on one node can make that node differ from the others."},
-				desyncAdvice(n),
-				{Text: "Run the next large change as a rolling schema upgrade or with an online schema change tool."},
-			}
-		},
-		frees: "desync",
-	},
-	model.BecauseJoined: {
-		why: "It has just received its data and is now applying what was written in the meantime.",
-		do: func(f *model.FlowNode, n *model.Node) []step.Step {
-			first := "Let it catch up; this resolves itself."
-			if words := galera.DescribeTrend(f.Trend); words != "" {
-				first = "Let it catch up (queue " + words + ")."
-			}
-			return step.Harmless(
-				first,
-				"Send no clients to "+n.Name+" until it is Synced.",
-				"If its queue does not shrink, raise the number of applier threads; it takes effect at once.",
-			)
-		},
-	},
-	model.BecauseKeyless: {keylessWhy, func(_ *model.FlowNode, n *model.Node) []step.Step {
-		table, _ := threads.KeylessTable(n)
-		return keylessAdvice(table)
-	}, "", ""},
-	model.BecauseUnknown: {
-		why: "Its threads and transactions are being read.",
-		do: func(_ *model.FlowNode, n *model.Node) []step.Step {
-			return step.Harmless("Change nothing yet: a few more seconds show what " + n.Name + " is busy with.")
-		},
-	},
-	model.BecauseHuge: {
-		why: "A write-set is applied by a single thread, and nothing after it can commit until it is done.",
-		do: func(_ *model.FlowNode, n *model.Node) []step.Step {
-			return []step.Step{
-				{Text: "Wait for it while its queue is short: it cannot be killed on " + n.Name + "."},
-				desyncAdvice(n),
-				{Text: "Find the job behind it and have it commit every few thousand rows; " +
-					"check that its table has a primary key."},
-			}
-		},
-		frees: "desync",
-	},
-	model.BecauseStuck: {
-		why: "No lock, schema change or large write-set was found there.",
-		do:  func(_ *model.FlowNode, n *model.Node) []step.Step { return standingAdvice(n) },
-	},
-	model.BecauseAppliers: beingCompared,
-	model.BecauseSlow:     beingCompared,
-}
-
-// beingCompared stands until the bottleneck is known.
-var beingCompared = advice{
-	why: "It is being compared with the other nodes.",
-	do: func(_ *model.FlowNode, n *model.Node) []step.Step {
-		return []step.Step{
-			{Text: "Change no setting yet: a few more seconds show what slows " + n.Name + " down."},
-			desyncAdvice(n),
-		}
-	},
-	frees: "desync",
-}
-
-func lockAdvice(f *model.FlowNode, n *model.Node) []step.Step {
-	do := unknownHolderAdvice(n)
-	if f.Holder != 0 {
-		do = holderAdvice(n, &threads.Owner{ID: f.Holder, Thread: n.Process(f.Holder)})
+func catchUpAdvice(f *model.FlowNode, n *model.Node) []step.Step {
+	first := "Let it catch up; this resolves itself."
+	if words := galera.DescribeTrend(f.Trend); words != "" {
+		first = "Let it catch up (queue " + words + ")."
 	}
-	wait := "Wait for the queue of " + n.Name + " to shrink before you use it for backups again."
-	return append(do, step.Step{Text: wait})
+	return step.Harmless(
+		first,
+		"Send no clients to "+n.Name+" until it is Synced.",
+		"If its queue does not shrink, raise the number of applier threads; it takes effect at once.",
+	)
 }
 
 // findUnattributedPause finds flow control that no reachable node requests.
@@ -352,34 +277,36 @@ func findUnattributedPause(v *rule.View) []model.Finding {
 	if f == nil || !f.Paused.Known || f.Paused.V < unseenFrom || len(f.Brakes()) > 0 {
 		return nil
 	}
-	out := model.Finding{
-		Level: model.LevelWarning,
-		Title: pausedTitle(f.Paused.V) + ", but no reachable node asks for it",
-		Why: "A node told the group to pause and never told it to resume. It may be one that hangs or cannot be reached, " +
-			"or one that lost track of its own request; writers will wait for it indefinitely.",
-		Evidence: []model.Evidence{rule.Fact("", "paused share, from wsrep_flow_control_paused_ns", phrase.Percent(f.Paused.V))},
-	}
+	out := unaskedPause(v).finding(pausedTitle(f.Paused.V) + ", but no reachable node asks for it")
+	out.Level = model.LevelWarning
 	if f.Paused.V >= standstill {
 		out.Level = model.LevelCritical
 	}
-	for i := range f.Nodes {
-		n := v.Node(f.Nodes[i].ID)
-		out.Evidence = append(out.Evidence,
+	return []model.Finding{out}
+}
+
+func unaskedPause(v *rule.View) *cause {
+	c := &cause{
+		text: "flow control pauses the writers, but no reachable node asks for it", evidence: pausedEvidence(v),
+		why: "A node told the group to pause and never told it to resume. It may be one that hangs or cannot be reached, " +
+			"or one that lost track of its own request; writers will wait for it indefinitely.",
+	}
+	for i := range v.Flow.Nodes {
+		n := v.Node(v.Flow.Nodes[i].ID)
+		c.evidence = append(c.evidence,
 			rule.Reported(n, "wsrep_flow_control_requested", n.Status().FCRequested.String()),
-			rule.Reported(n, "wsrep_local_recv_queue", f.Nodes[i].Queue.Text()))
+			rule.Reported(n, "wsrep_local_recv_queue", v.Flow.Nodes[i].Queue.Text()))
 	}
 	suspect := "the node whose seqno is stuck"
 	for _, n := range v.Nodes {
 		if !n.Up() && n.Link != model.LinkConnecting {
-			out.Nodes = append(out.Nodes, n.ID)
-			out.Evidence = append(out.Evidence, rule.Reported(n, "link", string(n.Link)))
+			c.nodes = append(c.nodes, n.ID)
+			c.evidence = append(c.evidence, rule.Reported(n, "link", string(n.Link)))
 			suspect = "the member that does not answer"
 		}
 	}
-	out.Do = []string{
-		"Start with " + suspect + ": check its host, error log and disk space.",
-	}
-	out.Rivals = []model.Rival{
+	c.do = step.Harmless("Start with " + suspect + ": check its host, error log and disk space.")
+	c.rivals = []model.Rival{
 		{
 			Cause: "a member that does not answer, or an arbitrator, has asked for the pause",
 			Check: "wsrep_cluster_size is larger than the number of nodes that answer. galeratop recover checks its host",
@@ -389,7 +316,7 @@ func findUnattributedPause(v *rule.View) []model.Finding {
 			Check: "its wsrep_flow_control_sent rose when the pause began: see the Flow control pane. A desync may release it",
 		},
 	}
-	return []model.Finding{out}
+	return c
 }
 
 // lagging finds nodes that fall behind without flow control, because their limit is high or they have just rejoined. A
@@ -406,10 +333,13 @@ func lagging(v *rule.View) []model.Finding {
 		if s := n.Status().State(); (s != model.StateSynced && s != model.StateJoined) || !lagged(v.Past.Node(b.ID).Queue) {
 			continue
 		}
-		if names(flowControl(v, pauseLevel), n) || explained(v, n) {
+		if pauses(v, n, galera.PausedThreshold) || explained(v, n) {
 			continue
 		}
-		advice, words := adviceOn(v, b, n), galera.DescribeTrend(b.Trend)
+		c, words := lagCause(v, b, n), galera.DescribeTrend(b.Trend)
+		if c.action == string(model.EffectDesync) { // nobody is paused yet
+			c.action = ""
+		}
 		level := model.LevelWarning
 		if b.Trend.Growth.V < 0 || n.Status().State() == model.StateJoined {
 			level = model.LevelNotice
@@ -421,13 +351,14 @@ func lagging(v *rule.View) []model.Finding {
 			words += v.Bottleneck(n).Clause()
 		}
 		out = append(out, model.Finding{
-			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: advice.helps, Cause: causeOf(b), Rivals: advice.rivals,
+			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: c.action, Thread: c.thread, Cause: c.id, Rivals: c.rivals,
 			Title: fmt.Sprintf("%s lags behind by %d write-sets%s", n.Name, b.Queue.V, words),
-			Why:   "Readers on the node see stale data, and if the queue reaches its limit, flow control pauses every writer. " + advice.why,
+			Why: "Readers on the node see stale data, and if the queue reaches its limit, flow control pauses " +
+				"every writer. " + c.why,
 			Advice: append(step.Harmless("Send no reads that need fresh data to "+n.Name+" until its queue is short."),
-				advice.do(b, n)...),
+				c.do...),
 			Evidence: slices.Concat(flowEvidence(b, n),
-				[]model.Evidence{rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text())}, advice.evidence),
+				[]model.Evidence{rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text())}, c.evidence),
 		})
 	}
 	return out

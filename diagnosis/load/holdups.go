@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/holdup"
-	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -32,7 +32,7 @@ func mayHoldUp(n *model.Node, p *model.Process) bool {
 		return true
 	}
 	working := threads.PhaseOf(p.State, false) < threads.PhaseIsolation && !threads.WaitsForLock(p)
-	return queue.Writes(p) && working && (p.Time >= time.Second || p.Cut && p.Time >= bulky)
+	return stall.Writes(p) && working && (p.Time >= time.Second || p.Cut && p.Time >= bulky)
 }
 
 // rowWaiters returns the threads that wait for a row. Their state is that of work.

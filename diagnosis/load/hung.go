@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -91,7 +92,7 @@ func certificationHung(v *rule.View) []model.Finding {
 
 // unlessDisk makes it a guess that a node hangs, if a commit there may wait for the disk.
 func unlessDisk(n *model.Node, f model.Finding) model.Finding {
-	if !commitMayWaitForDisk(n, 0) {
+	if !stall.CommitMayWaitForDisk(n, 0) {
 		return f
 	}
 	f.Title = n.Name + " commits nothing: it may wait for its disk, or hang"

@@ -40,7 +40,7 @@ func findRejectedClients(v *rule.View) []model.Finding {
 
 // atMaxConnections finds a node with all connections in use, by its status or by our own connection error.
 func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
-	if !rule.Full(n) {
+	if !rule.Full(n) && !wasJustFull(v, n) {
 		return nil
 	}
 	f := &model.Finding{
@@ -63,6 +63,14 @@ func atMaxConnections(v *rule.View, n *model.Node) *model.Finding {
 	// Where clients wait or work, the finding about that has the cause. So only idle connections count here.
 	f.Blame.Clients = max(blameAccount(v, n, f), 1)
 	return f
+}
+
+// wasJustFull reports whether a node hovers at its limit: between two refused logins, some connections are free.
+func wasJustFull(v *rule.View, n *model.Node) bool {
+	refused := func(c *model.Counts) bool { return c.Of[model.CountFull] > 0 }
+	limit := rule.MaxConnections(n)
+	nearly := limit > 0 && 10*n.Status().ThreadsConnected.V >= 9*limit
+	return nearly && slices.ContainsFunc(v.Past.Node(n.ID).Counted.Counts, refused)
 }
 
 // blameAccount names the account with the most connections, once all are counted, and offers what frees them. It

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -16,7 +17,7 @@ import (
 
 // A node is saturated when more clients are at work than it has cores, for some time, and the cores are what they lack.
 const (
-	leastCrowd   = 6 // clients at work: fewer are a few reports, even on one core
+	leastCrowd   = stall.Crowd
 	crowdedLooks = 3 // process lists in a row
 	perCore      = 2.5
 	fullCPU      = 0.9

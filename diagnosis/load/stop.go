@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -26,8 +26,6 @@ const (
 	stopAfter = 2 * time.Second
 	// unknownAfter applies instead if no cause is found: a briefly busy disk recovers by itself.
 	unknownAfter = 5 * time.Second
-	// smallRows is the largest transaction, in changed rows, whose size cannot explain a slow commit.
-	smallRows = 1000
 )
 
 // currentStop returns the snapshot's write stop, or nil.
@@ -91,14 +89,14 @@ func wantsCommit(n *model.Node, p *model.Process) bool {
 	if !p.Active() || p.Time < time.Second || threads.OwnThread(p, n.Sample) || threads.DefinesTables(p.Query) {
 		return false
 	}
-	if waitsForSpace(p) {
+	if stall.WaitsForSpace(p) {
 		return true
 	}
 	if largeCommit(n, p) {
 		return false
 	}
 	if threads.WaitsForLock(p) {
-		return queue.Writes(p)
+		return stall.Writes(p)
 	}
 	phase := threads.PhaseOf(p.State, false)
 	return phase >= threads.PhaseIsolation && phase <= threads.PhaseCommitting
@@ -108,16 +106,17 @@ func wantsCommit(n *model.Node, p *model.Process) bool {
 func ShowsStall(s *model.Sample) bool {
 	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool {
 		if !p.Active() || p.Time < time.Second {
-			return waitsForSpace(&p) || p.System() && threads.WaitsForLock(&p)
+			return stall.WaitsForSpace(&p) || p.System() && threads.WaitsForLock(&p)
 		}
 		phase := threads.PhaseOf(p.State, false)
-		return phase >= threads.PhaseIsolation && phase <= threads.PhaseCommitting || threads.WaitsForLock(&p) || waitsForSpace(&p)
+		commits := phase >= threads.PhaseIsolation && phase <= threads.PhaseCommitting
+		return commits || threads.WaitsForLock(&p) || stall.WaitsForSpace(&p)
 	})
 }
 
 // ShowsFullDisk reports whether a thread of a sample waits for space.
 func ShowsFullDisk(s *model.Sample) bool {
-	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return waitsForSpace(&p) })
+	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return stall.WaitsForSpace(&p) })
 }
 
 // largeCommit reports whether a thread's commit may be slow because of its size: it changed many rows, or they have not
@@ -132,10 +131,5 @@ func largeCommit(n *model.Node, p *model.Process) bool {
 		return p.Time < uncounted // the list is older than the statement
 	}
 	trx := threads.OpenTransaction(n, p.ID)
-	return trx != nil && trx.Modified > smallRows
+	return trx != nil && trx.Modified > stall.LargeRows
 }
-
-// spaceState is the state of a thread blocked by a full file system. The server retries once a minute.
-const spaceState = "Waiting for someone to free space"
-
-func waitsForSpace(p *model.Process) bool { return strings.HasPrefix(p.State, spaceState) }

@@ -7,15 +7,17 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/internal/proof"
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
-// cause is a cause of a write stop, with its evidence.
+// cause is why writes stand or are paused, in words and with its evidence.
 type cause struct {
 	id       model.Cause
 	text     string   // follows "No writes for 12s" in the title
@@ -31,21 +33,72 @@ type cause struct {
 	waitIsSeen bool
 }
 
-// stopCauses has the order of causes of one grade: reported thread states come before inferences.
-var stopCauses = []func(*rule.View, *stop) *cause{
-	waitsOnHost, fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, badLink, silentMember,
-	applierDeadlock, flowControlCause, lockedClients, pausedWriter,
+// finding returns one that only tells of the cause.
+func (c *cause) finding(title string) model.Finding {
+	return model.Finding{
+		Title: title, Nodes: c.nodes, Cause: c.id, Why: c.why, Advice: c.do, Evidence: c.evidence, Rivals: c.rivals,
+		Thread: c.thread, Action: c.action,
+	}
 }
 
-func causesOf(v *rule.View, s *stop) []*cause {
-	var out []*cause
-	for _, look := range stopCauses {
+// describe words the first of some stalls, together with those of other nodes that have its cause.
+func describe(v *rule.View, all ...*stall.Stall) *cause {
+	first := all[0]
+	alike := slices.DeleteFunc(slices.Clone(all), func(s *stall.Stall) bool { return s.Cause != first.Cause })
+	switch first.Cause {
+	case model.CauseVolume, model.CauseHook:
+		return hostCause(alike)
+	case model.CauseDiskFull:
+		return diskCause(first.Node, first.Threads)
+	case model.CauseLock:
+		return lockCause(v, first.Node, &first.Lock)
+	case model.CauseSchemaChange:
+		return changeCause(changeOf(v, first))
+	case model.CauseKeyless:
+		return keylessCause(alike)
+	case model.CauseDeadlock:
+		return deadlockCause(v, alike)
+	default:
+		return writeSetCause(v, alike)
+	}
+}
+
+// groupCauses lie between the nodes, or follow only from the stop itself.
+var groupCauses = []func(*rule.View, *stop) *cause{
+	badLink, unsteadyMember, silentMember, flowControlCause, lockedClients, pausedWriter,
+}
+
+func causesOf(v *rule.View, s *stop) (out []*cause) {
+	for left := stalls.Where(v, func(one *stall.Stall) bool { return s.followsFrom(v, one) }); len(left) > 0; {
+		told := left[0].Cause
+		out = append(out, describe(v, left...))
+		left = slices.DeleteFunc(left, func(one *stall.Stall) bool { return one.Cause == told })
+	}
+	for _, look := range groupCauses {
 		if c := look(v, s); c != nil {
 			out = append(out, c)
 		}
 	}
 	slices.SortStableFunc(out, func(a, b *cause) int { return cmp.Compare(b.strength(), a.strength()) })
 	return out
+}
+
+// followsFrom reports whether a stall can account for the stop: it is old enough, and reaches the waiting clients.
+func (s *stop) followsFrom(v *rule.View, one *stall.Stall) bool {
+	n, hasWaiters := one.Node, slices.Contains(s.nodes, one.Node)
+	switch {
+	case one.Wait.For > 0:
+		return threads.StandsStill(n)
+	case one.Lock.Change != nil: // a desynced node stops only its own clients
+		return one.Lock.Change.Time*2 >= s.lasts && (n.Synced() || hasWaiters)
+	case one.Cause == model.CauseLock:
+		return hasWaiters || threads.AppliersHeld(n)
+	case one.Cause == model.CauseSchemaChange:
+		return changeOf(v, one).Age*2 >= s.lasts
+	case !one.IsFinal() && pauses(v, n, standstill): // its bottleneck may have taken its place
+		return stalls.Flow(v, n).Cause == one.Cause && one.Cause.Decided()
+	}
+	return one.Cause.Decided()
 }
 
 func (c *cause) strength() int {
@@ -56,31 +109,6 @@ func (c *cause) strength() int {
 }
 
 func changes(v *rule.View) []threads.SchemaChange { return threads.SchemaChanges(v.Snapshot) }
-
-func spaceWaiters(n *model.Node) []*model.Process {
-	var out []*model.Process
-	if n.Sample == nil {
-		return nil
-	}
-	for i := range n.Sample.Processes.Rows {
-		if p := &n.Sample.Processes.Rows[i]; waitsForSpace(p) {
-			out = append(out, p)
-		}
-	}
-	return out
-}
-
-func fullDisk(v *rule.View, _ *stop) *cause {
-	for _, n := range v.Nodes {
-		if !n.Up() {
-			continue
-		}
-		if threads := spaceWaiters(n); len(threads) > 0 {
-			return diskCause(n, threads)
-		}
-	}
-	return nil
-}
 
 func diskCause(n *model.Node, threads []*model.Process) *cause {
 	c := &cause{
@@ -108,114 +136,72 @@ func diskCause(n *model.Node, threads []*model.Process) *cause {
 	return c
 }
 
-func heldLock(v *rule.View, s *stop) *cause {
-	for _, n := range v.Nodes {
-		if !n.Up() {
-			continue
-		}
-		// Commits that a backup blocks show no state of waiting for a lock.
-		locked := threads.Held(n) || readLockOwner(v, n) != nil
-		held := locked && (slices.Contains(s.nodes, n) || threads.AppliersHeld(n))
-		own := threads.BlockedChange(v.Snapshot, n)
-		// A desynced node stops only its own clients.
-		ownStops := own != nil && own.Time*2 >= s.lasts && (n.Synced() || slices.Contains(s.nodes, n))
-		if !held && !ownStops {
-			continue
-		}
-		if t := servesJoiner(v, n); t != nil && threads.HeldGlobally(n) {
-			return lockedDonor(v, t, n)
-		}
-		if held {
-			return lockCause(v, n, threads.LockOwner(n), nil)
-		}
-		return lockCause(v, n, threads.ChangeOwner(n, own), own)
-	}
-	return nil
-}
-
 // lockedClients blames a lock that only clients wait for, on a node where nothing commits or applies that could hold it.
 func lockedClients(v *rule.View, s *stop) *cause {
 	n := s.longest.Node
 	if n == nil || !threads.WaitsForLock(s.longest.Thread) || threads.Foremost(n) != nil || len(v.Select(backedUp)) > 0 {
 		return nil
 	}
-	return lockCause(v, n, threads.LockOwner(n), nil)
+	return lockCause(v, n, new(stall.LockOn(n, threads.LockOwner(n), nil)))
 }
 
 // pausedWriter blames the lock with which a node has desynced itself, where the server lists no locks.
 func pausedWriter(v *rule.View, s *stop) *cause {
 	n := s.nodes[0]
-	if servesJoiner(v, n) != nil || !pausedByLock(v, n) || !desyncedByItself(v, n) {
+	if stalls.Look(v, n).Transfer() != nil || !pausedByLock(v, n) || !stalls.Look(v, n).DesyncedByItself() {
 		return nil
 	}
-	c := lockCause(v, n, nil, nil)
+	c := lockCause(v, n, &stall.Lock{})
 	c.text = "a backup or a global read lock has paused " + n.Name
 	c.rivals = []model.Rival{rivalClient, rivalDisk}
 	return c
 }
 
-// lockCause blames a lock on a node, and names the schema changes that wait there: all, or only the given one.
-func lockCause(v *rule.View, n *model.Node, holder *threads.Owner, only *model.Process) *cause {
-	what, c := "the writes", &cause{id: model.CauseLock, nodes: []string{n.ID}}
-	for _, change := range rule.Once(v, changes) {
-		for _, at := range change.Blocked {
-			if at.Node == n && (only == nil || at.Thread == only) {
-				what, c.waitIsSeen = change.What, true
-				c.evidence = append(c.evidence, rule.Reported(n, "the schema change", rule.DraftThread(at.Thread)))
-			}
-		}
-	}
-	blameLockHolder(c, n, holder, what)
-	c.do = append(step.CancelFlush(n), c.do...)
-	if ddl := changesAlone(v, n); ddl != nil && isRSU(v, n, ddl) {
-		c.why, c.rivals = runsAlone(n), nil // whoever holds the lock, cancelling ends the stop
-		c.do = append(slices.DeleteFunc(c.do, sparesWaiters), step.Local(step.Kill(n.ID, ddl.ID, cancelAdvice)))
-	}
-	return c
+// changeOf returns a stall's schema change, as it runs on all nodes.
+func changeOf(v *rule.View, s *stall.Stall) *threads.SchemaChange {
+	here := threads.Place{Node: s.Node, Thread: s.Threads[0]}
+	all := rule.Once(v, changes)
+	return &all[slices.IndexFunc(all, func(c threads.SchemaChange) bool { return slices.Contains(c.Runs, here) })]
 }
 
-// lockedDonor blames the lock that an SST takes on its donor.
-func lockedDonor(v *rule.View, t *model.Transfer, n *model.Node) *cause {
-	return &cause{
-		id: model.CauseLock, text: n.Name + " blocks writes while it sends " + t.Joiner + " its data", nodes: []string{n.ID},
-		why: "Its state transfer method locks the donor until all files are copied.",
+func changeCause(c *threads.SchemaChange) *cause {
+	out := &cause{
+		id: model.CauseSchemaChange, text: c.Draft(),
+		why: "A schema change runs on all nodes at the same point in the write-set order, " +
+			"and no node commits anything after it until it is done.",
 		do: step.Harmless(
-			whileLocked(v, t, "Send writes to another node until the transfer is complete."),
-			"Use mariabackup or xtrabackup for the next transfer: they lock the donor only briefly.",
+			"Let it finish if the writers can wait: killing it on one node leaves the nodes different.",
+			"Check its progress to estimate the wait. It takes as long as copying the table.",
+			"Run the next one with an online schema change tool or node by node, off-peak.",
 		),
-		evidence: []model.Evidence{rule.Reported(n, "wsrep_local_state_comment", n.Status().StateComment)},
 	}
+	if done := c.Progress(); done.Known {
+		out.text += fmt.Sprintf(", %.0f%%", done.V)
+	}
+	for _, at := range c.Runs {
+		value := rule.DraftThread(at.Thread)
+		if at.Thread.Progress.V > 0 {
+			value = fmt.Sprintf("%.0f%% done, %s", at.Thread.Progress.V, value)
+		}
+		out.nodes = append(out.nodes, at.Node.ID)
+		out.evidence = append(out.evidence, rule.Reported(at.Node, "the schema change", value))
+	}
+	return out
 }
 
-func runningChange(v *rule.View, s *stop) *cause {
-	for _, c := range rule.Once(v, changes) {
-		if len(c.Runs) == 0 || c.Age*2 < s.lasts {
-			continue
-		}
-		out := &cause{
-			id: model.CauseSchemaChange, text: c.Draft(),
-			why: "A schema change runs on all nodes at the same point in the write-set order, " +
-				"and no node commits anything after it until it is done.",
-			do: step.Harmless(
-				"Let it finish if the writers can wait: killing it on one node leaves the nodes different.",
-				"Check its progress to estimate the wait. It takes as long as copying the table.",
-				"Run the next one with an online schema change tool or node by node, off-peak.",
-			),
-		}
-		if done := c.Progress(); done.Known {
-			out.text += fmt.Sprintf(", %.0f%%", done.V)
-		}
-		for _, at := range c.Runs {
-			value := rule.DraftThread(at.Thread)
-			if at.Thread.Progress.V > 0 {
-				value = fmt.Sprintf("%.0f%% done, %s", at.Thread.Progress.V, value)
-			}
-			out.nodes = append(out.nodes, at.Node.ID)
-			out.evidence = append(out.evidence, rule.Reported(at.Node, "the schema change", value))
-		}
-		return out
+// unsteadyMember blames a node that drops in and out. While the group regroups, it looks like the writers' own fault.
+func unsteadyMember(v *rule.View, _ *stop) *cause {
+	n := stalls.Unsteady(v)
+	if n == nil || slices.ContainsFunc(v.Select(backedUp), func(o *model.Node) bool { return o != n }) {
+		return nil
 	}
-	return nil
+	return &cause{
+		id: model.CauseSilent, nodes: []string{n.ID}, text: n.Name + " drops in and out; the cluster may wait for it",
+		why:      "Each time that a member is late, leaves or rejoins, no node commits until the group has settled.",
+		do:       step.Harmless("Look at the host of " + n.Name + ": CPU, swap and its network link."),
+		rivals:   []model.Rival{rule.LacksCPU(n.Name), {Cause: "its link fails", Check: "ping shows that"}},
+		evidence: []model.Evidence{rule.Reported(n, "connection", string(n.Link))},
+	}
 }
 
 // silentMember blames an unreachable member: no write-set is ordered until it answers or is evicted.
@@ -248,29 +234,15 @@ func silentMember(v *rule.View, _ *stop) *cause {
 
 // flowControlCause blames flow control, as the last resort.
 func flowControlCause(v *rule.View, _ *stop) *cause {
-	f := v.Flow
-	if f == nil || f.Paused.V < standstill {
+	switch f := v.Flow; {
+	case f == nil || f.Paused.V < standstill:
+		return nil
+	case len(f.Brakes()) > 0:
+		return pauseCause(v)
+	case len(v.Select(backedUp)) > 0: // it has asked, and its status is stuck too
 		return nil
 	}
-	found := findUnattributedPause(v)
-	if brakes := f.Brakes(); len(brakes) > 0 {
-		found = flowControl(v, func(float64) model.Level { return model.LevelCritical })
-	}
-	if len(found) == 0 {
-		return nil
-	}
-	b := &found[0]
-	c := &cause{
-		text:  "flow control pauses the writers, but no reachable node asks for it",
-		nodes: b.Nodes, why: b.Why, do: step.Of(b), evidence: b.Evidence, action: b.Action, id: b.Cause,
-		rivals: b.Rivals,
-	}
-	if brakes := f.Brakes(); len(brakes) > 0 {
-		c.text = draftReason(v, &brakes[0], v.Node(brakes[0].ID))
-	} else if len(v.Select(backedUp)) > 0 { // it has asked, and its status is stuck too
-		return nil
-	}
-	return c
+	return unaskedPause(v)
 }
 
 // badLink is a cause because a write-set is ordered only once all members have it.

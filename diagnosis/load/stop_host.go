@@ -3,29 +3,26 @@ package load
 import (
 	"cmp"
 	"fmt"
-	"path"
-	"slices"
-	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
-	"github.com/galeratop/galeratop/threads"
 )
 
-// hostWait returns what a node's server has long waited for outside of itself, as its host shows, or nil.
-func hostWait(n *model.Node) *cause {
-	for _, w := range n.HostUsage().AllWaits() {
-		switch {
-		case w.For < model.LongWait:
-		case w.Process == 0:
-			return volumeWait(n, w)
-		case mayBeHook(n, w):
-			return programWait(n, w)
-		}
+func hostCause(all []*stall.Stall) *cause {
+	s := all[0]
+	c := volumeWait(s.Node, s.Wait)
+	if s.Cause == model.CauseHook {
+		c = programWait(s.Node, s.Wait, s.Guess)
 	}
-	return nil
+	for i := 1; i < len(all); i++ {
+		c.nodes = append(c.nodes, all[i].Node.ID)
+		c.evidence = append(c.evidence, rule.Fact("", "also seen", hostCause(all[i:i+1]).text))
+	}
+	return c
 }
 
 func volumeWait(n *model.Node, w model.HostWait) *cause {
@@ -53,28 +50,7 @@ func volumeWait(n *model.Node, w model.HostWait) *cause {
 	}
 }
 
-// mayBeHook rules out the other children of a server: the script of an SST, and the helper of a login by PAM.
-func mayBeHook(n *model.Node, w model.HostWait) bool {
-	if command, known := n.Variable("wsrep_notify_cmd"); known && command == "" {
-		return false
-	}
-	if w.Program == "auth_pam_tool" || strings.HasPrefix(w.Program, "wsrep_sst") {
-		return false
-	}
-	return !n.Up() || n.Synced()
-}
-
-// isHook reports whether a child has the name of wsrep_notify_cmd, or of the shell that runs it. The kernel cuts names.
-func isHook(n *model.Node, w model.HostWait) bool {
-	words := strings.Fields(n.Setting("wsrep_notify_cmd"))
-	if len(words) == 0 || w.Program == "" {
-		return false
-	}
-	shell := slices.Contains([]string{"sh", "bash", "dash"}, w.Program)
-	return strings.HasPrefix(path.Base(words[0]), w.Program) || (shell && n.Up())
-}
-
-func programWait(n *model.Node, w model.HostWait) *cause {
+func programWait(n *model.Node, w model.HostWait, guess bool) *cause {
 	c := &cause{
 		id: model.CauseHook, nodes: []string{n.ID},
 		text: fmt.Sprintf("%s waits for its wsrep_notify_cmd, process %d", n.Name, w.Process),
@@ -89,7 +65,7 @@ func programWait(n *model.Node, w model.HostWait) *cause {
 			rule.Reported(n, "child process", fmt.Sprintf("%d (%s), for %s", w.Process, w.Program, phrase.Span(w.For))),
 		},
 	}
-	if !isHook(n, w) {
+	if guess {
 		c.text = fmt.Sprintf("%s may wait for a program that it has started, process %d", n.Name, w.Process)
 		c.rivals = []model.Rival{
 			{Cause: "the program belongs to its wsrep_notify_cmd", Check: "that script starts " + w.Program},
@@ -102,33 +78,13 @@ func programWait(n *model.Node, w model.HostWait) *cause {
 	return c
 }
 
-// waitsOnHost blames a stop on what a node waits for.
-func waitsOnHost(v *rule.View, _ *stop) *cause {
-	var found *cause
-	for _, n := range v.Select(threads.StandsStill) {
-		switch c := hostWait(n); {
-		case c == nil:
-		case found == nil:
-			found = c
-		default:
-			found.nodes, found.evidence = append(found.nodes, n.ID), append(found.evidence, rule.Fact("", "also seen", c.text))
-		}
-	}
-	return found
-}
-
 // hostWaits finds such a wait before it stops all writes, and on a node that no longer answers.
 func hostWaits(v *rule.View) (out []model.Finding) {
-	for _, n := range v.Nodes {
-		c := hostWait(n)
-		if c == nil {
-			continue
-		}
-		f := model.Finding{
-			About: n.ID, Nodes: c.nodes, Cause: c.id, Title: c.text, Why: c.why, Advice: c.do,
-			Evidence: c.evidence, Rivals: c.rivals,
-		}
-		if n.Hangs() { // its clients hang too, and soon flow control pauses all others
+	for _, s := range stalls.By(v, model.CauseVolume, model.CauseHook) {
+		c := describe(v, s)
+		f := c.finding(c.text)
+		f.About = s.Node.ID
+		if s.Node.Hangs() { // its clients hang too, and soon flow control pauses all others
 			f.Level, f.Title = model.LevelCritical, f.Title+"; the server hangs"
 		}
 		out = append(out, f)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -13,27 +14,21 @@ import (
 const keylessWhy = "A write-set holds rows, not the statement. Without a primary key, the other nodes search the table for each row, " +
 	"and nothing behind it commits until they are done."
 
-func keylessTable(v *rule.View, _ *stop) *cause { return keylessOn(v.Select((*model.Node).Up)) }
-
-// keylessOn describes the table without a key that the nodes are changing, or returns nil.
-func keylessOn(nodes []*model.Node) *cause {
+func keylessCause(all []*stall.Stall) *cause {
 	c := &cause{id: model.CauseKeyless, why: keylessWhy}
-	var table string
+	table := all[0].Table
 	var searching []string
-	for _, n := range nodes {
-		here, applier := threads.KeylessTable(n)
-		if applier == nil || table != "" && here != table {
+	for _, s := range all {
+		n, applier := s.Node, s.Threads[0]
+		if s.Table != table {
 			continue
 		}
 		does := rule.DraftThread(applier)
 		if t := threads.OpenTransaction(n, applier.ID); t != nil {
 			does = fmt.Sprintf("%d rows in %s so far, %s", t.Modified, phrase.Span(t.Age), does)
 		}
-		table, searching, c.nodes = here, append(searching, n.Name), append(c.nodes, n.ID)
+		searching, c.nodes = append(searching, n.Name), append(c.nodes, n.ID)
 		c.evidence = append(c.evidence, rule.Reported(n, "applies", does))
-	}
-	if table == "" {
-		return nil
 	}
 	c.text, c.do = keylessText(table, searching), keylessAdvice(table)
 	c.evidence = append(c.evidence, rule.Fact("", "primary or unique key", "none on "+table))

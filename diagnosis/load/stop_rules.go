@@ -1,11 +1,12 @@
 package load
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -86,26 +87,13 @@ func without(ids, others []string) []string {
 }
 
 // diskFull finds a full disk, even before it stops the whole cluster.
-func diskFull(v *rule.View) []model.Finding {
-	var out []model.Finding
-	for _, n := range v.Nodes {
-		if !n.Up() {
-			continue
-		}
-		threads := spaceWaiters(n)
-		if len(threads) == 0 {
-			continue
-		}
-		c := diskCause(n, threads)
-		longest := time.Duration(0)
-		for _, p := range threads {
-			longest = max(longest, p.Time)
-		}
-		out = append(out, model.Finding{
-			About: n.ID, Nodes: c.nodes, Since: v.At.Add(-longest),
-			Title: strings.ToUpper(c.text[:1]) + c.text[1:] + ": " + phrase.Count(len(threads), "thread") + " cannot write",
-			Why:   c.why, Advice: c.do, Evidence: c.evidence,
-		})
+func diskFull(v *rule.View) (out []model.Finding) {
+	for _, s := range stalls.By(v, model.CauseDiskFull) {
+		c, waiting := describe(v, s), phrase.Count(len(s.Threads), "thread")
+		f := c.finding(strings.ToUpper(c.text[:1]) + c.text[1:] + ": " + waiting + " cannot write")
+		longest := slices.MaxFunc(s.Threads, func(a, b *model.Process) int { return cmp.Compare(a.Time, b.Time) })
+		f.About, f.Since = s.Node.ID, v.At.Add(-longest.Time)
+		out = append(out, f)
 	}
 	return out
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
@@ -164,7 +165,8 @@ func donorStuck(v *rule.View) []model.Finding {
 	for _, n := range galera.Donating(v.Snapshot, false) {
 		past := v.Past.Node(n.ID)
 		lasted := max(v.At.Sub(past.Desynced), sendingFor(v, n))
-		if past.Desynced.IsZero() || lasted < loneDonor || !desyncedByItself(v, n) || galera.HasUnseenMember(v.Snapshot, n) {
+		brief := past.Desynced.IsZero() || lasted < loneDonor
+		if brief || !stalls.Look(v, n).DesyncedByItself() || galera.HasUnseenMember(v.Snapshot, n) {
 			continue
 		}
 		if heldByHarmlessBackup(v, n) {

@@ -5,12 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
 
 // ManyRows is the number of changed rows from which a write-set counts as large.
-const ManyRows = 20_000
+const ManyRows = stall.ManyRows
 
 // largeWrite is a client's transaction that changed many rows, as it was last seen.
 type largeWrite struct {

@@ -8,8 +8,8 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// stall is the delay of a message or an answer that clients notice.
-const stall = time.Second
+// stallTime is the delay of a message or an answer that clients notice.
+const stallTime = time.Second
 
 // undatedStall is the same for a delay from before the first sample. A routine join, which was not seen either, can
 // hold a message until Galera sends it again after a second.
@@ -19,7 +19,7 @@ const undatedStall = 1500 * time.Millisecond
 func (p *Past) updateTroubles(s *model.Snapshot) {
 	p.troubles = slices.DeleteFunc(p.troubles, func(t model.Trouble) bool { return s.At.Sub(t.At) > model.TroubleSpan })
 	isLate := func(n *model.Node) bool {
-		return n.Link == model.LinkStale || (n.Up() && max(n.Sample.Took, n.Age-s.Interval) >= stall)
+		return n.Link == model.LinkStale || (n.Up() && max(n.Sample.Took, n.Age-s.Interval) >= stallTime)
 	}
 	late := lookup.Where(s.Nodes, isLate)
 	if len(late) == 1 && len(s.Nodes) > 1 {
@@ -32,7 +32,7 @@ func (p *Past) updateTroubles(s *model.Snapshot) {
 		}
 		past := &p.Node(n.ID).Delivery
 		t := model.Trouble{Node: n.ID, Kind: model.TroubleStall, At: s.At, Lasted: now.longestSince(past.Last)}
-		least := stall
+		least := stallTime
 		if !past.seen { // it was at any time in the server's current minute
 			t.At, t.Lasted = s.At.Add(-viewSettles), time.Duration(now.Max*float64(time.Second))
 			least = undatedStall
@@ -53,7 +53,7 @@ func (l Latency) longestSince(before Latency) time.Duration {
 	seconds := 0.0
 	if l.Max > before.Max {
 		seconds = l.Max
-	} else if sum := l.Samples*l.Avg - before.Samples*before.Avg; sum >= stall.Seconds() {
+	} else if sum := l.Samples*l.Avg - before.Samples*before.Avg; sum >= stallTime.Seconds() {
 		seconds = min((squares(l)-squares(before))/sum, l.Max)
 	}
 	return time.Duration(seconds * float64(time.Second))

@@ -110,7 +110,7 @@ func names(v *rule.View, ids []string) string {
 }
 
 func refusalOn(v *rule.View, n *model.Node) refusal {
-	if rule.Full(n) {
+	if c := total(v, n); rule.Full(n) || 2*c.Of[model.CountFull] > refused(n.Sample, c) {
 		return refusal{who: ": all connections are in use", evidence: []model.Evidence{rule.Reported(n, "max_connections", "reached")}}
 	}
 	past, counts := &v.Past.Node(n.ID).Counted, total(v, n)

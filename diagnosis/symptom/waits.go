@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -114,7 +114,7 @@ func stopsWrites(v *rule.View, n *model.Node, s *threads.Stall) bool {
 	if len(s.Clients) < crowd || s.Longest < long {
 		return false
 	}
-	return slices.ContainsFunc(s.Clients, queue.Writes) && v.Past.Writes.StalledOn(n.ID) >= time.Second
+	return slices.ContainsFunc(s.Clients, stall.Writes) && v.Past.Writes.StalledOn(n.ID) >= time.Second
 }
 
 func waitsFor(n *model.Node, s *threads.Stall) string {

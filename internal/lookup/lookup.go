@@ -110,3 +110,13 @@ func Segment(n *model.Node) model.Num {
 	}
 	return model.Num{}
 }
+
+// DesyncedByHand reports whether wsrep_desync is ON; known is false until the
+// node's variables were read.
+func DesyncedByHand(n *model.Node) (manual, known bool) {
+	v, ok := n.Variable("wsrep_desync")
+	if !ok {
+		return false, false
+	}
+	return model.ParseBool(v)
+}

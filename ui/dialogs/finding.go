@@ -51,7 +51,10 @@ func RemedyName(s *console.Console, f *model.Finding) string {
 	if n == nil {
 		return ""
 	}
-	if kill, ok := killActions[f.Action]; ok {
+	switch kill, kills := killActions[f.Action]; {
+	case kills && f.Rivals != nil:
+		return fmt.Sprintf("as a guess, %s thread %d on %s", kill.name, f.Thread, n.Name)
+	case kills:
 		return fmt.Sprintf("%s thread %d on %s", kill.name, f.Thread, n.Name)
 	}
 	return cmp.Or(overloadActions[f.Action], f.Action+" "+n.Name)

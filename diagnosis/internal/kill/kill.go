@@ -4,7 +4,7 @@ package kill
 import (
 	"strings"
 
-	"github.com/galeratop/galeratop/diagnosis/internal/queue"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -25,7 +25,7 @@ func Refusal(n *model.Node, thread uint64, local bool) string {
 		return "it is killed already"
 	case RollsBack(n, p):
 		return "it rolls back, and keeps its locks until that is done"
-	case InCommit(n, p):
+	case stall.AwaitsTurn(n, p):
 		return "it is in its commit, where no KILL reaches it"
 	}
 	return ""
@@ -36,11 +36,4 @@ func RollsBack(n *model.Node, p *model.Process) bool {
 	t := threads.OpenTransaction(n, p.ID)
 	byInnoDB := t != nil && strings.HasPrefix(t.State, "ROLLING")
 	return byInnoDB || threads.PhaseOf(p.State, false) == threads.PhaseRollingBack
-}
-
-// InCommit reports whether a client waits for its turn to commit. Under LOCK TABLES, MariaDB does that after the
-// statement, in the state of its cleanup. Before 10.7 it does not tell the wait from the commit itself.
-func InCommit(n *model.Node, p *model.Process) bool {
-	cleansUp := p.State == "Freeing items" && queue.Writes(p)
-	return threads.Certifies(p) || threads.MayCertify(n.Sample, p) || cleansUp
 }

@@ -62,11 +62,13 @@ func Set(f *model.Finding, steps []Step) { f.Do, f.Advice = nil, steps }
 // Add appends to the advice of a draft.
 func Add(f *model.Finding, steps ...Step) { Set(f, append(Of(f), steps...)) }
 
-// Allowed is Of without the steps that the finding has no proof for: a guess keeps none that cannot be undone.
+// Allowed is Of without the steps that the finding has no proof for: a guess keeps none that cannot be undone, but
+// for the kill of the one thread that it names as the likeliest.
 func Allowed(f *model.Finding) []Step {
 	return slices.DeleteFunc(Of(f), func(s Step) bool {
 		reversible := s.Effect == "" || s.Effect == model.EffectDesync
-		return !reversible && len(f.Rivals) > 0
+		likeliest := s.Thread != 0 && s.Thread == f.Thread
+		return !reversible && !likeliest && len(f.Rivals) > 0
 	})
 }
 

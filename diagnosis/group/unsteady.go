@@ -1,0 +1,43 @@
+package group
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// unsteadyRules rank above those about one moment of such a member, so that the verdict holds still.
+var unsteadyRules = []rule.Rule{{
+	ID: "unsteady-member", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 5,
+	Source: "measured on MariaDB 10.11", Find: findUnsteady, Label: "stalls writes",
+	Covers: []string{"silent", "zombie", "slow-answer", "flapping", "commits-stalled"},
+}}
+
+func findUnsteady(v *rule.View) []model.Finding {
+	n := stalls.Unsteady(v)
+	if n == nil || !v.AnyPrimary() {
+		return nil
+	}
+	times := slices.DeleteFunc(stalls.Lapses(v, n), func(t time.Time) bool { return v.At.Sub(t) > dropSpan })
+	if len(times) < dropLimit {
+		return nil
+	}
+	const title = "%s keeps stalling all writes, and drops in and out: %d times in %s"
+	drops := phrase.Count(len(v.Past.Node(n.ID).Drops), "time") + ", without a restart"
+	return []model.Finding{{
+		About: n.ID, Nodes: []string{n.ID}, Action: string(model.EffectStop), Since: times[0], Timed: true,
+		Title:    fmt.Sprintf(title, n.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
+		Evidence: []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", drops)},
+		Why:      "It answers both galeratop and the group only now and then, and every commit waits for every member.",
+		Advice: []step.Step{
+			step.Cure(model.EffectStop, "Stop "+n.Name+", on its host if it does not answer: writes then go on at once.", n.ID),
+			{Text: "Look at its host before it rejoins: CPU and its quota, steal, swap, and the network link."},
+		},
+	}}
+}

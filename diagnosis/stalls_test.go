@@ -1,0 +1,85 @@
+package diagnosis
+
+import (
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
+)
+
+// dumps has thread 42 dump the tables of db3, on a server that lists no locks.
+func dumps(i int, a, b, c *model.Node) {
+	stood := halted(i, a, b, c)
+	stuck(a, 3, stood)
+	modeltest.Throttle(1, 30, a, b, c)
+	applier(c, "Waiting for table metadata lock", "INSERT INTO cart VALUES (1)", stood)
+	modeltest.AddThreads(c, model.Process{
+		ID: 42, User: "app", Host: "web1", DB: "shop", Command: "Query", State: "Writing to net", Time: time.Minute,
+		Query: "SELECT /*!40001 SQL_NO_CACHE */ `id` FROM `archive`",
+	})
+	c.Sample.Slow.Locks = &model.Locks{Reading: model.Reading{At: c.Sample.At}}
+}
+
+func TestAnUnlistedHolderIsProvedOnlyByExclusion(t *testing.T) {
+	for name, c := range map[string]struct {
+		beside change
+		grade  model.Grade
+	}{
+		"the only client": {together(), model.GradeShown},
+		"beside a pool":   {func(_ int, _, _, c *model.Node) { sleeper(c, 50) }, model.GradePossible},
+		"in a cut list":   {func(_ int, _, _, c *model.Node) { c.Sample.Processes.Left = 5 }, model.GradePossible},
+	} {
+		s := diagnosed(Rules(), 15, together(dumps, c.beside))
+		f := &s.Findings[0]
+		if f.Rule != "no-writes" || f.Thread != 42 || f.Action != "kill-connection" || f.Grade != c.grade {
+			t.Errorf("%s: %+v", name, f)
+		}
+		if f := findingOf(s, "backup"); f != nil {
+			t.Errorf("%s: the dump is also left to finish: %+v", name, f)
+		}
+	}
+}
+
+func TestAnIdleSessionThatWasAbortedDoesNotWait(t *testing.T) {
+	s := diagnosed(Rules(), 10, func(_ int, a, _, _ *model.Node) {
+		modeltest.AddThreads(a, model.Process{ID: 42, User: "app", Host: "web1", Command: "Killed", Time: time.Minute})
+	})
+	if s.Headline.Level >= model.LevelWarning {
+		t.Errorf("%+v", s.Findings)
+	}
+}
+
+func TestAGuessDoesNotDisplaceWhatWasShown(t *testing.T) {
+	finds := func(id string, after int, rivals []model.Rival) rule.Rule {
+		find := func(*rule.View) []model.Finding { return []model.Finding{{Title: id, Rivals: rivals}} }
+		return rule.Rule{ID: id, Level: model.LevelWarning, Kind: model.KindFault, Confirm: after, Clear: 1, Find: find}
+	}
+	for want, rivals := range map[string][]model.Rival{"later": nil, "earlier": {{Cause: "another"}}} {
+		s := diagnosed([]rule.Rule{finds("later", 3, rivals), finds("earlier", 1, nil)}, 6, together())
+		if got := s.Findings[0].Rule; got != want {
+			t.Errorf("with the rivals %v, %s leads", rivals, got)
+		}
+	}
+}
+
+func TestAMemberThatDropsOutWithoutARestartIsToBeStopped(t *testing.T) {
+	for uptime, want := range map[int64]bool{9000: true, 1: false} {
+		s := diagnosed(Rules(), 40, func(i int, a, b, c *model.Node) {
+			c.Sample.Status.Uptime = model.N(uptime)
+			if i%10 < 5 {
+				return
+			}
+			c.Listed = false
+			c.Link, c.Sample.At = model.LinkStale, c.Sample.At.Add(-time.Duration(i%10-4)*time.Second)
+			for _, n := range []*model.Node{a, b} {
+				n.Sample.Status.IncomingAddrs, n.Sample.Status.ClusterSize = a.Address+","+b.Address, model.N(2)
+			}
+		})
+		f := &s.Findings[0]
+		if (f.Rule == "unsteady-member" && f.About == "db3:3306" && f.Action == "stop") != want {
+			t.Errorf("up for %d s: %+v", uptime, s.Findings)
+		}
+	}
+}

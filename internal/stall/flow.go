@@ -1,0 +1,78 @@
+package stall
+
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
+)
+
+// StuckAfter is how long a node must have applied nothing, with write-sets queued, to count as standing still.
+const StuckAfter = 3 * time.Second
+
+// inFlow has the released reason for each cause, and words where the reason says too little.
+var inFlow = map[model.Cause]struct {
+	reason  model.Reason
+	because string
+}{
+	model.CauseVolume:       {model.BecauseStuck, "waits for a volume that does not answer"},
+	model.CauseHook:         {model.BecauseStuck, "waits for a program that it has started"},
+	model.CauseDiskFull:     {model.BecauseStuck, "has a full disk"},
+	model.CauseDeadlock:     {model.BecauseStuck, "has an applier deadlock"},
+	model.CauseLock:         {reason: model.BecauseLock},
+	model.CauseSchemaChange: {reason: model.BecauseDDL},
+	model.CauseKeyless:      {reason: model.BecauseKeyless},
+	model.CauseLarge:        {reason: model.BecauseHuge},
+}
+
+// Explain says in a node's part in flow control why it lags, given its stalls.
+func Explain(f *model.FlowNode, n *model.Node, stalls []*Stall) {
+	f.Reason, f.Cause, f.Because, f.Holder, f.Runs = byRates(n, f), "", "", 0, 0
+	if busy := threads.Busiest(n); busy != nil {
+		f.Runs = busy.ID
+	}
+	if len(stalls) == 0 || !stalls[0].Cause.Decided() {
+		return
+	}
+	s := stalls[0]
+	f.Reason, f.Cause, f.Because = inFlow[s.Cause].reason, s.Cause, inFlow[s.Cause].because
+	if s.Guess {
+		f.Because = "possibly " + f.Because
+	}
+	if len(s.Threads) > 0 {
+		f.Runs = s.Threads[0].ID
+	}
+	if s.Lock.Holder != nil {
+		f.Holder = s.Lock.Holder.ID
+	}
+}
+
+// byRates is the reason where no thread shows one.
+func byRates(n *model.Node, f *model.FlowNode) model.Reason {
+	const worthParallel = 4 // the wsrep_cert_deps_distance from which more appliers help
+	switch {
+	case n.Status().State() == model.StateJoined:
+		return model.BecauseJoined
+	case evidenceDue(n, f):
+		return model.BecauseUnknown
+	case f.Trend.Frozen >= StuckAfter && f.Queue.V > 0:
+		return model.BecauseStuck
+	case f.Appliers.Known && f.Appliers.V == 1 && f.Parallel.V >= worthParallel:
+		return model.BecauseAppliers
+	}
+	return model.BecauseSlow
+}
+
+// evidenceDue reports whether it is too early to say why a node lags. Only one that was seen to apply can be called
+// slow, and an applier that seeks rows may lack a key, which the next reading of transactions tells.
+func evidenceDue(n *model.Node, f *model.FlowNode) bool {
+	stands := f.Queue.V > 0 && n.Rates.Committed.V == 0
+	if stands && f.Trend.Frozen < StuckAfter {
+		return true
+	}
+	if !threads.ShowsSeeking(n.Sample) {
+		return false
+	}
+	t := n.Sample.Slow.Transactions
+	return t == nil || stands && n.Sample.At.Sub(t.At) >= f.Trend.Frozen
+}

@@ -1,0 +1,97 @@
+package threads
+
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+var kindByVerb = map[string]model.LockKind{
+	"FLUSH ": model.LockGlobal, "BACKUP ": model.LockBackup, "LOCK TABLE": model.LockTable,
+}
+
+// unlisted completes a wait on a server that lists no metadata locks. The holder follows by exclusion, or is guessed.
+func (f *metadataFinder) unlisted(r *request, w model.LockWait) model.LockWait {
+	// A strong request also waits for the server's own purge, and a state transfer takes global locks without a client.
+	if r.kind == model.LockMetadata && !r.strong() && f.sole() != nil {
+		w.Blocker, w.Inferred = f.sole().ID, false
+		return w
+	}
+	if p := f.guess(); p != nil && p.ID != r.p.ID {
+		w.Blocker, w.Guessed = p.ID, true
+		for verb, kind := range kindByVerb {
+			if Begins(p.Query, []string{verb}) {
+				w.Kind = kind
+			}
+		}
+	}
+	return w
+}
+
+// soleCandidate returns the only thread that can keep ordinary statements from a table, or nil. One that waits for such
+// a lock itself has not locked any tables. A session that only looks like a monitor may have.
+func (f *metadataFinder) soleCandidate() (sole *model.Process) {
+	if list := &f.n.Sample.Processes; !list.Complete() || list.OwnOnly || len(f.strong) > 0 {
+		return nil
+	}
+	for _, p := range f.rows {
+		switch {
+		case p.System() && ChangesSchema(p):
+			return nil
+		case !p.Active() && !p.Idle(), OwnThread(p, f.n.Sample), WaitKind(p) == model.LockMetadata:
+		case sole != nil:
+			return nil
+		default:
+			sole = p
+		}
+	}
+	return sole
+}
+
+// lockVerbs begin statements that take locks which appliers cannot break.
+var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
+
+// likelyHolder guesses which client blocks the others: one that dumps or runs a locking statement, else one idle in a
+// transaction, else the last to go idle before the waits began. It returns nil if there are no candidates or too many.
+// A process list does not show locks, so the result is never proof.
+func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
+	waited := longestWait(n.Sample.Processes.Rows)
+	var locking, inside, asleep *model.Process
+	asleeps := 0
+	for _, p := range rows {
+		switch {
+		case p.System() || WaitsForLock(p) || OfConsole(p, n.Sample):
+		case p.Active() && (Dumps(p) || Begins(p.Query, lockVerbs)):
+			locking = Longer(locking, p)
+		case !p.Idle() || p.Time+time.Second < waited:
+		case OpenTransaction(n, p.ID) != nil:
+			inside = Longer(inside, p)
+		default:
+			if asleeps++; asleep == nil || p.Time < asleep.Time {
+				asleep = p
+			}
+		}
+	}
+	switch {
+	case locking != nil:
+		return locking
+	case inside != nil:
+		return inside
+	case asleeps > fewSleepers:
+		return nil
+	}
+	return asleep
+}
+
+// fewSleepers is the most idle clients among which to pick a suspect.
+const fewSleepers = 3
+
+func longestWait(rows []model.Process) time.Duration {
+	var waited time.Duration
+	for i := range rows {
+		if WaitsForLock(&rows[i]) && rows[i].Query != "" {
+			waited = max(waited, rows[i].Time)
+		}
+	}
+	return waited
+}
