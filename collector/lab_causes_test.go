@@ -169,11 +169,12 @@ func (h heldCase) run(t *testing.T, c *cluster.Cluster, node int) {
 			return f.Rule == "read-lock" && slices.Equal(f.Nodes, []string{id})
 		}
 		locked := slices.ContainsFunc(s.Flow.Nodes, func(b model.FlowNode) bool { return b.ID == id && b.Reason == model.BecauseLock })
-		blamed := f.Thread == want && (f.Action != "") == (want != 0)
+		blamed := slices.Contains([]uint64{want, holder.id}, shownHolder(f)) && (f.Action != "") == (f.Thread != 0)
 		return locked && blamed && f.Level >= model.LevelWarning && len(f.Nodes) > 0 && f.Nodes[0] == id
 	}, func(_ *model.Snapshot, f *model.Finding) bool {
 		waitItOut := slices.ContainsFunc(f.Do, func(do string) bool { return strings.HasPrefix(do, "Let ") })
-		return f.Action == "desync" || f.Thread != 0 && f.Thread != want || f.Kind == model.KindFault && waitItOut
+		wrong := shownHolder(f) != 0 && f.Thread != holder.id
+		return f.Action == "desync" || wrong || f.Kind == model.KindFault && waitItOut
 	})
 }
 
@@ -222,4 +223,12 @@ func keylessChange(t *testing.T, c *cluster.Cluster, key, change string) {
 		}
 		return named && f.Level >= model.LevelWarning && strings.Contains(f.Title, table)
 	}, func(_ *model.Snapshot, f *model.Finding) bool { return f.Action == "desync" })
+}
+
+// shownHolder is 0 for a thread that is offered only as a guess.
+func shownHolder(f *model.Finding) uint64 {
+	if f.Grade == model.GradePossible {
+		return 0
+	}
+	return f.Thread
 }

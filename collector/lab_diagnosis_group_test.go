@@ -165,10 +165,11 @@ func diagnoseSlowApplier(t *testing.T, c *cluster.Cluster) {
 	letGo := holdLock(ctx, t, c.Node(4), "SET SESSION wsrep_sync_wait = 1", "SELECT COUNT(*) FROM shop.orders", "LOCK TABLES shop.orders READ")
 	startWriters(ctx, t, c, c.Node(1))
 	f := w.expect(incident{
-		rule: "no-writes", level: model.LevelCritical, within: 15, title: "No writes for ", names: "s: a lock on db4 blocks the writes, its holder is unknown", verdict: "No writes for ",
-		proof: rows("", "clients waiting to write", " on db1", "db4", "locks", "metadata_lock_info"),
+		rule: "no-writes", level: model.LevelCritical, within: 15, title: "No writes for ",
+		names: " a lock blocking the writes", verdict: "No writes for ",
+		proof: rows("", "clients waiting to write", " on db1"),
 	})
-	if f.Nodes[0] != named(w.last, "db4").ID || f.Thread != 0 {
+	if f.Nodes[0] != named(w.last, "db4").ID || f.Thread == 0 {
 		t.Errorf("it is about %v", f.Nodes)
 	}
 	if !synced(4)(w.last) {

@@ -95,7 +95,7 @@ func TestWriteStopsThatNoKillEnds(t *testing.T) {
 	other.keep(other.hold(appUser), "UPDATE t SET v = v + 1")
 	time.Sleep(15 * time.Second)
 	f := coldVerdict(t, c, "least", "no-writes", model.LevelCritical)
-	if f.Action != "" || f.Grade != model.GradeShown || !slices.Contains(harm.In(f.Do...), harm.Restart) {
+	if f.Action != "stop" || f.Grade != model.GradeShown || !slices.Contains(harm.In(f.Do...), harm.Restart) {
 		t.Errorf("%+v", f)
 	}
 }

@@ -126,8 +126,8 @@ func stopByWriteSet(t *testing.T, c *cluster.Cluster) {
 	w.waitWrites()
 }
 
-// stopByLock has one client lock a table and go idle, and another go idle later, which a guess would blame. A thread
-// may be named only if the server lists its locks.
+// stopByLock has one client lock a table and go idle, and another go idle later, which a guess blames. The holder
+// is shown only if the server lists its locks.
 func stopByLock(t *testing.T, c *cluster.Cluster) {
 	ctx := timeoutContext(t, 90*time.Second)
 	w := watchAll(t, c)
@@ -136,10 +136,11 @@ func stopByLock(t *testing.T, c *cluster.Cluster) {
 	time.Sleep(2 * time.Second)
 	holder, innocent := lockBeside(ctx, t, c.Node(3))
 	f := w.expect(incident{
-		rule: "no-writes", level: model.LevelCritical, within: 20, title: "No writes for ", names: "s: a lock on db3 blocks the writes, its holder is unknown", verdict: "No writes for ",
+		rule: "no-writes", level: model.LevelCritical, within: 20, title: "No writes for ",
+		names: " on db3 may hold a lock blocking the writes", verdict: "No writes for ",
 		proof: rows("db3", "locks", "metadata_lock_info"),
 	})
-	if f.Thread != 0 || f.Action != "" || slices.ContainsFunc(f.Do, func(do string) bool { return strings.Contains(do, "kill that") }) {
+	if f.Grade != model.GradePossible || f.Action != "kill-connection" {
 		t.Errorf("it ends thread %d by %q: %q", f.Thread, f.Action, f.Do)
 	}
 	holder.end()

@@ -78,7 +78,7 @@ func TestAMemberThatDropsOutWithoutARestartIsToBeStopped(t *testing.T) {
 			}
 		})
 		f := &s.Findings[0]
-		if (f.Rule == "unsteady-member" && f.About == "db3:3306" && f.Action == "stop") != want {
+		if (f.Rule == "unsteady-member" && f.About == "db3:3306" && f.Steps[0].Effect == model.EffectStop) != want {
 			t.Errorf("up for %d s: %+v", uptime, s.Findings)
 		}
 	}

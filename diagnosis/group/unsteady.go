@@ -31,12 +31,12 @@ func findUnsteady(v *rule.View) []model.Finding {
 	const title = "%s keeps stalling all writes, and drops in and out: %d times in %s"
 	drops := phrase.Count(len(v.Past.Node(n.ID).Drops), "time") + ", without a restart"
 	return []model.Finding{{
-		About: n.ID, Nodes: []string{n.ID}, Action: string(model.EffectStop), Since: times[0], Timed: true,
+		About: n.ID, Nodes: []string{n.ID}, Since: times[0], Timed: true,
 		Title:    fmt.Sprintf(title, n.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
 		Evidence: []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", drops)},
 		Why:      "It answers both galeratop and the group only now and then, and every commit waits for every member.",
 		Advice: []step.Step{
-			step.Cure(model.EffectStop, "Stop "+n.Name+", on its host if it does not answer: writes then go on at once.", n.ID),
+			step.Cure(model.EffectStop, "Stop "+n.Name+" on its host, as it may not answer SHUTDOWN: writes then go on.", n.ID),
 			{Text: "Look at its host before it rejoins: CPU and its quota, steal, swap, and the network link."},
 		},
 	}}

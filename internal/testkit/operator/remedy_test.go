@@ -57,7 +57,6 @@ func oneWriter(balancers int) group.Balancing {
 // plugins or accounts either: TestASymptomIsFollowedUp and the tests of internal/sweep try those on real servers.
 var notSimulated = []string{
 	"certification-hung", "flow-control-standstill", "zombie", "statements-fail", "account-limited",
-	"unsteady-member", // TestARealStarvedMemberIsNamedAndStopped
 }
 
 func TestTheActionOfEachFindingHelpsAndDoesNoHarm(t *testing.T) {
