@@ -53,7 +53,7 @@ type Log struct {
 	loaded  Position // of the data, at that start
 	// These are the last that were logged about this data: one that needs a rebuild, and one that does not.
 	damage, repairable *model.Flaw
-	// servedIn is the last view whose end was logged, and servedUntil the time of that.
+	// servedIn is the last view that has ended, and servedUntil the latest time at which it can have.
 	servedIn    *View
 	servedUntil time.Time
 
@@ -103,7 +103,7 @@ func LogOf(events []errorlog.Event) *Log {
 
 func (l *Log) apply(e *entry, name string) {
 	l.now = e.at
-	if l.inView && slices.Contains([]kind{kindLeft, kindView, kindConflict}, e.kind) {
+	if l.inView && slices.Contains([]kind{kindLeft, kindView, kindConflict, kindStart}, e.kind) {
 		l.servedIn, l.servedUntil = l.lastView(), e.at
 	}
 	defer l.trackData(e) // a new history needs to know where the data was before

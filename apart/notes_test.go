@@ -16,7 +16,9 @@ func TestANoteHoldsWhicheverLogIsReadFirst(t *testing.T) {
 		"db3:3306": before(2) + view(25, true, 0, "3"),
 	}
 	s, alice := snapshotOf(0, "db1+db2 (db3)"), New("")
-	alice.AddLog(s, "db1:3306", ParseLog(logs["db1:3306"], time.UTC))
+	for _, n := range s.Nodes { // she knows of the split
+		alice.AddLog(s, n.ID, ParseLog(logs[n.ID], time.UTC))
+	}
 	if err := alice.GiveUp(s, []string{"db3:3306"}, noon); err != nil {
 		t.Fatal(err)
 	}

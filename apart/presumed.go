@@ -60,15 +60,23 @@ func (p *parting) servedSince(s *model.Snapshot, logs map[string]*Log) []*model.
 	return nil
 }
 
-// viewSince tells the members of a Primary Component that a node has been in since a time. It is nil if none is known.
+// viewSince tells the members of a Primary Component that a node may have been in since a time, or is nil.
 func viewSince(s *model.Snapshot, n *model.Node, l *Log, since time.Time) func(*model.Node) bool {
 	if c := lookup.ComponentOf(s, n.ID); n.Up() && c != nil && c.Primary && n.Sample.At.After(since) {
 		return func(o *model.Node) bool { return slices.Contains(c.Nodes, o.ID) || slices.Contains(c.Silent, o.ID) }
 	}
-	if l != nil && l.servedIn != nil && l.servedUntil.After(since) {
-		return func(o *model.Node) bool { return o == n || slices.Contains(l.servedIn.Names, o.OwnName()) }
+	var view *View
+	switch {
+	case l == nil:
+	case l.inView && !n.Up(): // no log has the time of a crash
+		view = l.lastView()
+	case l.servedUntil.After(since):
+		view = l.servedIn
 	}
-	return nil
+	if view == nil {
+		return nil
+	}
+	return func(o *model.Node) bool { return o == n || slices.Contains(view.Names, o.OwnName()) }
 }
 
 // reopen moves nodes from a declared parting to one that is undecided. Until a person chooses, the clients stay with

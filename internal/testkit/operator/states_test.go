@@ -34,6 +34,7 @@ func TestEverySmallStateIsRecovered(t *testing.T) {
 var knownHistories = []string{
 	"alone db3, hold db1, crash db1, stop db2",
 	"declared db3, stop db1, stop db2, heal",
+	"declared db1, crash, heal",
 	"restore db1, stop db2, stop db3, start db1",
 	"sst db1, crash db1",
 	"garbd, stop db3, stop db2, stop db1",
