@@ -194,6 +194,13 @@ func (k *killPlanner) noteBlockers() {
 // noteSuspects says so if the plan kills a thread that only seems to hold a row.
 func (k *killPlanner) noteSuspects() {
 	for _, n := range k.nodes {
+		for _, w := range threads.Waits(n) {
+			if w.Guessed && w.Kind != model.LockRow && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Blocker}] {
+				const text = "whether thread %d holds the lock. This is A GUESS: any other client of %s may hold it"
+				k.plan.Unknowns = append(k.plan.Unknowns, fmt.Sprintf(text, w.Blocker, n.Name))
+				break
+			}
+		}
 		locks := n.Sample.Slow.Locks
 		if !threads.Fresh(locks, n.Sample.At) {
 			continue

@@ -32,6 +32,14 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 			},
 			want: []string{"thread 6 on db1"},
 		},
+		"a guessed holder is called so": {
+			make: func(w actiontest.World) []threads.ThreadKey {
+				w.Thread(1, model.Process{ID: 5, State: "Sending data"})
+				w.Thread(1, model.Process{ID: 7, State: "Waiting for table metadata lock"})
+				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 6, Command: "Sleep", Time: time.Hour})}
+			},
+			kind: Connection, want: []string{"GUESS"},
+		},
 		"one query on MariaDB is named by its query id": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7, QueryID: model.N(99)})}
