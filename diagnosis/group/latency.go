@@ -68,7 +68,7 @@ func Latency(v *rule.View) []model.Finding {
 		"Compare the nodes to see which path is slow, and check that network: errors, retransmissions, a saturated link.",
 		"If a node is meant to be far away, write at one site only and give each site its own segment (gmcast.segment).",
 	}
-	if !blameCrowd(v, &f) && bad {
+	if bad {
 		badLink(v, &f)
 	}
 	return []model.Finding{f}
@@ -89,6 +89,9 @@ func nameDelay(v *rule.View, f *model.Finding) {
 // badLink completes the finding for uneven latency: a link drops packets or one end is overloaded. The link can be
 // identified only through wsrep_evs_delayed.
 func badLink(v *rule.View, f *model.Finding) {
+	if blameCrowd(v, f) {
+		return
+	}
 	link := "a link between the nodes"
 	if suspects := lateNodes(v); len(suspects) == 1 || len(suspects) == 2 && len(v.Nodes) > 2 {
 		link = "the link of " + suspects[0]
