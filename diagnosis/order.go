@@ -31,13 +31,14 @@ func (d *Diagnosis) orderByHarm(all []model.Finding) {
 	}
 }
 
-// keepLead leaves the last verdict in its place if it was shown, and only a guess of its level would displace it.
+// keepLead leaves the last verdict in its place if it was shown to hurt clients, and only a guess of its level would
+// displace it. A mere risk gives way, since a node is down even if the reason is a guess.
 func (d *Diagnosis) keepLead(all []model.Finding) {
 	if len(all) == 0 || len(d.judged) == 0 || all[0].Rivals == nil || d.rule(all[0].Rule).Fixed != "" {
 		return
 	}
 	at := slices.IndexFunc(all, func(f model.Finding) bool { return f.ID() == d.judged[0].ID() })
-	if at <= 0 || all[at].Rivals != nil {
+	if at <= 0 || all[at].Rivals != nil || all[at].Blame.Clients == 0 {
 		return
 	}
 	if last := all[at]; last.Level == all[0].Level && last.Kind == all[0].Kind && headlineRank(&last) == 0 {

@@ -53,7 +53,11 @@ func TestAnIdleSessionThatWasAbortedDoesNotWait(t *testing.T) {
 
 func TestAGuessDoesNotDisplaceWhatWasShown(t *testing.T) {
 	finds := func(id string, after int, rivals []model.Rival) rule.Rule {
-		find := func(*rule.View) []model.Finding { return []model.Finding{{Title: id, Rivals: rivals}} }
+		f := model.Finding{Title: id, Rivals: rivals}
+		if id == "earlier" {
+			f.Blame.Clients = 5
+		}
+		find := func(*rule.View) []model.Finding { return []model.Finding{f} }
 		return rule.Rule{ID: id, Level: model.LevelWarning, Kind: model.KindFault, Confirm: after, Clear: 1, Find: find}
 	}
 	for want, rivals := range map[string][]model.Rival{"later": nil, "earlier": {{Cause: "another"}}} {
