@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/terminal/checklist"
@@ -65,7 +66,8 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 		if age := a.now().Sub(s.At); age > max(3*s.Interval, 3*time.Second) {
 			e.Stale = "the last sample of the cluster is " + phrase.Span(age) + " old: too old to act on"
 		}
-		if audit := a.Runner.Options.Audit; audit != nil && len(s.Balancers) > 0 {
+		mayBeOut := len(s.Balancers) > 0 || slices.ContainsFunc(s.Nodes, judge.Rejects)
+		if audit := a.Runner.Options.Audit; audit != nil && mayBeOut {
 			// Without the journal nothing can be run, and each run says so.
 			e.History, _ = audit.History(cmp.Or(a.Session.Cluster, s.Cluster))
 		}

@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -43,7 +44,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	a.mutex.Lock()
 	a.entries = withObserved(a.entries, s)
 	a.mutex.Unlock()
-	if s == nil || !a.Hosts.Known() {
+	if s == nil || !a.Hosts.Known() || a.closesASide(s) {
 		return
 	}
 	defer a.readOwnWrites(ctx)
@@ -52,10 +53,16 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	a.mutex.Lock()
 	for _, n := range s.Nodes {
 		r := a.readings[n.ID]
-		if n.Up() || r == nil || n.Since.After(r.At) {
+		if r == nil || n.Since.After(r.At) {
 			continue
 		}
 		age, busy := a.now().Sub(r.At), len(strayScripts(r)) > 0 || isLocked(r) || (r.State != nil && recovers(r))
+		if n.Up() {
+			if age > strayPollInterval && s.GivenUp(n.ID) && wasCutShort(r) {
+				due = append(due, n)
+			}
+			continue
+		}
 		expiresSoon := age > readingTTL/2 && age < readingTTL
 		if expiresSoon || (age > strayPollInterval && busy) {
 			due = append(due, n)
@@ -65,6 +72,23 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	if len(due) > 0 {
 		a.readHosts(ctx, due)
 	}
+}
+
+// closesASide reports whether the next step sends the clients of a side away. It must not wait for a host.
+func (a *Assistant) closesASide(s *model.Snapshot) bool {
+	if len(lookup.GivenUp(s)) == 0 {
+		return false
+	}
+	m := a.Next()
+	return m.Kind == steps.Act && m.Agreed && movesClients(*m.Order)
+}
+
+// wasCutShort reports whether a host did not answer during a part of its reading.
+func wasCutShort(r *actions.Reading) bool {
+	return slices.ContainsFunc([]error{r.Err, r.ServiceErr}, func(err error) bool {
+		failure, ok := errors.AsType[*host.Error](err)
+		return ok && failure.Code == "" && (failure.Kind == host.Unreachable || failure.Kind == host.TimeOut)
+	})
 }
 
 // readArbitrators looks for garbd on the arbitrators' hosts where it may be Primary alone. One that cannot be read is

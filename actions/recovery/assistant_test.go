@@ -71,7 +71,7 @@ func TestASideThatWasGivenUpIsRememberedByTheNextConsole(t *testing.T) {
 	if err := a.Answer(m, "db2"); err != nil {
 		t.Fatal(err)
 	}
-	expect(t, "chosen", a.Next(), "split-brain act service-stop db3")
+	expect(t, "chosen", a.Next(), "split-brain act drain-kill db3")
 
 	// Later, from another console, which never saw the split: db3 looks like any node
 	// that was stopped.

@@ -14,7 +14,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// balancing has the steps at the load balancers.
+// balancing has the steps that move clients: at the load balancers, or at the servers if there are none.
 type balancing struct {
 	members
 	planner
@@ -36,7 +36,7 @@ const part = "recovery"
 // and get them back as soon as they can serve. Neither holds the recovery up for good: what is refused or has failed is passed
 // over, and the last step says what is still out.
 func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Move {
-	if len(l.snapshot.Balancers) == 0 || asksForSide(m) || l.session.ReadOnly || situation == steps.Blind {
+	if asksForSide(m) || l.session.ReadOnly || situation == steps.Blind {
 		return m
 	}
 	// A step that is planned now would pass over that balancer, or leave a node out there.
@@ -69,14 +69,25 @@ func (a *Assistant) StillOut() []string { return traffic.StillOutNow(a.Runner, p
 
 func (l *balancing) takeOut(n *node, next *steps.Move) *steps.Move {
 	o := steps.Order{Node: n.ID, Action: traffic.DrainKill}
-	if l.tried(o) || !worthAsking(l.plan(o)) {
+	direct := len(l.snapshot.Balancers) == 0
+	if l.tried(o) || (direct && !l.closesAtOnce(n, o)) || !worthAsking(l.plan(o)) {
 		return nil
 	}
-	return l.act(o, steps.Move{
+	m := steps.Move{
 		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found, Sides: next.Sides,
 		Means: "Its side is given up: whatever clients write there will be lost, and what they read is not the cluster's.",
 		Will:  []string{"its clients are disconnected at once, and go to the other nodes", "it is returned once it is Synced and has caught up"},
-	})
+	}
+	if direct {
+		m.Title, m.Will = "Close "+n.Name+" to its clients", []string{"they are disconnected, and then get error 1047"}
+	}
+	return l.act(o, m)
+}
+
+// closesAtOnce reports whether the choice of a side ends the writes on a node. That needs only SQL, so that no slow or
+// silent host lets the side confirm more rows.
+func (l *balancing) closesAtOnce(n *node, o steps.Order) bool {
+	return n.state == inPrimary && !actions.RejectsQueries(n.Node) && l.agreed(o) && l.keptSideServes()
 }
 
 // keepOut takes a node out before it is started, if its return would make two writers. Only an undrain ends those.
@@ -98,13 +109,16 @@ func (l *balancing) keepOut(next *steps.Move) *steps.Move {
 
 func (l *balancing) giveBack(n *node, next *steps.Move) *steps.Move {
 	o := steps.Order{Node: n.ID, Action: traffic.Undrain}
-	if n.state != inPrimary || !n.fate.Kept || l.tried(o) || len(l.taken(n)) == 0 {
+	if n.state != inPrimary || !n.fate.Kept || l.tried(o) {
+		return nil
+	}
+	if len(l.taken(n)) == 0 && !traffic.Closed(l.journal, part, n.Node) {
 		return nil
 	}
 	m := steps.Move{
 		Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to catch up",
 		Found: rowsOf(l.members),
-		Means: "The recovery took it out at the load balancers.",
+		Means: "The recovery has sent its clients away.",
 	}
 	switch p := l.plan(o); {
 	case next.Kind == steps.Done && p.RefusalCode() == traffic.CodeLagging:
@@ -113,6 +127,9 @@ func (l *balancing) giveBack(n *node, next *steps.Move) *steps.Move {
 		return nil
 	}
 	m.Code, m.Title, m.Will = "", "Return "+n.Name+" to the load balancers", []string{"it gets clients again where the recovery took it out"}
+	if len(l.snapshot.Balancers) == 0 {
+		m.Title, m.Will = "Open "+n.Name+" to its clients again", nil
+	}
 	return l.act(o, m)
 }
 

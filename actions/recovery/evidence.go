@@ -30,7 +30,7 @@ type Evidence struct {
 	Logs map[string]*apart.Log
 	// Attempts are the starts that failed from this console, by node ID.
 	Attempts map[string]*actions.Attempt
-	// History is the journal; nil unless there are load balancers.
+	// History is the journal; nil unless there are load balancers, or a node rejects its clients.
 	History *actions.History
 	Choices Choices
 

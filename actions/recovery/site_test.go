@@ -4,6 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -37,4 +41,37 @@ func TestADamagedIndexIsRepairedBeforeItsNodeIsRebuilt(t *testing.T) {
 	if m := w.next(); m.Order == nil || m.Order.Node != w.node(3).ID {
 		t.Errorf("got %s, want the stop of db3", signature(m))
 	}
+}
+
+func TestTheChoiceOfASideClosesTheOtherBeforeAnyHostIsRead(t *testing.T) {
+	w := split()
+	clear(w.Readings)
+	w.Choices = choicesOf([]entry{{noon, choseSide{named: "db3:3306", losers: []string{"db1:3306", "db2:3306"}}}})
+	w.Choices.Losers = []string{"db1:3306", "db2:3306"}
+	for i := range 2 {
+		m, n := w.next(), w.node(i+1)
+		if want := (steps.Order{Node: n.ID, Action: traffic.DrainKill}); m.Order == nil || *m.Order != want || !m.Agreed {
+			t.Fatalf("got %s, want %v without a question", signature(m), want)
+		}
+		n.Sample.Slow.Variables.Values["wsrep_reject_queries"] = "ALL_KILL"
+	}
+	expect(t, "then the host", w.next(), "split-brain ask read")
+
+	w.running(1).ServiceErr = &host.Error{Host: "db1", Kind: host.Unreachable, Text: "the connection has timed out"}
+	w.Readings["db1:3306"].Service = &host.Service{}
+	expect(t, "a silent host is waited for", w.next(), "split-brain watch: host-silent")
+}
+
+func TestAClosedSideIsOpenedIfItIsKeptAfterAll(t *testing.T) {
+	w := split()
+	w.Choices.Keep, w.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"}
+	w.Snapshot.Partings = []model.Parting{{Known: model.PartingSeen, Ongoing: true, Sides: []model.PartedSide{
+		{Nodes: w.Choices.Losers, GivenUp: true}, {Nodes: []string{"db3:3306"}},
+	}}}
+	w.node(3).Sample.Slow.Variables.Values["wsrep_reject_queries"] = "ALL_KILL"
+	closed := actions.PastRun{Action: traffic.DrainKill, Part: part, Steps: []actions.PastStep{{Node: "db3"}}}
+	w.History = &actions.History{Runs: []actions.PastRun{closed}}
+	expect(t, "by the recovery", w.next(), "split-brain act undrain db3")
+	w.History.Runs[0].Part = ""
+	expect(t, "by a person", w.next(), "split-brain act service-stop db1")
 }

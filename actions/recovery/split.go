@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -91,14 +92,27 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 		m.Will = append(m.Will, noneServes)
 	}
 	if !w.hasHostAccess() {
-		const why = "nothing may start it again yet: disable Puppet and the like there first"
-		hand := w.reach.byHand("stop-by-hand", m.Title, m.Means, nil,
-			[]steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: why}})
-		hand.Will = append(hand.Will, "stop all nodes of that side at once: each write that one still confirms is lost")
-		hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID
-		return hand
+		return w.stopByHand(n, &m)
 	}
-	return warnOfNoHold(n, w.act(steps.Order{Node: n.ID, Action: service.Stop}, m))
+	stop := w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
+	if stop.Kind == steps.Refused && n.Up() && n.reading != nil && wasCutShort(n.reading) {
+		m.Title, m.Means = "Waiting for the host of "+n.Name+", to stop its server", stop.Means
+		wait := w.stopByHand(n, &m)
+		wait.Code, wait.Will[0] = "host-silent", "galeratop keeps trying the host, and goes on when it answers"
+		return wait
+	}
+	return warnOfNoHold(n, stop)
+}
+
+func (w *world) stopByHand(n *node, m *steps.Move) *steps.Move {
+	const why = "nothing may start it again yet: disable Puppet and the like there first"
+	hand := w.reach.byHand("stop-by-hand", m.Title, m.Means, nil,
+		[]steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: why}})
+	if !actions.RejectsQueries(n.Node) {
+		hand.Will = append(hand.Will, "stop all nodes of that side at once: each write that one still confirms is lost")
+	}
+	hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID
+	return hand
 }
 
 // sides summarises each Primary Component.

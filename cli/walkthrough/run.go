@@ -212,7 +212,7 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 	switch q.Need {
 	case steps.NeedRead:
 		w.printDetail("reading ...")
-		w.Guide.Read(ctx, q, w.printNodeLine)
+		w.read(ctx, q)
 		return nil
 	case steps.NeedPosition:
 		answer, err := w.Prompt(ctx, "To "+q.Text+", type "+q.Answers[0]+"; Enter looks again, q leaves:")
@@ -220,18 +220,23 @@ func (w *Walkthrough) ask(ctx context.Context, m *steps.Move) error {
 			return ErrLeft
 		}
 		if err == nil && answer == q.Answers[0] {
-			ended := make(chan actions.Progress)
-			safe.Go(func() {
-				defer close(ended)
-				w.Guide.Read(ctx, q, w.printNodeLine)
-			})
-			w.printProgress(ended, nil)
+			w.read(ctx, q)
 		}
 		w.shown = ""
 		return err
 	}
 	want := "Type " + checklist.Answers(q.Words, q.Answers)
 	return w.answer(ctx, m, want+"; Enter looks again, q leaves:")
+}
+
+// read has the hosts read, and says what it waits for if that takes long.
+func (w *Walkthrough) read(ctx context.Context, q *steps.Question) {
+	ended := make(chan actions.Progress)
+	safe.Go(func() {
+		defer close(ended)
+		w.Guide.Read(ctx, q, w.printNodeLine)
+	})
+	w.printProgress(ended, q.Text, nil)
 }
 
 func (w *Walkthrough) answer(ctx context.Context, m *steps.Move, prompt string) error {
@@ -341,7 +346,7 @@ func (w *Walkthrough) act(ctx context.Context, m *steps.Move) error {
 		return nil
 	}
 	printed, last := time.Now(), actions.Progress{}
-	ended := w.printProgress(run.Progress(), func(p actions.Progress) {
+	ended := w.printProgress(run.Progress(), "Ctrl-C leaves, but the step goes on", func(p actions.Progress) {
 		if p == last || (w.Brief && !isNews(p, time.Since(printed))) {
 			return
 		}
@@ -389,7 +394,7 @@ const logGrace = time.Second
 
 // printProgress passes a run's updates to tell, and shows how far a long one has come. It reports whether the run
 // has ended: a second Ctrl-C does not wait for that.
-func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(actions.Progress)) bool {
+func (w *Walkthrough) printProgress(news <-chan actions.Progress, note string, tell func(actions.Progress)) bool {
 	var over <-chan struct{}
 	var grace <-chan time.Time
 	if w.Lasting != nil {
@@ -412,7 +417,7 @@ func (w *Walkthrough) printProgress(news <-chan actions.Progress, tell func(acti
 			return false
 		case <-redraw.C:
 			if took := time.Since(began); took >= progressInterval {
-				w.showProgress("still running, for " + phrase.Span(took) + "; Ctrl-C leaves, but the step goes on")
+				w.showProgress("still running, for " + phrase.Span(took) + "; " + note)
 			}
 		}
 	}

@@ -122,7 +122,7 @@ func TestALongCommandPrintsStillRunning(t *testing.T) {
 			news <- actions.Progress{Text: "stopped"}
 			close(news)
 		}()
-		w.printProgress(news, func(p actions.Progress) { w.Print(p.Text) })
+		w.printProgress(news, "", func(p actions.Progress) { w.Print(p.Text) })
 		if text := out.String(); strings.Count(text, "still running") != 2 || !strings.HasSuffix(text, "stopped\n") {
 			t.Error(text)
 		}

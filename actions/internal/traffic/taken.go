@@ -33,6 +33,20 @@ func Taken(h *actions.History, part string, n *model.Node) (out []actions.Place)
 	return out
 }
 
+// Closed reports whether a server still rejects its clients after a run of the procedure has disconnected them.
+func Closed(h *actions.History, part string, n *model.Node) bool {
+	if h == nil || !n.Up() || !judge.Rejects(n) {
+		return false
+	}
+	ranThere := func(s actions.PastStep) bool { return s.RanOn(n.Name, n.Address) }
+	for _, r := range slices.Backward(h.Runs) {
+		if slices.ContainsFunc(r.Steps, ranThere) {
+			return r.Action == DrainKill && r.Part == part
+		}
+	}
+	return false
+}
+
 // Lack says which clients have no node but this one: those of the cluster, or of a pool in which it was taken out. It returns
 // "" if all have another. A pool that a person has agreed to empty does not count.
 func Lack(s *model.Snapshot, node string, taken []actions.Place, declared []string) string {

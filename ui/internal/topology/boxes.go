@@ -73,6 +73,9 @@ func (d *painter) frame(g *Group, inside Drawing, width int) Drawing {
 		lines[0] = d.onEdge(lines[0], width, d.St.Warn, note)
 	}
 	facts := d.differences(g)
+	if len(g.Sites) > 0 {
+		facts = slices.Insert(facts, 0, phrase.Agree(len(g.Sites), "segment ", "segments ")+phrase.And(g.Sites))
+	}
 	if g.Kept {
 		facts = slices.Insert(facts, 0, "kept")
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -50,6 +51,8 @@ type Group struct {
 	Kept bool
 	// Position is set if its cluster has other components to compare it with.
 	Position *Position
+	// Sites are the segments of its members, if the cluster has several and the group draws no box for each.
+	Sites []string
 }
 
 // Segment is the members of a component that have the same gmcast.segment.
@@ -101,7 +104,37 @@ func Of(e *console.Env) *Picture {
 		p.Groups = append(p.Groups, Group{Kind: Outside, Segments: []Segment{{Cards: outside}}})
 	}
 	p.Routes = c.routes()
+	if len(sitesOf(s.Nodes)) > 1 {
+		p.nameSites(c.nodes)
+	}
 	return p
+}
+
+// nameSites says which site a box is, as after a cut between the sites.
+func (p *Picture) nameSites(nodes map[string]*model.Node) {
+	for i := range p.Groups {
+		g := &p.Groups[i]
+		if len(g.Segments) > 1 {
+			continue
+		}
+		var members []*model.Node
+		for _, card := range g.Cards() {
+			if n := nodes[card.ID]; n != nil {
+				members = append(members, n)
+			}
+		}
+		g.Sites = sitesOf(members)
+	}
+}
+
+func sitesOf(nodes []*model.Node) (sites []string) {
+	for _, n := range nodes {
+		if segment := lookup.Segment(n); segment.Known {
+			sites = lists.AppendNew(sites, segment.Text())
+		}
+	}
+	slices.SortFunc(sites, phrase.CompareNatural)
+	return sites
 }
 
 // endAt marks the links that lead to a replica without a card.
