@@ -149,6 +149,12 @@ func (ms members) refusePlan(m steps.Move) *steps.Move {
 func (w *world) agreed(o steps.Order) bool {
 	at, agreed := w.Choices.Agreed[o]
 	n := w.find(o.Node)
+	if n != nil && o.Action == service.Stop && n.awaitsGroup() && w.declared(n.deadWords) {
+		return true // it was declared to stay stopped, and has served nobody since it started
+	}
+	if _, stoppedHere := w.Choices.StoppedAt[o.Node]; stoppedHere && o.Action == opHold {
+		return true // the stop was confirmed, and the hold only makes it last
+	}
 	back := n != nil && n.Member.After(at) && !n.fate.GivenUp
 	if back && o.Action == service.Stop && n.state == nonPrimary { // it lists itself as a member all along
 		back = false

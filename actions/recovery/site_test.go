@@ -75,3 +75,16 @@ func TestAClosedSideIsOpenedIfItIsKeptAfterAll(t *testing.T) {
 	w.History.Runs[0].Part = ""
 	expect(t, "by a person", w.next(), "split-brain act service-stop db1")
 }
+
+func TestADeclaredServerThatStartsAndOnlyWaitsIsStoppedAgain(t *testing.T) {
+	for line, want := range map[string]bool{"gcomm: connecting to group": true, "primary = yes": false} {
+		w := allCrashed()
+		r := w.running(3)
+		r.State.Server.Value.Starting, r.State.Log.Value.Lines = true, []string{line}
+		w.declare("db3 is dead")
+		m := w.next()
+		if stops := m.Kind == steps.Act && m.Agreed; stops != want {
+			t.Errorf("after %q: got %s, want a stop without a question: %v", line, signature(m), want)
+		}
+	}
+}

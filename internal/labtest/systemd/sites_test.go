@@ -45,6 +45,7 @@ type sites struct {
 	blocked  bool // the person keeps the group's traffic from the far hosts
 	answers  []string
 	toServe  int // the answers until a client of the first site was served again
+	vain     int // of those, the ones before the far hosts came back, which overtakes any plan
 }
 
 func playSites(t *testing.T, product *systemd.Product, story lostSite) {
@@ -76,10 +77,10 @@ func playSites(t *testing.T, product *systemd.Product, story lostSite) {
 		t.Fatalf("only %v serve after %q", s.serving(), s.answers)
 	}
 	lost, unlisted := s.salvage()
-	t.Logf("MEASURED: %d answers until the first site served, %d in all; %d rows lost, %d neither restored nor listed",
-		s.toServe, len(s.answers), lost, unlisted)
-	if unlisted > 0 || s.toServe > 4 {
-		t.Errorf("want no such row, and at most four answers: %q", s.answers)
+	t.Logf("MEASURED: %d answers until the first site served, %d of them before the others returned, %d in all; "+
+		"%d rows lost, %d neither restored nor listed", s.toServe, s.vain, len(s.answers), lost, unlisted)
+	if unlisted > 0 || s.vain > 4 || s.toServe-s.vain > 4 {
+		t.Errorf("want no such row, and at most four answers before and after a return: %q", s.answers)
 	}
 }
 
@@ -102,6 +103,9 @@ func (s *sites) comeBack() {
 		return
 	}
 	s.back = true
+	if s.toServe == 0 {
+		s.vain = len(s.answers)
+	}
 	s.note("the far hosts are back")
 	s.route("del", true, !s.blocked)
 	if !s.serves {
