@@ -14,6 +14,8 @@ func TestABusyServerIsNoTypo(t *testing.T) {
 	}{
 		"slow":    {model.Node{Link: model.LinkConnecting}, true},
 		"full":    {model.Node{Link: model.LinkDown, Failure: &model.Failure{Kind: model.FailFull}}, true},
+		"mute":    {model.Node{Link: model.LinkDown, Failure: &model.Failure{Kind: model.FailTimeout, Mute: true}}, true},
+		"silent":  {model.Node{Link: model.LinkDown, Failure: &model.Failure{Kind: model.FailTimeout}}, false},
 		"refused": {model.Node{Link: model.LinkDown, Failure: &model.Failure{Kind: model.FailRefused}}, false},
 	} {
 		var target config.Target

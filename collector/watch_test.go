@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/galeratop/galeratop/internal/testkit/agree"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,6 +20,8 @@ type watcher struct {
 	t    *testing.T
 	last *model.Snapshot
 	stop func()
+
+	answers agree.Watch
 }
 
 // credentials makes a driver configuration for an account whose password is its
@@ -63,8 +66,12 @@ func (w *watcher) next() *model.Snapshot {
 	w.t.Helper()
 	select {
 	case s := <-w.Snapshots():
-		if s != nil {
-			w.last = s
+		if s == nil {
+			break
+		}
+		w.last = s
+		if err := w.answers.Next(s); err != nil {
+			w.t.Error(err)
 		}
 	case <-time.After(30 * time.Second):
 		w.t.Fatal("no snapshot in 30 s")

@@ -31,18 +31,25 @@ func (d *Diagnosis) orderByHarm(all []model.Finding) {
 	}
 }
 
-// keepLead leaves the last verdict in its place if it was shown to hurt clients, and only a guess of its level would
-// displace it. A mere risk gives way, since a node is down even if the reason is a guess.
+// keepLead lets no guess lead while a finding of its level shows the same incident, or while the last verdict, which
+// was shown to hurt clients, still holds. A mere risk gives way, since a node is down even if the reason is a guess.
 func (d *Diagnosis) keepLead(all []model.Finding) {
-	if len(all) == 0 || len(d.judged) == 0 || all[0].Rivals == nil || d.rule(all[0].Rule).Fixed != "" {
+	if len(all) == 0 || all[0].Rivals == nil {
 		return
 	}
-	at := slices.IndexFunc(all, func(f model.Finding) bool { return f.ID() == d.judged[0].ID() })
-	if at <= 0 || all[at].Rivals != nil || all[at].Blame.Clients == 0 {
-		return
-	}
-	if last := all[at]; last.Level == all[0].Level && last.Kind == all[0].Kind && headlineRank(&last) == 0 {
+	guess := all[0]
+	at := slices.IndexFunc(all, func(f model.Finding) bool {
+		if f.Rivals != nil || f.Level != guess.Level || f.Kind != guess.Kind || headlineRank(&f) != 0 {
+			return false
+		}
+		if d.rule(guess.Rule).Fixed != "" {
+			return f.Cause.Decided() && f.Cause == guess.Cause && slices.Index(guess.Nodes, f.About) == 0
+		}
+		return f.Blame.Clients > 0 && len(d.judged) > 0 && f.ID() == d.judged[0].ID()
+	})
+	if at > 0 {
+		shown := all[at]
 		copy(all[1:], all[:at])
-		all[0] = last
+		all[0] = shown
 	}
 }

@@ -87,3 +87,18 @@ func TestAMemberThatDropsOutWithoutARestartIsToBeStopped(t *testing.T) {
 		}
 	}
 }
+
+func TestAGuessAboutAStopLeavesTheLeadToTheMemberThatIsShownToCauseIt(t *testing.T) {
+	finds := func(id string, fixed rule.Stake, f model.Finding) rule.Rule {
+		find := func(*rule.View) []model.Finding { return []model.Finding{f} }
+		return rule.Rule{ID: id, Level: model.LevelCritical, Kind: model.KindFault, Fixed: fixed, Find: find}
+	}
+	shown := model.Finding{About: "db3:3306", Cause: model.CauseSilent}
+	for blamed, want := range map[string]string{"db3:3306": "member", "db2:3306": "stop"} {
+		guess := model.Finding{Nodes: []string{blamed}, Cause: model.CauseSilent, Rivals: []model.Rival{{Cause: "another"}}}
+		s := diagnosed([]rule.Rule{finds("stop", rule.Outage, guess), finds("member", "", shown)}, 2, together())
+		if got := s.Findings[0].Rule; got != want {
+			t.Errorf("with a guess about %s, %s leads; want %s", blamed, got, want)
+		}
+	}
+}

@@ -138,7 +138,7 @@ func (s *shell) verdictKeys() string {
 
 // offersRemedy reports whether a leads to the action of a bad verdict. With a node selected, it lists that node's actions.
 func (s *shell) offersRemedy() bool {
-	if p, ok := s.Pane().(dialogs.NodePicker); ok && p.PickedNode() != "" {
+	if p, ok := s.Pane().(dialogs.NodePicker); ok && p.PickedNode() != "" && !followsVerdict(p) {
 		return false
 	}
 	if len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning || s.WhyReadOnly() != "" {
@@ -146,6 +146,12 @@ func (s *shell) offersRemedy() bool {
 	}
 	f := &s.Snap.Findings[0]
 	return !f.Silenced() && !procedures.Recoverable(*f) && dialogs.RemedyNode(&s.Console, f) != nil
+}
+
+// followsVerdict reports whether a pane has selected the culprit by itself, and the person has picked no node.
+func followsVerdict(p dialogs.NodePicker) bool {
+	follower, ok := p.(interface{ FollowsCulprit() bool })
+	return ok && follower.FollowsCulprit()
 }
 
 // remedyKeys opens the plan of that action above the verdict's details, where Esc then leads.

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/demo"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/testkit/agree"
 	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
@@ -31,7 +32,11 @@ func played(t *testing.T, options demo.Options, length time.Duration, see func(*
 			Seeds: sim.Addresses()[:1], Driver: sim.Driver, Resolve: demo.NoSuchHost, Balancers: sim.Balancers(),
 		})
 		go feed.Run(ctx)
+		var answers agree.Watch
 		for snap := range feed.Snapshots() {
+			if err := answers.Next(snap); err != nil {
+				t.Errorf("%s at %v: %v", options.Scenario, sim.Now(), err)
+			}
 			if ctx.Err() == nil {
 				see(sim, snap)
 			}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -23,7 +24,7 @@ const memberUUID = "{gcomm uuid}"
 // evictRows evict a member and clear the eviction list.
 var evictRows = []*nodeRow{
 	{
-		id: "evict", name: "Evict", title: "Evict {node} from the cluster",
+		id: clue.Evict, name: "Evict", title: "Evict {node} from the cluster",
 		does:  effect.Expels,
 		about: "removes a hung or flapping node until it is restarted", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, to: memberUUID, isCommand: true, runOn: firstHealthy}},
@@ -101,6 +102,9 @@ func silentOrDelayed(c *Case) actions.Check {
 	if !c.node.Up() {
 		return actions.Require(true, text, "it does not answer")
 	}
+	if dropsInAndOut(c) {
+		return actions.Require(true, text, "it drops in and out")
+	}
 	id := c.node.Status().GcommUUID
 	saying := c.Others(func(n *model.Node) bool {
 		return n.Up() && id != "" && strings.Contains(strings.ToLower(n.Status().EVSDelayed), strings.ToLower(id))
@@ -111,8 +115,17 @@ func silentOrDelayed(c *Case) actions.Check {
 	return actions.Require(false, text, c.node.Name+" answers in time. To take it out, stop it").RefusedAs("healthy")
 }
 
+// dropsInAndOut reports whether the diagnosis advises the eviction. One snapshot of such a member proves nothing.
+func dropsInAndOut(c *Case) bool {
+	advises := func(f model.Finding) bool { return f.About == c.node.ID && f.Action == clue.Evict }
+	return slices.ContainsFunc(c.Findings, advises)
+}
+
 func isListed(c *Case) actions.Check {
 	text := c.node.Name + " is still listed as a member"
+	if dropsInAndOut(c) {
+		return actions.Require(true, text, "it keeps coming back")
+	}
 	holding := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 	if len(holding) == 0 {
 		return actions.Require(false, text, c.node.Name+" is already out of the cluster").RefusedAs("not-listed")

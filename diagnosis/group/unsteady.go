@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -15,7 +16,7 @@ import (
 // unsteadyRules rank above those about one moment of such a member, so that the verdict holds still.
 var unsteadyRules = []rule.Rule{{
 	ID: "unsteady-member", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 5,
-	Source: "measured on MariaDB 10.11", Find: findUnsteady, Label: "stalls writes",
+	Source: "measured on MariaDB 10.11", Find: findUnsteady, Label: "stalls writes", Stalls: true,
 	Covers: []string{"silent", "zombie", "slow-answer", "flapping", "commits-stalled"},
 }}
 
@@ -31,12 +32,12 @@ func findUnsteady(v *rule.View) []model.Finding {
 	const title = "%s keeps stalling all writes, and drops in and out: %d times in %s"
 	drops := phrase.Count(len(v.Past.Node(n.ID).Drops), "time") + ", without a restart"
 	return []model.Finding{{
-		About: n.ID, Nodes: []string{n.ID}, Since: times[0], Timed: true,
+		About: n.ID, Nodes: []string{n.ID}, Since: times[0], Timed: true, Cause: model.CauseSilent, Action: clue.Evict,
 		Title:    fmt.Sprintf(title, n.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
 		Evidence: []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", drops)},
 		Why:      "It answers both galeratop and the group only now and then, and every commit waits for every member.",
 		Advice: []step.Step{
-			step.Cure(model.EffectStop, "Stop "+n.Name+" on its host, as it may not answer SHUTDOWN: writes then go on.", n.ID),
+			step.Cure(model.EffectStop, "Evict "+n.Name+", or stop it on its host: writes then go on without it.", n.ID),
 			{Text: "Look at its host before it rejoins: CPU and its quota, steal, swap, and the network link."},
 		},
 	}}

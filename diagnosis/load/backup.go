@@ -7,7 +7,6 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -54,7 +53,7 @@ func backupOn(v *rule.View, n *model.Node) *runningBackup {
 	}
 	var owner *threads.Owner
 	switch {
-	case pausedByLock(v, n):
+	case stalls.PausedByLock(v, n):
 		owner, b.held = stalls.Look(v, n).ReadLockOwner(), v.At.Sub(v.Past.Node(n.ID).Desynced)
 	case b.Lock == "" && !b.guessed && tableLocked(v, n):
 		owner, b.held = threads.LockOwner(n), stuckFor(v.Past.Node(n.ID).Queue)
@@ -77,7 +76,7 @@ func sendsState(v *rule.View, n *model.Node) bool {
 	if len(points) == 0 || past.Desynced.IsZero() || points[0].At.Before(past.Desynced) {
 		return false
 	}
-	return points[len(points)-1].Applied > points[0].Applied && pausedByLock(v, n)
+	return points[len(points)-1].Applied > points[0].Applied && stalls.PausedByLock(v, n)
 }
 
 // sendingFor tells a process that has just started for how long a donor's backup tool has been connected.
@@ -119,7 +118,7 @@ func (b *runningBackup) guess(v *rule.View, n *model.Node) bool {
 			b.ID, b.Thread, b.Age = p.ID, p, max(b.Age, p.Time)
 		}
 	}
-	return b.Thread != nil || pausedByLock(v, n)
+	return b.Thread != nil || stalls.PausedByLock(v, n)
 }
 
 // likeBackupTool reports whether a session's account is named for backups, or it looks like mariadb-backup since 10.11.8:
@@ -149,18 +148,6 @@ func (b *runningBackup) owns(o *threads.Owner) bool {
 		return o.ID == b.ID
 	}
 	return o.Thread.User == b.Thread.User
-}
-
-// pausedByLock reports whether a node is desynced, and neither by hand, nor for a schema change or an unseen joiner.
-func pausedByLock(v *rule.View, n *model.Node) bool {
-	count := n.Status().DesyncCount.V
-	if manual, _ := galera.DesyncedByHand(n); manual {
-		count--
-	}
-	if count <= 0 || threads.RunsRSU(n) {
-		return false
-	}
-	return stalls.Look(v, n).ReadLockOwner() != nil || !galera.HasUnseenMember(v.Snapshot, n)
 }
 
 // clientsStall reports whether a client has waited for a lock or for its commit for more than a moment.
@@ -197,7 +184,7 @@ func findBackups(v *rule.View) []model.Finding {
 	for _, n := range v.Select((*model.Node).Up) {
 		b, spell := backupOn(v, n), rule.Spell{What: "backup", About: n.ID}
 		lookForBackupLock(v, n, b)
-		if b != nil && b.holds && pauses(v, n, HeavyPauses) {
+		if b != nil && b.holds && stalls.Pauses(v, n, HeavyPauses) {
 			continue // it must not be left to finish, and the finding about the pause names it
 		}
 		if b != nil {

@@ -55,7 +55,7 @@ func ddlWaiters(v *rule.View, n *model.Node) (count int, blocked *model.Process)
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
 		locked := threads.ChangesSchema(p) && (p == own || threads.WaitsForLock(p))
-		behind := threads.WaitsForTOI(p) || (running != nil && wantsCommit(n, p))
+		behind := threads.WaitsForTOI(p) || (running != nil && stalls.WantsCommit(n, p))
 		switch {
 		case locked && (p.User == model.SystemUser || p.Time >= stallAfter):
 			if blocked == nil || (blocked != own && !blocked.System()) { // later ones only queue behind it
@@ -189,7 +189,7 @@ func ddlRuns(v *rule.View, f model.Finding, waiting, nodes int) model.Finding {
 // runningRoot returns the running schema change as the trees of Locks have it: its client, rather than the first
 // applier that runs it. If it is no root there, it has no waiters.
 func runningRoot(v *rule.View) *threads.Branch {
-	for _, tree := range threads.Forest(v.Snapshot) {
+	for _, tree := range stalls.Trees(v) {
 		if root := tree.Root; root.Known && root.Process == threads.RunningDDL(root.Node) {
 			return &root
 		}

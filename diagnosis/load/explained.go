@@ -11,12 +11,12 @@ import (
 
 // explained reports whether a node's stall has a cause that a finding tells of, so that it is not hung.
 func explained(v *rule.View, n *model.Node) bool {
-	if s := currentStop(v); (s != nil && len(s.causes) > 0) || waitsForChange(v, n) {
+	if s := stalls.CurrentStop(v); (s != nil && len(s.Causes) > 0) || waitsForChange(v, n) {
 		return true
 	}
 	return slices.ContainsFunc(stalls.On(v, n.ID), func(s *stall.Stall) bool {
 		switch {
-		case s.Cause == model.CauseDiskFull, !s.Guess && pauses(v, n, HeavyPauses):
+		case s.Cause == model.CauseDiskFull, !s.Guess && stalls.Pauses(v, n, HeavyPauses):
 			return true
 		case s.Cause == model.CauseLock:
 			return tableLocked(v, n)
@@ -29,14 +29,8 @@ func explained(v *rule.View, n *model.Node) bool {
 
 // stopsAll reports whether a node is to blame for the whole cluster's writes.
 func stopsAll(v *rule.View, n *model.Node) bool {
-	if s := currentStop(v); s != nil && len(s.causes) > 0 && slices.Contains(s.causes[0].nodes, n.ID) {
+	if s := stalls.CurrentStop(v); s != nil && len(s.Causes) > 0 && slices.Contains(describe(v, s.Causes...).nodes, n.ID) {
 		return true
 	}
-	return pauses(v, n, HeavyPauses)
-}
-
-// pauses reports whether a node is among those that pause the writers for at least a share of the time.
-func pauses(v *rule.View, n *model.Node, share float64) bool {
-	f := stalls.Flow(v, n)
-	return f != nil && f.Brake != "" && v.Flow.Paused.V >= share
+	return stalls.Pauses(v, n, HeavyPauses)
 }

@@ -19,7 +19,7 @@ import (
 // Thresholds for the paused share. Above standstill clients see a stall; above HeavyPauses their latency suffers
 // visibly.
 const (
-	standstill       = 0.8
+	standstill       = stalls.Standstill
 	standstillClears = 0.6 // hysteresis, so that a share near the threshold is one stall, not many
 	HeavyPauses      = 0.3
 	// unseenFrom is the share from which a pause without a visible sender is a finding:
@@ -333,7 +333,7 @@ func lagging(v *rule.View) []model.Finding {
 		if s := n.Status().State(); (s != model.StateSynced && s != model.StateJoined) || !lagged(v.Past.Node(b.ID).Queue) {
 			continue
 		}
-		if pauses(v, n, galera.PausedThreshold) || explained(v, n) {
+		if stalls.Pauses(v, n, galera.PausedThreshold) || explained(v, n) {
 			continue
 		}
 		c, words := lagCause(v, b, n), galera.DescribeTrend(b.Trend)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/holdup"
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/stall"
@@ -72,7 +73,7 @@ func noteHoldups(v *rule.View) (began time.Time) {
 			case waiting[p.ID]:
 			case mayHoldUp(n, p):
 				m.Work = holdup.Work{Node: n.ID, Thread: *p, At: n.Sample.At}
-			case wantsCommit(n, p) && !threads.WaitsForLock(p) && (held.Thread == nil || p.Time > held.Thread.Time):
+			case stalls.WantsCommit(n, p) && !threads.WaitsForLock(p) && (held.Thread == nil || p.Time > held.Thread.Time):
 				held = threads.Place{Node: n, Thread: p}
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
@@ -84,7 +85,7 @@ func forecast(m *rule.Memory, left, poolLeft float64) (by growth, lasts time.Dur
 func memoryLimit(v *rule.View) []model.Finding {
 	return perNode(func(n *model.Node) *model.Finding {
 		host := n.HostUsage()
-		if host.MemoryLimit.V <= 0 || !host.MemoryLeft.Known || v.At.Sub(host.At) > 2*hostFresh {
+		if host.MemoryLimit.V <= 0 || !host.MemoryLeft.Known || v.At.Sub(host.At) > 2*stalls.HostFresh {
 			return nil
 		}
 		return memoryOf(n, &v.Past.Node(n.ID).Memory)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
@@ -103,8 +104,7 @@ func blameAccount(v *rule.View, n *model.Node, f *model.Finding) (idle int) {
 // old, so the status has to agree. On a saturated node, each connection that is freed only adds to the crowd.
 func isMostlyIdle(v *rule.View, n *model.Node, pool rule.Pool) bool {
 	idle := min(pool.Idle, n.Status().ThreadsConnected.V-n.Status().ThreadsRunning.V)
-	isSaturated := slices.ContainsFunc(rule.Once(v, findSaturations), func(s saturation) bool { return s.node == n })
-	return 2*idle > pool.Connections && !isSaturated
+	return 2*idle > pool.Connections && stalls.SaturationOf(v, n) == nil
 }
 
 const peakAdvice = "The connections are in use, as at a peak of traffic. Raise max_connections as far as " +

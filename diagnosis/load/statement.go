@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
@@ -59,9 +60,8 @@ func changedStatement(v *rule.View) []model.Finding {
 
 // onlyFrequent reports whether a cheap statement saturates a node by the number of its calls, which saturated reports.
 func onlyFrequent(v *rule.View, n *model.Node, top *rule.StatementLoad) bool {
-	return slices.ContainsFunc(rule.Once(v, findSaturations), func(s saturation) bool {
-		return s.node == n && !relief.IsCostly(n, top.Longest, s.working)
-	})
+	s := stalls.SaturationOf(v, n)
+	return s != nil && !relief.IsCostly(n, top.Longest, s.Working)
 }
 
 // busiest returns the nodes on which a statement can dominate, the busiest first.
@@ -90,7 +90,7 @@ func shiftByDigests(v *rule.View, n *model.Node, top *rule.StatementLoad) *shift
 	}
 	digests, known := rule.DigestsOf(v, n), oldestElsewhere(v, n, top.Form)
 	if digests.Span == 0 {
-		if last := n.Sample.Slow.Digests; last != nil && last.Error != "" && v.At.Sub(last.At) < hostFresh {
+		if last := n.Sample.Slow.Digests; last != nil && last.Error != "" && v.At.Sub(last.At) < stalls.HostFresh {
 			work.Acquit(top.Form, v.At.Add(askAgain))
 		} else {
 			v.Suspect(model.LevelNotice)
@@ -231,10 +231,10 @@ func (s *shift) finding(v *rule.View, n *model.Node, top *rule.StatementLoad, bu
 	}
 	does := "takes " + phrase.Percent(top.Share) + " of the load"
 	var full []string
-	for _, x := range rule.Once(v, findSaturations) {
-		if slices.Contains(f.Nodes, x.node.ID) {
-			if full = append(full, x.node.ID); len(full) == 1 {
-				f.Evidence = append(f.Evidence, x.evidence()...)
+	for _, x := range stalls.Saturated(v) {
+		if slices.Contains(f.Nodes, x.Node.ID) {
+			if full = append(full, x.Node.ID); len(full) == 1 {
+				f.Evidence = append(f.Evidence, saturationEvidence(&x)...)
 			}
 		}
 	}

@@ -44,7 +44,7 @@ func heldUp(s *stall.Stall) bool {
 	// The transaction's age covers the time before this console started.
 	stuck := threads.OpenTransaction(n, s.Threads[0].ID).Age + max(n.Sample.At.Sub(n.Sample.Slow.Transactions.At), 0)
 	return stuck >= hungAfter || slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
-		return p.Time >= stallAfter && wantsCommit(n, &p)
+		return p.Time >= stallAfter && stalls.WantsCommit(n, &p)
 	})
 }
 

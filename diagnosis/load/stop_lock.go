@@ -21,7 +21,7 @@ func lockCause(v *rule.View, n *model.Node, lock *stall.Lock) *cause {
 		return lockedDonor(v, t, n)
 	}
 	what, waiting := "the writes", []model.Evidence(nil)
-	for _, change := range rule.Once(v, changes) {
+	for _, change := range stalls.Changes(v) {
 		for _, at := range change.Blocked {
 			if at.Node == n && (lock.Change == nil || at.Thread == lock.Change) {
 				what, waiting = change.What, append(waiting, rule.Reported(n, "the schema change", rule.DraftThread(at.Thread)))
@@ -29,7 +29,7 @@ func lockCause(v *rule.View, n *model.Node, lock *stall.Lock) *cause {
 		}
 	}
 	c := blameHolder(n, lock, what)
-	c.waitIsSeen, c.evidence = waiting != nil || threads.Held(n), append(waiting, c.evidence...)
+	c.evidence = append(waiting, c.evidence...)
 	c.do = append(step.CancelFlush(n), c.do...)
 	if ddl := stalls.Look(v, n).ChangesAlone(); ddl != nil && isRSU(v, n, ddl) {
 		c.why = runsAlone(n)
@@ -128,10 +128,15 @@ func (c *cause) blameUnknownHolder(n *model.Node, lock *stall.Lock, what string)
 	const guess = "If the writers cannot wait, kill the connection of thread %d (%s). " +
 		"That is a guess: the server does not list its locks."
 	c.do[0] = step.Kill(n.ID, p.ID, fmt.Sprintf(guess, p.ID, mark.Client(p)))
+	for _, other := range lock.Others[:min(len(lock.Others), mostCandidates)] {
+		c.evidence = append(c.evidence, rule.Reported(n, "could also hold it", rule.DraftThread(other)))
+	}
 	if threads.Dumps(p) {
 		c.do = slices.Insert(c.do, 1, step.Step{Text: dumpAdvice})
 	}
 }
+
+const mostCandidates = 3
 
 const dumpAdvice = "Run the next dump with --single-transaction, which locks no table."
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -38,33 +39,49 @@ var StopRules = rule.Table([]rule.Rule{
 })
 
 func noWrites(v *rule.View) []model.Finding {
-	s := currentStop(v)
+	s := stalls.CurrentStop(v)
 	if s == nil {
 		return nil
 	}
-	f := model.Finding{Title: "No writes for " + phrase.Span(s.lasts), Since: v.At.Add(-s.lasts), Timed: true}
-	f.Nodes = rule.IDs(s.nodes)
-	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", fmt.Sprintf("%d on %s", s.waiting, phrase.Some(v.Names(f.Nodes))))}
-	if s.longest.Thread != nil {
-		f.Evidence = append(f.Evidence, rule.Reported(s.longest.Node, "longest wait", rule.DraftThread(s.longest.Thread)))
+	f := model.Finding{Title: "No writes for " + phrase.Span(s.Lasts), Since: v.At.Add(-s.Lasts), Timed: true}
+	f.Nodes = rule.IDs(s.Nodes)
+	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", fmt.Sprintf("%d on %s", s.Waiting, phrase.Some(v.Names(f.Nodes))))}
+	if s.Longest.Thread != nil {
+		f.Evidence = append(f.Evidence, rule.Reported(s.Longest.Node, "longest wait", rule.DraftThread(s.Longest.Thread)))
 	}
-	if len(s.causes) == 0 {
+	if len(s.Causes) == 0 {
 		return []model.Finding{withUnknownCause(v, s, f)}
 	}
-	c := s.causes[0]
+	c := describe(v, s.Causes...)
 	f.Title += ": " + c.text
 	f.Why, f.Advice, f.Action, f.Thread = c.why, c.do, c.action, c.thread
 	f.Cause, f.Rivals = c.id, c.rivals
 	f.Nodes = slices.Concat(c.nodes, without(f.Nodes, c.nodes))
+	if c.thread != 0 {
+		countBehind(v, &f)
+	}
 	f.Evidence = slices.Concat(c.evidence, f.Evidence)
-	for _, other := range s.causes[1:] {
-		f.Evidence = append(f.Evidence, rule.Fact("", "also seen", other.text))
+	for i, other := range s.Causes {
+		told := func(before *stall.Stall) bool { return isAlike(before, other) }
+		if i > 0 && !slices.ContainsFunc(s.Causes[:i], told) {
+			f.Evidence = append(f.Evidence, rule.Fact("", "also seen", describe(v, s.Causes[i:]...).text))
+		}
 	}
 	return []model.Finding{f}
 }
 
+// countBehind gives a finding the count that Locks shows for its thread.
+func countBehind(v *rule.View, f *model.Finding) {
+	for _, tree := range stalls.Trees(v) {
+		if tree.Root.Node.ID == f.Nodes[0] && tree.Root.ID == f.Thread {
+			f.Blame.Clients = tree.Holds
+			f.Evidence[0] = rule.Fact("", "blocked", phrase.Count(tree.Holds, "thread"))
+		}
+	}
+}
+
 // withUnknownCause completes the finding when nothing visible explains the stop.
-func withUnknownCause(v *rule.View, s *stop, f model.Finding) model.Finding {
+func withUnknownCause(v *rule.View, s *stalls.Stop, f model.Finding) model.Finding {
 	n := suspect(v, s)
 	f.Title += ": " + standing(n)
 	f.Nodes = slices.Concat([]string{n.ID}, without(f.Nodes, []string{n.ID}))

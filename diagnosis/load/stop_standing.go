@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
@@ -11,15 +12,10 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// backedUp reports whether a node has write-sets that it does not get to.
-func backedUp(n *model.Node) bool {
-	return n.Synced() && n.Status().RecvQueue.V > 0 && n.Rates.Committed.Known && n.Rates.Committed.V == 0
-}
-
 // suspect returns the node that a stop without a known cause begins on: the one that is furthest behind, then the one
 // with the longest queue, then the one with the most waiting clients. A desynced node holds up only its own clients.
-func suspect(v *rule.View, s *stop) *model.Node {
-	return slices.MinFunc(slices.Concat(s.nodes, v.Select((*model.Node).Synced)), func(a, b *model.Node) int {
+func suspect(v *rule.View, s *stalls.Stop) *model.Node {
+	return slices.MinFunc(slices.Concat(s.Nodes, v.Select((*model.Node).Synced)), func(a, b *model.Node) int {
 		x, y := a.Status(), b.Status()
 		return cmp.Or(cmp.Compare(x.LastCommitted.V, y.LastCommitted.V), cmp.Compare(y.RecvQueue.V, x.RecvQueue.V))
 	})

@@ -10,6 +10,9 @@ const (
 	LiftLimit     = "lift-limit"
 )
 
+// Evict is the action that takes out a member which drops in and out.
+const Evict = "evict"
+
 // Blame is whom a finding hurts, and what its action aims at.
 type Blame struct {
 	Clients int    // that wait or are kept out; 0 if they were not counted

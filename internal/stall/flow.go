@@ -1,6 +1,7 @@
 package stall
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -44,6 +45,9 @@ func Explain(f *model.FlowNode, n *model.Node, stalls []*Stall) {
 	}
 	if s.Lock.Holder != nil {
 		f.Holder = s.Lock.Holder.ID
+	}
+	if p := s.Lock.Likely; p != nil {
+		f.Runs, f.Because = p.ID, fmt.Sprintf("waits for a lock that thread %d may hold", p.ID)
 	}
 }
 

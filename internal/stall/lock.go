@@ -17,6 +17,7 @@ type Lock struct {
 	// Holder is named by the server, or is the only client that can be it. Without one, Likely may have a guess.
 	Holder *threads.Owner
 	Likely *model.Process
+	Others []*model.Process // beside Likely, the idle clients that have sent nothing since the waits began
 	// Stuck is a client that may hold it, and waits for its turn behind what waits for the lock. Deadlocked is true if
 	// the holder must be such a client. No KILL ends that.
 	Stuck      *model.Process
@@ -52,6 +53,7 @@ func LockOn(n *model.Node, holder *threads.Owner, change *model.Process) Lock {
 		if lock.Stuck != nil && threads.RunsDDL(lock.Stuck) { // as in the cut-over of an online schema change
 			lock.Likely = lock.Stuck
 		}
+		lock.Others = otherCandidates(n, lock.Likely)
 	case isStuck(n, holder.Thread):
 		lock.Stuck, lock.Deadlocked = holder.Thread, true
 	}
@@ -66,6 +68,16 @@ func likelyHolder(n *model.Node) *model.Process {
 		}
 	}
 	return nil
+}
+
+func otherCandidates(n *model.Node, likely *model.Process) (others []*model.Process) {
+	for i := 0; likely != nil && likely.Idle() && i < len(n.Sample.Processes.Rows); i++ {
+		p := &n.Sample.Processes.Rows[i]
+		if p != likely && p.Idle() && p.Time >= likely.Time && !threads.OfConsole(p, n.Sample) {
+			others = append(others, p)
+		}
+	}
+	return others
 }
 
 // stuckClients returns the likeliest holder among the stuck clients, and whether none but such could hold a lock.

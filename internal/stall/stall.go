@@ -19,12 +19,27 @@ type Stall struct {
 	// Guess is true if something else would look the same. For a lock, the wait is seen even if the holder is not.
 	Guess   bool
 	Threads []*model.Process // that show it, the main one first
+	Sign    Sign
 
 	Lock  Lock
 	Wait  model.HostWait // for a volume or a hook
 	Table string         // that has no key
 	Rows  int64          // of a write-set, so far; 0 if only the node's counters show it
 }
+
+// Sign is what shows a cause.
+type Sign uint8
+
+// All signs but the first are seen only in the whole group, while its writes stand.
+const (
+	OnNode Sign = iota // its threads, or its host
+	BadLink
+	DropsOut
+	NoAnswer
+	AsksForPause
+	UnaskedPause // such a stall has no node
+	Desynced
+)
 
 // Look is a node in a snapshot, with what only earlier snapshots can tell. That is zero if there are none.
 type Look struct {

@@ -1,10 +1,12 @@
 package panes
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -59,7 +61,11 @@ func culpritLines(e *console.Env, rows []flowRow, width, height int) []string {
 func (p *flowControl) noCulpritLines(width int) []string {
 	e, share := p.e, p.paused()
 	text, st := "Nobody: no node is asking for a pause now.", e.St.Ok
-	switch {
+	stalls := func(f model.Finding) bool { return progress.StallsClients(f.Rule) && f.Level >= model.LevelWarning }
+	switch at := slices.IndexFunc(e.Snap.Findings, stalls); {
+	case at >= 0 && share.V < pausedWarn && !strings.HasPrefix(e.Snap.Findings[at].Rule, "flow-control"):
+		stall := &e.Snap.Findings[at]
+		text, st = "Nobody: the writers wait for something else. "+e.Redact(stall.Title)+".", e.St.Level(stall.Level)
 	case !share.Known:
 		text, st = "Unknown: no reachable node reports whether writers are paused.", e.St.Warn
 	case share.V >= pausedWarn:
@@ -96,7 +102,7 @@ func culprit(e *console.Env, n *flowRow, width int) []string {
 		}
 		lines = append(lines, l.To(name+4).Put(e.St.Text, part).String())
 	}
-	lines = append(lines, threadLines(e, "likely holder:", n, n.flow.Holder, width)...)
+	lines = append(lines, threadLines(e, "holds the lock:", n, n.flow.Holder, width)...)
 	if n.flow.Runs != n.flow.Holder {
 		lines = append(lines, threadLines(e, "running:", n, n.flow.Runs, width)...)
 	}

@@ -212,6 +212,8 @@ func (p *flowControl) episodes(width, height int) []string {
 	return slices.Insert(lines, 0, p.e.Line(width).String(), p.e.Rule(width, "Latest episodes", "newest first", "", ""))
 }
 
+func (p *flowControl) FollowsCulprit() bool { return !p.List.Selected }
+
 func (p *flowControl) PickedNode() string {
 	if n := p.List.Current(); n != nil {
 		return n.ID

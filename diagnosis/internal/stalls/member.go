@@ -2,6 +2,7 @@ package stalls
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -15,13 +16,23 @@ func Unsteady(v *rule.View) *model.Node {
 	const lately = 30 * time.Second
 	return lists.Find(v.Nodes, func(n *model.Node) bool {
 		drops := v.Past.Node(n.ID).Drops
-		if len(drops) == 0 || n.Sample == nil || (n.Failure != nil && n.Failure.Kind == model.FailRefused) {
+		if len(drops) == 0 || n.Sample == nil || isOut(v, n) {
 			return false
 		}
 		started := n.Sample.At.Add(-time.Duration(n.Status().Uptime.V) * time.Second)
 		outlived := func(drop time.Time) bool { return started.Before(drop) && n.Sample.At.After(drop) }
 		return slices.ContainsFunc(drops, outlived) && wasLate(v, n, v.At, lately)
 	})
+}
+
+// isOut reports whether a node has been stopped or evicted, and so stalls nobody any more.
+func isOut(v *rule.View, n *model.Node) bool {
+	if n.Failure != nil && n.Failure.Kind == model.FailRefused {
+		return true
+	}
+	id := n.Status().GcommUUID
+	evicts := func(o *model.Node) bool { return o.Up() && id != "" && strings.Contains(o.Status().EVSEvictList, id) }
+	return !n.Listed && slices.ContainsFunc(v.Nodes, evicts)
 }
 
 func wasLate(v *rule.View, n *model.Node, at time.Time, within time.Duration) bool {

@@ -1,4 +1,5 @@
-// Package stalls asks package stall once for each node of a view, with what the diagnosis remembers.
+// Package stalls says once for each view why nodes stand still or are saturated, and why no node commits. It continues
+// the ladder of package stall with what the diagnosis remembers. Rules only word its results.
 package stalls
 
 import (
@@ -9,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 )
 
 type found []*stall.Stall
@@ -60,6 +62,11 @@ func By(v *rule.View, causes ...model.Cause) []*stall.Stall {
 // On returns the stalls of a node.
 func On(v *rule.View, id string) []*stall.Stall {
 	return Where(v, func(s *stall.Stall) bool { return s.Node.ID == id })
+}
+
+// Trees returns who waits for whom, as Locks shows it.
+func Trees(v *rule.View) []threads.Tree {
+	return rule.Once(v, func(v *rule.View) []threads.Tree { return threads.Forest(v.Snapshot) })
 }
 
 // Explain writes the causes into the view's flow control, before any rule runs.

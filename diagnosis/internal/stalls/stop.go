@@ -1,4 +1,4 @@
-package load
+package stalls
 
 import (
 	"cmp"
@@ -12,13 +12,13 @@ import (
 	"github.com/galeratop/galeratop/threads"
 )
 
-// stop is a write stop: clients want to commit, and nothing commits on any node.
-type stop struct {
-	lasts   time.Duration
-	waiting int           // clients
-	nodes   []*model.Node // nodes with waiting clients, most first
-	longest threads.Place // the longest-waiting client, if visible
-	causes  []*cause      // best evidence first; empty if unknown
+// Stop is a write stop: clients want to commit, and nothing commits on any node.
+type Stop struct {
+	Lasts   time.Duration
+	Waiting int            // clients
+	Nodes   []*model.Node  // those with waiting clients, most first
+	Longest threads.Place  // the longest-waiting client, if visible
+	Causes  []*stall.Stall // best evidence first; empty if unknown
 }
 
 const (
@@ -28,11 +28,11 @@ const (
 	unknownAfter = 5 * time.Second
 )
 
-// currentStop returns the snapshot's write stop, or nil.
-func currentStop(v *rule.View) *stop { return rule.Once(v, findStop) }
+// CurrentStop returns the snapshot's write stop, or nil.
+func CurrentStop(v *rule.View) *Stop { return rule.Once(v, findStop) }
 
-func findStop(v *rule.View) *stop {
-	s := &stop{}
+func findStop(v *rule.View) *Stop {
+	s := &Stop{}
 	waits := make(map[*model.Node]int)
 	for _, n := range v.Nodes {
 		if !n.Up() || !n.Status().InPrimary() {
@@ -40,23 +40,27 @@ func findStop(v *rule.View) *stop {
 		}
 		if here := s.count(n); here > 0 {
 			waits[n] = here
-			s.waiting += here
-			s.nodes = append(s.nodes, n)
+			s.Waiting += here
+			s.Nodes = append(s.Nodes, n)
 		}
 	}
 	stood := v.Past.Writes.Stalled()
-	if s.waiting == 0 || stood == 0 {
+	if s.Waiting == 0 || stood == 0 {
 		return nil
 	}
-	slices.SortFunc(s.nodes, func(a, b *model.Node) int { return cmp.Or(waits[b]-waits[a], strings.Compare(a.Name, b.Name)) })
+	slices.SortFunc(s.Nodes, func(a, b *model.Node) int {
+		return cmp.Or(waits[b]-waits[a], strings.Compare(a.Name, b.Name))
+	})
 	longest := stood
-	if s.longest.Thread != nil {
-		longest = s.longest.Thread.Time
+	if s.Longest.Thread != nil {
+		longest = s.Longest.Thread.Time
 	}
-	if s.lasts = v.Past.Writes.StopDuration(v.Snapshot, longest); s.lasts < stopAfter {
+	s.Lasts = v.Past.Writes.StopDuration(v.Snapshot, longest)
+	if s.Lasts < stopAfter {
 		return nil
 	}
-	if s.causes = causesOf(v, s); len(s.causes) == 0 && s.lasts < unknownAfter {
+	s.Causes = s.findCauses(v)
+	if len(s.Causes) == 0 && s.Lasts < unknownAfter {
 		v.Suspect(model.LevelCritical) // or a check would end with the warning that the clients wait
 		return nil
 	}
@@ -65,27 +69,27 @@ func findStop(v *rule.View) *stop {
 
 // count returns how many clients of a node wait to write. If the account cannot see them, it counts the transactions
 // that are open while write-sets queue up.
-func (s *stop) count(n *model.Node) int {
+func (s *Stop) count(n *model.Node) int {
 	if st := n.Status(); n.Sample.Processes.OwnOnly && st.RecvQueue.V > 0 {
 		return int(max(st.OpenTransactions.V, 0))
 	}
 	here := 0
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
-		if !wantsCommit(n, p) {
+		if !WantsCommit(n, p) {
 			continue
 		}
 		here++
-		if s.longest.Thread == nil || p.Time > s.longest.Thread.Time {
-			s.longest = threads.Place{Node: n, Thread: p}
+		if s.Longest.Thread == nil || p.Time > s.Longest.Thread.Time {
+			s.Longest = threads.Place{Node: n, Thread: p}
 		}
 	}
 	return here
 }
 
-// wantsCommit reports whether a client is waiting to commit or cannot write. It excludes large transactions, which
+// WantsCommit reports whether a client is waiting to commit or cannot write. It excludes large transactions, which
 // commit slowly anyway, and schema changes, which are a cause rather than a victim.
-func wantsCommit(n *model.Node, p *model.Process) bool {
+func WantsCommit(n *model.Node, p *model.Process) bool {
 	if !p.Active() || p.Time < time.Second || threads.OwnThread(p, n.Sample) || threads.DefinesTables(p.Query) {
 		return false
 	}
@@ -100,23 +104,6 @@ func wantsCommit(n *model.Node, p *model.Process) bool {
 	}
 	phase := threads.PhaseOf(p.State, false)
 	return phase >= threads.PhaseIsolation && phase <= threads.PhaseCommitting
-}
-
-// ShowsStall reports whether a sample has stalled threads, so that querying for the cause is worthwhile.
-func ShowsStall(s *model.Sample) bool {
-	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool {
-		if !p.Active() || p.Time < time.Second {
-			return stall.WaitsForSpace(&p) || p.System() && threads.WaitsForLock(&p)
-		}
-		phase := threads.PhaseOf(p.State, false)
-		commits := phase >= threads.PhaseIsolation && phase <= threads.PhaseCommitting
-		return commits || threads.WaitsForLock(&p) || stall.WaitsForSpace(&p)
-	})
-}
-
-// ShowsFullDisk reports whether a thread of a sample waits for space.
-func ShowsFullDisk(s *model.Sample) bool {
-	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return stall.WaitsForSpace(&p) })
 }
 
 // largeCommit reports whether a thread's commit may be slow because of its size: it changed many rows, or they have not

@@ -18,6 +18,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector"
+	"github.com/galeratop/galeratop/internal/testkit/agree"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/model"
 )
@@ -168,13 +169,13 @@ func (l *bottleneckLab) awaitTrouble() {
 }
 
 // coldCheck returns the snapshot on which a check that has just started would give its verdict.
-func coldCheck(ctx context.Context, seeds []string, hosts actions.Hosts) *model.Snapshot {
-	all := coldSnapshots(ctx, seeds, "mon", hosts)
+func coldCheck(t *testing.T, seeds []string, hosts actions.Hosts) *model.Snapshot {
+	all := coldSnapshots(t, seeds, "mon", hosts)
 	return all[len(all)-1]
 }
 
 // coldSnapshots returns all that such a check sees.
-func coldSnapshots(ctx context.Context, seeds []string, user string, hosts actions.Hosts) []*model.Snapshot {
+func coldSnapshots(t *testing.T, seeds []string, user string, hosts actions.Hosts) []*model.Snapshot {
 	o := collector.Options{
 		Seeds: seeds, Interval: 500 * time.Millisecond,
 		Driver: func(address string) (*mysql.Config, error) {
@@ -185,7 +186,7 @@ func coldSnapshots(ctx context.Context, seeds []string, user string, hosts actio
 		o.Resources = hosts.Resources
 	}
 	col := collector.New(o)
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	running.Go(func() { col.Run(ctx) })
 	defer running.Wait()
@@ -194,6 +195,12 @@ func coldSnapshots(ctx context.Context, seeds []string, user string, hosts actio
 	for end := time.Now().Add(collector.SettleLimit); !settling.Done(all[len(all)-1]) && time.Now().Before(end); {
 		all = append(all, <-col.Snapshots())
 	}
+	var answers agree.Watch
+	for _, s := range all {
+		if err := answers.Next(s); err != nil {
+			t.Error(err)
+		}
+	}
 	return all
 }
 
@@ -201,7 +208,7 @@ func coldSnapshots(ctx context.Context, seeds []string, user string, hosts actio
 func (l *bottleneckLab) coldChecks() (withHost, alone *model.Snapshot) {
 	check := func(how string, hosts actions.Hosts) *model.Snapshot {
 		began := time.Now()
-		s := coldCheck(l.Context(), l.c.Addresses()[:1], hosts)
+		s := coldCheck(l.T, l.c.Addresses()[:1], hosts)
 		l.Logf("%s, %.1f s, %s: %s", how, time.Since(began).Seconds(), causeIn(s), s.Headline.Text)
 		return s
 	}

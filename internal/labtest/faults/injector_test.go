@@ -282,8 +282,8 @@ func (r *staging) play(truth *incident) (withHost, alone *model.Snapshot) {
 	var both sync.WaitGroup
 	local := actions.Hosts{Transport: host.Transport{Prefix: []string{}}}
 	var byHost, bySQL []*model.Snapshot
-	both.Go(func() { byHost = coldSnapshots(r.Context(), r.c.Addresses(), "watcher", local) })
-	both.Go(func() { bySQL = coldSnapshots(r.Context(), r.c.Addresses(), "watcher", actions.Hosts{}) })
+	both.Go(func() { byHost = coldSnapshots(r.T, r.c.Addresses(), "watcher", local) })
+	both.Go(func() { bySQL = coldSnapshots(r.T, r.c.Addresses(), "watcher", actions.Hosts{}) })
 	both.Wait()
 	truth.met = r.meets(time.Since(began))
 	if slices.ContainsFunc(truth.faults, func(f injected) bool { return f.recurs }) {

@@ -114,8 +114,8 @@ func (l *cutLab) loggedViews() (views map[string]string, stamp string) {
 func (l *cutLab) steadyChecks() (withHosts, alone *model.Snapshot, views map[string]string) {
 	for range 4 {
 		views, before := l.loggedViews()
-		withHosts = coldCheck(l.Context(), l.c.Addresses(), thisHost)
-		alone = coldCheck(l.Context(), l.c.Addresses(), actions.Hosts{})
+		withHosts = coldCheck(l.T, l.c.Addresses(), thisHost)
+		alone = coldCheck(l.T, l.c.Addresses(), actions.Hosts{})
 		if _, after := l.loggedViews(); after == before {
 			return withHosts, alone, views
 		}
@@ -242,7 +242,7 @@ func TestSoundLinksRaiseNothing(t *testing.T) {
 		changed <- errors.Join(stop(db2), db2.Start(ctx), stop(db3), db3.Wipe(ctx), db3.Start(ctx))
 	}()
 	for len(changed) == 0 {
-		for _, s := range coldSnapshots(t.Context(), l.c.Addresses(), "mon", thisHost) {
+		for _, s := range coldSnapshots(t, l.c.Addresses(), "mon", thisHost) {
 			for _, f := range s.Findings {
 				if strings.HasPrefix(f.Rule, "peer-link-") {
 					t.Errorf("during restarts and an SST: %+v", f)
@@ -251,7 +251,7 @@ func TestSoundLinksRaiseNothing(t *testing.T) {
 		}
 	}
 	must(t, <-changed)
-	links := coldCheck(t.Context(), l.c.Addresses(), thisHost).PeerLinks
+	links := coldCheck(t, l.c.Addresses(), thisHost).PeerLinks
 	if len(links) != 6 || slices.ContainsFunc(links, func(p model.PeerLink) bool { return p.State != model.PeerDirect }) {
 		t.Errorf("with two segments and garbd: %+v", links)
 	}

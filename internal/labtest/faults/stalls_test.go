@@ -95,23 +95,32 @@ func TestTheVerdictOnARealStormHoldsStill(t *testing.T) {
 	}
 }
 
-func TestARealStarvedMemberIsNamedAndStopped(t *testing.T) {
+func TestARealStarvedMemberIsNamedAndEvicted(t *testing.T) {
 	s := overload{}.openShop(t)
+	must(t, s.Node(1).Exec(t.Context(), "GRANT SUPER ON *.* TO galeratop"))
 	console := s.console(t, false)
 	console.Shows("3 of 3")
-	starved := s.Node(3)
-	s.app.all.Go(func() { starve(t, starved) })
-	for _, verdict := range verdicts(t, console, 55*time.Second) {
+	s.app.all.Go(func() { starve(t, s.Node(3)) })
+	for _, verdict := range verdicts(t, console, 40*time.Second) {
 		isForecast := strings.Contains(verdict, " would ")
 		if regexp.MustCompile(`db[12]`).MatchString(verdict) && !strings.Contains(verdict, "db3") && !isForecast {
 			t.Errorf("a healthy node is blamed: %s", verdict)
 		}
 	}
 	console.Shows("db3 keeps stalling")
-	starved.Crash()
-	console.Shows("(WARNING|CRITICAL)  db3 is down")
-	if share := s.witness(); share < 0.3 {
-		t.Errorf("without it, the checkout has only %.2f", share)
+	for _, verdict := range verdicts(t, console, 20*time.Second) {
+		if !strings.HasPrefix(verdict, "db3 keeps stalling") {
+			t.Errorf("the verdict does not hold still: %s", verdict)
+		}
+	}
+	s.takeRemedy(t, console, "db3 keeps stalling")
+	for end := time.Now().Add(25 * time.Second); time.Now().Before(end); { // db3 wakes up several times
+		if share := s.witness(); share < 0.3 {
+			t.Fatalf("after the eviction, the checkout has only %.2f:\n%s", share, console.Text())
+		}
+	}
+	if text := console.Text(); strings.Contains(text, "db3 keeps stalling") {
+		t.Errorf("the verdict has not noticed the eviction:\n%s", text)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -15,30 +16,55 @@ var rules = []string{"no-writes", "flow-control", "flow-control-standstill", "la
 var ofGroup = []model.Cause{model.CauseNetwork, model.CauseSilent}
 
 // Check takes a finding of that very snapshot, and returns the first difference.
-func Check(s *model.Snapshot, rule string, f *model.Finding) error {
-	if s.Flow == nil || !slices.Contains(rules, rule) || !f.Cause.Decided() || slices.Contains(ofGroup, f.Cause) {
+func Check(s *model.Snapshot, id string, f *model.Finding) error {
+	if s.Flow == nil || !slices.Contains(rules, id) || !f.Cause.Decided() || slices.Contains(ofGroup, f.Cause) {
 		return nil
+	}
+	if tree := treeOf(s, f.Nodes[0], f.Thread); tree != nil && f.Blame.Clients > 0 && f.Blame.Clients != tree.Holds {
+		return fmt.Errorf("%s counts %d behind thread %d, and Locks %d", id, f.Blame.Clients, f.Thread, tree.Holds)
 	}
 	for _, flow := range s.Flow.Nodes {
 		named := f.Thread != 0 && f.Rivals == nil
 		switch {
 		case flow.ID != f.Nodes[0], flow.Reason == "":
 		case flow.Cause != f.Cause:
-			return fmt.Errorf("%s has the cause %q, and Flow control %q (%s)", rule, f.Cause, flow.Cause, flow.Reason)
+			return fmt.Errorf("%s has the cause %q, and Flow control %q (%s)", id, f.Cause, flow.Cause, flow.Reason)
 		case named && flow.Holder != f.Thread:
-			return fmt.Errorf("%s names thread %d, and Flow control %d", rule, f.Thread, flow.Holder)
-		case f.Thread != 0 && flow.Brake != "" && !leadsATree(s, flow.ID, f.Thread):
-			return fmt.Errorf("%s names thread %d, which leads no tree in Locks", rule, f.Thread)
+			return fmt.Errorf("%s names thread %d, and Flow control %d", id, f.Thread, flow.Holder)
+		case f.Thread != 0 && flow.Brake != "" && treeOf(s, flow.ID, f.Thread) == nil:
+			return fmt.Errorf("%s names thread %d, which leads no tree in Locks", id, f.Thread)
 		}
 	}
 	return nil
 }
 
-func leadsATree(s *model.Snapshot, node string, thread uint64) bool {
+func treeOf(s *model.Snapshot, node string, thread uint64) *threads.Tree {
 	for _, tree := range threads.Forest(s) {
-		if tree.Root.Node.ID == node && tree.Root.ID == thread {
-			return true
+		if thread != 0 && tree.Root.Node.ID == node && tree.Root.ID == thread {
+			return &tree
 		}
 	}
-	return false
+	return nil
+}
+
+// Watch checks the verdicts of successive snapshots. The zero value is ready for use.
+type Watch struct{ differing int }
+
+// Next allows for the snapshots in which a finding is kept, although its rule no longer finds it.
+func (w *Watch) Next(s *model.Snapshot) error {
+	var err error
+	kept := 0
+	if len(s.Findings) > 0 {
+		lead := &s.Findings[0]
+		err, kept = Check(s, lead.Rule, lead), rule.ByID(lead.Rule).Clear-1
+	}
+	if err == nil {
+		w.differing = 0
+		return nil
+	}
+	w.differing++
+	if w.differing <= kept {
+		return nil
+	}
+	return err
 }
