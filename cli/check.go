@@ -15,6 +15,8 @@ import (
 
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -188,12 +190,23 @@ func (a *app) runCheck(ctx context.Context, f config.Flags, format string, detai
 	if err = cmp.Or(err, ctx.Err()); err != nil { // an interrupted check may have missed a problem
 		return verdict{}, err
 	}
+	defer a.warnOfUnmatched(t, s.Findings, func(id string) bool { return rule.ByID(id).Find != nil })
 	s = redactorFor(t)(s)
 	v := verdictOf(s, t).withoutTrace(untraced)
 	if err := checkFormats[format](a, v, s); err != nil || !details {
 		return v, err
 	}
 	return v, writeDetails(a.out, format, "", t.Cluster, s)
+}
+
+// warnOfUnmatched names the accepted subjects that may be mistyped, or no longer needed. They can be accounts.
+func (a *app) warnOfUnmatched(t *config.Target, findings []model.Finding, checked func(rule string) bool) {
+	if t.Privacy {
+		return
+	}
+	for _, line := range lookup.Unmatched(t.Limits, findings, checked) {
+		a.warn(line)
+	}
 }
 
 // settledSnapshot polls a cluster until its findings are confirmed.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -19,33 +20,41 @@ import (
 // are dropped.
 const maxQueuedEvents = 100
 
+// incidentRoom is kept beyond that for the events that page.
+const incidentRoom = 10
+
 // findingEvent is the input of the on_finding program; see docs/reference/output.md.
 type findingEvent struct {
-	Event    string        `json:"event"` // appeared, worse, ended; better
-	At       time.Time     `json:"time"`
-	Cluster  string        `json:"cluster"`
-	Finding  model.Finding `json:"finding"`
-	Headline string        `json:"headline"`
-	Incident string        `json:"incident,omitempty"` // began, worsened, ended
+	Event    string          `json:"event"` // appeared, worse, ended; lasts, quiet
+	At       time.Time       `json:"time"`
+	Cluster  string          `json:"cluster"`
+	Finding  model.Finding   `json:"finding"`
+	Headline string          `json:"headline"`
+	Incident incident.Change `json:"incident,omitempty"`
+	Began    time.Time       `json:"began,omitzero"`           // of that incident
+	Lasted   int64           `json:"lasted_seconds,omitempty"` // once it has ended
+
+	argv []string // of the program that gets it
 }
 
 // findingHook runs the on_finding program for each finding that appears, gets worse or ends. It never blocks polling.
 type findingHook struct {
-	argv     []string
+	settings func() incident.Settings
 	timeout  time.Duration // for one run
 	grace    time.Duration // for draining the queue on exit
 	warnf    func(format string, args ...any)
 	known    map[model.FindingID]model.Finding
-	incident model.Level // the highest of the one that lasts
+	incident incident.Tracker
 	queue    chan findingEvent
 	done     chan struct{}
 	cancel   context.CancelFunc
 	full     bool // the last event was dropped
 }
 
-func (a *app) startFindingHook(ctx context.Context, argv []string) *findingHook {
+func (a *app) startFindingHook(ctx context.Context, settings func() incident.Settings) *findingHook {
 	c := &findingHook{
-		argv: argv, timeout: 30 * time.Second, grace: 5 * time.Second, known: map[model.FindingID]model.Finding{}, queue: make(chan findingEvent, maxQueuedEvents), done: make(chan struct{}),
+		settings: settings, timeout: 30 * time.Second, grace: 5 * time.Second,
+		queue: make(chan findingEvent, maxQueuedEvents+incidentRoom), done: make(chan struct{}),
 		warnf: func(format string, args ...any) {
 			a.warn("on_finding: " + model.Printable(fmt.Sprintf(format, args...), 500))
 		},
@@ -57,20 +66,18 @@ func (a *app) startFindingHook(ctx context.Context, argv []string) *findingHook 
 
 // compare queues an event for each finding that changed since the previous snapshot.
 func (c *findingHook) compare(s *model.Snapshot, cluster string) {
-	now, worst := make(map[model.FindingID]model.Finding, len(s.Findings)), model.LevelOK
-	var events, better []findingEvent
+	now, settings := make(map[model.FindingID]model.Finding, len(s.Findings)), c.settings()
+	var events []findingEvent
 	for _, f := range s.Findings {
 		if f.Silenced() {
 			continue
 		}
-		now[f.ID()], worst = f, max(worst, f.Level)
+		now[f.ID()] = f
 		switch before, old := c.known[f.ID()]; {
 		case !old:
 			events = append(events, findingEvent{Event: "appeared", Finding: f})
 		case f.Level > before.Level:
 			events = append(events, findingEvent{Event: "worse", Finding: f})
-		case f.Level < before.Level:
-			better = append(better, findingEvent{Event: "better", Finding: f})
 		}
 	}
 	for id, f := range c.known {
@@ -78,45 +85,54 @@ func (c *findingHook) compare(s *model.Snapshot, cluster string) {
 			events = append(events, findingEvent{Event: "ended", Finding: f})
 		}
 	}
-	for _, e := range c.markIncident(events, better, worst) {
-		e.At, e.Cluster, e.Headline = s.At, cluster, s.Headline.Text
+	for _, e := range c.withIncident(events, c.incident.Next(s, settings.Policy)) {
+		e.At, e.Cluster, e.Headline, e.argv = s.At, cluster, s.Headline.Text, settings.OnFinding
 		c.enqueue(e)
 	}
 	c.known = now
 }
 
-// markIncident marks the one event with which an incident begins, gets worse or ends. An incident lasts while any
-// finding is a warning or critical. One of better is used only if no other event can end it.
-func (c *findingHook) markIncident(events, better []findingEvent, worst model.Level) []findingEvent {
-	switch open := c.incident >= model.LevelWarning; {
-	case worst >= model.LevelWarning && worst > c.incident:
-		first := &events[slices.IndexFunc(events, func(e findingEvent) bool { return e.Finding.Level == worst })]
-		first.Incident, c.incident = "began", worst
-		if open {
-			first.Incident = "worsened"
-		}
-	case worst < model.LevelWarning && open:
-		if len(events) == 0 {
-			events = better[:1]
-		}
-		events[len(events)-1].Incident, c.incident = "ended", model.LevelOK
+// withIncident puts a change of the incident on the event of its finding, or on one of its own if there is none now.
+func (c *findingHook) withIncident(events []findingEvent, change incident.Change) []findingEvent {
+	if change == "" {
+		return events
 	}
+	told := &c.incident.Incident
+	e := findingEvent{Event: "lasts", Finding: told.Finding, Incident: change, Began: told.First}
+	if change == incident.Ended {
+		e.Event, e.Lasted = "quiet", int64(told.Last.Sub(told.First)/time.Second)+1
+		return append(events, e)
+	}
+	i := slices.IndexFunc(events, func(own findingEvent) bool { return own.Finding.ID() == told.Finding.ID() })
+	if i < 0 {
+		return append(events, e)
+	}
+	e.Event = events[i].Event
+	events[i] = e
 	return events
 }
 
 func (c *findingHook) enqueue(r findingEvent) {
-	if len(c.argv) == 0 {
+	if len(r.argv) == 0 {
+		return
+	}
+	if r.Incident == "" && len(c.queue) >= maxQueuedEvents {
+		c.drop(&r)
 		return
 	}
 	select {
 	case c.queue <- r:
 		c.full = false
 	default:
-		if !c.full {
-			c.warnf("%s is too slow: %d findings are waiting for it, and further ones are dropped", c.argv[0], maxQueuedEvents)
-		}
-		c.full = true
+		c.drop(&r)
 	}
+}
+
+func (c *findingHook) drop(r *findingEvent) {
+	if !c.full {
+		c.warnf("%s is too slow: %d findings are waiting for it, and further ones are dropped", r.argv[0], maxQueuedEvents)
+	}
+	c.full = true
 }
 
 // work drains the queue. It warns only about the first of consecutive failures.
@@ -126,7 +142,7 @@ func (c *findingHook) work(ctx context.Context) {
 	for r := range c.queue {
 		err := c.run(ctx, &r)
 		if err != nil && !failing {
-			c.warnf("%s failed: %v; this is not repeated until it succeeds", c.argv[0], err)
+			c.warnf("%s failed: %v; this is not repeated until it succeeds", r.argv[0], err)
 		}
 		failing = err != nil
 	}
@@ -139,7 +155,7 @@ func (c *findingHook) run(ctx context.Context, r *findingEvent) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, c.argv[0], c.argv[1:]...) //nolint:gosec // the user's own configuration names it
+	cmd := exec.CommandContext(ctx, r.argv[0], r.argv[1:]...) //nolint:gosec // the user's own configuration names it
 	cmd.Stdin, cmd.Stderr = bytes.NewReader(append(text, '\n')), os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must not kill a notification in progress
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }

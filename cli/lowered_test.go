@@ -20,7 +20,7 @@ func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
 		}
 	}
 
-	hook := findingHook{argv: []string{"notify"}, queue: make(chan findingEvent, 1)}
+	hook := findingHook{settings: running("notify"), queue: make(chan findingEvent, 1)}
 	if hook.compare(s, "shop"); len(hook.queue) > 0 {
 		t.Errorf("on_finding gets %+v", <-hook.queue)
 	}

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/galeratop/galeratop/internal/testkit/short"
@@ -19,26 +20,31 @@ import (
 
 const hostileHeadline = "$(id) <!channel>"
 
+// running returns settings with a program, under which an incident begins and ends at once.
+func running(argv ...string) func() incident.Settings {
+	return func() incident.Settings { return incident.Settings{OnFinding: argv} }
+}
+
 // findingsAt returns a snapshot with one finding for each level that is not OK.
 func findingsAt(levels ...model.Level) *model.Snapshot {
 	s := &model.Snapshot{Headline: model.Headline{Text: hostileHeadline}}
 	for i, level := range levels {
 		if level != model.LevelOK {
-			s.Findings = append(s.Findings, model.Finding{Rule: string(rune('a' + i)), Level: level})
+			s.Findings = append(s.Findings, model.Finding{Rule: string(rune('a' + i)), Level: level, Title: hostileHeadline})
 		}
 	}
 	return s
 }
 
 func TestAnIncidentBeginsWorsensAndEndsOnce(t *testing.T) {
-	hook := findingHook{argv: []string{"notify"}, queue: make(chan findingEvent, 100)}
+	hook := findingHook{settings: running("notify"), queue: make(chan findingEvent, 100)}
 	for _, levels := range [][]model.Level{{1}, {2, 2}, {0, 2, 2}, {3, 2}, {2}, {3}, {1}, {}, {3, 3}, {}} {
 		hook.compare(findingsAt(levels...), "shop")
 	}
 	close(hook.queue)
 	var marks []string
 	for e := range hook.queue {
-		marks = append(marks, strings.Fields(e.Incident)...)
+		marks = append(marks, strings.Fields(string(e.Incident))...)
 	}
 	if got := strings.Join(marks, " "); got != "began worsened ended began ended" {
 		t.Error(got)
@@ -94,7 +100,7 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 	} {
 		a := &app{streams: streams{err: t.Output()}}
 		script := []string{"env", "no_proxy=*", "python3", "../packaging/monitoring/notify.py"}
-		hook := a.startFindingHook(t.Context(), append(script, c.args...))
+		hook := a.startFindingHook(t.Context(), running(append(script, c.args...)...))
 		hook.grace = time.Minute
 		hook.compare(findingsAt(2, 3), "shop")
 		hook.compare(findingsAt(), "shop")

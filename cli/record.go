@@ -80,7 +80,7 @@ func (a *app) runRecord(ctx context.Context, f config.Flags, o recordOptions) (f
 		defer func() { failed = cmp.Or(failed, file.Close()) }()
 		keep = file.add
 	}
-	col := a.session(t, hostsOf(t), readsAll).Collector
+	col := a.watchingSession(t).Collector
 	if o.output != "" {
 		col.VaryTicks()
 	}

@@ -164,6 +164,7 @@ func (a *app) gatherReport(ctx context.Context, t *config.Target, o reportOption
 	r := report.Of(redactorFor(t)(diagnosis.Acknowledged(s, a.state().acks().Of(s))))
 	r.Cluster, r.Checked, r.Took = name, *found, time.Since(began)
 	r.Limit(t.Limits)
+	a.warnOfUnmatched(t, r.Checked.Findings, func(id string) bool { return slices.Contains(report.CheckIDs(), id) })
 	return r, nil
 }
 
@@ -218,7 +219,7 @@ func survey(ctx context.Context, to driver, hosts *actions.Hosts, private bool, 
 	if len(nodes) == 0 {
 		return &report.Checked{Gaps: []report.Gap{{What: "all schemas", Why: "no server answers"}}}, nil
 	}
-	v := gather.Survey{Cluster: !s.PlainOnly(), Progress: progress, Done: done}
+	v := gather.Survey{Cluster: !s.PlainOnly(), Progress: progress, Done: done, Shares: nodes[0].Found.Shares}
 	server := func(n *model.Node) *gather.Server {
 		one := &gather.Server{Name: n.Name, Dial: func(ctx context.Context) (*ask.Session, error) {
 			return ask.Dial(ctx, to, n.Address, n.Sample.Server.SparePort)

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/internal/serving/serve"
 	"github.com/galeratop/galeratop/model"
 )
@@ -72,7 +73,9 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	}
 	o.Log, o.Memory.Path, o.Apart = a.out, a.writerFile(t), a.state().partings
 	t.Refresh = min(t.Refresh, slowestServeRefresh)
-	col := a.session(t, hostsOf(t), readsAll).Collector
+	on := a.watchingSession(t)
+	col := on.Collector
+	o.Paging = func() incident.Policy { return on.settings().Policy }
 	col.Demand(model.SubjectLiveVariables)
 	// Unlike other commands, it goes on whatever the servers say: a refused password may be put right on their side.
 	done := make(chan struct{})

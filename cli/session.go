@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/around/backup/source"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/internal/source/checks"
 	"github.com/galeratop/galeratop/model"
 )
@@ -27,6 +28,8 @@ type session struct {
 	state   stateDir
 	// balancers returns the clients for actions. The collector closes its own.
 	balancers func() []balancer.Client
+	// settings returns those of config.toml as it is now.
+	settings func() incident.Settings
 
 	first *model.Snapshot // once it has started
 	stop  func()
@@ -71,9 +74,21 @@ func (a *app) newSession(t *config.Target, hosts actions.Hosts, o collector.Opti
 }
 
 func (a *app) session(t *config.Target, hosts actions.Hosts, reads hostReads) *session {
-	o := a.collectorOptions(t, hosts)
+	return a.sessionTelling(t, hosts, reads, func(string) {}) // a line would break the screen, or a check's output
+}
+
+// watchingSession is for a command that runs for months, and says on standard error what it has read again.
+func (a *app) watchingSession(t *config.Target) *session {
+	return a.sessionTelling(t, hostsOf(t), readsAll, func(text string) { a.warn(model.Printable(text, 500)) })
+}
+
+func (a *app) sessionTelling(t *config.Target, hosts actions.Hosts, reads hostReads, tell func(string)) *session {
+	o, settings := a.collectorOptions(t, hosts), t.Follow(tell)
 	o.Apart, o.InFleet, o.OnMember = cmp.Or(a.apart, o.Apart), a.inFleet, a.onMember
-	return a.newSession(t, hosts, o, reads)
+	o.LimitsNow = func() model.Limits { return settings().Limits }
+	s := a.newSession(t, hosts, o, reads)
+	s.settings = settings
+	return s
 }
 
 func (a *app) collectorOptions(t *config.Target, hosts actions.Hosts) collector.Options {

@@ -42,13 +42,14 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 	if err != nil {
 		return err
 	}
-	col := a.session(t, hostsOf(t), readsAll).Collector
+	on := a.watchingSession(t)
+	col := on.Collector
 	_, stop, err := start(ctx, col, t, true)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	hook := a.startFindingHook(ctx, t.OnFinding)
+	hook := a.startFindingHook(ctx, on.settings)
 	defer hook.stop()
 	shown, acks := redactorFor(t), a.state().acks()
 	var w debouncer

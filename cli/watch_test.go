@@ -64,7 +64,7 @@ func TestAVerdictIsPrintedEvenIfANodeNeverSettles(t *testing.T) {
 func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
 	heard := filepath.Join(t.TempDir(), "heard")
 	a := &app{streams: streams{nil, nil, &bytes.Buffer{}}}
-	c := a.startFindingHook(t.Context(), []string{"sh", "-c", `cat >>"$0"`, heard})
+	c := a.startFindingHook(t.Context(), running("sh", "-c", `cat >>"$0"`, heard))
 	for second, rule := range []string{"", "a", "a", "a", "b", ""} {
 		s := snapshotWith(second, rule, "trouble")
 		if second == 1 {
@@ -85,14 +85,14 @@ func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
 		}
 		got = append(got, r.Event+" "+r.Finding.Rule)
 	}
-	if strings.Join(got, ", ") != "appeared a, worse a, appeared b, ended a, ended b" {
+	if strings.Join(got, ", ") != "appeared a, worse a, appeared b, ended a, ended b, quiet a" {
 		t.Errorf("%v", got)
 	}
 }
 
 func TestAFailingHookIsReportedOnce(t *testing.T) {
 	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), []string{"false"})
+	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("false"))
 	for second, rule := range []string{"a", "b", "c"} {
 		c.compare(snapshotWith(second, rule, ""), "shop")
 	}
@@ -104,7 +104,7 @@ func TestAFailingHookIsReportedOnce(t *testing.T) {
 
 func TestAHungHookBlocksNothing(t *testing.T) {
 	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), []string{"sleep", "1000"})
+	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("sleep", "1000"))
 	c.grace = 0
 	for second := range 10 * maxQueuedEvents {
 		c.compare(snapshotWith(second, strconv.Itoa(second), ""), "shop")

@@ -86,7 +86,7 @@ func newAssembler(ctx context.Context, c *Collector) *assembler {
 		callbacks:    make(chan func(), 16),
 		rosterWorker: newRosterWorker(c.options.Roster),
 		rosterLoaded: c.options.Roster.Path == "",
-		diagnosis:    diagnosis.NewDiagnosis().Limited(c.options.Limits),
+		diagnosis:    diagnosis.NewDiagnosis(),
 		interval:     c.options.Interval,
 		settling:     stoppedTimer(),
 		stale:        stoppedTimer(),

@@ -44,6 +44,8 @@ type Options struct {
 	OnMember func(address string)
 	// Limits are the rules to lower or silence.
 	Limits model.Limits
+	// LimitsNow, if set, is asked for each snapshot in place of Limits. It must not wait.
+	LimitsNow func() model.Limits
 	// Pods returns the cluster's pods at once. If it is set, they are the nodes, and no others are looked for.
 	Pods func() model.Pods
 	// Announced is set if the expected nodes are containers. It maps the addresses that they have now to those of their nodes.
@@ -133,7 +135,12 @@ func pooled(driver func(string) (*mysql.Config, error)) func(string) (*mysql.Con
 func (c *Collector) Snapshots() <-chan *model.Snapshot { return c.out }
 
 // Limits returns the rules that are lowered or silenced, for checks beside the diagnosis.
-func (c *Collector) Limits() model.Limits { return c.options.Limits }
+func (c *Collector) Limits() model.Limits {
+	if c.options.LimitsNow != nil {
+		return c.options.LimitsNow()
+	}
+	return c.options.Limits
+}
 
 // Demand sets the slow subjects that are on screen.
 func (c *Collector) Demand(subjects model.Subject) { c.demand.Store(uint32(subjects)) }

@@ -258,7 +258,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	a.fillBalancers(s)
 	a.sources.Fill(s)
 	a.fillPartings(s)
-	a.diagnosis.Next(s)
+	a.diagnosis.Limited(a.c.Limits()).Next(s)
 	a.usage.pace(s, model.Subject(a.c.demand.Load()))
 	for _, n := range a.nodes {
 		n.wanted.Store(uint32(s.Wanted[n.id]))

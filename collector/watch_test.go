@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
-	"github.com/galeratop/galeratop/internal/testkit/agree"
+	agreement "github.com/galeratop/galeratop/internal/testkit/agree"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -21,7 +21,7 @@ type watcher struct {
 	last *model.Snapshot
 	stop func()
 
-	answers agree.Watch
+	answers agreement.Watch
 }
 
 // credentials makes a driver configuration for an account whose password is its

@@ -183,7 +183,7 @@ func (r *resolver) balancers(ask passwordSource) error {
 		if err != nil {
 			return err
 		}
-		s.Password = func() string { return password }
+		r.target.addBalancerPassword(s, password)
 		if b.Password != nil && r.doc.readable {
 			r.target.Warnings = append(r.target.Warnings, where+" has a password that can be read by others; chmod 600 "+r.doc.path)
 		}
@@ -193,6 +193,19 @@ func (r *resolver) balancers(ask passwordSource) error {
 		r.target.Balancers = append(r.target.Balancers, s)
 	}
 	return nil
+}
+
+// addBalancerPassword lets the settings follow the newest credentials, as long as those are for the same balancer.
+func (t *Target) addBalancerPassword(s *balancer.Settings, password string) {
+	i := len(t.balancerPasswords)
+	t.balancerPasswords = append(t.balancerPasswords, newSecret(password))
+	s.Refused = t.renewCredentials
+	s.Password = func() string {
+		if login := t.credentials(); i < len(login.Balancers) && login.Balancers[i].Address == s.Address {
+			return login.balancerPasswords[i]()
+		}
+		return password
+	}
 }
 
 func (b *balancerConfig) password(where string, ask passwordSource) (string, error) {

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/galeratop/galeratop/phrase"
@@ -37,9 +38,8 @@ func Check(env Env, named string) (*Report, error) {
 	for _, name := range d.clusterNames() {
 		c := ClusterReport{Name: name}
 		t, err := resolve(&Flags{Args: []string{name}}, env, d, nil)
-		if err != nil {
-			c.Err = err
-		} else {
+		c.Err = cmp.Or(d.checkNotStray(name), err)
+		if c.Err == nil {
 			c.Summary, c.Warnings, c.Target = t.summary(), t.Warnings, t
 		}
 		r.Clusters = append(r.Clusters, c)

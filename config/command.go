@@ -12,6 +12,10 @@ import (
 // commandTimeout bounds a password_command. It is long enough to touch a security key.
 const commandTimeout = 10 * time.Second
 
+func passwordCommands(ctx context.Context, env Env) passwordSource {
+	return func(where string, argv []string) (string, error) { return runPasswordCommand(ctx, env, where, argv) }
+}
+
 // runPasswordCommand returns the first line of a command's output.
 func runPasswordCommand(ctx context.Context, env Env, where string, argv []string) (string, error) {
 	fail := func(err error) (string, error) {

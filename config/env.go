@@ -7,6 +7,7 @@ import (
 	"os/user"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -52,9 +53,20 @@ func loginName() string {
 // run is the real Env.Run. Standard error goes to the terminal, where password managers prompt.
 func run(ctx context.Context, argv []string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
-	cmd.Stdin, cmd.Stderr = os.Stdin, os.Stderr
+	if ctx.Value(unattendedKey{}) == nil {
+		cmd.Stdin, cmd.Stderr = os.Stdin, os.Stderr
+	} else {
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	}
 	cmd.WaitDelay = time.Second // do not wait for a grandchild that holds the pipe open
 	return cmd.Output()
+}
+
+type unattendedKey struct{}
+
+// unattended makes a password manager fail where it would write its prompt over the screen.
+func unattended(ctx context.Context) context.Context {
+	return context.WithValue(ctx, unattendedKey{}, true)
 }
 
 func (e Env) get(name string) string {

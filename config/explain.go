@@ -46,11 +46,11 @@ func (t *Target) ExplainDriver() func(addr string) (*mysql.Config, error) {
 		return nil
 	}
 	return func(addr string) (*mysql.Config, error) {
-		c, err := t.Driver(addr)
-		if err != nil {
-			return nil, err
-		}
-		c.User, c.Passwd = t.explainUser, t.explainPassword()
-		return c, nil
+		return t.driver(addr, func(login *Target) (string, string) {
+			if login.explainUser == "" { // it has left the file
+				login = t
+			}
+			return login.explainUser, login.explainPassword()
+		})
 	}
 }

@@ -22,16 +22,16 @@ func ClusterNames(env Env, file string) ([]string, error) {
 
 // ResolveAlone is Resolve for a named cluster. It overlooks mistakes in the sections of other clusters.
 func ResolveAlone(ctx context.Context, f Flags, env Env, cluster string) (*Target, error) {
-	d, _, err := loadAlone(env, f.ConfigFile, cluster)
-	if err != nil {
-		return nil, err
-	}
-	if d.config.Clusters[cluster] == nil { // it would be taken for a host
-		return nil, &Error{Where: cluster, What: "is no cluster in " + d.path}
-	}
 	f.Args = []string{cluster}
-	return resolve(&f, env, d, func(where string, argv []string) (string, error) {
-		return runPasswordCommand(ctx, env, where, argv)
+	return resolveRenewably(ctx, f, env, func() (*document, error) {
+		d, _, err := loadAlone(env, f.ConfigFile, cluster)
+		if err != nil {
+			return nil, err
+		}
+		if d.config.Clusters[cluster] == nil { // it would be taken for a host
+			return nil, &Error{Where: cluster, What: "is no cluster in " + d.path}
+		}
+		return d, d.checkNotStray(cluster)
 	})
 }
 
@@ -61,8 +61,8 @@ func loadAlone(env Env, file, cluster string) (d *document, others []string, err
 	if err == nil || owned.Check(path) != nil {
 		return d, nil, err
 	}
-	data, unread := os.ReadFile(path)
-	data, notText := plainText(path, data)
+	saved, unread := os.ReadFile(path)
+	data, notText := plainText(path, saved)
 	if unread != nil || notText != nil {
 		return nil, nil, err
 	}
@@ -79,6 +79,6 @@ func loadAlone(env Env, file, cluster string) (d *document, others []string, err
 	if err != nil {
 		return nil, nil, err
 	}
-	d.readable = othersCanRead(path)
+	d.readable, d.saved = othersCanRead(path), saved
 	return d, others, nil
 }

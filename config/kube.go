@@ -166,5 +166,6 @@ func (t *Target) takeAccount(ctx context.Context, c *kube.Cluster) error {
 		return nil
 	}
 	t.User, t.password, t.origins["password"] = account.User, account.Password, account.From
+	t.pods = c
 	return nil
 }

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/galeratop/galeratop/diagnosis"
@@ -21,6 +23,28 @@ import (
 type ruleLimit struct {
 	Level  string `toml:"level"`
 	Reason string `toml:"reason"`
+	Until  any    `toml:"until"` // a date or a time, with or without quotes
+}
+
+// end is a local time unless it names its zone. A date alone includes that day.
+func (r ruleLimit) end() (at time.Time, valid bool) {
+	if r.Until == nil {
+		return time.Time{}, false
+	}
+	if zoned, is := r.Until.(time.Time); is {
+		return zoned, true
+	}
+	text := strings.Replace(strings.ToUpper(strings.TrimSpace(fmt.Sprint(r.Until))), "T", " ", 1)
+	if day, err := time.ParseInLocation(time.DateOnly, text, time.Local); err == nil {
+		return day.AddDate(0, 0, 1), true
+	}
+	const minutes, zone = "2006-01-02 15:04", "Z07:00"
+	for _, layout := range []string{time.DateTime, minutes, time.DateTime + zone, minutes + zone} {
+		if at, err := time.ParseInLocation(layout, text, time.Local); err == nil {
+			return at, true
+		}
+	}
+	return time.Time{}, false
 }
 
 // maxReason keeps a reason to a line or two of the screen.
@@ -103,6 +127,7 @@ func (r ruleLimit) check(id string) *Error {
 		known = append(known, rule.ID)
 	}
 	_, valid := r.level()
+	_, isTime := r.end()
 	switch {
 	case !slices.Contains(known, id):
 		hint := "the ids are rule in check --format json and in report --format json"
@@ -112,6 +137,8 @@ func (r ruleLimit) check(id string) *Error {
 		return &Error{What: "there is no such rule", Hint: hint}
 	case !valid:
 		return &Error{What: `level must be "warning", "notice" or "silenced"`, Hint: "a rule can only be lowered"}
+	case r.Until != nil && !isTime:
+		return &Error{What: "until is not a date or a time", Hint: `write it like "2027-03-14 06:00"`}
 	case r.reason() == "":
 		return &Error{What: "the reason is missing", Hint: `add reason = "..." for whoever sees the finding`}
 	case utf8.RuneCountInString(r.reason()) > maxReason:
@@ -120,16 +147,16 @@ func (r ruleLimit) check(id string) *Error {
 	return nil
 }
 
-// limits returns the cluster's rules, which have been checked; nil if it has none.
-func (c *clusterConfig) limits() model.Limits {
+// limits returns the cluster's rules that have not ended, which have been checked; nil if it has none.
+func (c *clusterConfig) limits(now time.Time) model.Limits {
 	if len(c.Rules)+len(c.Accept)+len(c.Headroom) == 0 {
 		return nil
 	}
-	limits := limitsOf(c.Rules)
+	limits := limitsOf(c.Rules, now)
 	ofRule := func(id string) model.Limit { return cmp.Or(limits[id], model.Limit{Level: model.LevelCritical}) }
 	for id, subjects := range c.Accept {
 		limit := ofRule(id)
-		limit.For = new(limitsOf(subjects))
+		limit.For = new(limitsOf(subjects, now))
 		limits[id] = limit
 	}
 	if len(c.Headroom) > 0 {
@@ -143,11 +170,48 @@ func (c *clusterConfig) limits() model.Limits {
 	return limits
 }
 
-func limitsOf(entries map[string]ruleLimit) model.Limits {
+func limitsOf(entries map[string]ruleLimit, now time.Time) model.Limits {
 	limits := model.Limits{}
 	for key, r := range entries {
 		level, _ := r.level()
-		limits[subjectKey(key)] = model.Limit{Level: level, Reason: r.reason()}
+		limit := model.Limit{Level: level, Reason: r.reason()}
+		end, ends := r.end()
+		if ends && !now.Before(end) {
+			continue
+		}
+		if ends {
+			limit.Reason += "; until " + end.Local().Format("2006-01-02 15:04")
+		}
+		limits[subjectKey(key)] = limit
 	}
 	return limits
+}
+
+// checkNotStray fails for a cluster that only the header of a rule or an accepted finding has made, beside real ones.
+func (d *document) checkNotStray(name string) error {
+	onlyRules := func(other string) bool {
+		rest := *d.config.Clusters[other]
+		has := rest.Rules != nil || rest.Accept != nil || rest.Headroom != nil
+		rest.Rules, rest.Accept, rest.Headroom = nil, nil, nil
+		return has && reflect.ValueOf(rest).IsZero()
+	}
+	if !onlyRules(name) {
+		return nil
+	}
+	others := slices.DeleteFunc(d.clusterNames(), onlyRules)
+	if len(others) == 0 { // the option files say where it is
+		return nil
+	}
+	what := "has rules, but neither seeds nor a socket"
+	return &Error{Where: d.where("clusters", name), What: what, Hint: phrase.Hint(name, others)}
+}
+
+// straySections returns a warning for each such cluster.
+func (d *document) straySections() (warnings []string) {
+	for _, name := range d.clusterNames() {
+		if err := d.checkNotStray(name); err != nil {
+			warnings = append(warnings, err.Error())
+		}
+	}
+	return warnings
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -21,7 +22,7 @@ reason = "old tables"`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	limits := d.config.Clusters["shop"].limits()
+	limits := d.config.Clusters["shop"].limits(time.Now())
 	equal(t, "check", limits["no-primary-key"], model.Limit{Level: model.LevelNotice, Reason: "old tables"})
 	l := limits["durability"]
 	if l.Level != model.LevelOK || !strings.HasPrefix(l.Reason, "three sites") || strings.Contains(l.Reason, "\x1b") {
@@ -64,7 +65,7 @@ func TestThePrintedLinesAcceptOnlyTheirSubject(t *testing.T) {
 	}
 	accepted = append(accepted, model.Finding{Rule: "ids-run-out", About: "shop.country", Level: model.LevelCritical})
 	all := slices.Concat(accepted, []model.Finding{about("shop.orders", ""), about("/var/lib/mysql", "db1")})
-	limits := d.config.Clusters["shop"].limits()
+	limits := d.config.Clusters["shop"].limits(time.Now())
 	limits.ApplyAll(all)
 	for i, f := range all {
 		equal(t, fmt.Sprint(f.Blame), f.Silenced(), i < len(accepted))

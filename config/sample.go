@@ -31,6 +31,15 @@ read_only = false
 # A program that galeratop check --watch runs when a finding appears or ends, with JSON on its standard input.
 #on_finding = ["/usr/local/bin/page-dba"]
 
+# An incident begins when a warning has lasted this long, or at once for a critical finding that is proved.
+#incident_after = "30s"
+
+# It ends when all has been well for this long.
+#incident_quiet = "2m"
+
+# A node that was stopped in order may be away for this long before that counts as a warning.
+#restart_time = "3m"
+
 # Programs of your own, each started by a key. No shell is involved; docs/commands.md has the placeholders.
 #[[commands]]
 #key = "ctrl+l"

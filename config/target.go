@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/history"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/around/kube"
 	"github.com/galeratop/galeratop/internal/around/remote"
 	"github.com/galeratop/galeratop/internal/around/tunnel"
 	"github.com/galeratop/galeratop/internal/server/pool"
@@ -101,6 +102,12 @@ type Target struct {
 
 	explainUser     string
 	explainPassword secret
+
+	balancerPasswords []secret
+	typed             bool          // the password was
+	pods              *kube.Cluster // nil unless the account is that of the pods
+	doc               *document
+	renewal           *renewal // nil if the target is only checked
 }
 
 // secret hides a string from fmt verbs, logs and encoders.
@@ -113,7 +120,7 @@ func (t *Target) NeedsPassword() bool { return t.ask }
 
 // SetPassword sets the password that the user typed.
 func (t *Target) SetPassword(password string) {
-	t.password, t.ask = newSecret(password), false
+	t.password, t.ask, t.typed = newSecret(password), false, true
 }
 
 // Origin returns where an option came from, such as "--port", "/etc/my.cnf:12" or "MYSQL_HOST"; "" for built-in defaults.
@@ -147,18 +154,13 @@ func (t *Target) NearestCluster(arg string) string {
 // option. As in the mysql client, localhost without a port means the Unix socket. As in the mariadb client, a port from
 // an option file does not count for this, only one on the command line, in the address or in the cluster's section.
 func Resolve(ctx context.Context, f Flags, env Env) (*Target, error) {
-	d, warnings, err := loadFor(env, &f)
-	if err != nil {
-		return nil, err
-	}
-	t, err := resolve(&f, env, d, func(where string, argv []string) (string, error) {
-		return runPasswordCommand(ctx, env, where, argv)
+	return resolveRenewably(ctx, f, env, func() (*document, error) {
+		d, warnings, err := loadFor(env, &f)
+		if err == nil {
+			d.warnings = slices.Concat(warnings, d.straySections())
+		}
+		return d, err
 	})
-	if err != nil {
-		return nil, err
-	}
-	t.Warnings = append(t.Warnings, warnings...)
-	return t, nil
 }
 
 // ResolveGlobal is Resolve for a command that connects to nothing: the Target has only galeratop's own options, such as
@@ -232,6 +234,7 @@ func resolve(f *Flags, env Env, d *document, ask passwordSource) (*Target, error
 			return nil, err
 		}
 	}
+	r.target.Warnings = append(r.target.Warnings, d.warnings...)
 	return r.target, nil
 }
 
@@ -310,7 +313,8 @@ func (r *resolver) optionFiles() (*fileReader, error) {
 // fill sets the fields that cannot fail.
 func (r *resolver) fill() {
 	t, m := r.target, r.merged
-	t.Production, t.Limits = r.cluster.Production, r.cluster.limits()
+	t.doc = r.doc
+	t.Production, t.Limits = r.cluster.Production, r.cluster.limits(time.Now())
 	t.ReadOnly, _ = m.flag("read-only")
 	t.Commands, t.OnFinding = r.doc.config.Commands, r.doc.config.OnFinding
 	t.Privacy, _ = m.flag("privacy")

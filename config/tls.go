@@ -1,6 +1,7 @@
 package config
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/tls"
 	"crypto/x509"
@@ -20,11 +21,21 @@ const (
 
 var sslModes = []string{SSLDisabled, SSLPreferred, SSLRequired, SSLVerifyCA, SSLVerifyIdentity}
 
-// tlsSettings holds the TLS mode and certificates, which are read once when the target is resolved.
+// tlsSettings holds the TLS mode and certificates, which are read when the target is resolved.
 type tlsSettings struct {
 	mode  string
 	roots *x509.CertPool // nil: those of the system
 	cert  []tls.Certificate
+	ca    []byte // the text of roots
+}
+
+// fingerprint differs if the mode or a certificate does.
+func (t *tlsSettings) fingerprint() string {
+	parts := [][]byte{[]byte(t.mode), t.ca}
+	for _, pair := range t.cert {
+		parts = append(parts, pair.Certificate...)
+	}
+	return string(bytes.Join(parts, nil))
 }
 
 // sslMode derives the mode from the layers, in order of precedence. An explicit ssl-mode wins. Otherwise ssl-ca implies
@@ -69,7 +80,7 @@ func loadTLS(env Env, mode string, merged layer) (*tlsSettings, error) {
 		if err != nil {
 			return nil, &Error{Where: ca.where, What: "ssl-ca: cannot read the file", Err: err}
 		}
-		t.roots = x509.NewCertPool()
+		t.roots, t.ca = x509.NewCertPool(), pem
 		if !t.roots.AppendCertsFromPEM(pem) {
 			return nil, &Error{Where: ca.where, What: "ssl-ca: " + ca.value + " contains no PEM certificate"}
 		}

@@ -2,6 +2,7 @@ package config
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io/fs"
 	"maps"
@@ -31,6 +32,10 @@ type fileConfig struct {
 	Clusters  map[string]*clusterConfig `toml:"clusters"`
 	Commands  []Command                 `toml:"commands"`
 	OnFinding []string                  `toml:"on_finding"` // run by galeratop check --watch
+
+	IncidentAfter *string `toml:"incident_after"`
+	IncidentQuiet *string `toml:"incident_quiet"`
+	RestartTime   *string `toml:"restart_time"`
 }
 
 // clusterConfig is one [clusters.NAME].
@@ -104,7 +109,9 @@ type document struct {
 	config   fileConfig
 	lines    map[string]int // joined key path -> line
 	text     []byte
-	readable bool // by group or others
+	saved    []byte   // as the file has it
+	readable bool     // by group or others
+	warnings []string // about other sections than the one in use
 }
 
 // keySep joins the parts of a key to a map key; TOML allows no such character in a key.
@@ -148,7 +155,7 @@ func loadDocument(env Env, named string) (*document, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.readable = othersCanRead(path)
+	d.readable, d.saved = othersCanRead(path), data
 	return d, nil
 }
 
@@ -177,7 +184,7 @@ func parseDocument(path string, data []byte) (*document, error) {
 			return nil, err
 		}
 	}
-	if err := d.checkOnFinding(); err != nil {
+	if err := cmp.Or(d.checkOnFinding(), d.checkIncidents()); err != nil {
 		return nil, err
 	}
 	return d, d.checkCommands(data)

@@ -104,7 +104,7 @@ func (d *Diagnosis) Next(s *model.Snapshot) {
 
 // judge adds the findings of the rules, and the headline.
 func (d *Diagnosis) judge(s *model.Snapshot) {
-	d.setShares(s)
+	d.setAccepted(s)
 	d.memory.Note(s)
 	d.past.Add(s)
 	d.outlook.next()

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -15,11 +16,15 @@ func (d *Diagnosis) Limited(limits model.Limits) *Diagnosis {
 	return d
 }
 
-// setShares puts the site's own shares on the nodes, where the rules and the meters find them.
-func (d *Diagnosis) setShares(s *model.Snapshot) {
-	if shares := d.limits[headroom.Rule].Shares; shares != nil {
-		for _, n := range s.Nodes {
+// setAccepted puts the site's own shares and accepted tables on the nodes, where the rules and the meters find them.
+func (d *Diagnosis) setAccepted(s *model.Snapshot) {
+	shares, tables := d.limits[headroom.Rule].Shares, d.limits["writes-stay"].For
+	for _, n := range s.Nodes {
+		if shares != nil {
 			n.Found.Shares = *shares
+		}
+		if tables != nil {
+			n.Found.OwnTables = slices.Collect(maps.Keys(*tables))
 		}
 	}
 }

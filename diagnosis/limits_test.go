@@ -2,20 +2,26 @@ package diagnosis
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
 
-func limited(rules []rule.Rule, limits map[string]model.Level, do change) (s *model.Snapshot) {
+func limited(rules []rule.Rule, limits map[string]model.Level, do change) *model.Snapshot {
 	all := model.Limits{}
 	for id, level := range limits {
 		all[id] = model.Limit{Level: level, Reason: "intended"}
 	}
+	return within(rules, all, do)
+}
+
+func within(rules []rule.Rule, all model.Limits, do change) (s *model.Snapshot) {
 	d := newDiagnosis(rules).Limited(all)
 	for i := range 8 {
 		nodes := modeltest.Healthy(i)
@@ -95,5 +101,26 @@ func TestSilencingNeverMakesTheVerdictWorse(t *testing.T) {
 	})
 	if f := findingOf(s, "desync-left"); f == nil || !f.Silenced() || s.Headline.Level != model.LevelOK {
 		t.Errorf("%+v, %s", s.Headline, ids(s))
+	}
+}
+
+func TestAnAcceptedTableHidesNoOther(t *testing.T) {
+	silenced := model.Limit{Level: model.LevelOK, Reason: "intended"}
+	accepted := model.Limits{"shop.scratch": silenced, "shop.scrach": silenced}
+	limits := model.Limits{"writes-stay": {Level: model.LevelCritical, For: &accepted}}
+	written := func(name string) model.Tally { return model.Tally{Kind: model.TallyTable, Name: name, Count: 1} }
+
+	s := within(Rules(), limits, tallying(written("shop.scratch")))
+	if s.Headline.Level != model.LevelOK {
+		t.Errorf("the accepted table alone: %+v", s.Headline)
+	}
+	unmatched := lookup.Unmatched(limits, s.Findings, func(string) bool { return true })
+	if len(unmatched) != 1 || !strings.Contains(unmatched[0], "shop.scrach") {
+		t.Errorf("want the mistyped entry, got %q", unmatched)
+	}
+	s = within(Rules(), limits, tallying(written("shop.scratch"), written("shop.payments")))
+	lead := &s.Findings[0]
+	if lead.Level != model.LevelWarning || !slices.Equal(lead.Blame.Tables, []string{"shop.payments"}) {
+		t.Errorf("with another table: %+v", lead)
 	}
 }

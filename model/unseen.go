@@ -8,4 +8,6 @@ type Unseen struct {
 	Nodes []string `json:"nodes"` // IDs
 	// Source is the ID of the source that was not read, for follow-up.
 	Source string `json:"source,omitempty"`
+	// Needs is the step that closes the gap, in a word or two, or "". It is not recorded.
+	Needs string `json:"-"`
 }

@@ -52,7 +52,8 @@ func (r *Redactor) Finding(f *model.Finding) model.Finding {
 	out := *f
 	out.Evidence, out.Do, out.Marks = slices.Clone(f.Evidence), slices.Clone(f.Do), nil
 	out.Blame.Form, out.Blame.User = "", ""
-	out.Blame.Subject, out.Blame.Node = "", "" // or the whole node would be offered in place of one account
+	// The node goes too, or all of it would be offered in place of one account.
+	out.Blame.Subject, out.Blame.Node, out.Blame.Tables = "", "", nil
 	texts := out.Texts()
 	if !mark.Fit(f.Marks, texts...) {
 		for _, text := range texts {

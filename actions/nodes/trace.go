@@ -71,6 +71,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 	}
 	on := l.Script(ctx, actions.StatementTimeout, plugin.On)
 	if installed := len(on.Ran) == len(plugin.On); on.Stage == actions.Wrong && !installed {
+		on.Text += "; if a privilege is missing, galeratop doctor prints the grant"
 		return on // if the plugin is there, it is somebody else's
 	}
 	var found *clue.Errors

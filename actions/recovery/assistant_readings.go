@@ -52,19 +52,7 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	var due []*model.Node
 	a.mutex.Lock()
 	for _, n := range s.Nodes {
-		r := a.readings[n.ID]
-		if r == nil || n.Since.After(r.At) {
-			continue
-		}
-		age, busy := a.now().Sub(r.At), len(strayScripts(r)) > 0 || isLocked(r) || (r.State != nil && recovers(r))
-		if n.Up() {
-			if age > strayPollInterval && s.GivenUp(n.ID) && wasCutShort(r) {
-				due = append(due, n)
-			}
-			continue
-		}
-		expiresSoon := age > readingTTL/2 && age < readingTTL
-		if expiresSoon || (age > strayPollInterval && busy) {
+		if r := a.readings[n.ID]; r != nil && !n.Since.After(r.At) && isDue(s, n, r, a.now().Sub(r.At)) {
 			due = append(due, n)
 		}
 	}
@@ -72,6 +60,15 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	if len(due) > 0 {
 		a.readHosts(ctx, due)
 	}
+}
+
+func isDue(s *model.Snapshot, n *model.Node, r *actions.Reading, age time.Duration) bool {
+	if n.Up() {
+		return age > strayPollInterval && s.GivenUp(n.ID) && wasCutShort(r)
+	}
+	busy := len(strayScripts(r)) > 0 || isLocked(r) || (r.State != nil && recovers(r))
+	expiresSoon := age > readingTTL/2 && age < readingTTL
+	return expiresSoon || (age > strayPollInterval && busy)
 }
 
 // closesASide reports whether the next step sends the clients of a side away. It must not wait for a host.

@@ -30,6 +30,17 @@ type dialer struct {
 }
 
 func (d dialer) Login(ctx context.Context) (pool.Conn, error) {
+	conn, err := d.logIn(ctx)
+	if err == nil {
+		return conn, nil
+	}
+	if kind := KindOf(err); (kind == model.FailAccess || kind == model.FailTLS) && pool.Renew(ctx, d.cfg) {
+		return d.logIn(ctx)
+	}
+	return nil, err
+}
+
+func (d dialer) logIn(ctx context.Context) (pool.Conn, error) {
 	heard := &pluginLogger{next: d.cfg.Logger}
 	cfg, dialled := d.cfg.Clone(), time.Now()
 	cfg.Logger = heard

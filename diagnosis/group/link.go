@@ -28,9 +28,14 @@ var linkRules = []rule.Rule{
 	},
 }
 
-// flapLimit returns how many view changes within rule.FlapSpan count as flapping. A rolling restart causes two per
-// node.
-func flapLimit(nodes int) int { return max(8, 2*nodes+4) }
+// flapLimit returns how many view changes within rule.FlapSpan count as flapping. A restart causes two.
+func flapLimit(v *rule.View) int {
+	restarts := 0
+	for _, n := range v.Nodes {
+		restarts += n.Found.Stops
+	}
+	return max(8, 2*len(v.Nodes)+4, 2*restarts+8)
+}
 
 // A node that drops out this often is not being restarted by hand: its link, host or server keeps failing. Twice proves
 // nothing, since a hung server is evicted again when it resumes.
@@ -93,7 +98,7 @@ func findFlapping(v *rule.View) []model.Finding {
 			worst, most = n, len(changes)
 		}
 	}
-	if worst == nil || most < flapLimit(len(v.Nodes)) {
+	if worst == nil || most < flapLimit(v) {
 		return nil
 	}
 	return []model.Finding{{

@@ -24,9 +24,11 @@ func coresText(count float64) string {
 
 func saturationEvidence(s *stalls.Saturation) []model.Evidence {
 	n, u := s.Node, s.Node.Usage()
-	out := []model.Evidence{rule.Reported(n, "clients at work", fmt.Sprintf("%.0f on average, not counting those that wait", s.Working))}
+	working := fmt.Sprintf("%.0f on average, not counting those that wait", s.Working)
+	out := []model.Evidence{rule.Reported(n, "clients at work", working)}
 	if s.Host == nil {
-		out = append(out, rule.Reported(n, "cores", coresText(s.Cores)+" at most, by the thread_pool_size that the server chose"))
+		cores := coresText(s.Cores) + " at most, by the thread_pool_size that the server chose"
+		out = append(out, rule.Reported(n, "cores", cores))
 	} else {
 		text := phrase.Percent(s.Host.CPU.V) + " of " + coresText(s.Cores)
 		if s.Host.ServerCPU.Known {

@@ -126,7 +126,8 @@ func changeCause(c *threads.SchemaChange) *cause {
 	if done := c.Progress(); done.Known {
 		out.text += fmt.Sprintf(", %.0f%%", done.V)
 		left := time.Duration(float64(c.Age) * (100 - done.V) / done.V)
-		out.do[1].Text = "At its speed so far, its present stage takes about " + phrase.Span(max(left, time.Second)) + " more."
+		out.do[1].Text = "At its speed so far, its present stage takes about " +
+			phrase.Span(max(left, time.Second)) + " more."
 	}
 	for _, at := range c.Runs {
 		value := rule.DraftThread(at.Thread)

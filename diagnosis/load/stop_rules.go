@@ -45,7 +45,8 @@ func noWrites(v *rule.View) []model.Finding {
 	}
 	f := model.Finding{Title: "No writes for " + phrase.Span(s.Lasts), Since: v.At.Add(-s.Lasts), Timed: true}
 	f.Nodes = rule.IDs(s.Nodes)
-	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", fmt.Sprintf("%d on %s", s.Waiting, phrase.Some(v.Names(f.Nodes))))}
+	waiting := fmt.Sprintf("%d on %s", s.Waiting, phrase.Some(v.Names(f.Nodes)))
+	f.Evidence = []model.Evidence{rule.Fact("", "clients waiting to write", waiting)}
 	if s.Longest.Thread != nil {
 		f.Evidence = append(f.Evidence, rule.Reported(s.Longest.Node, "longest wait", rule.DraftThread(s.Longest.Thread)))
 	}

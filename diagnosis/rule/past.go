@@ -51,7 +51,8 @@ type NodePast struct {
 	Conflicts   conflictRates
 	sent        float64         // bytes of write-sets per second, smoothed
 	answers     []time.Duration // how long its last samples took
-	inside      bool            // it was in a Primary Component, by its own status or the group's
+	leave       leave
+	inside      bool // it was in a Primary Component, by its own status or the group's
 }
 
 const (
@@ -73,7 +74,7 @@ func (p *Past) Node(id string) *NodePast {
 	return n
 }
 
-// Add records a snapshot.
+// Add records a snapshot, and notes the orderly stops in its nodes.
 func (p *Past) Add(s *model.Snapshot) {
 	p.updateTroubles(s)
 	shape := membership(s)
@@ -95,6 +96,7 @@ func (p *Past) Add(s *model.Snapshot) {
 	p.Usual.update(p, s)
 	p.Spells.update(s)
 	p.updateDrops(s)
+	p.updateLeaves(s)
 }
 
 func (p *NodePast) update(n *model.Node, now time.Time) {

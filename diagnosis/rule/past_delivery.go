@@ -88,7 +88,10 @@ func (p *Past) updateDrops(s *model.Snapshot) {
 			past.inside = false // it has no group to leave, and nobody lists it when it misses a tick
 			continue
 		}
-		inside := n.Listed || n.Up() && n.Status().InPrimary() && !galera.HasOldView(s, n)
+		inside := n.Listed || n.Up() && n.Status().InPrimary()
+		if n.Up() && galera.HasOldView(s, n) { // after a hang it lists itself in its old view, which is no return
+			inside = n.Listed && past.inside
+		}
 		if past.inside && !inside && primary {
 			past.Drops = append(past.Drops, s.At)
 		}

@@ -105,6 +105,7 @@ func offerTrace(f *model.Finding, n *model.Node) {
 		f.Do = slices.Insert(f.Do, 0, "Read "+plugin.Path(n)+" on "+n.Name+": it has the errors.")
 	default:
 		f.Action = plugin.Action
-		f.Do = slices.Insert(f.Do, 0, "Trace the errors for 3 s: with this finding's action, or galeratop check --trace.")
+		f.Do = slices.Insert(f.Do, 0, "Trace the errors for 3 s: with this finding's action, or galeratop check --trace. "+
+			"That needs host access, and a grant that galeratop doctor prints.")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -108,37 +109,67 @@ func otherEngines(n *model.Node) []model.UnreplicatedTable {
 	return nil
 }
 
-func findStrayWrites(v *rule.View) []model.Finding {
-	var f model.Finding
-	var tables []string
-	var rate float64
+// strayWrites are those of one finding.
+type strayWrites struct {
+	model.Finding
+	tables []string
+	rate   float64
+}
+
+func (w *strayWrites) add(n *model.Node, found trends, tables []string) {
+	w.rate, w.tables, w.Nodes = w.rate+found.rate(), append(w.tables, tables...), append(w.Nodes, n.ID)
+	w.Evidence = slices.Concat(w.Evidence, found.evidence(n), tableEvidence(n, tables))
+}
+
+// findStrayWrites gives each table that config.toml accepts a finding of its own, so that it hides no other.
+func findStrayWrites(v *rule.View) (out []model.Finding) {
+	var all lists.Groups[string, *model.Node] // by the accepted table
+	var rest strayWrites
 	for _, n := range v.Nodes {
 		if !n.Up() || !n.Status().InPrimary() || n.Status().ClusterSize.V < 2 {
 			continue
 		}
-		found, here := strayMeasures(v, n).proven(v, n), strayTables(v, n)
-		if len(found) == 0 && len(here) == 0 {
-			continue
+		found, written := strayMeasures(v, n).proven(v, n), strayTables(v, n)
+		var others []string
+		for _, table := range written {
+			if slices.Contains(n.Found.OwnTables, table) {
+				all.Add(table, n)
+			} else {
+				others = append(others, table)
+			}
 		}
-		rate, tables = rate+found.rate(), append(tables, here...)
-		f.Nodes, f.Evidence = append(f.Nodes, n.ID), append(f.Evidence, found.evidence(n)...)
-		f.Evidence = append(f.Evidence, tableEvidence(n, here)...)
+		if others != nil || (len(found) > 0 && len(written) == 0) {
+			rest.add(n, found, others)
+		}
 	}
-	if len(f.Nodes) == 0 {
-		return nil
+	if rest.Nodes != nil {
+		out = append(out, rest.finding(v))
 	}
+	for _, table := range all.Keys {
+		own := strayWrites{Finding: model.Finding{About: table}}
+		for _, n := range all.Of[table] {
+			own.add(n, nil, []string{table})
+		}
+		out = append(out, own.finding(v))
+	}
+	return out
+}
+
+func (w *strayWrites) finding(v *rule.View) model.Finding {
+	f, tables, rate := w.Finding, w.tables, w.rate
 	f.Why = "The nodes stay Synced while their rows differ, and the next SST or failover loses these writes."
 	f.Do = []string{"Compare the nodes with galeratop verify. Until they agree, send this application to one node, and allow no SST."}
 	if len(tables) == 0 {
 		f.Title = "Writes on " + names(v, f.Nodes) + " reach no other node, " + perSecond(rate)
 		f.Rivals = strayRivals(v.NodesOf(f.Nodes))
-		return []model.Finding{f}
+		return f
 	}
 	slices.Sort(tables)
 	tables = slices.Compact(tables)
 	f.Title = "Writes to " + phrase.Some(tables) + " on " + names(v, f.Nodes) + " reach no other node: not InnoDB"
 	f.Do = append(f.Do, "Plan to move the rows into an InnoDB table. Converting the table alone leaves each node with its own rows.")
-	return []model.Finding{f}
+	f.Blame.Tables = tables
+	return f
 }
 
 func strayRivals(nodes []*model.Node) []model.Rival {

@@ -22,6 +22,7 @@ type Blame struct {
 	// Subject is the one table, account or path that the finding is about, and Node the name of its one node.
 	// config.toml can accept it for either.
 	Subject, Node string
+	Tables        []string // in place of Subject, if each must be accepted by itself
 }
 
 // AccountLimit is a limit of connections that galeratop has set. Its JSON form is stored.

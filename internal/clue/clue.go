@@ -15,6 +15,9 @@ type Found struct {
 	Segment *int64 `json:"-"`
 	// StoppedCleanly is set if its error log shows that its last run as a member ended with a normal shutdown.
 	StoppedCleanly bool `json:"-"`
+	// Stopped is when it last took its leave of the group as a working member. It is zero after any other absence.
+	Stopped time.Time `json:"-"`
+	Stops   int       `json:"-"` // how often it has done so lately
 
 	HostLimits    []Limit     `json:"host_limits,omitempty"`
 	Disks         []Limit     `json:"disks,omitempty"` // by SQL
@@ -23,6 +26,7 @@ type Found struct {
 	AccountLimits []UserLimit `json:"account_limits,omitempty"`
 
 	Shares      Shares         `json:"-"`
+	OwnTables   []string       `json:"-"` // whose unreplicated writes config.toml accepts
 	SSTPassword *bool          `json:"-"` // whether its option files have one; nil if they were not read
 	Zone        *Zone          `json:"-"`
 	StartFaults []Start        `json:"-"` // of the next start, or of the next SST

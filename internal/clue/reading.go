@@ -21,4 +21,22 @@ type Reading struct {
 	At     time.Time `json:"at,omitzero"` // zero where the data has a time of its own
 	Why    string    `json:"why,omitempty"`
 	Grant  string    `json:"grant,omitempty"` // that is missing, as in GRANT
+	NoHost bool      `json:"-"`               // host access is missing
+}
+
+// The steps that close most gaps.
+const (
+	NeedsHost  = "--ssh"
+	NeedsGrant = "a grant"
+)
+
+// Needs returns the step that lets the source be read, or "".
+func (r Reading) Needs() string {
+	switch {
+	case r.NoHost:
+		return NeedsHost
+	case r.Grant != "":
+		return NeedsGrant
+	}
+	return ""
 }

@@ -89,7 +89,9 @@ func withGap(gaps []model.Unseen, what string, r clue.Reading, n *model.Node) []
 			return gaps
 		}
 	}
-	return append(gaps, model.Unseen{ID: "follow-up", Source: r.Source, What: what, Why: r.Why, Nodes: []string{n.ID}})
+	return append(gaps, model.Unseen{
+		ID: "follow-up", Source: r.Source, What: what, Why: r.Why, Needs: r.Needs(), Nodes: []string{n.ID},
+	})
 }
 
 // Start starts the reads that are due. They use the snapshot, which must not change any more.

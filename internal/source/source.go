@@ -77,8 +77,11 @@ func (e *gapError) Error() string { return e.Why }
 var (
 	ErrNotApplicable       = errors.New("not applicable")
 	ErrPending       error = &gapError{State: clue.Pending, Why: "no answer yet"}
-	ErrNoHost              = Denied("no host access", "")
+	ErrNoHost              = NoHost("no host access")
 )
+
+// NoHost is Denied for a read that host access would allow.
+func NoHost(why string) error { return &gapError{State: clue.Denied, Why: why, NoHost: true} }
 
 // Cut is the error of a read that has got only a part.
 func Cut(why string) error { return &gapError{State: clue.Cut, Why: why} }
@@ -106,7 +109,7 @@ func (o *Of[T]) readingOf(err error) clue.Reading {
 		err = Lacks(o.Grant)
 	}
 	if gap, ok := errors.AsType[*gapError](err); ok {
-		return clue.Reading{Source: o.ID, State: gap.State, Why: gap.Why, Grant: gap.Grant}
+		return clue.Reading{Source: o.ID, State: gap.State, Why: gap.Why, Grant: gap.Grant, NoHost: gap.NoHost}
 	}
 	return clue.Reading{Source: o.ID, State: clue.Failed, Why: model.Printable(err.Error(), 300)}
 }

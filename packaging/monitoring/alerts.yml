@@ -1,11 +1,22 @@
 # Alert rules for the metrics of galeratop serve. The manual's metrics.md describes them.
 #
-# One cause raises one alert: a rule is held back by the firing alerts that explain it. Those stand before it and wait less long, so
-# keep all rules in one group, and keep their order. Several instances of serve for one cluster raise one alert too.
+# serve decides when an incident begins and ends, by the times in its config.toml. It leaves out blips and planned work. An alert
+# outlasts its finding by two minutes, so that trouble which comes back does not page again.
+#
+# One cause raises one alert: a rule is held back by the firing alerts that explain it. Those stand before it, so keep all rules in
+# one group, and keep their order. Several instances of serve for one cluster raise one alert too.
 groups:
   - name: galeratop
     interval: 10s
     rules:
+      # An older serve has no galeratop_incident. Its verdict must then have lasted for two minutes.
+      - record: galeratop:incident
+        expr: |
+          group by (cluster, level) (galeratop_incident == 1)
+          or group by (cluster, level) (galeratop_verdict{level=~"warning|critical"} == 1)
+          and on (cluster) min_over_time(max by (cluster) (galeratop_verdict{level=~"warning|critical"})[2m:10s]) == 1
+          unless on (cluster) galeratop_incident
+
       - alert: GaleraSplitBrain
         expr: group by (cluster) (galeratop_findings{rule=~"split-brain|founded-alone", level="critical", linked=""})
         labels: { severity: critical }
@@ -27,8 +38,8 @@ groups:
       - alert: GaleraNoPrimary
         expr: |
           group by (cluster) (galeratop_findings{rule=~"no-primary|primary-unknown", level="critical", linked=""})
+          and on (cluster) galeratop:incident
           unless on (cluster) galeratop_primary_components > 0
-        for: 30s
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.cluster }}: no Primary Component, the nodes that answer refuse all queries"
@@ -37,7 +48,7 @@ groups:
 
       - alert: GaleraUnreachable
         expr: max by (cluster) (galeratop_node_up{role="member"}) == 0
-        for: 1m
+        for: 30s
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.cluster }}: no node answers galeratop"
@@ -46,9 +57,9 @@ groups:
 
       - alert: GaleraNoNodeAtBalancer
         expr: |
-          group by (cluster) (galeratop_findings{rule="no-node-left", level="critical", linked=""})
-          unless on (cluster) ALERTS{alertstate="firing", alertname=~"Galera(SplitBrain|NoPrimary|Unreachable)"}
-        for: 1m30s
+          group by (cluster) (last_over_time(galeratop_findings{rule="no-node-left", level="critical", linked=""}[2m]))
+          and on (cluster) galeratop:incident
+          unless on (cluster) last_over_time(ALERTS{alertstate="firing", alertname=~"Galera(SplitBrain|NoPrimary|Unreachable)"}[2m])
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.cluster }}: a load balancer has no node left"
@@ -57,10 +68,11 @@ groups:
 
       - alert: GaleraCritical
         expr: |
-          group by (cluster) (galeratop_verdict{level="critical"} == 1)
-          and on (cluster) galeratop_findings{level="critical", rule!~"apart|nobody-answers"}
-          unless on (cluster) ALERTS{alertstate="firing", alertname=~"Galera(SplitBrain|NoPrimary|Unreachable|NoNodeAtBalancer)"}
-        for: 2m
+          group by (cluster) (galeratop:incident{level="critical"})
+          and on (cluster) last_over_time(galeratop_findings{level="critical", rule!~"apart|nobody-answers"}[2m])
+          unless on (cluster) last_over_time(
+            ALERTS{alertstate="firing", alertname=~"Galera(SplitBrain|NoPrimary|Unreachable|NoNodeAtBalancer)"}[2m]
+          )
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.cluster }}: the verdict is critical"
@@ -70,13 +82,13 @@ groups:
             | query | sortByLabel "rule" }} {{ .Labels.rule }}{{ with .Labels.node }} on {{ . }}{{ end }};{{ end }}
             run: galeratop {{ $labels.cluster }}
 
-      # Pauses come in bursts, which a share of the last second would miss. 30% is where the console warns.
+      # Pauses come in bursts, which a share of the last second would miss.
       - alert: GaleraFlowControl
         expr: |
-          max by (cluster) (rate(galeratop_node_flow_control_paused_seconds_total[2m])) > 0.3
-          unless on (cluster) last_over_time(galeratop_findings{rule="flow-control", level="silenced", linked=""}[5m])
-          unless on (cluster) ALERTS{alertstate="firing", alertname="GaleraCritical"}
-        for: 3m
+          max by (cluster) (rate(galeratop_node_flow_control_paused_seconds_total[2m]))
+          and on (cluster) last_over_time(galeratop_findings{rule=~"flow-control|flow-control-standstill|flow-control-unseen", level=~"warning|critical", linked=""}[2m])
+          and on (cluster) galeratop:incident
+          unless on (cluster) last_over_time(ALERTS{alertstate="firing", alertname="GaleraCritical"}[2m])
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: flow control pauses writes {{ $value | humanizePercentage }} of the time"
@@ -88,9 +100,9 @@ groups:
       # A cluster that is built that way, such as one of two nodes, has only a notice.
       - alert: GaleraNoCrashSurvived
         expr: |
-          group by (cluster) (galeratop_findings{rule=~"no-crash-survived|last-survivor", level="warning", linked=""})
-          unless on (cluster) ALERTS{alertstate="firing", alertname=~"Galera.+", severity="critical"}
-        for: 5m
+          group by (cluster) (last_over_time(galeratop_findings{rule=~"no-crash-survived|last-survivor", level="warning", linked=""}[2m]))
+          and on (cluster) galeratop:incident
+          unless on (cluster) last_over_time(ALERTS{alertstate="firing", alertname=~"Galera.+", severity="critical"}[2m])
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: one more crash would stop all writes"
@@ -99,9 +111,9 @@ groups:
 
       - alert: GaleraTwoWriters
         expr: |
-          group by (cluster) (galeratop_findings{rule="two-writers", level="warning", linked=""})
-          unless on (cluster) ALERTS{alertstate="firing", alertname="GaleraSplitBrain"}
-        for: 5m
+          group by (cluster) (last_over_time(galeratop_findings{rule="two-writers", level="warning", linked=""}[2m]))
+          and on (cluster) galeratop:incident
+          unless on (cluster) last_over_time(ALERTS{alertstate="firing", alertname="GaleraSplitBrain"}[2m])
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: the load balancers send writes to more than one node"
@@ -112,11 +124,11 @@ groups:
       - alert: GaleraReplicaDataOld
         expr: |
           max by (cluster, node) (galeratop_replica_lag_seconds) > 300
+          and on (cluster) galeratop:incident
           unless on (cluster) galeratop_findings{rule="replica-lags", level="silenced"}
           unless on (cluster, node) (
             galeratop_findings{level="critical"} and on (cluster) ALERTS{alertstate="firing", alertname="GaleraCritical"}
           )
-        for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: {{ $labels.node }} is {{ $value | humanizeDuration }} behind"
@@ -126,13 +138,15 @@ groups:
       # All that is not well and has no alert yet. That includes a verdict that moves between critical and warning.
       - alert: GaleraWarning
         expr: |
-          group by (cluster) (galeratop_verdict{level=~"warning|critical|unknown"} == 1)
+          (
+            group by (cluster) (max_over_time(galeratop_verdict{level=~"warning|critical"}[2m]) == 1) and on (cluster) galeratop:incident
+            or group by (cluster) (min_over_time(galeratop_verdict{level="unknown"}[10m]) == 1 and galeratop_verdict offset 10m)
+          )
           and on (cluster) galeratop_up == 1
-          unless on (cluster) ALERTS{alertstate="firing", alertname=~"Galera.+", alertname!="GaleraWarning"}
-        for: 10m
+          unless on (cluster) last_over_time(ALERTS{alertname=~"Galera.+", alertname!="GaleraWarning"}[2m])
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.cluster }}: the verdict has not been OK for 10 minutes"
+          summary: "{{ $labels.cluster }}: the verdict is not OK"
           description: >-
             {{ with printf "group by (rule, node) (galeratop_findings{cluster=%q, level=~'warning|critical'})" $labels.cluster
             | query | sortByLabel "rule" }}Findings:{{ range . }} {{ .Labels.rule }}{{ with .Labels.node }} on {{ . }}{{ end }};{{ end }}

@@ -121,6 +121,7 @@ tests:
   - name: no Primary Component explains the empty balancer
     interval: 1m
     input_series:
+      - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0 1x19 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
@@ -192,6 +193,7 @@ tests:
   - name: a balancer has no node left
     interval: 1m
     input_series:
+      - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0 0 1x18 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
@@ -208,6 +210,8 @@ tests:
   - name: flow control names the node that asked most often
     interval: 1m
     input_series:
+      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x3 1x16 }
+      - { series: 'galeratop_findings{cluster="shop", rule="flow-control", level="warning", node="db3"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 1x20 }
@@ -235,6 +239,8 @@ tests:
   - name: flow control without a sender
     interval: 1m
     input_series:
+      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 1x20 }
+      - { series: 'galeratop_findings{cluster="shop", rule="flow-control-unseen", level="warning"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_node_flow_control_paused_seconds_total{cluster="shop", node="db1"}', values: 0+30x20 }
@@ -284,6 +290,7 @@ tests:
   - name: a node is away for longer than a restart
     interval: 1m
     input_series:
+      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x4 1x15 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 1x20 }
@@ -301,6 +308,7 @@ tests:
   - name: two writers
     interval: 1m
     input_series:
+      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x4 1x15 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 1x20 }
@@ -351,32 +359,67 @@ tests:
         exp_samples:
           - { labels: '{alertname="GaleraCritical", cluster="shop"}', value: 1 }
 
-  - name: a verdict that moves between critical and warning is not missed
+  - name: a warning that comes back is one alert, which ends with the incident
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
-      - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1 0 1 0 1 0 1 0 1 0 1 0 }
-      - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 0 1 0 1 0 1 0 1 0 1 0 1 }
-      - { series: 'galeratop_findings{cluster="shop", rule="rejects-queries", level="warning", node="db1"}', values: 1x20 }
-      - { series: 'galeratop_findings{cluster="shop", rule="zombie", level="critical"}', values: 1 stale 1 stale 1 stale 1 stale }
+      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0 1x5 0x13 }
+      - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 1 1 0 1 0 1 0x14 }
+      - { series: 'galeratop_findings{cluster="shop", rule="rejects-queries", level="warning", node="db1"}', values: 1 1 stale 1 stale 1 stale }
     promql_expr_test:
-      - eval_time: 9m
+      - eval_time: 0m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples: []
-      - eval_time: 11m
+      - eval_time: 2m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="GaleraWarning", cluster="shop"}', value: 1 }
+      - eval_time: 4m
+        expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraWarning", cluster="shop"}', value: 1 }
+      - eval_time: 7m
+        expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
     alert_rule_test:
-      - eval_time: 11m
+      - eval_time: 3m
         alertname: GaleraWarning
         exp_alerts:
           - exp_labels: { cluster: shop, severity: warning }
             exp_annotations:
-              summary: "shop: the verdict has not been OK for 10 minutes"
+              summary: "shop: the verdict is not OK"
               description: >-
                 Findings: rejects-queries on db1; run: galeratop shop
+
+  - name: a planned restart raises nothing, even when its finding is critical
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0x20 }
+      - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
+      - { series: 'galeratop_findings{cluster="shop", rule="silent", level="critical", node="db3"}', values: 1x20 }
+    promql_expr_test:
+      - eval_time: 15m
+        expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
+  - name: an older serve's verdict counts once it has lasted, also if it moves between two levels
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 0 0 1 0 1 0 1 0 }
+      - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 0 1 0 1 0 1 0 1 }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 4m
+        expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraWarning", cluster="shop"}', value: 1 }
 
   - name: the snapshot is stale
     interval: 1m

@@ -13,6 +13,7 @@ import json
 import smtplib
 import sys
 import urllib.request
+from datetime import timedelta
 from email.message import EmailMessage
 from email.utils import formatdate
 from pathlib import Path
@@ -25,8 +26,11 @@ def severity(event):
 
 
 def summary(event):
-    word = "resolved" if event["incident"] == "ended" else severity(event)
-    return " ".join(f"{event['cluster']}: {word}: {event['headline']}".split())
+    text = f"{severity(event)}: {event['finding']['title']}"
+    if event["incident"] == "ended":
+        lasted = timedelta(seconds=event.get("lasted_seconds", 0))
+        text = f"resolved: now {event['headline']}. For {lasted} it was {text}"
+    return " ".join(f"{event['cluster']}: {text}".split())
 
 
 def post(url, body):

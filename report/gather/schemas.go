@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/report"
@@ -28,6 +29,8 @@ type Survey struct {
 	Account func(user, host string) string
 	// Done holds the completed schemas by name. Those present before Run are not read again.
 	Done map[string]*report.Checked
+	// Shares are those of headroom in config.toml.
+	Shares clue.Shares
 
 	common  schema.Scope  // shared by all schemas
 	usage   usage         // of all schemas
@@ -150,6 +153,7 @@ func (v *Survey) names(ctx context.Context, out *report.Checked) (names []string
 func (v *Survey) readCommonScope(ctx context.Context, out *report.Checked) {
 	lead := v.Servers[0]
 	s := schema.Scope{Node: lead.Name, Now: time.Now(), Cluster: v.Cluster, Stride: 1, Account: v.Account}
+	s.Shares = v.Shares
 	err := lead.rows(ctx, "SELECT @@GLOBAL.auto_increment_increment, UNIX_TIMESTAMP()", func(r ask.Row) {
 		s.Stride, s.Now = r.Num(0).Or(1), time.Unix(r.Num(1).Or(s.Now.Unix()), 0).UTC()
 	})

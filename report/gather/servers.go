@@ -20,7 +20,7 @@ func (v *Survey) servers(ctx context.Context, out *report.Checked) {
 	now, hosts := v.common.Now, v.hosts(ctx)
 	for i, s := range v.Servers {
 		c := &servers.Server{Node: s.Name, Now: now, Status: map[string]string{}, Variables: map[string]string{}, Account: v.Account, MinUptime: v.settled, Host: &hosts[i]}
-		c.Manager = s.Manager
+		c.Manager, c.Shares = s.Manager, v.Shares
 		into := func(m map[string]string) func(ask.Row) {
 			return func(r ask.Row) { m[strings.ToLower(r.Text(0, 128))] = r.Text(1, 16<<10) }
 		}

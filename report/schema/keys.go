@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -124,7 +125,8 @@ func (t *Table) NearlyExhausted() *Column {
 
 func idsRunOut(s *indexedScope, t *Table) []fault {
 	c, used, most := t.counter()
-	if t.NearlyExhausted() == nil {
+	warnsAt := cmp.Or(s.Shares[clue.IDs], manyIDs)
+	if c == nil || used < warnsAt*most {
 		return nil
 	}
 	stride := max(s.Stride, 1)
@@ -141,7 +143,7 @@ func idsRunOut(s *indexedScope, t *Table) []fault {
 	case list:
 		f.Level = model.LevelNotice
 		f.Do = append([]string{"If no more rows will be added, nothing is wrong."}, f.Do...)
-	case used >= fewLeft*most:
+	case used >= max(fewLeft, (1+warnsAt)/2)*most:
 		f.Level = model.LevelCritical
 	}
 	if definition := c.enlarged(); definition != "" && !s.inForeignKey(t, c) {

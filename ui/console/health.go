@@ -67,5 +67,6 @@ func (e *Env) LimitedChecks(width int) []string {
 	for _, u := range lookup.GapsByReason(e.Snap) {
 		p.Bullets(e.St.Text, "galeratop cannot check "+u.What+": "+u.Why+".")
 	}
+	p.Bullets(e.St.Dim, "galeratop doctor says how to close each gap.")
 	return p.Lines()
 }

@@ -97,7 +97,7 @@ func (*Stop) flowControl(v *rule.View) *stall.Stall {
 	return &stall.Stall{Sign: stall.UnaskedPause, Guess: true}
 }
 
-// lockedClients blames a lock that only clients wait for, on a node where nothing commits or applies that could hold it.
+// lockedClients blames a lock that only clients wait for, on a node where no commit or applier could hold it.
 func (s *Stop) lockedClients(v *rule.View) *stall.Stall {
 	n := s.Longest.Node
 	if n == nil || !threads.WaitsForLock(s.Longest.Thread) {

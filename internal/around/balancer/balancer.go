@@ -51,6 +51,8 @@ type Settings struct {
 	Address  string
 	User     string
 	Password func() string // never nil; a function, so that nothing prints it
+	// Refused, if set, has the password read again.
+	Refused func(context.Context)
 	// TLS applies to an https URL and to ProxySQL's port. If nil, the first is verified by the system's authorities, and the
 	// second is encrypted if it offers that.
 	TLS *tls.Config
@@ -78,3 +80,9 @@ type Error struct {
 }
 
 func (e *Error) Error() string { return e.Text }
+
+func (s *Settings) refused(ctx context.Context) {
+	if s.Refused != nil {
+		s.Refused(ctx)
+	}
+}

@@ -91,6 +91,7 @@ func (p *proxySQL) connect(ctx context.Context) (err error) {
 	}
 	p.session, err = ask.OpenForeign(ctx, cfg)
 	if _, text, refused := ask.ServerError(err); refused {
+		p.settings.refused(ctx)
 		return loginError(text)
 	}
 	return err

@@ -55,6 +55,7 @@ func (w *web) request(ctx context.Context, method, suffix string, form url.Value
 	case len(body) > maxAnswer:
 		return nil, errTooLong
 	case response.StatusCode == http.StatusUnauthorized:
+		w.settings.refused(ctx)
 		return nil, &Error{Kind: model.FailAccess, Text: "the login is refused: check user and password of this balancer in config.toml"}
 	}
 	return &webAnswer{response.StatusCode, response.Header.Get("Location"), body}, nil

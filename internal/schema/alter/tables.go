@@ -63,7 +63,7 @@ func (c *Copy) read(ctx context.Context, r *actions.Runner, name ddl.Name, earli
 	}
 	granted := false
 	err = s.Each(ctx, "SHOW GRANTS", 1, func(r ask.Row) {
-		granted = granted || privilege.MayAlter(r.Raw(0), name.Schema, name.Table)
+		granted = granted || privilege.May(r.Raw(0), "ALTER", name.Schema, name.Table)
 	})
 	c.LacksAlter = err == nil && !granted
 	c.Table, err = catalog.Read(ctx, s, name)

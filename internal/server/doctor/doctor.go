@@ -107,7 +107,10 @@ func (d *Doctor) server(ctx context.Context, snapshot *model.Snapshot, n *model.
 	s := &server{Session: session, global: ask.Privileges{}}
 	user, err := s.value(ctx, "SELECT CURRENT_USER()", 0)
 	if err == nil {
-		err = s.Each(ctx, "SHOW GRANTS", 1, s.global.AddGrant)
+		err = s.Each(ctx, "SHOW GRANTS", 1, func(r ask.Row) {
+			s.global.AddGrant(r)
+			s.grants = append(s.grants, strings.Clone(r.Raw(0)))
+		})
 	}
 	if err != nil {
 		return []Check{unknown("login", "the account's privileges", err)}
@@ -115,7 +118,7 @@ func (d *Doctor) server(ctx context.Context, snapshot *model.Snapshot, n *model.
 	s.account = quoteAccount(user)
 	login := Check{ID: "login", Status: OK, Text: "login as " + s.account + " to " + s.Server.Version}
 	first, privileges := []Check{login, d.encryption(ctx, s, n.Address)}, s.withDenied(s.privileges(ctx), snapshot, n)
-	return slices.Concat(first, s.features(ctx), privileges, []Check{s.backupHistory(ctx)})
+	return slices.Concat(first, s.features(ctx), privileges, []Check{s.backupHistory(ctx)}, otherGaps(snapshot, n))
 }
 
 func noLogin(f *model.Failure) Check {

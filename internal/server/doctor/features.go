@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
@@ -17,6 +19,7 @@ type server struct {
 	*ask.Session
 	account string // quoted
 	global  ask.Privileges
+	grants  []string // the rows of SHOW GRANTS
 }
 
 func (s *server) mariaDB() bool { return s.Server.Flavour == model.FlavourMariaDB }
@@ -174,4 +177,27 @@ func (s *server) metadataLocks(ctx context.Context) Check {
 	gap.Fix = Fix{SQL: []string{"INSTALL SONAME 'metadata_lock_info';"}}
 	gap.purpose = watching
 	return s.expect(ctx, gap, pluginSQL("METADATA_LOCK_INFO"), "metadata lock info")
+}
+
+// gapFixes close what a verdict calls not seen, by its ID, where no grant, host access or check above does.
+var gapFixes = map[string]Fix{
+	"binlog-filters": {
+		Options: []string{"log_bin"},
+		Advice:  "it requires a restart. MariaDB 11.2 shows them without it, and galeratop preflight reads them on the host",
+	},
+	"logins":     {Advice: "upgrade the server to 8.0"},
+	"peer-names": {Advice: "let this machine resolve those names, or add them to its /etc/hosts"},
+	"follow-up":  {Advice: "run it again when the server is calm; check --details says how far each source was read"},
+}
+
+func otherGaps(s *model.Snapshot, n *model.Node) (checks []Check) {
+	for _, u := range s.NotSeen {
+		fix, known := gapFixes[u.ID]
+		toldElsewhere := u.Needs == clue.NeedsGrant || u.Needs == clue.NeedsHost
+		if known && !toldElsewhere && slices.Contains(u.Nodes, n.ID) {
+			text := "the check of " + u.What + " (" + model.Printable(u.Why, 300) + ")"
+			checks = append(checks, Check{ID: cmp.Or(u.Source, u.ID), Status: Optional, Text: text, Fix: fix})
+		}
+	}
+	return checks
 }

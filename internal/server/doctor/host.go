@@ -14,7 +14,7 @@ import (
 )
 
 const withoutHost = "starting, stopping and recovering servers, rolling restarts, error logs, the position of a stopped node, " +
-	"the host's CPU, memory and disk"
+	"the host's CPU, memory, disk space and limits, file owners, whether the next start or SST would work"
 
 // host inspects a node's host as the console does, and notes what is refused.
 func (d *Doctor) host(ctx context.Context, n *model.Node) []Check {

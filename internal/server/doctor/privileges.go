@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
 	needs "github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
 )
@@ -138,6 +139,12 @@ func beyondWatching(s *model.Server) []privilege {
 		{id: "alter", purpose: altering, names: "ALTER", without: "ddl --run, and adding an advised index"},
 		{id: "skip-binlog", purpose: altering, need: &needs.SkipBinlog, without: "changing an index on nodes with a binary log"},
 	}
+	if s.Flavour == model.FlavourMariaDB {
+		all = append(all, privilege{
+			id: "trace", purpose: tracing, names: plugin.Privileges, on: plugin.Table,
+			without: "check --trace, which shows the errors that clients get",
+		})
+	}
 	for i := range all {
 		if need := all[i].need; need != nil {
 			all[i].names = need.Name(s)
@@ -177,8 +184,12 @@ func (s *server) has(ctx context.Context, p *privilege) (bool, error) {
 	if p.need != nil {
 		return p.need.MetBy(&s.Server, s.global.Has), nil
 	}
-	lacks := slices.ContainsFunc(strings.Split(p.names, ", "), func(name string) bool { return !s.global.Has(name) })
-	return !lacks, nil
+	database, table, _ := strings.Cut(p.on, ".")
+	lacks := func(name string) bool {
+		onTable := func(row string) bool { return table != "" && needs.May(row, name, database, table) }
+		return !s.global.Has(name) && !slices.ContainsFunc(s.grants, onTable)
+	}
+	return !slices.ContainsFunc(strings.Split(p.names, ", "), lacks), nil
 }
 
 // withDenied adds the sources that the collector was denied to the check of their grant, or to a new one.

@@ -19,6 +19,7 @@ const (
 	killing   purpose = "To kill queries of other accounts"
 	operating purpose = "To operate (settings, desync, bootstrap, shutdown, replication)"
 	reporting purpose = "To report and verify (can read all tables, create events and triggers)"
+	tracing   purpose = "To trace failing statements (with operate and host access; can install plugins)"
 	altering  purpose = "To add indexes (with operate and report; can alter all tables)"
 )
 
@@ -112,7 +113,7 @@ func (p *printer) working(nodes []Node) {
 // blocks writes the statements by purpose, the least first. Nodes of different versions may need different ones.
 func (p *printer) blocks(nodes []Node) {
 	intro := "Still missing. Paste the blocks that you need on one node, as an administrator."
-	for _, heading := range []purpose{watching, killing, operating, reporting, altering} {
+	for _, heading := range []purpose{watching, killing, operating, reporting, altering, tracing} {
 		for _, block := range fold(nodes, func(n Node) [][]string { return [][]string{n.statements(heading)} }) {
 			if len(block.value) == 0 {
 				continue

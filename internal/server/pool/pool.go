@@ -4,6 +4,7 @@
 package pool
 
 import (
+	"context"
 	"slices"
 	"sync"
 	"time"
@@ -21,6 +22,31 @@ type ticket struct {
 	set      *Set
 	address  string
 	sampling bool
+	renew    func(context.Context) *mysql.Config
+}
+
+// OnRefusal gives an attached configuration the way to newer credentials. renew returns nil if there are none.
+func OnRefusal(cfg *mysql.Config, renew func(context.Context) *mysql.Config) {
+	if t, attached := cfg.Logger.(ticket); attached {
+		t.renew = renew
+		cfg.Logger = t
+	}
+}
+
+// Renew is for a configuration whose login was refused. It reports whether that has newer credentials now.
+func Renew(ctx context.Context, cfg *mysql.Config) bool {
+	t, _ := cfg.Logger.(ticket)
+	if t.renew == nil {
+		return false
+	}
+	fresh := t.renew(ctx)
+	if fresh == nil {
+		return false
+	}
+	cfg.User, cfg.Passwd, cfg.TLS, cfg.Logger = fresh.User, fresh.Passwd, fresh.TLS, fresh.Logger
+	cfg.AllowCleartextPasswords = fresh.AllowCleartextPasswords
+	cfg.AllowFallbackToPlaintext = fresh.AllowFallbackToPlaintext
+	return true
 }
 
 // Attach puts the sessions of a configuration into the set, unless they are in one. The set may be nil.

@@ -66,10 +66,10 @@ func unquoted(name string) string {
 	return strings.ReplaceAll(name[1:len(name)-1], mark+mark, mark)
 }
 
-// MayAlter reports whether a row of SHOW GRANTS may allow ALTER on a table. In doubt it does: the server has the last word.
-func MayAlter(row, database, table string) bool {
+// May reports whether a row of SHOW GRANTS may give a privilege on a table. In doubt it does.
+func May(row, name, database, table string) bool {
 	switch g := Parse(row); {
-	case !slices.Contains(g.Privileges, "ALTER") && !slices.Contains(g.Privileges, "ALL PRIVILEGES"):
+	case !slices.Contains(g.Privileges, name) && !slices.Contains(g.Privileges, "ALL PRIVILEGES"):
 		return false
 	case g.Database == "":
 		return true

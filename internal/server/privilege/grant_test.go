@@ -16,7 +16,7 @@ func TestAlterCountsOnlyWhereItIsGranted(t *testing.T) {
 		"ALTER ON `my%`.`orders`":                        false,
 		"SELECT, ALTER ROUTINE ON *.*":                   false,
 	} {
-		if MayAlter("GRANT "+grant+" TO `u`@`%`", "my_shop", "orders") != want {
+		if May("GRANT "+grant+" TO `u`@`%`", "ALTER", "my_shop", "orders") != want {
 			t.Errorf("%s: not %t", grant, want)
 		}
 	}

@@ -16,8 +16,9 @@ var families = sync.OnceValue(func() []family {
 // view is a snapshot with what several families need of it.
 type view struct {
 	*model.Snapshot
-	current bool
-	members *model.Snapshot // without replicas, sources and linked clusters
+	current  bool
+	incident model.Level
+	members  *model.Snapshot // without replicas, sources and linked clusters
 }
 
 // A snapshot is current for some intervals, and for as long as a busy machine may delay the next.

@@ -23,6 +23,11 @@ func verdictFamilies() []family {
 			collect: collectVerdict,
 		},
 		{
+			name: "incident", labels: []string{"level"},
+			help:    "1 for the level of the incident that lasts, as on_finding is told of it: warning or critical.",
+			collect: func(v *view, add adder) { oneOf(add, v.incident.String(), []string{"warning", "critical"}) },
+		},
+		{
 			name: "findings", labels: []string{"rule", "level", "node", "linked"},
 			help:    "How many findings a rule has, by level: notice, warning, critical or silenced. A series ends with its findings.",
 			collect: collectFindings,

@@ -15,8 +15,10 @@ import (
 const ContentType = "text/plain; version=0.0.4; charset=utf-8"
 
 // Write writes the metrics of s, which is nil before the first snapshot. Of one that is too old at now, it only says so.
-func Write(w io.Writer, s *model.Snapshot, now time.Time) error {
+// incident is the level of the one that lasts.
+func Write(w io.Writer, s *model.Snapshot, incident model.Level, now time.Time) error {
 	v := viewOf(s, now)
+	v.incident = incident
 	p := page{cluster: v.Cluster, written: map[string]bool{}}
 	for _, f := range families() {
 		if v.current || f.always {

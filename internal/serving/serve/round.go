@@ -48,6 +48,8 @@ type round struct {
 	ruling *judge.Ruling
 	nodes  []*node
 	chosen *node // the writer; nil only if no node passes
+
+	incident model.Level // of the one that lasts
 }
 
 // host is what is known here rather than on the servers, as node IDs.

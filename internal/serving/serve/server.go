@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -29,12 +30,15 @@ type Options struct {
 	Memory      statefile.File[Election] // the zero value stores nothing
 	Apart       *apart.Store             // is told which side a person has chosen by disable files; may be nil
 	Log         io.Writer
+	// Paging returns the times of incidents, as they are now. If nil, the default applies.
+	Paging func() incident.Policy
 }
 
 // Server answers on its ports.
 type Server struct {
 	Options
 	checker  checker
+	incident incident.Tracker
 	log      *logger
 	crowd    crowd
 	table    atomic.Pointer[table]
@@ -146,6 +150,12 @@ func (s *Server) publish(snapshot *model.Snapshot) {
 		h.disabled = append(h.disabled, id)
 	}
 	r := s.checker.decide(snapshot, h, now)
+	policy := incident.Default
+	if s.Paging != nil {
+		policy = s.Paging()
+	}
+	s.incident.Next(snapshot, policy)
+	r.incident = s.incident.Level()
 	next := tableOf(snapshot, known, r)
 	s.log.changes(r.nodes, s.table.Swap(next), next)
 	if len(h.disabled) > 0 && s.Apart != nil {

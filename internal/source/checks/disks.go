@@ -25,7 +25,7 @@ func readDisks(ctx context.Context, session *ask.Session, j source.Job) (all []c
 		return nil, source.ErrNoHost
 	}
 	if has, err := hasPlugin(ctx, session, "DISKS"); !has {
-		return nil, cmp.Or(err, source.Denied("no host access, and no disks plugin", ""))
+		return nil, cmp.Or(err, source.NoHost("no host access, and no disks plugin"))
 	}
 	const sql, kib = "SELECT Path, Used, Available FROM information_schema.DISKS", 1024
 	mounts := map[string]clue.Limit{}

@@ -23,6 +23,10 @@ func Check(s *model.Snapshot, id string, f *model.Finding) error {
 	if tree := treeOf(s, f.Nodes[0], f.Thread); tree != nil && f.Blame.Clients > 0 && f.Blame.Clients != tree.Holds {
 		return fmt.Errorf("%s counts %d behind thread %d, and Locks %d", id, f.Blame.Clients, f.Thread, tree.Holds)
 	}
+	return checkFlow(s, id, f)
+}
+
+func checkFlow(s *model.Snapshot, id string, f *model.Finding) error {
 	for _, flow := range s.Flow.Nodes {
 		named := f.Thread != 0 && f.Rivals == nil
 		switch {

@@ -23,6 +23,11 @@ const (
 	// Action is the ID of the trace.
 	Action = "trace"
 
+	// Table has the installed plugins.
+	Table = "mysql.plugin"
+	// Privileges are those that the account needs on Table.
+	Privileges = "INSERT, DELETE"
+
 	// Blind is a flaw of the server: a connection that sends a statement while the plugin is being unloaded gets no audit
 	// plugin any more. Measured on MariaDB 10.11.
 	Blind = "a connection that was open at the end of an earlier trace is not logged until it reconnects"

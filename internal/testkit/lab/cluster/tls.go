@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -86,4 +87,20 @@ func (a *authority) issue(prefix, name, ip string, sw software) error {
 
 func writePEM(file, kind string, der []byte, mode os.FileMode) error {
 	return os.WriteFile(file, pem.EncodeToMemory(&pem.Block{Type: kind, Bytes: der}), mode)
+}
+
+// RenewCertificates has all nodes present certificates of a new authority to their clients. CA then names that one.
+func (c *Cluster) RenewCertificates(ctx context.Context) (err error) {
+	c.authority, err = newAuthority(c.authority.file)
+	for _, n := range c.Nodes() {
+		if err == nil {
+			err = c.authority.issue(n.dir+"/", n.Name, n.ip, c.software)
+		}
+	}
+	for _, n := range c.Nodes() {
+		if err == nil {
+			err = n.Exec(ctx, "FLUSH LOCAL SSL")
+		}
+	}
+	return err
 }

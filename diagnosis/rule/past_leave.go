@@ -1,0 +1,38 @@
+package rule
+
+import (
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// leave tells an orderly stop from a crash without a log: the group waits for evs.suspect_timeout before it drops a
+// member that has not taken its leave.
+type leave struct {
+	alive   time.Time // when the node last answered, or the group committed with it
+	listed  bool      // in the last snapshot
+	joined  bool      // it has been Synced since its last absence; a joiner that fails takes its leave too
+	stopped time.Time
+	stops   []time.Time
+}
+
+// updateLeaves sets Found.Stopped and Found.Stops of the nodes.
+func (p *Past) updateLeaves(s *model.Snapshot) {
+	commits := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Synced() && n.Rates.Committed.V > 0 })
+	for _, n := range s.Nodes {
+		l := &p.Node(n.ID).leave
+		if l.listed && !n.Listed {
+			l.stopped = time.Time{}
+			if l.joined && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {
+				l.stopped, l.stops = s.At, append(l.stops, s.At)
+			}
+		}
+		if n.Up() || (n.Listed && commits) { // no commit succeeds without the answer of every member
+			l.alive = s.At
+		}
+		l.listed, l.joined = n.Listed, n.Listed && (l.joined || n.Synced())
+		l.stops = slices.DeleteFunc(l.stops, func(t time.Time) bool { return s.At.Sub(t) > FlapSpan })
+		n.Found.Stopped, n.Found.Stops = l.stopped, len(l.stops)
+	}
+}
