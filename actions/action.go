@@ -15,7 +15,8 @@ type Action struct {
 	Independent bool
 	// Exclusive refuses to start while another console is working on the cluster.
 	Exclusive bool
-	// Concurrent allows the same action to run on other nodes at the same time.
+	// Concurrent allows the same action to run on other nodes at the same time. Unless it is Exclusive, it holds up no
+	// other action either.
 	Concurrent bool
 	// Replan rebuilds the plan against a newer snapshot, starting at the given step. Targets are matched by
 	// Step.Target.

@@ -183,7 +183,12 @@ func (a *Audit) busy(cluster, id string) string {
 
 func (r *PastRun) allowsConcurrent(other *PastRun) bool {
 	kind := actionOf(r.Action)
-	return kind != nil && kind.Concurrent && r.Action == other.Action && !sameNode(r, other)
+	return r.holdsUpNothing() || kind != nil && kind.Concurrent && r.Action == other.Action && !sameNode(r, other)
+}
+
+func (r *PastRun) holdsUpNothing() bool {
+	kind := actionOf(r.Action)
+	return kind != nil && kind.Concurrent && !kind.Exclusive
 }
 
 // Interrupted returns the runs whose console died mid-run, oldest first; they may have left work half done. A run is
@@ -220,7 +225,7 @@ func (a *Audit) Others(cluster string, now time.Time) (Others, error) {
 	}
 	var o Others
 	for _, r := range h.Open() {
-		if r.Alive(now) {
+		if r.Alive(now) && !r.holdsUpNothing() {
 			o.Busy = append(o.Busy, r.Describe(now))
 		}
 	}

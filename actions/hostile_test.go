@@ -77,6 +77,9 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 		out = append(out, sweepPlan(s, id, n))
 	case id == alter.Index:
 		out = append(out, indexTurn(t, s, n).Plan(s.Snapshot, session, nil))
+	case id == alter.IndexAtOnce:
+		turn := indexTurn(t, s, n)
+		out = append(out, (&alter.AtOnce{Change: turn.Change, Copies: turn.Copies}).Plan(s.Snapshot, session))
 	case id == alter.Instant:
 		result := &impact.Result{SQL: "ALTER TABLE shop.t ADD c INT", Kind: ddl.AlterTable, Algorithm: ddl.Instant, Verdict: impact.Harmless}
 		judged := &alter.Judged{Report: &impact.Report{Statements: []*impact.Result{result}}}

@@ -28,6 +28,7 @@ func TestReferenceOfActions(t *testing.T) {
 		clue.LimitAccount:  "Limit the connections of an account (`l` after either)",
 		clue.LiftLimit:     "Lift that limit (`a` on its finding)",
 		alter.Index:        "Add or drop an index on one node (`F`, `ddl --run`)",
+		alter.IndexAtOnce:  "Add or drop an index on all nodes at once (`F`, `ddl --run`)",
 		alter.Instant:      "Instant schema change (`ddl --run`)",
 	}
 	onHost := map[string]string{}

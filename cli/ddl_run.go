@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/cli/walkthrough"
+	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/alter"
@@ -23,7 +24,8 @@ import (
 const ddlRunHelp = `
 
 --run makes one change, after you type the cluster's name. A non-unique index is added or dropped node by node: each is
-drained, changed on its own, and returned when it has caught up. An instant change runs as it is. Anything else is refused.
+drained, changed on its own, and returned when it has caught up. If writers cannot be moved, a plain ALTER is proposed,
+with the time for which they wait. An instant change runs as it is. Anything else is refused.
 galeratop doctor prints the grants for it. Exit code with --run, --resume and --undo: 0 done, 1 failed or left before
 the end, 2 wrong use, 3 unknown flag or no server, 7 refused.`
 
@@ -109,6 +111,9 @@ func (a *app) alterTarget(ctx context.Context, t *config.Target, o runOptions, a
 	case o.undo:
 		order = order.Undo()
 	}
+	inspector := inspect.NewInspector(t.Driver)
+	inspector.ExplainDriver = t.ExplainDriver()
+	order.Adviser = inspector
 	guide := &rolling.Assistant{Runner: w.Runner, Hosts: &hosts, Audit: audit, Session: session}
 	guide.Request(rolling.Order{Drain: o.drain, Index: order})
 	w.Guide = guide

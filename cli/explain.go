@@ -29,7 +29,7 @@ Servers can run a statement's functions while they plan it. So stored functions,
 is not known to be harmless get a stand-in, and a view that has them is not planned. Placeholders (? or :name) get the
 values of --value, or else typical ones from the tables. The output says so.
 
-The plan is made in a read-only transaction, by the explain account if config.toml has one. To judge an index, explain
+The plan is made in a transaction that is rolled back, by the explain account if config.toml has one. To judge an index, explain
 reads up to about 10,000 rows or 32 MB of each table. It exits with 0 if there is a plan, and with 3 if there is none.`
 
 func (a *app) explain() *cobra.Command {
@@ -145,7 +145,8 @@ func (x *explained) text() string {
 		b.WriteString(wrap.Hanging(fmt.Sprintf("%-7s", l.Topic), l.Text, width))
 	}
 	if len(x.Commands) > 0 {
-		b.WriteString("\nA plain ALTER stops all writes of a Galera cluster. To go node by node:\n  " + strings.Join(x.Commands, "\n  ") + "\n")
+		b.WriteString("\nA plain ALTER stops all writes. To see its price, or to go node by node:\n  " +
+			strings.Join(x.Commands, "\n  ") + "\n")
 	}
 	b.WriteString("\nEXPLAIN on " + x.Node + ", " + x.Explanation.Source + ":\n")
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)

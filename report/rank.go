@@ -109,7 +109,8 @@ func (t *Priority) Heading() string {
 	return fmt.Sprintf("%s (and %d more like it)", t.Title, t.More)
 }
 
-// First returns the things to do first, one of each kind: by level, then what is wrong now, then by weight.
+// First returns the things to do first, one of each kind: by level, then what is wrong now, then by weight. While
+// no backup is known, that is the only notice.
 func (r *Report) First() []Priority {
 	out := []Priority{}
 	add := func(f *model.Finding, more int) {
@@ -125,9 +126,14 @@ func (r *Report) First() []Priority {
 			add(f, 0)
 		}
 	}
+	noBackup := len(r.Backups) > 0 && r.BackupEnded.IsZero()
+	if noBackup {
+		const do = "Make one and restore it once. If you have backups, docs/data.md says how galeratop finds them."
+		out = append(out, Priority{Rule: "no-backup", Level: model.LevelNotice, Title: "No backup is known", Do: []string{do}})
+	}
 	groups, _ := r.Groups()
 	for i := range groups {
-		if g := &groups[i]; !g.CanWait() {
+		if g := &groups[i]; !g.CanWait() && (g.Level > model.LevelNotice || !noBackup) {
 			add(&g.Items[0].Finding, len(g.Items)-1)
 		}
 	}

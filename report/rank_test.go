@@ -19,6 +19,7 @@ func TestTheFirstThingsAreTheWorstAndHeaviestKinds(t *testing.T) {
 	r := reported(notice("cascades", "shop.void.fk"), notice("narrow-text", "shop.small"), notice("duplicate-index", "shop.small.k"),
 		notice("duplicate-index", "shop.small.busy.k"), notice("long-rows", "shop.large"),
 		finding("ids-run-out", "shop.void", model.LevelWarning))
+	r.BackupEnded = r.At
 	r.Checked.Sizes = []Size{
 		{Table: "shop.void", Bytes: 900, Traffic: 5, Empty: true},
 		{Table: "shop.small", Bytes: 10},
@@ -40,7 +41,11 @@ func TestTheFirstThingsAreTheWorstAndHeaviestKinds(t *testing.T) {
 	if want := []string{"db1+1", "shop.void+0", "shop.small.busy.k+1", "shop.large+0", "shop.small+0"}; !slices.Equal(got, want) {
 		t.Errorf("first: %v", got)
 	}
-	r.Findings, r.Checked.Findings = nil, r.Checked.Findings[:1]
+	r.BackupEnded = time.Time{}
+	if first := r.First(); len(first) != 3 || first[2].Rule != "no-backup" {
+		t.Errorf("without a backup: %+v", first)
+	}
+	r.BackupEnded, r.Findings, r.Checked.Findings = r.At, nil, r.Checked.Findings[:1]
 	if first := r.First(); len(first) > 0 {
 		t.Errorf("a notice about an empty table: %+v", first)
 	}

@@ -158,7 +158,7 @@ func TestAVictimOfFlowControlIsNotShownAsItsCause(t *testing.T) {
 	w.diagnose = func(s *model.Snapshot) { s.Flow = flowFixture(s, true) }
 	w.on("db2", 40, func(n *model.Node) { n.Sample.Processes.Rows[0].State = "Waiting for flow control" })
 	watch(t, w, console.Options{}, 120, 40, func(s *screen) {
-		s.Past(57).Tick(3).Press("3").Has("likely holder: thread 1301").Lacks("thread 1300", "SUM(total)")
+		s.Past(57).Tick(3).Press("3").Has("holds the lock: thread 1301").Lacks("thread 1300", "SUM(total)")
 	})
 }
 

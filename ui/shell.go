@@ -21,7 +21,6 @@ import (
 	"github.com/charmbracelet/colorprofile"
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/internal/process/safe"
-	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/terminal/charset"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/record"
@@ -276,7 +275,7 @@ func (s *shell) handleResult(msg tea.Msg) (tea.Cmd, bool) {
 	case procedures.Continuation:
 		return msg(&s.Console), true
 	case request.AddIndex:
-		s.rolling.ChangeIndex(&s.Console, &alter.Order{IndexChange: msg.Change, Statement: msg.Statement})
+		s.rolling.ChangeIndex(&s.Console, msg.Order)
 		return nil, true
 	case request.SavePrefs:
 		return s.savePrefs(), false

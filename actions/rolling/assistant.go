@@ -96,9 +96,13 @@ func (a *Assistant) Request(o Order) {
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
 	if !a.leads {
-		a.Requested, a.proc, a.begun, a.view, a.viewErr = o, nil, false, nil, nil
-		a.watch, a.declared = stopwatch{}, nil
+		a.request(o)
 	}
+}
+
+func (a *Assistant) request(o Order) {
+	a.Requested, a.proc, a.begun, a.view, a.viewErr = o, nil, false, nil, nil
+	a.watch, a.declared = stopwatch{}, nil
 }
 
 // Refresh rereads the journal and the hosts whose readings may be stale.
@@ -117,9 +121,11 @@ func (a *Assistant) Refresh(ctx context.Context) {
 	v := &View{Session: a.Session, Hosts: a.Hosts}
 	switch back := a.Needed(); {
 	case earlier != nil && back != nil && back.Kind == steps.Act: // a host that is lost would hold it up
-		v.copies, v.Readings = earlier.copies, earlier.Readings
+		v.copies, v.atOnce, v.Readings = earlier.copies, earlier.atOnce, earlier.Readings
 	case index != nil:
 		v.copies = alter.Read(ctx, a.Runner, index.Table, cmp.Or(earlier, v).copies)
+		v.atOnce = a.forecast(ctx, index, v.copies, cmp.Or(earlier, v).atOnce)
+		a.explainAfter(ctx, s)
 	default:
 		v.Readings = a.readHosts(ctx, s.Members(), cached)
 	}
@@ -209,6 +215,9 @@ func (a *Assistant) draft(s *model.Snapshot) error {
 	}
 	o := a.Requested
 	o.Nodes = RestartOrder(s)
+	if o.Index != nil && !o.Index.Chosen {
+		o.Index = o.Index.By(a.view.hurtsLessAtOnce(s, &o))
+	}
 	var err error
 	a.proc, err = draftAfter(a.view.History, o, a.now())
 	return err
@@ -294,6 +303,11 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	case q.Need == steps.NeedWords:
 		a.declared = append(a.declared, text)
 		return nil
+	case text == wordKeep && q.Answers[0] == wordKeep && a.watch.explained:
+		a.watch.kept = true
+		return nil
+	case text != a.confirmWord(a.Runner.Latest()) && a.reorder(text):
+		return nil
 	}
 	if old := a.Runner.Stale(a.Runner.Latest()); old != "" {
 		return errors.New("nothing was started: " + old)
@@ -309,8 +323,12 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 	if err != nil {
 		return err
 	}
-	if o.Index != nil && a.watch.before != nil {
-		o.Index.Before = alter.Measure(a.watch.before, o.Index.Table, a.Requested.Index.Statement)
+	if o.Index != nil {
+		a.watch.timing = a.Requested.Index.Before
+		if a.watch.timing == nil && a.watch.before != nil {
+			a.watch.timing = alter.Measure(a.watch.before, o.Index.Table, "")
+		}
+		o.Index.Before = a.watch.timing
 	}
 	p, err := Begin(a.Audit, a.cluster(), *o, a.now())
 	if err != nil {

@@ -34,7 +34,7 @@ func (t *progress) indexMove() Move {
 	}
 	failed := t.failedRun()
 	if failed == nil || (failed.Action != resync && failed.Action != traffic.Undrain) {
-		if m := t.returnIdle(failed != nil); m != nil {
+		if m := t.returnIdle(failed != nil || t.order.Index.AtOnce); m != nil {
 			return *m
 		}
 	}
@@ -47,8 +47,19 @@ func (t *progress) indexMove() Move {
 		return t.whenQuiet(t.compare())
 	case t.node == nil:
 		return Move{Kind: Refused, Code: actions.CodeNodeGone, Node: t.left[0], Why: t.left[0] + " is no longer known"}
+	case t.order.Index.AtOnce:
+		return t.allAtOnce()
 	}
 	return t.indexTurn()
+}
+
+func (t *progress) allAtOnce() Move {
+	if known := t.copies.Known(); known.Verdict != actions.Met || t.atOnce == nil {
+		return t.wait("table-unread", "the table cannot be read "+known.Evidence)
+	}
+	m := t.act(t.atOnce.Plan(t.Snapshot, t.Session))
+	m.Node = ""
+	return m
 }
 
 // failedRun returns the newest step that failed since the operator last resumed, or nil.
@@ -163,9 +174,8 @@ func (t *progress) indexChecks(n *model.Node) []actions.Check {
 		}
 	}
 	permit.Check(p, t.Snapshot, sent)
-	if slices.ContainsFunc(t.copies, func(c alter.Copy) bool { return c.LacksAlter }) {
-		const why = "it lacks ALTER; galeratop doctor prints all grants for adding indexes"
-		p.Checks = slices.Insert(p.Checks, 1, actions.Require(false, "the account may change the table", why).RefusedAs(permit.Code))
+	if may := t.copies.MayAlter(); may.Verdict != actions.Met {
+		p.Checks = slices.Insert(p.Checks, 1, may)
 	}
 	return append(p.Checks, checksOf(nodes.Plan(t.Snapshot, t.Session, n.ID, desync, ""))...)
 }

@@ -3,11 +3,11 @@ package rolling
 import (
 	"errors"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
@@ -117,15 +117,13 @@ func TestWritersThatNothingCanMoveAreNamedBeforeTheStart(t *testing.T) {
 	for _, state := range []model.BackendState{"", model.BackendActive} {
 		s := indexFixture(t)
 		s.Snapshot.Nodes[0].LastWrite = noon.Add(-5 * time.Second)
-		want := alter.CodeStillWrites
+		want := []string{"db1"}
 		if state != "" {
 			s.balance(state, state, state)
-			want = ""
+			want = nil
 		}
-		var question steps.Move
-		warnOfWriters(&question, s.Snapshot, &s.order, s.next(t).Left)
-		if question.Code != want {
-			t.Errorf("at the balancer %q: %+v", state, question)
+		if got := fixedWriters(s.Snapshot, &s.order, s.copies); !slices.Equal(got, want) {
+			t.Errorf("at the balancer %q: %q", state, got)
 		}
 	}
 }

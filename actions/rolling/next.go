@@ -86,8 +86,9 @@ type View struct {
 	Mended   string                      // ID of the failed start after which the operator said to continue
 	Declared []string                    // the phrases that the operator has typed about load balancers
 
-	copies   alter.Copies // the table of an index change
-	onlooker bool         // the procedure was not confirmed in this process
+	copies   alter.Copies  // the table of an index change
+	atOnce   *alter.AtOnce // nil if there is no forecast
+	onlooker bool          // the procedure was not confirmed in this process
 }
 
 // Next returns the next move of a procedure.

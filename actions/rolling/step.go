@@ -83,6 +83,9 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 			out.Means = ""
 		}
 		out.Question = a.question("continue, or abort at this point", a.confirmWord(s), Abort)
+		if o.Index != nil && m.Kind == Stopped {
+			offerWaysOut(out.Question, o.Index)
+		}
 	case m.Kind == Act:
 		out.Kind, out.Plan, out.Agreed = steps.Act, m.Plan, true
 		out.Order = &steps.Order{Node: out.Node, Action: m.Plan.Action}
@@ -117,8 +120,7 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 	do, _ := o.verb()
 	out.Kind, out.Question = steps.Ask, a.question(do+" all servers in this order", a.confirmWord(s))
 	if o.Index != nil {
-		out.Title, out.Will = alter.Title(o.Index.IndexChange)+", node by node", a.describeIndex(s, o)
-		warnOfWriters(out, s, o, m.Left)
+		a.askForIndex(out, s, o)
 	} else {
 		out.Title = "Restart " + phrase.And(m.Left) + ", one after the other"
 		out.Will = append(describeOrder(s, o), linkEffects(s)...)
@@ -126,7 +128,9 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 			out.Will = append(out.Will, "progress is recorded in "+notes.File+" on the hosts, so a colleague can take over")
 		}
 	}
-	out.Will = append(out.Will, "first: "+m.Why)
+	if o.Index == nil || !o.Index.AtOnce || m.Kind != Act {
+		out.Will = append(out.Will, "first: "+m.Why)
+	}
 }
 
 // askWaiver returns the question that ends a wait, or nil. It is only offered: most balancers come back by themselves.

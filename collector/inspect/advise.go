@@ -32,7 +32,7 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 	if err != nil {
 		return nil, err
 	}
-	x := first
+	x, examined := first, q.Process.Examined
 	if first.rest != "" {
 		if q.Process, err = i.withTypicalValues(ctx, q.Node, model.Process{Query: first.rest, DB: first.db}); err != nil {
 			first.Refuse(first.Out.Refused + "; no typical values: " + withoutServerText(err).Error())
@@ -56,6 +56,8 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 		out.Reasons = []advice.Reason{{Code: advice.Unread, Error: "the plan lacks its conditions; check the explain account"}}
 	}
 	out.Node, out.Explanation, out.Schema, out.Statement = q.Node.Name, table.Out, x.db, first.Out.Statement
+	out.OfSelect, out.Grant = x.ofSelect, x.lacked
+	out.Doubt(examined)
 	if first.rest != "" {
 		out.Withheld, out.Typical = first.withheld, advice.Placeholders(first.Text) > 0
 		table.Out.Statement, table.Out.Source = out.Statement, "with stand-ins or typical values"

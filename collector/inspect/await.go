@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -17,11 +18,12 @@ func (x *Explainer) await(ctx context.Context) (done bool, err error) {
 	const patience, pause = 3 * time.Second, 10 * time.Millisecond
 	list := "SELECT ID, INFO FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Query', 'Execute') AND IFNULL(DB, '') = " +
 		quote.Literal(x.db) + " AND LENGTH(INFO) < 65535 ORDER BY TIME_MS DESC LIMIT 50"
-	text, cut, same := x.Text, x.cut, x.calls()
+	text, cut, same, writes := x.Text, x.cut, x.calls(), advice.IsWrite(x.Text)
 	for end := time.Now().Add(patience); x.s.Server.Flavour == mariadbOnly && time.Now().Before(end); time.Sleep(pause) {
 		var p model.Process
 		err = x.s.Each(ctx, list, 2, func(r ask.Row) {
-			if same(r.Raw(1)) { // the youngest has the most time left
+			// The youngest has the most time left, but a write may wait for the oldest's rows, and then has no plan.
+			if (p.ID == 0 || !writes) && same(r.Raw(1)) {
 				p.ID, x.Text, x.cut = uint64(max(r.Num(0).V, 0)), strings.Clone(r.Raw(1)), false
 			}
 		})

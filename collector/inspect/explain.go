@@ -43,8 +43,8 @@ const (
 )
 
 // Explain returns the plan of p's statement without running it; ANALYZE is never used. It prefers the running
-// statement's plan. Failing that, it explains the text through ExplainDriver in a read-only transaction, unless planning
-// could run code. If the statement has ended, p.Query is used and must be complete.
+// statement's plan. Failing that, it explains the text through ExplainDriver, unless planning could run code.
+// If the statement has ended, p.Query is used and must be complete.
 func (i *Inspector) Explain(ctx context.Context, address string, server *model.Server, p model.Process, json bool) (*model.Explanation, error) {
 	x, err := i.explain(ctx, address, server, p, planOptions{json: json})
 	if err != nil {
@@ -55,7 +55,7 @@ func (i *Inspector) Explain(ctx context.Context, address string, server *model.S
 
 type planOptions struct {
 	json     bool
-	advising bool // the text of a write is planned as the SELECT that finds its rows
+	advising bool // a write that cannot be planned is replaced by the SELECT that finds its rows
 	typed    bool // by our own user, so the connecting account may plan it if there is no other
 	awaits   bool // another call of the statement, if its text cannot be planned
 	runsCode bool // our user allows that
@@ -105,6 +105,8 @@ type Explainer struct {
 	db, Text    string
 	cut         bool     // Text is only the start of the statement
 	liveFailure string   // why the running statement's plan was unavailable
+	ofSelect    bool     // the plan is that of a SELECT in place of a write
+	lacked      string   // the grant that the write needs
 	messages    []string // unfamiliar server errors
 	withheld    []string // the parts of Text that may run code
 	rest        string   // Text with stand-ins for them, if it could be planned once its placeholders have values
@@ -235,16 +237,29 @@ func (i *Inspector) explainText(ctx context.Context, x *Explainer, address strin
 	return x.fromText(ctx, ended)
 }
 
-// fromText runs EXPLAIN in a read-only transaction.
+// fromText plans the statement itself where it may, and for advice otherwise a SELECT of the same rows.
 func (x *Explainer) fromText(ctx context.Context, ended bool) error {
-	x.Out.Statement, x.Out.Source = sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit)), "from the statement's text"
+	source, search := "from the statement's text", advice.AsSelect(x.Text)
 	if ended {
-		x.Out.Source = "of a finished statement"
+		source = "of a finished statement"
 	}
-	text := x.Text
-	if search := advice.AsSelect(text); x.advising && search != text && unexplainable(search) == "" {
-		text, x.Out.Source = search, "of a SELECT that finds the same rows"
+	hasStandIn := x.advising && search != x.Text && unexplainable(search) == ""
+	if !hasStandIn || x.writes(x.Text) {
+		err := x.plan(ctx, x.Text, source)
+		if err != nil || !hasStandIn || x.Out.Refused == "" || x.rest != "" {
+			return err
+		}
 	}
+	x.ofSelect, x.lacked, x.messages = advice.IsWrite(x.Text), x.Out.Grant, nil
+	return x.plan(ctx, search, "of a SELECT that finds the same rows")
+}
+
+// writes reports whether a text is planned outside a read-only transaction, which refuses a write. That is safe once
+// admit has found no code in it: EXPLAIN fires no trigger, and the transaction is rolled back.
+func (x *Explainer) writes(text string) bool { return advice.IsWrite(text) && !x.runsCode }
+
+func (x *Explainer) plan(ctx context.Context, text, source string) error {
+	*x.Out = model.Explanation{Statement: sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit)), Source: source}
 	if err := x.setTimeout(ctx, textTimeout); err != nil {
 		return err
 	}
@@ -272,6 +287,9 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 		explain = "EXPLAIN FORMAT=TRADITIONAL " // newer releases default to a tree
 	}
 	before := []string{dial.AsClients, "START TRANSACTION READ ONLY"}
+	if x.writes(text) {
+		before[1] = "START TRANSACTION"
+	}
 	if x.db != "" {
 		before = append(before, "USE "+quote.Name(x.db))
 	}
@@ -382,7 +400,7 @@ func (x *Explainer) explainFailure(err error) string {
 	case ask.IsServerError(err, errTimeExceeded, errTimeExceededMySQL):
 		return "the thread did not return its plan in time: it is waiting for a lock, or hangs"
 	case ask.IsServerError(err, errReadOnlyTrx):
-		return "the server plans statements that write, lock rows, or call functions that write, only outside of a read-only " +
+		return "the server plans statements that insert, lock rows, or call functions that write, only outside of a read-only " +
 			"transaction, where EXPLAIN may write; their plan is available only while they run"
 	case ask.IsServerError(err, errNoThread):
 		return "the thread has ended"

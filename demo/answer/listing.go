@@ -31,6 +31,9 @@ func clause(sql, word string) (before, after string) {
 	return before, after
 }
 
+// joinedQuery is a last join that only adds columns, which the tables here have themselves.
+var joinedQuery = regexp.MustCompile(` LEFT JOIN \(SELECT .*\) \w+ USING \([^()]*\)$`)
+
 // firstTable returns the name by which a FROM clause is looked up, and whether that table holds data.
 func firstTable(f *group.Profile, from string) (name string, data bool) {
 	from, _, _ = strings.Cut(from, " ")
@@ -44,7 +47,7 @@ func firstTable(f *group.Profile, from string) (name string, data bool) {
 // parse parses a statement. Errors are kept in the listing and returned when it runs.
 func parse(f *group.Profile, sql string) *listing {
 	l := &listing{limit: 1 << 30}
-	rest, limit := clause(strings.Join(strings.Fields(sql), " "), "LIMIT")
+	rest, limit := clause(joinedQuery.ReplaceAllString(strings.Join(strings.Fields(sql), " "), ""), "LIMIT")
 	if limit != "" {
 		l.limit, l.err = strconv.Atoi(limit)
 	}

@@ -129,6 +129,7 @@ func findHoldups(v *rule.View) []model.Finding {
 	if len(m.Stalls) > 1 && v.At.Sub(last.To) < holdupsOver {
 		f.Level, f.Kind = model.LevelWarning, model.KindFault
 	}
+	f.Blame.Past = v.At.Sub(last.To) > 2*max(v.Interval, time.Second)
 	p := &last.Work.Thread
 	f.Title += ", while " + mark.User(p.User) + " ran on " + source.Name + ": " +
 		mark.Statement(model.Printable(p.Query, 60))

@@ -23,6 +23,7 @@ type Blame struct {
 	// config.toml can accept it for either.
 	Subject, Node string
 	Tables        []string // in place of Subject, if each must be accepted by itself
+	Past          bool     // the harm has ended, and the finding stays for those who arrive late
 }
 
 // AccountLimit is a limit of connections that galeratop has set. Its JSON form is stored.

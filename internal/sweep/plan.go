@@ -22,8 +22,8 @@ func init() {
 	// No snapshot changes a selector: it is resolved on the servers.
 	same := func(_ *model.Snapshot, _ actions.Session, p *actions.Plan, _ int) *actions.Plan { return new(*p) }
 	actions.Register(
-		&actions.Action{ID: clue.StopStatement, Independent: true, Replan: same, Execute: Execute},
-		&actions.Action{ID: clue.CloseIdle, Independent: true, Replan: same, Execute: Execute},
+		&actions.Action{ID: clue.StopStatement, Independent: true, Concurrent: true, Replan: same, Execute: Execute},
+		&actions.Action{ID: clue.CloseIdle, Independent: true, Concurrent: true, Replan: same, Execute: Execute},
 		&actions.Action{ID: clue.LimitAccount, Replan: replanLimit, Execute: executeLimit, Undo: undoLimit},
 		&actions.Action{ID: clue.LiftLimit, Replan: replanLift, Execute: executeLift},
 	)

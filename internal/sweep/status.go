@@ -206,10 +206,12 @@ func (j *job) remaining() string {
 
 func (j *job) retries() bool { return j.Lasts > 0 && !comparison{&j.before, &j.status.Now}.relieved() }
 
-// next returns the step to propose. One that has helped is followed by none.
+// next returns the step to propose. Kills that help only buy time for the index.
 func (j *job) next(s *model.Snapshot) Step {
 	effect, now := j.status.Effect, &j.status.Now
 	switch {
+	case effect == Helped && j.Lasts > 0 && j.Example.Process != nil:
+		return Explain
 	case effect == TooEarly, effect == Helped, effect == Failed:
 		return NoStep
 	case j.limit > 0 && effect == Partly && len(j.other.own) == 0:

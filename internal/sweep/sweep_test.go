@@ -155,7 +155,7 @@ func TestTheLimitIsProposedOnlyForAnAccountOfItsOwn(t *testing.T) {
 		"the same account does":   {Unchanged, []thread{buys, runs("id = 1")}, Explain},
 		"nobody was seen to":      {Unchanged, nil, Explain},
 		"another one only reads":  {Unchanged, []thread{listed("report", "Query", "SELECT 1 FROM carts")}, Explain},
-		"the kills have helped":   {Helped, []thread{buys}, NoStep},
+		"the kills have helped":   {Helped, []thread{buys}, Explain},
 		"they have made it worse": {Worse, []thread{buys}, Undo},
 	} {
 		j := &job{Survey: surveyed(Selector{Form: storm.form}, append(c.beside, storm)...), Order: Order{Lasts: time.Minute}}

@@ -106,14 +106,22 @@ func (s *Server) free(ctx context.Context, datadir string) (bytes int64, known b
 
 // Queries for the accounts and whether they can log in. MariaDB stores account attributes as JSON.
 const (
-	accountsMariaDB = `SELECT u.User, u.Host, u.Super_priv = 'Y' AND u.Grant_priv = 'Y' AS ALL_RIGHTS,
- COALESCE(JSON_VALUE(g.Priv, '$.plugin'), '') IN ('', 'mysql_native_password') AND COALESCE(JSON_VALUE(g.Priv, '$.authentication_string'), '') = ''
+	// Whoever may change the grant tables, or another account's password, can have all privileges.
+	almighty = `SELECT User, Host, 1 AS mighty FROM mysql.user WHERE 'Y' IN (Insert_priv, Update_priv, Create_user_priv)
+ OR Super_priv = 'Y' AND Grant_priv = 'Y'
+ UNION SELECT User, Host, 1 FROM mysql.db WHERE 'mysql' LIKE Db AND 'Y' IN (Insert_priv, Update_priv)`
+	byRole = `SELECT r.User, r.Host, 1 FROM mysql.roles_mapping r JOIN (` + almighty + `) a ON a.User = r.Role AND a.Host = ''`
+
+	accountsMariaDB = `SELECT u.User, u.Host, mighty AS ALL_RIGHTS,
+ COALESCE(JSON_VALUE(g.Priv, '$.plugin'), '') IN ('', 'mysql_native_password', 'mysql_old_password')
+ AND COALESCE(JSON_VALUE(g.Priv, '$.authentication_string'), '') = ''
  AND NOT JSON_EXISTS(g.Priv, '$.auth_or') AS NO_PASSWORD,
  COALESCE(JSON_VALUE(g.Priv, '$.account_locked'), 0) <> 1 AND COALESCE(JSON_VALUE(g.Priv, '$.is_role'), 0) <> 1 AND u.User <> 'PUBLIC' AS LOGS_IN
- FROM mysql.user u JOIN mysql.global_priv g USING (Host, User)`
-	accountsMySQL = `SELECT User, Host, Super_priv = 'Y' AND Grant_priv = 'Y' AS ALL_RIGHTS,
+ FROM mysql.user u JOIN mysql.global_priv g USING (Host, User)
+ LEFT JOIN (` + almighty + ` UNION ` + byRole + `) m USING (Host, User)`
+	accountsMySQL = `SELECT User, Host, mighty AS ALL_RIGHTS,
  plugin IN ('mysql_native_password', 'caching_sha2_password', 'sha256_password') AND authentication_string = '' AS NO_PASSWORD,
- account_locked = 'N' AS LOGS_IN FROM mysql.user`
+ account_locked = 'N' AS LOGS_IN FROM mysql.user LEFT JOIN (` + almighty + `) m USING (Host, User)`
 )
 
 func (v *Survey) accounts(ctx context.Context, out *report.Checked) []servers.Account {

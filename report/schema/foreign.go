@@ -15,21 +15,21 @@ const Cascades = "cascades"
 var foreignChecks = []scan{
 	{
 		Kind: check.Kind{
-			ID: "parent-missing", Name: "Foreign keys without a parent", Level: model.LevelWarning,
+			ID: "parent-missing", Name: "Foreign keys without a parent in their database", Level: model.LevelWarning,
 			Why: "Every INSERT into the child fails, or goes unchecked where foreign_key_checks is off. Appliers on other nodes may then stop.",
 		},
 		Find: perKey(parentMissing),
 	},
 	{
 		Kind: check.Kind{
-			ID: "parent-not-unique", Name: "Foreign keys to columns that are not unique", Level: model.LevelWarning,
+			ID: "parent-not-unique", Name: "Foreign keys to non-unique columns in their database", Level: model.LevelWarning,
 			Why: "Galera certifies rows by their unique keys. It misses conflicts between changes to such parents and their children, and nodes can diverge.",
 		},
 		Find: perKey(parentNotUnique),
 	},
 	{
 		Kind: check.Kind{
-			ID: "key-types", Name: "Foreign keys whose columns have different types", Level: model.LevelNotice,
+			ID: "key-types", Name: "Foreign keys to columns of another type in their database", Level: model.LevelNotice,
 			Why: "Each check has to convert values, joins cannot use the index, and one side runs out of IDs before the other.",
 		},
 		Find: perKey(keyTypes),

@@ -29,7 +29,7 @@ var indexChecks = []scan{
 	},
 	{
 		Kind: check.Kind{
-			ID: "heavy-indexes", Name: "Tables with more index than row data", Level: model.LevelNotice,
+			ID: "heavy-indexes", Name: "Large tables with more index than row data", Level: model.LevelNotice,
 			Why: "Writes, state transfers and backups spend most of their time on indexes.",
 		},
 		Find: perTable(heavy),

@@ -16,7 +16,7 @@ import (
 var keyChecks = []scan{
 	{
 		Kind: check.Kind{
-			ID: "no-primary-key", Name: "Tables without a primary key", Level: model.LevelWarning,
+			ID: "no-primary-key", Name: "InnoDB tables without a primary key", Level: model.LevelWarning,
 			Why: "Every other node scans the whole table for each changed or deleted row. One large DELETE can stop all writers through flow control, " +
 				"and if rows differ between nodes, nobody can say which.",
 		},

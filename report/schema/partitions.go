@@ -13,7 +13,7 @@ import (
 
 var partitionChecks = []scan{{
 	Kind: check.Kind{
-		ID: "partitions-end", Name: "Partitions that end soon", Level: model.LevelWarning,
+		ID: "partitions-end", Name: "Partitions by date that end soon", Level: model.LevelWarning,
 		Why: "Rows beyond the last bound are rejected, or all end up in one partition, which takes a long rebuild to split.",
 	},
 	Find: perTable(partitionsEnd),

@@ -14,7 +14,7 @@ import (
 var textChecks = []scan{
 	{
 		Kind: check.Kind{
-			ID: "collations", Name: "Columns with the same name but different collations", Level: model.LevelNotice,
+			ID: "collations", Name: "Indexed columns with the same name but different collations", Level: model.LevelNotice,
 			Why: "A join on them cannot use an index: it scans the whole table, or fails with \"Illegal mix of collations\".",
 		},
 		Find: mixedCollations,
@@ -68,13 +68,13 @@ func mixedCollations(s *indexedScope) []fault {
 	return out
 }
 
-// narrow lists character sets that lack most of Unicode. ascii is left out: it is a deliberate choice, for codes.
-var narrow = []string{"utf8", "utf8mb3", "latin1", "latin2", "cp1250", "cp1251", "cp1252", "koi8r", "greek", "hebrew", "sjis", "gbk", "big5", "ucs2"}
+// wide lists the character sets that need no notice. ascii is a deliberate choice, for codes.
+var wide = []string{"", "binary", "ascii", "utf8mb4", "utf16", "utf16le", "utf32", "gb18030"}
 
 func narrowText(s *indexedScope, t *Table) []fault {
 	var columns, sets []string
 	for i := range t.Columns {
-		if c := &t.Columns[i]; slices.Contains(narrow, c.Charset) {
+		if c := &t.Columns[i]; !slices.Contains(wide, c.Charset) {
 			columns = append(columns, c.Name)
 			sets = lists.AppendNew(sets, c.Charset)
 		}

@@ -21,8 +21,9 @@ const (
 var hostChecks = []scan{
 	{
 		Kind: check.Kind{
-			ID: MemoryShort, Name: "Servers that may need more memory than their hosts have", Level: model.LevelWarning,
-			Why: "A node that swaps slows all writers through flow control. If the kernel kills it, its clients move to the next node, which has the same settings.",
+			ID: MemoryShort, Name: "Servers that need more memory at their peak than their hosts have",
+			Level: model.LevelWarning,
+			Why:   "A node that swaps slows all writers through flow control. If the kernel kills it, its clients move to the next node, which has the same settings.",
 		},
 		Find: memoryShort,
 	},
@@ -35,7 +36,8 @@ var hostChecks = []scan{
 	},
 	{
 		Kind: check.Kind{
-			ID: "sst-locks-donor", Name: "State transfers that stop writes", Level: model.LevelNotice, ClusterOnly: true,
+			ID: "sst-locks-donor", Name: "State transfers that stop a large donor's writes",
+			Level: model.LevelNotice, ClusterOnly: true,
 			Why: "The donor takes no writes until the copy is complete. After an outage, it may be the only node that runs.",
 		},
 		Find: sstLocksDonor,

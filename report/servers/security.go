@@ -16,7 +16,7 @@ import (
 type Account struct {
 	User, Host    string
 	NoPassword    bool // can log in without one
-	AllPrivileges bool // has SUPER and GRANT OPTION
+	AllPrivileges bool // or the means to get them
 }
 
 // securityChecks cover accounts and encryption.
@@ -40,7 +40,8 @@ var securityChecks = []scan{
 			ID: "all-from-anywhere", Name: "All-powerful accounts that can log in from anywhere", Level: model.LevelNotice,
 			Why: "Anyone who learns the password can do anything to the cluster, from any machine.",
 		},
-		Find: accounts(func(a *Account) bool { return a.AllPrivileges && matchesAnyHost(a.Host) }, "has all privileges from any host",
+		Find: accounts(func(a *Account) bool { return a.AllPrivileges && matchesAnyHost(a.Host) },
+			"has all privileges, or can take them, from any host",
 			"Restrict it to the hosts that administrators use."),
 	},
 	{
@@ -88,7 +89,7 @@ func certificateEnds(s *Server) []fault {
 
 // matchesAnyHost reports whether a host pattern has only wildcards and separators, such as % or %.%.%.%.
 func matchesAnyHost(host string) bool {
-	return strings.Contains(host, "%") && strings.Trim(host, "%_.:") == ""
+	return host == "" || strings.Contains(host, "%") && strings.Trim(host, "%_.:") == ""
 }
 
 // accounts returns a check that reports every account matching is.

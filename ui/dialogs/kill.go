@@ -254,7 +254,13 @@ func (k *killProposal) Demand() model.Subject {
 	return model.SubjectProcesses | model.SubjectTransactions
 }
 
-func (k *killProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd { return Start(s, p) }
+func (k *killProposal) Run(s *console.Console, p *actions.Plan) tea.Cmd {
+	cmd := Start(s, p)
+	if m, shown := s.Mode.(*RunMode); shown && len(k.shown) > 0 && k.shown[0][0].Active() {
+		m.killed = &k.shown[0][0]
+	}
+	return cmd
+}
 
 func (k *killProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	p := actions.Replan(now, k.session, k.first)

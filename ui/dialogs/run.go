@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
@@ -19,9 +20,10 @@ import (
 // RunMode shows the progress of a run, step by step, and its result.
 type RunMode struct {
 	console.Scroller
-	Run   *console.Running
-	Under console.Mode // the mode to return to
-	onA   sweep.Step   // what the key a has stood for
+	Run    *console.Running
+	Under  console.Mode    // the mode to return to
+	killed *threads.Thread // an example of what a kill was for, or nil
+	onA    sweep.Step      // what the key a has stood for
 }
 
 // Holder is a mode that stops starting steps automatically when the user leaves one of its runs.
@@ -59,6 +61,9 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	switch {
 	case m.Run.Over && k.String() == "u" && whyNoUndo(s, m.Run) == "":
 		m.undo(s)
+	case m.Run.Over && k.String() == "e" && m.killed != nil:
+		m.Run.Seen, s.Mode = true, m.Under
+		return explainExample(s, m.killed)
 	case k.String() == "y" && len(m.persistLines(s)) > 0:
 		return CopyPersistLines(s, m.persistLines(s))
 	case m.Run.Over:
@@ -205,7 +210,7 @@ func (m *RunMode) Footer(s *console.Console, l *draw.Line) {
 		l.To(1).Put(s.St.Notice, s.Message)
 	case m.Run.Over:
 		s.KeyHelp(l, console.KeyIf(whyNoUndo(s, m.Run) == "", "u", "undo"), console.KeyIf(len(m.persistLines(s)) > 0, "y", "copy the lines"),
-			console.Key("Any key", "goes back"), m.ScrollKey())
+			console.KeyIf(m.killed != nil, "e", "find its index"), console.Key("Any key", "goes back"), m.ScrollKey())
 	default:
 		s.KeyHelp(l, console.Key("Esc", "leaves it running in the background"),
 			console.KeyIf(!m.Run.Cancelled, "c", "cancel remaining steps"), m.ScrollKey())

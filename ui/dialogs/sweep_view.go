@@ -27,6 +27,14 @@ func sweeps(s *console.Console) []*console.Running {
 	})
 }
 
+// KillsOf returns the runs that keep killing a statement, which is in normal form.
+func KillsOf(s *console.Console, form string) []*console.Running {
+	return slices.DeleteFunc(sweeps(s), func(r *console.Running) bool {
+		status, _ := sweep.StatusOf(r.Plan)
+		return status.Filter != nil || !status.Includes(&sweep.Selector{Form: form})
+	})
+}
+
 // explainer is a pane that can show the plan of a statement, and the index that it lacks.
 type explainer interface {
 	ExplainExample(*console.Console, *model.Node, model.Process) tea.Cmd
@@ -72,7 +80,7 @@ func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
 	n := lists.Find(append([]*model.Node{s.Present().Node(example.Node.ID)}, nodes...), hasRoom)
 	for _, pane := range s.Panes {
 		if p, can := pane.(explainer); can && n != nil {
-			return p.ExplainExample(s, n, model.Process{Query: example.Query, DB: example.DB})
+			return p.ExplainExample(s, n, model.Process{Query: example.Query, DB: example.DB, Examined: example.Examined})
 		}
 	}
 	s.Notify("no node has a connection left to explain it on")

@@ -5,7 +5,9 @@ import (
 
 	"github.com/galeratop/galeratop/actions/rolling"
 	"github.com/galeratop/galeratop/internal/schema/alter"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/dialogs"
 )
 
 // ChangeIndex opens the procedure for an index.
@@ -13,6 +15,9 @@ func (r *Rolling) ChangeIndex(s *console.Console, change *alter.Order) {
 	if why := whyNoCluster(s, r != nil, ""); why != "" {
 		s.Notify(why)
 		return
+	}
+	if change.Before != nil {
+		r.statement = sqltext.Normalise(change.Before.Example.Query)
 	}
 	r.request(s, rolling.Order{Drain: r.defaults.Drain, Index: change})
 }
@@ -43,4 +48,14 @@ func (r *Rolling) resumeIndex(s *console.Console) tea.Cmd {
 			return nil
 		})
 	}
+}
+
+func (w *Walkthrough) endKills(s *console.Console) tea.Cmd {
+	for _, r := range dialogs.KillsOf(s, w.statement) {
+		r.Job.Cancel()
+		r.Seen = true
+	}
+	s.Mode, w.open = nil, false
+	s.Notify("the kills have ended")
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
@@ -83,8 +84,10 @@ var interactions = map[steps.Kind]func(*console.Console, *Walkthrough, *steps.Mo
 }
 
 // forEnd offers to undo what an aborted procedure has left.
-func forEnd(_ *console.Console, _ *Walkthrough, m *steps.Move) interaction {
+func forEnd(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 	switch {
+	case m.Code == alter.CodeCheap && len(dialogs.KillsOf(s, w.statement)) > 0:
+		return byEnter("Enter: end the kills, which are no longer needed", "end the kills", (*Walkthrough).endKills)
 	case m.Instead != nil:
 		return byEnter("Enter: undo what is left. Esc leaves it as it is", "undo", (*Walkthrough).showAlternative)
 	case m.Aborted:

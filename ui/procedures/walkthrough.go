@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 
@@ -20,6 +21,7 @@ type Walkthrough struct {
 	escHint       string          // what Esc does
 	returnHint    string          // how to return to it
 	demand        model.Subject   // beyond that of any action
+	statement     string          // the one that an index is for, in normal form
 	open          bool            // visible, or beneath its plan dialog
 	move          *steps.Move     // the next step; nil until known
 	shownAt       time.Time       // when that step was first shown
@@ -191,6 +193,9 @@ func (w *Walkthrough) SetMove(s *console.Console, m *steps.Move, news bool) {
 		w.done = nil // this is another incident
 	}
 	w.move = w.applyHold(m)
+	if m.Situation == alter.Procedure { // an answer can turn it into the opposite change
+		w.title = m.Name
+	}
 	if m.Turns != nil {
 		w.keepsOut = len(m.Left) > 0
 	}

@@ -1,23 +1,19 @@
 package statements
 
 import (
-	"context"
+	"cmp"
 	"errors"
 
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 	"github.com/galeratop/galeratop/ui/internal/request"
 )
-
-// adviser is an inspector that also gives index advice.
-type adviser interface {
-	Advise(context.Context, advice.Question) (*advice.Advice, error)
-}
 
 // consultation is a request for advice and its result. It follows the plan, which thus waits for no other node.
 type consultation struct {
@@ -42,7 +38,7 @@ func (m advisedMsg) Apply(*console.Console) bool {
 
 // send asks once.
 func (c *consultation) send(s *console.Console) tea.Cmd {
-	by, ok := s.Opt.Inspector.(adviser)
+	by, ok := s.Opt.Inspector.(alter.Adviser)
 	if !ok || c.sent {
 		return nil
 	}
@@ -108,8 +104,16 @@ func (d *detail) addIndex(s *console.Console) tea.Cmd {
 		return nil
 	}
 	found := d.advice.found
-	msg := request.AddIndex{Change: found.Cures[0].Change, Schema: found.Schema, Statement: found.Statement}
-	return func() tea.Msg { return msg }
+	o := &alter.Order{IndexChange: found.Cures[0].Change}
+	o.Adviser, _ = s.Opt.Inspector.(alter.Adviser)
+	// The console has seen the statement before any kills, which a new measure would not.
+	o.Before = cmp.Or(alter.Measure(s.Top, o.Table, found.Statement), &alter.Timing{Statement: s.Top.Form(found.Statement)})
+	o.Before.Rows, o.Before.Node = model.N(max(found.Read, o.Before.Rows.V)), d.advice.question.Node.ID
+	o.Before.Example = model.Process{Query: found.Statement, DB: found.Schema}
+	if found.Forced != nil {
+		o.Hint = model.Printable(found.HintText(), 1000)
+	}
+	return func() tea.Msg { return request.AddIndex{Order: o} }
 }
 
 // shownPlan returns the plan of the statement or, if the server refused that, the one that the advice rests on.

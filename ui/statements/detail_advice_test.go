@@ -4,20 +4,25 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/topsql"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/internal/request"
 )
 
 func TestOnlyAnAdvisedIndexIsRequestedAndOnlyWhereChangesAreAllowed(t *testing.T) {
 	cure := &consultation{found: &advice.Advice{Schema: "shop", Cures: make([]advice.Cure, 1)}}
+	cure.question.Node = &model.Node{}
 	live, recording := &console.Console{Runner: struct{ console.PlanRunner }{}}, &console.Console{}
+	live.Top = topsql.New()
 	readOnly := &console.Console{Runner: live.Runner}
 	readOnly.Opt.ReadOnly = true
 	for i, s := range []*console.Console{live, readOnly, recording} {
 		for j, c := range []*consultation{cure, nil, {}, {found: &advice.Advice{}}} {
 			d := &detail{advice: c}
 			cmd, allowed := d.addIndex(s), s == live && c == cure
-			if (cmd != nil) != allowed || (d.notice == "") != allowed || (allowed && cmd().(request.AddIndex).Schema != "shop") {
+			named := allowed && cmd().(request.AddIndex).Order.Before.Example.DB == "shop"
+			if (cmd != nil) != allowed || (d.notice == "") != allowed || named != allowed {
 				t.Errorf("console %d, advice %d: %q", i, j, d.notice)
 			}
 		}

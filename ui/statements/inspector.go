@@ -7,6 +7,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -96,7 +97,7 @@ func (d *detail) explain(s *console.Console) tea.Cmd {
 	p := d.process
 	p.Query, p.Cut = d.statement()
 	d.planning = true
-	if _, ok := s.Opt.Inspector.(adviser); ok && !d.json && !d.advice.pending() {
+	if _, ok := s.Opt.Inspector.(alter.Adviser); ok && !d.json && !d.advice.pending() {
 		d.advice = &consultation{question: advice.Question{Node: d.node, Others: s.Present().Members().Nodes, Process: p, Awaits: true}}
 	}
 	ctx, inspector, address, server, json := s.Ctx, s.Opt.Inspector, d.node.Address, d.node.Sample.Server, d.json

@@ -22,18 +22,22 @@ type Question struct {
 
 // Advice is the answer. Only Statement holds literals.
 type Advice struct {
-	Node        string             `json:"node"`
-	Steps       []Step             `json:"steps,omitempty"` // worst first
-	Sorts       bool               `json:"sorts"`
-	Read        int64              `json:"rows_read"`
-	ReadAfter   int64              `json:"rows_read_after,omitempty"` // with all cures
-	Cures       []Cure             `json:"cures,omitempty"`
-	Reasons     []Reason           `json:"reasons,omitempty"` // why there is none
-	Tables      []*Table           `json:"tables,omitempty"`
-	Nodes       []Comparison       `json:"nodes,omitempty"`
-	Withheld    []string           `json:"withheld,omitempty"`       // parts that may run code, and were replaced
-	Typical     bool               `json:"typical_values,omitempty"` // it was planned with values of our choice
-	Guessed     bool               `json:"guessed,omitempty"`        // the cures rest on a guess of what some conditions keep
+	Node      string       `json:"node"`
+	Steps     []Step       `json:"steps,omitempty"` // worst first
+	Sorts     bool         `json:"sorts"`
+	Read      int64        `json:"rows_read"`
+	ReadAfter int64        `json:"rows_read_after,omitempty"` // with all cures
+	Cures     []Cure       `json:"cures,omitempty"`
+	Reasons   []Reason     `json:"reasons,omitempty"` // why there is none
+	Tables    []*Table     `json:"tables,omitempty"`
+	Nodes     []Comparison `json:"nodes,omitempty"`
+	Withheld  []string     `json:"withheld,omitempty"`       // parts that may run code, and were replaced
+	Typical   bool         `json:"typical_values,omitempty"` // it was planned with values of our choice
+	// OfSelect is set if a SELECT was planned in place of an UPDATE or DELETE. Grant is what the account lacks for that.
+	OfSelect    bool               `json:"of_select,omitempty"`
+	Grant       string             `json:"missing_grant,omitempty"`
+	Forced      *Forced            `json:"hint,omitempty"`    // that the cure or the unused index needs
+	Guessed     bool               `json:"guessed,omitempty"` // the cures rest on a guess of what some conditions keep
 	Schema      string             `json:"-"`
 	Statement   string             `json:"-"`
 	Explanation *model.Explanation `json:"-"` // the server's table, or why there is no plan
@@ -67,6 +71,9 @@ const (
 	HiddenIndex  Code = "hidden-index"
 	OtherNodes   Code = "index-on-other-nodes"
 	FewRows      Code = "few-rows"
+	OnlySelect   Code = "only-select-planned"
+	Contradicted Code = "counters-differ"
+	Subquery     Code = "subquery-in-write"
 	Unread       Code = "unread"
 	NoAdvice     Code = "no-advice"
 )
@@ -199,7 +206,7 @@ func (a *Analysis) prescribe(out *Advice, peers []Peer) {
 		}
 	}
 	if len(out.Cures) > 0 {
-		out.ReadAfter = count(a.estimate(out.Cures))
+		out.ReadAfter, out.Forced = count(a.estimate(out.Cures)), a.forced(out.Cures[0].Change.Index.Name)
 		out.Guessed = slices.ContainsFunc(a.plan.blocks, (*block).guesses) &&
 			slices.ContainsFunc(out.Cures, func(c Cure) bool { return slices.Contains(c.Roles, Sort) })
 		return
@@ -207,6 +214,20 @@ func (a *Analysis) prescribe(out *Advice, peers []Peer) {
 	out.Reasons = a.obstaclesOf(read)
 	if len(out.Reasons) == 0 {
 		out.Reasons = []Reason{a.unused(read / gain)}
+	}
+	if r := out.Reasons[0]; r.Code == Unused {
+		out.Forced = a.forced(r.Index)
+	}
+}
+
+// Doubt withdraws the claim that a statement is cheap, if its plan is another's or a call was seen to read far more.
+func (a *Advice) Doubt(examined model.Num) {
+	switch {
+	case len(a.Reasons) == 0 || a.Reasons[0].Code != FewRows:
+	case examined.V >= max(a.Read*gain, fewRows):
+		a.Read, a.Steps, a.Reasons = examined.V, nil, []Reason{{Code: Contradicted}}
+	case a.OfSelect:
+		a.Reasons = []Reason{{Code: OnlySelect}}
 	}
 }
 
@@ -237,6 +258,9 @@ func (a *Analysis) obstaclesOf(read float64) (all []Reason) {
 		if s.table.Rows*gain < int64(s.table.Sample.Rows) || float64(s.table.Rows) > gain*s.table.size() {
 			all = append(all, Reason{Code: Stale, Table: s.table.Name.Table})
 		}
+	}
+	if s := a.testedAgainstSubquery(); s != nil {
+		all = append(all, Reason{Code: Subquery, Table: s.alias})
 	}
 	if a.plan.blocks[0].offset >= max(read/gain, fewRows) {
 		all = append(all, Reason{Code: Offset})

@@ -106,8 +106,12 @@ func (p *Plan) current() map[*step]work {
 		found := b.runs(out)
 		for i, s := range b.steps {
 			w, rows := work{times: max(found, 1)}, s.rows
-			if s.scans() && s.table != nil {
+			switch {
+			case s.table == nil:
+			case s.scans():
 				rows = s.table.size()
+			case s.access == "index_merge" && s.table.Sample.Rows > 0: // the server counts only what is left of its ranges
+				rows = max(rows, s.search(b.steps[i:], nil))
 			}
 			if s.scans() && s.buffered {
 				w.times = 1

@@ -53,6 +53,9 @@ func (ts tokens) tableRefs() (all []tableRef) {
 		if query.is(0, "update") {
 			from = query[1:]
 		}
+		if using := from.find("using"); query.is(0, "delete") && using < len(from) && !from.is(using+1, "(") {
+			from = from[using+1:]
+		}
 		all = append(all, from.before("where", "group", "order", "having", "limit", "set", "window", "returning").joined(false)...)
 	}
 	for i := range ts {

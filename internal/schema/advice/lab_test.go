@@ -49,7 +49,8 @@ func fillShop(t *testing.T, n *cluster.Node) *sql.Conn {
 
 func rowsRead(t *testing.T, conn *sql.Conn, statement string) int64 {
 	total := func() (n int64) {
-		const sum = "SELECT SUM(VARIABLE_VALUE) FROM information_schema.SESSION_STATUS WHERE VARIABLE_NAME LIKE 'HANDLER_READ%'"
+		const sum = "SELECT SUM(CAST(VARIABLE_VALUE AS UNSIGNED)) FROM information_schema.SESSION_STATUS" +
+			" WHERE VARIABLE_NAME LIKE 'HANDLER_READ%'"
 		if err := conn.QueryRowContext(t.Context(), sum).Scan(&n); err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // Topic is what a line is about, and its label.
@@ -22,6 +23,7 @@ const (
 	TopicWhy   Topic = "why"
 	TopicCost  Topic = "cost"
 	TopicIndex Topic = "index" // why none is advised
+	TopicHint  Topic = "hint"  // what makes the server use the index
 	TopicNodes Topic = "nodes"
 	TopicTable Topic = "table"
 )
@@ -46,13 +48,19 @@ func (a *Advice) Lines() (all []Line) {
 		add(TopicNote, "Planned with typical values from the tables; a range keeps a hundredth of the rows, and LIMIT is 10."+
 			" Other values may need another plan: name them with galeratop explain --value.")
 	}
-	if len(a.Steps) > 0 {
+	if a.OfSelect {
+		add(TopicNote, a.selectText())
+	}
+	if a.Read > 0 {
 		add(TopicPlan, a.planText())
 	}
 	for i := range a.Cures {
 		c := &a.Cures[i]
 		add(TopicCure, c.Change.SQL())
 		with := phrase.Agree(len(a.Cures), "this index", "these indexes together")
+		if a.Forced != nil {
+			with += " and the hint below"
+		}
 		add(TopicWhy, fmt.Sprintf("%s With %s it reads about %s.", c.orderText(), with, rows(a.ReadAfter)))
 		add(TopicCost, c.costText(a.Node))
 	}
@@ -61,6 +69,9 @@ func (a *Advice) Lines() (all []Line) {
 	}
 	for _, r := range a.Reasons {
 		add(TopicIndex, fill(reasonTexts[r.Code], r))
+	}
+	if a.Forced != nil {
+		add(TopicHint, a.HintText())
 	}
 	for _, c := range a.Nodes {
 		add(TopicNodes, fill(outcomeTexts[c.Outcome], Reason{Nodes: c.Nodes, Index: c.Index}))
@@ -77,7 +88,24 @@ func rows(n int64) string {
 	return phrase.Count(int(math.Round(float64(n)/unit)*unit), "row")
 }
 
+func (a *Advice) selectText() string {
+	text := "This is the plan of a SELECT with the same conditions. The server can run the write in another way."
+	if a.Grant != "" {
+		text += " To plan the write itself, the account needs " + a.Grant + "."
+	}
+	return text
+}
+
+// HintText says how to make the server use the index, for an advice that has Forced.
+func (a *Advice) HintText() string {
+	return "The server chooses the index of a write by WHERE alone, and can ignore this one. Have the application send: " +
+		sqltext.MaskLiterals(a.Rewritten(a.Statement))
+}
+
 func (a *Advice) planText() string {
+	if len(a.Steps) == 0 {
+		return "Reads about " + rows(a.Read) + ", by the server's counters."
+	}
 	var sentences []string
 	for _, s := range a.Steps[:min(len(a.Steps), mostStepsTold)] {
 		text := fmt.Sprintf("Reads about %s of %s", rows(s.Read), s.Table)
@@ -142,11 +170,14 @@ var reasonTexts = map[Code]string{
 	Alternatives: "No index can help: OR combines {column} with a column of another table. Explain each side by itself.",
 	Offset:       "No index can help with a large OFFSET: the skipped rows are read too. Continue after the last key of the page before.",
 	Stale:        "A sample shows that the server's row count of {table} is wrong by a factor of ten. ANALYZE TABLE renews it.",
-	Unused:       "By a sample, the index {index} of {table} would serve. Why the server does not choose it is unknown. Try FORCE INDEX.",
+	Unused:       "By a sample, the index {index} of {table} would serve, but the server does not choose it. Try FORCE INDEX.",
 	Hint:         "No advice: a hint tells the server which indexes to use. Explain the statement without it.",
 	HiddenIndex:  "The index {index} of {table} would serve, but it is ignored or invisible.",
 	OtherNodes:   "The index {index} of {table} would serve. It exists on {nodes}, but not on this node.",
 	FewRows:      "None is needed: the statement reads few rows.",
+	OnlySelect:   "No advice: that SELECT reads few rows, which proves nothing about the write.",
+	Contradicted: "No advice: the plan promises few rows, so the calls use another plan or other values. Try FORCE INDEX.",
+	Subquery:     "No index can help while the server tests each row of {table} against the subquery. Write it as a join.",
 	Unread:       "No advice: {error}.",
 	NoAdvice:     "No advice: no index was found that would cut the rows read to a tenth.",
 }

@@ -95,6 +95,15 @@ func replanIndex(s *model.Snapshot, session actions.Session, p *actions.Plan, _ 
 
 // Possible returns the preconditions that can be told before the node is drained.
 func (t Turn) Possible(s *model.Snapshot) []actions.Check {
+	checks := t.fits()
+	if !isMet(checks[0]) {
+		return checks
+	}
+	return append(checks, t.queueLasts(s))
+}
+
+// fits returns the preconditions that the table decides. The first is that it could be read.
+func (t Turn) fits() []actions.Check {
 	known, c := t.Copies.Known(), t.Copies.On(t.Node)
 	if c == nil && known.Verdict == actions.Met {
 		known = actions.Unproven(known.Text, "this node is no member").RefusedAs(actions.CodeNodeGone)
@@ -111,7 +120,7 @@ func (t Turn) Possible(s *model.Snapshot) []actions.Check {
 	if x := c.Table.Index(t.Change.Index.Name); x != nil && !t.Change.Concerns(x) {
 		safe = actions.Require(false, "no other index has that name", c.Node.Name+" has another index of that name").RefusedAs(CodeNameTaken)
 	}
-	return []actions.Check{known, same.RefusedAs(CodeDiffers), safe, t.queueLasts(s)}
+	return []actions.Check{known, same.RefusedAs(CodeDiffers), safe}
 }
 
 // inPlace returns why the server would reject the change or rebuild the table for it, or nil.
@@ -195,7 +204,7 @@ func (t Turn) TakesNoWrites(s *model.Snapshot) actions.Check {
 	c := actions.Require(!writes, text, found).RefusedAs(CodeStillWrites)
 	c.Waivers = []actions.Waiver{{
 		Words: "let its writers wait", Deliberate: true,
-		Risk: "clients that write on a node cannot commit until its index is done, and their locks can make the change fail",
+		Risk: "clients on a node cannot commit or read the table until its index is done; if the table is never free, it fails",
 	}}
 	return c
 }

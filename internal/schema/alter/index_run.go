@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
@@ -104,12 +105,41 @@ func executeIndex(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 	if err != nil {
 		return notRun(codeWrongSession, "on "+n.Name+", "+err.Error())
 	}
-	out := l.Apply(ctx, buildLimit, t.statement())
+	var out actions.Outcome
+	if isMet(t.TakesNoWrites(s)) {
+		out = l.Apply(ctx, buildLimit, t.statement())
+	} else {
+		out = t.amongWriters(ctx, l)
+	}
 	out.Ran = slices.Concat(setup.Ran, more, out.Ran)
 	if out.Stage == actions.Wrong {
 		out.Text = strings.Join(append([]string{out.Text}, OldTransactions(r.Runner.Latest().Node(n.ID))...), "; ")
 	}
 	return out
+}
+
+// amongWriters builds only if it gets the table without waiting, and keeps it. RSU holds all commits of its node, so a
+// writer that has the table never lets go, and all others would queue behind our request.
+func (t Turn) amongWriters(ctx context.Context, l *actions.Link) actions.Outcome {
+	const pause, errLockWait = 200 * time.Millisecond, 1205
+	ran := []string{"SET SESSION lock_wait_timeout = 0", t.Change.SQL() + ", ALGORITHM=INPLACE, LOCK=EXCLUSIVE"}
+	if err := l.Exec(ctx, ran[0]); err != nil { // MySQL makes it 1
+		return notRun(codeWrongSession, err.Error())
+	}
+	ctx, cancel := context.WithTimeout(ctx, buildLimit)
+	defer cancel()
+	for end := time.Now().Add(lockWait); ; time.Sleep(pause) {
+		err := l.DropIfBroken(l.Session.Exec(ctx, ran[1]))
+		code, text, answered := ask.ServerError(err)
+		switch {
+		case !answered:
+			return actions.Outcome{Stage: actions.Verifying, Text: "checking whether it took effect", Ran: ran}
+		case code != errLockWait:
+			return actions.Outcome{Stage: actions.Wrong, Text: "not run: " + model.Printable(text, 300), Ran: ran}
+		case time.Now().After(end):
+			return actions.Outcome{Stage: actions.Wrong, Text: "not run: its writers never left the table free", Ran: ran}
+		}
+	}
 }
 
 func verifyIndex(ctx context.Context, r *actions.Run, steps []int) {

@@ -11,11 +11,13 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/schema/ddl/script"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // CodeNotHarmless refuses to run a statement as it is.
@@ -60,25 +62,43 @@ const onlyInstant = ", ALGORITHM=INSTANT"
 
 // Plan returns the plan to run it as it is.
 func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
-	r, cluster := j.result(), cmp.Or(session.Cluster, s.Cluster)
+	r := j.result()
+	p := planOnAll(s, session, Instant, "Change the table on all nodes at once", j.script()...)
+	p.Subject, p.Effects = j, []string{
+		"all writes stand still for " + r.Stall.String(), "galeratop cannot undo it: if it drops something, that is lost",
+	}
+	found := append([]string{r.Algorithm.String()}, addNotes(p, slices.Concat(r.Blockers, r.Notes))...)
+	p.Add(actions.Require(j.Runnable(), "it is instant, and nothing is in its way", strings.Join(found, "; ")).RefusedAs(CodeNotHarmless))
+	return p
+}
+
+// addNotes adds the harmless notes to the effects of a plan, and returns the others.
+func addNotes(p *actions.Plan, notes []impact.Note) (obstacles []string) {
+	var same lists.Groups[impact.Note, string]
+	for _, n := range notes {
+		same.Add(impact.Note{Verdict: n.Verdict, Text: n.Text}, n.Node)
+	}
+	for _, n := range same.Keys {
+		text := strings.TrimPrefix(phrase.And(same.Of[n])+": "+n.Text, ": ")
+		if n.Verdict == impact.Harmless {
+			p.Effects = append(p.Effects, text)
+		} else {
+			obstacles = append(obstacles, text)
+		}
+	}
+	return obstacles
+}
+
+// planOnAll returns the plan to send a change through a node that takes writes.
+func planOnAll(s *model.Snapshot, session actions.Session, action, title string, script ...string) *actions.Plan {
+	cluster := cmp.Or(session.Cluster, s.Cluster)
 	p := &actions.Plan{
-		Action: Instant, Title: "Change the table on all nodes at once", Cluster: cluster, Level: actions.LevelCluster, Word: cluster,
-		Effects: []string{"all writes stand still for " + r.Stall.String(), "galeratop cannot undo it: if it drops something, that is lost"},
-		Verify:  "the table's definition is compared on all nodes", Subject: j, Tick: s.Tick, Session: session,
+		Action: action, Title: title, Cluster: cluster, Level: actions.LevelCluster, Word: cluster,
+		Verify: "the table's definition is compared on all nodes", Tick: s.Tick, Session: session,
 	}
 	if session.ReadOnly {
 		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
 	}
-	found := []string{r.Algorithm.String()}
-	for _, n := range slices.Concat(r.Blockers, r.Notes) {
-		text := strings.TrimPrefix(n.Node+": "+n.Text, ": ")
-		if n.Verdict == impact.Harmless {
-			p.Effects = append(p.Effects, text)
-		} else {
-			found = append(found, text)
-		}
-	}
-	p.Add(actions.Require(j.Runnable(), "it is instant, and nothing is in its way", strings.Join(found, "; ")).RefusedAs(CodeNotHarmless))
 	members, ruling := s.Members(), judge.Of(s)
 	i := slices.IndexFunc(members.Nodes, func(n *model.Node) bool { return ruling.Reason(n.ID, model.PoolWrites) == judge.Synced })
 	if i < 0 {
@@ -91,7 +111,7 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 	for _, check := range nodes.Guards(effect.ChangesSchema) {
 		p.Add(check(c))
 	}
-	p.Steps = []actions.Step{{Node: n.ID, Name: n.Name, Text: strings.Join(j.script(), "; ")}}
+	p.Steps = []actions.Step{{Node: n.ID, Name: n.Name, Text: strings.Join(script, "; ")}}
 	return p
 }
 
@@ -113,7 +133,11 @@ func executeInstant(ctx context.Context, r *actions.Run, step int) actions.Outco
 	if p := j.Plan(o.Snapshot, r.Runner.Options.Session); p.Refusal() != "" {
 		return notRun(p.RefusalCode(), p.Refusal())
 	}
-	n := o.Snapshot.Node(r.Plan.Steps[step].Node)
+	return runOnAll(ctx, r, o.Snapshot.Node(r.Plan.Steps[step].Node), j.script()...)
+}
+
+// runOnAll sends a change in total order. The node may be nil.
+func runOnAll(ctx context.Context, r *actions.Run, n *model.Node, script ...string) actions.Outcome {
 	if n == nil {
 		return notRun(actions.CodeNodeGone, actions.ErrNodeGone.Error())
 	}
@@ -128,7 +152,7 @@ func executeInstant(ctx context.Context, r *actions.Run, step int) actions.Outco
 		return out
 	}
 	// A change that times out on its first node, and succeeds on the others, gets that node expelled.
-	out := l.Script(ctx, buildLimit, append(withoutTimeLimit(n), j.script()...))
+	out := l.Script(ctx, buildLimit, append(withoutTimeLimit(n), script...))
 	out.Ran = append(setup, out.Ran...)
 	if l.Session == nil {
 		out.Stage, out.Text = actions.NotYet, "the connection was lost: look at the table before you try again"
@@ -137,9 +161,13 @@ func executeInstant(ctx context.Context, r *actions.Run, step int) actions.Outco
 }
 
 func verifyInstant(ctx context.Context, r *actions.Run, steps []int) {
+	verifyAlike(ctx, r, steps, r.Plan.Subject.(*Judged).result().Tables[0])
+}
+
+func verifyAlike(ctx context.Context, r *actions.Run, steps []int, table ddl.Name) {
 	var all Copies
 	r.Watch(steps, r.Runner.Options.VerifyTimeout, func(int) (actions.Stage, string) {
-		all = Read(ctx, r.Runner, r.Plan.Subject.(*Judged).result().Tables[0], all)
+		all = Read(ctx, r.Runner, table, all)
 		switch known := all.Known(); {
 		case all.Gone():
 			return actions.Done, "the table is renamed on all nodes"

@@ -21,9 +21,12 @@ const Procedure = "rolling-index"
 type Order struct {
 	ddl.IndexChange
 	Undoes bool    `json:"undoes,omitempty"`
+	AtOnce bool    `json:"at_once,omitempty"` // by a plain ALTER, and not node by node
 	Before *Timing `json:"before,omitempty"`
-	// Statement is the one to be timed, if the user has chosen one. It may have literals, and is not stored.
-	Statement string `json:"-"`
+
+	Chosen  bool    `json:"-"` // the user has chosen the way
+	Hint    string  `json:"-"` // what the advice says that the statement needs to use the index
+	Adviser Adviser `json:"-"` // may be nil
 }
 
 // Undo returns the opposite order. An undo that was interrupted is its own, so that the same command continues it.
@@ -32,6 +35,12 @@ func (o *Order) Undo() *Order {
 		return o
 	}
 	return &Order{IndexChange: ddl.IndexChange{Table: o.Table, Index: o.Index, Drop: !o.Drop}, Undoes: true}
+}
+
+// By returns the order for another way.
+func (o Order) By(atOnce bool) *Order {
+	o.AtOnce, o.Chosen = atOnce, true
+	return &o
 }
 
 // SameIndex reports whether two orders are about one index, whether they add or drop it.

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
+	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -107,6 +108,16 @@ func (all Copies) Known() actions.Check {
 		}
 	}
 	return actions.Require(len(all) > 0, text, "it was read on "+phrase.Count(len(all), "node")).RefusedAs("table-unread")
+}
+
+// MayAlter requires that the account is not known to lack the privilege.
+func (all Copies) MayAlter() actions.Check {
+	const text = "the account may change the table"
+	if !slices.ContainsFunc(all, func(c Copy) bool { return c.LacksAlter }) {
+		return actions.Require(true, text, "")
+	}
+	const why = "it lacks ALTER; galeratop doctor prints all grants for adding indexes"
+	return actions.Require(false, text, why).RefusedAs(permit.Code)
 }
 
 // Differences compares the definitions, which must be Known. Without plain, it ignores the non-unique indexes.

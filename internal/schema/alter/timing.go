@@ -28,6 +28,11 @@ type Timing struct {
 	Mean      model.Real `json:"mean_s"`
 	Sampled   bool       `json:"sampled"` // Mean is an upper bound
 	Load      float64    `json:"load"`    // threads that are busy with it
+	Rows      model.Num  `json:"rows"`    // that a call reads
+
+	// Example is a call, with its literals, and the ID of its node. It is not stored.
+	Example model.Process `json:"-"`
+	Node    string        `json:"-"`
 }
 
 // Measure returns the timing of a statement, or if that is "", of the busiest one on a table. It is nil if none was seen.
@@ -40,7 +45,12 @@ func Measure(top *topsql.Top, table ddl.Name, statement string) *Timing {
 		chance := r.All.AtMost && r.All.Load < leastSampledLoad
 		busiest := statement == "" && !chance && slices.ContainsFunc(sqltext.Tables(r.Text), names)
 		if r.Kind == topsql.Statement && (busiest || r.Text == statement || r.Text == top.Form(statement)) {
-			return &Timing{Statement: r.Text, Mean: r.All.Mean, Sampled: r.All.AtMost, Load: r.All.Load}
+			t := &Timing{Statement: r.Text, Mean: r.All.Mean, Sampled: r.All.AtMost, Load: r.All.Load, Node: r.ExampleOf}
+			t.Example = model.Process{Query: r.Example, DB: r.ExampleDB, Cut: !r.Whole}
+			if r.All.Examined.Known && r.All.Rate.V > 0 && !r.All.AtLeast {
+				t.Rows = model.N(int64(r.All.Examined.V / r.All.Rate.V))
+			}
+			return t
 		}
 	}
 	return nil
@@ -50,12 +60,19 @@ func (t *Timing) String() string {
 	if t == nil {
 		return "not seen in " + phrase.Span(MeasureFor) + ": too fast to be sampled, or not run"
 	}
-	busy := fmt.Sprintf("%.1f threads busy with it", t.Load)
-	switch {
-	case !t.Mean.Known:
-		return "no call has ended, " + busy
-	case t.Sampled:
-		return "at most " + phrase.Millis(t.Mean.V) + " a call, " + busy
+	var parts []string
+	if t.Rows.Known {
+		parts = append(parts, "about "+phrase.Count(int(t.Rows.V), "row")+" read")
 	}
-	return phrase.Millis(t.Mean.V) + " a call, " + busy
+	switch {
+	case t.Load == 0 && !t.Mean.Known:
+		return strings.Join(append(parts, "not timed"), ", ")
+	case !t.Mean.Known:
+		parts = append(parts, "no call has ended")
+	case t.Sampled:
+		parts = append(parts, "at most "+phrase.Millis(t.Mean.V)+" a call")
+	default:
+		parts = append(parts, phrase.Millis(t.Mean.V)+" a call")
+	}
+	return strings.Join(append(parts, fmt.Sprintf("%.1f threads busy with it", t.Load)), ", ")
 }

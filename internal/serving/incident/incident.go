@@ -2,6 +2,7 @@
 package incident
 
 import (
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue/progress"
@@ -95,7 +96,7 @@ func (t *Tracker) rest(now time.Time, quiet time.Duration) Change {
 func (t *Tracker) worstOf(s *model.Snapshot) (worst *model.Finding, urgent bool) {
 	for i := range s.Findings {
 		f := &s.Findings[i]
-		if f.Level < model.LevelWarning || t.stops.explain(s, f) {
+		if f.Level < model.LevelWarning || f.Blame.Past || t.stops.explain(s, f) {
 			continue
 		}
 		if isUrgent(s, f) {
@@ -115,10 +116,16 @@ func isUrgent(s *model.Snapshot, f *model.Finding) bool {
 		return false
 	}
 	if !progress.StallsClients(f.Rule) {
-		return true
+		return !onlySomeAreOut(s, f)
 	}
 	endsByItself := f.Cause == model.CauseSchemaChange || f.Cause == model.CauseLarge || len(s.Transfers) > 0
 	return f.Cause.Decided() && !endsByItself
+}
+
+// onlySomeAreOut reports whether a finding is about a member outside a safe quorum, which a blip brings about too.
+func onlySomeAreOut(s *model.Snapshot, f *model.Finding) bool {
+	isOut := func(id string) bool { return s.Node(id) != nil && !s.Node(id).Status().InPrimary() }
+	return quorumIsSafe(s) && slices.ContainsFunc(f.Nodes, isOut)
 }
 
 // meter adds up the time of trouble. Calm takes it away at half that speed, so that trouble which keeps coming back

@@ -38,6 +38,13 @@ func away(listed bool, ids ...string) state {
 	}
 }
 
+func cutOff(s *model.Snapshot) {
+	away(false, "db3")(s)
+	s.Node("db3").Link = model.LinkUp
+	s.Node("db3").Sample.Status.Set("wsrep_cluster_status", "non-Primary")
+	s.Findings = []model.Finding{{Rule: "partition", Nodes: []string{"db3"}, Level: model.LevelCritical}}
+}
+
 type phase struct {
 	seconds int
 	state
@@ -79,6 +86,8 @@ func TestWhatPages(t *testing.T) {
 		want   []string
 	}{
 		"a blip each minute":   {slices.Repeat([]phase{{50, calm}, {10, warning}}, 20), nil},
+		"cut off for a moment": {[]phase{start, {5, away(true, "db3")}, {10, cutOff}, {200, calm}}, nil},
+		"cut off":              {[]phase{start, {5, away(true, "db3")}, {60, cutOff}}, []string{"began 39"}},
 		"a short guess":        {[]phase{start, {10, guess}, {200, calm}}, nil},
 		"a warning that lasts": {[]phase{start, {60, warning}, {200, calm}}, []string{"began 39", "ended 189"}},
 		"a proof":              {[]phase{start, {1, proved}, {200, calm}}, []string{"began 10", "ended 130"}},

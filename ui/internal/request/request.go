@@ -1,14 +1,10 @@
 // Package request has the messages by which a view asks the console's shell for a procedure that it cannot import.
 package request
 
-import "github.com/galeratop/galeratop/internal/schema/ddl"
+import "github.com/galeratop/galeratop/internal/schema/alter"
 
 // AddIndex asks for the procedure that adds an advised index.
-type AddIndex struct {
-	Change ddl.IndexChange
-	// The statement that the index is for, with its literals, and its default database.
-	Schema, Statement string
-}
+type AddIndex struct{ Order *alter.Order }
 
 // SavePrefs asks to store the preferences of the lists.
 type SavePrefs struct{}

@@ -1,0 +1,69 @@
+package schema
+
+import (
+	"context"
+	"io"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/terminal/inprocess"
+	"github.com/galeratop/galeratop/internal/testkit/actiontest"
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+)
+
+// keepWriting has one worker hold the table all the time. stop returns the longest wait of a writer to another table.
+func keepWriting(t *testing.T, n *cluster.Node) (stop func() time.Duration) {
+	ctx, cancel := context.WithCancel(t.Context())
+	var all sync.WaitGroup
+	var longest time.Duration
+	for _, id := range []string{"1", "2"} {
+		all.Go(func() {
+			for ctx.Err() == nil {
+				_ = n.Exec(ctx, "UPDATE shop.jobs SET a = a + 1 + SLEEP(0.3) WHERE id = "+id) // a change may abort it
+			}
+		})
+		time.Sleep(150 * time.Millisecond)
+	}
+	all.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
+			began := time.Now()
+			_ = n.Exec(ctx, "UPDATE shop.counter SET a = a + 1")
+			longest = max(longest, time.Since(began))
+		}
+	})
+	return func() time.Duration { cancel(); all.Wait(); return longest }
+}
+
+func TestWithoutABalancerAnIndexHoldsTheWritersOnlyForItsBuild(t *testing.T) {
+	c := scene.PatientCluster(t)
+	scene.Exec(t, c.Node(1), mayAlter, "CREATE DATABASE shop", "CREATE TABLE shop.jobs (id INT PRIMARY KEY, a INT, b INT)",
+		"INSERT INTO shop.jobs SELECT seq, seq, seq FROM shop.seq_1_to_20000",
+		"CREATE TABLE shop.counter (id INT PRIMARY KEY, a INT) SELECT 1 AS id, 0 AS a")
+	for column, answers := range map[string][]string{
+		"a": {"shop"},
+		"b": {"node-by-node", "shop", "let its writers wait", "at-once", "shop"},
+	} {
+		stop := keepWriting(t, c.Node(1))
+		add := inprocess.Alter{Statement: "CREATE INDEX by_" + column + " ON shop.jobs (" + column + ")"}
+		hands := &program.Typist{Answers: append(answers, "q")}
+		go func() { // a wait has no prompt
+			for ; t.Context().Err() == nil; time.Sleep(200 * time.Millisecond) {
+				if strings.Contains(hands.String(), "Override it") {
+					_, _ = io.WriteString(hands.Input, "i\n")
+					return
+				}
+			}
+		}()
+		err := alterLab(t, c, actiontest.TempAudit(t), "", add, hands)
+		longest, has := stop(), nodesWith(t, c, "shop.jobs", "by_"+column)
+		t.Logf("MEASURED: %q: a writer waited for %v", answers, longest)
+		if err != nil || has != "db1 db2 db3" || longest > 5*time.Second {
+			t.Errorf("%v; the index is on %q, and a writer waited for %v", err, has, longest)
+		}
+		scene.AllSynced(t, c)
+	}
+}

@@ -1,0 +1,71 @@
+package advice
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/server/quote"
+)
+
+// IsWrite reports whether a statement is an UPDATE or a DELETE. Servers plan those by other rules than a SELECT.
+func IsWrite(text string) bool { return tokenize(text).is(0, "update", "delete") }
+
+// Forced is how a write of one table is made to use an index.
+type Forced struct {
+	Index string   `json:"index"`
+	Key   []string `json:"-"` // the table's primary key
+}
+
+// forced returns the hint that a write may need, or nil. A server chooses the index of a write by its WHERE alone, so
+// any index on a searched column can win against one that also serves ORDER BY and LIMIT.
+func (a *Analysis) forced(index string) *Forced {
+	b := a.plan.blocks[0]
+	if !a.text.is(0, "update", "delete") || len(a.plan.steps()) != 1 || b.sorted == nil || b.limit == 0 {
+		return nil
+	}
+	s, out := b.sorted, &Forced{Index: index}
+	competes := false
+	for _, parts := range s.table.keys(nil) {
+		served, _ := serve(parts, s.filters)
+		competes = competes || len(served) > 0
+	}
+	for _, p := range s.table.Key() {
+		out.Key = append(out.Key, quote.Name(p.Column))
+	}
+	if !competes || len(out.Key) == 0 {
+		return nil
+	}
+	return out
+}
+
+// Rewritten returns a statement as the advice wants it.
+func (a *Advice) Rewritten(text string) string {
+	ts := tokenize(text)
+	if a.Forced == nil || ts.find("order") == len(ts) {
+		return text
+	}
+	hint := "FORCE INDEX (" + quote.Name(a.Forced.Index) + ") "
+	if set := ts.find("set"); ts.is(0, "update") && set < len(ts) {
+		return text[:ts[set].at] + hint + text[ts[set].at:]
+	}
+	from, rest := ts.find("from")+1, ts.find("where", "order")
+	if from >= rest {
+		return text
+	}
+	// A DELETE of one table takes no hint, and one with a join takes no LIMIT.
+	table, key := text[ts[from].at:ts[rest].at], strings.Join(a.Forced.Key, ", ")
+	search := "SELECT " + key + " FROM " + table + hint + strings.TrimRight(text[ts[rest].at:], "; \n")
+	_, end := ts.columnAt(from)
+	name := text[ts[from].at:ts[max(end-1, from)].end]
+	return "DELETE " + name + " FROM " + name + " JOIN (" + search + ") AS chosen USING (" + key + ")"
+}
+
+// testedAgainstSubquery returns the table of a write that is read whole although a subquery could lead, or nil.
+func (a *Analysis) testedAgainstSubquery() *step {
+	steps := a.plan.blocks[0].steps
+	asks := slices.ContainsFunc(a.text.after("where"), func(t token) bool { return strings.EqualFold(t.text, "select") })
+	if !a.text.is(0, "update", "delete") || !asks || len(steps) != 1 || !steps[0].scans() {
+		return nil
+	}
+	return steps[0]
+}

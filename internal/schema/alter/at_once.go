@@ -1,0 +1,110 @@
+package alter
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/schema/ddl"
+	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
+	"github.com/galeratop/galeratop/model"
+)
+
+// IndexAtOnce is the ID of the action that changes an index on all nodes at the same time.
+const IndexAtOnce = "change-index-at-once"
+
+func init() {
+	actions.Register(&actions.Action{
+		ID: IndexAtOnce, Exclusive: true, Execute: executeAtOnce,
+		Replan: func(s *model.Snapshot, session actions.Session, p *actions.Plan, _ int) *actions.Plan {
+			return p.Subject.(*AtOnce).Plan(s, session)
+		},
+		Verify: func(ctx context.Context, r *actions.Run, steps []int) {
+			verifyAlike(ctx, r, steps, r.Plan.Subject.(*AtOnce).Change.Table)
+		},
+	})
+}
+
+// AtOnce is the change of an index by a plain ALTER, with its forecast for these servers as they are loaded now.
+type AtOnce struct {
+	Change ddl.IndexChange
+	Stall  impact.Range // of all writes; one node takes as long by itself
+	Copies Copies
+	notes  []impact.Note
+}
+
+// Forecast times a read of the table, and looks for what is in the way. The copies must be Known.
+func Forecast(ctx context.Context, r *actions.Runner, change ddl.IndexChange, all Copies) *AtOnce {
+	f := &AtOnce{Change: change, Copies: all, Stall: Turn{Change: change, Node: all[0].Node.ID, Copies: all}.Takes()}
+	j, err := Judge(ctx, r, f.statement(), impact.Options{Private: true})
+	if err != nil {
+		f.notes = []impact.Note{{Verdict: impact.Unknown, Text: model.Printable(err.Error(), 300)}}
+		return f
+	}
+	f.notes = slices.Concat(j.result().Blockers, j.result().Notes)
+	if f.halfDone() { // Plan has its own check for the differences that matter
+		f.notes = slices.DeleteFunc(f.notes, func(n impact.Note) bool { return n.Code == impact.Differs })
+	}
+	if stall := j.result().Stall; stall.High > f.Stall.High || !f.halfDone() {
+		f.Stall = stall
+	}
+	return f
+}
+
+// Obstructed reports whether something was in the way, so that another forecast may differ.
+func (f *AtOnce) Obstructed() bool { return impact.Worst(f.notes) > impact.Harmless }
+
+func (f *AtOnce) halfDone() bool {
+	return slices.ContainsFunc(f.Copies, func(c Copy) bool { return f.Copies.Has(c.Node.ID, f.Change) })
+}
+
+// statement passes over the nodes that have the change: one that fails while the others succeed is expelled.
+func (f *AtOnce) statement() string {
+	sql := Turn{Change: f.Change}.statement()
+	if !f.halfDone() {
+		return sql
+	}
+	table := "ALTER TABLE " + f.Change.Table.SQL()
+	if rest, adds := strings.CutPrefix(sql, table+" ADD INDEX "); adds {
+		return table + " ADD INDEX IF NOT EXISTS " + rest
+	}
+	return table + " DROP INDEX IF EXISTS " + strings.TrimPrefix(sql, table+" DROP INDEX ")
+}
+
+// Plan returns the plan.
+func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
+	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.statement())
+	p.Subject, p.Effects = f, []string{"all writes wait for " + f.Stall.String()}
+	for _, c := range f.Copies { // a change that fails on one node only gets that node expelled
+		turn := Turn{Change: f.Change, Node: c.Node.ID, Copies: f.Copies}
+		for _, check := range slices.DeleteFunc(turn.fits(), isMet) {
+			p.Add(check)
+		}
+	}
+	p.Add(f.Copies.MayAlter())
+	obstacles := strings.Join(addNotes(p, f.notes), "; ")
+	p.Add(actions.Require(obstacles == "", "nothing is in its way", obstacles).RefusedAs(CodeNotHarmless))
+	if f.halfDone() && serverOf(f.Copies[0].Node).Flavour != model.FlavourMariaDB {
+		p.Reject(actions.NewRefusal(CodeDiffers, "some nodes have the change already, and MySQL cannot pass over them"))
+	}
+	return p
+}
+
+func isMet(c actions.Check) bool { return c.Verdict == actions.Met }
+
+func executeAtOnce(ctx context.Context, r *actions.Run, step int) actions.Outcome {
+	old := r.Plan.Subject.(*AtOnce)
+	all := Read(ctx, r.Runner, old.Change.Table, old.Copies)
+	if known := all.Known(); !isMet(known) {
+		return notRun(known.Code, known.Evidence)
+	}
+	f, s := Forecast(ctx, r.Runner, old.Change, all), reread(ctx, r)
+	if f.Stall.Low > old.Stall.High {
+		return notRun(CodeNotHarmless, "all writes would now wait for "+f.Stall.String())
+	}
+	if p := f.Plan(s, r.Runner.Options.Session); p.Refusal() != "" {
+		return notRun(p.RefusalCode(), p.Refusal())
+	}
+	return runOnAll(ctx, r, s.Node(r.Plan.Steps[step].Node), f.statement())
+}

@@ -1,0 +1,79 @@
+package alter
+
+import (
+	"context"
+	"slices"
+
+	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/model"
+)
+
+// Adviser plans a statement.
+type Adviser interface {
+	Advise(context.Context, advice.Question) (*advice.Advice, error)
+}
+
+// What a new index has done for its statement. They are the codes of the last move.
+const (
+	CodeCheap    = "statement-cheap"
+	CodeIgnored  = "index-ignored"
+	CodeNotCheap = "statement-not-cheap"
+)
+
+// Proof is what is seen of a statement after the change.
+type Proof struct {
+	Timing *Timing        // nil if it was not seen
+	Plan   *advice.Advice // nil if the statement's own plan could not be read
+}
+
+// Explain reads the plan of a statement that was timed, or returns nil. The adviser may be nil.
+func Explain(ctx context.Context, by Adviser, s *model.Snapshot, t *Timing) *advice.Advice {
+	n := s.Node(t.Node)
+	if by == nil || t.Example.Query == "" || n == nil || !n.Up() {
+		return nil
+	}
+	a, err := by.Advise(ctx, advice.Question{Node: n, Process: t.Example, Awaits: true})
+	if err != nil || a.Read == 0 || a.OfSelect {
+		return nil
+	}
+	return a
+}
+
+// After returns the timing, with the plan's rows where the servers count none.
+func (p Proof) After() *Timing {
+	if p.Plan == nil || (p.Timing != nil && p.Timing.Rows.V > p.Plan.Read) {
+		return p.Timing
+	}
+	after := Timing{}
+	if p.Timing != nil {
+		after = *p.Timing
+	}
+	after.Rows = model.N(p.Plan.Read)
+	return &after
+}
+
+// PassesOver reports whether the index would serve the statement, and the server does not choose it.
+func (p Proof) PassesOver(index string) bool {
+	unused := func(r advice.Reason) bool { return r.Code == advice.Unused && r.Index == index }
+	return p.Plan != nil && slices.ContainsFunc(p.Plan.Reasons, unused)
+}
+
+// Judge returns one of the codes. Rows count before time, which kills and other load change too.
+func (p Proof) Judge(o *Order) string {
+	const gain = 3
+	before, after := o.Before, p.After()
+	uses := func(s advice.Step) bool { return s.Index == o.Index.Name }
+	switch {
+	case after != nil && before.Rows.Known && after.Rows.Known && after.Rows.V*gain <= before.Rows.V:
+		return CodeCheap
+	case p.Plan != nil && len(p.Plan.Cures) == 0 && !slices.ContainsFunc(p.Plan.Steps, uses):
+		return CodeIgnored
+	case after == nil:
+		return CodeCheap
+	case before.Rows.Known && after.Rows.Known:
+		return CodeNotCheap
+	case after.Load*gain <= before.Load:
+		return CodeCheap
+	}
+	return CodeNotCheap
+}
