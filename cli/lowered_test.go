@@ -3,6 +3,7 @@ package cli
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/report"
@@ -26,7 +27,7 @@ func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
 	}
 
 	r := report.Of(s)
-	r.BackupEnded = s.At
+	r.BackupEnded = time.Now()
 	r.Checked.Findings = []model.Finding{{Rule: "no-primary-key", Level: model.LevelCritical}}
 	if r.Limit(limits); r.Worst() != model.LevelOK || len(r.First()) > 0 {
 		t.Errorf("the report is %v, with %+v", r.Worst(), r.First())

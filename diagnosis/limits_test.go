@@ -106,21 +106,21 @@ func TestSilencingNeverMakesTheVerdictWorse(t *testing.T) {
 
 func TestAnAcceptedTableHidesNoOther(t *testing.T) {
 	silenced := model.Limit{Level: model.LevelOK, Reason: "intended"}
-	accepted := model.Limits{"shop.scratch": silenced, "shop.scrach": silenced}
+	accepted := model.Limits{"shop.log": silenced, "shop.lgo": silenced}
 	limits := model.Limits{"writes-stay": {Level: model.LevelCritical, For: &accepted}}
 	written := func(name string) model.Tally { return model.Tally{Kind: model.TallyTable, Name: name, Count: 1} }
 
-	s := within(Rules(), limits, tallying(written("shop.scratch")))
+	s := within(Rules(), limits, tallying(written("shop.log")))
 	if s.Headline.Level != model.LevelOK {
 		t.Errorf("the accepted table alone: %+v", s.Headline)
 	}
 	unmatched := lookup.Unmatched(limits, s.Findings, func(string) bool { return true })
-	if len(unmatched) != 1 || !strings.Contains(unmatched[0], "shop.scrach") {
+	if len(unmatched) != 1 || !strings.Contains(unmatched[0], "shop.lgo") {
 		t.Errorf("want the mistyped entry, got %q", unmatched)
 	}
-	s = within(Rules(), limits, tallying(written("shop.scratch"), written("shop.payments")))
+	s = within(Rules(), limits, tallying(written("shop.log"), written("shop.log_paid")))
 	lead := &s.Findings[0]
-	if lead.Level != model.LevelWarning || !slices.Equal(lead.Blame.Tables, []string{"shop.payments"}) {
+	if lead.Level != model.LevelWarning || !slices.Equal(lead.Blame.Tables, []string{"shop.log_paid"}) {
 		t.Errorf("with another table: %+v", lead)
 	}
 }

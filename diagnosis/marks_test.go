@@ -65,7 +65,7 @@ func checkMarks(id string, v *rule.View, draft model.Finding) {
 
 // alsoOurs reports whether rules have the same words as a value of the tests without quoting it.
 func alsoOurs(value string) bool {
-	return slices.Contains([]string{model.SystemUser, "backup", "db3", "shop.log"}, value) ||
+	return slices.Contains([]string{model.SystemUser, "backup", "db3"}, value) || strings.HasPrefix(value, "shop.log") ||
 		strings.HasPrefix(value, "the account lacks ") || value == threads.DescribeDDL(&model.Process{Query: value})
 }
 

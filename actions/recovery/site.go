@@ -62,6 +62,9 @@ func (w *world) beforeRejoin(m *steps.Move) *steps.Move {
 	if n == nil || len(w.primaries) != 1 || m.Kind == steps.Done || !w.mayBeBlocked() {
 		return m
 	}
+	if n.startFailed {
+		m.Means = strings.TrimSpace(m.Means + " If you have blocked port 4567 to " + n.Name + ", open it first.")
+	}
 	runs := func(o *node) bool { return o.fate.GivenUp && !o.dead && o.state != isStopped }
 	starts := m.Order != nil && slices.Contains(returns, m.Order.Action)
 	if waiting := w.where(func(o *node) bool { return runs(o) && o.awaitsGroup() }); starts && len(waiting) > 0 {

@@ -146,6 +146,9 @@ func Reason(f *model.FlowNode, n *model.Node) string {
 	case model.BecauseHuge:
 		return fmt.Sprintf("%s has been busy with one write-set for %s (%s)", n.Name, phrase.Span(f.Trend.Frozen), queue)
 	}
+	if f.Queue == model.N(0) && f.Because == "" { // the share of paused time looks back
+		return n.Name + " was behind, and has just caught up"
+	}
 	if f.Appliers.Known {
 		queue += ", " + phrase.Count(int(f.Appliers.V), "applier")
 	}

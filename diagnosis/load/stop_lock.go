@@ -28,6 +28,9 @@ func lockCause(v *rule.View, n *model.Node, lock *stall.Lock) *cause {
 			}
 		}
 	}
+	if lock.Holder == nil {
+		v.Want(n, model.SubjectProcesses|model.SubjectLocks|model.SubjectTransactions) // an idle session may hold it
+	}
 	c := blameHolder(n, lock, what)
 	c.evidence = append(waiting, c.evidence...)
 	c.do = append(step.CancelFlush(n), c.do...)

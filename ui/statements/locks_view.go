@@ -348,7 +348,7 @@ func (p *Locks) Preview(width, height int) []string {
 		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, "not waiting, "+r.blockSummary()).String())
 	}
 	if r.Guessed() {
-		lines = append(lines, e.Line(width).To(3).Put(e.St.Warn, "Ask its owner first. If you are sure, kill it in the Queries pane.").String())
+		lines = append(lines, e.Line(width).To(3).Put(e.St.Warn, guessNote).String())
 	}
 	text, st := lockStatement(e, r)
 	parts := draw.Wrap(text, width-4, 0)
@@ -357,3 +357,5 @@ func (p *Locks) Preview(width, height int) []string {
 	}
 	return lines
 }
+
+const guessNote = "This is a guess. Ask its owner first; a on the verdict offers the kill."

@@ -189,7 +189,12 @@ func (l *List) writeRows(line func(string), held []Held) {
 		kept = append(kept, h.KeptRows...)
 	}
 	for _, change := range changes.Keys {
-		line("  " + change + ", " + phrase.Count(len(changes.Of[change]), "row") + changes.Of[change][0].values())
+		rows := changes.Of[change]
+		count := phrase.Count(len(rows), "row")
+		if len(rows) > 1 {
+			count += " (all are in held-back.json), the first"
+		}
+		line("  " + change + ", " + count + rows[0].values())
 	}
 	for _, r := range kept[:min(len(kept), mostKept)] {
 		line("  on " + l.Kept.Node + ": " + string(r.Operation) + " " + r.Table + r.values())
