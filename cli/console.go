@@ -95,6 +95,7 @@ func (a *app) console(ctx context.Context, feed console.Feed, s consoleSetup) er
 	}
 	opt.Notice = cmp.Or(s.enableActions(&opt), s.notice)
 	s.persistLayouts(&opt)
+	s.rememberTheme(&opt)
 	if s.hosts.Known() {
 		opt.Files, opt.FollowLog = &s.hosts, s.hosts.FollowLog
 		opt.Preflight = func(ctx context.Context, snap *model.Snapshot, n *model.Node) *preflight.Verdict {

@@ -66,17 +66,34 @@ func lookUp(help *cobra.Command, words string) error {
 	}
 	rows += manual.Entries(words, "")
 	topics, verbatim := manual.Search(words)
+	options := optionList(manual.Options(words), proseWidth(help.OutOrStdout()))
 	if rows != "" {
 		out := help.OutOrStdout()
-		return writePaged(help.Context(), out, manual.Render(rows, proseWidth(out))+topicList("\nMore:", verbatim))
+		text := manual.Render(rows, proseWidth(out)) + topicList("\nMore:", verbatim)
+		if options != "" {
+			text += "\n" + options
+		}
+		return writePaged(help.Context(), out, text)
 	}
-	if topics == nil {
+	if topics == nil && options == "" {
 		return usage("the manual has nothing on %q; try other words, galeratop help emergency, or a page: %s",
 			words, cmp.Or(pageList(help.Root()), "none in this build"))
 	}
 	// Scripts tell by the exit code whether a command or a page exists.
-	_, _ = io.WriteString(help.ErrOrStderr(), topicList("No page has that name. These sections fit best:", topics))
+	sections := topicList("No page has that name. These sections fit best:", topics)
+	_, _ = io.WriteString(help.ErrOrStderr(), sections+options)
 	return usage("")
+}
+
+func optionList(options []manual.Option, width int) string {
+	if options == nil {
+		return ""
+	}
+	entries := make([]helpEntry, len(options))
+	for i, o := range options {
+		entries[i] = helpEntry{o.Name, o.About}
+	}
+	return "Flags and keys:\n" + twoColumns(entries, width)
 }
 
 func topicList(title string, topics []string) string {

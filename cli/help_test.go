@@ -131,6 +131,10 @@ func TestHelpLeadsFromASymptomToItsAnswer(t *testing.T) {
 		"the disk of db1 is full":         "#list-all-findings",
 		"node won't join":                 "#a-node-is-down-or-does-not-join",
 		"two nodes have different data":   "#compare-the-rows",
+		"change the refresh interval":     "#the-refresh-interval",
+		"where do I keep the password":    "#where-to-keep-the-password",
+		"is there a read-only mode":       "#read-only-mode",
+		"its load on the server":          "#what-it-costs-a-server",
 		"all nodes are down":              "#the-cluster-is-down",
 		"[ERROR] WSREP: It may not be safe to bootstrap the cluster from this node":  "- not-last\n",
 		"failed to open gcomm backend connection: 110: failed to reach primary view": "- alone\n",
@@ -141,6 +145,21 @@ func TestHelpLeadsFromASymptomToItsAnswer(t *testing.T) {
 	}
 	if got := helpOn(t, "writes db1"); got.Out != helpOn(t, "writes").Out {
 		t.Errorf("a command with an argument: %.200s", got.Out)
+	}
+}
+
+func TestHelpFindsFlagsAndKeysByTheirDescriptions(t *testing.T) {
+	for words, names := range map[string][]string{
+		"ring the bell":        {"--bell", "bell in config.toml"},
+		"last backup is older": {"backup_max_age in config.toml"},
+		"red frame":            {"production in config.toml"},
+	} {
+		got := helpOn(t, words)
+		for _, name := range names {
+			if !strings.Contains(got.Out+got.Err, name) {
+				t.Errorf("%s: %+v, want %s", words, got, name)
+			}
+		}
 	}
 }
 

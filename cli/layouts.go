@@ -2,8 +2,10 @@ package cli
 
 import (
 	"path/filepath"
+	"slices"
 
 	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/themes"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/table"
 )
@@ -26,6 +28,22 @@ func (s *consoleSetup) persistLayouts(o *console.Options) {
 			(*all)[s.cluster] = now()
 			return true
 		})
+		return err
+	}
+}
+
+// rememberTheme starts with the theme that was last chosen with T, unless a flag or config.toml names one.
+func (s *consoleSetup) rememberTheme(o *console.Options) {
+	if s.demo != "" || s.state.path == "" {
+		return
+	}
+	file := statefile.File[string]{Path: filepath.Join(s.state.path, "theme.json")}
+	automatic := o.Theme == "" || o.Theme == "auto"
+	if name, err := file.Read(); err == nil && automatic && slices.Contains(themes.Names(), name) {
+		o.Theme = name
+	}
+	o.OnTheme = func(name string) error {
+		_, err := file.Update(func(stored *string) bool { *stored = name; return true })
 		return err
 	}
 }

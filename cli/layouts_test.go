@@ -28,3 +28,26 @@ func TestListsAreRememberedForTheirClusterAndNotForADemo(t *testing.T) {
 		t.Error("a demo begins with what was chosen for a cluster of the same name")
 	}
 }
+
+func TestTheChosenThemeIsRememberedUnlessOneIsConfigured(t *testing.T) {
+	s := consoleSetup{state: stateDir{path: t.TempDir()}}
+	opened := func(configured string) console.Options {
+		o := console.Options{Theme: configured}
+		s.rememberTheme(&o)
+		return o
+	}
+	for _, c := range []struct{ chosen, configured, want string }{
+		{"light", "", "light"},
+		{"light", "auto", "light"},
+		{"light", "dark", "dark"},
+		{"auto", "", ""},
+		{"/etc/passwd", "", ""},
+	} {
+		if err := opened("").OnTheme(c.chosen); err != nil {
+			t.Fatal(err)
+		}
+		if got := opened(c.configured).Theme; got != c.want {
+			t.Errorf("%+v: the console starts with %q", c, got)
+		}
+	}
+}

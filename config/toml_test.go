@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/terminal/sample"
 )
 
 const shop = `
@@ -261,10 +263,10 @@ func TestHostCommandTellsNoneFromLocal(t *testing.T) {
 }
 
 func TestTheSampleIsValidAsItIsAndWithEverythingSwitchedOn(t *testing.T) {
-	if _, err := parseDocument("sample", []byte(sampleFile)); err != nil {
+	if _, err := parseDocument("sample", []byte(sample.File)); err != nil {
 		t.Error(err)
 	}
-	all := regexp.MustCompile(`(?m)^#(\S)`).ReplaceAllString(sampleFile, "$1")
+	all := regexp.MustCompile(`(?m)^#(\S)`).ReplaceAllString(sample.File, "$1")
 	d, err := parseDocument("sample", []byte(all))
 	if err != nil {
 		t.Fatal(err)

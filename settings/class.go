@@ -25,6 +25,7 @@ func (c ConfigClass) String() string {
 // mustMatch maps settings that must be equal, beyond those in Equal, to the consequence of a mismatch.
 var mustMatch = map[string]string{
 	"wsrep_cluster_name":       "The group refuses a node with a different name.",
+	"wsrep_on":                 "Writes on a node where it is off reach no other node.",
 	"binlog_format":            "A node that does not write row events makes the data diverge.",
 	"innodb_autoinc_lock_mode": "Appliers deadlock on a node with a different mode.",
 	"lower_case_table_names":   "A table name that works on one node fails on another.",

@@ -170,7 +170,10 @@ func (c *crowd) findHolder(waits map[uint64]*model.LockWait) {
 	if i := slices.IndexFunc(c.Clients, named); i >= 0 { // a cut list has only some of a queue
 		w = waits[c.Clients[i].ID]
 	}
-	c.Object = w.Object
+	elsewhere := func(p *model.Process) bool { return waits[p.ID].Object != w.Object && waits[p.ID].Object != "" }
+	if !slices.ContainsFunc(c.Clients, elsewhere) {
+		c.Object = w.Object
+	}
 	for range waits { // bounded, since waits may form a cycle
 		c.Holder, c.Inferred = w.Blocker, c.Inferred || w.Inferred
 		if w = waits[w.Blocker]; w == nil {

@@ -387,6 +387,9 @@ const (
 // Form returns a statement's normal form; for a truncated one, that of the complete statement if known.
 func (t *Top) Form(query string) string {
 	form := sqltext.Normalise(query)
+	if t == nil {
+		return form
+	}
 	if d := t.cut[form]; d != nil {
 		return d.text
 	}

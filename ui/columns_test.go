@@ -82,7 +82,7 @@ func TestASelectedRowStaysOnItsLineWhateverTheOthersDo(t *testing.T) {
 		{"4", "Down", "Down", "Down"},
 		{"5", "Down", "Down"},
 		{"6", "Down", "Down", "Down"},
-		{"7", "d", "Down", "Down"},
+		{"7", "d", "d", "d", "Down", "Down"},
 		{"8", "Up", "Up"},
 		{"9", "Down"},
 	} {

@@ -66,14 +66,15 @@ func TestTheConfigurationPaneLooksAsItDid(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatDiffersDriftsOrIsDangerousIsShownAtFirst(t *testing.T) {
+func TestProblemsAndTunedSettingsAreShownAtFirst(t *testing.T) {
 	watch(t, drifted(3), console.Options{}, 120, 30, func(s *screen) {
 		s.Tick(3).Press("7").Tick(1)
 		s.Line("sql_mode").Has("must be equal", "NO_ENGINE_SUBSTITUTION *")
 		s.Line("max_connections").Has("set at runtime", "3000 *")
 		s.Line("wsrep_node_name").Has("must differ")
 		s.Line("gcs.fc_limit").Has("200")
-		s.Lacks("datadir", "evs.suspect_timeout", "wait_timeout")
+		s.Lacks("datadir").Line("wait_timeout").Has("same on all", "28800")
+		s.Press("d").Has("sql_mode").Lacks("datadir", "evs.suspect_timeout", "wait_timeout")
 		s.Press("d").Has("non-default settings", "datadir").Lacks("wait_timeout", "evs.suspect_timeout")
 		s.Press("d").Has("everything", "wait_timeout", "evs.suspect_timeout")
 	})
@@ -102,7 +103,7 @@ func TestUnreadSettingsAreShownAsUnknown(t *testing.T) {
 		}
 	})
 	watch(t, w, console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(4).Press("7").Tick(1).Press("d").Line("max_connections").Has("2000", "?")
+		s.Tick(4).Press("7").Tick(1).Line("max_connections").Has("2000", "?")
 	})
 }
 

@@ -36,16 +36,17 @@ func TestTheHeaderSaysHowTheConsoleIsSet(t *testing.T) {
 
 func TestPaneKeysAndTabGoThroughThePanes(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 120, 30, func(s *screen) {
-		s.Tick(1).Has("Running for 1s").Press("2").Lacks("Running for 1s").Has("▼ Flow control")
+		s.Tick(1).Has("Running for 1s").Press("2").Lacks("Running for 1s").Has("▼ Work")
 		s.Press("Tab").Has("── Writers paused").Press("Tab").Has("── Queries: 15 running on 3 nodes")
 		s.Press("Tab").Has("── Top queries").Press("Tab").Has("── Locks").Press("Tab").Has("── Configuration").Press("Tab").Has("── Events")
 		s.Press("Tab").Has("── Health").Press("Tab").Has("Running for 1s").Press("Shift-Tab").Has("── Health")
-		s.Press("2").Has("▼ Flow control").Press("1").Has("Running for 1s")
+		s.Press("2").Has("▼ Work").Press("1").Has("Running for 1s")
 		s.Press("0").Notice().Has("there is no pane 0", "7 Configuration").Has("Running for 1s")
 		const settings = model.SubjectSettings | model.SubjectVariables
 		const locks = 84 | model.SubjectDeadlocks | model.SubjectConflicts
 		const members, top = model.SubjectMembers, 28 | model.SubjectProfile
-		const nodes = members | model.SubjectVariables | model.SubjectUsage | model.SubjectCausalRead
+		const nodes = members | model.SubjectVariables | model.SubjectUsage | model.SubjectCausalRead |
+			model.SubjectTransactions
 		want := []model.Subject{
 			members, nodes, 23, 84 | model.SubjectProfile, top, locks, settings, 0, members, 0, nodes, members,
 		}
@@ -135,7 +136,7 @@ func TestSortingSaysByWhatAndCanBeReversed(t *testing.T) {
 			Notice().Has("running statements sorted by state, smallest first")
 		s.Press("S").Notice().Has("running statements sorted by state, largest first")
 		s.Press("Down", "S").Notice().Has("nodes sorted by node, largest first")
-		if _, rows, _ := strings.Cut(strings.Join(s.Text(), "\n"), "seqno"); !strings.HasPrefix(strings.Split(rows, "\n")[1], "db3") {
+		if _, rows, _ := strings.Cut(strings.Join(s.Text(), "\n"), "seqno"); !strings.HasPrefix(strings.Split(rows, "\n")[1], " db3") {
 			t.Errorf("the nodes are %q", rows)
 		}
 	})
@@ -197,10 +198,10 @@ func TestNothingInTheHelpIsCutOff(t *testing.T) {
 
 func TestThePaletteRunsACommandByItsWords(t *testing.T) {
 	watch(t, cluster(3), console.Options{}, 80, 24, func(s *screen) {
-		s.Tick(1).Press(":", "side by").Has("pane Nodes").Lacks("filter").Press("Enter").Has("▼ Flow control")
+		s.Tick(1).Press(":", "side by").Has("pane Nodes").Lacks("filter").Press("Enter").Has("queries/s")
 		s.Press(":", "zzz", "Enter").Notice().Has("no such command")
 		s.Press(":", "pause", "Enter").Row(1).Has("PAUSED")
-		s.Press(":", "Esc").Has("▼ Flow control")
+		s.Press(":", "Esc").Has("queries/s")
 	})
 }
 
@@ -208,7 +209,7 @@ func TestThemesChangeWithoutARestart(t *testing.T) {
 	watch(t, cluster(3), console.Options{Theme: "auto"}, 80, 24, func(s *screen) {
 		s.Tick(1)
 		before := s.styled()
-		s.Press("T").Notice().Has("theme terminal")
+		s.Press("T").Notice().Has("theme basic")
 		if s.styled() == before {
 			t.Error("nothing changed its colour")
 		}

@@ -157,7 +157,7 @@ func (s *shell) shellKeys() []console.Action {
 		topologyKey(&s.Console),
 		console.Do("big verdict, for a wall display", func(c *console.Console) { c.Mode = &bigMode{s} }, "B"),
 		console.Do("mouse", s.toggleMouse, "M").Detail("on, or off to select text"),
-		console.Do("next theme", plain(s.nextTheme), "T"),
+		console.Act("next theme", s.nextTheme, "T"),
 		console.Do("next pane", func(c *console.Console) { switchPane(c, (c.Current+1)%len(c.Panes)) }, "tab"),
 		console.Do("previous pane", func(c *console.Console) { switchPane(c, (c.Current+len(c.Panes)-1)%len(c.Panes)) }, "shift+tab"),
 		console.Act("redraw the screen", func(*console.Console) tea.Cmd { return tea.ClearScreen }, "ctrl+l"),
@@ -255,11 +255,25 @@ func changeInterval(s *console.Console, by int) {
 	s.Notify("refresh every " + draw.Interval(next))
 }
 
-// nextTheme cycles through the built-in themes.
-func (s *shell) nextTheme() {
-	names := themes.Names()
-	next := names[(slices.Index(names, s.theme.Name)+1)%len(names)]
-	s.auto = false
-	s.useTheme(next)
+// nextTheme goes through all themes, and then back to the automatic choice.
+func (s *shell) nextTheme(*console.Console) tea.Cmd {
+	names := append(themes.Names(), "auto")
+	next := names[0]
+	if !s.auto {
+		next = names[slices.Index(names, s.theme.Name)+1]
+	}
+	var ask tea.Cmd
+	if s.auto = next == "auto"; s.auto {
+		ask = tea.RequestBackgroundColor
+		s.useTheme("neutral")
+	} else {
+		s.useTheme(next)
+	}
 	s.Notify("theme " + next)
+	if store := s.Opt.OnTheme; store != nil {
+		if err := store(next); err != nil {
+			s.Notify("theme " + next + ", which cannot be remembered: " + err.Error())
+		}
+	}
+	return ask
 }

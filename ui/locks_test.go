@@ -145,7 +145,23 @@ func TestALocksRootTellsWhatItHoldsUp(t *testing.T) {
 	})
 }
 
+func TestEqualWaitersAreOneRow(t *testing.T) {
+	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
+		s.Press("6").Tick(2).Lacks("615", "623").Line("×14").Has("from orders where id = ?")
+		s.Press("End", "Enter").Has("615", "623").Lacks("×14")
+	})
+}
+
 func TestALongQueueForALockIsFoldedOnlyAsFarAsItDoesNotFit(t *testing.T) {
+	metadataPileUp := func() *world {
+		return metadataPileUp().on("db2", 1, func(n *model.Node) {
+			for i := range n.Sample.Processes.Rows {
+				if p := &n.Sample.Processes.Rows[i]; p.ID >= 610 && p.ID <= 623 {
+					p.Query = fmt.Sprintf("SELECT c%d FROM orders", p.ID-610)
+				}
+			}
+		})
+	}
 	watch(t, metadataPileUp(), console.Options{NoColor: true}, 160, 50, func(s *screen) {
 		s.Press("6").Tick(2).Has("15 threads wait", "615", "623").Lacks("Enter lists them")
 	})
@@ -170,7 +186,7 @@ func TestAThreadOfTheLocksPaneIsFollowedAndOpened(t *testing.T) {
 		if !strings.Contains(s.Selected(), "502") {
 			t.Errorf("after a refresh: %q", s.Selected())
 		}
-		s.Has("waits for row lock shop.orders (PRIMARY), mode X")
+		s.Has("in mode X").Line("502").Has("row lock shop.orders")
 		s.Press("r")
 		if !strings.Contains(s.Selected(), "501") {
 			t.Errorf("the root: %q", s.Selected())

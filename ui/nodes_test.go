@@ -23,7 +23,7 @@ func (s *screen) marks(label string, want ...string) *screen {
 	names := []rune(lines[header+1])
 	for _, line := range lines {
 		for x, r := range []rune(line) {
-			if strings.HasPrefix(line, "  "+label+" ") && r == '≠' && x < len(names) {
+			if strings.HasPrefix(line, "   "+label+" ") && r == '≠' && x < len(names) {
 				got = append(got, strings.Fields(string(names[x:]))[0])
 			}
 		}
@@ -96,8 +96,8 @@ func TestOnlyPeersThatAnswerAreCompared(t *testing.T) {
 func TestSectionsFoldAndSayWhatTheyHide(t *testing.T) {
 	w := cluster(3).on("db2", 0, withVariable("max_connections", "9")).on("db2", 0, withVariable("wsrep_sync_wait", "1"))
 	watch(t, w, console.Options{}, 80, 25, func(s *screen) {
-		s.Tick(1).Press("2").marks("max_connections", "db2").Lacks("wsrep_on").Has("  receive queue")
-		s.Press(" ").Lacks("  receive queue").Press(" ").Has("  receive queue")
+		s.Tick(1).Press("2").marks("max_connections", "db2").Lacks("wsrep_on").Has("  queries/s")
+		s.Press(" ", " ").Lacks("  queries/s").Press(" ").Has("  queries/s").Press(" ")
 		s.click("Variables").Press("PgDn").Has("wsrep_on").click("Variables").Lacks("  max_connections")
 		s.Line("Variables").Has("2 differ", "≠ 2")
 	})

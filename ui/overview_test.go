@@ -358,9 +358,10 @@ func TestARowSaysThatItsNodeTurnsClientsAway(t *testing.T) {
 func TestReplicasThatWereNeverAskedTakeNoRoomFromMembers(t *testing.T) {
 	shoot(t, "", "replicas", 80, 24, func(s *filmed) {
 		s.shows("report-db")
+		last := map[string]string{"3": "db3", "7": "on 3 nodes"}
 		for key, title := range map[string]string{"3": "Receive queues", "7": "settings compared"} {
 			s.Press(key)
-			if _, text, _ := strings.Cut(s.shows(title, "db3").text(), title); strings.Contains(text, "report-db") {
+			if _, text, _ := strings.Cut(s.shows(title, last[key]).text(), title); strings.Contains(text, "report-db") {
 				t.Errorf("pane %s:\n%s", key, text)
 			}
 		}

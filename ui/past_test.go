@@ -164,7 +164,7 @@ func TestGraphsShowTheDayBeforeTheConsoleWasStarted(t *testing.T) {
 		full := "████████████████████"
 		s.Tick(3).Notice().Has("H: graphs of the last 1h, 6h or 24h")
 		s.Has("last 3s").Press("H").Has("paused 0%  last 1h", full).Press("H").Has("6h", full).Press("H").Has("24h", full)
-		s.Press("2").Has("up to 24h back", full).Press("3").Has("24h ago", full).Press("H").Lacks(full)
+		s.Press("2").Has("up to 24h back", "▆▆▆▆▆▆▆▆▆▆▆▆▆▆▆▆▆▆▆▆").Press("3").Has("24h ago", full).Press("H").Lacks(full)
 	})
 	if asked != 1 {
 		t.Errorf("asked %d times", asked)

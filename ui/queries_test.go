@@ -47,7 +47,7 @@ func queue(nodes int) *world {
 }
 
 func TestTheQueriesPaneShowsWhatRunsAndCountsWhatItHides(t *testing.T) {
-	watch(t, queue(3), console.Options{}, 160, 40, func(s *screen) {
+	watch(t, queue(3), console.Options{}, 240, 40, func(s *screen) {
 		s.Tick(2).Press("4").Line("── Queries").Has("18 running on 3 nodes", "27 system hidden").Has("1103")
 		s.Line("db1     1102").Has("blocks 2, idle in a transaction", "2", "12k")
 		s.Line("db1     1001").Has("1102 (row)").Line("ALTER TABLE").Has("db2", "1m12s", "copy to tmp table", "41%")

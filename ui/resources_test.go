@@ -54,3 +54,15 @@ func TestOnlyTheOverviewHasTheFiguresThatStandOut(t *testing.T) {
 		s.Tick(9).Has("redo log waits/s").Lacks("pool misses/s").Press("9").Lacks("redo log waits/s")
 	})
 }
+
+func TestTheLineForTheCoresIsThatOfTheOnlyOverloadedNode(t *testing.T) {
+	for cores, label := range map[float64]string{2: "db3: 2 cores", 16: "48 cores"} {
+		w := cluster(3).with(func(_ uint64, n *model.Node) {
+			withHost(n)
+			if n.Host.Cores = model.R(16); n.Name == "db3" {
+				n.Host.Cores = model.R(cores)
+			}
+		})
+		watch(t, w, console.Options{}, 160, 50, func(s *screen) { s.Tick(3).Has(label) })
+	}
+}

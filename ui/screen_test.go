@@ -248,7 +248,7 @@ func (s *screen) cells() uv.ScreenBuffer {
 func (s *screen) Text() []string {
 	lines := strings.Split(s.styled(), "\n")
 	for i := range lines {
-		lines[i] = strings.TrimRight(ansi.Strip(strings.TrimSuffix(lines[i], "\r")), " ")
+		lines[i] = strings.TrimRight(ansi.Strip(strings.TrimSuffix(lines[i], "\r")), " \u00a0")
 	}
 	return lines
 }
@@ -350,7 +350,7 @@ func (s *screen) selectedLine() (int, string) {
 		first := uv.NewScreenBuffer(1, 1)
 		uv.NewStyledString(line).Draw(first, first.Bounds())
 		if first.CellAt(0, 0).Style.Attrs&uv.AttrReverse != 0 {
-			return header + y, strings.TrimRight(ansi.Strip(line), " \r")
+			return header + y, strings.TrimRight(ansi.Strip(line), " \u00a0\r")
 		}
 	}
 	return 0, ""

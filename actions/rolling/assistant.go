@@ -319,6 +319,11 @@ func (a *Assistant) Answer(m *steps.Move, text string) error {
 		a.leads, a.confirmed, a.mended = true, a.proc.ID, m.Question.Attempt
 		return a.setState(Begun)
 	}
+	return a.begin()
+}
+
+// begin writes the confirmed order to the journal, and leads it.
+func (a *Assistant) begin() error {
 	o, err := OrderOf(a.proc)
 	if err != nil {
 		return err

@@ -152,7 +152,7 @@ func (r *Row) compare(nodes []*model.Node) {
 		if !c.Known {
 			continue
 		}
-		r.AllDefault = r.AllDefault && c.isDefault(r.Name)
+		r.AllDefault = r.AllDefault && (c.isDefault(r.Name) || c.isVendorDefault(r.Name, nodes[i]))
 		if compared(nodes[i], r.Name) && (class != settings.ConfigUnique || !automatic[c.Value]) {
 			count[settings.Normalize(r.Name, c.Value)]++
 		}
@@ -224,6 +224,19 @@ func (c *Cell) isDefault(name string) bool {
 	}
 	standard, known := settings.ProviderDefaults[name]
 	return known && settings.Equivalent(name, standard, c.Value) || c.Default != "" && settings.Equivalent(name, c.Default, c.Value)
+}
+
+// vendorDefaults are those of Codership's provider and of Percona's.
+var vendorDefaults = map[string][2]string{
+	"gcs.fc_limit": {"16", "100"}, "evs.send_window": {"4", "10"}, "evs.user_send_window": {"2", "4"},
+}
+
+func (c *Cell) isVendorDefault(name string, n *model.Node) bool {
+	both, known := vendorDefaults[name]
+	if known && n.Sample.Server.Flavour == model.FlavourPXC {
+		return c.Value == both[1]
+	}
+	return known && c.Value == both[0] || name == "repl.proto_max" // that one is the provider's release
 }
 
 // Summary lists the nodes by value, most common first: "db1 and db2 have 16, db3 has 200".

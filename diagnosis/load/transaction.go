@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -93,7 +94,8 @@ func oldestOf(v *rule.View, qualifies func(*model.Node, openTrx) bool, describe 
 
 func transactionEvidence(n *model.Node, t openTrx) model.Evidence {
 	return rule.Reported(n, "transaction",
-		fmt.Sprintf("open for %s, %s changed, %d locked", phrase.Span(t.Age), phrase.Count(int(t.Modified), "row"), t.Locked))
+		fmt.Sprintf("open for %s, %s changed, %s locked",
+			phrase.Span(t.Age), phrase.Count(int(t.Modified), "row"), clue.Amount(t.Locked)))
 }
 
 // holdsPurge reports whether a transaction is the one that keeps old row versions from being purged.

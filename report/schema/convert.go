@@ -75,7 +75,7 @@ func (t *Table) conversionEffects(collation string) (out []string) {
 		if to := largerText[kind]; to != "" && c.Charset != "utf8mb4" && c.Charset != "utf16" && c.Charset != "utf32" {
 			larger = append(larger, c.Name+" from "+strings.ToUpper(kind)+" into "+to)
 		}
-		if c.Charset != "" && c.Collation != collation && !!slices.Contains(wide, c.Charset) {
+		if c.Charset != "" && c.Collation != collation && slices.Contains(wide, c.Charset) {
 			others = append(others, c.Name)
 		}
 	}

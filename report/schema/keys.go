@@ -131,7 +131,7 @@ func idsRunOut(s *indexedScope, t *Table) []fault {
 	}
 	stride := max(s.Stride, 1)
 	f := fault{
-		Object: t.Name, Title: fmt.Sprintf("%s of the IDs of %s are used: %s inserts are left", phrase.Percent(min(used/most, 1)), s.qualified(t.Name), rounded(max(most-used, 0)/float64(stride))),
+		Object: t.Name, Title: fmt.Sprintf("%s of the IDs of %s are used: %s inserts are left", phrase.Percent(min(used/most, 1)), s.qualified(t.Name), clue.Amount(max(most-used, 0)/float64(stride))),
 		Evidence: []model.Evidence{
 			check.Fact(s.Node, "AUTO_INCREMENT", t.NextID.Text()), check.Fact(s.Node, c.Name, c.Type), check.Fact(s.Node, "auto_increment_increment", phrase.Int(stride)),
 		},
@@ -174,15 +174,4 @@ func (s *indexedScope) inForeignKey(t *Table, c *Column) bool {
 			return o == t && slices.ContainsFunc(k.Columns, same) || s.parent(k) == t && slices.ContainsFunc(k.Referred, same)
 		})
 	})
-}
-
-// rounded formats a large count in millions or billions.
-func rounded(n float64) string {
-	switch {
-	case n >= 1e9:
-		return fmt.Sprintf("%.1f billion", n/1e9)
-	case n >= 1e6:
-		return fmt.Sprintf("%.0f million", n/1e6)
-	}
-	return phrase.Int(int64(n))
 }

@@ -79,6 +79,8 @@ type Options struct {
 	SwitchTo func(cluster string)
 	// OnPrivacy is told when the user switches privacy mode. It may be nil.
 	OnPrivacy func(on bool)
+	// OnTheme stores the theme that the user has switched to. It may be nil.
+	OnTheme func(name string) error
 	// ConfirmDelay is how long a prompt is shown before it accepts an answer; 0: the default.
 	ConfirmDelay time.Duration
 	// Input and Output replace the terminal, for tests; nil is the terminal.

@@ -17,6 +17,10 @@ type Glyphs struct {
 	Cursor, Top, Tee            string
 	meterFull, meterEmpty       string
 	meterHalf                   string
+	// barEnd is the last cell of a selection bar. tmux drops trailing spaces from a capture, with their colour.
+	barEnd string
+	// sparkGap is the part of a line that stays empty above a sparkline, so that neighbouring rows do not merge.
+	sparkGap float64
 }
 
 // Unicode is the default set.
@@ -32,7 +36,7 @@ var Unicode = &Glyphs{
 	Down: "✗", Stale: "◌", Connecting: "◌", Arbitrator: "◇", Replica: "◈", Sends: "◀", To: "▶",
 	Level:     [4]string{"●", "■", "▲", "✗"},
 	Ascending: "▲", Descending: "▼", More: "▼", Cursor: "▏", Top: "╴", Tee: "├",
-	meterFull: "━", meterHalf: "╸", meterEmpty: "·",
+	meterFull: "━", meterHalf: "╸", meterEmpty: "·", barEnd: "\u00a0", sparkGap: 0.25,
 }
 
 // ASCII is the set for terminals and fonts without Unicode.
@@ -48,5 +52,5 @@ var ASCII = &Glyphs{
 	Down: "X", Stale: "?", Connecting: ".", Arbitrator: "g", Replica: "r", Sends: "<", To: ">",
 	Level:     [4]string{"*", "i", "!", "X"},
 	Ascending: "^", Descending: "v", More: "v", Cursor: "_", Top: "^", Tee: "|",
-	meterFull: "=", meterHalf: "-", meterEmpty: ".",
+	meterFull: "=", meterHalf: "-", meterEmpty: ".", barEnd: " ",
 }

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"bytes"
 	"unicode"
 	"unicode/utf8"
 
@@ -69,6 +70,9 @@ func (l *Line) Field(st Style, text string, width int, right bool) *Line {
 // Done pads the line to its width in the given style and returns it.
 func (l *Line) Done(st Style) string {
 	l.Fill(st, " ", l.Left())
+	if bar, padded := bytes.CutSuffix(l.Buf, []byte(" "+Reset)); padded && l.Over != "" {
+		return string(bar) + l.g.barEnd + Reset
+	}
 	return string(l.Buf)
 }
 

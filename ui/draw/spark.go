@@ -18,6 +18,7 @@ func (l *Line) Spark(st Style, points []model.Real, width int, top float64) *Lin
 	l.Fill("", " ", width-len(points))
 	l.Begin(st)
 	for _, p := range points {
+		p.V = min(p.V, top) * (1 - l.g.sparkGap)
 		l.Buf = append(l.Buf, l.g.Bar(p, top, 0)...)
 	}
 	l.End(st)

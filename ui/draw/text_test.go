@@ -43,7 +43,7 @@ func TestTextIsCutWithAnEllipsisOnlyWhenItMustBe(t *testing.T) {
 
 func TestSparklinesShowWhatIsUnknownAsAGap(t *testing.T) {
 	points := []model.Real{model.R(0), {}, model.R(4), model.R(8), model.R(99)}
-	if got := newLine(Unicode, 7).Spark("", points, 7, 8).String(); got != "  ▁ ▄██" {
+	if got := newLine(Unicode, 7).Spark("", points, 7, 8).String(); got != "  ▁ ▃▆▆" {
 		t.Errorf("got %q", got)
 	}
 	if got := newLine(ASCII, 3).Spark("", points, 3, 8).String(); got != "-##" {

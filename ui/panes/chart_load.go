@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/internal/clue/activity"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -21,15 +22,17 @@ type loadChart struct {
 	loads      []activity.Load
 	totals     []model.Real
 	top, cores float64
+	of         string // the node whose cores these are; "" for those of all
 	rows       int
 }
 
 // loadLines renders its title and so many rows.
 func loadLines(e *console.Env, width, rows int) []string {
-	c := loadChart{e: e, rows: rows, cores: coresOf(e.Snap)}
+	c := loadChart{e: e, rows: rows}
+	c.cores, c.of = coresOf(e, width)
 	columns := width - scaleWidth
 	if c.cores > 0 {
-		columns = width - 1 - len(c.coresLabel())
+		columns = width - 1 - draw.Cells(c.coresLabel())
 	}
 	plot := func(m metrics.Metric) []model.Real { return e.Plot(e.Snap.Nodes, m, columns, false) }
 	locks, galera := plot(metrics.LockWaits), plot(metrics.GaleraWaits)
@@ -48,19 +51,28 @@ func loadLines(e *console.Env, width, rows int) []string {
 	return lines
 }
 
-// coresOf returns the cores of the nodes that answer, or 0 unless all are known.
-func coresOf(s *model.Snapshot) (sum float64) {
-	for _, n := range lookup.Where(s.Nodes, (*model.Node).Up) {
-		cores := n.HostUsage().Cores
-		if !cores.Known {
-			return 0
+// coresOf returns the cores of the nodes that answer, or 0 unless all are known. A sum would hide that one node alone
+// has had more active sessions than cores, so then it returns those of that node, with its name.
+func coresOf(e *console.Env, width int) (cores float64, of string) {
+	var over []*model.Node
+	for _, n := range lookup.Where(e.Snap.Nodes, (*model.Node).Up) {
+		own := n.HostUsage().Cores
+		if !own.Known {
+			return 0, ""
 		}
-		sum += cores.V
+		if cores += own.V; draw.Peak(e.Plot([]*model.Node{n}, metrics.Active, width, false), 0) > own.V {
+			over = append(over, n)
+		}
 	}
-	return sum
+	if len(over) == 1 && len(e.Snap.Nodes) > 1 {
+		return over[0].HostUsage().Cores.V, model.Printable(over[0].Name, 12)
+	}
+	return cores, ""
 }
 
-func (c *loadChart) coresLabel() string { return phrase.Count(int(math.Ceil(c.cores)), "core") }
+func (c *loadChart) coresLabel() string {
+	return strings.TrimPrefix(c.of+": "+phrase.Count(int(math.Ceil(c.cores)), "core"), ": ")
+}
 
 func (c *loadChart) title(width int) string {
 	e, names := c.e, [activity.Kinds]string{"working", "locks", "Galera"}

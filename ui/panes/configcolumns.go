@@ -1,6 +1,7 @@
 package panes
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -41,12 +42,14 @@ const (
 
 func (p *Configuration) configColumns(names []string) []table.Column[configRow] {
 	e := p.e
-	out := make([]table.Column[configRow], 0, 3+len(names))
+	same, differing := func() bool { return p.allSame }, func() bool { return !p.allSame }
+	out := make([]table.Column[configRow], 0, 5+len(names))
 	out = append(
 		out,
 		table.Column[configRow]{
-			Title: "", Min: 1, Max: 1,
-			Cell: func(r *configRow) (string, draw.Style) { return configSign(e, r) },
+			Title: "group", About: "what the setting is tuned for", Min: 11, Max: 11,
+			When: func() bool { return p.showsGroups },
+			Cell: func(r *configRow) (string, draw.Style) { return p.groupTitle(r), e.St.Title },
 		},
 		table.Column[configRow]{
 			Title: "setting", About: "a variable; names with a dot are options of wsrep_provider_options", Min: 24, Max: 32,
@@ -54,17 +57,46 @@ func (p *Configuration) configColumns(names []string) []table.Column[configRow] 
 			Word: func(r *configRow) string { return r.Name },
 		},
 		table.Column[configRow]{
-			Title: "verdict", About: "how the values should relate, or what is wrong with them", Min: 14, Max: 15,
-			Cell: func(r *configRow) (string, draw.Style) { return configVerdict(e, r) },
+			Title: "verdict", About: "how the values should relate, or what is wrong with them", Min: 13, Max: 17,
+			When: differing,
+			Cell: func(r *configRow) (string, draw.Style) {
+				sign, _ := configSign(e, r)
+				text, st := configVerdict(e, r)
+				return strings.TrimSpace(sign + " " + text), st
+			},
+		},
+		table.Column[configRow]{
+			Title: "on all nodes", Min: 12, Max: maxValueWidth, When: same,
+			Cell: func(r *configRow) (string, draw.Style) { return configValue(e, r, 0) },
+		},
+		table.Column[configRow]{
+			Title: "default", About: "where the server reports it, and it is not the value", Min: minValueWidth,
+			When: same, Priority: 1, Sparse: true,
+			Cell: func(r *configRow) (string, draw.Style) { return r.otherDefault(), e.St.Dim },
 		},
 	)
 	for i, name := range names {
 		out = append(out, table.Column[configRow]{
 			Title: name, About: configCellAbout(i), Min: minValueWidth, Max: maxValueWidth, Priority: i + 1,
+			When: differing,
 			Cell: func(r *configRow) (string, draw.Style) { return configValue(e, r, i) },
 		})
 	}
 	return out
+}
+
+// groupTitle names a group on its first row that is on the screen.
+func (p *Configuration) groupTitle(r *configRow) string {
+	title := func(r *configRow) string {
+		if r.needsAttention() {
+			return "look at"
+		}
+		return r.group
+	}
+	if i := slices.Index(p.List.Rows, r); i > p.List.Top && title(p.List.Rows[i-1]) == title(r) {
+		return ""
+	}
+	return title(r)
 }
 
 // configCellAbout returns the help for the node columns, on the first one only.
@@ -106,6 +138,8 @@ func configVerdict(e *console.Env, r *configRow) (string, draw.Style) {
 		return configDrifts[r.drift()], e.St.Notice
 	case r.Differs && r.Class == settings.ConfigFree:
 		return "differs", e.St.Text
+	case r.isSame():
+		return "same on all", e.St.Dim
 	}
 	return r.Class.String(), e.St.Dim
 }

@@ -18,12 +18,13 @@ import (
 // Configuration is the seventh pane: the settings of all nodes side by side.
 type Configuration struct {
 	console.Listing[configRow]
-	e          *console.Env
-	matrix     configuration.Matrix
-	view       int    // index into configViews
-	viewPinned bool   // the user chose the view
-	columns    string // the node names the columns were built for
-	number     map[string]uint64
+	e       *console.Env
+	matrix  configuration.Matrix
+	view    int    // index into configViews
+	columns string // the node names the columns were built for
+	number  map[string]uint64
+	// These choose the columns. allSame means that each listed setting has one value on all nodes.
+	showsGroups, allSame bool
 }
 
 var (
@@ -36,6 +37,8 @@ var (
 type configRow struct {
 	*configuration.Row
 	number  uint64 // stable row key for the life of the console
+	group   string // of those that are tuned, or ""
+	rank    int
 	drifts  []settings.Drift
 	pending []pendingDanger
 }
@@ -59,13 +62,14 @@ func (r *configRow) Level() model.Level {
 	return level
 }
 
-// configViews are the row selections, narrowest first.
+// configViews are the row selections. The pane opens with the first.
 var configViews = []struct {
 	name  string
 	shows func(*configRow) bool
 }{
+	{"problems and tuning", (*configRow).isTuned},
 	{"what differs or is dangerous", (*configRow).needsAttention},
-	{"non-default settings", func(r *configRow) bool { return !r.AllDefault || r.needsAttention() }},
+	{"non-default settings", (*configRow).isChanged},
 	{"everything", func(*configRow) bool { return true }},
 }
 
@@ -78,12 +82,18 @@ func (r *configRow) needsAttention() bool {
 func NewConfiguration(e *console.Env) *Configuration {
 	p := &Configuration{e: e, number: make(map[string]uint64)}
 	p.Of, p.List = "settings", &table.Table[configRow]{
-		Prefs:  e.PrefsFor("configuration"),
-		Key:    func(r *configRow) table.RowKey { return table.RowKey{Thread: r.number} },
-		Tie:    func(a, b *configRow) int { return int(a.number) - int(b.number) },
-		Text:   (*configRow).searchText,
-		Hide:   func(r *configRow) bool { return p.List.Filter == nil && !configViews[p.view].shows(r) },
-		Frozen: 3, Tight: true,
+		Prefs: e.PrefsFor("configuration"),
+		Key:   func(r *configRow) table.RowKey { return table.RowKey{Thread: r.number} },
+		Tie:   func(a, b *configRow) int { return int(a.number) - int(b.number) },
+		Text:  (*configRow).searchText,
+		Hide:  func(r *configRow) bool { return p.List.Filter == nil && !configViews[p.view].shows(r) },
+		Tight: true,
+		Note: func(r *configRow) (string, draw.Style) {
+			if p.allSame || !r.isSame() {
+				return "", ""
+			}
+			return configValue(e, r, 0)
+		},
 	}
 	p.List.Default = p.namedOrFirst
 	return p
@@ -111,17 +121,24 @@ func (p *Configuration) Refresh() {
 	for i := range p.matrix.Rows {
 		r := &rows[i]
 		r.Row, r.number = &p.matrix.Rows[i], p.numberOf(p.matrix.Rows[i].Name)
+		r.group, r.rank = tunedPlace(r.Name)
 		p.compare(r)
 		p.e.RedactRow(r.Row)
 	}
-	slices.SortStableFunc(rows, func(a, b configRow) int { return cmp.Compare(b.Level(), a.Level()) })
+	slices.SortStableFunc(rows, func(a, b configRow) int {
+		return cmp.Or(cmp.Compare(b.Level(), a.Level()), cmp.Compare(p.rankOf(&a), p.rankOf(&b)))
+	})
 	p.updateColumns()
-	if !p.viewPinned && !p.List.Selected { // if nothing is wrong, show the non-default settings
-		if p.view = 0; !slices.ContainsFunc(rows, func(r configRow) bool { return r.needsAttention() }) {
-			p.view = 1
-		}
-	}
 	p.List.Set(rows)
+}
+
+func (p *Configuration) showsTuned() bool { return p.view == 0 && p.List.Filter == nil }
+
+func (p *Configuration) rankOf(r *configRow) int {
+	if p.view != 0 || r.rank == 0 || r.needsAttention() {
+		return 0
+	}
+	return r.rank
 }
 
 // compare checks a row against the option files.
@@ -158,8 +175,8 @@ func (p *Configuration) Keys() []console.Action {
 		console.Do("setting details", p.open, "enter").
 			Detail("the source of each value, what it means").InFooter("open").Unless(p.WhyNoRow),
 		console.Do("differences", func(s *console.Console) {
-			p.view, p.viewPinned = (p.view+1)%len(configViews), true
-			p.List.Arrange()
+			p.view = (p.view + 1) % len(configViews)
+			p.Refresh()
 			s.Notify("showing " + configViews[p.view].name)
 		}, "d").Detail("between nodes, from the defaults, or all settings").InFooter("differences"),
 		console.Act("compare with the option files", readFiles, "f").
@@ -189,7 +206,15 @@ func (p *Configuration) View(width, height int) []string {
 		}
 		return p.e.Fit(lines, width, height)
 	}
-	if p.view > 0 && !p.viewPinned && p.List.Filter == nil {
+	const roomForAll = 140 // in a narrower pane, values that differ get the room of the groups
+	calm := p.showsTuned() && !slices.ContainsFunc(p.List.Rows, (*configRow).needsAttention)
+	p.showsGroups = calm || p.showsTuned() && width >= roomForAll
+	p.allSame = calm && !slices.ContainsFunc(p.List.Rows, func(r *configRow) bool { return !r.isSame() })
+	if p.List.Frozen = 2; p.showsGroups {
+		p.List.Frozen++
+	}
+	p.List.Keep = p.List.Frozen
+	if calm {
 		lines = append(lines, p.e.Line(width).To(1).Put(p.e.St.Ok, p.allClearText()).String())
 	}
 	about := p.inFull(width, p.List.Spare(height-len(lines)))

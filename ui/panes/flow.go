@@ -79,7 +79,11 @@ func (p *flowControl) View(width, height int) []string {
 	senders := p.senders(width, max(1, rows/2))
 	rows = max(1, rows-len(senders))
 	lines = append(lines, p.line(width))
-	lines = append(lines, p.timeline(width, rows, senders)...)
+	if p.isCalm(width) {
+		lines = append(lines, p.headroom(width, rows+1)...)
+	} else {
+		lines = append(lines, p.timeline(width, rows, senders)...)
+	}
 	lines = append(lines, p.nodeRule(width, nodes-1))
 	lines = p.List.Append(lines, p.e.Kit, width, nodes)
 	lines = append(lines, words...)

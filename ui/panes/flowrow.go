@@ -95,7 +95,7 @@ func flowColumns(e *console.Env) []table.Column[flowRow] {
 		realColumn("grows/s", "growth of the queue in write-sets, negative while it shrinks", 7, 4, func(n *flowRow) (string, draw.Style) {
 			return growth(e, n.flow.Trend.Growth)
 		}, func(n *flowRow) model.Real { return n.flow.Trend.Growth }),
-		realColumn("apply/s", "write-sets the node applies", 7, 6, func(n *flowRow) (string, draw.Style) {
+		realColumn("apply/s", "write-sets of other nodes that it applies", 7, 6, func(n *flowRow) (string, draw.Style) {
 			return draw.Rate(n.applied()), e.St.Text
 		}, func(n *flowRow) model.Real { return n.applied() }),
 		realColumn("appliers", "threads that apply write-sets", 8, 8, func(n *flowRow) (string, draw.Style) {
@@ -113,9 +113,11 @@ func (n *flowRow) lags() bool {
 	return n.Up() && n.flow.Reason != "" && float64(n.flow.Queue.V) >= n.flow.Limit.Or(16)
 }
 
-// applied returns the current rate of the node's seqno, including local commits. The trend is averaged over several
+// applied returns the current rate of the node's seqno, without its own write-sets. The trend is averaged over several
 // seconds and would contradict the write rates in other panes.
-func (n *flowRow) applied() model.Real { return n.Rates.Committed }
+func (n *flowRow) applied() model.Real {
+	return model.Real{V: max(n.Rates.Committed.V-n.Rates.Replicated.V, 0), Known: n.Rates.Committed.Known}
+}
 
 func growth(e *console.Env, v model.Real) (string, draw.Style) {
 	switch {

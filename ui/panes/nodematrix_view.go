@@ -208,7 +208,7 @@ func (m *nodeMatrix) heading(s *factSection, selected bool) string {
 	if selected {
 		st = e.St.Selection
 	}
-	l := e.Line(at.width).Put(st, symbol+" "+s.title).Fill("", " ", 1)
+	l := e.Line(at.width).To(1).Put(st, symbol+" "+s.title).Fill("", " ", 1)
 	switch {
 	case len(all) == 0 && s.absent != "":
 		l.Put(e.St.Dim, s.absent+" ")
@@ -267,7 +267,7 @@ func (m *nodeMatrix) row(line matrixLine, selected bool) string {
 	if slices.ContainsFunc(m.p.List.Rows[:at.first], marked) {
 		l.Put(e.St.Warn, e.G.Sends+differsMark(e))
 	}
-	l.Field(st, "  "[min(2, l.At):]+f.label, at.label-1-l.At, false)
+	l.Field(st, "   "[min(3, l.At):]+f.label, at.label-1-l.At, false)
 	graphs, top := m.graphs(f)
 	for i, n := range m.visible() {
 		in, covered := line.section.inspect(e, n)

@@ -79,9 +79,10 @@ func outsideGroup(n *nodeRow) bool {
 }
 
 func (p *nodes) Demand() model.Subject {
-	const always = model.SubjectVariables | model.SubjectMembers | model.SubjectUsage | model.SubjectCausalRead
+	const always = model.SubjectVariables | model.SubjectMembers | model.SubjectUsage | model.SubjectCausalRead |
+		model.SubjectTransactions
 	if p.showsDetails() {
-		return always | model.SubjectTransactions | model.SubjectDigests
+		return always | model.SubjectDigests
 	}
 	return always
 }

@@ -14,13 +14,13 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-// factSections returns all that the Nodes pane tells of a node, ordered by relevance in an incident.
+// factSections returns all that the Nodes pane tells of a node.
 func factSections() []factSection {
 	return []factSection{
+		{title: "Work", facts: workFacts()},
 		{title: "Flow control", facts: flowFacts(), covers: runsGalera},
 		standingSection(),
 		{title: "Replication", facts: replicaFacts(), covers: func(n inspected) bool { return len(n.Links()) > 0 }},
-		{title: "Work", facts: workFacts()},
 		hostSection(),
 		{title: "Resources", facts: usageFacts()},
 		{title: "Cluster", facts: groupFacts(), covers: runsGalera},
@@ -114,9 +114,16 @@ func workFacts() []nodeFact {
 		rateFact("slow queries/s", 2, func(r *model.Rates) model.Real { return r.SlowQueries }),
 		gaugeFact("row lock waits", 3, func(s *model.Status) model.Num { return s.RowLockWaits }).limits(1, 0).unit("now"),
 		metricFact("history list", draw.Rate, 1e4, metrics.HistoryLength, 1000).limits(1e5, 1e6).unit("undo logs to purge"),
-		gaugeFact("open transactions", 10, func(s *model.Status) model.Num { return s.OpenTransactions }).
-			where(runsGalera).unit("with writes in the provider").ofClients(),
+		measuredFact("open transactions", draw.Rate, 10, openTransactions).unit("in InnoDB").ofClients(),
 	}
+}
+
+func openTransactions(n inspected) model.Real {
+	t := n.Sample.Slow.Transactions
+	if t == nil || t.Error != "" {
+		return model.Real{}
+	}
+	return model.R(float64(len(t.Rows) + t.Left))
 }
 
 // groupFacts are the node's own view of its membership.

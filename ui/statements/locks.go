@@ -50,6 +50,7 @@ type lockRow struct {
 	// queue holds the waiters collapsed into this row; of identifies that queue.
 	queue []threads.Branch
 	of    table.RowKey
+	alike bool
 }
 
 func (r *lockRow) root() bool { return len(r.lasts) == 0 }
@@ -104,7 +105,7 @@ func (p *Locks) buildRows() {
 		}
 	}
 	rows := p.flatten()
-	queues := len(slices.DeleteFunc(slices.Clone(rows), func(r lockRow) bool { return r.queue == nil }))
+	queues := len(slices.DeleteFunc(slices.Clone(rows), func(r lockRow) bool { return r.queue == nil || r.alike }))
 	if queues > 0 && len(rows) < p.room {
 		p.listed += (p.room - len(rows)) / queues
 		rows = p.flatten()
@@ -145,7 +146,8 @@ func (p *Locks) appendTree(rows []lockRow, t *threads.Tree, b *threads.Branch, l
 	for i := range behind {
 		at, level := len(rows), append(slices.Clone(lasts), i == len(behind)-1)
 		if behind[i].queue != nil {
-			rows = append(rows, lockRow{Branch: behind[i].Branch, tree: t, lasts: level, queue: behind[i].queue, of: behind[i].of})
+			w := &behind[i]
+			rows = append(rows, lockRow{Branch: w.Branch, tree: t, lasts: level, queue: w.queue, of: w.of, alike: w.alike})
 		} else {
 			rows = p.appendTree(rows, t, behind[i].Branch, level)
 		}

@@ -7,7 +7,9 @@ import (
 
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
+	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/copies"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -23,6 +25,7 @@ type waiter struct {
 	*threads.Branch
 	queue []threads.Branch
 	of    table.RowKey
+	alike bool // all of queue run one statement
 }
 
 // lockID identifies the lock that a queue waits for.
@@ -30,11 +33,15 @@ type lockID struct {
 	kind   model.LockKind
 	object string
 	node   string
+	same   string // the account and the statement, for waiters that are alike
 }
 
 // queueKey identifies the queue for lock l behind thread b.
 func queueKey(b *threads.Branch, l lockID) table.RowKey {
-	return table.RowKey{Node: strings.Join([]string{b.Node.ID, l.node, string(l.kind), l.object}, "\x00"), Thread: b.ID}
+	return table.RowKey{
+		Node:   strings.Join([]string{b.Node.ID, l.node, string(l.kind), l.object, l.same}, "\x00"),
+		Thread: b.ID,
+	}
 }
 
 func (r *lockRow) key() table.RowKey {
@@ -47,9 +54,21 @@ func (r *lockRow) key() table.RowKey {
 	return table.RowKey{Node: r.Node.ID, Thread: r.ID}
 }
 
+// host returns the client's host. Equal waiters have one only if they share it.
+func (r *lockRow) host(e *console.Env) string {
+	if !r.alike {
+		return e.Host(r.Host)
+	}
+	host := model.WithoutPort(r.Host)
+	if slices.ContainsFunc(r.queue, func(b threads.Branch) bool { return model.WithoutPort(b.Host) != host }) {
+		return "several"
+	}
+	return e.Host(host)
+}
+
 // queueSummary describes a collapsed queue; it returns "" for other rows.
 func (r *lockRow) queueSummary() string {
-	if r.queue == nil {
+	if r.queue == nil || r.alike {
 		return ""
 	}
 	least, most := r.queue[0].Wait.Age, r.queue[0].Wait.Age
@@ -64,31 +83,48 @@ func (r *lockRow) queueSummary() string {
 	return fmt.Sprintf("%s, %s (Enter lists them)", where, strings.Join(ages, " to "))
 }
 
-// fold collapses the long queues behind a thread. A waiter that blocks others keeps its own row.
-func (p *Locks) fold(b *threads.Branch) []waiter {
-	length := make(map[lockID]int)
-	of := func(c *threads.Branch) lockID { return lockID{c.Wait.Kind, c.Wait.Object, c.Node.ID} }
+// queuesOf returns the queue of each waiter behind a thread, and their lengths. Waiters that are alike have their own.
+func (p *Locks) queuesOf(b *threads.Branch) (of []lockID, length map[lockID]int) {
+	of, length = make([]lockID, len(b.Behind)), make(map[lockID]int)
 	for i := range b.Behind {
-		if c := &b.Behind[i]; len(c.Behind) == 0 {
-			length[of(c)]++
+		c := &b.Behind[i]
+		of[i] = lockID{kind: c.Wait.Kind, object: c.Wait.Object, node: c.Node.ID}
+		if c.Known && c.Query != "" && len(c.Behind) == 0 {
+			of[i].same = c.User + "\x00" + p.e.Top.Form(c.Query)
+			length[of[i]]++
 		}
 	}
+	for i := range of {
+		if len(b.Behind[i].Behind) == 0 && (of[i].same == "" || length[of[i]] < copies.Least) {
+			of[i].same = ""
+			length[of[i]]++
+		}
+	}
+	return of, length
+}
+
+// fold collapses the equal waiters and the long queues behind a thread. A waiter that blocks others keeps its own row.
+func (p *Locks) fold(b *threads.Branch) []waiter {
+	of, length := p.queuesOf(b)
 	out := make([]waiter, 0, len(b.Behind))
 	seen, line := make(map[lockID]int), make(map[lockID]int)
 	for i := range b.Behind {
-		c := &b.Behind[i]
-		lock := of(c)
-		short := length[lock] < max(longQueue, p.listed+2)
-		if asked := p.List.Filter != nil || p.opened[queueKey(b, lock)]; len(c.Behind) > 0 || short || asked {
+		c, lock, listed := &b.Behind[i], of[i], p.listed
+		short := length[lock] < max(longQueue, listed+2)
+		if lock.same != "" {
+			short, listed = false, 0
+		}
+		selected := lock.same != "" && p.List.IsSelected(&lockRow{Branch: c}) // a key meant for it must still find it
+		if asked := p.List.Filter != nil || p.opened[queueKey(b, lock)]; len(c.Behind) > 0 || short || asked || selected {
 			out = append(out, waiter{Branch: c})
 			continue
 		}
 		switch seen[lock]++; {
-		case seen[lock] <= p.listed:
+		case seen[lock] <= listed:
 			out = append(out, waiter{Branch: c})
-		case seen[lock] == p.listed+1:
+		case seen[lock] == listed+1:
 			line[lock] = len(out)
-			out = append(out, waiter{Branch: c, queue: []threads.Branch{*c}, of: queueKey(b, lock)})
+			out = append(out, waiter{Branch: c, queue: []threads.Branch{*c}, of: queueKey(b, lock), alike: lock.same != ""})
 		default:
 			out[line[lock]].queue = append(out[line[lock]].queue, *c)
 		}

@@ -8,12 +8,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
+	"github.com/galeratop/galeratop/ui/internal/copies"
 	"github.com/galeratop/galeratop/ui/table"
 )
 
@@ -46,9 +48,11 @@ func treeLines(g *draw.Glyphs, lasts []bool) string {
 }
 
 // branches returns the row's tree lines followed by its thread ID.
-func (r *lockRow) branches(g *draw.Glyphs) string {
-	lines := treeLines(g, r.lasts)
+func (r *lockRow) branches(e *console.Env) string {
+	lines := treeLines(e.G, r.lasts)
 	switch {
+	case r.alike:
+		return lines + copies.Times(e, len(r.queue))
 	case r.queue != nil:
 		return lines + strconv.Itoa(len(r.queue)) + " more"
 	case r.pauses():
@@ -103,13 +107,13 @@ func lockColumns(e *console.Env) []table.Column[lockRow] {
 			Title: "thread", About: "a root blocks everything below it, directly or indirectly", Min: 10, Max: 22,
 			Cell: func(r *lockRow) (string, draw.Style) {
 				if r.root() {
-					return r.branches(e.G), e.St.Crit
+					return r.branches(e), e.St.Crit
 				}
-				return r.branches(e.G), e.St.Text
+				return r.branches(e), e.St.Text
 			},
 		},
 		word("user", "", 16, 2, func(r *lockRow) string { return e.User(r.User) }),
-		word("host", "client host", 21, 7, func(r *lockRow) string { return e.Host(r.Host) }),
+		word("host", "client host", 21, 7, func(r *lockRow) string { return r.host(e) }),
 		byTree(table.Column[lockRow]{
 			Title: "waiting for", About: "type and object of the lock; ~ is inferred, not reported by the server; for a root: how many it blocks",
 			Min: 22, Max: 44,
@@ -192,6 +196,8 @@ func lockStatement(e *console.Env, r *lockRow) (string, draw.Style) {
 		return "idle in an open transaction", e.St.Dim
 	case r.Query == "":
 		return r.Command, e.St.Dim
+	case r.alike:
+		return e.Query(e.Top.Form(r.Query)), e.St.Text
 	}
 	return e.Query(r.Query), e.St.Text
 }
@@ -323,39 +329,53 @@ func (p *Locks) Preview(width, height int) []string {
 	if r.ID == 0 {
 		title = "Unknown holder"
 	}
-	facts := []string{"on " + r.Node.Name}
-	if r.Known {
-		facts = append(facts, e.User(r.User), e.Host(r.Host), r.DB, r.Command+" for "+draw.Duration(r.Time))
+	lines := []string{e.Rule(width, title, "on "+r.Node.Name, "", "")}
+	say := func(st draw.Style, text string) {
+		if text != "" {
+			lines = append(lines, e.Line(width).To(1).Put(st, text).String())
+		}
 	}
+	say(e.St.Text, r.client(e))
 	if r.Trx != nil {
-		facts = append(facts, fmt.Sprintf("transaction open for %s, %s changed, %d locked",
-			draw.Duration(r.Trx.Age), phrase.Count(int(r.Trx.Modified), "row"), r.Trx.Locked))
+		say(e.St.Text, fmt.Sprintf("transaction open for %s, %s changed, %s locked",
+			draw.Duration(r.Trx.Age), phrase.Count(int(r.Trx.Modified), "row"), clue.Amount(r.Trx.Locked)))
 	}
-	facts = slices.DeleteFunc(facts, func(f string) bool { return f == "" })
-	lines := []string{e.Rule(width, title, "", "", ""), e.Line(width).To(3).Put(e.St.Text, strings.Join(facts, ", ")).String()}
-	if w := r.Wait; w != nil {
-		text := "waits for " + r.waitsFor(e)
-		if w.Mode != "" {
-			text += ", mode " + w.Mode
-		}
-		if w.Guessed {
-			text += "; the blocker is a guess"
-		} else if w.Inferred {
-			text += "; the blocker is inferred from thread states, not reported by the server"
-		}
-		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, text).String())
-	} else {
-		lines = append(lines, e.Line(width).To(3).Put(e.St.Text, "not waiting, "+r.blockSummary()).String())
-	}
+	say(e.St.Text, r.howItWaits())
 	if r.Guessed() {
-		lines = append(lines, e.Line(width).To(3).Put(e.St.Warn, guessNote).String())
+		say(e.St.Warn, guessNote)
 	}
-	text, st := lockStatement(e, r)
-	parts := draw.Wrap(text, width-4, 0)
-	for _, part := range parts[:min(max(2, p.List.Spare(height)/2), len(parts))] {
-		lines = append(lines, e.Line(width).To(3).Put(st, part).String())
+	if r.Query != "" {
+		parts := draw.Wrap(e.Query(r.Query), width-2, 0)
+		for _, part := range parts[:min(max(2, p.List.Spare(height)/2), len(parts))] {
+			say(e.St.Text, part)
+		}
+	}
+	if len(lines) == 1 {
+		return nil
 	}
 	return lines
+}
+
+func (r *lockRow) client(e *console.Env) string {
+	if !r.Known {
+		return ""
+	}
+	facts := []string{e.User(r.User), e.Host(r.Host), r.DB, r.Command + " for " + draw.Duration(r.Time)}
+	return strings.Join(slices.DeleteFunc(facts, func(f string) bool { return f == "" }), ", ")
+}
+
+// howItWaits returns what the row has no room for, or "".
+func (r *lockRow) howItWaits() string {
+	switch w := r.Wait; {
+	case w == nil:
+	case w.Guessed:
+		return "its blocker is a guess"
+	case w.Inferred:
+		return "its blocker is inferred from thread states, not reported by the server"
+	case w.Mode != "":
+		return "it asks for the lock in mode " + w.Mode
+	}
+	return ""
 }
 
 const guessNote = "This is a guess. Ask its owner first; a on the verdict offers the kill."

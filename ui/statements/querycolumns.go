@@ -67,7 +67,7 @@ func threadColumns(e *console.Env, ancestry func(*threads.Thread) []bool, sortsI
 		numberColumn(e, "memory", "memory used by the thread", 13, size, func(t *threads.Thread) model.Num { return t.Memory }),
 		stateColumn(e),
 		{
-			Title: "query", About: "start of the statement; for an idle client, the last one that was seen", Min: 32, Share: 36,
+			Title: "query", About: "start of the statement; for an idle client, the last one that was seen", Min: 32, Share: 55,
 			Cell: func(t *threads.Thread) (string, draw.Style) {
 				text, st := statementCell(e, t)
 				return treeLines(e.G, ancestry(t)) + text, st

@@ -140,7 +140,7 @@ func (p *top) columns() []table.Column[topRow] {
 			Cell: func(r *topRow) (string, draw.Style) { return p.nodeShares(r), p.e.St.Accent },
 		},
 		{
-			Title: "statement", About: "without values; Enter shows an example", Min: 30, Share: 40,
+			Title: "statement", About: "without values; Enter shows an example", Min: 30, Share: 55,
 			Cell: func(r *topRow) (string, draw.Style) {
 				if r.Kind != topsql.Statement {
 					return p.Title(r), p.e.St.Dim

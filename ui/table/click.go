@@ -29,7 +29,7 @@ func (t *Table[T]) Click(x, y int) (selected bool, order string) {
 }
 
 func (t *Table[T]) clickHead(x int) (order string) {
-	at := t.gutter()
+	at := margin
 	for _, c := range t.drawn.cols {
 		if col := &t.Columns[c.index]; x >= at && x < at+c.width && col.sorts() {
 			return t.SortOn(col.Title)

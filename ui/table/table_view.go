@@ -13,6 +13,9 @@ type shownColumn struct {
 // measuredRows is how many rows are sampled for column widths.
 const measuredRows = 200
 
+// essential is the Priority up to which a column is kept at the cost of a third of another column's Share.
+const essential = 3
+
 // sparseStays is for how many updates a Sparse column stays after its last value, so that it does not flicker.
 const sparseStays = 10
 
@@ -50,7 +53,7 @@ func (t *Table[T]) Append(above []string, k draw.Kit, width, height int) []strin
 }
 
 func (t *Table[T]) head(k draw.Kit, cols []shownColumn, width, gap int) string {
-	l, by := k.Line(width).To(t.gutter()), t.sortColumn()
+	l, by := k.Line(width).To(margin), t.sortColumn()
 	for i, c := range cols {
 		if i > 0 {
 			l.To(l.At + gap)
@@ -88,13 +91,10 @@ func (t *Table[T]) total(k draw.Kit, cols []shownColumn, width, gap int) string 
 }
 
 func (t *Table[T]) cells(k draw.Kit, l *draw.Line, cols []shownColumn, row *T, gap int) string {
-	if t.gutter() > 0 {
-		mark := " "
-		if t.Tagged(row) {
-			mark = TagMark
-		}
-		l.Fill(k.St.Accent, mark, 1)
+	if t.Identity != nil && t.Tagged(row) {
+		l.Fill(k.St.Accent, TagMark, margin)
 	}
+	l.To(margin)
 	faded := t.Faded != nil && t.Faded(row)
 	for n, c := range cols {
 		before := min(n, 1) * gap
@@ -135,11 +135,11 @@ func (t *Table[T]) layout(width, gap int) []shownColumn {
 		t.forWidth, t.Widths, t.usedTill = width, make([]int, len(t.Columns)), make([]int, len(t.Columns))
 	}
 	t.measure()
-	width -= t.gutter()
+	width -= margin
 	cols := make([]shownColumn, 0, len(t.Columns))
 	for i := range t.Columns {
 		if !t.hidden(i) && !t.Columns[i].Absent() && !t.empty(i) {
-			cols = append(cols, shownColumn{i, max(t.Columns[i].Min, t.Widths[i], t.Columns[i].Share*width/100)})
+			cols = append(cols, shownColumn{i, t.wanted(i, width)})
 		}
 	}
 	if t.Frozen > 0 {
@@ -150,7 +150,16 @@ func (t *Table[T]) layout(width, gap int) []shownColumn {
 	every := len(cols)
 	defer func() { t.Unseen = every - len(cols) }()
 	for len(cols) > 1 && total(cols, gap) > width {
-		if last := t.leastImportant(cols); last >= 0 && (!t.Tight || t.minWidth(cols, gap) > width) {
+		last := t.leastImportant(cols)
+		if last < 0 || t.Columns[cols[last].index].Priority <= essential {
+			for i := range cols {
+				cols[i].width = t.wanted(cols[i].index, width*2/3)
+			}
+			if total(cols, gap) <= width {
+				break
+			}
+		}
+		if last >= 0 && (!t.Tight || t.minWidth(cols, gap) > width) {
 			cols = append(cols[:last], cols[last+1:]...)
 			continue
 		}
@@ -159,6 +168,12 @@ func (t *Table[T]) layout(width, gap int) []shownColumn {
 	}
 	t.stretch(cols, width-total(cols, gap))
 	return cols
+}
+
+// wanted returns the width of a column, given the width that its Share is taken of.
+func (t *Table[T]) wanted(column, width int) int {
+	c := &t.Columns[column]
+	return max(c.Min, t.Widths[column], c.Share*width/100)
 }
 
 // window leaves out the columns that are scrolled away and those that do not
@@ -193,13 +208,8 @@ func (t *Table[T]) window(cols []shownColumn, width, gap int) []shownColumn {
 // TagMark precedes a tagged row.
 const TagMark = "*"
 
-// gutter returns the width reserved for TagMark.
-func (t *Table[T]) gutter() int {
-	if t.Identity == nil {
-		return 0
-	}
-	return 1
-}
+// margin is the left margin of every pane. It has room for TagMark.
+const margin = 1
 
 // sampled returns the rows to measure: only the visible ones for tables that may have thousands.
 func (t *Table[T]) sampled() []*T {

@@ -146,7 +146,7 @@ func What(l *clue.Limit, user func(string) string) string {
 
 // Left says how much is left, and for how long.
 func Left(l *clue.Limit) string {
-	amount := phrase.Int
+	amount := clue.Amount[int64]
 	if l.Of == clue.Room || l.Of == clue.AddressSpace {
 		amount = phrase.Bytes
 	}
