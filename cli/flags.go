@@ -100,7 +100,7 @@ func screenFlags(fs *pflag.FlagSet, f *config.Flags) {
 }
 
 func refreshFlag(fs *pflag.FlagSet, f *config.Flags) {
-	fs.DurationVar(&f.Refresh, "refresh", 0, "refresh interval: the time between samples, 200ms to 60s")
+	fs.DurationVar(&f.Refresh, "refresh", 0, "interval between samples, 200ms to 60s")
 	fs.Lookup("refresh").DefValue = "1s" // unless configured otherwise
 }
 

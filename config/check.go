@@ -2,6 +2,7 @@ package config
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/phrase"
@@ -40,7 +41,7 @@ func Check(env Env, named string) (*Report, error) {
 		t, err := resolve(&Flags{Args: []string{name}}, env, d, nil)
 		c.Err = cmp.Or(d.checkNotStray(name), err)
 		if c.Err == nil {
-			c.Summary, c.Warnings, c.Target = t.summary(), t.Warnings, t
+			c.Summary, c.Warnings, c.Target = t.summary(), slices.Concat(t.Warnings, d.missingHook()), t
 		}
 		r.Clusters = append(r.Clusters, c)
 	}

@@ -3,6 +3,7 @@ package config
 import (
 	"bytes"
 	"fmt"
+	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2/unstable"
 
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -94,6 +96,19 @@ func (d *document) checkOnFinding() error {
 		return &Error{Where: d.where("on_finding"), What: mark + " is not expanded here", Hint: "the program receives the finding as JSON on standard input"}
 	}
 	return nil
+}
+
+// missingHook warns of an on_finding that cannot be run. It is no error, because another machine may be the watcher.
+func (d *document) missingHook() []string {
+	argv := d.config.OnFinding
+	if argv == nil {
+		return nil
+	}
+	if _, err := exec.LookPath(argv[0]); err == nil {
+		return nil
+	}
+	what := model.Printable(argv[0], 200) + " cannot be run here"
+	return []string{(&Error{Where: d.where("on_finding"), What: what, Hint: "check --watch would page nobody"}).Error()}
 }
 
 // tableLines returns the line number of each table in an array of tables.

@@ -1,6 +1,7 @@
 package config
 
 import (
+	"os"
 	"strings"
 	"testing"
 )
@@ -38,6 +39,21 @@ func TestOnFindingTakesNoPlaceholders(t *testing.T) {
 		_, err := parseDocument("config.toml", []byte(text))
 		if err == nil != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\n%v", text, err)
+		}
+	}
+}
+
+func TestCheckWarnsOfAnOnFindingThatCannotBeRun(t *testing.T) {
+	w := newTestEnv(t)
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for program, want := range map[string]int{self: 0, self + ".missing": 1} {
+		w.config("on_finding = ['" + program + "']\n[clusters.shop]\nseeds = ['db1']\n")
+		r, err := Check(w.Env, "")
+		if err != nil || len(r.Clusters[0].Warnings) != want {
+			t.Errorf("%s: %+v, %v", program, r, err)
 		}
 	}
 }

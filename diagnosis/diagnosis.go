@@ -223,6 +223,7 @@ func (d *Diagnosis) clearMissing(found map[model.FindingID]bool, s *model.Snapsh
 			continue
 		}
 		x.missing++
+		x.Blame.Fading = true
 		kept := d.rule(key.Rule).Gap
 		if x.confirmed {
 			kept = d.rule(key.Rule).Clear - 1

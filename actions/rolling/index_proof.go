@@ -91,8 +91,11 @@ func (a *Assistant) prove(m *steps.Move, o *alter.Order) {
 	switch m.Code = proof.Judge(o); m.Code {
 	case alter.CodeCheap:
 		m.Title = "the statement is cheap now"
-		if proof.After() == nil {
+		if after := proof.After(); after == nil {
 			m.Title = "the statement is no longer seen to be slow"
+		} else if after.Load >= 1 && 2*after.Load > o.Before.Load {
+			m.Title = "the statement now reads few rows"
+			m.Means = "It keeps as many threads busy, so it is called more often, or waits. Top queries (5) shows which."
 		}
 	case alter.CodeNotCheap:
 		m.Title, m.Means = "the statement is STILL SLOW", "Explain it again: it may need more."

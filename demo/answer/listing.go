@@ -32,7 +32,7 @@ func clause(sql, word string) (before, after string) {
 }
 
 // joinedQuery is a last join that only adds columns, which the tables here have themselves.
-var joinedQuery = regexp.MustCompile(` LEFT JOIN \(SELECT .*\) \w+ USING \([^()]*\)$`)
+var joinedQuery = regexp.MustCompile(` LEFT JOIN \((?:SELECT|WITH) .*\) \w+ USING \([^()]*\)$`)
 
 // firstTable returns the name by which a FROM clause is looked up, and whether that table holds data.
 func firstTable(f *group.Profile, from string) (name string, data bool) {

@@ -24,6 +24,7 @@ type Blame struct {
 	Subject, Node string
 	Tables        []string // in place of Subject, if each must be accepted by itself
 	Past          bool     // the harm has ended, and the finding stays for those who arrive late
+	Fading        bool     // its rule no longer finds it, and it stays for a moment so that it does not flicker
 }
 
 // AccountLimit is a limit of connections that galeratop has set. Its JSON form is stored.

@@ -23,7 +23,10 @@ var harm = []struct {
 	checks string
 	sql    []string
 }{
-	{"all-from-anywhere no-password", []string{"CREATE USER faulty@'%'", "GRANT ALL ON *.* TO faulty@'%'"}},
+	{"all-from-anywhere no-password", []string{
+		"CREATE ROLE dba, staff", "GRANT ALL ON *.* TO dba", "GRANT dba TO staff", "CREATE USER faulty@'%'",
+		"GRANT staff TO faulty@'%'",
+	}},
 	{"parent-missing", []string{"SET STATEMENT foreign_key_checks = 0 FOR CREATE TABLE faulty.orphan (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES faulty.gone (id))"}},
 	{"key-types", []string{"CREATE TABLE faulty.codes (c CHAR(9) PRIMARY KEY)", "CREATE TABLE faulty.coded (c VARCHAR(9) PRIMARY KEY, FOREIGN KEY (c) REFERENCES faulty.codes (c))"}},
 	{"large-writes redo-log", []string{"INSERT INTO faulty.wide SELECT seq + IF(seq = 1, SLEEP(1), 0), 'x' FROM faulty.seq_1_to_100000"}},

@@ -110,7 +110,9 @@ const (
 	almighty = `SELECT User, Host, 1 AS mighty FROM mysql.user WHERE 'Y' IN (Insert_priv, Update_priv, Create_user_priv)
  OR Super_priv = 'Y' AND Grant_priv = 'Y'
  UNION SELECT User, Host, 1 FROM mysql.db WHERE 'mysql' LIKE Db AND 'Y' IN (Insert_priv, Update_priv)`
-	byRole = `SELECT r.User, r.Host, 1 FROM mysql.roles_mapping r JOIN (` + almighty + `) a ON a.User = r.Role AND a.Host = ''`
+	// A role may be granted to another role.
+	withRoles = `WITH RECURSIVE a AS (` + almighty + `
+ UNION SELECT r.User, r.Host, 1 FROM mysql.roles_mapping r JOIN a ON a.User = r.Role AND a.Host = '') SELECT * FROM a`
 
 	accountsMariaDB = `SELECT u.User, u.Host, mighty AS ALL_RIGHTS,
  COALESCE(JSON_VALUE(g.Priv, '$.plugin'), '') IN ('', 'mysql_native_password', 'mysql_old_password')
@@ -118,7 +120,7 @@ const (
  AND NOT JSON_EXISTS(g.Priv, '$.auth_or') AS NO_PASSWORD,
  COALESCE(JSON_VALUE(g.Priv, '$.account_locked'), 0) <> 1 AND COALESCE(JSON_VALUE(g.Priv, '$.is_role'), 0) <> 1 AND u.User <> 'PUBLIC' AS LOGS_IN
  FROM mysql.user u JOIN mysql.global_priv g USING (Host, User)
- LEFT JOIN (` + almighty + ` UNION ` + byRole + `) m USING (Host, User)`
+ LEFT JOIN (` + withRoles + `) m USING (Host, User)`
 	accountsMySQL = `SELECT User, Host, mighty AS ALL_RIGHTS,
  plugin IN ('mysql_native_password', 'caching_sha2_password', 'sha256_password') AND authentication_string = '' AS NO_PASSWORD,
  account_locked = 'N' AS LOGS_IN FROM mysql.user LEFT JOIN (` + almighty + `) m USING (Host, User)`

@@ -137,7 +137,8 @@ func (t Turn) amongWriters(ctx context.Context, l *actions.Link) actions.Outcome
 		case code != errLockWait:
 			return actions.Outcome{Stage: actions.Wrong, Text: "not run: " + model.Printable(text, 300), Ran: ran}
 		case time.Now().After(end):
-			return actions.Outcome{Stage: actions.Wrong, Text: "not run: its writers never left the table free", Ran: ran}
+			const text = "not run: its writers never left the table free (kill the slow statement, or build at once)"
+			return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: ran}
 		}
 	}
 }

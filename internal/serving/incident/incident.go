@@ -112,7 +112,7 @@ func (t *Tracker) worstOf(s *model.Snapshot) (worst *model.Finding, urgent bool)
 // isUrgent reports whether a finding is critical and proved. A pause of the writes has to last like a warning unless
 // its cause is known, and is no work that ends by itself.
 func isUrgent(s *model.Snapshot, f *model.Finding) bool {
-	if f.Level < model.LevelCritical || f.Grade == model.GradePossible {
+	if f.Level < model.LevelCritical || f.Grade == model.GradePossible || f.Blame.Fading {
 		return false
 	}
 	if !progress.StallsClients(f.Rule) {

@@ -45,6 +45,12 @@ func cutOff(s *model.Snapshot) {
 	s.Findings = []model.Finding{{Rule: "partition", Nodes: []string{"db3"}, Level: model.LevelCritical}}
 }
 
+// justBack still has the finding of cutOff, although the node is a member again.
+func justBack(s *model.Snapshot) {
+	s.Findings = []model.Finding{{Rule: "partition", Nodes: []string{"db3"}, Level: model.LevelCritical}}
+	s.Findings[0].Blame.Fading = true
+}
+
 type phase struct {
 	seconds int
 	state
@@ -87,6 +93,7 @@ func TestWhatPages(t *testing.T) {
 	}{
 		"a blip each minute":   {slices.Repeat([]phase{{50, calm}, {10, warning}}, 20), nil},
 		"cut off for a moment": {[]phase{start, {5, away(true, "db3")}, {10, cutOff}, {200, calm}}, nil},
+		"back from a blip":     {[]phase{start, {10, cutOff}, {2, justBack}, {200, calm}}, nil},
 		"cut off":              {[]phase{start, {5, away(true, "db3")}, {60, cutOff}}, []string{"began 39"}},
 		"a short guess":        {[]phase{start, {10, guess}, {200, calm}}, nil},
 		"a warning that lasts": {[]phase{start, {60, warning}, {200, calm}}, []string{"began 39", "ended 189"}},
