@@ -29,8 +29,9 @@ Servers can run a statement's functions while they plan it. So stored functions,
 is not known to be harmless get a stand-in, and a view that has them is not planned. Placeholders (? or :name) get the
 values of --value, or else typical ones from the tables. The output says so.
 
-The plan is made in a transaction that is rolled back, by the explain account if config.toml has one. To judge an index, explain
-reads up to about 10,000 rows or 32 MB of each table. It exits with 0 if there is a plan, and with 3 if there is none.`
+The plan is made in a transaction that is rolled back, by the explain account if config.toml has one. To judge an
+index, explain reads up to about 10,000 rows or 32 MB of each table. It exits with 0 if there is a plan, and with 3 if
+there is none.`
 
 func (a *app) explain() *cobra.Command {
 	var f config.Flags

@@ -25,7 +25,8 @@ func TestEveryPathIntoTheManualExists(t *testing.T) {
 		case !entry.Type().IsRegular():
 			return nil
 		}
-		if path == "../internal/terminal/sample/sample.go" { // its constant is as released: what counts is the file that users get
+		// Its constant is as released: what counts is the file that users get.
+		if path == "../internal/terminal/sample/sample.go" {
 			path = t.TempDir() + "/config.toml"
 			must(t, config.WriteSample(path))
 		}

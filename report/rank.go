@@ -129,7 +129,9 @@ func (r *Report) First() []Priority {
 	noBackup := len(r.Backups) > 0 && r.BackupEnded.IsZero()
 	if noBackup {
 		const do = "Make one and restore it once. If you have backups, docs/data.md says how galeratop finds them."
-		out = append(out, Priority{Rule: "no-backup", Level: model.LevelNotice, Title: "No backup is known", Do: []string{do}})
+		out = append(out, Priority{
+			Rule: "no-backup", Level: model.LevelNotice, Title: "No backup is known", Do: []string{do},
+		})
 	}
 	groups, _ := r.Groups()
 	for i := range groups {

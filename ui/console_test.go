@@ -136,7 +136,8 @@ func TestSortingSaysByWhatAndCanBeReversed(t *testing.T) {
 			Notice().Has("running statements sorted by state, smallest first")
 		s.Press("S").Notice().Has("running statements sorted by state, largest first")
 		s.Press("Down", "S").Notice().Has("nodes sorted by node, largest first")
-		if _, rows, _ := strings.Cut(strings.Join(s.Text(), "\n"), "seqno"); !strings.HasPrefix(strings.Split(rows, "\n")[1], " db3") {
+		_, rows, _ := strings.Cut(strings.Join(s.Text(), "\n"), "seqno")
+		if !strings.HasPrefix(strings.Split(rows, "\n")[1], " db3") {
 			t.Errorf("the nodes are %q", rows)
 		}
 	})

@@ -64,7 +64,9 @@ func offerWaysOut(q *steps.Question, o *alter.Order) {
 }
 
 // forecast returns the price of a plain ALTER, or nil if it is of no interest or the table is not known.
-func (a *Assistant) forecast(ctx context.Context, o *alter.Order, all alter.Copies, earlier *alter.AtOnce) *alter.AtOnce {
+func (a *Assistant) forecast(
+	ctx context.Context, o *alter.Order, all alter.Copies, earlier *alter.AtOnce,
+) *alter.AtOnce {
 	a.mutex.Lock()
 	wanted := !a.begun || a.order().Index.AtOnce
 	a.mutex.Unlock()
@@ -78,7 +80,8 @@ func (a *Assistant) forecast(ctx context.Context, o *alter.Order, all alter.Copi
 func fixedWriters(s *model.Snapshot, o *Order, all alter.Copies) (names []string) {
 	for _, member := range o.Nodes {
 		n := member.in(s)
-		if n == nil || all.Has(n.ID, o.Index.IndexChange) || (alter.Turn{Node: n.ID}).TakesNoWrites(s).Verdict != actions.Failed {
+		if n == nil || all.Has(n.ID, o.Index.IndexChange) ||
+			(alter.Turn{Node: n.ID}).TakesNoWrites(s).Verdict != actions.Failed {
 			continue
 		}
 		if o.Drain <= 0 || !traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID}).Reaches() {
@@ -136,7 +139,8 @@ func caveats(o *alter.Order, hint string, all alter.Copies) (out []string) {
 	}
 	serves := func(k ddl.ForeignKey) bool { return o.Index.StartsWith(k.Columns) }
 	if all.Known().Verdict == actions.Met && slices.ContainsFunc(all[0].Table.Foreign, serves) {
-		out = append(out, "the server may replace a foreign key's own index with this one, which then cannot be dropped again")
+		out = append(out,
+			"the server may replace a foreign key's own index with this one, which then cannot be dropped again")
 	}
 	return out
 }

@@ -400,8 +400,8 @@ func (x *Explainer) explainFailure(err error) string {
 	case ask.IsServerError(err, errTimeExceeded, errTimeExceededMySQL):
 		return "the thread did not return its plan in time: it is waiting for a lock, or hangs"
 	case ask.IsServerError(err, errReadOnlyTrx):
-		return "the server plans statements that insert, lock rows, or call functions that write, only outside of a read-only " +
-			"transaction, where EXPLAIN may write; their plan is available only while they run"
+		return "the server plans statements that insert, lock rows, or call functions that write, only outside of a " +
+			"read-only transaction, where EXPLAIN may write; their plan is available only while they run"
 	case ask.IsServerError(err, errNoThread):
 		return "the thread has ended"
 	case ask.IsServerError(err, 1047):

@@ -152,7 +152,7 @@ func (r *Row) compare(nodes []*model.Node) {
 		if !c.Known {
 			continue
 		}
-		r.AllDefault = r.AllDefault && (c.isDefault(r.Name) || c.isVendorDefault(r.Name, nodes[i]))
+		r.AllDefault = r.AllDefault && c.isDefault(r.Name, nodes[i])
 		if compared(nodes[i], r.Name) && (class != settings.ConfigUnique || !automatic[c.Value]) {
 			count[settings.Normalize(r.Name, c.Value)]++
 		}
@@ -218,8 +218,8 @@ func compared(n *model.Node, name string) bool {
 	return n.Status().InPrimary() && (n.Up() || !strings.HasPrefix(name, "auto_increment_"))
 }
 
-func (c *Cell) isDefault(name string) bool {
-	if c.Origin == model.OriginCompiled || c.Origin == model.OriginAuto {
+func (c *Cell) isDefault(name string, n *model.Node) bool {
+	if c.Origin == model.OriginCompiled || c.Origin == model.OriginAuto || c.isVendorDefault(name, n) {
 		return true
 	}
 	standard, known := settings.ProviderDefaults[name]

@@ -131,7 +131,9 @@ func idsRunOut(s *indexedScope, t *Table) []fault {
 	}
 	stride := max(s.Stride, 1)
 	f := fault{
-		Object: t.Name, Title: fmt.Sprintf("%s of the IDs of %s are used: %s inserts are left", phrase.Percent(min(used/most, 1)), s.qualified(t.Name), clue.Amount(max(most-used, 0)/float64(stride))),
+		Object: t.Name,
+		Title: fmt.Sprintf("%s of the IDs of %s are used: %s inserts are left",
+			phrase.Percent(min(used/most, 1)), s.qualified(t.Name), clue.Amount(max(most-used, 0)/float64(stride))),
 		Evidence: []model.Evidence{
 			check.Fact(s.Node, "AUTO_INCREMENT", t.NextID.Text()), check.Fact(s.Node, c.Name, c.Type), check.Fact(s.Node, "auto_increment_increment", phrase.Int(stride)),
 		},

@@ -23,7 +23,8 @@ var hostChecks = []scan{
 		Kind: check.Kind{
 			ID: MemoryShort, Name: "Servers that need more memory at their peak than their hosts have",
 			Level: model.LevelWarning,
-			Why:   "A node that swaps slows all writers through flow control. If the kernel kills it, its clients move to the next node, which has the same settings.",
+			Why: "A node that swaps slows all writers through flow control. " +
+				"If the kernel kills it, its clients move to the next node, which has the same settings.",
 		},
 		Find: memoryShort,
 	},

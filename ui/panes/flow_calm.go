@@ -35,7 +35,7 @@ func (p *flowControl) headroom(width, height int) []string {
 	if len(all) >= height {
 		slices.SortStableFunc(all, func(a, b near) int { return cmp.Compare(b.share, a.share) })
 	}
-	lines := []string{e.Line(width).To(1).Put(e.St.Text, p.lastPause()).String()}
+	lines := append(make([]string, 0, height), e.Line(width).To(1).Put(e.St.Text, p.lastPause()).String())
 	for _, n := range all[:min(len(all), height-1)] {
 		st := e.St.Queue
 		if n.share >= 0.5 {

@@ -107,7 +107,8 @@ func (d *detail) addIndex(s *console.Console) tea.Cmd {
 	o := &alter.Order{IndexChange: found.Cures[0].Change}
 	o.Adviser, _ = s.Opt.Inspector.(alter.Adviser)
 	// The console has seen the statement before any kills, which a new measure would not.
-	o.Before = cmp.Or(alter.Measure(s.Top, o.Table, found.Statement), &alter.Timing{Statement: s.Top.Form(found.Statement)})
+	untimed := &alter.Timing{Statement: s.Top.Form(found.Statement)}
+	o.Before = cmp.Or(alter.Measure(s.Top, o.Table, found.Statement), untimed)
 	o.Before.Rows, o.Before.Node = model.N(max(found.Read, o.Before.Rows.V)), d.advice.question.Node.ID
 	o.Before.Example = model.Process{Query: found.Statement, DB: found.Schema}
 	if found.Forced != nil {

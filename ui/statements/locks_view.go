@@ -177,17 +177,25 @@ func lockTrxColumn(e *console.Env) table.Column[lockRow] {
 	}
 }
 
+// unknownHolder describes a root that is no thread of its node.
+func (r *lockRow) unknownHolder() string {
+	switch {
+	case len(r.Behind) == 0:
+	case r.Behind[0].Wait.Kind == model.LockTOI:
+		return "a schema change on another node"
+	case r.Behind[0].Wait.Kind == model.LockUnknown:
+		return "no known lock; v may say what they wait for"
+	}
+	return "lock holder unknown"
+}
+
 // lockStatement returns a thread's statement, or why there is none.
 func lockStatement(e *console.Env, r *lockRow) (string, draw.Style) {
 	switch {
 	case r.pauses():
 		return "too slow; Flow control says why", e.St.Warn
-	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockTOI:
-		return "a schema change on another node", e.St.Dim
-	case r.ID == 0 && len(r.Behind) > 0 && r.Behind[0].Wait.Kind == model.LockUnknown:
-		return "no known lock; v may say what they wait for", e.St.Dim
 	case r.ID == 0:
-		return "lock holder unknown", e.St.Dim
+		return r.unknownHolder(), e.St.Dim
 	case !r.Known:
 		return "not in the threads that were read", e.St.Dim
 	case r.Query == "" && r.Idle() && r.Trx == nil:

@@ -149,6 +149,13 @@ func (t *Table[T]) layout(width, gap int) []shownColumn {
 	}
 	every := len(cols)
 	defer func() { t.Unseen = every - len(cols) }()
+	cols = t.narrow(cols, width, gap)
+	t.stretch(cols, width-total(cols, gap))
+	return cols
+}
+
+// narrow drops and shrinks columns until they fit.
+func (t *Table[T]) narrow(cols []shownColumn, width, gap int) []shownColumn {
 	for len(cols) > 1 && total(cols, gap) > width {
 		last := t.leastImportant(cols)
 		if last < 0 || t.Columns[cols[last].index].Priority <= essential {
@@ -166,7 +173,6 @@ func (t *Table[T]) layout(width, gap int) []shownColumn {
 		t.shrink(cols, total(cols, gap)-width)
 		break
 	}
-	t.stretch(cols, width-total(cols, gap))
 	return cols
 }
 

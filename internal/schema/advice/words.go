@@ -170,7 +170,8 @@ var reasonTexts = map[Code]string{
 	Alternatives: "No index can help: OR combines {column} with a column of another table. Explain each side by itself.",
 	Offset:       "No index can help with a large OFFSET: the skipped rows are read too. Continue after the last key of the page before.",
 	Stale:        "A sample shows that the server's row count of {table} is wrong by a factor of ten. ANALYZE TABLE renews it.",
-	Unused:       "By a sample, the index {index} of {table} would serve, but the server does not choose it. Try FORCE INDEX.",
+	Unused: "By a sample, the index {index} of {table} would serve, but the server does not choose it. " +
+		"Try FORCE INDEX.",
 	Hint:         "No advice: a hint tells the server which indexes to use. Explain the statement without it.",
 	HiddenIndex:  "The index {index} of {table} would serve, but it is ignored or invisible.",
 	OtherNodes:   "The index {index} of {table} would serve. It exists on {nodes}, but not on this node.",

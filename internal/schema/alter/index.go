@@ -204,7 +204,8 @@ func (t Turn) TakesNoWrites(s *model.Snapshot) actions.Check {
 	c := actions.Require(!writes, text, found).RefusedAs(CodeStillWrites)
 	c.Waivers = []actions.Waiver{{
 		Words: "let its writers wait", Deliberate: true,
-		Risk: "clients on a node cannot commit or read the table until its index is done; if the table is never free, it fails",
+		Risk: "clients on a node cannot commit or read the table until its index is done; " +
+			"if the table is never free, it fails",
 	}}
 	return c
 }

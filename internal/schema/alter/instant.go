@@ -68,7 +68,8 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 		"all writes stand still for " + r.Stall.String(), "galeratop cannot undo it: if it drops something, that is lost",
 	}
 	found := append([]string{r.Algorithm.String()}, addNotes(p, slices.Concat(r.Blockers, r.Notes))...)
-	p.Add(actions.Require(j.Runnable(), "it is instant, and nothing is in its way", strings.Join(found, "; ")).RefusedAs(CodeNotHarmless))
+	instant := actions.Require(j.Runnable(), "it is instant, and nothing is in its way", strings.Join(found, "; "))
+	p.Add(instant.RefusedAs(CodeNotHarmless))
 	return p
 }
 

@@ -7,6 +7,8 @@ import "strings"
 var movedPages = strings.NewReplacer("docs/commands.md", "docs/configure.md", "docs/host-commands.md", "docs/hosts.md")
 
 // Released is config.Sample. Lines with no space after the # are options that can be uncommented.
+//
+//nolint:lll // its value is released
 const Released = `# Configuration of galeratop. galeratop config check validates it.
 # The command line overrides this file; this file overrides ~/.mylogin.cnf, my.cnf and MYSQL_* variables.
 
@@ -147,7 +149,8 @@ var File = strings.Replace(movedPages.Replace(Released), serviceHeading, laterKe
 #[clusters.shop-docker]
 #runtime = "docker"
 #containers = ["db1", "db2", "db3"]
-# Who starts and stops the servers, if that is not detected: systemd, container, pacemaker, mariadb-operator, percona-operator, bitnami.
+# Who starts and stops the servers, if that is not detected: systemd, container, pacemaker,
+# mariadb-operator, percona-operator, bitnami.
 #manager = "container"
 
 # Kubernetes needs no addresses and no account: only NAMESPACE/NAME of a MariaDB, PerconaXtraDBCluster or StatefulSet.
