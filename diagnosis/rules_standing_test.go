@@ -189,6 +189,21 @@ func TestSeveralWritersNeedTwoNodesThatCommit(t *testing.T) {
 	}
 }
 
+func TestCountedSchemaChangesRivalTwoWritersAsTheCauseOfConflicts(t *testing.T) {
+	for changes, want := range map[int64]model.Cause{0: model.CauseWriters, 1: model.CauseUndecided} {
+		s := diagnosed(ownRules(), 12, func(_ int, first, second, _ *model.Node) {
+			for _, n := range []*model.Node{first, second} {
+				count(n, nil) // every write-set is a commit, as if some were still under way
+				n.Sample.Counts.TableChanges, n.Sample.Status.ThreadsConnected = changes, model.N(8)
+				n.Rates.LocalCommits, n.Rates.BFAborts = model.R(20), model.R(5)
+			}
+		})
+		if f := findingOf(s, "conflicts"); f == nil || f.Cause != want {
+			t.Errorf("with %d schema changes a second: %+v", changes, f)
+		}
+	}
+}
+
 func TestConflictsThatComeInBurstsAreFound(t *testing.T) {
 	for every, want := range map[int]bool{2: true, 3: true, 6: false} {
 		s := diagnosed(ownRules(), 30, func(i int, first, _, _ *model.Node) {

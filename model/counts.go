@@ -56,6 +56,8 @@ type Counts struct {
 	Ever [numCounters]int64
 	// XAStarts, Inserts and RowsInserted are counted like those in Of, whose length is fixed.
 	XAStarts, Inserts, RowsInserted int64
+	// TableChanges counts ALTER, DROP, RENAME and TRUNCATE of tables, also those that were applied for other nodes.
+	TableChanges int64
 	// WriteSetBytes is the size of the write-sets that were sent and received.
 	WriteSetBytes int64
 	Reads         Reads
@@ -83,6 +85,7 @@ func (c *Counts) Add(next *Counts) {
 	}
 	c.Unaccepted = cmp.Or(next.Unaccepted, c.Unaccepted)
 	c.XAStarts += next.XAStarts
+	c.TableChanges += next.TableChanges
 	c.Inserts += next.Inserts
 	c.RowsInserted += next.RowsInserted
 	c.WriteSetBytes += next.WriteSetBytes

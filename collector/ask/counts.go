@@ -104,6 +104,9 @@ var usualCommands = []string{
 // accountCommands may let a login in that was refused. Appliers count them too.
 var accountCommands = []string{"Com_alter_user", "Com_create_user", "Com_grant", "Com_rename_user"}
 
+// tableCommands abort the open transactions that use their table. Appliers count them too.
+var tableCommands = []string{"Com_alter_table", "Com_drop_table", "Com_rename_table", "Com_truncate"}
+
 // AccountChanges returns how many statements on accounts the server had run when the counters were last read.
 func (s *Session) AccountChanges() (count int64) {
 	for _, name := range accountCommands {
@@ -119,7 +122,8 @@ var calmStatus = &Statement{
 	Name:     "status with the usual counters",
 	Prepared: true,
 	Forms: []Form{{
-		SQL:     statusOf(slices.Concat(wideNames(), usualCommands, accountCommands, slices.Collect(maps.Keys(counters)))),
+		SQL: statusOf(slices.Concat(
+			wideNames(), usualCommands, accountCommands, tableCommands, slices.Collect(maps.Keys(counters)))),
 		Columns: Status.Forms[0].Columns,
 	}},
 	Start: Status.Start,
@@ -243,6 +247,9 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 	growth := func(name string) int64 { return max(totals[name]-before[name], 0) }
 	c.XAStarts, c.Inserts, c.RowsInserted = growth(xaStarts), growth("Com_insert"), growth("Handler_write")
 	c.WriteSetBytes = growth(writeSets)
+	for _, name := range tableCommands {
+		c.TableChanges += growth(name)
+	}
 	var schemaChanges int64
 	for name, total := range totals {
 		grown := total - before[name]

@@ -75,10 +75,11 @@ func commitsOrFails(n *model.Node) bool {
 	return n.Rates.LocalCommits.V > 0 || n.Rates.LostToConflicts() > 0
 }
 
-// schemaChanges returns how many statements a second have lately run in total order. A node replicates those without a
-// commit. So it does with commits that are under way, and with those that lose a conflict, which blur the count.
+// schemaChanges returns how many statements a second have lately run in total order. Every node counts the usual kinds.
+// The others show as write-sets without a commit, but commits that are under way or lose a conflict blur that count.
 func schemaChanges(v *rule.View) (rate float64) {
 	const blur = 0.01
+	counted := 0.0
 	for _, n := range v.Nodes {
 		var all model.Counts
 		for _, c := range v.Past.Node(n.ID).Counted.Counts {
@@ -89,8 +90,11 @@ func schemaChanges(v *rule.View) (rate float64) {
 		if all.Span > 0 && extra >= max(2, blur*float64(sent)) {
 			rate += extra / all.Span.Seconds()
 		}
+		if all.Span > 0 {
+			counted = max(counted, float64(all.TableChanges)/all.Span.Seconds())
+		}
 	}
-	return rate
+	return max(rate, counted)
 }
 
 type losses struct{ lost, part, changes float64 }
@@ -109,7 +113,7 @@ func withSchemaChanges(v *rule.View, f model.Finding, l losses, writers int) mod
 		"even with IF NOT EXISTS. Their clients get a deadlock error. Applications that do not retry lose data."
 	f.Do = []string{"Find the code that changes the schema while it serves requests. Use DELETE for TRUNCATE, and create tables only once."}
 	seen := fmt.Sprintf("%.1f a second; rows are committed on %s", changes, phrase.Count(writers, "node"))
-	f.Evidence = append(f.Evidence, rule.Fact("", "write-sets without a commit", seen))
+	f.Evidence = append(f.Evidence, rule.Fact("", "schema changes", seen))
 	if unread || changes == 0 || writers > 1 {
 		f.Title = fmt.Sprintf("Write conflicts on %s: %.0f transactions a second (%s) fail",
 			nodeList(v, f.Nodes), lost, phrase.Percent(part))
