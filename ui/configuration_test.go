@@ -86,6 +86,15 @@ func TestTheFilterSearchesAllSettings(t *testing.T) {
 	})
 }
 
+func TestTheSettingThatAFilterNamesIsTheOneInDetail(t *testing.T) {
+	w := configured(3, func(_ string, rows map[string]model.Assignment) {
+		rows["lock_wait_timeout"] = model.Assignment{Value: "86400", Origin: model.OriginFile}
+	})
+	watch(t, w, console.Options{}, 120, 30, func(s *screen) {
+		s.Tick(3).Press("7").Tick(1).Press("/", "wait_timeout", "Enter").Has("── wait_timeout").Lacks("── lock_wait")
+	})
+}
+
 func TestASettingsDetailTellsWhereEachValueComesFrom(t *testing.T) {
 	watch(t, drifted(3), console.Options{}, 120, 40, func(s *screen) {
 		s.Tick(3).Press("7").Tick(1).Press("/", "s", "q", "l", "_", "Enter", "Home", "Enter")

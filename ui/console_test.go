@@ -210,7 +210,7 @@ func TestThemesChangeWithoutARestart(t *testing.T) {
 	watch(t, cluster(3), console.Options{Theme: "auto"}, 80, 24, func(s *screen) {
 		s.Tick(1)
 		before := s.styled()
-		s.Press("T").Notice().Has("theme basic")
+		s.Press("T").Notice().Has("theme dark")
 		if s.styled() == before {
 			t.Error("nothing changed its colour")
 		}

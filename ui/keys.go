@@ -257,7 +257,9 @@ func changeInterval(s *console.Console, by int) {
 
 // nextTheme goes through all themes, and then back to the automatic choice.
 func (s *shell) nextTheme(*console.Console) tea.Cmd {
-	names := append(themes.Names(), "auto")
+	usual := []string{"dark", "light"}
+	others := slices.DeleteFunc(themes.Names(), func(name string) bool { return slices.Contains(usual, name) })
+	names := slices.Concat(usual, others, []string{"auto"})
 	next := names[0]
 	if !s.auto {
 		next = names[slices.Index(names, s.theme.Name)+1]

@@ -2,6 +2,7 @@ package ui
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -152,6 +153,19 @@ func TestEqualWaitersAreOneRow(t *testing.T) {
 	})
 }
 
+func TestTheRootIsFoundAfterTheSelectedWaiterHasEnded(t *testing.T) {
+	w := listedPileUp().on("db2", 4, func(n *model.Node) {
+		rows := &n.Sample.Processes.Rows
+		*rows = slices.DeleteFunc(*rows, func(p model.Process) bool { return p.ID == 623 })
+	})
+	watch(t, w, console.Options{NoColor: true}, 160, 50, func(s *screen) {
+		s.Press("6").Tick(2).Press("End", "Enter", "End").Tick(3).Press("r")
+		if !strings.Contains(s.Selected(), "601") {
+			t.Errorf("selected: %q", s.Selected())
+		}
+	})
+}
+
 func TestALongQueueForALockIsFoldedOnlyAsFarAsItDoesNotFit(t *testing.T) {
 	metadataPileUp := func() *world {
 		return metadataPileUp().on("db2", 1, func(n *model.Node) {
@@ -207,8 +221,8 @@ func TestTheThreadOfTheSelectedRowIsChosen(t *testing.T) {
 	}
 	e.Snap = metadataPileUp().Next()
 	p.Refresh()
-	if p.End(true); p.SelectedThreads() != nil {
-		t.Errorf("one of those on one line is chosen: %+v", p.SelectedThreads())
+	if p.End(true); len(p.SelectedThreads()) != 14 {
+		t.Errorf("of the 14 equal waiters on one line, these are chosen: %+v", p.SelectedThreads())
 	}
 	e.Snap = lockChain().Next()
 	e.Snap.Nodes[0].Sample.Processes.Rows = e.Snap.Nodes[0].Sample.Processes.Rows[:3]

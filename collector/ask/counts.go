@@ -244,13 +244,14 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 		return c
 	}
 	c.Span = now.Sub(last.At)
-	growth := func(name string) int64 { return max(totals[name]-before[name], 0) }
-	c.XAStarts, c.Inserts, c.RowsInserted = growth(xaStarts), growth("Com_insert"), growth("Handler_write")
-	c.WriteSetBytes = growth(writeSets)
-	for _, name := range tableCommands {
-		c.TableChanges += growth(name)
+	growth := func(names ...string) (sum int64) {
+		for _, name := range names {
+			sum += max(totals[name]-before[name], 0)
+		}
+		return sum
 	}
-	var schemaChanges int64
+	c.XAStarts, c.Inserts, c.RowsInserted = growth(xaStarts), growth("Com_insert"), growth("Handler_write")
+	c.WriteSetBytes, c.TableChanges = growth(writeSets), growth(tableCommands...)
 	for name, total := range totals {
 		grown := total - before[name]
 		counter, counted := counters[name]
@@ -267,10 +268,8 @@ func (m *countsMemory) next(totals map[string]int64, now time.Time) *model.Count
 			c.Of[model.CountCommands] += grown
 			m.unusual = m.unusual || (grown > 1 && !counted && !slices.Contains(usualCommands, name))
 		}
-		if slices.Contains(schemaCommands, name) {
-			schemaChanges += grown
-		}
 	}
+	schemaChanges := growth(schemaCommands...)
 	c.Of[model.CountRollbacks] = max(c.Of[model.CountRollbacks]-schemaChanges, 0)
 	c.Of[model.CountTemporaries] += schemaChanges // these too write rows that make no write-set
 	return c

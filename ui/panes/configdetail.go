@@ -173,7 +173,7 @@ func origin(a *model.Assignment) string {
 // inFull renders the details of the selected setting, or else the first, in exactly height lines; nil if these are too few.
 func (p *Configuration) inFull(width, height int) []string {
 	const fewest = 8
-	r := p.List.CurrentOrFirst()
+	r := p.List.Current()
 	if r == nil || height < fewest {
 		return nil
 	}
@@ -192,7 +192,7 @@ func (p *Configuration) Preview(width, height int) []string {
 		return nil
 	}
 	var text []string
-	if r.Differs {
+	if r.Differs && len(r.Findings) == 0 { // a finding's title has the values
 		text = append(text, r.Summary(p.matrix.Nodes)+".")
 	}
 	switch {

@@ -261,7 +261,7 @@ func (p *Configuration) rule(width int) string {
 	}
 	note := p.List.Window()
 	if n := p.List.Unseen; n > 0 && len(p.List.Rows) > 0 {
-		note = strings.TrimPrefix(fmt.Sprintf("%s, %s to the right", note, phrase.Count(n, "more node")), ", ")
+		note = strings.TrimPrefix(fmt.Sprintf("%s, %s, < >", note, phrase.Count(n, "more node")), ", ")
 	}
 	return p.e.Rule(width, "Configuration", detail, note, p.e.St.Dim)
 }

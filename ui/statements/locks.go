@@ -1,6 +1,7 @@
 package statements
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -158,16 +159,30 @@ func (p *Locks) appendTree(rows []lockRow, t *threads.Tree, b *threads.Branch, l
 
 // SelectedThreads returns the thread of the selected row, if it is known and no guess.
 func (p *Locks) SelectedThreads() []threads.Thread {
-	if r := p.List.Current(); r != nil && r.Known && r.queue == nil && !r.Guessed() {
-		return []threads.Thread{r.Thread}
+	r := p.List.Current()
+	switch {
+	case r == nil || !r.Known || r.Guessed():
+		return nil
+	case r.alike:
+		all := make([]threads.Thread, len(r.queue))
+		for i := range r.queue {
+			all[i] = r.queue[i].Thread
+		}
+		return all
+	case r.queue != nil:
+		return nil
 	}
-	return nil
+	return []threads.Thread{r.Thread}
 }
 
 // WhyNoThread says why the selected row is not offered for a kill.
 func (p *Locks) WhyNoThread() string {
-	if r := p.List.Current(); r != nil && r.Guessed() {
+	switch r := p.List.Current(); {
+	case r == nil:
+	case r.Guessed():
 		return "this holder is a guess"
+	case r.queue != nil && !r.alike:
+		return "Enter lists these threads"
 	}
 	return ""
 }
@@ -185,7 +200,7 @@ func (p *Locks) Keys() []console.Action {
 			return p.WhyNoRow()
 		}),
 		console.Do("go to the root blocker", func(*console.Console) { p.toRoot() }, "r").
-			Detail("the thread that they all wait for").InFooter("root blocker").Unless(p.WhyNoRow),
+			Detail("the thread that they all wait for").InFooter("root blocker").Unless(p.whyNoRoot),
 		p.switchKey(),
 	}, console.Moves(p))
 }
@@ -209,8 +224,16 @@ func (p *Locks) open(s *console.Console) {
 	p.List.Find(first)
 }
 
+func (p *Locks) whyNoRoot() string {
+	if len(p.List.Rows) > 0 && !p.onDeadlocks() {
+		return ""
+	}
+	return p.WhyNoRow()
+}
+
+// toRoot goes to the first root if the selected thread has ended.
 func (p *Locks) toRoot() {
-	root := lockRow{Branch: &p.List.Current().tree.Root}
+	root := lockRow{Branch: &cmp.Or(p.List.Current(), p.List.Rows[0]).tree.Root}
 	p.List.Find(root.key())
 }
 
