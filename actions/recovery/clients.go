@@ -152,7 +152,9 @@ func movesClients(o steps.Order) bool {
 func (l *balancing) planTraffic(o steps.Order) *actions.Plan {
 	order := traffic.Order{Node: o.Node, GivenUp: slices.Contains(l.losers(), o.Node)}
 	if o.Action == traffic.Undrain {
-		order = traffic.Order{Node: o.Node, Limited: true, Places: l.taken(l.find(o.Node))}
+		n := l.find(o.Node)
+		closed := traffic.Closed(l.journal, part, n.Node)
+		order = traffic.Order{Node: o.Node, Limited: true, Places: l.taken(n), Server: closed}
 	}
 	order.Part = part
 	return nodes.PlanTraffic(l.snapshot, l.session, o.Action, order)

@@ -3,8 +3,10 @@ package recovery
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -38,7 +40,7 @@ func bootstrappedAlone(w *world) *steps.Move {
 // splitBrain handles several Primary Components.
 func splitBrain(w *world) *steps.Move {
 	if len(w.primaries) < 2 {
-		return nil
+		return w.stopJustClosed()
 	}
 	if w.open.is(decide.CodeConcurrent) {
 		return w.askPrimaries()
@@ -47,6 +49,21 @@ func splitBrain(w *world) *steps.Move {
 		side := members(w.membersOf(p))
 		if running := side.inState(inPrimary, isJoining); len(running) > 0 && !side.keptSideServes() {
 			return w.stopLoser(running[0], steps.Move{Found: rowsOf(w.members), Sides: w.sides(), Means: decide.SplitMeans})
+		}
+	}
+	return nil
+}
+
+// stopJustClosed stops a loser that seems to be down only because closing it has cut our connection too. It is still
+// Primary, and could become the donor of the kept side while the error logs are read.
+func (w *world) stopJustClosed() *steps.Move {
+	const reconnect = 10 * time.Second
+	for _, n := range w.inState(unread, unresponsive) {
+		stop := steps.Order{Node: n.ID, Action: service.Stop}
+		closed := w.Choices.Tried[steps.Order{Node: n.ID, Action: traffic.DrainKill}]
+		isFresh := w.At.Sub(closed) < reconnect && !w.Choices.StoppedAt[n.ID].After(closed)
+		if isFresh && n.fate.GivenUp && w.hasHostAccess() && w.agreed(stop) {
+			return w.stopLoser(n, steps.Move{Found: rowsOf(w.members), Means: decide.SplitMeans})
 		}
 	}
 	return nil
