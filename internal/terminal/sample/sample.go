@@ -28,15 +28,6 @@ read_only = false
 # A program that galeratop check --watch runs when a finding appears or ends, with JSON on its standard input.
 #on_finding = ["/usr/local/bin/page-dba"]
 
-# An incident begins when a warning has lasted this long, or at once for a critical finding that is proved.
-#incident_after = "30s"
-
-# It ends when all has been well for this long.
-#incident_quiet = "2m"
-
-# A node that was stopped in order may be away for this long before that counts as a warning.
-#restart_time = "3m"
-
 # Programs of your own, each started by a key. No shell is involved; docs/commands.md has the placeholders.
 #[[commands]]
 #key = "ctrl+l"
@@ -107,6 +98,26 @@ read_only = false
 #user = "mysql"
 `
 
+// incidentKeys belong above the first table, which begins at commandsHeading.
+const (
+	commandsHeading = "# Programs of your own"
+	incidentKeys    = `# An incident begins when a warning has lasted this long, or at once for a critical finding
+# that is proved.
+#incident_after = "30s"
+
+# It ends when all has been well for this long.
+#incident_quiet = "2m"
+
+# A node that was stopped in order may be away for this long before that counts as a warning.
+#restart_time = "3m"
+
+`
+)
+
+// additions are what was added to the sample since it was released.
+var additions = strings.NewReplacer(
+	commandsHeading, incidentKeys+commandsHeading, serviceHeading, laterKeys+serviceHeading)
+
 // laterKeys belong to the cluster's own table, which ends at serviceHeading.
 const (
 	serviceHeading = "\n# Override the default commands"
@@ -124,7 +135,7 @@ const (
 )
 
 // File is what config init writes. config.Sample is an exported constant, so its value stays as it was released.
-var File = strings.Replace(movedPages.Replace(Released), serviceHeading, laterKeys+serviceHeading, 1) + `
+var File = additions.Replace(movedPages.Replace(Released)) + `
 # Lower a rule or a check of the report to "warning" or "notice", or silence it. The reason is shown with its findings.
 #[clusters.shop-prod.rules]
 #durability = { level = "silenced", reason = "the nodes are in three data centres" }
