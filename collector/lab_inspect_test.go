@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -158,8 +159,8 @@ func (b *inspectFixture) transactions(ctx context.Context, perfS bool) {
 		t.Errorf("the waiter: %+v, locks %+v", got.Trx, got.Locks)
 	}
 	plan := b.explain(ctx, b.process(ctx, waits), false)
-	if !strings.Contains(plan.Refused, "where EXPLAIN may write") {
-		t.Errorf("its plan: %+v", plan)
+	if plan.Refused != "" || plan.Live || len(plan.Rows) != 1 || !slices.Contains(plan.Rows[0], "PRIMARY") {
+		t.Errorf("its plan, from its text and without waiting for the row: %+v", plan)
 	}
 	got = b.inspect(ctx, b.process(ctx, id))
 	if !got.Trx.Open || got.Trx.RowsModified.V != 3 || got.Trx.Isolation != "REPEATABLE READ" || len(got.Locks.Rows) == 0 || got.Locks.Rows[0].Waiting {

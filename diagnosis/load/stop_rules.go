@@ -76,7 +76,7 @@ func countBehind(v *rule.View, f *model.Finding) {
 	for _, tree := range stalls.Trees(v) {
 		if tree.Root.Node.ID == f.Nodes[0] && tree.Root.ID == f.Thread {
 			f.Blame.Clients = tree.Holds
-			f.Evidence[0] = rule.Fact("", "blocked", phrase.Count(tree.Holds, "thread"))
+			f.Evidence = slices.Insert(f.Evidence, 0, rule.Fact("", "blocked", phrase.Count(tree.Holds, "thread")))
 		}
 	}
 }
