@@ -182,8 +182,11 @@ func (a *Audit) busy(cluster, id string) string {
 }
 
 func (r *PastRun) allowsConcurrent(other *PastRun) bool {
+	if r.holdsUpNothing() {
+		return true
+	}
 	kind := actionOf(r.Action)
-	return r.holdsUpNothing() || kind != nil && kind.Concurrent && r.Action == other.Action && !sameNode(r, other)
+	return kind != nil && kind.Concurrent && r.Action == other.Action && !sameNode(r, other)
 }
 
 func (r *PastRun) holdsUpNothing() bool {

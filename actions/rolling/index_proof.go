@@ -85,7 +85,10 @@ func (a *Assistant) prove(m *steps.Move, o *alter.Order) {
 		{Variable: "after", Value: proof.After().String()},
 	}
 	advised := a.Requested.Index.Before != nil // else the table's busiest statement may have nothing to do with the index
-	if o.Drop || m.Code != codeCompleted || !advised && !proof.PassesOver(o.Index.Name) {
+	if o.Drop || m.Code != codeCompleted {
+		return
+	}
+	if !advised && !proof.PassesOver(o.Index.Name) {
 		return
 	}
 	switch m.Code = proof.Judge(o); m.Code {

@@ -22,7 +22,10 @@ func (a *Assistant) resumable(h *actions.History) *actions.Procedure {
 	if want == nil {
 		return Open(h)
 	}
-	if p, o := alter.Unfinished(h); p != nil && p.State != Aborted && o.SQL() == want.SQL() && !want.Chosen {
+	if want.Chosen {
+		return nil
+	}
+	if p, o := alter.Unfinished(h); p != nil && p.State != Aborted && o.SQL() == want.SQL() {
 		return p
 	}
 	return nil
@@ -70,7 +73,8 @@ func (a *Assistant) forecast(
 	a.mutex.Lock()
 	wanted := !a.begun || a.order().Index.AtOnce
 	a.mutex.Unlock()
-	if !wanted || all.Known().Verdict != actions.Met || (earlier != nil && !earlier.Obstructed()) {
+	stillHolds := earlier != nil && !earlier.Obstructed()
+	if !wanted || stillHolds || all.Known().Verdict != actions.Met {
 		return earlier
 	}
 	return alter.Forecast(ctx, a.Runner, o.IndexChange, all)

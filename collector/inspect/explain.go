@@ -246,7 +246,8 @@ func (x *Explainer) fromText(ctx context.Context, ended bool) error {
 	hasStandIn := x.advising && search != x.Text && unexplainable(search) == ""
 	if !hasStandIn || x.writes(x.Text) {
 		err := x.plan(ctx, x.Text, source)
-		if err != nil || !hasStandIn || x.Out.Refused == "" || x.rest != "" {
+		triesStandIn := hasStandIn && x.Out.Refused != "" && x.rest == ""
+		if err != nil || !triesStandIn {
 			return err
 		}
 	}
