@@ -5,6 +5,7 @@ package faults
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -18,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 	"github.com/go-sql-driver/mysql"
@@ -128,10 +130,20 @@ func send(ctx context.Context, db *sql.DB, client int, request []string) (connec
 		if thinks, err := time.ParseDuration(statement); err == nil {
 			time.Sleep(thinks)
 		} else if _, err := conn.ExecContext(ctx, strings.ReplaceAll(statement, "%d", strconv.Itoa(client))); err != nil {
+			dropIfNotReady(conn, err)
 			return true, err
 		}
 	}
 	return true, nil
+}
+
+// dropIfNotReady ends a connection whose node has left the Primary Component, as an overloaded one can. That also
+// leaves half a transaction open, and must not be put down to a kill.
+func dropIfNotReady(conn *sql.Conn, err error) {
+	const notReady = 1047
+	if ask.IsServerError(err, notReady) {
+		_ = conn.Raw(func(any) error { return driver.ErrBadConn })
+	}
 }
 
 const leakingHost = "127.0.0.44"
