@@ -27,8 +27,8 @@ var evictRows = []*nodeRow{
 		id: clue.Evict, name: "Evict", title: "Evict {node} from the cluster",
 		does:  effect.Expels,
 		about: "removes a hung or flapping node until it is restarted", level: actions.LevelNode,
-		statements: []statementSpec{{setting: evsEvict, to: memberUUID, isCommand: true, runOn: firstHealthy}},
-		checks:     []Check{silentOrDelayed, isListed, uuidKnown, healthyAgent},
+		statements: []statementSpec{{setting: evsEvict, to: memberUUID, isCommand: true, runOn: unaware}},
+		checks:     []Check{untilSent(silentOrDelayed), untilSent(isListed), untilSent(uuidKnown), healthyAgent},
 		effects: func(c *Case) []string {
 			return []string{
 				"the cluster continues without " + c.node.Name + " and does not let its server back in under this ID",
@@ -142,25 +142,35 @@ func uuidKnown(c *Case) actions.Check {
 	return actions.Require(true, text, id)
 }
 
-// firstHealthy returns a Synced node to run the eviction on.
-func firstHealthy(c *Case) []*model.Node {
-	if all := judge.Of(c.Snapshot).Donors(c.node.ID); len(all) > 0 {
-		return all[:1]
+// untilSent makes a check hold after the first statement, which itself changes what was checked.
+func untilSent(check Check) Check {
+	return func(c *Case) actions.Check {
+		if found := check(c); c.sentAt.IsZero() || found.Verdict == actions.Met {
+			return found
+		}
+		return actions.Require(true, "the other members are told too", "the eviction has begun")
 	}
-	return nil
+}
+
+// unaware returns the members that have not evicted the node. An eviction only spreads with a change of the membership.
+// So if the node has just dropped out, it comes back through a member that was not told, and stalls all writes again.
+func unaware(c *Case) []*model.Node {
+	return c.Others(func(n *model.Node) bool {
+		evicted := strings.Split(n.Status().EVSEvictList, ",")
+		return n.InGroup() && n.Status().InPrimary() && !slices.Contains(evicted, c.node.Status().GcommUUID)
+	})
 }
 
 func healthyAgent(c *Case) actions.Check {
 	const text = "a Synced node can evict it"
-	all := firstHealthy(c)
+	all := judge.Of(c.Snapshot).Donors(c.node.ID)
 	if len(all) == 0 {
 		return actions.Require(false, text, "no other node is Synced").RefusedAs("last-synced")
 	}
 	return actions.Require(true, text, all[0].Name)
 }
 
-// evictors returns the nodes with a non-empty eviction list. The list spreads to all members, but must be cleared on
-// each (seen on Galera 26.4).
+// evictors returns the nodes with a non-empty eviction list, which must be cleared on each (seen on Galera 26.4).
 func evictors(c *Case) []*model.Node {
 	return lookup.Where(c.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().EVSEvictList != "" })
 }

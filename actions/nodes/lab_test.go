@@ -141,7 +141,7 @@ func evictAndBack(t *testing.T, c *cluster.Cluster) {
 		actiontest.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_provider_options='evs.inactive_timeout=PT60S;evs.suspect_timeout=PT50S'"))
 	}
 	actiontest.Must(t, c.Node(3).Hang())
-	mustRun(console, "db3", "evict", "", "no member lists it any more")
+	mustRun(console, "db3", "evict", "", "2 done of 2")
 	for _, i := range []int{1, 2} {
 		if got := actiontest.Status(t, c.Node(i), "wsrep_cluster_size"); got != "2" {
 			t.Errorf("db%d sees %s members", i, got)

@@ -107,7 +107,10 @@ func (t *nodeSubject) changedAfterRun(s *model.Snapshot) *actions.Refusal {
 // planNode builds a plan. If old is not nil, it rebuilds that plan starting at step from.
 func planNode(s *model.Snapshot, session actions.Session, subject *nodeSubject, old *actions.Plan, from int) *actions.Plan {
 	s = galera.ClusterOf(subject.withReadBack(s), subject.node)
-	c := &rowCase{&Case{Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before, readings: subject.readings}, subject.row}
+	c := &rowCase{&Case{
+		Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before,
+		readings: subject.readings, sentAt: subject.sentAt,
+	}, subject.row}
 	if old != nil {
 		c.declared = old.Declared
 	}

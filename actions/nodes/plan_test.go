@@ -59,8 +59,21 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 			"then: total weight 5, a single crash can cost quorum; without db1 (weight 3) the rest stops", "pc.weight=1",
 		},
 		{"reconnect", "", maria, nil, actions.LevelNode, "db1: " + reconnect, "its clients are disconnected", ""},
-		{"evict", "", maria, func(w actiontest.World) { w.Silence(1) }, actions.LevelNode, "db2: SET GLOBAL wsrep_provider_options = 'evs.evict=a1b2c3d4-0001'", "does not let its server back in", "Forget evictions"},
-		{"evict", "", maria, func(w actiontest.World) { w.Silence(1); w.Set(2, "wsrep_provider_pc_bootstrap", "OFF") }, actions.LevelNode, "db2: SET GLOBAL wsrep_provider_evs_evict = 'a1b2c3d4-0001'", "", ""},
+		{
+			"evict", "", maria, func(w actiontest.World) {
+				w.Silence(1)
+				w.Set(3, "wsrep_provider_pc_bootstrap", "OFF")
+			}, actions.LevelNode,
+			"db2: SET GLOBAL wsrep_provider_options = 'evs.evict=a1b2c3d4-0001'; " +
+				"db3: SET GLOBAL wsrep_provider_evs_evict = 'a1b2c3d4-0001'",
+			"does not let its server back in", "Forget evictions",
+		},
+		{
+			"evict", "", maria, func(w actiontest.World) {
+				w.Silence(1)
+				w.Status(2, "wsrep_evs_evict_list", "ffff-0009,a1b2c3d4-0001")
+			}, actions.LevelNode, "db3: SET GLOBAL wsrep_provider_options = 'evs.evict=a1b2c3d4-0001'", "", "",
+		},
 		{
 			"unevict", "", maria, func(w actiontest.World) {
 				w.Status(2, "wsrep_evs_evict_list", "a1b2c3d4-0001")

@@ -152,7 +152,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Hang, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
-		mustRun(c, "db3", "evict", "", "no member lists it any more")
+		mustRun(c, "db3", "evict", "", "2 done of 2")
 		if err := sim.Do(demo.Action{Do: demo.Resume, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
