@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -72,19 +73,62 @@ func TestAMemberThatDropsOutWithoutARestartIsToBeStopped(t *testing.T) {
 	for uptime, want := range map[int64]bool{9000: true, 1: false} {
 		s := diagnosed(Rules(), 40, func(i int, a, b, c *model.Node) {
 			c.Sample.Status.Uptime = model.N(uptime)
-			if i%10 < 5 {
-				return
-			}
-			c.Listed = false
-			c.Link, c.Sample.At = model.LinkStale, c.Sample.At.Add(-time.Duration(i%10-4)*time.Second)
-			for _, n := range []*model.Node{a, b} {
-				n.Sample.Status.IncomingAddrs, n.Sample.Status.ClusterSize = a.Address+","+b.Address, model.N(2)
+			if i%10 >= 5 {
+				away(a, b, c, i%10-4)
 			}
 		})
 		f := &s.Findings[0]
 		if (f.Rule == "unsteady-member" && f.About == "db3:3306" && f.Steps[0].Effect == model.EffectStop) != want {
 			t.Errorf("up for %d s: %+v", uptime, s.Findings)
 		}
+	}
+}
+
+// away puts c outside the group of a and b, and makes it silent for some seconds.
+func away(a, b, c *model.Node, silent int) {
+	c.Listed = false
+	if silent > 0 {
+		c.Link, c.Sample.At = model.LinkStale, c.Sample.At.Add(-time.Duration(silent)*time.Second)
+	}
+	for _, n := range []*model.Node{a, b} {
+		n.Sample.Status.IncomingAddrs, n.Sample.Status.ClusterSize = a.Address+","+b.Address, model.N(2)
+	}
+}
+
+func isUnsteady(f model.Finding) bool { return f.Rule == "unsteady-member" }
+
+func TestTwoDropsNameAMemberOnlyIfItFallsSilentAgain(t *testing.T) {
+	for _, relapses := range []bool{true, false} {
+		s := diagnosed(Rules(), 25, func(i int, a, b, c *model.Node) {
+			c.Sample.Status.Uptime = model.N(9000)
+			switch {
+			case i >= 5 && i < 12: // it hangs
+				away(a, b, c, i-4)
+			case i >= 14 && i < 17, i >= 17 && i < 20 && relapses: // it is dropped again when it resumes
+				c.Sample.Status.ClusterStatus = model.NonPrimary
+				away(a, b, c, 0)
+			case i >= 20 && relapses:
+				away(a, b, c, i-19)
+			}
+		})
+		if slices.ContainsFunc(s.Findings, isUnsteady) != relapses {
+			t.Errorf("with a relapse %v: %+v", relapses, s.Findings)
+		}
+	}
+}
+
+func TestAnEvictedMemberThatHasLostItsIDStallsNobody(t *testing.T) {
+	s := diagnosed(Rules(), 55, func(i int, a, b, c *model.Node) {
+		c.Sample.Status.Uptime = model.N(9000)
+		if i >= 40 {
+			c.Sample.Status.ClusterStatus, c.Sample.Status.GcommUUID = model.Disconnected, ""
+		}
+		if i >= 40 || i%10 >= 5 {
+			away(a, b, c, i%10-4)
+		}
+	})
+	if slices.ContainsFunc(s.Findings, isUnsteady) {
+		t.Errorf("%+v", s.Findings)
 	}
 }
 

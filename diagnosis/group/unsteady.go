@@ -26,7 +26,11 @@ func findUnsteady(v *rule.View) []model.Finding {
 		return nil
 	}
 	times := slices.DeleteFunc(stalls.Lapses(v, n), func(t time.Time) bool { return v.At.Sub(t) > dropSpan })
-	if len(times) < dropLimit {
+	least := dropLimit
+	if stalls.Relapsed(v, n) {
+		least--
+	}
+	if len(times) < least {
 		return nil
 	}
 	const title = "%s keeps stalling all writes, and drops in and out: %d times in %s"

@@ -30,6 +30,9 @@ func isOut(v *rule.View, n *model.Node) bool {
 	if n.Failure != nil && n.Failure.Kind == model.FailRefused {
 		return true
 	}
+	if !n.Listed && strings.EqualFold(n.Status().ClusterStatus, model.Disconnected) {
+		return true // it has learnt of its eviction, and no longer has the ID
+	}
 	id := n.Status().GcommUUID
 	evicts := func(o *model.Node) bool { return o.Up() && id != "" && strings.Contains(o.Status().EVSEvictList, id) }
 	return !n.Listed && slices.ContainsFunc(v.Nodes, evicts)
@@ -39,6 +42,20 @@ func wasLate(v *rule.View, n *model.Node, at time.Time, within time.Duration) bo
 	return slices.ContainsFunc(v.Recent(model.TroubleLate), func(t model.Trouble) bool {
 		return t.Node == n.ID && t.At.Sub(at).Abs() <= within
 	})
+}
+
+// Relapsed reports whether a node that the group had dropped answered in time again, and is late once more. A single
+// hang does not look like that.
+func Relapsed(v *rule.View, n *model.Node) bool {
+	drops := v.Past.Node(n.ID).Drops
+	late := slices.DeleteFunc(v.Recent(model.TroubleLate), func(t model.Trouble) bool { return t.Node != n.ID })
+	follows := func(i int) bool { return late[i].At.Sub(late[i-1].At) < max(v.Interval, time.Second)*3/2 }
+	for i := 1; len(drops) > 0 && i+1 < len(late); i++ {
+		if late[i].At.After(drops[0]) && !follows(i) && follows(i+1) {
+			return true
+		}
+	}
+	return false
 }
 
 // Lapses returns when the group has waited for a node: it was dropped, or others' commits stalled while it was late.
