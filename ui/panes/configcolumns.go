@@ -160,7 +160,7 @@ func (r *configRow) drift() settings.Drift {
 // displayValue formats node i's value. Lists that differ are reduced to the differing entries.
 func (r *configRow) displayValue(i int) string {
 	if !r.Differs {
-		return settings.FormatSize(r.Name, r.Cells[i].Value)
+		return settings.FormatSize(r.Name, strings.TrimSuffix(r.Cells[i].Value, ".000000"))
 	}
 	var values []string
 	at := 0

@@ -2,6 +2,7 @@ package panes
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -100,13 +101,18 @@ func (m *configDetail) problems(e *console.Env, width int) []string {
 	return lines
 }
 
+// nodes describes the setting on each node, or once if all say the same.
 func (m *configDetail) nodes(e *console.Env) (nodes []draw.Section) {
 	for i, n := range m.p.matrix.Nodes {
 		if i < len(m.row.Cells) {
 			nodes = append(nodes, m.node(e, n, i))
 		}
 	}
-	return nodes
+	differs := func(s draw.Section) bool { return !slices.Equal(s.Facts, nodes[0].Facts) }
+	if len(nodes) < 2 || slices.ContainsFunc(nodes, differs) {
+		return nodes
+	}
+	return []draw.Section{{Title: "On all nodes", Facts: nodes[0].Facts}}
 }
 
 // node describes the setting on one node.

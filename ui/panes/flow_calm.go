@@ -19,7 +19,7 @@ func (p *flowControl) isCalm(width int) bool {
 
 // headroom takes the place of that line: the last pause, and how near each node has come to causing one.
 func (p *flowControl) headroom(width, height int) []string {
-	const meterWidth = 20
+	meterWidth := min(20, width/8)
 	type near struct {
 		*flowRow
 		peak, share float64

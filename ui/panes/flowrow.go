@@ -93,7 +93,8 @@ func flowColumns(e *console.Env) []table.Column[flowRow] {
 			return draw.Rate(n.flow.Limit), e.St.Dim
 		}, func(n *flowRow) model.Real { return n.flow.Limit }),
 		realColumn("grows/s", "growth of the queue in write-sets, negative while it shrinks", 7, 4, func(n *flowRow) (string, draw.Style) {
-			return growth(e, n.flow.Trend.Growth)
+			text, st := growth(e, n.flow.Trend.Growth)
+			return text, n.unlessShort(e, st)
 		}, func(n *flowRow) model.Real { return n.flow.Trend.Growth }),
 		realColumn("apply/s", "write-sets of other nodes that it applies", 7, 6, func(n *flowRow) (string, draw.Style) {
 			return draw.Rate(n.applied()), e.St.Text
@@ -102,7 +103,8 @@ func flowColumns(e *console.Env) []table.Column[flowRow] {
 			return draw.ShortCount(n.flow.Appliers), e.St.Text
 		}, func(n *flowRow) model.Real { return console.Real64(n.flow.Appliers) }),
 		realColumn("empty in", "time until the queue is empty at these rates", 8, 3, func(n *flowRow) (string, draw.Style) {
-			return emptyIn(e, n)
+			text, st := emptyIn(e, n)
+			return text, n.unlessShort(e, st)
 		}, func(n *flowRow) model.Real { return n.flow.Trend.Empty }),
 		asFlowColumn(queue, 5),
 	}
@@ -117,6 +119,14 @@ func (n *flowRow) lags() bool {
 // seconds and would contradict the write rates in other panes.
 func (n *flowRow) applied() model.Real {
 	return model.Real{V: max(n.Rates.Committed.V-n.Rates.Replicated.V, 0), Known: n.Rates.Committed.Known}
+}
+
+// unlessShort dims the trend of a queue below half its limit. A healthy node often has a write-set or two.
+func (n *flowRow) unlessShort(e *console.Env, st draw.Style) draw.Style {
+	if n.flow.Queue.Known && float64(n.flow.Queue.V) < n.flow.Limit.V/2 {
+		return e.St.Dim
+	}
+	return st
 }
 
 func growth(e *console.Env, v model.Real) (string, draw.Style) {
