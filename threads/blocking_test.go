@@ -300,6 +300,8 @@ func TestTheLikelyHolderOfALock(t *testing.T) {
 	sleeper := func(id uint64, slept time.Duration) model.Process {
 		return model.Process{ID: id, User: "app", Command: "Sleep", Time: slept * time.Second}
 	}
+	writer := waiter
+	writer.State = "Waiting for backup lock"
 	for name, c := range map[string]struct {
 		rows []model.Process
 		trx  uint64
@@ -311,6 +313,7 @@ func TestTheLikelyHolderOfALock(t *testing.T) {
 		"asleep since just before":         {[]model.Process{waiter, sleeper(5, 25), sleeper(6, 900)}, 0, 5},
 		"this console, asleep since then":  {[]model.Process{waiter, sleeper(99, 22), sleeper(6, 900)}, 0, 6},
 		"inside a transaction":             {[]model.Process{waiter, sleeper(5, 25), sleeper(6, 900)}, 6, 6},
+		"a transaction, and a global lock": {[]model.Process{writer, sleeper(5, 25), sleeper(6, 26)}, 6, 5},
 		"a statement that locks":           {[]model.Process{waiter, sleeper(5, 25), {ID: 7, User: "b", Command: "Query", Query: "/* nightly */ flush tables with read lock", Time: 21 * time.Second}}, 0, 7},
 		"one that waits itself holds none": {[]model.Process{waiter, {ID: 7, User: "b", Command: "Query", Query: "FLUSH TABLES", State: "Waiting for table flush"}}, 0, 0},
 	} {

@@ -1,6 +1,7 @@
 package threads
 
 import (
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/model"
@@ -56,6 +57,10 @@ var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
 // A process list does not show locks, so the result is never proof.
 func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 	waited := longestWait(n.Sample.Processes.Rows)
+	// The statements that lock the whole server end their session's transaction, so one that is open is no hint.
+	global := slices.ContainsFunc(rows, func(p *model.Process) bool {
+		return WaitKind(p) == model.LockBackup || WaitKind(p) == model.LockGlobal
+	})
 	var locking, inside, asleep *model.Process
 	asleeps := 0
 	for _, p := range rows {
@@ -64,7 +69,7 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 		case p.Active() && (Dumps(p) || Begins(p.Query, lockVerbs)):
 			locking = Longer(locking, p)
 		case !p.Idle() || p.Time+time.Second < waited:
-		case OpenTransaction(n, p.ID) != nil:
+		case !global && OpenTransaction(n, p.ID) != nil:
 			inside = Longer(inside, p)
 		default:
 			if asleeps++; asleep == nil || p.Time < asleep.Time {
