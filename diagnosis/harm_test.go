@@ -69,7 +69,7 @@ var proofs = map[string]needs{
 	"evicted":             {harm.Restart: "error log", harm.Remove: "error log"},
 	"silent":              {harm.Restart: "answers", harm.Rebuild: forked, harm.Remove: "killed by|its pod"},
 	"held":                {harm.Remove: "drop-in of its unit"},
-	"unsteady-member":     {harm.Restart: "dropped out of the Primary Component"},
+	"unsteady-member":     {harm.Restart: "dropped out of the Primary Component|was the only node to answer late"},
 	"flapping":            {harm.Restart: "dropped out of the Primary Component"},
 	"nameless":            {harm.Restart: "wsrep_cluster_state_uuid", harm.Bootstrap: "wsrep_cluster_state_uuid"},
 	"no-primary":          {harm.Bootstrap: "wsrep_last_committed"},

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -113,6 +114,67 @@ func TestTwoDropsNameAMemberOnlyIfItFallsSilentAgain(t *testing.T) {
 		})
 		if slices.ContainsFunc(s.Findings, isUnsteady) != relapses {
 			t.Errorf("with a relapse %v: %+v", relapses, s.Findings)
+		}
+	}
+}
+
+// pauses has c stand still for three of every six seconds, too briefly to be dropped. Then a's commit goes through.
+func pauses(i int, a, _, c *model.Node) {
+	done := i / 6
+	a.Sample.Status.EVSReplLatency = fmt.Sprintf("0.001/0.01/%.1f/0.1/%d", 3*float64(min(done, 1))+float64(done)/10, 900+i)
+	if i%6 >= 3 {
+		c.Age = time.Duration(i%6-2) * time.Second
+	}
+}
+
+func TestAMemberThatKeepsPausingIsNamedWithoutADrop(t *testing.T) {
+	busy := func(_ int, _, _, c *model.Node) {
+		for id := range uint64(30) {
+			modeltest.AddThreads(c, model.Process{
+				ID: 500 + id, User: "app", Command: "Query", State: "Sending data", Query: "SELECT * FROM t", Time: time.Minute,
+			})
+		}
+	}
+	for name, c := range map[string]struct {
+		seconds int
+		beside  change
+		want    bool
+	}{
+		"twice":                {14, together(), false},
+		"three times":          {21, together(), true},
+		"under its own crowds": {21, busy, false},
+	} {
+		s := diagnosed(Rules(), c.seconds, together(pauses, c.beside))
+		if slices.ContainsFunc(s.Findings, isUnsteady) != c.want {
+			t.Errorf("%s: %+v", name, s.Findings)
+		}
+	}
+}
+
+func TestAStopIsPutDownToTheMemberThatIsLateNow(t *testing.T) {
+	for name, late := range map[string]change{
+		"it still counts as up": func(i int, _, b, _ *model.Node) { b.Age = time.Duration(max(i-19, 0)) * time.Second },
+		"another one has hung before": func(i int, a, b, c *model.Node) {
+			c.Sample.Status.Uptime = model.N(9000)
+			if i >= 3 && i < 12 {
+				away(a, b, c, i-2)
+			}
+			if i >= 20 {
+				b.Link = model.LinkStale
+			}
+		},
+	} {
+		s := diagnosed(Rules(), 28, func(i int, a, b, c *model.Node) {
+			late(i, a, b, c)
+			if i >= 20 {
+				for _, n := range []*model.Node{a, b, c} {
+					n.Sample.Status.LastCommitted, n.Rates.Committed = model.N(5000), model.R(0)
+				}
+				stuck(a, 3, time.Duration(i-19)*time.Second)
+			}
+		})
+		if f := findingOf(s, "no-writes"); f == nil || f.Cause != model.CauseSilent || f.Nodes[0] != "db2:3306" {
+			t.Errorf("%s: %+v", name, s.Findings)
 		}
 	}
 }

@@ -102,8 +102,8 @@ func silentOrDelayed(c *Case) actions.Check {
 	if !c.node.Up() {
 		return actions.Require(true, text, "it does not answer")
 	}
-	if dropsInAndOut(c) {
-		return actions.Require(true, text, "it drops in and out")
+	if keepsStalling(c) {
+		return actions.Require(true, text, "it keeps stalling the others")
 	}
 	id := c.node.Status().GcommUUID
 	saying := c.Others(func(n *model.Node) bool {
@@ -115,15 +115,15 @@ func silentOrDelayed(c *Case) actions.Check {
 	return actions.Require(false, text, c.node.Name+" answers in time. To take it out, stop it").RefusedAs("healthy")
 }
 
-// dropsInAndOut reports whether the diagnosis advises the eviction. One snapshot of such a member proves nothing.
-func dropsInAndOut(c *Case) bool {
+// keepsStalling reports whether the diagnosis advises the eviction. One snapshot of such a member proves nothing.
+func keepsStalling(c *Case) bool {
 	advises := func(f model.Finding) bool { return f.About == c.node.ID && f.Action == clue.Evict }
 	return slices.ContainsFunc(c.Findings, advises)
 }
 
 func isListed(c *Case) actions.Check {
 	text := c.node.Name + " is still listed as a member"
-	if dropsInAndOut(c) {
+	if keepsStalling(c) {
 		return actions.Require(true, text, "it keeps coming back")
 	}
 	holding := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })

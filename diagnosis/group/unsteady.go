@@ -2,8 +2,6 @@ package group
 
 import (
 	"fmt"
-	"slices"
-	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
@@ -21,24 +19,21 @@ var unsteadyRules = []rule.Rule{{
 }}
 
 func findUnsteady(v *rule.View) []model.Finding {
-	n := stalls.Unsteady(v)
+	n, times := stalls.KeepsStalling(v)
 	if n == nil || !v.AnyPrimary() {
 		return nil
 	}
-	times := slices.DeleteFunc(stalls.Lapses(v, n), func(t time.Time) bool { return v.At.Sub(t) > dropSpan })
-	least := dropLimit
-	if stalls.Relapsed(v, n) {
-		least--
+	title := "%s keeps stalling all writes: %d times in %s"
+	evidence := []model.Evidence{rule.Reported(n, "was the only node to answer late", "during each of these stalls")}
+	if drops := len(v.Past.Node(n.ID).Drops); drops > 0 {
+		title = "%s keeps stalling all writes, and drops in and out: %d times in %s"
+		often := phrase.Count(drops, "time") + ", without a restart"
+		evidence = []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", often)}
 	}
-	if len(times) < least {
-		return nil
-	}
-	const title = "%s keeps stalling all writes, and drops in and out: %d times in %s"
-	drops := phrase.Count(len(v.Past.Node(n.ID).Drops), "time") + ", without a restart"
 	return []model.Finding{{
 		About: n.ID, Nodes: []string{n.ID}, Since: times[0], Timed: true, Cause: model.CauseSilent, Action: clue.Evict,
 		Title:    fmt.Sprintf(title, n.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
-		Evidence: []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", drops)},
+		Evidence: evidence,
 		Why:      "It answers both galeratop and the group only now and then, and every commit waits for every member.",
 		Advice: []step.Step{
 			step.Cure(model.EffectStop, "Evict "+n.Name+", or stop it on its host: writes then go on without it.", n.ID),

@@ -10,7 +10,7 @@ const (
 	LiftLimit     = "lift-limit"
 )
 
-// Evict is the action that takes out a member which drops in and out.
+// Evict is the action that takes out a member which keeps stalling the others.
 const Evict = "evict"
 
 // Blame is whom a finding hurts, and what its action aims at.

@@ -7,22 +7,55 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 )
 
-// Unsteady returns the node that has lately been dropped by the group, and been the only one to answer late, although
-// its server has run all along. Such a member lacks CPU or memory, or its link fails. It is nil if there is none.
-func Unsteady(v *rule.View) *model.Node {
+const (
+	// unsteadySpan is how long a member's lapses and silences count.
+	unsteadySpan = 2 * time.Minute
+	sameTime     = 2 * time.Second
+)
+
+// unsteady returns the node that has lately been the only one to answer late, and that the group has dropped or has
+// waited for twice, although its server has run all along. It lacks CPU or memory, or its link fails.
+func unsteady(v *rule.View) *model.Node {
 	const lately = 30 * time.Second
 	return lists.Find(v.Nodes, func(n *model.Node) bool {
-		drops := v.Past.Node(n.ID).Drops
-		if len(drops) == 0 || n.Sample == nil || isOut(v, n) {
+		if n.Sample == nil || !wasLate(v, n, v.At, lately) || isOut(v, n) {
 			return false
 		}
-		started := n.Sample.At.Add(-time.Duration(n.Status().Uptime.V) * time.Second)
-		outlived := func(drop time.Time) bool { return started.Before(drop) && n.Sample.At.After(drop) }
-		return slices.ContainsFunc(drops, outlived) && wasLate(v, n, v.At, lately)
+		return outlivedDrop(v, n) || (!isCrowded(v, n) && len(distinct(v, waitsFor(v, n))) > 1)
 	})
+}
+
+// KeepsStalling returns the unsteady member and its lapses, once a hang or two cannot explain them. The group drops a
+// hung server again when it resumes, and a snapshot pauses a machine twice.
+func KeepsStalling(v *rule.View) (n *model.Node, lapses []time.Time) {
+	if n = unsteady(v); n == nil {
+		return nil, nil
+	}
+	lapses = distinct(v, slices.Concat(v.Past.Node(n.ID).Drops, waitsFor(v, n)))
+	absences := max(silences(v, n), 1)
+	if outlivedDrop(v, n) {
+		absences++
+	}
+	if min(len(lapses), absences) < 2 || max(len(lapses), absences) < 3 {
+		return nil, nil
+	}
+	return n, lapses
+}
+
+func outlivedDrop(v *rule.View, n *model.Node) bool {
+	started := n.Sample.At.Add(-time.Duration(n.Status().Uptime.V) * time.Second)
+	outlived := func(drop time.Time) bool { return started.Before(drop) && n.Sample.At.After(drop) }
+	return slices.ContainsFunc(v.Past.Node(n.ID).Drops, outlived)
+}
+
+// isCrowded reports whether a node's own clients may be why it is late. They would follow it to the next node.
+func isCrowded(v *rule.View, n *model.Node) bool {
+	looks, _ := v.Past.Node(n.ID).Work.Crowded(stall.Crowd)
+	return looks > 0
 }
 
 // isOut reports whether a node has been stopped or evicted, and so stalls nobody any more.
@@ -44,29 +77,37 @@ func wasLate(v *rule.View, n *model.Node, at time.Time, within time.Duration) bo
 	})
 }
 
-// Relapsed reports whether a node that the group had dropped answered in time again, and is late once more. A single
-// hang does not look like that.
-func Relapsed(v *rule.View, n *model.Node) bool {
-	drops := v.Past.Node(n.ID).Drops
-	late := slices.DeleteFunc(v.Recent(model.TroubleLate), func(t model.Trouble) bool { return t.Node != n.ID })
-	follows := func(i int) bool { return late[i].At.Sub(late[i-1].At) < max(v.Interval, time.Second)*3/2 }
-	for i := 1; len(drops) > 0 && i+1 < len(late); i++ {
-		if late[i].At.After(drops[0]) && !follows(i) && follows(i+1) {
-			return true
+// silences counts the separate times at which a node was late for more than one snapshot.
+func silences(v *rule.View, n *model.Node) (count int) {
+	var last time.Time
+	inRow := 0
+	for _, t := range v.Recent(model.TroubleLate) {
+		if t.Node != n.ID || v.At.Sub(t.At) > unsteadySpan {
+			continue
+		}
+		if t.At.Sub(last) >= max(v.Interval, time.Second)*3/2 {
+			inRow = 0
+		}
+		if last, inRow = t.At, inRow+1; inRow == 2 {
+			count++
 		}
 	}
-	return false
+	return count
 }
 
-// Lapses returns when the group has waited for a node: it was dropped, or others' commits stalled while it was late.
-func Lapses(v *rule.View, n *model.Node) []time.Time {
-	const sameTime = 2 * time.Second
-	times := slices.Clone(v.Past.Node(n.ID).Drops)
+// waitsFor returns when the commits of others stalled while a node was late.
+func waitsFor(v *rule.View, n *model.Node) (times []time.Time) {
 	for _, t := range v.Recent(model.TroubleStall) {
 		if t.Node != n.ID && wasLate(v, n, t.At, sameTime) {
 			times = append(times, t.At)
 		}
 	}
+	return times
+}
+
+// distinct returns the times that still count, one for each event.
+func distinct(v *rule.View, times []time.Time) []time.Time {
+	times = slices.DeleteFunc(times, func(t time.Time) bool { return v.At.Sub(t) > unsteadySpan })
 	slices.SortFunc(times, time.Time.Compare)
 	return slices.CompactFunc(times, func(a, b time.Time) bool { return a.Sub(b).Abs() < sameTime })
 }

@@ -19,7 +19,7 @@ const Standstill = 0.8
 // control brings the bottleneck of the node that asks for it.
 var groupLadder = []func(*Stop, *rule.View) *stall.Stall{
 	(*Stop).badLink, (*Stop).unsteadyMember, (*Stop).silentMember, (*Stop).flowControl, (*Stop).lockedClients,
-	(*Stop).pausedWriter,
+	(*Stop).pausedWriter, (*Stop).lateMember,
 }
 
 func (s *Stop) findCauses(v *rule.View) []*stall.Stall {
@@ -60,10 +60,11 @@ func (*Stop) badLink(v *rule.View) *stall.Stall {
 	return &stall.Stall{Node: v.Node(b.Links[0].Ends[0]), Cause: model.CauseNetwork, Sign: stall.BadLink}
 }
 
-// unsteadyMember blames a node that drops in and out. While the group regroups, it looks like the writers' own fault.
+// unsteadyMember blames a node that comes and goes. While the group regroups, it looks like the writers' own fault.
 func (*Stop) unsteadyMember(v *rule.View) *stall.Stall {
-	n := Unsteady(v)
-	if n == nil || slices.ContainsFunc(v.Select(backedUp), func(o *model.Node) bool { return o != n }) {
+	n := unsteady(v)
+	isRival := func(o *model.Node) bool { return o != n && (backedUp(o) || isSilent(o) || isLate(v, o)) }
+	if n == nil || slices.ContainsFunc(v.Nodes, isRival) {
 		return nil
 	}
 	return &stall.Stall{Node: n, Cause: model.CauseSilent, Sign: stall.DropsOut, Guess: true}
@@ -72,8 +73,22 @@ func (*Stop) unsteadyMember(v *rule.View) *stall.Stall {
 // silentMember blames an unreachable member: no write-set is ordered until it answers or is evicted.
 // A node that has write-sets to apply does not wait for that: they are ordered. Its list of members may be out of date.
 func (*Stop) silentMember(v *rule.View) *stall.Stall {
-	n := lists.Find(v.Nodes, func(n *model.Node) bool { return !n.Up() && n.Listed && n.Link != model.LinkConnecting })
+	n := lists.Find(v.Nodes, isSilent)
 	if n == nil || slices.ContainsFunc(v.Nodes, backedUp) {
+		return nil
+	}
+	return &stall.Stall{Node: n, Cause: model.CauseSilent, Sign: stall.NoAnswer, Guess: true}
+}
+
+func isSilent(n *model.Node) bool { return !n.Up() && n.Listed && n.Link != model.LinkConnecting }
+
+// isLate is also true of a node that counts as up, because it has been slow before and is given more time.
+func isLate(v *rule.View, n *model.Node) bool { return n.Listed && wasLate(v, n, v.At, 0) }
+
+// lateMember is the last resort before the node of the waiting clients is blamed.
+func (*Stop) lateMember(v *rule.View) *stall.Stall {
+	n := lists.Find(v.Nodes, func(n *model.Node) bool { return n.Up() && isLate(v, n) && !isCrowded(v, n) })
+	if n == nil || slices.ContainsFunc(v.Nodes, func(o *model.Node) bool { return o != n && backedUp(o) }) {
 		return nil
 	}
 	return &stall.Stall{Node: n, Cause: model.CauseSilent, Sign: stall.NoAnswer, Guess: true}

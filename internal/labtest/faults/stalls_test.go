@@ -95,12 +95,23 @@ func TestTheVerdictOnARealStormHoldsStill(t *testing.T) {
 	}
 }
 
+// pause is how long a starved server stands still, and how long it then runs, in seconds.
+type pause struct{ stands, runs float64 }
+
 func TestARealStarvedMemberIsNamedAndEvicted(t *testing.T) {
+	evictStarved(t, []pause{{3, 0.3}, {8, 3}, {2, 0.2}, {4, 0.1}, {9, 3}})
+}
+
+func TestARealMemberThatPausesTooBrieflyToBeDroppedIsEvicted(t *testing.T) {
+	evictStarved(t, []pause{{2.5, 2}, {3.5, 3}, {2, 2}})
+}
+
+func evictStarved(t *testing.T, rhythm []pause) {
 	s := overload{}.openShop(t)
 	must(t, s.Node(1).Exec(t.Context(), "GRANT SUPER ON *.* TO galeratop"))
 	console := s.console(t, false)
 	console.Shows("3 of 3")
-	s.app.all.Go(func() { starve(t, s.Node(3)) })
+	s.app.all.Go(func() { starve(t, s.Node(3), rhythm) })
 	for _, verdict := range verdicts(t, console, 40*time.Second) {
 		isForecast := strings.Contains(verdict, " would ")
 		if regexp.MustCompile(`db[12]`).MatchString(verdict) && !strings.Contains(verdict, "db3") && !isForecast {
@@ -125,12 +136,13 @@ func TestARealStarvedMemberIsNamedAndEvicted(t *testing.T) {
 }
 
 // starve lets a server run only now and then, until the test ends.
-func starve(t *testing.T, n *cluster.Node) {
+func starve(t *testing.T, n *cluster.Node, rhythm []pause) {
 	for round := 0; t.Context().Err() == nil && n.Hang() == nil; round++ {
-		time.Sleep([]time.Duration{3, 8, 2, 4, 9}[round%5] * time.Second)
+		p := rhythm[round%len(rhythm)]
+		time.Sleep(time.Duration(p.stands * float64(time.Second)))
 		if n.Resume() != nil {
 			return
 		}
-		time.Sleep([]time.Duration{300, 3000, 200, 100, 3000}[round%5] * time.Millisecond)
+		time.Sleep(time.Duration(p.runs * float64(time.Second)))
 	}
 }
