@@ -99,17 +99,17 @@ func ranking(t *testing.T, c *cluster.Cluster) *scene {
 	x.mix["db3"] = runMix(ctx, t, c.Node(3), "--db-ps-mode=auto")
 	x.bad = repeat(ctx, t, c.Node(2), badQuery, 100*time.Millisecond)
 	usual := repeat(ctx, t, c.Node(2), usualQuery, 400*time.Millisecond) // or both never rest on a slow machine
-	const looks = mixSeconds * looksASecond
-	var from [2]int64
-	for i := range looks {
-		if x.top.Add(x.w.next()); i == looks-int(topsql.Window/time.Second)*looksASecond {
-			from = [2]int64{x.bad.busy.Load(), usual.busy.Load()}
+	const looks, leastCalls = mixSeconds * looksASecond, 20
+	var busy [][2]int64
+	for len(busy) < looks || min(x.bad.calls.Load(), usual.calls.Load()) < leastCalls { // a busy machine needs longer
+		if len(busy) > 2*looks {
+			t.Fatalf("the mix did not run: %d bad, %d usual statements", x.bad.calls.Load(), usual.calls.Load())
 		}
+		x.top.Add(x.w.next())
+		busy = append(busy, [2]int64{x.bad.busy.Load(), usual.busy.Load()})
 	}
+	from := busy[len(busy)-int(topsql.Window/time.Second)*looksASecond]
 	a, b := float64(x.bad.busy.Load()-from[0]), float64(usual.busy.Load()-from[1])
-	if x.bad.calls.Load() < 20 || usual.calls.Load() < 20 {
-		t.Fatalf("the mix did not run: %d bad, %d usual statements", x.bad.calls.Load(), usual.calls.Load())
-	}
 	x.part = a / (a + b)
 	return x
 }
