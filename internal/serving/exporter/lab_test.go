@@ -93,11 +93,11 @@ func startMonitoring(t *testing.T, config string) *monitoring {
 	return m
 }
 
-// await waits until a query returns data.
+// await waits until a query returns data. An alert outlasts its finding by two minutes.
 func (m *monitoring) await(t *testing.T, query string) {
 	t.Helper()
 	var text []byte
-	for deadline := time.Now().Add(2 * time.Minute); time.Now().Before(deadline); time.Sleep(250 * time.Millisecond) {
+	for deadline := time.Now().Add(3 * time.Minute); time.Now().Before(deadline); time.Sleep(250 * time.Millisecond) {
 		var answer struct {
 			Data struct{ Result []json.RawMessage }
 		}
