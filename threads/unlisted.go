@@ -58,15 +58,13 @@ var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
 func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 	waited := longestWait(n.Sample.Processes.Rows)
 	// The statements that lock the whole server end their session's transaction, so one that is open is no hint.
-	global := slices.ContainsFunc(rows, func(p *model.Process) bool {
-		return WaitKind(p) == model.LockBackup || WaitKind(p) == model.LockGlobal
-	})
+	global := slices.ContainsFunc(rows, waitsForServerLock)
 	var locking, inside, asleep *model.Process
 	asleeps := 0
 	for _, p := range rows {
 		switch {
 		case p.System() || WaitsForLock(p) || OfConsole(p, n.Sample):
-		case p.Active() && (Dumps(p) || Begins(p.Query, lockVerbs)):
+		case takesLocks(p):
 			locking = Longer(locking, p)
 		case !p.Idle() || p.Time+time.Second < waited:
 		case !global && OpenTransaction(n, p.ID) != nil:
@@ -86,6 +84,12 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 		return nil
 	}
 	return asleep
+}
+
+func takesLocks(p *model.Process) bool { return p.Active() && (Dumps(p) || Begins(p.Query, lockVerbs)) }
+
+func waitsForServerLock(p *model.Process) bool {
+	return WaitKind(p) == model.LockBackup || WaitKind(p) == model.LockGlobal
 }
 
 // fewSleepers is the most idle clients among which to pick a suspect.

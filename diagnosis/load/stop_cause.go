@@ -142,7 +142,8 @@ func changeCause(c *threads.SchemaChange) *cause {
 
 func unsteadyCause(n *model.Node) *cause {
 	return &cause{
-		id: model.CauseSilent, nodes: []string{n.ID}, text: n.Name + " answers only now and then; the cluster may wait for it",
+		id: model.CauseSilent, nodes: []string{n.ID},
+		text:     n.Name + " answers only now and then; the cluster may wait for it",
 		why:      "Each time that a member is late, leaves or rejoins, no node commits until the group has settled.",
 		do:       step.Harmless("Look at the host of " + n.Name + ": CPU, swap and its network link."),
 		rivals:   []model.Rival{rule.LacksCPU(n.Name), {Cause: "its link fails", Check: "ping shows that"}},
