@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -23,14 +25,49 @@ func (w *sweeper) kill(ctx context.Context, victims []*thread, out *pass) error 
 		}
 	}
 	var refusal error // of one thread, which must not protect the others
-	for _, t := range victims {
-		err := w.killOne(ctx, t, out)
+	var again recheck
+	for i := range victims {
+		err := w.killOne(ctx, victims[i:], &again, out)
 		if ask.Broken(err) {
 			return err
 		}
 		refusal = cmp.Or(refusal, err)
 	}
 	return refusal
+}
+
+// recheck is a second reading of the next victims. The server lists all its threads even to find one, so among
+// thousands a reading for each KILL takes minutes. One reading therefore serves for as long as it took, which at most
+// doubles the age of what is known at a KILL.
+type recheck struct {
+	*reading
+	ids   []uint64
+	until time.Time
+}
+
+// isStillHit reports whether the first of some victims still does what it was chosen for.
+func (w *sweeper) isStillHit(ctx context.Context, victims []*thread, again *recheck) (bool, error) {
+	const atOnce, longest = 50, 500 * time.Millisecond
+	t := victims[0]
+	if !slices.Contains(again.ids, t.ID) || time.Now().After(again.until) {
+		var ids []uint64
+		for _, next := range victims[:min(len(victims), atOnce)] {
+			ids = append(ids, next.ID)
+		}
+		begin := time.Now()
+		now, err := w.read(ctx, ids...)
+		if err != nil {
+			return false, err
+		}
+		*again = recheck{now, ids, time.Now().Add(min(time.Since(begin), longest))}
+	}
+	at := slices.IndexFunc(again.threads, func(now thread) bool { return now.ID == t.ID })
+	if at < 0 {
+		return false, nil
+	}
+	now := &again.threads[at]
+	now.written = t.written
+	return now.Continues(t.Process) && w.job.hits(again.reading, now), nil
 }
 
 // killAtOnce needs one round trip: one for each KILL would not keep up with a storm on a distant or starved server.
@@ -54,20 +91,16 @@ func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) 
 	})
 }
 
-// killOne reads the thread again, unless the KILL names a query ID, which stands for one statement for ever.
-func (w *sweeper) killOne(ctx context.Context, t *thread, out *pass) error {
+// killOne kills the first of some victims. It reads that again, unless the KILL names a query ID, which stands for one
+// statement for ever.
+func (w *sweeper) killOne(ctx context.Context, victims []*thread, again *recheck, out *pass) error {
+	t := victims[0]
 	if w.job.stopped.Load() {
 		return nil
 	}
 	if w.job.closes(t) || !t.QueryID.Known {
-		now, err := w.read(ctx, t.ID)
-		if err != nil || len(now.threads) == 0 {
+		if hit, err := w.isStillHit(ctx, victims, again); !hit {
 			return err
-		}
-		again := &now.threads[0]
-		again.written = t.written
-		if !again.Continues(t.Process) || !w.job.hits(now, again) {
-			return nil
 		}
 	}
 	out.sent = lists.AppendNew(out.sent, w.statement(t))

@@ -111,7 +111,11 @@ func (w *sweeper) pass(ctx context.Context) (out pass, err error) {
 		}
 		w.counted, w.full = time.Now(), out.counters.full
 	}
-	read, err := w.read(ctx, w.job.only)
+	var only []uint64
+	if w.job.only != 0 {
+		only = append(only, w.job.only)
+	}
+	read, err := w.read(ctx, only...)
 	if err != nil {
 		return out, err
 	}

@@ -82,8 +82,8 @@ func (r *reader) close() {
 	r.session, r.transactionsAt = nil, time.Time{}
 }
 
-// read returns the clients' threads, or only the one with an ID that is not 0.
-func (r *reader) read(ctx context.Context, only uint64) (*reading, error) {
+// read returns the clients' threads, or only those with some IDs.
+func (r *reader) read(ctx context.Context, only ...uint64) (*reading, error) {
 	const innoDBCache = 100 * time.Millisecond // its list of transactions may be that old
 	if err := r.readTransactions(ctx); err != nil {
 		return nil, err
@@ -93,8 +93,12 @@ func (r *reader) read(ctx context.Context, only uint64) (*reading, error) {
 		queryID, milliseconds = "QUERY_ID", "TIME_MS"
 	}
 	where := "USER <> 'system user'"
-	if only != 0 {
-		where = fmt.Sprint("ID = ", only)
+	if len(only) > 0 {
+		ids := make([]string, len(only))
+		for i, id := range only {
+			ids[i] = fmt.Sprint(id)
+		}
+		where = "ID IN (" + strings.Join(ids, ", ") + ")"
 	} else if !r.withIdle {
 		where += " AND COMMAND <> 'Sleep'"
 	}

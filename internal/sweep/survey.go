@@ -97,7 +97,7 @@ func (v *visit) look(ctx context.Context, hint *Selector) (err error) {
 	const looksFor = time.Second // a short statement is not in every list
 	busy := slices.Contains(hint.Nodes, v.node.ID)
 	for end := time.Now().Add(looksFor); ; time.Sleep(passInterval) {
-		if v.reading, err = v.read(ctx, 0); err != nil {
+		if v.reading, err = v.read(ctx); err != nil {
 			return err
 		}
 		fits := func(t thread) bool { return hint.suggests(&t) }
