@@ -50,7 +50,7 @@ func (w *sweeper) isStillHit(ctx context.Context, victims []*thread, again *rech
 	const atOnce, longest = 50, 500 * time.Millisecond
 	t := victims[0]
 	if !slices.Contains(again.ids, t.ID) || time.Now().After(again.until) {
-		var ids []uint64
+		ids := make([]uint64, 0, atOnce)
 		for _, next := range victims[:min(len(victims), atOnce)] {
 			ids = append(ids, next.ID)
 		}

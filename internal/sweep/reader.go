@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -96,7 +97,7 @@ func (r *reader) read(ctx context.Context, only ...uint64) (*reading, error) {
 	if len(only) > 0 {
 		ids := make([]string, len(only))
 		for i, id := range only {
-			ids[i] = fmt.Sprint(id)
+			ids[i] = strconv.FormatUint(id, 10)
 		}
 		where = "ID IN (" + strings.Join(ids, ", ") + ")"
 	} else if !r.withIdle {
