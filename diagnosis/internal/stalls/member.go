@@ -43,6 +43,10 @@ func KeepsStalling(v *rule.View) (n *model.Node, lapses []time.Time) {
 	if min(len(lapses), absences) < 2 || max(len(lapses), absences) < 3 {
 		return nil, nil
 	}
+	const apart = 20 * time.Second
+	if len(lapses) == 2 && lapses[1].Sub(lapses[0]) > apart { // as when a node joins, and later leaves
+		return nil, nil
+	}
 	return n, lapses
 }
 
