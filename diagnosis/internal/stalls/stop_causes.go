@@ -86,7 +86,10 @@ func isSilent(n *model.Node) bool { return !n.Up() && n.Listed && n.Link != mode
 func isLate(v *rule.View, n *model.Node) bool { return n.Listed && wasLate(v, n, v.At, 0) }
 
 // lateMember is the last resort before the node of the waiting clients is blamed.
-func (*Stop) lateMember(v *rule.View) *stall.Stall {
+func (s *Stop) lateMember(v *rule.View) *stall.Stall {
+	if s.Lasts < unknownAfter { // one late answer is too little to raise the alarm sooner
+		return nil
+	}
 	n := lists.Find(v.Nodes, func(n *model.Node) bool { return n.Up() && isLate(v, n) && !isCrowded(v, n) })
 	if n == nil || slices.ContainsFunc(v.Nodes, func(o *model.Node) bool { return o != n && backedUp(o) }) {
 		return nil
