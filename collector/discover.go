@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/hostport"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -248,9 +249,7 @@ func (a *assembler) snapshot(now time.Time) *model.Snapshot {
 	slices.SortStableFunc(s.Nodes, func(x, y *model.Node) int {
 		return cmp.Or(phrase.CompareNatural(x.Name, y.Name), cmp.Compare(x.ID, y.ID))
 	})
-	for _, n := range s.Nodes {
-		n.Listed = isListed(n, s.Nodes)
-	}
+	markListed(s.Nodes)
 	s.Cluster = cmp.Or(s.Cluster, s.Home, a.nodes.clusterInFiles())
 	a.usage.fill(s)
 	a.logs.fillUnreached(s)
@@ -284,17 +283,16 @@ func disambiguateNames(nodes []*model.Node) {
 	}
 }
 
-// isListed reports whether a reachable Primary member's view names the node.
-func isListed(n *model.Node, nodes []*model.Node) bool {
-	for _, o := range nodes {
-		if !o.Up() || !o.Sample.Status.InPrimary() {
-			continue
-		}
-		if o.Sample.Status.HasMember(n.HasAddress) || listsByName(o, n) {
-			return true
-		}
+// markListed marks the nodes that the newest view of a reachable Primary Component names.
+func markListed(nodes []*model.Node) {
+	witnesses := lookup.Where(nodes, func(o *model.Node) bool {
+		return o.Up() && o.Status().InPrimary() && !lookup.Superseded(nodes, o)
+	})
+	for _, n := range nodes {
+		n.Listed = slices.ContainsFunc(witnesses, func(o *model.Node) bool {
+			return o.Status().HasMember(n.HasAddress) || listsByName(o, n)
+		})
 	}
-	return false
 }
 
 // listsByName reports whether a member's current table has a node that announces no address.

@@ -28,8 +28,11 @@ func atLeastTheState(s *model.Snapshot, h model.Headline) model.Headline {
 // neither is what an operator has acknowledged.
 func outOfService(s *model.Snapshot, n *model.Node) bool {
 	acknowledged := func(f model.Finding) bool { return !f.Acknowledged.IsZero() && slices.Contains(f.Nodes, n.ID) }
-	if n.Synced() || slices.ContainsFunc(s.Findings, acknowledged) {
+	if slices.ContainsFunc(s.Findings, acknowledged) {
 		return false
+	}
+	if n.Synced() {
+		return lookup.Dropped(s.Nodes, n)
 	}
 	if !n.Up() {
 		return !n.Connecting() && !n.Defunct() && !AwaitsData(s, n)

@@ -208,3 +208,61 @@ func TestAGuessAboutAStopLeavesTheLeadToTheMemberThatIsShownToCauseIt(t *testing
 		}
 	}
 }
+
+// leftBehind has a and b go on in a newer view, while c still reports the one from before.
+func leftBehind(a, b, c *model.Node) {
+	away(a, b, c, 0)
+	a.Sample.Status.ConfID, b.Sample.Status.ConfID, c.Sample.Status.ConfID = model.N(8), model.N(8), model.N(7)
+}
+
+func TestADroppedNodeThatStillSaysSyncedEndsTheOKAtOnce(t *testing.T) {
+	for seconds, want := range map[int]bool{6: false, 9: true} {
+		s := diagnosed(Rules(), seconds, func(i int, a, b, c *model.Node) {
+			if i >= 5 {
+				leftBehind(a, b, c)
+			}
+		})
+		f := findingOf(s, "dropped")
+		if s.Headline.Level != model.LevelWarning || (f != nil && f.About == "db3:3306") != want {
+			t.Errorf("after %d s: %+v, with %+v", seconds, s.Headline, s.Findings)
+		}
+	}
+}
+
+func TestTheStopsOfEarlierServersAreNoLapses(t *testing.T) {
+	for startedAt, want := range map[int]bool{-9000: true, 14: false} {
+		s := diagnosed(Rules(), 36, func(i int, a, b, c *model.Node) {
+			c.Sample.Status.Uptime = model.N(int64(max(i-startedAt, 0)))
+			switch {
+			case i >= 5 && i < 9, i >= 15 && i < 19:
+				away(a, b, c, i%10-4)
+			case i >= 30:
+				c.Age = 3 * time.Second
+			}
+		})
+		if slices.ContainsFunc(s.Findings, isUnsteady) != want {
+			t.Errorf("started at %d s: %+v", startedAt, s.Findings)
+		}
+	}
+}
+
+func TestALateMemberIsBlamedSoonerIfItHasStalledTheWritersBefore(t *testing.T) {
+	for _, before := range []bool{true, false} {
+		s := diagnosed(Rules(), 25, func(i int, a, b, c *model.Node) {
+			if before {
+				pauses(min(i, 6), a, b, c)
+			}
+			if i < 20 {
+				return
+			}
+			c.Age = time.Duration(i-19) * time.Second
+			for _, n := range []*model.Node{a, b, c} {
+				n.Sample.Status.LastCommitted, n.Rates.Committed = model.N(5000), model.R(0)
+			}
+			stuck(a, 3, time.Duration(i-20)*time.Second)
+		})
+		if f := findingOf(s, "no-writes"); (f != nil && f.Nodes[0] == "db3:3306") != before {
+			t.Errorf("with an earlier stall %v: %+v", before, s.Findings)
+		}
+	}
+}

@@ -8,8 +8,31 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
+
+// droppedUnawares finds a node that the group has gone on without, and that still reports the view from before.
+func droppedUnawares(v *rule.View, n *model.Node) *model.Finding {
+	if !lookup.Dropped(v.Nodes, n) {
+		return nil
+	}
+	members := v.Select(func(o *model.Node) bool { return o.Up() && o.Listed })
+	return &model.Finding{
+		Title: n.Name + " was dropped from the cluster, and has not noticed it yet",
+		Why: "It did not answer the group for some seconds, as in a hang. Until it notices, it says Primary, " +
+			"its readers get old data, and its writers wait.",
+		Do: []string{
+			"Look at its host: CPU and its quota, steal, swap, a snapshot of the machine, and the network link.",
+			"Unless it was evicted, it rejoins by itself some seconds after it runs again.",
+		},
+		Evidence: []model.Evidence{
+			rule.Reported(n, "wsrep_cluster_conf_id", rule.ConfID(n.Status().ConfID)+", older than that of the others"),
+			{Node: phrase.Some(lookup.Names(members)), Variable: "wsrep_incoming_addresses", Value: listing(n)},
+		},
+	}
+}
 
 // explainEviction adds what the members' lists of evictions say about a node outside the group. The lists hold instance
 // IDs, and outlast a restart of the evicted server. So only the node's own ID is proof.

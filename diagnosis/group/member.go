@@ -33,6 +33,12 @@ var memberRules = []rule.Rule{
 		Routes: rule.RoutesAreEvidence, Remedy: model.EffectStart,
 	},
 	{
+		ID: "dropped", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3, Recover: true,
+		Source: "a server that resumes after a hang; seen on MariaDB 10.11",
+		Find:   each(droppedUnawares), Covers: []string{"slow-answer"},
+		Label: "dropped", Routes: rule.RoutesAreEvidence,
+	},
+	{
 		ID: "disconnected", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Clear: 2, Recover: true,
 		Source: "stopped, or refused to bootstrap",
 		Find:   each(disconnected),

@@ -15,7 +15,7 @@ import (
 var unsteadyRules = []rule.Rule{{
 	ID: "unsteady-member", Level: model.LevelCritical, Kind: model.KindFault, Confirm: 2, Clear: 5,
 	Source: "measured on MariaDB 10.11", Find: findUnsteady, Label: "stalls writes", Stalls: true,
-	Covers: []string{"silent", "zombie", "slow-answer", "flapping", "commits-stalled"},
+	Covers: []string{"silent", "dropped", "zombie", "slow-answer", "flapping", "commits-stalled"},
 }}
 
 func findUnsteady(v *rule.View) []model.Finding {
@@ -25,7 +25,7 @@ func findUnsteady(v *rule.View) []model.Finding {
 	}
 	title := "%s keeps stalling all writes: %d times in %s"
 	evidence := []model.Evidence{rule.Reported(n, "was the only node to answer late", "during each of these stalls")}
-	if drops := len(v.Past.Node(n.ID).Drops); drops > 0 {
+	if drops := len(stalls.Drops(v, n)); drops > 0 {
 		title = "%s keeps stalling all writes, and drops in and out: %d times in %s"
 		often := phrase.Count(drops, "time") + ", without a restart"
 		evidence = []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", often)}

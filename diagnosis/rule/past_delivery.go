@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -88,10 +88,7 @@ func (p *Past) updateDrops(s *model.Snapshot) {
 			past.inside = false // it has no group to leave, and nobody lists it when it misses a tick
 			continue
 		}
-		inside := n.Listed || n.Up() && n.Status().InPrimary()
-		if n.Up() && galera.HasOldView(s, n) { // after a hang it lists itself in its old view, which is no return
-			inside = n.Listed && past.inside
-		}
+		inside := n.Listed || n.Up() && n.Status().InPrimary() && !lookup.Superseded(s.Nodes, n)
 		if past.inside && !inside && primary {
 			past.Drops = append(past.Drops, s.At)
 		}

@@ -31,29 +31,35 @@ func unsteady(v *rule.View) *model.Node {
 
 // KeepsStalling returns the unsteady member and its lapses, once a hang or two cannot explain them. The group drops a
 // hung server again when it resumes, and a snapshot pauses a machine twice.
-func KeepsStalling(v *rule.View) (n *model.Node, lapses []time.Time) {
+func KeepsStalling(v *rule.View) (n *model.Node, times []time.Time) {
 	if n = unsteady(v); n == nil {
 		return nil, nil
 	}
-	lapses = distinct(v, slices.Concat(v.Past.Node(n.ID).Drops, waitsFor(v, n)))
+	times = lapses(v, n)
 	absences := max(silences(v, n), 1)
 	if outlivedDrop(v, n) {
 		absences++
 	}
-	if min(len(lapses), absences) < 2 || max(len(lapses), absences) < 3 {
+	if min(len(times), absences) < 2 || max(len(times), absences) < 3 {
 		return nil, nil
 	}
-	const apart = 20 * time.Second
-	if len(lapses) == 2 && lapses[1].Sub(lapses[0]) > apart { // as when a node joins, and later leaves
-		return nil, nil
-	}
-	return n, lapses
+	return n, times
+}
+
+// lapses returns when the group has lately dropped a node, or has waited for it.
+func lapses(v *rule.View, n *model.Node) []time.Time {
+	return distinct(v, slices.Concat(Drops(v, n), waitsFor(v, n)))
+}
+
+// Drops returns when the group dropped the server that runs now. A stop or a crash of an earlier one is no lapse.
+func Drops(v *rule.View, n *model.Node) []time.Time {
+	started := n.Sample.At.Add(-time.Duration(n.Status().Uptime.V) * time.Second)
+	isEarlier := func(drop time.Time) bool { return drop.Sub(started) < sameTime }
+	return slices.DeleteFunc(slices.Clone(v.Past.Node(n.ID).Drops), isEarlier)
 }
 
 func outlivedDrop(v *rule.View, n *model.Node) bool {
-	started := n.Sample.At.Add(-time.Duration(n.Status().Uptime.V) * time.Second)
-	outlived := func(drop time.Time) bool { return started.Before(drop) && n.Sample.At.After(drop) }
-	return slices.ContainsFunc(v.Past.Node(n.ID).Drops, outlived)
+	return slices.ContainsFunc(Drops(v, n), n.Sample.At.After)
 }
 
 // isCrowded reports whether a node's own clients may be why it is late. They would follow it to the next node.

@@ -63,11 +63,15 @@ func (*Stop) badLink(v *rule.View) *stall.Stall {
 // unsteadyMember blames a node that comes and goes. While the group regroups, it looks like the writers' own fault.
 func (*Stop) unsteadyMember(v *rule.View) *stall.Stall {
 	n := unsteady(v)
-	isRival := func(o *model.Node) bool { return o != n && (backedUp(o) || isSilent(o) || isLate(v, o)) }
-	if n == nil || slices.ContainsFunc(v.Nodes, isRival) {
+	mayHoldUp := func(o *model.Node) bool { return backedUp(o) || isSilent(o) || isLate(v, o) }
+	if n == nil || anyOther(v, n, mayHoldUp) {
 		return nil
 	}
 	return &stall.Stall{Node: n, Cause: model.CauseSilent, Sign: stall.DropsOut, Guess: true}
+}
+
+func anyOther(v *rule.View, n *model.Node, is func(*model.Node) bool) bool {
+	return slices.ContainsFunc(v.Nodes, func(o *model.Node) bool { return o != n && is(o) })
 }
 
 // silentMember blames an unreachable member: no write-set is ordered until it answers or is evicted.
@@ -87,11 +91,11 @@ func isLate(v *rule.View, n *model.Node) bool { return n.Listed && wasLate(v, n,
 
 // lateMember is the last resort before the node of the waiting clients is blamed.
 func (s *Stop) lateMember(v *rule.View) *stall.Stall {
-	if s.Lasts < unknownAfter { // one late answer is too little to raise the alarm sooner
+	n := lists.Find(v.Nodes, func(n *model.Node) bool { return n.Up() && isLate(v, n) && !isCrowded(v, n) })
+	if n == nil || anyOther(v, n, backedUp) {
 		return nil
 	}
-	n := lists.Find(v.Nodes, func(n *model.Node) bool { return n.Up() && isLate(v, n) && !isCrowded(v, n) })
-	if n == nil || slices.ContainsFunc(v.Nodes, func(o *model.Node) bool { return o != n && backedUp(o) }) {
+	if s.Lasts < unknownAfter && len(lapses(v, n)) == 0 { // one late answer is too little to raise the alarm sooner
 		return nil
 	}
 	return &stall.Stall{Node: n, Cause: model.CauseSilent, Sign: stall.NoAnswer, Guess: true}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -44,7 +45,8 @@ func MarkListed(s *model.Snapshot) {
 	for _, n := range s.Nodes {
 		n.Listed = slices.ContainsFunc(s.Nodes, func(o *model.Node) bool {
 			members, _ := o.Status().Members()
-			return o.Up() && o.Status().InPrimary() && slices.ContainsFunc(members, n.HasAddress)
+			isCurrent := o.Up() && o.Status().InPrimary() && !lookup.Superseded(s.Nodes, o)
+			return isCurrent && slices.ContainsFunc(members, n.HasAddress)
 		})
 	}
 }

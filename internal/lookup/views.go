@@ -1,0 +1,24 @@
+package lookup
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Superseded reports whether a node claims a Primary view that one of its members has since replaced. The two sides of
+// a split brain do not supersede each other, since neither lists the other.
+func Superseded(nodes []*model.Node, n *model.Node) bool {
+	own := n.Status()
+	if !n.Up() || !own.InPrimary() || !own.ConfID.Known {
+		return false
+	}
+	return slices.ContainsFunc(nodes, func(o *model.Node) bool {
+		other := o.Status()
+		isNewer := other.ClusterStateUUID == own.ClusterStateUUID && other.ConfID.V > own.ConfID.V
+		return isNewer && o.Up() && other.InPrimary() && own.HasMember(o.HasAddress)
+	})
+}
+
+// Dropped reports whether the group has gone on without a node that still says Primary, as one does after a hang.
+func Dropped(nodes []*model.Node, n *model.Node) bool { return !n.Listed && Superseded(nodes, n) }
