@@ -314,3 +314,33 @@ func TestAFoldedRowStandsForNoThreadOfAnotherRow(t *testing.T) {
 		t.Errorf("tagged: %v", q.List.Tags)
 	}
 }
+
+// stopsWrites has no node commit before a tick. From then on, the clients commit at some rate.
+func stopsWrites(until uint64, rate float64) *world {
+	w := steady().with(func(tick uint64, n *model.Node) {
+		if n.Rates.Committed = model.R(rate); tick < until {
+			n.Rates.Committed = model.R(0)
+		}
+	})
+	w.diagnose = func(s *model.Snapshot) {
+		if s.Tick < until {
+			f := model.Finding{Rule: "no-writes", Level: model.LevelCritical, Title: "No writes for 9s", Timed: true}
+			s.Findings, s.Headline = []model.Finding{f}, model.Headline{Level: f.Level, Text: f.Title}
+		}
+	}
+	return w
+}
+
+func TestAKillDuringAStopIsJudgedByTheWrites(t *testing.T) {
+	for name, w := range map[string]*world{
+		"kill-in-vain-80x24": stopsWrites(99, 0), "kill-helped-80x24": stopsWrites(5, 60),
+		"kill-no-writers-80x24": stopsWrites(5, 0),
+	} {
+		onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
+			r.finish = true
+			toQueries(s).Press("X", "y").Has("Finished")
+			s.Tick(5)
+			s.Golden(name, false)
+		})
+	}
+}

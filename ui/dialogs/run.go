@@ -24,6 +24,7 @@ type RunMode struct {
 	Under  console.Mode    // the mode to return to
 	killed *threads.Thread // an example of what a kill was for, or nil
 	onA    sweep.Step      // what the key a has stood for
+	inStop bool            // no node committed when the run began
 }
 
 // Holder is a mode that stops starting steps automatically when the user leaves one of its runs.
@@ -111,6 +112,9 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	}
 	head.Gap()
 	end := head.Part(width).Gap().Say(st, m.outcome())
+	if r.Over && m.inStop {
+		end.Say(relief(s, r))
+	}
 	room := max(1, height-head.Height()-end.Height())
 	p := m.steps(e, head.Part(width)).Add(PersistLines(e, m.persistLines(s), width)...)
 	m.addSweep(e, p)
@@ -229,6 +233,6 @@ func (m *RunMode) persistLines(s *console.Console) []variables.ConfigLines {
 func Start(s *console.Console, p *actions.Plan) tea.Cmd {
 	r, cmd := s.Launch(p)
 	s.Runs = append(s.Runs, r)
-	s.Mode = &RunMode{Run: r, Under: s.Mode}
+	s.Mode = &RunMode{Run: r, Under: s.Mode, inStop: writesStand(s.Present())}
 	return cmd
 }

@@ -1,0 +1,38 @@
+package dialogs
+
+import (
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/draw"
+)
+
+func writesStand(s *model.Snapshot) bool {
+	return slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+		return f.Rule == "no-writes" && f.Cluster == "" && !f.Blame.Fading
+	})
+}
+
+// relief says what has become of the clients' writes since a run ended. That a step is done does not prove that it
+// has helped: the thread that was killed may not have held the lock.
+func relief(s *console.Console, r *console.Running) (draw.Style, string) {
+	const settles = 3 * time.Second // until a sample from after the run shows a rate
+	now := s.Present()
+	writes := 0.0
+	if head := galera.MostAdvanced(now.Members()); head != nil {
+		writes = head.Rates.Committed.V
+	}
+	switch since := now.At.Sub(r.Until); {
+	case since > 0 && writes > 0 && !writesStand(now):
+		return s.St.Ok, "Writes go on again: " + phrase.Int(max(int64(writes), 1)) + " a second."
+	case since < settles:
+		return s.St.Dim, "Watching whether writes go on."
+	case writesStand(now):
+		return s.St.Crit, "Writes still stand " + phrase.Span(since) + " later. Go back: the verdict has the next step."
+	}
+	return s.St.Warn, "No client waits to commit any more, but none is writing."
+}
