@@ -185,8 +185,11 @@ func (r *PastRun) allowsConcurrent(other *PastRun) bool {
 	if r.holdsUpNothing() {
 		return true
 	}
+	if r.Action != other.Action || sameNode(r, other) {
+		return false
+	}
 	kind := actionOf(r.Action)
-	return kind != nil && kind.Concurrent && r.Action == other.Action && !sameNode(r, other)
+	return kind != nil && kind.Concurrent
 }
 
 func (r *PastRun) holdsUpNothing() bool {
