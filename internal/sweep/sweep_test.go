@@ -247,3 +247,22 @@ func sleepAgain(ctx context.Context, db *sql.DB, pause time.Duration) {
 		}
 	}
 }
+
+func TestOneReadingDecidesOnEachVictimOfItsBatch(t *testing.T) {
+	chosen := runs("email = 'a'")
+	w := &sweeper{job: &job{Survey: surveyed(Selector{Form: chosen.form}, chosen)}}
+	for name, c := range map[string]struct {
+		now  thread
+		want bool
+	}{
+		"it goes on":        {chosen, true},
+		"it is gone":        {with(chosen, func(t *thread) { t.ID = 8 }), false},
+		"it is idle":        {listed("web", "Sleep", ""), false},
+		"at something else": {runs("id = 1"), false},
+	} {
+		again := &recheck{&reading{threads: []thread{c.now}}, []uint64{7, 8}, time.Now().Add(time.Hour)}
+		if hit, err := w.isStillHit(t.Context(), []*thread{&chosen}, again); hit != c.want || err != nil {
+			t.Errorf("%s: hit %v, error %v", name, hit, err)
+		}
+	}
+}
