@@ -21,6 +21,7 @@ func TestOnlyTheNewestViewOfAComponentListsANode(t *testing.T) {
 		"resumed after a hang": {member("db1", 8, "db1"), member("db2", 7, "db1", "db2"), []bool{true, false}},
 		"sampled a view early": {member("db1", 8, "db1", "db2"), member("db2", 7, "db1", "db2"), []bool{true, true}},
 		"has just joined":      {member("db1", 7, "db1"), member("db2", 8, "db1", "db2"), []bool{true, true}},
+		"beside a bootstrap":   {member("db1", 8, "db1"), member("db2", 7, "db1", "db2", "db3"), []bool{true, true}},
 		"a split brain":        {member("db1", 8, "db1"), member("db2", 1, "db2"), []bool{true, true}},
 	} {
 		markListed([]*model.Node{c.first, c.last})

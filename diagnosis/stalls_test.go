@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -225,6 +226,9 @@ func TestADroppedNodeThatStillSaysSyncedEndsTheOKAtOnce(t *testing.T) {
 		f := findingOf(s, "dropped")
 		if s.Headline.Level != model.LevelWarning || (f != nil && f.About == "db3:3306") != want {
 			t.Errorf("after %d s: %+v, with %+v", seconds, s.Headline, s.Findings)
+		}
+		if ruling := judge.Of(s); ruling.Passes("db3:3306", model.PoolReads) || len(ruling.Without("db1:3306").To) != 1 {
+			t.Errorf("after %d s, it is fit for clients", seconds)
 		}
 	}
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // Superseded reports whether a node claims a Primary view that one of its members has since replaced. The two sides of
-// a split brain do not supersede each other, since neither lists the other.
+// a split brain do not supersede each other, since neither lists the other. Nor does a minority that was bootstrapped.
 func Superseded(nodes []*model.Node, n *model.Node) bool {
 	own := n.Status()
 	if !n.Up() || !own.InPrimary() || !own.ConfID.Known {
@@ -15,8 +15,11 @@ func Superseded(nodes []*model.Node, n *model.Node) bool {
 	}
 	return slices.ContainsFunc(nodes, func(o *model.Node) bool {
 		other := o.Status()
-		isNewer := other.ClusterStateUUID == own.ClusterStateUUID && other.ConfID.V > own.ConfID.V
-		return isNewer && o.Up() && other.InPrimary() && own.HasMember(o.HasAddress)
+		if !o.Up() || !other.InPrimary() || other.ClusterStateUUID != own.ClusterStateUUID {
+			return false
+		}
+		isMinority := 2*other.ClusterSize.V < own.ClusterSize.V
+		return other.ConfID.V > own.ConfID.V && !isMinority && own.HasMember(o.HasAddress)
 	})
 }
 

@@ -29,8 +29,8 @@ func unsteady(v *rule.View) *model.Node {
 	})
 }
 
-// KeepsStalling returns the unsteady member and its lapses, once a hang or two cannot explain them. The group drops a
-// hung server again when it resumes, and a snapshot pauses a machine twice.
+// KeepsStalling returns the unsteady member and its lapses, once one hang or two short pauses cannot explain them. The
+// group drops a hung server again when it resumes, and a snapshot pauses a machine twice.
 func KeepsStalling(v *rule.View) (n *model.Node, times []time.Time) {
 	if n = unsteady(v); n == nil {
 		return nil, nil
