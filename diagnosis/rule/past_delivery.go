@@ -88,7 +88,8 @@ func (p *Past) updateDrops(s *model.Snapshot) {
 			past.inside = false // it has no group to leave, and nobody lists it when it misses a tick
 			continue
 		}
-		inside := n.Listed || n.Up() && n.Status().InPrimary() && !lookup.Superseded(s.Nodes, n)
+		saysPrimary := n.Up() && n.Status().InPrimary()
+		inside := n.Listed || (saysPrimary && !lookup.Superseded(s.Nodes, n))
 		if past.inside && !inside && primary {
 			past.Drops = append(past.Drops, s.At)
 		}
