@@ -47,6 +47,7 @@ func Forest(s *model.Snapshot) []Tree {
 	}
 	f := newForest(s)
 	f.linkRemoteChanges()
+	f.linkBlockedChanges()
 	f.linkGroupWaits()
 	roots := f.roots()
 	slices.SortFunc(roots, func(a, b *vertex) int {
@@ -174,6 +175,7 @@ func (f *forest) roots() (roots []*vertex) {
 }
 
 // cycle returns the longest waiter of the cycle that v is in or behind, since it would be the first to continue.
+// A thread that is guessed to hold a lock comes before it, as in the verdict.
 func (v *vertex) cycle() *vertex {
 	seen := make(map[*vertex]bool)
 	for !seen[v] {
@@ -182,11 +184,16 @@ func (v *vertex) cycle() *vertex {
 	}
 	best := v
 	for at := v.blocker; at != v; at = at.blocker {
-		if cmp.Or(cmp.Compare(best.Wait.Age, at.Wait.Age), order(at, best)) < 0 {
+		byGuess := lists.FalseFirst(best.isSuspected(), at.isSuspected())
+		if cmp.Or(byGuess, cmp.Compare(best.Wait.Age, at.Wait.Age), order(at, best)) < 0 {
 			best = at
 		}
 	}
 	return best
+}
+
+func (v *vertex) isSuspected() bool {
+	return slices.ContainsFunc(v.waiters, func(w *vertex) bool { return w.Wait.Guessed })
 }
 
 // place counts and sorts the threads below v. Leaving out a thread that has its place already breaks a cycle.

@@ -52,6 +52,31 @@ func (f *forest) linkGroupWaits() {
 	}
 }
 
+// linkBlockedChanges corrects the wait of a schema change that has its turn, but shows that it waits for it. It waits
+// for LOCK TABLES on its own node, perhaps of a session whose next change is queued behind it.
+func (f *forest) linkBlockedChanges() {
+	for n, byID := range f.byID {
+		change := BlockedChange(f.snapshot, n)
+		if change == nil || !WaitsForTOI(change) {
+			continue
+		}
+		v := byID[change.ID]
+		if v.Wait == nil || v.Wait.Blocker != 0 {
+			continue
+		}
+		v.Wait = new(*v.Wait)
+		v.Wait.Kind = model.LockTable
+		if queued := queuedChange(n); queued != nil && queued != change {
+			holder := byID[queued.ID]
+			v.Wait.Blocker, v.Wait.Guessed, v.blocker = queued.ID, true, holder
+			holder.Wait = &model.LockWait{
+				Waiter: queued.ID, Blocker: change.ID, Kind: model.LockTOI, Age: queued.Time, Inferred: true,
+			}
+			holder.blocker = v
+		}
+	}
+}
+
 // hasBlocker reports whether more is known of a thread's wait than that an applier runs a schema change.
 func (v *vertex) hasBlocker() bool {
 	if v.Wait == nil || v.Wait.Blocker == 0 {

@@ -1,6 +1,7 @@
 package threads
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -52,15 +53,15 @@ func (f *metadataFinder) soleCandidate() (sole *model.Process) {
 // lockVerbs begin statements that take locks which appliers cannot break.
 var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
 
-// likelyHolder guesses which client blocks the others: one that dumps or runs a locking statement, else one idle in a
-// transaction, else the last to go idle before the waits began. It returns nil if there are no candidates or too many.
-// A process list does not show locks, so the result is never proof.
+// likelyHolder guesses which client blocks the others: one that dumps or runs a locking statement, else a queued schema
+// change, else one idle in a transaction, else the last to go idle before the waits began. It returns nil if there are
+// no candidates or too many. A process list does not show locks, so the result is never proof.
 func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 	waited := longestWait(n.Sample.Processes.Rows)
 	// The statements that lock the whole server end their session's transaction, so one that is open is no hint.
 	global := slices.ContainsFunc(rows, waitsForServerLock)
-	var locking, inside, asleep *model.Process
-	asleeps := 0
+	var locking, inside *model.Process
+	var asleep []*model.Process
 	for _, p := range rows {
 		switch {
 		case p.System() || WaitsForLock(p) || OfConsole(p, n.Sample):
@@ -70,20 +71,42 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 		case !global && OpenTransaction(n, p.ID) != nil:
 			inside = Longer(inside, p)
 		default:
-			if asleeps++; asleep == nil || p.Time < asleep.Time {
-				asleep = p
-			}
+			asleep = append(asleep, p)
 		}
 	}
-	switch {
-	case locking != nil:
-		return locking
-	case inside != nil:
-		return inside
-	case asleeps > fewSleepers:
-		return nil
+	if len(asleep) > fewSleepers {
+		asleep = outsidePools(asleep, rows)
 	}
-	return asleep
+	var last *model.Process
+	if len(asleep) > 0 && len(asleep) <= fewSleepers {
+		last = slices.MinFunc(asleep, func(a, b *model.Process) int { return cmp.Compare(a.Time, b.Time) })
+	}
+	return cmp.Or(locking, queuedChange(n), inside, last)
+}
+
+// outsidePools returns the sleepers that are the only session of their account, as that of a backup or a person is.
+func outsidePools(asleep, rows []*model.Process) []*model.Process {
+	sessions := map[string]int{}
+	for _, p := range rows {
+		sessions[p.User]++
+	}
+	return slices.DeleteFunc(asleep, func(p *model.Process) bool { return sessions[p.User] > 1 })
+}
+
+// queuedChange returns a client's schema change that has long waited for its turn behind another, or nil. In the
+// cut-over of gh-ost, its session holds the lock that the other waits for.
+func queuedChange(n *model.Node) (queued *model.Process) {
+	const long = 10 * time.Second
+	for i := range n.Sample.Processes.Rows {
+		p := &n.Sample.Processes.Rows[i]
+		if p.Time < long || !RunsDDL(p) || !WaitsForTOI(p) {
+			continue
+		}
+		if Longer(queued, p) == p && !changesNow(n, p) {
+			queued = p
+		}
+	}
+	return queued
 }
 
 func takesLocks(p *model.Process) bool { return p.Active() && (Dumps(p) || Begins(p.Query, lockVerbs)) }

@@ -50,7 +50,7 @@ func LockOn(n *model.Node, holder *threads.Owner, change *model.Process) Lock {
 	case holder == nil:
 		lock.Stuck, lock.Deadlocked = stuckClients(n, change)
 		lock.Likely = likelyHolder(n)
-		if lock.Stuck != nil && threads.RunsDDL(lock.Stuck) { // as in the cut-over of an online schema change
+		if lock.Likely == nil && lock.Stuck != nil && threads.RunsDDL(lock.Stuck) { // as in the cut-over of gh-ost
 			lock.Likely = lock.Stuck
 		}
 		lock.Others = otherCandidates(n, lock.Likely)
@@ -84,9 +84,12 @@ func otherCandidates(n *model.Node, likely *model.Process) (others []*model.Proc
 func stuckClients(n *model.Node, change *model.Process) (stuck *model.Process, onlySuch bool) {
 	list, onlySuch := &n.Sample.Processes, n.Sample.Processes.Complete()
 	var commits, changes *model.Process
+	var monitorsIdle time.Duration
 	for i := range list.Rows {
 		switch p := &list.Rows[i]; {
 		case p == change, p.System(), threads.OwnThread(p, n.Sample), threads.ChangesSchema(p) && threads.WaitsForLock(p):
+		case threads.OfConsole(p, n.Sample):
+			monitorsIdle = max(monitorsIdle, p.Time)
 		case !isStuck(n, p):
 			onlySuch = false
 		case threads.ChangesSchema(p):
@@ -96,7 +99,8 @@ func stuckClients(n *model.Node, change *model.Process) (stuck *model.Process, o
 		}
 	}
 	stuck = cmp.Or(changes, commits)
-	return stuck, onlySuch && stuck != nil
+	// What looks like another galeratop, but has been idle all along, may be a person who has left a lock behind.
+	return stuck, onlySuch && stuck != nil && monitorsIdle < stuck.Time
 }
 
 // isStuck reports whether a client has long waited for its turn, on a node where nothing is at work before it. If what

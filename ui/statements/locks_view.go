@@ -349,7 +349,10 @@ func (p *Locks) Preview(width, height int) []string {
 			draw.Duration(r.Trx.Age), phrase.Count(int(r.Trx.Modified), "row"), clue.Amount(r.Trx.Locked)))
 	}
 	say(e.St.Text, r.howItWaits())
-	if r.Guessed() {
+	switch {
+	case r.Guessed() && threads.WaitsForTOI(r.Process):
+		say(e.St.Warn, "No KILL ends a thread that waits for its turn. v says what to do.")
+	case r.Guessed():
 		say(e.St.Warn, guessNote)
 	}
 	if r.Query != "" {
