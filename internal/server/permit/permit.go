@@ -34,6 +34,9 @@ func Check(p *actions.Plan, s *model.Snapshot, steps []actions.Step) {
 	case len(f.grants) > 0:
 		c.Verdict, c.Code = actions.Failed, Code
 		c.Evidence = "the account lacks a privilege on " + phrase.And(f.lacking) + ". An administrator can run: " + strings.Join(f.grants, "; ")
+		if slices.ContainsFunc(s.Findings, func(f model.Finding) bool { return f.Rule == "no-writes" }) {
+			c.Evidence += ". But a GRANT waits while writes stand: use another account, or act on the host"
+		}
 	case len(f.unsure) == 0 && len(f.met) > 0:
 		c.Verdict, c.Evidence = actions.Met, "it may use "+phrase.And(f.met)
 	default:
