@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // dumps has thread 42 dump the tables of db3, on a server that lists no locks.
@@ -267,6 +268,110 @@ func TestALateMemberIsBlamedSoonerIfItHasStalledTheWritersBefore(t *testing.T) {
 		})
 		if f := findingOf(s, "no-writes"); (f != nil && f.Nodes[0] == "db3:3306") != before {
 			t.Errorf("with an earlier stall %v: %+v", before, s.Findings)
+		}
+	}
+}
+
+// cutsOver has a rename on db1 wait for the LOCK TABLES of thread 50, whose next statement is queued behind it.
+// The server shows the rename in two states by turns.
+func cutsOver(state string) change {
+	return func(i int, a, b, c *model.Node) {
+		stood := halted(i, a, b, c)
+		if stood == 0 {
+			return
+		}
+		b.Sample.Status.LastCommitted.V++
+		a.Rates.Committed, a.Sample.Server.User = model.R(0), "monitor"
+		stuck(b, 3, stood)
+		modeltest.Throttle(1, 30, b, c, a)
+		client := func(id uint64, state, query string, since time.Duration) model.Process {
+			return model.Process{ID: id, User: "app", DB: "shop", Command: "Query", State: state, Query: query, Time: since}
+		}
+		modeltest.AddThreads(a, client(52, state, "RENAME TABLE cart TO old, ghost TO cart", stood+time.Second),
+			client(50, threads.Isolated, "DROP TABLE old", stood))
+		a.Sample.Slow.Locks = &model.Locks{Reading: model.Reading{At: a.Sample.At}}
+	}
+}
+
+func TestACutOverHasOneHolderInTheVerdictAndInLocks(t *testing.T) {
+	idle := func(user string, since time.Duration) change {
+		return func(_ int, a, _, _ *model.Node) {
+			modeltest.AddThreads(a, model.Process{ID: 44, User: user, Command: "Sleep", Time: since})
+		}
+	}
+	for name, c := range map[string]struct {
+		beside change
+		action string
+	}{
+		"alone":                         {together(), "stop"},
+		"beside another console":        {idle("monitor", 3*time.Second), "stop"},
+		"beside a person's old session": {idle("monitor", 29*time.Second), ""},
+		"beside a pool":                 {idle("app", time.Minute), ""},
+	} {
+		for _, state := range []string{threads.Isolated, "Waiting for table metadata lock"} {
+			s := diagnosed(Rules(), 25, together(cutsOver(state), c.beside))
+			if f := &s.Findings[0]; f.Rule != "no-writes" || f.Action != c.action {
+				t.Errorf("%s, %s: %+v", name, state, f)
+			}
+			if root := threads.Forest(s)[0].Root; root.ID != 50 || !root.Guessed() {
+				t.Errorf("%s, %s: Locks begins with thread %d", name, state, root.ID)
+			}
+		}
+	}
+}
+
+func TestTheOnlySessionOfAnAccountIsSuspectedBesideAPool(t *testing.T) {
+	s := diagnosed(Rules(), 15, together(dumps, func(_ int, _, _, c *model.Node) {
+		isDump := func(p model.Process) bool { return p.ID == 42 }
+		c.Sample.Processes.Rows = slices.DeleteFunc(c.Sample.Processes.Rows, isDump)
+		for id := range uint64(6) {
+			modeltest.AddThreads(c, model.Process{ID: 60 + id, User: "app", Command: "Sleep", Time: 30 * time.Second})
+		}
+		sleeper(c, 50)
+	}))
+	if f := &s.Findings[0]; f.Thread != 50 || f.Grade != model.GradePossible {
+		t.Errorf("%+v", f)
+	}
+}
+
+func TestAStopDuringAChangeOfTheMembershipIsNotPutDownToTheWriter(t *testing.T) {
+	for state, want := range map[string]string{"GATHER": "db3:3306", "OPERATIONAL": "db1:3306"} {
+		s := diagnosed(Rules(), 15, func(i int, a, b, c *model.Node) {
+			stuck(a, 3, halted(i, a, b, c))
+			away(a, b, c, i+1)
+			a.Sample.Status.EVSState = state
+		})
+		if f := findingOf(s, "no-writes"); f == nil || f.Nodes[0] != want {
+			t.Errorf("in %s: %+v", state, s.Findings)
+		}
+	}
+}
+
+func TestAWriterThatKeepsFreezingIsNamedByTheGapsInItsWrites(t *testing.T) {
+	for name, c := range map[string]struct {
+		isWriter     bool
+		rate, during float64
+		want         bool
+	}{
+		"a steady stream breaks off": {true, 60, 0, true},
+		"others go on writing":       {true, 60, 20, false},
+		"writes are rare":            {true, 2, 0, false},
+		"another writes in bursts":   {false, 60, 0, false},
+	} {
+		s := diagnosed(Rules(), 16, func(i int, a, b, third *model.Node) {
+			rate := c.rate
+			if a.Age = time.Duration(i%3) * 1100 * time.Millisecond; a.Age > 0 {
+				rate = c.during
+			}
+			for _, n := range []*model.Node{a, b, third} {
+				n.Rates.Committed = model.R(rate)
+			}
+			if c.isWriter {
+				a.LastWrite = a.Sample.At.Add(-a.Age)
+			}
+		})
+		if slices.ContainsFunc(s.Findings, isUnsteady) != c.want {
+			t.Errorf("%s: %+v", name, s.Findings)
 		}
 	}
 }

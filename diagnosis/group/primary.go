@@ -125,6 +125,8 @@ func findPartition(v *rule.View) []model.Finding {
 		},
 	}
 	if len(cut) == 1 {
+		f.Do = slices.Insert(f.Do, 2, "If the network works, look at the host of "+names+
+			": a server that is paused or starved of CPU is cut off in the same way.")
 		explainEviction(v, v.Node(cut[0]), &f)
 	}
 	return []model.Finding{f}

@@ -30,13 +30,17 @@ func findUnsteady(v *rule.View) []model.Finding {
 		often := phrase.Count(drops, "time") + ", without a restart"
 		evidence = []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", often)}
 	}
+	evict := "Evict " + n.Name + ", or stop it on its host: writes then go on without it."
+	if n.LastWrite.After(times[0]) {
+		evict += " Its own clients must then use another node."
+	}
 	return []model.Finding{{
 		About: n.ID, Nodes: []string{n.ID}, Since: times[0], Timed: true, Cause: model.CauseSilent, Action: clue.Evict,
 		Title:    fmt.Sprintf(title, n.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
 		Evidence: evidence,
 		Why:      "It answers both galeratop and the group only now and then, and every commit waits for every member.",
 		Advice: []step.Step{
-			step.Cure(model.EffectStop, "Evict "+n.Name+", or stop it on its host: writes then go on without it.", n.ID),
+			step.Cure(model.EffectStop, evict, n.ID),
 			{Text: "Look at its host before it rejoins: CPU and its quota, steal, swap, and the network link."},
 		},
 	}}

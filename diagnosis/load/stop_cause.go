@@ -74,6 +74,8 @@ func describeSign(v *rule.View, s *stall.Stall) *cause {
 		return unsteadyCause(s.Node)
 	case stall.NoAnswer:
 		return silentCause(v, s.Node)
+	case stall.Regroups:
+		return regroupCause(s.Node)
 	case stall.AsksForPause:
 		return pauseCause(v)
 	case stall.UnaskedPause:
@@ -147,6 +149,18 @@ func unsteadyCause(n *model.Node) *cause {
 		why:      "Each time that a member is late, leaves or rejoins, no node commits until the group has settled.",
 		do:       step.Harmless("Look at the host of " + n.Name + ": CPU, swap and its network link."),
 		rivals:   []model.Rival{rule.LacksCPU(n.Name), {Cause: "its link fails", Check: "ping shows that"}},
+		evidence: []model.Evidence{rule.Reported(n, "connection", string(n.Link))},
+	}
+}
+
+func regroupCause(n *model.Node) *cause {
+	return &cause{
+		id: model.CauseSilent, nodes: []string{n.ID},
+		text: "the membership is changing, probably because " + n.Name + " leaves or joins",
+		why:  "No node commits until all members have agreed on the new membership. That can take some seconds.",
+		do: step.Harmless("Wait a few seconds: the group settles by itself (evs.install_timeout).",
+			"If this repeats, check the host of "+n.Name+" and the network to it."),
+		rivals:   []model.Rival{{Cause: "another member comes or goes", Check: "the error logs name it"}},
 		evidence: []model.Evidence{rule.Reported(n, "connection", string(n.Link))},
 	}
 }

@@ -18,6 +18,7 @@ type Past struct {
 	nodes    map[string]*NodePast // by ID
 	states   workStates
 	troubles []model.Trouble
+	gap      writerGap
 
 	Arbitration Arbitration
 	Writes      writes

@@ -25,6 +25,7 @@ func (p *Past) updateTroubles(s *model.Snapshot) {
 	if len(late) == 1 && len(s.Nodes) > 1 {
 		p.troubles = append(p.troubles, model.Trouble{Node: late[0].ID, Kind: model.TroubleLate, At: s.At})
 	}
+	p.troubles = append(p.troubles, p.gap.update(s)...)
 	for _, n := range s.Nodes {
 		now, known := ParseLatency(n.Status().EVSReplLatency)
 		if !known || !n.Up() {

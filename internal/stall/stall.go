@@ -36,6 +36,7 @@ const (
 	BadLink
 	DropsOut
 	NoAnswer
+	Regroups
 	AsksForPause
 	UnaskedPause // such a stall has no node
 	Desynced

@@ -11,9 +11,10 @@ import (
 	"github.com/galeratop/galeratop/ui/draw"
 )
 
-func writesStand(s *model.Snapshot) bool {
+func writesStall(s *model.Snapshot) bool {
 	return slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
-		return f.Rule == "no-writes" && f.Cluster == "" && !f.Blame.Fading
+		stalls := f.Rule == "no-writes" || f.Rule == "unsteady-member"
+		return stalls && f.Cluster == "" && !f.Blame.Fading
 	})
 }
 
@@ -27,12 +28,12 @@ func relief(s *console.Console, r *console.Running) (draw.Style, string) {
 		writes = head.Rates.Committed.V
 	}
 	switch since := now.At.Sub(r.Until); {
-	case since > 0 && writes > 0 && !writesStand(now):
+	case since > 0 && writes > 0 && !writesStall(now):
 		return s.St.Ok, "Writes go on again: " + phrase.Int(max(int64(writes), 1)) + " a second."
 	case since < settles:
 		return s.St.Dim, "Watching whether writes go on."
-	case writesStand(now):
-		return s.St.Crit, "Writes still stand " + phrase.Span(since) + " later. Go back: the verdict has the next step."
+	case writesStall(now):
+		return s.St.Crit, "Writes still stall " + phrase.Span(since) + " later. Go back: the verdict has the next step."
 	}
 	return s.St.Warn, "No client waits to commit any more, but none is writing."
 }

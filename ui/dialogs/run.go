@@ -24,7 +24,7 @@ type RunMode struct {
 	Under  console.Mode    // the mode to return to
 	killed *threads.Thread // an example of what a kill was for, or nil
 	onA    sweep.Step      // what the key a has stood for
-	inStop bool            // no node committed when the run began
+	inStop bool            // all writes stalled when the run began
 }
 
 // Holder is a mode that stops starting steps automatically when the user leaves one of its runs.
@@ -233,6 +233,6 @@ func (m *RunMode) persistLines(s *console.Console) []variables.ConfigLines {
 func Start(s *console.Console, p *actions.Plan) tea.Cmd {
 	r, cmd := s.Launch(p)
 	s.Runs = append(s.Runs, r)
-	s.Mode = &RunMode{Run: r, Under: s.Mode, inStop: writesStand(s.Present())}
+	s.Mode = &RunMode{Run: r, Under: s.Mode, inStop: writesStall(s.Present())}
 	return cmd
 }

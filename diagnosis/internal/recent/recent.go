@@ -214,6 +214,9 @@ func findStalls(v *rule.View) []model.Finding {
 			f.Nodes = lists.AppendNew(f.Nodes, late.Node)
 		}
 	}
+	if slices.Contains(f.Nodes, writer.ID) { // frozen, it has measured nothing
+		f.Evidence = []model.Evidence{rule.Reported(writer, "its write-sets", "none came while it did not answer")}
+	}
 	if f.Nodes != nil {
 		f.Title += ", while " + v.JoinNames(f.Nodes) + " did not answer"
 	}

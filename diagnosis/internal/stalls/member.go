@@ -36,7 +36,7 @@ func KeepsStalling(v *rule.View) (n *model.Node, times []time.Time) {
 		return nil, nil
 	}
 	times = lapses(v, n)
-	absences := max(silences(v, n), 1)
+	absences := max(silences(v, n), len(distinct(v, waitsFor(v, n))), 1)
 	if outlivedDrop(v, n) {
 		absences++
 	}
@@ -105,10 +105,10 @@ func silences(v *rule.View, n *model.Node) (count int) {
 	return count
 }
 
-// waitsFor returns when the commits of others stalled while a node was late.
+// waitsFor returns when commits stalled while a node was late.
 func waitsFor(v *rule.View, n *model.Node) (times []time.Time) {
 	for _, t := range v.Recent(model.TroubleStall) {
-		if t.Node != n.ID && wasLate(v, n, t.At, sameTime) {
+		if wasLate(v, n, t.At, sameTime) {
 			times = append(times, t.At)
 		}
 	}

@@ -19,7 +19,7 @@ const Standstill = 0.8
 // control brings the bottleneck of the node that asks for it.
 var groupLadder = []func(*Stop, *rule.View) *stall.Stall{
 	(*Stop).badLink, (*Stop).unsteadyMember, (*Stop).silentMember, (*Stop).flowControl, (*Stop).lockedClients,
-	(*Stop).pausedWriter, (*Stop).lateMember,
+	(*Stop).pausedWriter, (*Stop).lateMember, (*Stop).regrouping,
 }
 
 func (s *Stop) findCauses(v *rule.View) []*stall.Stall {
@@ -99,6 +99,22 @@ func (s *Stop) lateMember(v *rule.View) *stall.Stall {
 		return nil
 	}
 	return &stall.Stall{Node: n, Cause: model.CauseSilent, Sign: stall.NoAnswer, Guess: true}
+}
+
+// regrouping blames the node that leaves or joins: nothing is ordered until the members agree on the new view.
+// That usually takes a moment, and is then no incident.
+func (s *Stop) regrouping(v *rule.View) *stall.Stall {
+	regroups := func(n *model.Node) bool {
+		changes := v.Past.Node(n.ID).ViewChanges
+		justEnded := len(changes) > 0 && v.At.Sub(changes[len(changes)-1]) <= sameTime
+		return n.Synced() && (justEnded || n.Status().EVSState == "GATHER" || n.Status().EVSState == "INSTALL")
+	}
+	outside := v.Select(func(n *model.Node) bool { return !n.Defunct() && (!n.Synced() || !n.Listed) })
+	if s.Lasts < unknownAfter || len(outside) == 0 || !slices.ContainsFunc(v.Nodes, regroups) {
+		return nil
+	}
+	latest := slices.MaxFunc(outside, func(a, b *model.Node) int { return a.Since.Compare(b.Since) })
+	return &stall.Stall{Node: latest, Cause: model.CauseSilent, Sign: stall.Regroups, Guess: true}
 }
 
 func (*Stop) flowControl(v *rule.View) *stall.Stall {
