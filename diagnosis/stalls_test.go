@@ -375,3 +375,16 @@ func TestAWriterThatKeepsFreezingIsNamedByTheGapsInItsWrites(t *testing.T) {
 		}
 	}
 }
+
+func TestAMemberThatLosesTheGroupBeforeTheGroupLosesItHasDroppedOut(t *testing.T) {
+	s := diagnosed(Rules(), 20, func(i int, a, b, c *model.Node) {
+		c.Sample.Status.Uptime = model.N(9000)
+		pauses(min(i, 12), a, b, c)
+		if i >= 15 {
+			c.Sample.Status.ClusterStatus = model.NonPrimary
+		}
+	})
+	if !slices.ContainsFunc(s.Findings, isUnsteady) {
+		t.Errorf("%+v", s.Findings)
+	}
+}
