@@ -81,6 +81,9 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 	if len(asleep) > 0 && len(asleep) <= fewSleepers {
 		last = slices.MinFunc(asleep, func(a, b *model.Process) int { return cmp.Compare(a.Time, b.Time) })
 	}
+	if global {
+		return cmp.Or(locking, last)
+	}
 	return cmp.Or(locking, queuedChange(n), inside, last)
 }
 

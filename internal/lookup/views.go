@@ -24,4 +24,7 @@ func Superseded(nodes []*model.Node, n *model.Node) bool {
 }
 
 // Dropped reports whether the group has gone on without a node that still says Primary, as one does after a hang.
-func Dropped(nodes []*model.Node, n *model.Node) bool { return !n.Listed && Superseded(nodes, n) }
+// A node that no view names by a known address proves nothing by its absence.
+func Dropped(nodes []*model.Node, n *model.Node) bool {
+	return !n.Listed && Superseded(nodes, n) && n.Status().HasMember(n.HasAddress)
+}

@@ -107,7 +107,8 @@ func (s *Stop) regrouping(v *rule.View) *stall.Stall {
 	regroups := func(n *model.Node) bool {
 		changes := v.Past.Node(n.ID).ViewChanges
 		justEnded := len(changes) > 0 && v.At.Sub(changes[len(changes)-1]) <= sameTime
-		return n.Synced() && (justEnded || n.Status().EVSState == "GATHER" || n.Status().EVSState == "INSTALL")
+		negotiates := n.Status().EVSState == "GATHER" || n.Status().EVSState == "INSTALL"
+		return n.Synced() && (negotiates || justEnded)
 	}
 	outside := v.Select(func(n *model.Node) bool { return !n.Defunct() && (!n.Synced() || !n.Listed) })
 	if s.Lasts < unknownAfter || len(outside) == 0 || !slices.ContainsFunc(v.Nodes, regroups) {
