@@ -388,3 +388,22 @@ func TestAMemberThatLosesTheGroupBeforeTheGroupLosesItHasDroppedOut(t *testing.T
 		t.Errorf("%+v", s.Findings)
 	}
 }
+
+func TestAPauseBetweenSchemaChangesIsNotPutDownToTheSlowestNode(t *testing.T) {
+	for query, want := range map[string]model.Cause{
+		"TRUNCATE orders": model.CauseSchemaChange, "SELECT * FROM orders": model.CauseUndecided,
+	} {
+		s := diagnosed(Rules(), 16, func(i int, a, b, c *model.Node) {
+			measured(a, b, c)
+			modeltest.Throttle(0.5, 30, a, b, c)
+			if i == 11 {
+				runOn(b, 1, "checking permissions", query)
+				stuck(a, 3, time.Second)
+			}
+		})
+		f := findingOf(s, "flow-control")
+		if f == nil || f.Cause != want || (want.Decided() && f.Grade != model.GradePossible) {
+			t.Errorf("after %s: %+v", query, s.Findings)
+		}
+	}
+}

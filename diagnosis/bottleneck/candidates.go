@@ -40,6 +40,7 @@ var candidates = []candidate{
 	{model.CauseDisk, slowDisk, []*figure{diskLatency, diskBusy, diskLimit, fsyncs, pendingReads, checkpoint, answer}},
 	{model.CauseAppliers, fewAppliers, []*figure{cpu, diskBusy, fsyncs, answer}},
 	{model.CauseSurge, surge, []*figure{received, rowsChanged}},
+	{model.CauseSchemaChange, recentChange, overview},
 }
 
 // overview is the evidence when no test passes.

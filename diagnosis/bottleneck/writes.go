@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 var received = &figure{"received a second", func(t *trail) model.Real {
@@ -38,6 +39,29 @@ func surge(c *comparison) *rule.Bottleneck {
 	b := c.blameWriter(size(c.value(received)) + " of writes a second, against " + size(usual) + " on average")
 	b.Why = "Several nodes cannot apply that much."
 	return b
+}
+
+// recentChange is for the moments between two schema changes, in which no thread shows why the queues have filled.
+func recentChange(c *comparison) *rule.Bottleneck {
+	all := c.Past.Holdups.Stalls
+	if c.kind != ofAppliers || len(all) == 0 {
+		return nil
+	}
+	last := &all[len(all)-1]
+	source := c.Node(last.Work.Node)
+	if source == nil || c.At.Sub(last.To) > latest || !threads.DefinesTables(last.Work.Thread.Query) {
+		return nil
+	}
+	changes := "schema changes from " + source.Name
+	return &rule.Bottleneck{
+		Says: "may wait for " + changes, Subject: changes + " may hold up the appliers", Alike: true, Shared: true,
+		Why: "A schema change has just stalled the writers. No node applies anything else while one runs.",
+		Do:  []string{"Pause the job that sends them, or run it at a quiet hour."},
+		Evidence: []model.Evidence{
+			rule.Reported(source, "the last schema change", rule.DraftThread(&last.Work.Thread)),
+		},
+		Rivals: []model.Rival{{Cause: c.own.Name + " is slow by itself", Check: "the pauses go on without them"}},
+	}
 }
 
 // likeTheOthers reports whether nothing hints at a fault of this node's own.
