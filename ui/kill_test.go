@@ -335,6 +335,11 @@ func TestAKillDuringAStopIsJudgedByTheWrites(t *testing.T) {
 	for name, w := range map[string]*world{
 		"kill-in-vain-80x24": stopsWrites(99, 0), "kill-helped-80x24": stopsWrites(5, 60),
 		"kill-no-writers-80x24": stopsWrites(5, 0),
+		"kill-unmeasured-80x24": stopsWrites(5, 0).with(func(tick uint64, n *model.Node) {
+			if tick >= 5 {
+				n.Rates.Committed = model.Real{}
+			}
+		}),
 	} {
 		onKill(t, w, console.Options{}, 80, 24, func(s *screen, r *fakeRunner) {
 			r.finish = true

@@ -23,17 +23,19 @@ func writesStall(s *model.Snapshot) bool {
 func relief(s *console.Console, r *console.Running) (draw.Style, string) {
 	const settles = 3 * time.Second // until a sample from after the run shows a rate
 	now := s.Present()
-	writes := 0.0
+	var writes model.Real
 	if head := galera.MostAdvanced(now.Members()); head != nil {
-		writes = head.Rates.Committed.V
+		writes = head.Rates.Committed
 	}
 	switch since := now.At.Sub(r.Until); {
-	case since > 0 && writes > 0 && !writesStall(now):
-		return s.St.Ok, "Writes go on again: " + phrase.Int(max(int64(writes), 1)) + " a second."
+	case since > 0 && writes.V > 0 && !writesStall(now):
+		return s.St.Ok, "Writes go on again: " + phrase.Int(max(int64(writes.V), 1)) + " a second."
 	case since < settles:
 		return s.St.Dim, "Watching whether writes go on."
 	case writesStall(now):
 		return s.St.Crit, "Writes still stall " + phrase.Span(since) + " later. Go back: the verdict has the next step."
+	case !writes.Known:
+		return s.St.Warn, "Whether writes go on is unknown: no Synced node reports its commits."
 	}
-	return s.St.Warn, "No client waits to commit any more, but none is writing."
+	return s.St.Warn, "Nothing is being written. Check that the clients reach a Synced node."
 }
