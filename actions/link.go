@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/server/sampled"
 	"github.com/galeratop/galeratop/model"
 	"github.com/go-sql-driver/mysql"
 )
@@ -35,8 +36,7 @@ const (
 	overloadTimeout = 20 * time.Second
 )
 
-// connect returns a connected link. The server must be the one that was sampled and must not have restarted since,
-// because a restart reuses thread IDs.
+// connect returns a link to the server that was sampled.
 func (l *links) connect(ctx context.Context, n *model.Node) (*Link, error) {
 	out := l.get(n)
 	if out.Session != nil {
@@ -44,20 +44,15 @@ func (l *links) connect(ctx context.Context, n *model.Node) (*Link, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, out.patience())
 	defer cancel()
-	session, err := ask.Dial(ctx, l.driver, n.Address, n.Sample.Server.SparePort)
+	session, err := sampled.Connect(ctx, l.driver, n)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %s", n.Name, model.Printable(err.Error(), 300))
 	}
-	if err = checkSameServer(ctx, session, n); err == nil {
-		for _, sql := range out.setup {
-			if err = session.Exec(ctx, sql); err != nil {
-				break
-			}
+	for _, sql := range out.setup {
+		if err := session.Exec(ctx, sql); err != nil {
+			session.Close()
+			return nil, fmt.Errorf("%s: %s", n.Name, model.Printable(err.Error(), 300))
 		}
-	}
-	if err != nil {
-		session.Close()
-		return nil, fmt.Errorf("%s: %s", n.Name, model.Printable(err.Error(), 300))
 	}
 	out.Session = session
 	return out, nil
@@ -76,20 +71,6 @@ func (l *links) get(n *model.Node) *Link {
 		l.byNode[n.ID] = out
 	}
 	return out
-}
-
-func checkSameServer(ctx context.Context, s *ask.Session, n *model.Node) error {
-	if s.Server.UUID != n.Sample.Server.UUID {
-		return fmt.Errorf("the server that answers at %s is not the one on screen: is it a load balancer?", n.Address)
-	}
-	uptime, err := s.Uptime(ctx)
-	if err != nil {
-		return err
-	}
-	if seen := n.Status().Uptime; uptime.Known && seen.Known && uptime.V < seen.V {
-		return fmt.Errorf("the server was restarted %d s ago: its thread IDs have changed", uptime.V)
-	}
-	return nil
 }
 
 // patience returns the timeout of a login or a statement.

@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -40,6 +41,24 @@ func TestALongStatementWarnsOnlyIfItsCopiesFillTheCores(t *testing.T) {
 		"young":  runningFor(20*time.Second, 1, "Sending data"),
 		"asleep": runningFor(long, 5, "User sleep"),
 	})
+}
+
+func TestNoVerdictProposesToKillWhatRunsInsideACall(t *testing.T) {
+	storm := together(runningFor(70*time.Second, 20, "Sending data"), hostWith(2, 1))
+	for body, want := range map[string]string{scanText + ";": clue.FindIndex, "DO 1;": clue.StopStatement} {
+		called := func(_ int, _, b, _ *model.Node) {
+			schema := b.Sample.Processes.Rows[0].DB
+			b.Found.Procedures = &clue.Procedures{Calls: 99, Bodies: map[string]string{schema: body}}
+		}
+		f := findingOf(diagnosed(Rules(), 5, together(storm, called)), "saturated")
+		if f == nil {
+			t.Fatal("want the finding saturated")
+		}
+		kills := slices.ContainsFunc(f.Steps, func(s model.Step) bool { return s.Effect == model.EffectKill })
+		if f.Action != want || kills != (want == clue.StopStatement) {
+			t.Errorf("the action is %q, and a kill is advised: %v; want %q", f.Action, kills, want)
+		}
+	}
 }
 
 func TestALeakIsBlamedOnlyOnceAllConnectionsAreCounted(t *testing.T) {

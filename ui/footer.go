@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/lists"
-	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -96,7 +95,7 @@ func (s *shell) background() (text string, st draw.Style) {
 		if r.Over {
 			word = "finished: "
 		}
-		return word + s.RedactPlan(r.Summary()) + "  (J shows it)", s.StageStyle(sweep.Shown(r.Plan, r.Stage()))
+		return word + s.RedactPlan(r.Summary()) + "  (J shows it)", s.StageStyle(r.Stage())
 	}
 	return "", ""
 }

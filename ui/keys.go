@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/ui/statements"
 
 	tea "charm.land/bubbletea/v2"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/themes"
 )
 
@@ -46,12 +47,34 @@ func (s *shell) dispatch(k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
+// resumeKey resumes the repeated kills that have paused by themselves.
+func (s *shell) resumeKey() console.Action {
+	paused := func() []*console.Running {
+		return slices.DeleteFunc(s.Unfinished(), func(r *console.Running) bool {
+			status, _ := sweep.StatusOf(r.Plan)
+			return !status.PausedAt.Known
+		})
+	}
+	resume := func(c *console.Console) {
+		for _, r := range paused() {
+			sweep.Resume(r.Plan)
+		}
+		c.Notify("resumed: this will not pause again")
+	}
+	return console.Do("resume automatic kills that have paused", resume, "ctrl+r").Unless(func() string {
+		if len(paused()) == 0 {
+			return "no kills have paused"
+		}
+		return ""
+	})
+}
+
 // pressMode passes a key to the mode. Kill keys work in any mode that selects threads.
 func (s *shell) pressMode(k tea.KeyPressMsg) tea.Cmd {
-	if end := s.watch.EndKey(&s.Console); end.Reason() == "" {
-		if cmd, found := s.PressAction(k, []console.Action{end}); found {
-			return cmd
-		}
+	automatic := []console.Action{s.watch.EndKey(&s.Console), s.resumeKey()}
+	live := slices.DeleteFunc(automatic, func(a console.Action) bool { return a.Reason() != "" })
+	if cmd, found := s.PressAction(k, live); found {
+		return cmd
 	}
 	if _, ok := s.Mode.(dialogs.ThreadSelector); ok {
 		if cmd, found := s.PressAction(mapFunctionKey(k), dialogs.KillKeys(&s.Console)); found {
@@ -151,6 +174,7 @@ func (s *shell) shellKeys() []console.Action {
 		console.Do("show the running action, or how the last one ended", func(c *console.Console) { dialogs.Reopen(c) }, "J").Unless(func() string { return dialogs.WhyNoRun(&s.Console) }),
 		console.Do("watch rule", s.watch.Open, "W").Detail("automatically kill what runs too long; previews first").Unless(s.WhyReadOnly),
 		s.watch.EndKey(&s.Console),
+		s.resumeKey(),
 		console.Do("refresh more often", func(c *console.Console) { changeInterval(c, -1) }, "-"),
 		console.Do("refresh less often", func(c *console.Console) { changeInterval(c, 1) }, "+", "="),
 		console.Do("graphs", plain(s.nextSpan), "H").Detail("last minutes, 1h, 6h or 24h"),

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -25,7 +26,7 @@ func (k *killPlanner) addCost(t *killTarget, n *model.Node) {
 		return
 	}
 	// A transaction older than the statement was started by an earlier one. Ages are in whole seconds.
-	runs := t.seen.Time
+	runs := t.Row.Time
 	if now := n.Process(t.key.Thread); now != nil { // both grow while the dialog is open
 		runs = max(runs, now.Time)
 	}
@@ -55,6 +56,7 @@ func (k *killPlanner) finish() *actions.Plan {
 	case k.count == 0:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the chosen query has already ended"))
 	}
+	p.Effects = sweep.Dangers(k.nodes, k.call, k.subject.kind == Connection)
 	if k.committing > 0 {
 		p.Effects = append(p.Effects, phrase.Number(k.committing, "writer is", "writers are")+
 			" already committing, and will NOT be stopped: the commit stands")

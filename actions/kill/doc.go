@@ -1,3 +1,3 @@
-// Package kill kills queries and connections, selected by hand or by a watch rule. Package threads decides which
-// threads are protected, and package actions runs the plans. Start at Plan in plan.go.
+// Package kill plans the kills of queries and connections that are selected by hand or by a watch rule, and follows
+// them to their end. Package internal/sweep sends every KILL. Start at Plan in plan.go.
 package kill

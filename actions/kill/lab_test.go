@@ -65,6 +65,7 @@ func active(c *actiontest.Console, node string, id uint64) threads.Thread {
 }
 
 func interrupted(err error) bool {
+	const errInterrupted = 1317
 	var e *mysql.MySQLError
 	return errors.As(err, &e) && e.Number == errInterrupted
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
@@ -20,7 +21,7 @@ import (
 func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey, kind Kind) *actions.Plan {
 	subject := &killSubject{kind: kind}
 	k := newKillPlanner(s, session, subject)
-	for _, key := range inKillOrder(chosen) {
+	for _, key := range chosen {
 		if k.added[key] {
 			continue
 		}
@@ -34,24 +35,12 @@ func Plan(s *model.Snapshot, session actions.Session, chosen []threads.ThreadKey
 		}
 		target.node = n.Name
 		if n.Sample != nil {
-			target.at = listedAt(n)
+			target.At = listedAt(n)
 		}
-		target.seen = k.rows(n)[key.Thread]
+		target.Row = k.rows(n)[key.Thread]
 		k.add(len(subject.targets)-1, n)
 	}
 	return k.finish()
-}
-
-// inKillOrder puts the newest connections of a crowd first. They tend to be at the end of a queue, so nobody moves
-// up when they leave it, which saves the server work.
-func inKillOrder(chosen []threads.ThreadKey) []threads.ThreadKey {
-	const crowd = 100
-	if len(chosen) <= crowd {
-		return chosen
-	}
-	return slices.SortedFunc(slices.Values(chosen), func(a, b threads.ThreadKey) int {
-		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(b.Thread, a.Thread))
-	})
 }
 
 // replan rebuilds the remaining steps against a newer snapshot.
@@ -87,6 +76,8 @@ type killPlanner struct {
 	added       map[threads.ThreadKey]bool
 	byID        map[*model.Node]map[uint64]*model.Process
 	nodes       []*model.Node // those with a target, in order of appearance
+	calls       map[*model.Node]*culprit.Calls
+	call        culprit.Sign // of any target
 	count       int
 	committing  int   // of those, that no KILL stops
 	rollback    int64 // rows to roll back, of all targets
@@ -103,7 +94,7 @@ func newKillPlanner(s *model.Snapshot, session actions.Session, subject *killSub
 	}
 	return &killPlanner{
 		snapshot: s, plan: p, subject: subject, added: make(map[threads.ThreadKey]bool),
-		byID: make(map[*model.Node]map[uint64]*model.Process),
+		byID: make(map[*model.Node]map[uint64]*model.Process), calls: make(map[*model.Node]*culprit.Calls),
 	}
 }
 
@@ -133,9 +124,10 @@ func (k *killPlanner) transaction(n *model.Node, thread uint64) *model.Transacti
 func (k *killPlanner) exclude(target int, reason *actions.Refusal) {
 	t := k.subject.targets[target]
 	t.gone.Store(slices.Contains([]string{"thread-gone", "other-session", "other-statement", "idle"}, reason.Code))
+	t.excluded.Store(true)
 	what := t.label()
-	if t.seen != nil {
-		what += " (" + mark.Client(t.seen) + ")"
+	if t.Row != nil {
+		what += " (" + mark.Client(t.Row) + ")"
 	}
 	k.plan.Excluded = append(k.plan.Excluded, actions.Exclusion{What: what, Code: reason.Code, Reason: reason.Text, Target: target})
 }
@@ -148,15 +140,17 @@ func (k *killPlanner) add(target int, n *model.Node) {
 		return
 	}
 	t.gone.Store(false)
+	t.excluded.Store(false)
 	k.prepare(n)
+	k.call = cmp.Or(k.call, k.calls[n].Sign(cmp.Or(k.rows(n)[t.key.Thread], t.Row)))
 	k.count++
-	if commit.Begun(cmp.Or(k.rows(n)[t.key.Thread], t.seen)) {
+	if commit.Begun(cmp.Or(k.rows(n)[t.key.Thread], t.Row)) {
 		k.committing++
 	} else {
 		k.addCost(t, n)
 	}
 	k.plan.Steps = append(k.plan.Steps, actions.Step{
-		Node: n.ID, Name: n.Name, Text: killStatement(k.subject.kind, n, t.seen), About: describeThread(t.seen), Target: target,
+		Node: n.ID, Name: n.Name, Text: killStatement(k.subject.kind, n, t.Row), About: describeThread(t.Row), Target: target,
 	})
 }
 
@@ -169,7 +163,7 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 	now := k.rows(n)[t.key.Thread]
 	if now == nil {
 		// The list may be truncated, and the row is reread before the KILL anyway.
-		if t.seen != nil && !n.Sample.Processes.Complete() {
+		if t.Row != nil && !n.Sample.Processes.Complete() {
 			return nil
 		}
 		return actions.NewRefusal("thread-gone", "it is gone: its connection has ended")
@@ -184,10 +178,10 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 		return actions.NewRefusal("idle", "it is idle, with no query to kill: X ends the connection")
 	}
 	// The thread was selected from this very sample.
-	if listedAt(n).Sub(t.at) <= time.Millisecond {
+	if listedAt(n).Sub(t.At) <= time.Millisecond {
 		return nil
 	}
-	return t.mismatch(k.subject.kind, now, listedAt(n))
+	return t.Mismatch(now, listedAt(n), k.subject.kind == Connection)
 }
 
 // listedAt returns a moment just before a node's process list was read.
@@ -198,7 +192,7 @@ func (k *killPlanner) prepare(n *model.Node) {
 	if slices.Contains(k.nodes, n) {
 		return
 	}
-	k.nodes = append(k.nodes, n)
+	k.nodes, k.calls[n] = append(k.nodes, n), culprit.CallsOn(n)
 	k.plan.Checks = append(k.plan.Checks, actions.Check{
 		Text: n.Name + " is connected", Verdict: actions.Met,
 		Evidence: fmt.Sprintf("its threads were read %s before this view",
@@ -217,7 +211,7 @@ func (k *killPlanner) prepare(n *model.Node) {
 	}
 }
 
-// killStatement returns the KILL to send. On MariaDB it names the query ID, so that it cannot hit a later query of the
+// killStatement returns the KILL that a plan shows. On MariaDB it names the query ID, so that it cannot hit a later query of the
 // same session.
 func killStatement(kind Kind, n *model.Node, p *model.Process) string {
 	switch maria := n.Sample.Server.Flavour == model.FlavourMariaDB; {

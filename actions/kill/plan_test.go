@@ -2,11 +2,14 @@ package kill
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -264,7 +267,8 @@ func TestServersOfWholeSecondsTellStatementsApartByTextAndTime(t *testing.T) {
 	} {
 		now := seen
 		now.Query, now.Time = c.query, c.time
-		if got := sameStatement(&now, &seen, actiontest.Noon.Add(2*time.Second), actiontest.Noon); got != c.want {
+		earlier := sweep.Sighting{Row: &seen, At: actiontest.Noon}
+		if got := earlier.SameStatement(&now, actiontest.Noon.Add(2*time.Second)); got != c.want {
 			t.Errorf("%s: %v", name, got)
 		}
 	}
@@ -298,5 +302,31 @@ func TestARefusalKeepsItsReasonWhileItIsShown(t *testing.T) {
 	p := Plan(w.Snapshot, actions.Session{}, []threads.ThreadKey{idle}, Query)
 	if code := actions.Replan(w.Later(time.Second).Snapshot, actions.Session{}, p).RefusalCode(); code != "idle" {
 		t.Error(code)
+	}
+}
+
+func TestTheFirstLineOfAPlanNamesTheDangerOfItsKill(t *testing.T) {
+	for name, c := range map[string]struct {
+		query   string
+		release model.Release
+		call    culprit.Sign
+	}{
+		"inside a CALL":     {"SELECT 1 FROM t WHERE a = NAME_CONST('a',1)", 101119, culprit.SignVariable},
+		"an ordered KILL":   {"SELECT 1", 101104, culprit.NoSign},
+		"a plain statement": {"SELECT 1", 101119, culprit.NoSign},
+	} {
+		for _, kind := range []Kind{Query, Connection} {
+			w := actiontest.Group(model.FlavourMariaDB)
+			w.On(1).Server.Release = c.release
+			key := w.Thread(1, model.Process{ID: 7, Command: "Query", Query: c.query})
+			p := Plan(w.Snapshot, actions.Session{}, []threads.ThreadKey{key}, kind)
+			want := sweep.Dangers(w.Nodes[:1], c.call, kind == Connection)
+			if dangerous := name != "a plain statement"; (len(want) == 1) != dangerous || p.Refusal() != "" {
+				t.Fatalf("%s: dangers %q, refusal %q", name, want, p.Refusal())
+			}
+			if !slices.Equal(p.Effects[:len(want)], want) {
+				t.Errorf("%s: the plan begins with %q, want %q", name, p.Effects[0], want)
+			}
+		}
 	}
 }

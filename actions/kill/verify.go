@@ -10,12 +10,19 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
 // batchSize limits the number of threads in one query.
 const batchSize = 5000
+
+// The first and the longest interval between the polls of verify.
+const (
+	minPollInterval = 20 * time.Millisecond
+	maxPollInterval = 500 * time.Millisecond
+)
 
 // verify polls the killed threads until all kills have taken effect, the timeout expires, or the run is cancelled.
 func verify(ctx context.Context, r *actions.Run, steps []int) {
@@ -88,38 +95,24 @@ func pollNode(ctx context.Context, r *actions.Run, node string, steps []int) (op
 		}
 		r.Publish(actions.Progress{Step: s, Stage: stage, Text: text})
 		open = append(open, s)
-		if t.needsResend(subject.kind, seen.threads[t.key.Thread], r.Runner.Options.Clock()) {
-			resend(ctx, r, n, s)
+		if t.needsResend(subject.kind, seen.threads[t.key.Thread], seen.read) {
+			resend(ctx, r, s)
 		}
 	}
 	return open
 }
 
-// How often, and after what delay, KILL QUERY is resent.
-const (
-	maxResends  = 3
-	resendAfter = time.Second
-)
-
-// needsResend reports whether a stored procedure moved on to its next statement although the server accepted the KILL.
-// MariaDB loses a KILL that arrives just as a statement of a procedure ends.
-func (t *killTarget) needsResend(kind Kind, p *model.Process, now time.Time) bool {
-	return kind == Query && p != nil && t.resends < maxResends && now.Sub(t.sentAt) >= resendAfter &&
-		p.QueryID.Known && p.QueryID != t.killed.QueryID && !committing(strings.ToLower(p.State))
+func (t *killTarget) needsResend(kind Kind, p *model.Process, read time.Time) bool {
+	return kind == Query && p != nil && t.resends < sweep.MostHits-1 && t.Hit.Forgot(p, read)
 }
 
 // resend repeats the KILL, with the same checks as the first time. The next poll shows the result.
-func resend(ctx context.Context, r *actions.Run, n *model.Node, step int) {
-	subject := r.Plan.Subject.(*killSubject)
+func resend(ctx context.Context, r *actions.Run, step int) {
+	subject, begin := r.Plan.Subject.(*killSubject), time.Now()
 	t := subject.targets[r.Plan.Steps[step].Target]
-	l, err := r.Link(ctx, n)
-	if err != nil {
-		return
-	}
 	t.resends++
-	begin := time.Now()
-	k := &killer{run: r, link: l, node: n, kind: subject.kind, target: t, reading: &reading{}}
-	o := k.kill(ctx)
+	sweep.KillPicked(ctx, r, subject.snapshot.Node(t.key.Node), []*sweep.Pick{&t.Pick}, false)
+	o := t.Outcome
 	o.Stage, o.Text = actions.Verifying, "the procedure went on; killed again: "+o.Text
 	_ = r.Record(step, o, time.Since(begin))
 }
@@ -151,16 +144,16 @@ func readKilled(ctx context.Context, r *actions.Run, n *model.Node, ids []uint64
 
 // progress returns the stage and a description of a killed thread.
 func (t *killTarget) progress(kind Kind, seen *killedRows, now time.Time) (actions.Stage, string) {
-	after := span(now.Sub(t.sentAt))
+	after := span(now.Sub(t.Hit.At))
 	p, trx := seen.threads[t.key.Thread], seen.trx[t.key.Thread]
 	switch {
 	case p == nil && trx == nil:
 		return actions.Done, "gone after " + after
 	case p == nil:
 		return actions.Verifying, t.rollingBack(trx, now)
-	case kind == Connection && p.Command != "Killed" && !sameConnection(p, &t.killed, seen.read, t.sentAt):
+	case kind == Connection && p.Command != "Killed" && !t.Hit.SameConnection(p, seen.read):
 		return actions.Done, "gone after " + after
-	case kind == Query && !sameStatement(p, &t.killed, seen.read, t.sentAt):
+	case kind == Query && !t.Hit.SameStatement(p, seen.read):
 		return actions.Done, "its statement ended after " + after + stillOpen(trx)
 	}
 	return actions.Verifying, t.pending(p, trx, now)

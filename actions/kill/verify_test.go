@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
-	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -54,7 +54,8 @@ func TestAKilledThreadIsJudgedByWhatTheServerShows(t *testing.T) {
 			Query, row(func(p *model.Process) { p.Command, p.Time = "Sleep", 0 }), &model.Transaction{Thread: 7}, actions.Done, "has changed nothing",
 		},
 	} {
-		target := &killTarget{key: threads.ThreadKey{Node: "db1", Thread: 7}, killed: killed, sentAt: actiontest.Noon}
+		target := &killTarget{key: threads.ThreadKey{Node: "db1", Thread: 7}}
+		target.Hit = sweep.Sighting{Row: &killed, At: actiontest.Noon}
 		now := actiontest.Noon.Add(time.Second)
 		seen := &killedRows{read: now, threads: map[uint64]*model.Process{}, trx: map[uint64]*model.Transaction{}}
 		if c.row != nil {
@@ -80,44 +81,14 @@ func TestARollbackEstimatesTheTimeLeft(t *testing.T) {
 	}
 }
 
-func TestARefusedKillNamesTheGrantOrTheProtection(t *testing.T) {
-	for name, c := range map[string]struct {
-		server model.Server
-		text   string
-		want   string
-	}{
-		"MariaDB":        {model.Server{Flavour: model.FlavourMariaDB, Release: 101100}, "You are not owner of thread 7", "GRANT CONNECTION ADMIN ON"},
-		"an old MariaDB": {model.Server{Flavour: model.FlavourMariaDB, Release: 100400}, "You are not owner of query 7", "GRANT SUPER ON"},
-		"PXC 8":          {model.Server{Flavour: model.FlavourPXC, Release: 80042}, "You are not owner of thread 7", "GRANT CONNECTION_ADMIN ON"},
-		"PXC 5.7":        {model.Server{Flavour: model.FlavourPXC, Release: 50744}, "You are not owner of thread 7", "GRANT SUPER ON"},
-		"a protected one": {
-			model.Server{Flavour: model.FlavourMariaDB, Release: 101100},
-			"This is a high priority thread/query and cannot be killed",
-			"the server protects this thread: This is a high priority",
-		},
-	} {
-		if got := explainDenied(&c.server, nil, errKillDenied, c.text); !strings.Contains(got, c.want) {
-			t.Errorf("%s: %s", name, got)
-		}
-	}
-}
-
-func TestARefusedKillIsNotBlamedOnAPrivilegeThatTheAccountHas(t *testing.T) {
-	for release, has := range map[model.Release]ask.Privileges{
-		50744: {"SUPER": true}, 80022: {"CONNECTION_ADMIN": true}, 80407: {"CONNECTION_ADMIN": true, "SYSTEM_USER": true},
-	} {
-		got := explainDenied(&model.Server{Flavour: model.FlavourPXC, Release: release}, has, errKillDenied, "You are not owner of thread 7")
-		if strings.Contains(got, "GRANT") || strings.Contains(got, "SYSTEM_USER") != (release == 80022) {
-			t.Errorf("%s: %s", release, got)
-		}
-	}
-}
-
 func TestAKillIsResentToAProcedureThatMovedOn(t *testing.T) {
 	asked := time.Unix(1000, 0)
-	killed := model.Process{ID: 7, QueryID: model.N(9), Command: "Query"}
+	killed := model.Process{ID: 7, QueryID: model.N(9), User: "app", Host: "h:1", Command: "Query", Time: time.Minute}
+	hit := sweep.Pick{Hit: sweep.Sighting{Row: &killed, At: asked}}
 	at := func(after time.Duration, query int64, state string) (*model.Process, time.Time) {
-		return &model.Process{ID: 7, QueryID: model.N(query), Command: "Query", State: state}, asked.Add(after)
+		p := killed
+		p.QueryID, p.State = model.N(query), state
+		return &p, asked.Add(after)
 	}
 	for name, c := range map[string]struct {
 		kind  Kind
@@ -131,16 +102,16 @@ func TestAKillIsResentToAProcedureThatMovedOn(t *testing.T) {
 		"it is the statement that was killed": {Query, 2 * time.Second, 9, "", 0, false},
 		"it was told only just now":           {Query, 100 * time.Millisecond, 12, "", 0, false},
 		"it commits":                          {Query, 2 * time.Second, 12, "Waiting for certification", 0, false},
-		"it was told often enough":            {Query, 2 * time.Second, 12, "", maxResends, false},
+		"it was told often enough":            {Query, 2 * time.Second, 12, "", sweep.MostHits - 1, false},
 		"its connection is to be ended":       {Connection, 2 * time.Second, 12, "", 0, false},
 	} {
-		target := &killTarget{killed: killed, sentAt: asked, resends: c.again}
+		target := &killTarget{Pick: hit, resends: c.again}
 		p, now := at(c.after, c.query, c.state)
 		if got := target.needsResend(c.kind, p, now); got != c.want {
 			t.Errorf("%s: told again: %t", name, got)
 		}
 	}
-	if (&killTarget{killed: killed, sentAt: asked}).needsResend(Query, nil, asked.Add(time.Minute)) {
+	if (&killTarget{Pick: hit}).needsResend(Query, nil, asked.Add(time.Minute)) {
 		t.Error("a thread that is gone is told again")
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
@@ -66,11 +68,16 @@ func (w *Watch) Observe(s *model.Snapshot) []threads.Thread {
 	gap := s.At.Sub(w.at) > maxSampleAge(s)
 	w.at, w.Spared = s.At, 0
 	now := make(map[threads.ThreadKey]*model.Process)
+	calls := make(map[*model.Node]*culprit.Calls)
 	var due []threads.Thread
 	threads := threads.Threads(s)
 	for i := range threads {
 		t := &threads[i]
 		if t.Node.Age > maxSampleAge(s) || !w.Rule.matchesAsRead(t) {
+			continue
+		}
+		calls[t.Node] = cmp.Or(calls[t.Node], culprit.CallsOn(t.Node))
+		if calls[t.Node].Sign(t.Process) != culprit.NoSign { // only a person may choose that kill
 			continue
 		}
 		if !w.Rule.terms.Certain(t) {
@@ -177,9 +184,11 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 		Undo:     "W, then d disarms it; so does closing this console. Its kills cannot be undone.",
 	}
 	p.Subject = sweep.Selector{Filter: w.Rule.whole, Closes: w.Rule.Kind == Connection}
+	p.Effects = slices.Concat(sweep.Dangers(lookup.Where(s.Nodes, (*model.Node).Up), culprit.NoSign, false), p.Effects,
+		[]string{"It spares what shows a sign of running inside a stored procedure."})
 	if w.Rule.Kind == Query {
-		p.Effects = append(p.Effects, "A match that has written up to 10,000 rows, or runs in a routine, loses its "+
-			"connection, so that it is rolled back. A larger transaction stays open.")
+		p.Effects = append(p.Effects, "A SELECT whose transaction has written up to 10,000 rows loses its connection, "+
+			"so that they are rolled back. Any other transaction stays open.")
 	}
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL " + strings.ToUpper(killWords[w.Rule.Kind].one) + " for each thread that matches the rule"}}
 	var foreign []actions.Step // the kills of the preview stand for those to come

@@ -224,3 +224,15 @@ func TestTheMemoryOfAWatchIsBounded(t *testing.T) {
 		t.Error("a hit keeps its sample alive")
 	}
 }
+
+func TestARuleSparesWhatRunsInsideACall(t *testing.T) {
+	w := newSnapshotFeed()
+	w.begin(1, "report", time.Hour)
+	w.begin(2, "report", time.Hour)
+	w.rows[0].Query = "SELECT 1 FROM t WHERE a =  NAME_CONST('a',1)"
+	for _, kind := range []string{"query", "connection"} {
+		if got := w.feed(watchOf(t, "kill "+kind+" after 1 s where time>0"), 5); !slices.Equal(got, []uint64{2}) {
+			t.Errorf("a rule for each %s named %v, want only the plain statement", kind, got)
+		}
+	}
+}

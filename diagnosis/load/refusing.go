@@ -135,7 +135,8 @@ func blameIdle(n *model.Node, f *model.Finding, pool rule.Pool) int {
 	if host == "" || unused[host] < n.Sample.Processes.Left { // the rest of a cut list may be another host's
 		return int(pool.Idle)
 	}
-	f.Title += ", most of the idle ones from " + mark.Host(host)
+	f.Blame.Host = host
+	f.Title += fmt.Sprintf(", %d unused from %s", unused[host], mark.Host(host))
 	if origin := origins[host]; origin.Command != "" {
 		f.Evidence = append(f.Evidence, rule.Fact("", "ends its sessions on "+origin.Balancer, mark.Message(origin.Command)))
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -74,6 +75,9 @@ func blameHolder(n *model.Node, lock *stall.Lock, what string) *cause {
 	} else {
 		c.text = fmt.Sprintf("%s on %s holds a lock blocking %s", holderName(h.ID, h.Thread), n.Name, what)
 		c.evidence, c.do = []model.Evidence{rule.Reported(n, "holds the lock", describeOwner(h))}, holderAdvice(n, h)
+		if commit.OrdersKills(n) {
+			c.do = append(c.do, step.Step{Text: orderedKillAdvice})
+		}
 		c.thread, c.action = killAction(n, h)
 	}
 	if lock.Deadlocked {
@@ -208,6 +212,9 @@ func holderAdvice(n *model.Node, h *threads.Owner) []step.Step {
 			"If nobody answers, kill that connection: this releases its lock. A killed backup has to start over."),
 	}
 }
+
+const orderedKillAdvice = "This release runs each KILL in total order, so it probably waits behind the blocked " +
+	"applier. If it does, end the holder's program on its own host."
 
 const spareWaiters = "Do not kill what is waiting: " +
 	"a schema change that is killed on one node only leaves it different from the others."

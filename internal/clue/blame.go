@@ -5,6 +5,7 @@ import "time"
 // The actions that relieve an overloaded server.
 const (
 	StopStatement = "stop-statement"
+	FindIndex     = "find-index" // of a statement that must not be killed
 	CloseIdle     = "close-idle"
 	LimitAccount  = "limit-account"
 	LiftLimit     = "lift-limit"
@@ -19,6 +20,7 @@ type Blame struct {
 	Form    string // of the statement, which may be cut
 	Table   string // set if many statements on this table are to blame, and not one
 	User    string
+	Host    string // the client that leaks connections, if one is named
 	// Subject is the one table, account or path that the finding is about, and Node the name of its one node.
 	// config.toml can accept it for either.
 	Subject, Node string

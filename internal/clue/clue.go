@@ -39,6 +39,8 @@ type Found struct {
 	Port      Port    `json:"-"`
 	Errors    *Errors `json:"-"`
 	TraceLeft bool    `json:"-"`
+	// Procedures is nil while no statement is slow, and until they are read.
+	Procedures *Procedures `json:"-"`
 	// Origins are by the host and port that the server sees.
 	Origins map[string]Origin `json:"-"`
 }

@@ -24,6 +24,15 @@ func readAccounts(ctx context.Context, s *ask.Session, user string) (all []Accou
 	return all, err
 }
 
+// readGlobalLimit returns the limit of the accounts that have none of their own, or 0. MariaDB's -1 lets nobody in.
+func readGlobalLimit(ctx context.Context, s *ask.Session) (limit int64, err error) {
+	err = s.Each(ctx, "SHOW GLOBAL VARIABLES LIKE 'max_user_connections'", 2, func(r ask.Row) { limit = r.Num(1).V })
+	return limit, err
+}
+
+// inTotalOrder comes before ALTER USER, which under a global wsrep_OSU_method of RSU would change one node only.
+const inTotalOrder = "SET SESSION wsrep_OSU_method = 'TOI'"
+
 // alterUser has IF EXISTS, so that it does not stop a replica that lacks the account.
 func alterUser(l clue.AccountLimit, to int64) string {
 	const sql = "ALTER USER IF EXISTS %s@%s WITH MAX_USER_CONNECTIONS %d"
@@ -49,6 +58,11 @@ func change(ctx context.Context, r *actions.Run, step int, l clue.AccountLimit, 
 	case !unchanged:
 		const text = "not run: somebody has changed the account meanwhile"
 		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: text}
+	}
+	if !n.WithoutGalera() {
+		if out := link.Prepare(ctx, inTotalOrder); out.Stage != actions.Done {
+			return out
+		}
 	}
 	out := link.Apply(ctx, actions.ApplyTimeout, alterUser(l, to))
 	if out.Stage != actions.Verifying {

@@ -6,14 +6,18 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
 
 // covers reports whether a thread is part of the load, whether it can be killed or not.
-func (v *Survey) covers(t *thread) bool {
+func (v *Survey) covers(r *reading, t *thread) bool {
 	switch {
+	case v.picks != nil:
+		pick := v.picks[t.ID]
+		return pick != nil && pick.Mismatch(t.Process, r.answered, v.Closes) == nil
 	case v.terms == nil:
 		return false
 	case v.Filter != nil:
@@ -32,7 +36,10 @@ const (
 	committing
 	tooLarge
 	unlisted
+	inCall
 	inTransaction
+	unsorted
+	mayHold
 	inUse
 	quick
 	tooLong
@@ -46,7 +53,10 @@ var reasonTexts = [reasons]string{
 	committing:    "already committing, which no KILL stops",
 	tooLarge:      "the rollback would be too large",
 	unlisted:      "the size of the rollback is unknown",
-	inTransaction: "may have a transaction or a lock",
+	inCall:        "inside a stored procedure, where a kill can leave half of the work done",
+	inTransaction: "inside a transaction, unlike most copies",
+	unsorted:      "too new to tell whether it is inside a transaction",
+	mayHold:       "may have a transaction or a lock",
 	inUse:         "used in the last 5 s",
 	quick:         "not slow so far",
 	tooLong:       "too long to be compared",
@@ -58,8 +68,12 @@ func (v *Survey) spares(r *reading, t *thread) reason {
 	switch {
 	case threads.Protected(t.Process, t.Node.Sample) != "":
 		return protected
-	case t.Command == "Killed", t.movedOn:
+	case v.picks != nil: // its plan has named the price
+		return none
+	case t.Command == "Killed":
 		return ending
+	case t.call != culprit.NoSign && v.Call == culprit.NoSign: // nobody has been warned of that
+		return inCall
 	case v.Filter != nil && !v.Filter.Certain(&t.Thread):
 		return tooLong
 	case v.byRule: // the rule says what to kill, whatever that costs
@@ -78,6 +92,10 @@ func (v *Survey) sparesStatement(t *thread) reason {
 		return protected
 	case v.Table != "" && t.Time < leastSlow:
 		return quick
+	case v.sparesTransactions() && t.inTransaction == model.On:
+		return inTransaction
+	case v.sparesTransactions() && t.inTransaction == model.Unknown:
+		return unsorted
 	case t.written.V > v.mostRows():
 		return tooLarge
 	case !t.written.Known && !v.price.unknown:
@@ -86,6 +104,10 @@ func (v *Survey) sparesStatement(t *thread) reason {
 	return none
 }
 
+// sparesTransactions is true where most copies run in autocommit. One inside a transaction is then likely to be part of
+// something else, such as a checkout that sends the same statement.
+func (v *Survey) sparesTransactions() bool { return v.mostAutocommit && !v.Broad }
+
 func (r *reading) sparesIdle(t *thread, idleFor time.Duration) reason {
 	sample := t.Node.Sample
 	holds := func(l model.Lock) bool { return l.Thread == t.ID }
@@ -93,9 +115,9 @@ func (r *reading) sparesIdle(t *thread, idleFor time.Duration) reason {
 	case t.Time < max(idleFor, r.sinceTransactions): // it may have begun one since they were read
 		return inUse
 	case t.Trx != nil || !sample.Slow.Transactions.Complete():
-		return inTransaction
+		return mayHold
 	case threads.Fresh(sample.Slow.Locks, sample.At) && slices.ContainsFunc(sample.Slow.Locks.Known, holds):
-		return inTransaction
+		return mayHold
 	}
 	return none
 }
@@ -113,16 +135,18 @@ func (v *Survey) mostRows() int64 {
 	return 2*v.price.usual + trifle
 }
 
-// needsClosing reports whether a thread's connection is ended, and not only its statement. KILL QUERY leaves the
-// transaction open, and the next BEGIN on that connection would commit the half that is done.
+// needsClosing reports whether a thread's connection is ended, and not only its statement. Unless the selector asks for
+// it, that is only for a SELECT whose transaction has written. After KILL QUERY, a careless client would commit that
+// half with its next BEGIN. Nothing of it is committed yet, so a proxy that repeats the work does no harm. A write or a
+// CALL may be just committing, and keeps its connection.
 func (v *Survey) needsClosing(t *thread) bool {
 	switch {
 	case v.Closes || t.Idle():
 		return true
-	case v.byRule && (!t.written.Known || t.written.V > v.mostRows()): // nobody has confirmed such a rollback
+	case v.picks != nil, v.Call != culprit.NoSign, !t.reads():
 		return false
 	}
-	return t.written != model.N(0) || v.inRoutine(t)
+	return t.written.V > 0 && t.written.V <= v.mostRows() // a watch rule kills the statement of a larger one
 }
 
 // inRoutine reports whether a row may name the definer of a routine or trigger in place of the client. It then has
@@ -130,30 +154,4 @@ func (v *Survey) needsClosing(t *thread) bool {
 func (v *Survey) inRoutine(t *thread) bool {
 	host := model.WithoutPort(t.Host)
 	return strings.ContainsAny(host, "%/") || slices.Contains(v.definers, t.User+"@"+host)
-}
-
-// orderedKills are the releases of MariaDB, from and before, that replicate KILL in total order. The fix of MDEV-23328
-// began that, and MDEV-29293 ended it. From 10.6 to 10.9, the first releases are in doubt, and are included.
-var orderedKills = [][2]model.Release{
-	{100241, 100300},
-	{100332, 100400},
-	{100422, 100431},
-	{100513, 100522},
-	{100605, 100615},
-	{100701, 100908},
-	{101000, 101006},
-	{101100, 101105},
-	{110000, 110003},
-	{110100, 110102},
-}
-
-// ordersKills reports whether each KILL on a node holds up the commits of all nodes.
-func ordersKills(n *model.Node) bool {
-	server := &n.Sample.Server
-	if server.Flavour != model.FlavourMariaDB || n.WithoutGalera() {
-		return false
-	}
-	return slices.ContainsFunc(orderedKills, func(span [2]model.Release) bool {
-		return server.Release >= span[0] && server.Release < span[1]
-	})
 }

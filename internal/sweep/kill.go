@@ -9,18 +9,28 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
 
 // Errors that KILL can return.
 const errNoThread, errNoQuery = 1094, 1957
 
-func (w *sweeper) kill(ctx context.Context, victims []*thread, out *pass) error {
+// attempt is what a single kill has done to one connection.
+type attempt struct {
+	row    model.Process // as it was read before the last KILL
+	at     time.Time     // just before that KILL
+	sent   []string
+	hits   int   // KILLs that the server has accepted
+	misses int   // KILLs that came too late
+	err    error // why the server has refused the last one, or why its answer is missing
+}
+
+// kill sends a KILL to each victim, as far as a pass has time. This file has all KILLs that go to a server.
+func (w *sweeper) kill(ctx context.Context, victims []*thread, out *pass) (err error) {
 	const atOnce = 1000
 	out.unfinished, victims = out.unfinished || len(victims) > atOnce, victims[:min(len(victims), atOnce)]
-	if len(victims) > 0 && w.session.Server.Flavour == model.FlavourMariaDB {
-		if err := w.killAtOnce(ctx, victims, out); err == nil || ask.Broken(err) {
+	if w.canKillAtOnce(victims) {
+		if victims, err = w.killAtOnce(ctx, victims, out); err != nil {
 			return err
 		}
 	}
@@ -34,6 +44,19 @@ func (w *sweeper) kill(ctx context.Context, victims []*thread, out *pass) error 
 		refusal = cmp.Or(refusal, err)
 	}
 	return refusal
+}
+
+func (w *sweeper) canKillAtOnce(victims []*thread) bool {
+	if w.session.Server.Flavour != model.FlavourMariaDB || w.ordersKills() {
+		return false
+	}
+	return len(victims) > 1 || slices.ContainsFunc(victims, w.closesOnProof)
+}
+
+// closesOnProof reports whether a connection is ended only if the KILL of its statement has just found that. Otherwise
+// its client may have gone on, and be told nothing of a commit.
+func (w *sweeper) closesOnProof(t *thread) bool {
+	return w.job.closes(t) && !w.job.Closes && t.Active() && t.QueryID.Known && !t.restless
 }
 
 // recheck is a second reading of the next victims. The server lists all its threads even to find one, so among
@@ -66,29 +89,52 @@ func (w *sweeper) isStillHit(ctx context.Context, victims []*thread, again *rech
 		return false, nil
 	}
 	now := &again.threads[at]
-	now.written = t.written
-	return now.Continues(t.Process) && w.job.hits(again.reading, now), nil
+	now.written, now.inTransaction, now.call = t.written, t.inTransaction, t.call
+	goesOn := w.picked || t.restless || now.Continues(t.Process)
+	return goesOn && w.job.hits(again.reading, now), nil
 }
+
+// What has become of a KILL in a block.
+const fateMissed, fateHit, fateRefused = '0', '1', '2'
 
 // killAtOnce needs one round trip: one for each KILL would not keep up with a storm on a distant or starved server.
 // A single KILL can take seconds, and the list is then outdated. So the server skips what is left after half a second.
-func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) error {
+// The result is the victims that the server has refused, since only a KILL by itself is told why.
+func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) (refused []*thread, err error) {
 	var sql strings.Builder
-	fmt.Fprintf(&sql, "BEGIN NOT ATOMIC DECLARE sent, gone INT DEFAULT 0; "+
+	fmt.Fprintf(&sql, "BEGIN NOT ATOMIC DECLARE fate INT; DECLARE fates TEXT DEFAULT ''; "+
 		"DECLARE due DATETIME(6) DEFAULT SYSDATE(6) + INTERVAL 0.5 SECOND; "+
-		"DECLARE CONTINUE HANDLER FOR %d, %d SET gone = gone + 1; ", errNoThread, errNoQuery)
-	kills := make([]string, len(victims))
-	for i, t := range victims {
-		kills[i] = w.statement(t)
-		fmt.Fprintf(&sql, "IF SYSDATE(6) < due THEN %s; SET sent = %d; END IF; ", kills[i], i+1)
+		"DECLARE CONTINUE HANDLER FOR %d, %d SET fate = %c; DECLARE CONTINUE HANDLER FOR SQLEXCEPTION SET fate = %c; "+
+		"kills: BEGIN ", errNoThread, errNoQuery, fateMissed, fateRefused)
+	for _, t := range victims {
+		kill := w.statement(t)
+		if w.closesOnProof(t) {
+			const both = "KILL QUERY ID %d; IF fate = %c THEN %s; SET fate = %[2]c; END IF"
+			kill = fmt.Sprintf(both, t.QueryID.V, fateHit, kill)
+		}
+		const step = "SET fate = %c; %s; SET fates = CONCAT(fates, fate); IF SYSDATE(6) > due THEN LEAVE kills; END IF; "
+		fmt.Fprintf(&sql, step, fateHit, kill)
 	}
-	sql.WriteString("SELECT sent, gone; END")
-	out.sent = kills // unless the answer says otherwise
-	return w.session.Each(ctx, sql.String(), 2, func(r ask.Row) {
-		sent := min(max(int(r.Num(0).V), 0), len(kills))
-		out.sent, out.killed = kills[:sent], sent-int(r.Num(1).V)
-		out.unfinished = out.unfinished || sent < len(kills)
-	})
+	sql.WriteString("END kills; SELECT fates; END")
+	var fates string
+	began := w.options.Clock()
+	err = w.session.Each(ctx, sql.String(), 1, func(r ask.Row) { fates = strings.Clone(r.Raw(0)) })
+	if err != nil && !ask.Broken(err) {
+		return victims, nil
+	}
+	for i, t := range victims {
+		switch {
+		case err != nil:
+			w.noteKill(t, began, false, err, out)
+		case i >= len(fates):
+			out.unfinished = true
+		case fates[i] == fateRefused:
+			refused = append(refused, t)
+		default:
+			w.noteKill(t, began, fates[i] == fateHit, nil, out)
+		}
+	}
+	return refused, err
 }
 
 // killOne kills the first of some victims. It reads that again, unless the KILL names a query ID, which stands for one
@@ -103,22 +149,39 @@ func (w *sweeper) killOne(ctx context.Context, victims []*thread, again *recheck
 			return err
 		}
 	}
-	out.sent = lists.AppendNew(out.sent, w.statement(t))
+	began := w.options.Clock()
 	err := w.session.Exec(ctx, w.statement(t))
-	switch {
-	case err == nil:
-		out.killed++
-	case ask.IsServerError(err, errNoThread, errNoQuery):
-		return nil
+	missed := ask.IsServerError(err, errNoThread, errNoQuery)
+	if missed {
+		err = nil
 	}
+	w.noteKill(t, began, err == nil && !missed, err, out)
 	return err
+}
+
+func (w *sweeper) noteKill(t *thread, at time.Time, hit bool, err error, out *pass) {
+	out.sent = append(out.sent, w.statement(t))
+	a := cmp.Or(w.attempts[t.ID], &attempt{})
+	a.row, a.at, a.err, a.sent = *t.Process, at, err, append(a.sent, w.statement(t))
+	switch {
+	case hit && a.hits > 0:
+		a.hits++
+	case hit:
+		a.hits++
+		out.killed++
+	case err == nil:
+		a.misses++
+	}
+	if !w.repeats() {
+		w.attempts[t.ID] = a
+	}
 }
 
 func (w *sweeper) statement(t *thread) string {
 	switch {
 	case w.job.closes(t):
 		return fmt.Sprint("KILL CONNECTION ", t.ID)
-	case t.QueryID.Known:
+	case t.QueryID.Known && !t.restless:
 		return fmt.Sprint("KILL QUERY ID ", t.QueryID.V)
 	}
 	return fmt.Sprint("KILL QUERY ", t.ID)

@@ -3,6 +3,8 @@
 package sweep
 
 import (
+	"cmp"
+	"context"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -12,12 +14,14 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
@@ -91,11 +95,16 @@ func TestASweepOnARealCluster(t *testing.T) {
 func TestALimitOnARealCluster(t *testing.T) {
 	c, web := startShop(t)
 	n, session := c.Node(1), actions.Session{}
+	for _, n := range c.Nodes() { // ALTER USER would then stay on its node
+		cluster.Must(t, n.Exec(t.Context(), "SET GLOBAL wsrep_OSU_method = 'RSU'"))
+	}
 	wantLimit := func(want int) {
 		t.Helper()
 		const sql = "SET STATEMENT wsrep_sync_wait = 1 FOR SELECT max_user_connections FROM mysql.user WHERE User = 'web'"
-		if got := actiontest.Scalar(t, n, sql); got != strconv.Itoa(want) {
-			t.Fatalf("the limit is %s, want %d", got, want)
+		for _, n := range c.Nodes() {
+			if got := actiontest.Scalar(t, n, sql); got != strconv.Itoa(want) {
+				t.Fatalf("the limit on %s is %s, want %d", n.Name, got, want)
+			}
 		}
 	}
 	clients(t, 20, func() { _, _ = web.ExecContext(t.Context(), scan(1e9)) })
@@ -105,18 +114,16 @@ func TestALimitOnARealCluster(t *testing.T) {
 		return look(t, dba).PlanLimit(s, session, 2).RefusalCode() == permit.Code
 	})
 	printed := ByHand(s, look(t, dba).PlanLimit(s, session, 2))
-	cluster.Must(t, n.Exec(t.Context(), printed[:2]...))
+	cluster.Must(t, n.Exec(t.Context(), printed[:3]...))
 	wantLimit(2)
-	cluster.Must(t, n.Exec(t.Context(), strings.TrimPrefix(printed[2], "-- to undo: ")))
+	cluster.Must(t, n.Exec(t.Context(), printed[0], strings.TrimPrefix(printed[3], "-- to undo: ")))
 	wantLimit(90)
 
 	admin := actiontest.LabConsole(t, c, "lab", session)
 	colleagues := look(t, admin)
 	for _, limit := range []int64{8, 2} {
-		p := look(t, admin).PlanLimit(admin.Latest(), session, limit)
-		result, _ := admin.RunPlan(p)
-		if status, _ := StatusOf(p); result.Stage != actions.Done || status.Effect == Helped {
-			t.Fatalf("want it done, and not green while logins are refused: %+v", result)
+		if result, _ := admin.RunPlan(look(t, admin).PlanLimit(admin.Latest(), session, limit)); result.Stage != actions.Done {
+			t.Fatalf("want it done: %+v", result)
 		}
 	}
 	s = admin.Latest()
@@ -189,5 +196,81 @@ func TestTheDefinerOfARealProcedureIsNotLimited(t *testing.T) {
 		if p := v.PlanLimit(console.Latest(), actions.Session{}, 1); p.RefusalCode() != codeDefiner {
 			t.Errorf("%s: refused with %q", account, p.Refusal())
 		}
+	}
+}
+
+func TestTheSignsOfACallHoldOnARealServer(t *testing.T) {
+	c, web := startShop(t)
+	const pause = "SELECT SLEEP(0.4) AS %s FROM app.t"
+	body := func(name string) string { return fmt.Sprintf(pause, name) }
+	cluster.Must(t, c.Node(1).Exec(t.Context(), "GRANT PROCESS, CONNECTION ADMIN ON *.* TO blind IDENTIFIED BY 'blind'",
+		"CREATE DEFINER = web PROCEDURE app.variable(v INT) "+body("variable")+" WHERE id = v",
+		"CREATE DEFINER = web PROCEDURE app.constant() "+body("constant"),
+		"CREATE DEFINER = root@localhost PROCEDURE app.definer() "+body("definer"),
+		"CREATE DEFINER = root@localhost FUNCTION app.pause() RETURNS INT RETURN SLEEP(0.4)"))
+	consoles := map[string]*actiontest.Console{
+		"dba":   actiontest.LabConsole(t, c, "dba", actions.Session{}),
+		"blind": actiontest.LabConsole(t, c, "blind", actions.Session{}), // it sees no routine
+	}
+	for _, one := range []struct {
+		account, statement, beside string
+		want                       culprit.Sign
+	}{
+		{"blind", "SELECT app.pause() FROM app.t", "", culprit.NoSign}, // before the first CALL
+		{"dba", "CALL app.variable(1)", "", culprit.SignVariable},
+		{"dba", "CALL app.constant()", "", culprit.SignBody},
+		{"blind", "CALL app.constant()", "", culprit.SignRate},
+		{"blind", "CALL app.definer()", "", culprit.SignDefiner},
+		{"blind", body("plain"), "", culprit.NoSign},
+		{"dba", body("plain"), "CALL app.constant()", culprit.NoSign},
+		{"dba", "SELECT app.pause() FROM app.t", "CALL app.constant()", culprit.NoSign},
+	} {
+		t.Run(one.account+" "+one.statement, func(t *testing.T) {
+			send := func(sql string) func() {
+				return func() {
+					conn, err := web.Conn(t.Context())
+					if err == nil { // a cancelled statement would run on, and be seen by the next case
+						_, _ = conn.ExecContext(context.WithoutCancel(t.Context()), "USE app")
+						_, _ = conn.ExecContext(context.WithoutCancel(t.Context()), sql)
+						_ = conn.Close()
+					}
+				}
+			}
+			clients(t, 12, send(one.statement))
+			clients(t, 5, send(cmp.Or(one.beside, "DO SLEEP(0.1)")))
+			time.Sleep(time.Second)
+			console := consoles[one.account]
+			ids := []string{console.Latest().Nodes[0].ID, console.Latest().Nodes[1].ID}
+			if v := Look(t.Context(), console.Runner, Selector{Nodes: ids}); v.Call != one.want || v.victims == 0 {
+				t.Errorf("%d victims of %q with the sign %q, want %q", v.victims, v.Form, v.Call, one.want)
+			}
+		})
+	}
+}
+
+func TestARealCheckoutThatSharesTheStatementIsSpared(t *testing.T) {
+	c, web := startShop(t)
+	const shared = "SELECT SLEEP(0.5) FROM app.t"
+	var bought atomic.Int64
+	web.SetMaxIdleConns(50)
+	clients(t, 20, func() { _, _ = web.ExecContext(t.Context(), shared) })
+	clients(t, 4, func() {
+		buy, err := web.BeginTx(t.Context(), nil)
+		if err == nil {
+			_, err = buy.ExecContext(t.Context(), shared)
+			err = errors.Join(err, buy.Commit())
+		}
+		if err != nil && t.Context().Err() == nil {
+			t.Errorf("a checkout was hit: %v", err)
+		}
+		bought.Add(1)
+	})
+	console := actiontest.LabConsole(t, c, "dba", actions.Session{})
+	seen := console.Thread("the storm", func(t *threads.Thread) bool { return t.Query == shared })
+	v := Look(t.Context(), console.Runner, Selector{Form: sqltext.Normalise(shared), Nodes: []string{seen.Node.ID}})
+	p := v.Plan(console.Latest(), actions.Session{}, Order{Lasts: 5 * time.Second})
+	result, _ := console.RunPlan(p)
+	if status, _ := StatusOf(p); status.Killed < 20 || status.Spared == 0 || bought.Load() == 0 {
+		t.Errorf("want the storm killed and checkouts spared: %+v", result)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -41,7 +42,7 @@ func (v *Survey) Limits() []int64 {
 // changes returns the accounts whose limit is not that low already.
 func (v *Survey) changes(limit int64) (all []clue.AccountLimit) {
 	for _, a := range v.Accounts {
-		if a.Limit == 0 || a.Limit > limit {
+		if now := cmp.Or(a.Limit, v.globalLimit); now == 0 || now > limit { // its own limit replaces the global one
 			all = append(all, clue.AccountLimit{User: v.User, Host: a.Host, Limit: limit, Before: a.Limit})
 		}
 	}
@@ -58,6 +59,10 @@ func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int
 	}
 	p.Reject(v.whyNoLimit(s))
 	changes := v.changes(limit)
+	if len(changes) == 0 && v.globalLimit != 0 && v.globalLimit <= limit {
+		const text = "the global max_user_connections is %d already, and this limit would not lower it"
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, fmt.Sprintf(text, v.globalLimit)))
+	}
 	addAlters(p, s, v.Nodes, changes, func(l clue.AccountLimit) int64 { return l.Limit })
 	v.checkKills(s, p, p.Steps...)
 	closing := v.step(s, "KILL CONNECTION for those above the limit that are idle without a transaction")
@@ -75,7 +80,8 @@ func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int
 	p.Unknowns = append(p.Unknowns, idleUnknown)
 	if len(changes) > 0 {
 		p.Undo = "The limit outlives this console and a restart. Until it is lifted, galeratop on this machine shows a " +
-			"warning, and a lifts it. By hand: " + mark.Statement(strings.Join(lifts(changes), " "))
+			"warning, and a lifts it. By hand: " +
+			mark.Statement(strings.Join(append(beforeAlters(s), lifts(changes)...), " "))
 	}
 	p.Split(&p.Refused)
 	return p
@@ -109,9 +115,9 @@ func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
 	ours := func(n *model.Node) bool { return n.Sample.Server.User == v.User }
 	odd := func(a Account) bool { return !quote.IsPlain(v.User + a.Host) }
 	switch {
-	case v.routine:
+	case v.routine, v.Call != culprit.NoSign:
 		return actions.NewRefusal(codeDefiner, "this account may only be the definer of a routine that runs the statement, "+
-			"and the server does not show who calls it. Keep killing the statement instead")
+			"and the server does not show who calls it. Find the statement's index instead")
 	case v.User == "root" || slices.ContainsFunc(v.nodes(s), ours):
 		return actions.NewRefusal(codeOwnAccount, "a limit on this account would lock out the administrator")
 	case len(v.Accounts) == 0:
@@ -130,9 +136,10 @@ func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
 	}
 	changes := j.changes(j.limit)
 	if len(j.Accounts) == 0 {
-		lines = []string{"-- first look up its host and its present limit in mysql.user"}
+		lines = []string{"-- first look up its host and its present limit in mysql.user, and @@global.max_user_connections"}
 		changes = []clue.AccountLimit{{User: j.User, Host: "%", Limit: j.limit}}
 	}
+	lines = append(lines, beforeAlters(s)...)
 	for _, l := range changes {
 		lines = append(lines, alterUser(l, l.Limit)+";")
 	}
@@ -144,6 +151,14 @@ func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
 		lines = append(lines, "-- to undo: "+sql)
 	}
 	return lines
+}
+
+// beforeAlters returns what a person's session needs, so that ALTER USER reaches all nodes.
+func beforeAlters(s *model.Snapshot) []string {
+	if slices.ContainsFunc(s.Members().Nodes, (*model.Node).WithoutGalera) {
+		return nil
+	}
+	return []string{inTotalOrder + ";"}
 }
 
 func lifts(limits []clue.AccountLimit) (all []string) {

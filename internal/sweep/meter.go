@@ -7,13 +7,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
-	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/sqltext"
 )
 
 // The service is measured over at most measuredOver, and at least leastMeasured.
@@ -22,6 +19,7 @@ const measuredOver, leastMeasured = 10 * time.Second, 2 * time.Second
 // counters are a server's own, since its start.
 type counters struct {
 	reads, commits, refused int64
+	connections             int64 // that are open
 	full                    bool
 }
 
@@ -43,7 +41,7 @@ func (r *reader) readCounters(ctx context.Context) (*counters, error) {
 	c := &counters{
 		reads:   of["Com_select"] + of["Qcache_hits"] - cost.OwnSelects(r.session.Server.UUID).Load(),
 		commits: of["wsrep_local_commits"], refused: lookup.RefusedLogins(r.node.Sample, &logins),
-		full: limit > 0 && of["Threads_connected"] >= limit,
+		connections: of["Threads_connected"], full: limit > 0 && of["Threads_connected"] >= limit,
 	}
 	if r.node.WithoutGalera() { // no counter has its commits, and so its writes stand in
 		c.commits = of["Com_insert"] + of["Com_update"] + of["Com_delete"] + of["Com_replace"]
@@ -55,8 +53,8 @@ func (r *reader) readCounters(ctx context.Context) (*counters, error) {
 type totals struct {
 	at time.Time
 	counters
-	begun, selects, killed int     // copies; of those, the SELECTs; our kills
-	waiting, copies        float64 // clients times seconds
+	selects, killed int     // copies that are SELECTs; our kills
+	waiting, copies float64 // clients times seconds
 }
 
 // meter adds up the passes over one node.
@@ -78,14 +76,13 @@ func (m *meter) add(p *pass) {
 		if old, ran := m.running[t.ID]; ran && old.QueryID == t.QueryID && old.Time <= t.Time {
 			continue
 		}
-		m.sum.begun++
-		if culprit.Selects.MatchString(t.form) {
+		if t.reads() {
 			m.sum.selects++
 		}
 	}
 	m.sum.at, m.running = p.at, running
 	m.sum.copies += gap * float64(len(running))
-	m.sum.waiting += gap * float64(len(running)+len(p.others))
+	m.sum.waiting += gap * float64(len(p.others))
 	if p.counters != nil {
 		m.mark(p.counters)
 	}
@@ -103,9 +100,8 @@ func (m *meter) mark(c *counters) {
 	}
 }
 
-// addTo adds the node's service since a time, and reports whether it was measured for long enough. writes says that
-// each copy that ends leads to a commit.
-func (m *meter) addTo(s *Service, since time.Time, writes bool) bool {
+// addTo adds the node's service since a time, and reports whether it was measured for long enough.
+func (m *meter) addTo(s *Service, since time.Time) bool {
 	at := slices.IndexFunc(m.marks, func(t totals) bool { return !t.at.Before(since) })
 	if at < 0 {
 		return false
@@ -116,44 +112,13 @@ func (m *meter) addTo(s *Service, since time.Time, writes bool) bool {
 		return false
 	}
 	rate := func(count int) float64 { return float64(max(count, 0)) / seconds }
-	killed, commits := last.killed-first.killed, int(last.commits-first.commits)
-	completed := max(last.begun-first.begun-killed, 0)
-	if writes {
-		commits -= completed
-	}
+	s.Commits += rate(int(last.commits - first.commits))
 	s.Reads += rate(int(last.reads-first.reads) - (last.selects - first.selects))
-	s.Commits += rate(commits)
 	s.Refused += rate(int(last.refused - first.refused))
-	s.Failed += rate(killed)
-	s.completed += rate(completed)
+	s.Killed += rate(last.killed - first.killed)
 	s.Waiting += (last.waiting - first.waiting) / seconds
+	s.Connections += float64(last.connections)
 	s.copies += (last.copies - first.copies) / seconds
-	s.full = s.full || last.full
-	s.seconds = min(cmp.Or(s.seconds, seconds), seconds)
+	s.Known = true
 	return true
-}
-
-// otherWork is what was seen to run beside the load.
-type otherWork struct {
-	own map[string]int // the account's other statements, with how often each was seen
-	// foreign is true once another account was seen at work, and foreignWrites once it was seen to write.
-	foreign, foreignWrites bool
-}
-
-func (w *otherWork) add(t *thread, user string, copiesWrite bool) {
-	const mostForms = 100
-	commits := commit.Begun(t.Process) && (t.User != user || !copiesWrite)
-	switch {
-	case !commits && len(sqltext.Tables(t.form)) == 0, sqltext.IsMonitoring(t.form):
-	case t.User != user:
-		w.foreign, w.foreignWrites = true, w.foreignWrites || !culprit.Selects.MatchString(t.form)
-	case len(w.own) < mostForms || w.own[t.form] > 0:
-		w.own[t.form]++
-	}
-}
-
-// dedicated reports whether the account does nothing else of note. Short statements are easily missed, so it is not
-// enough that none was seen: the other work must have been seen too, under another account.
-func (w *otherWork) dedicated(s *Service) bool {
-	return len(w.own) == 0 && w.foreign && (w.foreignWrites || s.Commits == 0)
 }

@@ -7,14 +7,16 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 // observer is what the passes of a survey have seen: first while the person reads the plan, and then during its run.
 type observer struct {
 	mutex  sync.Mutex // also guards the state of the survey's jobs
 	meters map[string]*meter
-	other  otherWork
+	others map[string]int // the account's other statements, with how often each was seen
 	before Service
 	// wanted is when the plan was last on screen. confirmed is true from the start of its run.
 	wanted               time.Time
@@ -41,7 +43,7 @@ func (v *Survey) Observe(ctx context.Context, r *actions.Runner) {
 	})
 }
 
-// CompareWith sets the service that the run is judged against, in place of what Observe finds. The kills of a run that
+// CompareWith sets the service that the run is compared with, in place of what Observe finds. The kills of a run that
 // still goes on would distort that.
 func (v *Survey) CompareWith(before Service) {
 	v.mutex.Lock()
@@ -53,14 +55,21 @@ func (v *Survey) CompareWith(before Service) {
 func (v *Survey) Others() []string {
 	v.mutex.Lock()
 	defer v.mutex.Unlock()
-	return commonestFirst(v.other.own)
+	return commonestFirst(v.others)
 }
 
 func (v *Survey) noteOther(t *thread) {
-	if v.other.own == nil {
-		v.other.own = map[string]int{}
+	const mostForms = 100
+	usesData := commit.Begun(t.Process) || len(sqltext.Tables(t.form)) > 0
+	if t.User != v.User || !usesData || sqltext.IsMonitoring(t.form) {
+		return
 	}
-	v.other.add(t, v.User, v.writes)
+	if v.others == nil {
+		v.others = map[string]int{}
+	}
+	if len(v.others) < mostForms || v.others[t.form] > 0 {
+		v.others[t.form]++
+	}
 }
 
 func (v *Survey) meterOf(node string) *meter {
@@ -74,11 +83,10 @@ func (v *Survey) meterOf(node string) *meter {
 // serviceSince sums the nodes. It is known only if all that answer were measured.
 func (v *Survey) serviceSince(s *model.Snapshot, since time.Time) (all Service) {
 	for _, n := range v.nodes(s) {
-		if reachable(n) && !v.meterOf(n.ID).addTo(&all, since, v.writes) {
+		if reachable(n) && !v.meterOf(n.ID).addTo(&all, since) {
 			return Service{}
 		}
 	}
-	all.Known = all.seconds > 0
 	return all
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -42,7 +44,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *
 		v.addKillEffects(s, p)
 	}
 	for why, count := range v.spared {
-		if count > 0 && reason(why) != ending {
+		if count > 0 && reason(why) != ending && reason(why) != inTransaction { // addKillEffects has those
 			p.Effects = append(p.Effects, fmt.Sprintf("%d left alone: %s", count, reasonTexts[why]))
 		}
 	}
@@ -59,7 +61,7 @@ func (v *Survey) title() string {
 	switch {
 	case v.Filter != nil:
 		return "Kill the statements that match this filter"
-	case v.Idle && v.Host != "":
+	case v.Idle && v.Host != "" && !v.Broad:
 		return "Close the idle connections of " + mark.User(v.User) + " from " + mark.Host(v.Host)
 	case v.Idle:
 		return "Close the idle connections of " + mark.User(v.User)
@@ -69,32 +71,58 @@ func (v *Survey) title() string {
 	return "Kill this statement of " + mark.User(v.User)
 }
 
+// MayBroaden reports whether Selector.Broad makes a difference.
+func (v *Survey) MayBroaden() bool { return v.Idle || v.mostAutocommit }
+
 // MayRepeat reports whether the nodes can take a stream of kills.
 func (v *Survey) MayRepeat(s *model.Snapshot) bool {
-	return !slices.ContainsFunc(v.nodes(s), ordersKills)
+	return !slices.ContainsFunc(v.nodes(s), commit.OrdersKills)
 }
 
 func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
-	const ordered = "this release of MariaDB runs each KILL in total order (MDEV-29293), which pauses all commits"
 	if order.Throttles {
 		p.Effects = append(p.Effects, "the oldest copy on each node runs on, so some of its clients are served")
 	}
 	switch {
 	case order.Lasts > 0 && !v.MayRepeat(s):
-		p.Reject(actions.NewRefusal(codeOrderedKills, ordered+". Kill once, and fix the statement or the application"))
+		p.Reject(actions.NewRefusal(codeOrderedKills, inOrder+". Kill once, and fix the statement or the application"))
 	case order.Lasts > 0:
-		const text = "new ones are killed for %.0f minutes, or until you press Ctrl-E or quit"
+		const text = "new ones are killed for %.0f minutes, until Ctrl-E or quit; the kills pause if commits fall"
 		p.Effects = append(p.Effects, fmt.Sprintf(text, order.Lasts.Minutes()))
 	case v.victims == 0 && !v.Idle:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, v.whyNoVictim()))
-	case !v.MayRepeat(s):
-		p.Effects = append(p.Effects, ordered+" for a moment")
 	}
+	p.Effects = append(Dangers(v.nodes(s), v.Call, false), p.Effects...)
+}
+
+const inOrder = "this release of MariaDB runs each KILL in total order (MDEV-29293), which pauses all commits"
+
+// Dangers returns the first lines of any plan that kills on some nodes. call is the sign that a victim shows, if any.
+func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []string) {
+	const (
+		halves  = "DANGER: it runs inside a stored procedure (%s). The CALL ends halfway, and its client can commit that half"
+		repeats = "DANGER: it runs inside a stored procedure (%s). A proxy or the application can send the CALL " +
+			"again, and repeat what it has committed"
+	)
+	switch {
+	case call != culprit.NoSign && closes:
+		lines = append(lines, fmt.Sprintf(repeats, call))
+	case call != culprit.NoSign:
+		lines = append(lines, fmt.Sprintf(halves, call))
+	}
+	if slices.ContainsFunc(nodes, commit.OrdersKills) {
+		lines = append(lines, "it MAY END NOTHING: "+inOrder+" for a moment. While an applier is blocked, "+
+			"the KILL probably waits behind it")
+	}
+	return lines
 }
 
 func (v *Survey) addIdleEffects(p *actions.Plan) {
 	const text = "%d of the account's %d connections are closed; a client that uses one again gets an error"
 	p.Effects = []string{fmt.Sprintf(text, v.victims, v.connections)}
+	if !v.Broad {
+		p.Effects = append(p.Effects, "those of other hosts stay open; + closes them too")
+	}
 	p.Unknowns = append(p.Unknowns, idleUnknown)
 	if v.originsErr != nil {
 		why := mark.Message(model.Printable(v.originsErr.Error(), 200))
@@ -124,22 +152,16 @@ func (v *Survey) whyNoVictim() string {
 
 func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 	running := phrase.Number(v.victims, "copy runs", "copies run") + " now, on " + actions.Names(v.busy(s))
-	p.Effects = []string{
-		running + "; each gets error 1317",
-		"one that has written, or runs in a routine, loses its connection instead",
-		v.rollback(),
-	}
-	if v.closed > 0 {
-		p.Effects[0] = running
-		p.Effects[1] = phrase.Number(v.closed, "has written or runs in a routine: its connection is",
-			"have written or run in a routine: their connections are") + " ended; any other gets error 1317"
-		p.Unknowns = append(p.Unknowns, "whether a connection begins its next transaction just before it is ended")
+	p.Effects = []string{running + "; each gets error 1317"}
+	switch {
+	case v.sparesTransactions():
+		const text = "copies inside a transaction are spared (%d now): they may be part of other work. + kills them too"
+		p.Effects = append(p.Effects, fmt.Sprintf(text, v.spared[inTransaction]))
+	case v.Call == culprit.NoSign:
+		p.Effects = append(p.Effects, v.transactionEffect(), v.rollback())
 	}
 	if slices.ContainsFunc(v.nodes(s), func(n *model.Node) bool { return n.Status().RowLockWaits.V > 0 }) {
 		p.Effects = append(p.Effects, "one that waits for a row may get error 1213, and lose its transaction")
-	}
-	if v.routine {
-		p.Effects = append(p.Effects, "all callers of the routine are hit; what it has already committed stays")
 	}
 	lacksIDs := func(n *model.Node) bool { return n.Sample.Server.Flavour != model.FlavourMariaDB }
 	if slices.ContainsFunc(v.nodes(s), lacksIDs) {
@@ -148,12 +170,19 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 	}
 }
 
+func (v *Survey) transactionEffect() string {
+	if v.closed > 0 {
+		return phrase.Number(v.closed, "SELECT is part of a transaction that has written: its connection is",
+			"SELECTs are part of a transaction that has written: their connections are") + " ended, to roll that back"
+	}
+	return "a transaction stays open for its client to roll back; one that has written and now reads is ended"
+}
+
 func (v *Survey) rollback() string {
 	spared := "; a transaction of over " + phrase.Int(v.mostRows()) + " rows is spared"
 	switch {
 	case v.price.unknown:
-		return "InnoDB does not list all transactions: a copy that stays unlisted loses its connection, " +
-			"and an unknown number of rows is rolled back"
+		return "InnoDB does not list all transactions, so an unknown number of rows is rolled back"
 	case v.price.rows == 0:
 		return "none has changed a row" + spared
 	}
@@ -162,7 +191,7 @@ func (v *Survey) rollback() string {
 
 func (v *Survey) newPlan(s *model.Snapshot, session actions.Session, j *job) *actions.Plan {
 	p := blankPlan(s, session, cmp.Or(v.Nodes...))
-	p.Subject, p.Verify = j, "the service of the other clients is compared with that before"
+	p.Subject, p.Verify = j, "the service of the clients is shown beside that before"
 	if nodes := v.nodes(s); p.Level == actions.LevelNode && len(nodes) == 1 {
 		p.Word = actions.ConfirmName(s, nodes[0])
 	}

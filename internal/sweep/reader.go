@@ -14,7 +14,11 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/innodb"
+	"github.com/galeratop/galeratop/internal/server/procedures"
+	"github.com/galeratop/galeratop/internal/server/sampled"
 	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -24,19 +28,29 @@ import (
 // patience bounds one pass over a node, which may be slow, far away and full.
 const patience = time.Minute
 
+// innoDBCache is for how long nobody must have read INNODB_TRX, or InnoDB answers with the same list again.
+const innoDBCache = 100 * time.Millisecond
+
 // thread is a row of the process list. Unless the selector has a typed filter, its LongQuery still has its secrets.
 type thread struct {
 	threads.Thread
 	form   string      // "" if the statement was not read to its end
 	origin clue.Origin // set for an idle connection that comes through a balancer
-	// written is the rows that its transaction has changed. movedOn is true if it ran another statement by then.
-	written model.Num
-	movedOn bool
+	// written is the rows that its transaction has changed, and inTransaction whether that goes beyond the statement.
+	written       model.Num
+	inTransaction model.Flag
+	call          culprit.Sign
+	// restless is true if its statement keeps taking new query IDs, as one does that calls a stored function.
+	restless bool
 }
+
+// reads reports whether the statement is a SELECT.
+func (t *thread) reads() bool { return culprit.Selects.MatchString(t.form) }
 
 // reading is what a node's threads do.
 type reading struct {
 	threads           []thread
+	asked, answered   time.Time
 	sinceTransactions time.Duration
 }
 
@@ -45,32 +59,27 @@ type reader struct {
 	options *actions.Options
 	node    *model.Node
 	session *ask.Session
-	// typed is true for a filter that a person has typed, and withIdle if idle connections matter.
-	typed, withIdle bool
+	// typed is true for a filter that a person has typed, picked for threads, and withIdle if idle connections matter.
+	typed, picked, withIdle bool
 
 	forms        sqltext.Forms
 	transactions *model.Transactions
 	origins      map[string]clue.Origin
-	// The transactions and the origins were last asked for at these times.
-	transactionsAt, originsAt time.Time
+	procedures   *clue.Procedures
+	// Those three were last asked for at these times.
+	transactionsAt, originsAt, proceduresAt time.Time
 }
 
-var (
-	errOwnThreadsOnly = errors.New("the account lacks PROCESS")
-	errOtherServer    = errors.New("the server that answers is not the one on screen: is its address a load balancer's?")
-)
+var errOwnThreadsOnly = errors.New("the account lacks PROCESS")
 
 func (r *reader) connect(ctx context.Context) (err error) {
-	server := &r.node.Sample.Server
 	if r.session == nil {
-		if r.session, err = ask.Dial(ctx, r.options.Driver, r.node.Address, server.SparePort); err != nil {
+		if r.session, err = sampled.Connect(ctx, r.options.Driver, r.node); err != nil {
 			return err
 		}
 	}
 	switch {
-	case r.session.Server.UUID != server.UUID:
-		return errOtherServer
-	case !r.session.Server.CanSeeAll:
+	case !r.session.Server.CanSeeAll && !r.picked:
 		return errOwnThreadsOnly
 	case actions.RejectsQueries(r.node):
 		return r.session.Exec(ctx, actions.DirtyReads)
@@ -85,7 +94,6 @@ func (r *reader) close() {
 
 // read returns the clients' threads, or only those with some IDs.
 func (r *reader) read(ctx context.Context, only ...uint64) (*reading, error) {
-	const innoDBCache = 100 * time.Millisecond // its list of transactions may be that old
 	if err := r.readTransactions(ctx); err != nil {
 		return nil, err
 	}
@@ -103,10 +111,14 @@ func (r *reader) read(ctx context.Context, only ...uint64) (*reading, error) {
 	} else if !r.withIdle {
 		where += " AND COMMAND <> 'Sleep'"
 	}
-	out, limit := &reading{}, textLimit(r.node)
+	out, limit := &reading{asked: r.options.Clock()}, textLimit(r.node)
+	if r.picked {
+		limit = ask.QueryLimit + 1
+	}
 	sql := fmt.Sprintf("SELECT ID, %s, USER, HOST, DB, COMMAND, %s, STATE, LEFT(INFO, %d) AS INFO"+
 		" FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() AND %s", queryID, milliseconds, limit, where)
 	err := r.session.Each(ctx, sql, 9, func(row ask.Row) { out.threads = append(out.threads, r.threadOf(row, limit)) })
+	out.answered = r.options.Clock()
 	out.sinceTransactions = time.Since(r.transactionsAt) + innoDBCache
 	r.addFacts(out)
 	return out, err
@@ -160,6 +172,9 @@ func (r *reader) addFacts(read *reading) {
 			t.Wait, t.Examined, t.Sent, t.Memory, t.Progress = old.Wait, old.Examined, old.Sent, old.Memory, old.Progress
 		}
 	}
+	if r.picked { // a person may pick another console's thread
+		return
+	}
 	read.threads = slices.DeleteFunc(read.threads, func(t thread) bool {
 		monitors := t.Idle() || t.form == "" || sqltext.IsMonitoring(t.form)
 		return threads.OwnThread(t.Process, &sample) || (monitors && threads.OfConsole(t.Process, &sample))
@@ -202,9 +217,60 @@ func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err
 		t := &read.threads[i]
 		trx, listed := open[t.ID]
 		t.written = model.Num{V: trx.Modified, Known: listed || !status.Partial}
-		t.movedOn = t.QueryID.Known && trx.QueryID > t.QueryID.V
+		switch {
+		case t.written.V > 0 && t.reads():
+			t.inTransaction = model.On
+		case !listed && !status.Partial && t.Time >= innoDBCache: // a younger one may be about to open its tables
+			t.inTransaction = model.Off
+		}
 	}
 	return bytes, nil
+}
+
+// readAutocommit tells the SELECTs in autocommit from those after BEGIN, where readWritten could not. One that began
+// after InnoDB made its list stays unknown.
+func (r *reader) readAutocommit(ctx context.Context, read *reading) error {
+	const sql = "SELECT trx_mysql_thread_id, trx_autocommit_non_locking FROM information_schema.INNODB_TRX" +
+		" WHERE trx_query IS NOT NULL"
+	inTransaction := map[uint64]model.Flag{}
+	err := r.session.Each(ctx, sql, 2, func(row ask.Row) {
+		id := uint64(row.Num(0).V)
+		inTransaction[id] = model.On
+		if row.Num(1).V == 1 {
+			inTransaction[id] = model.Off
+		}
+	})
+	for i := range read.threads {
+		t := &read.threads[i]
+		t.inTransaction = cmp.Or(t.inTransaction, inTransaction[t.ID])
+		if errors.Is(err, cost.ErrRefused) && t.written == model.N(0) { // beside a long queue, only writes show one
+			t.inTransaction = model.Off
+		}
+	}
+	if ask.Broken(err) {
+		return err
+	}
+	return nil
+}
+
+// markCalls finds the threads of a reading that show a sign of running inside a CALL.
+func (r *reader) markCalls(ctx context.Context, read *reading, readProcedures procedures.Reader) (err error) {
+	const lasts = 5 * time.Second
+	running := make([]model.Process, len(read.threads))
+	for i := range read.threads {
+		running[i] = *read.threads[i].Process
+	}
+	if time.Since(r.proceduresAt) >= lasts {
+		if r.procedures, err = readProcedures(ctx, r.session, running); err != nil {
+			return err
+		}
+		r.proceduresAt = time.Now()
+	}
+	calls := culprit.CallsAmong(r.procedures, running)
+	for i := range read.threads {
+		read.threads[i].call = calls.Sign(&running[i])
+	}
+	return nil
 }
 
 // readOrigins asks the balancers for the true clients. The answer is renewed before a new connection, which may have

@@ -37,15 +37,15 @@ type job struct {
 	only  uint64 // the one thread that a watch rule has found; 0 for all
 	runs  bool   // false for the job that only observes
 
-	stopped atomic.Bool
+	stopped, paused atomic.Bool
 
 	// The survey's mutex guards these.
-	status          Status
-	began, lastKill time.Time
-	inVain          bool // the kills were once judged not to help
-	byNode          map[string]nodeState
-	sent            []string // since the last line of the audit log
-	halted          error
+	status Status
+	began  time.Time
+	braked bool // the kills have paused once, and will not again
+	byNode map[string]nodeState
+	sent   []string // since the last line of the audit log
+	halted error
 }
 
 // Owns reports whether a plan is run by Execute.
@@ -54,19 +54,17 @@ func Owns(p *actions.Plan) bool {
 	return is
 }
 
-// Execute is the one executor of all kills by a selector. It sweeps all nodes at the same time.
+// Execute runs the plan of a survey. It sweeps all nodes at the same time.
 func Execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	j, began := r.Plan.Subject.(*job), time.Now()
 	audited := began
 	j.measureBefore(ctx, r.Runner)
 	j.begin()
 	j.sweepAll(ctx, r.Runner, func() bool {
-		select {
-		case <-r.Stopping():
+		if isStopping(r) {
 			return false
-		default:
 		}
-		now := actions.Outcome{Stage: actions.Running, Text: j.judge(r.Runner.Latest()).text}
+		now := actions.Outcome{Stage: actions.Running, Text: j.update(r.Runner.Latest()).text}
 		r.Publish(actions.Progress{Step: step, Stage: now.Stage, Text: now.Text})
 		if time.Since(audited) >= auditInterval {
 			now.Ran, audited = j.takeSent(), time.Now()
@@ -121,7 +119,7 @@ func (j *job) begin() {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	j.runs, j.byNode = true, map[string]nodeState{}
-	j.began, j.lastKill = time.Now(), time.Now()
+	j.began = time.Now()
 	if j.Lasts > 0 {
 		j.status.Until = time.Now().Add(j.Lasts)
 	}
@@ -138,21 +136,22 @@ func (j *job) isOver(s *model.Snapshot, timeout time.Duration) bool {
 	case time.Since(j.began) >= 2*timeout:
 		return true
 	default:
-		return all.ending == 0 && all.err == nil && j.status.Effect != TooEarly
+		measured := !j.before.Known || time.Since(j.began) >= watchedFor
+		return all.ending == 0 && all.err == nil && measured
 	}
 }
 
 func (j *job) outcome(s *model.Snapshot) actions.Outcome {
-	status := j.judge(s)
+	status := j.update(s)
 	out := actions.Outcome{Stage: actions.Done, Text: status.text, Ran: j.takeSent()}
 	if status.Before.Known && status.Now.Known {
 		out.Output = []string{"before: " + status.Before.String(), "now: " + status.Now.String()}
 	}
 	switch all := j.sumNodes(s); {
-	case status.Effect == Failed:
+	case status.Err != nil:
 		out.Stage = actions.Wrong
 	case j.byRule && status.Killed == 0:
-		out.Stage, out.Text = actions.Stopped, "it has ended, or no longer matches the rule"
+		out.Stage, out.Text = actions.Stopped, "it has ended, no longer matches the rule, or runs inside a stored procedure"
 	case j.Lasts == 0 && (all.ending > 0 || all.pending):
 		out.Stage = actions.NotYet
 	}

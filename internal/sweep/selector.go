@@ -1,8 +1,8 @@
-// Package sweep kills by a selector, and judges that by the clients that are served. A person confirms an expression of
-// the filter language, and not a list of threads: each pass reads the process list anew, and kills what matches then.
-// It can also limit the connections of an account.
+// Package sweep is the one executor of kills. Its selector is a statement, the idle connections of a host, a filter, or
+// threads that a person has picked. Each pass reads the process list anew, and kills what the selector covers then.
+// It measures the service of the other clients, and can also limit the connections of an account.
 //
-// Look makes a Survey, which has the plans. StatusOf tells how a run of one goes, and which step is next.
+// Look makes a Survey, which has the plans. StatusOf tells how a run of one goes. KillPicked serves actions/kill.
 package sweep
 
 import (
@@ -31,7 +31,12 @@ type Selector struct {
 	Form  string // the normal form of a whole statement
 	Table string // if set, all slow SELECTs on this table take the place of Form
 	Idle  bool   // connections that are idle and have no transaction take the place of Form
-	Host  string // the client host of the idle connections; "" for all
+	Host  string // the client host of the idle connections; Look finds the one that leaks
+
+	// Broad also takes what is spared at first: the copies inside a transaction, or the idle connections of all hosts.
+	Broad bool
+	// picks, by thread ID, take the place of all other fields but Closes.
+	picks map[uint64]*Pick
 
 	// Nodes are the IDs of those on which the load was seen. One member stands for its whole cluster.
 	Nodes []string
@@ -48,7 +53,7 @@ func (s *Selector) expression() string {
 	switch {
 	case s.Filter != nil:
 		return s.Filter.String()
-	case s.Idle && s.Host != "":
+	case s.Idle && s.Host != "" && !s.Broad:
 		return user + " command=Sleep host:" + quoted("^"+regexp.QuoteMeta(s.Host)+`(:\d+)?$`)
 	case s.Idle:
 		return user + " command=Sleep"

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -13,30 +12,23 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Step is something that can follow a run.
-type Step int
-
-// The steps.
-const (
-	NoStep Step = iota
-	KeepKilling
-	Throttle
-	Limit
-	Explain // leads to the statement's index
-	Undo    // ends the kills, or lifts the limit
-)
-
-// Status is how a run goes.
+// Status is how a run goes. It has figures, and no grade: the verdict says whether the trouble is over.
 type Status struct {
 	*Survey
 	Order
-	Effect      Effect
 	Before, Now Service
-	Next        Step // the one that the effect calls for
 	Killed      int
-	Spared      int       // for the size of their rollback
+	Spared      int
 	Until       time.Time // zero unless it keeps killing
 	Limits      bool      // it limits the account
+	// CameBack is true if the load is there again after a single kill.
+	CameBack bool
+	// MayRepeat is false if a node cannot take a stream of kills.
+	MayRepeat bool
+	// PausedAt is the service that has made the kills pause. It is unknown while they go on.
+	PausedAt Service
+	// Err is why the kills cannot be sent.
+	Err error
 
 	text string
 }
@@ -77,9 +69,6 @@ func (j *job) note(node string, p *pass, state nodeState) {
 	j.status.Killed += p.killed
 	j.status.Spared += p.spared
 	j.sent = append(j.sent, p.sent[:min(len(p.sent), killsAudited-len(j.sent))]...)
-	if len(p.sent) > 0 {
-		j.lastKill = time.Now()
-	}
 }
 
 // sumNodes leaves out the nodes that are down: their clients have moved on.
@@ -102,161 +91,79 @@ func (j *job) sumNodes(s *model.Snapshot) (all nodeState) {
 const (
 	// settles is left out of the measure: the clients that had queued get through at once.
 	settles = time.Second
-	// judgedAfter is how long it takes to say that a step has not helped, or that a single kill has.
-	judgedAfter = 7 * time.Second
-	goneAfter   = time.Minute
+	// watchedFor is how long the service is measured after a single kill.
+	watchedFor = 7 * time.Second
 )
 
-// judge brings the status up to date.
-func (j *job) judge(s *model.Snapshot) Status {
+// update brings the status up to date.
+func (j *job) update(s *model.Snapshot) Status {
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
 	status, all := &j.status, j.sumNodes(s)
 	status.Before, status.Now = j.before, j.serviceSince(s, j.began.Add(settles))
-	status.Effect = j.effect()
-	j.inVain = j.inVain || status.Effect == Unchanged
-	why := j.describeEffect()
-	if err := cmp.Or(j.halted, all.err); err != nil {
-		status.Effect, why = Failed, "It fails: "+model.Printable(err.Error(), 300)
-	}
+	status.CameBack, status.Err = j.cameBack(), cmp.Or(j.halted, all.err)
+	status.MayRepeat = j.MayRepeat(s)
+	j.brake(s)
 	status.text = phrase.Int(int64(status.Killed)) + " killed"
 	if status.Spared > 0 {
-		status.text += ", " + phrase.Int(int64(status.Spared)) + " spared for a large or unknown rollback"
+		status.text += ", " + phrase.Int(int64(status.Spared)) + " spared"
 	}
 	if all.ending > 0 {
-		status.text += ", " + phrase.Int(int64(all.ending)) + " still rolling back"
+		status.text += ", " + phrase.Int(int64(all.ending)) + " still ending"
 	}
-	status.text, status.Next = strings.TrimSpace(status.text+". "+why), j.next(s)
-	return *status
-}
-
-func (j *job) effect() Effect {
-	effect := effectOf(&j.status.Before, &j.status.Now)
 	switch {
-	case !j.before.Known:
-		return Unmeasured
-	case j.Lasts > 0 && time.Since(j.lastKill) >= goneAfter && j.status.Now.copies < 1:
-		return Gone
-	case (effect == Helped || effect == Partly) && j.endedByItself():
-		return Gone
-	case j.Lasts > 0 && effect == Helped:
-		return Helped
-	case time.Since(j.began) < judgedAfter:
-		return TooEarly
-	case effect == Helped && j.cameBack():
-		return Partly
-	case effect == Helped && j.limit > 0: // MySQL does not count the logins that a limit refuses
-		return Partly
+	case status.Err != nil:
+		status.text += ". It fails: " + model.Printable(status.Err.Error(), 300)
+	case status.PausedAt.Known:
+		status.text += ". Paused: " + status.Worse() + "."
+	case status.CameBack && j.Idle:
+		status.text += ". Logins are still refused."
+	case status.CameBack:
+		status.text += ". The statement has come back."
 	}
-	return effect
-}
-
-// endedByItself reports whether a better service is not our doing: nothing was killed, or the kills have not helped for
-// as long as there was something to kill.
-func (j *job) endedByItself() bool {
-	const quiet = 2 * time.Second
-	unneeded := j.status.Killed == 0 || j.inVain
-	return j.limit == 0 && unneeded && time.Since(j.lastKill) >= quiet
+	return *status
 }
 
 // cameBack reports whether new copies crowd a node after a single kill.
 func (j *job) cameBack() bool {
+	if j.Lasts > 0 || j.limit > 0 || !j.status.Now.Known {
+		return false
+	}
+	if j.Idle {
+		return j.status.Now.Refused > 0
+	}
 	running := 0
 	for _, m := range j.meters {
 		running += len(m.running)
 	}
-	return j.Lasts == 0 && j.limit == 0 && float64(running) > max(j.before.copies/4, 1)
+	return float64(running) > max(j.before.copies/4, 1)
 }
 
-func (j *job) describeEffect() string {
-	switch j.status.Effect {
-	case TooEarly:
-		return "It is too early to say whether that helps."
-	case Helped:
-		return "It has helped: the other clients are served better."
-	case Gone:
-		return "Nothing matches any more."
-	case Partly:
-		return "The other clients are served better, but " + cmp.Or(j.remaining(), "the account is limited") + "."
-	case Unchanged:
-		return "It has not helped: " + cmp.Or(j.remaining(), "the other clients are served as before") + "."
-	case Worse:
-		return "It has made things WORSE for the other clients."
+// brake pauses a run that keeps killing if commits fall in its first minute. They may fall for another reason, or by
+// chance, but a needless pause costs only one key.
+func (j *job) brake(s *model.Snapshot) {
+	const within, over, share = time.Minute, 6 * time.Second, 2.0 / 3
+	age := time.Since(j.began)
+	if j.Lasts == 0 || j.braked || age < settles+over || age > within {
+		return
 	}
-	if j.byRule {
-		return ""
+	lately := j.serviceSince(s, time.Now().Add(-over))
+	if lately.Known && lately.Commits < share*j.before.Commits {
+		j.braked, j.status.PausedAt = true, lately
+		j.paused.Store(true)
 	}
-	return "Whether that helps could not be measured."
 }
 
-// remaining says what is left of the overload, if anything.
-func (j *job) remaining() string {
-	switch now := &j.status.Now; {
-	case j.cameBack():
-		return "the statement has come back"
-	case j.retries():
-		return "its clients send the statement again at once"
-	case now.full:
-		return "all connections of a node are still in use"
-	case now.refuses():
-		return "logins are refused"
-	}
-	return ""
+// Worse gives the reason for a pause.
+func (s *Status) Worse() string {
+	return "commits are worse, " + Rate(s.Before.Commits) + "/s before and " + Rate(s.PausedAt.Commits) + "/s after"
 }
 
-func (j *job) retries() bool { return j.Lasts > 0 && !comparison{&j.before, &j.status.Now}.relieved() }
-
-// next returns the step to propose. Kills that help only buy time for the index.
-func (j *job) next(s *model.Snapshot) Step {
-	effect, now := j.status.Effect, &j.status.Now
-	switch {
-	case effect == Helped && j.Lasts > 0 && j.Example.Process != nil:
-		return Explain
-	case effect == TooEarly, effect == Helped, effect == Failed:
-		return NoStep
-	case j.limit > 0 && effect == Partly && len(j.other.own) == 0:
-		return NoStep
-	case j.limit > 0:
-		return Undo
-	case j.Lasts > 0:
-		return j.nextWhileKilling(j.mayLimit(s))
-	case !j.MayRepeat(s) && j.cameBack():
-		return Explain
-	case j.cameBack(), j.Idle && now.refuses():
-		return KeepKilling
-	}
-	return NoStep
-}
-
-func (j *job) nextWhileKilling(mayLimit bool) Step {
-	effect, now := j.status.Effect, &j.status.Now
-	switch {
-	case effect == Unmeasured:
-		return NoStep
-	case effect == Gone:
-		return Undo
-	case mayLimit && effect != Worse && (j.retries() || now.full):
-		return Limit
-	case effect != Worse && j.retries() && j.Example.Process != nil:
-		return Explain
-	case effect == Partly:
-		return NoStep
-	}
-	return Undo
-}
-
-// Shown returns the stage whose colour a step of any plan gets. Kills that were sent are green only if they helped.
-func Shown(p *actions.Plan, stage actions.Stage) actions.Stage {
-	if status, is := StatusOf(p); is && stage == actions.Done && status.Effect != Helped {
-		return actions.NotYet
-	}
-	return stage
-}
-
-// mayLimit reports whether a limit would hit only the load.
-func (j *job) mayLimit(s *model.Snapshot) bool {
-	if j.Filter != nil || j.routine {
-		return false
-	}
-	return j.other.dedicated(&j.status.Now) && checkOwnHistory(s).Verdict == actions.Met
+// Resume ends the pause of a plan's run, for good.
+func Resume(p *actions.Plan) {
+	j := p.Subject.(*job)
+	j.mutex.Lock()
+	defer j.mutex.Unlock()
+	j.status.PausedAt = Service{}
+	j.paused.Store(false)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/server/procedures"
 	"github.com/galeratop/galeratop/internal/server/scrub"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -35,6 +36,8 @@ type Survey struct {
 	Origin clue.Origin
 	// Recurs is true if the copies are young, so that new ones would take their place.
 	Recurs bool
+	// Call is set if the copies show a sign of running inside a CALL. No verdict may then propose their kill.
+	Call culprit.Sign
 	// Accounts have the name of the user. They are read only if the hint has one.
 	Accounts []Account
 
@@ -51,9 +54,11 @@ type Survey struct {
 	connections int // of the account
 	price       price
 	routine     bool // User may only be the definer of what others call
-	writes      bool // most copies lead to a commit
-	foreign     bool // a victim has another account than ours
-	cores       int  // the fewest of any node; 0 if unknown
+	// mostAutocommit is true if most copies run outside a transaction.
+	mostAutocommit bool
+	globalLimit    int64 // the lowest max_user_connections of any node; 0 for none
+	foreign        bool  // a victim has another account than ours
+	cores          int   // the fewest of any node; 0 if unknown
 
 	observer
 }
@@ -64,6 +69,8 @@ type visit struct {
 	reading  *reading
 	accounts []Account
 	definers []string
+	// globalLimit is its max_user_connections.
+	globalLimit int64
 	// err is why the node was not read, and originsErr why a balancer was not.
 	err, originsErr error
 }
@@ -108,7 +115,15 @@ func (v *visit) look(ctx context.Context, hint *Selector) (err error) {
 	if _, err := v.readWritten(ctx, v.reading); err != nil {
 		return err
 	}
+	if !hint.Idle {
+		if err := cmp.Or(v.readAutocommit(ctx, v.reading), v.markCalls(ctx, v.reading, procedures.ReadWithRate)); err != nil {
+			return err
+		}
+	}
 	if hint.User != "" {
+		if v.globalLimit, err = readGlobalLimit(ctx, v.session); err != nil {
+			return err
+		}
 		if v.accounts, err = readAccounts(ctx, v.session, hint.User); ask.Broken(err) { // without them, a limit is refused
 			return err
 		}
@@ -156,6 +171,9 @@ func surveyOf(hint Selector, visits []*visit) *Survey {
 		if one.accounts != nil {
 			v.Accounts = one.accounts
 		}
+		if one.globalLimit != 0 {
+			v.globalLimit = min(cmp.Or(v.globalLimit, one.globalLimit), one.globalLimit)
+		}
 	}
 	if v.Filter == nil {
 		v.complete(all)
@@ -164,7 +182,7 @@ func surveyOf(hint Selector, visits []*visit) *Survey {
 	if v.terms, err = terms.Parse(v.expression()); err != nil {
 		v.unread = append(v.unread, err)
 	}
-	v.describe(slices.DeleteFunc(all, func(t *thread) bool { return !v.covers(t) }))
+	v.describe(slices.DeleteFunc(all, func(t *thread) bool { return !v.covers(nil, t) }))
 	v.Nodes = nil
 	for _, one := range visits {
 		if one.err == nil {
@@ -217,21 +235,34 @@ func (v *Survey) describe(copies []*thread) {
 	if len(copies) == 0 || v.Idle {
 		return
 	}
-	shapes := map[string]int{}
+	shapes, transactions, calls := map[string]int{}, map[model.Flag]int{}, 0
 	for _, t := range copies {
+		transactions[t.inTransaction]++
+		if t.call != culprit.NoSign {
+			v.Call, calls = t.call, calls+1
+		}
 		shapes[cmp.Or(t.form, sqltext.Normalise(t.Query))]++
 		v.routine = v.routine || v.inRoutine(t)
 		v.price.unknown = v.price.unknown || !t.written.Known
+	}
+	if v.Filter == nil { // a filter is the person's own choice of threads
+		v.mostAutocommit = transactions[model.Off] > transactions[model.On]
+		if 2*calls < len(copies) {
+			v.Call = culprit.NoSign
+		}
 	}
 	slices.SortFunc(copies, func(a, b *thread) int {
 		return cmp.Or(cmp.Compare(a.written.V, b.written.V), cmp.Compare(a.Time, b.Time))
 	})
 	median := copies[(len(copies)-1)/2]
 	v.Shapes, v.Recurs, v.price.usual = commonestFirst(shapes), median.Time < young, median.written.V
-	v.writes = median.written.V > 0 || !culprit.Selects.MatchString(median.form)
 	if median.form != "" {
 		v.Example = median.Bare()
-		v.Example.Query, v.Example.LongQuery = scrub.Statement(median.LongQuery, textLimit(median.Node)), ""
+		query := scrub.Statement(median.LongQuery, textLimit(median.Node))
+		if median.call != culprit.NoSign {
+			query = culprit.OutsideRoutine(query)
+		}
+		v.Example.Query, v.Example.LongQuery = query, ""
 	}
 }
 
@@ -249,7 +280,7 @@ func (v *Survey) countOn(one *visit, busy bool) {
 			v.connections++
 		}
 		switch {
-		case v.covers(t):
+		case v.covers(one.reading, t):
 			busy = true
 			v.countCopy(one.reading, t)
 		case t.Query == "" || v.Filter != nil:
@@ -267,14 +298,14 @@ func (v *Survey) countOn(one *visit, busy bool) {
 }
 
 func (v *Survey) countCopy(r *reading, t *thread) {
-	if why := v.spares(r, t); why != none {
+	if why := v.spares(r, t); why != none && why != unsorted { // a pass sorts those, and most are victims
 		v.spared[why]++
 		return
 	}
 	v.victims++
 	v.price.rows += t.written.V
 	v.foreign = v.foreign || t.User != t.Node.Sample.Server.User
-	if t.written.Known && v.needsClosing(t) {
+	if v.needsClosing(t) {
 		v.closed++
 	}
 }

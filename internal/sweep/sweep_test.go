@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/demo"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -51,31 +52,56 @@ func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
 	kill, limit := &job{Survey: statement}, &job{Survey: statement, limit: 1}
 	idle := &job{Survey: surveyed(Selector{User: "web", Idle: true}, sleeper)}
 	table := &job{Survey: surveyed(Selector{Table: "orders"}, chosen)}
+	autocommit := with(chosen, func(t *thread) { t.inTransaction = model.Off })
+	begun := with(chosen, func(t *thread) { t.inTransaction = model.On })
+	narrow := &job{Survey: surveyed(Selector{Form: chosen.form}, autocommit, autocommit, begun)}
+	broad := &job{Survey: surveyed(Selector{Form: chosen.form, Broad: true}, autocommit, autocommit, begun)}
+	mostlyBegun := &job{Survey: surveyed(Selector{Form: chosen.form}, autocommit, begun, begun)}
+	called := with(chosen, func(t *thread) { t.call, t.written = culprit.SignBody, model.N(1) })
+	warned := &job{Survey: surveyed(Selector{Form: chosen.form}, called)}
+	update := with(listed("web", "Query", "UPDATE orders SET v = 1"), func(t *thread) { t.written = model.N(5) })
+	writes := &job{Survey: surveyed(Selector{Form: update.form}, update)}
+	other := with(sleeper, func(t *thread) { t.Host = "web12:1" })
+	split := []thread{sleeper, sleeper, sleeper, other, other}
+	leak := &job{Survey: surveyed(Selector{User: "web", Idle: true}, split...)}
+	allHosts := &job{Survey: surveyed(Selector{User: "web", Idle: true, Broad: true}, split...)}
+	rule := &job{Survey: &Survey{terms: statement.terms, byRule: true}}
 	wrote := func(rows model.Num) thread { return with(chosen, func(t *thread) { t.written = rows }) }
 	for name, c := range map[string]struct {
 		job    *job
 		thread thread
 		want   string
 	}{
-		"other values":           {kill, runs("email = 'b'"), query},
-		"another end":            {kill, runs("id = 1"), spared},
-		"an end that is unread":  {kill, runs("email = 'b'" + strings.Repeat(" ", 8000)), spared},
-		"another account":        {kill, with(chosen, func(t *thread) { t.User = "Web" }), spared},
-		"in its commit":          {kill, with(chosen, func(t *thread) { t.State = "Commit" }), spared},
-		"between two statements": {kill, sleeper, spared},
-		"at its next statement":  {kill, with(chosen, func(t *thread) { t.movedOn = true }), spared},
-		"it has written":         {kill, wrote(model.N(1)), connection},
-		"it has written much":    {kill, wrote(model.N(30_000)), spared},
-		"it may have written":    {kill, wrote(model.Num{}), spared},
-		"in a routine":           {kill, with(chosen, func(t *thread) { t.Host = "%:1" }), connection},
-		"another shape":          {table, runs("name LIKE 'a'"), query},
-		"a quick lookup":         {table, with(runs("id = 1"), func(t *thread) { t.Time = time.Millisecond }), spared},
-		"a locking read":         {table, runs("id = 1 FOR UPDATE"), spared},
-		"a write to the table":   {table, listed("web", "Query", "UPDATE orders SET v = 1"), spared},
-		"another table":          {table, listed("web", "Query", "SELECT 'orders' FROM orders2"), spared},
-		"idle":                   {idle, sleeper, connection},
-		"idle on another host":   {idle, with(sleeper, func(t *thread) { t.Host = "web12:1" }), spared},
-		"idle in a transaction":  {idle, with(sleeper, func(t *thread) { t.Trx = &model.Transaction{} }), spared},
+		"other values":                      {kill, runs("email = 'b'"), query},
+		"another end":                       {kill, runs("id = 1"), spared},
+		"an end that is unread":             {kill, runs("email = 'b'" + strings.Repeat(" ", 8000)), spared},
+		"another account":                   {kill, with(chosen, func(t *thread) { t.User = "Web" }), spared},
+		"in its commit":                     {kill, with(chosen, func(t *thread) { t.State = "Commit" }), spared},
+		"between two statements":            {kill, sleeper, spared},
+		"in a stored function":              {kill, with(chosen, func(t *thread) { t.restless = true }), "KILL QUERY 7"},
+		"in autocommit, as most":            {narrow, autocommit, query},
+		"after BEGIN, unlike most":          {narrow, begun, spared},
+		"not yet known to be in autocommit": {narrow, chosen, spared},
+		"after BEGIN, and asked for":        {broad, begun, query},
+		"after BEGIN, as most":              {mostlyBegun, begun, query},
+		"a write that may be committing":    {writes, update, query},
+		"in a CALL":                         {kill, called, spared},
+		"in a CALL, for a watch rule":       {rule, called, spared},
+		"in a CALL, after a warning":        {warned, called, query},
+		"the host with 60 %":                {leak, sleeper, connection},
+		"the host with 40 %":                {leak, other, spared},
+		"the host with 40 %, asked for":     {allHosts, other, connection},
+		"it has written":                    {kill, wrote(model.N(1)), connection},
+		"it has written much":               {kill, wrote(model.N(30_000)), spared},
+		"it may have written":               {kill, wrote(model.Num{}), spared},
+		"another shape":                     {table, runs("name LIKE 'a'"), query},
+		"a quick lookup":                    {table, with(runs("id = 1"), func(t *thread) { t.Time = time.Millisecond }), spared},
+		"a locking read":                    {table, runs("id = 1 FOR UPDATE"), spared},
+		"a write to the table":              {table, listed("web", "Query", "UPDATE orders SET v = 1"), spared},
+		"another table":                     {table, listed("web", "Query", "SELECT 'orders' FROM orders2"), spared},
+		"idle":                              {idle, sleeper, connection},
+		"idle on another host":              {idle, with(sleeper, func(t *thread) { t.Host = "web12:1" }), spared},
+		"idle in a transaction":             {idle, with(sleeper, func(t *thread) { t.Trx = &model.Transaction{} }), spared},
 		"unknown transactions": {
 			idle, with(sleeper, func(t *thread) { t.Node = &model.Node{Sample: &model.Sample{}} }), "",
 		},
@@ -119,69 +145,70 @@ func TestShapesThatShareATableAreOfferedTogether(t *testing.T) {
 	}
 }
 
-func TestTheEffectFollowsFromTheService(t *testing.T) {
-	storm := Service{Commits: 10, Reads: 30, Waiting: 82, copies: 80, completed: 30}
-	sale := Service{Commits: 1.5, Refused: 30, Waiting: 58, copies: 58, completed: 6, full: true}
-	served, harmless := Service{Commits: 12, Waiting: 3, copies: 3}, Service{Commits: 60, Waiting: 30, copies: 30}
+func TestRepeatedKillsPauseOnceIfCommitsFallInTheirFirstMinute(t *testing.T) {
+	n := &model.Node{ID: "db1", Link: model.LinkUp, Sample: &model.Sample{}}
+	s := &model.Snapshot{Nodes: []*model.Node{n}}
 	for name, c := range map[string]struct {
-		before, now Service
-		want        Effect
+		lasts, age time.Duration
+		commits    int64 // in 5 s; there were 30 a second before
+		want       bool
 	}{
-		"the checkout is back":        {storm, Service{Commits: 60, Reads: 180, Waiting: 2, copies: 1}, Helped},
-		"retries repeat their reads":  {storm, Service{Commits: 15, Reads: 900, Waiting: 80, copies: 78}, Unchanged},
-		"logins get in again":         {sale, served, Helped},
-		"some logins are refused":     {sale, Service{Commits: 12, Refused: 0.5}, Partly},
-		"a limit shuts out the shop":  {served, Service{Commits: 7, Refused: 85}, Worse},
-		"a limit on the load alone":   {storm, Service{Commits: 60, Refused: 80, copies: 1}, Partly},
-		"only our own counter is low": {harmless, Service{Commits: 62}, Unchanged},
-		"the checkout needs it":       {harmless, Service{Commits: 5}, Worse},
-		"a few commits by chance":     {Service{Commits: 0.4, Waiting: 9, copies: 9}, Service{Commits: 1}, Unchanged},
+		"they have fallen":           {time.Hour, 10 * time.Second, 95, true},
+		"they are a little lower":    {time.Hour, 10 * time.Second, 105, false},
+		"only for a moment so far":   {time.Hour, 3 * time.Second, 0, false},
+		"after the first minute":     {time.Hour, 70 * time.Second, 0, false},
+		"a single kill has no pause": {0, 10 * time.Second, 0, false},
 	} {
-		c.before.Known, c.before.seconds, c.now.Known, c.now.seconds = true, 3, true, 6
-		if got := effectOf(&c.before, &c.now); got != c.want {
-			t.Errorf("%s: effect %d, want %d", name, got, c.want)
+		now := time.Now()
+		j := &job{Survey: &Survey{Selector: Selector{Nodes: []string{n.ID}}}, Order: Order{Lasts: c.lasts}, runs: true}
+		j.began, j.before = now.Add(-c.age), Service{Known: true, Commits: 30}
+		j.meterOf(n.ID).marks = []totals{{at: now.Add(-5 * time.Second)}, {at: now, counters: counters{commits: c.commits}}}
+		w := &sweeper{job: j}
+		if paused := j.update(s).PausedAt.Known; paused != c.want || w.kills() == c.want {
+			t.Errorf("%s: paused %v and kills %v, want a pause: %v", name, paused, w.kills(), c.want)
+		}
+		Resume(&actions.Plan{Subject: j})
+		if j.update(s).PausedAt.Known || !w.kills() {
+			t.Errorf("%s: want no pause once the kills are resumed", name)
 		}
 	}
 }
 
-func TestTheLimitIsProposedOnlyForAnAccountOfItsOwn(t *testing.T) {
-	storm, buys := runs("email = 'a'"), listed("till", "Query", "INSERT INTO carts VALUES ()")
+func TestASingleKillHitsEachOfItsConnectionsOnce(t *testing.T) {
+	began, young := time.Now(), with(runs("id = 1"), func(t *thread) { t.Time = time.Second })
+	old, nextStep := runs("id = 1"), with(runs("id = 1"), func(t *thread) { t.QueryID = model.N(71) })
 	for name, c := range map[string]struct {
-		effect Effect
-		beside []thread
-		want   Step
+		first   bool
+		attempt *attempt
+		now     thread
+		want    bool
 	}{
-		"another account buys":    {Unchanged, []thread{buys}, Limit},
-		"the same account does":   {Unchanged, []thread{buys, runs("id = 1")}, Explain},
-		"nobody was seen to":      {Unchanged, nil, Explain},
-		"another one only reads":  {Unchanged, []thread{listed("report", "Query", "SELECT 1 FROM carts")}, Explain},
-		"the kills have helped":   {Helped, []thread{buys}, Explain},
-		"they have made it worse": {Worse, []thread{buys}, Undo},
+		"it ran a copy at first":            {true, nil, young, true},
+		"it has come later":                 {false, nil, young, false},
+		"its copy was there, but not shown": {false, nil, old, true},
+		"its KILL came too late":            {true, &attempt{misses: 1}, young, true},
+		"its KILLs always come too late":    {true, &attempt{misses: 10}, young, false},
+		"it was hit, and is ending":         {true, &attempt{hits: 1}, old, false},
+		"it was hit, and runs a new copy":   {true, &attempt{hits: 1}, with(nextStep, func(t *thread) { t.Time = 0 }), false},
+		"its routine has forgotten the hit": {true, &attempt{hits: 1}, nextStep, true},
 	} {
-		j := &job{Survey: surveyed(Selector{Form: storm.form}, append(c.beside, storm)...), Order: Order{Lasts: time.Minute}}
-		j.before = Service{Commits: 5, copies: 80}
-		j.status = Status{Effect: c.effect, Now: j.before}
-		if got := j.next(&model.Snapshot{}); got != c.want {
-			t.Errorf("%s: step %d, want %d", name, got, c.want)
+		w := &sweeper{job: &job{}, first: map[uint64]bool{7: c.first}, firstAt: began, attempts: map[uint64]*attempt{}}
+		if c.attempt != nil {
+			c.attempt.row, c.attempt.at, w.attempts[7] = *old.Process, began, c.attempt
+		}
+		if got := w.isDue(&reading{answered: began.Add(3 * time.Second)}, &c.now); got != c.want {
+			t.Errorf("%s: due %v, want %v", name, got, c.want)
 		}
 	}
 }
 
-func TestAnOverloadThatEndsByItselfIsNotClaimed(t *testing.T) {
-	for name, c := range map[string]struct {
-		killed int
-		inVain bool
-		want   Effect
-	}{
-		"the kills have ended it": {90, false, Helped}, "nothing was killed": {0, false, Gone},
-		"they had not helped": {5000, true, Gone},
+func TestALimitNeverRaisesTheGlobalOne(t *testing.T) {
+	for _, c := range []struct{ global, own, limit, changes int64 }{
+		{0, 0, 8, 1}, {20, 0, 8, 1}, {5, 0, 8, 0}, {-1, 0, 8, 0}, {5, 90, 8, 1}, {0, 4, 8, 0},
 	} {
-		j := &job{Survey: surveyed(Selector{}, runs("id = 1")), Order: Order{Lasts: time.Minute}}
-		j.inVain, j.lastKill = c.inVain, time.Now().Add(-10*time.Second)
-		j.before = Service{Known: true, Commits: 20, copies: 80, seconds: 5}
-		j.status = Status{Killed: c.killed, Before: j.before, Now: Service{Known: true, Commits: 110, seconds: 5}}
-		if got := j.effect(); got != c.want {
-			t.Errorf("%s: effect %d, want %d", name, got, c.want)
+		v := &Survey{globalLimit: c.global, Accounts: []Account{{"%", c.own}}}
+		if got := len(v.changes(c.limit)); got != int(c.changes) {
+			t.Errorf("%+v: %d accounts are changed", c, got)
 		}
 	}
 }
@@ -201,17 +228,17 @@ func TestNoStreamOfKillsGoesToAReleaseThatOrdersThem(t *testing.T) {
 	}
 }
 
-func TestASweepLeadsOn(t *testing.T) {
+func TestASweepSaysWhetherTheStatementHasComeBack(t *testing.T) {
 	const while = 12 * time.Second
 	for name, c := range map[string]struct {
 		flavour      model.Flavour
 		lasts, pause time.Duration
-		want         Step
+		cameBack     bool
 	}{
-		"once, and they stay away":     {model.FlavourMariaDB, 0, time.Hour, NoStep},
-		"once, and they come back":     {model.FlavourMariaDB, 0, time.Second, KeepKilling},
-		"for a while, to nobody's use": {model.FlavourPXC, while, time.Second, Undo},
-		"for a while, and they retry":  {model.FlavourMariaDB, while, 0, Limit},
+		"once, and they stay away":    {model.FlavourMariaDB, 0, time.Hour, false},
+		"once, and they come back":    {model.FlavourMariaDB, 0, time.Second, true},
+		"for a while, on PXC":         {model.FlavourPXC, while, time.Second, false},
+		"for a while, and they retry": {model.FlavourMariaDB, while, 0, false},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			const clients = 8
@@ -226,8 +253,9 @@ func TestASweepLeadsOn(t *testing.T) {
 			time.Sleep(6 * time.Second) // the person reads, and all that were seen end
 			p := v.Plan(console.Latest(), actions.Session{}, Order{Lasts: c.lasts})
 			result, _ := console.RunPlan(p)
-			if got, _ := StatusOf(p); result.Stage != actions.Done || got.Next != c.want || got.Killed < clients {
-				t.Errorf("%s: step %d, want %d, after %s\n%+v\n%+v", name, got.Next, c.want, result.Text, got.Before, got.Now)
+			got, _ := StatusOf(p)
+			if result.Stage != actions.Done || got.CameBack != c.cameBack || got.Killed < clients || !got.Now.Known {
+				t.Errorf("%s: want it done and measured, and come back %v: %s\n%+v", name, c.cameBack, result.Text, got.Now)
 			}
 			if log, _ := json.Marshal(console.Log()); strings.Contains(strings.ToLower(string(log)), "sleep(") {
 				t.Errorf("%s: the audit log has the statement", name)

@@ -175,8 +175,8 @@ func (m *DialogMode) navigate(s *console.Console, k tea.KeyPressMsg) bool {
 		return m.choose(s, -1)
 	case "right":
 		return m.choose(s, 1)
-	case "*":
-		if p, sweeps := m.Proposal.(*sweepProposal); !sweeps || !p.toggleTable() {
+	case "*", "+":
+		if p, sweeps := m.Proposal.(*sweepProposal); !sweeps || !p.toggle(k.String()) {
 			return false
 		}
 		m.OnSnapshot(s)

@@ -27,7 +27,7 @@ var killActions = map[string]struct {
 // overloadActions names the remedies that aim at a statement or an account.
 var overloadActions = map[string]string{
 	clue.StopStatement: "kill the statement", clue.CloseIdle: "close the idle connections",
-	clue.LiftLimit: "lift the limit",
+	clue.FindIndex: "find its index", clue.LiftLimit: "lift the limit",
 }
 
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
@@ -83,19 +83,24 @@ func Remedy(s *console.Console, f *model.Finding) {
 	}
 }
 
-// relieve proposes the kills of a finding. If they run already, it shows how they go and what can follow.
+// relieve proposes the kills of a finding, or leads to the statement's index if they run already or would do harm.
 func relieve(s *console.Console, f *model.Finding) {
 	hint := sweep.Selector{
 		Form: f.Blame.Form, Table: f.Blame.Table, User: f.Blame.User, Idle: f.Action == clue.CloseIdle,
 		Nodes: f.Nodes, Together: true,
 	}
 	for _, r := range sweeps(s) {
-		if status, _ := sweep.StatusOf(r.Plan); status.Includes(&hint) {
-			s.Mode = &RunMode{Run: r, Under: s.Mode}
-			return
+		status, _ := sweep.StatusOf(r.Plan)
+		if !status.Includes(&hint) || (status.Idle && !status.Broad && status.Host != cmp.Or(f.Blame.Host, status.Host)) {
+			continue
 		}
+		s.Mode = &RunMode{Run: r, Under: s.Mode}
+		if status.Example.Process != nil {
+			Propose(s, &sweepProposal{survey: status.Survey, explains: true})
+		}
+		return
 	}
-	proposeSweep(s, &sweepProposal{hint: hint, cures: true})
+	proposeSweep(s, &sweepProposal{hint: hint, cures: true, explains: f.Action == clue.FindIndex})
 }
 
 // killThread proposes to kill a thread, if it still exists.

@@ -23,7 +23,6 @@ type RunMode struct {
 	Run    *console.Running
 	Under  console.Mode    // the mode to return to
 	killed *threads.Thread // an example of what a kill was for, or nil
-	onA    sweep.Step      // what the key a has stood for
 	inStop bool            // all writes stalled when the run began
 }
 
@@ -101,7 +100,7 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	word, st := "Running", e.St.Notice
 	took := draw.Duration(s.Now().Sub(r.Began))
 	if r.Over {
-		word, st, took = "Finished", e.StageStyle(sweep.Shown(r.Plan, r.Stage())), draw.Duration(r.Took)
+		word, st, took = "Finished", e.StageStyle(r.Stage()), draw.Duration(r.Took)
 	}
 	if place := placeOf(m.Under); place != "" && !r.Over {
 		took = place + ", " + took
@@ -155,7 +154,7 @@ func (m *RunMode) steps(e *console.Env, p *console.Page) *console.Page {
 		}
 		step, news := &m.Run.Plan.Steps[i], &m.Run.Steps[i]
 		text := stepText(e, step)
-		st := e.StageStyle(sweep.Shown(m.Run.Plan, news.Stage))
+		st := e.StageStyle(news.Stage)
 		l := e.Line(p.Width).To(1).Field(st, console.StageWords[news.Stage], stage+1, false)
 		p.Add(l.Field(e.St.Accent, step.Where(), node, false).Fill("", " ", 2).Put(e.St.Text, text).String())
 		if news.Text != "" {
@@ -177,16 +176,14 @@ func (m *RunMode) order() []int {
 	return order
 }
 
-// progressStyle highlights a progress message if the step went wrong, or if it says whether kills have helped.
+// progressStyle highlights a progress message if the step went wrong, or if kills fail or have paused.
 func progressStyle(e *console.Env, p *actions.Plan, stage actions.Stage) draw.Style {
 	switch status, _ := sweep.StatusOf(p); {
 	case stage > actions.Done:
 		return e.StageStyle(stage)
-	case status.Effect == sweep.Helped:
-		return e.St.Ok
-	case status.Effect >= sweep.Worse:
+	case status.Err != nil, status.PausedAt.Known:
 		return e.St.Crit
-	case status.Effect > sweep.TooEarly:
+	case status.CameBack:
 		return e.St.Warn
 	}
 	return e.St.Dim

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/sweep"
@@ -48,6 +49,8 @@ type sweepProposal struct {
 	choice int
 	// cures is true for the step of a verdict, which presets repeated kills if the statement recurs.
 	cures bool
+	// explains is true if the step is the statement's index, because it may run inside a CALL.
+	explains bool
 
 	session actions.Session
 	survey  *sweep.Survey
@@ -76,7 +79,7 @@ func proposeSweep(s *console.Console, p *sweepProposal) {
 func (p *sweepProposal) Demand() model.Subject { return model.SubjectLocks }
 
 func (p *sweepProposal) Pending() string {
-	if p.survey == nil {
+	if p.survey == nil || p.explains {
 		return "Reading the threads; this changes nothing"
 	}
 	return ""
@@ -85,6 +88,9 @@ func (p *sweepProposal) Pending() string {
 func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
 	const again = 5 * time.Second
 	due := p.survey == nil || (p.refused && s.Now().Sub(p.looked) >= again)
+	if p.explains && p.survey != nil {
+		return p.explain(s)
+	}
 	if survey := p.survey; !due && !p.refused && survey.KeepObserving() {
 		ctx, runner := s.Ctx, s.Opt.Runner
 		return func() tea.Msg {
@@ -99,6 +105,20 @@ func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
 	// While it is refused, an administrator needs the reserved connection more than we do.
 	ctx, runner, hint := pool.Urgent(s.Ctx, p.survey == nil), s.Opt.Runner, p.hint
 	return func() tea.Msg { return surveyReply{p, sweep.Look(ctx, runner, hint)} }
+}
+
+// explain leaves the dialog for the plan of the statement.
+func (p *sweepProposal) explain(s *console.Console) tea.Cmd {
+	m := s.Mode.(*DialogMode)
+	if p.survey.Example.Process == nil {
+		m.Leave(s, "no thread runs the statement now")
+		return nil
+	}
+	s.Mode = m.under
+	if p.survey.Call != culprit.NoSign {
+		s.Notify("No kill is proposed: the statement runs inside a stored procedure.")
+	}
+	return explainExample(s, &p.survey.Example)
 }
 
 type surveyReply struct {
@@ -116,6 +136,7 @@ func (r surveyReply) Apply(s *console.Console) bool {
 	if p.survey != nil && len(r.survey.Nodes) == 0 { // the statements stay, although the administrator keeps us out
 		return false
 	}
+	p.explains = p.explains || (p.cures && r.survey.Call != culprit.NoSign)
 	if p.cures && r.survey.Recurs && r.survey.MayRepeat(s.Present()) {
 		p.choice = keepKilling
 	}
@@ -146,7 +167,7 @@ func (p *sweepProposal) addEarlierStatements(s *console.Console) {
 func (p *sweepProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	var plan *actions.Plan
 	switch {
-	case p.survey == nil:
+	case p.survey == nil, p.explains:
 		return &actions.Plan{}, nil
 	case p.limits:
 		plan = p.survey.PlanLimit(now, p.session, p.survey.Limits()[p.choice])
@@ -219,16 +240,19 @@ func (p *sweepProposal) aboutKills(e *console.Env) []string {
 	return lines
 }
 
-// toggleTable goes from one statement to all on its table, or back. It reports whether there is such a choice.
-func (p *sweepProposal) toggleTable() bool {
+// toggle goes from one statement to all on its table for *, and from the narrow kill to the broad one for +, or back.
+// It reports whether there is such a choice.
+func (p *sweepProposal) toggle(key string) bool {
 	if p.limits || p.looking || p.survey == nil {
 		return false
 	}
 	hint := p.survey.Selector
 	switch {
-	case hint.Table != "":
+	case key == "+" && p.survey.MayBroaden():
+		hint.Broad = !hint.Broad
+	case key == "*" && hint.Table != "":
 		hint.Table = ""
-	case p.survey.Related != "":
+	case key == "*" && p.survey.Related != "":
 		hint.Table = p.survey.Related
 	default:
 		return false
@@ -241,7 +265,7 @@ func (p *sweepProposal) toggleTable() bool {
 func selectorLines(e *console.Env, v *sweep.Survey) (lines []string) {
 	const shown, oneLine, threeLines = 2, 72, 220
 	switch {
-	case v.Idle && v.Origin.Command != "" && !e.Privacy:
+	case v.Idle && v.Origin.Command != "" && !v.Broad && !e.Privacy:
 		const lead = "To end ALL sessions of that host, busy ones too, run on "
 		return []string{lead + v.Origin.Balancer + ":", v.Origin.Command}
 	case v.Idle:
@@ -272,8 +296,8 @@ func formText(e *console.Env, form string, length int) string {
 	return string(text[:length/4]) + " ... " + string(text[len(text)-length*3/4:])
 }
 
-// Run replaces an earlier run for the same threads, unless it kills only once. Kills that help go on beside a limit,
-// so that lifting it brings back the service of now.
+// Run replaces an earlier run for the same threads, unless it kills only once. Kills go on beside a limit, so that
+// lifting it brings back the service of now.
 func (p *sweepProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
 	for _, r := range sweeps(s) {
 		old, _ := sweep.StatusOf(r.Plan)
@@ -282,7 +306,7 @@ func (p *sweepProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
 		}
 		before, ends := old.Before, sweepOrders[p.choice].Lasts > 0
 		if p.limits {
-			before, ends = old.Now, old.Next != sweep.NoStep
+			before, ends = old.Now, false
 		}
 		p.survey.CompareWith(before)
 		if ends {

@@ -40,38 +40,52 @@ type explainer interface {
 	ExplainExample(*console.Console, *model.Node, model.Process) tea.Cmd
 }
 
-// sweepSteps returns what can follow a sweep.
-func (m *RunMode) sweepSteps(status *sweep.Status) map[sweep.Step]console.Action {
-	steps, keeps := map[sweep.Step]console.Action{}, !m.Run.Over && status.Lasts > 0
-	offer := func(step sweep.Step, key, name string, p sweepProposal) {
-		p.hint, p.earlier = status.Selector, status.Others()
-		steps[step] = console.Do(name+"; asks first", func(s *console.Console) { proposeSweep(s, &p) }, key)
+// sweepKeys returns what can follow a sweep. proposes is true if the first is also on a: the same kills again after a
+// single one whose statement has come back, and else the index, for which repeated kills only buy time.
+func (m *RunMode) sweepKeys() (keys []console.Action, proposes bool) {
+	status, is := sweep.StatusOf(m.Run.Plan)
+	keeps := !m.Run.Over && status.Lasts > 0
+	if !is || (!keeps && !m.Run.Over) {
+		return nil, false
 	}
-	switch {
-	case keeps:
-		steps[sweep.Undo] = console.Do("end the kills", func(*console.Console) { m.cancel() }, "c")
-	case !m.Run.Over:
-		return nil
-	case status.Limits:
-		steps[sweep.Undo] = console.Do("lift the limit; asks first", m.undo, "u")
+	add := func(first bool, name, key string, run func(*console.Console) tea.Cmd) {
+		if first && !proposes {
+			keys, proposes = slices.Insert(keys, 0, console.Act(name, run, "a", key)), true
+			return
+		}
+		keys = append(keys, console.Act(name, run, key))
+	}
+	ask := func(p sweepProposal) func(*console.Console) tea.Cmd {
+		p.hint, p.earlier = status.Selector, status.Others()
+		return without(func(s *console.Console) { proposeSweep(s, &p) })
+	}
+	if keeps {
+		add(false, "end the kills", "c", without(func(*console.Console) { m.cancel() }))
+	}
+	if status.Limits {
+		add(false, "lift the limit; asks first", "u", without(m.undo))
+	} else if !keeps || status.Throttles {
+		add(status.CameBack && status.MayRepeat, "keep killing; asks first", "x", ask(sweepProposal{choice: keepKilling}))
 	}
 	if status.Example.Process != nil {
 		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
-		steps[sweep.Explain] = console.Act("find the index that it lacks: the lasting fix", explain, "e")
+		add(keeps || status.CameBack, "find the index that it lacks: the lasting fix", "e", explain)
 	}
-	if status.Limits {
-		return steps
+	if !status.Limits && !status.Idle && !status.Throttles {
+		add(false, "let one copy run, and keep killing the rest; asks first", "t", ask(sweepProposal{choice: throttle}))
 	}
-	if !keeps || status.Throttles {
-		offer(sweep.KeepKilling, "x", "keep killing all of them", sweepProposal{choice: keepKilling})
+	if !status.Limits && status.User != "" {
+		add(false, "limit the account, with all else that it runs; asks first", "l", ask(sweepProposal{limits: true}))
 	}
-	if !status.Idle && !status.Throttles {
-		offer(sweep.Throttle, "t", "let one copy run, and keep killing the rest", sweepProposal{choice: throttle})
+	return keys, proposes
+}
+
+// without adapts a key's function that returns no command.
+func without(run func(*console.Console)) func(*console.Console) tea.Cmd {
+	return func(s *console.Console) tea.Cmd {
+		run(s)
+		return nil
 	}
-	if status.User != "" {
-		offer(sweep.Limit, "l", "limit the account, with all else that it runs", sweepProposal{limits: true})
-	}
-	return steps
 }
 
 func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
@@ -87,31 +101,6 @@ func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
 	return nil
 }
 
-// sweepKeys returns those steps, the one that the effect calls for first. It is also on a, unless a has stood for
-// another step on this screen: a person may be about to press it for that one.
-func (m *RunMode) sweepKeys() (keys []console.Action, proposes bool) {
-	status, is := sweep.StatusOf(m.Run.Plan)
-	if !is {
-		return nil, false
-	}
-	steps := m.sweepSteps(&status)
-	next, proposes := steps[status.Next]
-	if proposes {
-		m.onA = cmp.Or(m.onA, status.Next)
-		if m.onA == status.Next {
-			next = console.Act(next.Name, next.Run, "a", next.Binding.Help().Key)
-		}
-		keys = append(keys, next)
-		delete(steps, status.Next)
-	}
-	for _, step := range []sweep.Step{sweep.Undo, sweep.KeepKilling, sweep.Throttle, sweep.Limit, sweep.Explain} {
-		if action, offered := steps[step]; offered { // a low screen has room only for the first
-			keys = append(keys, action)
-		}
-	}
-	return keys, proposes
-}
-
 // figure is one measure of the service, before a step and now.
 type figure struct {
 	name, short string
@@ -124,17 +113,18 @@ func figuresOf(status *sweep.Status) []figure {
 		return nil
 	}
 	return []figure{
-		{"other commits/s", "commits/s", before.Commits, now.Commits},
+		{"commits/s", "commits/s", before.Commits, now.Commits},
 		{"other reads/s", "reads/s", before.Reads, now.Reads},
+		{"other clients waiting", "waiting", math.Round(before.Waiting), math.Round(now.Waiting)},
+		{"connections in use", "conns", before.Connections, now.Connections},
 		{"refused logins/s", "refused/s", before.Refused, now.Refused},
-		{"clients waiting", "waiting", math.Round(before.Waiting), math.Round(now.Waiting)},
-		{"killed by us/s", "killed/s", before.Failed, now.Failed},
+		{"killed by us/s", "killed/s", before.Killed, now.Killed},
 	}
 }
 
 // addSweep adds the service of the clients, the keys that lead on, and the statement of a sweep.
 func (m *RunMode) addSweep(e *console.Env, p *console.Page) {
-	const name, number = 18, 8
+	const name, number = 22, 8
 	status, is := sweep.StatusOf(m.Run.Plan)
 	if !is {
 		return
@@ -168,12 +158,7 @@ func (m *RunMode) addSweep(e *console.Env, p *console.Page) {
 	}
 }
 
-var effectWords = map[sweep.Effect]string{
-	sweep.Helped: ", helps", sweep.Gone: ", none lately", sweep.Partly: ", better, NOT OVER",
-	sweep.Unchanged: ", NO HELP", sweep.Worse: ", WORSE", sweep.Failed: ", FAILS",
-}
-
-// sweepBar returns a line with the selector and its effect, and one with the service.
+// sweepBar returns a line with the selector, and one with the service or with the reason for a pause.
 func sweepBar(s *console.Console, r *console.Running) []string {
 	status, _ := sweep.StatusOf(r.Plan)
 	what := s.RedactPlan(r.Plan.Title)
@@ -181,7 +166,14 @@ func sweepBar(s *console.Console, r *console.Running) []string {
 		what = lines[0]
 	}
 	left := draw.Duration(max(status.Until.Sub(s.Now()), 0).Round(time.Second))
-	count := fmt.Sprintf("%d killed%s  Ctrl-E ends ", status.Killed, effectWords[status.Effect])
+	count := fmt.Sprintf("%d killed, Ctrl-E ends ", status.Killed)
+	switch {
+	case status.PausedAt.Known:
+		why := s.Line(s.Width).Put(s.St.Crit, " "+status.Worse()+". Ctrl-R resumes for good.")
+		return []string{watchBar(s, s.St.Alert, "PAUSED", what, count), why.String()}
+	case status.Err != nil:
+		left = "FAILS, " + left
+	}
 	arrow, figures := "→", &strings.Builder{}
 	if s.G == draw.ASCII {
 		arrow = ">"

@@ -1,6 +1,7 @@
 package dialogs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -8,6 +9,7 @@ import (
 	"charm.land/bubbles/v2/key"
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions/kill"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -110,8 +112,23 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 	if w.Spared > 0 {
 		head.Words(e.St.Warn, "Left running: "+phrase.Count(w.Spared, "statement")+" too long to check against this rule.")
 	}
+	if count := w.inCalls(s.Present()); count > 0 {
+		head.Words(e.St.Warn, "Left running: "+phrase.Count(count, "statement")+" inside a stored procedure.")
+	}
 	head.Gap()
 	return append(head.Lines(), m.Window(m.list(e, w, width), max(1, height-head.Height()))...)
+}
+
+// inCalls counts the threads that match the rule, and that it spares for a sign of a CALL.
+func (w *WatchState) inCalls(s *model.Snapshot) (count int) {
+	calls := map[*model.Node]*culprit.Calls{}
+	for _, t := range threads.Threads(s) {
+		calls[t.Node] = cmp.Or(calls[t.Node], culprit.CallsOn(t.Node))
+		if w.Rule.Match(&t) && calls[t.Node].Sign(t.Process) != culprit.NoSign {
+			count++
+		}
+	}
+	return count
 }
 
 func (m *WatchMode) status(w *WatchState) string {

@@ -4,6 +4,7 @@ package kill
 import (
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -27,6 +28,9 @@ func Refusal(n *model.Node, thread uint64, local bool) string {
 		return "it rolls back, and keeps its locks until that is done"
 	case stall.AwaitsTurn(n, p):
 		return "it is in its commit, where no KILL reaches it"
+	case culprit.CallsOn(n).Sign(p) != culprit.NoSign:
+		return "it runs inside a stored procedure, so a kill can leave half of the work done, or have it done twice. " +
+			"If you accept that, select it in Queries"
 	}
 	return ""
 }

@@ -10,16 +10,40 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
 )
 
-// Offer puts the kill of a statement first in a finding's advice.
+// Offer puts the kill of a statement first in a finding's advice, or its index if it may run inside a CALL.
 func Offer(f *model.Finding, n *model.Node, form string) {
-	const text = "To relieve the node now, kill the statement, and keep killing it if it comes back."
+	const kill = "To relieve the node now, kill the statement, and keep killing it if it comes back."
+	const index = "Find the index that the statement lacks. Do not kill it: it runs inside a stored procedure, " +
+		"so a kill can leave half of the work done, or have it done twice."
 	f.Action, f.Blame.Form = clue.StopStatement, form
-	step.Set(f, append([]step.Step{step.On(model.EffectKill, text, n.ID)}, step.Of(f)...))
+	first := step.On(model.EffectKill, kill, n.ID)
+	if sign := culprit.CallsOn(n).OfMost(copiesOf(n, &f.Blame)); sign != culprit.NoSign {
+		f.Action, first = clue.FindIndex, step.Step{Text: index}
+		f.Evidence = append(f.Evidence, rule.Reported(n, "sign of a stored procedure", string(sign)))
+	}
+	step.Set(f, append([]step.Step{first}, step.Of(f)...))
+}
+
+func copiesOf(n *model.Node, blame *clue.Blame) (copies []*model.Process) {
+	var forms sqltext.Forms
+	for i := range n.Sample.Processes.Rows {
+		p := &n.Sample.Processes.Rows[i]
+		if !p.Active() || p.Query == "" {
+			continue
+		}
+		form := forms.Of(p.Statement())
+		if rule.SameForm(form, blame.Form) || (blame.Table != "" && culprit.Table(form) == blame.Table) {
+			copies = append(copies, p)
+		}
+	}
+	return copies
 }
 
 // Decline says in the title that kills would only make requests fail, and puts what helps first in the advice.

@@ -31,11 +31,9 @@ func Table(form string) string {
 // not help.
 func IsSpread(commonest, onTable int) bool { return onTable-commonest > max(onTable/3, 2) }
 
-// LeakingHost returns the host with over twice the idle connections of any other. It is empty if none stands out.
-func LeakingHost(idle map[string]int) string {
-	hosts := slices.SortedFunc(maps.Keys(idle), func(a, b string) int { return idle[b] - idle[a] })
-	if len(hosts) > 1 && idle[hosts[0]] <= 2*idle[hosts[1]] {
-		return ""
-	}
-	return cmp.Or(hosts...)
+// LeakingHost returns the host with the most unused connections, or "" if there are none. If others leak as well, the
+// verdict names the next one afterwards.
+func LeakingHost(unused map[string]int) string {
+	mostFirst := func(a, b string) int { return cmp.Or(unused[b]-unused[a], cmp.Compare(a, b)) }
+	return cmp.Or(slices.SortedFunc(maps.Keys(unused), mostFirst)...)
 }

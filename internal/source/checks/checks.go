@@ -44,6 +44,7 @@ func (c *Site) Sources() []source.Source {
 		c.sqlErrors(),
 		c.traceLeft(),
 		c.origins(),
+		c.procedures(),
 	}, c.Work()...)
 }
 

@@ -1,0 +1,175 @@
+package culprit
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// Sign is what shows that a statement runs inside a CALL. No kill of such a statement is harmless: KILL QUERY leaves
+// half a transaction, and after KILL CONNECTION a proxy can repeat what was committed.
+type Sign string
+
+// The signs, the surest first.
+const (
+	NoSign       Sign = ""
+	SignCall     Sign = "the statement is a CALL"
+	SignNested   Sign = "performance_schema shows it inside a CALL"
+	SignVariable Sign = "its text has the variables of a routine"
+	SignBody     Sign = "a stored routine has this very statement"
+	SignDefiner  Sign = "the server shows the definer of a routine in place of the client"
+	SignRate     Sign = "CALLs begin as often as its copies do"
+)
+
+// Calls finds the signs among the threads of one server. The process list shows only the innermost statement.
+type Calls struct {
+	known   *clue.Procedures // nil until they are read
+	running []model.Process
+	forms   sqltext.Forms
+	crowds  map[string]*crowd // by normal form; nil until they are needed
+}
+
+// crowd is the copies of one statement.
+type crowd struct {
+	copies           int
+	youngest, oldest time.Duration
+}
+
+// CallsOn goes by a node's newest sample.
+func CallsOn(n *model.Node) *Calls { return CallsAmong(n.Found.Procedures, n.Sample.Processes.Rows) }
+
+// CallsAmong goes by a reading of the caller's own.
+func CallsAmong(known *clue.Procedures, running []model.Process) *Calls {
+	return &Calls{known: known, running: running}
+}
+
+const variableMark = "NAME_CONST("
+
+var (
+	call    = regexp.MustCompile(`(?is)^(\s|/\*.*?\*/)*call\s`)
+	dynamic = regexp.MustCompile(`(?i)\bexecute\s`)
+)
+
+// Sign returns the surest sign of one thread.
+func (c *Calls) Sign(p *model.Process) Sign {
+	switch {
+	case !p.Active() || p.Query == "":
+		return NoSign
+	case call.MatchString(p.Query):
+		return SignCall
+	case c.known != nil && c.known.Calls == 0: // then it is a stored function or a trigger, which cannot commit
+		return NoSign
+	case strings.Contains(p.Statement(), variableMark):
+		return SignVariable
+	case c.known == nil:
+		return NoSign
+	case c.isNested(p):
+		return SignNested
+	case hasStatement(c.known.Bodies[p.DB], p.Query):
+		return SignBody
+	case ShowsAllStatements(c.known, p.DB):
+		return NoSign
+	case showsDefiner(p):
+		return SignDefiner
+	case c.beginsWithCalls(p):
+		return SignRate
+	}
+	return NoSign
+}
+
+// OfMost returns the sign of some copies, if at least half of them show one.
+func (c *Calls) OfMost(copies []*model.Process) (sign Sign) {
+	count := 0
+	for _, p := range copies {
+		if own := c.Sign(p); own != NoSign {
+			sign, count = own, count+1
+		}
+	}
+	if 2*count < len(copies) {
+		return NoSign
+	}
+	return sign
+}
+
+// ShowsAllStatements reports whether the routines of a schema were read, and build no statement as they run.
+func ShowsAllStatements(known *clue.Procedures, schema string) bool {
+	body, read := known.Bodies[schema]
+	return read && !dynamic.MatchString(body)
+}
+
+func (c *Calls) isNested(p *model.Process) bool {
+	start, cut := strings.CutSuffix(c.forms.Of(p.Query), sqltext.CutMark)
+	same := func(form string) bool { return form == start || (cut && strings.HasPrefix(form, start)) }
+	return slices.ContainsFunc(c.known.Nested, same)
+}
+
+// hasStatement compares the values too: a client that sends the same shape with other values is no procedure.
+func hasStatement(body, query string) bool {
+	start, cut := strings.CutSuffix(strings.Join(strings.Fields(query), " "), "…")
+	if cut { // its last word may be the start of a variable
+		return strings.Contains(body, start[:max(strings.LastIndex(start, " "), len(start)/2)])
+	}
+	return strings.Contains(body, start+";") || strings.Contains(body, start+" ;")
+}
+
+// showsDefiner goes by the host. That of an account is often a pattern, or localhost, and the port stays the client's.
+func showsDefiner(p *model.Process) bool {
+	return strings.ContainsAny(p.Host, "%/") || strings.HasPrefix(p.Host, "localhost:")
+}
+
+// beginsWithCalls reports whether enough CALLs begin to account for a crowd of copies that keeps being renewed.
+func (c *Calls) beginsWithCalls(p *model.Process) bool {
+	const leastCopies, renewedWithin = 4, 5 * time.Second
+	if c.known.PerSecond == 0 {
+		return false
+	}
+	like := c.crowdOf(p)
+	if like == nil || like.copies < leastCopies || like.youngest > renewedWithin {
+		return false
+	}
+	begun := float64(like.copies) / (like.oldest + time.Second).Seconds() // many lists count whole seconds
+	return 2*c.known.PerSecond >= begun
+}
+
+func (c *Calls) crowdOf(p *model.Process) *crowd {
+	if c.crowds == nil {
+		c.crowds = map[string]*crowd{}
+		for i := range c.running {
+			c.addToCrowd(&c.running[i])
+		}
+	}
+	return c.crowds[c.forms.Of(p.Query)]
+}
+
+func (c *Calls) addToCrowd(p *model.Process) {
+	if !p.Active() {
+		return
+	}
+	form := c.forms.Of(p.Query)
+	if c.crowds[form] == nil {
+		c.crowds[form] = &crowd{youngest: p.Time}
+	}
+	like := c.crowds[form]
+	like.copies++
+	like.youngest, like.oldest = min(like.youngest, p.Time), max(like.oldest, p.Time)
+}
+
+var (
+	variable = regexp.MustCompile(
+		`NAME_CONST\('[^']*',(?:_\w+)?([A-Z]*'(?:[^'\\]|\\.|'')*'|[^()']+)(?: COLLATE '\w+')?\)`)
+	intoVariables = regexp.MustCompile("(?i)\\sinto\\s+[@\\w`]+(\\s*,\\s*[@\\w`]+)*")
+)
+
+// OutsideRoutine returns a routine's statement as a client would write it, so that it can be explained.
+func OutsideRoutine(query string) string {
+	query = variable.ReplaceAllString(query, "$1")
+	if Selects.MatchString(sqltext.Normalise(query)) {
+		return intoVariables.ReplaceAllString(query, "")
+	}
+	return query
+}

@@ -1,0 +1,14 @@
+package clue
+
+// Procedures is what a server tells of the stored procedures that its clients may be running.
+type Procedures struct {
+	// Calls counts the CALLs since the server started, and PerSecond those of a moment ago. The rate is measured only
+	// if nothing else can tell.
+	Calls     int64
+	PerSecond float64
+	// Bodies has the text of all routines of a schema, with single spaces. It lacks a schema that was not read.
+	Bodies map[string]string
+	// Traced is true if performance_schema records statements. Nested then has the normal forms of those in a CALL.
+	Traced bool
+	Nested []string
+}

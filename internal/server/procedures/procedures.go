@@ -1,0 +1,103 @@
+// Package procedures asks a server what can show that a statement runs inside a CALL. Package culprit judges that.
+package procedures
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// Reader is Read or ReadWithRate. running is the server's threads.
+type Reader func(ctx context.Context, s *ask.Session, running []model.Process) (*clue.Procedures, error)
+
+// Read costs one statement on a server that has never run a CALL. What the account may not read is left out.
+func Read(ctx context.Context, s *ask.Session, running []model.Process) (known *clue.Procedures, err error) {
+	known = &clue.Procedures{Bodies: map[string]string{}}
+	if known.Calls, err = countCalls(ctx, s); err != nil {
+		return nil, err
+	}
+	if known.Calls == 0 {
+		return known, nil
+	}
+	for _, schema := range schemasOf(running) {
+		if err := readBodies(ctx, s, schema, known); ask.Broken(err) {
+			return nil, err
+		}
+	}
+	if err := readNested(ctx, s, known); ask.Broken(err) {
+		return nil, err
+	}
+	return known, nil
+}
+
+// ReadWithRate is Read, and then counts the CALLs for a second if nothing else can tell.
+func ReadWithRate(ctx context.Context, s *ask.Session, running []model.Process) (*clue.Procedures, error) {
+	began := time.Now()
+	known, err := Read(ctx, s, running)
+	hidden := func(schema string) bool { return !culprit.ShowsAllStatements(known, schema) }
+	if err != nil || known.Calls == 0 || known.Traced || !slices.ContainsFunc(schemasOf(running), hidden) {
+		return known, err
+	}
+	time.Sleep(time.Second)
+	later, err := countCalls(ctx, s)
+	known.PerSecond = float64(max(later-known.Calls, 0)) / time.Since(began).Seconds()
+	return known, err
+}
+
+func countCalls(ctx context.Context, s *ask.Session) (calls int64, err error) {
+	err = s.Each(ctx, "SHOW GLOBAL STATUS LIKE 'Com_call_procedure'", 2, func(r ask.Row) { calls = r.Num(1).V })
+	return calls, err
+}
+
+// schemasOf returns where the routines may be: a thread has the routine's schema while it is inside.
+func schemasOf(running []model.Process) (schemas []string) {
+	const most = 20
+	for i := range running {
+		if p := &running[i]; p.Active() && p.DB != "" && len(schemas) < most {
+			schemas = lists.AppendNew(schemas, p.DB)
+		}
+	}
+	return schemas
+}
+
+// readBodies asks mysql.proc, which denies an account where information_schema.ROUTINES would only seem empty.
+// MySQL 8 lacks that table, but has performance_schema on.
+func readBodies(ctx context.Context, s *ask.Session, schema string, known *clue.Procedures) error {
+	const mostRoutines = 2000
+	if s.Server.Flavour != model.FlavourMariaDB && s.Server.Release >= 80000 {
+		return nil
+	}
+	var bodies []string
+	err := s.Rows(ctx, "SELECT body FROM mysql.proc WHERE db = "+quote.Literal(schema), mostRoutines, func(r ask.Row) {
+		bodies = append(bodies, strings.Join(strings.Fields(r.Raw(0)), " ")+";")
+	})
+	if err == nil && len(bodies) < mostRoutines {
+		known.Bodies[schema] = strings.Join(bodies, " ")
+	}
+	return err
+}
+
+func readNested(ctx context.Context, s *ask.Session, known *clue.Procedures) error {
+	const sql = `SELECT e.EVENT_NAME, LEFT(t.PROCESSLIST_INFO, 1024) AS INFO
+ FROM performance_schema.events_statements_current e JOIN performance_schema.threads t USING (THREAD_ID)
+ WHERE e.END_EVENT_ID IS NULL AND (e.EVENT_NAME = 'statement/sql/call_procedure' OR e.OBJECT_TYPE = 'PROCEDURE'
+ OR t.PROCESSLIST_ID = CONNECTION_ID())`
+	if s.Server.PerfSchema != model.On {
+		return nil
+	}
+	return s.Each(ctx, sql, 2, func(r ask.Row) {
+		known.Traced = true // it lists this very statement
+		if form := sqltext.Normalise(r.Raw(1)); !sqltext.IsMonitoring(form) {
+			known.Nested = lists.AppendNew(known.Nested, form)
+		}
+	})
+}

@@ -1,0 +1,40 @@
+package checks
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/server/procedures"
+	"github.com/galeratop/galeratop/internal/source"
+	"github.com/galeratop/galeratop/internal/stall"
+	"github.com/galeratop/galeratop/model"
+)
+
+// procedures begins before any finding, so that none proposes a kill first and takes it back later.
+func (c *Site) procedures() source.Source {
+	return &source.Of[*clue.Procedures]{
+		ID: "procedures", Applies: source.Answers, Symptom: mayNeedKill,
+		Every: 10 * time.Second, Timeout: timeout, Wait: source.UsualWait,
+		Read: func(ctx context.Context, j source.Job, known **clue.Procedures) error {
+			session, err := ask.Dial(ctx, c.Driver, j.Node.Address, model.Num{}) // onServer would spare a busy server
+			if err != nil {
+				return err
+			}
+			defer session.Close()
+			now, err := procedures.ReadWithRate(ctx, session, j.Node.Sample.Processes.Rows)
+			*known = cmp.Or(now, *known)
+			return err
+		},
+		Put: func(j source.Job, known *clue.Procedures) { j.Node.Found.Procedures = known },
+	}
+}
+
+// mayNeedKill reports whether a node has a crowd of statements, or one that is slow.
+func mayNeedKill(j source.Job) bool {
+	slow := func(p model.Process) bool { return p.Active() && p.Query != "" && p.Time >= time.Second }
+	return j.Node.Status().ThreadsRunning.V > stall.Crowd || slices.ContainsFunc(j.Node.Sample.Processes.Rows, slow)
+}
