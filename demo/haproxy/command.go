@@ -26,8 +26,8 @@ func run(w *bytes.Buffer, b *group.Balancer, words []string) {
 		stat(w, b)
 	case is("show servers state"):
 		serversState(w, b)
-	case is("show sess all"):
-		sessions(w, b)
+	case is("show sess"):
+		sessions(w, b, strings.Join(words[2:], " "))
 	case is("show table"): // it has no stick tables
 	case is("set server") && len(words) == 5 && words[3] == "state":
 		onServer(w, b, words[2], func(s *group.Server) { setState(w, s, group.Order(words[4])) })

@@ -14,7 +14,9 @@ func newHAProxy(s *Settings) Client {
 	if strings.Contains(s.Address, "://") {
 		return statsPage{newWeb(s)}
 	}
-	return &runtimeSocket{settings: s, turn: make(chan struct{}, 1)}
+	known := make(chan map[sessionKey]clientSession, 1)
+	known <- nil
+	return &runtimeSocket{settings: s, turn: make(chan struct{}, 1), known: known}
 }
 
 // haproxyStep is one command of the runtime socket, and the action of the stats page that does the same; "" if it has none.

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -223,4 +224,62 @@ func TestARealHAProxyEndsTheSessionsOfOneHostAsPrinted(t *testing.T) {
 	if origins, err = balancer.Origins(t.Context(), all); len(origins) != 1 || origins[healthy].Host == "" {
 		t.Errorf("want only the other host's session left: %v, %v", origins, err)
 	}
+}
+
+// lookUps counts the sessions whose details are asked for.
+type lookUps struct {
+	net.Conn
+	count *int
+}
+
+func (c lookUps) Write(line []byte) (int, error) {
+	*c.count += strings.Count(string(line), "show sess ")
+	return c.Conn.Write(line)
+}
+
+func TestARealHAProxyIsAskedOnlyForItsNewSessions(t *testing.T) {
+	front, asked := daemon.FreeAddress(t), 0
+	settings := haproxy.Start(t, "lb1", haproxy.OneWriter(front, greeters(t, 1))).Settings()
+	dial := settings.Dial
+	settings.Dial = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		return lookUps{conn, &asked}, err
+	}
+	all := []balancer.Client{balancer.New(settings)}
+	check := func(sessions, fresh int) {
+		t.Helper()
+		asked = 0
+		began := time.Now()
+		origins, err := balancer.Origins(t.Context(), all)
+		if err != nil || len(origins) != sessions || asked != fresh {
+			t.Fatalf("got %d origins by %d look-ups, want %d by %d: %v", len(origins), asked, sessions, fresh, err)
+		}
+		t.Logf("MEASURED: %d sessions, %d new: %v", sessions, fresh, time.Since(began))
+	}
+	const idle = 450
+	for range idle {
+		visit(t, front)
+	}
+	check(idle, idle)
+	check(idle, 0)
+
+	// The next session often has the ID of the last. Here it has its client's port too.
+	dialer := net.Dialer{}
+	for range 20 {
+		conn, err := dialer.DialContext(t.Context(), "tcp", front)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var seenAs, server string
+		_, _ = fmt.Fscanln(conn, &seenAs, &server)
+		check(idle+1, 1)
+		if client, err := all[0].ClientOf(t.Context(), seenAs); client != conn.LocalAddr().String() {
+			t.Fatalf("got the client %q, want %s: %v", client, conn.LocalAddr(), err)
+		}
+		dialer.LocalAddr = conn.LocalAddr()
+		_ = conn.(*net.TCPConn).SetLinger(0) // frees the port at once
+		_ = conn.Close()
+		time.Sleep(100 * time.Millisecond)
+	}
+	check(idle, 0)
 }

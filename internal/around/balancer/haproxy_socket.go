@@ -17,6 +17,7 @@ type runtimeSocket struct {
 	settings *Settings
 	turn     chan struct{} // held while kept is used
 	kept     *session
+	known    chan map[sessionKey]clientSession // holds the clients that were looked up, unless a call has taken them
 }
 
 func (r *runtimeSocket) Settings() *Settings { return r.settings }

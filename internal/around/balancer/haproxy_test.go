@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"slices"
@@ -55,11 +56,15 @@ func TestTheRoleOfAPool(t *testing.T) {
 
 // socketThat returns a client of a socket that reads a line and then does this.
 func socketThat(does func(net.Conn)) Client {
+	return socketThatAnswers(func(conn net.Conn, _ string) { does(conn) })
+}
+
+func socketThatAnswers(does func(conn net.Conn, line string)) Client {
 	return New(&Settings{Kind: model.BalancerHAProxy, Address: "/s", Dial: func(context.Context, string, string) (net.Conn, error) {
 		near, far := net.Pipe()
 		go func() {
-			_, _ = bufio.NewReader(far).ReadString('\n')
-			does(far)
+			line, _ := bufio.NewReader(far).ReadString('\n')
+			does(far, line)
 			_ = far.Close()
 		}()
 		return near, nil
@@ -92,10 +97,51 @@ func TestANameCannotAddACommandForHAProxy(t *testing.T) {
 	}
 }
 
-func TestAPortThatLeadsToTwoServersNamesNoClient(t *testing.T) {
-	session := func(client string) string { return "0x1: source=" + client + "\n  backend=p (id=3) addr=lb:1\n" }
-	if one, two := clientIn(session("a:1"), "lb:1"), clientIn(session("a:1")+session("b:1"), "lb:1"); one != "a:1" || two != "" {
-		t.Errorf("%q of one session, %q of two", one, two)
+// withSessions returns an HAProxy that lists so many sessions, and answers the look-up of one with dump.
+func withSessions(count int, dump func(id string) string) Client {
+	return socketThatAnswers(func(conn net.Conn, line string) {
+		var answer strings.Builder
+		for command := range strings.SplitSeq(strings.TrimSpace(line), ";") {
+			if id, one := strings.CutPrefix(command, "show sess "); one {
+				answer.WriteString(dump(id) + "\n")
+				continue
+			}
+			for i := range count {
+				fmt.Fprintf(&answer, "0x%d: src=a:1\n", i)
+			}
+			answer.WriteString("\n")
+		}
+		_, _ = io.WriteString(conn, answer.String())
+	})
+}
+
+func TestOnlyASessionThatIsCertainNamesItsClient(t *testing.T) {
+	const session = "0x0: source=a:1\n  backend=p (id=3) addr=lb:1\n"
+	for name, c := range map[string]struct {
+		count      int
+		dump, want string
+	}{
+		"one":                          {1, session, "a:1"},
+		"one port to two servers":      {2, session, ""},
+		"ended since the list":         {1, "Session not found.\n", ""},
+		"its ID has gone to a new one": {1, strings.Replace(session, "a:1", "b:1", 1), ""},
+	} {
+		got, err := withSessions(c.count, func(string) string { return c.dump }).ClientOf(t.Context(), "lb:1")
+		if got != c.want || err != nil {
+			t.Errorf("%s: got %q, want %q: %v", name, got, c.want, err)
+		}
+	}
+}
+
+func TestManySessionsAreLookedUpInSeveralCalls(t *testing.T) {
+	const count = sessionsPerCall + 1
+	dump := func(id string) string { return id + ": source=a:1\n  backend=p addr=lb:" + id + "\n" }
+	all := []Client{withSessions(count, dump)}
+	if origins, err := Origins(t.Context(), all); len(origins) != 0 || !errors.Is(err, errManySessions) {
+		t.Errorf("got %d origins, want none before all are known: %v", len(origins), err)
+	}
+	if origins, err := Origins(t.Context(), all); len(origins) != count || err != nil {
+		t.Errorf("got %d origins, want %d: %v", len(origins), count, err)
 	}
 }
 
@@ -105,11 +151,12 @@ func FuzzHAProxy(f *testing.F) {
 		pools, _ := parseStats(someColumns+rows, &Settings{})
 		addServerStates(pools, other)
 		smallTables(other)
+		stillListed(other, nil)
 		for _, p := range pools {
 			p.stuckTo = soleServerOf(other)
 		}
 		for _, b := range backendsOf(pools) {
-			for _, text := range []string{b.Pool, b.Name, b.Address, b.Why, clientIn(other, "h:1")} {
+			for _, text := range []string{b.Pool, b.Name, b.Address, b.Why} {
 				if text != model.Printable(text, 0) {
 					t.Errorf("%q is not printable", text)
 				}
@@ -136,5 +183,3 @@ func TestALastResortThatNobodyUsesHasNoActiveServer(t *testing.T) {
 		}
 	}
 }
-
-func clientIn(dump, seenAs string) string { return sessionsIn(dump)[seenAs].client }
