@@ -240,8 +240,8 @@ func (b *inspectFixture) plans(ctx context.Context) {
 	for _, json := range []bool{false, true} {
 		plan := b.explain(ctx, insert, json)
 		if json && strings.Contains(version, "MariaDB") && model.ParseRelease(version) < 100900 { // no running plan comes as JSON
-			if plan.Refused == "" {
-				t.Errorf("an INSERT is planned anew: %+v", plan)
+			if plan.Live {
+				t.Errorf("want no running plan: %+v", plan)
 			}
 			continue
 		}
@@ -250,7 +250,7 @@ func (b *inspectFixture) plans(ctx context.Context) {
 		}
 	}
 	insert.ID, insert.Query = 1<<40, "INSERT INTO w (b) SELECT a FROM t" // has ended
-	if plan := b.explain(ctx, insert, false); !strings.Contains(plan.Refused, "where EXPLAIN may write") {
+	if plan := b.explain(ctx, insert, false); plan.Refused != "" || plan.Live {
 		t.Errorf("of one that has ended: %+v", plan)
 	}
 	query := model.Process{ID: 1 << 40, DB: "shop", Query: "SELECT x.a FROM t x JOIN t y ON x.b = y.a WHERE x.c > '5'"}

@@ -56,7 +56,7 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 		out.Reasons = []advice.Reason{{Code: advice.Unread, Error: "the plan lacks its conditions; check the explain account"}}
 	}
 	out.Node, out.Explanation, out.Schema, out.Statement = q.Node.Name, table.Out, x.db, first.Out.Statement
-	out.OfSelect, out.Grant = x.ofSelect, x.lacked
+	out.OfSelect, out.Grant = first.ofSelect || x.ofSelect, x.lacked
 	out.Doubt(examined)
 	if first.rest != "" {
 		out.Withheld, out.Typical = first.withheld, advice.Placeholders(first.Text) > 0

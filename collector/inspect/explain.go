@@ -55,7 +55,7 @@ func (i *Inspector) Explain(ctx context.Context, address string, server *model.S
 
 type planOptions struct {
 	json     bool
-	advising bool // a write that cannot be planned is replaced by the SELECT that finds its rows
+	advising bool // a write that the account may not plan is replaced by the SELECT that finds its rows
 	typed    bool // by our own user, so the connecting account may plan it if there is no other
 	awaits   bool // another call of the statement, if its text cannot be planned
 	runsCode bool // our user allows that
@@ -105,6 +105,7 @@ type Explainer struct {
 	db, Text    string
 	cut         bool     // Text is only the start of the statement
 	liveFailure string   // why the running statement's plan was unavailable
+	writes      bool     // a write is planned as itself, which a read-only transaction would refuse
 	ofSelect    bool     // the plan is that of a SELECT in place of a write
 	lacked      string   // the grant that the write needs
 	messages    []string // unfamiliar server errors
@@ -237,27 +238,35 @@ func (i *Inspector) explainText(ctx context.Context, x *Explainer, address strin
 	return x.fromText(ctx, ended)
 }
 
-// fromText plans the statement itself where it may, and for advice otherwise a SELECT of the same rows.
+// fromText plans the statement itself where that locks nothing, and otherwise a SELECT of the same rows.
 func (x *Explainer) fromText(ctx context.Context, ended bool) error {
-	source, search := "from the statement's text", advice.AsSelect(x.Text)
+	source := "from the statement's text"
 	if ended {
 		source = "of a finished statement"
 	}
-	hasStandIn := x.advising && search != x.Text && unexplainable(search) == ""
-	if !hasStandIn || x.writes(x.Text) {
-		err := x.plan(ctx, x.Text, source)
-		triesStandIn := hasStandIn && x.Out.Refused != "" && x.rest == ""
-		if err != nil || !triesStandIn {
+	text, ok := advice.Unambiguous(x.Text)
+	search := advice.AsSelect(text)
+	if !ok || search == text {
+		return x.plan(ctx, x.Text, source)
+	}
+	table, hasSubquery := advice.SoleTable(text, x.db)
+	if table.Table != "" && !hasSubquery && !x.runsCode && isInnoDB(ctx, x.s, table) {
+		x.writes = true
+		if err := x.plan(ctx, x.Text, source); err != nil || x.Out.Grant == "" || !x.advising {
 			return err
 		}
 	}
-	x.ofSelect, x.lacked, x.messages = advice.IsWrite(x.Text), x.Out.Grant, nil
+	if table.Table != "" && hasSubquery && !joinsSubqueries(&x.s.Server) {
+		search = strings.Replace(search, "SELECT", "SELECT STRAIGHT_JOIN", 1) // which turns semi-joins off
+	}
+	x.writes, x.ofSelect, x.lacked, x.messages = false, advice.IsWrite(text), x.Out.Grant, nil
 	return x.plan(ctx, search, "of a SELECT that finds the same rows")
 }
 
-// writes reports whether a text is planned outside a read-only transaction, which refuses a write. That is safe once
-// admit has found no code in it: EXPLAIN fires no trigger, and the transaction is rolled back.
-func (x *Explainer) writes(text string) bool { return advice.IsWrite(text) && !x.runsCode }
+// joinsSubqueries reports whether a server can turn the subquery of a write to one table into a join, as for a SELECT.
+func joinsSubqueries(s *model.Server) bool {
+	return s.Release >= 110100 || (s.Flavour != mariadbOnly && s.Release >= 80021)
+}
 
 func (x *Explainer) plan(ctx context.Context, text, source string) error {
 	*x.Out = model.Explanation{Statement: sqltext.HideSecrets(model.PrintableLines(x.Text, TextLimit)), Source: source}
@@ -287,10 +296,12 @@ func (x *Explainer) send(ctx context.Context, text string) error {
 	case x.s.Server.Flavour != mariadbOnly:
 		explain = "EXPLAIN FORMAT=TRADITIONAL " // newer releases default to a tree
 	}
-	before := []string{dial.AsClients, "START TRANSACTION READ ONLY"}
-	if x.writes(text) {
-		before[1] = "START TRANSACTION"
+	begin := "START TRANSACTION READ ONLY"
+	if x.writes {
+		begin = "START TRANSACTION"
 	}
+	// Under SERIALIZABLE, even a plain SELECT locks the rows that are read while it is planned.
+	before := []string{dial.AsClients, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", begin}
 	if x.db != "" {
 		before = append(before, "USE "+quote.Name(x.db))
 	}
@@ -401,8 +412,9 @@ func (x *Explainer) explainFailure(err error) string {
 	case ask.IsServerError(err, errTimeExceeded, errTimeExceededMySQL):
 		return "the thread did not return its plan in time: it is waiting for a lock, or hangs"
 	case ask.IsServerError(err, errReadOnlyTrx):
-		return "the server plans statements that insert, lock rows, or call functions that write, only outside of a " +
-			"read-only transaction, where EXPLAIN may write; their plan is available only while they run"
+		return wouldLock
+	case ask.IsServerError(err, errSyntax) && x.ofSelect && !x.typed: // the write has no SELECT that we can spell
+		return wouldLock
 	case ask.IsServerError(err, errNoThread):
 		return "the thread has ended"
 	case ask.IsServerError(err, 1047):

@@ -29,6 +29,9 @@ func (x *Explainer) admit(ctx context.Context, text string) (admitted, why strin
 	if why := unexplainable(text); why != "" {
 		return "", why, nil
 	}
+	if advice.Locks(text) && !x.writes {
+		return "", wouldLock, nil
+	}
 	if !x.runsCode {
 		stored, err := storedFunctions(ctx, x.s, x.db)
 		if err != nil {
@@ -52,6 +55,17 @@ func (x *Explainer) admit(ctx context.Context, text string) (admitted, why strin
 }
 
 const optIn = "; galeratop explain --run-functions allows that"
+
+const wouldLock = "planning it could lock rows or write; its plan is available only while it runs"
+
+// isInnoDB reports whether a table is known to be InnoDB's. Only then is it harmless to plan a write to it alone: a
+// view may be a join, and under wsrep_mode the EXPLAIN of a write to MyISAM or Aria is replicated in total order.
+func isInnoDB(ctx context.Context, s *ask.Session, name ddl.Name) (is bool) {
+	const engine = "SELECT ENGINE FROM information_schema.TABLES WHERE TABLE_SCHEMA = %s AND TABLE_NAME = %s"
+	sql := fmt.Sprintf(engine, quote.Literal(name.Schema), quote.Literal(name.Table))
+	err := s.Each(ctx, sql, 1, func(r ask.Row) { is = r.Raw(0) == "InnoDB" })
+	return is && err == nil
+}
 
 // storedFunctions names, in lower case, the functions of a database that the account can call.
 func storedFunctions(ctx context.Context, s *ask.Session, schema string) (names []string, err error) {
@@ -78,6 +92,8 @@ func codeInViews(ctx context.Context, s *ask.Session, text, schema string, seen 
 			return fmt.Sprintf("the view %s may run functions, and the account lacks SHOW VIEW to find out", v.name), nil
 		case !ok || len(seen) > mostViews:
 			return fmt.Sprintf("the view %s could not be checked for functions%s", v.name, optIn), nil
+		case advice.Locks(definition):
+			return wouldLock, nil
 		case len(parts) > 0:
 			return fmt.Sprintf("planning it may run %s in the view %s%s", phrase.And(parts), v.name, optIn), nil
 		}

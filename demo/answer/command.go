@@ -27,7 +27,7 @@ func compileCommands() {
 		{`SET GLOBAL sql_error_log_rate = [01]`, func(*Session, []string) error { return nil }},
 		{`SET SESSION information_schema_stats_expiry = 0`, func(*Session, []string) error { return nil }},
 		{`SET (?:(GLOBAL|SESSION) )?(\w+ ?= ?.+)`, (*Session).setAll},
-		{`SET (NAMES|SESSION TRANSACTION) .+`, func(*Session, []string) error { return nil }},
+		{`SET (NAMES|(?:SESSION )?TRANSACTION) .+`, func(*Session, []string) error { return nil }},
 		{`KILL (CONNECTION |QUERY )?(ID )?(\d+)`, (*Session).kill},
 		{"USE `?(\\w+)`?", (*Session).use},
 		{`(START|STOP) (?:ALL SLAVES|SLAVE|REPLICA)\b.*`, (*Session).startOrStopReplica},

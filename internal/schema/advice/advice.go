@@ -220,9 +220,11 @@ func (a *Analysis) prescribe(out *Advice, peers []Peer) {
 	}
 }
 
-// Doubt withdraws the claim that a statement is cheap, if its plan is another's or a call was seen to read far more.
+// Doubt withdraws the claim that a statement is or gets cheap, if its plan is another's or a call read far more.
 func (a *Advice) Doubt(examined model.Num) {
 	switch {
+	case a.OfSelect && len(a.Cures) > 0 && comparesWithSubquery(a.Statement):
+		a.Cures, a.ReadAfter, a.Forced, a.Guessed, a.Reasons = nil, 0, nil, false, []Reason{{Code: OnlySelect}}
 	case len(a.Reasons) == 0 || a.Reasons[0].Code != FewRows:
 	case examined.V >= max(a.Read*gain, fewRows):
 		a.Read, a.Steps, a.Reasons = examined.V, nil, []Reason{{Code: Contradicted}}

@@ -113,16 +113,59 @@ func TestTablesAreFoundAnywhereInAStatement(t *testing.T) {
 
 func TestWritesBecomeTheirSearch(t *testing.T) {
 	for text, want := range map[string]string{
-		"UPDATE IGNORE t SET a = (SELECT 1 WHERE 2), b = ' where ' WHERE c LIMIT 1":   "SELECT * FROM t WHERE c LIMIT 1",
 		"/* from */ DELETE a FROM a JOIN b WHERE c RETURNING d":                       "SELECT * FROM a JOIN b WHERE c",
 		"SELECT a FROM t WHERE b FOR UPDATE SKIP LOCKED":                              "SELECT a FROM t WHERE b",
 		"INSERT INTO t SET a = 1":                                                     "INSERT INTO t SET a = 1",
 		"INSERT INTO t (a) SELECT a FROM u JOIN v ON b ON DUPLICATE KEY UPDATE a = 1": "SELECT a FROM u JOIN v ON b",
 		"SELECT a FROM t ORDER BY a LIMIT 1 FOR UPDATE":                               "SELECT a FROM t ORDER BY a LIMIT 1",
 		"UPDATE": "UPDATE",
+
+		"UPDATE IGNORE t SET a = (SELECT 1 WHERE 2), b = ' where ' WHERE c LIMIT 1": "SELECT *," +
+			"a = (SELECT 1 WHERE 2) FROM t WHERE c LIMIT 1",
+		"DELETE FROM a USING a JOIN b USING (c) WHERE d": "SELECT * FROM a JOIN b USING (c) WHERE d",
+		"DELETE a FROM a JOIN b USING (c)":               "SELECT * FROM a JOIN b USING (c)",
+		"UPDATE t SET a = DEFAULT, b = (SELECT 1);":      "SELECT *,b = (SELECT 1) FROM t",
+		"SELECT a FROM t LOCK IN SHARE MODE":             "SELECT a FROM t",
+		"SELECT a FROM t FOR SHARE NOWAIT":               "SELECT a FROM t",
+		"SELECT a FROM t FOR SYSTEM_TIME ALL":            "SELECT a FROM t FOR SYSTEM_TIME ALL",
 	} {
 		if got := strings.Join(strings.Fields(advice.AsSelect(text)), " "); got != want {
 			t.Errorf("%s became %s", text, got)
+		}
+	}
+}
+
+func TestLocksAreFoundAtAnyDepth(t *testing.T) {
+	for text, want := range map[string]bool{
+		"SELECT share, t.update, REPLACE(a, 'for update', '') FROM t": false,
+		"SELECT (SELECT a FROM t LOCK IN SHARE MODE)":                 true,
+		"(SELECT a FROM t FOR SHARE) UNION SELECT 1":                  true,
+		"SELECT a FROM t FOR SYSTEM_TIME ALL FOR UPDATE":              true,
+		"WITH w AS (SELECT 1) DELETE FROM t":                          true,
+		"REPLACE t VALUES (1)":                                        true,
+	} {
+		if got := advice.Locks(text); got != want {
+			t.Errorf("%s: got %v, want %v", text, got, want)
+		}
+	}
+}
+
+func TestOnlyTheSyntaxForOneTableHasASoleTable(t *testing.T) {
+	for text, want := range map[string]string{
+		"UPDATE IGNORE e.t x FORCE INDEX (i) SET a = 1, b = 2": "t",
+		"DELETE FROM e.t WHERE a IN (1, 2) LIMIT 1":            "t",
+		"DELETE FROM t;":                   "t",
+		"UPDATE t, t x SET a = 1":          "",
+		"UPDATE (t JOIN u) SET a = 1":      "",
+		"UPDATE t JOIN (SELECT 1) x SET a": "",
+		"DELETE t FROM t":                  "",
+		"DELETE FROM t USING t":            "",
+		"DELETE FROM t FORCE INDEX (i)":    "",
+		"DELETE":                           "",
+		"SELECT * FROM t":                  "",
+	} {
+		if got, _ := advice.SoleTable(text, "d"); got.Table != want {
+			t.Errorf("%s: got %q, want %q", text, got.Table, want)
 		}
 	}
 }

@@ -9,8 +9,8 @@ import (
 
 var lastOn = regexp.MustCompile(`(?i)\bON\s+$`) // of ON DUPLICATE KEY
 
-// AsSelect returns a SELECT that searches the rows which a write or a locking read searches: servers refuse
-// to plan those in a read-only transaction. Any other statement is returned as it is.
+// AsSelect returns a SELECT that searches the rows which a write or a locking read searches: servers lock rows while
+// they plan those. Any other statement is returned as it is.
 func AsSelect(text string) string {
 	ts := tokenize(text)
 	offset := func(i int) int {
@@ -19,19 +19,28 @@ func AsSelect(text string) string {
 		}
 		return ts[i].at
 	}
-	switch lock := ts.find("for"); {
+	switch lock := ts.find("for", "lock"); {
 	case ts.is(0, "delete") && ts.find("from") < ts.find("returning"):
-		return "SELECT * " + text[offset(ts.find("from")):offset(ts.find("returning"))]
+		from := ts.find("from")
+		if using := ts.before("returning").find("using"); ts.is(using, "using") && !ts.is(using+1, "(") {
+			from = using
+		}
+		return "SELECT * FROM" + text[ts[from].end:offset(ts.find("returning"))]
 	case ts.is(0, "update") && ts.find("set") < ts.find("where", "order", "limit"):
-		first := 1
+		first, set, rest, items := 1, ts.find("set"), ts.find("where", "order", "limit"), []string{"*"}
 		for ts.is(first, "low_priority", "ignore") {
 			first++
 		}
-		return "SELECT * FROM " + text[offset(first):offset(ts.find("set"))] + " " + text[offset(ts.find("where", "order", "limit")):]
+		for _, assignment := range ts[:rest].after("set").before(";").split(",") {
+			if assignment.has("select") { // it reads as a comparison, and its subquery may be what is slow
+				items = append(items, text[assignment[0].at:assignment[len(assignment)-1].end])
+			}
+		}
+		return "SELECT " + strings.Join(items, ",") + " FROM " + text[offset(first):offset(set)] + " " + text[offset(rest):]
 	case ts.is(0, "insert", "replace") && ts.find("select") < ts.find("duplicate", "returning"):
 		search := text[offset(ts.find("select")):offset(ts.find("duplicate", "returning"))]
 		return lastOn.ReplaceAllString(search, "")
-	case ts.is(0, "select") && ts.is(lock+1, "update"):
+	case ts.is(0, "select", "with") && ts.is(lock+1, "update", "share", "in"):
 		return text[:offset(lock)]
 	}
 	return text

@@ -176,7 +176,7 @@ var reasonTexts = map[Code]string{
 	HiddenIndex:  "The index {index} of {table} would serve, but it is ignored or invisible.",
 	OtherNodes:   "The index {index} of {table} would serve. It exists on {nodes}, but not on this node.",
 	FewRows:      "None is needed: the statement reads few rows.",
-	OnlySelect:   "No advice: that SELECT reads few rows, which proves nothing about the write.",
+	OnlySelect:   "No advice: that SELECT reads few rows, or could, which proves nothing about the write.",
 	Contradicted: "No advice: the plan promises few rows, so the calls use another plan or other values. Try FORCE INDEX.",
 	Subquery:     "No index can help while the server tests each row of {table} against the subquery. Write it as a join.",
 	Unread:       "No advice: {error}.",

@@ -4,11 +4,38 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/server/quote"
 )
 
 // IsWrite reports whether a statement is an UPDATE or a DELETE. Servers plan those by other rules than a SELECT.
 func IsWrite(text string) bool { return tokenize(text).is(0, "update", "delete") }
+
+// Locks reports whether an unambiguous statement writes or locks rows, at any depth.
+func Locks(text string) bool {
+	ts := tokenize(text)
+	for i := range ts {
+		shares := ts.is(i, "share") && (ts.is(i-1, "for") || ts.is(i+1, "mode"))
+		if shares || (ts.is(i, "update", "delete") && !ts.is(i-1, ".")) {
+			return true
+		}
+	}
+	return ts.is(0, "insert", "replace")
+}
+
+// SoleTable returns the table of an unambiguous UPDATE or DELETE in the syntax for one table, or the zero name. A
+// DELETE with an alias or a hint does not count: servers may plan it as a join.
+func SoleTable(text, schema string) (name ddl.Name, hasSubquery bool) {
+	ts := tokenize(text)
+	head := ts.before("set", "where", "order", "limit", "returning", ";")
+	_, end := head.columnAt(2)
+	deletes := head.is(0, "delete") && head.is(1, "from") && end == len(head)
+	updates := head.is(0, "update") && !head.has(",", "join", "straight_join", "select")
+	if tables := TablesOf(text, schema); len(tables) > 0 && len(head.tableRefs()) == 1 && (deletes || updates) {
+		name = tables[0]
+	}
+	return name, ts.has("select", "table")
+}
 
 // Forced is how a write of one table is made to use an index.
 type Forced struct {
@@ -68,4 +95,17 @@ func (a *Analysis) testedAgainstSubquery() *step {
 		return nil
 	}
 	return steps[0]
+}
+
+// comparesWithSubquery reports whether a write to one table searches by the value of a subquery. A SELECT looks that
+// value up in an index, where the write may read the whole table.
+func comparesWithSubquery(text string) bool {
+	where := tokenize(text).after("where")
+	table, _ := SoleTable(text, "")
+	for i := range where {
+		if where.is(i, "select") && where.is(i-1, "(") && !where.is(i-2, "in", "exists", "from", "join") {
+			return table.Table != ""
+		}
+	}
+	return false
 }

@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/galeratop/galeratop/collector/inspect"
 	"github.com/galeratop/galeratop/internal/schema/advice"
@@ -105,5 +106,55 @@ func TestThePlanOfASelectIsNotPassedOffAsThatOfAWrite(t *testing.T) {
 	q.Process.Examined = model.N(30_000)
 	if a := must(reader.Advise(t.Context(), q)); a.Read != 30_000 || a.Reasons[0].Code != advice.Contradicted {
 		t.Errorf("against the counters: %v", a.Lines())
+	}
+}
+
+// Another session holds every row, so an EXPLAIN that asks for a lock times out, and gives no plan.
+func TestPlanningLocksNothingAndReplicatesNothing(t *testing.T) {
+	n := cluster.Start(t, 1).Node(1)
+	conn, advise := fillShop(t, n), typed(t, n)
+	const lockedRead = "SELECT id FROM customers WHERE id = 7 LOCK IN SHARE MODE"
+	execute(t, conn,
+		"CREATE TABLE my (id int PRIMARY KEY, v int) ENGINE MyISAM SELECT id, 0 AS v FROM customers",
+		"CREATE TABLE ar (id int PRIMARY KEY, v int) ENGINE Aria SELECT * FROM my",
+		"CREATE VIEW joined AS SELECT o.id, o.code FROM orders o JOIN customers c ON c.id = o.customer_id",
+		"CREATE VIEW locking AS "+lockedRead,
+		"CREATE TRIGGER counts AFTER UPDATE ON orders FOR EACH ROW UPDATE my SET v = v + 1",
+		"SET GLOBAL wsrep_mode = 'REPLICATE_MYISAM,REPLICATE_ARIA'", "SET GLOBAL tx_isolation = 'SERIALIZABLE'",
+		"BEGIN", "SELECT SUM(code) FROM orders FOR UPDATE", "SELECT SUM(code) FROM customers FOR UPDATE")
+	const seqno = "SELECT VARIABLE_VALUE FROM information_schema.GLOBAL_STATUS" +
+		" WHERE VARIABLE_NAME = 'wsrep_last_committed'"
+	type outcome struct{ planned, ofSelect bool }
+	itself, ofSelect, refused := outcome{true, false}, outcome{true, true}, outcome{}
+	for statement, want := range map[string]outcome{
+		"UPDATE orders SET code = 1 WHERE id = 7":                         itself,
+		"UPDATE orders o FORCE INDEX (PRIMARY) SET code = 1 WHERE id = 7": itself,
+		"DELETE FROM orders WHERE id = 7":                                 itself,
+		"SELECT * FROM orders WHERE id = 7":                               itself,
+		"SELECT * FROM orders WHERE id = 7 FOR UPDATE":                    itself,
+		"INSERT INTO my SELECT id, 1 FROM orders WHERE id = 7":            itself,
+		lockedRead: itself,
+
+		"UPDATE orders o JOIN customers c USING (id) SET o.code = 1 WHERE id = 7":        ofSelect,
+		"UPDATE orders o JOIN customers c USING (id) SET o.code = 1 WHERE o.id = ?":      ofSelect,
+		"UPDATE orders o /*! JOIN customers c USING (id) */ SET o.code = 1 WHERE id = 7": ofSelect,
+		"UPDATE orders SET code = (SELECT code FROM customers WHERE id = 7)":             ofSelect,
+		"DELETE FROM orders WHERE id IN (SELECT code FROM customers WHERE id = 7)":       ofSelect,
+		"DELETE orders FROM orders WHERE id = 7":                                         ofSelect,
+		"UPDATE joined SET code = 1 WHERE id = 7":                                        ofSelect,
+		"UPDATE my SET v = 1 WHERE id = 7":                                               ofSelect,
+		"DELETE FROM ar WHERE id = 7":                                                    ofSelect,
+
+		"INSERT INTO my VALUES (0, 0)":                         refused,
+		"SELECT * FROM orders WHERE id = (" + lockedRead + ")": refused,
+		"SELECT * FROM locking":                                refused,
+	} {
+		before, a := number(t, conn, seqno), advise(statement, false)
+		if got := (outcome{a.Explanation.Refused == "", a.OfSelect}); got != want || a.Explanation.Took > time.Second {
+			t.Errorf("%s: got %+v, want %+v: %s", statement, got, want, a.Explanation.Refused)
+		}
+		if after := number(t, conn, seqno); after != before {
+			t.Errorf("%s: it took %d seqnos, want none", statement, after-before)
+		}
 	}
 }
