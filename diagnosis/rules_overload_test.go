@@ -43,6 +43,85 @@ func TestALongStatementWarnsOnlyIfItsCopiesFillTheCores(t *testing.T) {
 	})
 }
 
+// readsFewRows gives db2 two cores by SQL alone, and disks at rest.
+func readsFewRows(_ int, _, b, _ *model.Node) {
+	serverWith("2", model.OriginAuto, 10, 0)(0, nil, b, nil)
+	u := b.Sample.Slow.Usage
+	u.PendingReads, u.PendingWrites, u.PendingFsyncs = model.N(0), model.N(0), model.N(0)
+}
+
+func TestStatementsThatUseTheCPUAreTheLoadHoweverFewRowsTheyRead(t *testing.T) {
+	joins, few := runningFor(15*time.Second, 12, "Sending data"), runningFor(11*time.Second, 3, "Sending data")
+	commits := func(_ int, _, b, _ *model.Node) {
+		b.Sample.Slow.Usage.PendingFsyncs, b.Sample.Slow.Usage.Fsyncs = model.N(1), model.R(300)
+	}
+	slowsWriters := func(_ int, _, b, _ *model.Node) { b.Rates.Paused, b.Rates.FCSent = model.R(0.6), model.R(2) }
+	for name, c := range map[string]struct {
+		do   change
+		rule string
+	}{
+		"long joins":             {together(joins, readsFewRows), "saturated"},
+		"beside commits":         {together(joins, readsFewRows, commits), "saturated"},
+		"they slow the appliers": {together(joins, readsFewRows, slowsWriters), "saturated"},
+		"a second each":          {together(runningFor(time.Second, 30, "Executing"), readsFewRows), "saturated"},
+		"a stored function":      {together(runningFor(3*time.Second, 30, ""), readsFewRows), "saturated"},
+		"a few in a function":    {together(runningFor(11*time.Second, 3, ""), readsFewRows), "long-statement"},
+		"a few, by SQL":          {together(few, readsFewRows), "long-statement"},
+		"a few, by the host":     {together(few, hostWith(2, 1)), "long-statement"},
+	} {
+		s := diagnosed(Rules(), 6, c.do)
+		if f := findingOf(s, c.rule); f == nil || f.Level != model.LevelWarning || f.Action != clue.StopStatement {
+			t.Errorf("%s: want %s with a kill, got %s", name, c.rule, ids(s))
+		}
+	}
+	for _, state := range []string{"Sending data", ""} {
+		s := diagnosed(Rules(), 6, together(runningFor(15*time.Second, 12, state), hostWith(8, 1)))
+		if s.Findings[0].Action != clue.StopStatement {
+			t.Errorf("12 copies in state %q on 8 cores: want the kill first, got %s", state, ids(s))
+		}
+	}
+	wantNone(t, "long-statement", 12, map[string]change{
+		"a report for each core": together(runningFor(30*time.Second, 2, "Sending data"), readsFewRows),
+		"two on one core":        together(runningFor(30*time.Second, 2, "Sending data"), hostWith(1, 1)),
+		"young":                  together(runningFor(8*time.Second, 3, "Sending data"), readsFewRows),
+		"the host is idle":       together(few, readsFewRows, hostWith(2, 0.2)),
+		"a large host":           together(few, hostWith(32, 1)),
+		"one slow call of many": together(runningFor(0, 4, "Sending data"), readsFewRows,
+			func(_ int, _, b, _ *model.Node) { b.Sample.Processes.Rows[0].Time = 20 * time.Second }),
+	})
+}
+
+func TestClientsThatMayWaitAreNoLoadOnTheCPU(t *testing.T) {
+	for name, rival := range map[string]func(*model.Node, *model.Usage){
+		"one page does not come": func(_ *model.Node, u *model.Usage) { u.PendingReads = model.N(1) },
+		"pages come slowly":      func(_ *model.Node, u *model.Usage) { u.PoolMisses = model.R(900) },
+		"a write hangs":          func(_ *model.Node, u *model.Usage) { u.PendingWrites = model.N(1) },
+		"slow fsyncs": func(_ *model.Node, u *model.Usage) {
+			u.PendingFsyncs, u.Fsyncs = model.N(1), model.R(4)
+		},
+		"no free page":     func(_ *model.Node, u *model.Usage) { u.PoolWaits = model.R(3) },
+		"a full redo log":  func(_ *model.Node, u *model.Usage) { u.RedoWaits = model.R(3) },
+		"reads that lock":  func(n *model.Node, _ *model.Usage) { n.Sample.Status.RowLockWaits = model.N(11) },
+		"paused by a peer": func(n *model.Node, _ *model.Usage) { n.Rates.Paused = model.R(1) },
+		"the binary log hangs": func(n *model.Node, _ *model.Usage) {
+			modeltest.AddThreads(n, model.Process{
+				ID: 900, User: "app", Host: "web1", Command: "Query", State: "Commit", Query: "COMMIT",
+				Time: time.Minute,
+			})
+		},
+	} {
+		for _, clients := range []int{3, 12} {
+			s := diagnosed(Rules(), 12, together(runningFor(20*time.Second, clients, "Sending data"), readsFewRows,
+				func(_ int, _, b, _ *model.Node) { rival(b, b.Sample.Slow.Usage) }))
+			for _, f := range s.Findings {
+				if f.Rule == "saturated" || f.Action == clue.StopStatement {
+					t.Errorf("%s, %d clients: want no load and no kill, got %s", name, clients, f.Title)
+				}
+			}
+		}
+	}
+}
+
 func TestNoVerdictProposesToKillWhatRunsInsideACall(t *testing.T) {
 	storm := together(runningFor(70*time.Second, 20, "Sending data"), hostWith(2, 1))
 	for body, want := range map[string]string{scanText + ";": clue.FindIndex, "DO 1;": clue.StopStatement} {

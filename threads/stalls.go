@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -65,7 +66,7 @@ func patienceFor(p *model.Process) patience {
 		return nil
 	case phrase.ContainsFold(p.State, "waiting"):
 		return whileWaiting
-	case has(workStates) || RunsDDL(p):
+	case has(workStates), RunsDDL(p), lookup.Evaluates(p):
 		return whileWorking
 	}
 	return whileUnclear

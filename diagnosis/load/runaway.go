@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/queue"
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
+	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -23,11 +24,18 @@ var runawayRule = rule.Rule{
 	Find: findRunaways, Label: "long statement",
 }
 
-const runawayAfter = time.Minute
+const (
+	runawayAfter = time.Minute
+	piledAfter   = 10 * time.Second
+)
 
 func findRunaways(v *rule.View) []model.Finding {
 	return perNode(func(n *model.Node) *model.Finding {
-		form, copies := commonest(n, func(p *model.Process) bool { return computes(n, p) }, runawayAfter)
+		atWork := func(p *model.Process) bool { return computes(n, p) }
+		form, copies := commonest(n, atWork, piledAfter)
+		if !pilesUp(v, n, copies) {
+			form, copies = commonest(n, atWork, runawayAfter)
+		}
 		if len(copies) == 0 {
 			return nil
 		}
@@ -35,9 +43,46 @@ func findRunaways(v *rule.View) []model.Finding {
 	})(v)
 }
 
+// pilesUp reports whether the copies of a statement queue for a node's cores. A job that runs one worker for each core
+// does not, and neither do the quick calls beside one slow one.
+func pilesUp(v *rule.View, n *model.Node, copies []*model.Process) bool {
+	const leastCopies, quick = 3, time.Second
+	slow := 0
+	for _, p := range copies {
+		if p.Time >= quick {
+			slow++
+		}
+	}
+	cores := lookup.Cores(n)
+	if slow < leastCopies || float64(slow) <= cores {
+		return false
+	}
+	if cores == 0 {
+		awaitCores(v, n)
+		return false
+	}
+	v.Want(n, model.SubjectUsage)
+	if stalls.UsesCPU(v, n, float64(slow)) {
+		return true
+	}
+	if !n.Usage().PoolMisses.Known && !n.HostUsage().CPU.Known { // rates take two readings
+		v.Suspect(model.LevelWarning)
+	}
+	return false
+}
+
+// awaitCores has a one-shot check wait for the settings that may tell a node's cores.
+func awaitCores(v *rule.View, n *model.Node) {
+	if n.Sample.Slow.Settings == nil {
+		v.Want(n, model.SubjectSettings)
+		v.Suspect(model.LevelWarning)
+	}
+}
+
 // computes leaves out waits, and the work that other rules report.
 func computes(n *model.Node, p *model.Process) bool {
-	if !threads.Works(p.State) || threads.Dumps(p) || threads.RunsDDL(p) {
+	atWork := threads.Works(p.State) || lookup.Evaluates(p)
+	if !atWork || threads.Dumps(p) || threads.RunsDDL(p) {
 		return false
 	}
 	return !mayWaitForRow(n, p)
@@ -88,9 +133,8 @@ func runaway(v *rule.View, n *model.Node, form string, copies []*model.Process) 
 	}
 	f.Evidence = append(f.Evidence, rule.Reported(n, "copies", phrase.Int(int64(len(copies)))))
 	has := lookup.Cores(n)
-	if has == 0 && n.Sample.Slow.Settings == nil {
-		v.Want(n, model.SubjectSettings)
-		v.Suspect(model.LevelWarning)
+	if has == 0 {
+		awaitCores(v, n)
 	}
 	if has > 0 && float64(len(copies)) >= has {
 		f.Level, f.Kind, f.Do = model.LevelWarning, model.KindFault, []string{explainAdvice}

@@ -3,6 +3,7 @@ package load
 import (
 	"fmt"
 	"math"
+	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
@@ -77,7 +78,7 @@ func saturationFinding(v *rule.View, s *stalls.Saturation) model.Finding {
 		relief.Decline(&f, "No one statement stands out: see Top queries for what adds up. "+capacityAdvice)
 		return f
 	}
-	if !relief.IsCostly(n, top.Longest, s.Working) {
+	if !relief.IsCostly(n, top.Longest, s.Working) && !computesAtLength(s, top.Longest) {
 		relief.Decline(&f, ordinaryAdvice)
 		return f
 	}
@@ -86,6 +87,16 @@ func saturationFinding(v *rule.View, s *stalls.Saturation) model.Finding {
 		"Until it is fixed, have the application run it less often or with fewer workers.")
 	relief.Offer(&f, n, top.Form)
 	return f
+}
+
+// computesAtLength reports whether statements take long although they read hardly any rows, so that no peak of lookups
+// explains them. longest is the time that one was seen to run.
+func computesAtLength(s *stalls.Saturation, longest time.Duration) bool {
+	const fewRows, leastCPU = 20_000, 50 * time.Millisecond // rows a second on the node; CPU time of one call
+	if longest < time.Second || s.Node.Usage().RowsRead.V >= fewRows {
+		return false
+	}
+	return longest.Seconds()*s.Cores/s.Working >= leastCPU.Seconds()
 }
 
 const (

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/queue"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 	"github.com/galeratop/galeratop/threads"
@@ -100,7 +101,7 @@ func glimpseOf(s *model.Sample, states workStates, room []running) Glimpse {
 	for i := range active {
 		switch p := &rows[i]; {
 		case p.Query == "" || threads.OwnThread(p, s):
-		case !states.works(p.State):
+		case !states.works(p.State) && !lookup.Evaluates(p):
 			g.Waiting++
 		case locked > 0 && queue.MayLockRows(p):
 			locked--

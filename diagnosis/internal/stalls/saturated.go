@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/threads"
 )
 
 // A node is saturated when more clients are at work than it has cores, for some time, and the cores are what they lack.
@@ -16,9 +17,10 @@ const (
 	crowdedLooks = 3 // process lists in a row
 	perCore      = 2.5
 	FullCPU      = 0.9
-	// Without the host's figures, clients must be seen to get through rows, and not to wait for pages.
+	// Without the host's figures, clients must not wait for pages, and get through rows or show no other wait.
 	rowsPerCore     = 20_000 // a second
 	missesPerClient = 20     // a second: a client that a slow disk holds up still reads more
+	diskRequests    = 20     // a second, for each pending one: a disk that completes fewer is slow or hangs
 	HostFresh       = 30 * time.Second
 )
 
@@ -60,8 +62,9 @@ func measure(v *rule.View, n *model.Node) (s Saturation, proven bool) {
 		return s, false
 	}
 	s.Node = n
-	if host := n.HostUsage(); host.Cores.Known && host.CPU.Known && v.At.Sub(host.At) < HostFresh {
-		s.Host, s.Cores = host, host.Cores.V
+	s.Host = freshHost(v, n)
+	if s.Host != nil {
+		s.Cores = s.Host.Cores.V
 	} else {
 		s.Cores = coresBySQL(v, n)
 	}
@@ -75,11 +78,16 @@ func measure(v *rule.View, n *model.Node) (s Saturation, proven bool) {
 		v.Suspect(model.LevelWarning)
 		return s, false
 	}
-	if s.Host != nil {
-		const some = 0.05 // clients that use less are stuck, whatever their state says
-		return s, s.Host.CPU.V >= FullCPU && (!s.Host.ServerCPU.Known || s.Host.ServerCPU.V >= some)
+	return s, UsesCPU(v, n, working)
+}
+
+// freshHost returns nil unless the node's host has lately told its cores and their use.
+func freshHost(v *rule.View, n *model.Node) *model.HostUsage {
+	host := n.HostUsage()
+	if !host.Cores.Known || !host.CPU.Known || v.At.Sub(host.At) >= HostFresh {
+		return nil
 	}
-	return s, s.computes(n.Usage())
+	return host
 }
 
 // coresBySQL asks for the settings that tell a node's cores, and returns 0 until they do.
@@ -93,9 +101,43 @@ func coresBySQL(v *rule.View, n *model.Node) float64 {
 	return lookup.CoresBySQL(n)
 }
 
-// computes reports whether the clients work through rows that are in memory.
-func (s *Saturation) computes(u *model.Usage) bool {
-	reading := u.PoolMisses.V >= missesPerClient*s.Working || float64(u.PendingReads.V) >= s.Working/4
+// UsesCPU reports whether so many clients in a working state use a node's cores, and are not stuck in a wait that their
+// state hides. It needs model.SubjectUsage.
+func UsesCPU(v *rule.View, n *model.Node, working float64) bool {
+	if host := freshHost(v, n); host != nil {
+		const some = 0.05 // clients that use less are stuck, whatever their state says
+		serverWorks := !host.ServerCPU.Known || host.ServerCPU.V >= some
+		return host.CPU.V >= FullCPU && serverWorks
+	}
+	u := n.Usage()
+	reading := u.PoolMisses.V >= missesPerClient*working || float64(u.PendingReads.V) >= working/4
 	flushing := u.PoolWaits.V > 0 || u.RedoWaits.V > 0
-	return u.PoolMisses.Known && !reading && !flushing && u.RowsRead.V >= rowsPerCore*s.Cores
+	if !u.PoolMisses.Known || reading || flushing {
+		return false
+	}
+	return u.RowsRead.V >= rowsPerCore*lookup.CoresBySQL(n) || !mayWait(n, working)
+}
+
+// mayWait reports whether anything but the CPU could hold up clients that get through few rows.
+func mayWait(n *model.Node, working float64) bool {
+	const pausedShare, stuckCommit = 0.5, 5 * time.Second
+	u, status := n.Usage(), n.Status()
+	if !u.PendingReads.Known || u.PendingReads.V > 0 { // all clients can wait for one page
+		return true
+	}
+	lags := func(pending model.Num, done model.Real) bool { return done.V < diskRequests*float64(pending.V) }
+	if lags(u.PendingWrites, u.Writes) || lags(u.PendingFsyncs, u.Fsyncs) {
+		return true
+	}
+	if float64(status.RowLockWaits.V) >= working/2 { // a stored function can lock rows in what looks like a plain read
+		return true
+	}
+	asksForPauses := n.Rates.FCSent.V > 0 || status.FCRequested == model.On // as a node does that lacks CPU
+	if n.Rates.Paused.V >= pausedShare && !asksForPauses {
+		return true
+	}
+	// No counter shows a write to the binary log or the redo log that hangs.
+	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
+		return p.Time >= stuckCommit && threads.PhaseOf(p.State, p.System()) == threads.PhaseCommitting
+	})
 }
