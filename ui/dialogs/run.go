@@ -54,7 +54,7 @@ func (m *RunMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		m.Scroller.Press(s, k)
 		return nil
 	}
-	keys, _ := m.sweepKeys()
+	keys, _ := m.sweepKeys(s.Snap)
 	if cmd, found := s.PressAction(k, keys); found {
 		return cmd
 	}

@@ -42,7 +42,7 @@ type explainer interface {
 
 // sweepKeys returns what can follow a sweep. proposes is true if the first is also on a: the same kills again after a
 // single one whose statement has come back, and else the index, for which repeated kills only buy time.
-func (m *RunMode) sweepKeys() (keys []console.Action, proposes bool) {
+func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, proposes bool) {
 	status, is := sweep.StatusOf(m.Run.Plan)
 	keeps := !m.Run.Over && status.Lasts > 0
 	if !is || (!keeps && !m.Run.Over) {
@@ -74,7 +74,8 @@ func (m *RunMode) sweepKeys() (keys []console.Action, proposes bool) {
 	if !status.Limits && !status.Idle && !status.Throttles {
 		add(false, "let one copy run, and keep killing the rest; asks first", "t", ask(sweepProposal{choice: throttle}))
 	}
-	if !status.Limits && status.User != "" {
+	troubled := slices.ContainsFunc(now.Findings, func(f model.Finding) bool { return f.Level >= model.LevelWarning })
+	if !status.Limits && status.User != "" && troubled {
 		add(false, "limit the account, with all else that it runs; asks first", "l", ask(sweepProposal{limits: true}))
 	}
 	return keys, proposes
@@ -144,7 +145,7 @@ func (m *RunMode) addSweep(e *console.Env, p *console.Page) {
 		row(e.St.Text, f.name, sweep.Rate(f.before), sweep.Rate(f.now))
 	}
 	p.Gap()
-	keys, proposes := m.sweepKeys()
+	keys, proposes := m.sweepKeys(e.Snap)
 	for i, a := range keys {
 		st := e.St.Dim
 		if proposes && i == 0 {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"database/sql"
 	"database/sql/driver"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -36,8 +37,9 @@ func startShop(tb testing.TB, more ...cluster.Option) *cluster.Cluster {
 	must(tb, n.Exec(tb.Context(), "GRANT ALL ON app.* TO web IDENTIFIED BY 'web'",
 		"CREATE TABLE app.orders (id INT PRIMARY KEY, email VARCHAR(64))",
 		"INSERT INTO app.orders SELECT seq, MD5(seq) FROM app.seq_1_to_100000",
-		"CREATE TABLE app.carts (id SERIAL PRIMARY KEY, paid INT NOT NULL DEFAULT 0)",
-		"CREATE DEFINER = web PROCEDURE app.reserve() BEGIN START TRANSACTION; "+openCart+"; "+fmt.Sprintf(scan, 0)+"; "+
+		"CREATE TABLE app.carts (id SERIAL PRIMARY KEY, token BIGINT NOT NULL, paid INT NOT NULL DEFAULT 0)",
+		"CREATE DEFINER = web PROCEDURE app.reserve(t BIGINT) BEGIN INSERT INTO carts (token, paid) VALUES (-t, 1); "+
+			"START TRANSACTION; "+strings.Replace(openCart, token, "t", 1)+"; "+fmt.Sprintf(scan, 0)+"; "+
 			payCart+"; COMMIT; END"))
 	n.DB().SetMaxIdleConns(0) // root logs in anew each time
 	return c
@@ -51,9 +53,11 @@ var (
 		"WHERE (SELECT COUNT(*) FROM orders b WHERE UPPER(b.email) = UPPER(a.email)) > %d"
 )
 
-// A cart that is committed and not paid is half a transaction.
+// A cart that is committed and not paid is half a transaction. Each request has a token of its own, so two carts with
+// the same one are work that was done twice.
 const (
-	openCart = "INSERT INTO carts () VALUES ()"
+	token    = "%t"
+	openCart = "INSERT INTO carts (token) VALUES (" + token + ")"
 	payCart  = "UPDATE carts SET paid = 1 WHERE id = LAST_INSERT_ID()"
 )
 
@@ -63,6 +67,7 @@ type clients struct {
 	address string
 	pooled  bool // else each request logs in
 	all     sync.WaitGroup
+	tokens  atomic.Int64
 }
 
 func newClients(tb testing.TB, address string, pooled bool) *clients {
@@ -103,7 +108,7 @@ func (c *clients) repeat(user string, count int, pause time.Duration, request ..
 		db, ctx := c.open(user), c.tb.Context()
 		c.all.Go(func() {
 			for ; ctx.Err() == nil; c.pause(pause) {
-				switch connected, err := send(ctx, db, i, request); {
+				switch connected, err := c.send(db, i, request); {
 				case !connected:
 					c.pause(time.Second)
 				case err == nil:
@@ -119,8 +124,36 @@ func (c *clients) repeat(user string, count int, pause time.Duration, request ..
 	}
 }
 
-// send gives up a request at its first error. As careless applications do, it sends no ROLLBACK.
-func send(ctx context.Context, db *sql.DB, client int, request []string) (connected bool, err error) {
+// arrive starts requests at a fixed rate, however slowly they are served, as far as some workers can take them.
+func (c *clients) arrive(user string, workers int, every time.Duration, request ...string) {
+	db, ctx, busy := c.open(user), c.tb.Context(), make(chan struct{}, workers)
+	c.all.Go(func() {
+		for i := 0; ctx.Err() == nil; i++ {
+			select {
+			case busy <- struct{}{}:
+				c.all.Go(func() {
+					_, _ = c.send(db, i%workers, request)
+					<-busy
+				})
+			default:
+			}
+			time.Sleep(every)
+		}
+	})
+}
+
+// send repeats a request of one statement if its connection is lost, as proxies and frameworks do.
+func (c *clients) send(db *sql.DB, client int, request []string) (connected bool, err error) {
+	values := strings.NewReplacer("%d", strconv.Itoa(client), token, strconv.FormatInt(c.tokens.Add(1), 10))
+	connected, err = sendOnce(c.tb.Context(), db, values, request)
+	if len(request) == 1 && errors.Is(err, mysql.ErrInvalidConn) {
+		return sendOnce(c.tb.Context(), db, values, request)
+	}
+	return connected, err
+}
+
+// sendOnce gives up a request at its first error. As careless applications do, it sends no ROLLBACK.
+func sendOnce(ctx context.Context, db *sql.DB, values *strings.Replacer, request []string) (connected bool, err error) {
 	conn, err := db.Conn(ctx)
 	if err != nil {
 		return false, err
@@ -129,7 +162,7 @@ func send(ctx context.Context, db *sql.DB, client int, request []string) (connec
 	for _, statement := range request {
 		if thinks, err := time.ParseDuration(statement); err == nil {
 			time.Sleep(thinks)
-		} else if _, err := conn.ExecContext(ctx, strings.ReplaceAll(statement, "%d", strconv.Itoa(client))); err != nil {
+		} else if _, err := conn.ExecContext(ctx, values.Replace(statement)); err != nil {
 			dropIfNotReady(conn, err)
 			return true, err
 		}

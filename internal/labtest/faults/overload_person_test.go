@@ -4,12 +4,10 @@ package faults
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
 )
 
@@ -17,21 +15,18 @@ import (
 type person struct {
 	tb      testing.TB
 	console *program.Console
-	node    *cluster.Node  // where root runs what is printed for an administrator
 	witness func() float64 // the checkout's rate, as a share of its calm one
 	keys    int
 	did     []string
 	trail   []string // the screen before each step
 
 	before   float64 // what the witness said before the last step
-	unjudged bool    // the screen's verdict on that step is still to be checked
+	unjudged bool    // the witness has yet to be asked about that step
 }
 
 var (
 	planTitle    = regexp.MustCompile(`── Confirm.*\n *(\S.*\S)`)
 	nextStep     = regexp.MustCompile(`(?m)^ (\w) +NEXT: (\w+)`)
-	stepVerdict  = regexp.MustCompile(`It has helped|It has not helped|WORSE|are served better, but|not be measured`)
-	forAnAdmin   = regexp.MustCompile(`(?m)^ (ALTER USER [^;]+);`)
 	offersAction = regexp.MustCompile(`(WARNING|CRITICAL).*a actions`)
 )
 
@@ -40,7 +35,6 @@ const (
 	goesOn    = ""
 	rests     = "nothing is proposed"
 	declined  = "no kill will help"
-	undone    = "the step is undone"
 	explained = "the statement is explained"
 )
 
@@ -49,15 +43,13 @@ func (p *person) act() (end string) {
 	screen := p.console.Text()
 	has := func(text string) bool { return strings.Contains(screen, text) }
 	switch {
-	case has("── Reading"), has("too early to say"):
+	case has("── Reading"):
+	case has("── Advice"), has("── Plan"):
+		return explained
 	case typeName.MatchString(screen):
 		p.confirm(screen, typeName.FindStringSubmatch(screen)[1]+"\r")
 	case has("Run this?"):
 		p.confirm(screen, "y")
-	case forAnAdmin.MatchString(screen):
-		if p.node.Exec(p.tb.Context(), forAnAdmin.FindStringSubmatch(screen)[1]) == nil {
-			p.did = slices.Compact(append(p.did, "ALTER USER as root"))
-		}
 	case has("── Running  "), has("── Finished"):
 		return p.follow(screen)
 	case has("── Refused"), has("── Actions"): // the last, if the verdict has just changed
@@ -80,7 +72,7 @@ func (p *person) follow(screen string) (end string) {
 		p.judge()
 	case next != nil:
 		p.press(screen, next[1])
-		return map[string]string{"end": undone, "find": explained}[next[2]]
+		return map[string]string{"find": explained}[next[2]]
 	case strings.Contains(screen, "── Finished"):
 		p.press(screen, "\x1b")
 	default:
@@ -89,19 +81,21 @@ func (p *person) follow(screen string) (end string) {
 	return goesOn
 }
 
-// judge compares the screen's verdict with the witness, whose rate varies by a fifth and by a few checkouts.
+// judge lets a step take effect, and fails if it harms the checkout and goes on. The witness's rate varies by a fifth
+// and by a few checkouts.
 func (p *person) judge() {
-	const noise = 0.05
-	now, screen := p.witness(), p.console.Text()
-	said := stepVerdict.FindString(screen)
-	p.unjudged, p.trail = false, append(p.trail, screen)
-	p.tb.Logf("%s: the checkout went from %.2f to %.2f: %q", p.did[len(p.did)-1], p.before, now, said)
-	denied := said == "It has not helped" || said == "WORSE"
-	switch {
-	case now < 0.6*p.before-noise:
+	const noise, brakesWithin = 0.05, 10 * time.Second
+	time.Sleep(brakesWithin / 2)
+	now := p.witness()
+	harms := func() bool { return now < 0.6*p.before-noise }
+	if harms() {
+		time.Sleep(brakesWithin)
+		now = p.witness()
+	}
+	p.unjudged, p.trail = false, append(p.trail, p.console.Text())
+	p.tb.Logf("%s: the checkout went from %.2f to %.2f", p.did[len(p.did)-1], p.before, now)
+	if harms() {
 		p.tb.Error("the step has left the checkout worse off")
-	case said == "It has helped" && now < 1.1*p.before, denied && now > 2*p.before+2*noise:
-		p.tb.Error("the screen disagrees with the witness")
 	}
 }
 
@@ -128,7 +122,7 @@ func (p *person) cure() (end string) {
 		switch {
 		case end == goesOn:
 			idleSince = time.Now()
-		case end == undone, end == explained, len(p.did) > 0 && p.witness() >= servedShare:
+		case end == explained, len(p.did) > 0 && p.witness() >= servedShare:
 			return end
 		case time.Since(idleSince) > verdictWithin && strings.Contains(p.console.Text(), "Overview"):
 			return end

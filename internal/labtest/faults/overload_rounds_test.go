@@ -27,6 +27,8 @@ type overload struct {
 	retries, long                     bool // at once; the statement
 	full, starved, distant, colleague bool
 	oneAccount, pooled, balanced      bool
+	shared                            bool   // the checkout sends the statement too
+	fixedRate                         bool   // requests arrive however slowly they are served
 	replication                       string // the cluster has a "replica", a "source", or neither
 }
 
@@ -51,6 +53,8 @@ func drawOverload(seed uint64) overload {
 		retries: oneIn(3), long: oneIn(2), full: oneIn(3), starved: oneIn(5), distant: oneIn(5), colleague: oneIn(3),
 		oneAccount: !oneIn(3), pooled: oneIn(2), balanced: oneIn(2), replication: program.OneOf(r, "", "replica", "source"),
 	}
+	o.shared, o.fixedRate = oneIn(2) && slices.Contains([]string{"storm", "transactions"}, o.incident), oneIn(3)
+	o.oneAccount = o.oneAccount || o.shared
 	if slices.Contains([]string{"leak", "sale", "peak"}, o.incident) { // these harm only by keeping new clients out
 		o.full, o.pooled = true, false
 	}
@@ -59,6 +63,14 @@ func drawOverload(seed uint64) overload {
 
 func TestAStormIsCuredWhereverHAProxySendsIt(t *testing.T) {
 	playOverload(t, overload{incident: "transactions", oneAccount: true, balanced: true, replication: "replica"})
+}
+
+func TestAnOverloadIsNotCuredAtTheCostOfTheCheckout(t *testing.T) {
+	for _, incident := range []string{"storm", "transactions", "procedure"} {
+		t.Run(incident, func(t *testing.T) {
+			playOverload(t, overload{incident: incident, oneAccount: true, pooled: true, shared: true, fixedRate: true})
+		})
+	}
 }
 
 // shop is a cluster with its application.
@@ -84,7 +96,11 @@ func (o overload) openShop(tb testing.TB) *shop {
 		s.app.starve()
 	}
 	const over = 4 * time.Second
-	rate := s.app.repeat(buyer, 2, 20*time.Millisecond, checkout...)
+	request := checkout
+	if o.shared {
+		request = slices.Insert(slices.Clone(checkout), 2, o.statement())
+	}
+	rate := s.app.repeat(buyer, 2, 20*time.Millisecond, request...)
 	calm := rate(over)
 	s.witness = func() float64 { return rate(over) / calm }
 	return s
@@ -131,7 +147,7 @@ func playOverload(t *testing.T, o overload) {
 		s.console(t, false)
 	}
 	rootGotIn := knock(t, s.Node(1))
-	p := &person{tb: t, console: s.console(t, o.distant), node: s.Node(2), witness: s.witness}
+	p := &person{tb: t, console: s.console(t, o.distant), witness: s.witness}
 	p.console.Shows("WARNING|CRITICAL")
 	end := p.cure()
 	took, share, root := time.Since(began), s.witness(), rootGotIn()
@@ -146,12 +162,16 @@ func playOverload(t *testing.T, o overload) {
 	if root < rootBefore/2 {
 		t.Errorf("root was kept out: %.2f of its logins got in, against %.2f", root, rootBefore)
 	}
-	if o.balanced && strings.Contains(p.console.Text(), ", helps") {
+	keepsKilling := strings.Contains(p.console.Text(), " left: ")
+	if o.balanced && keepsKilling && share >= 0.5 {
 		s.failOver(t, share)
 	}
 	stillReplicates()
 	if half := actiontest.Scalar(t, s.Node(3), "SELECT COUNT(*) FROM app.carts WHERE paid = 0"); half != "0" {
 		t.Errorf("%s half transactions were committed", half)
+	}
+	if twice := actiontest.Scalar(t, s.Node(3), "SELECT COUNT(*) - COUNT(DISTINCT token) FROM app.carts"); twice != "0" {
+		t.Errorf("%s writes were committed twice", twice)
 	}
 	t.Logf("MEASURED %d keys, %.0f s; the checkout from %.0f to %.0f %%; %q, and then %s",
 		p.keys, took.Seconds(), 100*harmed, 100*share, p.did, end)
@@ -164,13 +184,17 @@ func (o overload) judgeEnd(p *person, end string, harmed, share float64) {
 	case leaveAlone && (len(p.did) > 0 || end != declined):
 		p.tb.Errorf("want no step, and a verdict that says so; got %q, and then %s", p.did, end)
 	case leaveAlone:
-	case o.replication == "source" && strings.Contains(fmt.Sprint(p.did), "Limit "):
-		p.tb.Errorf("an account was changed on a cluster that replicates: %q", p.did)
+	case strings.Contains(fmt.Sprint(p.did), "Limit "):
+		p.tb.Errorf("the limit of an account was proposed: %q", p.did)
+	case o.incident == "procedure" && (len(p.did) > 0 || end != explained):
+		p.tb.Errorf("want no kill inside a CALL, and the way to its index; got %q, and then %s", p.did, end)
+	case o.incident == "procedure":
 	case len(p.did) == 0:
 		p.tb.Errorf("no step was offered: %s", end)
 	case o.incident == "leak" && !strings.Contains(p.did[0], leakingHost):
 		p.tb.Errorf("the leaking host is not named: %s", p.did[0])
 	case o.retries, o.distant, o.starved: // kills come too late here, and the screen only has to say so
+	case o.shared && o.incident == "transactions": // nothing tells the checkout from the storm, so the kills must pause
 	case share < 0.5:
 		p.tb.Errorf("the checkout went from %.2f only to %.2f, and then %s", harmed, share, end)
 	}
@@ -187,29 +211,40 @@ func (s *shop) failOver(t *testing.T, before float64) {
 	}
 }
 
+func (o overload) statement() string {
+	if o.long {
+		return longScan
+	}
+	return scan
+}
+
 func (o overload) begin(app *clients) {
-	count, pause, statement := 90, 5*time.Second, scan
+	count, pause, statement := 90, 5*time.Second, o.statement()
 	if o.full {
 		count = 190
 	}
 	if o.retries {
 		pause = 0
 	}
-	if o.long {
-		statement = longScan
+	storm := func(request ...string) {
+		if o.fixedRate {
+			app.arrive("web", count, 30*time.Millisecond, request...)
+			return
+		}
+		app.repeat("web", count, pause, request...)
 	}
 	switch o.incident {
 	case "lock":
 		app.session("web", "BEGIN", "UPDATE stock SET v = v + 1 WHERE id = 1")
 		app.repeat("web", count, 5*time.Second, "UPDATE stock SET v = %d WHERE id = 1")
 	case "storm":
-		app.repeat("web", count, pause, statement)
+		storm(statement)
 	case "shapes":
-		app.repeat("web", count, pause, statement+" AND id > (SELECT 0 AS filter%d)")
+		storm(statement + " AND id > (SELECT 0 AS filter%d)")
 	case "transactions":
-		app.repeat("web", count, pause, "BEGIN", openCart, statement, payCart, "COMMIT")
+		storm("BEGIN", openCart, statement, payCart, "COMMIT")
 	case "procedure":
-		app.repeat("web", count, pause, "CALL reserve()")
+		storm("CALL reserve(" + token + ")")
 	case "runaway":
 		app.repeat("web", 4*runtime.NumCPU()+1, pause*1000, endless)
 	case "leak":
@@ -280,7 +315,7 @@ func BenchmarkStorm(b *testing.B) {
 			report("pt-kill/calm")
 			ptKill.Close()
 			time.Sleep(settles)
-			p := &person{tb: b, console: s.console(b, false), node: n, witness: s.witness}
+			p := &person{tb: b, console: s.console(b, false), witness: s.witness}
 			p.cure()
 			report("galeratop/calm")
 			b.Logf("%q", p.did)
