@@ -36,7 +36,7 @@ var (
 	alters       = regexp.MustCompile(`ALTER (TABLE|USER)`)
 	// harmless is all else that an action may send. Think of the hostile worlds before you add to it.
 	harmless = regexp.MustCompile(`^(KILL|STOP|RESET|CHANGE MASTER|rm |cp |galera_recovery|upgrade-it|SET SESSION|BEGIN NOT ATOMIC)|` +
-		`^read its gcache|` +
+		`^read its gcache|mysql_query_rules|` +
 		`gcs\.fc_|pc\.weight|evs\.evict|wsrep_slave_threads|max_connections|gtid_slave_pos|read_only = '?OFF`)
 )
 
@@ -75,6 +75,8 @@ func plansOf(t *testing.T, s *site, id string, n *model.Node) (out []*actions.Pl
 		out = append(out, kill.Plan(s.Snapshot, session, []threads.ThreadKey{{Node: n.ID, Thread: 7}}, kind))
 	case slices.Contains([]string{clue.StopStatement, clue.CloseIdle, clue.LimitAccount, clue.LiftLimit}, id):
 		out = append(out, sweepPlan(s, id, n))
+	case id == clue.RefuseStatement, id == clue.RemoveQueryRule:
+		out = append(out, queryRulePlan(s, id, n))
 	case id == alter.Index:
 		out = append(out, indexTurn(t, s, n).Plan(s.Snapshot, session, nil))
 	case id == alter.IndexAtOnce:
@@ -102,6 +104,17 @@ func sweepPlan(s *site, id string, n *model.Node) *actions.Plan {
 		return sweep.PlanLift(s.Snapshot, actions.Session{}, n.ID, []clue.AccountLimit{{User: "web", Host: "%", Limit: 1}})
 	}
 	return survey.Plan(s.Snapshot, actions.Session{}, sweep.Order{Lasts: time.Minute})
+}
+
+func queryRulePlan(s *site, id string, n *model.Node) *actions.Plan {
+	rule, behindProxy := clue.QueryRule{By: "dba@ops1"}, *s.Snapshot
+	behindProxy.Balancers = []model.Balancer{{Name: "lb1", Found: clue.AtBalancer{Rules: []clue.QueryRule{rule}}}}
+	if id == clue.RemoveQueryRule {
+		return sweep.PlanRemoval(&behindProxy, actions.Session{}, rule)
+	}
+	survey := &sweep.Survey{Selector: sweep.Selector{Form: "select ?", User: "web", Nodes: []string{n.ID}}}
+	survey.Proxies = map[string]error{"lb1": nil}
+	return survey.Plan(&behindProxy, actions.Session{}, sweep.Order{Lasts: time.Minute, Rule: sweep.Refuse})
 }
 
 func indexTurn(t *testing.T, s *site, n *model.Node) alter.Turn {

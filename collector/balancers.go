@@ -110,7 +110,7 @@ func (a *assembler) fillBalancers(s *model.Snapshot) {
 		settings := w.client.Settings()
 		b := model.Balancer{
 			Name: settings.Name, Kind: settings.Kind, Address: settings.Place(), Link: w.link(s.At), Failure: w.failure,
-			Asked: w.asked, ReadOnly: w.reading.ReadOnly,
+			Asked: w.asked, ReadOnly: w.reading.ReadOnly, Found: w.reading.Found,
 		}
 		var why string
 		b.Backends, why = index.match(w.reading.Backends, settings)

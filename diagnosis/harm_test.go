@@ -59,6 +59,7 @@ var proofs = map[string]needs{
 	"clients-queue":           {harm.Kill: "the queue moves"},
 	"saturated":               {harm.Kill: "heaviest statement"},
 	"statement-changed":       {harm.Kill: "heaviest statement"},
+	"pool-full":               {harm.Kill: "(idle )?connections( that run the statement)?"},
 	"long-statement":          {harm.Kill: "copies"},
 	"turns-away":              {harm.Restart: "wsrep_ready", harm.Kill: "connections"},
 

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 func runningFor(age time.Duration, copies int, state string) change {
@@ -124,10 +125,9 @@ func TestClientsThatMayWaitAreNoLoadOnTheCPU(t *testing.T) {
 
 func TestNoVerdictProposesToKillWhatRunsInsideACall(t *testing.T) {
 	storm := together(runningFor(70*time.Second, 20, "Sending data"), hostWith(2, 1))
-	for body, want := range map[string]string{scanText + ";": clue.FindIndex, "DO 1;": clue.StopStatement} {
+	for inCall, want := range map[string]string{fmt.Sprintf(scanText, 1): clue.FindIndex, "DO 1": clue.StopStatement} {
 		called := func(_ int, _, b, _ *model.Node) {
-			schema := b.Sample.Processes.Rows[0].DB
-			b.Found.Procedures = &clue.Procedures{Calls: 99, Bodies: map[string]string{schema: body}}
+			b.Found.Procedures = &clue.Procedures{Calls: 99, Traced: true, Nested: []string{sqltext.Normalise(inCall)}}
 		}
 		f := findingOf(diagnosed(Rules(), 5, together(storm, called)), "saturated")
 		if f == nil {

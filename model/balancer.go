@@ -3,6 +3,8 @@ package model
 import (
 	"slices"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
 )
 
 // BalancerKind is the program that a load balancer runs. The values are also those of kind in config.toml.
@@ -41,6 +43,8 @@ type Balancer struct {
 	ReadOnly string `json:"read_only,omitempty"`
 	// Backends are the servers of the pools that lead to this cluster, pool by pool, as last read.
 	Backends []Backend `json:"backends,omitempty"`
+	// Found is for the diagnosis, whose findings carry what matters of it.
+	Found clue.AtBalancer `json:"-"`
 }
 
 // Up reports whether Backends are current.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -187,6 +188,7 @@ func (r *Redactor) balancers(all []model.Balancer) []model.Balancer {
 	all = slices.Clone(all)
 	for i := range all {
 		b := &all[i]
+		b.Found = clue.AtBalancer{} // its statements, accounts and hosts are only for the diagnosis
 		b.Failure, b.Backends = r.failure(b.Failure), slices.Clone(b.Backends)
 		for j := range b.Backends {
 			b.Backends[j].Why = r.Error(b.Backends[j].Why)

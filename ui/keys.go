@@ -52,7 +52,7 @@ func (s *shell) resumeKey() console.Action {
 	paused := func() []*console.Running {
 		return slices.DeleteFunc(s.Unfinished(), func(r *console.Running) bool {
 			status, _ := sweep.StatusOf(r.Plan)
-			return !status.PausedAt.Known
+			return !status.WhenPaused.Known
 		})
 	}
 	resume := func(c *console.Console) {

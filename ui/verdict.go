@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -141,10 +142,14 @@ func (s *shell) offersRemedy() bool {
 	if p, ok := s.Pane().(dialogs.NodePicker); ok && p.PickedNode() != "" && !followsVerdict(p) {
 		return false
 	}
-	if len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning || s.WhyReadOnly() != "" {
+	if len(s.Snap.Findings) == 0 || s.Snap.Headline.Level < model.LevelWarning {
 		return false
 	}
 	f := &s.Snap.Findings[0]
+	canLook := s.Opt.Runner != nil && !s.Rewound && sweep.HelpsReadOnly(s.Snap, f)
+	if s.WhyReadOnly() != "" && !canLook {
+		return false
+	}
 	return !f.Silenced() && !procedures.Recoverable(*f) && dialogs.RemedyNode(&s.Console, f) != nil
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
@@ -50,7 +51,7 @@ func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advi
 	out := &advice.Advice{}
 	switch {
 	case x.Out.Refused == "":
-		q.Process = model.Process{Query: x.Text, DB: x.db} // in full
+		q.Process = model.Process{Query: culprit.OutsideRoutine(x.Text), DB: x.db} // in full
 		out = i.conclude(ctx, q, x.rawJSON)
 	case table.Out.Refused == "":
 		out.Reasons = []advice.Reason{{Code: advice.Unread, Error: "the plan lacks its conditions; check the explain account"}}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
@@ -51,6 +52,6 @@ func (x *Explainer) calls() func(other string) bool {
 	if x.cut {
 		normalise = sqltext.Normalise
 	}
-	form := normalise(x.Text)
-	return func(other string) bool { return normalise(other) == form }
+	form := normalise(culprit.OutsideRoutine(x.Text))
+	return func(other string) bool { return normalise(culprit.OutsideRoutine(other)) == form }
 }

@@ -73,7 +73,11 @@ func (r *refusal) of(token sqlscan.Token) string {
 		return "it writes a file"
 	}
 	if r.first == "" && word != "(" {
-		if r.first = word; !explainable[word] {
+		r.first = word
+		if word == "CALL" {
+			return "a CALL has no plan: read SHOW CREATE PROCEDURE, and give its statements to galeratop explain -e"
+		}
+		if !explainable[word] {
 			return word + " has no plan; SELECT, INSERT, UPDATE, DELETE and REPLACE have"
 		}
 	}

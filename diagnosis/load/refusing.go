@@ -128,9 +128,7 @@ func blameIdle(n *model.Node, f *model.Finding, pool rule.Pool) int {
 		relief.Decline(f, peakAdvice)
 		return 0
 	}
-	f.Action, f.Blame.User = clue.CloseIdle, pool.User
-	step.Add(f, step.On(model.EffectKill,
-		"To make room now, kill idle connections of "+mark.User(pool.User)+" that have no transaction.", n.ID))
+	offerToClose(f, n, pool.User)
 	host := culprit.LeakingHost(unused)
 	if host == "" || unused[host] < n.Sample.Processes.Left { // the rest of a cut list may be another host's
 		return int(pool.Idle)
@@ -143,6 +141,12 @@ func blameIdle(n *model.Node, f *model.Finding, pool rule.Pool) int {
 	return int(pool.Idle)
 }
 
+func offerToClose(f *model.Finding, n *model.Node, user string) {
+	f.Action, f.Blame.User = clue.CloseIdle, user
+	step.Add(f, step.On(model.EffectKill,
+		"To make room now, kill idle connections of "+mark.User(user)+" that have no transaction.", n.ID))
+}
+
 // blameStatement offers to kill a statement that is slow, and holds many of an account's connections. Clients that wait
 // for something else have a finding of their own.
 func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Pool) {
@@ -153,7 +157,9 @@ func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Poo
 		return
 	}
 	v.Want(n, model.SubjectUsage|model.SubjectProcesses)
-	atWork := func(p *model.Process) bool { return p.User == pool.User && (computes(n, p) || threads.Rests(p.State)) }
+	atWork := func(p *model.Process) bool {
+		return p.User == cmp.Or(pool.User, p.User) && (computes(n, p) || threads.Rests(p.State))
+	}
 	form, copies := commonest(n, atWork, 0)
 	if table, all, _ := commonestTable(n); len(all) > len(copies) {
 		f.Blame.Table, copies = table, all

@@ -43,6 +43,7 @@ var Rules = rule.Table([]rule.Rule{
 		Source: "icingadb#941", Find: hugeTransactions,
 		Label: "huge trx",
 	},
+	fullPoolRule,
 	pileRule,
 	backupRule,
 	{
@@ -53,6 +54,7 @@ var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "saturated", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 4, Covers: []string{"slow-answer"},
 		Causes: rule.Causes{Local: []string{"statement-changed"}}, Source: "measured on MariaDB 10.11", Find: saturated,
+		Reads: []string{"procedures"},
 		Label: "saturated",
 	},
 	runawayRule,

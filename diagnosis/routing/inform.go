@@ -16,6 +16,7 @@ func Inform(v *rule.View, x *model.Finding) {
 		return
 	}
 	f := rule.Once(v, frontOf)
+	f.offerQueryRule(x)
 	switch rule.ByID(x.Rule).Routes {
 	case rule.RoutesChooseSide:
 		f.informOfSides(x)

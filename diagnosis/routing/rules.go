@@ -43,6 +43,10 @@ var Rules = rule.Table([]rule.Rule{
 		Label: "fails check",
 	},
 	{
+		ID: "query-rule", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 1,
+		Source: "runtime_mysql_query_rules", Find: behind(findQueryRules),
+	},
+	{
 		ID: "held-out", Level: model.LevelNotice, Kind: model.KindExposed, Confirm: 2, Clear: 1,
 		Source: "documentation of HAProxy's set server", Find: behind(findHeldOut),
 		Label: "held out",

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -99,6 +100,9 @@ func waitAdvice(n *model.Node, main *threads.Stall) []step.Step {
 	if named {
 		next = fmt.Sprintf("Have the owner of thread %d release the lock. The waiting clients are only its victims.",
 			main.Holder)
+	}
+	if p := n.Process(main.Holder); named && p != nil && culprit.CallsOn(n).Sign(p) != culprit.NoSign {
+		next += " It may run inside a stored procedure, where a kill can leave half of the work done, or have it done twice."
 	}
 	const look = "Open the Locks pane: it lists these threads, each under what it waits for, as far as that is known."
 	if l := n.Sample.Slow.Locks; main.Lock == model.LockRow && l != nil && l.Left > 0 && !named {

@@ -16,11 +16,12 @@ const Evict = "evict"
 
 // Blame is whom a finding hurts, and what its action aims at.
 type Blame struct {
-	Clients int    // that wait or are kept out; 0 if they were not counted
-	Form    string // of the statement, which may be cut
-	Table   string // set if many statements on this table are to blame, and not one
-	User    string
-	Host    string // the client that leaks connections, if one is named
+	Clients   int    // that wait or are kept out; 0 if they were not counted
+	Form      string // of the statement, which may be cut
+	Table     string // set if many statements on this table are to blame, and not one
+	User      string
+	Host      string // the client that leaks connections, if one is named
+	QueryRule QueryRule
 	// Subject is the one table, account or path that the finding is about, and Node the name of its one node.
 	// config.toml can accept it for either.
 	Subject, Node string
@@ -51,4 +52,7 @@ type Origin struct {
 	Host string
 	// Command ends all sessions of that host, if it is run on the host of the Balancer.
 	Balancer, Command string
+	// Session is its ID at ProxySQL, and 0 at HAProxy. InUse is true if it is not idle there, or has a transaction.
+	Session uint64
+	InUse   bool
 }

@@ -6,9 +6,12 @@ type Procedures struct {
 	// if nothing else can tell.
 	Calls     int64
 	PerSecond float64
-	// Bodies has the text of all routines of a schema, with single spaces. It lacks a schema that was not read.
-	Bodies map[string]string
+	// Bodies has, with single spaces, the text of a schema's procedures and of the functions that they use. It lacks a
+	// schema that was not read. Functions has the text of its other functions.
+	Bodies, Functions map[string]string
 	// Traced is true if performance_schema records statements. Nested then has the normal forms of those in a CALL.
 	Traced bool
 	Nested []string
+	// Proxied has the ports of the connections on which a ProxySQL has sent a CALL that still ran.
+	Proxied []string
 }

@@ -72,7 +72,7 @@ func (v *Survey) spares(r *reading, t *thread) reason {
 		return none
 	case t.Command == "Killed":
 		return ending
-	case t.call != culprit.NoSign && v.Call == culprit.NoSign: // nobody has been warned of that
+	case t.call != culprit.NoSign && !v.warnsOfCall():
 		return inCall
 	case v.Filter != nil && !v.Filter.Certain(&t.Thread):
 		return tooLong
@@ -104,6 +104,9 @@ func (v *Survey) sparesStatement(t *thread) reason {
 	return none
 }
 
+// warnsOfCall reports whether the plan has told the person that its victims run inside a CALL.
+func (v *Survey) warnsOfCall() bool { return v.Call != culprit.NoSign }
+
 // sparesTransactions is true where most copies run in autocommit. One inside a transaction is then likely to be part of
 // something else, such as a checkout that sends the same statement.
 func (v *Survey) sparesTransactions() bool { return v.mostAutocommit && !v.Broad }
@@ -114,6 +117,8 @@ func (r *reading) sparesIdle(t *thread, idleFor time.Duration) reason {
 	switch {
 	case t.Time < max(idleFor, r.sinceTransactions): // it may have begun one since they were read
 		return inUse
+	case t.origin.InUse:
+		return mayHold
 	case t.Trx != nil || !sample.Slow.Transactions.Complete():
 		return mayHold
 	case threads.Fresh(sample.Slow.Locks, sample.At) && slices.ContainsFunc(sample.Slow.Locks.Known, holds):
@@ -143,7 +148,7 @@ func (v *Survey) needsClosing(t *thread) bool {
 	switch {
 	case v.Closes || t.Idle():
 		return true
-	case v.picks != nil, v.Call != culprit.NoSign, !t.reads():
+	case v.picks != nil, v.warnsOfCall(), !t.reads():
 		return false
 	}
 	return t.written.V > 0 && t.written.V <= v.mostRows() // a watch rule kills the statement of a larger one

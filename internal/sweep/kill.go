@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -29,12 +30,12 @@ type attempt struct {
 func (w *sweeper) kill(ctx context.Context, victims []*thread, out *pass) (err error) {
 	const atOnce = 1000
 	out.unfinished, victims = out.unfinished || len(victims) > atOnce, victims[:min(len(victims), atOnce)]
+	victims, refusal := w.endSessions(ctx, victims, out) // of one victim, which must not protect the others
 	if w.canKillAtOnce(victims) {
 		if victims, err = w.killAtOnce(ctx, victims, out); err != nil {
 			return err
 		}
 	}
-	var refusal error // of one thread, which must not protect the others
 	var again recheck
 	for i := range victims {
 		err := w.killOne(ctx, victims[i:], &again, out)
@@ -50,12 +51,12 @@ func (w *sweeper) canKillAtOnce(victims []*thread) bool {
 	if w.session.Server.Flavour != model.FlavourMariaDB || w.ordersKills() {
 		return false
 	}
-	return len(victims) > 1 || slices.ContainsFunc(victims, w.closesOnProof)
+	return len(victims) > 1 || slices.ContainsFunc(victims, w.needsProof)
 }
 
-// closesOnProof reports whether a connection is ended only if the KILL of its statement has just found that. Otherwise
-// its client may have gone on, and be told nothing of a commit.
-func (w *sweeper) closesOnProof(t *thread) bool {
+// needsProof reports whether a connection is ended for the statement that it runs, and so only while that still runs.
+// Its client may have gone on, and would then be told nothing of a commit.
+func (w *sweeper) needsProof(t *thread) bool {
 	return w.job.closes(t) && !w.job.Closes && t.Active() && t.QueryID.Known && !t.restless
 }
 
@@ -90,8 +91,9 @@ func (w *sweeper) isStillHit(ctx context.Context, victims []*thread, again *rech
 	}
 	now := &again.threads[at]
 	now.written, now.inTransaction, now.call = t.written, t.inTransaction, t.call
-	goesOn := w.picked || t.restless || now.Continues(t.Process)
-	return goesOn && w.job.hits(again.reading, now), nil
+	// The selector alone decides on a picked thread, and a restless one has no query ID to compare.
+	unchanged := w.picked || t.restless || now.Continues(t.Process)
+	return unchanged && w.job.hits(again.reading, now), nil
 }
 
 // What has become of a KILL in a block.
@@ -101,40 +103,51 @@ const fateMissed, fateHit, fateRefused = '0', '1', '2'
 // A single KILL can take seconds, and the list is then outdated. So the server skips what is left after half a second.
 // The result is the victims that the server has refused, since only a KILL by itself is told why.
 func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) (refused []*thread, err error) {
-	var sql strings.Builder
-	fmt.Fprintf(&sql, "BEGIN NOT ATOMIC DECLARE fate INT; DECLARE fates TEXT DEFAULT ''; "+
-		"DECLARE due DATETIME(6) DEFAULT SYSDATE(6) + INTERVAL 0.5 SECOND; "+
-		"DECLARE CONTINUE HANDLER FOR %d, %d SET fate = %c; DECLARE CONTINUE HANDLER FOR SQLEXCEPTION SET fate = %c; "+
-		"kills: BEGIN ", errNoThread, errNoQuery, fateMissed, fateRefused)
-	for _, t := range victims {
-		kill := w.statement(t)
-		if w.closesOnProof(t) {
-			const both = "KILL QUERY ID %d; IF fate = %c THEN %s; SET fate = %[2]c; END IF"
-			kill = fmt.Sprintf(both, t.QueryID.V, fateHit, kill)
-		}
-		const step = "SET fate = %c; %s; SET fates = CONCAT(fates, fate); IF SYSDATE(6) > due THEN LEAVE kills; END IF; "
-		fmt.Fprintf(&sql, step, fateHit, kill)
-	}
-	sql.WriteString("END kills; SELECT fates; END")
 	var fates string
 	began := w.options.Clock()
-	err = w.session.Each(ctx, sql.String(), 1, func(r ask.Row) { fates = strings.Clone(r.Raw(0)) })
+	err = w.session.Each(ctx, w.block(victims), 1, func(r ask.Row) { fates = strings.Clone(r.Raw(0)) })
 	if err != nil && !ask.Broken(err) {
 		return victims, nil
 	}
 	for i, t := range victims {
 		switch {
 		case err != nil:
-			w.noteKill(t, began, false, err, out)
+			w.noteKill(t, w.statement(t), began, err, out)
 		case i >= len(fates):
 			out.unfinished = true
 		case fates[i] == fateRefused:
 			refused = append(refused, t)
+		case fates[i] == fateMissed:
+			w.noteKill(t, w.statement(t), began, errMissed, out)
 		default:
-			w.noteKill(t, began, fates[i] == fateHit, nil, out)
+			w.noteKill(t, w.statement(t), began, nil, out)
 		}
 	}
 	return refused, err
+}
+
+// block returns one statement that kills the victims, and answers with the fate of each. A KILL CONNECTION cannot name a
+// query ID, and the server ignores it right after a KILL QUERY. So the block reads the list itself, and has less time.
+func (w *sweeper) block(victims []*thread) string {
+	var sql strings.Builder
+	seconds, running := 0.5, "''"
+	if slices.ContainsFunc(victims, w.needsProof) {
+		seconds, running = 0.1, "(SELECT GROUP_CONCAT(QUERY_ID) FROM information_schema.PROCESSLIST WHERE COMMAND <> 'Sleep')"
+	}
+	fmt.Fprintf(&sql, "BEGIN NOT ATOMIC DECLARE fate INT; DECLARE fates TEXT DEFAULT ''; DECLARE running LONGTEXT DEFAULT %s; "+
+		"DECLARE due DATETIME(6) DEFAULT SYSDATE(6) + INTERVAL %.1f SECOND; "+
+		"DECLARE CONTINUE HANDLER FOR %d, %d SET fate = %c; DECLARE CONTINUE HANDLER FOR SQLEXCEPTION SET fate = %c; "+
+		"kills: BEGIN ", running, seconds, errNoThread, errNoQuery, fateMissed, fateRefused)
+	for _, t := range victims {
+		kill := w.statement(t)
+		if w.needsProof(t) {
+			const ifRunning = "IF FIND_IN_SET(%d, running) THEN %s; ELSE SET fate = %c; END IF"
+			kill = fmt.Sprintf(ifRunning, t.QueryID.V, kill, fateMissed)
+		}
+		const step = "SET fate = %c; %s; SET fates = CONCAT(fates, fate); IF SYSDATE(6) > due THEN LEAVE kills; END IF; "
+		fmt.Fprintf(&sql, step, fateHit, kill)
+	}
+	return sql.String() + "END kills; SELECT fates; END"
 }
 
 // killOne kills the first of some victims. It reads that again, unless the KILL names a query ID, which stands for one
@@ -151,26 +164,30 @@ func (w *sweeper) killOne(ctx context.Context, victims []*thread, again *recheck
 	}
 	began := w.options.Clock()
 	err := w.session.Exec(ctx, w.statement(t))
-	missed := ask.IsServerError(err, errNoThread, errNoQuery)
-	if missed {
-		err = nil
+	if ask.IsServerError(err, errNoThread, errNoQuery) {
+		w.noteKill(t, w.statement(t), began, errMissed, out)
+		return nil
 	}
-	w.noteKill(t, began, err == nil && !missed, err, out)
+	w.noteKill(t, w.statement(t), began, err, out)
 	return err
 }
 
-func (w *sweeper) noteKill(t *thread, at time.Time, hit bool, err error, out *pass) {
-	out.sent = append(out.sent, w.statement(t))
+var errMissed = errors.New("the KILL came too late")
+
+// noteKill records a statement that was sent at a time, with its result.
+func (w *sweeper) noteKill(t *thread, sql string, at time.Time, result error, out *pass) {
+	out.sent = append(out.sent, sql)
 	a := cmp.Or(w.attempts[t.ID], &attempt{})
-	a.row, a.at, a.err, a.sent = *t.Process, at, err, append(a.sent, w.statement(t))
+	a.row, a.at, a.err, a.sent = *t.Process, at, nil, append(a.sent, sql)
 	switch {
-	case hit && a.hits > 0:
-		a.hits++
-	case hit:
-		a.hits++
-		out.killed++
-	case err == nil:
+	case errors.Is(result, errMissed):
 		a.misses++
+	case result != nil:
+		a.err = result
+	default:
+		if a.hits++; a.hits == 1 {
+			out.killed++
+		}
 	}
 	if !w.repeats() {
 		w.attempts[t.ID] = a

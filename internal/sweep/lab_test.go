@@ -120,6 +120,7 @@ func TestALimitOnARealCluster(t *testing.T) {
 	wantLimit(90)
 
 	admin := actiontest.LabConsole(t, c, "lab", session)
+	admin.Until("the replication status", func(s *model.Snapshot) bool { return checkOwnHistory(s).Verdict == actions.Met })
 	colleagues := look(t, admin)
 	for _, limit := range []int64{8, 2} {
 		if result, _ := admin.RunPlan(look(t, admin).PlanLimit(admin.Latest(), session, limit)); result.Stage != actions.Done {
@@ -131,6 +132,10 @@ func TestALimitOnARealCluster(t *testing.T) {
 		t.Errorf("%+v", result)
 	}
 	wantLimit(2)
+	const open = "SELECT COUNT(*) <= 2 FROM information_schema.PROCESSLIST WHERE USER = 'web'"
+	if actiontest.Scalar(t, n, open) != "1" {
+		t.Error("want the connections above the limit closed")
+	}
 
 	dir := filepath.Dir(admin.Options.Audit.Path)
 	admin.RunPlan(PlanLift(s, session, s.Nodes[0].ID, standingOn(t, admin, dir)))
@@ -250,7 +255,7 @@ func TestTheSignsOfACallHoldOnARealServer(t *testing.T) {
 
 func TestARealCheckoutThatSharesTheStatementIsSpared(t *testing.T) {
 	c, web := startShop(t)
-	const shared = "SELECT SLEEP(0.5) FROM app.t"
+	const shared = "SELECT SLEEP(4) FROM app.t"
 	var bought atomic.Int64
 	web.SetMaxIdleConns(50)
 	clients(t, 20, func() { _, _ = web.ExecContext(t.Context(), shared) })
@@ -268,9 +273,35 @@ func TestARealCheckoutThatSharesTheStatementIsSpared(t *testing.T) {
 	console := actiontest.LabConsole(t, c, "dba", actions.Session{})
 	seen := console.Thread("the storm", func(t *threads.Thread) bool { return t.Query == shared })
 	v := Look(t.Context(), console.Runner, Selector{Form: sqltext.Normalise(shared), Nodes: []string{seen.Node.ID}})
-	p := v.Plan(console.Latest(), actions.Session{}, Order{Lasts: 5 * time.Second})
+	p := v.Plan(console.Latest(), actions.Session{}, Order{Lasts: 6 * time.Second})
 	result, _ := console.RunPlan(p)
 	if status, _ := StatusOf(p); status.Killed < 20 || status.Spared == 0 || bought.Load() == 0 {
 		t.Errorf("want the storm killed and checkouts spared: %+v", result)
+	}
+}
+
+func TestNoRealClientCommitsTheHalfThatAKillHasLeft(t *testing.T) {
+	c, web := startShop(t)
+	const pause = "SELECT SLEEP(20) FROM app.t WHERE id = 1"
+	var next atomic.Int64
+	web.SetMaxIdleConns(50)
+	clients(t, 10, func() { // it sends no ROLLBACK, so its next BEGIN would commit the row
+		conn, err := web.Conn(t.Context())
+		if err != nil {
+			return
+		}
+		defer func() { _ = conn.Close() }()
+		for _, sql := range []string{"BEGIN", fmt.Sprintf("INSERT INTO app.t VALUES (%d)", 1+next.Add(1)), pause} {
+			_, _ = conn.ExecContext(t.Context(), sql)
+		}
+	})
+	console := actiontest.LabConsole(t, c, "dba", actions.Session{})
+	seen := console.Thread("the storm", func(t *threads.Thread) bool { return t.Query == pause })
+	v := Look(t.Context(), console.Runner, Selector{Form: sqltext.Normalise(pause), Nodes: []string{seen.Node.ID}})
+	p := v.Plan(console.Latest(), actions.Session{}, Order{Lasts: 3 * time.Second})
+	result, _ := console.RunPlan(p)
+	status, _ := StatusOf(p)
+	if rows := actiontest.Scalar(t, c.Node(1), "SELECT COUNT(*) FROM app.t"); rows != "1" || status.Killed < 10 {
+		t.Errorf("want all killed, and only the first row; there are %s after %s", rows, result.Text)
 	}
 }

@@ -128,12 +128,22 @@ func (v *Survey) whyNoLimit(s *model.Snapshot) *actions.Refusal {
 	return nil
 }
 
-// ByHand returns the statements for an administrator, if a limit is refused only for lack of a privilege.
-func ByHand(s *model.Snapshot, p *actions.Plan) (lines []string) {
+// ByHand returns the statements for an administrator, if a plan is refused only because we may not send them.
+func ByHand(s *model.Snapshot, p *actions.Plan) []string {
 	j, is := p.Subject.(*job)
-	if !is || j.limit == 0 || !slices.Contains([]string{permit.Code, codeNoAccount}, p.RefusalCode()) {
-		return nil
+	switch code := p.RefusalCode(); {
+	case !is:
+	case j.Order.Rule != NoRule && (code == actions.CodeReadOnly || code == codeNoRule):
+		return j.ruleByHand()
+	case j.limit == 0 && len(j.sessions) > 0 && code == actions.CodeReadOnly:
+		return j.sessionsByHand()
+	case j.limit > 0 && (code == permit.Code || code == codeNoAccount):
+		return j.limitByHand(s)
 	}
+	return nil
+}
+
+func (j *job) limitByHand(s *model.Snapshot) (lines []string) {
 	changes := j.changes(j.limit)
 	if len(j.Accounts) == 0 {
 		lines = []string{"-- first look up its host and its present limit in mysql.user, and @@global.max_user_connections"}

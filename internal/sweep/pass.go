@@ -30,7 +30,7 @@ type sweeper struct {
 	// sweptOnce is set by the first pass that leaves no victim for the next.
 	sweptOnce bool
 	last      map[uint64]Sighting // the copies of the last pass
-	left      map[uint64]bool     // of those, the ones that were spared
+	spared    map[uint64]bool     // of those, the ones that were counted as spared
 
 	// A single kill hits each connection once: the first ones that it saw with a copy, and any whose copy is older.
 	first    map[uint64]bool
@@ -69,7 +69,7 @@ func (j *job) sweep(ctx context.Context, r *actions.Runner, node string) {
 		w.node = r.Latest().Node(node)
 		if reachable(w.node) {
 			// A run of minutes must leave the reserved connection to others in between.
-			p, err = w.pass(pool.Urgent(ctx, j.Lasts == 0 || !w.sweptOnce))
+			p, err = w.pass(pool.Urgent(ctx, j.Lasts == 0 || (w.kills() && !w.sweptOnce)))
 		}
 		if ask.Broken(err) {
 			w.close()
@@ -100,7 +100,9 @@ func (w *sweeper) pause(last *pass) time.Duration {
 
 func (w *sweeper) repeats() bool { return w.job.Lasts > 0 || (w.job.limit > 0 && !w.ordersKills()) }
 
-func (w *sweeper) kills() bool { return w.job.runs && !w.job.paused.Load() }
+func (w *sweeper) kills() bool {
+	return w.job.runs && !w.job.paused.Load() && w.job.Order.Rule == NoRule
+}
 
 func (w *sweeper) ordersKills() bool { return reachable(w.node) && commit.OrdersKills(w.node) }
 
@@ -110,13 +112,13 @@ var errOrderedKills = errors.New("its release runs each KILL in total order")
 func (w *sweeper) pass(ctx context.Context) (out pass, err error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	if w.job.Lasts > 0 && w.ordersKills() {
+	if w.job.Lasts > 0 && w.kills() && w.ordersKills() {
 		return out, errOrderedKills
 	}
 	if err := w.connect(ctx); err != nil {
 		return out, err
 	}
-	if w.job.Origin.Host != "" && !w.job.Broad {
+	if w.job.Origin.Host != "" {
 		if err := w.readOrigins(ctx); err != nil && len(w.origins) == 0 {
 			return out, err
 		}
@@ -131,7 +133,7 @@ func (w *sweeper) pass(ctx context.Context) (out pass, err error) {
 	if err != nil {
 		return out, err
 	}
-	w.sort(read, &out)
+	w.classify(read, &out)
 	if w.kills() && !w.job.stopped.Load() {
 		err = w.killMatches(ctx, read, &out)
 	}
@@ -146,7 +148,7 @@ func (j *job) threadIDs() []uint64 {
 	return slices.Collect(maps.Keys(j.picks))
 }
 
-func (w *sweeper) sort(read *reading, out *pass) {
+func (w *sweeper) classify(read *reading, out *pass) {
 	const rowBytes = 50
 	out.at, out.read = time.Now(), read
 	seen := map[uint64]Sighting{}
@@ -166,7 +168,7 @@ func (w *sweeper) sort(read *reading, out *pass) {
 		if w.isEnding(read, t) {
 			out.ending++
 		}
-		if !covered || !w.kills() || w.left[t.ID] { // it may be read again
+		if !covered || !w.kills() || w.spared[t.ID] { // it may be read again
 			w.budget.Spend(rowBytes+len(t.LongQuery), out.at)
 		}
 	}
@@ -190,7 +192,8 @@ func (w *sweeper) isDue(read *reading, t *thread) bool {
 	case w.repeats():
 		return true
 	case a == nil:
-		return w.first == nil || w.first[t.ID] || (t.Active() && t.Time >= read.answered.Sub(w.firstAt))
+		olderThanKill := t.Active() && t.Time >= read.answered.Sub(w.firstAt)
+		return w.first == nil || w.first[t.ID] || olderThanKill
 	case a.hits > 0:
 		return a.hits < MostHits && Sighting{&a.row, a.at}.Forgot(t.Process, read.answered)
 	}
@@ -247,19 +250,19 @@ func (w *sweeper) noteFirst(read *reading, copies, victims []*thread) {
 }
 
 func (w *sweeper) choose(read *reading, due []*thread, out *pass) (victims []*thread) {
-	left := map[uint64]bool{}
+	spared := map[uint64]bool{}
 	for _, t := range due {
 		switch w.job.spares(read, t) {
 		case none:
 			victims = append(victims, t)
 		case tooLarge, unlisted, inCall, inTransaction:
-			left[t.ID] = true
-			if !w.left[t.ID] {
+			spared[t.ID] = true
+			if !w.spared[t.ID] {
 				out.spared++
 			}
 		}
 	}
-	w.left = left
+	w.spared = spared
 	if w.picked { // the newest connections tend to be at the end of a queue, where nobody moves up when they leave
 		slices.SortFunc(victims, func(a, b *thread) int { return cmp.Compare(b.ID, a.ID) })
 		return victims
@@ -267,6 +270,8 @@ func (w *sweeper) choose(read *reading, due []*thread, out *pass) (victims []*th
 	// The oldest first, so that a pass that is cut short is continued by the next.
 	slices.SortStableFunc(victims, func(a, b *thread) int { return cmp.Compare(b.Time, a.Time) })
 	switch {
+	case !w.repeats() && w.job.limit == 0: // the oldest are about to end, and a KILL that meets an end can take seconds
+		slices.Reverse(victims)
 	case w.job.limit > 0:
 		return w.job.aboveLimit(read, victims)
 	case w.job.Throttles && len(victims) > 0:

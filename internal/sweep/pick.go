@@ -100,12 +100,12 @@ func KillPicked(ctx context.Context, r *actions.Run, n *model.Node, picks []*Pic
 	w := j.newSweeper(r.Runner)
 	w.node = n
 	defer w.close()
-	for idle := 0; len(open) > 0 && !isStopping(r); idle++ {
+	for fruitless := 0; len(open) > 0 && !isStopping(r); fruitless++ {
 		before := len(open)
 		p, err := w.pass(ctx)
-		w.settlePicks(ctx, &p, err, idle >= mostRounds)
+		w.settlePicks(ctx, &p, err, fruitless >= mostRounds)
 		if len(open) < before {
-			idle = 0
+			fruitless = 0
 		} else {
 			time.Sleep(passInterval / 2)
 		}
@@ -139,7 +139,7 @@ func (w *sweeper) settlePicks(ctx context.Context, p *pass, err error, last bool
 			pick.settle(actions.Verifying, "connection lost before the server answered; checking whether it took effect")
 		case a != nil && a.err != nil:
 			pick.settle(actions.Wrong, "not killed: "+denied.explain(ctx, a.err))
-		case p.read == nil:
+		case p.read == nil: // a pass ends before its reading only with an error
 			pick.settle(actions.Wrong, "not killed: its row could not be read again: "+model.Printable(err.Error(), 300))
 		default:
 			w.settleUnhit(pick, p.read, rows[id], last)

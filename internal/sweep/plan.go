@@ -26,13 +26,18 @@ func init() {
 	actions.Register(
 		&actions.Action{ID: clue.StopStatement, Independent: true, Concurrent: true, Replan: same, Execute: Execute},
 		&actions.Action{ID: clue.CloseIdle, Independent: true, Concurrent: true, Replan: same, Execute: Execute},
+		&actions.Action{ID: clue.RefuseStatement, Independent: true, Concurrent: true, Replan: same, Execute: Execute},
+		&actions.Action{ID: clue.RemoveQueryRule, Independent: true, Replan: replanRemoval, Execute: executeRemoval},
 		&actions.Action{ID: clue.LimitAccount, Replan: replanLimit, Execute: executeLimit, Undo: undoLimit},
 		&actions.Action{ID: clue.LiftLimit, Replan: replanLift, Execute: executeLift},
 	)
 }
 
-// Plan returns the plan to kill what the selector covers.
+// Plan returns the plan to kill what the selector covers, or to have ProxySQL hold it back.
 func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *actions.Plan {
+	if order.Rule != NoRule {
+		return v.planRule(s, session, order)
+	}
 	p := v.newPlan(s, session, &job{Survey: v, Order: order})
 	p.Action, p.Title = clue.StopStatement, v.title()+" on "+v.nodeNames(s)
 	if v.Idle {
@@ -44,12 +49,18 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *
 		v.addKillEffects(s, p)
 	}
 	for why, count := range v.spared {
-		if count > 0 && reason(why) != ending && reason(why) != inTransaction { // addKillEffects has those
+		if count > 0 && reason(why) != ending {
 			p.Effects = append(p.Effects, fmt.Sprintf("%d left alone: %s", count, reasonTexts[why]))
 		}
 	}
 	v.addOrder(s, p, order)
-	v.checkKills(s, p)
+	if order.Lasts > 0 && !v.Idle {
+		p.Effects = append(v.fillsPool(s), p.Effects...)
+	}
+	p.Effects = append(Dangers(v.nodes(s), v.Call, false), p.Effects...)
+	if v.Origin.Session == 0 {
+		v.checkKills(s, p)
+	}
 	if len(v.Nodes) == 0 {
 		p.Title, p.Steps = "Kill this statement", nil
 	}
@@ -92,7 +103,6 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
 	case v.victims == 0 && !v.Idle:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, v.whyNoVictim()))
 	}
-	p.Effects = append(Dangers(v.nodes(s), v.Call, false), p.Effects...)
 }
 
 const inOrder = "this release of MariaDB runs each KILL in total order (MDEV-29293), which pauses all commits"
@@ -100,8 +110,9 @@ const inOrder = "this release of MariaDB runs each KILL in total order (MDEV-292
 // Dangers returns the first lines of any plan that kills on some nodes. call is the sign that a victim shows, if any.
 func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []string) {
 	const (
-		halves  = "DANGER: it runs inside a stored procedure (%s). The CALL ends halfway, and its client can commit that half"
-		repeats = "DANGER: it runs inside a stored procedure (%s). A proxy or the application can send the CALL " +
+		halves = "DANGER: it may run inside a stored procedure (%s). The CALL then ends halfway, and its client " +
+			"can commit that half"
+		repeats = "DANGER: it may run inside a stored procedure (%s). A proxy or the application can send the CALL " +
 			"again, and repeat what it has committed"
 	)
 	switch {
@@ -120,6 +131,9 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 func (v *Survey) addIdleEffects(p *actions.Plan) {
 	const text = "%d of the account's %d connections are closed; a client that uses one again gets an error"
 	p.Effects = []string{fmt.Sprintf(text, v.victims, v.connections)}
+	if v.Origin.Session != 0 {
+		p.Effects = append(p.Effects, "they are ended on the admin port of "+v.Origin.Balancer+", which frees its pool")
+	}
 	if !v.Broad {
 		p.Effects = append(p.Effects, "those of other hosts stay open; + closes them too")
 	}
@@ -153,10 +167,12 @@ func (v *Survey) whyNoVictim() string {
 func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 	running := phrase.Number(v.victims, "copy runs", "copies run") + " now, on " + actions.Names(v.busy(s))
 	p.Effects = []string{running + "; each gets error 1317"}
+	if v.closed > 0 && !v.sparesTransactions() {
+		p.Effects[0] = running
+	}
 	switch {
 	case v.sparesTransactions():
-		const text = "copies inside a transaction are spared (%d now): they may be part of other work. + kills them too"
-		p.Effects = append(p.Effects, fmt.Sprintf(text, v.spared[inTransaction]))
+		p.Effects = append(p.Effects, "a copy inside a transaction is spared, since it may be other work; + kills it too")
 	case v.Call == culprit.NoSign:
 		p.Effects = append(p.Effects, v.transactionEffect(), v.rollback())
 	}
@@ -173,7 +189,8 @@ func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
 func (v *Survey) transactionEffect() string {
 	if v.closed > 0 {
 		return phrase.Number(v.closed, "SELECT is part of a transaction that has written: its connection is",
-			"SELECTs are part of a transaction that has written: their connections are") + " ended, to roll that back"
+			"SELECTs are part of a transaction that has written: their connections are") + " ended, to roll that back. " +
+			"Any other gets error 1317"
 	}
 	return "a transaction stays open for its client to roll back; one that has written and now reads is ended"
 }

@@ -264,6 +264,7 @@ func (r *reader) markCalls(ctx context.Context, read *reading, readProcedures pr
 		if r.procedures, err = readProcedures(ctx, r.session, running); err != nil {
 			return err
 		}
+		procedures.AddProxied(ctx, r.procedures, r.options.Balancers)
 		r.proceduresAt = time.Now()
 	}
 	calls := culprit.CallsAmong(r.procedures, running)

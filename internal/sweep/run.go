@@ -27,6 +27,8 @@ type Order struct {
 	Lasts time.Duration
 	// Throttles lets the oldest copy on each node run, so that some of its clients are still served.
 	Throttles bool
+	// Rule has ProxySQL hold the statement back for that time, in place of any kill.
+	Rule RuleKind
 }
 
 // job is the subject of a plan, and the state of its run.
@@ -40,12 +42,14 @@ type job struct {
 	stopped, paused atomic.Bool
 
 	// The survey's mutex guards these.
-	status Status
-	began  time.Time
-	braked bool // the kills have paused once, and will not again
-	byNode map[string]nodeState
-	sent   []string // since the last line of the audit log
-	halted error
+	status  Status
+	began   time.Time
+	braked  bool // the kills have paused once, and will not again
+	byNode  map[string]nodeState
+	sent    []string // since the last line of the audit log
+	ruleIn  []string // the ProxySQLs that have its rule
+	ruleErr error    // why others do not
+	halted  error
 }
 
 // Owns reports whether a plan is run by Execute.
@@ -60,8 +64,13 @@ func Execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	audited := began
 	j.measureBefore(ctx, r.Runner)
 	j.begin()
+	var rules *keeper
+	if j.Order.Rule != NoRule {
+		rules = newKeeper(r.Runner, j.rule(j.Order))
+		defer rules.keep(ctx, false) // also after a panic
+	}
 	j.sweepAll(ctx, r.Runner, func() bool {
-		if isStopping(r) {
+		if isStopping(r) || (rules != nil && !rules.tend(ctx, j)) {
 			return false
 		}
 		now := actions.Outcome{Stage: actions.Running, Text: j.update(r.Runner.Latest()).text}
@@ -74,6 +83,9 @@ func Execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 		}
 		return j.halted == nil && !j.isOver(r.Runner.Latest(), r.Runner.Options.VerifyTimeout)
 	})
+	if rules != nil {
+		return rules.end(ctx, r, j)
+	}
 	return j.outcome(r.Runner.Latest())
 }
 

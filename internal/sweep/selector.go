@@ -75,7 +75,7 @@ func (s *Selector) Includes(hint *Selector) bool {
 	case s.Idle != hint.Idle, s.User != cmp.Or(hint.User, s.User):
 		return false
 	case s.Idle:
-		return true
+		return s.Broad || hint.Host == "" || hint.Host == s.Host
 	case s.Table != "":
 		return s.Table == cmp.Or(hint.Table, culprit.Table(hint.Form))
 	}

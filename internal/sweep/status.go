@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -19,14 +21,17 @@ type Status struct {
 	Before, Now Service
 	Killed      int
 	Spared      int
-	Until       time.Time // zero unless it keeps killing
-	Limits      bool      // it limits the account
+	// QueryRule is that of the run, if it has one, and Matched counts the statements that it has held back.
+	QueryRule clue.QueryRule
+	Matched   int64
+	Until     time.Time // zero unless it keeps killing
+	Limits    bool      // it limits the account
 	// CameBack is true if the load is there again after a single kill.
 	CameBack bool
 	// MayRepeat is false if a node cannot take a stream of kills.
 	MayRepeat bool
-	// PausedAt is the service that has made the kills pause. It is unknown while they go on.
-	PausedAt Service
+	// WhenPaused is the service that has made the kills pause. It is unknown while they go on.
+	WhenPaused Service
 	// Err is why the kills cannot be sent.
 	Err error
 
@@ -101,10 +106,14 @@ func (j *job) update(s *model.Snapshot) Status {
 	defer j.mutex.Unlock()
 	status, all := &j.status, j.sumNodes(s)
 	status.Before, status.Now = j.before, j.serviceSince(s, j.began.Add(settles))
-	status.CameBack, status.Err = j.cameBack(), cmp.Or(j.halted, all.err)
+	status.CameBack, status.Err = j.cameBack(s), cmp.Or(j.halted, all.err)
 	status.MayRepeat = j.MayRepeat(s)
 	j.brake(s)
-	status.text = phrase.Int(int64(status.Killed)) + " killed"
+	status.Order = j.Order
+	status.text = status.Count()
+	if j.Order.Rule != NoRule {
+		status.text, status.Err = j.describeRule(), cmp.Or(j.halted, j.ruleErr)
+	}
 	if status.Spared > 0 {
 		status.text += ", " + phrase.Int(int64(status.Spared)) + " spared"
 	}
@@ -114,10 +123,10 @@ func (j *job) update(s *model.Snapshot) Status {
 	switch {
 	case status.Err != nil:
 		status.text += ". It fails: " + model.Printable(status.Err.Error(), 300)
-	case status.PausedAt.Known:
+	case status.WhenPaused.Known:
 		status.text += ". Paused: " + status.Worse() + "."
 	case status.CameBack && j.Idle:
-		status.text += ". Logins are still refused."
+		status.text += ". Clients are still kept out."
 	case status.CameBack:
 		status.text += ". The statement has come back."
 	}
@@ -125,18 +134,24 @@ func (j *job) update(s *model.Snapshot) Status {
 }
 
 // cameBack reports whether new copies crowd a node after a single kill.
-func (j *job) cameBack() bool {
+func (j *job) cameBack(s *model.Snapshot) bool {
 	if j.Lasts > 0 || j.limit > 0 || !j.status.Now.Known {
 		return false
 	}
 	if j.Idle {
-		return j.status.Now.Refused > 0
+		waits := func(q clue.Queue) bool { return q.Waiting > 0 || q.Frontend }
+		isFull := func(b model.Balancer) bool { return slices.ContainsFunc(b.Found.Queues, waits) }
+		return j.status.Now.Refused > 0 || slices.ContainsFunc(s.Balancers, isFull)
 	}
-	running := 0
+	return float64(j.running()) > max(j.before.copies/4, 1)
+}
+
+// running counts the copies of the last passes.
+func (j *job) running() (copies int) {
 	for _, m := range j.meters {
-		running += len(m.running)
+		copies += len(m.running)
 	}
-	return float64(running) > max(j.before.copies/4, 1)
+	return copies
 }
 
 // brake pauses a run that keeps killing if commits fall in its first minute. They may fall for another reason, or by
@@ -149,14 +164,25 @@ func (j *job) brake(s *model.Snapshot) {
 	}
 	lately := j.serviceSince(s, time.Now().Add(-over))
 	if lately.Known && lately.Commits < share*j.before.Commits {
-		j.braked, j.status.PausedAt = true, lately
+		j.braked, j.status.WhenPaused = true, lately
 		j.paused.Store(true)
 	}
 }
 
+// Count says how many statements or connections the run has hit.
+func (s *Status) Count() string {
+	switch s.Rule {
+	case Refuse:
+		return phrase.Int(s.Matched) + " refused"
+	case Delay:
+		return phrase.Int(s.Matched) + " delayed"
+	}
+	return phrase.Int(int64(s.Killed)) + " killed"
+}
+
 // Worse gives the reason for a pause.
 func (s *Status) Worse() string {
-	return "commits are worse, " + Rate(s.Before.Commits) + "/s before and " + Rate(s.PausedAt.Commits) + "/s after"
+	return "commits are worse, " + Rate(s.Before.Commits) + "/s before and " + Rate(s.WhenPaused.Commits) + "/s after"
 }
 
 // Resume ends the pause of a plan's run, for good.
@@ -164,6 +190,6 @@ func Resume(p *actions.Plan) {
 	j := p.Subject.(*job)
 	j.mutex.Lock()
 	defer j.mutex.Unlock()
-	j.status.PausedAt = Service{}
+	j.status.WhenPaused = Service{}
 	j.paused.Store(false)
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -38,6 +39,10 @@ type Survey struct {
 	Recurs bool
 	// Call is set if the copies show a sign of running inside a CALL. No verdict may then propose their kill.
 	Call culprit.Sign
+	// Digests are what a query rule would match. There are none if the statement does not come through a configured
+	// ProxySQL, or has never ended. Proxies says, by the name of each, why it cannot take a rule; nil if it can.
+	Digests []balancer.Digest
+	Proxies map[string]error
 	// Accounts have the name of the user. They are read only if the hint has one.
 	Accounts []Account
 
@@ -59,6 +64,13 @@ type Survey struct {
 	globalLimit    int64 // the lowest max_user_connections of any node; 0 for none
 	foreign        bool  // a victim has another account than ours
 	cores          int   // the fewest of any node; 0 if unknown
+
+	// interruptsWrites is true if a copy was seen inside a transaction that had written before.
+	interruptsWrites bool
+	proxyUser        string   // with which its clients log in to ProxySQL
+	sessions         []uint64 // of the victims at a ProxySQL
+	prepared         bool     // some of them send it as a prepared statement
+	looked           time.Time
 
 	observer
 }
@@ -90,7 +102,9 @@ func Look(ctx context.Context, r *actions.Runner, hint Selector) *Survey {
 		}
 	}
 	all.Wait()
-	return surveyOf(hint, visits)
+	v, copies := surveyOf(hint, visits)
+	v.askProxies(ctx, balancer.Proxies(r.Options.Balancers), copies)
+	return v
 }
 
 func (v *visit) look(ctx context.Context, hint *Selector) (err error) {
@@ -156,8 +170,8 @@ func (s *Selector) suggests(t *thread) bool {
 	return t.form == s.Form
 }
 
-func surveyOf(hint Selector, visits []*visit) *Survey {
-	v := &Survey{Selector: hint}
+func surveyOf(hint Selector, visits []*visit) (v *Survey, copies []*thread) {
+	v = &Survey{Selector: hint, looked: time.Now()}
 	var all []*thread
 	for _, one := range visits {
 		if one.err != nil {
@@ -182,14 +196,15 @@ func surveyOf(hint Selector, visits []*visit) *Survey {
 	if v.terms, err = terms.Parse(v.expression()); err != nil {
 		v.unread = append(v.unread, err)
 	}
-	v.describe(slices.DeleteFunc(all, func(t *thread) bool { return !v.covers(nil, t) }))
+	copies = slices.DeleteFunc(all, func(t *thread) bool { return !v.covers(nil, t) })
+	v.describe(copies)
 	v.Nodes = nil
 	for _, one := range visits {
 		if one.err == nil {
 			v.countOn(one, hint.User != "" && slices.Contains(hint.Nodes, one.node.ID))
 		}
 	}
-	return v
+	return v, copies
 }
 
 // complete chooses the account, and the whole statement, the table or the client host.
@@ -207,7 +222,7 @@ func (v *Survey) complete(all []*thread) {
 			best = c
 		}
 		hosts[host]++
-		origins[host] = t.origin
+		origins[host] = cmp.Or(origins[host], t.origin)
 	}
 	v.User, v.Form = best.user, best.form
 	if v.Idle {
@@ -238,6 +253,7 @@ func (v *Survey) describe(copies []*thread) {
 	shapes, transactions, calls := map[string]int{}, map[model.Flag]int{}, 0
 	for _, t := range copies {
 		transactions[t.inTransaction]++
+		v.interruptsWrites = v.interruptsWrites || (t.reads() && t.written.V > 0 && t.call == culprit.NoSign)
 		if t.call != culprit.NoSign {
 			v.Call, calls = t.call, calls+1
 		}
@@ -303,6 +319,9 @@ func (v *Survey) countCopy(r *reading, t *thread) {
 		return
 	}
 	v.victims++
+	if t.origin.Session != 0 && t.origin.Balancer == v.Origin.Balancer {
+		v.sessions = append(v.sessions, t.origin.Session)
+	}
 	v.price.rows += t.written.V
 	v.foreign = v.foreign || t.User != t.Node.Sample.Server.User
 	if v.needsClosing(t) {

@@ -42,7 +42,8 @@ func with(t thread, change func(*thread)) thread {
 }
 
 func surveyed(hint Selector, all ...thread) *Survey {
-	return surveyOf(hint, []*visit{{reader: reader{node: server}, reading: &reading{threads: all}}})
+	v, _ := surveyOf(hint, []*visit{{reader: reader{node: server}, reading: &reading{threads: all}}})
+	return v
 }
 
 func TestNothingOutsideTheSelectorIsHit(t *testing.T) {
@@ -164,11 +165,11 @@ func TestRepeatedKillsPauseOnceIfCommitsFallInTheirFirstMinute(t *testing.T) {
 		j.began, j.before = now.Add(-c.age), Service{Known: true, Commits: 30}
 		j.meterOf(n.ID).marks = []totals{{at: now.Add(-5 * time.Second)}, {at: now, counters: counters{commits: c.commits}}}
 		w := &sweeper{job: j}
-		if paused := j.update(s).PausedAt.Known; paused != c.want || w.kills() == c.want {
+		if paused := j.update(s).WhenPaused.Known; paused != c.want || w.kills() == c.want {
 			t.Errorf("%s: paused %v and kills %v, want a pause: %v", name, paused, w.kills(), c.want)
 		}
 		Resume(&actions.Plan{Subject: j})
-		if j.update(s).PausedAt.Known || !w.kills() {
+		if j.update(s).WhenPaused.Known || !w.kills() {
 			t.Errorf("%s: want no pause once the kills are resumed", name)
 		}
 	}

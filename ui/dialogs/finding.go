@@ -28,6 +28,7 @@ var killActions = map[string]struct {
 var overloadActions = map[string]string{
 	clue.StopStatement: "kill the statement", clue.CloseIdle: "close the idle connections",
 	clue.FindIndex: "find its index", clue.LiftLimit: "lift the limit",
+	clue.RefuseStatement: "refuse the statement in ProxySQL", clue.RemoveQueryRule: "remove the rule",
 }
 
 // RemedyNode returns the node that a finding's action targets, or nil if the action or the node is unknown.
@@ -68,12 +69,14 @@ func Remedy(s *console.Console, f *model.Finding) {
 	switch {
 	case n == nil:
 		s.Notify("galeratop has no action for this")
-	case why != "":
+	case why != "" && !sweep.HelpsReadOnly(s.Present(), f):
 		s.Notify(RemedyName(s, f) + ": " + why)
 	case f.Action == plugin.Action && len(sweeps(s)) > 0: // the statements that fail are those that we kill
 		s.Mode = &RunMode{Run: sweeps(s)[0], Under: s.Mode}
 	case kills:
 		killThread(s, n, f.Thread, kill.kind)
+	case f.Action == clue.RemoveQueryRule:
+		removeQueryRule(s, f.Blame.QueryRule)
 	case f.Action == clue.LiftLimit:
 		liftLimit(s, n, f.Blame.User)
 	case overloadActions[f.Action] != "":
@@ -86,21 +89,36 @@ func Remedy(s *console.Console, f *model.Finding) {
 // relieve proposes the kills of a finding, or leads to the statement's index if they run already or would do harm.
 func relieve(s *console.Console, f *model.Finding) {
 	hint := sweep.Selector{
-		Form: f.Blame.Form, Table: f.Blame.Table, User: f.Blame.User, Idle: f.Action == clue.CloseIdle,
-		Nodes: f.Nodes, Together: true,
+		Form: f.Blame.Form, Table: f.Blame.Table, User: f.Blame.User, Host: f.Blame.Host,
+		Idle: f.Action == clue.CloseIdle, Nodes: f.Nodes, Together: true,
 	}
 	for _, r := range sweeps(s) {
 		status, _ := sweep.StatusOf(r.Plan)
-		if !status.Includes(&hint) || (status.Idle && !status.Broad && status.Host != cmp.Or(f.Blame.Host, status.Host)) {
-			continue
+		if status.Includes(&hint) {
+			leadToIndex(s, r)
+			return
 		}
-		s.Mode = &RunMode{Run: r, Under: s.Mode}
-		if status.Example.Process != nil {
-			Propose(s, &sweepProposal{survey: status.Survey, explains: true})
-		}
-		return
 	}
 	proposeSweep(s, &sweepProposal{hint: hint, cures: true, explains: f.Action == clue.FindIndex})
+}
+
+// leadToIndex shows the plan of a run's statement, above the figures of that run.
+func leadToIndex(s *console.Console, r *console.Running) {
+	s.Mode = &RunMode{Run: r, Under: s.Mode}
+	if status, _ := sweep.StatusOf(r.Plan); status.Example.Process != nil {
+		Propose(s, &sweepProposal{survey: status.Survey, explains: true})
+	}
+}
+
+// removeQueryRule proposes that for the rule of another console. Our own leads to its index, and Ctrl-E removes it.
+func removeQueryRule(s *console.Console, rule clue.QueryRule) {
+	for _, r := range sweeps(s) {
+		if status, _ := sweep.StatusOf(r.Plan); status.QueryRule.Same(rule) {
+			leadToIndex(s, r)
+			return
+		}
+	}
+	Propose(s, &ChangeProposal{Session: s.Session(), First: sweep.PlanRemoval(s.Present(), s.Session(), rule)})
 }
 
 // killThread proposes to kill a thread, if it still exists.

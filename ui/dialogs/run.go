@@ -181,7 +181,7 @@ func progressStyle(e *console.Env, p *actions.Plan, stage actions.Stage) draw.St
 	switch status, _ := sweep.StatusOf(p); {
 	case stage > actions.Done:
 		return e.StageStyle(stage)
-	case status.Err != nil, status.PausedAt.Known:
+	case status.Err != nil, status.WhenPaused.Known:
 		return e.St.Crit
 	case status.CameBack:
 		return e.St.Warn

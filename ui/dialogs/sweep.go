@@ -33,23 +33,64 @@ func selectedStatement(s *console.Console) (sweep.Selector, bool) {
 	return sweep.Selector{}, false
 }
 
-// sweepOrders are the choices of how to kill.
-var sweepOrders = []sweep.Order{
-	{}, {Lasts: 5 * time.Minute}, {Lasts: 30 * time.Minute}, {Lasts: 5 * time.Minute, Throttles: true},
+// sweepChoice is one way to deal with what a survey covers.
+type sweepChoice struct {
+	label string
+	order sweep.Order
 }
 
-// The places of two of them.
-const keepKilling, throttle = 1, 3
+// The orders that are preset or that a key asks for.
+var (
+	keepKilling = sweep.Order{Lasts: 5 * time.Minute}
+	throttle    = sweep.Order{Lasts: 5 * time.Minute, Throttles: true}
+	refuse      = sweep.Order{Lasts: 30 * time.Minute, Rule: sweep.Refuse}
+)
+
+func (p *sweepProposal) orders() []sweepChoice {
+	kills := []sweepChoice{
+		{"once", sweep.Order{}}, {"for 5 minutes", keepKilling}, {"for 30 minutes", sweep.Order{Lasts: 30 * time.Minute}},
+	}
+	switch {
+	case p.hint.Idle:
+		return kills
+	case p.survey != nil && p.survey.MayUseRule():
+		delay := sweep.Order{Lasts: refuse.Lasts, Rule: sweep.Delay}
+		return []sweepChoice{{"refuse", refuse}, {"delay", delay}, {"kill once", sweep.Order{}}, {"keep killing", keepKilling}}
+	}
+	return append(kills, sweepChoice{"all but one", throttle})
+}
+
+// order returns the one that is chosen.
+func (p *sweepProposal) order() sweep.Order { return p.orders()[p.choice].order }
+
+// preset chooses an order for a new survey, as near as it offers one.
+func (p *sweepProposal) preset(s *console.Console) {
+	switch v := p.survey; {
+	case p.cures && v.PrefersRule():
+		p.wanted, p.explains = refuse, false
+	case p.cures && v.Call != culprit.NoSign:
+		p.explains = true
+	case p.cures && v.Recurs && v.MayRepeat(s.Present()):
+		p.wanted = keepKilling
+	}
+	place := func(order sweep.Order) int {
+		return slices.IndexFunc(p.orders(), func(c sweepChoice) bool { return c.order == order })
+	}
+	if p.cures, p.choice = false, place(p.wanted); p.choice < 0 {
+		p.choice = place(sweep.Order{})
+	}
+}
 
 // sweepProposal is a selector awaiting confirmation, or the limit of its account. It stands still while it is read:
 // the servers are asked again only while it is refused.
 type sweepProposal struct {
 	hint   sweep.Selector
 	limits bool
+	wanted sweep.Order // until there is a survey, which says what can be chosen
 	choice int
 	// cures is true for the step of a verdict, which presets repeated kills if the statement recurs.
 	cures bool
-	// explains is true if the step is the statement's index, because it may run inside a CALL.
+	// explains is true if the step is the statement's index: it may run inside a CALL, or is held back already.
 	explains bool
 
 	session actions.Session
@@ -66,9 +107,20 @@ var (
 	_ chooser    = (*sweepProposal)(nil)
 )
 
+// whyNoSurvey lets a read-only console open the step of a verdict: the refused plan has the statements for a person.
+func whyNoSurvey(s *console.Console, cures bool) string {
+	switch {
+	case s.Opt.Runner == nil:
+		return cmp.Or(s.WhyReadOnly(), "not connected to a live cluster")
+	case cures && !s.Rewound:
+		return ""
+	}
+	return s.WhyReadOnly()
+}
+
 func proposeSweep(s *console.Console, p *sweepProposal) {
-	if why := s.WhyReadOnly(); why != "" || s.Opt.Runner == nil {
-		s.Notify(cmp.Or(why, "not connected to a live cluster"))
+	if why := whyNoSurvey(s, p.cures); why != "" {
+		s.Notify(why)
 		return
 	}
 	p.session = s.Session()
@@ -116,7 +168,7 @@ func (p *sweepProposal) explain(s *console.Console) tea.Cmd {
 	}
 	s.Mode = m.under
 	if p.survey.Call != culprit.NoSign {
-		s.Notify("No kill is proposed: the statement runs inside a stored procedure.")
+		s.Notify("No kill is proposed: the statement may run inside a stored procedure.")
 	}
 	return explainExample(s, &p.survey.Example)
 }
@@ -136,13 +188,14 @@ func (r surveyReply) Apply(s *console.Console) bool {
 	if p.survey != nil && len(r.survey.Nodes) == 0 { // the statements stay, although the administrator keeps us out
 		return false
 	}
-	p.explains = p.explains || (p.cures && r.survey.Call != culprit.NoSign)
-	if p.cures && r.survey.Recurs && r.survey.MayRepeat(s.Present()) {
-		p.choice = keepKilling
+	if p.survey != nil && !p.limits {
+		p.wanted = p.order()
 	}
-	p.survey, p.cures = r.survey, false
+	p.survey = r.survey
 	if p.limits {
 		p.addEarlierStatements(s)
+	} else {
+		p.preset(s)
 	}
 	m.OnSnapshot(s)
 	return true
@@ -172,7 +225,7 @@ func (p *sweepProposal) Plan(now *model.Snapshot) (*actions.Plan, []string) {
 	case p.limits:
 		plan = p.survey.PlanLimit(now, p.session, p.survey.Limits()[p.choice])
 	default:
-		plan = p.survey.Plan(now, p.session, sweepOrders[p.choice])
+		plan = p.survey.Plan(now, p.session, p.order())
 	}
 	p.refused, p.byHand = plan.Refusal() != "", sweep.ByHand(now, plan)
 	return plan, nil
@@ -186,9 +239,8 @@ func (p *sweepProposal) choices() (labels []string, chosen *int) {
 			labels = append(labels, phrase.Count(int(limit), "connection"))
 		}
 	default:
-		labels = []string{"once", "for 5 minutes", "for 30 minutes", "all but one"}
-		if p.hint.Idle {
-			labels = labels[:throttle]
+		for _, c := range p.orders() {
+			labels = append(labels, c.label)
 		}
 	}
 	return labels, &p.choice
@@ -200,8 +252,10 @@ func (p *sweepProposal) About(e *console.Env) (lines []string) {
 	switch {
 	case p.survey == nil:
 		return nil
+	case !p.limits && p.order().Rule != sweep.NoRule:
+		return append(digestLines(e, p.survey), p.byHandLines(e)...)
 	case !p.limits:
-		return p.aboutKills(e)
+		return append(p.aboutKills(e), p.byHandLines(e)...)
 	}
 	others := p.survey.Others()
 	for _, form := range p.earlier {
@@ -220,6 +274,10 @@ func (p *sweepProposal) About(e *console.Env) (lines []string) {
 	if len(p.byHand) > 0 {
 		lines = append(lines, "An administrator can set the limit, on any node:")
 	}
+	return append(lines, p.byHandLines(e)...)
+}
+
+func (p *sweepProposal) byHandLines(e *console.Env) (lines []string) {
 	for _, sql := range p.byHand {
 		if e.Privacy {
 			sql = e.Query(strings.TrimPrefix(sql, "-- "))
@@ -257,8 +315,22 @@ func (p *sweepProposal) toggle(key string) bool {
 	default:
 		return false
 	}
-	p.hint, p.survey = hint, nil
+	p.wanted = p.order()
+	p.hint, p.survey, p.choice = hint, nil, 0
 	return true
+}
+
+// digestLines says what a query rule matches.
+func digestLines(e *console.Env, v *sweep.Survey) (lines []string) {
+	const shown, twoLines = 2, 130
+	all := v.Digests
+	for _, d := range all[:min(len(all), shown)] {
+		lines = append(lines, formText(e, d.Text, twoLines)+"  (digest "+d.ID+")")
+	}
+	if rest := len(all) - shown; rest > 0 {
+		lines = append(lines, "and "+phrase.Count(rest, "other digest"))
+	}
+	return lines
 }
 
 // selectorLines says what a survey covers.
@@ -304,9 +376,9 @@ func (p *sweepProposal) Run(s *console.Console, plan *actions.Plan) tea.Cmd {
 		if !old.Same(&p.survey.Selector) {
 			continue
 		}
-		before, ends := old.Before, sweepOrders[p.choice].Lasts > 0
-		if p.limits {
-			before, ends = old.Now, false
+		before, ends := old.Now, false
+		if !p.limits {
+			before, ends = old.Before, p.order().Lasts > 0
 		}
 		p.survey.CompareWith(before)
 		if ends {

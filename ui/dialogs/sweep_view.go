@@ -2,7 +2,6 @@ package dialogs
 
 import (
 	"cmp"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -48,6 +47,7 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	if !is || (!keeps && !m.Run.Over) {
 		return nil, false
 	}
+	byRule := status.Rule != sweep.NoRule
 	add := func(first bool, name, key string, run func(*console.Console) tea.Cmd) {
 		if first && !proposes {
 			keys, proposes = slices.Insert(keys, 0, console.Act(name, run, "a", key)), true
@@ -60,19 +60,21 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 		return without(func(s *console.Console) { proposeSweep(s, &p) })
 	}
 	if keeps {
-		add(false, "end the kills", "c", without(func(*console.Console) { m.cancel() }))
+		add(false, map[bool]string{true: "remove the rule", false: "end the kills"}[byRule], "c", without(func(*console.Console) { m.cancel() }))
 	}
 	if status.Limits {
 		add(false, "lift the limit; asks first", "u", without(m.undo))
+	} else if keeps && byRule {
+		add(false, "kill the copies that still run; asks first", "x", ask(sweepProposal{}))
 	} else if !keeps || status.Throttles {
-		add(status.CameBack && status.MayRepeat, "keep killing; asks first", "x", ask(sweepProposal{choice: keepKilling}))
+		add(status.CameBack && status.MayRepeat, "keep killing; asks first", "x", ask(sweepProposal{wanted: keepKilling}))
 	}
 	if status.Example.Process != nil {
 		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
 		add(keeps || status.CameBack, "find the index that it lacks: the lasting fix", "e", explain)
 	}
-	if !status.Limits && !status.Idle && !status.Throttles {
-		add(false, "let one copy run, and keep killing the rest; asks first", "t", ask(sweepProposal{choice: throttle}))
+	if !status.Limits && !status.Idle && !status.Throttles && !status.MayUseRule() {
+		add(false, "let one copy run, and keep killing the rest; asks first", "t", ask(sweepProposal{wanted: throttle}))
 	}
 	troubled := slices.ContainsFunc(now.Findings, func(f model.Finding) bool { return f.Level >= model.LevelWarning })
 	if !status.Limits && status.User != "" && troubled {
@@ -113,14 +115,17 @@ func figuresOf(status *sweep.Status) []figure {
 	if !before.Known || !now.Known {
 		return nil
 	}
-	return []figure{
+	figures := []figure{
 		{"commits/s", "commits/s", before.Commits, now.Commits},
 		{"other reads/s", "reads/s", before.Reads, now.Reads},
-		{"other clients waiting", "waiting", math.Round(before.Waiting), math.Round(now.Waiting)},
+		{"other clients waiting", "wait", math.Round(before.Waiting), math.Round(now.Waiting)},
 		{"connections in use", "conns", before.Connections, now.Connections},
 		{"refused logins/s", "refused/s", before.Refused, now.Refused},
-		{"killed by us/s", "killed/s", before.Killed, now.Killed},
 	}
+	if status.Lasts == 0 || status.Rule != sweep.NoRule { // the count says it
+		return figures
+	}
+	return append(figures, figure{"killed by us/s", "kills/s", before.Killed, now.Killed})
 }
 
 // addSweep adds the service of the clients, the keys that lead on, and the statement of a sweep.
@@ -167,20 +172,21 @@ func sweepBar(s *console.Console, r *console.Running) []string {
 		what = lines[0]
 	}
 	left := draw.Duration(max(status.Until.Sub(s.Now()), 0).Round(time.Second))
-	count := fmt.Sprintf("%d killed, Ctrl-E ends ", status.Killed)
+	count := status.Count() + ", Ctrl-E ends "
 	switch {
-	case status.PausedAt.Known:
+	case status.WhenPaused.Known:
 		why := s.Line(s.Width).Put(s.St.Crit, " "+status.Worse()+". Ctrl-R resumes for good.")
 		return []string{watchBar(s, s.St.Alert, "PAUSED", what, count), why.String()}
 	case status.Err != nil:
 		left = "FAILS, " + left
 	}
 	arrow, figures := "→", &strings.Builder{}
+	gap := strings.Repeat(" ", s.Width/100)
 	if s.G == draw.ASCII {
 		arrow = ">"
 	}
 	for _, f := range figuresOf(&status) {
-		figures.WriteString(" " + f.short + " " + sweep.Rate(f.before) + arrow + sweep.Rate(f.now) + " ")
+		figures.WriteString(" " + f.short + " " + sweep.Rate(f.before) + arrow + sweep.Rate(f.now) + gap)
 	}
 	service := s.Line(s.Width).Put(s.St.Text, cmp.Or(figures.String(), " the clients' service is not measured yet"))
 	return []string{watchBar(s, s.St.Alert, left+" left", what, count), service.String()}

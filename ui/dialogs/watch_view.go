@@ -69,7 +69,7 @@ func (m *WatchMode) commands() []console.Action {
 func (w *WatchState) proposeLastHit(s *console.Console) {
 	t := &w.Hits[len(w.Hits)-1].Thread
 	hint := sweep.Selector{Form: sqltext.Normalise(t.Query), Nodes: []string{t.Node.ID}, User: t.User}
-	proposeSweep(s, &sweepProposal{hint: hint, choice: keepKilling})
+	proposeSweep(s, &sweepProposal{hint: hint, wanted: keepKilling})
 }
 
 // Press handles a key press.
@@ -113,7 +113,7 @@ func (m *WatchMode) Body(s *console.Console, width, height int) []string {
 		head.Words(e.St.Warn, "Left running: "+phrase.Count(w.Spared, "statement")+" too long to check against this rule.")
 	}
 	if count := w.inCalls(s.Present()); count > 0 {
-		head.Words(e.St.Warn, "Left running: "+phrase.Count(count, "statement")+" inside a stored procedure.")
+		head.Words(e.St.Warn, "Left running: "+phrase.Count(count, "statement")+" that may be inside a stored procedure.")
 	}
 	head.Gap()
 	return append(head.Lines(), m.Window(m.list(e, w, width), max(1, height-head.Height()))...)

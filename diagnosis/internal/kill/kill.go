@@ -29,7 +29,7 @@ func Refusal(n *model.Node, thread uint64, local bool) string {
 	case stall.AwaitsTurn(n, p):
 		return "it is in its commit, where no KILL reaches it"
 	case culprit.CallsOn(n).Sign(p) != culprit.NoSign:
-		return "it runs inside a stored procedure, so a kill can leave half of the work done, or have it done twice. " +
+		return "it may run inside a stored procedure, so a kill can leave half of the work done, or have it done twice. " +
 			"If you accept that, select it in Queries"
 	}
 	return ""

@@ -20,18 +20,20 @@ import (
 // Offer puts the kill of a statement first in a finding's advice, or its index if it may run inside a CALL.
 func Offer(f *model.Finding, n *model.Node, form string) {
 	const kill = "To relieve the node now, kill the statement, and keep killing it if it comes back."
-	const index = "Find the index that the statement lacks. Do not kill it: it runs inside a stored procedure, " +
+	const index = "Find the index that the statement lacks. Do not kill it: it may run inside a stored procedure, " +
 		"so a kill can leave half of the work done, or have it done twice."
 	f.Action, f.Blame.Form = clue.StopStatement, form
 	first := step.On(model.EffectKill, kill, n.ID)
-	if sign := culprit.CallsOn(n).OfMost(copiesOf(n, &f.Blame)); sign != culprit.NoSign {
+	if sign := signOfCall(n, &f.Blame); sign != culprit.NoSign {
 		f.Action, first = clue.FindIndex, step.Step{Text: index}
 		f.Evidence = append(f.Evidence, rule.Reported(n, "sign of a stored procedure", string(sign)))
 	}
 	step.Set(f, append([]step.Step{first}, step.Of(f)...))
 }
 
-func copiesOf(n *model.Node, blame *clue.Blame) (copies []*model.Process) {
+// signOfCall goes by the statement's normal form at a moment when no copy runs.
+func signOfCall(n *model.Node, blame *clue.Blame) culprit.Sign {
+	var copies []*model.Process
 	var forms sqltext.Forms
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
@@ -43,7 +45,10 @@ func copiesOf(n *model.Node, blame *clue.Blame) (copies []*model.Process) {
 			copies = append(copies, p)
 		}
 	}
-	return copies
+	if len(copies) == 0 {
+		return culprit.SignOfForm(blame.Form)
+	}
+	return culprit.CallsOn(n).OfMost(copies)
 }
 
 // Decline says in the title that kills would only make requests fail, and puts what helps first in the advice.

@@ -5,8 +5,10 @@ package balancer
 import (
 	"context"
 	"crypto/tls"
+	"errors"
 	"net"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -29,6 +31,7 @@ type Client interface {
 type Reading struct {
 	Backends []model.Backend
 	ReadOnly string // see model.Balancer
+	Found    clue.AtBalancer
 }
 
 // Change is something that can be done to a server at a balancer.
@@ -80,6 +83,12 @@ type Error struct {
 }
 
 func (e *Error) Error() string { return e.Text }
+
+// IsDenied reports whether a balancer lacks nothing for a change but our right to make it.
+func IsDenied(err error) bool {
+	own, is := errors.AsType[*Error](err)
+	return is && own.Kind == model.FailAccess
+}
 
 func (s *Settings) refused(ctx context.Context) {
 	if s.Refused != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/model"
@@ -282,4 +283,30 @@ func TestARealHAProxyIsAskedOnlyForItsNewSessions(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	check(idle, 0)
+}
+
+func TestARealHAProxyShowsItsQueueAndItsLimitOfSessions(t *testing.T) {
+	for option, want := range map[string]clue.Queue{
+		"default-server maxconn 2": {Pool: "galera", Limit: 2, Waiting: 3, Wait: 3 * time.Second},
+		"maxconn 2":                {Pool: "galera", Limit: 2, Frontend: true},
+	} {
+		bind := daemon.FreeAddress(t)
+		h := haproxy.Start(t, "lb1", haproxy.OneWriter(bind, greeters(t, 2), option, "timeout queue 1m"))
+		c := clientOf(t, h.Settings())
+		if queues := mustRead(t, c).Found.Queues; queues != nil {
+			t.Errorf("%s: without clients it has the queues %+v", option, queues)
+		}
+		for range 5 {
+			conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", bind)
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = conn.Close() })
+		}
+		for end := time.Now().Add(20 * time.Second); !slices.Contains(mustRead(t, c).Found.Queues, want); {
+			if time.Sleep(100 * time.Millisecond); time.Now().After(end) {
+				t.Fatalf("%s: got %+v, want %+v", option, mustRead(t, c).Found.Queues, want)
+			}
+		}
+	}
 }

@@ -101,6 +101,11 @@ func (r *runtimeSocket) ClientOf(ctx context.Context, seenAs string) (string, er
 func Origins(ctx context.Context, all []Client) (origins map[string]clue.Origin, failed error) {
 	origins = map[string]clue.Origin{}
 	for _, c := range all {
+		if proxy, is := c.(*proxySQL); is {
+			if err := proxy.addOrigins(ctx, origins); err != nil {
+				failed = fmt.Errorf("%s: %w", proxy.settings.Name, err)
+			}
+		}
 		socket, tells := c.(*runtimeSocket)
 		if !tells {
 			continue

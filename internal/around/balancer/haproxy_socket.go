@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -36,8 +37,7 @@ func (r *runtimeSocket) dropKept() {
 }
 
 func (r *runtimeSocket) Read(ctx context.Context) (Reading, error) {
-	const backendsAndServers = "show stat -1 6 -1"
-	answers, err := r.poll(ctx, backendsAndServers, "show servers state", "show table", "show cli level")
+	answers, err := r.poll(ctx, "show stat", "show servers state", "show table", "show cli level")
 	if err != nil {
 		return Reading{}, err
 	}
@@ -49,7 +49,7 @@ func (r *runtimeSocket) Read(ctx context.Context) (Reading, error) {
 	if err := r.addStickiness(ctx, pools, smallTables(answers[2])); err != nil {
 		return Reading{}, err
 	}
-	reading := Reading{Backends: backendsOf(pools)}
+	reading := Reading{Backends: backendsOf(pools), Found: clue.AtBalancer{Queues: queuesOf(pools)}}
 	if level := strings.TrimSpace(answers[3]); level == "user" || level == "operator" {
 		reading.ReadOnly = "its stats socket has level " + level + ", and changes need level admin"
 	}

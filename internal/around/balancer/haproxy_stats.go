@@ -16,12 +16,16 @@ import (
 
 const statsHeader = "# pxname,"
 
+// The types of the rows.
+const typeFrontend, typeBackend, typeServer = "0", "1", "2"
+
 // haproxyPool is what HAProxy calls a backend.
 type haproxyPool struct {
 	name    string
 	servers []haproxyServer
-	inOrder bool   // balance first: a server gets clients only if those before it cannot
-	idle    bool   // it has no client, and has had no new one for idleAfter
+	inOrder bool // balance first: a server gets clients only if those before it cannot
+	idle    bool // it has no client, and has had no new one for idleAfter
+	load    haproxyLoad
 	stuckTo string // ID of the server that its stick table sends all clients to
 }
 
@@ -71,6 +75,7 @@ func parseStats(text string, s *Settings) ([]*haproxyPool, error) {
 		}
 		name := row.get("pxname")
 		role, wanted := s.roleOf(name)
+		wanted = wanted || row.get("type") == typeFrontend // it may lead to a pool that is
 		if !wanted || row.get("mode") == "http" || !isHAProxyName(name) {
 			continue
 		}
@@ -82,13 +87,13 @@ func parseStats(text string, s *Settings) ([]*haproxyPool, error) {
 }
 
 func (p *haproxyPool) add(row statsRow, role model.PoolRole, now time.Time) {
-	const backendRow, serverRow = "1", "2"
-	if row.get("type") == backendRow {
+	p.load.add(row)
+	if row.get("type") == typeBackend {
 		last := model.ParseNum(row.get("lastsess")) // seconds; -1: never
 		p.inOrder = row.get("algo") == "first"
 		p.idle = row.get("scur") == "0" && last.Known && (last.V < 0 || last.V >= int64(idleAfter.Seconds()))
 	}
-	if row.get("type") != serverRow {
+	if row.get("type") != typeServer {
 		return
 	}
 	b := model.Backend{

@@ -9,7 +9,6 @@ import (
 	"net"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/go-sql-driver/mysql"
@@ -27,6 +26,7 @@ type proxySQL struct {
 	settings *Settings
 	turn     chan struct{} // holds a token while the fields below are in use
 	session  *ask.Session  // nil until it is needed
+	timeouts model.Num     // of clients that waited for a connection; unknown while no pool is full
 	setup    *proxySetup   // nil until it is read on this session
 }
 
@@ -151,14 +151,14 @@ func addressIs(hostField, portField, address string) (condition string, ok bool)
 }
 
 func (p *proxySQL) Read(ctx context.Context) (reading Reading, err error) {
-	err = p.withSession(ctx, func() error {
-		if err := p.refreshSetup(ctx, time.Now()); err != nil {
+	err = p.withSetup(ctx, func() error {
+		state, err := p.readState(ctx)
+		if err != nil {
 			return err
 		}
-		state, err := p.readState(ctx)
-		if err == nil {
-			reading = Reading{Backends: proxyBackends(p.settings, p.setup, state), ReadOnly: p.setup.readOnly}
-		}
+		reading = Reading{Backends: proxyBackends(p.settings, p.setup, state), ReadOnly: p.setup.readOnly}
+		reading.Found.Rules = p.setup.rules
+		reading.Found.Queues, err = p.readQueues(ctx, state)
 		return err
 	})
 	return reading, err

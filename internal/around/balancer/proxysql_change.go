@@ -165,7 +165,7 @@ func (p *proxySQL) killSessions(ctx context.Context, query string) error {
 		return err
 	}
 	for _, id := range ids {
-		if err := p.session.Exec(ctx, fmt.Sprintf("KILL CONNECTION %d", id)); ask.Broken(err) { // otherwise it has left by itself
+		if err := p.session.Exec(ctx, EndSession(uint64(id))); ask.Broken(err) { // otherwise it has left by itself
 			return err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -53,6 +54,11 @@ type proxySetup struct {
 	scripted  bool                     // the scheduler runs something
 	clustered bool                     // it has peers in a ProxySQL Cluster
 	readOnly  string
+	limits    map[proxyKey]int64 // max_connections, like weights
+	rules     []clue.QueryRule   // that a galeratop has added
+
+	digests, multiplexes bool // mysql-query_digests and mysql-multiplexing
+	digestLength         int
 }
 
 const (
@@ -69,7 +75,10 @@ func (p *proxySQL) refreshSetup(ctx context.Context, now time.Time) error {
 		return err
 	}
 	if p.setup == nil || p.setup.checksums != checksums.String() || now.Sub(p.setup.read) > setupAge {
-		setup := &proxySetup{checksums: checksums.String(), read: now, weights: map[proxyKey]int64{}, roles: map[int64]model.PoolRole{}}
+		setup := &proxySetup{
+			checksums: checksums.String(), read: now,
+			weights: map[proxyKey]int64{}, limits: map[proxyKey]int64{}, roles: map[int64]model.PoolRole{},
+		}
 		if err := p.readSetup(ctx, setup); err != nil {
 			return err
 		}
@@ -91,7 +100,12 @@ func (p *proxySQL) readSetup(ctx context.Context, s *proxySetup) error {
 		row           func(ask.Row)
 	}{
 		{galeraColumns, "runtime_mysql_galera_hostgroups", s.addGalera},
-		{"hostgroup_id, hostname, port, weight, comment", "runtime_mysql_servers WHERE status <> 'OFFLINE_HARD'", s.addWeight},
+		{
+			"hostgroup_id, hostname, port, weight, comment, max_connections",
+			"runtime_mysql_servers WHERE status <> 'OFFLINE_HARD'", s.addServer,
+		},
+		{"DISTINCT comment", "runtime_mysql_query_rules WHERE comment LIKE '" + ruleMark + "%'", s.addOwnRule},
+		{"variable_name, variable_value", "runtime_global_variables WHERE variable_name LIKE 'mysql-%'", s.addVariable},
 		{
 			"hostgroup_id, hostname, port", "mysql_servers WHERE UPPER(status) = 'OFFLINE_HARD'",
 			func(r ask.Row) { s.removed = append(s.removed, proxyKeyOf(r)) },
@@ -116,9 +130,21 @@ func proxyKeyOf(r ask.Row) proxyKey { return proxyKey{r.Num(0).V, proxyAddress(r
 
 const anyGroup = -1
 
-func (s *proxySetup) addWeight(r ask.Row) {
+func (s *proxySetup) addVariable(r ask.Row) {
+	switch r.Raw(0) {
+	case "mysql-query_digests":
+		s.digests = r.Raw(1) == "true"
+	case "mysql-multiplexing":
+		s.multiplexes = r.Raw(1) == "true"
+	case "mysql-query_digests_max_digest_length":
+		s.digestLength = int(r.Num(1).V)
+	}
+}
+
+func (s *proxySetup) addServer(r ask.Row) {
 	key, weight := proxyKeyOf(r), r.Num(3).Or(1)
 	s.weights[key], s.weights[proxyKey{anyGroup, key.address}] = weight, weight
+	s.limits[key], s.limits[proxyKey{anyGroup, key.address}] = r.Num(5).V, r.Num(5).V
 	if weight == 0 && strings.HasPrefix(r.Raw(4), drainMark) {
 		s.drained = append(s.drained, key.address)
 	}

@@ -15,8 +15,10 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
 )
 
 const db1, db2, db3 = "db1:3306", "db2:3306", "db3:3306"
@@ -420,4 +422,33 @@ func FuzzProxySQL(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestAFullPoolOfProxySQLNamesWhatOccupiesIt(t *testing.T) {
+	tables := standin.GaleraTables(db1, db2)
+	tables["mysql_servers"][0]["max_connections"] = "3"
+	session := func(command, port, info string) standin.Row {
+		row := standin.Row{
+			"user": "shop", "cli_host": "web7", "hostgroup": "10", "command": command, "time_ms": "7000", "info": info,
+		}
+		if port != "" {
+			maps.Copy(row, standin.Row{"l_srv_host": "192.0.2.1", "l_srv_port": port, "srv_host": "db1", "srv_port": "3306"})
+		}
+		return row
+	}
+	tables["stats_mysql_processlist"] = []standin.Row{session("Sleep", "1", ""), session("Sleep", "", "")}
+	calm := standin.StartProxySQL(t, standin.RemoteAdmin, tables)
+	if queues := mustRead(t, clientOf(t, calm.Settings())).Found.Queues; queues != nil {
+		t.Errorf("a pool with room has the queues %+v", queues)
+	}
+	tables["stats_mysql_processlist"] = append(tables["stats_mysql_processlist"],
+		session("Sleep", "2", ""), session("Query", "3", "CALL pay(1)"), session("Connect", "", ""))
+	want := []clue.Queue{{
+		Pool: "10", Limit: 3, Waiting: 1, Wait: 7 * time.Second, Idle: clue.Occupant{User: "shop", Host: "web7", Count: 2},
+		Running: clue.Occupant{User: "shop", Form: sqltext.Normalise("CALL pay(1)"), Count: 1},
+	}}
+	full := standin.StartProxySQL(t, standin.RemoteAdmin, tables)
+	if got := mustRead(t, clientOf(t, full.Settings())).Found.Queues; !slices.Equal(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
 
@@ -20,8 +21,9 @@ const (
 	NoSign       Sign = ""
 	SignCall     Sign = "the statement is a CALL"
 	SignNested   Sign = "performance_schema shows it inside a CALL"
+	SignProxy    Sign = "ProxySQL shows a CALL on its connection"
 	SignVariable Sign = "its text has the variables of a routine"
-	SignBody     Sign = "a stored routine has this very statement"
+	SignBody     Sign = "a stored procedure has this very statement"
 	SignDefiner  Sign = "the server shows the definer of a routine in place of the client"
 	SignRate     Sign = "CALLs begin as often as its copies do"
 )
@@ -55,29 +57,48 @@ var (
 	dynamic = regexp.MustCompile(`(?i)\bexecute\s`)
 )
 
+// IsCall reports whether a statement is a CALL.
+func IsCall(query string) bool { return call.MatchString(query) }
+
+// Port returns what tells a proxy's connections apart on the server, where a routine can change a row's host.
+func Port(address string) string { return address[strings.LastIndex(address, ":")+1:] }
+
 // Sign returns the surest sign of one thread.
 func (c *Calls) Sign(p *model.Process) Sign {
 	switch {
 	case !p.Active() || p.Query == "":
 		return NoSign
-	case call.MatchString(p.Query):
+	case IsCall(p.Query):
 		return SignCall
 	case c.known != nil && c.known.Calls == 0: // then it is a stored function or a trigger, which cannot commit
 		return NoSign
-	case strings.Contains(p.Statement(), variableMark):
+	case strings.Contains(p.Statement(), variableMark) && !c.isOfFunction(p):
 		return SignVariable
 	case c.known == nil:
 		return NoSign
+	case slices.Contains(c.known.Proxied, Port(p.Host)):
+		return SignProxy
 	case c.isNested(p):
 		return SignNested
 	case hasStatement(c.known.Bodies[p.DB], p.Query):
 		return SignBody
-	case ShowsAllStatements(c.known, p.DB):
+	case HasStaticBodies(c.known, p.DB):
 		return NoSign
 	case showsDefiner(p):
 		return SignDefiner
 	case c.beginsWithCalls(p):
 		return SignRate
+	}
+	return NoSign
+}
+
+// SignOfForm returns the sign that a normal form shows by itself.
+func SignOfForm(form string) Sign {
+	switch {
+	case IsCall(form):
+		return SignCall
+	case strings.Contains(strings.ToUpper(form), variableMark):
+		return SignVariable
 	}
 	return NoSign
 }
@@ -96,8 +117,8 @@ func (c *Calls) OfMost(copies []*model.Process) (sign Sign) {
 	return sign
 }
 
-// ShowsAllStatements reports whether the routines of a schema were read, and build no statement as they run.
-func ShowsAllStatements(known *clue.Procedures, schema string) bool {
+// HasStaticBodies reports whether the routines of a schema were read, and build no statement as they run.
+func HasStaticBodies(known *clue.Procedures, schema string) bool {
 	body, read := known.Bodies[schema]
 	return read && !dynamic.MatchString(body)
 }
@@ -108,13 +129,22 @@ func (c *Calls) isNested(p *model.Process) bool {
 	return slices.ContainsFunc(c.known.Nested, same)
 }
 
-// hasStatement compares the values too: a client that sends the same shape with other values is no procedure.
+// isOfFunction reports whether a statement is in a stored function that no procedure uses.
+func (c *Calls) isOfFunction(p *model.Process) bool {
+	return c.known != nil && hasStatement(c.known.Functions[p.DB], p.Query) && !hasStatement(c.known.Bodies[p.DB], p.Query)
+}
+
+// rewritten matches from where the server may show other words than the routine has: a variable, the values of a
+// LIMIT, or the last word before a cut, which may be the start of either.
+var rewritten = regexp.MustCompile(`(?i) ?NAME_CONST\(| limit | \S*…$`)
+
+// hasStatement compares the values too: a client that sends the same shape with other values is no routine.
 func hasStatement(body, query string) bool {
-	start, cut := strings.CutSuffix(strings.Join(strings.Fields(query), " "), "…")
-	if cut { // its last word may be the start of a variable
-		return strings.Contains(body, start[:max(strings.LastIndex(start, " "), len(start)/2)])
+	text := strings.Join(strings.Fields(query), " ")
+	if at := rewritten.FindStringIndex(text); at != nil {
+		return strings.Contains(body, text[:at[0]])
 	}
-	return strings.Contains(body, start+";") || strings.Contains(body, start+" ;")
+	return strings.Contains(body, text+";") || strings.Contains(body, text+" ;")
 }
 
 // showsDefiner goes by the host. That of an account is often a pattern, or localhost, and the port stays the client's.
@@ -162,13 +192,17 @@ func (c *Calls) addToCrowd(p *model.Process) {
 var (
 	variable = regexp.MustCompile(
 		`NAME_CONST\('[^']*',(?:_\w+)?([A-Z]*'(?:[^'\\]|\\.|'')*'|[^()']+)(?: COLLATE '\w+')?\)`)
+	intoFile      = regexp.MustCompile(`(?i)\sinto\s+(out|dump)file\b`)
 	intoVariables = regexp.MustCompile("(?i)\\sinto\\s+[@\\w`]+(\\s*,\\s*[@\\w`]+)*")
 )
 
 // OutsideRoutine returns a routine's statement as a client would write it, so that it can be explained.
 func OutsideRoutine(query string) string {
+	if !strings.Contains(query, variableMark) && !phrase.ContainsFold(query, "into") {
+		return query
+	}
 	query = variable.ReplaceAllString(query, "$1")
-	if Selects.MatchString(sqltext.Normalise(query)) {
+	if Selects.MatchString(sqltext.Normalise(query)) && !intoFile.MatchString(query) {
 		return intoVariables.ReplaceAllString(query, "")
 	}
 	return query

@@ -16,6 +16,8 @@ func TestWhatShowsThatAStatementRunsInsideACall(t *testing.T) {
 	}
 	hidden := func(rate float64) *clue.Procedures { return &clue.Procedures{Calls: 9, PerSecond: rate} }
 	nested := &clue.Procedures{Calls: 9, Traced: true, Nested: []string{"select a from t where b = ?"}}
+	function := with("DO 1;", 50)
+	function.Functions = map[string]string{"app": "BEGIN SELECT a FROM t WHERE b = v; END;"}
 	for name, c := range map[string]struct {
 		known       *clue.Procedures
 		query, host string
@@ -27,6 +29,8 @@ func TestWhatShowsThatAStatementRunsInsideACall(t *testing.T) {
 		"nested":                           {nested, plain, "web1:1", SignNested},
 		"in a body":                        {with("BEGIN "+plain+"; END;", 0), plain, "web1:1", SignBody},
 		"in a body, and cut":               {with("BEGIN "+plain+"; END;", 0), plain[:20] + "…", "web1:1", SignBody},
+		"with a variable as its LIMIT":     {with(plain+" LIMIT n;", 0), plain + " LIMIT 5", "web1:1", SignBody},
+		"in a function beside CALLs":       {function, variable, "localhost:1", NoSign},
 		"the start of one in a body":       {with(plain+" AND c = 2;", 50), plain, "web1:1", NoSign},
 		"another value than in a body":     {with("SELECT a FROM t WHERE b = 2;", 50), plain, "web1:1", NoSign},
 		"the definer of a function":        {with("RETURN 1;", 50), plain, "localhost:1", NoSign},

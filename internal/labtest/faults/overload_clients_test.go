@@ -188,6 +188,7 @@ func (c *clients) leak(count int, pause time.Duration) {
 		for i := 0; ctx.Err() == nil; i++ {
 			if conn, err := db.Conn(ctx); err == nil {
 				context.AfterFunc(ctx, func() { _ = conn.Close() })
+				_, _ = conn.ExecContext(ctx, "SET @tenant = 7") // behind ProxySQL, it then keeps its connection
 			}
 			if i >= count {
 				c.pause(pause)

@@ -54,7 +54,7 @@ func (p *person) act() (end string) {
 		return p.follow(screen)
 	case has("── Refused"), has("── Actions"): // the last, if the verdict has just changed
 		p.press(screen, "\x1b")
-	case offersAction.MatchString(screen) && !has("galeratop has limited"): // that says to fix the fault first
+	case offersAction.MatchString(screen):
 		p.press(screen, "a")
 	case has(declined):
 		return declined

@@ -7,8 +7,10 @@ import (
 	"database/sql"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +21,8 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/daemon"
 	"github.com/galeratop/galeratop/internal/testkit/lab/haproxy"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/lab/proxysql"
+	"github.com/galeratop/galeratop/internal/testkit/lab/standin"
 )
 
 // overload is an incident, and the shop in which it has to be cured.
@@ -29,6 +33,7 @@ type overload struct {
 	oneAccount, pooled, balanced      bool
 	shared                            bool   // the checkout sends the statement too
 	fixedRate                         bool   // requests arrive however slowly they are served
+	pool                              int    // of ProxySQL, for each node; 0 without one
 	replication                       string // the cluster has a "replica", a "source", or neither
 }
 
@@ -55,6 +60,9 @@ func drawOverload(seed uint64) overload {
 	}
 	o.shared, o.fixedRate = oneIn(2) && slices.Contains([]string{"storm", "transactions"}, o.incident), oneIn(3)
 	o.oneAccount = o.oneAccount || o.shared
+	if pool := 25 + r.IntN(76); oneIn(2) && os.Getenv(proxysql.Variable) != "" {
+		o.pool, o.balanced = pool, false
+	}
 	if slices.Contains([]string{"leak", "sale", "peak"}, o.incident) { // these harm only by keeping new clients out
 		o.full, o.pooled = true, false
 	}
@@ -73,11 +81,21 @@ func TestAnOverloadIsNotCuredAtTheCostOfTheCheckout(t *testing.T) {
 	}
 }
 
+func TestAnOverloadBehindProxySQLIsCuredThere(t *testing.T) {
+	for _, incident := range []string{"storm", "procedure", "leak"} {
+		t.Run(incident, func(t *testing.T) {
+			daemon.Program(t, proxysql.Variable)
+			playOverload(t, overload{incident: incident, oneAccount: true, pooled: incident != "leak", pool: 40})
+		})
+	}
+}
+
 // shop is a cluster with its application.
 type shop struct {
 	*cluster.Cluster
 	app      *clients
-	balancer *haproxy.HAProxy // nil if clients connect to the first node
+	balancer *haproxy.HAProxy   // nil if clients connect to the first node
+	proxy    *proxysql.ProxySQL // in its place, or nil
 	witness  func() float64
 }
 
@@ -87,6 +105,10 @@ func (o overload) openShop(tb testing.TB) *shop {
 	if o.balanced {
 		address = daemon.FreeAddress(tb)
 		s.balancer = haproxy.Start(tb, "lb1", haproxy.OneWriter(address, s.Addresses()))
+	}
+	if o.pool > 0 {
+		s.proxy = startProxySQL(tb, s.Addresses(), o.pool)
+		address = s.proxy.Clients
 	}
 	if o.oneAccount {
 		buyer = "web"
@@ -104,6 +126,20 @@ func (o overload) openShop(tb testing.TB) *shop {
 	calm := rate(over)
 	s.witness = func() float64 { return rate(over) / calm }
 	return s
+}
+
+func startProxySQL(tb testing.TB, nodes []string, pool int) *proxysql.ProxySQL {
+	tb.Helper()
+	tables := standin.GaleraTables(nodes...)
+	for _, server := range tables["mysql_servers"] {
+		server["max_connections"] = strconv.Itoa(pool)
+	}
+	tables["mysql_users"] = nil
+	for _, name := range []string{"web", "app"} {
+		user := standin.Row{"username": name, "password": name, "default_hostgroup": "10"}
+		tables["mysql_users"] = append(tables["mysql_users"], user)
+	}
+	return proxysql.Start(tb, proxysql.Config{Tables: tables})
 }
 
 // replicate links the cluster with another server. The result checks that a new row still arrives.
@@ -186,15 +222,19 @@ func (o overload) judgeEnd(p *person, end string, harmed, share float64) {
 	case leaveAlone:
 	case strings.Contains(fmt.Sprint(p.did), "Limit "):
 		p.tb.Errorf("the limit of an account was proposed: %q", p.did)
-	case o.incident == "procedure" && (len(p.did) > 0 || end != explained):
-		p.tb.Errorf("want no kill inside a CALL, and the way to its index; got %q, and then %s", p.did, end)
+	case o.incident == "procedure" && strings.Contains(fmt.Sprint(p.did), "Kill "):
+		p.tb.Errorf("a kill inside a CALL was proposed: %q", p.did)
+	case o.pool > 0 && !o.shared && share < 0.8:
+		p.tb.Errorf("behind ProxySQL, the checkout went from %.2f only to %.2f, and then %s", harmed, share, end)
+	case o.incident == "procedure" && o.pool == 0 && end != explained:
+		p.tb.Errorf("want the way to the index of a statement inside a CALL; got %q, and then %s", p.did, end)
 	case o.incident == "procedure":
 	case len(p.did) == 0:
 		p.tb.Errorf("no step was offered: %s", end)
 	case o.incident == "leak" && !strings.Contains(p.did[0], leakingHost):
 		p.tb.Errorf("the leaking host is not named: %s", p.did[0])
 	case o.retries, o.distant, o.starved: // kills come too late here, and the screen only has to say so
-	case o.shared && o.incident == "transactions": // nothing tells the checkout from the storm, so the kills must pause
+	case o.shared && (o.incident == "transactions" || o.pool > 0): // nothing tells the checkout apart, so the step pauses
 	case share < 0.5:
 		p.tb.Errorf("the checkout went from %.2f only to %.2f, and then %s", harmed, share, end)
 	}
@@ -292,6 +332,9 @@ func (s *shop) console(tb testing.TB, far bool) *program.Console {
 	}
 	if s.balancer != nil {
 		text = append(text, s.balancer.TOML("shop")...)
+	}
+	if s.proxy != nil {
+		text = append(text, s.proxy.TOML("shop")...)
 	}
 	return program.OnScreen(tb, program.Process(tb, home, "--config", daemon.Write(tb, home, "config.toml", string(text)),
 		"shop", "--no-defaults", "-ugaleratop", "-pchoose a password"))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lists"
@@ -21,7 +22,7 @@ type Reader func(ctx context.Context, s *ask.Session, running []model.Process) (
 
 // Read costs one statement on a server that has never run a CALL. What the account may not read is left out.
 func Read(ctx context.Context, s *ask.Session, running []model.Process) (known *clue.Procedures, err error) {
-	known = &clue.Procedures{Bodies: map[string]string{}}
+	known = &clue.Procedures{Bodies: map[string]string{}, Functions: map[string]string{}}
 	if known.Calls, err = countCalls(ctx, s); err != nil {
 		return nil, err
 	}
@@ -43,7 +44,7 @@ func Read(ctx context.Context, s *ask.Session, running []model.Process) (known *
 func ReadWithRate(ctx context.Context, s *ask.Session, running []model.Process) (*clue.Procedures, error) {
 	began := time.Now()
 	known, err := Read(ctx, s, running)
-	hidden := func(schema string) bool { return !culprit.ShowsAllStatements(known, schema) }
+	hidden := func(schema string) bool { return !culprit.HasStaticBodies(known, schema) }
 	if err != nil || known.Calls == 0 || known.Traced || !slices.ContainsFunc(schemasOf(running), hidden) {
 		return known, err
 	}
@@ -51,6 +52,23 @@ func ReadWithRate(ctx context.Context, s *ask.Session, running []model.Process) 
 	later, err := countCalls(ctx, s)
 	known.PerSecond = float64(max(later-known.Calls, 0)) / time.Since(began).Seconds()
 	return known, err
+}
+
+// AddProxied adds what the ProxySQLs among some balancers show. One that does not answer gives no sign.
+func AddProxied(ctx context.Context, known *clue.Procedures, balancers []balancer.Client) {
+	if known == nil || known.Calls == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	for _, p := range balancer.Proxies(balancers) {
+		sessions, _ := p.Sessions(ctx)
+		for _, s := range sessions {
+			if culprit.IsCall(s.Statement) {
+				known.Proxied = append(known.Proxied, culprit.Port(s.SeenAs))
+			}
+		}
+	}
 }
 
 func countCalls(ctx context.Context, s *ask.Session) (calls int64, err error) {
@@ -76,14 +94,40 @@ func readBodies(ctx context.Context, s *ask.Session, schema string, known *clue.
 	if s.Server.Flavour != model.FlavourMariaDB && s.Server.Release >= 80000 {
 		return nil
 	}
-	var bodies []string
-	err := s.Rows(ctx, "SELECT body FROM mysql.proc WHERE db = "+quote.Literal(schema), mostRoutines, func(r ask.Row) {
-		bodies = append(bodies, strings.Join(strings.Fields(r.Raw(0)), " ")+";")
+	var called strings.Builder
+	functions, count := map[string]string{}, 0
+	sql := "SELECT type, name, body FROM mysql.proc WHERE db = " + quote.Literal(schema)
+	err := s.Rows(ctx, sql, mostRoutines, func(r ask.Row) {
+		body := strings.Join(strings.Fields(r.Raw(2)), " ") + "; "
+		if count++; r.Raw(0) == "FUNCTION" {
+			functions[r.Text(1, 256)] = body
+		} else {
+			called.WriteString(body)
+		}
 	})
-	if err == nil && len(bodies) < mostRoutines {
-		known.Bodies[schema] = strings.Join(bodies, " ")
+	if err == nil && count < mostRoutines {
+		known.Bodies[schema], known.Functions[schema] = withUsedFunctions(called.String(), functions)
 	}
 	return err
+}
+
+// withUsedFunctions adds to the bodies of procedures those of the functions that they name, and returns the rest apart.
+func withUsedFunctions(bodies string, functions map[string]string) (called, rest string) {
+	var used, unused strings.Builder
+	lower := strings.ToLower(bodies)
+	for name, body := range functions {
+		if strings.Contains(lower, strings.ToLower(name)) {
+			used.WriteString(body)
+			delete(functions, name)
+		} else {
+			unused.WriteString(body)
+		}
+	}
+	if used.Len() == 0 {
+		return bodies, unused.String()
+	}
+	called, rest = withUsedFunctions(used.String(), functions) // a function can use another
+	return bodies + called, rest
 }
 
 func readNested(ctx context.Context, s *ask.Session, known *clue.Procedures) error {
@@ -95,7 +139,7 @@ func readNested(ctx context.Context, s *ask.Session, known *clue.Procedures) err
 		return nil
 	}
 	return s.Each(ctx, sql, 2, func(r ask.Row) {
-		known.Traced = true // it lists this very statement
+		known.Traced = true // the query asks for its own row too, so that any answer proves the consumer on
 		if form := sqltext.Normalise(r.Raw(1)); !sqltext.IsMonitoring(form) {
 			known.Nested = lists.AppendNew(known.Nested, form)
 		}

@@ -26,6 +26,7 @@ func (c *Site) procedures() source.Source {
 			}
 			defer session.Close()
 			now, err := procedures.ReadWithRate(ctx, session, j.Node.Sample.Processes.Rows)
+			procedures.AddProxied(ctx, now, c.Balancers)
 			*known = cmp.Or(now, *known)
 			return err
 		},

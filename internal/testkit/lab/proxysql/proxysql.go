@@ -170,3 +170,9 @@ func (p *ProxySQL) Settings() *balancer.Settings {
 		Password: func() string { return standin.Password }, Dial: new(net.Dialer).DialContext,
 	}
 }
+
+// TOML returns its section in the config.toml of a cluster.
+func (p *ProxySQL) TOML(cluster string) string {
+	const section = "[[clusters.%s.balancers]]\nkind = \"proxysql\"\naddress = %q\nuser = %q\npassword = %q\n"
+	return fmt.Sprintf(section, cluster, p.Address, standin.RemoteAdmin, standin.Password)
+}

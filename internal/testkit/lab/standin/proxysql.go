@@ -48,11 +48,14 @@ var schema = map[string]string{
 		"writer_is_also_reader max_transactions_behind",
 	"mysql_replication_hostgroups": "writer_hostgroup reader_hostgroup",
 	"mysql_users":                  "username default_hostgroup",
-	"mysql_query_rules":            "active match_digest match_pattern destination_hostgroup",
+	"mysql_query_rules":            "active match_digest match_pattern destination_hostgroup comment",
+	"runtime_global_variables":     "variable_name variable_value",
+	"stats_mysql_global":           "Variable_Name Variable_Value",
 	"scheduler":                    "id active filename",
 	"runtime_checksums_values":     "name version checksum",
 	"stats_mysql_connection_pool":  "hostgroup srv_host srv_port status ConnUsed ConnFree Queries",
-	"stats_mysql_processlist":      "SessionID cli_host cli_port hostgroup l_srv_host l_srv_port srv_host srv_port",
+	"stats_mysql_processlist": "SessionID cli_host cli_port hostgroup l_srv_host l_srv_port srv_host srv_port " +
+		"user command time_ms info status_flags",
 	"monitor.mysql_server_galera_log": "hostname port time_start_us primary_partition read_only wsrep_local_recv_queue " +
 		"wsrep_local_state wsrep_desync wsrep_reject_queries pxc_maint_mode error",
 	"monitor.mysql_server_ping_log": "hostname port time_start_us ping_error",
@@ -61,7 +64,10 @@ var schema = map[string]string{
 // Server returns a row of mysql_servers.
 func Server(hostgroup int, address string, weight int) Row {
 	host, port, _ := net.SplitHostPort(address)
-	return Row{"hostgroup_id": strconv.Itoa(hostgroup), "hostname": host, "port": port, "status": online, "weight": strconv.Itoa(weight)}
+	return Row{
+		"hostgroup_id": strconv.Itoa(hostgroup), "hostname": host, "port": port, "status": online,
+		"weight": strconv.Itoa(weight), "max_connections": "1000",
+	}
 }
 
 // Galera returns a row of mysql_galera_hostgroups with one writer, which also reads. The hostgroups that follow the writers'

@@ -128,6 +128,8 @@ func (s *statement) call(function string) expression {
 		return func(r Row) string { return strconv.Itoa(strings.Index(args[0](r), args[1](r)) + 1) }
 	case "SUBSTR2":
 		return func(r Row) string { return args[0](r)[min(number(args[1](r))-1, len(args[0](r))):] }
+	case "SUBSTR3": // from the first character
+		return func(r Row) string { return args[0](r)[:min(number(args[2](r)), len(args[0](r)))] }
 	}
 	s.fail("no such function: %s", function)
 	return nil
@@ -156,11 +158,21 @@ func (s *statement) comparison() expression {
 	return func(r Row) string { return truth(holds(left(r), right(r))) }
 }
 
+// either reads comparisons that are joined by OR, which here binds closer than AND: no statement has both.
+func (s *statement) either() expression {
+	left := s.comparison()
+	if !s.accept("OR") {
+		return left
+	}
+	right := s.either()
+	return func(r Row) string { return cmp.Or(left(r), right(r)) }
+}
+
 // where reads an optional WHERE, and returns what tells the rows that it leaves out.
 func (s *statement) where() func(Row) bool {
 	var all []expression
 	for more := s.accept("WHERE"); more; more = s.accept("AND") {
-		all = append(all, s.comparison())
+		all = append(all, s.either())
 	}
 	return func(r Row) bool { return slices.ContainsFunc(all, func(e expression) bool { return e(r) == "" }) }
 }

@@ -1,0 +1,108 @@
+package load
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+var fullPoolRule = rule.Rule{
+	ID: "pool-full", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 3, Gap: 2, Clear: 4,
+	Source: "measured on ProxySQL 2.7 and HAProxy 2.6", Find: findFullPools, Reads: []string{"true-clients"},
+	Label: "pool full",
+	// Where the clients in the pool only wait for something else, that is the cause.
+	Causes: rule.Causes{
+		Group: []string{"no-writes", "ddl-stall", "flow-control", "flow-control-standstill"},
+		Local: []string{"idle-transaction", "read-lock", "disk-full", "certification-hung", "zombie", "clients-wait"},
+	},
+}
+
+// findFullPools finds the clients that wait in a balancer, where no server sees them.
+func findFullPools(v *rule.View) (out []model.Finding) {
+	const longWait = 500 * time.Millisecond
+	if v.LinkedCluster != "" {
+		return nil
+	}
+	for i := range v.Balancers {
+		b := &v.Balancers[i]
+		for _, q := range b.Found.Queues {
+			busiest := busiestBackend(b, &q)
+			hurts := q.Wait >= longWait || q.Refused || q.Frontend
+			if b.Up() && hurts && busiest != nil {
+				out = append(out, fullPool(v, b, &q, busiest))
+			}
+		}
+	}
+	slices.SortStableFunc(out, func(a, b model.Finding) int { return b.Blame.Clients - a.Blame.Clients })
+	return out[:min(len(out), 1)] // the balancers of a pair have the same trouble
+}
+
+// busiestBackend returns the node that has most of a queue's connections, or nil if they lead to another cluster.
+// HAProxy does not show where a frontend leads, so its sessions must be accounted for by our pools.
+func busiestBackend(b *model.Balancer, q *clue.Queue) (busiest *model.Backend) {
+	var used int64
+	for i := range b.Backends {
+		backend := &b.Backends[i]
+		if backend.Node == "" || (backend.Pool != q.Pool && !q.Frontend) {
+			continue
+		}
+		used += backend.Connections.V
+		if busiest == nil || backend.Connections.V > busiest.Connections.V {
+			busiest = backend
+		}
+	}
+	if 2*used < q.Limit {
+		return nil
+	}
+	return busiest
+}
+
+func fullPool(v *rule.View, b *model.Balancer, q *clue.Queue, busiest *model.Backend) model.Finding {
+	const outageWait = 5 * time.Second
+	f := model.Finding{
+		Nodes: []string{busiest.Node}, Blame: clue.Blame{Clients: q.Waiting + int(q.Limit)},
+		Title: fmt.Sprintf("Clients wait in %s: all %d connections of pool %s are in use", b.Name, q.Limit, q.Pool),
+		Why:   "They wait in the balancer until they time out, and the servers see nothing of that.",
+		Do:    []string{"If the connections are all needed and the node has room, raise the limit in the balancer."},
+	}
+	waiting := fmt.Sprintf("%s, for up to %s", phrase.Count(q.Waiting, "client"), q.Wait.Round(100*time.Millisecond))
+	if q.Frontend {
+		f.Title = fmt.Sprintf("%s takes no new clients: all %d sessions of %s are in use", b.Name, q.Limit, q.Pool)
+		waiting = "an unknown number, in the kernel"
+	}
+	f.Evidence = []model.Evidence{rule.Fact("", "waiting in "+b.Name, waiting)}
+	if q.Refused || (b.Kind == model.BalancerProxySQL && q.Wait >= outageWait) {
+		f.Level = model.LevelCritical
+	}
+	if n := v.Node(busiest.Node); n != nil && n.Up() {
+		blameOccupants(v, n, &f, q, busiest.Connections.V)
+	}
+	return f
+}
+
+// blameOccupants names what has the connections, and offers what frees them.
+func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue, used int64) {
+	switch idle, running := q.Idle, q.Running; {
+	case idle.Count > running.Count && 4*int64(idle.Count) >= q.Limit:
+		f.Title += fmt.Sprintf(", %d by idle sessions of %s", idle.Count, mark.Host(idle.Host))
+		whose := fmt.Sprintf("%d of %s", idle.Count, mark.User(idle.User))
+		f.Evidence = append(f.Evidence, rule.Fact("", "idle connections", whose))
+		offerToClose(f, n, idle.User)
+		f.Blame.Host = idle.Host
+	case running.Count > 0:
+		f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", phrase.Int(int64(running.Count))))
+		blameStatement(v, n, f, rule.Pool{Connections: used}) // of any account, since a routine shows its definer
+		f.Title += fmt.Sprintf("; %d run %s", running.Count, mark.Statement(model.Printable(running.Form, titleStatement)))
+	default:
+		blameAccount(v, n, f)
+		if f.Blame.Form != "" {
+			f.Title += "; most run " + mark.Statement(model.Printable(f.Blame.Form, titleStatement))
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package routing
+
+import (
+	"slices"
+	"time"
+
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// findQueryRules reminds of the rules that any galeratop has added to a ProxySQL, the one that ends first in its title.
+func findQueryRules(f *front) []model.Finding {
+	x := model.Finding{
+		Action: clue.RemoveQueryRule,
+		Why:    "ProxySQL refuses or delays one statement of the application, for as long as the rule is there.",
+		Do:     []string{"Fix the statement first, as with an index, or the overload comes back. Then remove the rule."},
+	}
+	first := &x.Blame.QueryRule
+	var places []string
+	for i := range f.Balancers {
+		b := &f.Balancers[i]
+		for _, r := range b.Found.Rules {
+			if first.By == "" || r.Until.Before(first.Until) {
+				*first = r
+			}
+			places = append(places, b.Name)
+			text := "added by " + mark.User(r.By) + ", until " + r.Until.UTC().Format(time.DateTime) + " UTC"
+			x.Evidence = append(x.Evidence, rule.Fact("", "query rule in "+b.Name, text))
+		}
+	}
+	if len(places) == 0 || len(f.Nodes) == 0 {
+		return nil
+	}
+	x.Nodes = []string{f.Nodes[0].ID}
+	x.Title = "A query rule of galeratop holds back a statement in " + phrase.Some(slices.Compact(places))
+	if f.At.After(first.Until) {
+		x.Title += ", although its time is over"
+		x.Why += " The console that added it has not removed it."
+	}
+	return []model.Finding{x}
+}
+
+// offerQueryRule takes the place of kills where the statement comes through ProxySQL. There, a client whose statement is
+// killed keeps its connection, so kills can fill the pool.
+func (f *front) offerQueryRule(x *model.Finding) {
+	const text = "To relieve the node now, have ProxySQL refuse the statement with a query rule. Then find its index."
+	if (x.Action != clue.StopStatement && x.Action != clue.FindIndex) || !slices.ContainsFunc(x.Nodes, f.isBehindProxySQL) {
+		return
+	}
+	x.Action = clue.RefuseStatement
+	step.Set(x, append(step.Harmless(text), step.Of(x)[1:]...)) // package relief has put its own step first
+}
+
+// isBehindProxySQL reports whether a good part of a node's statements come through a ProxySQL that we can read.
+func (f *front) isBehindProxySQL(id string) bool {
+	var through int64
+	for i := range f.Balancers {
+		if b := &f.Balancers[i]; b.Kind == model.BalancerProxySQL && b.Up() {
+			for _, backend := range b.Of(id) {
+				through += backend.Connections.V
+			}
+		}
+	}
+	n := f.Node(id)
+	return n != nil && through > 0 && 3*through >= n.Status().ThreadsRunning.V
+}

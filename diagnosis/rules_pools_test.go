@@ -1,0 +1,81 @@
+package diagnosis
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
+)
+
+// diagnosedBehind plays some seconds of a cluster with one balancer, which has a queue in those that full names.
+func diagnosedBehind(b model.Balancer, nodes change, full func(second int) bool) (s *model.Snapshot) {
+	d := newDiagnosis(Rules())
+	for second := range 8 {
+		now := b
+		if !full(second) {
+			now.Found.Queues = nil
+		}
+		c := routingCase{balancers: both(now), nodes: nodes}
+		s = c.after(d, second, second+1)
+	}
+	return s
+}
+
+func always(int) bool { return true }
+
+func TestClientsThatWaitInABalancerSetTheVerdict(t *testing.T) {
+	queued := func(b model.Balancer, q clue.Queue) model.Balancer {
+		q.Limit = 25
+		b.Found.Queues = []clue.Queue{q}
+		return b
+	}
+	proxy, lb := proxySQL("db2 active 25, db1 standby", ""), byPort("lb1", "db2 active 25, db1 standby backup")
+	leak := clue.Queue{Pool: "10", Waiting: 6, Wait: 9 * time.Second, Idle: clue.Occupant{Host: "web7", Count: 24}}
+	storm := clue.Queue{Pool: "10", Waiting: 9, Wait: time.Second, Running: clue.Occupant{Form: "call pay(?)", Count: 25}}
+	waits := func(pool string, wait time.Duration) clue.Queue {
+		return clue.Queue{Pool: pool, Waiting: 9, Wait: wait}
+	}
+	scans := together(runningFor(3*time.Second, 25, "Sending data"), hostWith(64, 0.4))
+	for name, c := range map[string]struct {
+		balancer model.Balancer
+		nodes    change
+		full     func(int) bool
+		level    model.Level
+		action   string
+	}{
+		"a leak":            {queued(proxy, leak), nil, always, model.LevelCritical, clue.CloseIdle},
+		"a storm":           {queued(proxy, storm), scans, always, model.LevelWarning, clue.RefuseStatement},
+		"refused at once":   {queued(proxy, clue.Queue{Pool: "10", Refused: true}), nil, always, model.LevelCritical, ""},
+		"HAProxy's queue":   {queued(lb, waits("galera", time.Second)), nil, always, model.LevelWarning, ""},
+		"HAProxy's limit":   {queued(lb, clue.Queue{Pool: "front", Frontend: true}), nil, always, model.LevelWarning, ""},
+		"busy for a moment": {queued(proxy, leak), nil, func(second int) bool { return second == 6 }, model.LevelOK, ""},
+		"short waits":       {queued(proxy, waits("10", time.Millisecond)), nil, always, model.LevelOK, ""},
+		"another cluster's": {queued(proxy, waits("50", time.Minute)), nil, always, model.LevelOK, ""},
+	} {
+		s := diagnosedBehind(c.balancer, c.nodes, c.full)
+		got := model.Finding{}
+		if f := findingOf(s, "pool-full"); f != nil {
+			got = *f
+		}
+		if got.Level != c.level || got.Action != c.action || s.Headline.Level < c.level {
+			t.Errorf("%s: level %v and action %q, want %v and %q", name, got.Level, got.Action, c.level, c.action)
+		}
+		kills := slices.ContainsFunc(got.Steps, func(s model.Step) bool { return s.Effect == model.EffectKill })
+		if got.Action == clue.RefuseStatement && kills {
+			t.Errorf("%s: a kill is advised beside the rule: %q", name, got.Do)
+		}
+	}
+}
+
+func TestAnyConsoleLearnsOfAQueryRuleFromProxySQL(t *testing.T) {
+	late := clue.QueryRule{By: "ann@ops1", Until: modeltest.HealthyStart.Add(-time.Hour)}
+	proxy := proxySQL("db1 active 5, db2 standby", "")
+	proxy.Found.Rules = []clue.QueryRule{{By: "bob@ops2", Until: modeltest.HealthyStart.Add(time.Hour)}, late}
+	f := findingOf(diagnosedBehind(proxy, nil, always), "query-rule")
+	if f == nil || f.Level != model.LevelWarning || f.Action != clue.RemoveQueryRule || !f.Blame.QueryRule.Same(late) {
+		t.Errorf("want a warning that offers to remove the rule whose time is over: %+v", f)
+	}
+}

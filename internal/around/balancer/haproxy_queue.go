@@ -1,0 +1,41 @@
+package balancer
+
+import (
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
+)
+
+// haproxyLoad is what the rows of one pool say of its limits.
+type haproxyLoad struct {
+	waiting, limit int64 // limit is of the servers that are full
+	admitted       int64 // sessions in the last second
+	frontendLimit  int64 // 0 unless it is reached
+}
+
+func (l *haproxyLoad) add(row statsRow) {
+	number := func(column string) int64 { return max(model.ParseNum(row.get(column)).V, 0) }
+	full := number("slim") > 0 && number("scur") >= number("slim")
+	l.waiting += number("qcur")
+	switch {
+	case full && row.get("type") == typeFrontend:
+		l.frontendLimit = number("slim")
+	case full && row.get("type") == typeServer:
+		l.limit, l.admitted = l.limit+number("slim"), l.admitted+number("rate")
+	}
+}
+
+// queuesOf estimates a wait by how fast the queue moves. HAProxy's own qtime knows only the clients that got through.
+func queuesOf(pools []*haproxyPool) (queues []clue.Queue) {
+	for _, p := range pools {
+		switch l := p.load; {
+		case l.limit > 0 && l.waiting > 0:
+			wait := time.Duration(l.waiting) * time.Second / time.Duration(max(l.admitted, 1))
+			queues = append(queues, clue.Queue{Pool: p.name, Limit: l.limit, Waiting: int(l.waiting), Wait: wait})
+		case l.frontendLimit > 0:
+			queues = append(queues, clue.Queue{Pool: p.name, Limit: l.frontendLimit, Frontend: true})
+		}
+	}
+	return queues
+}

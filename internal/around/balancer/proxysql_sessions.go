@@ -1,0 +1,185 @@
+package balancer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/server/scrub"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// Session is a client of ProxySQL that has a connection to a server, or waits for one.
+type Session struct {
+	ID         uint64
+	User, Host string
+	// SeenAs is the host and port that the server sees. It is empty while the client waits.
+	SeenAs    string
+	Statement string // its start; empty unless one runs
+	Prepared  bool   // it executes a prepared statement
+
+	hostgroup int64
+	idle      bool
+	time      time.Duration // since its last packet
+	// inTransaction is true if it is idle, and keeps its connection for no other reason than a transaction.
+	inTransaction bool
+}
+
+func (s *Session) isUnused() bool { return s.idle && s.time >= clue.LeastIdle && !s.inTransaction }
+
+// Sessions implements Proxy.
+func (p *proxySQL) Sessions(ctx context.Context) (all []Session, err error) {
+	const pastDigest = 4096 // a digest has 2,048 characters by default
+	err = p.withSetup(ctx, func() (err error) {
+		all, err = p.readSessions(ctx, pastDigest)
+		return err
+	})
+	return all, err
+}
+
+func (p *proxySQL) withSetup(ctx context.Context, work func() error) error {
+	return p.withSession(ctx, func() error {
+		if err := p.refreshSetup(ctx, time.Now()); err != nil {
+			return err
+		}
+		return work()
+	})
+}
+
+func (p *proxySQL) readSessions(ctx context.Context, textLength int) (all []Session, err error) {
+	const sql = "SELECT SessionID, user, cli_host, hostgroup, l_srv_host, l_srv_port, command, time_ms, status_flags, " +
+		"substr(info, 1, %d) FROM stats_mysql_processlist WHERE srv_port > 0 OR command = 'Connect'"
+	err = p.each(ctx, fmt.Sprintf(sql, textLength), 10, func(r ask.Row) {
+		s := Session{
+			ID: uint64(r.Num(0).V), User: r.Word(1, maxName), Host: r.Word(2, maxName), hostgroup: r.Num(3).V,
+			idle: r.Raw(6) == "Sleep", Prepared: r.Raw(6) == "Execute", time: r.Duration(7, time.Millisecond),
+		}
+		if r.Raw(4) != "" {
+			s.SeenAs = proxyAddress(r, 4)
+		}
+		if s.idle { // the flags have every other reason, such as a variable, and the list has no sign of a transaction
+			s.inTransaction = r.Num(8).V == 0 && p.setup.multiplexes
+		} else {
+			s.Statement = scrub.Statement(r.Raw(9), textLength)
+		}
+		all = append(all, s)
+	})
+	return all, err
+}
+
+// EndUnused implements Proxy.
+func (p *proxySQL) EndUnused(ctx context.Context, ids []uint64) (ended []uint64, err error) {
+	const outdatedAfter = 200 * time.Millisecond
+	err = p.withSetup(ctx, func() error {
+		all, err := p.readSessions(ctx, 1)
+		if err != nil {
+			return err
+		}
+		read := time.Now()
+		for _, s := range all {
+			if !s.isUnused() || !slices.Contains(ids, s.ID) || time.Since(read) > outdatedAfter {
+				continue
+			}
+			err := p.session.Exec(ctx, EndSession(s.ID))
+			if ask.Broken(err) {
+				return err
+			}
+			if err == nil { // otherwise it has left by itself
+				ended = append(ended, s.ID)
+			}
+		}
+		return nil
+	})
+	return ended, err
+}
+
+// EndSession returns the statement for the admin port that ends a client's session.
+func EndSession(id uint64) string { return fmt.Sprint("KILL CONNECTION ", id) }
+
+func (p *proxySQL) addOrigins(ctx context.Context, origins map[string]clue.Origin) error {
+	return p.withSetup(ctx, func() error {
+		all, err := p.readSessions(ctx, 1)
+		for _, s := range all {
+			if s.SeenAs != "" {
+				origins[s.SeenAs] = clue.Origin{Host: s.Host, Balancer: p.settings.Name, Session: s.ID, InUse: !s.isUnused()}
+			}
+		}
+		return err
+	})
+}
+
+// readQueues asks for the sessions only while a pool is full, since that holds up each of ProxySQL's threads in turn.
+func (p *proxySQL) readQueues(ctx context.Context, state *proxyState) (queues []clue.Queue, err error) {
+	const textLength = 300
+	full := fullPools(p.setup, state)
+	if len(full) == 0 {
+		p.timeouts = model.Num{}
+		return nil, nil
+	}
+	sessions, err := p.readSessions(ctx, textLength)
+	if err != nil {
+		return nil, err
+	}
+	before := p.timeouts
+	const timeouts = "SELECT Variable_Value FROM stats_mysql_global WHERE Variable_Name = 'max_connect_timeouts'"
+	if err := p.each(ctx, timeouts, 1, func(r ask.Row) { p.timeouts = r.Num(0) }); err != nil {
+		return nil, err
+	}
+	for _, group := range slices.Sorted(maps.Keys(full)) {
+		q := queueOf(group, sessions)
+		q.Limit, q.Refused = full[group], before.Known && p.timeouts.V > before.V
+		queues = append(queues, q)
+	}
+	return queues, nil
+}
+
+// fullPools returns the limits of the hostgroups in which each server that takes clients is full. A connection that
+// is just being handed on counts as free, so nine in ten are enough.
+func fullPools(setup *proxySetup, state *proxyState) map[int64]int64 {
+	limits, hasRoom := map[int64]int64{}, map[int64]bool{}
+	for key, row := range state.rows {
+		if row.status != online || setup.weight(key) == 0 {
+			continue
+		}
+		limit := cmp.Or(setup.limits[key], setup.limits[proxyKey{anyGroup, key.address}])
+		limits[key.group] += limit
+		hasRoom[key.group] = hasRoom[key.group] || row.used < limit*9/10 || row.used == 0
+	}
+	maps.DeleteFunc(limits, func(group, _ int64) bool { return hasRoom[group] })
+	return limits
+}
+
+func queueOf(group int64, sessions []Session) clue.Queue {
+	q := clue.Queue{Pool: strconv.FormatInt(group, 10)}
+	idle, running := map[clue.Occupant]int{}, map[clue.Occupant]int{}
+	var forms sqltext.Forms
+	for _, s := range sessions {
+		switch {
+		case s.hostgroup != group:
+		case s.SeenAs == "":
+			q.Waiting, q.Wait = q.Waiting+1, max(q.Wait, s.time)
+		case s.idle && s.time >= time.Second:
+			idle[clue.Occupant{User: s.User, Host: s.Host}]++
+		case s.Statement != "":
+			running[clue.Occupant{User: s.User, Form: forms.Of(s.Statement)}]++
+		}
+	}
+	q.Idle, q.Running = commonest(idle), commonest(running)
+	return q
+}
+
+func commonest(counts map[clue.Occupant]int) (most clue.Occupant) {
+	for o, count := range counts {
+		if count > most.Count || (count == most.Count && o.Host+o.Form < most.Host+most.Form) {
+			most, most.Count = o, count
+		}
+	}
+	return most
+}

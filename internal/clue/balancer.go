@@ -1,0 +1,47 @@
+package clue
+
+import "time"
+
+// The actions on ProxySQL's query rules.
+const (
+	RefuseStatement = "refuse-statement"
+	RemoveQueryRule = "remove-query-rule"
+)
+
+// AtBalancer is what a load balancer has besides its servers. It is not recorded: findings carry what matters.
+type AtBalancer struct {
+	Queues []Queue
+	Rules  []QueryRule
+}
+
+// Queue is a pool of a balancer whose connections are all in use.
+type Queue struct {
+	Pool  string
+	Limit int64
+	// Waiting is how many clients wait for a connection, and Wait for how long: the longest at ProxySQL, and an estimate
+	// at HAProxy.
+	Waiting int
+	Wait    time.Duration
+	// Refused is true if clients were given up on since the last reading.
+	Refused bool
+	// Frontend is true for HAProxy's limit of sessions. Its clients wait in the kernel, where nobody counts them.
+	Frontend bool
+	// Idle is the client host with the most unused connections, and Running the commonest statement. Only ProxySQL tells.
+	Idle, Running Occupant
+}
+
+// Occupant is some connections of a pool that have something in common.
+type Occupant struct {
+	User, Host string
+	Form       string // of their statement
+	Count      int
+}
+
+// QueryRule stands for the rules that one run of galeratop has added to a ProxySQL. All of it is in their comment.
+type QueryRule struct {
+	By    string // user@host
+	Until time.Time
+}
+
+// Same reports whether two are the rules of one run.
+func (r QueryRule) Same(other QueryRule) bool { return r.By == other.By && r.Until.Equal(other.Until) }

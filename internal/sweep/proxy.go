@@ -1,0 +1,150 @@
+package sweep
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+// MayUseRule reports whether ProxySQL knows the statement, so that a query rule is a choice.
+func (v *Survey) MayUseRule() bool { return len(v.Digests) > 0 }
+
+// PrefersRule reports whether a query rule is the first step. It does not end copies that run for long. And where it
+// would interrupt transactions that have written, their clients could commit that half.
+func (v *Survey) PrefersRule() bool {
+	return v.MayUseRule() && (v.Call != culprit.NoSign || (v.Recurs && !v.interruptsWrites))
+}
+
+// askProxies finds the digests of the copies. An instance that stands by has none, and needs the rule all the same.
+func (v *Survey) askProxies(ctx context.Context, proxies []balancer.Proxy, copies []*thread) {
+	if v.Idle || v.Filter != nil || len(copies) == 0 {
+		return
+	}
+	sessions, obstacles := make([][]balancer.Session, len(proxies)), make([]error, len(proxies))
+	eachProxy(ctx, proxies, func(ctx context.Context, i int) {
+		if sessions[i], obstacles[i] = proxies[i].Sessions(ctx); obstacles[i] == nil {
+			obstacles[i] = proxies[i].CheckRules(ctx)
+		}
+	})
+	user, form := v.sentAs(slices.Concat(sessions...), copies)
+	if user == "" {
+		return
+	}
+	digests := make([][]balancer.Digest, len(proxies))
+	eachProxy(ctx, proxies, func(ctx context.Context, i int) {
+		if len(sessions[i]) > 0 {
+			digests[i], _ = proxies[i].Digests(ctx, user) // without them, no rule is offered
+		}
+	})
+	v.proxyUser, v.Digests, v.Proxies = user, v.matching(slices.Concat(digests...), form), map[string]error{}
+	for i, p := range proxies {
+		v.Proxies[p.Settings().Name] = obstacles[i]
+	}
+}
+
+// eachProxy asks all at the same time, so that one that hangs delays no other.
+func eachProxy(ctx context.Context, proxies []balancer.Proxy, ask func(context.Context, int)) {
+	ctx, cancel := context.WithTimeout(ctx, proxyTimeout)
+	defer cancel()
+	var all safe.Group
+	for i := range proxies {
+		all.Go(func() { ask(ctx, i) })
+	}
+	all.Wait()
+}
+
+// sentAs returns the account and the statement with which the clients of the copies come to ProxySQL, or nothing if
+// most copies do not. ProxySQL sees the CALL where the server shows the statement inside it.
+func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, form string) {
+	type sent struct{ user, form string }
+	ports := map[string]bool{}
+	for _, t := range copies {
+		ports[culprit.Port(t.Host)] = true
+	}
+	var forms sqltext.Forms
+	var most sent
+	counts := map[sent]int{}
+	for _, s := range sessions {
+		own := sent{s.User, forms.Of(s.Statement)}
+		start, _ := strings.CutSuffix(own.form, sqltext.CutMark)
+		switch {
+		case s.Statement == "":
+			continue
+		case culprit.IsCall(s.Statement) && ports[culprit.Port(s.SeenAs)]:
+		case v.Table != "" && culprit.Table(own.form) == v.Table, strings.HasPrefix(v.Form, start):
+			own.form = v.Form
+		default:
+			continue
+		}
+		v.prepared = v.prepared || s.Prepared
+		if counts[own]++; counts[own] > counts[most] {
+			most = own
+		}
+	}
+	if 4*counts[most] < len(copies) { // the lists are of different moments
+		return "", ""
+	}
+	return most.user, most.form
+}
+
+// matching returns the digests of a statement, or of the slow SELECTs on the survey's table.
+func (v *Survey) matching(all []balancer.Digest, form string) (found []balancer.Digest) {
+	const mostRules, lastWord = 200, 64
+	var forms sqltext.Forms
+	wanted, onTable := skeleton(form), v.Table != "" && !culprit.IsCall(form)
+	for _, d := range all {
+		own := forms.Of(d.Text)
+		bones := skeleton(own)
+		matches := bones == wanted
+		switch {
+		case onTable:
+			matches = culprit.Table(own) == v.Table && d.Quickest >= leastSlow
+		case d.Cut:
+			matches = len(bones) > 2*lastWord && strings.HasPrefix(wanted, bones[:len(bones)-lastWord])
+		}
+		known := slices.ContainsFunc(found, func(other balancer.Digest) bool { return other.ID == d.ID })
+		if matches && !known && len(found) < mostRules {
+			found = append(found, d)
+		}
+	}
+	return found
+}
+
+var values = regexp.MustCompile("\\b([xbn]|_\\w+) ?\\?|[-+?,.;()` ]")
+
+// skeleton leaves out of a normal form all that ProxySQL spells in its own way: values, lists of them, and spaces.
+func skeleton(form string) string {
+	return values.ReplaceAllString(strings.ToLower(strings.TrimSuffix(form, sqltext.CutMark)), "")
+}
+
+// endSessions ends the victims that are clients of a ProxySQL on its admin port, and returns the others. A KILL on the
+// server would not free their place in the pool.
+func (w *sweeper) endSessions(ctx context.Context, victims []*thread, out *pass) (others []*thread, failure error) {
+	for _, p := range balancer.Proxies(w.options.Balancers) {
+		name, bySession := p.Settings().Name, map[uint64]*thread{}
+		var ids []uint64
+		for _, t := range victims {
+			if t.origin.Balancer == name {
+				ids, bySession[t.origin.Session] = append(ids, t.origin.Session), t
+			}
+		}
+		if len(ids) == 0 {
+			continue
+		}
+		ended, err := p.EndUnused(ctx, ids)
+		for _, id := range ended {
+			w.noteKill(bySession[id], fmt.Sprintf("%s, on %s", balancer.EndSession(id), name), w.options.Clock(), nil, out)
+		}
+		out.unfinished = out.unfinished || (len(ended) > 0 && len(ended) < len(ids))
+		failure = cmp.Or(failure, err)
+	}
+	return slices.DeleteFunc(victims, func(t *thread) bool { return t.origin.Session != 0 }), failure
+}

@@ -1,0 +1,162 @@
+package sweep
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/model/mark"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Why a query rule is refused.
+const (
+	codeNoRule   = "no-query-rule"
+	codePrepared = "prepared-statement"
+)
+
+// planRule is Plan for an order with a query rule.
+func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Order) *actions.Plan {
+	p := v.newPlan(s, session, &job{Survey: v, Order: order})
+	names := slices.Sorted(maps.Keys(v.Proxies))
+	verb, effect := "Refuse", "each call gets error 1148 from ProxySQL, with a message that names galeratop"
+	if order.Rule == Delay {
+		verb, effect = "Delay", fmt.Sprintf("each call waits %.0f s in ProxySQL, and then runs", ruleDelay.Seconds())
+	}
+	p.Action, p.Word = clue.RefuseStatement, p.Cluster
+	p.Title = verb + " this statement of " + mark.User(v.proxyUser) + " in " + phrase.Some(names)
+	digests := phrase.Count(len(v.Digests), "digest")
+	step := v.step(s, "INSERT INTO mysql_query_rules for "+digests+"; LOAD MYSQL QUERY RULES TO RUNTIME")
+	step.Name = phrase.Some(names)
+	p.Steps = []actions.Step{step}
+	p.Effects = append([]string{effect, "copies that already run are left to end"}, v.ruleCaveats(s, order)...)
+	const ends = "the rule is removed after %.0f minutes, by Ctrl-E or when you quit; it pauses if commits fall"
+	p.Effects = append(p.Effects, fmt.Sprintf(ends, order.Lasts.Minutes()))
+	p.Undo = "Ctrl-E removes the rule. Any console or check reports it while it is there, and a then removes it."
+	var obstacles []string
+	for _, name := range names {
+		if err := v.Proxies[name]; err != nil {
+			obstacles = append(obstacles, name+" cannot take the rule: "+mark.Message(model.Printable(err.Error(), 200)))
+		}
+	}
+	if order.Rule == Delay && v.prepared {
+		p.Reject(actions.NewRefusal(codePrepared, "its clients prepare it, and ProxySQL delays no prepared statement"))
+	}
+	if len(obstacles) == len(names) {
+		p.Reject(actions.NewRefusal(codeNoRule, strings.Join(obstacles, ". ")))
+	} else {
+		p.Effects = append(obstacles, p.Effects...)
+	}
+	p.Split(&p.Refused)
+	return p
+}
+
+func (v *Survey) ruleCaveats(s *model.Snapshot, order Order) (lines []string) {
+	switch {
+	case order.Rule == Delay:
+		lines = append(lines, "a transaction that sends it keeps its connection and its locks meanwhile")
+	case v.interruptsWrites:
+		lines = append(lines, "DANGER: transactions that have written send it. They stay open, and a client that "+
+			"does not roll back can commit that half")
+	default:
+		lines = append(lines, "a transaction that sends it stays open, until its client rolls back")
+	}
+	if v.prepared {
+		lines = append(lines, "it is refused when it is prepared, so a client that has prepared it before is NOT held back")
+	}
+	if slices.ContainsFunc(v.Digests, func(d balancer.Digest) bool { return d.Cut }) {
+		lines = append(lines, "ProxySQL compares only its start, so the rule ALSO hits statements that differ near the end")
+	}
+	shared := func(b model.Backend) bool { return b.Shared }
+	if slices.ContainsFunc(s.Balancers, func(b model.Balancer) bool { return slices.ContainsFunc(b.Backends, shared) }) {
+		return append(lines, "the peers in its ProxySQL Cluster take over the rule and its removal, and save both to disk")
+	}
+	return append(lines, "nothing is saved to disk, and no other statement is routed differently")
+}
+
+// ruleByHand returns the statements for the admin port, if only we may not send them.
+func (j *job) ruleByHand() []string {
+	for _, err := range j.Proxies {
+		if err != nil && !balancer.IsDenied(err) {
+			return nil
+		}
+	}
+	rule := j.rule(j.Order)
+	rule.Until = j.looked.Add(j.Lasts) // the text must hold still while a person copies it
+	return slices.Concat(
+		[]string{"-- on the admin port of each ProxySQL; this rule does not end by itself"},
+		terminated(rule.Statements()), []string{"-- to undo:"}, terminated(balancer.Removal(rule.QueryRule)),
+	)
+}
+
+// sessionsByHand is ruleByHand for idle sessions, whose end cannot be undone.
+func (j *job) sessionsByHand() []string {
+	statements := make([]string, len(j.sessions))
+	for i, id := range j.sessions {
+		statements[i] = balancer.EndSession(id)
+	}
+	return []string{
+		"-- on the admin port of " + j.Origin.Balancer + ", at once: a session may come into use. This cannot be undone",
+		strings.Join(terminated(statements), " "),
+	}
+}
+
+func terminated(statements []string) []string {
+	for i := range statements {
+		statements[i] += ";"
+	}
+	return statements
+}
+
+// PlanRemoval returns the plan to remove a query rule from each ProxySQL that has it.
+func PlanRemoval(s *model.Snapshot, session actions.Session, rule clue.QueryRule) *actions.Plan {
+	p := blankPlan(s, session, "")
+	p.Action, p.Subject, p.Level = clue.RemoveQueryRule, removal{rule}, session.Raise(actions.LevelYes)
+	p.Title = "Remove the query rule of " + mark.User(rule.By)
+	for i := range s.Balancers {
+		if b := &s.Balancers[i]; slices.ContainsFunc(b.Found.Rules, rule.Same) {
+			text := "DELETE FROM mysql_query_rules for that rule; LOAD MYSQL QUERY RULES TO RUNTIME"
+			p.Steps = append(p.Steps, actions.Step{Name: b.Name, Text: text, Target: i})
+		}
+	}
+	if len(p.Steps) == 0 {
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the rule has been removed already"))
+	}
+	p.Effects = []string{
+		"the statement reaches the servers again; unless it is fixed, the overload comes back",
+		"other people's pending edits of the rules stay pending",
+	}
+	p.Verify, p.Undo = "the rules at runtime are read again", "Add the rule again."
+	p.Split()
+	return p
+}
+
+func replanRemoval(s *model.Snapshot, session actions.Session, p *actions.Plan, _ int) *actions.Plan {
+	return PlanRemoval(s, session, p.Subject.(removal).rule)
+}
+
+// fillsPool warns of repeated kills on nodes that are behind a ProxySQL.
+func (v *Survey) fillsPool(s *model.Snapshot) []string {
+	for i := range s.Balancers {
+		b := &s.Balancers[i]
+		serves := func(n *model.Node) bool { return len(b.Of(n.ID)) > 0 }
+		if b.Kind == model.BalancerProxySQL && (!b.Up() || slices.ContainsFunc(v.nodes(s), serves)) {
+			return []string{"DANGER: ProxySQL leaves a killed client its connection, so these kills can fill the pool of " +
+				b.Name + ", and shut out all clients"}
+		}
+	}
+	return nil
+}
+
+// HelpsReadOnly reports whether the step of a finding is of use to a console that may change nothing: it leads to an
+// index, or its plan has the statements for ProxySQL's admin port.
+func HelpsReadOnly(s *model.Snapshot, f *model.Finding) bool {
+	isProxySQL := func(b model.Balancer) bool { return b.Kind == model.BalancerProxySQL }
+	endsSessions := f.Action == clue.CloseIdle && slices.ContainsFunc(s.Balancers, isProxySQL)
+	return f.Action == clue.FindIndex || f.Action == clue.RefuseStatement || endsSessions
+}

@@ -1,0 +1,159 @@
+package sweep
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/sqltext"
+)
+
+func TestAStatementFindsItsDigestInProxySQLsSpelling(t *testing.T) {
+	long := "SELECT " + strings.Repeat("email AS a_long_alias, ", 100) + "id FROM t WHERE v = 1"
+	for _, c := range []struct {
+		statement string
+		digest    balancer.Digest
+		want      bool
+	}{
+		{
+			"/* web */ SELECT `v`, -1, null, x'ab', \"s\" FROM t t1 WHERE id IN (1,2,3,4,5) and v > -3",
+			balancer.Digest{Text: "SELECT `v`,?,null,x?,? FROM t t1 WHERE id IN (?,?,?,...) and v > ?"}, true,
+		},
+		{"insert into t(v) values (1), (2)", balancer.Digest{Text: "insert into t(v) values (?),(?),(?)"}, true},
+		{"call pay(7, _binary'a')", balancer.Digest{Text: "call pay(?,_binary?)"}, true},
+		{long, balancer.Digest{Text: strings.ReplaceAll(long, ", ", ",")[:2048], Cut: true}, true},
+		{"SELECT v FROM t WHERE id = 1", balancer.Digest{Text: "SELECT v FROM t WHERE id > ?"}, false},
+		{"SELECT v FROM t WHERE id = 1", balancer.Digest{Text: "SELECT v FROM t"}, false},
+		{"SELECT v FROM t1 WHERE id = 1", balancer.Digest{Text: "SELECT v FROM t2 WHERE id = ?"}, false},
+	} {
+		found := new(Survey).matching([]balancer.Digest{c.digest}, new(sqltext.Forms).Of(c.statement))
+		if (len(found) == 1) != c.want {
+			t.Errorf("%.60s and %.60s: want a match: %v", c.statement, c.digest.Text, c.want)
+		}
+	}
+}
+
+func TestProxySQLShowsWhatTheClientsOfTheCopiesSend(t *testing.T) {
+	inner := listed("root", "Query", "SELECT v FROM t WHERE id = 1")
+	v, copies := surveyed(Selector{Form: inner.form}, inner), slices.Repeat([]*thread{&inner}, 8)
+	sessions := func(count int, seenAs, statement string) []balancer.Session {
+		return slices.Repeat([]balancer.Session{{User: "web", SeenAs: seenAs, Statement: statement}}, count)
+	}
+	for name, c := range map[string]struct {
+		sessions []balancer.Session
+		want     string
+	}{
+		"the statement itself":       {sessions(8, "lb:9", "SELECT v FROM t WHERE id = 2"), inner.form},
+		"a CALL on their connection": {sessions(8, "lb:1", "CALL pay(1)"), sqltext.Normalise("CALL pay(1)")},
+		"a CALL on others":           {sessions(8, "lb:9", "CALL pay(1)"), ""},
+		"most come directly":         {sessions(1, "lb:9", "SELECT v FROM t WHERE id = 2"), ""},
+	} {
+		if _, form := v.sentAs(c.sessions, copies); form != c.want {
+			t.Errorf("%s: got %q, want %q", name, form, c.want)
+		}
+	}
+}
+
+func TestARuleIsTheFirstStepUnlessItLeavesHalfATransaction(t *testing.T) {
+	plain := runs("id = 1")
+	for name, c := range map[string]struct {
+		copy thread
+		want bool
+	}{
+		"a plain storm": {plain, true},
+		"after a write": {with(plain, func(t *thread) { t.written = model.N(1) }), false},
+		"in a CALL":     {with(plain, func(t *thread) { t.written, t.call = model.N(1), culprit.SignBody }), true},
+		"a runaway":     {with(plain, func(t *thread) { t.Time = time.Hour }), false},
+	} {
+		v := surveyed(Selector{Form: plain.form}, c.copy)
+		v.Digests = []balancer.Digest{{ID: "0x1"}}
+		if v.PrefersRule() != c.want {
+			t.Errorf("%s: want the rule first: %v", name, c.want)
+		}
+	}
+}
+
+func TestARuleThatWeMayNotAddIsPrintedWithItsUndoing(t *testing.T) {
+	s, denied := &model.Snapshot{Cluster: "shop", Nodes: []*model.Node{server}}, &balancer.Error{Kind: model.FailAccess}
+	for name, c := range map[string]struct {
+		session  actions.Session
+		lb1, lb2 error
+		code     string
+		printed  bool
+	}{
+		"both can take it":    {},
+		"one of two can":      {lb2: balancer.ErrPendingEdits},
+		"a read-only console": {session: actions.Session{ReadOnly: true}, code: actions.CodeReadOnly, printed: true},
+		"read-only ProxySQLs": {lb1: denied, lb2: denied, code: codeNoRule, printed: true},
+		"pending edits":       {lb1: balancer.ErrPendingEdits, lb2: denied, code: codeNoRule},
+	} {
+		v := surveyed(Selector{}, runs("id = 1"))
+		v.Digests, v.Proxies = []balancer.Digest{{ID: "0x1"}}, map[string]error{"lb1": c.lb1, "lb2": c.lb2}
+		p := v.Plan(s, c.session, Order{Lasts: time.Minute, Rule: Refuse})
+		undoes := slices.ContainsFunc(ByHand(s, p), func(line string) bool { return strings.HasPrefix(line, "DELETE") })
+		if p.RefusalCode() != c.code || undoes != c.printed {
+			t.Errorf("%s: refused with %q and printed: %v; want %q and %v", name, p.RefusalCode(), undoes, c.code, c.printed)
+		}
+	}
+}
+
+// fakeProxy has at most one rule.
+type fakeProxy struct {
+	balancer.Proxy
+	name string
+	has  bool
+	down error
+}
+
+func (p *fakeProxy) Settings() *balancer.Settings { return &balancer.Settings{Name: p.name} }
+
+func (p *fakeProxy) AddRule(context.Context, *balancer.Rule) error {
+	p.has = p.has || p.down == nil
+	return p.down
+}
+
+func (p *fakeProxy) RemoveRule(context.Context, clue.QueryRule) error {
+	p.has = p.has && p.down != nil
+	return p.down
+}
+
+func (p *fakeProxy) Hits(context.Context, clue.QueryRule) (model.Num, error) {
+	return model.Num{V: 5, Known: p.has}, p.down
+}
+
+func TestARuleIsKeptInEveryProxySQLThatCanHaveIt(t *testing.T) {
+	lb1, lb2 := &fakeProxy{name: "lb1"}, &fakeProxy{name: "lb2", down: context.DeadlineExceeded}
+	k := &keeper{rule: &balancer.Rule{}, proxies: []balancer.Proxy{lb1, lb2}, states: make([]ruleState, 2)}
+	j := &job{Survey: &Survey{}}
+	for _, c := range []struct {
+		when           string
+		change         func()
+		wanted, goesOn bool
+		in             string
+		fails          bool
+	}{
+		{"one is down", func() {}, true, true, "lb1", true},
+		{"it is back", func() { lb2.down = nil }, true, true, "lb1 lb2", false},
+		{"the brake", func() {}, false, true, "", false},
+		{"resumed", func() {}, true, true, "lb1 lb2", false},
+		{"a colleague removes it from one", func() { lb1.has = false }, true, true, "lb2", true},
+		{"it is not added again", func() {}, true, true, "lb2", true},
+		{"and from the other", func() { lb2.has = false }, true, false, "", true},
+	} {
+		c.change()
+		k.keep(t.Context(), c.wanted)
+		goesOn := k.report(j)
+		in := strings.Join(j.ruleIn, " ")
+		truthful := lb1.has == strings.Contains(in, "lb1") && lb2.has == strings.Contains(in, "lb2")
+		if goesOn != c.goesOn || in != c.in || !truthful || (j.ruleErr != nil) != c.fails {
+			t.Errorf("%s: it is in %q, goes on: %v, fails with %v; want %+v", c.when, in, goesOn, j.ruleErr, c)
+		}
+	}
+}
