@@ -84,6 +84,7 @@ linters:
           allow:
             - github.com/galeratop/galeratop/internal/hostport
             - github.com/galeratop/galeratop/internal/lists
+            - github.com/galeratop/galeratop/internal/lookup
             - github.com/galeratop/galeratop/internal/sqlscan
             - github.com/galeratop/galeratop/model
             - github.com/galeratop/galeratop/phrase
@@ -169,6 +170,7 @@ linters:
           list-mode: lax
           files: ["**/metrics/*.go", "**/topsql/*.go", "**/terms/*.go", "**/privacy/*.go", "**/clue/activity/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/clue$
             - github.com/galeratop/galeratop/internal/clue/activity
             - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/model

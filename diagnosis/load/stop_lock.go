@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
-	"github.com/galeratop/galeratop/internal/server/commit"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -75,7 +75,7 @@ func blameHolder(n *model.Node, lock *stall.Lock, what string) *cause {
 	} else {
 		c.text = fmt.Sprintf("%s on %s holds a lock blocking %s", holderName(h.ID, h.Thread), n.Name, what)
 		c.evidence, c.do = []model.Evidence{rule.Reported(n, "holds the lock", describeOwner(h))}, holderAdvice(n, h)
-		if commit.OrdersKills(n) {
+		if lookup.OrdersKills(n) {
 			c.do = append(c.do, step.Step{Text: orderedKillAdvice})
 		}
 		c.thread, c.action = killAction(n, h)

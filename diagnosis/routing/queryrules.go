@@ -44,11 +44,12 @@ func findQueryRules(f *front) []model.Finding {
 	return []model.Finding{x}
 }
 
-// offerQueryRule takes the place of kills where the statement comes through ProxySQL. There, a client whose statement is
-// killed keeps its connection, so kills can fill the pool.
+// offerQueryRule takes the place of kills where the statement comes through ProxySQL. There, a client whose statement
+// is killed keeps its connection, so kills can fill the pool.
 func (f *front) offerQueryRule(x *model.Finding) {
 	const text = "To relieve the node now, have ProxySQL refuse the statement with a query rule. Then find its index."
-	if (x.Action != clue.StopStatement && x.Action != clue.FindIndex) || !slices.ContainsFunc(x.Nodes, f.isBehindProxySQL) {
+	aboutStatement := x.Action == clue.StopStatement || x.Action == clue.FindIndex
+	if !aboutStatement || !slices.ContainsFunc(x.Nodes, f.isBehindProxySQL) {
 		return
 	}
 	x.Action = clue.RefuseStatement

@@ -15,13 +15,15 @@ func TestARefusedKillNamesTheGrantOrTheProtection(t *testing.T) {
 		want   string
 	}{
 		"MariaDB": {
-			model.Server{Flavour: model.FlavourMariaDB, Release: 101100}, "You are not owner of thread 7", "GRANT CONNECTION ADMIN ON",
+			model.Server{Flavour: model.FlavourMariaDB, Release: 101100},
+			"You are not owner of thread 7", "GRANT CONNECTION ADMIN ON",
 		},
 		"an old MariaDB": {
 			model.Server{Flavour: model.FlavourMariaDB, Release: 100400}, "You are not owner of query 7", "GRANT SUPER ON",
 		},
 		"PXC 8": {
-			model.Server{Flavour: model.FlavourPXC, Release: 80042}, "You are not owner of thread 7", "GRANT CONNECTION_ADMIN ON",
+			model.Server{Flavour: model.FlavourPXC, Release: 80042},
+			"You are not owner of thread 7", "GRANT CONNECTION_ADMIN ON",
 		},
 		"PXC 5.7": {
 			model.Server{Flavour: model.FlavourPXC, Release: 50744}, "You are not owner of thread 7", "GRANT SUPER ON",

@@ -126,16 +126,17 @@ func (w *sweeper) killAtOnce(ctx context.Context, victims []*thread, out *pass) 
 	return refused, err
 }
 
-// block returns one statement that kills the victims, and answers with the fate of each. A KILL CONNECTION cannot name a
-// query ID, and the server ignores it right after a KILL QUERY. So the block reads the list itself, and has less time.
+// block returns one statement that kills the victims, and answers with the fate of each. A KILL CONNECTION cannot name
+// a query ID, and the server ignores it right after a KILL QUERY. So the block reads the list itself, and has less
+// time.
 func (w *sweeper) block(victims []*thread) string {
 	var sql strings.Builder
 	seconds, running := 0.5, "''"
 	if slices.ContainsFunc(victims, w.needsProof) {
 		seconds, running = 0.1, "(SELECT GROUP_CONCAT(QUERY_ID) FROM information_schema.PROCESSLIST WHERE COMMAND <> 'Sleep')"
 	}
-	fmt.Fprintf(&sql, "BEGIN NOT ATOMIC DECLARE fate INT; DECLARE fates TEXT DEFAULT ''; DECLARE running LONGTEXT DEFAULT %s; "+
-		"DECLARE due DATETIME(6) DEFAULT SYSDATE(6) + INTERVAL %.1f SECOND; "+
+	fmt.Fprintf(&sql, "BEGIN NOT ATOMIC DECLARE fate INT; DECLARE fates TEXT DEFAULT ''; "+
+		"DECLARE running LONGTEXT DEFAULT %s; DECLARE due DATETIME(6) DEFAULT SYSDATE(6) + INTERVAL %.1f SECOND; "+
 		"DECLARE CONTINUE HANDLER FOR %d, %d SET fate = %c; DECLARE CONTINUE HANDLER FOR SQLEXCEPTION SET fate = %c; "+
 		"kills: BEGIN ", running, seconds, errNoThread, errNoQuery, fateMissed, fateRefused)
 	for _, t := range victims {

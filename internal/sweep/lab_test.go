@@ -120,10 +120,13 @@ func TestALimitOnARealCluster(t *testing.T) {
 	wantLimit(90)
 
 	admin := actiontest.LabConsole(t, c, "lab", session)
-	admin.Until("the replication status", func(s *model.Snapshot) bool { return checkOwnHistory(s).Verdict == actions.Met })
+	admin.Until("the replication status", func(s *model.Snapshot) bool {
+		return checkOwnHistory(s).Verdict == actions.Met
+	})
 	colleagues := look(t, admin)
 	for _, limit := range []int64{8, 2} {
-		if result, _ := admin.RunPlan(look(t, admin).PlanLimit(admin.Latest(), session, limit)); result.Stage != actions.Done {
+		plan := look(t, admin).PlanLimit(admin.Latest(), session, limit)
+		if result, _ := admin.RunPlan(plan); result.Stage != actions.Done {
 			t.Fatalf("want it done: %+v", result)
 		}
 	}

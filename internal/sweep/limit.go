@@ -133,7 +133,7 @@ func ByHand(s *model.Snapshot, p *actions.Plan) []string {
 	j, is := p.Subject.(*job)
 	switch code := p.RefusalCode(); {
 	case !is:
-	case j.Order.Rule != NoRule && (code == actions.CodeReadOnly || code == codeNoRule):
+	case j.Rule != NoRule && (code == actions.CodeReadOnly || code == codeNoRule):
 		return j.ruleByHand()
 	case j.limit == 0 && len(j.sessions) > 0 && code == actions.CodeReadOnly:
 		return j.sessionsByHand()

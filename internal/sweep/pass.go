@@ -11,7 +11,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
-	"github.com/galeratop/galeratop/internal/server/commit"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/internal/server/procedures"
@@ -101,10 +101,10 @@ func (w *sweeper) pause(last *pass) time.Duration {
 func (w *sweeper) repeats() bool { return w.job.Lasts > 0 || (w.job.limit > 0 && !w.ordersKills()) }
 
 func (w *sweeper) kills() bool {
-	return w.job.runs && !w.job.paused.Load() && w.job.Order.Rule == NoRule
+	return w.job.runs && !w.job.paused.Load() && w.job.Rule == NoRule
 }
 
-func (w *sweeper) ordersKills() bool { return reachable(w.node) && commit.OrdersKills(w.node) }
+func (w *sweeper) ordersKills() bool { return reachable(w.node) && lookup.OrdersKills(w.node) }
 
 var errOrderedKills = errors.New("its release runs each KILL in total order")
 

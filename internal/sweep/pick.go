@@ -166,7 +166,8 @@ func (w *sweeper) settleUnhit(pick *Pick, read *reading, t *thread, last bool) {
 	}
 	// MariaDB can misreport a thread for an instant; see steady in package ask.
 	flickers := t.Command == "Busy" || (t.State == threads.Isolated && !threads.RunsDDL(t.Process))
-	mismatch, protected := pick.Mismatch(t.Process, read.answered, w.job.Closes), threads.Protected(t.Process, t.Node.Sample)
+	mismatch := pick.Mismatch(t.Process, read.answered, w.job.Closes)
+	protected := threads.Protected(t.Process, t.Node.Sample)
 	switch {
 	case flickers && !last:
 	case mismatch != nil && w.attempts[t.ID] != nil && !w.job.Closes:

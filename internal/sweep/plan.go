@@ -9,7 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
-	"github.com/galeratop/galeratop/internal/server/commit"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -87,7 +87,7 @@ func (v *Survey) MayBroaden() bool { return v.Idle || v.mostAutocommit }
 
 // MayRepeat reports whether the nodes can take a stream of kills.
 func (v *Survey) MayRepeat(s *model.Snapshot) bool {
-	return !slices.ContainsFunc(v.nodes(s), commit.OrdersKills)
+	return !slices.ContainsFunc(v.nodes(s), lookup.OrdersKills)
 }
 
 func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
@@ -121,7 +121,7 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 	case call != culprit.NoSign:
 		lines = append(lines, fmt.Sprintf(halves, call))
 	}
-	if slices.ContainsFunc(nodes, commit.OrdersKills) {
+	if slices.ContainsFunc(nodes, lookup.OrdersKills) {
 		lines = append(lines, "it MAY END NOTHING: "+inOrder+" for a moment. While an applier is blocked, "+
 			"the KILL probably waits behind it")
 	}

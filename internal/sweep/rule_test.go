@@ -24,7 +24,8 @@ func TestAStatementFindsItsDigestInProxySQLsSpelling(t *testing.T) {
 	}{
 		{
 			"/* web */ SELECT `v`, -1, null, x'ab', \"s\" FROM t t1 WHERE id IN (1,2,3,4,5) and v > -3",
-			balancer.Digest{Text: "SELECT `v`,?,null,x?,? FROM t t1 WHERE id IN (?,?,?,...) and v > ?"}, true,
+			balancer.Digest{Text: "SELECT `v`,?,null,x?,? FROM t t1 WHERE id IN (?,?,?,...) and v > ?"},
+			true,
 		},
 		{"insert into t(v) values (1), (2)", balancer.Digest{Text: "insert into t(v) values (?),(?),(?)"}, true},
 		{"call pay(7, _binary'a')", balancer.Digest{Text: "call pay(?,_binary?)"}, true},

@@ -65,7 +65,7 @@ func Execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	j.measureBefore(ctx, r.Runner)
 	j.begin()
 	var rules *keeper
-	if j.Order.Rule != NoRule {
+	if j.Rule != NoRule {
 		rules = newKeeper(r.Runner, j.rule(j.Order))
 		defer rules.keep(ctx, false) // also after a panic
 	}

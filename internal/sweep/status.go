@@ -111,7 +111,7 @@ func (j *job) update(s *model.Snapshot) Status {
 	j.brake(s)
 	status.Order = j.Order
 	status.text = status.Count()
-	if j.Order.Rule != NoRule {
+	if j.Rule != NoRule {
 		status.text, status.Err = j.describeRule(), cmp.Or(j.halted, j.ruleErr)
 	}
 	if status.Spared > 0 {

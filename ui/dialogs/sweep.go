@@ -47,17 +47,18 @@ var (
 )
 
 func (p *sweepProposal) orders() []sweepChoice {
-	kills := []sweepChoice{
-		{"once", sweep.Order{}}, {"for 5 minutes", keepKilling}, {"for 30 minutes", sweep.Order{Lasts: 30 * time.Minute}},
-	}
+	once, short := sweepChoice{"once", sweep.Order{}}, sweepChoice{"for 5 minutes", keepKilling}
+	long := sweepChoice{"for 30 minutes", sweep.Order{Lasts: 30 * time.Minute}}
 	switch {
 	case p.hint.Idle:
-		return kills
+		return []sweepChoice{once, short, long}
 	case p.survey != nil && p.survey.MayUseRule():
 		delay := sweep.Order{Lasts: refuse.Lasts, Rule: sweep.Delay}
-		return []sweepChoice{{"refuse", refuse}, {"delay", delay}, {"kill once", sweep.Order{}}, {"keep killing", keepKilling}}
+		return []sweepChoice{
+			{"refuse", refuse}, {"delay", delay}, {"kill once", sweep.Order{}}, {"keep killing", keepKilling},
+		}
 	}
-	return append(kills, sweepChoice{"all but one", throttle})
+	return []sweepChoice{once, short, long, {"all but one", throttle}}
 }
 
 // order returns the one that is chosen.

@@ -39,6 +39,26 @@ type explainer interface {
 	ExplainExample(*console.Console, *model.Node, model.Process) tea.Cmd
 }
 
+// nextKeys collects what can follow a sweep.
+type nextKeys struct {
+	all      []console.Action
+	proposes bool // the first is also on a
+}
+
+func (k *nextKeys) add(proposed bool, name, key string, run func(*console.Console) tea.Cmd) {
+	if proposed && !k.proposes {
+		k.all, k.proposes = slices.Insert(k.all, 0, console.Act(name, run, "a", key)), true
+		return
+	}
+	k.all = append(k.all, console.Act(name, run, key))
+}
+
+// asksAgain opens the dialog for the statement of an earlier sweep.
+func asksAgain(status *sweep.Status, p sweepProposal) func(*console.Console) tea.Cmd {
+	p.hint, p.earlier = status.Selector, status.Others()
+	return without(func(s *console.Console) { proposeSweep(s, &p) })
+}
+
 // sweepKeys returns what can follow a sweep. proposes is true if the first is also on a: the same kills again after a
 // single one whose statement has come back, and else the index, for which repeated kills only buy time.
 func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, proposes bool) {
@@ -47,40 +67,44 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	if !is || (!keeps && !m.Run.Over) {
 		return nil, false
 	}
-	byRule := status.Rule != sweep.NoRule
-	add := func(first bool, name, key string, run func(*console.Console) tea.Cmd) {
-		if first && !proposes {
-			keys, proposes = slices.Insert(keys, 0, console.Act(name, run, "a", key)), true
-			return
-		}
-		keys = append(keys, console.Act(name, run, key))
+	var next nextKeys
+	cancel := without(func(*console.Console) { m.cancel() })
+	switch {
+	case keeps && status.Rule != sweep.NoRule:
+		next.add(false, "remove the rule", "c", cancel)
+		next.add(false, "kill the copies that still run; asks first", "x", asksAgain(&status, sweepProposal{}))
+	case keeps:
+		next.add(false, "end the kills", "c", cancel)
 	}
-	ask := func(p sweepProposal) func(*console.Console) tea.Cmd {
-		p.hint, p.earlier = status.Selector, status.Others()
-		return without(func(s *console.Console) { proposeSweep(s, &p) })
-	}
-	if keeps {
-		add(false, map[bool]string{true: "remove the rule", false: "end the kills"}[byRule], "c", without(func(*console.Console) { m.cancel() }))
-	}
-	if status.Limits {
-		add(false, "lift the limit; asks first", "u", without(m.undo))
-	} else if keeps && byRule {
-		add(false, "kill the copies that still run; asks first", "x", ask(sweepProposal{}))
-	} else if !keeps || status.Throttles {
-		add(status.CameBack && status.MayRepeat, "keep killing; asks first", "x", ask(sweepProposal{wanted: keepKilling}))
+	switch {
+	case status.Limits:
+		next.add(false, "lift the limit; asks first", "u", without(m.undo))
+	case !keeps || status.Throttles:
+		again := asksAgain(&status, sweepProposal{wanted: keepKilling})
+		next.add(status.CameBack && status.MayRepeat, "keep killing; asks first", "x", again)
 	}
 	if status.Example.Process != nil {
 		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
-		add(keeps || status.CameBack, "find the index that it lacks: the lasting fix", "e", explain)
+		next.add(keeps || status.CameBack, "find the index that it lacks: the lasting fix", "e", explain)
 	}
-	if !status.Limits && !status.Idle && !status.Throttles && !status.MayUseRule() {
-		add(false, "let one copy run, and keep killing the rest; asks first", "t", ask(sweepProposal{wanted: throttle}))
+	next.addLimits(&status, now)
+	return next.all, next.proposes
+}
+
+// addLimits adds the steps that are never proposed.
+func (k *nextKeys) addLimits(status *sweep.Status, now *model.Snapshot) {
+	if status.Limits {
+		return
+	}
+	if !status.Idle && !status.Throttles && !status.MayUseRule() {
+		throttles := asksAgain(status, sweepProposal{wanted: throttle})
+		k.add(false, "let one copy run, and keep killing the rest; asks first", "t", throttles)
 	}
 	troubled := slices.ContainsFunc(now.Findings, func(f model.Finding) bool { return f.Level >= model.LevelWarning })
-	if !status.Limits && status.User != "" && troubled {
-		add(false, "limit the account, with all else that it runs; asks first", "l", ask(sweepProposal{limits: true}))
+	if status.User != "" && troubled {
+		limits := asksAgain(status, sweepProposal{limits: true})
+		k.add(false, "limit the account, with all else that it runs; asks first", "l", limits)
 	}
-	return keys, proposes
 }
 
 // without adapts a key's function that returns no command.
@@ -121,11 +145,12 @@ func figuresOf(status *sweep.Status) []figure {
 		{"other clients waiting", "wait", math.Round(before.Waiting), math.Round(now.Waiting)},
 		{"connections in use", "conns", before.Connections, now.Connections},
 		{"refused logins/s", "refused/s", before.Refused, now.Refused},
+		{"killed by us/s", "kills/s", before.Killed, now.Killed},
 	}
 	if status.Lasts == 0 || status.Rule != sweep.NoRule { // the count says it
-		return figures
+		return figures[:len(figures)-1]
 	}
-	return append(figures, figure{"killed by us/s", "kills/s", before.Killed, now.Killed})
+	return figures
 }
 
 // addSweep adds the service of the clients, the keys that lead on, and the statement of a sweep.

@@ -21,7 +21,8 @@ type Proxy interface {
 	Client
 	// Sessions lists the clients that have a connection to a server, or wait for one.
 	Sessions(ctx context.Context) ([]Session, error)
-	// EndUnused ends those of some sessions that are still idle and have no transaction. It may leave some for the next call.
+	// EndUnused ends those of some sessions that are still idle and have no transaction.
+	// It may leave some for the next call.
 	EndUnused(ctx context.Context, ids []uint64) (ended []uint64, err error)
 	// Digests lists the statements of an account that have ended at least once, the most recent first.
 	Digests(ctx context.Context, user string) ([]Digest, error)
@@ -89,8 +90,8 @@ func (s *proxySetup) addOwnRule(r ask.Row) {
 // order. A delay does not end the matching, so the statement is routed as before.
 //
 // A refusal takes two steps. An error_msg that meets the execution of a prepared statement makes ProxySQL free its
-// packet twice, and crash (seen on 2.7.1). ProxySQL rewrites only what comes as text, so the digest gets a mark, and the
-// mark gets the error. What was prepared before has no mark, and runs.
+// packet twice, and crash (seen on 2.7.1). ProxySQL rewrites only what comes as text, so the digest gets a mark, and
+// the mark gets the error. What was prepared before has no mark, and runs.
 func (r *Rule) Statements() (all []string) {
 	const (
 		sql = "INSERT INTO mysql_query_rules (rule_id, active, username, comment, %s) " +
@@ -101,7 +102,7 @@ func (r *Rule) Statements() (all []string) {
 	insert := func(columns, values string) {
 		all = append(all, fmt.Sprintf(sql, columns, quote.SQLite(r.User), commentOf(r.QueryRule), values))
 	}
-	columns, values := "digest, delay", fmt.Sprint(r.Delay.Milliseconds())
+	columns, values := "digest, delay", strconv.FormatInt(r.Delay.Milliseconds(), 10)
 	if r.Delay == 0 {
 		insert("match_pattern, error_msg, apply", quote.SQLite("^"+mark)+", "+quote.SQLite(message)+", 1")
 		columns, values = "digest, match_pattern, replace_pattern", "'^', "+quote.SQLite(mark)
@@ -114,11 +115,11 @@ func (r *Rule) Statements() (all []string) {
 
 // Removal returns what removes a rule, if nobody has pending edits.
 func Removal(rule clue.QueryRule) []string {
-	return []string{deleteRule("mysql_query_rules", rule), loadRules}
+	return []string{deleteRule(rule), loadRules}
 }
 
-func deleteRule(table string, rule clue.QueryRule) string {
-	return "DELETE FROM " + table + " WHERE comment = " + commentOf(rule)
+func deleteRule(rule clue.QueryRule) string {
+	return "DELETE FROM mysql_query_rules WHERE comment = " + commentOf(rule)
 }
 
 // Digests implements Proxy.
@@ -138,7 +139,7 @@ func (p *proxySQL) Digests(ctx context.Context, user string) (all []Digest, err 
 }
 
 // ErrPendingEdits means that loading the query rules would also apply what somebody else has changed.
-var ErrPendingEdits = refusal("somebody has edited its query rules and not loaded them, and galeratop would load those too")
+var ErrPendingEdits = refusal("somebody has edited its query rules without loading them, and they would be loaded")
 
 // CheckRules implements Proxy.
 func (p *proxySQL) CheckRules(ctx context.Context) error {
@@ -183,13 +184,14 @@ func (p *proxySQL) readRules(ctx context.Context, table string) (lines []string,
 	err = p.session.Rows(ctx, sql, maxProxyRows, func(r ask.Row) {
 		digest, _ := strconv.ParseUint(r.Raw(0), 0, 64)
 		modifiers := strings.ToUpper(r.Raw(1))
-		line := fmt.Sprint(digest, strings.Contains(modifiers, "CASELESS"), strings.Contains(modifiers, "GLOBAL"))
+		caseless, global := strings.Contains(modifiers, "CASELESS"), strings.Contains(modifiers, "GLOBAL")
+		fields := []string{fmt.Sprint(digest, caseless, global)}
 		for i := 2; i < len(r); i++ {
 			if i != digestColumn && i != modifiersColumn {
-				line += "\x00" + r.Raw(i)
+				fields = append(fields, r.Raw(i))
 			}
 		}
-		lines = append(lines, line)
+		lines = append(lines, strings.Join(fields, "\x00"))
 	})
 	return lines, err
 }
@@ -223,7 +225,7 @@ func (p *proxySQL) AddRule(ctx context.Context, rule *Rule) error {
 		}
 		err := p.execAll(ctx, rule.Statements()...)
 		if err != nil { // or the next person who loads the rules would apply a part of it
-			_ = p.session.Exec(ctx, deleteRule("mysql_query_rules", rule.QueryRule))
+			_ = p.session.Exec(ctx, deleteRule(rule.QueryRule))
 		}
 		return err
 	})
@@ -233,7 +235,7 @@ func (p *proxySQL) AddRule(ctx context.Context, rule *Rule) error {
 func (p *proxySQL) RemoveRule(ctx context.Context, rule clue.QueryRule) error {
 	return p.editRules(ctx, func(ctx context.Context) error {
 		if !slices.ContainsFunc(p.setup.rules, rule.Same) {
-			return p.session.Exec(ctx, deleteRule("mysql_query_rules", rule))
+			return p.session.Exec(ctx, deleteRule(rule))
 		}
 		pending, err := p.hasPendingRules(ctx)
 		switch {
@@ -248,7 +250,8 @@ func (p *proxySQL) RemoveRule(ctx context.Context, rule clue.QueryRule) error {
 
 // removeBesideEdits puts the edited tables aside, loads what runs now without the rule, and puts them back.
 func (p *proxySQL) removeBesideEdits(ctx context.Context, rule clue.QueryRule) error {
-	var keep, lend, restore []string
+	var lend, restore []string
+	keep := make([]string, 0, 2)
 	for _, table := range []string{"mysql_query_rules", "mysql_query_rules_fast_routing"} {
 		kept := "galeratop_edited_" + strings.TrimPrefix(table, "mysql_")
 		keep = append(keep, "CREATE TABLE "+kept+" AS SELECT * FROM "+table)
@@ -259,7 +262,7 @@ func (p *proxySQL) removeBesideEdits(ctx context.Context, rule clue.QueryRule) e
 		return err
 	}
 	err := p.execAll(ctx, append(lend, Removal(rule)...)...)
-	return cmp.Or(err, p.execAll(ctx, append(restore, deleteRule("mysql_query_rules", rule))...))
+	return cmp.Or(err, p.execAll(ctx, append(restore, deleteRule(rule))...))
 }
 
 // Hits implements Proxy.

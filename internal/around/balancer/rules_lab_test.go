@@ -33,7 +33,10 @@ func startRuleSite(t *testing.T, n *cluster.Node) *ruleSite {
 		"mysql_servers": {standin.Server(10, n.Address, 1), standin.Server(20, n.Address, 1)},
 		"mysql_users":   {{"default_hostgroup": "10"}},
 		"mysql_query_rules": {
-			{"rule_id": "1", "active": "1", "match_digest": "^SELECT v", "destination_hostgroup": "20", "re_modifiers": "caseless"},
+			{
+				"rule_id": "1", "active": "1", "match_digest": "^SELECT v", "destination_hostgroup": "20",
+				"re_modifiers": "caseless",
+			},
 			{"rule_id": "2", "active": "1", "digest": "0xab"},
 			{"rule_id": "3", "active": "0"},
 		},

@@ -108,7 +108,7 @@ func (c *clients) repeat(user string, count int, pause time.Duration, request ..
 		db, ctx := c.open(user), c.tb.Context()
 		c.all.Go(func() {
 			for ; ctx.Err() == nil; c.pause(pause) {
-				switch connected, err := c.send(db, i, request); {
+				switch connected, err := c.send(ctx, db, i, request); {
 				case !connected:
 					c.pause(time.Second)
 				case err == nil:
@@ -132,7 +132,7 @@ func (c *clients) arrive(user string, workers int, every time.Duration, request 
 			select {
 			case busy <- struct{}{}:
 				c.all.Go(func() {
-					_, _ = c.send(db, i%workers, request)
+					_, _ = c.send(ctx, db, i%workers, request)
 					<-busy
 				})
 			default:
@@ -143,11 +143,11 @@ func (c *clients) arrive(user string, workers int, every time.Duration, request 
 }
 
 // send repeats a request of one statement if its connection is lost, as proxies and frameworks do.
-func (c *clients) send(db *sql.DB, client int, request []string) (connected bool, err error) {
+func (c *clients) send(ctx context.Context, db *sql.DB, client int, request []string) (connected bool, err error) {
 	values := strings.NewReplacer("%d", strconv.Itoa(client), token, strconv.FormatInt(c.tokens.Add(1), 10))
-	connected, err = sendOnce(c.tb.Context(), db, values, request)
+	connected, err = sendOnce(ctx, db, values, request)
 	if len(request) == 1 && errors.Is(err, mysql.ErrInvalidConn) {
-		return sendOnce(c.tb.Context(), db, values, request)
+		return sendOnce(ctx, db, values, request)
 	}
 	return connected, err
 }
