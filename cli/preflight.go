@@ -96,7 +96,8 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	}
 	facts := gather.Collect(ctx, o)
 	// A guard lets through a start that only fails, so it need not find out.
-	if facts.Options.Known() && len(facts.Options.Value.Faults) == 0 && !f.guard && f.container == "" {
+	// The trial runs programs and opens files of this machine, which say nothing about another.
+	if facts.Options.Known() && len(facts.Options.Value.Faults) == 0 && !f.guard && o.Transport.Local() {
 		facts.Trial = trial.Run(ctx, facts.Options.Value.Values, facts.State)
 	}
 	v := preflight.Decide(facts)

@@ -60,7 +60,7 @@ func workAhead(n *model.Node, change *model.Process) bool {
 // ChangeOwner returns the client whose lock blocks a schema change. It is nil unless a lock list that was read during
 // the wait names it.
 func ChangeOwner(n *model.Node, change *model.Process) *Owner {
-	if change.System() || inState(change, globalStates) {
+	if change.System() || waitsForServerLock(change) {
 		return LockOwner(n)
 	}
 	locks := freshLocks(n.Sample)

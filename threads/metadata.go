@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/sqlscan"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -32,7 +33,7 @@ func (r *request) strong() bool {
 }
 
 // globalVerbs start statements that take a global lock.
-var globalVerbs = []string{"FLUSH ", "BACKUP ", "LOCK INSTANCE"}
+var globalVerbs = []string{"FLUSH ", "BACKUP ", "LOCK INSTANCE", "LOCK TABLES FOR BACKUP", "LOCK BINLOG"}
 
 // metadata finds the blockers of threads whose state says that they wait for a metadata
 // lock. No server names the holder: it is the thread with a lock that
@@ -173,6 +174,11 @@ func (r *request) conflictsWith(l *model.Lock) bool {
 		if l.Kind != model.LockBackup && l.Kind != model.LockGlobal {
 			return false
 		}
+		// MariaDB has one lock for the whole server. The others have one for each purpose, and the state says which.
+		otherPurpose := l.Kind != r.kind || (l.Object == lookup.BinlogLock) != (r.p.State == binlogWait)
+		if !isMariaDBMode(l.Mode) && otherPurpose {
+			return false
+		}
 		return strings.Contains(globalModes, " "+l.Mode+" ") != r.strong()
 	}
 	return l.Kind == model.LockMetadata && slices.Contains(r.objects, l.Object) && metadataConflict(r.mode, l.Mode)
@@ -183,18 +189,24 @@ func (r *request) conflictsWith(l *model.Lock) bool {
 const globalModes = " BACKUP_FTWRL1 BACKUP_FTWRL2 BACKUP_FLUSH BACKUP_WAIT_FLUSH BACKUP_WAIT_DDL BACKUP_WAIT_COMMIT" +
 	" BACKUP_BLOCK_DDL SHARED EXCLUSIVE "
 
-func globalKind(mode string) model.LockKind {
-	if strings.HasPrefix(mode, "BACKUP_") && !strings.HasPrefix(mode, "BACKUP_FTWRL") {
+func isMariaDBMode(mode string) bool { return strings.HasPrefix(mode, "BACKUP_") }
+
+// globalKind tells a backup's lock from a global read lock, which MariaDB lists as a mode of the same lock.
+func globalKind(l *model.Lock) model.LockKind {
+	switch {
+	case strings.HasPrefix(l.Mode, "BACKUP_FTWRL"):
+		return model.LockGlobal
+	case isMariaDBMode(l.Mode):
 		return model.LockBackup
 	}
-	return model.LockGlobal
+	return l.Kind
 }
 
 // kindOf refines the kind of a wait from the holder's lock.
 func (f *waitFinder) kindOf(r *request, h *model.Lock) model.LockKind {
 	if r.global() {
 		if strings.Contains(globalModes, " "+h.Mode+" ") {
-			return globalKind(h.Mode)
+			return globalKind(h)
 		}
 		return r.kind
 	}

@@ -39,7 +39,7 @@ func StandsStill(n *model.Node) bool {
 		return p.Time >= time.Second && phase >= PhaseIsolation && phase <= PhaseCommitting
 	}
 	queued := n.Status().RecvQueue.V > 0 && n.Rates.Committed.V == 0
-	return queued || n.Status().FCRequested == model.On || slices.ContainsFunc(n.Sample.Processes.Rows, waits) || Stalls(n, 0) != nil
+	return queued || n.Status().Pausing() || slices.ContainsFunc(n.Sample.Processes.Rows, waits) || Stalls(n, 0) != nil
 }
 
 // largeRows is the least that makes a write-set slow by its size alone.

@@ -9,21 +9,6 @@ import (
 	"github.com/galeratop/galeratop/model"
 )
 
-// lockStates are the state prefixes of a thread that waits for a client's lock. Row locks are left out: an applier
-// brute-force aborts their holders.
-var lockStates = []string{
-	"Waiting for global read lock", "Waiting for backup lock", "Waiting for commit lock",
-	"Waiting for table metadata lock", "Waiting for schema metadata lock", "Waiting for table level lock",
-	"Waiting for stored function metadata lock", "Waiting for stored procedure metadata lock",
-	"Waiting for trigger metadata lock", "Waiting for event metadata lock", "Waiting for table flush",
-	"Waiting for backup", "Waiting for tables lock",
-}
-
-// globalStates are the lockStates caused by a backup or FLUSH TABLES WITH READ LOCK.
-var globalStates = []string{
-	"Waiting for global read lock", "Waiting for backup lock", "Waiting for commit lock", "Waiting for backup",
-}
-
 // Isolated is the state in which a client waits for its turn in total order
 // isolation. An applier has its turn already: MariaDB shows it for one that waits
 // for a client's metadata lock (wsrep_handle_mdl_conflict; seen with LOCK TABLES).
@@ -34,7 +19,7 @@ func appliesIsolated(p *model.Process) bool {
 }
 
 // WaitsForLock reports whether a thread waits for a lock that a client holds.
-func WaitsForLock(p *model.Process) bool { return inState(p, lockStates) || appliesIsolated(p) }
+func WaitsForLock(p *model.Process) bool { return kindByState(p) != "" || appliesIsolated(p) }
 
 // WaitsForTOI reports whether a client waits for a schema change elsewhere or for
 // its own to begin.
@@ -51,13 +36,14 @@ func Held(n *model.Node) bool {
 		return false
 	}
 	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
-		return (p.System() && WaitsForLock(&p)) || inState(&p, globalStates)
+		return (p.System() && WaitsForLock(&p)) || waitsForServerLock(&p)
 	})
 }
 
 // HeldGlobally reports whether any thread waits for a backup lock or global read lock.
 func HeldGlobally(n *model.Node) bool {
-	return n.Sample != nil && slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool { return inState(&p, globalStates) })
+	waits := func(p model.Process) bool { return waitsForServerLock(&p) }
+	return n.Sample != nil && slices.ContainsFunc(n.Sample.Processes.Rows, waits)
 }
 
 // Longer returns the longer-running thread; a may be nil.

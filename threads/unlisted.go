@@ -22,7 +22,7 @@ func (f *metadataFinder) unlisted(r *request, w model.LockWait) model.LockWait {
 	if p := f.guess(); p != nil && p.ID != r.p.ID {
 		w.Blocker, w.Guessed = p.ID, true
 		for verb, kind := range kindByVerb {
-			if Begins(p.Query, []string{verb}) {
+			if Begins(p.Query, []string{verb}) && (kind != model.LockTable || !r.global()) {
 				w.Kind = kind
 			}
 		}
@@ -51,7 +51,7 @@ func (f *metadataFinder) soleCandidate() (sole *model.Process) {
 }
 
 // lockVerbs begin statements that take locks which appliers cannot break.
-var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE"}
+var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE", "LOCK BINLOG"}
 
 // likelyHolder guesses which client blocks the others: one that dumps or runs a locking statement, else a queued schema
 // change, else one idle in a transaction, else the last to go idle before the waits began. It returns nil if there are
@@ -115,7 +115,8 @@ func queuedChange(n *model.Node) (queued *model.Process) {
 func takesLocks(p *model.Process) bool { return p.Active() && (Dumps(p) || Begins(p.Query, lockVerbs)) }
 
 func waitsForServerLock(p *model.Process) bool {
-	return WaitKind(p) == model.LockBackup || WaitKind(p) == model.LockGlobal
+	kind := kindByState(p)
+	return kind == model.LockBackup || kind == model.LockGlobal
 }
 
 // fewSleepers is the most idle clients among which to pick a suspect.

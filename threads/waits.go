@@ -24,14 +24,18 @@ func ShowsWaits(s *model.Sample) bool {
 	return false
 }
 
-// waitStates maps state prefixes to the kind of lock being waited for.
+// binlogWait is the state of a commit behind Percona's LOCK BINLOG FOR BACKUP.
+const binlogWait = "Waiting for binlog lock"
+
+// waitStates maps state prefixes to the kind of a client's lock that is waited for. Row locks are left out: an applier
+// brute-force aborts their holders.
 var waitStates = []struct {
 	begin string
 	kind  model.LockKind
 }{
 	{"Waiting for table metadata lock", model.LockMetadata},
-	{"Waiting for backup lock", model.LockBackup},
 	{"Waiting for backup", model.LockBackup},
+	{binlogWait, model.LockBackup},
 	{"Waiting for global read lock", model.LockGlobal},
 	{"Waiting for commit lock", model.LockGlobal},
 	{"Waiting for table level lock", model.LockTable},
@@ -54,6 +58,10 @@ func WaitKind(p *model.Process) model.LockKind {
 	case inTOIWait(p):
 		return model.LockTOI
 	}
+	return kindByState(p)
+}
+
+func kindByState(p *model.Process) model.LockKind {
 	for i := range waitStates {
 		if strings.HasPrefix(p.State, waitStates[i].begin) {
 			return waitStates[i].kind
@@ -275,7 +283,7 @@ func (f *waitFinder) commits() {
 	}
 	for _, p := range f.rows {
 		if p.Active() && (strings.HasPrefix(p.State, certifyState) || MayCertify(f.n.Sample, p)) {
-			f.add(model.LockWait{Waiter: p.ID, Blocker: holder.Thread, Kind: globalKind(holder.Mode), Age: p.Time, Inferred: true})
+			f.add(model.LockWait{Waiter: p.ID, Blocker: holder.Thread, Kind: globalKind(holder), Age: p.Time, Inferred: true})
 		}
 	}
 }

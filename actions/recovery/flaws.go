@@ -33,7 +33,7 @@ func (w *world) repairFor(n *node) string {
 	if !n.isDamaged() || len(n.Flaws) > 1 || w.declared(rebuildWords(n)) {
 		return ""
 	}
-	return repair.For(n.Flaw(model.FlawDamaged).Proof)
+	return repair.On(n.Node, n.Flaw(model.FlawDamaged).Proof)
 }
 
 func askRepair(n *node, statement string) *steps.Move {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/server/cost"
+	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -17,8 +18,14 @@ var abandoned sync.Map
 // sentTo identifies a statement by as much as SHOW PROCESSLIST has of it.
 type sentTo struct{ server, start string }
 
-// query sends a query, if its cost allows that now.
+// errHazard is ErrNoForm for a statement that the server understands, and may not survive.
+var errHazard = fmt.Errorf("%w: the statement can crash or hang this release", ErrNoForm)
+
+// query sends a query, if the server's release and its cost allow that now.
 func (s *Session) query(ctx context.Context, sql string, most int, head func([]string) error, row func(Row)) error {
+	if defect := hazard.Of(&s.Server, sql); defect != nil {
+		return fmt.Errorf("%w (%s)", errHazard, defect.Ticket)
+	}
 	growth, _ := cost.Of(sql)
 	if growth == cost.Fixed {
 		return s.send(ctx, sql, most, head, row)

@@ -60,7 +60,7 @@ var newestLog = &Statement{
 var newestLogColumns = []string{"File", "Binlog_Do_DB", "Binlog_Ignore_DB"}
 
 var purged = &Statement{
-	Name: "purged GTIDs",
+	Name: "purged GTIDs", Dirty: true,
 	Forms: []Form{{
 		Flavours: MySQLFamily, Since: 50700, SQL: "SELECT @@GLOBAL.gtid_purged AS purged", Columns: []string{"purged"},
 	}},

@@ -9,15 +9,12 @@ import (
 // dataSize sums the tablespace files, which is roughly what an SST transfers. INFORMATION_SCHEMA.TABLES would have to
 // open every table.
 func dataSize(to *model.Num) *Statement {
+	const sum = "SELECT SUM(FILE_SIZE) AS SIZE FROM information_schema."
 	return &Statement{
 		Name: "data size", Grant: "PROCESS",
 		Forms: []Form{
-			{
-				Flavours: []model.Flavour{model.FlavourMariaDB},
-				SQL:      "SELECT SUM(FILE_SIZE) AS SIZE FROM information_schema.INNODB_SYS_TABLESPACES",
-				Columns:  []string{"SIZE"},
-			},
-			{SQL: "SELECT SUM(FILE_SIZE) AS SIZE FROM information_schema.INNODB_TABLESPACES", Columns: []string{"SIZE"}},
+			{Flavours: MySQLFamily, Since: 80000, SQL: sum + "INNODB_TABLESPACES", Columns: []string{"SIZE"}},
+			{SQL: sum + "INNODB_SYS_TABLESPACES", Columns: []string{"SIZE"}},
 		},
 		Row: func(_ *model.Sample, r Row) { *to = r.Num(0) },
 	}

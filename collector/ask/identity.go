@@ -116,7 +116,7 @@ func ownEntry(variable string, s *model.Status) string {
 
 // self reads this connection's thread ID, which samples leave out.
 var self = &Statement{
-	Name:  "self",
+	Name: "self", Dirty: true,
 	Forms: []Form{{SQL: "SELECT CONNECTION_ID() AS ID", Columns: []string{"ID"}}},
 	Start: func(s *model.Sample) { s.Processes = model.Processes{} },
 	Row: func(s *model.Sample, r Row) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/load"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -172,7 +173,12 @@ var metadataLocks = &Statement{
 			Mode: strings.TrimPrefix(r.Text(4, 32), "MDL_"), Pending: strings.EqualFold(r.Raw(5), "PENDING"),
 		})
 	},
-	Refused: func(*model.Sample, error) {},
+	Refused: func(s *model.Sample, err error) {
+		if errors.Is(err, errHazard) {
+			s.Slow.Locks.Metadata = false
+			s.Slow.Locks.Blind = "metadata locks not visible: reading them can crash this release"
+		}
+	},
 }
 
 var metadataColumns = []string{"PROCESSLIST_ID", "OBJECT_TYPE", "OBJECT_SCHEMA", "OBJECT_NAME", "LOCK_TYPE", "LOCK_STATUS"}
@@ -201,16 +207,19 @@ func tableName(r Row, i int) string {
 // LockedObject returns the display name of a locked object. User locks become GET_LOCK('name'), so that privacy mode
 // masks the name as a literal.
 func LockedObject(on, name string) string {
-	if !strings.HasPrefix(strings.ToLower(on), "user") {
-		return name
+	switch on = strings.ToLower(on); {
+	case on == "binlog":
+		return lookup.BinlogLock
+	case strings.HasPrefix(on, "user"):
+		return "GET_LOCK(" + quote.Shown(strings.TrimPrefix(name, ".")) + ")"
 	}
-	return "GET_LOCK(" + quote.Shown(strings.TrimPrefix(name, ".")) + ")"
+	return name
 }
 
 // metadataKind parses an object type from the plugin or performance_schema.
 func metadataKind(on string) model.LockKind {
 	switch on = strings.ToLower(on); {
-	case strings.HasPrefix(on, "backup"):
+	case strings.HasPrefix(on, "backup"), on == "binlog":
 		return model.LockBackup
 	case strings.HasPrefix(on, "global"), strings.HasPrefix(on, "commit"):
 		return model.LockGlobal

@@ -31,7 +31,7 @@ var slaveRunning = &Statement{
 
 // position reads the GTID position of the server's own binary log.
 var position = &Statement{
-	Name: "GTID position",
+	Name: "GTID position", Dirty: true,
 	Forms: []Form{
 		{Flavours: []model.Flavour{model.FlavourMariaDB}, SQL: "SELECT @@GLOBAL.gtid_binlog_pos AS position, @@GLOBAL.gtid_domain_id AS domain, @@GLOBAL.gtid_binlog_state AS logged", Columns: []string{"position", "domain", "logged"}},
 		{Flavours: MySQLFamily, Since: 50700, SQL: "SELECT @@GLOBAL.gtid_executed AS position, NULL AS domain, NULL AS logged", Columns: []string{"position", "domain", "logged"}},

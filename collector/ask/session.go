@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 )
@@ -73,7 +74,7 @@ func (s *Session) prepare(ctx context.Context) error {
 	s.Server.Connected = time.Now()
 	DetectFlavour(&s.Server, HasProvider(&s.Server))
 	s.Server.UUID = digest(s.Server.UUID)
-	if err := s.Ask(ctx, self, &sample, 0); err != nil {
+	if err := s.askWhole(ctx, self, &sample, 0); err != nil {
 		return err
 	}
 	if len(sample.Processes.Rows) == 0 {
@@ -147,7 +148,7 @@ func (s *Session) Ask(ctx context.Context, st *Statement, sample *model.Sample, 
 		}
 		err = s.askIn(ctx, form, st, sample, form.Bounded(rows, first...), rows)
 		wrong := err == nil && st.misleads != nil && st.misleads(form, sample)
-		if !wrong && !IsServerError(err, NoSuchObject...) {
+		if !wrong && !IsServerError(err, NoSuchObject...) && !errors.Is(err, errHazard) {
 			s.skip(strange)
 			return err
 		}
@@ -182,7 +183,8 @@ func (s *Session) askIn(ctx context.Context, form *Form, st *Statement, sample *
 		most = rows
 	}
 	query := s.query
-	if st.Prepared && s.Server.MaxPrepared.Or(manyPrepared) >= manyPrepared {
+	hasRoom := s.Server.MaxPrepared.Or(manyPrepared) >= manyPrepared
+	if st.Prepared && hasRoom && hazard.OfPrepared(&s.Server, sql) == nil {
 		query = s.sendPrepared
 	}
 	return query(ctx, sql, most, func(columns []string) (err error) {

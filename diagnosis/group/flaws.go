@@ -33,7 +33,7 @@ func damaged(_ *rule.View, n *model.Node) *model.Finding {
 		return nil
 	}
 	line := flaw.At.Local().Format(time.DateTime) + " " + model.LogQuote + mark.LogLine(flaw.Proof)
-	if sql := repair.For(flaw.Proof); sql != "" {
+	if sql := repair.On(n, flaw.Proof); sql != "" {
 		return &model.Finding{
 			Title: "An index on " + n.Name + " is damaged: repair its table",
 			Why:   "Queries that use it fail there. An SST is not needed, and would replace rows that only this node has.",

@@ -87,7 +87,7 @@ func schemaChanges(v *rule.View) (rate float64) {
 		}
 		sent := all.Of[model.CountSent]
 		extra := float64(sent - all.Of[model.CountCommits] - all.Of[model.CountCertFailures])
-		if all.Span > 0 && extra >= max(2, blur*float64(sent)) {
+		if countsEachWriteSet(n) && all.Span > 0 && extra >= max(2, blur*float64(sent)) {
 			rate += extra / all.Span.Seconds()
 		}
 		if all.Span > 0 {
@@ -97,13 +97,21 @@ func schemaChanges(v *rule.View) (rate float64) {
 	return max(rate, counted)
 }
 
+// countsEachWriteSet reports whether a node counts each transaction that it has sent as a commit or as a certification
+// failure. On PXC 5.7, one that is aborted while it replicates is neither, and no other counter has all of those.
+func countsEachWriteSet(n *model.Node) bool {
+	return n.Sample == nil || n.Sample.Server.Flavour == model.FlavourMariaDB
+}
+
 type losses struct{ lost, part, changes float64 }
 
 // withSchemaChanges completes the finding if no second node writes rows, or schema changes can account for the losses.
 func withSchemaChanges(v *rule.View, f model.Finding, l losses, writers int) model.Finding {
 	lost, part, changes, unread := l.lost, l.part, 0.0, false
 	for _, n := range v.Nodes {
-		changes += max(n.Rates.Replicated.V-n.Rates.LocalCommits.V-n.Rates.CertFailures.V, 0)
+		if countsEachWriteSet(n) {
+			changes += max(n.Rates.Replicated.V-n.Rates.LocalCommits.V-n.Rates.CertFailures.V, 0)
+		}
 		unread = unread || (n.Listed && !n.Rates.LocalCommits.Known)
 	}
 	changes = cmp.Or(l.changes, changes)

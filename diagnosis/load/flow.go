@@ -296,8 +296,12 @@ func unaskedPause(v *rule.View) *cause {
 	}
 	for i := range v.Flow.Nodes {
 		n := v.Node(v.Flow.Nodes[i].ID)
+		variable, asks := "wsrep_flow_control_requested", n.Status().FCRequested
+		if ofPXC := n.Status().FCStatus; ofPXC != model.Unknown {
+			variable, asks = "wsrep_flow_control_status", ofPXC
+		}
 		c.evidence = append(c.evidence,
-			rule.Reported(n, "wsrep_flow_control_requested", n.Status().FCRequested.String()),
+			rule.Reported(n, variable, asks.String()),
 			rule.Reported(n, "wsrep_local_recv_queue", v.Flow.Nodes[i].Queue.Text()))
 	}
 	suspect := "the node whose seqno is stuck"

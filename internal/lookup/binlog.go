@@ -14,3 +14,6 @@ func LogsApplied(n *model.Node) model.Flag {
 	}
 	return model.ParseFlag(cmp.Or(n.Setting("log_replica_updates"), n.Setting("log_slave_updates")))
 }
+
+// BinlogLock is the Object of the lock that Percona's LOCK BINLOG FOR BACKUP takes.
+const BinlogLock = "the binary log"

@@ -22,9 +22,9 @@ func deadlock(l Look) *Stall {
 	// Commits that another node's flow control holds back look the same.
 	pausedElsewhere := slices.ContainsFunc(l.Snapshot.Nodes, func(n *model.Node) bool {
 		other, _ := deadlocked(n)
-		return other == nil && n.Up() && n.Status().FCRequested == model.On
+		return other == nil && n.Up() && n.Status().Pausing()
 	})
-	if pausedElsewhere && l.Node.Status().FCRequested != model.On {
+	if pausedElsewhere && !l.Node.Status().Pausing() {
 		return nil
 	}
 	guess := min(waiter.Time, holder.Time) < time.Minute || mayWaitForDisk(l.Node)

@@ -45,7 +45,7 @@ func isHook(n *model.Node, w model.HostWait) bool {
 
 // WaitsForSpace reports whether a full file system blocks a thread. The server retries once a minute.
 func WaitsForSpace(p *model.Process) bool {
-	return strings.HasPrefix(p.State, "Waiting for someone to free space")
+	return strings.HasPrefix(p.State, "Waiting for someone to free space") || p.State == "Waiting for disk space"
 }
 
 func fullDisk(l Look) *Stall {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/server/hazard"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/console"
@@ -141,7 +142,8 @@ func sumDeadlocks(s *model.Snapshot) (sum deadlockTotals) {
 		total := d.Total.V + d.Uncounted
 		sum.recent, sum.total, sum.missed = sum.recent+d.Recent(s.At).Count, sum.total+total, sum.missed+d.Missed
 		// Where the counter is partial, only a status text without any deadlock gives an exact number.
-		exact := !d.Partial || (total == 0 && !d.Unreadable && d.Error == "")
+		described := !d.Unreadable && d.Error == "" && engineDefect(n) == nil
+		exact := !d.Partial || (total == 0 && described)
 		sum.known, sum.partial = sum.known || d.Total.Known, sum.partial || !d.Total.Known || !exact
 	}
 	return sum
@@ -170,7 +172,7 @@ func deadlockGaps(e *console.Env, totals deadlockTotals) (gaps []string) {
 	}
 	var reasons lists.Groups[string, string]
 	for _, n := range e.Snap.Nodes {
-		if reason := whyUndescribed(e, n.Deadlocks()); reason != "" {
+		if reason := whyUndescribed(e, n); reason != "" {
 			reasons.Add(reason, n.Name)
 		}
 	}
@@ -180,14 +182,24 @@ func deadlockGaps(e *console.Env, totals deadlockTotals) (gaps []string) {
 	return gaps
 }
 
-func whyUndescribed(e *console.Env, d *model.Deadlocks) string {
-	switch {
+// engineDefect returns what keeps us from reading a node's latest deadlock, or nil.
+func engineDefect(n *model.Node) *hazard.Defect {
+	if n.Sample == nil {
+		return nil
+	}
+	return hazard.Of(&n.Sample.Server, hazard.EngineStatus)
+}
+
+func whyUndescribed(e *console.Env, n *model.Node) string {
+	switch d := n.Deadlocks(); {
 	case d == nil:
 		return ""
 	case d.Error != "":
 		return "deadlocks not visible: " + e.RedactError(d.Error)
 	case !d.Total.Known:
 		return "deadlocks are not counted: SET GLOBAL innodb_monitor_enable = 'lock_deadlocks'"
+	case engineDefect(n) != nil:
+		return "deadlocks are only counted: SHOW ENGINE INNODB STATUS can crash this release"
 	case d.Unreadable:
 		return "the latest deadlock is missing, cut short or ambiguous in SHOW ENGINE INNODB STATUS"
 	}

@@ -132,7 +132,7 @@ func mayWait(n *model.Node, working float64) bool {
 	if float64(status.RowLockWaits.V) >= working/2 { // a stored function can lock rows in what looks like a plain read
 		return true
 	}
-	asksForPauses := n.Rates.FCSent.V > 0 || status.FCRequested == model.On // as a node does that lacks CPU
+	asksForPauses := n.Rates.FCSent.V > 0 || status.Pausing() // as a node does that lacks CPU
 	if n.Rates.Paused.V >= pausedShare && !asksForPauses {
 		return true
 	}

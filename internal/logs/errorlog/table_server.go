@@ -201,6 +201,7 @@ var serverCauses = []Cause{
 			"No valid checkpoint",
 			"ria recovery failed", "./ib_logfile0 was not found",
 			"Space id and page no stored in the page", "Space ID in fsp header is", "Invalid redo log header",
+			"Incorrect key file for table './", // MySQL 5.7; outside the data directory, it means that tmpdir is full
 		),
 		Running: true,
 	},

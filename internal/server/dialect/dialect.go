@@ -15,6 +15,8 @@ type Words struct {
 	Change    string // changes a link
 	Workers   string // the number of appliers
 	LogExpiry string // how long binary logs are kept
+	// Dictionary begins the names of InnoDB's own tables in information_schema.
+	Dictionary string
 
 	replica string
 	mariaDB bool
@@ -34,14 +36,14 @@ func SetProviderOption(n *model.Node, option string, value int) string {
 func Of(s *model.Server) Words {
 	w := Words{
 		Status: "SHOW SLAVE STATUS", Change: "CHANGE MASTER", Workers: "slave_parallel_workers",
-		LogExpiry: "expire_logs_days", replica: "SLAVE",
+		LogExpiry: "expire_logs_days", Dictionary: "INNODB_SYS_", replica: "SLAVE",
 	}
 	if s.Flavour == model.FlavourMariaDB {
 		w.Status, w.Workers, w.mariaDB = "SHOW ALL SLAVES STATUS", "slave_parallel_threads", true
 		return w
 	}
 	if s.Release >= 80000 {
-		w.LogExpiry = "binlog_expire_logs_seconds"
+		w.LogExpiry, w.Dictionary = "binlog_expire_logs_seconds", "INNODB_"
 	}
 	if s.Release >= 80022 {
 		w.Status, w.replica = "SHOW REPLICA STATUS", "REPLICA"

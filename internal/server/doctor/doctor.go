@@ -12,6 +12,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -105,6 +106,9 @@ func (d *Doctor) server(ctx context.Context, snapshot *model.Snapshot, n *model.
 	}
 	defer session.Close()
 	s := &server{Session: session, global: ask.Privileges{}}
+	if n.Status().Galera() && n.Sample.Server.Flavour != model.FlavourMariaDB {
+		_ = s.Exec(ctx, dial.DirtyReads) // or a node that is not ready refuses even a SELECT without tables
+	}
 	user, err := s.value(ctx, "SELECT CURRENT_USER()", 0)
 	if err == nil {
 		err = s.Each(ctx, "SHOW GRANTS", 1, func(r ask.Row) {

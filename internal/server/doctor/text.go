@@ -106,7 +106,11 @@ func (p *printer) working(nodes []Node) {
 		}
 	}
 	for _, where := range places.Keys {
-		p.prose(label(string(OK)), where+" "+strings.Join(places.Of[where], "; "))
+		var texts []string
+		for _, text := range places.Of[where] {
+			texts = lists.AppendNew(texts, text) // on old releases, several checks need SUPER
+		}
+		p.prose(label(string(OK)), where+" "+strings.Join(texts, "; "))
 	}
 }
 

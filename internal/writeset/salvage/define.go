@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/model"
@@ -41,7 +42,7 @@ func (s *Saved) Define(ctx context.Context, session *ask.Session) error {
 			c.readTables(ctx, schema, tables, read)
 		}
 	}
-	c.readForeignKeys(ctx, s.MySQL, read)
+	c.readForeignKeys(ctx, read)
 	for _, d := range read {
 		if !s.MySQL && c.err == nil {
 			d.readMembers(ctx, session)
@@ -183,10 +184,10 @@ func (d *Definition) addKeyPart(r ask.Row) {
 }
 
 // foreignKeysSQL asks InnoDB: information_schema hides the foreign keys of tables that the account may not change.
-func foreignKeysSQL(mysql bool) string {
-	view, decoded := "INNODB_SYS_FOREIGN", "CONVERT(CONVERT(BINARY %s USING filename) USING utf8mb4), "
-	if mysql {
-		view, decoded = "INNODB_FOREIGN", "%s, "
+func foreignKeysSQL(server *model.Server) string {
+	view, decoded := dialect.Of(server).Dictionary+"FOREIGN", "%s, "
+	if server.Flavour == model.FlavourMariaDB { // only it has that character set, and only on it are rows restored
+		decoded = "CONVERT(CONVERT(BINARY %s USING filename) USING utf8mb4), "
 	}
 	var names strings.Builder
 	for _, column := range []string{"FOR_NAME", "REF_NAME"} {
@@ -198,9 +199,9 @@ func foreignKeysSQL(mysql bool) string {
 		" JOIN information_schema.%[2]s_COLS USING (ID) ORDER BY FOR_NAME, ID, POS", &names, view)
 }
 
-func (c *catalog) readForeignKeys(ctx context.Context, mysql bool, all map[writeset.Name]*Definition) {
+func (c *catalog) readForeignKeys(ctx context.Context, all map[writeset.Name]*Definition) {
 	last := ""
-	c.each(ctx, foreignKeysSQL(mysql), func(r ask.Row) {
+	c.each(ctx, foreignKeysSQL(&c.session.Server), func(r ask.Row) {
 		text := func(i int) string { return strings.Clone(r.Raw(i)) }
 		child, parent := writeset.Name{Schema: text(0), Table: text(1)}, writeset.Name{Schema: text(2), Table: text(3)}
 		if d := all[child]; d != nil {

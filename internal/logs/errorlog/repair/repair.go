@@ -6,10 +6,13 @@ import (
 
 	"github.com/galeratop/galeratop/internal/process/lazy"
 	"github.com/galeratop/galeratop/internal/server/quote"
+	"github.com/galeratop/galeratop/model"
 )
 
 // indexFile matches only plain names, which are the same on disk and in SQL.
-var indexFile = lazy.Regexp(`(?:Index for table|Got error .* for) '(?:[^']*/)?(\w+)/(\w+)(?:#P#\w+)?\.M[AY]I'`)
+var indexFile = lazy.Regexp(
+	`(?:Index for table|key file for table|Got error .* for) '(?:[^']*/)?(\w+)/(\w+)(?:#P#\w+)?\.M[AY]I'`,
+)
 
 // For returns the statement that fixes the damage of a log line on that node alone, and keeps the rows. It is
 // empty unless the line names the index file of a MyISAM or Aria table. InnoDB does not say whether a page has rows.
@@ -21,6 +24,16 @@ func For(line string) string {
 		return "REPAIR LOCAL TABLE " + quote.Name(m[1], m[2])
 	}
 	return ""
+}
+
+// On is For as a node takes it. PXC's strict mode refuses to repair any table but InnoDB's, and has no session value.
+func On(n *model.Node, line string) string {
+	const set = "SET GLOBAL pxc_strict_mode="
+	sql, mode := For(line), strings.ToUpper(n.Setting("pxc_strict_mode"))
+	if sql == "" || (mode != "ENFORCING" && mode != "MASTER") {
+		return sql
+	}
+	return set + "PERMISSIVE; " + sql + "; " + set + mode
 }
 
 // Echoes reports whether a line only repeats one that names an index file. The server logs the error again for the
