@@ -113,7 +113,7 @@ func queryRulePlan(s *site, id string, n *model.Node) *actions.Plan {
 		return sweep.PlanRemoval(&behindProxy, actions.Session{}, rule)
 	}
 	survey := &sweep.Survey{Selector: sweep.Selector{Form: "select ?", User: "web", Nodes: []string{n.ID}}}
-	survey.Proxies = map[string]error{"lb1": nil}
+	survey.Obstacles = map[string]error{"lb1": nil}
 	return survey.Plan(&behindProxy, actions.Session{}, sweep.Order{Lasts: time.Minute, Rule: sweep.Refuse})
 }
 

@@ -72,8 +72,11 @@ func TestClientsThatWaitInABalancerSetTheVerdict(t *testing.T) {
 
 func TestAnyConsoleLearnsOfAQueryRuleFromProxySQL(t *testing.T) {
 	late := clue.QueryRule{By: "ann@ops1", Until: modeltest.HealthyStart.Add(-time.Hour)}
+	late.User, late.Digest = "app", "0x45077009444BA976"
+	other := late
+	other.By, other.Until, other.Delays = "bob@ops2", modeltest.HealthyStart.Add(time.Hour), true
 	proxy := proxySQL("db1 active 5, db2 standby", "")
-	proxy.Found.Rules = []clue.QueryRule{{By: "bob@ops2", Until: modeltest.HealthyStart.Add(time.Hour)}, late}
+	proxy.Found.Rules = []clue.QueryRule{other, late}
 	f := findingOf(diagnosedBehind(proxy, nil, always), "query-rule")
 	if f == nil || f.Level != model.LevelWarning || f.Action != clue.RemoveQueryRule || !f.Blame.QueryRule.Same(late) {
 		t.Errorf("want a warning that offers to remove the rule whose time is over: %+v", f)

@@ -61,7 +61,7 @@ func (s *shell) resumeKey() console.Action {
 		}
 		c.Notify("resumed: this will not pause again")
 	}
-	return console.Do("resume automatic kills that have paused", resume, "ctrl+r").Unless(func() string {
+	return console.Do("resume kills or a query rule that have paused", resume, "ctrl+r").Unless(func() string {
 		if len(paused()) == 0 {
 			return "no kills have paused"
 		}

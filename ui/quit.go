@@ -39,8 +39,8 @@ func (m *quitMode) Body(s *console.Console, width, height int) []string {
 	for _, r := range s.Unfinished() {
 		p.Say(s.St.Title, "Still running: "+r.Summary())
 	}
-	text := "If you quit, the step in progress is finished and no other is started. Nothing is undone: galeratop " +
-		"prints what is left to do."
+	text := "If you quit, the step in progress is finished and no other is started. Repeated kills end, and " +
+		"our query rules are removed. Nothing else is undone: galeratop prints what is left to do."
 	if len(s.Unfinished()) == 0 {
 		text = "The action has ended meanwhile."
 	}

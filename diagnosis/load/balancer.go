@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
@@ -44,7 +45,7 @@ func findFullPools(v *rule.View) (out []model.Finding) {
 }
 
 // busiestBackend returns the node that has most of a queue's connections, or nil if they lead to another cluster.
-// HAProxy does not show where a frontend leads, so its sessions must be accounted for by our pools.
+// HAProxy does not show where a frontend leads, so half of its sessions must be connections to our nodes.
 func busiestBackend(b *model.Balancer, q *clue.Queue) (busiest *model.Backend) {
 	var used int64
 	for i := range b.Backends {
@@ -66,7 +67,7 @@ func busiestBackend(b *model.Balancer, q *clue.Queue) (busiest *model.Backend) {
 func fullPool(v *rule.View, b *model.Balancer, q *clue.Queue, busiest *model.Backend) model.Finding {
 	const outageWait = 5 * time.Second
 	f := model.Finding{
-		Nodes: []string{busiest.Node}, Blame: clue.Blame{Clients: q.Waiting + int(q.Limit)},
+		Nodes: []string{busiest.Node}, Blame: clue.Blame{Clients: q.Waiting + int(q.Limit)}, // in the pool, or before it
 		Title: fmt.Sprintf("Clients wait in %s: all %d connections of pool %s are in use", b.Name, q.Limit, q.Pool),
 		Why:   "They wait in the balancer until they time out, and the servers see nothing of that.",
 		Do:    []string{"If the connections are all needed and the node has room, raise the limit in the balancer."},
@@ -88,6 +89,13 @@ func fullPool(v *rule.View, b *model.Balancer, q *clue.Queue, busiest *model.Bac
 
 // blameOccupants names what has the connections, and offers what frees them.
 func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue, used int64) {
+	title, advice := f.Title, step.Of(f)
+	withoutDecline := func() { // the advice for a full server is wrong for a full pool
+		if f.Action == "" {
+			f.Title = title
+			step.Set(f, advice)
+		}
+	}
 	switch idle, running := q.Idle, q.Running; {
 	case idle.Count > running.Count && 4*int64(idle.Count) >= q.Limit:
 		f.Title += fmt.Sprintf(", %d by idle sessions of %s", idle.Count, mark.Host(idle.Host))
@@ -98,9 +106,11 @@ func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue
 	case running.Count > 0:
 		f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", phrase.Int(int64(running.Count))))
 		blameStatement(v, n, f, rule.Pool{Connections: used}) // of any account, since a routine shows its definer
+		withoutDecline()
 		f.Title += fmt.Sprintf("; %d run %s", running.Count, mark.Statement(model.Printable(running.Form, titleStatement)))
 	default:
 		blameAccount(v, n, f)
+		withoutDecline()
 		if f.Blame.Form != "" {
 			f.Title += "; most run " + mark.Statement(model.Printable(f.Blame.Form, titleStatement))
 		}

@@ -150,7 +150,7 @@ func offerToClose(f *model.Finding, n *model.Node, user string) {
 // blameStatement offers to kill a statement that is slow, and holds many of an account's connections. Clients that wait
 // for something else have a finding of their own.
 func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Pool) {
-	const slow = 2 * time.Second
+	const slow = time.Second
 	many := func(copies int) bool { return 3*int64(copies) > pool.Connections }
 	if q := relief.HotRow(v, n); q != nil && many(int(q.Clients)) {
 		relief.Offer(f, n, sqltext.Normalise(q.Example.Query))
@@ -165,13 +165,17 @@ func blameStatement(v *rule.View, n *model.Node, f *model.Finding, pool rule.Poo
 		f.Blame.Table, copies = table, all
 	}
 	working, waiting := v.Past.Node(n.ID).Work.Threads()
+	// Copies that a pool lets in together are all young at some readings.
+	wasSlow := func() bool {
+		return v.Past.Spells.Lately(rule.Spell{What: "slow " + form, About: n.ID}, copies[0].Time >= slow)
+	}
 	switch {
 	case !many(len(copies)) && waiting > working:
 	case !many(len(copies)):
 		relief.Decline(f, peakAdvice)
-	case threads.Rests(copies[0].State) && copies[0].Time < slow:
-		relief.Decline(f, peakAdvice)
-	case relief.IsCostly(n, copies[0].Time, working):
+	case threads.Rests(copies[0].State) && wasSlow():
+		relief.Offer(f, n, form)
+	case !threads.Rests(copies[0].State) && relief.IsCostly(n, copies[0].Time, working):
 		relief.Offer(f, n, form)
 	default:
 		relief.Decline(f, peakAdvice)

@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// findQueryRules reminds of the rules that any galeratop has added to a ProxySQL, the one that ends first in its title.
+// findQueryRules reminds of the rules that any galeratop has added to a ProxySQL. Its action removes the oldest.
 func findQueryRules(f *front) []model.Finding {
 	x := model.Finding{
 		Action: clue.RemoveQueryRule,
@@ -28,7 +29,8 @@ func findQueryRules(f *front) []model.Finding {
 				*first = r
 			}
 			places = append(places, b.Name)
-			text := "added by " + mark.User(r.By) + ", until " + r.Until.UTC().Format(time.DateTime) + " UTC"
+			text := fmt.Sprintf("%s; added by %s, until %s UTC",
+				describeRule(r), mark.User(r.By), r.Until.UTC().Format(time.DateTime))
 			x.Evidence = append(x.Evidence, rule.Fact("", "query rule in "+b.Name, text))
 		}
 	}
@@ -44,6 +46,14 @@ func findQueryRules(f *front) []model.Finding {
 	return []model.Finding{x}
 }
 
+func describeRule(r clue.QueryRule) string {
+	verb := "refuses"
+	if r.Delays {
+		verb = "delays"
+	}
+	return verb + " digest " + r.Digest + " of " + mark.User(r.User)
+}
+
 // offerQueryRule takes the place of kills where the statement comes through ProxySQL. There, a client whose statement
 // is killed keeps its connection, so kills can fill the pool.
 func (f *front) offerQueryRule(x *model.Finding) {
@@ -56,7 +66,8 @@ func (f *front) offerQueryRule(x *model.Finding) {
 	step.Set(x, append(step.Harmless(text), step.Of(x)[1:]...)) // package relief has put its own step first
 }
 
-// isBehindProxySQL reports whether a good part of a node's statements come through a ProxySQL that we can read.
+// isBehindProxySQL reports whether the connections that our ProxySQLs use can account for a third of the statements
+// that a node runs.
 func (f *front) isBehindProxySQL(id string) bool {
 	var through int64
 	for i := range f.Balancers {

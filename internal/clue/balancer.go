@@ -37,10 +37,15 @@ type Occupant struct {
 	Count      int
 }
 
-// QueryRule stands for the rules that one run of galeratop has added to a ProxySQL. All of it is in their comment.
+// QueryRule stands for the rules that one run of galeratop has added to a ProxySQL.
 type QueryRule struct {
-	By    string // user@host
+	// By, which is user@host, and Until are in their comment, and tell one run from another.
+	By    string
 	Until time.Time
+	User  string // the account whose statements it matches
+	// Digest and Delays are read from ProxySQL. Digest is the first, if there are several.
+	Digest string
+	Delays bool
 }
 
 // Same reports whether two are the rules of one run.

@@ -56,7 +56,7 @@ var reasonTexts = [reasons]string{
 	inCall:        "inside a stored procedure, where a kill can leave half of the work done",
 	inTransaction: "inside a transaction, unlike most copies",
 	unsorted:      "too new to tell whether it is inside a transaction",
-	mayHold:       "may have a transaction or a lock",
+	mayHold:       "may have a transaction, or the server lists a lock of it",
 	inUse:         "used in the last 5 s",
 	quick:         "not slow so far",
 	tooLong:       "too long to be compared",

@@ -87,6 +87,11 @@ func (v *Survey) serviceSince(s *model.Snapshot, since time.Time) (all Service) 
 			return Service{}
 		}
 	}
+	for i := range s.Balancers {
+		for _, q := range s.Balancers[i].Found.Queues {
+			all.Waiting += float64(q.Waiting)
+		}
+	}
 	return all
 }
 

@@ -55,7 +55,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *
 	}
 	v.addOrder(s, p, order)
 	if order.Lasts > 0 && !v.Idle {
-		p.Effects = append(v.fillsPool(s), p.Effects...)
+		p.Effects = append(v.poolWarning(s), p.Effects...)
 	}
 	p.Effects = append(Dangers(v.nodes(s), v.Call, false), p.Effects...)
 	if v.Origin.Session == 0 {
@@ -95,6 +95,10 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
 		p.Effects = append(p.Effects, "the oldest copy on each node runs on, so some of its clients are served")
 	}
 	switch {
+	case v.Idle && v.victims == 0 && v.spared[inUse] == 0 && v.spared[mayHold] > 0:
+		const text = "the idle connections may have a transaction or a lock. Kill them in the Queries pane, " +
+			"which shows what that rolls back"
+		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, text))
 	case order.Lasts > 0 && !v.MayRepeat(s):
 		p.Reject(actions.NewRefusal(codeOrderedKills, inOrder+". Kill once, and fix the statement or the application"))
 	case order.Lasts > 0:
@@ -153,7 +157,7 @@ func Adopt(p *actions.Plan, rule Selector, found threads.ThreadKey) {
 }
 
 const idleUnknown = "whether an idle connection has a temporary table, GET_LOCK or LOCK TABLES, " +
-	"or is used again just before its KILL"
+	"has sent only BEGIN, or is used again just before its KILL"
 
 func (v *Survey) whyNoVictim() string {
 	for why, count := range v.spared[:otherAccount] {

@@ -17,10 +17,12 @@ import (
 // MayUseRule reports whether ProxySQL knows the statement, so that a query rule is a choice.
 func (v *Survey) MayUseRule() bool { return len(v.Digests) > 0 }
 
-// PrefersRule reports whether a query rule is the first step. It does not end copies that run for long. And where it
-// would interrupt transactions that have written, their clients could commit that half.
+// PrefersRule reports whether a query rule is the first step. Inside a CALL it always is, since no kill is proposed
+// there. Elsewhere it is not for copies that run for long, which it does not end, nor for transactions that have
+// written, whose clients could commit that half.
 func (v *Survey) PrefersRule() bool {
-	return v.MayUseRule() && (v.Call != culprit.NoSign || (v.Recurs && !v.interruptsWrites))
+	relieves := v.Recurs && !v.interruptsWrites
+	return v.MayUseRule() && (v.Call != culprit.NoSign || relieves)
 }
 
 // askProxies finds the digests of the copies. An instance that stands by has none, and needs the rule all the same.
@@ -44,9 +46,13 @@ func (v *Survey) askProxies(ctx context.Context, proxies []balancer.Proxy, copie
 			digests[i], _ = proxies[i].Digests(ctx, user) // without them, no rule is offered
 		}
 	})
-	v.proxyUser, v.Digests, v.Proxies = user, v.matching(slices.Concat(digests...), form), map[string]error{}
+	v.proxyUser, v.Digests, v.Obstacles = user, v.matching(slices.Concat(digests...), form), map[string]error{}
 	for i, p := range proxies {
-		v.Proxies[p.Settings().Name] = obstacles[i]
+		name := p.Settings().Name
+		v.Obstacles[name] = obstacles[i]
+		if len(v.matching(digests[i], form)) == 0 {
+			v.standby = append(v.standby, name)
+		}
 	}
 }
 
@@ -62,7 +68,8 @@ func eachProxy(ctx context.Context, proxies []balancer.Proxy, ask func(context.C
 }
 
 // sentAs returns the account and the statement with which the clients of the copies come to ProxySQL, or nothing if
-// most copies do not. ProxySQL sees the CALL where the server shows the statement inside it.
+// less than a quarter of the copies do. ProxySQL sees the CALL where the server shows the statement inside it. It also
+// notes whether any client has prepared the statement.
 func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, form string) {
 	type sent struct{ user, form string }
 	ports := map[string]bool{}
@@ -75,14 +82,13 @@ func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, fo
 	for _, s := range sessions {
 		own := sent{s.User, forms.Of(s.Statement)}
 		start, _ := strings.CutSuffix(own.form, sqltext.CutMark)
-		switch {
-		case s.Statement == "":
+		callsIt := culprit.IsCall(s.Statement) && ports[culprit.Port(s.SeenAs)]
+		onTable := v.Table != "" && culprit.Table(own.form) == v.Table
+		if s.Statement == "" || (!callsIt && !onTable && !strings.HasPrefix(v.Form, start)) {
 			continue
-		case culprit.IsCall(s.Statement) && ports[culprit.Port(s.SeenAs)]:
-		case v.Table != "" && culprit.Table(own.form) == v.Table, strings.HasPrefix(v.Form, start):
+		}
+		if !callsIt {
 			own.form = v.Form
-		default:
-			continue
 		}
 		v.prepared = v.prepared || s.Prepared
 		if counts[own]++; counts[own] > counts[most] {
@@ -97,18 +103,19 @@ func (v *Survey) sentAs(sessions []balancer.Session, copies []*thread) (user, fo
 
 // matching returns the digests of a statement, or of the slow SELECTs on the survey's table.
 func (v *Survey) matching(all []balancer.Digest, form string) (found []balancer.Digest) {
-	const mostRules, lastWord = 200, 64
+	const mostRules = 200
+	const cutSlack = 64 // bytes at the end of a cut text, which may differ
 	var forms sqltext.Forms
 	wanted, onTable := skeleton(form), v.Table != "" && !culprit.IsCall(form)
 	for _, d := range all {
 		own := forms.Of(d.Text)
-		bones := skeleton(own)
-		matches := bones == wanted
+		shape := skeleton(own)
+		matches := shape == wanted
 		switch {
 		case onTable:
 			matches = culprit.Table(own) == v.Table && d.Quickest >= leastSlow
 		case d.Cut:
-			matches = len(bones) > 2*lastWord && strings.HasPrefix(wanted, bones[:len(bones)-lastWord])
+			matches = len(shape) > 2*cutSlack && strings.HasPrefix(wanted, shape[:len(shape)-cutSlack])
 		}
 		known := slices.ContainsFunc(found, func(other balancer.Digest) bool { return other.ID == d.ID })
 		if matches && !known && len(found) < mostRules {
@@ -118,11 +125,11 @@ func (v *Survey) matching(all []balancer.Digest, form string) (found []balancer.
 	return found
 }
 
-var values = regexp.MustCompile("\\b([xbn]|_\\w+) ?\\?|[-+?,.;()` ]")
+var spelling = regexp.MustCompile("\\b([xbn]|_\\w+) ?\\?|[-+?,.;()` ]")
 
 // skeleton leaves out of a normal form all that ProxySQL spells in its own way: values, lists of them, and spaces.
 func skeleton(form string) string {
-	return values.ReplaceAllString(strings.ToLower(strings.TrimSuffix(form, sqltext.CutMark)), "")
+	return spelling.ReplaceAllString(strings.ToLower(strings.TrimSuffix(form, sqltext.CutMark)), "")
 }
 
 // endSessions ends the victims that are clients of a ProxySQL on its admin port, and returns the others. A KILL on the

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"os/user"
-	"slices"
 	"strings"
 	"time"
 
@@ -41,7 +40,8 @@ func (v *Survey) rule(order Order) *balancer.Rule {
 	if account, err := user.Current(); err == nil {
 		name = account.Username
 	}
-	rule := &balancer.Rule{User: v.proxyUser}
+	rule := &balancer.Rule{}
+	rule.User = v.proxyUser
 	rule.By = model.Printable(cmp.Or(os.Getenv("SUDO_USER"), name)+"@"+host, 100)
 	rule.Until = time.Now().Add(order.Lasts).Truncate(time.Second)
 	if order.Rule == Delay {
@@ -53,22 +53,25 @@ func (v *Survey) rule(order Order) *balancer.Rule {
 	return rule
 }
 
-// keeper has one query rule in all ProxySQLs while its job goes on, and in none while that has paused or ended.
+// keeper adds the query rule of a job to all ProxySQLs, and removes it when the job pauses or ends.
 type keeper struct {
-	rule    *balancer.Rule
-	proxies []balancer.Proxy
-	states  []ruleState // of each
-	looked  time.Time
+	rule           *balancer.Rule
+	proxies        []balancer.Proxy
+	states         []ruleState // of each
+	looked         time.Time
+	wanted, worked bool // the rule should be there now; an instance has had it
 }
 
 // ruleState is the rule in one ProxySQL.
 type ruleState struct {
-	tried, has bool // tried stays true after an error, which leaves it open whether the rule is there
+	has     bool
+	mayHave bool // also after an error, which leaves it open whether the rule is there
 	// lost is true once somebody has removed the rule, or ProxySQL has restarted. It is not added again.
-	lost        bool
-	hits, count int64 // by ProxySQL, which starts anew at each load; and in all
-	err         error
-	sent        []string
+	lost  bool
+	hits  int64 // as ProxySQL counts them, anew at each load of its rules
+	count int64 // since the job began
+	err   error
+	sent  []string
 }
 
 func newKeeper(r *actions.Runner, rule *balancer.Rule) *keeper {
@@ -78,17 +81,17 @@ func newKeeper(r *actions.Runner, rule *balancer.Rule) *keeper {
 
 // keep brings all instances to the wanted state. One that has failed is tried again with the next call.
 func (k *keeper) keep(ctx context.Context, wanted bool) {
-	k.looked = time.Now()
+	k.looked, k.wanted = time.Now(), wanted
 	eachProxy(ctx, k.proxies, func(ctx context.Context, i int) {
 		switch p, state := k.proxies[i], &k.states[i]; {
-		case !wanted && state.tried:
+		case !wanted && state.mayHave:
 			state.err = p.RemoveRule(ctx, k.rule.QueryRule)
-			state.has, state.tried = state.has && state.err != nil, state.err != nil
+			state.has, state.mayHave = state.has && state.err != nil, state.err != nil
 			state.note(p, balancer.Removal(k.rule.QueryRule))
 		case !wanted, state.lost:
 		case !state.has:
 			state.err = p.AddRule(ctx, k.rule)
-			state.tried, state.has, state.hits = true, state.err == nil, 0
+			state.mayHave, state.has, state.hits = true, state.err == nil, 0
 			state.note(p, k.rule.Statements())
 		default:
 			state.countHits(p.Hits(ctx, k.rule.QueryRule))
@@ -97,8 +100,11 @@ func (k *keeper) keep(ctx context.Context, wanted bool) {
 }
 
 func (s *ruleState) note(p balancer.Proxy, statements []string) {
-	for i := 0; s.err == nil && i < len(statements); i++ {
-		s.sent = append(s.sent, statements[i]+", on "+p.Settings().Name)
+	if s.err != nil {
+		return
+	}
+	for _, sql := range statements {
+		s.sent = append(s.sent, sql+", on "+p.Settings().Name)
 	}
 }
 
@@ -137,6 +143,8 @@ func (k *keeper) report(j *job) (goesOn bool) {
 		}
 	}
 	j.status.QueryRule, j.ruleIn, j.ruleErr = k.rule.QueryRule, has, errors.Join(failures...)
+	k.worked = k.worked || len(has) > 0
+	j.ruleHelps = k.worked && k.wanted == (len(has) > 0)
 	return goesOn
 }
 
@@ -152,20 +160,29 @@ func (k *keeper) tend(ctx context.Context, j *job) (goesOn bool) {
 func (k *keeper) end(ctx context.Context, r *actions.Run, j *job) actions.Outcome {
 	k.keep(ctx, false)
 	k.report(j)
-	if slices.ContainsFunc(k.states, func(s ruleState) bool { return s.has }) {
-		r.Note = "the rule is left: remove it on the admin port with " +
-			strings.Join(terminated(balancer.Removal(k.rule.QueryRule)), " ")
+	if len(j.ruleIn) > 0 {
+		r.Note = "the rule is left in " + phrase.And(j.ruleIn) + ": remove it on the admin port with " +
+			strings.Join(balancer.Removal(k.rule.QueryRule), "; ") + ";"
 	}
 	return j.outcome(r.Runner.Latest())
 }
 
-// describeRule is the text of a run that has a query rule.
-func (j *job) describeRule() string {
-	text := j.status.Count() + ", " + phrase.Number(j.running(), "copy runs", "copies run") + " now"
+// describeRule returns the text of a run that has a query rule, and why that fails. An instance that cannot take the
+// rule is no failure while another has it.
+func (j *job) describeRule() (text string, err error) {
+	text = j.status.Count() + ", " + phrase.Number(j.running(), "copy runs", "copies run") + " now"
 	if len(j.ruleIn) > 0 {
-		return text + ". The rule is in " + phrase.And(j.ruleIn)
+		text += ". The rule is in " + phrase.And(j.ruleIn)
+	} else {
+		text += ". No ProxySQL has the rule now"
 	}
-	return text + ". No ProxySQL has the rule now"
+	if j.status.InPart = j.ruleErr != nil && j.ruleHelps; j.status.InPart {
+		return text + ". It failed in " + model.Printable(j.ruleErr.Error(), 300), nil
+	}
+	if idle := len(j.ruleIn) > 0 && j.status.Matched == 0; idle && j.prepared && time.Since(j.began) > watchedFor {
+		text += ". It holds nothing back: the clients have prepared the statement before"
+	}
+	return text, j.ruleErr
 }
 
 // removal is the subject of a plan that removes the rule of another run.

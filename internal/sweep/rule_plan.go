@@ -3,6 +3,7 @@ package sweep
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -23,7 +24,7 @@ const (
 // planRule is Plan for an order with a query rule.
 func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Order) *actions.Plan {
 	p := v.newPlan(s, session, &job{Survey: v, Order: order})
-	names := slices.Sorted(maps.Keys(v.Proxies))
+	names := slices.Sorted(maps.Keys(v.Obstacles))
 	verb, effect := "Refuse", "each call gets error 1148 from ProxySQL, with a message that names galeratop"
 	if order.Rule == Delay {
 		verb, effect = "Delay", fmt.Sprintf("each call waits %.0f s in ProxySQL, and then runs", ruleDelay.Seconds())
@@ -35,19 +36,24 @@ func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Orde
 	step.Name = phrase.Some(names)
 	p.Steps = []actions.Step{step}
 	p.Effects = append([]string{effect, "copies that already run are left to end"}, v.ruleCaveats(s, order)...)
-	const ends = "the rule is removed after %.0f minutes, by Ctrl-E or when you quit; it pauses if commits fall"
-	p.Effects = append(p.Effects, fmt.Sprintf(ends, order.Lasts.Minutes()))
-	p.Undo = "Ctrl-E removes the rule. Any console or check reports it while it is there, and a then removes it."
+	if !session.ReadOnly {
+		const ends = "the rule is removed after %.0f minutes, by Ctrl-E or when you quit; it pauses if commits fall"
+		p.Effects = append(p.Effects, fmt.Sprintf(ends, order.Lasts.Minutes()))
+	}
+	p.Undo = "The rule is removed when this step ends. If it is left, any console or check reports it."
 	var obstacles []string
+	relieves := false
 	for _, name := range names {
-		if err := v.Proxies[name]; err != nil {
+		err := v.Obstacles[name]
+		relieves = relieves || (err == nil && !slices.Contains(v.standby, name))
+		if err != nil {
 			obstacles = append(obstacles, name+" cannot take the rule: "+mark.Message(model.Printable(err.Error(), 200)))
 		}
 	}
 	if order.Rule == Delay && v.prepared {
 		p.Reject(actions.NewRefusal(codePrepared, "its clients prepare it, and ProxySQL delays no prepared statement"))
 	}
-	if len(obstacles) == len(names) {
+	if !relieves {
 		p.Reject(actions.NewRefusal(codeNoRule, strings.Join(obstacles, ". ")))
 	} else {
 		p.Effects = append(obstacles, p.Effects...)
@@ -61,13 +67,14 @@ func (v *Survey) ruleCaveats(s *model.Snapshot, order Order) (lines []string) {
 	case order.Rule == Delay:
 		lines = append(lines, "a transaction that sends it keeps its connection and its locks meanwhile")
 	case v.interruptsWrites:
-		lines = append(lines, "DANGER: transactions that have written send it. They stay open, and a client that "+
-			"does not roll back can commit that half")
+		lines = append(lines, "DANGER: it is part of transactions that have written. They stay open, and a client "+
+			"that does not roll back can commit that half")
 	default:
 		lines = append(lines, "a transaction that sends it stays open, until its client rolls back")
 	}
 	if v.prepared {
-		lines = append(lines, "it is refused when it is prepared, so a client that has prepared it before is NOT held back")
+		const text = "it MAY NOT HELP: its clients prepare it, and one that does not prepare it anew is not held back"
+		lines = slices.Insert(lines, 0, text)
 	}
 	if slices.ContainsFunc(v.Digests, func(d balancer.Digest) bool { return d.Cut }) {
 		lines = append(lines, "ProxySQL compares only its start, so the rule ALSO hits statements that differ near the end")
@@ -79,19 +86,43 @@ func (v *Survey) ruleCaveats(s *model.Snapshot, order Order) (lines []string) {
 	return append(lines, "nothing is saved to disk, and no other statement is routed differently")
 }
 
-// ruleByHand returns the statements for the admin port, if only we may not send them.
+// ruleByHand returns the statements for the admin ports where nothing is in their way but our own privileges.
 func (j *job) ruleByHand() []string {
-	for _, err := range j.Proxies {
-		if err != nil && !balancer.IsDenied(err) {
-			return nil
+	var names []string
+	for name, err := range j.Obstacles {
+		if err == nil || balancer.IsDenied(err) {
+			names = append(names, name)
 		}
 	}
+	if names == nil {
+		return nil
+	}
+	slices.Sort(names)
 	rule := j.rule(j.Order)
+	rule.By = "hand"                   // short enough for one line
 	rule.Until = j.looked.Add(j.Lasts) // the text must hold still while a person copies it
 	return slices.Concat(
-		[]string{"-- on the admin port of each ProxySQL; this rule does not end by itself"},
-		terminated(rule.Statements()), []string{"-- to undo:"}, terminated(balancer.Removal(rule.QueryRule)),
+		[]string{"-- on the admin port of " + phrase.And(names) + "; this rule does not end by itself"},
+		pasteable(rule.Statements()), []string{"-- to undo:"}, pasteable(balancer.Removal(rule.QueryRule)),
 	)
+}
+
+var sqlWord = regexp.MustCompile(`(?:'[^']*'|[^' ])+`)
+
+// pasteable breaks statements into lines that fit any screen. A break inside quotes would become part of the value.
+func pasteable(statements []string) (lines []string) {
+	const width = 76
+	for _, sql := range statements {
+		line := ""
+		for _, word := range sqlWord.FindAllString(sql+";", -1) {
+			if line != "" && len(line)+1+len(word) > width {
+				lines, line = append(lines, line), ""
+			}
+			line = strings.TrimPrefix(line+" "+word, " ")
+		}
+		lines = append(lines, line)
+	}
+	return lines
 }
 
 // sessionsByHand is ruleByHand for idle sessions, whose end cannot be undone.
@@ -102,15 +133,8 @@ func (j *job) sessionsByHand() []string {
 	}
 	return []string{
 		"-- on the admin port of " + j.Origin.Balancer + ", at once: a session may come into use. This cannot be undone",
-		strings.Join(terminated(statements), " "),
+		strings.Join(statements, "; ") + ";",
 	}
-}
-
-func terminated(statements []string) []string {
-	for i := range statements {
-		statements[i] += ";"
-	}
-	return statements
 }
 
 // PlanRemoval returns the plan to remove a query rule from each ProxySQL that has it.
@@ -128,7 +152,8 @@ func PlanRemoval(s *model.Snapshot, session actions.Session, rule clue.QueryRule
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the rule has been removed already"))
 	}
 	p.Effects = []string{
-		"the statement reaches the servers again; unless it is fixed, the overload comes back",
+		"digest " + rule.Digest + " of " + mark.User(rule.User) + " reaches the servers again",
+		"unless that statement is fixed, the overload comes back",
 		"other people's pending edits of the rules stay pending",
 	}
 	p.Verify, p.Undo = "the rules at runtime are read again", "Add the rule again."
@@ -140,8 +165,8 @@ func replanRemoval(s *model.Snapshot, session actions.Session, p *actions.Plan, 
 	return PlanRemoval(s, session, p.Subject.(removal).rule)
 }
 
-// fillsPool warns of repeated kills on nodes that are behind a ProxySQL.
-func (v *Survey) fillsPool(s *model.Snapshot) []string {
+// poolWarning warns of repeated kills on nodes that are behind a ProxySQL.
+func (v *Survey) poolWarning(s *model.Snapshot) []string {
 	for i := range s.Balancers {
 		b := &s.Balancers[i]
 		serves := func(n *model.Node) bool { return len(b.Of(n.ID)) > 0 }

@@ -88,17 +88,30 @@ func TestARuleThatWeMayNotAddIsPrintedWithItsUndoing(t *testing.T) {
 		lb1, lb2 error
 		code     string
 		printed  bool
+		standby  []string
 	}{
 		"both can take it":    {},
 		"one of two can":      {lb2: balancer.ErrPendingEdits},
 		"a read-only console": {session: actions.Session{ReadOnly: true}, code: actions.CodeReadOnly, printed: true},
 		"read-only ProxySQLs": {lb1: denied, lb2: denied, code: codeNoRule, printed: true},
-		"pending edits":       {lb1: balancer.ErrPendingEdits, lb2: denied, code: codeNoRule},
+		"pending edits":       {lb1: balancer.ErrPendingEdits, lb2: balancer.ErrPendingEdits, code: codeNoRule},
+		"edits in one, and no privilege in the other": {
+			lb1: balancer.ErrPendingEdits, lb2: denied, code: codeNoRule, printed: true,
+		},
+		"only the standby can take it": {
+			lb1: balancer.ErrPendingEdits, standby: []string{"lb2"}, code: codeNoRule, printed: true,
+		},
 	} {
 		v := surveyed(Selector{}, runs("id = 1"))
-		v.Digests, v.Proxies = []balancer.Digest{{ID: "0x1"}}, map[string]error{"lb1": c.lb1, "lb2": c.lb2}
+		v.Digests, v.Obstacles = []balancer.Digest{{ID: "0x1"}}, map[string]error{"lb1": c.lb1, "lb2": c.lb2}
+		v.standby = c.standby
 		p := v.Plan(s, c.session, Order{Lasts: time.Minute, Rule: Refuse})
 		undoes := slices.ContainsFunc(ByHand(s, p), func(line string) bool { return strings.HasPrefix(line, "DELETE") })
+		for _, line := range ByHand(s, p) {
+			if len(line) > 78 || strings.Count(line, "'")%2 != 0 {
+				t.Errorf("%s: a terminal would break a value in %q", name, line)
+			}
+		}
 		if p.RefusalCode() != c.code || undoes != c.printed {
 			t.Errorf("%s: refused with %q and printed: %v; want %q and %v", name, p.RefusalCode(), undoes, c.code, c.printed)
 		}

@@ -49,7 +49,9 @@ type job struct {
 	sent    []string // since the last line of the audit log
 	ruleIn  []string // the ProxySQLs that have its rule
 	ruleErr error    // why others do not
-	halted  error
+	// ruleHelps is true if the rule is in some ProxySQL, or was and has been removed as wanted.
+	ruleHelps bool
+	halted    error
 }
 
 // Owns reports whether a plan is run by Execute.

@@ -24,6 +24,7 @@ type Status struct {
 	// QueryRule is that of the run, if it has one, and Matched counts the statements that it has held back.
 	QueryRule clue.QueryRule
 	Matched   int64
+	InPart    bool      // not every ProxySQL has the rule
 	Until     time.Time // zero unless it keeps killing
 	Limits    bool      // it limits the account
 	// CameBack is true if the load is there again after a single kill.
@@ -112,7 +113,8 @@ func (j *job) update(s *model.Snapshot) Status {
 	status.Order = j.Order
 	status.text = status.Count()
 	if j.Rule != NoRule {
-		status.text, status.Err = j.describeRule(), cmp.Or(j.halted, j.ruleErr)
+		text, err := j.describeRule()
+		status.text, status.Err = text, cmp.Or(j.halted, err)
 	}
 	if status.Spared > 0 {
 		status.text += ", " + phrase.Int(int64(status.Spared)) + " spared"

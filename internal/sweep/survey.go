@@ -40,9 +40,10 @@ type Survey struct {
 	// Call is set if the copies show a sign of running inside a CALL. No verdict may then propose their kill.
 	Call culprit.Sign
 	// Digests are what a query rule would match. There are none if the statement does not come through a configured
-	// ProxySQL, or has never ended. Proxies says, by the name of each, why it cannot take a rule; nil if it can.
-	Digests []balancer.Digest
-	Proxies map[string]error
+	// ProxySQL, or has never ended. Obstacles says, by the name of each, why it cannot take a rule; nil if it can.
+	Digests   []balancer.Digest
+	Obstacles map[string]error
+	standby   []string // the ProxySQLs that have not seen the statement
 	// Accounts have the name of the user. They are read only if the hint has one.
 	Accounts []Account
 

@@ -1,7 +1,10 @@
 package dialogs
 
 import (
+	"strings"
+
 	"github.com/galeratop/galeratop/ui/console"
+	"github.com/galeratop/galeratop/ui/internal/clipboard"
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/galeratop/galeratop/actions"
@@ -148,6 +151,8 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case m.pending != "" && k.String() != "esc":
 	case m.pending != "":
 		m.Leave(s, "nothing was done")
+	case why != "" && k.String() == "y" && len(m.byHand()) > 0 && !s.Privacy:
+		return clipboard.Copy(s, "the statements", strings.Join(m.byHand(), "\n")+"\n")
 	case why != "" && m.waiver() != nil && k.String() != "esc":
 		m.typeWaiver(s, k)
 	case why != "":
@@ -160,6 +165,14 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 		return m.Run(s)
 	default:
 		m.Leave(s, "nothing was done")
+	}
+	return nil
+}
+
+// byHand returns the statements that a person can run in place of a refused plan.
+func (m *DialogMode) byHand() []string {
+	if p, sweeps := m.Proposal.(*sweepProposal); sweeps {
+		return p.byHand
 	}
 	return nil
 }

@@ -279,6 +279,9 @@ func (p *sweepProposal) About(e *console.Env) (lines []string) {
 }
 
 func (p *sweepProposal) byHandLines(e *console.Env) (lines []string) {
+	if len(p.byHand) > 0 && !e.Privacy {
+		lines = []string{"-- y copies these statements"}
+	}
 	for _, sql := range p.byHand {
 		if e.Privacy {
 			sql = e.Query(strings.TrimPrefix(sql, "-- "))

@@ -144,7 +144,7 @@ func figuresOf(status *sweep.Status) []figure {
 		{"other reads/s", "reads/s", before.Reads, now.Reads},
 		{"other clients waiting", "wait", math.Round(before.Waiting), math.Round(now.Waiting)},
 		{"connections in use", "conns", before.Connections, now.Connections},
-		{"refused logins/s", "refused/s", before.Refused, now.Refused},
+		{"refused logins/s", "no login/s", before.Refused, now.Refused},
 		{"killed by us/s", "kills/s", before.Killed, now.Killed},
 	}
 	if status.Lasts == 0 || status.Rule != sweep.NoRule { // the count says it
@@ -196,11 +196,17 @@ func sweepBar(s *console.Console, r *console.Running) []string {
 	if lines := selectorLines(&s.Env, status.Survey); len(lines) > 0 && !status.Idle && status.Table == "" {
 		what = lines[0]
 	}
+	if status.Rule != sweep.NoRule { // it may be that of a CALL
+		what = formText(&s.Env, status.Digests[0].Text, s.Width)
+	}
 	left := draw.Duration(max(status.Until.Sub(s.Now()), 0).Round(time.Second))
 	count := status.Count() + ", Ctrl-E ends "
+	if status.InPart {
+		count = "not in every ProxySQL, " + count
+	}
 	switch {
 	case status.WhenPaused.Known:
-		why := s.Line(s.Width).Put(s.St.Crit, " "+status.Worse()+". Ctrl-R resumes for good.")
+		why := s.Line(s.Width).Put(s.St.Crit, " "+status.Worse()+". Ctrl-R resumes.")
 		return []string{watchBar(s, s.St.Alert, "PAUSED", what, count), why.String()}
 	case status.Err != nil:
 		left = "FAILS, " + left

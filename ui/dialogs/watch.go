@@ -112,7 +112,7 @@ func (o *Watcher) Open(s *console.Console) {
 func (o *Watcher) EndKey(s *console.Console) console.Action {
 	armed := func() bool { return o.Rule != nil && o.Rule.Armed }
 	end := func(s *console.Console) tea.Cmd {
-		s.Notify("automatic kills have ended")
+		s.Notify("automatic kills and query rules end now")
 		for _, r := range sweeps(s) {
 			r.Cancelled = true
 			r.Job.Cancel()
@@ -122,7 +122,7 @@ func (o *Watcher) EndKey(s *console.Console) console.Action {
 		}
 		return nil
 	}
-	return console.Act("end all automatic kills", end, "ctrl+e").Unless(func() string {
+	return console.Act("end all automatic kills and query rules", end, "ctrl+e").Unless(func() string {
 		if !armed() && len(sweeps(s)) == 0 {
 			return "nothing is being killed"
 		}

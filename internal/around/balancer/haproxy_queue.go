@@ -1,6 +1,7 @@
 package balancer
 
 import (
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue"
@@ -9,9 +10,10 @@ import (
 
 // haproxyLoad is what the rows of one pool say of its limits.
 type haproxyLoad struct {
-	waiting, limit int64 // limit is of the servers that are full
-	admitted       int64 // sessions in the last second
-	frontendLimit  int64 // 0 unless it is reached
+	waiting       int64
+	limit         int64 // the sum of maxconn over the servers that have reached it
+	admitted      int64 // sessions in the last second
+	frontendLimit int64 // 0 unless it is reached
 }
 
 func (l *haproxyLoad) add(row statsRow) {
@@ -38,4 +40,17 @@ func queuesOf(pools []*haproxyPool) (queues []clue.Queue) {
 		}
 	}
 	return queues
+}
+
+// globalQueue returns the queue of an HAProxy that has reached its global maxconn, from the answer to "show info".
+func globalQueue(info string) []clue.Queue {
+	number := func(name string) int64 {
+		_, rest, _ := strings.Cut(info, "\n"+name+": ")
+		value, _, _ := strings.Cut(rest, "\n")
+		return model.ParseNum(value).V
+	}
+	if limit := number("Maxconn"); limit > 0 && number("CurrConns") >= limit {
+		return []clue.Queue{{Pool: "the global maxconn", Limit: limit, Frontend: true}}
+	}
+	return nil
 }

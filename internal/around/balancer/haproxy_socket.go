@@ -37,7 +37,7 @@ func (r *runtimeSocket) dropKept() {
 }
 
 func (r *runtimeSocket) Read(ctx context.Context) (Reading, error) {
-	answers, err := r.poll(ctx, "show stat", "show servers state", "show table", "show cli level")
+	answers, err := r.poll(ctx, "show stat", "show servers state", "show table", "show cli level", "show info")
 	if err != nil {
 		return Reading{}, err
 	}
@@ -49,7 +49,8 @@ func (r *runtimeSocket) Read(ctx context.Context) (Reading, error) {
 	if err := r.addStickiness(ctx, pools, smallTables(answers[2])); err != nil {
 		return Reading{}, err
 	}
-	reading := Reading{Backends: backendsOf(pools), Found: clue.AtBalancer{Queues: queuesOf(pools)}}
+	queues := append(queuesOf(pools), globalQueue(answers[4])...)
+	reading := Reading{Backends: backendsOf(pools), Found: clue.AtBalancer{Queues: queues}}
 	if level := strings.TrimSpace(answers[3]); level == "user" || level == "operator" {
 		reading.ReadOnly = "its stats socket has level " + level + ", and changes need level admin"
 	}

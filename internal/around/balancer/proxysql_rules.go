@@ -36,7 +36,7 @@ type Proxy interface {
 	Hits(ctx context.Context, rule clue.QueryRule) (model.Num, error)
 }
 
-// Proxies returns those of some balancers that are one.
+// Proxies returns the ProxySQLs among some balancers.
 func Proxies(all []Client) (proxies []Proxy) {
 	for _, c := range all {
 		if p, is := c.(Proxy); is {
@@ -57,23 +57,23 @@ type Digest struct {
 // Rule refuses or delays some digests of one account.
 type Rule struct {
 	clue.QueryRule
-	User    string
 	Digests []string
 	Delay   time.Duration // 0: it refuses them
 }
 
 const (
-	ruleMark  = "galeratop rule by "
-	loadRules = "LOAD MYSQL QUERY RULES TO RUNTIME"
+	commentStart = "galeratop rule by "
+	loadRules    = "LOAD MYSQL QUERY RULES TO RUNTIME"
 )
 
 var (
-	ruleComment = regexp.MustCompile(`^` + ruleMark + `(.+) until (\S+)$`)
+	ownRules    = "runtime_mysql_query_rules WHERE comment LIKE " + quote.SQLite(commentStart+"%")
+	ruleComment = regexp.MustCompile(`^` + commentStart + `(.+) until (\S+)$`)
 	digestID    = regexp.MustCompile(`^0x[0-9A-F]{16}$`)
 )
 
 func commentOf(rule clue.QueryRule) string {
-	return quote.SQLite(ruleMark + rule.By + " until " + rule.Until.UTC().Format(time.RFC3339))
+	return quote.SQLite(commentStart + rule.By + " until " + rule.Until.UTC().Format(time.RFC3339))
 }
 
 func (s *proxySetup) addOwnRule(r ask.Row) {
@@ -81,8 +81,17 @@ func (s *proxySetup) addOwnRule(r ask.Row) {
 	if parts == nil {
 		return
 	}
-	if until, err := time.Parse(time.RFC3339, parts[2]); err == nil {
-		s.rules = append(s.rules, clue.QueryRule{By: parts[1], Until: until})
+	until, err := time.Parse(time.RFC3339, parts[2])
+	if err != nil {
+		return
+	}
+	rule := clue.QueryRule{By: parts[1], Until: until, User: r.Word(1, maxName)}
+	rule.Digest, rule.Delays = r.Word(2, maxName), r.Num(3).V > 0
+	switch at := slices.IndexFunc(s.rules, rule.Same); {
+	case at < 0:
+		s.rules = append(s.rules, rule)
+	case s.rules[at].Digest == "": // that row only refuses what the others have marked
+		s.rules[at] = rule
 	}
 }
 
@@ -102,13 +111,15 @@ func (r *Rule) Statements() (all []string) {
 	insert := func(columns, values string) {
 		all = append(all, fmt.Sprintf(sql, columns, quote.SQLite(r.User), commentOf(r.QueryRule), values))
 	}
-	columns, values := "digest, delay", strconv.FormatInt(r.Delay.Milliseconds(), 10)
-	if r.Delay == 0 {
+	if r.Delay == 0 { // each later row gets a lower ID, so this one runs after those that mark
 		insert("match_pattern, error_msg, apply", quote.SQLite("^"+mark)+", "+quote.SQLite(message)+", 1")
-		columns, values = "digest, match_pattern, replace_pattern", "'^', "+quote.SQLite(mark)
 	}
 	for _, digest := range r.Digests {
-		insert(columns, quote.SQLite(digest)+", "+values)
+		if r.Delay > 0 {
+			insert("digest, delay", fmt.Sprintf("%s, %d", quote.SQLite(digest), r.Delay.Milliseconds()))
+		} else {
+			insert("digest, match_pattern, replace_pattern", quote.SQLite(digest)+", '^', "+quote.SQLite(mark))
+		}
 	}
 	return append(all, loadRules)
 }
@@ -139,7 +150,7 @@ func (p *proxySQL) Digests(ctx context.Context, user string) (all []Digest, err 
 }
 
 // ErrPendingEdits means that loading the query rules would also apply what somebody else has changed.
-var ErrPendingEdits = refusal("somebody has edited its query rules without loading them, and they would be loaded")
+var ErrPendingEdits = refusal("mysql_query_rules has edits that are not loaded, and a new rule would load them too")
 
 // CheckRules implements Proxy.
 func (p *proxySQL) CheckRules(ctx context.Context) error {
@@ -180,13 +191,14 @@ func (p *proxySQL) hasPendingRules(ctx context.Context) (pending bool, err error
 // readRules returns a line for each active rule. ProxySQL spells digests and modifiers anew when it loads them.
 func (p *proxySQL) readRules(ctx context.Context, table string) (lines []string, err error) {
 	sql := "SELECT digest, re_modifiers, * FROM " + table + " WHERE active = 1 ORDER BY rule_id"
-	const digestColumn, modifiersColumn = 2 + 8, 2 + 12
+	const added = 2 // columns before those of the table
+	const digestColumn, modifiersColumn = added + 8, added + 12
 	err = p.session.Rows(ctx, sql, maxProxyRows, func(r ask.Row) {
 		digest, _ := strconv.ParseUint(r.Raw(0), 0, 64)
 		modifiers := strings.ToUpper(r.Raw(1))
 		caseless, global := strings.Contains(modifiers, "CASELESS"), strings.Contains(modifiers, "GLOBAL")
 		fields := []string{fmt.Sprint(digest, caseless, global)}
-		for i := 2; i < len(r); i++ {
+		for i := added; i < len(r); i++ {
 			if i != digestColumn && i != modifiersColumn {
 				fields = append(fields, r.Raw(i))
 			}
@@ -250,22 +262,22 @@ func (p *proxySQL) RemoveRule(ctx context.Context, rule clue.QueryRule) error {
 
 // removeBesideEdits puts the edited tables aside, loads what runs now without the rule, and puts them back.
 func (p *proxySQL) removeBesideEdits(ctx context.Context, rule clue.QueryRule) error {
-	var lend, restore []string
+	var useRuntime, restore []string
 	keep := make([]string, 0, 2)
 	for _, table := range []string{"mysql_query_rules", "mysql_query_rules_fast_routing"} {
 		kept := "galeratop_edited_" + strings.TrimPrefix(table, "mysql_")
 		keep = append(keep, "CREATE TABLE "+kept+" AS SELECT * FROM "+table)
-		lend = append(lend, "DELETE FROM "+table, "INSERT INTO "+table+" SELECT * FROM runtime_"+table)
+		useRuntime = append(useRuntime, "DELETE FROM "+table, "INSERT INTO "+table+" SELECT * FROM runtime_"+table)
 		restore = append(restore, "DELETE FROM "+table, "INSERT INTO "+table+" SELECT * FROM "+kept, "DROP TABLE "+kept)
 	}
 	if err := p.execAll(ctx, keep...); err != nil {
 		return err
 	}
-	err := p.execAll(ctx, append(lend, Removal(rule)...)...)
+	err := p.execAll(ctx, append(useRuntime, Removal(rule)...)...)
 	return cmp.Or(err, p.execAll(ctx, append(restore, deleteRule(rule))...))
 }
 
-// Hits implements Proxy.
+// Hits implements Proxy. The rows that only mark a statement would count it twice.
 func (p *proxySQL) Hits(ctx context.Context, rule clue.QueryRule) (hits model.Num, err error) {
 	sql := "SELECT SUM(hits) FROM stats_mysql_query_rules JOIN runtime_mysql_query_rules USING (rule_id) " +
 		"WHERE replace_pattern IS NULL AND comment = " + commentOf(rule)

@@ -36,9 +36,9 @@ func (s *Session) isUnused() bool { return s.idle && s.time >= clue.LeastIdle &&
 
 // Sessions implements Proxy.
 func (p *proxySQL) Sessions(ctx context.Context) (all []Session, err error) {
-	const pastDigest = 4096 // a digest has 2,048 characters by default
+	const textLength = 4096 // more than the 2,048 characters of a digest
 	err = p.withSetup(ctx, func() (err error) {
-		all, err = p.readSessions(ctx, pastDigest)
+		all, err = p.readSessions(ctx, textLength)
 		return err
 	})
 	return all, err
@@ -64,7 +64,8 @@ func (p *proxySQL) readSessions(ctx context.Context, textLength int) (all []Sess
 		if r.Raw(4) != "" {
 			s.SeenAs = proxyAddress(r, 4)
 		}
-		if s.idle { // the flags have every other reason, such as a variable, and the list has no sign of a transaction
+		if s.idle {
+			// ProxySQL does not show a transaction. It flags every other reason to keep a connection, such as a variable.
 			s.inTransaction = r.Num(8).V == 0 && p.setup.multiplexes
 		} else {
 			s.Statement = scrub.Statement(r.Raw(9), textLength)
@@ -150,7 +151,7 @@ func fullPools(setup *proxySetup, state *proxyState) map[int64]int64 {
 		}
 		limit := cmp.Or(setup.limits[key], setup.limits[proxyKey{anyGroup, key.address}])
 		limits[key.group] += limit
-		hasRoom[key.group] = hasRoom[key.group] || row.used < limit*9/10 || row.used == 0
+		hasRoom[key.group] = hasRoom[key.group] || row.used < max(limit*9/10, 1)
 	}
 	maps.DeleteFunc(limits, func(group, _ int64) bool { return hasRoom[group] })
 	return limits

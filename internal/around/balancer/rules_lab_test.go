@@ -62,8 +62,8 @@ func (s *ruleSite) ruleFor(text string, delay time.Duration) *balancer.Rule {
 	if at < 0 {
 		s.t.Fatalf("%q has no digest among %v: %v", text, digests, err)
 	}
-	own := clue.QueryRule{By: "o'dba@ops1", Until: time.Now().Truncate(time.Second)}
-	return &balancer.Rule{QueryRule: own, User: "shop", Digests: []string{digests[at].ID}, Delay: delay}
+	own := clue.QueryRule{By: "o'dba@ops1", User: "shop", Until: time.Now().Truncate(time.Second)}
+	return &balancer.Rule{QueryRule: own, Digests: []string{digests[at].ID}, Delay: delay}
 }
 
 func TestQueryRulesOnARealProxySQL(t *testing.T) {

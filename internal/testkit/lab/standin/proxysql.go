@@ -48,7 +48,7 @@ var schema = map[string]string{
 		"writer_is_also_reader max_transactions_behind",
 	"mysql_replication_hostgroups": "writer_hostgroup reader_hostgroup",
 	"mysql_users":                  "username default_hostgroup",
-	"mysql_query_rules":            "active match_digest match_pattern destination_hostgroup comment",
+	"mysql_query_rules":            "active match_digest match_pattern destination_hostgroup comment username digest delay",
 	"runtime_global_variables":     "variable_name variable_value",
 	"stats_mysql_global":           "Variable_Name Variable_Value",
 	"scheduler":                    "id active filename",
