@@ -289,15 +289,15 @@ func TestARealHAProxyShowsItsQueueAndItsLimitOfSessions(t *testing.T) {
 	for option, want := range map[string]clue.Queue{
 		"default-server maxconn 2": {Pool: "galera", Limit: 2, Waiting: 3, Wait: 3 * time.Second},
 		"maxconn 2":                {Pool: "galera", Limit: 2, Frontend: true},
-		"global maxconn 2":         {Pool: "the global maxconn", Limit: 2, Frontend: true},
+		"set maxconn global 2":     {Pool: "the global maxconn", Limit: 2, Frontend: true},
 	} {
 		servers := greeters(t, 2) // first, or one could take the free address
 		bind := daemon.FreeAddress(t)
-		sections := haproxy.OneWriter(bind, servers, option, "timeout queue 1m")
-		if limit, global := strings.CutPrefix(option, "global "); global {
-			sections = haproxy.OneWriter(bind, servers, "maxconn 100") + "global\n  " + limit + "\n"
+		own := strings.Replace(option, "set maxconn global 2", "maxconn 100", 1)
+		h := haproxy.Start(t, "lb1", haproxy.OneWriter(bind, servers, own, "timeout queue 1m"))
+		if own != option {
+			h.Do(option)
 		}
-		h := haproxy.Start(t, "lb1", sections)
 		c := clientOf(t, h.Settings())
 		if queues := mustRead(t, c).Found.Queues; queues != nil {
 			t.Errorf("%s: without clients it has the queues %+v", option, queues)
