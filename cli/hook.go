@@ -7,7 +7,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"slices"
+	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -20,47 +21,69 @@ import (
 // are dropped.
 const maxQueuedEvents = 100
 
-// incidentRoom is kept beyond that for the events that page.
-const incidentRoom = 10
-
 // findingEvent is the input of the on_finding program; see docs/reference/output.md.
 type findingEvent struct {
-	Event    string          `json:"event"` // appeared, worse, ended; lasts, quiet
+	Event    string          `json:"event"` // appeared, worse, ended; lasts, resolved, quiet
 	At       time.Time       `json:"time"`
 	Cluster  string          `json:"cluster"`
 	Finding  model.Finding   `json:"finding"`
 	Headline string          `json:"headline"`
 	Incident incident.Change `json:"incident,omitempty"`
-	Began    time.Time       `json:"began,omitzero"`           // of that incident
+	Began    time.Time       `json:"began,omitzero"`           // of that problem
 	Lasted   int64           `json:"lasted_seconds,omitempty"` // once it has ended
-
-	argv []string // of the program that gets it
+	// Problem is the key of a page, and ProblemChange what has happened to that problem.
+	Problem       string          `json:"problem,omitempty"`
+	ProblemChange incident.Change `json:"problem_change,omitempty"`
+	Console       string          `json:"console"` // the command that opens it
 }
 
-// findingHook runs the on_finding program for each finding that appears, gets worse or ends. It never blocks polling.
+// findingHook runs the on_finding program for each finding that appears, gets worse or ends, and for each page. It
+// never blocks polling.
 type findingHook struct {
 	settings func() incident.Settings
+	console  string
 	timeout  time.Duration // for one run
 	grace    time.Duration // for draining the queue on exit
 	warnf    func(format string, args ...any)
 	known    map[model.FindingID]model.Finding
-	incident incident.Tracker
+	pager    *pager
 	queue    chan findingEvent
-	done     chan struct{}
-	cancel   context.CancelFunc
-	full     bool // the last event was dropped
+	full     bool          // the last event was dropped
+	turn     chan struct{} // held while the program runs
+	failing  atomic.Bool
+
+	stopping, done, stored chan struct{}
+	cancel                 context.CancelFunc
 }
 
-func (a *app) startFindingHook(ctx context.Context, settings func() incident.Settings) *findingHook {
+// startFindingHook keeps the pages in a file, unless its path is "".
+func (a *app) startFindingHook(
+	ctx context.Context, settings func() incident.Settings, console, path string,
+) *findingHook {
+	var warning sync.Mutex
 	c := &findingHook{
-		settings: settings, timeout: 30 * time.Second, grace: 5 * time.Second,
-		queue: make(chan findingEvent, maxQueuedEvents+incidentRoom), done: make(chan struct{}),
+		settings: settings, console: console, timeout: 30 * time.Second, grace: 5 * time.Second,
+		queue: make(chan findingEvent, maxQueuedEvents), turn: make(chan struct{}, 1),
+		stopping: make(chan struct{}), done: make(chan struct{}), stored: make(chan struct{}),
 		warnf: func(format string, args ...any) {
+			warning.Lock()
+			defer warning.Unlock()
 			a.warn("on_finding: " + model.Printable(fmt.Sprintf(format, args...), 500))
 		},
 	}
+	c.pager = newPager(c, path)
 	ctx, c.cancel = context.WithCancel(context.WithoutCancel(ctx)) // cancelled by stop
-	safe.Go(func() { c.work(ctx) })
+	safe.Go(func() {
+		defer close(c.done)
+		var both safe.Group
+		both.Go(func() { c.work(ctx) })
+		both.Go(func() { c.pager.deliver(ctx, c.stopping) })
+		both.Wait()
+	})
+	safe.Go(func() {
+		defer close(c.stored)
+		c.pager.keep(c.done)
+	})
 	return c
 }
 
@@ -85,77 +108,67 @@ func (c *findingHook) compare(s *model.Snapshot, cluster string) {
 			events = append(events, findingEvent{Event: "ended", Finding: f})
 		}
 	}
-	for _, e := range c.withIncident(events, c.incident.Next(s, settings.Policy)) {
-		e.At, e.Cluster, e.Headline, e.argv = s.At, cluster, s.Headline.Text, settings.OnFinding
+	c.pager.next(s, cluster, settings.Policy)
+	for _, e := range events {
+		e.At, e.Cluster, e.Headline = s.At, cluster, s.Headline.Text
 		c.enqueue(e)
 	}
 	c.known = now
 }
 
-// withIncident puts a change of the incident on the event of its finding, or on one of its own if there is none now.
-func (c *findingHook) withIncident(events []findingEvent, change incident.Change) []findingEvent {
-	if change == "" {
-		return events
-	}
-	told := &c.incident.Incident
-	e := findingEvent{Event: "lasts", Finding: told.Finding, Incident: change, Began: told.First}
-	if change == incident.Ended {
-		e.Event, e.Lasted = "quiet", int64(told.Last.Sub(told.First)/time.Second)+1
-		return append(events, e)
-	}
-	i := slices.IndexFunc(events, func(own findingEvent) bool { return own.Finding.ID() == told.Finding.ID() })
-	if i < 0 {
-		return append(events, e)
-	}
-	e.Event = events[i].Event
-	events[i] = e
-	return events
-}
-
-func (c *findingHook) enqueue(r findingEvent) {
-	if len(r.argv) == 0 {
-		return
-	}
-	if r.Incident == "" && len(c.queue) >= maxQueuedEvents {
-		c.drop(&r)
-		return
-	}
+func (c *findingHook) enqueue(e findingEvent) {
 	select {
-	case c.queue <- r:
+	case c.queue <- e:
 		c.full = false
 	default:
-		c.drop(&r)
-	}
-}
-
-func (c *findingHook) drop(r *findingEvent) {
-	if !c.full {
-		c.warnf("%s is too slow: %d findings are waiting for it, and further ones are dropped", r.argv[0], maxQueuedEvents)
-	}
-	c.full = true
-}
-
-// work drains the queue. It warns only about the first of consecutive failures.
-func (c *findingHook) work(ctx context.Context) {
-	defer close(c.done)
-	failing := false
-	for r := range c.queue {
-		err := c.run(ctx, &r)
-		if err != nil && !failing {
-			c.warnf("%s failed: %v; this is not repeated until it succeeds", r.argv[0], err)
+		if !c.full {
+			c.warnf("the program is too slow: %d findings are waiting for it, and further ones are dropped", cap(c.queue))
 		}
-		failing = err != nil
+		c.full = true
 	}
 }
 
-func (c *findingHook) run(ctx context.Context, r *findingEvent) error {
-	text, err := json.Marshal(r)
+// work drains the queue. An event that fails is not tried again.
+func (c *findingHook) work(ctx context.Context) {
+	for e := range c.queue {
+		c.turn <- struct{}{}
+		_ = c.tell(ctx, &e)
+		<-c.turn
+	}
+}
+
+// page waits only a moment for the program to finish with a finding, and then runs it a second time.
+func (c *findingHook) page(ctx context.Context, e *findingEvent) error {
+	select {
+	case c.turn <- struct{}{}:
+		defer func() { <-c.turn }()
+	case <-time.After(time.Second):
+	}
+	return c.tell(ctx, e)
+}
+
+// tell runs the program, if there is one. It warns only about the first of consecutive failures.
+func (c *findingHook) tell(ctx context.Context, e *findingEvent) error {
+	argv := c.settings().OnFinding
+	if len(argv) == 0 {
+		return nil
+	}
+	e.Console = c.console
+	err := c.run(ctx, argv, e)
+	if failedBefore := c.failing.Swap(err != nil); err != nil && !failedBefore {
+		c.warnf("%s failed: %v; pages are tried again, and this is not repeated until it succeeds", argv[0], err)
+	}
+	return err
+}
+
+func (c *findingHook) run(ctx context.Context, argv []string, e *findingEvent) error {
+	text, err := json.Marshal(e)
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, r.argv[0], r.argv[1:]...) //nolint:gosec // the user's own configuration names it
+	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...) //nolint:gosec // the user's own configuration names it
 	cmd.Stdin, cmd.Stderr = bytes.NewReader(append(text, '\n')), os.Stderr
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // Ctrl-C must not kill a notification in progress
 	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
@@ -167,14 +180,20 @@ func (c *findingHook) run(ctx context.Context, r *findingEvent) error {
 	return err
 }
 
-// stop gives the queued events the grace period to be delivered, then kills the program.
+// stop gives the queued events the grace period to be delivered, then kills the program, and stores the pages.
 func (c *findingHook) stop() {
+	const diskPatience = 5 * time.Second
 	close(c.queue)
+	close(c.stopping)
 	defer c.cancel()
 	select {
 	case <-c.done:
 	case <-time.After(c.grace):
 		c.cancel()
 		<-c.done
+	}
+	select {
+	case <-c.stored:
+	case <-time.After(diskPatience):
 	}
 }

@@ -22,6 +22,7 @@ func TestASilencedFindingIsShownWithItsReasonAndAlertsNobody(t *testing.T) {
 	}
 
 	hook := findingHook{settings: running("notify"), queue: make(chan findingEvent, 1)}
+	hook.pager = newPager(&hook, "")
 	if hook.compare(s, "shop"); len(hook.queue) > 0 {
 		t.Errorf("on_finding gets %+v", <-hook.queue)
 	}

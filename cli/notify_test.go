@@ -1,12 +1,18 @@
 package cli
 
 import (
+	"bytes"
+	"encoding/json"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/textproto"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,6 +20,7 @@ import (
 	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/internal/testkit/actiontest"
 	"github.com/galeratop/galeratop/internal/testkit/lab/program"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/internal/testkit/short"
 	"github.com/galeratop/galeratop/model"
 )
@@ -27,7 +34,7 @@ func running(argv ...string) func() incident.Settings {
 
 // findingsAt returns a snapshot with one finding for each level that is not OK.
 func findingsAt(levels ...model.Level) *model.Snapshot {
-	s := &model.Snapshot{Headline: model.Headline{Text: hostileHeadline}}
+	s := &model.Snapshot{At: time.Now(), Headline: model.Headline{Text: hostileHeadline}, Nodes: modeltest.Healthy(0)}
 	for i, level := range levels {
 		if level != model.LevelOK {
 			s.Findings = append(s.Findings, model.Finding{Rule: string(rune('a' + i)), Level: level, Title: hostileHeadline})
@@ -36,18 +43,65 @@ func findingsAt(levels ...model.Level) *model.Snapshot {
 	return s
 }
 
-func TestAnIncidentBeginsWorsensAndEndsOnce(t *testing.T) {
-	hook := findingHook{settings: running("notify"), queue: make(chan findingEvent, 100)}
-	for _, levels := range [][]model.Level{{1}, {2, 2}, {0, 2, 2}, {3, 2}, {2}, {3}, {1}, {}, {3, 3}, {}} {
-		hook.compare(findingsAt(levels...), "shop")
+// heardBy returns the events that a program has appended to a file.
+func heardBy(t *testing.T, path string) (events []findingEvent) {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	actiontest.Must(t, err)
+	for line := range bytes.Lines(text) {
+		var e findingEvent
+		actiontest.Must(t, json.Unmarshal(line, &e))
+		events = append(events, e)
 	}
-	close(hook.queue)
-	var marks []string
-	for e := range hook.queue {
-		marks = append(marks, strings.Fields(string(e.Incident))...)
+	return events
+}
+
+func TestTheIncidentEndsWithTheLastProblemAlsoAfterARestart(t *testing.T) {
+	heard, pages := filepath.Join(t.TempDir(), "heard"), filepath.Join(t.TempDir(), "pages.json")
+	for _, watcher := range []struct {
+		program string
+		levels  [][]model.Level
+	}{
+		{"exit 1", [][]model.Level{{2}, {2, 2}}},
+		{`cat >>"$0"`, [][]model.Level{{3, 2}, {0, 2}}},
+		{`cat >>"$0"`, [][]model.Level{{0, 2}, {}}},
+	} {
+		a := &app{streams: streams{err: t.Output()}}
+		hook := a.startFindingHook(t.Context(), running("sh", "-c", watcher.program, heard), "", pages)
+		hook.grace = time.Minute
+		for _, levels := range watcher.levels {
+			hook.compare(findingsAt(levels...), "shop")
+		}
+		hook.stop()
 	}
-	if got := strings.Join(marks, " "); got != "began worsened ended began ended" {
-		t.Error(got)
+	var got []string
+	for _, e := range heardBy(t, heard) {
+		if e.Problem != "" {
+			got = append(got, fmt.Sprint(e.Problem, " ", e.ProblemChange, "/", e.Incident))
+		}
+	}
+	want := []string{"a began/began", "b began/began", "a worsened/worsened", "a ended/", "b ended/ended"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestPagesGoOutWhileNothingCanBeStoredAndFindingsHang(t *testing.T) {
+	var said bytes.Buffer
+	heard := filepath.Join(t.TempDir(), "heard")
+	const onlyPages = `grep problem_change >>"$0" || sleep 1000`
+	pages := filepath.Join(program.File(t, "no directory", ""), "pages.json")
+	a := &app{streams: streams{err: &said}}
+	hook := a.startFindingHook(t.Context(), running("sh", "-c", onlyPages, heard), "", pages)
+	hook.compare(findingsAt(1), "shop")
+	hook.compare(findingsAt(1, 3), "shop")
+	for len(hook.pager.outbox.Stored().Unsent) > 0 {
+		time.Sleep(10 * time.Millisecond)
+	}
+	hook.grace = 0
+	hook.stop()
+	if events := heardBy(t, heard); len(events) != 1 || strings.Count(said.String(), "pages.json") > 1 {
+		t.Errorf("heard %+v, and said %q", events, &said)
 	}
 }
 
@@ -94,21 +148,22 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 		{[]string{"slack", program.File(t, "url", web.URL+"\r\n")}, "critical: $(id) &lt;!channel&gt;", "resolved"},
 		{
 			[]string{"pagerduty", program.File(t, "key", "k\n"), web.URL},
-			`shop", "event_action": "trigger"`, `shop", "event_action": "resolve"`,
+			`shop/a", "event_action": "trigger"`, `shop/a", "event_action": "resolve"`,
 		},
 		{[]string{"mail", "a@localhost", "b@localhost", receiveMail(t, messages)}, "critical: " + hostileHeadline, "resolved"},
 	} {
 		a := &app{streams: streams{err: t.Output()}}
 		script := []string{"env", "no_proxy=*", "python3", "../packaging/monitoring/notify.py"}
-		hook := a.startFindingHook(t.Context(), running(append(script, c.args...)...))
+		hook := a.startFindingHook(t.Context(), running(append(script, c.args...)...), "galeratop shop", "")
 		hook.grace = time.Minute
-		hook.compare(findingsAt(2, 3), "shop")
+		hook.compare(findingsAt(3), "shop")
 		hook.compare(findingsAt(), "shop")
 		hook.stop()
 		if len(messages) != 2 {
 			t.Fatalf("%s: %d messages", c.args[0], len(messages))
 		}
-		if first, last := <-messages, <-messages; !strings.Contains(first, c.first) || !strings.Contains(last, c.last) {
+		first, last := <-messages, <-messages
+		if !strings.Contains(first, c.first) || !strings.Contains(first, "galeratop shop") || !strings.Contains(last, c.last) {
 			t.Errorf("%s:\n%s\n%s", c.args[0], first, last)
 		}
 	}

@@ -71,7 +71,7 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	if err != nil {
 		return usage("%v", err)
 	}
-	o.Log, o.Memory.Path, o.Apart = a.out, a.writerFile(t), a.state().partings
+	o.Log, o.Memory.Path, o.Apart = a.out, a.clusterFile("writer-", t), a.state().partings
 	t.Refresh = min(t.Refresh, slowestServeRefresh)
 	on := a.watchingSession(t)
 	col := on.Collector
@@ -88,12 +88,12 @@ func (a *app) runServe(ctx context.Context, f config.Flags, o serveOptions) erro
 	return nil
 }
 
-// writerFile returns where the cluster's writer is remembered, or "".
-func (a *app) writerFile(t *config.Target) string {
+// clusterFile returns the path of a cluster's file in the state directory, or "".
+func (a *app) clusterFile(prefix string, t *config.Target) string {
 	dir := a.state().path
 	if dir == "" {
 		return ""
 	}
 	name := url.QueryEscape(cmp.Or(t.Cluster, strings.Join(t.Seeds, ",")))
-	return filepath.Join(dir, "writer-"+name[:min(len(name), 200)]+".json")
+	return filepath.Join(dir, prefix+name[:min(len(name), 200)]+".json")
 }

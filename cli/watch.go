@@ -4,9 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
+	"path/filepath"
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
@@ -49,7 +52,7 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 		return err
 	}
 	defer stop()
-	hook := a.startFindingHook(ctx, on.settings)
+	hook := a.startFindingHook(ctx, on.settings, consoleCommand(f, t), a.pagesFile(f, t))
 	defer hook.stop()
 	shown, acks := redactorFor(t), a.state().acks()
 	var w debouncer
@@ -79,22 +82,62 @@ func (a *app) runWatch(ctx context.Context, f config.Flags, format string) error
 	}
 }
 
+// pagesFile returns where the pages are kept, or "". Watchers with other configurations page other people.
+func (a *app) pagesFile(f config.Flags, t *config.Target) string {
+	if len(t.OnFinding) == 0 {
+		return ""
+	}
+	return a.clusterFile(fmt.Sprintf("pages-%08x-", crc32.ChecksumIEEE([]byte(absolute(f.ConfigFile)))), t)
+}
+
+// consoleCommand returns what opens the console of the cluster that is watched. It has no password.
+func consoleCommand(f config.Flags, t *config.Target) string {
+	argv := []string{"galeratop"}
+	for _, flag := range [][2]string{{"--config", absolute(f.ConfigFile)}, {"--via", f.Via}, {"--kube", f.Kube}} {
+		if flag[1] != "" {
+			argv = append(argv, flag[0], flag[1])
+		}
+	}
+	if f.SSH {
+		argv = append(argv, "--ssh")
+	}
+	if t.Cluster != "" {
+		return host.Line(append(argv, t.Cluster))
+	}
+	if f.Kube == "" {
+		argv = append(argv, t.Seeds...)
+	}
+	return host.Line(argv)
+}
+
+// absolute leaves an empty path empty.
+func absolute(path string) string {
+	if full, err := filepath.Abs(path); err == nil && path != "" {
+		return full
+	}
+	return path
+}
+
 // debouncer suppresses verdicts that come and go within seconds.
 type debouncer struct {
 	printed *verdict
 	gaps    string              // what that verdict has not seen, if it is OK
+	listed  bool                // the subject of that verdict was a member
 	pending *collector.Settling // confirms a different verdict; nil while the printed one holds
 	since   time.Time
 }
 
 // changed reports whether v differs from the last printed verdict and is as well confirmed as that of a single check.
-// Changes to its text alone are ignored, but not those to what an OK has not seen.
+// Changes to its text alone are ignored, but not those to what an OK has not seen, or to whether
+// its node is a member.
 func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
 	gaps := ""
 	if v.code == exitOK && diagnosis.Caveats(s) != nil {
 		gaps = strings.Join(lookup.Gaps(s), ", ")
 	}
-	same := w.printed != nil && w.printed.code == v.code && w.printed.about == v.about
+	subject := s.Node(v.about.About)
+	listed := subject != nil && subject.Listed
+	same := w.printed != nil && w.printed.code == v.code && w.printed.about == v.about && w.listed == listed
 	if same && w.gaps == gaps {
 		w.pending = nil
 		return false
@@ -105,6 +148,6 @@ func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
 	if !w.pending.Done(s) && s.At.Sub(w.since) < collector.SettleLimit {
 		return false
 	}
-	w.printed, w.gaps, w.pending = &v, gaps, nil
+	w.printed, w.gaps, w.listed, w.pending = &v, gaps, listed, nil
 	return true
 }

@@ -64,7 +64,7 @@ func TestAVerdictIsPrintedEvenIfANodeNeverSettles(t *testing.T) {
 func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
 	heard := filepath.Join(t.TempDir(), "heard")
 	a := &app{streams: streams{nil, nil, &bytes.Buffer{}}}
-	c := a.startFindingHook(t.Context(), running("sh", "-c", `cat >>"$0"`, heard))
+	c := a.startFindingHook(t.Context(), running("sh", "-c", `cat >>"$0"`, heard), "", "")
 	for second, rule := range []string{"", "a", "a", "a", "b", ""} {
 		s := snapshotWith(second, rule, "trouble")
 		if second == 1 {
@@ -73,26 +73,23 @@ func TestTheHookRunsWhenFindingsAppearAndEnd(t *testing.T) {
 		c.compare(s, "shop")
 	}
 	c.stop()
-	text, err := os.ReadFile(heard)
-	if err != nil {
-		t.Fatal(err)
-	}
 	var got []string
-	for line := range bytes.Lines(text) {
-		var r findingEvent
-		if err := json.Unmarshal(line, &r); err != nil || r.Cluster != "shop" || r.Finding.Title != "trouble" {
-			t.Errorf("%s: %v", line, err)
+	for _, e := range heardBy(t, heard) {
+		if e.Cluster != "shop" || e.Finding.Title != "trouble" {
+			t.Errorf("%+v", e)
 		}
-		got = append(got, r.Event+" "+r.Finding.Rule)
+		if e.Problem == "" {
+			got = append(got, e.Event+" "+e.Finding.Rule)
+		}
 	}
-	if strings.Join(got, ", ") != "appeared a, worse a, appeared b, ended a, ended b, quiet a" {
+	if strings.Join(got, ", ") != "appeared a, worse a, appeared b, ended a, ended b" {
 		t.Errorf("%v", got)
 	}
 }
 
 func TestAFailingHookIsReportedOnce(t *testing.T) {
 	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("false"))
+	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("false"), "", "")
 	for second, rule := range []string{"a", "b", "c"} {
 		c.compare(snapshotWith(second, rule, ""), "shop")
 	}
@@ -104,7 +101,7 @@ func TestAFailingHookIsReportedOnce(t *testing.T) {
 
 func TestAHungHookBlocksNothing(t *testing.T) {
 	var said bytes.Buffer
-	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("sleep", "1000"))
+	c := (&app{streams: streams{nil, nil, &said}}).startFindingHook(t.Context(), running("sleep", "1000"), "", "")
 	c.grace = 0
 	for second := range 10 * maxQueuedEvents {
 		c.compare(snapshotWith(second, strconv.Itoa(second), ""), "shop")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""An on_finding program that tells of an incident when it begins, becomes critical, and ends.
+"""An on_finding program that tells of each problem when it begins, becomes critical, and ends.
 
     notify.py slack FILE                 FILE holds the address of the webhook
     notify.py pagerduty FILE [URL]       FILE holds the routing key
@@ -8,6 +8,7 @@
 Secrets are in files, because arguments show in the process list. Headlines quote clients: keep them out of shells.
 """
 
+import hashlib
 import html
 import json
 import smtplib
@@ -25,12 +26,28 @@ def severity(event):
     return "critical" if event["finding"]["level"] == 3 else "warning"
 
 
+def has_ended(event):
+    return event["problem_change"] == "ended"
+
+
 def summary(event):
     text = f"{severity(event)}: {event['finding']['title']}"
-    if event["incident"] == "ended":
+    if has_ended(event):
         lasted = timedelta(seconds=event.get("lasted_seconds", 0))
         text = f"resolved: now {event['headline']}. For {lasted} it was {text}"
     return " ".join(f"{event['cluster']}: {text}".split())
+
+
+def advice(event):
+    if has_ended(event):
+        return {}
+    finding = event["finding"]
+    parts = {"Why": finding["why"], "First step": (finding["do"] or [""])[0], "Console": event["console"]}
+    return {name: text for name, text in parts.items() if text}
+
+
+def lines(event):
+    return [summary(event), *(f"{name}: {text}" for name, text in advice(event).items())]
 
 
 def post(url, body):
@@ -44,15 +61,26 @@ def secret(file):
 
 def slack(event, file):
     # Slack reads <!channel> and links between angle brackets.
-    post(secret(file), {"text": html.escape(summary(event), quote=False), "mrkdwn": False})
+    post(secret(file), {"text": html.escape("\n".join(lines(event)), quote=False), "mrkdwn": False})
+
+
+def dedup_key(event):
+    key = f"galeratop/{event['cluster']}/{event['problem']}"
+    # PagerDuty takes 255 bytes.
+    return key if len(key.encode()) <= 255 else "galeratop/" + hashlib.sha256(key.encode()).hexdigest()
 
 
 def pagerduty(event, file, url="https://events.pagerduty.com/v2/enqueue"):
     post(url, {
         "routing_key": secret(file),
-        "dedup_key": "galeratop/" + event["cluster"],
-        "event_action": "resolve" if event["incident"] == "ended" else "trigger",
-        "payload": {"summary": summary(event)[:1024], "source": event["cluster"], "severity": severity(event)},
+        "dedup_key": dedup_key(event),
+        "event_action": "resolve" if has_ended(event) else "trigger",
+        "payload": {
+            "summary": summary(event)[:1024],
+            "source": event["cluster"],
+            "severity": severity(event),
+            "custom_details": advice(event),
+        },
     })
 
 
@@ -60,9 +88,9 @@ def mail(event, sender, recipient, server="localhost"):
     message = EmailMessage()
     message["From"], message["To"], message["Date"] = sender, recipient, formatdate()
     # A header would be decoded, so the headline is only in the body.
-    message["Subject"] = f"{event['cluster']}: incident {event['incident']}"
-    advice = [] if event["incident"] == "ended" else [event["finding"]["why"], *(event["finding"]["do"] or [])]
-    message.set_content("\n\n".join([summary(event), *advice]))
+    message["Subject"] = f"{event['cluster']}: incident {event['problem_change']}: {event['finding']['rule']}"
+    further = [] if has_ended(event) else [f"Then: {step}" for step in (event["finding"]["do"] or [])[1:]]
+    message.set_content("\n\n".join([*lines(event), *further]))
     with smtplib.SMTP(server, timeout=TIMEOUT) as smtp:
         smtp.send_message(message)
 
@@ -73,7 +101,7 @@ def main():
         sys.exit(__doc__)
     event = json.load(sys.stdin.buffer)
     try:
-        if "incident" in event:
+        if "problem" in event:
             channels[sys.argv[1]](event, *sys.argv[2:])
     except OSError as error:
         sys.exit(f"notify.py {sys.argv[1]}: {error}")

@@ -101,6 +101,11 @@ func (f File[T]) Update(change func(*T) bool) (T, error) {
 	})
 }
 
+// Write replaces the content, also if it is damaged. It is for a file that one process owns.
+func (f File[T]) Write(content T) error {
+	return WriteAnywhere(f.Path, func(path string) error { return File[T]{path}.replace(content) })
+}
+
 // lock blocks until it holds the lock. The lock file is separate and permanent: locking a file that gets replaced or
 // removed protects nothing.
 func lock(path string) (unlock func(), err error) {

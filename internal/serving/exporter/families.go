@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -16,9 +17,9 @@ var families = sync.OnceValue(func() []family {
 // view is a snapshot with what several families need of it.
 type view struct {
 	*model.Snapshot
-	current  bool
-	incident model.Level
-	members  *model.Snapshot // without replicas, sources and linked clusters
+	current bool
+	firing  []incident.Problem
+	members *model.Snapshot // without replicas, sources and linked clusters
 }
 
 // A snapshot is current for some intervals, and for as long as a busy machine may delay the next.

@@ -24,13 +24,23 @@ func verdictFamilies() []family {
 		},
 		{
 			name: "incident", labels: []string{"level"},
-			help:    "1 for the level of the incident that lasts, as on_finding is told of it: warning or critical.",
-			collect: func(v *view, add adder) { oneOf(add, v.incident.String(), []string{"warning", "critical"}) },
+			help:    "1 for the level of the worst problem that fires: warning or critical.",
+			collect: collectIncident,
+		},
+		{
+			name:    "problems",
+			help:    "How many problems fire, as on_finding is told of them.",
+			collect: single(func(v *view) model.Real { return count(len(v.firing)) }),
+		},
+		{
+			name: "problem", labels: []string{"rule", "level", "node", "linked"},
+			help:    "How many problems fire, by the finding with which they began or became critical.",
+			collect: collectProblems,
 		},
 		{
 			name: "findings", labels: []string{"rule", "level", "node", "linked"},
 			help:    "How many findings a rule has, by level: notice, warning, critical or silenced. A series ends with its findings.",
-			collect: collectFindings,
+			collect: func(v *view, add adder) { countFindings(v, v.Findings, add) },
 		},
 	}
 }
@@ -43,12 +53,28 @@ func collectVerdict(v *view, add adder) {
 	oneOf(add, level, []string{"ok", "notice", "warning", "critical", "unknown"})
 }
 
-// collectFindings gives no title, and of a subject only the name of a node: the rest may quote clients.
-func collectFindings(v *view, add adder) {
+func collectIncident(v *view, add adder) {
+	worst := model.LevelOK
+	for i := range v.firing {
+		worst = max(worst, v.firing[i].Finding.Level)
+	}
+	oneOf(add, worst.String(), []string{"warning", "critical"})
+}
+
+func collectProblems(v *view, add adder) {
+	findings := make([]model.Finding, len(v.firing))
+	for i := range v.firing {
+		findings[i] = v.firing[i].Finding
+	}
+	countFindings(v, findings, add)
+}
+
+// countFindings gives no title, and of a subject only the name of a node: the rest may quote clients.
+func countFindings(v *view, findings []model.Finding, add adder) {
 	var order [][4]string
 	counts := map[[4]string]int{}
-	for i := range v.Findings {
-		f := &v.Findings[i]
+	for i := range findings {
+		f := &findings[i]
 		node := v.nodeName(f.About)
 		if node == "" && len(f.Nodes) == 1 {
 			node = v.nodeName(f.Nodes[0])

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -15,10 +16,9 @@ import (
 const ContentType = "text/plain; version=0.0.4; charset=utf-8"
 
 // Write writes the metrics of s, which is nil before the first snapshot. Of one that is too old at now, it only says so.
-// incident is the level of the one that lasts.
-func Write(w io.Writer, s *model.Snapshot, incident model.Level, now time.Time) error {
+func Write(w io.Writer, s *model.Snapshot, firing []incident.Problem, now time.Time) error {
 	v := viewOf(s, now)
-	v.incident = incident
+	v.firing = firing
 	p := page{cluster: v.Cluster, written: map[string]bool{}}
 	for _, f := range families() {
 		if v.current || f.always {

@@ -25,7 +25,7 @@ var sampleLine = regexp.MustCompile(`^galeratop_([a-z_]+(?:\{(?:[a-z]+="(?:[^"\\
 func scrape(t *testing.T, s *model.Snapshot, now time.Time) scraped {
 	t.Helper()
 	var text strings.Builder
-	if err := Write(&text, s, model.LevelOK, now); err != nil {
+	if err := Write(&text, s, nil, now); err != nil {
 		t.Fatal(err)
 	}
 	all := scraped{}
@@ -260,7 +260,7 @@ type brokenPipe struct{}
 func (brokenPipe) Write([]byte) (int, error) { return 0, errors.ErrUnsupported }
 
 func TestAFailedWriteIsReported(t *testing.T) {
-	if err := Write(brokenPipe{}, nil, model.LevelOK, modeltest.Noon); !errors.Is(err, errors.ErrUnsupported) {
+	if err := Write(brokenPipe{}, nil, nil, modeltest.Noon); !errors.Is(err, errors.ErrUnsupported) {
 		t.Error(err)
 	}
 }
@@ -268,6 +268,6 @@ func TestAFailedWriteIsReported(t *testing.T) {
 func BenchmarkWrite(b *testing.B) {
 	s := diagnosed(modeltest.Healthy(0)...)
 	for b.Loop() {
-		_ = Write(brokenPipe{}, s, model.LevelOK, s.At)
+		_ = Write(brokenPipe{}, s, nil, s.At)
 	}
 }

@@ -28,20 +28,25 @@ func (p *plannedStops) update(s *model.Snapshot, elapsed, limit time.Duration) {
 		if m == nil {
 			m = &member{}
 		}
-		m.follow(n, elapsed)
-		m.planned = m.planned && m.away < limit && m.back < settling
+		m.follow(s, n, elapsed)
+		if isInWindow(s, n) {
+			m.planned, m.back = true, 0
+		} else {
+			m.planned = m.planned && m.away < limit && m.back < settling
+		}
 		next[n.ID] = m
 	}
 	*p = next
 }
 
-func (m *member) follow(n *model.Node, elapsed time.Duration) {
+func (m *member) follow(s *model.Snapshot, n *model.Node, elapsed time.Duration) {
+	receives := slices.ContainsFunc(s.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID })
 	switch {
 	case !n.Found.Stopped.Equal(m.stopped):
 		m.stopped, m.planned, m.back = n.Found.Stopped, !n.Found.Stopped.IsZero(), 0
 	case n.Synced():
 		m.away, m.back = 0, m.back+elapsed
-	case !n.Listed && !progress.Explains(n):
+	case !receives && !progress.Explains(n):
 		m.away += elapsed
 	}
 	if n.Found.StoppedCleanly && !n.Up() && !n.Listed {
@@ -49,26 +54,22 @@ func (m *member) follow(n *model.Node, elapsed time.Duration) {
 	}
 }
 
-// explain reports whether a finding is only what a planned stop brings about, while the quorum is safe.
-func (p plannedStops) explain(s *model.Snapshot, f *model.Finding) bool {
-	planned := func(id string) bool { return p[id] != nil && p[id].planned }
+// isInWindow reports whether a node is absent, and config.toml accepts that for now.
+func isInWindow(s *model.Snapshot, n *model.Node) bool {
+	return !n.Up() && slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+		return f.About == n.ID && f.Recover && f.Lowered != nil && f.Level < model.LevelWarning
+	})
+}
+
+func (p plannedStops) has(id string) bool { return p[id] != nil && p[id].planned }
+
+// excuse reports whether a finding is only what planned stops bring about, while the quorum is safe.
+func (p plannedStops) excuse(s *model.Snapshot, f *model.Finding) bool {
 	switch o := s.OutageOf(f.About); {
 	case !quorumIsSafe(s), o != nil && (o.State == model.OutageFailed || o.State == model.OutageStuck):
 		return false
 	case f.Level == model.LevelCritical: // an absence becomes critical after a minute
-		return f.Kind == model.KindExposed && planned(f.About) && !s.Node(f.About).Up()
-	case f.Kind == model.KindExposed: // the others are more at risk without it
-		cameWith := func(n *model.Node) bool { return planned(n.ID) && !f.Since.Before(p[n.ID].stopped) }
-		absent := func(id string) bool { return s.Node(id) != nil && !s.Node(id).Listed && !planned(id) }
-		return slices.ContainsFunc(f.Nodes, planned) ||
-			slices.ContainsFunc(s.Nodes, cameWith) && !slices.ContainsFunc(f.Nodes, absent)
+		return f.Recover && !isFault(f) && p.has(f.About) && !s.Node(f.About).Up()
 	}
-	return len(f.Nodes) > 0 && planned(f.Nodes[0])
-}
-
-// quorumIsSafe reports whether at least half of the members are in one Primary Component.
-func quorumIsSafe(s *model.Snapshot) bool {
-	members := s.Members()
-	c := members.SolePrimary()
-	return c != nil && 2*len(c.Nodes) >= len(members.Nodes)
+	return followsFromAbsence(s, f, p.has)
 }

@@ -85,7 +85,7 @@ func tableOf(s *model.Snapshot, known names, r *round) *table {
 	t.sighted = len(r.nodes) > 0 && (!guessed || r.ruling.SeesPrimary())
 	t.metrics = sync.OnceValue(func() *answer {
 		var text bytes.Buffer
-		_ = exporter.Write(&text, s, r.incident, r.now) // a buffer takes everything
+		_ = exporter.Write(&text, s, r.firing, r.now) // a buffer takes everything
 		return withBody(http.StatusOK, "OK", exporter.ContentType, text.Bytes())
 	})
 	return t

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/serving/incident"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -49,7 +50,7 @@ type round struct {
 	nodes  []*node
 	chosen *node // the writer; nil only if no node passes
 
-	incident model.Level // of the one that lasts
+	firing []incident.Problem
 }
 
 // host is what is known here rather than on the servers, as node IDs.

@@ -155,7 +155,7 @@ func (s *Server) publish(snapshot *model.Snapshot) {
 		policy = s.Paging()
 	}
 	s.incident.Next(snapshot, policy)
-	r.incident = s.incident.Level()
+	r.firing = s.incident.Firing()
 	next := tableOf(snapshot, known, r)
 	s.log.changes(r.nodes, s.table.Swap(next), next)
 	if len(h.disabled) > 0 && s.Apart != nil {

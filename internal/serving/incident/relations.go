@@ -1,0 +1,117 @@
+package incident
+
+import (
+	"slices"
+
+	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/model"
+)
+
+// isAboutMargin reports whether a finding says that the members which are left have no margin. It names those, and
+// not the missing ones.
+func isAboutMargin(f *model.Finding) bool {
+	return slices.Contains([]string{"no-crash-survived", "last-survivor", "stop-loses-quorum"}, f.Rule)
+}
+
+// isFault reports whether clients suffer from a finding now.
+func isFault(f *model.Finding) bool { return f.Kind == model.KindFault }
+
+// isUrgent reports whether a finding is critical and proved. A pause of the writes has to last like a warning unless
+// its cause is known, and is no work that ends by itself.
+func isUrgent(s *model.Snapshot, f *model.Finding) bool {
+	if f.Level < model.LevelCritical || f.Grade == model.GradePossible || f.Blame.Fading {
+		return false
+	}
+	if !progress.StallsClients(f.Rule) {
+		return !onlySomeAreOut(s, f)
+	}
+	endsByItself := f.Cause == model.CauseSchemaChange || f.Cause == model.CauseLarge || len(s.Transfers) > 0
+	return f.Cause.Decided() && !endsByItself
+}
+
+// onlySomeAreOut reports whether a finding is about a member outside a safe quorum, which a blip brings about too.
+func onlySomeAreOut(s *model.Snapshot, f *model.Finding) bool {
+	isOut := func(id string) bool { return s.Node(id) != nil && !s.Node(id).Status().InPrimary() }
+	return quorumIsSafe(s) && slices.ContainsFunc(f.Nodes, isOut)
+}
+
+// quorumIsSafe reports whether at least half of the members are in one Primary Component.
+func quorumIsSafe(s *model.Snapshot) bool {
+	members := s.Members()
+	c := members.SolePrimary()
+	return c != nil && 2*len(c.Nodes) >= len(members.Nodes)
+}
+
+// isSeen reports whether a finding that is missing from a snapshot has ended. An outage of the whole cluster hides all
+// others.
+func isSeen(s *model.Snapshot) bool {
+	serves := func(n *model.Node) bool { return n.Up() && (s.PlainOnly() || n.Status().InPrimary()) }
+	return !diagnosis.Undecided(s) && slices.ContainsFunc(s.Nodes, serves)
+}
+
+// nodesOut returns the nodes whose absence a finding reports: all, if it reports that the group has broken up.
+func nodesOut(s *model.Snapshot, f *model.Finding) []string {
+	switch {
+	case !f.Recover || f.Cluster != "":
+		return nil
+	case isFault(f) && !quorumIsSafe(s):
+		return lookup.IDs(s.Nodes)
+	}
+	isThere := func(id string) bool { return s.Node(id) == nil || s.Node(id).Synced() }
+	return slices.DeleteFunc(slices.Clone(f.Nodes), isThere)
+}
+
+// continues reports whether a new finding tells of the trouble of a problem whose own finding has just gone.
+func continues(s *model.Snapshot, p *Problem, f *model.Finding) bool {
+	old := &p.Latest
+	if old.Cluster != f.Cluster || !sharesNodes(old, f) {
+		return false
+	}
+	stalls := func(x *model.Finding) bool { return progress.StallsClients(x.Rule) }
+	sameNodeIsOut := len(p.Out) == 1 && slices.Equal(p.Out, f.Nodes) && quorumIsSafe(s)
+	switch {
+	case sameNodeIsOut:
+		return f.Recover || isFault(f)
+	case !isFault(old):
+		return false
+	case f.Recover:
+		return old.Recover || stalls(old)
+	case stalls(f) && (stalls(old) || f.Level > old.Level):
+		return true
+	}
+	return isFault(f) && (isCause(old, f) || isCause(f, old))
+}
+
+// sharesNodes reports whether two findings concern a common node. One without nodes concerns all.
+func sharesNodes(a, b *model.Finding) bool {
+	inB := func(id string) bool { return slices.Contains(b.Nodes, id) }
+	return len(a.Nodes) == 0 || len(b.Nodes) == 0 || slices.ContainsFunc(a.Nodes, inB)
+}
+
+// isCause reports whether the diagnosis lets one finding take the place of another.
+func isCause(cause, symptom *model.Finding) bool {
+	causes := rule.ByID(symptom.Rule).Causes
+	return slices.Contains(rule.ByID(cause.Rule).Covers, symptom.Rule) ||
+		slices.Contains(causes.Local, cause.Rule) || slices.Contains(causes.Group, cause.Rule)
+}
+
+// isWorse reports whether a finding is news to somebody who knows of a problem.
+func isWorse(f *model.Finding, p *Problem) bool {
+	return f.Level > p.Finding.Level || (isFault(f) && !isFault(&p.Latest))
+}
+
+// followsFromAbsence reports whether a finding is only what the absence of some nodes brings about.
+func followsFromAbsence(s *model.Snapshot, f *model.Finding, absent func(id string) bool) bool {
+	nodes := f.Nodes
+	if isAboutMargin(f) || (len(nodes) == 0 && isFault(f)) {
+		nodes = lookup.IDs(s.Members().Nodes)
+	}
+	failsToo := func(id string) bool {
+		n := s.Node(id)
+		return !absent(id) && (isFault(f) || n == nil || !n.Up() || !n.Listed)
+	}
+	return slices.ContainsFunc(nodes, absent) && !slices.ContainsFunc(nodes, failsToo)
+}
