@@ -28,14 +28,17 @@ var (
 
 // peers returns the addresses that the line names besides the node's own, and notes whose they are.
 func (p *reader) peers() []string {
-	text := p.line.Text
-	if _, rest, found := strings.Cut(text, "') "); found {
-		text = rest
+	own, text, found := strings.Cut(p.line.Text, "') ")
+	if !found {
+		own, text = "", own
 	}
 	addresses, r := peerAddress.FindAllString(clean(text), -1), p.current()
 	m := peerUUID.FindStringSubmatch(text)
 	if m == nil || m[1] == "00000000" || len(addresses) != 1 {
 		return addresses
+	}
+	if strings.Contains(own, "("+m[1]) { // Galera 3 connects to its own address at each start, and lets that time out
+		return nil
 	}
 	if r.uuids == nil || len(r.uuids) > mostBrokenLinks {
 		r.uuids = map[string]string{}

@@ -63,3 +63,13 @@ func TestALineThatProvesNothingIsNoTrace(t *testing.T) {
 		}
 	}
 }
+
+func TestAnIncorrectKeyFileIsDamageOnlyInTheDataDirectory(t *testing.T) {
+	damage := Match(Line{Level: Error, Text: "Index for table './app/m.MYI' is corrupt; try to repair it"})
+	for file, want := range map[string]bool{"./app/m.MYI": true, "/tmp/#sql_1a2b_0.MYI": false} {
+		text := "/usr/sbin/mysqld: Incorrect key file for table '" + file + "'; try to repair it"
+		if got := Match(Line{Level: Error, Text: text}); damage == nil || (got == damage) != want {
+			t.Errorf("%s: got %+v, want damage: %t", file, got, want)
+		}
+	}
+}

@@ -47,6 +47,11 @@ func TestBrokenLinksAreToldFromCrashes(t *testing.T) {
 			db1.at(10).loses('3').at(12).regains('3').say("Note", ownEnd+"turning message relay requesting off")
 			db1.at(14).triesInVain().at(200).synced()
 		}, nil},
+		"Galera 3 times out on its own address": {func(db1, _ *log) {
+			const line = "WSREP: (00000031, 'tcp://0.0.0.0:4567') connection to peer 00000031 with addr " +
+				"tcp://192.0.2.1:4567 timed out, no messages seen in PT3S"
+			db1.at(10).say("Note", line).at(200).synced()
+		}, nil},
 		"one hiccup": {func(db1, _ *log) { db1.at(10).loses('3').at(12).regains('3').at(200).synced() }, nil},
 	} {
 		db1, db2, db3 := trio(false)

@@ -1,6 +1,10 @@
 package repair
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/model"
+)
 
 func TestOnlyAnIndexIsRepairedInPlace(t *testing.T) {
 	for line, want := range map[string]string{
@@ -14,6 +18,26 @@ func TestOnlyAnIndexIsRepairedInPlace(t *testing.T) {
 	} {
 		if got := For(line); got != want {
 			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestARepairGetsPastTheStrictModeOfPXCAndRestoresIt(t *testing.T) {
+	const (
+		line   = "Incorrect key file for table './app/m.MYI'; try to repair it"
+		repair = "REPAIR LOCAL TABLE `app`.`m`"
+		around = "SET GLOBAL pxc_strict_mode=PERMISSIVE; " + repair + "; SET GLOBAL pxc_strict_mode="
+	)
+	for mode, want := range map[string]string{
+		"ENFORCING": around + "ENFORCING", "MASTER": around + "MASTER", "PERMISSIVE": repair, "": repair,
+	} {
+		n := &model.Node{Sample: &model.Sample{}}
+		n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"pxc_strict_mode": mode}}
+		if got := On(n, line); got != want {
+			t.Errorf("%q: got %q, want %q", mode, got, want)
+		}
+		if got := On(n, "InnoDB: Failed to read page 5 from file './app/t.ibd'"); got != "" {
+			t.Errorf("%q: got %q for InnoDB, want no statement", mode, got)
 		}
 	}
 }
