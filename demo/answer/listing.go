@@ -41,6 +41,12 @@ func firstTable(f *group.Profile, from string) (name string, data bool) {
 		return clientsOnly, false
 	}
 	schema, name, _ := strings.Cut(from, ".")
+	if f.PXCBefore(80000) && from == "" { // a node that is not ready refuses even this
+		return "", true
+	}
+	if f.PXCBefore(80000) && strings.EqualFold(name, "INNODB_TABLES") { // it has INNODB_SYS_TABLES
+		return from, false
+	}
 	return name, name != "" && !strings.HasSuffix(schema, "_schema")
 }
 

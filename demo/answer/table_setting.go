@@ -1,6 +1,7 @@
 package answer
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/galeratop/galeratop/demo/group"
@@ -11,10 +12,19 @@ var statusColumns = []column{
 	{"Value", func(s *Session, row any) value { return row.(*statusRow).get(s.Node) }},
 }
 
+// notInPXC57 are the status variables that a real 5.7.18 lacks.
+var notInPXC57 = []string{
+	"wsrep_last_applied", "wsrep_monitor_status (L/A/C)", "wsrep_cluster_weight", "wsrep_flow_control_active",
+	"wsrep_flow_control_requested", "wsrep_gmcast_segment", "wsrep_open_connections", "wsrep_open_transactions",
+	"wsrep_thread_count", "wsrep_apply_waits",
+}
+
 func statusTableRows(s *Session) []any {
 	out := make([]any, 0, len(statusRows))
 	for i := range statusRows {
-		if r := &statusRows[i]; s.Node.Engine.Profile.Is(r.flavour) {
+		r, f := &statusRows[i], s.Node.Engine.Profile
+		lacks := f.PXCBefore(80000) && slices.Contains(notInPXC57, r.name)
+		if f.Is(r.flavour) && !lacks {
 			out = append(out, r)
 		}
 	}

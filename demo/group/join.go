@@ -203,6 +203,9 @@ func (j *Join) receive() {
 		n.Rows = n.Rows.splice(was, j.Donor.Rows, n.Committed)
 		j.progress()
 		if n.Committed == j.To {
+			if n.Engine.Profile.PXCBefore(80000) { // with Galera 3, an IST does not fill the gcache
+				n.CachedDownto = j.To + 1
+			}
 			j.end()
 		}
 	case j.SST:

@@ -1,6 +1,7 @@
 package group
 
 import (
+	"maps"
 	"strings"
 
 	"github.com/galeratop/galeratop/model"
@@ -88,7 +89,20 @@ func ProfileOf(flavour model.Flavour, release model.Release) *Profile {
 	renumber := strings.NewReplacer(f.release.String(), release.String())
 	f.release = release
 	f.Version, f.Greeting, f.banner = renumber.Replace(f.Version), renumber.Replace(f.Greeting), renumber.Replace(f.banner)
+	if f.PXCBefore(80000) {
+		f.as57()
+	}
 	return &f
+}
+
+// as57 takes the words of a real PXC 5.7.18.
+func (f *Profile) as57() {
+	f.Provider = "3.20(ra05cf92)"
+	f.States = maps.Clone(f.States)
+	f.States[WaitFlow] = "wsrep: initiating replication for write set (-1)"
+	f.States[WaitCertify] = "wsrep: initiating pre-commit for write set (1)"
+	f.applierBusy, f.ApplierIdle = "wsrep: updating row for write-set (%d)", "wsrep: committed write set (%d)"
+	f.applierCommits = "wsrep: committing write set (%d)"
 }
 
 // PXCBefore reports whether the profile is of PXC, and older than a release.

@@ -207,15 +207,15 @@ func (t *Thread) Kill(query bool) {
 
 // Command returns the COMMAND column of the process list.
 func (t *Thread) Command() string {
-	switch {
+	switch f := t.Node.Engine.Profile; {
 	case t.killed:
 		return "Killed"
 	case t.Role == RoleDump:
 		return "Binlog Dump"
 	case t.Running && !t.System:
 		return "Query"
-	case t.System && t.Node.Engine.Profile.Flavour == PXC && (t.Running || t.StateNow() == t.Node.Engine.Profile.applierBusy):
-		return "Query" // MariaDB's appliers always show Sleep, PXC's only while they commit or rest
+	case t.System && f.PXCSince(80000) && (t.Running || t.StateNow() == f.applierBusy):
+		return "Query" // other appliers always show Sleep, those of PXC 8 only while they commit or rest
 	}
 	return "Sleep"
 }
