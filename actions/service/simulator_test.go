@@ -30,6 +30,19 @@ func TestServicesOfASimulatedClusterAreStoppedAndStarted(t *testing.T) {
 	})
 }
 
+func TestAnISTOfGalera3IsNotTakenForAnSST(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		pxc := demo.Options{Speed: 5, Flavour: model.FlavourPXC, Release: 50718}
+		c, sim := actiontest.Simulated(t, pxc, actions.Session{Cluster: "shop-prod"})
+		way := host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}
+		c.Options.Hosts = actions.Hosts{Transport: way, Name: sim.HostOf}
+		mustRun(c, "db2", Stop, "stopped at seqno")
+		awaitDown(c, "db2")
+		predicts(c, mustRun(c, "db2", Start, actions.ArrivalUnknown.String()), "IST from ")
+	})
+}
+
 func TestAStopIsDoneAlthoughAMemberThatIsBehindStillListsTheNode(t *testing.T) {
 	t.Parallel()
 	w := actiontest.Group(model.FlavourMariaDB)

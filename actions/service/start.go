@@ -153,7 +153,7 @@ func joinedBlank(c *hostCase) (actions.Stage, string) {
 }
 
 // expectedArrival infers the kind of transfer from the gcache: after an IST it reaches back to where the node stopped,
-// after an SST it starts later.
+// after an SST it starts later. With Galera 3 it starts later after both.
 func (c *hostCase) expectedArrival() actions.Arrival {
 	if joinerOf(c.node, c.subject.initial).Blank != "" {
 		return actions.ArrivalSST
@@ -167,6 +167,8 @@ func (c *hostCase) expectedArrival() actions.Arrival {
 	switch {
 	case at.Seqno < 0 || now.ClusterStateUUID != at.UUID:
 		return actions.ArrivalUnknown
+	case galera.BuildOf(c.node).Library.Major == 3 && hasGap(now, at.Seqno):
+		return actions.ArrivalUnknown
 	case !now.CachedDownto.Known || now.CachedDownto.V <= 0:
 		return actions.ArrivalCurrent
 	case now.CachedDownto.V <= at.Seqno+1:
@@ -175,6 +177,12 @@ func (c *hostCase) expectedArrival() actions.Arrival {
 		return actions.ArrivalUnknown
 	}
 	return actions.ArrivalSST
+}
+
+// hasGap reports whether a node has got beyond a seqno by write-sets that its gcache lacks.
+func hasGap(s *model.Status, seqno int64) bool {
+	reachesBack := s.CachedDownto.V > 0 && s.CachedDownto.V <= seqno+1
+	return s.LastCommitted.V > seqno && !reachesBack
 }
 
 func joinEffects(c *hostCase) []string {
