@@ -161,6 +161,10 @@ func (w *hostWork) readSides(ctx context.Context, other *model.Node) (_ *salvage
 	lost.Log, kept.Log = logs[w.node.ID], logs[other.ID]
 	if log, _ := w.hosts.Log(ctx, other); log != nil && log.Founded != nil {
 		kept.Log = log // the collector's may be from before the bootstrap, or not have arrived
+		if at := other.Status(); other.Up() {
+			// With Galera 3, only this shows that anything was written in its last view.
+			log.SetPosition(at.ClusterStateUUID, at.LastCommitted.V)
+		}
 	}
 	if lost.Paged, err = w.pagesAt(w.reading().Position()).Load(); err != nil {
 		w.report(err.Error()) // their seqnos become a gap
