@@ -85,6 +85,10 @@ var preflightFormats = map[string]func(io.Writer, *preflight.Verdict) error{
 	"json": func(w io.Writer, v *preflight.Verdict) error { return json.NewEncoder(w).Encode(v) },
 }
 
+// wantsTrial reports whether the options are to be tried. The trial runs programs and opens files of this machine,
+// which say nothing about another. A guard lets through a start that only fails, so it need not find out.
+func (f *preflightFlags) wantsTrial(way host.Transport) bool { return way.Local() && !f.guard }
+
 func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 	o, err := f.options()
 	if err != nil {
@@ -95,9 +99,7 @@ func (a *app) runPreflight(ctx context.Context, f *preflightFlags) error {
 		return err
 	}
 	facts := gather.Collect(ctx, o)
-	// A guard lets through a start that only fails, so it need not find out.
-	// The trial runs programs and opens files of this machine, which say nothing about another.
-	if facts.Options.Known() && len(facts.Options.Value.Faults) == 0 && !f.guard && o.Transport.Local() {
+	if facts.Options.Known() && len(facts.Options.Value.Faults) == 0 && f.wantsTrial(o.Transport) {
 		facts.Trial = trial.Run(ctx, facts.Options.Value.Values, facts.State)
 	}
 	v := preflight.Decide(facts)

@@ -204,6 +204,24 @@ func TestCountedSchemaChangesRivalTwoWritersAsTheCauseOfConflicts(t *testing.T) 
 	}
 }
 
+func TestTheAbortedWriteSetsOfPXCAreNoSchemaChanges(t *testing.T) {
+	for flavour, want := range map[model.Flavour]model.Cause{
+		model.FlavourPXC: model.CauseWriters, model.FlavourMariaDB: model.CauseUndecided,
+	} {
+		s := diagnosed(ownRules(), 12, func(_ int, first, second, _ *model.Node) {
+			for _, n := range []*model.Node{first, second} {
+				count(n, nil)
+				n.Sample.Counts.Of[model.CountSent] += 5 // neither commits nor certification failures
+				n.Sample.Server.Flavour, n.Sample.Status.ThreadsConnected = flavour, model.N(8)
+				n.Rates.Replicated, n.Rates.LocalCommits, n.Rates.BFAborts = model.R(25), model.R(20), model.R(5)
+			}
+		})
+		if f := findingOf(s, "conflicts"); f == nil || f.Cause != want {
+			t.Errorf("%s: got %+v, want the cause %q", flavour, f, want)
+		}
+	}
+}
+
 func TestConflictsThatComeInBurstsAreFound(t *testing.T) {
 	for every, want := range map[int]bool{2: true, 3: true, 6: false} {
 		s := diagnosed(ownRules(), 30, func(i int, first, _, _ *model.Node) {

@@ -249,6 +249,17 @@ func TestNoWriteStopWhereNobodyIsHeldUp(t *testing.T) {
 	}
 }
 
+func TestAFullDiskIsFoundInTheWordsOfMySQL8(t *testing.T) {
+	s := diagnosed(ownRules(), 12, func(_ int, _, _, c *model.Node) {
+		modeltest.AddThreads(c, model.Process{
+			ID: 9, User: "etl", Host: "web1", Command: "Query", State: "Waiting for disk space", Time: 9 * time.Second,
+		})
+	})
+	if f := findingOf(s, "disk-full"); f == nil || f.Level != model.LevelCritical {
+		t.Errorf("want disk-full as critical: %+v", s.Findings)
+	}
+}
+
 func TestADiskThatIsFullIsFoundBeforeItStopsAll(t *testing.T) {
 	s := diagnosed(ownRules(), 12, func(_ int, _, _, c *model.Node) {
 		modeltest.AddThreads(c, model.Process{ID: 9, User: "etl", Host: "web1", Command: "Query", State: "Waiting for someone to free space", Query: "INSERT INTO t VALUES (1)", Time: 9 * time.Second})

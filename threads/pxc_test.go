@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -63,5 +64,68 @@ func TestASchemaChangeOnPXCWithoutAProviderMayBeKilled(t *testing.T) {
 	n.Sample.Server.Provider = "none"
 	if why := Protected(&pxcAlter, n.Sample); why != "" {
 		t.Error(why)
+	}
+}
+
+func TestTheStatesOfPXC57HaveTheirPhases(t *testing.T) {
+	for _, c := range []struct {
+		state  string
+		system bool
+		want   Phase
+	}{
+		{"wsrep: initiating replication for write set (-1)", false, PhaseReplicating},
+		{"wsrep: initiating pre-commit for write set (12)", false, PhaseReplicating},
+		{"wsrep: aborter idle", true, PhaseStandby},
+		{"wsrep: applier idle", true, PhaseStandby},
+		{"wsrep: writing row for write-set (12)", true, PhaseApplying},
+		{"wsrep: committing write set (12)", true, PhaseCommitting},
+		{"wsrep: committed write set (12)", true, PhaseApplied},
+	} {
+		if got := PhaseOf(c.state, c.system); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.state, got, c.want)
+		}
+	}
+}
+
+func pxc57Node(locks *model.Locks, rows ...model.Process) *model.Node {
+	n := busyNode("db1", locks, rows...)
+	n.Sample.Server = model.Server{Flavour: model.FlavourPXC, Release: 50718, Provider: "libgalera_smm.so"}
+	return n
+}
+
+func TestTheBusyAppliersOfPXC57SaySleep(t *testing.T) {
+	resting := lockApplies(2, 9, "wsrep: committed write set (11)", "")
+	writing := lockApplies(3, 9, "wsrep: writing row for write-set (12)", "")
+	altering := lockApplies(3, 9, "copy to tmp table", "alter table orders add g int")
+	if !AppliersIdle(pxc57Node(nil, resting)) {
+		t.Error("a resting applier is taken for busy")
+	}
+	for _, busy := range []model.Process{writing, altering} {
+		if AppliersIdle(pxc57Node(nil, resting, busy)) {
+			t.Errorf("%q is taken for rest", busy.State)
+		}
+	}
+	if change := RunningDDL(pxc57Node(nil, resting, altering)); change == nil || change.ID != altering.ID {
+		t.Errorf("got %+v, want the applier's schema change", change)
+	}
+}
+
+func TestEachBackupLockOfPXCHasItsOwnHolder(t *testing.T) {
+	const ofTables, ofBinlog = 40, 41
+	for want, applier := range map[uint64]model.Process{
+		ofTables: lockApplies(2, 9, "Waiting for backup lock", "alter table w add x int"),
+		ofBinlog: lockApplies(2, 9, "Waiting for binlog lock", ""),
+	} {
+		locks := &model.Locks{Metadata: true, Known: []model.Lock{
+			{Thread: ofTables, Kind: model.LockBackup, Mode: "SHARED"},
+			{Thread: ofBinlog, Kind: model.LockBackup, Object: lookup.BinlogLock, Mode: "SHARED"},
+			// The applier's own locks have no process list ID.
+			{Kind: model.LockGlobal, Mode: "INTENTION_EXCLUSIVE"},
+			{Kind: model.LockBackup, Mode: "INTENTION_EXCLUSIVE", Pending: true},
+		}}
+		n := pxc57Node(locks, applier, lockSleeps(ofTables, 30), lockSleeps(ofBinlog, 30))
+		if got := LockOwner(n); got == nil || got.ID != want {
+			t.Errorf("%s: got %+v, want thread %d", applier.State, got, want)
+		}
 	}
 }

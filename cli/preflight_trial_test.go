@@ -1,0 +1,19 @@
+package cli
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/actions/host"
+)
+
+func TestPreflightTriesOptionsOnlyForThisMachine(t *testing.T) {
+	var f preflightFlags
+	own, err := f.options()
+	must(t, err)
+	if !f.wantsTrial(own.Transport) {
+		t.Error("want a trial for this machine")
+	}
+	if f.wantsTrial(host.Transport{Prefix: []string{"ssh", "{host}"}}) {
+		t.Error("want no trial for a host that is reached by ssh")
+	}
+}
