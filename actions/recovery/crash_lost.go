@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/diagnosis/configuration"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -81,9 +82,11 @@ func (ms members) lostByCrash(best candidate) string {
 
 // lostIfCrashed returns that warning for the given nodes; "" if all flushed every commit.
 func lostIfCrashed(nodes []*node) string {
-	var loose, untold []string
+	var loose, untold, undoing []string
 	for _, n := range nodes {
 		switch durable, known := wasDurable(n); {
+		case undoesLastCommits(n):
+			undoing = append(undoing, n.Name)
 		case !known:
 			untold = append(untold, n.Name)
 		case !durable:
@@ -94,10 +97,23 @@ func lostIfCrashed(nodes []*node) string {
 	switch {
 	case len(loose) > 0:
 		return fmt.Sprintf("%s: %s did not flush each commit to disk (%s was not 1)", lost, phrase.And(loose), flushVariable)
+	case len(undoing) > 0:
+		return fmt.Sprintf("%s: PXC 5.7 with a binary log can roll them back, on %s", lost, phrase.And(undoing))
 	case len(untold) > 0:
 		return fmt.Sprintf("%s, unless %s was 1 on %s, which is unknown", lost, flushVariable, phrase.And(untold))
 	}
 	return ""
+}
+
+// undoesLastCommits reports whether crash recovery may roll back commits that a node has flushed and confirmed. PXC
+// 5.7.18 does so if it has a binary log. Which later release of 5.7 stops doing so is unknown.
+func undoesLastCommits(n *node) bool {
+	r := n.reading
+	if r == nil || r.State == nil || r.Flavour != model.FlavourPXC || r.Installed.Release >= 80000 {
+		return false
+	}
+	_, logs := r.State.Options.Value.Values["log_bin"]
+	return logs
 }
 
 // wasDurable reports whether a node flushed each commit before acknowledging it. It uses the last running value, or

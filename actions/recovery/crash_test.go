@@ -272,6 +272,12 @@ func TestCommitsThatWereNotOnAnyDiskMayBeLost(t *testing.T) {
 	}{
 		{"they ran with 2", func(t fixture) { running(t, "2") }, lost + ": db1, db2 and db3 did not flush each commit to disk"},
 		{"they ran with 1", func(t fixture) { running(t, "1") }, ""},
+		{"PXC 5.7 ran with 1, and with a binary log", func(t fixture) {
+			running(t, "1")
+			r := t.Readings["db3:3306"]
+			r.Flavour, r.Installed.Release = model.FlavourPXC, 50718
+			r.State.Options.Value.Values["log_bin"] = ""
+		}, lost + ": PXC 5.7 with a binary log"},
 		{"they ran with 1, and the files say 0", func(t fixture) {
 			running(t, "1")
 			t.Readings["db1:3306"].State.Options.Value.Values[flushVariable] = "0"
