@@ -78,11 +78,20 @@ func setFlushMode(t *testing.T, c *cluster.Cluster, value string) {
 // under load, again and again.
 func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 	t.Parallel()
+	recoverFullCrashes(t, cluster.Start(t, 3), 0)
+}
+
+func TestPXCIsRecoveredFromFullCrashes(t *testing.T) {
+	const lastGroupCommits = 12 // two of each client
+	recoverFullCrashes(t, cluster.StartPXC(t), lastGroupCommits)
+}
+
+// recoverFullCrashes allows for so many confirmed writes that the servers roll back, if the person is warned of that.
+func recoverFullCrashes(t *testing.T, c *cluster.Cluster, undone int) {
 	rounds := 2
 	if os.Getenv("GALERATOP_LAB") == "long" {
 		rounds = 8
 	}
-	c := cluster.Start(t, 3)
 	scene.Exec(t, c.Node(1), "CREATE DATABASE acks",
 		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	seed, _ := strconv.ParseUint(os.Getenv("GALERATOP_SEED"), 10, 64) // 0 unless .ci/rounds draws one
@@ -128,7 +137,8 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 		if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 			t.Fatalf("round %d (%s, %v): %v\n%s", round, story, at, err, p.Text())
 		}
-		if warned := strings.Contains(strings.Join(strings.Fields(p.Text()), " "), "may be lost"); warned != (flush != "1") {
+		warned := strings.Contains(strings.Join(strings.Fields(p.Text()), " "), "may be lost")
+		if mayLose := flush != "1" || undone > 0; warned != mayLose {
 			t.Errorf("with innodb_flush_log_at_trx_commit=%s a loss is spoken of: %v\n%s", flush, warned, p.Text())
 		}
 		chosen := ""
@@ -145,15 +155,16 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 		}
 		scene.AllSynced(t, c)
 		for _, n := range c.Nodes() {
-			if lost := writes.Missing(t, n); len(lost) > 0 {
+			if lost := writes.Missing(t, n); len(lost) > undone {
 				t.Errorf("round %d (%s, %v, from %s): %s lacks %d confirmed writes: %.500s", round, story, at, chosen, n.Name,
 					len(lost), lost)
 			}
 		}
 		scene.Checksums(t, c, "acks.writes")
-		t.Logf("round %d: %s; positions %v; %s first; %d confirmed writes, none lost; whole again after %v, "+
+		t.Logf("round %d: %s; positions %v; %s first; %d confirmed writes, %d lost; whole again after %v, "+
 			"%d confirmed steps",
-			round, story, at, chosen, len(writes.Rows), time.Since(begin).Round(time.Second), len(p.Steps))
+			round, story, at, chosen, len(writes.Rows), len(writes.Missing(t, c.Node(1))),
+			time.Since(begin).Round(time.Second), len(p.Steps))
 		if t.Failed() {
 			t.FailNow()
 		}
@@ -163,10 +174,18 @@ func TestFullCrashesAreRecoveredFromTheMostAdvancedNode(t *testing.T) {
 
 func TestASplitBrainIsHealedBySST(t *testing.T) {
 	t.Parallel()
-	c := cluster.Start(t, 3, cluster.WithPartitions())
+	healSplitBrain(t, cluster.Start(t, 3, cluster.WithPartitions()), false)
+}
+
+func TestPXCIsRecoveredFromASplitBrain(t *testing.T) { healSplitBrain(t, cluster.StartPXC(t), true) }
+
+// healSplitBrain keeps db1 and db2. If it is witnessed, clients write to both sides during the recovery.
+func healSplitBrain(t *testing.T, c *cluster.Cluster, witnessed bool) {
 	one, two, three := c.Node(1), c.Node(2), c.Node(3)
 	scene.Exec(t, one, "CREATE DATABASE split", "CREATE TABLE split.t (i INT PRIMARY KEY, v VARCHAR(20))",
 		"INSERT INTO split.t VALUES (1, 'both')")
+	scene.Exec(t, one, "CREATE DATABASE acks",
+		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
 	if err := c.Partition(t.Context(), []*cluster.Node{one, two}, []*cluster.Node{three}); err != nil {
 		t.Fatal(err)
 	}
@@ -188,11 +207,23 @@ func TestASplitBrainIsHealedBySST(t *testing.T) {
 	if err := c.Heal(t.Context()); err != nil {
 		t.Fatal(err)
 	}
+	var writes *scene.Acknowledged
+	if witnessed {
+		writes = scene.WriteTo(t, c, 0)
+	}
 	p := &scene.Person{Side: "db2", Again: 30}
 	if err := p.Recovers(t, c, inprocess.Recover{}); err != nil {
 		t.Fatalf("%v\n%s", err, p.Text())
 	}
 	scene.AllSynced(t, c)
+	if witnessed {
+		writes.End()
+		scene.Checksums(t, c, "acks.writes")
+		givenUp := func(write string) bool { return strings.HasSuffix(write, three.Name) }
+		if lost := slices.DeleteFunc(writes.Missing(t, three), givenUp); len(lost) > 0 {
+			t.Errorf("want every write of the side that is kept, but %d are lost: %.500s", len(lost), lost)
+		}
+	}
 	scene.Checksums(t, c, "split.t")
 	var rows string
 	if err := three.DB().QueryRowContext(t.Context(), "SELECT GROUP_CONCAT(i, v ORDER BY i) FROM split.t").

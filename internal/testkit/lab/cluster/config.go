@@ -13,10 +13,10 @@ func (n *Node) writeConfig() error {
 	if n.software.mysql {
 		return n.writeMySQLConfig()
 	}
-	return n.writeMariaDBConfig()
+	return n.writeGaleraConfig()
 }
 
-func (n *Node) writeMariaDBConfig() error {
+func (n *Node) writeGaleraConfig() error {
 	c := n.cluster
 	provider := append([]string{
 		"gcache.size=16M",
@@ -59,10 +59,7 @@ func (n *Node) writeMariaDBConfig() error {
 	} else if !c.settings.defaultPort {
 		lines = append(lines, setting{"port", strconv.Itoa(sqlPort)}, setting{"wsrep_node_incoming_address", n.Address})
 	}
-	for _, o := range engineOptions {
-		key, value, _ := strings.Cut(o, "=")
-		lines = append(lines, setting{key, value})
-	}
+	group, lines := n.addFlavour(lines)
 	if c.software.user != "" {
 		lines = append(lines, setting{"user", c.software.user})
 	}
@@ -84,12 +81,25 @@ func (n *Node) writeMariaDBConfig() error {
 	} else {
 		lines = append(lines, setting{"wsrep_provider_options", `"` + strings.Join(provider, ";") + `"`})
 	}
-	return os.WriteFile(n.DefaultsFile, []byte(optionFile(lines)), 0o644)
+	return os.WriteFile(n.DefaultsFile, []byte(optionFile(group, lines)), 0o644)
 }
 
-func optionFile(lines []setting) string {
+// addFlavour adds the options that differ between MariaDB and PXC, and returns the group that the server reads.
+func (n *Node) addFlavour(lines []setting) (group string, all []setting) {
+	if n.software.pxc {
+		lines = slices.DeleteFunc(lines, func(s setting) bool { return s.key == "wsrep_on" })
+		return "mysqld", append(lines, n.pxcSettings()...)
+	}
+	for _, o := range engineOptions {
+		key, value, _ := strings.Cut(o, "=")
+		lines = append(lines, setting{key, value})
+	}
+	return "mariadbd", lines
+}
+
+func optionFile(group string, lines []setting) string {
 	var b strings.Builder
-	b.WriteString("[mariadbd]\n")
+	b.WriteString("[" + group + "]\n")
 	for _, s := range lines {
 		fmt.Fprintf(&b, "%s=%s\n", s.key, s.value)
 	}

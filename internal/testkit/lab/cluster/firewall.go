@@ -75,7 +75,11 @@ func (f firewall) run(ctx context.Context, script string) error {
 }
 
 // optionsLocked reports whether the provider plugin is active, which makes wsrep_provider_options read-only.
+// PXC counts as locked, since Galera 3 has no socket.ssl_reload.
 func (n *Node) optionsLocked(ctx context.Context) (bool, error) {
+	if n.programs().pxc {
+		return true, nil
+	}
 	ctx, cancel := bounded(ctx)
 	defer cancel()
 	var plugins int

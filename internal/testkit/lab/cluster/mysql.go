@@ -71,6 +71,9 @@ func StartMySQL(tb testing.TB, n int, opts ...Option) []*Node {
 func makeMySQLTemplate(ctx context.Context, sw software, dir string) error {
 	accounts := filepath.Join(filepath.Dir(dir), "accounts.sql")
 	statements := strings.Join(mysqlAccounts, ";\n") + ";\n"
+	if sw.pxc {
+		statements += strings.Join(pxcAccounts, ";\n") + ";\n"
+	}
 	if err := os.WriteFile(accounts, []byte(statements), 0o644); err != nil { //nolint:gosec // the server reads it, as its own user
 		return err
 	}

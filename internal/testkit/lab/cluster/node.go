@@ -292,6 +292,8 @@ func (n *Node) Transfer() string {
 		return "SST"
 	case strings.Contains(log, "Receiving IST"):
 		return "IST"
+	case strings.Contains(log, "Waiting for data-dir through rsync"): // PXC says so before an IST too
+		return "SST"
 	}
 	return ""
 }

@@ -27,12 +27,12 @@ func (a *authority) secure(prefix, name, ip string, sw software) error {
 
 // Partition cuts group communication between the sides, and returns before the members have noticed. An arbitrator
 // stays with the first side. It requires WithPartitions; with locked provider options (MariaDB 11.4 and later) it uses
-// the firewall, which requires root.
+// the firewall, which requires root. PXC always does, and needs no option.
 //
 // Otherwise each side gets its own certificate authority, which prevents new connections between sides. Every side but
 // the first then drops its connections by a brief isolation, too short for its members to suspect one another.
 func (c *Cluster) Partition(ctx context.Context, sides ...[]*Node) error {
-	if c.trust == nil {
+	if c.trust == nil && !c.software.pxc {
 		return errors.New("partition: start the cluster with WithPartitions")
 	}
 	if len(sides) < 2 {
@@ -68,7 +68,7 @@ func (c *Cluster) Partition(ctx context.Context, sides ...[]*Node) error {
 
 // Heal ends a partition. Members that are not Primary find one another within seconds; two Primary Components stay two.
 func (c *Cluster) Heal(ctx context.Context) error {
-	if c.trust == nil {
+	if c.trust == nil && !c.software.pxc {
 		return errors.New("heal: start the cluster with WithPartitions")
 	}
 	if locked, err := c.anyLocked(ctx); err != nil {

@@ -106,7 +106,8 @@ func (n *Node) Position(ctx context.Context) (Position, error) {
 	text, _ := os.ReadFile(log)
 	m := recovered.FindSubmatch(text)
 	if m == nil {
-		return Position{}, fmt.Errorf("%s: no recovered position (%w)\n%s", n.Name, exitReason(p), tail(string(text), 20))
+		said := errorsAndTail(string(text))
+		return Position{}, fmt.Errorf("%s: no recovered position (%w)\n%s", n.Name, exitReason(p), said)
 	}
 	seqno, err := strconv.ParseInt(string(m[2]), 10, 64)
 	return Position{UUID: string(m[1]), Seqno: seqno}, err

@@ -12,7 +12,7 @@ import (
 )
 
 // A Release is a directory with another Debian release and its database servers, made by internal/testkit/lab/release.sh. The
-// empty Release is what is installed on this machine.
+// empty Release is what is installed on this machine. See StartPXC for a third kind.
 //
 // Its programs run in a private mount namespace in which only /usr is replaced: paths, users, processes and addresses
 // are the same for every node. The mounts are invisible outside and vanish with the last process, so removing a
@@ -26,6 +26,9 @@ var enter string
 func (r Release) argv(program ...string) []string {
 	if r == "" {
 		return program
+	}
+	if r.isPXC() {
+		return append([]string{"/bin/sh", "-c", enterPXC, "pxc.sh", string(r)}, program...)
 	}
 	return append([]string{"/bin/sh", "-c", enter, "enter.sh", string(r)}, program...)
 }

@@ -15,7 +15,8 @@ import (
 type software struct {
 	release                   Release
 	mysql                     bool   // MySQL, which has no Galera here
-	series                    string // of a MySQL that mysql.sh installed
+	pxc                       bool   // Percona XtraDB Cluster
+	series                    string // of PXC, or of a MySQL that mysql.sh installed
 	server, install, provider string
 	uid, gid                  int    // owner of the data
 	user                      string // user= for the server; empty when it runs as us
@@ -56,6 +57,9 @@ func findSoftware(r Release) (s software, err error) {
 		s.mysql, s.series = true, series
 		s.server, err = exec.LookPath(filepath.Join(string(r), "bin", "mysqld"))
 		return s, errors.Join(err, s.findOwner())
+	}
+	if r.isPXC() {
+		return findPXC(r)
 	}
 	s.release = r
 	if _, err := r.find("mariadbd"); err != nil && r != "" {

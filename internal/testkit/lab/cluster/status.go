@@ -163,8 +163,9 @@ func exitReason(p *process) error {
 }
 
 // logTail returns this run's errors and last log lines: the cause of a failed start is often far above the end.
-func (n *Node) logTail() string {
-	log := n.Log()
+func (n *Node) logTail() string { return errorsAndTail(n.Log()) }
+
+func errorsAndTail(log string) string {
 	var errs []string
 	for line := range strings.Lines(log) {
 		if strings.Contains(line, "ERROR]") || strings.Contains(line, "ERROR:") {

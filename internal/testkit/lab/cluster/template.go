@@ -45,7 +45,7 @@ func schemaGrants(user string) []string {
 
 // makeTemplate installs a data directory that every node starts from. It takes about a second.
 func makeTemplate(ctx context.Context, sw software, dir string) error {
-	if sw.mysql {
+	if sw.mysql || sw.pxc {
 		return makeMySQLTemplate(ctx, sw, dir)
 	}
 	tmp := dir + "-tmp"

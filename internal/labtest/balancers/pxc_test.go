@@ -1,0 +1,33 @@
+package balancers
+
+import (
+	"testing"
+
+	"github.com/galeratop/galeratop/internal/testkit/lab/cluster"
+	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
+)
+
+func TestPXCLosesNoWriteInARollingRestart(t *testing.T) {
+	const patient = "evs.suspect_timeout=PT15S;evs.inactive_timeout=PT30S;gcache.size=64M"
+	c := cluster.StartPXC(t, cluster.WithProvider(patient))
+	scene.Exec(t, c.Node(1), "CREATE DATABASE acks",
+		"CREATE TABLE acks.writes (client INT, number INT, PRIMARY KEY (client, number))")
+	before := map[string]int{}
+	for _, n := range c.Nodes() {
+		before[n.Name] = n.PID()
+	}
+	writes := scene.WriteTo(t, c, 0)
+	rollLab(t, c, "")
+	writes.End()
+	scene.AllSynced(t, c)
+	scene.Checksums(t, c, "acks.writes")
+	for _, n := range c.Nodes() {
+		if n.PID() == before[n.Name] || n.Transfer() != "IST" {
+			t.Errorf("want %s restarted, and back by IST; its transfer was %q", n.Name, n.Transfer())
+		}
+		if lost := writes.Missing(t, n); len(lost) > 0 {
+			t.Errorf("%s lacks %d confirmed writes: %.500s", n.Name, len(lost), lost)
+		}
+	}
+	t.Logf("%d confirmed writes", len(writes.Rows))
+}
