@@ -14,7 +14,7 @@ import (
 const (
 	pxcProvider = "/usr/lib/galera3/libgalera_smm.so"
 	// pxcSSTPort differs from that of other clusters, since PXC's rsync listens on all addresses. For the same reason,
-	// only one cluster of PXC can run at a time.
+	// each cluster of PXC needs a network namespace of its own, as .ci/long gives it.
 	pxcSSTPort = 14444
 )
 
