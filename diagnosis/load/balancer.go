@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
@@ -90,12 +91,7 @@ func fullPool(v *rule.View, b *model.Balancer, q *clue.Queue, busiest *model.Bac
 // blameOccupants names what has the connections, and offers what frees them.
 func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue, used int64) {
 	title, advice := f.Title, step.Of(f)
-	withoutDecline := func() { // the advice for a full server is wrong for a full pool
-		if f.Action == "" {
-			f.Title = title
-			step.Set(f, advice)
-		}
-	}
+	occupants := ""
 	switch idle, running := q.Idle, q.Running; {
 	case idle.Count > running.Count && 4*int64(idle.Count) >= q.Limit:
 		f.Title += fmt.Sprintf(", %d by idle sessions of %s", idle.Count, mark.Host(idle.Host))
@@ -106,13 +102,18 @@ func blameOccupants(v *rule.View, n *model.Node, f *model.Finding, q *clue.Queue
 	case running.Count > 0:
 		f.Evidence = append(f.Evidence, rule.Fact("", "connections that run the statement", phrase.Int(int64(running.Count))))
 		blameStatement(v, n, f, rule.Pool{Connections: used}) // of any account, since a routine shows its definer
-		withoutDecline()
-		f.Title += fmt.Sprintf("; %d run %s", running.Count, mark.Statement(model.Printable(running.Form, titleStatement)))
+		occupants = fmt.Sprintf("; %d run %s", running.Count, mark.Statement(model.Printable(running.Form, titleStatement)))
 	default:
 		blameAccount(v, n, f)
-		withoutDecline()
 		if f.Blame.Form != "" {
-			f.Title += "; most run " + mark.Statement(model.Printable(f.Blame.Form, titleStatement))
+			occupants = "; most run " + mark.Statement(model.Printable(f.Blame.Form, titleStatement))
 		}
 	}
+	if declined := f.Action == "" && len(step.Of(f)) > len(advice); !declined {
+		f.Title += occupants
+		return
+	}
+	f.Title = title + occupants
+	step.Set(f, advice) // that for a full server is wrong for a full pool
+	relief.Decline(f, "The connections are in use, as at a peak of traffic. Spread the clients over more nodes.")
 }

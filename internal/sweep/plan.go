@@ -54,7 +54,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *
 		}
 	}
 	v.addOrder(s, p, order)
-	if order.Lasts > 0 && !v.Idle {
+	if throughProxySQL := v.MayUseRule() || v.AwaitsDigest; throughProxySQL || (order.Lasts > 0 && !v.Idle) {
 		p.Effects = append(v.poolWarning(s), p.Effects...)
 	}
 	p.Effects = append(Dangers(v.nodes(s), v.Call, false), p.Effects...)

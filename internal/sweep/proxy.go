@@ -47,6 +47,7 @@ func (v *Survey) askProxies(ctx context.Context, proxies []balancer.Proxy, copie
 		}
 	})
 	v.proxyUser, v.Digests, v.Obstacles = user, v.matching(slices.Concat(digests...), form), map[string]error{}
+	v.AwaitsDigest = len(v.Digests) == 0
 	for i, p := range proxies {
 		name := p.Settings().Name
 		v.Obstacles[name] = obstacles[i]
@@ -112,10 +113,10 @@ func (v *Survey) matching(all []balancer.Digest, form string) (found []balancer.
 		shape := skeleton(own)
 		matches := shape == wanted
 		switch {
+		case d.Cut: // also before the table is named
+			matches = len(shape) > 2*cutSlack && strings.HasPrefix(wanted, shape[:len(shape)-cutSlack])
 		case onTable:
 			matches = culprit.Table(own) == v.Table && d.Quickest >= leastSlow
-		case d.Cut:
-			matches = len(shape) > 2*cutSlack && strings.HasPrefix(wanted, shape[:len(shape)-cutSlack])
 		}
 		known := slices.ContainsFunc(found, func(other balancer.Digest) bool { return other.ID == d.ID })
 		if matches && !known && len(found) < mostRules {

@@ -165,7 +165,7 @@ func replanRemoval(s *model.Snapshot, session actions.Session, p *actions.Plan, 
 	return PlanRemoval(s, session, p.Subject.(removal).rule)
 }
 
-// poolWarning warns of repeated kills on nodes that are behind a ProxySQL.
+// poolWarning warns of kills on nodes that are behind a ProxySQL.
 func (v *Survey) poolWarning(s *model.Snapshot) []string {
 	for i := range s.Balancers {
 		b := &s.Balancers[i]

@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -29,6 +30,8 @@ type Status struct {
 	Limits    bool      // it limits the account
 	// CameBack is true if the load is there again after a single kill.
 	CameBack bool
+	// Lingers is true if most copies still run some seconds after a query rule, and a kill may be proposed for them.
+	Lingers bool
 	// MayRepeat is false if a node cannot take a stream of kills.
 	MayRepeat bool
 	// WhenPaused is the service that has made the kills pause. It is unknown while they go on.
@@ -113,6 +116,8 @@ func (j *job) update(s *model.Snapshot) Status {
 	status.Order = j.Order
 	status.text = status.Count()
 	if j.Rule != NoRule {
+		mayKill := j.Call == culprit.NoSign && time.Since(j.began) > watchedFor
+		status.Lingers = mayKill && float64(j.running()) > max(j.before.copies/2, 1)
 		text, err := j.describeRule()
 		status.text, status.Err = text, cmp.Or(j.halted, err)
 	}

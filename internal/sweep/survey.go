@@ -44,6 +44,8 @@ type Survey struct {
 	Digests   []balancer.Digest
 	Obstacles map[string]error
 	standby   []string // the ProxySQLs that have not seen the statement
+	// AwaitsDigest is true if it comes through ProxySQL, and no copy has ended yet. A single kill makes the digest.
+	AwaitsDigest bool
 	// Accounts have the name of the user. They are read only if the hint has one.
 	Accounts []Account
 

@@ -67,17 +67,20 @@ func (p *sweepProposal) order() sweep.Order { return p.orders()[p.choice].order 
 // preset chooses an order for a new survey, as near as it offers one.
 func (p *sweepProposal) preset(s *console.Console) {
 	switch v := p.survey; {
-	case p.cures && v.PrefersRule():
+	case (p.cures || p.repeats) && v.PrefersRule():
 		p.wanted, p.explains = refuse, false
 	case p.cures && v.Call != culprit.NoSign:
 		p.explains = true
+	case p.cures && v.AwaitsDigest:
+		p.wanted = sweep.Order{}
 	case p.cures && v.Recurs && v.MayRepeat(s.Present()):
 		p.wanted = keepKilling
 	}
 	place := func(order sweep.Order) int {
 		return slices.IndexFunc(p.orders(), func(c sweepChoice) bool { return c.order == order })
 	}
-	if p.cures, p.choice = false, place(p.wanted); p.choice < 0 {
+	p.cures, p.repeats = false, false
+	if p.choice = place(p.wanted); p.choice < 0 {
 		p.choice = place(sweep.Order{})
 	}
 }
@@ -90,7 +93,8 @@ type sweepProposal struct {
 	wanted sweep.Order // until there is a survey, which says what can be chosen
 	choice int
 	// cures is true for the step of a verdict, which presets repeated kills if the statement recurs.
-	cures bool
+	cures   bool
+	repeats bool // the statement has come back after a single kill
 	// explains is true if the step is the statement's index: it may run inside a CALL, or is held back already.
 	explains bool
 

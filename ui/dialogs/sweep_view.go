@@ -72,7 +72,7 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	switch {
 	case keeps && status.Rule != sweep.NoRule:
 		next.add(false, "remove the rule", "c", cancel)
-		next.add(false, "kill the copies that still run; asks first", "x", asksAgain(&status, sweepProposal{}))
+		next.add(status.Lingers, "kill the copies that still run; asks first", "x", asksAgain(&status, sweepProposal{}))
 	case keeps:
 		next.add(false, "end the kills", "c", cancel)
 	}
@@ -80,8 +80,12 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 	case status.Limits:
 		next.add(false, "lift the limit; asks first", "u", without(m.undo))
 	case !keeps || status.Throttles:
-		again := asksAgain(&status, sweepProposal{wanted: keepKilling})
-		next.add(status.CameBack && status.MayRepeat, "keep killing; asks first", "x", again)
+		again := asksAgain(&status, sweepProposal{wanted: keepKilling, repeats: true})
+		name := "keep killing; asks first"
+		if status.AwaitsDigest {
+			name = "have ProxySQL refuse it; asks first"
+		}
+		next.add(status.CameBack && status.MayRepeat, name, "x", again)
 	}
 	if status.Example.Process != nil {
 		explain := func(s *console.Console) tea.Cmd { return explainExample(s, &status.Example) }
