@@ -175,7 +175,8 @@ func (r *request) conflictsWith(l *model.Lock) bool {
 			return false
 		}
 		// MariaDB has one lock for the whole server. The others have one for each purpose, and the state says which.
-		otherPurpose := l.Kind != r.kind || (l.Object == lookup.BinlogLock) != (r.p.State == binlogWait)
+		locksBinlog, wantsBinlog := l.Object == lookup.BinlogLock, r.p.State == binlogWait
+		otherPurpose := l.Kind != r.kind || locksBinlog != wantsBinlog
 		if !isMariaDBMode(l.Mode) && otherPurpose {
 			return false
 		}

@@ -22,7 +22,8 @@ func (f *metadataFinder) unlisted(r *request, w model.LockWait) model.LockWait {
 	if p := f.guess(); p != nil && p.ID != r.p.ID {
 		w.Blocker, w.Guessed = p.ID, true
 		for verb, kind := range kindByVerb {
-			if Begins(p.Query, []string{verb}) && (kind != model.LockTable || !r.global()) {
+			forBackup := kind == model.LockTable && r.global() // LOCK TABLES FOR BACKUP begins as LOCK TABLES does
+			if Begins(p.Query, []string{verb}) && !forBackup {
 				w.Kind = kind
 			}
 		}

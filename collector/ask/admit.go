@@ -18,7 +18,7 @@ var abandoned sync.Map
 // sentTo identifies a statement by as much as SHOW PROCESSLIST has of it.
 type sentTo struct{ server, start string }
 
-// errHazard is ErrNoForm for a statement that the server understands, and may not survive.
+// errHazard means that a statement was not sent, because it can crash the server. Callers treat it as ErrNoForm.
 var errHazard = fmt.Errorf("%w: the statement can crash or hang this release", ErrNoForm)
 
 // query sends a query, if the server's release and its cost allow that now.

@@ -105,7 +105,9 @@ var usualCommands = []string{
 var accountCommands = []string{"Com_alter_user", "Com_create_user", "Com_grant", "Com_rename_user"}
 
 // tableCommands abort the open transactions that use their table. Appliers count them too.
-var tableCommands = []string{"Com_alter_table", "Com_drop_table", "Com_rename_table", "Com_truncate"}
+var tableCommands = []string{
+	"Com_alter_table", "Com_create_index", "Com_drop_index", "Com_drop_table", "Com_rename_table", "Com_truncate",
+}
 
 // AccountChanges returns how many statements on accounts the server had run when the counters were last read.
 func (s *Session) AccountChanges() (count int64) {

@@ -22,8 +22,8 @@ type Statement struct {
 	Absent   string        // the message if the table does not exist
 	Forms    []Form        // the first that supports the server is used
 	Prepared bool          // runs unchanged on every tick, so it is prepared
-	// Dirty retries with wsrep_dirty_reads, for results that are useful on a non-Primary node. There, PXC 5.7 refuses
-	// even a SELECT without tables.
+	// Dirty retries with wsrep_dirty_reads, for results that are useful on a non-Primary node. Such a node of PXC
+	// 5.7 refuses even a SELECT without tables.
 	Dirty bool
 	// Start and Row parse the result into the sample. Start is optional unless there is a Subject or Parts.
 	Start func(*model.Sample)

@@ -99,6 +99,7 @@ func schemaChanges(v *rule.View) (rate float64) {
 
 // countsEachWriteSet reports whether a node counts each transaction that it has sent as a commit or as a certification
 // failure. On PXC 5.7, one that is aborted while it replicates is neither, and no other counter has all of those.
+// Other descendants of MySQL are not trusted either, since they were never measured.
 func countsEachWriteSet(n *model.Node) bool {
 	return n.Sample == nil || n.Sample.Server.Flavour == model.FlavourMariaDB
 }

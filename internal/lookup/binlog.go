@@ -16,4 +16,4 @@ func LogsApplied(n *model.Node) model.Flag {
 }
 
 // BinlogLock is the Object of the lock that Percona's LOCK BINLOG FOR BACKUP takes.
-const BinlogLock = "the binary log"
+const BinlogLock = "(binary log)"

@@ -15,15 +15,16 @@ func Cores(n *model.Node) float64 {
 }
 
 // CoresBySQL returns how many cores the server found when it started, or 0. It sizes its thread pool by
-// them, even if it
-// uses none; a quota can only make them fewer. It needs model.SubjectSettings.
+// them, even if it uses none; a quota can only make them fewer. It needs model.SubjectSettings.
 func CoresBySQL(n *model.Node) float64 {
 	settings := n.Sample.Slow.Settings
 	if settings == nil {
 		return 0
 	}
 	size := settings.Rows["thread_pool_size"]
-	byPXC := size.Origin == model.OriginCompiled && n.Sample.Server.Flavour == model.FlavourPXC
+	// PXC 5.7 does not tell where a value comes from, but nobody sizes a pool that is not in use.
+	unused := !settings.Traced && settings.Rows["thread_handling"].Value == "one-thread-per-connection"
+	byPXC := n.Sample.Server.Flavour == model.FlavourPXC && (size.Origin == model.OriginCompiled || unused)
 	count, err := strconv.ParseUint(size.Value, 10, 16)
 	if err != nil || (size.Origin != model.OriginAuto && !byPXC) {
 		return 0

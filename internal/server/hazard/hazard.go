@@ -22,7 +22,7 @@ type Defect struct {
 // span is the releases from one on, and before the one with the fix.
 type span struct{ from, fixed model.Release }
 
-// EngineStatus is the statement that most defects concern.
+// EngineStatus prints InnoDB's transactions and its latest deadlock.
 const EngineStatus = "SHOW ENGINE INNODB STATUS"
 
 // defects are those that galeratop avoids.
@@ -46,7 +46,11 @@ func find(s *model.Server, sql string, prepared bool) *Defect {
 		return nil
 	}
 	for i := range defects {
-		if d := &defects[i]; d.affects(s) && (prepared || !d.prepared) && strings.Contains(sql, d.trigger) {
+		d := &defects[i]
+		if d.prepared && !prepared {
+			continue
+		}
+		if d.affects(s) && strings.Contains(sql, d.trigger) {
 			return d
 		}
 	}

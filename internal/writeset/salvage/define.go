@@ -186,7 +186,8 @@ func (d *Definition) addKeyPart(r ask.Row) {
 // foreignKeysSQL asks InnoDB: information_schema hides the foreign keys of tables that the account may not change.
 func foreignKeysSQL(server *model.Server) string {
 	view, decoded := dialect.Of(server).Dictionary+"FOREIGN", "%s, "
-	if server.Flavour == model.FlavourMariaDB { // only it has that character set, and only on it are rows restored
+	if server.Flavour == model.FlavourMariaDB {
+		// MySQL lacks this character set. Its names may stay encoded, since no rows are restored there.
 		decoded = "CONVERT(CONVERT(BINARY %s USING filename) USING utf8mb4), "
 	}
 	var names strings.Builder

@@ -26,7 +26,8 @@ func For(line string) string {
 	return ""
 }
 
-// On is For as a node takes it. PXC's strict mode refuses to repair any table but InnoDB's, and has no session value.
+// On returns the statements that run the repair of For on a node. PXC's strict mode refuses to repair a MyISAM table,
+// and can be lowered only globally.
 func On(n *model.Node, line string) string {
 	const set = "SET GLOBAL pxc_strict_mode="
 	sql, mode := For(line), strings.ToUpper(n.Setting("pxc_strict_mode"))
