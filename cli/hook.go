@@ -52,6 +52,7 @@ type findingHook struct {
 	turn     chan struct{} // held while the program runs
 	failing  atomic.Bool
 
+	// These are closed in turn: when stop is called, when the program has run a last time, and when the pages are stored.
 	stopping, done, stored chan struct{}
 	cancel                 context.CancelFunc
 }
@@ -137,7 +138,7 @@ func (c *findingHook) work(ctx context.Context) {
 	}
 }
 
-// page waits only a moment for the program to finish with a finding, and then runs it a second time.
+// page waits only a moment for the program to finish with a finding, and then runs it in parallel.
 func (c *findingHook) page(ctx context.Context, e *findingEvent) error {
 	select {
 	case c.turn <- struct{}{}:

@@ -29,10 +29,10 @@ func newPager(hook *findingHook, path string) *pager {
 	p.file.Path = path
 	left, err := p.file.Read()
 	if err != nil {
-		hook.warnf("%v; paging goes on, but problems that were paged before are paged again", err)
+		hook.warnf("%v; paging goes on, but without what an earlier watcher has stored", err)
 		p.warned = true
 	}
-	p.tracker.Resume(left.Firing)
+	p.tracker.Resume(left)
 	p.outbox = incident.NewOutbox(left)
 	return p
 }
@@ -49,7 +49,7 @@ func (p *pager) next(s *model.Snapshot, cluster string, policy incident.Policy) 
 	for i := range messages {
 		messages[i].Cluster = cluster
 	}
-	p.outbox.Add(messages, p.tracker.Firing())
+	p.outbox.Add(messages, &p.tracker)
 	if len(messages) > 0 {
 		signalOnce(p.changed)
 		signalOnce(p.waiting)

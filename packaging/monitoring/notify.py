@@ -34,7 +34,7 @@ def summary(event):
     text = f"{severity(event)}: {event['finding']['title']}"
     if has_ended(event):
         lasted = timedelta(seconds=event.get("lasted_seconds", 0))
-        text = f"resolved: now {event['headline']}. For {lasted} it was {text}"
+        text = f"resolved after {lasted}: {event['finding']['title']}. The verdict now: {event['headline']}"
     return " ".join(f"{event['cluster']}: {text}".split())
 
 

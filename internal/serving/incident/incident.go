@@ -39,7 +39,7 @@ const (
 type Problem struct {
 	// Key is the rule and the subject with which it began to fire. It stays when the finding changes.
 	Key     string        `json:"key"`
-	Finding model.Finding `json:"finding"` // with which it began, or became critical
+	Finding model.Finding `json:"finding"` // with which it began or last changed its level
 	First   time.Time     `json:"first"`   // of its trouble
 	Last    time.Time     `json:"last"`
 	// Latest is the finding that last stood for it, and Earlier are those that did before.

@@ -161,6 +161,20 @@ func TestWhatPages(t *testing.T) {
 		"a lock during a restart": {[]phase{start, {60, together(gone, locked)}}, "idle-transaction began 39"},
 		"a window":                {[]phase{start, hangs, {600, together(gone, inWindow)}, {60, calm}}, ""},
 		"a window that ends":      {[]phase{start, {600, together(gone, inWindow)}, {60, gone}}, "silent/db3 began 639"},
+		"a member that takes no clients in a window": {
+			[]phase{start, {60, together(gone, inWindow)}, {300, together(hangs.state, inWindow)}}, "silent/db3 began 278",
+		},
+		"a node that rejects queries after a restart": {
+			[]phase{start, {20, gone}, {60, finds(fault("rejects-queries", model.LevelWarning, "db3"))}},
+			"rejects-queries began 59",
+		},
+		"a blip after a crash": {
+			[]phase{start, hangs, {60, gone}, {130, calm}, hangs, {5, gone}}, "silent/db3 began 39, silent/db3 ended 194",
+		},
+		"a blip of the headline that a later outage gets": {
+			[]phase{start, {3, finds(fault("no-writes", model.LevelCritical, "db1"))}, {40, calm}, {40, locked}, {9, standing}},
+			"idle-transaction began 82, idle-transaction worsened 93",
+		},
 		"a crash during a window": {
 			[]phase{start, {60, together(gone, inWindow)}, {60, together(gone, inWindow, away(true, "db2"))}},
 			"silent/db2 began 99",

@@ -10,6 +10,8 @@ import (
 type Stored struct {
 	Firing []Problem `json:"firing"`
 	Unsent []Message `json:"unsent"`
+	// Stops has the nodes in a planned stop, by their IDs, with the time for which each has been away.
+	Stops map[string]time.Duration `json:"stops_ns,omitempty"`
 }
 
 // Outbox keeps messages until they are delivered. It is safe for concurrent use, but only one goroutine may deliver.
@@ -22,11 +24,17 @@ type Outbox struct {
 // NewOutbox returns an outbox with what an earlier one has left.
 func NewOutbox(left Stored) *Outbox { return &Outbox{stored: left} }
 
-// Add takes the messages of a snapshot, and the problems that fire after it.
-func (o *Outbox) Add(messages []Message, firing []Problem) {
+// Add takes the messages that a tracker has just returned, and its state.
+func (o *Outbox) Add(messages []Message, t *Tracker) {
+	stops := map[string]time.Duration{}
+	for id, m := range t.stops {
+		if m.planned && m.back == 0 {
+			stops[id] = m.away
+		}
+	}
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	o.stored = Stored{firing, slices.Concat(o.stored.Unsent, messages)}
+	o.stored = Stored{t.Firing(), slices.Concat(o.stored.Unsent, messages), stops}
 }
 
 // Stored returns its content, which is never changed afterwards.
@@ -45,20 +53,22 @@ func (o *Outbox) Deliver(now time.Time, send func(m *Message, allOver bool) erro
 	for i := 0; ; {
 		stored := o.Stored()
 		if i == len(stored.Unsent) {
-			return i == 0
+			return stuck == nil
 		}
 		m := &stored.Unsent[i]
+		if slices.Contains(stuck, m.Problem.Key) {
+			i++
+			continue
+		}
 		allOver := len(stored.Firing) == 0 && len(stored.Unsent) == 1
-		switch {
-		case slices.Contains(stuck, m.Problem.Key):
-		case !stored.matters(m, now), send(m, allOver) == nil:
+		if !stored.matters(m, now) || send(m, allOver) == nil {
 			o.remove(i)
 			continue
-		case i == 0 && o.failures+1 < patience:
-			o.failures++
+		}
+		if o.failures++; o.failures < patience {
 			return false
 		}
-		stuck, i = append(stuck, m.Problem.Key), i+1
+		stuck = append(stuck, m.Problem.Key)
 	}
 }
 

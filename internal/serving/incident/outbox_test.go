@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,7 +42,7 @@ func restart(t *testing.T, o *Outbox) (*Tracker, *Outbox) {
 		t.Fatal(err)
 	}
 	tracker := new(Tracker)
-	tracker.Resume(left.Firing)
+	tracker.Resume(left)
 	return tracker, NewOutbox(left)
 }
 
@@ -74,7 +75,7 @@ func TestWhateverLastsIsDeliveredAndResolved(t *testing.T) {
 				lasted[id] = lasted[id] || watched[id] > 32
 				s.Findings = append(s.Findings, fault(id, model.LevelWarning, "db1"))
 			}
-			outbox.Add(tracker.Next(s, Default), tracker.Firing())
+			outbox.Add(tracker.Next(s, Default), tracker)
 			delivered := outbox.Deliver(s.At, func(m *Message, allOver bool) error {
 				if down {
 					return errRefused
@@ -127,9 +128,28 @@ func TestStoredPagesOpenWhole(t *testing.T) {
 		t.Fatal(err)
 	}
 	tracker := new(Tracker)
-	tracker.Resume(left.Firing)
+	tracker.Resume(left)
 	told := tracker.Next(snapshotAt(0, away(true, "db3")), Default)
 	if len(told) != 0 || len(tracker.Firing()) != 1 || left.Unsent[0].Problem.Key != "silent/db3" {
 		t.Errorf("it tells %+v of %+v", told, left)
+	}
+}
+
+func TestAPlannedStopOutlastsARestartOfTheWatcher(t *testing.T) {
+	tracker, outbox, past := new(Tracker), NewOutbox(Stored{}), rule.NewPast()
+	for second := range 300 {
+		if second == 20 {
+			tracker, outbox = restart(t, outbox)
+			past = rule.NewPast()
+		}
+		s := snapshotAt(second, calm)
+		if second >= 10 {
+			s = snapshotAt(second, away(false, "db3"))
+		}
+		past.Add(s)
+		outbox.Add(tracker.Next(s, Default), tracker)
+		if fires := tracker.Firing() != nil; fires && second < 190 || !fires && second > 230 {
+			t.Fatalf("at second %d, it fires: %v", second, fires)
+		}
 	}
 }

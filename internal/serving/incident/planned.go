@@ -19,6 +19,11 @@ type member struct {
 	away    time.Duration // since its stop, without the time in which it is seen to make progress
 	back    time.Duration // since it is Synced again
 	planned bool
+	// leftInWindow is true once it has left the group in a window, and closed is for how long it has since been a
+	// member again that takes no clients.
+	leftInWindow bool
+	closed       time.Duration
+	overdue      bool // that has lasted longer than a restart may
 }
 
 func (p *plannedStops) update(s *model.Snapshot, elapsed, limit time.Duration) {
@@ -29,10 +34,13 @@ func (p *plannedStops) update(s *model.Snapshot, elapsed, limit time.Duration) {
 			m = &member{}
 		}
 		m.follow(s, n, elapsed)
-		if isInWindow(s, n) {
+		inWindow := isInWindow(s, n)
+		m.leftInWindow = inWindow && (m.leftInWindow || !n.Listed)
+		m.overdue = m.leftInWindow && n.Listed && m.closed >= limit
+		if inWindow && !m.overdue {
 			m.planned, m.back = true, 0
 		} else {
-			m.planned = m.planned && m.away < limit && m.back < settling
+			m.planned = m.planned && !m.overdue && m.away < limit && m.back < settling
 		}
 		next[n.ID] = m
 	}
@@ -43,11 +51,15 @@ func (m *member) follow(s *model.Snapshot, n *model.Node, elapsed time.Duration)
 	receives := slices.ContainsFunc(s.Transfers, func(t model.Transfer) bool { return t.JoinerID == n.ID })
 	switch {
 	case !n.Found.Stopped.Equal(m.stopped):
-		m.stopped, m.planned, m.back = n.Found.Stopped, !n.Found.Stopped.IsZero(), 0
+		m.stopped, m.back = n.Found.Stopped, 0
+		m.planned = !m.stopped.IsZero()
 	case n.Synced():
 		m.away, m.back = 0, m.back+elapsed
 	case !receives && !progress.Explains(n):
-		m.away += elapsed
+		m.away, m.closed = m.away+elapsed, m.closed+elapsed
+	}
+	if n.Up() || !n.Listed {
+		m.closed = 0
 	}
 	if n.Found.StoppedCleanly && !n.Up() && !n.Listed {
 		m.planned, m.back = true, 0
@@ -63,13 +75,26 @@ func isInWindow(s *model.Snapshot, n *model.Node) bool {
 
 func (p plannedStops) has(id string) bool { return p[id] != nil && p[id].planned }
 
+// unlowered returns a finding without the lowering of a window, if its node is back and has not served for too long.
+func (p plannedStops) unlowered(f *model.Finding) *model.Finding {
+	if m := p[f.About]; m == nil || !m.overdue || !f.Recover || f.Lowered == nil {
+		return f
+	}
+	raised := *f
+	raised.Level, raised.Lowered = f.Lowered.From, nil
+	return &raised
+}
+
 // excuse reports whether a finding is only what planned stops bring about, while the quorum is safe.
 func (p plannedStops) excuse(s *model.Snapshot, f *model.Finding) bool {
 	switch o := s.OutageOf(f.About); {
 	case !quorumIsSafe(s), o != nil && (o.State == model.OutageFailed || o.State == model.OutageStuck):
 		return false
 	case f.Level == model.LevelCritical: // an absence becomes critical after a minute
-		return f.Recover && !isFault(f) && p.has(f.About) && !s.Node(f.About).Up()
+		isAbsence := f.Recover && !isFault(f)
+		return isAbsence && p.has(f.About) && !s.Node(f.About).Up()
+	case isFault(f): // a node that is Synced again must serve
+		return followsFromAbsence(s, f, func(id string) bool { return p.has(id) && !s.Node(id).Synced() })
 	}
 	return followsFromAbsence(s, f, p.has)
 }

@@ -22,7 +22,9 @@ func isFault(f *model.Finding) bool { return f.Kind == model.KindFault }
 // isUrgent reports whether a finding is critical and proved. A pause of the writes has to last like a warning unless
 // its cause is known, and is no work that ends by itself.
 func isUrgent(s *model.Snapshot, f *model.Finding) bool {
-	if f.Level < model.LevelCritical || f.Grade == model.GradePossible || f.Blame.Fading {
+	// The nodes that answer refuse all queries, whatever the others do.
+	guessed := f.Grade == model.GradePossible && f.Rule != "primary-unknown"
+	if f.Level < model.LevelCritical || guessed || f.Blame.Fading {
 		return false
 	}
 	if !progress.StallsClients(f.Rule) {
@@ -45,14 +47,15 @@ func quorumIsSafe(s *model.Snapshot) bool {
 	return c != nil && 2*len(c.Nodes) >= len(members.Nodes)
 }
 
-// isSeen reports whether a finding that is missing from a snapshot has ended. An outage of the whole cluster hides all
-// others.
-func isSeen(s *model.Snapshot) bool {
+// showsCluster reports whether a snapshot shows enough to say that a problem has ended. An outage of the whole cluster
+// hides all other findings.
+func showsCluster(s *model.Snapshot) bool {
 	serves := func(n *model.Node) bool { return n.Up() && (s.PlainOnly() || n.Status().InPrimary()) }
 	return !diagnosis.Undecided(s) && slices.ContainsFunc(s.Nodes, serves)
 }
 
-// nodesOut returns the nodes whose absence a finding reports: all, if it reports that the group has broken up.
+// nodesOut returns the nodes whose absence a finding reports: all, if it reports that the group has broken up. The
+// findings about absent members are among those that recovery can resolve.
 func nodesOut(s *model.Snapshot, f *model.Finding) []string {
 	switch {
 	case !f.Recover || f.Cluster != "":
@@ -61,6 +64,9 @@ func nodesOut(s *model.Snapshot, f *model.Finding) []string {
 		return lookup.IDs(s.Nodes)
 	}
 	isThere := func(id string) bool { return s.Node(id) == nil || s.Node(id).Synced() }
+	if isAboutMargin(f) {
+		return slices.DeleteFunc(lookup.IDs(s.Members().Nodes), isThere)
+	}
 	return slices.DeleteFunc(slices.Clone(f.Nodes), isThere)
 }
 
@@ -75,10 +81,10 @@ func continues(s *model.Snapshot, p *Problem, f *model.Finding) bool {
 	switch {
 	case sameNodeIsOut:
 		return f.Recover || isFault(f)
-	case !isFault(old):
+	case !isFault(old), isAboutMargin(f):
 		return false
 	case f.Recover:
-		return old.Recover || stalls(old)
+		return stalls(old) || (old.Recover && isFault(f))
 	case stalls(f) && (stalls(old) || f.Level > old.Level):
 		return true
 	}
@@ -99,8 +105,10 @@ func isCause(cause, symptom *model.Finding) bool {
 }
 
 // isWorse reports whether a finding is news to somebody who knows of a problem.
-func isWorse(f *model.Finding, p *Problem) bool {
-	return f.Level > p.Finding.Level || (isFault(f) && !isFault(&p.Latest))
+func isWorse(s *model.Snapshot, f *model.Finding, p *Problem) bool {
+	answers := func(id string) bool { return s.Node(id) != nil && s.Node(id).Up() }
+	hurtsNow := isFault(f) && !isFault(&p.Latest) && (len(f.Nodes) == 0 || slices.ContainsFunc(f.Nodes, answers))
+	return f.Level > p.Finding.Level || hurtsNow
 }
 
 // followsFromAbsence reports whether a finding is only what the absence of some nodes brings about.
@@ -109,9 +117,11 @@ func followsFromAbsence(s *model.Snapshot, f *model.Finding, absent func(id stri
 	if isAboutMargin(f) || (len(nodes) == 0 && isFault(f)) {
 		nodes = lookup.IDs(s.Members().Nodes)
 	}
+	// A fault on any other node is a failure of its own. A risk may also name healthy nodes.
 	failsToo := func(id string) bool {
 		n := s.Node(id)
-		return !absent(id) && (isFault(f) || n == nil || !n.Up() || !n.Listed)
+		healthy := n != nil && n.Up() && n.Listed
+		return !absent(id) && (isFault(f) || !healthy)
 	}
 	return slices.ContainsFunc(nodes, absent) && !slices.ContainsFunc(nodes, failsToo)
 }

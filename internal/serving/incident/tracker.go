@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	// handover is how soon one finding must follow another to be the same trouble.
-	handover = 10 * time.Second
-	// young is for how long a problem can change its finding. After that, a new finding is news.
-	young = 10 * time.Minute
-	// remembered is for how long a spell of trouble counts towards the next.
-	remembered = 3 * time.Minute
+	// briefGap is the longest time without a finding that still counts as one stretch of trouble.
+	briefGap = 10 * time.Second
+	// changeTime is for how long a problem can change its finding. After that, a new finding is a new problem.
+	changeTime = 10 * time.Minute
+	// spellMemory is for how long a spell of trouble counts towards the next.
+	spellMemory = 3 * time.Minute
 )
 
 // Tracker follows the snapshots of one cluster. Each problem is pending, fires, and is resolved by itself. The zero
@@ -30,6 +30,7 @@ type Tracker struct {
 type tracked struct {
 	Problem
 	firing  bool
+	held    bool          // back by another, so its spells do not count towards the next
 	present bool          // in this snapshot
 	spells  []spell       // while it is pending
 	calm    time.Duration // since it was last present, as far as the cluster was seen
@@ -44,10 +45,14 @@ type spell struct {
 	lasted       time.Duration
 }
 
-// Resume takes over the problems that an earlier tracker has left firing.
-func (t *Tracker) Resume(firing []Problem) {
-	for _, p := range firing {
+// Resume takes over what an earlier tracker has left.
+func (t *Tracker) Resume(left Stored) {
+	for _, p := range left.Firing {
 		t.problems = append(t.problems, &tracked{Problem: p, firing: true, lastCritical: p.Last})
+	}
+	t.stops = plannedStops{}
+	for id, away := range left.Stops {
+		t.stops[id] = &member{planned: true, away: away}
 	}
 }
 
@@ -76,13 +81,13 @@ func (t *Tracker) Next(s *model.Snapshot, policy Policy) (messages []Message) {
 			tell(change, p)
 		}
 	}
-	seen := isSeen(s)
+	seen := showsCluster(s)
 	t.problems = slices.DeleteFunc(t.problems, func(p *tracked) bool {
 		switch {
 		case p.present:
 			return false
 		case !p.firing:
-			return s.At.Sub(p.Last) > remembered
+			return p.held || s.At.Sub(p.Last) > spellMemory
 		case !seen:
 			return false
 		}
@@ -99,7 +104,7 @@ func (t *Tracker) Next(s *model.Snapshot, policy Policy) (messages []Message) {
 func (t *Tracker) match(s *model.Snapshot) []*tracked {
 	var findings []*model.Finding
 	for i := range s.Findings {
-		if f := &s.Findings[i]; f.Level >= model.LevelWarning && !f.Blame.Past {
+		if f := t.stops.unlowered(&s.Findings[i]); f.Level >= model.LevelWarning && !f.Blame.Past {
 			findings = append(findings, f)
 		}
 	}
@@ -110,23 +115,20 @@ func (t *Tracker) match(s *model.Snapshot) []*tracked {
 		p.present = false
 	}
 	matched := make([]*tracked, len(findings))
-	offer := func(fits func(*tracked, *model.Finding) bool) {
-		for i, f := range findings {
-			isFree := func(p *tracked) bool { return !p.present && fits(p, f) && (p.firing || !t.stops.excuse(s, f)) }
-			if at := slices.IndexFunc(t.problems, isFree); at >= 0 && matched[i] == nil {
-				matched[i] = t.problems[at]
-				matched[i].take(s, f)
+	for _, firing := range []bool{true, false} { // a pending problem must not take a finding from one that has paged
+		for _, fits := range claims(s) {
+			for i, f := range findings {
+				if matched[i] != nil || (!firing && t.stops.excuse(s, f)) {
+					continue
+				}
+				takes := func(p *tracked) bool { return p.firing == firing && !p.present && fits(&p.Problem, f) }
+				if at := slices.IndexFunc(t.problems, takes); at >= 0 {
+					matched[i] = t.problems[at]
+					matched[i].take(s, f)
+				}
 			}
 		}
 	}
-	// A finding that only lingers must not keep its problem from the finding that follows it.
-	offer(func(p *tracked, f *model.Finding) bool { return p.Latest.ID() == f.ID() && !f.Blame.Fading })
-	offer(func(p *tracked, f *model.Finding) bool { return slices.Contains(p.Earlier, f.ID()) && !f.Blame.Fading })
-	offer(func(p *tracked, f *model.Finding) bool {
-		follows := s.At.Sub(p.Last) <= handover && s.At.Sub(p.First) < young
-		return follows && !f.Blame.Fading && continues(s, &p.Problem, f)
-	})
-	offer(func(p *tracked, f *model.Finding) bool { return p.Latest.ID() == f.ID() })
 	for i, f := range findings {
 		if matched[i] == nil && !f.Blame.Fading && !t.stops.excuse(s, f) {
 			matched[i] = &tracked{Problem: Problem{First: s.At, Latest: *f}}
@@ -137,11 +139,24 @@ func (t *Tracker) match(s *model.Snapshot) []*tracked {
 	return slices.DeleteFunc(matched, func(p *tracked) bool { return p == nil })
 }
 
+// claims returns the reasons for which a problem takes a finding, the strongest first. A finding that only lingers
+// comes last, so that it does not keep its problem from its successor.
+func claims(s *model.Snapshot) []func(*Problem, *model.Finding) bool {
+	isOwn := func(p *Problem, f *model.Finding) bool { return p.Latest.ID() == f.ID() }
+	isOwnAndFound := func(p *Problem, f *model.Finding) bool { return isOwn(p, f) && !f.Blame.Fading }
+	wasOwn := func(p *Problem, f *model.Finding) bool { return slices.Contains(p.Earlier, f.ID()) && !f.Blame.Fading }
+	succeeds := func(p *Problem, f *model.Finding) bool {
+		inTime := s.At.Sub(p.Last) <= briefGap && s.At.Sub(p.First) < changeTime
+		return inTime && !f.Blame.Fading && continues(s, p, f)
+	}
+	return []func(*Problem, *model.Finding) bool{isOwnAndFound, wasOwn, succeeds, isOwn}
+}
+
 // take lets a finding stand for the problem.
 func (p *tracked) take(s *model.Snapshot, f *model.Finding) {
 	switch before := p.Latest.ID(); {
 	case isFault(&p.Latest) && !isFault(f) && before != f.ID():
-		p.Earlier = nil // clients are served again, so the next fault is a new one
+		p.Earlier = nil // clients are served again, so a fault that comes back gets a page of its own
 	case before != f.ID() && !slices.Contains(p.Earlier, before):
 		p.Earlier = append(slices.Clip(p.Earlier), before)
 	}
@@ -156,7 +171,7 @@ func (p *tracked) note(now time.Time, elapsed time.Duration) {
 	if p.Latest.Level == model.LevelCritical {
 		p.critical, p.lastCritical = p.critical+elapsed, now
 	}
-	isNew := len(p.spells) == 0 || now.Sub(p.Last) > max(handover, elapsed)
+	isNew := len(p.spells) == 0 || now.Sub(p.Last) > max(briefGap, elapsed)
 	p.Last, p.calm = now, 0
 	if p.firing {
 		return
@@ -166,7 +181,7 @@ func (p *tracked) note(now time.Time, elapsed time.Duration) {
 	}
 	last := &p.spells[len(p.spells)-1]
 	last.ended, last.lasted = now, last.lasted+elapsed
-	p.spells = slices.DeleteFunc(p.spells, func(x spell) bool { return now.Sub(x.ended) > remembered })
+	p.spells = slices.DeleteFunc(p.spells, func(x spell) bool { return now.Sub(x.ended) > spellMemory })
 	p.First = p.spells[0].began
 }
 
@@ -183,14 +198,16 @@ func (p *tracked) hasLasted(after time.Duration) bool {
 // judge returns the change of a problem that is present, or "".
 func (t *Tracker) judge(s *model.Snapshot, p *tracked, policy Policy) Change {
 	urgent := isUrgent(s, &p.Latest)
-	if p.Latest.Level < model.LevelCritical && s.At.Sub(p.lastCritical) >= max(policy.Quiet, handover) {
+	if p.Latest.Level < model.LevelCritical && s.At.Sub(p.lastCritical) >= max(policy.Quiet, briefGap) {
 		p.critical = 0
 		if p.Finding.Level == model.LevelCritical { // so that it is told if it worsens again
 			p.Finding = p.Latest
 		}
 	}
+	p.held = !p.firing && t.holdsBack(s, p)
 	switch {
-	case !p.firing && (urgent || p.hasLasted(policy.After)) && !t.holdsBack(s, p):
+	case p.held:
+	case !p.firing && (urgent || p.hasLasted(policy.After)):
 		p.Key, p.Finding, p.firing, p.spells = t.freeKey(&p.Latest), p.Latest, true, nil
 		return Began
 	case p.firing && p.Latest.Level > p.Finding.Level && (urgent || p.critical >= policy.After):
@@ -201,21 +218,21 @@ func (t *Tracker) judge(s *model.Snapshot, p *tracked, policy Policy) Change {
 }
 
 // holdsBack reports whether a pending problem follows from absences that are paged already. That includes their quiet
-// time, in which the nodes come back one by one. The diagnosis has left out the other findings that have a cause.
+// time, in which the nodes come back one by one.
 func (t *Tracker) holdsBack(s *model.Snapshot, pending *tracked) bool {
 	began := pending.spells[len(pending.spells)-1].began
-	var paged []string
+	var pagedNodes []string
 	for _, p := range t.problems {
-		if p.firing && began.Sub(p.Last) <= handover && !isWorse(&pending.Latest, &p.Problem) {
-			paged = append(paged, p.Out...)
+		if p.firing && began.Sub(p.Last) <= briefGap && !isWorse(s, &pending.Latest, &p.Problem) {
+			pagedNodes = append(pagedNodes, p.Out...)
 		}
 	}
-	known := func(id string) bool { return slices.Contains(paged, id) || t.stops.has(id) }
+	isExpectedOut := func(id string) bool { return slices.Contains(pagedNodes, id) || t.stops.has(id) }
 	ofPlannedNode := t.stops.has(pending.Latest.About) // it is not excused, so it is a failure of its own
-	return len(paged) > 0 && !ofPlannedNode && followsFromAbsence(s, &pending.Latest, known)
+	return len(pagedNodes) > 0 && !ofPlannedNode && followsFromAbsence(s, &pending.Latest, isExpectedOut)
 }
 
-// freeKey returns the key for a finding. A problem that began with the same finding may still fire for another.
+// freeKey returns the key for a finding. An older problem may have that key, if its finding has changed since.
 func (t *Tracker) freeKey(f *model.Finding) string {
 	base := strings.TrimRight(f.Rule+"/"+f.About+"/"+f.Cluster, "/")
 	key := base
