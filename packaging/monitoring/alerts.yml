@@ -1,10 +1,9 @@
 # Alert rules for the metrics of galeratop serve. The manual's metrics.md describes them.
 #
-# serve decides when an incident begins and ends, by the times in its config.toml. It leaves out blips and planned work. An alert
-# outlasts its finding by two minutes, so that trouble which comes back does not page again.
+# serve decides which problems fire, by the times in its config.toml. It leaves out blips, planned work, and what follows
+# from another problem. Each problem raises one alert, also if several instances of serve report it.
 #
-# One cause raises one alert: a rule is held back by the firing alerts that explain it. Those stand before it, so keep all rules in
-# one group, and keep their order. Several instances of serve for one cluster raise one alert too.
+# The alerts read the records above them, so keep all rules in one group, and keep their order.
 groups:
   - name: galeratop
     interval: 10s
@@ -16,6 +15,43 @@ groups:
           or group by (cluster, level) (galeratop_verdict{level=~"warning|critical"} == 1)
           and on (cluster) min_over_time(max by (cluster) (galeratop_verdict{level=~"warning|critical"})[2m:10s]) == 1
           unless on (cluster) galeratop_incident
+
+      # The three parts:
+      # 1. The problems that fire. The minute bridges a restart of serve.
+      # 2. What is still critical after an outage. Its problem keeps the first rule, whose alert has ended.
+      # 3. The findings of an older serve, which has no problems, without those that follow from others.
+      - record: galeratop:problem
+        expr: |
+          group by (cluster, rule, node, level, linked) (
+            last_over_time(galeratop_problem[1m])
+            or (
+              galeratop_findings{level="critical"}
+              and on (cluster, instance) (
+                galeratop_problem{rule=~"split-brain|founded-alone|apart|no-primary|primary-unknown|nobody-answers", linked=""}
+                unless on (cluster, instance, rule) galeratop_findings
+              )
+            )
+            or (
+              galeratop_findings{level=~"warning|critical", rule!="no-crash-survived"}
+              and on (cluster) galeratop:incident
+              unless on (cluster) galeratop_problems
+              unless (
+                galeratop_findings{rule=~"no-node-left|two-writers"}
+                and on (cluster) galeratop_findings{rule=~"split-brain|founded-alone|no-primary|primary-unknown|nobody-answers", level="critical"}
+              )
+            )
+          )
+
+      # The problems that leave no margin for another crash. serve holds no-crash-survived back while an absence fires. An
+      # absence stays here until it is resolved, so that the node's return raises no other alert.
+      - record: galeratop:problem_without_margin
+        expr: |
+          galeratop:problem{rule=~"no-crash-survived|last-survivor", level="warning", linked=""}
+          or galeratop:problem{rule=~"silent|dropped|disconnected|not-joined|join-fails|start-fails", level="warning", linked=""}
+          and on (cluster) (
+            galeratop_findings{rule=~"no-crash-survived|last-survivor", level="warning", linked=""}
+            or galeratop:problem_without_margin
+          )
 
       - alert: GaleraSplitBrain
         expr: group by (cluster) (galeratop_findings{rule=~"split-brain|founded-alone", level="critical", linked=""})
@@ -37,8 +73,7 @@ groups:
 
       - alert: GaleraNoPrimary
         expr: |
-          group by (cluster) (galeratop_findings{rule=~"no-primary|primary-unknown", level="critical", linked=""})
-          and on (cluster) galeratop:incident
+          group by (cluster) (galeratop:problem{rule=~"no-primary|primary-unknown", level="critical", linked=""})
           unless on (cluster) galeratop_primary_components > 0
         labels: { severity: critical }
         annotations:
@@ -56,39 +91,32 @@ groups:
             The cluster is down, or galeratop is cut off or locked out. To see which, run: galeratop check {{ $labels.cluster }}
 
       - alert: GaleraNoNodeAtBalancer
-        expr: |
-          group by (cluster) (last_over_time(galeratop_findings{rule="no-node-left", level="critical", linked=""}[2m]))
-          and on (cluster) galeratop:incident
-          unless on (cluster) last_over_time(ALERTS{alertstate="firing", alertname=~"Galera(SplitBrain|NoPrimary|Unreachable)"}[2m])
+        expr: group by (cluster) (galeratop:problem{rule="no-node-left", level="critical", linked=""})
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.cluster }}: a load balancer has no node left"
           description: >-
             Its clients cannot connect. To see which it is, and why each node is out, run: galeratop {{ $labels.cluster }}
 
+      # All other critical problems. That includes a lost quorum which another instance of serve contradicts.
       - alert: GaleraCritical
         expr: |
-          group by (cluster) (galeratop:incident{level="critical"})
-          and on (cluster) last_over_time(galeratop_findings{level="critical", rule!~"apart|nobody-answers"}[2m])
-          unless on (cluster) last_over_time(
-            ALERTS{alertstate="firing", alertname=~"Galera(SplitBrain|NoPrimary|Unreachable|NoNodeAtBalancer)"}[2m]
-          )
+          galeratop:problem{level="critical"}
+          unless galeratop:problem{rule=~"split-brain|founded-alone|apart|no-primary|primary-unknown|nobody-answers|no-node-left", linked=""}
+          or galeratop:problem{rule=~"no-primary|primary-unknown", level="critical"}
+          and on (cluster, rule) galeratop_findings
+          and on (cluster) galeratop_primary_components > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.cluster }}: the verdict is critical"
-          description: >-
-            Findings:
-            {{- range printf "group by (rule, node) (galeratop_findings{cluster=%q, level='critical'})" $labels.cluster
-            | query | sortByLabel "rule" }} {{ .Labels.rule }}{{ with .Labels.node }} on {{ . }}{{ end }};{{ end }}
-            run: galeratop {{ $labels.cluster }}
+          summary: >-
+            {{ $labels.cluster }}: {{ $labels.rule }}{{ with $labels.node }} on {{ . }}{{ end }}{{ with $labels.linked }} in {{ . }}{{ end }}
+          description: "To see why, and what to do, run: galeratop {{ $labels.cluster }}"
 
-      # Pauses come in bursts, which a share of the last second would miss.
+      # Pauses come in bursts, which a share of the last second would miss. Without a rate, the alert still fires.
       - alert: GaleraFlowControl
         expr: |
-          max by (cluster) (rate(galeratop_node_flow_control_paused_seconds_total[2m]))
-          and on (cluster) last_over_time(galeratop_findings{rule=~"flow-control|flow-control-standstill|flow-control-unseen", level=~"warning|critical", linked=""}[2m])
-          and on (cluster) galeratop:incident
-          unless on (cluster) last_over_time(ALERTS{alertstate="firing", alertname="GaleraCritical"}[2m])
+          (max by (cluster) (rate(galeratop_node_flow_control_paused_seconds_total[2m])) or 0 * group by (cluster) (galeratop:problem))
+          and on (cluster) galeratop:problem{rule=~"flow-control|flow-control-standstill|flow-control-unseen", level="warning", linked=""}
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: flow control pauses writes {{ $value | humanizePercentage }} of the time"
@@ -99,10 +127,7 @@ groups:
 
       # A cluster that is built that way, such as one of two nodes, has only a notice.
       - alert: GaleraNoCrashSurvived
-        expr: |
-          group by (cluster) (last_over_time(galeratop_findings{rule=~"no-crash-survived|last-survivor", level="warning", linked=""}[2m]))
-          and on (cluster) galeratop:incident
-          unless on (cluster) last_over_time(ALERTS{alertstate="firing", alertname=~"Galera.+", severity="critical"}[2m])
+        expr: group by (cluster) (galeratop:problem_without_margin)
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: one more crash would stop all writes"
@@ -110,10 +135,7 @@ groups:
             Bring the missing nodes back, and stop no other until then. Run: galeratop recover {{ $labels.cluster }}
 
       - alert: GaleraTwoWriters
-        expr: |
-          group by (cluster) (last_over_time(galeratop_findings{rule="two-writers", level="warning", linked=""}[2m]))
-          and on (cluster) galeratop:incident
-          unless on (cluster) last_over_time(ALERTS{alertstate="firing", alertname="GaleraSplitBrain"}[2m])
+        expr: group by (cluster) (galeratop:problem{rule="two-writers", level="warning", linked=""})
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: the load balancers send writes to more than one node"
@@ -121,37 +143,38 @@ groups:
             Transactions that change the same rows on two nodes fail with deadlock errors. To see who writes where, run:
             galeratop {{ $labels.cluster }}
 
+      # A smaller lag is left to GaleraWarning, and a replica with a critical problem to GaleraCritical.
       - alert: GaleraReplicaDataOld
         expr: |
           max by (cluster, node) (galeratop_replica_lag_seconds) > 300
           and on (cluster) galeratop:incident
           unless on (cluster) galeratop_findings{rule="replica-lags", level="silenced"}
-          unless on (cluster, node) (
-            galeratop_findings{level="critical"} and on (cluster) ALERTS{alertstate="firing", alertname="GaleraCritical"}
-          )
+          unless on (cluster, node) galeratop:problem{level="critical"}
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: {{ $labels.node }} is {{ $value | humanizeDuration }} behind"
           description: >-
             Its readers get old data, and a failover to it would lose writes. To see why, run: galeratop {{ $labels.cluster }}
 
-      # All that is not well and has no alert yet. That includes a verdict that moves between critical and warning.
+      # All other warnings, and a verdict that has been unknown for 10 minutes although a member answers.
       - alert: GaleraWarning
         expr: |
-          (
-            group by (cluster) (max_over_time(galeratop_verdict{level=~"warning|critical"}[2m]) == 1) and on (cluster) galeratop:incident
-            or group by (cluster) (min_over_time(galeratop_verdict{level="unknown"}[10m]) == 1 and galeratop_verdict offset 10m)
+          galeratop:problem{level="warning"}
+          unless galeratop:problem{rule=~"flow-control|flow-control-standstill|flow-control-unseen|two-writers|nobody-answers|tunnel-broken", linked=""}
+          unless galeratop:problem_without_margin
+          unless (
+            galeratop:problem{rule=~"replica-lags|link-stopped|link-broken|link-connecting"}
+            and on (cluster, node) last_over_time(ALERTS{alertname="GaleraReplicaDataOld"}[4m])
           )
+          or group by (cluster) (min_over_time(galeratop_verdict{level="unknown"}[10m]) == 1 and galeratop_verdict offset 10m)
           and on (cluster) galeratop_up == 1
-          unless on (cluster) last_over_time(ALERTS{alertname=~"Galera.+", alertname!="GaleraWarning"}[2m])
+          unless on (cluster) max by (cluster) (galeratop_node_up{role="member"}) == 0
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.cluster }}: the verdict is not OK"
-          description: >-
-            {{ with printf "group by (rule, node) (galeratop_findings{cluster=%q, level=~'warning|critical'})" $labels.cluster
-            | query | sortByLabel "rule" }}Findings:{{ range . }} {{ .Labels.rule }}{{ with .Labels.node }} on {{ . }}{{ end }};{{ end }}
-            {{- else }}An instance of galeratop serve cannot tell, or a node is not Synced;{{ end }}
-            run: galeratop {{ $labels.cluster }}
+          summary: >-
+            {{ $labels.cluster }}: {{ or $labels.rule "the verdict is unknown" }}
+            {{- with $labels.node }} on {{ . }}{{ end }}{{ with $labels.linked }} in {{ . }}{{ end }}
+          description: "To see why, and what to do, run: galeratop {{ $labels.cluster }}"
 
       # A cluster is missed for a day after its last snapshot. Without any cluster, the alert has no name for one.
       - alert: GaleratopDown

@@ -1,6 +1,7 @@
 # promtool test rules packaging/monitoring/alerts_test.yml
 #
 # Series have a value each minute. Most tests list all alerts that fire, so a second alert for one cause fails them.
+# A test without galeratop_problems plays an older serve.
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
@@ -19,9 +20,188 @@ tests:
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples: []
 
+  - name: each problem has its alert, and none hides another
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 4x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="running-out", level="warning"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="clients-wait", level="warning", node="db1"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="disk-full", level="critical", node="db2"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="silent", level="warning", node="db3"}', values: 1x20 }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-crash-survived", level="warning"}', values: 1x20 }
+    promql_expr_test:
+      - eval_time: 5m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraWarning", rule="running-out"}', value: 1 }
+          - { labels: '{alertname="GaleraWarning", rule="clients-wait", node="db1"}', value: 1 }
+          - { labels: '{alertname="GaleraCritical", rule="disk-full", node="db2"}', value: 1 }
+          - { labels: '{alertname="GaleraNoCrashSurvived"}', value: 1 }
+
+  - name: a lock after a planned restart is not blamed on missing nodes
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0 0 1x18 }
+      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0 0 1x18 }
+      - { series: 'galeratop_findings{cluster="shop", rule="silent", level="warning", node="db3"}', values: 1 1 stale }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-crash-survived", level="warning"}', values: 1 1 stale }
+      - { series: 'galeratop_problem{cluster="shop", rule="clients-wait", level="warning", node="db1"}', values: _ _ 1x18 }
+    promql_expr_test:
+      - eval_time: 1m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 2m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraWarning", rule="clients-wait", node="db1"}', value: 1 }
+
+  - name: the return of a node raises no other alert, and a later absence with a margin is a plain warning
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x5 0x3 1x10 }
+      - { series: 'galeratop_problem{cluster="shop", rule="silent", level="warning", node="db3"}', values: 1x5 stale _x3 1x10 }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-crash-survived", level="warning"}', values: 1x2 stale }
+    promql_expr_test:
+      - eval_time: 5m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraNoCrashSurvived"}', value: 1 }
+      - eval_time: 8m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 10m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraWarning", rule="silent", node="db3"}', value: 1 }
+
+  - name: an absence that becomes critical replaces its warning
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="silent", level="warning", node="db3"}', values: 1 stale }
+      - { series: 'galeratop_problem{cluster="shop", rule="silent", level="critical", node="db3"}', values: _ 1x19 }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-crash-survived", level="warning"}', values: 1x20 }
+    promql_expr_test:
+      - eval_time: 0m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraNoCrashSurvived"}', value: 1 }
+      - eval_time: 2m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraCritical", rule="silent", node="db3"}', value: 1 }
+
+  - name: a restart of serve does not end an alert
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x2 0 1x16 }
+      - { series: 'galeratop_problem{cluster="shop", rule="zombie", level="critical", node="db2"}', values: 1x2 stale 1x16 }
+    promql_expr_test:
+      - eval_time: 3m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraCritical", rule="zombie", node="db2"}', value: 1 }
+
+  - name: what is left of an outage has its own alert
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="nobody-answers", level="critical"}', values: 1x20 }
+      - { series: 'galeratop_node_up{cluster="shop", node="db1", role="member"}', values: 0x2 1x17 }
+      - { series: 'galeratop_primary_components{cluster="shop"}', values: 0x5 1x14 }
+      - { series: 'galeratop_findings{cluster="shop", rule="nobody-answers", level="critical"}', values: 1x2 stale }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-primary", level="critical"}', values: _x3 1x2 stale }
+      - { series: 'galeratop_findings{cluster="shop", rule="silent", level="critical", node="db3"}', values: _x6 1x3 stale }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraUnreachable"}', value: 1 }
+      - eval_time: 5m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraNoPrimary"}', value: 1 }
+      - eval_time: 8m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraCritical", rule="silent", node="db3"}', value: 1 }
+      - eval_time: 11m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
+  - name: a quorum that is back raises no other alert
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="no-primary", level="critical"}', values: 1x4 stale }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-primary", level="critical"}', values: 1x2 stale }
+      - { series: 'galeratop_primary_components{cluster="shop"}', values: 0x2 1x17 }
+    promql_expr_test:
+      - eval_time: 2m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraNoPrimary"}', value: 1 }
+      - eval_time: 4m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples: []
+
+  - name: a verdict that is unknown for 10 minutes fires beside a lasting warning
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="running-out", level="warning"}', values: 1x20 }
+      - { series: 'galeratop_verdict{cluster="shop", level="unknown"}', values: 1x20 }
+    promql_expr_test:
+      - eval_time: 11m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraWarning", rule="running-out"}', value: 1 }
+          - { labels: '{alertname="GaleraWarning"}', value: 1 }
+
+  - name: an older serve's findings count during its incident, without those that follow from others
+    interval: 1m
+    input_series:
+      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
+      - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0 1x19 }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-primary", level="critical"}', values: 1x2 stale }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-node-left", level="critical"}', values: 1x2 stale }
+      - { series: 'galeratop_findings{cluster="shop", rule="silent", level="warning", node="db3"}', values: _x3 1x17 }
+      - { series: 'galeratop_findings{cluster="shop", rule="no-crash-survived", level="warning"}', values: _x3 1x17 }
+    promql_expr_test:
+      - eval_time: 0m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples: []
+      - eval_time: 2m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraNoPrimary"}', value: 1 }
+      - eval_time: 5m
+        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - { labels: '{alertname="GaleraNoCrashSurvived"}', value: 1 }
+
   - name: a split brain raises one alert at once, whatever comes with it and however many see it
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0 1x19 }
+      - { series: 'galeratop_problem{cluster="shop", rule="split-brain", level="critical"}', values: _x1 1x19 }
       - { series: 'galeratop_up{cluster="shop", instance="a"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop", instance="a"}', values: 0+60x20 }
       - { series: 'galeratop_up{cluster="shop", instance="b"}', values: 1x20 }
@@ -82,11 +262,11 @@ tests:
       - eval_time: 3m
         alertname: GaleraCritical
         exp_alerts:
-          - exp_labels: { cluster: shop, severity: critical }
+          - exp_labels: { cluster: shop, rule: disk-full, node: db2, level: critical, severity: critical }
             exp_annotations:
-              summary: "shop: the verdict is critical"
+              summary: "shop: disk-full on db2"
               description: >-
-                Findings: apart; disk-full on db2; run: galeratop shop
+                To see why, and what to do, run: galeratop shop
 
   - name: one cluster's alert does not hide another's
     interval: 1m
@@ -121,6 +301,8 @@ tests:
   - name: no Primary Component explains the empty balancer
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0 1x19 }
+      - { series: 'galeratop_problem{cluster="shop", rule="no-primary", level="critical"}', values: _x1 1x19 }
       - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0 1x19 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
@@ -158,6 +340,8 @@ tests:
   - name: no node answers
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="nobody-answers", level="critical"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="unknown"}', values: 1x20 }
@@ -193,6 +377,8 @@ tests:
   - name: a balancer has no node left
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x1 1x18 }
+      - { series: 'galeratop_problem{cluster="shop", rule="no-node-left", level="critical"}', values: _x2 1x18 }
       - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0 0 1x18 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
@@ -210,6 +396,8 @@ tests:
   - name: flow control names the node that asked most often
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x3 1x16 }
+      - { series: 'galeratop_problem{cluster="shop", rule="flow-control", level="warning", node="db3"}', values: _x4 1x16 }
       - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x3 1x16 }
       - { series: 'galeratop_findings{cluster="shop", rule="flow-control", level="warning", node="db3"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
@@ -239,6 +427,8 @@ tests:
   - name: flow control without a sender
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="flow-control-unseen", level="warning"}', values: 1x20 }
       - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="flow-control-unseen", level="warning"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
@@ -262,6 +452,8 @@ tests:
   - name: a standstill is critical, and nothing else
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="flow-control-standstill", level="critical", node="db3"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
@@ -290,6 +482,8 @@ tests:
   - name: a node is away for longer than a restart
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x4 1x15 }
+      - { series: 'galeratop_problem{cluster="shop", rule="silent", level="warning", node="db3"}', values: _x5 1x15 }
       - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x4 1x15 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
@@ -308,6 +502,8 @@ tests:
   - name: two writers
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x4 1x15 }
+      - { series: 'galeratop_problem{cluster="shop", rule="two-writers", level="warning"}', values: _x5 1x15 }
       - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x4 1x15 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
@@ -325,6 +521,8 @@ tests:
   - name: a replica's data is old
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="replica-lags", level="warning", node="r1"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 1x20 }
@@ -348,6 +546,8 @@ tests:
   - name: a broken link explains the old data
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="link-broken", level="critical", node="r1"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
@@ -359,9 +559,11 @@ tests:
         exp_samples:
           - { labels: '{alertname="GaleraCritical", cluster="shop"}', value: 1 }
 
-  - name: a warning that comes back is one alert, which ends with the incident
+  - name: a warning that comes back is one alert, which ends with its problem
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0 1x5 0x13 }
+      - { series: 'galeratop_problem{cluster="shop", rule="rejects-queries", level="warning", node="db1"}', values: _ 1x5 stale }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0 1x5 0x13 }
@@ -379,22 +581,23 @@ tests:
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="GaleraWarning", cluster="shop"}', value: 1 }
-      - eval_time: 7m
+      - eval_time: 8m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples: []
     alert_rule_test:
       - eval_time: 3m
         alertname: GaleraWarning
         exp_alerts:
-          - exp_labels: { cluster: shop, severity: warning }
+          - exp_labels: { cluster: shop, rule: rejects-queries, node: db1, level: warning, severity: warning }
             exp_annotations:
-              summary: "shop: the verdict is not OK"
+              summary: "shop: rejects-queries on db1"
               description: >-
-                Findings: rejects-queries on db1; run: galeratop shop
+                To see why, and what to do, run: galeratop shop
 
   - name: a planned restart raises nothing, even when its finding is critical
     interval: 1m
     input_series:
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0x20 }
@@ -408,6 +611,8 @@ tests:
   - name: an older serve's verdict counts once it has lasted, also if it moves between two levels
     interval: 1m
     input_series:
+      - { series: 'galeratop_findings{cluster="shop", rule="link-broken", level="critical", node="r1"}', values: _ _ 1 stale 1 stale 1 stale }
+      - { series: 'galeratop_findings{cluster="shop", rule="link-broken", level="warning", node="r1"}', values: _ 1 stale 1 stale 1 stale 1 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 0 0 1 0 1 0 1 0 }
@@ -416,7 +621,7 @@ tests:
       - eval_time: 2m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples: []
-      - eval_time: 4m
+      - eval_time: 5m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
           - { labels: '{alertname="GaleraWarning", cluster="shop"}', value: 1 }

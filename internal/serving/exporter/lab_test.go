@@ -93,7 +93,7 @@ func startMonitoring(t *testing.T, config string) *monitoring {
 	return m
 }
 
-// await waits until a query returns data. An alert outlasts its finding by two minutes.
+// await waits until a query returns data. An alert outlasts its problem by a minute.
 func (m *monitoring) await(t *testing.T, query string) {
 	t.Helper()
 	var text []byte
@@ -138,7 +138,7 @@ func TestPrometheusAlertsOnARealSplitBrain(t *testing.T) {
 	lb1 := haproxy.Start(t, "lb1", haproxy.OneWriter(fronts[0], c.Addresses()))
 	lb2 := haproxy.Start(t, "lb2", haproxy.OneWriter(fronts[1], c.Addresses()))
 	config := fmt.Sprintf("[clusters.shop]\nseeds = [%q, %q]\nuser = \"mon\"\npassword = \"mon\"\n", c.Node(1).Address, replica.Address)
-	m := startMonitoring(t, config+lb1.TOML("shop")+lb2.TOML("shop"))
+	m := startMonitoring(t, "incident_quiet = \"10s\"\n"+config+lb1.TOML("shop")+lb2.TOML("shop"))
 
 	m.await(t, `count(galeratop_node_state{state="synced"} == 1) == 3 and on () galeratop_crashes_survived == 1`)
 	m.await(t, `galeratop_balancer_writers == 1 and on () galeratop_split_brain == 0 and on () absent(ALERTS{alertstate="firing"})`)
@@ -171,14 +171,15 @@ func takeBackup(t *testing.T, n *cluster.Node) {
 func everyMetricAndPanelHasData(t *testing.T, m *monitoring) {
 	t.Helper()
 	for _, f := range families() {
-		m.await(t, f.fullName()+`{cluster="shop"}`)
+		if f.name != "problem" { // a sound cluster has none
+			m.await(t, f.fullName()+`{cluster="shop"}`)
+		}
 	}
 	for _, query := range dashboardQueries(t) {
 		m.await(t, strings.NewReplacer(`"$cluster"`, `"shop"`, "$__rate_interval", "1m").Replace(query))
 	}
 }
 
-// balancersRaiseTheirAlerts is content with pending alerts: they take minutes to fire.
 func balancersRaiseTheirAlerts(t *testing.T, m *monitoring, lb *haproxy.HAProxy, fronts []string) {
 	t.Helper()
 	lb.Do("set server galera/db1 state maint")
@@ -204,7 +205,8 @@ func flowControlNamesItsSender(t *testing.T, m *monitoring, n *cluster.Node) {
 	_, err = conn.ExecContext(t.Context(), "LOCK TABLES shop.orders READ")
 	must(t, err)
 	m.await(t, fmt.Sprintf(`galeratop_node_flow_control_sender{node=%q} == 1 and on () galeratop_flow_control_paused_ratio > 0.8`, n.Name))
-	m.await(t, `ALERTS{alertname="GaleraFlowControl"} and on () sum(galeratop_node_flow_control_sender) == 1`)
+	m.await(t, `sum(galeratop_node_flow_control_sender) == 1
+		and on () ALERTS{alertname="GaleraCritical", rule="flow-control-standstill", node="`+n.Name+`"}`)
 	m.lint(t)
 	_, err = conn.ExecContext(t.Context(), "UNLOCK TABLES")
 	must(t, err)

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"cmp"
 	"encoding/json"
 	"flag"
 	"os"
@@ -76,9 +77,16 @@ func dashboardQueries(t *testing.T) map[string]string {
 }
 
 var (
-	selector = regexp.MustCompile(`(galeratop_\w+)(?:\{([^}]*)\})?`)
-	matcher  = regexp.MustCompile(`(\w+)[=!]~?["']?([^"',]*)`)
+	selector = regexp.MustCompile(`(galeratop[_:]\w+)(?:\{([^}]*)\})?`)
+	matcher  = regexp.MustCompile(`(\w+)[=!][=~]?["']?([^"',]*)`)
 )
+
+// recorded has, for each recording rule, the metric whose labels it keeps.
+var recorded = map[string]string{
+	"galeratop:incident":               "galeratop_incident",
+	"galeratop:problem":                "galeratop_problem",
+	"galeratop:problem_without_margin": "galeratop_problem",
+}
 
 // A query with a wrong name is no error to Prometheus: its alert would just never fire.
 func TestAlertsAndPanelsNameOnlyWhatExists(t *testing.T) {
@@ -87,7 +95,8 @@ func TestAlertsAndPanelsNameOnlyWhatExists(t *testing.T) {
 		texts = append(texts, query)
 	}
 	for _, m := range selector.FindAllStringSubmatch(strings.Join(texts, "\n"), -1) {
-		i := slices.IndexFunc(families(), func(f family) bool { return f.fullName() == m[1] })
+		name := cmp.Or(recorded[m[1]], m[1])
+		i := slices.IndexFunc(families(), func(f family) bool { return f.fullName() == name })
 		if i < 0 {
 			t.Errorf("%s: no such metric", m[0])
 			continue
