@@ -2,18 +2,17 @@ package balancers
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -24,7 +23,7 @@ import (
 	"github.com/galeratop/galeratop/internal/testkit/lab/scene"
 )
 
-// routine is a shop on an ordinary day, with serve behind HAProxy and check --watch with a webhook.
+// routine is a shop on an ordinary day, with serve behind HAProxy. Both check --watch and Prometheus page.
 type routine struct {
 	*testing.T
 	c              *cluster.Cluster
@@ -32,14 +31,11 @@ type routine struct {
 	home, password string // paths
 	listen         string
 	lb             *haproxy.HAProxy
+	config         string // a path
+	stopWatcher    func()
 
-	mutex sync.Mutex
-	pages []page
-}
-
-type page struct {
-	text string
-	at   time.Time
+	notified, alerted *webhook // by check --watch with notify.py, and by Alertmanager
+	incidents         []*incident
 }
 
 type chore struct {
@@ -54,10 +50,10 @@ var chores = []chore{
 	{"a backup", (*routine).backUp},
 	{"an SST", (*routine).rebuild},
 	{"a blip", (*routine).blip},
-	{"the incident", (*routine).fail},
+	{"two incidents", (*routine).fail},
 }
 
-func TestAShopsRoutinePagesOnlyForItsIncident(t *testing.T) {
+func TestAShopsRoutinePagesOnlyForItsIncidents(t *testing.T) {
 	for _, seed := range program.Seeds(t, 1) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playRoutine(t, rand.New(rand.NewPCG(seed, 3))) })
 	}
@@ -71,6 +67,7 @@ func playRoutine(t *testing.T, random *rand.Rand) {
 	scene.PrepareSysbench(t, r.c)
 	r.password = filepath.Join(r.home, "password")
 	r.changePassword()
+	r.useUpIDs()
 	bind := r.startWatchers()
 	load := scene.StartTransactions(t, bind)
 	stop := r.compareServe()
@@ -89,50 +86,57 @@ func playRoutine(t *testing.T, random *rand.Rand) {
 	}
 	load.AwaitMore(t)
 	stop()
-	if all := r.paged(); len(all) != 2 {
-		t.Errorf("want the begin and the end of one incident, got %v", all)
+	for _, w := range []*webhook{r.notified, r.alerted} {
+		for _, i := range r.incidents {
+			w.awaitEnd(i)
+		}
+		w.judge(r.incidents)
 	}
 }
 
 // startWatchers returns where HAProxy takes writes.
 func (r *routine) startWatchers() (bind string) {
-	webhook := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, request *http.Request) {
-		var message struct{ Text string }
-		_ = json.NewDecoder(request.Body).Decode(&message)
-		r.Log(time.Now().Format(time.TimeOnly), "PAGE", message.Text)
-		r.mutex.Lock()
-		defer r.mutex.Unlock()
-		r.pages = append(r.pages, page{message.Text, time.Now()})
-	}))
-	r.Cleanup(webhook.Close)
+	r.notified = startWebhook(r.T, "notify.py", r.random.Uint64(), parsePagerDuty)
+	r.alerted = startWebhook(r.T, "Alertmanager", r.random.Uint64(), parseAlertmanager)
 	bind, r.listen = daemon.FreeAddress(r.T), daemon.FreeAddress(r.T)
 	const manual = "../../../docs/balancers.md"
 	blocks := haproxy.Published(r.T, manual, bind, daemon.FreeAddress(r.T), r.listen, r.c.Addresses())
 	r.lb = haproxy.Start(r.T, "lb1", blocks[0])
+	key := program.File(r.T, "key", "routing-key")
 	// A short quiet time keeps the incident from hiding the noise of the next chore.
-	path := program.File(r.T, "config.toml", fmt.Sprintf(`incident_quiet = "15s"
-on_finding = ["python3", "../../../packaging/monitoring/notify.py", "slack", %q]
+	r.config = program.File(r.T, "config.toml", fmt.Sprintf(`incident_quiet = "15s"
+on_finding = ["python3", "../../../packaging/monitoring/notify.py", "pagerduty", %q, %q]
 [clusters.shop]
 seeds = [%q]
 user = "galeratop"
 password_command = ["cat", %q]
 ssl_mode = "VERIFY_CA"
 ssl_ca = %q
-`, program.File(r.T, "url", webhook.URL), r.c.Node(1).Address, r.password, r.c.CA())+r.lb.TOML("shop"))
-	for _, command := range [][]string{{"serve", "--listen", r.listen}, {"check", "--watch"}} {
-		process := program.Process(r.T, r.TempDir(), append(command, "--no-defaults", "--config", path, "shop")...)
-		process.Stdout, process.Stderr = r.Output(), r.Output()
-		must(r.T, process.Start())
-		r.Cleanup(func() { _ = process.Wait() })
-	}
+`, key, r.notified.url, r.c.Node(1).Address, r.password, r.c.CA())+r.lb.TOML("shop"))
+	r.start(r.TempDir(), "serve", "--listen", r.listen)
+	r.stopWatcher = r.start(r.home, "check", "--watch")
+	startPrometheus(r.T, r.listen, r.alerted.url)
 	time.Sleep(10 * time.Second)
 	return bind
 }
 
-func (r *routine) paged() []page {
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	return r.pages
+// start runs galeratop until the round ends, or stop is called.
+func (r *routine) start(home string, command ...string) (stop func()) {
+	process := program.Process(r.T, home, append(command, "--no-defaults", "--config", r.config, "shop")...)
+	process.Stdout, process.Stderr = r.Output(), r.Output()
+	must(r.T, process.Start())
+	stop = sync.OnceFunc(func() {
+		_ = process.Process.Signal(syscall.SIGTERM)
+		_ = process.Wait()
+	})
+	r.Cleanup(stop)
+	return stop
+}
+
+func (r *routine) restartWatcher() {
+	r.Log(time.Now().Format(time.TimeOnly), "a restart of the watcher")
+	r.stopWatcher()
+	r.stopWatcher = r.start(r.home, "check", "--watch")
 }
 
 // compareServe fails the round if serve keeps a node down that has been Synced and open for some seconds.
@@ -248,38 +252,72 @@ func (r *routine) blip() {
 	must(r.T, n.WaitSynced(r.Context()))
 }
 
-// fail lets a node crash, or a client lock a table, until there is a page.
-func (r *routine) fail() {
-	n, began := r.anyNode(), time.Now()
-	if early := r.paged(); early != nil {
-		r.Fatalf("a page before the incident: %v", early)
-	}
-	cure := func() { must(r.T, n.Start(r.Context())) }
-	if r.random.IntN(2) == 0 {
-		n.Crash()
-	} else {
-		session, err := n.DB().Conn(r.Context())
-		must(r.T, err)
-		_, err = session.ExecContext(r.Context(), "LOCK TABLES sbtest.sbtest1 WRITE")
-		must(r.T, err)
-		cure = func() {
-			_, err := session.ExecContext(r.Context(), "UNLOCK TABLES")
-			must(r.T, errors.Join(err, session.Close()))
+// begin notes an incident, and the rules that may report it.
+func (r *routine) begin(name string, rules ...string) *incident {
+	r.Log(time.Now().Format(time.TimeOnly), name)
+	i := &incident{name: name, rules: rules, began: time.Now()}
+	r.incidents = append(r.incidents, i)
+	return i
+}
+
+// useUpIDs causes a warning that lasts for the whole round. Only a table that is written has it, so orders keep coming.
+func (r *routine) useUpIDs() {
+	const order = "INSERT INTO sbtest.orders VALUES (NULL)"
+	must(r.T, r.c.Node(1).Exec(r.Context(), "CREATE TABLE sbtest.orders (id INT AUTO_INCREMENT PRIMARY KEY)",
+		"INSERT INTO sbtest.orders VALUES (2000000000)", order))
+	r.begin("the lack of ids", "running-out")
+	var customers sync.WaitGroup
+	customers.Go(func() {
+		for ; r.Context().Err() == nil; time.Sleep(500 * time.Millisecond) {
+			for _, n := range r.c.Nodes() {
+				if isOpen(r.Context(), n) && n.Exec(r.Context(), order) == nil {
+					break
+				}
+			}
 		}
+	})
+	r.Cleanup(customers.Wait)
+}
+
+// fail lets a node crash. While that fires, a client locks a table, and the watcher is restarted.
+func (r *routine) fail() {
+	order := r.random.Perm(3)
+	victim, survivor := r.c.Node(1+order[0]), r.c.Node(1+order[1])
+	restartsEarly := r.random.IntN(2) == 0
+
+	crash := r.begin("the crash", "silent", "GaleraNoCrashSurvived")
+	victim.Crash()
+	r.awaitPages(crash)
+	if restartsEarly {
+		r.restartWatcher()
 	}
-	r.awaitPages(1, time.Minute)
-	r.Logf("MEASURED: paged after %.0f s", r.paged()[0].at.Sub(began).Seconds())
-	cure()
-	r.awaitPages(2, 2*time.Minute)
-	if last := r.paged()[1].text; !strings.Contains(last, "resolved") {
-		r.Errorf("want the end of the incident, got %q", last)
+	lock := r.begin("the lock", "clients-wait", "read-lock", "no-writes", "flow-control-standstill")
+	unlock := r.lockTable(survivor)
+	r.awaitPages(lock)
+	if !restartsEarly {
+		r.restartWatcher()
+	}
+
+	lock.cured = time.Now()
+	unlock()
+	crash.cured = time.Now()
+	must(r.T, victim.Start(r.Context()))
+	r.notified.awaitEnd(lock)
+	r.notified.awaitEnd(crash)
+}
+
+func (r *routine) lockTable(n *cluster.Node) (unlock func()) {
+	session, err := n.DB().Conn(r.Context())
+	must(r.T, err)
+	_, err = session.ExecContext(r.Context(), "LOCK TABLES sbtest.sbtest1 WRITE")
+	must(r.T, err)
+	return func() {
+		_, err := session.ExecContext(r.Context(), "UNLOCK TABLES")
+		must(r.T, errors.Join(err, session.Close()))
 	}
 }
 
-func (r *routine) awaitPages(count int, within time.Duration) {
-	for end := time.Now().Add(within); len(r.paged()) < count; time.Sleep(200 * time.Millisecond) {
-		if time.Now().After(end) {
-			r.Fatalf("no page number %d within %v", count, within)
-		}
-	}
+func (r *routine) awaitPages(i *incident) {
+	r.notified.awaitPage(i)
+	r.alerted.awaitPage(i)
 }
