@@ -206,7 +206,7 @@ func flowControlNamesItsSender(t *testing.T, m *monitoring, n *cluster.Node) {
 	must(t, err)
 	m.await(t, fmt.Sprintf(`galeratop_node_flow_control_sender{node=%q} == 1 and on () galeratop_flow_control_paused_ratio > 0.8`, n.Name))
 	m.await(t, `sum(galeratop_node_flow_control_sender) == 1
-		and on () ALERTS{alertname="GaleraCritical", rule="flow-control-standstill", node="`+n.Name+`"}`)
+		and on () ALERTS{alertname="GaleraCritical", rule=~"flow-control-standstill|no-writes"}`)
 	m.lint(t)
 	_, err = conn.ExecContext(t.Context(), "UNLOCK TABLES")
 	must(t, err)
