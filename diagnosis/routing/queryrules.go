@@ -38,7 +38,9 @@ func findQueryRules(f *front) []model.Finding {
 		return nil
 	}
 	x.Nodes = []string{f.Nodes[0].ID}
-	x.Title = "A query rule of galeratop holds back a statement in " + phrase.Some(slices.Compact(places))
+	where := phrase.Some(slices.Compact(places))
+	x.Evidence = append(x.Evidence, rule.Reported(f.Nodes[0], "is in the cluster behind", where))
+	x.Title = "A query rule of galeratop holds back a statement in " + where
 	if f.At.After(first.Until) {
 		x.Title += ", although its time is over"
 		x.Why += " The console that added it has not removed it."

@@ -160,7 +160,7 @@ groups:
       - alert: GaleraWarning
         expr: |
           galeratop:problem{level="warning"}
-          unless galeratop:problem{rule=~"flow-control|flow-control-standstill|flow-control-unseen|two-writers|nobody-answers|tunnel-broken", linked=""}
+          unless galeratop:problem{rule=~"flow-control|flow-control-standstill|flow-control-unseen|two-writers|nobody-answers", linked=""}
           unless galeratop:problem_without_margin
           unless (
             galeratop:problem{rule=~"replica-lags|link-stopped|link-broken|link-connecting"}

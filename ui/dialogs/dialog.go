@@ -151,12 +151,10 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	case m.pending != "" && k.String() != "esc":
 	case m.pending != "":
 		m.Leave(s, "nothing was done")
-	case why != "" && k.String() == "y" && len(m.byHand()) > 0 && !s.Privacy:
-		return clipboard.Copy(s, "the statements", strings.Join(m.byHand(), "\n")+"\n")
 	case why != "" && m.waiver() != nil && k.String() != "esc":
 		m.typeWaiver(s, k)
 	case why != "":
-		m.leaveRefused(s, k, why)
+		return m.pressRefused(s, k, why)
 	case k.String() == "esc":
 		m.Leave(s, "nothing was done")
 	case m.level > actions.LevelYes:
@@ -169,11 +167,12 @@ func (m *DialogMode) Press(s *console.Console, k tea.KeyPressMsg) tea.Cmd {
 	return nil
 }
 
-// byHand returns the statements that a person can run in place of a refused plan.
-func (m *DialogMode) byHand() []string {
-	if p, sweeps := m.Proposal.(*sweepProposal); sweeps {
-		return p.byHand
+// pressRefused copies the statements that a person can run in place of the plan for y, and leaves for other keys.
+func (m *DialogMode) pressRefused(s *console.Console, k tea.KeyPressMsg, why string) tea.Cmd {
+	if p, sweeps := m.Proposal.(*sweepProposal); sweeps && k.String() == "y" && len(p.byHand) > 0 && !s.Privacy {
+		return clipboard.Copy(s, "the statements", strings.Join(p.byHand, "\n")+"\n")
 	}
+	m.leaveRefused(s, k, why)
 	return nil
 }
 

@@ -102,15 +102,7 @@ func (t *Tracker) Next(s *model.Snapshot, policy Policy) (messages []Message) {
 
 // match gives each finding that is trouble its problem, and returns those in the order of the findings.
 func (t *Tracker) match(s *model.Snapshot) []*tracked {
-	var findings []*model.Finding
-	for i := range s.Findings {
-		if f := t.stops.unlowered(&s.Findings[i]); f.Level >= model.LevelWarning && !f.Blame.Past {
-			findings = append(findings, f)
-		}
-	}
-	slices.SortStableFunc(findings, func(a, b *model.Finding) int {
-		return lists.FalseFirst(isAboutMargin(a), isAboutMargin(b)) // an absence fires first, and holds those back
-	})
+	findings := t.troubleIn(s)
 	for _, p := range t.problems {
 		p.present = false
 	}
@@ -137,6 +129,19 @@ func (t *Tracker) match(s *model.Snapshot) []*tracked {
 		}
 	}
 	return slices.DeleteFunc(matched, func(p *tracked) bool { return p == nil })
+}
+
+// troubleIn returns the findings that can page, in the order in which they may fire.
+func (t *Tracker) troubleIn(s *model.Snapshot) (findings []*model.Finding) {
+	for i := range s.Findings {
+		if f := t.stops.unlowered(&s.Findings[i]); f.Level >= model.LevelWarning && !f.Blame.Past {
+			findings = append(findings, f)
+		}
+	}
+	slices.SortStableFunc(findings, func(a, b *model.Finding) int {
+		return lists.FalseFirst(isAboutMargin(a), isAboutMargin(b)) // an absence fires first, and holds those back
+	})
+	return findings
 }
 
 // claims returns the reasons for which a problem takes a finding, the strongest first. A finding that only lingers
