@@ -163,7 +163,8 @@ func TestTheExamplesTellOfAnIncidentOnce(t *testing.T) {
 			t.Fatalf("%s: %d messages", c.args[0], len(messages))
 		}
 		first, last := <-messages, <-messages
-		if !strings.Contains(first, c.first) || !strings.Contains(first, "galeratop shop") || !strings.Contains(last, c.last) {
+		namesConsole := strings.Contains(first, "galeratop shop")
+		if !strings.Contains(first, c.first) || !namesConsole || !strings.Contains(last, c.last) {
 			t.Errorf("%s:\n%s\n%s", c.args[0], first, last)
 		}
 	}

@@ -100,7 +100,9 @@ func TestWhateverLastsIsDeliveredAndResolved(t *testing.T) {
 func TestAMessageThatIsAlwaysRejectedHoldsUpOnlyItsOwnProblem(t *testing.T) {
 	now, bad, good := time.Now(), Problem{Key: "bad"}, Problem{Key: "good"}
 	o := NewOutbox(Stored{Unsent: []Message{
-		{Change: Began, Problem: bad, At: now}, {Change: Ended, Problem: bad, At: now}, {Change: Began, Problem: good, At: now},
+		{Change: Began, Problem: bad, At: now},
+		{Change: Ended, Problem: bad, At: now},
+		{Change: Began, Problem: good, At: now},
 	}})
 	var sent []string
 	send := func(m *Message, _ bool) error {

@@ -48,12 +48,13 @@ var schema = map[string]string{
 		"writer_is_also_reader max_transactions_behind",
 	"mysql_replication_hostgroups": "writer_hostgroup reader_hostgroup",
 	"mysql_users":                  "username default_hostgroup",
-	"mysql_query_rules":            "active match_digest match_pattern destination_hostgroup comment username digest delay",
-	"runtime_global_variables":     "variable_name variable_value",
-	"stats_mysql_global":           "Variable_Name Variable_Value",
-	"scheduler":                    "id active filename",
-	"runtime_checksums_values":     "name version checksum",
-	"stats_mysql_connection_pool":  "hostgroup srv_host srv_port status ConnUsed ConnFree Queries",
+	"mysql_query_rules": "active match_digest match_pattern destination_hostgroup " +
+		"comment username digest delay",
+	"runtime_global_variables":    "variable_name variable_value",
+	"stats_mysql_global":          "Variable_Name Variable_Value",
+	"scheduler":                   "id active filename",
+	"runtime_checksums_values":    "name version checksum",
+	"stats_mysql_connection_pool": "hostgroup srv_host srv_port status ConnUsed ConnFree Queries",
 	"stats_mysql_processlist": "SessionID cli_host cli_port hostgroup l_srv_host l_srv_port srv_host srv_port " +
 		"user command time_ms info status_flags",
 	"monitor.mysql_server_galera_log": "hostname port time_start_us primary_partition read_only wsrep_local_recv_queue " +
