@@ -56,6 +56,11 @@ func noQuorum(s *model.Snapshot) {
 	s.Findings[0].Recover = true
 }
 
+func splitBrain(s *model.Snapshot) {
+	s.Findings = []model.Finding{fault("split-brain", model.LevelCritical)}
+	s.Findings[0].Recover = true
+}
+
 // inWindow has config.toml accept the absence of the first node that is away.
 func inWindow(s *model.Snapshot) {
 	s.Findings[0].Level, s.Findings[0].Lowered = model.LevelOK, &model.Lowering{From: model.LevelWarning}
@@ -176,6 +181,12 @@ func TestWhatPages(t *testing.T) {
 		"a blip of the headline that a later outage gets": {
 			[]phase{start, {3, finds(fault("no-writes", model.LevelCritical, "db1"))}, {40, calm}, {40, locked}, {9, standing}},
 			"idle-transaction began 82, idle-transaction worsened 93",
+		},
+		"a split brain after a stall": {
+			[]phase{start, {5, standing}, {5, splitBrain}}, "no-writes began 10, split-brain began 15",
+		},
+		"a split brain after a lost quorum": {
+			[]phase{start, {5, noQuorum}, {5, splitBrain}}, "no-primary began 10, split-brain began 15",
 		},
 		"a crash during a window": {
 			[]phase{start, {60, together(gone, inWindow)}, {60, together(gone, inWindow, away(true, "db2"))}},

@@ -19,6 +19,12 @@ func isAboutMargin(f *model.Finding) bool {
 // isFault reports whether clients suffer from a finding now.
 func isFault(f *model.Finding) bool { return f.Kind == model.KindFault }
 
+// partsData reports whether a finding says that the nodes take, or have taken, different writes. No other page covers
+// that.
+func partsData(f *model.Finding) bool {
+	return slices.Contains([]string{"split-brain", "founded-alone", "apart"}, f.Rule)
+}
+
 // isUrgent reports whether a finding is critical and proved. A pause of the writes has to last like a warning unless
 // its cause is known, and is no work that ends by itself.
 func isUrgent(s *model.Snapshot, f *model.Finding) bool {
@@ -73,28 +79,32 @@ func nodesOut(s *model.Snapshot, f *model.Finding) []string {
 // continues reports whether a new finding tells of the trouble of a problem whose own finding has just gone.
 func continues(s *model.Snapshot, p *Problem, f *model.Finding) bool {
 	old := &p.Latest
-	if old.Cluster != f.Cluster || !sharesNodes(old, f) {
+	if !sharesNodes(old, f) {
 		return false
 	}
 	stalls := func(x *model.Finding) bool { return progress.StallsClients(x.Rule) }
 	sameNodeIsOut := len(p.Out) == 1 && slices.Equal(p.Out, f.Nodes) && quorumIsSafe(s)
 	switch {
+	case partsData(f):
+		return partsData(old)
 	case sameNodeIsOut:
 		return f.Recover || isFault(f)
 	case !isFault(old), isAboutMargin(f):
 		return false
+	case f.Recover && isFault(f): // a group that breaks up is news after a stall
+		return old.Recover
 	case f.Recover:
-		return stalls(old) || (old.Recover && isFault(f))
+		return stalls(old)
 	case stalls(f) && (stalls(old) || f.Level > old.Level):
 		return true
 	}
 	return isFault(f) && (isCause(old, f) || isCause(f, old))
 }
 
-// sharesNodes reports whether two findings concern a common node. One without nodes concerns all.
+// sharesNodes reports whether two findings concern a common node. One without nodes concerns all of its cluster.
 func sharesNodes(a, b *model.Finding) bool {
 	inB := func(id string) bool { return slices.Contains(b.Nodes, id) }
-	return len(a.Nodes) == 0 || len(b.Nodes) == 0 || slices.ContainsFunc(a.Nodes, inB)
+	return a.Cluster == b.Cluster && (len(a.Nodes) == 0 || len(b.Nodes) == 0 || slices.ContainsFunc(a.Nodes, inB))
 }
 
 // isCause reports whether the diagnosis lets one finding take the place of another.
@@ -108,7 +118,7 @@ func isCause(cause, symptom *model.Finding) bool {
 func isWorse(s *model.Snapshot, f *model.Finding, p *Problem) bool {
 	answers := func(id string) bool { return s.Node(id) != nil && s.Node(id).Up() }
 	hurtsNow := isFault(f) && !isFault(&p.Latest) && (len(f.Nodes) == 0 || slices.ContainsFunc(f.Nodes, answers))
-	return f.Level > p.Finding.Level || hurtsNow
+	return f.Level > p.Finding.Level || hurtsNow || (partsData(f) && !partsData(&p.Latest))
 }
 
 // followsFromAbsence reports whether a finding is only what the absence of some nodes brings about.
