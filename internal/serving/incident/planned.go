@@ -40,7 +40,8 @@ func (p *plannedStops) update(s *model.Snapshot, elapsed, limit time.Duration) {
 		if inWindow && !m.overdue {
 			m.planned, m.back = true, 0
 		} else {
-			m.planned = m.planned && !m.overdue && m.away < limit && m.back < settling
+			inTime := !m.overdue && m.away < limit && m.back < settling
+			m.planned = m.planned && inTime
 		}
 		next[n.ID] = m
 	}
@@ -69,7 +70,8 @@ func (m *member) follow(s *model.Snapshot, n *model.Node, elapsed time.Duration)
 // isInWindow reports whether a node is absent, and config.toml accepts that for now.
 func isInWindow(s *model.Snapshot, n *model.Node) bool {
 	return !n.Up() && slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
-		return f.About == n.ID && f.Recover && f.Lowered != nil && f.Level < model.LevelWarning
+		accepted := f.Lowered != nil && f.Level < model.LevelWarning
+		return accepted && f.Recover && f.About == n.ID
 	})
 }
 
