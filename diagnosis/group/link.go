@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -101,7 +102,10 @@ func findFlapping(v *rule.View) []model.Finding {
 	if worst == nil || most < flapLimit(v) {
 		return nil
 	}
+	const settled = 15 * time.Second
+	last := v.Past.Node(worst.ID).ViewChanges[most-1]
 	return []model.Finding{{
+		Blame: clue.Blame{Past: v.At.Sub(last) > settled},
 		Title: fmt.Sprintf("The membership is flapping: %d view changes in %s", most, phrase.Span(rule.FlapSpan)),
 		Evidence: []model.Evidence{
 			rule.Reported(worst, "changes of wsrep_cluster_conf_id", phrase.Int(int64(most))),

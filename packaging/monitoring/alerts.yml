@@ -8,37 +8,18 @@ groups:
   - name: galeratop
     interval: 10s
     rules:
-      # An older serve has no galeratop_incident. Its verdict must then have lasted for two minutes.
       - record: galeratop:incident
-        expr: |
-          group by (cluster, level) (galeratop_incident == 1)
-          or group by (cluster, level) (galeratop_verdict{level=~"warning|critical"} == 1)
-          and on (cluster) min_over_time(max by (cluster) (galeratop_verdict{level=~"warning|critical"})[2m:10s]) == 1
-          unless on (cluster) galeratop_incident
+        expr: group by (cluster, level) (galeratop_incident == 1)
 
-      # The three parts:
-      # 1. The problems that fire. The minute bridges a restart of serve.
-      # 2. What is still critical after an outage. Its problem keeps the first rule, whose alert has ended.
-      # 3. The findings of an older serve, which has no problems, without those that follow from others.
+      # The problems that fire; the minute bridges a restart of serve. What is still critical after an outage counts too,
+      # because its problem keeps the first rule, whose alert has ended.
       - record: galeratop:problem
         expr: |
           group by (cluster, rule, node, level, linked) (
             last_over_time(galeratop_problem[1m])
-            or (
-              galeratop_findings{level="critical"}
-              and on (cluster, instance) (
-                galeratop_problem{rule=~"split-brain|founded-alone|apart|no-primary|primary-unknown|nobody-answers", linked=""}
-                unless on (cluster, instance, rule) galeratop_findings
-              )
-            )
-            or (
-              galeratop_findings{level=~"warning|critical", rule!="no-crash-survived"}
-              and on (cluster) galeratop:incident
-              unless on (cluster) galeratop_problems
-              unless (
-                galeratop_findings{rule=~"no-node-left|two-writers"}
-                and on (cluster) galeratop_findings{rule=~"split-brain|founded-alone|no-primary|primary-unknown|nobody-answers", level="critical"}
-              )
+            or galeratop_findings{level="critical"} and on (cluster, instance) (
+              galeratop_problem{rule=~"split-brain|founded-alone|apart|no-primary|primary-unknown|nobody-answers", linked=""}
+              unless on (cluster, instance, rule) galeratop_findings
             )
           )
 
@@ -147,7 +128,7 @@ groups:
       - alert: GaleraReplicaDataOld
         expr: |
           max by (cluster, node) (galeratop_replica_lag_seconds) > 300
-          and on (cluster) galeratop:incident
+          and on (cluster) galeratop:problem
           unless on (cluster) galeratop_findings{rule="replica-lags", level="silenced"}
           unless on (cluster, node) galeratop:problem{level="critical"}
         labels: { severity: warning }
@@ -177,14 +158,16 @@ groups:
           description: "To see why, and what to do, run: galeratop {{ $labels.cluster }}"
 
       # A cluster is missed for a day after its last snapshot. Without any cluster, the alert has no name for one.
+      # A serve without galeratop_problems is older than these rules, and could raise none of their alerts.
       - alert: GaleratopDown
         expr: |
-          (group by (cluster) (last_over_time(galeratop_snapshot_timestamp_seconds[1d])) unless on (cluster) galeratop_up == 1)
+          group by (cluster) (last_over_time(galeratop_snapshot_timestamp_seconds[1d]))
+          unless on (cluster) (galeratop_up == 1 and on (cluster, instance) galeratop_problems)
           or absent_over_time(galeratop_snapshot_timestamp_seconds[1d])
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}galeratop serve is stale or absent"
+          summary: "{{ with $labels.cluster }}{{ . }}: {{ end }}galeratop serve is stale, absent or outdated"
           description: >-
             No other Galera alert can fire, and those that were firing have ended without being cured. On its host, run:
             systemctl status 'galeratop-serve@*'

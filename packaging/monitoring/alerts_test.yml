@@ -1,7 +1,6 @@
 # promtool test rules packaging/monitoring/alerts_test.yml
 #
 # Series have a value each minute. Most tests list all alerts that fire, so a second alert for one cause fails them.
-# A test without galeratop_problems plays an older serve.
 rule_files: [alerts.yml]
 evaluation_interval: 30s
 tests:
@@ -9,6 +8,7 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="notice"}', values: 1x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 0x20 }
@@ -46,7 +46,6 @@ tests:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_problems{cluster="shop"}', values: 0 0 1x18 }
-      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0 0 1x18 }
       - { series: 'galeratop_findings{cluster="shop", rule="silent", level="warning", node="db3"}', values: 1 1 stale }
       - { series: 'galeratop_findings{cluster="shop", rule="no-crash-survived", level="warning"}', values: 1 1 stale }
       - { series: 'galeratop_problem{cluster="shop", rule="clients-wait", level="warning", node="db1"}', values: _ _ 1x18 }
@@ -174,33 +173,10 @@ tests:
           - { labels: '{alertname="GaleraWarning", rule="running-out"}', value: 1 }
           - { labels: '{alertname="GaleraWarning"}', value: 1 }
 
-  - name: an older serve's findings count during its incident, without those that follow from others
-    interval: 1m
-    input_series:
-      - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
-      - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
-      - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0 1x19 }
-      - { series: 'galeratop_findings{cluster="shop", rule="no-primary", level="critical"}', values: 1x2 stale }
-      - { series: 'galeratop_findings{cluster="shop", rule="no-node-left", level="critical"}', values: 1x2 stale }
-      - { series: 'galeratop_findings{cluster="shop", rule="silent", level="warning", node="db3"}', values: _x3 1x17 }
-      - { series: 'galeratop_findings{cluster="shop", rule="no-crash-survived", level="warning"}', values: _x3 1x17 }
-    promql_expr_test:
-      - eval_time: 0m
-        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
-        exp_samples: []
-      - eval_time: 2m
-        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
-        exp_samples:
-          - { labels: '{alertname="GaleraNoPrimary"}', value: 1 }
-      - eval_time: 5m
-        expr: count by (alertname, rule, node) (ALERTS{alertstate="firing"})
-        exp_samples:
-          - { labels: '{alertname="GaleraNoCrashSurvived"}', value: 1 }
-
   - name: a split brain raises one alert at once, whatever comes with it and however many see it
     interval: 1m
     input_series:
-      - { series: 'galeratop_problems{cluster="shop"}', values: 0 1x19 }
+      - { series: 'galeratop_problems{cluster="shop", instance="a"}', values: 0 1x19 }
       - { series: 'galeratop_problem{cluster="shop", rule="split-brain", level="critical"}', values: _x1 1x19 }
       - { series: 'galeratop_up{cluster="shop", instance="a"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop", instance="a"}', values: 0+60x20 }
@@ -227,10 +203,13 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x9 0x10 }
       - { series: 'galeratop_findings{cluster="shop", rule="founded-alone", level="critical"}', values: 1x2 stale }
+      - { series: 'galeratop_problem{cluster="shop", rule="founded-alone", level="critical"}', values: 1x2 stale }
       - { series: 'galeratop_findings{cluster="shop", rule="apart", level="critical"}', values: _x3 1x6 stale }
+      - { series: 'galeratop_problem{cluster="shop", rule="apart", level="critical"}', values: _x3 1x6 stale }
     promql_expr_test:
       - eval_time: 2m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
@@ -248,10 +227,13 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="apart", level="critical"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="apart", level="critical"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="disk-full", level="critical", node="db2"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="disk-full", level="critical", node="db2"}', values: 1x20 }
     promql_expr_test:
       - eval_time: 3m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
@@ -272,12 +254,16 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_up{cluster="crm"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="crm"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="crm"}', values: 0+60x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="split-brain", level="critical"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="split-brain", level="critical"}', values: 1x20 }
       - { series: 'galeratop_verdict{cluster="crm", level="critical"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="crm", rule="zombie", level="critical"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="crm", rule="zombie", level="critical"}', values: 1x20 }
     promql_expr_test:
       - eval_time: 3m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
@@ -289,9 +275,11 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="split-brain", level="critical", linked="dr"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="split-brain", level="critical", linked="dr"}', values: 1x20 }
     promql_expr_test:
       - eval_time: 3m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
@@ -303,7 +291,6 @@ tests:
     input_series:
       - { series: 'galeratop_problems{cluster="shop"}', values: 0 1x19 }
       - { series: 'galeratop_problem{cluster="shop", rule="no-primary", level="critical"}', values: _x1 1x19 }
-      - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0 1x19 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
@@ -327,9 +314,11 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical", instance="a"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="primary-unknown", level="critical", instance="a"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="primary-unknown", level="critical", instance="a"}', values: 1x20 }
       - { series: 'galeratop_primary_components{cluster="shop", instance="b"}', values: 1x20 }
     promql_expr_test:
       - eval_time: 3m
@@ -358,11 +347,14 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop", instance="a"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop", instance="a"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop", instance="a"}', values: 0+60x20 }
       - { series: 'galeratop_up{cluster="shop", instance="b"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop", instance="b"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop", instance="b"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="unknown", instance="a"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="nobody-answers", level="critical", instance="a"}', values: 1x20 }
+      - { series: 'galeratop_problem{cluster="shop", rule="nobody-answers", level="critical", instance="a"}', values: 1x20 }
       - { series: 'galeratop_node_up{cluster="shop", node="db1", role="member", instance="a"}', values: 0x20 }
       - { series: 'galeratop_node_up{cluster="shop", node="db1", role="member", instance="b"}', values: 1x20 }
     promql_expr_test:
@@ -379,7 +371,6 @@ tests:
     input_series:
       - { series: 'galeratop_problems{cluster="shop"}', values: 0x1 1x18 }
       - { series: 'galeratop_problem{cluster="shop", rule="no-node-left", level="critical"}', values: _x2 1x18 }
-      - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0 0 1x18 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
@@ -398,7 +389,6 @@ tests:
     input_series:
       - { series: 'galeratop_problems{cluster="shop"}', values: 0x3 1x16 }
       - { series: 'galeratop_problem{cluster="shop", rule="flow-control", level="warning", node="db3"}', values: _x4 1x16 }
-      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x3 1x16 }
       - { series: 'galeratop_findings{cluster="shop", rule="flow-control", level="warning", node="db3"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
@@ -429,7 +419,6 @@ tests:
     input_series:
       - { series: 'galeratop_problems{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_problem{cluster="shop", rule="flow-control-unseen", level="warning"}', values: 1x20 }
-      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="flow-control-unseen", level="warning"}', values: 1x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
@@ -469,6 +458,7 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_node_flow_control_paused_seconds_total{cluster="shop", node="db1"}', values: 0+30x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="flow-control", level="silenced"}', values: 1x20 }
@@ -484,7 +474,6 @@ tests:
     input_series:
       - { series: 'galeratop_problems{cluster="shop"}', values: 0x4 1x15 }
       - { series: 'galeratop_problem{cluster="shop", rule="silent", level="warning", node="db3"}', values: _x5 1x15 }
-      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x4 1x15 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 1x20 }
@@ -504,7 +493,6 @@ tests:
     input_series:
       - { series: 'galeratop_problems{cluster="shop"}', values: 0x4 1x15 }
       - { series: 'galeratop_problem{cluster="shop", rule="two-writers", level="warning"}', values: _x5 1x15 }
-      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0x4 1x15 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 1x20 }
@@ -566,7 +554,6 @@ tests:
       - { series: 'galeratop_problem{cluster="shop", rule="rejects-queries", level="warning", node="db1"}', values: _ 1x5 stale }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
-      - { series: 'galeratop_incident{cluster="shop", level="warning"}', values: 0 1x5 0x13 }
       - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 1 1 0 1 0 1 0x14 }
       - { series: 'galeratop_findings{cluster="shop", rule="rejects-queries", level="warning", node="db1"}', values: 1 1 stale 1 stale 1 stale }
     promql_expr_test:
@@ -600,7 +587,6 @@ tests:
       - { series: 'galeratop_problems{cluster="shop"}', values: 0x20 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
-      - { series: 'galeratop_incident{cluster="shop", level="critical"}', values: 0x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 1x20 }
       - { series: 'galeratop_findings{cluster="shop", rule="silent", level="critical", node="db3"}', values: 1x20 }
     promql_expr_test:
@@ -608,28 +594,22 @@ tests:
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples: []
 
-  - name: an older serve's verdict counts once it has lasted, also if it moves between two levels
+  - name: a serve that is older than the rules is not trusted
     interval: 1m
     input_series:
-      - { series: 'galeratop_findings{cluster="shop", rule="link-broken", level="critical", node="r1"}', values: _ _ 1 stale 1 stale 1 stale }
-      - { series: 'galeratop_findings{cluster="shop", rule="link-broken", level="warning", node="r1"}', values: _ 1 stale 1 stale 1 stale 1 }
       - { series: 'galeratop_up{cluster="shop"}', values: 1x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
-      - { series: 'galeratop_verdict{cluster="shop", level="critical"}', values: 0 0 1 0 1 0 1 0 }
-      - { series: 'galeratop_verdict{cluster="shop", level="warning"}', values: 0 1 0 1 0 1 0 1 }
     promql_expr_test:
-      - eval_time: 2m
-        expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
-        exp_samples: []
-      - eval_time: 5m
+      - eval_time: 3m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})
         exp_samples:
-          - { labels: '{alertname="GaleraWarning", cluster="shop"}', value: 1 }
+          - { labels: '{alertname="GaleratopDown", cluster="shop"}', value: 1 }
 
   - name: the snapshot is stale
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1 0x19 }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0+60x20 }
       - { series: 'galeratop_verdict{cluster="shop", level="unknown"}', values: 0 1x19 }
     promql_expr_test:
@@ -645,10 +625,13 @@ tests:
     interval: 1m
     input_series:
       - { series: 'galeratop_up{cluster="shop"}', values: 1 stale }
+      - { series: 'galeratop_problems{cluster="shop"}', values: 0x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="shop"}', values: 0 stale }
       - { series: 'galeratop_up{cluster="crm", instance="a"}', values: 1x20 }
+      - { series: 'galeratop_problems{cluster="crm", instance="a"}', values: 0x20 }
       - { series: 'galeratop_snapshot_timestamp_seconds{cluster="crm", instance="a"}', values: 0+60x20 }
       - { series: 'galeratop_up{cluster="crm", instance="b"}', values: 1 stale }
+      - { series: 'galeratop_problems{cluster="crm", instance="b"}', values: 0x20 }
     promql_expr_test:
       - eval_time: 20m
         expr: count by (alertname, cluster) (ALERTS{alertstate="firing"})

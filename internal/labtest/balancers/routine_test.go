@@ -249,6 +249,9 @@ func (r *routine) blip() {
 	must(r.T, n.Hang())
 	time.Sleep(10 * time.Second)
 	must(r.T, n.Resume())
+	for end := time.Now().Add(time.Minute); !r.hasLatestView(r.Context(), n) && time.Now().Before(end); {
+		time.Sleep(200 * time.Millisecond) // until then, it says Synced
+	}
 	must(r.T, n.WaitSynced(r.Context()))
 }
 

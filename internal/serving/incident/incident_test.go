@@ -183,7 +183,11 @@ func TestWhatPages(t *testing.T) {
 			"idle-transaction began 82, idle-transaction worsened 93",
 		},
 		"a split brain after a stall": {
-			[]phase{start, {5, standing}, {5, splitBrain}}, "no-writes began 10, split-brain began 15",
+			[]phase{start, {20, standing}, {5, splitBrain}}, "no-writes began 24, split-brain began 30",
+		},
+		"one short stall with a known cause": {[]phase{start, {14, standing}, {200, calm}}, ""},
+		"a short stall in each minute": {
+			slices.Repeat([]phase{{50, calm}, {10, standing}}, 5), "no-writes began 114",
 		},
 		"a split brain after a lost quorum": {
 			[]phase{start, {5, noQuorum}, {5, splitBrain}}, "no-primary began 10, split-brain began 15",

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
@@ -200,9 +201,14 @@ func (p *tracked) hasLasted(after time.Duration) bool {
 	return all >= after || (len(p.spells) >= often && all >= after/2)
 }
 
+// mayBeBlip reports whether a pending problem is a stop of the writes that is too young to page, whatever its cause.
+func (p *tracked) mayBeBlip(after time.Duration) bool {
+	return !p.firing && progress.StallsClients(p.Latest.Rule) && !p.hasLasted(after/2)
+}
+
 // judge returns the change of a problem that is present, or "".
 func (t *Tracker) judge(s *model.Snapshot, p *tracked, policy Policy) Change {
-	urgent := isUrgent(s, &p.Latest)
+	urgent := isUrgent(s, &p.Latest) && !p.mayBeBlip(policy.After)
 	if p.Latest.Level < model.LevelCritical && s.At.Sub(p.lastCritical) >= max(policy.Quiet, briefGap) {
 		p.critical = 0
 		if p.Finding.Level == model.LevelCritical { // so that it is told if it worsens again
