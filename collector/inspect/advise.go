@@ -29,6 +29,10 @@ const mostPeers = 8
 // argument and result are internal to galeratop, and may change.
 func (i *Inspector) Advise(ctx context.Context, q advice.Question) (*advice.Advice, error) {
 	options := planOptions{json: true, advising: true, typed: q.Typed, runsCode: q.RunsCode, awaits: q.Awaits}
+	options.recalls = q.Recalls
+	if q.Keeps {
+		return &advice.Advice{}, i.keepPlans(ctx, q.Node, q.Process, options)
+	}
 	first, err := i.planOn(ctx, q.Node, q.Process, options)
 	if err != nil {
 		return nil, err

@@ -58,6 +58,7 @@ type planOptions struct {
 	advising bool // a write that the account may not plan is replaced by the SELECT that finds its rows
 	typed    bool // by our own user, so the connecting account may plan it if there is no other
 	awaits   bool // another call of the statement, if its text cannot be planned
+	recalls  bool // a kept plan, if no other call comes
 	runsCode bool // our user allows that
 }
 
@@ -195,6 +196,9 @@ func sameStatement(a, b string) bool {
 // explainText checks the text and the EXPLAIN account, then explains the text with that account.
 func (i *Inspector) explainText(ctx context.Context, x *Explainer, address string, ended bool) error {
 	if x.awaits && (i.ExplainDriver == nil || x.cut) {
+		if x.recalls && i.recallPlan(x) {
+			return nil
+		}
 		if done, err := x.await(ctx); done || err != nil {
 			return err
 		}

@@ -25,6 +25,7 @@ type Inspector struct {
 	mu            sync.Mutex
 	Slots         map[string]chan struct{} // by address; holds one token while a request runs
 	Long          map[string]LongText      // by address
+	kept          []keptPlan
 }
 
 // LongText caches the last long statement read from a node, to avoid transferring it again.

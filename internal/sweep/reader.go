@@ -42,6 +42,8 @@ type thread struct {
 	call          culprit.Sign
 	// restless is true if its statement keeps taking new query IDs, as one does that calls a stored function.
 	restless bool
+	// movedOn is true if written is that of a later statement. Behind a proxy, that can be another client's.
+	movedOn bool
 }
 
 // reads reports whether the statement is a SELECT.
@@ -217,6 +219,8 @@ func (r *reader) readWritten(ctx context.Context, read *reading) (bytes int, err
 		t := &read.threads[i]
 		trx, listed := open[t.ID]
 		t.written = model.Num{V: trx.Modified, Known: listed || !status.Partial}
+		// A stored function changes the query ID too, so that counts only for a short statement.
+		t.movedOn = listed && t.QueryID.Known && trx.QueryID != t.QueryID.V && t.Time < time.Second
 		switch {
 		case t.written.V > 0 && t.reads():
 			t.inTransaction = model.On

@@ -116,8 +116,7 @@ func (j *job) update(s *model.Snapshot) Status {
 	status.Order = j.Order
 	status.text = status.Count()
 	if j.Rule != NoRule {
-		mayKill := j.Call == culprit.NoSign && time.Since(j.began) > watchedFor
-		status.Lingers = mayKill && float64(j.running()) > max(j.before.copies/2, 1)
+		status.Lingers = j.lingers(s)
 		text, err := j.describeRule()
 		status.text, status.Err = text, cmp.Or(j.halted, err)
 	}
@@ -140,15 +139,31 @@ func (j *job) update(s *model.Snapshot) Status {
 	return *status
 }
 
+// lingers reports whether a kill is proposed for the copies that a query rule has left running. A killed client keeps
+// its place in the pool, so while that is full, the copies get more time to end and free theirs.
+func (j *job) lingers(s *model.Snapshot) bool {
+	const inFullPool = 20 * time.Second
+	wait := watchedFor
+	if hasQueue(s) {
+		wait = inFullPool
+	}
+	return j.Call == culprit.NoSign && time.Since(j.began) > wait && float64(j.running()) > max(j.before.copies/2, 1)
+}
+
+// hasQueue reports whether clients wait in a balancer.
+func hasQueue(s *model.Snapshot) bool {
+	waits := func(q clue.Queue) bool { return q.Waiting > 0 || q.Frontend }
+	isFull := func(b model.Balancer) bool { return slices.ContainsFunc(b.Found.Queues, waits) }
+	return slices.ContainsFunc(s.Balancers, isFull)
+}
+
 // cameBack reports whether new copies crowd a node after a single kill.
 func (j *job) cameBack(s *model.Snapshot) bool {
 	if j.Lasts > 0 || j.limit > 0 || !j.status.Now.Known {
 		return false
 	}
 	if j.Idle {
-		waits := func(q clue.Queue) bool { return q.Waiting > 0 || q.Frontend }
-		isFull := func(b model.Balancer) bool { return slices.ContainsFunc(b.Found.Queues, waits) }
-		return j.status.Now.Refused > 0 || slices.ContainsFunc(s.Balancers, isFull)
+		return j.status.Now.Refused > 0 || hasQueue(s)
 	}
 	return float64(j.running()) > max(j.before.copies/4, 1)
 }

@@ -256,7 +256,9 @@ func (v *Survey) describe(copies []*thread) {
 	shapes, transactions, calls := map[string]int{}, map[model.Flag]int{}, 0
 	for _, t := range copies {
 		transactions[t.inTransaction]++
-		v.interruptsWrites = v.interruptsWrites || (t.reads() && t.written.V > 0 && t.call == culprit.NoSign)
+		if t.reads() && t.written.V > 0 && !t.movedOn {
+			v.interruptsWrites = v.interruptsWrites || t.call == culprit.NoSign
+		}
 		if t.call != culprit.NoSign {
 			v.Call, calls = t.call, calls+1
 		}

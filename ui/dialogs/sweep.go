@@ -67,6 +67,8 @@ func (p *sweepProposal) order() sweep.Order { return p.orders()[p.choice].order 
 // preset chooses an order for a new survey, as near as it offers one.
 func (p *sweepProposal) preset(s *console.Console) {
 	switch v := p.survey; {
+	case p.repeats && RefusesStatement(s): // these copies were in ProxySQL's queue before the rule
+		p.wanted = sweep.Order{}
 	case (p.cures || p.repeats) && v.PrefersRule():
 		p.wanted, p.explains = refuse, false
 	case p.cures && v.Call != culprit.NoSign:
@@ -97,6 +99,7 @@ type sweepProposal struct {
 	repeats bool // the statement has come back after a single kill
 	// explains is true if the step is the statement's index: it may run inside a CALL, or is held back already.
 	explains bool
+	keptPlan bool
 
 	session actions.Session
 	survey  *sweep.Survey
@@ -147,6 +150,10 @@ func (p *sweepProposal) Next(s *console.Console) tea.Cmd {
 	due := p.survey == nil || (p.refused && s.Now().Sub(p.looked) >= again)
 	if p.explains && p.survey != nil {
 		return p.explain(s)
+	}
+	if !due && !p.keptPlan && p.survey.MayUseRule() {
+		p.keptPlan = true
+		return keepPlan(s, &p.survey.Example)
 	}
 	if survey := p.survey; !due && !p.refused && survey.KeepObserving() {
 		ctx, runner := s.Ctx, s.Opt.Runner

@@ -11,6 +11,8 @@ import (
 
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/schema/advice"
+	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -31,6 +33,14 @@ func KillsOf(s *console.Console, form string) []*console.Running {
 	return slices.DeleteFunc(sweeps(s), func(r *console.Running) bool {
 		status, _ := sweep.StatusOf(r.Plan)
 		return status.Filter != nil || !status.Includes(&sweep.Selector{Form: form})
+	})
+}
+
+// RefusesStatement reports whether a query rule of this console keeps a statement from the servers.
+func RefusesStatement(s *console.Console) bool {
+	return slices.ContainsFunc(sweeps(s), func(r *console.Running) bool {
+		status, _ := sweep.StatusOf(r.Plan)
+		return status.Rule == sweep.Refuse
 	})
 }
 
@@ -84,6 +94,8 @@ func (m *RunMode) sweepKeys(now *model.Snapshot) (keys []console.Action, propose
 		name := "keep killing; asks first"
 		if status.AwaitsDigest {
 			name = "have ProxySQL refuse it; asks first"
+		} else if status.MayUseRule() {
+			name = "stop the copies that have come since; asks first"
 		}
 		next.add(status.CameBack && status.MayRepeat, name, "x", again)
 	}
@@ -125,11 +137,32 @@ func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
 	n := lists.Find(append([]*model.Node{s.Present().Node(example.Node.ID)}, nodes...), hasRoom)
 	for _, pane := range s.Panes {
 		if p, can := pane.(explainer); can && n != nil {
-			return p.ExplainExample(s, n, model.Process{Query: example.Query, DB: example.DB, Examined: example.Examined})
+			return p.ExplainExample(s, n, endedCall(example))
 		}
 	}
 	s.Notify("no node has a connection left to explain it on")
 	return nil
+}
+
+func endedCall(example *threads.Thread) model.Process {
+	return model.Process{Query: example.Query, DB: example.DB, Examined: example.Examined}
+}
+
+// keepPlan reads the plan of a statement while its copies still run, since a query rule would end that.
+func keepPlan(s *console.Console, example *threads.Thread) tea.Cmd {
+	adviser, can := s.Opt.Inspector.(alter.Adviser)
+	if !can || example.Process == nil {
+		return nil
+	}
+	n := s.Present().Node(example.Node.ID)
+	if n == nil || n.Sample == nil {
+		return nil
+	}
+	ctx, question := s.Ctx, advice.Question{Node: n, Process: endedCall(example), Awaits: true, Keeps: true}
+	return func() tea.Msg {
+		_, _ = adviser.Advise(ctx, question) // without it, the plan's screen says what else it needs
+		return nil
+	}
 }
 
 // figure is one measure of the service, before a step and now.
@@ -148,7 +181,7 @@ func figuresOf(status *sweep.Status) []figure {
 		{"other reads/s", "reads/s", before.Reads, now.Reads},
 		{"other clients waiting", "wait", math.Round(before.Waiting), math.Round(now.Waiting)},
 		{"connections in use", "conns", before.Connections, now.Connections},
-		{"refused logins/s", "no login/s", before.Refused, now.Refused},
+		{"refused logins/s", "refused/s", before.Refused, now.Refused},
 		{"killed by us/s", "kills/s", before.Killed, now.Killed},
 	}
 	if status.Lasts == 0 || status.Rule != sweep.NoRule { // the count says it

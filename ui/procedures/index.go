@@ -56,6 +56,6 @@ func (w *Walkthrough) endKills(s *console.Console) tea.Cmd {
 		r.Seen = true
 	}
 	s.Mode, w.open = nil, false
-	s.Notify("the kills have ended")
+	s.Notify("the statement is no longer held back")
 	return nil
 }

@@ -87,6 +87,10 @@ var interactions = map[steps.Kind]func(*console.Console, *Walkthrough, *steps.Mo
 func forEnd(s *console.Console, w *Walkthrough, m *steps.Move) interaction {
 	switch {
 	case m.Code == alter.CodeCheap && len(dialogs.KillsOf(s, w.statement)) > 0:
+		if dialogs.RefusesStatement(s) {
+			const prompt = "Enter: remove the query rule, which is no longer needed"
+			return byEnter(prompt, "remove the rule", (*Walkthrough).endKills)
+		}
 		return byEnter("Enter: end the kills, which are no longer needed", "end the kills", (*Walkthrough).endKills)
 	case m.Instead != nil:
 		return byEnter("Enter: undo what is left. Esc leaves it as it is", "undo", (*Walkthrough).showAlternative)

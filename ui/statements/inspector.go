@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/schema/advice"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/ui/dialogs"
 )
 
 const inspectEvery = 3 * time.Second
@@ -98,7 +99,10 @@ func (d *detail) explain(s *console.Console) tea.Cmd {
 	p.Query, p.Cut = d.statement()
 	d.planning = true
 	if _, ok := s.Opt.Inspector.(alter.Adviser); ok && !d.json && !d.advice.pending() {
-		d.advice = &consultation{question: advice.Question{Node: d.node, Others: s.Present().Members().Nodes, Process: p, Awaits: true}}
+		d.advice = &consultation{question: advice.Question{
+			Node: d.node, Others: s.Present().Members().Nodes, Process: p, Awaits: true,
+			Recalls: d.example && dialogs.RefusesStatement(s),
+		}}
 	}
 	ctx, inspector, address, server, json := s.Ctx, s.Opt.Inspector, d.node.Address, d.node.Sample.Server, d.json
 	return func() tea.Msg {

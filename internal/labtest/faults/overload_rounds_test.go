@@ -37,6 +37,9 @@ type overload struct {
 	replication                       string // the cluster has a "replica", a "source", or neither
 }
 
+// curedShare is the target behind ProxySQL.
+const curedShare = 0.8
+
 // checkout needs a processor, a commit, and the row that a lock incident holds.
 var checkout = []string{
 	"BEGIN", openCart, "SELECT email FROM orders WHERE id = 7", "SELECT BENCHMARK(5000, MD5(v)) FROM other",
@@ -187,6 +190,12 @@ func playOverload(t *testing.T, o overload) {
 	p.console.Shows("WARNING|CRITICAL")
 	end := p.cure()
 	took, share, root := time.Since(began), s.witness(), rootGotIn()
+	for o.pool > 0 && len(p.did) > 0 && share < curedShare && time.Since(began) < time.Minute { // copies are left to end
+		took, share = time.Since(began), s.witness()
+	}
+	if end == explained && o.pool > 0 {
+		p.console.Shows("── EXPLAIN  of ")
+	}
 	if rootBefore == 0 && strings.Contains(p.console.Text(), "No node lets galeratop log in") {
 		p.console.Shows("extra_port")
 		t.Skip("nobody can log in to the only node that is known, not even root")
@@ -224,7 +233,7 @@ func (o overload) judgeEnd(p *person, end string, harmed, share float64) {
 		p.tb.Errorf("the limit of an account was proposed: %q", p.did)
 	case o.incident == "procedure" && strings.Contains(fmt.Sprint(p.did), "Kill "):
 		p.tb.Errorf("a kill inside a CALL was proposed: %q", p.did)
-	case o.pool > 0 && !o.shared && share < 0.8:
+	case o.pool > 0 && !o.shared && share < curedShare:
 		p.tb.Errorf("behind ProxySQL, the checkout went from %.2f only to %.2f, and then %s", harmed, share, end)
 	case o.incident == "procedure" && o.pool == 0 && end != explained:
 		p.tb.Errorf("want the way to the index of a statement inside a CALL; got %q, and then %s", p.did, end)

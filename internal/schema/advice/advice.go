@@ -18,6 +18,10 @@ type Question struct {
 	// RunsCode lets Node run the statement's functions while it plans. The other nodes never do.
 	RunsCode bool
 	Awaits   bool // wait some seconds for another call, if this one has ended and its text cannot be planned
+	// Keeps only reads the plans of a running call, for the time when a query rule lets no call run any more.
+	Keeps bool
+	// Recalls falls back on those plans if no call runs.
+	Recalls bool
 }
 
 // Advice is the answer. Only Statement holds literals.
