@@ -137,15 +137,11 @@ func explainExample(s *console.Console, example *threads.Thread) tea.Cmd {
 	n := lists.Find(append([]*model.Node{s.Present().Node(example.Node.ID)}, nodes...), hasRoom)
 	for _, pane := range s.Panes {
 		if p, can := pane.(explainer); can && n != nil {
-			return p.ExplainExample(s, n, endedCall(example))
+			return p.ExplainExample(s, n, model.Process{Query: example.Query, DB: example.DB, Examined: example.Examined})
 		}
 	}
 	s.Notify("no node has a connection left to explain it on")
 	return nil
-}
-
-func endedCall(example *threads.Thread) model.Process {
-	return model.Process{Query: example.Query, DB: example.DB, Examined: example.Examined}
 }
 
 // keepPlan reads the plan of a statement while its copies still run, since a query rule would end that.
@@ -158,7 +154,7 @@ func keepPlan(s *console.Console, example *threads.Thread) tea.Cmd {
 	if n == nil || n.Sample == nil {
 		return nil
 	}
-	ctx, question := s.Ctx, advice.Question{Node: n, Process: endedCall(example), Awaits: true, Keeps: true}
+	ctx, question := s.Ctx, advice.Question{Node: n, Process: *example.Process, Awaits: true, Keeps: true}
 	return func() tea.Msg {
 		_, _ = adviser.Advise(ctx, question) // without it, the plan's screen says what else it needs
 		return nil
