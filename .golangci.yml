@@ -82,6 +82,7 @@ linters:
           list-mode: lax
           files: ["**/threads/*.go", "**/settings/*.go", "**/sqltext/*.go", "!$test"]
           allow:
+            - github.com/galeratop/galeratop/internal/clue/job
             - github.com/galeratop/galeratop/internal/hostport
             - github.com/galeratop/galeratop/internal/lists
             - github.com/galeratop/galeratop/internal/lookup

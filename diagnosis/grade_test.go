@@ -78,7 +78,7 @@ func TestAdviceFollowsWhatIsShown(t *testing.T) {
 		"its disk is unknown":      {"no-writes", importing(commits, together(listed, diskUnknown)), shown, nil, false},
 		"killed in its commit":     {"no-writes", importing(killed, listed), shown, restart, true},
 		"nobody else can hold it":  {"no-writes", importing(commits, together()), shown, restart, true},
-		"another may hold it":      {"no-writes", importing(commits, pool), possible, []harm.Kind{harm.Kill}, true},
+		"another may hold it":      {"no-writes", importing(commits, pool), possible, nil, false},
 		"a holder in its next DDL": {"no-writes", importing(drops, together(listed, pool)), shown, restart, true},
 		"it is the only one":       {"no-writes", importing(drops, together()), shown, restart, true},
 		"it is the likeliest":      {"no-writes", importing(drops, pool), possible, nil, false},

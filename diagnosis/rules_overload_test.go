@@ -229,7 +229,7 @@ func TestOnlyAQueueThatPassesItsRowOnHasItsWaitersKilled(t *testing.T) {
 		thread uint64
 	}{
 		"a hot row":           {queuesForARow(6, 0), clue.StopStatement, 0},
-		"the queue stands":    {queuesForARow(0, 0), "", 900},
+		"the queue stands":    {queuesForARow(0, 0), "kill-connection", 900},
 		"its clients give up": {queuesForARow(6, time.Minute), "kill-connection", 900},
 	} {
 		if f := diagnosed(Rules(), 12, c.do).Findings[0]; f.Action != c.action || f.Thread != c.thread {

@@ -122,8 +122,8 @@ func TestAWriteStopIsTheFirstLineWithItsBestProvedCause(t *testing.T) {
 			}, action: "kill-connection", thread: 42, nodes: []string{"db1:3306"},
 		},
 		{
-			name: "a lock whose holder is guessed", facts: "9s 43 db1 ALTER TABLE shop.orders", do: lockedChange,
-			action: "kill-connection", thread: 43, nodes: []string{"db1:3306"},
+			name: "a lock whose holder is guessed", facts: "9s 42 db1 ALTER TABLE shop.orders", do: lockedChange,
+			action: "kill-connection", thread: 42, nodes: []string{"db1:3306"},
 		},
 		{
 			name: "a full disk beside a schema change that waits for its turn", facts: "9s db3",

@@ -36,6 +36,7 @@ const (
 	CauseDeadlock     Cause = "applier-deadlock"
 	CauseVolume       Cause = "volume" // a file system does not answer, or very slowly
 	CauseHook         Cause = "hook"   // a program that the server has started does not end
+	CauseRollback     Cause = "rollback"
 	CauseWriters      Cause = "several-writers"
 )
 
@@ -52,5 +53,6 @@ var causeLabels = map[Cause]string{
 	CauseColdPool: "cold pool", CauseSmallPool: "small pool", CauseRedo: "redo log", CauseDurability: "durability",
 	CauseSteal: "short of CPU", CauseNeighbour: "short of CPU", CauseCores: "short of CPU",
 	CauseDisk: "slow disk", CauseAppliers: "few appliers", CauseNetwork: "network", CauseCommitWait: "commit wait",
-	CauseVolume: "disk hangs", CauseHook: "script hangs", CauseStatementIO: "own queries",
+	CauseRollback: "rolls back",
+	CauseVolume:   "disk hangs", CauseHook: "script hangs", CauseStatementIO: "own queries",
 }

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
 )
 
 // Sample is the result of one poll of a node.
@@ -149,6 +151,10 @@ type Transactions struct {
 	Keyless []string `json:"keyless,omitempty"`
 	// Viewless lists the threads of Rows below REPEATABLE READ: they keep no read view between their statements.
 	Viewless []uint64 `json:"viewless,omitempty"`
+	// LockTables lists the idle threads of Rows that are under LOCK TABLES. With autocommit, such a thread has no row.
+	LockTables []uint64 `json:"lock_tables,omitempty"`
+	// Rollbacks are the transactions that are being undone, also those without a thread.
+	Rollbacks []clue.Rollback `json:"rollbacks,omitempty"`
 }
 
 // Complete reports whether a thread that is not among the rows had no transaction. The list may be nil.

@@ -1,6 +1,7 @@
 package threads
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -82,9 +83,21 @@ func ChangeOwner(n *model.Node, change *model.Process) *Owner {
 		}
 	}
 	if best == nil {
-		return soleTableOwner(n)
+		return cmp.Or(soleTableOwner(n), ownerByWait(n, change))
 	}
 	return &Owner{best.Thread, n.Process(best.Thread), best.Object}
+}
+
+// ownerByWait finds the running statement that a change waits for, on a server that lists no locks.
+func ownerByWait(n *model.Node, change *model.Process) *Owner {
+	if kindByState(change) == "" { // the waits of such a change are worked out from its owner
+		return nil
+	}
+	waits := factsOf(n).threads().wait
+	if w := waits[change.ID]; w != nil {
+		return rootOf(n, waits, w)
+	}
+	return nil
 }
 
 // mayHold reports whether a thread's lock can be what a schema change waits for. A client that only waits with an

@@ -41,7 +41,7 @@ var globalVerbs = []string{"FLUSH ", "BACKUP ", "LOCK INSTANCE", "LOCK TABLES FO
 func (f *waitFinder) metadata() {
 	pending := make(map[uint64]*model.Lock)
 	m := metadataFinder{waitFinder: f, guess: sync.OnceValue(func() *model.Process { return likelyHolder(f.n, f.rows) })}
-	m.sole = sync.OnceValue(m.soleCandidate)
+	m.sole, m.working = sync.OnceValue(m.soleCandidate), sync.OnceValue(m.workingClients)
 	var requests []*request
 	for _, l := range f.known {
 		if l.Pending && l.Kind != model.LockRow {
@@ -64,6 +64,9 @@ func (f *waitFinder) metadata() {
 			r.objects, r.mode = f.tables.of(p), cmp.Or(r.mode, f.tables.entry(p).mode)
 			r.cut = strings.HasSuffix(p.Statement(), "…")
 		}
+		if p.System() {
+			r.objects = f.withSchemas(r.objects)
+		}
 		requests = append(requests, r)
 	}
 	if len(requests) == 0 {
@@ -77,6 +80,23 @@ func (f *waitFinder) metadata() {
 	}
 }
 
+// withSchemas completes the tables of an applier, where only one locked table has such a name.
+func (f *waitFinder) withSchemas(tables []string) []string {
+	tables = slices.Clone(tables)
+	for i, table := range tables {
+		var locked []string
+		for _, l := range f.known {
+			if l.Kind == model.LockMetadata && namesTable([]string{table}, l.Object) {
+				locked = lists.AppendNew(locked, l.Object)
+			}
+		}
+		if len(locked) == 1 {
+			tables[i] = locked[0]
+		}
+	}
+	return tables
+}
+
 // metadataFinder has the few locks and requests that can block a request, however many wait.
 type metadataFinder struct {
 	*waitFinder
@@ -84,6 +104,7 @@ type metadataFinder struct {
 	granted map[model.LockKind][]*model.Lock // for requests of a kind, the likeliest blocker first
 	guess   func() *model.Process
 	sole    func() *model.Process
+	working func() []*model.Process
 }
 
 // resolve finds the blocker of one request.
@@ -108,6 +129,10 @@ func (f *metadataFinder) resolve(r *request) model.LockWait {
 			return w
 		}
 	}
+	if ahead := f.statementAhead(r); ahead != nil {
+		w.Blocker, w.Inferred = ahead.ID, false
+		return w
+	}
 	if sole, found := f.soleBlocker(r, w); found {
 		return sole
 	}
@@ -120,7 +145,9 @@ func (f *metadataFinder) resolve(r *request) model.LockWait {
 // holder returns the oldest conflicting lock, preferring threads that are not waiting themselves.
 func (f *metadataFinder) holder(r *request) *model.Lock {
 	for _, l := range f.grantedFor(r.kind) {
-		if l.Thread != r.p.ID && r.conflictsWith(l) {
+		// Without a list of all locks, one of a statement is known only for the moment in which it was read.
+		outdated := !f.locks.Metadata && !explicit(l) && r.p.Time < f.since
+		if l.Thread != r.p.ID && r.conflictsWith(l) && !outdated {
 			return l
 		}
 	}
@@ -241,7 +268,7 @@ func metadataConflict(asked, has string) bool {
 func modeOf(query string) string {
 	query = sqltext.MaskLiterals(sqlscan.Bare(query))
 	switch {
-	case Begins(query, ddlVerbs):
+	case Begins(query, ddlVerbs), Begins(query, []string{"FLUSH "}):
 		return "EXCLUSIVE"
 	case Begins(query, []string{"LOCK TABLE"}) && strings.Contains(strings.ToUpper(query), " WRITE"):
 		return "SHARED_NO_READ_WRITE"

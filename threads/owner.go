@@ -134,16 +134,10 @@ func changesNow(n *model.Node, p *model.Process) bool {
 	return DefinesTables(p.Query) && !queued
 }
 
-// applierWaitsFor takes a table without a schema for that of any: an applier does not show its client's current one.
 func applierWaitsFor(n *model.Node, object string) bool {
-	_, table, _ := strings.Cut(object, ".")
 	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
-		if !p.System() || !WaitsForLock(&p) {
-			return false
-		}
 		p.DB = ""
-		named := Tables(&p)
-		return slices.Contains(named, object) || slices.Contains(named, table)
+		return p.System() && WaitsForLock(&p) && namesTable(Tables(&p), object)
 	})
 }
 

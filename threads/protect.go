@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/clue/job"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -79,9 +80,7 @@ func RunsDDL(p *model.Process) bool {
 }
 
 // Dumps reports whether the thread belongs to a logical backup, which killing it would ruin.
-func Dumps(p *model.Process) bool {
-	return strings.HasPrefix(p.Query, "SELECT /*!40001 SQL_NO_CACHE */")
-}
+func Dumps(p *model.Process) bool { return job.Dumps(p) }
 
 // inTOI reports whether the thread's statement runs, or waits to run, in total
 // order isolation. wsrep_OSU_method and wsrep_on can be set per session, which

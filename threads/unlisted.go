@@ -3,8 +3,10 @@ package threads
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue/job"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -15,9 +17,11 @@ var kindByVerb = map[string]model.LockKind{
 // unlisted completes a wait on a server that lists no metadata locks. The holder follows by exclusion, or is guessed.
 func (f *metadataFinder) unlisted(r *request, w model.LockWait) model.LockWait {
 	// A strong request also waits for the server's own purge, and a state transfer takes global locks without a client.
-	if r.kind == model.LockMetadata && !r.strong() && f.sole() != nil {
-		w.Blocker, w.Inferred = f.sole().ID, false
-		return w
+	if r.kind == model.LockMetadata && !r.strong() {
+		if holder := cmp.Or(f.soleOpener(r), f.sole()); holder != nil {
+			w.Blocker, w.Inferred = holder.ID, false
+			return w
+		}
 	}
 	if p := f.guess(); p != nil && p.ID != r.p.ID {
 		w.Blocker, w.Guessed = p.ID, true
@@ -29,6 +33,24 @@ func (f *metadataFinder) unlisted(r *request, w model.LockWait) model.LockWait {
 		}
 	}
 	return w
+}
+
+// soleOpener returns the only thread that has the table of an ordinary request open, or nil. Between its statements, the
+// server shows that it has locked the table; during one, it does not.
+func (f *metadataFinder) soleOpener(r *request) (sole *model.Process) {
+	if len(f.strong) > 0 || r.p.Time < f.since {
+		return nil
+	}
+	for _, l := range f.grantedFor(r.kind) {
+		if l.Kind != model.LockMetadata || !slices.Contains(r.objects, l.Object) || l.Thread == r.p.ID {
+			continue
+		}
+		if l.Mode != "SHARED_WRITE" || (sole != nil && sole.ID != l.Thread) { // anybody may read beside LOCK TABLES READ
+			return nil
+		}
+		sole = f.threads[l.Thread]
+	}
+	return sole
 }
 
 // soleCandidate returns the only thread that can keep ordinary statements from a table, or nil. One that waits for such
@@ -51,50 +73,117 @@ func (f *metadataFinder) soleCandidate() (sole *model.Process) {
 	return sole
 }
 
+// statementAhead returns the oldest running statement that a request must wait for, or nil. That needs no list of locks:
+// a statement has its tables open until it ends.
+func (f *metadataFinder) statementAhead(r *request) (ahead *model.Process) {
+	if !r.strong() && r.p.State != tableFlushWait {
+		return nil
+	}
+	for _, p := range f.working() {
+		if p.Time >= r.p.Time && p != r.p && f.keepsFrom(p, r) {
+			ahead = Longer(ahead, p)
+		}
+	}
+	return ahead
+}
+
+const tableFlushWait = "Waiting for table flush"
+
+// workingClients returns those whose statement has run for a while, and waits neither for a table nor for the group.
+func (f *metadataFinder) workingClients() []*model.Process {
+	return slices.DeleteFunc(slices.Clone(f.rows), func(p *model.Process) bool {
+		return !stands(p, f.n.Sample) || WaitKind(p) != "" || PhaseOf(p.State, false) != PhaseNone || RunsDDL(p)
+	})
+}
+
+// keepsFrom reports whether a running statement conflicts with a request.
+func (f *metadataFinder) keepsFrom(p *model.Process, r *request) bool {
+	has, wanted := f.tables.entry(p), r.objects
+	if Begins(r.p.Query, []string{"CREATE ", "ALTER "}) { // the other tables are only read
+		wanted = wanted[:min(len(wanted), 1)]
+	}
+	isWanted := func(table string) bool { return namesTable(wanted, table) }
+	switch {
+	case r.global():
+		return len(has.tables) > 0 && has.mode == "SHARED_WRITE"
+	case r.p.State == tableFlushWait:
+		return slices.ContainsFunc(has.tables, isWanted) || (len(wanted) == 0 && len(has.tables) > 0)
+	}
+	return slices.ContainsFunc(has.tables, isWanted) && metadataConflict(r.mode, has.mode)
+}
+
+// namesTable takes a name without a schema for that of any: an applier does not show its client's current one.
+func namesTable(names []string, object string) bool {
+	_, table, _ := strings.Cut(object, ".")
+	return slices.Contains(names, object) || slices.Contains(names, table)
+}
+
 // lockVerbs begin statements that take locks which appliers cannot break.
 var lockVerbs = []string{"FLUSH ", "LOCK TABLE", "BACKUP ", "LOCK INSTANCE", "LOCK BINLOG"}
 
-// likelyHolder guesses which client blocks the others: one that dumps or runs a locking statement, else a queued schema
-// change, else one idle in a transaction, else the last to go idle before the waits began. It returns nil if there are
-// no candidates or too many. A process list does not show locks, so the result is never proof.
+// likelyHolder guesses which client blocks the others, by a sign of its own: its statement, its transaction or its
+// account. It returns nil if no client has the best sign alone. How long one has been idle is no sign, since a pool's
+// sessions are idle for any time.
 func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 	waited := longestWait(n.Sample.Processes.Rows)
-	// The statements that lock the whole server end their session's transaction, so one that is open is no hint.
-	global := slices.ContainsFunc(rows, waitsForServerLock)
-	var locking, inside *model.Process
-	var asleep []*model.Process
-	for _, p := range rows {
-		switch {
-		case p.System() || WaitsForLock(p) || OfConsole(p, n.Sample):
-		case takesLocks(p):
-			locking = Longer(locking, p)
-		case !p.Idle() || p.Time+time.Second < waited:
-		case !global && OpenTransaction(n, p.ID) != nil:
-			inside = Longer(inside, p)
-		default:
-			asleep = append(asleep, p)
-		}
-	}
-	if len(asleep) > fewSleepers {
-		asleep = outsidePools(asleep, rows)
-	}
-	var last *model.Process
-	if len(asleep) > 0 && len(asleep) <= fewSleepers {
-		last = slices.MinFunc(asleep, func(a, b *model.Process) int { return cmp.Compare(a.Time, b.Time) })
-	}
-	if global {
-		return cmp.Or(locking, last)
-	}
-	return cmp.Or(locking, queuedChange(n), inside, last)
-}
-
-// outsidePools returns the sleepers that are the only session of their account, as that of a backup or a person is.
-func outsidePools(asleep, rows []*model.Process) []*model.Process {
+	clients := slices.DeleteFunc(slices.Clone(rows), func(p *model.Process) bool {
+		return p.System() || WaitsForLock(p) || OfConsole(p, n.Sample)
+	})
 	sessions := map[string]int{}
 	for _, p := range rows {
 		sessions[p.User]++
 	}
-	return slices.DeleteFunc(asleep, func(p *model.Process) bool { return sessions[p.User] > 1 })
+	sleeps := func(p *model.Process) bool { return p.Idle() && p.Time+time.Second >= waited }
+	byAccount := only(clients, func(p *model.Process) bool { return sleeps(p) && sessions[p.User] == 1 })
+	byExclusion := only(clients, func(p *model.Process) bool { return PhaseOf(p.State, false) == PhaseNone })
+	if byExclusion != nil && !sleeps(byExclusion) {
+		byExclusion = nil
+	}
+	if slices.ContainsFunc(rows, waitsForServerLock) { // taking that lock ends a transaction, so an open one is no sign
+		return cmp.Or(job.LockSession(n.Sample), only(clients, takesLocks), byAccount, byExclusion)
+	}
+	locks := func(p *model.Process) bool { return takesLocks(p) && !readsSnapshot(n, p) }
+	keepsTables := func(p *model.Process) bool { return sleeps(p) && hasLockedTables(n, p) }
+	inTransaction := func(p *model.Process) bool { return sleeps(p) && OpenTransaction(n, p.ID) != nil }
+	signs := []*model.Process{only(clients, locks), queuedChange(n), only(clients, keepsTables)}
+	if waitsForTransactions(n) && slices.ContainsFunc(clients, inTransaction) {
+		return cmp.Or(cmp.Or(signs...), only(clients, inTransaction))
+	}
+	return cmp.Or(cmp.Or(signs...), byAccount, byExclusion)
+}
+
+// only returns the thread that has a sign, or nil if several or none have.
+func only(rows []*model.Process, has func(*model.Process) bool) *model.Process {
+	at := slices.IndexFunc(rows, has)
+	if at < 0 || slices.ContainsFunc(rows[at+1:], has) {
+		return nil
+	}
+	return rows[at]
+}
+
+// readsSnapshot tells a dump with --single-transaction, which locks no table.
+func readsSnapshot(n *model.Node, p *model.Process) bool {
+	t := OpenTransaction(n, p.ID)
+	return Dumps(p) && t != nil && t.Age > p.Time+2*time.Second
+}
+
+func hasLockedTables(n *model.Node, p *model.Process) bool {
+	list := n.Sample.Slow.Transactions
+	return list != nil && slices.Contains(list.LockTables, p.ID)
+}
+
+// waitsForTransactions reports whether a request waits that an ordinary transaction can hold up. It holds up no other
+// ordinary statement, and a schema change in total order aborts it.
+func waitsForTransactions(n *model.Node) bool {
+	return slices.ContainsFunc(n.Sample.Processes.Rows, func(p model.Process) bool {
+		if kindByState(&p) != model.LockMetadata {
+			return false
+		}
+		if Begins(p.Query, ddlVerbs) {
+			return !replicates(&n.Sample.Server) || (!p.System() && n.Status().State() == model.StateDonor)
+		}
+		return Begins(p.Query, lockVerbs)
+	})
 }
 
 // queuedChange returns a client's schema change that has long waited for its turn behind another, or nil. In the
@@ -119,9 +208,6 @@ func waitsForServerLock(p *model.Process) bool {
 	kind := kindByState(p)
 	return kind == model.LockBackup || kind == model.LockGlobal
 }
-
-// fewSleepers is the most idle clients among which to pick a suspect.
-const fewSleepers = 3
 
 func longestWait(rows []model.Process) time.Duration {
 	var waited time.Duration

@@ -57,6 +57,9 @@ func (k *killPlanner) finish() *actions.Plan {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the chosen query has already ended"))
 	}
 	p.Effects = sweep.Dangers(k.nodes, k.call, k.subject.kind == Connection)
+	if k.endsBackup {
+		p.Effects = append(p.Effects, "this backup is LOST: what it has written so far cannot be restored")
+	}
 	if k.committing > 0 {
 		p.Effects = append(p.Effects, phrase.Number(k.committing, "writer is", "writers are")+
 			" already committing, and will NOT be stopped: the commit stands")

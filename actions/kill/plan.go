@@ -9,6 +9,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
+	"github.com/galeratop/galeratop/internal/clue/job"
 	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
@@ -78,6 +79,7 @@ type killPlanner struct {
 	nodes       []*model.Node // those with a target, in order of appearance
 	calls       map[*model.Node]*culprit.Calls
 	call        culprit.Sign // of any target
+	endsBackup  bool
 	count       int
 	committing  int   // of those, that no KILL stops
 	rollback    int64 // rows to roll back, of all targets
@@ -144,6 +146,7 @@ func (k *killPlanner) add(target int, n *model.Node) {
 	k.prepare(n)
 	k.call = cmp.Or(k.call, k.calls[n].Sign(cmp.Or(k.rows(n)[t.key.Thread], t.Row)))
 	k.count++
+	k.endsBackup = k.endsBackup || (t.Row != nil && job.Of(n.Sample, t.Row) != nil)
 	if commit.Begun(cmp.Or(k.rows(n)[t.key.Thread], t.Row)) {
 		k.committing++
 	} else {
@@ -168,7 +171,8 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 		}
 		return actions.NewRefusal("thread-gone", "it is gone: its connection has ended")
 	}
-	if reason := threads.Protected(now, n.Sample); reason != "" {
+	t.Alone = t.Alone || (k.subject.kind == Query && k.isAdvised(n, now))
+	if reason := t.Protected(now, n.Sample); reason != "" {
 		return actions.NewRefusal("protected", reason)
 	}
 	switch {
@@ -182,6 +186,14 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 		return nil
 	}
 	return t.Mismatch(now, listedAt(n), k.subject.kind == Connection)
+}
+
+// isAdvised reports whether the diagnosis advises to cancel a statement. For a schema change, it does so only if that
+// runs outside the total order, which the row does not show.
+func (k *killPlanner) isAdvised(n *model.Node, p *model.Process) bool {
+	return slices.ContainsFunc(k.snapshot.Findings, func(f model.Finding) bool {
+		return f.Action == killWords[Query].action && f.Thread == p.ID && f.Nodes[0] == n.ID && !f.Blame.Fading
+	})
 }
 
 // listedAt returns a moment just before a node's process list was read.

@@ -117,7 +117,7 @@ func silentOrDelayed(c *Case) actions.Check {
 
 // keepsStalling reports whether the diagnosis advises the eviction. One snapshot of such a member proves nothing.
 func keepsStalling(c *Case) bool {
-	advises := func(f model.Finding) bool { return f.About == c.node.ID && f.Action == clue.Evict }
+	advises := func(f model.Finding) bool { return f.Action == clue.Evict && f.Nodes[0] == c.node.ID }
 	return slices.ContainsFunc(c.Findings, advises)
 }
 

@@ -91,7 +91,7 @@ type nodeSection struct {
 // nodeSections lists every action on a node, in menu order.
 var nodeSections = []nodeSection{
 	{"Flow control", desyncRows},
-	{"Clients", slices.Concat(drainRows, traceRows)},
+	{"Clients", slices.Concat(drainRows, traceRows, lockRows)},
 	{"Settings", tuningRows},
 	{"Replication", slices.Concat(replicationRows, threadRows, moveRows, endRows, skipRows)},
 	{"Membership", slices.Concat(reconnectRows, evictRows, stopRows)},

@@ -37,13 +37,10 @@ func (s *Session) transactionsFromEngine(ctx context.Context, sample *model.Samp
 	list, waiting := &model.Transactions{}, 0
 	for i := range s.engine.Transactions {
 		t := &s.engine.Transactions[i]
-		if t.Thread == 0 {
-			continue
-		}
 		list.Rows = append(list.Rows, t.Transaction)
 		if t.Wait != nil {
 			waiting++
-		} else if !t.HasView {
+		} else if !t.HasView && t.Thread != 0 {
 			list.Viewless = append(list.Viewless, t.Thread)
 		}
 	}

@@ -21,7 +21,7 @@ var Locks = &Statement{
 	Name: "locks", Subject: model.SubjectLocks, Grant: "PROCESS",
 	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 2 * time.Second, Rows: maxLocks, When: threads.ShowsWaits, Urgent: load.ShowsStall, Expensive: true},
 	Start:   func(s *model.Sample) { s.Slow.Locks = &model.Locks{} },
-	Parts:   []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks},
+	Parts:   []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks, tableHandles},
 	Done:    markLocksTruncated,
 
 	instead: (*Session).waitsFromEngine,
@@ -186,6 +186,40 @@ var metadataColumns = []string{"PROCESSLIST_ID", "OBJECT_TYPE", "OBJECT_SCHEMA",
 const metadataSQL = `SELECT t.PROCESSLIST_ID, m.OBJECT_TYPE, m.OBJECT_SCHEMA, m.OBJECT_NAME, m.LOCK_TYPE, m.LOCK_STATUS
  FROM performance_schema.metadata_locks m JOIN performance_schema.threads t ON t.THREAD_ID = m.OWNER_THREAD_ID
  WHERE t.PROCESSLIST_ID <> CONNECTION_ID() ORDER BY m.LOCK_STATUS LIMIT %d`
+
+// tableHandles lists the open tables, for which performance_schema needs no instrument switched on. That shows LOCK TABLES
+// and running statements, but not the tables that an open transaction has used.
+var tableHandles = &Statement{
+	Name: "table handles", Grant: "SELECT ON performance_schema.*",
+	Unless: func(s *model.Sample) bool { return s.Slow.Locks.Metadata || !waitsForTable(s) },
+	Forms: []Form{
+		{Flavours: []model.Flavour{model.FlavourMariaDB}, Since: 100502, PerfS: true, SQL: handleSQL, Columns: handleColumns},
+		{Flavours: MySQLFamily, Since: 50700, PerfS: true, SQL: handleSQL, Columns: handleColumns},
+	},
+	Row: func(s *model.Sample, r Row) {
+		modes := [2]string{"SHARED_READ", "SHARED_WRITE"}
+		if r.Raw(1) == "Sleep" { // only LOCK TABLES keeps a table open between two statements
+			modes = [2]string{"SHARED_READ_ONLY", "SHARED_NO_READ_WRITE"}
+		}
+		lock := model.Lock{Thread: thread(r, 0), Kind: model.LockMetadata, Object: tableName(r, 2), Mode: modes[0]}
+		if strings.HasPrefix(r.Raw(4), "WRITE") {
+			lock.Mode = modes[1]
+		}
+		addLock(s, lock)
+	},
+	Refused: func(*model.Sample, error) {}, // Blind says already that the locks are not listed
+}
+
+var handleColumns = []string{"PROCESSLIST_ID", "PROCESSLIST_COMMAND", "OBJECT_SCHEMA", "OBJECT_NAME", "EXTERNAL_LOCK"}
+
+const handleSQL = `SELECT t.PROCESSLIST_ID, t.PROCESSLIST_COMMAND, h.OBJECT_SCHEMA, h.OBJECT_NAME, h.EXTERNAL_LOCK
+ FROM performance_schema.table_handles h JOIN performance_schema.threads t ON t.THREAD_ID = h.OWNER_THREAD_ID
+ WHERE h.EXTERNAL_LOCK IS NOT NULL AND t.PROCESSLIST_USER IS NOT NULL AND t.PROCESSLIST_ID <> CONNECTION_ID() LIMIT %d`
+
+// waitsForTable spares the server that list, which has all of its table cache, while only rows are waited for.
+func waitsForTable(s *model.Sample) bool {
+	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return threads.WaitKind(&p) != "" })
+}
 
 func addLock(s *model.Sample, l model.Lock) {
 	if l.Thread != 0 {

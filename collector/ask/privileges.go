@@ -39,6 +39,7 @@ var grants = &Statement{
 func addGrant(s *model.Sample, r Row) {
 	g, row := s.Slow.Grants, privilege.Parse(r.Raw(0))
 	Privileges(g.Global).add(row)
+	g.Plugins = g.Plugins || privilege.May(r.Raw(0), "INSERT", "mysql", "plugin")
 	switch {
 	case !row.Global || row.User == "":
 	case row.Host == "":

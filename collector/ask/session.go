@@ -40,6 +40,8 @@ type Session struct {
 	engine engineReading
 	texts  textMemory
 
+	rollbacks rollbackMemory
+
 	lastList []model.Process
 
 	pooled     *pool.Session // nil if Wire is its own

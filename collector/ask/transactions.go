@@ -2,6 +2,7 @@ package ask
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 	"time"
@@ -20,9 +21,12 @@ var Transactions = &Statement{
 	},
 	Forms: []Form{{
 		SQL: `SELECT trx_mysql_thread_id, trx_state, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age,
- trx_rows_modified, trx_rows_locked, trx_isolation_level FROM information_schema.INNODB_TRX
- WHERE trx_mysql_thread_id <> 0 ORDER BY trx_rows_modified + trx_rows_locked DESC, trx_started LIMIT %d`,
-		Columns: []string{"trx_mysql_thread_id", "trx_state", "age", "trx_rows_modified", "trx_rows_locked", "trx_isolation_level"},
+ trx_rows_modified, trx_rows_locked, trx_isolation_level, trx_tables_in_use > 0 AND trx_query IS NULL AS locks_tables
+ FROM information_schema.INNODB_TRX ORDER BY trx_rows_modified + trx_rows_locked DESC, trx_started LIMIT %d`,
+		Columns: []string{
+			"trx_mysql_thread_id", "trx_state", "age", "trx_rows_modified", "trx_rows_locked", "trx_isolation_level",
+			"locks_tables",
+		},
 	}},
 	Start: func(s *model.Sample) { s.Slow.Transactions = &model.Transactions{} },
 	Row: func(s *model.Sample, r Row) {
@@ -31,11 +35,17 @@ var Transactions = &Statement{
 			Modified: r.Num(3).V, Locked: r.Num(4).V,
 		}
 		s.Slow.Transactions.Rows = append(s.Slow.Transactions.Rows, t)
-		if strings.HasPrefix(r.Raw(5), "READ ") {
+		if r.Num(6).V == 1 && t.Thread != 0 {
+			s.Slow.Transactions.LockTables = append(s.Slow.Transactions.LockTables, t.Thread)
+		}
+		if strings.HasPrefix(r.Raw(5), "READ ") && t.Thread != 0 {
 			s.Slow.Transactions.Viewless = append(s.Slow.Transactions.Viewless, t.Thread)
 		}
 	},
-	Then: (*Session).readAppliedKeys,
+	Then: func(s *Session, ctx context.Context, sample *model.Sample) error {
+		s.rollbacks.note(sample.Slow.Transactions, time.Now())
+		return s.readAppliedKeys(ctx, sample)
+	},
 	Done: func(s *model.Sample) {
 		t := s.Slow.Transactions
 		slices.SortStableFunc(t.Rows, func(a, b model.Transaction) int { return cmp.Compare(b.Age, a.Age) })

@@ -2,6 +2,7 @@ package bottleneck
 
 import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -28,7 +29,10 @@ func (c *comparison) waitsForReads() bool { return c.value(pendingReads) >= 0.5 
 
 // waitsForPages reports whether the node reads far more pages than usual, and waits for them.
 func (c *comparison) waitsForPages() bool {
-	const some = 10 // a second
+	const some = 10                          // a second
+	if stall.RollbackOn(c.own.Node) != nil { // it reads what it undoes, which no larger pool would spare it
+		return false
+	}
 	return c.standsOut(misses, some) && c.waitsForReads() && !c.boundByCommits()
 }
 

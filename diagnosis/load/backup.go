@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/clue/job"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -121,25 +122,10 @@ func (b *runningBackup) guess(v *rule.View, n *model.Node) bool {
 	return b.Thread != nil || stalls.PausedByLock(v, n)
 }
 
-// likeBackupTool reports whether a session's account is named for backups, or it looks like mariadb-backup since 10.11.8:
-// that opens several local sessions without a schema, and goes through five stages.
+// likeBackupTool reports whether a session belongs to a backup while one is under way: that goes through five stages.
 func likeBackupTool(n *model.Node, p *model.Process) bool {
-	const stages, sessions = 5, 3
-	underWay := n.Status().BackupStatements.V%stages != 0
-	if strings.Contains(strings.ToLower(p.User), "backup") {
-		return underWay
-	}
-	localTool := p.Host == "localhost" && p.DB == "" && p.User != n.Sample.Server.User
-	if !underWay || !localTool {
-		return false
-	}
-	alike := 0
-	for i := range n.Sample.Processes.Rows {
-		if o := &n.Sample.Processes.Rows[i]; o.User == p.User && o.Host == p.Host && o.DB == "" {
-			alike++
-		}
-	}
-	return alike >= sessions
+	const stages = 5
+	return n.Status().BackupStatements.V%stages != 0 && job.Of(n.Sample, p) != nil
 }
 
 // owns reports whether a lock is the backup's. A parallel dump takes it on one connection, and reads on others.

@@ -83,9 +83,9 @@ func commitRate(v *rule.View, n *model.Node, since time.Time) model.Real {
 func describeApplied(v *rule.View, n *model.Node, f *model.Finding) {
 	if own := stalls.On(v, n.ID); own != nil && own[0].Cause == model.CauseKeyless {
 		c := describe(v, own[0])
-		f.Title, f.Why, f.Cause = f.Title+"; "+c.text, f.Why+" "+c.why, c.id
-		f.Evidence = append(f.Evidence, c.evidence...)
-		step.Add(f, c.do...)
+		f.Title, f.Why, f.Cause = f.Title+"; "+c.Title, f.Why+" "+c.Why, c.Cause
+		f.Evidence = append(f.Evidence, c.Evidence...)
+		step.Add(f, c.Advice...)
 		return
 	}
 	for i := range n.Sample.Processes.Rows {

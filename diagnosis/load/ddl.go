@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/holder"
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -77,7 +78,7 @@ func waitsForChange(v *rule.View, n *model.Node) bool {
 // ddlWaits completes the finding about a schema change that waits for a lock.
 func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.Process) model.Finding {
 	lock := stall.LockOn(place, threads.ChangeOwner(place, blocked), blocked)
-	c, alone := blameHolder(place, &lock, ""), isRSU(v, place, blocked)
+	c, alone := holder.Blame(v, place, &lock, ""), isRSU(v, place, blocked)
 	f.Title = "A schema change waits for a lock on " + place.Name
 	f.Evidence = slices.Insert(f.Evidence, 0, rule.Reported(place, "the schema change", rule.DraftThread(blocked)))
 	switch {
@@ -88,11 +89,11 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 		f.Why = runsAlone(place)
 	case lock.Holder != nil:
 		const spare = "Do not kill the schema change itself: if it completes on one node but not another, they differ."
-		c.do = append(c.do, step.Step{Text: spare})
+		c.Advice = append(c.Advice, step.Step{Text: spare})
 	}
 	if alone {
 		f.Evidence = append(f.Evidence, rule.Reported(place, "runs on", "this server only"))
-		c.offerCancel(place, blocked)
+		offerCancel(c, place, blocked)
 	}
 	if lock.Holder != nil {
 		f.Title += fmt.Sprintf(" that thread %d holds", lock.Holder.ID)
@@ -100,8 +101,9 @@ func ddlWaits(v *rule.View, f model.Finding, place *model.Node, blocked *model.P
 	if lock.Deadlocked {
 		f.Title += "; no kill will help"
 	}
-	f.Nodes, f.Evidence = slices.Concat(c.nodes, without(f.Nodes, c.nodes)), append(f.Evidence, c.evidence...)
-	f.Advice, f.Rivals, f.Thread, f.Action = c.do, c.rivals, c.thread, c.action
+	f.Nodes, f.Evidence = slices.Concat(c.Nodes, without(f.Nodes, c.Nodes)), append(f.Evidence, c.Evidence...)
+	f.Advice, f.Rivals, f.Thread, f.Action = c.Advice, c.Rivals, c.Thread, c.Action
+	f.Blame.Threads = c.Blame.Threads
 	return f
 }
 
@@ -109,11 +111,6 @@ func runsAlone(n *model.Node) string {
 	return "The schema change runs on " + n.Name + " only (wsrep_OSU_method=RSU). " +
 		"That node is desynced and commits nothing until it is done; the others go on."
 }
-
-func sparesWaiters(s step.Step) bool { return s.Text == spareWaiters }
-
-const cancelAdvice = "Or cancel the schema change with KILL QUERY: it has changed nothing yet, and the node " +
-	"goes on at once."
 
 // isRSU reports whether a client's waiting schema change is certainly outside total order: its node is desynced, but
 // not manually, for a joiner or for a backup.

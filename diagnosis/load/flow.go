@@ -90,23 +90,23 @@ func flowControl(v *rule.View, level func(share float64) model.Level) []model.Fi
 		return nil
 	}
 	c := pauseCause(v)
-	out := c.finding(pausedTitle(f.Paused.V) + ": " + c.text)
+	out := titled(c, pausedTitle(f.Paused.V)+": "+c.Title)
 	out.Level = level(f.Paused.V)
 	return []model.Finding{out}
 }
 
 // pauseCause describes the node that pauses the writers most.
-func pauseCause(v *rule.View) *cause {
+func pauseCause(v *rule.View) *model.Finding {
 	brakes := v.Flow.Brakes()
 	b, n := &brakes[0], v.Node(brakes[0].ID)
 	c := lagCause(v, b, n)
-	c.why = "Flow control pauses every writer in the cluster until " + n.Name + " has caught up. " + c.why
-	c.nodes = []string{n.ID}
-	c.evidence = slices.Concat(pausedEvidence(v), flowEvidence(b, n), c.evidence, rule.MainWriter(v).Evidence)
+	c.Why = "Flow control pauses every writer in the cluster until " + n.Name + " has caught up. " + c.Why
+	c.Nodes = []string{n.ID}
+	c.Evidence = slices.Concat(pausedEvidence(v), flowEvidence(b, n), c.Evidence, rule.MainWriter(v).Evidence)
 	for i := range brakes[1:] {
 		other := v.Node(brakes[i+1].ID)
-		c.nodes = append(c.nodes, other.ID)
-		c.evidence = append(c.evidence, rule.Reported(other, "also pauses", string(brakes[i+1].Brake)))
+		c.Nodes = append(c.Nodes, other.ID)
+		c.Evidence = append(c.Evidence, rule.Reported(other, "also pauses", string(brakes[i+1].Brake)))
 	}
 	return c
 }
@@ -209,57 +209,57 @@ func flowEvidence(f *model.FlowNode, n *model.Node) []model.Evidence {
 }
 
 // lagCause words why a node lags: by its stall, its bottleneck, or else its rates.
-func lagCause(v *rule.View, f *model.FlowNode, n *model.Node) *cause {
-	c := &cause{id: f.Cause, text: draftReason(v, f, n)}
+func lagCause(v *rule.View, f *model.FlowNode, n *model.Node) *model.Finding {
+	c := &model.Finding{Cause: f.Cause, Title: draftReason(v, f, n)}
 	switch own := stalls.On(v, n.ID); {
 	case own != nil && own[0].Cause == f.Cause && f.Reason != model.BecauseSlow:
 		return stalledCause(v, f, own[0])
 	case f.Reason == model.BecauseStuck:
-		c.why = "No lock, schema change or large write-set was found there."
-		c.do, c.rivals = standingAdvice(n), standingRivals(n)
+		c.Why = "No lock, schema change or large write-set was found there."
+		c.Advice, c.Rivals = standingAdvice(n), standingRivals(n)
 	case f.Cause != "":
-		c.addBottleneck(v.Bottleneck(n), f, n)
+		addBottleneck(c, v.Bottleneck(n), f, n)
 	case f.Reason == model.BecauseJoined:
-		c.why = "It has just received its data and is now applying what was written in the meantime."
-		c.do = catchUpAdvice(f, n)
+		c.Why = "It has just received its data and is now applying what was written in the meantime."
+		c.Advice = catchUpAdvice(f, n)
 	case f.Reason == model.BecauseUnknown:
-		c.why = "Its threads and transactions are being read."
-		c.do = step.Harmless("Change nothing yet: a few more seconds show what " + n.Name + " is busy with.")
+		c.Why = "Its threads and transactions are being read."
+		c.Advice = step.Harmless("Change nothing yet: a few more seconds show what " + n.Name + " is busy with.")
 	default:
-		c.why = "It is being compared with the other nodes."
-		c.do = step.Harmless("Change no setting yet: a few more seconds show what slows " + n.Name + " down.")
-		c.offerDesync(n)
+		c.Why = "It is being compared with the other nodes."
+		c.Advice = step.Harmless("Change no setting yet: a few more seconds show what slows " + n.Name + " down.")
+		offerDesync(c, n)
 	}
 	return c
 }
 
-func stalledCause(v *rule.View, f *model.FlowNode, s *stall.Stall) *cause {
+func stalledCause(v *rule.View, f *model.FlowNode, s *stall.Stall) *model.Finding {
 	c := describe(v, s)
 	if f.Reason != model.BecauseStuck && s.Lock.Likely == nil {
-		c.text = Reason(f, s.Node) // with the queue
+		c.Title = Reason(f, s.Node) // with the queue
 	}
 	if s.Cause == model.CauseSchemaChange || s.Cause == model.CauseLarge {
-		c.offerDesync(s.Node)
+		offerDesync(c, s.Node)
 	}
 	return c
 }
 
-func (c *cause) addBottleneck(b *rule.Bottleneck, f *model.FlowNode, n *model.Node) {
-	c.why, c.do, c.action, c.evidence, c.rivals = b.Why, step.Join(b.Do, b.Advice), b.Action, b.Evidence, b.Rivals
+func addBottleneck(c *model.Finding, b *rule.Bottleneck, f *model.FlowNode, n *model.Node) {
+	c.Why, c.Advice, c.Action, c.Evidence, c.Rivals = b.Why, step.Join(b.Do, b.Advice), b.Action, b.Evidence, b.Rivals
 	if f.Runs != 0 && b.Cause == model.CauseUndecided {
 		const check = "Check thread %d, whose statement has run longest there: it may be what loads the node."
-		c.do = append(c.do, step.Step{Text: fmt.Sprintf(check, f.Runs)})
+		c.Advice = append(c.Advice, step.Step{Text: fmt.Sprintf(check, f.Runs)})
 	}
 	ofAll := b.Shared || b.Cause == model.CauseKeyless // the next node would pause the writers instead
 	if b.Action == "" && !ofAll {
-		c.offerDesync(n)
+		offerDesync(c, n)
 	}
 }
 
-func (c *cause) offerDesync(n *model.Node) {
+func offerDesync(c *model.Finding, n *model.Node) {
 	text := "If the writers cannot wait, desync " + n.Name +
 		" so that it can lag without slowing the others, and resync it once its queue is short."
-	c.action, c.do = string(model.EffectDesync), append(c.do, step.On(model.EffectDesync, text, n.ID))
+	c.Action, c.Advice = string(model.EffectDesync), append(c.Advice, step.On(model.EffectDesync, text, n.ID))
 }
 
 func catchUpAdvice(f *model.FlowNode, n *model.Node) []step.Step {
@@ -280,7 +280,7 @@ func findUnattributedPause(v *rule.View) []model.Finding {
 	if f == nil || !f.Paused.Known || f.Paused.V < unseenFrom || len(f.Brakes()) > 0 {
 		return nil
 	}
-	out := unaskedPause(v).finding(pausedTitle(f.Paused.V) + ", but no reachable node asks for it")
+	out := titled(unaskedPause(v), pausedTitle(f.Paused.V)+", but no reachable node asks for it")
 	out.Level = model.LevelWarning
 	if f.Paused.V >= standstill {
 		out.Level = model.LevelCritical
@@ -288,10 +288,10 @@ func findUnattributedPause(v *rule.View) []model.Finding {
 	return []model.Finding{out}
 }
 
-func unaskedPause(v *rule.View) *cause {
-	c := &cause{
-		text: "flow control pauses the writers, but no reachable node asks for it", evidence: pausedEvidence(v),
-		why: "A node told the group to pause and never told it to resume. It may be one that hangs or cannot be reached, " +
+func unaskedPause(v *rule.View) *model.Finding {
+	c := &model.Finding{
+		Title: "flow control pauses the writers, but no reachable node asks for it", Evidence: pausedEvidence(v),
+		Why: "A node told the group to pause and never told it to resume. It may be one that hangs or cannot be reached, " +
 			"or one that lost track of its own request; writers will wait for it indefinitely.",
 	}
 	for i := range v.Flow.Nodes {
@@ -300,20 +300,20 @@ func unaskedPause(v *rule.View) *cause {
 		if ofPXC := n.Status().FCStatus; ofPXC != model.Unknown {
 			variable, asks = "wsrep_flow_control_status", ofPXC
 		}
-		c.evidence = append(c.evidence,
+		c.Evidence = append(c.Evidence,
 			rule.Reported(n, variable, asks.String()),
 			rule.Reported(n, "wsrep_local_recv_queue", v.Flow.Nodes[i].Queue.Text()))
 	}
 	suspect := "the node whose seqno is stuck"
 	for _, n := range v.Nodes {
 		if !n.Up() && n.Link != model.LinkConnecting {
-			c.nodes = append(c.nodes, n.ID)
-			c.evidence = append(c.evidence, rule.Reported(n, "link", string(n.Link)))
+			c.Nodes = append(c.Nodes, n.ID)
+			c.Evidence = append(c.Evidence, rule.Reported(n, "link", string(n.Link)))
 			suspect = "the member that does not answer"
 		}
 	}
-	c.do = step.Harmless("Start with " + suspect + ": check its host, error log and disk space.")
-	c.rivals = []model.Rival{
+	c.Advice = step.Harmless("Start with " + suspect + ": check its host, error log and disk space.")
+	c.Rivals = []model.Rival{
 		{
 			Cause: "a member that does not answer, or an arbitrator, has asked for the pause",
 			Check: "wsrep_cluster_size is larger than the number of nodes that answer. galeratop recover checks its host",
@@ -344,8 +344,8 @@ func lagging(v *rule.View) []model.Finding {
 			continue
 		}
 		c, words := lagCause(v, b, n), galera.DescribeTrend(b.Trend)
-		if c.action == string(model.EffectDesync) { // nobody is paused yet
-			c.action = ""
+		if c.Action == string(model.EffectDesync) { // nobody is paused yet
+			c.Action = ""
 		}
 		level := model.LevelWarning
 		if b.Trend.Growth.V < 0 || n.Status().State() == model.StateJoined {
@@ -358,14 +358,14 @@ func lagging(v *rule.View) []model.Finding {
 			words += v.Bottleneck(n).Clause()
 		}
 		out = append(out, model.Finding{
-			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: c.action, Thread: c.thread, Cause: c.id, Rivals: c.rivals,
+			About: n.ID, Level: level, Nodes: []string{n.ID}, Action: c.Action, Thread: c.Thread, Cause: c.Cause, Rivals: c.Rivals,
 			Title: fmt.Sprintf("%s lags behind by %d write-sets%s", n.Name, b.Queue.V, words),
 			Why: "Readers on the node see stale data, and if the queue reaches its limit, flow control pauses " +
-				"every writer. " + c.why,
+				"every writer. " + c.Why,
 			Advice: append(step.Harmless("Send no reads that need fresh data to "+n.Name+" until its queue is short."),
-				c.do...),
+				c.Advice...),
 			Evidence: slices.Concat(flowEvidence(b, n),
-				[]model.Evidence{rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text())}, c.evidence),
+				[]model.Evidence{rule.Reported(n, "wsrep_last_committed", n.Status().LastCommitted.Text())}, c.Evidence),
 		})
 	}
 	return out

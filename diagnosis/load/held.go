@@ -41,7 +41,7 @@ func lockFinding(v *rule.View, s *stall.Stall, lock string) model.Finding {
 	if s.Lock.Holder != nil {
 		lock += fmt.Sprintf(" of thread %d", s.Lock.Holder.ID)
 	}
-	f := describe(v, s).finding(n.Name + " applies nothing: blocked by " + lock + " (queue " + b.Queue.Text() + ")")
+	f := titled(describe(v, s), n.Name+" applies nothing: blocked by "+lock+" (queue "+b.Queue.Text()+")")
 	f.About, f.Why = n.ID, "Appliers cannot break a lock held by LOCK TABLES or FLUSH TABLES. "+standsStill
 	if st.State() == model.StateDonor {
 		f.Why = "The node is desynced and falls behind without slowing the others, but its readers see stale data, " +

@@ -12,29 +12,29 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-func hostCause(all []*stall.Stall) *cause {
+func hostCause(all []*stall.Stall) *model.Finding {
 	s := all[0]
 	c := volumeWait(s.Node, s.Wait)
 	if s.Cause == model.CauseHook {
 		c = programWait(s.Node, s.Wait, s.Guess)
 	}
 	for i := 1; i < len(all); i++ {
-		c.nodes = append(c.nodes, all[i].Node.ID)
-		c.evidence = append(c.evidence, rule.Fact("", "also seen", hostCause(all[i:i+1]).text))
+		c.Nodes = append(c.Nodes, all[i].Node.ID)
+		c.Evidence = append(c.Evidence, rule.Fact("", "also seen", hostCause(all[i:i+1]).Title))
 	}
 	return c
 }
 
-func volumeWait(n *model.Node, w model.HostWait) *cause {
+func volumeWait(n *model.Node, w model.HostWait) *model.Finding {
 	what, where := "a disk or a volume", "its volumes"
 	if w.Volume != "" {
 		what, where = "the volume "+w.Volume, w.Volume
 	}
-	return &cause{
-		id: model.CauseVolume, nodes: []string{n.ID},
-		text: n.Name + " waits for " + what + ", which does not answer",
-		why:  "A thread of its server sleeps in the kernel until the volume answers. No signal can end that sleep.",
-		do: []step.Step{
+	return &model.Finding{
+		Cause: model.CauseVolume, Nodes: []string{n.ID},
+		Title: n.Name + " waits for " + what + ", which does not answer",
+		Why:   "A thread of its server sleeps in the kernel until the volume answers. No signal can end that sleep.",
+		Advice: []step.Step{
 			{Text: "On the host of " + n.Name + ", look at " + where + ": " +
 				"dmesg for a failed device or network storage, " +
 				"and whether a snapshot has frozen it."},
@@ -43,37 +43,37 @@ func volumeWait(n *model.Node, w model.HostWait) *cause {
 			step.Cure(model.EffectPowerOff, "If that takes too long, power off the host. "+
 				"The others keep quorum, and writes resume when it has left the group.", n.ID),
 		},
-		evidence: []model.Evidence{
+		Evidence: []model.Evidence{
 			rule.Reported(n, "in uninterruptible sleep",
 				"a thread, for at least "+phrase.Span(w.For)+", on "+cmp.Or(w.File, "a file that is not known")),
 		},
 	}
 }
 
-func programWait(n *model.Node, w model.HostWait, guess bool) *cause {
-	c := &cause{
-		id: model.CauseHook, nodes: []string{n.ID},
-		text: fmt.Sprintf("%s waits for its wsrep_notify_cmd, process %d", n.Name, w.Process),
-		why:  "The server runs wsrep_notify_cmd when the membership or its own state changes, and applies nothing until that has ended.",
-		do: []step.Step{
+func programWait(n *model.Node, w model.HostWait, guess bool) *model.Finding {
+	c := &model.Finding{
+		Cause: model.CauseHook, Nodes: []string{n.ID},
+		Title: fmt.Sprintf("%s waits for its wsrep_notify_cmd, process %d", n.Name, w.Process),
+		Why:   "The server runs wsrep_notify_cmd when the membership or its own state changes, and applies nothing until that has ended.",
+		Advice: []step.Step{
 			{Text: fmt.Sprintf("On the host of %s, "+
 				"see with ps what process %d and its children wait for.", n.Name, w.Process)},
 			step.Cure(model.EffectKill,
 				"If that will not come, end them: the server then goes on.", n.ID),
 		},
-		evidence: []model.Evidence{
+		Evidence: []model.Evidence{
 			rule.Reported(n, "child process", fmt.Sprintf("%d (%s), for %s", w.Process, w.Program, phrase.Span(w.For))),
 		},
 	}
 	if guess {
-		c.text = fmt.Sprintf("%s may wait for a program that it has started, process %d", n.Name, w.Process)
-		c.rivals = []model.Rival{
+		c.Title = fmt.Sprintf("%s may wait for a program that it has started, process %d", n.Name, w.Process)
+		c.Rivals = []model.Rival{
 			{Cause: "the program belongs to its wsrep_notify_cmd", Check: "that script starts " + w.Program},
 			{Cause: "the server waits for something else", Check: "the program is another, such as the script of an SST"},
 		}
 		return c
 	}
-	c.do = append(c.do,
+	c.Advice = append(c.Advice,
 		step.Step{Text: "Have the script give up after a few seconds, or do its work in the background."})
 	return c
 }
@@ -82,7 +82,7 @@ func programWait(n *model.Node, w model.HostWait, guess bool) *cause {
 func hostWaits(v *rule.View) (out []model.Finding) {
 	for _, s := range stalls.By(v, model.CauseVolume, model.CauseHook) {
 		c := describe(v, s)
-		f := c.finding(c.text)
+		f := titled(c, c.Title)
 		f.About = s.Node.ID
 		if s.Node.Hangs() { // its clients hang too, and soon flow control pauses all others
 			f.Level, f.Title = model.LevelCritical, f.Title+"; the server hangs"

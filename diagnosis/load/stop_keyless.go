@@ -14,8 +14,8 @@ import (
 const keylessWhy = "A write-set holds rows, not the statement. Without a primary key, the other nodes search the table for each row, " +
 	"and nothing behind it commits until they are done."
 
-func keylessCause(all []*stall.Stall) *cause {
-	c := &cause{id: model.CauseKeyless, why: keylessWhy}
+func keylessCause(all []*stall.Stall) *model.Finding {
+	c := &model.Finding{Cause: model.CauseKeyless, Why: keylessWhy}
 	table := all[0].Table
 	var searching []string
 	for _, s := range all {
@@ -27,11 +27,11 @@ func keylessCause(all []*stall.Stall) *cause {
 		if t := threads.OpenTransaction(n, applier.ID); t != nil {
 			does = fmt.Sprintf("%d rows in %s so far, %s", t.Modified, phrase.Span(t.Age), does)
 		}
-		searching, c.nodes = append(searching, n.Name), append(c.nodes, n.ID)
-		c.evidence = append(c.evidence, rule.Reported(n, "applies", does))
+		searching, c.Nodes = append(searching, n.Name), append(c.Nodes, n.ID)
+		c.Evidence = append(c.Evidence, rule.Reported(n, "applies", does))
 	}
-	c.text, c.do = keylessText(table, searching), keylessAdvice(table)
-	c.evidence = append(c.evidence, rule.Fact("", "primary or unique key", "none on "+table))
+	c.Title, c.Advice = keylessText(table, searching), keylessAdvice(table)
+	c.Evidence = append(c.Evidence, rule.Fact("", "primary or unique key", "none on "+table))
 	return c
 }
 

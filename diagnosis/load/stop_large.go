@@ -24,9 +24,9 @@ func longWriteSets(v *rule.View) []model.Finding {
 	}
 	c := describe(v, all...)
 	for _, s := range all {
-		c.nodes = lists.AppendNew(c.nodes, s.Node.ID)
+		c.Nodes = lists.AppendNew(c.Nodes, s.Node.ID)
 	}
-	f := c.finding(v.JoinNames(c.nodes) + phrase.Agree(len(c.nodes), " is", " are") + " stalled: " + c.text)
+	f := titled(c, v.JoinNames(c.Nodes)+phrase.Agree(len(c.Nodes), " is", " are")+" stalled: "+c.Title)
 	f.Why += " " + standsStill
 	return []model.Finding{f}
 }
@@ -49,11 +49,11 @@ func heldUp(s *stall.Stall) bool {
 }
 
 // writeSetCause describes the write-set that the nodes commit or apply.
-func writeSetCause(v *rule.View, all []*stall.Stall) *cause {
-	c := &cause{
-		id:  model.CauseLarge,
-		why: "On commit, the whole transaction is sent as one write-set. Each node applies it with a single thread, and nothing behind it commits until it is done.",
-		do: step.Harmless(
+func writeSetCause(v *rule.View, all []*stall.Stall) *model.Finding {
+	c := &model.Finding{
+		Cause: model.CauseLarge,
+		Why:   "On commit, the whole transaction is sent as one write-set. Each node applies it with a single thread, and nothing behind it commits until it is done.",
+		Advice: step.Harmless(
 			"Wait: it can no longer be killed, and will finish on its own.",
 			"Find the job behind it and have it commit every few thousand rows, or turn on streaming replication for its session.",
 			"Check that its table has a primary key: without one, finding each row is slow.",
@@ -62,7 +62,7 @@ func writeSetCause(v *rule.View, all []*stall.Stall) *cause {
 	var most int64
 	var query string
 	for _, s := range all {
-		c.nodes = append(c.nodes, s.Node.ID)
+		c.Nodes = append(c.Nodes, s.Node.ID)
 		for _, p := range s.Threads {
 			role := "applies"
 			if !p.System() {
@@ -70,29 +70,29 @@ func writeSetCause(v *rule.View, all []*stall.Stall) *cause {
 			}
 			most, query = max(most, s.Rows), cmp.Or(query, p.Query)
 			does := fmt.Sprintf("%d rows so far, %s", s.Rows, rule.DraftThread(p))
-			c.evidence = append(c.evidence, rule.Reported(s.Node, role, does))
+			c.Evidence = append(c.Evidence, rule.Reported(s.Node, role, does))
 		}
 	}
 	if most == 0 {
-		c.text = all[0].Node.Name + " is busy with one large write-set"
+		c.Title = all[0].Node.Name + " is busy with one large write-set"
 		return c
 	}
 	by := ""
 	if w := v.Past.Large.Origin(query); w != nil {
 		most, by = max(most, w.Rows), " by "+mark.User(w.User)+" from "+w.Node
 		author := fmt.Sprintf("thread %d of %s, %d rows", w.Thread, mark.User(w.User), w.Rows)
-		c.evidence = append(c.evidence, rule.Fact(w.Node, "written by", author))
+		c.Evidence = append(c.Evidence, rule.Fact(w.Node, "written by", author))
 	}
 	if most < stall.LargeRows { // its size does not explain the time
-		n := v.Node(c.nodes[0])
-		c.id, c.why, c.do = model.CauseUndecided, "It has been busy with one small write-set for long.", standingAdvice(n)
-		c.rivals = append(standingRivals(n), model.Rival{Cause: "each row takes long", Check: "the count of rows in the evidence grows"})
+		n := v.Node(c.Nodes[0])
+		c.Cause, c.Why, c.Advice = model.CauseUndecided, "It has been busy with one small write-set for long.", standingAdvice(n)
+		c.Rivals = append(standingRivals(n), model.Rival{Cause: "each row takes long", Check: "the count of rows in the evidence grows"})
 	}
-	c.text = "a write-set of " + formatRows(most)
+	c.Title = "a write-set of " + formatRows(most)
 	if table := threads.ChangedTable(query); table != "" {
-		c.text += " of " + table
+		c.Title += " of " + table
 	}
-	c.text += by
+	c.Title += by
 	return c
 }
 

@@ -20,7 +20,7 @@ var StopRules = rule.Table([]rule.Rule{
 		Stalls: true,
 		Covers: []string{
 			"disk-full", "flow-control-standstill", "flow-control-unseen", "flow-control", "ddl-stall", "host-wait",
-			"writes-held-up",
+			"writes-held-up", "rollback",
 		},
 		Label: "stops writes", Fixed: rule.Outage,
 	},
@@ -36,6 +36,7 @@ var StopRules = rule.Table([]rule.Rule{
 		Covers: []string{"lagging", "long-write-set", "certification-hung", "zombie", "slow-answer", "clients-pile-up"},
 		Label:  "hangs",
 	},
+	rollbackRule,
 })
 
 func noWrites(v *rule.View) []model.Finding {
@@ -54,18 +55,18 @@ func noWrites(v *rule.View) []model.Finding {
 		return []model.Finding{withUnknownCause(v, s, f)}
 	}
 	c := describe(v, s.Causes...)
-	f.Title += ": " + c.text
-	f.Why, f.Advice, f.Action, f.Thread = c.why, c.do, c.action, c.thread
-	f.Cause, f.Rivals = c.id, c.rivals
-	f.Nodes = slices.Concat(c.nodes, without(f.Nodes, c.nodes))
-	if c.thread != 0 {
+	f.Title += ": " + c.Title
+	f.Why, f.Advice, f.Action, f.Thread = c.Why, c.Advice, c.Action, c.Thread
+	f.Cause, f.Rivals, f.Blame = c.Cause, c.Rivals, c.Blame
+	f.Nodes = slices.Concat(c.Nodes, without(f.Nodes, c.Nodes))
+	if c.Thread != 0 {
 		countBehind(v, &f)
 	}
-	f.Evidence = slices.Concat(c.evidence, f.Evidence)
+	f.Evidence = slices.Concat(c.Evidence, f.Evidence)
 	for i, other := range s.Causes {
 		told := func(before *stall.Stall) bool { return isAlike(before, other) }
 		if i > 0 && !slices.ContainsFunc(s.Causes[:i], told) {
-			f.Evidence = append(f.Evidence, rule.Fact("", "also seen", describe(v, s.Causes[i:]...).text))
+			f.Evidence = append(f.Evidence, rule.Fact("", "also seen", describe(v, s.Causes[i:]...).Title))
 		}
 	}
 	return []model.Finding{f}
@@ -108,7 +109,7 @@ func without(ids, others []string) []string {
 func diskFull(v *rule.View) (out []model.Finding) {
 	for _, s := range stalls.By(v, model.CauseDiskFull) {
 		c, waiting := describe(v, s), phrase.Count(len(s.Threads), "thread")
-		f := c.finding(strings.ToUpper(c.text[:1]) + c.text[1:] + ": " + waiting + " cannot write")
+		f := titled(c, strings.ToUpper(c.Title[:1])+c.Title[1:]+": "+waiting+" cannot write")
 		longest := slices.MaxFunc(s.Threads, func(a, b *model.Process) int { return cmp.Compare(a.Time, b.Time) })
 		f.About, f.Since = s.Node.ID, v.At.Add(-longest.Time)
 		out = append(out, f)

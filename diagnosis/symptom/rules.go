@@ -105,7 +105,7 @@ var (
 	}
 	holdups = []string{
 		"idle-transaction", "read-lock", "long-write-set", "disk-full", "certification-hung", "zombie", "semi-sync-stall",
-		"saturated", "clients-pile-up", "host-wait",
+		"saturated", "clients-pile-up", "host-wait", "rollback",
 	}
 )
 

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/holder"
+	"github.com/galeratop/galeratop/diagnosis/internal/kill"
 	"github.com/galeratop/galeratop/diagnosis/internal/relief"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -61,13 +63,51 @@ func findWaits(v *rule.View) []model.Finding {
 	}
 	f.Why = "Each of them keeps a request of the application waiting, and a connection in use."
 	f.Advice = waitAdvice(mainNode, &main)
-	if len(f.Nodes) == 1 && (!main.Inferred || main.Lock == model.LockRow) {
-		f.Thread = main.Holder
-	}
+	f.Nodes = slices.Insert(slices.DeleteFunc(f.Nodes, func(id string) bool { return id == mainNode.ID }), 0, mainNode.ID)
+	offerStep(v, mainNode, &main, &f)
 	if main.State == loginState {
 		explainLogins(mainNode, &f)
 	}
 	return []model.Finding{f}
+}
+
+// offerStep offers to end what the largest crowd waits for.
+func offerStep(v *rule.View, n *model.Node, main *threads.Stall, f *model.Finding) {
+	switch main.Lock {
+	case model.LockMetadata, model.LockTable, model.LockGlobal, model.LockBackup:
+		offerForTables(v, n, main, f)
+	case model.LockRow, model.LockUser:
+		if main.Inferred && main.Lock == model.LockUser {
+			return
+		}
+		f.Thread = main.Holder
+		p := n.Process(main.Holder)
+		if p == nil || main.Inferred || kill.Refusal(n, p.ID, false) != "" {
+			return
+		}
+		if f.Action = kill.Action(n, p); main.Lock == model.LockUser {
+			f.Action = kill.Connection
+		}
+		text := fmt.Sprintf("If they cannot wait, kill thread %d (%s). Its changes are rolled back.", p.ID, mark.Client(p))
+		step.Add(f, step.Kill(n.ID, p.ID, text))
+	}
+}
+
+// offerForTables takes its steps from the same place as a stop of all writes does.
+func offerForTables(v *rule.View, n *model.Node, main *threads.Stall, f *model.Finding) {
+	owner, titleNamesIt := threads.LockOwner(n), main.Holder != 0 && !main.Inferred
+	if titleNamesIt {
+		owner = &threads.Owner{ID: main.Holder, Thread: n.Process(main.Holder), Object: main.Object}
+	}
+	lock := stall.LockOn(n, owner, nil)
+	c := holder.Blame(v, n, &lock, "them")
+	f.Advice, f.Action, f.Thread, f.Blame.Threads = c.Advice, c.Action, c.Thread, c.Blame.Threads
+	if owner == nil && lock.Likely != nil {
+		f.Rivals = c.Rivals
+	}
+	if !titleNamesIt || (c.Thread != 0 && c.Thread != main.Holder) {
+		f.Title, f.Evidence = f.Title+"; "+c.Title, append(f.Evidence, c.Evidence...)
+	}
 }
 
 // stallsOf also has a one-shot check wait for a stall that is about to count, or whose holder is about to be read.
@@ -109,7 +149,7 @@ func waitAdvice(n *model.Node, main *threads.Stall) []step.Step {
 		next = "The queue is too long for the server to name the holder without stalling. " +
 			"It names it as soon as at most 100 clients wait; Ctrl-K in Queries shortens the queue."
 	}
-	return append(step.CancelFlush(n), step.Harmless(look, next)...)
+	return step.Harmless(look, next)
 }
 
 // stopsWrites reports whether a crowd with writers in it has long stood on a node whose clients commit nothing.

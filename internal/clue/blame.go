@@ -14,6 +14,29 @@ const (
 // Evict is the action that takes out a member which keeps stalling the others.
 const Evict = "evict"
 
+// ListLocks is the action that loads MariaDB's plugin metadata_lock_info on one node.
+const ListLocks = "list-locks"
+
+// ListLocksSQL is for one session. It also works while a schema change holds up all others.
+var ListLocksSQL = []string{
+	"SET SESSION wsrep_on = OFF", "SET SESSION lock_wait_timeout = 2", "INSTALL SONAME 'metadata_lock_info'",
+}
+
+// Rollback is a transaction that is being undone. Its JSON form is stored.
+type Rollback struct {
+	Thread    uint64 `json:"thread"` // 0 if a crash has left it open
+	Rows      int64  `json:"rows_left"`
+	PerSecond int64  `json:"rows_per_s"` // 0 until it has been read twice
+}
+
+// TimeLeft is 0 if the speed is not known.
+func (r *Rollback) TimeLeft() time.Duration {
+	if r.PerSecond <= 0 {
+		return 0
+	}
+	return time.Duration(r.Rows/r.PerSecond) * time.Second
+}
+
 // Blame is whom a finding hurts, and what its action aims at.
 type Blame struct {
 	Clients   int    // that wait or are kept out; 0 if they were not counted
@@ -22,6 +45,7 @@ type Blame struct {
 	User      string
 	Host      string // the client that leaks connections, if one is named
 	QueryRule QueryRule
+	Threads   []uint64 // all sessions of the backup that the finding's thread belongs to
 	// Subject is the one table, account or path that the finding is about, and Node the name of its one node.
 	// config.toml can accept it for either.
 	Subject, Node string

@@ -11,21 +11,6 @@ import (
 // StuckAfter is how long a node must have applied nothing, with write-sets queued, to count as standing still.
 const StuckAfter = 3 * time.Second
 
-// inFlow has the released reason for each cause, and words where the reason says too little.
-var inFlow = map[model.Cause]struct {
-	reason  model.Reason
-	because string
-}{
-	model.CauseVolume:       {model.BecauseStuck, "waits for a volume that does not answer"},
-	model.CauseHook:         {model.BecauseStuck, "waits for a program that it has started"},
-	model.CauseDiskFull:     {model.BecauseStuck, "has a full disk"},
-	model.CauseDeadlock:     {model.BecauseStuck, "has an applier deadlock"},
-	model.CauseLock:         {reason: model.BecauseLock},
-	model.CauseSchemaChange: {reason: model.BecauseDDL},
-	model.CauseKeyless:      {reason: model.BecauseKeyless},
-	model.CauseLarge:        {reason: model.BecauseHuge},
-}
-
 // Explain says in a node's part in flow control why it lags, given its stalls.
 func Explain(f *model.FlowNode, n *model.Node, stalls []*Stall) {
 	f.Reason, f.Cause, f.Because, f.Holder, f.Runs = byRates(n, f), "", "", 0, 0
@@ -36,7 +21,8 @@ func Explain(f *model.FlowNode, n *model.Node, stalls []*Stall) {
 		return
 	}
 	s := stalls[0]
-	f.Reason, f.Cause, f.Because = inFlow[s.Cause].reason, s.Cause, inFlow[s.Cause].because
+	found := &ladder[rank(s.Cause)]
+	f.Reason, f.Cause, f.Because = found.reason, s.Cause, found.because
 	if s.Guess {
 		f.Because = "possibly " + f.Because
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue/job"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
 )
@@ -17,7 +18,6 @@ type Lock struct {
 	// Holder is named by the server, or is the only client that can be it. Without one, Likely may have a guess.
 	Holder *threads.Owner
 	Likely *model.Process
-	Others []*model.Process // beside Likely, the idle clients that have sent nothing since the waits began
 	// Stuck is a client that may hold it, and waits for its turn behind what waits for the lock. Deadlocked is true if
 	// the holder must be such a client. No KILL ends that.
 	Stuck      *model.Process
@@ -32,7 +32,9 @@ func heldLock(l Look) *Stall {
 			holder = l.ReadLockOwner()
 		}
 		lock := LockOn(n, holder, nil)
-		lock.Global = paused
+		if paused {
+			lock = lock.OnServer(n)
+		}
 		return &Stall{Cause: model.CauseLock, Lock: lock}
 	}
 	change := threads.BlockedChange(l.Snapshot, n)
@@ -53,7 +55,6 @@ func LockOn(n *model.Node, holder *threads.Owner, change *model.Process) Lock {
 		if lock.Likely == nil && lock.Stuck != nil && threads.RunsDDL(lock.Stuck) { // as in the cut-over of gh-ost
 			lock.Likely = lock.Stuck
 		}
-		lock.Others = otherCandidates(n, lock.Likely)
 	case isStuck(n, holder.Thread):
 		lock.Stuck, lock.Deadlocked = holder.Thread, true
 	}
@@ -70,14 +71,19 @@ func likelyHolder(n *model.Node) *model.Process {
 	return nil
 }
 
-func otherCandidates(n *model.Node, likely *model.Process) (others []*model.Process) {
-	for i := 0; likely != nil && likely.Idle() && i < len(n.Sample.Processes.Rows); i++ {
-		p := &n.Sample.Processes.Rows[i]
-		if p != likely && p.Idle() && p.Time >= likely.Time && !threads.OfConsole(p, n.Sample) {
-			others = append(others, p)
-		}
+// OnServer completes a lock that has paused the provider. Its waiters show no lock, so none of them leads to a guess.
+func (l Lock) OnServer(n *model.Node) Lock {
+	l.Global = true
+	if l.Holder == nil && l.Likely == nil {
+		l.Likely = job.LockSession(n.Sample)
 	}
-	return others
+	return l
+}
+
+// CanListLocks reports whether the plugin metadata_lock_info could be loaded now. Behind a global read lock that hangs,
+// and nothing tells that lock from others which desync the node.
+func CanListLocks(n *model.Node) bool {
+	return n.Status().State() != model.StateDonor && !threads.HeldGlobally(n)
 }
 
 // stuckClients returns the likeliest holder among the stuck clients, and whether none but such could hold a lock.

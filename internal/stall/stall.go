@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/threads"
@@ -21,10 +22,11 @@ type Stall struct {
 	Threads []*model.Process // that show it, the main one first
 	Sign    Sign
 
-	Lock  Lock
-	Wait  model.HostWait // for a volume or a hook
-	Table string         // that has no key
-	Rows  int64          // of a write-set, so far; 0 if only the node's counters show it
+	Lock     Lock
+	Rollback *clue.Rollback
+	Wait     model.HostWait // for a volume or a hook
+	Table    string         // that has no key
+	Rows     int64          // of a write-set, so far; 0 if only the node's counters show it
 }
 
 // Sign is what shows a cause.
@@ -50,18 +52,44 @@ type Look struct {
 	Desynced time.Time     // since when
 }
 
-// ladder has a cause before those that it brings about: behind a full disk, locks stay and schema changes last.
-var ladder = []func(Look) *Stall{waitsOnHost, fullDisk, heldLock, runningChange, keylessTable, largeWriteSet, deadlock}
+// rung is a cause that shows on its node.
+type rung struct {
+	cause model.Cause
+	find  func(Look) *Stall // nil if the rung before it finds this cause too
+	// reason is the released name in Flow control, and because has words where that says too little.
+	reason  model.Reason
+	because string
+}
 
-// order has the causes as the ladder finds them.
-var order = []model.Cause{
-	model.CauseVolume, model.CauseHook, model.CauseDiskFull, model.CauseLock, model.CauseSchemaChange,
-	model.CauseKeyless, model.CauseLarge, model.CauseDeadlock, model.CauseUndecided,
+// ladder has a cause before those that it brings about: behind a full disk, locks stay and schema changes last.
+var ladder = []rung{
+	{model.CauseVolume, waitsOnHost, model.BecauseStuck, "waits for a volume that does not answer"},
+	{model.CauseHook, nil, model.BecauseStuck, "waits for a program that it has started"},
+	{model.CauseDiskFull, fullDisk, model.BecauseStuck, "has a full disk"},
+	{model.CauseRollback, rollback, model.BecauseStuck, "waits for a rollback"},
+	{model.CauseLock, heldLock, model.BecauseLock, ""},
+	{model.CauseSchemaChange, runningChange, model.BecauseDDL, ""},
+	{model.CauseKeyless, keylessTable, model.BecauseKeyless, ""},
+	{model.CauseLarge, largeWriteSet, model.BecauseHuge, ""},
+	{model.CauseDeadlock, deadlock, model.BecauseStuck, "has an applier deadlock"},
+	{cause: model.CauseUndecided},
+}
+
+// Causes returns all that can be found on one node.
+func Causes() (all []model.Cause) {
+	for _, r := range ladder {
+		all = append(all, r.cause)
+	}
+	return all
+}
+
+func rank(cause model.Cause) int {
+	return slices.IndexFunc(ladder, func(r rung) bool { return r.cause == cause })
 }
 
 // Compare puts the stall first that explains more.
 func Compare(a, b *Stall) int {
-	return cmp.Or(lists.FalseFirst(a.Guess, b.Guess), slices.Index(order, a.Cause)-slices.Index(order, b.Cause))
+	return cmp.Or(lists.FalseFirst(a.Guess, b.Guess), rank(a.Cause)-rank(b.Cause))
 }
 
 // Stalls returns all that holds the node up, the best explanation first.
@@ -70,8 +98,11 @@ func (l Look) Stalls() (found []*Stall) {
 	if !l.Node.Up() {
 		rungs = ladder[:1] // only its host can tell
 	}
-	for _, rung := range rungs {
-		if s := rung(l); s != nil {
+	for _, r := range rungs {
+		if r.find == nil {
+			continue
+		}
+		if s := r.find(l); s != nil {
 			s.Node, found = l.Node, append(found, s)
 		}
 	}

@@ -66,10 +66,10 @@ var reasonTexts = [reasons]string{
 // spares returns why a thread that is covered must not be killed.
 func (v *Survey) spares(r *reading, t *thread) reason {
 	switch {
+	case v.picks != nil && v.picks[t.ID].Protected(t.Process, t.Node.Sample) == "": // its plan has named the price
+		return none
 	case threads.Protected(t.Process, t.Node.Sample) != "":
 		return protected
-	case v.picks != nil: // its plan has named the price
-		return none
 	case t.Command == "Killed":
 		return ending
 	case t.call != culprit.NoSign && !v.warnsOfCall():

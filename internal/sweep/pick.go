@@ -86,6 +86,16 @@ type Pick struct {
 	Gone    bool
 	// Hit is the thread as it was read before its KILL, with the time of that KILL.
 	Hit Sighting
+	// Alone is true for a statement that is known to run outside the total order.
+	Alone bool
+}
+
+// Protected is threads.Protected, but lets a schema change be cancelled while it runs alone and waits for its table.
+func (p *Pick) Protected(now *model.Process, on *model.Sample) string {
+	if p.Alone && threads.RunsDDL(now) && threads.WaitKind(now) == model.LockMetadata {
+		return ""
+	}
+	return threads.Protected(now, on)
 }
 
 // KillPicked kills some threads of one node, each if it still is what was picked. It sets the Outcome of all, unless
@@ -167,7 +177,7 @@ func (w *sweeper) settleUnhit(pick *Pick, read *reading, t *thread, last bool) {
 	// MariaDB can misreport a thread for an instant; see steady in package ask.
 	flickers := t.Command == "Busy" || (t.State == threads.Isolated && !threads.RunsDDL(t.Process))
 	mismatch := pick.Mismatch(t.Process, read.answered, w.job.Closes)
-	protected := threads.Protected(t.Process, t.Node.Sample)
+	protected := pick.Protected(t.Process, t.Node.Sample)
 	switch {
 	case flickers && !last:
 	case mismatch != nil && w.attempts[t.ID] != nil && !w.job.Closes:

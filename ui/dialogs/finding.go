@@ -53,6 +53,10 @@ func RemedyName(s *console.Console, f *model.Finding) string {
 		return ""
 	}
 	switch kill, kills := killActions[f.Action]; {
+	case kills && len(f.Blame.Threads) > 1:
+		return "end the backup on " + n.Name
+	case f.Action == clue.ListLocks:
+		return "have " + n.Name + " list its locks"
 	case kills && f.Rivals != nil:
 		return fmt.Sprintf("as a guess, %s thread %d on %s", kill.name, f.Thread, n.Name)
 	case kills:
@@ -74,7 +78,7 @@ func Remedy(s *console.Console, f *model.Finding) {
 	case f.Action == plugin.Action && len(sweeps(s)) > 0: // the statements that fail are those that we kill
 		s.Mode = &RunMode{Run: sweeps(s)[0], Under: s.Mode}
 	case kills:
-		killThread(s, n, f.Thread, kill.kind)
+		killThreads(s, n, append([]uint64{f.Thread}, f.Blame.Threads...), kill.kind)
 	case f.Action == clue.RemoveQueryRule:
 		removeQueryRule(s, f.Blame.QueryRule)
 	case f.Action == clue.LiftLimit:
@@ -121,15 +125,16 @@ func removeQueryRule(s *console.Console, rule clue.QueryRule) {
 	Propose(s, &ChangeProposal{Session: s.Session(), First: sweep.PlanRemoval(s.Present(), s.Session(), rule)})
 }
 
-// killThread proposes to kill a thread, if it still exists.
-func killThread(s *console.Console, n *model.Node, id uint64, kind kill.Kind) {
-	for _, t := range threads.Threads(s.Snap) {
-		if t.Node.ID == n.ID && t.ID == id {
-			Kill(s, []threads.Thread{t}, kind)
-			return
-		}
+// killThreads proposes to kill those of some threads that still exist.
+func killThreads(s *console.Console, n *model.Node, ids []uint64, kind kill.Kind) {
+	chosen := slices.DeleteFunc(threads.Threads(s.Snap), func(t threads.Thread) bool {
+		return t.Node.ID != n.ID || !slices.Contains(ids, t.ID)
+	})
+	if len(chosen) == 0 {
+		s.Notify(fmt.Sprintf("thread %d on %s has already ended", ids[0], n.Name))
+		return
 	}
-	s.Notify(fmt.Sprintf("thread %d on %s has already ended", id, n.Name))
+	Kill(s, chosen, kind)
 }
 
 func liftLimit(s *console.Console, n *model.Node, user string) {

@@ -5,11 +5,16 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
+	"github.com/galeratop/galeratop/threads"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
 )
+
+// settles is how long it takes until a sample from after a run shows a rate.
+const settles = 3 * time.Second
 
 func writesStall(s *model.Snapshot) bool {
 	return slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
@@ -21,7 +26,6 @@ func writesStall(s *model.Snapshot) bool {
 // relief says what has become of the clients' writes since a run ended. That a step is done does not prove that it
 // has helped: the thread that was killed may not have held the lock.
 func relief(s *console.Console, r *console.Running) (draw.Style, string) {
-	const settles = 3 * time.Second // until a sample from after the run shows a rate
 	now := s.Present()
 	var writes model.Real
 	if head := galera.MostAdvanced(now.Members()); head != nil {
@@ -38,4 +42,35 @@ func relief(s *console.Console, r *console.Running) (draw.Style, string) {
 		return s.St.Warn, "Whether writes go on is unknown: no Synced node reports its commits."
 	}
 	return s.St.Warn, "Nothing is being written. Check that the clients reach a Synced node."
+}
+
+// lockWaiters returns the clients that have waited for a lock for long enough to be a finding.
+func lockWaiters(s *model.Snapshot) (all []threads.Thread) {
+	for _, n := range lookup.Where(s.Nodes, (*model.Node).Up) {
+		for _, stall := range threads.Stalls(n, 0) {
+			for i := 0; stall.Lock != "" && i < len(stall.Clients); i++ {
+				all = append(all, (&threads.Thread{Node: n, Process: stall.Clients[i]}).Bare())
+			}
+		}
+	}
+	return all
+}
+
+// waitersRelief says whether the clients that waited when a run began have gone on.
+func (m *RunMode) waitersRelief(s *console.Console) (draw.Style, string) {
+	now, left := s.Present(), 0
+	rows := rowsByKey(now, m.waiters)
+	for i := range m.waiters {
+		if p := rows[m.waiters[i].Key()]; p != nil && p.Active() && p.Continues(m.waiters[i].Process) {
+			left++
+		}
+	}
+	switch {
+	case left == 0:
+		return s.St.Ok, "No client waits any more, of the " + phrase.Int(int64(len(m.waiters))) + " that did."
+	case now.At.Sub(m.Run.Until) < settles:
+		return s.St.Dim, "Watching whether the waiting clients go on."
+	}
+	return s.St.Crit, phrase.Number(left, "client still waits", "clients still wait") +
+		". Go back: the verdict has the next step."
 }

@@ -20,10 +20,11 @@ import (
 // RunMode shows the progress of a run, step by step, and its result.
 type RunMode struct {
 	console.Scroller
-	Run    *console.Running
-	Under  console.Mode    // the mode to return to
-	killed *threads.Thread // an example of what a kill was for, or nil
-	inStop bool            // all writes stalled when the run began
+	Run     *console.Running
+	Under   console.Mode     // the mode to return to
+	killed  *threads.Thread  // an example of what a kill was for, or nil
+	inStop  bool             // all writes stalled when the run began
+	waiters []threads.Thread // the clients that waited for a lock then
 }
 
 // Holder is a mode that stops starting steps automatically when the user leaves one of its runs.
@@ -113,6 +114,8 @@ func (m *RunMode) Body(s *console.Console, width, height int) []string {
 	end := head.Part(width).Gap().Say(st, m.outcome())
 	if r.Over && m.inStop {
 		end.Say(relief(s, r))
+	} else if r.Over && len(m.waiters) > 0 {
+		end.Say(m.waitersRelief(s))
 	}
 	room := max(1, height-head.Height()-end.Height())
 	p := m.steps(e, head.Part(width)).Add(PersistLines(e, m.persistLines(s), width)...)
@@ -230,6 +233,6 @@ func (m *RunMode) persistLines(s *console.Console) []variables.ConfigLines {
 func Start(s *console.Console, p *actions.Plan) tea.Cmd {
 	r, cmd := s.Launch(p)
 	s.Runs = append(s.Runs, r)
-	s.Mode = &RunMode{Run: r, Under: s.Mode, inStop: writesStall(s.Present())}
+	s.Mode = &RunMode{Run: r, Under: s.Mode, inStop: writesStall(s.Present()), waiters: lockWaiters(s.Present())}
 	return cmd
 }

@@ -155,7 +155,7 @@ func (s *Stop) pausedWriter(v *rule.View) *stall.Stall {
 	if look := Look(v, n); look.Transfer() != nil || !PausedByLock(v, n) || !look.DesyncedByItself() {
 		return nil
 	}
-	return &stall.Stall{Node: n, Cause: model.CauseLock, Sign: stall.Desynced, Guess: true}
+	return &stall.Stall{Node: n, Cause: model.CauseLock, Sign: stall.Desynced, Guess: true, Lock: stall.Lock{}.OnServer(n)}
 }
 
 // backedUp reports whether a node has write-sets that it does not get to.

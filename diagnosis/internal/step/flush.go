@@ -10,16 +10,20 @@ import (
 
 var globalLock = regexp.MustCompile(`(?i)^FLUSH (\w+ |/\*.*?\*/ )?TABLES? WITH READ LOCK|^BACKUP STAGE`)
 
-// CancelFlush returns the advice to kill a backup's request for its lock, if that waits and writers queue behind it.
-// Past that state it has closed tables, and a kill would free nobody.
+// CancelFlush returns the advice to kill a FLUSH or a request for a lock, if that waits and others queue behind it.
+// One that waits for a table flush has closed tables already, and its kill would free nobody.
 func CancelFlush(n *model.Node) []Step {
+	const text = "Kill the query of thread %d on %s: it waits for %s, and others queue behind it. Nothing is rolled back%s."
 	for i := range n.Sample.Processes.Rows {
 		p := &n.Sample.Processes.Rows[i]
-		waits := p.State == "Waiting for backup lock" || p.State == "Waiting for global read lock"
-		if waits && globalLock.MatchString(p.Query) && threads.Protected(p, n.Sample) == "" {
-			const text = "Kill the query of thread %d on %s: it waits for a backup's lock, " +
-				"and writers queue behind it. Nothing is rolled back, but the backup has to start over."
-			return []Step{Kill(n.ID, p.ID, fmt.Sprintf(text, p.ID, n.Name))}
+		forServer := p.State == "Waiting for backup lock" || p.State == "Waiting for global read lock"
+		forTable := p.State == "Waiting for table metadata lock" && threads.Begins(p.Query, []string{"FLUSH ", "LOCK TABLE"})
+		switch {
+		case !forServer && !forTable, threads.Protected(p, n.Sample) != "", threads.Behind(n, p.ID) == 0:
+		case forTable:
+			return []Step{Kill(n.ID, p.ID, fmt.Sprintf(text, p.ID, n.Name, "a table", ""))}
+		case globalLock.MatchString(p.Query):
+			return []Step{Kill(n.ID, p.ID, fmt.Sprintf(text, p.ID, n.Name, "a backup's lock", ", but that backup is lost"))}
 		}
 	}
 	return nil

@@ -33,6 +33,7 @@ func checkFlow(s *model.Snapshot, id string, f *model.Finding) error {
 		case flow.ID != f.Nodes[0], flow.Reason == "":
 		case flow.Cause != f.Cause:
 			return fmt.Errorf("%s has the cause %q, and Flow control %q (%s)", id, f.Cause, flow.Cause, flow.Reason)
+		case f.Action == "kill-query": // the middle of a queue leads no tree
 		case named && flow.Holder != f.Thread:
 			return fmt.Errorf("%s names thread %d, and Flow control %d", id, f.Thread, flow.Holder)
 		case f.Thread != 0 && flow.Brake != "" && treeOf(s, flow.ID, f.Thread) == nil:

@@ -1,0 +1,114 @@
+// Package job finds the sessions of a backup. mariadb-backup and mydumper hold their lock in one session, and work in
+// others.
+package job
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/galeratop/galeratop/model"
+)
+
+// Dumps reports whether a thread reads a table for mariadb-dump, mysqldump or mydumper.
+func Dumps(p *model.Process) bool {
+	return strings.HasPrefix(p.Query, "SELECT /*!40001 SQL_NO_CACHE */")
+}
+
+// Of returns the sessions of the backup that a thread belongs to, the oldest connection first, or nil if nothing shows
+// one. Where a backup shares its account with the application, that is only the thread itself.
+func Of(on *model.Sample, p *model.Process) []*model.Process {
+	if mayBeTool(on, p) {
+		if peers := peersOf(on, p); isTool(on, peers) {
+			return peers
+		}
+	}
+	if Dumps(p) || strings.HasPrefix(p.Query, "BACKUP STAGE") {
+		return []*model.Process{p}
+	}
+	return nil
+}
+
+// OfServerLock is Of for the holder of a lock on the whole server, which a parallel dump takes for its workers.
+func OfServerLock(on *model.Sample, holder *model.Process) []*model.Process {
+	if own := Of(on, holder); own != nil {
+		return own
+	}
+	all := slices.DeleteFunc(peersOf(on, holder), func(p *model.Process) bool { return p != holder && !Dumps(p) })
+	if len(all) < 2 {
+		return nil
+	}
+	return all
+}
+
+// LockSession returns the session with which a backup would lock the whole server, or nil unless there is exactly one.
+func LockSession(on *model.Sample) (found *model.Process) {
+	asked := map[[2]string]bool{}
+	for i := range on.Processes.Rows {
+		p := &on.Processes.Rows[i]
+		client := [2]string{p.User, model.WithoutPort(p.Host)}
+		if asked[client] || !(Dumps(p) || mayBeTool(on, p)) {
+			continue
+		}
+		asked[client] = true
+		switch own := lockSessionAmong(on, peersOf(on, p)); {
+		case own == nil:
+		case found != nil:
+			return nil
+		default:
+			found = own
+		}
+	}
+	return found
+}
+
+// lockSessionAmong takes a tool's first connection, or the only one beside the workers of a parallel dump.
+func lockSessionAmong(on *model.Sample, peers []*model.Process) *model.Process {
+	if isTool(on, peers) {
+		return peers[0]
+	}
+	rest := slices.DeleteFunc(slices.Clone(peers), Dumps)
+	if workers := len(peers) - len(rest); workers < 2 || len(rest) != 1 || !rest[0].Idle() {
+		return nil
+	}
+	return rest[0]
+}
+
+// peersOf returns the sessions of a thread's account and host.
+func peersOf(on *model.Sample, p *model.Process) (peers []*model.Process) {
+	host := model.WithoutPort(p.Host)
+	for i := range on.Processes.Rows {
+		o := &on.Processes.Rows[i]
+		if o.User == p.User && model.WithoutPort(o.Host) == host && !slices.Contains(on.Processes.Own, o.ID) {
+			peers = append(peers, o)
+		}
+	}
+	slices.SortFunc(peers, func(a, b *model.Process) int { return cmp.Compare(a.ID, b.ID) })
+	return peers
+}
+
+// isTool reports whether some peers are all a backup's: their account is named for backups, or they look like
+// mariadb-backup since 10.11.8, which opens several local sessions without a schema.
+func isTool(on *model.Sample, peers []*model.Process) bool {
+	const sessionsOfMariaBackup = 3
+	isOtherWork := func(p *model.Process) bool { return !mayBeTool(on, p) || changesRows(p) }
+	if len(peers) == 0 || slices.ContainsFunc(peers, isOtherWork) {
+		return false
+	}
+	return isNamedForBackups(peers[0].User) || len(peers) >= sessionsOfMariaBackup
+}
+
+func mayBeTool(on *model.Sample, p *model.Process) bool {
+	local := p.Host == "localhost" && p.DB == "" && p.User != on.Server.User
+	return isNamedForBackups(p.User) || (local && on.Status.BackupStatements.V > 0)
+}
+
+func isNamedForBackups(user string) bool {
+	user = strings.ToLower(user)
+	return strings.Contains(user, "backup") || strings.Contains(user, "dump") || strings.Contains(user, "bkp")
+}
+
+func changesRows(p *model.Process) bool {
+	verb, _, _ := strings.Cut(strings.ToUpper(p.Query[:min(len(p.Query), 8)]), " ")
+	return slices.Contains([]string{"INSERT", "UPDATE", "DELETE", "REPLACE"}, verb)
+}
