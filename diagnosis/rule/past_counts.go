@@ -46,9 +46,18 @@ func (c *Counted) update(s *model.Sample) {
 	maps.DeleteFunc(c.Written, func(_ string, at time.Time) bool { return s.At.Sub(at) > FlapSpan })
 }
 
+var writingVerbs = []string{"insert", "insert_select", "replace", "replace_select", "update", "delete", "load"}
+
+// noteWritten leaves out a table if failed statements may explain its write locks, since those take one too.
 func (c *Counted) noteWritten(t *model.Tallies) {
+	var failed int64
 	for _, row := range t.Rows {
-		if row.Kind != model.TallyTable {
+		if row.Kind == model.TallyVerb && slices.Contains(writingVerbs, row.Name) {
+			failed += row.Failed
+		}
+	}
+	for _, row := range t.Rows {
+		if row.Kind != model.TallyTable || row.Count <= 2*failed { // the two are not read at the same instant
 			continue
 		}
 		if c.Written == nil {

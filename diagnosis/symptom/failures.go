@@ -187,6 +187,17 @@ func brokenVerbs(t *model.Tallies) (bad, all int64) {
 	return bad, all
 }
 
+// reasonOf returns what the server shows of why statements fail, or "". It does not show where the INSERTs go.
+func reasonOf(n *model.Node, found trends) string {
+	if slices.Contains(knownFailures, found[0].measure) {
+		return found[0].measure.what
+	}
+	if found[len(found)-1].measure == refusedInserts && n.Found.Stored.Full != nil {
+		return "INSERTs store no row, and " + n.Found.Stored.Full[0] + " is full"
+	}
+	return ""
+}
+
 func findFailures(v *rule.View) []model.Finding {
 	var f model.Finding
 	var rate, most float64
@@ -194,6 +205,7 @@ func findFailures(v *rule.View) []model.Finding {
 	habit := true
 	for _, n := range v.Servers() {
 		found := failures.provenOrHabit(v, n, func(failed trends) bool { return failsByHabit(v, n, failed) })
+		found = append(found, storesNothing(v, n)...)
 		full := preparesNoMore(n)
 		if !full && (len(found) == 0 || failsByDeadlocks(v, n, found)) {
 			continue
@@ -213,10 +225,7 @@ func findFailures(v *rule.View) []model.Finding {
 			f.Evidence = append(f.Evidence, rule.Reported(n, "Prepared_stmt_count", model.N(n.Sample.Counts.Prepared).Text()))
 		}
 		if found.rate() > most {
-			most, reason, statement = found.rate(), "", digest.Name
-			if slices.Contains(knownFailures, found[0].measure) {
-				reason = found[0].measure.what
-			}
+			most, reason, statement = found.rate(), reasonOf(n, found), digest.Name
 		}
 	}
 	if len(f.Nodes) == 0 {

@@ -33,6 +33,7 @@ var Rules = rule.Table([]rule.Rule{
 	{
 		ID: "writes-stay", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
 		Source: "measured on MariaDB 10.11 and 11.8", Find: findStrayWrites,
+		Reads:  []string{"stored-rows"},
 		Causes: rule.Causes{Local: []string{"unreplicated"}},
 		Label:  "not replicated",
 	},
@@ -62,7 +63,7 @@ var Rules = rule.Table([]rule.Rule{
 	},
 	{
 		ID: "statements-fail", Level: model.LevelWarning, Kind: model.KindFault, Confirm: 2, Clear: 3,
-		Reads:  []string{"sql-error-log"},
+		Reads:  []string{"sql-error-log", "stored-rows"},
 		Source: "measured on MariaDB 10.11 and 11.8", Find: findFailures,
 		Causes: rule.Causes{
 			Group: slices.Concat(outages, []string{"no-node-writable"}),

@@ -1,12 +1,14 @@
 package symptom
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -19,6 +21,8 @@ var (
 	loggedOnly   = &measure{what: "commits in the binary log without a write-set", share: 0.05, counts: countLoggedOnly}
 	myISAMWrites = &measure{what: "writes to MyISAM", counts: countMyISAM}
 	nothingSent  = &measure{what: "writes, and no write-set", counts: countUnsent}
+	// refusedInserts holds only while no table of another engine gains a row.
+	refusedInserts = &measure{what: "INSERTs that stored no row", counts: countUnsentInserts}
 )
 
 // countLoggedOnly uses that whatever a session or an engine keeps from Galera still goes into the binary log.
@@ -40,10 +44,55 @@ func countUnsent(s *model.Sample, c *model.Counts) (bad, all int64) {
 		return -1, 0
 	}
 	writes := min(ownWrites(s, c), c.Of[model.CountRows]-applied(c))
-	if stored := c.Of[model.CountRedo] > 0 || c.Of[model.CountTableLocks] >= writes; !stored {
+	if reachedEngine := c.Of[model.CountRedo] > 0 || c.Of[model.CountTableLocks] >= writes; !reachedEngine {
 		return 0, 0
 	}
 	return max(writes, 0), 0
+}
+
+// countUnsentInserts counts the unsent writes that only tried to add a row to a table of another engine. An INSERT
+// beside an UPDATE or a DELETE can succeed and leave the number of rows as it was.
+func countUnsentInserts(s *model.Sample, c *model.Counts) (bad, all int64) {
+	unsent, _ := countUnsent(s, c)
+	if unsent <= 0 || c.Of[model.CountTableLocks] < unsent {
+		return min(unsent, 0), 0
+	}
+	rewritten := c.Of[model.CountRows] - c.RowsInserted
+	return max(min(unsent, c.RowsInserted-rewritten-applied(c)), 0), 0
+}
+
+// storesNothing returns the trend of a node's INSERTs if its tables show that they store no row.
+func storesNothing(v *rule.View, n *model.Node) trends {
+	if !n.Found.Stored.Nothing() {
+		return nil
+	}
+	return measures{refusedInserts}.proven(v, n)
+}
+
+// mayAllFail reports whether trends rest on nothing but attempts to write to a table of another engine.
+func mayAllFail(v *rule.View, n *model.Node, found trends) bool {
+	if len(found) == 0 || found[0].measure != nothingSent {
+		return false
+	}
+	c := total(v, n)
+	rewrites := applied(c) == 0 && c.Of[model.CountRows] > c.RowsInserted
+	return c.Of[model.CountTableLocks] >= found[0].bad && !rewrites
+}
+
+// strayTrends leaves out what the node's tables refute, and what they may yet refute. That wait is bounded, because
+// the reading can fail.
+func strayTrends(v *rule.View, n *model.Node) trends {
+	const patience = 6 * time.Second
+	found := strayMeasures(v, n).proven(v, n)
+	if storesNothing(v, n) != nil {
+		return slices.DeleteFunc(found, func(t trend) bool { return t.measure != loggedOnly })
+	}
+	awaited := n.Found.Stored == nil && otherEngines(n) != nil
+	if awaited && mayAllFail(v, n, found) && found[0].span < patience {
+		v.Suspect(model.LevelWarning)
+		return nil
+	}
+	return found
 }
 
 // KeepsWrites reports whether the sample's newest counts show writes that may not have been replicated.
@@ -98,6 +147,9 @@ func strayTables(v *rule.View, n *model.Node) []string {
 			written[t.Name] = t.Written
 		}
 	}
+	for _, name := range cmp.Or(n.Found.Stored, &clue.Stored{}).Changed {
+		written[name] = v.At
+	}
 	maps.DeleteFunc(written, func(_ string, at time.Time) bool { return v.At.Sub(at) > StrayRemembered })
 	return slices.Sorted(maps.Keys(written))
 }
@@ -114,6 +166,7 @@ type strayWrites struct {
 	model.Finding
 	tables []string
 	rate   float64
+	proven bool // that rows were written, on some node
 }
 
 func (w *strayWrites) add(n *model.Node, found trends, tables []string) {
@@ -129,7 +182,7 @@ func findStrayWrites(v *rule.View) (out []model.Finding) {
 		if !n.Up() || !n.Status().InPrimary() || n.Status().ClusterSize.V < 2 {
 			continue
 		}
-		found, written := strayMeasures(v, n).proven(v, n), strayTables(v, n)
+		found, written := strayTrends(v, n), strayTables(v, n)
 		var others []string
 		for _, table := range written {
 			if slices.Contains(n.Found.OwnTables, table) {
@@ -140,6 +193,7 @@ func findStrayWrites(v *rule.View) (out []model.Finding) {
 		}
 		if others != nil || (len(found) > 0 && len(written) == 0) {
 			rest.add(n, found, others)
+			rest.proven = rest.proven || !mayAllFail(v, n, found)
 		}
 	}
 	if rest.Nodes != nil {
@@ -162,6 +216,12 @@ func (w *strayWrites) finding(v *rule.View) model.Finding {
 	if len(tables) == 0 {
 		f.Title = "Writes on " + names(v, f.Nodes) + " reach no other node, " + perSecond(rate)
 		f.Rivals = strayRivals(v.NodesOf(f.Nodes))
+		if !w.proven {
+			f.Title = "Writes on " + names(v, f.Nodes) + " either fail or reach no other node, " + perSecond(rate)
+			f.Why = "They go to a table that is not InnoDB, and the server does not count whether it stores them."
+			f.Rivals = append(f.Rivals,
+				model.Rival{Cause: "the table is full, or has these keys", Check: "the application gets errors"})
+		}
 		return f
 	}
 	slices.Sort(tables)

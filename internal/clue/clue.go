@@ -39,11 +39,26 @@ type Found struct {
 	Port      Port    `json:"-"`
 	Errors    *Errors `json:"-"`
 	TraceLeft bool    `json:"-"`
+	// Stored is nil unless writes seem to stay on the node, and until its tables are read.
+	Stored *Stored `json:"-"`
 	// Procedures is nil while no statement is slow, and until they are read.
 	Procedures *Procedures `json:"-"`
 	// Origins are by the host and port that the server sees.
 	Origins map[string]Origin `json:"-"`
 }
+
+// MostOtherTables is how many tables of other engines than InnoDB are listed.
+const MostOtherTables = 20
+
+// Stored is what became of a node's tables of other engines than InnoDB within some seconds.
+type Stored struct {
+	Changed []string // have gained or lost rows
+	Full    []string
+	Whole   bool // no such table has escaped the reading
+}
+
+// Nothing reports whether it is known that no table has gained a row. s may be nil.
+func (s *Stored) Nothing() bool { return s != nil && s.Whole && len(s.Changed) == 0 }
 
 // UserLimit is the MAX_USER_CONNECTIONS of an account.
 type UserLimit struct {

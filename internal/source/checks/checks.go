@@ -45,6 +45,7 @@ func (c *Site) Sources() []source.Source {
 		c.traceLeft(),
 		c.origins(),
 		c.procedures(),
+		c.storedRows(),
 	}, c.Work()...)
 }
 
