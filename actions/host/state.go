@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/process/lazy"
 )
 
@@ -91,11 +92,8 @@ type Disk struct {
 	Free int64 `json:"free"` // available to non-root users
 }
 
-// minFree is the room without which a disk counts as full. A start alone creates a temporary tablespace of 12 MiB.
-const minFree = 16 << 20
-
 // Full reports whether the disk has too little room for a server to start, or to serve a joiner.
-func (d Disk) Full() bool { return d.Size > 0 && d.Free < minFree }
+func (d Disk) Full() bool { return clue.NoRoom(d.Free, d.Size) }
 
 // ParseDF reads the output of df -Pk for one directory.
 func ParseDF(text string) (Disk, error) {

@@ -26,7 +26,7 @@ var shownVariables = []string{
 	"tmpdir", "innodb_log_group_home_dir", "log_bin_basename", "sql_error_log_rate", "sql_error_log_filename",
 	"event_scheduler", "innodb_force_recovery", "collation_server", "innodb_page_size", "innodb_encrypt_tables",
 	"explicit_defaults_for_timestamp", "innodb_default_row_format", "innodb_strict_mode", "innodb_redo_log_capacity",
-	"open_files_limit",
+	"open_files_limit", "general_log", "general_log_file", "slow_query_log", "slow_query_log_file",
 }
 
 // Variables reads the settings that the collector needs on each server.

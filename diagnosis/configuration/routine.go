@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/space"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/headroom"
@@ -95,8 +96,9 @@ func runningOut(n *model.Node, l *clue.Limit) model.Finding {
 	if left, known := l.TimeLeft(); known && left < time.Hour {
 		f.Level = model.LevelCritical
 	}
-	if l.Largest != "" {
-		f.Evidence = append(f.Evidence, rule.Reported(n, "largest there", l.Largest))
+	if l.Of == clue.Room {
+		files, do := space.Trace(n, l.Largest)
+		f.Evidence, f.Do = append(f.Evidence, files...), append(do, f.Do...)
 	}
 	if l.Of == clue.Room && l.In.Variable != "tmpdir" && keepsLogsForEver(n) {
 		f.Do = append(f.Do, "Its binary logs never expire. Set expire_logs_days to what replicas and backups need.")

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
+	"github.com/galeratop/galeratop/diagnosis/internal/space"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue/progress"
@@ -106,6 +107,10 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 			{Cause: "the others voted it out", Check: `its error log has "Inconsistent by consensus"`},
 			{Cause: "it has writes that the cluster lacks", Check: `its error log has "Reversing history"`},
 		}
+		if logs, do := space.Trace(n, ""); do != nil { // a write-set also fails for lack of room
+			f.Evidence = append(f.Evidence, logs...)
+			f.Do = slices.Concat(f.Do, []string{"Check with df that its disk is not full: an SST would fail too."}, do)
+		}
 		return f
 	}
 	f.Evidence = append(f.Evidence, rule.Reported(n, "error log", mark.LogLine(n.Exit.Line)))
@@ -125,6 +130,9 @@ func evicted(v *rule.View, n *model.Node) *model.Finding {
 		if o := v.OutageOf(n.ID); o.Explained() && !strings.Contains(n.Exit.Line, o.Line) { // more than the vote
 			f.Evidence = append(outageEvidence(v, n, o), f.Evidence...)
 			difference = cmp.Or(o.Difference, difference)
+		}
+		if judge.DiskFull(v.Snapshot, n) {
+			difference = "a write-set failed there, and its disk is full"
 		}
 		f.Title = n.Name + " was voted out of the cluster: " + difference
 		step.Set(f, []step.Step{
@@ -358,7 +366,8 @@ func disconnected(v *rule.View, n *model.Node) *model.Finding {
 		Why: "The provider is loaded but not connected to other members: the node is starting, has left, or refused to bootstrap.",
 		Do: []string{
 			"Read its error log to see why it does not join. If that shows \"conflicting prims\" or \"Reversing history\", its data has diverged from the group's: do not start it.",
-			"Otherwise check wsrep_cluster_address and the network to the members, and start the server again.",
+			unlessFull(v, n,
+				"Otherwise check wsrep_cluster_address and the network to the members, and start the server again."),
 		},
 	}
 	explainOutage(v, n, f)
@@ -381,7 +390,8 @@ func warnIfDiverged(v *rule.View, n *model.Node, f *model.Finding) *model.Findin
 		step.Set(f, step.Harmless(
 			"If you need the rows that only "+n.Name+" has, copy its data directory before its server starts: "+
 				"the SST overwrites it.",
-			"Make sure that its host reaches the other nodes, and then start it. Alone, it may make itself Primary again.",
+			unlessFull(v, n, "Make sure that its host reaches the other nodes, and then start it. "+
+				"Alone, it may make itself Primary again."),
 		))
 	case exit || p != nil:
 		f.Why += " Its data has diverged from the group's."

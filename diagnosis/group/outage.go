@@ -5,8 +5,10 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/space"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -28,7 +30,7 @@ var joinRules = []rule.Rule{{
 var diskRules = []rule.Rule{{
 	ID: "no-room", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 1,
 	Source: "an idle member does not notice that its disk is full; seen on MariaDB 10.11",
-	Find:   each(noRoom),
+	Find:   each(noRoom), Reads: []string{"reached-limits"},
 }}
 
 // joinFails finds a joiner that answers, and whose logs or whose donor's show that it will not get in.
@@ -45,18 +47,33 @@ func joinFails(v *rule.View, n *model.Node) *model.Finding {
 func noRoom(v *rule.View, n *model.Node) *model.Finding {
 	disks := v.Snapshot.Whole().FullDisks
 	i := slices.IndexFunc(disks, func(d model.FullDisk) bool { return d.Node == n.ID })
-	if o := v.OutageOf(n.ID); i < 0 || o != nil && o.Cause == model.CauseSpace && o.Witness == n.OwnName() {
+	o := v.OutageOf(n.ID)
+	told := o != nil && o.Cause == model.CauseSpace && o.Witness == n.OwnName()
+	if i < 0 || (told && !n.Up() && n.Found.Largest == "") {
 		return nil
 	}
 	free := phrase.Bytes(disks[i].Available) + " free of " + phrase.Bytes(disks[i].Total)
-	return &model.Finding{
+	files, do := space.Trace(n, n.Found.Largest)
+	f := &model.Finding{
 		Title:    "The disk of " + n.Name + " is full: " + free,
-		Evidence: []model.Evidence{rule.Reported(n, "df of the data directory", free)},
+		Evidence: append([]model.Evidence{rule.Reported(n, "df of the data directory", free)}, files...),
 		Why:      "The next write that needs room stops or ends its server, and it can neither give nor take an SST.",
-		Advice: []step.Step{step.Local(step.On(model.EffectRemove,
+		Advice: append(step.Harmless(do...), step.Local(step.On(model.EffectRemove,
 			"Make room on its host. Remove binary logs with PURGE BINARY LOGS, "+
-				"and nothing of InnoDB or Galera.", n.ID))},
+				"and nothing of InnoDB or Galera.", n.ID))),
 	}
+	if first, _, _ := strings.Cut(n.Found.Largest, ", "); first != "" {
+		f.Title += "; the largest part is " + first
+	}
+	return f
+}
+
+// unlessFull returns advice that mentions a start, or the judge's objection while the node's disk is full.
+func unlessFull(v *rule.View, n *model.Node, advice string) string {
+	if !judge.DiskFull(v.Snapshot, n) {
+		return advice
+	}
+	return judge.Cure(v.Snapshot, n.ID, model.EffectStart, advice, "")
 }
 
 var outageVerbs = map[model.OutageState]string{

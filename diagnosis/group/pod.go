@@ -281,6 +281,6 @@ func startByRecovery(v *rule.View, n *model.Node) string {
 	if len(v.Untraced) == len(v.Nodes) {
 		command = access.Command("recover", n.Address)
 	}
-	return "To start a stopped node, use " + command + ". It first checks for rows that only that node has, " +
-		"which a plain start would keep. Never bootstrap it."
+	return unlessFull(v, n, "To start a stopped node, use "+command+". "+
+		"It first checks for rows that only that node has, which a plain start would keep. Never bootstrap it.")
 }

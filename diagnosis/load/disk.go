@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/space"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -26,6 +27,11 @@ func fullest(n *model.Node) *model.Disk {
 }
 
 func diskEvidence(n *model.Node) []model.Evidence {
+	files, _ := space.Trace(n, n.Found.Largest)
+	return append(freeSpace(n), files...)
+}
+
+func freeSpace(n *model.Node) []model.Evidence {
 	d := n.Sample.Slow.Disks
 	switch {
 	case d == nil:

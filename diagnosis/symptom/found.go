@@ -4,6 +4,7 @@ import (
 	"net"
 	"strings"
 
+	"github.com/galeratop/galeratop/diagnosis/internal/space"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue"
@@ -58,6 +59,10 @@ func describeLimits(n *model.Node) (f model.Finding) {
 		state, use := "is at its limit of "+headroom.What(&l, mark.User), headroom.Left(&l)
 		if l.Of == clue.Directory {
 			state, use = "has lost a directory", l.In.Variable+" "+l.In.Path+" does not exist"
+		}
+		if l.Of == clue.Room {
+			files, do := space.Trace(n, l.Largest)
+			f.Evidence, f.Do = append(f.Evidence, files...), append(f.Do, do...)
 		}
 		kind := headroom.Kinds[l.Of]
 		states, f.Why = append(states, state+": "+use), strings.TrimSpace(f.Why+" "+kind.AtLimit)

@@ -35,6 +35,7 @@ type Found struct {
 
 	// These follow a symptom.
 	Limits    []Limit `json:"-"` // those of the host that are reached, or nearly
+	Largest   string  `json:"-"` // what takes the room of the data directory, if that is tight
 	Start     *Start  `json:"-"`
 	Port      Port    `json:"-"`
 	Errors    *Errors `json:"-"`

@@ -173,3 +173,13 @@ func NearLargestID(next float64) bool {
 	}
 	return false
 }
+
+// NoRoom reports whether the file system of a data directory counts as full. A start alone creates a temporary
+// tablespace of 12 MiB, and InnoDB extends large files by up to 64 MiB.
+func NoRoom(free, size int64) bool { return size > 0 && free < min(max(size/100, 16<<20), 64<<20) }
+
+// DataDirFull reports whether the server itself shows no room for its data directory.
+func (f *Found) DataDirFull() bool {
+	full := func(l Limit) bool { return l.In.Variable == "datadir" && NoRoom(l.Most-l.Used, l.Most) }
+	return slices.ContainsFunc(f.Disks, full)
+}

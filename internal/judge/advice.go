@@ -65,12 +65,12 @@ var checks = map[model.Effect][]check{
 	model.EffectDesync:    {ofMember(leavesClients)},
 	model.EffectRelax:     {ofMember(hasNoCopy)},
 	model.EffectRemove:    {ofMember(losesQuorum)},
-	model.EffectStart:     {ofMember(hasOtherRows)},
-	model.EffectRestart:   ofLeaving,
+	model.EffectStart:     {ofMember(hasOtherRows), ofMember(hasNoRoom)},
+	model.EffectRestart:   append([]check{ofMember(hasNoRoom)}, ofLeaving...),
 	model.EffectStop:      ofLeaving,
 	model.EffectPowerOff:  ofLeaving,
-	model.EffectBootstrap: {makesSecondPrimary, ofMember(hasOtherRows), ofMember(lacksWrites)},
-	model.EffectRebuild:   {ofMember(holdsOnlyCopy), hasNoDonor, ofMember(losesQuorum)},
+	model.EffectBootstrap: {makesSecondPrimary, ofMember(hasOtherRows), ofMember(lacksWrites), ofMember(hasNoRoom)},
+	model.EffectRebuild:   {ofMember(holdsOnlyCopy), hasNoDonor, ofMember(losesQuorum), ofMember(hasNoRoom)},
 }
 
 // Advice returns nil if a step may be advised.
@@ -166,6 +166,19 @@ func hasOtherRows(q *question, n *model.Node) string {
 		return ""
 	}
 	return "its rows are not the ones that are kept"
+}
+
+// DiskFull reports whether a node's host, or else its server, shows that its data directory has no room.
+func DiskFull(s *model.Snapshot, n *model.Node) bool {
+	onHost := func(d model.FullDisk) bool { return d.Node == n.ID }
+	return slices.ContainsFunc(s.Whole().FullDisks, onHost) || n.Found.DataDirFull()
+}
+
+func hasNoRoom(q *question, n *model.Node) string {
+	if !DiskFull(q.snapshot, n) {
+		return ""
+	}
+	return "its disk is full, so a start or an SST would fail until you have made room"
 }
 
 func holdsOnlyCopy(q *question, n *model.Node) string {

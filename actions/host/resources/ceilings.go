@@ -60,6 +60,8 @@ type fileSystem struct {
 	inodes, freeInodes int64
 }
 
+func (f fileSystem) is(other fileSystem) bool { return f.size == other.size && f.id == other.id }
+
 // directoryLimits looks through the server's own root if it may. It judges nothing where the data directory is not
 // found: that is another tree than the server's.
 func (r *Reader) directoryLimits(ctx context.Context, dirs []clue.Dir) []clue.Limit {
@@ -68,7 +70,7 @@ func (r *Reader) directoryLimits(ctx context.Context, dirs []clue.Dir) []clue.Li
 	}
 	for _, root := range []string{r.process.file("root"), ""} {
 		if all := r.fileSystems(ctx, root, dirs); len(all) == len(dirs) && all[0].size > 0 {
-			return r.withLargest(ctx, root, limitsOf(dirs, all))
+			return r.withLargest(ctx, root, dirs, all)
 		}
 	}
 	return nil
@@ -101,7 +103,7 @@ func limitsOf(dirs []clue.Dir, all []fileSystem) (limits []clue.Limit) {
 		if f.missing {
 			limits = append(limits, clue.Limit{Of: clue.Directory, In: dirs[i]})
 		}
-		if f.size == 0 || slices.ContainsFunc(all[:i], func(o fileSystem) bool { return o.size == f.size && o.id == f.id }) {
+		if f.size == 0 || slices.ContainsFunc(all[:i], f.is) {
 			continue
 		}
 		usable := f.size - f.reserved

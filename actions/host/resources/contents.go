@@ -30,13 +30,27 @@ var fileKinds = []struct {
 const sumNumbered = `awk -F '\t' '{ sub(/\.[0-9][0-9][0-9][0-9][0-9][0-9]+$/, ".000000", $2); kib[$2] += $1 } ` +
 	`END { for (file in kib) printf "%.0f\t%s\n", kib[file], file }'`
 
-// withLargest says what takes the room where that is tight, as far as the login may read it.
-func (r *Reader) withLargest(ctx context.Context, root string, limits []clue.Limit) []clue.Limit {
-	const script = `timeout 2 du -skx "$1".galeratop-* "$1"/* | ` + sumNumbered + ` | sort -rn | head -n 500`
-	for i := range limits {
-		if l := &limits[i]; l.Of == clue.Room && l.Tight() {
-			l.Largest = largest(r.script(ctx, script, root+l.In.Path), l.Used)
+// listSizes lists what is in some directories. The largest tables of the first one come before their schemas, because
+// du counts each file only once.
+const listSizes = `tables=$(timeout 1 ls -dS "$1"/*/*.ibd | head -n 3); ` +
+	`for d; do set -- "$@" "$d".galeratop-* "$d"/*; shift; done; ` +
+	`timeout 2 du -skx $tables "$@" | ` + sumNumbered + ` | sort -rn | head -n 500`
+
+// withLargest returns the limits of the directories, and says what takes the room where that is tight, as far as the
+// login may read it.
+func (r *Reader) withLargest(ctx context.Context, root string, dirs []clue.Dir, all []fileSystem) []clue.Limit {
+	limits := limitsOf(dirs, all)
+	for i, l := range limits {
+		if l.Of != clue.Room || !l.Tight() {
+			continue
 		}
+		var paths []string
+		for j, dir := range dirs {
+			if all[j].is(all[slices.Index(dirs, l.In)]) && !slices.Contains(paths, root+dir.Path) {
+				paths = append(paths, root+dir.Path)
+			}
+		}
+		limits[i].Largest = largest(r.script(ctx, listSizes, paths...), l.Used)
 	}
 	return limits
 }
@@ -47,6 +61,9 @@ func largest(du string, used int64) string {
 	for line := range strings.Lines(du) {
 		kib, file, _ := strings.Cut(strings.TrimSpace(line), "\t")
 		name := model.Printable(path.Base(file), 64)
+		if path.Ext(name) == ".ibd" {
+			name = model.Printable(path.Base(path.Dir(file)), 64) + "/" + name
+		}
 		for _, kind := range fileKinds {
 			if kind.form.MatchString(name) {
 				name = kind.name

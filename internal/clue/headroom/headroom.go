@@ -5,7 +5,9 @@ package headroom
 import (
 	"cmp"
 	"maps"
+	"path"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/lookup"
@@ -155,4 +157,25 @@ func Left(l *clue.Limit) string {
 		text += ", enough for about " + phrase.Roughly(left)
 	}
 	return text
+}
+
+// QueryLog is the general log or the slow log.
+type QueryLog struct {
+	Switch string // the variable that turns it on
+	File   string // an absolute path
+}
+
+// QueryLogs returns those that a node writes to a file. The server never rotates them.
+func QueryLogs(n *model.Node) (logs []QueryLog) {
+	for _, name := range []string{"general_log", "slow_query_log"} {
+		file := n.Setting(name + "_file")
+		if !path.IsAbs(file) {
+			file = path.Join(n.Setting("datadir"), file)
+		}
+		toFile := strings.Contains(n.Setting("log_output"), "FILE") && !strings.HasPrefix(file, "/dev/")
+		if toFile && model.ParseFlag(n.Setting(name)) == model.On {
+			logs = append(logs, QueryLog{name, file})
+		}
+	}
+	return logs
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/logs/notes"
 )
 
@@ -86,7 +87,7 @@ func (h *Host) FailedAsDonor() bool {
 }
 
 // Full reports whether the data directory's file system has no room to speak of.
-func (h *Host) Full() bool { return h.Total > 0 && h.Free < min(h.Total/100, 64<<20) }
+func (h *Host) Full() bool { return clue.NoRoom(h.Free, h.Total) }
 
 // add puts a line of another file among the events, after those of the same time.
 func (h *Host) add(file string, l Line) {

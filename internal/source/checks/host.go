@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host/resources"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/clue/headroom"
 	"github.com/galeratop/galeratop/internal/server/cost"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
@@ -59,6 +60,9 @@ func directories(n *model.Node) (dirs []clue.Dir) {
 				dirs = append(dirs, clue.Dir{Variable: name, Path: path.Clean(dir)})
 			}
 		}
+	}
+	for _, log := range headroom.QueryLogs(n) {
+		dirs = append(dirs, clue.Dir{Variable: log.Switch + "_file", Path: path.Dir(log.File)})
 	}
 	return dirs
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions/preflight/gather"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
@@ -37,7 +38,10 @@ var failures = []string{
 
 func somethingFails(s *model.Snapshot, n *model.Node) bool {
 	refuses := n.Failure != nil && n.Listed
-	return refuses || failsToJoin(s, n) || slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
+	if refuses || failsToJoin(s, n) || judge.DiskFull(s, n) {
+		return true
+	}
+	return slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
 		return f.Kind != model.KindStanding && slices.Contains(failures, f.Rule)
 	})
 }
@@ -66,7 +70,7 @@ func logsItsFailures(s *model.Snapshot, n *model.Node) bool {
 func (c *Site) reachedLimits() source.Source {
 	return following(c, somethingFails, &source.Of[[]clue.Limit]{
 		ID: "reached-limits", // hostLimits names the gap
-		Read: func(ctx context.Context, j source.Job, reached *[]clue.Limit) error {
+		Read: func(ctx context.Context, j source.Job, all *[]clue.Limit) error {
 			n := j.Node
 			server, dirs := resources.ServerOf(n, time.Now()), directories(n)
 			if server.DataDir == "" { // it has never let us in
@@ -76,12 +80,24 @@ func (c *Site) reachedLimits() source.Source {
 			}
 			server.Running = server.Running || n.Listed
 			return c.onHost(ctx, n, func(reader *resources.Reader) error {
-				*reached = reader.Reached(ctx, server, dirs)
+				*all = reader.Limits(ctx, server, dirs)
 				return nil
 			})
 		},
-		Put: func(j source.Job, reached []clue.Limit) { j.Node.Found.Limits = reached },
+		Put: putReached,
 	})
+}
+
+func putReached(j source.Job, all []clue.Limit) {
+	j.Node.Found.Limits = nil
+	for _, l := range all {
+		if l.Reached() {
+			j.Node.Found.Limits = append(j.Node.Found.Limits, l)
+		}
+		if l.Of == clue.Room && l.In.Variable == "datadir" {
+			j.Node.Found.Largest = l.Largest
+		}
+	}
 }
 
 func (c *Site) failedStart() source.Source {
