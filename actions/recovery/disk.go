@@ -16,6 +16,12 @@ func (n *node) fullDisk() string {
 	return ""
 }
 
+// expelledWhileFull reports whether a node has left the group as inconsistent and its disk is full, which may be the
+// reason. Its server refuses queries, so it can run on until there is room for its SST.
+func (n *node) expelledWhileFull() bool {
+	return n.state == outside && n.Status().State() == model.StateInconsistent && n.fullDisk() != ""
+}
+
 // diskRows returns the full disks of the members that could be a donor.
 func (ms members) diskRows() (out []model.Evidence) {
 	for _, n := range ms.inState(inPrimary) {
@@ -26,7 +32,7 @@ func (ms members) diskRows() (out []model.Evidence) {
 	return out
 }
 
-// refuseFullDisk refuses to go on with a stopped node while its disk or its donor's is full. It returns nil otherwise.
+// refuseFullDisk refuses to go on with a node while its disk or its donor's is full. It returns nil otherwise.
 func (j *rejoin) refuseFullDisk(n *node) *steps.Move {
 	m := refuseOwnDisk(n)
 	if m == nil {
@@ -44,11 +50,12 @@ func refuseOwnDisk(n *node) *steps.Move {
 	if full == "" {
 		return nil
 	}
-	dir := n.reading.State.DataDir.Value.Path
+	dir := n.recent.State.DataDir.Value.Path
 	m := refuse("disk-full", "Free up disk space on "+n.Name,
 		"The disk of "+n.Name+" is full: "+full+". Its server can neither start nor receive the missing write-sets.", []*node{n},
-		"enlarge that disk, or remove non-database files; df -h "+dir+" shows it")
-	if slices.Contains(n.reading.State.Leftovers.Value, ".sst") {
+		"enlarge that disk, or remove non-database files; df -h "+dir+" shows it",
+		"galeratop check names the largest files there, and says how to empty a log")
+	if slices.Contains(n.recent.State.Leftovers.Value, ".sst") {
 		m.Will = append(m.Will, dir+"/.sst holds only files from a failed transfer, and may be removed")
 	}
 	m.Name = "The disk of " + n.Name + " is full"
@@ -74,12 +81,12 @@ func (j *rejoin) refuseDonorDisk(n *node) *steps.Move {
 	return m
 }
 
-// heldUp handles stopped nodes whose start would fail. They come after the others, which they must not block.
+// heldUp handles nodes whose start would fail. They come after the others, which they must not block.
 func heldUp(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	for _, n := range w.inState(isStopped) {
+	for _, n := range w.inState(isStopped, outside) {
 		if m := newRejoin(w).obstacle(n); m != nil {
 			return m
 		}
@@ -87,9 +94,9 @@ func heldUp(w *world) *steps.Move {
 	return nil
 }
 
-// obstacle returns what has to be mended before anything else is done or asked about a stopped node; nil if nothing.
+// obstacle returns what has to be mended before anything else is done or asked about an absent node; nil if nothing.
 func (j *rejoin) obstacle(n *node) *steps.Move {
-	if n.state != isStopped {
+	if n.state != isStopped && !n.expelledWhileFull() {
 		return nil
 	}
 	if m := j.refuseFullDisk(n); m != nil {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/model"
 )
 
 func TestAFullDiskComesBeforeAnyQuestion(t *testing.T) {
@@ -24,6 +25,17 @@ func TestAFullDiskComesBeforeAnyQuestion(t *testing.T) {
 		w.running(2).State.Disk.Value.Free = 0
 		expect(t, name+", donors", w.next(), "held-up refused: donor-disk-full (db3)", "db1 disk", "db2 disk")
 	}
+}
+
+func TestANodeThatWasVotedOutGetsRoomBeforeItsSSTBegins(t *testing.T) {
+	w := newFixture(3)
+	w.view(1, 2)
+	w.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5", "wsrep_local_state_uuid", zero)
+	disk := &w.running(3).State.Disk.Value
+	w.node(3).Exit = &model.Exit{Reason: model.ExitOutvoted, Line: failedToApply}
+	expect(t, "with room", w.next(), "apart act service-stop db3")
+	disk.Free = 0
+	expect(t, "full", w.next(), "held-up refused: disk-full (db3)")
 }
 
 func TestAnotherDonorGetsAroundAFullDisk(t *testing.T) {

@@ -64,7 +64,7 @@ func cutOff(w *world) *steps.Move {
 	if len(w.primaries) != 1 {
 		return nil
 	}
-	if list := w.inState(nonPrimary, outside); len(list) > 0 {
+	if list := slices.DeleteFunc(w.inState(nonPrimary, outside), (*node).expelledWhileFull); len(list) > 0 {
 		n := list[0]
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "cut-off", Node: n.ID, Found: rowsOf(w.members),
