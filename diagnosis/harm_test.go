@@ -34,19 +34,22 @@ const (
 )
 
 var (
-	heldUp   = needs{harm.Kill: culprit, harm.Restart: "waiting for space|" + hung, harm.Remove: "waiting for space"}
+	heldUp = needs{
+		harm.Kill:    culprit + "|waits in between",
+		harm.Restart: "waiting for space|pauses the writers|" + hung, harm.Remove: "waiting for space",
+	}
 	twoSides = needs{harm.Restart: "wsrep_incoming_addresses", harm.Remove: "wsrep_incoming_addresses"}
 )
 
 // proofs lists all advice that can hurt, by rule. For a possible cause, only the likeliest holder may be killed.
 var proofs = map[string]needs{
 	"no-writes":               heldUp,
-	"ddl-stall":               {harm.Kill: "runs on|" + culprit, harm.Restart: deadlock},
+	"ddl-stall":               {harm.Kill: "runs on|" + culprit, harm.Restart: "pauses the writers|" + deadlock},
 	"flow-control":            heldUp,
 	"flow-control-standstill": heldUp,
 	"read-lock":               heldUp,
 	"host-wait":               {harm.Kill: "child process", harm.Restart: hung},
-	"clients-wait":            {harm.Kill: "longest wait"},
+	"clients-wait":            {harm.Kill: "longest wait", harm.Restart: "pauses the writers"},
 	"disk-full":               {harm.Restart: "waiting for space", harm.Remove: "waiting for space"},
 	"no-room":                 {harm.Remove: "df of the data directory"},
 	"certification-hung":      {harm.Restart: "longest wait"},

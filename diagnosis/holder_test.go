@@ -69,6 +69,7 @@ func backupStalls(i int, a, b, c *model.Node) {
 	readLock(i, a)
 	stuck(a, 3, halted(i, a, b, c))
 	modeltest.Set(a, "wsrep_desync", "OFF")
+	applier(a, "wsrep applier committed", "", 9*time.Second)
 	besidePool(a, session(43, "backup", "", "", 20), session(42, "backup", "", "", 9), session(44, "backup", "", "", 20))
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/holder"
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
+	"github.com/galeratop/galeratop/diagnosis/internal/space"
 	"github.com/galeratop/galeratop/diagnosis/internal/stalls"
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
@@ -94,6 +95,8 @@ func diskCause(n *model.Node, threads []*model.Process) *model.Finding {
 					"The server itself may end only once there is space.", n.ID),
 		},
 	}
+	_, logs := space.Trace(n, n.Found.Largest)
+	c.Advice = append(step.Harmless(logs...), c.Advice...)
 	for _, p := range threads[:min(len(threads), 3)] {
 		c.Evidence = append(c.Evidence, rule.Reported(n, "waiting for space", rule.DraftThread(p)))
 	}

@@ -62,7 +62,7 @@ func rollbackCause(v *rule.View, s *stall.Stall) *model.Finding {
 	v.Want(n, model.SubjectTransactions)
 	f := &model.Finding{
 		Cause: model.CauseRollback, Nodes: []string{n.ID},
-		Title: fmt.Sprintf("%s rolls back %s: %s left, %s", n.Name, whose, formatRows(r.Rows), left),
+		Title: fmt.Sprintf("%s rolls back %s (%s left, %s)", n.Name, whose, formatRows(r.Rows), left),
 		Why: "A transaction keeps its locks until its rollback is done, also against the appliers. " +
 			"Meanwhile the disk is busy, and the buffer pool misses.",
 		Advice: step.Harmless("Wait if you can. No kill helps, and a restart would have to finish the same rollback.",

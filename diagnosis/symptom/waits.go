@@ -100,13 +100,22 @@ func offerForTables(v *rule.View, n *model.Node, main *threads.Stall, f *model.F
 		owner = &threads.Owner{ID: main.Holder, Thread: n.Process(main.Holder), Object: main.Object}
 	}
 	lock := stall.LockOn(n, owner, nil)
+	if lock.Deadlocked { // that stops all writes, and their finding has the steps
+		return
+	}
 	c := holder.Blame(v, n, &lock, "them")
 	f.Advice, f.Action, f.Thread, f.Blame.Threads = c.Advice, c.Action, c.Thread, c.Blame.Threads
+	switch {
+	case titleNamesIt && (c.Thread == 0 || c.Thread == main.Holder):
+		return
+	case owner == nil && lock.Likely == nil && c.Thread == 0:
+		f.Title += "; its holder is unknown"
+	default:
+		f.Title += "; " + c.Title
+	}
+	f.Evidence = append(f.Evidence, c.Evidence...)
 	if owner == nil && lock.Likely != nil {
 		f.Rivals = c.Rivals
-	}
-	if !titleNamesIt || (c.Thread != 0 && c.Thread != main.Holder) {
-		f.Title, f.Evidence = f.Title+"; "+c.Title, append(f.Evidence, c.Evidence...)
 	}
 }
 

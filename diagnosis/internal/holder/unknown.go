@@ -18,7 +18,7 @@ func findAdvice(n *model.Node) string {
 			"no single holder follows from it."
 	}
 	return "Find out on " + n.Name + " who holds the lock before you kill anything: a backup, " +
-		"FLUSH TABLES WITH READ LOCK, LOCK TABLES or an open transaction, usually in a session that is now idle."
+		"a global read lock, LOCK TABLES or an open transaction, usually in a session that is now idle."
 }
 
 // offerToFind asks the server before a guess is acted on. Where it cannot be asked and nobody is suspected, the node can
@@ -43,7 +43,7 @@ func offerToFind(v *rule.View, n *model.Node, lock *stall.Lock, f *model.Finding
 		step.Add(f, step.Step{Text: "The server names the holder once root has run this on " + n.Name + ": " +
 			strings.Join(clue.ListLocksSQL, "; ") + ". This account lacks INSERT on mysql.plugin."})
 	}
-	if f.Action == "" && lock.Likely == nil {
+	if f.Action == "" && lock.Likely == nil && lock.Stuck == nil {
 		TakeOut(v, n, f)
 	}
 }
@@ -54,7 +54,8 @@ func TakeOut(v *rule.View, n *model.Node, f *model.Finding) {
 	if stalls.Pauses(v, n, stalls.Standstill) {
 		text := "If the writers cannot wait, stop " + n.Name + " on its host, or evict it. The other nodes then go on. " +
 			"Its own clients must move, and it needs a restart to rejoin."
-		f.Action = clue.Evict
+		f.Action, f.Rivals = clue.Evict, nil // whatever holds the node up, it is certain that it pauses the others
+		f.Evidence = append(f.Evidence, rule.Reported(n, "pauses the writers", string(stalls.Flow(v, n).Brake)))
 		step.Add(f, step.Cure(model.EffectStop, text, n.ID))
 		return
 	}
