@@ -39,9 +39,15 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				w.Thread(1, model.Process{ID: 5, State: "Sending data"})
 				w.Thread(1, model.Process{ID: 7, State: "Waiting for table metadata lock"})
-				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 6, Command: "Sleep", Time: time.Hour})}
+				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 6, User: "dba", Command: "Sleep", Time: time.Hour})}
 			},
 			kind: Connection, want: []string{"GUESS"},
+		},
+		"a backup is lost": {
+			make: func(w actiontest.World) []threads.ThreadKey {
+				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 6, User: "backup", Command: "Sleep"})}
+			},
+			kind: Connection, want: []string{"LOST"},
 		},
 		"one query on MariaDB is named by its query id": {
 			make: func(w actiontest.World) []threads.ThreadKey {

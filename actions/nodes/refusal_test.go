@@ -27,6 +27,7 @@ var refusals = []struct {
 	{"desync", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "3") }, "not-synced: db1 Joined"},
 	{"trace", "", func(w actiontest.World) { w.Set(1, "sql_error_log_rate", "1") }, "errors-logged: db1"},
 	{"trace", "", func(w actiontest.World) { w.FullDisks = []model.FullDisk{{Node: "db1"}} }, "no-trace-file: db1"},
+	{"list-locks", "", func(w actiontest.World) { w.Status(1, "wsrep_local_state", "2") }, "server-locked: db1"},
 	{"resync", "", func(actiontest.World) {}, "not-desynced: db1 OFF"},
 	{"desync", "", func(w actiontest.World) { w.Status(2, "wsrep_local_state", "2"); w.Silence(3) }, "last-synced"},
 	{"desync", "", func(w actiontest.World) { w.Nodes = w.Nodes[:1]; alone(w) }, "last-synced"},
