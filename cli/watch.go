@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/collector"
 	"github.com/galeratop/galeratop/config"
 	"github.com/galeratop/galeratop/diagnosis"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
@@ -136,7 +137,7 @@ func (w *debouncer) changed(s *model.Snapshot, v verdict) bool {
 		gaps = strings.Join(lookup.Gaps(s), ", ")
 	}
 	subject := s.Node(v.about.About)
-	listed := subject != nil && subject.Listed
+	listed := subject != nil && judge.IsMember(subject)
 	same := w.printed != nil && w.printed.code == v.code && w.printed.about == v.about && w.listed == listed
 	if same && w.gaps == gaps {
 		w.pending = nil

@@ -31,6 +31,7 @@ type Diagnosis struct {
 	ranks      map[string]int // of the rules, by ID
 	limits     model.Limits
 	memory     judge.Memory
+	standings  judge.Standings
 	past       *rule.Past
 	linkedPast map[string]*rule.Past // by cluster name
 	seen       map[model.FindingID]*trackedFinding
@@ -107,6 +108,7 @@ func (d *Diagnosis) judge(s *model.Snapshot) {
 	d.setAccepted(s)
 	d.memory.Note(s)
 	d.past.Add(s)
+	d.standings.Note(s)
 	d.outlook.next()
 	galera.AddTrends(s, func(node string) []galera.QueuePoint { return d.past.Node(node).Queue })
 	linked := galera.LinkedSnapshots(s)

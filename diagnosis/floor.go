@@ -32,7 +32,7 @@ func outOfService(s *model.Snapshot, n *model.Node) bool {
 		return false
 	}
 	if n.Synced() {
-		return lookup.Dropped(s.Nodes, n)
+		return judge.IsUnawares(n)
 	}
 	if !n.Up() {
 		return !n.Connecting() && !n.Defunct() && !AwaitsData(s, n)
@@ -53,7 +53,7 @@ func AwaitsData(s *model.Snapshot, n *model.Node) bool {
 	saysSo := func(f model.Finding) bool {
 		return f.OwnLevel() == model.LevelNotice && (f.Rule == "transfer" || f.Rule == "silent") && (f.About == n.ID || f.About == n.Name)
 	}
-	return n.Link != model.LinkStale && (judge.ReceivesData(s, n) || (n.Listed && slices.ContainsFunc(s.Findings, saysSo)))
+	return n.Link != model.LinkStale && (judge.ReceivesData(s, n) || (judge.IsMember(n) && slices.ContainsFunc(s.Findings, saysSo)))
 }
 
 // Milder reports whether the verdict is worse than its leading finding counts, and so starts with the state of the nodes.

@@ -60,7 +60,7 @@ func tallyOf(s *model.Snapshot) tally {
 			continue
 		}
 		t.up++
-		if n.Synced() && !lookup.Dropped(s.Nodes, n) {
+		if n.Synced() && !judge.IsUnawares(n) {
 			t.synced++
 		}
 		if !n.WithoutGalera() {

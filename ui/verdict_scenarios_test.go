@@ -59,6 +59,7 @@ func TestTheVerdictIsNeverMilderThanTheNodesBelowIt(t *testing.T) {
 		played(t, options, length, func(sim *demo.Cluster, snap *model.Snapshot) {
 			s.Snap = snap
 			checkHeadline(t, s)
+			checkStandings(t, &s.Env)
 			trouble := markedTrouble(&s.Env)
 			marked += len(trouble)
 			if len(trouble) > 0 && snap.Headline.Level < model.LevelWarning {

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -202,7 +203,7 @@ func (e seenSynced) apply(c *Choices, _ time.Time) {
 func withObserved(entries []entry, s *model.Snapshot) []entry {
 	for i := 0; s != nil && i < len(s.Nodes); i++ {
 		n := s.Nodes[i]
-		if n.Listed {
+		if judge.IsMember(n) {
 			entries = withObservation(entries, entry{s.At, seenListed{n.Name, n.Address}})
 		}
 		if n.Synced() {

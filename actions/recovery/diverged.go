@@ -4,6 +4,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,7 +29,7 @@ func diverged(w *world) *steps.Move {
 
 // isAway reports whether a node is stopped or, where its host cannot show that, neither answers nor is a member.
 func (n *node) isAway() bool {
-	unseen := !n.Up() && !n.Listed
+	unseen := judge.IsAway(n.Node)
 	return n.state == isStopped || (unseen && !n.reachable)
 }
 

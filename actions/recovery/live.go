@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
@@ -15,8 +16,8 @@ func (w *world) inLiveView(n *node) bool {
 	if n.Up() {
 		return false // it speaks for itself
 	}
-	if n.Listed || n.Sample != nil || n.state == isStopped {
-		return n.Listed
+	if judge.IsMember(n.Node) || n.Sample != nil || n.state == isStopped {
+		return judge.IsMember(n.Node)
 	}
 	var servers int64
 	for _, p := range w.primaries {
@@ -26,7 +27,7 @@ func (w *world) inLiveView(n *node) bool {
 		if o.Up() {
 			return o.Status().InPrimary()
 		}
-		return o.Listed && (o.Sample != nil || o.Named)
+		return judge.IsMember(o) && (o.Sample != nil || o.Named)
 	})
 	return servers > int64(len(identified))
 }
@@ -35,7 +36,7 @@ func (w *world) inLiveView(n *node) bool {
 func (a *reach) askSSHName(n *node) *steps.Move {
 	title := n.Name + " is a member, but its host cannot be read"
 	means := "The Primary Component has it in its view, so it is not lost."
-	if !n.Listed {
+	if !judge.IsMember(n.Node) {
 		title = n.Name + " may be a member, but its host cannot be read"
 		means = "The Primary Component has members that cannot be identified from here, and it may be one of them."
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 )
@@ -165,14 +166,12 @@ func (n *node) addChoices(c *Choices) {
 
 // reachableState returns the state of a node that answers.
 func reachableState(n *model.Node) nodeState {
-	s := n.Status()
 	switch {
-	case s.InPrimary():
-		return inPrimary
-	case awaitsState(s):
+	case n.AwaitsState():
 		return isJoining
-	case s.Connected != model.Off && s.Galera() && s.ClusterStatus != model.Disconnected &&
-		s.State() != model.StateInconsistent:
+	case judge.IsMember(n):
+		return inPrimary
+	case n.InGroup() && n.Status().Connected != model.Off:
 		return nonPrimary
 	}
 	return outside
@@ -198,10 +197,4 @@ var rejections = map[model.FailureKind]bool{
 	model.FailAccess: true, model.FailTLS: true, model.FailFull: true, model.FailQuota: true, model.FailBlocked: true,
 	model.FailNotReady:    true,
 	model.FailNotAccepted: true, model.FailOtherCluster: true,
-}
-
-// awaitsState reports whether a node is non-Primary only because its state transfer is pending. Unlike a node that lost
-// quorum, it has a view ID.
-func awaitsState(s *model.Status) bool {
-	return s.ConfID.Known && !s.ConfID.Undefined() && s.State() == model.StateJoining
 }

@@ -225,7 +225,7 @@ func (j *rejoin) startByHand() *steps.Move {
 	n := list[0]
 	switch ask := j.askWay(n); {
 	case playbook.Applies(n.Manager): // its own commands replace these
-	case n.Listed:
+	case judge.IsMember(n.Node):
 		return j.reach.byHand("still-member", "Waiting for "+n.Name+": it is a member, but does not answer",
 			"It may be joining, or have crashed a moment ago.", list, []steps.ManualCommand{logByHand(n)})
 	case ask != nil:

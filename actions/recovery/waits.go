@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -93,7 +94,7 @@ func (n *node) mayServe(anyPrimary bool) bool {
 	switch {
 	case server.Frozen:
 		return false
-	case o != nil && o.Ready, n.Listed && !transfers(n.reading):
+	case o != nil && o.Ready, judge.IsMember(n.Node) && !transfers(n.reading):
 		return true
 	}
 	shownOut := server.Starting || server.Loops || n.stopping() || loggedLast(n.reading, outsideLine, primaryLine)

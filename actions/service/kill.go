@@ -26,7 +26,7 @@ var killRow = &hostRow{
 	})},
 	effects: withEvidenceEffect(func(c *hostCase) []string {
 		out := append(holdEffects(c), "its process ends at once; open transactions are rolled back when it starts")
-		if c.node.Listed {
+		if judge.IsMember(c.node) {
 			out = append(out, "the cluster still counts it as a member: "+
 				"if only the connection from here is broken, it is serving clients, and they are cut off")
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -107,7 +108,8 @@ func hasStopped(c *hostCase) (actions.Stage, string) {
 		}
 		return actions.Verifying, "its server is still running: shutdown in progress"
 	}
-	neverJoined := c.subject.initial.State.Server.Value.Starting && c.before != nil && !c.before.Listed // its sample is of an earlier run
+	// The sample of such a node is of an earlier run.
+	neverJoined := c.subject.initial.State.Server.Value.Starting && c.before != nil && !judge.IsMember(c.before)
 	if c.onLosingSide() || c.before == nil || !c.before.Status().InPrimary() || neverJoined {
 		return actions.Done, "stopped" + c.stopPosition()
 	}

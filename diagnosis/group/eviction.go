@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -15,10 +16,10 @@ import (
 
 // droppedUnawares finds a node that the group has gone on without, and that still reports the view from before.
 func droppedUnawares(v *rule.View, n *model.Node) *model.Finding {
-	if !lookup.Dropped(v.Nodes, n) {
+	if !judge.IsUnawares(n) {
 		return nil
 	}
-	members := v.Select(func(o *model.Node) bool { return o.Up() && o.Listed })
+	members := v.Select(func(o *model.Node) bool { return o.Up() && judge.IsMember(o) })
 	return &model.Finding{
 		Title: n.Name + " was dropped from the cluster, and has not noticed it yet",
 		Why: "It did not answer the group for some seconds, as in a hang. Until it notices, it says Primary, " +

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -148,7 +149,7 @@ func inCommit(n *model.Node) (waits, writes int) {
 
 // allAnswer reports whether every listed member is reachable.
 func allAnswer(v *rule.View) bool {
-	return !slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return n.Listed && !n.Up() })
+	return !slices.ContainsFunc(v.Nodes, judge.IsUnreadMember)
 }
 
 // blameCrowd prefers a storm to a guess about the network, from its first process list on. It reports whether it did.

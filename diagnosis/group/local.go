@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -20,7 +21,7 @@ func asLocalhost(n *model.Node) bool {
 // refusesLocalAccount reports whether a member refuses over the network a login that works locally. Members have the same
 // accounts, so it is not the password.
 func refusesLocalAccount(v *rule.View, n *model.Node) bool {
-	if !LockedOut(n) || n.Failure.Kind != model.FailAccess || !n.Listed || asLocalhost(n) {
+	if !LockedOut(n) || n.Failure.Kind != model.FailAccess || !judge.IsMember(n) || asLocalhost(n) {
 		return false
 	}
 	up := v.Select((*model.Node).Up)

@@ -166,7 +166,7 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 	if !failsToAnswer(n) || !v.AnyPrimary() {
 		return nil
 	}
-	closedMember := n.Listed && n.Failure != nil && n.Failure.Kind == model.FailRefused
+	closedMember := judge.IsMember(n) && n.Failure != nil && n.Failure.Kind == model.FailRefused
 	explained := v.OutageOf(n.ID).Explained()
 	if closedMember && hasDonor(v, n) && !explained {
 		return nil // the transfer rules report it
@@ -178,7 +178,7 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 	switch {
 	case progress.Explains(n):
 		describeWork(n, f)
-	case n.Listed && explained:
+	case judge.IsMember(n) && explained:
 		f.Why = "The group still counts it as a member, but it serves no clients."
 		explainOutage(v, n, f)
 		warnIfDiverged(v, n, f)
@@ -191,7 +191,7 @@ func unreachableNode(v *rule.View, n *model.Node) *model.Finding {
 		f.Do = []string{"Wait for the transfer. If it makes no progress for a long time, read the error logs of " + n.Name + " and " + donor + "."}
 	case closedMember, podComesOrGoes(v, n):
 		describeClosed(v, n, f)
-	case n.Listed:
+	case judge.IsMember(n):
 		describeListed(v, n, f)
 	default:
 		describeGone(v, n, f, names)
@@ -278,7 +278,7 @@ func hasDonor(v *rule.View, n *model.Node) bool {
 }
 
 func listing(n *model.Node) string {
-	if n.Listed {
+	if judge.IsMember(n) {
 		return "lists " + n.Name
 	}
 	return "does not list " + n.Name

@@ -234,7 +234,7 @@ func closedInPod(s *model.Snapshot, n *model.Node) bool {
 // describeClosedPod is for a member whose port is closed while its container runs, so that its server has not crashed.
 // podComesOrGoes reports whether Kubernetes has a reason why a member does not answer, which is no hang.
 func podComesOrGoes(v *rule.View, n *model.Node) bool {
-	if !n.Listed || n.Pod == nil {
+	if !judge.IsMember(n) || n.Pod == nil {
 		return false
 	}
 	return n.Pod.Deleted || !n.Pod.Started.IsZero() && v.At.Sub(n.Pod.Started) < rule.RestartGrace

@@ -95,7 +95,7 @@ func servers(q *model.Quorum) (out []model.Vote) {
 
 func lastSurvivor(v *rule.View, c *model.Component) *model.Finding {
 	gone := v.NodesWhere(func(n *model.Node) bool {
-		return !n.Up() && !n.Listed && !reachesOtherNode(n) && !n.Defunct() && n.Link != model.LinkConnecting
+		return judge.IsAway(n) && !reachesOtherNode(n) && !n.Defunct() && n.Link != model.LinkConnecting
 	})
 	unreal := len(v.NodesWhere((*model.Node).Defunct))
 	if len(servers(c.Quorum)) != 1 || len(c.Nodes) != 1 || len(gone) == 0 || len(gone) != len(v.Nodes)-1-unreal {
@@ -168,7 +168,7 @@ func noCrashSurvived(v *rule.View, c *model.Component) *model.Finding {
 	if len(fatal) < len(q.Votes) {
 		f.Do = []string{"Lower pc.weight of " + phrase.Or(fatal) + ", or raise that of the others, so that no member has half of the weight."}
 	}
-	away := v.NodesWhere(func(n *model.Node) bool { return !n.Up() && !n.Listed && !reachesOtherNode(n) && !n.Defunct() })
+	away := v.NodesWhere(func(n *model.Node) bool { return judge.IsAway(n) && !reachesOtherNode(n) && !n.Defunct() })
 	away = append(away, cutOff(v)...)
 	expelled := v.NodesWhere(func(n *model.Node) bool { return n.Up() && n.Status().Galera() && !n.InGroup() })
 	switch {

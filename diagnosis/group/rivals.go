@@ -2,6 +2,7 @@ package group
 
 import (
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/model"
 )
@@ -64,7 +65,7 @@ func silenceRivals(v *rule.View, n *model.Node) []model.Rival {
 		return []model.Rival{rivalResolver, rivalNoThread, rivalPath}
 	case mute(n):
 		return []model.Rival{rivalResolver, rivalNoThread, rivalFrozen, rivalInitConnect, rivalPath}
-	case refused && n.Listed:
+	case refused && judge.IsMember(n):
 		return []model.Rival{rivalJoining, rivalEnded, rivalPath, rivalBindAddress}
 	case refused:
 		return []model.Rival{rivalEnded, rivalJoining, rivalPath}

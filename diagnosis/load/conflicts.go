@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -113,7 +114,7 @@ func withSchemaChanges(v *rule.View, f model.Finding, l losses, writers int) mod
 		if countsEachWriteSet(n) {
 			changes += max(n.Rates.Replicated.V-n.Rates.LocalCommits.V-n.Rates.CertFailures.V, 0)
 		}
-		unread = unread || (n.Listed && !n.Rates.LocalCommits.Known)
+		unread = unread || (judge.IsMember(n) && !n.Rates.LocalCommits.Known)
 	}
 	changes = cmp.Or(l.changes, changes)
 	f.Cause = model.CauseSchemaChange

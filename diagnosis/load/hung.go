@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -36,7 +37,7 @@ func undisturbed(v *rule.View, n *model.Node) bool {
 		return false
 	}
 	for _, o := range v.Nodes {
-		if o.Listed && !o.Up() {
+		if judge.IsUnreadMember(o) {
 			return false
 		}
 	}

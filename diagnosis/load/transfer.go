@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -199,7 +200,7 @@ func donorStuck(v *rule.View) []model.Finding {
 func joinerStuck(v *rule.View) []model.Finding {
 	served := slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.Donor != "" && t.Joiner != "" })
 	// A node that does not answer may be the donor.
-	if served || slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return !n.Up() && n.Listed }) {
+	if served || slices.ContainsFunc(v.Nodes, judge.IsUnreadMember) {
 		return nil
 	}
 	var out []model.Finding

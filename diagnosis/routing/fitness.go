@@ -70,7 +70,7 @@ func refusalOf(n *model.Node, why judge.Reason) ailment {
 
 // gone reports whether the group has lost a node too. That galeratop alone cannot reach it proves nothing.
 func (f *front) gone(n *model.Node) bool {
-	return !n.Up() && !n.Connecting() && !n.Listed && n.Belongs() && f.AnyPrimary() && !f.Looking
+	return !n.Up() && !n.Connecting() && !judge.IsMember(n) && n.Belongs() && f.AnyPrimary() && !f.Looking
 }
 
 func (f *front) split() bool { return f.Active("split-brain") || f.Active("founded-alone") }

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -88,7 +88,7 @@ func (p *Past) updateDrops(s *model.Snapshot) {
 			past.inside = false // it has no group to leave, and nobody lists it when it misses a tick
 			continue
 		}
-		inside := isInside(s, n)
+		inside := judge.Locate(s, n).IsMember()
 		if past.inside && !inside && primary {
 			past.Drops = append(past.Drops, s.At)
 		}
@@ -97,15 +97,4 @@ func (p *Past) updateDrops(s *model.Snapshot) {
 		}
 		past.Drops = slices.DeleteFunc(past.Drops, func(t time.Time) bool { return s.At.Sub(t) > FlapSpan })
 	}
-}
-
-// isInside takes the word of whichever side has first noticed that a node is out.
-func isInside(s *model.Snapshot, n *model.Node) bool {
-	switch {
-	case !n.Up(), n.AwaitsState():
-		return n.Listed
-	case n.Status().InPrimary():
-		return !lookup.Dropped(s.Nodes, n)
-	}
-	return false
 }

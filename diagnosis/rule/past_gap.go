@@ -3,6 +3,7 @@ package rule
 import (
 	"time"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
@@ -30,7 +31,7 @@ func (g *writerGap) update(s *model.Snapshot) (ended []model.Trouble) {
 	}
 	rate := witness.Rates.Committed.V
 	if rate == 0 {
-		silent := lookup.Where(s.Nodes, func(n *model.Node) bool { return n.Listed && isSilent(n) })
+		silent := lookup.Where(s.Nodes, func(n *model.Node) bool { return judge.IsMember(n) && isSilent(n) })
 		if len(silent) == 1 && !g.flowed.IsZero() && g.flowed.Sub(silent[0].LastWrite) < lately {
 			g.writer = silent[0].ID
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -21,17 +22,17 @@ type leave struct {
 func (p *Past) updateLeaves(s *model.Snapshot) {
 	commits := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Synced() && n.Rates.Committed.V > 0 })
 	for _, n := range s.Nodes {
-		l := &p.Node(n.ID).leave
-		if l.listed && !n.Listed {
+		l, isMember := &p.Node(n.ID).leave, judge.Locate(s, n).IsMember()
+		if l.listed && !isMember {
 			l.stopped = time.Time{}
 			if l.joined && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {
 				l.stopped, l.stops = s.At, append(l.stops, s.At)
 			}
 		}
-		if n.Up() || (n.Listed && commits) { // no commit succeeds without the answer of every member
+		if n.Up() || (isMember && commits) { // no commit succeeds without the answer of every member
 			l.alive = s.At
 		}
-		l.listed, l.joined = n.Listed, n.Listed && (l.joined || n.Synced())
+		l.listed, l.joined = isMember, isMember && (l.joined || n.Synced())
 		l.stops = slices.DeleteFunc(l.stops, func(t time.Time) bool { return s.At.Sub(t) > FlapSpan })
 		n.Found.Stopped, n.Found.Stops = l.stopped, len(l.stops)
 	}

@@ -78,7 +78,7 @@ func findClosed(v *rule.View) []model.Finding {
 // by itself, and a cluster that is a replica is read-only on purpose.
 func findNoneFit(v *rule.View) []model.Finding {
 	joining := slices.ContainsFunc(v.Transfers, func(t model.Transfer) bool { return t.Joiner != "" })
-	members := v.Select(func(n *model.Node) bool { return n.Listed || (n.Up() && n.Status().InPrimary()) })
+	members := v.Select(judge.IsMember)
 	if joining || v.Looking || len(members) < 2 {
 		return nil
 	}

@@ -17,7 +17,9 @@ type Found struct {
 	StoppedCleanly bool `json:"-"`
 	// Stopped is when it last took its leave of the group as a working member. It is zero after any other absence.
 	Stopped time.Time `json:"-"`
-	Stops   int       `json:"-"` // how often it has done so lately
+	// Standing is read through judge.StandingOf.
+	Standing Standing `json:"-"`
+	Stops    int      `json:"-"` // how often it has done so lately
 
 	HostLimits    []Limit     `json:"host_limits,omitempty"`
 	Disks         []Limit     `json:"disks,omitempty"` // by SQL

@@ -110,5 +110,5 @@ func Absence(s *model.Snapshot, nodes []*model.Node) string {
 // RefusesLogins reports whether a server with an outage is still a member, and only new clients are known to suffer.
 func RefusesLogins(n *model.Node, o *model.Outage) bool {
 	mute := n.Failure != nil && n.Failure.Mute
-	return o.State == model.OutageStuck && n.Listed && mute
+	return o.State == model.OutageStuck && IsMember(n) && mute
 }

@@ -21,6 +21,7 @@ var reserved = []struct {
 }{
 	{"judge.ReadOnly, Rejects or Closed", readsClosingSetting, nil},
 	{"judge.LagOf", limitsQueue, nil},
+	{"judge.StandingOf", selects("Listed"), []string{"model", "collector", "galera", "actions/preflight/gather"}},
 	{"Ruling.KeptSide", selects("Ongoing", "Sides.Kept"), []string{"apart"}},
 	{"Ruling.Kept", selects("WeightOf"), []string{"actions/nodes", "diagnosis/group", "ui"}}, // they tell of quorum
 }

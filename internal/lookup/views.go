@@ -22,9 +22,3 @@ func Superseded(nodes []*model.Node, n *model.Node) bool {
 		return other.ConfID.V > own.ConfID.V && !isMinority && own.HasMember(o.HasAddress)
 	})
 }
-
-// Dropped reports whether the group has gone on without a node that still says Primary, as one does after a hang.
-// A node that no view names by a known address proves nothing by its absence.
-func Dropped(nodes []*model.Node, n *model.Node) bool {
-	return !n.Listed && Superseded(nodes, n) && n.Status().HasMember(n.HasAddress)
-}

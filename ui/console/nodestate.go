@@ -58,6 +58,8 @@ func (e *Env) inGroup(n *model.Node) Condition {
 	switch {
 	case s.InPrimary() && s.State() == model.StateUnknown:
 		return level(model.LevelCritical, e.G.Down, "wsrep off")
+	case judge.IsUnawares(n), judge.StandingOf(n).Place == clue.Evicted:
+		return level(model.LevelCritical, e.G.Down, string(judge.StandingOf(n).Place))
 	case s.State() == model.StateInconsistent:
 		return level(model.LevelCritical, symbol, "Inconsistent")
 	case strings.EqualFold(s.ClusterStatus, model.Disconnected):

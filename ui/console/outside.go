@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -52,7 +53,7 @@ func (e *Env) whyOutside(n *model.Node, c Condition) string {
 	if why == "" || n.Link == model.LinkStale {
 		why = c.Word
 	}
-	if !n.Up() && n.Listed {
+	if judge.IsUnreadMember(n) {
 		why += ", still listed by the cluster"
 	}
 	return why

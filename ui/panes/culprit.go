@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -83,7 +84,7 @@ func (p *flowControl) noCulpritLines(width int) []string {
 
 // unreachableMembers returns the names of nodes that the group lists but that do not answer.
 func unreachableMembers(e *console.Env) []string {
-	return lookup.Names(lookup.Where(e.Snap.Nodes, func(n *model.Node) bool { return n.Listed && !n.Up() }))
+	return lookup.Names(lookup.Where(e.Snap.Nodes, judge.IsUnreadMember))
 }
 
 // culprit says how a node pauses the group and why, and shows the statements that

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/draw"
@@ -145,9 +147,11 @@ func failureText(e *console.Env, n *nodeRow) string {
 
 // listedText says whether the group counts a node that does not answer as a member.
 func listedText(e *console.Env, n *nodeRow) string {
-	switch {
-	case n.Listed:
+	switch standing := judge.StandingOf(n.Node); {
+	case standing.IsMember():
 		return "yes, still listed: it may be hung, unreachable from here, or receiving an SST"
+	case standing.Place == clue.Evicted, standing.Place == clue.Stopped:
+		return "no, " + string(standing.Place) + " for " + cmp.Or(e.Ago(standing.Since), "a while") + ": " + standing.Reason
 	case !slices.ContainsFunc(e.Snap.Components, func(c model.Component) bool { return c.Primary }):
 		return "unknown: no Primary node answers"
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/metrics"
 	"github.com/galeratop/galeratop/model"
@@ -97,7 +98,7 @@ func downNote(e *console.Env, n *model.Node) string {
 	if s := n.Sample; s != nil {
 		parts = append(parts, "last "+s.Status.State().String()+" at seqno "+draw.Seqno(s.Status.LastCommitted))
 	}
-	if n.Listed {
+	if judge.IsMember(n) {
 		parts = append(parts, "the cluster still lists it")
 	}
 	if n.Failure != nil { // last, since it can be long

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
@@ -22,7 +24,7 @@ const (
 func unsteady(v *rule.View) *model.Node {
 	const lately = 30 * time.Second
 	return lists.Find(v.Nodes, func(n *model.Node) bool {
-		if n.Sample == nil || !wasLate(v, n, v.At, lately) || isOut(v, n) {
+		if n.Sample == nil || !wasLate(v, n, v.At, lately) || isOut(n) {
 			return false
 		}
 		return outlivedDrop(v, n) || (!isCrowded(v, n) && len(distinct(v, waitsFor(v, n))) > 1)
@@ -69,16 +71,14 @@ func isCrowded(v *rule.View, n *model.Node) bool {
 }
 
 // isOut reports whether a node has been stopped or evicted, and so stalls nobody any more.
-func isOut(v *rule.View, n *model.Node) bool {
+func isOut(n *model.Node) bool {
 	if n.Failure != nil && n.Failure.Kind == model.FailRefused {
 		return true
 	}
-	if !n.Listed && strings.EqualFold(n.Status().ClusterStatus, model.Disconnected) {
+	if !judge.IsMember(n) && strings.EqualFold(n.Status().ClusterStatus, model.Disconnected) {
 		return true // it has learnt of its eviction, and no longer has the ID
 	}
-	id := n.Status().GcommUUID
-	evicts := func(o *model.Node) bool { return o.Up() && id != "" && strings.Contains(o.Status().EVSEvictList, id) }
-	return !n.Listed && slices.ContainsFunc(v.Nodes, evicts)
+	return judge.StandingOf(n).Place == clue.Evicted
 }
 
 func wasLate(v *rule.View, n *model.Node, at time.Time, within time.Duration) bool {

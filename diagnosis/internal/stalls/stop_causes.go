@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis/internal/network"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
@@ -84,10 +85,10 @@ func (*Stop) silentMember(v *rule.View) *stall.Stall {
 	return &stall.Stall{Node: n, Cause: model.CauseSilent, Sign: stall.NoAnswer, Guess: true}
 }
 
-func isSilent(n *model.Node) bool { return !n.Up() && n.Listed && n.Link != model.LinkConnecting }
+func isSilent(n *model.Node) bool { return judge.IsUnreadMember(n) && n.Link != model.LinkConnecting }
 
 // isLate is also true of a node that counts as up, because it has been slow before and is given more time.
-func isLate(v *rule.View, n *model.Node) bool { return n.Listed && wasLate(v, n, v.At, 0) }
+func isLate(v *rule.View, n *model.Node) bool { return judge.IsMember(n) && wasLate(v, n, v.At, 0) }
 
 // lateMember is the last resort before the node of the waiting clients is blamed.
 func (s *Stop) lateMember(v *rule.View) *stall.Stall {
@@ -110,7 +111,7 @@ func (s *Stop) regrouping(v *rule.View) *stall.Stall {
 		negotiates := n.Status().EVSState == "GATHER" || n.Status().EVSState == "INSTALL"
 		return n.Synced() && (negotiates || justEnded)
 	}
-	outside := v.Select(func(n *model.Node) bool { return !n.Defunct() && (!n.Synced() || !n.Listed) })
+	outside := v.Select(func(n *model.Node) bool { return !n.Defunct() && (!n.Synced() || !judge.IsMember(n)) })
 	if s.Lasts < unknownAfter || len(outside) == 0 || !slices.ContainsFunc(v.Nodes, regroups) {
 		return nil
 	}

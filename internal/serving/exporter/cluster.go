@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
@@ -60,7 +61,7 @@ func splitBrain(s *model.Snapshot) model.Real {
 	if slices.ContainsFunc(s.Findings, split) {
 		return truth(true)
 	}
-	mayBeApart := func(n *model.Node) bool { return !n.Up() && !n.Listed && !n.Defunct() }
+	mayBeApart := func(n *model.Node) bool { return judge.IsAway(n) && !n.Defunct() }
 	if s.Looking || len(lookup.Primaries(s)) > 1 || slices.ContainsFunc(s.Nodes, mayBeApart) {
 		return model.Real{}
 	}

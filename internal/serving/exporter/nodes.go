@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/headroom"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -25,6 +26,12 @@ func nodeFamilies() []family {
 			name: "node_state", labels: []string{"node", "state"},
 			help:    "1 for the state of a member: synced, donor, joined, joining, non_primary, inconsistent or disconnected.",
 			collect: collectStates,
+		},
+		{
+			name: "node_standing", labels: []string{"node", "standing"},
+			help: "1 for where a member stands, also if it does not answer: serving, joining, closed, silent, dropped, " +
+				"evicted, outside, stopped, gone or unknown.",
+			collect: collectStandings,
 		},
 		{
 			name: "node_component", labels: []string{"node"},
@@ -118,6 +125,18 @@ func collectStates(v *view, add adder) {
 	}
 }
 
+func collectStandings(v *view, add adder) {
+	places := make([]string, len(clue.Places))
+	for i, place := range clue.Places {
+		places[i] = string(place)
+	}
+	for _, n := range v.members.Nodes {
+		if !v.PlainOnly() && !v.RolePending(n) {
+			oneOf(add, string(judge.StandingOf(n).Place), places, n.Name)
+		}
+	}
+}
+
 // stateOf combines wsrep_local_state with wsrep_cluster_status, so that no node outside a Primary Component reads as synced.
 func stateOf(n *model.Node) string {
 	switch state := n.Status().State(); {
@@ -125,7 +144,7 @@ func stateOf(n *model.Node) string {
 		return "inconsistent"
 	case !n.InGroup():
 		return "disconnected"
-	case !n.Status().InPrimary() && !n.AwaitsState():
+	case !judge.IsMember(n):
 		return "non_primary"
 	case state == model.StateSynced:
 		return "synced"

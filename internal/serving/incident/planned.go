@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -35,8 +36,8 @@ func (p *plannedStops) update(s *model.Snapshot, elapsed, limit time.Duration) {
 		}
 		m.follow(s, n, elapsed)
 		inWindow := isInWindow(s, n)
-		m.leftInWindow = inWindow && (m.leftInWindow || !n.Listed)
-		m.overdue = m.leftInWindow && n.Listed && m.closed >= limit
+		m.leftInWindow = inWindow && (m.leftInWindow || !judge.IsMember(n))
+		m.overdue = m.leftInWindow && judge.IsMember(n) && m.closed >= limit
 		if inWindow && !m.overdue {
 			m.planned, m.back = true, 0
 		} else {
@@ -59,10 +60,10 @@ func (m *member) follow(s *model.Snapshot, n *model.Node, elapsed time.Duration)
 	case !receives && !progress.Explains(n):
 		m.away, m.closed = m.away+elapsed, m.closed+elapsed
 	}
-	if n.Up() || !n.Listed {
+	if n.Up() || !judge.IsMember(n) {
 		m.closed = 0
 	}
-	if n.Found.StoppedCleanly && !n.Up() && !n.Listed {
+	if n.Found.StoppedCleanly && judge.IsAway(n) {
 		m.planned, m.back = true, 0
 	}
 }

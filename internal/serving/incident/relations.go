@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/diagnosis"
 	"github.com/galeratop/galeratop/diagnosis/rule"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
@@ -130,7 +131,7 @@ func followsFromAbsence(s *model.Snapshot, f *model.Finding, absent func(id stri
 	// A fault on any other node is a failure of its own. A risk may also name healthy nodes.
 	failsToo := func(id string) bool {
 		n := s.Node(id)
-		healthy := n != nil && n.Up() && n.Listed
+		healthy := n != nil && n.Up() && judge.IsMember(n)
 		return !absent(id) && (isFault(f) || !healthy)
 	}
 	return slices.ContainsFunc(nodes, absent) && !slices.ContainsFunc(nodes, failsToo)

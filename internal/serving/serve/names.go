@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -42,7 +43,7 @@ func namesOf(nodes []*model.Node) names {
 
 // memberName finds a node that has come back at another address: it shares its name with the entry for the old one.
 func memberName(n *model.Node) []string {
-	if n.SharedName == "" || (!n.Listed && !n.Up()) {
+	if n.SharedName == "" || (!judge.IsMember(n) && !n.Up()) {
 		return nil
 	}
 	return []string{n.SharedName}

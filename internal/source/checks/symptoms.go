@@ -37,7 +37,7 @@ var failures = []string{
 }
 
 func somethingFails(s *model.Snapshot, n *model.Node) bool {
-	refuses := n.Failure != nil && n.Listed
+	refuses := n.Failure != nil && judge.IsMember(n)
 	if refuses || failsToJoin(s, n) || judge.DiskFull(s, n) {
 		return true
 	}
@@ -58,7 +58,7 @@ func failsToJoin(s *model.Snapshot, n *model.Node) bool {
 }
 
 func silentButRuns(_ *model.Snapshot, n *model.Node) bool {
-	return n.Listed && n.Link == model.LinkDown && n.Absent() && n.Pod == nil
+	return judge.IsMember(n) && n.Link == model.LinkDown && n.Absent() && n.Pod == nil
 }
 
 func logsItsFailures(s *model.Snapshot, n *model.Node) bool {
@@ -78,7 +78,7 @@ func (c *Site) reachedLimits() source.Source {
 				server.DataDir, server.Running = state.DataDir.Value.Path, state.Server.Value.Running
 				dirs = []clue.Dir{{Variable: "datadir", Path: server.DataDir}}
 			}
-			server.Running = server.Running || n.Listed
+			server.Running = server.Running || judge.IsMember(n)
 			return c.onHost(ctx, n, func(reader *resources.Reader) error {
 				*all = reader.Limits(ctx, server, dirs)
 				return nil

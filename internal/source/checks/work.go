@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/progress"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/source"
 	"github.com/galeratop/galeratop/model"
@@ -95,7 +96,7 @@ func (c *Site) readWork(ctx context.Context, j source.Job, m *hostMeter) error {
 		return err
 	}
 	// A member fills its gcache even while it hangs.
-	onlyCalls := a.Phase == clue.Receiving || (a.Phase == clue.Working && j.Node.Listed)
+	onlyCalls := a.Phase == clue.Receiving || (a.Phase == clue.Working && judge.IsMember(j.Node))
 	if key := fmt.Sprint(a.Phase, a.PIDs[0], onlyCalls); key != m.key {
 		m.meter, m.total, m.active = meter{key: key}, 0, j.At
 	}

@@ -137,7 +137,7 @@ func (c *carder) describeAbsent(card *Card, n *model.Node) {
 	case why != "":
 		card.Notes = append(card.Notes, why)
 	}
-	if n.Listed {
+	if judge.IsMember(n) {
 		card.Notes = append(card.Notes, "the cluster lists it")
 	}
 	if s := n.Status(); s.Galera() {

@@ -44,7 +44,7 @@ func connect(ctx context.Context, o Options) (*cluster, error) {
 	s, ruling := o.Snapshot, judge.Of(o.Snapshot)
 	c := &cluster{galera: !s.PlainOnly(), free: map[string]int64{}}
 	for _, n := range s.Members().Nodes {
-		if (n.NamedOnly() && !n.Listed) || (!c.galera && !n.Seed) {
+		if (n.NamedOnly() && !judge.IsMember(n)) || (!c.galera && !n.Seed) {
 			continue
 		}
 		unfit := c.fitness(ruling, n)

@@ -1,0 +1,41 @@
+package judge_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/testkit/modeltest"
+	"github.com/galeratop/galeratop/model"
+)
+
+func TestEachPlaceIsToldApart(t *testing.T) {
+	away := func(n *model.Node) { n.Link, n.Listed = model.LinkDown, false }
+	for want, change := range map[clue.Place]func(n, a, b *model.Node){
+		clue.Serving: func(_, _, _ *model.Node) {},
+		clue.Joining: func(n, _, _ *model.Node) { n.Sample.Status.LocalState = model.N(int64(model.StateJoined)) },
+		clue.Closed:  func(n, _, _ *model.Node) { modeltest.Set(n, "wsrep_reject_queries", "ALL") },
+		clue.Silent:  func(n, _, _ *model.Node) { n.Link = model.LinkStale },
+		clue.Dropped: func(n, a, _ *model.Node) { n.Listed, a.Sample.Status.ConfID = false, model.N(99) },
+		clue.Evicted: func(n, a, _ *model.Node) {
+			n.Listed, n.Sample.Status.GcommUUID, a.Sample.Status.EVSEvictList = false, "4711", "4711"
+		},
+		clue.Outside: func(n, _, _ *model.Node) { n.Sample.Status.ClusterStatus = "non-Primary" },
+		clue.Stopped: func(n, _, _ *model.Node) { away(n); n.Found.StoppedCleanly = true },
+		clue.Gone:    func(n, _, _ *model.Node) { away(n) },
+		clue.Unknown: func(n, a, b *model.Node) { away(n); away(a); away(b) },
+	} {
+		var standings judge.Standings
+		var first *model.Node
+		for second := range 3 {
+			nodes := modeltest.Healthy(second)
+			first = nodes[0]
+			change(nodes[0], nodes[1], nodes[2])
+			standings.Note(&model.Snapshot{At: time.Unix(int64(second), 0), Nodes: nodes})
+		}
+		if got := judge.StandingOf(first); got.Place != want || got.Since.Unix() != 0 || got.Reason == "" {
+			t.Errorf("want %s since the first snapshot, got %+v", want, got)
+		}
+	}
+}
