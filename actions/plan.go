@@ -127,8 +127,11 @@ type Plan struct {
 	Excluded []Exclusion
 	Effects  []string // what is predicted
 	Unknowns []string // what cannot be known
-	Verify   string   // how the effect is verified
-	Undo     string   // how it is undone; "" when it cannot be
+	// Risks are those of Effects and Unknowns that say what is lost or at risk, the worst first. They stay on the
+	// screen while the plan is confirmed.
+	Risks  []string
+	Verify string // how the effect is verified
+	Undo   string // how it is undone; "" when it cannot be
 	// Declared lists the phrases typed to override preconditions.
 	Declared []string
 	// By is the WatchLog.Name of the rule that ordered the plan; "" if a user did.

@@ -1,0 +1,15 @@
+// Package risk marks the sentences of a plan that say what is lost or at risk.
+package risk
+
+import "github.com/galeratop/galeratop/actions"
+
+// Add adds effects that the person who confirms a plan must see. Call it after the plan's other effects are set, with
+// the worst first.
+func Add(p *actions.Plan, texts ...string) {
+	p.Effects, p.Risks = append(p.Effects, texts...), append(p.Risks, texts...)
+}
+
+// AddUnknown adds a risk that cannot be checked.
+func AddUnknown(p *actions.Plan, texts ...string) {
+	p.Unknowns, p.Risks = append(p.Unknowns, texts...), append(p.Risks, texts...)
+}
