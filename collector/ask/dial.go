@@ -66,7 +66,7 @@ func ThreadsOf(ids []uint64) *Statement {
 
 // TransactionsOf returns Transactions restricted to some threads.
 func TransactionsOf(ids []uint64) *Statement {
-	return narrowed(Transactions, "trx_mysql_thread_id >= 0", "trx_mysql_thread_id IN "+idList(ids))
+	return narrowed(Transactions, " ORDER BY ", " WHERE trx_mysql_thread_id IN "+idList(ids)+" ORDER BY ")
 }
 
 // narrowed returns a copy of a statement with a substring replaced in every form.

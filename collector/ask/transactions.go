@@ -22,7 +22,7 @@ var Transactions = &Statement{
 	Forms: []Form{{
 		SQL: `SELECT trx_mysql_thread_id, trx_state, TIMESTAMPDIFF(SECOND, trx_started, NOW()) AS age,
  trx_rows_modified, trx_rows_locked, trx_isolation_level, trx_tables_in_use > 0 AND trx_query IS NULL AS locks_tables
- FROM information_schema.INNODB_TRX WHERE trx_mysql_thread_id >= 0
+ FROM information_schema.INNODB_TRX
  ORDER BY trx_rows_modified + trx_rows_locked DESC, trx_started LIMIT %d`,
 		Columns: []string{
 			"trx_mysql_thread_id", "trx_state", "age", "trx_rows_modified", "trx_rows_locked", "trx_isolation_level",
