@@ -26,7 +26,8 @@ var drainRows = []*nodeRow{
 		about: "moves its clients to other nodes at the load balancers; the node stays a member", level: actions.LevelNode,
 		opposite: traffic.Undrain,
 		statements: []statementSpec{
-			{setting: rejectQueries, to: "ALL", when: (*Case).rejectsAtOnce},
+			{setting: rejectQueries, to: "ALL", when: (*Case).rejectsOnly},
+			{setting: rejectQueries, to: "ALL_KILL", when: (*Case).endsLostWrites},
 			{setting: pxcMaintMode, to: "MAINTENANCE", when: (*Case).signalsMaintenance, isSignal: true},
 			{setting: wsrepDesync, to: "ON", when: (*Case).signalsDesync, isSignal: true},
 		},
@@ -72,6 +73,14 @@ func (c *Case) rejectsAtOnce() bool {
 	}
 	return !c.shift.Complete() || !permit.Lacks(c.node, "SET GLOBAL wsrep_reject_queries = ALL")
 }
+
+// endsLostWrites reports whether even a plain drain disconnects, because an open transaction can commit in spite of ALL
+// and would then be lost with its side.
+func (c *Case) endsLostWrites() bool {
+	return c.rejectsAtOnce() && (c.drain.order.GivenUp || c.split())
+}
+
+func (c *Case) rejectsOnly() bool { return c.rejectsAtOnce() && !c.endsLostWrites() }
 
 func (c *Case) rejectsLast() bool { return !c.drain.urgent && c.answers() }
 
@@ -146,10 +155,11 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 }
 
 func (c *rowCase) rejectEffects(signalled bool) []string {
-	if c.row.id == traffic.Drain {
+	if c.row.id == traffic.Drain && c.rejectsOnly() {
 		return []string{
 			fmt.Sprintf("its clients (%s now) get error 1047 for every statement that touches data", Connections(c.node)),
-			"open transactions (" + openTransactions(c.node) + " now) can no longer COMMIT, and hold their locks until their connections end",
+			"open transactions (" + openTransactions(c.node) + " now) hold their locks until their connections end",
+			"their COMMIT is refused, but they can still commit under wsrep_dirty_reads, or by SET autocommit = 1",
 		}
 	}
 	when := "then"

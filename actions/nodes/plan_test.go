@@ -93,7 +93,7 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 		{"drain", "", maria, func(w actiontest.World) {
 			w.Transaction(1, model.Transaction{Thread: 7})
 			w.Findings = []model.Finding{{Rule: "zombie", About: "db1", Action: "drain"}}
-		}, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "open transactions (1 now) can no longer COMMIT", "Undrain"},
+		}, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "open transactions (1 now)", "Undrain"},
 		{"reconnect", "", maria, func(w actiontest.World) {
 			w.Status(1, "wsrep_cluster_status", "non-Primary", "wsrep_local_state", "0", "wsrep_incoming_addresses", "db1:3306",
 				"wsrep_cluster_state_uuid", "00000000-0000-0000-0000-000000000000", "wsrep_local_state_uuid", "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77", "wsrep_last_committed", "990")

@@ -6,13 +6,15 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/model"
 )
 
-// closeSQL also refuses the COMMIT of a transaction that is open. The stop of the server ends the setting.
-const closeSQL = "SET GLOBAL wsrep_reject_queries = ALL"
+// closeSQL ends the sessions too, because an open transaction can commit in spite of ALL. The stop of the server ends
+// the setting.
+const closeSQL = "SET GLOBAL wsrep_reject_queries = ALL_KILL"
 
 // openLosers returns the nodes of a side that is given up and still takes writes, unless this node is its last. If they
 // were stopped one by one, the others would go on confirming rows that are lost.
@@ -21,7 +23,7 @@ func (c *hostCase) openLosers() []*model.Node {
 		return nil
 	}
 	return lookup.Where(c.Nodes, func(n *model.Node) bool {
-		return (n == c.node || c.servesSameSide(n)) && n.Up() && !actions.RejectsQueries(n)
+		return (n == c.node || c.servesSameSide(n)) && n.Up() && !judge.Disconnects(n)
 	})
 }
 
@@ -49,8 +51,8 @@ func (w *hostWork) closeSide(ctx context.Context) {
 	all.Wait()
 	w.ran = append(w.ran, w.closeLines()...)
 	for i, err := range failures {
-		if err != nil {
-			w.note(open[i].Name + " takes writes until it is stopped: " + model.Printable(err.Error(), 200))
+		if err != nil { // PXC also ends the session that has sent the statement, so an error proves nothing.
+			w.note(open[i].Name + " may take writes until it is stopped: " + model.Printable(err.Error(), 200))
 		}
 	}
 }

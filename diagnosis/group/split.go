@@ -196,7 +196,7 @@ func findSplitBrain(v *rule.View) []model.Finding {
 			{Text: keptAdvice(v) + "Choose the side to keep: the one whose writes you cannot lose. " +
 				"Each side's writes per second and seqno help you decide."},
 			{Text: "Stop application writes to every other side now, " +
-				"at the load balancer or with wsrep_reject_queries=ALL on its nodes."},
+				"at the load balancer or with wsrep_reject_queries=ALL_KILL on its nodes."},
 			{Text: "Save what only the losing side has, with a dump or a copy of its data, " +
 				"before you stop it for good."},
 			step.On(model.EffectRebuild,
@@ -234,7 +234,7 @@ func findFoundedAlone(v *rule.View) []model.Finding {
 			"Its writes never reach " + others + ", and theirs never reach it.",
 		Advice: []step.Step{
 			{Text: "Stop application writes to " + n.Name + " now, " +
-				"at the load balancer or with wsrep_reject_queries=ALL."},
+				"at the load balancer or with wsrep_reject_queries=ALL_KILL."},
 			{Text: "Save the writes that only " + n.Name + " has, if clients have used it since it started. " +
 				"If those are the ones to keep, keep its side and give up the other."},
 			step.On(model.EffectRebuild,

@@ -37,6 +37,12 @@ func ReadOnly(n *model.Node) model.Flag {
 // Rejects reports whether wsrep_reject_queries turns the node's clients away.
 func Rejects(n *model.Node) bool { return differs(n, "wsrep_reject_queries", "NONE") }
 
+// Disconnects reports whether the node rejects queries, and has also ended the sessions that it had. Otherwise an open
+// transaction can still commit: by COMMIT under wsrep_dirty_reads, or by SET autocommit = 1.
+func Disconnects(n *model.Node) bool {
+	return strings.EqualFold(setting(n, "wsrep_reject_queries"), "ALL_KILL")
+}
+
 // InMaintenance reports whether pxc_maint_mode asks the balancers to send no clients. Those that come are served. It
 // means nothing outside a Primary Component, where PXC sets it by itself.
 func InMaintenance(n *model.Node) bool {
