@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -23,10 +24,15 @@ type balancing struct {
 	journal   *actions.History
 	triedAt   map[steps.Order]time.Time
 	stoppedAt map[string]time.Time
+	declared  func(words string) bool
+	choseSide bool
 }
 
 func newBalancing(w *world) *balancing {
-	return &balancing{w.members, w, w.Snapshot, w.Session, w.History, w.Choices.Tried, w.Choices.StoppedAt}
+	return &balancing{
+		members: w.members, planner: w, snapshot: w.Snapshot, session: w.Session, journal: w.History,
+		triedAt: w.Choices.Tried, stoppedAt: w.Choices.StoppedAt, declared: w.declared, choseSide: w.Choices.Keep != "",
+	}
 }
 
 // part marks the drains of recoveries in the journal, so that a later one returns what an earlier one took out.
@@ -43,16 +49,12 @@ func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Mov
 	if slices.ContainsFunc(l.snapshot.Balancers, func(b model.Balancer) bool { return b.Link == model.LinkConnecting }) {
 		return &steps.Move{Kind: steps.Watch, Code: "connecting", Title: "Waiting for a first reply from the load balancers"}
 	}
-	for _, n := range l.members { // first, since a side that was given up may have been kept after all
+	if out := l.takeOutLosers(situation, m); out != nil {
+		return out
+	}
+	for _, n := range l.members {
 		if back := l.giveBack(n, m); back != nil {
 			return back
-		}
-	}
-	if slices.Contains([]string{"founded-alone", "split-brain", "parted", "contested", "apart"}, situation) && m.Code != "unconfirmed" {
-		for _, n := range l.withIDs(l.losers()) {
-			if out := l.takeOut(n, m); out != nil {
-				return out
-			}
 		}
 	}
 	if out := l.keepOut(m); out != nil {
@@ -66,6 +68,23 @@ func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Mov
 
 // StillOut says which nodes a recovery has taken out at load balancers and not returned.
 func (a *Assistant) StillOut() []string { return traffic.StillOutNow(a.Runner, part) }
+
+// takeOutLosers waits while the side that is kept is closed, since the losers are then the last to take writes.
+func (l *balancing) takeOutLosers(situation string, next *steps.Move) *steps.Move {
+	hasLosers := slices.Contains([]string{"founded-alone", "split-brain", "parted", "contested", "apart"}, situation)
+	if !hasLosers || next.Code == "unconfirmed" {
+		return nil
+	}
+	if l.keptSideIsClosed(l.snapshot) || l.allKept(l.reopens) { // A health check fails a desynced node too.
+		return nil
+	}
+	for _, n := range l.withIDs(l.losers()) {
+		if out := l.takeOut(n, next); out != nil {
+			return out
+		}
+	}
+	return nil
+}
 
 func (l *balancing) takeOut(n *node, next *steps.Move) *steps.Move {
 	o := steps.Order{Node: n.ID, Action: traffic.DrainKill}
@@ -87,7 +106,7 @@ func (l *balancing) takeOut(n *node, next *steps.Move) *steps.Move {
 // closesAtOnce reports whether the choice of a side ends the writes on a node. That needs only SQL, so that no slow or
 // silent host lets the side confirm more rows.
 func (l *balancing) closesAtOnce(n *node, o steps.Order) bool {
-	return n.state == inPrimary && !actions.RejectsQueries(n.Node) && l.agreed(o) && l.keptSideServes()
+	return n.state == inPrimary && !judge.Disconnects(n.Node) && l.agreed(o) && l.keptSideServes()
 }
 
 // keepOut takes a node out before it is started, if its return would make two writers. Only an undrain ends those.
@@ -112,7 +131,7 @@ func (l *balancing) giveBack(n *node, next *steps.Move) *steps.Move {
 	if n.state != inPrimary || !n.fate.Kept || l.tried(o) {
 		return nil
 	}
-	if len(l.taken(n)) == 0 && !traffic.Closed(l.journal, part, n.Node) {
+	if len(l.taken(n)) == 0 && !l.reopens(n) {
 		return nil
 	}
 	m := steps.Move{
@@ -127,8 +146,10 @@ func (l *balancing) giveBack(n *node, next *steps.Move) *steps.Move {
 		return nil
 	}
 	m.Code, m.Title, m.Will = "", "Return "+n.Name+" to the load balancers", []string{"it gets clients again where the recovery took it out"}
-	if len(l.snapshot.Balancers) == 0 {
-		m.Title, m.Will = "Open "+n.Name+" to its clients again", nil
+	if len(l.taken(n)) == 0 {
+		m.Title, m.Will, m.Instead = "Open "+n.Name+" to its clients again", nil, askToLeaveClosed(n)
+		m.Means = "It has the data that is kept, but it is closed to clients or desynced. " +
+			"An earlier recovery may have done that, or somebody who is working on it."
 	}
 	return l.act(o, m)
 }
@@ -153,8 +174,7 @@ func (l *balancing) planTraffic(o steps.Order) *actions.Plan {
 	order := traffic.Order{Node: o.Node, GivenUp: slices.Contains(l.losers(), o.Node)}
 	if o.Action == traffic.Undrain {
 		n := l.find(o.Node)
-		closed := traffic.Closed(l.journal, part, n.Node)
-		order = traffic.Order{Node: o.Node, Limited: true, Places: l.taken(n), Server: closed}
+		order = traffic.Order{Node: o.Node, Limited: true, Places: l.placesOut(n), Server: l.reopens(n)}
 	}
 	order.Part = part
 	return nodes.PlanTraffic(l.snapshot, l.session, o.Action, order)

@@ -128,7 +128,8 @@ func healthy(w *world) *steps.Move {
 		Kind: steps.Done, Found: append(rowsOf(w.members), row("", "rows", words)),
 		Title: serving + " " + phrase.Agree(len(members), "is", "are") + " Synced in one Primary Component",
 	}
-	m.Will = append(leftHolds(members), w.leftToDo(w.left)...)
+	m.Found = append(m.Found, row("", "clients", "admitted by "+names(w.writers())+", going by settings and state"))
+	m.Will = slices.Concat(leftHolds(members), w.stillClosed(), w.leftToDo(w.left))
 	var means []string
 	if len(behind) > 0 {
 		m.Title = serving + " " + phrase.Agree(len(members), "is", "are") + " in one Primary Component"
@@ -191,8 +192,8 @@ func isSerious(f *model.Finding) bool {
 	return f.Kind == model.KindFault && f.Level == model.LevelCritical
 }
 
-// objection returns the move if the diagnosis does not agree that the recovery is over; else nil. Without the nodes
-// that were declared lost, only the data of the members counts: all else is expected then.
+// objection returns the move if the diagnosis does not agree that the recovery is over, or no node takes writes; else
+// nil. Without the nodes that were declared lost, only findings on the data of the members count.
 func (w *world) objection(incomplete bool) *steps.Move {
 	if w.Looking || (len(w.members) == 1 && w.Suspected >= model.LevelWarning) {
 		return &steps.Move{Kind: steps.Watch, Code: "discovering", Title: "Looking for the other members"}
@@ -214,7 +215,7 @@ func (w *world) objection(incomplete bool) *steps.Move {
 			}
 		}
 	}
-	return nil
+	return w.awaitWriter()
 }
 
 // onArbitrators returns a command for each host of an arbitrator.

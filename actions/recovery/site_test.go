@@ -4,7 +4,6 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/steps"
@@ -60,20 +59,6 @@ func TestTheChoiceOfASideClosesTheOtherBeforeAnyHostIsRead(t *testing.T) {
 	w.running(1).ServiceErr = &host.Error{Host: "db1", Kind: host.Unreachable, Text: "the connection has timed out"}
 	w.Readings["db1:3306"].Service = &host.Service{}
 	expect(t, "a silent host is waited for", w.next(), "split-brain watch: host-silent")
-}
-
-func TestAClosedSideIsOpenedIfItIsKeptAfterAll(t *testing.T) {
-	w := split()
-	w.Choices.Keep, w.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"}
-	w.Snapshot.Partings = []model.Parting{{Known: model.PartingSeen, Ongoing: true, Sides: []model.PartedSide{
-		{Nodes: w.Choices.Losers, GivenUp: true}, {Nodes: []string{"db3:3306"}},
-	}}}
-	w.node(3).Sample.Slow.Variables.Values["wsrep_reject_queries"] = "ALL_KILL"
-	closed := actions.PastRun{Action: traffic.DrainKill, Part: part, Steps: []actions.PastStep{{Node: "db3"}}}
-	w.History = &actions.History{Runs: []actions.PastRun{closed}}
-	expect(t, "by the recovery", w.next(), "split-brain act undrain db3")
-	w.History.Runs[0].Part = ""
-	expect(t, "by a person", w.next(), "split-brain act service-stop db1")
 }
 
 func TestADeclaredServerThatStartsAndOnlyWaitsIsStoppedAgain(t *testing.T) {

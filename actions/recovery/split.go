@@ -28,7 +28,7 @@ func bootstrappedAlone(w *world) *steps.Move {
 	f := w.finding("founded-alone", n.ID)
 	otherWay := ""
 	if len(w.Balancers) == 0 { // else it is drained by now, and closing the others would leave clients no node
-		otherWay = " To keep its data instead, first set wsrep_reject_queries=ALL on the other nodes."
+		otherWay = " To keep its data instead, first set wsrep_reject_queries=ALL_KILL on the other nodes."
 	}
 	saysMore := func(e model.Evidence) bool { return !slices.Contains(sideVariables, e.Variable) }
 	return w.stopLoser(n, steps.Move{
@@ -108,10 +108,15 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 		}
 		m.Will = append(m.Will, noneServes)
 	}
+	keptIsClosed := w.keptSideIsClosed(w.Snapshot)
+	if keptIsClosed {
+		m.Will = append(m.Will, "NO NODE SERVES CLIENTS after the last stop, because the side that is kept is closed")
+	}
 	if !w.hasHostAccess() {
 		return w.stopByHand(n, &m)
 	}
 	stop := w.act(steps.Order{Node: n.ID, Action: service.Stop}, m)
+	stop.Agreed = stop.Agreed && !keptIsClosed // The choice of a side did not announce an outage.
 	if stop.Kind == steps.Refused && n.Up() && n.reading != nil && wasCutShort(n.reading) {
 		m.Title, m.Means = "Waiting for the host of "+n.Name+", to stop its server", stop.Means
 		wait := w.stopByHand(n, &m)

@@ -33,18 +33,22 @@ func Taken(h *actions.History, part string, n *model.Node) (out []actions.Place)
 	return out
 }
 
-// Closed reports whether a server still rejects its clients after a run of the procedure has disconnected them.
-func Closed(h *actions.History, part string, n *model.Node) bool {
-	if h == nil || !n.Up() || !judge.Rejects(n) {
-		return false
-	}
-	ranThere := func(s actions.PastStep) bool { return s.RanOn(n.Name, n.Address) }
-	for _, r := range slices.Backward(h.Runs) {
-		if slices.ContainsFunc(r.Steps, ranThere) {
-			return r.Action == DrainKill && r.Part == part
+// HeldOut returns the places where an order keeps a node out, whoever gave it.
+func HeldOut(s *model.Snapshot, node string) (out []actions.Place) {
+	for i := range s.Balancers {
+		for _, be := range where(s.Balancers[i].Of(node), ordered) {
+			out = append(out, actions.Place{Balancer: s.Balancers[i].Name, Pool: be.Pool})
 		}
 	}
-	return false
+	return out
+}
+
+// KeepsWritersOut reports whether orders keep a node out of all its pools for writes at some balancer.
+func KeepsWritersOut(s *model.Snapshot, node string) bool {
+	return slices.ContainsFunc(s.Balancers, func(b model.Balancer) bool {
+		own := where(b.Of(node), func(be model.Backend) bool { return be.Role != model.PoolReads })
+		return b.Up() && len(own) > 0 && len(where(own, ordered)) == len(own)
+	})
 }
 
 // Lack says which clients have no node but this one: those of the cluster, or of a pool in which it was taken out. It returns
