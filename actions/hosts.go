@@ -6,7 +6,9 @@ import (
 	"errors"
 	"maps"
 	"net"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/host"
@@ -178,6 +180,9 @@ func (h *Hosts) Poll(ctx context.Context, n *model.Node, before *Reading, now fu
 	}
 	all.Wait()
 	r.Service.Complete(r.State)
+	if !n.Up() && r.State.Server.Value.Running {
+		readBehindRetries(ctx, way, name, facts, &r.State.Log.Value)
+	}
 	if host.IsUnreachable(r.Err) {
 		way = host.Transport{} // do not wait for it again
 	}
@@ -282,4 +287,19 @@ func (h *Hosts) Size(ctx context.Context, n *model.Node, flavour model.Flavour) 
 		return 0, errors.New(size.Unknown)
 	}
 	return size.Value, nil
+}
+
+var retryLine = regexp.MustCompile(`Failed to establish connection|reconnecting to|connection to peer .* timed out`)
+
+// readBehindRetries puts the last lines that matter in place of a flood of retries. A server that waits for its group
+// fills the end of its log with them within a minute.
+func readBehindRetries(ctx context.Context, way host.Transport, name string, facts host.Facts, log *host.Log) {
+	count, others := len(log.Lines), slices.DeleteFunc(slices.Clone(log.Lines), retryLine.MatchString)
+	if 2*len(others) >= count || !retryLine.MatchString(log.Lines[count-1]) {
+		return
+	}
+	if history, err := host.ReadHistory(ctx, way, name, facts); err == nil { // otherwise its state stays unknown
+		lines := slices.DeleteFunc(strings.Split(model.PrintableLines(history.Text, 0), "\n"), retryLine.MatchString)
+		log.Lines = lines[max(len(lines)-count, 0):]
+	}
 }

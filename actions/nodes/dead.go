@@ -55,6 +55,9 @@ func DeadStaySilent(c *Case) actions.Check {
 func allAnswer(c *Case) actions.Check {
 	const text = "every known member answers or is proven stopped"
 	silent := c.maybeRunning()
+	if here := c.Others(c.waitsHere); len(silent) == 0 && len(here) > 0 {
+		return actions.Require(true, text, "the error log shows "+actions.Names(here)+" waiting in this component")
+	}
 	if stopped := c.Others(c.silent); len(silent) == 0 && len(stopped) > 0 {
 		return actions.Require(true, text, "no process is using the data of "+actions.Names(stopped))
 	}
@@ -136,7 +139,9 @@ func (c *Case) arbitratorsHere() int {
 	if home == nil {
 		return 0
 	}
-	return max(int(home.Size.Or(0))-len(home.Members), 0)
+	// A server that has not joined yet announces no address either.
+	unnamed := c.Others(func(n *model.Node) bool { return c.waitsHere(n) && !slices.Contains(home.Silent, n.ID) })
+	return max(int(home.Size.Or(0))-len(home.Members)-len(unnamed), 0)
 }
 
 // withLost adds a waiver for each unmonitored member.

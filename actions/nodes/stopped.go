@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/waiting"
+	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -32,9 +34,18 @@ func (c *Case) stoppedReading(n *model.Node) *actions.Reading {
 	return nil
 }
 
-// maybeRunning returns the unreachable nodes that are not proven stopped.
+// waitsHere reports whether an unreachable node only waits in the component that is to become Primary.
+func (c *Case) waitsHere(n *model.Node) bool {
+	r := c.hostReading(n)
+	if r == nil || !waiting.Follows(r.State, c.node) {
+		return false
+	}
+	return !c.GivenUp(n.ID) && !judge.Of(c.Snapshot).HasDiverged(n.ID)
+}
+
+// maybeRunning returns the unreachable nodes that may be Primary: they are not proven to be stopped, or to wait here.
 func (c *Case) maybeRunning() []*model.Node {
-	return c.Others(func(n *model.Node) bool { return c.silent(n) && c.stoppedReading(n) == nil })
+	return c.Others(func(n *model.Node) bool { return c.silent(n) && c.stoppedReading(n) == nil && !c.waitsHere(n) })
 }
 
 // stoppedAreBehind requires that no stopped member has writes that the node lacks.

@@ -67,8 +67,9 @@ func isDue(s *model.Snapshot, n *model.Node, r *actions.Reading, age time.Durati
 		return age > strayPollInterval && s.GivenUp(n.ID) && wasCutShort(r)
 	}
 	busy := len(strayScripts(r)) > 0 || isLocked(r) || (r.State != nil && recovers(r))
+	mayMeetOthers := r.State != nil && r.State.Server.Value.Running && len(lookup.Primaries(s)) == 0
 	expiresSoon := age > readingTTL/2 && age < readingTTL
-	return expiresSoon || (age > strayPollInterval && busy)
+	return expiresSoon || (age > strayPollInterval && (busy || mayMeetOthers))
 }
 
 // closesASide reports whether the next step sends the clients of a side away. It must not wait for a host.

@@ -12,7 +12,8 @@ import (
 
 // These checks see each move last. They keep a default from cutting work short, or from stopping the clients' writes.
 
-// withoutHastyKill waits for a server that was told to stop, unless its counter was read and stands still.
+// withoutHastyKill waits for a server that was told to stop, unless its counter was read and stands still, or
+// its log shows that it ignores the stop.
 func (w *world) withoutHastyKill(m *steps.Move) *steps.Move {
 	kill := m
 	if m.Kind == steps.Watch && m.Instead != nil {
@@ -27,8 +28,13 @@ func (w *world) withoutHastyKill(m *steps.Move) *steps.Move {
 	}
 	// A stall from before the stop does not count: the stop may have set the server to work.
 	p := w.progress[n.ID]
-	stalled := n.Found.Work.Stalled() && p.stopping && w.At.Sub(p.since) >= stallLimit
-	if stalled || n.reading.State.Server.Value.Frozen {
+	overdue := p.stopping && w.At.Sub(p.since) >= stallLimit
+	if n.waitsOutside() && (overdue || n.ignoredStop) { // its counter moves with the group's messages, for ever
+		kill.Means = "It was told to stop, but its error log shows that it still waits for a Primary Component. " +
+			"It serves no clients, and only a kill ends it."
+		return m
+	}
+	if (overdue && n.Found.Work.Stalled()) || n.reading.State.Server.Value.Frozen {
 		return m
 	}
 	kill.Title, kill.Agreed = "Kill the server of "+n.Name+" during its shutdown", false
@@ -43,6 +49,10 @@ func (w *world) withoutHastyKill(m *steps.Move) *steps.Move {
 	}
 	if work := n.Found.Work; work != nil && work.Unread {
 		wait.Will = []string{"its /proc/PID/io cannot be read, so no kill is proposed: see whether its error log goes on"}
+	}
+	if n.waitsOutside() {
+		wait.Means = "It waits for a Primary Component, and has not begun its shutdown."
+		wait.Will = []string{"if it ignores the stop for " + phrase.Span(stallLimit) + ", a kill is proposed"}
 	}
 	return wait
 }

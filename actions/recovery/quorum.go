@@ -6,9 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/actions/internal/waiting"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -69,7 +72,7 @@ func quorumUnread(w *world) *steps.Move {
 
 // quorumRuns handles a server that runs but does not answer: it may be Primary.
 func quorumRuns(w *world) *steps.Move {
-	list := w.inState(unresponsive)
+	list := slices.DeleteFunc(w.inState(unresponsive), w.followsLeader)
 	if len(list) == 0 {
 		return nil
 	}
@@ -81,15 +84,25 @@ func quorumRuns(w *world) *steps.Move {
 		Will:  []string{"fix the connection to it, and its state will show here"},
 	}
 	stop := steps.Move{Found: m.Found, Means: "Once it is stopped, it cannot be Primary, and its position can be read."}
-	if waiting := w.where((*node).awaitsGroup); len(waiting) == len(list) {
-		stop = stopOfAll(waiting, m.Found)
+	if len(members(list).where((*node).awaitsGroup)) == len(list) {
+		stop = stopOfAll(list, m.Found)
 		m.Means, m.Will = "It has started, and waits for a Primary Component. "+quorumMeans, nil
 	}
 	m.Instead = w.stopOrKill(n, stop)
-	if m.Instead.Agreed {
+	if m.Instead.Agreed || (n.ignoredStop && n.waitsOutside() && m.Instead.Kind == steps.Act) {
 		return m.Instead
 	}
 	return m
+}
+
+// followsLeader reports whether a server only waits for the most advanced node to become Primary. Any other must be
+// stopped first, so that its data can be compared.
+func (w *world) followsLeader(n *node) bool {
+	leader := w.mostAdvanced()
+	if leader == nil || n.stopping() {
+		return false
+	}
+	return n.fate.Kept && waiting.Follows(n.reading.State, leader.Node)
 }
 
 func quorumPositions(w *world) *steps.Move {
@@ -124,13 +137,20 @@ func quorumHistories(w *world) *steps.Move {
 // so it cannot be made Primary.
 func quorumBlank(w *world) *steps.Move {
 	n := w.mostAdvanced()
-	if n == nil || strings.Trim(n.Status().ClusterStateUUID, "0-") != "" {
+	if n != nil && n.knowsHistory() { // the guards cannot compare it with a node that names no history at all
+		n = lists.Find(w.inState(nonPrimary), func(o *node) bool {
+			return !o.knowsHistory() && apart.PositionOf(o.Node).History != n.Status().ClusterStateUUID
+		})
+	}
+	if n == nil {
 		return nil
 	}
 	return w.stopWaiting(n, "no-history", "so that its data can be compared with the others'", "the most advanced one",
 		n.Name+" was started and waits for a cluster that is gone. It has no history, so it cannot be made Primary, "+
 			"and it serves no clients. Once it is stopped, its position can be read on its host.")
 }
+
+func (n *node) knowsHistory() bool { return strings.Trim(n.Status().ClusterStateUUID, "0-") != "" }
 
 // stopWaiting stops a server that is waiting for its group, so that the cluster can be bootstrapped.
 func (w *world) stopWaiting(n *node, code, purpose, from, means string) *steps.Move {
@@ -181,7 +201,8 @@ func (ms members) coverStops(m *steps.Move, first *node) {
 	}
 }
 
-// mostAdvanced returns the node to make Primary: the highest seqno wins, then the largest component.
+// mostAdvanced returns the node to make Primary: the highest seqno wins, then one that knows its history, then the
+// largest component.
 func (ms members) mostAdvanced() *node {
 	list := ms.inState(nonPrimary)
 	if len(list) == 0 {
@@ -190,6 +211,7 @@ func (ms members) mostAdvanced() *node {
 	return slices.MinFunc(list, func(a, b *node) int {
 		return cmp.Or(
 			cmp.Compare(b.Status().LastCommitted.Or(-1), a.Status().LastCommitted.Or(-1)),
+			bit(b.knowsHistory())-bit(a.knowsHistory()),
 			cmp.Compare(b.Status().ClusterSize.Or(0), a.Status().ClusterSize.Or(0)),
 			phrase.CompareNatural(a.Name, b.Name))
 	})

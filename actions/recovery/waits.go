@@ -58,6 +58,7 @@ var (
 	groupLine    = regexp.MustCompile(`gcomm: connecting to group|primary = no|NON.PRIM|reconnecting to`)
 	outsideLine  = regexp.MustCompile(`gcomm: connecting to group|primary = no|NON.PRIM`)
 	primaryLine  = regexp.MustCompile(`primary = yes|ready for connections`)
+	closingLine  = regexp.MustCompile(`SELF-LEAVE|-> CLOSED|[Ss]hutdown`)
 	endLine      = regexp.MustCompile(`ready for connections|\[ERROR\]|Recovered position`)
 )
 
@@ -167,14 +168,26 @@ func takesItsTime(n *node, m *steps.Move) bool {
 // mayWork reports whether the node's counter has moved within the limit of a stall.
 func (n *node) mayWork() bool {
 	work := n.Found.Work
-	return work != nil && work.Rate > 0 && !work.Stalled() && !n.awaitsGroup()
+	return work != nil && work.Rate > 0 && !work.Stalled() && !n.awaitsGroup() && !n.waitsOutside()
 }
 
 // awaitsGroup reports whether a server that has started only waits for a Primary Component. Its counter then moves with
 // the messages of the others that wait.
 func (n *node) awaitsGroup() bool {
-	if n.state != unresponsive || n.stopping() || transfers(n.reading) || !n.reading.State.Server.Value.Starting {
+	if n.state != unresponsive || n.stopping() || transfers(n.reading) {
 		return false
 	}
+	if !n.reading.State.Server.Value.Starting { // only systemd tells that; elsewhere, the closed port does
+		return n.waitsOutside() && n.Failure != nil && n.Failure.Kind == model.FailRefused
+	}
 	return !n.recovers() && loggedLast(n.reading, groupLine, primaryLine, recoveryLine)
+}
+
+// waitsOutside reports whether the log of a server shows it outside a Primary Component, and no shutdown since. A
+// server that waits there since its start ignores a stop, and does not log it.
+func (n *node) waitsOutside() bool {
+	if n.state != unresponsive || transfers(n.reading) || n.recovers() {
+		return false
+	}
+	return loggedLast(n.reading, outsideLine, primaryLine, recoveryLine, closingLine)
 }
