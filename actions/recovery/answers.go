@@ -48,10 +48,11 @@ func choicesOf(entries []entry) Choices {
 type declared struct {
 	words string
 	dead  bool
+	seqno int64 // see Declaration
 }
 
 func (e declared) apply(c *Choices, at time.Time) {
-	c.Words[e.words] = Declaration{At: at, Dead: e.dead}
+	c.Words[e.words] = Declaration{At: at, Dead: e.dead, seqno: e.seqno}
 	c.declaredDead = c.declaredDead || e.dead
 }
 

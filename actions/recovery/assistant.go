@@ -142,8 +142,12 @@ func (a *Assistant) declare(m *steps.Move, text string) error {
 	case q.Dead && len(q.Answers) > 1 && text == q.Answers[0] && q.Words != "":
 		phrases = q.Answers[1:] // see declareTogether
 	}
+	seqno := int64(-1)
+	for _, n := range a.Runner.Latest().Nodes {
+		seqno = max(seqno, n.Status().LastCommitted.Or(-1))
+	}
 	for _, words := range phrases {
-		a.remember(declared{words, q.Dead})
+		a.remember(declared{words, q.Dead, seqno})
 	}
 	return nil
 }
@@ -195,7 +199,7 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		a.reread(ctx, a.dependencies(m), recent)
 		a.readArbitrators(ctx, 0)
 	}
-	now := a.Next()
+	now := a.nextAfterReading(ctx)
 	if instead := now.Instead; instead != nil && instead.ID() == m.ID() {
 		now = instead
 	}
@@ -214,6 +218,18 @@ func (a *Assistant) Start(ctx context.Context, m *steps.Move) (steps.Run, *steps
 		time.AfterFunc(stopTimeout, run.Cancel)
 	}
 	return run, nil
+}
+
+// nextAfterReading returns the next move once the error logs are read. A link that comes or goes has them read
+// again, and that alone must not cost a confirmation.
+func (a *Assistant) nextAfterReading(ctx context.Context) *steps.Move {
+	const limit, interval = 15 * time.Second, 200 * time.Millisecond
+	m := a.Next()
+	for end := time.Now().Add(limit); m.Situation == readingID && ctx.Err() == nil && time.Now().Before(end); {
+		time.Sleep(interval)
+		m = a.Next()
+	}
+	return m
 }
 
 // recentReading is the age up to which a reading serves a start that follows straight on an earlier step.

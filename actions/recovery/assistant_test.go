@@ -37,7 +37,7 @@ func newAssistant(t *testing.T, w fixture, path string) *Assistant {
 	runner.Observe(w.Snapshot)
 	a := &Assistant{Runner: runner, Hosts: &hosts, Session: w.Session, Clock: clock, readings: w.Readings}
 	for words, d := range w.Choices.Words {
-		a.entries = append(a.entries, entry{d.At, declared{words, d.Dead}})
+		a.entries = append(a.entries, entry{d.At, declared{words: words, dead: d.Dead}})
 	}
 	return a
 }

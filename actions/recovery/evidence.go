@@ -47,7 +47,7 @@ type Evidence struct {
 // Choices holds the operator's answers and the outcome of earlier steps. The zero value is empty.
 type Choices struct {
 	// Words holds declarations by their phrase, such as "db3 is dead". They expire after an hour, or when their
-	// node answers.
+	// node refutes them.
 	Words map[string]Declaration
 	// Keep is the ID of a node of the side to keep in a split brain.
 	Keep string
@@ -95,6 +95,8 @@ type Choices struct {
 type Declaration struct {
 	At   time.Time
 	Dead bool // it declares a member dead, which outlasts a bootstrap
+
+	seqno int64 // the highest that any node had shown by then
 }
 
 // declarationTTL is how long a declaration is valid. After that the incident has probably changed.
@@ -112,12 +114,20 @@ func (w *world) declared(words string) bool {
 		return false
 	}
 	for _, n := range w.Nodes {
-		// A node that has answered since was not dead, or the declaration no longer applies.
-		if (words == nodes.DeadWords(n.Name) || words == nodes.DeadWords(n.Name+" at "+n.Address)) && n.Since.After(d.At) {
+		if (words == nodes.DeadWords(n.Name) || words == nodes.DeadWords(n.Name+" at "+n.Address)) && d.isRefutedBy(n) {
 			return false
 		}
 	}
 	return true
+}
+
+// isRefutedBy reports whether a node that was declared dead answers, or has since shown something that the person did
+// not know: that it is Primary, or has more writes. A link that only came and went changes nothing.
+func (d Declaration) isRefutedBy(n *model.Node) bool {
+	if !n.Since.After(d.At) || n.Sample == nil || !n.Sample.At.After(d.At) {
+		return false
+	}
+	return n.Up() || n.Status().InPrimary() || n.Status().LastCommitted.Or(-1) > d.seqno
 }
 
 // readingTTL is how long decisions may rely on a host reading. A plan rereads the host before it acts.

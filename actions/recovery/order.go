@@ -35,6 +35,13 @@ func founds(o steps.Order) bool { return bootstraps(o) || o.Action == opMakePrim
 // plan builds the plan for an order and applies the declarations made so far.
 func (w *world) plan(o steps.Order) *actions.Plan {
 	p := w.basePlan(o)
+	if dead := w.where(func(n *node) bool { return n.dead && w.declared(n.deadWords) }); founds(o) && len(dead) > 0 {
+		// A host that can be read now needs no declaration, but may be out of reach again when the plan runs.
+		for _, n := range dead {
+			p.Declared = append(p.Declared, n.deadWords)
+		}
+		p = actions.Replan(w.Snapshot, w.Session, p)
+	}
 	for {
 		var words []string
 		for _, asked := range p.Waivers() {
