@@ -17,6 +17,7 @@ import (
 type person struct {
 	testbed  Testbed
 	incident *Incident
+	thinks   time.Duration // before each answer
 	// These may be nil.
 	chooses func(node string, rivals []string) // is told each choice of whose data is kept
 	vouches func(node string) bool             // whether to answer that a node has no writes of its own
@@ -147,7 +148,7 @@ func (p *person) note(text string) {
 
 // typeLine simulates typing a line, and counts the keys.
 func (p *person) typeLine(line string) {
-	time.Sleep(time.Second / 2)
+	time.Sleep(p.thinks + time.Second/2)
 	p.keys += len(line) + 1
 	p.answers++
 	p.tries++
@@ -243,6 +244,10 @@ func (p *person) declare(ctx context.Context, c *Console, m *steps.Move) {
 		words := q.Words
 		if words == "" {
 			words = q.Answers[i]
+		}
+		survives := func(id string) bool { return !p.incident.destroyed(c.name(id)) }
+		if len(m.GivesUp) > 1 && q.Words != "" && len(q.Answers) > 1 && !slices.ContainsFunc(m.GivesUp, survives) {
+			words = q.Answers[0] // all of them at once
 		}
 		p.acceptLoss(c, m.GivesUp)
 		p.reply(ctx, c, m, words)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -35,6 +36,7 @@ func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 	sim, err := demo.Start(t.Context(), demo.Options{
 		Flavour: server.Flavour, Portless: true, Ledger: true, SST: 4 * time.Second, Threads: 1, Seed: i.Seed, Respawn: i.Traits.Respawn,
 		NodeName: i.Traits.NodeName, Release: server.Release, Balancing: server.Balancing, Arbitrator: server.Arbitrator,
+		Nodes: server.Nodes,
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +50,7 @@ func simulateWith(t *testing.T, i *Incident, server demo.Options) *simulated {
 		Driver: sim.Driver, Resolve: demo.NoSuchHost, Balancers: sim.Balancers(),
 	}
 	for i, address := range sim.Addresses() {
-		a.site.Names[address] = threeNodes[i]
+		a.site.Names[address] = "db" + strconv.Itoa(i+1)
 	}
 	return a
 }
