@@ -41,6 +41,10 @@ func (w *world) withoutHastyKill(m *steps.Move) *steps.Move {
 	if kill.Kind == steps.Act {
 		kill.Means = "Its next start then needs a crash recovery, which may take longer than the rest of the shutdown."
 	}
+	return awaitShutdown(n, kill)
+}
+
+func awaitShutdown(n *node, kill *steps.Move) *steps.Move {
 	wait := &steps.Move{
 		Kind: steps.Watch, Code: "shutting-down", Name: "A server is shutting down", Node: n.ID, Instead: kill,
 		Title: "Waiting for " + n.Name + " to shut down", Found: rowsOf([]*node{n}),
