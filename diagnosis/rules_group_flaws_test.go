@@ -1,11 +1,24 @@
 package diagnosis
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
+
+func TestDamagedRowsAreNotCalledAnIndexAndAreCopiedBeforeTheRepair(t *testing.T) {
+	const line = `mariadbd: Got error '127 "Table file is corrupted"' for './app/y.MAI'`
+	n := modeltest.Synced("db1", "db1")
+	n.Flaws = []model.Flaw{{Kind: model.FlawDamaged, At: n.Sample.At, Proof: line}}
+	f := findingOf(diagnoseGroup(2, n), "damaged")
+	checkTitle(t, "rows of Aria", f, "table db1 copy")
+	before, _, repairs := strings.Cut(strings.Join(f.Do, "\n"), "REPAIR")
+	if !repairs || !strings.Contains(before, "cp -a") {
+		t.Errorf("got %q, want a copy and then a repair", f.Do)
+	}
+}
 
 func TestTheStateOfANodesDataEndsTheOK(t *testing.T) {
 	const badPage = "mariadbd: Index for table 'orders' is corrupt; try to repair it"

@@ -20,33 +20,39 @@ func (ms members) hasSoundMember() bool {
 
 // needsRebuild reports whether a node's damage is cured by an SST, and by nothing less.
 func (w *world) needsRebuild(n *node) bool {
-	return n.isDamaged() && w.hasSoundMember() && w.repairFor(n) == ""
+	return n.isDamaged() && w.hasSoundMember() && w.repairFor(n) == nil
 }
 
 const codeRepair, repairedWords = "repair", "repaired"
 
 func rebuildWords(n *node) string { return "rebuild " + n.Name }
 
-// repairFor returns the statement that repairs a node's damage in place. It is empty if the node has another flaw too,
+// repairFor returns the steps that repair a node's damage in place. It is nil if the node has another flaw too,
 // or a person prefers an SST.
-func (w *world) repairFor(n *node) string {
+func (w *world) repairFor(n *node) *repair.Steps {
 	if !n.isDamaged() || len(n.Flaws) > 1 || w.declared(rebuildWords(n)) {
-		return ""
+		return nil
 	}
 	return repair.On(n.Node, n.Flaw(model.FlawDamaged).Proof)
 }
 
-func askRepair(n *node, statement string) *steps.Move {
+func askRepair(n *node, fix *repair.Steps) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Ask, Code: codeRepair, Name: damagedName, Node: n.ID, Title: "Repair a table on " + n.Name,
 		Found: []model.Evidence{row(n.Name, "error log", model.LogQuote+n.Flaw(model.FlawDamaged).Proof)},
-		Means: "Only an index is damaged, and the server can build it again from the rows. That needs no SST.",
+		Means: "The server can repair this table without an SST. It drops the rows that it cannot read, and says OK.",
 		Will: []string{
-			"run on " + n.Name + ", where the table is locked meanwhile: " + statement,
+			"have " + n.Name + " write the table to its files: " + fix.Flush,
+			"copy them, as root on its host, and go on only if that has worked: " + fix.Copy,
+			"run on " + n.Name + ", where the table is locked meanwhile: " + fix.Repair,
+			"if the second count is lower, keep the copy, and get the missing rows from a backup",
 			"if it ends with OK, and the error log names no other table, type: " + repairedWords,
 			"if it fails, an SST is left; type: " + rebuildWords(n),
 		},
-		Lost: []string{"with an SST: the rows of its MyISAM and Aria tables, which the other nodes may lack"},
+		Lost: []string{
+			"with the repair: any damaged rows, whose remains are then only in the copy",
+			"with an SST: the rows of its MyISAM and Aria tables, which the other nodes may lack",
+		},
 		Question: &steps.Question{
 			Need: steps.NeedWords, Answers: []string{repairedWords, rebuildWords(n)}, Text: "say how the repair went",
 		},
@@ -66,8 +72,8 @@ func (a *Assistant) markRepaired(id string) error {
 func damagedMember(w *world) *steps.Move {
 	members := w.inState(inPrimary)
 	for _, n := range members {
-		if statement := w.repairFor(n); statement != "" {
-			return askRepair(n, statement)
+		if fix := w.repairFor(n); fix != nil {
+			return askRepair(n, fix)
 		}
 	}
 	i := slices.IndexFunc(members, (*node).isDamaged)

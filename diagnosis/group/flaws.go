@@ -33,12 +33,16 @@ func damaged(_ *rule.View, n *model.Node) *model.Finding {
 		return nil
 	}
 	line := flaw.At.Local().Format(time.DateTime) + " " + model.LogQuote + mark.LogLine(flaw.Proof)
-	if sql := repair.On(n, flaw.Proof); sql != "" {
+	if fix := repair.On(n, flaw.Proof); fix != nil {
 		return &model.Finding{
-			Title: "An index on " + n.Name + " is damaged: repair its table",
-			Why:   "Queries that use it fail there. An SST is not needed, and would replace rows that only this node has.",
+			Title: "A table on " + n.Name + " is damaged: keep a copy, and repair it",
+			Why: "Queries that use it fail there. A repair drops the rows that it cannot read, and still says OK. " +
+				"An SST would replace all rows that only this node has.",
 			Do: []string{
-				"Run on " + n.Name + ": " + mark.Statement(sql),
+				"Have " + n.Name + " write the table to its files: " + mark.Statement(fix.Flush),
+				"Copy them, as root on its host: " + mark.Statement(fix.Copy),
+				"Only if that has worked, run on " + n.Name + ": " + mark.Statement(fix.Repair),
+				"If the second count is lower, keep the copy, and get the missing rows from a backup.",
 				"Then confirm the repair in galeratop recover, which ends this warning.",
 			},
 			Evidence: []model.Evidence{rule.Reported(n, "error log", line)},

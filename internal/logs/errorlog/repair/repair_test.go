@@ -1,12 +1,16 @@
 package repair
 
 import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/galeratop/galeratop/model"
 )
 
-func TestOnlyAnIndexIsRepairedInPlace(t *testing.T) {
+func TestOnlyMyISAMAndAriaAreRepairedInPlace(t *testing.T) {
 	for line, want := range map[string]string{
 		"Index for table './shop/log.MYI' is corrupt; try to repair it":      "REPAIR LOCAL TABLE `shop`.`log`",
 		"Index for table './shop/log#P#p1.MAI' is corrupt; try to repair it": "REPAIR LOCAL TABLE `shop`.`log`",
@@ -33,11 +37,37 @@ func TestARepairGetsPastTheStrictModeOfPXCAndRestoresIt(t *testing.T) {
 	} {
 		n := &model.Node{Sample: &model.Sample{}}
 		n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"pxc_strict_mode": mode}}
-		if got := On(n, line); got != want {
+		if got := On(n, line); !strings.Contains(got.Repair, "; "+want+"; SELECT") {
 			t.Errorf("%q: got %q, want %q", mode, got, want)
 		}
-		if got := On(n, "InnoDB: Failed to read page 5 from file './app/t.ibd'"); got != "" {
+		if got := On(n, "InnoDB: Failed to read page 5 from file './app/t.ibd'"); got != nil {
 			t.Errorf("%q: got %q for InnoDB, want no statement", mode, got)
 		}
+	}
+}
+
+func TestARepairKeepsTheFilesOfItsTableAndCountsTheRows(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "mysql")
+	if err := os.MkdirAll(filepath.Join(dir, "app"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"y.frm", "y#P#p1.MAD", "y#P#p1.MAI", "years.MAD"} {
+		if err := os.WriteFile(filepath.Join(dir, "app", name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	n := &model.Node{Sample: &model.Sample{}}
+	n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{"datadir": dir + "/"}}
+	fix := On(n, `Got error '127 "Table file is corrupted"' for './app/y#P#p1.MAI'`)
+	for range 2 { // a second attempt must not overwrite the first copy
+		if out, err := exec.CommandContext(t.Context(), "sh", "-c", fix.Copy).CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v: %s", fix.Copy, err, out)
+		}
+	}
+	if kept, _ := filepath.Glob(dir + ".table.*/*"); len(kept) != 6 {
+		t.Errorf("got %v, want two copies of the table's three files", kept)
+	}
+	if counts := strings.Count(fix.Repair, "COUNT(*)"); counts != 2 {
+		t.Errorf("%q counts the rows %d times, want before and after", fix.Repair, counts)
 	}
 }
