@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 )
@@ -76,6 +77,12 @@ func (g *Group) istDonors(position int64) []*model.Node {
 // AllReported reports whether the gcache range of every other member is known. An unreachable one may still hold what
 // the rest have dropped.
 func (g *Group) AllReported(s *model.Snapshot, without string) bool {
+	isUnknown := func(n *model.Node) bool { return !n.Status().CachedDownto.Known }
+	return allAnswer(s, without) && !slices.ContainsFunc(g.members, isUnknown)
+}
+
+// allAnswer reports whether every member of a Primary Component answers, apart from the joiner and arbitrators.
+func allAnswer(s *model.Snapshot, without string) bool {
 	for i := range s.Components {
 		c := &s.Components[i]
 		told := len(c.Nodes) + c.Arbitrators
@@ -86,7 +93,7 @@ func (g *Group) AllReported(s *model.Snapshot, without string) bool {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(g.members, func(n *model.Node) bool { return !n.Status().CachedDownto.Known })
+	return true
 }
 
 // preferred returns the IST donor that Galera would pick: one in wsrep_sst_donor, else one in the joiner's segment,
@@ -112,7 +119,7 @@ func deepestCache(able []*model.Node) *model.Node {
 // distance ranks IST donors: named, same segment, other segment.
 func (j *Joiner) distance(n *model.Node, named []string) int {
 	switch {
-	case slices.Contains(named, n.OwnName()):
+	case slices.ContainsFunc(named, func(entry string) bool { return strings.HasPrefix(n.OwnName(), entry) }):
 		return 0
 	case !j.far(n):
 		return 1
@@ -120,31 +127,54 @@ func (j *Joiner) distance(n *model.Node, named []string) int {
 	return 2
 }
 
-// sstDonor returns the SST donor that Galera would pick, or why the joiner must wait. Nodes in wsrep_sst_donor come
-// first, and without a trailing comma no others qualify. Next is the first Synced node in the joiner's segment, then
-// the last one elsewhere if no node in the segment could ever serve (gcs_group.cpp, group_find_node_by_state).
-func (g *Group) sstDonor(j *Joiner) (donor *model.Node, why string) {
+// sstDonors returns the members of which Galera would pick one for an SST, or why the joiner must wait. Nodes in
+// wsrep_sst_donor come first, and without a trailing comma no others qualify. For each entry, Galera tries only the
+// first member whose name begins with it (gcs_group.cpp, group_find_node_by_name).
+func (g *Group) sstDonors(j *Joiner) (able []*model.Node, why string) {
+	for _, name := range j.donors() {
+		matches := lookup.Where(g.members, func(n *model.Node) bool {
+			return n.Synced() && strings.HasPrefix(n.OwnName(), name)
+		})
+		able = union(able, matches)
+		if len(matches) > 0 && len(matches) == g.countMatches(name) && !g.ambiguous(name) {
+			return able, ""
+		}
+	}
+	list := strings.TrimSpace(j.Donors)
+	if list == "" || strings.HasSuffix(list, ",") {
+		others, why := g.donorsBySegment(j)
+		return union(able, others), why
+	}
+	only := "wsrep_sst_donor allows only " + model.Printable(list, 200)
+	if slices.ContainsFunc(j.donors(), g.ambiguous) {
+		return nil, only +
+			", which several nodes are called: Galera tries only the first, and that may be the joiner itself"
+	}
+	return able, only + ", which is not available and Synced"
+}
+
+func union(nodes, more []*model.Node) []*model.Node {
+	for _, n := range more {
+		nodes = lists.AppendNew(nodes, n)
+	}
+	return nodes
+}
+
+// donorsBySegment returns the first Synced node in the joiner's segment, or else the last one elsewhere if no node in
+// the segment could ever serve (gcs_group.cpp, group_find_node_by_state). Without that segment, it can be any.
+func (g *Group) donorsBySegment(j *Joiner) (able []*model.Node, why string) {
+	if synced := lookup.Where(g.members, (*model.Node).Synced); len(synced) > 0 && g.lacksSegment(j) {
+		return synced, ""
+	}
 	members := slices.SortedStableFunc(slices.Values(g.members), func(a, b *model.Node) int {
 		return int(a.Status().LocalIndex.Or(0) - b.Status().LocalIndex.Or(0))
 	})
-	unfit := "which is not available and Synced"
-	for _, name := range j.donors() {
-		if g.ambiguous(name) {
-			unfit = "which several nodes are called: Galera tries only the first, and that may be the joiner itself"
-			continue
-		}
-		if i := slices.IndexFunc(members, func(n *model.Node) bool { return n.OwnName() == name && n.Synced() }); i >= 0 {
-			return members[i], ""
-		}
-	}
-	if list := strings.TrimSpace(j.Donors); list != "" && !strings.HasSuffix(list, ",") {
-		return nil, "wsrep_sst_donor allows only " + model.Printable(list, 200) + ", " + unfit
-	}
+	var donor *model.Node
 	near := ""
 	for _, n := range members {
 		switch {
 		case n.Synced() && !j.far(n):
-			return n, ""
+			return []*model.Node{n}, ""
 		case n.Synced():
 			donor = n
 		case !j.far(n) && n.Status().State() != model.StateInitialized:
@@ -157,7 +187,23 @@ func (g *Group) sstDonor(j *Joiner) (donor *model.Node, why string) {
 	if donor == nil {
 		return nil, "no reachable member is Synced and able to serve it"
 	}
-	return donor, ""
+	return []*model.Node{donor}, ""
+}
+
+// lacksSegment reports whether the members have segments, and that of the joiner is not known.
+func (g *Group) lacksSegment(j *Joiner) bool {
+	hasSegment := func(n *model.Node) bool { return lookup.Segment(n).Known }
+	return !j.Segment.Known && slices.ContainsFunc(g.members, hasSegment)
+}
+
+// countMatches counts the nodes that an entry of wsrep_sst_donor can mean, including the joiner.
+func (g *Group) countMatches(entry string) (count int) {
+	for _, name := range g.names {
+		if strings.HasPrefix(name, entry) {
+			count++
+		}
+	}
+	return count
 }
 
 // ambiguous reports whether several nodes have a name.

@@ -54,7 +54,7 @@ const (
 type JoinForecast struct {
 	Kind  Prospect
 	Why   string    // in one sentence, without the full stop
-	Donor string    // ID of the node that would serve; "" when not known
+	Donor string    // ID of the node that would serve; "" unless that is certain
 	Lacks model.Num // write-sets that it lacks at this moment
 	Ahead int64     // write-sets it has that the group lacks; Galera aborts such a node
 	// Left is how many more write-sets the group can write before IST becomes impossible; Span is how long that takes
@@ -75,6 +75,8 @@ type JoinForecast struct {
 	Apart    string
 	Missing  []string // the information needed for a better forecast
 	Evidence []model.Evidence
+	// candidates has the nodes of which one would serve. It is empty if a member that does not answer may serve too.
+	candidates []*model.Node
 }
 
 // ForecastJoin predicts how j would join the group, given its rate in write-sets a second (see GroupRate). It follows
@@ -126,10 +128,10 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	}
 	f.Lacks = model.N(max(g.head-at, 0))
 	able := g.istDonors(at)
-	if donor, _ := g.sstDonor(j); len(able) == 0 && donor != nil {
+	if donors, _ := g.sstDonors(j); len(able) == 0 && len(donors) == 1 {
 		// The margin only steers the choice of the donor. Whoever is chosen sends an IST if it can.
-		if held, ok := lowestCached(donor); ok && held <= at+1 {
-			able, first = []*model.Node{donor}, held-1
+		if held, ok := lowestCached(donors[0]); ok && held <= at+1 {
+			able, first = donors, held-1
 		}
 	}
 	if len(able) == 0 {
@@ -138,7 +140,12 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	}
 	donor, last := j.preferred(able), deepestCache(able)
 	held, _ := lowestCached(last)
-	f.Kind, f.Donor, f.Last, f.Full = ProspectIST, donor.ID, last.ID, GcacheFull(last)
+	f.Kind, f.Last, f.Full = ProspectIST, last.ID, GcacheFull(last)
+	hasRivals := func(entry string) bool { return g.countMatches(entry) > 1 }
+	if !g.lacksSegment(j) && !slices.ContainsFunc(j.donors(), hasRivals) {
+		able = []*model.Node{donor}
+	}
+	f.setDonor(s, j, able)
 	f.Left = model.N(min(at-first, at+1-held))
 	f.Why = donor.Name + " has the missing write-sets"
 	switch {
@@ -151,6 +158,17 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	f.Evidence = append(f.Evidence,
 		model.Evidence{Node: donor.Name, Variable: "wsrep_local_cached_downto", Value: donor.Status().CachedDownto.Text()},
 		model.Evidence{Variable: "lowest position for a safe IST", Value: model.N(first).Text()})
+}
+
+// setDonor names the donor only if no other member can be chosen.
+func (f *JoinForecast) setDonor(s *model.Snapshot, j *Joiner, candidates []*model.Node) {
+	if !allAnswer(s, j.Node) {
+		return
+	}
+	f.candidates = candidates
+	if len(candidates) == 1 {
+		f.Donor = candidates[0].ID
+	}
 }
 
 // withoutISTDonor handles a joiner that no reachable node can serve by IST.
@@ -180,14 +198,15 @@ func (f *JoinForecast) withoutISTDonor(s *model.Snapshot, g *Group, j *Joiner, f
 
 // bySST forecasts a full copy, if there is a donor.
 func (f *JoinForecast) bySST(s *model.Snapshot, g *Group, j *Joiner, why string) {
-	donor, wait := g.sstDonor(j)
+	donors, wait := g.sstDonors(j)
 	switch {
 	case strings.EqualFold(j.Method, "skip"):
 		f.Kind = ProspectUnknown
 		f.Why = "it needs a full copy (" + why + "), but wsrep_sst_method is skip: it would join with the data it already has"
 		f.Missing = append(f.Missing, "whether the data was copied by hand")
-	case donor != nil:
-		f.Kind, f.Why, f.Donor = ProspectSST, why, donor.ID
+	case len(donors) > 0:
+		f.Kind, f.Why = ProspectSST, why
+		f.setDonor(s, j, donors)
 		if j.Size.Known && j.Pace.Known && j.Pace.V > 0 {
 			f.Takes = time.Duration(min(float64(j.Size.V)/j.Pace.V, model.Century.Seconds()) * float64(time.Second))
 		}
@@ -301,6 +320,8 @@ func (f *JoinForecast) Describe(s *model.Snapshot) string {
 	from := ""
 	if n := s.Node(f.Donor); n != nil {
 		from = " from " + n.Name
+	} else if len(f.candidates) > 1 {
+		from = " from one of " + phrase.And(lookup.Names(f.candidates))
 	}
 	switch f.Kind {
 	case ProspectIST:

@@ -213,3 +213,29 @@ func TestAMemberIsNeverAheadOfItsOwnGroup(t *testing.T) {
 		t.Errorf("%s: %s", f.Kind, f.Why)
 	}
 }
+
+func TestADonorIsNamedOnlyIfItIsCertain(t *testing.T) {
+	member := func(name string, segment, index int64) *model.Node {
+		return indexed(inSegment(serving(name, 1, 9), segment), index)
+	}
+	for name, c := range map[string]struct {
+		joiner     Joiner
+		candidates string
+	}{
+		"its segment is known":     {Joiner{Segment: model.N(2)}, "db2"},
+		"its segment is unknown":   {Joiner{}, "db1 db10 db2"},
+		"a name begins another":    {Joiner{Segment: model.N(2), Donors: "db1"}, "db1 db10"},
+		"the longer name":          {Joiner{Donors: "db10,"}, "db10"},
+		"a prefix of several only": {Joiner{Donors: "db"}, "db1 db10 db2"},
+	} {
+		c.joiner.Blank = "it is empty"
+		f, _ := forecast(c.joiner, member("db1", 0, 1), member("db10", 0, 0), member("db2", 2, 2))
+		var names []string
+		for _, n := range f.candidates {
+			names = append(names, n.Name)
+		}
+		if got := strings.Join(names, " "); got != c.candidates || (f.Donor != "") != (len(names) == 1) {
+			t.Errorf("%s: got the donor %q of %q, want one of %q", name, f.Donor, got, c.candidates)
+		}
+	}
+}

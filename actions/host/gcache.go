@@ -18,7 +18,8 @@ func (s *State) CachePath(reported string) Part[string] {
 		return unknown[string](why)
 	}
 	values := s.Options.Value.Values
-	written, said := model.ProviderOptions(values["wsrep_provider_options"]), model.ProviderOptions(providerPaths(reported))
+	written := model.ProviderOptions(values["wsrep_provider_options"])
+	said := model.ProviderOptions(keptProviderOptions(reported))
 	for _, home := range []string{cmp.Or(written["base_dir"], values["wsrep_data_home_dir"]), said["base_dir"]} {
 		if s.resolveDir(home) != s.Data.Value.Dir {
 			return unknown[string]("Galera keeps its state in " + home + ", outside the data directory")

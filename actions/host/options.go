@@ -23,6 +23,7 @@ var optionNames = append([]string{
 	"innodb_flush_log_at_trx_commit",
 	"wsrep_cluster_address", "wsrep_cluster_name", "wsrep_new_cluster", "wsrep_node_address", "wsrep_node_name",
 	"wsrep_data_home_dir", "wsrep_on", "wsrep_provider", "wsrep_provider_options", "wsrep_sst_donor", "wsrep_sst_method",
+	"wsrep_provider_gmcast_segment",
 }, placeOptions...)
 
 // optionReaders lists the commands that print the options, by flavour. The first that exists is used.
@@ -64,7 +65,7 @@ func ParseOptions(text string) map[string]string {
 	eachOption(text, func(name, value string) {
 		switch {
 		case name == "wsrep_provider_options":
-			values[name] = providerPaths(value)
+			values[name] = keptProviderOptions(value)
 		case slices.Contains(optionNames, name):
 			values[name] = model.Printable(value, lineLimit)
 		}
@@ -72,11 +73,12 @@ func ParseOptions(text string) map[string]string {
 	return values
 }
 
-// providerPaths reduces wsrep_provider_options to the options that locate Galera's files. The rest may be long or secret.
-func providerPaths(text string) string {
+// keptProviderOptions reduces wsrep_provider_options to the segment and the options that locate Galera's files. The
+// rest may be long or secret.
+func keptProviderOptions(text string) string {
 	all := model.ProviderOptions(text)
 	var kept []string
-	for _, name := range []string{"base_dir", "gcache.dir", "gcache.name"} {
+	for _, name := range []string{"base_dir", "gcache.dir", "gcache.name", "gmcast.segment"} {
 		if value := all[name]; value != "" {
 			kept = append(kept, name+"="+model.Printable(value, lineLimit))
 		}

@@ -17,3 +17,10 @@ func TestAllOptionsOfTheFilesAreReadButNoSecret(t *testing.T) {
 		t.Errorf("read %v", got)
 	}
 }
+
+func TestTheSegmentIsReadFromTheOptionFiles(t *testing.T) {
+	values := ParseOptions("--wsrep_provider_options=socket.ssl_key=secret;gmcast.segment=2\n")
+	if got := values["wsrep_provider_options"]; got != "gmcast.segment=2" {
+		t.Errorf("got %q, want only the segment", got)
+	}
+}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -23,14 +24,15 @@ func (c *analysis) donorLacks() []lack {
 	for i := range each {
 		each[i] = c.lacksOf(&c.Around.Donors[i])
 	}
-	out, chosen := slices.Clone(each[first]), c.Around.Donors[first].OwnName() == strings.TrimSpace(j.Donors)
+	out, name := slices.Clone(each[first]), c.Around.Donors[first].OwnName()
+	chosen := name == strings.TrimSpace(j.Donors) && c.isUnambiguous(name)
 	for i, l := range out {
 		spared := slices.IndexFunc(each, func(all []lack) bool {
 			return !slices.ContainsFunc(all, func(other lack) bool { return other.weight == fatal })
 		})
 		if l.weight == fatal && spared >= 0 && !chosen {
-			out[i].weight, out[i].text = doubtful, l.text+", and that is its likely donor"
-			out[i].do += " Or name another in wsrep_sst_donor, such as " + c.Around.Donors[spared].OwnName() + "."
+			out[i].weight, out[i].text = doubtful, l.text+", and that may become its donor"
+			out[i].do += c.suggestDonor(c.Around.Donors[spared].OwnName())
 		}
 	}
 	for i, all := range each {
@@ -48,6 +50,19 @@ func (c *analysis) donorLacks() []lack {
 		}
 	}
 	return out
+}
+
+// isUnambiguous reports whether a name in wsrep_sst_donor can mean only one node. Galera matches it as a prefix.
+func (c *analysis) isUnambiguous(name string) bool {
+	matches := func(n *model.Node) bool { return strings.HasPrefix(n.OwnName(), name) }
+	return len(lookup.Where(c.Snapshot.Nodes, matches)) <= 1
+}
+
+func (c *analysis) suggestDonor(name string) string {
+	if !c.isUnambiguous(name) {
+		return ""
+	}
+	return " Or name another in wsrep_sst_donor, such as " + name + "."
 }
 
 func (c *analysis) lacksOf(d *Donor) []lack {

@@ -323,6 +323,6 @@ func (c *analysis) joiner() (j galera.Joiner, missing string) {
 		j, missing = galera.Joiner{UUID: at.UUID, Seqno: model.N(at.Seqno), Blank: blank}, why
 	}
 	j.Node, j.Method, j.Donors, j.Size = c.Self, c.option("wsrep_sst_method"), c.option("wsrep_sst_donor"), c.Size
-	j.Segment = model.N(model.ParseNum(cmp.Or(c.provider("gmcast.segment"), "0")).Or(0))
+	j.Segment = lookup.StartSegment(c.values)
 	return j, missing
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -19,15 +20,15 @@ func Forecast(s *model.Snapshot, n *model.Node, r *actions.Reading) galera.JoinF
 
 func joinerOf(n *model.Node, r *actions.Reading) galera.Joiner {
 	j := galera.JoinerOf(n)
-	if state := r.State; state.Server.Known() && !state.Server.Value.Running {
-		at, options := r.Position(), state.Options.Value.Values
+	options := r.State.Options.Value.Values
+	if server := r.State.Server; server.Known() && !server.Value.Running {
+		at := r.Position()
 		j.UUID, j.Seqno, j.Blank = at.UUID, model.N(at.Seqno), whyBlank(r)
 		j.Method = cmp.Or(options["wsrep_sst_method"], j.Method)
-		if state.Options.Known() {
-			j.Donors = options["wsrep_sst_donor"]
-			segment, _ := model.ProviderOption(options["wsrep_provider_options"], "gmcast.segment")
-			j.Segment = model.N(model.ParseNum(cmp.Or(segment, options["wsrep_provider_gmcast_segment"])).V)
-		}
+		j.Segment = model.Num{} // the files may have changed since it ran
+	}
+	if r.State.Options.Known() {
+		j.Donors, j.Segment = options["wsrep_sst_donor"], lookup.StartSegment(options)
 	}
 	return j
 }

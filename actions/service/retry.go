@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/internal/typed"
 	"github.com/galeratop/galeratop/apart"
+	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
@@ -87,7 +88,8 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 	case a.Elsewhere():
 		return false
 	case cause == "no-donor":
-		return c.forecast().Donor != ""
+		kind := c.forecast().Kind
+		return kind == galera.ProspectIST || kind == galera.ProspectSST
 	}
 	return slices.Contains(curedBySST, cause) && needsSST(c) || slices.Contains(curedByForcedSST, cause) && row.replaces
 }

@@ -2,7 +2,9 @@
 package lookup
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/galeratop/galeratop/model"
 )
@@ -109,6 +111,16 @@ func Segment(n *model.Node) model.Num {
 		return model.N(*n.Found.Segment)
 	}
 	return model.Num{}
+}
+
+// StartSegment returns the segment that a server with these options starts with.
+func StartSegment(options map[string]string) model.Num {
+	const name = "gmcast.segment"
+	if strings.Contains(options["wsrep_cluster_address"], name) { // the address can carry options of the provider too
+		return model.Num{}
+	}
+	segment, _ := model.ProviderOption(options["wsrep_provider_options"], name)
+	return model.ParseNum(cmp.Or(options[model.PluginVariable(name)], segment, "0"))
 }
 
 // DesyncedByHand reports whether wsrep_desync is ON; known is false until the
