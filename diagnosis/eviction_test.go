@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/testkit/modeltest"
 	"github.com/galeratop/galeratop/model"
 )
@@ -64,4 +65,51 @@ func TestANodeThatWasVotedOutIsNamedWithWhatDiffers(t *testing.T) {
 		t.Fatalf("%+v", f)
 	}
 	checkTitle(t, "a column's type", f, "db3 definition")
+}
+
+func TestAListOfEvictionsThatKeepsNobodyOutIsToBeCleared(t *testing.T) {
+	for _, c := range []struct {
+		name, instance string
+		isBack, want   bool
+	}{
+		{"it is back under a new ID", "ddd", true, true},
+		{"it has not noticed its eviction", "ccc", true, false},
+		{"it is outside", "ccc", false, false},
+		{"the ID of the absent node is unknown", "", false, false},
+		{"the absent node has another ID", "ddd", false, true},
+	} {
+		members, third := []string{"db1", "db2"}, modeltest.NonPrimary("db3", "db3")
+		if c.isBack {
+			members = append(members, "db3")
+			third = modeltest.Synced("db3", members...)
+		}
+		a, b := modeltest.Synced("db1", members...), modeltest.Synced("db2", members...)
+		a.Sample.Status.EVSEvictList, b.Sample.Status.EVSEvictList = "ccc", "ccc"
+		third.Sample.Status.GcommUUID = c.instance
+		f := findingOf(diagnoseGroup(1, a, b, third), "eviction-left")
+		if got := f != nil && f.Action == clue.Unevict && f.Level == model.LevelWarning; got != c.want {
+			t.Errorf("%s: got %+v, want a warning: %t", c.name, f, c.want)
+		}
+	}
+}
+
+func TestAnEvictionIsAdvisedOnlyWhileTheMemberStallsTheGroup(t *testing.T) {
+	for seconds, want := range map[int]model.Level{24: model.LevelCritical, 31: model.LevelWarning} {
+		s := diagnosed(Rules(), seconds, func(i int, a, b, c *model.Node) { pauses(min(i, 18), a, b, c) })
+		f := findingOf(s, "unsteady-member")
+		if f == nil || f.Level != want || (f.Action == clue.Evict) != (want == model.LevelCritical) {
+			t.Errorf("after %d s: got %+v, want %s", seconds, f, want)
+		}
+	}
+	s := diagnosed(Rules(), 56, func(i int, a, b, c *model.Node) {
+		c.Sample.Status.Uptime = model.N(9000)
+		if i >= 35 {
+			away(a, b, c, i-34)
+		} else if i%10 >= 5 {
+			away(a, b, c, i%10-4)
+		}
+	})
+	if f := findingOf(s, "unsteady-member"); f != nil {
+		t.Errorf("got %+v, want nothing about a node that has stayed outside", f)
+	}
 }

@@ -33,6 +33,7 @@ var evictRows = []*nodeRow{
 			return []string{
 				"the cluster continues without " + c.node.Name + " and does not let its server back in under this ID",
 				"it can only come back under a new ID: after a restart; after a long absence, that needs an SST",
+				"once it is back, use Forget evictions: until then, each restart of a node can stall all writes",
 				"its server keeps its port open and refuses statements that touch data, with error 1047",
 			}
 		},
@@ -52,7 +53,7 @@ var evictRows = []*nodeRow{
 		verifyTimeout: 30 * time.Second, rereadAll: true,
 	},
 	{
-		id: "unevict", name: "Forget evictions", title: "Forget all evictions, including those of {node}",
+		id: clue.Unevict, name: "Forget evictions", title: "Forget all evictions, including those of {node}",
 		does:  effect.Adjusts,
 		about: "lets evicted servers back in under their old IDs", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, isCommand: true, runOn: evictors}},

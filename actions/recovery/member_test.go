@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -188,3 +189,15 @@ func TestEverySituationHasAName(t *testing.T) {
 }
 
 var ownCommands = map[host.Operation][]string{host.Kill: {"end-it"}, host.Start: {"start-it"}}
+
+func TestARejoinEndsWithForgettingTheEviction(t *testing.T) {
+	w := newFixture(3)
+	w.Snapshot.Findings = []model.Finding{{Rule: "eviction-left", Action: "unevict", Nodes: []string{"db1:3306"}}}
+	if m := w.next(); m.Kind != steps.Done {
+		t.Errorf("got %s for lists that are empty by now, want the end", signature(m))
+	}
+	w.status(1, "wsrep_evs_evict_list", "ccc")
+	if m := w.next(); m.Order == nil || m.Order.Action != "unevict" {
+		t.Errorf("got %s, want unevict", signature(m))
+	}
+}

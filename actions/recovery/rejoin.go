@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
@@ -121,7 +122,8 @@ func stopped(w *world) *steps.Move {
 	if len(list) > 0 {
 		// One may need another as its donor.
 		hasDonor := func(n *node) bool {
-			return service.Forecast(w.Snapshot, n.Node, n.reading).Donor != ""
+			kind := service.Forecast(w.Snapshot, n.Node, n.reading).Kind
+			return kind == galera.ProspectIST || kind == galera.ProspectSST
 		}
 		return newRejoin(w).startNode(list[max(slices.IndexFunc(list, hasDonor), 0)])
 	}
@@ -253,6 +255,22 @@ func logByHand(n *node) steps.ManualCommand {
 	}
 	const line = "journalctl --no-pager -n 80 -u mariadb -u mysql -u mysqld"
 	return steps.ManualCommand{Node: n.Name, Line: line, Why: "what it last did; if log_error is set, read that file"}
+}
+
+// evictionLeft ends the rejoin of an evicted node. A refusal leaves the warning, and does not hold up the recovery.
+func evictionLeft(w *world) *steps.Move {
+	i := slices.IndexFunc(w.Snapshot.Findings, func(f model.Finding) bool {
+		return f.Action == clue.Unevict && f.Cluster == "" && !f.Silenced()
+	})
+	if i < 0 || len(w.primaries) != 1 {
+		return nil
+	}
+	f := &w.Snapshot.Findings[i]
+	order := steps.Order{Node: f.Nodes[0], Action: clue.Unevict}
+	if w.find(order.Node) == nil || w.plan(order).Refusal() != "" {
+		return nil
+	}
+	return w.act(order, steps.Move{Title: "Have all members forget the old eviction", Found: f.Evidence, Means: f.Why})
 }
 
 // hung handles servers that run but do not answer.

@@ -54,6 +54,7 @@ var Situations = []Situation{
 	{"hung", "A server is up but not responding", hung},
 	{"silent", "A node does not answer, and its host does not say why", silent},
 	{"damaged", damagedName, damagedMember},
+	{"eviction-left", "The members still list an old eviction", evictionLeft},
 	{"well", "One Primary Component", healthy},
 }
 

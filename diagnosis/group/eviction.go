@@ -8,11 +8,54 @@ import (
 
 	"github.com/galeratop/galeratop/diagnosis/internal/step"
 	"github.com/galeratop/galeratop/diagnosis/rule"
+	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
+
+var evictionRules = []rule.Rule{{
+	ID: "eviction-left", Level: model.LevelWarning, Kind: model.KindExposed, Confirm: 1, Clear: 1,
+	Source: "measured on MariaDB 10.11", Find: findEvictionLeft,
+}}
+
+// findEvictionLeft finds lists of evictions that keep nobody out any more. They can only be emptied as a whole, so
+// one entry that may still have a purpose is enough to leave them alone.
+func findEvictionLeft(v *rule.View) []model.Finding {
+	holders := v.Select(func(n *model.Node) bool {
+		return n.Up() && n.Status().InPrimary() && n.Status().EVSEvictList != ""
+	})
+	if len(holders) == 0 || len(v.ArbitratorHosts) > v.Arbitrators {
+		return nil
+	}
+	var evidence []model.Evidence
+	for _, holder := range holders {
+		list := holder.Status().EVSEvictList
+		if slices.ContainsFunc(v.Nodes, func(n *model.Node) bool { return mayKeepOut(list, n) }) {
+			return nil
+		}
+		evidence = append(evidence, rule.Reported(holder, "wsrep_evs_evict_list", list))
+	}
+	return []model.Finding{{
+		Nodes: lookup.IDs(holders), Action: clue.Unevict, Evidence: evidence,
+		Title: "An old eviction is still listed: each restart of a node can stall all writes",
+		Why: "The members remember an eviction after its node has come back under a new ID. " +
+			"Until they forget it, even an orderly restart can hold up all commits for 5 to 8 s.",
+		Do: []string{"Clear the list on all members, with the console's action Forget evictions or galeratop recover."},
+	}}
+}
+
+// mayKeepOut reports whether a list of evictions has the ID of a node, or may have it because that ID is not known.
+func mayKeepOut(list string, n *model.Node) bool {
+	if n.Defunct() {
+		return false
+	}
+	if id := n.Status().GcommUUID; strings.Trim(id, "0-") != "" {
+		return slices.Contains(strings.Split(list, ","), id)
+	}
+	return !n.Synced() && mayBeListed(n, list)
+}
 
 // droppedUnawares finds a node that the group has gone on without, and that still reports the view from before.
 func droppedUnawares(v *rule.View, n *model.Node) *model.Finding {

@@ -23,6 +23,10 @@ func findUnsteady(v *rule.View) []model.Finding {
 	if n == nil || !v.AnyPrimary() {
 		return nil
 	}
+	stillStalls := stalls.StillStalls(v, n)
+	if !stillStalls && !n.Synced() { // the rules about an absent or a joining node say more
+		return nil
+	}
 	title := "%s keeps stalling all writes: %d times in %s"
 	evidence := []model.Evidence{rule.Reported(n, "was the only node to answer late", "during each of these stalls")}
 	if drops := len(stalls.Drops(v, n)); drops > 0 {
@@ -30,18 +34,25 @@ func findUnsteady(v *rule.View) []model.Finding {
 		often := phrase.Count(drops, "time") + ", without a restart"
 		evidence = []model.Evidence{rule.Reported(n, "dropped out of the Primary Component", often)}
 	}
-	evict := "Evict " + n.Name + ", or stop it on its host: writes then go on without it."
-	if n.LastWrite.After(times[0]) {
-		evict += " Its own clients must then use another node."
+	f := model.Finding{
+		About: n.ID, Nodes: []string{n.ID}, Since: times[0], Timed: true, Cause: model.CauseSilent, Evidence: evidence,
 	}
-	return []model.Finding{{
-		About: n.ID, Nodes: []string{n.ID}, Since: times[0], Timed: true, Cause: model.CauseSilent, Action: clue.Evict,
-		Title:    fmt.Sprintf(title, n.Name, len(times), phrase.Span(v.At.Sub(times[0]))),
-		Evidence: evidence,
-		Why:      "It answers both galeratop and the group only now and then, and every commit waits for every member.",
-		Advice: []step.Step{
-			step.Cure(model.EffectStop, evict, n.ID),
-			{Text: "Look at its host before it rejoins: CPU and its quota, steal, swap, and the network link."},
-		},
-	}}
+	const host = "CPU and its quota, steal, swap, and the network link."
+	if !stillStalls {
+		f.Level, f.Blame.Past = model.LevelWarning, true
+		f.Title = fmt.Sprintf("%s has stalled all writes %d times, and serves well again", n.Name, len(times))
+		f.Why = "Every commit waits for every member, so writes will stall again if the cause is still there."
+		f.Advice = step.Harmless("Look at its host: " + host)
+		return []model.Finding{f}
+	}
+	stop := "Stop " + n.Name + " on its host, or evict it if you cannot: writes then go on without it."
+	if n.LastWrite.After(times[0]) {
+		stop += " Its own clients must then use another node."
+	}
+	f.Title, f.Action = fmt.Sprintf(title, n.Name, len(times), phrase.Span(v.At.Sub(times[0]))), clue.Evict
+	f.Why = "It answers both galeratop and the group only now and then, and every commit waits for every member."
+	f.Advice = []step.Step{
+		step.Cure(model.EffectStop, stop, n.ID), {Text: "Look at its host before it rejoins: " + host},
+	}
+	return []model.Finding{f}
 }

@@ -14,6 +14,9 @@ const (
 // Evict is the action that takes out a member which keeps stalling the others.
 const Evict = "evict"
 
+// Unevict is the action that empties the members' lists of evictions.
+const Unevict = "unevict"
+
 // ListLocks is the action that loads MariaDB's plugin metadata_lock_info on one node.
 const ListLocks = "list-locks"
 

@@ -19,7 +19,7 @@ const settles = 3 * time.Second
 func writesStall(s *model.Snapshot) bool {
 	return slices.ContainsFunc(s.Findings, func(f model.Finding) bool {
 		stalls := f.Rule == "no-writes" || f.Rule == "unsteady-member"
-		return stalls && f.Cluster == "" && !f.Blame.Fading
+		return stalls && f.Cluster == "" && !f.Blame.Fading && !f.Blame.Past
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/stall"
 	"github.com/galeratop/galeratop/model"
 )
@@ -17,6 +18,8 @@ const (
 	// unsteadySpan is how long a member's lapses and silences count.
 	unsteadySpan = 2 * time.Minute
 	sameTime     = 2 * time.Second
+	// calmSpan is how long a member must have held up nobody before it no longer counts as stalling the group.
+	calmSpan = 10 * time.Second
 )
 
 // unsteady returns the node that has lately been the only one to answer late, and that the group has dropped or has
@@ -46,6 +49,18 @@ func KeepsStalling(v *rule.View) (n *model.Node, times []time.Time) {
 		return nil, nil
 	}
 	return n, times
+}
+
+// StillStalls reports whether the group has just waited for a node or dropped it, or is likely to wait for it now. The
+// silence of a node that the group has gone on without holds up nobody.
+func StillStalls(v *rule.View, n *model.Node) bool {
+	isRecent := func(at time.Time) bool { return v.At.Sub(at) < calmSpan }
+	if slices.ContainsFunc(lapses(v, n), isRecent) {
+		return true
+	}
+	awaits := func(c *model.Component) bool { return slices.Contains(c.Silent, n.ID) }
+	takesPart := n.Up() || slices.ContainsFunc(lookup.Primaries(v.Snapshot), awaits)
+	return takesPart && wasLate(v, n, v.At, calmSpan)
 }
 
 // lapses returns when the group has lately dropped a node, or has waited for it.

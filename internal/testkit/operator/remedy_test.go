@@ -40,6 +40,12 @@ var troubles = map[string]trouble{
 	"idle-transaction": {happens: []demo.Action{{Do: demo.LockRows, Node: "db2"}}, ends: true},
 	"history-list":     {happens: []demo.Action{{Do: demo.HoldPurge, Node: "db2"}}, ends: true},
 
+	"eviction-left": {
+		happens: []demo.Action{
+			{Do: demo.Set, Node: "db1", Text: "wsrep_provider_options=evs.evict=48a25e3e-04b7-11f2-a6f0-c77e924ccc7b"},
+		},
+		ends: true,
+	},
 	"misrouted": {
 		front: oneWriter(2), happens: []demo.Action{{Do: demo.Set, Node: "db1", Text: "wsrep_reject_queries=ALL"}}, ends: true,
 	},
