@@ -196,6 +196,12 @@ func (g *Group) lacksSegment(j *Joiner) bool {
 	return !j.Segment.Known && slices.ContainsFunc(g.members, hasSegment)
 }
 
+// knowsPreference reports whether the joiner's segment and its wsrep_sst_donor leave no doubt about whom it prefers.
+func (g *Group) knowsPreference(j *Joiner) bool {
+	hasRivals := func(entry string) bool { return g.countMatches(entry) > 1 }
+	return !g.lacksSegment(j) && !slices.ContainsFunc(j.donors(), hasRivals)
+}
+
 // countMatches counts the nodes that an entry of wsrep_sst_donor can mean, including the joiner.
 func (g *Group) countMatches(entry string) (count int) {
 	for _, name := range g.names {

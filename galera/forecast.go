@@ -141,8 +141,7 @@ func (f *JoinForecast) fromPosition(s *model.Snapshot, g *Group, j *Joiner) {
 	donor, last := j.preferred(able), deepestCache(able)
 	held, _ := lowestCached(last)
 	f.Kind, f.Last, f.Full = ProspectIST, last.ID, GcacheFull(last)
-	hasRivals := func(entry string) bool { return g.countMatches(entry) > 1 }
-	if !g.lacksSegment(j) && !slices.ContainsFunc(j.donors(), hasRivals) {
+	if g.knowsPreference(j) {
 		able = []*model.Node{donor}
 	}
 	f.setDonor(s, j, able)

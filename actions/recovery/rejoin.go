@@ -259,13 +259,13 @@ func logByHand(n *node) steps.ManualCommand {
 
 // evictionLeft ends the rejoin of an evicted node. A refusal leaves the warning, and does not hold up the recovery.
 func evictionLeft(w *world) *steps.Move {
-	i := slices.IndexFunc(w.Snapshot.Findings, func(f model.Finding) bool {
+	i := slices.IndexFunc(w.Findings, func(f model.Finding) bool {
 		return f.Action == clue.Unevict && f.Cluster == "" && !f.Silenced()
 	})
 	if i < 0 || len(w.primaries) != 1 {
 		return nil
 	}
-	f := &w.Snapshot.Findings[i]
+	f := &w.Findings[i]
 	order := steps.Order{Node: f.Nodes[0], Action: clue.Unevict}
 	if w.find(order.Node) == nil || w.plan(order).Refusal() != "" {
 		return nil

@@ -88,8 +88,7 @@ func (c *hostCase) cures(a *actions.Attempt) bool {
 	case a.Elsewhere():
 		return false
 	case cause == "no-donor":
-		kind := c.forecast().Kind
-		return kind == galera.ProspectIST || kind == galera.ProspectSST
+		return slices.Contains([]galera.Prospect{galera.ProspectIST, galera.ProspectSST}, c.forecast().Kind)
 	}
 	return slices.Contains(curedBySST, cause) && needsSST(c) || slices.Contains(curedByForcedSST, cause) && row.replaces
 }
