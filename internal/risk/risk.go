@@ -13,3 +13,6 @@ func Add(p *actions.Plan, texts ...string) {
 func AddUnknown(p *actions.Plan, texts ...string) {
 	p.Unknowns, p.Risks = append(p.Unknowns, texts...), append(p.Risks, texts...)
 }
+
+// None stands in the place of the losses of a step that has none. The form shows it without a warning sign.
+const None = "No data is lost in this step."
