@@ -21,11 +21,13 @@ type leave struct {
 // updateLeaves sets Found.Stopped and Found.Stops of the nodes.
 func (p *Past) updateLeaves(s *model.Snapshot) {
 	commits := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Synced() && n.Rates.Committed.V > 0 })
+	// If no Primary node is left, all stop being members at once, also in a crash.
+	witnessed := slices.ContainsFunc(s.Nodes, func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() })
 	for _, n := range s.Nodes {
 		l, isMember := &p.Node(n.ID).leave, judge.Locate(s, n).IsMember()
 		if l.listed && !isMember {
 			l.stopped = time.Time{}
-			if l.joined && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {
+			if l.joined && witnessed && s.At.Sub(l.alive) < suspectTimeout(n)-s.Interval {
 				l.stopped, l.stops = s.At, append(l.stops, s.At)
 			}
 		}
