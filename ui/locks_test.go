@@ -77,6 +77,8 @@ const waitsForMetadata = "Waiting for table metadata lock"
 
 func metadataPileUp() *world {
 	return locked(model.Locks{Blind: "metadata locks not visible: INSTALL SONAME 'metadata_lock_info'"}).on("db2", 1, func(n *model.Node) {
+		s := &n.Sample.Status // in total order, the ALTER would abort the transaction
+		s.LocalState, s.StateComment, s.DesyncCount = model.N(2), "Donor/Desynced", model.N(1)
 		put(n, client(601, 312, "", ""), client(602, 44, waitsForMetadata, "ALTER TABLE orders ADD INDEX status_created (status, created_at)"))
 		for i := range uint64(14) {
 			put(n, client(610+i, 40-int(i), waitsForMetadata, fmt.Sprintf("SELECT * FROM orders WHERE id = %d", i)))

@@ -38,6 +38,7 @@ var troubles = map[string]trouble{
 	"maintenance":      {flavour: model.FlavourPXC, happens: []demo.Action{{Do: demo.Set, Node: "db2", Text: "pxc_maint_mode=MAINTENANCE"}}, ends: true},
 	"link-stopped":     {happens: []demo.Action{{Do: demo.Follow, Node: "db2", Text: "old-master"}, {Do: demo.HaltLink, Node: "db2"}}, ends: true},
 	"idle-transaction": {happens: []demo.Action{{Do: demo.LockRows, Node: "db2"}}, ends: true},
+	"read-lock":        {happens: []demo.Action{{Do: demo.Freeze, Node: "db2"}}, ends: true},
 	"history-list":     {happens: []demo.Action{{Do: demo.HoldPurge, Node: "db2"}}, ends: true},
 
 	"eviction-left": {
