@@ -96,6 +96,16 @@ func TestTheFirstStepEndsWhatTheVerdictNames(t *testing.T) {
 			n.Sample.Slow.Transactions = &model.Transactions{LockTables: []uint64{71}}
 		}), "no-writes", "kill-connection", []uint64{71}},
 		"a backup is all its sessions": {backupStalls, "no-writes", "kill-connection", []uint64{42, 43, 44}},
+		"a pool's session has flushed": {func(i int, a, b, c *model.Node) {
+			backupStalls(i, a, b, c)
+			for i := range a.Sample.Processes.Rows {
+				if p := &a.Sample.Processes.Rows[i]; p.User == "backup" {
+					p.User, p.Time = "app", time.Minute
+				}
+			}
+			modeltest.AddThreads(a, session(50, "app", "Waiting for backup lock", "UPDATE items SET v = 1", 8))
+			a.Sample.Slow.Locks = &model.Locks{Flushed: []uint64{43}}
+		}, "no-writes", "kill-connection", []uint64{43}},
 		"a flush behind a report": {
 			readersQueue(report, session(43, "dba", metadataWait, "FLUSH TABLES items", 9)),
 			"clients-wait", "kill-query", []uint64{43},

@@ -38,6 +38,9 @@ type Locks struct {
 	Blind string `json:"blind,omitempty"`
 	// Metadata is true if the server lists granted metadata locks.
 	Metadata bool `json:"metadata"`
+	// Flushed lists the idle threads that have run FLUSH or BACKUP STAGE. It is read while a lock on the whole server
+	// is waited for, and the server does not list it.
+	Flushed []uint64 `json:"flushed,omitempty"`
 }
 
 // Complete reports whether all the locks that the server shows were read. The list may be nil.

@@ -140,7 +140,8 @@ func likelyHolder(n *model.Node, rows []*model.Process) *model.Process {
 		byExclusion = nil
 	}
 	if slices.ContainsFunc(rows, waitsForServerLock) { // taking that lock ends a transaction, so an open one is no sign
-		return cmp.Or(job.LockSession(n.Sample), only(clients, takesLocks), byAccount, byExclusion)
+		flushed := only(clients, func(p *model.Process) bool { return sleeps(p) && hasFlushed(n, p) })
+		return cmp.Or(job.LockSession(n.Sample), flushed, only(clients, takesLocks), byAccount, byExclusion)
 	}
 	locks := func(p *model.Process) bool { return takesLocks(p) && !readsSnapshot(n, p) }
 	keepsTables := func(p *model.Process) bool { return sleeps(p) && hasLockedTables(n, p) }
@@ -165,6 +166,11 @@ func only(rows []*model.Process, has func(*model.Process) bool) *model.Process {
 func readsSnapshot(n *model.Node, p *model.Process) bool {
 	t := OpenTransaction(n, p.ID)
 	return Dumps(p) && t != nil && t.Age > p.Time+2*time.Second
+}
+
+func hasFlushed(n *model.Node, p *model.Process) bool {
+	locks := n.Sample.Slow.Locks
+	return locks != nil && slices.Contains(locks.Flushed, p.ID)
 }
 
 func hasLockedTables(n *model.Node, p *model.Process) bool {

@@ -21,7 +21,7 @@ var Locks = &Statement{
 	Name: "locks", Subject: model.SubjectLocks, Grant: "PROCESS",
 	Cadence: Cadence{Hidden: 5 * time.Second, Visible: 2 * time.Second, Rows: maxLocks, When: threads.ShowsWaits, Urgent: load.ShowsStall, Expensive: true},
 	Start:   func(s *model.Sample) { s.Slow.Locks = &model.Locks{} },
-	Parts:   []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks, tableHandles},
+	Parts:   []*Statement{rowLocks, rowWaits, metadataInfo, metadataInstrument, metadataLocks, tableHandles, flushers},
 	Done:    markLocksTruncated,
 
 	instead: (*Session).waitsFromEngine,
@@ -219,6 +219,34 @@ const handleSQL = `SELECT t.PROCESSLIST_ID, t.PROCESSLIST_COMMAND, h.OBJECT_SCHE
 // waitsForTable spares the server that list, which has all of its table cache, while only rows are waited for.
 func waitsForTable(s *model.Sample) bool {
 	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool { return threads.WaitKind(&p) != "" })
+}
+
+// flushers finds the sessions that may hold a global read lock. performance_schema counts each thread's statements by
+// their kind, also where it keeps no history of them.
+var flushers = &Statement{
+	Name: "sessions that have flushed", Grant: "SELECT ON performance_schema.*",
+	Unless: func(s *model.Sample) bool { return s.Slow.Locks.Metadata || !waitsForServer(s) },
+	Forms: []Form{
+		{Flavours: []model.Flavour{model.FlavourMariaDB}, Since: 100502, PerfS: true, SQL: flusherSQL, Columns: threadColumn},
+		{Flavours: MySQLFamily, Since: 50700, PerfS: true, SQL: flusherSQL, Columns: threadColumn},
+	},
+	Row:     func(s *model.Sample, r Row) { s.Slow.Locks.Flushed = append(s.Slow.Locks.Flushed, thread(r, 0)) },
+	Refused: func(*model.Sample, error) {}, // Blind says already that the locks are not listed
+}
+
+var threadColumn = []string{"PROCESSLIST_ID"}
+
+const flusherSQL = `SELECT t.PROCESSLIST_ID
+ FROM performance_schema.events_statements_summary_by_thread_by_event_name e
+ JOIN performance_schema.threads t ON t.THREAD_ID = e.THREAD_ID
+ WHERE e.EVENT_NAME IN ('statement/sql/flush', 'statement/sql/backup') AND e.COUNT_STAR <> 0
+ AND t.PROCESSLIST_COMMAND = 'Sleep' LIMIT %d`
+
+func waitsForServer(s *model.Sample) bool {
+	return slices.ContainsFunc(s.Processes.Rows, func(p model.Process) bool {
+		kind := threads.WaitKind(&p)
+		return kind == model.LockBackup || kind == model.LockGlobal
+	})
 }
 
 func addLock(s *model.Sample, l model.Lock) {

@@ -91,7 +91,8 @@ func TestNoStatementChangesAServer(t *testing.T) {
 	}
 }
 
-var changes = regexp.MustCompile(`\b(FLUSH|FOR UPDATE|LOCK IN|INTO|SLEEP\(|GET_LOCK|KILL|SET)\b`)
+// A word after a slash is part of an instrument's name.
+var changes = regexp.MustCompile(`[^/]\b(FLUSH|FOR UPDATE|LOCK IN|INTO|SLEEP\(|GET_LOCK|KILL|SET)\b`)
 
 func TestAServersFlavourFollowsFromWhatItSays(t *testing.T) {
 	for name, c := range map[string]struct {

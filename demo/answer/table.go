@@ -83,9 +83,14 @@ func init() {
 		"data_lock_waits":    {columns: rowLockColumns, rows: lockRows(waitingRowLocks)},
 		"metadata_lock_info": {columns: pluginColumns, rows: lockRows(func(n *group.Node) []group.Lock { return n.Threads.MetadataLocks(false) }), order: longestFirst},
 		"metadata_locks":     {columns: metadataColumns, rows: lockRows(func(n *group.Node) []group.Lock { return n.Threads.MetadataLocks(true) }), order: waitersLast},
-		"table_handles":      {columns: texts("PROCESSLIST_ID", "PROCESSLIST_COMMAND", "OBJECT_SCHEMA", "OBJECT_NAME", "EXTERNAL_LOCK"), rows: noRows},
-		"setup_instruments":  {columns: instrumentColumns, rows: func(*Session) []any { return list("wait/lock/metadata/sql/mdl") }},
+		"table_handles": {rows: noRows, columns: texts(
+			"PROCESSLIST_ID", "PROCESSLIST_USER", "PROCESSLIST_COMMAND", "OBJECT_SCHEMA", "OBJECT_NAME", "EXTERNAL_LOCK",
+		)},
+		"setup_instruments": {columns: instrumentColumns, rows: func(*Session) []any { return list("wait/lock/metadata/sql/mdl") }},
 
+		"events_statements_summary_by_thread_by_event_name": {
+			columns: texts("PROCESSLIST_ID", "PROCESSLIST_COMMAND", "EVENT_NAME", "COUNT_STAR"), rows: noRows,
+		},
 		"events_statements_summary_global_by_event_name": {columns: verbColumns, rows: oneRow},
 		"events_errors_summary_global_by_error":          {columns: errorColumns, rows: oneRow},
 		"host_cache":                                     {columns: hostColumns, rows: oneRow},
