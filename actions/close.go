@@ -46,7 +46,8 @@ func (r *Run) resultWithin(ctx context.Context) Result {
 	if r.result.Stage >= Done {
 		return r.result
 	}
-	result := Result{Stage: NotYet, Steps: slices.Clone(r.steps), Text: "galeratop ended during a step, which may go on"}
+	const text = "galeratop ended during a step, which may go on."
+	result := Result{Stage: NotYet, Steps: slices.Clone(r.steps), Text: text}
 	if r.audit != nil {
 		line := r.audit.line("end")
 		line.Result = &auditResult{Stage: result.Stage.String(), Text: result.Text, Took: line.At.Sub(r.began)}
@@ -60,7 +61,7 @@ func leftOf(p *Plan, result Result) string {
 	const listed = 6
 	lines := []string{p.Title + " is unfinished:"}
 	if len(p.Steps) > listed {
-		return mark.Plain(lines[0] + " " + result.Text)
+		return mark.Plain(p.Title + " is unfinished. " + result.Text)
 	}
 	states := map[Stage]string{Waiting: "not run", Stopped: "not run", Done: "done", Wrong: "failed"}
 	for i, step := range result.Steps {
@@ -71,7 +72,7 @@ func leftOf(p *Plan, result Result) string {
 		lines = append(lines, "  "+result.Note)
 	}
 	if p.Undo != "" {
-		lines = append(lines, "  to undo what was sent: "+p.Undo)
+		lines = append(lines, "  What was sent can be undone. "+p.Undo)
 	}
 	return mark.Plain(strings.Join(lines, "\n"))
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -92,12 +93,12 @@ func (r *Runner) noteDivergence(p *Plan, result *Result) {
 	if err == nil {
 		return
 	}
-	what := "that its data was replaced"
+	what := "It could not be recorded that the node's data was replaced: "
 	if len(p.GivenUp) > 0 {
-		what = "that its data is given up, so let it rejoin by SST only"
+		what = "Let the node rejoin by SST only. It could not be recorded that its data is given up: "
 	}
 	result.Code, result.Stage = cmp.Or(result.Code, CodeNotRecorded), max(result.Stage, NotYet)
-	result.Text += "; it is not recorded " + what + ": " + model.Printable(err.Error(), 300)
+	result.Text = prose.Join(result.Text, what+model.Printable(err.Error(), 300))
 }
 
 // DeclareEqual records that the user compared these nodes' rows and found them identical. It takes effect only if the

@@ -5,13 +5,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/server/pool"
 	"github.com/galeratop/galeratop/model"
 )
@@ -212,7 +212,7 @@ func (r *Run) perform(ctx context.Context) (stopped string) {
 	stopped = r.runSteps(ctx)
 	sharing.Wait()
 	if unshared != nil {
-		r.Note = strings.TrimPrefix(r.Note+"; "+unshared.Error(), "; ")
+		r.Note = prose.Join(r.Note, unshared.Error())
 	}
 	return stopped
 }
@@ -244,7 +244,7 @@ func (r *Run) fail(why string) {
 			r.Publish(Progress{Step: i, Stage: Wrong, Text: why})
 		}
 	}
-	r.halt(0, "an earlier step failed")
+	r.halt(0, "An earlier step failed.")
 }
 
 // admit checks that the run may start and logs its intent. It returns the reason for a refusal, or "".
@@ -260,7 +260,7 @@ func (r *Run) admit() string {
 	case r.Plan.Refusal() != "":
 		return r.stopAs(r.Plan.RefusalCode(), r.Plan.Refusal())
 	case len(r.Plan.Steps) == 0:
-		return r.stopAs(CodeNothingToDo, "nothing to do")
+		return r.stopAs(CodeNothingToDo, "there is nothing to do")
 	}
 	if reason := r.replan(0); reason != "" {
 		return reason
@@ -272,7 +272,7 @@ func (r *Run) admit() string {
 	}
 	audit, err := o.Audit.begin(r)
 	if err != nil {
-		return r.stopAs("no-audit", fmt.Sprintf("cannot write the audit log, so nothing is done: %v", err))
+		return r.stopAs("no-audit", fmt.Sprintf("the audit log cannot be written, so nothing is done: %v", err))
 	}
 	r.mutex.Lock()
 	r.audit = audit
@@ -332,7 +332,7 @@ func (r *Run) dropReason(step int) string {
 // step runs one step and returns why the run must stop, or "".
 func (r *Run) step(ctx context.Context, i int) string {
 	if r.cancelled() {
-		return r.stopAs("cancelled", "cancelled")
+		return r.stopAs("cancelled", "The action was cancelled.")
 	}
 	// Independent steps check their targets on the server, which is newer than any snapshot.
 	if !r.action.Independent {
@@ -344,7 +344,7 @@ func (r *Run) step(ctx context.Context, i int) string {
 		if !r.action.Independent {
 			return reason
 		}
-		_ = r.Record(i, Outcome{Stage: Stopped, Text: reason}, 0)
+		_ = r.Record(i, Outcome{Stage: Stopped, Text: prose.Sentence(reason)}, 0)
 		return ""
 	}
 	r.Publish(Progress{Step: i, Stage: Running})
@@ -373,7 +373,7 @@ func (r *Run) haltReason(step int) string {
 		return s.Text
 	case NotYet, Wrong:
 		if step < len(r.steps)-1 {
-			return r.stopAs("step-failed", "an earlier step did not succeed: "+s.Text)
+			return r.stopAs("step-failed", prose.Join("An earlier step did not succeed.", s.Text))
 		}
 	}
 	return ""
@@ -411,9 +411,9 @@ func (r *Run) settleUnverified() {
 		r.mutex.Lock()
 		text := r.steps[i].Text
 		r.mutex.Unlock()
-		text = cmp.Or(text, "no effect was seen in time")
+		text = cmp.Or(text, "No effect was seen in time.")
 		if r.cancelled() {
-			text += "; cancelled, so no longer watched: the command had been sent"
+			text = prose.Join(text, "The command had been sent, and is no longer watched since you cancelled.")
 		}
 		r.Settle(i, NotYet, text)
 	}
@@ -423,7 +423,7 @@ func (r *Run) settleUnverified() {
 func (r *Run) halt(from int, reason string) {
 	for i := from; i < len(r.Plan.Steps); i++ {
 		if s := r.stage(i); s == Waiting {
-			r.Publish(Progress{Step: i, Stage: Stopped, Text: reason})
+			r.Publish(Progress{Step: i, Stage: Stopped, Text: prose.Sentence(reason)})
 		}
 	}
 }
@@ -442,16 +442,14 @@ func (r *Run) end(stopped string) {
 	if stopped != "" {
 		result.Stage = max(result.Stage, Stopped)
 	}
-	result.Text = summary(r.Plan, steps, stopped)
-	if r.Note != "" {
-		result.Text += "; " + r.Note
-	}
+	result.Text = summary(r.Plan, steps, stopped, r.Note)
 	if r.audit != nil {
 		r.Runner.noteDivergence(r.Plan, &result)
 		if err := r.audit.end(result, r.Runner.Options.Clock().Sub(r.began)); err != nil {
-			result.Text += "; the audit log could not be completed: " + model.Printable(err.Error(), 200)
+			why := model.Printable(err.Error(), 200)
+			result.Text = prose.Join(result.Text, "The audit log could not be completed: "+why)
 		} else if where, diverted := statefile.Diverted(); diverted {
-			result.Text += "; " + where
+			result.Text = prose.Join(result.Text, where)
 		}
 	}
 	r.mutex.Lock()

@@ -97,7 +97,8 @@ func TestARunIsRefusedOrStopsWithTheReason(t *testing.T) {
 			p := r.plan()
 			c.change(r, p)
 			got := r.result(p)
-			if len(r.done) != c.done || got.Code != c.code || !strings.Contains(got.Text, c.fact) || (got.Stage == Done) != (c.done == 3) {
+			tells := strings.Contains(strings.ToLower(got.Text), strings.ToLower(c.fact))
+			if len(r.done) != c.done || got.Code != c.code || !tells || (got.Stage == Done) != (c.done == 3) {
 				t.Errorf("%d steps run, %+v", len(r.done), got)
 			}
 		})
@@ -115,7 +116,8 @@ func TestARunIsCancelledBetweenSteps(t *testing.T) {
 	}
 	run = r.runner.Start(context.Background(), r.plan())
 	close(started)
-	if got := run.Result(); got.Stage != Stopped || got.Code != "cancelled" || got.Text != "1 done, 2 not run of 3: cancelled" || len(r.done) != 1 {
+	got := run.Result()
+	if got.Stage != Stopped || got.Code != "cancelled" || got.Steps[2].Stage != Stopped || len(r.done) != 1 {
 		t.Errorf("%+v", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/server/dial"
 	"github.com/galeratop/galeratop/internal/server/privilege"
 	"github.com/galeratop/galeratop/internal/server/quote"
@@ -50,17 +51,17 @@ func (l *Link) Apply(ctx context.Context, limit time.Duration, sql string) Outco
 	return l.send(ctx, limit, sql, notRun)
 }
 
-const notRun = "not run: "
+const notRun = "The statement was not run. "
 
 // send runs a statement. lead introduces the explanation if the server rejects it.
 func (l *Link) send(ctx context.Context, limit time.Duration, sql, lead string) Outcome {
 	err := l.execWithin(ctx, limit, sql)
 	code, text, answered := ask.ServerError(err)
-	out := Outcome{Stage: Verifying, Text: "the server accepted the command", Ran: []string{sql}}
+	out := Outcome{Stage: Verifying, Text: "The server accepted the command.", Ran: []string{sql}}
 	switch {
 	case err == nil:
 	case !answered:
-		out.Text = "no answer in time, or connection lost; checking whether it took effect"
+		out.Text = "The command got no answer, so galeratop is checking whether it took effect."
 	default:
 		out.Stage, out.Text = Wrong, lead+refusal(&l.node.Sample.Server, sql, code, text)
 	}
@@ -76,19 +77,21 @@ func refusal(s *model.Server, sql string, code uint16, text string) string {
 	switch code {
 	case errDenied:
 		grant := requiredPrivilege(s, sql)
-		return fmt.Sprintf("the account may not do this: GRANT %s ON *.* TO the account (error %d: %s)", grant, code, text)
+		return fmt.Sprintf("The account needs GRANT %s ON *.* for this (error %d: %s).", grant, code, text)
 	case errArguments:
-		return fmt.Sprintf("the provider rejects it for now: the node is disconnected, or the membership is changing (error %d: %s)", code, text)
+		const why = "The node is disconnected or the membership is changing, so the provider rejects this for now"
+		return fmt.Sprintf("%s (error %d: %s).", why, code, text)
 	case errValue:
-		return fmt.Sprintf("the server rejects the value for now (error %d: %s)", code, text)
+		return fmt.Sprintf("The server rejects the value for now (error %d: %s).", code, text)
 	case errType:
-		return fmt.Sprintf("wrong type of value for this setting (error %d: %s)", code, text)
+		return fmt.Sprintf("The value has the wrong type for this setting (error %d: %s).", code, text)
 	case errReadOnly:
-		return fmt.Sprintf("it cannot be changed at runtime: set it in the option file and restart the node (error %d: %s)", code, text)
+		const cure = "Set it in the option file and restart the node."
+		return fmt.Sprintf("The setting cannot be changed at runtime (error %d: %s). %s", code, text, cure)
 	case errNotReady:
-		return fmt.Sprintf("the node is not ready (error %d)", code)
+		return fmt.Sprintf("The node is not ready (error %d).", code)
 	}
-	return fmt.Sprintf("error %d: %s", code, text)
+	return prose.Sentence(fmt.Sprintf("The server answered with error %d: %s", code, text))
 }
 
 // requiredPrivilege returns what to grant for a statement that was denied.

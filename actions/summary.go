@@ -1,8 +1,11 @@
 package actions
 
 import (
+	"cmp"
 	"fmt"
-	"strings"
+
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // summarizer is a plan's subject that has its own words for the result of several steps.
@@ -10,8 +13,8 @@ type summarizer interface {
 	Summary(p *Plan, steps []Progress) string
 }
 
-// summary describes which steps were done and which were not.
-func summary(p *Plan, steps []Progress, stopped string) string {
+// summary describes which steps were done and which were not. It ends with the run's note.
+func summary(p *Plan, steps []Progress, stopped, note string) string {
 	var count [Wrong + 1]int
 	total, last := 0, ""
 	for i, s := range steps {
@@ -22,31 +25,40 @@ func summary(p *Plan, steps []Progress, stopped string) string {
 		count[s.Stage]++
 		last = s.Text
 	}
-	if total == 1 {
+	own, hasOwn := p.Subject.(summarizer)
+	complete := count[Done] == total && stopped == ""
+	switch {
+	case total == 1 && note == "":
 		return last
+	case total == 0:
+		return prose.Join(stopped, note)
+	case total == 1:
+		return prose.Join(last, note)
+	case hasOwn:
+		return prose.Join(own.Summary(p, steps), stopped, note)
+	case complete && p.OnHost(): // the other steps have only prepared the last
+		return prose.Join(last, note)
+	case complete:
+		return prose.Sentence(cmp.Or(note, fmt.Sprintf("All %d steps are done.", total)))
 	}
-	if own, can := p.Subject.(summarizer); can {
-		return strings.TrimSuffix(own.Summary(p, steps)+": "+stopped, ": ")
-	}
+	return prose.Join(tally(count, total), stopped, note)
+}
+
+// tally counts the steps by their stage.
+func tally(count [Wrong + 1]int, total int) string {
 	var parts []string
 	for _, part := range []struct {
-		stage Stage
-		words string
+		stage     Stage
+		one, many string
 	}{
-		{Done, "%d done"},
-		{NotYet, "%d not confirmed yet"},
-		{Stopped, "%d not run"},
-		{Wrong, "%d failed"},
+		{Done, "is done", "are done"},
+		{NotYet, "is not confirmed yet", "are not confirmed yet"},
+		{Stopped, "was not run", "were not run"},
+		{Wrong, "failed", "failed"},
 	} {
 		if n := count[part.stage]; n > 0 {
-			parts = append(parts, fmt.Sprintf(part.words, n))
+			parts = append(parts, phrase.Number(n, part.one, part.many))
 		}
 	}
-	text := strings.Join(parts, ", ") + fmt.Sprintf(" of %d", total)
-	if stopped != "" {
-		text += ": " + stopped
-	} else if p.OnHost() && count[Done] == total { // the others have only prepared it
-		text += ": " + last
-	}
-	return text
+	return fmt.Sprintf("Of %d steps, %s.", total, phrase.And(parts))
 }

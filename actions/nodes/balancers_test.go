@@ -212,7 +212,7 @@ func TestADrainThatFailsHalfWaySaysWhereTheNodeIsOut(t *testing.T) {
 	behindSimulated(t, func(t *testing.T, c balancedConsole) {
 		c.meddle(2, func(balancer.Change) error { return errors.New("permission denied") })
 		p := ready(c.Console, "db1", "drain", "")
-		if result, _ := c.RunPlan(p); result.Stage != actions.Wrong || !strings.HasSuffix(result.Text, "db1 is out at lb1, in at lb2") {
+		if result, _ := c.RunPlan(p); result.Stage != actions.Wrong || !strings.Contains(result.Text, "db1 is out at lb1, in at lb2") {
 			t.Fatalf("%+v", result)
 		}
 		if mustUndo(c.Console, p); c.held() != "" {

@@ -100,7 +100,7 @@ func TestSettingsOfASimulatedNodeAreChangedAndRestored(t *testing.T) {
 				for _, p := range plans {
 					mustUndo(c, p)
 				}
-				plans = []*actions.Plan{mustRun(c, "db2", "drain", "", "it wants no clients"), mustRun(c, "db3", "drain-kill", "", "2 done of 2")}
+				plans = []*actions.Plan{mustRun(c, "db2", "drain", "", "it wants no clients"), mustRun(c, "db3", "drain-kill", "", "All 2 steps are done")}
 				for _, p := range plans {
 					mustUndo(c, p)
 				}
@@ -152,7 +152,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 		if err := sim.Do(demo.Action{Do: demo.Hang, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
-		mustRun(c, "db3", "evict", "", "2 done of 2")
+		mustRun(c, "db3", "evict", "", "All 2 steps are done")
 		if err := sim.Do(demo.Action{Do: demo.Resume, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}
@@ -161,7 +161,7 @@ func TestASimulatedNodeIsEvictedAndComesBackUnderANewID(t *testing.T) {
 			return n.Up() && n.Status().ClusterStatus == model.Disconnected
 		})
 		reconnectAtRisk(c, "db3")
-		mustRun(c, "db3", "unevict", "", "2 done of 2")
+		mustRun(c, "db3", "unevict", "", "All 2 steps are done")
 	})
 }
 
