@@ -96,7 +96,7 @@ func TestARollingRestartIsLedFromATerminal(t *testing.T) {
 		dry := o
 		dry.dry = true
 		text, err := runRollingRestart(t, sim, audit, dry)
-		if err != nil || !strings.Contains(text, "Drain db") || !strings.Contains(text, "turn 3") {
+		if err != nil || !strings.Contains(text, "drained") || !strings.Contains(text, "turn 3") {
 			t.Fatalf("%s%v", text, err)
 		}
 		if h, err := audit.History("shop"); err != nil || h.Procedures != nil || h.Runs != nil {
@@ -188,9 +188,9 @@ func TestARollingRestartThatIsBrokenOffCanBeUndone(t *testing.T) {
 		ran, left            string
 	}{
 		"a drain is undone":     {[]string{drained}, []string{"shop", "y"}, "drain undrain", ""},
-		"or left":               {[]string{drained}, []string{"shop", "n"}, "drain", "WAS DRAINED"},
+		"or left":               {[]string{drained}, []string{"shop", "n"}, "drain", "was drained"},
 		"a stop is undone":      {[]string{stopped}, []string{"shop", "db1", "db2", "db3"}, "drain service-stop start", ""},
-		"a second Ctrl-C quits": {[]string{stopped, "To do this"}, []string{"shop"}, "drain service-stop", "IS STOPPED"},
+		"a second Ctrl-C quits": {[]string{stopped, "To do this"}, []string{"shop"}, "drain service-stop", "is stopped, and"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv("XDG_STATE_HOME", t.TempDir())

@@ -245,7 +245,7 @@ func TestASimulatedServerThatDoesNotStartStopsARollingRestart(t *testing.T) {
 		}
 		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, failing), shortWaits()).shows("3 of 3 nodes Synced")
 		s.Press(":", "rolling restart", "Enter").shows("Drain db", "Type shop-prod").Press("shop-prod", "Enter")
-		s.showsWithin(time.Minute, "its start failed", "Job for mariadb.service failed", "0 of 3 done",
+		s.showsWithin(time.Minute, "The start of", "Job for mariadb.service failed", "0 of 3 done",
 			"Type shop-prod or abort and Enter to continue")
 		mended.Store(true)
 		s.Press("shop-prod", "Enter").showsWithin(time.Minute, "1 of 3 done").Press("p").showsWithin(time.Minute, "paused;", "Type shop-prod or abort and Enter to continue")
@@ -263,7 +263,7 @@ func TestWhatAnAbortedRestartHasLeftIsUndoneInTheConsole(t *testing.T) {
 		s := onHosts(t, sim.Addresses()[:1], sim.Driver, hostsOf(sim, works), console.Options{}).shows("3 of 3 nodes Synced")
 		s.Press(":", "rolling restart", "Enter").shows("Type shop-prod")
 		s.Press("shop-prod", "Enter").shows("left to disconnect")
-		s.Press("p").shows("paused;", "WAS DRAINED").Press("abort", "Enter").shows("aborted;", "WAS DRAINED", "Enter: undo")
+		s.Press("p").shows("paused;", "was drained").Press("abort", "Enter").shows("aborted;", "was drained", "Enter: undo")
 		s.Press("Enter").shows("Undrain db", "show the plan").Press("Enter").shows("Run this?").Press("y")
 		s.shows("Aborted before the end").Press("Esc").shows("3 of 3 nodes Synced")
 	})
@@ -274,7 +274,7 @@ func TestAPausedRestartReturnsItsNodeBehindAClosedScreen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onIncident(t, console.Options{})
 		s.Press(":", "rolling restart", "Enter").shows("Type shop-prod")
-		s.Press("shop-prod", "Enter").shows("left to disconnect").Press("p").shows("paused;", "WAS DRAINED").Press("Esc")
+		s.Press("shop-prod", "Enter").shows("left to disconnect").Press("p").shows("paused;", "was drained").Press("Esc")
 		h, err := (&actions.Audit{Path: s.audit}).History("shop-prod")
 		actiontest.Must(t, err)
 		for _, name := range []string{"db1", "db2", "db3"} {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -31,7 +31,7 @@ func (k *killPlanner) addCost(t *killTarget, n *model.Node) {
 		runs = max(runs, now.Time)
 	}
 	if trx.Age > runs+time.Second {
-		k.open = append(k.open, fmt.Sprintf("%s: open for %s, %s changed, %s locked",
+		k.open = append(k.open, fmt.Sprintf("That of %s is %s old, with %s changed and %s locked.",
 			t.label(), span(trx.Age), phrase.Count(int(trx.Modified), "row"), phrase.Count(int(trx.Locked), "row")))
 		return
 	}
@@ -56,13 +56,15 @@ func (k *killPlanner) finish() *actions.Plan {
 	case k.count == 0:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the chosen query has already ended"))
 	}
-	p.Effects = sweep.Dangers(k.nodes, k.call, k.subject.kind == Connection)
+	risk.Add(p, sweep.Dangers(k.nodes, k.call, k.subject.kind == Connection)...)
 	if k.endsBackup {
-		p.Effects = append(p.Effects, "this backup is LOST: what it has written so far cannot be restored")
+		risk.Add(p, "The backup is lost. What it has written so far cannot be restored.")
 	}
+	k.noteSuspects()
 	if k.committing > 0 {
-		p.Effects = append(p.Effects, phrase.Number(k.committing, "writer is", "writers are")+
-			" already committing, and will NOT be stopped: the commit stands")
+		risk.Add(p, phrase.Number(k.committing,
+			"writer is already committing. No KILL stops that, so its commit stands.",
+			"writers are already committing. No KILL stops that, so their commits stand."))
 	}
 	switch {
 	case k.count == 0:
@@ -72,10 +74,9 @@ func (k *killPlanner) finish() *actions.Plan {
 		k.queryEffects()
 	}
 	k.noteBlockers()
-	k.noteSuspects()
-	p.Verify = "each thread is checked until it is gone and rolled back, for up to 10 s"
+	p.Verify = "Each thread is checked for up to 10 s, until it is gone and rolled back."
 	if k.subject.kind == Query {
-		p.Verify = "each thread is checked until its statement has ended, for up to 10 s"
+		p.Verify = "Each thread is checked for up to 10 s, until its statement has ended."
 	}
 	k.checkPrivileges()
 	p.Split(&p.Refused)
@@ -124,52 +125,48 @@ func (k *killPlanner) setConfirmation() {
 
 func (k *killPlanner) connectionEffects() {
 	p := k.plan
-	p.Effects = append(p.Effects, phrase.Number(k.count, "connection is closed; its client loses it and may reconnect",
-		"connections are closed; their clients lose them and may reconnect"))
 	switch {
 	case k.rollback > 0:
-		p.Effects = append(p.Effects, k.rollbackEffect())
+		risk.Add(p, fmt.Sprintf("%s rolled back on %s, which takes at most %s.",
+			phrase.Number(int(k.rollback), "changed row is", "changed rows are"),
+			actions.Names(k.nodes), span(k.longest)))
 	case !k.trxUnknown:
-		p.Effects = append(p.Effects, "nothing to roll back, as far as seen")
+		p.Effects = append(p.Effects, "No uncommitted changes were found.")
 	}
 	if k.trxUnknown {
-		p.Unknowns = append(p.Unknowns, "how many rows will be rolled back: the open transactions could not be read")
+		risk.AddUnknown(p, "The open transactions could not be read, so an unknown number of rows is rolled back.")
 	}
+	risk.Add(p, phrase.Agree(k.count, "The client loses its connection, and may reconnect.",
+		fmt.Sprintf("%d clients lose their connections, and may reconnect.", k.count)))
 	k.commonUnknowns()
 }
 
 func (k *killPlanner) queryEffects() {
 	p := k.plan
-	p.Effects = append(p.Effects, phrase.Number(k.count-k.committing,
-		"statement ends with error 1317, its connection stays", "statements end with error 1317, their connections stay"))
-	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
-		p.Effects = append(p.Effects, "under Galera, one that waits for a row gets error 1213 instead: "+
-			"its transaction is rolled back, and the application may retry it")
-	}
 	if k.rollback > 0 {
-		p.Effects = append(p.Effects, "of "+phrase.Count(int(k.rollback), "changed row")+", only those of this statement "+
-			"are rolled back, in at most "+span(k.longest)+". In a transaction or a routine, the client can still commit "+
-			"the earlier ones; X rolls back all")
+		const text = "Of %s, only those of the killed statement are rolled back, in at most %s. " +
+			"The client can still commit the earlier ones. X rolls back all."
+		risk.Add(p, fmt.Sprintf(text, phrase.Count(int(k.rollback), "changed row"), span(k.longest)))
 	}
+	if slices.ContainsFunc(k.nodes, k.killsRowWaiter) {
+		risk.Add(p, "A statement that waits for a row gets error 1213 and loses its transaction, "+
+			"which the application may retry.")
+	}
+	risk.Add(p, phrase.Number(k.count-k.committing, "statement ends with error 1317. Its connection stays open.",
+		"statements end with error 1317. Their connections stay open."))
 	if n := len(k.open); n > 0 {
-		text := "its transaction stays open and keeps its locks; X ends it"
-		if n > 1 {
-			text = strconv.Itoa(n) + " transactions stay open and keep their locks; X ends them"
-		}
-		p.Effects = append(p.Effects, text+" ("+strings.Join(k.open[:min(n, 3)], "; ")+andMore(n-3)+")")
+		risk.Add(p, phrase.Number(n, "transaction stays open and keeps its locks, until X ends it. ",
+			"transactions stay open and keep their locks, until X ends them. ")+k.open[0])
 	}
 	switch {
 	case k.trxUnknown:
-		p.Unknowns = append(p.Unknowns, "whether a transaction stays open and keeps its locks: the open transactions could not be read")
+		risk.AddUnknown(p, "The open transactions could not be read. One may stay open and keep its locks.")
 	case k.mayStayOpen:
-		p.Unknowns = append(p.Unknowns, "whether the statement started a transaction that stays open and keeps its locks; X would end it")
+		p.Unknowns = append(p.Unknowns,
+			"The statement may have started a transaction that stays open and keeps its locks. X would end it.")
 	}
-	for _, n := range k.nodes {
-		if n.Sample.Server.Flavour != model.FlavourMariaDB {
-			p.Unknowns = append(p.Unknowns, "this server has no query IDs: if the statement ends between the last check and KILL "+
-				"(about a millisecond), the session's next statement is killed instead")
-			break
-		}
+	if slices.ContainsFunc(k.nodes, sweep.LacksQueryIDs) {
+		p.Unknowns = append(p.Unknowns, sweep.NoQueryIDs)
 	}
 	k.commonUnknowns()
 }
@@ -188,7 +185,7 @@ func (k *killPlanner) noteBlockers() {
 		for _, w := range threads.Waits(n) {
 			known := w.Blocker != 0 && !w.Guessed
 			if known && chosen(w.Waiter) && !chosen(w.Blocker) {
-				const text = "the lock that is waited for stays: thread %d on %s is ahead, and Locks shows who holds it"
+				const text = "The lock stays, since thread %d on %s is ahead. The Locks pane shows who holds it."
 				k.plan.Effects = append(k.plan.Effects, fmt.Sprintf(text, w.Blocker, n.Name))
 				return
 			}
@@ -201,8 +198,8 @@ func (k *killPlanner) noteSuspects() {
 	for _, n := range k.nodes {
 		for _, w := range threads.Waits(n) {
 			if w.Guessed && w.Kind != model.LockRow && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Blocker}] {
-				const text = "whether thread %d holds the lock. This is A GUESS: any other client of %s may hold it"
-				k.plan.Unknowns = append(k.plan.Unknowns, fmt.Sprintf(text, w.Blocker, n.Name))
+				const text = "It is a guess that thread %d holds the lock. Any other client of %s may hold it."
+				risk.AddUnknown(k.plan, fmt.Sprintf(text, w.Blocker, n.Name))
 				break
 			}
 		}
@@ -212,8 +209,8 @@ func (k *killPlanner) noteSuspects() {
 		}
 		for _, w := range locks.Waits {
 			if w.Inferred && k.added[threads.ThreadKey{Node: n.ID, Thread: w.Blocker}] {
-				const text = "whether thread %d holds the row: it is the likeliest, but the queue is too long to ask the server"
-				k.plan.Unknowns = append(k.plan.Unknowns, fmt.Sprintf(text, w.Blocker))
+				const text = "It is a guess that thread %d holds the row. The queue is too long to ask the server."
+				risk.AddUnknown(k.plan, fmt.Sprintf(text, w.Blocker))
 				return
 			}
 		}
@@ -223,20 +220,9 @@ func (k *killPlanner) noteSuspects() {
 func (k *killPlanner) commonUnknowns() {
 	for _, n := range k.nodes {
 		if n.Sample.Processes.OwnOnly {
-			k.plan.Unknowns = append(k.plan.Unknowns, "the account sees only its own threads on "+n.Name+": it lacks "+n.Sample.Processes.Grant)
+			const text = "The account sees only its own threads on %s, since it lacks %s."
+			k.plan.Unknowns = append(k.plan.Unknowns, fmt.Sprintf(text, n.Name, n.Sample.Processes.Grant))
 		}
 	}
-	k.plan.Unknowns = append(k.plan.Unknowns, "whether the application will run it again")
-}
-
-func (k *killPlanner) rollbackEffect() string {
-	return fmt.Sprintf("%s rolled back, on %s only; this takes about as long as the changes did, here at most %s",
-		phrase.Number(int(k.rollback), "changed row is", "changed rows are"), actions.Names(k.nodes), span(k.longest))
-}
-
-func andMore(n int) string {
-	if n <= 0 {
-		return ""
-	}
-	return fmt.Sprintf("; and %d more", n)
+	k.plan.Unknowns = append(k.plan.Unknowns, "The application may run the statement again.")
 }

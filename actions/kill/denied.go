@@ -16,7 +16,8 @@ func (k *killPlanner) checkPrivileges() {
 	})
 	permit.Check(k.plan, k.snapshot, foreign)
 	if slices.ContainsFunc(foreign, func(st actions.Step) bool { return maySpare(k.snapshot.Node(st.Node).Sample) }) {
-		k.plan.Unknowns = append(k.plan.Unknowns, "whether a thread's account has SYSTEM_USER, which this one lacks")
+		k.plan.Unknowns = append(k.plan.Unknowns,
+			"The KILL fails if the thread's account has SYSTEM_USER, which galeratop's account lacks.")
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
 )
 
@@ -63,7 +64,14 @@ func (s *killSubject) Summary(p *actions.Plan, steps []actions.Progress) string 
 			left++
 		}
 	}
-	return fmt.Sprintf("%d killed, %d already gone, %d left", killed, gone, left)
+	parts := []string{phrase.Number(killed, "was killed", "were killed")}
+	if gone > 0 {
+		parts = append(parts, phrase.Number(gone, "was already gone", "were already gone"))
+	}
+	if left > 0 {
+		parts = append(parts, phrase.Number(left, "is left", "are left"))
+	}
+	return fmt.Sprintf("Of %d %s, %s.", killed+gone+left, killWords[s.kind].many, phrase.And(parts))
 }
 
 // killTarget is a thread as it was when it was selected.

@@ -134,7 +134,7 @@ func leftOpen(t *testing.T, c *cluster.Cluster) {
 		return t.ID == id && t.Node.Name == c.Node(2).Name && strings.Contains(t.Query, "600") && t.Trx != nil && t.Trx.Modified == 1
 	})
 	p := plan(console, Query, thread.Key())
-	if !strings.Contains(actiontest.PlanText(p), "its transaction stays open and keeps its locks; X ends it") {
+	if !strings.Contains(actiontest.PlanText(p), "transaction stays open and keeps its locks") {
 		t.Errorf("%s", actiontest.PlanText(p))
 	}
 	result, _ := console.RunPlan(p)
@@ -172,7 +172,7 @@ func bigRollback(t *testing.T, c *cluster.Cluster) {
 	rolls := false
 	for _, n := range news {
 		seen = append(seen, n.Text)
-		rolls = rolls || strings.HasPrefix(n.Text, "rolling back, ")
+		rolls = rolls || strings.Contains(n.Text, "rolling back, ")
 	}
 	if result.Stage != actions.Done || !rolls {
 		t.Errorf("%+v after %q", result, seen)
@@ -202,7 +202,7 @@ func inCertification(t *testing.T, c *cluster.Cluster) {
 	run := console.Start(context.Background(), plan(console, Query, thread.Key()))
 	deferred := ""
 	for news := range run.Progress() {
-		if strings.HasPrefix(news.Text, "waiting for certification") {
+		if strings.Contains(news.Text, "waiting for certification") {
 			deferred = news.Text
 			resume()
 		}

@@ -153,7 +153,8 @@ func (k *killPlanner) add(target int, n *model.Node) {
 		k.addCost(t, n)
 	}
 	k.plan.Steps = append(k.plan.Steps, actions.Step{
-		Node: n.ID, Name: n.Name, Text: killStatement(k.subject.kind, n, t.Row), About: describeThread(t.Row), Target: target,
+		Node: n.ID, Name: n.Name, Text: killStatement(k.subject.kind, n, t.Row), Target: target,
+		About: aboutThread(t.Row),
 	})
 }
 
@@ -169,7 +170,7 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 		if t.Row != nil && !n.Sample.Processes.Complete() {
 			return nil
 		}
-		return actions.NewRefusal("thread-gone", "it is gone: its connection has ended")
+		return actions.NewRefusal("thread-gone", "its connection has ended")
 	}
 	t.Alone = t.Alone || (k.subject.kind == Query && k.isAdvised(n, now))
 	if reason := t.Protected(now, n.Sample); reason != "" {
@@ -179,7 +180,7 @@ func (k *killPlanner) refusal(t *killTarget, n *model.Node) *actions.Refusal {
 	case threads.Ending(now), now.Command == "Killed" && k.subject.kind == Query:
 		return actions.NewRefusal("being-killed", "it is already being killed")
 	case k.subject.kind == Query && !now.Active():
-		return actions.NewRefusal("idle", "it is idle, with no query to kill: X ends the connection")
+		return actions.NewRefusal("idle", "it is idle, with no query to kill. X ends the connection")
 	}
 	// The thread was selected from this very sample.
 	if listedAt(n).Sub(t.At) <= time.Millisecond {
@@ -210,10 +211,10 @@ func (k *killPlanner) prepare(n *model.Node) {
 		Evidence: fmt.Sprintf("its threads were read %s before this view",
 			(n.Age + n.Sample.Processes.Age).Round(10*time.Millisecond)),
 	})
-	why := n.Name + " is not ready and would refuse KILL with error 1047; this lets the session run it"
+	why := n.Name + " is not ready and would refuse KILL with error 1047. This lets the session run it."
 	if n.Status().Ready != model.Off {
-		why = n.Name + " rejects clients (wsrep_reject_queries) and would refuse KILL with error 1047; " +
-			"this lets the session run it"
+		why = n.Name + " rejects clients (wsrep_reject_queries) and would refuse KILL with error 1047. " +
+			"This lets the session run it."
 	}
 	if actions.RejectsQueries(n) {
 		k.plan.Steps = append(k.plan.Steps, actions.Step{
@@ -244,6 +245,14 @@ func describeThread(p *model.Process) string {
 		return fmt.Sprintf("%s, idle for %s", mark.Client(p), span(p.Time))
 	}
 	return fmt.Sprintf("%s, %s for %s", mark.Client(p), verb(p), span(p.Time))
+}
+
+// aboutThread is describeThread as a sentence.
+func aboutThread(p *model.Process) string {
+	if !p.Active() {
+		return fmt.Sprintf("%s has been idle for %s.", mark.Client(p), span(p.Time))
+	}
+	return fmt.Sprintf("%s has been running %s for %s.", mark.Client(p), verb(p), span(p.Time))
 }
 
 // verb returns the first word of a thread's statement; the rest may be data.

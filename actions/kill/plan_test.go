@@ -41,19 +41,19 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 				w.Thread(1, model.Process{ID: 7, State: "Waiting for table metadata lock"})
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 6, User: "dba", Command: "Sleep", Time: time.Hour})}
 			},
-			kind: Connection, want: []string{"GUESS"},
+			kind: Connection, want: []string{"guess"},
 		},
 		"a backup is lost": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 6, User: "backup", Command: "Sleep"})}
 			},
-			kind: Connection, want: []string{"LOST"},
+			kind: Connection, want: []string{"backup is lost"},
 		},
 		"one query on MariaDB is named by its query id": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7, QueryID: model.N(99)})}
 			},
-			want: []string{"Kill the query of thread 7 on db1\nlevel 1", "db1: KILL QUERY ID 99 (app@10.0.0.9:4711, SELECT for 5s)", "ends with error 1317"},
+			want: []string{"Kill the query of thread 7 on db1\nlevel 1", "db1: KILL QUERY ID 99 (app@10.0.0.9:4711 has been running SELECT for 5s.)", "ends with error 1317"},
 			not:  "secret",
 		},
 		"MySQL has no query ids, and says so": {
@@ -61,7 +61,7 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 				w.On(1).Server.Flavour = model.FlavourPXC
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7})}
 			},
-			want: []string{"db1: KILL QUERY 7", "unknown: this server has no query IDs"},
+			want: []string{"db1: KILL QUERY 7", "unknown: This server has no query IDs"},
 		},
 		"production asks for the node's name": {
 			make: func(w actiontest.World) []threads.ThreadKey {
@@ -126,14 +126,14 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7, Command: "Sleep", Time: time.Minute})}
 			},
 			kind: Connection,
-			want: []string{"db1: KILL CONNECTION 7 (app@10.0.0.9:4711, idle for 1m0s)", "nothing to roll back"},
+			want: []string{"db1: KILL CONNECTION 7 (app@10.0.0.9:4711 has been idle for 1m0s.)", "No uncommitted changes"},
 		},
 		"a transaction that stays open is reported": {
 			make: func(w actiontest.World) []threads.ThreadKey {
 				w.Transaction(1, model.Transaction{Thread: 7, Age: time.Minute, Modified: 12345, Locked: 20000})
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7})}
 			},
-			want: []string{"its transaction stays open and keeps its locks; X ends it (thread 7 on db1: open for 1m0s, 12,345 rows changed, 20,000 rows locked)"},
+			want: []string{"thread 7 on db1 is 1m0s old, with 12,345 rows changed and 20,000 rows locked"},
 		},
 		"a rollback is reported with its size": {
 			make: func(w actiontest.World) []threads.ThreadKey {
@@ -141,7 +141,7 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7})}
 			},
 			kind: Connection,
-			want: []string{"12,345 changed rows are rolled back, on db1 only", "at most 1m0s"},
+			want: []string{"12,345 changed rows are rolled back on db1", "at most 1m0s"},
 		},
 		"a node that is not ready gets dirty reads first": {
 			make: func(w actiontest.World) []threads.ThreadKey {
@@ -192,8 +192,8 @@ func TestAPlanToKillSaysWhatItWillDo(t *testing.T) {
 				return []threads.ThreadKey{w.Thread(1, model.Process{ID: 7})}
 			},
 			kind: Connection,
-			want: []string{"unknown: how many rows"},
-			not:  "nothing to roll back",
+			want: []string{"unknown number of rows"},
+			not:  "No uncommitted changes",
 		},
 	} {
 		w := actiontest.NewWorld()
@@ -330,8 +330,8 @@ func TestTheFirstLineOfAPlanNamesTheDangerOfItsKill(t *testing.T) {
 			if dangerous := name != "a plain statement"; (len(want) == 1) != dangerous || p.Refusal() != "" {
 				t.Fatalf("%s: dangers %q, refusal %q", name, want, p.Refusal())
 			}
-			if !slices.Equal(p.Effects[:len(want)], want) {
-				t.Errorf("%s: the plan begins with %q, want %q", name, p.Effects[0], want)
+			if !slices.Equal(p.Risks[:len(want)], want) {
+				t.Errorf("%s: the plan begins with %q, want %q", name, p.Risks[0], want)
 			}
 		}
 	}

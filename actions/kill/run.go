@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/sweep"
 )
 
@@ -20,12 +21,12 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	}
 	n := subject.snapshot.Node(st.Node)
 	if n == nil || n.Sample == nil {
-		return actions.Outcome{Stage: actions.Stopped, Text: st.Name + " is no longer known"}
+		return actions.Outcome{Stage: actions.Stopped, Text: st.Name + " is no longer known."}
 	}
 	if st.Target < 0 {
 		l, err := r.Link(ctx, n)
 		if err != nil {
-			return actions.Outcome{Stage: actions.Wrong, Text: "not killed: " + err.Error()}
+			return actions.Outcome{Stage: actions.Wrong, Text: prose.Join(sweep.NotKilled, err.Error())}
 		}
 		return l.Prepare(ctx, st.Text)
 	}
@@ -36,7 +37,7 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	if out := subject.targets[st.Target].Outcome; out.Stage != actions.Waiting {
 		return out
 	}
-	return actions.Outcome{Stage: actions.Stopped, Text: "cancelled"}
+	return actions.Outcome{Stage: actions.Stopped, Text: "The kill was cancelled."}
 }
 
 // killOnNode kills the target of a step, and those of all later steps on its node.

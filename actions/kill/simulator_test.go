@@ -75,7 +75,7 @@ func TestAReadOnlyConsoleKillsNothing(t *testing.T) {
 			t.Errorf("the plan is refused with %q", p.Refusal())
 		}
 		p.Refused = ""
-		if result, _ := c.RunPlan(p); result.Stage != actions.Stopped || result.Text != actions.ReadOnly {
+		if result, _ := c.RunPlan(p); result.Stage != actions.Stopped || result.Code != actions.CodeReadOnly {
 			t.Errorf("the runner says %+v", result)
 		}
 		if _, err := os.Stat(c.Options.Audit.Path); err == nil {
@@ -139,7 +139,7 @@ func TestACancelledRunSaysWhatWasNotDone(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		cancel()
 		run := c.Start(ctx, plan(c, Query, keys...))
-		if got := run.Result(); got.Stage != actions.Stopped || got.Text != "0 killed, 0 already gone, 2 left: cancelled" {
+		if got := run.Result(); got.Stage != actions.Stopped || got.Code != "cancelled" {
 			t.Errorf("%+v", got)
 		}
 		if got := c.Log(); len(got) != 2 || got[1].Event != "end" {

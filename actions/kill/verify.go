@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/process/backoff"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -81,8 +82,9 @@ func pollNode(ctx context.Context, r *actions.Run, node string, steps []int) (op
 	}
 	seen, err := readKilled(ctx, r, n, ids)
 	if err != nil {
+		text := prose.Join("The thread cannot be checked.", model.Printable(err.Error(), 200))
 		for _, s := range steps {
-			r.Publish(actions.Progress{Step: s, Stage: actions.Verifying, Text: "cannot be checked: " + model.Printable(err.Error(), 200)})
+			r.Publish(actions.Progress{Step: s, Stage: actions.Verifying, Text: text})
 		}
 		return steps
 	}
@@ -113,7 +115,7 @@ func resend(ctx context.Context, r *actions.Run, step int) {
 	t.resends++
 	sweep.KillPicked(ctx, r, subject.snapshot.Node(t.key.Node), []*sweep.Pick{&t.Pick}, false)
 	o := t.Outcome
-	o.Stage, o.Text = actions.Verifying, "the procedure went on; killed again: "+o.Text
+	o.Stage, o.Text = actions.Verifying, "The procedure went on, and was killed again. "+o.Text
 	_ = r.Record(step, o, time.Since(begin))
 }
 
@@ -148,13 +150,13 @@ func (t *killTarget) progress(kind Kind, seen *killedRows, now time.Time) (actio
 	p, trx := seen.threads[t.key.Thread], seen.trx[t.key.Thread]
 	switch {
 	case p == nil && trx == nil:
-		return actions.Done, "gone after " + after
+		return actions.Done, "The thread was gone after " + after + "."
 	case p == nil:
 		return actions.Verifying, t.rollingBack(trx, now)
 	case kind == Connection && p.Command != "Killed" && !t.Hit.SameConnection(p, seen.read):
-		return actions.Done, "gone after " + after
+		return actions.Done, "The thread was gone after " + after + "."
 	case kind == Query && !t.Hit.SameStatement(p, seen.read):
-		return actions.Done, "its statement ended after " + after + stillOpen(trx)
+		return actions.Done, "The statement ended after " + after + ". " + stillOpen(trx)
 	}
 	return actions.Verifying, t.pending(p, trx, now)
 }
@@ -162,12 +164,13 @@ func (t *killTarget) progress(kind Kind, seen *killedRows, now time.Time) (actio
 // stillOpen describes the transaction that a killed statement leaves open.
 func stillOpen(trx *model.Transaction) string {
 	if trx == nil {
-		return "; the connection stays"
+		return "The connection stays open."
 	}
 	if trx.Modified == 0 {
-		return "; the connection stays, with an open transaction that has changed nothing"
+		return "The connection stays open, with a transaction that has changed nothing."
 	}
-	return fmt.Sprintf("; the connection stays, and its transaction is still open with %s changed and holds its locks: X ends it", phrase.Count(int(trx.Modified), "row"))
+	const text = "Its transaction is still open with %s changed, and holds its locks. X ends it."
+	return fmt.Sprintf(text, phrase.Count(int(trx.Modified), "row"))
 }
 
 // pending explains why a killed thread is still there.
@@ -177,11 +180,12 @@ func (t *killTarget) pending(p *model.Process, trx *model.Transaction, now time.
 	case trx != nil && (strings.Contains(strings.ToLower(trx.State), "rolling") || strings.Contains(state, "rollback") || t.shrinking(trx)):
 		return t.rollingBack(trx, now)
 	case committing(state):
-		return "waiting for certification or commit (" + p.State + "); the server ends it right after that, and the commit stands"
+		return "The thread is waiting for certification or commit (" + p.State + "). " +
+			"The server ends it right after that, and the commit stands."
 	case p.State != "":
-		return "KILL accepted, the thread has not ended yet (" + p.State + ")"
+		return "The server accepted the KILL, but the thread has not ended yet (" + p.State + ")."
 	}
-	return "KILL accepted, the thread has not ended yet"
+	return "The server accepted the KILL, but the thread has not ended yet."
 }
 
 // committing reports whether a thread in this state defers a kill until its write-set is certified and committed.
@@ -208,10 +212,10 @@ func (t *killTarget) rollingBack(trx *model.Transaction, now time.Time) string {
 	done := t.peakRows - trx.Modified
 	took := now.Sub(t.since)
 	t.rowsLeft = trx.Modified
-	text := "rolling back, " + phrase.Count(int(trx.Modified), "row") + " left"
+	text := "The transaction is rolling back, with " + phrase.Count(int(trx.Modified), "row") + " left."
 	if done > 0 && took >= 100*time.Millisecond {
 		left := time.Duration(float64(took) * float64(trx.Modified) / float64(done))
-		text += ", about " + span(left)
+		text += " That takes about " + span(left) + "."
 	}
 	return text
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/sweep"
 	"github.com/galeratop/galeratop/model"
@@ -174,22 +175,22 @@ func PlanWatch(s *model.Snapshot, sess actions.Session, w *Watch) *actions.Plan 
 		Action: "arm-watch-rule", Title: "Arm the watch rule: " + w.Rule.Text, Cluster: cmp.Or(sess.Cluster, s.Cluster),
 		Level: sess.Raise(actions.LevelNode), Word: "arm", Checks: []actions.Check{seen.RefusedAs("preview-too-short")},
 		Effects: []string{
-			"While it is armed, this console kills every match without asking.",
-			fmt.Sprintf("At most %d kills a minute: one more, and it disarms itself and says so.", MaxPerMinute),
-			"Every kill passes the same checks as a manual one. Kills and arming go to the audit log. Protected threads are never killed.",
-			"It kills nothing while the screen is frozen, while a node does not answer, or without fresh data.",
+			fmt.Sprintf("The rule disarms itself after %d kills within a minute.", MaxPerMinute),
+			"The rule spares protected threads and stored procedures.",
 		},
-		Unknowns: []string{"what the rule will match from now on: the preview shows only the past"},
-		Verify:   "the top line of the screen shows that it is armed and counts its kills",
-		Undo:     "W, then d disarms it; so does closing this console. Its kills cannot be undone.",
+		Verify: "The top line of the screen shows that the rule is armed, and counts its kills. " +
+			"Each kill is checked like a manual one, and goes to the audit log. " +
+			"Nothing is killed while the screen is frozen, or without fresh data.",
+		Undo: "W and then d disarms the rule, and so does closing this console. Its kills cannot be undone.",
 	}
 	p.Subject = sweep.Selector{Filter: w.Rule.whole, Closes: w.Rule.Kind == Connection}
-	p.Effects = slices.Concat(sweep.Dangers(lookup.Where(s.Nodes, (*model.Node).Up), culprit.NoSign, false), p.Effects,
-		[]string{"It spares what shows a sign of running inside a stored procedure."})
+	risk.Add(p, sweep.Dangers(lookup.Where(s.Nodes, (*model.Node).Up), culprit.NoSign, false)...)
+	risk.Add(p, "This console kills every match without asking.")
 	if w.Rule.Kind == Query {
-		p.Effects = append(p.Effects, "A SELECT whose transaction has written up to 10,000 rows loses its connection, "+
-			"so that they are rolled back. Any other transaction stays open.")
+		risk.Add(p, "A SELECT whose transaction has written up to 10,000 rows loses its connection and those rows. "+
+			"Any other transaction stays open.")
 	}
+	risk.AddUnknown(p, "The rule may match more than the preview has shown.")
 	p.Steps = []actions.Step{{Name: "any node", Text: "KILL " + strings.ToUpper(killWords[w.Rule.Kind].one) + " for each thread that matches the rule"}}
 	var foreign []actions.Step // the kills of the preview stand for those to come
 	for i := range w.Hits {

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -170,30 +171,36 @@ func (a *Assistant) StillOut() []string {
 	return traffic.StillOutNow(a.Runner, a.proc.ID)
 }
 
-// describeDrain says how the clients of each node are moved.
-func describeDrain(s *model.Snapshot, o *Order) []string {
+// describeDrain adds to the first question how the clients of each node are moved, and what they lose.
+func describeDrain(out *steps.Move, s *model.Snapshot, o *Order) {
 	wait := phrase.Span(o.Drain)
 	switch {
+	case o.Drain <= 0 && o.Index != nil:
+		out.Lost = append(out.Lost,
+			"No node is drained. Its clients read old data during its turn, and their commits wait.")
+		return
 	case o.Drain <= 0:
-		return []string{"not drained: its clients are disconnected, and new ones fail until health checks notice"}
+		out.Lost = append(out.Lost,
+			"No node is drained. Its clients are disconnected, and new ones fail until health checks notice.")
+		return
 	case len(s.Balancers) == 0:
-		return []string{"drained, and its clients get " + wait + " to move; a balancer that checks only the port does not notice a drain"}
+		out.Lost = append(out.Lost, "Each node is drained, and its clients get "+wait+" to move. "+
+			"A balancer that checks only the port does not notice a drain.")
+		return
 	}
 	names := make([]string, len(s.Balancers))
 	for i := range s.Balancers {
 		names[i] = s.Balancers[i].Name
 	}
-	out := []string{
-		"taken out at " + phrase.And(names) + "; its clients get " + wait + " to leave, then their connections are closed",
-		"returned there once it is Synced and has caught up, unless it was out before; after a failback, clients of the backup get " +
-			wait + " too",
-	}
+	out.Lost = append(out.Lost, "Clients get "+wait+" to leave a node, or the backup after a failback. "+
+		"Then their connections are closed.")
+	out.Will = append(out.Will, "Each node is taken out at "+phrase.And(names)+" until it has caught up. "+
+		"A node that was out before stays out.")
 	for _, n := range s.Members().Nodes {
 		for _, text := range traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID}).Caveats() {
-			out = lists.AppendNew(out, text)
+			out.Lost = lists.AppendNew(out.Lost, prose.Sentence(text))
 		}
 	}
-	return out
 }
 
 // BalancerCommands lists what the load balancers would be sent for each of the nodes that are still to be restarted.
@@ -208,9 +215,9 @@ func (a *Assistant) BalancerCommands(turns []steps.Turn) (out []string) {
 		}
 		var back []string
 		for _, st := range traffic.New(s, balancer.Drain, traffic.Order{Node: n.ID, Wait: o.Drain}).Steps {
-			out = append(out, "at "+st.Balancer+", "+st.About+": "+st.Text)
+			out = append(out, prose.Sentence(st.About)+" At "+st.Balancer+": "+st.Text)
 			if st.Undo != "" {
-				back = append(back, "at "+st.Balancer+", once "+n.Name+" has caught up: "+st.Undo)
+				back = append(back, "At "+st.Balancer+", once "+n.Name+" has caught up: "+st.Undo)
 			}
 		}
 		out = append(out, back...)

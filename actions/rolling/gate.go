@@ -22,8 +22,8 @@ const (
 func (t *progress) gate() *Move {
 	for _, n := range t.Snapshot.Members().Nodes {
 		if why := work.WhyCold(n); why != "" && n != t.node {
-			const risk = "a cold node that gets more clients can stall all writes by flow control"
-			if m := t.waitUnless("warming", why, actions.Waiver{Words: skipWarming, Risk: risk}); m != nil {
+			const harm = "A cold node that gets more clients can stall all writes by flow control."
+			if m := t.waitUnless("warming", why, actions.Waiver{Words: skipWarming, Risk: harm}); m != nil {
 				return m
 			}
 		}
@@ -37,7 +37,8 @@ func (t *progress) gate() *Move {
 		return nil
 	}
 	why := t.member.Name + " might not rejoin by IST in time, after about " + phrase.Roughly(away) + ": " + words
-	return t.waitUnless(codeSSTRisk, why, actions.Waiver{Words: acceptSST, Risk: "it may need a full copy to return"})
+	harm := t.member.Name + " may need a full copy of the data to return."
+	return t.waitUnless(codeSSTRisk, why, actions.Waiver{Words: acceptSST, Risk: harm})
 }
 
 func (t *progress) waitUnless(code, why string, waiver actions.Waiver) *Move {

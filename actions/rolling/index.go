@@ -96,7 +96,7 @@ func (t *progress) standingDesync() (text string, undo *Move) {
 		}
 		return text, undo
 	}
-	n, text := t.node, "WAS DESYNCED and stays so until someone resyncs it"
+	n, text := t.node, "was desynced, and stays so until someone resyncs it."
 	switch {
 	case !n.Up() || !t.settingsAreFresh():
 		return text, t.awaitNode()

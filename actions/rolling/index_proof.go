@@ -98,13 +98,14 @@ func (a *Assistant) prove(m *steps.Move, o *alter.Order) {
 			m.Title = "the statement is no longer seen to be slow"
 		} else if after.Load >= 1 && 2*after.Load > o.Before.Load {
 			m.Title = "the statement now reads few rows"
-			m.Means = "It keeps as many threads busy, so it is called more often, or waits. Top queries (5) shows which."
+			m.Means = "The statement keeps as many threads busy, so it is called more often, or waits. " +
+				"Top queries (5) shows which."
 		}
 	case alter.CodeNotCheap:
-		m.Title, m.Means = "the statement is STILL SLOW", "Explain it again: it may need more."
+		m.Title, m.Means = "the statement is STILL SLOW", "Explain the statement again, since it may need more."
 	case alter.CodeIgnored:
 		m.Title = "the server IGNORES it for this statement"
-		m.Means = "Have the application name it: FORCE INDEX (" + model.Printable(o.Index.Name, 64) + ")."
+		m.Means = "Have the application name the index with FORCE INDEX (" + model.Printable(o.Index.Name, 64) + ")."
 		if proof.Plan.Forced != nil {
 			m.Means = model.Printable(proof.Plan.HintText(), 1000)
 		}

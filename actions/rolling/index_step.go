@@ -3,13 +3,13 @@ package rolling
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/model"
@@ -106,58 +106,68 @@ func (v *View) hurtsLessAtOnce(s *model.Snapshot, o *Order) bool {
 // askForIndex fills in the first question, with the price of both ways.
 func (a *Assistant) askForIndex(out *steps.Move, s *model.Snapshot, o *Order) {
 	f, writers, title := a.view.atOnce, fixedWriters(s, o, a.view.copies), alter.Title(o.Index.IndexChange)
-	out.Title, out.Will = title+", node by node", describeIndex(s, o)
-	other := wordAtOnce
-	switch {
-	case o.Index.AtOnce && f != nil:
+	if o.Index.AtOnce && f != nil {
 		plan := f.Plan(s, a.Session)
-		out.Title, out.Turns, other = plan.Title+": all writes wait for "+f.Stall.String(), nil, wordNodeByNode
-		out.Will = append([]string{"run on all nodes: " + model.Printable(o.Index.SQL(), 1000)}, plan.Effects[1:]...)
-	case writers != nil: // no refusal: they can be moved to a node that is done, or by a balancer that is not configured
-		out.Code = alter.CodeStillWrites
-		out.Title += ". It CANNOT FINISH by itself: clients write directly on " + phrase.And(writers)
-		out.Means = "Add your load balancer to config.toml, and let it drain. Or start now: when it waits for the " +
-			"writers, move them to a node that is done, or choose the override (i) that lets them wait for the index."
-	}
-	out.Will = append(out.Will, caveats(o.Index, a.Requested.Index.Hint, a.view.copies)...)
-	if f == nil {
+		out.Title, out.Turns, out.Lost = plan.Title+": all writes wait for "+f.Stall.String(), nil, plan.Risks
+		harmless := slices.DeleteFunc(plan.Effects, func(text string) bool { return slices.Contains(plan.Risks, text) })
+		out.Will = append([]string{"All nodes run " + model.Printable(o.Index.SQL(), 1000) + "."}, harmless...)
+		out.Means = "Node by node, " + priceByNode(writers, f)
+		out.Question.Text, out.Question.Answers = seeOtherWay, append(out.Question.Answers, wordNodeByNode)
+		addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
 		return
 	}
-	byNode := "no write waits; each node in turn is out of service for " + f.Stall.String()
-	if writers != nil {
-		byNode = "unless you move them, the writers on " + phrase.And(writers) + " wait for " + f.Stall.String() +
-			", and can make it fail"
+	out.Title = title + ", node by node"
+	if writers != nil { // no refusal: they can be moved to a node that is done, or by a balancer that is not configured
+		out.Code = alter.CodeStillWrites
+		out.Title += ". It CANNOT FINISH by itself: clients write directly on " + phrase.And(writers)
+		out.Means = "Add your load balancer to config.toml, and let it drain. Or start now. When the change waits for " +
+			"the writers, move them to a node that is done, or choose the override (i) that " +
+			"lets them wait for the index."
 	}
-	out.Means = strings.TrimSpace("At once: all writes wait for " + f.Stall.String() + ". Node by node: " + byNode + ". " +
-		out.Means)
-	out.Question.Text, out.Question.Answers = "start, or to see that way", append(out.Question.Answers, other)
+	if f != nil {
+		out.Lost = []string{"Node by node, " + priceByNode(writers, f)}
+		out.Means = prose.Join("At once, all writes wait for "+f.Stall.String(), out.Means)
+		out.Question.Text, out.Question.Answers = seeOtherWay, append(out.Question.Answers, wordAtOnce)
+	}
+	describeIndex(out, s, o)
+	addCaveats(out, o.Index, a.Requested.Index.Hint, a.view.copies)
 }
 
-// caveats are true of both ways.
-func caveats(o *alter.Order, hint string, all alter.Copies) (out []string) {
+const seeOtherWay = "start, or to see that way"
+
+func priceByNode(writers []string, f *alter.AtOnce) string {
+	if writers == nil {
+		return "no write waits, and each node in turn is out of service for " + f.Stall.String() + "."
+	}
+	return "the writers on " + phrase.And(writers) + " wait for " + f.Stall.String() +
+		" unless you move them, and can make the change fail."
+}
+
+// addCaveats adds what is true of both ways.
+func addCaveats(out *steps.Move, o *alter.Order, hint string, all alter.Copies) {
 	if o.Drop {
-		return []string{"statements that use the index may become slow, and those that name it in a hint fail"}
+		out.Lost = append(out.Lost,
+			"Statements that use the index may become slow, and those that name it in a hint fail.")
+		return
 	}
 	if hint != "" {
-		out = append(out, hint)
+		out.Will = append(out.Will, prose.Sentence(hint))
 	}
 	serves := func(k ddl.ForeignKey) bool { return o.Index.StartsWith(k.Columns) }
 	if all.Known().Verdict == actions.Met && slices.ContainsFunc(all[0].Table.Foreign, serves) {
-		out = append(out,
-			"the server may replace a foreign key's own index with this one, which then cannot be dropped again")
+		out.Lost = append(out.Lost,
+			"The server may replace a foreign key's own index with this one, which then cannot be dropped again.")
 	}
-	return out
 }
 
-// describeIndex lists what happens to each node.
-func describeIndex(s *model.Snapshot, o *Order) []string {
-	all := slices.Concat(alter.OldTransactions(s.Members().Nodes...), describeDrain(s, o), []string{
-		"desynced, and changed on its own (RSU): " + model.Printable(o.Index.SQL(), 1000),
-		"resynced once it has caught up; the other nodes keep accepting writes",
-		"until all nodes are done, make no other change to this table",
-	})
+// describeIndex adds what happens to each node.
+func describeIndex(out *steps.Move, s *model.Snapshot, o *Order) {
+	out.Lost = append(out.Lost, alter.OldTransactions(s.Members().Nodes...)...)
+	describeDrain(out, s, o)
+	out.Will = append(out.Will,
+		"Each node is desynced, and runs "+model.Printable(o.Index.SQL(), 1000)+" on its own (RSU).",
+		"Make no other change to this table until all nodes are done.")
 	if slices.ContainsFunc(s.Members().Nodes, alter.Logs) {
-		all = append(all, "the change is not in the binary logs: make it on asynchronous replicas too")
+		out.Will = append(out.Will, "The change is not in the binary logs, so make it on asynchronous replicas too.")
 	}
-	return all
 }

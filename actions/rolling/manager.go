@@ -46,14 +46,16 @@ func (a *Assistant) guide(m *steps.Move, s *model.Snapshot, o *Order) {
 	m.Means = "A manager would treat a stopped server as a failure, and start it in its own way."
 	if i := slices.IndexFunc(s.Members().Nodes, func(n *model.Node) bool { return !n.Synced() }); i >= 0 {
 		m.Will = []string{
-			"restart nothing now: " + s.Members().Nodes[i].Name + " is not Synced, and what keeps it out may keep the others out too",
-			"galeratop recover says what to do; once all nodes are Synced, the commands are shown here",
+			"Restart nothing now. " + s.Members().Nodes[i].Name + " is not Synced, and the same cause may keep the " +
+				"others out too.",
+			"galeratop recover says what to do. Once all nodes are Synced, the commands are shown here.",
 		}
 		return
 	}
-	m.Will = []string{"before each node, wait until all are Synced; the console shows that"}
+	m.Will = []string{"Before each node, wait until the console shows all nodes as Synced."}
 	if o.Upgrade {
-		m.Will = append(m.Will, "to upgrade: replace the packages while a server is stopped; in Kubernetes, change the image instead")
+		m.Will = append(m.Will,
+			"To upgrade, replace the packages while a server is stopped. In Kubernetes, change the image instead.")
 	}
 	s = a.view.managed(s)
 	for _, member := range o.Nodes {
@@ -62,7 +64,7 @@ func (a *Assistant) guide(m *steps.Move, s *model.Snapshot, o *Order) {
 			continue
 		}
 		if len(m.ByHand) == 0 && n.Manager.Suspended && !playbook.OwnsFiles(n.Manager) {
-			m.Means = "It is suspended, but the servers are not run as services: only it knows how to start them."
+			m.Means = "The manager is suspended, but only it can start the servers, since they are not run as services."
 			m.Tell(playbook.Resume, n)
 		}
 		if len(m.ByHand) == 0 && n.Manager.Kind == model.ManagerBitnami {

@@ -118,7 +118,7 @@ func (a *Assistant) Needed() *steps.Move {
 func (a *Assistant) neededStep(s *model.Snapshot, m *Move) *steps.Move {
 	out := a.undoStep(s, m)
 	out.Code, out.Agreed, out.Unattended = codeNeeded, m.Kind == Act, true
-	out.Means = "Availability first. The procedure can continue once the other nodes are back."
+	out.Means = "The clients come first. The procedure can continue once the other nodes are back."
 	return out
 }
 

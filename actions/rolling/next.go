@@ -14,6 +14,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -102,14 +103,14 @@ func Next(v *View, p *actions.Procedure) Move {
 	m := t.move()
 	if a := t.unmended(); a != nil && m.Kind != Finished && m.Kind != Refused {
 		m = Move{Kind: Stopped, Code: service.CodeStartFailed, Node: t.member.Name, Attempt: a}
-		m.Why = t.member.Name + ": its start failed: " + a.Cause()
+		m.Why = "The start of " + t.member.Name + " failed: " + a.Cause()
 	}
 	if back := t.needed(); back != nil && back.Kind == Act { // ahead of every wait, refusal and end
 		m = *back
 	}
 	m.standing, m.undo = t.standing()
-	if m.Kind == Finished || m.Kind == Stopped || m.Kind == Refused {
-		m.Why = strings.Join(append([]string{m.Why}, m.standing...), "; ")
+	if ends := m.Kind == Finished || m.Kind == Stopped || m.Kind == Refused; ends && len(m.standing) > 0 {
+		m.Why = prose.Join(append([]string{m.Why}, m.standing...)...)
 	}
 	m.Done, m.Left = t.done, t.left
 	return m
@@ -178,7 +179,7 @@ func (t *progress) isBack(m Member) (came actions.Arrival, how string, back bool
 	if n == nil || !n.Synced() || !t.startedAfter(n, stop.Began) {
 		return "", "", false
 	}
-	return "", "Synced; how it rejoined was not observed", true
+	return "", "The node is Synced. How it rejoined was not observed.", true
 }
 
 func (t *progress) startedAfter(n *model.Node, moment time.Time) bool {
@@ -257,7 +258,7 @@ func (t *progress) hasFailed(r *actions.PastRun) bool {
 }
 
 func failureText(r *actions.PastRun) string {
-	return fmt.Sprintf("%q did not succeed: %s; check it, then continue", r.Title, r.Text)
+	return prose.Join(fmt.Sprintf("%q did not succeed.", r.Title), r.Text, "Check it, then continue.")
 }
 
 func (t *progress) wait(code, why string) Move {
@@ -266,7 +267,8 @@ func (t *progress) wait(code, why string) Move {
 
 // waitForRecovery waits on a problem that will not clear by itself.
 func (t *progress) waitForRecovery(code, why string) Move {
-	m := t.wait(code, why+". If this persists, use the recovery: R in the console, or galeratop recover; this continues afterwards")
+	const advice = ". If this persists, press R in the console or run galeratop recover. This continues afterwards"
+	m := t.wait(code, why+advice)
 	m.Recover = true
 	return m
 }
@@ -408,7 +410,7 @@ func (t *progress) act(p *actions.Plan) Move {
 		if t.Session.ReadOnly || (!t.Hosts.Known() && t.order.Index == nil) {
 			return Move{Kind: Refused, Code: "plan-refused", Node: t.member.Name, Why: why}
 		}
-		return t.wait("plan-refused", p.Title+" must wait: "+why)
+		return t.wait("plan-refused", p.Title+" must wait. "+prose.Sentence(why))
 	}
 	return Move{Kind: Act, Node: t.member.Name, Plan: p, Why: p.Title}
 }

@@ -218,11 +218,11 @@ func TestTheNextMoveFollowsFromWhatIsSeenAndFromTheLog(t *testing.T) {
 		"paused": {func(s *fixture) { s.procedure.State = Paused }, Stopped, "", "paused: db3 db2 db1"},
 		"aborted in the middle": {
 			func(s *fixture) { s.addRun(service.Stop, "db3", "done", 1); s.stop(); s.procedure.State = Aborted },
-			Finished, "", "aborted: db3 STOPPED",
+			Finished, "", "aborted: db3 stopped",
 		},
 		"aborted behind a drain": {
 			func(s *fixture) { s.addRun("drain", "db3", "done", time.Minute); s.procedure.State = Aborted },
-			Finished, "", "aborted: db3 DRAINED",
+			Finished, "", "aborted: db3 drained",
 		},
 		"a node is gone for good": {func(s *fixture) { s.Snapshot.Nodes = s.Snapshot.Nodes[:2] }, Refused, "", "node-gone: db3"},
 		"the last old one is not only restarted": {

@@ -4,13 +4,13 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -40,17 +40,17 @@ func (t *progress) standingOfNode() (text string, undo *Move) {
 	away := stop != nil && !back
 	switch {
 	case t.node == nil && away:
-		return "WAS STOPPED, and is no longer known", nil
+		return "was stopped, and is no longer known.", nil
 	case t.node == nil:
 		return "", nil
 	case t.order.Index != nil:
 		return t.standingDesync()
 	case away && !t.node.Up():
-		return "IS STOPPED and has to be started", new(t.hostAction(service.Start))
+		return "is stopped, and has to be started.", new(t.hostAction(service.Start))
 	case away && t.startedAfter(t.node, stop.Began) && !t.hasJoined(t.node):
-		return "has been started, but is not Synced yet", new(t.wait("joining", t.member.Name+" is joining"))
+		return "has been started, but is not Synced yet.", new(t.wait("joining", t.member.Name+" is joining"))
 	case away && t.mayBeStopping(stop):
-		return "MAY BE STOPPING: the command was sent", new(t.wait("stopping", t.member.Name+" may be stopping"))
+		return "may be stopping, since the command was sent.", new(t.wait("stopping", t.member.Name+" may be stopping"))
 	}
 	return t.standingDrain()
 }
@@ -59,7 +59,7 @@ func (t *progress) standingDrain() (text string, undo *Move) {
 	o := traffic.Order{Node: t.node.ID, Limited: true, Places: t.taken()}
 	o.Server = t.isSignalling()
 	if o.Server {
-		text = "WAS DRAINED and stays so until someone undrains it"
+		text = "was drained, and stays so until someone undrains it."
 	}
 	if !o.Server && len(o.Places) == 0 {
 		return "", nil
@@ -124,7 +124,8 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 	v := a.currentView()
 	t, err := a.progressNow(v)
 	if err != nil {
-		return &steps.Move{Kind: steps.Done, Left: []string{"not known: " + model.Printable(err.Error(), 300)}}
+		text := prose.Join("It is not known what is left.", model.Printable(err.Error(), 300))
+		return &steps.Move{Kind: steps.Done, Left: []string{text}}
 	}
 	// The snapshot may be older than the last command.
 	reread, cancel := context.WithTimeout(context.WithoutCancel(ctx), rereadLimit)
@@ -132,7 +133,7 @@ func (a *Assistant) Standing(ctx context.Context) *steps.Move {
 	v.Snapshot.Balancers = traffic.Reread(reread, a.Runner, v.Snapshot.Balancers)
 	left, undo := t.standing()
 	if a.unshared.Load() && len(left) > 0 {
-		left = append(left, "this is not recorded on any host, so tell your colleagues")
+		left = append(left, "This is not recorded on any host, so tell your colleagues.")
 	}
 	if undo == nil {
 		return &steps.Move{Kind: steps.Done, Left: left}
@@ -182,12 +183,14 @@ func (a *Assistant) Close(ctx context.Context) error {
 	left := a.ReturnNeeded(ctx)
 	left = append(left, a.Standing(ended).Left...)
 	if open && index {
-		left = append(left, "the index change is unfinished: galeratop ddl --resume continues it, and --undo reverts it")
+		left = append(left,
+			"The index change is unfinished. galeratop ddl --resume continues it, and --undo reverts it.")
 	} else if open {
-		left = append(left, "the rolling restart is unfinished: galeratop rolling continues it, or undoes it with --abort")
+		left = append(left,
+			"The rolling restart is unfinished. galeratop rolling continues it, or undoes it with --abort.")
 	}
 	if len(left) == 0 {
 		return nil
 	}
-	return errors.New(strings.Join(left, "; "))
+	return errors.New(prose.Join(left...))
 }

@@ -3,14 +3,13 @@ package rolling
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/nodes"
-	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/schema/alter"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -71,12 +70,14 @@ func (a *Assistant) toStep(s *model.Snapshot, m Move) *steps.Move {
 	case !a.begun:
 		a.askToBegin(out, s, &o, m)
 	case m.Attempt != nil:
-		out.Kind, out.Means = steps.Ask, "Unless something has changed, "+service.RetryRisk+". Why: "+m.Attempt.String()
-		out.Will = []string{m.Attempt.Cure(), "continuing confirms that this is fixed: " + m.Node + " is started again"}
+		out.Kind, out.Means = steps.Ask, "The start failed because "+m.Attempt.String()
+		out.Lost = []string{"Unless something has changed, the start fails the same way, which may cost a full SST."}
+		out.Will = []string{m.Attempt.Cure(), "Continue once this is fixed. " + m.Node + " is then started again."}
 		out.Question = a.question("continue once it is fixed, or abort at this point", a.confirmWord(s), Abort)
 		out.Question.Attempt = m.Attempt.ID
 	case !a.leads:
-		out.Kind, out.Means = steps.Ask, "It was started at "+a.proc.At.Local().Format(time.DateTime)+", and is not being run from here."
+		began := a.proc.At.Local().Format(time.DateTime)
+		out.Kind, out.Means = steps.Ask, "The procedure was started at "+began+", and is not being run from here."
 		if m.Kind != Stopped {
 			out.Title = "Go on? " + m.Why
 		} else if a.ran {
@@ -111,7 +112,7 @@ func (a *Assistant) showRefusal(out *steps.Move, m Move) {
 	case !a.begun:
 		out.Means = cmp.Or(out.Means, "Nothing was changed.")
 	default:
-		out.Means = strings.TrimSpace(out.Means + " It cannot continue. After abort, what is left can be undone.")
+		out.Means = prose.Join(out.Means, "The procedure cannot continue. After abort, what is left can be undone.")
 		out.Question = a.question("abort at this point", Abort)
 	}
 }
@@ -123,13 +124,14 @@ func (a *Assistant) askToBegin(out *steps.Move, s *model.Snapshot, o *Order, m M
 		a.askForIndex(out, s, o)
 	} else {
 		out.Title = "Restart " + phrase.And(m.Left) + ", one after the other"
-		out.Will = append(describeOrder(s, o), linkEffects(s)...)
+		describeDrain(out, s, o)
+		out.Will = slices.Concat(linkEffects(s), out.Will, describeOrder(o))
 		if a.Hosts.Known() && a.Hosts.Transport.TakesNotes() {
-			out.Will = append(out.Will, "progress is recorded in "+notes.File+" on the hosts, so a colleague can take over")
+			out.Will = append(out.Will, "A colleague can take over, through "+notes.File+" on the hosts.")
 		}
 	}
-	if o.Index == nil || !o.Index.AtOnce || m.Kind != Act {
-		out.Will = append(out.Will, "first: "+m.Why)
+	if m.Kind != Act {
+		out.Will = append(out.Will, prose.Join("The first step has to wait.", m.Why))
 	}
 }
 
@@ -206,15 +208,17 @@ func mostWrites(s *model.Snapshot, m Member) bool {
 }
 
 // describeOrder lists what happens to each node.
-func describeOrder(s *model.Snapshot, o *Order) []string {
-	does := "stopped and started using its service on its host"
+func describeOrder(o *Order) []string {
+	does := "Each server is stopped and started through its service."
 	if o.Upgrade {
-		does = "stopped, upgraded with the configured command, and started, using its service on its host"
+		does = "Each server is stopped, upgraded with the configured command, and started."
 	}
-	return append(describeDrain(s, o), does,
-		"the next one follows once it is Synced, and "+phrase.Span(o.Settle)+" later: it could be picked as a donor right away",
-		"each one waits until all others are Synced with nothing to apply, keep quorum without it, and can be its donor for an IST",
-		"it waits for buffer pools to be loaded; if a step fails or clients stall, the restart pauses until you resume it")
+	return []string{
+		does,
+		"The next node follows " + phrase.Span(o.Settle) + " later, once the others are Synced and warm, " +
+			"keep the quorum, and can give it an IST.",
+		"If a step fails or clients stall, the restart pauses.",
+	}
 }
 
 // linkEffects describes the effects on asynchronous replication. They are shown up front, because the individual steps

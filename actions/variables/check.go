@@ -90,7 +90,8 @@ func displayValue(value string) string { return cmp.Or(model.Printable(value, 80
 func (c *settingCase) dynamic() actions.Check {
 	return c.every("it can be changed while the server runs", func(n *model.Node) actions.Check {
 		if a, _ := c.subject.current(n); needsRestart(c.subject.name, &a) {
-			return actions.Check{Verdict: actions.Failed, Code: "needs-restart", Evidence: "it takes effect only after a restart: set it in the option file and restart the node"}
+			const why = "it takes effect only after a restart. Set it in the option file and restart the node"
+			return actions.Check{Verdict: actions.Failed, Code: "needs-restart", Evidence: why}
 		}
 		return actions.Check{Verdict: actions.Met}
 	})
@@ -156,7 +157,7 @@ func (c *settingCase) harmless(found []model.Finding) actions.Check {
 		}
 	}
 	if len(found) > 0 {
-		return actions.Require(true, text, "not immediately, but see below")
+		return actions.Require(true, text, "not immediately, but it has a risk")
 	}
 	return actions.Require(true, text, "no rule objects to it")
 }

@@ -25,8 +25,8 @@ func (c *settingCase) clientsServed() actions.Check {
 	case c.clusterWide():
 		found = actions.Require(false, found.Text, "all nodes are changed").RefusedAs("last-serving")
 	}
-	const risk = "no node is left for the clients' writes"
-	found.Waivers = []actions.Waiver{{Risk: risk, Words: c.subject.name + "=" + c.subject.value, Deliberate: true}}
+	const harm = "No node is left for the clients' writes."
+	found.Waivers = []actions.Waiver{{Risk: harm, Words: c.subject.name + "=" + c.subject.value, Deliberate: true}}
 	return found
 }
 

@@ -9,7 +9,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lists"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -83,7 +86,7 @@ func planSetting(s *model.Snapshot, session actions.Session, subject *settingSub
 	c := &settingCase{Snapshot: s, subject: subject, nodes: settingNodes(s, subject)}
 	p := &actions.Plan{
 		Action: setVariableID, Cluster: cmp.Or(session.Cluster, s.Cluster), Subject: subject, Tick: s.Tick, Session: session,
-		Verify: "the value is checked on each node until it is what was asked for; the first node that does not accept it ends the run",
+		Verify: "The value is read back on each node. The first node that does not accept it ends the run.",
 	}
 	if old != nil {
 		p.Declared = old.Declared
@@ -196,7 +199,8 @@ func (c *settingCase) addSteps(p *actions.Plan) {
 			continue
 		}
 		p.Steps = append(p.Steps, actions.Step{
-			Node: n.ID, Name: n.Name, Text: assignment(n, t.name, to, a.Value), About: fmt.Sprintf("%s is %s now", t.name, displayValue(a.Value)), Target: i,
+			Node: n.ID, Name: n.Name, Text: assignment(n, t.name, to, a.Value), Target: i,
+			About: fmt.Sprintf("%s is %s now.", t.name, displayValue(a.Value)),
 		})
 	}
 }
@@ -253,28 +257,51 @@ func (c *settingCase) predict(p *actions.Plan, dangers []model.Finding) {
 	if p.Refused != "" || len(p.Steps) == 0 {
 		return
 	}
-	for _, f := range dangers {
-		p.Effects = append(p.Effects, "WARNING, "+f.Level.String()+": "+f.Title+". "+f.Why)
-	}
+	c.addRisks(p, dangers)
 	if !strings.Contains(c.subject.name, ".") {
-		p.Unknowns = append(p.Unknowns, "whether open sessions keep the old value: many settings are copied into a session when it connects")
+		p.Unknowns = append(p.Unknowns,
+			"Open sessions may keep the old value, since many settings are copied into a session when it connects.")
 	}
-	p.Unknowns = append(p.Unknowns, "whether the server rounds or limits the value: the result is read back and shown")
-	p.Effects = append(p.Effects, "it is lost at the next restart of "+actions.Names(c.nodes)+" unless the option files say the same; the lines for them are shown afterwards")
-	var persisted, undo []string
+	p.Unknowns = append(p.Unknowns, "The server may round or limit the value. The result is read back and shown.")
+	p.Effects = append(p.Effects, "The value lasts until the next restart of "+actions.Names(c.nodes)+
+		". The lines for the option files are shown afterwards.")
+	var persisted []string
 	for _, n := range c.nodes {
 		if a, _ := c.subject.current(n); a.Origin == model.OriginPersisted {
 			persisted = append(persisted, n.Name)
 		}
 	}
 	if len(persisted) > 0 {
-		p.Effects = append(p.Effects, "mysqld-auto.cnf of "+phrase.And(persisted)+" has a persisted value, which overrides the option files at the next start: RESET PERSIST "+c.subject.name+" or SET PERSIST there")
+		const text = "mysqld-auto.cnf of %s has a persisted value, which overrides the option files at the next " +
+			"start. Run RESET PERSIST %s or SET PERSIST there."
+		p.Effects = append(p.Effects, fmt.Sprintf(text, phrase.And(persisted), c.subject.name))
 	}
-	for i := range p.Steps {
-		t := &c.subject.targets[p.Steps[i].Target]
+	p.Undo = c.undoText(p.Steps)
+}
+
+// addRisks adds what the rules say against the value, and whether it shuts clients out.
+func (c *settingCase) addRisks(p *actions.Plan, dangers []model.Finding) {
+	slices.SortStableFunc(dangers, func(a, b model.Finding) int { return cmp.Compare(b.Level, a.Level) })
+	for _, f := range dangers {
+		risk.Add(p, prose.Join(f.Title, f.Why))
+	}
+	value, _ := c.valueAfter(c.nodes[0])
+	if slices.Contains(effect.OfSetting(c.subject.name, value), effect.ClientsServed) {
+		risk.Add(p, "Clients can no longer write on "+actions.Names(c.nodes)+".")
+	}
+}
+
+func (c *settingCase) undoText(steps []actions.Step) string {
+	var same lists.Groups[string, string]
+	for i := range steps {
+		t := &c.subject.targets[steps[i].Target]
 		if n := c.Node(t.node); n != nil {
-			undo = append(undo, n.Name+": "+assignment(n, c.subject.name, t.was, t.to))
+			same.Add(assignment(n, c.subject.name, t.was, t.to), n.Name)
 		}
 	}
-	p.Undo = "each node gets its old value: " + strings.Join(undo, "; ")
+	all := make([]string, 0, len(same.Keys))
+	for _, sql := range same.Keys {
+		all = append(all, "On "+phrase.And(same.Of[sql])+", run "+sql+";")
+	}
+	return strings.Join(all, " ")
 }

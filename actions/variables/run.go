@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/settings"
 )
@@ -36,6 +37,8 @@ func (t *settingSubject) query(ctx context.Context, r *actions.Run, n *model.Nod
 	return value, nil
 }
 
+const notRun = "The statement was not run."
+
 // execute sets the value on one node, provided it still has the old one.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	st, subject := &r.Plan.Steps[step], r.Plan.Subject.(*settingSubject)
@@ -43,14 +46,15 @@ func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	n := r.Runner.Latest().Node(st.Node)
 	now, err := subject.query(ctx, r, n)
 	if err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Text: "not run: it cannot be read again: " + err.Error()}
+		text := prose.Join(notRun, "The value cannot be read again.", err.Error())
+		return actions.Outcome{Stage: actions.Stopped, Text: text}
 	}
 	if reason := t.changedSince(subject.name, n.Name, now); reason != nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: reason.Code, Text: "not run: " + reason.Text}
+		return actions.Outcome{Stage: actions.Stopped, Code: reason.Code, Text: prose.Join(notRun, reason.Text)}
 	}
 	l, err := r.Link(ctx, n)
 	if err != nil {
-		return actions.Outcome{Stage: actions.Wrong, Text: "not run: " + err.Error()}
+		return actions.Outcome{Stage: actions.Wrong, Text: prose.Join(notRun, err.Error())}
 	}
 	out := l.Apply(ctx, actions.ApplyTimeout, st.Text)
 	t.sent = out.Stage != actions.Wrong
@@ -70,23 +74,24 @@ func (t *settingSubject) verifyStep(ctx context.Context, r *actions.Run, st *act
 	target := &t.targets[st.Target]
 	n := r.Runner.Latest().Node(st.Node)
 	if n == nil || n.Sample == nil {
-		return actions.Verifying, "it is no longer known"
+		return actions.Verifying, st.Name + " is no longer known."
 	}
 	now, err := t.query(ctx, r, n)
 	if err != nil {
-		return actions.Verifying, "cannot be checked: " + err.Error()
+		return actions.Verifying, prose.Join("The value cannot be checked.", err.Error())
 	}
 	target.got, target.known = now, true
-	was := ", it was " + displayValue(target.was)
+	changed := fmt.Sprintf("%s is %s, and was %s.", t.name, displayValue(now), displayValue(target.was))
+	wanted := displayValue(target.to)
 	switch {
 	case settings.Equivalent(t.name, now, target.to):
-		return actions.Done, t.name + " is " + displayValue(now) + was
+		return actions.Done, changed
 	case settings.Equivalent(t.name, now, target.was):
-		return actions.Verifying, t.name + " is still " + displayValue(now)
+		return actions.Verifying, t.name + " is still " + displayValue(now) + "."
 	case numeralForm.MatchString(now) && numeralForm.MatchString(target.to):
-		return actions.Done, fmt.Sprintf("%s is %s%s: the server rounded or limited the requested %s", t.name, displayValue(now), was, displayValue(target.to))
+		return actions.Done, changed + " The server rounded or limited the requested " + wanted + "."
 	}
-	return actions.Wrong, fmt.Sprintf("%s is %s%s, not the requested %s: the server changed it, or someone else did", t.name, displayValue(now), was, displayValue(target.to))
+	return actions.Wrong, changed + " The server or someone else has changed the requested " + wanted + "."
 }
 
 // undo plans restoring the old value on every node that was changed.

@@ -75,15 +75,15 @@ func TestASettingOfSimulatedNodesIsChangedAndTakenBack(t *testing.T) {
 					words             []string
 					text              string
 				}{
-					{"max_connections", "3000", "db2", nil, "max_connections is 3000, it was 2000"},
-					{"wait_timeout", "600", "", nil, "3 done of 3"},
-					{"wsrep_max_ws_size", "1G", "", nil, "3 done of 3"},
-					{"wsrep_log_conflicts", "yes", "db3", nil, "wsrep_log_conflicts is ON, it was OFF"},
-					{"gcs.fc_limit", "64", "", nil, "3 done of 3"},
-					{"gcs.fc_limit", "64", "db1", []string{"only db1"}, "gcs.fc_limit is 64, it was 1"},
-					{"pc.ignore_sb", "true", "", []string{"pc.ignore_sb=true"}, "3 done of 3"},
-					{map[model.Flavour]string{model.FlavourMariaDB: "wsrep_slave_threads", model.FlavourPXC: "wsrep_applier_threads"}[flavour], "600", "", nil, "is 512, it was 4: the server rounded or limited the requested 600"},
-					{"sql_mode", "", "", nil, "sql_mode is (empty), it was"},
+					{"max_connections", "3000", "db2", nil, "max_connections is 3000, and was 2000"},
+					{"wait_timeout", "600", "", nil, "All 3 steps are done"},
+					{"wsrep_max_ws_size", "1G", "", nil, "All 3 steps are done"},
+					{"wsrep_log_conflicts", "yes", "db3", nil, "wsrep_log_conflicts is ON, and was OFF"},
+					{"gcs.fc_limit", "64", "", nil, "All 3 steps are done"},
+					{"gcs.fc_limit", "64", "db1", []string{"only db1"}, "gcs.fc_limit is 64, and was 1"},
+					{"pc.ignore_sb", "true", "", []string{"pc.ignore_sb=true"}, "All 3 steps are done"},
+					{map[model.Flavour]string{model.FlavourMariaDB: "wsrep_slave_threads", model.FlavourPXC: "wsrep_applier_threads"}[flavour], "600", "", nil, "is 512, and was 4. The server rounded or limited the requested 600"},
+					{"sql_mode", "", "", nil, "sql_mode is (empty), and was"},
 				} {
 					p := ready(c, a.name, a.value, a.node)
 					if a.words != nil {
@@ -139,7 +139,7 @@ func TestAServersRefusalOfASettingIsExplained(t *testing.T) {
 		c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{Cluster: "shop"})
 		readSettings(c)
 		p := ready(c, "cert.log_conflicts", "yes", "db2")
-		mustSet(c, p, "cert.log_conflicts is yes, it was no")
+		mustSet(c, p, "cert.log_conflicts is yes, and was no")
 		p = ready(c, "gcs.fc_factor", "7", "")
 		result, _ := c.RunPlan(p)
 		if result.Stage != actions.Wrong || result.Steps[0].Stage != actions.Wrong || result.Steps[1].Stage != actions.Stopped || !strings.Contains(result.Steps[0].Text, "error 1210") {

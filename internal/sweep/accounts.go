@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
 )
@@ -56,7 +57,7 @@ func change(ctx context.Context, r *actions.Run, step int, l clue.AccountLimit, 
 	case err != nil:
 		return notRun(err)
 	case !unchanged:
-		const text = "not run: somebody has changed the account meanwhile"
+		const text = "The statement was not run, since somebody has changed the account meanwhile."
 		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: text}
 	}
 	if !n.WithoutGalera() {
@@ -68,13 +69,14 @@ func change(ctx context.Context, r *actions.Run, step int, l clue.AccountLimit, 
 	if out.Stage != actions.Verifying {
 		return out
 	}
-	out.Stage, out.Text = actions.Done, fmt.Sprint("max_user_connections is now ", to)
+	out.Stage, out.Text = actions.Done, fmt.Sprintf("max_user_connections is now %d.", to)
 	if changed, err := is(to); err != nil || !changed {
-		out.Stage, out.Text = actions.NotYet, "it was sent, but the server does not show the new limit yet"
+		out.Stage, out.Text = actions.NotYet, "The statement was sent, but the server does not show the new limit yet."
 	}
 	return out
 }
 
 func notRun(err error) actions.Outcome {
-	return actions.Outcome{Stage: actions.Wrong, Text: "not run: " + model.Printable(err.Error(), 300)}
+	text := prose.Join("The statement was not run.", model.Printable(err.Error(), 300))
+	return actions.Outcome{Stage: actions.Wrong, Text: text}
 }

@@ -47,20 +47,21 @@ const (
 	reasons
 )
 
+// reasonTexts can follow "3 are" and "1 is".
 var reasonTexts = [reasons]string{
-	protected:     "protected, such as a schema change",
+	protected:     "protected (as a schema change is)",
 	ending:        "already ending",
-	committing:    "already committing, which no KILL stops",
-	tooLarge:      "the rollback would be too large",
-	unlisted:      "the size of the rollback is unknown",
-	inCall:        "inside a stored procedure, where a kill can leave half of the work done",
-	inTransaction: "inside a transaction, unlike most copies",
-	unsorted:      "too new to tell whether it is inside a transaction",
-	mayHold:       "may have a transaction, or the server lists a lock of it",
-	inUse:         "used in the last 5 s",
+	committing:    "already committing",
+	tooLarge:      "too large to roll back",
+	unlisted:      "in a transaction of unknown size",
+	inCall:        "inside a stored procedure",
+	inTransaction: "inside a transaction",
+	unsorted:      "too new to rule out a transaction",
+	mayHold:       "possibly holding a transaction or a lock",
+	inUse:         "idle for less than 5 s",
 	quick:         "not slow so far",
 	tooLong:       "too long to be compared",
-	otherAccount:  "the same statement of another account",
+	otherAccount:  "of another account",
 }
 
 // spares returns why a thread that is covered must not be killed.

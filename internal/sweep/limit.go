@@ -14,6 +14,8 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
@@ -71,16 +73,15 @@ func (v *Survey) PlanLimit(s *model.Snapshot, session actions.Session, limit int
 	}
 	closing.Target = len(p.Steps)
 	p.Steps = append(p.Steps, closing)
-	p.Effects = []string{
-		"its further logins fail with error 1226 on ALL nodes, whatever they would run",
-		fmt.Sprintf("it has %s on %s now", phrase.Count(v.connections, "connection"), v.nodeNames(s)),
-		v.rollback(),
-	}
+	const has = "The account has %s on %s now."
+	p.Effects = []string{fmt.Sprintf(has, phrase.Count(v.connections, "connection"), v.nodeNames(s))}
+	risk.Add(p, "Logins above the limit fail with error 1226 on all nodes, whatever they would run.")
+	v.addRollback(p)
 	addReach(p, s)
-	p.Unknowns = append(p.Unknowns, idleUnknown)
+	risk.AddUnknown(p, idleUnknown)
 	if len(changes) > 0 {
 		p.Undo = "The limit outlives this console and a restart. Until it is lifted, galeratop on this machine shows a " +
-			"warning, and a lifts it. By hand: " +
+			"warning, and the key a lifts it. To lift it by hand, run: " +
 			mark.Statement(strings.Join(append(beforeAlters(s), lifts(changes)...), " "))
 	}
 	p.Split(&p.Refused)
@@ -107,7 +108,7 @@ func checkOwnHistory(s *model.Snapshot) actions.Check {
 func addReach(p *actions.Plan, s *model.Snapshot) {
 	mayLog := func(n *model.Node) bool { return n.Up() && model.ParseFlag(n.Setting("log_bin")) != model.Off }
 	if slices.ContainsFunc(s.Members().Nodes, mayLog) {
-		p.Effects = append(p.Effects, "through the binary log, it also changes this account on all replicas and other sites")
+		risk.Add(p, "The binary log carries the change to all replicas and other sites.")
 	}
 }
 
@@ -276,14 +277,16 @@ func (l *lift) plan(s *model.Snapshot, session actions.Session, declared []strin
 	own := checkOwnHistory(s).RefusedAs(codeReplicates)
 	own.Waivers = []actions.Waiver{{
 		Words: "replication may stop", Deliberate: true,
-		Risk: "With gtid_strict_mode it stops with error 1950. It is safer to run this ALTER USER on the source.",
+		Risk: "With gtid_strict_mode, replication stops with error 1950. " +
+			"It is safer to run this ALTER USER on the source.",
 	}}
 	p.Add(own)
 	addAlters(p, s, []string{l.node}, l.limits, func(l clue.AccountLimit) int64 { return l.Before })
 	permit.Check(p, s, p.Steps)
-	p.Effects = []string{"its clients can log in again; unless their fault is fixed, the overload comes back"}
+	p.Effects = []string{"The account's clients can log in again."}
+	risk.Add(p, "Unless the application is fixed, the overload comes back.")
 	addReach(p, s)
-	p.Verify, p.Undo = "mysql.user is read again", "Limit the account again."
+	p.Verify, p.Undo = "mysql.user is read again.", "Limit the account again."
 	p.Split()
 	return p
 }
@@ -299,7 +302,7 @@ func executeLift(ctx context.Context, r *actions.Run, step int) actions.Outcome 
 		return out
 	}
 	if err := forget(r, l); err != nil {
-		r.Note = "its record could not be removed: " + model.Printable(err.Error(), 200)
+		r.Note = prose.Sentence("The record of the limit could not be removed: " + model.Printable(err.Error(), 200))
 	}
 	return out
 }

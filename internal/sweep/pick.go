@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/server/commit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -71,9 +72,9 @@ func (s Sighting) Mismatch(now *model.Process, read time.Time, closes bool) *act
 	case closes:
 		return nil
 	case !now.Active():
-		return actions.NewRefusal("idle", "its statement has ended: the session is idle")
+		return actions.NewRefusal("idle", "its statement has ended, and the session is idle")
 	case !s.SameStatement(now, read):
-		return actions.NewRefusal("other-statement", "its statement has ended: the session is running another one")
+		return actions.NewRefusal("other-statement", "its statement has ended, and the session is running another one")
 	}
 	return nil
 }
@@ -144,13 +145,13 @@ func (w *sweeper) settlePicks(ctx context.Context, p *pass, err error, last bool
 		pick, a := w.job.picks[id], w.attempts[id]
 		switch {
 		case a != nil && a.hits > 0:
-			pick.settle(actions.Verifying, "the server accepted the command")
+			pick.settle(actions.Verifying, "The server accepted the command.")
 		case a != nil && ask.Broken(a.err):
-			pick.settle(actions.Verifying, "connection lost before the server answered; checking whether it took effect")
+			pick.settle(actions.Verifying, "The server did not answer. galeratop checks whether the KILL took effect.")
 		case a != nil && a.err != nil:
-			pick.settle(actions.Wrong, "not killed: "+denied.explain(ctx, a.err))
+			pick.miss(actions.Wrong, denied.explain(ctx, a.err))
 		case p.read == nil: // a pass ends before its reading only with an error
-			pick.settle(actions.Wrong, "not killed: its row could not be read again: "+model.Printable(err.Error(), 300))
+			pick.miss(actions.Wrong, "its row could not be read again: "+model.Printable(err.Error(), 300))
 		default:
 			w.settleUnhit(pick, p.read, rows[id], last)
 		}
@@ -166,12 +167,12 @@ func (w *sweeper) settlePicks(ctx context.Context, p *pass, err error, last bool
 // settleUnhit leaves a pick open if the next pass may still hit it. t is nil if the list lacks it.
 func (w *sweeper) settleUnhit(pick *Pick, read *reading, t *thread, last bool) {
 	if t == nil && w.session != nil && !w.session.Server.CanSeeAll {
-		pick.settle(actions.Stopped, "not killed: the thread is not visible; the account lacks PROCESS on "+w.node.Name)
+		pick.miss(actions.Stopped, "it is not visible, since the account lacks PROCESS on "+w.node.Name)
 		return
 	}
 	if t == nil {
 		pick.Gone = true
-		pick.settle(actions.Done, "already gone: its connection had ended")
+		pick.settle(actions.Done, "The thread was already gone.")
 		return
 	}
 	// MariaDB can misreport a thread for an instant; see steady in package ask.
@@ -182,16 +183,21 @@ func (w *sweeper) settleUnhit(pick *Pick, read *reading, t *thread, last bool) {
 	case flickers && !last:
 	case mismatch != nil && w.attempts[t.ID] != nil && !w.job.Closes:
 		pick.Gone = true
-		pick.settle(actions.Done, "its statement ended on its own")
+		pick.settle(actions.Done, "The statement ended on its own.")
 	case mismatch != nil:
 		pick.Gone = true
-		pick.settle(actions.Stopped, "not killed: "+mark.Plain(mismatch.Text))
+		pick.miss(actions.Stopped, mark.Plain(mismatch.Text))
 	case protected != "":
-		pick.settle(actions.Stopped, "not killed: "+protected)
+		pick.settle(actions.Stopped, prose.Sentence("The thread was not killed: "+protected))
 	case last:
-		pick.settle(actions.Wrong, "not killed: no KILL has reached it")
+		pick.miss(actions.Wrong, "no KILL has reached it")
 	}
 }
+
+// NotKilled begins the outcome of a thread that no KILL has hit.
+const NotKilled = "The thread was not killed."
+
+func (p *Pick) miss(stage actions.Stage, why string) { p.settle(stage, prose.Join(NotKilled, why)) }
 
 func (p *Pick) settle(stage actions.Stage, text string) {
 	p.Outcome.Stage, p.Outcome.Text = stage, text

@@ -10,6 +10,8 @@ import (
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
@@ -40,6 +42,10 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *
 	}
 	p := v.newPlan(s, session, &job{Survey: v, Order: order})
 	p.Action, p.Title = clue.StopStatement, v.title()+" on "+v.nodeNames(s)
+	risk.Add(p, Dangers(v.nodes(s), v.Call, false)...)
+	if throughProxySQL := v.MayUseRule() || v.AwaitsDigest; throughProxySQL || (order.Lasts > 0 && !v.Idle) {
+		risk.Add(p, v.poolWarning(s)...)
+	}
 	if v.Idle {
 		p.Action = clue.CloseIdle
 		p.Steps = []actions.Step{v.step(s, "KILL CONNECTION for each that is idle for 5 s and has no transaction")}
@@ -48,16 +54,7 @@ func (v *Survey) Plan(s *model.Snapshot, session actions.Session, order Order) *
 		p.Steps = []actions.Step{v.step(s, "KILL for each copy of statement "+v.digest())}
 		v.addKillEffects(s, p)
 	}
-	for why, count := range v.spared {
-		if count > 0 && reason(why) != ending {
-			p.Effects = append(p.Effects, fmt.Sprintf("%d left alone: %s", count, reasonTexts[why]))
-		}
-	}
 	v.addOrder(s, p, order)
-	if throughProxySQL := v.MayUseRule() || v.AwaitsDigest; throughProxySQL || (order.Lasts > 0 && !v.Idle) {
-		p.Effects = append(v.poolWarning(s), p.Effects...)
-	}
-	p.Effects = append(Dangers(v.nodes(s), v.Call, false), p.Effects...)
 	if v.Origin.Session == 0 {
 		v.checkKills(s, p)
 	}
@@ -92,7 +89,7 @@ func (v *Survey) MayRepeat(s *model.Snapshot) bool {
 
 func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
 	if order.Throttles {
-		p.Effects = append(p.Effects, "the oldest copy on each node runs on, so some of its clients are served")
+		p.Effects = append(p.Effects, "The oldest copy on each node runs on, so some clients are served.")
 	}
 	switch {
 	case v.Idle && v.victims == 0 && v.spared[inUse] == 0 && v.spared[mayHold] > 0:
@@ -102,7 +99,7 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
 	case order.Lasts > 0 && !v.MayRepeat(s):
 		p.Reject(actions.NewRefusal(codeOrderedKills, inOrder+". Kill once, and fix the statement or the application"))
 	case order.Lasts > 0:
-		const text = "new ones are killed for %.0f minutes, until Ctrl-E or quit; the kills pause if commits fall"
+		const text = "The kills go on for %.0f minutes, or until you press Ctrl-E or quit. They pause if commits fall."
 		p.Effects = append(p.Effects, fmt.Sprintf(text, order.Lasts.Minutes()))
 	case v.victims == 0 && !v.Idle:
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, v.whyNoVictim()))
@@ -111,13 +108,13 @@ func (v *Survey) addOrder(s *model.Snapshot, p *actions.Plan, order Order) {
 
 const inOrder = "this release of MariaDB runs each KILL in total order (MDEV-29293), which pauses all commits"
 
-// Dangers returns the first lines of any plan that kills on some nodes. call is the sign that a victim shows, if any.
+// Dangers returns the worst risks of any plan that kills on some nodes. call is the sign that a victim shows, if any.
 func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []string) {
 	const (
-		halves = "DANGER: it may run inside a stored procedure (%s). The CALL then ends halfway, and its client " +
-			"can commit that half"
-		repeats = "DANGER: it may run inside a stored procedure (%s). A proxy or the application can send the CALL " +
-			"again, and repeat what it has committed"
+		halves = "The statement may run inside a stored procedure (%s). The CALL then ends halfway, and its " +
+			"client can commit that half."
+		repeats = "The statement may run inside a stored procedure (%s). A proxy or the application can send " +
+			"the CALL again, and repeat what it has committed."
 	)
 	switch {
 	case call != culprit.NoSign && closes:
@@ -126,25 +123,47 @@ func Dangers(nodes []*model.Node, call culprit.Sign, closes bool) (lines []strin
 		lines = append(lines, fmt.Sprintf(halves, call))
 	}
 	if slices.ContainsFunc(nodes, lookup.OrdersKills) {
-		lines = append(lines, "it MAY END NOTHING: "+inOrder+" for a moment. While an applier is blocked, "+
-			"the KILL probably waits behind it")
+		lines = append(lines, prose.Join(inOrder, "Behind a blocked applier, the KILL may end nothing."))
 	}
 	return lines
 }
 
 func (v *Survey) addIdleEffects(p *actions.Plan) {
-	const text = "%d of the account's %d connections are closed; a client that uses one again gets an error"
-	p.Effects = []string{fmt.Sprintf(text, v.victims, v.connections)}
+	const text = "%d of the account's %s %s closed. A client that uses one again gets an error."
+	verb := phrase.Agree(v.victims, "is", "are")
+	risk.Add(p, fmt.Sprintf(text, v.victims, phrase.Count(v.connections, "connection"), verb))
+	risk.AddUnknown(p, idleUnknown)
+	parts, spared := v.sparedParts()
+	if rest := v.connections - v.victims - spared; rest > 0 {
+		parts, spared = append(parts, phrase.Number(rest, "is", "are")+" busy or from another host"), spared+rest
+	}
+	addSpared(p, parts, phrase.Number(spared, "connection stays", "connections stay")+" open")
 	if v.Origin.Session != 0 {
-		p.Effects = append(p.Effects, "they are ended on the admin port of "+v.Origin.Balancer+", which frees its pool")
+		p.Effects = append(p.Effects, "The admin port of "+v.Origin.Balancer+" closes them, which frees its pool.")
 	}
 	if !v.Broad {
-		p.Effects = append(p.Effects, "those of other hosts stay open; + closes them too")
+		p.Effects = append(p.Effects, "+ also closes the idle connections from other hosts.")
 	}
-	p.Unknowns = append(p.Unknowns, idleUnknown)
 	if v.originsErr != nil {
 		why := mark.Message(model.Printable(v.originsErr.Error(), 200))
-		p.Unknowns = append(p.Unknowns, "which hosts are behind a balancer: "+why)
+		p.Unknowns = append(p.Unknowns, "It is not known which hosts are behind a balancer ("+why+").")
+	}
+}
+
+// sparedParts counts the threads that are left alone, for each reason and in all.
+func (v *Survey) sparedParts() (parts []string, total int) {
+	for why, count := range v.spared {
+		runsStatement := reason(why) == tooLong || reason(why) == otherAccount
+		if count > 0 && (!v.Idle || !runsStatement) {
+			parts, total = append(parts, phrase.Number(count, "is", "are")+" "+reasonTexts[why]), total+count
+		}
+	}
+	return parts, total
+}
+
+func addSpared(p *actions.Plan, parts []string, lead string) {
+	if len(parts) > 0 {
+		p.Effects = append(p.Effects, lead+": "+phrase.And(parts)+".")
 	}
 }
 
@@ -156,69 +175,75 @@ func Adopt(p *actions.Plan, rule Selector, found threads.ThreadKey) {
 	p.Steps = p.Steps[len(p.Steps)-1:] // the sweeper prepares its session itself
 }
 
-const idleUnknown = "whether an idle connection has a temporary table, GET_LOCK or LOCK TABLES, " +
-	"has sent only BEGIN, or is used again just before its KILL"
+const idleUnknown = "An idle connection may have an unseen temporary table, GET_LOCK, LOCK TABLES or BEGIN, " +
+	"or be used again just before its KILL."
+
+// NoQueryIDs is what cannot be known of a KILL QUERY on a node that LacksQueryIDs.
+const NoQueryIDs = "This server has no query IDs. If the statement ends in the millisecond between the last check " +
+	"and its KILL, the session's next statement is killed instead."
+
+// LacksQueryIDs reports whether a KILL QUERY on a node can name only the thread.
+func LacksQueryIDs(n *model.Node) bool { return n.Sample.Server.Flavour != model.FlavourMariaDB }
 
 func (v *Survey) whyNoVictim() string {
 	for why, count := range v.spared[:otherAccount] {
 		if count > 0 {
-			return phrase.Count(count, "thread") + " cannot be killed: " + reasonTexts[why]
+			return phrase.Count(count, "thread") + " cannot be killed, since " +
+				phrase.Agree(count, "it is ", "they are ") + reasonTexts[why]
 		}
 	}
 	return "no thread runs it now"
 }
 
 func (v *Survey) addKillEffects(s *model.Snapshot, p *actions.Plan) {
-	running := phrase.Number(v.victims, "copy runs", "copies run") + " now, on " + actions.Names(v.busy(s))
-	p.Effects = []string{running + "; each gets error 1317"}
+	killed := phrase.Number(v.victims, "copy is", "copies are") + " killed on " + actions.Names(v.busy(s))
 	if v.closed > 0 && !v.sparesTransactions() {
-		p.Effects[0] = running
+		const text = "%s. %d of them %s the connection, to roll back a transaction that has written. " +
+			"Any other gets error 1317."
+		risk.Add(p, fmt.Sprintf(text, killed, v.closed, phrase.Agree(v.closed, "loses", "lose")))
+	} else {
+		risk.Add(p, killed+", with error 1317.")
 	}
 	switch {
 	case v.sparesTransactions():
-		p.Effects = append(p.Effects, "a copy inside a transaction is spared, since it may be other work; + kills it too")
+		p.Effects = append(p.Effects, "A copy inside a transaction may be other work, so only + kills it.")
 	case v.Call == culprit.NoSign:
-		p.Effects = append(p.Effects, v.transactionEffect(), v.rollback())
+		v.addRollback(p)
+		if v.closed == 0 {
+			p.Effects = append(p.Effects, "A transaction stays open, unless it has written and now reads.")
+		}
 	}
 	if slices.ContainsFunc(v.nodes(s), func(n *model.Node) bool { return n.Status().RowLockWaits.V > 0 }) {
-		p.Effects = append(p.Effects, "one that waits for a row may get error 1213, and lose its transaction")
+		risk.Add(p, "A copy that waits for a row may get error 1213 and lose its transaction.")
 	}
-	lacksIDs := func(n *model.Node) bool { return n.Sample.Server.Flavour != model.FlavourMariaDB }
-	if slices.ContainsFunc(v.nodes(s), lacksIDs) {
-		p.Unknowns = append(p.Unknowns, "this server has no query IDs: if a copy ends between the last check and its "+
-			"KILL, the session's next statement is killed instead")
+	parts, spared := v.sparedParts()
+	addSpared(p, parts, phrase.Number(spared, "more copy is", "more copies are")+" left alone")
+	if slices.ContainsFunc(v.nodes(s), LacksQueryIDs) {
+		p.Unknowns = append(p.Unknowns, NoQueryIDs)
 	}
 }
 
-func (v *Survey) transactionEffect() string {
-	if v.closed > 0 {
-		return phrase.Number(v.closed, "SELECT is part of a transaction that has written: its connection is",
-			"SELECTs are part of a transaction that has written: their connections are") + " ended, to roll that back. " +
-			"Any other gets error 1317"
-	}
-	return "a transaction stays open for its client to roll back; one that has written and now reads is ended"
-}
-
-func (v *Survey) rollback() string {
-	spared := "; a transaction of over " + phrase.Int(v.mostRows()) + " rows is spared"
+func (v *Survey) addRollback(p *actions.Plan) {
+	spared := " A transaction of over " + phrase.Int(v.mostRows()) + " rows is spared."
 	switch {
 	case v.price.unknown:
-		return "InnoDB does not list all transactions, so an unknown number of rows is rolled back"
+		risk.Add(p, "InnoDB does not list all transactions, so an unknown number of rows is rolled back.")
 	case v.price.rows == 0:
-		return "none has changed a row" + spared
+		p.Effects = append(p.Effects, "No uncommitted changes were found."+spared)
+	default:
+		risk.Add(p, phrase.Number(int(v.price.rows), "changed row is", "changed rows are")+" rolled back."+spared)
 	}
-	return phrase.Number(int(v.price.rows), "changed row is", "changed rows are") + " rolled back" + spared
 }
 
 func (v *Survey) newPlan(s *model.Snapshot, session actions.Session, j *job) *actions.Plan {
 	p := blankPlan(s, session, cmp.Or(v.Nodes...))
-	p.Subject, p.Verify = j, "the service of the clients is shown beside that before"
+	p.Subject, p.Verify = j, "The service that the clients get is measured before and after."
 	if nodes := v.nodes(s); p.Level == actions.LevelNode && len(nodes) == 1 {
 		p.Word = actions.ConfirmName(s, nodes[0])
 	}
 	if err := errors.Join(v.unread...); err != nil {
 		text := "the threads could not be read on " + mark.Message(model.Printable(err.Error(), 300))
-		p.Unknowns = []string{text}
+		p.Unknowns = []string{prose.Sentence(text)}
 		if len(v.Nodes) == 0 {
 			p.Reject(actions.NewRefusal(actions.CodeUnreachable, text))
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -161,7 +162,7 @@ func (k *keeper) end(ctx context.Context, r *actions.Run, j *job) actions.Outcom
 	k.keep(ctx, false)
 	k.report(j)
 	if len(j.ruleIn) > 0 {
-		r.Note = "the rule is left in " + phrase.And(j.ruleIn) + ": remove it on the admin port with " +
+		r.Note = "The rule is left in " + phrase.And(j.ruleIn) + ". Remove it on the admin port with " +
 			strings.Join(balancer.Removal(k.rule.QueryRule), "; ") + ";"
 	}
 	return j.outcome(r.Runner.Latest())
@@ -170,17 +171,17 @@ func (k *keeper) end(ctx context.Context, r *actions.Run, j *job) actions.Outcom
 // describeRule returns the text of a run that has a query rule, and why that fails. An instance that cannot take the
 // rule is no failure while another has it.
 func (j *job) describeRule() (text string, err error) {
-	text = j.status.Count() + ", " + phrase.Number(j.running(), "copy runs", "copies run") + " now"
+	text = j.status.countSentence(false) + " " + phrase.Number(j.running(), "copy runs", "copies run") + " now."
 	if len(j.ruleIn) > 0 {
-		text += ". The rule is in " + phrase.And(j.ruleIn)
+		text += " The rule is in " + phrase.And(j.ruleIn) + "."
 	} else {
-		text += ". No ProxySQL has the rule now"
+		text += " No ProxySQL has the rule now."
 	}
 	if j.status.InPart = j.ruleErr != nil && j.ruleHelps; j.status.InPart {
-		return text + ". It failed in " + model.Printable(j.ruleErr.Error(), 300), nil
+		return prose.Join(text, "It failed in "+model.Printable(j.ruleErr.Error(), 300)), nil
 	}
 	if idle := len(j.ruleIn) > 0 && j.status.Matched == 0; idle && j.prepared && time.Since(j.began) > watchedFor {
-		text += ". It holds nothing back: the clients have prepared the statement before"
+		text += " It holds nothing back, since the clients have prepared the statement before."
 	}
 	return text, j.ruleErr
 }
@@ -199,9 +200,10 @@ func executeRemoval(ctx context.Context, r *actions.Run, step int) actions.Outco
 		if err := p.RemoveRule(ctx, rule); err != nil {
 			return notRun(err)
 		}
-		out := actions.Outcome{Stage: actions.Done, Text: name + " no longer has the rule", Ran: balancer.Removal(rule)}
+		out := actions.Outcome{Stage: actions.Done, Text: name + " no longer has the rule.", Ran: balancer.Removal(rule)}
 		if hits, err := p.Hits(ctx, rule); err != nil || hits.Known {
-			out.Stage, out.Text = actions.NotYet, "it was sent, but "+name+" does not show that the rule is gone"
+			out.Stage = actions.NotYet
+			out.Text = "The removal was sent, but " + name + " does not show that the rule is gone."
 		}
 		return out
 	}

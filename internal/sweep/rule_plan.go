@@ -10,6 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/clue"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
@@ -25,9 +27,9 @@ const (
 func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Order) *actions.Plan {
 	p := v.newPlan(s, session, &job{Survey: v, Order: order})
 	names := slices.Sorted(maps.Keys(v.Obstacles))
-	verb, effect := "Refuse", "each call gets error 1148 from ProxySQL, with a message that names galeratop"
+	verb, effect := "Refuse", "Each client that sends the statement gets error 1148 from ProxySQL."
 	if order.Rule == Delay {
-		verb, effect = "Delay", fmt.Sprintf("each call waits %.0f s in ProxySQL, and then runs", ruleDelay.Seconds())
+		verb, effect = "Delay", fmt.Sprintf("Each copy waits %.0f s in ProxySQL, and then runs.", ruleDelay.Seconds())
 	}
 	p.Action, p.Word = clue.RefuseStatement, p.Cluster
 	p.Title = verb + " this statement of " + mark.User(v.proxyUser) + " in " + phrase.Some(names)
@@ -35,9 +37,9 @@ func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Orde
 	step := v.step(s, "INSERT INTO mysql_query_rules for "+digests+"; LOAD MYSQL QUERY RULES TO RUNTIME")
 	step.Name = phrase.Some(names)
 	p.Steps = []actions.Step{step}
-	p.Effects = append([]string{effect, "copies that already run are left to end"}, v.ruleCaveats(s, order)...)
+	v.addRuleEffects(s, p, order, effect)
 	if !session.ReadOnly {
-		const ends = "the rule is removed after %.0f minutes, by Ctrl-E or when you quit; it pauses if commits fall"
+		const ends = "The rule lasts %.0f minutes, or until you press Ctrl-E or quit. It pauses if commits fall."
 		p.Effects = append(p.Effects, fmt.Sprintf(ends, order.Lasts.Minutes()))
 	}
 	p.Undo = "The rule is removed when this step ends. If it is left, any console or check reports it."
@@ -56,34 +58,37 @@ func (v *Survey) planRule(s *model.Snapshot, session actions.Session, order Orde
 	if !relieves {
 		p.Reject(actions.NewRefusal(codeNoRule, strings.Join(obstacles, ". ")))
 	} else {
-		p.Effects = append(obstacles, p.Effects...)
+		for _, text := range obstacles {
+			risk.Add(p, prose.Sentence(text))
+		}
 	}
 	p.Split(&p.Refused)
 	return p
 }
 
-func (v *Survey) ruleCaveats(s *model.Snapshot, order Order) (lines []string) {
+// addRuleEffects says what a query rule does. effect is what happens to each copy.
+func (v *Survey) addRuleEffects(s *model.Snapshot, p *actions.Plan, order Order, effect string) {
 	switch {
 	case order.Rule == Delay:
-		lines = append(lines, "a transaction that sends it keeps its connection and its locks meanwhile")
+		risk.Add(p, effect+" Its transaction keeps its connection and its locks meanwhile.")
 	case v.interruptsWrites:
-		lines = append(lines, "DANGER: it is part of transactions that have written. They stay open, and a client "+
-			"that does not roll back can commit that half")
+		risk.Add(p, "The statement is part of transactions that have written. They stay open, and a client that "+
+			"does not roll back can commit that half.", effect)
 	default:
-		lines = append(lines, "a transaction that sends it stays open, until its client rolls back")
-	}
-	if v.prepared {
-		const text = "it MAY NOT HELP: its clients prepare it, and one that does not prepare it anew is not held back"
-		lines = slices.Insert(lines, 0, text)
+		risk.Add(p, effect+" Its transaction stays open until it rolls back.")
 	}
 	if slices.ContainsFunc(v.Digests, func(d balancer.Digest) bool { return d.Cut }) {
-		lines = append(lines, "ProxySQL compares only its start, so the rule ALSO hits statements that differ near the end")
+		risk.Add(p, "ProxySQL compares only the start, so the rule also hits statements that differ near the end.")
 	}
+	if v.prepared {
+		risk.Add(p, "The rule may not help. A client that has already prepared the statement is not held back.")
+	}
+	saved := "Nothing is saved to disk."
 	shared := func(b model.Backend) bool { return b.Shared }
 	if slices.ContainsFunc(s.Balancers, func(b model.Balancer) bool { return slices.ContainsFunc(b.Backends, shared) }) {
-		return append(lines, "the peers in its ProxySQL Cluster take over the rule and its removal, and save both to disk")
+		saved = "The peers in the ProxySQL Cluster take over the rule and its removal, and save both to disk."
 	}
-	return append(lines, "nothing is saved to disk, and no other statement is routed differently")
+	p.Effects = append(p.Effects, "Copies that already run are left to end. "+saved)
 }
 
 // ruleByHand returns the statements for the admin ports where nothing is in their way but our own privileges.
@@ -152,11 +157,11 @@ func PlanRemoval(s *model.Snapshot, session actions.Session, rule clue.QueryRule
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, "the rule has been removed already"))
 	}
 	p.Effects = []string{
-		"digest " + rule.Digest + " of " + mark.User(rule.User) + " reaches the servers again",
-		"unless that statement is fixed, the overload comes back",
-		"other people's pending edits of the rules stay pending",
+		"Digest " + rule.Digest + " of " + mark.User(rule.User) + " reaches the servers again.",
+		"Other people's pending edits of the rules stay pending.",
 	}
-	p.Verify, p.Undo = "the rules at runtime are read again", "Add the rule again."
+	risk.Add(p, "Unless the statement is fixed, the overload comes back.")
+	p.Verify, p.Undo = "The rules at runtime are read again.", "Add the rule again."
 	p.Split()
 	return p
 }
@@ -171,8 +176,8 @@ func (v *Survey) poolWarning(s *model.Snapshot) []string {
 		b := &s.Balancers[i]
 		serves := func(n *model.Node) bool { return len(b.Of(n.ID)) > 0 }
 		if b.Kind == model.BalancerProxySQL && (!b.Up() || slices.ContainsFunc(v.nodes(s), serves)) {
-			return []string{"DANGER: ProxySQL leaves a killed client its connection, so these kills can fill the pool of " +
-				b.Name + ", and shut out all clients"}
+			return []string{"A killed client keeps its place in ProxySQL, so these kills can fill the pool of " +
+				b.Name + " and shut out all clients."}
 		}
 	}
 	return nil

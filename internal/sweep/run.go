@@ -165,7 +165,8 @@ func (j *job) outcome(s *model.Snapshot) actions.Outcome {
 	case status.Err != nil:
 		out.Stage = actions.Wrong
 	case j.byRule && status.Killed == 0:
-		out.Stage, out.Text = actions.Stopped, "it has ended, no longer matches the rule, or runs inside a stored procedure"
+		out.Stage = actions.Stopped
+		out.Text = "The statement has ended, no longer matches the rule, or runs inside a stored procedure."
 	case j.Lasts == 0 && (all.ending > 0 || all.pending):
 		out.Stage = actions.NotYet
 	}

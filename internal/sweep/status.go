@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/clue/culprit"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -114,27 +115,27 @@ func (j *job) update(s *model.Snapshot) Status {
 	status.MayRepeat = j.MayRepeat(s)
 	j.brake(s)
 	status.Order = j.Order
-	status.text = status.Count()
+	status.text = status.countSentence(j.Idle)
 	if j.Rule != NoRule {
 		status.Lingers = j.lingers(s)
 		text, err := j.describeRule()
 		status.text, status.Err = text, cmp.Or(j.halted, err)
 	}
 	if status.Spared > 0 {
-		status.text += ", " + phrase.Int(int64(status.Spared)) + " spared"
+		status.text += " " + phrase.Number(status.Spared, "was", "were") + " spared."
 	}
 	if all.ending > 0 {
-		status.text += ", " + phrase.Int(int64(all.ending)) + " still ending"
+		status.text += " " + phrase.Number(all.ending, "is", "are") + " still ending."
 	}
 	switch {
 	case status.Err != nil:
-		status.text += ". It fails: " + model.Printable(status.Err.Error(), 300)
+		status.text = prose.Join(status.text, "The action fails.", model.Printable(status.Err.Error(), 300))
 	case status.WhenPaused.Known:
-		status.text += ". Paused: " + status.Worse() + "."
+		status.text += " The action is paused, since " + status.Worse() + "."
 	case status.CameBack && j.Idle:
-		status.text += ". Clients are still kept out."
+		status.text += " Clients are still kept out."
 	case status.CameBack:
-		status.text += ". The statement has come back."
+		status.text += " The statement has come back."
 	}
 	return *status
 }
@@ -200,6 +201,19 @@ func (s *Status) Count() string {
 		return phrase.Int(s.Matched) + " delayed"
 	}
 	return phrase.Int(int64(s.Killed)) + " killed"
+}
+
+// countSentence is Count for a result.
+func (s *Status) countSentence(idle bool) string {
+	switch {
+	case s.Rule == Refuse:
+		return phrase.Number(int(s.Matched), "statement was", "statements were") + " refused."
+	case s.Rule == Delay:
+		return phrase.Number(int(s.Matched), "statement was", "statements were") + " delayed."
+	case idle:
+		return phrase.Number(s.Killed, "connection was", "connections were") + " killed."
+	}
+	return phrase.Number(s.Killed, "statement was", "statements were") + " killed."
 }
 
 // Worse gives the reason for a pause.

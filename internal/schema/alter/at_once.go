@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
@@ -75,7 +76,8 @@ func (f *AtOnce) statement() string {
 // Plan returns the plan.
 func (f *AtOnce) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
 	p := planOnAll(s, session, IndexAtOnce, Title(f.Change)+" on all nodes at once", f.statement())
-	p.Subject, p.Effects = f, []string{"all writes wait for " + f.Stall.String()}
+	p.Subject = f
+	risk.Add(p, "All writes wait for "+f.Stall.String()+".")
 	for _, c := range f.Copies { // a change that fails on one node only gets that node expelled
 		turn := Turn{Change: f.Change, Node: c.Node.ID, Copies: f.Copies}
 		for _, check := range slices.DeleteFunc(turn.fits(), isMet) {

@@ -12,6 +12,7 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/model"
@@ -66,7 +67,8 @@ func (t Turn) Plan(s *model.Snapshot, session actions.Session, declared []string
 	cluster := cmp.Or(session.Cluster, s.Cluster)
 	p := &actions.Plan{
 		Action: Index, Title: Title(t.Change), Cluster: cluster, Level: actions.LevelCluster, Word: cluster,
-		Verify: "the table's definition is read again", Undo: "galeratop ddl --undo, until all nodes have the change",
+		Verify:   "The table's definition is read again.",
+		Undo:     "galeratop ddl --undo takes the change back, until all nodes have it.",
 		Declared: declared, Subject: t, Tick: s.Tick, Session: session,
 	}
 	n := s.Node(t.Node)
@@ -85,7 +87,8 @@ func (t Turn) Plan(s *model.Snapshot, session actions.Session, declared []string
 	}
 	p.Title += " on " + n.Name
 	p.Steps = []actions.Step{{Node: n.ID, Name: n.Name, Text: strings.Join(append(Setup(n), t.statement()), "; ")}}
-	p.Effects = []string{n.Name + " applies nothing meanwhile: a client that still reaches it reads old data, and its commits wait"}
+	risk.Add(p, n.Name+" applies no writes meanwhile. A client that still reaches "+n.Name+
+		" reads old data, and its commits wait.")
 	return p
 }
 
@@ -204,8 +207,8 @@ func (t Turn) TakesNoWrites(s *model.Snapshot) actions.Check {
 	c := actions.Require(!writes, text, found).RefusedAs(CodeStillWrites)
 	c.Waivers = []actions.Waiver{{
 		Words: "let its writers wait", Deliberate: true,
-		Risk: "clients on a node cannot commit or read the table until its index is done; " +
-			"if the table is never free, it fails",
+		Risk: "The clients of a node cannot commit or read the table until its index is done. " +
+			"If the table is never free, the change fails.",
 	}}
 	return c
 }

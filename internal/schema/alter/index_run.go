@@ -5,12 +5,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/schema/ddl/catalog"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -30,7 +30,8 @@ func OldTransactions(all ...*model.Node) (out []string) {
 		}
 		t := slices.MaxFunc(n.Sample.Slow.Transactions.Rows, func(a, b model.Transaction) int { return cmp.Compare(a.Age, b.Age) })
 		if t.Age >= lockWait/2 {
-			const text = "thread %d on %s has a transaction open for %s: if that has used the table, the change fails until it ends"
+			const text = "Thread %d on %s has had a transaction open for %s. " +
+				"If that has used the table, the change fails until it ends."
 			out = append(out, fmt.Sprintf(text, t.Thread, n.Name, phrase.Span(t.Age)))
 		}
 	}
@@ -64,8 +65,13 @@ func Logs(n *model.Node) bool {
 // statement makes the server refuse where it would have to copy the table.
 func (t Turn) statement() string { return t.Change.SQL() + ", ALGORITHM=INPLACE, LOCK=NONE" }
 
+const (
+	wasNotRun = "The change was not run."
+	unchecked = "The table cannot be checked."
+)
+
 func notRun(code, why string) actions.Outcome {
-	return actions.Outcome{Stage: actions.Stopped, Code: code, Text: "not run: " + model.Printable(why, 500)}
+	return actions.Outcome{Stage: actions.Stopped, Code: code, Text: prose.Join(wasNotRun, model.Printable(why, 500))}
 }
 
 // reread returns the snapshot with a fresh sample of every member.
@@ -86,7 +92,7 @@ func executeIndex(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 	t := r.Plan.Subject.(Turn)
 	t.Copies = Read(ctx, r.Runner, t.Change.Table, nil)
 	if t.Copies.Has(t.Node, t.Change) {
-		return actions.Outcome{Stage: actions.Done, Text: "somebody has done it meanwhile"}
+		return actions.Outcome{Stage: actions.Done, Text: "Somebody has made the change meanwhile."}
 	}
 	s := reread(ctx, r)
 	if p := t.Plan(s, r.Runner.Options.Session, r.Plan.Declared); p.Refusal() != "" {
@@ -113,7 +119,7 @@ func executeIndex(ctx context.Context, r *actions.Run, _ int) actions.Outcome {
 	}
 	out.Ran = slices.Concat(setup.Ran, more, out.Ran)
 	if out.Stage == actions.Wrong {
-		out.Text = strings.Join(append([]string{out.Text}, OldTransactions(r.Runner.Latest().Node(n.ID))...), "; ")
+		out.Text = prose.Join(append([]string{out.Text}, OldTransactions(r.Runner.Latest().Node(n.ID))...)...)
 	}
 	return out
 }
@@ -133,11 +139,13 @@ func (t Turn) amongWriters(ctx context.Context, l *actions.Link) actions.Outcome
 		code, text, answered := ask.ServerError(err)
 		switch {
 		case !answered:
-			return actions.Outcome{Stage: actions.Verifying, Text: "checking whether it took effect", Ran: ran}
+			const text = "galeratop is checking whether the change was made."
+			return actions.Outcome{Stage: actions.Verifying, Text: text, Ran: ran}
 		case code != errLockWait:
-			return actions.Outcome{Stage: actions.Wrong, Text: "not run: " + model.Printable(text, 300), Ran: ran}
+			text = prose.Join(wasNotRun, model.Printable(text, 300))
+			return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: ran}
 		case time.Now().After(end):
-			const text = "not run: its writers never left the table free (kill the slow statement, or build at once)"
+			const text = wasNotRun + " The writers never left the table free. Kill the slow statement, or build at once."
 			return actions.Outcome{Stage: actions.Wrong, Text: text, Ran: ran}
 		}
 	}
@@ -150,15 +158,15 @@ func verifyIndex(ctx context.Context, r *actions.Run, steps []int) {
 		defer cancel()
 		l, err := r.Link(ctx, t.Copies.On(t.Node).Node)
 		if err != nil {
-			return actions.Verifying, "cannot be checked: " + err.Error()
+			return actions.Verifying, prose.Join(unchecked, err.Error())
 		}
 		table, err := catalog.Read(ctx, l.Session, t.Change.Table)
 		switch {
 		case l.DropIfBroken(err) != nil:
-			return actions.Verifying, "cannot be checked: " + model.Printable(err.Error(), 300)
+			return actions.Verifying, prose.Join(unchecked, model.Printable(err.Error(), 300))
 		case !t.Change.MadeIn(table.Table):
-			return actions.Verifying, "the table's definition is still the old one"
+			return actions.Verifying, "The table's definition is still the old one."
 		}
-		return actions.Done, "the table's definition has the change"
+		return actions.Done, "The table's definition has the change."
 	})
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/schema/ddl"
 	"github.com/galeratop/galeratop/internal/schema/ddl/impact"
 	"github.com/galeratop/galeratop/internal/schema/ddl/script"
@@ -64,9 +66,9 @@ const onlyInstant = ", ALGORITHM=INSTANT"
 func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan {
 	r := j.result()
 	p := planOnAll(s, session, Instant, "Change the table on all nodes at once", j.script()...)
-	p.Subject, p.Effects = j, []string{
-		"all writes stand still for " + r.Stall.String(), "galeratop cannot undo it: if it drops something, that is lost",
-	}
+	p.Subject = j
+	risk.Add(p, "galeratop cannot undo the change. Whatever it drops is lost.",
+		"All writes wait for "+r.Stall.String()+".")
 	found := append([]string{r.Algorithm.String()}, addNotes(p, slices.Concat(r.Blockers, r.Notes))...)
 	instant := actions.Require(j.Runnable(), "it is instant, and nothing is in its way", strings.Join(found, "; "))
 	p.Add(instant.RefusedAs(CodeNotHarmless))
@@ -77,17 +79,27 @@ func (j *Judged) Plan(s *model.Snapshot, session actions.Session) *actions.Plan 
 func addNotes(p *actions.Plan, notes []impact.Note) (obstacles []string) {
 	var same lists.Groups[impact.Note, string]
 	for _, n := range notes {
-		same.Add(impact.Note{Verdict: n.Verdict, Text: n.Text}, n.Node)
+		same.Add(impact.Note{Code: n.Code, Verdict: n.Verdict, Text: n.Text}, n.Node)
 	}
 	for _, n := range same.Keys {
-		text := strings.TrimPrefix(phrase.And(same.Of[n])+": "+n.Text, ": ")
-		if n.Verdict == impact.Harmless {
-			p.Effects = append(p.Effects, text)
-		} else {
-			obstacles = append(obstacles, text)
+		on := phrase.And(same.Of[n])
+		switch {
+		case n.Verdict != impact.Harmless:
+			obstacles = append(obstacles, strings.TrimPrefix(on+": "+n.Text, ": "))
+		case n.Code == impact.DeletesRows, n.Code == impact.Diverges, n.Code == impact.NotReplicated:
+			risk.Add(p, noteOn(on, n.Text))
+		default:
+			p.Effects = append(p.Effects, noteOn(on, n.Text))
 		}
 	}
 	return obstacles
+}
+
+func noteOn(names, text string) string {
+	if names == "" {
+		return prose.Sentence(text)
+	}
+	return prose.Sentence("On " + names + ", " + text)
 }
 
 // planOnAll returns the plan to send a change through a node that takes writes.
@@ -95,7 +107,7 @@ func planOnAll(s *model.Snapshot, session actions.Session, action, title string,
 	cluster := cmp.Or(session.Cluster, s.Cluster)
 	p := &actions.Plan{
 		Action: action, Title: title, Cluster: cluster, Level: actions.LevelCluster, Word: cluster,
-		Verify: "the table's definition is compared on all nodes", Tick: s.Tick, Session: session,
+		Verify: "The table's definition is compared on all nodes.", Tick: s.Tick, Session: session,
 	}
 	if session.ReadOnly {
 		p.Reject(actions.NewRefusal(actions.CodeReadOnly, actions.ReadOnly))
@@ -156,7 +168,7 @@ func runOnAll(ctx context.Context, r *actions.Run, n *model.Node, script ...stri
 	out := l.Script(ctx, buildLimit, append(withoutTimeLimit(n), script...))
 	out.Ran = append(setup, out.Ran...)
 	if l.Session == nil {
-		out.Stage, out.Text = actions.NotYet, "the connection was lost: look at the table before you try again"
+		out.Stage, out.Text = actions.NotYet, "The connection was lost. Look at the table before you try again."
 	}
 	return out
 }
@@ -171,12 +183,12 @@ func verifyAlike(ctx context.Context, r *actions.Run, steps []int, table ddl.Nam
 		all = Read(ctx, r.Runner, table, all)
 		switch known := all.Known(); {
 		case all.Gone():
-			return actions.Done, "the table is renamed on all nodes"
+			return actions.Done, "The table is renamed on all nodes."
 		case known.Verdict != actions.Met:
-			return actions.Verifying, "the table cannot be read " + known.Evidence
+			return actions.Verifying, prose.Sentence("The table cannot be read " + known.Evidence)
 		case len(all.Differences(true)) > 0:
-			return actions.Verifying, "the table differs between " + strings.Join(all.Differences(true), "; ")
+			return actions.Verifying, "The table differs between " + strings.Join(all.Differences(true), "; ") + "."
 		}
-		return actions.Done, "the table's definition is the same on all nodes"
+		return actions.Done, "The table's definition is the same on all nodes."
 	})
 }
