@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -37,7 +38,9 @@ func runHelp(help *cobra.Command, args []string) error {
 	topic := strings.Join(args, " ")
 	c, rest, err := help.Root().Find(args)
 	isCommand := err == nil && (c.HasParent() || len(rest) == 0)
-	if isCommand && (len(rest) == 0 || manual.Symptom(topic) == "") { // "writes hang" is not about the command writes
+	// Neither "writes hang" nor "check disk space" is about the command that it begins with.
+	isQuestion := len(rest) > 1 || (len(rest) == 1 && manual.Symptom(topic) != "")
+	if isCommand && !isQuestion {
 		c.InitDefaultVersionFlag()
 		return c.Help()
 	}
@@ -65,43 +68,44 @@ func lookUp(help *cobra.Command, words string) error {
 			"One line can mislead. galeratop logs reads the whole error log.\n\n"
 	}
 	rows += manual.Entries(words, "")
-	topics, verbatim := manual.Search(words)
-	options := optionList(manual.Options(words), proseWidth(help.OutOrStdout()))
+	hits := manual.Search(words)
+	out := help.OutOrStdout()
 	if rows != "" {
-		out := help.OutOrStdout()
-		text := manual.Render(rows, proseWidth(out)) + topicList("\nMore:", verbatim)
-		if options != "" {
-			text += "\n" + options
-		}
-		return writePaged(help.Context(), out, text)
+		const more = 3
+		width := proseWidth(out)
+		return writePaged(help.Context(), out, manual.Render(rows, width)+hitList("\nMore:", hits, more, width))
 	}
-	if topics == nil && options == "" {
+	if hits == nil {
 		return usage("the manual has nothing on %q; try other words, galeratop help emergency, or a page: %s",
 			words, cmp.Or(pageList(help.Root()), "none in this build"))
 	}
-	// Scripts tell by the exit code whether a command or a page exists.
-	sections := topicList("No page has that name. These sections fit best:", topics)
-	_, _ = io.WriteString(help.ErrOrStderr(), sections+options)
-	return usage("")
+	const most = 6
+	list := hitList("No page has that name. These fit best:", hits, most, proseWidth(help.ErrOrStderr()))
+	_, _ = io.WriteString(help.ErrOrStderr(), list)
+	return usage("") // Scripts tell by the exit code whether a command or a page exists.
 }
 
-func optionList(options []manual.Option, width int) string {
-	if options == nil {
+// hitList names the first hits, each with one line of its text.
+func hitList(title string, hits []manual.Hit, most, width int) string {
+	if hits == nil {
 		return ""
 	}
-	entries := make([]helpEntry, len(options))
-	for i, o := range options {
-		entries[i] = helpEntry{o.Name, o.About}
+	var b strings.Builder
+	b.WriteString(title + "\n")
+	for _, h := range hits[:min(len(hits), most)] {
+		switch {
+		case h.Item == "":
+			b.WriteString("  galeratop help " + h.Topic + "\n")
+		case h.Topic == "":
+			b.WriteString("  " + h.Item + "\n")
+		default:
+			b.WriteString("  " + h.Item + ", in " + h.Topic + "\n")
+		}
+		if h.Line != "" {
+			b.WriteString(ansi.Truncate("      "+h.Line, width, "...") + "\n")
+		}
 	}
-	return "Flags and keys:\n" + twoColumns(entries, width)
-}
-
-func topicList(title string, topics []string) string {
-	const most, command = 6, "\n  galeratop help "
-	if topics == nil {
-		return ""
-	}
-	return title + command + strings.Join(topics[:min(len(topics), most)], command) + "\n"
+	return b.String()
 }
 
 // writePaged uses the pager for a text that is longer than the terminal. Without one that starts, it prints the text.

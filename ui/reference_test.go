@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/galeratop/galeratop/internal/testkit/docpage"
+	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/ui/console"
 	"github.com/galeratop/galeratop/ui/dialogs"
 )
@@ -61,6 +62,38 @@ func TestReferenceOfKeys(t *testing.T) {
 		text.WriteString(docpage.Row(docpage.Code(strings.ToUpper(name)), docpage.Code(string(functionKeys[name]))))
 	}
 	docpage.Keep(t, "../docs/reference/keys.md", "keys", text.String(), *update)
+}
+
+func TestReferenceOfColumns(t *testing.T) {
+	rows := make([]string, len(registry))
+	// Some columns apply only with balancers, host access, replication or deadlocks.
+	replicas := cluster(2).with(func(_ uint64, n *model.Node) {
+		withHost(n)
+		n.Listed, n.Sample.Server.WsrepOn, n.Sample.Status = false, model.Off, model.Status{}
+		n.Sample.Slow.Replication = &model.Replication{Sources: []model.Source{{Receives: model.On, Applies: model.On}}}
+	})
+	for _, w := range []*world{settledCluster(), behindHAProxy(0), incident(), losing(cluster(3)), replicas} {
+		s := staticShell(t, w, console.Options{}, 3)
+		for i := range s.Panes {
+			s.Show(i)
+			pane, describes := s.Pane().(console.Describer)
+			if !describes {
+				continue
+			}
+			for _, c := range pane.Describe() {
+				row := docpage.Row(docpage.Code(c[0]), docpage.Plain(c[1]))
+				if strings.TrimSpace(c[0]) != "" && !strings.Contains(rows[i], docpage.Plain(c[1])+" |") {
+					rows[i] += row
+				}
+			}
+		}
+	}
+	var text strings.Builder
+	for i, table := range rows {
+		title := "## " + registry[i].key + " " + registry[i].name
+		text.WriteString(title + "\n\n" + docpage.Head("column", "shows") + table + "\n")
+	}
+	docpage.Keep(t, "../docs/reference/columns.md", "columns", text.String(), *update)
 }
 
 // onlyMoves reports whether a key moves the cursor of a list, which the page says once.

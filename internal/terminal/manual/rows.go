@@ -11,9 +11,10 @@ const index = "README"
 // Symptom returns the rows of the table of symptoms that a description mentions, as "my writes hang" does "hang". It
 // returns "" if there is none.
 func Symptom(description string) string {
-	terms := termsOf(description)
+	stems := stemmer{}
+	terms := stems.terms(description)
 	lacks := func(term string) bool { return !strings.Contains(terms, " "+term+" ") }
-	mentioned := func(key string) bool { return !slices.ContainsFunc(strings.Fields(termsOf(key)), lacks) }
+	mentioned := func(key string) bool { return !slices.ContainsFunc(strings.Fields(stems.terms(key)), lacks) }
 	page, _ := Page(index + "#look-up-a-symptom")
 	return rowsOf(page, mentioned)
 }

@@ -5,127 +5,140 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"unicode"
+
+	"github.com/kljensen/snowball/english"
 )
 
-// part is the text between two headings.
-type part struct{ page, anchor, text string }
-
-func (p part) topic() string { return p.page + "#" + p.anchor }
-
-// parts returns those that are written for users.
-func parts() (all []part) {
-	for _, name := range Pages() {
-		if strings.HasPrefix(name, "dev/") {
-			continue
-		}
-		page, _ := Page(name)
-		for line, h := range outline(page) {
-			if h.depth > 0 {
-				all = append(all, part{page: name, anchor: h.anchor})
-			} else if len(all) > 0 {
-				all[len(all)-1].text += line
-			}
-		}
-	}
-	return all
+// Hit is a section, or a flag, key or column, that fits a search.
+type Hit struct {
+	Topic string // is what help takes to print the section. A key of config.toml has none.
+	Item  string // names the flag, key or column. It is empty for a section.
+	Line  string // is the description of an item, or the line of a section that fits best.
 }
 
-// Search returns the topics that fit some words, the best first, such as "slow#one-node-is-slow" for "slow node".
-// People paste whole messages, so a section need not have every word. Rare words count most. verbatim are those of the
-// topics that have all the words in their order.
-func Search(words string) (topics, verbatim []string) {
-	phrase := termsOf(words)
-	var all []candidate
-	for _, p := range parts() {
-		if p.page == index {
-			continue
-		}
-		c := candidate{part: p, heading: termsOf(p.anchor), body: termsOf(p.text)}
-		c.verbatim = c.has(phrase)
-		all = append(all, c)
+// Search returns what fits some words, the best first. People ask in their own words and paste whole messages, so a
+// hit need not have every word. Rare words count most.
+func Search(words string) (hits []Hit) {
+	stems := stemmer{}
+	indexed := documents()
+	all := make([]*candidate, 0, len(indexed))
+	for _, d := range indexed {
+		all = append(all, newCandidate(d, stems))
 	}
+	phrase := stems.terms(words)
+	var asked float64
 	for _, term := range slices.Compact(slices.Sorted(strings.FieldsSeq(phrase))) {
-		weigh(all, " "+term+" ")
+		weights := weightsOf(all, term, stems.synonyms(term))
+		asked += weights[" "+term+" "]
+		for _, c := range all {
+			c.add(weights)
+		}
 	}
-	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.rank(), a.rank()) })
 	for _, c := range all {
-		if c.rank() <= all[0].rank()/3 {
+		c.finish(phrase, asked)
+	}
+	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(b.score, a.score) })
+	for _, c := range all {
+		if c.score <= all[0].score/3 {
 			break
 		}
-		topics = append(topics, c.topic())
-		if c.verbatim {
-			verbatim = append(verbatim, c.topic())
+		// Several commands have the same flag, and several panes the same column.
+		isSame := func(h Hit) bool { return h.Item != "" && h.Item == c.Item && h.Line == c.Line }
+		if !slices.ContainsFunc(hits, isSame) {
+			hits = append(hits, c.Hit)
 		}
 	}
-	return topics, verbatim
+	return hits
 }
 
-// candidate is a part during a search.
+// candidate is a document during a search. Its own texts are terms.
 type candidate struct {
-	part
-	heading, body string // as terms
-	score         float64
-	verbatim      bool
+	document
+	heading, body, named string
+	lineTerms            []string
+	lineScores           []float64
+	score                float64
+	matched              float64 // is the weight of the question's words that it has.
 }
 
-func (c *candidate) has(terms string) bool {
-	return strings.Contains(c.heading, terms) || strings.Contains(c.body, terms)
+func newCandidate(d document, stems stemmer) *candidate {
+	c := &candidate{document: d, heading: stems.terms(d.title), named: stems.terms(d.aliases)}
+	for _, line := range d.lines {
+		c.lineTerms = append(c.lineTerms, stems.terms(line))
+	}
+	c.body = strings.Join(c.lineTerms, "")
+	c.lineScores = make([]float64, len(d.lines))
+	return c
 }
 
-// weigh scores one term much as Okapi BM25 does.
-func weigh(all []candidate, term string) {
-	const usualLength = 800 // of a body, in bytes
-	var having []*candidate
-	for i := range all {
-		if all[i].has(term) {
-			having = append(having, &all[i])
+// fit says how much a candidate is about a term, much as Okapi BM25 does.
+func (c *candidate) fit(term string) float64 {
+	const usualLength, ofHeading, ofAlias = 800, 1, 0.5 // the length is that of a body, in bytes
+	times := float64(strings.Count(c.body, term))
+	fit := times / (times + 0.5 + float64(len(c.body))/usualLength)
+	if strings.Contains(c.heading, term) {
+		fit += ofHeading
+	}
+	if strings.Contains(c.named, term) {
+		fit += ofAlias
+	}
+	return fit
+}
+
+// weightsOf returns how much a term and its synonyms count. A word such as "more" counts little, however rare it is.
+func weightsOf(all []*candidate, term string, synonyms []string) map[string]float64 {
+	const ofSynonym, ofStopWord = 0.8, 0.5
+	own := rarity(all, " "+term+" ")
+	if english.IsStopWord(term) {
+		own *= ofStopWord
+	}
+	weights := map[string]float64{" " + term + " ": own}
+	for _, other := range synonyms {
+		weights[other] = ofSynonym * min(rarity(all, other), own)
+	}
+	return weights
+}
+
+// add scores one word of the question. The candidate and each of its lines count the word or its best synonym.
+func (c *candidate) add(weights map[string]float64) {
+	c.score += best(weights, c.fit)
+	c.matched += best(weights, func(term string) float64 { return math.Ceil(min(c.fit(term), 1)) })
+	for i, line := range c.lineTerms {
+		c.lineScores[i] += best(weights, func(term string) float64 { return min(float64(strings.Count(line, term)), 1) })
+	}
+}
+
+func best(weights map[string]float64, fit func(term string) float64) (score float64) {
+	for term, weight := range weights {
+		score = max(score, weight*fit(term))
+	}
+	return score
+}
+
+func rarity(all []*candidate, term string) float64 {
+	having := 1.0
+	for _, c := range all {
+		if c.fit(term) > 0 {
+			having++
 		}
 	}
-	weight := math.Log(1 + float64(len(all))/float64(len(having)))
-	for _, c := range having {
-		times := float64(strings.Count(c.body, term))
-		c.score += weight * times / (times + 0.5 + float64(len(c.body))/usualLength)
-		if strings.Contains(c.heading, term) {
-			c.score += weight
-		}
-	}
+	return math.Log(1 + float64(len(all))/having)
 }
 
-// rank prefers the words in their order, and a guide to the reference.
-func (c *candidate) rank() float64 {
-	rank := c.score
-	if c.verbatim {
-		rank *= 2
+// finish chooses the line to show. It prefers a candidate that has most of what was asked, words that stand in one line
+// or in their order, and a guide to the reference.
+func (c *candidate) finish(phrase string, asked float64) {
+	const ofLine, ofVerbatim, ofGuide = 0.5, 1.5, 1.3
+	if len(c.lines) > 0 {
+		most := slices.Max(c.lineScores)
+		c.Line = c.lines[slices.Index(c.lineScores, most)]
+		c.score += ofLine * most
 	}
-	if !strings.HasPrefix(c.page, "reference/") {
-		rank *= 1.5
+	c.score *= math.Sqrt(c.matched / max(asked, 1))
+	if strings.Contains(c.heading, phrase) || strings.Contains(c.body, phrase) {
+		c.score *= ofVerbatim
 	}
-	return rank
-}
-
-// fillers say nothing of a subject, although the manual uses some of them rarely.
-const fillers = " a an and are at be can do does how i in is it me my of on or our s t the to we what when why with "
-
-// termsOf returns the stems of a text's words, each between spaces.
-func termsOf(text string) string {
-	between := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	var terms strings.Builder
-	for word := range strings.FieldsFuncSeq(strings.ToLower(text), between) {
-		if !strings.Contains(fillers, " "+word+" ") {
-			terms.WriteString(" " + stem(word))
-		}
+	if !c.isReference {
+		c.score *= ofGuide
 	}
-	return terms.String() + " "
-}
-
-// stem makes "writes", "write" and "writing" the same.
-func stem(word string) string {
-	const shortest = 3
-	for _, ending := range []string{"s", "ing", "ed", "ly", "e"} {
-		if len(word) >= shortest+len(ending) {
-			word = strings.TrimSuffix(word, ending)
-		}
-	}
-	return word
 }
