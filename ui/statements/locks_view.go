@@ -389,4 +389,4 @@ func (r *lockRow) howItWaits() string {
 	return ""
 }
 
-const guessNote = "This is a guess. Ask its owner first; a on the verdict offers the kill."
+const guessNote = "This is a guess. Ask its owner first. The verdict has the next step."

@@ -26,7 +26,7 @@ func Check(p *actions.Plan, s *model.Snapshot, steps []actions.Step) {
 		}
 	}
 	if len(f.unsure) > 0 {
-		text := "whether the account has the privileges for this on " + phrase.And(f.unsure) + ": its grants do not tell"
+		text := "The account's grants do not tell whether it has the privileges for this on " + phrase.And(f.unsure) + "."
 		p.Unknowns = append(slices.Clone(p.Unknowns), text) // a row's list is shared
 	}
 	c := actions.Check{ID: actions.CheckID{Name: "privileges"}, Text: "the account has the privileges for this"}
