@@ -188,8 +188,8 @@ func TestAReadOnlyConsoleRecoversNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := onIncident(t, console.Options{ReadOnly: true}, demo.Action{Do: demo.Crash, Node: "db1"}, demo.Action{Do: demo.Crash, Node: "db2"}, demo.Action{Do: demo.Crash, Node: "db3"})
-		s.shows("R recovery").Press("R").shows("Recover the positions of", "this console is read-only")
-		s.Press("y").shows("this console is read-only").Press("Esc").shows("R returns to the recovery")
+		s.shows("R recovery").Press("R").shows("Recover the positions of", "console is read-only")
+		s.Press("y").shows("console is read-only").Press("Esc").shows("R returns to the recovery")
 		if _, err := os.Stat(s.audit); err == nil {
 			t.Error("something was written down")
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -34,7 +35,7 @@ func askRead(nodes []*node, means string) *steps.Move {
 		Kind: steps.Ask, Title: "Read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes),
 		Found: rowsOf(nodes), Means: means,
 		Agreed:   true,
-		Will:     []string{"files and processes are read; nothing is changed"},
+		Will:     []string{"galeratop reads files and lists processes. Nothing is changed."},
 		Question: &steps.Question{Need: steps.NeedRead, Nodes: ids(nodes), Text: "read the " + phrase.Agree(len(nodes), "host", "hosts") + " of " + names(nodes)},
 	}
 }
@@ -47,7 +48,8 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	}
 	title := "Recover the " + phrase.Agree(len(nodes), "position", "positions") + " of " + names(nodes)
 	if w.Session.ReadOnly {
-		return refuse(actions.CodeReadOnly, title, "this console is read-only: it cannot run a server, not even briefly",
+		return refuse(actions.CodeReadOnly, title, "This console is read-only, so it cannot run a server, "+
+			"not even briefly.",
 			nodes)
 	}
 	word := "y"
@@ -57,7 +59,7 @@ func (w *world) askPosition(nodes []*node, means string) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Ask, Title: title, Found: rowsOf(nodes), Means: means,
 		Will: []string{
-			"each server runs its crash recovery and exits; it joins no cluster and takes no clients",
+			"Each server runs its crash recovery and exits. It joins no cluster and takes no clients.",
 		},
 		Question: &steps.Question{
 			Need: steps.NeedPosition, Nodes: ids(nodes), Answers: []string{word},
@@ -78,14 +80,15 @@ func (a *reach) askDead(n *node, found []*node, means, risk string) *steps.Move 
 		Kind: steps.Ask, Node: n.ID, Code: codeDeclareLost, Title: "Is " + n.Name + " permanently lost?",
 		Found: rowsOf(found), Means: means,
 		Will: []string{
-			"restore access to its host, or start it, and press Enter to check again",
-			"or, if you know that its server is stopped and will stay stopped, type: " + words,
+			"Restore access to the host of " + n.Name + ", or start that host, and press Enter to check again.",
+			declareIfStopped(n),
 		},
 		Lost: []string{risk}, GivesUp: []string{n.ID},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: []string{n.ID}, Words: words, Dead: true, Risk: risk, Text: "declare " + n.Name + " lost"},
 	}
 	if a.hosts.Known() && a.hosts.Transport.Logins != nil && n.state != isStopped { // galeratop has had to guess the name
-		m.Will = append(m.Will, "if ssh knows its host by another name, put that into config.toml: "+hostNamesLine(n))
+		m.Will = append(m.Will, "If ssh knows the host by another name, put that name into config.toml: "+
+			hostNamesLine(n))
 	}
 	return m
 }
@@ -139,7 +142,7 @@ func (ms members) refusePlan(m steps.Move) *steps.Move {
 	members := ms.inState(inPrimary)
 	if i := slices.IndexFunc(members, (*node).donates); i >= 0 && m.Plan.Refused == "" {
 		m.Kind, m.Title, m.Node, m.Order, m.Plan = steps.Watch, "Waiting for "+members[i].Name+" to be Synced: it is a donor", members[i].ID, nil, nil
-		m.Code, m.Means = "donor-busy", "Not yet: "+reason+". Once the transfer is over, that may change."
+		m.Code, m.Means = "donor-busy", prose.Join(reason, "That may change when the transfer is over.")
 	}
 	return &m
 }
@@ -170,15 +173,15 @@ func (ms members) askWaiver(asked actions.Waiver, m *steps.Move) *steps.Move {
 			about = []string{n.ID}
 		}
 	}
-	condition := "if it is true"
+	condition := "If that is true"
 	if asked.Deliberate {
-		condition = "fix that, and press Enter; or, to accept the loss"
+		condition = "Fix that, and press Enter. To accept the loss instead"
 	}
 	return &steps.Move{
 		GivesUp: about,
 		Kind:    steps.Ask, Node: m.Node, Code: "waiver", Title: m.Title + " (confirm a risk first)",
 		Found: m.Found, Means: m.Plan.Refusal(),
-		Will:     []string{condition + ", type: " + asked.Words},
+		Will:     []string{condition + ", type " + quoted(asked.Words) + "."},
 		Lost:     []string{asked.Risk},
 		Question: &steps.Question{Need: steps.NeedWords, Nodes: about, Words: asked.Words, Dead: asked.Dead, Risk: asked.Risk, Text: "declare it"},
 	}
@@ -198,7 +201,8 @@ func (w *world) stopOrKill(n *node, m steps.Move) *steps.Move {
 func (a *reach) byHand(code, title, means string, found []*node, commands []steps.ManualCommand) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Watch, Code: code, Title: title, Found: rowsOf(found), Means: means, ByHand: commands,
-		Will: []string{"galeratop waits for the effect; to have it run the commands itself: " + a.overSSH()},
+		Will: []string{"galeratop waits for the effect. To have galeratop run the commands itself, run: " +
+			a.overSSH()},
 	}
 }
 

@@ -64,7 +64,7 @@ func (a *Assistant) Evidence() (*Evidence, error) {
 	if s := e.Snapshot; s != nil {
 		// The same limit as the runner applies to plans.
 		if age := a.now().Sub(s.At); age > max(3*s.Interval, 3*time.Second) {
-			e.Stale = "the last sample of the cluster is " + phrase.Span(age) + " old: too old to act on"
+			e.Stale = "The last sample of the cluster is " + phrase.Span(age) + " old, which is too old to act on."
 		}
 		mayBeOut := len(s.Balancers) > 0 || slices.ContainsFunc(s.Nodes, judge.Rejects)
 		if audit := a.Runner.Options.Audit; audit != nil && mayBeOut {
@@ -97,7 +97,7 @@ func (a *Assistant) Next() *steps.Move {
 	if err != nil {
 		return &steps.Move{
 			Situation: "memory", Name: "Earlier choices cannot be read", Kind: steps.Refused, Code: "choices-unreadable", Title: "Cannot read which side was given up before", Means: err.Error(),
-			Will: []string{"make that file readable: it records which side of a split brain was given up"},
+			Will: []string{"Make that file readable. It records which side of a split brain was given up."},
 		}
 	}
 	m := Next(e)

@@ -170,7 +170,7 @@ func TestAStopThatIsConfirmedCoversNoKill(t *testing.T) {
 func TestConfirmingABootstrapCoversTheOtherStarts(t *testing.T) {
 	a := newAssistant(t, allCrashed(), "")
 	m := a.Next()
-	expect(t, "confirmed", m, "full-crash act mark-bootstrap db2", "db1 and db3 are started, one at a time")
+	expect(t, "confirmed", m, "full-crash act mark-bootstrap db2", "db1 and db3 are then started, one node at a time")
 	a.Ended(m, actions.Result{Stage: actions.Done}, nil)
 
 	w := oneStopped() // the group is back, and db3 is still down

@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -11,6 +10,8 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -61,7 +62,7 @@ func (l *balancing) throughBalancers(situation string, m *steps.Move) *steps.Mov
 		return out
 	}
 	if out := traffic.StillOut(l.snapshot, l.journal, part); m.Kind == steps.Done && len(out) > 0 {
-		m.Means = strings.TrimSpace(strings.Join(out, "; ") + ". " + m.Means)
+		m.Means = prose.Join(append(out, m.Means)...)
 	}
 	return m
 }
@@ -94,11 +95,16 @@ func (l *balancing) takeOut(n *node, next *steps.Move) *steps.Move {
 	}
 	m := steps.Move{
 		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found, Sides: next.Sides,
-		Means: "Its side is given up: whatever clients write there will be lost, and what they read is not the cluster's.",
-		Will:  []string{"its clients are disconnected at once, and go to the other nodes", "it is returned once it is Synced and has caught up"},
+		Means: "The side of " + n.Name + " is given up. What clients write there will be lost, " +
+			"and what they read there is not the cluster's data.",
+		Will: []string{
+			"The clients of " + n.Name + " are disconnected at once, and go to the other nodes.",
+			n.Name + " gets clients again when it is Synced and has caught up.",
+		},
 	}
 	if direct {
-		m.Title, m.Will = "Close "+n.Name+" to its clients", []string{"they are disconnected, and then get error 1047"}
+		m.Title = "Close " + n.Name + " to its clients"
+		m.Will = []string{"The clients of " + n.Name + " are disconnected, and then get error 1047."}
 	}
 	return l.act(o, m)
 }
@@ -121,8 +127,9 @@ func (l *balancing) keepOut(next *steps.Move) *steps.Move {
 	}
 	return l.act(o, steps.Move{
 		Title: "Take " + n.Name + " out at the load balancers", Found: next.Found,
-		Means: "Its start can move the writes of " + phrase.And(back) + " to another node, while some clients stay behind. Its return ends that.",
-		Will:  []string{"it is started next, and returned once it is Synced and has caught up"},
+		Means: "The start of " + n.Name + " can move the writes of " + phrase.And(back) + " to another node, " +
+			"while some clients stay behind. Taking " + n.Name + " out first prevents two writers.",
+		Will: []string{n.Name + " is started next, and gets clients again when it is Synced and has caught up."},
 	})
 }
 
@@ -137,7 +144,7 @@ func (l *balancing) giveBack(n *node, next *steps.Move) *steps.Move {
 	m := steps.Move{
 		Kind: steps.Watch, Code: "catching-up", Node: n.ID, Title: "Waiting for " + n.Name + " to catch up",
 		Found: rowsOf(l.members),
-		Means: "The recovery has sent its clients away.",
+		Means: "The recovery has sent the clients of " + n.Name + " away.",
 	}
 	switch p := l.plan(o); {
 	case next.Kind == steps.Done && p.RefusalCode() == traffic.CodeLagging:
@@ -145,13 +152,23 @@ func (l *balancing) giveBack(n *node, next *steps.Move) *steps.Move {
 	case !worthAsking(p):
 		return nil
 	}
-	m.Code, m.Title, m.Will = "", "Return "+n.Name+" to the load balancers", []string{"it gets clients again where the recovery took it out"}
+	m.Code, m.Title = "", "Return "+n.Name+" to the load balancers"
+	m.Will = []string{sendAgain(l.taken(n), n)}
 	if len(l.taken(n)) == 0 {
 		m.Title, m.Will, m.Instead = "Open "+n.Name+" to its clients again", nil, askToLeaveClosed(n)
-		m.Means = "It has the data that is kept, but it is closed to clients or desynced. " +
+		m.Means = n.Name + " has the data that is kept, but it is closed to clients or desynced. " +
 			"An earlier recovery may have done that, or somebody who is working on it."
 	}
 	return l.act(o, m)
+}
+
+// sendAgain says which load balancers get a node back.
+func sendAgain(places []actions.Place, n *node) string {
+	var at []string
+	for _, p := range places {
+		at = lists.AppendNew(at, p.Balancer)
+	}
+	return phrase.And(at) + phrase.Agree(len(at), " sends", " send") + " clients to " + n.Name + " again."
 }
 
 // worthAsking reports whether a plan may run, now or after a declaration.

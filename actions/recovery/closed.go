@@ -49,7 +49,7 @@ func askToLeaveClosed(n *node) *steps.Move {
 		Means: "The recovery goes on, and " + n.Name + " stays as it is until somebody undrains it.",
 		Question: &steps.Question{
 			Need: steps.NeedWords, Words: words, Answers: []string{words}, Text: "go on without it",
-			Risk: n.Name + " may get no clients, and cannot take over from another node",
+			Risk: n.Name + " may get no clients, and cannot take over from another node.",
 		},
 	}
 }
@@ -90,7 +90,7 @@ func (w *world) awaitWriter() *steps.Move {
 func (w *world) stillClosed() (notes []string) {
 	for _, n := range w.inState(inPrimary) {
 		if n.isClosed(w.Snapshot) {
-			notes = append(notes, n.Name+" is closed to clients; undrain it, unless somebody is working on it")
+			notes = append(notes, n.Name+" is closed to clients. Undrain it, unless somebody is working on it.")
 		}
 	}
 	return notes

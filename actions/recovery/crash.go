@@ -59,8 +59,8 @@ func firstOf(all ...func() *steps.Move) *steps.Move {
 	return nil
 }
 
-const crashMeans = "The node with the newest writes must start first, so all are checked: " +
-	"unreachable means unknown, never dead."
+const crashMeans = "The node with the newest writes must start first, so all nodes are checked. " +
+	"A node that cannot be reached may still be running."
 
 func (cr *crash) readHosts() *steps.Move {
 	if list := cr.inState(unread); len(list) > 0 {
@@ -75,9 +75,8 @@ func (cr *crash) requireHosts() *steps.Move {
 		return nil
 	}
 	n := list[0]
-	return cr.reach.askUnreadable(n, list, "Cannot tell whether the server of "+n.Name+" runs: "+n.hostError()+". "+
-		crashMeans,
-		"writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters")
+	means := "It is unknown whether the server of " + n.Name + " runs: " + n.hostError() + ". " + crashMeans
+	return cr.reach.askUnreadable(n, list, means, lostOrSplit(n))
 }
 
 // stopServers handles servers that run without being in a group.
@@ -96,7 +95,7 @@ func (cr *crash) stopServers() *steps.Move {
 		Title: "Waiting for " + n.Name + ": its server runs but is not in the cluster",
 		Means: "After a crash, the servers re-form their cluster once all its last members run. " +
 			"A server that finds no cluster exits after 30s.",
-		Will: []string{"if nothing changes for " + phrase.Span(stallLimit) + ", stopping it is the next step"},
+		Will: []string{"If nothing changes for " + phrase.Span(stallLimit) + ", the next step stops " + n.Name + "."},
 	}
 	out := stopOfAll(list, m.Found)
 	if n.loops() {
@@ -118,7 +117,8 @@ func (cr *crash) stopServers() *steps.Move {
 // stopOfAll describes the stop of the first server, whose confirmation covers the others.
 func stopOfAll(list members, found []model.Evidence) steps.Move {
 	n, rest := list[0], list[1:]
-	out := steps.Move{Found: found, Means: "It serves no clients. Once stopped, it can be compared with the others."}
+	out := steps.Move{Found: found, Means: n.Name + " serves no clients. Once stopped, " +
+		"it can be compared with the others."}
 	if n.loops() {
 		out.Code, out.Means = "restart-loop", n.whyLoops()+" "+out.Means
 	}
@@ -129,7 +129,7 @@ func stopOfAll(list members, found []model.Evidence) steps.Move {
 		}
 	}
 	if len(rest) > 0 {
-		out.Will = []string{names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " stopped the same way"}
+		out.Will = []string{names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " then stopped in the same way."}
 	}
 	return out
 }
@@ -180,18 +180,20 @@ func (cr *crash) findPositions() *steps.Move {
 		case !n.reading.State.Grastate.Known():
 			m := refuse("grastate-unknown", "Fix grastate.dat on "+n.Name,
 				"Its position is unknown, and it may be the most advanced node: "+n.reading.State.Grastate.Unknown+".",
-				[]*node{n}, "make the file readable; if its seqno is damaged, set it to -1, so that it is read from InnoDB",
-				"once that is done, Enter looks again")
+				[]*node{n}, "Make the file readable. If its seqno is damaged, set the seqno to -1, "+
+					"so that it is read from InnoDB.",
+				checkAgain)
 			m.Node = n.ID
 			return orWithout(n, m)
 		case p.unknown != "":
 			m := cr.reach.askDead(n, []*node{n},
 				"The position of "+n.Name+" is unknown: "+p.unknown+". It may be the most advanced node.",
-				"writes that only "+n.Name+" has are lost")
+				lostWithout(n))
 			if n.reading.Broken != "" {
 				m.Title = "Continue without the data of " + n.Name + "?"
-				m.Will[0] = "if its data can be repaired, do that first, and press Enter to check again"
-				m.Will[1] = "or, if the writes that only it has may be lost, type: " + n.deadWords + "; it rejoins by SST later"
+				m.Will[0] = "If the data of " + n.Name + " can be repaired, do that first, " +
+					"and press Enter to check again."
+				m.Will[1] = declareIfBeyondRepair(n) + " " + n.Name + " then rejoins by SST later."
 			}
 			return m
 		case p.recover && p.none == "":

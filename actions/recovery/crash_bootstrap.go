@@ -33,8 +33,8 @@ func (cr *crash) requireData() *steps.Move {
 		return refuse("no-position", "No node has a position, so none can start first",
 			"Without a history there is nothing to continue from. "+
 				"A newly bootstrapped node has whatever data it has, and all others get a copy of that.", cr.members,
-			"find out why on the hosts: emptied data directories, or a state transfer that died",
-			"restore a backup on one node if no data is left")
+			"Look for the cause on the hosts, such as an emptied data directory or a state transfer that died.",
+			"If no data is left, restore a backup on one node.")
 	}
 	return nil
 }
@@ -76,7 +76,7 @@ func (cr *crash) bootstrap() *steps.Move {
 	order := steps.Order{Node: best.ID, Action: service.Bootstrap}
 	if !best.safe() {
 		order.Action = service.MarkAndBootstrap
-		m.Will = append(m.Will, "safe_to_bootstrap in its grastate.dat is set to 1")
+		m.Will = append(m.Will, "safe_to_bootstrap is set to 1 in the grastate.dat of "+best.Name+".")
 	}
 	m.Title = "Bootstrap the cluster from " + best.Name
 	cr.coverStarts(&m, best.node)
@@ -91,7 +91,7 @@ func (ms members) coverStarts(m *steps.Move, first *node) {
 	}
 	if len(rest) > 0 {
 		m.Will = append(m.Will, names(rest)+" "+phrase.Agree(len(rest), "is", "are")+
-			" started, one at a time; an SST is confirmed separately")
+			" then started, one node at a time. You confirm an SST separately.")
 	}
 }
 
@@ -114,7 +114,8 @@ func whyFirst(best candidate, all []candidate) string {
 		text += "."
 	}
 	if best.torn {
-		text += " Its grastate.dat has no history: it is missing, or a schema change was running when it crashed. So it starts a new one. That loses no data, but all others get an SST."
+		text += " Its grastate.dat is missing, or lost its history in a crash during a schema change. So " +
+			best.Name + " starts a new history. That loses no data, but all other nodes get an SST."
 	}
 	return text
 }

@@ -23,7 +23,7 @@ func (ms members) lostBy(best candidate) []string {
 
 // lostByDeclared describes what is given up with the nodes that were declared lost.
 func (ms members) lostByDeclared(seqno int64) (out []string) {
-	const lost = "whatever %s committed beyond seqno %d, an unknown amount: it was declared lost"
+	const lost = "%s was declared lost, and so is whatever it committed beyond seqno %d. The amount is unknown."
 	for _, n := range ms {
 		if n.dead {
 			out = append(out, fmt.Sprintf(lost, n.Name, seqno))
@@ -51,8 +51,10 @@ func (ms members) lostByRollback(best *node, seqno int64) (out []string) {
 		p := n.position
 		behind := p.none != "" || p.Seqno < seqno
 		if (leftEarly && behind) || p.isBefore(view) || n.reading.State.Empty {
-			out = append(out, fmt.Sprintf("whatever %s committed beyond seqno %d, an unknown amount: it may have run longer than %s, "+
-				"but its data is older or gone. If its disk was restored or replaced, look for the newer one first", n.Name, seqno, best.Name))
+			const lost = "%s may have run longer than %s, but its data is older or gone. " +
+				"Whatever it committed beyond seqno %d is lost. If its disk was restored or replaced, " +
+				"look for the newer disk first."
+			out = append(out, fmt.Sprintf(lost, n.Name, best.Name, seqno))
 		}
 	}
 	return out
@@ -93,14 +95,15 @@ func lostIfCrashed(nodes []*node) string {
 			loose = append(loose, n.Name)
 		}
 	}
-	const lost = "commits confirmed in the last second or so before the crash may be lost"
+	const lost = "Commits of the last second or so before a crash may be lost"
 	switch {
 	case len(loose) > 0:
-		return fmt.Sprintf("%s: %s did not flush each commit to disk (%s was not 1)", lost, phrase.And(loose), flushVariable)
+		return fmt.Sprintf("%s: %s did not flush each commit to disk (%s was not 1).", lost, phrase.And(loose),
+			flushVariable)
 	case len(undoing) > 0:
-		return fmt.Sprintf("%s: PXC 5.7 with a binary log can roll them back, on %s", lost, phrase.And(undoing))
+		return fmt.Sprintf("%s: PXC 5.7 with a binary log can roll them back on %s.", lost, phrase.And(undoing))
 	case len(untold) > 0:
-		return fmt.Sprintf("%s, unless %s was 1 on %s, which is unknown", lost, flushVariable, phrase.And(untold))
+		return fmt.Sprintf("%s, unless %s was 1 on %s. Its value is unknown.", lost, flushVariable, phrase.And(untold))
 	}
 	return ""
 }

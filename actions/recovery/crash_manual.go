@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -54,26 +55,27 @@ func (cr *crash) byHand() *steps.Move {
 	m := cr.reach.byHand("bootstrap-by-hand", "Bring the cluster back by hand: galeratop has no access to the hosts",
 		crashMeans, cr.members, list)
 	m.Lost = []string{
-		"every write beyond the seqno of the node that you bootstrap: check all nodes first",
-		effect.ReturnWarning("a node that you cannot check"),
+		"Every write beyond the seqno of the node that you bootstrap is lost. Check all nodes first.",
+		prose.Sentence(effect.ReturnWarning("a node that you cannot check")),
 	}
 	if text := lostIfCrashed(cr.members); text != "" {
-		m.Lost = append(m.Lost, "if they crashed, "+text)
+		m.Lost = append(m.Lost, text)
 	}
 	return m
 }
 
 // askAllStopped has the person establish the list of members, and account for each.
 func (cr *crash) askAllStopped() *steps.Move {
-	const risk = "if a member still runs, there will be two clusters; if one is left out, its newest writes are lost"
+	const risk = "If a member still runs, there will be two clusters. If a member is left out, " +
+		"its newest writes are lost."
 	every := phrase.And(append(eachName(cr.members), cr.arbitratorHosts...))
 	return &steps.Move{
 		Kind: steps.Ask, Code: "all-stopped", Name: "No known node answers",
 		Title: "Are these all members, and is each stopped?",
 		Found: rowsOf(cr.members), Means: "A closed port does not prove that a server is stopped.", Lost: []string{risk},
 		Will: []string{
-			"galeratop can check this, and do the rest: " + cr.reach.overSSH(),
-			"or check it by hand, and then type: " + allStoppedWords,
+			"To let galeratop check this and do the rest, run: " + cr.reach.overSSH(),
+			"Otherwise check each member by hand, and then type " + quoted(allStoppedWords) + ".",
 		},
 		ByHand: []steps.ManualCommand{
 			{

@@ -47,7 +47,8 @@ func (cr *crash) stopArbitrator(name string, garbds []host.Arbitrator, beside ..
 		m := cr.reach.byHand("stop-arbitrator", "Stop the arbitrator on the host of "+name, arbitratorMeans, beside,
 			[]steps.ManualCommand{{Node: name, Line: "systemctl stop garb", Why: why}})
 		m.Found = append(m.Found, row(name, "arbitrator", "garbd, process "+g.PID+", group "+cmp.Or(g.Group, "unknown")))
-		m.Will = []string{"galeratop waits for it to end, but does not stop it, because it cannot tell what started it"}
+		m.Will = []string{"galeratop waits for garbd to end. It does not stop garbd, " +
+			"because it cannot tell what started it."}
 		return m
 	}
 	return nil
@@ -114,16 +115,17 @@ func (cr *crash) requireMembers() *steps.Move {
 	if (allKnown && cr.hasMemberList()) || cr.declared(allStoppedWords) {
 		return nil
 	}
-	risk := "if one still runs, there will be two clusters, or the first server does not start; if one has more writes, they are lost"
+	risk := "If such a member still runs, there will be two clusters, or the first server does not start. " +
+		"If it has newer writes, they are lost."
 	m := &steps.Move{
 		Kind: steps.Ask, Title: "Are there members that cannot be checked from here?", Found: rowsOf(cr.members),
 		Lost: []string{risk},
 		Means: "The cluster had a member that is not listed above. It may be the most advanced one, or still be running; " +
 			"an arbitrator left alone stays Primary.",
 		Will: []string{
-			"restart galeratop with its address added to the nodes of the cluster in config.toml, or on the command line",
-			"for an arbitrator, check its host: pgrep garbd; stop it: systemctl stop garb",
-			"or, if each is stopped, or just another name for a node above, type: " + allStoppedWords,
+			"Add the address of that member to config.toml or to the command line, and restart galeratop.",
+			"For an arbitrator, check its host with pgrep garbd, and stop it with systemctl stop garb.",
+			"If each is stopped, or is only another name for a known node, type " + quoted(allStoppedWords) + ".",
 		},
 		Question: &steps.Question{Need: steps.NeedWords, Words: allStoppedWords, Risk: risk, Text: "declare that no other member runs"},
 	}

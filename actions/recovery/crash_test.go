@@ -34,7 +34,7 @@ func TestAFullCrash(t *testing.T) {
 		begins string
 		words  []string
 	}{
-		{"nothing read yet", func(t fixture) { clear(t.Readings) }, "full-crash ask read: (db1 db2 db3)", []string{"unreachable means unknown, never dead"}},
+		{"nothing read yet", func(t fixture) { clear(t.Readings) }, "full-crash ask read: (db1 db2 db3)", []string{"may still be running"}},
 		{"one host is not read", func(t fixture) { delete(t.Readings, "db3:3306") }, "full-crash ask read: (db3)", nil},
 		{"a reading is old", func(t fixture) { t.Readings["db3:3306"].At = noon.Add(-2 * time.Minute) }, "full-crash ask read: (db3)", nil},
 		{"a reading is from before the node answered last", func(t fixture) { t.node(3).Since = noon }, "full-crash ask read: (db3)", nil},
@@ -45,12 +45,12 @@ func TestAFullCrash(t *testing.T) {
 		{
 			"it was declared lost", func(t fixture) { t.unreadable(3); t.declare("db3 is dead") },
 			"full-crash act bootstrap-anew db2",
-			[]string{"whatever db3 committed beyond seqno 1007"},
+			[]string{"db3 was declared lost, and so is whatever it committed beyond seqno 1007"},
 		},
 		{"a node was on no side of a split brain, and its log is gone", func(t fixture) {
 			t.decided()
 			delete(t.Logs, "db2:3306")
-		}, "full-crash ask side: unknown-side (db1 db2)", []string{"unless db1 is kept", "unless db2 is kept"}},
+		}, "full-crash ask side: unknown-side (db1 db2)", []string{"give up db1,", "give up db2,"}},
 		{"a node was on no side, and its log proves the data of the one that is kept", func(t fixture) { t.decided() }, "full-crash act mark-bootstrap db2", nil},
 		{"a script outlived its server", func(t fixture) {
 			t.Readings["db1:3306"].Recovered = nil
@@ -75,7 +75,7 @@ func TestAFullCrash(t *testing.T) {
 			for i := range 3 {
 				t.Readings[t.node(i+1).ID].State.Grastate.Value.UUID = zero
 			}
-		}, "full-crash act mark-bootstrap db2", []string{"all others get an SST"}},
+		}, "full-crash act mark-bootstrap db2", []string{"get an SST"}},
 		{"a graceful stop needs no recovery", func(t fixture) { t.read(1, 1010) }, "full-crash act mark-bootstrap db1", []string{"seqno 1010"}},
 		{"mixed histories", func(t fixture) { t.Readings["db3:3306"].Recovered.UUID = foreign }, "full-crash ask side: several-histories (db1 db2 db3)", []string{foreign, history, "cannot be compared"}},
 		{"mixed histories, one left out", func(t fixture) { t.Readings["db3:3306"].Recovered.UUID = foreign; t.declare("db3 is dead") }, "full-crash act mark-bootstrap db2", nil},
@@ -105,7 +105,7 @@ func TestAFullCrash(t *testing.T) {
 				r := t.Readings[t.node(i+1).ID]
 				r.State.Grastate.Value, r.Recovered = nil, &host.Position{UUID: history, Seqno: int64(100 + i)}
 			}
-		}, "full-crash act bootstrap db3", []string{"all others get an SST"}},
+		}, "full-crash act bootstrap db3", []string{"get an SST"}},
 		{
 			"a grastate.dat cannot be read",
 			func(t fixture) { t.Readings["db1:3306"].State.Grastate.Unknown = "permission denied" },
@@ -167,7 +167,7 @@ func TestAFullCrash(t *testing.T) {
 		},
 		{"a server does not let us in", func(t fixture) { t.node(3).Failure.Kind = model.FailAccess }, "locked-out refused: rejected; db3", []string{"It may be Primary"}},
 		{"a server that runs is not declared dead", func(t fixture) { t.running(3); t.declare("db3 is dead") }, "full-crash watch: no-group (db3)", nil},
-		{"they were in a split brain", func(t fixture) { t.splitViews() }, "full-crash ask side: split-last-seen (db1 db2 db3)", []string{"cannot be compared", "unless db1 is kept", "unless db2 and db3 are kept"}},
+		{"they were in a split brain", func(t fixture) { t.splitViews() }, "full-crash ask side: split-last-seen (db1 db2 db3)", []string{"cannot be compared", "give up db1,", "give up db2 and db3,"}},
 		{"a side of a split brain was chosen", func(t fixture) {
 			t.splitViews()
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db2:3306", "db3:3306"}
@@ -178,7 +178,7 @@ func TestAFullCrash(t *testing.T) {
 			t.setGvwstate(3, 2, 3)
 			clear(t.Logs)
 		}, "full-crash ask side: split-on-disk (db1 db2 db3)", []string{
-			"unless db1 is kept", "unless db2 and db3 are kept",
+			"give up db1,", "give up db2 and db3,",
 		}},
 		{"a side that crashed apart was given up", func(t fixture) {
 			t.setGvwstate(1, 1)
@@ -259,7 +259,7 @@ func (t fixture) splitViews() {
 }
 
 func TestCommitsThatWereNotOnAnyDiskMayBeLost(t *testing.T) {
-	const lost = "commits confirmed in the last second or so before the crash may be lost"
+	const lost = "before a crash may be lost"
 	running := func(t fixture, value string) {
 		for _, n := range t.Snapshot.Nodes {
 			n.Sample.Slow.Variables = &model.Variables{Values: map[string]string{flushVariable: value}}

@@ -40,7 +40,7 @@ func (j *rejoin) refuseFullDisk(n *node) *steps.Move {
 	}
 	if m != nil {
 		m.Node, m.Found = n.ID, append(j.diskRows(), m.Found...)
-		m.Will = append(m.Will, "once that is done, Enter looks again")
+		m.Will = append(m.Will, checkAgain)
 	}
 	return m
 }
@@ -53,10 +53,10 @@ func refuseOwnDisk(n *node) *steps.Move {
 	dir := n.recent.State.DataDir.Value.Path
 	m := refuse("disk-full", "Free up disk space on "+n.Name,
 		"The disk of "+n.Name+" is full: "+full+". Its server can neither start nor receive the missing write-sets.", []*node{n},
-		"enlarge that disk, or remove non-database files; df -h "+dir+" shows it",
-		"galeratop check names the largest files there, and says how to empty a log")
+		"Enlarge that disk, or remove files that are not the database's. To see the disk, run: df -h "+dir,
+		"galeratop check names the largest files there, and says how to empty a log.")
 	if slices.Contains(n.recent.State.Leftovers.Value, ".sst") {
-		m.Will = append(m.Will, dir+"/.sst holds only files from a failed transfer, and may be removed")
+		m.Will = append(m.Will, dir+"/.sst holds only files from a failed transfer, and may be removed.")
 	}
 	m.Name = "The disk of " + n.Name + " is full"
 	return m
@@ -75,8 +75,8 @@ func (j *rejoin) refuseDonorDisk(n *node) *steps.Move {
 		"The disk of "+donor.Name+" is full: "+service.FullDisk(j.find(donor.ID).latest)+
 			". A donor writes to it during a transfer, so "+
 			n.Name+" could not join. The next writes of clients may stop "+donor.Name+" too.", []*node{n},
-		"enlarge that disk, purge binary logs there, or remove non-database files",
-		"or name another member in wsrep_sst_donor, in the option files of "+n.Name)
+		"Enlarge that disk, purge binary logs there, or remove files that are not the database's.",
+		"You can also name another member in wsrep_sst_donor, in the option files of "+n.Name+".")
 	m.Name = "The disk of " + donor.Name + " is full, and it may be the donor of " + n.Name
 	return m
 }

@@ -5,6 +5,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -36,8 +37,8 @@ func (n *node) isAway() bool {
 // noPosition is the position of a node that does not report one.
 var noPosition = apart.Position{Seqno: -1}
 
-const copyMeans = "IST trusts the seqno and would silently keep the rows that differ, " +
-	"so it has to rejoin by SST, which replaces all its data with a donor's."
+const copyMeans = "An IST would keep the rows that differ. " +
+	"So the node has to rejoin by SST, which replaces all its data with a donor's."
 
 // sstCommands returns the lines that copy a node's data directory, and that make it forget its position. Each fails
 // rather than overwrite an earlier copy, or do nothing in a wrong directory.
@@ -52,7 +53,7 @@ const copyByHand = "keeps a copy beside its data directory, since an SST may rep
 
 // rejoinBySST stops a node, and forces an SST.
 func (j *rejoin) rejoinBySST(n *node, why string) *steps.Move {
-	means := n.Name + ": " + why + ". " + copyMeans
+	means := prose.Join(n.Name+" must be rebuilt, since "+why, copyMeans)
 	if !n.reachable {
 		keep, forget := sstCommands(n.Node)
 		return j.reach.byHand("sst-by-hand", "Bring "+n.Name+" back by SST, by hand", means, []*node{n},
@@ -68,8 +69,11 @@ func (j *rejoin) rejoinBySST(n *node, why string) *steps.Move {
 	case nonPrimary, outside:
 		return j.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 			Title: "Stop " + n.Name, Found: rowsOf([]*node{n}), Means: means,
-			Will: []string{"its clients are disconnected", "then its data is copied, and it rejoins by SST"},
-			Lost: []string{"nothing yet: its data stays where it is"},
+			Will: []string{
+				"The clients of " + n.Name + " are disconnected.",
+				"In the next step, its data is copied, and it rejoins by SST.",
+			},
+			Lost: noLoss(),
 		})
 	case unresponsive:
 		m := &steps.Move{

@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/model/playbook"
 )
@@ -34,7 +35,7 @@ func election(w *world) *steps.Move {
 			Kind: steps.Refused, Code: codePaused, Title: "The cluster is paused: its servers were stopped on purpose",
 			Found: rowsOf(w.members),
 			Means: "spec.pause is true, so " + w.members[i].Manager.Kind.Name() + " starts none of them. That needs no recovery.",
-			Will:  []string{"ask who has paused it; to start it again, set spec.pause to false"},
+			Will:  []string{"Ask who has paused the cluster. To start it again, set spec.pause to false."},
 		}
 	}
 	return newManagers(w).compareForManager()
@@ -206,7 +207,7 @@ func (b *ballot) askHistory(c *conflict) *steps.Move {
 	m := b.askSide(c)
 	m.Means += " " + playbook.Election(b.manager.Manager)
 	m.Will = []string{
-		c.Advice, "once you have chosen, the commands that make " + b.who() + " bootstrap that side are shown",
+		c.Advice, "When you have chosen, you get the commands that make " + b.who() + " bootstrap that side.",
 	}
 	if b.manager.Manager.InCharge() && playbook.Elects(b.manager.Manager) {
 		takes := "one by its seqno"
@@ -226,6 +227,8 @@ func either(nodes []*node) string {
 	return "one of " + names(nodes)
 }
 
+const comparedLater = "When every position is known, the nodes are compared here."
+
 // undecided says why the right node cannot be told.
 func (b *ballot) undecided() *steps.Move {
 	if len(b.unknown) == 0 {
@@ -234,14 +237,17 @@ func (b *ballot) undecided() *steps.Move {
 	m := b.refusal(codeUndecided, "Cannot tell which node is right: the position of "+names(b.unknown)+" is unknown")
 	m.Means += " galeratop does not look for positions itself: it would start a server on the data, and " + b.who() + " may do so too."
 	if len(b.running) > 0 {
-		m.Will = append(m.Will, fmt.Sprintf("of the others, %s is the most advanced, at seqno %d", b.running[0].Name, b.running[0].Seqno))
+		m.Will = append(m.Will, fmt.Sprintf("Of the other nodes, %s is the most advanced, at seqno %d.",
+			b.running[0].Name, b.running[0].Seqno))
 	}
 	if wrong := b.wrongPicks(); len(wrong) > 0 {
-		m.Code, m.Lost = codeWrong, []string{"writes, unless it is suspended now: " + b.who() + " takes " + either(wrong) + ", which lacks some"}
+		m.Code = codeWrong
+		m.Lost = []string{"Writes are lost unless you suspend " + b.who() + " now. It bootstraps " + either(wrong) +
+			", which lacks some of them."}
 		m.Tell(playbook.Suspend, b.manager.Node)
 		return m
 	}
-	m.Will = append(m.Will, "once every position is known, the nodes are compared here")
+	m.Will = append(m.Will, comparedLater)
 	for _, n := range b.unknown {
 		if playbook.Applies(n.Manager) && !n.Up() && n.state != unresponsive {
 			m.Tell(playbook.Start, n.Node)
@@ -250,10 +256,9 @@ func (b *ballot) undecided() *steps.Move {
 	lost := slices.IndexFunc(b.unknown, func(n *node) bool { return n.state == unread || n.state == unreadable || n.state == isStopped })
 	if lost >= 0 && len(b.running) > 0 && !b.unknown[lost].live {
 		n := b.unknown[lost]
-		m.Question = b.reach.askDead(n, nil, "",
-			"writes that only "+n.Name+" has are lost; if it still runs, there will be two clusters").Question
+		m.Question = b.reach.askDead(n, nil, "", lostOrSplit(n)).Question
 		m.Question.Answers = []string{n.deadWords}
-		m.Will = append(m.Will, "or, if you know that "+n.Name+" is permanently stopped, and its writes may be lost, type: "+n.deadWords)
+		m.Will = append(m.Will, declareIfStopped(n)+" The writes that only it has are then lost.")
 	}
 	return m
 }
@@ -265,23 +270,24 @@ func (b *ballot) decided() *steps.Move {
 	m := b.refusal(codeHeldUp, right)
 	m.Node, m.Lost, m.GivesUp = best.ID, b.lostByDeclared(best.Seqno), b.deadIDs()
 	for _, n := range b.lostAhead(best.Position) {
-		m.Lost = append(m.Lost, effect.ReturnWarning(n.Name))
+		m.Lost = append(m.Lost, prose.Sentence(effect.ReturnWarning(n.Name)))
 	}
 	elects := playbook.Elects(b.manager.Manager)
 	switch {
 	case len(wrong) > 0:
 		m.Code, m.Title = codeWrong, "WRONG NODE: "+b.who()+" takes "+either(wrong)+"; "+right
-		m.Lost = append(m.Lost, "if it continues, the writes of "+best.Name+" that its choice lacks")
+		m.Lost = append(m.Lost, "If "+b.who()+" continues, the newest writes of "+best.Name+" are lost.")
 	case len(b.inState(nonPrimary, isJoining, outside, unresponsive)) > 0:
 		m.Code, m.Title = codeRight, right+"; servers still run, so leave it to "+b.who()
-		m.Will = []string{"if the network between them comes back first, they regroup by themselves"}
+		m.Will = []string{"If the network between the servers comes back first, they regroup by themselves."}
 		if elects {
-			m.Will = append(m.Will, "to make the running servers Primary instead, suspend "+b.who()+"; the recovery here then offers that")
+			m.Will = append(m.Will, "To make the running servers Primary instead, suspend "+b.who()+". "+
+				"This recovery then offers that step.")
 		}
 		return m
 	case len(b.picks()) > 0 && (len(awaited) == 0 || b.findsByItself()):
 		m.Code, m.Title = codeRight, right+", and "+b.who()+" takes "+either(b.picks())
-		m.Will = []string{"nothing is lost by its choice: let it continue"}
+		m.Will = []string{"Let " + b.who() + " continue. Its choice loses nothing."}
 		b.letGoOn(m)
 		return m
 	case elects:
@@ -312,11 +318,11 @@ func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 	pauses := manager.Kind == model.ManagerPerconaOperator || (manager.Kind == model.ManagerMariaDBOperator && len(wrong) > 0)
 	switch mustReport := manager.Kind == model.ManagerPacemaker || manager.Kind == model.ManagerPerconaOperator; {
 	case playbook.Commands(playbook.Force, best.Node) == nil:
-		m.Will = []string{"suspend " + b.who() +
-			", and set start and bootstrap under service in config.toml: this recovery then continues"}
+		m.Will = []string{"Suspend " + b.who() +
+			", and set start and bootstrap under service in config.toml. This recovery then continues."}
 		return m
 	case mustReport && !best.reported():
-		m.Will = []string{best.Name + " must report to " + b.who() + " first: no other node may be bootstrapped"}
+		m.Will = []string{best.Name + " must report to " + b.who() + " first. No other node may be bootstrapped."}
 		if len(wrong) > 0 {
 			m.Tell(playbook.Suspend, b.manager.Node)
 		}
@@ -338,8 +344,8 @@ func (b *ballot) force(m *steps.Move, best *node, wrong []*node) *steps.Move {
 	}
 	m.Tell(playbook.Unforce, best.Node)
 	m.Will = []string{
-		"run each command once, and start nothing else until " + best.Name + " is Primary",
-		"the recovery here then shows what is left to do",
+		"Run each command once, and start nothing else until " + best.Name + " is Primary.",
+		"This recovery then shows what is left to do.",
 	}
 	return m
 }

@@ -21,10 +21,12 @@ func commandsFor(n *node, cause string) []string {
 		if user == "" || user == "root" { // root owns the directory too
 			user = "mysql"
 		}
-		return []string{"as root, " + host.Line([]string{"find", dir, "!", "-user", user}) + " lists the files of others, and " +
-			host.Line([]string{"chown", "-R", user + ":", dir}) + " changes them"}
+		find := host.Line([]string{"find", dir, "!", "-user", user})
+		chown := host.Line([]string{"chown", "-R", user + ":", dir})
+		return []string{"To list the files of other users, run as root: " + find, "To change their owner, run: " + chown}
 	case errorlog.CauseLocked:
-		return []string{"as root, " + host.Line([]string{"fuser", "-v", dir + "/ibdata1"}) + " names the other server"}
+		fuser := host.Line([]string{"fuser", "-v", dir + "/ibdata1"})
+		return []string{"To find the other server, run as root: " + fuser}
 	}
 	return nil
 }
@@ -36,20 +38,21 @@ func (w *world) blockedStart() *steps.Move {
 	if i < 0 {
 		return nil
 	}
-	n, cure := list[i], []string{"correct that on its host; its error log or journal says more"}
+	n, cure := list[i], []string{"Correct that on the host. The error log or the journal says more."}
 	f := n.reading.StartFailure
 	if c := errorlog.CauseByID(string(f.Cause)); c != nil {
 		cure = append([]string{judge.Cure(w.Snapshot, n.ID, c.Effect, c.Cure, c.Otherwise)}, commandsFor(n, c.ID)...)
 	}
-	m := refuse("cannot-start", "Fix what keeps "+n.Name+" from starting", "Its server does not start: "+f.Text+".",
-		[]*node{n},
-		append(cure, "once that is done, Enter looks again")...)
+	m := refuse("cannot-start", "Fix what keeps "+n.Name+" from starting",
+		"The server of "+n.Name+" does not start: "+f.Text+".", []*node{n},
+		append(cure, checkAgain)...)
 	m.Node = n.ID
 	switch {
 	case len(w.primaries) == 0:
 		return orWithout(n, m)
 	case f.Cause == "":
-		m.Will = append(m.Will, "or, if no cause can be found, let an SST replace its data: type "+waySST)
+		m.Will = append(m.Will, "If you find no cause, type "+quoted(waySST)+" to let an SST replace the data of "+
+			n.Name+".")
 		m.Question = &steps.Question{Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST}, Text: "replace the data of " + n.Name + " by SST"}
 	}
 	return m
@@ -76,7 +79,7 @@ func refuseFailedCommand(n *node, found []*node) *steps.Move {
 		return nil
 	}
 	m := refuse("command-failed", "Fix what fails on the host of "+n.Name,
-		"The host of "+n.Name+" answers, but "+n.hostError()+".", found, "fix the reported error, and press Enter")
+		"The host of "+n.Name+" answers, but "+n.hostError()+".", found, fixAndRetry)
 	if !e.Begun {
 		m.Code, m.Title = "no-access", "Give galeratop access to the host of "+n.Name
 	}

@@ -18,7 +18,7 @@ func TestAServerThatDoesNotStartIsNotJustStartedAgain(t *testing.T) {
 		{host.CauseOwner, asksMended, []string{"it says why", "chown -R mysql: /var/lib/mysql"}},
 		{host.CausePort, asksMended, []string{"ss -ltnp"}},
 		{host.CauseAlone, "stopped act start db3: IST", []string{"it says why"}},
-		{"", asksMended, []string{"it says why", "type sst"}},
+		{"", asksMended, []string{"it says why", quoted(waySST)}},
 		{host.CauseCorrupt, "stopped ask", []string{"it says why"}},
 	} {
 		w := oneStopped()
@@ -31,7 +31,7 @@ func TestANodeThatCannotRecoverItsPositionIsNotDead(t *testing.T) {
 	w := allCrashed()
 	r := w.read(2, -1)
 	r.StartFailure = &host.Failure{Text: "it says why", Cause: host.CauseOwner}
-	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: cannot-start (db2)", "it says why", "chown", "Enter looks again")
+	expect(t, "all crashed", w.next(), "full-crash refused words db2 is dead: cannot-start (db2)", "it says why", "chown", checkAgain)
 }
 
 func TestAServerThatCannotStartDoesNotBlockOthers(t *testing.T) {
@@ -47,7 +47,7 @@ func TestAnUnexplainedStartFailureOffersSST(t *testing.T) {
 	w := oneStopped()
 	r := w.read(3, 900)
 	r.StartFailure = &host.Failure{Text: "it says why"}
-	expect(t, "hindered", w.next(), "stopped refused way: cannot-start (db3)", "it says why", "type sst")
+	expect(t, "hindered", w.next(), "stopped refused way: cannot-start (db3)", "it says why", quoted(waySST))
 	w.Choices.Way = map[string]string{"db3:3306": waySST}
 	expect(t, "replaced", w.next(), "apart act force-sst-copy db3")
 	w.Choices.Copy = map[string]bool{"db3:3306": false}

@@ -258,6 +258,7 @@ func moveText(m *steps.Move) string {
 func expect(t *testing.T, name string, m *steps.Move, begins string, words ...string) {
 	t.Helper()
 	text := moveText(m)
+	expectLossesToStandAlone(t, name, m)
 	prefix, inTitle, _ := strings.Cut(begins, "; ")
 	if !strings.HasPrefix(text, prefix) || !strings.Contains(m.Title, inTitle) {
 		t.Errorf("%s: %s\nwant %s", name, text, begins)

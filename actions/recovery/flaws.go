@@ -42,16 +42,16 @@ func askRepair(n *node, fix *repair.Steps) *steps.Move {
 		Found: []model.Evidence{row(n.Name, "error log", model.LogQuote+n.Flaw(model.FlawDamaged).Proof)},
 		Means: "The server can repair this table without an SST. It drops the rows that it cannot read, and says OK.",
 		Will: []string{
-			"have " + n.Name + " write the table to its files: " + fix.Flush,
-			"copy them, as root on its host, and go on only if that has worked: " + fix.Copy,
-			"run on " + n.Name + ", where the table is locked meanwhile: " + fix.Repair,
-			"if the second count is lower, keep the copy, and get the missing rows from a backup",
-			"if it ends with OK, and the error log names no other table, type: " + repairedWords,
-			"if it fails, an SST is left; type: " + rebuildWords(n),
+			"Have " + n.Name + " write the table to its files: " + fix.Flush,
+			"Copy the files as root on its host, and go on only if that has worked: " + fix.Copy,
+			"Run the repair on " + n.Name + ", which locks the table meanwhile: " + fix.Repair,
+			"If the second count is lower, keep the copy, and get the missing rows from a backup.",
+			"If the repair ends with OK, and the error log names no other table, type " + quoted(repairedWords) + ".",
+			"If the repair fails, type " + quoted(rebuildWords(n)) + " for an SST.",
 		},
 		Lost: []string{
-			"with the repair: any damaged rows, whose remains are then only in the copy",
-			"with an SST: the rows of its MyISAM and Aria tables, which the other nodes may lack",
+			"The repair loses any damaged rows. Only the copy keeps their remains.",
+			"An SST loses the rows of the MyISAM and Aria tables of " + n.Name + ", which the other nodes may lack.",
 		},
 		Question: &steps.Question{
 			Need: steps.NeedWords, Answers: []string{repairedWords, rebuildWords(n)}, Text: "say how the repair went",
@@ -88,9 +88,13 @@ func damagedMember(w *world) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 		Code: "damaged", Name: damagedName, Title: "Stop " + n.Name + ", to rebuild it from a sound node",
 		Found: []model.Evidence{row(n.Name, "error log", model.LogQuote+n.Flaw(model.FlawDamaged).Proof)},
-		Means: n.Name + ": " + why + ". As a donor, it would pass that on.",
-		Will:  []string{"if it has been repaired, leave, and run galeratop verify"},
-		Lost:  []string{"nothing yet. After the SST, rows of tables that are not InnoDB are only in the copy of its data"},
+		Means: "The error log of " + n.Name + " says that its data is damaged. As a donor, " +
+			"it would pass the damage on.",
+		Will: []string{
+			"After the SST that follows, the rows of tables that are not InnoDB exist only in the copy of its data.",
+			"If " + n.Name + " has been repaired, leave this recovery, and run galeratop verify.",
+		},
+		Lost: noLoss(),
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lists"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -18,7 +19,10 @@ import (
 func blind(w *world) *steps.Move {
 	switch {
 	case w.Evidence.Snapshot == nil || len(w.members) == 0:
-		return &steps.Move{Kind: steps.Refused, Code: "no-data", Title: "No data on the cluster yet", Means: "no node has been sampled"}
+		return &steps.Move{
+			Kind: steps.Refused, Code: "no-data", Title: "No data on the cluster yet",
+			Means: "No node has been sampled.",
+		}
 	case w.Stale != "":
 		return &steps.Move{Kind: steps.Refused, Code: "stale", Title: "Last sample is too old", Means: w.Stale}
 	}
@@ -29,7 +33,8 @@ func blind(w *world) *steps.Move {
 		}
 	}
 	if len(yet) > 0 {
-		return &steps.Move{Kind: steps.Watch, Code: "connecting", Title: "Waiting for a first reply from " + names(yet), Means: "it is not known yet whether they answer"}
+		return &steps.Move{Kind: steps.Watch, Code: "connecting", Title: "Waiting for a first reply from " +
+			names(yet), Means: "It is not known yet whether these nodes answer."}
 	}
 	return nil
 }
@@ -43,17 +48,18 @@ func lockedOut(w *world) *steps.Move {
 	if n := lists.Find(shut, (*node).isUnaccepted); n != nil {
 		m := orWithout(n, refuse(
 			"unaccepted", n.Name+" is not accepted, so it was not queried",
-			"Only the cluster lists it, or did. It may be off, or be Primary.", shut,
-			"if it is yours, accept it in another shell, and press Enter: galeratop accept "+n.Address,
-			"if it is not, find out who joined the cluster, then forget it: galeratop forget "+n.Address))
+			"Only the cluster's list of members names, or named, this node. It may be off, or be Primary.", shut,
+			"If the node is yours, accept it in another shell, and press Enter: galeratop accept "+n.Address,
+			"If it is not yours, find out who joined the cluster, and then forget the node: galeratop forget "+
+				n.Address))
 		m.Name = membersUnknown
-		m.Will[len(m.Will)-1] = "or, if you know that its server is stopped and will stay stopped, type: " + n.deadWords
+		m.Will[len(m.Will)-1] = declareIfStopped(n)
 		return m
 	}
 	return refuse(
 		"rejected", names(shut)+" "+phrase.Agree(len(shut), "runs", "run")+", state unknown",
 		"A server is running there but refuses the login. It may be Primary; nothing is done until that is known.", shut,
-		"fix the account, certificate or limit that the error names; recovery then continues by itself",
+		"Fix the account, certificate or limit that the error names. The recovery then continues by itself.",
 		w.reach.loginAdvice())
 }
 
@@ -84,7 +90,7 @@ func (ms members) refuseForeign() *steps.Move {
 		}
 		m := refuse(reason.OtherCluster, n.Name+" may be another cluster's server",
 			"Its wsrep_cluster_name is "+name+". No other node has that name, or the history of its data.", told,
-			"do not rename it: check that each address and ssh name leads to the machine that you mean")
+			"Do not rename its cluster. Check that each address and ssh name leads to the machine that you mean.")
 		m.Node = n.ID
 		return m
 	}
@@ -136,10 +142,10 @@ func healthy(w *world) *steps.Move {
 		means = append(means, names(behind)+" "+phrase.Agree(len(behind), "is", "are")+" desynced, by hand or for a backup, and may fall behind. That needs no recovery; if it was done by hand, resync ends it.")
 	}
 	if len(w.ArbitratorHosts) > w.Arbitrators {
-		m.Will = slices.Insert(m.Will, 0, "the arbitrator is missing: start it now")
+		m.Will = slices.Insert(m.Will, 0, "The arbitrator is missing. Start it now.")
 		m.ByHand = onArbitrators(w.ArbitratorHosts, "systemctl start garb", "without it, the next crash may stop all writes")
 	} else if w.Choices.OthersStopped {
-		m.Will = append(m.Will, "if you have stopped an arbitrator, start it on its host: systemctl start garb")
+		m.Will = append(m.Will, "If you have stopped an arbitrator, start it on its host: systemctl start garb")
 	}
 	switch {
 	case len(left) == 0 && len(m.ByHand) > 0:
@@ -156,8 +162,9 @@ func healthy(w *world) *steps.Move {
 	for _, n := range left {
 		means = append(means, n.ifItReturns())
 		if n.chosenAgainst {
-			m.Will = lists.AppendNew(m.Will, "to keep the rows that only a lost node has, block port 4567 to it before it "+
-				"returns. Then run recover, which says when to open the port again")
+			m.Will = lists.AppendNew(m.Will, "To keep the rows that only a lost node has, "+
+				"block port 4567 to it before it "+
+				"returns. Then run recover, which says when to open the port again.")
 		}
 	}
 	if f := apart.Founded(w.Snapshot, w.Logs); f != nil && w.Choices.contained == nil {
@@ -177,7 +184,7 @@ func (n *node) ifItReturns() string {
 	case p.NewHistory:
 		return "If " + n.Name + " starts again, an SST overwrites its data."
 	}
-	return effect.ReturnWarning(n.Name) + "."
+	return prose.Sentence(effect.ReturnWarning(n.Name))
 }
 
 // isSerious reports whether a finding calls for a recovery, or is a critical fault.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -41,7 +42,8 @@ func (n *node) canHold() bool {
 func (w *world) hold(n *node) *steps.Move {
 	return w.act(holdOrder(n), steps.Move{
 		Title: "Keep everybody from starting " + n.Name, Found: rowsOf([]*node{n}),
-		Means: "If Puppet or a reboot started it now, its data would be overwritten, or mixed with the cluster's.",
+		Means: "If Puppet or a reboot started " + n.Name + " now, its data would be overwritten, " +
+			"or mixed with the cluster's.",
 	})
 }
 
@@ -59,14 +61,15 @@ func (w *world) beforeAChoice(question *steps.Move) *steps.Move {
 		if n.canHold() && n.reading.NoHold == nil {
 			if m := w.hold(n); m.Kind == steps.Act {
 				m.Code, m.Name, m.Found, m.Instead = question.Code, question.Name, question.Found, question
-				m.Means = "Its data differs from the running cluster's, and next you choose which to keep. " + m.Means
+				m.Means = "The data of " + n.Name + " differs from the running cluster's, " +
+					"and next you choose which to keep. " + m.Means
 				return m
 			}
 		}
 		exposed = append(exposed, n)
 	}
 	if exposed != nil {
-		warning := "until you have chosen, let nothing start " + names(exposed) + ": disable Puppet and the like there"
+		warning := "Until you have chosen, let nothing start " + names(exposed) + ". Disable Puppet and the like there."
 		question.Will = slices.Insert(question.Will, 0, warning)
 	}
 	return question
@@ -104,8 +107,9 @@ func warnOfNoHold(n *node, m *steps.Move) *steps.Move {
 	if m.Kind != steps.Act || n.reading == nil || n.reading.NoHold == nil {
 		return m
 	}
-	m.Lost = slices.Insert(m.Lost, 0, fmt.Sprintf("the data of %s, if Puppet or a reboot starts it: disable that first. "+
-		"galeratop cannot hold it: %v", n.Name, n.reading.NoHold))
+	const text = "The data of %s is lost if Puppet or a reboot starts it, so disable that first. " +
+		"galeratop cannot hold the node: %v"
+	m.Lost = withRisk(m.Lost, prose.Sentence(fmt.Sprintf(text, n.Name, n.reading.NoHold)))
 	m.Agreed = m.Agreed && n.reading.Service.HoldFile() == ""
 	return m
 }
@@ -125,7 +129,7 @@ func leftHolds(members []*node) (warnings []string) {
 	for _, n := range members {
 		if n.Hold != "" {
 			warnings = append(warnings, n.Name+" is still held, and would not start again. "+
-				"Lift that on its host: rm "+n.Hold+" && systemctl daemon-reload.")
+				"To lift the hold, run on its host: rm "+n.Hold+" && systemctl daemon-reload")
 		}
 	}
 	return warnings

@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/logs/notes"
+	"github.com/galeratop/galeratop/internal/prose"
 )
 
 // A node that is declared lost may be ahead, and its host may start it at any time. If the cluster has kept its history,
@@ -43,10 +44,11 @@ func (cr *crash) withNewHistory(best candidate, plain *steps.Move) *steps.Move {
 	if len(rest) > 0 {
 		m.Will = append(m.Will, priceOfSST(best.node, rest))
 	}
-	m.Will = append(m.Will, best.Name+" keeps all its rows, and takes writes. Seqnos start again from 0")
+	m.Will = append(m.Will, best.Name+" keeps all its rows, and takes writes. Seqnos start again from 0.")
 	anew := cr.act(steps.Order{Node: best.ID, Action: opBootstrapAnew}, m)
 	if anew.Kind != steps.Act {
-		plain.Will = append(plain.Will, "no new history can be started, which would keep "+names(lost)+" out: "+anew.Means)
+		plain.Will = append(plain.Will, prose.Join("A new history would keep "+names(lost)+" out, "+
+			"but none can be started.", anew.Means))
 		return plain
 	}
 	if len(rest) > 0 {
@@ -80,15 +82,15 @@ func (w *world) stopForNewHistory(n *node, makePrimary *steps.Move) *steps.Move 
 	if n.reading == nil {
 		return askRead([]*node{n}, whyNewHistory(lost))
 	}
-	stop := w.stopWaiting(n, "new-history", "to bootstrap the cluster with a new history", "the most advanced one",
-		whyNewHistory(lost)+" It requires a restart.")
+	stop := w.stopWaiting(n, "new-history", "to bootstrap the cluster with a new history", "the most advanced node",
+		whyNewHistory(lost)+" A new history requires a restart.")
 	if stop.Kind != steps.Act || w.mayBootstrapLater(n, opBootstrapAnew).Verdict != actions.Met {
 		return makePrimary
 	}
 	w.coverStops(stop, n)
 	if !stop.Agreed {
-		stop.Will = slices.Insert(stop.Will, 0, "the price: no writes until "+n.Name+" has restarted, and then its buffer "+
-			"pool is cold. The other way takes seconds, at the risk above")
+		stop.Will = slices.Insert(stop.Will, 0, "No node takes writes until "+n.Name+" has restarted, "+
+			"and its buffer pool is then cold. Making it Primary at once takes seconds, but risks rows that differ.")
 		makePrimary.Title = "Make " + n.Name + " Primary at once: faster, but " + mustStayAway(lost)
 		makePrimary.Means = riskOfOldHistory(lost) + " " + makePrimary.Means
 		stop.Instead = makePrimary
@@ -122,6 +124,6 @@ func (w *world) isEarlierPoint(c, founder candidate) bool {
 func (w *world) announceNote(m *steps.Move) {
 	givesUp := asksForSide(m) || (m.Kind == steps.Act && len(w.givenUpBy(*m.Order)) > 0)
 	if givesUp && w.hasHostAccess() && w.Hosts.Transport.TakesNotes() {
-		m.Will = append(m.Will, notes.File+" on the hosts tells colleagues who is given up")
+		m.Will = append(m.Will, notes.File+" on the hosts tells colleagues which nodes are given up.")
 	}
 }

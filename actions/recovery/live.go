@@ -35,15 +35,15 @@ func (w *world) inLiveView(n *node) bool {
 // askSSHName asks for the way to the host of a member.
 func (a *reach) askSSHName(n *node) *steps.Move {
 	title := n.Name + " is a member, but its host cannot be read"
-	means := "The Primary Component has it in its view, so it is not lost."
+	means := "The Primary Component has " + n.Name + " in its view, so the node is not lost."
 	if !judge.IsMember(n.Node) {
 		title = n.Name + " may be a member, but its host cannot be read"
 		means = "The Primary Component has members that cannot be identified from here, and it may be one of them."
 	}
 	m := refuse("member-unread", title, means+" Nothing shows that it needs a recovery.", []*node{n},
-		"if ssh knows its host by another name, name that too: "+a.overSSH()+" HOST",
-		"or put it into config.toml: "+hostNamesLine(n),
-		"otherwise fix the reported error, and press Enter")
+		"If ssh knows its host by another name, give that name too: "+a.overSSH()+" HOST",
+		"You can also put the name into config.toml: "+hostNamesLine(n),
+		"Otherwise fix the reported error, and press Enter.")
 	m.Node, m.Name = n.ID, "The cluster is up, but not all members can be read"
 	return m
 }

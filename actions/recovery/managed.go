@@ -108,8 +108,8 @@ func (g *managers) handOver(m *steps.Move, n *node, task playbook.Task) *steps.M
 		Kind: steps.Refused, Code: actions.CodeManaged, Node: n.ID, Sides: m.Sides,
 		Found: slices.Concat(m.Found, g.managerRows(about)),
 		Means: "Nothing is started, stopped or changed beside " + who +
-			": it would treat that as a failure, or do the same concurrently.",
-		Will: []string{"this recovery continues once that has taken effect"},
+			", which would treat that as a failure, or do the same concurrently.",
+		Will: []string{"This recovery continues when the commands have taken effect."},
 	}
 	if task == playbook.Hold || task == playbook.Rebuild && n.Manager.Kind != model.ManagerPacemaker {
 		// All at once: one that is left might become the donor of another.
@@ -133,12 +133,13 @@ func (g *managers) handOver(m *steps.Move, n *node, task playbook.Task) *steps.M
 		out.Title = "Have " + who + " restart " + n.Name
 		out.Tell(task, n.Node)
 	case playbook.Hold:
-		out.Title, out.Lost = "Have "+who+" stop "+names(about)+", whose writes are given up", []string{"nothing yet: the data stays where it is"}
+		out.Title, out.Lost = "Have "+who+" stop "+names(about)+", whose writes are given up", noLoss()
+		out.Will = slices.Insert(out.Will, 0, dataStays(names(about)))
 		out.Tell(task, modelNodes(about)...)
 	default:
 		out.Title, out.GivesUp, out.Means = "Have "+who+" bring "+names(about)+" back by SST", ids(about), copyMeans+" "+out.Means
 		for _, o := range about {
-			out.Lost = append(out.Lost, o.uniqueWrites(g.snapshot.Partings))
+			out.Lost = append(out.Lost, o.uniqueWrites(g.snapshot.Partings)+" The SST overwrites them.")
 		}
 		out.Tell(task, modelNodes(about)...)
 		fillDataDir(out, n)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -44,7 +45,7 @@ func TestASingleNode(t *testing.T) {
 		{"it began anew without the writes of one", newFixture(3), func(t fixture) {
 			t.Logs["db1:3306"].Founded = &apart.View{At: t.Snapshot.At.Add(-time.Hour)}
 			t.Logs["db3:3306"].Former, t.Logs["db3:3306"].FormerSince = apart.Position{History: foreign, Seqno: 900}, t.Snapshot.At.Add(-2*time.Hour)
-		}, "well done", []string{"what db3 had written, up to seqno 900"}},
+		}, "well done", []string{"db3 wrote, up to seqno 900"}},
 		{"its host is read", oneStopped(), func(t fixture) { clear(t.Readings) }, "unread ask read: (db3)", nil},
 		{"it rejoins by IST", oneStopped(), func(fixture) {}, "stopped act start db3: IST", []string{"IST from db"}},
 		{
@@ -66,7 +67,7 @@ func TestASingleNode(t *testing.T) {
 		},
 		{
 			"it rejoins by SST", oneStopped(), func(t fixture) { t.crashed(3, 5) }, "stopped act start db3: SST",
-			[]string{"nothing:"},
+			[]string{risk.None},
 		},
 		{"only its data proves that", oneStopped(), func(t fixture) { t.read(3, 5) }, "stopped ask position: (db3)", nil},
 		{"it crashed", oneStopped(), func(t fixture) { t.read(3, -1) }, "stopped ask position: (db3)", []string{"IST or SST"}},
@@ -90,7 +91,7 @@ func TestASingleNode(t *testing.T) {
 			t.status(3, "wsrep_local_state", "1", "wsrep_cluster_status", "non-Primary")
 			t.running(3)
 			t.addFinding("joiner-stuck", "db3:3306")
-		}, "joining act service-stop db3: no-donor", []string{"nothing: it serves no clients yet"}},
+		}, "joining act service-stop db3: no-donor", []string{risk.None}},
 		{"a donor serves nobody", newFixture(3), func(t fixture) { t.addFinding("donor-stuck", "db2:3306") }, "stuck-donor ask read: (db2)", nil},
 		{"its script still runs", newFixture(3), func(t fixture) {
 			t.running(2).State.Server.Value.Scripts = []string{"812"}
@@ -102,7 +103,7 @@ func TestASingleNode(t *testing.T) {
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5", "wsrep_local_state_uuid", zero, "wsrep_last_committed", "-1")
 			t.running(3)
 			t.node(3).Exit = &model.Exit{Reason: model.ExitOutvoted, Line: failedToApply}
-		}, "apart act service-stop db3", []string{"left the group as inconsistent", "IST trusts the seqno"}},
+		}, "apart act service-stop db3", []string{"left the group as inconsistent", copyMeans}},
 		{"it was voted out and stopped", oneStopped(), func(t fixture) {
 			t.status(3, "wsrep_cluster_status", "Disconnected", "wsrep_local_state", "5")
 			t.node(3).Exit = &model.Exit{Reason: model.ExitOutvoted, Line: failedToApply}

@@ -107,7 +107,7 @@ func (a *reach) offerSSH(m *steps.Move) {
 	}
 	command := a.overSSH()
 	if !slices.ContainsFunc(m.Will, func(line string) bool { return strings.Contains(line, command) }) {
-		m.Will = append(slices.Clip(m.Will), "to let galeratop read all hosts: "+command)
+		m.Will = append(slices.Clip(m.Will), "To let galeratop read all hosts, run: "+command)
 	}
 }
 
@@ -118,9 +118,9 @@ func (a *reach) sshGivesLogin() bool {
 // loginAdvice is for a server that refuses the login.
 func (a *reach) loginAdvice() string {
 	if !a.sshGivesLogin() {
-		return "to give a password or another account, run recover again with -p or -u"
+		return "To give a password or another account, run recover again with -p or -u."
 	}
-	return "with ssh and sudo, no account is needed: " + a.overSSH()
+	return "With ssh and sudo, no account is needed: " + a.overSSH()
 }
 
 // unaccounted keeps a part of the cluster from being taken for a full crash.
@@ -143,8 +143,8 @@ func unaccounted(w *world) *steps.Move {
 	}
 	return refuse("members-unknown", "Only "+n.Name+" is known, and it does not answer",
 		"The other members may be running. A bootstrap would then make a second cluster.", w.members,
-		"let galeratop read the hosts, from any member: "+w.reach.overSSH(),
-		"or name all members: galeratop recover HOST HOST HOST")
+		"Let galeratop read the hosts, starting from any member: "+w.reach.overSSH(),
+		"You can also name all members: galeratop recover HOST HOST HOST")
 }
 
 // askFormerMembers handles a node that knows no other, as after a start with an empty gcomm://, although its log does.
@@ -165,7 +165,7 @@ func (w *world) askFormerMembers() *steps.Move {
 
 // askOtherMembers asks for the rest of a cluster of which one node is known. others are their names, if a log has them.
 func (a *reach) askOtherMembers(means string, others []string) *steps.Move {
-	const risk = "if one of them runs, there are two clusters, and the writes of one will be lost"
+	const risk = "If another member runs, there are two clusters, and the writes of one of them will be lost."
 	title, words := "Look at "+phrase.Some(others)+" too", append(make([]string, 0, len(others)+1), a.overSSH())
 	for _, name := range others {
 		words = append(words, access.Host(loginLike(a.loginOf(a.members[0]), a.members[0].OwnName(), name)))
@@ -176,7 +176,8 @@ func (a *reach) askOtherMembers(means string, others []string) *steps.Move {
 	return &steps.Move{
 		Kind: steps.Ask, Code: "former-members", Name: membersUnknown, Title: title, Found: rowsOf(a.members), Means: means,
 		Will: []string{
-			"name their hosts: " + strings.Join(words, " "), "or, if they are permanently gone, type: " + allStoppedWords,
+			"Name the hosts of the other members: " + strings.Join(words, " "),
+			"If they are permanently gone, type " + quoted(allStoppedWords) + ".",
 		},
 		Lost: []string{risk},
 		Question: &steps.Question{
@@ -252,8 +253,8 @@ func (a *reach) askUnreadable(n *node, found []*node, means, risk string) *steps
 		return a.askDead(n, found, means, risk)
 	}
 	m := orWithout(n, refuse("no-access", "Give galeratop access to the host of "+n.Name, means, found,
-		"fix the reported error, and press Enter; galeratop doctor lists what is missing"))
-	m.Node, m.Lost, m.Question.Risk = n.ID, []string{"without it, " + risk}, risk
+		fixAndRetry+" galeratop doctor lists what is missing."))
+	m.Node, m.Lost, m.Question.Risk = n.ID, []string{risk}, risk
 	return m
 }
 
@@ -267,5 +268,5 @@ func hindered(w *world) *steps.Move {
 	if w.hindrance == "" {
 		return nil
 	}
-	return refuse("own-failure", "The positions were not recovered", w.hindrance, nil, "fix that, and press Enter")
+	return refuse("own-failure", "The positions were not recovered", w.hindrance, nil, fixAndRetry)
 }

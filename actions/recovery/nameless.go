@@ -31,8 +31,8 @@ func nameless(w *world) *steps.Move {
 	}
 	m := steps.Move{
 		Title: "Stop " + n.Name + ", to bootstrap the cluster from it", Found: rowsOf(w.members), Means: decide.NamelessMeans,
-		Will: []string{"no node takes writes until the cluster is bootstrapped from " + n.Name + ", which is the next step"},
-		Lost: []string{"nothing: its data stays where it is"},
+		Will: []string{dataStays(n.Name)},
+		Lost: []string{"No node takes writes until the next step has bootstrapped the cluster from " + n.Name + "."},
 	}
 	if r := n.reading; r != nil && r.State != nil && r.State.Server.Known() && !r.State.Server.Value.Running {
 		return &steps.Move{
@@ -57,10 +57,10 @@ func (ms members) refound(keep *node) *steps.Move {
 		Kind: steps.Refused, Code: actions.CodeManaged, Node: keep.ID, Found: rowsOf(ms), Means: decide.NamelessMeans,
 		Title: "Have " + manager.Kind.Name() + " bootstrap the cluster from " + keep.Name, GivesUp: ids(others),
 		Will: []string{
-			"run each command once, without a pause; no node takes writes for about two minutes",
-			"the others then get an SST, and the recovery here shows what is left to do",
+			"Run each command once, without a pause. No node takes writes for about two minutes.",
+			"The other nodes then get an SST, and this recovery shows what is left to do.",
 		},
-		Lost: []string{"rows that " + keep.Name + " does not have"},
+		Lost: []string{"All rows that " + keep.Name + " does not have are lost."},
 	}
 	if manager.Recovering { // it must not go on with its own choice
 		m.Tell(playbook.Suspend, keep.Node)

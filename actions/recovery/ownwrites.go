@@ -29,6 +29,8 @@ type ownWrites struct {
 type ownLine struct {
 	text    string
 	counted bool   // else text says why not
+	count   int    // of the transactions that were found
+	partial bool   // there may be more than were found
 	missing string // set if nothing could be read
 }
 
@@ -121,13 +123,14 @@ func (w *world) compareSides(ctx context.Context, all []steps.Side) map[string]o
 	}
 	found := sides.Compare(ctx, w.restoredFork(), sources...)
 	return linesOf(all, func(i int) ownLine {
+		count := len(found[i].Transactions)
 		switch {
 		case found[i].Unread != "":
 			return ownLine{text: "its gcache cannot be read, so galeratop cannot save them", missing: found[i].Missing()}
-		case all[i].Clients.Known && len(found[i].Transactions) > 0:
-			return ownLine{text: "so far " + found[i].Line(), counted: true}
+		case all[i].Clients.Known && count > 0:
+			return ownLine{text: "so far " + found[i].Line(), counted: true, count: count, partial: true}
 		}
-		return ownLine{text: found[i].Line(), counted: true}
+		return ownLine{text: found[i].Line(), counted: true, count: count, partial: found[i].Missing() != ""}
 	})
 }
 

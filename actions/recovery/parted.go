@@ -42,7 +42,8 @@ func differentData(w *world) *steps.Move {
 				continue // it can only get an SST
 			}
 			m.Name = "A node that is given up is in the cluster"
-			m.Means = n.Name + " was declared lost, or another node's data is kept. Nothing shows that it has those rows."
+			m.Means = n.Name + " was declared lost, or another node's data is kept. Nothing shows that " + n.Name +
+				" has the rows that are kept."
 			if w.logsLagBehind(n) {
 				m.Kind, m.Code, m.Node, m.Title = steps.Watch, "reading-logs", n.ID, readLogs
 				return &m

@@ -49,14 +49,17 @@ func awaitShutdown(n *node, kill *steps.Move) *steps.Move {
 		Kind: steps.Watch, Code: "shutting-down", Name: "A server is shutting down", Node: n.ID, Instead: kill,
 		Title: "Waiting for " + n.Name + " to shut down", Found: rowsOf([]*node{n}),
 		Means: "A server writes its dirty pages before it exits. With a large buffer pool, that takes many minutes.",
-		Will:  []string{"a kill is proposed only once it has done no I/O for " + phrase.Span(clue.StallLimit)},
+		Will: []string{"A kill is proposed only when the server has done no I/O for " +
+			phrase.Span(clue.StallLimit) + "."},
 	}
 	if work := n.Found.Work; work != nil && work.Unread {
-		wait.Will = []string{"its /proc/PID/io cannot be read, so no kill is proposed: see whether its error log goes on"}
+		wait.Will = []string{"The server's /proc/PID/io cannot be read, so no kill is proposed. " +
+			"See whether its error log still grows."}
 	}
 	if n.waitsOutside() {
 		wait.Means = "It waits for a Primary Component, and has not begun its shutdown."
-		wait.Will = []string{"if it ignores the stop for " + phrase.Span(stallLimit) + ", a kill is proposed"}
+		wait.Will = []string{"If " + n.Name + " ignores the stop for " + phrase.Span(stallLimit) + ", " +
+			"a kill is proposed."}
 	}
 	return wait
 }
@@ -91,7 +94,8 @@ func (w *world) unlessWritesStop(m *steps.Move) *steps.Move {
 		return m
 	}
 	if sst.ByBackup(w.Snapshot, w.hostOrder(*m.Order), service.MayStart) {
-		m.Will = append(m.Will, "writes go on: this SST uses "+sst.Method+", since "+n.sstMethod()+" would lock "+writer.Name)
+		m.Will = append(m.Will, "Writes go on. This SST uses "+sst.Method+", since "+n.sstMethod()+" would lock "+
+			writer.Name+".")
 		return m
 	}
 	donor, needs := w.find(writer.ID), " needs"
@@ -100,17 +104,18 @@ func (w *world) unlessWritesStop(m *steps.Move) *steps.Move {
 	}
 	prepare := progress.PrepareBackup
 	if a := w.Attempts[n.ID]; a != nil && a.Action == sst.Method {
-		prepare = "find out why " + sst.Method + " has just failed: galeratop logs"
+		prepare = "find out why " + sst.Method + " has just failed, with galeratop logs"
 	}
-	price := "all writes stop while " + donor.dataSize() + " are copied"
+	price := "All writes stop while " + donor.dataSize() + " are copied."
 	return &steps.Move{
 		Kind: steps.Ask, Code: "stops-writes", Node: n.ID, Title: "Bring " + n.Name + " back now, or later?",
 		Means: n.Name + needs + " a full copy (SST). Only " + donor.Name + " takes writes, and " + n.sstMethod() +
 			" locks it until the copy is complete.",
 		Lost: []string{price},
 		Will: []string{
-			"later: leave, and run the recovery again at a quiet time. Until then, " + donor.Name + " has the only copy",
-			"to keep the writes going, first " + prepare,
+			"To do it later, leave, and run the recovery again at a quiet time. Until then, " + donor.Name +
+				" has the only copy of the data.",
+			"To keep the writes going, first " + prepare + ".",
 		},
 		Question: &steps.Question{
 			Need: steps.NeedWords, Words: nowWord, Answers: []string{nowWord}, Risk: price, Text: "stop all writes",
@@ -137,11 +142,11 @@ func (n *node) dataSize() string {
 
 // priceOfSST says what the first SST from a founder costs.
 func priceOfSST(founder *node, rest members) string {
-	text := "the price: " + names(rest) + " " + phrase.Agree(len(rest), "needs", "need") + " an SST, in which " +
+	text := names(rest) + " then " + phrase.Agree(len(rest), "needs", "need") + " an SST, in which " +
 		founder.dataSize() + " are copied. "
 	if method := rest[0].sstMethod(); progress.LocksDonor(method) {
 		return text + "With " + method + ", all writes stop meanwhile, so you are asked when, unless " + sst.Method +
-			" can be used"
+			" can be used."
 	}
-	return text + "Writes go on meanwhile. That is a separate step"
+	return text + "Writes go on meanwhile. The SST is a separate step."
 }

@@ -35,8 +35,8 @@ func podDown(w *world) *steps.Move {
 				Found: rowsOf([]*node{n}), Means: "The cluster runs without it. No known problem prevents it from rejoining.",
 			}
 			if n.Pod.Deleted {
-				wait.Will = []string{"if it stays Terminating, its Kubernetes node may be lost. " +
-					"Power that node off before you force-delete the pod"}
+				wait.Will = []string{"If the pod stays Terminating, its Kubernetes node may be lost. " +
+					"Power that node off before you force-delete the pod."}
 			}
 			wait.Offer(playbook.Start, n.Node)
 		}
@@ -64,13 +64,14 @@ func (g *managers) podFault(n *node) *steps.Move {
 	}
 	if o.Cause == model.CauseNotLast {
 		m.Lost = []string{
-			"if " + n.Name + " is ahead of the cluster, which cannot be read: " + n.uniqueWrites(g.snapshot.Partings),
+			n.uniqueWrites(g.snapshot.Partings) + " Its position cannot be read. If it is ahead of the cluster, " +
+				"they are lost.",
 		}
 		m.Tell(playbook.Rejoin, n.Node)
 	}
 	addStart(m, n.Node, o)
 	if a := actions.AttemptOf(n.Node, o); mayBeItsData(a) && !n.Pod.Gone {
-		m.Lost = []string{"only if you delete its volume: " + n.uniqueWrites(g.snapshot.Partings)}
+		m.Lost = []string{n.uniqueWrites(g.snapshot.Partings) + " They are lost only if you delete its volume."}
 		m.Offer(playbook.Rebuild, n.Node)
 	}
 	return m
@@ -98,7 +99,8 @@ func addStart(m *steps.Move, n *model.Node, o *model.Outage) {
 	}
 	m.Offer(playbook.Start, n)
 	if judge.KeepsItsFault(n, o) {
-		m.Will = append(slices.Clone(m.Will), "once its spec is corrected, delete the pod: Kubernetes does not replace one that is not ready")
+		m.Will = append(slices.Clone(m.Will), "When its spec is corrected, delete the pod. "+
+			"Kubernetes does not replace a pod that is not ready.")
 		m.Offer(playbook.Restart, n)
 	}
 }
@@ -116,13 +118,14 @@ func (b *ballot) orderAgain() *steps.Move {
 		m := &steps.Move{
 			Kind: steps.Refused, Code: "bootstrap-spent", Node: n.ID, Title: "Have " + b.who() + " bootstrap " + n.Name + " once more",
 			Found: append(rowsOf(b.members), row(n.Name, o.File, o.Line)),
-			Means: "The server that it has bootstrapped has ended, and refuses to start first again. " + b.who() +
+			Means: "The server that was bootstrapped has ended, and refuses to start first again. " + b.who() +
 				" allows that again only after a timeout, by default of five minutes.",
 			Will: []string{
-				"wait that long, or run the command: a restarted operator retries the bootstrap",
-				"repeat it only if no server has started after two minutes",
+				"Wait that long, or run the command. A restarted operator retries the bootstrap.",
+				"Repeat the command only if no server has started after two minutes.",
 			},
-			Lost: []string{"either way, writes that another pod has taken since " + n.Name + " ended, if any"},
+			Lost: []string{"Whether you wait or not, any writes that another pod has taken since " + n.Name +
+				" ended are lost."},
 		}
 		m.Tell(playbook.Retry, n.Node)
 		return m
@@ -145,10 +148,13 @@ func (b *ballot) leadWithActivity(m *steps.Move) {
 	switch {
 	case m.Code == codeUndecided && len(b.unknown) > 0 && works:
 		m.Title, m.Question, m.ByHand = "Wait for "+b.who()+": it finds the right pod itself", nil, nil
-		m.Will = []string{"once every position is known, the nodes are compared here"}
+		m.Will = []string{comparedLater}
 	case m.Code == codeUndecided && idle(manager):
 		m.Title, m.Question, m.ByHand = "Nothing happens until you give control back to "+b.who(), nil, nil
-		m.Will = []string{"ask first who has stopped it, and why", "it then finds the positions, and they are compared here"}
+		m.Will = []string{
+			"First ask who has stopped " + b.who() + ", and why.",
+			"With control back, it finds the positions, and they are compared here.",
+		}
 		m.Tell(playbook.Resume, b.manager.Node)
 	case m.Code == codeRight && idle(manager) && !slices.ContainsFunc(m.ByHand, needed):
 		m.Tell(playbook.Resume, b.manager.Node)

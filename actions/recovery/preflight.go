@@ -6,6 +6,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
+	"github.com/galeratop/galeratop/internal/prose"
 )
 
 // mayStart returns preflight's verdict on the start that an action on a node ends in.
@@ -33,15 +34,17 @@ func (j *rejoin) refuseJoin(n *node) *steps.Move {
 }
 
 func refuseStart(n *node, verdict actions.Check) *steps.Move {
-	m := refuse(verdict.Code, "Fix this before "+n.Name+" is started", n.Name+": "+verdict.Evidence+".",
-		[]*node{n}, "fix that on its host, and make sure that configuration management does not undo it",
-		"once that is done, Enter looks again")
+	m := refuse(verdict.Code, "Fix this before "+n.Name+" is started", prose.Join(n.Name+
+		" must not be started yet.", verdict.Evidence),
+		[]*node{n}, "Fix that on the host of "+n.Name+", and make sure that configuration management does not undo it.",
+		checkAgain)
 	m.Node = n.ID
 	if verdict.Code == service.CodeWouldBootstrap {
 		m.Title = "Starting " + n.Name + " would bootstrap a second cluster"
 		m.Will = slices.Insert(m.Will, 0,
-			"put the addresses of the others into its wsrep_cluster_address, and remove whatever makes it bootstrap",
-			"to find the option file, run on its host: grep -Rs 'wsrep.cluster.address' /etc/my.cnf* /etc/mysql")
+			"Put the addresses of the other nodes into its wsrep_cluster_address, "+
+				"and remove whatever makes it bootstrap.",
+			"To find the option file, run on its host: grep -Rs 'wsrep.cluster.address' /etc/my.cnf* /etc/mysql")
 	}
 	return m
 }
@@ -77,7 +80,7 @@ func (w *world) keptCannotStart() *steps.Move {
 	}
 	m.Means += " The servers that are given up keep running until the side that is kept can take over."
 	if m.Kind == steps.Refused {
-		m.Will = append(m.Will, "or keep the running side instead: galeratop recover --keep NODE")
+		m.Will = append(m.Will, "To keep the running side instead, run: galeratop recover --keep NODE")
 	}
 	return m
 }
@@ -89,9 +92,9 @@ func (cr *crash) requireStart() *steps.Move {
 
 // orWithout adds to a refusal the way to go on without the node.
 func orWithout(n *node, m *steps.Move) *steps.Move {
-	risk := "writes that only " + n.Name + " has are lost"
-	m.Will = append(m.Will, "or, if it cannot be corrected and those writes may be lost, type: "+n.deadWords)
-	m.Lost, m.GivesUp = []string{"without it, " + risk}, []string{n.ID}
+	risk := lostWithout(n)
+	m.Will = append(m.Will, declareIfBeyondRepair(n))
+	m.Lost, m.GivesUp = []string{risk}, []string{n.ID}
 	m.Question = &steps.Question{
 		Need: steps.NeedWords, Nodes: []string{n.ID}, Words: n.deadWords, Dead: true, Answers: []string{n.deadWords},
 		Risk: risk, Text: "declare " + n.Name + " lost",

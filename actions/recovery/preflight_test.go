@@ -49,7 +49,7 @@ func TestTheLastServersAreNotStoppedForASideThatCannotStart(t *testing.T) {
 		w.pastSplit("db1:3306")
 		change(w)
 		m := w.next()
-		if expect(t, want, m, want); slices.Contains(m.Will, noneServes) != (m.Kind == steps.Act) {
+		if expect(t, want, m, want); slices.Contains(m.Lost, noneServes) != (m.Kind == steps.Act) {
 			t.Errorf("the warning: %s", moveText(m))
 		}
 	}

@@ -34,23 +34,27 @@ func (j *rejoin) askWay(n *node) *steps.Move {
 		return nil
 	}
 	advised := waySST
-	means := "Nothing shows whether it was Primary apart from the others. If it was, " +
+	means := "Nothing shows whether " + n.Name + " was Primary apart from the others. If it was, " +
 		"it reports Synced after an IST, with rows that differ."
 	if j.sawItLeave(n) {
 		advised = wayIST
-		means = "This console saw it in the cluster until it went down, and its port has been closed ever since."
+		means = "This console saw " + n.Name + " in the cluster until it went down, " +
+			"and its port has been closed ever since."
 	}
 	return &steps.Move{
 		Kind: steps.Ask, Node: n.ID, Found: rowsOf([]*node{n}), Means: means,
 		Title: "How should " + n.Name + " rejoin, by SST or by IST? Recommended: " + advised,
 		Will: []string{
-			waySST + ": a full copy replaces its data, after that has been copied. This is slow, and always safe",
-			wayIST + ": it gets only the missing write-sets. This is safe unless it was Primary apart from the others",
+			"With " + quoted(waySST) + ", the data of " + n.Name + " is saved, and then replaced by a full copy. " +
+				"This is slow, and always safe.",
+			"With " + quoted(wayIST) + ", " + n.Name + " gets only the missing write-sets. " +
+				"This is safe unless it was Primary apart from the others.",
 		},
-		Lost: []string{"with SST, writes that only " + n.Name + " has, if there are any"}, GivesUp: []string{n.ID},
+		Lost:    []string{"With an SST, the cluster loses any writes that only " + n.Name + " has."},
+		GivesUp: []string{n.ID},
 		Question: &steps.Question{
 			Need: steps.NeedTransfer, Nodes: []string{n.ID}, Answers: []string{waySST, wayIST}, Text: "type your choice",
-			Risk: "if it wrote apart from the others and rejoins by IST, its rows will differ",
+			Risk: "If " + n.Name + " wrote apart from the others and rejoins by IST, its rows will differ.",
 		},
 	}
 }

@@ -15,8 +15,10 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-const quorumMeans = "No node that answers is in a Primary Component, so none of them takes writes. One must be made Primary by hand, but only if no other node is Primary anywhere: " +
-	"two would be a split brain. Unreachable means unknown, never dead."
+const quorumMeans = "No node that answers is in a Primary Component, so none of them takes writes. " +
+	"One must be made Primary by hand, but only if no other node is Primary anywhere, " +
+	"since two would be a split brain. " +
+	"A node that cannot be reached may still be running."
 
 // noPrimary handles nodes that lost quorum but are still connected to a group.
 func noPrimary(w *world) *steps.Move {
@@ -81,7 +83,7 @@ func quorumRuns(w *world) *steps.Move {
 		Kind: steps.Watch, Code: "unresponsive", Node: n.ID,
 		Title: "Waiting for " + n.Name + ": its server runs but does not answer", Found: rowsOf(w.members),
 		Means: "It may be starting, or be Primary for clients that can reach it. " + quorumMeans,
-		Will:  []string{"fix the connection to it, and its state will show here"},
+		Will:  []string{"Fix the connection to " + n.Name + ", and its state will show here."},
 	}
 	stop := steps.Move{Found: m.Found, Means: "Once it is stopped, it cannot be Primary, and its position can be read."}
 	if len(members(list).where((*node).awaitsGroup)) == len(list) {
@@ -145,7 +147,7 @@ func quorumBlank(w *world) *steps.Move {
 	if n == nil {
 		return nil
 	}
-	return w.stopWaiting(n, "no-history", "so that its data can be compared with the others'", "the most advanced one",
+	return w.stopWaiting(n, "no-history", "so that its data can be compared with the others'", "the most advanced node",
 		n.Name+" was started and waits for a cluster that is gone. It has no history, so it cannot be made Primary, "+
 			"and it serves no clients. Once it is stopped, its position can be read on its host.")
 }
@@ -156,8 +158,11 @@ func (n *node) knowsHistory() bool { return strings.Trim(n.Status().ClusterState
 func (w *world) stopWaiting(n *node, code, purpose, from, means string) *steps.Move {
 	return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 		Code: code, Title: "Stop " + n.Name + ", " + purpose, Found: rowsOf(w.members), Means: means,
-		Will: []string{"once no server is left waiting for its cluster, the cluster is bootstrapped from " + from + ", and the others join it"},
-		Lost: []string{"nothing: its data stays where it is"},
+		Will: []string{
+			"When no server waits for its cluster any more, the cluster is bootstrapped from " + from + ", " +
+				"and the other nodes join it.",
+		},
+		Lost: noLoss(),
 	})
 }
 
@@ -185,8 +190,9 @@ func quorumIgnoredBootstrap(w *world) *steps.Move {
 	if n == nil || !w.Choices.IgnoredBootstrap || !w.hasHostAccess() {
 		return nil
 	}
-	m := w.stopWaiting(n, "ignored-bootstrap", "which ignores pc.bootstrap", "the most advanced one",
-		"The setting was accepted but changed nothing: a server ignores it if its connection to the group calls itself Primary while the group does not. It serves no clients.")
+	m := w.stopWaiting(n, "ignored-bootstrap", "which ignores pc.bootstrap", "the most advanced node",
+		n.Name+" accepted pc.bootstrap, but did not become Primary. A server ignores that setting while its group "+
+			"communication layer still counts as Primary. "+n.Name+" serves no clients.")
 	w.coverStops(m, n)
 	return m
 }
@@ -196,7 +202,7 @@ func (ms members) coverStops(m *steps.Move, first *node) {
 	for _, o := range ms.inState(nonPrimary) {
 		if o != first && m.Kind == steps.Act {
 			m.Covers = append(m.Covers, steps.Order{Node: o.ID, Action: service.Stop})
-			m.Will = append(m.Will, o.Name+" is stopped the same way")
+			m.Will = append(m.Will, o.Name+" is then stopped in the same way.")
 		}
 	}
 }
@@ -243,11 +249,15 @@ func quorumMake(w *world) *steps.Move {
 	m := steps.Move{
 		GivesUp: w.deadIDs(),
 		Title:   "Make the component of " + n.Name + " the Primary one", Found: rowsOf(w.members), Means: quorumMeans,
-		Will: []string{"pc.bootstrap is set on " + n.Name + ", and on no other node", "nodes that can reach it join it, by IST if they are behind"},
+		Will: []string{
+			"pc.bootstrap is set on " + n.Name + ", and on no other node.",
+			"The nodes that can reach " + n.Name + " join it, by IST if they are behind.",
+		},
 	}
 	for _, other := range w.members {
 		if other.dead {
-			m.Lost = append(m.Lost, "whatever "+other.Name+" committed that "+n.Name+" may lack: it was declared lost")
+			m.Lost = append(m.Lost, other.Name+" was declared lost, and so is whatever it committed that "+n.Name+
+				" lacks.")
 		}
 	}
 	w.coverStarts(&m, n)

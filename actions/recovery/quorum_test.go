@@ -81,7 +81,7 @@ func TestALostQuorum(t *testing.T) {
 		{
 			"one is ahead and is given up", survivor(), func(t fixture) { t.crashed(3, 1003); t.declare(both...); t.unreadable(1) },
 			"no-primary act make-primary db1",
-			[]string{"whatever db3 committed"},
+			[]string{"db3 was declared lost"},
 		},
 		{"one runs and does not answer", survivor(), func(t fixture) { t.running(2); t.declare(both...) }, "no-primary watch: unresponsive (db2)", []string{"be Primary for clients", "instead no-primary"}},
 		{"a host cannot be read", survivor(), func(t fixture) { t.unreadable(2) }, "no-primary ask words db2 is dead", []string{"db2 host cannot be read"}},

@@ -47,14 +47,23 @@ func leftovers(w *world) *steps.Move {
 		if len(n.reading.State.Leftovers.Value) == 0 {
 			return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
 				Title: "Remove gvwstate.dat of " + n.Name, Found: rowsOf([]*node{n}),
-				Means: "It was alone in its last view. When started, it would make itself Primary again, apart from the others.",
-				Will:  []string{"gvwstate.dat is removed; then it is started and joins the others"}, Lost: []string{"nothing: its data is not touched"},
+				Means: n.Name + " was alone in its last view. When started, it would make itself Primary again, " +
+					"apart from the others.",
+				Will: []string{
+					"gvwstate.dat is removed. The databases of " + n.Name + " are not touched.",
+					n.Name + " is then started, and joins the other nodes.",
+				},
+				Lost: noLoss(),
 			})
 		}
 		return w.act(steps.Order{Node: n.ID, Action: service.ClearLeftovers}, steps.Move{
 			Title: "Clean up after a failed state transfer on " + n.Name, Found: rowsOf([]*node{n}),
-			Means: "A state transfer to it died. Its leftovers make the next one fail.",
-			Will:  []string{"these files are removed: " + phrase.And(left), "then it is started and gets an SST"}, Lost: []string{"nothing: its data was incomplete"},
+			Means: "A state transfer to " + n.Name + " died. The files that it left make the next transfer fail.",
+			Will: []string{
+				"These files are removed: " + phrase.And(left) + ".",
+				"The data of " + n.Name + " is incomplete, so it is then started and gets an SST.",
+			},
+			Lost: noLoss(),
 		})
 	}
 	return nil
@@ -88,7 +97,8 @@ func (j *rejoin) reconnect(n *node, m steps.Move) *steps.Move {
 		m.Title = "Reconnect " + n.Name + " to the cluster"
 		return j.act(steps.Order{Node: n.ID, Action: opReconnect}, m)
 	}
-	m.Will = []string{"it is started again next: that keeps its position, while a reconnect can make it abort"}
+	m.Will = []string{n.Name + " is started again in the next step. A restart keeps its position, " +
+		"while a reconnect can make the server abort."}
 	switch {
 	case !j.reach.hosts.Known():
 		m.Title = "Stop " + n.Name
@@ -145,10 +155,11 @@ func (j *rejoin) startNode(n *node) *steps.Move {
 	m := steps.Move{
 		Code: string(forecast.Kind), Title: "Start " + n.Name + ", which rejoins by " + string(forecast.Kind),
 		Found: rowsOf([]*node{n}),
-		Means: "It is stopped, and the cluster runs without it.",
+		Means: n.Name + " is stopped, and the cluster runs without it.",
 		Will: []string{
-			n.Name + " starts and joins " + names(j.inState(inPrimary)) + ": " + words,
-			"the next node follows once it is Synced",
+			n.Name + " starts and joins " + names(j.inState(inPrimary)) + ".",
+			describeTransfer(forecast.Kind, words),
+			"The next node follows when " + n.Name + " is Synced.",
 		},
 	}
 	if forecast.Kind == galera.ProspectIST && !j.proven(n) {
@@ -159,8 +170,9 @@ func (j *rejoin) startNode(n *node) *steps.Move {
 	switch forecast.Kind {
 	case galera.ProspectImpossible:
 		return &steps.Move{
-			Kind: steps.Watch, Code: "cannot-join-yet", Node: n.ID, Title: "Waiting before " + n.Name + " can be started", Found: m.Found, Means: "Started now, it " + words + ".",
-			Will: []string{"it is started once that is over"},
+			Kind: steps.Watch, Code: "cannot-join-yet", Node: n.ID,
+			Title: "Waiting before " + n.Name + " can be started", Found: m.Found, Means: n.Name + " " + words + ".",
+			Will: []string{n.Name + " is started when that is over."},
 		}
 	case galera.ProspectSST, galera.ProspectUnknown:
 		return j.startForSST(n, m)
@@ -168,15 +180,24 @@ func (j *rejoin) startNode(n *node) *steps.Move {
 	return j.act(steps.Order{Node: n.ID, Action: service.Start}, m)
 }
 
+// describeTransfer makes a sentence of a forecast, which begins with the kind of the transfer.
+func describeTransfer(kind galera.Prospect, forecast string) string {
+	if kind == galera.ProspectUnknown {
+		return "The kind of its state transfer is " + forecast + "."
+	}
+	return "It gets an " + forecast + "."
+}
+
 // startForSST returns the ordinary start m only if it is proven that its SST loses nothing.
 func (j *rejoin) startForSST(n *node, m steps.Move) *steps.Move {
 	switch lost := j.loss(n); {
 	case lost.Kind == loss.Unrecovered && n.reading.StartFailure == nil:
-		return j.askPosition([]*node{n}, "It may need an SST. Only the position of its data can prove that nothing is lost.")
+		return j.askPosition([]*node{n}, n.Name+" may need an SST. Only the position of its data can prove that "+
+			"nothing is lost.")
 	case lost.Kind != loss.Nothing:
-		return j.replaceData(n, "It needs an SST, or may need one, which replaces all its data with a donor's.")
+		return j.replaceData(n, n.Name+" needs an SST, or may need one, which replaces all its data with a donor's.")
 	default:
-		m.Lost = []string{"nothing: " + lost.Why}
+		m.Will, m.Lost = append(m.Will, whyNoLoss(n, lost)), noLoss()
 	}
 	if ask := j.askDonorSize(); ask != nil {
 		return ask
@@ -234,7 +255,8 @@ func (j *rejoin) startByHand() *steps.Move {
 		if j.othersStopped {
 			ask.Means += " If you have just compared its position for the bootstrap, " + wayIST + " is safe."
 		}
-		ask.Will = slices.Insert(ask.Will, 0, "galeratop can check this, and start it: "+j.reach.overSSH())
+		ask.Will = slices.Insert(ask.Will, 0, "To let galeratop check this and start "+n.Name+", run: "+
+			j.reach.overSSH())
 		return ask
 	}
 	keep, _ := sstCommands(n.Node)
@@ -325,12 +347,12 @@ func silent(w *world) *steps.Move {
 	slices.SortStableFunc(list, func(a, b *node) int { return bit(a.live) - bit(b.live) }) // a missing node comes first
 	for _, n := range list {
 		return w.reach.askUnreadable(n, []*node{n},
-			"The cluster runs without "+n.Name+". Cannot tell whether its server runs: "+n.hostError()+".",
-			n.Name+" is left out, and the cluster continues without it")
+			"The cluster runs without "+n.Name+". It is unknown whether its server runs: "+n.hostError()+".",
+			n.Name+" is left out, and the cluster continues without it.")
 	}
 	for _, n := range w.inState(rejectsUs) {
 		return refuse("rejected", n.Name+" runs, state unknown", "Its server refuses the login. The cluster keeps running.",
-			[]*node{n}, "fix the reported error", w.reach.loginAdvice())
+			[]*node{n}, "Fix the reported error.", w.reach.loginAdvice())
 	}
 	return nil
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/galeratop/galeratop/actions/service"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/internal/around/backup"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // replaces reports whether an order forces an SST.
@@ -40,40 +42,48 @@ func (j *rejoin) replaceData(n *node, means string) *steps.Move {
 	m := steps.Move{
 		Title: "Let " + n.Name + " rejoin by SST", Found: rowsOf([]*node{n}), Means: means, GivesUp: []string{n.ID},
 	}
+	if line := n.ownLine; line.counted {
+		m.Found = append(m.Found, row(n.Name, "own writes", line.text))
+	}
 	lost := j.loss(n)
 	switch {
 	case lost.Kind == loss.Nothing:
-		m.Lost, m.GivesUp = []string{"nothing: " + lost.Why}, nil
+		m.Will, m.Lost, m.GivesUp = []string{whyNoLoss(n, lost)}, noLoss(), nil
 	case n.copied:
-		m.Lost = []string{j.describeLoss(n, lost) + ". The copy made earlier still has it"}
+		m.Lost = []string{j.describeLoss(n, lost) + " The earlier copy of its data keeps them."}
 	case j.declared(loss.DiscardWords(n.Name)):
-		m.Lost = []string{j.describeLoss(n, lost) + ". No copy is kept"}
+		m.Lost = []string{j.describeLoss(n, lost) + " " + noCopy}
 	default:
 		return j.replaceWithCopy(n, m, lost)
 	}
 	if broken {
 		order.Action = service.ForceSSTAnew
 		m.Title += ", without the files that keep it from starting"
-		m.Means = "Its server cannot use its data (" + n.unusable() + "), so it does not start, " +
+		m.Means = "The server of " + n.Name + " cannot use its data (" + n.unusable() + "), so it does not start, " +
 			"not even to receive an SST. " + means
-		m.Will = []string{"the system files of InnoDB and Aria are removed; what is left of its data is then unreadable"}
+		m.Will = append(m.Will, "The system files of InnoDB and Aria are removed. "+
+			"What is left of the data is then unreadable.")
 	}
 	return j.act(order, m)
 }
 
 // replaceWithCopy is the default wherever nothing is proven. Doing without the copy takes typed words.
 func (j *rejoin) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *steps.Move {
-	words, risk := loss.DiscardWords(n.Name), j.describeLoss(n, lost)
+	words, atStake := loss.DiscardWords(n.Name), j.describeLoss(n, lost)
+	risk := atStake + " " + noCopy
 	decline := &steps.Move{
 		Kind: steps.Ask, Code: loss.CodeNoCopy, Node: n.ID, Title: "Keep no copy of " + n.Name, Found: m.Found,
-		Will: []string{"if its data is of no value, type: " + words, backup.Brief(j.snapshot)},
-		Lost: []string{"without a copy, " + risk}, GivesUp: m.GivesUp,
+		Will: []string{
+			"If the data of " + n.Name + " is of no value, type " + quoted(words) + ".",
+			prose.Sentence(backup.Brief(j.snapshot)),
+		},
+		Lost: []string{risk}, GivesUp: m.GivesUp,
 		Question: &steps.Question{
 			Need: steps.NeedWords, Words: words, Answers: []string{words}, Risk: risk, Text: "do without a copy",
 		},
 	}
 	m.Title = "Keep a copy of the data of " + n.Name + ", and let it rejoin by SST"
-	m.Lost = []string{risk + ". The copy still has it"}
+	m.Lost = []string{atStake + " The copy of its data keeps them."}
 	next := j.act(steps.Order{Node: n.ID, Action: service.ForceSSTWithCopy}, m)
 	switch {
 	case next.Kind == steps.Act && next.Node == n.ID:
@@ -81,7 +91,8 @@ func (j *rejoin) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *step
 	case next.Kind == steps.Refused && slices.Contains(copyRefusals, next.Code):
 		next.Will, next.Lost, next.GivesUp, next.Question = decline.Will, decline.Lost, decline.GivesUp, decline.Question
 		next.Node = n.ID
-		next.Will = slices.Insert(next.Will, 0, "to copy it to another disk, run galeratop recover --copy-dir DIRECTORY")
+		const elsewhere = "To copy the data to another disk, run: galeratop recover --copy-dir DIRECTORY"
+		next.Will = slices.Insert(next.Will, 0, elsewhere)
 	}
 	return next
 }
@@ -89,34 +100,59 @@ func (j *rejoin) replaceWithCopy(n *node, m steps.Move, lost loss.Verdict) *step
 // copyRefusals are the codes that refuse only the copy.
 var copyRefusals = []string{"no-room-for-copy", "size-unknown"}
 
-// describeLoss says what the cluster will not have after the SST.
-func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
-	switch tables := loss.OwnTables(n.reading); lost.Kind {
-	case loss.Restored:
-		return restoredData(n) + tables
-	case loss.Writes:
-		return n.uniqueWrites(j.snapshot.Partings) + tables
-	default:
-		return "unknown, since " + lost.Why + tables
-	}
+const noCopy = "Without a copy of its data, the SST destroys them."
+
+func whyNoLoss(n *node, lost loss.Verdict) string {
+	return "An SST is safe for " + n.Name + ", since " + lost.Why + "."
 }
 
-// uniqueWrites describes the data that no other node has, with figures if known.
+// describeLoss says what the cluster will not have after the SST. A sentence that follows may call that "them".
+func (j *rejoin) describeLoss(n *node, lost loss.Verdict) string {
+	text := prose.Sentence(n.Name + " may have rows that the cluster lacks, since " + lost.Why)
+	switch lost.Kind {
+	case loss.Restored:
+		text = "The cluster does not get " + restoredData(n) + "."
+	case loss.Writes:
+		text = n.uniqueWrites(j.snapshot.Partings)
+	}
+	if tables := n.reading.State.Data.Value.Unreplicated.Value; len(tables) > 0 {
+		text += " The rows of " + phrase.Some(tables) + " may exist only on " + n.Name + "."
+	}
+	return text
+}
+
+// uniqueWrites says which data no other node has, with figures if they are known.
 func (n *node) uniqueWrites(partings []model.Parting) string {
-	line, parting := n.ownLine, n.parting
-	if line.counted && parting != nil && parting.Known == model.PartingDeclared {
-		return "rows that differ on " + n.Name + ", and its own writes: " + line.text
-	}
+	line, unsure := n.ownLine, n.Name+" may have writes that the cluster lacks."
 	if line.counted {
-		return "writes only " + n.Name + " has: " + line.text
+		return n.countedWrites()
 	}
+	last := n.lastPosition().Seqno
 	for i := range partings {
-		p := &partings[i]
-		if last := n.lastPosition().Seqno; p.Fork.Known && p.Side(n.ID) >= 0 && last >= p.Fork.V {
-			return "writes only " + n.Name + " has: " + line.with(writesSince(p.Fork, p.Since, model.N(last), n.log))
+		if p := &partings[i]; p.Fork.Known && p.Side(n.ID) >= 0 && countWrites(p.Fork.V, last, n.log) > 0 {
+			return prose.Join("Only "+n.Name+" has "+writesSince(p.Fork, p.Since, model.N(last), n.log), line.text)
 		}
 	}
-	return line.with("everything that only " + n.Name + " has")
+	return prose.Join(unsure, line.text)
+}
+
+// countedWrites is uniqueWrites for a node whose gcache has been read.
+func (n *node) countedWrites() string {
+	line := n.ownLine
+	if line.count == 0 {
+		return n.Name + " may have rows that the cluster lacks, although its gcache shows no such transaction."
+	}
+	text := phrase.Count(line.count, "transaction") + " exist only on " + n.Name + "."
+	switch {
+	case line.partial:
+		text = "The writes of at least " + text
+	case line.count == 1:
+		text = "The writes of " + text
+	}
+	if n.parting != nil && n.parting.Known == model.PartingDeclared {
+		text += " Other rows may differ there too."
+	}
+	return text
 }
 
 // leftToDo lists what this recovery has left, and the copies of earlier ones, which take room until they are removed.
@@ -130,7 +166,7 @@ func (ms members) leftToDo(own left.List) (all []string) {
 		}
 		for _, place := range n.latest.State.Data.Value.Copies {
 			if !own.Has(n.ID + strings.TrimSuffix(place, ".elsewhere")) {
-				all = append(all, "earlier data of "+n.Name+" stays in "+place+" until you remove it")
+				all = append(all, "The earlier data of "+n.Name+" stays in "+place+" until you remove it.")
 			}
 		}
 	}

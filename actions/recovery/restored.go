@@ -27,7 +27,7 @@ func (w *world) restoredFork() int64 {
 
 func restoredData(n *node) string {
 	if at := n.reading.Position(); at.Exact() {
-		return fmt.Sprintf("the data that was restored on %s, of seqno %d", n.Name, at.Seqno)
+		return fmt.Sprintf("the rows that were restored on %s, of seqno %d", n.Name, at.Seqno)
 	}
-	return "the data that was restored on " + n.Name
+	return "the rows that were restored on " + n.Name
 }

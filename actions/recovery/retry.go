@@ -17,6 +17,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -33,13 +34,14 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 	}
 	q := &steps.Question{
 		Need: steps.NeedMended, Nodes: []string{n.ID}, Attempt: a.ID, Answers: []string{typed.Fixed},
-		Risk: service.RetryRisk, Text: "when " + n.Name + " may be started again, type",
+		Risk: prose.Sentence(service.RetryRisk), Text: "when " + n.Name + " may be started again, type",
 	}
 	m := &steps.Move{
 		Kind: steps.Ask, Code: service.CodeStartFailed, Node: n.ID, Name: failed + ": " + a.Cause(), Question: q,
 		Title: "Fix this first: " + failed + ": " + a.Cause(), Found: append(rowsOf([]*node{n}), w.diskRows()...),
-		Means: failed + ": " + a.Cause() + ". Unless something has changed, " + service.RetryRisk + ".",
-		Will:  append(cureOf(n, a), "once that is done, or if it has resolved itself, type "+typed.Fixed),
+		Means: prose.Join(failed+": "+a.Cause(), service.RetryRisk),
+		Will: append(cureOf(n, a), "When that is done, or if the cause has gone by itself, type "+
+			quoted(typed.Fixed)+"."),
 	}
 	if a.Why.Cause == "" && a.Why.Line != "" {
 		m.Means += " First, " + a.Why.Witness + " " + model.LogQuote + a.Why.Line
@@ -47,11 +49,12 @@ func (w *world) askMended(o steps.Order) *steps.Move {
 	switch {
 	case bootstraps(o):
 		q.Answers = append(q.Answers, n.deadWords)
-		m.Will = append(m.Will, "or, if it cannot be fixed and the writes that only it has may be lost, type: "+n.deadWords)
-		m.Lost, m.GivesUp = []string{"without it, writes that only " + n.Name + " has are lost"}, []string{n.ID}
+		m.Will = append(m.Will, declareIfBeyondRepair(n))
+		m.Lost, m.GivesUp = []string{lostWithout(n)}, []string{n.ID}
 	case mayBeItsData(a) && n.way != waySST:
 		q.Answers = append(q.Answers, waySST)
-		m.Will = append(m.Will, "or, if its data may be the cause, let an SST replace it: type "+waySST)
+		m.Will = append(m.Will, "If the data of "+n.Name+" may be the cause, type "+quoted(waySST)+
+			" to let an SST replace it.")
 	}
 	if len(q.Answers) == 1 {
 		q.Words = typed.Fixed
@@ -127,7 +130,7 @@ func cannotJoin(w *world) *steps.Move {
 		cost := "It serves no clients."
 		if judge.RefusesLogins(n.Node, o) {
 			name, means = n.Name+" lets nobody log in: "+a.Cause(), "It is still a member: "
-			cost = "That cuts the clients that are connected."
+			cost = "The stop disconnects the clients that are still connected."
 		}
 		m := &steps.Move{
 			Kind: steps.Watch, Code: "cannot-join", Node: n.ID, Name: name, Title: name, Means: means + a.String(),
@@ -204,12 +207,12 @@ func (f failedStep) apply(m *steps.Move) *steps.Move {
 		return m
 	}
 	if !f.again {
-		m.Means = strings.TrimSpace("The last try failed: " + f.cause + ". " + m.Means)
+		m.Means = prose.Join("The last try failed.", f.cause, m.Means)
 		return m
 	}
 	return &steps.Move{
 		Situation: m.Situation, Name: m.Name, Kind: steps.Refused, Code: "step-failed", Node: m.Node, Found: m.Found,
 		Title: "This step failed twice: " + m.Title, Means: f.cause,
-		Will: []string{"fix the reported error, and press Enter"},
+		Will: []string{fixAndRetry},
 	}
 }

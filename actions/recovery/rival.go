@@ -26,15 +26,18 @@ func rival(w *world) *steps.Move {
 			slices.ContainsFunc(c.Nodes, func(id string) bool { return !slices.Contains(w.Choices.Losers, id) }) {
 			continue
 		}
-		const risk = "if someone else continues too, each of you stops the other's servers, and what clients write meanwhile is lost on one side or the other"
+		const risk = "If someone else continues too, each of you stops the other's servers. " +
+			"What clients write meanwhile is lost on one side or the other."
 		return &steps.Move{
 			Kind: steps.Ask, Node: n.ID, Title: "Who else is working on this cluster?", Found: rowsOf(w.members), Lost: []string{
 				risk,
 			},
-			Means: "Its side was given up here, and " + n.Name + " was stopped. Someone has started it again, and it is Primary and takes writes. They may have chosen the other side.",
+			Means: "This recovery gave up the side of " + n.Name + ", and stopped the node. " +
+				"Someone has started it again, and it is Primary and takes writes. " +
+				"They may have chosen the other side.",
 			Will: []string{
-				"find out who it is, and agree on whose data is kept and who leads; the other person leaves with q",
-				"if you lead, type: " + soleOperatorWords,
+				"Find out who it is, and agree on whose data is kept and who leads. The other person leaves with q.",
+				"If you lead, type " + quoted(soleOperatorWords) + ".",
 			},
 			Question: &steps.Question{Need: steps.NeedWords, Words: soleOperatorWords, Risk: risk, Text: "declare that nobody else is recovering the cluster"},
 		}
@@ -57,14 +60,15 @@ func lockedByOther(w *world) *steps.Move {
 			Title: "Waiting for " + holder.Who + ", who is working on " + n.Name,
 			Means: "On the host of " + n.Name + ", " + holder.String() + ". Only one person may work on this data.",
 			Will: []string{
-				"agree on who leads; the other person leaves with q",
-				"once that has ended, the next step is shown",
+				"Agree on who leads. The other person leaves with q.",
+				"When the work on " + n.Name + " has ended, the next step is shown.",
 			},
 		}
 		if holder.Who == owned.Who() {
 			m.Name = "Another console of your account is working on a node"
 			m.Title = "Waiting for the step that your account (" + holder.Who + ") began on " + n.Name
-			m.Will[0] = "if that console is gone, its lock ends within a minute after its command; if not, leave one with q"
+			m.Will[0] = "If that console is gone, its lock ends within a minute after its command. " +
+				"Otherwise leave one of the two consoles with q."
 		}
 		return m
 	}
@@ -77,7 +81,7 @@ func (ms members) awaitCopy(n *node) *steps.Move {
 		Kind: steps.Watch, Code: "copy-running", Node: n.ID, Found: rowsOf(ms),
 		Title: "Waiting for the copy of the data of " + n.Name,
 		Means: "On its host, " + n.reading.State.Server.Value.Copier.String() + ". A start would spoil that copy.",
-		Will:  []string{"once it is complete, it is used; to do without it, kill that process"},
+		Will:  []string{"The copy is used when it is complete. To do without the copy, kill that process."},
 	}
 }
 

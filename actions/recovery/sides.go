@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/threads"
@@ -53,38 +54,43 @@ func (w *world) askSide(c *conflict) *steps.Move {
 		Kind: steps.Ask, Code: c.Code, Name: c.Name, Title: c.Title, Means: c.Means,
 		Found: slices.Concat(c.Proof, rowsOf(w.members)),
 		Will: []string{
-			c.Advice, "the other side is stopped, held and copied, and then gets an SST", backup.Brief(w.Snapshot),
+			c.Advice, "The other side is stopped and kept from starting. Its data is copied, and it then gets an SST.",
+			prose.Sentence(backup.Brief(w.Snapshot)),
 		},
 		Question: &steps.Question{Need: steps.NeedSide, Text: "type the name of a node of the side to keep"},
 	}
 	if slices.ContainsFunc(w.members, func(n *node) bool { return n.Pod != nil }) {
-		m.Will[1] = "the pods of the other side then get an SST: dump first what only they have"
+		m.Will[1] = "The pods of the other side then get an SST. First dump the data that only they have."
 	}
 	if len(w.Balancers) > 0 {
-		m.Will = slices.Insert(m.Will, 1, "once you choose, the configured load balancers disconnect the clients of the other side")
+		m.Will = slices.Insert(m.Will, 1, "When you have chosen, the load balancers disconnect the clients of the "+
+			"other side.")
 	}
 	if !c.Fork.Known && c.Lost == "" {
 		c.Fork, c.Since = w.forkOf(c.sides)
 	}
 	for i, nodes := range c.sides {
 		s := sideOf(nodes)
-		s.OwnWrites = cmp.Or(c.Lost, w.ownLines[nodes[0].ID].with(c.own(i, w.logOf(nodes))))
+		named := c.Lost
 		if nodes[0].whyRestored() != "" {
-			s.OwnWrites = restoredData(nodes[0])
+			named = restoredData(nodes[0])
 		}
+		s.OwnWrites = cmp.Or(named, w.ownLines[nodes[0].ID].with(c.own(i, w.logOf(nodes))))
 		m.Sides = append(m.Sides, s)
 		if !slices.ContainsFunc(nodes, func(n *node) bool { return n.state == inPrimary }) && len(w.primaries) > 0 {
-			m.Will = append(m.Will, "if you keep "+s.Names+": "+noneServes)
+			m.Will = append(m.Will, "If you keep "+s.Names+", no node serves clients from the last stop until that "+
+				"side runs again.")
 		}
-		m.Lost = append(m.Lost, "unless "+s.Names+" "+phrase.Agree(len(nodes), "is", "are")+" kept: "+s.OwnWrites)
+		lost := cmp.Or(named, phrase.Agree(len(nodes), "its", "their")+" own writes ("+s.OwnWrites+")")
+		m.Lost = append(m.Lost, "If you give up "+s.Names+", you lose "+lost+".")
 		m.Question.Nodes = append(m.Question.Nodes, ids(nodes)...)
 		m.Question.Answers = append(m.Question.Answers, eachName(nodes)...)
 	}
 	placed := slices.Concat(slices.Concat(c.sides...), c.earlier)
 	if rest := w.where(func(n *node) bool { return !n.fate.GivenUp && !slices.Contains(placed, n) }); len(rest) > 0 {
 		m.GivesUp = ids(rest)
-		m.Lost = append(m.Lost, "in any case, what only "+names(rest)+" "+phrase.Agree(len(rest), "has", "have")+
-			": that data is gone, or cannot be read")
+		m.Lost = append(m.Lost, "What only "+names(rest)+" "+phrase.Agree(len(rest), "has", "have")+
+			" is lost in any case, because that data is gone or cannot be read.")
 	}
 	slices.SortStableFunc(m.Sides, func(a, b steps.Side) int { return len(b.Nodes) - len(a.Nodes) })
 	isKept := func(id string) bool { return slices.Contains(c.Kept, id) }
@@ -150,13 +156,21 @@ func writesSince(fork model.Num, since time.Time, last model.Num, log *apart.Log
 	if !fork.Known || !last.Known {
 		return "everything that was written there" + from + "; how much is unknown"
 	}
-	writes := last.V - fork.V + 1 - log.Views(fork.V, last.V)
+	writes := countWrites(fork.V, last.V, log)
 	if writes <= 0 {
-		return "nothing: no further writes" + from
+		return "no further writes" + from
 	}
 	// A write-set that lost its certification has a seqno too, and so has a view that the log lacks.
 	count := phrase.Number(int(writes), "transaction or schema change", "transactions and schema changes")
 	return fmt.Sprintf("the write-sets %d to %d, at most %s%s", fork.V, last.V, count, from)
+}
+
+// countWrites returns how many of the seqnos from fork to last are not known to be views.
+func countWrites(fork, last int64, log *apart.Log) int64 {
+	if last < fork {
+		return 0
+	}
+	return last - fork + 1 - log.Views(fork, last)
 }
 
 // sideOf summarises the nodes of one side.

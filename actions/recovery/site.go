@@ -21,7 +21,7 @@ func (w *world) declareTogether(m *steps.Move, phrases []string) *steps.Move {
 		return m
 	}
 	if m.Question.Words == arbitratorDead {
-		m.Will = slices.Insert(m.Will, 0, "stop the arbitrator on its host, if it runs: systemctl stop garb")
+		m.Will = slices.Insert(m.Will, 0, "If the arbitrator runs, stop it on its host: systemctl stop garb")
 	}
 	silent := w.where(func(n *node) bool { return slices.Contains(phrases, n.deadWords) })
 	if len(phrases) > 1 {
@@ -33,12 +33,13 @@ func (w *world) declareTogether(m *steps.Move, phrases []string) *steps.Move {
 		m.Title, m.GivesUp = "Are "+phrase.And(who)+" permanently lost?", ids(silent)
 		m.Question.Answers = append([]string{all}, phrases...)
 		m.Will = []string{
-			"restore access to their hosts, or start them, and press Enter to check again",
-			"if you know that all are stopped and will stay stopped, type: " + all,
+			"Restore access to their hosts, or start those hosts, and press Enter to check again.",
+			"If you know that all of them are stopped and will stay stopped, type " + quoted(all) + ".",
 		}
-		m.Lost = []string{"writes that only they have; if they still run, this causes a split brain"}
+		m.Lost = []string{"Writes that only " + phrase.And(who) + " have are lost. If they still run, " +
+			"this causes a split brain."}
 		if len(w.primaries) > 0 {
-			m.Lost = []string{"they are left out, and the cluster continues without them"}
+			m.Lost = []string{phrase.And(who) + " are left out, and the cluster continues without them."}
 		}
 	}
 	if w.mayHaveQuorum(len(phrases) + len(w.deadIDs())) {
@@ -49,10 +50,10 @@ func (w *world) declareTogether(m *steps.Move, phrases []string) *steps.Move {
 }
 
 const (
-	majorityRisk = "they may have the MAJORITY, and serve clients now. When they return, Galera can overwrite " +
-		"the rows of either side by SST, with no copy: block port 4567 first"
-	majorityAdvice = "before you declare them dead, block port 4567 between them and these nodes. " +
-		"When they are back, recover saves their rows, and says when to open the port"
+	majorityRisk = "The silent members may have the majority, and serve clients now. When they return, Galera can " +
+		"overwrite the rows of either side by SST, with no copy. Block port 4567 first."
+	majorityAdvice = "Before you declare them dead, block port 4567 between them and these nodes. " +
+		"When they are back, recover saves their rows, and says when to open the port."
 )
 
 // beforeRejoin ends that advice, at a step that needs a node to reach the cluster. By then, all of the side that is
@@ -83,10 +84,10 @@ func (w *world) openWay(m *steps.Move, n *node) *steps.Move {
 			return stop
 		}
 		if len(w.garbds) == 0 {
-			m.Will = append(slices.Clip(m.Will), "first make sure that garbd is stopped. "+strayArbitratorMeans)
+			m.Will = append(slices.Clip(m.Will), "First make sure that garbd is stopped. "+strayArbitratorMeans)
 		}
 	}
-	m.Will = append(slices.Clip(m.Will), "if you have blocked port 4567 to "+n.Name+", open it now")
+	m.Will = append(slices.Clip(m.Will), "If you have blocked port 4567 to "+n.Name+", open it now.")
 	return m
 }
 

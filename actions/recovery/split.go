@@ -79,7 +79,7 @@ func (w *world) askPrimaries() *steps.Move {
 		m.Means = "While the membership changes, nodes may briefly show two views."
 	case !fork.Known && w.Looking && w.hasHostAccess():
 		m.Code, m.Title = "reading-logs", readLogs
-		m.Means = "They show what each side has written by itself, which is what you give up by choosing. " +
+		m.Means = "The logs show what each side has written by itself, which is what you give up by choosing. " +
 			"This takes a few seconds."
 	default:
 		return w.askSide(w.open)
@@ -87,16 +87,19 @@ func (w *world) askPrimaries() *steps.Move {
 	return m
 }
 
-const noneServes = "NO NODE SERVES CLIENTS from the last stop until the side that is kept runs again"
+const noneServes = "No node serves clients from the last stop until the side that is kept runs again."
 
 // stopLoser stops a node whose side was given up.
 func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	m.Code, m.Title = "given-up", "Stop "+n.Name+", whose side is given up"
-	m.Will = []string{"its clients are disconnected, and its writes are saved for galeratop salvage"}
-	m.Lost = []string{"nothing yet: its data stays where it is"}
+	m.Will = []string{
+		"The clients of " + n.Name + " are disconnected, and its writes are saved for galeratop salvage.",
+		dataStays(n.Name),
+	}
+	m.Lost = noLoss()
 	for _, side := range m.Sides {
 		if line := w.ownLines[cmp.Or(side.Nodes...)]; line.counted {
-			m.Will = append(m.Will, "written on "+side.Names+" alone: "+line.text)
+			m.Will = append(m.Will, "These writes were made only on "+side.Names+" ("+line.text+").")
 		}
 	}
 	if !w.keptSideServes() {
@@ -106,11 +109,12 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 		if refusal := w.keptCannotStart(); refusal != nil {
 			return refusal
 		}
-		m.Will = append(m.Will, noneServes)
+		m.Lost = withRisk(m.Lost, noneServes)
 	}
 	keptIsClosed := w.keptSideIsClosed(w.Snapshot)
 	if keptIsClosed {
-		m.Will = append(m.Will, "NO NODE SERVES CLIENTS after the last stop, because the side that is kept is closed")
+		m.Lost = withRisk(m.Lost, "No node serves clients after the last stop, "+
+			"because the side that is kept is closed.")
 	}
 	if !w.hasHostAccess() {
 		return w.stopByHand(n, &m)
@@ -120,7 +124,7 @@ func (w *world) stopLoser(n *node, m steps.Move) *steps.Move {
 	if stop.Kind == steps.Refused && n.Up() && n.reading != nil && wasCutShort(n.reading) {
 		m.Title, m.Means = "Waiting for the host of "+n.Name+", to stop its server", stop.Means
 		wait := w.stopByHand(n, &m)
-		wait.Code, wait.Will[0] = "host-silent", "galeratop keeps trying the host, and goes on when it answers"
+		wait.Code, wait.Will[0] = "host-silent", "galeratop keeps trying the host, and goes on when it answers."
 		return wait
 	}
 	return warnOfNoHold(n, stop)
@@ -131,7 +135,8 @@ func (w *world) stopByHand(n *node, m *steps.Move) *steps.Move {
 	hand := w.reach.byHand("stop-by-hand", m.Title, m.Means, nil,
 		[]steps.ManualCommand{{Node: n.Name, Line: "systemctl stop mariadb", Why: why}})
 	if !actions.RejectsQueries(n.Node) {
-		hand.Will = append(hand.Will, "stop all nodes of that side at once: each write that one still confirms is lost")
+		hand.Will = append(hand.Will, "Stop all nodes of that side at once. "+
+			"Each write that one of them still confirms is lost.")
 	}
 	hand.Found, hand.Sides, hand.Node = m.Found, m.Sides, n.ID
 	return hand

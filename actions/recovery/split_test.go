@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/actions/recovery/internal/decide"
 	"github.com/galeratop/galeratop/actions/steps"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -56,7 +57,7 @@ func TestASplitBrain(t *testing.T) {
 		{"a person chooses", split(), func(fixture) {}, "split-brain ask side: concurrent-primaries (db1 db2 db3)", []string{"by SST", "how much is unknown", "load balancer"}},
 		{"what each side wrote is looked up first", split(), func(t fixture) { t.Snapshot.Looking = true }, "split-brain watch: reading-logs", nil},
 		{"without host access nothing is waited for", split(), func(t fixture) { t.Snapshot.Looking, t.Hosts = true, nil }, "split-brain ask side", nil},
-		{"the other side is stopped", split(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db2:3306", []string{"db3:3306"} }, "split-brain act service-stop db3: given-up", []string{"its data stays where it is"}},
+		{"the other side is stopped", split(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db2:3306", []string{"db3:3306"} }, "split-brain act service-stop db3: given-up", []string{risk.None}},
 		{"a silent member was named", split(), func(t fixture) {
 			t.gone(1)
 			t.Choices.Keep, t.Choices.Losers = "db1:3306", []string{"db3:3306"}
@@ -71,20 +72,20 @@ func TestASplitBrain(t *testing.T) {
 		{"the newcomer may be kept", strayBootstrap(), func(t fixture) { t.Choices.Keep, t.Choices.Losers = "db3:3306", []string{"db1:3306", "db2:3306"} }, "split-brain act service-stop db1", nil},
 		{
 			"a copy is the default", loserStopped(), func(fixture) {}, "apart act force-sst-copy db3",
-			[]string{"silently keep the rows that differ"},
+			[]string{copyMeans},
 		},
 		{
 			"never by IST", loserStopped(), func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": false} },
 			"apart act force-sst db3",
-			[]string{"No copy is kept"},
+			[]string{noCopy},
 		},
 		{"never by IST, and the copy was made before", loserStopped(), func(t fixture) {
 			t.Choices.Copy, t.Choices.Copied = map[string]bool{"db3:3306": true}, map[string]time.Time{"db3:3306": noon.Add(time.Minute)}
-		}, "apart act force-sst db3", []string{"The copy made earlier still has it"}},
+		}, "apart act force-sst db3", []string{"The earlier copy"}},
 		{
 			"never by IST, with a copy", loserStopped(),
 			func(t fixture) { t.Choices.Copy = map[string]bool{"db3:3306": true} }, "apart act force-sst-copy db3",
-			[]string{"The copy still has it"},
+			[]string{"The copy of its data keeps them"},
 		},
 		{
 			"another console knows by what was last seen", loserStopped(), func(t fixture) { t.Choices = Choices{} },

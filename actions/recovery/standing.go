@@ -16,15 +16,15 @@ func (a *Assistant) Standing(context.Context) *steps.Move {
 		switch {
 		case n.Defunct():
 		case n.Hold != "":
-			m.Left = append(m.Left, n.Name+" is held. Only recover starts it, until you remove "+n.Hold)
+			m.Left = append(m.Left, n.Name+" is held. Only recover starts it, until you remove "+n.Hold+" on its host.")
 		case !n.Up():
-			m.Left = append(m.Left, n.Name+" is stopped, or does not answer")
+			m.Left = append(m.Left, n.Name+" is stopped, or does not answer.")
 		case !n.Synced():
-			m.Left = append(m.Left, n.Name+" is "+nodes.StateText(n))
+			m.Left = append(m.Left, n.Name+" is "+nodes.StateText(n)+".")
 		case actions.RejectsQueries(n):
-			m.Left = append(m.Left, n.Name+" rejects clients")
+			m.Left = append(m.Left, n.Name+" rejects clients.")
 		case a.Runner.Latest().GivenUp(n.ID):
-			m.Left = append(m.Left, n.Name+" is given up, but still takes clients: what they write there will be lost")
+			m.Left = append(m.Left, n.Name+" is given up, but still takes clients. What they write there will be lost.")
 		}
 	}
 	m.Left = append(m.Left, a.StillOut()...) //nolint:contextcheck // it has its own limit, and runs after Ctrl-C

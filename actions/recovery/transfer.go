@@ -138,7 +138,9 @@ func joining(w *world) *steps.Move {
 		if f := w.finding("joiner-stuck", n.ID); f != nil {
 			return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 				Code: "no-donor", Title: "Stop " + n.Name + ", which cannot get a donor", Found: f.Evidence, Means: f.Why,
-				Will: []string{"it is stopped, checked and started again; then it asks for a donor again"}, Lost: []string{"nothing: it serves no clients yet"},
+				Will: []string{n.Name + " serves no clients yet. It is stopped, checked and started again, " +
+					"and then asks for a donor again."},
+				Lost: noLoss(),
 			})
 		}
 	}
@@ -200,8 +202,9 @@ func (x *transfer) idleDonor(t *model.Transfer) *steps.Move {
 		Found: rowsOf([]*node{joiner, donor}),
 		Means: donor.Name + " reports being a donor, but no transfer script runs on its host. " +
 			"It has to be restarted, which is possible once no node is joining.",
-		Will: []string{donor.Name + " is restarted, and " + joiner.Name + " is started again"},
-		Lost: []string{"nothing: it serves no clients yet"},
+		Will: []string{joiner.Name + " serves no clients yet. It is started again after the restart of " +
+			donor.Name + "."},
+		Lost: noLoss(),
 	})
 }
 
@@ -244,7 +247,7 @@ func (x *transfer) warnOverwrite(t *model.Transfer, m *steps.Move) {
 	}
 	m.Instead = x.stopOrKill(joiner, steps.Move{
 		Found: m.Found, Means: "Its data belongs to the previous history. What the SST has not overwritten yet can be saved only if its server stops now.",
-		Will: []string{"what is left of its data stays where it is"},
+		Will: []string{"What is left of the data of " + joiner.Name + " stays where it is."},
 	})
 }
 
@@ -260,8 +263,9 @@ func (ms members) lostByNewHistory(f *model.Founding) []string {
 		if f.Base.Known && x.History == f.Without[0].History { // Base is a seqno of that history
 			after = " after seqno " + f.Base.Text()
 		}
-		out = append(out, fmt.Sprintf("what %s had written%s, up to seqno %d of the previous history: %s started a new one without it at %s",
-			n.Name, after, x.Seqno, founder.Name, f.At.Local().Format(time.DateTime)))
+		const lost = "What %s wrote%s, up to seqno %d of the previous history, is lost. " +
+			"%s started a new history without those writes at %s."
+		out = append(out, fmt.Sprintf(lost, n.Name, after, x.Seqno, founder.Name, f.At.Local().Format(time.DateTime)))
 	}
 	return out
 }
@@ -277,7 +281,9 @@ func stuckDonor(w *world) *steps.Move {
 		return nil
 	}
 	m := &steps.Move{
-		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: f.Title, Found: f.Evidence, Means: f.Why, Will: []string{"it returns to Synced by itself when its transfer script ends; galeratop waits for that"},
+		Kind: steps.Watch, Code: "stuck-donor", Node: n.ID, Title: f.Title, Found: f.Evidence, Means: f.Why,
+		Will: []string{n.Name + " returns to Synced by itself when its transfer script ends. " +
+			"galeratop waits for that."},
 	}
 	if !w.hasHostAccess() {
 		m.ByHand = []steps.ManualCommand{{Node: n.Name, Line: "pgrep -af wsrep_sst_", Why: "a script without a joiner: kill the script, not the server"}}
@@ -291,7 +297,7 @@ func stuckDonor(w *world) *steps.Move {
 		return w.act(steps.Order{Node: n.ID, Action: service.Stop}, steps.Move{
 			Title: "Stop " + n.Name + ", which is stuck as a donor", Found: f.Evidence,
 			Means:  "No transfer script runs on its host any more, and no node is joining: it has to be restarted.",
-			Will:   []string{"then it is started again, and rejoins by IST"},
+			Will:   []string{n.Name + " is then started again, and rejoins by IST."},
 			Covers: []steps.Order{{Node: n.ID, Action: service.Start}},
 		})
 	}
@@ -338,6 +344,6 @@ func unreadHosts(w *world) *steps.Move {
 	}
 	shows := phrase.Agree(len(list), "Its host shows whether it is", "Their hosts show whether they are")
 	m := askRead(list, "No answer from "+names(list)+". "+shows+" stopped, starting or hung.")
-	m.Will = append(m.Will, "the hosts of the Synced members are read too: one of them will be the donor")
+	m.Will = append(m.Will, "The hosts of the Synced members are read too, since one of them will be the donor.")
 	return m
 }

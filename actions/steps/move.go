@@ -31,7 +31,7 @@ type Move struct {
 	Sides     []Side           // of a split brain, the larger first
 	Means     string           // what that means
 	Will      []string         // what will happen
-	Lost      []string         // what will be lost, if anything
+	Lost      []string         // what is lost or at risk, in sentences that need no label; or only risk.None
 	// GivesUp lists the IDs of nodes that may lose writes, as described in Lost. When the user picks a side, that means
 	// every node outside it.
 	GivesUp []string

@@ -157,7 +157,7 @@ func (f *Facts) whyRebuilt(m *Member) (why string, ownWrites bool) {
 	case m.Contained:
 		return "it belongs to the old history", m.givenUp
 	case m.givenUp:
-		return "its writes were given up: another node's data is kept, or it was declared lost", true
+		return "its writes were given up when another node's data was kept, or when it was declared lost", true
 	case len(f.Primaries) != 1, !f.keptSideServes(), m.State == Primary, m.State == Joining:
 		return m.Unfit, false
 	}

@@ -26,7 +26,7 @@ const (
 )
 
 const (
-	compareFirst  = "compare the sides first: only one that runs can still change"
+	compareFirst  = "Compare the sides first. Only a side that runs can still change."
 	notComparable = " Their seqnos cannot be compared, although they share one history."
 )
 
@@ -37,7 +37,7 @@ func concurrentPrimaries(f *Facts, _ Members) *Conflict {
 	}
 	c := &Conflict{
 		Code: CodeConcurrent, Title: "Which side do you keep?", Means: SplitMeans,
-		Advice: "stop application writes to the side that you will give up, now, at the load balancer",
+		Advice: "At the load balancer, stop the writes to the side that you will give up now.",
 	}
 	c.Kept, c.KeptBy, c.Sides = f.Kept, f.KeptBy, f.Primaries
 	return c
@@ -121,7 +121,7 @@ func severalHistories(f *Facts, all Members) *Conflict {
 		Code: "several-histories", Title: "Whose history do you keep? The nodes belong to different ones",
 		Means: "Seqnos of different histories cannot be compared. One of them was started later, " +
 			"by a bootstrap or on an empty data directory, and only you can say which one is the cluster.",
-		Advice: "find out which history holds your data: check the error logs, and when each history began",
+		Advice: "Find out which history holds your data. The error logs show when each history began.",
 	}
 	for _, uuid := range histories.Keys {
 		c.Sides = append(c.Sides, f.lineages(histories.Of[uuid])...)
@@ -137,8 +137,9 @@ func heldApart(f *Facts, all Members) *Conflict {
 		return nil
 	}
 	c := &Conflict{
-		Code: "held", Name: "An earlier recovery has held a node", Advice: "ask who has run recover, and whose data was kept",
-		Title: "Whose data do you keep? " + held.names() + " " + phrase.Agree(len(held), "is", "are") + " held",
+		Code: "held", Name: "An earlier recovery has held a node",
+		Advice: "Ask who has run recover, and whose data was kept.",
+		Title:  "Whose data do you keep? " + held.names() + " " + phrase.Agree(len(held), "is", "are") + " held",
 		Means: "galeratop holds a node whose data differs from the others'. Usually that node was given up. " +
 			"Its seqno cannot be compared with theirs.",
 		Sides: f.lineages(held),

@@ -14,7 +14,7 @@ import (
 // restoredBackup tells nodes with a backup from those with later writes.
 func restoredBackup(f *Facts, all Members) *Conflict {
 	c := &Conflict{
-		Code: CodeRestored, Name: "A backup was restored", Advice: "to undo the later writes, keep the restored node",
+		Code: CodeRestored, Name: "A backup was restored", Advice: "To undo the later writes, keep the restored node.",
 		Means: "The newest data is not the right one if the backup was restored to undo a mistake.",
 	}
 	var backups lists.Groups[Position, *Member]
@@ -67,7 +67,7 @@ func lostVote(f *Facts, all Members) *Conflict {
 		}
 	}
 	c.Title = "Whose data do you keep? " + out.names() + " may have applied a write on which the others failed"
-	c.Sides, c.Lost = []Members{group, out}, "its writes since the vote, and rows that only it has"
+	c.Sides, c.Lost = []Members{group, out}, "the writes since the vote, and the rows that only that side has"
 	return c
 }
 
@@ -76,8 +76,8 @@ func uncompared(_ *Facts, contenders Members) *Conflict {
 	all := contenders.where(func(n *Member) bool { return n.Nameless })
 	c := &Conflict{
 		Code: CodeUncompared, Title: "Whose rows do you keep? They were not compared on " + all.names(), Means: NamelessMeans,
-		Advice: "first run galeratop verify, which shows the rows that differ; if none does, keep any node",
-		Lost:   "rows that only it has",
+		Advice: "First run galeratop verify, which shows the rows that differ. If none differs, keep any node.",
+		Lost:   "the rows that only that side has",
 	}
 	for _, n := range all {
 		c.Sides = append(c.Sides, Members{n})
@@ -94,7 +94,8 @@ func unequalRows(_ *Facts, all Members) *Conflict {
 	c := &Conflict{
 		Code: CodeUnequal, Title: "Whose rows do you keep? galeratop verify has found that they differ",
 		Means:  "The nodes have applied the same write-sets, so some rows were changed outside Galera.",
-		Advice: "if you have corrected the rows, leave, and run galeratop verify again", Lost: "rows that only it has",
+		Advice: "If you have corrected the rows, leave this recovery, and run galeratop verify again.",
+		Lost:   "the rows that only that side has",
 	}
 	var rest Members
 	for _, n := range all.in(Primary) {
