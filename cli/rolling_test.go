@@ -226,7 +226,7 @@ func TestARollingRestartReturnsItsNodeWhenClientsHaveNoOther(t *testing.T) {
 		ran       string
 	}{
 		"while it waits":        {at: []string{drained}, ran: "drain undrain"},
-		"while a drain waits":   {at: []string{"waiting for its clients to leave"}, balancers: 1, ran: "undrain"},
+		"while a drain waits":   {at: []string{"get time to leave"}, balancers: 1, ran: "undrain"},
 		"at a question":         {at: []string{drained, "To do this"}, ran: "drain undrain"},
 		"at Ctrl-C":             {at: []string{drained}, signal: os.Interrupt, ran: "drain undrain"},
 		"with no terminal left": {at: []string{drained}, signal: syscall.SIGHUP, ran: "drain undrain"},

@@ -40,7 +40,7 @@ func desyncsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.Press("Enter").shows("Desync db2", "SET GLOBAL wsrep_desync = ON", "Type db2 and Enter")
 	s.Press("db3", "Enter").shows(`"db3" is not "db2": nothing was run`)
 	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "OFF")
-	s.Press("db2", "Enter").shows("Finished", "1 done", "desynced: it no longer takes part in flow control")
+	s.Press("db2", "Enter").shows("Finished", "1 done", "no longer takes part in flow control")
 	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "ON")
 	s.Press("u").shows("Resync db2", "Run this?").Press("y").shows("Finished", "1 done", "Synced again")
 	s.wants(labSetting(t, c.Node(2), "wsrep_desync"), "OFF")
@@ -52,13 +52,13 @@ func drainsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	client := newLabClient(t, c.Node(2))
 	client.exec(reads)
 	s.Press(":", "drain-kill db2", "Enter").shows("Drain db2", "Type db2 and Enter").Press("db2", "Enter")
-	s.shows("to notice").shows("Finished", "2 done", "it rejects clients")
+	s.shows("to notice").shows("Finished", "2 done", "rejects clients")
 	if _, err := client.ExecContext(t.Context(), reads); err == nil {
 		t.Error("a drained node serves a client")
 	}
 	s.wants(labSetting(t, c.Node(2), "wsrep_reject_queries"), "ALL_KILL")
 	s.Press("Esc").shows("db2 refuses all queries").Press("v").shows("undrain db2: shows the plan and asks first").Press("a")
-	s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "2 done", "it takes clients again")
+	s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "2 done", "takes clients again")
 	s.wants(labSetting(t, c.Node(2), "wsrep_reject_queries"), "NONE")
 	newLabClient(t, c.Node(2)).exec(reads)
 	s.Press("Esc", "Esc").shows("3 of 3 nodes Synced")
@@ -66,11 +66,11 @@ func drainsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 
 func weighsAndBack(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.Press("2", "Home", "Right", "a", "weight", "Enter").shows("pc.weight on db2: a whole number from 0 to 255, now 1").Press("3", "Enter")
-	s.shows("then: total weight 5", "pc.weight=3", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight 5")
+	s.shows("Afterwards, the total weight is 5", "pc.weight=3", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight is 5")
 	if options := labSetting(t, c.Node(2), "wsrep_provider_options"); !strings.Contains(options, "pc.weight = 3") {
 		t.Errorf("the server has %s", options)
 	}
-	s.Press("u").shows("Set pc.weight of db2 to 1", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight 3")
+	s.Press("u").shows("Set pc.weight of db2 to 1", "Type db2 and Enter").Press("db2", "Enter").shows("Finished", "1 done", "total weight is 3")
 	s.Press("Esc")
 }
 
@@ -81,8 +81,8 @@ func refusesBootstrap(_ *testing.T, _ *lab.Cluster, s *labScreen) {
 }
 
 func stopsOne(t *testing.T, c *lab.Cluster, s *labScreen) {
-	s.Press("2", "End", "a", "cleanly", "Enter").shows("Stop the server of db3", "SHUTDOWN", "the rest stays Primary: total weight 2, a single crash can cost quorum", "Type db3 and Enter")
-	s.Press("db3", "Enter").shows("Finished", "1 done", "stopped; db1 and db2 are Primary without it")
+	s.Press("2", "End", "a", "cleanly", "Enter").shows("Stop the server of db3", "SHUTDOWN", "a single crash can then cost quorum", "Type db3 and Enter")
+	s.Press("db3", "Enter").shows("Finished", "1 done", "db1 and db2 are still Primary")
 	for _, n := range []int{1, 2} {
 		var name, size string
 		client := newLabClient(t, c.Node(n))
@@ -123,7 +123,7 @@ func startsTheKilled(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.shows("Recover the position of db2", "Run this?").Press("y").showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	s.Press("a").shows("Actions on db2").Press("starts the service").shows("confirm by typing db2").Press("Enter")
 	s.shows("Start the server of db2", "IST from").confirm().
-		showsWithin(time.Minute, "Finished", "1 done", "Synced; it rejoined by IST").Press("Esc")
+		showsWithin(time.Minute, "Finished", "1 done", "it rejoined by IST").Press("Esc")
 	s.wants(c.Node(2).Transfer(), "IST")
 	checkWhole(t, c, "back.t")
 }
@@ -132,9 +132,9 @@ func forcesSST(t *testing.T, c *lab.Cluster, s *labScreen) {
 	s.shows("3 of 3 nodes Synced").Press(":", "force-sst-copy db3", "Enter").shows("Refused", "the server of db3 is stopped").Press("Esc")
 	s.Press(":", "service-stop db3", "Enter").shows("Stop the server of db3").confirm().showsWithin(time.Minute, "Finished", "1 done").Press("Esc")
 	s.Press(":", "force-sst-copy db3", "Enter").
-		shows("Copy the data of db3 and let it rejoin by SST", "ALL data of db3 is replaced", "Type galera_lab")
+		shows("Copy the data of db3 and let it rejoin by SST", "all data is replaced", "Type galera_lab")
 	s.Press("db3", "Enter").shows(`"db3" is not "galera_lab`, "nothing was run")
-	s.confirm().showsWithin(time.Minute, "Finished", "4 done", "Synced; it rejoined by SST").Press("Esc")
+	s.confirm().showsWithin(time.Minute, "Finished", "4 done", "it rejoined by SST").Press("Esc")
 	s.wants(c.Node(3).Transfer(), "SST")
 	if kept, err := filepath.Glob(c.Node(3).DataDir + ".galeratop-*/back/t.ibd"); err != nil || len(kept) != 1 {
 		t.Errorf("the copy of its data: %v, %v", kept, err)

@@ -39,7 +39,7 @@ func TestASimulatedNodeIsDesyncedAndTakenBackFromTheKeyboard(t *testing.T) {
 		s.Press("Down", "Down", "a").shows("Actions on db2", "Desync                    OFF").Press("Enter")
 		s.shows("SET GLOBAL wsrep_desync = ON", "Type db2 and Enter").Press("db1", "Enter").shows(`"db1" is not "db2": nothing was run`)
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "OFF")
-		s.Press("db2", "Enter").shows("Finished", "1 done", "desynced: it no longer takes part in flow control", "u undo")
+		s.Press("db2", "Enter").shows("Finished", "1 done", "no longer takes part in flow control", "u undo")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "ON")
 		s.Press("u").shows("Resync db2", "Run this?").Press("y").shows("Finished", "1 done", "Synced again")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "OFF")
@@ -52,15 +52,15 @@ func TestASimulatedNodeIsDrainedAndOpenedAgainFromTheKeyboard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, sim := onSimulator(t, console.Options{})
 		s.Press(":", "drain db2", "Enter").shows("Drain db2", "wsrep_desync = ON", "Type db2 and Enter").Press("db2", "Enter")
-		s.shows("Finished", "1 done", "it wants no clients")
+		s.shows("Finished", "1 done", "wants no clients")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "ON")
-		s.Press("u").shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "it takes clients again").Press("Esc")
+		s.Press("u").shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "takes clients again").Press("Esc")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_desync"), "OFF")
 		// So earlier releases drained a node.
 		actiontest.Must(t, sim.Do(demo.Action{Do: demo.Set, Node: "db2", Text: "wsrep_reject_queries=ALL"}))
 		// The resulting finding offers the undo; the Nodes pane polls settings more often.
 		s.Press("Esc", "2").shows("refuses all queries").Press("v").shows("undrain db2: shows the plan and asks first").Press("a")
-		s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "it takes clients again")
+		s.shows("Undrain db2", "Run this?").Press("y").shows("Finished", "1 done", "takes clients again")
 		s.wants(setting(t, actiontest.Client(t, sim, 1), "wsrep_reject_queries"), "NONE")
 	})
 }
@@ -71,10 +71,10 @@ func TestSettingsOfASimulatedNodeAreTypedAndUndone(t *testing.T) {
 		s, _ := onSimulator(t, console.Options{})
 		s.Press("3", "End", "a").shows("Actions on db3").Press("weight", "Enter").shows("pc.weight on db3: a whole number from 0 to 255, now 1")
 		s.Press("300", "Enter").shows(`"300" is not valid for pc.weight`).Press("Backspace", "Backspace", "Backspace", "3", "Enter")
-		s.shows("Set pc.weight of db3 to 3", "then: total weight 5", "pc.weight=3", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight 5")
-		s.Press("u").shows("Set pc.weight of db3 to 1", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight 3")
+		s.shows("Set pc.weight of db3 to 3", "Afterwards, the total weight is 5", "pc.weight=3", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight is 5")
+		s.Press("u").shows("Set pc.weight of db3 to 1", "Type db3 and Enter").Press("db3", "Enter").shows("Finished", "1 done", "total weight is 3")
 		s.Press("Esc", "a", "limit", "Enter").shows("gcs.fc_limit on db3: a whole number from 1 to 1000000, now 16").Press("64", "Enter").shows("differs from db1 and db2", "Type db3").Press("db3", "Enter")
-		s.shows("Finished", "gcs.fc_limit is 64, it was 16")
+		s.shows("Finished", "gcs.fc_limit is 64, and was 16")
 	})
 }
 
@@ -82,9 +82,9 @@ func TestASimulatedNodeIsStoppedFromTheKeyboardAndTheLastOnesAreNot(t *testing.T
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, _ := onSimulator(t, console.Options{})
-		s.Press("2", "End", "a", "cleanly", "Enter").shows("Stop the server of db3", "the rest stays Primary: total weight 2", "Type db3 and Enter")
-		s.Press("db3", "Enter").shows("Finished", "1 done", "stopped; db1 and db2 are Primary without it")
-		s.Press("Esc", "Home", "a", "cleanly", "Enter").shows("Stop the server of db1", "Type db1 and Enter").Press("db1", "Enter").shows("Finished", "1 done", "stopped; db2 is Primary without it")
+		s.Press("2", "End", "a", "cleanly", "Enter").shows("Stop the server of db3", "The rest stays Primary", "Type db3 and Enter")
+		s.Press("db3", "Enter").shows("Finished", "1 done", "db1 and db2 are still Primary")
+		s.Press("Esc", "Home", "a", "cleanly", "Enter").shows("Stop the server of db1", "Type db1 and Enter").Press("db1", "Enter").shows("Finished", "1 done", "db2 is still Primary")
 		s.Press("Esc", "Down", "a", "cleanly").shows("Refused now").Press("Enter").
 			shows("REFUSED", "db2 is the only node left").Press("Esc", "Esc", "Esc")
 	})
@@ -198,7 +198,7 @@ func TestACrashedNodeIsStartedFromTheKeyboardAndComesBackByIST(t *testing.T) {
 		s.Press("Down", "Down").inject(sim, demo.Action{Do: demo.Crash, Node: "db2"}).shows("✗ no answer")
 		s.Press("a").shows("Actions on db2", "On its host: service").Press("starts the service").shows("Shows the plan; confirm by typing").Press("Enter")
 		s.shows("Start the server of db2", "systemctl start mariadb", "passed").confirm().
-			shows("Finished", "2 done", "Synced; it rejoined by IST").Press("Esc")
+			shows("Finished", "2 done", "it rejoined by IST").Press("Esc")
 		s.shows("3 of 3 nodes Synced")
 	})
 }

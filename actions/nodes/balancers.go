@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/around/balancer"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -80,6 +81,7 @@ func (c *rowCase) describeShift(p *actions.Plan) {
 	}
 	p.Part, p.Places = c.drain.order.Part, c.drain.first.Planned()
 	p.Effects = append(p.Effects, c.shift.Effects()...)
+	risk.Add(p, c.shift.Risks()...)
 	if len(c.drain.first.Steps) > 0 {
 		p.Verify = c.shift.Verification()
 	}
@@ -112,7 +114,8 @@ func (c *rowCase) shiftChanged(subject *nodeSubject, rest []actions.Step) *actio
 	// Once the run has begun, its own changes show.
 	if !c.drain.first.Begun() && subject.sentAt.IsZero() && !slices.Equal(c.shift.Planned(), c.drain.first.Planned()) {
 		return actions.NewRefusal(actions.CodeChangedByOther,
-			"the balancers have changed since this was chosen, so start over: "+traffic.Whereabouts(c.Snapshot, c.node.ID))
+			"the balancers have changed since this was chosen, so start over. "+traffic.Whereabouts(c.Snapshot,
+				c.node.ID))
 	}
 	return nil
 }

@@ -116,8 +116,9 @@ func destinations(p *actions.Plan) string {
 func TestAStopSaysWhichBalancersStillSendClients(t *testing.T) {
 	w := behindTwo()
 	states(w, 1, model.BackendDraining, model.BackendActive)
-	if first := planned(w, actions.Session{}, "stop", "").Effects[0]; strings.Contains(first, "lb1") || !strings.Contains(first, "lb2") {
-		t.Error(first)
+	risks := strings.Join(planned(w, actions.Session{}, "stop", "").Risks, " ")
+	if strings.Contains(risks, "lb1") || !strings.Contains(risks, "lb2") {
+		t.Errorf("want only lb2 among the risks: %s", risks)
 	}
 }
 
@@ -202,7 +203,7 @@ func TestADrainThatIsUndoneBehindOurBackClosesNoServer(t *testing.T) {
 		p := ready(c.Console, "db1", "drain-kill", "")
 		time.AfterFunc(4*time.Second, func() { _ = c.sim.Do(demo.Action{Do: demo.Reload, Text: "lb1"}) })
 		result, _ := c.RunPlan(p)
-		if result.Stage != actions.Wrong || result.Steps[2].Stage != actions.Stopped || !strings.Contains(result.Text, "out at lb2, in at lb1") {
+		if result.Stage != actions.Wrong || result.Steps[2].Stage != actions.Stopped || !strings.Contains(result.Text, "lb2 sends no clients") {
 			t.Errorf("%+v", result)
 		}
 	})
@@ -212,7 +213,7 @@ func TestADrainThatFailsHalfWaySaysWhereTheNodeIsOut(t *testing.T) {
 	behindSimulated(t, func(t *testing.T, c balancedConsole) {
 		c.meddle(2, func(balancer.Change) error { return errors.New("permission denied") })
 		p := ready(c.Console, "db1", "drain", "")
-		if result, _ := c.RunPlan(p); result.Stage != actions.Wrong || !strings.Contains(result.Text, "db1 is out at lb1, in at lb2") {
+		if result, _ := c.RunPlan(p); result.Stage != actions.Wrong || !strings.Contains(result.Text, "lb1 sends no clients to db1. lb2 sends clients") {
 			t.Fatalf("%+v", result)
 		}
 		if mustUndo(c.Console, p); c.held() != "" {

@@ -24,11 +24,13 @@ func CertificatesValid(c *Case) actions.Check { return certificatesValid(c, c.At
 func certificatesValid(c *Case, at time.Time, ended string) actions.Check {
 	const text = "no group certificate has expired, as far as known"
 	if expired := galera.ExpiredMembers(c.Snapshot, at); expired != nil {
-		found := "that of " + actions.Names(expired) + " " + ended + ": no node can join; renew it and reload it (socket.ssl_reload) first"
+		found := "that of " + actions.Names(expired) + " " + ended + ", so no node can join. Renew it and reload it " +
+			"(socket.ssl_reload) first"
 		out := actions.Require(false, text, found).RefusedAs("certificate-expired")
 		// A provider without socket.ssl_reload gets its new files only by a restart.
 		out.Waivers = []actions.Waiver{{
-			Risk: "the node stays out until it and the members have valid certificates", Words: "the certificate has expired", Deliberate: true,
+			Risk:  "The node stays out until it and the members have valid certificates.",
+			Words: "the certificate has expired", Deliberate: true,
 		}}
 		return out
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/collector/ask"
+	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -23,7 +24,7 @@ func DeadWaiver(name, risk string) actions.Waiver {
 
 // secondPrimaryRisk describes the risk of declaring a member dead.
 func secondPrimaryRisk(name string) string {
-	return name + " may be Primary somewhere, and this causes a split brain: both sides take writes, and one side's writes are lost"
+	return name + " may be Primary somewhere. This then causes a split brain, and the writes of one side are lost."
 }
 
 // DeadName returns the name under which a node is declared dead. It includes the address if the name is ambiguous.
@@ -83,10 +84,11 @@ func (c *Case) DeadRisk(n *model.Node) string {
 	text := secondPrimaryRisk(name)
 	mine, theirs := c.node.Status().LastCommitted, n.Status().LastCommitted
 	if mine.Known && theirs.Known && theirs.V > mine.V {
-		text += fmt.Sprintf("; when last seen it was ahead, at seqno %d against %d: writes that only it has are lost", theirs.V, mine.V)
+		text += fmt.Sprintf(" Writes that only %s has are lost, and it was last seen ahead, "+
+			"at seqno %d against %d.", name, theirs.V, mine.V)
 	}
 	if f := n.Failure; f != nil {
-		text += fmt.Sprintf("; it has not answered for %s (%s)", phrase.Span(max(c.At.Sub(f.Since), 0)), f.Kind)
+		text += fmt.Sprintf(" %s has not answered for %s (%s).", name, phrase.Span(max(c.At.Sub(f.Since), 0)), f.Kind)
 	}
 	return text
 }
@@ -102,9 +104,11 @@ func allKnown(c *Case) actions.Check {
 	table := c.memberTable()
 	if table != nil && table.err != "" {
 		out := actions.Unproven(text, "mysql.wsrep_cluster_members cannot be read: "+table.err).RefusedAs("members-unreadable")
-		out.Waivers = []actions.Waiver{{Risk: "a member or an arbitrator that is not on the screen may still be Primary: this then causes a split brain", Words: "all members are on the screen"}}
+		out.Waivers = []actions.Waiver{{
+			Risk: effect.SplitBrain, Words: "all members are on the screen",
+		}}
 		if len(lost) > 0 {
-			out.Evidence += "; not on the screen: " + phrase.And(lost)
+			out.Evidence += ". The screen lacks " + phrase.And(lost)
 		}
 		return withLost(out, lost)
 	}

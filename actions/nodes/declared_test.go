@@ -32,8 +32,8 @@ func TestSilentMembersAreDeclaredDeadOneByOne(t *testing.T) {
 	}
 	open := p.Waivers()
 	if len(open) != 2 || open[0].Words != "db2 is dead" || open[1].Words != "db3 is dead" ||
-		!strings.Contains(open[0].Risk, "db2 may be Primary somewhere, and this causes a split brain: both sides take writes, and one side's writes are lost; it has not answered for 40s (refused)") ||
-		!strings.Contains(open[1].Risk, "it was ahead, at seqno 1002 against 1000: writes that only it has are lost") {
+		!strings.Contains(open[0].Risk, "split brain") || !strings.Contains(open[0].Risk, "40s (refused)") ||
+		!strings.Contains(open[1].Risk, "1002 against 1000") {
 		t.Fatalf("%+v", open)
 	}
 	for _, words := range []string{"", "db2", "db2 is DEAD", "db1 is dead", "db4 is dead"} {

@@ -20,19 +20,19 @@ var desyncRows = []*nodeRow{
 		about: "lets it fall behind without flow control", level: actions.LevelNode, opposite: "resync",
 		statements: []statementSpec{{setting: wsrepDesync, to: "ON"}},
 		checks:     []Check{Answers, settingKnown(wsrepDesync), isSynced},
-		effects: func(c *Case) []string {
-			return []string{
-				c.node.Name + " leaves flow control: it may fall behind without limit, and its readers see stale data",
-				"it stays a member, keeps its vote and its connections",
-			}
+		risks: func(c *Case) []string {
+			return []string{c.node.Name + " may fall behind without limit, and its readers then see stale data."}
 		},
-		unknowns: []string{"whether a load balancer keeps sending it clients: its wsrep_local_state becomes 2"},
-		verify:   "wsrep_desync is checked until it is ON and the state is Donor/Desynced",
+		effects: func(c *Case) []string {
+			return []string{c.node.Name + " stays a member, and keeps its vote and its connections."}
+		},
+		unknowns: []string{"A load balancer may or may not take the node out when its wsrep_local_state becomes 2."},
+		verify:   "wsrep_desync is checked until it is ON and the state is Donor/Desynced.",
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			if s := c.node.Status(); s.State() != model.StateDonor {
-				return actions.Verifying, "wsrep_desync is ON, the state is still " + s.State().String()
+				return actions.Verifying, "wsrep_desync is ON, but the state is still " + s.State().String() + "."
 			}
-			return actions.Done, "desynced: it no longer takes part in flow control"
+			return actions.Done, c.node.Name + " is desynced, and no longer takes part in flow control."
 		},
 	},
 	{
@@ -42,18 +42,24 @@ var desyncRows = []*nodeRow{
 		statements: []statementSpec{{setting: wsrepDesync, to: "OFF"}},
 		checks:     []Check{Answers, settingKnown(wsrepDesync), isPrimary, isDesynced},
 		effects: func(c *Case) []string {
-			applies := c.node.Name + " applies its queue, becomes Synced and takes part in flow control again"
-			return append([]string{applies}, queueEffects(c)...)
+			out := []string{c.node.Name + " applies its queue, becomes Synced and takes part in flow control again."}
+			if queue := c.node.Status().RecvQueue; queue.V > 0 && queueRisks(c) == nil {
+				const text = "%d write-sets are queued, below the %.0f that would block the writers."
+				out = append(out, fmt.Sprintf(text, queue.V, galera.QueueLimit(c.node).V))
+			}
+			return out
 		},
-		verify: "wsrep_desync is checked until it is OFF and the state is Synced, for up to 30 s",
+		risks:  queueRisks,
+		verify: "wsrep_desync is checked until it is OFF and the state is Synced, for up to 30 s.",
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			switch s := c.node.Status(); {
 			case s.State() == model.StateSynced:
-				return actions.Done, "Synced again"
+				return actions.Done, c.node.Name + " is Synced again."
 			case s.State() == model.StateDonor && s.DesyncCount.Or(0) > 0:
-				return actions.Verifying, "wsrep_desync is OFF, but a state transfer or a backup keeps it desynced"
+				return actions.Verifying, "wsrep_desync is OFF, but a state transfer or a backup keeps the node " +
+					"desynced."
 			default:
-				return actions.Verifying, fmt.Sprintf("catching up: %s, %d write-sets queued", s.State(), s.RecvQueue.Or(0))
+				return actions.Verifying, catchingUp(c.node)
 			}
 		},
 		verifyTimeout: 30 * time.Second,
@@ -79,19 +85,25 @@ func isDesynced(c *Case) actions.Check {
 	return actions.Require(equal(value, "ON"), c.node.Name+" was desynced by hand", found).RefusedAs("not-desynced")
 }
 
-// queueEffects warns that a resync can block the group: the node sends flow control while its queue is over the limit.
-func queueEffects(c *Case) []string {
+func catchingUp(n *model.Node) string {
+	s := n.Status()
+	return fmt.Sprintf("%s is %s, and has %d write-sets left to apply.", n.Name, s.State(), s.RecvQueue.Or(0))
+}
+
+// queueRisks warns that a resync can block the group: the node sends flow control while its queue is over the limit.
+func queueRisks(c *Case) []string {
 	queue, limit := c.node.Status().RecvQueue, galera.QueueLimit(c.node)
 	switch {
 	case !queue.Known:
-		return []string{"the length of its queue is unknown: a long queue blocks all writers in the cluster"}
+		return []string{"The length of the queue of " + c.node.Name + " is unknown. A long one blocks all writers."}
 	case queue.V == 0:
 		return nil
 	case !limit.Known:
-		return []string{fmt.Sprintf("%d write-sets are queued there; at what length they block all writers is unknown", queue.V)}
+		return []string{fmt.Sprintf("%d write-sets are queued, which may block all writers.", queue.V)}
 	case float64(queue.V) < limit.V:
-		return []string{fmt.Sprintf("%d write-sets are queued there, below the %.0f at which it would block the writers", queue.V, limit.V)}
+		return nil
 	}
-	return []string{fmt.Sprintf("WARNING: %d write-sets are queued there. "+
-		"From %.0f on, it blocks ALL WRITERS in the cluster until they are applied; wait until it has caught up", queue.V, limit.V)}
+	const text = "All writers are blocked until %s has applied its queue of %d write-sets, since its limit is %.0f. " +
+		"Wait until it has caught up."
+	return []string{fmt.Sprintf(text, c.node.Name, queue.V, limit.V)}
 }

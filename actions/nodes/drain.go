@@ -2,15 +2,17 @@ package nodes
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -131,47 +133,47 @@ func describeDrain(c *rowCase, p *actions.Plan) {
 		}
 		p.Add(settingKnown(rejectQueries)(c.Case))
 	}
-	c.describeShift(p)
 	if c.split() {
-		p.Effects = append(p.Effects, "WARNING: there is a split brain: on another side, its clients miss what they have written here")
+		risk.Add(p, "In this split brain, clients that move to another side miss what they have written on "+
+			c.node.Name+".")
+	}
+	if rejects {
+		risk.Add(p, c.rejectRisks(maintenance || desync)...)
+	}
+	c.describeShift(p)
+	if !rejects && !c.shift.Complete() {
+		risk.Add(p, "A balancer that checks only the port or the login keeps sending clients, and "+c.node.Name+
+			" serves them.")
 	}
 	switch {
 	case maintenance:
-		p.Effects = append(p.Effects, "ProxySQL, and clustercheck since 2022, read pxc_maint_mode and send it no new clients")
+		p.Effects = append(p.Effects, "ProxySQL, and clustercheck since 2022, send "+c.node.Name+" no new clients.")
 	case desync:
-		p.Effects = append(p.Effects,
-			"its state becomes Donor/Desynced: clustercheck, ProxySQL and MaxScale take it out, unless they allow donors",
-			"it leaves flow control and may fall behind; a balancer may close the connections of a server that fails its check")
+		risk.Add(p, c.node.Name+" may fall behind, and a balancer may close its connections.")
+		p.Effects = append(p.Effects, c.node.Name+" becomes Donor/Desynced, so clustercheck, ProxySQL and MaxScale "+
+			"take it out, unless they allow donors.")
 	}
-	if rejects {
-		p.Effects = append(p.Effects, c.rejectEffects(maintenance || desync)...)
-	} else if !c.shift.Complete() {
-		p.Effects = append(p.Effects, "a check of the port or the login notices nothing: its clients keep coming, and are served as before")
-	}
-	p.Effects = append(p.Effects, "it stays a member, keeps its vote and keeps applying writes")
+	p.Effects = append(p.Effects, c.node.Name+" stays a member, keeps its vote and keeps applying writes.")
 	if !c.shift.Complete() {
-		p.Unknowns = append(p.Unknowns, "how soon a load balancer that galeratop cannot change notices, and where it sends the clients")
+		p.Unknowns = append(p.Unknowns, "It is unknown how soon a load balancer that galeratop cannot change "+
+			"notices, and where it sends the clients.")
 	}
 }
 
-func (c *rowCase) rejectEffects(signalled bool) []string {
+func (c *rowCase) rejectRisks(signalled bool) []string {
 	if c.row.id == traffic.Drain && c.rejectsOnly() {
 		return []string{
-			fmt.Sprintf("its clients (%s now) get error 1047 for every statement that touches data", Connections(c.node)),
-			"open transactions (" + openTransactions(c.node) + " now) hold their locks until their connections end",
-			"their COMMIT is refused, but they can still commit under wsrep_dirty_reads, or by SET autocommit = 1",
+			"The clients of " + c.node.Name + " (" + Connections(c.node) + ") get error 1047 for every statement " +
+				"that touches data.",
+			"Open transactions (" + openTransactions(c.node) + " now) hold their locks until their connections end. " +
+				"Their COMMIT is refused, but they can still commit under wsrep_dirty_reads or by SET autocommit = 1.",
 		}
 	}
-	when := "then"
+	later := "Clients that still reach " + c.node.Name + " get error 1047."
 	if signalled && !c.drain.urgent {
-		when = "after " + phrase.Span(traffic.DefaultWait) + " for the health checks,"
-	} else if !c.shift.Reaches() {
-		when = "at once,"
+		later += " Health checks get " + phrase.Span(traffic.DefaultWait) + " to notice before that."
 	}
-	return []string{
-		when + " the server disconnects all its clients (" + Connections(c.node) + " now), and their open transactions are rolled back",
-		"clients that still reach it get error 1047 for every statement that touches data",
-	}
+	return []string{leaving.Clients(c.node.Name, Connections(c.node)), later}
 }
 
 // keepLastNode takes a signal back if no other node is left. Of two people who drain in the same instant, at least one sees
@@ -186,7 +188,7 @@ func keepLastNode(ctx context.Context, r *actions.Run, l *actions.Link, t *nodeT
 		return sent
 	}
 	back := l.Apply(ctx, actions.ApplyTimeout, t.spec.setting.set(c.node, t.was))
-	text := "meanwhile " + rest.Evidence + ", so it is taken back: " + back.Text
+	text := prose.Join("Meanwhile "+rest.Evidence+", so the drain is taken back.", back.Text)
 	return actions.Outcome{Stage: actions.Wrong, Code: rest.Code, Text: text, Ran: append(sent.Ran, back.Ran...)}
 }
 
@@ -197,13 +199,14 @@ func describeUndrain(c *rowCase, p *actions.Plan) {
 	if !c.drain.first.Begun() { // stopping half way would leave the balancers at odds
 		p.Add(fitToServe(c))
 	}
-	p.Effects = append(p.Effects, c.node.Name+" accepts clients again")
-	c.describeShift(p)
+	p.Effects = append(p.Effects, c.node.Name+" accepts clients again.")
 	if c.split() {
-		p.Effects = append(p.Effects, "WARNING: there is a split brain: what clients write there is lost unless its side is kept")
+		risk.Add(p, "In this split brain, what clients write on "+c.node.Name+" is lost unless its side is kept.")
 	}
+	c.describeShift(p)
 	if !c.shift.Complete() {
-		p.Unknowns = append(p.Unknowns, "whether a load balancer fails back to it and leaves clients on its backup, which makes two writers")
+		risk.AddUnknown(p, "A balancer that fails back to "+c.node.Name+" may leave clients on its backup, "+
+			"which makes two writers.")
 	}
 }
 
@@ -216,24 +219,24 @@ func fitToServe(c *rowCase) actions.Check {
 		}
 	}
 	evidence := c.state() + ", with " + status.RecvQueue.Text() + " write-sets to apply"
-	risk := "its clients read old data or wait, and a long queue blocks all writers once it is back in flow control"
+	harm := "Clients read old data or wait, and a long queue blocks all writers once the node is back in flow control."
 	code, why := "not-synced", judge.Reopened(c.Snapshot, c.node.ID)
 	switch {
 	case why == judge.Diverged, why.WrongSide():
 		text, evidence, code = c.node.Name+" has the data that is kept", c.node.Name+": "+why.String(), "diverged"
-		risk = "its clients miss rows of the side that is kept, and what they write there may be lost"
+		harm = "Clients of " + c.node.Name + " miss rows of the side that is kept, and their writes may be lost."
 	case why == judge.Stale:
 		code = traffic.CodeLagging
 	case why != judge.Synced && (why != judge.AllowedDonor || !c.sets(wsrepDesync)):
 	case c.refusesItsWriters():
 		text, evidence, code = c.node.Name+" takes the writes that it would get", c.node.Name+" is read-only", "node-read-only"
-		risk = "the writes that a balancer sends there fail with error 1290"
+		harm = "The writes that a balancer sends to " + c.node.Name + " fail with error 1290."
 	default:
 		return actions.Require(true, text, evidence)
 	}
 	out := actions.Require(false, text, evidence).RefusedAs(code)
 	if !c.drain.order.Limited {
-		out.Waivers = []actions.Waiver{{Risk: risk, Words: asItIs(c.node), Deliberate: true}}
+		out.Waivers = []actions.Waiver{{Risk: harm, Words: asItIs(c.node), Deliberate: true}}
 	}
 	return out
 }
@@ -269,20 +272,23 @@ func openTransactions(n *model.Node) string {
 }
 
 func verifyDrained(c *Case) (actions.Stage, string) {
-	open := Connections(c.node) + " open, besides galeratop's own"
+	open := " It still has " + Connections(c.node) + ", besides galeratop's own."
+	if !c.node.Status().ThreadsConnected.Known {
+		open = ""
+	}
 	switch {
 	case actions.RejectsQueries(c.node):
-		return actions.Done, "it rejects clients; " + open
+		return actions.Done, c.node.Name + " rejects clients." + open
 	case !c.isPXC() && c.node.Status().State() == model.StateSynced:
-		return actions.Verifying, "wsrep_desync is ON, the state is still Synced"
+		return actions.Verifying, "wsrep_desync is ON, but the state is still Synced."
 	}
-	return actions.Done, "health checks can see that it wants no clients; " + open
+	return actions.Done, "Health checks can see that " + c.node.Name + " wants no clients." + open
 }
 
 // verifyNoticed gives health checks their time before the server closes.
 func verifyNoticed(c *Case) (actions.Stage, string) {
 	if !actions.RejectsQueries(c.node) && c.At.Sub(c.sentAt) < traffic.DefaultWait {
-		return actions.Verifying, "health checks get " + phrase.Span(traffic.DefaultWait) + " to notice"
+		return actions.Verifying, "Health checks get " + phrase.Span(traffic.DefaultWait) + " to notice."
 	}
 	return verifyDrained(c)
 }
@@ -291,7 +297,7 @@ func verifyUndrained(c *Case) (actions.Stage, string) {
 	s := c.node.Status()
 	// A state transfer or a backup may keep it desynced for hours.
 	if isDesynced(c).Verdict != actions.Met && s.State() != model.StateSynced && s.DesyncCount.Or(0) == 0 {
-		return actions.Verifying, fmt.Sprintf("catching up: %s, %d write-sets queued", s.State(), s.RecvQueue.Or(0))
+		return actions.Verifying, catchingUp(c.node)
 	}
-	return actions.Done, "it takes clients again"
+	return actions.Done, c.node.Name + " takes clients again."
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
@@ -29,26 +30,30 @@ var evictRows = []*nodeRow{
 		about: "removes a hung or flapping node until it is restarted", level: actions.LevelNode,
 		statements: []statementSpec{{setting: evsEvict, to: memberUUID, isCommand: true, runOn: unaware}},
 		checks:     []Check{untilSent(silentOrDelayed), untilSent(isListed), untilSent(uuidKnown), healthyAgent},
-		effects: func(c *Case) []string {
+		risks: func(c *Case) []string {
 			return []string{
-				"the cluster continues without " + c.node.Name + " and does not let its server back in under this ID",
-				"it can only come back under a new ID: after a restart; after a long absence, that needs an SST",
-				"once it is back, use Forget evictions: until then, each restart of a node can stall all writes",
-				"its server keeps its port open and refuses statements that touch data, with error 1047",
+				"Any clients that " + c.node.Name + " still serves get error 1047 when they touch data.",
+				"Once " + c.node.Name + " is back, use \"Forget evictions\". Until then, each restart of a node can " +
+					"stall all writes.",
 			}
 		},
-		unknowns: []string{
-			"whether it still serves clients, if only the network between the servers is down",
-			"why it is silent: evicting it ends the waiting, but does not fix the cause",
+		effects: func(c *Case) []string {
+			return []string{
+				"The cluster continues without " + c.node.Name + ", and does not let its server back in until it is " +
+					"restarted. After a long absence, that needs an SST.",
+			}
 		},
-		verify: "status is polled until no member lists it any more, for up to 30 s",
-		undo:   "restart its server: it gets a new ID; after a crash it comes back with the old one, which needs Forget evictions",
+		unknowns: []string{"It is unknown why the node is silent. An eviction ends the waiting, " +
+			"but does not fix the cause."},
+		verify: "The status is polled until no member lists the node, for up to 30 s.",
+		undo: "Restart the server, which gives it a new ID. After a crash it keeps the old ID, " +
+			"and needs \"Forget evictions\".",
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			left := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && Lists(n, c.node) })
 			if len(left) > 0 {
-				return actions.Verifying, actions.Names(left) + " still " + phrase.Agree(len(left), "lists", "list") + " it as a member"
+				return actions.Verifying, leaving.Listed(c.node.Name, lookup.Names(left))
 			}
-			return actions.Done, "no member lists it any more"
+			return actions.Done, "No member lists " + c.node.Name + " any more."
 		},
 		verifyTimeout: 30 * time.Second, rereadAll: true,
 	},
@@ -60,21 +65,21 @@ var evictRows = []*nodeRow{
 		checks:     []Check{hasEvictions},
 		effects: func(c *Case) []string {
 			return []string{
-				"the cluster lets back in: " + strings.Join(evicted(c), ", "),
-				"each node keeps its own list: the command goes to every node that lists one",
+				"The cluster lets " + phrase.And(evicted(c)) + " back in.",
+				"The command goes to every node that lists an eviction.",
 			}
 		},
-		unknowns: []string{"whether the reason for the eviction is gone"},
-		verify:   "status is polled until wsrep_evs_evict_list is empty on every node, for up to 30 s",
-		undo:     "Evict",
+		unknownRisks: []string{"If the reason for an eviction remains, that node can stall writes again."},
+		verify:       "The status is polled until wsrep_evs_evict_list is empty on every node, for up to 30 s.",
+		undo:         "The action \"Evict\" undoes this.",
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			switch {
 			case !c.sentTo.Up() || !c.sentTo.Sample.At.After(c.sentAt):
-				return actions.Verifying, c.sentTo.Name + " has not been seen since"
+				return actions.Verifying, c.sentTo.Name + " has not answered since the command."
 			case c.sentTo.Status().EVSEvictList != "":
-				return actions.Verifying, c.sentTo.Name + " still lists " + c.sentTo.Status().EVSEvictList
+				return actions.Verifying, c.sentTo.Name + " still lists " + c.sentTo.Status().EVSEvictList + "."
 			}
-			return actions.Done, c.sentTo.Name + " has forgotten all evictions"
+			return actions.Done, c.sentTo.Name + " has forgotten all evictions."
 		},
 		verifyTimeout: 30 * time.Second,
 	},

@@ -43,9 +43,9 @@ func TestAServerThatSaysOKAndDoesNothingIsNotBelieved(t *testing.T) {
 		{"fc-limit", "64", nil, "gcs.fc_limit is still 16"},
 		{"appliers", "9", nil, "wsrep_slave_threads is still 4"},
 		{"weight", "3", nil, "pc.weight is still 1"},
-		{"reconnect", "", nil, "it has not left the cluster yet"},
-		{"stop", "", nil, "it still answers"},
-		{"make-primary", "", withoutQuorum, "the server said OK, wsrep_cluster_status is still non-Primary"},
+		{"reconnect", "", nil, "has not left the cluster yet"},
+		{"stop", "", nil, "still answers"},
+		{"make-primary", "", withoutQuorum, "wsrep_cluster_status is still non-Primary"},
 	} {
 		t.Run(a.id, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -75,10 +75,10 @@ func TestAStatementWithALostReplyIsVerified(t *testing.T) {
 			stage     actions.Stage
 			text      string
 		}{
-			{"fc-limit", "64", lostAfter, actions.Done, "gcs.fc_limit is 64, it was 16"},
+			{"fc-limit", "64", lostAfter, actions.Done, "gcs.fc_limit is 64, and was 16"},
 			{"fc-limit", "64", lostBefore, actions.NotYet, "gcs.fc_limit is still 16"},
 			{"stop", "", lostAfter, actions.Done, "stopped"},
-			{"stop", "", lostBefore, actions.NotYet, "it still answers"},
+			{"stop", "", lostBefore, actions.NotYet, "still answers"},
 		} {
 			c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{})
 			p := ready(c, "db2", a.id, a.value)
@@ -220,7 +220,7 @@ func TestAConsoleThatIsKilledInTheMiddleLeavesWhatItHasBegun(t *testing.T) {
 				t.Errorf("while statement %d is on its way the log has %q", i, got)
 			}
 		}
-		if planned := logs[0][0].Plan.Steps; len(planned) != 2 || planned[1].Text != "SET GLOBAL pxc_maint_mode = DISABLED" || planned[1].About != "pxc_maint_mode is MAINTENANCE now" {
+		if planned := logs[0][0].Plan.Steps; len(planned) != 2 || planned[1].Text != "SET GLOBAL pxc_maint_mode = DISABLED" || planned[1].About != "pxc_maint_mode is MAINTENANCE now." {
 			t.Errorf("%+v", planned)
 		}
 	})

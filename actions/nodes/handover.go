@@ -7,6 +7,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/gtid"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -21,15 +22,16 @@ func LinkEffects(c *Case) []string {
 		if l.Idle() {
 			continue
 		}
-		text := "replication from " + s.SourceName(l) + " stops until " + n.Name + " is back"
+		text := "Replication from " + s.SourceName(l) + " stops until " + n.Name + " is back."
 		if !n.WithoutGalera() {
-			text += ", and the cluster gets no writes from there meanwhile; " + takeoverAdvice(s, n, l)
+			text += " Meanwhile the cluster gets no writes from there. " + takeoverAdvice(s, n, l)
 		}
 		out = append(out, text)
 	}
 	replicas := s.Replicas(n)
 	if all := slices.Concat(replicas, s.UnseenReplicas(n)); len(all) > 0 {
-		out = append(out, actions.Names(all)+" "+phrase.Agree(len(all), "replicates", "replicate")+" from "+n.Name+" and "+phrase.Agree(len(all), "gets", "get")+" nothing until it is back")
+		out = append(out, actions.Names(all)+" "+phrase.Agree(len(all), "replicates", "replicate")+" from "+n.Name+
+			" and "+phrase.Agree(len(all), "gets", "get")+" nothing until it is back.")
 	}
 	const mostNamed = 3
 	for _, r := range replicas[:min(len(replicas), mostNamed)] {
@@ -47,16 +49,16 @@ func takeoverAdvice(s *model.Snapshot, n *model.Node, l *model.Source) string {
 		}
 		var at gtid.Position
 		if at, why = galera.TakeoverPosition(s, o, galera.LinkTo(o, l)); why == "" {
-			return o.Name + " can take over (Take over replication): its binary log is at " + at.String() + " now"
+			return o.Name + " can take over at " + at.String() + ", with the action \"Take over replication\"."
 		}
 	}
-	return "nobody can take over: " + why
+	return prose.Join("No member can take over.", why)
 }
 
 // newSourceAdvice says which other source a replica could use, judged by the preconditions of move-replica.
 func newSourceAdvice(s *model.Snapshot, replica, source *model.Node) string {
 	if !replica.Up() {
-		return replica.Name + " does not answer, and cannot be moved to another source"
+		return replica.Name + " does not answer, and cannot be moved to another source."
 	}
 	why, l := "", s.LinkFrom(source, replica)
 	for _, to := range s.Nodes {
@@ -71,9 +73,10 @@ func newSourceAdvice(s *model.Snapshot, replica, source *model.Node) string {
 			}
 		}
 		if refused == "" {
-			return replica.Name + " can replicate from " + to.Name + " instead (Change source), from " + linkPosition(l)
+			return replica.Name + " can replicate from " + to.Name + " instead, from " + linkPosition(l) + ", " +
+				"with the action \"Change source\"."
 		}
 		why = cmp.Or(why, refused)
 	}
-	return replica.Name + " cannot be moved to another source: " + cmp.Or(why, "no other server answers")
+	return prose.Join(replica.Name+" cannot be moved to another source.", cmp.Or(why, "no other server answers"))
 }

@@ -36,7 +36,7 @@ func TestChannelsOfMySQLServersAreMendedOneByOne(t *testing.T) {
 	m.console.Until("the cause", func(s *model.Snapshot) bool {
 		return strings.Contains(s.Headline.Text, "stopped replicating from "+m.heir.Address+": it already has a row with that key")
 	})
-	m.run(m.replica, "skip-transaction", "", actions.Done, "both threads run")
+	m.run(m.replica, "skip-transaction", "", actions.Done, "Both threads run")
 	m.waitEqual("s1.t", m.heir, m.replica)
 
 	p := mustRun(m.console, m.replica.Address, "stop-link", "replication from "+m.heir.Address+" (connection o'clock)", "stopped")

@@ -102,16 +102,16 @@ func (m *mysqlTrio) skips() {
 	m.console.Until("the cause", func(s *model.Snapshot) bool {
 		return strings.Contains(s.Headline.Text, "it lacks a row that was changed")
 	})
-	m.run(m.replica, "skip-transaction", "", actions.Wrong, "stopped at another event: error 1062")
+	m.run(m.replica, "skip-transaction", "", actions.Wrong, "stopped replication (error 1062")
 	m.waitEqual("shop.t", m.source, m.replica)
-	m.run(m.replica, "skip-transaction", "", actions.Done, "both threads run")
+	m.run(m.replica, "skip-transaction", "", actions.Done, "Both threads run")
 	m.waitEqual("shop.few", m.source, m.replica)
 }
 
 func (m *mysqlTrio) stops() {
 	from := " from " + m.source.Address
 	for _, a := range []struct{ id, value, text string }{
-		{"stop-replication", "", "stopped at GTID "}, {"stop-link", "applying" + from, "applying is stopped"}, {"stop-link", "receiving" + from, "receiving is stopped"},
+		{"stop-replication", "", "stopped at GTID "}, {"stop-link", "applying" + from, "applies is stopped"}, {"stop-link", "receiving" + from, "is stopped, and"},
 	} {
 		p := mustRun(m.console, m.replica.Address, a.id, a.value, a.text)
 		m.do(m.source, "UPDATE shop.t SET v = v + 1")
@@ -127,11 +127,11 @@ func (m *mysqlTrio) skipsReadOnly() {
 	m.waitRefused(m.replica, "writable", "", "replicating")
 	m.do(m.replica, "SET GLOBAL super_read_only = ON")
 	m.do(m.source, "INSERT INTO shop.few VALUES (4, 1)", "INSERT INTO shop.few VALUES (5, 1)")
-	m.run(m.replica, "skip-transaction", "", actions.Done, "both threads run")
+	m.run(m.replica, "skip-transaction", "", actions.Done, "Both threads run")
 	m.waitEqual("shop.few", m.source, m.replica)
 	m.run(m.replica, "stop-replication", "", actions.Done, "stopped at")
 	mustUndo(m.console, p)
-	m.run(m.replica, "start-replication", "", actions.Done, "both threads run")
+	m.run(m.replica, "start-replication", "", actions.Done, "Both threads run")
 }
 
 func (m *mysqlTrio) moves() {
@@ -170,7 +170,7 @@ func (m *mysqlTrio) inherits() {
 	m.waitRefused(m.heir, "move-replica", m.replica.Address, "errant-writes: "+m.heir.Address)
 	m.source.Crash()
 	m.run(m.replica, "move-replica", m.heir.Address, actions.Done, "replicates from "+m.heir.Address)
-	m.run(m.heir, "end-replication", "", actions.Done, "it has no source")
+	m.run(m.heir, "end-replication", "", actions.Done, "has no source")
 	m.do(m.heir, "INSERT INTO shop.t VALUES (51, 1)")
 	m.waitEqual("shop.t", m.heir, m.replica)
 	m.waitRefused(m.replica, "skip-transaction", "", "no-error")

@@ -73,7 +73,7 @@ func drainAndBack(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{})
 	client := actiontest.LabClient(t, c.Node(2), "acting")
 	actiontest.Must(t, actiontest.Drain(t.Context(), client, "SELECT COUNT(*) FROM stock"))
-	p := mustRun(console, "db2", "drain", "", "it wants no clients")
+	p := mustRun(console, "db2", "drain", "", "wants no clients")
 	actiontest.Must(t, actiontest.Drain(t.Context(), client, "SELECT COUNT(*) FROM stock"))
 	if got := actiontest.Status(t, c.Node(2), "wsrep_local_state_comment"); got != "Donor/Desynced" {
 		t.Errorf("the drained node is %s", got)
@@ -179,7 +179,7 @@ func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 	// Another console is quicker: the second pc.bootstrap does not happen.
 	second := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
 	late := ready(second, "db2", "make-primary", "")
-	mustRun(console, "db1", "make-primary", "", "Primary and Synced, 1 member")
+	mustRun(console, "db1", "make-primary", "", "in a cluster of 1 member")
 	if result, _ := second.RunPlan(late); !actiontest.StoppedFor(result, "primary-exists: db1") {
 		t.Errorf("%+v", result)
 	}
@@ -196,8 +196,8 @@ func mostAdvancedOnly(t *testing.T, c *cluster.Cluster) {
 
 func stopAsForecast(t *testing.T, c *cluster.Cluster) {
 	console := actiontest.LabConsole(t, c, "ops", actions.Session{Cluster: "shop"})
-	p := mustRun(console, "db3", "stop", "", "stopped; db1 and db2 are Primary without it")
-	if text := strings.Join(p.Effects, "\n"); !strings.Contains(text, "the rest stays Primary: total weight 2, a single crash can cost quorum") {
+	p := mustRun(console, "db3", "stop", "", "db1 and db2 are still Primary")
+	if text := strings.Join(p.Effects, "\n"); !strings.Contains(text, "a single crash can then cost quorum") {
 		t.Errorf("it forecast:\n%s", text)
 	}
 	actiontest.Must(t, c.Node(3).Stop(t.Context())) // its process ends a little after its port is closed
@@ -219,7 +219,7 @@ func stopAsForecast(t *testing.T, c *cluster.Cluster) {
 		t.Fatalf("%+v", result)
 	}
 	actiontest.Must(t, c.Node(2).Start(t.Context()))
-	mustRun(console, "db1", "stop", "", "stopped; db2 is Primary without it")
+	mustRun(console, "db1", "stop", "", "db2 is still Primary")
 	if got := actiontest.Status(t, c.Node(2), "wsrep_cluster_status"); got != "Primary" {
 		t.Errorf("the last member is %s", got)
 	}

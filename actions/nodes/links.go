@@ -21,27 +21,23 @@ var endRows = []*nodeRow{{
 	about: "forgets its source: for a replica that has taken over", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
 	statements: []statementSpec{{isCommand: true, script: forgetLinks}},
 	checks:     []Check{Answers, knowsLinks, hasSource, allApplied},
-	effects: func(c *Case) []string {
-		out := []string{
-			c.node.Name + " no longer replicates from " + phrase.And(c.SourceNames(c.node)) + ", not even after a restart",
-			"source, account and position are forgotten; it is at " + linkPositions(c) + " now",
-		}
-		if !c.node.WithoutGalera() {
-			out = append(out, "the cluster gets no more writes from "+phrase.And(c.SourceNames(c.node)))
-		}
-		return out
+	risks: func(c *Case) []string {
+		return []string{c.noMoreWrites(phrase.And(c.SourceNames(c.node)), ", not even after a restart")}
 	},
-	unknowns: []string{"what the source still writes: it will not arrive here"},
-	verify:   "its links are checked until none is left",
-	undo:     "none: set the link up again by hand",
+	effects: func(c *Case) []string {
+		return []string{"The source, the account and the position (" + linkPositions(c) + ") are forgotten."}
+	},
+	unknowns: []string{"It is unknown whether the source still takes writes."},
+	verify:   "The links are checked until none is left.",
+	undo:     "This cannot be undone. Set the link up again by hand.",
 	checkEffect: func(c *Case) (actions.Stage, string) {
 		switch r := c.node.Sample.Slow.Replication; {
 		case !c.node.Up() || r == nil || r.Error != "" || !r.At.After(c.sentAt):
-			return actions.Verifying, "its links have not been read since"
+			return actions.Verifying, linksUnread
 		case len(r.Sources) > 0:
-			return actions.Verifying, "it still has a link"
+			return actions.Verifying, c.node.Name + " still has a link."
 		}
-		return actions.Done, "it has no source"
+		return actions.Done, c.node.Name + " has no source."
 	},
 	verifyTimeout: 30 * time.Second,
 }}

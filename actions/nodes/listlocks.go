@@ -19,17 +19,17 @@ var lockRows = []*nodeRow{{
 	checks:     []Check{Answers, lacksLockList, noServerLock, hasRoom},
 	effects: func(c *Case) []string {
 		return []string{
-			c.node.Name + " then lists its metadata locks, and the verdict names the holder",
-			"no session is ended, and nothing is replicated",
+			c.node.Name + " then lists its metadata locks, and the verdict names the holder.",
+			"No session is ended, and nothing is replicated.",
 		}
 	},
-	verify: "the locks are read until the server lists them, for up to 15 s",
-	undo:   "SET SESSION wsrep_on = OFF; UNINSTALL SONAME 'metadata_lock_info'",
+	verify: "The locks are read until the server lists them, for up to 15 s.",
+	undo:   "Run SET SESSION wsrep_on = OFF, and then UNINSTALL SONAME 'metadata_lock_info'.",
 	checkEffect: func(c *Case) (actions.Stage, string) {
 		if locks := c.node.Sample.Slow.Locks; locks == nil || !locks.Metadata {
-			return actions.Verifying, "its locks have not been read since"
+			return actions.Verifying, "The locks of " + c.node.Name + " have not been read again yet."
 		}
-		return actions.Done, c.node.Name + " lists its metadata locks"
+		return actions.Done, c.node.Name + " lists its metadata locks."
 	},
 	verifyTimeout: 15 * time.Second,
 }}

@@ -25,7 +25,7 @@ func (row *nodeRow) concerns(n *model.Node, target string) bool {
 }
 
 // addManager adds the precondition that no manager stands in the way, and returns how the node's own would react otherwise.
-func (c *rowCase) addManager(p *actions.Plan) (effects []string) {
+func (c *rowCase) addManager(p *actions.Plan) (risks []string) {
 	reading := func(id string) *actions.Reading {
 		if i := slices.IndexFunc(c.readings, func(r *actions.Reading) bool { return r.Node == id }); i >= 0 {
 			return c.readings[i]
@@ -43,7 +43,7 @@ func (c *rowCase) addManager(p *actions.Plan) (effects []string) {
 		p.Add(found)
 	}
 	if r := c.reaction(c.node.Manager); r.Text != "" && !r.Refuses {
-		return []string{"under " + c.node.Manager.Kind.Name() + ", " + r.Text}
+		return []string{"Under " + c.node.Manager.Kind.Name() + ", " + r.Text + "."}
 	}
 	return nil
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/galeratop/galeratop/internal/server/dialect"
 	"github.com/galeratop/galeratop/internal/server/quote"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/model/mark"
 	"github.com/galeratop/galeratop/phrase"
 )
 
@@ -42,33 +41,28 @@ var moveRows = []*nodeRow{
 			sourceCheck("the new source has everything the replica has received", hasAll),
 			sourceCheck("the new source still has the binary logs from there on", logsGoBack),
 		},
+		risks: moveRisks,
 		effects: func(c *Case) []string {
 			l, to := c.move()
 			if to == nil {
 				return nil
 			}
 			out := []string{
-				c.node.Name + " resumes from its position and gets the writes of " + to.Name + " from then on",
-				"account, TLS, filters and delay of the link stay as they are",
+				c.node.Name + " resumes from its position, and gets the writes of " + to.Name + ".",
+				"The account, TLS, filters and delay of the link stay as they are.",
 			}
-			if others := galera.Counterparts(c.Snapshot, c.node, l); len(others) > 0 && !c.node.WithoutGalera() {
-				out = append(out, "the standby links on "+actions.Names(others)+" still point at "+c.SourceName(l)+": change them too, or they cannot take over")
-			}
-			if links := to.Links(); len(links) > 0 {
-				text := to.Name + " replicates from " + phrase.And(c.SourceNames(to)) + " itself"
-				if slices.ContainsFunc(links, func(l model.Source) bool { return !l.Running() }) {
-					text += ", and that link is down: " + c.node.Name + " receives only what clients write to " + to.Name
-				}
-				out = append(out, text)
+			if len(to.Links()) > 0 {
+				out = append(out, to.Name+" itself replicates from "+phrase.And(c.SourceNames(to))+".")
 			}
 			if e := l.SQLError; e.Code != 0 {
-				out = append(out, fmt.Sprintf("the event that stopped it recurs: error %d, %s", e.Code, mark.Message(e.Text)))
+				out = append(out, stopsAgain(e))
 			}
 			return out
 		},
-		unknowns:    []string{"whether the new source accepts the replication account, and whether it can be reached from there"},
-		verify:      "its link is watched until both threads run with the new source, or one reports an error",
-		undo:        "switch back to the old source the same way",
+		unknownRisks: []string{"Replication stops if the new source cannot be reached from the replica, " +
+			"or refuses its account."},
+		verify:      "The link is watched until both threads run with the new source, or one reports an error.",
+		undo:        "Switch back to the old source in the same way.",
 		checkEffect: verifyMoved, verifyTimeout: 30 * time.Second, rereadAll: true, rereadLogs: true,
 		undoWith: func(c *Case) (id, value string) {
 			l, _ := c.move()
@@ -82,6 +76,22 @@ var moveRows = []*nodeRow{
 			return "", ""
 		},
 	},
+}
+
+func moveRisks(c *Case) (out []string) {
+	l, to := c.move()
+	if to == nil {
+		return nil
+	}
+	if slices.ContainsFunc(to.Links(), func(l model.Source) bool { return !l.Running() }) {
+		out = append(out, "A link of "+to.Name+" is down, so "+c.node.Name+" receives only what clients write to "+
+			to.Name+".")
+	}
+	if others := galera.Counterparts(c.Snapshot, c.node, l); len(others) > 0 && !c.node.WithoutGalera() {
+		out = append(out, "The standby links on "+actions.Names(others)+" still point at "+c.SourceName(l)+". "+
+			"Change them too, or they cannot take over.")
+	}
+	return out
 }
 
 // moveTo returns the label of a move: the new source, and the link if there are several.
@@ -377,14 +387,15 @@ func caughtUp(c *Case) (actions.Stage, string) {
 	l, to := c.move()
 	switch {
 	case to == nil || !to.Up() || !c.node.Up():
-		return actions.Verifying, "a server does not answer; replication is stopped"
+		return actions.Verifying, "A server does not answer, and replication is stopped."
 	case !l.Idle():
-		return actions.Verifying, linkState(l)
+		return actions.Verifying, linkSentence(l)
 	}
 	if at := galera.CompareSource(c.Snapshot, c.node, l, to); at.Lacks != "" {
-		return actions.Verifying, "stopped, and " + to.Name + " still lacks " + at.Lacks + ": undo starts replication again"
+		return actions.Verifying, "Replication is stopped, and " + to.Name + " still lacks " + at.Lacks + ". " +
+			"An undo starts replication again."
 	}
-	return actions.Done, "stopped at " + linkPosition(l)
+	return actions.Done, "Replication is stopped at " + linkPosition(l) + "."
 }
 
 func verifyMoved(c *Case) (actions.Stage, string) {
@@ -395,11 +406,11 @@ func verifyMoved(c *Case) (actions.Stage, string) {
 	e := l.Error()
 	switch {
 	case to == nil || c.SourceOf(l) != to:
-		return actions.Verifying, "it still uses " + c.SourceName(l)
+		return actions.Verifying, c.node.Name + " still uses " + c.SourceName(l) + "."
 	case l.Running():
-		return actions.Done, "replicates from " + to.Name + "; " + linkPosition(l)
+		return actions.Done, c.node.Name + " replicates from " + to.Name + ", and is at " + linkPosition(l) + "."
 	case e.Code != 0:
-		return actions.Wrong, fmt.Sprintf("it does not work with %s: error %d: %s", to.Name, e.Code, e.Text)
+		return actions.Wrong, withError("Replication from "+to.Name+" does not work", e)
 	}
-	return actions.Verifying, linkState(l)
+	return actions.Verifying, linkSentence(l)
 }

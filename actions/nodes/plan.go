@@ -9,8 +9,10 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/permit"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // NameOf returns the menu name of an action; "" if the ID is unknown.
@@ -124,7 +126,8 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	}
 	p := &actions.Plan{
 		Action: row.id, Cluster: cmp.Or(session.Cluster, c.Cluster), Level: session.Raise(row.level),
-		Unknowns: row.unknowns, Verify: row.verify, Declared: c.declared, Subject: subject, Tick: c.Tick, Session: session,
+		Unknowns: slices.Clone(row.unknowns), Verify: row.verify, Declared: c.declared,
+		Subject: subject, Tick: c.Tick, Session: session,
 	}
 	if c.node == nil {
 		p.Title = row.formatTitle(subject.node, subject.value)
@@ -144,7 +147,7 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	if row.atBalancers != nil {
 		c.planShift(&subject.drain)
 	}
-	warnings := c.addManager(p)
+	reactions := c.addManager(p)
 	c.addChecks(p)
 	if old == nil {
 		needed, leftOut := c.targets()
@@ -160,13 +163,25 @@ func (c *rowCase) plan(session actions.Session, subject *nodeSubject, old *actio
 	if p.Refusal() == "" && len(p.Steps) == 0 {
 		p.Reject(actions.NewRefusal(actions.CodeNothingToDo, c.nothingToDo()))
 	}
-	if row.effects != nil && c.node.Sample != nil {
-		p.Effects = row.effects(c.Case)
-	}
-	p.Effects = append(p.Effects, warnings...)
+	c.describe(p)
+	risk.Add(p, reactions...)
 	p.Undo = c.undoText(subject)
 	p.Split()
 	return p
+}
+
+// describe adds the row's effects and risks.
+func (c *rowCase) describe(p *actions.Plan) {
+	risk.AddUnknown(p, c.row.unknownRisks...)
+	if c.node.Sample == nil {
+		return
+	}
+	if c.row.effects != nil {
+		p.Effects = append(p.Effects, c.row.effects(c.Case)...)
+	}
+	if c.row.risks != nil {
+		risk.Add(p, c.row.risks(c.Case)...)
+	}
 }
 
 // formatTitle fills in the placeholders of the title.
@@ -234,7 +249,7 @@ func (c *Case) steps(subject *nodeSubject) []actions.Step {
 		if isShutdown(t) && actions.RejectsQueries(n) {
 			out = append(out, actions.Step{
 				Node: n.ID, Name: n.Name, Text: actions.DirtyReads, Target: -1,
-				About: n.Name + " refuses statements now, even SHUTDOWN; this lets the session run it",
+				About: n.Name + " refuses statements now, even SHUTDOWN. This lets the session run them.",
 			})
 		}
 		step := actions.Step{Node: n.ID, Name: n.Name, Text: t.statement(c, n), About: t.about(n), Target: i}
@@ -271,7 +286,7 @@ func (t *nodeTarget) about(n *model.Node) string {
 		return ""
 	}
 	name := t.spec.setting.name(n)
-	return fmt.Sprintf("%s is %s now", name, t.was)
+	return fmt.Sprintf("%s is %s now.", name, t.was)
 }
 
 // membershipChanged refuses the plan if the node has rejoined the group, or its component has changed, since the plan
@@ -350,7 +365,7 @@ func (t *nodeTarget) changedOn(n *model.Node) *actions.Refusal {
 // nothingToDo explains why the plan has no steps.
 func (c *rowCase) nothingToDo() string {
 	if c.shift != nil && c.shift.Reaches() {
-		return "nothing to do: " + traffic.Whereabouts(c.Snapshot, c.node.ID)
+		return "there is nothing to do. " + traffic.Whereabouts(c.Snapshot, c.node.ID)
 	}
 	for i := range c.row.statements {
 		t := &c.row.statements[i]
@@ -385,11 +400,12 @@ func (c *rowCase) undoText(subject *nodeSubject) string {
 			all = append(all, t.spec.setting.set(n, t.was))
 		}
 		if st := t.balancer; st != nil && st.Undo != "" {
-			all = append(all, "at "+st.Balancer+", "+st.Undo)
+			all = append(all, st.Undo+" at "+st.Balancer)
 		}
 	}
+	text := "The action \"" + opposite.name + "\" undoes this"
 	if len(all) == 0 {
-		return opposite.name
+		return text + "."
 	}
-	return opposite.name + ": " + strings.Join(all, "; ")
+	return text + " with " + phrase.And(all) + "."
 }

@@ -27,13 +27,13 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 		effect    string
 		undo      string
 	}{
-		{"desync", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "fall behind without limit", "Resync: SET GLOBAL wsrep_desync = OFF"},
-		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "becomes Synced", "Desync: SET GLOBAL wsrep_desync = ON"},
-		{"drain", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "served as before", "wsrep_desync = OFF"},
+		{"desync", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "fall behind without limit", "SET GLOBAL wsrep_desync = OFF"},
+		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "becomes Synced", "SET GLOBAL wsrep_desync = ON"},
+		{"drain", "", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "keeps sending clients", "wsrep_desync = OFF"},
 		{"drain", "", mysql, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_desync = ON", "clustercheck", "Undrain"},
 		{
 			"drain", "", percona, nil, actions.LevelNode, "db1: SET GLOBAL pxc_maint_mode = MAINTENANCE",
-			"send it no new clients", "Undrain: SET GLOBAL pxc_maint_mode = DISABLED",
+			"no new clients", "SET GLOBAL pxc_maint_mode = DISABLED",
 		},
 		{
 			"drain-kill", "", percona, nil, actions.LevelNode,
@@ -52,13 +52,13 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 			"db1: SET GLOBAL wsrep_provider_gcs_fc_limit = 64", "", "wsrep_provider_gcs_fc_limit = 16",
 		},
 		{"fc-factor", "0.5", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_provider_options = 'gcs.fc_factor=0.5'", "share of its limit", "gcs.fc_factor=1.0"},
-		{"appliers", "16", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_slave_threads = 16", "new appliers", "wsrep_slave_threads = 4"},
+		{"appliers", "16", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_slave_threads = 16", "New appliers", "wsrep_slave_threads = 4"},
 		{"appliers", "16", percona, func(w actiontest.World) { w.Set(1, "wsrep_applier_threads", "4") }, actions.LevelNode, "db1: SET GLOBAL wsrep_applier_threads = 16", "", "wsrep_applier_threads = 4"},
 		{
 			"weight", "3", maria, nil, actions.LevelNode, "db1: SET GLOBAL wsrep_provider_options = 'pc.weight=3'",
-			"then: total weight 5, a single crash can cost quorum; without db1 (weight 3) the rest stops", "pc.weight=1",
+			"is 5, and a single crash can cost quorum. Without db1 (weight 3), the rest stops", "pc.weight=1",
 		},
-		{"reconnect", "", maria, nil, actions.LevelNode, "db1: " + reconnect, "its clients are disconnected", ""},
+		{"reconnect", "", maria, nil, actions.LevelNode, "db1: " + reconnect, "are disconnected", ""},
 		{
 			"evict", "", maria, func(w actiontest.World) {
 				w.Silence(1)
@@ -80,26 +80,26 @@ func TestActionsOnANodeSayWhatTheyRun(t *testing.T) {
 				w.Status(3, "wsrep_evs_evict_list", "a1b2c3d4-0001,ffff-0009")
 			}, actions.LevelNode,
 			"db2: SET GLOBAL wsrep_provider_options = 'evs.evict='; db3: SET GLOBAL wsrep_provider_options = 'evs.evict='",
-			"lets back in: db1 (a1b2c3d4-0001), ffff-0009", "Evict",
+			"db1 (a1b2c3d4-0001) and ffff-0009", "Evict",
 		},
 		{
 			"resync", "", maria, func(w actiontest.World) {
 				w.Set(1, "wsrep_desync", "ON")
 				w.Status(1, "wsrep_local_state", "2", "wsrep_local_recv_queue", "5000")
-			}, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "WARNING: 5000 write-sets are queued there. From 28 on, it blocks ALL WRITERS", "Desync",
+			}, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "5000 write-sets, since its limit is 28", "Desync",
 		},
-		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON"); w.Status(1, "wsrep_local_recv_queue", "7") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "7 write-sets are queued there, below the 28", "Desync"},
+		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON"); w.Status(1, "wsrep_local_recv_queue", "7") }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "7 write-sets are queued, below the 28", "Desync"},
 		{"resync", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_desync", "ON"); w.On(1).Status.RecvQueue = model.Num{} }, actions.LevelYes, "db1: SET GLOBAL wsrep_desync = OFF", "is unknown", "Desync"},
 		{"drain", "", maria, func(w actiontest.World) {
 			w.Transaction(1, model.Transaction{Thread: 7})
 			w.Findings = []model.Finding{{Rule: "zombie", About: "db1", Action: "drain"}}
-		}, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "open transactions (1 now)", "Undrain"},
+		}, actions.LevelNode, "db1: SET GLOBAL wsrep_reject_queries = ALL", "transactions (1 now)", "Undrain"},
 		{"reconnect", "", maria, func(w actiontest.World) {
 			w.Status(1, "wsrep_cluster_status", "non-Primary", "wsrep_local_state", "0", "wsrep_incoming_addresses", "db1:3306",
 				"wsrep_cluster_state_uuid", "00000000-0000-0000-0000-000000000000", "wsrep_local_state_uuid", "4a9c1f6e-0000-11f0-9b1e-8e0d5e3c1a77", "wsrep_last_committed", "990")
-		}, actions.LevelNode, "db1: " + reconnect, "its clients are disconnected", ""},
-		{"stop", "", maria, nil, actions.LevelNode, "db1: SHUTDOWN", "the rest stays Primary: total weight 2, a single crash can cost quorum", "start the service"},
-		{"stop", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, actions.LevelNode, "db1: " + actions.DirtyReads + "; db1: SHUTDOWN", "the rest stays", "start"},
+		}, actions.LevelNode, "db1: " + reconnect, "are disconnected", ""},
+		{"stop", "", maria, nil, actions.LevelNode, "db1: SHUTDOWN", "a single crash can then cost quorum", "Start the service"},
+		{"stop", "", maria, func(w actiontest.World) { w.Set(1, "wsrep_reject_queries", "ALL") }, actions.LevelNode, "db1: " + actions.DirtyReads + "; db1: SHUTDOWN", "The rest stays", "Start"},
 		{"make-primary", "", maria, actiontest.World.LoseQuorum, actions.LevelCluster, "db1: SET GLOBAL wsrep_provider_options = 'pc.bootstrap=1'", "becomes Primary", ""},
 		{"make-primary", "", maria, func(w actiontest.World) { w.LoseQuorum(); w.Set(1, "wsrep_provider_pc_bootstrap", "OFF") }, actions.LevelCluster, "db1: SET GLOBAL wsrep_provider_pc_bootstrap = ON", "", ""},
 	} {

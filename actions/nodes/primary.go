@@ -20,35 +20,36 @@ var primaryRows = []*nodeRow{{
 	id: "make-primary", name: "Make Primary", title: "Make the component of {node} the Primary one",
 	does:  effect.MakesPrimary,
 	about: "restores quorum by hand (pc.bootstrap), on one node of a cluster without a Primary Component", level: actions.LevelCluster,
-	statements: []statementSpec{{setting: pcBootstrap, to: "1", isCommand: true}},
-	checks:     []Check{Answers, isCutOff, Stable},
-	effects: func(c *Case) []string {
-		missing := c.maybeRunning()
-		warnings := make([]string, len(missing))
-		for i, n := range missing {
-			warnings[i] = effect.ReturnWarning(n.Name)
+	statements:   []statementSpec{{setting: pcBootstrap, to: "1", isCommand: true}},
+	checks:       []Check{Answers, isCutOff, Stable},
+	unknownRisks: []string{effect.SplitBrain},
+	risks: func(c *Case) (out []string) {
+		for _, n := range c.maybeRunning() {
+			out = append(out, effect.ReturnWarning(n.Name))
 		}
-		return append([]string{
-			"the component of " + c.node.Name + " (" + c.company() + ") becomes Primary and takes writes again",
-			"nodes that can reach it later join it, by IST if they are behind",
-		}, warnings...)
+		return out
 	},
-	unknowns: []string{
-		"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain",
+	effects: func(c *Case) []string {
+		return []string{
+			"The component of " + c.node.Name + " (" + c.company() + ") becomes Primary and takes writes again.",
+			"Nodes that can reach it later join it, by IST if they are behind.",
+		}
 	},
-	verify: "the server's OK proves nothing: status is polled until its wsrep_cluster_status is Primary and it " +
-		"is Synced, for up to 30 s",
+	verify: "The status is polled until the node is Primary and Synced, for up to 30 s.",
 	checkEffect: func(c *Case) (actions.Stage, string) {
 		if !c.node.Up() || !c.node.Sample.At.After(c.sentAt) {
-			return actions.Verifying, "not seen since"
+			return actions.Verifying, c.node.Name + " has not answered since the command."
 		}
 		if !c.node.Status().InPrimary() {
-			return actions.Verifying, "the server said OK, wsrep_cluster_status is still " + c.node.Status().ClusterStatus
+			return actions.Verifying, "The server said OK, but wsrep_cluster_status is still " +
+				c.node.Status().ClusterStatus + "."
 		}
 		if !c.node.Synced() {
-			return actions.Verifying, "Primary; its state is " + c.node.Status().State().String()
+			return actions.Verifying, c.node.Name + " is Primary, and its state is " +
+				c.node.Status().State().String() + "."
 		}
-		return actions.Done, "Primary and Synced, " + phrase.Count(int(c.node.Status().ClusterSize.Or(1)), "member")
+		members := phrase.Count(int(c.node.Status().ClusterSize.Or(1)), "member")
+		return actions.Done, c.node.Name + " is Primary and Synced, in a cluster of " + members + "."
 	},
 	verifyTimeout: 30 * time.Second, statementTimeout: 15 * time.Second, rereadAll: true, rereadMembers: true,
 }}
@@ -60,7 +61,7 @@ func (c *Case) component() *model.Component { return lookup.ComponentOf(c.Snapsh
 func (c *Case) company() string {
 	home := c.component()
 	if home == nil || (len(home.Nodes) == 1 && home.Size.V <= 1) {
-		return "it alone"
+		return "no other node"
 	}
 	names := lookup.MemberNames(c.Snapshot, slices.Concat(home.Nodes, home.Silent)...)
 	if more := int(home.Size.V) - len(names); more > 0 {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge"
@@ -26,20 +27,19 @@ var reconnectRows = []*nodeRow{
 		about: "leaves and rejoins the cluster over the same wsrep_cluster_address", level: actions.LevelNode,
 		statements: []statementSpec{{sql: reconnect, isCommand: true}},
 		checks:     []Check{Answers, addressJoins, notLastMember, oneHistory, notVotedOut, notDiverged, servedByIST, stillConnected},
+		unknownRisks: []string{
+			"If the node was ever Primary on its own, an IST leaves its rows different. It must then rejoin by SST " +
+				"instead.",
+			"If MariaDB was bootstrapped by an empty gcomm:// while it ran, it bootstraps again, " +
+				"which causes a split brain.",
+		},
+		risks: func(c *Case) []string { return []string{leaving.Clients(c.node.Name, Connections(c.node))} },
 		effects: func(c *Case) []string {
-			return []string{
-				fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", Connections(c.node)),
-				"it refuses queries until it is back; the statement may take 30 s",
-			}
+			return []string{c.node.Name + " refuses queries until it is back, which may take 30 s."}
 		},
-		unknowns: []string{
-			"whether it joins: the server answers OK even if that fails",
-			"whether it was Primary on its own before this console was watching: then its rows differ, " +
-				"IST leaves them so, and it must rejoin by SST instead",
-			"on MariaDB, whether it was ever bootstrapped by an empty gcomm:// while running: it remembers that, and would bootstrap again",
-		},
-		verify: "status is polled until it has a new id in the cluster and is Synced in the Primary " +
-			"Component, for up to 60 s",
+		unknowns: []string{"The server answers OK even if it fails to join."},
+		verify: "The status is polled until the node has a new ID and is Synced in the Primary Component, " +
+			"for up to 60 s.",
 		checkEffect: verifyRejoined, verifyTimeout: time.Minute, statementTimeout: 40 * time.Second, rereadAll: true,
 	},
 }
@@ -67,7 +67,8 @@ func stillConnected(c *Case) actions.Check {
 	}
 	out := actions.Unproven(text, c.node.Name+" is Disconnected. Stop and start it, which keeps its position").RefusedAs("disconnected")
 	out.Waivers = []actions.Waiver{{
-		Risk: "its server may abort and forget its position, which costs a full SST", Words: "it may abort", Deliberate: true,
+		Risk:  "The server may abort and forget its position, which costs a full SST.",
+		Words: "it may abort", Deliberate: true,
 	}}
 	return out
 }
@@ -132,7 +133,8 @@ func notDiverged(c *Case) actions.Check {
 	out := actions.Require(false, text, c.node.Name+": "+why+"; "+wayBack(c)).RefusedAs("diverged")
 	if c.Divergence(c.node.ID) != nil && !c.GivenUp(c.node.ID) {
 		out.Waivers = []actions.Waiver{{
-			Risk:  "if its rows were not compared with the others', IST leaves them as they are, and it reports Synced with different data",
+			Risk: "Unless the rows of " + c.node.Name + " were compared with the others', " +
+				"it may report Synced with different data, since an IST leaves them as they are.",
 			Words: c.node.Name + " has the right data",
 		}}
 	}
@@ -149,7 +151,8 @@ func servedByIST(c *Case) actions.Check {
 	case galera.ProspectUnknown:
 		return actions.Unproven(text, f.Why).RefusedAs("ist-unknown")
 	}
-	return actions.Require(false, text, f.Why+": a running server cannot take an SST; stop it and start it instead").RefusedAs("needs-sst")
+	return actions.Require(false, text, f.Why+". A running server cannot take an SST, so stop it and start it "+
+		"instead").RefusedAs("needs-sst")
 }
 
 func notVotedOut(c *Case) actions.Check {
@@ -162,11 +165,11 @@ func verifyRejoined(c *Case) (actions.Stage, string) {
 	s := c.node.Status()
 	switch {
 	case !c.node.Up() || !c.node.Sample.At.After(c.sentAt):
-		return actions.Verifying, "it does not answer yet"
+		return actions.Verifying, c.node.Name + " does not answer yet."
 	case s.GcommUUID == c.before.Status().GcommUUID && s.GcommUUID != "":
-		return actions.Verifying, "it has not left the cluster yet"
+		return actions.Verifying, c.node.Name + " has not left the cluster yet."
 	case !c.node.Synced():
-		return actions.Verifying, "rejoining: " + StateText(c.node)
+		return actions.Verifying, c.node.Name + " is rejoining, and is " + StateText(c.node) + "."
 	}
-	return actions.Done, "back in the cluster and Synced"
+	return actions.Done, c.node.Name + " is back in the cluster and Synced."
 }

@@ -36,9 +36,9 @@ var replicationRows = []*nodeRow{
 			}
 			return "stop-replication", ""
 		},
-		undo: "by hand, link by link: the others were already running",
+		undo: "Stop the links by hand, since some of them were already running.",
 		effects: func(c *Case) []string {
-			out := []string{c.node.Name + " resumes where it stopped: " + linkPositions(c)}
+			out := []string{c.node.Name + " resumes where it stopped, at " + linkPositions(c) + "."}
 			for _, l := range c.node.Links() {
 				if e := l.SQLError; e.Code != 0 {
 					out = append(out, stopsAgain(e))
@@ -46,7 +46,7 @@ var replicationRows = []*nodeRow{
 			}
 			return out
 		},
-		verify:      "its links are watched until both threads run, or one reports an error",
+		verify:      "The links are watched until both threads run, or one reports an error.",
 		checkEffect: verifyLinksStarted, verifyTimeout: 30 * time.Second,
 	},
 	{
@@ -60,17 +60,14 @@ var replicationRows = []*nodeRow{
 			}
 			return "start-replication", ""
 		},
-		undo: "by hand, link by link: the others were already stopped",
-		effects: func(c *Case) []string {
-			out := []string{"it falls behind from now on", "a transaction that is being applied is finished first, or rolled back and applied again later"}
-			if !c.node.WithoutGalera() {
-				out[0] = "the cluster gets no more writes from " + phrase.And(c.SourceNames(c.node))
-			}
-			return out
+		undo:  "Start the links by hand, since some of them were already stopped.",
+		risks: func(c *Case) []string { return []string{c.noMoreWrites(phrase.And(c.SourceNames(c.node)), "")} },
+		effects: func(*Case) []string {
+			return []string{"A transaction that is being applied is finished, or applied again later."}
 		},
-		unknowns:    []string{"for how long the source keeps its binary logs: once they are purged, it cannot resume"},
-		verify:      "its links are watched until both threads have stopped",
-		checkEffect: verifyLinksStopped, verifyTimeout: 30 * time.Second,
+		unknownRisks: []string{"Replication cannot resume once the source has purged its binary logs."},
+		verify:       "The links are watched until both threads have stopped.",
+		checkEffect:  verifyLinksStopped, verifyTimeout: 30 * time.Second,
 	},
 	{
 		id: "take-over-replication", name: "Take over replication", title: "Let {node} replicate in place of another member",
@@ -86,14 +83,15 @@ var replicationRows = []*nodeRow{
 		},
 		checks: []Check{Answers, isSynced, knowsLinks, oneLink, nobodyElseReplicates, queueEmpty, positionKnown},
 		effects: func(c *Case) []string {
-			l := c.link()
-			return []string{
-				"the cluster gets the writes of " + c.SourceName(l) + " through " + c.node.Name + " from now on, from the first one that it lacks",
-				"the previous member starts its own link when its server starts: set skip_slave_start in its option file before it comes back, or transactions are applied twice and it is expelled as inconsistent",
-			}
+			return []string{"The cluster gets the writes of " + c.SourceName(c.link()) + " through " + c.node.Name +
+				", from the first one that it lacks."}
 		},
-		unknowns:    []string{"whether the source still has the binary logs from there on"},
-		verify:      "its link is watched until both threads run, or one reports an error",
+		risks: func(*Case) []string {
+			return []string{"Set skip_slave_start in the option file of the previous member before it comes back. " +
+				"Otherwise it applies transactions twice, and is expelled as inconsistent."}
+		},
+		unknowns:    []string{"It is unknown whether the source still has the binary logs from that position on."},
+		verify:      "The link is watched until both threads run, or one reports an error.",
 		checkEffect: verifyLinksStarted, verifyTimeout: 30 * time.Second, rereadAll: true,
 	},
 	{
@@ -101,8 +99,12 @@ var replicationRows = []*nodeRow{
 		does:  effect.Adjusts, // it is only for servers outside a cluster
 		about: "lets only replication and administrators write", level: actions.LevelNode, allowsPlain: true, onlyPlain: true, opposite: "writable",
 		statements: []statementSpec{{setting: readOnly, to: "ON"}}, checks: []Check{Answers, settingKnown(readOnly)},
-		effects: func(c *Case) []string {
-			return []string{"clients that write to " + c.node.Name + " get an error", "accounts with SUPER or READ_ONLY ADMIN can still write", "it lasts until the next restart: put read_only=ON into its option file too"}
+		risks: func(c *Case) []string { return []string{"Clients that write to " + c.node.Name + " get an error."} },
+		effects: func(*Case) []string {
+			return []string{
+				"Accounts with SUPER or READ_ONLY ADMIN can still write.",
+				"This lasts until a restart, so put read_only=ON into the option file too.",
+			}
 		},
 		verify: verifyByValue,
 	},
@@ -111,14 +113,24 @@ var replicationRows = []*nodeRow{
 		does:  effect.Opens,
 		about: "ends read_only; for a replica that takes over", level: actions.LevelNode, allowsPlain: true, onlyPlain: true, opposite: "read-only",
 		statements: []statementSpec{{setting: readOnly, to: "OFF"}}, checks: []Check{Answers, notReplicating, settingKnown(readOnly)},
-		effects: func(c *Case) []string {
+		effects: func(c *Case) []string { return []string{"Clients can write to " + c.node.Name + "."} },
+		risks: func(c *Case) []string {
 			if len(c.node.Links()) == 0 {
 				return nil
 			}
-			return []string{"what is written to " + c.node.Name + " from now on is missing on its source"}
+			return []string{"What is written to " + c.node.Name + " from now on is missing on its source."}
 		},
 		verify: verifyByValue,
 	},
+}
+
+// noMoreWrites is the risk of a link that stops. rest ends the sentence.
+func (c *Case) noMoreWrites(source, rest string) string {
+	who := "The cluster"
+	if c.node.WithoutGalera() {
+		who = c.node.Name
+	}
+	return who + " gets no more writes from " + source + rest + "."
 }
 
 // knowsLinks requires that the account can read the replication status and that the server supports the statements.
@@ -247,11 +259,21 @@ func positionKnown(c *Case) actions.Check {
 	return actions.Require(true, text, at.String())
 }
 
+var threadStates = map[model.Flag]string{model.On: "runs", model.Off: "is stopped", model.Unknown: "is connecting"}
+
 func linkState(l *model.Source) string {
-	word := func(f model.Flag) string {
-		return map[model.Flag]string{model.On: "runs", model.Off: "is stopped", model.Unknown: "is connecting"}[f]
-	}
-	return "from " + l.Host + ": receiving " + word(l.Receives) + ", applying " + word(l.Applies)
+	return "from " + l.Host + ": receiving " + threadStates[l.Receives] + ", applying " + threadStates[l.Applies]
+}
+
+// linkSentence is linkState for a result.
+func linkSentence(l *model.Source) string {
+	return "The thread that receives from " + l.Host + " " + threadStates[l.Receives] + ", " +
+		"and the one that applies " + threadStates[l.Applies] + "."
+}
+
+// withError ends a clause with the error of a link.
+func withError(clause string, e model.ReplicationError) string {
+	return fmt.Sprintf("%s (error %d: %s).", clause, e.Code, e.Text)
 }
 
 func linkPositions(c *Case) string {
@@ -292,7 +314,10 @@ func (c *Case) settledLinks() []model.Source {
 	return links
 }
 
-const tooEarly = "started; checking that it stays up"
+const (
+	tooEarly    = "Replication has started, and is watched to see that it stays up."
+	linksUnread = "The links have not been read again yet."
+)
 
 func verifyLinksStarted(c *Case) (actions.Stage, string) {
 	links := c.settledLinks()
@@ -301,28 +326,28 @@ func verifyLinksStarted(c *Case) (actions.Stage, string) {
 		switch e := l.Error(); {
 		case l.Running():
 		case e.Code != 0 && (l.Receives == model.Off || l.Applies == model.Off):
-			return actions.Wrong, fmt.Sprintf("it stopped again: error %d: %s", e.Code, e.Text)
+			return actions.Wrong, withError("Replication stopped again", e)
 		default:
-			return actions.Verifying, linkState(l)
+			return actions.Verifying, linkSentence(l)
 		}
 	}
 	if links == nil {
 		return actions.Verifying, tooEarly
 	}
-	return actions.Done, "both threads run; " + linkPositions(c)
+	return actions.Done, "Both threads run, and " + c.node.Name + " is at " + linkPositions(c) + "."
 }
 
 func verifyLinksStopped(c *Case) (actions.Stage, string) {
 	links := c.freshLinks()
 	for i := range links {
 		if l := &links[i]; !l.Idle() {
-			return actions.Verifying, linkState(l)
+			return actions.Verifying, linkSentence(l)
 		}
 	}
 	if links == nil {
-		return actions.Verifying, "its links have not been read since"
+		return actions.Verifying, linksUnread
 	}
-	return actions.Done, "stopped at " + linkPositions(c)
+	return actions.Done, "Replication is stopped at " + linkPositions(c) + "."
 }
 
 // LinkRestartWarnings warns if starting the server would resume a link that another member has taken over.
@@ -330,7 +355,9 @@ func LinkRestartWarnings(c *Case) []string {
 	links := c.node.Links()
 	for i := range links {
 		if others := c.successors(&links[i]); len(others) > 0 {
-			return []string{"WARNING: its link to " + c.SourceName(&links[i]) + " starts with the server, and " + actions.Names(others) + " has taken over: set skip_slave_start in its option file first"}
+			return []string{"The link to " + c.SourceName(&links[i]) + " starts with the server, although " +
+				actions.Names(others) + " has taken over. Set skip_slave_start in the option file of " +
+				c.node.Name + " first."}
 		}
 	}
 	return nil

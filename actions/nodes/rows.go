@@ -28,9 +28,12 @@ type nodeRow struct {
 	ask                                *question       // the input it needs, if any
 	statements                         []statementSpec // what is sent, in this order
 	checks                             []Check         // what only this action needs
-	effects                            func(*Case) []string
-	unknowns                           []string
-	verify                             string
+	// risks say what is lost or at risk, the worst first, and effects say the rest. An action that cannot hurt has
+	// no risks.
+	risks, effects func(*Case) []string
+	// unknownRisks are the unknowns on which the decision depends. They stand before the other risks.
+	unknownRisks, unknowns []string
+	verify                 string
 	// checkEffect looks for the effect in a newer snapshot. If nil, the new values of the settings are enough.
 	checkEffect      func(*Case) (actions.Stage, string)
 	verifyTimeout    time.Duration // 0: the runner's default

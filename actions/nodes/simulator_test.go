@@ -92,15 +92,15 @@ func TestSettingsOfASimulatedNodeAreChangedAndRestored(t *testing.T) {
 					{"desync", "", "desynced"},
 					{"fc-limit", "64", "gcs.fc_limit is 64"},
 					{"fc-factor", "0.5", "gcs.fc_factor is 0.5"},
-					{"appliers", "9", "is 9, it was 4"},
-					{"weight", "3", "total weight 5"},
+					{"appliers", "9", "is 9, and was 4"},
+					{"weight", "3", "total weight is 5"},
 				} {
 					plans = append(plans, mustRun(c, "db2", a.id, a.value, a.text))
 				}
 				for _, p := range plans {
 					mustUndo(c, p)
 				}
-				plans = []*actions.Plan{mustRun(c, "db2", "drain", "", "it wants no clients"), mustRun(c, "db3", "drain-kill", "", "All 2 steps are done")}
+				plans = []*actions.Plan{mustRun(c, "db2", "drain", "", "wants no clients"), mustRun(c, "db3", "drain-kill", "", "All 2 steps are done")}
 				for _, p := range plans {
 					mustUndo(c, p)
 				}
@@ -112,8 +112,8 @@ func TestSettingsOfASimulatedNodeAreChangedAndRestored(t *testing.T) {
 func TestASimulatedNodeIsStoppedAndTheLastOnesAreNot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, _ := actiontest.Simulated(t, demo.Options{}, actions.Session{})
-		mustRun(c, "db3", "stop", "", "stopped; db1 and db2 are Primary without it")
-		mustRun(c, "db2", "stop", "", "stopped; db1 is Primary without it")
+		mustRun(c, "db3", "stop", "", "db1 and db2 are still Primary")
+		mustRun(c, "db2", "stop", "", "db1 is still Primary")
 		p := Plan(c.Latest(), actions.Session{}, c.NodeID("db1"), "stop", "")
 		if !actiontest.RefusedFor(p, "last-member: db1") {
 			t.Error(actiontest.RefusalText(p))
@@ -132,8 +132,8 @@ func TestATransactionThatASimulatedLinkStoppedAtIsSkipped(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		p := mustRun(c, "db2", "skip-transaction", "", "skipped; both threads run")
-		if !slices.ContainsFunc(p.Effects, func(e string) bool { return strings.Contains(e, "all members of the cluster lack these changes") }) {
+		p := mustRun(c, "db2", "skip-transaction", "", "Both threads run")
+		if !slices.ContainsFunc(p.Effects, func(e string) bool { return strings.Contains(e, "The whole cluster then differs") }) {
 			t.Errorf("%q", p.Effects)
 		}
 	})
@@ -208,7 +208,7 @@ func TestASimulatedClusterIsMadePrimaryByItsMostAdvancedNode(t *testing.T) {
 		}
 		declared := c.Declare(p, "db2 is dead", "db3 is dead")
 		result, _ := c.RunPlan(declared)
-		if result.Stage != actions.Done || !strings.Contains(result.Text, "Primary and Synced, 1 member") {
+		if result.Stage != actions.Done || !strings.Contains(result.Text, "in a cluster of 1 member") {
 			t.Errorf("%+v", result)
 		}
 	})

@@ -22,27 +22,35 @@ var skipRows = []*nodeRow{{
 	about: "a last resort when an event cannot be applied: its data then differs from the source's", level: actions.LevelNode, needsLinks: true, allowsPlain: true,
 	statements: []statementSpec{{isCommand: true, script: skipStatements}},
 	checks:     []Check{Answers, knowsLinks, stoppedByEvent, sameEvent, skipIsExact, notPromoted},
+	risks: func(c *Case) []string {
+		l := c.failedLink()
+		if l.SQLError.Code == 0 {
+			return nil
+		}
+		who := "The whole cluster"
+		if c.node.WithoutGalera() {
+			who = c.node.Name
+		}
+		return []string{
+			"All changes of " + eventOf(l) + " are skipped for good.",
+			who + " then differs from " + c.SourceName(l) + ". Later changes of these rows can stop replication, " +
+				"or go wrong unnoticed.",
+		}
+	},
 	effects: func(c *Case) []string {
 		l := c.failedLink()
 		if l.SQLError.Code == 0 {
 			return nil
 		}
-		out := []string{
-			fmt.Sprintf("it stopped with error %d: %s", l.SQLError.Code, mark.Message(l.SQLError.Text)),
-			"skipped for good: " + eventOf(l) + ", with all rows that it changes, not only the one in the error",
-			c.node.Name + " then differs from " + c.SourceName(l) + ": later changes of these rows can stop it again, or go wrong unnoticed",
-		}
-		for _, does := range l.Failed {
-			out = append(out, "skipped with it: "+mark.Statement(sqltext.MaskLiterals(does))) // plans are logged
-		}
-		if !c.node.WithoutGalera() {
-			out = append(out, "all members of the cluster lack these changes, not only "+c.node.Name)
+		out := []string{withError("Replication has stopped", marked(l.SQLError))}
+		for _, does := range l.Failed { // Plans are logged, so the literals are masked.
+			out = append(out, "The transaction includes "+mark.Statement(sqltext.MaskLiterals(does))+".")
 		}
 		return out
 	},
-	unknowns:    []string{"how many rows differ already: whatever caused this error may have changed more"},
-	verify:      "its link is watched until it applies again, or stops at another error",
-	undo:        "none: copy the rows from the source",
+	unknowns:    []string{"More rows may differ already, since the cause of this error may have changed others."},
+	verify:      "The link is watched until it applies again, or stops at another error.",
+	undo:        "This cannot be undone. Copy the rows from the source.",
 	checkEffect: verifySkipped, verifyTimeout: 30 * time.Second,
 }}
 
@@ -167,15 +175,17 @@ func verifySkipped(c *Case) (actions.Stage, string) {
 	l := linkOf(c.node, was.Connection)
 	switch {
 	case l == nil:
-		return actions.Verifying, "its link is gone"
+		return actions.Verifying, "The link of " + c.node.Name + " is gone."
 	case l.Running():
-		return actions.Done, "skipped; both threads run; " + linkPosition(l)
+		return actions.Done, "The transaction is skipped. Both threads run, and " + c.node.Name + " is at " +
+			linkPosition(l) + "."
 	case l.SQLError.Code != 0 && atSameEvent(l, was):
-		return actions.Wrong, "it still stops at the same event"
+		return actions.Wrong, "Replication still stops at the same event."
 	case l.SQLError.Code != 0:
-		return actions.Wrong, fmt.Sprintf("skipped, and stopped at another event: error %d: %s", l.SQLError.Code, l.SQLError.Text)
+		return actions.Wrong, withError("The transaction is skipped, but another event has stopped replication",
+			l.SQLError)
 	case l.Applies == model.On && l.IOError.Code != 0:
-		return actions.Done, fmt.Sprintf("skipped; it applies, and receives nothing: error %d: %s", l.IOError.Code, l.IOError.Text)
+		return actions.Done, withError("The transaction is skipped, but "+c.node.Name+" receives nothing", l.IOError)
 	}
-	return actions.Verifying, linkState(l)
+	return actions.Verifying, linkSentence(l)
 }

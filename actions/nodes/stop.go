@@ -7,10 +7,12 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -25,26 +27,27 @@ var stopRows = []*nodeRow{
 		about: "shuts the server down, leaving the cluster cleanly", level: actions.LevelNode,
 		statements: []statementSpec{{sql: shutdown, isCommand: true}},
 		checks:     []Check{Answers},
-		effects: func(c *Case) []string {
-			out := []string{
-				fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", Connections(c.node)),
-				"when it rejoins: " + istWindow(c),
-			}
-			if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.split() {
-				out = slices.Insert(out, 1, "the rest stays Primary: "+Forecast(q.Without(c.node.ID), c.node))
-			}
+		risks: func(c *Case) (out []string) {
 			if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
-				out = append(out, lost)
+				out = append(out, prose.Sentence(lost))
 			}
-			return slices.Concat(traffic.StopEffects(c.Snapshot, c.node.ID), out, LinkEffects(c))
+			out = append(out, leaving.Clients(c.node.Name, Connections(c.node)))
+			return slices.Concat(out, traffic.StopRisks(c.Snapshot, c.node.ID), LinkEffects(c))
+		},
+		effects: func(c *Case) (out []string) {
+			if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.split() {
+				out = append(out, leaving.Quorum(q.Without(c.node.ID)))
+			}
+			return append(out, istWindow(c))
 		},
 		unknowns: []string{
-			"how long the shutdown takes: a big rollback or many dirty pages slow it down",
-			"when its process ends: some time after its port closes, and only its host shows it",
-			"whether something on its host restarts the server automatically",
+			leaving.ShutdownTime,
+			"The process ends some time after its port closes, and only its host shows when.",
+			"Something on the host may restart the server automatically.",
 		},
-		verify:      "status is polled until its port is closed and the others are Primary without it, for up to 2 min",
-		undo:        "start the service on its host",
+		verify: "The status is polled until the node's port is closed and the others are Primary without it, " +
+			"for up to 2 min.",
+		undo:        "Start the service on the node's host.",
 		checkEffect: verifyStopped, verifyTimeout: 2 * time.Minute, rereadAll: true,
 	},
 }
@@ -148,26 +151,33 @@ func oneSide(c *Case) actions.Check {
 func istWindow(c *Case) string {
 	for _, w := range galera.Windows(c.Snapshot, galera.GroupRate(c.Snapshot)) {
 		if w.Node == c.node.ID {
-			return w.Describe() + ", from " + c.JoinNames([]string{w.Donor})
+			return "With " + c.JoinNames([]string{w.Donor}) + " as the donor, " + windowText(w) + "."
 		}
 	}
-	return "no donor seen that could serve it by IST: it may need an SST"
+	return c.node.Name + " may need an SST to rejoin, since no donor for an IST was seen."
+}
+
+func windowText(w galera.Window) string {
+	if w.Endless {
+		return "IST works for as long as nothing is written"
+	}
+	return w.Describe()
 }
 
 // verifyStopped checks that the node is gone and the others are Primary without it.
 func verifyStopped(c *Case) (actions.Stage, string) {
 	if c.node.Up() && c.node.Sample.At.After(c.sentAt) {
-		return actions.Verifying, "it still answers: shutdown in progress"
+		return actions.Verifying, c.node.Name + " is shutting down, and still answers."
 	}
 	rest := c.Others(func(n *model.Node) bool { return n.Up() && n.Status().InPrimary() && n.Sample.At.After(c.sentAt) })
 	holding := slices.DeleteFunc(slices.Clone(rest), func(n *model.Node) bool { return !Lists(n, c.node) })
 	switch {
 	case c.node.Link != model.LinkDown:
-		return actions.Verifying, "it no longer answers; its port has not been seen closed yet"
+		return actions.Verifying, c.node.Name + " no longer answers, but its port has not been seen closed yet."
 	case len(rest) == 0:
-		return actions.Verifying, "it is gone; no other node has been seen Primary since"
+		return actions.Verifying, c.node.Name + " is gone, but no other node has been seen Primary since."
 	case len(holding) > 0:
-		return actions.Verifying, actions.Names(holding) + " still " + phrase.Agree(len(holding), "lists", "list") + " it as a member"
+		return actions.Verifying, leaving.Listed(c.node.Name, lookup.Names(holding))
 	}
-	return actions.Done, "stopped; " + actions.Names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " Primary without it"
+	return actions.Done, leaving.Stopped(c.node.Name+" is stopped.", lookup.Names(rest))
 }

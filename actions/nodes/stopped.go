@@ -81,11 +81,14 @@ func (c *Case) stoppedPosition(n *model.Node) (at, lost string) {
 	case g.Known() && g.Value == nil, r.Recovered != nil && p.Blank():
 		return "has no history", ""
 	case !p.Exact():
-		return "is at an unknown position: recover it first", "writes that only " + n.Name + " has are lost, and how many is unknown"
+		return "is at an unknown position: recover it first", "An unknown number of writes that only " + n.Name +
+			" has are lost."
 	case p.UUID != mine.ClusterStateUUID:
-		return "has another history, " + p.UUID, "everything that only " + n.Name + " has is lost"
+		return "has another history, " + p.UUID, "Everything that only " + n.Name + " has is lost."
 	case p.Seqno > mine.LastCommitted.Or(-1):
-		return fmt.Sprintf("is at seqno %d, ahead", p.Seqno), fmt.Sprintf("the write-sets %d to %d, which only %s has, are lost", mine.LastCommitted.Or(-1)+1, p.Seqno, n.Name)
+		const text = "The write-sets %d to %d, which only %s has, are lost."
+		lost = fmt.Sprintf(text, mine.LastCommitted.Or(-1)+1, p.Seqno, n.Name)
+		return fmt.Sprintf("is at seqno %d, ahead", p.Seqno), lost
 	}
 	return fmt.Sprintf("is at seqno %d", p.Seqno), ""
 }

@@ -2,7 +2,6 @@ package nodes
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -41,20 +40,21 @@ var threadRows = []*nodeRow{
 			case p == nil:
 				return nil
 			case !p.applies() && p.link.Applies != model.On:
-				return []string{"it receives but applies nothing: relay logs grow on its disk until applying is started too"}
+				return []string{c.node.Name + " receives but applies nothing, so its relay logs grow until applying " +
+					"is started too."}
 			case !p.applies():
-				return []string{"it receives again, from " + p.link.Received.String()}
+				return []string{c.node.Name + " receives again, from " + p.link.Received.String() + "."}
 			}
-			out := []string{"it applies again, from " + linkPosition(p.link)}
+			out := []string{c.node.Name + " applies again, from " + linkPosition(p.link) + "."}
 			if !p.receives() && p.link.Receives == model.Off {
-				out = append(out, "it receives nothing new until receiving is started too")
+				out = append(out, "Nothing new arrives until receiving is started too.")
 			}
 			if e := p.link.SQLError; e.Code != 0 {
 				out = append(out, stopsAgain(e))
 			}
 			return out
 		},
-		verify:      "its link is watched until this runs, or reports an error",
+		verify:      "The link is watched until the chosen threads run, or report an error.",
 		checkEffect: verifyPartStarted, verifyTimeout: 30 * time.Second,
 		undoWith: func(c *Case) (id, value string) { return "stop-link", c.changedPart(isStopped) },
 	},
@@ -73,24 +73,24 @@ var threadRows = []*nodeRow{
 				return why == "" || !p.isLast(), cmp.Or(why, "nothing is waiting, or the source answers")
 			}),
 		},
-		effects: func(c *Case) []string {
+		risks: func(c *Case) []string {
 			p := c.selectedPart()
 			if p == nil {
 				return nil
 			}
-			out := []string{"it falls behind from now on"}
-			switch {
-			case !p.applies():
-				out[0] = "what it has received is still applied; nothing new arrives"
-			case !p.receives():
-				out = append(out, "it keeps receiving: relay logs grow on its disk")
-			}
-			if !c.node.WithoutGalera() {
-				out = append(out, "the cluster gets no more writes from "+c.SourceName(p.link))
+			out := []string{c.noMoreWrites(c.SourceName(p.link), "")}
+			if !p.receives() {
+				out = append(out, c.node.Name+" keeps receiving, so relay logs grow on its disk.")
 			}
 			return out
 		},
-		verify:      "its link is watched until this has stopped",
+		effects: func(c *Case) []string {
+			if p := c.selectedPart(); p != nil && !p.applies() {
+				return []string{"What " + c.node.Name + " has received is still applied."}
+			}
+			return nil
+		},
+		verify:      "The link is watched until the chosen threads have stopped.",
 		checkEffect: verifyPartStopped, verifyTimeout: 30 * time.Second,
 		undoWith: func(c *Case) (id, value string) { return "start-link", c.changedPart(isRunning) },
 	},
@@ -225,27 +225,32 @@ func verifyPartStarted(c *Case) (actions.Stage, string) {
 	l := p.link
 	switch {
 	case (!p.receives() || l.Receives == model.On) && (!p.applies() || l.Applies == model.On):
-		return actions.Done, linkState(l) + "; " + linkPosition(l)
+		return actions.Done, linkSentence(l) + " The link is at " + linkPosition(l) + "."
 	case p.applies() && l.Applies == model.Off && l.SQLError.Code != 0:
-		return actions.Wrong, fmt.Sprintf("it stopped again: error %d: %s", l.SQLError.Code, l.SQLError.Text)
+		return actions.Wrong, withError("Replication stopped again", l.SQLError)
 	case p.receives() && l.Receives != model.On && l.IOError.Code != 0:
-		return actions.Wrong, fmt.Sprintf("it cannot receive: error %d: %s", l.IOError.Code, l.IOError.Text)
+		return actions.Wrong, withError(c.node.Name+" cannot receive", l.IOError)
 	}
-	return actions.Verifying, linkState(l)
+	return actions.Verifying, linkSentence(l)
 }
 
 func verifyPartStopped(c *Case) (actions.Stage, string) {
 	p := c.selectedPart()
 	if c.freshLinks() == nil || p == nil {
-		return actions.Verifying, "its links have not been read since"
+		return actions.Verifying, linksUnread
 	}
 	if isRunning(p) {
-		return actions.Verifying, linkState(p.link)
+		return actions.Verifying, linkSentence(p.link)
 	}
-	return actions.Done, linkState(p.link) + "; stopped at " + linkPosition(p.link)
+	return actions.Done, linkSentence(p.link) + " The link is at " + linkPosition(p.link) + "."
 }
 
 func stopsAgain(e model.ReplicationError) string {
-	return fmt.Sprintf("the event that stopped it is applied again. Unless its cause is removed, it stops there again: error %d, %s",
-		e.Code, mark.Message(e.Text))
+	return withError("Unless its cause is removed, the same event stops replication again", marked(e))
+}
+
+// marked returns an error whose text privacy mode can hide.
+func marked(e model.ReplicationError) model.ReplicationError {
+	e.Text = mark.Message(e.Text)
+	return e
 }

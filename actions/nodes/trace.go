@@ -11,6 +11,7 @@ import (
 	"github.com/galeratop/galeratop/internal/judge/effect"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors"
 	"github.com/galeratop/galeratop/internal/logs/sqlerrors/plugin"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -26,13 +27,13 @@ var traceRows = []*nodeRow{{
 	checks: []Check{Answers, notLogging, hasRoom, NotDonor},
 	effects: func(c *Case) []string {
 		return []string{
-			"for 3 s, each statement that fails is written to " + plugin.Path(c.node) + ", with its values",
-			"that file is read on the host and removed; nothing is replicated",
+			"For 3 s, each statement that fails is written to " + plugin.Path(c.node) + ", with its values.",
+			"That file is read on the host and removed. Nothing is replicated.",
 		}
 	},
-	unknowns: []string{"whether it sees all clients: " + plugin.Blind},
-	verify:   "the plugin must log no more, and its file must be gone",
-	undo:     "it ends by itself",
+	unknowns: []string{"The trace may miss clients, since " + plugin.Blind + "."},
+	verify:   "The plugin must log no more, and its file must be gone.",
+	undo:     "The trace ends by itself.",
 	run:      trace,
 }}
 
@@ -59,19 +60,19 @@ const codeLogging, codeNoTraceFile = "errors-logged", "no-trace-file"
 // trace switches the plugin on, reads its file, and removes both.
 func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) actions.Outcome {
 	if why := whyNotOurs(ctx, l); why != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: codeLogging, Text: "not run: " + why}
+		return actions.Outcome{Stage: actions.Stopped, Code: codeLogging, Text: prose.Join(notRun, why)}
 	}
 	hosts := r.Runner.Hosts()
 	file := sqlerrors.Next(ctx, hosts, c.node)
 	kept, why := prepareTrace(ctx, hosts, file)
 	if why != "" {
 		inOneLine := strings.NewReplacer("\n  ", " ", "\n", " ").Replace(plugin.ByHand(c.node))
-		text := "not run: " + why + ". Or " + inOneLine
+		text := prose.Join(notRun, why) + " Or " + inOneLine
 		return actions.Outcome{Stage: actions.Stopped, Code: codeNoTraceFile, Text: text}
 	}
 	on := l.Script(ctx, actions.StatementTimeout, plugin.On)
 	if installed := len(on.Ran) == len(plugin.On); on.Stage == actions.Wrong && !installed {
-		on.Text += "; if a privilege is missing, galeratop doctor prints the grant"
+		on.Text = prose.Join(on.Text, "If a privilege is missing, galeratop doctor prints the grant.")
 		return on // if the plugin is there, it is somebody else's
 	}
 	var found *clue.Errors
@@ -79,7 +80,8 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 	if on.Stage != actions.Wrong {
 		var err error
 		if found, err = file.Watch(ctx, r.Stopping()); err != nil {
-			out.Stage, out.Text = actions.Wrong, "its file could not be read: "+model.Printable(err.Error(), 200)
+			out.Stage, out.Text = actions.Wrong, prose.Join("The file of the trace could not be read.",
+				model.Printable(err.Error(), 200))
 		}
 	}
 	out.Ran = slices.Concat(on.Ran, plugin.Off)
@@ -88,7 +90,7 @@ func trace(ctx context.Context, r *actions.Run, c *Case, l *actions.Link) action
 		out.Stage, out.Text = actions.Done, traced(found)
 	}
 	if why := endTrace(ctx, r, c.node, file, kept); why != "" {
-		out.Stage, out.Text = actions.Wrong, out.Text+"; the trace could not be ended: "+why
+		out.Stage, out.Text = actions.Wrong, prose.Join(out.Text, "The trace could not be ended.", why)
 	}
 	return out
 }
@@ -153,7 +155,7 @@ func endTrace(ctx context.Context, r *actions.Run, n *model.Node, file sqlerrors
 func traced(found *clue.Errors) string {
 	span := phrase.Span(found.Span)
 	if len(found.List) == 0 {
-		return "it saw no error in " + span + "; " + plugin.Blind
+		return prose.Join("The trace saw no error in "+span, plugin.Blind)
 	}
-	return phrase.Count(found.Total(), "error") + " in " + span + "; the finding about them quotes them"
+	return "The trace saw " + phrase.Count(found.Total(), "error") + " in " + span + ", which the finding quotes."
 }

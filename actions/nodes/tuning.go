@@ -2,6 +2,7 @@ package nodes
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/judge/effect"
@@ -17,7 +18,7 @@ var (
 )
 
 // verifyByValue describes the verification of a setting that takes effect at once.
-const verifyByValue = "the setting is checked until it has its new value"
+const verifyByValue = "The setting is checked until it has its new value."
 
 // tuningRows set a number on a node.
 var tuningRows = []*nodeRow{
@@ -28,10 +29,17 @@ var tuningRows = []*nodeRow{
 		ask:        &question{setting: queueLimit, minimum: 1, maximum: 1_000_000, integer: true},
 		statements: []statementSpec{{setting: queueLimit}},
 		checks:     []Check{Answers, settingKnown(queueLimit)},
+		risks: func(c *Case) []string {
+			if c.lowers(queueLimit) {
+				return []string{"With a lower limit, " + c.node.Name + " blocks all writers sooner."}
+			}
+			return []string{"With a higher limit, " + c.node.Name + " may fall further behind, " +
+				"and its readers see older data."}
+		},
 		effects: func(c *Case) []string {
 			return append([]string{
-				"a higher limit blocks writers later and lets " + c.node.Name + " fall further behind; a lower one does the opposite",
-				"Galera multiplies it by the square root of the number of members, unless gcs.fc_single_primary is on",
+				"Galera multiplies the limit by the square root of the number of members, " +
+					"unless gcs.fc_single_primary is on.",
 			}, mismatchEffects(c, queueLimit)...)
 		},
 		verify: verifyByValue,
@@ -43,10 +51,16 @@ var tuningRows = []*nodeRow{
 		ask:        &question{setting: queueFactor, minimum: 0, maximum: 1},
 		statements: []statementSpec{{setting: queueFactor}},
 		checks:     []Check{Answers, settingKnown(queueFactor)},
+		risks: func(c *Case) []string {
+			if c.lowers(queueFactor) {
+				return []string{"With a lower factor, pauses of all writes are rarer, but last longer."}
+			}
+			return []string{"With a higher factor, pauses of all writes are shorter, but more frequent."}
+		},
 		effects: func(c *Case) []string {
 			return append([]string{
-				"after a pause the cluster resumes when the queue of " + c.node.Name + " is down to this share of its limit: " +
-					"near 1, pauses are short and frequent; near 0, long and rare",
+				"After a pause, the cluster resumes when the queue of " + c.node.Name + " is down to this share of " +
+					"its limit.",
 			}, mismatchEffects(c, queueFactor)...)
 		},
 		verify: verifyByValue,
@@ -58,14 +72,22 @@ var tuningRows = []*nodeRow{
 		ask:        &question{setting: applierThreads, minimum: 1, maximum: 512, integer: true},
 		statements: []statementSpec{{setting: applierThreads}},
 		checks:     []Check{Answers, settingKnown(applierThreads)},
+		risks: func(c *Case) []string {
+			if c.lowers(applierThreads) {
+				return []string{"With fewer appliers, " + c.node.Name + " may fall behind and block all writers."}
+			}
+			return nil
+		},
 		effects: func(c *Case) []string {
-			out := []string{"new appliers start at once; surplus ones end after their next write-set"}
+			out := []string{"New appliers start at once, and surplus ones end after their next write-set."}
 			if could := c.node.Status().CertDepsDist; could.Known {
-				out = append(out, fmt.Sprintf("by wsrep_cert_deps_distance, an average since startup, about %.0f write-sets could be applied in parallel", could.V))
+				const text = "On average since startup, %.0f write-sets could be applied in parallel " +
+					"(wsrep_cert_deps_distance)."
+				out = append(out, fmt.Sprintf(text, could.V))
 			}
 			return out
 		},
-		unknowns: []string{"whether more appliers would block each other on row locks"},
+		unknowns: []string{"More appliers may block each other on row locks."},
 		verify:   verifyByValue,
 	},
 	{
@@ -75,25 +97,35 @@ var tuningRows = []*nodeRow{
 		ask:        &question{setting: pcWeight, minimum: 0, maximum: 255, integer: true},
 		statements: []statementSpec{{setting: pcWeight}},
 		checks:     []Check{Answers, settingKnown(pcWeight), isPrimary, OnePrimary, Stable, votesKnown, votesLeft},
-		effects: func(c *Case) []string {
-			q := c.Quorum()
-			if q == nil {
+		risks: func(c *Case) []string {
+			q, weight := c.Quorum(), model.ParseNum(c.value)
+			if q == nil || !weight.Known {
 				return nil
 			}
-			out := []string{"now: " + Forecast(q, c.node)}
-			if weight := model.ParseNum(c.value); weight.Known {
-				out = append(out, "then: "+Forecast(q.WithWeight(c.node.ID, weight.V), c.node))
-			}
-			return out
+			return []string{"Afterwards, " + Forecast(q.WithWeight(c.node.ID, weight.V), c.node) + "."}
 		},
-		verify: "the option and the weight of the component are checked until they have their new values",
+		effects: func(c *Case) []string {
+			if q := c.Quorum(); q != nil {
+				return []string{"Until now, " + Forecast(q, c.node) + "."}
+			}
+			return nil
+		},
+		verify: "The option and the weight of the component are checked until they have their new values.",
 		checkEffect: func(c *Case) (actions.Stage, string) {
 			if q := c.Quorum(); q != nil {
-				return actions.Done, "in force: " + Forecast(q, c.node)
+				return actions.Done, "From now on, " + Forecast(q, c.node) + "."
 			}
-			return actions.Verifying, "the option is set; the weight of the component has not followed yet"
+			return actions.Verifying, "The option is set, but the weight of the component has not followed yet."
 		},
 	},
+}
+
+// lowers reports whether the chosen value is below the current one.
+func (c *Case) lowers(l setting) bool {
+	now, _ := l.value(c.node)
+	was, errWas := strconv.ParseFloat(now, 64)
+	to, errTo := strconv.ParseFloat(c.value, 64)
+	return errWas == nil && errTo == nil && to < was
 }
 
 // mismatchEffects warns of nodes with another value: flow control settings should be the same everywhere.
@@ -109,7 +141,7 @@ func mismatchEffects(c *Case, l setting) []string {
 		return nil
 	}
 	value, _ := l.value(differ[0])
-	return []string{fmt.Sprintf("%s then differs from %s (%s there); the node with the lowest limit pauses the cluster first",
+	return []string{fmt.Sprintf("%s then differs from %s (%s there). The lowest limit pauses the cluster first.",
 		c.node.Name, actions.Names(differ), value)}
 }
 
@@ -146,20 +178,21 @@ func votesLeft(c *Case) actions.Check {
 
 // Forecast describes which failures the component would survive.
 func Forecast(q *model.Quorum, n *model.Node) string {
-	text := fmt.Sprintf("total weight %d, ", q.Total)
+	text := fmt.Sprintf("the total weight is %d, and ", q.Total)
 	switch {
 	case len(q.Votes) == 1:
-		text += "one member alone"
+		text += "one member is alone"
 	case q.Crashes == 0:
 		text += "a single crash can cost quorum"
 	default:
-		text += "survives any " + phrase.Number(q.Crashes, "crash", "simultaneous crashes")
+		text += "the cluster survives " + phrase.Number(q.Crashes, "crash", "simultaneous crashes")
 	}
 	if v := q.Vote(n.ID); v != nil && len(q.Votes) > 1 {
-		text += fmt.Sprintf("; without %s (weight %d) the rest %s", n.Name, v.Weight, map[bool]string{true: "stays Primary", false: "stops"}[v.CrashKeeps])
+		text += fmt.Sprintf(". Without %s (weight %d), the rest %s", n.Name, v.Weight,
+			map[bool]string{true: "stays Primary", false: "stops"}[v.CrashKeeps])
 	}
 	if q.EvenSplit {
-		text += "; it can split into two halves of equal weight, and then both stop"
+		text += ". The cluster can split into two halves of equal weight, and then both stop"
 	}
 	return text
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -26,18 +27,19 @@ func verifyTarget(ctx context.Context, r *actions.Run, subject *nodeSubject, tar
 		Snapshot: s, node: s.Node(subject.node), value: subject.value, before: subject.before, sentAt: subject.sentAt, answeredAt: subject.answeredAt,
 	}
 	if c.node == nil || c.node.Sample == nil {
-		return actions.Verifying, "it is no longer known"
+		return actions.Verifying, "The node is no longer known."
 	}
 	if c.sentTo = s.Node(t.node); c.sentTo == nil {
-		return actions.Verifying, "the node that runs this is no longer known"
+		return actions.Verifying, "The node that runs this step is no longer known."
 	}
 	if c.serverDied() && row.id != "stop" {
-		return actions.Wrong, "the server of " + c.sentTo.Name + " has ended: its port is closed. Its error log says why"
+		return actions.Wrong, "The server of " + c.sentTo.Name + " has ended, and its port is closed. " +
+			"Its error log says why."
 	}
 	if t.spec.checkEffect != nil {
 		now, err := rereadCase(ctx, r, subject)
 		if err != nil {
-			return actions.Verifying, "cannot be checked: " + err.Error()
+			return actions.Verifying, prose.Join("The effect cannot be checked.", err.Error())
 		}
 		return t.spec.checkEffect(now.Case)
 	}
@@ -46,20 +48,20 @@ func verifyTarget(ctx context.Context, r *actions.Run, subject *nodeSubject, tar
 	}
 	fresh, err := r.Reread(ctx, c.node)
 	if err != nil {
-		return actions.Verifying, "cannot be checked: " + err.Error()
+		return actions.Verifying, prose.Join("The effect cannot be checked.", err.Error())
 	}
 	c.replaceNode(fresh)
 	name := t.spec.setting.name(fresh)
 	now, ok := t.spec.setting.value(fresh)
 	switch {
 	case !ok:
-		return actions.Verifying, name + " cannot be read"
+		return actions.Verifying, name + " cannot be read."
 	case !equal(now, t.to):
-		return actions.Verifying, name + " is still " + now
+		return actions.Verifying, name + " is still " + now + "."
 	}
 	subject.remember(fresh)
 	if row.checkEffect == nil || t.spec.compute != nil { // the action's real effect comes with a later step
-		return actions.Done, name + " is " + now + ", it was " + t.was
+		return actions.Done, name + " is " + now + ", and was " + t.was + "."
 	}
 	return row.checkEffect(c)
 }

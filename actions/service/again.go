@@ -88,7 +88,7 @@ func startsAgain(c *hostCase) actions.Check {
 	}
 	found := c.wayBack(judge)
 	if found.Verdict != actions.Met {
-		risk := c.node.Name + " stays down until someone starts it by hand"
+		risk := c.node.Name + " stays down until someone starts it by hand."
 		found.Waivers = []actions.Waiver{{Risk: risk, Words: "leave it stopped", Deliberate: found.Verdict == actions.Failed}}
 	}
 	return found
@@ -109,7 +109,8 @@ func survivesRestart(c *hostCase) actions.Check {
 func (c *hostCase) startCommands(op host.Operation) ([]string, error) {
 	lines, err := c.commands(op)
 	if r := c.reading(); r.State.Hold != "" && r.NoHold != nil {
-		return nil, fmt.Errorf("remove %s on its host first: galeratop cannot lift that hold: %w", r.State.Hold, r.NoHold)
+		return nil, fmt.Errorf("remove %s on its host first, since galeratop cannot lift that hold: %w",
+			r.State.Hold, r.NoHold)
 	}
 	if c.holdFile() != "" {
 		lines = slices.Insert(lines, 0, "lift the hold")

@@ -1,7 +1,6 @@
 package service
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
@@ -18,13 +17,14 @@ var anewRow = &hostRow{
 	about: "if a node is lost: no node can then join without a full copy (SST)", level: actions.LevelCluster, allHosts: true,
 	does: effect.MakesPrimary, prepares: []change{withoutState}, checks: anewChecks, lastChecks: []hostCheck{mayLift},
 	tasks: []task{
-		withChecks(removeCacheTask, "its saved view and its cached write-sets belong to the old history", anewChecks),
-		withChecks(moveStateTask, "without grastate.dat the server keeps its rows, and starts a new history", anewChecks),
+		withChecks(removeCacheTask, "The saved view and the cached write-sets belong to the old history.", anewChecks),
+		withChecks(moveStateTask, "Without grastate.dat, the server keeps its rows and starts a new history.",
+			anewChecks),
 		withChecks(bootstrapTask, "", append(slices.Clone(bootstrapTask.checks), stateAbsent)),
 	},
-	effects: bootstrapEffects, unknowns: bootstrapUnknowns,
-	verify: "status is polled until it is Primary and Synced, with another state UUID",
-	undo:   "it cannot be undone: the cluster keeps the new history",
+	describe: describeBootstrap,
+	verify:   "The status is polled until the node is Primary and Synced, with another state UUID.",
+	undo:     "This cannot be undone. The cluster keeps the new history.",
 }
 
 var anewChecks = append(slices.Clone(stoppedChecks), cachePathKnown, stateKnown)
@@ -56,7 +56,7 @@ func (c *hostCase) afterReturn(name string) string {
 	if s := c.reading().Service; s != nil && s.Init == host.Systemd && s.Unit != "" {
 		hold = "boot its host with the kernel option systemd.mask=" + s.Unit + ".service"
 	}
-	return fmt.Sprintf("if %[1]s starts again, an SST overwrites its rows; to save them, %[3]s. "+
-		"Before that host is powered on, make sure that it reaches %[2]s: alone, it may make itself Primary again", name,
-		c.node.Name, hold)
+	return "If " + name + " starts again, an SST overwrites its rows. To save them, " + hold + ". " +
+		"Before that host is powered on, make sure that it reaches " + c.node.Name + ", or it may make itself " +
+		"Primary again."
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/internal/hostport"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -27,7 +29,7 @@ var bootstrapRows = []*hostRow{
 		id: Bootstrap, name: "Bootstrap", title: "Bootstrap the cluster from {node}",
 		about: "starts the server as the first of a new Primary Component, keeping its history", level: actions.LevelCluster, allHosts: true,
 		does: effect.MakesPrimary, checks: bootstrapTask.checks, tasks: []task{bootstrapTask},
-		effects: bootstrapEffects, unknowns: bootstrapUnknowns, verify: bootstrapVerify, undo: "stop it",
+		describe: describeBootstrap, verify: bootstrapVerify, undo: undoStart,
 	},
 	{
 		id: MarkAndBootstrap, name: "Mark safe, and bootstrap", title: "Mark {node} safe to bootstrap, and bootstrap the cluster from it",
@@ -35,30 +37,33 @@ var bootstrapRows = []*hostRow{
 		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks,
 		lastChecks: []hostCheck{notMarkedYet, mayLift},
 		tasks:      []task{markTask, bootstrapTask},
-		effects:    bootstrapEffects, unknowns: bootstrapUnknowns,
-		verify: "grastate.dat is read again; then " + bootstrapVerify, undo: "stop it",
+		describe:   describeBootstrap,
+		verify:     "grastate.dat is read again. " + bootstrapVerify, undo: undoStart,
 	},
 	anewRow,
 }
 
-const bootstrapVerify = "status is polled until it is Primary and Synced, with its old history and position"
+const bootstrapVerify = "The status is polled until the node is Primary and Synced, with its old history and position."
 
-var bootstrapUnknowns = []string{"whether there is a node or an arbitrator that this console does not know: if one is still Primary, this causes a split brain"}
-
-func bootstrapEffects(c *hostCase) []string {
-	out := []string{fmt.Sprintf("%s becomes Primary alone, at %s, and takes writes", c.node.Name, c.ownPosition())}
+func describeBootstrap(c *hostCase, p *actions.Plan) {
+	at := "an unknown position"
+	if own := c.ownPosition(); own.Exact() {
+		at = fmt.Sprintf("seqno %d", own.Seqno)
+	}
 	if c.startsHistory() {
-		out = []string{
-			fmt.Sprintf("%s becomes Primary alone, with its data of %s, and takes writes", c.node.Name, c.ownPosition()),
-			"it starts a new history, with a new state UUID and seqnos from 0: every other node can join only by SST",
-		}
+		say(p, c.node.Name+" becomes Primary alone with its data of "+at+", and takes writes.",
+			"A new history begins at seqno 0, so other nodes can join only by SST.")
 	} else {
-		out = append(out, "the others join it when they are started, one by one")
+		say(p, c.node.Name+" becomes Primary alone at "+at+", and takes writes.",
+			"The other nodes join when they are started, one by one.")
 	}
-	for _, n := range c.dead() {
-		out = append(out, "writes that only "+n.Name+" has are lost: its position was never read", c.afterReturn(n.Name))
+	dead := c.dead()
+	if len(dead) > 0 {
+		risk.Add(p, "Writes that only "+phrase.Or(lookup.Names(dead))+" has are lost.")
 	}
-	return out
+	for _, n := range dead {
+		risk.Add(p, c.afterReturn(n.Name))
+	}
 }
 
 const bootstrapTimeout = 5 * time.Minute
@@ -172,7 +177,7 @@ func allMembersKnown(c *hostCase) actions.Check {
 	const text = "every member of the last Primary Component is known here"
 	missing := func(evidence string) actions.Check {
 		out := actions.Unproven(text, evidence+": another member or an arbitrator may still be Primary").RefusedAs("member-unknown")
-		out.Waivers = []actions.Waiver{{Risk: "if a member that is not on the screen is still Primary, this causes a split brain", Words: everybodyStopped}}
+		out.Waivers = []actions.Waiver{{Risk: effect.SplitBrain, Words: everybodyStopped}}
 		return out
 	}
 	for _, n := range c.Nodes {
@@ -272,20 +277,26 @@ func bootstrapped(c *hostCase) (actions.Stage, string) {
 	if !c.node.Up() || !c.node.Sample.At.After(c.startedAt) || !now.InPrimary() {
 		return joined(c)
 	}
+	name := c.node.Name
+	unsynced := name + " is Primary, and its state is " + now.State().String() + "."
 	switch {
 	case now.ClusterStateUUID == was.UUID && c.subject.row.id == bootstrapAnew:
-		return actions.Wrong, "it is Primary, but has kept its history: keep the nodes that were declared lost from starting"
+		return actions.Wrong, name + " is Primary, but has kept its history. Keep the nodes that were declared lost " +
+			"from starting."
 	case now.ClusterStateUUID != was.UUID && c.startsHistory():
 		if !c.node.Synced() {
-			return actions.Verifying, "Primary; its state is " + now.State().String()
+			return actions.Verifying, unsynced
 		}
-		return actions.Done, fmt.Sprintf("Primary and Synced; it started history %s: all others get an SST", now.ClusterStateUUID)
+		return actions.Done, name + " is Primary and Synced with a new history, so all other nodes get an SST."
 	case now.ClusterStateUUID != was.UUID:
-		return actions.Wrong, fmt.Sprintf("it started a new history, %s instead of %s: stop it, the others would need an SST", now.ClusterStateUUID, was.UUID)
+		const text = "%s started a new history, %s instead of %s. Stop it, or the other nodes need an SST."
+		return actions.Wrong, fmt.Sprintf(text, name, now.ClusterStateUUID, was.UUID)
 	case now.LastCommitted.Known && now.LastCommitted.V < was.Seqno:
-		return actions.Wrong, fmt.Sprintf("it is Primary at seqno %d, behind the %d read from its disk: stop it", now.LastCommitted.V, was.Seqno)
+		const text = "%s is Primary at seqno %d, behind the %d that was read from its disk. Stop it."
+		return actions.Wrong, fmt.Sprintf(text, name, now.LastCommitted.V, was.Seqno)
 	case !c.node.Synced():
-		return actions.Verifying, "Primary; its state is " + now.State().String()
+		return actions.Verifying, unsynced
 	}
-	return actions.Done, fmt.Sprintf("Primary and Synced at seqno %d, with its history", now.LastCommitted.Or(was.Seqno))
+	const text = "%s is Primary and Synced at seqno %d, with its history."
+	return actions.Done, fmt.Sprintf(text, name, now.LastCommitted.Or(was.Seqno))
 }

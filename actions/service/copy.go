@@ -7,13 +7,13 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/left"
-	"github.com/galeratop/galeratop/actions/internal/loss"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/phrase"
 )
 
 var copyTask = func() task {
 	change := func(c *hostCase) host.Change { return c.state().Data.Value.Copy(c.subject.stamp) }
-	t := changeTask(change, isCopied, "keeps what an SST would replace")
+	t := changeTask(change, isCopied, "The copy keeps what an SST would replace.")
 	lines, copyData := t.lines, t.run
 	t.lines = func(c *hostCase) ([]string, error) {
 		data := &c.state().Data.Value
@@ -33,7 +33,8 @@ var copyTask = func() task {
 			}
 		}
 		place := w.state().Data.Value.CopyPath(w.subject.stamp)
-		w.leave(left.Item{Parts: []string{w.node.ID + place}, Text: w.describeCopy() + loss.OwnTables(w.reading())})
+		text := prose.Join(w.copyText(), w.ownTables())
+		w.leave(left.Item{Parts: []string{w.node.ID + place}, Text: text})
 		return nil
 	}
 	t.cancellable = true
@@ -49,7 +50,7 @@ func nothingOutside(c *hostCase) actions.Check {
 		missed := phrase.Some(data.Missed)
 		found := actions.Unproven(text, "galeratop cannot copy "+missed+": copy that by hand")
 		found.Waivers = []actions.Waiver{{
-			Words: "the rest of " + c.node.Name + " is copied", Risk: "an SST deletes or replaces " + missed,
+			Words: "the rest of " + c.node.Name + " is copied", Risk: "An SST deletes or replaces " + missed + ".",
 		}}
 		return found.RefusedAs("data-outside")
 	case len(data.Elsewhere) > 0:
@@ -58,10 +59,10 @@ func nothingOutside(c *hostCase) actions.Check {
 	return actions.Require(true, text, "no option or link puts any outside the data directory")
 }
 
-func copyEffects(c *hostCase) []string { return []string{c.describeCopy()} }
+func describeCopy(c *hostCase, p *actions.Plan) { say(p, c.copyText()) }
 
-// describeCopy says where the copy is, how large it is, and how it is removed.
-func (c *hostCase) describeCopy() string {
+// copyText says where the copy is, how large it is, and how it is removed.
+func (c *hostCase) copyText() string {
 	bytes, measured, _ := dataSize(c.reading())
 	data := &c.state().Data.Value
 	place, removal := data.CopyPath(c.subject.stamp), "rm -r"
@@ -71,14 +72,14 @@ func (c *hostCase) describeCopy() string {
 	if len(data.Elsewhere) > 0 {
 		place += " and " + place + ".elsewhere"
 	}
-	return fmt.Sprintf("the copy of %s takes %s in %s, until you remove it with %s",
+	return fmt.Sprintf("The copy of %s takes %s in %s, until you remove it with %s.",
 		c.node.Name, sizeText(bytes+data.ElsewhereSize, measured), place, removal)
 }
 
 func isCopied(c *hostCase) (actions.Stage, string) {
 	to := c.state().Data.Value.CopyPath(c.subject.stamp)
 	if why := c.unfinished(); why != "" {
-		return actions.Wrong, why + "; a partial copy may be in " + to + ": remove it by hand"
+		return actions.Wrong, prose.Join(why, "A partial copy may be in "+to+", so remove that by hand.")
 	}
-	return actions.Done, "copied to " + to
+	return actions.Done, "The data of " + c.node.Name + " is copied to " + to + "."
 }

@@ -9,12 +9,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/collector/ask"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/logs/evidence"
 	"github.com/galeratop/galeratop/internal/process/safe"
 	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -28,14 +30,10 @@ func (c *hostCase) mayHang() bool {
 	return server.Running && !server.Starting && !server.Loops && (!c.node.Up() || judge.LagOf(c.node) >= judge.Lagging)
 }
 
-// withEvidenceEffect adds to the effects of a row whose task keeps the evidence.
-func withEvidenceEffect(effects func(*hostCase) []string) func(*hostCase) []string {
-	return func(c *hostCase) []string {
-		if !c.mayHang() {
-			return effects(c)
-		}
-		return append(effects(c),
-			"first, its process list, InnoDB status, thread states and log are saved here, if available within 3 s")
+// describeEvidence is for a row whose task keeps the evidence.
+func describeEvidence(c *hostCase, p *actions.Plan) {
+	if c.mayHang() {
+		say(p, "First, the process list, InnoDB status, thread states and log are saved here, if available within 3 s.")
 	}
 }
 
@@ -46,7 +44,7 @@ func keepingEvidence(run func(context.Context, *hostWork) error) func(context.Co
 			note := w.saveEvidence(ctx)
 			w.report(note)
 			w.subject.mutex.Lock()
-			w.subject.evidence = "; " + note
+			w.subject.evidence = note
 			w.subject.mutex.Unlock()
 		}
 		if err := ctx.Err(); err != nil {
@@ -69,11 +67,11 @@ func (w *hostWork) saveEvidence(ctx context.Context) (note string) {
 	var writing statefile.Errand
 	switch {
 	case !writing.Do(time.Second, func() { path, err = evidence.Save(evidence.Dir(w.run.Runner.Options.Audit.Path), record) }):
-		return "the evidence was not saved in time"
+		return "The evidence was not saved in time."
 	case err != nil:
-		return "the evidence was not saved: " + err.Error()
+		return prose.Join("The evidence was not saved.", err.Error())
 	}
-	return "the evidence is in " + path
+	return "The evidence is in " + path + "."
 }
 
 // readEvidence reads all parts at once, and returns those that have come in time.

@@ -9,9 +9,12 @@ import (
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/internal/around/backup"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/phrase"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -23,8 +26,8 @@ var fileRows = []*hostRow{
 		about: "reads the position from InnoDB: briefly starts the server in a mode that only prints it", level: actions.LevelYes,
 		does: effect.Adjusts, checks: []hostCheck{serverStopped, noTransferRuns},
 		tasks:      []task{recoverTask},
-		effects:    func(*hostCase) []string { return []string{"InnoDB replays its log; no data is changed"} },
-		verify:     "the position is printed",
+		describe:   func(_ *hostCase, p *actions.Plan) { say(p, "InnoDB replays its log, and no data is changed.") },
+		verify:     "The server prints its position.",
 		concurrent: true, // on a large server it takes as long as a start after a crash
 	},
 	{
@@ -32,59 +35,62 @@ var fileRows = []*hostRow{
 		about: "allows the next bootstrap from this node", level: actions.LevelCluster, allHosts: true,
 		does: effect.MakesPrimary, prepares: []change{marked}, checks: stoppedChecks, lastChecks: []hostCheck{notMarkedYet},
 		tasks: []task{markTask},
-		effects: func(c *hostCase) []string {
-			return []string{"a bootstrap from " + c.node.Name + " is no longer refused"}
+		describe: func(c *hostCase, p *actions.Plan) {
+			say(p, "A bootstrap from "+c.node.Name+" is no longer refused.")
 		},
-		verify: "grastate.dat is read again",
-		undo:   "set it back to 0 by hand",
+		verify: "grastate.dat is read again.",
+		undo:   "Set safe_to_bootstrap back to 0 by hand.",
 	},
 	{
 		id: CopyData, name: "Keep a copy of the data", title: "Copy the data of {node}",
 		about: "keeps a copy beside the data directory, before an SST replaces the data", level: actions.LevelNode,
-		does: effect.Adjusts, checks: slices.Concat(stoppedChecks, copyChecks), tasks: []task{copyTask}, effects: copyEffects,
-		verify: "each file of the copy is compared with the original, by size and time",
-		undo:   "remove the copy by hand; galeratop never does",
+		does: effect.Adjusts, checks: slices.Concat(stoppedChecks, copyChecks), tasks: []task{copyTask},
+		describe: describeCopy,
+		verify:   "Each file of the copy is compared with the original, by size and time.",
+		undo:     "Remove the copy by hand. galeratop never removes it.",
 	},
 	{
 		replaces: true, id: ForceSST, name: "Force an SST", title: "Let {node} rejoin by SST",
 		about: "moves grastate.dat aside and starts the server, so that a donor replaces all its data", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks,
-		tasks: []task{securing(moveStateTask), removeCacheTask, startBlank}, effects: sstEffects,
-		verify: "grastate.dat is gone; then status is polled until the node is Synced in the Primary Component",
-		undo:   "before the server is started: rename grastate.dat back by hand",
+		tasks: []task{securing(moveStateTask), removeCacheTask, startBlank}, describe: describeSST,
+		verify: "grastate.dat must be gone. " + verifyJoin,
+		undo:   "Until the server is started, you can rename grastate.dat back by hand.",
 	},
 	{
 		replaces: true, copies: true, id: ForceSSTWithCopy, name: "Force an SST, keep a copy",
 		title: "Copy the data of {node} and let it rejoin by SST",
 		about: "copies the data, moves grastate.dat aside and starts the server", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: copyChecks,
-		tasks:   []task{securing(copyTask), moveStateTask, removeCacheTask, startBlank},
-		effects: func(c *hostCase) []string { return append(copyEffects(c), sstEffects(c)...) },
-		verify: "the copy is compared with the original; " +
-			"then status is polled until the node is Synced in the Primary Component",
-		undo: "stop the server and put the copy back by hand",
+		tasks: []task{securing(copyTask), moveStateTask, removeCacheTask, startBlank},
+		describe: func(c *hostCase, p *actions.Plan) {
+			describeCopy(c, p)
+			describeSST(c, p)
+		},
+		verify: "The copy is compared with the original. " + verifyJoin,
+		undo:   "Stop the server, and put the copy back by hand.",
 	},
 	{
 		replaces: true, id: ForceSSTAnew, name: "Force an SST without the broken files",
 		title: "Let {node} rejoin by SST, without the files that keep it from starting",
 		about: "also removes the system files of InnoDB and Aria: a server that cannot read them cannot even start to receive an SST", level: actions.LevelCluster, allHosts: true,
 		does: effect.Joins, prepares: []change{withoutState}, checks: forceSSTChecks, lastChecks: []hostCheck{recreatesEngineFiles},
-		tasks:   []task{securing(moveStateTask), removeCacheTask, removeEngineTask, startBlank},
-		effects: removeEngineEffects,
-		verify:  "grastate.dat is gone; then status is polled until the node is Synced in the Primary Component",
+		tasks:    []task{securing(moveStateTask), removeCacheTask, removeEngineTask, startBlank},
+		describe: describeSST,
+		verify:   "grastate.dat must be gone. " + verifyJoin,
 	},
 	{
 		id: ClearLeftovers, name: "Clear leftovers", title: "Remove failed state transfer leftovers on {node}",
 		about: "removes files such as sst_in_progress, which make the next transfer fail", level: actions.LevelNode,
 		does: effect.Adjusts, checks: slices.Concat(stoppedChecks, []hostCheck{hasLeftovers, hasNoDonor}),
 		tasks: []task{changeTask(clearLeftovers, isClear, "")},
-		effects: func(c *hostCase) []string {
+		describe: func(c *hostCase, p *actions.Plan) {
+			say(p, "The data of "+c.node.Name+" is not touched.")
 			if slices.Contains(c.state().Leftovers.Value, "sst_in_progress") {
-				return []string{"its data is still that of an unfinished SST: the next start requires a full copy"}
+				risk.Add(p, "The data is that of an unfinished SST, so the next start needs a full copy.")
 			}
-			return []string{"its data is not touched"}
 		},
-		verify: "the data directory is listed again",
+		verify: "The data directory is listed again.",
 	},
 }
 
@@ -137,34 +143,30 @@ var moveStateTask = func() task {
 		}
 		return c.state().Data.Value.MoveStateAside(c.subject.stamp)
 	}, stateMoved,
-		"without grastate.dat the server has no position and requests an SST")
+		"Without grastate.dat, the server has no position and requests an SST.")
 	t.checks = forceSSTChecks
 	return t
 }()
 
 var removeCacheTask = func() task {
-	t := changeTask(cacheRemoval, cacheRemoved, "its saved view and its cached write-sets may not be those of the cluster")
+	t := changeTask(cacheRemoval, cacheRemoved, "The saved view and the cached write-sets may not be those of the "+
+		"cluster.")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
 
 var removeEngineTask = func() task {
 	t := changeTask(func(c *hostCase) host.Change { return c.state().Data.Value.RemoveEngineFiles() },
-		engineFilesRemoved, "the server cannot start with them, and the SST provides new ones")
+		engineFilesRemoved, "The server cannot start with these files, and the SST provides new ones.")
 	t.checks = append(slices.Clone(sstChecks), stateAbsent)
 	return t
 }()
 
 func engineFilesRemoved(c *hostCase) (actions.Stage, string) {
 	if why := c.unfinished(); why != "" {
-		return actions.Wrong, why
+		return actions.Wrong, prose.Sentence(why)
 	}
-	return actions.Done, "the files that its server could not read are gone"
-}
-
-func removeEngineEffects(c *hostCase) []string {
-	return append([]string{"what is left of its data becomes permanently unreadable: this cannot be undone"},
-		sstEffects(c)...)
+	return actions.Done, "The files that the server could not read are gone."
 }
 
 func cacheRemoval(c *hostCase) host.Change {
@@ -173,9 +175,9 @@ func cacheRemoval(c *hostCase) host.Change {
 
 func cacheRemoved(c *hostCase) (actions.Stage, string) {
 	if why := c.unfinished(); why != "" {
-		return actions.Wrong, why
+		return actions.Wrong, prose.Sentence(why)
 	}
-	return actions.Done, "its saved view and its cached write-sets are gone"
+	return actions.Done, "The saved view and the cached write-sets are gone."
 }
 
 func (c *hostCase) cachePath() host.Part[string] {
@@ -196,7 +198,7 @@ func cachePathKnown(c *hostCase) actions.Check {
 var startBlank = func() task {
 	t := startTask
 	t.verify = joinedBlank
-	t.checks, t.about = append(slices.Clone(sstChecks), stateAbsent), "receives all data from a donor"
+	t.checks, t.about = append(slices.Clone(sstChecks), stateAbsent), "The server receives all data from a donor."
 	return t
 }()
 
@@ -234,13 +236,13 @@ var recoverTask = task{
 	},
 	verify: func(c *hostCase) (actions.Stage, string) {
 		if why := c.unfinished(); why != "" {
-			return actions.Wrong, "its position is unknown: " + why
+			return actions.Wrong, prose.Join("The position of "+c.node.Name+" is unknown.", why)
 		}
 		r := c.reading()
 		if r.Recovered == nil {
-			return actions.Wrong, "the position is outdated: " + cmp.Or(r.Outdated, "it was not recovered")
+			return actions.Wrong, prose.Join("The position is outdated.", cmp.Or(r.Outdated, "It was not recovered."))
 		}
-		return actions.Done, "it is at " + r.Recovered.String()
+		return actions.Done, c.node.Name + " is at " + r.Recovered.String() + "."
 	},
 	cancellable: true,
 }
@@ -280,19 +282,27 @@ func stateAbsent(c *hostCase) actions.Check {
 func stateMoved(c *hostCase) (actions.Stage, string) {
 	switch state := &c.state().Grastate; {
 	case !state.Known():
-		return actions.Verifying, "grastate.dat cannot be checked: " + state.Unknown
+		return actions.Verifying, prose.Join("grastate.dat cannot be checked.", state.Unknown)
 	case state.Value != nil:
-		return actions.Wrong, "grastate.dat is still there: " + cmp.Or(c.unfinished(), "it was not renamed")
+		return actions.Wrong, prose.Join("grastate.dat is still there.", c.unfinished())
 	}
-	return actions.Done, "grastate.dat was moved aside"
+	return actions.Done, "grastate.dat was moved aside."
 }
 
-// sstEffects describes which data is lost.
-func sstEffects(c *hostCase) []string {
-	out := []string{"ALL data of " + c.node.Name + " is replaced by a copy of a donor's"}
-	out = append(out, c.lossEffect(), backup.Brief(c.Snapshot))
-	out = append(out, traffic.StartEffects(c.Snapshot, c.node.ID, true)...)
-	return append(out, c.donorEffect())
+// describeSST says which data is lost, and what the transfer costs the clients.
+func describeSST(c *hostCase, p *actions.Plan) {
+	risk.Add(p, "On "+c.node.Name+", all data is replaced by a copy from a donor.")
+	if c.subject.row.id == ForceSSTAnew {
+		risk.Add(p, "What is left of the old data becomes unreadable for good.")
+	}
+	c.describeLoss(p)
+	if last := prose.Sentence(backup.Brief(c.Snapshot)); c.loss().Kind == loss.Nothing {
+		say(p, last)
+	} else {
+		risk.Add(p, last)
+	}
+	c.describeDonor(p)
+	risk.Add(p, traffic.StartRisks(c.Snapshot, c.node.ID, true)...)
 }
 
 func hasLeftovers(c *hostCase) actions.Check {
@@ -321,12 +331,15 @@ func isClear(c *hostCase) (actions.Stage, string) {
 	left := &c.state().Leftovers
 	switch names := c.state().Clearable(); {
 	case !left.Known():
-		return actions.Verifying, "the data directory cannot be listed: " + left.Unknown
+		return actions.Verifying, prose.Join("The data directory cannot be listed.", left.Unknown)
 	case len(names) > 0:
-		return actions.Wrong, phrase.And(names) + " " + phrase.Agree(len(names), "is", "are") + " still there: " + cmp.Or(c.unfinished(), "the command printed nothing")
+		text := "The data directory still has " + phrase.And(names) + "."
+		return actions.Wrong, prose.Join(text, cmp.Or(c.unfinished(), noOutput))
 	}
-	return actions.Done, "all leftovers are gone"
+	return actions.Done, "All leftovers are gone."
 }
+
+const noOutput = "The command printed nothing."
 
 func notMarkedYet(c *hostCase) actions.Check {
 	g := c.state().Grastate.Value
@@ -337,11 +350,11 @@ func isMarked(c *hostCase) (actions.Stage, string) {
 	was, now := c.subject.initial.State.Grastate.Value, &c.state().Grastate
 	switch {
 	case !now.Known():
-		return actions.Verifying, "grastate.dat cannot be read: " + now.Unknown
+		return actions.Verifying, prose.Join("grastate.dat cannot be read.", now.Unknown)
 	case now.Value == nil || was == nil || now.Value.Position != was.Position:
-		return actions.Wrong, "grastate.dat has changed: " + orNone(describeGrastate(c.state()))
+		return actions.Wrong, "grastate.dat has changed to " + orNone(describeGrastate(c.state())) + "."
 	case !now.Value.SafeToBootstrap:
-		return actions.Wrong, "safe_to_bootstrap is still 0: " + cmp.Or(c.unfinished(), "the command printed nothing")
+		return actions.Wrong, prose.Join("safe_to_bootstrap is still 0.", cmp.Or(c.unfinished(), noOutput))
 	}
-	return actions.Done, "safe_to_bootstrap is 1"
+	return actions.Done, "safe_to_bootstrap is 1."
 }

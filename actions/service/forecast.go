@@ -62,6 +62,18 @@ func (c *hostCase) forecast() galera.JoinForecast {
 	return galera.ForecastJoin(c.Snapshot, j, galera.GroupRate(c.Snapshot))
 }
 
+// joinText words a forecast. verb is "joins" or "rejoins".
+func (c *hostCase) joinText(f galera.JoinForecast, verb string) string {
+	switch text := f.Describe(c.Snapshot) + "."; f.Kind {
+	case galera.ProspectIST, galera.ProspectSST:
+		return c.node.Name + " " + verb + " by " + text
+	case galera.ProspectImpossible:
+		return c.node.Name + " " + text
+	default:
+		return "Whether " + c.node.Name + " " + verb + " by IST or by SST is " + text
+	}
+}
+
 func needsSST(c *hostCase) bool { f := c.forecast(); return f.Kind == galera.ProspectSST }
 
 // lostEvents warns that an SST brings the donor's copy of the scheduled events, in which this node's are disabled.
@@ -84,8 +96,8 @@ func (c *hostCase) lostEvents() []string {
 		return nil
 	}
 	slices.Sort(own)
-	const cure = ": ALTER EVENT name ENABLE on one"
-	return []string{"afterwards no node runs the scheduled events " + phrase.Some(own) + cure}
+	return []string{"Afterwards no node runs the scheduled events " + phrase.Some(own) + ". " +
+		"Run ALTER EVENT name ENABLE on one node."}
 }
 
 // runsElsewhere reports whether an event is enabled on another node, or disabled on purpose.

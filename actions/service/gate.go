@@ -10,7 +10,10 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
 )
 
 // Every start that may become an SST passes this gate. There will always be a state that nobody has thought of, so it
@@ -57,7 +60,10 @@ func (c *hostCase) announce() {
 	case c.mayUndoData() && c.loss().Kind != loss.Nothing && !subject.order.Copied:
 		row.copies, row.tasks = true, []task{securing(copyTask), start}
 		row.lastChecks = append([]hostCheck{dataKnown}, copyChecks...)
-		row.effects = func(c *hostCase) []string { return slices.Concat(copyEffects(c), joinEffects(c)) }
+		row.describe = func(c *hostCase, p *actions.Plan) {
+			describeCopy(c, p)
+			describeJoin(c, p)
+		}
 	}
 	subject.row = &row
 }
@@ -98,8 +104,8 @@ func donorSound(c *hostCase) actions.Check {
 	}
 	found := actions.Require(false, text, "the data of "+actions.Names(damaged)+" is damaged, and an SST may copy it to "+
 		c.node.Name).RefusedAs(loss.CodeDonorDamaged)
-	risk := "what " + c.node.Name + " can still read may then be unreadable on every node"
-	found.Waivers = []actions.Waiver{{Words: "copy the damaged data", Risk: risk, Deliberate: true}}
+	harm := "What " + c.node.Name + " can still read may then be unreadable on every node."
+	found.Waivers = []actions.Waiver{{Words: "copy the damaged data", Risk: harm, Deliberate: true}}
 	return found
 }
 
@@ -118,9 +124,9 @@ func dataKept(c *hostCase) actions.Check {
 		return actions.Require(true, text, "a copy is kept, since "+v.Why)
 	}
 	found := actions.Unproven(text, "no copy of "+c.node.Name+" is kept, and "+v.Why).RefusedAs(loss.CodeNoCopy)
-	risk := "all that only " + c.node.Name + " has is lost, except the writes that are saved from its gcache" +
-		loss.OwnTables(c.reading())
-	found.Waivers = []actions.Waiver{{Words: loss.DiscardWords(c.node.Name), Risk: risk, Deliberate: true}}
+	harm := prose.Join("All that only "+c.node.Name+" has is lost, except the writes that are saved from its "+
+		"gcache.", c.ownTables())
+	found.Waivers = []actions.Waiver{{Words: loss.DiscardWords(c.node.Name), Risk: harm, Deliberate: true}}
 	return found
 }
 
@@ -131,25 +137,38 @@ func writesSaved(c *hostCase) actions.Check {
 	if missed == "" || !c.mayUndoData() {
 		return actions.Require(true, text, "none that is known")
 	}
-	found := actions.Require(false, text, "not all writes of "+c.node.Name+" were saved: "+missed)
-	risk := "galeratop salvage will lack them, and no copy is kept"
+	found := actions.Require(false, text, "not all writes of "+c.node.Name+" were saved. "+prose.Sentence(missed))
+	harm := "galeratop salvage will lack those writes, and no copy is kept."
 	if c.subject.row.copies || c.subject.order.Copied {
-		risk = "galeratop salvage will lack them: their rows are then only in the copy of its data"
+		harm = "galeratop salvage will lack those writes. Their rows are then only in the copy of the data."
 	}
-	found.Waivers = []actions.Waiver{{Words: loss.UnsavedWords(c.node.Name), Risk: risk, Deliberate: true}}
+	found.Waivers = []actions.Waiver{{Words: loss.UnsavedWords(c.node.Name), Risk: harm, Deliberate: true}}
 	return found.RefusedAs(loss.CodeUnsaved)
 }
 
-// lossEffect says what the plan's SST costs.
-func (c *hostCase) lossEffect() string {
-	switch v, tables := c.loss(), loss.OwnTables(c.reading()); v.Kind {
+// describeLoss says what the plan's SST costs. A recovery says above this which writes those are.
+func (c *hostCase) describeLoss(p *actions.Plan) {
+	switch v := c.loss(); v.Kind {
 	case loss.Nothing:
-		return "nothing is lost: " + v.Why
+		say(p, c.node.Name+" loses nothing, since "+v.Why+".")
+		return
 	case loss.Writes:
-		return "the cluster loses the writes that only it has; they are saved here first, for galeratop salvage" + tables
+		risk.Add(p, "Writes that only "+c.node.Name+" has are lost, but saved for galeratop salvage.")
 	case loss.Restored:
-		return "the cluster loses what was restored there: " + v.Why + tables
+		risk.Add(p, "What was restored on "+c.node.Name+" is lost, since "+v.Why+".")
 	default:
-		return "what the cluster loses is unknown: " + v.Why + tables
+		risk.Add(p, c.node.Name+" may have data that the cluster lacks, since "+v.Why+".")
 	}
+	if tables := c.ownTables(); tables != "" {
+		risk.Add(p, tables)
+	}
+}
+
+// ownTables names the tables that Galera does not replicate, or returns "".
+func (c *hostCase) ownTables() string {
+	tables := c.state().Data.Value.Unreplicated.Value
+	if len(tables) == 0 {
+		return ""
+	}
+	return c.node.Name + " may be the only node with the rows of " + phrase.Some(tables) + "."
 }

@@ -3,13 +3,14 @@ package service
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/internal/loss"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 )
 
 // A stopped node does not stay stopped: Puppet starts it, or a reboot does. If it has data of its own, an SST then
@@ -30,7 +31,8 @@ var holdRow = &hostRow{
 		},
 		verify: isHeld, cancellable: true,
 	}},
-	effects: holdEffects, verify: "its host is read again", undo: "remove that file, or start it from here",
+	describe: describeHold, verify: "The host is read again.",
+	undo: "Remove the file of the hold, or start the node from here.",
 }
 
 // holds reports whether the plan places a hold, where it can.
@@ -61,14 +63,18 @@ func (c *hostCase) holdLines() []string {
 	return []string{"write " + c.holdFile()}
 }
 
-func holdEffects(c *hostCase) []string {
+func describeHold(c *hostCase, p *actions.Plan) {
 	switch {
 	case !c.holds():
-		return nil
 	case c.holdFile() != "":
-		return []string{"it is held: neither Puppet nor a reboot can start it"}
+		say(p, c.node.Name+" is held, so neither Puppet nor a reboot can start it.")
+	default:
+		text := "Nothing keeps Puppet or a reboot from starting " + c.node.Name + "."
+		if why := c.reading().NoHold; why != nil {
+			text = prose.Join(text, why.Error())
+		}
+		risk.Add(p, text)
 	}
-	return []string{fmt.Sprint("NOTHING keeps Puppet or a reboot from starting it: ", c.reading().NoHold)}
 }
 
 // hold never fails: the stop that follows may be what ends a split brain.
@@ -77,20 +83,21 @@ func (w *hostWork) hold(ctx context.Context) {
 		return
 	}
 	if err := runOperation(host.Hold)(ctx, w); err != nil {
-		w.note("it is NOT held, so keep Puppet and reboots from starting it yourself: " + err.Error())
+		text := w.node.Name + " is not held, so keep Puppet and reboots from starting it yourself."
+		w.note(prose.Join(text, err.Error()))
 	}
 }
 
 func isHeld(c *hostCase) (actions.Stage, string) {
 	switch why := c.unfinished(); {
 	case why != "":
-		return actions.Wrong, why
+		return actions.Wrong, prose.Sentence(why)
 	case c.state().Held():
-		return actions.Done, "it is held"
+		return actions.Done, c.node.Name + " is held."
 	case c.holdFile() == "":
-		return actions.Done, "it cannot be held"
+		return actions.Done, c.node.Name + " cannot be held."
 	}
-	return actions.Wrong, "Puppet or a reboot can still start it"
+	return actions.Wrong, "Puppet or a reboot can still start " + c.node.Name + "."
 }
 
 // givingUp returns a task that ends a server so that its data stays as it is, and its own writes are safe.
@@ -130,11 +137,11 @@ func securing(t task) task {
 		w.hold(ctx)
 		w.ran = nil // an error here is not that of the task's own command, which may have taken effect
 		if err := w.saveWrites(ctx); err != nil {
-			return errors.New(err.Error() + "; its data was not touched")
+			return errors.New(prose.Join(err.Error(), "The data was not touched."))
 		}
 		accepted := slices.Contains(w.declared, loss.UnsavedWords(w.node.Name))
 		if writesSaved(w.hostCase).Verdict != actions.Met && !accepted {
-			return errors.New("not all its writes could be saved, so its data was not touched")
+			return errors.New("not all writes of " + w.node.Name + " could be saved, so its data was not touched")
 		}
 		return run(ctx, w)
 	}
@@ -160,11 +167,11 @@ func mayLift(c *hostCase) actions.Check {
 	if c.state().Hold == "" || c.subject.row.copies {
 		return actions.Require(true, text, "none that is needed")
 	}
-	risk := "an IST keeps rows that the others do not have, or undoes a restore"
+	harm := "An IST keeps rows that the other nodes do not have, or undoes a restore."
 	if c.subject.row.does.Elects() {
-		risk = "if it was given up, the cluster goes on with the wrong data"
+		harm = "If " + c.node.Name + " was given up, the cluster goes on with the wrong data."
 	}
 	found := actions.Unproven(text, c.node.Name+" is held: a recovery has set its data aside").RefusedAs("held")
-	found.Waivers = []actions.Waiver{{Words: loss.LiftWords, Risk: risk}}
+	found.Waivers = []actions.Waiver{{Words: loss.LiftWords, Risk: harm}}
 	return found
 }

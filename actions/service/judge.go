@@ -111,13 +111,13 @@ func startWaivers(v *preflight.Verdict, code string) []actions.Waiver {
 	switch {
 	case v.Harm, code == CodeNoPrimary, code == "disk-full", code == "donor-disk-full":
 	case code == "certificate-expired": // a provider without socket.ssl_reload gets its new files only by a restart
-		const risk = "the node stays out until it and the members have valid certificates"
+		const risk = "The node stays out until it and the members have valid certificates."
 		return []actions.Waiver{{Risk: risk, Words: "the certificate has expired", Deliberate: true}}
 	case code == "donor-size-unknown":
-		const risk = "if it is not, the SST fails and leaves the node without any data"
+		const risk = "If the disk is too small, the SST fails and leaves the node without any data."
 		return []actions.Waiver{{Risk: risk, Words: "the disk is large enough"}}
 	case v.Kind == preflight.Unknown:
-		return []actions.Waiver{{Risk: "the start may fail, which may cost a full SST", Words: "try the start"}}
+		return []actions.Waiver{{Risk: "The start may fail, which may cost a full SST.", Words: "try the start"}}
 	}
 	return nil
 }

@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
@@ -10,6 +9,8 @@ import (
 	"github.com/galeratop/galeratop/actions/host/container"
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -24,20 +25,23 @@ var killRow = &hostRow{
 		lines: func(c *hostCase) ([]string, error) { return c.commands(host.Kill) },
 		run:   keepingEvidence(kill), verify: wasKilled,
 	})},
-	effects: withEvidenceEffect(func(c *hostCase) []string {
-		out := append(holdEffects(c), "its process ends at once; open transactions are rolled back when it starts")
+	describe: func(c *hostCase, p *actions.Plan) {
+		risk.Add(p, "The process of "+c.node.Name+" ends at once, and open transactions are rolled back at its next "+
+			"start.")
 		if judge.IsMember(c.node) {
-			out = append(out, "the cluster still counts it as a member: "+
-				"if only the connection from here is broken, it is serving clients, and they are cut off")
+			risk.Add(p, c.node.Name+" is still a member. If only the connection from here is broken, "+
+				"it has clients, and they are cut off.")
 		}
-		if n := len(c.state().Server.Value.Scripts); n > 0 {
-			out = append(out, "a state transfer is running on its host: if the node is receiving it, it starts over")
+		if len(c.state().Server.Value.Scripts) > 0 {
+			risk.Add(p, "If "+c.node.Name+" is receiving the state transfer that runs on its host, "+
+				"the transfer starts over.")
 		}
-		return out
-	}),
-	unknowns: []string{"whether something other than systemd watches it and restarts it"},
-	verify:   "its host is checked until the process is gone",
-	undo:     "start it",
+		describeHold(c, p)
+		describeEvidence(c, p)
+	},
+	unknowns: []string{"Something other than systemd may watch the server and restart it."},
+	verify:   "The host is checked until the process is gone.",
+	undo:     undoStop,
 }
 
 // kill tries again in a restart loop: between two turns there is nothing to stop, and the runtime goes on.
@@ -86,14 +90,15 @@ func wasKilled(c *hostCase) (actions.Stage, string) {
 	was, now := c.subject.initial.State.Server.Value.PID, &c.reading().State.Server
 	switch {
 	case !c.reading().At.After(c.startedAt) || !now.Known():
-		return actions.Verifying, "not known yet whether its process is gone"
+		return actions.Verifying, processUnseen
 	case now.Value.Running && now.Value.SameRun(&c.subject.initial.State.Server.Value):
 		if why := c.failed(); why != "" {
-			return actions.Wrong, "its server is still running, as process " + was + ": " + why
+			return actions.Wrong, prose.Join("The server is still running, as process "+was+".", why)
 		}
-		return actions.Verifying, "process " + was + " is still there"
+		return actions.Verifying, "Process " + was + " is still there."
 	case now.Value.Running:
-		return actions.Done, fmt.Sprintf("process %s is gone; it was started again, as process %s", was, now.Value.PID)
+		return actions.Done, "Process " + was + " is gone, but the server was started again as process " +
+			now.Value.PID + "."
 	}
-	return actions.Done, "process " + was + " is gone"
+	return actions.Done, "Process " + was + " is gone."
 }

@@ -110,17 +110,17 @@ func killsTheHung(t *testing.T, c *cluster.Cluster) {
 	actiontest.Must(t, c.Node(2).Hang())
 	console.Until("db2 is silent", func(s *model.Snapshot) bool { return !s.Node(console.NodeID("db2")).Up() })
 	mustRun(console, "db2", Kill, "is gone")
-	mustRun(console, "db2", RecoverPosition, "it is at")
+	mustRun(console, "db2", RecoverPosition, "db2 is at")
 	mustRun(console, "db2", Start, "it rejoined by IST")
 }
 
 func stopsAndStarts(t *testing.T, c *cluster.Cluster) {
 	console := hostConsole(t, c)
-	predicts(console, mustRun(console, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
+	predicts(console, mustRun(console, "db2", Stop, "stopped at seqno"), "The rest stays Primary")
 	actiontest.Must(t, c.Node(1).Exec(t.Context(), "INSERT INTO hosts.t VALUES (4, 4)"))
 	awaitDown(console, "db2")
-	predicts(console, mustRun(console, "db2", Start, "Synced; it rejoined by IST"), "IST from ")
-	predicts(console, mustRun(console, "db1", Restart, "Synced"), "when it rejoins: IST")
+	predicts(console, mustRun(console, "db2", Start, "it rejoined by IST"), "IST from ")
+	predicts(console, mustRun(console, "db1", Restart, "Synced"), "rejoins by IST")
 }
 
 func votedOut(t *testing.T, c *cluster.Cluster) {
@@ -138,7 +138,7 @@ func votedOut(t *testing.T, c *cluster.Cluster) {
 	mustRun(console, "db3", Stop, "stopped")
 	awaitDown(console, "db3")
 	p := mustRun(console, "db3", ForceSSTWithCopy, "")
-	predicts(console, p, "ALL data of db3 is replaced")
+	predicts(console, p, "all data is replaced")
 	if !slices.ContainsFunc(p.Steps, func(s actions.Step) bool { return strings.Contains(s.Text, "/custom.cache") }) {
 		t.Errorf("no step removes the configured gcache: %+v", p.Steps)
 	}
@@ -162,7 +162,7 @@ func staleLeftovers(t *testing.T, c *cluster.Cluster) {
 	awaitDown(console, "db2")
 	actiontest.Must(t, os.WriteFile(filepath.Join(c.Node(2).DataDir, "sst_in_progress"), nil, 0o600))
 	refuses(console, "db2", Start, "sst-unfinished")
-	mustRun(console, "db2", ClearLeftovers, "all leftovers are gone")
+	mustRun(console, "db2", ClearLeftovers, "leftovers are gone")
 	refuses(console, "db2", ForceSST, "no-copy")
 	mustRun(console, "db2", ForceSSTWithCopy, "")
 	if c.Node(2).Transfer() != "SST" {
@@ -240,7 +240,7 @@ func wroteApart(t *testing.T, c *cluster.Cluster) {
 			t.Errorf("%s is given up: %t", n.Name, got)
 		}
 	}
-	predicts(console, mustRun(console, "db3", ForceSSTWithCopy, ""), "loses the writes that only it has")
+	predicts(console, mustRun(console, "db3", ForceSSTWithCopy, ""), "saved for galeratop salvage")
 	if loser.Transfer() != "SST" {
 		t.Errorf("it got %q", loser.Transfer())
 	}

@@ -6,11 +6,15 @@ import (
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
+	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/lookup"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -56,7 +60,11 @@ func quorumKept(c *hostCase) actions.Check {
 			why = "its cluster has no history: it gets one when it is bootstrapped"
 		}
 		out := actions.Unproven(text, c.node.Name+" is the last member, and "+why).RefusedAs("last-must-restart")
-		out.Waivers = []actions.Waiver{{Risk: "no node is Primary until the cluster is bootstrapped from " + c.node.Name + " again, which comes next", Words: "stop the last member"}}
+		out.Waivers = []actions.Waiver{{
+			Risk: "No node is Primary until the cluster is bootstrapped from " + c.node.Name + " again, " +
+				"which comes next.",
+			Words: "stop the last member",
+		}}
 		return out
 	}
 	if c.Primary() != nil {
@@ -77,7 +85,11 @@ func quorumKept(c *hostCase) actions.Check {
 		if len(p.Nodes) == 1 && c.Node(p.Nodes[0]).Status().State() == model.StateDonor {
 			words = "stop the joiner"
 		}
-		out.Waivers = []actions.Waiver{{Risk: "if the rest loses quorum, the cluster takes no writes until a node is made Primary again, which comes next", Words: words}}
+		out.Waivers = []actions.Waiver{{
+			Risk: "If the rest loses quorum, the cluster takes no writes until a node is made Primary again, " +
+				"which comes next.",
+			Words: words,
+		}}
 		return out
 	}
 	return actions.Require(true, text, c.node.Name+" is outside it: no vote is lost")
@@ -95,26 +107,28 @@ func (c *hostCase) votes(p *model.Component, id string) bool {
 	})
 }
 
+const processUnseen = "It is not known yet whether the process is gone."
+
 // hasStopped verifies that the process is gone and the rest is still Primary.
 func hasStopped(c *hostCase) (actions.Stage, string) {
 	r := c.reading()
 	server := &r.State.Server
 	switch {
 	case !r.At.After(c.startedAt) || !server.Known():
-		return actions.Verifying, "not known yet whether its process is gone"
+		return actions.Verifying, processUnseen
 	case server.Value.Running:
 		if why := c.failed(); why != "" {
-			return actions.Wrong, "its server is still running, as process " + server.Value.PID + ": " + why
+			return actions.Wrong, prose.Join("The server is still running, as process "+server.Value.PID+".", why)
 		}
-		return actions.Verifying, "its server is still running: shutdown in progress"
+		return actions.Verifying, c.node.Name + " is still shutting down."
 	}
 	// The sample of such a node is of an earlier run.
 	neverJoined := c.subject.initial.State.Server.Value.Starting && c.before != nil && !judge.IsMember(c.before)
 	if c.onLosingSide() || c.before == nil || !c.before.Status().InPrimary() || neverJoined {
-		return actions.Done, "stopped" + c.stopPosition()
+		return actions.Done, c.stopText()
 	}
 	if size := c.before.Status().ClusterSize; size.Known && size.V == 1 {
-		return actions.Done, "stopped" + c.stopPosition() + "; it was the last member"
+		return actions.Done, c.stopText() + " It was the last member."
 	}
 	return c.restGoesOn()
 }
@@ -129,18 +143,19 @@ func (c *hostCase) restGoesOn() (actions.Stage, string) {
 	}
 	switch {
 	case len(rest) == 0:
-		return actions.Verifying, "its process is gone; no other node has been seen Primary since"
+		return actions.Verifying, "The process of " + c.node.Name + " is gone, but no other node has been seen " +
+			"Primary since."
 	case len(holding) > 0:
-		return actions.Verifying, actions.Names(holding) + " still " + phrase.Agree(len(holding), "lists", "list") + " it as a member"
+		return actions.Verifying, leaving.Listed(c.node.Name, lookup.Names(holding))
 	}
-	return actions.Done, "stopped" + c.stopPosition() + "; " + actions.Names(rest) + " " + phrase.Agree(len(rest), "is", "are") + " Primary without it"
+	return actions.Done, leaving.Stopped(c.stopText(), lookup.Names(rest))
 }
 
-func (c *hostCase) stopPosition() string {
+func (c *hostCase) stopText() string {
 	if at := c.reading().Position(); at.Exact() {
-		return fmt.Sprintf(" at seqno %d", at.Seqno)
+		return fmt.Sprintf("%s is stopped at seqno %d.", c.node.Name, at.Seqno)
 	}
-	return ""
+	return c.node.Name + " is stopped."
 }
 
 // rejoined verifies that the server runs as a new process and is Synced.
@@ -149,12 +164,12 @@ func rejoined(c *hostCase) (actions.Stage, string) {
 	same := now.Value.SameRun(&c.subject.initial.State.Server.Value)
 	if c.reading().At.After(c.startedAt) && now.Known() && now.Value.Running && same {
 		if why := c.failed(); why != "" {
-			return actions.Wrong, "its server was not restarted, it is still process " + was + ": " + why
+			return actions.Wrong, prose.Join("The server was not restarted, and is still process "+was+".", why)
 		}
-		return actions.Verifying, "its server is still process " + was
+		return actions.Verifying, "The server is still process " + was + "."
 	}
 	if c.node.Up() && c.before != nil && c.node.Status().GcommUUID == c.before.Status().GcommUUID {
-		return actions.Verifying, "not yet seen in the cluster under a new ID"
+		return actions.Verifying, c.node.Name + " has not been seen in the cluster under a new ID yet."
 	}
 	return joined(c)
 }
@@ -195,26 +210,26 @@ func comesBackByIST(c *hostCase) actions.Check {
 	words := f.Describe(c.Snapshot)
 	short := f.Rate.Known && !f.Endless && f.Span < shortestStop
 	if f.Kind == galera.ProspectIST && short && f.Full {
-		words += "; a stop may take longer than that: wait for a quieter time, or give it a bigger gcache first"
+		words += ". A stop may take longer than that, so wait for a quieter time, or give it a bigger gcache first"
 	}
 	return actions.Require(f.Kind == galera.ProspectIST && (!short || !f.Full), text, words).RefusedAs("sst-risk")
 }
 
-func leaveEffects(c *hostCase) []string {
+func describeLeave(c *hostCase, p *actions.Plan) {
+	describeEvidence(c, p)
 	if !c.node.Up() {
-		return []string{"its server does not answer: open transactions are rolled back"}
-	}
-	out := []string{fmt.Sprintf("its clients are disconnected (%s now), and open transactions are rolled back", nodes.Connections(c.node))}
-	if dirty := progress.Dirty(c.node); dirty > 0 {
-		out = append(out, "before it exits, it writes about "+phrase.Bytes(dirty)+" of dirty pages")
-	}
-	f := c.forecast()
-	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
-		out = append(out, "the rest stays Primary: "+nodes.Forecast(q.Without(c.node.ID), c.node),
-			"when it rejoins: "+f.Describe(c.Snapshot))
+		risk.Add(p, c.node.Name+" does not answer. Any open transactions on it are rolled back.")
+		return
 	}
 	if lost := galera.RejoinWarning(c.Snapshot, c.node.ID); lost != "" {
-		out = append(out, lost)
+		risk.Add(p, prose.Sentence(lost))
 	}
-	return slices.Concat(traffic.StopEffects(c.Snapshot, c.node.ID), out, nodes.LinkEffects(c.Case))
+	risk.Add(p, leaving.Clients(c.node.Name, nodes.Connections(c.node)))
+	risk.Add(p, slices.Concat(traffic.StopRisks(c.Snapshot, c.node.ID), nodes.LinkEffects(c.Case))...)
+	if dirty := progress.Dirty(c.node); dirty > 0 {
+		say(p, "Before it exits, the server writes about "+phrase.Bytes(dirty)+" of dirty pages.")
+	}
+	if q := c.Quorum(); q != nil && q.Vote(c.node.ID) != nil && !c.onLosingSide() {
+		say(p, leaving.Quorum(q.Without(c.node.ID)), c.joinText(c.forecast(), "rejoins"))
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/statefile"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/internal/writeset"
 	"github.com/galeratop/galeratop/internal/writeset/salvage"
 	"github.com/galeratop/galeratop/internal/writeset/sides"
@@ -54,7 +55,7 @@ func keepingPages(stop func(context.Context, *hostWork) error) func(context.Cont
 			unsaved = cmp.Or(w.savePages(context.WithoutCancel(ctx), paged), unsaved)
 		}
 		if unsaved != nil {
-			w.note("the page files of its gcache, if it had any, were not all saved: " + unsaved.Error())
+			w.note(prose.Join("The page files of the gcache, if there were any, were not all saved.", unsaved.Error()))
 		}
 		return err
 	}
@@ -111,7 +112,7 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	}
 	saved, err := w.readSides(ctx, donor)
 	if err != nil {
-		return fmt.Errorf("its own writes could not be saved: %w", err)
+		return fmt.Errorf("the writes that only %s has could not be saved: %w", w.node.Name, err)
 	}
 	after := *r // readings are shared
 	after.Saved = donor.Synced()
@@ -125,7 +126,7 @@ func (w *hostWork) saveWrites(ctx context.Context) error {
 	// Where nothing says that it has writes of its own, all its gcache would pass for lost.
 	if len(saved.Lost.Transactions) > 0 && (kind == loss.Writes || !saved.Lost.ForkUnknown()) {
 		if err := w.store(ctx, saved, donor); err != nil {
-			return fmt.Errorf("its own writes could not be saved: %w", err)
+			return fmt.Errorf("the writes that only %s has could not be saved: %w", w.node.Name, err)
 		}
 	}
 	w.subject.addReadings(&after)
@@ -205,7 +206,7 @@ func toSalvage(saved *salvage.Saved, path string) left.Item {
 	for _, t := range all {
 		item.Parts = append(item.Parts, fmt.Sprint(saved.Lost.History, t.Seqno, t.ID))
 	}
-	item.Text = "saved " + phrase.Count(len(all), "lost transaction") + " of " + saved.Lost.Node +
-		". To get them back: galeratop salvage " + path
+	item.Text = "galeratop has saved " + phrase.Count(len(all), "lost transaction") + " of " + saved.Lost.Node + ". " +
+		"To get them back, run: galeratop salvage " + path
 	return item
 }

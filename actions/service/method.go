@@ -58,7 +58,7 @@ func joinByBackup(ctx context.Context, w *hostWork) error {
 		over = runOperation(host.Stop)(ctx, w) == nil
 	}
 	if !over || w.setEnvironment(ctx, sudoers.UnsetMethod) != nil {
-		text := "once " + w.node.Name + " has joined, run on its host: " + host.Line(sudoers.UnsetMethod)
+		text := "Once " + w.node.Name + " has joined, run on its host: " + host.Line(sudoers.UnsetMethod)
 		w.leave(left.Item{Parts: []string{w.node.ID, sudoers.MethodOption}, Text: text})
 	}
 	return err

@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"errors"
+	"path"
 	"slices"
 	"strings"
 
@@ -10,6 +11,9 @@ import (
 	"github.com/galeratop/galeratop/actions/host"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
+	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/internal/server/access"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
@@ -66,7 +70,8 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 	row := c.subject.row
 	p := &actions.Plan{
 		Action: row.id, Cluster: cmp.Or(session.Cluster, c.Cluster), Level: session.Raise(row.level),
-		Unknowns: row.unknowns, Verify: row.verify, Undo: row.undo, Declared: c.declared, Subject: c.subject, Tick: c.Tick, Session: session,
+		Unknowns: slices.Clone(row.unknowns), Verify: row.verify, Undo: row.undo, Declared: c.declared,
+		Subject: c.subject, Tick: c.Tick, Session: session,
 		Host: c.subject.order.Node, Replaces: row.replaces,
 	}
 	if c.node == nil {
@@ -83,33 +88,68 @@ func (c *hostCase) plan(session actions.Session, old *actions.Plan, from int) *a
 		p.GivenUp = []string{c.node.Name}
 	}
 	known := c.checkAll(p, from)
-	p.Unknowns = slices.Concat(p.Unknowns, c.extraUnknowns(known))
 	if known && row.dangerous != nil && row.dangerous(c) {
 		p.Level = actions.LevelCluster
 	}
 	if p.Word = actions.ConfirmName(c.Snapshot, c.node); p.Level == actions.LevelCluster {
 		p.Word = p.Cluster
 	}
-	switch {
-	case slices.ContainsFunc(p.Checks, forbidsStart):
-		p.Effects = []string{"none is predicted until preflight lets it start"}
-	case known && row.effects != nil:
-		p.Effects = append(row.effects(c), c.lostEvents()...)
-	}
+	c.describe(p, known)
 	if known {
 		c.steps(p, old, from)
 	}
 	return p
 }
 
+// describe adds the effects and the risks. read is whether the host was read.
+func (c *hostCase) describe(p *actions.Plan, read bool) {
+	row := c.subject.row
+	if row.does.Elects() {
+		risk.AddUnknown(p, effect.SplitBrain)
+	}
+	switch {
+	case slices.ContainsFunc(p.Checks, forbidsStart):
+		say(p, "No effect is predicted until preflight lets "+c.node.Name+" start.")
+	case read:
+		row.describe(c, p)
+		risk.Add(p, c.lostEvents()...)
+	}
+	c.addUnknowns(p, read)
+}
+
+// say adds effects that are no risks.
+func say(p *actions.Plan, texts ...string) { p.Effects = append(p.Effects, texts...) }
+
+var (
+	// transports are the programs of a host command that lead to another host or into a container.
+	transports = []string{"ssh", "kubectl", "oc", "docker", "podman", "nerdctl", "crictl", "lxc", "incus"}
+	// wrappers stay on this machine.
+	wrappers = []string{"sudo", "doas", "env", "nice", "ionice", "timeout", "runuser"}
+)
+
 // route describes where the commands run and through which transport.
 func (c *hostCase) route() string {
-	name, _ := c.hosts.Of(c.node)
-	argv, err := c.hosts.Transport.Argv(name, host.Command{Argv: []string{"COMMAND"}})
-	if err != nil {
-		return c.node.Address
+	if !c.hosts.Known() {
+		return "On " + c.node.Name + "."
 	}
-	return c.node.Address + ", by " + host.Line(argv)
+	way := c.hosts.Transport
+	var programs []string
+	for _, word := range way.Prefix {
+		if name := path.Base(word); slices.Contains(transports, name) && !slices.Contains(programs, name) {
+			programs = append(programs, name)
+		}
+	}
+	if programs == nil {
+		if way.Local() || (!way.PerHost() && slices.Contains(wrappers, path.Base(way.Prefix[0]))) {
+			return "On this machine."
+		}
+		programs = []string{"the configured host_command"}
+	}
+	where := c.node.Name
+	if name, _ := c.hosts.Of(c.node); way.PerHost() && name != where {
+		where += " (" + name + ")"
+	}
+	return "On " + where + ", over " + phrase.And(programs) + "."
 }
 
 // checkAll adds a task's preconditions. It reports whether the host was read; if not, the other checks would prove
@@ -216,22 +256,25 @@ func (c *hostCase) commands(op host.Operation) ([]string, error) {
 	return lines, nil
 }
 
-// extraUnknowns returns the unknowns specific to this case. read is whether the host was read.
-func (c *hostCase) extraUnknowns(read bool) (out []string) {
+// addUnknowns adds the unknowns specific to this case. read is whether the host was read.
+func (c *hostCase) addUnknowns(p *actions.Plan, read bool) {
 	if o := c.subject.order.Others; o != nil {
 		for _, run := range o.Interrupted {
-			out = append(out, "what a run left half done when its console died: "+run)
+			risk.AddUnknown(p, prose.Join("A run may have been left half done when its console died.", run))
 		}
 	}
 	if !read {
-		return out
-	}
-	out = append(out, c.lockUnknowns()...)
-	if f := c.reading().Start; f != nil && f.NotResolved != "" && c.subject.row.starts() {
-		out = append(out, "whether the server accepts its options; only its option files were read: "+f.NotResolved)
+		return
 	}
 	if c.subject.row.id == Start && !needsSST(c) && galera.Untraced(c.Snapshot, c.node.ID) {
-		out = append(out, galera.UnknownLineage)
+		risk.AddUnknown(p, "It is unknown "+galera.UnknownLineage+".")
 	}
-	return out
+	if a := c.lastAttempt(); a != nil && c.task == 0 && c.subject.row.starts() && !c.cures(a) {
+		risk.AddUnknown(p, "The cause of the last failed start of "+c.node.Name+" may remain. "+a.Cure())
+	}
+	p.Unknowns = append(p.Unknowns, c.lockUnknowns()...)
+	if f := c.reading().Start; f != nil && f.NotResolved != "" && c.subject.row.starts() {
+		const text = "The server may reject its options, since only its option files were read."
+		p.Unknowns = append(p.Unknowns, prose.Join(text, f.NotResolved))
+	}
 }

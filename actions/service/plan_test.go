@@ -22,8 +22,8 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 		effect string
 	}{
 		{Start, func(m *machines) { m.stop(1, 990) }, actions.LevelNode, "systemctl start mariadb", "IST from "},
-		{Start, func(m *machines) { m.stop(1, 50) }, actions.LevelCluster, "systemctl start mariadb", "all its data is replaced"},
-		{Stop, func(*machines) {}, actions.LevelNode, "systemctl stop mariadb", "the rest stays Primary"},
+		{Start, func(m *machines) { m.stop(1, 50) }, actions.LevelCluster, "systemctl start mariadb", "all data is replaced"},
+		{Stop, func(*machines) {}, actions.LevelNode, "systemctl stop mariadb", "The rest stays Primary"},
 		{
 			Stop, func(m *machines) { m.provider("26.4.20", 1); m.provider("26.4.23", 2, 3) },
 			actions.LevelNode, "systemctl stop mariadb", "THERE IS NO WAY BACK: Galera 26.4.20 is older than Galera 26.4.23 on db2 and db3",
@@ -34,14 +34,14 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			m.provider("26.4.23", 2, 3)
 			m.state(1).Library.Value = galera.Library{Major: 4, Minor: 23}
 		}, actions.LevelNode, "systemctl start mariadb", "IST from "},
-		{Restart, func(*machines) {}, actions.LevelNode, "systemctl restart mariadb", "when it rejoins: IST"},
-		{Kill, func(m *machines) { m.longSilent(1) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "its process ends at once"},
+		{Restart, func(*machines) {}, actions.LevelNode, "systemctl restart mariadb", "rejoins by IST"},
+		{Kill, func(m *machines) { m.longSilent(1) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "ends at once"},
 		// A member hung in shutdown still votes, so both can be killed in turn.
-		{Kill, func(m *machines) { m.longSilent(1); m.longSilent(2) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "its process ends at once"},
+		{Kill, func(m *machines) { m.longSilent(1); m.longSilent(2) }, actions.LevelNode, "systemctl stop --no-block mariadb; systemctl kill --signal=KILL mariadb", "ends at once"},
 		{Upgrade, func(m *machines) {
 			m.stop(1, 990)
 			m.readings[0].Service.Custom = map[host.Operation][]string{host.Upgrade: {"apt-get", "install", "-y", "mariadb-server"}}
-		}, actions.LevelNode, "apt-get install -y mariadb-server", "another version"},
+		}, actions.LevelNode, "apt-get install -y mariadb-server", "Another version"},
 		{RecoverPosition, func(m *machines) { m.stop(1, -1) }, actions.LevelYes, "galera_recovery; or if that does not exist: mariadbd --user=mysql --wsrep-recover --disable-log-error", "no data is changed"},
 		{
 			CopyData, func(m *machines) { m.stop(1, 990) }, actions.LevelNode,
@@ -51,25 +51,25 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			ForceSST, func(m *machines) { m.stop(1, 1005) }, actions.LevelCluster,
 			"mv -n -T /var/lib/mysql/grastate.dat /var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; " +
 				"rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb",
-			"loses the writes that only it has",
+			"saved for galeratop salvage",
 		},
 		{
 			ForceSSTWithCopy, func(m *machines) { m.stop(1, 990); m.losers = []string{"db1"} }, actions.LevelCluster,
 			"cp -a --reflink=auto /var/lib/mysql /var/lib/mysql.galeratop-20261123T120000Z; mv -n -T /var/lib/mysql/grastate.dat " +
 				"/var/lib/mysql/grastate.dat.galeratop-20261123T120000Z; " +
 				"rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb",
-			"loses the writes that only it has",
+			"saved for galeratop salvage",
 		},
 		{
 			ForceSST, func(m *machines) { m.stop(1, 990); m.state(1).Grastate.Value = nil }, actions.LevelCluster,
 			"rm -f -- /var/lib/mysql/grastate.dat; " +
 				"rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; systemctl start mariadb",
-			"what the cluster loses is unknown",
+			"may have data that the cluster lacks",
 		},
 		{
 			ForceSSTAnew, func(m *machines) { m.stop(1, 990); m.state(1).Grastate.Value = nil }, actions.LevelCluster,
 			"rm -f -- /var/lib/mysql/grastate.dat; rm -f -- /var/lib/mysql/gvwstate.dat /var/lib/mysql/galera.cache; rm -f -- /var/lib/mysql/ibdata1 /var/lib/mysql/ib_logfile0 " +
-				"/var/lib/mysql/ib_logfile1 /var/lib/mysql/undo001 /var/lib/mysql/undo002 /var/lib/mysql/undo003 /var/lib/mysql/aria_log_control; systemctl start mariadb", "this cannot be undone",
+				"/var/lib/mysql/ib_logfile1 /var/lib/mysql/undo001 /var/lib/mysql/undo002 /var/lib/mysql/undo003 /var/lib/mysql/aria_log_control; systemctl start mariadb", "unreadable for good",
 		},
 		{
 			ClearLeftovers, func(m *machines) { m.stop(1, 990); m.state(1).Leftovers.Value = []string{"sst_in_progress", ".sst"} }, actions.LevelNode,
@@ -83,7 +83,7 @@ func TestOperationsOnHostsSayWhatTheyRun(t *testing.T) {
 			MarkAndBootstrap, func(m *machines) { *m = *allDown(); m.grastate(1).SafeToBootstrap = false }, actions.LevelCluster,
 			"sed -i -e 's/^safe_to_bootstrap:.*/safe_to_bootstrap: 1/' /var/lib/mysql/grastate.dat; galera_new_cluster", "db1 becomes Primary alone",
 		},
-		{Bootstrap, func(m *machines) { *m = *allDown() }, actions.LevelCluster, "galera_new_cluster", "db1 becomes Primary alone, at " + groupHistory + ":1007"},
+		{Bootstrap, func(m *machines) { *m = *allDown() }, actions.LevelCluster, "galera_new_cluster", "db1 becomes Primary alone at seqno 1007"},
 	} {
 		m := newMachines()
 		m.copied = true

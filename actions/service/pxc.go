@@ -23,12 +23,13 @@ func (c *hostCase) startDelay() time.Duration {
 }
 
 func delayText(left time.Duration) string {
-	return "its host has just been booted, and the unit refuses a server without a seqno for another " + phrase.Span(left)
+	return "The host has just been booted, and the unit refuses a server without a seqno for another " +
+		phrase.Span(left) + "."
 }
 
 func delayEffects(c *hostCase) []string {
 	if left := c.startDelay(); left > 0 {
-		return []string{delayText(left) + ": the start waits for that, and everything is checked again"}
+		return []string{delayText(left) + " The start waits for that, and everything is checked again."}
 	}
 	return nil
 }
@@ -43,7 +44,7 @@ func awaitUnit(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		if err != nil || !subject.row.tasks[step].joins || c.startDelay() == 0 {
 			return c, err
 		}
-		r.Publish(actions.Progress{Step: step, Stage: actions.Running, Text: "waiting: " + delayText(c.startDelay())})
+		r.Publish(actions.Progress{Step: step, Stage: actions.Running, Text: delayText(c.startDelay())})
 		select {
 		case <-time.After(min(c.startDelay(), delayPoll)):
 		case <-r.Stopping():

@@ -21,7 +21,7 @@ func startAfterBoot(t *testing.T) (*actions.Run, *demo.Cluster) {
 	awaitDown(c, "db2")
 	time.Sleep(20 * time.Second) // until the group has dropped it
 	p := allowed(c, "db2", Start)
-	predicts(c, p, "the start waits")
+	predicts(c, p, "The start waits")
 	run := c.Start(t.Context(), p)
 	go func() {
 		for range run.Progress() { // drain

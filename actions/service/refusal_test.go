@@ -235,7 +235,7 @@ func TestALostNodeIsDeclaredByTypingBeforeABootstrap(t *testing.T) {
 	}
 	m.declared = []string{"db3 is dead"}
 	p = m.plan(actions.Session{}, Bootstrap)
-	if p.Refusal() != "" || !contains(strings.Join(p.Effects, "; "), "writes that only db3 has are lost") {
+	if p.Refusal() != "" || !contains(strings.Join(p.Effects, "; "), "only db3 has are lost") {
 		t.Errorf("%q %q", p.Refusal(), p.Effects)
 	}
 	// A node that answers is not dead, whatever was declared.

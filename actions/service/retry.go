@@ -13,6 +13,7 @@ import (
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/logs/errorlog"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -24,7 +25,7 @@ const Mended = "mended"
 const CodeStartFailed = "start-failed"
 
 // RetryRisk is what happens if the cause of a failed start is still there.
-const RetryRisk = "it fails the same way, which may cost a full SST"
+const RetryRisk = "the start fails the same way, which may cost a full SST"
 
 // The causes that a start cures by itself.
 var (
@@ -119,11 +120,11 @@ func (c *hostCase) addLastStart(p *actions.Plan) {
 	check := actions.Require(true, "what made its last start fail does not affect this one", a.String())
 	if !c.cures(a) {
 		check = actions.Unproven(text, a.String()).RefusedAs(CodeStartFailed)
-		p.Unknowns = append(slices.Clip(p.Unknowns), "whether its last failure is fixed. "+a.Cure())
 		if first := c.subject.initial; first != nil && first.State != nil && first.LogMark() == c.reading().LogMark() {
-			check.Waivers = []actions.Waiver{{Words: typed.Fixed, Risk: RetryRisk + ". " + a.Cure()}}
+			check.Waivers = []actions.Waiver{{Words: typed.Fixed, Risk: prose.Join(RetryRisk, a.Cure())}}
 		} else {
-			check.Verdict, check.Code, check.Evidence = actions.Failed, actions.CodeChangedByOther, "it has failed again since: "+a.String()
+			check.Verdict, check.Code, check.Evidence = actions.Failed, actions.CodeChangedByOther,
+				"it has failed again since, because "+a.String()
 		}
 	}
 	check.ID.Name = "last-start"
@@ -140,7 +141,7 @@ func (c *hostCase) recordFailure(ctx context.Context, r *actions.Run, step int, 
 	if !a.Why.Explained() {
 		return text
 	}
-	return "its server is not running: " + a.String()
+	return prose.Join(c.notRunning(), a.String())
 }
 
 // failedAnew reports whether the logs show a failed start that they did not show when the plan was made. A command that
@@ -156,7 +157,7 @@ func whyStuck(s *model.Snapshot, id string) string {
 	if n == nil || !o.Explained() || o.State != model.OutageStuck {
 		return ""
 	}
-	return "it cannot join: " + actions.AttemptOf(n, o).String()
+	return prose.Join(n.Name+" cannot join.", actions.AttemptOf(n, o).String())
 }
 
 // reportStuck says so when the server cannot join, until ctx ends. The command that starts it may wait for many minutes.

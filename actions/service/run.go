@@ -15,6 +15,7 @@ import (
 	"github.com/galeratop/galeratop/actions/internal/left"
 	"github.com/galeratop/galeratop/internal/clue"
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/sqltext"
 )
@@ -39,7 +40,7 @@ func (w *hostWork) report(line string) {
 // note reports something that has to be in the result too.
 func (w *hostWork) note(text string) {
 	w.report(text)
-	w.run.Note = strings.TrimPrefix(w.run.Note+"; "+text, "; ")
+	w.run.Note = strings.TrimSpace(prose.Sentence(w.run.Note) + " " + text)
 }
 
 // leave is note for something that still matters at the end of a recovery.
@@ -103,28 +104,33 @@ func pollHost(ctx context.Context, r *actions.Run, subject *hostSubject) {
 	}
 }
 
+const notRun = "The step was not run."
+
 // execute runs one task, after rereading the hosts and rechecking the plan.
 func execute(ctx context.Context, r *actions.Run, step int) actions.Outcome {
 	subject := r.Plan.Subject.(*hostSubject)
 	row := subject.row
 	if err := lock(ctx, r, subject); err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: CodeLocked, Text: "not run: " + err.Error()}
+		return actions.Outcome{Stage: actions.Stopped, Code: CodeLocked, Text: prose.Join(notRun, err.Error())}
 	}
 	c, err := awaitUnit(ctx, r, subject, step)
 	if errors.Is(err, context.Canceled) {
-		return actions.Outcome{Stage: actions.Stopped, Text: "not run: cancelled while it waited"}
+		return actions.Outcome{Stage: actions.Stopped, Text: "The step was not run, since it was cancelled while it " +
+			"waited."}
 	}
 	if err != nil {
-		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeNodeGone, Text: "not run: " + err.Error()}
+		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeNodeGone, Text: prose.Join(notRun,
+			err.Error())}
 	}
 	if p := c.plan(r.Runner.Options.Session, r.Plan, step); p.Refusal() != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: "not run: " + p.Refusal()}
+		return actions.Outcome{Stage: actions.Stopped, Code: p.RefusalCode(), Text: prose.Join(notRun, p.Refusal())}
 	}
 	if reason := c.changedOnHost(); reason != "" {
-		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: "not run: " + reason}
+		return actions.Outcome{Stage: actions.Stopped, Code: actions.CodeChangedByOther, Text: prose.Join(notRun,
+			reason)}
 	}
 	if row.endsServer() && c.beganToAnswer(ctx, &r.Runner.Options) {
-		text := "not run: " + c.node.Name + " has just finished starting, and may be serving clients"
+		text := notRun + " " + c.node.Name + " has just finished starting, and may be serving clients."
 		return actions.Outcome{Stage: actions.Stopped, Code: codeServerAnswers, Text: text}
 	}
 	name, _ := c.hosts.Of(c.node)
@@ -168,18 +174,18 @@ func (w *hostWork) runTask(ctx context.Context, t *task) error {
 
 // outcome classifies a task's result. A command that may have started is verified, never retried.
 func (w *hostWork) outcome(err error) actions.Outcome {
-	out := actions.Outcome{Stage: actions.Verifying, Text: "the command has finished", Ran: w.ran}
+	out := actions.Outcome{Stage: actions.Verifying, Text: "The command has finished.", Ran: w.ran}
 	e, known := errors.AsType[*host.Error](err)
 	switch {
 	case err == nil:
 	case errors.Is(err, context.Canceled):
-		out.Text = "cancelled while running; it may continue on the host"
+		out.Text = "The command was cancelled, but it may continue on the host."
 	case known && !e.Begun:
-		out.Stage, out.Text = actions.Wrong, "not run: "+err.Error()
+		out.Stage, out.Text = actions.Wrong, prose.Join(notRun, err.Error())
 	case known || len(w.ran) > 0:
-		out.Text = err.Error() + "; checking whether it took effect"
+		out.Text = prose.Join(err.Error(), "galeratop is checking whether the command took effect.")
 	default:
-		out.Stage, out.Text = actions.Wrong, "not run: "+err.Error()
+		out.Stage, out.Text = actions.Wrong, prose.Join(notRun, err.Error())
 	}
 	out.Text = sqltext.HideSecrets(out.Text)
 	w.subject.mutex.Lock()
@@ -267,7 +273,7 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		}
 		c := newHostCase(r.Runner.Latest(), subject, r.Plan.Declared)
 		if c.node == nil {
-			r.Settle(step, actions.NotYet, actions.ErrNodeGone.Error())
+			r.Settle(step, actions.NotYet, prose.Sentence(actions.ErrNodeGone.Error()))
 			return
 		}
 		c.hosts, c.startedAt = &r.Runner.Options.Hosts, subject.startedAt
@@ -278,7 +284,7 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		if stage == actions.Wrong {
 			text = c.recordFailure(ctx, r, step, text)
 		}
-		text += subject.evidenceNote()
+		text = prose.Join(text, subject.evidenceNote())
 		if stage != actions.Verifying {
 			r.Arrival = c.arrival
 			r.Settle(step, stage, text)
@@ -288,7 +294,7 @@ func watchTask(ctx context.Context, r *actions.Run, subject *hostSubject, step i
 		select {
 		case <-news:
 		case <-r.Stopping():
-			r.Settle(step, actions.NotYet, "cancelled, but it may continue on the host; last seen: "+text)
+			r.Settle(step, actions.NotYet, "The step was cancelled, but it may continue on the host. "+text)
 			return
 		case <-deadline.C:
 			if work := c.node.Found.Work; work.Moves() && !work.In(clue.Working) {
@@ -317,7 +323,7 @@ func (c *hostCase) failed() string {
 		return ""
 	}
 	if f := c.state().Failed.Value; f.Text != "" {
-		text = f.Text + "; " + text
+		text = prose.Join(f.Text, text)
 	}
 	return text
 }

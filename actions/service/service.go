@@ -28,10 +28,11 @@ type hostRow struct {
 	checks, lastChecks []hostCheck
 	tasks              []task   // run in order
 	prepares           []change // what the tasks change for the start
-	effects            func(*hostCase) []string
-	unknowns           []string
-	verify             string
-	undo               string
+	// describe adds the effects, and the risks with the worst first. An operation that cannot hurt has no risks.
+	describe func(*hostCase, *actions.Plan)
+	unknowns []string
+	verify   string
+	undo     string
 	// allHosts rereads every node's host before each task, not just this node's.
 	allHosts   bool
 	concurrent bool // see actions.Action

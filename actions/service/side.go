@@ -9,6 +9,7 @@ import (
 	"github.com/galeratop/galeratop/internal/judge"
 	"github.com/galeratop/galeratop/internal/lookup"
 	"github.com/galeratop/galeratop/internal/process/safe"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -52,7 +53,8 @@ func (w *hostWork) closeSide(ctx context.Context) {
 	w.ran = append(w.ran, w.closeLines()...)
 	for i, err := range failures {
 		if err != nil { // PXC also ends the session that has sent the statement, so an error proves nothing.
-			w.note(open[i].Name + " may take writes until it is stopped: " + model.Printable(err.Error(), 200))
+			text := open[i].Name + " may take writes until it is stopped."
+			w.note(prose.Join(text, model.Printable(err.Error(), 200)))
 		}
 	}
 }

@@ -18,9 +18,9 @@ func TestServicesOfASimulatedClusterAreStoppedAndStarted(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, sim := actiontest.Simulated(t, demo.Options{Speed: 5}, actions.Session{Cluster: "shop-prod"})
 		c.Options.Hosts = actions.Hosts{Transport: host.Transport{Prefix: []string{"ssh", "{host}"}, Through: sim.RunOnHost}, Name: sim.HostOf}
-		predicts(c, mustRun(c, "db2", Stop, "stopped at seqno"), "the rest stays Primary")
+		predicts(c, mustRun(c, "db2", Stop, "stopped at seqno"), "The rest stays Primary")
 		awaitDown(c, "db2")
-		predicts(c, mustRun(c, "db2", Start, "Synced; it rejoined by IST"), "IST from ")
+		predicts(c, mustRun(c, "db2", Start, "it rejoined by IST"), "IST from ")
 		if err := sim.Do(demo.Action{Do: demo.Crash, Node: "db3"}); err != nil {
 			t.Fatal(err)
 		}

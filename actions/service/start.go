@@ -3,17 +3,19 @@ package service
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/actions/host"
+	"github.com/galeratop/galeratop/actions/internal/leaving"
 	"github.com/galeratop/galeratop/actions/internal/sst"
 	"github.com/galeratop/galeratop/actions/internal/traffic"
 	"github.com/galeratop/galeratop/actions/nodes"
 	"github.com/galeratop/galeratop/galera"
 	"github.com/galeratop/galeratop/internal/clue/progress"
 	"github.com/galeratop/galeratop/internal/judge/effect"
+	"github.com/galeratop/galeratop/internal/prose"
+	"github.com/galeratop/galeratop/internal/risk"
 	"github.com/galeratop/galeratop/model"
 )
 
@@ -23,28 +25,36 @@ var startTask = task{
 	run:   join, verify: joined, timeout: 2 * time.Minute, cancellable: true, starts: true, joins: true,
 }
 
+const (
+	verifyJoin = "The status is polled until the node is Synced in the Primary Component."
+	undoStart  = "Stop the server."
+	undoStop   = "Start the server."
+)
+
 // serviceRows start and stop the server.
 var serviceRows = []*hostRow{
 	{
 		id: Start, name: "Start", title: "Start the server of {node}",
 		about: "starts the service on its host and watches it join", level: actions.LevelNode,
 		does: effect.Joins, checks: []hostCheck{serverStopped, noTransferRuns, noLeftovers, mayLift},
-		dangerous: announcesSST, tasks: []task{startTask}, effects: joinEffects,
-		unknowns: []string{"how long the start takes: it depends on crash recovery and on how much it must receive"},
-		verify:   "status is polled until it is Synced in the Primary Component",
-		undo:     "stop it",
+		dangerous: announcesSST, tasks: []task{startTask}, describe: describeJoin,
+		unknowns: []string{"The duration of the start depends on crash recovery, and on how much the node must " +
+			"receive."},
+		verify: verifyJoin,
+		undo:   undoStart,
 	},
 	{
 		id: Stop, name: "Stop through the service", title: "Stop the server of {node} through its service",
 		about: "stops it through the service manager, so it stays down", level: actions.LevelNode,
-		does: effect.Stops.And(effect.StaysDown), checks: []hostCheck{serverRuns}, effects: withEvidenceEffect(stopEffects),
+		does: effect.Stops.And(effect.StaysDown), checks: []hostCheck{serverRuns}, describe: describeStop,
 		tasks: []task{givingUp(task{
 			lines: (*hostCase).stopCommands, run: keepingEvidence(keepingPages(stop)), verify: hasStopped,
 			timeout: 2 * time.Minute, cancellable: true,
 		})},
-		unknowns: []string{"how long the shutdown takes: a big rollback or many dirty pages slow it down"},
-		verify:   "its host is checked until no process uses its data, and samples until the others are Primary without it",
-		undo:     "start it",
+		unknowns: []string{leaving.ShutdownTime},
+		verify: "The host is checked until no process uses the data, and the other nodes until they are Primary " +
+			"without this one.",
+		undo: undoStop,
 	},
 	killRow, holdRow,
 	{
@@ -56,13 +66,12 @@ var serviceRows = []*hostRow{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Restart) },
 			run:   keepingEvidence(runOperation(host.Restart)), verify: rejoined, timeout: 2 * time.Minute, cancellable: true, starts: true,
 		}},
-		effects: withEvidenceEffect(func(c *hostCase) []string {
-			return append(traffic.FailbackWarnings(c.Snapshot, c.node.ID), leaveEffects(c)...)
-		}),
-		unknowns: []string{
-			"how long the shutdown and the start take: a big rollback or many dirty pages slow them down",
+		describe: func(c *hostCase, p *actions.Plan) {
+			describeLeave(c, p)
+			risk.Add(p, traffic.FailbackWarnings(c.Snapshot, c.node.ID)...)
 		},
-		verify: "status is polled until it runs as a new process and is Synced in the Primary Component",
+		unknowns: []string{leaving.ShutdownTime},
+		verify:   "The status is polled until the server runs as a new process and is Synced in the Primary Component.",
 	},
 	{
 		id: Upgrade, name: "Upgrade", title: "Upgrade the stopped server of {node}",
@@ -72,20 +81,26 @@ var serviceRows = []*hostRow{
 			lines: func(c *hostCase) ([]string, error) { return c.commands(host.Upgrade) },
 			run:   runOperation(host.Upgrade), verify: isUpgraded, cancellable: true,
 		}},
-		effects: func(c *hostCase) []string {
-			return []string{"another version of its server is installed; the current one is " + cmp.Or(c.reading().Installed.Text, "unknown")}
+		describe: func(c *hostCase, p *actions.Plan) {
+			now := cmp.Or(c.reading().Installed.Text, "unknown")
+			say(p, "Another version of the server is installed. The current one is "+now+".")
+			risk.AddUnknown(p, "Some packages also start the server, without the checks of galeratop.")
 		},
-		unknowns: []string{"whether the upgrade also starts the server, as some packages do"},
-		verify:   "the installed version is read again",
+		verify: "The installed version is read again.",
 	},
 }
 
 func announcesSST(c *hostCase) bool { return c.subject.announcedSST }
 
-func stopEffects(c *hostCase) []string { return append(holdEffects(c), leaveEffects(c)...) }
+func describeStop(c *hostCase, p *actions.Plan) {
+	describeHold(c, p)
+	describeLeave(c, p)
+}
 
 func incomplete(v *host.Version) string {
-	return fmt.Sprintf("%s %s is installed without the package %s: it can neither bootstrap nor do a state transfer; install that first", v.Flavour.Name(), v.Release, v.MissingPackage)
+	const text = "%s %s is installed without the package %s, so it can neither bootstrap nor do a state transfer. " +
+		"Install that first"
+	return fmt.Sprintf(text, v.Flavour.Name(), v.Release, v.MissingPackage)
 }
 
 // isUpgraded checks the installed version after an upgrade.
@@ -93,13 +108,14 @@ func isUpgraded(c *hostCase) (actions.Stage, string) {
 	r := c.reading()
 	switch why := c.unfinished(); {
 	case why != "":
-		return actions.Wrong, why + "; check the host before doing anything else"
+		return actions.Wrong, prose.Join(why, "Check the host before you do anything else.")
 	case r.InstalledErr != nil:
-		return actions.Wrong, "the command has finished, but the installed version cannot be read: " + r.InstalledErr.Error()
+		return actions.Wrong, prose.Join("The command has finished, but the installed version cannot be read.",
+			r.InstalledErr.Error())
 	case r.Installed.MissingPackage != "":
-		return actions.Wrong, incomplete(&r.Installed)
+		return actions.Wrong, incomplete(&r.Installed) + "."
 	}
-	return actions.Done, "installed: " + r.Installed.Text
+	return actions.Done, "The installed version is " + r.Installed.Text + "."
 }
 
 // startShows is how long a start may go on without a trace on its host, after its command has been lost.
@@ -109,37 +125,44 @@ const startShows = 20 * time.Second
 func joined(c *hostCase) (actions.Stage, string) {
 	if c.node.Up() && c.node.Sample.At.After(c.startedAt) {
 		if !c.node.Synced() {
-			return actions.Verifying, "it answers and is joining: " + nodes.StateText(c.node)
+			return actions.Verifying, c.node.Name + " answers, and is still joining (" + nodes.StateText(c.node) + ")."
 		}
 		c.arrival = c.expectedArrival()
-		return actions.Done, "Synced; " + c.arrival.String()
+		return actions.Done, c.syncedText()
 	}
 	if f := c.node.Failure; f != nil && (f.Kind == model.FailAccess || f.Kind == model.FailTLS) {
-		return actions.NotYet, "its server runs, but refuses the login: " + f.Reason
+		return actions.NotYet, prose.Join("The server of "+c.node.Name+" runs, but refuses the login.", f.Reason)
 	}
 	r := c.reading()
 	server := &r.State.Server
 	gone := server.Known() && !server.Value.Running && r.At.After(c.startedAt)
 	if why := c.failed(); gone && (why != "" || c.failedAnew()) {
-		return actions.Wrong, "its server is not running: " + cmp.Or(why, r.State.Failed.Value.Text)
+		return actions.Wrong, prose.Join(c.notRunning(), cmp.Or(why, r.State.Failed.Value.Text))
 	}
 	if why := c.unfinished(); gone && why != "" && r.At.Sub(c.startedAt) > startShows {
-		return actions.Wrong, "its server is not running, and its start was cut off: " + why
+		return actions.Wrong, prose.Join(c.notRunning(), "Its start was cut off.", why)
 	}
 	return actions.Verifying, cmp.Or(whyStuck(c.Snapshot, c.node.ID), c.joinProgress())
 }
+
+func (c *hostCase) syncedText() string {
+	return c.node.Name + " is Synced, and " + c.arrival.String() + "."
+}
+
+func (c *hostCase) notRunning() string { return "The server of " + c.node.Name + " is not running." }
 
 // joinProgress says how far a started server is that does not answer yet.
 func (c *hostCase) joinProgress() string {
 	for i := range c.Transfers {
 		if t := &c.Transfers[i]; t.JoinerID == c.node.ID {
-			return fmt.Sprintf("receiving %s from %s", cmp.Or(string(t.Kind), "its state"), cmp.Or(t.Donor, nodes.UnknownNode))
+			what, donor := cmp.Or(string(t.Kind), "its state"), cmp.Or(t.Donor, nodes.UnknownNode)
+			return c.node.Name + " is receiving " + what + " from " + donor + "."
 		}
 	}
 	if server := &c.state().Server; server.Known() && server.Value.Running {
-		return "its server is running, but does not answer yet"
+		return "The server of " + c.node.Name + " is running, but does not answer yet."
 	}
-	return "its server has not been seen running yet"
+	return "The server of " + c.node.Name + " has not been seen running yet."
 }
 
 // joinedBlank is joined for a server without a position, which always gets an SST.
@@ -147,7 +170,7 @@ func joinedBlank(c *hostCase) (actions.Stage, string) {
 	stage, text := joined(c)
 	if stage == actions.Done {
 		c.arrival = actions.ArrivalSST
-		text = "Synced; " + c.arrival.String()
+		text = c.syncedText()
 	}
 	return stage, text
 }
@@ -185,42 +208,63 @@ func hasGap(s *model.Status, seqno int64) bool {
 	return s.LastCommitted.V > seqno && !reachesBack
 }
 
-func joinEffects(c *hostCase) []string {
+func describeJoin(c *hostCase, p *actions.Plan) {
 	f := c.forecast()
-	out := append([]string{"when it starts: " + f.Describe(c.Snapshot)}, delayEffects(c)...)
-	switch {
-	case c.subject.row.recovers:
-		out[0] = "its position is recovered first; if it then needs an SST, it is not started"
-	case c.mayUndoData():
-		out = append(out, c.lossEffect())
-	}
-	if f.Kind == galera.ProspectSST {
-		out = append(out, "all its data is replaced by a copy of the donor's", c.donorEffect())
-	}
-	atBalancers := traffic.StartEffects(c.Snapshot, c.node.ID, f.Kind == galera.ProspectSST)
-	return slices.Concat(out, atBalancers, nodes.LinkRestartWarnings(c.Case))
-}
-
-// donorEffect says what an SST costs the clients.
-func (c *hostCase) donorEffect() string {
-	size := "the files"
-	for _, donor := range c.Others((*model.Node).Synced) {
-		if bytes, measured, known := dataSize(c.subject.Reading(donor.ID)); known {
-			size = sizeText(bytes, measured)
+	bySST := f.Kind == galera.ProspectSST
+	if bySST {
+		risk.Add(p, "On "+c.node.Name+", all data is replaced by a copy from a donor.")
+		if _, known := c.donorSize(); known {
+			f.Size = model.Num{} // describeDonor gives the size on the host, and a plan must not have two.
 		}
 	}
+	if c.subject.row.recovers {
+		say(p, "The position of "+c.node.Name+" is recovered first. If it then needs an SST, it is not started.")
+	} else {
+		if f.Kind == galera.ProspectUnknown {
+			risk.Add(p, "If "+c.node.Name+" gets an SST, all data is replaced by a copy from a donor.")
+		}
+		say(p, c.joinText(f, "joins"))
+		if c.mayUndoData() {
+			c.describeLoss(p)
+		}
+	}
+	say(p, delayEffects(c)...)
+	risk.Add(p, nodes.LinkRestartWarnings(c.Case)...)
+	if bySST {
+		c.describeDonor(p)
+	}
+	risk.Add(p, traffic.StartRisks(c.Snapshot, c.node.ID, bySST)...)
+}
+
+// donorSize returns the size of the data on the host of the forecast's donor, or else on that of another member.
+func (c *hostCase) donorSize() (size string, known bool) {
+	chosen := c.forecast().Donor
+	for _, donor := range c.Others((*model.Node).Synced) {
+		bytes, measured, ok := dataSize(c.subject.Reading(donor.ID))
+		if ok && (!known || donor.ID == chosen) {
+			size, known = sizeText(bytes, measured), true
+		}
+	}
+	return size, known
+}
+
+// describeDonor says what an SST costs the clients.
+func (c *hostCase) describeDonor(p *actions.Plan) {
+	size, _ := c.donorSize()
 	method := progress.Method(c.node, c.reading().Flavour, c.state().Options.Value.Values)
-	copied := " while " + size + " are copied by " + model.Printable(method, 40)
+	name := model.Printable(method, 40)
+	copied := " while " + cmp.Or(size, "the files") + " are copied by "
 	switch {
 	case c.subject.byBackup:
-		return "writes go on while " + size + " are copied: this start uses " + sst.Method + ", since " +
-			model.Printable(method, 40) + " would lock the only node that takes writes. If it fails, the unit is stopped"
+		say(p, "Writes go on"+copied+sst.Method+". The configured "+name+" would lock the only node that takes "+
+			"writes. If the transfer fails, the unit is stopped.")
 	case method == "":
-		return "its SST method is unknown; with rsync, its donor takes no writes meanwhile"
+		risk.Add(p, "The SST method is unknown. With rsync, the donor takes no writes meanwhile.")
 	case !progress.LocksDonor(method):
-		return "writes go on" + copied
+		say(p, "Writes go on"+copied+name+".")
 	case len(progress.Writers(c.Snapshot)) > 1:
-		return "its donor takes no writes" + copied
+		risk.Add(p, "The donor takes no writes"+copied+name+".")
+	default:
+		risk.Add(p, "All writes stop"+copied+name+".")
 	}
-	return "all writes stop" + copied
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/apart"
 	"github.com/galeratop/galeratop/model"
-	"github.com/galeratop/galeratop/phrase"
 )
 
 // Kind is what only the node has.
@@ -149,13 +148,4 @@ func WhyRestored(r *actions.Reading, log *apart.Log) string {
 		return "its data is older than its error log says, as after a restore"
 	}
 	return ""
-}
-
-// OwnTables returns a clause that names the tables whose rows no SST brings back. It is empty if the node has none.
-func OwnTables(r *actions.Reading) string {
-	tables := r.State.Data.Value.Unreplicated.Value
-	if len(tables) == 0 {
-		return ""
-	}
-	return "; it may be the only one with the rows of " + phrase.Some(tables)
 }

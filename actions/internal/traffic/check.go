@@ -60,9 +60,11 @@ func (sh *Shift) checkBalancer(b *model.Balancer) actions.Check {
 	text := b.Name + " can be changed"
 	c := actions.Require(true, text, "it answers")
 	if why := sh.obstacle(b); why != "" {
-		risk := "if " + b.Name + " has clients, it may go on sending them to " + sh.name + ", while other balancers use another node"
+		risk := "If " + b.Name + " has clients, it may go on sending them to " + sh.name + ", while other balancers " +
+			"use another node."
 		if sh.change == balancer.Return {
-			risk = sh.name + " may stay out at " + b.Name + ", which then sends its clients to another node than the other balancers"
+			risk = sh.name + " may stay out at " + b.Name + ", which then sends its clients to another node than " +
+				"the other balancers."
 		}
 		c = actions.Unproven(text, why).RefusedAs(CodeUnusable)
 		c.Waivers = []actions.Waiver{{Risk: risk, Words: "go on without " + b.Name}}
@@ -95,7 +97,8 @@ func (sh *Shift) checkPools(name string, pools [][]model.Backend) actions.Check 
 		case len(next.To) > 0:
 			kept = append(kept, "the "+string(pool[0].Role)+" of pool "+pool[0].Pool+" go to "+actions.Names(next.To))
 		case slices.ContainsFunc(pool, readsUntilWriter) && len(next.Unfit) == 0:
-			c := actions.Require(false, text, "ALL READS of pool "+pool[0].Pool+" would fail: only the writer would be left, "+
+			c := actions.Require(false, text, "all reads of pool "+pool[0].Pool+" would fail: only the writer would "+
+				"be left, "+
 				"and it takes no reads (writer_is_also_reader=2). Bring another node back first")
 			c.Waivers = []actions.Waiver{sh.emptying(pool[0].Pool)}
 			return c.RefusedAs(CodeLast)
@@ -122,7 +125,7 @@ func readsUntilWriter(b model.Backend) bool { return b.ReadsUntilWriter }
 func isDoor(pool []model.Backend) bool { return len(pool) == 1 && !pool[0].ReadsUntilWriter }
 
 func (sh *Shift) emptying(pools ...string) actions.Waiver {
-	risk := "every client of pool " + phrase.And(pools) + " hangs or fails until a node is back in it"
+	risk := "Every client of pool " + phrase.And(pools) + " hangs or fails until a node is back in it."
 	return actions.Waiver{Risk: risk, Words: "empty " + strings.Join(pools, " "), Deliberate: true}
 }
 
@@ -149,8 +152,8 @@ func LastNode(text, evidence, name string, next judge.Handover) actions.Check {
 // LosingSide is a person's word that a node's side of a split brain is not the one to keep.
 func LosingSide(name string) actions.Waiver {
 	return actions.Waiver{
-		Risk: "what was written only on the side of " + name + " is lost when it rejoins by SST, " +
-			"and lost for good if that is the side to keep",
+		Risk: "What was written only on the side of " + name + " is lost when it rejoins by SST. " +
+			"It is lost for good if that is the side to keep.",
 		Words: name + " is on the losing side",
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/galeratop/galeratop/actions"
 	"github.com/galeratop/galeratop/internal/around/balancer"
 	"github.com/galeratop/galeratop/internal/judge"
+	"github.com/galeratop/galeratop/internal/prose"
 	"github.com/galeratop/galeratop/model"
 	"github.com/galeratop/galeratop/phrase"
 )
@@ -50,7 +51,7 @@ func (sh *Shift) Run(ctx context.Context, r *actions.Run, index int, st *Step) a
 	}
 	r.Note = Whereabouts(x.now, sh.Node)
 	if out.Stage != actions.Done && index > 0 && index == len(r.Plan.Steps)-1 {
-		r.Note = out.Text + "; " + r.Note // the summary quotes only a failure that stops other steps
+		r.Note = prose.Join(out.Text, r.Note) // the summary quotes only a failure that stops other steps
 	}
 	out.Ran = x.ran
 	return out
@@ -65,21 +66,21 @@ func (x *execution) runTakeOut(ctx context.Context) actions.Outcome {
 	x.changed = time.Now()
 	// HAProxy's stats page does not show the drain of a server that is down.
 	held := func() bool { return x.all(func(be model.Backend) bool { return !be.State.In() }) }
-	if failed := x.expect(ctx, "does not keep it out", held); failed != nil {
+	if failed := x.expect(ctx, "does not keep "+x.name+" out", held); failed != nil {
 		return *failed
 	}
 	x.step.seen = true
 	if x.change == balancer.Cut {
 		return x.awaitCut(ctx)
 	}
-	return done("it gets no new clients")
+	return done(x.name + " gets no new clients.")
 }
 
 func (x *execution) runCutRest(ctx context.Context) actions.Outcome {
 	if x.changed.IsZero() { // it was out before
 		x.changed = time.Now()
 	}
-	x.say("waiting for its clients to leave")
+	x.say("The clients of " + x.name + " get time to leave.")
 	left, failed := x.await(ctx, x.changed.Add(x.Wait), x.emptied)
 	if b := x.balancer(x.step.Balancer); failed == nil && (!left || balancer.EndsDrainWithCut(b.Kind)) {
 		if failed = x.apply(ctx, x.step, balancer.Cut); failed == nil {
@@ -89,7 +90,7 @@ func (x *execution) runCutRest(ctx context.Context) actions.Outcome {
 	if failed != nil {
 		return *failed
 	}
-	return done("no clients are left on it: nothing had to be sent")
+	return done("No clients are left on " + x.name + ", so nothing had to be sent.")
 }
 
 func (x *execution) emptied() bool {
@@ -98,10 +99,10 @@ func (x *execution) emptied() bool {
 
 func (x *execution) awaitCut(ctx context.Context) actions.Outcome {
 	gone := func() bool { return x.all(func(be model.Backend) bool { return be.Connections.Or(0) == 0 }) }
-	if failed := x.expect(ctx, "still has connections to it", gone); failed != nil {
+	if failed := x.expect(ctx, "still has connections to "+x.name, gone); failed != nil {
 		return *failed
 	}
-	return done("the connections are closed")
+	return done("The connections to " + x.name + " are closed.")
 }
 
 // hold watches that nothing puts the node back. One that is given up cannot wait for that.
@@ -109,16 +110,16 @@ func (x *execution) hold(ctx context.Context, out actions.Outcome) actions.Outco
 	if x.GivenUp {
 		return out
 	}
-	x.say(out.Text + "; watching that it stays out")
+	x.say(out.Text + " The balancers are watched to see that " + x.name + " stays out.")
 	if _, failed := x.await(ctx, x.changed.Add(holdTime), func() bool { return false }); failed != nil {
 		return *failed
 	}
 	for _, st := range x.Steps {
 		if b := x.balancer(st.Balancer); !b.Up() {
-			return actions.Outcome{Stage: actions.NotYet, Code: CodeUnusable, Text: b.Name + " no longer answers"}
+			return actions.Outcome{Stage: actions.NotYet, Code: CodeUnusable, Text: b.Name + " no longer answers."}
 		}
 	}
-	return done(out.Text + "; it stays out")
+	return done(out.Text + " " + x.name + " stays out.")
 }
 
 func (x *execution) runGiveBack(ctx context.Context) actions.Outcome {
@@ -127,22 +128,23 @@ func (x *execution) runGiveBack(ctx context.Context) actions.Outcome {
 	}
 	x.changed = time.Now()
 	released := func() bool { return x.all(func(be model.Backend) bool { return !ordered(be) }) }
-	if failed := x.expect(ctx, "still keeps it out, perhaps by a weight of 0", released); failed != nil {
+	if failed := x.expect(ctx, "still keeps "+x.name+" out, perhaps by a weight of 0", released); failed != nil {
 		return *failed
 	}
-	return done("it takes clients again")
+	return done(x.name + " takes clients again.")
 }
 
 // runCutBackup waits to see whether the writes fail back, and then for the clients of the backup.
 func (x *execution) runCutBackup(ctx context.Context) actions.Outcome {
 	backup := x.step.backends[0]
-	x.say("waiting for the clients of " + backup.Name + " to leave")
+	x.say("The clients of " + backup.Name + " get time to leave.")
 	rose, failed := x.await(ctx, x.changed.Add(riseTime), func() bool { return x.hasRisen(backup.Pool) })
 	switch {
 	case failed != nil:
 		return *failed
 	case !rose:
-		text := x.name + " is not seen to pass its check: once it does, clients that stay on " + backup.Name + " make a second writer"
+		text := x.name + " is not seen to pass its check. Once it does, clients that stay on " + backup.Name +
+			" make a second writer."
 		return actions.Outcome{Stage: actions.NotYet, Code: CodeFailed, Text: text}
 	}
 	// The donor of the node may pass its check a little later. One that stays down makes no second writer.
@@ -159,7 +161,7 @@ func (x *execution) runCutBackup(ctx context.Context) actions.Outcome {
 	case failed != nil:
 		return *failed
 	case left:
-		return done("no clients are left behind on " + backup.Name + ": nothing had to be sent")
+		return done("No clients are left behind on " + backup.Name + ", so nothing had to be sent.")
 	}
 	if failed := x.dismiss(ctx); failed != nil {
 		return *failed
@@ -168,7 +170,7 @@ func (x *execution) runCutBackup(ctx context.Context) actions.Outcome {
 	if failed := x.expect(ctx, "does not show "+backup.Name+" in reserve and without clients", clean); failed != nil {
 		return *failed
 	}
-	return done("the connections to " + backup.Name + " are closed")
+	return done("The connections to " + backup.Name + " are closed.")
 }
 
 // hasRisen reports whether the node passes its check in a pool.
@@ -187,7 +189,7 @@ func (x *execution) dismiss(ctx context.Context) (first *actions.Outcome) {
 	for _, change := range balancer.Dismissal(x.balancer(x.step.Balancer).Kind) {
 		failed := x.apply(ctx, x.step, change)
 		if failed != nil && change == balancer.Return {
-			failed.Text += "; " + x.step.backends[0].Name + " MAY BE OUT there: undrain it"
+			failed.Text += " " + x.step.backends[0].Name + " may still be out there, so undrain it."
 			return failed
 		}
 		first = cmp.Or(first, failed)
@@ -242,7 +244,8 @@ func (x *execution) apply(ctx context.Context, st *Step, change balancer.Change)
 		err = c.Apply(ctx, change, st.backends)
 	}
 	if err != nil {
-		return &actions.Outcome{Stage: actions.Wrong, Code: CodeFailed, Text: st.Balancer + ": " + model.Printable(err.Error(), 300)}
+		text := prose.Join("The command failed at "+st.Balancer, model.Printable(err.Error(), 300))
+		return &actions.Outcome{Stage: actions.Wrong, Code: CodeFailed, Text: text}
 	}
 	return nil
 }
@@ -256,7 +259,8 @@ func (x *execution) expect(ctx context.Context, otherwise string, seen func() bo
 	if !x.balancer(x.step.Balancer).Up() {
 		otherwise = "no longer answers"
 	}
-	return &actions.Outcome{Stage: actions.NotYet, Code: CodeFailed, Text: x.step.Balancer + " took the command, but " + otherwise}
+	text := x.step.Balancer + " took the command, but " + otherwise + "."
+	return &actions.Outcome{Stage: actions.NotYet, Code: CodeFailed, Text: text}
 }
 
 // await reads the balancers until seen says yes or the time is up. It returns an outcome if the run must not go on.
@@ -271,7 +275,8 @@ func (x *execution) await(ctx context.Context, until time.Time, seen func() bool
 		}
 		select {
 		case <-x.run.Stopping():
-			return false, &actions.Outcome{Stage: actions.NotYet, Code: "cancelled", Text: "cancelled, so no longer watched"}
+			const text = "The action was cancelled, so the balancers are no longer watched."
+			return false, &actions.Outcome{Stage: actions.NotYet, Code: "cancelled", Text: text}
 		case <-time.After(min(pollInterval, time.Until(until))):
 		}
 	}
@@ -285,10 +290,10 @@ func (x *execution) guard(ctx context.Context) *actions.Outcome {
 			continue
 		}
 		if pool := x.abandoned(b); pool != "" {
-			return x.revert(ctx, "the other servers of "+pool+" on "+b.Name+" went out meanwhile")
+			return x.revert(ctx, "The other servers of "+pool+" on "+b.Name+" went out meanwhile")
 		}
 		if st.seen && slices.ContainsFunc(st.serversIn(b), func(be model.Backend) bool { return be.State.In() }) {
-			text := fmt.Sprintf("%s has put %s back after %s: an agent that says ready, a monitor, a reload or a person does that",
+			text := fmt.Sprintf("%s has put %s back after %s. An agent, a monitor, a reload or a person can do that.",
 				b.Name, x.name, phrase.Span(time.Since(x.changed)))
 			return &actions.Outcome{Stage: actions.Wrong, Code: CodePutBack, Text: text}
 		}
@@ -314,7 +319,7 @@ func (x *execution) abandoned(now *model.Balancer) string {
 
 // revert returns the node wherever this run took it out.
 func (x *execution) revert(ctx context.Context, why string) *actions.Outcome {
-	out := &actions.Outcome{Stage: actions.Wrong, Code: CodeLast, Text: why + ", so " + x.name + " was put back"}
+	out := &actions.Outcome{Stage: actions.Wrong, Code: CodeLast, Text: why + ", so " + x.name + " was put back."}
 	for _, st := range x.Steps {
 		if !st.sent || len(st.Pools) == 0 {
 			continue
@@ -322,7 +327,7 @@ func (x *execution) revert(ctx context.Context, why string) *actions.Outcome {
 		own := *st
 		own.backends = where(st.backends, func(be model.Backend) bool { return slices.Contains(st.Pools, be.Pool) })
 		if failed := x.apply(ctx, &own, balancer.Return); failed != nil {
-			out.Text += ", except at " + failed.Text
+			out.Text += " That did not work everywhere. " + failed.Text
 		}
 	}
 	return out
@@ -342,7 +347,8 @@ func AwaitCatchUp(ctx context.Context, r *actions.Run, n *model.Node) *actions.O
 				continue
 			}
 		}
-		return &actions.Outcome{Stage: actions.Stopped, Code: CodeLagging, Text: "not run: " + n.Name + " was not seen Synced and caught up"}
+		text := "The step was not run, since " + n.Name + " was not seen Synced and caught up."
+		return &actions.Outcome{Stage: actions.Stopped, Code: CodeLagging, Text: text}
 	}
 }
 

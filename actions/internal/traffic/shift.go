@@ -134,9 +134,9 @@ func poolsOf(backends []model.Backend) []string {
 
 func (sh *Shift) takeOut(b *model.Balancer) {
 	open := where(b.Of(sh.Node), func(be model.Backend) bool { return !ordered(be) })
-	st := &Step{purpose: takeOut, backends: open, Pools: poolsOf(open), About: "no new clients for " + sh.name}
+	st := &Step{purpose: takeOut, backends: open, Pools: poolsOf(open), About: sh.name + " gets no new clients."}
 	if sh.change == balancer.Cut {
-		st.backends, st.About = sh.inUse(b), st.About+", and its connections are closed"
+		st.backends, st.About = sh.inUse(b), sh.name+" gets no new clients, and its connections are closed."
 	}
 	if len(open) > 0 {
 		st.Undo = commands(b.Kind, open, balancer.Return)
@@ -151,9 +151,9 @@ func (sh *Shift) inUse(b *model.Balancer) []model.Backend {
 
 func (sh *Shift) cutRest(b *model.Balancer) {
 	if sh.change == balancer.Drain {
-		about := "only if " + sh.name + " still has clients after " + phrase.Span(sh.Wait)
+		about := "This is sent only if " + sh.name + " still has clients after " + phrase.Span(sh.Wait) + "."
 		if balancer.EndsDrainWithCut(b.Kind) {
-			about = "when the clients of " + sh.name + " have left, or after " + phrase.Span(sh.Wait)
+			about = "This is sent when the clients of " + sh.name + " have left, or after " + phrase.Span(sh.Wait) + "."
 		}
 		sh.add(b, &Step{purpose: cutRest, backends: sh.inUse(b), About: about}, balancer.Cut)
 	}
@@ -161,7 +161,8 @@ func (sh *Shift) cutRest(b *model.Balancer) {
 
 func (sh *Shift) giveBack(b *model.Balancer) {
 	out := sh.toReturn(b)
-	sh.add(b, &Step{purpose: giveBack, backends: out, Pools: poolsOf(out), About: sh.name + " may get clients again"}, balancer.Return)
+	about := sh.name + " may get clients again."
+	sh.add(b, &Step{purpose: giveBack, backends: out, Pools: poolsOf(out), About: about}, balancer.Return)
 }
 
 func (sh *Shift) toReturn(b *model.Balancer) []model.Backend {
@@ -199,7 +200,8 @@ func (sh *Shift) cutBackups(b *model.Balancer) {
 			used := be.State == model.BackendActive || (be.State == model.BackendStandby && hasClients(be))
 			if be.Node != sh.Node && mayYield && used {
 				spare := cmp.Or(lookup.NameOf(sh.snapshot, be.Node), be.Name)
-				about := "only if " + spare + ", as a spare, has clients after " + phrase.Span(sh.Wait)
+				about := "This is sent only if " + spare + ", as a spare, has clients after " +
+					phrase.Span(sh.Wait) + "."
 				sh.add(b, &Step{purpose: cutBackup, backends: []model.Backend{be}, About: about}, dismissal...)
 			}
 		}

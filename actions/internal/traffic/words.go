@@ -12,49 +12,64 @@ import (
 	"github.com/galeratop/galeratop/phrase"
 )
 
-// Effects says what the clients will see, and what else the commands do.
+// Effects says where new clients go, and what else the commands do.
 func (sh *Shift) Effects() []string {
 	if len(sh.Steps) == 0 {
 		return nil
 	}
 	at := phrase.And(sh.told(takeOut, cutRest, giveBack))
-	var out []string
-	switch sh.change {
-	case balancer.Drain:
-		out = append(out, "new clients of "+at+" go to other nodes; those on "+sh.name+" ("+sh.clients()+") get "+phrase.Span(sh.Wait)+
-			" to leave, then their connections are closed and open transactions are rolled back")
-		out = append(out, sh.writerEffects()...)
-	case balancer.Cut:
-		out = append(out, "new clients of "+at+" go to other nodes; those on "+sh.name+" ("+sh.clients()+
-			") are disconnected at once, and open transactions are rolled back")
-	case balancer.Return:
-		out = append(out, at+" may send it clients again, once it is Synced and has caught up")
+	text := "New clients of " + at + " go to other nodes."
+	if sh.change == balancer.Return {
+		text = at + " may send clients to " + sh.name + " again, once it is Synced and has caught up."
 	}
-	if failback := sh.told(cutBackup); len(failback) > 0 {
-		out = append(out, "if the writes of "+phrase.And(failback)+" fail back to it, the clients on the backup make a second writer: they get "+
-			phrase.Span(sh.Wait)+" to leave, then their connections are closed")
-	}
-	if sh.change != balancer.Return {
-		out = append(out, unfitWarnings(sh.snapshot, sh.Node)...)
-	}
-	return append(out, sh.Caveats()...)
+	return append([]string{text}, sh.commandCaveats()...)
 }
 
-// writerEffects says what follows if the node that is drained has the writes.
-func (sh *Shift) writerEffects() (out []string) {
+// Risks says which clients are cut off or not served, the worst first.
+func (sh *Shift) Risks() (out []string) {
+	if len(sh.Steps) == 0 {
+		return nil
+	}
+	if sh.change != balancer.Return {
+		out = unfitWarnings(sh.snapshot, sh.Node)
+	}
+	// The count is that of the balancers. The server may have more clients.
+	clients := "Clients that reach " + sh.name + " through " + phrase.And(sh.told(takeOut,
+		cutRest)) + " (" + sh.clients() + ")"
+	switch sh.change {
+	case balancer.Drain:
+		out = append(out, clients+" are disconnected after "+phrase.Span(sh.Wait)+", and open transactions are "+
+			"rolled back.")
+		out = append(out, sh.writerRisks()...)
+	case balancer.Cut:
+		out = append(out, clients+" are disconnected at once, and open transactions are rolled back.")
+	}
+	if failback := sh.told(cutBackup); len(failback) > 0 {
+		out = append(out, "If the writes of "+phrase.And(failback)+" fail back, clients that stay on the backup "+
+			"make a second writer. They are disconnected after "+phrase.Span(sh.Wait)+".")
+	}
+	return append(out, masterWarnings(sh.snapshot, sh.Node)...)
+}
+
+// writerRisks says what follows if the node that is drained has the writes.
+func (sh *Shift) writerRisks() (out []string) {
 	writes := func(be model.Backend) bool { return be.Role == model.PoolWrites && be.State == model.BackendActive }
 	if len(having(sh.snapshot, sh.Node, writes)) > 0 {
-		out = append(out, "until they have left, two nodes may take writes, and these may conflict")
+		out = append(out, "Until those clients have left, two nodes may take conflicting writes.")
 	}
 	if at := having(sh.snapshot, sh.Node, func(be model.Backend) bool { return writes(be) && be.AsksServe }); len(at) > 0 {
-		out = append(out, "serve may name the next writer sooner: "+phrase.And(at)+
-			" then closes ALL connections for writes, also new ones on a spare")
+		out = append(out, "If galeratop serve names the next writer sooner, all connections for writes are closed "+
+			"at "+phrase.And(at)+", also new ones on a spare.")
 	}
 	return out
 }
 
 // Caveats says what the commands do besides their purpose.
-func (sh *Shift) Caveats() (out []string) {
+func (sh *Shift) Caveats() []string {
+	return append(sh.commandCaveats(), masterWarnings(sh.snapshot, sh.Node)...)
+}
+
+func (sh *Shift) commandCaveats() (out []string) {
 	for _, st := range sh.Steps {
 		if st.purpose == cutRest || st.purpose == cutBackup {
 			continue
@@ -63,7 +78,7 @@ func (sh *Shift) Caveats() (out []string) {
 			out = lists.AppendNew(out, text)
 		}
 	}
-	return append(out, masterWarnings(sh.snapshot, sh.Node)...)
+	return out
 }
 
 // unfitWarnings names the pools that keep a node, but would also send some of the clients to one that cannot serve them.
@@ -73,7 +88,8 @@ func unfitWarnings(s *model.Snapshot, node string) (out []string) {
 		b := &s.Balancers[i]
 		for _, pool := range judge.PoolsWithout(b, node) {
 			if next, needed := ruling.WithoutIn(pool, node); b.Up() && needed && len(next.To) > 0 && len(next.Unfit) > 0 {
-				out = append(out, "WARNING: some clients of "+pool[0].Pool+" at "+b.Name+" may not be served: they go to "+next.Why())
+				out = append(out, "Some clients of "+pool[0].Pool+" at "+b.Name+" may not be served, "+
+					"since they go to "+next.Why()+".")
 			}
 		}
 	}
@@ -86,16 +102,16 @@ func masterWarnings(s *model.Snapshot, node string) []string {
 	if len(keeping) == 0 {
 		return nil
 	}
-	return []string{"WARNING: master_reconnection is off at " + phrase.And(keeping) +
-		": after each change of the Master, also back, open sessions cannot write until their clients reconnect"}
+	return []string{"master_reconnection is off at " + phrase.And(keeping) + ". After each change of the Master, " +
+		"open sessions cannot write until their clients reconnect."}
 }
 
-// StartEffects warns of what balancers do by themselves when a node comes back.
-func StartEffects(s *model.Snapshot, node string, bySST bool) []string {
+// StartRisks warns of what balancers do by themselves when a node comes back.
+func StartRisks(s *model.Snapshot, node string, bySST bool) []string {
 	out := FailbackWarnings(s, node)
 	if back := failsBack(s, node, true); out == nil && bySST && len(back) > 0 {
-		out = []string{"WARNING: if its donor is the writer of " + phrase.And(back) +
-			", clients may move to a backup and stay: that makes two writers until it is undrained"}
+		out = []string{"If the donor is the writer of " + phrase.And(back) + ", clients may move to a backup and " +
+			"stay. That makes two writers until " + lookup.NameOf(s, node) + " is undrained."}
 	}
 	return append(out, masterWarnings(s, node)...)
 }
@@ -106,16 +122,18 @@ func FailbackWarnings(s *model.Snapshot, node string) []string {
 	if len(back) == 0 {
 		return nil
 	}
-	return []string{"WARNING: if it or its donor is the preferred writer of " + phrase.And(back) + ", clients may stay on the " +
-		"backup and make two writers: drain it first, and undrain it afterwards"}
+	name := lookup.NameOf(s, node)
+	return []string{"If " + name + " or its donor is the preferred writer of " + phrase.And(back) + ", " +
+		"clients may stay on the backup and make two writers. Drain " + name + " first, and undrain it afterwards."}
 }
 
 // Verification says how the effect is verified.
 func (sh *Shift) Verification() string {
 	if sh.change == balancer.Return || sh.GivenUp {
-		return "each balancer is read again until it shows the change"
+		return "Each balancer is read again until it shows the change."
 	}
-	return "the balancers are read until its clients are gone and it has stayed out for " + phrase.Span(holdTime)
+	return "The balancers are read until the clients are gone and " + sh.name + " has stayed out for " +
+		phrase.Span(holdTime) + "."
 }
 
 // told returns the names of the balancers that have a step with one of the purposes.
@@ -138,7 +156,7 @@ func (sh *Shift) clients() string {
 			sum += be.Connections.V
 		}
 	}
-	return phrase.Count(int(sum), "connection") + " now"
+	return phrase.Count(int(sum), "connection")
 }
 
 // having returns the names of the balancers that answer and have the node in a state that is ok.
@@ -167,35 +185,44 @@ func silent(s *model.Snapshot) (out []string) {
 
 // Whereabouts says which balancers keep a node out and which do not; "" if none has it.
 func Whereabouts(s *model.Snapshot, node string) string {
+	name, senders := lookup.NameOf(s, node), Senders(s, node)
+	held := having(s, node, func(be model.Backend) bool { return be.State.Held() })
+	active := having(s, node, func(be model.Backend) bool { return be.State == model.BackendActive })
+	down := having(s, node, func(be model.Backend) bool { return be.State == model.BackendDown && !be.Spare })
+	out := without(held, senders)
 	var parts []string
 	for _, part := range []struct {
-		words string
-		names []string
+		names           []string
+		one, many, rest string
 	}{
-		{"out at ", having(s, node, func(be model.Backend) bool { return be.State.Held() })},
-		{"in at ", Senders(s, node)},
-		{"down at ", having(s, node, func(be model.Backend) bool { return be.State == model.BackendDown && !be.Spare })},
-		{"in an unknown state at ", silent(s)},
+		{out, "sends", "send", "no clients to " + name},
+		{active, "sends", "send", "clients to " + name},
+		{without(senders, active), "keeps", "keep", name + " in reserve"},
+		{without(held, out), "keeps", "keep", name + " out of some pools only"},
+		{down, "reports", "report", name + " as down"},
+		{silent(s), "does", "do", "not answer"},
 	} {
-		if len(part.names) > 0 {
-			parts = append(parts, part.words+phrase.And(part.names))
+		if n := len(part.names); n > 0 {
+			parts = append(parts, phrase.And(part.names)+" "+phrase.Agree(n, part.one, part.many)+" "+part.rest+".")
 		}
 	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return lookup.NameOf(s, node) + " is " + strings.Join(parts, ", ")
+	return strings.Join(parts, " ")
 }
 
-// StopEffects warns that a node is stopped while balancers use it.
-func StopEffects(s *model.Snapshot, node string) (out []string) {
+func without(names, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
+}
+
+// StopRisks warns that a node is stopped while balancers use it.
+func StopRisks(s *model.Snapshot, node string) (out []string) {
 	active := having(s, node, func(be model.Backend) bool { return be.State == model.BackendActive })
 	if len(active) > 0 {
-		out = append(out, "WARNING: it still gets clients from "+phrase.And(active)+
-			", and new ones fail until the health checks notice: drain it first")
+		out = append(out, lookup.NameOf(s, node)+" still gets clients from "+phrase.And(active)+", "+
+			"and new ones fail until the health checks notice. Drain it first.")
 	}
 	if unread := silent(s); len(unread) > 0 {
-		out = append(out, "whether it still gets clients from "+phrase.And(unread)+" is not known")
+		out = append(out, lookup.NameOf(s, node)+" may still get clients from "+phrase.And(unread)+", "+
+			"which cannot be read.")
 	}
 	return slices.Concat(out, unfitWarnings(s, node), masterWarnings(s, node))
 }

@@ -87,10 +87,13 @@ func OfSetting(name, value string) Effect {
 	return Adjusts
 }
 
+// SplitBrain is the risk of every action that makes a node Primary.
+const SplitBrain = "A split brain follows if an unseen node or arbitrator is still Primary."
+
 // ReturnWarning says what no action here can prevent: that a node which was declared lost joins a cluster that has kept
 // its history.
 func ReturnWarning(name string) string {
-	return "WARNING: if " + name + " starts again, it may join by IST, keep rows that the others lack, and report Synced. " +
+	return "If " + name + " starts again, it may join by IST, keep rows that the others lack, and report Synced. " +
 		"Before its host gets power, take it off the network. Connect it only after you have stopped its server " +
-		"and removed its grastate.dat, gvwstate.dat and galera.cache"
+		"and removed its grastate.dat, gvwstate.dat and galera.cache."
 }

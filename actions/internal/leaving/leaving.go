@@ -1,0 +1,37 @@
+// Package leaving words what follows when a node leaves the cluster, be it over SQL or through its service.
+package leaving
+
+import (
+	"github.com/galeratop/galeratop/model"
+	"github.com/galeratop/galeratop/phrase"
+)
+
+// Clients says what happens to the clients of a node, which have these connections.
+func Clients(name, connections string) string {
+	return "The clients of " + name + " (" + connections + ") are disconnected, and open transactions are rolled back."
+}
+
+// Quorum says what the remaining members would survive.
+func Quorum(rest *model.Quorum) string {
+	switch {
+	case len(rest.Votes) == 1:
+		return "The last member stays Primary alone."
+	case rest.Crashes == 0:
+		return "The rest stays Primary, but a single crash can then cost quorum."
+	}
+	return "The rest stays Primary, and survives " + phrase.Number(rest.Crashes, "crash",
+		"simultaneous crashes") + "."
+}
+
+// Stopped is the result of a stop that has left these nodes Primary.
+func Stopped(stop string, rest []string) string {
+	return stop + " " + phrase.And(rest) + " " + phrase.Agree(len(rest), "is", "are") + " still Primary."
+}
+
+// Listed says which members have not noticed yet that a node is gone.
+func Listed(name string, by []string) string {
+	return phrase.And(by) + " still " + phrase.Agree(len(by), "lists", "list") + " " + name + " as a member."
+}
+
+// ShutdownTime is what cannot be known of any shutdown.
+const ShutdownTime = "The duration of the shutdown is unknown. A big rollback or many dirty pages slow it down."
